@@ -1,6 +1,6 @@
 # `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-kafka test-etcd test-page test-disks lint golden docs faults fuzz bench soak demo fidelity release-check ci
+.PHONY: help build test test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak demo fidelity release-check ci
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
@@ -28,6 +28,13 @@ test-page: ## open the page of -o html in headless Chromium; PAGE='-shots DIR' k
 
 test-disks: ## write disks with the stores of etcd and hashicorp/raft, and compare them
 	cd internal/disktest && go test -count=1 .
+
+race: export GORACE = halt_on_error=1
+race: ## run the tests of everything that starts goroutines under the race detector
+	go test -race ./ingest ./checkpoint
+	go test -race ./check ./cmd/tracecheck -run '^Test(Follow|Pipe|Ended|StartedAgain|Interrupt|Signals|LiveFindings|NewestBatch|SegmentsAre)'
+	cd ingest/topic/topictest && GOFLAGS=-race go test -race=false -count=1 -run 'TestGroup(GoesOn|Metrics)' .
+	cd adapters/hashicorp/recorder && go test -race -count=1 -run 'TestTrace' .
 
 lint: ## gofmt, vet, staticcheck
 	@bad=$$(gofmt -l .); test -z "$$bad" || { echo "not formatted: $$bad"; exit 1; }

@@ -37,6 +37,10 @@ type Adapter struct {
 	// processes. Dated: a time stands on each of them, unless somebody cut it off.
 	Printed, Dated bool
 
+	// Tables points to read-only data that all its decoders share, such as a compiled mapping; nil if
+	// there is none. A saved state refers to it and does not copy it.
+	Tables any
+
 	// Sniff looks at the first lines of a source, at most 64, and returns how
 	// sure it is that they are its own: 0 not at all, 100 certain.
 	Sniff func(lines [][]byte) int

@@ -62,7 +62,9 @@ func (k *Keyed) Take(rec *ingest.Record) error {
 type State struct {
 	Adapter *adapters.Adapter
 	Decoder adapters.Decoder
-	Last    []byte // the line before
+	Last    []byte      // the line before
+	Dated   *dated      // the times of the lines so far
+	Spot    ingest.Spot // where a followed file continues; zero for a key of a topic
 
 	Checker *replay.Checker
 	Report  *report.Report // with the groups of the trace
@@ -73,7 +75,7 @@ type State struct {
 // State returns the present state, which the check goes on to share.
 func (k *Keyed) State() *State {
 	return &State{
-		Adapter: k.trace.adapter.Adapter, Decoder: k.records.decoder, Last: k.records.last,
+		Adapter: k.trace.adapter.Adapter, Decoder: k.records.decoder, Last: k.records.last, Dated: k.records.dated,
 		Checker: k.Checker, Report: k.Report, Bytes: k.Bytes, Reasons: k.reasons,
 	}
 }
@@ -82,7 +84,7 @@ func (k *Keyed) State() *State {
 func (s *State) Keyed(o Options) *Keyed {
 	a := &Choice{Adapter: s.Adapter, How: s.Report.How}
 	r := &records{s.Report.Trace, a.lines(s.Decoder)}
-	r.last = s.Last
+	r.last, r.dated = s.Last, s.Dated
 	k := newKeyed(a, s.Report.Groups, r, o)
 	k.Checker, k.Report, k.Bytes, k.reasons = s.Checker, s.Report, s.Bytes, s.Reasons
 	return k

@@ -16,7 +16,7 @@ func (d *Driver) StateOf() *State {
 	checker := *d.Checker
 	checker.Watch = nil // the story is told of what this process has seen
 	return &State{
-		Adapter: d.trace.adapter.Adapter, Decoder: s.decoder, Last: s.last,
+		Adapter: d.trace.adapter.Adapter, Decoder: s.decoder, Last: s.last, Dated: s.dated,
 		Checker: &checker, Report: d.Report, Bytes: d.Bytes, Reasons: d.reasons,
 	}
 }
@@ -29,20 +29,16 @@ func (t *Trace) Passed() int64 {
 	return 0
 }
 
-// Resume goes on from a state with what comes next.
-func (s *State) Resume(r io.Reader, o Options) (*Trace, *Driver, error) {
-	src, err := ingest.NewReader(r, s.Report.Trace, 0)
-	if err != nil {
-		return nil, nil, err
-	}
-	src.GoOn(s.Report.Lines.Read)
+// Resume continues from a state with the lines that follow it.
+func (s *State) Resume(r io.Reader, o Options) (*Trace, *Driver) {
+	src := ingest.Continue(r, s.Report.Trace, s.Report.Lines.Read)
 	a := &Choice{Adapter: s.Adapter, How: s.Report.How}
 	lines := a.lines(s.Decoder)
-	lines.last, lines.joined = s.Last, s.Adapter.Printed
+	lines.last, lines.dated, lines.joined = s.Last, s.Dated, s.Adapter.Printed
 	t := &Trace{Source: &stream{src, lines}, Name: s.Report.Trace, Groups: s.Report.Groups, adapter: a}
 	d := NewDriver(t, o)
 	watch := d.Checker.Watch
 	d.Checker, d.Report, d.Bytes, d.reasons = s.Checker, s.Report, s.Bytes, s.Reasons
 	d.Checker.Watch = watch
-	return t, d, nil
+	return t, d
 }

@@ -15,16 +15,34 @@ import (
 	"pgregory.net/rapid"
 )
 
-var form = [32]byte{1}
+var form = formOf("1")
 
-func open(t require.TestingT, store Store, form [32]byte) *Partition {
+// formOf returns a form that reads no other.
+func formOf(layout string) Form {
+	return Form{Layout: []byte(layout), Upgrader: func([]byte) (func([]byte) ([]byte, error), error) { return nil, os.ErrInvalid }}
+}
+
+func all(t require.TestingT, p *Partition) map[string]State {
+	states := map[string]State{}
+	for _, key := range p.Keys() {
+		s, err := p.Get(key)
+		require.NoError(t, err)
+		states[key] = *s
+	}
+	return states
+}
+
+func open(t require.TestingT, store Store, form Form) *Partition {
 	p, err := Open(context.Background(), store, 3, form)
 	require.NoError(t, err)
 	return p
 }
 
 func save(t require.TestingT, p *Partition, next uint64, states ...State) {
-	require.NoError(t, p.Save(context.Background(), states, next, fmt.Appendf(nil, "notes at %d", next)))
+	for _, s := range states {
+		p.Put(s)
+	}
+	require.NoError(t, p.Save(next, fmt.Appendf(nil, "notes at %d", next)))
 }
 
 func folder(t testing.TB) *Folder {
@@ -43,10 +61,10 @@ func TestGoesOn(t *testing.T) {
 	require.True(t, p.Begun)
 	require.Equal(t, uint64(12), p.Next)
 	require.Equal(t, "notes at 12", string(p.Notes))
-	require.Equal(t, map[string]State{"a": {"a", 12, []byte("a at 12")}, "b": {"b", 10, []byte("b at 10")}}, p.States)
+	require.Equal(t, map[string]State{"a": {"a", 12, []byte("a at 12")}, "b": {"b", 10, []byte("b at 10")}}, all(t, p))
 	records, err := f.All(t.Context(), 3)
 	require.NoError(t, err)
-	require.Len(t, records, 3, "what was superseded is gone")
+	require.Len(t, records, 4, "the layout, one floor, and one state for each key")
 }
 
 // TestLeftBehind: one who does not know that another has the partition goes on with it,
@@ -93,7 +111,7 @@ type worker struct {
 
 func take(t require.TestingT, f *Folder, log []string) *worker {
 	w := &worker{open(t, f, form), log, 0, map[string][]uint64{}, map[string]bool{}}
-	for key, s := range w.States {
+	for key, s := range all(t, w.Partition) {
 		for _, b := range s.Frozen {
 			w.seen[key] = append(w.seen[key], uint64(b))
 		}
@@ -105,7 +123,7 @@ func take(t require.TestingT, f *Folder, log []string) *worker {
 func (w *worker) read(n int) {
 	for ; n > 0 && w.next < uint64(len(w.log)); n-- {
 		key := w.log[w.next]
-		if w.next >= w.States[key].Next {
+		if seen := w.seen[key]; len(seen) == 0 || w.next > seen[len(seen)-1] {
 			w.seen[key] = append(w.seen[key], w.next)
 			w.changed[key] = true
 		}
@@ -130,36 +148,73 @@ func (w *worker) save(t require.TestingT) {
 // go.
 func TestOtherForm(t *testing.T) {
 	f := folder(t)
-	one, two, three := form, [32]byte{2}, [32]byte{3}
+	one, two, three := form, formOf("2"), formOf("3")
 	save(t, open(t, f, one), 10, State{"a", 10, []byte("a")})
 	p := open(t, f, two)
 	require.False(t, p.Begun)
-	require.Equal(t, 2, p.Others)
-	require.Empty(t, p.States)
+	require.Error(t, p.Unusable)
+	require.Empty(t, all(t, p))
 	save(t, p, 20, State{"a", 20, []byte("A")})
 	p = open(t, f, one)
 	require.Equal(t, uint64(10), p.Next)
-	require.Equal(t, "a", string(p.States["a"].Frozen))
+	require.Equal(t, "a", string(all(t, p)["a"].Frozen))
 	save(t, p, 30, State{"a", 30, []byte("aa")})
 	require.Equal(t, uint64(20), open(t, f, two).Next)
 	p = open(t, f, three)
-	require.Equal(t, 4, p.Others)
 	save(t, p, 5, State{"a", 5, []byte("3")})
 	require.False(t, open(t, f, two).Begun, "the older of two others is gone")
 	require.Equal(t, uint64(30), open(t, f, one).Next)
 }
 
-func TestFindings(t *testing.T) {
+// TestUpgrade: a build continues from the newest states that it can read, and leaves them for their writer.
+func TestUpgrade(t *testing.T) {
 	f := folder(t)
-	p := open(t, f, form)
-	name := Finding(7, "V01", "key/server")
-	told, err := p.Told(t.Context(), name)
-	require.NoError(t, err)
-	require.False(t, told)
-	require.NoError(t, p.Tell(t.Context(), name, []byte("{}")))
-	told, err = open(t, f, [32]byte{2}).Told(t.Context(), name)
-	require.NoError(t, err)
-	require.True(t, told, "of whatever build")
+	newer := Form{Layout: []byte("upper case"), Upgrader: func(layout []byte) (func([]byte) ([]byte, error), error) {
+		require.Equal(t, form.Layout, layout)
+		return func(old []byte) ([]byte, error) { return bytes.ToUpper(old), nil }, nil
+	}}
+	save(t, open(t, f, form), 10, State{"a", 9, []byte("a")}, State{"b", 10, []byte("b")})
+	p := open(t, f, newer)
+	require.True(t, p.Upgraded)
+	save(t, p, 11, State{"a", 11, []byte("AA")})
+
+	p = open(t, f, form)
+	require.Equal(t, uint64(10), p.Next)
+	save(t, p, 12, State{"a", 12, []byte("aaa")})
+
+	p = open(t, f, newer)
+	require.Equal(t, uint64(12), p.Next)
+	save(t, p, 12)
+	require.NoError(t, f.Remove(t.Context(), 3, []string{layouts + open(t, f, form).form}))
+	require.Equal(t, map[string]State{"a": {"a", 12, []byte("AAA")}, "b": {"b", 10, []byte("B")}}, all(t, open(t, f, newer)))
+
+	newer.Settings = []byte("other options")
+	require.False(t, open(t, f, newer).Begun)
+}
+
+func TestSpill(t *testing.T) {
+	f := folder(t)
+	rapid.Check(t, func(r *rapid.T) {
+		p, want := open(r, f, form), map[string]State{}
+		defer p.Close()
+		for _, key := range rapid.SliceOf(rapid.SampledFrom([]string{"a", "b", "c"})).Draw(r, "keys") {
+			want[key] = State{key, 1, rapid.SliceOfN(rapid.Byte(), 1, 500).Draw(r, "state")}
+			p.Put(want[key])
+			require.NoError(r, p.Spill(key))
+			require.Equal(r, want, all(r, p))
+		}
+	})
+}
+
+func TestReportOnce(t *testing.T) {
+	f, reports := folder(t), 0
+	for _, build := range []Form{form, form, formOf("2")} {
+		require.NoError(t, open(t, f, build).ReportOnce(7, "V01", "key", func() ([]byte, error) {
+			reports++
+			return []byte("{}"), nil
+		}))
+	}
+	require.Equal(t, 1, reports)
 }
 
 // TestCutShort: what was being written when its writer was killed is nothing.
@@ -177,19 +232,18 @@ func TestDamaged(t *testing.T) {
 	save(t, open(t, f, form), 10, State{"a", 10, []byte("a")}, State{"b", 10, []byte("b")})
 	records, err := f.All(t.Context(), 3)
 	require.NoError(t, err)
-	of := func(key string) string { return fmt.Sprintf("%x", digest(key)) }
-	name := records[slices.IndexFunc(records, func(r Record) bool { return strings.HasSuffix(r.Name, of("a")) })].Name
+	name := records[slices.IndexFunc(records, func(r Record) bool { return strings.HasSuffix(r.Name, digest("a")) })].Name
 	require.NoError(t, f.Put(t.Context(), 3, []Record{{name, []byte("garbage")}, {states + "notes.txt", nil}}))
 	p := open(t, f, form)
 	require.Len(t, p.Damaged, 2)
 	require.Equal(t, uint64(10), p.Next)
-	require.Contains(t, p.States, "b")
+	require.Contains(t, all(t, p), "b")
 	require.True(t, p.Lost("a"))
 	require.False(t, p.Lost("b"))
 	save(t, p, 12, State{"a", 12, []byte("a again")})
 	p = open(t, f, form)
 	require.False(t, p.Lost("a"))
-	require.Equal(t, "a again", string(p.States["a"].Frozen))
+	require.Equal(t, "a again", string(all(t, p)["a"].Frozen))
 }
 
 func TestPieces(t *testing.T) {

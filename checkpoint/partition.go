@@ -1,13 +1,17 @@
 package checkpoint
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"encoding/hex"
 	"errors"
 	"fmt"
-	"strconv"
-	"strings"
+	"maps"
+	"slices"
+	"sync"
+	"time"
 
 	"github.com/klauspost/compress/zstd"
 )
@@ -15,255 +19,229 @@ import (
 // State is the state of one key of a partition.
 type State struct {
 	Key    string
-	Next   uint64 // the offset after the last record that is in it
+	Next   uint64 // the offset after the last record that it includes
 	Frozen []byte
 }
 
-// Partition is what is kept of one partition, for one who goes on with it.
+// Partition holds the newest state of each key of one partition, and saves them to a store.
+// Its methods may run at the same time, but only one Save at a time.
 type Partition struct {
+	// What [Open] found:
+	Begun    bool     // there is a floor
+	Next     uint64   // the floor: the offset to continue at
+	Notes    []byte   // what was saved with the floor
+	Upgraded bool     // another build wrote the floor
+	Unusable error    // why the states of another build were not used; nil if there are none
+	Findings []Record // reported earlier, by any build
+	Damaged  []error  // records that were skipped
+
 	store  Store
 	number int
-	form   string // of the states, see [Open]
+	form   string            // the name of our form
+	layout []byte            // its description; nil once it is saved
+	names  map[string]string // our newest record of each key, by digest; "" is the floor
+	stale  []string          // records to remove after the next floor
 
-	// Of what was kept when it was opened:
-	States map[string]State // by key
-	Next   uint64           // the offset to go on at; records before the Next of their key's state are in it
-	Begun  bool             // there is a floor, and Next is one
-	Notes  []byte           // what the floor's Save was given
-	Others int              // states of other forms, which cannot be taken up
-
-	Findings []Record // what was told, by whatever build
-	Damaged  []error  // records that cannot be read; they are left aside
-
-	names map[string]string  // of the state of each key
-	lost  map[string]damaged // states that cannot be read, by the digest of their key
-	other map[string]*others // by form
-	floor string
-	stale []string // records that later ones have taken the place of
+	mu      sync.Mutex
+	keys    map[string]*entry
+	unsaved map[string]bool // by key
+	lost    map[string]bool // keys whose state is damaged, by digest
+	spill   spill
 }
 
-// damaged is a state that cannot be read.
-type damaged struct {
-	name string
-	next uint64
+// Keys returns the keys that have a state, sorted.
+func (p *Partition) Keys() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Sorted(maps.Keys(p.keys))
 }
 
-// others are the records of another form.
-type others struct {
-	names []string
-	floor uint64
+// Get returns the state of a key, or nil if it has none.
+func (p *Partition) Get(key string) (*State, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	e := p.keys[key]
+	if e == nil {
+		return nil, nil
+	}
+	packed, err := p.spill.read(e)
+	if err != nil {
+		return nil, err
+	}
+	_, frozen, err := unpack(packed)
+	return &State{key, e.next, frozen}, err
 }
 
-// The rooms of the names. Floors come before states, so that who reads them in this
-// order sees no floor whose states it has not seen.
+// Put replaces the state of a key. The next Save writes it to the store.
+func (p *Partition) Put(s State) {
+	packed := pack(s)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	e := p.keys[s.Key]
+	if e == nil {
+		e = &entry{}
+		p.keys[s.Key] = e
+		delete(p.lost, digest(s.Key))
+	}
+	e.next, e.packed, p.unsaved[s.Key] = s.Next, packed, true
+}
+
+// Spill moves the state of a key from memory to a temporary file. The key must have a state.
+func (p *Partition) Spill(key string) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.spill.write(p.keys[key])
+}
+
+// Close removes the temporary file. It does not save.
+func (p *Partition) Close() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.spill.close()
+}
+
+// Lose drops the state of a key because the caller cannot read it.
+func (p *Partition) Lose(key string, why error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.lost[digest(key)] = true
+	delete(p.keys, key)
+	delete(p.unsaved, key)
+	p.damaged(fmt.Sprintf("key %q", key), why)
+}
+
+// Lost reports whether the state of a key is damaged, so that its earlier records are missing.
+func (p *Partition) Lost(key string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.lost) > 0 && p.lost[digest(key)]
+}
+
+// LostStates is the number of keys whose state is damaged and not yet replaced.
+func (p *Partition) LostStates() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.lost)
+}
+
 const (
-	findings = "finding/"
-	floors   = "floor/"
-	states   = "state/"
+	storeTimeout = 30 * time.Second // for one call to the store
+	statesAtOnce = 500              // bounds the memory and the time of one call
 )
+
+// Save writes the unsaved states and then a floor, which promises that they include every record
+// before the offset next. The next Open returns the notes. After an error, the previous floor is
+// still valid. Save takes no context, because it also runs while the program shuts down.
+func (p *Partition) Save(next uint64, notes []byte) error {
+	if p.layout != nil {
+		if err := p.put(Record{layouts + p.form, packer.EncodeAll(p.layout, nil)}); err != nil {
+			return err
+		}
+		p.layout = nil
+	}
+	p.mu.Lock()
+	keys := p.unsaved
+	p.unsaved = make(map[string]bool)
+	p.mu.Unlock()
+	for batch := range slices.Chunk(slices.Sorted(maps.Keys(keys)), statesAtOnce) {
+		if err := p.saveStates(batch); err != nil {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			maps.Copy(p.unsaved, keys)
+			return err
+		}
+	}
+	floor := Record{fmt.Sprintf("%s%s/%020d", floors, p.form, next), notes}
+	if err := p.put(floor); err != nil {
+		return err
+	}
+	p.replace("", floor.Name)
+	stale := p.stale
+	p.stale = nil
+	ctx, cancel := context.WithTimeout(context.Background(), storeTimeout)
+	defer cancel()
+	return p.store.Remove(ctx, p.number, stale)
+}
+
+func (p *Partition) saveStates(keys []string) error {
+	var records []Record
+	for _, key := range keys {
+		p.mu.Lock()
+		e := p.keys[key]
+		packed, err := p.spill.read(e)
+		records = append(records, Record{fmt.Sprintf("%s%s/%020d-%s", states, p.form, e.next, digest(key)), packed})
+		p.mu.Unlock()
+		if err != nil {
+			return err
+		}
+	}
+	if err := p.put(records...); err != nil {
+		return err
+	}
+	for _, r := range records {
+		p.replace(r.Name[len(r.Name)-digestLength:], r.Name)
+	}
+	return nil
+}
+
+func (p *Partition) put(records ...Record) error {
+	ctx, cancel := context.WithTimeout(context.Background(), storeTimeout)
+	defer cancel()
+	return p.store.Put(ctx, p.number, records)
+}
+
+// replace notes the newest record of a key, which makes the one before stale.
+func (p *Partition) replace(of, name string) {
+	if was := p.names[of]; was != "" && was != name {
+		p.stale = append(p.stale, was)
+	}
+	p.names[of] = name
+}
+
+// ReportOnce calls report and stores what it returns, unless some process has already stored this
+// finding. Offset, rule and detail identify it. A crash in between repeats a finding, but never loses one.
+func (p *Partition) ReportOnce(offset uint64, rule, detail string, report func() ([]byte, error)) error {
+	name := fmt.Sprintf("%s%020d-%s-%s", findings, offset, rule, digest(detail))
+	ctx, cancel := context.WithTimeout(context.Background(), storeTimeout)
+	defer cancel()
+	stored, lookup := p.store.Has(ctx, p.number, name)
+	if stored {
+		return lookup
+	}
+	value, err := report()
+	if err = errors.Join(lookup, err); err != nil {
+		return err
+	}
+	return p.put(Record{name, value})
+}
+
+const digestLength = 32
+
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:digestLength/2])
+}
 
 var (
 	packer, _   = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1))
 	unpacker, _ = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1))
 )
 
-// Open reads what is kept of a partition. Only states of this form can be taken up;
-// it names the build, as far as states of other builds are different. An error is one
-// of the store. A record that is damaged is left aside, and so is one that nobody here has written.
-func Open(ctx context.Context, store Store, number int, form [32]byte) (*Partition, error) {
-	records, err := store.All(ctx, number)
+// pack compresses a state together with its key.
+func pack(s State) []byte {
+	text := binary.AppendUvarint(nil, uint64(len(s.Key)))
+	text = append(append(text, s.Key...), s.Frozen...)
+	return bytes.Clone(packer.EncodeAll(text, nil)) // the encoder's buffer is as large as its input
+}
+
+func unpack(packed []byte) (key string, frozen []byte, err error) {
+	text, err := unpacker.DecodeAll(packed, nil)
 	if err != nil {
-		return nil, err
-	}
-	p := &Partition{
-		store: store, number: number, form: fmt.Sprintf("%x", form[:8]),
-		States: make(map[string]State), names: make(map[string]string), lost: make(map[string]damaged), other: make(map[string]*others),
-	}
-	for _, r := range records {
-		if err := p.take(r); err != nil {
-			p.Damaged = append(p.Damaged, fmt.Errorf("%s of partition %d: %w", r.Name, number, err))
-		}
-	}
-	for key, s := range p.States { // one that is older than the damaged one lacks what came between
-		if d, ok := p.lost[digested(key)]; ok && d.next > s.Next {
-			p.stale = append(p.stale, p.names[key])
-			delete(p.States, key)
-			delete(p.names, key)
-		} else if ok {
-			p.found(key)
-		}
-	}
-	p.sparesOne()
-	return p, nil
-}
-
-// sparesOne keeps the states of the other build that has come furthest: it may run beside this one, or be wanted back. Those
-// of still others go when something is saved.
-func (p *Partition) sparesOne() {
-	best := ""
-	for form, o := range p.other {
-		if b := p.other[best]; b == nil || o.floor > b.floor || o.floor == b.floor && form > best {
-			best = form
-		}
-	}
-	for form, o := range p.other {
-		if form != best {
-			p.stale = append(p.stale, o.names...)
-		}
-	}
-}
-
-// Lose takes the state of a key for damaged, which could not be made out.
-func (p *Partition) Lose(key string) {
-	p.lost[digested(key)] = damaged{p.names[key], p.States[key].Next}
-	delete(p.States, key)
-	delete(p.names, key)
-}
-
-// Lost reports whether there was a state of a key that cannot be read, so that records of it are missing.
-func (p *Partition) Lost(key string) bool {
-	_, lost := p.lost[digested(key)]
-	return lost
-}
-
-// LostStates is how many states cannot be read.
-func (p *Partition) LostStates() int { return len(p.lost) }
-
-// found has the damaged state of a key removed, since there is a later one.
-func (p *Partition) found(key string) {
-	if d, ok := p.lost[digested(key)]; ok {
-		p.stale = append(p.stale, d.name)
-		delete(p.lost, digested(key))
-	}
-}
-
-func digested(key string) string { return fmt.Sprintf("%x", digest(key)) }
-
-// take looks at one record.
-func (p *Partition) take(r Record) error {
-	room, rest, _ := strings.Cut(r.Name, "/")
-	form, rest, _ := strings.Cut(rest, "/")
-	offset, of, _ := strings.Cut(rest, "-")
-	switch room + "/" {
-	case floors, states:
-	case findings:
-		p.Findings = append(p.Findings, r)
-		return nil
-	default:
-		return nil
-	}
-	next, err := strconv.ParseUint(offset, 10, 64)
-	switch {
-	case err != nil:
-		return errors.New("this is no name of a state")
-	case form != p.form:
-		p.Others++
-		o := p.other[form]
-		if o == nil {
-			o = &others{}
-			p.other[form] = o
-		}
-		o.names = append(o.names, r.Name)
-		if room+"/" == floors {
-			o.floor = max(o.floor, next)
-		}
-	case room+"/" == floors:
-		if p.Begun && next <= p.Next {
-			p.stale = append(p.stale, r.Name)
-			return nil
-		}
-		p.replace(&p.floor, r.Name)
-		p.Begun, p.Next, p.Notes = true, next, r.Value
-	default:
-		if err := p.state(r, next); err != nil {
-			if next >= p.lost[of].next {
-				p.lost[of] = damaged{r.Name, next}
-			}
-			return err
-		}
-	}
-	return nil
-}
-
-func (p *Partition) state(r Record, next uint64) error {
-	text, err := unpacker.DecodeAll(r.Value, nil)
-	if err != nil {
-		return err
+		return "", nil, err
 	}
 	n, size := binary.Uvarint(text)
 	if size <= 0 || n > uint64(len(text)-size) {
-		return errors.New("the state has no key")
+		return "", nil, errors.New("the state has no key")
 	}
-	key := string(text[size : size+int(n)])
-	if before, ok := p.States[key]; ok && next <= before.Next {
-		p.stale = append(p.stale, r.Name)
-		return nil
-	}
-	p.States[key] = State{key, next, text[size+int(n):]}
-	p.rename(key, r.Name)
-	return nil
-}
-
-func (p *Partition) rename(key, name string) {
-	was := p.names[key]
-	p.replace(&was, name)
-	p.names[key] = was
-}
-
-// replace puts a name in place of another, whose record then is stale.
-func (p *Partition) replace(was *string, name string) {
-	if *was != "" && *was != name {
-		p.stale = append(p.stale, *was)
-	}
-	*was = name
-}
-
-// Save keeps states, and then a floor: with them, the states of all keys are there up
-// to the offset next (exclusive). Notes are for whoever opens the partition there. An
-// error is one of the store; what was kept before can be gone on from all the same.
-func (p *Partition) Save(ctx context.Context, changed []State, next uint64, notes []byte) error {
-	var records []Record
-	for _, s := range changed {
-		text := binary.AppendUvarint(nil, uint64(len(s.Key)))
-		text = append(append(text, s.Key...), s.Frozen...)
-		name := fmt.Sprintf("%s%s/%020d-%x", states, p.form, s.Next, digest(s.Key))
-		records = append(records, Record{name, packer.EncodeAll(text, nil)})
-	}
-	if err := p.store.Put(ctx, p.number, records); err != nil {
-		return err
-	}
-	floor := Record{fmt.Sprintf("%s%s/%020d", floors, p.form, next), notes}
-	if err := p.store.Put(ctx, p.number, []Record{floor}); err != nil {
-		return err
-	}
-	for i, s := range changed {
-		p.rename(s.Key, records[i].Name)
-		p.found(s.Key)
-	}
-	p.replace(&p.floor, floor.Name)
-	stale := p.stale
-	p.stale = nil
-	return p.store.Remove(ctx, p.number, stale)
-}
-
-func digest(text string) []byte {
-	sum := sha256.Sum256([]byte(text))
-	return sum[:16]
-}
-
-// Told says whether a finding is kept already, having been told by whoever came to
-// it first. The name is that of [Finding].
-func (p *Partition) Told(ctx context.Context, name string) (bool, error) {
-	return p.store.Has(ctx, p.number, name)
-}
-
-// Tell keeps a finding.
-func (p *Partition) Tell(ctx context.Context, name string, finding []byte) error {
-	return p.store.Put(ctx, p.number, []Record{{name, finding}})
-}
-
-// Finding names a finding by the offset of its record, its rule, and whatever else
-// tells it from others there, such as the key.
-func Finding(offset uint64, rule, rest string) string {
-	return fmt.Sprintf("%s%020d-%s-%x", findings, offset, rule, digest(rest))
+	return string(text[size : size+int(n)]), text[size+int(n):], nil
 }

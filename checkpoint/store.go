@@ -2,26 +2,26 @@ package checkpoint
 
 import "context"
 
-// Record is one thing that is kept. Its name never stands for anything else.
+// Record is one saved value. A name is never reused for another value.
 type Record struct {
-	Name  string // of letters, digits and . _ - and /
+	Name  string // letters, digits and . _ - /
 	Value []byte
 }
 
-// Store keeps records by partition of the topic that is checked. Its methods may be
-// called for several partitions at a time.
+// Store holds records for each partition of the topic that is checked. It is safe for
+// concurrent use.
 type Store interface {
-	// All returns what is kept of a partition.
+	// All returns the records of a partition.
 	All(ctx context.Context, partition int) ([]Record, error)
 
-	// Put keeps records. When it returns without an error, all are kept, also if
-	// power fails; while it runs, any of them may be.
+	// Put saves records. Once it returns nil, they survive a power failure. Until then,
+	// any subset of them may be saved.
 	Put(ctx context.Context, partition int, records []Record) error
 
-	// Has says whether a record of that name was kept by now, by whomever.
+	// Has reports whether any process has saved a record with that name.
 	Has(ctx context.Context, partition int, name string) (bool, error)
 
-	// Remove forgets records; that one is not there is no error.
+	// Remove deletes records. A record that does not exist is not an error.
 	Remove(ctx context.Context, partition int, names []string) error
 
 	Close() error

@@ -143,8 +143,14 @@ func (s *Source) Packed() bool { return s.packed || isGoTest(s.first()) }
 // Name returns the name for reports.
 func (s *Source) Name() string { return s.name }
 
-// GoOn has the next line numbered as if so many had been delivered.
-func (s *Source) GoOn(lines uint64) { s.line = lines }
+// Continue reads the rest of a plain text, of which so many lines were read before. Unlike
+// [NewReader], it does not wait for the first bytes.
+func Continue(r io.Reader, name string, lines uint64) *Source {
+	s := &Source{name: name, size: -1, raw: &counter{r: r}, buf: make([]byte, chunk), line: lines}
+	s.r = s.raw
+	s.gaps, _ = r.(Gapped)
+	return s
+}
 
 // Lines returns how many lines were delivered.
 func (s *Source) Lines() uint64 { return s.line }

@@ -24,13 +24,24 @@ type Stamps struct {
 	days int64
 }
 
-// form is a way to write a time. It returns false if there is none at line[at:].
-type form func(s *Stamps, line []byte, at int) (Stamp, bool)
+// form is a way to write a time. It is a number and not a function, so that it can be saved with a state.
+type form uint8
+
+const (
+	noForm form = iota
+	datedForm
+	epochForm
+	syslogForm
+	klogForm
+)
+
+// readers return false if line[at:] does not begin with a time in their form.
+var readers = [...]func(s *Stamps, line []byte, at int) (Stamp, bool){datedForm: dated, epochForm: epoch, syslogForm: syslog, klogForm: klog}
 
 // Read finds the stamp of a line.
 func (s *Stamps) Read(line []byte) (Stamp, bool) {
-	if s.form != nil && s.at < len(line) && (s.at == 0 || line[s.at-1] == s.before) {
-		if stamp, ok := s.form(s, line, s.at); ok {
+	if s.form != noForm && s.at < len(line) && (s.at == 0 || line[s.at-1] == s.before) {
+		if stamp, ok := readers[s.form](s, line, s.at); ok {
 			return stamp, true
 		}
 	}
@@ -57,18 +68,18 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 			for at < len(line) && (line[at] == ' ' || line[at] == '"') {
 				at++
 			}
-			if stamp, ok := s.try(line, at, dated, epoch); ok {
+			if stamp, ok := s.try(line, at, datedForm, epochForm); ok {
 				return stamp, true
 			}
 		}
 	}
-	if stamp, ok := s.try(line, 0, syslog, klog); ok {
+	if stamp, ok := s.try(line, 0, syslogForm, klogForm); ok {
 		return stamp, true
 	}
 	head := line[:min(len(line), searched)]
 	for at := 4; at < len(head); at++ {
 		if c := head[at]; (c == '-' || c == '/') && (at == 4 || !digit(head[at-5])) {
-			if stamp, ok := s.try(line, at-4, dated); ok {
+			if stamp, ok := s.try(line, at-4, datedForm); ok {
 				return stamp, true
 			}
 		}
@@ -79,7 +90,7 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 // try reads a stamp at a place in one of several forms and remembers which it was.
 func (s *Stamps) try(line []byte, at int, forms ...form) (Stamp, bool) {
 	for _, f := range forms {
-		if stamp, ok := f(s, line, at); ok {
+		if stamp, ok := readers[f](s, line, at); ok {
 			s.at, s.form = at, f
 			if at > 0 {
 				s.before = line[at-1]

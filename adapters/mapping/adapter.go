@@ -14,7 +14,7 @@ import (
 // Adapter makes an adapter of a mapping.
 func (m *Mapping) Adapter() *adapters.Adapter {
 	return &adapters.Adapter{
-		Name: m.Name, Title: m.Title, Doc: m.about(), Shows: m.shows, Sniff: m.sniff,
+		Name: m.Name, Title: m.Title, Doc: m.about(), Shows: m.shows, Sniff: m.sniff, Tables: m,
 		New: func(groups *spec.Groups) adapters.Decoder {
 			return &decoder{mapping: m, groups: groups, memories: make(map[memoryKey]*memory)}
 		},

@@ -1,16 +1,12 @@
-// Package freeze turns the whole state of a computation into bytes, and makes the
-// same state of them in another process of the same build.
+// Package freeze turns the whole state of a computation into bytes, and restores it in
+// another process.
 //
-// What a checker knows of a trace is spread over unexported fields of a dozen
-// packages, with pointers into slices, tables that share an array, and maps that
-// are keyed by rules. Writing each of them by hand, and keeping that right, would
-// cost more than the checker. So this package copies memory as the types describe
-// it: every object that can be reached from a value, with what it shares. What is
-// not state but program stays out: functions and package variables, such as the
-// table of rules, are [Statics] that have a name and are found by it again.
+// A checker's state is spread over unexported fields of a dozen packages, with pointers into
+// slices, tables that share an array, and maps keyed by rules. Hand-written encoders would be
+// larger than the checker, and could forget a field. So this package copies memory as the types
+// describe it: every object that a value can reach, with shared objects staying shared.
+// Functions and package variables are not state. They are [Statics], and are found again by name.
 //
-// The bytes fit one build and no other. [Plan.Fingerprint] says whether they do:
-// it is a digest of every type that the plan can meet.
-//
-// It is the one place of the project that needs package unsafe.
+// [Plan.Layout] describes the types of a build. Given that, a later build can read the same
+// bytes even if its structs have gained fields or changed their order: see [Plan.Upgrader].
 package freeze

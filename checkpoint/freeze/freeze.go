@@ -181,7 +181,11 @@ func (f *freezer) merge() {
 		}
 	}
 	slices.SortFunc(f.objects, func(a, b object) int {
-		return cmp.Or(cmp.Compare(uintptr(a.at), uintptr(b.at)), -cmp.Compare(a.end(), b.end()), cmp.Compare(a.number, b.number))
+		if order := cmp.Or(cmp.Compare(uintptr(a.at), uintptr(b.at)), -cmp.Compare(a.end(), b.end())); order != 0 {
+			return order
+		}
+		// A struct comes before its only field, because a later build may give it a second one.
+		return cmp.Or(-cmp.Compare(a.depth(), b.depth()), cmp.Compare(a.number, b.number))
 	})
 	kept := f.objects[:0]
 	for _, o := range f.objects {

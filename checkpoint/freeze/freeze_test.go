@@ -162,15 +162,6 @@ func TestNotState(t *testing.T) {
 	require.ErrorContains(t, err, "chan int is no state")
 }
 
-func TestFingerprint(t *testing.T) {
-	one, err := NewPlan(&struct{ a, b int }{}, nil, nil)
-	require.NoError(t, err)
-	other, err := NewPlan(&struct{ b, a int }{}, nil, nil)
-	require.NoError(t, err)
-	require.NotEqual(t, one.Fingerprint, other.Fingerprint)
-	require.Equal(t, plan(t).Fingerprint, plan(t).Fingerprint)
-}
-
 // FuzzThaw: bytes that nobody froze are an error or a state, whatever they are. The
 // checksum is made to fit, so that what is behind it is reached.
 func FuzzThaw(f *testing.F) {

@@ -1,11 +1,8 @@
 package freeze
 
 import (
-	"crypto/sha256"
 	"fmt"
-	"io"
 	"reflect"
-	"runtime"
 	"time"
 	"unsafe"
 )
@@ -21,9 +18,6 @@ type Plan struct {
 	byType  map[reflect.Type]*shape
 	statics []static // by number
 	byPtr   map[unsafe.Pointer]int
-
-	// Fingerprint differs between builds whose frozen states differ in form.
-	Fingerprint [32]byte
 }
 
 // static is one of the [Statics].
@@ -44,11 +38,27 @@ type shape struct {
 	elem   *shape // of a pointer, slice, array or map
 	key    *shape // of a map
 	moment bool   // time.Time
+
+	// These matter when a state of another build is read, see [Plan.Upgrader].
+	savedSize uintptr // the size in that build
+	moved     bool    // its parts were at other offsets there
 }
 
 type field struct {
-	at uintptr
+	name        string
+	at, savedAt uintptr // the offset in this build, and in the one that wrote the state
 	*shape
+}
+
+// depth is how many structs and arrays are nested in a type.
+func (s *shape) depth() (n int) {
+	if s.kind == reflect.Array {
+		return 1 + s.elem.depth()
+	}
+	for _, f := range s.fields {
+		n = max(n, 1+f.depth())
+	}
+	return n
 }
 
 var moment = reflect.TypeFor[time.Time]()
@@ -68,31 +78,14 @@ func NewPlan(v any, kinds []any, statics Statics) (*Plan, error) {
 		}
 	}
 	p.name(statics)
-	h := sha256.New()
-	fmt.Fprintln(h, runtime.Version(), runtime.GOARCH)
-	for _, s := range p.shapes {
-		s.describe(h)
-	}
-	for _, s := range p.statics {
-		fmt.Fprintln(h, s.name)
-	}
-	h.Sum(p.Fingerprint[:0])
 	return p, nil
-}
-
-// describe writes everything of a type that its frozen form depends on.
-func (s *shape) describe(w io.Writer) {
-	fmt.Fprintln(w, s.number, s.typ.PkgPath(), s.typ, s.size)
-	for i, f := range s.fields {
-		fmt.Fprintln(w, s.typ.Field(i).Name, f.at, f.number)
-	}
 }
 
 func (p *Plan) shape(t reflect.Type) (*shape, error) {
 	if s := p.byType[t]; s != nil {
 		return s, nil
 	}
-	s := &shape{typ: t, kind: t.Kind(), number: len(p.shapes), size: t.Size(), moment: t == moment}
+	s := &shape{typ: t, kind: t.Kind(), number: len(p.shapes), size: t.Size(), savedSize: t.Size(), moment: t == moment}
 	p.byType[t] = s
 	p.shapes = append(p.shapes, s)
 	var err error
@@ -132,7 +125,7 @@ func (p *Plan) structure(s *shape) error {
 		if err != nil {
 			return err
 		}
-		s.fields = append(s.fields, field{f.Offset, of})
+		s.fields = append(s.fields, field{f.Name, f.Offset, f.Offset, of})
 		s.plain = s.plain && of.plain
 	}
 	return nil

@@ -11,20 +11,24 @@ import (
 )
 
 // errDamaged is what Thaw says of bytes that Freeze has not written.
-var errDamaged = errors.New("freeze: these bytes are no state of this plan")
+var errDamaged = errors.New("freeze: the state is damaged")
 
 // thawer is one call of [Plan.Thaw].
 type thawer struct {
 	*Plan
 	in      []byte
 	objects []object
-	maps    []reflect.Value
-	sizes   []int // of the maps
+	maps    []thawedMap
 }
 
-// Thaw makes the state that was frozen with the same plan, and returns a pointer to
-// it. The bytes must be those that Freeze wrote, by a plan of the same
-// [Plan.Fingerprint]. Bytes that were damaged since are an error.
+type thawedMap struct {
+	reflect.Value
+	shape   *shape
+	entries int
+}
+
+// Thaw restores a state that a plan with the same [Plan.Layout] has frozen, and returns a
+// pointer to it. Damaged bytes are an error.
 func (p *Plan) Thaw(in []byte) (v any, err error) {
 	body := in[:max(len(in)-4, 0)]
 	if len(in) < 4 || crc32.Checksum(body, castagnoli) != binary.LittleEndian.Uint32(in[len(body):]) {
@@ -41,13 +45,30 @@ func (p *Plan) Thaw(in []byte) (v any, err error) {
 	}()
 	t.make()
 	number, offset := t.number(), t.number()
-	root := t.within(number, offset, p.root.size)
+	root := t.within(number, offset, p.root, 1)
 	for i := range t.objects {
 		t.contents(t.objects[i].shape, t.objects[i].at, t.objects[i].used)
 	}
 	t.fill()
 	t.sound(len(t.in) == 0)
 	return reflect.NewAt(p.root.typ, root).Interface(), nil
+}
+
+// Size estimates how many bytes of memory a state takes when it is thawed. Call it only with
+// bytes that Freeze has returned or Thaw has accepted.
+func (p *Plan) Size(frozen []byte) int {
+	const smallestMap, slack = 8, 2 // slots; a map is about half full
+	t := &thawer{Plan: p, in: frozen}
+	total := len(frozen) // an upper bound for the strings
+	for range t.number() {
+		s, count, _ := t.shapeOf(t.number()), t.number(), t.number()
+		total += count * int(s.size)
+	}
+	for range t.number() {
+		s, entries := t.shapeOf(t.number()), t.number()
+		total += max(smallestMap, slack*entries) * int(s.key.size+s.elem.size)
+	}
+	return total
 }
 
 func (t *thawer) sound(is bool) {
@@ -93,23 +114,41 @@ func (t *thawer) make() {
 	for range t.number() {
 		s, size := t.shapeOf(t.number()), t.number()
 		t.sound(s.kind == reflect.Map && size <= len(t.in))
-		t.maps = append(t.maps, reflect.MakeMapWithSize(s.typ, size))
-		t.sizes = append(t.sizes, size)
+		t.maps = append(t.maps, thawedMap{reflect.MakeMapWithSize(s.typ, size), s, size})
 	}
 }
 
-// within returns an address in an object from which on a number of bytes are part of it.
-func (t *thawer) within(number, offset int, size uintptr) unsafe.Pointer {
+// within returns the address of count targets in an object.
+func (t *thawer) within(number, offset int, target *shape, count int) unsafe.Pointer {
 	t.sound(number < len(t.objects))
 	o := &t.objects[number]
-	t.sound(uintptr(offset)+size <= uintptr(o.count)*o.size)
-	return unsafe.Add(o.at, offset)
+	at, ok := o.relocate(uintptr(offset), target)
+	t.sound(ok && at+uintptr(count)*target.size <= uintptr(o.count)*o.size)
+	return unsafe.Add(o.at, at)
+}
+
+// spread copies n values without pointers from their saved bytes to where their fields are now.
+func (t *thawer) spread(s *shape, at unsafe.Pointer, n int, saved []byte) {
+	t.sound(uintptr(n)*s.savedSize <= uintptr(len(saved)))
+	if !s.moved {
+		copy(unsafe.Slice((*byte)(at), uintptr(n)*s.size), saved)
+		return
+	}
+	for i := range uintptr(n) {
+		to, from := unsafe.Add(at, i*s.size), saved[i*s.savedSize:]
+		if s.kind == reflect.Array {
+			t.spread(s.elem, to, s.typ.Len(), from)
+		}
+		for _, f := range s.fields {
+			t.sound(f.savedAt <= uintptr(len(from)))
+			t.spread(f.shape, unsafe.Add(to, f.at), 1, from[f.savedAt:])
+		}
+	}
 }
 
 func (t *thawer) contents(s *shape, at unsafe.Pointer, n int) {
 	if s.plain {
-		size := n * int(s.size)
-		copy(unsafe.Slice((*byte)(at), size), t.bytes(size))
+		t.spread(s, at, n, t.bytes(n*int(s.savedSize)))
 		return
 	}
 	for i := range n {
@@ -119,9 +158,9 @@ func (t *thawer) contents(s *shape, at unsafe.Pointer, n int) {
 
 // fill fills the maps, when all that their keys lead to is there.
 func (t *thawer) fill() {
-	for i, m := range t.maps {
-		s := t.byType[m.Type()]
-		for range t.sizes[i] {
+	for _, m := range t.maps {
+		s := m.shape
+		for range m.entries {
 			key, value := reflect.New(s.key.typ), reflect.New(s.elem.typ)
 			t.value(s.key, key.UnsafePointer())
 			t.value(s.elem, value.UnsafePointer())
@@ -155,7 +194,7 @@ func (t *thawer) value(s *shape, at unsafe.Pointer) {
 	case reflect.Map:
 		if n := t.number(); n > 0 {
 			t.sound(n <= len(t.maps) && t.maps[n-1].Type() == s.typ)
-			reflect.NewAt(s.typ, at).Elem().Set(t.maps[n-1])
+			reflect.NewAt(s.typ, at).Elem().Set(t.maps[n-1].Value)
 		}
 	case reflect.Interface:
 		t.held(s, at)
@@ -177,7 +216,7 @@ func (t *thawer) address(s *shape) unsafe.Pointer {
 		return reflect.New(s.elem.typ).UnsafePointer()
 	default:
 		t.sound(s.kind == reflect.Pointer)
-		return t.within(n-inObject, t.number(), s.elem.size)
+		return t.within(n-inObject, t.number(), s.elem, 1)
 	}
 }
 
@@ -198,7 +237,7 @@ func (t *thawer) slice(s *shape, h *slice) {
 		return
 	}
 	t.sound(where >= inObject && s.elem.size > 0 && uintptr(capacity) <= (1<<48)/s.elem.size)
-	*h = slice{t.within(where-inObject, offset, uintptr(capacity)*s.elem.size), length, capacity}
+	*h = slice{t.within(where-inObject, offset, s.elem, capacity), length, capacity}
 }
 
 func (t *thawer) held(s *shape, at unsafe.Pointer) {

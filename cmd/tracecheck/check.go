@@ -33,6 +33,7 @@ type checkFlags struct {
 	nodes         []string // NAME=FILE
 	groups        []string // that are checked; empty is all
 	state         string   // the folder in which the states of followed files are kept; empty if they are not
+	memory        byteSize // the budget of a consumer group member
 	metrics       string   // the address at which they are served; empty is nowhere
 	spec, config  string   // a specification in TLA+, in place of Raft's, and TLC's configuration of it
 
@@ -43,7 +44,7 @@ type checkFlags struct {
 }
 
 func newCheck(in *interrupt) *cobra.Command {
-	f := checkFlags{interrupt: in}
+	f := checkFlags{interrupt: in, memory: 1 << 30}
 	c := &cobra.Command{
 		Use:   "check FILE…",
 		Short: "Check logs, and explain the first line that the specification does not allow",
@@ -69,7 +70,8 @@ func newCheck(in *interrupt) *cobra.Command {
 	fl.BoolVar(&f.complete, "complete", false, "declare the traces complete: no line is missing, so no missing line can explain a finding")
 	fl.StringArrayVar(&f.nodes, "node", nil, "NAME=FILE: the file is the log of this server, and all files are of one cluster; may repeat")
 	fl.BoolVar(&f.follow, "follow", false, "go on at the end of files that are being written, also when they are rotated, until interrupted")
-	fl.StringVar(&f.state, "state", "", "with --follow: keep in this folder what is known of each file, and go on there when started again")
+	fl.StringVar(&f.state, "state", "", "with --follow: save progress in this folder, and continue from there after a restart")
+	fl.Var(&f.memory, "memory", "in a consumer group: stay within this much memory, by moving idle keys to a temporary file")
 	fl.StringArrayVar(&f.groups, "group", nil, "check only this Raft group (region, range, queue) of the traces, by its name in reports; may repeat")
 	fl.StringVar(&f.reader.groupKey, "group-key", "", groupKeyUsage)
 	fl.StringVar(&f.metrics, "metrics", "", "serve Prometheus metrics at ADDR/metrics while checking: :9464 for this machine only, 0.0.0.0:9464 for all")
@@ -107,6 +109,9 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 		return err
 	} else if u != nil {
 		return f.asMember(c, u)
+	}
+	if c.Flags().Changed("memory") {
+		return exit{2, errors.New("--memory needs a consumer group: kafka://…?group=NAME")}
 	}
 	args, remove, err := live(f.interrupt, args)
 	defer remove()
@@ -311,7 +316,7 @@ func (r *checkRun) trace(j *check.Job, number int) error {
 // to be read again; then nothing was reported.
 func (r *checkRun) read(j *check.Job, number int, given *check.Choice, once bool) (undecided bool, err error) {
 	if r.state != "" {
-		return false, r.goOn(j, number)
+		return false, r.resume(j, number)
 	}
 	t, live, err := r.open(j, number, given)
 	if err != nil {
@@ -353,12 +358,10 @@ func (r *checkRun) examine(t *check.Trace, d *check.Driver, live *pipe, number i
 			if !seen.news(f, time.Now()) {
 				return nil
 			}
-			if live != nil && live.kept != nil {
-				if told, err := live.kept.told(d.Report, f); told || err != nil {
-					return err
-				}
-			}
 			bar.clear()
+			if live != nil && live.kept != nil { // line numbers restart with a new state, so the text counts too
+				return reportOnce(live.kept.store, string(f.Line), d.Report, f, r.outs.found)
+			}
 			return r.outs.found(d.Report, f)
 		}
 	}

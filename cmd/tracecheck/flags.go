@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/dustin/go-humanize"
 )
 
 var (
@@ -46,6 +48,8 @@ func (f *checkFlags) valid() error {
 		return exit{2, fmt.Errorf("unknown value %q for --fail-on, which takes loss or committed-loss%s", f.failOn, suggest(f.failOn, losses))}
 	case !slices.Contains(colors, f.color):
 		return exit{2, fmt.Errorf("unknown value %q for --color, which takes auto, always or never%s", f.color, suggest(f.color, colors))}
+	case f.state != "" && f.spec != "":
+		return exit{2, errors.New("--state cannot save a check against --spec; leave out --state")}
 	case f.max < 0:
 		return exit{2, errors.New("--max-violations must not be negative")}
 	case f.context < 0:
@@ -78,4 +82,21 @@ func (f *checkFlags) named(paths []string) (map[string]string, error) {
 		return nil, exit{2, errors.New("--node names a file of a cluster; it does not go with --separate or standard input")}
 	}
 	return named, nil
+}
+
+// byteSize is a flag such as 512MiB or 2GB.
+type byteSize int64
+
+// leastMemory is what the program and its Kafka client need without any key.
+const leastMemory = 64e6
+
+func (b *byteSize) Type() string   { return "size" }
+func (b *byteSize) String() string { return strings.ReplaceAll(humanize.IBytes(uint64(*b)), " ", "") }
+
+func (b *byteSize) Set(text string) error {
+	n, err := humanize.ParseBytes(text)
+	if *b = byteSize(n); err != nil || *b < leastMemory {
+		return errors.New("give a size of at least 64MB, such as 512MiB or 2GB")
+	}
+	return nil
 }

@@ -116,26 +116,19 @@ func (r *checkRun) tail(path string, from ingest.Spot, number int) (*pipe, error
 	return live, nil
 }
 
-// goOn follows a file from where the one who followed it before was, if --state has kept that.
-func (r *checkRun) goOn(j *check.Job, number int) error {
+// resume follows a file from where --state says that the last run stopped.
+func (r *checkRun) resume(j *check.Job, number int) error {
 	kept, err := r.kept(j.Path)
 	if err != nil {
-		return r.unread(j.Path, number, err)
+		return r.unread(j.Path, number, fmt.Errorf("--state: %w", err))
 	}
-	live, err := r.tail(j.Path, kept.from, number)
+	live, d, err := kept.open(number)
 	if err != nil {
+		defer kept.countStored(check.Unread(j.Path, err))
 		return r.unread(j.Path, number, err)
 	}
-	t, d, err := kept.resume(live, j.Path)
-	if err == nil && d == nil {
-		if t, err = check.OpenReader(live, j.Path, j.Path, r.given); err == nil {
-			d = r.driver(t, false, true)
-		}
+	if _, err = r.examine(kept.trace, d, live, number, false); err == nil {
+		kept.countStored(d.Report)
 	}
-	if err != nil {
-		return r.unread(j.Path, number, err)
-	}
-	kept.trace, kept.tail, live.kept = t, live.tail, kept
-	_, err = r.examine(t, d, live, number, false)
 	return err
 }

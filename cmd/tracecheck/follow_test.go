@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check"
 )
 
 // running is what a program that is running has written.
@@ -193,4 +195,19 @@ func TestGroups(t *testing.T) {
 	require.Contains(t, errs, "2 ignored: of a group that is not asked for")
 	_, errs, code = tracecheck(t, "check", "--group", "c", path)
 	require.Equal(t, 4, code, errs)
+}
+
+// TestLastLineTime: a line moves the time of the last line, also if the numbers are only updated later.
+func TestLastLineTime(t *testing.T) {
+	d := check.NewKeyed(&check.Choice{Adapter: check.Adapters[0]}, "", check.Options{})
+	var m measured
+	look := func() time.Time {
+		m.asked.Store(true)
+		m.look(d.Driver)
+		return m.now.Load().read
+	}
+	m.show(&measures{})
+	require.Zero(t, look())
+	d.Report.Lines.Checked++
+	require.NotZero(t, look())
 }

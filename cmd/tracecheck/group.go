@@ -1,13 +1,11 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -16,7 +14,6 @@ import (
 	"github.com/segmentio/kafka-go"
 	"github.com/spf13/cobra"
 
-	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
 	"github.com/tracecheck/tracecheck/checkpoint/freeze"
 	"github.com/tracecheck/tracecheck/ingest/topic"
@@ -32,8 +29,10 @@ type groupRun struct {
 	url   *topicURL
 	store checkpoint.Store
 
-	states *freeze.Plan
-	form   [32]byte // of the states: what build and what mapping they are of
+	states  *freeze.Plan
+	form    checkpoint.Form
+	version string     // of this build
+	loading sync.Mutex // one partition loads at a time, because that holds all its compressed states
 
 	ctx    context.Context // of the whole run
 	cancel context.CancelFunc
@@ -92,10 +91,13 @@ func (r *checkRun) group(u *topicURL) error {
 		return exit{3, fmt.Errorf("%s: %w", u.base, err)}
 	}
 	defer store.Close()
-	g := &groupRun{checkRun: r, url: u, store: store, ctx: ctx, cancel: cancel, shares: make(map[int]*share)}
-	if err := g.prepare(); err != nil {
-		return err
+	g := &groupRun{checkRun: r, url: u, store: store, version: version(), ctx: ctx, cancel: cancel, shares: make(map[int]*share)}
+	defer g.release()
+	if g.states, g.form, err = r.stateForm(); err != nil {
+		return exit{2, err}
 	}
+	// The code of the program takes memory too, which Go's limit does not count. A lower GOMEMLIMIT stays.
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), int64(r.memory)-codeSize)))
 	members, err := kafka.NewConsumerGroup(kafka.ConsumerGroupConfig{
 		ID: u.group, Brokers: u.client.Brokers, Topics: []string{u.client.Topic},
 		Dialer:         &kafka.Dialer{ClientID: "tracecheck", Timeout: dialPatience, DualStack: true, TLS: u.client.TLS, SASLMechanism: u.client.SASL},
@@ -117,23 +119,12 @@ func (r *checkRun) group(u *topicURL) error {
 	return g.finish()
 }
 
-// prepare finds how states are written.
-func (g *groupRun) prepare() (err error) {
-	g.states = states()
-	if g.reader.mapping == "" && g.reader.groupKey == "" {
-		g.form = g.states.Fingerprint
-		return nil
-	}
-	g.states = statesOf(append(slices.Clone(check.Adapters), g.given.Adapter))
-	text := []byte(g.reader.groupKey)
-	if g.reader.mapping != "" {
-		text, err = os.ReadFile(g.reader.mapping)
-	}
-	g.form = sha256.Sum256(append(g.states.Fingerprint[:], text...))
-	return err
-}
-
-const dialPatience = 10 * time.Second
+const (
+	dialPatience = 10 * time.Second
+	codeSize     = 24 << 20
+	// Active keys get one part in activeShare of --memory. The rest is for garbage, fetched records and the index of idle keys.
+	activeShare = 3
+)
 
 // generations takes part in the group until the run ends.
 func (g *groupRun) generations(members *kafka.ConsumerGroup) {
@@ -167,7 +158,8 @@ func (g *groupRun) generation(gen *kafka.Generation) {
 	}
 	slices.Sort(mine)
 	g.mu.Lock()
-	g.shares, g.left = make(map[int]*share), make(map[int]bool)
+	g.release()
+	g.left = make(map[int]bool)
 	for _, number := range mine {
 		g.left[number] = true
 	}
@@ -186,7 +178,7 @@ func (g *groupRun) generation(gen *kafka.Generation) {
 					g.cancel()
 				}
 			}()
-			if err := g.hold(ctx, gen, number); err != nil {
+			if err := g.hold(ctx, gen, number, int(g.memory)/activeShare/len(mine)); err != nil {
 				g.fail(fmt.Errorf("partition %d: %w", number, err))
 			}
 		})
@@ -223,18 +215,15 @@ func (g *groupRun) fail(err error) {
 }
 
 // hold checks a partition for as long as this member has it.
-func (g *groupRun) hold(ctx context.Context, gen *kafka.Generation, number int) error {
+func (g *groupRun) hold(ctx context.Context, gen *kafka.Generation, number, budget int) error {
 	ctx, cancel := merged(ctx, g.ctx)
 	defer cancel()
-	s, err := g.takeUp(ctx, number)
+	s, err := g.takeUp(ctx, number, budget)
 	if err != nil {
 		if ctx.Err() != nil {
 			return nil
 		}
 		return err
-	}
-	if s.kept.Others > 0 && !s.kept.Begun {
-		g.say("partition %d: the states that are kept are of another version of tracecheck or of another mapping; checking begins again at the first record", number)
 	}
 	g.mu.Lock()
 	g.shares[number] = s
@@ -273,25 +262,28 @@ func (g *groupRun) end(number int) {
 	}
 }
 
-// tell writes a finding, and returns it as it is kept.
-func (g *groupRun) tell(r *report.Report, f *report.Finding) ([]byte, error) {
+// print writes a finding to the outputs, which all partitions share.
+func (g *groupRun) print(r *report.Report, f *report.Finding) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if err := g.outs.found(r, f); err != nil {
-		return nil, err
+	return g.outs.found(r, f)
+}
+
+// release forgets the partitions of a generation that has ended.
+func (g *groupRun) release() {
+	for _, s := range g.shares {
+		s.kept.Close()
 	}
-	var text bytes.Buffer
-	err := report.StreamFinding(&text, r, f)
-	return text.Bytes(), err
+	clear(g.shares)
 }
 
 // finish reports on the traces that this member has at the end, from their beginning.
 func (g *groupRun) finish() error {
-	t := tally{verdicts: make(map[replay.Verdict]int)}
+	t := tally{verdicts: make(map[replay.Verdict]int), before: storedViolations{}}
 	for _, number := range slices.Sorted(maps.Keys(g.shares)) {
 		s := g.shares[number]
 		t.partitions++
-		t.remember(s)
+		t.before.read(s.kept)
 		if s.kept.LostStates() > 0 {
 			g.code = report.Worse(g.code, 3)
 		}
@@ -301,22 +293,18 @@ func (g *groupRun) finish() error {
 				t.ignored, t.unrecognised = t.ignored-n, t.unrecognised+n
 			}
 		}
-		for _, k := range s.sorted() {
-			if err := k.Finish(); err != nil {
-				return err
-			}
-			k.Report.Strict = g.strict
-			if err := g.outs.end(k.Report); err != nil {
-				return err
-			}
-			g.reports = append(g.reports, k.Report)
-			t.add(k.Report)
+		err := s.each(func(k *keyed) error {
+			s.drop(k)
+			return g.finishKey(k, &t)
+		})
+		if err != nil {
+			return err
 		}
 	}
 	if len(t.before) > 0 {
 		g.code = report.Worse(g.code, 1)
 	}
-	if t.keys == 0 {
+	if t.keys == t.empty {
 		g.code = report.Worse(g.code, report.ExitCode(replay.Inconclusive))
 	}
 	if g.strict && t.unrecognised > 0 {
@@ -326,6 +314,23 @@ func (g *groupRun) finish() error {
 		return nil
 	}
 	return t.write(g.stderr, g.url)
+}
+
+// finishKey reports on one key. The report stays in memory only if an output needs it later.
+func (g *groupRun) finishKey(k *keyed, t *tally) error {
+	if err := k.Finish(); err != nil {
+		return err
+	}
+	r := k.Report
+	r.Strict, r.FailOn = g.strict, g.failOn
+	t.add(r)
+	if !r.Empty() || r.Strict {
+		g.code = report.Worse(g.code, r.ExitCode())
+	}
+	if !g.outs.streamed() {
+		g.reports = append(g.reports, r)
+	}
+	return g.outs.end(r)
 }
 
 // store opens where the states are kept.

@@ -1,102 +1,117 @@
 package main
 
 import (
-	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
+	"github.com/tracecheck/tracecheck/checkpoint/freeze"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
-	"github.com/tracecheck/tracecheck/spec"
 )
 
-// keptFile is what --state keeps of a file that is followed: what is known of its trace, where that was, and which findings
-// were printed. A watcher that is started again goes on there.
+// keptFile is what --state saves for a followed file: the state of its trace, the position in the
+// file, and the findings that were printed.
 type keptFile struct {
-	run   *checkRun
-	store *checkpoint.Partition
-	from  ingest.Spot // where to go on
+	run    *checkRun
+	path   string
+	folder string
+	store  *checkpoint.Partition
+	states *freeze.Plan
 
 	trace *check.Trace
 	tail  *ingest.Tail
-	at    int64 // of what the tail has delivered, up to the end of the last line that was checked
+	at    int64 // bytes from the tail, up to the end of the last checked line
 	saved time.Time
 }
 
-// keepEvery is how often the state of a followed file is kept.
-const keepEvery = 5 * time.Second
+const (
+	saveEvery = 5 * time.Second
+	fileKey   = "file" // a file is stored as a partition with this one key
+)
 
-// kept opens what is kept of a file.
+// kept opens the saved state of a file.
 func (r *checkRun) kept(path string) (*keptFile, error) {
 	full, err := filepath.Abs(path)
 	if err != nil {
 		return nil, err
 	}
-	sum := sha256.Sum256([]byte(full)) // files of the same name in several folders
-	folder, err := checkpoint.NewFolder(filepath.Join(r.state, fmt.Sprintf("%s-%x", filepath.Base(path), sum[:4])))
+	sum := sha256.Sum256([]byte(full)) // several folders may have a file of this name
+	k := &keptFile{run: r, path: path, folder: filepath.Join(r.state, fmt.Sprintf("%s-%x", filepath.Base(path), sum[:4])), saved: time.Now()}
+	folder, err := checkpoint.NewFolder(k.folder)
 	if err != nil {
 		return nil, err
 	}
-	form, err := r.form()
-	if err != nil {
+	var form checkpoint.Form
+	if k.states, form, err = r.stateForm(); err != nil {
 		return nil, err
 	}
-	k := &keptFile{run: r, saved: time.Now()}
-	if k.store, err = checkpoint.Open(r.interrupt.ctx, folder, 0, form); err != nil {
-		return nil, fmt.Errorf("--state: %w", err)
-	}
-	if len(k.store.Notes) > 0 {
-		err = json.Unmarshal(k.store.Notes, &k.from)
-	}
+	k.store, err = checkpoint.Open(r.interrupt.ctx, folder, 0, form)
 	return k, err
 }
 
-// form names what states can be gone on from: those of the same build that looked for the same.
-func (r *checkRun) form() (form [32]byte, err error) {
-	form = states().Fingerprint
-	var mapping []byte
-	if r.reader.mapping != "" {
-		if mapping, err = os.ReadFile(r.reader.mapping); err != nil {
-			return form, err
-		}
+// load returns the saved state, or nil if the check must start at the first line.
+func (k *keptFile) load() (state *check.State) {
+	was, err := k.store.Get(fileKey)
+	if was != nil && err == nil {
+		var thawed any
+		thawed, err = k.states.Thaw(was.Frozen)
+		state, _ = thawed.(*check.State)
 	}
-	return sha256.Sum256(fmt.Appendf(form[:], "%q %q %q %q %q %v %d", mapping, r.reader.adapter, r.reader.groupKey, []string(r.only), []string(r.skip), r.complete, r.max)), nil
+	if err != nil {
+		k.store.Lose(fileKey, err)
+	}
+	for _, err := range k.store.Damaged {
+		k.say("skipped in %s: %v", k.folder, err)
+	}
+	switch {
+	case state != nil:
+		if !k.run.quiet {
+			k.say("continuing at line %d", state.Report.Lines.Read+1)
+		}
+		return state
+	case k.store.Begun:
+		k.say("the saved state is damaged; starting again at line 1 of the current file")
+		k.run.code = report.Worse(k.run.code, 3)
+	case k.store.Unusable != nil:
+		k.say("%v; starting again at line 1 of the current file", k.store.Unusable)
+	}
+	k.store.Next = 0
+	return nil
 }
 
-// resume returns the check that goes on from what is kept; nil if there is nothing.
-func (k *keptFile) resume(live *pipe, path string) (*check.Trace, *check.Driver, error) {
-	was, ok := k.store.States[path]
-	k.store.States = nil
-	if !ok {
-		if k.store.Others > 0 {
-			report.Fprintf(k.run.stderr, "tracecheck: %s: the saved state is from another version of tracecheck or from other options; starting again at line 1\n", path)
-		}
-		return nil, nil, nil
+func (k *keptFile) say(format string, args ...any) {
+	report.Fprintf(k.run.stderr, "tracecheck: %s: %s\n", k.path, fmt.Sprintf(format, args...))
+}
+
+// open follows the file from its saved position, or else from its first line.
+func (k *keptFile) open(number int) (live *pipe, d *check.Driver, err error) {
+	r, state := k.run, k.load()
+	var from ingest.Spot
+	if state != nil {
+		from = state.Spot
 	}
-	thawed, err := states().Thaw(was.Frozen)
-	if err != nil {
+	if live, err = r.tail(k.path, from, number); err != nil {
 		return nil, nil, err
 	}
-	o := k.run.reported()
+	k.tail, live.kept = live.tail, k
+	if state == nil {
+		if k.trace, err = check.OpenReader(live, k.path, k.path, r.given); err != nil {
+			return nil, nil, err
+		}
+		return live, r.driver(k.trace, false, true), nil
+	}
+	o := r.reported()
 	o.Live = true
-	t, d, err := thawed.(*check.State).Resume(live, o)
-	if err != nil {
-		return nil, nil, err
-	}
-	d.Report.Version, d.Report.Strict, d.Report.FailOn = version(), k.run.strict, k.run.failOn
-	if !k.run.quiet {
-		report.Fprintf(k.run.stderr, "tracecheck: %s: going on at line %d\n", path, d.Report.Lines.Read+1)
-	}
-	return t, d, nil
+	state.Report.Version, state.Report.Strict, state.Report.FailOn = version(), r.strict, r.failOn
+	k.trace, d = state.Resume(live, o)
+	return live, d, nil
 }
 
-// watch has a driver keep its state now and then, and when it ends.
+// watch has a driver save its state regularly, and when it ends.
 func (k *keptFile) watch(d *check.Driver, live *pipe) {
 	seen, after, tick := d.Seen, d.After, live.tick
 	d.Seen = func(rec *ingest.Record) error {
@@ -107,12 +122,12 @@ func (k *keptFile) watch(d *check.Driver, live *pipe) {
 		if after != nil {
 			after()
 		}
-		if k.run.interrupt.asked.Load() || time.Since(k.saved) >= keepEvery {
+		if k.run.interrupt.asked.Load() || time.Since(k.saved) >= saveEvery {
 			k.save(d)
 		}
 	}
 	live.tick = func() error {
-		if time.Since(k.saved) >= keepEvery {
+		if time.Since(k.saved) >= saveEvery {
 			k.save(d)
 		}
 		if tick != nil {
@@ -122,43 +137,34 @@ func (k *keptFile) watch(d *check.Driver, live *pipe) {
 	}
 }
 
-// save keeps the present state. A trace that is in the middle of something which is no state is kept the next time.
+// save saves the state. If the trace cannot be frozen at this line, the next call tries again.
 func (k *keptFile) save(d *check.Driver) {
 	k.saved = time.Now()
 	lines := d.Report.Lines.Read
 	if lines == k.store.Next {
 		return
 	}
-	frozen, err := states().Freeze(nil, d.StateOf())
+	state := d.StateOf()
+	state.Spot = k.tail.Where(k.at)
+	frozen, err := k.states.Freeze(nil, state)
 	if err != nil {
 		return
 	}
-	notes, err := json.Marshal(k.tail.Where(k.at))
-	if err == nil {
-		ctx, cancel := context.WithTimeout(context.Background(), saving)
-		defer cancel()
-		err = k.store.Save(ctx, []checkpoint.State{{Key: d.Report.Trace, Next: lines, Frozen: frozen}}, lines, notes)
-	}
-	if err != nil {
+	k.store.Put(checkpoint.State{Key: fileKey, Next: lines, Frozen: frozen})
+	if err := k.store.Save(lines, nil); err != nil {
 		k.run.complain(fmt.Errorf("--state: %w", err))
 		return
 	}
 	k.store.Next = lines
 }
 
-// told reports whether a finding was printed before the state was lost that knew of it, and keeps that it is printed now.
-func (k *keptFile) told(r *report.Report, f *report.Finding) (bool, error) {
-	what := ""
-	if f.Server != spec.Nil {
-		g := r.Groups.List[f.Group]
-		what = fmt.Sprintf("%q %q", g.Name, g.NameOf(f.Server))
+// countStored makes the violations of earlier runs count, if the finished report lacks them.
+func (k *keptFile) countStored(r *report.Report) {
+	stored := storedViolations{}
+	stored.read(k.store)
+	stored.dropKnown(r)
+	if len(stored) > 0 && r.ExitCode() != 1 {
+		k.say("violation: an earlier run found one in lines that this summary does not cover. See the findings in %s, and delete that folder to forget them", k.folder)
+		k.run.code = report.Worse(k.run.code, 1)
 	}
-	name := checkpoint.Finding(f.Pos.Line, f.Rule.ID, what)
-	ctx, cancel := context.WithTimeout(context.Background(), saving)
-	defer cancel()
-	told, err := k.store.Told(ctx, name)
-	if told || err != nil {
-		return told, err
-	}
-	return false, k.store.Tell(ctx, name, []byte("{}"))
 }

@@ -133,12 +133,12 @@ func (ms *metrics) serve(address string) (string, error) {
 // watch has a driver look at its trace after each line, and while it waits for one.
 func (ms *metrics) watch(number int, d *check.Driver, live *pipe) {
 	m := ms.trace(number)
-	d.After = func() { m.look(d, true) }
+	d.After = func() { m.look(d) }
 	if live == nil {
 		return
 	}
 	live.tick = func() error {
-		m.look(d, false)
+		m.look(d)
 		return nil
 	}
 }
@@ -146,17 +146,17 @@ func (ms *metrics) watch(number int, d *check.Driver, live *pipe) {
 func (ms *metrics) close() error { return ms.server.Close() }
 
 // look makes new numbers if the last are old or somebody asks. It is called by the one who checks the trace.
-func (m *measured) look(d *check.Driver, line bool) {
+func (m *measured) look(d *check.Driver) {
 	now := time.Now()
 	if !m.asked.Load() && now.Sub(m.last) < measuredEvery {
 		return
 	}
 	m.last = now
 	next := &measures{trace: report.Plain(d.Report.Trace), read: now}
-	if was := m.now.Load(); was != nil && !line {
+	next.add(d, "")
+	if was := m.now.Load(); was != nil && was.lines() == next.lines() {
 		next.read = was.read
 	}
-	next.add(d, "")
 	m.show(next)
 }
 
@@ -170,24 +170,32 @@ func (m *measured) show(next *measures) {
 	}
 }
 
-// add adds the numbers of one trace. Its groups are told by its name from those of the others; empty if it is the only one.
+// tally adds the counters of one trace (sign +1), or takes them out again (-1). Its servers count as not shown.
+func (ms *measures) tally(d *check.Driver, sign int) {
+	l, by := &d.Report.Lines, uint64(sign)
+	ms.checked += by * l.Checked
+	ms.ignored += by * l.Ignored
+	ms.unrecognised += by * l.Unrecognised
+	ms.damaged += by * l.Damaged
+	ms.groups += sign * d.Checker.Groups()
+	d.Checker.Broken(func(r *spec.Rule, sure, open uint64) { ms.broken = count(ms.broken, r, by*sure, by*open) })
+	d.Checker.Standings(func(*spec.Group, spec.ID, spec.State) { ms.left += sign })
+}
+
+func (ms *measures) lines() uint64 { return ms.checked + ms.ignored + ms.unrecognised + ms.damaged }
+
+// add adds one trace and shows its servers. Name goes before the names of its groups; it is empty for a single trace.
 func (ms *measures) add(d *check.Driver, name string) {
-	l := &d.Report.Lines
-	ms.checked += l.Checked
-	ms.ignored += l.Ignored
-	ms.unrecognised += l.Unrecognised
-	ms.damaged += l.Damaged
-	ms.groups += d.Checker.Groups()
-	d.Checker.Broken(func(r *spec.Rule, sure, open uint64) { ms.broken = count(ms.broken, r, sure, open) })
+	ms.tally(d, +1)
 	d.Checker.Standings(func(g *spec.Group, id spec.ID, s spec.State) {
 		group := cmp.Or(name, g.Name)
 		if name != "" && g.Name != "" {
 			group = name + "/" + g.Name
 		}
 		if len(ms.servers) == shownServers {
-			ms.left++
 			return
 		}
+		ms.left--
 		ms.servers = append(ms.servers, serverNow{report.Plain(group), report.Plain(g.NameOf(id)), s})
 	})
 }

@@ -172,6 +172,11 @@ func (outs outputs) end(r *report.Report) error {
 	return nil
 }
 
+// streamed reports whether no output needs the reports of all traces at the end.
+func (outs outputs) streamed() bool {
+	return !slices.ContainsFunc(outs, func(o *output) bool { return o.format != "ndjson" && (o.format != "text" || o.file != nil) })
+}
+
 // finish writes what is about all traces together.
 func (outs outputs) finish(rs []*report.Report) error {
 	for _, o := range outs {

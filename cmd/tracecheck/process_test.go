@@ -134,7 +134,7 @@ func TestStartedAgain(t *testing.T) {
 	appendTo(t, log, lines[60:70]...)
 	p = again()
 	checked(p, 70)
-	require.Contains(t, p.errs.text(), "n.log: going on at line 56\n")
+	require.Contains(t, p.errs.text(), "n.log: continuing at line 56\n")
 	require.Equal(t, -1, p.end(os.Kill))
 
 	appendTo(t, log, lines[70:]...)
@@ -145,6 +145,28 @@ func TestStartedAgain(t *testing.T) {
 	text, err := os.ReadFile(found)
 	require.NoError(t, err)
 	require.Equal(t, 1, strings.Count(string(text), `"rule":{"id":"V01"`), "%s", text)
+}
+
+// TestStartedAgainWithoutState: a violation still counts when the log that showed it is gone and the state is damaged.
+func TestStartedAgainWithoutState(t *testing.T) {
+	dir := t.TempDir()
+	log := filepath.Join(dir, "n.log")
+	watch := func(sample string) string {
+		text, err := os.ReadFile("../../samples/etcd-raft/" + sample + "/trace.ndjson")
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(log, text, 0o644))
+		p := start(t, "check", "--follow", "--state", dir, "--metrics", "127.0.0.1:0", log)
+		(&scraper{t, &p.errs}).until(fmt.Sprintf(`tracecheck_lines_total{trace=%q,verdict="checked"} %d`, log, bytes.Count(text, []byte("\n"))))
+		require.Equal(t, 1, p.end(syscall.SIGTERM), "%s", p.errs.text())
+		return p.errs.text()
+	}
+	watch("mutant-double-vote")
+	saved, err := filepath.Glob(filepath.Join(dir, "*/*/state/*/*"))
+	require.NoError(t, err)
+	require.Len(t, saved, 1)
+	require.NoError(t, os.Truncate(saved[0], 100))
+	require.Regexp(t, "(?s)the saved state is damaged.*an earlier run found one", watch("replication"))
+	require.Contains(t, watch("replication"), "continuing at line 61")
 }
 
 // TestPipeThatBeginsWithOtherLines: the log is recognised as soon as it shows what it is, and the lines before are checked.

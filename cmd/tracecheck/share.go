@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"container/list"
 	"context"
 	"encoding/json"
 	"errors"
@@ -17,89 +18,83 @@ import (
 	"github.com/tracecheck/tracecheck/checkpoint"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/topic"
-	"github.com/tracecheck/tracecheck/report"
-	"github.com/tracecheck/tracecheck/spec"
 )
 
-// share is one partition of a topic for as long as this member of the consumer group
-// has it: a trace for each key, all of which go on from their states, and are left as
-// states for whoever has the partition next.
+// share is one partition of a topic, while this member of the consumer group owns it. It has a
+// trace for each key. Each continues from its saved state, and is saved for the next owner.
 type share struct {
 	run    *groupRun
 	number int
 	kept   *checkpoint.Partition
 
-	keeping sync.Mutex // of one who saves
-	mu      sync.Mutex // the reader takes records while the clock saves
-	keys    map[string]*keyed
-	changed map[string]*keyed // since they were saved
-	next    uint64            // the offset after the last record taken
-	saved   uint64            // the floor
-	aside   aside
-	took    time.Time // when the last record was
+	saving sync.Mutex // one save at a time
+	saved  uint64     // the floor
+
+	mu    sync.Mutex // the reader takes records while the clock saves
+	next  uint64     // the offset after the last record
+	took  time.Time  // when that record was read
+	dirty bool       // something has changed since the last save
+	aside aside
+
+	// The keys in memory, see idle.go.
+	active       map[string]*keyed
+	recent       list.List // of *keyed, least recently used first
+	size, budget int       // bytes that they take, and may take
+	idle         measures  // the counters of all other keys
+	buffer       []byte    // reused for freezing
 }
 
-// aside counts the records of a partition that are of no trace. It is kept with the floor.
+// aside counts the records of a partition that belong to no trace. It is saved with the floor.
 type aside struct {
-	Count map[string]uint64 // by why
-	Next  uint64            // the offset after the last record that was looked at
+	Count map[string]uint64 // by reason
+	Next  uint64            // the offset after the last record that was counted
 }
 
-// add counts a record, unless that was done before the partition was taken up.
+// add counts a record, unless an earlier owner has.
 func (a *aside) add(why string, next uint64) {
 	if next > a.Next {
 		a.Count[why]++
 	}
 }
 
-// keyed is the trace of one key.
-type keyed struct {
-	*check.Keyed
-	key   string
-	next  uint64 // the offset after its last record
-	first uint64 // the offset of the first record that is not in a state that is kept
-}
-
-// whyUnknown is why a record whose key has no trace yet begins none.
 const whyUnknown = "no adapter recognises the first record of its key"
 
-// takeUp returns a partition as it was left.
-func (g *groupRun) takeUp(ctx context.Context, number int) (*share, error) {
+// takeUp loads a partition as its last owner left it. Its active keys may take budget bytes.
+func (g *groupRun) takeUp(ctx context.Context, number, budget int) (*share, error) {
+	g.loading.Lock()
+	defer g.loading.Unlock()
 	kept, err := checkpoint.Open(ctx, g.store, number, g.form)
 	if err != nil {
 		return nil, err
 	}
 	s := &share{
-		run: g, number: number, kept: kept, next: kept.Next, saved: kept.Next,
-		keys: make(map[string]*keyed), changed: make(map[string]*keyed), aside: aside{Count: make(map[string]uint64)},
+		run: g, number: number, kept: kept, next: kept.Next, saved: kept.Next, dirty: kept.Upgraded,
+		active: make(map[string]*keyed), budget: budget,
 	}
-	for key, was := range kept.States {
-		thawed, err := g.states.Thaw(was.Frozen)
-		if err != nil {
-			kept.Lose(key)
-			kept.Damaged = append(kept.Damaged, fmt.Errorf("the state of key %q: %w", key, err))
-			continue
+	for _, key := range kept.Keys() { // to find damage now, and to count idle keys in the metrics
+		if _, err := s.thaw(key); err != nil {
+			kept.Lose(key, err)
 		}
-		s.add(key, thawed.(*check.State).Keyed(g.reported()), was.Next)
+		if err := cmp.Or(ctx.Err(), s.shrink()); err != nil {
+			kept.Close()
+			return nil, err
+		}
 	}
-	kept.States = nil
+	if json.Unmarshal(kept.Notes, &s.aside) != nil || s.aside.Count == nil {
+		s.aside = aside{Count: make(map[string]uint64), Next: kept.Next} // at worst, counts are lost
+	}
 	for _, err := range kept.Damaged {
-		g.say("left aside: %v", err)
+		g.say("skipped %v", err)
 	}
 	if n := kept.LostStates(); n > 0 {
-		g.say("partition %d: %s cannot be read; what is checked of them begins anew, behind a gap", number, some(n, "state"))
+		g.say("partition %d: %s cannot be read; those keys start again after a gap", number, some(n, "state"))
 	}
-	if len(kept.Notes) > 0 && json.Unmarshal(kept.Notes, &s.aside) != nil {
-		s.aside = aside{Count: make(map[string]uint64), Next: kept.Next} // only counts are lost
+	if kept.Upgraded {
+		g.say("partition %d: continuing at offset %d with the states of an earlier build", number, kept.Next)
+	} else if !kept.Begun && kept.Unusable != nil {
+		g.say("partition %d: %v; starting again at the first record", number, kept.Unusable)
 	}
 	return s, nil
-}
-
-func (s *share) add(key string, d *check.Keyed, next uint64) *keyed {
-	k := &keyed{Keyed: d, key: key, next: next}
-	d.Found = func(f *report.Finding) error { return s.found(k, f) }
-	s.keys[key] = k
-	return k
 }
 
 // read checks the records of the partition, until ctx is done or, unless the topic is
@@ -115,7 +110,7 @@ func (s *share) read(ctx context.Context) error {
 	case ctx.Err() != nil:
 		return nil // the partition is not ours any more
 	case errors.Is(err, topic.ErrOutOfRange) && s.kept.Begun:
-		return fmt.Errorf("going on from the state that is kept: %w; if the topic was made anew, take another state= and group=", err)
+		return fmt.Errorf("continuing from the saved state: %w; if the topic was recreated, choose another state= and group=", err)
 	case err != nil:
 		return err
 	}
@@ -134,86 +129,58 @@ func (s *share) take(rec *ingest.Record) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.next = ingest.SplitOffset(rec.Ref) + 1
-	s.took = time.Now()
+	s.took, s.dirty = time.Now(), true
 	switch {
-	case rec.Flaws&ingest.Lost != 0: // of whichever keys
-		for _, k := range s.sorted() {
-			if err := s.line(k, rec); err != nil {
-				return err
-			}
-		}
-		return nil
+	case rec.Flaws&ingest.Lost != 0: // the lost records may belong to any key
+		return s.each(func(k *keyed) error { return s.line(k, rec) })
 	case rec.Aside != "":
 		s.aside.add(rec.Aside, s.next)
 		return nil
 	}
-	k := s.keys[string(rec.Key)]
-	if k == nil {
-		a, err := check.Choose([][]byte{rec.Data}, s.run.given)
-		if err != nil {
-			s.aside.add(whyUnknown, s.next)
-			return nil
-		}
-		key := string(rec.Key)
-		title := fmt.Sprintf("%s key %q", s.run.url.name(s.number), key)
-		d := check.NewKeyed(a, title, s.run.reported())
-		d.Report.Version = version()
-		k = s.add(key, d, 0)
-		if s.kept.Lost(key) {
-			lost := ingest.Record{Ref: rec.Ref, Flaws: ingest.Lost, Aside: "the state that was kept of this key cannot be read, so the records before this one are missing"}
-			if err := k.Take(&lost); err != nil {
-				return err
-			}
-		}
+	k, err := s.use(rec.Key)
+	if k == nil && err == nil {
+		k, err = s.begin(rec)
 	}
-	return s.line(k, rec)
+	if k == nil || err != nil {
+		return err
+	}
+	if err := s.line(k, rec); err != nil {
+		return err
+	}
+	if k.Report.Lines.Read > 2*k.sizedAt+resizeAfter {
+		s.freeze(k)
+	}
+	return s.shrink()
+}
+
+// begin starts the trace of a new key. It returns nil if no adapter recognises the record.
+func (s *share) begin(rec *ingest.Record) (*keyed, error) {
+	a, err := check.Choose([][]byte{rec.Data}, s.run.given)
+	if err != nil {
+		s.aside.add(whyUnknown, s.next)
+		return nil, nil
+	}
+	key := string(rec.Key)
+	title := fmt.Sprintf("%s key %q", s.run.url.name(s.number), key)
+	k := s.activate(key, check.NewKeyed(a, title, s.run.reported()), 0, newKeySize)
+	if s.kept.Lost(key) {
+		err = k.Take(&ingest.Record{Ref: rec.Ref, Flaws: ingest.Lost, Aside: "the saved state of this key is damaged, so its earlier records are missing"})
+	}
+	return k, err
 }
 
 func (s *share) line(k *keyed, rec *ingest.Record) error {
 	if s.next <= k.next && rec.Flaws&ingest.Lost == 0 {
-		return nil // its state is of a later record; but what is lost from here on may go on beyond that
+		return nil // the state includes this record; a gap, however, may reach beyond the state
 	}
 	k.next = max(k.next, s.next)
-	if s.changed[k.key] == nil {
-		s.changed[k.key], k.first = k, s.next-1
+	if !k.changed {
+		k.changed, k.first = true, s.next-1
 	}
 	return k.Take(rec)
 }
 
-func (s *share) sorted() (list []*keyed) {
-	for _, key := range slices.Sorted(maps.Keys(s.keys)) {
-		list = append(list, s.keys[key])
-	}
-	return list
-}
-
-// found tells of a finding, unless another member has: one that had the partition
-// before and came further than its last state, or one that is behind.
-func (s *share) found(k *keyed, f *report.Finding) error {
-	what := k.key
-	if f.Server != spec.Nil {
-		g := k.Report.Groups.List[f.Group]
-		what = fmt.Sprintf("%q %q %q", k.key, g.Name, g.NameOf(f.Server))
-	}
-	name := checkpoint.Finding(f.Pos.Line, f.Rule.ID, what)
-	ctx, cancel := context.WithTimeout(context.Background(), saving)
-	defer cancel()
-	told, err := s.kept.Told(ctx, name)
-	if told || err != nil {
-		return err
-	}
-	text, err := s.run.tell(k.Report, f)
-	if err != nil {
-		return err
-	}
-	return s.kept.Tell(ctx, name, text)
-}
-
-// saving is how long the store may take.
-const saving = 30 * time.Second
-
-// measure shows the numbers of the partition to who asks for metrics. Keys stand in
-// place of groups that have no name.
+// measure updates the metrics of the partition. A group without a name is labelled with its key.
 func (s *share) measure(m *measured) {
 	if !m.asked.Load() && time.Since(m.last) < measuredEvery {
 		return
@@ -221,7 +188,8 @@ func (s *share) measure(m *measured) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	m.last = time.Now()
-	next := &measures{trace: s.run.url.name(s.number), read: s.took}
+	next := new(s.idle)
+	next.trace, next.read, next.broken = s.run.url.name(s.number), s.took, slices.Clone(s.idle.broken)
 	for why, n := range s.aside.Count {
 		if why == whyUnknown {
 			next.unrecognised += n
@@ -229,8 +197,8 @@ func (s *share) measure(m *measured) {
 			next.ignored += n
 		}
 	}
-	for _, k := range s.sorted() {
-		next.add(k.Driver, k.key)
+	for _, key := range slices.Sorted(maps.Keys(s.active)) {
+		next.add(s.active[key].Driver, key)
 	}
 	m.show(next)
 }
@@ -266,8 +234,8 @@ func (s *share) clock(ctx context.Context, gen *kafka.Generation) error {
 // keep saves the share. The group's own offsets are for whoever watches its lag: what
 // counts is the floor.
 func (s *share) keep(gen *kafka.Generation) error {
-	s.keeping.Lock()
-	defer s.keeping.Unlock()
+	s.saving.Lock()
+	defer s.saving.Unlock()
 	if err := s.save(); err != nil {
 		return err
 	}
@@ -275,39 +243,24 @@ func (s *share) keep(gen *kafka.Generation) error {
 	return nil
 }
 
-// save keeps what has changed. What is written is of one moment; the records go on to
-// be taken meanwhile.
+// save saves what has changed. The reader waits only while the states are frozen.
 func (s *share) save() error {
-	changed, next, notes, err := s.freeze()
-	if err != nil || next == s.saved && len(changed) == 0 {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), saving)
-	defer cancel()
-	if err := s.kept.Save(ctx, changed, next, notes); err != nil {
-		return err
-	}
-	s.saved = next
-	return nil
-}
-
-// freeze returns the states of the keys that have changed, and the floor. A key that is in
-// the middle of something which is no state, such as a transaction that may have to be
-// taken back, is left for the next time, and the floor stays below it.
-func (s *share) freeze() (changed []checkpoint.State, next uint64, notes []byte, err error) {
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	next = s.next
-	for key, k := range s.changed {
-		frozen, err := s.run.states.Freeze(nil, k.State())
-		if err != nil {
-			next = min(next, k.first)
-			continue
+	floor, dirty := s.next, s.dirty
+	for _, k := range s.active {
+		if !s.freeze(k) {
+			floor = min(floor, k.first) // the next owner must read its records again
 		}
-		changed = append(changed, checkpoint.State{Key: key, Next: k.next, Frozen: frozen})
-		delete(s.changed, key)
 	}
-	slices.SortFunc(changed, func(a, b checkpoint.State) int { return cmp.Compare(a.Key, b.Key) })
-	notes, err = json.Marshal(aside{s.aside.Count, max(s.next, s.aside.Next)})
-	return changed, next, notes, err
+	s.dirty = false
+	notes, err := json.Marshal(aside{s.aside.Count, max(s.next, s.aside.Next)})
+	s.mu.Unlock()
+	if err != nil || !dirty {
+		return err
+	}
+	if err := s.kept.Save(floor, notes); err != nil {
+		return err
+	}
+	s.saved = floor
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -12,7 +13,6 @@ import (
 
 	"github.com/tracecheck/tracecheck/checkpoint"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/replay"
 )
 
 // topicOf hands the records of a partition to whoever has it.
@@ -20,6 +20,7 @@ type topicOf struct {
 	t       *testing.T
 	run     *groupRun
 	records []ingest.Record
+	budget  int
 }
 
 func newTopicOf(t *testing.T) *topicOf {
@@ -27,9 +28,10 @@ func newTopicOf(t *testing.T) *topicOf {
 	require.NoError(t, err)
 	u, err := parseTopicURL("kafka://b:9092/raft?group=g&state=x")
 	require.NoError(t, err)
-	return &topicOf{t, &groupRun{
-		checkRun: &checkRun{checkFlags: &checkFlags{max: 20}}, url: u, store: store, states: states(), form: states().Fingerprint,
-	}, nil}
+	g := &groupRun{checkRun: &checkRun{checkFlags: &checkFlags{max: 20, quiet: true}}, url: u, store: store}
+	g.states, g.form, err = g.stateForm()
+	require.NoError(t, err)
+	return &topicOf{t: t, run: g, budget: 1 << 30}
 }
 
 func (p *topicOf) write(key, value string) {
@@ -43,8 +45,9 @@ func (p *topicOf) marker() {
 
 // takeUp is a new owner who reads up to the present end.
 func (p *topicOf) takeUp() *share {
-	s, err := p.run.takeUp(context.Background(), 0)
+	s, err := p.run.takeUp(context.Background(), 0, p.budget)
 	require.NoError(p.t, err)
+	p.t.Cleanup(s.kept.Close)
 	for i := s.next; i < uint64(len(p.records)); i++ {
 		rec := p.records[i]
 		require.NoError(p.t, s.take(&rec))
@@ -69,14 +72,14 @@ func TestShareMidway(t *testing.T) {
 	p.marker()
 	p.write("raft", `{"action":"Timeout","server":"a","after":{"currentTerm":1,"role":"Candidate","votedFor":"a"}}`)
 	s := p.takeUp()
-	_, err := states().Freeze(nil, s.keys["metadata"].State())
+	_, err := states().Freeze(nil, s.active["metadata"].State())
 	require.Error(t, err, "else this test shows nothing")
 	require.NoError(t, s.save())
 	require.Equal(t, uint64(1), s.saved, "the floor is below the first record of what could not be kept")
 
 	s = p.takeUp()
-	require.Equal(t, uint64(2), s.keys["raft"].Report.Lines.Read)
-	require.Equal(t, uint64(4), s.keys["metadata"].Report.Lines.Read)
+	require.Equal(t, uint64(2), s.active["raft"].Report.Lines.Read)
+	require.Equal(t, uint64(4), s.active["metadata"].Report.Lines.Read)
 	require.Equal(t, uint64(1), s.aside.Count["marker"])
 	meta("2", `{"type":"ABORT_TRANSACTION_RECORD","version":0,"data":{"reason":"x"}}`)
 	p.marker()
@@ -84,7 +87,7 @@ func TestShareMidway(t *testing.T) {
 	require.NoError(t, s.save())
 	require.Equal(t, uint64(len(p.records)), s.saved)
 	s = p.takeUp()
-	require.Equal(t, uint64(5), s.keys["metadata"].Report.Lines.Read)
+	require.Equal(t, uint64(5), s.active["metadata"].Report.Lines.Read)
 	require.Equal(t, uint64(2), s.aside.Count["marker"])
 	var notes aside
 	require.NoError(t, json.Unmarshal(s.kept.Notes, &notes))
@@ -99,29 +102,29 @@ func TestShareLost(t *testing.T) {
 	p.write("raft", `{"action":"Timeout","server":"a","after":{"currentTerm":1,"role":"Candidate","votedFor":"a"}}`)
 	s := p.takeUp()
 	state := checkpoint.State{Key: "raft", Next: 2}
-	state.Frozen, _ = states().Freeze(nil, s.keys["raft"].State())
-	require.NoError(t, s.kept.Save(context.Background(), []checkpoint.State{state}, 1, nil))
-	s, err := p.run.takeUp(context.Background(), 0)
+	state.Frozen, _ = states().Freeze(nil, s.active["raft"].State())
+	s.kept.Put(state)
+	require.NoError(t, s.kept.Save(1, nil))
+	s, err := p.run.takeUp(context.Background(), 0, p.budget)
 	require.NoError(t, err)
 	require.Equal(t, uint64(1), s.next)
 	require.NoError(t, s.take(&ingest.Record{Ref: ingest.MakeRef(0, 2), Flaws: ingest.Lost}))
-	require.Equal(t, uint64(1), s.keys["raft"].Report.Lines.Damaged)
-	require.Equal(t, uint64(2), s.keys["raft"].next)
+	require.Equal(t, uint64(1), s.active["raft"].Report.Lines.Damaged)
+	require.Equal(t, uint64(2), s.active["raft"].next)
 }
 
 // TestShareDamaged: a state that cannot be read stops nobody. Its key begins anew behind a gap, and what was found in it
 // counts.
 func TestShareDamaged(t *testing.T) {
 	p := newTopicOf(t)
-	p.run.quiet = true
 	for _, key := range []string{"one", "two"} {
 		p.write(key, `{"tracecheck":1,"voters":["a","b","c"]}`)
 		p.write(key, `{"action":"BecomeLeader","server":"a","after":{"currentTerm":2,"role":"Leader"}}`)
 	}
 	s := p.takeUp()
 	require.NoError(t, s.save())
-	finding := fmt.Sprintf(`{"type":"finding","class":"violation","trace":%q,"rule":{"id":"V01"},"position":{"line":1}}`, s.keys["one"].Report.Trace)
-	require.NoError(t, s.kept.Tell(t.Context(), checkpoint.Finding(1, "V01", "one"), []byte(finding)))
+	finding := fmt.Sprintf(`{"type":"finding","class":"violation","trace":%q,"rule":{"id":"V01"},"position":{"line":1}}`, s.active["one"].Report.Trace)
+	require.NoError(t, s.kept.ReportOnce(1, "V01", "one", func() ([]byte, error) { return []byte(finding), nil }))
 	records, err := p.run.store.All(t.Context(), 0)
 	require.NoError(t, err)
 	sum := sha256.Sum256([]byte("one"))
@@ -133,12 +136,47 @@ func TestShareDamaged(t *testing.T) {
 	p.write("one", `{"action":"BecomeFollower","server":"a","after":{"currentTerm":3,"role":"Follower"}}`)
 	p.write("two", `{"action":"BecomeFollower","server":"a","after":{"currentTerm":3,"role":"Follower"}}`)
 	s = p.takeUp()
-	require.Equal(t, uint64(1), s.keys["one"].Report.Lines.Damaged)
-	require.Equal(t, uint64(2), s.keys["one"].Report.Lines.Read)
-	require.Equal(t, uint64(3), s.keys["two"].Report.Lines.Read)
-	all := tally{verdicts: make(map[replay.Verdict]int)}
-	all.remember(s)
-	require.Equal(t, map[string]int{s.keys["one"].Report.Trace: 1}, all.before)
+	require.Equal(t, uint64(1), s.active["one"].Report.Lines.Damaged)
+	require.Equal(t, uint64(2), s.active["one"].Report.Lines.Read)
+	require.Equal(t, uint64(3), s.active["two"].Report.Lines.Read)
+	stored := storedViolations{}
+	stored.read(s.kept)
+	stored.dropKnown(s.active["one"].Report)
+	require.Equal(t, storedViolations{s.active["one"].Report.Trace: {{"V01", 1}}}, stored)
 	require.NoError(t, s.save())
 	require.Zero(t, p.takeUp().kept.LostStates())
+}
+
+// TestShareIdle: with room for a single key, reports and metrics are the same as with room for all.
+func TestShareIdle(t *testing.T) {
+	text, err := os.ReadFile("../../samples/etcd-raft/mutant-double-vote/trace.ndjson")
+	require.NoError(t, err)
+	check := func(budget, active int) (string, *measures) {
+		var out strings.Builder
+		p := newTopicOf(t)
+		p.budget, p.run.outs = budget, outputs{{format: "ndjson", w: &out}}
+		for line := range strings.Lines(string(text)) {
+			for _, key := range []string{"a", "b", "c"} {
+				p.write(key, strings.TrimSpace(line))
+			}
+			if len(p.records) == 120 {
+				require.NoError(t, p.takeUp().save())
+			}
+		}
+		p.records[200].Flaws = ingest.Lost
+		s := p.takeUp()
+		require.Len(t, s.active, active)
+		var m measured
+		s.measure(&m)
+		p.run.shares = map[int]*share{0: s}
+		require.NoError(t, p.run.finish())
+		require.Equal(t, 1, p.run.code)
+		return out.String(), m.now.Load()
+	}
+	want, all := check(1<<30, 3)
+	got, one := check(0, 1)
+	require.Equal(t, want, got)
+	require.Equal(t, all.lines(), one.lines())
+	require.ElementsMatch(t, all.broken, one.broken)
+	require.Equal(t, len(all.servers), len(one.servers)+one.left)
 }

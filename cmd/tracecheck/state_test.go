@@ -9,16 +9,20 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/adapters/etcdraft"
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/checkpoint/freeze"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
+
+var states = sync.OnceValue(func() *freeze.Plan { return statesOf(check.Adapters) })
 
 // TestStateGoesOn: a trace whose state is frozen and thawed now and then, as if each
 // part of it were checked by another process, has the report of one that is checked

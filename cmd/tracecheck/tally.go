@@ -13,11 +13,11 @@ import (
 
 // tally is what the traces of many keys come to together.
 type tally struct {
-	partitions, keys                              int
+	partitions, keys, empty                       int
 	verdicts                                      map[replay.Verdict]int
 	read, checked, ignored, unrecognised, damaged uint64
 	broken                                        []*report.Report // the first of them
-	before                                        map[string]int   // violations by trace that only earlier runs know of
+	before                                        storedViolations // known only from earlier runs
 }
 
 // listed is how many traces with a violation are named.
@@ -25,6 +25,10 @@ const listed = 20
 
 func (t *tally) add(r *report.Report) {
 	t.keys++
+	if r.Empty() {
+		t.empty++
+	}
+	t.before.dropKnown(r)
 	v := r.Summary.Verdict
 	if t.verdicts[v]++; (v == replay.Violation || v == replay.Alarm) && len(t.broken) < listed {
 		t.broken = append(t.broken, r)
@@ -59,9 +63,9 @@ func (t *tally) write(w io.Writer, u *topicURL) error {
 		report.Fprintf(&out, "  and %d more\n", n-len(t.broken))
 	}
 	if len(t.before) > 0 {
-		fmt.Fprintf(&out, "  violations that earlier runs have found, in records that are not in the present states:\n")
+		fmt.Fprintf(&out, "  found by earlier runs, in records that the current states do not cover:\n")
 		for _, trace := range slices.Sorted(maps.Keys(t.before))[:min(len(t.before), listed)] {
-			report.Fprintf(&out, "  violation  %s (%d)\n", trace, t.before[trace])
+			report.Fprintf(&out, "  violation  %s (%d)\n", trace, len(t.before[trace]))
 		}
 		if n := len(t.before) - listed; n > 0 {
 			fmt.Fprintf(&out, "  and %d more\n", n)

@@ -203,7 +203,7 @@ func TestGroupGoesOn(t *testing.T) {
 }
 
 // TestGroupLost: records that were deleted before they were checked are a gap of each key
-// that is known; a topic that was made anew is not gone on with.
+// that is known; a topic that was recreated is not gone on with.
 func TestGroupLost(t *testing.T) {
 	addr, state := broker(t, 1), t.TempDir()
 	w := writer(t, addr)
@@ -226,7 +226,7 @@ func TestGroupLost(t *testing.T) {
 	require.NoError(t, writer(t, other).ProduceSync(t.Context(), records[:10]...).FirstErr())
 	_, stderr, code = tracecheck(t, nil, "check", "kafka://"+other+url)
 	require.Equal(t, 3, code)
-	require.Contains(t, stderr, "offset 120 is out of range: partition 0 of raft holds 0 to 9; if the topic was made anew")
+	require.Contains(t, stderr, "offset 120 is out of range: partition 0 of raft holds 0 to 9; if the topic was recreated")
 }
 
 // TestGroupOtherForm: states that another mapping has made are not gone on with, and what
@@ -239,9 +239,9 @@ func TestGroupOtherForm(t *testing.T) {
 	out, _, _ := tracecheck(t, nil, "check", "-o", "ndjson", url)
 	require.NotEmpty(t, findingsIn(t, out))
 	_, stderr, _ := tracecheck(t, nil, "check", "-m", "../../../adapters/mapping/mappings/nats-jetstream.yaml", url)
-	require.Contains(t, stderr, "checking begins again at the first record")
+	require.Contains(t, stderr, "starting again at the first record")
 	out, stderr, code := tracecheck(t, nil, "check", "-o", "ndjson", url)
-	require.NotContains(t, stderr, "checking begins again", "the states of the other one are still there")
+	require.NotContains(t, stderr, "starting again", "the states of the other one are still there")
 	require.Equal(t, 1, code)
 	require.Empty(t, findingsIn(t, out))
 }
@@ -290,8 +290,10 @@ func (m *member) said() string {
 	return m.stderr.String()
 }
 
-func join(t *testing.T, url string, flags ...string) *member {
-	m := &member{Cmd: exec.Command(binary, append([]string{"check", "-o", "ndjson", url}, flags...)...)}
+func join(t *testing.T, url string, flags ...string) *member { return joinAs(t, binary, url, flags...) }
+
+func joinAs(t *testing.T, program, url string, flags ...string) *member {
+	m := &member{Cmd: exec.Command(program, append([]string{"check", "-o", "ndjson", url}, flags...)...)}
 	m.Stdout, m.Stderr = &m.out, m
 	require.NoError(t, m.Start())
 	t.Cleanup(func() {
@@ -323,9 +325,32 @@ func stable(t *testing.T, members ...*member) {
 	}, time.Minute, 50*time.Millisecond)
 }
 
-// TestGroupOfMany: members are killed, come, and are stopped for so long that others take
-// over, while a thousand groups write. Every planted violation is kept once, and told;
-// no clean group is flagged.
+// nextRelease builds a tracecheck in which the checker and its findings have a new first field.
+func nextRelease(t *testing.T) string {
+	dir := t.TempDir()
+	root, err := filepath.Abs("../../..")
+	require.NoError(t, err)
+	files, err := filepath.Glob(filepath.Join(root, "replay/*.go"))
+	require.NoError(t, err)
+	structs, replace := regexp.MustCompile(`type (Checker|trial|Finding) struct {`), map[string]string{}
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		replace[file] = filepath.Join(dir, filepath.Base(file))
+		require.NoError(t, os.WriteFile(replace[file], structs.ReplaceAll(text, []byte("$0 addedLater string;")), 0o644))
+	}
+	text, err := json.Marshal(map[string]any{"Replace": replace})
+	require.NoError(t, err)
+	overlay, program := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "tracecheck")
+	require.NoError(t, os.WriteFile(overlay, text, 0o644))
+	out, err := exec.Command("go", "build", "-C", root, "-overlay", overlay, "-o", program, "./cmd/tracecheck").CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return program
+}
+
+// TestGroupOfMany: while a thousand Raft groups write, one member is killed, a newer build
+// joins, and another member is paused until it loses its partitions. Every planted
+// violation is reported, and stored once. No clean group is flagged.
 func TestGroupOfMany(t *testing.T) {
 	const groups, partitions = 1000, 12
 	mutants := []string{"mutant-double-vote", "mutant-commit-past-quorum", "mutant-minority-leader", "mutant-stale-log-vote"}
@@ -335,6 +360,7 @@ func TestGroupOfMany(t *testing.T) {
 		}
 		return []string{"replication", "split-vote", "prevote"}[i%3]
 	}
+	newer := nextRelease(t)
 	addr := broker(t, partitions, kfake.GroupMinSessionTimeout(time.Second))
 	w := writer(t, addr)
 	records := keyedRecords(t, groups, partitions, sampleOf)
@@ -355,7 +381,7 @@ func TestGroupOfMany(t *testing.T) {
 	require.NoError(t, a.Process.Kill())
 	write(2 * step)
 	checked(3 * step / 2)
-	d := join(t, url)
+	d := joinAs(t, newer, url)
 	stable(t, b, c, d)
 	write(3 * step)
 	checked(5 * step / 2)
@@ -389,6 +415,17 @@ func TestGroupOfMany(t *testing.T) {
 		require.True(t, once[f], f)
 	}
 	require.Len(t, once, len(want))
+
+	// The upgrade is complete: the new build alone has the whole verdict, without reading anything twice.
+	last := joinAs(t, newer, strings.Replace(url, "&follow=true", "", 1), "--memory", "64MB")
+	_ = last.Wait()
+	require.Equal(t, 1, last.ProcessState.ExitCode())
+	require.Empty(t, findingsIn(t, last.out.String()))
+	require.Contains(t, last.said(), "1000 keys of 12 partitions: 980 conforms, 20 violation\n")
+	require.Contains(t, last.said(), fmt.Sprintf("records %d read", len(records)))
+	require.NotContains(t, last.said(), "earlier runs")
+	require.Contains(t, d.said()+last.said(), "with the states of an earlier build")
+	require.NotContains(t, d.said()+last.said(), "starting again")
 }
 
 // wholeLines is the output of a process that was killed.

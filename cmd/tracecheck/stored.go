@@ -1,0 +1,61 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/checkpoint"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// reportOnce prints a finding and stores it, unless an earlier process has. Detail
+// distinguishes it from other findings at the same position.
+func reportOnce(p *checkpoint.Partition, detail string, r *report.Report, f *report.Finding, print func(*report.Report, *report.Finding) error) error {
+	if f.Server != spec.Nil {
+		g := r.Groups.List[f.Group]
+		detail = fmt.Sprintf("%q %q %q", detail, g.Name, g.NameOf(f.Server))
+	}
+	return p.ReportOnce(f.Pos.Line, f.Rule.ID, detail, func() ([]byte, error) {
+		if err := print(r, f); err != nil {
+			return nil, err
+		}
+		var text bytes.Buffer
+		err := report.StreamFinding(&text, r, f)
+		return text.Bytes(), err
+	})
+}
+
+// storedViolations are the violations that earlier runs reported, by trace. They count in the
+// verdict even if the state that knew of them is gone, for example after an upgrade.
+type storedViolations map[string][]storedViolation
+
+type storedViolation struct {
+	rule string
+	line uint64
+}
+
+func (s storedViolations) read(p *checkpoint.Partition) {
+	for _, r := range p.Findings {
+		v := gjson.GetManyBytes(r.Value, "class", "trace", "rule.id", "position.line")
+		if class, trace := v[0].Str, v[1].Str; class == "violation" || class == "alarm" {
+			s[trace] = append(s[trace], storedViolation{v[2].Str, v[3].Uint()})
+		}
+	}
+}
+
+// dropKnown removes the violations that a report includes, as a finding or as its repeat. The report
+// decides about those, because later lines may have withdrawn them.
+func (s storedViolations) dropKnown(r *report.Report) {
+	s[r.Trace] = slices.DeleteFunc(s[r.Trace], func(v storedViolation) bool {
+		return slices.ContainsFunc(r.Findings, func(f *report.Finding) bool {
+			return f.Rule.ID == v.rule && f.Pos.Line <= v.line && v.line <= max(f.Pos.Line, f.Last.Line)
+		})
+	})
+	if len(s[r.Trace]) == 0 {
+		delete(s, r.Trace)
+	}
+}
