@@ -26,6 +26,10 @@ PAGE ?=
 test-page: ## open the page of -o html in headless Chromium; PAGE='-shots DIR' keeps screenshots
 	cd internal/pagetest && go test -count=1 . $(PAGE)
 
+screenshots: ## retake the pictures in the README (needs Chromium and pngquant)
+	cd internal/pagetest && go test -count=1 -run TestReadme . -shots $(CURDIR)/docs/images
+	pngquant --force --strip --nofs --ext .png docs/images/story-*.png
+
 test-disks: ## write disks with the stores of etcd and hashicorp/raft, and compare them
 	cd internal/disktest && go test -count=1 .
 

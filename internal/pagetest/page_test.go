@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/accessibility"
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/log"
@@ -88,6 +89,7 @@ func open(t *testing.T, ctx context.Context, width int64, dark bool, args ...str
 	}
 	path := filepath.Join(t.TempDir(), "page.html")
 	check := exec.Command(program, append([]string{"check", "-q", "-o", "html=" + path}, args...)...)
+	check.Dir = "../.."
 	if out, err := check.CombinedOutput(); err != nil && check.ProcessState.ExitCode() != 1 && check.ProcessState.ExitCode() != 4 {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -151,8 +153,8 @@ func shot(t *testing.T, ctx context.Context, name string) {
 }
 
 const (
-	doubleVote = "../../samples/etcd-raft/mutant-double-vote/trace.ndjson"
-	staleLog   = "../../samples/hashicorp-wrapped/snapshot-stale-suffix/trace.ndjson.gz"
+	doubleVote = "samples/etcd-raft/mutant-double-vote/trace.ndjson"
+	staleLog   = "samples/hashicorp-wrapped/snapshot-stale-suffix/trace.ndjson.gz"
 
 	inView = `(() => { const b = [...document.querySelectorAll("[aria-current=true]")].find(e => e.offsetParent).getBoundingClientRect();
 		return b.top >= document.getElementById("top").getBoundingClientRect().bottom - 1 && b.bottom <= innerHeight + 1 })()`
@@ -176,8 +178,58 @@ func TestOpens(t *testing.T) {
 			holds(t, ctx, "a violation is selected", `document.querySelector("[aria-current=true]").classList.contains("violation")`)
 			holds(t, ctx, "it is in view", inView)
 			holds(t, ctx, "nothing is wider than the window", fits)
+			holds(t, ctx, "text has a contrast of 4.5 to 1", contrast)
+			accessible(t, ctx)
 			shot(t, ctx, c.name)
 		})
+	}
+}
+
+// contrast compares each colour of text with each background that it can have, as WCAG does.
+const contrast = `(() => {
+	const probe = document.head.appendChild(document.createElement("meta"));
+	const light = name => {
+		probe.style.color = "var(--" + name + ")";
+		const [r, g, b] = getComputedStyle(probe).color.match(/\d+/g).map(v => v <= 10 ? v / 3294.6 : ((v / 255 + 0.055) / 1.055) ** 2.4);
+		return 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05;
+	};
+	const enough = (a, b) => Math.max(light(a) / light(b), light(b) / light(a)) >= 4.5;
+	return [0, 1, 2, 3, 4].every(n => enough("on-term", "term-" + n)) &&
+		["ink", "soft", "faint", "bad", "good", "unsure", "link"].every(text => ["paper", "card", "chosen", "bad-paper"].every(back => enough(text, back)));
+})()`
+
+// accessible checks what a screen reader gets: the headline, the leaders, the rows, and a name for every button.
+func accessible(t *testing.T, ctx context.Context) {
+	tree, err := chromedp.Call(ctx, accessibility.GetFullAXTree, accessibility.GetFullAXTreeParams{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var nodes strings.Builder
+	for _, n := range tree.Nodes {
+		if !n.Ignored && n.Role != nil && n.Name != nil {
+			fmt.Fprintf(&nodes, "%s %s\n", n.Role.Value, n.Name.Value)
+		}
+	}
+	for text, want := range map[string]bool{
+		`"heading" "Server `: true, `"Who led when: `: true, `"list" "What happened"`: true, `"searchbox" "Search all lines"`: true,
+		`leads term 2`: true, `"button" ""`: false,
+	} {
+		if strings.Contains(nodes.String(), text) != want {
+			t.Errorf("%s in the accessibility tree: want %v", text, want)
+		}
+	}
+}
+
+// TestReadme takes the pictures for the README; see make screenshots.
+func TestReadme(t *testing.T) {
+	if *shots == "" {
+		t.Skip("needs -shots")
+	}
+	for _, theme := range []string{"light", "dark"} {
+		ctx := tab(t)
+		open(t, ctx, 1240, theme == "dark", doubleVote)
+		do(t, ctx, chromedp.EmulateViewport(1240, 686), chromedp.WaitReady(chromedp.CSS("#strip .arrow")))
+		shot(t, ctx, "story-"+theme)
 	}
 }
 
@@ -238,7 +290,7 @@ func TestLogs(t *testing.T) {
 
 // TestHostileNames: names that try to run a script are shown as they are written.
 func TestHostileNames(t *testing.T) {
-	text, err := os.ReadFile(doubleVote)
+	text, err := os.ReadFile("../../" + doubleVote)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -52,5 +52,5 @@ function place(row) {
   return data.sources.length > 1 ? `${data.sources[row.source]}, line ${number(row.line)}` : `line ${number(row.line)}`;
 }
 
-// sentence makes one of a message. A name at its beginning stays as it is.
+// sentence capitalises a message, unless it begins with a name.
 const sentence = message => /^(server|leader|voter|the|a|an|entry) /.test(message) ? message[0].toUpperCase() + message.slice(1) : message;

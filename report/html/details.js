@@ -28,7 +28,7 @@ details.states = row => {
   const head = make("tr", {}, make("th"), ...data.servers.map(server => make("th", {}, server.name)));
   const body = names.map((name, k) => make("tr", {}, make("th", {}, name), ...row.states.map(state => make("td", {}, state?.[k] || "?"))))
     .filter((_, k) => row.states.some(state => state?.[k]));
-  return [make("h3", {}, "How the servers stand after it"), make("div", { className: "wide-table" }, make("table", {}, head, ...body))];
+  return [make("h3", {}, "State after this line"), make("div", { className: "wide-table" }, make("table", {}, head, ...body))];
 };
 
 // why lists the lines that make a violation, as links to their rows.
@@ -50,7 +50,7 @@ details.why = finding => {
   return parts;
 };
 
-// log shows the line itself. Of a violation its telling parts are marked.
+// log shows the line itself. In a violation, the offending values are marked.
 details.log = (row, finding) => {
   if (row.source < 0) return [];
   const text = make("pre", {}, "…"), around = make("button", { className: "more" }, "See the lines around it");

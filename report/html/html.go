@@ -46,14 +46,14 @@ var mainScript string
 // maxRows is how many moments the page shows before it makes one row of many elections.
 const maxRows = 2000
 
-// page is what the page knows of a trace. Its scripts read it as JSON.
+// page is the data of a trace, which the scripts read as JSON.
 type page struct {
 	Report  any      `json:"report"` // as -o json has it
 	Servers []server `json:"servers"`
 	Rows    []row    `json:"rows"`
 	Sources []string `json:"sources"`
 	Pieces  []*piece `json:"pieces"`
-	Others  []string `json:"others"` // of several traces: those that have no page
+	Others  []string `json:"others"` // the traces that are not on this page
 	Start   int64    `json:"start"`  // the first time that the story shows, in ms since 1970; 0 if there is none
 	first   int64    // the same in nanoseconds
 	Zero    float64  `json:"zero"` // when the first line was written, in ms since Start

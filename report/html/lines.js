@@ -1,5 +1,5 @@
-// Every line of the log. The lines stand in the page in packed pieces, and a piece is opened
-// when it comes into view.
+// Every line of the log. The page stores them in compressed pieces, and unpacks a piece when it comes into
+// view.
 const lines = { height: 20, open: new Map() };
 
 // read returns the lines of a piece; null if the page leaves them out. act says which server did something in a line, and

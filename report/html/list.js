@@ -1,4 +1,4 @@
-// The list: a row for each moment, downwards. The lanes beside it go on from row to row.
+// The list: one row for each moment. The lanes continue from row to row.
 let selected = -1;
 const list = { rows: [] };
 
@@ -31,12 +31,12 @@ list.between = (passed, lanes, gap, next) => {
   return make("li", { ariaHidden: "true" }, button);
 };
 
-// words are the text of a row: a violation is a card, the lines that are why have numbers.
+// words are the text of a row: a violation is a card, and its evidence is numbered.
 list.words = row => {
   if (row.kind === "violation") {
     const finding = report.findings[row.finding];
     return [make("span", { className: "card" }, make("span", { className: "rule" }, `${finding.rule.id} ${finding.rule.name}`),
-      make("strong", {}, sentence(finding.message)), `Allowed: ${finding.allowed || finding.rule.statement}`)];
+      make("strong", {}, sentence(finding.message)), finding.allowed ? `Allowed: ${finding.allowed}` : `Rule: ${finding.rule.statement}`)];
   }
   if (row.kind === "why") return [make("span", { className: "number" }, row.mark), row.text];
   return [row.kind === "remark" ? `▾ ${row.text}` : row.text];

@@ -1,13 +1,13 @@
 package html
 
-// mail finds the line that sent a message. Messages that look the same cannot be told apart, so of these none is found: an arrow
-// between lines that do not belong together would be a lie.
+// mail finds the line that sent a message. If several messages look the same it finds none, because a
+// wrong arrow is worse than no arrow.
 type mail struct{ young, old map[uint64]letter }
 
 // letter is a message on its way.
 type letter struct {
 	line  uint64
-	alike int // how many that look the same may be on their way, beside it
+	alike int // how many identical messages may also be in flight
 }
 
 // maxLetters bounds the memory: two generations of messages that never arrived.

@@ -1,4 +1,4 @@
-// What stands above, the buttons and the keys, and where the page opens.
+// The header, the buttons, the keys, and where the page opens.
 const violations = data.rows.flatMap((row, k) => row.kind === "violation" ? [k] : []);
 
 function view(which) {
@@ -8,11 +8,11 @@ function view(which) {
   $("show-lines").ariaPressed = which === "lines";
 }
 
-// headline is what stands above where there is no story.
+// headline is used if the story has no sentence.
 function headline() {
   const violation = report.findings[data.rows[violations[0]]?.finding], groups = report.summary.groups;
   if (violation) return `${sentence(violation.message)}.`;
-  if (groups > 1) return `The lines are of ${number(groups)} Raft groups. The option --group chooses one.`;
+  if (groups > 1) return `These lines cover ${number(groups)} Raft groups. Choose one with --group.`;
   return "No leader was recognised in these lines.";
 }
 
@@ -70,7 +70,10 @@ function listen() {
     strip.render();
   };
   on("by-time", axis(true)); on("by-order", axis(false));
-  $("search").addEventListener("keydown", event => { if (event.key === "Enter" && event.target.value) lines.search(event.target.value); });
+  $("search").addEventListener("keydown", event => {
+    if (event.key === "Enter" && event.target.value) lines.search(event.target.value);
+    if (event.key === "Escape") event.target.blur(); // back to the keys of the page
+  });
   addEventListener("keydown", event => {
     if (event.target.tagName === "INPUT" || event.ctrlKey || event.metaKey || event.altKey || !(event.key in keys)) return;
     event.preventDefault();

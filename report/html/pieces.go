@@ -11,8 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// The lines of a log stand in the page in pieces of so many lines. The browser opens a piece
-// when somebody looks at it.
+// The page stores the log in pieces of this many lines. The browser unpacks a piece when it comes into
+// view.
 const (
 	pieceLines = 1024
 	maxPieces  = 100 // more lines are left out, but for those near a moment
@@ -46,8 +46,8 @@ type Pieces struct {
 	mail mail
 }
 
-// Acts says what the line that was added last does. Of a message that arrives, the line that sent it is looked for.
-// The time is in ns since 1970; 0 if it is not known.
+// Acts records the action of the line that was added last, and links a received message to its sender. The
+// time is in ns since 1970, or 0.
 func (p *Pieces) Acts(a *spec.Action, g *spec.Group, time int64) {
 	p.event++
 	if p.time = ""; time != 0 {

@@ -59,7 +59,7 @@ func (p *page) fill(r *report.Report, lines *Pieces) (named []report.Position) {
 	return named
 }
 
-// accuse shows a violation where there is no story, because the lines are of several groups.
+// accuse shows a violation if there is no timeline, as with several groups.
 func (p *page) accuse(f *report.Finding, number int, lines *Pieces) {
 	add := func(kind, mark, text string, at report.Position) {
 		p.Rows = append(p.Rows, row{
@@ -90,7 +90,7 @@ func (p *page) server(id spec.ID) server {
 // since is a time in ms since the first one of the story.
 func (p *page) since(t int64) float64 { return float64(t-p.first) / 1e6 }
 
-// row draws a row: what is on the lanes, and how the servers stand.
+// row builds a row: the signs on its lanes, and the state of each server.
 func (p *page) row(from *report.Row, servers []spec.ID, place map[spec.ID]int) row {
 	to := row{Order: from.At.Event, Clock: from.Time, Mark: from.Mark, Text: from.Text, Kind: "many", On: [][2]int{}, Lanes: [][2]uint64{}, States: []*[6]string{}, Logs: []stretches{}, Commits: []uint64{}, Carry: stretches{}}
 	if from.At.Time != 0 {
@@ -165,7 +165,7 @@ func (p *page) signs(m *story.Moment, on func(sign int, ids ...spec.ID)) {
 // maxStretches bounds what a row says of a log with entries of very many terms: its end is what matters.
 const maxStretches = 24
 
-// stand says how the servers stand after a line, and which entries each of them has.
+// stand adds the state and the log of each server after a line.
 func (p *page) stand(to *row, all []spec.State, servers []spec.ID) {
 	to.States = p.states(all, servers)
 	for _, id := range servers {
@@ -186,7 +186,7 @@ func (p *page) stand(to *row, all []spec.State, servers []spec.ID) {
 	}
 }
 
-// carried puts the entries of a message together that are of one term.
+// carried groups the entries of a message by term.
 func carried(entries []spec.Entry) stretches {
 	all := stretches{}
 	for _, e := range entries {
@@ -199,7 +199,7 @@ func carried(entries []spec.Entry) stretches {
 	return all
 }
 
-// states writes how the servers stand after a line; nil of one of which nothing is known.
+// states formats the state of each server; nil if it is unknown.
 func (p *page) states(all []spec.State, servers []spec.ID) []*[6]string {
 	rows := []*[6]string{}
 	for _, id := range servers {

@@ -6,11 +6,11 @@ const strip = {
   left: 96, // where the lanes begin
 };
 
-// Every place of the story in order, so that each has a position when time is of no use.
+// Every place of the story in order, for the axis "Order".
 const orders = [...new Set([...data.rows.map(row => row.o), ...data.servers.flatMap(server => server.turns.map(turn => turn.o))])].sort((a, b) => a - b);
 const rank = new Map(orders.map((order, k) => [order, k]));
 
-// position is where something stands in the run: its time, or its place in the order.
+// position is the coordinate of something on the axis: its time, or its rank.
 strip.position = at => strip.byTime ? at.t ?? 0 : rank.get(at.o);
 
 // whole is the range of all positions. It is worked out once for each axis.
@@ -52,6 +52,7 @@ strip.render = () => {
   });
   const messages = draw("g", {});
   inside.append(messages);
+  strip.drawnAt = -Infinity;
   data.rows.forEach((row, k) => strip.moment(inside, row, k, height));
   picture.append(inside);
   $("strip").replaceChildren(picture);
@@ -74,7 +75,9 @@ strip.axis = (picture, width, from, to, scale) => {
   const step = steps.find(step => step * scale > 110) ?? 31536e6;
   for (let t = Math.ceil((from + data.start % step) / step) * step - data.start % step; t < to; t += step) {
     const x = strip.left + (t - from) * scale;
-    if (x > strip.left && x < width - 60) picture.append(draw("text", { x, y: 12, class: "axis" }, strip.label(t, step)));
+    if (x > strip.left && x < width - 60) {
+      picture.append(draw("text", { x, y: 12, class: "axis" }, strip.label(t, step)), draw("line", { x1: x, x2: x, y1: 16, y2: "100%", stroke: "var(--rule)" }));
+    }
   }
 };
 
@@ -124,12 +127,18 @@ strip.moment = (picture, row, k, height) => {
     const bad = row.kind === "violation" ? "var(--bad)" : "var(--link)";
     picture.append(draw("path", { d: `M${x - 5} 16h10l-5 7z`, fill: bad }), draw("line", { x1: x, x2: x, y1: 20, y2: height, stroke: bad, "stroke-width": 2 }));
   }
+  if (data.rows.length > 100 && Math.abs(x - strip.drawnAt) < 8) return; // the signs would only cover each other
+  strip.drawnAt = x;
   if (row.kind === "remark") picture.append(draw("path", { d: `M${x - 4} 17h8l-4 6z`, fill: "var(--soft)" }));
   const color = hue(strip.term(row)), lanes = row.on.map(([lane]) => lane);
   if (row.kind === "election" && lanes.length > 1) {
     picture.append(draw("line", { x1: x, x2: x, y1: strip.y(Math.min(...lanes)), y2: strip.y(Math.max(...lanes)), stroke: color }));
   }
-  for (const [lane, kind] of row.on) if (kind !== Sign.acts) picture.append(sign(kind, x, strip.y(lane), color));
+  for (const [lane, kind] of row.on) {
+    if (kind === Sign.acts) continue;
+    const mark = picture.appendChild(sign(kind, x, strip.y(lane), color));
+    if (kind === Sign.starts) mark.setAttribute("transform", `rotate(90 ${x} ${strip.y(lane)})`); // across the lane
+  }
 };
 
 // term is the term that a row is about: that of the server whose moment it is.
@@ -170,7 +179,7 @@ strip.listen = () => {
   new ResizeObserver(() => requestAnimationFrame(strip.resize)).observe($("strip"));
 };
 
-// nearest is the row that stands closest to a position.
+// nearest is the row closest to a position.
 strip.nearest = position => {
   let best = -1, distance = Infinity;
   data.rows.forEach((row, k) => {
