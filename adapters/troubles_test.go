@@ -14,13 +14,16 @@ func TestTroubles(t *testing.T) {
 	shown := make(map[*trouble]bool)
 	for _, c := range [][2]string{
 		// etcd
-		{`{"level":"warn","caller":"wal/wal.go:805","msg":"slow fdatasync","took":"2.5s","expected-duration":"1s"}`, "waited {took} until its disk had written the log · 2.5s"},
-		{`2020-01-02 10:00:00.1 W | wal: sync duration of 3.5s, expected less than 1s`, "waited {took} until its disk had written the log · 3.5s"},
-		{`{"msg":"leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk","to":"a1","exceeded-duration":"90ms"}`, "sent heartbeats {took} too late: it is overloaded, mostly by a slow disk · 90ms"},
-		{`W | etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 1.5s, to a1)`, "sent heartbeats {took} too late: it is overloaded, mostly by a slow disk · 1.5s"},
-		{`rafthttp: request sent was ignored (cluster ID mismatch: peer[a1]=c1, local=c2)`, "and {peer} belong to different clusters: one of them was set up anew, or has the data of another cluster → a1"},
-		{`{"msg":"request sent was ignored by remote peer due to cluster ID mismatch","remote-peer-id":"a1"}`, "and {peer} belong to different clusters: one of them was set up anew, or has the data of another cluster → a1"},
-		{`rafthttp: streaming request ignored (cluster ID mismatch got c1 want c2)`, "hears from a member of another cluster: one of them was set up anew, or has the data of another cluster"},
+		{`{"msg":"failed to publish local member to cluster through raft"}`, "could not finish starting, because the cluster did not commit its registration"},
+		{`{"msg":"serving /health false; no leader"}`, "knew no leader"},
+		{`{"msg":"dropped internal Raft message since sending buffer is full","remote-peer-id":"a1"}`, "dropped messages for {peer}, which is slow or unreachable → a1"},
+		{`{"level":"warn","caller":"wal/wal.go:805","msg":"slow fdatasync","took":"2.5s","expected-duration":"1s"}`, "waited {took} for its disk to write the log · 2.5s"},
+		{`2020-01-02 10:00:00.1 W | wal: sync duration of 3.5s, expected less than 1s`, "waited {took} for its disk to write the log · 3.5s"},
+		{`{"msg":"leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk","to":"a1","exceeded-duration":"90ms"}`, "sent heartbeats {took} too late: it is overloaded, probably by a slow disk · 90ms"},
+		{`W | etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 1.5s, to a1)`, "sent heartbeats {took} too late: it is overloaded, probably by a slow disk · 1.5s"},
+		{`rafthttp: request sent was ignored (cluster ID mismatch: peer[a1]=c1, local=c2)`, "and {peer} belong to different clusters: one of them was rebuilt, or has the data of another cluster → a1"},
+		{`{"msg":"request sent was ignored by remote peer due to cluster ID mismatch","remote-peer-id":"a1"}`, "and {peer} belong to different clusters: one of them was rebuilt, or has the data of another cluster → a1"},
+		{`rafthttp: streaming request ignored (cluster ID mismatch got c1 want c2)`, "hears from a member of another cluster: one of them was rebuilt, or has the data of another cluster"},
 		{`E | etcdserver: the member has been permanently removed from the cluster`, "was removed from the cluster, and cannot come back with its old data folder"},
 		{`C | etcdmain: member a1 has already been bootstrapped`, "starts without data, although member a1 has run before: its data folder is gone"},
 		{`C | etcdmain: error validating peerURLs {ClusterID:c1}: member count is unequal`, "starts with a list of members that is not that of the cluster"},
@@ -53,12 +56,15 @@ func TestTroubles(t *testing.T) {
 		{`[INFO]  agent.server: New leader elected: payload=n2`, "heard that n2 was elected leader"},
 		{`[ERR] agent: failed to sync remote state: No cluster leader`, "knew no leader"},
 		{`Failed to start Raft: failed to load any existing snapshots`, "could not start, because none of its snapshots can be loaded"},
-		{`[ERROR] agent.server: failed to establish leadership: error="x"`, "was elected, and could not take up its work as leader"},
+		{`[ERROR] agent.server: failed to establish leadership: error="x"`, "was elected, and could not start working as leader"},
 		{`[INFO] serf: EventMemberFailed: n2 10.0.0.2`, "cannot reach → n2"},
 		{`[INFO] memberlist: Suspect n2 has failed, no acks received`, "cannot reach → n2"},
 		{`[ERROR] core: Vault is sealed`, "is sealed, and takes no part"},
 		{`[ERROR] core: failed to retry join raft cluster: retry=2s`, "could not join the cluster"},
 		// Apache Kafka
+		{`INFO event failed with StaleBrokerEpochException in 9 microseconds`, "refused a request from a broker with an outdated registration"},
+		{`ERROR Shutting down because we were unable to register with the controller quorum.`, "shut down because it could not register with the controllers"},
+		{`INFO Unable to send a heartbeat because the RPC got timed out`, "could not send its heartbeat to the controller in time"},
 		{`ERROR Unexpected error INCONSISTENT_CLUSTER_ID in FETCH response`, "and another node belong to different clusters"},
 		{`ERROR Encountered fatal fault: Error loading metadata (org.apache.kafka.X)`, "stopped after a fatal fault: Error loading metadata"},
 		{`WARN Connection to node 2 (c2/10.0.0.2:9093) could not be established. Node may not be available.`, "cannot reach → 2"},
@@ -75,7 +81,7 @@ func TestTroubles(t *testing.T) {
 		{`Reactor stalled for 45 ms on shard 2.`, "stood still for {took} · 45ms"},
 		{`raft - heartbeat_manager.cc:1 - Received error when sending heartbeats to node 2 - timeout`, "cannot reach → 2"},
 		{`raft - heartbeat_manager.cc:1 - Closing unresponsive connection to 2`, "cannot reach → 2"},
-		{`gossip - Node 10.0.0.2 has restarted, now UP, status = NORMAL`, "saw that 10.0.0.2 was started again"},
+		{`gossip - Node 10.0.0.2 has restarted, now UP, status = NORMAL`, "saw that 10.0.0.2 restarted"},
 		{`gossip - InetAddress 10.0.0.2 is now DOWN, status = NORMAL`, "cannot reach → 10.0.0.2"},
 		{`raft operation [read_barrier] timed out, there is no raft quorum, total voters count: 3, alive voters count: 1`, "has no quorum: 1 of 3 voters are alive"},
 		// RabbitMQ
@@ -95,6 +101,10 @@ func TestTroubles(t *testing.T) {
 		{`W failed node liveness heartbeat: context deadline exceeded`, "could not renew its liveness, and so may lose its leases"},
 		{`F clock synchronization error: this node is more than 500ms away`, "stopped, because its clock differs from those of the others"},
 		{`W have been waiting 60.5s for proposing command RequestLease`, "has a range that accepts no writes: a command waited for {took} · 1m0.5s"},
+		// NATS at its default level
+		{`[INF] Self is new JetStream cluster metadata leader`, "was elected meta leader"},
+		{`[INF] JetStream cluster no metadata leader`, "knew no meta leader"},
+		{`[WRN] JetStream is not current with the meta leader`, "was behind the meta leader"},
 		// dragonboat
 		{`W | transport: 10.0.0.2:63001 became unreachable, affected 3 nodes`, "cannot reach → 10.0.0.2:63001"},
 		// SOFAJRaft
@@ -140,6 +150,7 @@ func first(line []byte) *trouble {
 func TestNoTrouble(t *testing.T) {
 	for _, line := range []string{
 		`I | rafthttp: peer a1 became active`,
+		`I | rafthttp: established a TCP streaming connection with peer a1 (stream Message reader)`,
 		`gossip - InetAddress 10.0.0.2 is now UP, status = NORMAL`,
 		`[INFO] serf: EventMemberJoin: n2 10.0.0.2`,
 		`INFO [BrokerToControllerChannelManager id=1] Node -1 disconnected.`,

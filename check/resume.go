@@ -6,22 +6,22 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// StateOf returns the present state of a trace that is read while it is written, so that another process can go on where
-// this one is; nil of any other trace. The driver goes on to share it.
+// StateOf returns the current state of a live trace, so that another process can continue it. It returns
+// nil for other traces. The state shares memory with the driver.
 func (d *Driver) StateOf() *State {
 	s, ok := d.trace.Source.(*stream)
 	if !ok {
 		return nil
 	}
 	checker := *d.Checker
-	checker.Watch = nil // the story is told of what this process has seen
+	checker.Watch = nil // the story covers only what one process has seen
 	return &State{
 		Adapter: d.trace.adapter.Adapter, Decoder: s.decoder, Last: s.last, Dated: s.dated,
 		Checker: &checker, Report: d.Report, Bytes: d.Bytes, Reasons: d.reasons,
 	}
 }
 
-// Passed is how many bytes of a trace that is read while it is written were delivered, up to the end of the present line.
+// Passed is how many bytes of a live trace were delivered, including the current line.
 func (t *Trace) Passed() int64 {
 	if s, ok := t.Source.(*stream); ok {
 		return s.Source.Passed()

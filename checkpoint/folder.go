@@ -44,8 +44,8 @@ func (f *Folder) All(ctx context.Context, partition int) (records []Record, err 
 	}
 }
 
-// look reads all files, in the order of their names. It is not whole if one was
-// removed meanwhile: what was put in its place before that may not have been seen.
+// look reads all files in the order of their names. Whole is false if one was removed meanwhile, because
+// its replacement may have been missed.
 func (f *Folder) look(partition int) (records []Record, whole bool, err error) {
 	root := f.of(partition)
 	whole = true
@@ -64,7 +64,7 @@ func (f *Folder) look(partition int) (records []Record, whole bool, err error) {
 			whole = false
 			return nil
 		}
-		name, _ := filepath.Rel(root, path) // of a file that cannot be read there is no value, and so it is damaged
+		name, _ := filepath.Rel(root, path) // an unreadable file has no value, so it counts as damaged
 		records = append(records, Record{filepath.ToSlash(name), value})
 		return nil
 	})
@@ -74,7 +74,7 @@ func (f *Folder) look(partition int) (records []Record, whole bool, err error) {
 // writers is how many files are written at a time: each waits for the disk.
 const writers = 16
 
-// Put implements [Store]. A file is whole and on the disk before it has its name.
+// Put implements [Store]. Each file is synced before it gets its name.
 func (f *Folder) Put(_ context.Context, partition int, records []Record) error {
 	folders := map[string]bool{}
 	for _, r := range records {

@@ -17,7 +17,7 @@ type pair struct {
 	value []byte
 }
 
-// Kafka bounds a batch by 1 MB, unless it is told otherwise.
+// By default, Kafka limits a batch to 1 MB.
 const (
 	pieceSize = 900_000 // bytes of a value
 	batchSize = 950_000
@@ -39,7 +39,7 @@ func pieces(key string, value []byte) (list []pair) {
 	return list
 }
 
-// pieceKey is the key of a piece: of the first, that of the whole.
+// pieceKey returns the key of piece i. The first piece has the key of the value itself.
 func pieceKey(key string, i int) string {
 	if i == 0 {
 		return key
@@ -60,8 +60,7 @@ func cutOff(piece []byte) (number, of int, rest []byte) {
 	return int(i), int(n), piece[a+b:]
 }
 
-// join puts together what pieces made of the value of a key. It is not whole if the
-// key is of a piece in the middle, or if a piece is not there.
+// join reverses pieces. Whole is false if a piece is missing, or if key is not that of a first piece.
 func join(key string, parts map[string][]byte) (value []byte, whole bool) {
 	number, of, rest := cutOff(parts[key])
 	if of == 0 || number != 0 {

@@ -15,9 +15,8 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/topic"
 )
 
-// Topic is a [Store] in a compacted topic of Kafka. The key of a record there is the
-// partition and the name, and one without a value forgets it. Kafka bounds the size
-// of a record, so a large value is several records, see pieces.go.
+// Topic is a [Store] in a compacted Kafka topic. Keys are PARTITION/NAME, and a tombstone removes a
+// record. Kafka limits the size of a record, so large values are split: see pieces.go.
 type Topic struct {
 	log        *topic.Client
 	partitions int // of the topic of states
@@ -26,15 +25,15 @@ type Topic struct {
 	views map[int]*view // by partition of the topic of states
 }
 
-// view is what is known of one partition of the topic of states.
+// view lists the records in one partition of the state topic.
 type view struct {
 	mu     sync.Mutex
-	upTo   int64          // what is before this offset has been read
-	pieces map[string]int // of how many pieces each record is, by its key
+	upTo   int64          // the next offset to read
+	pieces map[string]int // the number of pieces, by key
 }
 
-// NewTopic returns a store in a topic. If it is not there it is made, compacted, with
-// so many partitions. One that is there must be compacted.
+// NewTopic returns a store in a topic. A missing topic is created with the given number of partitions. An
+// existing one must be compacted.
 func NewTopic(ctx context.Context, log *topic.Client, partitions int) (*Topic, error) {
 	err := create(ctx, log, partitions)
 	if err == nil {
@@ -133,7 +132,7 @@ func (t *Topic) All(ctx context.Context, partition int) (records []Record, err e
 	return records, err
 }
 
-// read reads on to the present end.
+// read catches up with the end of the partition.
 func (t *Topic) read(ctx context.Context, v *view, partition int, each func(key string, value []byte)) error {
 	from := topic.Start{Offset: v.upTo}
 	if v.upTo == 0 {

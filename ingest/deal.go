@@ -13,8 +13,8 @@ type Dealt struct {
 	Number uint64 // among all lines, from 1 on
 }
 
-// Deal reads joined logs and hands out each line together with its server, until the end or an error of take. A line without
-// a prefix goes on with the one before it.
+// Deal calls take with each line of joined logs and its server, until the end or an error. A line without
+// a prefix belongs to the previous one.
 func (j *Joint) Deal(r io.Reader, take func(Dealt) error) error {
 	in := bufio.NewReaderSize(r, 64<<10)
 	var of whose

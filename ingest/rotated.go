@@ -14,8 +14,8 @@ import (
 type Piece struct {
 	Path string
 	Log  string // the path of the log that is being written, which other pieces were before
-	age  int    // of name.1, name.2: the higher the older; 0 if it has no such number
-	date string // of name-20261201: the higher the younger; empty if it has none
+	age  int    // 2 for name.2; higher is older; 0 if there is no number
+	date string // 20261201 for name-20261201; empty if there is no date
 }
 
 var (
@@ -46,9 +46,8 @@ func PieceOf(path string) Piece {
 // Current says whether the name is that of the log itself.
 func (p *Piece) Current() bool { return p.age == 0 && p.date == "" }
 
-// Rotated groups files into logs, each with its pieces from the oldest to the
-// youngest, in the order in which the first piece of each stands. Two files of one
-// age are not pieces of one log.
+// Rotated groups files into logs, in the order of first appearance. Each log has its oldest piece first.
+// Two files of the same age are not pieces of one log.
 func Rotated(paths []string) (logs [][]string) {
 	byLog := map[string]int{}
 	var pieces [][]Piece

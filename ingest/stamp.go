@@ -78,7 +78,7 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 	}
 	head := line[:min(len(line), searched)]
 	for at := 4; at < len(head); at++ {
-		if c := head[at]; (c == '-' || c == '/') && (at == 4 || !digit(head[at-5])) {
+		if c := head[at]; dateMark(c) && (at == 4 || !digit(head[at-5])) {
 			if stamp, ok := s.try(line, at-4, datedForm); ok {
 				return stamp, true
 			}
@@ -101,6 +101,8 @@ func (s *Stamps) try(line []byte, at int, forms ...form) (Stamp, bool) {
 	return Stamp{}, false
 }
 
+func dateMark(c byte) bool { return c == '-' || c == '/' || c == '.' }
+
 func digit(c byte) bool { return c-'0' <= 9 }
 
 // number reads exactly n digits.
@@ -117,14 +119,14 @@ func number(text []byte, at, n int) (v int64, ok bool) {
 	return v, true
 }
 
-// dated reads 2026-12-01T05:17:20.503Z: the date with - or /, a blank in place of
+// dated reads 2026-12-01T05:17:20.503Z: the date with - or / or dots, a blank in place of
 // the T, fractions of any length behind . or a comma, a zone or none.
 func dated(s *Stamps, line []byte, at int) (Stamp, bool) {
 	if at+19 > len(line) {
 		return Stamp{}, false
 	}
 	if text := line[at : at+10]; !bytes.Equal(text, s.day[:]) {
-		if text[4] != text[7] || text[4] != '-' && text[4] != '/' {
+		if text[4] != text[7] || !dateMark(text[4]) {
 			return Stamp{}, false
 		}
 		year, ok := number(text, 0, 4)
@@ -136,7 +138,7 @@ func dated(s *Stamps, line []byte, at int) (Stamp, bool) {
 		s.days = daysOf(year, month, day)
 		copy(s.day[:], text)
 	}
-	if c := line[at+10]; c != 'T' && c != ' ' && c != 't' && c != '_' {
+	if c := line[at+10]; c != 'T' && c != ' ' && c != 't' && c != '_' && c != '|' {
 		return Stamp{}, false
 	}
 	seconds, ok := clock(line, at+11)

@@ -22,6 +22,7 @@ func TestStamps(t *testing.T) {
 		`    2026/12/01 05:17:20 [INFO] raft: x`:                                    {second.UnixNano(), 1e9},
 		`2026-12-01 05:17:20.503 +0000 [x]`:                                         {at.UnixNano(), 1e6},
 		`raft-0 | [2026-12-01 05:17:20,503] INFO`:                                   {at.UnixNano(), 1e6},
+		`2026.12.01 05:17:20.503000 [ 9 ] {} <Warning> x`:                           {at.UnixNano(), 1e3},
 		`Dec  1 05:17:20 host consul[17203]: raft: x`:                               {noYear.UnixNano(), 1e9},
 		`I1201 05:17:20.000000   1 raft.go:3] x`:                                    {noYear.UnixNano(), 1e3},
 		`I261201 05:17:20.503000 17 raft/raft.go:9 x`:                               {at.UnixNano(), 1e3},

@@ -18,7 +18,7 @@ type piece struct {
 	f    *os.File
 	info fs.FileInfo
 	err  error     // why it cannot be read
-	r    io.Reader // what is to be read of it, unpacked
+	r    io.Reader // its unread part, decompressed
 	at   *Spot
 	cut  bool // lines may be missing after it
 }
@@ -36,7 +36,7 @@ func (t *Tail) overtaken(cut bool) bool {
 	case cut:
 		t.gap("lines may be missing: %s was emptied, and there is no copy of it", t.path)
 	case t.now().Sub(t.looked) > unseen:
-		t.gap("lines may be missing: %s is another file than before, and the one before is gone", t.path)
+		t.gap("lines may be missing: %s was replaced, and the old file is gone", t.path)
 	}
 	t.ahead = between
 	if len(between) > 0 {
@@ -90,8 +90,8 @@ func (t *Tail) older(p []byte) int {
 	return 0
 }
 
-// between returns what is still to be read of the file that was read last, if it was cut and there is a copy, and the
-// files between it and the next one. It reports whether the last one was found among them.
+// between returns the rotated files to read before next. After a truncation, they begin with the unread
+// part of the copy. Found says whether the file that was read last is among the rotated ones.
 func (t *Tail) between(next *os.File, cut bool) (rest []*piece, found bool) {
 	all := t.pieces(next)
 	first := len(all)
@@ -192,7 +192,7 @@ func (t *Tail) pieces(next *os.File) (all []*piece) {
 	var before *piece
 	return slices.DeleteFunc(all, func(p *piece) bool {
 		justRotated := err == nil && os.SameFile(p.info, is)                   // it is read as the next one
-		beingPacked := before != nil && olderFirst(before.Piece, p.Piece) == 0 // it is not whole yet
+		beingPacked := before != nil && olderFirst(before.Piece, p.Piece) == 0 // it is still incomplete
 		if before = p; justRotated || beingPacked {
 			p.f.Close()
 			return true

@@ -10,13 +10,12 @@ import (
 	"time"
 )
 
-// Tail reads a file that is being written, and goes on when its end is reached: it waits for more, and follows the log
-// when it is rotated, whatever the old file is called then. It implements [io.Reader], so that lines are split and
-// judged as those of any other source.
+// Tail reads a growing file. At the end it waits for more, and it follows the log through rotations. It
+// implements [io.Reader], so its lines are split like those of any other source.
 //
-// A file that was renamed is read to its end, also what a program writes to it that has it open still, until something
-// stands in the new one. If the log was rotated several times between two looks, all files are read that came between
-// (succession.go). Where lines may have been lost, an empty line stands for them, and [Tail.Missing] knows why.
+// A renamed file is read until the new file has content, because the writer may still have it open. After
+// several rotations, all files in between are read (succession.go). An empty line marks where lines may be
+// lost, and [Tail.Missing] says why.
 type Tail struct {
 	path string
 	wait func() bool // for the next look; false ends the reading
@@ -26,15 +25,15 @@ type Tail struct {
 	f      *os.File  // the log, whatever it is called by now
 	at     *Spot     // up to where it was read
 	looked time.Time // when the log was last seen at its path
-	hole   bool      // of f only zeros were read: a writer went on at its old place in a file that was emptied
-	ahead  []*piece  // files that were written between what was read last and f
+	hole   bool      // f has had only zeros so far: it was truncated, and the writer kept its offset
+	ahead  []*piece  // rotated files to read before f
 
 	due []byte // line ends that are delivered next
-	end byte   // what was delivered last
+	end byte   // the last byte delivered
 
-	mu     sync.Mutex // what follows is also for whoever reads the lines
+	mu     sync.Mutex // the reader of the lines also uses the fields below
 	out    int64      // bytes that were delivered
-	files  []begun    // that were delivered, as far as somebody may ask for them
+	files  []begun    // the files that Where may still be asked about
 	gaps   map[int64]string
 	barred bool // the file at the path may not be read
 }
@@ -47,19 +46,19 @@ type Spot struct {
 	File   uint64 // the number that the file system gives it; 0 if that is not known
 }
 
-// begun says from where on what was delivered is of a file.
+// begun marks where a file begins in the delivered bytes.
 type begun struct {
-	at   int64 // in what was delivered
+	at   int64 // in the delivered bytes
 	from int64 // in the file
 	file *Spot // up to where the file was read
 }
 
 const (
-	// tailEvery is how often a file is looked at that has no more to read.
+	// tailEvery is how often the end of a file is polled.
 	tailEvery = 100 * time.Millisecond
 	// headKept and lastKept are how many bytes a [Spot] holds.
 	headKept, lastKept = 512, 64
-	// unseen is for how long the path may be out of sight without a whole file coming and going there.
+	// unseen is the longest pause in which we assume that no file was both created and removed.
 	unseen = 2 * time.Second
 )
 
@@ -131,8 +130,7 @@ func (t *Tail) deliver(p []byte) int {
 	return len(p)
 }
 
-// filled notes what was read of the log, and takes the zeros away with which a file begins that was emptied under its
-// writer.
+// filled advances the position. It drops the leading zeros of a file that was truncated under its writer.
 func (t *Tail) filled(p []byte, n int) int {
 	t.hole = t.hole || t.at.Offset == 0 && p[0] == 0
 	t.add(t.at, p[:n])
@@ -147,7 +145,7 @@ func (t *Tail) filled(p []byte, n int) int {
 	return copy(p, text)
 }
 
-// add moves a spot behind what was read.
+// add advances a spot past the bytes that were read.
 func (t *Tail) add(s *Spot, read []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -173,7 +171,7 @@ func (s *Spot) in(r io.ReaderAt) bool {
 	return true
 }
 
-// same reports whether the log still holds what was read of it.
+// same reports whether the log still holds the bytes that were read from it.
 func (t *Tail) same() bool {
 	info, err := t.f.Stat()
 	if err != nil || info.Size() < t.at.Offset || !t.at.in(t.f) {
@@ -205,7 +203,7 @@ func (t *Tail) turn() bool {
 	return t.overtaken(false)
 }
 
-// begin notes that what is delivered from now on is of another file.
+// begin records that the next bytes come from another file.
 func (t *Tail) begin(file *Spot) {
 	t.endLine()
 	t.mu.Lock()
@@ -213,7 +211,7 @@ func (t *Tail) begin(file *Spot) {
 	t.files = append(t.files, begun{t.out + int64(len(t.due)), file.Offset, file})
 }
 
-// gap delivers a line that stands for lines which may be lost.
+// gap delivers an empty line that marks a possible loss.
 func (t *Tail) gap(format string, args ...any) {
 	t.endLine()
 	t.mu.Lock()
@@ -233,8 +231,8 @@ func (t *Tail) endLine() {
 	}
 }
 
-// Missing says why lines may be missing at a place in what was delivered; empty if none are. It is asked once for each
-// empty line.
+// Missing says why lines may be missing at an offset of the delivered bytes, or returns "". Call it once
+// for each empty line.
 func (t *Tail) Missing(at int64) string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -268,13 +266,13 @@ func inode(f *os.File) uint64 {
 	return 0
 }
 
-// Health is how it stands with a file that is followed.
+// Health is the condition of a followed file.
 type Health struct {
 	Behind int64 // bytes that are yet to be read
 	Barred bool  // the file may not be read
 }
 
-// Health returns how it stands now.
+// Health returns the current condition.
 func (t *Tail) Health() Health {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -112,7 +112,7 @@ func (r *rotation) follow(from Spot, steps ...func()) (got []string) {
 const (
 	inBetween = "(lines may be missing: LOG was copied and then emptied, and what was written in between is in neither)"
 	noCopy    = "(lines may be missing: LOG was emptied, and there is no copy of it)"
-	isGone    = "(lines may be missing: LOG is another file than before, and the one before is gone)"
+	isGone    = "(lines may be missing: LOG was replaced, and the old file is gone)"
 )
 
 // TestRotation: every way to rotate a log. No line is lost or read twice, and where one may be lost there is a mark.

@@ -54,7 +54,7 @@ func (p *place) same(q *place, shown spec.StateFields) bool {
 }
 
 // standsElse reports whether a server has another standing than it had: another term,
-// another vote in it, or it leads no more.
+// another vote in it, or it stops leading.
 func (p *place) standsElse(was *place) bool {
 	return was.has&spec.HasTerm != 0 && p.term != was.term ||
 		was.vote != spec.Nil && p.vote != was.vote || was.leads && !p.leads

@@ -55,7 +55,7 @@ func (r *Report) first() *Finding {
 	return nil
 }
 
-// annotate writes a finding. One that may be the fault of the trace is no error.
+// annotate writes a finding. It is not marked as an error if the trace may be to blame.
 func (w *writer) annotate(f *Finding) {
 	level := map[string]string{violation: "error", alarm: "error", inconclusive: "warning", aboutTrace: "notice"}[f.class()]
 	w.command(level, f.Pos, f.Rule.ID+" "+f.Rule.Name, f.text())
@@ -65,7 +65,7 @@ func (w *writer) annotate(f *Finding) {
 // https://docs.github.com/actions/reference/workflows-and-actions/workflow-commands
 func (w *writer) command(level string, at Position, title, message string) {
 	place := ""
-	if !strings.HasPrefix(at.Source, "<") { // "<stdin>" is no file
+	if !strings.HasPrefix(at.Source, "<") { // "<stdin>" is not a file
 		place = "file=" + property.Replace(at.Source) + ","
 		if at.Line > 0 && at.Unit == "" {
 			place += fmt.Sprintf("line=%d,", at.Line)

@@ -39,7 +39,7 @@ func (r *Report) worst() *Finding {
 	return nil
 }
 
-// leaders is what is left of the head of a story below a violation: at most two sentences.
+// leaders shortens the head of a story to at most two sentences, to follow a violation.
 func leaders(s *story.Story, head []story.Sentence) []story.Sentence {
 	if len(s.Reigns) == 0 {
 		return nil
@@ -50,7 +50,7 @@ func leaders(s *story.Story, head []story.Sentence) []story.Sentence {
 	return head
 }
 
-// accuse tells the first violation.
+// accuse describes the first violation.
 func (r *Report) accuse(f *Finding) []story.Sentence {
 	head := []story.Sentence{{Text: opening(f.Message)}}
 	text := fmt.Sprintf("It shows in %s", r.at(f.Pos))
@@ -60,7 +60,7 @@ func (r *Report) accuse(f *Finding) []story.Sentence {
 	return append(head, story.Sentence{Text: text + "."})
 }
 
-// quote tells the first alarm: what it means, and the sentence itself.
+// quote explains the first alarm and quotes it.
 func (r *Report) quote(f *Finding) []story.Sentence {
 	means, sentence, _ := strings.Cut(f.Message, `: "`)
 	text := fmt.Sprintf("The implementation says so itself in %s", r.at(f.Pos))
@@ -102,8 +102,8 @@ func list(words []string) string {
 	return strings.Join(words[:n-1], ", ") + " and " + words[n-1]
 }
 
-// opening makes a sentence of a message: "server 2 granted …" gets a capital and a full stop.
-// A message that begins with a name keeps it as it is.
+// opening turns a message into a sentence: "server 2 granted …" gets a capital and a full stop. A name at
+// the start is left as it is.
 func opening(message string) string {
 	for _, word := range []string{"server ", "leader ", "the ", "a ", "an ", "entry ", "voter ", "this ", "two "} {
 		if strings.HasPrefix(message, word) {
@@ -140,6 +140,8 @@ func (r *Report) when(p story.Place) string {
 	switch {
 	case !p.Known():
 		return ""
+	case p.Time != 0 && r.Story.Long():
+		return time.Unix(0, p.Time).UTC().Format("Jan 02 15:04")
 	case p.Time != 0 && !r.Story.Brief():
 		return time.Unix(0, p.Time).UTC().Format("15:04:05")
 	case r.Files == "" && r.Place(p.Ref).Unit == "": // the records of a disk say nothing to anybody

@@ -54,7 +54,7 @@ func best(lacks []spec.Facts) (next spec.Facts, gain int) {
 	return next, gain
 }
 
-// canLog reports whether whoever writes the trace can make it show these facts.
+// canLog reports whether the author of the trace can make it show these facts.
 func (r *Report) canLog(facts spec.Facts) bool {
 	for _, fact := range each(facts) {
 		if r.Log[fact] == "" {

@@ -37,7 +37,7 @@ func (p plain) Format(s fmt.State, verb rune) {
 	_, _ = io.WriteString(s, Plain(fmt.Sprintf(fmt.FormatString(s, verb), p.v))) // the writer of Fprintf keeps the error
 }
 
-// Plain returns a text in which everything that does not print stands as an escape.
+// Plain replaces every unprintable character with an escape.
 func Plain(text string) string {
 	odd := strings.IndexFunc(text, func(r rune) bool { return r == utf8.RuneError || !Prints(r) })
 	if odd < 0 {

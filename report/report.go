@@ -17,14 +17,14 @@ type Report struct {
 	Files   string // which files were put together, and as what; empty for a file by itself
 	How     string // how the adapter was chosen: "detected from the first 64 lines", "given with -a"
 
-	Log map[spec.Facts]string // how to make the trace show a kind of fact, by whoever writes it; nil if nobody can
+	Log map[spec.Facts]string // what to log to show each kind of fact; nil if the user cannot change the log
 
 	Lines   Lines
 	Summary *replay.Summary
 	Groups  *spec.Groups
 
-	Story *story.Story            // nil if it is not told
-	Place func(spec.Ref) Position // where a line is; nil if the story is not told
+	Story *story.Story            // nil if there is no story
+	Place func(spec.Ref) Position // resolves the position of a line; may be nil without a story
 
 	// Incomplete is why the trace was not read to its end: "interrupted", or the
 	// error that ended the reading. Empty if it was.
@@ -90,7 +90,7 @@ func (p Position) within() string {
 	return fmt.Sprintf("%s %d", cmp.Or(p.Unit, "line"), p.Line)
 }
 
-// Finding is a [replay.Finding] with what the reader of a report needs beside it.
+// Finding is a [replay.Finding] with its positions and its source line.
 type Finding struct {
 	*replay.Finding
 	Pos  Position
@@ -99,7 +99,7 @@ type Finding struct {
 	// Spans are the places in Line that show the breach, in order, without overlap.
 	Spans  [][2]int
 	Why    []Evidence
-	States []spec.State // how all servers stand after the line, by ID; only for a page
+	States []spec.State // the state of each server after the line, by ID; only for a page
 	Carry  []spec.Entry // the entries of the message in the line; only for a page
 	Sent   Position     // where the message of Missing was sent; zero if there is none
 }

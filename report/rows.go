@@ -13,7 +13,7 @@ import (
 	"github.com/tracecheck/tracecheck/story"
 )
 
-// maxMoments is how many moments a timeline shows of a run before it leaves out the small ones.
+// maxMoments is how many moments a timeline shows before it folds storms.
 const maxMoments = 40
 
 // chosen returns the rows of a timeline: the moments that were asked for, and the violations,
@@ -30,7 +30,7 @@ func (w *timeline) chosen() (rows []row) {
 		rows = append(rows, r)
 	}
 	if len(rows) > maxMoments && !w.All {
-		rows = w.storms(rows)
+		rows = w.fold(rows)
 	}
 	first := w.worst()
 	if first == nil {
@@ -49,7 +49,7 @@ func (w *timeline) chosen() (rows []row) {
 type Row struct {
 	At      story.Place
 	Time    string // as the timeline shows it; empty if it is not known
-	Mark    string // "1", "2", … of the lines that are why; "▾" of what a test did; "✗" of the violation
+	Mark    string // "1", "2", … for evidence; "▾" for a note of the test; "✗" for the violation
 	Text    string
 	Moment  *story.Moment // nil of a line of a violation, and of many elections together
 	Finding *Finding      // the violation that the row belongs to; nil of any other row
@@ -73,44 +73,42 @@ func Rows(r *Report, o TimelineOptions) (servers []spec.ID, rows []Row) {
 	return w.servers, rows
 }
 
-// storms makes one row of many elections that follow each other closely, and of several that
-// nobody is seen to win.
-func (w *timeline) storms(rows []row) (kept []row) {
-	for i := 0; i < len(rows); {
-		if n := run(rows[i:], func(m *story.Moment) bool { return m.Kind == story.Election }); n >= 12 {
-			kept = append(kept, w.storm(rows[i:i+n], "%d elections, %ss %d to %d, until %s"))
-			i += n
-			continue
+// fold replaces each storm by one row, and likewise three or more failed campaigns in a row.
+func (w *timeline) fold(rows []row) (kept []row) {
+	var moments []*story.Moment
+	for _, r := range rows {
+		moments = append(moments, r.moment)
+	}
+	storms := story.Storms(moments)
+	for i := 0; i < len(rows); i++ {
+		r := rows[i]
+		if len(storms) > 0 && r.moment == storms[0].First {
+			r = row{at: r.at, text: w.Story.Describe(storms[0])}
+			i += slices.Index(moments[i:], storms[0].Last)
+			storms = storms[1:]
+		} else if n := failed(moments[i:]); n >= 3 {
+			i += n - 1
+			r = row{at: r.at, text: fmt.Sprintf("%d campaigns that nobody is seen to win", n)}
 		}
-		if n := run(rows[i:], func(m *story.Moment) bool { return m.Kind == story.Election && !m.Won }); n >= 3 {
-			kept = append(kept, w.storm(rows[i:i+n], "%d campaigns that nobody is seen to win, %ss %d to %d, until %s"))
-			i += n
-			continue
+		if until := w.time(rows[i]); r.moment == nil && until != "" {
+			r.text += ", until " + until
 		}
-		kept = append(kept, rows[i])
-		i++
+		kept = append(kept, r)
 	}
 	return kept
 }
 
-// run is how many rows, from the first on, are of a kind and at most a minute apart.
-func run(rows []row, of func(*story.Moment) bool) (n int) {
-	for n < len(rows) && of(rows[n].moment) && (n == 0 || rows[n].at.Time-rows[n-1].at.Time <= int64(time.Minute)) {
-		n++
+// failed counts the campaigns without a winner at the start of moments that are at most a minute apart.
+func failed(moments []*story.Moment) int {
+	for n, m := range moments {
+		if m.Kind != story.Election || m.Won || n > 0 && m.Time-moments[n-1].Time > int64(time.Minute) {
+			return n
+		}
 	}
-	return n
+	return len(moments)
 }
 
-func (w *timeline) storm(rows []row, format string) row {
-	first, last := rows[0].moment.Term, rows[0].moment.Term
-	for _, r := range rows {
-		first, last = min(first, r.moment.Term), max(last, r.moment.Term)
-	}
-	return row{at: rows[0].at, text: fmt.Sprintf(format, len(rows), w.Story.Word, first, last, w.time(rows[len(rows)-1]))}
-}
-
-// withBreach adds a violation, and of the first one the lines that are why, numbered, each at
-// its place.
+// withBreach inserts a violation. The first one also gets its numbered evidence.
 func (w *timeline) withBreach(rows []row, f *Finding, first bool) []row {
 	var more []row
 	for k, e := range f.Why {
@@ -131,19 +129,19 @@ func (w *timeline) withBreach(rows []row, f *Finding, first bool) []row {
 		at: w.placed(f.Ref, f.Server, f), mark: w.breach, breach: true, finding: f, unplaced: first && len(f.Why) > 0,
 		text: fmt.Sprintf("%s %s: %s", f.Rule.ID, f.Rule.Name, f.Message),
 	})
+	at := 0 // the evidence keeps its order, since its times are only estimates
 	for _, m := range more {
-		at := slices.IndexFunc(rows, func(r row) bool { return w.Story.Compare(r.at, m.at) > 0 })
-		if at < 0 {
-			at = len(rows)
+		for at < len(rows) && w.Story.Compare(rows[at].at, m.at) <= 0 {
+			at++
 		}
 		rows = slices.Insert(rows, at, m)
+		at++
 	}
 	return rows
 }
 
-// placed finds the place of a line that a finding names. Its time is known of the line of the
-// finding itself. Of an earlier one it is that of the last change of its server, which is
-// enough to find its row.
+// placed finds the place of a line that a finding names. Only the finding's own line has a known time. An
+// earlier line gets the time of its server's last change, which is enough to sort it.
 func (w *timeline) placed(ref spec.Ref, server spec.ID, f *Finding) story.Place {
 	p := story.Place{Ref: ref}
 	if ref == f.Ref && f.Line != nil {
@@ -162,7 +160,7 @@ func (w *timeline) placed(ref spec.Ref, server spec.ID, f *Finding) story.Place 
 	return p
 }
 
-// Bound is one end of a part of a run: a line, a time of day, or a time. The zero Bound is none.
+// Bound is the value of --from or --to: a line, a time of day, or a time. The zero value means no limit.
 type Bound struct {
 	Line  uint64
 	Clock time.Duration // since midnight; Daily says that it is one
@@ -185,7 +183,7 @@ func ReadBound(text string) (b Bound, err error) {
 		}
 	}
 	if b.Time, err = time.Parse(time.RFC3339, text); err != nil {
-		return b, fmt.Errorf("%q is no line, no time of day such as 05:38:40, and no time such as 2026-12-01T05:38:40Z", text)
+		return b, fmt.Errorf("cannot read %q; give a line number, a time of day such as 05:38:40, or a time such as 2026-12-01T05:38:40Z", text)
 	}
 	return b, nil
 }

@@ -78,15 +78,18 @@ var (
 	}
 )
 
-// storyDocument returns the story, or nil if there is none to tell.
+// storyDocument returns the story, or nil if there is none.
 func (r *Report) storyDocument() *storyDocument {
 	s := r.Story
-	if s == nil || s.Group == nil {
+	if s == nil || s.Group == nil && len(s.Head()) == 0 {
 		return nil
 	}
 	d := &storyDocument{Word: s.Word, Head: []sentenceDocument{}, Servers: []serverDocument{}, Reigns: []reignDocument{}, Moments: []momentDocument{}}
 	for _, h := range r.Head() {
 		d.Head = append(d.Head, sentenceDocument{h.Text, r.perhaps(h.At)})
+	}
+	if s.Group == nil { // several groups, or none, share only the head
+		return d
 	}
 	for _, id := range s.Servers() {
 		server := serverDocument{Name: s.Group.NameOf(id), Turns: []turnDocument{}}

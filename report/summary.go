@@ -59,8 +59,7 @@ func (w *writer) lines(r *Report) {
 	}
 }
 
-// Short reports whether one line says all that matters of a trace: it is one of many,
-// and nothing is wrong with it.
+// Short reports whether one line is enough for a trace: it is one of many, and nothing is wrong with it.
 func (r *Report) Short(o TextOptions) bool {
 	return o.Many && !o.Verbose && (r.ExitCode() == 0 && r.Summary.Verdict != replay.Loss || r.Empty())
 }
@@ -90,7 +89,7 @@ func headline(r *Report) string {
 	case replay.Alarm:
 		for _, f := range r.Findings {
 			if f.class() == alarm {
-				return fmt.Sprintf("the implementation says itself that its consensus is broken, first at %s, %s %s (%s)", r.at(f.Pos), f.Rule.ID, f.Rule.Name, plural(s.Alarms, "alarm"))
+				return fmt.Sprintf("the implementation itself reports that its consensus is broken, first at %s, %s %s (%s)", r.at(f.Pos), f.Rule.ID, f.Rule.Name, plural(s.Alarms, "alarm"))
 			}
 		}
 	case replay.Inconclusive:
@@ -164,7 +163,7 @@ func (r *Report) doubt() string {
 	return text
 }
 
-// spoiler returns the first finding that says why nobody knows what the trace says; nil if there is none.
+// spoiler returns the first finding that makes the trace unreliable, or nil.
 func (r *Report) spoiler() *Finding {
 	for _, f := range r.Findings {
 		if f.Rule.Spoils {
@@ -200,14 +199,14 @@ func scant(r *Report) string {
 func silent(r *Report) string {
 	switch {
 	case len(r.Head()) > 0:
-		return "these lines tell what happened, but show nothing that a rule could check"
+		return "these lines show what happened, but no rule could check them"
 	case r.foreign():
-		return fmt.Sprintf("no line says anything about the consensus (%s read)", plural(r.Lines.Read, "line"))
+		return fmt.Sprintf("no line is about consensus (%s read)", plural(r.Lines.Read, "line"))
 	}
 	return "nothing could be checked"
 }
 
-// foreign reports whether every line is of another part of the program than its consensus.
+// foreign reports whether no line is about consensus.
 func (r *Report) foreign() bool {
 	others := []string{"not of raft", "line of another module", "not of the quorum", "blank line"}
 	return r.Lines.Checked == 0 && !slices.ContainsFunc(r.Lines.Reasons, func(reason Reason) bool { return !slices.Contains(others, reason.Name) })

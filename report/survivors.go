@@ -12,7 +12,8 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// Survivors writes what to do with the disks of a stopped cluster, why, who holds what, and the steps to go on.
+// Survivors writes what to do with the disks of a stopped cluster, why, who holds what, and the steps to
+// recover.
 func Survivors(out io.Writer, r *survivors.Result, o TextOptions) error {
 	w := &writer{w: out}
 	paint := color.New(color.Bold)
@@ -32,7 +33,7 @@ func Survivors(out io.Writer, r *survivors.Result, o TextOptions) error {
 	}
 	for _, d := range r.Disks {
 		if d.Torn != "" {
-			w.wrapped("", 100, d.Name+": the last write is not whole, as is normal after a crash ("+d.Torn+").")
+			w.wrapped("", 100, d.Name+": the last write is incomplete, as is normal after a crash ("+d.Torn+").")
 		}
 		for _, x := range d.Damage {
 			w.wrapped("", 100, d.Name+": damaged: "+x.Where+": "+x.What+".")

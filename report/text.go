@@ -86,7 +86,7 @@ const (
 	violation    = "violation"
 	inconclusive = "inconclusive"
 	aboutTrace   = "trace"
-	alarm        = "alarm" // of the implementation itself
+	alarm        = "alarm" // raised by the implementation itself
 )
 
 func (f *Finding) class() string {
@@ -117,7 +117,7 @@ func (f *Finding) Otherwise() string {
 	return "the message of " + f.Sent.within() + " has arrived, the line that says so is missing, and the server is not at fault"
 }
 
-// Withdrawn writes that a finding which was reported as a violation is none for certain.
+// Withdrawn writes that a reported violation is no longer certain.
 func Withdrawn(out io.Writer, f *Finding) error {
 	if !f.Withdrawn {
 		return nil

@@ -24,7 +24,7 @@ type TimelineOptions struct {
 	To    Bound
 }
 
-// maxLanes is how many servers have a lane. With more of them the sentences stand alone.
+// maxLanes is how many servers can have a lane. With more, no lanes are drawn.
 const maxLanes = 12
 
 // signs are the signs of a timeline.
@@ -33,11 +33,13 @@ type signs struct {
 	won, lost, granted, refused      string
 	start, stop, over, snapshot, via string
 	remark, breach, trouble          string
+	led, storm                       string // in the strip
 }
 
 var (
-	unicodeSigns = signs{"┃", "│", "┆", "◆", "◇", "●", "✗", "┬", "┴", "╹", "▣", "─", "▾", "✗", "!"}
-	asciiSigns   = signs{"#", "|", ":", "*", "o", "+", "x", "T", "_", "'", "S", "-", "v", "x", "!"}
+	unicodeSigns = signs{"┃", "│", "┆", "◆", "◇", "●", "✗", "┬", "┴", "╹", "▣", "─", "▾", "✗", "!", "█", "▲"}
+	asciiSigns   = signs{"#", "|", ":", "*", "o", "+", "x", "T", "_", "'", "S", "-", "v", "x", "!", "#", "^"}
+	ascii        = strings.NewReplacer(" · ", "; ", "→", "->", "←", "<-", "…", "...", "≥", ">=", "≤", "<=", "µ", "u")
 )
 
 // timeline writes the moments of a story, one below the other.
@@ -88,8 +90,8 @@ func newTimeline(out io.Writer, r *Report, o TimelineOptions) *timeline {
 
 // untold says why there is no timeline.
 func untold(r *Report) string {
-	if r.Summary.Groups > 1 {
-		return fmt.Sprintf("the lines are of %d Raft groups; choose one with --group", r.Summary.Groups)
+	if r.Story != nil && len(r.Story.Parts) > 1 {
+		return fmt.Sprintf("these lines cover %d Raft groups; choose one with --group", len(r.Story.Parts))
 	}
 	return "no line was checked"
 }
@@ -103,6 +105,7 @@ func (w *timeline) rows() {
 		w.printf("\nNo moment lies between --from and --to.\n")
 		return
 	}
+	w.strip()
 	for _, row := range rows {
 		w.width = max(w.width, utf8.RuneCountInString(w.time(row)))
 	}
@@ -128,7 +131,10 @@ func (w *timeline) legend() string {
 			names += fmt.Sprintf("%s %s · ", sign, w.Story.Name(id))
 		}
 	}
-	return line + "  " + strings.TrimSuffix(names, " · ")
+	if names = strings.TrimSuffix(names, " · "); w.ASCII {
+		names = ascii.Replace(names)
+	}
+	return line + "  " + names
 }
 
 // row is one row of a timeline: a moment, or a line that belongs to a violation.
@@ -137,20 +143,23 @@ type row struct {
 	moment *story.Moment
 	mark   string // in front of the lanes
 	text   string
-	server spec.ID // of a line of a violation
+	server spec.ID // only for evidence
 	breach bool
 
 	finding  *Finding // the violation that the row belongs to
-	unplaced bool     // its time is not known, or stands above
+	unplaced bool     // its time is unknown, or shown in the row above
 }
 
-// row writes a row. Its text is wrapped under itself, and the lanes go on.
+// row writes a row. The lanes continue beside wrapped text.
 func (w *timeline) row(r row) {
 	lanes, below := w.lanes(r), w.plain(r.at)
 	if r.moment != nil && r.moment.Last.Known() {
 		below = w.plain(r.moment.Last)
 	}
 	left := w.width + 4 + 2*len(w.servers)
+	if w.ASCII {
+		r.text = ascii.Replace(r.text)
+	}
 	lines := wrap(Plain(r.text), max(30, 99-left))
 	for k, text := range lines {
 		at, mark, signs := "", " ", below
@@ -287,14 +296,14 @@ func (w *timeline) time(r row) string {
 		return ""
 	case w.Story.Brief():
 		return fmt.Sprintf("%.2f ms", float64(p.Time-first.Time)/1e6)
-	case p.Time-first.Time > int64(24*time.Hour):
-		return t.Format("Jan 02 15:04")
+	case w.Story.Long():
+		return t.Format("Jan 02 15:04:05")
 	default:
 		return t.Format("15:04:05.000")
 	}
 }
 
-// wrap breaks a text into lines of at most so many columns.
+// wrap breaks a text into lines of at most width columns.
 func wrap(text string, width int) (lines []string) {
 	line := ""
 	for _, word := range strings.Fields(text) {

@@ -6,9 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// whole is everything that the text report says of a trace: its findings and its
-// summary. Formats that have a place for free text hold it, so that a reader of a CI
-// system sees what a reader of the terminal sees.
+// whole returns the full text report of a trace. Formats with room for free text include it, so that CI
+// shows the same as the terminal.
 func (r *Report) whole() string {
 	if r.unread() {
 		return clean("cannot be read: " + r.Incomplete + "\n")

@@ -9,12 +9,12 @@ const (
 	Refuses                // Server refuses Peer its vote of Term; the line does not tell why
 	LogIsOlder             // the same, because the log of Peer is behind its own; Term may be 0
 	HearsLeader            // Server does not consider the vote that Peer asks for: it still hears a leader, of Term
-	QuorumLost             // Server leads no more, because it heard from no majority
+	QuorumLost             // Server stops leading, because it heard from no majority
 	HandsOver              // Server begins to hand its leadership over to Peer
 	AskedToLead            // Peer, the leader, asks Server to take over
-	HearsNewer             // Server leads no more, because it learned of a later term from Peer
+	HearsNewer             // Server stops leading, because it learned of a later term from Peer
 	HearsLater             // Server learned of a later term from Peer, whether it leads or not
-	LeadsTerm              // Server leads Term, and more cannot be read of the line
+	LeadsTerm              // Peer, or else Server, leads Term; nothing more can be read from the line
 	ShutsDown              // Server begins to stop in good order
 	HasStopped             // Server has stopped in good order
 	HarnessRemark          // not of any server: Text is what the test did, such as "partition [n5]"
@@ -27,6 +27,7 @@ const (
 	StartsEmpty            // Server starts without a log, although it is a member of the group
 	Says                   // Server says something that is no trouble, in Text as well
 	Trouble                // Server says something else of its trouble: Text, which goes on behind its name
+	DropsLeader            // Server no longer regards Peer as the leader, for whatever reason; Peer may be Server itself
 )
 
 // Note is what a line says that no rule looks at, and that still explains what happened.
@@ -35,7 +36,7 @@ type Note struct {
 	Kind NoteKind
 	Peer ID
 	Term uint64 // 0: not told
-	Text string // of a HarnessRemark or Trouble: "waited {took} for its disk"; {peer} is the other server
+	Text string // of a HarnessRemark or Trouble: "waited {took} for its disk"; {peer} is the other server, {has} and {of} are the numbers
 
 	Other string // the other server, if it is called in a way that the group does not know; else see Peer
 

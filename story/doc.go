@@ -1,11 +1,9 @@
-// Package story tells what happened in a run: who led when, how that ended, who campaigned
-// and was refused, who started and stopped.
+// Package story describes what happened in a run: who led when, how that ended, who campaigned and was
+// refused, who started and stopped.
 //
-// A [Watch] sees each action and keeps what only an election, a start or a stop adds to.
-// [Watch.Tell] makes a [Story] of it, and [Story.Head] the few sentences that stand above
-// every summary.
+// A [Watch] sees every action, but records only elections, starts, stops and trouble. [Watch.Tell] turns
+// those into a [Story], and [Story.Head] into the few sentences of each summary.
 //
-// Lines may be missing from any trace: of a server whose log nobody has, before the first
-// one, or anywhere. So a sentence says only what stays true whatever the missing lines say.
-// What rests on the absence of a line is worded so: "is seen", "at least".
+// Any trace may lack lines, or the whole log of a server. So a sentence must stay true whatever the
+// missing lines say. If it depends on the absence of a line, it says "is seen" or "at least".
 package story

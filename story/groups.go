@@ -9,8 +9,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// overview tells what happened in several groups, such as the partitions of one server.
-// What many of them share is told once.
+// overview is the head for several groups, such as the partitions of one server. What many of them share
+// is said once.
 func (s *Story) overview() []Sentence {
 	var telling []*Story
 	for _, p := range s.Parts {
@@ -21,7 +21,7 @@ func (s *Story) overview() []Sentence {
 	if len(telling) == 1 {
 		return telling[0].Head()
 	}
-	head := slices.Concat(elected(telling), campaigning(telling), alike(telling))
+	head := slices.Concat(elected(telling), followed(telling), campaigning(telling), alike(telling))
 	return head[:min(len(head), maxSentences)]
 }
 
@@ -36,7 +36,7 @@ func (s *Story) in(text string) string {
 // maxNamed is how many groups a sentence names.
 const maxNamed = 3
 
-// elected tells in which groups a leader was elected, and how fast one after the other.
+// elected lists the groups that elected a leader, and says how close together that was.
 func elected(parts []*Story) []Sentence {
 	var words []string
 	var first, last Place
@@ -75,32 +75,61 @@ func elected(parts []*Story) []Sentence {
 	return []Sentence{{text + ": " + list(words) + ".", first}}
 }
 
-// campaigning tells who wants to lead groups in which nobody is seen to win.
+// followed names the last leaders of groups whose elections are not in the lines, as in the log of a follower.
+func followed(parts []*Story) []Sentence {
+	var words []string
+	var first Place
+	for _, p := range parts {
+		if len(p.Reigns) == 0 || slices.ContainsFunc(p.Reigns, func(r *Reign) bool { return r.Won.Known() }) {
+			continue
+		}
+		r := p.Reigns[len(p.Reigns)-1]
+		first = cmp.Or(first, r.Seen)
+		words = append(words, fmt.Sprintf("%s in %s (%s %d)", p.Name(r.Leader), cmp.Or(p.Group.Name, "the unnamed group"), p.Word, r.Term))
+	}
+	switch n := len(words); {
+	case n == 0:
+		return nil
+	case n == 1:
+		return []Sentence{{"The last leader seen is " + words[0] + ".", first}}
+	case n > maxNamed:
+		words = append(words[:maxNamed], thousands(n-maxNamed)+" more")
+	}
+	return []Sentence{{"The last leaders seen are " + list(words) + ".", first}}
+}
+
+// campaigning names the candidates of groups whose last election has no known winner.
 func campaigning(parts []*Story) []Sentence {
 	var names []string
-	var first Place
+	var first []Sentence // about the first such group
 	n := 0
 	for _, p := range parts {
-		if k, at := p.unwon(0); k == 0 {
+		led := uint64(0) // earlier elections are settled
+		if k := len(p.Reigns); k > 0 {
+			led = p.Reigns[k-1].Term
+		}
+		open := p.after(led, "election")
+		if open == nil {
 			continue
-		} else if !first.Known() {
-			first = at
+		}
+		if first == nil {
+			first = []Sentence{{p.in(open[0].Text), open[0].At}}
 		}
 		n++
 		for _, m := range p.Moments {
-			if name := p.Name(m.Server); m.Kind == Election && !m.Won && !slices.Contains(names, name) {
+			if name := p.Name(m.Server); m.Kind == Election && !m.Won && m.Term > led && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}
 	}
-	if n == 0 {
-		return nil
+	if n < 2 {
+		return first
 	}
 	slices.Sort(names)
-	return []Sentence{{capital(fmt.Sprintf("%s campaigned in %s and %s not seen to win.", listed(names), count(n, "group"), plural(len(names), "is", "are"))), first}}
+	return []Sentence{{capital(fmt.Sprintf("%s campaigned in %s and %s not seen to win.", listed(names), count(n, "group"), plural(len(names), "is", "are"))), first[0].At}}
 }
 
-// alike tells reasons and trouble: of each kind one group, and how many others have the same.
+// alike has a sentence for each kind of reason or trouble. It names one group and counts the others.
 func alike(parts []*Story) (told []Sentence) {
 	type kind struct {
 		kind   Kind

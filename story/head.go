@@ -32,23 +32,26 @@ func (s *Story) Head() []Sentence {
 	first := min(1, len(head))
 	head = append(head, s.rise()...)
 	head = append(head, s.reasons(head)...)
+	head = head[:min(len(head), maxSentences-len(last))]
 	room := maxSentences - len(head) - len(last)
 	if len(s.Reigns) > 1 {
 		room = min(room, 2) // the leaders matter more
 	}
 	head = append(head, s.complaints(room)...)
-	slices.SortStableFunc(head[first:], func(a, b Sentence) int { return s.Compare(a.At, b.At) })
+	byPlace := func(a, b Sentence) int { return s.Compare(a.At, b.At) }
+	slices.SortStableFunc(head[first:], byPlace)
 	head = append(head, last...)
 	if len(head) == 0 {
 		head = s.standing()
 	}
 	if len(head) > 0 {
+		slices.SortStableFunc(head[1:], byPlace)
 		head[0].Text = s.in(head[0].Text)
 	}
 	return head
 }
 
-// leaders tells who led, and last what is seen after that.
+// leaders returns the sentences about who led. Last is about failed elections after the last leader.
 func (s *Story) leaders() (head, last []Sentence) {
 	if len(s.Reigns) == 0 {
 		return nil, s.after(0, "election")
@@ -68,7 +71,9 @@ func (s *Story) leaders() (head, last []Sentence) {
 		text += " in " + d.String()
 	}
 	head, told := []Sentence{{Text: text + "."}}, false
-	for k := max(1, len(s.Reigns)-maxChanges); k < len(s.Reigns); k++ {
+	storms := s.worstStorms()
+	head = append(head, storms...)
+	for k := max(1, len(s.Reigns)-maxChanges+len(storms)); k < len(s.Reigns); k++ {
 		text := s.change(s.Reigns[k-1], s.Reigns[k])
 		if told = text != ""; told {
 			head = append(head, Sentence{text, s.Reigns[k].begun()})
@@ -77,19 +82,19 @@ func (s *Story) leaders() (head, last []Sentence) {
 	if !told {
 		head = append(head, Sentence{fmt.Sprintf("The last leader seen is %s (%s %d).", s.Name(latest.Leader), s.Word, latest.Term), latest.begun()})
 	}
-	if n == 1 && all && told {
+	if n == 1 && all && told && len(storms) == 0 {
 		head = head[1:] // which says it as well
 	}
 	return head, last
 }
 
-// rise tells of a server that went through many terms in which no leader is seen. Somebody
-// asks for votes again and again.
+// rise describes a server that went through many terms without a known leader, which means that elections
+// keep failing.
 func (s *Story) rise() []Sentence {
 	var most *Lane
 	terms := 3 + len(s.Reigns) // as many at least
 	if len(s.Reigns) > 1 {
-		return nil // there is more to tell
+		return nil // the changes of leader say more
 	}
 	for _, l := range s.Lanes {
 		if l == nil {
@@ -119,7 +124,7 @@ func (s *Story) rise() []Sentence {
 	return []Sentence{{text + ", and only one of these is seen to have a leader.", last.Place}}
 }
 
-// standing tells how the servers stood last, if there is nothing else to tell.
+// standing gives the last state of each server. It is used if there is nothing else to say.
 func (s *Story) standing() (head []Sentence) {
 	for _, l := range s.Lanes {
 		if l != nil && l.heard.Kind == spec.ShutsDown && len(head) < maxNamed {
@@ -135,12 +140,17 @@ func (s *Story) standing() (head []Sentence) {
 	return head
 }
 
-// Brief reports whether the run is so short that the time of day does not tell its moments
-// apart. Where the log has whole seconds only, nothing else does either.
+// Brief reports whether the run is too short for times in whole seconds, and has finer ones.
 func (s *Story) Brief() bool {
 	n := len(s.Moments)
-	finer := slices.ContainsFunc(s.Moments, func(m *Moment) bool { return m.Time%int64(second) != 0 })
-	return n == 0 || finer && span(s.Moments[n-1].Time-s.Moments[0].Time) < 2*second
+	finer := func(m *Moment) bool { return m.Time%int64(second) != 0 }
+	return n == 0 || span(s.Moments[n-1].Time-s.Moments[0].Time) < 2*second && slices.ContainsFunc(s.Moments, finer)
+}
+
+// Long reports whether the run lasts more than a day, so that its times need a date.
+func (s *Story) Long() bool {
+	n := len(s.Moments)
+	return n > 0 && s.Moments[0].Time != 0 && span(s.Moments[n-1].Time-s.Moments[0].Time) > 24*hour
 }
 
 // begun is the line that shows best when a leadership began.
@@ -189,8 +199,8 @@ func (s *Story) changes() (n int, all bool) {
 	return n, all
 }
 
-// lasted is the time from the first line that shows a leader to the last election. It is told
-// only if every election between has its line, and stands after the one before.
+// lasted is the time from the first line that shows a leader to the last election. It is known only if
+// every election in between has its line, in order.
 func (s *Story) lasted() (span, bool) {
 	first := s.Reigns[0].begun()
 	at := first
@@ -206,8 +216,8 @@ func (s *Story) lasted() (span, bool) {
 	return span(at.Time - first.Time), true
 }
 
-// change says in a sentence how one leader followed another; empty if there is nothing to
-// say but that. Only of neighbouring terms is it certain that nobody led between them.
+// change says how one leader followed another, or returns "" if no more than that is known. Only
+// consecutive terms rule out another leader in between.
 func (s *Story) change(from, to *Reign) string {
 	x, y := s.Name(from.Leader), s.Name(to.Leader)
 	next := to.Term == from.Term+1
@@ -231,13 +241,13 @@ func (s *Story) change(from, to *Reign) string {
 	case from.End == Stopped:
 		return sentence("%s took over from %s, which was shut down%s.", y, x, gap)
 	case from.End == Started:
-		return sentence("%s took over from %s, which was started again%s.", y, x, s.later(to.Won, from.Until))
+		return sentence("%s took over from %s, which restarted%s.", y, x, s.later(to.Won, from.Until))
 	}
 	return sentence("%s took over from %s in %s %d%s.", y, x, s.Word, to.Term, gap)
 }
 
-// gap says for how long at least nobody led between neighbouring terms: from the first line in
-// which the old leader does not lead until the new one was elected.
+// gap is a lower bound for the time without a leader between consecutive terms. It runs from the first
+// line in which the old leader no longer leads to the election of the new one.
 func (s *Story) gap(from, to *Reign) string {
 	d := span(to.Won.Time - from.Until.Time)
 	if s.Skewed || from.Until.Time == 0 || d < second || s.Compare(to.Won, from.Until) < 0 {
@@ -254,114 +264,7 @@ func (s *Story) later(a, b Place) string {
 	return " " + span(b.Time-a.Time).String() + " later"
 }
 
-// maxReasons is how many reasons the head gives beside the changes of the leader: the latest.
-const maxReasons = 2
-
-// reasons tells what lines say of why a server leads no more or is not elected, as far as the
-// sentences of the head do not say it yet.
-func (s *Story) reasons(head []Sentence) (more []Sentence) {
-	for k := len(s.Moments) - 1; k >= 0 && len(more) < maxReasons; k-- {
-		m := s.Moments[k]
-		text := s.reason(m)
-		gist, _, _ := strings.Cut(text, ". ")
-		said := func(other Sentence) bool { return strings.HasPrefix(other.Text, strings.TrimSuffix(gist, ".")) }
-		if text != "" && !slices.ContainsFunc(head, said) && !slices.ContainsFunc(more, said) {
-			more = append(more, Sentence{text, m.Place})
-		}
-	}
-	slices.Reverse(more)
-	return more
-}
-
-// reason is the sentence of one moment that gives a reason; empty for any other one.
-func (s *Story) reason(m *Moment) string {
-	x := s.Name(m.Server)
-	switch {
-	case m.Kind == Over && m.End == NoQuorum:
-		return sentence("%s stepped down because it heard from no majority.%s", x, s.leaderless(m))
-	case m.Kind == Over && m.End == Deposed && m.By != spec.Nil:
-		return sentence("%s stepped down because %s was in a later %s.", x, s.Name(m.By), s.Word)
-	case m.Kind == Refused && m.Reason == spec.HearsLeader && m.By != spec.Nil:
-		return sentence("%s asked for votes while %s still led.", x, s.Name(m.By))
-	case m.Kind == Refused && m.Reason == spec.HearsLeader:
-		return sentence("%s asked for votes while %s still had a leader.", x, s.names(m.With))
-	case m.Kind == Refused:
-		return s.older(m.Server, m.With, m.Ends)
-	case m.Kind == Start && m.Empty:
-		if r := s.farAhead(m); r != nil {
-			return sentence("%s started with an empty log in %s %d, and %s leads %s %d. If it was a member before, its data are lost.",
-				x, s.Word, m.Term, s.Name(r.Leader), s.Word, r.Term)
-		}
-	case m.Kind == Election && !m.Won:
-		var ahead []spec.ID
-		var ends Ends
-		for _, v := range m.Votes {
-			if v.Reason == spec.LogIsOlder {
-				ahead, ends = append(ahead, v.Of), v.Ends
-			}
-		}
-		if len(ahead) > 0 {
-			return s.older(m.Server, ahead, ends)
-		}
-	}
-	return ""
-}
-
-// farAhead is the first leader that is seen after a start, if its term is much later than that of
-// the server that started. A cluster that is just set up does not come that far.
-func (s *Story) farAhead(m *Moment) *Reign {
-	const much = 5
-	for _, r := range s.Reigns {
-		if r.Term > m.Term && s.Compare(r.Seen, m.Place) > 0 {
-			if r.Leader == m.Server || r.Term < m.Term+much {
-				return nil
-			}
-			return r
-		}
-	}
-	return nil
-}
-
-// older says why a candidate was refused votes: its log ends before those of the voters.
-func (s *Story) older(candidate spec.ID, voters []spec.ID, e Ends) string {
-	x, y := s.Name(candidate), s.names(voters)
-	text := fmt.Sprintf("%s was refused votes because its log is behind that of %s", x, y)
-	switch {
-	case len(voters) > 1 || e.Of <= e.Has:
-	case e.ByTerm:
-		text += fmt.Sprintf(": it ends in %s %d, the other one in %s %d", s.Word, e.Has, s.Word, e.Of)
-	default:
-		text += fmt.Sprintf(" by %s (%s to %s)", count(int(e.Of-e.Has), "entry"), thousands(int(e.Has)), thousands(int(e.Of)))
-	}
-	return capital(text) + ". It cannot win while a majority is ahead of it."
-}
-
-// leaderless says how long no leader is seen after a moment.
-func (s *Story) leaderless(m *Moment) string {
-	if s.Skewed || m.Time == 0 {
-		return ""
-	}
-	for _, o := range s.Moments {
-		if o.Kind != Election && o.Kind != Leads || s.Compare(o.Place, m.Place) <= 0 {
-			continue
-		}
-		d := span(o.Time - m.Time)
-		if o.Kind == Leads || d < second {
-			return ""
-		}
-		who := s.Name(o.Server)
-		if o.Server == m.Server {
-			who = "it"
-		}
-		if o.Won {
-			return fmt.Sprintf(" No leader is seen for the next %s, until %s was elected.", d, who)
-		}
-		return fmt.Sprintf(" No leader is seen for the next %s, until %s campaigned in %s %d.", d, who, s.Word, o.Term)
-	}
-	return ""
-}
-
-// after tells of the elections after a term that nobody is seen to win.
+// after describes the elections after a term that have no known winner.
 func (s *Story) after(term uint64, noun string) []Sentence {
 	n, first := s.unwon(term)
 	var who []spec.ID
@@ -384,8 +287,8 @@ func (s *Story) after(term uint64, noun string) []Sentence {
 	return []Sentence{{fmt.Sprintf("%s have no winner in these lines; %s campaigned.", count(n, noun), s.names(who)), first}}
 }
 
-// unwon counts the terms after one in which somebody campaigns, and nobody is seen to win.
-// first is the first campaign of them.
+// unwon counts the later terms that have a candidate but no known winner. First is the first such
+// campaign.
 func (s *Story) unwon(after uint64) (n int, first Place) {
 	terms := make(map[uint64]bool)
 	for _, m := range s.Moments {

@@ -44,6 +44,10 @@ func (w *Watch) transition(l *Lane, a *kraft.Action) {
 	if from := &a.From; from.HasEpoch && from.HasLeader && from.Leader != l.ID {
 		w.leads(from.Leader, from.Epoch, false, false)
 	}
+	if from := &a.From; from.Name == kraft.Leader && from.HasEpoch && w.reigns[from.Epoch] == nil { // the log begins within its reign
+		w.leads(l.ID, from.Epoch, true, false)
+		w.turns(l, spec.Leader, from.Epoch)
+	}
 	switch to.Name {
 	case kraft.Candidate:
 		w.campaign(l.ID, to.Epoch)

@@ -1,13 +1,14 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Says tells a moment in a line: "n5 leads term 4 after n2 · voted for by n4 and n2".
+// Says describes a moment in one line: "n5 leads term 4 after n2 · voted for by n4 and n2".
 func (s *Story) Says(m *Moment) string {
 	if m.Kind == Remark {
 		return m.Text
@@ -19,7 +20,7 @@ func (s *Story) Says(m *Moment) string {
 	case Leads:
 		return fmt.Sprintf("%s leads %s %d%s · its election is not in these lines", x, s.Word, m.Term, s.succeeds(m))
 	case Over:
-		return x + " leads no more" + s.because(m)
+		return x + " stops leading" + s.because(m)
 	case Start:
 		return s.starts(m)
 	case Stop:
@@ -42,6 +43,9 @@ func (s *Story) Says(m *Moment) string {
 	if m.Reason == spec.HearsLeader {
 		return fmt.Sprintf("%s asks for votes, but %s still %s a leader", x, s.names(m.With), plural(len(m.With), "has", "have"))
 	}
+	if m.Reason == spec.Refuses {
+		return fmt.Sprintf("%s is refused votes by %s", x, s.names(m.With))
+	}
 	return fmt.Sprintf("%s is refused votes: its log is behind that of %s", x, s.names(m.With))
 }
 
@@ -62,7 +66,7 @@ func (s *Story) Answers(m *Moment) (granted, refused []spec.ID) {
 	return granted, refused
 }
 
-// election tells a candidacy.
+// election describes a candidacy.
 func (s *Story) election(m *Moment) string {
 	text := fmt.Sprintf("%s campaigns in %s %d and is not seen to win", s.Name(m.Server), s.Word, m.Term)
 	if m.Won {
@@ -83,23 +87,21 @@ func (s *Story) election(m *Moment) string {
 
 // succeeds says after whom a server leads: only the leader of the term before is certain.
 func (s *Story) succeeds(m *Moment) string {
-	for k, r := range s.Reigns {
-		if k == 0 || r != m.Reign || r.Term != s.Reigns[k-1].Term+1 {
-			continue
-		}
-		switch before := s.Reigns[k-1]; {
-		case before.Leader == r.Leader:
-			return " again"
-		case before.End == HandedOver && before.By == r.Leader:
-			return ", handed over by " + s.Name(before.Leader)
-		default:
-			return " after " + s.Name(before.Leader)
-		}
+	k, found := slices.BinarySearchFunc(s.Reigns, m.Term-1, func(r *Reign, term uint64) int { return cmp.Compare(r.Term, term) })
+	if !found || m.Reign == nil {
+		return ""
 	}
-	return ""
+	switch before := s.Reigns[k]; {
+	case before.Leader == m.Server:
+		return " again"
+	case before.End == HandedOver && before.By == m.Server:
+		return ", handed over by " + s.Name(before.Leader)
+	default:
+		return " after " + s.Name(before.Leader)
+	}
 }
 
-// because says why a server leads no more.
+// because says why a server stopped leading.
 func (s *Story) because(m *Moment) string {
 	switch {
 	case m.End == NoQuorum:

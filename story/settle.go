@@ -34,8 +34,8 @@ func (s *Story) settle(elections map[ballot]*Moment) {
 	}
 }
 
-// over reports whether the end of a reign needs a moment of its own. It does not if somebody
-// leads a later term by then or right after, whose moment says it.
+// over reports whether the end of a reign needs its own moment. It does not if the next leader appears at
+// about the same time.
 func (s *Story) over(r *Reign, later []*Reign) bool {
 	if r.noted {
 		return false

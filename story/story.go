@@ -8,13 +8,13 @@ import (
 
 // Story is what happened in one Raft group.
 type Story struct {
-	Group   *spec.Group // nil: the lines are of no group, or of several
+	Group   *spec.Group // nil unless the lines belong to exactly one group
 	Word    string      // what the protocol calls a term: "term" or "epoch"
 	Events  uint64      // how many actions were replayed
 	Lanes   []*Lane     // by server ID; nil for one without lines
 	Reigns  []*Reign    // one for each term with a leader, the earliest first
 	Moments []*Moment   // in the order in which they were replayed
-	Parts   []*Story    // one for each group, if the lines are of several; Group is nil then
+	Parts   []*Story    // one for each group, if there are several
 
 	// Unnamed is the server whose lines do not say what it is called; Nil if there is none.
 	Unnamed spec.ID
@@ -27,8 +27,8 @@ type Story struct {
 	// long anything took.
 	Skewed bool
 
-	// Clocked: the moments stand in the order of their times. Where each server has its own log,
-	// the order in which the lines were replayed follows only from who heard what of whom.
+	// Clocked: the moments are sorted by time. With one log for each server, the order of the replay only
+	// follows causality.
 	Clocked bool
 
 	// Lineage knows which entries every log has; nil unless [Watch.Detailed].
@@ -47,7 +47,7 @@ func (s *Story) Compare(a, b Place) int {
 type Place struct {
 	Event uint64   // counted from 0 in the order in which the lines were replayed
 	Ref   spec.Ref // 0: there is no such line
-	Time  int64    // nanoseconds since 1970 by the clock of whoever wrote the line; 0 if it has none
+	Time  int64    // nanoseconds since 1970 by the writer's clock; 0 if the line has no time
 }
 
 // Known reports whether there is such a line.
@@ -58,18 +58,19 @@ type Lane struct {
 	ID    spec.ID
 	Turns []Turn // changes only
 
-	last    Place // its last line
-	silent  Place // the line after which it was silent for a while
-	silence span  // how long
-	resumed int64 // when that ended
-	role    spec.Role
-	term    uint64
-	lines   uint64 // how many it has so far
-	spoke   bool   // a line is its own, though nothing was replayed of it
-	led     *Reign // the last one of it; nil if it has not led
-	ended   uint64 // what lines was when that ended
-	heard   note   // what may explain that it leads no more
-	won     Place  // the line in which it was elected, as long as none has shown of which term
+	last       Place // its last line
+	silent     Place // the line after which it was silent for a while
+	silence    span  // how long
+	resumed    int64 // when that ended
+	role       spec.Role
+	term       uint64
+	lines      uint64   // how many it has so far
+	spoke      bool     // a line is its own, though nothing was replayed of it
+	led        *Reign   // the last one of it; nil if it has not led
+	ended      uint64   // what lines was when that ended
+	heard      note     // its last note, which may explain why it steps down
+	campaigned spec.Ref // the last line in which it became candidate or leader
+	won        Place    // the line in which it was elected, as long as none has shown of which term
 }
 
 // Turn is a change of a server's role or term.
@@ -89,7 +90,7 @@ type Reign struct {
 
 	End   End
 	Until Place   // the first line of the leader that shows it to be over
-	By    spec.ID // HandedOver: to whom; Deposed: who was in a later term, if that is told
+	By    spec.ID // HandedOver: to whom; Deposed: who was in a later term; Nil if unknown
 	noted bool    // a line says why it ended, and so there is a moment
 }
 
@@ -115,13 +116,13 @@ type Kind uint8
 const (
 	Election Kind = iota // Server campaigns in Term, and wins or not
 	Leads                // Server leads Term; the lines do not show its election
-	Over                 // Server leads no more: End, and By
+	Over                 // Server stops leading: End, and By
 	Start                // Server starts; Again if it has lines before
 	Stop                 // Server stops
 	Refused              // Server is refused votes by With, for Reason
 	Snapshot             // Server replaces its log by a snapshot up to Index
 	Remark               // the test did something: Text
-	Troubled             // Server tells of trouble: Complaint; With are those that it is about
+	Troubled             // Server reports trouble: Complaint; With are the other servers involved
 )
 
 // Moment is something that belongs into the story.
@@ -137,15 +138,15 @@ type Moment struct {
 	By     spec.ID // Over: who was in a later term, or to whom; Refused: who led
 	Term   uint64
 	Index  uint64
-	Ends   Ends // of a Refused
+	Ends   Ends // only for Refused
 	Text   string
 
-	Complaint *Complaint // of a Troubled
+	Complaint *Complaint // only for Troubled
 
-	Last   Place        // of several servers: where the last of them did it; else not known
+	Last   Place        // if several servers did it: the place of the last one
 	States []spec.State // by server ID, after the line; only if [Watch.Detailed]
 
-	// Of an Election. Place is where it was won, or else where it began.
+	// Only for an Election. Its Place is where it was won, or else where it began.
 	Won      bool
 	Rival    bool // it leads a term in which another server leads
 	Transfer bool // it was asked to campaign by the leader
@@ -157,20 +158,20 @@ type Moment struct {
 type Vote struct {
 	Of      spec.ID
 	Granted bool
-	Reason  spec.NoteKind // of a refusal; NoNote if it is not told
+	Reason  spec.NoteKind // why it refused; NoNote if unknown
 	Ends    Ends          // if the reason is the log
 	Ref     spec.Ref
 }
 
-// Ends are where two logs end, as a vote that was refused tells: their last terms, or else
-// their last indexes. Both are 0 if that is not told.
+// Ends are the ends of two logs, as a refused vote shows them: their last terms, or else their last
+// indexes. Both are 0 if unknown.
 type Ends struct {
 	Has, Of uint64 // of the candidate, and of the voter
 	ByTerm  bool
 }
 
-// At returns how a server stands at a place, as far as its own lines show it. The role is
-// UnknownRole before its first line and while it is not running.
+// At returns the role and term of a server at a place, from its own lines. The role is UnknownRole before
+// its first line and while it is not running.
 func (s *Story) At(id spec.ID, p Place) (now Turn) {
 	if int(id) >= len(s.Lanes) || s.Lanes[id] == nil {
 		return now

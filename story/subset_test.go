@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -58,7 +59,7 @@ func TestSubsets(t *testing.T) {
 			whole := tell(t, files)
 			require.NotNil(t, whole.Group)
 			for _, s := range whole.Head() {
-				contradicts(t, whole, whole, s.Text)
+				require.Empty(t, contradicts(t, whole, whole, s.Text), s.Text)
 			}
 			r := rand.New(rand.NewSource(1))
 			runs := 60
@@ -158,9 +159,12 @@ var claims = []struct {
 	against func(whole, part *story.Story, m []string) string
 }{
 	{`^The leader changed (at least )?(once|twice|[\d,]+ times)(?: in .*)?\.$`, changes},
+	{`^(?:[Ss]erver )?(\S+) stopped leading (?:term|epoch) (\d+) and moved to a later one\.$`, stood},
+	{`^There were (?:at least )?[\d,]+ elections.*\.$`, func(w, p *story.Story, _ []string) string { return campaigned(w, p) + leadersKnown(w, p) }},
+	{`^(?:[Ss]erver )?(\S+) was refused votes by (.*)\.$`, reasoned},
 	{`^The only leader seen is (?:server )?(\S+?)(?: \(.*\))\.$`, func(w, p *story.Story, m []string) string { return leadersKnown(w, p) }},
 	{`^The last leader seen is (?:server )?(\S+) \((?:term|epoch) (\d+)\)\.$`, func(w, p *story.Story, m []string) string { return leadersKnown(w, p) }},
-	{`^(?:[Ss]erver )?(\S+) took over from (?:server )?(\S+?)(?: in (?:term|epoch) \d+)?(, which was (?:started again|shut down).*?|, having campaigned.*)?(?:; nobody led for at least (.*))?\.$`, took},
+	{`^(?:[Ss]erver )?(\S+) took over from (?:server )?(\S+?)(?: in (?:term|epoch) \d+)?(, which (?:restarted|was shut down).*?|, having campaigned.*)?(?:; nobody led for at least (.*))?\.$`, took},
 	{`^(?:[Ss]erver )?(\S+) handed over to (?:server )?(\S+)\.$`, func(w, p *story.Story, m []string) string { return follows(w, m[1], m[2], story.HandedOver) }},
 	{`^(?:[Ss]erver )?(\S+) stepped down because it heard from no majority.*\.$`, func(w, _ *story.Story, m []string) string {
 		for _, r := range w.Reigns {
@@ -175,7 +179,7 @@ var claims = []struct {
 	{`^.* campaign(?:s|ed) in (?:term|epoch) \d+(?:,)? and .* not seen to win.*\.$`, func(w, p *story.Story, m []string) string { return campaigned(w, p) }},
 	{`^.* campaigned in (?:term|epoch) \d+, and none of them is seen to win\.$`, func(w, p *story.Story, m []string) string { return campaigned(w, p) }},
 	{`^(?:[Ss]erver )?(\S+) was in (?:term|epoch) (\d+), and no line names a leader\.$`, stood},
-	{`^(?:[Ss]erver )?(\S+) started with an empty log in (?:term|epoch) (\d+), and (?:server )?(\S+) leads (?:term|epoch) (\d+)\. If it was a member before, its data are lost\.$`, emptied},
+	{`^(?:[Ss]erver )?(\S+) started with an empty log in (?:term|epoch) (\d+), and (?:server )?(\S+) leads (?:term|epoch) (\d+)\. If it was a member before, its data is lost\.$`, emptied},
 	{`^(?:[Ss]erver )?(\S+) stepped down because (?:server )?(\S+) was in a later (?:term|epoch)\.$`, reasoned},
 	{`^(?:[Ss]erver )?(\S+) asked for votes while (.*) still (?:had a leader|led)\.$`, reasoned},
 	{`^(?:[Ss]erver )?(\S+) was refused votes because its log is behind that of (.*)\. It cannot win while a majority is ahead of it\.$`, reasoned},
@@ -186,8 +190,8 @@ func contradicts(t *testing.T, whole, part *story.Story, sentence string) string
 		name := part.Group.NameOf(part.Unnamed)
 		sentence = strings.NewReplacer("This server", name, "this server", name).Replace(sentence)
 	}
-	for _, m := range part.Moments {
-		if m.Kind == story.Troubled && sentenceOf(part, m) == sentence {
+	for _, m := range part.Troubles() {
+		if sentenceOf(part, m) == sentence {
 			return troubled(whole, part, m)
 		}
 	}
@@ -215,13 +219,20 @@ func sentenceOf(s *story.Story, m *story.Moment) string {
 // troubled holds a complaint against those of the whole run: there it is at least as long, as
 // frequent, and about as many servers.
 func troubled(whole, part *story.Story, m *story.Moment) string {
+	if m.Complaint.Kind == spec.DropsLeader {
+		leader := name(part, append(m.With, m.Server)[0])
+		if !slices.ContainsFunc(whole.Reigns, func(r *story.Reign) bool { return name(whole, r.Leader) == leader }) {
+			return leader + " never led"
+		}
+		return ""
+	}
 	if m.Complaint.Kind == spec.AsksFirst { // it may have campaigned in a line that is missing
 		return ""
 	}
 	lines := uint64(0)
 	longest := int64(0)
 	for _, o := range whole.Moments {
-		if o.Kind == story.Troubled && o.Complaint.Kind == m.Complaint.Kind && name(whole, o.Server) == name(part, m.Server) {
+		if o.Kind == story.Troubled && o.Complaint.Kind == m.Complaint.Kind && same(whole, o.Server, part, m.Server) {
 			lines, longest = lines+o.Complaint.Lines, max(longest, o.Complaint.Took)
 		}
 	}
@@ -229,6 +240,11 @@ func troubled(whole, part *story.Story, m *story.Moment) string {
 		return fmt.Sprintf("the whole run has only %d such lines, of %d ns", lines, longest)
 	}
 	return ""
+}
+
+// same compares servers. One that no line names is called by its file, such as n4.text.log.
+func same(whole *story.Story, a spec.ID, part *story.Story, b spec.ID) bool {
+	return name(whole, a) == name(part, b) || b == part.Unnamed && strings.HasPrefix(name(part, b), name(whole, a)+".")
 }
 
 func name(s *story.Story, id spec.ID) string { return s.Group.NameOf(id) }
@@ -286,6 +302,11 @@ func emptied(whole, _ *story.Story, m []string) string {
 // reasoned holds a reason against the lines of the whole run. The sentence quotes a line, so
 // the whole run has it too.
 func reasoned(whole, _ *story.Story, m []string) string {
+	for _, r := range whole.Reigns {
+		if strings.Contains(m[0], "stepped down") && name(whole, r.Leader) == m[1] && r.By != spec.Nil && name(whole, r.By) == m[2] {
+			return ""
+		}
+	}
 	for _, o := range whole.Moments {
 		if (o.Kind == story.Over || o.Kind == story.Refused) && whole.Group.NameOf(o.Server) == m[1] {
 			return ""
@@ -339,7 +360,7 @@ func took(whole, part *story.Story, m []string) string {
 	if why := follows(whole, m[2], m[1], story.NotSeen); why != "" {
 		return why
 	}
-	kind, told := story.Start, strings.Contains(m[3], "started again")
+	kind, told := story.Start, strings.Contains(m[3], "restarted")
 	if strings.Contains(m[3], "shut down") {
 		kind, told = story.Stop, true
 	}

@@ -10,17 +10,17 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Complaint is trouble of one kind that lines of a server tell of, often many times over.
+// Complaint is one kind of trouble that a server reports, often in many lines.
 type Complaint struct {
-	spec.Note          // of the line with the longest Took; Has and Of are of the last line
+	spec.Note          // from the line with the longest Took; Has and Of come from the last line
 	First     uint64   // what Has was in the first line
 	Others    []string // other servers that the lines name, and that the group does not know by that name
 	Lines     uint64
 	Until     Place // the last line
 }
 
-// pause is how long trouble may be silent until it counts as new. A server that cannot reach
-// another one tries again within seconds; other things are told every few minutes.
+// pause is the silence after which the same trouble is a new episode. A failed connection is retried
+// within seconds. Other trouble is logged every few minutes.
 func pause(kind spec.NoteKind) span {
 	if kind == spec.CannotReach || kind == spec.LosesLeader {
 		return 10 * second
@@ -32,31 +32,32 @@ func pause(kind spec.NoteKind) span {
 type complaint struct {
 	server spec.ID
 	kind   spec.NoteKind
-	about  string // of a Trouble: its text without numbers
+	about  string // the text of the note, without its numbers
 }
 
 var numbers = regexp.MustCompile(`[0-9][0-9.,]*( ?(ns|µs|us|ms|s|min|h)\b)?`)
 
-// complains takes a line in which a server tells of its trouble.
+func complaintOf(id spec.ID, n *spec.Note) complaint {
+	key := complaint{id, n.Kind, n.Text}
+	if strings.ContainsAny(n.Text, "0123456789") {
+		key.about = numbers.ReplaceAllString(n.Text, "#")
+	}
+	return key
+}
+
+// complains records a line in which a server reports trouble.
 func (w *Watch) complains(id spec.ID, n *spec.Note) {
 	if n.Kind == spec.CannotReach && w.itself(id, n) {
 		return
 	}
-	key := complaint{server: id, kind: n.Kind}
-	if n.Text != "" {
-		key.about = numbers.ReplaceAllString(n.Text, "#")
-	}
+	key := complaintOf(id, n)
 	m, now := w.complaints[key], w.here()
-	if m == nil || now.Time-m.Complaint.Until.Time > int64(pause(n.Kind)) {
+	if m == nil || w.settled(m) || now.Time-m.Complaint.Until.Time > int64(pause(n.Kind)) {
 		m = w.moment(&Moment{Kind: Troubled, Server: id, Complaint: &Complaint{Note: *n, First: n.Has}})
 		w.complaints[key] = m
 	}
 	c := m.Complaint
-	if n.Took >= c.Took {
-		c.Note = *n
-	}
-	c.Has, c.Of, c.Until = n.Has, n.Of, now
-	c.Lines++
+	c.add(n, 1, now)
 	if n.Other != "" && !slices.Contains(c.Others, n.Other) {
 		c.Others = append(c.Others, n.Other)
 	}
@@ -74,7 +75,7 @@ func (w *Watch) itself(id spec.ID, n *spec.Note) bool {
 	return id != spec.Nil && w.group != nil && (n.Peer == id || n.Other != "" && n.Other == w.group.NameOf(id))
 }
 
-// troubled tells a complaint in a sentence without its full stop.
+// troubled describes a complaint, without a full stop.
 func (s *Story) troubled(m *Moment) string {
 	c, x := m.Complaint, s.Name(m.Server)
 	switch c.Kind {
@@ -85,24 +86,26 @@ func (s *Story) troubled(m *Moment) string {
 		}
 		return text + s.again(m)
 	case spec.LosesLeader:
-		text := x + " heard nothing more of its leader"
+		text := x + " stopped hearing from its leader"
 		if len(m.With) == 1 {
-			text = fmt.Sprintf("%s heard nothing more of its leader %s", x, s.Name(m.With[0]))
+			text = fmt.Sprintf("%s stopped hearing from its leader %s", x, s.Name(m.With[0]))
 		}
 		if d := span(c.Took); d > 0 {
 			return text + " for " + d.String()
 		}
 		return text + s.again(m)
+	case spec.DropsLeader:
+		return x + " " + cmp.Or(c.Text, "stopped following "+s.others(m)) + s.again(m)
 	case spec.AsksFirst:
-		return x + " wanted to be elected, and is not seen to campaign" + s.again(m)
+		return x + " started a pre-vote and is not seen to get past it" + s.again(m)
 	case spec.NoMajority:
 		return x + " asked for votes and got no majority" + s.again(m)
 	case spec.Lags:
 		return s.lags(m)
 	case spec.StartsEmpty:
-		return x + " starts without a log, although it is a member: its data are lost, or it was never started before"
+		return x + " starts without a log, although it is a member: its data is lost, or it was never started before"
 	}
-	text := strings.NewReplacer("{peer}", s.others(m), "{took}", span(c.Took).String()).Replace(c.Text)
+	text := strings.NewReplacer("{peer}", s.others(m), "{took}", span(c.Took).String(), "{has}", thousands(int(c.Has)), "{of}", thousands(int(c.Of))).Replace(c.Text)
 	return x + " " + text + s.again(m)
 }
 
@@ -127,10 +130,10 @@ func (s *Story) lags(m *Moment) string {
 	if d := span(c.Until.Time - m.Time); c.First == c.Has && d >= 10*second && m.Time != 0 {
 		return text + ", and not one more in " + d.String()
 	}
-	return text + s.again(m)
+	return text
 }
 
-// again says how often lines tell of the same trouble: " (12 times in 4 min 3 s)".
+// again says how often the trouble was logged: " (12 times in 4 min 3 s)".
 func (s *Story) again(m *Moment) string {
 	c := m.Complaint
 	if c.Lines < 2 {
@@ -143,20 +146,10 @@ func (s *Story) again(m *Moment) string {
 	return text + ")"
 }
 
-// settled reports whether a server that found out whether it could win an election did campaign
-// after all, or whether somebody else is seen to lead later.
+// settled reports whether m is a pre-vote that was followed by a campaign or a new leader. Such a pre-vote
+// is no trouble.
 func (w *Watch) settled(m *Moment) bool {
-	if m.Kind != Troubled || m.Complaint.Kind != spec.AsksFirst {
-		return false
-	}
-	for _, r := range w.reigns {
-		if r.Seen.Ref > m.Ref {
-			return true
-		}
-	}
-	return slices.ContainsFunc(w.lanes[m.Server].Turns, func(t Turn) bool {
-		return t.Ref > m.Ref && (t.Role == spec.Candidate || t.Role == spec.Leader)
-	})
+	return m.Kind == Troubled && m.Complaint.Kind == spec.AsksFirst && max(w.elected, w.lanes[m.Server].campaigned) > m.Ref
 }
 
 // weights say which trouble explains most.
@@ -164,13 +157,44 @@ var weights = map[spec.NoteKind]int{
 	spec.StartsEmpty: 6, spec.Trouble: 5, spec.Lags: 5, spec.NoMajority: 4, spec.AsksFirst: 3, spec.CannotReach: 3, spec.LosesLeader: 2,
 }
 
-// complaints are the sentences about trouble that explain most, at most so many.
-func (s *Story) complaints(most int) (told []Sentence) {
-	var all []*Moment
+// Troubles returns one moment for each kind of trouble of each server, with all its episodes added up.
+func (s *Story) Troubles() (all []*Moment) {
+	type kind struct {
+		complaint
+		others string
+	}
+	sums := make(map[kind]*Complaint)
 	for _, m := range s.Moments {
-		if m.Kind == Troubled {
-			all = append(all, m)
+		if m.Kind != Troubled {
+			continue
 		}
+		c := m.Complaint
+		key := kind{complaintOf(m.Server, &c.Note), s.others(m)}
+		if sum := sums[key]; sum != nil {
+			sum.add(&c.Note, c.Lines, c.Until)
+			continue
+		}
+		first := *m
+		first.Complaint = new(*c)
+		sums[key], all = first.Complaint, append(all, &first)
+	}
+	return all
+}
+
+// add counts more lines, the last of which is at until.
+func (c *Complaint) add(n *spec.Note, lines uint64, until Place) {
+	if n.Took >= c.Took {
+		c.Note = *n
+	}
+	c.Has, c.Of, c.Until = n.Has, n.Of, until
+	c.Lines += lines
+}
+
+// complaints returns sentences about the most important trouble, up to a limit.
+func (s *Story) complaints(most int) (told []Sentence) {
+	all := s.Troubles()
+	if len(s.Reigns) > 1 { // there is enough to say without remarks
+		all = slices.DeleteFunc(all, func(m *Moment) bool { return weight(m) == 0 })
 	}
 	slices.SortStableFunc(all, func(a, b *Moment) int {
 		return cmp.Or(cmp.Compare(weights[b.Complaint.Kind], weights[a.Complaint.Kind]), cmp.Compare(b.Complaint.Lines, a.Complaint.Lines))

@@ -8,17 +8,16 @@ import (
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
-// Watch sees the actions of a trace one by one. What it keeps grows with the number of
-// elections and starts, not with the number of lines.
+// Watch sees the actions of a trace one by one. Its memory grows with the number of elections, starts and
+// episodes of trouble, not with the number of lines.
 type Watch struct {
-	// Clock reads the time of the present line, in nanoseconds since 1970; 0 if it has none.
-	// It is asked only about lines that matter.
+	// Clock returns the time of the current line in nanoseconds since 1970, or 0. It is called only for lines
+	// that matter.
 	Clock func() int64
 
 	// Merged: the lines come from the logs of several servers.
 	Merged bool
-	// Joined: somebody has put the lines of several servers into one log, not in the order of
-	// their times. It is known at the end.
+	// Joined: one file has the logs of several servers, not sorted by time. This is only known at the end.
 	Joined bool
 
 	// Detailed: each moment has the states of all servers.
@@ -29,8 +28,8 @@ type Watch struct {
 
 	book   *spec.Book
 	group  *spec.Group
-	others []*Watch // of the groups after the first one, by the order of their first lines
-	now    *Watch   // of the group of the last line
+	others []*Watch // for all groups but the first, by index
+	now    *Watch   // for the group of the last line
 	torn   bool     // two servers lead one term
 
 	events    uint64
@@ -38,6 +37,7 @@ type Watch struct {
 	lanes     []*Lane
 	reigns    map[uint64]*Reign // by term
 	last      *Reign            // that a line showed last: most lines show it again
+	elected   spec.Ref          // the last line that showed a new reign
 	elections map[ballot]*Moment
 	moments   []*Moment
 
@@ -84,9 +84,9 @@ func (w *Watch) See(a *spec.Action, b *spec.Book) {
 	w.events++
 }
 
-// Lives takes a line of a server that says nothing, but that it runs.
+// Lives records a line that only shows that its server is running.
 func (w *Watch) Lives(id spec.ID, ref spec.Ref) {
-	if id != spec.Nil && int(id) < len(w.lanes) && w.lanes[id] != nil && w.Clock() != 0 { // else it goes on with a line before
+	if id != spec.Nil && int(id) < len(w.lanes) && w.lanes[id] != nil && w.Clock() != 0 { // a line without a time continues the previous one
 		w.ref = ref
 		w.pauses(w.lanes[id])
 		w.lanes[id].last = w.seen()
@@ -111,8 +111,7 @@ func (w *Watch) pauses(l *Lane) {
 	}
 }
 
-// seen is the place of the present line. Its time is read only where that costs nothing, or
-// is wanted.
+// seen is the place of the current line. It has a time only if that is free or needed.
 func (w *Watch) seen() Place {
 	if w.Merged || w.Detailed {
 		return w.here()
@@ -120,8 +119,8 @@ func (w *Watch) seen() Place {
 	return Place{Event: w.events, Ref: w.ref}
 }
 
-// Hear takes a line that nothing was replayed of, but that has a note. Without a group it is
-// about the server as a whole.
+// Hear records the note of a line that was not replayed. If g is nil, the note is about the server as a
+// whole.
 func (w *Watch) Hear(a *spec.Action, g *spec.Group) {
 	if g == nil {
 		w.ref = a.Ref
@@ -175,7 +174,7 @@ func (w *Watch) lane(id spec.ID) *Lane {
 	return w.lanes[id]
 }
 
-// here is the place of the present line.
+// here is the place of the current line.
 func (w *Watch) here() Place { return Place{Event: w.events, Ref: w.ref, Time: w.Clock()} }
 
 func (w *Watch) moment(m *Moment) *Moment {
@@ -190,7 +189,7 @@ func (w *Watch) moment(m *Moment) *Moment {
 // Moments is how many moments there are so far.
 func (w *Watch) Moments() int { return len(w.moments) }
 
-// States returns how all servers stand after the last line, by ID.
+// States returns the state of each server after the last line, by ID.
 func (w *Watch) States() (all []spec.State) {
 	if w.book == nil {
 		return nil
@@ -210,7 +209,11 @@ func (w *Watch) turns(l *Lane, role spec.Role, term uint64) (over *Reign) {
 	if role != spec.Leader {
 		l.won = Place{}
 	}
-	if l.role == spec.Leader && l.led != nil && l.led.End == NotSeen {
+	if role == spec.Candidate || role == spec.Leader {
+		l.campaigned = w.ref
+	}
+	// If the lines between two of its reigns are missing, led is already the new one.
+	if l.role == spec.Leader && l.led != nil && l.led.End == NotSeen && (role != spec.Leader || term != l.led.Term) {
 		over = l.led
 		l.ended = l.lines
 		over.Until, over.End = w.here(), SteppedDown
@@ -224,74 +227,8 @@ func (w *Watch) turns(l *Lane, role spec.Role, term uint64) (over *Reign) {
 	return over
 }
 
-// near is how many lines of its server a note may come before what it explains.
-const near = 3
-
-// explains finds out from the last note of a server why it leads no more.
-func (w *Watch) explains(l *Lane, over *Reign) {
-	if l.heard.Kind == spec.NoNote || l.lines > l.heard.line+near {
-		return
-	}
-	over.End, over.By = ends[l.heard.Kind], l.heard.Peer
-	over.noted = l.heard.Kind == spec.QuorumLost || l.heard.Kind == spec.HearsNewer
-}
-
-// ends are how a leadership ends, by the notes that say so.
-var ends = map[spec.NoteKind]End{spec.QuorumLost: NoQuorum, spec.HandsOver: HandedOver, spec.HearsNewer: Deposed, spec.HearsLater: Deposed, spec.ShutsDown: Stopped}
-
-// note takes what a line of l says beside.
-func (w *Watch) note(l *Lane, n *spec.Note) {
-	switch n.Kind {
-	case spec.Refuses, spec.LogIsOlder, spec.HearsLeader:
-		if n.Kind == spec.HearsLeader || n.Term == 0 {
-			w.refused(l.ID, n)
-		} else {
-			w.vote(Vote{Of: l.ID, Reason: n.Kind, Ends: Ends{n.Has, n.Of, n.ByTerm}}, n.Peer, n.Term)
-		}
-		return
-	case spec.LeadsTerm:
-		w.leads(l.ID, n.Term, true, false)
-		w.turns(l, spec.Leader, n.Term)
-		return
-	case spec.HasStopped:
-		w.stops(l)
-		return
-	case spec.HearsLater:
-		if l.heard.Kind != spec.NoNote && l.lines <= l.heard.line+near { // which says more
-			return
-		}
-	case spec.Campaigns:
-		if n.Term == 0 {
-			w.complains(l.ID, &spec.Note{Kind: spec.AsksFirst})
-			return
-		}
-		candidate := n.Peer
-		if candidate == spec.Nil {
-			candidate = l.ID
-		}
-		w.campaign(candidate, n.Term)
-		return
-	case spec.CannotReach, spec.LosesLeader, spec.NoMajority, spec.Lags, spec.StartsEmpty, spec.Trouble, spec.Says:
-		w.complains(l.ID, n)
-		return
-	case spec.AskedToLead:
-		if n.Peer == spec.Nil {
-			return
-		}
-		l, n = w.lane(n.Peer), &spec.Note{Kind: spec.HandsOver, Peer: l.ID}
-	case spec.QuorumLost, spec.HearsNewer:
-		if l.heard.Kind != n.Kind || l.lines > l.heard.line+near { // each follower that it asks may tell it
-			w.moment(&Moment{Kind: Over, Server: l.ID, End: ends[n.Kind], By: n.Peer})
-		}
-	}
-	l.heard = note{*n, l.lines}
-	if r := l.led; r != nil && r.End == SteppedDown && l.lines <= l.ended+1 { // the reason comes after the change
-		w.explains(l, r)
-	}
-}
-
-// leads notes that a server leads a term, as the present line shows. own says that it is a
-// line of that server, and won that it says that the server was elected.
+// leads records that a server leads a term. Own means that the line is its own, and won that the line
+// shows its election.
 func (w *Watch) leads(id spec.ID, term uint64, own, won bool) {
 	if r := w.last; r != nil && r.Leader == id && r.Term == term && !won && (!own || r.Own.Known()) {
 		return
@@ -302,7 +239,7 @@ func (w *Watch) leads(id spec.ID, term uint64, own, won bool) {
 	r := w.reigns[term]
 	if r == nil {
 		r = &Reign{Leader: id, Term: term, Seen: w.here()}
-		w.reigns[term] = r
+		w.reigns[term], w.elected = r, w.ref
 	}
 	if r.Leader != id {
 		w.torn = true
@@ -328,7 +265,7 @@ func (w *Watch) leads(id spec.ID, term uint64, own, won bool) {
 	}
 }
 
-// campaign returns the moment of a candidacy, which begins at the present line if it is new.
+// campaign returns the moment of a candidacy. A new one begins at the current line.
 func (w *Watch) campaign(id spec.ID, term uint64) *Moment {
 	key := ballot{id, term}
 	m := w.elections[key]
@@ -385,8 +322,8 @@ func (w *Watch) starts(l *Lane, term uint64, index uint64) *Moment {
 	return w.moment(&Moment{Kind: Start, Server: l.ID, Term: term, Index: index, Again: again})
 }
 
-// wasDown notes that nothing is known of a server from its last line on until now, when it
-// starts. If some of its lines have come already, that is where it was silent for longest.
+// wasDown marks a starting server as unknown since its last line. If the new process has already logged
+// lines, the mark goes before the longest recent silence.
 func (w *Watch) wasDown(l *Lane) {
 	last := l.last
 	if l.silent.Known() && span(w.Clock()-l.resumed) <= starting {

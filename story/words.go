@@ -14,7 +14,7 @@ import (
 // Name is how a server is called in a sentence. A bare number needs a noun: "server 2", "n1".
 func (s *Story) Name(id spec.ID) string {
 	switch {
-	case id == spec.Nil && len(s.Lanes) > 2: // the lines are of several
+	case id == spec.Nil && len(s.Lanes) > 2: // the log has several servers
 		return "a server"
 	case id == spec.Nil, id == s.Unnamed:
 		return "this server"
@@ -71,8 +71,8 @@ func list(words []string) string {
 	return strings.Join(words[:n-1], ", ") + " and " + words[n-1]
 }
 
-// sentence formats a text that begins with a name. Only words of ours get a capital: n1 is
-// no N1.
+// sentence formats a text that begins with a name. Only our own words are capitalised: n1 must not become
+// N1.
 func sentence(format string, args ...any) string {
 	return capital(fmt.Sprintf(format, args...))
 }

@@ -10,10 +10,10 @@ type Result struct {
 	System *System
 	Disks  []*Disk // by name
 
-	Voters    []string // the ids of the latest voters; empty if no disk tells
+	Voters    []string // the ids of the latest voters; empty if unknown
 	Missing   []string // those of them without a disk, or without one that can be read to its end
 	Majority  bool     // the disks of a majority of the voters are here, and can be read
-	Assumed   bool     // some disks do not tell whose they are, and are taken for voters
+	Assumed   bool     // some disks have no member id, and are assumed to be voters
 	Committed uint64   // the highest index that any disk shows to be committed
 
 	Best *Disk // its log would win an election; nil if no disk holds anything
@@ -73,7 +73,7 @@ func Compare(disks []*Disk) *Result {
 	return r
 }
 
-// first finds the best disk; one that is damaged only if there is no other. It returns nil if no disk holds anything.
+// first returns the best disk, preferring undamaged ones. It returns nil if all are empty.
 func (r *Result) first(better func(a, b *Disk) bool) (best *Disk) {
 	for _, d := range r.Disks {
 		if d.Last().Index == 0 {
@@ -95,7 +95,7 @@ func (r *Result) keepsMore(a, b *Disk) bool {
 	return a.Last().after(b.Last())
 }
 
-// settled is the index up to which a new cluster that is made from d has what is known to be committed.
+// settled is the highest index, known to be committed, that a new cluster made from d would keep.
 func (r *Result) settled(d *Disk) uint64 {
 	known := min(d.Commit, d.Last().Index)
 	if r.System.CommittedOnly {
@@ -107,7 +107,7 @@ func (r *Result) settled(d *Disk) uint64 {
 	return known
 }
 
-// only finds the entries that nobody but d holds, and says what became of them.
+// only finds the entries that only d holds, and whether they were committed.
 func (r *Result) only(d *Disk, q quorum) {
 	from, known := uint64(1), d.Commit
 	for _, other := range r.Disks {

@@ -64,8 +64,9 @@ func safety(a, b *Disk) *Conflict {
 		"%s shows that %s was committed, and %s that %s was", a.Name, a.System.Show(ID{index, x}), b.Name, a.System.Show(ID{index, y}))}
 }
 
-// completeness is Leader Completeness: who leads in a later term has every committed entry. The commit took place no
-// later than in the latest term that a knew of. So an entry of a still later term shows a leader that must have had it.
+// completeness checks Leader Completeness: the leader of a later term has every committed entry. The
+// commit happened in a's latest term or earlier. So an entry of a still later term comes from a leader
+// that must have had it.
 func completeness(a, b *Disk) *Conflict {
 	last, at := b.Last(), min(a.Commit, a.Last().Index)
 	term := a.term(at)

@@ -1,12 +1,11 @@
-// Package survivors compares what the members of a stopped cluster have on their disks: who holds
-// which entries of the log, what was committed, and from which disk the cluster can go on.
+// Package survivors compares the disks of a stopped cluster: who holds which entries, what was committed,
+// and which disk to recover from.
 //
 // It knows nothing of files. [Compare] takes one [Disk] for each member and returns a [Result].
 //
-// The argument behind every answer is Raft's own. A committed entry is on the disks of a majority of
-// the voters. Two majorities share a member, so whoever looks at the disks of any majority sees every
-// committed entry, and the log that ends in the latest term, and is the longest of that term, holds
-// all of them: it would win the next election. With fewer disks this cannot be known.
+// The argument is Raft's own. A committed entry is on the disks of a majority. Any two majorities share a
+// member, so the disks of any majority have every committed entry. The most up-to-date log among them
+// holds all of those, because it would win the next election. Fewer disks give no such guarantee.
 package survivors
 
 import (
@@ -49,8 +48,8 @@ type Damage struct {
 type Disk struct {
 	Path    string
 	Name    string // as the report calls it
-	Member  string // its id, as in the lists of voters; empty if the disk does not tell
-	Cluster string // the id of its cluster; empty if the disk does not tell
+	Member  string // its id, as in the lists of voters; empty if unknown
+	Cluster string // the id of its cluster; empty if unknown
 	System  *System
 
 	Log      []Entry // in order and without gaps; it ends where the disk cannot be read any further
@@ -59,9 +58,9 @@ type Disk struct {
 	Vote     string  // for whom it voted in that term; empty for nobody
 	Commit   uint64  // the highest index that this disk shows to be committed
 	Configs  []Config
-	Names    map[string]string // of members, by their ids, as far as the disk tells
+	Names    map[string]string // the known names of members, by id
 
-	Torn   string   // the last write is not whole, as after a crash: where
+	Torn   string   // where the last write is incomplete, as after a crash; else empty
 	Damage []Damage // what else cannot be read
 	Beyond ID       // the last entry that can be read behind the damage
 	Notes  []string // what was not read, and why
@@ -92,7 +91,7 @@ func (d *Disk) entry(index uint64) (e Entry, ok bool) {
 	return d.Log[i], true
 }
 
-// term is the term of the entry at an index; 0 if the disk does not tell any more.
+// term is the term of the entry at an index; 0 if the disk no longer has it.
 func (d *Disk) term(index uint64) uint64 {
 	if e, ok := d.entry(index); ok {
 		return e.Term

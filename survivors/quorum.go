@@ -4,12 +4,12 @@ import (
 	"slices"
 )
 
-// quorum answers which members are needed. While the voters are being changed, the disks do not tell which list was in
-// force when the cluster stopped. So whatever is said must hold for each list that may have been.
+// quorum decides which members are needed. During a membership change, the disks do not show which list of
+// voters was in force. So every answer must hold for each possible list.
 type quorum struct {
 	configs []Config
 	sound   map[string]bool // the voters whose disks can be read to their end
-	strange int             // sound disks that do not tell whose they are
+	strange int             // undamaged disks without a member id
 }
 
 // quorum finds the voters, and whether the disks of a majority of them are here.

@@ -1,17 +1,17 @@
 package survivors
 
-// A System is what the comparison has to know of an implementation, and what its users are told to do.
+// A System describes an implementation: how it treats its log, and how its users recover.
 type System struct {
 	Name        string // "etcd"
 	Entry, Term string // its words: "entry" or "record", "term" or "epoch"
-	Member      string // what stands before the id of a member: "node "; mostly empty
+	Member      string // the prefix of a member's id, such as "node "; usually empty
 	FromZero    bool   // it counts its entries from 0; here they are always counted from 1
 
 	// CommittedOnly: a new cluster that is made from one member keeps only the entries which this member knows to be
 	// committed, and drops the rest of its log.
 	CommittedOnly bool
 
-	// Steps to go on. NAME is the member that was chosen.
+	// The steps to recover. NAME is the chosen member.
 	Restart []string // with a majority of the members
 	New     []string // with a new cluster from one member; empty if the system documents no way
 	NoNew   []string // then: what can be done instead

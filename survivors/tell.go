@@ -12,7 +12,7 @@ func (r *Result) Headline() string {
 	case len(r.Conflicts) > 0:
 		return "These disks contradict each other. Copy all of them before you start anything."
 	case r.Best == nil:
-		return "These disks hold no entry of a log."
+		return "These disks hold no log entries."
 	case r.Majority:
 		return fmt.Sprintf("Start %s again, unchanged: no committed %s is lost.", list(r.sound()), r.System.Entry)
 	case len(r.System.New) == 0:
@@ -65,7 +65,7 @@ func (r *Result) Reasons() (all []string) {
 		say("Violation of %s %s: %s.", c.Rule, c.Name, c.Text)
 	}
 	if len(r.Conflicts) > 0 {
-		say("Either a disk has lost or changed what was written to it, or somebody has already made a new cluster from one of them. If so, go on with that one.")
+		say("Either a disk has lost or changed what was written to it, or somebody has already made a new cluster from one of them. If so, use that cluster.")
 		return all
 	}
 	if r.Best == nil {
@@ -108,7 +108,7 @@ func (r *Result) why(say func(string, ...any)) {
 		say("Its log ends with %s, and no other log here is more up to date.", r.System.Show(pick.Last()))
 	}
 	if pick.lost() != "" {
-		say("No disk here is whole. This is the best of them.")
+		say("Every disk here is damaged. This is the best of them.")
 	}
 }
 
@@ -124,7 +124,7 @@ func (r *Result) share() string {
 // unknown says what other disks could add.
 func (r *Result) unknown(say func(string, ...any)) {
 	if r.Assumed {
-		say("The disks do not tell whose they are. This takes each for the disk of another voter.")
+		say("The disks have no member ids. This assumes that each belongs to a different voter.")
 	}
 	if r.Majority {
 		if len(r.Missing) > 0 {
@@ -133,10 +133,10 @@ func (r *Result) unknown(say func(string, ...any)) {
 		return
 	}
 	if len(r.Voters) == 0 {
-		say("The disks do not tell who votes. So more may have been committed than they show.")
+		say("The disks do not list the voters. So more may have been committed than they show.")
 		return
 	}
-	say("Disks of %d of the %d voters are here, and that is no majority. The others may have committed more, and these disks cannot tell.",
+	say("Disks of %d of the %d voters are here, which is not a majority. The others may have committed more, and these disks cannot tell.",
 		len(r.sound()), len(r.Voters))
 	if disk := r.wanted(); disk != "" {
 		say("With %s nothing that was committed would be lost.", disk)
@@ -184,7 +184,7 @@ func (r *Result) Steps() (steps []string) {
 	return steps
 }
 
-// Names gives members their names, as far as a disk tells them.
+// Names returns the names of members, or their ids if no disk has a name.
 func (r *Result) Names(ids ...string) (names []string) {
 	for _, id := range ids {
 		name := r.System.Member + id

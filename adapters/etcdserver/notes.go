@@ -37,3 +37,22 @@ func isRefused(_ *decoder, m [][]byte, n *spec.Note) {
 	n.Kind = spec.Trouble
 	n.Text = "campaigned, and got " + string(m[2]) + " votes and " + string(m[3]) + " refusals"
 }
+
+// refusesPreVote has no term: the line shows that of the voter, and nobody campaigns yet.
+func refusesPreVote(d *decoder, m [][]byte, n *spec.Note) {
+	refuses(d, m, n)
+	n.Term = 0
+}
+
+func dropsLeader(d *decoder, m [][]byte, n *spec.Note) {
+	n.Kind, n.Peer = spec.DropsLeader, d.member(m[2])
+}
+
+func dropsRequests(_ *decoder, _ [][]byte, n *spec.Note) {
+	n.Kind, n.Text = spec.Says, "dropped requests because it had no leader"
+}
+
+// hearsOldLeader is a message that only the leader of its term sends.
+func hearsOldLeader(d *decoder, m [][]byte, n *spec.Note) {
+	n.Kind, n.Peer, n.Term = spec.LeadsTerm, d.member(m[2]), number(m[3])
+}

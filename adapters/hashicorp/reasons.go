@@ -3,6 +3,7 @@ package hashicorp
 import (
 	"bytes"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -20,7 +21,7 @@ var reasons = map[string]reason{
 	"rejecting vote request since our last index is greater":     {kind: spec.LogIsOlder, peer: "candidate", has: "last-candidate-index", of: "last-index"},
 	"rejecting pre-vote request since our last index is greater": {kind: spec.LogIsOlder, peer: "candidate", has: "last-candidate-index", of: "last-index"},
 	"rejecting vote request since node is not in configuration":  {kind: spec.Trouble, peer: "from", text: "refused to vote for {peer}, which is not in its configuration"},
-	"rejecting vote request since node is not a voter":           {kind: spec.Trouble, peer: "from", text: "refused to vote for {peer}, which is no voter"},
+	"rejecting vote request since node is not a voter":           {kind: spec.Trouble, peer: "from", text: "refused to vote for {peer}, which is not a voter"},
 
 	"failed to contact":                                      {kind: spec.CannotReach, peer: "server-id"},
 	"failed to make requestVote RPC":                         {kind: spec.CannotReach, peer: "target"},
@@ -34,15 +35,19 @@ var reasons = map[string]reason{
 	"no known peers, aborting election": {kind: spec.Trouble,
 		text: "knows no members, so it cannot campaign: it was never bootstrapped, has not joined, or has lost its data"},
 	"not part of stable configuration, aborting election": {kind: spec.Trouble,
-		text: "does not campaign, because the configuration that it knows does not have it as a voter"},
+		text: "does not campaign, because it is not a voter in its own configuration"},
 	"heartbeat timeout reached, not part of a stable configuration or a non-voter, not triggering a leader election": {kind: spec.Trouble,
-		text: "does not campaign, because the configuration that it knows does not have it as a voter"},
+		text: "does not campaign, because it is not a voter in its own configuration"},
 	"lost leadership because received a requestVote with a newer term": {kind: spec.Trouble,
-		text: "was taken into a later term by a request for votes"},
+		text: "was pushed into a later term by a vote request"},
+	"failed to get previous log": {kind: spec.Says, has: "last-index", of: "previous-index",
+		text: "did not have entry {of}, which the leader continues from; its log ended at {has}"},
+	"appendEntries rejected, sending older logs": {kind: spec.Says, peer: "peer", text: "had to send older entries to {peer}"},
+	"failed to install snapshot":                 {kind: spec.Trouble, text: "could not send a snapshot to a follower"},
 	"entering follower state":                    {kind: spec.Says, peer: "leader-address", text: "followed {peer}"},
 	"removed ourself, shutting down":             {kind: spec.Trouble, text: "was removed from the cluster"},
 	"removed ourself, transitioning to follower": {kind: spec.Trouble, text: "was removed from the cluster"},
-	"clearing log suffix":                        {kind: spec.Trouble, text: "dropped the end of its log, which the leader does not have"},
+	"clearing log suffix":                        {kind: spec.Trouble, has: "from", of: "to", text: "dropped entries {has} to {of}, which the leader does not have"},
 	"failed to append to logs":                   {kind: spec.Trouble, text: "could not write its log"},
 	"failed to commit logs":                      {kind: spec.Trouble, text: "could not write its log"},
 	"failed to persist vote":                     {kind: spec.Trouble, text: "could not write its vote"},
@@ -71,6 +76,9 @@ func (st *stream) tells(l *line, a *spec.Action) {
 	n.Leader = st.other(l.get("leader"))
 	if d, err := time.ParseDuration(string(l.get("time"))); err == nil {
 		n.Took = d.Nanoseconds()
+	}
+	if n.Of == 0 && strings.Contains(r.text, "{of}") { // the line was cut
+		*n = spec.Note{}
 	}
 	if r.peer == "" {
 		return

@@ -25,7 +25,7 @@ func (o *object) end() uintptr { return uintptr(o.at) + uintptr(o.count)*o.size 
 type freezer struct {
 	*Plan
 	met     map[met]*object // each object as each pointer and slice has it
-	objects []object        // what these come to, in the order of addresses, none within another
+	objects []object        // the same, merged so that none overlap, by address
 	maps    map[unsafe.Pointer]int
 	mapped  []reflect.Value // the maps, by number
 	inside  []reflect.Value // copies of what maps and interfaces hold; kept alive
@@ -46,8 +46,8 @@ type slice struct {
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Freeze appends to out the state that v points to, of the type of the plan. Nothing
-// may change it meanwhile. An error names what is neither state nor a static.
+// Freeze appends the state that v points to. V must have the plan's type, and must not change during the
+// call. An error names a value that is neither state nor a static.
 func (p *Plan) Freeze(out []byte, v any) (_ []byte, err error) {
 	root := reflect.ValueOf(v)
 	if root.Type().Elem() != p.root.typ {
@@ -121,7 +121,7 @@ func (f *freezer) pointer(s *shape, to unsafe.Pointer) {
 	f.view(s, &slice{to, 1, 1})
 }
 
-// view meets an object, or more of it than before, and reports whether it is more.
+// view records an object and walks its new elements. It reports whether there were any.
 func (f *freezer) view(s *shape, h *slice) bool {
 	key := met{h.at, s}
 	o := f.met[key]
@@ -198,7 +198,7 @@ func (f *freezer) merge() {
 	f.objects = kept
 }
 
-// widen meets what merging has made part of an object, and reports whether there was any.
+// widen walks the elements that merging has added to objects, and reports whether there were any.
 func (f *freezer) widen() (more bool) {
 	for i := range f.objects {
 		o := &f.objects[i]
@@ -325,7 +325,7 @@ func (f *freezer) value(s *shape, at unsafe.Pointer) {
 	}
 }
 
-// What stands in place of an address: nothing, a static, or a place in an object.
+// An address is written as nil, a static, or a place in an object.
 const (
 	isNil = iota
 	isStatic
@@ -379,6 +379,6 @@ func (f *freezer) function(s *shape, to unsafe.Pointer) {
 		f.number(isStatic)
 		f.number(n)
 	default:
-		panic(notState{fmt.Errorf("freeze: a %s that is no static", s.typ)})
+		panic(notState{fmt.Errorf("freeze: a %s is not among the statics", s.typ)})
 	}
 }

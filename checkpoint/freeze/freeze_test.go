@@ -152,7 +152,7 @@ func TestNotState(t *testing.T) {
 	p := plan(t)
 	captured := 1
 	for want, w := range map[string]*world{
-		"freeze: a func(int) int that is no static":                         {of: func(n int) int { return n + captured }},
+		"freeze: a func(int) int is not among the statics":                  {of: func(n int) int { return n + captured }},
 		"freeze: an interface holds a uint16, which the plan does not know": {any: uint16(1)},
 	} {
 		_, err := p.Freeze(nil, w)

@@ -14,7 +14,7 @@ type Statics map[string]any
 // Plan knows how to freeze values of one type.
 type Plan struct {
 	root    *shape
-	shapes  []*shape // of what can be an object, and of what an interface can hold, in the order in which they are met
+	shapes  []*shape // every type that a state can contain, the root first
 	byType  map[reflect.Type]*shape
 	statics []static // by number
 	byPtr   map[unsafe.Pointer]int

@@ -31,7 +31,7 @@ var jaas = regexp.MustCompile(`(username|password)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|
 // An access is how a Kafka cluster lets a client in.
 type access struct {
 	tls            *tls.Config // nil: in the clear
-	mechanism      string      // of SASL, in capitals; empty: none
+	mechanism      string      // the SASL mechanism in capitals, such as PLAIN; empty without SASL
 	user, password string
 }
 

@@ -31,7 +31,7 @@ func newAdapters() *cobra.Command {
 			return err
 		},
 	}
-	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "with how to switch each one on and what it cannot show")
+	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "also show how to switch each one on, and what it cannot show")
 	return c
 }
 

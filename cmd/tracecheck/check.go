@@ -32,13 +32,13 @@ type checkFlags struct {
 	follow        bool
 	nodes         []string // NAME=FILE
 	groups        []string // that are checked; empty is all
-	state         string   // the folder in which the states of followed files are kept; empty if they are not
+	state         string   // the folder for the states of followed files; empty if they are not saved
 	memory        byteSize // the budget of a consumer group member
 	metrics       string   // the address at which they are served; empty is nowhere
 	spec, config  string   // a specification in TLA+, in place of Raft's, and TLC's configuration of it
 
 	given         *check.Choice        // what reader says
-	specification *check.Specification // that spec names; nil if there is none
+	specification *check.Specification // read from spec; nil without --spec
 	input         string               // the file that keeps standard input for it; empty if none does
 	interrupt     *interrupt
 }
@@ -68,8 +68,8 @@ func newCheck(in *interrupt) *cobra.Command {
 	fl.StringSliceVar(&f.skip, "skip", nil, "do not report these rules, by id or name; may repeat")
 	fl.BoolVar(&f.separate, "separate", false, "each file is a trace of its own, whatever it holds")
 	fl.BoolVar(&f.complete, "complete", false, "declare the traces complete: no line is missing, so no missing line can explain a finding")
-	fl.StringArrayVar(&f.nodes, "node", nil, "NAME=FILE: the file is the log of this server, and all files are of one cluster; may repeat")
-	fl.BoolVar(&f.follow, "follow", false, "go on at the end of files that are being written, also when they are rotated, until interrupted")
+	fl.StringArrayVar(&f.nodes, "node", nil, "NAME=FILE: FILE is the log of server NAME, and all files belong to one cluster; may repeat")
+	fl.BoolVar(&f.follow, "follow", false, "keep reading files as they grow and are rotated, until interrupted")
 	fl.StringVar(&f.state, "state", "", "with --follow: save progress in this folder, and continue from there after a restart")
 	fl.Var(&f.memory, "memory", "in a consumer group: stay within this much memory, by moving idle keys to a temporary file")
 	fl.StringArrayVar(&f.groups, "group", nil, "check only this Raft group (region, range, queue) of the traces, by its name in reports; may repeat")
@@ -80,7 +80,7 @@ func newCheck(in *interrupt) *cobra.Command {
 	fl.StringVar(&f.failOn, "fail-on", "", "exit 1 also on loss: data is gone, and the settings of the system allow it; or only on committed-loss")
 	fl.BoolVar(&f.strict, "strict", false, "exit 3 if a line is not recognised or the trace itself is flawed, 4 if a trace is empty")
 	fl.BoolVarP(&f.quiet, "quiet", "q", false, "no summary on standard error")
-	fl.BoolVarP(&f.verbose, "verbose", "v", false, "with a table of all rules in the summary")
+	fl.BoolVarP(&f.verbose, "verbose", "v", false, "add a table of all rules to the summary")
 	fl.StringVar(&f.color, "color", "auto", "auto, always or never; the variable NO_COLOR counts as never")
 	return c
 }
@@ -182,7 +182,7 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 	})
 }
 
-// overall ends a run with what all traces come to together.
+// overall ends a run with the summary of all traces.
 func (r *checkRun) overall(err error) error {
 	if err != nil || r.quiet || len(r.reports) < 2 {
 		return err
@@ -190,8 +190,8 @@ func (r *checkRun) overall(err error) error {
 	return report.Overall(r.stderr, r.reports)
 }
 
-// within runs something with the outputs open, so many traces measured, and interrupts heard. Endless says that only
-// an interrupt is expected to end it.
+// within opens the outputs, serves the metrics, runs do, and returns the exit status. Endless means that
+// only a signal is expected to end the run.
 func (f *checkFlags) within(c *cobra.Command, traces int, endless bool, do func(*checkRun) error) error {
 	outs, err := f.open(c.OutOrStdout(), traces, endless)
 	if err != nil {
@@ -230,8 +230,8 @@ func (f *checkFlags) within(c *cobra.Command, traces int, endless bool, do func(
 	return nil
 }
 
-// status is the exit status. To be ended is the way of a log without an end, so its verdict counts. It is no verdict if the
-// rest of the log was not read, or if a person lost patience; but what is broken stays broken.
+// status returns the exit status. A live check normally ends by SIGTERM, so its verdict counts. After
+// Ctrl-C, or if a signal cut a file short, the status is 130 unless something was found.
 func (r *checkRun) status() int {
 	code := report.Worse(r.code, report.ExitCodeOf(r.reports))
 	found := code != 0 && code != report.ExitCode(replay.Inconclusive)
@@ -254,7 +254,7 @@ type checkRun struct {
 	endless bool // only an interrupt is expected to end it
 	code    int  // the worst so far
 
-	side *sideBySide // of traces that are checked at the same time; else nil
+	side *sideBySide // nil unless several traces are checked at the same time
 }
 
 // all checks the traces.
@@ -270,7 +270,7 @@ func (r *checkRun) all(jobs []*check.Job) error {
 	return nil
 }
 
-// open opens a trace; live is the pipe that it is read through, if it is one that goes on.
+// open opens a trace. Live is nil unless the trace is still being written.
 func (r *checkRun) open(j *check.Job, number int, given *check.Choice) (t *check.Trace, live *pipe, err error) {
 	switch {
 	case r.checkFlags.follow:
@@ -288,8 +288,8 @@ func (r *checkRun) open(j *check.Job, number int, given *check.Choice) (t *check
 	return t, live, err
 }
 
-// trace checks one trace. Trouble with the input is told at once and shows in
-// the exit status; an error is one of writing the reports.
+// trace checks one trace. Bad input is reported at once and changes the exit status. An error means that a
+// report could not be written.
 //
 // A trace that can be read again is judged in the first reading alone, and once more in
 // both if that finds something.
@@ -335,7 +335,7 @@ func (r *checkRun) unread(title string, number int, err error) error {
 	return r.outs.end(unread)
 }
 
-// examine is read for a trace that is open; live is the pipe that it comes through, if it goes on.
+// examine checks an open trace, with the same results as [checkRun.read].
 func (r *checkRun) examine(t *check.Trace, d *check.Driver, live *pipe, number int, once bool) (undecided bool, err error) {
 	defer t.Close()
 	bar := progress{source: t, w: r.stderr, began: time.Now()}
@@ -393,7 +393,7 @@ func (f *checkFlags) driver(t *check.Trace, once, live bool) *check.Driver {
 	return d
 }
 
-// reported is what is checked and reported of a trace.
+// reported returns the options that select what is checked and reported.
 func (f *checkFlags) reported() check.Options {
 	return check.Options{Complete: f.complete, Groups: f.groups, Options: replay.Options{Only: f.only, Skip: f.skip, MaxFindings: f.max}}
 }
@@ -402,7 +402,7 @@ func (f *checkFlags) reported() check.Options {
 func (r *checkRun) conclude(d *check.Driver, findings bool, took time.Duration) error {
 	if findings {
 		for _, f := range d.Report.Findings {
-			f.Withdrawn = false // nobody was told before
+			f.Withdrawn = false // it was never printed, so there is nothing to withdraw
 			if err := r.outs.found(d.Report, f); err != nil {
 				return err
 			}
@@ -424,7 +424,7 @@ func (r *checkRun) conclude(d *check.Driver, findings bool, took time.Duration) 
 	return r.summarise(d, took)
 }
 
-// complain tells of input that cannot be read.
+// complain reports input that cannot be read.
 func (r *checkRun) complain(err error) {
 	report.Fprintf(r.stderr, "tracecheck: %v\n", err)
 	r.code = report.Worse(r.code, 3)

@@ -33,7 +33,7 @@ func (f *checkFlags) mayFollow(jobs []*check.Job) error {
 // for its next line; so everything else is as if there were one.
 type sideBySide struct {
 	turn  sync.Mutex
-	ended []chan struct{} // closed when the check of that number has come to its end
+	ended []chan struct{} // by trace; closed when its check ends
 	errs  []error
 	crash any // a panic of one of them
 
@@ -61,7 +61,7 @@ func (s *sideBySide) begin(check func(number int) error) {
 		defer s.turn.Unlock()
 		defer close(ended)
 		defer func() {
-			if p := recover(); p != nil { // a bug of ours is told by the one who waits
+			if p := recover(); p != nil { // wait panics with it
 				s.crash = p
 				s.interrupt.ask()
 			}
@@ -91,7 +91,7 @@ func (r *checkRun) follow(jobs []*check.Job) error {
 	return side.wait()
 }
 
-// afterThoseBefore waits for the traces before the one of that number, so that reports stand in their order.
+// afterThoseBefore waits for all earlier traces, so that reports come in a fixed order.
 func (r *checkRun) afterThoseBefore(number int) {
 	if r.side == nil || number == 0 {
 		return

@@ -195,7 +195,7 @@ func partitions(numbers []int) string {
 	return "partitions " + strings.Trim(strings.Join(strings.Fields(fmt.Sprint(numbers)), ", "), "[]")
 }
 
-// say tells who is at the terminal what happens to the group.
+// say prints a message about the consumer group.
 func (g *groupRun) say(format string, args ...any) {
 	if g.quiet {
 		return
@@ -333,7 +333,7 @@ func (g *groupRun) finishKey(k *keyed, t *tally) error {
 	return g.outs.end(r)
 }
 
-// store opens where the states are kept.
+// store opens the folder or topic of saved states.
 func (u *topicURL) store(ctx context.Context) (checkpoint.Store, error) {
 	name, is := strings.CutPrefix(u.state, "topic:")
 	if !is {

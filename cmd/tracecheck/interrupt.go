@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// interrupt is the wish to end: stop reading, say what is known so far, and leave everything in order. Ctrl-C asks for it,
-// and SIGTERM and SIGHUP, with which supervisors and terminals end a program.
+// interrupt is a request to stop reading, report what is known, and exit cleanly. Ctrl-C, SIGTERM and
+// SIGHUP make it.
 type interrupt struct {
 	asked  atomic.Bool
 	ctx    context.Context // done when it is asked for, and not before asked is set
@@ -26,7 +26,8 @@ func newInterrupt() *interrupt {
 	return in
 }
 
-// hear returns the context of a command that ends by itself when it is asked to.
+// hear returns the context that a signal cancels. By calling it, a command promises to end when that
+// happens.
 func (in *interrupt) hear() context.Context {
 	in.heard.Store(true)
 	return in.ctx
@@ -55,8 +56,8 @@ func (in *interrupt) catch() {
 	}()
 }
 
-// signal handles one signal. It reports whether the program has to end at once: nobody else would end it, or Ctrl-C was
-// pressed again. Supervisors often send two signals, so only Ctrl-C counts twice.
+// signal handles one signal. It returns true if the program must exit at once, because no command listens
+// or Ctrl-C was pressed again. Supervisors often send two signals, so only a second Ctrl-C counts.
 func (in *interrupt) signal(s os.Signal) (now bool) {
 	switch {
 	case in.ending.Load():

@@ -18,20 +18,20 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// joined is what standard input with the logs of several servers comes to, such as that of `docker compose logs`.
+// joined is standard input with the logs of several servers, as `docker compose logs` prints them.
 type joined struct {
 	jobs []*check.Job // if it has ended: the logs of each server, put into one order
-	live io.Reader    // if it goes on: all of it, to be checked as it comes
+	live io.Reader    // if it has not ended: all of it, to be checked as it arrives
 	join *ingest.Joint
 	file *os.File
 }
 
-// followed is how long nothing comes if a log is one that goes on. A log that is only printed comes without a break.
+// followed is the pause after which input counts as live. A finished log arrives without pauses.
 const followed = 2 * time.Second
 
-// joinedInput reads standard input if it holds joined logs. Which server is which, and in what order the lines are, is known
-// only when all of it is there, so it is kept in a file meanwhile. If it goes on, as with `docker compose logs -f`,
-// nobody can wait for that. Without jobs and live, standard input is to be read as it is.
+// joinedInput copies joined logs from standard input to a file, because their lines can only be ordered
+// once all have arrived. If the input pauses, as `docker compose logs -f` does, it sets live instead of
+// jobs. For any other input it sets neither.
 func joinedInput(in *interrupt, c *cobra.Command, o check.Options) (*joined, error) {
 	j := &joined{}
 	in.hear()
@@ -98,8 +98,8 @@ func (p *pipe) copyUntil(w io.Writer, silence time.Duration) (ended bool, err er
 	return false, nil
 }
 
-// severalServers looks at what comes first, and waits for a second line only if the first one
-// has the prefix of a server. It returns nil if the log is of one server.
+// severalServers returns how the input was joined, or nil for the log of one server. It waits for a second
+// line only if the first has a server's prefix.
 func severalServers(in *bufio.Reader) *ingest.Joint {
 	for more := 1; ; more = in.Buffered() + 1 {
 		if _, err := in.Peek(more); err != nil {
@@ -116,8 +116,8 @@ func severalServers(in *bufio.Reader) *ingest.Joint {
 	}
 }
 
-// deal checks joined logs that go on: that of each server as a trace of its own, since nobody knows yet what the others
-// will say. The logs that no adapter reads, such as of a web server, are left out.
+// deal checks live joined logs. Each server is a separate trace, because the lines cannot be ordered yet.
+// Logs that no adapter reads, such as a web server's, are skipped.
 func (r *checkRun) deal(j *joined) error {
 	r.many = true
 	side := r.sideBySide()
@@ -172,7 +172,7 @@ type dealt struct {
 	numbers []uint64 // of the lines that were not delivered yet
 }
 
-// take gives it a line, when it has read the one before.
+// take passes on a line. It blocks until the previous one is read.
 func (d *dealt) take(l *ingest.Dealt) error {
 	d.mu.Lock()
 	d.numbers = append(d.numbers, l.Number)
@@ -185,7 +185,7 @@ func (d *dealt) take(l *ingest.Dealt) error {
 	}
 }
 
-// drain takes the lines that nobody wants any more.
+// drain discards the lines that arrive after the check has ended.
 func (d *dealt) drain() {
 	for range d.chunks {
 	}

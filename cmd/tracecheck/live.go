@@ -23,7 +23,7 @@ type quorumURL struct {
 	controllers []string
 	options     []kgo.Opt
 	follow      time.Duration // read on for so long after the end is reached
-	keep        string        // the folder that keeps what was read; else it is removed when it has been checked
+	keep        string        // the folder for the fetched log; empty for a temporary one
 }
 
 const quorumScheme = "kraft://"
@@ -94,7 +94,8 @@ func (a access) options() (opts []kgo.Opt) {
 	return opts
 }
 
-// live reads every running quorum among args into a folder, and puts the folder in its place. remove ends what is not kept.
+// live copies every running quorum among args into a folder, and returns that in its place. Remove deletes
+// the temporary folders.
 func live(in *interrupt, args []string) (paths []string, remove func(), err error) {
 	var folders []string
 	remove = func() {

@@ -19,8 +19,7 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// exit is an error with the exit status that it leads to. Without err everything
-// has been told already.
+// exit is an error with its exit status. If err is nil, the problem is already reported.
 type exit struct {
 	code int
 	err  error
@@ -36,7 +35,7 @@ func (e exit) Error() string {
 func (e exit) Unwrap() error { return e.err }
 
 func main() {
-	signal.Ignore(syscall.SIGPIPE) // a report that nobody reads to its end is an error like any other
+	signal.Ignore(syscall.SIGPIPE) // a closed pipe is then an ordinary write error
 	in := newInterrupt()
 	in.catch()
 	code := run(in, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
@@ -44,7 +43,7 @@ func main() {
 	os.Exit(code)
 }
 
-// run is the whole program. A panic is a bug of ours, and is told as one.
+// run is the whole program. It reports a panic as a bug in tracecheck.
 func run(in *interrupt, args []string, stdin io.Reader, stdout, stderr io.Writer) (code int) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -71,13 +70,13 @@ func run(in *interrupt, args []string, stdin io.Reader, stdout, stderr io.Writer
 	return e.code
 }
 
-// bug tells of a panic.
+// bug reports a panic.
 func bug(w io.Writer, p any) {
 	at, stack := "", debug.Stack()
 	if c, ok := p.(check.Crash); ok {
 		at, stack, p = fmt.Sprintf(" at %s", c.At), c.Stack, c.Value
 	}
-	report.Fprintf(w, "tracecheck: a bug of tracecheck itself%s: %v\n"+
+	report.Fprintf(w, "tracecheck: internal error%s: %v\n"+
 		"please report it with the text below at https://github.com/tracecheck/tracecheck/issues\n\n%s %s\n%s",
 		at, p, "tracecheck", version(), report.Raw(stack))
 }
@@ -119,8 +118,7 @@ over, and why.`,
 	return root
 }
 
-// flagError says of a flag that does not exist which one is near, and of a
-// value that is none what one looks like.
+// flagError suggests a similar name for an unknown flag, and gives an example for an invalid value.
 func flagError(c *cobra.Command, err error) error {
 	var value *pflag.InvalidValueError
 	if errors.As(err, &value) {

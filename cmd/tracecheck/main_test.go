@@ -201,7 +201,7 @@ func TestBugOfOurs(t *testing.T) {
 	})
 	_, errs, code := tracecheck(t, "check", "-a", "broken", "../../samples/etcd-raft/replication/trace.ndjson")
 	require.Equal(t, 5, code)
-	require.Contains(t, errs, "a bug of tracecheck itself at ../../samples/etcd-raft/replication/trace.ndjson:1: oh\n")
+	require.Contains(t, errs, "internal error at ../../samples/etcd-raft/replication/trace.ndjson:1: oh\n")
 	require.Contains(t, errs, "please report it")
 	require.Contains(t, errs, "brokenDecoder")
 }

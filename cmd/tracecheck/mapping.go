@@ -36,7 +36,7 @@ func newMappingTest() *cobra.Command {
 	most := 20
 	c := &cobra.Command{
 		Use:   "test FILE [LOG]",
-		Short: "Run the inline tests of a mapping and show what it does not know of a log",
+		Short: "Run the inline tests of a mapping and list the lines of a log that it misses",
 		Long: `Test runs the inline tests of a mapping file. With a log it also reads that and
 prints the most frequent shapes of lines that the mapping does not recognise, or
 takes for lines of something else; numbers, ids and quoted text are left out.

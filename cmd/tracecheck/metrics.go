@@ -23,22 +23,22 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// metrics serves what is known of the traces that are being checked, for Prometheus. A trace is looked at by the one who
-// checks it, once in a while and whenever it is asked for, so that checking waits for nobody.
+// metrics serves the numbers of all traces to Prometheus. The goroutine that checks a trace publishes a
+// snapshot every second and on request, so a scrape never blocks the check.
 type metrics struct {
 	server *http.Server
 	mu     sync.Mutex
 	traces []*measured // by the number of the trace
 }
 
-// newMetrics returns metrics of so many traces.
+// newMetrics returns metrics for the given number of traces.
 func newMetrics(traces int) *metrics {
 	ms := &metrics{}
 	ms.atLeast(traces)
 	return ms
 }
 
-// atLeast makes room for so many traces.
+// atLeast makes room for the given number of traces.
 func (ms *metrics) atLeast(traces int) {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
@@ -47,20 +47,20 @@ func (ms *metrics) atLeast(traces int) {
 	}
 }
 
-// trace returns what is known of the trace of a number.
+// trace returns the metrics of one trace.
 func (ms *metrics) trace(number int) *measured {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
 	return ms.traces[number]
 }
 
-// measured is what was last known of one trace.
+// measured holds the latest snapshot of one trace.
 type measured struct {
 	asked atomic.Bool
 	now   atomic.Pointer[measures]
 	last  time.Time                   // when now was made
 	fresh chan struct{}               // a new one has been made
-	tail  atomic.Pointer[ingest.Tail] // of a followed file; else nil
+	tail  atomic.Pointer[ingest.Tail] // nil unless the trace is a followed file
 }
 
 // measures are the numbers of one moment.
@@ -91,15 +91,15 @@ const (
 	measuredEvery = time.Second
 )
 
-// What one who asks may take. A scrape is one request on one connection.
+// Limits for clients. A scrape is one request on one connection.
 const (
 	mostConnections = 32
 	mostScrapes     = 8 // at a time
 	scrapeTime      = 10 * time.Second
 )
 
-// serve starts to answer at an address. A port of 0 is one that is free. Without a host only this machine is answered:
-// the names of servers and groups are nobody else's business unless somebody says so.
+// serve starts the server and returns its address. Port 0 picks a free port. Without a host it listens on
+// loopback, because the metrics reveal the names of servers and groups.
 func (ms *metrics) serve(address string) (string, error) {
 	if strings.HasPrefix(address, ":") {
 		address = "127.0.0.1" + address
@@ -124,7 +124,7 @@ func (ms *metrics) serve(address string) (string, error) {
 	}
 	go func() {
 		if err := ms.server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
-			panic(err) // nothing else ends a listener that nobody has closed
+			panic(err) // only Close should end the listener
 		}
 	}()
 	return at, nil
@@ -145,7 +145,8 @@ func (ms *metrics) watch(number int, d *check.Driver, live *pipe) {
 
 func (ms *metrics) close() error { return ms.server.Close() }
 
-// look makes new numbers if the last are old or somebody asks. It is called by the one who checks the trace.
+// look takes a new snapshot if the last is old or a scrape is waiting. Only the goroutine that checks the
+// trace may call it.
 func (m *measured) look(d *check.Driver) {
 	now := time.Now()
 	if !m.asked.Load() && now.Sub(m.last) < measuredEvery {
@@ -160,7 +161,7 @@ func (m *measured) look(d *check.Driver) {
 	m.show(next)
 }
 
-// show makes new numbers the present ones.
+// show publishes a snapshot.
 func (m *measured) show(next *measures) {
 	m.asked.Store(false)
 	m.now.Store(next)
@@ -234,7 +235,7 @@ func (ms *metrics) Describe(to chan<- *prometheus.Desc) {
 
 // Collect implements [prometheus.Collector].
 func (ms *metrics) Collect(to chan<- prometheus.Metric) {
-	seen := map[string]bool{} // a file that is given twice is told of once
+	seen := map[string]bool{} // a file that is given twice appears once
 	ms.mu.Lock()
 	traces := slices.Clone(ms.traces)
 	ms.mu.Unlock()
@@ -251,7 +252,8 @@ func (ms *metrics) Collect(to chan<- prometheus.Metric) {
 	}
 }
 
-// patienceOfScrapes is how long one who asks waits for new numbers. A source that waits for its next record does not answer.
+// patienceOfScrapes is how long a scrape waits for a new snapshot. A source that is blocked on its next
+// record sends none.
 const patienceOfScrapes = 300 * time.Millisecond
 
 func (m *measured) collect(to chan<- prometheus.Metric) {

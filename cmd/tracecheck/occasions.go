@@ -7,8 +7,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// occasions decides which findings of a running system are printed. A report lists a finding once and counts its repeats.
-// Who is on call wants to know when it happens again: in a new term, or after it has been quiet.
+// occasions decides which findings of a live check are printed. A report lists a finding once and counts
+// its repeats. But the person on call needs to know when it happens again, in a new term or after a quiet
+// period.
 type occasions struct {
 	last map[occasion]*occurrence
 	room float64   // how many more may be printed now
@@ -34,7 +35,7 @@ const (
 	// atOnceMost repeats may be printed one after the other, and then one in every perRepeat.
 	atOnceMost = 20
 	perRepeat  = 10 * time.Second
-	// mostOccasions bounds what is remembered; then it begins anew.
+	// mostOccasions bounds the memory. When it is reached, all occasions are forgotten.
 	mostOccasions = 10_000
 )
 

@@ -8,11 +8,11 @@ import (
 	"path/filepath"
 )
 
-// outFile is a report that is written to a file. Until it is whole it has another name, so that whoever reads the file
-// never sees half of a report, and an old report stays until there is a new one.
+// outFile is a report file. It has a temporary name until it is complete, so readers never see half a
+// report, and the old report stays until then.
 type outFile struct {
 	*os.File
-	path string // its name when it is whole; empty if it is written in its place
+	path string // its final name; empty if it is written in place
 }
 
 // growth is how a report comes into being.
@@ -51,7 +51,7 @@ func createOut(path string, how growth) (*outFile, error) {
 	return &outFile{file, ""}, err
 }
 
-// finish gives the whole report its name.
+// finish closes the report and gives it its final name.
 func (f *outFile) finish() error {
 	part, err := f.Name(), f.Close()
 	if f.path == "" {

@@ -73,8 +73,8 @@ func (f *checkFlags) spareTraces(traces []string) error {
 	return nil
 }
 
-// open opens the outputs. Without any there is text on standard output. Findings of a trace without an end
-// are read while it is checked.
+// open opens the outputs; the default is text on standard output. In an endless run, text and ndjson files
+// are written in place, so that they can be read meanwhile.
 func (f *checkFlags) open(stdout io.Writer, traces int, endless bool) (outs outputs, err error) {
 	asked := f.outputs
 	if len(asked) == 0 {
@@ -112,7 +112,7 @@ func (f *checkFlags) open(stdout io.Writer, traces int, endless bool) (outs outp
 // outputs are the reports of one run.
 type outputs []*output
 
-// seen tells of a line that was read, and of its file.
+// seen passes a line to the outputs that show context.
 func (outs outputs) seen(file string, line []byte) error {
 	for _, o := range outs {
 		if o.around != nil {
@@ -177,7 +177,7 @@ func (outs outputs) streamed() bool {
 	return !slices.ContainsFunc(outs, func(o *output) bool { return o.format != "ndjson" && (o.format != "text" || o.file != nil) })
 }
 
-// finish writes what is about all traces together.
+// finish writes the outputs that cover all traces.
 func (outs outputs) finish(rs []*report.Report) error {
 	for _, o := range outs {
 		var err error
@@ -222,7 +222,7 @@ func paths(w io.Writer, format string, rs []*report.Report) error {
 	return report.TLC(w, rs[i])
 }
 
-// stepSummary adds to the summary that GitHub Actions shows of a step, if it says where.
+// stepSummary appends to the step summary when running in GitHub Actions.
 func stepSummary(rs []*report.Report) error {
 	path := os.Getenv("GITHUB_STEP_SUMMARY")
 	if path == "" {

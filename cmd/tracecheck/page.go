@@ -34,7 +34,7 @@ func (outs outputs) page() *pageOutput {
 	return nil
 }
 
-// begins has the lines of a trace kept for the page.
+// begins starts collecting the lines of a trace for the page.
 func (p *pageOutput) begins(d *check.Driver, t *check.Trace) {
 	p.lines, p.seen = &html.Pieces{}, 0
 	d.Detail()
@@ -52,7 +52,7 @@ func (p *pageOutput) begins(d *check.Driver, t *check.Trace) {
 	}
 }
 
-// ends takes a trace that was read, if it is worse than the one before.
+// ends chooses a finished trace for the page, if its verdict is the worst so far.
 func (p *pageOutput) ends(r *report.Report) {
 	code := report.ExitCode(r.Summary.Verdict)
 	if p.shown != nil {
@@ -77,8 +77,7 @@ func (p *pageOutput) write(w io.Writer, rs []*report.Report) error {
 	return html.Write(w, p.shown, p.kept, others)
 }
 
-// mayDraw refuses a page where there is no story of one run: of a log without an end, and of topics
-// that several processes share.
+// mayDraw refuses a page for followed files and for consumer groups, which have no single finished run.
 func (f *checkFlags) mayDraw(args []string) error {
 	asked := f.browse
 	for _, o := range f.outputs {
@@ -91,7 +90,7 @@ func (f *checkFlags) mayDraw(args []string) error {
 	return nil
 }
 
-// temporaryPage asks for a page in a temporary file, beside the reports that were asked for.
+// temporaryPage adds a page in a temporary file to the outputs.
 func (f *checkFlags) temporaryPage() (path string, err error) {
 	file, err := os.CreateTemp("", "tracecheck-*.html")
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
-// columns is the width of what is written for people.
+// columns is the width of text output.
 const columns = 100
 
 // allRules are the rules of the protocol, the alarms, and the rules about the trace itself, in
@@ -79,7 +79,7 @@ func explain(r *spec.Rule) string {
 	return b.String()
 }
 
-// part is one labelled piece of what is known of a rule.
+// part is one labelled section in the description of a rule.
 type part struct{ label, text string }
 
 // aboutRule returns what there is to say of a rule, in order.

@@ -206,7 +206,7 @@ func (s *share) measure(m *measured) {
 // clockEvery is how often the clock looks whether there is something to do.
 const clockEvery = 100 * time.Millisecond
 
-// clock does what is to be done while no record comes.
+// clock updates the metrics and saves the share at intervals.
 func (s *share) clock(ctx context.Context, gen *kafka.Generation) error {
 	tick := time.NewTicker(clockEvery)
 	defer tick.Stop()
@@ -231,8 +231,8 @@ func (s *share) clock(ctx context.Context, gen *kafka.Generation) error {
 	}
 }
 
-// keep saves the share. The group's own offsets are for whoever watches its lag: what
-// counts is the floor.
+// keep saves the share. It also commits the offset, but only for tools that watch the lag: a new owner
+// starts at the floor.
 func (s *share) keep(gen *kafka.Generation) error {
 	s.saving.Lock()
 	defer s.saving.Unlock()

@@ -17,11 +17,11 @@ type surroundings struct {
 	text report.TextOptions
 
 	files   map[string]*recent
-	now     *recent // the file of the present line
+	now     *recent // the file of the current line
 	waiting []*surrounded
 }
 
-// recent is the present line of a file and the last n before it, the oldest first.
+// recent is the current line of a file and the n before it, oldest first.
 type recent struct {
 	before  [][]byte
 	present []byte
@@ -36,7 +36,7 @@ type surrounded struct {
 	missing int    // lines after it that are still to come
 }
 
-// line is told of each line, and of its file, before it is checked.
+// line receives each line before it is checked.
 func (s *surroundings) line(file string, line []byte) error {
 	r := s.files[file]
 	if r == nil {
@@ -67,8 +67,7 @@ func (s *surroundings) line(file string, line []byte) error {
 	return nil
 }
 
-// finding is told of a finding about the present line, or, without its text, an
-// earlier one.
+// finding receives a finding. One about an earlier line has no text.
 func (s *surroundings) finding(f *report.Finding) {
 	if f.Line == nil {
 		s.waiting = append(s.waiting, &surrounded{finding: f})

@@ -15,7 +15,7 @@ func newSurvivors() *cobra.Command {
 	var format, paint string
 	c := &cobra.Command{
 		Use:   "survivors FOLDER…",
-		Short: "Compare the disks of a stopped cluster: who holds what, and from whom to go on",
+		Short: "Compare the disks of a stopped cluster: who holds what, and which one to recover from",
 		Long: `Survivors reads the data directories of the members of a stopped cluster. It says which
 member holds which entries, which of them only one member has, and whether they may
 have been committed. Then it says how to go on: start the members again, or from which

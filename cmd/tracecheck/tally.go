@@ -11,7 +11,7 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// tally is what the traces of many keys come to together.
+// tally sums up the reports of many keys.
 type tally struct {
 	partitions, keys, empty                       int
 	verdicts                                      map[replay.Verdict]int

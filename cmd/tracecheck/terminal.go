@@ -22,9 +22,9 @@ type pipe struct {
 	done   <-chan struct{}
 	tick   func() error // called by the reader every now and then, whether or not anything comes; nil at first
 	ticked time.Time
-	turn   *sync.Mutex  // held by the reader, but while it waits; nil if there is nobody else
-	tail   *ingest.Tail // of a file that is followed; else nil
-	kept   *keptFile    // of one whose state is kept; else nil
+	turn   *sync.Mutex  // the reader holds it except while it waits; nil if there is only one trace
+	tail   *ingest.Tail // nil unless a file is followed
+	kept   *keptFile    // nil without --state
 }
 
 // Missing implements [ingest.Gapped].
@@ -139,7 +139,7 @@ type progress struct {
 	bar    *progressbar.ProgressBar
 }
 
-// line is told of each line that was read.
+// line is called for each line.
 func (p *progress) line() {
 	if p.lines++; p.lines&0xfff != 0 || p.source.Size() <= 0 || !terminal(p.w) {
 		return

@@ -35,13 +35,13 @@ sentences, then a row for each election, start and stop, with a lane for each se
 
   ◆ ◇     an election, won or not; ● a vote that was given, ✗ one that was refused
   ┃ │ ┆   leads, follows, campaigns; no line: nothing is known
-  ┬ ┴ ╹   starts, stops, leads no more; ▣ installs a snapshot; ▾ a note of the test
+  ┬ ┴ ╹   starts, stops, stops leading; ▣ installs a snapshot; ▾ a note of the test
 
 The lines of a violation are numbered. A sentence says only what stays true if lines or
 the logs of some servers are missing.
 
---from and --to take a line, a time of day or a time. All times are UTC. Of a run with
-very many elections only their number is told, unless you say --all.`,
+--from and --to take a line, a time of day or a time. All times are UTC. For a run with
+many elections, you get a strip of who led when, and one row for each storm; --all shows every row.`,
 		Example: `  tracecheck timeline n1.log n2.log n3.log
   tracecheck timeline --from 05:38:30 --to 05:39:10 logs/`,
 		RunE: func(c *cobra.Command, args []string) error { return f.run(c, args) },
@@ -53,8 +53,8 @@ very many elections only their number is told, unless you say --all.`,
 	fl.StringVar(&f.from, "from", "", "begin at this line or time")
 	fl.StringVar(&f.to, "to", "", "end at this line or time")
 	fl.BoolVar(&f.all, "all", false, "every moment, however many there are")
-	fl.StringArrayVar(&f.groups, "group", nil, "tell of this Raft group only, by its name in reports")
-	fl.StringArrayVar(&f.nodes, "node", nil, "NAME=FILE: the file is the log of this server, and all files are of one cluster; may repeat")
+	fl.StringArrayVar(&f.groups, "group", nil, "show only this Raft group, by its name in reports")
+	fl.StringArrayVar(&f.nodes, "node", nil, "NAME=FILE: FILE is the log of server NAME, and all files belong to one cluster; may repeat")
 	fl.BoolVar(&f.ascii, "ascii", !unicodeTerminal(), "draw with ASCII signs (default: where the locale is not UTF-8)")
 	fl.StringVar(&f.color, "color", "auto", "auto, always or never; the variable NO_COLOR counts as never")
 	fl.Lookup("ascii").DefValue = "false"

@@ -36,9 +36,9 @@ type topicURL struct {
 	from      topic.Start
 	follow    bool
 	group     string        // the consumer group that this process is a member of; empty: none
-	state     string        // of a group: a folder, or topic:NAME
+	state     string        // where a consumer group saves its states: a folder, or topic:NAME
 	session   time.Duration // after which a member that is not heard of is out
-	save      time.Duration // how often states are kept
+	save      time.Duration // how often states are saved
 	base      string
 	values    url.Values
 }
@@ -86,7 +86,7 @@ func (u *topicURL) grouped() error {
 	case u.group == "":
 		return nil
 	case u.state == "":
-		return errors.New("group= needs state=topic:NAME or state=FOLDER, so that the next process can go on from there")
+		return errors.New("group= needs state=topic:NAME or state=FOLDER, so that the next process can continue")
 	case u.partition >= 0 || u.values.Has("from"):
 		return errors.New("partition= and from= do not go with group=, which shares out all partitions and goes on where they were left")
 	}
@@ -150,7 +150,7 @@ func startOf(value string) (topic.Start, error) {
 	return s, fmt.Errorf("from=%s is neither an offset, nor a time such as 2026-01-31T12:00:00Z, nor earliest or latest", value)
 }
 
-// name is the address of a partition without what is not needed to find it.
+// name is the address of a partition without any other option.
 func (u *topicURL) name(partition int) string {
 	return fmt.Sprintf("%s?partition=%d", u.base, partition)
 }

@@ -52,7 +52,7 @@ lines:
     why: a step down
     note: quorum-lost
   - pattern: '^=== LEADER \(term (?P<term>\d+)\) ==='
-    why: a leader that is told of again
+    why: repeats who leads
     note: leads
     term: $term
   - pattern: '^(?:failed to connect to )?peer \(?(?P<peer>\d+)\)?(?: response error| has not responded| connection|, )'
@@ -62,7 +62,18 @@ lines:
   - pattern: '^appending entries from peer (?P<peer>\d+) took long time \((?P<ms>\d+) ms\)'
     why: a slow disk or network
     note: trouble
-    text: 'took ${ms} ms to write what the leader sent: mostly a slow disk'
+    text: 'took ${ms} ms to write what the leader sent, probably because of a slow disk'
+  - pattern: '^Receive a append_entries_request message from (?P<peer>\d+) with .* and Term=(?P<term>\d+)'
+    why: append requests and answers
+    note: leads
+    peer: $peer
+    term: $term
+  - pattern: '^deny, req term \d+, my term \d+, req log idx (?P<theirs>\d+), my log idx (?P<mine>\d+)'
+    why: append requests and answers
+    note: says
+    has: $mine
+    of: $theirs
+    text: 'refused entries that follow entry {of}; its log ended at {has}'
 ignore:
   a vote that was refused: '^(?:decision: |\[VOTE RESP\])'
   append requests and answers: '^(?:Receive a |Response back a |from peer |deny, |\[LOG |bad log_idx|local log idx|append_entries|last config index|commit upto|trigger commit|overwrite at)'
@@ -85,7 +96,7 @@ tests:
       - 'ignored: pre-votes and priorities'
       - 'ignored: not of raft'
       - 'ignored: pre-votes and priorities · note k1.log loses-leader'
-      - 'ignored: a slow disk or network · note k1.log trouble: took 895 ms to write what the leader sent: mostly a slow disk'
+      - 'ignored: a slow disk or network · note k1.log trouble: took 895 ms to write what the leader sent, probably because of a slow disk'
   - file: k1.log
     lines:
       - '2024-05-06|10:00:00.001|INFO |[VOTE REQ] my role follower, from peer 3, log term: req 4 / mine 4'

@@ -43,7 +43,7 @@ lines:
     why: probing of logs
     group: '${vhost} ${queue} ${pid}'
     note: trouble
-    text: 'does not have the entry ${index} that the leader goes on from, and asks for what comes before'
+    text: 'lacks entry ${index}, and asked the leader for earlier entries'
 ignore:
   an election: '^(?:election called for|vote granted for term|pre.vote|pre_vote|granting pre.vote)'
   a vote that was refused: '^declining '

@@ -18,11 +18,11 @@ lines:
     action: BecomeLeader
     after: {currentTerm: $term, role: Leader}
   - pattern: '^became the leader term: ?(?P<term>\d+)'
-    why: a leader that is told of again
+    why: repeats who leads
     note: leads
     term: $term
   - pattern: '^unable to replicate configuration as a leader - error code: \d+ - raft::errc::(?P<error>\w+)'
-    why: a leader that is told of again
+    why: repeats who leads
     note: trouble
     text: 'was elected, and could not replicate its first entry (${error})'
   - pattern: '^[Rr]eceived vote request with larger term from node \{id: \{?(?P<peer>\d+).*, received (?P<term>\d+), current \d+'
@@ -74,6 +74,6 @@ tests:
       - "ERROR 2024-09-01 10:00:00,004 [shard  1:raft] assert - Assert failure: (../../../src/v/raft/consensus.cc:2001) 'last_included_term' Unable to get term for snapshot"
     want:
       - '[kafka/t/0] k1.log BecomeLeader after.role=Leader after.currentTerm=3'
-      - 'ignored: a leader that is told of again · note k1.log leads term=3'
+      - 'ignored: repeats who leads · note k1.log leads term=3'
       - unrecognised
       - sentinel

@@ -1,0 +1,122 @@
+package story
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// maxReasons is how many reasons the head adds to the changes of leader. It takes the latest.
+const maxReasons = 2
+
+// reasons says why servers stepped down or were not elected, unless the head already does.
+func (s *Story) reasons(head []Sentence) (more []Sentence) {
+	for k := len(s.Moments) - 1; k >= 0 && len(more) < maxReasons; k-- {
+		m := s.Moments[k]
+		text := s.reason(m)
+		gist, _, _ := strings.Cut(text, ". ")
+		said := func(other Sentence) bool { return strings.HasPrefix(other.Text, strings.TrimSuffix(gist, ".")) }
+		if text != "" && !slices.ContainsFunc(head, said) && !slices.ContainsFunc(more, said) {
+			more = append(more, Sentence{text, m.Place})
+		}
+	}
+	slices.Reverse(more)
+	return more
+}
+
+// reason is the sentence of one moment that gives a reason; empty for any other one.
+func (s *Story) reason(m *Moment) string {
+	x := s.Name(m.Server)
+	switch {
+	case m.Kind == Over && m.End == NoQuorum:
+		return sentence("%s stepped down because it heard from no majority.%s", x, s.leaderless(m))
+	case m.Kind == Over && m.End == Deposed && m.By != spec.Nil:
+		return sentence("%s stepped down because %s was in a later %s.", x, s.Name(m.By), s.Word)
+	case m.Kind == Over && m.End == Deposed && m.Reign != nil && m.Reign == s.Reigns[len(s.Reigns)-1]:
+		return sentence("%s stopped leading %s %d and moved to a later one.", x, s.Word, m.Term)
+	case m.Kind == Refused && m.Reason == spec.HearsLeader && m.By != spec.Nil:
+		return sentence("%s asked for votes while %s still led.", x, s.Name(m.By))
+	case m.Kind == Refused && m.Reason == spec.HearsLeader:
+		return sentence("%s asked for votes while %s still had a leader.", x, s.names(m.With))
+	case m.Kind == Refused && m.Reason == spec.Refuses:
+		return sentence("%s was refused votes by %s.", x, s.names(m.With))
+	case m.Kind == Refused:
+		return s.older(m.Server, m.With, m.Ends)
+	case m.Kind == Start && m.Empty:
+		if r := s.farAhead(m); r != nil {
+			return sentence("%s started with an empty log in %s %d, and %s leads %s %d. If it was a member before, its data is lost.",
+				x, s.Word, m.Term, s.Name(r.Leader), s.Word, r.Term)
+		}
+	case m.Kind == Election && !m.Won:
+		var ahead []spec.ID
+		var ends Ends
+		for _, v := range m.Votes {
+			if v.Reason == spec.LogIsOlder {
+				ahead, ends = append(ahead, v.Of), v.Ends
+			}
+		}
+		if len(ahead) > 0 {
+			return s.older(m.Server, ahead, ends)
+		}
+	}
+	return ""
+}
+
+// farAhead is the first leader that is seen after a start, if its term is much later than that of
+// the server that started. A cluster that is just set up does not come that far.
+func (s *Story) farAhead(m *Moment) *Reign {
+	const much = 5
+	for _, r := range s.Reigns {
+		if r.Term > m.Term && s.Compare(r.Seen, m.Place) > 0 {
+			if r.Leader == m.Server || r.Term < m.Term+much {
+				return nil
+			}
+			return r
+		}
+	}
+	return nil
+}
+
+// older says why a candidate was refused votes: its log ends before those of the voters.
+func (s *Story) older(candidate spec.ID, voters []spec.ID, e Ends) string {
+	x, y := s.Name(candidate), s.names(voters)
+	if x == y { // servers that listen on [::]:8201 all call themselves that
+		x = "a server with the same name"
+	}
+	text := fmt.Sprintf("%s was refused votes because its log is behind that of %s", x, y)
+	switch {
+	case len(voters) > 1 || e.Of <= e.Has:
+	case e.ByTerm:
+		text += fmt.Sprintf(": it ends in %s %d, the other one in %s %d", s.Word, e.Has, s.Word, e.Of)
+	default:
+		text += fmt.Sprintf(" by %s (%s to %s)", count(int(e.Of-e.Has), "entry"), thousands(int(e.Has)), thousands(int(e.Of)))
+	}
+	return capital(text) + ". It cannot win while a majority is ahead of it."
+}
+
+// leaderless says how long no leader is seen after a moment.
+func (s *Story) leaderless(m *Moment) string {
+	if s.Skewed || m.Time == 0 {
+		return ""
+	}
+	for _, o := range s.Moments {
+		if o.Kind != Election && o.Kind != Leads || s.Compare(o.Place, m.Place) <= 0 {
+			continue
+		}
+		d := span(o.Time - m.Time)
+		if o.Kind == Leads || d < second {
+			return ""
+		}
+		who := s.Name(o.Server)
+		if o.Server == m.Server {
+			who = "it"
+		}
+		if o.Won {
+			return fmt.Sprintf(" No leader is seen for the next %s, until %s was elected.", d, who)
+		}
+		return fmt.Sprintf(" No leader is seen for the next %s, until %s campaigned in %s %d.", d, who, s.Word, o.Term)
+	}
+	return ""
+}
