@@ -59,5 +59,5 @@ func recognised(path string) bool {
 	}
 	defer src.Close()
 	_, err = Choose(src.Head(sniffed), nil)
-	return err == nil
+	return err == nil || textKindOf(src.Head(sniffed)) != otherText
 }

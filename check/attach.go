@@ -1,8 +1,11 @@
 package check
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
@@ -82,10 +85,66 @@ func (o *Options) attach(found []*logdir.Partition, jobs []*Job) []*Job {
 			to = &Job{}
 			jobs = append(jobs, to)
 		}
-		d.known = survey(folders)
+		d.known = survey(folders, clusters[id])
 		to.data = d
 	}
 	return jobs
+}
+
+// attachTexts makes one job of all dumps, and adds each history to the job of its cluster.
+func (o *Options) attachTexts(texts []kafkaText, jobs []*Job) []*Job {
+	if len(texts) == 0 {
+		return jobs
+	}
+	var clusters []*Job
+	for _, j := range jobs {
+		if j.data != nil {
+			clusters = append(clusters, j)
+		}
+	}
+	if logs := o.brokerLogs(jobs); clusters == nil && logs != nil {
+		clusters = []*Job{logs}
+	}
+	shared := map[textKind]*Job{} // of the files that belong to no cluster
+	for _, t := range texts {
+		to := shared[t.kind]
+		if t.kind != dumpText {
+			to = cmp.Or(nearest(clusters, t.path), to)
+		}
+		// Two tests use the same partitions and offsets for different records.
+		another := t.kind == testHistory && to != nil && slices.ContainsFunc(texts, func(other kafkaText) bool {
+			return other != t && other.kind == testHistory && (to == shared[t.kind] || nearest(clusters, other.path) == to)
+		})
+		if to == nil || another || o.Separate {
+			to = &Job{}
+			jobs, shared[t.kind] = append(jobs, to), to
+		}
+		if to.data == nil {
+			to.data = &data{known: survey(nil, nil)}
+		}
+		if to.data.assumed = o.Assumed; t.kind == dumpText {
+			to.data.dumps = append(to.data.dumps, t)
+		} else {
+			to.data.histories = append(to.data.histories, t)
+		}
+	}
+	return jobs
+}
+
+// nearest returns the cluster whose disks are closest to a file in the tree of folders; nil if several are as close.
+func nearest(clusters []*Job, path string) *Job {
+	if len(clusters) == 1 {
+		return clusters[0]
+	}
+	for folder := filepath.Dir(path); folder != filepath.Dir(folder); folder = filepath.Dir(folder) {
+		below := slices.DeleteFunc(slices.Clone(clusters), func(j *Job) bool {
+			return !strings.HasPrefix(j.data.all[0].parts[0].Path, folder+string(filepath.Separator))
+		})
+		if len(below) == 1 {
+			return below[0]
+		}
+	}
+	return nil
 }
 
 // brokerLogs returns the only job that reads the logs of brokers; nil if there is none, or several.
@@ -93,7 +152,7 @@ func (o *Options) brokerLogs(jobs []*Job) (only *Job) {
 	for _, j := range jobs {
 		var g *glance
 		switch {
-		case j.err != nil || j.disks != nil || j.Path == "-" || isAddress(j.Path):
+		case j.err != nil || j.disks != nil || j.onlyData() || j.Path == "-" || isAddress(j.Path):
 			continue
 		case j.logs != nil:
 			g = j.logs[0].glance

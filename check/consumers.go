@@ -9,7 +9,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/ingest/coordinatorlog"
-	"github.com/tracecheck/tracecheck/ingest/recordbatch"
 	"github.com/tracecheck/tracecheck/spec/consumers"
 )
 
@@ -24,22 +23,26 @@ func (d *Driver) consumerGroups(all *data, o *outcome) error {
 	}
 	names := map[string]string{} // of topics, by their ids
 	for _, c := range all.all {
-		names[c.topic] = c.name[:strings.LastIndexByte(c.name, '-')]
+		names[c.topic] = topicOf(c.name)
 	}
 	c := &consumers.Coordinator{Kept: func(partition string) bool {
-		return all.known.whole && !all.known.removed[partition[:max(0, strings.LastIndexByte(partition, '-'))]]
+		return all.known.whole && !all.known.removed[topicOf(partition)]
 	}}
 	last := int64(-1)
-	eachRecord(part, func(offset int64, b *recordbatch.Batch, key, value []byte) {
-		if b.Base != last {
+	for raw := range part.Records() {
+		if raw.Batch.Base != last {
 			c.Ends()
-			last = b.Base
+			last = raw.Batch.Base
 		}
-		c.At(offset)
-		if !b.Transactional {
-			say(c, names, offset, key, value)
+		if c.At(raw.Offset); raw.Batch.Transactional || raw.Batch.Control {
+			continue
 		}
-	})
+		if r, ok := coordinatorlog.Groups.Read(raw.Key, raw.Value); ok {
+			apply(c, names, raw.Offset, r)
+		} else {
+			c.Forget()
+		}
+	}
 	c.Ends()
 	breaches, tallies := c.Finish()
 	for i := range breaches {
@@ -52,12 +55,10 @@ func (d *Driver) consumerGroups(all *data, o *outcome) error {
 	return d.judged(o.name, consumers.Rules, tallies, breaches)
 }
 
-// say tells a coordinator what a record says of its groups.
-func say(c *consumers.Coordinator, names map[string]string, offset int64, rawKey, rawValue []byte) {
-	kind, rawText, text := coordinatorlog.Groups.Read(rawKey, rawValue)
-	key, value := gjson.ParseBytes(rawText), gjson.ParseBytes(text)
-	gone := text == nil
-	switch kind {
+// apply passes a record to the coordinator's machine.
+func apply(c *consumers.Coordinator, names map[string]string, offset int64, r coordinatorlog.Record) {
+	key, value, gone := gjson.ParseBytes(r.Key), gjson.ParseBytes(r.Value), r.Value == nil
+	switch r.Name {
 	case "OffsetCommit":
 		if gone {
 			c.Deleted(offset, key.Get("group").Str, key.Get("topic").Str+"-"+key.Get("partition").Raw)
@@ -93,7 +94,9 @@ func say(c *consumers.Coordinator, names map[string]string, offset int64, rawKey
 func owners(group gjson.Result) (all []consumers.Owner) {
 	for _, m := range group.Get("members").Array() {
 		o := consumers.Owner{ID: m.Get("memberId").Str}
-		if raw, err := base64.StdEncoding.DecodeString(m.Get("assignment").Str); err == nil {
+		if decoded := m.Get("assignment.assignedPartitions"); decoded.Exists() { // by kafka-dump-log
+			o.Partitions = named(decoded, "topic", nil)
+		} else if raw, err := base64.StdEncoding.DecodeString(m.Get("assignment").Str); err == nil {
 			if text, ok := coordinatorlog.Assignment(raw); ok {
 				o.Partitions = named(gjson.GetBytes(text, "assignedPartitions"), "topic", nil)
 			}

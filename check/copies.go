@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"io"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,7 +20,7 @@ type copies struct {
 	parts []*logdir.Partition
 }
 
-// sideBySide puts the copies of each partition together, in the order of their names.
+// copiesOf puts the copies of each partition together, in the order of their names.
 func copiesOf(parts []*logdir.Partition) (all []*copies) {
 	by := map[[2]string]*copies{}
 	for _, p := range parts {
@@ -60,8 +59,8 @@ func (c *copies) scan(known *surroundings) *outcome {
 	readers := make([]*copyReader, len(c.parts))
 	for i, part := range c.parts {
 		p.Copies = append(p.Copies, c.copy(part))
-		readers[i] = &copyReader{number: i, part: part, judge: p, batches: recordbatch.NewReader(nil)}
-		defer readers[i].close()
+		readers[i] = &copyReader{number: i, part: part, judge: p}
+		defer readers[i].batches.Close()
 	}
 	out := &outcome{copies: c}
 	for {
@@ -103,6 +102,9 @@ func (c *copies) copy(part *logdir.Partition) *replicas.Copy {
 // called names the broker of a copy, and its folder too if there are two copies of one broker.
 func (c *copies) called(part *logdir.Partition) string {
 	name := "broker " + part.Dir.Node
+	if broker(part) < 0 {
+		name = part.Dir.Node
+	}
 	for _, other := range c.parts {
 		if other != part && other.Dir.Node == part.Dir.Node {
 			return name + " (" + part.Dir.Path + ")"
@@ -127,8 +129,8 @@ type copyReader struct {
 	judge  *replicas.Partition
 
 	segment  int // the next
-	open     *os.File
-	batches  *recordbatch.Reader
+	open     bool
+	batches  logdir.Reader
 	batch    recordbatch.Batch
 	pending  bool // batch is read, and not taken
 	at       int64
@@ -139,7 +141,7 @@ type copyReader struct {
 // peek reads the next batch, unless it is there already. It returns false at the end.
 func (r *copyReader) peek() bool {
 	for !r.pending {
-		if r.open == nil && !r.turn() {
+		if !r.open && !r.turn() {
 			return false
 		}
 		switch err := r.batches.Next(&r.batch); {
@@ -163,13 +165,11 @@ func (r *copyReader) turn() bool {
 	for r.segment < len(r.part.Segments) {
 		s := r.part.Segments[r.segment]
 		r.segment++
-		f, err := os.Open(s.Path)
-		if err != nil {
+		if err := r.batches.Open(s); err != nil {
 			r.trouble(err.Error())
 			continue
 		}
-		r.open = f
-		r.batches.Reset(f)
+		r.open = true
 		if s.Offset != r.at { // a segment is not here: it may have been deleted while a running broker's disk was copied
 			r.judge.Forget(r.number)
 		}
@@ -181,7 +181,7 @@ func (r *copyReader) turn() bool {
 // ended holds the transaction index of a segment against what was read of it.
 func (r *copyReader) ended() {
 	s := r.part.Segments[r.segment-1]
-	if index, ok := logdir.Index(s.Path); ok {
+	if index, ok := logdir.Index(s.Path); ok && !r.part.Printed {
 		whole := int64(0)
 		if r.segment < len(r.part.Segments) || r.part.Dir.Clean || r.part.Closed(r.at) {
 			whole = r.at
@@ -192,16 +192,9 @@ func (r *copyReader) ended() {
 		}
 		r.judge.Indexed(r.number, entries, whole)
 	} else {
-		r.judge.NotIndexed(r.number)
+		r.judge.NotIndexed(r.number, r.part.Whole && r.part.Dir.Source == "")
 	}
-	r.close()
-}
-
-func (r *copyReader) close() {
-	if r.open != nil {
-		r.open.Close()
-		r.open = nil
-	}
+	r.open = false
 }
 
 func (r *copyReader) trouble(what string) {
@@ -221,17 +214,21 @@ func (r *copyReader) take() {
 		Base: b.Base, Last: b.Last, Epoch: b.Epoch, CRC: b.CRC, Count: b.Count, Transactional: b.Transactional, Cleaned: b.Cleaned,
 		Producer: b.ProducerID, ProducerEpoch: b.ProducerEpoch, Sequence: b.Sequence, Time: b.MaxTime,
 	}
-	if b.Control {
-		commit, coordinator, ok := b.Marker()
-		o.Coordinator = coordinator
-		switch {
-		case !ok:
-			o.Kind = replicas.Other
-		case commit:
-			o.Kind = replicas.Commit
-		default:
-			o.Kind = replicas.Abort
-		}
-	}
+	o.Kind, o.Coordinator = kindOf(b)
 	r.judge.See(r.number, o)
+}
+
+// kindOf returns the kind of a batch, and for a marker the epoch of its coordinator.
+func kindOf(b *recordbatch.Batch) (replicas.Kind, int32) {
+	if !b.Control {
+		return replicas.Data, 0
+	}
+	switch commit, coordinator, ok := b.Marker(); {
+	case !ok:
+		return replicas.Other, 0
+	case commit:
+		return replicas.Commit, coordinator
+	default:
+		return replicas.Abort, coordinator
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/tracecheck/tracecheck/adapters/kraftmetadata"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 )
@@ -103,6 +104,9 @@ func (j *Job) disk(node string) *metadatalog.Folder {
 
 // openDisks opens the metadata logs of a job as one trace.
 func openDisks(j *Job, given *Choice) (*Trace, error) {
+	if given != nil && given.Adapter != &kraftmetadata.Adapter {
+		return nil, Unknown{fmt.Errorf("%s: this is Kafka's binary metadata log, which %s cannot read; leave the adapter out, or use the output of kafka-dump-log", j.Title(), given.Name)}
+	}
 	src := ingest.NewFeed(metadatalog.Open(j.disks), j.Title(), 0)
 	return NewTrace(src, given)
 }

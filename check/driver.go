@@ -170,7 +170,7 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) 
 	}
 	l := &d.Report.Lines
 	l.Read++
-	d.Bytes += uint64(len(rec.Data)) + 1
+	d.Bytes += uint64(rec.Size())
 	if rec.Flaws&(ingest.Binary|ingest.InvalidUTF8) != 0 {
 		if err := d.quality(rec, adapters.InvalidText, "the line holds bytes that are not text"); err != nil {
 			return err
@@ -292,7 +292,7 @@ func (d *Driver) count(kind, why string, rec *ingest.Record) {
 func (d *Driver) list(rec *ingest.Record, f *replay.Finding, spans ...[2]int) error {
 	r := &report.Finding{Finding: f, Pos: d.trace.Place(f.Ref)}
 	if f.Ref == rec.Ref { // else an earlier line, which is gone
-		r.Line = bytes.Clone(rec.Data)
+		r.Line = bytes.Clone(rec.Text())
 	}
 	for _, e := range f.Why {
 		r.Why = append(r.Why, report.Evidence{Evidence: e, Pos: d.trace.Place(e.Ref)})
@@ -301,7 +301,7 @@ func (d *Driver) list(rec *ingest.Record, f *replay.Finding, spans ...[2]int) er
 		r.Sent = d.trace.Place(f.Missing.Ref)
 	}
 	for _, field := range f.Fields {
-		if start, end := d.trace.Span(f.Ref, rec.Data, field); end > start {
+		if start, end := d.trace.Span(f.Ref, rec.Text(), field); end > start {
 			r.Spans = append(r.Spans, [2]int{start, end})
 		}
 	}

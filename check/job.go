@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -36,10 +37,10 @@ func (j *Job) Title() string {
 			names = append(names, filepath.Dir(d.Path)) // with the partitions beside it
 			continue
 		}
-		names = append(names, d.Path)
+		names = append(names, cmp.Or(d.Source, d.Path))
 	}
 	if names == nil && j.Path == "" {
-		names = j.data.folders()
+		names = j.data.sources()
 	}
 	if names == nil {
 		return j.Path
@@ -74,12 +75,8 @@ func (j *Job) Lasts() bool {
 func (j *Job) Open(stdin io.Reader, given *Choice) (*Trace, error) {
 	t, err := j.lines(stdin, given)
 	if err == nil && j.data != nil {
-		j.data.places, j.data.latest = nil, nil
 		t.data = j.data
-		if t.files != "" {
-			t.files += "; "
-		}
-		t.files += j.data.describe()
+		t.files = strings.TrimPrefix(strings.Join(append([]string{t.files}, j.data.describe()...), "; "), "; ")
 	}
 	return t, err
 }
@@ -96,7 +93,7 @@ func (j *Job) lines(stdin io.Reader, given *Choice) (*Trace, error) {
 		return nil, j.err
 	case j.onlyData():
 		src, err := ingest.NewReader(strings.NewReader(""), j.Title(), 0)
-		return &Trace{Source: &stream{Source: src}, Name: j.Title(), Groups: &spec.Groups{}, adapter: &Choice{Adapter: &onDisks, How: "detected from the names of the files"}}, err
+		return &Trace{Source: &stream{Source: src}, Name: j.Title(), Groups: &spec.Groups{}, adapter: j.data.adapter()}, err
 	case j.disks != nil:
 		return openDisks(j, given)
 	case j.logs != nil:

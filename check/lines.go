@@ -45,6 +45,8 @@ func (l *lines) decode(rec *ingest.Record, a *spec.Action) (out adapters.Outcome
 	switch {
 	case rec.Flaws&ingest.Lost != 0:
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: cmp.Or(rec.Aside, whyLost), Warn: adapters.RecordsMissing}
+	case rec.Decoded != nil:
+		return l.decoder.Decode(rec, a)
 	case rec.Aside != "":
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: rec.Aside}
 	case rec.Flaws&ingest.TooLong != 0:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/adapters/kafkahistory"
 	"github.com/tracecheck/tracecheck/replay"
 )
 
@@ -19,6 +20,9 @@ type Options struct {
 	Separate bool     // each file is a trace of its own, whatever it holds
 	Complete bool     // no line of the traces is missing
 	Groups   []string // the Raft groups to check, by name; empty is all
+
+	OnlyLogs bool                     // every text file is a log to replay, even if it looks like a dump or a history of Kafka's
+	Assumed  kafkahistory.Assumptions // settings of Kafka's clients that their histories do not show
 
 	replay.Options // which rules are reported, and how many findings
 }

@@ -18,10 +18,11 @@ func Plan(paths []string, o Options) (jobs []*Job, note string, err error) {
 		}
 	}
 	found, paths := o.partitions(paths)
-	if len(found) > 0 {
+	texts, paths := o.kafkaTexts(paths)
+	if len(found)+len(texts) > 0 {
 		defer func() {
 			if err == nil {
-				jobs = o.attach(found, jobs)
+				jobs = o.attachTexts(texts, o.attach(found, jobs))
 			}
 		}()
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec/replicas"
@@ -20,6 +21,7 @@ type surroundings struct {
 	known     bool                  // there is a metadata log
 	whole     bool                  // it begins with the cluster
 	elections map[string][]election // by the topic's id and the number of the partition: "7zWVovWqTEWHOx6xvHxjxg-0"
+	epochs    map[string]uint64     // by the same key: how many leader epochs are known, from epoch 0 on
 }
 
 // election makes a broker the leader of a partition.
@@ -27,12 +29,9 @@ type election struct {
 	epoch          uint64
 	leader, before int
 	eligible       []int // the brokers that had all that was committed, as far as the controllers knew
+	direct         bool  // the leader was in sync, and took over without a time in which nobody led
 	at             report.Position
 }
-
-// remembered is how long every broker remembers a producer, in milliseconds: half of producer.id.expiration.ms, if nobody has
-// changed that.
-const remembered = 12 * 60 * 60 * 1000
 
 // The apiKeys of the records that matter here.
 const (
@@ -44,8 +43,11 @@ const (
 )
 
 // survey reads the metadata logs of a cluster.
-func survey(folders []*metadatalog.Folder) *surroundings {
-	s := &surroundings{compacted: map[string]bool{}, removed: map[string]bool{}, elections: map[string][]election{}}
+func survey(folders []*metadatalog.Folder, parts []*logdir.Partition) *surroundings {
+	s := &surroundings{compacted: map[string]bool{}, removed: map[string]bool{}, elections: map[string][]election{}, epochs: map[string]uint64{}}
+	for _, p := range parts {
+		s.until = max(s.until, p.Dir.Until)
+	}
 	for _, f := range folders {
 		now, names := map[string]*leading{}, map[string]string{}
 		last := f.Walk([]uint64{topicRecord, partitionRecord, configRecord, partitionChangeRecord, removeTopicRecord}, func(offset int64, record []byte) {
@@ -70,9 +72,11 @@ func survey(folders []*metadatalog.Folder) *surroundings {
 
 // leading is how a partition stands while a metadata log is read.
 type leading struct {
-	leader   int
-	epoch    uint64
-	eligible [3][]int // in sync, eligible although they are not, and those that were last
+	leader    int
+	epoch     uint64
+	offline   bool     // nobody leads
+	fromStart bool     // all its epochs were read
+	eligible  [3][]int // in sync, eligible although they are not, and those that were last
 }
 
 // elect notes a record that makes a partition, or changes it. The epoch rises with each record that names a leader.
@@ -92,7 +96,12 @@ func (s *surroundings) elect(now map[string]*leading, record gjson.Result, at re
 		e.eligible = slices.Compact(e.eligible)
 		if made {
 			e.epoch = record.Get("leaderEpoch").Uint()
+			l.fromStart = e.epoch == 0
 		}
+		if l.fromStart {
+			s.epochs[key] = max(s.epochs[key], e.epoch+1)
+		}
+		e.direct, l.offline = !l.offline && slices.Contains(l.eligible[0], e.leader), e.leader < 0
 		if !made && e.leader >= 0 {
 			s.note(key, e)
 		}
@@ -128,9 +137,9 @@ var alwaysCompacted = []string{offsets, "__transaction_state"}
 
 // tell gives a partition what is known of its topic.
 func (s *surroundings) tell(p *replicas.Partition, c *copies) {
-	topic := c.name[:max(0, strings.LastIndexByte(c.name, '-'))]
+	topic := topicOf(c.name)
 	if s.until > 0 && topic != offsets {
-		p.Fresh = s.until - remembered
+		p.Fresh = s.until - replicas.Memory
 	}
 	listed := true // the brokers say which partitions the log cleaner has been at
 	p.Compacted = s.compacted[topic] || slices.Contains(alwaysCompacted, topic)
@@ -140,4 +149,26 @@ func (s *surroundings) tell(p *replicas.Partition, c *copies) {
 		listed = listed && part.Dir.Cleaned != nil
 	}
 	p.Uncompacted = s.known && !p.Compacted && (s.whole || listed)
+}
+
+// safe returns the first leader epoch of a partition that may lack committed records: its leader was not in sync, or all
+// replicas had been down and may have lost the ends of their logs, or the metadata log does not show it.
+// Unclean says that a leader was elected although the controllers knew that it was behind.
+func (s *surroundings) safe(c *copies) (epoch uint64, unclean bool) {
+	epoch = s.epochs[c.key()]
+	for _, e := range s.elections[c.key()] {
+		if !e.direct {
+			epoch = min(epoch, e.epoch)
+		}
+		unclean = unclean || !slices.Contains(e.eligible, e.leader)
+	}
+	return epoch, unclean
+}
+
+// key names a partition as the metadata log does: by the id of its topic, and its number.
+func (c *copies) key() string { return c.topic + c.name[len(topicOf(c.name)):] }
+
+// topicOf returns "orders" for "orders-3".
+func topicOf(partition string) string {
+	return partition[:max(0, strings.LastIndexByte(partition, '-'))]
 }

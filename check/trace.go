@@ -24,7 +24,7 @@ type Trace struct {
 // Place says where a line is, or an offset of a partition.
 func (t *Trace) Place(ref spec.Ref) report.Position {
 	if ref&dataBit != 0 && t.data != nil {
-		return t.data.places[ref&^dataBit]
+		return t.data.place(ref)
 	}
 	return t.Source.Place(ref)
 }
@@ -115,6 +115,8 @@ func chooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
 		}
 	}
 	switch {
+	case err != nil && textKindOf(head) != otherText:
+		err = Unknown{fmt.Errorf("%s:1: a history of Kafka's clients or a dump of partitions cannot be read as a stream; save it, and run tracecheck check FILE", src.Name())}
 	case errors.As(err, new(unknownLog)):
 		err = fmt.Errorf("%s:1: %w; for a log of your own, begin a mapping: tracecheck mapping new %s", src.Name(), err, src.Name())
 	case err != nil:

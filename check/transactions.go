@@ -1,8 +1,6 @@
 package check
 
 import (
-	"errors"
-	"os"
 	"strconv"
 	"strings"
 
@@ -10,7 +8,6 @@ import (
 
 	"github.com/tracecheck/tracecheck/ingest/coordinatorlog"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
-	"github.com/tracecheck/tracecheck/ingest/recordbatch"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/transactions"
 )
@@ -33,65 +30,37 @@ func (o *outcome) coordinates(join *transactions.Join, number int) {
 		return
 	}
 	c := join.Coordinator(number, o.name)
-	eachRecord(part, func(offset int64, _ *recordbatch.Batch, key, value []byte) {
-		if r, ok := decision(key, value); ok {
-			r.Offset = offset
+	c.Before, c.Skipped = part.Dir.Before[o.name], !part.Whole || len(o.troubles) > 0
+	for raw := range part.Records() {
+		if r, ok := decision(raw.Key, raw.Value); ok {
+			r.Offset = raw.Offset
 			join.See(c, &r)
+		} else {
+			c.Before, c.Skipped = 0, true
 		}
-	})
-}
-
-// eachRecord reads the records of a copy. Those of batches that are compressed or damaged are left out. A control record has neither
-// key nor value.
-func eachRecord(part *logdir.Partition, each func(offset int64, b *recordbatch.Batch, key, value []byte)) {
-	in := recordbatch.NewReader(nil)
-	var b recordbatch.Batch
-	for _, s := range part.Segments {
-		f, err := os.Open(s.Path)
-		if err != nil {
-			continue
-		}
-		in.Reset(f)
-		for err = in.Next(&b); err == nil || errors.Is(err, recordbatch.ErrCRC); err = in.Next(&b) {
-			if err != nil {
-				continue
-			}
-			for all := b.All(); ; {
-				offset, key, value, ok, err := all.Next()
-				if !ok || err != nil {
-					break
-				}
-				if b.Control {
-					key, value = nil, nil
-				}
-				each(offset, &b, key, value)
-			}
-		}
-		f.Close()
 	}
 }
 
 // decision reads a record of __transaction_state.
 func decision(rawKey, rawValue []byte) (r transactions.Record, ok bool) {
-	name, key, value := coordinatorlog.Transactions.Read(rawKey, rawValue)
-	if name == "" {
+	record, ok := coordinatorlog.Transactions.Read(rawKey, rawValue)
+	if !ok || record.Name == "" {
 		return r, false
 	}
-	r.ID = gjson.GetBytes(key, "transactionalId").Str
-	if value == nil {
-		r.Gone = true
+	r.ID, r.Gone = gjson.GetBytes(record.Key, "transactionalId").Str, record.Value == nil
+	if r.Gone {
 		return r, true
 	}
-	v := gjson.ParseBytes(value)
-	state := v.Get("transactionStatus").Int()
-	r.Producer, r.Epoch, r.State = v.Get("producerId").Int(), int16(v.Get("producerEpoch").Int()), transactions.State(state)
+	v := gjson.ParseBytes(record.Value)
+	r.State, ok = transactions.ParseState(v.Get("transactionStatus").String())
+	r.Producer, r.Epoch = v.Get("producerId").Int(), int16(v.Get("producerEpoch").Int())
 	r.Started, r.Updated = v.Get("transactionStartTimestampMs").Int(), v.Get("transactionLastUpdateTimestampMs").Int()
 	for _, topic := range v.Get("transactionPartitions").Array() {
 		for _, n := range topic.Get("partitionIds").Array() {
 			r.Partitions = append(r.Partitions, topic.Get("topic").Str+"-"+strconv.FormatInt(n.Int(), 10))
 		}
 	}
-	return r, state >= 0 && state <= int64(transactions.CompleteAbort)
+	return r, ok
 }
 
 // locate gives the positions in a breach of transactions to the trace, and names the brokers.

@@ -26,14 +26,40 @@ type Placer interface {
 
 // Row is one record of a [Feed].
 type Row struct {
-	Value  []byte
-	Key    []byte // of a record of a topic that has one; else nil
-	Offset uint64 // its position, from 0
+	Value   []byte
+	Decoded Decoded // in place of Value; else nil
+	Key     []byte  // of a record of a topic that has one; else nil
+	Offset  uint64  // its position, from 0
 	// Aside says why the record is no line of the trace, such as the marker that ends
 	// a transaction; empty if it is one.
 	Aside string
 	// Lost says that records are missing from Offset on; there is no value.
 	Lost bool
+}
+
+// Decoded is a record that its feed has decoded from binary. It is printed only if somebody needs its text.
+type Decoded interface {
+	AppendText([]byte) []byte
+	Size() int // the bytes of input that it stands for
+}
+
+// Text returns the row as text.
+func (r *Row) Text() []byte { return (&Record{Data: r.Value, Decoded: r.Decoded}).Text() }
+
+// Text returns the record as text.
+func (r *Record) Text() []byte {
+	if r.Decoded != nil {
+		return r.Decoded.AppendText(nil)
+	}
+	return r.Data
+}
+
+// Size returns the bytes of input that the record stands for.
+func (r *Record) Size() int {
+	if r.Decoded != nil {
+		return r.Decoded.Size()
+	}
+	return len(r.Data) + 1
 }
 
 // NewFeed returns a Source over records. Their offsets stand in place of line numbers.
@@ -59,35 +85,49 @@ func SplitOffset(ref spec.Ref) uint64 {
 	return n - 1
 }
 
-// pull reads one row from the feed. It reports false at the end.
-func (s *Source) pull() bool {
+// read reads one row from the feed. It reports false at the end.
+func (s *Source) read(row *Row) bool {
 	if s.eof {
 		return false
 	}
-	row, err := s.feed.Next()
-	if err != nil {
+	var err error
+	if *row, err = s.feed.Next(); err != nil {
 		s.eof = true
 		if !errors.Is(err, io.EOF) {
 			s.err = fmt.Errorf("%s: %w", s.name, err)
 		}
 		return false
 	}
-	row.Value = bytes.TrimRight(bytes.Clone(row.Value), "\r\n")
-	s.raw.n += int64(len(row.Value))
+	if row.Decoded == nil {
+		row.Value = bytes.TrimRight(row.Value, "\r\n")
+		s.raw.n += int64(len(row.Value))
+	}
+	return true
+}
+
+// pull reads one row ahead, and keeps it as text.
+func (s *Source) pull() bool {
+	var row Row
+	if !s.read(&row) {
+		return false
+	}
+	row.Value, row.Decoded = bytes.Clone(row.Text()), nil
 	s.rows = append(s.rows, row)
 	return true
 }
 
 // nextRow is Next over a feed.
 func (s *Source) nextRow(rec *Record) bool {
-	if len(s.rows) == 0 && !s.pull() {
+	var row Row
+	if len(s.rows) > 0 {
+		row, s.rows = s.rows[0], s.rows[1:]
+	} else if !s.read(&row) {
 		return false
 	}
-	row := s.rows[0]
-	s.rows = s.rows[1:]
 	s.line++
-	*rec = Record{Data: row.Value, Key: row.Key, Ref: MakeRef(s.number, row.Offset+1), Aside: row.Aside}
+	*rec = Record{Data: row.Value, Decoded: row.Decoded, Key: row.Key, Ref: MakeRef(s.number, row.Offset+1), Aside: row.Aside}
 	switch {
+	case row.Decoded != nil:
 	case row.Lost:
 		rec.Flaws = Lost
 	case len(row.Value) > MaxLine:

@@ -4,6 +4,9 @@ import "github.com/tracecheck/tracecheck/spec"
 
 // Record is one line of a source.
 type Record struct {
+	// Decoded is set in place of Data if the source is binary. [Record.Text] works for both.
+	Decoded Decoded
+
 	Data  []byte   // without the line end; valid until the next record is read
 	Ref   spec.Ref // its position
 	Flaws Flaws    // what is wrong with it as text

@@ -1,6 +1,8 @@
 package replay
 
 import (
+	"cmp"
+
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/partitions"
 )
@@ -12,11 +14,13 @@ type Disks struct {
 }
 
 // Judged takes what somebody else has judged: rules that need no machine, since what they look at lies before them as a whole,
-// such as a partition on a disk. All breaches stand whatever lines are missing. About is what they are of.
+// such as a partition on a disk. A breach stands whatever lines are missing, unless it is Doubtful: then it is
+// inconclusive, and its Help says what else would explain it. About is what the breaches are of, if they do not say it.
 func (c *Checker) Judged(about string, rules []*spec.Rule, tallies []spec.Tally, breaches []spec.Breach) []*Finding {
 	c.fresh = c.fresh[:0]
 	if c.judged == nil {
 		c.judged = make(map[*spec.Rule]*spec.Tally)
+		c.doubtful = make(map[*spec.Rule]uint64)
 	}
 	for i, r := range rules {
 		if c.judged[r] == nil {
@@ -28,8 +32,13 @@ func (c *Checker) Judged(about string, rules []*spec.Rule, tallies []spec.Tally,
 	for _, b := range breaches {
 		if !c.hidden[b.Rule] {
 			c.judged[b.Rule].Broken++
-			b.About = about
-			c.list(&Finding{Breach: b, strength: proven})
+			f := &Finding{Breach: b, strength: proven}
+			if f.About = cmp.Or(b.About, about); b.Doubtful {
+				c.doubtful[b.Rule]++
+				f.Open, f.Unless, f.Help = true, b.Help, ""
+				f.About += "?" // a violation must not be folded into it
+			}
+			c.list(f)
 		}
 	}
 	return c.fresh
@@ -44,3 +53,9 @@ func (c *Checker) Compared(d Disks) {
 
 // Holds takes what a broker's disk says of the end of a partition.
 func (c *Checker) Holds(e *partitions.Event, ref spec.Ref) { c.ledger.See(e, ref) }
+
+// Heard takes what the histories of clients say about the data.
+func (c *Checker) Heard(clients *partitions.Clients) { c.ledger.Heard(clients) }
+
+// NotKnown takes a question about the data that the input leaves open.
+func (c *Checker) NotKnown(sentence string) { c.ledger.NotKnown(sentence) }

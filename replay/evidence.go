@@ -17,7 +17,7 @@ const (
 // Weigh changes the verdict from Conforms to Inconclusive if too little was checked, and to Loss if data was lost. It
 // takes how many lines were replayed, and how many were not recognised.
 func (s *Summary) Weigh(replayed, unrecognised uint64) {
-	few := s.Exercised < MinRules && s.Disks.Partitions == 0 // what lies on a disk lacks no lines
+	few := s.Exercised < MinRules && !s.Records() // disks and histories have few rules
 	if s.Verdict == Conforms && (few || !Understood(replayed, unrecognised)) {
 		s.Verdict = Inconclusive
 	}
@@ -30,4 +30,9 @@ func (s *Summary) Weigh(replayed, unrecognised uint64) {
 // Understood reports whether enough of the lines that could matter were understood.
 func Understood(replayed, unrecognised uint64) bool {
 	return 100*replayed >= MinUnderstood*(replayed+unrecognised)
+}
+
+// Records reports whether the records of partitions or clients were checked.
+func (s *Summary) Records() bool {
+	return s.Disks.Partitions > 0 || s.Account != nil && s.Account.Clients != nil
 }

@@ -11,6 +11,9 @@ type Finding struct {
 	// inconclusive: either the server is at fault, or the trace lacks a line.
 	Open bool
 
+	// Unless is what else would explain an open finding, if that is not a missing line.
+	Unless string
+
 	// Missing is the sending of a message which would explain an open finding, had a
 	// line shown that it arrived; the zero Mark if there is none to name.
 	Missing spec.Mark

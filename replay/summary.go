@@ -184,7 +184,7 @@ func (c *Checker) Broken(each func(r *spec.Rule, certain, open uint64)) {
 		each(r, times, 0)
 	}
 	for r, n := range c.judged {
-		each(r, n.Broken, 0)
+		each(r, n.Broken-c.doubtful[r], c.doubtful[r])
 	}
 	for _, t := range c.trials {
 		if t == nil || t.broken == nil {

@@ -58,9 +58,26 @@ type summaryDocument struct {
 
 // dataDocument says what became of the data that the system was given.
 type dataDocument struct {
-	Scope   string         `json:"scope"`
-	Losses  []lossDocument `json:"losses"`
-	Unknown []string       `json:"unknown"`
+	Scope   string           `json:"scope"`
+	Losses  []lossDocument   `json:"losses"`
+	Unknown []string         `json:"unknown"`
+	Clients *clientsDocument `json:"clients,omitempty"`
+}
+
+type clientsDocument struct {
+	Acknowledged uint64   `json:"acknowledged"`
+	Read         uint64   `json:"read"`
+	Stored       uint64   `json:"stored"`
+	Deleted      uint64   `json:"deleted"`
+	Compacted    uint64   `json:"compacted"`
+	Notes        []string `json:"notes,omitempty"`
+}
+
+type missedDocument struct {
+	Offset   uint64   `json:"offset"`
+	Value    string   `json:"value,omitempty"`
+	Client   string   `json:"client"`
+	Position Position `json:"position"`
 }
 
 type lossDocument struct {
@@ -76,6 +93,7 @@ type lossDocument struct {
 	Message   string             `json:"message"`
 	Why       []evidenceDocument `json:"why"`
 	Allowed   string             `json:"allowed"`
+	Missed    []missedDocument   `json:"acknowledged,omitempty"`
 }
 
 type findingDocument struct {
@@ -178,9 +196,16 @@ func (r *Report) data() *dataDocument {
 		return nil
 	}
 	d := &dataDocument{Scope: a.Scope, Losses: []lossDocument{}, Unknown: append([]string{}, a.Unknown...)}
+	if c := a.Clients; c != nil {
+		d.Clients = &clientsDocument{c.Acknowledged, c.Read, c.Stored, c.Deleted, c.Compacted, c.Notes}
+	}
 	for _, l := range r.Losses() {
+		var missed []missedDocument
+		for _, m := range l.Missed {
+			missed = append(missed, missedDocument{m.Offset, m.Value, m.Seen.Server, r.Place(m.Seen.Ref)})
+		}
 		d.Losses = append(d.Losses, lossDocument{
-			l.Of, l.Records, l.First, l.Last, l.Committed, l.Doubtful, l.Untold, l.Pos, l.Time, l.Message, evidence(l.Why), l.Allowed,
+			l.Of, l.Records, l.First, l.Last, l.Committed, l.Doubtful, l.Untold, l.Pos, l.Time, l.Message, evidence(l.Why), l.Allowed, missed,
 		})
 	}
 	return d

@@ -49,6 +49,7 @@ func LossText(out io.Writer, l *Loss, o TextOptions) error {
 	w.printf("   --> %s\n", l.Pos)
 	w.field("when", o.Width, l.Time)
 	why(w, l.Pos, l.Why)
+	w.field("clients", o.Width, missed(l.Missed))
 	w.field("allowed", o.Width, l.Allowed)
 	w.printf("\n")
 	return w.err
@@ -97,6 +98,8 @@ func (w *writer) data(a *partitions.Account) {
 	switch {
 	case len(a.Losses) > 0:
 		text = "lost " + amounts(a.Losses)
+	case a.Clients != nil && a.Changes+a.Compared == 0:
+		text = "no loss seen"
 	case a.Changes+a.Compared == 0 && a.Disks:
 		text = "one disk alone shows no loss; those of other brokers, or their state-change.log, would"
 	case a.Changes+a.Compared == 0:
@@ -111,6 +114,36 @@ func (w *writer) data(a *partitions.Account) {
 	if n := len(a.Unknown) - listedUnknown; n > 0 {
 		w.field("", 100, fmt.Sprintf("and %d more that are not known", n))
 	}
+	if a.Clients != nil {
+		w.clients(a.Clients)
+	}
+}
+
+// clients writes what became of the records that the histories name.
+func (w *writer) clients(c *partitions.Clients) {
+	text := fmt.Sprintf("%s acknowledged, %s read", plural(c.Acknowledged, "record"), thousands(c.Read))
+	if c.Stored > 0 {
+		text += fmt.Sprintf("; of the acknowledged, %s are on the brokers, %s were deleted and %s compacted", thousands(c.Stored), thousands(c.Deleted), thousands(c.Compacted))
+	}
+	w.field("clients", 100, text)
+	for _, note := range c.Notes[:min(len(c.Notes), listedUnknown)] {
+		w.field("", 100, note)
+	}
+	if n := len(c.Notes) - listedUnknown; n > 0 {
+		w.field("", 100, fmt.Sprintf("and %d more notes in -o json", n))
+	}
+}
+
+// missed names the lost records that clients rely on; empty if the histories have none.
+func missed(all []partitions.Missed) string {
+	if len(all) == 0 {
+		return ""
+	}
+	text := "miss " + plural(uint64(len(all)), "record") + " that Kafka had acknowledged or delivered"
+	if first, last := all[0].Value, all[len(all)-1].Value; len(all) > 1 && first != "" && last != "" {
+		text += fmt.Sprintf(", from value %.40s to %.40s", first, last)
+	}
+	return text + "; -o json lists each"
 }
 
 // listedUnknown and listedLosses are how many the summary lists of what is not known, and of what was lost.

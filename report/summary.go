@@ -36,7 +36,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if r.Lines.Read > 0 || s.Disks.Partitions == 0 {
 		w.lines(r)
 	}
-	if s.Open > 0 && !s.Spoilt && r.Against == "" {
+	if s.Open > 0 && !s.Records() && !s.Spoilt && r.Against == "" {
 		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), and the answer is certain")
 	}
 	w.rules(s, o)
@@ -97,6 +97,9 @@ func headline(r *Report) string {
 			return fmt.Sprintf("the trace has mistakes, first at %s: %s", r.at(f.Pos), f.Message)
 		}
 		for _, f := range r.Findings {
+			if f.Unless != "" {
+				return fmt.Sprintf("something looks wrong, but the input does not prove it, first at %s, %s %s (%s)", r.at(f.Pos), f.Rule.ID, f.Rule.Name, plural(s.Open, "finding"))
+			}
 			if f.class() == inconclusive {
 				return fmt.Sprintf("either a server is at fault or a line is missing, first at %s, %s %s (%s)", r.at(f.Pos), f.Rule.ID, f.Rule.Name, plural(s.Open, "finding"))
 			}
@@ -108,8 +111,11 @@ func headline(r *Report) string {
 		}
 		return fmt.Sprintf("no violation in what could be read; %s could not", plural(r.Lines.Damaged, "line"))
 	}
-	if d := s.Disks; d.Partitions > 0 && r.Lines.Read == 0 {
+	if d := s.Disks; d.Partitions > 0 && s.Groups == 0 {
 		return fmt.Sprintf("%s, %s, %s", plural(uint64(d.Partitions), "partition"), counted(uint64(d.Copies), "copy", "copies"), counted(d.Batches, "batch", "batches"))
+	}
+	if s.Records() && s.Groups == 0 {
+		return plural(r.Lines.Read, "line") + ", " + plural(uint64(s.Account.Clients.Count), "client")
 	}
 	servers := plural(uint64(s.Servers), "server")
 	if s.Groups > 1 {
@@ -178,6 +184,9 @@ func scant(r *Report) string {
 	l := &r.Lines
 	if d := r.Summary.Disks; d.Partitions > 0 && d.Batches == 0 && r.Lines.Read == 0 {
 		return "the partitions are empty"
+	}
+	if a := r.Summary.Account; r.Summary.Exercised == 0 && a != nil && a.Clients != nil {
+		return "too little to compare; add the history of a consumer or the disks"
 	}
 	if r.Summary.Exercised == 0 && r.Summary.Account != nil {
 		return "these lines are about data alone, and show no loss"

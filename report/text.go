@@ -107,6 +107,8 @@ func (f *Finding) Otherwise() string {
 	switch {
 	case !f.Open:
 		return ""
+	case f.Unless != "":
+		return f.Unless
 	case f.Doubtful:
 		return "something has happened that the log, the configuration or the specification does not tell of"
 	case f.Twice():

@@ -15,8 +15,10 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
+	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
 // Adapter reads the metadata log of Kafka and what its tools say of the quorum.
@@ -44,12 +46,14 @@ type decoder struct {
 	groups *spec.Groups
 	group  *spec.Group
 	own    kraft.Action
+	parsed metadata.Record // the record of the last line of text
 
 	name string // of the server whose lines do not say whose they are
 
 	// Of kafka-dump-log.
 	dump     bool   // the lines do not say whose they are, so they are its
 	snapshot bool   // the file that is printed is a snapshot
+	foreign  bool   // it belongs to another partition than the metadata log
 	folder   string // of the file; another one is of another server
 	end      uint64 // of the last batch, exclusive
 	hasEnd   bool
@@ -86,9 +90,14 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 		d.group = d.groups.Get("", spec.Profile{Name: "kraft"}, shows)
 		d.group.Protocol = kraft.New
 	}
-	server, text := whose(rec.Data)
-	d.dump = len(server) == 0
 	d.own.Reset()
+	if e, ok := rec.Decoded.(*metadatalog.Entry); ok {
+		d.entry(e)
+		a.Server, a.Own = d.group.Server(e.Node), &d.own
+		return adapters.Outcome{}
+	}
+	server, text := whose(rec.Data)
+	d.dump, d.own.Record = len(server) == 0, &d.parsed
 	out := d.line(text)
 	if out.Verdict != adapters.Checked {
 		return out
@@ -110,6 +119,20 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	}
 	a.Own = &d.own
 	return out
+}
+
+// entry reads a batch or a record straight from a disk.
+func (d *decoder) entry(e *metadatalog.Entry) {
+	own := &d.own
+	if b := e.Batch; b != nil {
+		own.Kind, own.Base, own.Offset, own.Epoch, own.Content = kraft.BatchHeld, uint64(b.Base), uint64(b.Last)+1, uint64(b.Epoch), b.CRC
+		d.broken = false
+		return
+	}
+	if own.Kind = kraft.RecordHeld; e.Snapshot {
+		own.Kind = kraft.SnapshotRecordHeld
+	}
+	own.Record = &e.Record
 }
 
 // whose splits "node NAME: " off.
@@ -139,6 +162,9 @@ var cut = damaged("a line of the log is cut")
 func (d *decoder) line(text []byte) adapters.Outcome {
 	if d.holds && !bytes.HasPrefix(text, []byte("| ")) {
 		d.holds, d.dropped = false, true // what it begins with is not told
+	}
+	if d.foreign && !bytes.HasPrefix(text, []byte("Dumping ")) {
+		return ignored("of another partition; dump it into a separate file")
 	}
 	for i := range rows {
 		if rest, ok := bytes.CutPrefix(text, []byte(rows[i].begins)); ok {

@@ -35,7 +35,7 @@ var payloadKey = []byte(" payload: ")
 // payload reads the record of a line, where a tool has decoded it.
 func (d *decoder) payload(rest []byte, kind kraft.Kind) adapters.Outcome {
 	i := bytes.Index(rest, payloadKey)
-	r := &d.own.Record
+	r := d.own.Record
 	switch {
 	case bytes.HasSuffix(rest, []byte(" cannot be read")):
 		r.Reset()
@@ -80,7 +80,7 @@ func (d *decoder) payload(rest []byte, kind kraft.Kind) adapters.Outcome {
 
 // snapshotRecord reads the line of a record in a snapshot.
 func (d *decoder) snapshotRecord(rest []byte) adapters.Outcome {
-	r := &d.own.Record
+	r := d.own.Record
 	switch {
 	case bytes.Contains(rest, []byte(" SnapshotHeader")), bytes.Contains(rest, []byte("SNAPSHOT_HEADER")):
 		r.Reset()

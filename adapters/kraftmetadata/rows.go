@@ -244,6 +244,10 @@ func (d *decoder) dumping(rest []byte) adapters.Outcome {
 	path := strings.TrimSpace(string(rest))
 	d.snapshot = strings.HasSuffix(path, ".checkpoint")
 	folder := filepath.Dir(path)
+	const own = "__cluster_metadata-"
+	if d.foreign = strings.Contains(d.folder, own) && !strings.Contains(folder, own); d.foreign {
+		return ignored("the name of a file")
+	}
 	if d.folder != "" && folder != d.folder {
 		d.name, d.hasEnd = folder, false // of another server
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tracecheck/tracecheck/adapters/kafkahistory"
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
@@ -31,6 +32,7 @@ type checkFlags struct {
 	complete      bool // no line of the traces is missing
 	follow        bool
 	nodes         []string // NAME=FILE
+	assume        []string // KEY=VALUE
 	groups        []string // that are checked; empty is all
 	state         string   // the folder for the states of followed files; empty if they are not saved
 	memory        byteSize // the budget of a consumer group member
@@ -78,6 +80,7 @@ func newCheck(in *interrupt) *cobra.Command {
 	fl.IntVar(&f.max, "max-violations", check.MaxFindings, "list at most this many findings of a trace and count the rest; 0 lists all")
 	fl.IntVar(&f.context, "context", 0, "show this many source lines before and after the line of a finding")
 	fl.StringVar(&f.failOn, "fail-on", "", "exit 1 also on loss: data is gone, and the settings of the system allow it; or only on committed-loss")
+	fl.StringArrayVar(&f.assume, "assume", nil, "KEY=VALUE: a setting that the histories of Kafka's clients do not show, such as acks=all; see docs/kafka-clients.md; may repeat")
 	fl.BoolVar(&f.strict, "strict", false, "exit 3 if a line is not recognised or the trace itself is flawed, 4 if a trace is empty")
 	fl.BoolVarP(&f.quiet, "quiet", "q", false, "no summary on standard error")
 	fl.BoolVarP(&f.verbose, "verbose", "v", false, "add a table of all rules to the summary")
@@ -148,7 +151,10 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 			return exit{3, err}
 		}
 	}
-	o := check.Options{Adapter: f.given, Servers: servers, Separate: f.separate}
+	o := check.Options{Adapter: f.given, Servers: servers, Separate: f.separate, OnlyLogs: f.follow || f.spec != ""}
+	if o.Assumed, err = kafkahistory.Assume(f.assume); err != nil {
+		return exit{2, fmt.Errorf("--assume %w", err)}
+	}
 	var jobs []*check.Job
 	var note string
 	if len(paths) == 1 && paths[0] == "-" && !f.separate && len(servers) == 0 {
@@ -345,7 +351,7 @@ func (r *checkRun) examine(t *check.Trace, d *check.Driver, live *pipe, number i
 	if r.context > 0 && !once {
 		d.Seen = func(rec *ingest.Record) error {
 			bar.line()
-			return r.outs.seen(t.Place(rec.Ref).Source, rec.Data)
+			return r.outs.seen(t.Place(rec.Ref).Source, rec.Text())
 		}
 	}
 	if p := r.outs.page(); p != nil {

@@ -8,6 +8,7 @@ What you can pass:
   files and folders   gzip and zstd are recognised; pieces of a rotated log are joined
   -                   standard input, also a log that is still being written
   kafka://HOST/TOPIC  a Kafka topic whose records are lines of a log; see docs/kafka-topics.md
+  kafka://HOST        the transactions and consumer groups of a running cluster; see docs/kafka.md
   kraft://HOST,…      a running KRaft quorum, which is only read. Options: ?tls=true,
                       follow=30s, keep=DIR
 

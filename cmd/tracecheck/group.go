@@ -48,7 +48,7 @@ type groupRun struct {
 // consumer group; nil if there is none.
 func groupIn(args []string) (*topicURL, error) {
 	for _, arg := range args {
-		if !isTopic(arg) {
+		if !isTopic(arg) || isCluster(arg) {
 			continue
 		}
 		u, err := parseTopicURL(arg)

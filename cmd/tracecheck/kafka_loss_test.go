@@ -7,7 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 )
 
 // TestKafkaLosses: what the logs of real brokers say of the data that they lost. A client that wrote down every answer has
@@ -47,5 +49,28 @@ func TestKafkaLosses(t *testing.T) {
 			require.Equal(t, c.lost, got)
 			require.NotContains(t, strings.ToLower(out), "violation")
 		})
+	}
+}
+
+// TestKafkaNumbers compares the counts in a report with those of independent scripts.
+func TestKafkaNumbers(t *testing.T) {
+	const shared = "../../../shared/traces/kafka-data"
+	if _, err := os.Stat(shared); err != nil {
+		t.Skip("the shared traces are not beside this checkout")
+	}
+	const files = `[coverage.#(rule=="X02").verified,coverage.#(rule=="X08").verified,coverage.#(rule=="E05").verified]`
+	for _, c := range []struct{ paths, query, want string }{
+		{"chaos/node?/[^ks]*-[0-9]", files, "[635,50,83]"}, // markers, indexes and snapshots, without the compacted topic kv
+		{"tv0/node1/[^ks]*-[0-9]", files, "[584,17,34]"},
+		{"chaos/*node[23]/*-[0-9]", "data.losses.#.records", "[73,38,1]"},
+		{"chaos/history*", "data.losses.#.[first,last,acknowledged.#]", "[[1014,1086,73]]"},
+		{"chaos/[hn]*", `[data.losses.#.records,data.clients.deleted,data.clients.compacted,coverage.#(rule=="H01").verified]`, "[[73,38,1],40,54,3494]"},
+		{"tv0", "data.losses.#", "0"},
+	} {
+		paths, err := filepath.Glob(filepath.Join(shared, c.paths))
+		require.NoError(t, err)
+		out, summary, code := tracecheck(t, append([]string{"check", "-o", "json"}, paths...)...)
+		require.Zero(t, code, summary)
+		assert.Equal(t, c.want, gjson.Get(out, "traces.#(data)").Get(c.query).Raw, c.paths)
 	}
 }

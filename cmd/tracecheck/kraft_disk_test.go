@@ -110,7 +110,7 @@ func dumped(t *testing.T, dir, path string) string {
 		feed := metadatalog.Open([]*metadatalog.Folder{node})
 		var rest []string // records of the batch before that have no row
 		for row, err := feed.Next(); err == nil; row, err = feed.Next() {
-			_, line, _ := strings.Cut(string(row.Value), ": ")
+			_, line, _ := strings.Cut(string(row.Text()), ": ")
 			if at, record := strings.CutPrefix(line, "| offset: "); record && len(rest) > 0 {
 				number, _, _ := strings.Cut(at, " ")
 				for len(rest) > 0 && !strings.HasPrefix(rest[0], "| offset: "+number+" ") {

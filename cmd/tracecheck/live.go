@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/observer"
 )
 
@@ -94,7 +96,7 @@ func (a access) options() (opts []kgo.Opt) {
 	return opts
 }
 
-// live copies every running quorum among args into a folder, and returns that in its place. Remove deletes
+// live copies every running quorum or cluster among args into a folder, and returns that in its place. Remove deletes
 // the temporary folders.
 func live(in *interrupt, args []string) (paths []string, remove func(), err error) {
 	var folders []string
@@ -104,23 +106,32 @@ func live(in *interrupt, args []string) (paths []string, remove func(), err erro
 		}
 	}
 	for _, arg := range args {
-		if !strings.HasPrefix(arg, quorumScheme) {
+		var name, folder string
+		var read func(context.Context, string) error
+		switch {
+		case strings.HasPrefix(arg, quorumScheme):
+			var q quorumURL
+			q, err = parseQuorumURL(arg)
+			name, folder, read = q.name, q.keep, q.read
+		case isCluster(arg):
+			var c clusterURL
+			c, err = parseClusterURL(arg)
+			name, folder, read = c.name, c.keep, c.read
+		default:
 			paths = append(paths, arg)
 			continue
 		}
-		q, err := parseQuorumURL(arg)
 		if err != nil {
 			return nil, remove, exit{2, err}
 		}
-		folder := q.keep
 		if folder == "" {
 			if folder, err = os.MkdirTemp("", "tracecheck"); err != nil {
 				return nil, remove, exit{3, err}
 			}
 			folders = append(folders, folder)
 		}
-		if err := q.read(in.hear(), folder); err != nil {
-			return nil, remove, exit{3, fmt.Errorf("%s: %w", q.name, err)}
+		if err := read(in.hear(), folder); err != nil {
+			return nil, remove, exit{3, fmt.Errorf("%s: %w", name, err)}
 		}
 		paths = append(paths, folder)
 	}
@@ -130,6 +141,10 @@ func live(in *interrupt, args []string) (paths []string, remove func(), err erro
 // read mirrors the quorum into folder. An interrupt ends the reading; what was read until then is checked.
 func (q quorumURL) read(ctx context.Context, folder string) error {
 	if err := os.MkdirAll(folder, 0o755); err != nil {
+		return err
+	}
+	// Reports call the copy by its address.
+	if err := os.WriteFile(filepath.Join(folder, logdir.MirrorFile), []byte("source="+q.name+"\n"), 0o644); err != nil {
 		return err
 	}
 	quorum, err := observer.Connect(q.controllers, q.options...)

@@ -45,7 +45,7 @@ func (p *pageOutput) begins(d *check.Driver, t *check.Trace) {
 			p.seen = n
 			p.lines.Happens()
 		}
-		if err := p.lines.Add(t.Place(rec.Ref), rec.Data); err != nil {
+		if err := p.lines.Add(t.Place(rec.Ref), rec.Text()); err != nil {
 			return err
 		}
 		return seen(rec)

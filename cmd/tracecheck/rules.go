@@ -129,7 +129,8 @@ func newRules() *cobra.Command {
 V votes, terms and roles; L log; C commitment, application and reads; S snapshots;
 M membership; P persistence and restarts; K and D KRaft's quorum and its records; R, E, X
 and G what Kafka's brokers keep of topics: copies of partitions, idempotent producers,
-transactions and consumer groups; I safety invariants; T what a specification of your own
+transactions and consumer groups; H the histories of Kafka's clients;
+I safety invariants; T what a specification of your own
 demands (check --spec); A alarms, which an implementation raises itself; Q the quality of
 the trace itself, which is never a violation of the protocol.`,
 		Example: `  tracecheck rules

@@ -1,10 +1,12 @@
 // Package coordinatorlog reads the records that Kafka's coordinators keep of transactions, in the topic __transaction_state, and of
-// consumer groups, in __consumer_offsets. It takes them from the batches of a disk.
+// consumer groups, in __consumer_offsets. It reads them as they are on a disk, or as kafka-dump-log prints them.
 package coordinatorlog
 
 import (
+	"bytes"
 	_ "embed"
 	"encoding/binary"
+	"sync"
 
 	"github.com/tracecheck/tracecheck/ingest/message"
 )
@@ -12,13 +14,13 @@ import (
 //go:embed messages.txt
 var messagesText string
 
-var definitions = func() map[string]*message.Definition {
+var definitions = sync.OnceValue(func() map[string]*message.Definition {
 	all := map[string]*message.Definition{}
 	for _, d := range message.MustParse(messagesText) {
 		all[d.Name] = d
 	}
 	return all
-}()
+})
 
 // kinds are the records that are read, by their type: the names of their definitions without Key and Value.
 type kinds map[uint16]string
@@ -27,41 +29,38 @@ type kinds map[uint16]string
 var (
 	Transactions = kinds{0: "TransactionLog"}
 	Groups       = kinds{
-		0: "LegacyOffsetCommit", 1: "OffsetCommit", 2: "GroupMetadata", 3: "ConsumerGroupMetadata", 5: "ConsumerGroupMemberMetadata",
-		6: "ConsumerGroupTargetAssignmentMetadata", 8: "ConsumerGroupCurrentMemberAssignment",
+		0: "LegacyOffsetCommit", 1: "OffsetCommit", 2: "GroupMetadata", 3: "ConsumerGroupMetadata", 8: "ConsumerGroupCurrentMemberAssignment",
 	}
 )
 
-// Read writes the key and the value of a record as JSON, as Kafka's tools do. name is that of its definition, and empty if its type
-// or version is not known, or if it cannot be read. value is nil if the record says that the key is gone.
-func (k kinds) Read(rawKey, rawValue []byte) (name string, key, value []byte) {
-	if len(rawKey) < 2 {
-		return "", nil, nil
+// Record is a record of a coordinator, with its key and value as JSON.
+type Record struct {
+	Name       string // of its definition, such as "GroupMetadata"; empty for a type that no rule needs
+	Key, Value []byte // Value is nil for a tombstone
+}
+
+// Read decodes a record. It returns false if the record may matter and cannot be read, such as one of a later version.
+func (k kinds) Read(key, value []byte) (r Record, ok bool) {
+	switch {
+	case len(key) < 2:
+		return r, false
+	case key[0] == '{':
+		return k.printed(key, value)
+	case bytes.HasPrefix(key, []byte(olderKey)):
+		return older(string(key[len(olderKey):]), string(value))
 	}
-	kind := binary.BigEndian.Uint16(rawKey)
-	name = k[kind]
-	if name == "" {
-		return "", nil, nil
+	if r.Name = k[binary.BigEndian.Uint16(key)]; r.Name == "" {
+		return r, true
 	}
-	key, ok := write(name+"Key", rawKey[2:], 0)
-	if !ok {
-		return "", nil, nil
+	if r.Key, ok = write(r.Name+"Key", key[2:], 0); !ok || len(value) < 2 {
+		return r, ok && value == nil
 	}
-	if rawValue == nil {
-		return name, key, nil
-	}
-	if len(rawValue) < 2 {
-		return "", nil, nil
-	}
-	value, ok = write(name+"Value", rawValue[2:], int64(binary.BigEndian.Uint16(rawValue)))
-	if !ok {
-		return "", nil, nil
-	}
-	return name, key, value
+	r.Value, ok = write(r.Name+"Value", value[2:], int64(binary.BigEndian.Uint16(value)))
+	return r, ok
 }
 
 func write(name string, b []byte, version int64) ([]byte, bool) {
-	d := definitions[name]
+	d := definitions()[name]
 	if d == nil || !d.Versions.Has(version) {
 		return nil, false
 	}

@@ -17,7 +17,17 @@ type Dir struct {
 	Start   map[string]int64 // the first offset that was not deleted, where it lies within a segment
 	Cleaned map[string]int64 // up to where the log cleaner has come
 	Clean   bool             // the broker was shut down in an orderly way
+
+	// Until is a time at which the brokers were running, in milliseconds since 1970. It is 0 for a disk.
+	Until int64
+
+	// These are set if the folder is a copy of a running cluster.
+	Source string           // its address
+	Before map[string]int64 // where the logs of the transaction coordinators ended before anything was copied
 }
+
+// MirrorFile marks a folder as the copy of a running cluster. It has the fields Source, Until and Before of a [Dir].
+const MirrorFile = ".tracecheck-mirror"
 
 // Open reads what lies in a log.dir beside the partitions. Whatever is missing there is not known.
 func Open(path string) *Dir {
@@ -40,6 +50,10 @@ func Open(path string) *Dir {
 		case "cluster.id":
 			d.Cluster = value
 		}
+	}
+	if about := properties(filepath.Join(path, MirrorFile)); len(about) > 0 {
+		d.Source, d.Until, d.Before = about["source"], number(about["time"]), checkpoint(filepath.Join(path, MirrorFile))
+		d.Node, d.Cluster = d.Source, whole // Before is true only of this copy, so it is joined with no other
 	}
 	return d
 }

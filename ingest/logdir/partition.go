@@ -20,12 +20,15 @@ type Partition struct {
 	Segments  []File // by their first offsets
 	snapshots []File
 	Whole     bool // all that the broker has is here, and not some files
+	Printed   bool // it is read from the output of kafka-dump-log
 }
 
 // File is a file that belongs to an offset.
 type File struct {
 	Path   string
 	Offset int64
+
+	printed []printedBatch // of a segment in a dump
 }
 
 var (
@@ -72,7 +75,7 @@ func Some(paths ...string) *Partition {
 	}
 	p := &Partition{Path: paths[0], Name: filepath.Base(folder), Dir: Open(filepath.Dir(folder)), Topic: topicID(folder)}
 	if !partitionName.MatchString(p.Name) {
-		p.Name = "the partition"
+		p.Name = filepath.Dir(paths[0]) + "/?" // it must not be compared with any other
 	}
 	for _, path := range paths {
 		p.add(path)
@@ -84,9 +87,9 @@ func Some(paths ...string) *Partition {
 func (p *Partition) add(path string) {
 	name := filepath.Base(path)
 	if m := segmentName.FindStringSubmatch(name); m != nil {
-		p.Segments = append(p.Segments, File{path, number(m[1])})
+		p.Segments = append(p.Segments, File{Path: path, Offset: number(m[1])})
 	} else if m := snapshotName.FindStringSubmatch(name); m != nil {
-		p.snapshots = append(p.snapshots, File{path, number(m[1])})
+		p.snapshots = append(p.snapshots, File{Path: path, Offset: number(m[1])})
 	}
 }
 

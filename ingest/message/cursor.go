@@ -29,25 +29,23 @@ func (c *Cursor) Take(n int64) []byte {
 
 // Varint reads a number that may be negative, of variable length.
 func (c *Cursor) Varint() int64 {
-	n, size := binary.Varint(c.B)
-	c.pass(size)
-	return n
+	n := c.Uvarint()
+	return int64(n>>1) ^ -int64(n&1)
 }
 
 // Uvarint reads a number of variable length.
 func (c *Cursor) Uvarint() uint64 {
+	if b := c.B; len(b) > 0 && b[0] < 0x80 { // as most are
+		c.B = b[1:]
+		return uint64(b[0])
+	}
 	n, size := binary.Uvarint(c.B)
-	c.pass(size)
-	return n
-}
-
-// pass goes on behind a varint of a size as package binary returns it: not positive, and the varint 0, if it is none.
-func (c *Cursor) pass(size int) {
 	if size <= 0 {
 		c.Failed, c.B = true, nil
-		return
+		return 0
 	}
 	c.B = c.B[size:]
+	return n
 }
 
 // Blob reads bytes behind their length; -1 stands for null.

@@ -20,7 +20,11 @@ type Definition struct {
 
 type field struct {
 	key      string // with quotes and a colon, as it stands in JSON
-	kind     string
+	name     string // "PartitionId"
+	kind     string // "[]int32"
+	list     bool
+	element  string // kind without "[]"
+	width    int64  // of an element in bytes; 0 if it varies
 	versions Versions
 	nullable Versions
 	tagged   Versions
@@ -55,6 +59,8 @@ func MustParse(text string) (all []*Definition) {
 			continue
 		}
 		f := field{key: strconv.Quote(strings.ToLower(words[0][:1])+words[0][1:]) + ":", kind: words[1], versions: parseVersions(words[2])}
+		f.element, f.list = strings.CutPrefix(f.kind, "[]")
+		f.name, f.width = words[0], widths[f.element]
 		for rest := words[3:]; len(rest) > 0; {
 			if rest[0] == "null" {
 				f.nullable, rest = parseVersions(rest[1]), rest[2:]

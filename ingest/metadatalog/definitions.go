@@ -18,8 +18,7 @@ type definition struct {
 }
 
 // definitions are the records of the metadata log by their apiKey.
-var definitions = func() map[uint64]*definition {
-	all := make(map[uint64]*definition)
+var definitions = func() (all [64]*definition) {
 	for _, d := range message.MustParse(recordsText) {
 		all[d.Key] = &definition{d, upperSnake(d.Name)}
 	}

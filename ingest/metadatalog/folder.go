@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/tracecheck/tracecheck/ingest/logdir"
 )
 
 // A Folder is the metadata log of one node: its folder, or a single file of that.
@@ -17,14 +19,19 @@ type Folder struct {
 	Path    string
 	More    []string // the files beside Path, if it is one
 	Node    string   // its node.id, or else the name of a folder that is its own
-	Cluster string   // cluster.id; empty if it is not told
+	Cluster string   // cluster.id; empty if it is unknown
+	Source  string   // the address of the running quorum that it was copied from; empty for a disk
 
 	segments  []file // by their first offset
 	snapshots []file // by their end offset
 	epochs    []listed
-	state     string // what quorum-state holds; empty if there is none
-	whole     bool   // it is what a node has, and not some files of it
+	state     string   // what quorum-state holds; empty if there is none
+	answers   []string // the lines of AnswersFile
+	whole     bool     // it is what a node has, and not some files of it
 }
+
+// AnswersFile is in the copy of a running quorum. It has the controllers' answers, as kafka-metadata-quorum prints them.
+const AnswersFile = "describe.txt"
 
 // file is a segment, which begins at offset, or a snapshot, which ends there.
 type file struct {
@@ -119,6 +126,12 @@ func Look(path string, more ...string) (*Folder, error) {
 				return nil, err
 			}
 			f.state, f.whole = strings.TrimSpace(string(text)), true
+		} else if name == AnswersFile {
+			text, err := os.ReadFile(at)
+			if err != nil {
+				return nil, err
+			}
+			f.answers = strings.Split(strings.TrimSpace(string(text)), "\n")
 		} else if name == "partition.metadata" {
 			f.whole = true
 		}
@@ -143,18 +156,10 @@ func (f *Folder) name(dir string) {
 	if whole, err := filepath.Abs(dir); err == nil {
 		dir = whole
 	}
-	above := filepath.Dir(dir)
-	f.Node = filepath.Base(above)
-	text, _ := os.ReadFile(filepath.Join(above, "meta.properties")) // where it is not there the folder's name serves
-	for line := range strings.Lines(string(text)) {
-		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		switch {
-		case value == "":
-		case key == "node.id", key == "broker.id":
-			f.Node = value
-		case key == "cluster.id":
-			f.Cluster = value
-		}
+	above := logdir.Open(filepath.Dir(dir))
+	f.Node, f.Cluster, f.Source = above.Node, above.Cluster, above.Source
+	if f.Source != "" { // without a cluster id it is compared with what diverged from it
+		f.Node, f.Cluster = "leader", ""
 	}
 	f.Node = strings.Map(func(r rune) rune {
 		if r == ' ' || r == ':' {

@@ -51,3 +51,14 @@ func FuzzFolder(f *testing.F) {
 		}
 	})
 }
+
+// FuzzEntry: decoding a record and printing it accept the same bytes.
+func FuzzEntry(f *testing.F) {
+	f.Add(value(5, 0, append(make([]byte, 20), 2, 0, 9, 3, 0, 0, 0, 1, 0, 0, 0, 2, 1, 4, 0, 0, 0, 2)...))
+	f.Add(value(0, 0, append(make([]byte, 28), 2, 2, 'n', 2, 'h', 0, 1, 0, 0, 0, 1, 0, 0, 0)...))
+	f.Fuzz(func(t *testing.T, record []byte) {
+		_, _, want := appendPayload(nil, record, func(uint64) bool { return true })
+		_, got := new(Entry).read(0, record)
+		require.Equal(t, want, got)
+	})
+}

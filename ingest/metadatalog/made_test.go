@@ -94,6 +94,6 @@ func rows(t testing.TB, paths ...string) (texts []string) {
 			texts = append(texts, "(lost)")
 			continue
 		}
-		texts = append(texts, string(row.Value))
+		texts = append(texts, string(row.Text()))
 	}
 }

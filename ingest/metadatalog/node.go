@@ -26,6 +26,7 @@ type node struct {
 	end       int64
 	snapshots []file // that are not delivered
 	extra     []string
+	answered  int // lines of the folder's answers that were delivered
 	started   bool
 	read      int64 // bytes
 
@@ -40,11 +41,11 @@ type node struct {
 	row     ingest.Row // the next
 	hasRow  bool
 	waiting []ingest.Row // behind it
-	line    []byte
+	entry   Entry
 }
 
 func newNode(f *Folder) *node {
-	n := &node{folder: f, prefix: "node " + f.Node + ": ", snapshots: f.snapshots}
+	n := &node{folder: f, prefix: "node " + f.Node + ": ", snapshots: f.snapshots, entry: Entry{Node: []byte(f.Node)}}
 	for _, e := range f.epochs {
 		n.extra = append(n.extra, fmt.Sprintf("%sleader-epoch-checkpoint: epoch %d startOffset %d", n.prefix, e.epoch, e.start))
 	}
@@ -102,8 +103,11 @@ func (n *node) advance() error {
 	if n.pending {
 		n.pending = false
 		n.end = n.batch.Last + 1
-		n.line = appendBatch(append(n.line[:0], n.prefix...), &n.batch)
-		n.row, n.hasRow = ingest.Row{Offset: uint64(n.batch.Base), Value: n.line}, true
+		if n.entry.Batch = &n.batch; n.batch.Control || n.batch.Epoch < 0 { // the adapter reports the latter as damaged
+			n.put(n.batch.Base, string(n.entry.AppendText(nil)))
+		} else {
+			n.row, n.hasRow = ingest.Row{Offset: uint64(n.batch.Base), Decoded: &n.entry}, true
+		}
 		n.records = n.batch.All()
 		switch {
 		case n.batch.Codec != 0 && n.batch.Control:
@@ -116,6 +120,11 @@ func (n *node) advance() error {
 	if len(n.extra) > 0 {
 		n.put(n.end, n.extra[0])
 		n.extra = n.extra[1:]
+		return nil
+	}
+	if n.answered < len(n.folder.answers) {
+		n.answered++
+		n.put(maxOffset+int64(n.answered), n.folder.answers[n.answered-1])
 		return nil
 	}
 	return io.EOF
@@ -159,12 +168,12 @@ func (n *node) load() error {
 			}
 		}
 		err := n.batches.Next(&n.batch)
-		name := filepath.Base(n.open.Name())
-		switch {
-		case err == nil:
+		if err == nil {
 			n.read += int64(n.batch.Size)
 			n.pending = true
 			return nil
+		}
+		switch name := filepath.Base(n.open.Name()); {
 		case errors.Is(err, recordbatch.ErrCRC):
 			n.put(n.end, fmt.Sprintf("%sdamaged: %s: at byte %d: %v", n.prefix, name, n.batch.Position, err))
 			if n.batch.Last < maxOffset {

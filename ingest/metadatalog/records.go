@@ -11,17 +11,28 @@ import (
 // errLater: a record is of a type or a version that the table does not have.
 var errLater = errors.New("a record of a later version of Kafka")
 
+// frame reads the type and the version at the start of a record.
+func frame(c *message.Cursor) (d *definition, version int64, err error) {
+	format, key, version := c.Uvarint(), c.Uvarint(), int64(c.Uvarint())
+	if c.Failed || format != 1 {
+		return nil, 0, recordbatch.ErrRecord
+	}
+	if key < uint64(len(definitions)) {
+		d = definitions[key]
+	}
+	if d == nil || !d.Versions.Has(version) {
+		return nil, 0, errLater
+	}
+	return d, version, nil
+}
+
 // appendPayload writes the record in a value as Kafka's tools do: its type, its version and its fields. known is false for a
 // type that is not wanted; then nothing is written.
 func appendPayload(line, value []byte, wanted func(apiKey uint64) bool) (_ []byte, known bool, err error) {
 	c := message.Cursor{B: value}
-	frame, key, version := c.Uvarint(), c.Uvarint(), int64(c.Uvarint())
-	if c.Failed || frame != 1 {
-		return line, true, recordbatch.ErrRecord
-	}
-	d := definitions[key]
-	if d == nil || !d.Versions.Has(version) {
-		return line, true, errLater
+	d, version, err := frame(&c)
+	if err != nil || !wanted(d.Key) {
+		return line, err != nil, err
 	}
 	start := len(line)
 	line = append(line, `{"type":"`...)
@@ -32,9 +43,6 @@ func appendPayload(line, value []byte, wanted func(apiKey uint64) bool) (_ []byt
 	line = d.Append(line, &c, version)
 	if c.Failed || len(c.B) > 0 {
 		return line[:start], true, recordbatch.ErrRecord
-	}
-	if !wanted(key) {
-		return line[:start], false, nil
 	}
 	return append(line, '}'), true, nil
 }

@@ -83,11 +83,11 @@ func TestDefinitions(t *testing.T) {
 	text, err := os.ReadFile("records.txt")
 	require.NoError(t, err)
 	require.Equal(t, string(text), recordsText)
-	require.Len(t, definitions, 27)
+	require.Equal(t, "UNREGISTER_CONTROLLER_RECORD", definitions[29].name)
 	broker := definitions[0]
 	require.Equal(t, "REGISTER_BROKER_RECORD", broker.name)
 	require.True(t, broker.Versions.Has(0) && broker.Versions.Has(4) && !broker.Versions.Has(5))
 	for key := range definitions {
-		require.True(t, !shown(key) || definitions[key].Versions.Has(0))
+		require.True(t, !shown(uint64(key)) || definitions[key].Versions.Has(0))
 	}
 }

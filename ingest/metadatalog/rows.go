@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"strconv"
 
 	"github.com/tracecheck/tracecheck/ingest"
 )
@@ -25,34 +24,33 @@ func (n *node) record(of string, at *int64) {
 		if at != nil {
 			where = *at
 		}
-		line := append(n.line[:0], n.prefix...)
-		line = append(append(line, of...), "| offset: "...)
-		line = strconv.AppendInt(line, offset, 10)
+		var text []byte
 		known := false
 		switch {
-		case err == nil && !ok:
+		case err != nil:
+		case !ok:
 			return
-		case err == nil && len(key) > 0 && at == nil: // a control record
-			line, known = appendVoterSet(line, key, value)
-		case err == nil && len(key) > 0:
-			line, known = appendMark(line, key)
-		case err == nil:
-			line, known, err = appendPayload(append(line, " payload: "...), value, shown)
+		case len(key) > 0 && at == nil: // a control record
+			text, known = appendVoterSet(nil, key, value)
+		case len(key) > 0:
+			text, known = appendMark(nil, key)
+		default:
+			known, err = n.entry.read(offset, value)
 		}
-		n.line = line[:0]
-		if err != nil {
-			what := "cannot be read"
-			if err == errLater {
-				what = "is not known"
-			}
-			n.put(where, fmt.Sprintf("%s%s| offset: %d %s", n.prefix, of, offset, what))
+		switch {
+		case err == errLater:
+			text = []byte(" is not known")
+		case err != nil:
+			text = []byte(" cannot be read")
+		case !known:
+			continue
+		case text == nil:
+			n.entry.Snapshot = at != nil
+			n.row, n.hasRow = ingest.Row{Offset: uint64(where), Decoded: &n.entry}, true
 			return
 		}
-		if known {
-			n.line = line
-			n.row, n.hasRow = ingest.Row{Offset: uint64(where), Value: line}, true
-			return
-		}
+		n.put(where, fmt.Sprintf("%s%s| offset: %d%s", n.prefix, of, offset, text))
+		return
 	}
 }
 

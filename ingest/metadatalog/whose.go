@@ -93,7 +93,7 @@ func beginsAsMetadata(b *Batch) bool {
 		if !ok {
 			return n > 0
 		}
-		if _, _, err := appendPayload(nil, value, shown); err != nil && err != errLater || key != nil || !bytes.HasPrefix(value, []byte{1}) {
+		if _, err := new(Entry).read(0, value); err != nil && err != errLater || key != nil || !bytes.HasPrefix(value, []byte{1}) {
 			return false
 		}
 	}

@@ -6,14 +6,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
+
+	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 )
 
-// A Mirror writes what a quorum shows into a folder in the forms that Kafka itself uses: below the address of each
-// controller, status.txt and replication.txt as kafka-metadata-quorum prints them, and __cluster_metadata-0 with snapshots
-// and segments. Where the log turns out to be another one than before, a folder diverged-1 and so on, with a
-// __cluster_metadata-0 of its own, takes what comes then.
+// A Mirror copies a quorum into a folder. Its __cluster_metadata-0 has the snapshots and segments, and the answers of the
+// controllers in describe.txt. If a new leader's log contradicts the copy, the rest goes to diverged-1/__cluster_metadata-0.
 type Mirror struct {
 	quorum *Quorum
 	folder string
@@ -79,29 +78,17 @@ func (m *Mirror) poll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	text := ""
 	for _, v := range views {
-		if v.Leader < 0 {
-			continue
-		}
-		folder := strings.ReplaceAll(v.Address, ":", "_")
-		if err := m.append(folder, "status.txt", v.Status()); err != nil {
-			return err
-		}
-		if err := m.append(folder, "replication.txt", v.Replication()); err != nil {
-			return err
+		if v.Leader >= 0 {
+			text += v.Status() + v.Replication()
 		}
 	}
-	return nil
-}
-
-func (m *Mirror) append(folder, name, text string) error {
-	if text == "" {
-		return nil
-	}
-	if err := os.MkdirAll(filepath.Join(m.folder, folder), 0o755); err != nil {
+	folder := filepath.Join(m.folder, topicName+"-0")
+	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(filepath.Join(m.folder, folder, name), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	f, err := os.OpenFile(filepath.Join(folder, metadatalog.AnswersFile), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err
 	}

@@ -1,5 +1,5 @@
 // Package recordbatch reads the segments in which Apache Kafka keeps a partition: record batches in message format 2, one
-// behind the other. It looks at the head of each batch and verifies its checksum. It decompresses nothing.
+// behind the other. It looks at the head of each batch and verifies its checksum. It decompresses only on request.
 package recordbatch
 
 import (

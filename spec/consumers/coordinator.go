@@ -51,10 +51,16 @@ const maxKept = 50
 // At takes the offset of a record, before what it says. Markers and records of other kinds have one too.
 func (c *Coordinator) At(offset int64) {
 	if offset != c.next {
-		c.found, c.groups = nil, nil
-		clear(c.changed)
+		c.found = nil
+		c.Forget()
 	}
 	c.next = offset + 1
+}
+
+// Forget drops all groups. Call it for a record that cannot be read.
+func (c *Coordinator) Forget() {
+	c.groups = nil
+	clear(c.changed)
 }
 
 func (c *Coordinator) group(name string) *group {

@@ -86,7 +86,7 @@ type Action struct {
 
 	Missed bool // of these, RecordHeld and SnapshotRecordHeld: records between the action before and this one are not told
 
-	Record metadata.Record // of RecordHeld and SnapshotRecordHeld; Reset leaves it as it is
+	Record *metadata.Record // of RecordHeld and SnapshotRecordHeld
 }
 
 // LeaderChange is the record that begins an epoch (KIP-595). Where a tool prints only that there is one, Known is false.
@@ -141,5 +141,7 @@ type Voters struct {
 
 // Reset empties a for the next line and keeps the capacity of its lists.
 func (a *Action) Reset() {
-	*a = Action{Ends: a.Ends[:0], Record: a.Record}
+	ends := a.Ends[:0]
+	*a = Action{}
+	a.Ends = ends
 }

@@ -10,7 +10,7 @@ func (m *Machine) recordHeld(n *node, a *Action) {
 	if n.image == nil {
 		n.image = metadata.New(false)
 	}
-	m.apply(n, n.image, &a.Record)
+	m.apply(n, n.image, a.Record)
 }
 
 // snapshotRecordHeld applies a record of a snapshot. A snapshot that was read to its end
@@ -22,7 +22,7 @@ func (m *Machine) snapshotRecordHeld(n *node, a *Action) {
 	if n.load == nil {
 		return
 	}
-	m.apply(n, n.load, &a.Record)
+	m.apply(n, n.load, a.Record)
 	if a.Record.Type != metadata.SnapshotFooter {
 		return
 	}

@@ -141,11 +141,13 @@ func (m *Image) Forget() {
 
 // verdict notes what a rule makes of the record, and returns it to be explained if it fails.
 func (m *Image) verdict(rule int, t spec.Truth) *Verdict {
-	m.verdicts = append(m.verdicts, Verdict{Rule: rule, Truth: t})
+	m.verdicts = append(m.verdicts, Verdict{})
+	v := &m.verdicts[len(m.verdicts)-1]
+	v.Rule, v.Truth = rule, t
 	if t != spec.Fails {
 		return nil
 	}
-	return &m.verdicts[len(m.verdicts)-1]
+	return v
 }
 
 // missing is Fails for what is missing from an image that holds everything, and Unknown

@@ -24,7 +24,11 @@ func (m *Image) setPartition(r *Record, ref spec.Ref) {
 	}
 	p.replicas.Told, p.isr.Told = r.Replicas.Told, r.Isr.Told
 	t.partitions[r.Partition] = p
-	m.judge(t, r.Partition, p, was)
+	var before spec.Ref
+	if had {
+		before = was.ref
+	}
+	m.judge(t, r.Partition, p, before)
 	at := r.Partition
 	m.does(func() { putBack(t.partitions, at, was, had) })
 }
@@ -54,7 +58,8 @@ func (m *Image) changePartition(r *Record, ref spec.Ref) {
 	if p == nil {
 		return
 	}
-	was := *p
+	m.save(p)
+	before := p.ref
 	set := func(to, ids *Ids) {
 		switch {
 		case !ids.Told:
@@ -75,8 +80,7 @@ func (m *Image) changePartition(r *Record, ref spec.Ref) {
 	}
 	p.partitionEpoch++
 	p.ref = ref
-	m.judge(t, r.Partition, p, &was)
-	m.save(p, was)
+	m.judge(t, r.Partition, p, before)
 }
 
 // partition returns the partition that a change is about, and says whether there is one. An
@@ -104,12 +108,12 @@ func (m *Image) partition(r *Record, t *topic) *partition {
 }
 
 // save keeps how a partition was before the transaction that is open changed it.
-func (m *Image) save(p *partition, was partition) {
+func (m *Image) save(p *partition) {
 	if m.transaction == 0 || p.saved == m.transaction {
 		return
 	}
+	old := *p
 	p.saved = m.transaction
-	old := was // so that only this one is allocated
 	m.does(func() { *p = old })
 }
 
@@ -126,22 +130,21 @@ func (m *Image) clearElr(r *Record, ref spec.Ref) {
 				continue
 			}
 			had := len(p.elr.List) > 0 || len(p.lastKnownElr.List) > 0
-			was := *p
+			m.save(p)
 			p.elr, p.lastKnownElr, p.ref = Ids{Told: sure}, Ids{Told: sure}, ref
 			p.hasEpochs = p.hasEpochs && sure && had
 			p.partitionEpoch++
-			m.save(p, was)
 		}
 	}
 }
 
 // judge is what holds of every partition by the way in which controllers make its records.
-func (m *Image) judge(t *topic, number int32, p, was *partition) {
+func (m *Image) judge(t *topic, number int32, p *partition, before spec.Ref) {
 	explain := func(v *Verdict, message, allowed string) {
 		v.Message = fmt.Sprintf("partition %s-%d has %s", t.name, number, message)
 		v.Allowed = allowed
-		if was != nil && was.ref != 0 {
-			v.Ref, v.Earlier = was.ref, "changes it before"
+		if before != 0 {
+			v.Ref, v.Earlier = before, "changes it before"
 		}
 	}
 	if v := m.verdict(ruleIsrWithinReplicas, within(&p.isr, &p.replicas).And(within(&p.adding, &p.replicas))); v != nil {

@@ -83,9 +83,7 @@ type Record struct {
 
 // Reset empties a record for the next, and keeps the capacity of its lists.
 func (r *Record) Reset() {
-	empty := func(ids Ids) Ids { return Ids{List: ids.List[:0]} }
-	*r = Record{
-		Leader: Same, Replicas: empty(r.Replicas), Isr: empty(r.Isr), Adding: empty(r.Adding), Elr: empty(r.Elr),
-		LastKnownElr: empty(r.LastKnownElr),
-	}
+	replicas, isr, adding, elr, last := r.Replicas.List, r.Isr.List, r.Adding.List, r.Elr.List, r.LastKnownElr.List
+	*r = Record{Leader: Same}
+	r.Replicas.List, r.Isr.List, r.Adding.List, r.Elr.List, r.LastKnownElr.List = replicas[:0], isr[:0], adding[:0], elr[:0], last[:0]
 }

@@ -25,10 +25,10 @@ func (g *gone) committed() uint64 { return min(max(g.high, g.from), g.to) - g.fr
 
 // Account tells what was lost; nil if no line was about a partition.
 func (l *Ledger) Account() *Account {
-	if len(l.names) == 0 {
+	if len(l.names)+len(l.unknown) == 0 && l.clients == nil {
 		return nil
 	}
-	a := &Account{}
+	a := &Account{Unknown: slices.Clone(l.unknown)}
 	changes, count := 0, 0
 	disks := map[int]bool{}
 	missing := map[int]int{} // brokers that have led partitions, and have no line since others took over: how many
@@ -53,6 +53,14 @@ func (l *Ledger) Account() *Account {
 	a.Disks = len(disks) > 0
 	if changes == 0 && a.Disks {
 		a.Scope = plural(count, "partition") + " on " + plural(len(disks), "disk")
+	}
+	if count == 0 {
+		a.Scope = "the partitions"
+	}
+	if l.clients != nil {
+		if a.join(l.clients); count == 0 {
+			a.Scope = "the records of " + plural(l.clients.Count, "client")
+		}
 	}
 	slices.SortStableFunc(a.Losses, func(a, b Loss) int {
 		return cmp.Or(cmp.Compare(b.Committed, a.Committed), cmp.Compare(b.Records, a.Records))
@@ -159,11 +167,24 @@ func (p *partition) ahead() (unknown []string) {
 // loss puts a loss into words.
 func (l *Ledger) loss(p *partition, g *gone) Loss {
 	n := g.to - g.from
-	loss := Loss{Of: p.name, Records: n, First: g.from, Last: g.to - 1, Committed: g.committed()}
+	loss := Loss{Of: p.name, Records: n, First: g.from, Last: g.to - 1, Committed: g.committed(), gone: g}
 	sync := l.sync(p, g)
 	if sync == unknownSync || sync == outOfSync {
 		loss.Doubtful = n - loss.Committed
 	}
+	loss.Message = g.message(&loss)
+	loss.Ref, loss.Time = g.moment().ref, g.moment().time
+	if g.by == nil && loss.Time != "" {
+		loss.Time = "before " + g.cuts[0].of.time
+	}
+	loss.Why = g.why()
+	loss.Allowed, loss.Untold = l.allowed(p, g, sync)
+	return loss
+}
+
+// message describes a loss in one sentence.
+func (g *gone) message(loss *Loss) (text string) {
+	n := loss.Records
 	what := plural(int(n), "record")
 	if loss.Committed == n {
 		what = strings.Replace(what, " ", " committed ", 1)
@@ -175,31 +196,25 @@ func (l *Ledger) loss(p *partition, g *gone) Loss {
 	if epoch, ok := g.epoch(); ok {
 		where += fmt.Sprintf(" of epoch %d", epoch)
 	}
-	loss.Message = fmt.Sprintf("%s has lost %s, %s", p.name, what, where)
+	text = fmt.Sprintf("%s has lost %s, %s", loss.Of, what, where)
 	switch {
 	case loss.Committed > 0 && loss.Committed < n:
-		loss.Message += fmt.Sprintf("; the first %d were committed", loss.Committed)
+		text += fmt.Sprintf("; the first %d were committed", loss.Committed)
 	case loss.Doubtful > 0:
-		loss.Message += ", which may have been committed"
+		text += ", which may have been committed"
 	}
 	if g.by != nil {
-		loss.Message += fmt.Sprintf(": broker %d became leader without them", g.by.broker)
+		text += fmt.Sprintf(": broker %d became leader without them", g.by.broker)
 		if g.leftOut() {
-			loss.Message += ", though it was not in sync"
+			text += ", though it was not in sync"
 		}
 	} else {
-		loss.Message += fmt.Sprintf(": leader %d does not have them", g.cuts[0].leader)
+		text += fmt.Sprintf(": leader %d does not have them", g.cuts[0].leader)
 		if g.cuts[0].onDisk {
-			loss.Message = strings.Replace(loss.Message, ": leader", ": broker", 1)
+			text = strings.Replace(text, ": leader", ": broker", 1)
 		}
 	}
-	loss.Ref, loss.Time = g.moment().ref, g.moment().time
-	if g.by == nil && loss.Time != "" {
-		loss.Time = "before " + g.cuts[0].of.time
-	}
-	loss.Why = g.why()
-	loss.Allowed, loss.Untold = l.allowed(p, g, sync)
-	return loss
+	return text
 }
 
 // had names who had the records: "broker 3".

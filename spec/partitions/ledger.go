@@ -12,6 +12,8 @@ type Ledger struct {
 	names      []string // of the partitions, in the order in which they appeared
 	partitions map[string][]*partition
 	unclean    map[string][]setting // by topic, in the order of the lines; "" is the cluster
+	clients    *Clients             // nil without histories
+	unknown    []string
 }
 
 // partition is one partition of one topic. A topic that is deleted and made again has another id, and its epochs begin anew.
@@ -242,3 +244,6 @@ func topicOf(partition string) string {
 	}
 	return partition
 }
+
+// NotKnown adds a question that the input leaves open.
+func (l *Ledger) NotKnown(sentence string) { l.unknown = append(l.unknown, sentence) }

@@ -26,6 +26,10 @@ type Loss struct {
 	Why []spec.Evidence
 
 	Allowed string // which setting allows it, or what else may have led to it
+
+	Missed []Missed // the lost records that the histories of clients name, by offset
+
+	gone *gone // nil if only clients show the loss
 }
 
 // Account says what became of the data that a system was given, as far as its lines tell.
@@ -35,6 +39,7 @@ type Account struct {
 	Disks    bool   // partitions on disks were looked at
 	Compared int    // how many partitions lie on the disks of several brokers
 	Losses   []Loss
+	Clients  *Clients // nil without histories
 	Unknown  []string // what the lines do not tell, and which ones would, a sentence each
 }
 

@@ -59,6 +59,7 @@ func say(t *testing.T, p *replicas.Partition, line string) {
 		b := &replicas.Batch{Base: number(m[1]), Last: number(m[1]), Epoch: int32(number(m[3])), Count: 1, Producer: -1, Time: 1}
 		if m[2] != "" {
 			b.Last = number(m[2])
+			b.Count = int32(b.Last - b.Base + 1)
 		}
 		if m[4] != "" {
 			b.Kind = map[string]replicas.Kind{"of": replicas.Data, "commit": replicas.Commit, "abort": replicas.Abort}[m[4]]

@@ -23,6 +23,7 @@ type Copy struct {
 
 	firstMarker, lastMarker int64 // their times
 	lastMarkerAt            int64
+	opened                  []*producer // whose transactions began after the last marker
 }
 
 // Epoch says where the records of a leader's epoch begin.
@@ -145,4 +146,5 @@ func (c *Copy) after(epoch int32) (next Epoch, found bool) {
 func (p *Partition) Forget(copy int) {
 	c := p.Copies[copy]
 	c.begun, c.producers, c.latest, c.aborted = false, nil, nil, nil
+	c.firstMarker, c.opened = 0, nil
 }

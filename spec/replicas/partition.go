@@ -71,7 +71,7 @@ func Split(ref spec.Ref) (copy int, offset int64) {
 func (p *Partition) See(copy int, b *Batch) {
 	p.batches++
 	c := p.Copies[copy]
-	if b.Count == 0 || b.Cleaned {
+	if b.Count == 0 || b.Cleaned || !p.Uncompacted && int64(b.Count) <= b.Last-b.Base {
 		p.Compacted, c.gap = true, true
 	}
 	p.position(copy, c, b)
@@ -102,6 +102,7 @@ func (p *Partition) position(copy int, c *Copy, b *Batch) {
 			because(p, copy, last.Base, "ends at offset %d", last.Last)
 	case b.Base > last.Last+1:
 		c.gap = true
+		p.Compacted = p.Compacted || !p.Uncompacted // the likely cause, if the settings are unknown
 		p.breach(OffsetsRise, copy, b, true, "the offsets %d to %d are missing", last.Last+1, b.Base-1).
 			because(p, copy, last.Base, "ends at offset %d", last.Last)
 	default:
@@ -184,8 +185,11 @@ type Result struct {
 	Breaches []spec.Breach
 	Tallies  []spec.Tally // one for each of [Rules]
 	Departed []Departure
-	Latest   int      // the copy that has seen the latest leader
-	Written  *Written // by transactions; nil if there were none
+
+	Compacted, Uncompacted bool // as in [Partition], with what the batches show
+
+	Latest  int      // the copy that has seen the latest leader
+	Written *Written // by transactions; nil if there were none
 }
 
 // Finish judges what only the ends of the logs show. The partition must not be used afterwards.
@@ -196,6 +200,7 @@ func (p *Partition) Finish() *Result {
 	}
 	latest := p.latest()
 	r := &Result{Name: p.Name, Batches: p.batches, Tallies: p.tallies[:], Departed: p.departures(latest), Latest: latest, Written: p.written(latest)}
+	r.Compacted, r.Uncompacted = p.Compacted, p.Uncompacted && !p.Compacted
 	for _, f := range p.found {
 		if f.whole && (p.Compacted || f.Rule == OffsetsRise && !p.Uncompacted) {
 			continue

@@ -9,12 +9,17 @@ type producer struct {
 	sequence int32 // the last of the epoch; -1 if there is none yet
 	first    int32 // the first of the epoch that the log shows
 	open     int64 // where the open transaction begins; -1 if there is none
+	openBy   int64 // see [Transactional.OpenBy]
 	last     int64 // the offset of the last record with data; -1 if the epoch has none yet
 	at       int64 // the offset of the last record or marker
 	time     int64
 
 	transactions *Transactional // those that have ended; nil if none has
 }
+
+// Memory is how long every broker remembers an idle producer, in milliseconds: half of the default of
+// producer.id.expiration.ms.
+const Memory = 12 * 60 * 60 * 1000
 
 // produce judges a batch by what its producer has written before.
 func (p *Partition) produce(copy int, c *Copy, b *Batch) {
@@ -42,7 +47,7 @@ func (p *Partition) produce(copy int, c *Copy, b *Batch) {
 
 // write judges data, and notes it.
 func (p *Partition) write(copy int, c *Copy, b *Batch, w *producer) {
-	if w.epoch >= 0 && p.Fresh > 0 && min(w.time, b.Time) >= p.Fresh && w.at >= c.Start {
+	if w.epoch >= 0 && p.Fresh > 0 && min(w.time, b.Time) >= p.Fresh && b.Time-w.time < Memory && w.at >= c.Start {
 		p.inSequence(copy, b, w)
 	}
 	if w.open >= 0 {
@@ -53,7 +58,8 @@ func (p *Partition) write(copy int, c *Copy, b *Batch, w *producer) {
 			p.tallies[onlyTransactional].Verified++
 		}
 	} else if b.Transactional {
-		w.open = b.Base
+		w.open, w.openBy = b.Base, 0
+		c.opened = append(c.opened, w)
 	}
 	if b.ProducerEpoch != w.epoch || w.first < 0 || !w.known {
 		w.first = b.Sequence

@@ -23,17 +23,22 @@ func (p *Partition) snapshots(copy int, c *Copy, end int64) {
 		s := &c.Snapshots[0]
 		c.Snapshots = c.Snapshots[1:]
 		if s.At <= c.end() { // else records are missing before it
+			agrees := true
 			for i := range s.Producers {
-				p.remembered(copy, c, s.At, &s.Producers[i])
+				agrees = p.remembered(copy, c, s.At, &s.Producers[i]) && agrees
+			}
+			if agrees {
+				p.tallies[snapshotAgrees].Verified++
 			}
 		}
 	}
 }
 
-func (p *Partition) remembered(copy int, c *Copy, at int64, r *Remembered) {
+// remembered reports whether a producer in a snapshot agrees with the log.
+func (p *Partition) remembered(copy int, c *Copy, at int64, r *Remembered) bool {
 	w := c.producers[r.Producer]
 	if w == nil || w.at < c.Start {
-		return // all that it wrote is deleted
+		return true // all that it wrote is deleted
 	}
 	wrong := ""
 	switch {
@@ -44,10 +49,10 @@ func (p *Partition) remembered(copy int, c *Copy, at int64, r *Remembered) {
 	case w.whole && r.Open != w.open:
 		wrong = fmt.Sprintf("%s, and the log has %s", opened(r.Open), opened(w.open))
 	default:
-		p.tallies[snapshotAgrees].Verified++
-		return
+		return true
 	}
 	p.breachAt(SnapshotAgrees, copy, w.at, r.Producer, true, "%020d.snapshot of %s says of producer %d: %s", at, c.Name, r.Producer, wrong)
+	return false
 }
 
 func opened(at int64) string {
@@ -68,7 +73,7 @@ type Aborted struct {
 // known to be complete: beyond, the broker may have been stopped before it wrote an entry.
 func (p *Partition) Indexed(copy int, index []Aborted, whole int64) {
 	c := p.Copies[copy]
-	rest := index
+	rest, broken := index, p.counts[AbortsIndexed]
 	for _, a := range c.aborted {
 		for len(rest) > 0 && rest[0].Last < a.Last {
 			p.unfounded(copy, c, rest[0])
@@ -79,7 +84,6 @@ func (p *Partition) Indexed(copy int, index []Aborted, whole int64) {
 			e := rest[0]
 			rest = rest[1:]
 			if e.Producer == a.Producer && (e.First == a.First || a.First < 0) {
-				p.tallies[abortsIndexed].Verified++
 				continue
 			}
 			p.breachAt(AbortsIndexed, copy, a.Last, a.Producer, true, "the transaction index of %s says that the marker at offset %d aborts producer %d from offset %d on, and it aborts producer %d from offset %d on",
@@ -94,6 +98,9 @@ func (p *Partition) Indexed(copy int, index []Aborted, whole int64) {
 			p.unfounded(copy, c, e)
 		}
 	}
+	if p.counts[AbortsIndexed] == broken {
+		p.tallies[abortsIndexed].Verified++
+	}
 	c.aborted = c.aborted[:0]
 }
 
@@ -106,8 +113,12 @@ func (p *Partition) unfounded(copy int, c *Copy, e Aborted) {
 		c.Name, e.Producer, e.First, e.Last)
 }
 
-// NotIndexed says that the index of a segment is not here.
-func (p *Partition) NotIndexed(copy int) {
+// NotIndexed says that a segment has no index. That is right if nothing in it was aborted, and otherwise the file may not
+// have been copied. Whole says that the other files of the folder are here.
+func (p *Partition) NotIndexed(copy int, whole bool) {
 	c := p.Copies[copy]
+	if whole && c.begun && len(c.aborted) == 0 {
+		p.tallies[abortsIndexed].Verified++
+	}
 	c.aborted = c.aborted[:0]
 }

@@ -17,6 +17,9 @@ type Transactional struct {
 	Whole bool    // these are all
 	Open  int64   // where the open one begins; -1 if there is none
 	Epoch int16   // of the open one
+	// OpenBy is the time of the first marker after Open, of any producer; 0 if there is none. The times of data prove nothing,
+	// because producers choose them.
+	OpenBy int64
 }
 
 // Ended is the marker of a transaction.
@@ -47,6 +50,10 @@ func (w *producer) mark(c *Copy, b *Batch) {
 	if c.firstMarker == 0 {
 		c.firstMarker = b.Time
 	}
+	for _, other := range c.opened {
+		other.openBy = b.Time
+	}
+	c.opened = c.opened[:0]
 	c.lastMarker, c.lastMarkerAt = b.Time, b.Base
 }
 
@@ -66,7 +73,7 @@ func (p *Partition) written(copy int) *Written {
 			}
 			t = &Transactional{}
 		}
-		t.Open, t.Epoch = w.open, w.epoch
+		t.Open, t.Epoch, t.OpenBy = w.open, w.epoch, w.openBy
 		all.Producers[id] = t
 	}
 	if len(all.Producers) == 0 {

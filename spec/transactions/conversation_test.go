@@ -23,6 +23,7 @@ import (
 //	30 a open 4/7            a transaction of producer 4 is open in partition a
 //	a compacted              the log cleaner works on partition a, and has removed something
 //	a uncleaned              the log cleaner works on partition a, and has removed nothing yet
+//	live                     the partitions of a running cluster are read from now on
 //	gap                      records were compacted away
 func TestConversations(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
@@ -72,11 +73,18 @@ func play(t *testing.T, input string) string {
 			if p.First == 0 {
 				p.First = at*1000 + 1
 			}
+			for _, other := range p.Producers {
+				if other.Open >= 0 && other.OpenBy == 0 {
+					other.OpenBy = at * 1000
+				}
+			}
 			p.Last, p.LastMarker = at*1000, at
 		} else if name, ok := strings.CutSuffix(line, " compacted"); ok {
 			parts[name].Compacted = true
 		} else if name, ok := strings.CutSuffix(line, " uncleaned"); ok {
 			parts[name].Compacted, parts[name].Whole = true, true
+		} else if line == "live" {
+			c.Before = offset
 		} else if line == "gap" {
 			offset++
 		} else {

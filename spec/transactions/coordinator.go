@@ -1,6 +1,9 @@
 package transactions
 
-import "slices"
+import (
+	"slices"
+	"strconv"
+)
 
 // State is that of a transactional id.
 type State uint8
@@ -19,6 +22,16 @@ const (
 var stateNames = [numStates]string{"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort"}
 
 func (s State) String() string { return stateNames[s] }
+
+// ParseState reads a state by its name or its number.
+func ParseState(text string) (State, bool) {
+	for s, name := range stateNames {
+		if text == name || text == strconv.Itoa(s) {
+			return State(s), true
+		}
+	}
+	return 0, false
+}
 
 // before are the states from which a coordinator enters one. With transaction.version 2 it may also abort what has not begun.
 var before = [numStates][]State{
@@ -46,6 +59,13 @@ type Record struct {
 // Coordinator follows one partition of __transaction_state. Its log is compacted: of what is old only the last record of each id is
 // left. So a record is judged by the one before it only if no offset is missing between them.
 type Coordinator struct {
+	// Before is set for a running cluster. The records below this offset were written before any partition was read, and
+	// the log itself was read after all of them.
+	Before int64
+
+	// Skipped says that records may be missing for another reason than compaction, which keeps the last one of each id.
+	Skipped bool
+
 	part      int // its number, for positions
 	name      string
 	next      int64
@@ -66,6 +86,7 @@ type id struct {
 type decisions struct {
 	all  []decision
 	last Record
+	gaps int // of the coordinator's log, before last
 }
 
 // decision is how one transaction ends.
@@ -160,7 +181,7 @@ func (c *Coordinator) decide(r *Record, w *id, known bool) {
 		d = &decisions{}
 		c.decisions[r.Producer] = d
 	}
-	d.last = *r
+	d.last, d.gaps = *r, c.gaps
 	n := len(d.all)
 	open := n > 0 && !d.all[n-1].complete && known
 	switch r.State {

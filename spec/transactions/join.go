@@ -149,7 +149,8 @@ func (j *Join) outcomes() {
 	})
 	each(func(k int, producer int64, e *replicas.Ended) {
 		c := commits[ending{producer, e.Epoch}]
-		if e.Commit || !c.own || c.part == k {
+		// kafka-transactions abort ends a later transaction, and uses the epoch of its data.
+		if e.Commit || e.Data == e.Epoch || !c.own || c.part == k {
 			return
 		}
 		j.tallies[oneOutcome].Verified--
@@ -180,6 +181,9 @@ func (j *Join) decided(c *Coordinator, k int, producer int64, d *decisions) {
 		if p.Compacted && !p.Whole && len(due) > 1 { // nobody knows which of the markers are left
 			continue
 		}
+		if len(due) > 1 && due[0].complete && due[0].ended+slack < p.First { // the topic was created again
+			continue
+		}
 		var ended []*replicas.Ended
 		if t != nil {
 			for n := range t.Ended {
@@ -195,28 +199,58 @@ func (j *Join) decided(c *Coordinator, k int, producer int64, d *decisions) {
 	}
 }
 
-// match compares the decisions of an epoch with its markers. More markers than decisions may come from kafka-transactions abort.
+// match compares the markers of an epoch with its decisions, in order.
+//
+// A coordinator sends a marker again if it gets no answer, and so does its successor. So a marker without data may repeat
+// the one before it, and each marker may answer one of several decisions.
 func (j *Join) match(c *Coordinator, k int, producer int64, due []*decision, ended []*replicas.Ended) {
 	p := &j.parts[k]
-	for n, x := range due {
-		switch {
-		case n < len(ended) && (ended[n].Commit && x.commit || !ended[n].Commit && x.abort):
-			j.tallies[asDecided].Verified++
-			j.tallies[endedEverywhere].Verified++
-		case n < len(ended) && len(ended) <= len(due):
-			what := "aborts"
-			if ended[n].Commit {
-				what = "commits"
+	answered := []int{0} // how many decisions the markers so far may have answered, ascending
+	for i, e := range ended {
+		var next []int
+		for _, n := range answered {
+			if i > 0 && e.Data < 0 && e.Commit == ended[i-1].Commit {
+				next = append(next, n)
 			}
-			j.breach(asDecided, place{k, ended[n].Offset}, "the marker at offset %d of %s %s a transaction of producer %d that its coordinator has decided %s", ended[n].Offset, p.name, what, producer, x).
-				because(j, place{c.part, x.offset}, "the coordinator decides %s, in epoch %d", x, x.epoch).
-				because(j, place{k, ended[n].Offset}, "the marker says otherwise")
-		case n >= len(ended) && x.complete && !p.Compacted && p.First > 0 && p.First+slack < x.started && x.ended+slack < p.Last:
+			if n >= len(due) || due[n].allows(e) {
+				next = append(next, n+1)
+			}
+		}
+		if next == nil {
+			// More markers than decisions may come from kafka-transactions abort. A decision that is not complete may be
+			// from the uncommitted end of the coordinator's log.
+			if x := due[slices.Max(answered)]; x.complete && (e.Commit || len(ended) <= len(due)) {
+				j.contradicts(c, k, producer, x, e)
+			}
+			return
+		}
+		if answered = slices.Compact(next); answered[0] <= len(due) {
+			j.tallies[asDecided].Verified++
+		}
+	}
+	for n, x := range due {
+		if n < len(ended) {
+			j.tallies[endedEverywhere].Verified++
+		} else if x.complete && !p.Compacted && p.First > 0 && p.First+slack < x.started && x.ended+slack < p.Last {
 			j.breach(endedEverywhere, place{c.part, x.offset}, "the transaction of producer %d that ended with epoch %d is complete for its coordinator, and %s has no marker of it", producer, x.epoch, p.name).
 				because(j, place{c.part, x.offset}, "the coordinator decides %s, and %s belongs to the transaction", x, p.name).
 				because(j, place{k, p.LastMarker}, "%s has markers of later transactions", p.name)
 		}
 	}
+}
+
+func (d *decision) allows(e *replicas.Ended) bool {
+	return e.Commit && d.commit || !e.Commit && d.abort
+}
+
+func (j *Join) contradicts(c *Coordinator, k int, producer int64, x *decision, e *replicas.Ended) {
+	what := "aborts"
+	if e.Commit {
+		what = "commits"
+	}
+	j.breach(asDecided, place{k, e.Offset}, "the marker at offset %d of %s %s a transaction of producer %d that its coordinator has decided %s", e.Offset, j.parts[k].name, what, producer, x).
+		because(j, place{c.part, x.offset}, "the coordinator decides %s, in epoch %d", x, x.epoch).
+		because(j, place{k, e.Offset}, "the marker says otherwise")
 }
 
 // hangs looks for a transaction that is open in a partition, and not for its coordinator.
@@ -230,8 +264,11 @@ func (j *Join) hangs(c *Coordinator, k int, producer int64, d *decisions) {
 		j.tallies[noneHangs].Verified++
 		return
 	}
-	if p.LastMarker < t.Open || d.last.Updated+slack > p.Last || c.latest < p.Last+slack {
-		return // one of the two copies may be behind the other
+	// Neither copy may be behind. The coordinator's must reach past the start of the transaction, and the partition's past
+	// the coordinator's last record. For a running cluster the order of reading shows that, and otherwise the clocks do.
+	byClocks := t.OpenBy > 0 && t.OpenBy+slack <= c.latest && d.last.Updated+slack <= p.Last
+	if !byClocks && d.last.Offset >= c.Before || c.Skipped && d.gaps != c.gaps {
+		return
 	}
 	j.breach(noneHangs, place{k, t.Open}, "a transaction of producer %d is open in %s since offset %d, and its coordinator has none: consumers with read_committed wait there for ever", producer, p.name, t.Open).
 		because(j, place{k, t.Open}, "the transaction begins, in epoch %d", t.Epoch).

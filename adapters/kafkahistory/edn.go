@@ -1,0 +1,98 @@
+package kafkahistory
+
+import (
+	"bytes"
+	"encoding/json"
+	"strings"
+)
+
+// isEDN reports whether a line is an operation as Jepsen writes it to history.edn.
+func isEDN(line []byte) bool {
+	return bytes.HasPrefix(line, []byte("{:")) || bytes.HasPrefix(line, []byte("#jepsen.history.Op"))
+}
+
+// collection is a map, vector, list or set that is still open.
+type collection struct {
+	isMap bool
+	items int
+	start int // of its current item in the output
+}
+
+// fromEDN rewrites a line of EDN as JSON. Keywords, symbols and all keys become strings, sets and lists become arrays, and
+// tags are dropped. Broken EDN gives broken JSON.
+func fromEDN(line []byte) (out []byte) {
+	open := []collection{{}}
+	for {
+		if line = bytes.TrimLeft(line, " \t,"); len(line) == 0 {
+			return out
+		}
+		word := line[:tokenLength(line)]
+		line = line[len(word):]
+		top := &open[len(open)-1]
+		switch c := word[0]; {
+		case c == '#' && !bytes.HasPrefix(word, []byte("##")): // a tag, or the mark of a set
+			if len(word) == 1 && bytes.HasPrefix(line, []byte("{")) {
+				out, line = append(top.separate(out), '['), line[1:]
+				open = append(open, collection{})
+			}
+		case c == '{':
+			out = append(top.separate(out), '{')
+			open = append(open, collection{isMap: true})
+		case c == '[' || c == '(':
+			out = append(top.separate(out), '[')
+			open = append(open, collection{})
+		case c == '}' && top.isMap:
+			out, open = append(out, '}'), open[:len(open)-1]
+		case c == '}' || c == ']' || c == ')':
+			out, open = append(out, ']'), open[:max(1, len(open)-1)]
+		default:
+			out = appendAtom(top.separate(out), word)
+		}
+	}
+}
+
+// tokenLength returns the length of the bracket, string or word at the start of line.
+func tokenLength(line []byte) int {
+	if line[0] == '"' {
+		for i := 1; i < len(line); i++ {
+			if line[i] == '\\' {
+				i++
+			} else if line[i] == '"' {
+				return i + 1
+			}
+		}
+	} else if i := bytes.IndexAny(line, " \t,{}[]()\""); i >= 0 {
+		return max(1, i)
+	}
+	return len(line)
+}
+
+// separate starts the next item. If that is a value of a map, the key before it becomes a string.
+func (c *collection) separate(out []byte) []byte {
+	if c.isMap && c.items%2 == 1 {
+		switch key := string(out[c.start:]); key[0] {
+		case '"':
+		case '{', '[': // no field that we read has such keys
+			out = append(out[:c.start], `""`...)
+		default:
+			out = append(out[:c.start], `"`+key+`"`...)
+		}
+		out = append(out, ':')
+	} else if c.items > 0 {
+		out = append(out, ',')
+	}
+	c.items++
+	c.start = len(out)
+	return out
+}
+
+func appendAtom(out, word []byte) []byte {
+	switch {
+	case string(word) == "nil":
+		return append(out, "null"...)
+	case word[0] != ':' && json.Valid(word):
+		return append(out, word...)
+	}
+	quoted, _ := json.Marshal(strings.TrimPrefix(string(word), ":")) // a string always can be
+	return append(out, quoted...)
+}

@@ -1,0 +1,124 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/kafkahistory"
+	"github.com/tracecheck/tracecheck/ingest/logdir"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// data is what shows the records of one Kafka cluster: its partitions, on disks or in dumps, and the histories of its
+// clients. None of it has an order with the lines of logs, so it is checked after them.
+type data struct {
+	all              []*copies
+	known            *surroundings
+	dumps, histories []kafkaText
+	assumed          kafkahistory.Assumptions
+
+	// These are filled during the check.
+	places []report.Position   // by number, see [data.mark]
+	texts  []string            // the paths of the text files, see [textRef]
+	latest []*logdir.Partition // of each partition, the copy of its latest leader
+}
+
+// A [spec.Ref] with dataBit is a position in the data. With textBit it holds the number of a file and a line,
+// and otherwise an index into places.
+const (
+	dataBit      = 1 << 63
+	textBit      = 1 << 62
+	textLineBits = 36
+)
+
+func textRef(file int, line uint64) spec.Ref {
+	return dataBit | textBit | spec.Ref(file)<<textLineBits | spec.Ref(line)
+}
+
+// mark returns a ref for a place on a disk.
+func (d *data) mark(p report.Position) spec.Ref {
+	d.places = append(d.places, p)
+	return dataBit | spec.Ref(len(d.places)-1)
+}
+
+// place is the inverse of mark and textRef.
+func (d *data) place(ref spec.Ref) report.Position {
+	n := uint64(ref &^ (dataBit | textBit))
+	if ref&textBit == 0 {
+		return d.places[n]
+	}
+	return report.Position{Source: d.texts[n>>textLineBits], Line: n & (1<<textLineBits - 1)}
+}
+
+// place returns the position of an offset in a copy.
+func place(part *logdir.Partition, offset int64) report.Position {
+	if part.Printed {
+		return report.Position{Source: part.Path, Line: part.Line(offset)}
+	}
+	source := part.Segment(offset)
+	if part.Dir.Source != "" {
+		source = part.Dir.Source + "/" + part.Name
+	}
+	return report.Position{Source: source, Line: uint64(max(0, offset)), Unit: "offset"}
+}
+
+// adapter is what a report names as its adapter if there are no logs beside the data.
+func (d *data) adapter() *Choice {
+	name, how := "kafka-history", "detected from the first lines"
+	if len(d.dumps) > 0 {
+		name = "kafka-dump-log"
+	} else if len(d.all) > 0 {
+		name, how = "kafka-partitions", "detected from the names of the files"
+	}
+	return &Choice{Adapter: &adapters.Adapter{Name: name}, How: how}
+}
+
+// sources returns the log.dirs of the partitions, and the files that were given by themselves.
+func (d *data) sources() (paths []string) {
+	for _, c := range d.all {
+		for _, p := range c.parts {
+			path := p.Path
+			if p.Whole && len(d.all) > 1 {
+				path = p.Dir.Path
+			}
+			paths = append(paths, cmp.Or(p.Dir.Source, path))
+		}
+	}
+	for _, t := range slices.Concat(d.dumps, d.histories) {
+		paths = append(paths, t.path)
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+// describe lists what there is: "18 partitions on the disks of 3 brokers", "the history h.ndjson".
+func (d *data) describe() (all []string) {
+	if n := len(d.histories); n == 1 {
+		all = []string{"the history " + d.histories[0].path}
+	} else if n > 1 {
+		all = []string{fmt.Sprintf("%d histories", n)}
+	}
+	if len(d.all) == 0 || len(d.dumps) > 0 {
+		return all
+	}
+	nodes := map[string]bool{}
+	for _, c := range d.all {
+		for _, p := range c.parts {
+			nodes[p.Dir.Node] = true
+		}
+	}
+	what := fmt.Sprintf("%d partitions", len(d.all))
+	if len(d.all) == 1 {
+		what = "partition " + d.all[0].name
+	}
+	switch dir := d.all[0].parts[0].Dir; {
+	case dir.Source != "":
+		return append(all, what+" of a running cluster")
+	case len(nodes) == 1:
+		return append(all, what+" on the disk of broker "+dir.Node)
+	}
+	return append(all, fmt.Sprintf("%s on the disks of %d brokers", what, len(nodes)))
+}
