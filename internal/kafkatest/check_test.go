@@ -52,15 +52,16 @@ var forms = []form{
 	{adapter: "kraft-metadata", files: "node*/dump.txt"},
 	{adapter: "kraft-metadata", files: "status.txt"},
 	{adapter: "kraft-metadata", files: "replication.txt"},
-	{adapter: "kraft-metadata", files: "live/__cluster_metadata-0"},
-	{adapter: "kraft-metadata", files: "live/*/status.txt"},
-	{adapter: "kraft-metadata", files: "live/*/replication.txt"},
+	{adapter: "kraft-metadata", files: "live"},
 }
 
 // check gives every form of the recording in folder to tracecheck, all files together and each alone. It finds nothing, but
 // where a voter has forgotten.
 func (c *checker) check(t *testing.T, folder string, s Scenario) {
 	compare(t, folder)
+	if out, _ := exec.Command(c.binary, "check", filepath.Join(folder, "live")).CombinedOutput(); !bytes.HasPrefix(out, []byte("conforms: kraft://")) || bytes.Contains(out, []byte(" traces: ")) {
+		t.Errorf("want one report about the running quorum, got\n%s", out)
+	}
 	var skipped []string
 	for _, f := range forms {
 		if !strings.Contains(c.adapters, " "+f.adapter+" ") {

@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // Options say how a cluster is set up.
@@ -23,6 +24,8 @@ type Options struct {
 	Static bool
 	// Settings go to every server's properties.
 	Settings map[string]string
+	// Feature is set when the disks are formatted, such as "transaction.version=0". Empty keeps the defaults.
+	Feature string
 }
 
 // A Cluster is three controllers (1, 2, 3), those added later, and a broker (10).
@@ -95,11 +98,17 @@ func (c *Cluster) newNode(id int) *Node {
 	return &Node{ID: id, Port: freePort(), cluster: c, release: c.release, Folder: filepath.Join(c.Folder, fmt.Sprintf("node%d", id))}
 }
 
+// ports were given to nodes. A node that is down does not listen, but its port is not free.
+var ports sync.Map
+
 // freePort finds a port on which nothing listens, below those that the system gives to outgoing connections: one of
 // them may not take a node's port while the node is down.
 func freePort() int {
 	for {
 		port := 15000 + mathrand.IntN(17000)
+		if _, taken := ports.LoadOrStore(port, true); taken {
+			continue
+		}
 		if l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port)); err == nil {
 			l.Close()
 			return port
@@ -160,6 +169,9 @@ func (c *Cluster) Format(n *Node, joins bool) error {
 		return err
 	}
 	args := []string{"format", "--cluster-id", c.ID, "--config", n.file("server.properties")}
+	if c.Feature != "" {
+		args = append(args, "--feature", c.Feature)
+	}
 	switch {
 	case c.Static:
 	case joins && n.Controller:

@@ -13,7 +13,8 @@ import (
 
 var (
 	cache     = flag.String("cache", "", "where Kafka's jars are kept (default: tracecheck/kafka in the user's cache folder)")
-	keep      = flag.String("keep", "", "keep the recordings in this folder, as VERSION-SCENARIO-LEVEL")
+	keep      = flag.String("keep", "", "keep the recordings in this folder, as VERSION-SCENARIO")
+	reuse     = flag.Bool("reuse", false, "with -keep: check the recordings that are there, and do not play them again")
 	versions  = flag.String("versions", "4.4.0,3.9.2", "versions of Apache Kafka")
 	scenarios = flag.String("scenarios", "", "scenarios, or all (default: those that CI plays)")
 	level     = flag.String("level", "INFO", "level of the raft loggers; in the tour of the first version TRACE")
@@ -49,63 +50,75 @@ func TestKafka(t *testing.T) {
 	t.Run("record table", func(t *testing.T) { recordTable(t, releases[0]) })
 	t.Run("coordinator table", func(t *testing.T) { coordinatorTable(t, releases[0]) })
 	for i, r := range releases {
-		t.Run(r.Version+"-consumer-group", func(t *testing.T) {
-			t.Parallel()
-			consumerGroup(t, r, checker)
-		})
-		t.Run(r.Version+"-losses", func(t *testing.T) {
-			t.Parallel()
-			losses(t, r, checker)
-		})
-		for _, s := range Scenarios {
-			if !chosen(s, i) {
-				continue
+		run := func(name string, test func(*testing.T)) {
+			if chosen(name, i) {
+				t.Run(r.Version+"-"+name, func(t *testing.T) { t.Parallel(); test(t) })
 			}
+		}
+		for _, s := range Scenarios {
 			p := Play{Scenario: s, Release: r, Newer: releases[0], RaftLevel: *level}
 			if s.Name == "tour" && i == 0 {
 				p.RaftLevel = "TRACE"
 			}
-			t.Run(strings.Join([]string{r.Version, s.Name, p.RaftLevel}, "-"), func(t *testing.T) {
-				t.Parallel()
-				record(t, p, checker)
-			})
+			run(s.Name, func(t *testing.T) { quorum(t, p, checker) })
+		}
+		run("consumer-group", func(t *testing.T) { consumerGroup(t, r, checker) })
+		run("hanging", func(t *testing.T) { hanging(t, r, checker) })
+		run("unclean", func(t *testing.T) { unclean(t, r, checker) })
+		if r.reload4j() { // Kafka 3 has only transaction.version 0, and KIP-848 as a preview
+			preview := Options{Settings: map[string]string{"group.coordinator.rebalance.protocols": "classic,consumer"}}
+			run("failover", func(t *testing.T) { failover(t, r, checker, Options{}, "classic") })
+			run("failover-kip848", func(t *testing.T) { failover(t, r, checker, preview, "classic", "consumer") })
+		} else {
+			run("failover", func(t *testing.T) { failover(t, r, checker, Options{}, "classic", "consumer") })
+			run("failover-tv0", func(t *testing.T) { failover(t, r, checker, Options{Feature: "transaction.version=0"}, "classic") })
 		}
 	}
 }
 
-// chosen says whether the i-th version plays s.
-func chosen(s Scenario, i int) bool {
+// chosen reports whether the i-th version plays a scenario.
+func chosen(name string, i int) bool {
 	switch {
 	case *scenarios == "all":
 		return true
 	case *scenarios != "":
-		return slices.Contains(strings.Split(*scenarios, ","), s.Name)
+		return slices.Contains(strings.Split(*scenarios, ","), name)
 	case i == 0:
-		return slices.Contains([]string{"tour", "snapshots"}, s.Name)
+		return slices.Contains([]string{"tour", "snapshots", "consumer-group", "unclean", "failover"}, name)
 	}
-	return slices.Contains([]string{"upgrade", "wiped-static"}, s.Name)
+	return slices.Contains([]string{"wiped-static", "failover", "hanging"}, name)
 }
 
-// record plays the scenario and has what it leaves checked. What Kafka did not do in time on a busy machine (a leader, a
-// topic) says nothing of tracecheck: it is played once more. What tracecheck did not do is not.
-func record(t *testing.T, p Play, checker *checker) {
-	p.Folder = t.TempDir()
+// quorum plays a scenario of the controllers and checks its recording.
+func quorum(t *testing.T, p Play, checker *checker) {
+	checker.check(t, play(t, func(folder string) error {
+		p.Folder = folder
+		p.Watch = func(c *Cluster) (func() error, error) { return checker.watch(c, filepath.Join(folder, "live")) }
+		return p.Run()
+	}), p.Scenario)
+}
+
+// play records a scenario and returns its folder. On a busy machine Kafka may miss a deadline, which says nothing about
+// tracecheck, so the scenario is tried again. A failure of tracecheck is never tried again.
+func play(t *testing.T, scenario func(folder string) error) string {
+	folder := t.TempDir()
 	if *keep != "" {
-		p.Folder = filepath.Join(*keep, filepath.Base(t.Name()))
+		folder = filepath.Join(*keep, filepath.Base(t.Name()))
+		if _, err := os.Stat(folder); err == nil && *reuse {
+			return folder
+		}
 	}
-	p.Watch = func(c *Cluster) (func() error, error) { return checker.watch(c, filepath.Join(p.Folder, "live")) }
-	var err error
-	for range 2 {
-		if err := os.RemoveAll(p.Folder); err != nil {
+	for attempt := 1; ; attempt++ {
+		if err := errors.Join(os.RemoveAll(folder), os.MkdirAll(folder, 0o755)); err != nil {
 			t.Fatal(err)
 		}
-		if err = p.Run(); err == nil || errors.Is(err, errNotRead) {
-			break
+		err := scenario(folder)
+		if err == nil {
+			return folder
 		}
-		t.Logf("not played: %v", err)
+		if attempt == 3 || errors.Is(err, errNotRead) {
+			t.Fatal(err)
+		}
+		t.Logf("trying again: %v", err)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	checker.check(t, p.Folder, p.Scenario)
 }

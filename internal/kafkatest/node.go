@@ -92,8 +92,12 @@ func (n *Node) Log() string {
 
 // AwaitLog waits until text has come to server.log behind its first after bytes.
 func (n *Node) AwaitLog(after int64, text string) error {
-	return Await(fmt.Sprintf("%q in node %d's log", text, n.ID), func() bool {
+	err := Await(fmt.Sprintf("%q in node %d's log", text, n.ID), func() bool {
 		log := n.Log()
 		return int64(len(log)) > after && strings.Contains(log[after:], text)
 	})
+	if log := n.Log(); err != nil {
+		return fmt.Errorf("%w; the log ends with\n%s", err, log[max(0, len(log)-1500):])
+	}
+	return nil
 }

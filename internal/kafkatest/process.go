@@ -67,7 +67,7 @@ func Await(name string, what func() bool) error {
 		if time.Now().After(until) {
 			return fmt.Errorf("waited %v in vain: %s", patience, name)
 		}
-		time.Sleep(20 * time.Millisecond)
+		time.Sleep(100 * time.Millisecond)
 	}
 	return nil
 }

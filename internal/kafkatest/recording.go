@@ -121,11 +121,7 @@ func (c *Cluster) dump(n *Node, to string) error {
 			names = append(names, filepath.Join(n.Metadata(), f.Name()))
 		}
 	}
-	class := "org.apache.kafka.tools.DumpLogSegments"
-	if c.release.reload4j() {
-		class = "kafka.tools.DumpLogSegments"
-	}
-	text, err := c.commands.Run(class, "--cluster-metadata-decoder", "--files", strings.Join(names, ","))
+	text, err := c.commands.Run(c.release.dumpTool(), "--cluster-metadata-decoder", "--files", strings.Join(names, ","))
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,7 @@ package kafkatest
 
 import (
 	"bytes"
-	_ "embed"
+	"embed"
 	"errors"
 	"fmt"
 	"os"
@@ -39,20 +39,20 @@ const pom = `<project xmlns="http://maven.apache.org/POM/4.0.0">
 </project>
 `
 
-//go:embed Commands.java
-var commandsSource []byte
+//go:embed *.java
+var sources embed.FS
 
 // ErrUnreachable: Maven could not get the jars, as without a network.
 var ErrUnreachable = errors.New("no jars of Kafka to be had")
 
-// Obtain copies a release's jars below cache, unless they are there, compiles Commands.java beside them and archives the
+// Obtain copies a release's jars below cache, unless they are there, compiles our Java programs beside them and archives the
 // classes of a server, which halves what it costs to start one.
 func Obtain(cache, version string) (Release, error) {
 	r := Release{Version: version, jars: filepath.Join(cache, version)}
 	if err := os.MkdirAll(r.jars, 0o755); err != nil {
 		return r, err
 	}
-	for _, step := range []func() error{r.fetch, r.compile, r.archive} {
+	for _, step := range []func() error{r.fetch, r.compile, r.buildRecorder, r.archive} {
 		if err := step(); err != nil {
 			return r, err
 		}
@@ -79,14 +79,59 @@ func (r Release) fetch() error {
 }
 
 func (r Release) compile() error {
-	source := filepath.Join(r.jars, "Commands.java")
-	return once(source, commandsSource, func() error {
-		out, err := exec.Command("javac", "-cp", r.classpath(), "-d", r.jars, source).CombinedOutput()
+	for _, name := range []string{"Commands.java", "Workload.java"} {
+		text, _ := sources.ReadFile(name)
+		source := filepath.Join(r.jars, name)
+		if err := once(source, text, run("javac", "-proc:none", "-cp", r.classpath(), "-d", r.jars, source)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// recorder is the jar of adapters/kafka-recorder. All releases share it.
+func (r Release) recorder() string {
+	return filepath.Join(r.jars, "../recorder/target/kafka-recorder.jar")
+}
+
+// buildRecorder has Maven build a copy of the recorder, if its sources have changed.
+func (r Release) buildRecorder() error {
+	const source = "../../adapters/kafka-recorder"
+	files, _ := filepath.Glob(source + "/src/main/java/io/github/tracecheck/*.java")
+	var all []byte
+	for _, file := range append(files, source+"/pom.xml") {
+		text, err := os.ReadFile(file)
 		if err != nil {
-			return fmt.Errorf("javac: %w\n%s", err, out)
+			return err
+		}
+		all = append(all, text...)
+	}
+	folder := filepath.Join(r.jars, "../recorder")
+	return once(folder+".built", all, func() error {
+		return steps(
+			func() error { return os.RemoveAll(folder) },
+			func() error { return os.CopyFS(folder, os.DirFS(source)) },
+			run("mvn", "-q", "-B", "-f", folder, "package"),
+		)
+	})
+}
+
+// run returns a step that runs a program.
+func run(program string, args ...string) func() error {
+	return func() error {
+		if out, err := exec.Command(program, args...).CombinedOutput(); err != nil {
+			return fmt.Errorf("%s: %w\n%s", program, err, out)
 		}
 		return nil
-	})
+	}
+}
+
+// dumpTool is the class behind kafka-dump-log.
+func (r Release) dumpTool() string {
+	if r.reload4j() {
+		return "kafka.tools.DumpLogSegments"
+	}
+	return "org.apache.kafka.tools.DumpLogSegments"
 }
 
 // once writes text to file and does what belongs to it, unless the file is there with that text.
