@@ -12,7 +12,7 @@ import (
 )
 
 // partitions takes the partitions of Kafka's topics out of the paths: the folders in which brokers keep them, and single
-// segments. The metadata log is none of them.
+// segments. It leaves the metadata log in rest.
 func (o *Options) partitions(paths []string) (found []*logdir.Partition, rest []string) {
 	dirs := map[string]*logdir.Dir{}
 	segments := map[string][]string{} // by their folder
@@ -29,7 +29,7 @@ func (o *Options) partitions(paths []string) (found []*logdir.Partition, rest []
 			}
 			part, err := logdir.Look(p, dirs[above])
 			if err != nil {
-				rest = append(rest, p) // opening it tells
+				rest = append(rest, p) // opening it reports the error
 				continue
 			}
 			found = append(found, part)

@@ -106,7 +106,7 @@ func owners(group gjson.Result) (all []consumers.Owner) {
 	return all
 }
 
-// named lists partitions: "orders-3". Where topics are told by their ids, names has their names, as far as they are known.
+// named lists partitions, such as "orders-3". Names translates topic ids, as far as they are known.
 func named(list gjson.Result, topic string, names map[string]string) (all []string) {
 	for _, t := range list.Array() {
 		name := t.Get(topic).Str

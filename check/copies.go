@@ -44,7 +44,7 @@ type trouble struct {
 	what   string
 }
 
-// outcome is what the copies of a partition come to.
+// outcome is the result of checking the copies of a partition.
 type outcome struct {
 	*copies
 	*replicas.Result
@@ -55,7 +55,7 @@ type outcome struct {
 // scan reads all copies of a partition once, side by side, by offset.
 func (c *copies) scan(known *surroundings) *outcome {
 	p := &replicas.Partition{Name: c.name}
-	known.tell(p, c)
+	known.describe(p, c)
 	readers := make([]*copyReader, len(c.parts))
 	for i, part := range c.parts {
 		p.Copies = append(p.Copies, c.copy(part))
@@ -113,7 +113,7 @@ func (c *copies) called(part *logdir.Partition) string {
 	return name
 }
 
-// broker is the number of the broker that has a copy; -1 if its name is none.
+// broker returns the id of the broker that has a copy; -1 if it is unknown.
 func broker(part *logdir.Partition) int {
 	n, err := strconv.ParseInt(part.Dir.Node, 10, 32)
 	if err != nil {
@@ -178,7 +178,7 @@ func (r *copyReader) turn() bool {
 	return false
 }
 
-// ended holds the transaction index of a segment against what was read of it.
+// ended compares a finished segment with its transaction index.
 func (r *copyReader) ended() {
 	s := r.part.Segments[r.segment-1]
 	if index, ok := logdir.Index(s.Path); ok && !r.part.Printed {

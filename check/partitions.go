@@ -49,7 +49,7 @@ func (d *data) results() func(yield func(*outcome) bool) {
 		for _, c := range done {
 			o := <-c
 			if o.failed != nil {
-				panic(o.failed) // where somebody tells of it
+				panic(o.failed) // in the goroutine that reports crashes
 			}
 			if !yield(o) {
 				return
@@ -68,7 +68,7 @@ func (d *data) judge(i int) (o *outcome) {
 	return d.all[i].scan(d.known)
 }
 
-// disks judges the partitions that lie beside the lines of a trace.
+// disks checks the partitions and histories that belong to a trace.
 func (d *Driver) disks(all *data) error {
 	all.places, all.latest, all.texts = nil, nil, nil // from an earlier reading
 	if err := d.readDumps(all); err != nil {
@@ -161,7 +161,7 @@ func (d *data) resolve(o *outcome, b *spec.Breach) {
 	b.Ref = at(b.Ref)
 }
 
-// account tells how the copies end, and which part from that of the latest leader.
+// account gives the ledger each copy, and where it diverges from the latest leader's.
 func (d *data) account(c *replay.Checker, o *outcome) {
 	for k, part := range o.parts {
 		e := partitions.Event{Kind: partitions.Holds, Partition: o.name, Topic: o.topic, Broker: broker(part), Leader: -1}

@@ -70,7 +70,7 @@ func survey(folders []*metadatalog.Folder, parts []*logdir.Partition) *surroundi
 	return s
 }
 
-// leading is how a partition stands while a metadata log is read.
+// leading is the state of a partition while a metadata log is read.
 type leading struct {
 	leader    int
 	epoch     uint64
@@ -135,8 +135,8 @@ const offsets = "__consumer_offsets"
 // alwaysCompacted are topics that Kafka compacts without saying so in the metadata log of every version.
 var alwaysCompacted = []string{offsets, "__transaction_state"}
 
-// tell gives a partition what is known of its topic.
-func (s *surroundings) tell(p *replicas.Partition, c *copies) {
+// describe gives a partition what is known of its topic.
+func (s *surroundings) describe(p *replicas.Partition, c *copies) {
 	topic := topicOf(c.name)
 	if s.until > 0 && topic != offsets {
 		p.Fresh = s.until - replicas.Memory

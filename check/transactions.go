@@ -23,7 +23,7 @@ func (o *outcome) part() *logdir.Partition {
 	return o.parts[o.Latest]
 }
 
-// coordinates gives the records of a coordinator of transactions to the join, if the partition is that of one.
+// coordinates passes the records of a partition of __transaction_state to the join. It ignores other partitions.
 func (o *outcome) coordinates(join *transactions.Join, number int) {
 	part := o.part()
 	if part == nil || !strings.HasPrefix(o.name, transactionState) {

@@ -57,10 +57,10 @@ type decoder struct {
 	seed   maphash.Seed
 
 	held  []byte // the beginning of a message that goes on in the next line
-	parts int    // in how many lines it stood so far
+	parts int    // how many lines it has had so far
 }
 
-// repeats is how many lines back one is known to stand a second time.
+// repeats is how many recent lines are remembered to detect a duplicate.
 const repeats = 64
 
 // repeated reports whether a line with a time, which makes it unique but for what
@@ -161,7 +161,7 @@ func (d *decoder) tells(m *message, a *spec.Action) {
 var reasons = []struct {
 	begins []byte
 	kind   spec.NoteKind
-	and    []byte // stands behind the node that cannot be reached
+	and    []byte // follows the id of the node that cannot be reached
 }{
 	{[]byte("Did not receive fetch request from the majority"), spec.QuorumLost, nil},
 	{[]byte("Beginning graceful shutdown"), spec.ShutsDown, nil},

@@ -146,7 +146,7 @@ func (d *decoder) high(b []byte, a *kraft.Action) bool {
 	return true
 }
 
-// voterEnd reads what stands in ReplicaState(…).
+// voterEnd reads the contents of ReplicaState(…).
 func (d *decoder) voterEnd(replica []byte) (e kraft.VoterEnd) {
 	if k, ok := field(replica, "replicaKey"); ok {
 		e.ID = d.key(k).ID

@@ -5,7 +5,7 @@
 //
 // A log on a disk is the past of its server up to a moment: which records it holds, of
 // which epochs, who led them and by whose votes, which snapshots stand for what is gone.
-// What is committed is told by snapshots only.
+// Only snapshots show what is committed.
 package kraftmetadata
 
 import (
@@ -48,23 +48,23 @@ type decoder struct {
 	own    kraft.Action
 	parsed metadata.Record // the record of the last line of text
 
-	name string // of the server whose lines do not say whose they are
+	name string // of the server, for lines that do not name one
 
 	// Of kafka-dump-log.
-	dump     bool   // the lines do not say whose they are, so they are its
+	dump     bool   // the line names no server, so it comes from kafka-dump-log
 	snapshot bool   // the file that is printed is a snapshot
 	foreign  bool   // it belongs to another partition than the metadata log
-	folder   string // of the file; another one is of another server
+	folder   string // of the file; another folder means another server
 	end      uint64 // of the last batch, exclusive
 	hasEnd   bool
 	next     uint64       // the byte of the file at which it ends
 	held     kraft.Action // a control batch whose first record is in the next line
 	holds    bool
-	dropped  bool   // one came before, of which no record was printed
-	control  bool   // the batch that was read last is one
+	dropped  bool   // an earlier control batch was printed without its records
+	control  bool   // the last batch is a control batch
 	broken   bool   // and it is cut, or its checksum does not match
 	expect   uint64 // the offset of the record in the next line of the log
-	within   uint64 // and in that of the snapshot
+	within   uint64 // the same within a snapshot
 	missed   bool   // lines of records were left out of a dump, and no action has said so
 
 	directories map[string]uint32 // of voters, by their ids
@@ -161,7 +161,7 @@ var cut = damaged("a line of the log is cut")
 // line reads a line into d.own.
 func (d *decoder) line(text []byte) adapters.Outcome {
 	if d.holds && !bytes.HasPrefix(text, []byte("| ")) {
-		d.holds, d.dropped = false, true // what it begins with is not told
+		d.holds, d.dropped = false, true // its first record is missing
 	}
 	if d.foreign && !bytes.HasPrefix(text, []byte("Dumping ")) {
 		return ignored("of another partition; dump it into a separate file")

@@ -94,7 +94,7 @@ func (d *decoder) snapshotRecord(rest []byte) adapters.Outcome {
 	return d.payload(rest, kraft.SnapshotRecordHeld)
 }
 
-// fields reads what is looked at of a record's data. false: it has something else in its place.
+// fields reads the fields that the rules need. It returns false if one has the wrong type.
 func fields(r *metadata.Record, data gjson.Result) (ok bool) {
 	ok = data.IsObject()
 	data.ForEach(func(key, v gjson.Result) bool {
@@ -141,7 +141,7 @@ func list(ids *metadata.Ids, v gjson.Result) bool {
 	if v.Type == gjson.Null {
 		return true
 	}
-	ids.Told = true
+	ids.Known = true
 	v.ForEach(func(_, id gjson.Result) bool {
 		ids.List = append(ids.List, int32(id.Int()))
 		return true

@@ -12,7 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
-// rows are the kinds of lines by what they begin with. The frequent ones stand first.
+// rows are the kinds of lines, by their prefix. The frequent ones come first.
 var rows = []struct {
 	begins string
 	read   func(d *decoder, rest []byte) adapters.Outcome
@@ -40,7 +40,7 @@ var rows = []struct {
 	{"NodeId", (*decoder).table},
 }
 
-// value returns the number behind a key.
+// value returns the number after a key.
 func value(text []byte, key string) (n uint64, ok bool) {
 	i := bytes.Index(text, []byte(key))
 	if i < 0 {
@@ -101,7 +101,7 @@ func (d *decoder) trusted(rest []byte) bool {
 	return ok && position > 0 && position == d.next
 }
 
-// nextPosition is the byte of the file at which a batch ends; 0 is not told.
+// nextPosition is the byte of the file at which a batch ends; 0 is unknown.
 func nextPosition(rest []byte) uint64 {
 	position, ok1 := value(rest, " position: ")
 	size, ok2 := value(rest, " size: ")
@@ -173,7 +173,7 @@ func (d *decoder) change(text []byte) {
 }
 
 // voterSet reads the record that lists the voters, and reports whether the line has it. Where it cannot be read the list is
-// not told.
+// unknown.
 func (d *decoder) voterSet(rest []byte) bool {
 	i, payload := bytes.Index(rest, []byte("KRaftVoters")), bytes.Index(rest, payloadKey[1:])
 	if i < 0 || payload >= 0 && payload < i {
@@ -210,7 +210,7 @@ func (d *decoder) directory(id string) uint32 {
 	return n
 }
 
-// maxDirectories bounds those that are told apart.
+// maxDirectories limits how many directory ids are remembered.
 const maxDirectories = 1 << 16
 
 // maxVoters bounds the sets that are believed.

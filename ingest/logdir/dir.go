@@ -11,7 +11,7 @@ import (
 type Dir struct {
 	Path    string
 	Node    string // node.id, or else the name of the folder
-	Cluster string // cluster.id; empty if it is not told
+	Cluster string // cluster.id; empty if it is unknown
 
 	High    map[string]int64 // the high watermark of each partition, some seconds old
 	Start   map[string]int64 // the first offset that was not deleted, where it lies within a segment
@@ -29,7 +29,7 @@ type Dir struct {
 // MirrorFile marks a folder as the copy of a running cluster. It has the fields Source, Until and Before of a [Dir].
 const MirrorFile = ".tracecheck-mirror"
 
-// Open reads what lies in a log.dir beside the partitions. Whatever is missing there is not known.
+// Open reads the checkpoints and properties of a log.dir. Missing files leave their fields empty.
 func Open(path string) *Dir {
 	d := &Dir{
 		Path:  path,

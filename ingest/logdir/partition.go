@@ -14,8 +14,8 @@ import (
 type Partition struct {
 	Path  string // of the folder, or of the only segment
 	Name  string // "orders-3"
-	Topic string // the topic's id, which a topic of the same name that is made later does not share; empty if not told
-	Dir   *Dir   // where it lies
+	Topic string // the topic's id, which changes if the topic is created again; empty if unknown
+	Dir   *Dir   // its log.dir
 
 	Segments  []File // by their first offsets
 	snapshots []File
@@ -111,7 +111,7 @@ func topicID(folder string) string {
 	return strings.TrimSpace(id)
 }
 
-// Segment returns the segment in which an offset stands.
+// Segment returns the segment that holds an offset.
 func (p *Partition) Segment(offset int64) string {
 	i, found := slices.BinarySearchFunc(p.Segments, offset, func(f File, offset int64) int { return int(min(1, max(-1, f.Offset-offset))) })
 	if !found {

@@ -48,7 +48,7 @@ func (c *Cursor) Uvarint() uint64 {
 	return n
 }
 
-// Blob reads bytes behind their length; -1 stands for null.
+// Blob reads a length and that many bytes; -1 stands for null.
 func (c *Cursor) Blob() []byte {
 	n := c.Varint()
 	if n == -1 {
@@ -65,13 +65,13 @@ func (c *Cursor) Fixed(n int64) (u uint64) {
 	return u
 }
 
-// Append writes the message that stands at the front of c as Kafka's tools do, without its type and version.
+// Append prints the next message in c as Kafka's tools do, without its type and version.
 func (d *Definition) Append(line []byte, c *Cursor, version int64) []byte {
 	c.flexible = d.flexible.Has(version)
 	return c.object(line, d.fields, version, 0)
 }
 
-// length reads that of a list, a string or bytes; -1 stands for null.
+// length reads the length of a list, a string or bytes; -1 stands for null.
 func (c *Cursor) length(kind string) int64 {
 	switch {
 	case c.flexible:
@@ -124,7 +124,7 @@ func (c *Cursor) object(line []byte, fields []field, version int64, depth int) [
 				break
 			}
 		}
-		c.B = rest // also behind a tag that is not known
+		c.B = rest // this also skips an unknown tag
 	}
 	return append(line, '}')
 }

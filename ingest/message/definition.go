@@ -19,7 +19,7 @@ type Definition struct {
 }
 
 type field struct {
-	key      string // with quotes and a colon, as it stands in JSON
+	key      string // for JSON, with quotes and a colon
 	name     string // "PartitionId"
 	kind     string // "[]int32"
 	list     bool

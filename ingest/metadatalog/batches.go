@@ -9,7 +9,7 @@ import (
 // Batch is the head of a batch, with its records.
 type Batch = recordbatch.Batch
 
-// maxOffset is beyond what a metadata log comes to in a thousand years.
+// maxOffset is more than a metadata log reaches in a thousand years.
 const maxOffset = 1 << 40
 
 // batches reads the batches of a segment or a snapshot.

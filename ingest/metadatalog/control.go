@@ -31,8 +31,8 @@ var votersRecord = message.MustParse(`
 			MaxSupportedVersion int16 0+
 `)[0]
 
-// appendVoterSet writes a record that lists the voters as kafka-dump-log does; of one that cannot be read only that it is one.
-// known is false for any other control record, of which nothing is written.
+// appendVoterSet prints a voters record as kafka-dump-log does. If it is unreadable, only its type is printed.
+// For any other control record it prints nothing, and known is false.
 func appendVoterSet(line, key, value []byte) (_ []byte, known bool) {
 	if len(key) < 4 || binary.BigEndian.Uint16(key[2:]) != typeVoters {
 		return line, false

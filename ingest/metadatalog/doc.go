@@ -5,6 +5,6 @@
 // words of kafka-dump-log, so that it can be looked up with that tool. Only the rare rows
 // are text from the start; see [Entry]. The checksum of each batch is verified.
 //
-// The folders of several nodes are read side by side, by offset: what is to be compared
-// stands next to each other, and memory does not grow with the length of the log.
+// The folders of several nodes are read side by side, by offset. So rows that are compared
+// arrive together, and memory does not grow with the length of the log.
 package metadatalog

@@ -102,7 +102,7 @@ func (e *Entry) field(name string, b []byte) {
 func int32Of(b []byte) int32 { return int32(binary.BigEndian.Uint32(b)) }
 
 func readIDs(ids *metadata.Ids, b []byte) {
-	for ids.Told = true; len(b) > 0; b = b[4:] {
+	for ids.Known = true; len(b) > 0; b = b[4:] {
 		ids.List = append(ids.List, int32Of(b))
 	}
 }

@@ -23,8 +23,8 @@ func Open(folders []*Folder) *Feed {
 	return f
 }
 
-// Next implements [ingest.Feed]. A row's offset is that of the record times the number of nodes, plus that of the node: so
-// it rises from row to row, and tells where a row stands; see [Feed.Place].
+// Next implements [ingest.Feed]. A row's offset is the record's offset times the number of nodes, plus the node's index.
+// So it rises from row to row, and [Feed.Place] can split it again.
 func (f *Feed) Next() (ingest.Row, error) {
 	if f.last != nil {
 		f.last.hasRow, f.last = false, nil
@@ -51,7 +51,7 @@ func (f *Feed) Next() (ingest.Row, error) {
 	return row, nil
 }
 
-// Place says in which file the record of a row stands, and at which offset. It implements [ingest.Placer].
+// Place returns the file and the offset of a row. It implements [ingest.Placer].
 func (f *Feed) Place(at uint64) (path string, offset uint64) {
 	n := f.nodes[at%uint64(len(f.nodes))]
 	offset = at / uint64(len(f.nodes))

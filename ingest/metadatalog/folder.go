@@ -78,7 +78,7 @@ var aside = []string{
 // besideSegment are the files that Kafka keeps beside each segment, by how their names end.
 var besideSegment = regexp.MustCompile(`^\d{20}\.(index|timeindex|txnindex|snapshot|log\.(deleted|cleaned|swap))$`)
 
-// Aside reports whether a path lies beside the metadata log in a node's folder of data, and is none: the partitions of
+// Aside reports whether a path in a node's data folder is something other than the metadata log: the partitions of
 // other topics, and what Kafka notes about them.
 func Aside(path string) bool {
 	if name := filepath.Base(path); slices.Contains(aside, name) || besideSegment.MatchString(name) {
@@ -151,7 +151,7 @@ func number(digits string) int64 {
 	return n
 }
 
-// name finds out whose the folder is: meta.properties stands beside it.
+// name reads the node and the cluster from meta.properties in the parent folder.
 func (f *Folder) name(dir string) {
 	if whole, err := filepath.Abs(dir); err == nil {
 		dir = whole

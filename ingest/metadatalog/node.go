@@ -13,7 +13,7 @@ import (
 )
 
 // node reads the folder of one node, row by row, in the order of their offsets: where the log begins, its batches, its
-// snapshots among them, and behind the end what else lies in the folder.
+// snapshots among them, and then the other files of the folder.
 type node struct {
 	folder *Folder
 	prefix string
@@ -40,7 +40,7 @@ type node struct {
 
 	row     ingest.Row // the next
 	hasRow  bool
-	waiting []ingest.Row // behind it
+	waiting []ingest.Row // the rows after it
 	entry   Entry
 }
 
@@ -98,7 +98,7 @@ func (n *node) advance() error {
 	if len(n.snapshots) > 0 && (!n.pending || n.snapshots[0].offset <= n.batch.Base) {
 		s := n.snapshots[0]
 		n.snapshots = n.snapshots[1:]
-		return n.tellSnapshot(s)
+		return n.openSnapshot(s)
 	}
 	if n.pending {
 		n.pending = false
@@ -204,8 +204,8 @@ func (n *node) shut() {
 	}
 }
 
-// tellSnapshot tells of a snapshot, once its checksums are verified.
-func (n *node) tellSnapshot(s file) error {
+// openSnapshot verifies the checksums of a snapshot, and queues its first row.
+func (n *node) openSnapshot(s file) error {
 	f, err := os.Open(s.path)
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ const (
 	typeSnapshotFooter = 4
 )
 
-// record makes the row of the next record that has one, of a batch of the log, or of one of a snapshot, whose rows stand at its end
+// record makes the next row of the current batch. For a snapshot, all rows get the position at, its end
 // offset.
 func (n *node) record(of string, at *int64) {
 	for n.records.Left > 0 {
@@ -68,7 +68,7 @@ func appendMark(line, key []byte) (_ []byte, known bool) {
 	return line, false
 }
 
-// unload makes the next row of the snapshot that was told of last. Its checksums have been verified.
+// unload makes the next row of the current snapshot. Its checksums have been verified.
 func (n *node) unload() error {
 	if n.records.Left <= 0 {
 		switch err := n.loading.Next(&n.loaded); {

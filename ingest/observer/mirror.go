@@ -27,7 +27,7 @@ func NewMirror(q *Quorum, folder string) *Mirror { return &Mirror{quorum: q, fol
 const (
 	// interval is the time between two polls of the controllers' views, and between two looks for a leader.
 	interval = time.Second
-	// patience is how long there may be no leader where only what is there is to be read.
+	// patience is how long to wait for a leader when not following.
 	patience = 30 * time.Second
 )
 

@@ -27,7 +27,7 @@ type View struct {
 	Voters        []Replica
 	Observers     []Replica
 
-	endpoint string // of the leader, empty if not told
+	endpoint string // of the leader, empty if unknown
 }
 
 // A Replica is a voter or an observer as the leader sees it.

@@ -1,5 +1,5 @@
 // Package recordbatch reads the segments in which Apache Kafka keeps a partition: record batches in message format 2, one
-// behind the other. It looks at the head of each batch and verifies its checksum. It decompresses only on request.
+// after the other. It reads the header of each batch and verifies its checksum. It decompresses only on request.
 package recordbatch
 
 import (
@@ -11,11 +11,11 @@ import (
 type Batch struct {
 	Base, Last int64  // offsets of the first and the last record
 	Epoch      int32  // partitionLeaderEpoch: in the metadata log the epoch of KRaft
-	CRC        uint32 // CRC-32C of everything behind it; it was verified
+	CRC        uint32 // CRC-32C of the rest of the batch; it was verified
 
 	Control       bool // its records are control records
 	Transactional bool
-	Appended      bool // Time and MaxTime are those of the broker that appended it, and not of the producer
+	Appended      bool // the broker set Time and MaxTime (LogAppendTime)
 	Cleaned       bool // the log cleaner has looked at it: Time is when its tombstones may go
 
 	Codec   int8  // of Records: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd
@@ -29,11 +29,11 @@ type Batch struct {
 
 	Position int64  // of its first byte in the file
 	Size     int    // in bytes, with the head
-	Records  []byte // as they stand in the file, valid until the next call; nil if there are more than MaxRecords bytes
+	Records  []byte // the raw bytes, valid until the next call; nil if there are more than MaxRecords
 }
 
-// HeadSize is that of the head, up to the records. LengthAt is where the length stands, which counts what follows it. CRCAt
-// is where the checksum stands, and CheckedAt where the bytes begin that it is of.
+// HeadSize is the size of the header. LengthAt and CRCAt are the positions of the length and the checksum.
+// The length counts the bytes after it, and the checksum covers the bytes from CheckedAt on.
 const (
 	HeadSize  = 61
 	LengthAt  = 8

@@ -28,14 +28,14 @@ type Reader struct {
 	in         io.Reader
 	buf        []byte
 	begin, end int   // what is read and not delivered: buf[begin:end]
-	at         int64 // where buf[begin] stands in the file
+	at         int64 // the position of buf[begin] in the file
 	ended      error // why in has no more bytes
 }
 
 // NewReader returns a reader of the batches in r.
 func NewReader(r io.Reader) *Reader { return &Reader{in: r, buf: make([]byte, window)} }
 
-// Reset goes on with another file.
+// Reset switches to another file.
 func (s *Reader) Reset(r io.Reader) {
 	s.in, s.begin, s.end, s.at, s.ended = r, 0, 0, 0, nil
 }

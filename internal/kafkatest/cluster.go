@@ -20,7 +20,7 @@ import (
 type Options struct {
 	// RaftLevel is the level of the loggers org.apache.kafka.raft and kafka.raft: INFO is Kafka's default.
 	RaftLevel string
-	// Static: the voters stand in controller.quorum.voters (kraft.version 0), and cannot be changed.
+	// Static: the voters are listed in controller.quorum.voters (kraft.version 0), and cannot be changed.
 	Static bool
 	// Settings go to every server's properties.
 	Settings map[string]string
@@ -238,7 +238,7 @@ func (c *Cluster) Leader(not *Node) (leader *Node, err error) {
 
 var highLine = regexp.MustCompile(`(?m)^HighWatermark:\s+(\d+)`)
 
-// highWatermark is the one that the leader tells now.
+// highWatermark asks the leader for its high watermark.
 func (c *Cluster) highWatermark() (high int64, err error) {
 	err = Await("a high watermark", func() bool {
 		text, err := c.Describe("--status")

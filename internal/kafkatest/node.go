@@ -90,7 +90,7 @@ func (n *Node) Log() string {
 	return string(text)
 }
 
-// AwaitLog waits until text has come to server.log behind its first after bytes.
+// AwaitLog waits until server.log contains text. It skips the first bytes, up to after.
 func (n *Node) AwaitLog(after int64, text string) error {
 	err := Await(fmt.Sprintf("%q in node %d's log", text, n.ID), func() bool {
 		log := n.Log()

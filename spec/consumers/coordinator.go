@@ -11,7 +11,7 @@ import (
 )
 
 // Coordinator follows one partition of __consumer_offsets. Its log is compacted: where offsets are missing, some of what was true
-// then is gone. So it forgets everything at a gap, and what it has found: only what stands behind the last one is judged.
+// then is gone. So a gap clears the state and the findings, and only the records after the last gap count.
 type Coordinator struct {
 	// Kept reports whether a topic was never deleted, as far as is known for certain.
 	Kept func(partition string) bool
@@ -32,7 +32,7 @@ type group struct {
 	members map[string]*member
 }
 
-// member is one of them, with the partitions that it owns.
+// member is a member of a group, with the partitions that it owns.
 type member struct {
 	epoch int32
 	at    int64
@@ -179,7 +179,7 @@ func (c *Coordinator) owners(name string, g *group) {
 	c.tallies[oneOwner].Verified++
 }
 
-// breach is one that was noted; it is empty if there were too many.
+// breach wraps a reported breach; it is empty if there were too many.
 type breach struct{ *spec.Breach }
 
 // breach notes one. Its positions are offsets, plus 1.
@@ -188,7 +188,7 @@ func (c *Coordinator) breach(rule int, at int64, format string, args ...any) bre
 		return breach{}
 	}
 	b := spec.Breach{Rule: Rules[rule], Ref: spec.Ref(at + 1), Message: fmt.Sprintf(format, args...)}
-	b.Why = []spec.Evidence{{Ref: b.Ref, What: "this record says so"}}
+	b.Why = []spec.Evidence{{Ref: b.Ref, What: "this record shows it"}}
 	c.found = append(c.found, b)
 	return breach{&c.found[len(c.found)-1]}
 }

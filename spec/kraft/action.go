@@ -17,7 +17,7 @@ const (
 	VoteDecided             // the server has answered the vote request in Vote
 	LeadersHigh             // the leader's high watermark goes from Base, if it had one, to Offset, computed from Ends
 	FollowersHigh           // the follower's high watermark is Offset
-	Truncated               // the log now ends at Offset, told by Leader
+	Truncated               // the log now ends at Offset, as Leader demanded
 	SnapshotLoaded          // the log was replaced by a snapshot that ends at Offset, of Epoch
 	SnapshotTaken           // a snapshot that ends at Offset, of Epoch, is written
 	LeaderAppended          // the leader's log goes from Base to Offset in Epoch
@@ -55,10 +55,10 @@ var kindNames = [numKinds]string{
 type Action struct {
 	Kind   Kind
 	To     State
-	From   State // From.Name is Null at a start, Unknown if the line does not tell
+	From   State // From.Name is Null at a start, Unknown if the line does not show it
 	Vote   Vote
 	Leader spec.ID
-	Time   uint64 // of the line by the server's clock, in milliseconds of any beginning; 0 is not told
+	Time   uint64 // of the line by the server's clock, in milliseconds of any beginning; 0 is unknown
 	Epoch  uint64
 	Base   uint64
 	Offset uint64
@@ -84,7 +84,7 @@ type Action struct {
 	Lists bool
 	Set   KeySet
 
-	Missed bool // of these, RecordHeld and SnapshotRecordHeld: records between the action before and this one are not told
+	Missed bool // of these, RecordHeld and SnapshotRecordHeld: records are missing before this action
 
 	Record *metadata.Record // of RecordHeld and SnapshotRecordHeld
 }
@@ -111,9 +111,9 @@ type Vote struct {
 	LastEnd   uint64 // the end offset of its log
 	Pre       bool
 	Granted   bool
-	Known     bool // LastEpoch and LastEnd are told
+	Known     bool // LastEpoch and LastEnd are known
 
-	Cluster uint32 // the cluster whose request it is; 0 is not told
+	Cluster uint32 // the cluster whose request it is; 0 is unknown
 }
 
 // Key is a voter's identity: its id, and the id of the directory that holds its

@@ -9,7 +9,7 @@ import (
 // A server that has been in an epoch and starts in epoch 0, with neither a vote
 // nor a leader, has an empty disk. What that means the line alone does not say:
 //
-//   - it is a server of another cluster, which was made anew and writes to the
+//   - it is a server of another cluster, which was rebuilt and writes to the
 //     same log file: nothing that it says has to do with what was before;
 //   - it is an observer, which may forget everything;
 //   - it is a voter with another directory id, and so another voter (KIP-853);
@@ -27,10 +27,10 @@ type emptyStart struct {
 	high      uint64 // its high watermark before, if known
 	knewHigh  bool
 	cluster   uint32
-	keeps     spec.Truth // what [VoterKeepsDisk] comes to if it is
+	keeps     spec.Truth // the result of [VoterKeepsDisk] if it is
 	onlyVoter bool
 	reached   bool    // it has learnt a high watermark since
-	others    []*node // those that had come at least as far as its epoch, and have not begun anew since
+	others    []*node // those that had come at least as far as its epoch, and have not started from scratch since
 }
 
 // startsEmpty notices that a server starts from an empty disk.
@@ -87,7 +87,7 @@ func (m *Machine) beginsAnew(n *node, keeps spec.Truth) {
 		if o != n && o.empty == nil && o.stable.HasEpoch && o.stable.Epoch >= n.stable.Epoch {
 			e.others = append(e.others, o)
 		}
-		if o.empty != nil { // that one has begun anew too
+		if o.empty != nil { // that one has started from scratch too
 			o.empty.forget(n)
 		}
 	}
@@ -102,7 +102,7 @@ func (m *Machine) beginsAnew(n *node, keeps spec.Truth) {
 }
 
 // appearsLate is asked about a server that no line has shown before. If others have begun
-// anew, it may be in the new cluster with them, and the same lines will tell.
+// again, it may be in the new cluster with them, and the same lines will tell.
 func (m *Machine) appearsLate() *emptyStart {
 	for _, o := range m.nodes {
 		if o != nil && o.empty != nil {
@@ -121,7 +121,7 @@ func (e *emptyStart) forget(n *node) {
 	}
 }
 
-// otherGoesOn: a server that has not begun anew takes a step, so its cluster is
+// otherGoesOn: a server that has not started from scratch takes a step, so its cluster is
 // the one of before for those that have.
 func (m *Machine) otherGoesOn(n *node) {
 	if n.empty != nil {
@@ -158,7 +158,7 @@ func (m *Machine) ofCluster(n *node, cluster uint32) {
 // after the start to tell anything: a server may start late in a new cluster.
 const longLog = 10_000
 
-// reaches: a cluster that was made anew begins at offset 0; the first high
+// reaches: a cluster that was rebuilt begins at offset 0; the first high
 // watermark in it does not reach what was known before.
 func (m *Machine) reaches(n *node, high uint64) {
 	if e := n.empty; e != nil && !e.onlyVoter && e.knewHigh {
@@ -183,7 +183,7 @@ func (m *Machine) sameCluster(n *node, what string) {
 		m.because(b, e.wasRef, n.id, "is "+m.text(&e.was))
 		m.because(b, e.ref, n.id, "starts in epoch 0")
 		b.Allowed = sprintf("a start in epoch %d or a later one", e.was.Epoch)
-		b.Help = "a voter whose disk is lost is to be removed and added again with another directory id (KIP-853)"
+		b.Help = "remove a voter that lost its disk, and add it again with its new directory id (KIP-853)"
 		m.base.Finish(b, what)
 	}
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // highMoves notes the high watermark of a server, shown in an epoch: what is
-// below is committed by the end of that epoch. Where the line does not tell the
+// below is committed by the end of that epoch. Where the line does not show the
 // epoch it is 0, and the next line that does makes it a fact: the state that was
 // shown last may be another than the present one.
 func (m *Machine) highMoves(n *node, high, epoch uint64) {

@@ -40,7 +40,7 @@ func (q *quorum) elected(from, to *State, by spec.Ref) {
 	q.learn(from.Voters, by)
 	q.sureIn, q.sureTo = to.Epoch, 0
 	if q.voters.Directories == spec.Fails {
-		q.sureTo = ^uint64(0) // they stand in the configuration, which is read at a start
+		q.sureTo = ^uint64(0) // they come from the configuration, which is read at startup
 	}
 }
 

@@ -14,7 +14,7 @@ func (m *Machine) recordHeld(n *node, a *Action) {
 }
 
 // snapshotRecordHeld applies a record of a snapshot. A snapshot that was read to its end
-// is what the log before it comes to.
+// must equal the state that the log before it builds.
 func (m *Machine) snapshotRecordHeld(n *node, a *Action) {
 	if a.Record.Type == metadata.SnapshotHeader {
 		n.load = metadata.New(!a.Missed)
@@ -36,10 +36,10 @@ func (m *Machine) snapshotRecordHeld(n *node, a *Action) {
 		n.ready = nil
 		return
 	}
-	m.comesTo(n, n.disk.end)
+	m.arrives(n, n.disk.end)
 }
 
-// missed: records between those of two actions are not told, of the log or of a snapshot.
+// missed handles a gap in the records of the log or of a snapshot.
 func (n *node) missed(kind Kind) {
 	switch {
 	case kind != SnapshotRecordHeld:
@@ -49,9 +49,9 @@ func (n *node) missed(kind Kind) {
 	}
 }
 
-// comesTo: the log of a server comes to an offset. If a snapshot ends there, it is the image
-// from there on, unless the log itself tells.
-func (m *Machine) comesTo(n *node, offset uint64) {
+// arrives: the log of a server reaches an offset. If a snapshot ends there, it is the image
+// from there on, unless the whole log is known.
+func (m *Machine) arrives(n *node, offset uint64) {
 	if n.ready == nil || n.ends != offset {
 		return
 	}
@@ -61,7 +61,7 @@ func (m *Machine) comesTo(n *node, offset uint64) {
 	n.ready = nil
 }
 
-// apply shows a record to an image, and makes breaches of what is wrong with it.
+// apply applies a record to an image, and reports the rules that it breaks.
 func (m *Machine) apply(n *node, image *metadata.Image, r *metadata.Record) {
 	verdicts := image.Apply(r, m.base.Ref())
 	for i := range verdicts {
@@ -78,7 +78,7 @@ func (m *Machine) explain(n *node, v *metadata.Verdict, what string) {
 	b := m.breach(metadata.Rules[v.Rule], n, spec.FieldAction)
 	b.Message = sprintf("in the metadata of server %s %s", m.base.Name(n.id), v.Message)
 	if what == endsSnapshot {
-		b.Message = sprintf("a snapshot of server %s is not what its log comes to: %s", m.base.Name(n.id), v.Message)
+		b.Message = sprintf("a snapshot of server %s differs from its log: %s", m.base.Name(n.id), v.Message)
 	}
 	b.Allowed = v.Allowed
 	if v.Ref != 0 {

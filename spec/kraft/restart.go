@@ -2,7 +2,7 @@ package kraft
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// restart: the process begins in the state that quorum-state tells it.
+// restart: the process starts in the state that quorum-state holds.
 func (m *Machine) restart(n *node, to *State) {
 	n.hasHigh, n.hasEnd = false, false
 	if !to.HasEpoch {

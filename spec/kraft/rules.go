@@ -16,5 +16,5 @@ var Rules = []*spec.Rule{
 	StartHasSnapshot, EpochListAgrees, ReplicaWithinLeaderLog, VotersChangeByOne, SnapshotOnBoundary,
 }
 
-// WithRecords are [Rules] and those of what metadata records say.
+// WithRecords are [Rules] and the rules about metadata records.
 var WithRecords = slices.Concat(Rules, metadata.Rules)

@@ -2,7 +2,7 @@ package kraft
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// The rules about the metadata log as it lies on disks.
+// The rules about the metadata log on disk.
 var (
 	BatchesContiguous = &spec.Rule{
 		ID: "K19", Name: "kraft-batches-contiguous",
@@ -19,7 +19,7 @@ var (
 		ID: "K20", Name: "kraft-log-epochs-never-fall",
 		Statement: "along the metadata log the epochs of the batches never fall",
 		Formula:   "b follows a ⇒ b.partitionLeaderEpoch ≥ a.partitionLeaderEpoch",
-		Doc:       "A leader appends behind what it has, and all of that is of earlier epochs.",
+		Doc:       "A leader appends to the end of its log, which holds only earlier epochs.",
 		Breaks:    "a batch of epoch 6; then one of epoch 5",
 		Allowed:   "a batch of epoch 5; then one of epoch 7",
 		Causes:    "a log that was not truncated where it diverged, batches that were appended unchecked (KAFKA-18723)",
@@ -44,7 +44,7 @@ var (
 		Doc:       "The record itself lists the voters and who has granted, so that it can be checked by hand. dump-log of Kafka before 4.1 does not print it, the segments have it.",
 		Breaks:    `{"leaderId":1,"voters":[1,2,3],"grantingVoters":[1]}`,
 		Allowed:   `{"leaderId":1,"voters":[1,2,3],"grantingVoters":[1,3]}`,
-		Causes:    "votes counted wrongly, a leader that is no voter",
+		Causes:    "votes counted wrongly, a leader that is not a voter",
 		Cite:      "KIP-595, LeaderChangeMessage",
 		Needs:     spec.ShowsContents | spec.ShowsVote,
 	}
@@ -61,9 +61,9 @@ var (
 	}
 	SnapshotOfOwnLog = &spec.Rule{
 		ID: "K24", Name: "kraft-snapshot-of-own-log",
-		Statement: "the epoch in a snapshot's id is that of the last record before its end offset in the server's own log",
+		Statement: "a snapshot has the epoch of the last record that it covers in the server's own log",
 		Formula:   "snapshot (e, p) of i ∧ e - 1 ∈ log[i] ⇒ log[i][e - 1].epoch = p",
-		Doc:       "A snapshot stands for the log up to its end offset. It holds only what is committed, so the server's log agrees with it for as long as it has both.",
+		Doc:       "A snapshot replaces the log up to its end offset. It holds only committed records, so it must agree with the log while the server has both.",
 		Breaks:    "offset 99 is of epoch 3; snapshot 100-4",
 		Allowed:   "offset 99 is of epoch 3, offset 100 of epoch 4; snapshot 100-3",
 		Causes:    "an end offset that is off by one (KAFKA-14618, KAFKA-14619)",
@@ -85,7 +85,7 @@ var (
 		ID: "K26", Name: "kraft-log-start-has-snapshot",
 		Statement: "a metadata log that does not begin at offset 0 has a snapshot that ends where it begins, or later",
 		Formula:   "logStartOffset[i] > 0 ⇒ ∃ snapshot (e, p) of i: e ≥ logStartOffset[i]",
-		Doc:       "Otherwise the records before the log are lost to the server. It is judged for folders of a whole node, which have a quorum-state file or a partition.metadata beside the segments.",
+		Doc:       "Otherwise the records before the log are lost to the server. It is checked for folders of a whole node, which have a quorum-state file or a partition.metadata beside the segments.",
 		Breaks:    "the first segment begins at 613; the latest snapshot ends at 500",
 		Allowed:   "the first segment begins at 613; the latest snapshot ends at 672",
 		Causes:    "KAFKA-14240, files removed by hand, a folder that was copied in parts while the node ran",
@@ -96,7 +96,7 @@ var (
 		ID: "K27", Name: "kraft-epoch-checkpoint-agrees",
 		Statement: "leader-epoch-checkpoint lists no epoch from before the offset of its first record in the log",
 		Formula:   "(p, s) ∈ leaderEpochCheckpoint[i] ∧ log[i] has the first record of p, at o ⇒ s ≥ o",
-		Doc:       "A leader answers by it where logs diverge. The file is written behind the log, so what it lacks says nothing; where the log was cut off at its start it lists that start.",
+		Doc:       "A leader uses this file to find where logs diverge. Kafka writes it after the log, so a missing entry proves nothing. If old records were deleted, the first entry is the start of the log.",
 		Breaks:    "epoch 5 begins at offset 51; the file has `5 49`",
 		Allowed:   "epoch 5 begins at offset 51; the file has `5 51`",
 		Causes:    "a file from another time or node, an epoch that is assigned twice",
@@ -107,7 +107,7 @@ var (
 		ID: "K28", Name: "kraft-replica-within-leader-log",
 		Statement: "no replica's log ends beyond its leader's, as far as the leader knows",
 		Formula:   "state[i] = Leader ⇒ ∀ j: endOffset[i][j] ≤ logEndOffset[i]",
-		Doc:       "A replica tells its end with each Fetch. Where its log goes on otherwise than the leader's, the leader has it truncated and does not count that end. Offsets of one answer are compared, never of two.",
+		Doc:       "A replica reports its end offset with each Fetch. If its log has diverged, the leader makes it truncate and ignores that offset. Only offsets within one answer are compared.",
 		Breaks:    "Leader 1 with LogEndOffset 51; Follower 2 with LogEndOffset 53",
 		Allowed:   "Leader 1 with LogEndOffset 51; Follower 2 with LogEndOffset 51, Observer 7 with -1",
 		Causes:    "a leader that has lost the end of its log, an end that is taken from a log that diverges",
@@ -118,7 +118,7 @@ var (
 		ID: "K30", Name: "kraft-snapshot-on-batch-boundary",
 		Statement: "a snapshot ends where a batch of the server's own log ends, never within one",
 		Formula:   "snapshot (e, p) of i ∧ b ∈ log[i] ⇒ ¬(b.baseOffset < e ≤ b.lastOffset)",
-		Doc:       "A server that begins with the snapshot fetches from its end offset on, and is sent whole batches: it would be given records that the snapshot holds already. Kafka 4.0 and later refuse to write such a snapshot; where the log's metadata.version is older, or is not shown, it is not judged.",
+		Doc:       "A server that begins with the snapshot fetches from its end offset on, and is sent whole batches: it would be given records that the snapshot holds already. Kafka 4.0 and later refuse to write such a snapshot; where the log's metadata.version is older, or is not shown, it is not checked.",
 		Breaks:    "a batch from offset 40 to 49; snapshot 45-3",
 		Allowed:   "a batch from offset 40 to 49; snapshot 50-3",
 		Causes:    "an end offset that is off by some records, a snapshot of a state in the middle of a batch",
@@ -127,9 +127,9 @@ var (
 	}
 	VotersChangeByOne = &spec.Rule{
 		ID: "K29", Name: "kraft-voters-change-by-one",
-		Statement: "along the metadata log each record of the voters adds one voter to those of the record before it, or removes one, or none",
+		Statement: "each voters record in the metadata log adds or removes at most one voter",
 		Formula:   "b follows a, and no record of the voters stands between ⇒ |(b.voters \\ a.voters) ∪ (a.voters \\ b.voters)| ≤ 1",
-		Doc:       "Then any majority of the one set has a voter in common with any of the other, so that the two elect no leaders that do not know of each other. A voter is its id with its directory id: one that comes back with an empty disk is removed, and then added. Records that say something else of a voter, such as its endpoints, change none. From 4.0 on Kafka's servers apply a larger step and only warn of it (KAFKA-17973), for the sake of repairs by hand.",
+		Doc:       "Then every majority of the old set overlaps every majority of the new one, so they cannot elect separate leaders. A voter is its id with its directory id: one that comes back with an empty disk is removed, and then added. A change of endpoints does not count. From 4.0 on Kafka's servers apply a larger step and only warn of it (KAFKA-17973), for the sake of repairs by hand.",
 		Breaks:    "KRaftVoters of 1, 2, 3; then of 1, 4, 5",
 		Allowed:   "KRaftVoters of 1, 2, 3; then of 1, 2, 3, 4; then of 1, 2, 4",
 		Causes:    "a set that was written by hand, a leader that changes the voters before its last change is in its log",

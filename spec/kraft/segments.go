@@ -20,7 +20,7 @@ type diskLog struct {
 	votersRef spec.Ref
 }
 
-// text says where the log has come to.
+// text describes where the log ends so far.
 func (d *diskLog) text() string {
 	if !d.known {
 		return sprintf("a log that begins at %d", d.end)
@@ -54,7 +54,7 @@ const keptEpochs = 1 << 14
 func (m *Machine) logBegins(n *node, a *Action) {
 	n.disk = diskLog{end: a.Offset}
 	n.image, n.load = metadata.New(a.Offset == 0), nil
-	m.comesTo(n, a.Offset)
+	m.arrives(n, a.Offset)
 	truth := spec.Unknown
 	if a.HasEpoch || a.Offset == 0 {
 		truth = spec.Is(a.Base >= a.Offset)
@@ -75,7 +75,7 @@ func (m *Machine) batchHeld(n *node, a *Action) {
 	if a.Fresh {
 		n.disk, n.image = diskLog{}, nil
 	}
-	m.comesTo(n, a.Base)
+	m.arrives(n, a.Base)
 	d := &n.disk
 	if a.Base != d.end {
 		d.voters = KeySet{}
@@ -146,7 +146,7 @@ func (m *Machine) epochBegins(n *node, a *Action) {
 		b.Allowed = sprintf("a control batch that begins with LeaderChange at offset %d", a.Base)
 		what := sprintf("a batch of epoch %d without it", a.Epoch)
 		if a.Kind == LeaderChangeHeld {
-			b.Message = sprintf("in the log of server %s a LeaderChange record stands at offset %d, in the middle of epoch %d", m.base.Name(n.id), a.Base, a.Epoch)
+			b.Message = sprintf("the log of server %s has a LeaderChange record at offset %d, in the middle of epoch %d", m.base.Name(n.id), a.Base, a.Epoch)
 			b.Allowed = "one LeaderChange record, at the start of the epoch"
 			what = sprintf("a LeaderChange record of epoch %d", a.Epoch)
 		}
@@ -261,7 +261,7 @@ func (m *Machine) snapshotOnDisk(n *node, a *Action) {
 	}
 }
 
-// epochAt is the epoch of the record at an offset that was read, if that can be told.
+// epochAt returns the epoch of the record at an offset, if it is known.
 func (d *diskLog) epochAt(offset uint64) (uint64, bool) {
 	for i := len(d.starts) - 1; i >= 0; i-- {
 		if d.starts[i].offset <= offset {

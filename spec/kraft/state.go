@@ -66,7 +66,7 @@ type State struct {
 
 	HasBallots bool // of a Candidate: who of Voters is known to have granted
 	Granted    spec.Set
-	Directory  uint32 // the server's own; 0 is not told
+	Directory  uint32 // the server's own; 0 is unknown
 }
 
 // same reports whether two printed states may be the same one.

@@ -15,7 +15,7 @@ func (m *Machine) transition(n *node, a *Action) {
 		}
 		m.restart(n, to)
 	case Unknown:
-		n.hasHigh, n.hasEnd = false, false // it may have started anew: the line would not tell
+		n.hasHigh, n.hasEnd = false, false // it may have restarted, which the line would not show
 		if m.startsEmpty(n, to) {
 			break
 		}

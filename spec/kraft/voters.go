@@ -7,7 +7,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// votersHeld: a record of the log lists the voters, who differ by at most one from those of the record before it.
+// votersHeld checks that a voters record differs from the previous one by at most one voter.
 func (m *Machine) votersHeld(n *node, set KeySet, offset uint64) {
 	d := &n.disk
 	truth := spec.Unknown
@@ -39,7 +39,7 @@ func (s *KeySet) without(t *KeySet) (keys []Key) {
 	return keys
 }
 
-// same reports whether two keys may be of one voter: directories that are not told may be any.
+// same reports whether two keys may name one voter. An unknown directory matches any.
 func (k Key) same(t Key) bool {
 	return k.ID == t.ID && (k.Directory == t.Directory || k.Directory == 0 || t.Directory == 0)
 }

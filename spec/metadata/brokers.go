@@ -6,7 +6,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// register: a broker that starts anew is given the offset at which its registration is
+// register: a broker that starts again is given the offset at which its registration is
 // to be written as its epoch. The same incarnation keeps the one that it has; before Kafka
 // 4.0 it may be given a new one too.
 func (m *Image) register(r *Record, ref spec.Ref) {
@@ -85,7 +85,7 @@ func (m *Image) ofBroker(r *Record, ref spec.Ref) {
 	m.does(func() { putBack(m.brokers, id, was, had) })
 }
 
-// handOut: producer ids are handed out in blocks, each behind the last.
+// handOut checks that each block of producer ids starts after the last one.
 func (m *Image) handOut(r *Record, ref spec.Ref) {
 	truth := spec.Unknown
 	if m.producerRef != 0 {

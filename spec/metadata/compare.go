@@ -51,7 +51,7 @@ func (m *Image) Compare(snapshot *Image) Verdict {
 	v.Truth = spec.Is(len(found) == 0)
 	if len(found) > 0 {
 		slices.Sort(found)
-		v.Message, v.Allowed = found[0], "a snapshot of what the log comes to at its end offset"
+		v.Message, v.Allowed = found[0], "a snapshot that equals the state of the log at its end offset"
 		if n := len(found) - 1; n > 0 {
 			v.Message += fmt.Sprintf(" (and %d more)", n)
 		}

@@ -221,7 +221,7 @@ func about(r *metadata.Record, word string) bool {
 // field reads a field of a record.
 func field(r *metadata.Record, word string) bool {
 	name, value, _ := strings.Cut(word, "=")
-	numbers := metadata.Ids{Told: true}
+	numbers := metadata.Ids{Known: true}
 	for _, v := range strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == '/' }) {
 		n, err := strconv.Atoi(strings.Replace(v, "none", "-1", 1))
 		if err != nil && name != "incarnation" {

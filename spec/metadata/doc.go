@@ -1,4 +1,4 @@
-// Package metadata is the state that Kafka's metadata log comes to: the topics and
+// Package metadata is the state that Kafka's metadata log builds: the topics and
 // partitions of a cluster, its brokers, and the producer ids that were handed out.
 //
 // The log is a list of records (KIP-500, KIP-746). Every controller and broker applies

@@ -29,14 +29,14 @@ type Image struct {
 
 type topic struct {
 	name       string
-	named      bool // the name is its own; otherwise it is its id, for records that tell only that
+	named      bool // false if the name is unknown, and the id is used in its place
 	created    bool // all of its partitions are known
 	ref        spec.Ref
 	partitions map[int32]*partition
 }
 
 // partition is what is known of a partition. In an image that does not hold everything, what
-// the records so far have not told is missing from it.
+// the records so far have unknown is missing from it.
 type partition struct {
 	replicas, isr, adding Ids
 	elr, lastKnownElr     Ids
@@ -69,7 +69,7 @@ const latest3 = 21
 // Since40 reports whether the records say that every server is of Kafka 4.0 or later.
 func (m *Image) Since40() bool { return m.version > latest3 }
 
-// setLevel takes in the level of a feature, of which metadata.version is looked at.
+// setLevel records metadata.version, and ignores other features.
 func (m *Image) setLevel(r *Record) {
 	if r.Name != "metadata.version" {
 		return

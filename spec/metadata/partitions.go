@@ -7,7 +7,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// setPartition creates a partition, or says anew all that there is to it.
+// setPartition creates a partition, or replaces it.
 func (m *Image) setPartition(r *Record, ref spec.Ref) {
 	t := m.topic(r, ref)
 	if t == nil {
@@ -17,12 +17,12 @@ func (m *Image) setPartition(r *Record, ref spec.Ref) {
 	if had || !m.whole && !t.created {
 		m.epochsRise(r, t, was)
 	}
-	whole := func(ids Ids) Ids { return Ids{Told: true, List: slices.Clone(ids.List)} } // left out is empty
+	whole := func(ids Ids) Ids { return Ids{Known: true, List: slices.Clone(ids.List)} } // left out is empty
 	p := &partition{
 		replicas: whole(r.Replicas), isr: whole(r.Isr), adding: whole(r.Adding), elr: whole(r.Elr), lastKnownElr: whole(r.LastKnownElr),
 		leader: r.Leader, hasEpochs: true, leaderEpoch: r.LeaderEpoch, partitionEpoch: r.PartitionEpoch, ref: ref,
 	}
-	p.replicas.Told, p.isr.Told = r.Replicas.Told, r.Isr.Told
+	p.replicas.Known, p.isr.Known = r.Replicas.Known, r.Isr.Known
 	t.partitions[r.Partition] = p
 	var before spec.Ref
 	if had {
@@ -33,7 +33,7 @@ func (m *Image) setPartition(r *Record, ref spec.Ref) {
 	m.does(func() { putBack(t.partitions, at, was, had) })
 }
 
-// epochsRise: a partition that is said anew has epochs that are no earlier.
+// epochsRise checks that replacing a partition does not lower its epochs.
 func (m *Image) epochsRise(r *Record, t *topic, was *partition) {
 	truth := spec.Unknown
 	if was != nil && was.hasEpochs {
@@ -47,8 +47,8 @@ func (m *Image) epochsRise(r *Record, t *topic, was *partition) {
 	}
 }
 
-// changePartition changes what the record tells. Every change raises the partition epoch
-// by one, and one that tells a leader the leader epoch too, though no record says so.
+// changePartition applies the fields that the record has. Every change raises the partition epoch
+// by one. A change that names a leader also raises the leader epoch. No record shows these epochs.
 func (m *Image) changePartition(r *Record, ref spec.Ref) {
 	t := m.topic(r, ref)
 	if t == nil {
@@ -62,11 +62,11 @@ func (m *Image) changePartition(r *Record, ref spec.Ref) {
 	before := p.ref
 	set := func(to, ids *Ids) {
 		switch {
-		case !ids.Told:
+		case !ids.Known:
 		case m.transaction != 0: // the old one may be wanted again
-			*to = Ids{Told: true, List: slices.Clone(ids.List)}
+			*to = Ids{Known: true, List: slices.Clone(ids.List)}
 		default:
-			*to = Ids{Told: true, List: append(to.List[:0], ids.List...)}
+			*to = Ids{Known: true, List: append(to.List[:0], ids.List...)}
 		}
 	}
 	set(&p.replicas, &r.Replicas)
@@ -84,7 +84,7 @@ func (m *Image) changePartition(r *Record, ref spec.Ref) {
 }
 
 // partition returns the partition that a change is about, and says whether there is one. An
-// image that does not hold everything knows one from then on, of which nothing is told.
+// incomplete image adds a missing partition, with all fields unknown.
 func (m *Image) partition(r *Record, t *topic) *partition {
 	p := t.partitions[r.Partition]
 	truth := spec.Holds
@@ -126,12 +126,12 @@ func (m *Image) clearElr(r *Record, ref spec.Ref) {
 		}
 		sure := r.Name == "" || t.named
 		for _, p := range t.partitions {
-			if p.elr.Told && len(p.elr.List) == 0 && p.lastKnownElr.Told && len(p.lastKnownElr.List) == 0 {
+			if p.elr.Known && len(p.elr.List) == 0 && p.lastKnownElr.Known && len(p.lastKnownElr.List) == 0 {
 				continue
 			}
 			had := len(p.elr.List) > 0 || len(p.lastKnownElr.List) > 0
 			m.save(p)
-			p.elr, p.lastKnownElr, p.ref = Ids{Told: sure}, Ids{Told: sure}, ref
+			p.elr, p.lastKnownElr, p.ref = Ids{Known: sure}, Ids{Known: sure}, ref
 			p.hasEpochs = p.hasEpochs && sure && had
 			p.partitionEpoch++
 		}
@@ -154,7 +154,7 @@ func (m *Image) judge(t *topic, number int32, p *partition, before spec.Ref) {
 	switch {
 	case p.leader == None:
 		leads = spec.Holds
-	case p.leader != Same && p.isr.Told:
+	case p.leader != Same && p.isr.Known:
 		leads = spec.Is(slices.Contains(p.isr.List, p.leader))
 	}
 	if v := m.verdict(ruleLeaderInSync, leads); v != nil {
@@ -164,7 +164,7 @@ func (m *Image) judge(t *topic, number int32, p *partition, before spec.Ref) {
 		return // not used, or not known
 	}
 	apart := spec.Unknown
-	if p.isr.Told {
+	if p.isr.Known {
 		apart = spec.Is(!slices.ContainsFunc(p.elr.List, func(id int32) bool { return slices.Contains(p.isr.List, id) }))
 	}
 	if v := m.verdict(ruleElrApart, apart); v != nil {
@@ -172,12 +172,12 @@ func (m *Image) judge(t *topic, number int32, p *partition, before spec.Ref) {
 	}
 }
 
-// within says whether all of a list is in another, as far as both are told.
+// within reports whether one list is a subset of another, as far as both are known.
 func within(part, of *Ids) spec.Truth {
 	switch {
-	case part.Told && len(part.List) == 0:
+	case part.Known && len(part.List) == 0:
 		return spec.Holds
-	case !part.Told || !of.Told:
+	case !part.Known || !of.Known:
 		return spec.Unknown
 	}
 	return spec.Is(contains(of.List, part.List))

@@ -23,7 +23,7 @@ const (
 	ClearElr                 Type = 28
 	NotKnown                 Type = 252 // a record of a type or version that came later, or one that is not read
 	Unreadable               Type = 253 // bytes that are no record
-	SnapshotHeader           Type = 254 // a control record: what follows is of a snapshot
+	SnapshotHeader           Type = 254 // a control record that starts a snapshot
 	SnapshotFooter           Type = 255 // and here it ends
 )
 
@@ -49,8 +49,8 @@ const (
 
 // Ids is a list of broker ids that a record may leave out.
 type Ids struct {
-	Told bool
-	List []int32
+	Known bool
+	List  []int32
 }
 
 // Record is one record, with the fields that are looked at. It is reused from record to

@@ -51,7 +51,7 @@ func (m *Image) Show() (lines []string) {
 
 func (p *partition) show() string {
 	list := func(ids Ids) string {
-		if !ids.Told {
+		if !ids.Known {
 			return "?"
 		}
 		return strings.Trim(strings.ReplaceAll(fmt.Sprint(ids.List), " ", ","), "[]")
@@ -67,10 +67,10 @@ func (p *partition) show() string {
 		epochs = fmt.Sprintf("%d/%d", p.leaderEpoch, p.partitionEpoch)
 	}
 	text := fmt.Sprintf("replicas %s  isr %s  leader %s  epochs %s", list(p.replicas), list(p.isr), leader, epochs)
-	if !p.adding.Told || len(p.adding.List) > 0 {
+	if !p.adding.Known || len(p.adding.List) > 0 {
 		text += "  adding " + list(p.adding)
 	}
-	if !p.elr.Told || len(p.elr.List) > 0 {
+	if !p.elr.Known || len(p.elr.List) > 0 {
 		text += "  elr " + list(p.elr)
 	}
 	return text

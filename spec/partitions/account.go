@@ -23,7 +23,7 @@ type gone struct {
 // committed is how many of the records were committed: the first ones.
 func (g *gone) committed() uint64 { return min(max(g.high, g.from), g.to) - g.from }
 
-// Account tells what was lost; nil if no line was about a partition.
+// Account returns what was lost; nil if the input says nothing about data.
 func (l *Ledger) Account() *Account {
 	if len(l.names)+len(l.unknown) == 0 && l.clients == nil {
 		return nil
@@ -66,7 +66,7 @@ func (l *Ledger) Account() *Account {
 		return cmp.Or(cmp.Compare(b.Committed, a.Committed), cmp.Compare(b.Records, a.Records))
 	})
 	for _, broker := range sorted(missing) {
-		a.Unknown = append(a.Unknown, fmt.Sprintf("broker %d has no line since others took over %s from it; its logs would tell whether it had records that they lack",
+		a.Unknown = append(a.Unknown, fmt.Sprintf("broker %d has no line since others took over %s from it; its logs would show whether it had records that they lack",
 			broker, plural(missing[broker], "partition")))
 	}
 	return a
@@ -158,7 +158,7 @@ func (p *partition) ahead() (unknown []string) {
 		if l == nil || l.broker == r.broker || r.cut > 0 || r.again || !r.known || r.end <= l.start {
 			continue
 		}
-		unknown = append(unknown, fmt.Sprintf("broker %d had %s of %s more than leader %d of epoch %d began with; its server.log would tell whether it has dropped them",
+		unknown = append(unknown, fmt.Sprintf("broker %d had %s of %s more than leader %d of epoch %d began with; its server.log would show whether it has dropped them",
 			r.broker, plural(int(r.end-l.start), "record"), p.name, l.broker, l.epoch))
 	}
 	return unknown

@@ -56,12 +56,12 @@ func (l *Ledger) allowed(p *partition, g *gone, how sync) (text string, untold b
 	set := l.setting(topic, g)
 	switch {
 	case (how == inSync || how == asSet) && slices.Contains(internal, topic):
-		return "Kafka writes this topic as with acks=all, so nobody was told that these records are written", true
+		return "Kafka writes this topic with acks=all, so it never acknowledged these records", true
 	case how == inSync:
-		return byProducers + ". A producer with acks=all was never told that these records are written; it has sent them again, or reported an error", false
+		return byProducers + ". A producer with acks=all got no acknowledgement for these records; it sent them again, or reported an error", false
 	case how == asSet:
 		return byProducers + ". unclean.leader.election.enable is false, so the new leader had all that was committed. A producer with acks=all was " +
-			"never told that these records are written", false
+			"never given an acknowledgement for these records", false
 	case how == unknownSync:
 		return byProducers + ". Or " + byElection + ". These logs do not show which of the two it was", false
 	case set == nil:

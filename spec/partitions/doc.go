@@ -6,7 +6,7 @@
 // what the new leader has. Kafka allows this. A producer with acks=1 is told that a record is written before any follower has
 // it, and unclean.leader.election.enable lets a broker lead that lacks even committed records.
 //
-// So a loss is no breach of a rule, and nothing here is one. Two things prove a loss:
+// So a loss breaks no rule. Two things prove a loss:
 //
 //   - a follower cuts records off its log, because the leader's log has fewer of that epoch;
 //   - a leader begins below the high watermark that a leader of an earlier epoch has shown.

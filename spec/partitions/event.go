@@ -16,8 +16,8 @@ const (
 	// Cuts: Broker, a follower of Leader, cuts its log to End, because there the leader's log of Epoch ends.
 	Cuts
 
-	// Holds: on the disk of Broker the log ends at To. Up to End it is the same as that of Leader, as far as both go. What is
-	// behind End was written in the epochs from Epoch to Last, and the log of Leader goes on from there with epoch Next. So To
+	// Holds: the log on Broker's disk ends at To, and agrees with Leader's log up to End. The records
+	// after End have the epochs Epoch to Last, while Leader's log continues with epoch Next. To
 	// is End if nothing parts.
 	Holds
 
@@ -35,7 +35,7 @@ const (
 type Event struct {
 	Kind      Kind
 	Partition string // "orders-3"; of Unclean: the topic
-	Topic     string // the topic's id, which a topic of the same name that is made later does not share; empty if not told
+	Topic     string // the topic's id, which changes if the topic is created again; empty if unknown
 	Broker    int
 	Leader    int // -1: none
 	Epoch     uint64
@@ -43,10 +43,10 @@ type Event struct {
 	To        uint64 // of Holds, as the next two
 	Next      uint64
 	Last      uint64
-	InSync    []int  // of a leader; nil if not told
-	Before    int    // of Starts: who led before, as far as the broker knows; -1: not told
+	InSync    []int  // of a leader; nil if unknown
+	Before    int    // of Starts: who led before, as far as the broker knows; -1: unknown
 	Enabled   bool   // of Unclean
-	Time      string // of the line, as it stands there
+	Time      string // as the line prints it
 }
 
 // Leads reports whether the broker begins to lead.

@@ -16,9 +16,9 @@ type Ledger struct {
 	unknown    []string
 }
 
-// partition is one partition of one topic. A topic that is deleted and made again has another id, and its epochs begin anew.
+// partition is one partition of one topic. A topic that is created again gets a new id, and its epochs restart at 0.
 type partition struct {
-	name, topic string // topic is the id; empty if no line has told it yet
+	name, topic string // topic is the id; empty until a line shows it
 	leaders     []leadership
 	followers   []*replica // as they are, one for each broker
 	past        []*replica // as they were in earlier epochs, if no line has said what became of the end of their log
@@ -33,9 +33,9 @@ type leadership struct {
 	epoch, start   uint64
 	high           uint64 // the highest high watermark that the leader has shown
 	highest        mark   // where
-	first, inSync  []int  // the brokers in sync when it began, and as shown last; nil if not told
+	first, inSync  []int  // the brokers in sync when it began, and as shown last; nil if unknown
 	told           mark   // where inSync was shown
-	eligible       []int  // the brokers that had all that was committed when it was elected; nil if not told
+	eligible       []int  // the brokers that had all that was committed when it was elected; nil if unknown
 	elected        mark   // where eligible was shown
 }
 
@@ -61,7 +61,7 @@ type cut struct {
 	onDisk bool    // it will cut its log when it comes back: its disk shows what it had
 }
 
-// mark is where a line stands, and when it was written.
+// mark is the position and the time of a line.
 type mark struct {
 	ref  spec.Ref
 	time string
@@ -109,7 +109,7 @@ func (p *partition) elected(e *Event, at mark) {
 	}
 }
 
-// holds notes what a disk has. What parts from the leader's log is as good as cut.
+// holds records what a disk has. Records that diverge from the leader's log count as truncated.
 func (p *partition) holds(e *Event, at mark) {
 	if !slices.Contains(p.disks, e.Broker) {
 		p.disks = append(p.disks, e.Broker)

@@ -11,16 +11,16 @@ import (
 type Loss struct {
 	Of          string // what has lost it, such as a partition, "orders-3"
 	Records     uint64 // at least so many
-	First, Last uint64 // where they stood in the log of Of
+	First, Last uint64 // the offsets of the records
 	Committed   uint64 // how many of them were committed for certain, so that everybody could take them for safe
 	Doubtful    uint64 // how many more may have been
 
-	// Untold: nobody was told that the records are written, so nobody misses them.
+	// Untold: the records were never acknowledged, so nobody misses them.
 	Untold bool
 
 	Message string   // one sentence that stands alone, without position
 	Ref     spec.Ref // the line that shows the moment, or else the line that shows the loss
-	Time    string   // of that line, as it stands there; empty if it has none
+	Time    string   // as that line prints it; empty if it has none
 
 	// Why are the lines that prove the loss, the one at Ref among them.
 	Why []spec.Evidence
@@ -32,15 +32,15 @@ type Loss struct {
 	gone *gone // nil if only clients show the loss
 }
 
-// Account says what became of the data that a system was given, as far as its lines tell.
+// Account says what happened to a system's data, as far as the input shows.
 type Account struct {
 	Scope    string // what was looked at: "54 changes of leader in 18 partitions"
 	Changes  int    // of leaders; without any, the lines say nothing of losses
 	Disks    bool   // partitions on disks were looked at
-	Compared int    // how many partitions lie on the disks of several brokers
+	Compared int    // how many partitions have copies on several brokers
 	Losses   []Loss
 	Clients  *Clients // nil without histories
-	Unknown  []string // what the lines do not tell, and which ones would, a sentence each
+	Unknown  []string // open questions, and which files would answer them
 }
 
 // Lost reports whether anybody misses anything.

@@ -11,7 +11,7 @@ const (
 	Other       // a control record that is about no transaction
 )
 
-// Batch is what the head of a record batch says, and its marker if it is one.
+// Batch is the header of a record batch. For a marker it also has the outcome.
 type Batch struct {
 	Base, Last int64 // offsets of the first and the last record
 	Epoch      int32 // of the leader that wrote it

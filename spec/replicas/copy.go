@@ -3,13 +3,13 @@ package replicas
 // Copy is what one broker has of a partition.
 type Copy struct {
 	Name   string // "broker 3"
-	Broker string // whose it is: a broker may have several disks, or an older copy of one
+	Broker string // its id; a broker may have several disks, or an older copy of one
 
 	Start  int64   // the first offset that was not deleted; 0 if it is not known
-	High   int64   // its high watermark when it was last written down: what is below is committed; 0 if it is not known
+	High   int64   // its last checkpointed high watermark; 0 if unknown
 	Listed []Epoch // leader-epoch-checkpoint
 
-	// Snapshots are those of its producers, by their offsets.
+	// Snapshots are its producer snapshots, by offset.
 	Snapshots []Snapshot
 
 	begun     bool
@@ -30,10 +30,10 @@ type Copy struct {
 type Epoch struct {
 	Epoch int32
 	Start int64
-	end   int64 // behind the last record that is left of it; the log cleaner may have removed what followed
+	end   int64 // the offset after its last remaining record; the log cleaner may have removed later ones
 }
 
-// end is the offset behind the last record.
+// end returns the offset after the last record.
 func (c *Copy) end() int64 {
 	if !c.begun {
 		return 0
@@ -41,14 +41,14 @@ func (c *Copy) end() int64 {
 	return c.last.Last + 1
 }
 
-// listed holds leader-epoch-checkpoint against the batches.
+// listed compares leader-epoch-checkpoint with the batches.
 func (p *Partition) listed(copy int, c *Copy) {
 	for i, e := range c.Listed {
 		if i == 0 {
 			continue // it moves up when old records are deleted
 		}
 		if before := c.Listed[i-1]; e.Epoch <= before.Epoch || e.Start < before.Start {
-			p.breachAt(EpochsListed, copy, e.Start, int64(e.Epoch), false, "leader-epoch-checkpoint of %s lists epoch %d from offset %d behind epoch %d from offset %d",
+			p.breachAt(EpochsListed, copy, e.Start, int64(e.Epoch), false, "leader-epoch-checkpoint of %s lists epoch %d from offset %d after epoch %d from offset %d",
 				c.Name, e.Epoch, e.Start, before.Epoch, before.Start)
 			continue
 		}
@@ -62,7 +62,7 @@ func (p *Partition) listed(copy int, c *Copy) {
 	}
 }
 
-// Departure says that a copy parts from that of the latest leader: what it has from From on is not in that one. When the
+// Departure says that a copy diverges from the latest leader's copy at offset From. When the
 // broker comes back it drops it.
 type Departure struct {
 	Copy, Leader int // numbers of copies
@@ -142,7 +142,7 @@ func (c *Copy) after(epoch int32) (next Epoch, found bool) {
 	return next, found
 }
 
-// Forget says that batches of a copy cannot be read, or are not here. What comes after them is judged anew.
+// Forget says that some batches of a copy are missing or unreadable. No rule looks across the gap.
 func (p *Partition) Forget(copy int) {
 	c := p.Copies[copy]
 	c.begun, c.producers, c.latest, c.aborted = false, nil, nil, nil

@@ -17,7 +17,7 @@ type Partition struct {
 	// Uncompacted: it is known that it never has. Only then a gap is a breach.
 	Uncompacted bool
 	// Fresh is a time, in milliseconds since 1970. No broker has forgotten a producer whose latest record is not older. 0: not
-	// known, and then nothing that rests on a broker's memory is judged.
+	// known, and then nothing that rests on a broker's memory is checked.
 	Fresh int64
 
 	found   []*found
@@ -31,7 +31,7 @@ type found struct {
 	spec.Breach
 	offset int64
 	about  int64 // the producer, or -1
-	whole  bool  // it stands only if the topic is not compacted
+	whole  bool  // it counts only if the topic is not compacted
 }
 
 // maxKept bounds how many breaches of a rule are kept. A broken log breaks a rule with each batch.
@@ -54,7 +54,7 @@ const (
 	numRules
 )
 
-// offsetBits are those of an offset in a [spec.Ref]; above them is the number of the copy.
+// offsetBits is the width of an offset in a [spec.Ref]. The higher bits hold the number of the copy.
 const offsetBits = 48
 
 // At is the position of an offset in a copy.
@@ -109,14 +109,14 @@ func (p *Partition) position(copy int, c *Copy, b *Batch) {
 		p.tallies[offsetsRise].Verified++
 	}
 	if b.Epoch < last.Epoch {
-		p.breach(EpochsRise, copy, b, false, "the batch is of leader epoch %d, behind one of epoch %d", b.Epoch, last.Epoch).
-			because(p, copy, last.Base, "is of epoch %d", last.Epoch)
+		p.breach(EpochsRise, copy, b, false, "a batch with leader epoch %d follows one with epoch %d", b.Epoch, last.Epoch).
+			because(p, copy, last.Base, "has epoch %d", last.Epoch)
 	} else {
 		p.tallies[epochsRise].Verified++
 	}
 }
 
-// compare holds a batch against what other copies have at its offsets.
+// compare compares a batch with the other copies.
 func (p *Partition) compare(copy int, c *Copy, b *Batch) {
 	for k, other := range p.Copies {
 		o := &other.last
@@ -178,7 +178,7 @@ func (f *found) sort() {
 	})
 }
 
-// Result is what the copies of a partition come to.
+// Result is the outcome of checking the copies of a partition.
 type Result struct {
 	Name     string
 	Batches  uint64

@@ -75,8 +75,8 @@ func (p *Partition) inSequence(copy int, b *Batch, w *producer) {
 		p.breach(EpochAfterMarker, copy, b, true, "producer %d writes in epoch %d, and a marker has ended its transaction with epoch %d", b.Producer, b.ProducerEpoch, w.epoch)
 		return
 	case b.ProducerEpoch < w.epoch:
-		p.breach(ProducerEpochsRise, copy, b, true, "producer %d writes in epoch %d, behind what it wrote in epoch %d", b.Producer, b.ProducerEpoch, w.epoch).
-			because(p, copy, w.at, "is of epoch %d", w.epoch)
+		p.breach(ProducerEpochsRise, copy, b, true, "producer %d writes in epoch %d after it wrote in epoch %d", b.Producer, b.ProducerEpoch, w.epoch).
+			because(p, copy, w.at, "has epoch %d", w.epoch)
 		return
 	}
 	if w.marked {
@@ -98,7 +98,7 @@ func (p *Partition) inSequence(copy int, b *Batch, w *producer) {
 		p.breach(NoRepeats, copy, b, true, "producer %d has written sequence %d of epoch %d before", b.Producer, b.Sequence, b.ProducerEpoch).
 			because(p, copy, w.at, "ends with sequence %d", w.sequence)
 	default:
-		p.breach(NoGaps, copy, b, true, "producer %d goes on with sequence %d of epoch %d, and %d would follow", b.Producer, b.Sequence, b.ProducerEpoch, next).
+		p.breach(NoGaps, copy, b, true, "producer %d continues with sequence %d of epoch %d, but the next one is %d", b.Producer, b.Sequence, b.ProducerEpoch, next).
 			because(p, copy, w.at, "ends with sequence %d", w.sequence)
 	}
 }

@@ -8,7 +8,7 @@ var (
 		ID: "R01", Name: "offsets-contiguous",
 		Statement: "in a copy of a partition each batch begins at the offset where the one before it ends",
 		Formula:   "b follows a ⇒ b.baseOffset = a.lastOffset + 1",
-		Doc:       "An offset that is used twice is always wrong. A gap is only judged if the topic was never compacted, as far as the metadata log and the disks say: the log cleaner leaves gaps. Where a log begins says nothing, since old records are deleted; nor does a segment that is missing, since that happens when the disk of a running broker is copied.",
+		Doc:       "An offset that is used twice is always wrong. A gap is only checked if the topic was never compacted, as far as the metadata log and the disks say: the log cleaner leaves gaps. Where a log begins says nothing, since old records are deleted; nor does a segment that is missing, since that happens when the disk of a running broker is copied.",
 		Breaks:    "a batch with the offsets 40 to 49; then one that begins at 45",
 		Allowed:   "a batch with the offsets 40 to 49; then one that begins at 50",
 		Causes:    "segments of two brokers in one folder, damage, a restored file",
@@ -19,7 +19,7 @@ var (
 		ID: "R02", Name: "leader-epochs-never-fall",
 		Statement: "along a copy of a partition the leader epochs of the batches never fall",
 		Formula:   "b follows a ⇒ b.partitionLeaderEpoch ≥ a.partitionLeaderEpoch",
-		Doc:       "A leader appends behind what it has, and all of that is of earlier epochs. Compaction keeps the epochs.",
+		Doc:       "A leader appends to the end of its log, which holds only earlier epochs. Compaction keeps the epochs.",
 		Breaks:    "a batch of epoch 6; then one of epoch 5",
 		Allowed:   "a batch of epoch 5; then one of epoch 7",
 		Causes:    "a copy that was not cut where it parted from the leader's (KIP-101, KIP-279)",
@@ -39,9 +39,9 @@ var (
 	}
 	EpochsListed = &spec.Rule{
 		ID: "R06", Name: "epoch-checkpoint-agrees",
-		Statement: "leader-epoch-checkpoint names the epochs in their order, and none begins behind its first batch",
+		Statement: "leader-epoch-checkpoint lists the epochs in order, and none starts after its first batch",
 		Formula:   "epoch e is listed from s ∧ b.epoch = e ⇒ b.baseOffset ≥ s",
-		Doc:       "A broker finds out with this file where its copy parts from a leader's. An epoch that begins too late makes it keep records that the leader does not have. The first entry is not judged: it moves up when old records are deleted.",
+		Doc:       "A broker uses this file to find where its log diverges from the leader's. If an epoch starts too late, the broker keeps records that the leader lacks. The first entry is not checked, because it moves when old records are deleted.",
 		Breaks:    "epoch 4 listed from offset 70; its first batch at offset 64",
 		Allowed:   "epoch 4 listed from offset 64, and no batch of it",
 		Causes:    "a file that was not written when the copy was cut, a restored folder",
@@ -51,13 +51,13 @@ var (
 )
 
 // The rules about idempotent producers. A broker forgets a producer that has written nothing for a day, by the times of its
-// records, and then takes any sequence. So only what was written in the last hours before the disks stopped is judged.
+// records, and then takes any sequence. So only what was written in the last hours before the disks stopped is checked.
 var (
 	NoRepeats = &spec.Rule{
 		ID: "E01", Name: "no-sequence-twice",
-		Statement: "no record of an idempotent producer stands in a partition twice",
+		Statement: "a partition never holds a record of an idempotent producer twice",
 		Formula:   "(producerId, producerEpoch, sequence) is unique in a log",
-		Doc:       "The same value at two offsets is no breach: the producer may have sent it again under a new epoch. Not judged where the broker may have forgotten the producer, in compacted topics, and in __consumer_offsets, whose batches all have sequence 0.",
+		Doc:       "The same value at two offsets is no breach: the producer may have sent it again under a new epoch. Not checked where the broker may have forgotten the producer, in compacted topics, and in __consumer_offsets, whose batches all have sequence 0.",
 		Breaks:    "producer 4 writes the sequences 10 to 14 in epoch 0; then 12 to 14 in epoch 0",
 		Allowed:   "producer 4 writes the sequences 10 to 14 in epoch 0; then 0 to 2 in epoch 1",
 		Causes:    "a broker that lost the state of its producers in a change of leader",
@@ -68,7 +68,7 @@ var (
 		ID: "E02", Name: "sequences-without-gap",
 		Statement: "the sequences of an idempotent producer follow each other",
 		Formula:   "b follows a of one producerId and epoch ⇒ b.baseSequence = a.lastSequence + 1",
-		Doc:       "The leader refuses a batch if the one before it is missing. So a gap says that records are gone which the leader had. Silent where E01 is.",
+		Doc:       "The leader refuses a batch if the one before it is missing. So a gap says that records are gone which the leader had. It has the same exceptions as E01.",
 		Breaks:    "producer 4 writes the sequences 10 to 14; then 20 to 22",
 		Allowed:   "producer 4 writes the sequences 10 to 14; then 15",
 		Causes:    "records that were lost from the middle of a log, a leader without the state of its producers",
@@ -90,7 +90,7 @@ var (
 		ID: "E04", Name: "producer-epoch-begins-at-zero",
 		Statement: "the first record of a producer's new epoch has sequence 0",
 		Formula:   "b follows a of one producerId ∧ b.producerEpoch > a.producerEpoch ⇒ b.baseSequence = 0",
-		Doc:       "Silent where E01 is.",
+		Doc:       "It has the same exceptions as E01.",
 		Breaks:    "producer 4 writes sequence 14 in epoch 0; then sequence 15 in epoch 1",
 		Allowed:   "producer 4 writes sequence 14 in epoch 0; then sequence 0 in epoch 1",
 		Causes:    "records that were lost, a leader without the state of its producers",
@@ -99,9 +99,9 @@ var (
 	}
 	SnapshotAgrees = &spec.Rule{
 		ID: "E05", Name: "producer-snapshot-agrees",
-		Statement: "a producer snapshot holds what the log before it comes to",
+		Statement: "a producer snapshot agrees with the log before it",
 		Formula:   "N.snapshot[p] = (epoch, last sequence, open transaction) of p below offset N",
-		Doc:       "A broker starts from the latest snapshot. A wrong one makes it accept duplicates, or refuse what is right, after the next change of leader. Producers that are missing from it were forgotten, which is allowed.",
+		Doc:       "A broker starts from its latest snapshot. A wrong one makes it accept duplicates or reject valid batches. A snapshot may leave out producers that have expired.",
 		Breaks:    "producer 4 has written up to sequence 14; 00000000000000000120.snapshot says 11",
 		Allowed:   "producer 4 is not in the snapshot",
 		Causes:    "a snapshot that was not removed when the log was cut",
@@ -127,7 +127,7 @@ var (
 		ID: "X08", Name: "aborted-transactions-indexed",
 		Statement: "the transaction index of a segment lists exactly the aborted transactions that have data in the log",
 		Formula:   "N.txnindex = {(producerId, first, last) : an ABORT marker at last in the segment, data from first on}",
-		Doc:       "Consumers with isolation.level=read_committed learn from this file what to skip. If an entry is missing they read records that were aborted. Not judged in compacted topics, and at the end of a log that was copied or killed while it was written.",
+		Doc:       "Consumers with isolation.level=read_committed learn from this file what to skip. If an entry is missing they read records that were aborted. Not checked in compacted topics, and at the end of a log that was copied or killed while it was written.",
 		Breaks:    "producer 4 has data from offset 10 on and an ABORT marker at 14; the index has no entry that ends at 14",
 		Allowed:   "an ABORT marker of a producer that has written nothing into the partition, and no entry",
 		Causes:    "a log cleaner that drops entries (KAFKA-13727, KAFKA-20036), a file that was restored",

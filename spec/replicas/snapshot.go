@@ -17,7 +17,7 @@ type Remembered struct {
 	Open     int64 // where the open transaction begins; -1 if there is none
 }
 
-// snapshots holds those up to an offset against what the log comes to there.
+// snapshots compares the snapshots up to an offset with the log.
 func (p *Partition) snapshots(copy int, c *Copy, end int64) {
 	for len(c.Snapshots) > 0 && c.Snapshots[0].At <= end {
 		s := &c.Snapshots[0]
@@ -69,7 +69,7 @@ type Aborted struct {
 	First, Last int64
 }
 
-// Indexed holds the transaction index of a segment against the segment, when that has been read. Up to whole the index is
+// Indexed compares a segment that has been read with its transaction index. Up to whole the index is
 // known to be complete: beyond, the broker may have been stopped before it wrote an entry.
 func (p *Partition) Indexed(copy int, index []Aborted, whole int64) {
 	c := p.Copies[copy]

@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// State is that of a transactional id.
+// State is the state of a transactional id.
 type State uint8
 
 // The states, with the numbers that Kafka writes.
@@ -57,7 +57,7 @@ type Record struct {
 }
 
 // Coordinator follows one partition of __transaction_state. Its log is compacted: of what is old only the last record of each id is
-// left. So a record is judged by the one before it only if no offset is missing between them.
+// left. So a record is checked by the one before it only if no offset is missing between them.
 type Coordinator struct {
 	// Before is set for a running cluster. The records below this offset were written before any partition was read, and
 	// the log itself was read after all of them.
@@ -141,7 +141,7 @@ func (j *Join) See(c *Coordinator, r *Record) {
 	w.may, w.gaps = may, c.gaps
 }
 
-// leads reports whether a coordinator enters the state of r from that of m.
+// leads reports whether r's state may follow m's.
 func (m *Record) leads(r *Record) bool { return slices.Contains(before[r.State], m.State) }
 
 // rises reports whether the epoch of r may follow that of m.

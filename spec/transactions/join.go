@@ -36,7 +36,7 @@ type place struct {
 	offset int64
 }
 
-// Add adds a partition. The number is that of the partition for the caller, who gets it back with each position.
+// Add adds a partition. The caller chooses its number, and gets it back from [Join.Place].
 func (j *Join) Add(number int, name string, w *replicas.Written) {
 	for len(j.parts) <= number {
 		j.parts = append(j.parts, part{})
@@ -163,7 +163,7 @@ func (j *Join) outcomes() {
 // slack is how far the clocks of brokers may be apart, in milliseconds.
 const slack = 30_000
 
-// decided holds the markers of a producer in a partition against the decisions that list the partition, epoch by epoch.
+// decided compares a producer's markers in a partition with the decisions that list the partition, epoch by epoch.
 func (j *Join) decided(c *Coordinator, k int, producer int64, d *decisions) {
 	p := &j.parts[k]
 	t := p.Producers[producer]

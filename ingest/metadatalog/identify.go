@@ -10,7 +10,7 @@ import (
 )
 
 // Every partition of Kafka's is a log of segments with the same names and the same format, the metadata log among them.
-// Only that one holds what the cluster agreed on. So before a segment is read, it must be known whose it is.
+// Only the metadata log holds what the quorum agreed on. So each segment has to be identified before it is read.
 
 // metadataTopic is the topic id of __cluster_metadata, as partition.metadata has it.
 const metadataTopic = "AAAAAAAAAAAAAAAAAAAAAQ"
@@ -28,7 +28,7 @@ func isMetadata(path string) bool {
 	return empty || beginsAsMetadata(first)
 }
 
-// folderSays reports whether a folder is that of the metadata log; known is false if nothing in it tells.
+// folderSays reports whether a folder holds the metadata log; known is false if nothing in it shows that.
 func folderSays(dir string) (own, known bool) {
 	if whole, err := filepath.Abs(dir); err == nil {
 		dir = whole
@@ -67,7 +67,7 @@ func firstBatch(path string) (b *Batch, empty, ok bool) {
 	}
 	b = new(Batch)
 	if newBatches(f).Next(b) != nil {
-		return nil, false, true // it is damaged, so it does not say whose it is
+		return nil, false, true // a damaged batch identifies nothing
 	}
 	return b, false, true
 }
@@ -100,7 +100,7 @@ func beginsAsMetadata(b *Batch) bool {
 }
 
 // Holds says what a path of Kafka's holds that is not the metadata log: "a segment of the partition orders-0". It is empty if
-// the path is none of Kafka's.
+// the path does not belong to Kafka.
 func Holds(path string) string {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		if _, err := os.Stat(filepath.Join(path, "meta.properties")); err == nil {
