@@ -70,6 +70,8 @@ func (d *data) adapter() *Choice {
 	name, how := "kafka-history", "detected from the first lines"
 	if len(d.dumps) > 0 {
 		name = "kafka-dump-log"
+	} else if len(d.all) > 0 && d.all[0].parts[0].Dir.Source != "" {
+		name, how = "kafka-partitions", "read from the brokers"
 	} else if len(d.all) > 0 {
 		name, how = "kafka-partitions", "detected from the names of the files"
 	}

@@ -1,7 +1,9 @@
 package check
 
 import (
+	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -9,19 +11,26 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec/metadata"
 	"github.com/tracecheck/tracecheck/spec/replicas"
 )
 
 // surroundings are what the metadata log says that matters to the partitions: which topics are compacted, and until when the
 // brokers have lived.
 type surroundings struct {
-	until     int64                 // milliseconds since 1970; 0 if it is not known
-	compacted map[string]bool       // the topics whose cleanup.policy was compact at some time
-	removed   map[string]bool       // the topics that were deleted at some time
-	known     bool                  // there is a metadata log
-	whole     bool                  // it begins with the cluster
-	elections map[string][]election // by the topic's id and the number of the partition: "7zWVovWqTEWHOx6xvHxjxg-0"
-	epochs    map[string]uint64     // by the same key: how many leader epochs are known, from epoch 0 on
+	until     int64                      // milliseconds since 1970; 0 if it is not known
+	compacted map[string]bool            // the topics whose cleanup.policy was compact at some time
+	removed   map[string]bool            // the topics that were deleted at some time
+	known     bool                       // there is a metadata log
+	whole     bool                       // it begins with the cluster
+	elections map[partitionID][]election // by rising epoch
+	epochs    map[partitionID]uint64     // how many leader epochs are known, from epoch 0 on
+}
+
+// partitionID names a partition as the metadata log does.
+type partitionID struct {
+	topic  metadata.UUID
+	number int32
 }
 
 // election makes a broker the leader of a partition.
@@ -33,33 +42,25 @@ type election struct {
 	at             report.Position
 }
 
-// The apiKeys of the records that matter here.
-const (
-	topicRecord           = 2
-	partitionRecord       = 3
-	configRecord          = 4
-	partitionChangeRecord = 5
-	removeTopicRecord     = 9
-)
-
 // survey reads the metadata logs of a cluster.
 func survey(folders []*metadatalog.Folder, parts []*logdir.Partition) *surroundings {
-	s := &surroundings{compacted: map[string]bool{}, removed: map[string]bool{}, elections: map[string][]election{}, epochs: map[string]uint64{}}
+	s := &surroundings{compacted: map[string]bool{}, removed: map[string]bool{}, elections: map[partitionID][]election{}, epochs: map[partitionID]uint64{}}
 	for _, p := range parts {
 		s.until = max(s.until, p.Dir.Until)
 	}
 	for _, f := range folders {
-		now, names := map[string]*leading{}, map[string]string{}
-		last := f.Walk([]uint64{topicRecord, partitionRecord, configRecord, partitionChangeRecord, removeTopicRecord}, func(offset int64, record []byte) {
-			data := gjson.GetBytes(record, "data")
-			switch id := data.Get("topicId").Str; {
-			case id != "" && data.Get("name").Exists():
-				names[id] = data.Get("name").Str
-			case id != "" && !data.Get("partitionId").Exists():
-				s.removed[names[id]] = true
-			case id != "":
-				s.elect(now, data, report.Position{Source: f.Path, Line: uint64(offset), Unit: "offset"})
+		now, names := map[partitionID]*leading{}, map[metadata.UUID]string{}
+		last := f.Walk(func(r *metadata.Record) {
+			switch r.Type {
+			case metadata.Topic:
+				names[r.Topic] = r.Name
+			case metadata.RemoveTopic:
+				s.removed[names[r.Topic]] = true
+			case metadata.Partition, metadata.PartitionChange:
+				s.elect(now, r, report.Position{Source: f.Path, Line: r.Offset, Unit: "offset"})
 			}
+		}, func(config []byte) {
+			data := gjson.GetBytes(config, "data")
 			if data.Get("name").Str == "cleanup.policy" && strings.Contains(data.Get("value").Str, "compact") {
 				s.compacted[data.Get("resourceName").Str] = true
 			}
@@ -80,22 +81,22 @@ type leading struct {
 }
 
 // elect notes a record that makes a partition, or changes it. The epoch rises with each record that names a leader.
-func (s *surroundings) elect(now map[string]*leading, record gjson.Result, at report.Position) {
-	key := record.Get("topicId").Str + "-" + record.Get("partitionId").Raw
+func (s *surroundings) elect(now map[partitionID]*leading, r *metadata.Record, at report.Position) {
+	key := partitionID{r.Topic, r.Partition}
 	l := now[key]
-	made := record.Get("leaderEpoch").Exists()
+	made := r.Type == metadata.Partition
 	if l == nil {
 		if l = (&leading{leader: -1}); !made {
 			return // it was made before the log begins
 		}
 		now[key] = l
 	}
-	if leader := record.Get("leader"); leader.Exists() && (made || leader.Int() != noChange) {
-		e := election{epoch: l.epoch + 1, leader: int(leader.Int()), before: l.leader, eligible: slices.Concat(l.eligible[:]...), at: at}
+	if made || r.Leader != metadata.Same {
+		e := election{epoch: l.epoch + 1, leader: int(r.Leader), before: l.leader, eligible: slices.Concat(l.eligible[:]...), at: at}
 		slices.Sort(e.eligible)
 		e.eligible = slices.Compact(e.eligible)
 		if made {
-			e.epoch = record.Get("leaderEpoch").Uint()
+			e.epoch = uint64(max(0, r.LeaderEpoch))
 			l.fromStart = e.epoch == 0
 		}
 		if l.fromStart {
@@ -110,22 +111,21 @@ func (s *surroundings) elect(now map[string]*leading, record gjson.Result, at re
 			l.leader = e.before
 		}
 	}
-	for i, name := range []string{"isr", "eligibleLeaderReplicas", "lastKnownElr"} {
-		if list := record.Get(name); list.IsArray() {
-			l.eligible[i] = nil
-			for _, id := range list.Array() {
-				l.eligible[i] = append(l.eligible[i], int(id.Int()))
+	for i, ids := range []metadata.Ids{r.Isr, r.Elr, r.LastKnownElr} {
+		if ids.Known {
+			l.eligible[i] = l.eligible[i][:0]
+			for _, id := range ids.List {
+				l.eligible[i] = append(l.eligible[i], int(id))
 			}
 		}
 	}
 }
 
-// noChange in place of a leader says that it stays.
-const noChange = -2
-
-func (s *surroundings) note(key string, e election) {
-	if !slices.ContainsFunc(s.elections[key], func(other election) bool { return other.epoch == e.epoch }) {
-		s.elections[key] = append(s.elections[key], e)
+// note adds an election, unless the log of another node has shown it.
+func (s *surroundings) note(key partitionID, e election) {
+	i, found := slices.BinarySearchFunc(s.elections[key], e, func(a, b election) int { return cmp.Compare(a.epoch, b.epoch) })
+	if !found {
+		s.elections[key] = slices.Insert(s.elections[key], i, e)
 	}
 }
 
@@ -165,8 +165,12 @@ func (s *surroundings) safe(c *copies) (epoch uint64, unclean bool) {
 	return epoch, unclean
 }
 
-// key names a partition as the metadata log does: by the id of its topic, and its number.
-func (c *copies) key() string { return c.topic + c.name[len(topicOf(c.name)):] }
+// key returns the partition's id. If the topic's id is unknown, it matches nothing in the metadata log.
+func (c *copies) key() partitionID {
+	topic, _ := metadata.ParseUUID(c.topic)
+	number, _ := strconv.ParseInt(strings.TrimPrefix(c.name, topicOf(c.name)+"-"), 10, 32)
+	return partitionID{topic, int32(number)}
+}
 
 // topicOf returns "orders" for "orders-3".
 func topicOf(partition string) string {

@@ -48,6 +48,9 @@ type decoder struct {
 	own    kraft.Action
 	parsed metadata.Record // the record of the last line of text
 
+	// Entries always set the same few fields of these, so they need no reset.
+	diskBatch, diskRecord kraft.Action
+
 	name string // of the server, for lines that do not name one
 
 	// Of kafka-dump-log.
@@ -90,12 +93,11 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 		d.group = d.groups.Get("", spec.Profile{Name: "kraft"}, shows)
 		d.group.Protocol = kraft.New
 	}
-	d.own.Reset()
 	if e, ok := rec.Decoded.(*metadatalog.Entry); ok {
-		d.entry(e)
-		a.Server, a.Own = d.group.Server(e.Node), &d.own
+		a.Server, a.Own = d.group.Server(e.Node), d.entry(e)
 		return adapters.Outcome{}
 	}
+	d.own.Reset()
 	server, text := whose(rec.Data)
 	d.dump, d.own.Record = len(server) == 0, &d.parsed
 	out := d.line(text)
@@ -122,17 +124,19 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 }
 
 // entry reads a batch or a record straight from a disk.
-func (d *decoder) entry(e *metadatalog.Entry) {
-	own := &d.own
+func (d *decoder) entry(e *metadatalog.Entry) *kraft.Action {
 	if b := e.Batch; b != nil {
+		own := &d.diskBatch
 		own.Kind, own.Base, own.Offset, own.Epoch, own.Content = kraft.BatchHeld, uint64(b.Base), uint64(b.Last)+1, uint64(b.Epoch), b.CRC
 		d.broken = false
-		return
+		return own
 	}
+	own := &d.diskRecord
 	if own.Kind = kraft.RecordHeld; e.Snapshot {
 		own.Kind = kraft.SnapshotRecordHeld
 	}
 	own.Record = &e.Record
+	return own
 }
 
 // whose splits "node NAME: " off.

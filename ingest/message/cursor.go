@@ -27,12 +27,6 @@ func (c *Cursor) Take(n int64) []byte {
 	return taken
 }
 
-// Varint reads a number that may be negative, of variable length.
-func (c *Cursor) Varint() int64 {
-	n := c.Uvarint()
-	return int64(n>>1) ^ -int64(n&1)
-}
-
 // Uvarint reads a number of variable length.
 func (c *Cursor) Uvarint() uint64 {
 	if b := c.B; len(b) > 0 && b[0] < 0x80 { // as most are
@@ -46,15 +40,6 @@ func (c *Cursor) Uvarint() uint64 {
 	}
 	c.B = c.B[size:]
 	return n
-}
-
-// Blob reads a length and that many bytes; -1 stands for null.
-func (c *Cursor) Blob() []byte {
-	n := c.Varint()
-	if n == -1 {
-		return nil
-	}
-	return c.Take(n)
 }
 
 // Fixed reads a number of n bytes.

@@ -16,6 +16,7 @@ type Definition struct {
 	Versions Versions
 	flexible Versions // those that have tagged fields and short lengths
 	fields   []field
+	layouts  []layout // by version
 }
 
 type field struct {
@@ -29,7 +30,8 @@ type field struct {
 	nullable Versions
 	tagged   Versions
 	tag      uint64
-	fields   []field // of []struct
+	fields   []field  // of []struct
+	layouts  []layout // of these, by version
 }
 
 // Versions is a range of versions of a message; the zero value holds none.
@@ -71,6 +73,9 @@ func MustParse(text string) (all []*Definition) {
 		to := open[depth-1]
 		*to = append(*to, f)
 		open = append(open[:depth], &(*to)[len(*to)-1].fields)
+	}
+	for _, d := range all {
+		d.layouts = layouts(d.fields, d.Versions.to)
 	}
 	return all
 }

@@ -3,20 +3,44 @@ package message
 // widths are the sizes of the types that have a fixed one.
 var widths = map[string]int64{"bool": 1, "int8": 1, "int16": 2, "uint16": 2, "int32": 4, "int64": 8, "float64": 8, "uuid": 16}
 
+// layout is the fields that a message, or a struct in it, has in one version.
+type layout struct {
+	fixed  []*field // in their order
+	tagged []*field // by tag; nil where there is none
+}
+
+// layouts returns the layouts of some fields for each version below n, and sets those of the structs among them.
+func layouts(fields []field, n int64) []layout {
+	all := make([]layout, n)
+	for i := range fields {
+		f := &fields[i]
+		if f.element == "struct" {
+			f.layouts = layouts(f.fields, n)
+		}
+		for version := range n {
+			if l := &all[version]; f.tagged.Has(version) {
+				l.tagged = append(l.tagged, make([]*field, max(0, int(f.tag)+1-len(l.tagged)))...)
+				l.tagged[f.tag] = f
+			} else if f.versions.Has(version) {
+				l.fixed = append(l.fixed, f)
+			}
+		}
+	}
+	return all
+}
+
 // Scan reads the same message as [Definition.Append], and fails in the same cases, but writes no text.
 // It calls each with the name and the bytes of every field at the top level that is not null. The bytes are without their
-// length: a list of three int32 has 12.
+// length: a list of three int32 has 12. The version must be one of d.Versions.
 func (d *Definition) Scan(c *Cursor, version int64, each func(name string, value []byte)) {
 	c.flexible = d.flexible.Has(version)
-	c.scanObject(d.fields, version, each)
+	c.scanObject(&d.layouts[version], version, each)
 }
 
 // scanObject reads the fields of a message. Each may be nil.
-func (c *Cursor) scanObject(fields []field, version int64, each func(string, []byte)) {
-	for i := range fields {
-		if f := &fields[i]; f.versions.Has(version) && !f.tagged.Has(version) {
-			c.scanField(f, version, each)
-		}
+func (c *Cursor) scanObject(l *layout, version int64, each func(string, []byte)) {
+	for _, f := range l.fixed {
+		c.scanField(f, version, each)
 	}
 	if !c.flexible {
 		return
@@ -25,13 +49,10 @@ func (c *Cursor) scanObject(fields []field, version int64, each func(string, []b
 		tag := c.Uvarint()
 		inside := c.Take(int64(c.Uvarint()))
 		rest := c.B
-		for i := range fields {
-			if f := &fields[i]; f.tag == tag && f.tagged.Has(version) {
-				c.B = inside
-				c.scanField(f, version, each)
-				c.Failed = c.Failed || len(c.B) > 0
-				break
-			}
+		if tag < uint64(len(l.tagged)) && l.tagged[tag] != nil {
+			c.B = inside
+			c.scanField(l.tagged[tag], version, each)
+			c.Failed = c.Failed || len(c.B) > 0
 		}
 		c.B = rest
 	}
@@ -50,7 +71,7 @@ func (c *Cursor) scanField(f *field, version int64, each func(string, []byte)) {
 		c.Take(n * f.width)
 	case f.element == "struct":
 		for ; n > 0 && !c.Failed; n-- {
-			c.scanObject(f.fields, version, nil)
+			c.scanObject(&f.layouts[version], version, nil)
 		}
 	case f.list: // of strings
 		for ; n > 0 && !c.Failed; n-- {

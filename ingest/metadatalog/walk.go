@@ -4,18 +4,20 @@ import (
 	"errors"
 	"io"
 	"os"
-	"slices"
 
 	"github.com/tracecheck/tracecheck/ingest/recordbatch"
+	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
-// Walk goes once through the records that a folder holds of some types: those of the first snapshot that the log follows, if it
-// does not begin at offset 0, and then those of the log. Each gets the offset and the record as Kafka's tools print it. It returns the time of the
-// last batch, in milliseconds since 1970: controllers write one every half a second, so the node has lived until then. What
-// cannot be read is passed over.
-func (f *Folder) Walk(apiKeys []uint64, each func(offset int64, record []byte)) (last int64) {
-	wanted := func(apiKey uint64) bool { return slices.Contains(apiKeys, apiKey) }
-	var line []byte
+// Walk reads the records of a folder once: the snapshot that the log starts from, if it needs one, and then the log.
+// It calls each for the records that the rules need, and config for the settings, which it prints as Kafka's tools do.
+// It skips what cannot be read.
+//
+// It returns the time of the last batch, in milliseconds since 1970. Controllers write two batches a second, so the node
+// was running until then.
+func (f *Folder) Walk(each func(*metadata.Record), config func(record []byte)) (last int64) {
+	const configRecord = 4
+	var e Entry
 	read := func(path string) {
 		in, err := os.Open(path)
 		if err != nil {
@@ -40,9 +42,10 @@ func (f *Folder) Walk(apiKeys []uint64, each func(offset int64, record []byte)) 
 				if !ok || err != nil {
 					break
 				}
-				known := false
-				if line, known, err = appendPayload(line[:0], value, wanted); known && err == nil {
-					each(offset, line)
+				if known, err := e.read(offset, value); known && err == nil {
+					each(&e.Record)
+				} else if text, known, err := appendPayload(nil, value, func(key uint64) bool { return key == configRecord }); known && err == nil {
+					config(text)
 				}
 			}
 		}

@@ -6,8 +6,6 @@ import (
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"github.com/tracecheck/tracecheck/ingest/message"
 )
 
 // Records goes through the records of a batch.
@@ -70,20 +68,49 @@ func (r *Records) Next() (offset int64, key, value []byte, ok bool, err error) {
 		return r.base, nil, nil, false, nil
 	}
 	r.Left--
-	c := message.Cursor{B: r.rest}
-	length := c.Varint()
-	if c.Failed || length < 0 || length > int64(len(c.B)) {
+	record, end := blob(r.rest, 0)
+	if record == nil {
 		r.Left = 0
 		return r.base, nil, nil, false, ErrRecord
 	}
-	r.rest = c.B[length:]
-	c.B = c.B[:length]
-	c.Take(1) // attributes
-	r.Delay = c.Varint()
-	offset = r.base + c.Varint()
-	key, value = c.Blob(), c.Blob()
-	if c.Failed || offset < r.base || offset > r.last {
+	r.rest = r.rest[end:]
+	at := 1 // after the attributes
+	r.Delay, at = varint(record, at)
+	offset, at = varint(record, at)
+	key, at = blob(record, at)
+	value, at = blob(record, at)
+	if offset += r.base; at == failed || offset < r.base || offset > r.last {
 		return r.base, nil, nil, false, ErrRecord
 	}
 	return offset, key, value, true, nil
+}
+
+// failed is the position after something that cannot be read. Reading on from there fails too.
+const failed = -1
+
+// varint reads a number at a position, and returns the position after it.
+func varint(b []byte, at int) (n int64, next int) {
+	if at < 0 || at >= len(b) {
+		return 0, failed
+	}
+	if x := b[at]; x < 0x80 { // as most are
+		return int64(x>>1) ^ -int64(x&1), at + 1
+	}
+	n, size := binary.Varint(b[at:])
+	if size <= 0 {
+		return 0, failed
+	}
+	return n, at + size
+}
+
+// blob reads a length and that many bytes. A length of -1 stands for null.
+func blob(b []byte, at int) (value []byte, next int) {
+	n, at := varint(b, at)
+	switch {
+	case at == failed || n == -1:
+		return nil, at
+	case n < 0 || n > int64(len(b)-at):
+		return nil, failed
+	}
+	return b[at:][:n], at + int(n)
 }
