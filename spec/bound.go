@@ -112,7 +112,4 @@ func (v *Votes) one() (id ID, known bool) {
 	return v.Of.one()
 }
 
-func (v *Votes) is(id ID) bool {
-	one, known := v.one()
-	return known && one == id
-}
+func (v *Votes) is(id ID) bool { return !v.Any && v.Of.Has(id) && v.Of.Len() == 1 }

@@ -1,5 +1,7 @@
 package spec
 
+import "slices"
+
 // Config is a cluster configuration: which servers vote, and which only learn.
 //
 // A simple configuration has one set of voters. A joint configuration has two,
@@ -17,12 +19,7 @@ type ConfigID uint32
 
 // IsVoter reports whether id votes in any of the sets.
 func (c *Config) IsVoter(id ID) bool {
-	for i := range c.Quorums {
-		if c.Quorums[i].Has(id) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.Quorums, func(voters Set) bool { return voters.Has(id) })
 }
 
 // Joint reports whether more than one set has to agree.

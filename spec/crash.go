@@ -1,5 +1,7 @@
 package spec
 
+import "slices"
+
 // crash is Restart: s has what is on its disk, and nothing else. c is what the line
 // shows from after it. sure is false if s only may have restarted, unseen: then what it
 // was sent may still be on its way.
@@ -151,12 +153,7 @@ func (m *Machine) mayBeRemoved(s *server) bool {
 			return true
 		}
 	}
-	for _, o := range m.servers {
-		if o != s && o.applies > s.lastLine {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(m.servers, func(o *server) bool { return o != nil && o != s && o.applies > s.lastLine })
 }
 
 // writtenFirst checks that what a message depends on is on stable storage before the

@@ -106,7 +106,7 @@ func (m *Machine) forget() {
 	l.runs = l.runs[:1]
 	clear(l.byTerm)
 	l.cachedTerm, l.cachedRun = 0, 0
-	m.servers = m.servers[:1]
+	m.servers = m.servers[:0]
 	m.Facts, m.Breaches = m.Facts[:0], m.Breaches[:0]
 	m.begun, m.leader, m.leaderTerm = 0, Nil, 0
 }

@@ -61,13 +61,8 @@ func (ls *Logs) one() (l *Log, only bool) { return &ls.of[0], ls.n == 1 }
 
 // add puts a log into the set. A set that is full becomes that of all logs.
 func (ls *Logs) add(l Log) {
-	if ls.any {
+	if ls.any || slices.Contains(ls.all(), l) {
 		return
-	}
-	for i := range ls.all() {
-		if ls.of[i] == l {
-			return
-		}
 	}
 	if ls.n == maxLogs {
 		ls.n, ls.any = 0, true

@@ -89,7 +89,7 @@ func (m *Machine) State(id ID) (c State) {
 	if int(id) >= len(m.servers) {
 		return c
 	}
-	s := m.at(id)
+	s := m.server(id)
 	knows := func(f StateFields, known bool) {
 		if known {
 			c.Has |= f

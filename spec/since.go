@@ -80,6 +80,10 @@ func (m *Machine) mayHaveTaken(s *server) {
 
 // mayAppend says that s may have appended entries as leader of a term, unseen.
 func (s *server) mayAppend(term uint64) {
+	if l, one := s.logs.one(); one {
+		l.Led = term
+		return
+	}
 	all := s.logs.all()
 	s.logs.n = 0
 	for _, l := range all {
@@ -122,7 +126,7 @@ func (m *Machine) mayBootstrap(term uint64) bool {
 
 // allShown reports whether every server that a line names has lines of its own.
 func (m *Machine) allShown() bool {
-	silent := func(s *server) bool { return !s.acted }
+	silent := func(s *server) bool { return s == nil || !s.acted }
 	return len(m.servers) > m.Group.Servers() && !slices.ContainsFunc(m.servers[1:], silent)
 }
 
