@@ -48,6 +48,9 @@ type Adapter struct {
 	// New returns a decoder for one trace. Names, configurations and groups are
 	// interned in groups, which is the decoder's to fill.
 	New func(groups *spec.Groups) Decoder
+
+	// Ahead does the part of decoding that needs nothing but the line, so that other cores can do it. It may be nil.
+	Ahead ingest.Parser
 }
 
 // Decoder turns the lines of one trace into actions, in order.

@@ -3,10 +3,11 @@ package adapters
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -15,13 +16,13 @@ import (
 type alarm struct {
 	rule    *spec.Rule
 	key     string                  // stands in every line that has the sentence, so that most lines cost no regular expression
-	says    *regexp.Regexp          // the whole sentence
+	says    lazy.Regexp             // the whole sentence
 	means   func(m []string) string // the sentence with its numbers explained; m is what the groups of says have matched
 	adapter string                  // reads the logs of the implementation; empty if several may, or none
 }
 
 func says(rule *spec.Rule, adapter, key, sentence string, means func(m []string) string) alarm {
-	return alarm{rule, key, regexp.MustCompile(sentence), means, adapter}
+	return alarm{rule, key, lazy.MustCompile(sentence), means, adapter}
 }
 
 // always is an explanation without numbers.
@@ -158,16 +159,16 @@ func commas(digits string) string {
 }
 
 // alarmKeys finds lines that may hold an alarm.
-var alarmKeys = func() *keys {
+var alarmKeys = sync.OnceValue(func() *Keywords {
 	var texts []string
 	for _, a := range alarms {
 		texts = append(texts, a.key)
 	}
-	return newKeys(texts)
-}()
+	return NewKeywords(texts)
+})
 
 // causes are what makes an assertion fail that says nothing of the log.
-var causes = regexp.MustCompile(`(?i)no space left|out of memory|bad_alloc|too many open files|permission denied`)
+var causes = lazy.MustCompile(`(?i)no space left|out of memory|bad_alloc|too many open files|permission denied`)
 
 const (
 	replaceMember = "a restart does not bring back what is lost. While the other members are a majority, remove this one, and add it again as a new member with an empty data folder"
@@ -194,7 +195,7 @@ type Alarm struct {
 
 // FindAlarm looks for an alarm in a line.
 func FindAlarm(line []byte) (found Alarm, ok bool) {
-	if !alarmKeys.in(line) {
+	if !alarmKeys().In(line) {
 		return found, false
 	}
 	for i := range alarms {
@@ -202,8 +203,8 @@ func FindAlarm(line []byte) (found Alarm, ok bool) {
 		if !bytes.Contains(line, []byte(a.key)) {
 			continue
 		}
-		at := a.says.FindSubmatchIndex(line)
-		if at == nil || causes.Match(line) {
+		at := a.says().FindSubmatchIndex(line)
+		if at == nil || causes().Match(line) {
 			continue
 		}
 		m := make([]string, len(at)/2)
@@ -222,7 +223,7 @@ func FindAlarm(line []byte) (found Alarm, ok bool) {
 func Alarms(adapter string) (sentences []string) {
 	for _, a := range alarms {
 		if a.adapter == adapter {
-			sentences = append(sentences, a.says.String())
+			sentences = append(sentences, a.says().String())
 		}
 	}
 	return sentences

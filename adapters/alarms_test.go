@@ -64,7 +64,7 @@ func TestAlarms(t *testing.T) {
 		require.True(t, ok, line)
 		require.Equal(t, want, got.Rule.ID+" "+got.Means)
 		for i := range alarms {
-			if a := &alarms[i]; a.rule == got.Rule && a.says.MatchString(line) {
+			if a := &alarms[i]; a.rule == got.Rule && a.says().MatchString(line) {
 				known[a] = true
 			}
 		}

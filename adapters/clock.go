@@ -1,5 +1,7 @@
 package adapters
 
+import "github.com/tracecheck/tracecheck/adapters/jsonline"
+
 // Clock reads a time stamp as nanoseconds: seconds, milliseconds, microseconds or
 // nanoseconds since 1970, as most loggers write them, or ISO 8601 with or without
 // a zone. It returns 0 for what it does not understand. Two stamps of one writer
@@ -8,20 +10,13 @@ func Clock(text string) uint64 {
 	if len(text) >= 19 && text[4] == '-' && text[7] == '-' {
 		return calendar(text)
 	}
-	whole, n := digits(text)
+	whole, n := jsonline.Digits(text)
 	if n == 0 || n > 19 {
 		return 0
 	}
-	unit := uint64(1) // of the number's last digit before the point
-	for k := n; k < 19 && n >= 10; k += 3 {
-		unit *= 1000
-	}
-	switch {
-	case n < 10: // a count of any other kind, in which the fraction may matter
-		unit = 1e9
-	case unit > 1e9:
-		return 0
-	}
+	// Seconds since 1970 have 10 digits, milliseconds 13, and so on. A shorter number counts as seconds.
+	places := min(9, (21-n)/3*3)
+	unit := powersOfTen[places]
 	rest := text[n:]
 	if rest == "" {
 		return whole * unit
@@ -29,38 +24,30 @@ func Clock(text string) uint64 {
 	if rest[0] != '.' {
 		return 0
 	}
-	part, used := fraction(rest[1:], unit)
+	part, used := fraction(rest[1:], places)
 	if used != len(rest)-1 {
 		return 0
 	}
 	return whole*unit + part
 }
 
-// digits reads the number with which a text begins, and how long it is.
-func digits(text string) (value uint64, n int) {
-	for n < len(text) && n < 20 && text[n]-'0' <= 9 {
-		value = value*10 + uint64(text[n]-'0')
-		n++
+// fraction reads the digits after a point as parts of a unit of 10^places. It drops smaller parts.
+func fraction(text string, places int) (value uint64, n int) {
+	if value, n = jsonline.Digits(text); n <= places {
+		return value * powersOfTen[places-n], n
 	}
+	value, _ = jsonline.Digits(text[:places])
 	return value, n
 }
 
-// fraction reads the digits after a point as parts of a unit.
-func fraction(text string, unit uint64) (value uint64, n int) {
-	for n < len(text) && text[n]-'0' <= 9 {
-		unit /= 10
-		value += unit * uint64(text[n]-'0')
-		n++
-	}
-	return value, n
-}
+var powersOfTen = [...]uint64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9}
 
 // calendar reads 2006-01-02T15:04:05, with a fraction after a point or a comma
 // and a zone, either of which may be missing.
 func calendar(text string) uint64 {
 	var part [6]uint64
 	for i, at := range [...]int{0, 5, 8, 11, 14, 17} {
-		v, n := digits(text[at:min(len(text), at+2+2*(1-min(i, 1)))])
+		v, n := jsonline.Digits(text[at:min(len(text), at+2+2*(1-min(i, 1)))])
 		if n != 2 && i > 0 || i == 0 && n != 4 {
 			return 0
 		}
@@ -71,7 +58,7 @@ func calendar(text string) uint64 {
 	}
 	rest, nanos := text[19:], uint64(0)
 	if rest != "" && (rest[0] == '.' || rest[0] == ',') {
-		v, n := fraction(rest[1:], 1e9)
+		v, n := fraction(rest[1:], 9)
 		nanos, rest = v, rest[1+n:]
 	}
 	offset, ok := zone(rest)
@@ -93,12 +80,12 @@ func zone(text string) (seconds int64, ok bool) {
 	case text[0] != '+' && text[0] != '-' || len(text) < 5:
 		return 0, false
 	}
-	h, n := digits(text[1:3])
+	h, n := jsonline.Digits(text[1:3])
 	rest := text[3:]
 	if rest[0] == ':' {
 		rest = rest[1:]
 	}
-	m, k := digits(rest)
+	m, k := jsonline.Digits(rest)
 	if n != 2 || k != 2 || len(rest) != 2 {
 		return 0, false
 	}

@@ -1,56 +1,69 @@
 package adapters
 
-import "bytes"
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+)
 
-// keys looks for any of several texts at once. Nearly every line has none of them, and most of
-// its bytes are never looked at: the two bytes at the end of a window say how far the window
-// may move on before a text can begin in it. (Wu and Manber, A fast algorithm for multi-pattern
-// searching, 1994)
-type keys struct {
-	ends   map[uint16][][]byte // the texts, by the two bytes at the end of the window
-	window int                 // the length of the shortest text
-	moves  [1 << 16]uint8      // by two bytes; 0: a text may begin where the window does
+// Keywords looks for many texts at once, in lines that mostly have none of them. It lets an adapter
+// reject a line before any JSON parser or regular expression sees it.
+//
+// It samples the line: four bytes at every stride-th position. A keyword is long enough to cover
+// one whole sample wherever it stands, so a table of its first pieces of four bytes finds it.
+type Keywords struct {
+	stride int
+	slots  [1 << slotBits]int32 // by the hash of a piece: where its list begins in pieces; 0 if it is empty
+	pieces []piece
+	short  [][]byte // keywords that would make the stride too small; each is looked for by itself
 }
 
-// newKeys prepares a search. Each text needs at least two bytes.
-func newKeys(texts []string) *keys {
-	k := &keys{window: 255, ends: make(map[uint16][][]byte)}
-	for _, t := range texts {
-		k.window = min(k.window, len(t))
+const (
+	slotBits     = 12
+	pieceSize    = 4
+	shortKeyword = 8 // bytes, or fewer
+)
+
+// piece is four bytes of a keyword.
+type piece struct {
+	bytes   uint32
+	offset  int // in the keyword
+	keyword []byte
+	next    int32 // with the same hash; 0 ends the list
+}
+
+func slot(piece uint32) uint32 { return piece * 2654435761 >> (32 - slotBits) }
+
+// NewKeywords prepares a search. The empty text is in every line.
+func NewKeywords(texts []string) *Keywords {
+	k := &Keywords{stride: 16, pieces: make([]piece, 1)}
+	var long [][]byte
+	for _, text := range slices.Compact(slices.Sorted(slices.Values(texts))) {
+		if len(text) <= shortKeyword {
+			k.short = append(k.short, []byte(text))
+		} else {
+			long, k.stride = append(long, []byte(text)), min(k.stride, len(text)-pieceSize+1)
+		}
 	}
-	for i := range k.moves {
-		k.moves[i] = uint8(k.window - 1)
-	}
-	for _, text := range texts {
-		t := []byte(text)
-		last := pair(t, k.window-1)
-		k.ends[last] = append(k.ends[last], t)
-		for end := 1; end < k.window; end++ {
-			move := &k.moves[pair(t, end)]
-			*move = min(*move, uint8(k.window-1-end))
+	for _, keyword := range long {
+		for offset := range k.stride {
+			x := binary.LittleEndian.Uint32(keyword[offset:])
+			k.pieces = append(k.pieces, piece{x, offset, keyword, k.slots[slot(x)]})
+			k.slots[slot(x)] = int32(len(k.pieces) - 1)
 		}
 	}
 	return k
 }
 
-// pair is the two bytes of a text that end at a place.
-func pair(text []byte, end int) uint16 { return uint16(text[end-1])<<8 | uint16(text[end]) }
-
-// in reports whether a line holds one of the texts.
-func (k *keys) in(line []byte) bool {
-	for end := k.window - 1; end < len(line); {
-		move := k.moves[pair(line, end)]
-		if move > 0 {
-			end += int(move)
-			continue
-		}
-		rest := line[end-k.window+1:]
-		for _, t := range k.ends[pair(line, end)] {
-			if bytes.HasPrefix(rest, t) {
+// In reports whether a line contains any of the keywords.
+func (k *Keywords) In(line []byte) bool {
+	for i, stride := 0, k.stride; i+pieceSize <= len(line); i += stride {
+		x := binary.LittleEndian.Uint32(line[i : i+pieceSize : i+pieceSize])
+		for at := k.slots[slot(x)]; at != 0; at = k.pieces[at].next {
+			if p := &k.pieces[at]; p.bytes == x && p.offset <= i && bytes.HasPrefix(line[i-p.offset:], p.keyword) {
 				return true
 			}
 		}
-		end++
 	}
-	return false
+	return slices.ContainsFunc(k.short, func(keyword []byte) bool { return bytes.Contains(line, keyword) })
 }

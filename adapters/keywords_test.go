@@ -1,21 +1,27 @@
 package adapters
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
 )
 
-// TestKeys: a text is found wherever it stands, and what only resembles one is not.
-func TestKeys(t *testing.T) {
-	k := newKeys([]string{"abcd", "bcdefg", "xxxx", "dabx"})
-	for at := range 12 {
-		for _, text := range []string{"abcd", "bcdefg", "xxxx", "dabx"} {
-			require.True(t, k.in([]byte(strings.Repeat("d", at)+text+strings.Repeat("a", 12-at))), "%s at %d", text, at)
+// TestKeywords compares the search with one that looks for each text by itself. With only two
+// letters, most lines hold something that resembles a keyword.
+func TestKeywords(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		texts := rapid.SliceOfN(rapid.StringMatching(`[ab]{6,24}`), 1, 8).Draw(t, "keywords")
+		k := NewKeywords(texts)
+		whole := rapid.StringMatching(`[ab]{20}`).Draw(t, "before") + texts[0] + "ab"
+		for from := range whole {
+			for to := from; to <= len(whole); to++ {
+				line := whole[from:to]
+				want := slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(line, text) })
+				require.Equal(t, want, k.In([]byte(line)), line)
+			}
 		}
-	}
-	for _, line := range []string{"", "a", "abc", "xxx", "bcdefbcdefbcdef", "abxabcababxdab", "xxxaxxxbxxx"} {
-		require.False(t, k.in([]byte(line)), line)
-	}
+	})
 }

@@ -2,10 +2,11 @@ package adapters
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
+	"sync"
 	"time"
 
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -17,22 +18,22 @@ import (
 // as Go writes it.
 type trouble struct {
 	key   string // stands in every line that has the sentence
-	says  *regexp.Regexp
+	says  lazy.Regexp
 	kind  spec.NoteKind
 	means string // only of a spec.Trouble and a spec.Says; the story has its own words for the other kinds
 }
 
 func tells(key, sentence, means string) trouble {
-	return trouble{key, regexp.MustCompile(sentence), spec.Trouble, means}
+	return trouble{key, lazy.MustCompile(sentence), spec.Trouble, means}
 }
 
 func tellsOf(kind spec.NoteKind, key, sentence string) trouble {
-	return trouble{key, regexp.MustCompile(sentence), kind, ""}
+	return trouble{key, lazy.MustCompile(sentence), kind, ""}
 }
 
 // mentions is a sentence that is no trouble, but part of what happened.
 func mentions(key, sentence, means string) trouble {
-	return trouble{key, regexp.MustCompile(sentence), spec.Says, means}
+	return trouble{key, lazy.MustCompile(sentence), spec.Says, means}
 }
 
 const unreachable = spec.CannotReach
@@ -40,44 +41,44 @@ const unreachable = spec.CannotReach
 // FindTrouble looks in a line for trouble that its program tells of. peer is another server that
 // it names, if it names one.
 func FindTrouble(line []byte) (n spec.Note, found bool) {
-	if !troubleKeys.in(line) {
+	if !troubleKeys().In(line) {
 		return n, false
 	}
 	for i := range troubles {
 		if t := &troubles[i]; t.in(line) {
-			return t.note(line, t.says.FindSubmatchIndex(line)), true
+			return t.note(line, t.says().FindSubmatchIndex(line)), true
 		}
 	}
 	return n, false
 }
 
 func (t *trouble) in(line []byte) bool {
-	return bytes.Contains(line, []byte(t.key)) && t.says.Match(line)
+	return bytes.Contains(line, []byte(t.key)) && t.says().Match(line)
 }
 
 func (t *trouble) note(line []byte, at []int) spec.Note {
 	n := spec.Note{Kind: t.kind}
-	if k := t.says.SubexpIndex("peer"); k >= 0 && at[2*k] >= 0 {
+	if k := t.says().SubexpIndex("peer"); k >= 0 && at[2*k] >= 0 {
 		n.Other = string(line[at[2*k]:at[2*k+1]])
 		if name, _, linked := strings.Cut(n.Other, "](http"); linked { // the line was copied from a page
 			n.Other = strings.TrimPrefix(name, "[")
 		}
 	}
-	if k := t.says.SubexpIndex("took"); k >= 0 && at[2*k] >= 0 {
+	if k := t.says().SubexpIndex("took"); k >= 0 && at[2*k] >= 0 {
 		d, err := time.ParseDuration(strings.ReplaceAll(string(line[at[2*k]:at[2*k+1]]), " ", ""))
 		if err == nil {
 			n.Took = d.Nanoseconds()
 		}
 	}
-	n.Text = string(t.says.Expand(nil, []byte(t.means), line, at))
+	n.Text = string(t.says().Expand(nil, []byte(t.means), line, at))
 	return n
 }
 
 // troubleKeys finds lines that may tell of trouble.
-var troubleKeys = func() *keys {
+var troubleKeys = sync.OnceValue(func() *Keywords {
 	var texts []string
 	for _, t := range troubles {
 		texts = append(texts, t.key)
 	}
-	return newKeys(texts)
-}()
+	return NewKeywords(texts)
+})

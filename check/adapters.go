@@ -3,6 +3,8 @@ package check
 import (
 	"bytes"
 	"os"
+	"slices"
+	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/ccf"
@@ -17,9 +19,8 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// Adapters are all adapters, in the order in which they are asked whether a trace is
-// theirs. A new one is one line here.
-var Adapters = append([]*adapters.Adapter{
+// BuiltIn are the adapters that are written in Go. A new one is one line here.
+var BuiltIn = []*adapters.Adapter{
 	&native.Adapter,
 	&etcdraft.Adapter,
 	&ccf.Adapter,
@@ -28,11 +29,18 @@ var Adapters = append([]*adapters.Adapter{
 	&etcdserver.Adapter,
 	&kraft.Adapter,
 	&kraftmetadata.Adapter,
-}, mapping.Adapters()...)
+}
+
+// mapped returns the adapters of the shipped mappings. Parsing them takes longer than most checks,
+// so call it only if no built-in adapter will do.
+var mapped = sync.OnceValue(mapping.Adapters)
+
+// Adapters returns all adapters, in the order in which they are asked whether a trace is theirs.
+func Adapters() []*adapters.Adapter { return slices.Concat(BuiltIn, mapped()) }
 
 // AdapterNames lists the names of all adapters.
 func AdapterNames() (names []string) {
-	for _, a := range Adapters {
+	for _, a := range Adapters() {
 		names = append(names, a.Name)
 	}
 	return names
@@ -48,10 +56,12 @@ type Choice struct {
 
 // Named returns the adapter of that name, or nil if there is none.
 func Named(name string) *adapters.Adapter {
-	for _, a := range Adapters {
-		if a.Name == name {
-			return a
-		}
+	named := func(a *adapters.Adapter) bool { return a.Name == name }
+	if i := slices.IndexFunc(BuiltIn, named); i >= 0 {
+		return BuiltIn[i]
+	}
+	if i := slices.IndexFunc(mapped(), named); i >= 0 {
+		return mapped()[i]
 	}
 	return nil
 }
@@ -85,7 +95,7 @@ func Choose(lines [][]byte, given *Choice) (*Choice, error) {
 	case best != nil:
 		return &Choice{Adapter: best, How: "detected from the first lines; -a NAME chooses another"}, nil
 	case len(bytes.TrimSpace(bytes.Join(lines, nil))) == 0:
-		return &Choice{Adapter: Adapters[0], How: "by default; there are no lines to detect another from"}, nil
+		return &Choice{Adapter: BuiltIn[0], How: "by default; there are no lines to detect another from"}, nil
 	}
 	return nil, Unknown{unknownLog(lines)}
 }

@@ -24,8 +24,8 @@ func Files(paths []string, o Options) (reports []*report.Report, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, j := range jobs {
-		reports = append(reports, j.check(o))
+	for _, r := range InOrder(len(jobs), func(i int) *report.Report { return jobs[i].check(o) }) {
+		reports = append(reports, r)
 	}
 	return reports, nil
 }
@@ -36,30 +36,41 @@ func Reader(r io.Reader, name string, o Options) *report.Report {
 	if err != nil {
 		return Unread(name, err)
 	}
-	return run(t, o).Report
+	return run(NewDriver(t, o)).Report
 }
 
-// check reads a trace in the first reading alone, which is fast. If that finds something,
-// it reads the trace again in all readings, to find out what the findings are worth.
 func (j *Job) check(o Options) *report.Report {
-	for _, o.Once = range []bool{j.Lasts(), false} {
-		t, err := j.Open(os.Stdin, o.Adapter)
+	d, err := j.Check(o.Adapter, func(t *Trace, once bool) *Driver {
+		o.Once = once
+		return NewDriver(t, o)
+	})
+	if err != nil {
+		return Unread(j.Title(), err)
+	}
+	return d.Report
+}
+
+// Check reads a trace in the first reading alone, which is fast. If that finds something, it reads
+// the trace again in all readings, to learn how certain the findings are. It asks for a driver for
+// each pass, and returns the last one. The error says why the trace cannot be opened.
+func (j *Job) Check(given *Choice, driver func(t *Trace, once bool) *Driver) (*Driver, error) {
+	for _, once := range []bool{j.Lasts(), false} {
+		t, err := j.Open(os.Stdin, given)
 		if err != nil {
-			return Unread(j.Title(), err)
+			return nil, err
 		}
-		if d := run(t, o); !d.Checker.Undecided() {
-			return d.Report
+		if d := run(driver(t, once)); !d.Checker.Undecided() || d.Stop() {
+			return d, nil
 		}
 	}
 	panic("check: undecided although it was read in all readings")
 }
 
 // run reads a trace to its end.
-func run(t *Trace, o Options) *Driver {
-	defer t.Close()
-	d := NewDriver(t, o)
+func run(d *Driver) *Driver {
+	defer d.trace.Close()
 	if err := d.Run(); err != nil {
-		panic(err) // it would come from Seen or Found, and nobody has set them
+		panic(err) // it would come from Seen or Found, which must not fail here
 	}
 	return d
 }

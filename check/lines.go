@@ -51,7 +51,7 @@ func (l *lines) decode(rec *ingest.Record, a *spec.Action) (out adapters.Outcome
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: rec.Aside}
 	case rec.Flaws&ingest.TooLong != 0:
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: whyLong, Warn: adapters.LineTooLong}
-	case len(bytes.TrimSpace(rec.Data)) == 0:
+	case len(rec.Data) == 0, rec.Data[0] != '{' && len(bytes.TrimSpace(rec.Data)) == 0:
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: WhyBlank}
 	}
 	same := !l.steps && l.same(rec.Data)

@@ -17,6 +17,7 @@ type member struct {
 	*stream // the piece that is being read
 
 	log    *serverLog
+	parse  ingest.Parser  // the adapter's; may be nil
 	next   int            // which piece of the log comes after it
 	number int            // the number of the first piece among the files of the cluster
 	stamps *ingest.Stamps // reads the times of the lines; nil if the cluster has one log only
@@ -148,6 +149,7 @@ func (m *member) turn() bool {
 	m.passed += m.Offset()
 	m.Close()
 	m.Source = src
+	m.readAhead()
 	m.next++
 	return true
 }
@@ -164,7 +166,18 @@ func (m *member) open(a *Choice, groups *spec.Groups) error {
 		d.Member(m.log.server)
 	}
 	m.stream, m.next = &stream{src, l}, first
+	m.parse = a.Ahead
+	m.readAhead()
 	return nil
+}
+
+// mostAhead is the largest cluster whose logs are read ahead. Each log needs a few MB for that.
+const mostAhead = 7
+
+func (m *member) readAhead() {
+	if len(m.cluster.members) <= mostAhead {
+		m.ReadAhead(m.parse)
+	}
 }
 
 // first opens the first piece, or all logs that the server wrote side by side. It returns how

@@ -5,16 +5,25 @@ import (
 	"math"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/mapping"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
 // surest returns the adapter that is surest that the lines are its own, and how sure it is; nil
 // if none knows them.
 func surest(lines [][]byte) (best *adapters.Adapter, sure int) {
-	for _, a := range Adapters {
-		if n := a.Sniff(lines); n > sure {
-			best, sure = a, n
+	ask := func(list []*adapters.Adapter) {
+		for _, a := range list {
+			if sure == 100 { // nobody can be surer
+				return
+			}
+			if n := a.Sniff(lines); n > sure {
+				best, sure = a, n
+			}
 		}
+	}
+	if ask(BuiltIn); sure < mapping.Sureness {
+		ask(mapped())
 	}
 	return best, sure
 }

@@ -173,7 +173,7 @@ func (j *Job) Acquit(r *report.Report) {
 		return
 	}
 	t, err := Open(j.Path, nil, nil)
-	if err != nil || run(t, Options{}).Report.Summary.Verdict != replay.Conforms {
+	if err != nil || run(NewDriver(t, Options{})).Report.Summary.Verdict != replay.Conforms {
 		return
 	}
 	s := r.Summary

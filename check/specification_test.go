@@ -77,7 +77,7 @@ func (s *Specification) hold(log []byte) (*report.Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	return run(t, Options{}).Report, nil
+	return run(NewDriver(t, Options{})).Report, nil
 }
 
 // strike leaves out each thing that lines say in so many of a hundred cases.

@@ -76,6 +76,7 @@ func introduced(src *ingest.Source, file string, given *Choice) (*Trace, error) 
 	if file != "" {
 		introduce(l.decoder, file, src)
 	}
+	src.ReadAhead(a.Ahead)
 	return &Trace{Source: &stream{src, l}, Name: src.Name(), Groups: groups, adapter: a}, nil
 }
 

@@ -28,7 +28,7 @@ func (lines unknownLog) Error() string {
 // closest returns the adapter that understands most of the lines, and how many: those that it reads, and those in which it
 // can name a mistake, with the first of these.
 func closest(lines [][]byte) (best *adapters.Adapter, most int, mistake string) {
-	for _, a := range Adapters {
+	for _, a := range Adapters() {
 		d, n, first := a.New(&spec.Groups{}), 0, ""
 		for i, line := range lines {
 			var action spec.Action

@@ -1,6 +1,11 @@
 package ingest
 
-import "github.com/tracecheck/tracecheck/spec"
+import (
+	"encoding/binary"
+	"unicode/utf8"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
 
 // Record is one line of a source.
 type Record struct {
@@ -12,6 +17,9 @@ type Record struct {
 	Flaws Flaws    // what is wrong with it as text
 	Aside string   // why it is no line of the trace; see [Row]. With the flaw Lost: why lines may be missing
 	Key   []byte   // of a record of a topic that has one; else nil
+
+	// Parsed is what a [Parser] made of Data, if the line was read ahead; else nil. It lasts as long as Data.
+	Parsed any
 }
 
 // Flaws is the set of things that are wrong with a record as text.
@@ -47,4 +55,38 @@ func MakeRef(source int, line uint64) spec.Ref {
 // SplitRef is the inverse of [MakeRef].
 func SplitRef(ref spec.Ref) (source int, line uint64) {
 	return int(ref >> lineBits), uint64(ref) & (1<<lineBits - 1)
+}
+
+// flawsOf looks for bytes that no text log holds.
+func flawsOf(line []byte) (f Flaws) {
+	if len(line) >= 32 && printable(line) {
+		return 0
+	}
+	for _, b := range line {
+		if b < ' ' && b != '\t' && b != 0x1b {
+			f |= Binary
+		}
+	}
+	if !utf8.Valid(line) {
+		f |= InvalidUTF8
+	}
+	return f
+}
+
+// printable reports whether a line of at least 32 bytes is ASCII without control bytes. Nearly every line is.
+func printable(line []byte) bool {
+	var bits uint64
+	for i, last := 0, len(line)-32; ; i += 32 {
+		i = min(i, last) // the last block overlaps the one before it
+		b := (*[32]byte)(line[i : i+32 : i+32])
+		if bits |= unprintable(b[:]) | unprintable(b[8:]) | unprintable(b[16:]) | unprintable(b[24:]); i == last {
+			return bits&0x8080808080808080 == 0
+		}
+	}
+}
+
+// unprintable looks at eight bytes. One above ASCII has its top bit set, and one below a blank gets it by the subtraction.
+func unprintable(b []byte) uint64 {
+	x := binary.LittleEndian.Uint64(b)
+	return x | (x - 0x2020202020202020)
 }

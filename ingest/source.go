@@ -4,12 +4,10 @@ import (
 	"bufio"
 	"bytes"
 	"compress/bzip2"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"unicode/utf8"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
@@ -52,6 +50,10 @@ type Source struct {
 
 	strands []*strand // of a [Braid], in place of r and buf; else nil
 	last    *strand   // the one whose line was delivered last
+
+	mayGoAhead bool // see [Source.ReadAhead]
+	parse      Parser
+	ahead      *ahead // reads in place of this source; else nil
 }
 
 // counter counts the bytes that were read from the underlying file.
@@ -193,6 +195,9 @@ func (s *Source) ended() error {
 
 // Close closes the underlying file.
 func (s *Source) Close() error {
+	if s.ahead != nil {
+		s.stopAhead()
+	}
 	if s.closer == nil {
 		return closeStrands(s.strands)
 	}
@@ -202,11 +207,17 @@ func (s *Source) Close() error {
 // Next reads the next line into rec. It returns false at the end, or after an
 // error, once everything that came before was delivered.
 func (s *Source) Next(rec *Record) bool {
+	rec.Parsed = nil
 	switch {
+	case s.ahead != nil:
+		return s.nextAhead(rec)
 	case s.feed != nil:
 		return s.nextRow(rec)
 	case s.strands != nil:
 		return s.nextOfStrands(rec)
+	case s.mayGoAhead && s.Passed() >= worthAhead:
+		s.goAhead()
+		return s.nextAhead(rec)
 	}
 	scanned := 0
 	for {
@@ -307,31 +318,6 @@ func (s *Source) deliver(rec *Record, line []byte, flaws Flaws) {
 		number = s.numbers.NextNumber()
 	}
 	rec.Data, rec.Ref, rec.Flaws = line, MakeRef(s.number, number), flaws|flawsOf(line)
-}
-
-// flawsOf looks for bytes that no text log holds. Nearly every line is plain
-// ASCII without control bytes, which eight bytes at a time tell.
-func flawsOf(line []byte) (f Flaws) {
-	const high, blanks = 0x8080808080808080, 0x2020202020202020
-	i := 0
-	for ; i+8 <= len(line); i += 8 {
-		x := binary.LittleEndian.Uint64(line[i:])
-		if (x|((x-blanks)&^x))&high != 0 {
-			break // a byte of 0x80 and above, or one below a blank
-		}
-	}
-	ascii := true
-	for _, b := range line[i:] {
-		if b >= utf8.RuneSelf {
-			ascii = false
-		} else if b < ' ' && b != '\t' && b != 0x1b {
-			f |= Binary
-		}
-	}
-	if !ascii && !utf8.Valid(line) {
-		f |= InvalidUTF8
-	}
-	return f
 }
 
 // bom is the byte order mark, which some editors put before the first line.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec/tla"
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -235,7 +236,7 @@ func (m *Mapped) look(line []byte) {
 	for _, p := range m.paths {
 		m.terms.Set(p, value.Unknown)
 	}
-	if adapters.ValidJSON(line) {
+	if jsonline.IsValid(line) {
 		m.find(line, &m.ofConstants, func(i int, text []byte) { m.terms.Set(m.paths[i], m.texts.raw(text)) })
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec/tla"
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -389,7 +390,7 @@ func (m *Mapped) values(data []byte) (name string, out adapters.Outcome) {
 	if len(m.patterns) > 0 {
 		return m.captured(data)
 	}
-	if !adapters.ValidJSON(data) {
+	if !jsonline.IsValid(data) {
 		return "", adapters.Outcome{Verdict: adapters.Unrecognised, Why: "not JSON"}
 	}
 	if m.wanted.size != len(m.terms.Names) {

@@ -7,6 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec/tla"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -29,7 +30,7 @@ func (o *named) Bind(c *tla.Checker) error {
 }
 
 func (o *named) Read(line []byte, e *tla.Event, m *Memory) adapters.Outcome {
-	if !adapters.ValidJSON(line) {
+	if !jsonline.IsValid(line) {
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: "not JSON"}
 	}
 	r := gjson.ParseBytes(line)

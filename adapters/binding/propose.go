@@ -9,7 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec/tla"
 )
 
@@ -43,7 +43,7 @@ func eventPath(lines [][]byte) string {
 	seen := make(map[string]map[string]int)
 	objects := 0
 	for _, l := range lines {
-		if !adapters.ValidJSON(l) || !gjson.ParseBytes(l).IsObject() {
+		if !jsonline.IsValid(l) || !gjson.ParseBytes(l).IsObject() {
 			continue
 		}
 		objects++

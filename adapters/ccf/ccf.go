@@ -7,11 +7,12 @@
 package ccf
 
 import (
-	"bytes"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -25,6 +26,7 @@ messages only, and the answer to a vote request only where it is received, so
 what a node persisted and most of what a voter thought cannot be seen.`,
 	Shows: shows,
 	Sniff: sniff,
+	Ahead: format.Ahead,
 	New:   func(groups *spec.Groups) adapters.Decoder { return &decoder{groups: groups} },
 }
 
@@ -40,8 +42,9 @@ var profile = spec.Profile{
 }
 
 type decoder struct {
-	groups *spec.Groups
-	group  *spec.Group
+	groups  *spec.Groups
+	group   *spec.Group
+	configs map[string]spec.ConfigID // by their JSON
 }
 
 // event is how a function of the trace is read.
@@ -51,7 +54,7 @@ type event struct {
 	newState bool // leadership_state and current_view are those after the event
 }
 
-var events = map[string]event{
+var events = map[string]*event{
 	"become_candidate":             {kind: spec.Timeout, newState: true},
 	"become_pre_vote_candidate":    {kind: spec.BecomePreCandidate, newState: true},
 	"become_leader":                {kind: spec.BecomeLeader, newState: true},
@@ -81,111 +84,100 @@ var roles = map[string]spec.Role{
 
 // Decode implements [adapters.Decoder].
 func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
-	line := bytes.TrimSpace(rec.Data)
-	if len(line) == 0 || line[0] != '{' {
+	o := format.Of(rec)
+	defer o.Release()
+	switch l := &o.Fields; {
+	case o.Syntax == jsonline.NoObject:
 		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "not a JSON object"}
-	}
-	if !adapters.ValidJSON(line) {
+	case o.Syntax == jsonline.Invalid:
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: "not valid JSON"}
-	}
-	msg := gjson.GetBytes(line, "msg")
-	if !msg.Exists() {
-		if gjson.GetBytes(line, "cmd").Exists() {
-			return adapters.Outcome{Verdict: adapters.Ignored, Why: "driver command"}
-		}
+	case !l.hasMsg && l.hasCmd:
+		return adapters.Outcome{Verdict: adapters.Ignored, Why: "driver command"}
+	case !l.hasMsg:
 		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "no msg"}
-	}
-	function := msg.Get("function").String()
-	e, ok := events[function]
-	if !ok {
+	case l.event == nil:
 		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "unknown function"}
 	}
+	return d.action(&o.Fields, a)
+}
+
+// action fills a from a line whose function is known.
+func (d *decoder) action(l *line, a *spec.Action) adapters.Outcome {
 	if d.group == nil {
-		d.group = d.groups.Get("", profile, shows)
+		d.group, d.configs = d.groups.Get("", profile, shows), make(map[string]spec.ConfigID)
 	}
-	state := msg.Get("state")
-	a.Kind, a.Message.Type = e.kind, e.message
-	a.Server = d.server(state.Get("node_id"))
-	if function == "drop_pending_to" {
-		a.Server = d.server(msg.Get("from_node_id"))
+	a.Kind, a.Message.Type = l.event.kind, l.event.message
+	a.Server = d.server(l.node)
+	if a.Kind == spec.DropMessage {
+		a.Server = d.server(l.from)
 	}
 	if a.Server == spec.Nil {
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: "no node_id"}
 	}
-	if at := gjson.GetBytes(line, "h_ts").Uint(); at != 0 {
-		a.Seq, a.Flags = at, spec.ClockSeq
+	if l.clock != 0 {
+		a.Seq, a.Flags = l.clock, spec.ClockSeq
 	}
-	d.claims(state, e, a)
-	d.config(msg, e, a)
-	d.details(function, msg, a)
-	if adapters.RepeatsKey(line) {
+	side := &a.Before
+	if l.event.newState {
+		side = &a.After
+	}
+	*side = l.state
+	if side.Config = d.config(l); side.Config != 0 {
+		side.Has |= spec.HasConfig
+	}
+	d.details(l, a)
+	if l.twice {
 		return adapters.Outcome{Verdict: adapters.Checked, Warn: adapters.DuplicateKey}
 	}
 	return adapters.Outcome{Verdict: adapters.Checked}
 }
 
-func (d *decoder) server(v gjson.Result) spec.ID { return d.group.Server([]byte(v.String())) }
+func (d *decoder) server(name string) spec.ID { return d.group.Server(jsonline.Bytes(name)) }
 
-// claims puts the state of a line on its sides.
-func (d *decoder) claims(v gjson.Result, e event, a *spec.Action) {
-	if !v.Exists() {
-		return
-	}
-	s := &a.Before
-	if e.newState {
-		s = &a.After
-	}
-	if view := v.Get("current_view"); view.Exists() {
-		s.CurrentTerm, s.Has = view.Uint(), s.Has|spec.HasTerm
-	}
-	if role, ok := roles[v.Get("leadership_state").String()]; ok {
-		s.Role, s.Has = role, s.Has|spec.HasRole
-	}
-	last := v.Get("last_idx").Uint()
-	commit := v.Get("commit_idx").Uint()
-	s.LastIndex, s.CommitIndex = last, commit
-	s.Has |= spec.HasLastIndex | spec.HasCommit | spec.HasCommittable
-	s.Committable = commit
-	if indices := v.Get("committable_indices").Array(); len(indices) > 0 {
-		s.Committable = indices[len(indices)-1].Uint()
-	}
-}
+// maxConfigs bounds how many texts of configurations are remembered.
+const maxConfigs = 1024
 
-// config claims the active configurations: each of them has to agree.
-func (d *decoder) config(msg gjson.Result, e event, a *spec.Action) {
-	list := msg.Get("configurations")
-	if !list.IsArray() || len(list.Array()) == 0 {
-		return
+// config returns the active configurations as one, in which each has to agree. It is 0 if the line shows none.
+func (d *decoder) config(l *line) spec.ConfigID {
+	if l.configurations == "" {
+		return 0
 	}
+	id, known := d.configs[l.configurations]
+	if known {
+		return id
+	}
+	list := gjson.Parse(l.configurations)
 	var c spec.Config
-	list.ForEach(func(_, v gjson.Result) bool {
+	for _, active := range list.ForEach {
 		var set spec.Set
-		v.Get("nodes").ForEach(func(node, _ gjson.Result) bool {
-			c.Doubled = !set.AddNew(d.server(node)) || c.Doubled
-			return true
-		})
+		for node := range active.Get("nodes").ForEach {
+			c.Doubled = !set.AddNew(d.server(node.String())) || c.Doubled
+		}
 		c.Quorums = append(c.Quorums, set)
-		return true
-	})
-	s := &a.Before
-	if e.newState {
-		s = &a.After
 	}
-	s.Config, s.Has = d.group.Config(c), s.Has|spec.HasConfig
+	if c.Quorums != nil {
+		id = d.group.Config(c)
+	}
+	if jsonline.RepeatsKey(list) {
+		l.twice = true
+	} else if len(d.configs) < maxConfigs {
+		d.configs[strings.Clone(l.configurations)] = id
+	}
+	return id
 }
 
 // details fills in what is particular to a function.
-func (d *decoder) details(function string, msg gjson.Result, a *spec.Action) {
-	switch function {
+func (d *decoder) details(l *line, a *spec.Action) {
+	switch l.function {
 	case "add_configuration":
 		// It is printed while the entry is being appended, which the line before
 		// has shown already; the last index is still the one from before.
 		a.Before.Has &^= spec.HasLastIndex | spec.HasCommittable
 	case "bootstrap":
-		a.After.CommitIndex = msg.Get("args.idx").Uint()
+		a.After.CommitIndex = l.index
 	case "replicate":
-		entry := spec.Entry{Index: msg.Get("seqno").Uint(), Term: msg.Get("view").Uint(), Kind: spec.Command}
-		if msg.Get("globally_committable").Bool() {
+		entry := spec.Entry{Index: l.seqno, Term: l.view, Kind: spec.Command}
+		if l.signature {
 			entry.Kind = spec.Signature
 		}
 		a.Entries = append(a.Entries, entry)
@@ -193,55 +185,55 @@ func (d *decoder) details(function string, msg gjson.Result, a *spec.Action) {
 		// appended: the lines that follow still show the last index without it.
 		a.Flags |= spec.Tentative
 	case "commit":
-		a.Index = msg.Get("args.idx").Uint()
+		a.Index = l.index
 	}
 	if a.Kind == spec.Send || a.Kind == spec.Receive {
-		d.message(msg, a)
+		d.message(l, a)
 	}
 }
 
-func (d *decoder) message(msg gjson.Result, a *spec.Action) {
-	m, p := &a.Message, msg.Get("packet")
+func (d *decoder) message(l *line, a *spec.Action) {
+	m, p := &a.Message, &l.packet
 	if a.Kind == spec.Send {
-		m.From, m.To = a.Server, d.server(msg.Get("to_node_id"))
+		m.From, m.To = a.Server, d.server(l.to)
 	} else {
-		m.From, m.To = d.server(msg.Get("from_node_id")), a.Server
+		m.From, m.To = d.server(l.from), a.Server
 	}
-	if term := p.Get("term"); term.Exists() {
-		m.Term, m.Has = term.Uint(), spec.MsgTerm
+	if p.hasTerm {
+		m.Term, m.Has = p.term, spec.MsgTerm
 	}
-	if kept := msg.Get("match_idx"); kept.Exists() && p.Get("msg").Exists() {
-		m.LeaderMatch, m.Has = kept.Uint(), m.Has|spec.MsgLeaderMatch
+	if l.hasMatch && p.hasName {
+		m.LeaderMatch, m.Has = l.match, m.Has|spec.MsgLeaderMatch
 	}
 	switch m.Type {
 	case spec.AppendEntriesRequest:
 		m.Has |= spec.MsgLogIndex | spec.MsgLogTerm | spec.MsgEntries | spec.MsgCommit | spec.MsgLastTerm
-		m.LogIndex, m.LogTerm = p.Get("prev_idx").Uint(), p.Get("prev_term").Uint()
-		m.Entries = p.Get("idx").Uint() - m.LogIndex
-		m.LastTerm, m.Commit = p.Get("term_of_idx").Uint(), p.Get("leader_commit_idx").Uint()
+		m.LogIndex, m.LogTerm = p.prevIndex, p.prevTerm
+		m.Entries = p.index - m.LogIndex
+		m.LastTerm, m.Commit = p.termOfIndex, p.commit
 	case spec.AppendEntriesResponse:
 		m.Has |= spec.MsgSuccess
-		m.Success = p.Get("success").String() == "OK"
+		m.Success = p.accepted
 		if m.Success {
-			m.Match, m.Has = p.Get("last_log_idx").Uint(), m.Has|spec.MsgMatch
+			m.Match, m.Has = p.lastIndex, m.Has|spec.MsgMatch
 		}
 	case spec.RequestVoteRequest:
-		if p.Get("msg").String() == "raft_request_pre_vote" {
+		if p.name == "raft_request_pre_vote" {
 			m.Type = spec.PreVoteRequest
 		}
-		m.LogIndex, m.LogTerm = p.Get("last_committable_idx").Uint(), p.Get("term_of_last_committable_idx").Uint()
+		m.LogIndex, m.LogTerm = p.committableIndex, p.committableTerm
 		m.Has |= spec.MsgLogIndex | spec.MsgLogTerm
 	case spec.RequestVoteResponse:
-		if p.Get("msg").String() == "raft_request_pre_vote_response" {
+		if p.name == "raft_request_pre_vote_response" {
 			m.Type = spec.PreVoteResponse
 		}
-		m.Success, m.Has = p.Get("vote_granted").Bool(), m.Has|spec.MsgSuccess
+		m.Success, m.Has = p.granted, m.Has|spec.MsgSuccess
 	}
 }
 
 func sniff(lines [][]byte) int {
 	for _, line := range lines {
-		if adapters.ValidJSON(line) && gjson.GetBytes(line, "tag").String() == "raft_trace" {
+		if jsonline.IsValid(line) && gjson.GetBytes(line, "tag").String() == "raft_trace" {
 			return 100
 		}
 	}

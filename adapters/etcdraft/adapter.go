@@ -11,9 +11,9 @@ package etcdraft
 
 import (
 	"bytes"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -30,6 +30,7 @@ application writes. Pre-votes, learners, what is on disk and what a snapshot
 holds are not shown.`,
 	Shows: shows,
 	Sniff: sniff,
+	Ahead: format.Ahead,
 	New:   func(groups *spec.Groups) adapters.Decoder { return newDecoder(groups) },
 }
 
@@ -72,20 +73,21 @@ func (d *decoder) Member(server string) { d.clusters.member = " of " + server }
 
 // Decode implements [adapters.Decoder].
 func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
-	var e event
-	out := e.read(rec.Data)
+	o := format.Of(rec)
+	defer o.Release()
+	e, out := &o.Fields, verdict(o, rec.Data)
 	if out.Verdict == adapters.Checked {
 		a.Ref = rec.Ref
 		if d.named.key != "" {
 			d.clusters = d.named.of(rec.Data)
 		}
-		out = d.event(&e, a)
+		out = d.event(e, a)
 	}
 	if out.Verdict == adapters.Ignored { // what is not understood counts as missing
 		d.numbers.pass(e.seq)
 	}
 	if e.unknown != nil || out.Verdict >= adapters.Unrecognised {
-		out.Mistakes = d.explain(&e, out.Why)
+		out.Mistakes = d.explain(e, out.Why)
 	}
 	return out
 }
@@ -95,10 +97,8 @@ func (d *decoder) event(e *event, a *spec.Action) adapters.Outcome {
 	if e.tag == tagApply {
 		return d.apply(e, a)
 	}
-	if e.seq == 0 {
-		if at := adapters.Clock(strings.Trim(e.time, `"`)); at != 0 {
-			a.Seq, a.Flags = at, spec.ClockSeq
-		}
+	if e.clock != 0 {
+		a.Seq, a.Flags = e.clock, spec.ClockSeq
 	}
 	return d.step(e, a)
 }
@@ -143,11 +143,13 @@ func damaged(why string) adapters.Outcome {
 func sniff(lines [][]byte) int {
 	best := 0
 	for _, line := range lines {
-		var e event
-		if e.read(line).Verdict != adapters.Checked {
+		o := format.Parse(jsonline.View(line))
+		e, out := o.Fields, verdict(o, line)
+		o.Release()
+		if out.Verdict != adapters.Checked {
 			continue
 		}
-		_, known := steps[e.name]
+		known := e.step != nil
 		switch {
 		case e.tag == tagTrace && known:
 			return 100

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -28,6 +29,7 @@ type clusters struct {
 	opened    int              // clusters so far
 	member    string           // " of n1" if others have files of their own: which clusters of theirs are the same nothing tells
 	nodes     map[string]*node // that have written a line, by nid
+	recent    [16]*node        // a cache of nodes, by the last byte of the nid
 	order     []*node          // the same, in order of appearance
 	newest    *cluster         // that has nodes: where a node is that nobody knew
 	gathering bool             // no message has arrived since newest was opened
@@ -78,10 +80,22 @@ func (cs *clusters) open() {
 	cs.gathering = true
 }
 
+// node returns the node of that name, or nil if it has not written a line.
+func (cs *clusters) node(name string) *node {
+	if name == "" {
+		return nil
+	}
+	recent := &cs.recent[int(name[len(name)-1])%len(cs.recent)]
+	if *recent == nil || (*recent).name != name {
+		*recent = cs.nodes[name]
+	}
+	return *recent
+}
+
 // acting returns the node that wrote an event of the given kind, in the cluster
 // that this line belongs to.
 func (cs *clusters) acting(e *event, kind spec.Kind) *node {
-	n := cs.nodes[e.nid]
+	n := cs.node(e.nid)
 	switch {
 	case n == nil:
 		if cs.newest == nil {
@@ -99,7 +113,7 @@ func (cs *clusters) acting(e *event, kind spec.Kind) *node {
 	}
 	if kind == spec.Receive {
 		cs.gathering = false
-		if peer := cs.nodes[e.message.from]; peer != nil && peer.cluster != n.cluster {
+		if peer := cs.node(e.message.from); peer != nil && peer.cluster != n.cluster {
 			cs.unite(n.cluster, peer.cluster)
 			n.united = true
 		}
@@ -155,7 +169,7 @@ func (c *cluster) server(e *event, name string) spec.ID {
 	if name == "" || name == "0" {
 		return spec.Nil
 	}
-	id := c.group.Server([]byte(name))
+	id := c.group.Server(jsonline.Bytes(name))
 	e.crowded = e.crowded || id == spec.Nil
 	return id
 }

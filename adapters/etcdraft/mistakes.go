@@ -28,12 +28,6 @@ var fields = map[keys]map[string]keys{
 
 var places = map[keys]string{keyEvent: "event", keyState: "state", keyMsg: "msg"}
 
-// notes passes over the value of a key that is none of ours.
-func (e *event) notes(r *reader, in keys) {
-	e.unknown = append(e.unknown, unknownKey{in, r.key})
-	r.skip()
-}
-
 // refuse says that a value is none that its key may have.
 func (e *event) refuse(k keys, value string) {
 	if !e.wrong {

@@ -3,7 +3,10 @@ package etcdraft
 import (
 	"strings"
 
+	"github.com/tidwall/gjson"
+
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -29,8 +32,7 @@ type named struct {
 
 // of returns the clusters that a line belongs to.
 func (n *named) of(line []byte) *clusters {
-	r := newReader(line)
-	name := r.find(n.key)
+	name := find(gjson.Parse(jsonline.View(line)), n.key)
 	if name == "" {
 		return n.unnamed
 	}
@@ -44,26 +46,22 @@ func (n *named) of(line []byte) *clusters {
 	return cs
 }
 
-// find returns the string or number at a key of the object that is next; empty if
-// there is none. It reads no further than that.
-func (r *reader) find(key string) string {
-	if r.peek() != '{' {
-		r.skip()
+// find returns the string or number at a key of an object, or "" if there is none.
+func find(object gjson.Result, key string) string {
+	if !object.IsObject() {
 		return ""
 	}
-	for r.open(); r.more(); {
-		rest, begins := strings.CutPrefix(key, r.key)
+	for k, v := range object.ForEach {
+		rest, begins := strings.CutPrefix(key, k.Str)
 		switch {
-		case begins && rest == "" && r.peek() == '"':
-			return r.text()
-		case begins && rest == "" && r.peek()-'0' <= 9:
-			return r.raw()
+		case begins && rest == "" && v.Type == gjson.String:
+			return v.Str
+		case begins && rest == "" && v.Raw[0]-'0' <= 9:
+			return v.Raw
 		case begins && strings.HasPrefix(rest, "."):
-			if value := r.find(rest[1:]); value != "" {
+			if value := find(v, rest[1:]); value != "" {
 				return value
 			}
-		default:
-			r.skip()
 		}
 	}
 	return ""

@@ -27,7 +27,7 @@ const (
 // steps has every event of raft's state_trace.go. SendSnapshot and
 // ReceiveSnapshot are declared there and never written: an MsgSnap goes under
 // the AppendEntries names.
-var steps = map[string]step{
+var steps = map[string]*step{
 	// newRaft traces before it has read the HardState and the ConfState: term,
 	// vote and voters are zero whatever is on disk, and commit is that of a log
 	// from which nothing was read. Only the last index is real.
@@ -67,17 +67,14 @@ var steps = map[string]step{
 
 // step fills a from a traced event.
 func (d *decoder) step(e *event, a *spec.Action) adapters.Outcome {
-	s, known := steps[e.name]
-	if !known {
+	s, role, kind := e.step, e.specRole, e.messageType
+	if s == nil {
 		return unrecognised(whyEvent)
 	}
-	role, known := roles[e.role]
-	if !known {
+	if !e.knownRole {
 		return unrecognised(whyRole)
 	}
-	var kind spec.MessageType
 	if s.messages != 0 {
-		kind = messageTypes[e.message.kind]
 		if s.messages>>kind&1 == 0 {
 			return unrecognised(whyMessage)
 		}

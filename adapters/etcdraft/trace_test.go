@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -167,36 +166,6 @@ func FuzzDecode(f *testing.F) {
 				require.True(t, 0 <= start && start <= end && end <= len(line))
 			}
 		}
-	})
-}
-
-// FuzzReader holds the reader against gjson: it accepts the same lines, but for
-// such as nest without reason, and finds the same text in them.
-func FuzzReader(f *testing.F) {
-	for _, line := range exampleLines(f) {
-		f.Add(line)
-	}
-	f.Add([]byte(`{"a":[1,-0.5e+7,true,null,"\u00e9\n",{}, []], "":""} `))
-	f.Fuzz(func(t *testing.T, line []byte) {
-		if bytes.Count(line, []byte("[")) > maxDepth || bytes.Count(line, []byte("{")) > maxDepth {
-			t.Skip()
-		}
-		r := newReader(line)
-		r.skip()
-		require.Equal(t, gjson.ValidBytes(line), r.end())
-		if !r.end() || !gjson.ParseBytes(line).IsObject() {
-			return
-		}
-		r = newReader(line)
-		r.open()
-		gjson.ParseBytes(line).ForEach(func(key, v gjson.Result) bool {
-			require.True(t, r.more())
-			require.Equal(t, key.Str, r.key)
-			require.Equal(t, v.Raw, r.raw())
-			return true
-		})
-		require.False(t, r.more())
-		require.True(t, r.end())
 	})
 }
 

@@ -11,10 +11,12 @@ package etcdserver
 import (
 	"bytes"
 	"regexp"
+	"sync"
 
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -43,17 +45,30 @@ type decoder struct {
 	clusters clusters
 }
 
+var notOfRaft = adapters.Outcome{Verdict: adapters.Ignored, Why: "not of raft"}
+
+// keywords finds the lines that may be raft's. In the log of a healthy member, that is one in a hundred.
+var keywords = sync.OnceValue(func() *adapters.Keywords {
+	texts := []string{`raft"`, "module=raft"}
+	for i := range rows {
+		texts = append(texts, string(rows[i].key))
+	}
+	return adapters.NewKeywords(texts)
+})
+
 // Decode implements [adapters.Decoder].
 func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	line := rec.Data
-	from, to, who := message(line)
-	text := line[from:to]
+	if !keywords().In(line) {
+		return notOfRaft
+	}
+	text, who := message(line)
 	for i := range rows {
 		r := &rows[i]
 		if !bytes.Contains(text, r.key) {
 			continue
 		}
-		m := r.pattern.FindSubmatch(text)
+		m := r.pattern().FindSubmatch(text)
 		if m == nil {
 			continue
 		}
@@ -76,7 +91,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if who == etcdRaft || who == swarmRaft {
 		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "unknown raft message"}
 	}
-	return adapters.Outcome{Verdict: adapters.Ignored, Why: "not of raft"}
+	return notOfRaft
 }
 
 // writer is who wrote a line, as far as what stands around its message tells.
@@ -90,27 +105,47 @@ const (
 )
 
 // message finds the text of a line's message, and who wrote it.
-func message(line []byte) (from, to int, who writer) {
+func message(line []byte) (text []byte, who writer) {
 	if from, to, found := logrus(line); found {
-		return from, to, swarmWriter(line, line[from:to])
+		return line[from:to], swarmWriter(line, line[from:to])
 	}
 	i := bytes.IndexByte(line, '{')
-	if i >= 0 && adapters.ValidJSON(bytes.TrimSpace(line[i:])) {
-		v := gjson.GetBytes(line[i:], "msg")
-		if v.Type != gjson.String || v.Index <= 0 {
-			return 0, len(line), unknown
-		}
-		from, to = i+v.Index+1, i+v.Index+len(v.Raw)-1
-		switch {
-		case gjson.GetBytes(line[i:], "logger").Str == "raft":
-			return from, to, etcdRaft
-		case moduleRaft(line[i:]):
-			return from, to, swarmWriter(line[i:], line[from:to])
-		}
-		return from, to, unknown
+	if i < 0 {
+		return line, unknown
 	}
-	return 0, len(line), unknown
+	o := zapFormat.Parse(jsonline.View(line[i:]))
+	defer o.Release()
+	quoted := jsonline.Bytes(o.Fields.message)
+	if len(quoted) == 0 {
+		return line, unknown
+	}
+	switch text = quoted[1 : len(quoted)-1]; {
+	case o.Fields.logger == "raft":
+		return text, etcdRaft
+	case moduleRaft(line[i:]):
+		return text, swarmWriter(line[i:], text)
+	}
+	return text, unknown
 }
+
+// zapLine is a line of JSON, as zap and logrus write it.
+type zapLine struct {
+	message string // with its quotes and escapes
+	logger  string
+}
+
+var zapFormat = jsonline.Format[zapLine]{Read: func(r *jsonline.Recorder, object gjson.Result, l *zapLine) {
+	for key, v := range object.ForEach {
+		switch {
+		case key.Str == "msg" && v.Type == gjson.String && l.message == "":
+			r.Raw(v, &l.message)
+		case key.Str == "logger" && l.logger == "":
+			l.logger = v.Str
+		default:
+			r.Skip(key.Str, v)
+		}
+	}
+}}
 
 func swarmWriter(line, text []byte) writer {
 	if moduleRaft(line) && ofRaft(text) {
@@ -141,7 +176,7 @@ func sniff(lines [][]byte) int {
 				best = max(best, 20) // a client of etcd that quotes its error
 			}
 			for i := range rows {
-				if r := &rows[i]; bytes.Contains(line, r.key) && r.pattern.Match(line) {
+				if r := &rows[i]; bytes.Contains(line, r.key) && r.pattern().Match(line) {
 					best = max(best, r.telling())
 				}
 			}
@@ -155,10 +190,11 @@ func (d *decoder) Span(line []byte, f spec.Field) (start, end int) {
 	if f != spec.FieldTerm && f != spec.FieldAction && f != spec.FieldMessageTerm && f != spec.FieldRole {
 		return 0, 0
 	}
-	from, to, _ := message(line)
+	text, _ := message(line)
+	from := bytes.Index(line, text)
 	for i := range rows {
-		if r := &rows[i]; bytes.Contains(line[from:to], r.key) {
-			if m := r.pattern.FindIndex(line[from:to]); m != nil {
+		if r := &rows[i]; bytes.Contains(text, r.key) {
+			if m := r.pattern().FindIndex(text); m != nil {
 				return from + m[0], from + m[1]
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strconv"
 
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -12,7 +13,7 @@ import (
 // known to say nothing that could be checked.
 type row struct {
 	key     []byte
-	pattern *regexp.Regexp
+	pattern lazy.Regexp
 	why     string
 	action  func(d *decoder, m [][]byte, a *spec.Action)
 	note    func(d *decoder, m [][]byte, n *spec.Note) // what a sentence without an action tells beside; may be nil
@@ -31,16 +32,16 @@ func (r *row) telling() int {
 const id = `\b([0-9a-f]{1,16})`
 
 func sentence(key, pattern string, action func(d *decoder, m [][]byte, a *spec.Action)) row {
-	return row{key: []byte(key), pattern: regexp.MustCompile(pattern), action: action}
+	return row{key: []byte(key), pattern: lazy.MustCompile(pattern), action: action}
 }
 
 func silent(key, why string) row {
-	return row{key: []byte(key), pattern: regexp.MustCompile(regexp.QuoteMeta(key)), why: why}
+	return row{key: []byte(key), pattern: lazy.MustCompile(regexp.QuoteMeta(key)), why: why}
 }
 
 // noted is a sentence that checks nothing, and tells why something happens.
 func noted(key, why, pattern string, note func(d *decoder, m [][]byte, n *spec.Note)) row {
-	return row{key: []byte(key), pattern: regexp.MustCompile(pattern), why: why, note: note}
+	return row{key: []byte(key), pattern: lazy.MustCompile(pattern), why: why, note: note}
 }
 
 var rows = []row{

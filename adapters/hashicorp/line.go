@@ -2,11 +2,6 @@ package hashicorp
 
 import (
 	"bytes"
-	"unsafe"
-
-	"github.com/tidwall/gjson"
-
-	"github.com/tracecheck/tracecheck/adapters"
 )
 
 // line is a log line in its parts. They point into the line.
@@ -38,39 +33,6 @@ func (l *line) read(data []byte) kindOfLine {
 		return l.readJSON(data[:at], bytes.TrimSpace(data[at:]))
 	}
 	return l.readText(data)
-}
-
-// readJSON reads what hclog prints with JSONFormat.
-func (l *line) readJSON(outer, data []byte) kindOfLine {
-	if !adapters.ValidJSON(data) {
-		return noLine
-	}
-	l.outer = outer
-	gjson.Parse(unsafe.String(unsafe.SliceData(data), len(data))).ForEach(func(key, v gjson.Result) bool {
-		value := []byte(nil)
-		if s := v.Str; v.Type == gjson.Null {
-			value = nil
-		} else if v.Type != gjson.String {
-			value = unsafe.Slice(unsafe.StringData(v.Raw), len(v.Raw))
-		} else if s != "" {
-			value = unsafe.Slice(unsafe.StringData(s), len(s))
-		}
-		switch key.Str {
-		case "@message":
-			l.message = value
-		case "@module":
-			l.module = value
-		case "@timestamp":
-			l.stamp = value
-		case "@level", "@caller":
-		default:
-			if len(l.fields) < maxFields {
-				l.fields = append(l.fields, field{unsafe.Slice(unsafe.StringData(key.Str), len(key.Str)), value})
-			}
-		}
-		return true
-	})
-	return l.ofModule()
 }
 
 // maxFields is how many fields of a line are looked at; raft's have seven at most.

@@ -13,6 +13,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -27,6 +28,7 @@ the lines. One file with all servers shows most; a file of one server shows what
 server did.`,
 	Shows: shows,
 	Sniff: sniff,
+	Ahead: format.Ahead,
 	New:   func(groups *spec.Groups) adapters.Decoder { return newDecoder(groups) },
 }
 
@@ -50,7 +52,7 @@ func sniff(lines [][]byte) int {
 			continue
 		}
 		seen++
-		if line[0] == '{' && adapters.ValidJSON(line) && gjson.GetBytes(line, "ev").Exists() &&
+		if line[0] == '{' && jsonline.IsValid(line) && gjson.GetBytes(line, "ev").Exists() &&
 			gjson.GetBytes(line, "node").Exists() && gjson.GetBytes(line, "seq").Exists() {
 			ours++
 		}
@@ -97,15 +99,16 @@ func damaged(why string) adapters.Outcome {
 
 // Decode implements [adapters.Decoder].
 func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
-	line := bytes.TrimSpace(rec.Data)
-	switch {
-	case len(line) == 0 || line[0] != '{':
+	o := format.Of(rec)
+	defer func() { d.line = nil; o.Release() }()
+	switch o.Syntax {
+	case jsonline.NoObject:
 		return unrecognised("not a JSON object")
-	case !adapters.ValidJSON(line):
+	case jsonline.Invalid:
 		d.order.last++ // it had a number
 		return damaged("not valid JSON")
 	}
-	d.read(line)
+	d.line = &o.Fields
 	if d.ev == "" {
 		return unrecognised("no ev")
 	}

@@ -1,12 +1,14 @@
 package hashicorpwrapped
 
 import (
+	"strings"
+
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
 type decoder struct {
-	line
+	*line   // that is being decoded; nil between lines
 	groups  *spec.Groups
 	group   *spec.Group
 	nodes   map[string]*node
@@ -70,7 +72,7 @@ func (d *decoder) event(a *spec.Action) adapters.Outcome {
 	}
 	if d.ev == "note" {
 		d.order.next(nil, d.seq)
-		a.Group, a.Note = d.group.Index, spec.Note{Kind: spec.HarnessRemark, Text: d.note}
+		a.Group, a.Note = d.group.Index, spec.Note{Kind: spec.HarnessRemark, Text: strings.Clone(d.note)}
 		return ignored("note")
 	}
 	if d.node == "" {
@@ -119,8 +121,12 @@ func (d *decoder) event(a *spec.Action) adapters.Outcome {
 		d.restore(n, a)
 	case "send", "recv", "reply", "ack":
 		return d.message(n, a)
-	case "leader", "peer", "snap_create":
-		return ignored(map[string]string{"leader": "whom a server follows", "peer": "replication to a peer", "snap_create": "beginning of a snapshot"}[d.ev])
+	case "leader":
+		return ignored("whom a server follows")
+	case "peer":
+		return ignored("replication to a peer")
+	case "snap_create":
+		return ignored("beginning of a snapshot")
 	default:
 		return unrecognised("unknown ev")
 	}
@@ -217,8 +223,8 @@ func (d *decoder) log(n *node, a *spec.Action) {
 
 func (d *decoder) apply(a *spec.Action) {
 	a.Kind, a.Index, a.Term = spec.Apply, d.i, d.t
-	if d.hasHash {
-		a.Entries = append(a.Entries, spec.Entry{Kind: spec.Command, Index: d.i, Term: d.t, Hash: d.hash, HasHash: true})
+	if hash, ok := hexadecimal(d.hash); ok {
+		a.Entries = append(a.Entries, spec.Entry{Kind: spec.Command, Index: d.i, Term: d.t, Hash: hash, HasHash: true})
 	}
 }
 

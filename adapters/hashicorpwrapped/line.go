@@ -1,15 +1,18 @@
 package hashicorpwrapped
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// line is what one line says. A key that is not there is zero: the wrapper
-// leaves zeros out.
+// line is what one line says. A key that is not there is zero: the wrapper leaves zeros out.
+// The strings point into the line.
 type line struct {
 	ev, node, rpc, peer, cand, role, err string
 	note                                 string // what the test says that it does
@@ -17,82 +20,98 @@ type line struct {
 	id, term, i, t                       uint64
 	lastI, lastT, prevI, prevT           uint64
 	lc, min, max                         uint64
-	ok, xfer, hasHash                    bool
-	hash                                 uint64
-	ents                                 gjson.Result
+	ok, xfer                             bool
+	hash                                 string // hexadecimal
+	ents                                 string // JSON
 
-	keys  uint32 // which of them have come, to see one that comes twice
-	twice bool
+	request, response spec.MessageType // what rpc stands for; NoMessage if it is unknown
+	twice             bool             // a key is there twice
 }
 
-// read fills the line from a JSON object.
-func (d *decoder) read(data []byte) {
-	l := &d.line
-	*l = line{}
-	gjson.ParseBytes(data).ForEach(func(key, v gjson.Result) bool {
-		bit := uint32(0)
-		switch key.Str {
-		case "ev":
-			l.ev, bit = v.Str, 1<<0
-		case "node":
-			l.node, bit = v.Str, 1<<1
-		case "note":
-			l.note = v.Str
-		case "rpc":
-			l.rpc, bit = v.Str, 1<<2
-		case "id":
-			l.id, bit = v.Uint(), 1<<3
-		case "peer":
-			l.peer, bit = v.Str, 1<<4
-		case "term":
-			l.term, bit = v.Uint(), 1<<5
-		case "cand":
-			l.cand, bit = v.Str, 1<<6
-		case "lastI":
-			l.lastI, bit = v.Uint(), 1<<7
-		case "lastT":
-			l.lastT, bit = v.Uint(), 1<<8
-		case "prevI":
-			l.prevI, bit = v.Uint(), 1<<9
-		case "prevT":
-			l.prevT, bit = v.Uint(), 1<<10
-		case "ents":
-			l.ents, bit = v, 1<<11
-		case "lc":
-			l.lc, bit = v.Uint(), 1<<12
-		case "ok":
-			l.ok, bit = v.Bool(), 1<<13
-		case "xfer":
-			l.xfer, bit = v.Bool(), 1<<14
-		case "err":
-			l.err, bit = v.String(), 1<<15
-		case "min":
-			l.min, bit = v.Uint(), 1<<16
-		case "max":
-			l.max, bit = v.Uint(), 1<<17
-		case "role":
-			l.role, bit = v.Str, 1<<18
-		case "i":
-			l.i, bit = v.Uint(), 1<<19
-		case "t":
-			l.t, bit = v.Uint(), 1<<20
-		case "h":
-			l.hash, l.hasHash = hexadecimal(v.Str)
-			bit = 1 << 21
-		case "seq":
-			l.seq, bit = v.Uint(), 1<<22
-		case "ts":
-			l.ts, bit = v.Uint(), 1<<23
-		case "inc":
-			l.inc, bit = v.Uint(), 1<<24
+var format = jsonline.Format[line]{Read: readLine}
+
+func readLine(r *jsonline.Recorder, object gjson.Result, l *line) {
+	var seen []string
+	for key, v := range object.ForEach {
+		switch {
+		case !l.read(r, key.Str, v):
+			r.Skip(key.Str, v)
+		case slices.Contains(seen, key.Str):
+			l.twice = true
+		default:
+			seen = append(seen, key.Str)
 		}
-		l.twice = l.twice || l.keys&bit != 0
-		l.keys |= bit
-		return true
-	})
+	}
+	l.request, l.response = requests[l.rpc], responses[l.rpc]
+}
+
+// read takes the value of a key, and reports whether it knows the key.
+func (l *line) read(r *jsonline.Recorder, key string, v gjson.Result) bool {
+	switch key {
+	case "ev":
+		l.ev = v.Str
+	case "rpc":
+		l.rpc = v.Str
+	case "role":
+		l.role = v.Str
+	case "ok":
+		l.ok = v.Bool()
+	case "xfer":
+		l.xfer = v.Bool()
+	case "node":
+		r.String(v, &l.node)
+	case "peer":
+		r.String(v, &l.peer)
+	case "cand":
+		r.String(v, &l.cand)
+	case "note":
+		r.String(v, &l.note)
+	case "h":
+		r.String(v, &l.hash)
+	case "err":
+		if v.Type != gjson.Null {
+			r.Text(v, &l.err)
+		}
+	case "ents":
+		r.Raw(v, &l.ents)
+	case "seq":
+		r.Number(v, &l.seq)
+	case "ts":
+		r.Number(v, &l.ts)
+	case "inc":
+		r.Number(v, &l.inc)
+	case "id":
+		r.Number(v, &l.id)
+	case "term":
+		r.Number(v, &l.term)
+	case "i":
+		r.Number(v, &l.i)
+	case "t":
+		r.Number(v, &l.t)
+	case "lastI":
+		r.Number(v, &l.lastI)
+	case "lastT":
+		r.Number(v, &l.lastT)
+	case "prevI":
+		r.Number(v, &l.prevI)
+	case "prevT":
+		r.Number(v, &l.prevT)
+	case "lc":
+		r.Number(v, &l.lc)
+	case "min":
+		r.Number(v, &l.min)
+	case "max":
+		r.Number(v, &l.max)
+	default:
+		return false
+	}
+	return true
 }
 
 func hexadecimal(s string) (uint64, bool) {
+	if s == "" { // the error would be an allocation
+		return 0, false
+	}
 	h, err := strconv.ParseUint(s, 16, 64)
 	return h, err == nil
 }
@@ -101,38 +120,55 @@ var entryKinds = map[string]spec.EntryKind{
 	"cmd": spec.Command, "config": spec.Configuration, "noop": spec.NoOp, "barrier": spec.NoOp,
 }
 
-// entries reads the entries of a line.
+// entry is one item of "ents".
+type entry struct {
+	spec.Entry
+	hash, config string // hexadecimal, JSON
+}
+
+var entryFormat = jsonline.Format[entry]{Read: readEntry}
+
+func readEntry(r *jsonline.Recorder, object gjson.Result, e *entry) {
+	for key, v := range object.ForEach {
+		switch key.Str {
+		case "i":
+			r.Number(v, &e.Index)
+		case "t":
+			r.Number(v, &e.Term)
+		case "k":
+			e.Kind = entryKinds[v.Str]
+		case "h":
+			r.String(v, &e.hash)
+		case "c":
+			r.Raw(v, &e.config)
+		default:
+			r.Skip(key.Str, v)
+		}
+	}
+}
+
+// entries adds the entries of the line to its action.
 func (d *decoder) entries(a *spec.Action) {
-	d.ents.ForEach(func(_, v gjson.Result) bool {
-		e := spec.Entry{}
-		v.ForEach(func(key, v gjson.Result) bool {
-			switch key.Str {
-			case "i":
-				e.Index = v.Uint()
-			case "t":
-				e.Term = v.Uint()
-			case "k":
-				e.Kind = entryKinds[v.Str]
-			case "h":
-				e.Hash, e.HasHash = hexadecimal(v.Str)
-			case "c":
-				e.Config = d.config(v)
-			}
-			return true
-		})
-		a.Entries = append(a.Entries, e)
-		return true
-	})
+	for _, item := range gjson.Parse(d.ents).ForEach {
+		o := entryFormat.Parse(item.Raw)
+		e := &o.Fields
+		e.Hash, e.HasHash = hexadecimal(e.hash)
+		if e.config != "" {
+			e.Config = d.config(e.config)
+		}
+		a.Entries = append(a.Entries, e.Entry)
+		o.Release()
+	}
 }
 
 // config interns a configuration: servers with their suffrage.
-func (d *decoder) config(v gjson.Result) spec.ConfigID {
-	if id, ok := d.configs[v.Raw]; ok {
+func (d *decoder) config(json string) spec.ConfigID {
+	if id, ok := d.configs[json]; ok {
 		return id
 	}
 	var voters, learners spec.Set
 	doubled := false
-	v.ForEach(func(_, s gjson.Result) bool {
+	gjson.Parse(json).ForEach(func(_, s gjson.Result) bool {
 		id := d.group.Server([]byte(s.Get("id").String()))
 		if s.Get("s").Str == "voter" {
 			doubled = !voters.AddNew(id) || doubled
@@ -147,7 +183,7 @@ func (d *decoder) config(v gjson.Result) spec.ConfigID {
 	}
 	id := d.group.Config(c)
 	if len(d.configs) < 1<<12 {
-		d.configs[string([]byte(v.Raw))] = id
+		d.configs[strings.Clone(json)] = id
 	}
 	return id
 }

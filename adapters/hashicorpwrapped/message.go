@@ -2,6 +2,7 @@ package hashicorpwrapped
 
 import (
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -19,7 +20,7 @@ var responses = map[string]spec.MessageType{
 // message is a request or an answer that is sent or that arrives: send and recv,
 // reply and ack.
 func (d *decoder) message(n *node, a *spec.Action) adapters.Outcome {
-	peer := d.group.Server([]byte(d.peer))
+	peer := d.group.Server(jsonline.Bytes(d.peer))
 	if peer == spec.Nil {
 		return damaged("no peer")
 	}
@@ -40,13 +41,12 @@ func (d *decoder) message(n *node, a *spec.Action) adapters.Outcome {
 	if d.id == 0 {
 		m.Has = spec.MsgTerm
 	}
-	known := false
 	if d.ev == "send" || d.ev == "recv" {
-		m.Type, known = requests[d.rpc]
+		m.Type = d.line.request
 		d.asked.put(d.id)
 		d.request(n, a)
 	} else {
-		m.Type, known = responses[d.rpc]
+		m.Type = d.line.response
 		if !d.order.whole && (!d.asked.has(d.id) || d.outgrown(n)) { // else the numbers tell
 			a.Flags |= spec.LinesLost
 		}
@@ -55,7 +55,7 @@ func (d *decoder) message(n *node, a *spec.Action) adapters.Outcome {
 		}
 		d.response(n, a)
 	}
-	if !known {
+	if m.Type == spec.NoMessage {
 		return unrecognised("unknown rpc")
 	}
 	return adapters.Outcome{}

@@ -10,6 +10,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/clients"
 )
@@ -63,7 +64,7 @@ func (d *Decoder) Decode(line []byte, op *clients.Op) adapters.Outcome {
 	if !bytes.HasPrefix(line, []byte("{")) {
 		return ignored("not an operation of a client") // Kafka's tools also print their log
 	}
-	if !adapters.ValidJSON(line) {
+	if !jsonline.IsValid(line) {
 		return damaged("the operation is cut off, or is not valid JSON")
 	}
 	fields := gjson.ParseBytes(line).Map()

@@ -7,6 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec/kraft"
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
@@ -54,7 +55,7 @@ func (d *decoder) payload(rest []byte, kind kraft.Kind) adapters.Outcome {
 		}
 	}
 	text := bytes.TrimSpace(rest[i+len(payloadKey):])
-	if !adapters.ValidJSON(text) {
+	if !jsonline.IsValid(text) {
 		return damaged("a metadata record cannot be read")
 	}
 	all := gjson.ParseBytes(text)

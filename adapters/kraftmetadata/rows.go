@@ -8,6 +8,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
@@ -159,7 +160,7 @@ func (d *decoder) follows(rest []byte) {
 // change reads the JSON of a LeaderChange record.
 func (d *decoder) change(text []byte) {
 	d.own.Kind = kraft.LeaderChangeHeld
-	if !adapters.ValidJSON(text) {
+	if !jsonline.IsValid(text) {
 		return
 	}
 	all := gjson.ParseBytes(text)
@@ -182,7 +183,7 @@ func (d *decoder) voterSet(rest []byte) bool {
 	d.own.Lists, d.own.Set = true, kraft.KeySet{}
 	d.own.Offset, _ = value(rest, "offset: ")
 	text := rest[i+len("KRaftVoters"):]
-	if !adapters.ValidJSON(text) {
+	if !jsonline.IsValid(text) {
 		return true
 	}
 	list := gjson.GetBytes(text, "voters")
@@ -293,7 +294,7 @@ func (d *decoder) epochStart(rest []byte) adapters.Outcome {
 
 // quorumState reads the file of that name: the leader and the vote of the latest epoch.
 func (d *decoder) quorumState(rest []byte) adapters.Outcome {
-	if !adapters.ValidJSON(rest) {
+	if !jsonline.IsValid(rest) {
 		return damaged("quorum-state cannot be read")
 	}
 	all := gjson.ParseBytes(rest)

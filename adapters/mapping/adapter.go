@@ -21,13 +21,16 @@ func (m *Mapping) Adapter() *adapters.Adapter {
 	}
 }
 
+// Sureness is how sure a mapping is of lines that it detects, on the scale of [adapters.Adapter.Sniff].
+const Sureness = 60
+
 // sniff is rather sure if one line holds what only this source writes.
 func (m *Mapping) sniff(lines [][]byte) int {
 	for _, line := range lines {
 		line = unlinked(line)
 		for _, p := range m.detect {
 			if p.words.in(line) && (p.Match(line) || p.Match(inner(line))) {
-				return 60
+				return Sureness
 			}
 		}
 	}

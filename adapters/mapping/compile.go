@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/spec"
@@ -26,9 +27,10 @@ type Mapping struct {
 	detect    []*pattern
 	sentinels []*pattern
 	rows      []*row
-	first     uint64          // the index of the first entry, as the log counts: 1, or 0
-	none      []string        // what stands where a server has no vote
-	set       map[string]bool // the names that some line remembers
+	keywords  func() *adapters.Keywords // a line without any of them fits no row
+	first     uint64                    // the index of the first entry, as the log counts: 1, or 0
+	none      []string                  // what stands where a server has no vote
+	set       map[string]bool           // the names that some line remembers
 }
 
 // row is one kind of line. Without an action it is known to say nothing that could
@@ -118,7 +120,7 @@ func (f *file) compile() (*Mapping, error) {
 		return nil, f.Name.errorf("the key name is missing: what the mapping is called")
 	}
 	m := &Mapping{set: f.remembered(), Name: f.Name.string, Title: f.Title, Doc: f.Doc, Tests: f.Tests, profile: f.Profile.spec(f.Name.string)}
-	m.Enable, m.Cannot = f.Enable, f.Cannot
+	m.Enable, m.Cannot, m.keywords = f.Enable, f.Cannot, sync.OnceValue(m.wordsOfRows)
 	if err := f.conventions(m); err != nil {
 		return nil, err
 	}

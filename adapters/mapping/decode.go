@@ -7,6 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -70,7 +71,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	r := &d.seen
 	*r = reading{line: data}
 	joining := d.joins()
-	if !joining && !d.mapping.mayMatch(data) {
+	if !joining && !d.mapping.keywords().In(data) {
 		return d.unknown(data)
 	}
 	if !d.mapping.unwrap(r) && !joining { // a record may go on without an envelope
@@ -103,16 +104,6 @@ func (d *decoder) unwrapped(data []byte) adapters.Outcome {
 	return d.unknown(data)
 }
 
-// mayMatch is the cheap test: the words of some row stand in the line.
-func (m *Mapping) mayMatch(data []byte) bool {
-	for _, r := range m.rows {
-		if r.pattern.words.in(data) || r.begin != nil && r.begin.words.in(data) {
-			return true
-		}
-	}
-	return false
-}
-
 // unwrap takes the envelope off, and says whether there was one. Another logger may have
 // wrapped the line together with it.
 func (m *Mapping) unwrap(r *reading) bool {
@@ -131,7 +122,7 @@ func (m *Mapping) open(r *reading) bool {
 	switch {
 	case m.json != nil:
 		i := bytes.IndexByte(r.line, '{')
-		if i < 0 || !adapters.ValidJSON(bytes.TrimSpace(r.line[i:])) {
+		if i < 0 || !jsonline.IsValid(bytes.TrimSpace(r.line[i:])) {
 			return false
 		}
 		r.object = r.line[i:]

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
 // What the lines of a log let one guess before anybody has described them: which server each is of, how it counts its
@@ -76,9 +78,9 @@ func serversIn(lines [][]byte, json bool) servers {
 }
 
 var (
-	votes      = regexp.MustCompile(`(?i)\bvoted?[_ ]?for\\?"?\s*[=:]\s*\\?"?([\w.:<>/-]*)`)
-	emptyLog   = regexp.MustCompile(`(?i)\b(?:index|commit|applied)\\?"?\s*[=: ]\s*-1\b`)
-	firstEntry = regexp.MustCompile(`(?i)\b(?:append|appl|propos|commit)\w*\b.*\b(?:entry|index)\\?"?\s*[=: ]\s*0\b`)
+	votes      = lazy.MustCompile(`(?i)\bvoted?[_ ]?for\\?"?\s*[=:]\s*\\?"?([\w.:<>/-]*)`)
+	emptyLog   = lazy.MustCompile(`(?i)\b(?:index|commit|applied)\\?"?\s*[=: ]\s*-1\b`)
+	firstEntry = lazy.MustCompile(`(?i)\b(?:append|appl|propos|commit)\w*\b.*\b(?:entry|index)\\?"?\s*[=: ]\s*0\b`)
 )
 
 // conventionsOf writes the keys that say how the log counts, and what means no vote; each with its reason.
@@ -86,7 +88,7 @@ func conventionsOf(lines [][]byte, s servers) string {
 	var out strings.Builder
 	counts := make(map[string]int)
 	for _, line := range lines {
-		if m := votes.FindSubmatch(line); m != nil {
+		if m := votes().FindSubmatch(line); m != nil {
 			counts[string(m[1])]++
 		}
 	}
@@ -96,9 +98,9 @@ func conventionsOf(lines [][]byte, s servers) string {
 			break
 		}
 	}
-	for _, sign := range []*regexp.Regexp{emptyLog, firstEntry} {
-		if i := slices.IndexFunc(lines, sign.Match); i >= 0 {
-			fmt.Fprintf(&out, "firstIndex: 0 # the log counts its entries from 0: %s\n", excerpt(sign.Find(lines[i])))
+	for _, sign := range []lazy.Regexp{emptyLog, firstEntry} {
+		if i := slices.IndexFunc(lines, sign().Match); i >= 0 {
+			fmt.Fprintf(&out, "firstIndex: 0 # the log counts its entries from 0: %s\n", excerpt(sign().Find(lines[i])))
 			break
 		}
 	}

@@ -8,41 +8,43 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
 // A sentence is a way in which people write that a Raft takes a step.
 type sentence struct {
-	phrase *regexp.Regexp
+	phrase lazy.Regexp
 	action string
 	keys   string // of the line in the mapping, beside what it shows of the server
 }
 
 // sentences are tried in this order. Somebody reads what comes of them before it is used, so they may be wrong now and then.
 var sentences = []sentence{
-	{regexp.MustCompile(`(?i)\b(?:became|becom(?:es|ing)|elected(?: as)?|is now|now) (?:the |a )?(?:new )?leader\b|\bwon (?:the )?election\b`),
+	{lazy.MustCompile(`(?i)\b(?:became|becom(?:es|ing)|elected(?: as)?|is now|now) (?:the |a )?(?:new )?leader\b|\bwon (?:the )?election\b`),
 		"BecomeLeader", "role: Leader"},
-	{regexp.MustCompile(`(?i)\b(?:became|becom(?:es|ing)|is now|now) (?:a )?pre-?candidate\b`), "BecomePreCandidate", "role: PreCandidate"},
-	{regexp.MustCompile(`(?i)\b(?:became|becom(?:es|ing)|is now|now) (?:a )?candidate\b|\bstart(?:s|ed|ing) (?:an? )?(?:new )?election\b`),
+	{lazy.MustCompile(`(?i)\b(?:became|becom(?:es|ing)|is now|now) (?:a )?pre-?candidate\b`), "BecomePreCandidate", "role: PreCandidate"},
+	{lazy.MustCompile(`(?i)\b(?:became|becom(?:es|ing)|is now|now) (?:a )?candidate\b|\bstart(?:s|ed|ing) (?:an? )?(?:new )?election\b`),
 		"Timeout", "role: Candidate"},
-	{regexp.MustCompile(`(?i)\b(?:became|becom(?:es|ing)|is now|now) (?:a )?follower\b|\bstep(?:s|ped|ping)? down\b`),
+	{lazy.MustCompile(`(?i)\b(?:became|becom(?:es|ing)|is now|now) (?:a )?follower\b|\bstep(?:s|ped|ping)? down\b`),
 		"BecomeFollower", "role: Follower"},
-	{regexp.MustCompile(`(?i)\b(?:grant(?:s|ed|ing)?|cast(?:s|ing)?) (?:its |my |a |the )?vote\b|\bvot(?:ed|es|ing) for\b`), "RespondRequestVote", "to"},
-	{regexp.MustCompile(`(?i)\b(?:received|got) (?:a |the )?vote\b`), "HandleRequestVoteResponse", "from"},
-	{regexp.MustCompile(`(?i)\bcommit(?:ted|s)?\b`), "AdvanceCommitIndex", ""},
-	{regexp.MustCompile(`(?i)\bappl(?:ied|ies|ying)\b`), "Apply", ""},
+	{lazy.MustCompile(`(?i)\b(?:grant(?:s|ed|ing)?|cast(?:s|ing)?) (?:its |my |a |the )?vote\b|\bvot(?:ed|es|ing) for\b`), "RespondRequestVote", "to"},
+	{lazy.MustCompile(`(?i)\b(?:received|got) (?:a |the )?vote\b`), "HandleRequestVoteResponse", "from"},
+	{lazy.MustCompile(`(?i)\bcommit(?:ted|s)?\b`), "AdvanceCommitIndex", ""},
+	{lazy.MustCompile(`(?i)\bappl(?:ied|ies|ying)\b`), "Apply", ""},
 }
 
 // variables are what lines say of a server's state: the key in a mapping, how it is written, and what its value looks like.
 var variables = []struct {
 	key, name string
-	find      *regexp.Regexp
+	find      lazy.Regexp
 }{
-	{"currentTerm", "term", regexp.MustCompile(`(?i)\b(?:current[_ ]?)?term["']?\s?[=: ]\s?(\d+)`)},
-	{"votedFor", "vote", regexp.MustCompile(`(?i)\bvoted?[_ ]?for\s?[=:]\s?([\w.:<>-]+)`)},
-	{"lastIndex", "last", regexp.MustCompile(`(?i)\blast[_ ]?(?:log[_ ]?)?index\s?[=: ]\s?(-?\d+)`)},
-	{"lastTerm", "lastTerm", regexp.MustCompile(`(?i)\blast[_ ]?(?:log[_ ]?)?term\s?[=: ]\s?(\d+)`)},
-	{"commitIndex", "commit", regexp.MustCompile(`(?i)\bcommit(?:ted)?[_ ]?(?:index|idx|to|up to)?\s?[=: ]\s?(-?\d+)`)},
-	{"index", "index", regexp.MustCompile(`(?i)\b(?:entry|index)\s?[=: ]\s?(\d+)`)},
+	{"currentTerm", "term", lazy.MustCompile(`(?i)\b(?:current[_ ]?)?term["']?\s?[=: ]\s?(\d+)`)},
+	{"votedFor", "vote", lazy.MustCompile(`(?i)\bvoted?[_ ]?for\s?[=:]\s?([\w.:<>-]+)`)},
+	{"lastIndex", "last", lazy.MustCompile(`(?i)\blast[_ ]?(?:log[_ ]?)?index\s?[=: ]\s?(-?\d+)`)},
+	{"lastTerm", "lastTerm", lazy.MustCompile(`(?i)\blast[_ ]?(?:log[_ ]?)?term\s?[=: ]\s?(\d+)`)},
+	{"commitIndex", "commit", lazy.MustCompile(`(?i)\bcommit(?:ted)?[_ ]?(?:index|idx|to|up to)?\s?[=: ]\s?(-?\d+)`)},
+	{"index", "index", lazy.MustCompile(`(?i)\b(?:entry|index)\s?[=: ]\s?(\d+)`)},
 }
 
 // proposal is a kind of line that a mapping may begin with.
@@ -58,7 +60,7 @@ type proposal struct {
 func propose(lines [][]byte, message func([]byte) string, s servers) (list []proposal) {
 	at := make(map[string]int) // by text
 	for _, line := range lines {
-		if !telling.Match(line) {
+		if !telling().Match(line) {
 			continue
 		}
 		text, step := proposed(message(line), line, s)
@@ -93,7 +95,7 @@ func proposed(message string, line []byte, s servers) (text string, step int) {
 	values := make(map[string]string) // by key of the state
 	fields := ""
 	for _, v := range variables {
-		if m := v.find.FindStringSubmatchIndex(message); m != nil {
+		if m := v.find().FindStringSubmatchIndex(message); m != nil {
 			pieces = append(pieces, piece{m[0], m[1], regexp.QuoteMeta(message[m[0]:m[2]]) + "(?P<" + v.name + ">" + classOf(message[m[2]:m[3]]) + ")"})
 			values[v.key] = "$" + v.name
 		} else if path := fieldOf(line, v.key, v.name); path != "" && s.json() {
@@ -104,7 +106,7 @@ func proposed(message string, line []byte, s servers) (text string, step int) {
 	index := values["index"]
 	delete(values, "index")
 	for i, step := range sentences {
-		m := step.phrase.FindStringIndex(message)
+		m := step.phrase().FindStringIndex(message)
 		if m == nil || strings.HasSuffix(strings.ToLower(message[:m[0]]), "pre-") { // a pre-vote binds nobody
 			continue
 		}
@@ -133,7 +135,7 @@ func proposed(message string, line []byte, s servers) (text string, step int) {
 		return "", 0
 	}
 	if len(pieces) == 0 { // all values are fields, and the message names the line
-		words := strings.TrimRight(beforeDigits.FindString(message), " ")
+		words := strings.TrimRight(beforeDigits().FindString(message), " ")
 		if words == "" {
 			return "", 0
 		}
@@ -152,7 +154,7 @@ func fieldOf(line []byte, names ...string) string {
 	found := ""
 	gjson.ParseBytes(line).ForEach(func(key, v gjson.Result) bool {
 		plain := strings.ToLower(strings.ReplaceAll(key.Str, "_", ""))
-		if (v.Type == gjson.Number || v.Type == gjson.String) && simpleKey.MatchString(key.Str) &&
+		if (v.Type == gjson.Number || v.Type == gjson.String) && simpleKey().MatchString(key.Str) &&
 			slices.ContainsFunc(names, func(name string) bool { return strings.ToLower(name) == plain }) {
 			found = key.Str
 		}
@@ -161,13 +163,13 @@ func fieldOf(line []byte, names ...string) string {
 	return found
 }
 
-var simpleKey = regexp.MustCompile(`^\w+$`)
+var simpleKey = lazy.MustCompile(`^\w+$`)
 
-var beforeDigits = regexp.MustCompile(`^[^\d"']*`)
+var beforeDigits = lazy.MustCompile(`^[^\d"']*`)
 
 // peerIn finds the name of another server behind a phrase, with the word before it.
 func peerIn(message string, from int, s servers) (piece, bool) {
-	for _, word := range nameLike.FindAllStringIndex(message[from:], -1) {
+	for _, word := range nameLike().FindAllStringIndex(message[from:], -1) {
 		start, end := from+word[0], from+word[1]
 		if slices.Contains(s.names, message[start:end]) {
 			if words := strings.TrimRight(message[from:start], " "); strings.Contains(words, " ") {
@@ -179,7 +181,7 @@ func peerIn(message string, from int, s servers) (piece, bool) {
 	return piece{}, false
 }
 
-var nameLike = regexp.MustCompile(`[\w.:-]*\w`)
+var nameLike = lazy.MustCompile(`[\w.:-]*\w`)
 
 // classOf returns an expression for values that look like this one.
 func classOf(value string) string {
@@ -189,7 +191,7 @@ func classOf(value string) string {
 	return `[\w.:<>-]+`
 }
 
-var references = regexp.MustCompile(`\$(\w+)`)
+var references = lazy.MustCompile(`\$(\w+)`)
 
 // written writes a kind of line. Pieces that overlap one before them are left out, and so are their values. It returns "" if the step
 // needs one of them.
@@ -209,7 +211,7 @@ func written(pieces []piece, action, fields, keys string, values map[string]stri
 	defined := func(name string) bool {
 		return strings.Contains(pattern, "<"+name+">") || strings.Contains(fields, " "+name+": ")
 	}
-	for _, name := range references.FindAllStringSubmatch(keys, -1) {
+	for _, name := range references().FindAllStringSubmatch(keys, -1) {
 		if !defined(name[1]) {
 			return ""
 		}

@@ -3,17 +3,17 @@ package mapping
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/tidwall/gjson"
 
-	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
 // telling are words of lines that may say something about a protocol.
-var telling = regexp.MustCompile(`(?i)\b(raft|term|epoch|vote[ds]?|voting|elect\w*|leader|candidate|follower|commit\w*|append\w*|snapshot|appl(y|ied)|index|truncat\w*)\b`)
+var telling = lazy.MustCompile(`(?i)\b(raft|term|epoch|vote[ds]?|voting|elect\w*|leader|candidate|follower|commit\w*|append\w*|snapshot|appl(y|ied)|index|truncat\w*)\b`)
 
 // Scaffold writes the beginning of a mapping file for a log, which parses as it is: the envelope with the server, and the
 // lines that say what Raft does, as far as both can be guessed.
@@ -68,7 +68,7 @@ tests:
 func writeShapes(out *bytes.Buffer, lines [][]byte) {
 	var shapes Shapes
 	for _, l := range lines {
-		if telling.Match(l) {
+		if telling().Match(l) {
 			shapes.Add(l)
 		}
 	}
@@ -150,7 +150,7 @@ func oneLine(s string) string {
 func messageKey(lines [][]byte) (key string) {
 	objects := 0
 	for _, l := range lines {
-		if len(l) == 0 || l[0] != '{' || !adapters.ValidJSON(l) {
+		if len(l) == 0 || l[0] != '{' || !jsonline.IsValid(l) {
 			continue
 		}
 		objects++

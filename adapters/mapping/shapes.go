@@ -3,15 +3,16 @@ package mapping
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
+
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
 var (
-	quoted   = regexp.MustCompile(`"[^"]*"`)
-	longHex  = regexp.MustCompile(`\b(0x)?[0-9a-fA-F]*[0-9][0-9a-fA-F]{5,}\b`)
-	mixed    = regexp.MustCompile(`\b[A-Za-z]+[0-9][A-Za-z0-9]*\b|\b[0-9]+[A-Za-z][A-Za-z0-9]*\b`)
-	numerals = regexp.MustCompile(`[0-9]+([.:,][0-9]+)*`)
+	quoted   = lazy.MustCompile(`"[^"]*"`)
+	longHex  = lazy.MustCompile(`\b(0x)?[0-9a-fA-F]*[0-9][0-9a-fA-F]{5,}\b`)
+	mixed    = lazy.MustCompile(`\b[A-Za-z]+[0-9][A-Za-z0-9]*\b|\b[0-9]+[A-Za-z][A-Za-z0-9]*\b`)
+	numerals = lazy.MustCompile(`[0-9]+([.:,][0-9]+)*`)
 )
 
 // Shape is a line with what differs from line to line taken out: numbers, ids, hex
@@ -19,10 +20,10 @@ var (
 func Shape(line []byte) string {
 	const most = 400
 	line = line[:min(len(line), most)]
-	line = quoted.ReplaceAll(line, []byte(`"…"`))
-	line = longHex.ReplaceAll(line, []byte("#"))
-	line = mixed.ReplaceAll(line, []byte("ID"))
-	return string(numerals.ReplaceAll(line, []byte("#")))
+	line = quoted().ReplaceAll(line, []byte(`"…"`))
+	line = longHex().ReplaceAll(line, []byte("#"))
+	line = mixed().ReplaceAll(line, []byte("ID"))
+	return string(numerals().ReplaceAll(line, []byte("#")))
 }
 
 // Shapes counts the shapes of lines.

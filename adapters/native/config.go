@@ -14,12 +14,12 @@ const maxTexts = 1024
 
 // config reads a configuration. It is parsed once for each way in which it is
 // written, since every line of a trace may show it.
-func (d *decoder) config(key string, v gjson.Result) spec.ConfigID {
+func (d *decoder) config(key, json string) spec.ConfigID {
 	g := d.group
-	id, ok := g.texts[v.Raw]
+	id, ok := g.texts[json]
 	if !ok {
 		warning, mistakes := d.warning, len(d.mistakes.List)
-		c := d.parseConfig(key, v)
+		c := d.parseConfig(key, gjson.Parse(json))
 		if d.bad != "" {
 			return 0
 		}
@@ -28,7 +28,7 @@ func (d *decoder) config(key string, v gjson.Result) spec.ConfigID {
 			if len(g.texts) == maxTexts {
 				clear(g.texts)
 			}
-			g.texts[strings.Clone(v.Raw)] = id
+			g.texts[strings.Clone(json)] = id
 		}
 	}
 	if id != g.voters {
@@ -68,6 +68,16 @@ func (d *decoder) parseConfig(key string, v gjson.Result) (c spec.Config) {
 	addQuorum(&c, voters)
 	addQuorum(&c, outgoing)
 	return c
+}
+
+// servers reads a set of servers.
+func (d *decoder) servers(key string, v gjson.Result, c *spec.Config) (s spec.Set) {
+	d.list(key, v, func(v gjson.Result) {
+		if id := d.server(key, d.name(key, v)); id != spec.Nil {
+			c.Doubled = !s.AddNew(id) || c.Doubled
+		}
+	})
+	return s
 }
 
 // addQuorum adds a set of voters; an empty one stands for none.

@@ -47,24 +47,28 @@ func (d *decoder) Declared() string {
 
 // declare reads a header line. With a group it speaks of that group, without one
 // of every group that has no header of its own. What it leaves out stays as it was.
-func (d *decoder) declare(name string, named bool) {
+func (d *decoder) declare(m *members, name string, named bool) {
+	if v := m[keyHeader]; d.number("tracecheck", v) != version {
+		d.wrong("tracecheck", v, "1, the version of the format that this program reads")
+	}
 	h := d.common
 	if own, ok := d.own[name]; ok && named {
 		h = own
 	}
-	if v, ok := d.get(keyProfile); ok {
+	if v, ok := m.get(keyProfile); ok {
 		h.profile = d.profile(v)
 	}
-	if v, ok := d.get(keyShows); ok {
+	if v, ok := m.get(keyShows); ok {
 		h.shows = d.facts(v)
 	}
-	if v, ok := d.get(keyComplete); ok {
+	if v, ok := m.get(keyComplete); ok {
 		h.complete = d.truth("complete", v)
 	}
-	if v, ok := d.get(keyVoters); ok {
+	if v, ok := m.get(keyVoters); ok {
 		h.voters = strings.Clone(v.Raw)
 		d.group = newGroup(&spec.Groups{}, "", &h) // only to see that it can be read
-		d.config("voters", v)
+		d.config("voters", v.Raw)
+		d.group = nil
 	}
 	if d.bad != "" {
 		return
@@ -72,23 +76,23 @@ func (d *decoder) declare(name string, named bool) {
 	if named {
 		d.own[strings.Clone(name)] = h
 		if g := d.byName[name]; g != nil {
-			d.redeclare(g, &h)
+			d.redeclare(m, g, &h)
 		}
 		return
 	}
 	d.common = h
 	for name, g := range d.byName {
 		if _, ok := d.own[name]; !ok {
-			d.redeclare(g, &h)
+			d.redeclare(m, g, &h)
 		}
 	}
 }
 
 // redeclare applies a header line to a group that has begun.
-func (d *decoder) redeclare(g *group, h *header) {
+func (d *decoder) redeclare(m *members, g *group, h *header) {
 	g.Profile, g.Shows, g.complete = h.profile, h.shows, h.complete
 	g.Counted = g.complete || d.groups.Complete
-	if _, ok := d.get(keyVoters); ok {
+	if m.hasAny(keyVoters) {
 		d.setVoters(g, h)
 	}
 }
@@ -109,6 +113,9 @@ func (d *decoder) facts(v gjson.Result) (shows spec.Facts) {
 
 // choose makes the group of that name the group of the line.
 func (d *decoder) choose(name string) {
+	if d.group != nil && d.group.Name == name {
+		return
+	}
 	if d.group = d.byName[name]; d.group != nil {
 		return
 	}
@@ -140,7 +147,7 @@ func (d *decoder) setVoters(g *group, h *header) {
 	}
 	current := d.group
 	d.group = g
-	g.voters = d.config("voters", gjson.Parse(h.voters))
+	g.voters = d.config("voters", h.voters)
 	g.reconfigured = false
 	d.group = current
 }

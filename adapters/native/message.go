@@ -8,50 +8,80 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// message is a message with its names still as text.
+type message struct {
+	spec.Message
+	from, to string
+	id       token
+	entries  string // JSON; empty if the line only counts them
+}
+
+// message looks up the names of a message, and reads its entries.
+func (d *decoder) message(from *message, a *spec.Action) {
+	m := &a.Message
+	*m, d.place = from.Message, "message"
+	m.From, m.To, m.ID = d.server("from", from.from), d.server("to", from.to), from.id.identity()
+	if from.entries != "" {
+		d.entries(from.entries, a)
+		m.Entries = uint64(len(a.Entries))
+		numberEntries(a)
+	}
+	ownEnd(a)
+}
+
 // message reads a message. For an action that sends or receives, the name of the
 // action tells the type of the message; for any other the message does, and by
 // the type go the names of its keys.
-func (d *decoder) message(v gjson.Result, a *spec.Action) {
-	m := &a.Message
+func (r *reader) message(v gjson.Result, m *message) {
 	if m.Type == spec.NoMessage {
 		if t := v.Get("type"); t.Exists() {
-			d.messageType(t, m)
+			r.messageType(t, m)
 		}
 	}
 	keys := keysOf[m.Type]
-	d.object("message", v, func(key string, v gjson.Result) {
+	r.object("message", v, func(key string, v gjson.Result) {
 		var has spec.MessageFields
 		switch key {
 		case "type":
-			d.messageType(v, m)
+			r.messageType(v, m)
 		case "from":
-			m.From = d.server(key, v)
+			r.server(key, v, &m.from)
 		case "to":
-			m.To = d.server(key, v)
+			r.server(key, v, &m.to)
 		case "term":
-			m.Term, has = d.number(key, v), spec.MsgTerm
+			r.count(key, v, &m.Term)
+			has = spec.MsgTerm
 		case "entries":
-			m.Entries, has = d.messageEntries(v, a), spec.MsgEntries
+			r.messageEntries(v, m)
+			has = spec.MsgEntries
 		case "lastEntryTerm":
-			m.LastTerm, has = d.number(key, v), spec.MsgLastTerm
+			r.count(key, v, &m.LastTerm)
+			has = spec.MsgLastTerm
 		case "leaderCommit":
-			m.Commit, has = d.number(key, v), spec.MsgCommit
+			r.count(key, v, &m.Commit)
+			has = spec.MsgCommit
 		case "matchIndex":
-			m.Match, has = d.number(key, v), spec.MsgMatch
+			r.count(key, v, &m.Match)
+			has = spec.MsgMatch
 		case "leaderMatchIndex":
-			m.LeaderMatch, has = d.number(key, v), spec.MsgLeaderMatch
+			r.count(key, v, &m.LeaderMatch)
+			has = spec.MsgLeaderMatch
 		case "id":
-			m.ID, has = d.identity(key, v), spec.MsgID
+			r.token(key, v, &m.id)
+			has = spec.MsgID
 		case "transfer":
-			m.Transfer, has = d.truth(key, v), spec.MsgTransfer
+			m.Transfer, has = r.truth(key, v), spec.MsgTransfer
 		case keys.index:
-			m.LogIndex, has = d.number(key, v), spec.MsgLogIndex
+			r.count(key, v, &m.LogIndex)
+			has = spec.MsgLogIndex
 		case keys.term:
-			m.LogTerm, has = d.number(key, v), spec.MsgLogTerm
+			r.count(key, v, &m.LogTerm)
+			has = spec.MsgLogTerm
 		case keys.result:
-			m.Success, has = d.truth(key, v), spec.MsgSuccess
+			m.Success, has = r.truth(key, v), spec.MsgSuccess
 		default:
-			d.unknownInMessage(key, keys)
+			r.unknownInMessage(key, keys)
+			r.Skip(key, v)
 		}
 		m.Has |= has
 	})
@@ -59,7 +89,7 @@ func (d *decoder) message(v gjson.Result, a *spec.Action) {
 
 // messageType reads the type of a message; it may be repeated where the action
 // already says it.
-func (d *decoder) messageType(v gjson.Result, m *spec.Message) {
+func (r *reader) messageType(v gjson.Result, m *message) {
 	for t := spec.NoMessage + 1; t < spec.NumMessageTypes; t++ {
 		if v.Type == gjson.String && v.Str == t.String() && (m.Type == spec.NoMessage || m.Type == t) {
 			m.Type = t
@@ -67,10 +97,10 @@ func (d *decoder) messageType(v gjson.Result, m *spec.Message) {
 		}
 	}
 	if m.Type != spec.NoMessage {
-		d.wrong("type", v, m.Type.String()+", the message of this action")
+		r.wrong("type", v, m.Type.String()+", the message of this action")
 		return
 	}
-	d.strange("type", v, typeNames())
+	r.strange("type", v, typeNames())
 }
 
 // ownEnd fills in the end of a message that is the acting server, as it must be.
@@ -85,13 +115,12 @@ func ownEnd(a *spec.Action) {
 }
 
 // messageEntries reads the entries of a message, or how many there are.
-func (d *decoder) messageEntries(v gjson.Result, a *spec.Action) uint64 {
-	a.Entries = a.Entries[:0]
-	if v.Type == gjson.Number {
-		return d.number("entries", v)
+func (r *reader) messageEntries(v gjson.Result, m *message) {
+	if m.entries = ""; v.Type == gjson.Number {
+		r.count("entries", v, &m.Entries)
+	} else {
+		r.Raw(v, &m.entries)
 	}
-	d.entries(v, a)
-	return uint64(len(a.Entries))
 }
 
 // numberEntries gives the entries of a message that do not tell their index the

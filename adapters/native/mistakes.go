@@ -74,38 +74,38 @@ func profileKeys() []string {
 }
 
 // fail makes the line damaged; the first reason counts.
-func (d *decoder) fail(key, want string) {
-	if d.bad == "" {
-		d.bad = key + " is not " + want
+func (vs *values) fail(key, want string) {
+	if vs.bad == "" {
+		vs.bad = key + " is not " + want
 	}
 }
 
 // wrong makes the line damaged by a value that is not what its key takes.
-func (d *decoder) wrong(key string, v gjson.Result, want string) {
-	if d.bad == "" {
-		d.mistakes.WrongValue(d.place, key, v.Raw, want)
+func (vs *values) wrong(key string, v gjson.Result, want string) {
+	if vs.bad == "" {
+		vs.mistakes.WrongValue(vs.place, key, v.Raw, want)
 	}
-	d.fail(key, want)
+	vs.fail(key, want)
 }
 
 // strange makes the line damaged by a word that is none of those that its key takes.
-func (d *decoder) strange(key string, v gjson.Result, known []string) {
+func (vs *values) strange(key string, v gjson.Result, known []string) {
 	want := "one of " + strings.Join(known, ", ")
 	if v.Type != gjson.String {
-		d.wrong(key, v, want)
+		vs.wrong(key, v, want)
 		return
 	}
-	if d.bad == "" {
-		d.mistakes.UnknownWord(d.place, key, v.Str, "", known)
+	if vs.bad == "" {
+		vs.mistakes.UnknownWord(vs.place, key, v.Str, "", known)
 	}
-	d.fail(key, want)
+	vs.fail(key, want)
 }
 
 // own reports whether a key belongs to whoever wrote the trace.
 func own(key string) bool { return key != "" && key[0] == '_' }
 
 // unknown notes a key that the object which is being read does not have.
-func (d *decoder) unknown(key string, known []string) {
+func (vs *values) unknown(key string, known []string) {
 	if own(key) {
 		return
 	}
@@ -113,33 +113,29 @@ func (d *decoder) unknown(key string, known []string) {
 	if other := meant(meantKeys, key); slices.Contains(known, other) {
 		hint = `did you mean "` + other + `"?`
 	}
-	d.mistakes.UnknownKey(d.place, key, hint, known)
+	vs.mistakes.UnknownKey(vs.place, key, hint, known)
 }
 
-// looksLikeStep reports whether a line without an action is a step all the same, and not another line of the program.
-func (d *decoder) looksLikeStep() bool {
-	if d.has&(1<<keyBefore|1<<keyAfter|1<<keyEntry|1<<keyEntries) != 0 {
-		return true
-	}
-	message, ok := d.get(keyMessage)
-	return ok && message.IsObject()
+// looksLikeStep reports whether a line without an action is meant as a step, and is not some other line of the program.
+func (m *members) looksLikeStep() bool {
+	return m.hasAny(keyBefore, keyAfter, keyEntry, keyEntries) || m[keyMessage].IsObject()
 }
 
 // unknownAtTop notes a key that a line does not have. It may be one of the objects in the line.
-func (d *decoder) unknownAtTop(key string) {
+func (vs *values) unknownAtTop(key string) {
 	switch {
 	case slices.Contains(loggerKeys, key):
 	case slices.Contains(stateKeys, key):
-		d.mistakes.UnknownKey("", key, `it belongs in "before" or "after"`, nil)
+		vs.mistakes.UnknownKey("", key, `it belongs in "before" or "after"`, nil)
 	case slices.Contains(everyMessage, key) && key != "type" && key != "id":
-		d.mistakes.UnknownKey("", key, `it belongs in "message"`, nil)
+		vs.mistakes.UnknownKey("", key, `it belongs in "message"`, nil)
 	default:
-		d.unknown(key, lineKeys[:])
+		vs.unknown(key, lineKeys[:])
 	}
 }
 
 // unknownInMessage notes a key that a message of this type does not have. One of another type's message may be meant.
-func (d *decoder) unknownInMessage(key string, keys *messageKeys) {
+func (vs *values) unknownInMessage(key string, keys *messageKeys) {
 	hint := ""
 	for _, other := range keysOf {
 		switch key {
@@ -152,8 +148,8 @@ func (d *decoder) unknownInMessage(key string, keys *messageKeys) {
 		}
 	}
 	if hint != "" {
-		d.mistakes.UnknownKey(d.place, key, `this message has "`+hint+`"`, nil)
+		vs.mistakes.UnknownKey(vs.place, key, `this message has "`+hint+`"`, nil)
 		return
 	}
-	d.unknown(key, append([]string{keys.index, keys.term, keys.result}, everyMessage...))
+	vs.unknown(key, append([]string{keys.index, keys.term, keys.result}, everyMessage...))
 }

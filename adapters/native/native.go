@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -29,6 +30,7 @@ var Adapter = adapters.Adapter{
 		spec.ShowsReceives: "all received messages (with `received-messages` in `shows`)",
 	},
 	Sniff: sniff,
+	Ahead: format.Ahead,
 	New:   func(groups *spec.Groups) adapters.Decoder { return newDecoder(groups) },
 }
 
@@ -45,7 +47,7 @@ const lineFacts = spec.ShowsTerm | spec.ShowsRole | spec.ShowsVote | spec.ShowsL
 func sniff(lines [][]byte) int {
 	best := 0
 	for _, line := range lines {
-		if !adapters.ValidJSON(line) {
+		if !jsonline.IsValid(line) {
 			continue
 		}
 		if gjson.GetBytes(line, "tracecheck").Exists() {

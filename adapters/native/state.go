@@ -6,64 +6,92 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// state is "before" or "after", with its names still as text.
+type state struct {
+	spec.State
+	vote   string // empty for no vote
+	config string // JSON
+}
+
+// state looks up the names of a state.
+func (d *decoder) state(key string, from *state, to *spec.State) {
+	if from.Has == 0 {
+		return
+	}
+	*to, d.place = from.State, key
+	to.VotedFor = d.server("votedFor", from.vote)
+	if from.config != "" {
+		to.Config = d.config("config", from.config)
+	}
+}
+
 // state reads the object of "before" or "after".
-func (d *decoder) state(key string, v gjson.Result, s *spec.State) {
-	d.object(key, v, func(key string, v gjson.Result) {
+func (r *reader) state(key string, v gjson.Result, s *state) {
+	r.object(key, v, func(key string, v gjson.Result) {
 		var has spec.StateFields
 		switch key {
 		case "role":
-			s.Role, has = d.role(v), spec.HasRole
+			s.Role, has = r.role(v), spec.HasRole
 		case "currentTerm":
-			s.CurrentTerm, has = d.number(key, v), spec.HasTerm
+			r.count(key, v, &s.CurrentTerm)
+			has = spec.HasTerm
 		case "votedFor":
-			s.VotedFor, has = d.vote(v), spec.HasVote
+			s.vote = ""
+			r.vote(v, &s.vote)
+			has = spec.HasVote
 		case "lastLogIndex":
-			s.LastIndex, has = d.number(key, v), spec.HasLastIndex
+			r.count(key, v, &s.LastIndex)
+			has = spec.HasLastIndex
 		case "lastLogTerm":
-			s.LastTerm, has = d.number(key, v), spec.HasLastTerm
+			r.count(key, v, &s.LastTerm)
+			has = spec.HasLastTerm
 		case "commitIndex":
-			s.CommitIndex, has = d.number(key, v), spec.HasCommit
+			r.count(key, v, &s.CommitIndex)
+			has = spec.HasCommit
 		case "lastApplied":
-			s.AppliedIndex, has = d.number(key, v), spec.HasApplied
+			r.count(key, v, &s.AppliedIndex)
+			has = spec.HasApplied
 		case "config":
-			s.Config, has = d.config(key, v), spec.HasConfig
+			r.Raw(v, &s.config)
+			has = spec.HasConfig
 		case "snapshot":
-			s.SnapshotIndex, s.SnapshotTerm = d.snapshot(v)
+			r.snapshot(v, s)
 			has = spec.HasSnapshot
 		case "firstIndex":
-			s.FirstIndex, has = d.number(key, v), spec.HasFirstIndex
+			r.count(key, v, &s.FirstIndex)
+			has = spec.HasFirstIndex
 		case "committable":
-			s.Committable, has = d.number(key, v), spec.HasCommittable
+			r.count(key, v, &s.Committable)
+			has = spec.HasCommittable
 		default:
-			d.unknown(key, stateKeys)
+			r.other(key, v, stateKeys)
 		}
 		s.Has |= has
 	})
 }
 
-func (d *decoder) role(v gjson.Result) spec.Role {
+func (r *reader) role(v gjson.Result) spec.Role {
 	for r := spec.Follower; r <= spec.Leader; r++ {
 		if v.Type == gjson.String && v.Str == r.String() {
 			return r
 		}
 	}
-	d.strange("role", v, roleNames)
+	r.strange("role", v, roleNames)
 	return spec.UnknownRole
 }
 
 // snapshot reads how far a server's snapshot reaches.
-func (d *decoder) snapshot(v gjson.Result) (index, term uint64) {
-	d.object("snapshot", v, func(key string, v gjson.Result) {
+func (r *reader) snapshot(v gjson.Result, s *state) {
+	r.object("snapshot", v, func(key string, v gjson.Result) {
 		switch key {
 		case "index":
-			index = d.number(key, v)
+			r.count(key, v, &s.SnapshotIndex)
 		case "term":
-			term = d.number(key, v)
+			r.count(key, v, &s.SnapshotTerm)
 		default:
-			d.unknown(key, snapshotFields)
+			r.other(key, v, snapshotFields)
 		}
 	})
-	return index, term
 }
 
 func (e *Encoder) state(key string, g *spec.Group, s *spec.State) {

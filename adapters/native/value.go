@@ -1,6 +1,7 @@
 package native
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,13 +12,35 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// The values of a line. Each is read exactly or not at all: what is not of its
-// type makes the line damaged, with a reason that names the key.
+// values reads the values of a line and collects what is wrong with them. A value is read exactly
+// or not at all: one of the wrong type makes the line damaged, with a reason that names the key.
+type values struct {
+	warning  *spec.Rule
+	bad      string // why the line is damaged; empty if it is not
+	place    string // the key of the object that is being read; empty at the top of the line
+	mistakes adapters.Mistakes
+}
+
+// problems returns what is wrong so far, or nil if nothing is.
+func (vs *values) problems() *values {
+	if vs.warning == nil && vs.bad == "" && len(vs.mistakes.List) == 0 {
+		return nil
+	}
+	return vs
+}
+
+// include adds the problems of a part of the line. They may be nil.
+func (vs *values) include(part *values) {
+	if part != nil {
+		vs.warning, vs.bad = cmp.Or(vs.warning, part.warning), cmp.Or(vs.bad, part.bad)
+		vs.mistakes.List = append(vs.mistakes.List, part.mistakes.List...)
+	}
+}
 
 // warn notes a Q rule that the line breaks; the first counts.
-func (d *decoder) warn(r *spec.Rule) {
-	if d.warning == nil {
-		d.warning = r
+func (vs *values) warn(r *spec.Rule) {
+	if vs.warning == nil {
+		vs.warning = r
 	}
 }
 
@@ -27,56 +50,56 @@ const maxKeys = 24
 
 // object calls visit for every member of an object, and notes a key that stands
 // twice; since later values overwrite earlier ones, the last one counts.
-func (d *decoder) object(key string, v gjson.Result, visit func(key string, v gjson.Result)) {
+func (vs *values) object(key string, v gjson.Result, visit func(key string, v gjson.Result)) {
 	if !v.IsObject() {
-		d.wrong(key, v, "an object")
+		vs.wrong(key, v, "an object")
 		return
 	}
-	place := d.place
-	d.place = key
+	place := vs.place
+	vs.place = key
 	var seen [maxKeys]string
 	n := 0
 	v.ForEach(func(k, v gjson.Result) bool {
 		if slices.Contains(seen[:n], k.Str) {
-			d.warn(adapters.DuplicateKey)
+			vs.warn(adapters.DuplicateKey)
 		} else if n < maxKeys {
 			seen[n] = k.Str
 			n++
 		}
 		visit(k.Str, v)
-		return d.bad == ""
+		return vs.bad == ""
 	})
-	d.place = place
+	vs.place = place
 }
 
 // list calls visit for every item of a list.
-func (d *decoder) list(key string, v gjson.Result, visit func(v gjson.Result)) {
+func (vs *values) list(key string, v gjson.Result, visit func(v gjson.Result)) {
 	if !v.IsArray() {
-		d.wrong(key, v, "a list")
+		vs.wrong(key, v, "a list")
 		return
 	}
 	v.ForEach(func(_, v gjson.Result) bool {
 		visit(v)
-		return d.bad == ""
+		return vs.bad == ""
 	})
 }
 
-func (d *decoder) text(key string, v gjson.Result) string {
+func (vs *values) text(key string, v gjson.Result) string {
 	if v.Type != gjson.String {
-		d.wrong(key, v, "a string")
+		vs.wrong(key, v, "a string")
 	}
 	return v.Str
 }
 
-func (d *decoder) truth(key string, v gjson.Result) bool {
+func (vs *values) truth(key string, v gjson.Result) bool {
 	if v.Type != gjson.True && v.Type != gjson.False {
-		d.wrong(key, v, "true or false")
+		vs.wrong(key, v, "true or false")
 	}
 	return v.Type == gjson.True
 }
 
 // number reads a whole number from 0 to 2^64-1.
-func (d *decoder) number(key string, v gjson.Result) uint64 {
+func (vs *values) number(key string, v gjson.Result) uint64 {
 	if v.Type == gjson.Number {
 		if n, err := strconv.ParseUint(v.Raw, 10, 64); err == nil {
 			return n
@@ -86,56 +109,58 @@ func (d *decoder) number(key string, v gjson.Result) uint64 {
 	if v.Raw == "-1" && (strings.HasSuffix(key, "Index") || key == "lastApplied" || key == "leaderCommit") {
 		want = countsFromOne
 	}
-	d.wrong(key, v, want)
+	vs.wrong(key, v, want)
 	return 0
 }
 
 // maxExact is the largest integer up to which a double holds every integer.
 const maxExact = "9007199254740992"
 
-// server reads the name of a server: a string, or a whole number, which stands
-// for its digits.
-func (d *decoder) server(key string, v gjson.Result) spec.ID {
+// name reads the name of a server: a string, or a whole number, which stands for its digits.
+func (vs *values) name(key string, v gjson.Result) string {
 	name := v.Str
 	if v.Type == gjson.Number && digits(v.Raw) {
 		name = v.Raw
 		if len(name) > len(maxExact) || len(name) == len(maxExact) && name > maxExact {
-			d.warn(adapters.InexactNumber)
+			vs.warn(adapters.InexactNumber)
 		}
 	}
 	if name == "" {
-		d.wrong(key, v, "the name of a server (a string or a whole number)")
-		return spec.Nil
+		vs.wrong(key, v, "the name of a server (a string or a whole number)")
 	}
-	d.name = append(d.name[:0], name...)
-	id := d.group.Server(d.name)
-	if id == spec.Nil {
-		d.fail(key, "one of the first 65,535 servers of its group")
+	return name
+}
+
+// server reads a name into a field.
+func (r *reader) server(key string, v gjson.Result, to *string) {
+	if r.name(key, v) != "" {
+		r.Text(v, to)
 	}
-	return id
+}
+
+// count reads a number into a field.
+func (r *reader) count(key string, v gjson.Result, to *uint64) {
+	if v.Type != gjson.Number || !r.Uint(v, to) {
+		r.number(key, v) // says what is wrong
+	}
 }
 
 // vote reads votedFor. No vote is null, or the empty string that a variable of
 // type string holds then.
-func (d *decoder) vote(v gjson.Result) spec.ID {
-	if v.Type == gjson.Null || v.Type == gjson.String && v.Str == "" {
-		return spec.Nil
+func (r *reader) vote(v gjson.Result, to *string) {
+	switch {
+	case v.Type == gjson.Null || v.Type == gjson.String && v.Str == "":
+	case v.Type != gjson.String && !digits(v.Raw):
+		r.wrong("votedFor", v, "a server's name, or null for no vote")
+	default:
+		r.server("votedFor", v, to)
 	}
-	if v.Type != gjson.String && !digits(v.Raw) {
-		d.wrong("votedFor", v, "a server's name, or null for no vote")
-		return spec.Nil
-	}
-	return d.server("votedFor", v)
 }
 
-// servers reads a set of servers.
-func (d *decoder) servers(key string, v gjson.Result, c *spec.Config) (s spec.Set) {
-	d.list(key, v, func(v gjson.Result) {
-		if id := d.server(key, v); id != spec.Nil {
-			c.Doubled = !s.AddNew(id) || c.Doubled
-		}
-	})
-	return s
+// other notes a key that is not one of the known ones.
+func (r *reader) other(key string, v gjson.Result, known []string) {
+	r.unknown(key, known)
+	r.Skip(key, v)
 }
 
 func digits(s string) bool {
@@ -147,30 +172,43 @@ func digits(s string) bool {
 	return s != ""
 }
 
-// identity reads what makes a message one and the same at both ends: a whole
-// number, in digits also as a string, is itself, and any other string is hashed.
-func (d *decoder) identity(key string, v gjson.Result) uint64 {
-	if v.Type != gjson.String {
-		return d.number(key, v)
+// token is a hash or the id of a message: a whole number, or any string.
+type token struct {
+	given, isText bool
+	number        uint64
+	text          string
+}
+
+func (r *reader) token(key string, v gjson.Result, t *token) {
+	if t.given, t.isText = true, v.Type == gjson.String; t.isText {
+		r.Text(v, &t.text)
+	} else {
+		r.count(key, v, &t.number)
 	}
-	if digits(v.Str) {
-		if n, err := strconv.ParseUint(v.Str, 10, 64); err == nil {
+}
+
+// identity is the token as the id of a message. A string of digits is that number, and any other string is hashed.
+func (t *token) identity() uint64 {
+	if !t.isText {
+		return t.number
+	}
+	if digits(t.text) {
+		if n, err := strconv.ParseUint(t.text, 10, 64); err == nil {
 			return n
 		}
 	}
-	return hashOf(v.Str)
+	return hashOf(t.text)
 }
 
-// hash reads a hash of contents: up to 16 hexadecimal digits and a whole number
-// are the hash itself, and any other string is hashed.
-func (d *decoder) hash(key string, v gjson.Result) uint64 {
-	if v.Type != gjson.String {
-		return d.number(key, v)
+// hash is the token as a hash. Up to 16 hexadecimal digits are the hash itself, and any other string is hashed.
+func (t *token) hash() uint64 {
+	if !t.isText {
+		return t.number
 	}
-	if h, ok := hexadecimal(v.Str); ok {
+	if h, ok := hexadecimal(t.text); ok {
 		return h
 	}
-	return hashOf(v.Str)
+	return hashOf(t.text)
 }
 
 func hexadecimal(s string) (n uint64, ok bool) {

@@ -23,7 +23,7 @@ func newAdapters() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error {
 			out := adaptersTable() + "\n"
 			if verbose {
-				for _, a := range check.Adapters {
+				for _, a := range check.Adapters() {
 					out += fmt.Sprintf("\n%s\n\n  %s\n", a.Name, strings.ReplaceAll(strings.TrimSpace(a.Doc), "\n", "\n  "))
 				}
 			}
@@ -45,7 +45,7 @@ func adaptersTable() string {
 		return table.ColumnConfig{Number: number, WidthMax: width, WidthMaxEnforcer: text.WrapSoft}
 	}
 	t.SetColumnConfigs([]table.ColumnConfig{wrapped(2, 36), wrapped(3, 44)})
-	for _, a := range check.Adapters {
+	for _, a := range check.Adapters() {
 		t.AppendRow(table.Row{a.Name, a.Title, strings.Join(report.Missing(a.Shows), ", ")})
 	}
 	return t.Render()

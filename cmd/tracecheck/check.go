@@ -268,6 +268,9 @@ func (r *checkRun) all(jobs []*check.Job) error {
 	if r.checkFlags.follow {
 		return r.follow(jobs)
 	}
+	if r.independent(jobs) {
+		return r.parallel(jobs)
+	}
 	for i, j := range jobs {
 		if err := r.trace(j, i); err != nil || r.interrupt.asked.Load() {
 			return err

@@ -199,7 +199,7 @@ func TestGroups(t *testing.T) {
 
 // TestLastLineTime: a line moves the time of the last line, also if the numbers are only updated later.
 func TestLastLineTime(t *testing.T) {
-	d := check.NewKeyed(&check.Choice{Adapter: check.Adapters[0]}, "", check.Options{})
+	d := check.NewKeyed(&check.Choice{Adapter: check.Adapters()[0]}, "", check.Options{})
 	var m measured
 	look := func() time.Time {
 		m.asked.Store(true)

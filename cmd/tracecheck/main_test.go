@@ -194,8 +194,8 @@ func TestSignals(t *testing.T) {
 
 // TestBugOfOurs: a panic is told with the line that was being checked.
 func TestBugOfOurs(t *testing.T) {
-	defer func(before []*adapters.Adapter) { check.Adapters = before }(check.Adapters)
-	check.Adapters = append(check.Adapters, &adapters.Adapter{
+	defer func(before []*adapters.Adapter) { check.BuiltIn = before }(check.BuiltIn)
+	check.BuiltIn = append(check.BuiltIn, &adapters.Adapter{
 		Name: "broken", Sniff: func([][]byte) int { return 0 },
 		New: func(*spec.Groups) adapters.Decoder { return brokenDecoder{} },
 	})

@@ -101,7 +101,7 @@ func showing(r *spec.Rule) (names []string) {
 	if r.Needs == 0 {
 		return nil
 	}
-	for _, a := range check.Adapters {
+	for _, a := range check.Adapters() {
 		if r.Needs&^a.Shows == 0 && judges(a, r) {
 			names = append(names, a.Name)
 		}

@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -22,7 +21,7 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-var states = sync.OnceValue(func() *freeze.Plan { return statesOf(check.Adapters) })
+var states = sync.OnceValue(func() *freeze.Plan { return statesOf(check.Adapters()) })
 
 // TestStateGoesOn: a trace whose state is frozen and thawed now and then, as if each
 // part of it were checked by another process, has the report of one that is checked
@@ -98,7 +97,7 @@ func thawed(t *testing.T, d *check.Keyed) *check.Keyed {
 // TestStateWithGroupKey: the state of a trace whose lines name their cluster knows these names.
 func TestStateWithGroupKey(t *testing.T) {
 	a := etcdraft.Keyed("test")
-	plan := statesOf(append(slices.Clone(check.Adapters), a))
+	plan := statesOf(append(check.Adapters(), a))
 	d := check.NewKeyed(&check.Choice{Adapter: a}, "", check.Options{})
 	for _, test := range []string{"TestA", "TestB", "TestA"} {
 		line := fmt.Sprintf(`{"test":%q,"tag":"trace","event":{"name":"Ready","nid":"1","log":3}}`, test)
@@ -120,7 +119,7 @@ func BenchmarkState(b *testing.B) {
 	}
 	src, err := ingest.Open(path, 0)
 	require.NoError(b, err)
-	d := check.NewKeyed(&check.Choice{Adapter: check.Adapters[1]}, path, check.Options{})
+	d := check.NewKeyed(&check.Choice{Adapter: check.Adapters()[1]}, path, check.Options{})
 	var rec ingest.Record
 	for src.Next(&rec) {
 		require.NoError(b, d.Take(&rec))

@@ -127,7 +127,7 @@ func room(dir string) string {
 	if top == "adapters" && strings.HasSuffix(below, "/recorder") {
 		return "recorders"
 	}
-	if top == "adapters" && deeper && below != "" {
+	if top == "adapters" && deeper && below != "jsonline" {
 		return "adapters/*"
 	}
 	return top

@@ -1,0 +1,73 @@
+package jsonline
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+)
+
+type example struct {
+	Word, Text, Raw string
+	Uint            uint64
+}
+
+// exampleParser reads each key in the way that it is named after, and counts the calls of Read.
+func exampleParser(calls *int) *parser[example] {
+	f := &Format[example]{Read: func(r *Recorder, object gjson.Result, e *example) {
+		*calls++
+		for key, v := range object.ForEach {
+			switch key.Str {
+			case "word":
+				e.Word = v.Str
+			case "text":
+				r.Text(v, &e.Text)
+			case "raw":
+				r.Raw(v, &e.Raw)
+			case "uint", "alias":
+				r.Uint(v, &e.Uint)
+			default:
+				r.Skip(key.Str, v)
+			}
+		}
+	}}
+	return f.parser()
+}
+
+func TestTemplates(t *testing.T) {
+	datadriven.RunTest(t, "testdata/templates.txt", func(t *testing.T, d *datadriven.TestData) (out string) {
+		var calls int
+		p := exampleParser(&calls)
+		for line := range strings.SplitSeq(d.Input, "\n") {
+			calls = 0
+			p.parse(line, &p.object)
+			switch o := p.object; {
+			case o.Syntax != Valid:
+				out += "refused\n"
+			case calls == 0:
+				out += fmt.Sprintf("fast %+v\n", o.Fields)
+			default:
+				out += fmt.Sprintf("slow %+v\n", o.Fields)
+			}
+		}
+		return out
+	})
+}
+
+// TestFullTrie: lines that never repeat take bounded memory, and do not stop the learning for good.
+func TestFullTrie(t *testing.T) {
+	var calls int
+	p := exampleParser(&calls)
+	for i := range 20_000 {
+		p.parse(fmt.Sprintf(`{"word":"%d"}`, i), &p.object)
+	}
+	require.InDelta(t, largestTrie, p.trie.size, 1000)
+	for range patience {
+		calls = 0
+		p.parse(`{"uint":1}`, &p.object)
+	}
+	require.Zero(t, calls)
+}

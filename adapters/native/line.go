@@ -1,0 +1,241 @@
+package native
+
+import (
+	"slices"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// The keys of a line.
+const (
+	keyAction = iota
+	keyServer
+	keyPeer
+	keyBefore
+	keyAfter
+	keyMessage
+	keyIndex
+	keyTerm
+	keyEntry
+	keyEntries
+	keyStateHash
+	keyFlags
+	keyGroup
+	keySeq
+	keyTime
+	keySrc
+	keyHeader
+	keyProfile
+	keyShows
+	keyVoters
+	keyComplete
+	keySkip
+	keyDamaged
+	keyUnrecognised
+	numKeys
+)
+
+var lineKeys = [numKeys]string{
+	"action", "server", "peer", "before", "after", "message", "index", "term", "entry", "entries", "stateHash",
+	"flags", "group", "seq", "time", "src", "tracecheck", "profile", "shows", "voters", "complete", "skip", "damaged", "unrecognised",
+}
+
+// Why a line is no action.
+const (
+	whyNoObject      = "not a JSON object"
+	whyNoJSON        = "not valid JSON"
+	whyHeader        = "header"
+	whyNoAction      = "no action"
+	whyUnknownAction = "unknown action"
+)
+
+// members are the values of a line, by key. One that is missing does not exist.
+type members [numKeys]gjson.Result
+
+func (m *members) get(key int) (gjson.Result, bool) { return m[key], m[key].Exists() }
+
+// hasAny reports whether the line has one of the keys.
+func (m *members) hasAny(keys ...int) bool {
+	return slices.ContainsFunc(keys, func(key int) bool { return m[key].Exists() })
+}
+
+// line is what one line says, with names still as text. An empty string is a value that the line does not have.
+type line struct {
+	verdict  adapters.Verdict // Checked if it is an action
+	ownWhy   bool             // the line gives the reason itself
+	named    bool             // it names its group
+	why      string           // it is no action
+	group    string
+	header   *members // nil unless it is a header
+	problems *values  // nil if nothing is wrong with it
+
+	kind              spec.Kind
+	flags             spec.ActionFlags
+	hasIndex, hasTerm bool
+	seq, index, term  uint64
+	server, peer      string
+	before, after     state
+	message           message
+	entry, entries    string // JSON
+	stateHash         token
+}
+
+var format = jsonline.Format[line]{Read: readLine}
+
+// reader reads the values of one object into fields.
+type reader struct {
+	*jsonline.Recorder
+	values
+}
+
+func readLine(rec *jsonline.Recorder, object gjson.Result, l *line) {
+	r := &reader{Recorder: rec}
+	m := r.collect(object)
+	if v, ok := m.get(keyGroup); ok {
+		l.named = true
+		r.groupName(v, &l.group)
+	}
+	switch {
+	case m.hasAny(keyHeader) && r.bad == "":
+		l.header = m
+	case m.hasAny(keyProfile, keyShows, keyVoters, keyComplete):
+		r.fail("profile, shows, voters or complete", `in a header, a line with "tracecheck":1`)
+	}
+	r.classify(m, l)
+	l.problems = r.problems()
+}
+
+// collect walks over the line once and keeps the values of the keys that it knows. They may come
+// in any order, but a message can only be read when the action is known.
+func (r *reader) collect(object gjson.Result) *members {
+	m := new(members)
+	for key, v := range object.ForEach {
+		k := slices.Index(lineKeys[:], key.Str)
+		if k < 0 || k == keyTime || k == keySrc {
+			r.Skip(key.Str, v)
+		}
+		if k < 0 {
+			r.unknownAtTop(key.Str)
+			continue
+		}
+		if m[k].Exists() {
+			r.warn(adapters.DuplicateKey)
+		}
+		m[k] = v
+	}
+	return m
+}
+
+// groupName reads the name of a group: a string, or a whole number, which stands for its digits.
+func (r *reader) groupName(v gjson.Result, to *string) {
+	if v.Type == gjson.String || digits(v.Raw) {
+		r.Text(v, to)
+	} else {
+		r.wrong("group", v, "a string")
+	}
+}
+
+// classify says what kind of line it is, and reads it if it is an action.
+func (r *reader) classify(m *members, l *line) {
+	action, acts := m.get(keyAction)
+	switch step, known := steps[action.Str]; {
+	case r.note(m, l):
+		if acts {
+			r.fail("a line", `both an action and one of skip, damaged and unrecognised`)
+		}
+	case !acts && m.hasAny(keyHeader):
+		l.verdict, l.why = adapters.Ignored, whyHeader
+	case !acts:
+		if l.verdict, l.why = adapters.Unrecognised, whyNoAction; !m.looksLikeStep() {
+			r.mistakes.Reset()
+		}
+	case action.Type != gjson.String:
+		r.wrong("action", action, "a string")
+		l.verdict = adapters.Damaged
+	case !known:
+		r.mistakes.UnknownWord("", "action", action.Str, meant(meantActions, action.Str), actionNames)
+		l.verdict, l.why = adapters.Unrecognised, whyUnknownAction
+	case r.bad != "":
+		l.verdict = adapters.Damaged
+	default:
+		l.kind, l.message.Type = step.kind, step.message
+		r.action(m, l)
+	}
+}
+
+// notes are the keys of a line that says what became of a line of another source.
+var notes = [...]struct {
+	key     int
+	verdict adapters.Verdict
+}{
+	{keySkip, adapters.Ignored},
+	{keyDamaged, adapters.Damaged},
+	{keyUnrecognised, adapters.Unrecognised},
+}
+
+// note reads such a line, and reports whether it is one. Its value is the reason, or true.
+func (r *reader) note(m *members, l *line) bool {
+	for _, n := range notes {
+		if v, ok := m.get(n.key); ok {
+			if l.verdict, l.why = n.verdict, lineKeys[n.key]; v.Type != gjson.True {
+				l.why, l.ownWhy = r.text(lineKeys[n.key], v), true
+			}
+			return true
+		}
+	}
+	return false
+}
+
+// action reads the values of a line that is an action.
+func (r *reader) action(m *members, l *line) {
+	r.server("server", m[keyServer], &l.server)
+	for k, v := range m {
+		if !v.Exists() {
+			continue
+		}
+		switch key := lineKeys[k]; k {
+		case keyPeer:
+			r.server(key, v, &l.peer)
+		case keyBefore:
+			r.state(key, v, &l.before)
+		case keyAfter:
+			r.state(key, v, &l.after)
+		case keyMessage:
+			r.message(v, &l.message)
+		case keyEntry:
+			r.Raw(v, &l.entry)
+		case keyEntries:
+			r.Raw(v, &l.entries)
+		case keyIndex:
+			r.count(key, v, &l.index)
+			l.hasIndex = true
+		case keyTerm:
+			r.count(key, v, &l.term)
+			l.hasTerm = true
+		case keySeq:
+			r.count(key, v, &l.seq)
+		case keyStateHash:
+			r.token(key, v, &l.stateHash)
+		case keyFlags:
+			r.list(key, v, func(v gjson.Result) { l.flags |= r.flag(v) })
+		}
+	}
+}
+
+func (r *reader) flag(v gjson.Result) spec.ActionFlags {
+	for _, f := range flagNames {
+		if v.Type == gjson.String && v.Str == f.name {
+			return f.flag
+		}
+	}
+	var known []string
+	for _, f := range flagNames {
+		known = append(known, f.name)
+	}
+	r.strange("flags", v, known)
+	return 0
+}

@@ -1,0 +1,132 @@
+package ingest
+
+import (
+	"runtime"
+	"sync"
+)
+
+// A Parser does the work on lines that does not depend on the lines before them, and leaves its
+// result in [Record.Parsed]. Several goroutines call it at once. It returns the memory that it
+// used, and gets that back for reuse when the records are no longer needed; at first it gets nil.
+type Parser func(records []Record, memory any) any
+
+const (
+	batchLines  = 1024
+	batchBytes  = 256 << 10
+	mostWorkers = 3 // more would only wait for the goroutine that replays the lines
+
+	// worthAhead is how many bytes are read the plain way first. A short file is done before workers pay off.
+	worthAhead = 256 << 10
+)
+
+// batch is a run of lines that one worker reads and parses.
+type batch struct {
+	records []Record
+	text    []byte // holds their Data
+	memory  any    // the Parser's
+	offset  int64  // [Source.Offset] after the last of them
+	last    bool   // the source ends here
+	crash   any    // a panic of the worker, which the reader raises again; mostly nil
+	ready   chan struct{}
+}
+
+// ahead reads and parses the lines of a file on other cores, and delivers them in their order.
+type ahead struct {
+	parse Parser
+
+	turn    sync.Mutex // of the worker that reads
+	source  Source     // only that worker may touch it
+	ended   bool       // likewise
+	free    chan *batch
+	queue   chan *batch // in the order of their lines; each has room for all batches, so sending never blocks
+	workers sync.WaitGroup
+
+	current *batch
+	next    int // the record of current that is delivered next
+}
+
+// ReadAhead lets other cores read, unpack and parse the lines of a file before they are asked for.
+// The lines are the same either way. It does nothing for a pipe, where a line must never wait for
+// later ones. Parse may be nil. Do not call Head, More or Passed afterwards.
+func (s *Source) ReadAhead(parse Parser) {
+	s.parse, s.mayGoAhead = parse, s.size > 0 && s.part == nil && runtime.GOMAXPROCS(0) > 1
+}
+
+// goAhead hands the rest of the file to workers.
+func (s *Source) goAhead() {
+	s.mayGoAhead = false
+	workers := min(runtime.GOMAXPROCS(0), mostWorkers)
+	batches := 2*workers + 2
+	a := &ahead{parse: s.parse, source: *s, free: make(chan *batch, batches), queue: make(chan *batch, batches)}
+	for range batches {
+		a.free <- &batch{ready: make(chan struct{}, 1)}
+	}
+	s.ahead, a.current = a, <-a.free
+	s.raw = &counter{n: s.raw.n} // the old one belongs to the workers now
+	for range workers {
+		a.workers.Go(func() {
+			for b := range a.free {
+				a.prepare(b)
+			}
+		})
+	}
+}
+
+func (a *ahead) prepare(b *batch) {
+	defer func() {
+		b.crash = recover()
+		b.ready <- struct{}{}
+	}()
+	if a.read(b); a.parse != nil {
+		b.memory = a.parse(b.records, b.memory)
+	}
+}
+
+// read fills a batch with the next lines, and gives it the next place in the queue.
+func (a *ahead) read(b *batch) {
+	a.turn.Lock()
+	defer a.turn.Unlock()
+	a.queue <- b
+	if b.text == nil || cap(b.text) > 4*batchBytes { // do not hold on to the room for a huge line
+		b.records, b.text = make([]Record, 0, batchLines), make([]byte, 0, batchBytes+batchBytes/8)
+	}
+	b.records, b.text = b.records[:0], b.text[:0]
+	var rec Record
+	for !a.ended && len(b.records) < batchLines && len(b.text) < batchBytes {
+		if a.ended = !a.source.Next(&rec); !a.ended {
+			start := len(b.text)
+			b.text = append(b.text, rec.Data...)
+			rec.Data = b.text[start:len(b.text):len(b.text)]
+			b.records = append(b.records, rec)
+		}
+	}
+	b.last, b.offset = a.ended, a.source.Offset()
+}
+
+// nextAhead is [Source.Next] while workers read ahead.
+func (s *Source) nextAhead(rec *Record) bool {
+	a := s.ahead
+	for a.next == len(a.current.records) {
+		if a.current.last {
+			s.err = a.source.err
+			return false
+		}
+		a.free <- a.current
+		a.current, a.next = <-a.queue, 0
+		if <-a.current.ready; a.current.crash != nil {
+			panic(a.current.crash)
+		}
+		s.raw.n = a.current.offset
+	}
+	*rec = a.current.records[a.next]
+	a.next++
+	s.line++
+	return true
+}
+
+// stopAhead ends the workers. The source has no more lines after that.
+func (s *Source) stopAhead() {
+	close(s.ahead.free)
+	s.ahead.workers.Wait()
+	s.ahead, s.eof, s.start = nil, true, s.end
+}
