@@ -195,10 +195,7 @@ type Alarm struct {
 
 // FindAlarm looks for an alarm in a line.
 func FindAlarm(line []byte) (found Alarm, ok bool) {
-	if !alarmKeys().In(line) {
-		return found, false
-	}
-	for i := range alarms {
+	for i := alarmKeys().First(line); i < len(alarms); i++ {
 		a := &alarms[i]
 		if !bytes.Contains(line, []byte(a.key)) {
 			continue

@@ -13,14 +13,14 @@ import (
 // letters, most lines hold something that resembles a keyword.
 func TestKeywords(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		texts := rapid.SliceOfN(rapid.StringMatching(`[ab]{6,24}`), 1, 8).Draw(t, "keywords")
+		texts := rapid.SliceOfN(rapid.StringMatching(`[ab]{3,24}`), 1, 8).Draw(t, "keywords")
 		k := NewKeywords(texts)
 		whole := rapid.StringMatching(`[ab]{20}`).Draw(t, "before") + texts[0] + "ab"
 		for from := range whole {
 			for to := from; to <= len(whole); to++ {
 				line := whole[from:to]
-				want := slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(line, text) })
-				require.Equal(t, want, k.In([]byte(line)), line)
+				want := slices.IndexFunc(append(texts, ""), func(text string) bool { return strings.Contains(line, text) })
+				require.Equal(t, want, k.First([]byte(line)), line)
 			}
 		}
 	})

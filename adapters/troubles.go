@@ -41,10 +41,7 @@ const unreachable = spec.CannotReach
 // FindTrouble looks in a line for trouble that its program tells of. peer is another server that
 // it names, if it names one.
 func FindTrouble(line []byte) (n spec.Note, found bool) {
-	if !troubleKeys().In(line) {
-		return n, false
-	}
-	for i := range troubles {
+	for i := troubleKeys().First(line); i < len(troubles); i++ {
 		if t := &troubles[i]; t.in(line) {
 			return t.note(line, t.says().FindSubmatchIndex(line)), true
 		}

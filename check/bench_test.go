@@ -20,17 +20,7 @@ var benchTraces = []string{
 	"../../shared/traces/etcd-raft/large-3n-mixed.ndjson.gz",
 }
 
-// BenchmarkScan reads the lines of each trace and does nothing with them: the
-// yardstick for BenchmarkCheck in the same run.
-func BenchmarkScan(b *testing.B) {
-	eachTrace(b, func(b *testing.B, src *ingest.Source) {
-		var rec ingest.Record
-		for src.Next(&rec) {
-		}
-	})
-}
-
-// BenchmarkCheck takes each trace from its bytes to the verdict.
+// BenchmarkCheck takes each trace from its bytes to the verdict. It is for profiles; `make bench` has the figures.
 func BenchmarkCheck(b *testing.B) {
 	eachTrace(b, func(b *testing.B, src *ingest.Source) {
 		t, err := NewTrace(src, nil)

@@ -49,7 +49,6 @@ type outcome struct {
 	*copies
 	*replicas.Result
 	troubles []trouble
-	failed   any // a mistake of ours
 }
 
 // scan reads all copies of a partition once, side by side, by offset.

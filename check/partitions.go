@@ -2,11 +2,9 @@ package check
 
 import (
 	"fmt"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -18,51 +16,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec/transactions"
 )
 
-// results judges the partitions, several at a time, and returns what comes of each in their order.
-func (d *data) results() func(yield func(*outcome) bool) {
-	return func(yield func(*outcome) bool) {
-		done := make([]chan *outcome, len(d.all))
-		for i := range done {
-			done[i] = make(chan *outcome, 1)
-		}
-		next, stop := make(chan int), make(chan struct{})
-		var workers sync.WaitGroup
-		defer workers.Wait()
-		defer close(stop)
-		go func() {
-			defer close(next)
-			for i := range d.all {
-				select {
-				case next <- i:
-				case <-stop:
-					return
-				}
-			}
-		}()
-		for range min(len(d.all), runtime.GOMAXPROCS(0)) {
-			workers.Go(func() {
-				for i := range next {
-					done[i] <- d.judge(i)
-				}
-			})
-		}
-		for _, c := range done {
-			o := <-c
-			if o.failed != nil {
-				panic(o.failed) // in the goroutine that reports crashes
-			}
-			if !yield(o) {
-				return
-			}
-		}
-	}
-}
-
-// judge judges one partition.
-func (d *data) judge(i int) (o *outcome) {
+// judge judges one partition. Several are judged at the same time.
+func (d *data) judge(i int) *outcome {
 	defer func() {
-		if p := recover(); p != nil {
-			o = &outcome{failed: fmt.Sprintf("%s: %v\n%s", d.all[i].name, p, debug.Stack())}
+		if p := recover(); p != nil { // another goroutine reports it, and that one has another stack
+			panic(fmt.Sprintf("%s: %v\n%s", d.all[i].name, p, debug.Stack()))
 		}
 	}()
 	return d.all[i].scan(d.known)
@@ -79,9 +37,8 @@ func (d *Driver) disks(all *data) error {
 		return err
 	}
 	join := &transactions.Join{}
-	number := -1
-	for o := range all.results() {
-		if number++; d.Stop() {
+	for number, o := range InOrder(len(all.all), all.judge) {
+		if d.Stop() {
 			return nil
 		}
 		// A partition that has lost committed records, or was created again, lacks markers for a good reason.

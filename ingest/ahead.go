@@ -1,7 +1,9 @@
 package ingest
 
 import (
+	"fmt"
 	"runtime"
+	"runtime/debug"
 	"sync"
 )
 
@@ -74,7 +76,9 @@ func (s *Source) goAhead() {
 
 func (a *ahead) prepare(b *batch) {
 	defer func() {
-		b.crash = recover()
+		if p := recover(); p != nil {
+			b.crash = fmt.Sprintf("%v\n%s", p, debug.Stack())
+		}
 		b.ready <- struct{}{}
 	}()
 	if a.read(b); a.parse != nil {

@@ -66,7 +66,7 @@ func TestReadAheadDeliversTheSameLines(t *testing.T) {
 func TestReadAheadPassesOnPanics(t *testing.T) {
 	s := openText(t, filepath.Join(t.TempDir(), "log"), longLog())
 	s.ReadAhead(func([]Record, any) any { panic("bug") })
-	require.PanicsWithValue(t, "bug", func() {
+	require.Panics(t, func() {
 		for s.Next(new(Record)) {
 		}
 	})

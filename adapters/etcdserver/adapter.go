@@ -47,23 +47,27 @@ type decoder struct {
 
 var notOfRaft = adapters.Outcome{Verdict: adapters.Ignored, Why: "not of raft"}
 
+// marks are in the lines of raft's logger, also in those that no row knows.
+var marks = []string{`"raft"`, "module=raft"}
+
 // keywords finds the lines that may be raft's. In the log of a healthy member, that is one in a hundred.
 var keywords = sync.OnceValue(func() *adapters.Keywords {
-	texts := []string{`raft"`, "module=raft"}
+	var texts []string
 	for i := range rows {
 		texts = append(texts, string(rows[i].key))
 	}
-	return adapters.NewKeywords(texts)
+	return adapters.NewKeywords(append(texts, marks...))
 })
 
 // Decode implements [adapters.Decoder].
 func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	line := rec.Data
-	if !keywords().In(line) {
+	first := keywords().First(line)
+	if first == len(rows)+len(marks) {
 		return notOfRaft
 	}
 	text, who := message(line)
-	for i := range rows {
+	for i := first; i < len(rows); i++ {
 		r := &rows[i]
 		if !bytes.Contains(text, r.key) {
 			continue

@@ -87,8 +87,11 @@ func (l *line) readText(data []byte) kindOfLine {
 		return otherModule // a line of the program itself
 	}
 	l.module = rest[:at]
+	if l.ofModule() == otherModule {
+		return otherModule
+	}
 	l.split(rest[at+2:])
-	return l.ofModule()
+	return raftLine
 }
 
 func (l *line) afterLevel(data []byte) (rest []byte, ok bool) {
