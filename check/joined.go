@@ -4,7 +4,9 @@ import (
 	"os"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // Joined is [Plan] for a file that holds what came from standard input, if that is the logs of
@@ -13,15 +15,15 @@ func Joined(path, called string, o Options) []*Job { return o.joined(path, calle
 
 // joined plans a file into which a tool has joined the logs of several servers, as `docker
 // compose logs` does. They are checked as the separate files that they came from; those that no
-// adapter reads, such as of a web server, are left out. It returns nil if the file holds fewer
-// than two logs that can be read.
+// adapter reads, such as of a web server, are left out. It returns nil if the file can be read
+// as it is.
 func (o *Options) joined(path, called string) (jobs []*Job) {
 	info, err := os.Stat(path)
 	if o.Separate || len(o.Servers) > 0 || isAddress(path) || err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
 	parts := slices.DeleteFunc(ingest.Parts(path), func(p *ingest.Part) bool { return !o.reads(path, p) })
-	if len(parts) < 2 {
+	if len(parts) == 0 || len(parts) == 1 && !o.prefixHinders(path, parts[0]) {
 		return nil
 	}
 	for _, p := range parts {
@@ -43,7 +45,7 @@ func (o *Options) joined(path, called string) (jobs []*Job) {
 // Each of the others is a trace of its own.
 func (o *Options) ofParts(path string, parts []*ingest.Part) (jobs []*Job, together bool) {
 	logs := map[string][]*serverLog{}
-	var adapters []string
+	var names []string
 	for _, p := range parts {
 		named := *p // the next names are not for it
 		g := lookAt(path, &named, p.Name, o.Adapter)
@@ -52,11 +54,11 @@ func (o *Options) ofParts(path string, parts []*ingest.Part) (jobs []*Job, toget
 		}
 		name := g.adapter.Name
 		if logs[name] == nil {
-			adapters = append(adapters, name)
+			names = append(names, name)
 		}
 		logs[name] = append(logs[name], newLog(p.Name, []*glance{g}))
 	}
-	for _, name := range adapters {
+	for _, name := range names {
 		cluster, _ := oneCluster(logs[name], false)
 		if len(cluster) > 0 {
 			jobs, together = append(jobs, &Job{logs: cluster}), true
@@ -79,4 +81,32 @@ func (o *Options) reads(path string, p *ingest.Part) bool {
 	defer src.Close()
 	_, err = chooseFor(src, o.Adapter)
 	return err == nil
+}
+
+// prefixHinders reports whether the only log in a file is understood only without its prefix.
+// Many adapters skip a prefix by themselves.
+func (o *Options) prefixHinders(path string, p *ingest.Part) bool {
+	return !o.understands(path, nil) && o.understands(path, p)
+}
+
+// understands reports whether the beginning of a log has a step or a note of some server.
+func (o *Options) understands(path string, p *ingest.Part) bool {
+	src, err := openPart(path, p, 0)
+	if err != nil {
+		return false
+	}
+	t, err := introduced(src, path, o.Adapter)
+	if err != nil {
+		return false
+	}
+	defer t.Close()
+	var rec ingest.Record
+	var a spec.Action
+	for read := 0; read < lookedThrough; read += len(rec.Data) + 1 {
+		out, ok := t.Next(&rec, &a)
+		if !ok || out.Verdict == adapters.Checked || a.Note.Kind != spec.NoNote && a.Server != spec.Nil {
+			return ok
+		}
+	}
+	return false
 }

@@ -34,3 +34,12 @@ func TestFrames(t *testing.T) {
 		require.Equal(t, strings.Split(want, "|")[0][2:], string(s.Head(4)[0]))
 	}
 }
+
+// TestFramesContinued: the log of a container is still unwrapped after a restart.
+func TestFramesContinued(t *testing.T) {
+	s := Continue(strings.NewReader("2026-03-01T10:00:00.1Z stderr F 10:00:00 up\n"), "x", 7)
+	var rec Record
+	require.True(t, s.Next(&rec))
+	require.Equal(t, "10:00:00 up", string(rec.Data))
+	require.Equal(t, MakeRef(0, 8), rec.Ref)
+}

@@ -43,6 +43,7 @@ type Source struct {
 	part    *partReader // if the lines are one of several joined logs; else nil
 	numbers Numbered    // nil if the lines are numbered as they come
 
+	skipped uint64    // lines that an earlier process has read, see [Continue]
 	wrapped unwrapper // unwraps the lines; nil if they are as they are
 
 	feed Feed  // in place of r and buf; else nil
@@ -148,7 +149,7 @@ func (s *Source) Name() string { return s.name }
 // Continue reads the rest of a plain text, of which so many lines were read before. Unlike
 // [NewReader], it does not wait for the first bytes.
 func Continue(r io.Reader, name string, lines uint64) *Source {
-	s := &Source{name: name, size: -1, raw: &counter{r: r}, buf: make([]byte, chunk), line: lines}
+	s := &Source{name: name, size: -1, raw: &counter{r: r}, buf: make([]byte, chunk), line: lines, skipped: lines}
 	s.r = s.raw
 	s.gaps, _ = r.(Gapped)
 	return s
@@ -290,7 +291,10 @@ func (s *Source) fill() {
 
 func (s *Source) deliver(rec *Record, line []byte, flaws Flaws) {
 	s.line++
-	if s.line == 1 {
+	if s.line == s.skipped+1 {
+		if s.skipped > 0 && len(line) == 0 { // the mark of a gap does not show how lines are wrapped
+			s.skipped++
+		}
 		line = bytes.TrimPrefix(line, bom)
 		if isGoTest(line) {
 			s.wrapped = &goTest{begun: make(map[string][]byte)}

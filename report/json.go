@@ -169,8 +169,16 @@ func JSON(out io.Writer, rs []*Report) error {
 	return e.Encode(doc)
 }
 
-// Document is what -o json says of one trace.
-func Document(r *Report) any { return r.document() }
+// Document is the JSON report of one trace, for the page. The page has its own rows and lanes, so
+// the story has only its head and its first leaders.
+func Document(r *Report) any {
+	const leaders = 20
+	d := r.document()
+	if s := d.Story; s != nil {
+		s.Servers, s.Moments, s.Reigns = nil, nil, s.Reigns[:min(len(s.Reigns), leaders)]
+	}
+	return d
+}
 
 func (r *Report) document() traceDocument {
 	s := r.Summary

@@ -26,6 +26,9 @@ func inner(line []byte) []byte {
 	if m := klogHeader.FindIndex(line); m != nil {
 		return line[m[1]:]
 	}
+	if text := bytes.TrimLeft(line, " \t"); len(text) < len(line) { // pasted with an indent
+		return text
+	}
 	return nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
 func newDecode(in *interrupt) *cobra.Command {
@@ -21,7 +22,9 @@ func newDecode(in *interrupt) *cobra.Command {
 		Short: "Show how tracecheck understood each line of a log",
 		Long: `Decode prints what tracecheck understood of a trace, in its own format (see
 docs/trace-format.md): line k of what it prints is about line k of what it read,
-and checking either gives the same verdict under the same rule at the same line.`,
+and checking either gives the same verdict under the same rule at the same line.
+
+That format has no KRaft steps, so they are printed as text in "skip" lines.`,
 		Example: `  tracecheck decode trace.ndjson
   tracecheck decode trace.ndjson | tracecheck check -a native -`,
 		Args: oneArgument("a file, or - for standard input"),
@@ -64,9 +67,11 @@ func decode(t *check.Trace, w io.Writer) error {
 			break
 		}
 		var err error
-		switch {
+		switch step, isKRaft := a.Own.(*kraft.Action); {
+		case o.Verdict == adapters.Checked && isKRaft:
+			err = e.Skip("KRaft: " + step.Summary(t.Groups.List[a.Group], a.Server))
 		case o.Verdict == adapters.Checked && a.Own != nil:
-			err = e.Skip("of another protocol than Raft")
+			err = e.Skip("not a step of Raft")
 		case o.Verdict == adapters.Checked:
 			err = e.Encode(&a)
 		case o.Verdict == adapters.Damaged:

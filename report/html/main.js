@@ -29,7 +29,7 @@ function head() {
     return make("li", {}, link, make("span", {}, text));
   }));
   const reigns = report.story?.reigns ?? [];
-  $("strip").ariaLabel = "Who led when: " + (reigns.slice(0, 20).map(reign => `${reign.server} ${report.story.word} ${reign.term}`).join(", ") || "nobody is seen to lead");
+  $("strip").ariaLabel = "Who led when: " + (reigns.map(reign => `${reign.server} ${report.story.word} ${reign.term}`).join(", ") || "nobody is seen to lead");
 }
 
 function legend() {
