@@ -319,6 +319,9 @@ func (w *Watch) starts(l *Lane, term uint64, index uint64) *Moment {
 	} else if r := l.led; r != nil && r.End != Stopped && l.ended > 0 && l.lines <= l.ended+near {
 		r.End, r.Until = Started, w.here() // some say that they follow before they say that they start
 	}
+	if l.Turns[len(l.Turns)-1].Role == spec.UnknownRole { // it comes back in the same role and term
+		l.Turns = append(l.Turns, Turn{w.here(), l.role, l.term})
+	}
 	return w.moment(&Moment{Kind: Start, Server: l.ID, Term: term, Index: index, Again: again})
 }
 

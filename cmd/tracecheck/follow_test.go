@@ -21,19 +21,21 @@ import (
 // running is what a program that is running has written.
 type running struct {
 	sync.Mutex
-	bytes.Buffer
+	buffer bytes.Buffer // not embedded: io.Copy would use its ReadFrom, without the lock
 }
 
 func (r *running) Write(p []byte) (int, error) {
 	r.Lock()
 	defer r.Unlock()
-	return r.Buffer.Write(p)
+	return r.buffer.Write(p)
 }
+
+func (r *running) String() string { return r.text() }
 
 func (r *running) text() string {
 	r.Lock()
 	defer r.Unlock()
-	return r.Buffer.String()
+	return r.buffer.String()
 }
 
 // scraper asks for metrics at the address that the program has told.
