@@ -51,6 +51,10 @@ type Choice struct {
 	*adapters.Adapter
 	How string // how it was chosen, for reports: "given with -a"
 
+	// With a specification: what a saved state points to and does not copy, and an example of each
+	// type that its interfaces may hold.
+	Program, Kinds []any
+
 	path func() *report.Path // how a specification explains the trace; nil if it is not kept
 }
 

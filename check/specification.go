@@ -1,7 +1,9 @@
 package check
 
 import (
+	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"maps"
 	"os"
@@ -14,6 +16,7 @@ import (
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/own"
 	"github.com/tracecheck/tracecheck/spec/tla"
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -27,7 +30,8 @@ type Specification struct {
 	found   bool   // nobody has named the configuration; it was beside the specification
 	mapping string // the path and the text of the mapping file; none if the log has the names itself
 	text    []byte
-	decoded bool // the mapping file is for the events that adapters make of a log
+	digest  [32]byte // of all files that were read
+	decoded bool     // the mapping file is for the events that adapters make of a log
 
 	// Adapter reads the log in that case; nil if its first lines decide.
 	Adapter *adapters.Adapter
@@ -58,15 +62,15 @@ func ReadSpecification(path, mapping, config string) (*Specification, error) {
 			config = beside(m.Config)
 		}
 	}
-	text, err := os.ReadFile(path)
+	text, err := s.read(path)
 	if err != nil {
 		return nil, err
 	}
-	if s.module, err = syntax.Parse(filepath.Base(path), text, besides(path)); err != nil {
+	if s.module, err = syntax.Parse(filepath.Base(path), text, s.besides(path)); err != nil {
 		return nil, err
 	}
 	s.found = config == ""
-	c, err := readConfig(path, config)
+	c, err := s.readConfig(path, config)
 	if err != nil {
 		return nil, err
 	}
@@ -127,7 +131,9 @@ func (s *Specification) Choice(each func(line func([]byte)) error) (*Choice, err
 		}
 		return b
 	}
-	choice := &Choice{Adapter: binding.Adapter(c, fresh), How: "with --spec"}
+	choice := &Choice{How: "with --spec"}
+	choice.Adapter, choice.Program = binding.Adapter(c, fresh)
+	choice.Kinds = []any{&own.Machine{}, &own.Step{}, choice.New(&spec.Groups{}), &bytes.Buffer{}}
 	if source != nil {
 		choice.Adapter, choice.How = translate(source, choice.Adapter), choice.How+", after "+source.Name
 	}
@@ -148,8 +154,8 @@ func (s *Specification) binding() (binding.Binding, error) {
 	return binding.Parse(s.mapping, s.text)
 }
 
-// Plain returns an adapter for whoever only looks at the files, before it is known what the
-// constants are. It takes no line for a step.
+// Plain returns an adapter that ignores every line. It serves to plan a check before the
+// constants are known.
 func (s *Specification) Plain() *Choice {
 	return &Choice{Adapter: &adapters.Adapter{
 		Name: "tla", Against: s.module.Source.Name, Sniff: func([][]byte) int { return 0 },
@@ -226,11 +232,21 @@ func (s *Specification) Propose(lines [][]byte) []byte {
 	return binding.Propose(s.module.Source.Name, tla.Actions(s.module, s.options.Next), lines)
 }
 
+// read reads one of the specification's files.
+func (s *Specification) read(path string) ([]byte, error) {
+	text, err := os.ReadFile(path)
+	s.digest = sha256.Sum256(append(s.digest[:], text...))
+	return text, err
+}
+
+// Digest changes when a module or the configuration changes. A saved state is of no use after that.
+func (s *Specification) Digest() []byte { return s.digest[:] }
+
 // besides opens the modules that a specification extends. They stand in its folder.
-func besides(path string) func(string) (string, []byte) {
+func (s *Specification) besides(path string) func(string) (string, []byte) {
 	return func(module string) (string, []byte) {
 		name := module + ".tla"
-		text, err := os.ReadFile(filepath.Join(filepath.Dir(path), name))
+		text, err := s.read(filepath.Join(filepath.Dir(path), name))
 		if err != nil {
 			return "", nil // one of TLA+'s own, or it is missed where it is used
 		}
@@ -238,12 +254,12 @@ func besides(path string) func(string) (string, []byte) {
 	}
 }
 
-func readConfig(path, config string) (*syntax.Config, error) {
+func (s *Specification) readConfig(path, config string) (*syntax.Config, error) {
 	asked := config != ""
 	if !asked {
 		config = strings.TrimSuffix(path, filepath.Ext(path)) + ".cfg"
 	}
-	text, err := os.ReadFile(config)
+	text, err := s.read(config)
 	if errors.Is(err, os.ErrNotExist) && !asked {
 		return nil, nil
 	}

@@ -3,6 +3,7 @@ package check
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"math/rand"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cockroachdb/datadriven"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/ingest"
@@ -124,4 +126,53 @@ func TestSmallerModel(t *testing.T) {
 	r, err := s.hold(log)
 	require.NoError(t, err)
 	require.Equal(t, replay.Inconclusive, r.Summary.Verdict)
+}
+
+// TestSpecificationCases runs testdata/spec/*.txt. The commands spec, config and mapping write these
+// files, and spec also removes the other two. log checks its lines, repeat=N times over.
+func TestSpecificationCases(t *testing.T) {
+	files, err := filepath.Glob("testdata/spec/*.txt")
+	require.NoError(t, err)
+	for _, file := range files {
+		dir, paths := t.TempDir(), map[string]string{}
+		datadriven.RunTest(t, file, func(t *testing.T, d *datadriven.TestData) string {
+			if d.Cmd == "log" {
+				repeat := 1
+				d.MaybeScanArgs(t, "repeat", &repeat)
+				return strings.ReplaceAll(verdictOn(paths, strings.Repeat(d.Input+"\n", repeat)), dir+string(filepath.Separator), "")
+			}
+			text := d.Input
+			if d.Cmd == "spec" {
+				clear(paths)
+				text = "---- MODULE M ----\n" + text + "\n===="
+			}
+			paths[d.Cmd] = filepath.Join(dir, d.Cmd)
+			require.NoError(t, os.WriteFile(paths[d.Cmd], []byte(text), 0o600))
+			return ""
+		})
+	}
+}
+
+// verdictOn is the verdict on a log with its first finding, or the error.
+func verdictOn(paths map[string]string, log string) string {
+	s, err := ReadSpecification(paths["spec"], paths["mapping"], paths["config"])
+	if err != nil {
+		return err.Error()
+	}
+	r, err := s.hold([]byte(log))
+	if err != nil {
+		return err.Error()
+	}
+	text := fmt.Sprint(r.Summary.Verdict)
+	for _, f := range r.Findings {
+		if f.Rule.Quality() {
+			continue
+		}
+		text += fmt.Sprintf("\nline %d: %.150s", f.Pos.Line, f.Message)
+		if c := f.Condition; c != nil {
+			text += fmt.Sprintf("\n%s%.100s", c.Text[c.From:c.To], c.Values)
+		}
+		return strings.TrimSpace(text + "\n" + f.Help)
+	}
+	return text
 }

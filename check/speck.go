@@ -207,7 +207,7 @@ func (s *Speck) Write(w io.Writer) (wrong bool, err error) {
 			m, _ := value.Len(x.Is).AsInt()
 			says, is = fmt.Sprintf("%d entries", n), fmt.Sprint(m)
 		}
-		fmt.Fprintf(b, "   is wrong in %s\n   --> %s  server %s  the file says %s, and it has %s\n", of, s.place(spec.Ref(x.Ref)), x.Server, says, is)
+		fmt.Fprintf(b, "   is wrong in %s\n   --> %s  server %s  the file says %s, the server has %s\n", of, s.place(spec.Ref(x.Ref)), x.Server, says, is)
 	}
 	s.missing(b)
 	remarks := f.Remarks()
@@ -227,7 +227,7 @@ func instead(f *speck.File, line int) string {
 	for _, i := range f.Invariants {
 		for _, r := range replay.Rules() {
 			if i.Line == line && r.Invariant() && strings.EqualFold(strings.ReplaceAll(r.Name, "-", ""), i.Name) {
-				return "; tracecheck has it as " + r.ID
+				return "; tracecheck checks it as " + r.ID
 			}
 		}
 	}

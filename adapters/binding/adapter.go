@@ -9,34 +9,53 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/own"
 	"github.com/tracecheck/tracecheck/spec/tla"
+	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// Adapter returns the adapter that reads lines as steps of a specification. fresh returns the
-// binding of a log; it was bound to c once, so that it cannot fail.
-func Adapter(c *tla.Checker, fresh func() Binding) *adapters.Adapter {
+// Adapter returns the adapter that reads lines as steps of a specification. fresh returns a new
+// binding, already bound to c.
+//
+// program lists what the state of a check points to but does not own. A checkpoint leaves these out.
+func Adapter(c *tla.Checker, fresh func() Binding) (a *adapters.Adapter, program []any) {
 	var last *decoder
-	shared := fresh()
-	return &adapters.Adapter{
+	shared, machine := &reader{Binding: fresh()}, own.New(c)
+	a = &adapters.Adapter{
 		Name: "tla", Title: "a log of steps of " + c.Name(), Against: c.Name(), Rules: own.Rules,
 		Sniff: func([][]byte) int { return 0 },
 		New: func(groups *spec.Groups) adapters.Decoder {
-			d := &decoder{checker: c, binding: shared, fresh: fresh, groups: groups}
+			d := &decoder{checker: c, reader: shared, fresh: fresh, groups: groups}
 			if last != nil && last.groups == groups { // the log of another process of the same system
 				d.standing, d.group = last.standing, last.group
 			} else {
 				d.standing, d.group = c.Begin(), groups.Get("", spec.Profile{}, 0)
-				d.group.Protocol = own.New(c, d.standing)
+				d.group.Protocol = machine
 			}
 			last = d
 			return d
 		},
 	}
+	return a, append(value.Singletons(), c, shared, shared.step(), fresh, machine)
+}
+
+// reader is a binding with the line that it read last. The line is checked before the next is read.
+type reader struct {
+	Binding
+	line *own.Step
+}
+
+// step returns the step for the next line, empty.
+func (r *reader) step() *own.Step {
+	if r.line == nil {
+		r.line = &own.Step{}
+	}
+	*r.line = own.Step{Event: tla.Event{Args: r.line.Args[:0]}}
+	return r.line
 }
 
 // decoder reads one log.
 type decoder struct {
 	checker  *tla.Checker
-	binding  Binding
+	reader   *reader
 	fresh    func() Binding
 	groups   *spec.Groups
 	group    *spec.Group
@@ -46,19 +65,20 @@ type decoder struct {
 	foreign  string // see [own.Step]
 }
 
-// Member implements [adapters.Member]: the log is that of one process, and lines of others come
-// before the line that was read last.
+// Member implements [adapters.Member]. The log is from one of several processes, so lines of the
+// others may come before the line that was read last.
 func (d *decoder) Member(process string) {
 	d.server = d.group.Server([]byte(process))
-	d.binding, d.memory.Late = d.fresh(), true
+	d.reader, d.memory.Late = &reader{Binding: d.fresh()}, true
 }
 
 // Decode implements [adapters.Decoder].
 func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	d.checker.Use(d.standing)
-	e := &own.Step{Foreign: d.foreign}
-	out := d.binding.Read(rec.Data, &e.Event, &d.memory)
-	if out.Verdict == adapters.Unrecognised && d.foreign == "" && strings.HasPrefix(out.Why, foreign) {
+	e := d.reader.step()
+	e.Standing, e.Foreign = d.standing, d.foreign
+	out := d.reader.Read(rec.Data, &e.Event, &d.memory)
+	if out.Verdict == adapters.Unrecognised && d.foreign == "" && (strings.HasPrefix(out.Why, foreign) || strings.HasPrefix(out.Why, unchecked)) {
 		_, line := ingest.SplitRef(rec.Ref)
 		d.foreign = fmt.Sprintf("line %d may have changed the state: %s", line, out.Why)
 	}

@@ -20,15 +20,15 @@ type Binding interface {
 	all(constant string) bool                      // the log shows all that is in it
 	look(line []byte)                              // finds what shown returns
 	shown(name string) value.Value                 // in the line that was read last
-	watch(key func(variable int, key value.Value)) // is told of the keys of variables that lines show
+	watch(key func(variable int, key value.Value)) // key is called for each key of a variable that a line shows
 }
 
-// Memory is what a binding has to know of the lines before. Each log has its own.
+// Memory is what a binding remembers about earlier lines. Each log has its own.
 type Memory struct {
-	Begun map[string]bool // servers that have written a line which is no beginning
+	Begun map[string]bool // servers that are past their first lines
 
-	// Late: when the line is read, it is not known yet how the system stands when its turn comes,
-	// since lines of other logs come before it. What depends on that is left to [tla.Event.Late].
+	// Late: lines of other logs may come first, so the state is not known when a line is read.
+	// Whatever depends on the state is left to [tla.Event.Late].
 	Late bool
 
 	// Clock is the logical clock of the line that was read last; 0 if it has none.

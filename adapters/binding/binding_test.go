@@ -40,12 +40,12 @@ func TestMistakes(t *testing.T) {
 	c, err := tla.New(m, o)
 	require.NoError(t, err)
 	for file, want := range map[string]string{
-		"spec: Lock.tla": "map.yaml:1:1: either lines, of a text log, or event with steps, of a log in JSON, are needed",
+		"spec: Lock.tla": "map.yaml:1:1: the file needs either lines (for a text log) or event and steps (for a JSON log)",
 		"lines: [{pattern: '(', step: 'Acquire($c, $l)'}]":         "map.yaml:1:19: error parsing regexp: missing closing ): `(`",
-		"lines: [{pattern: 'x', step: 'Acquire($c, '}]":            "map.yaml:1:30: unexpected end of the file",
-		"lines: [{pattern: 'x', step: 'Steal($c)'}]":               "map.yaml:1:30: Next has no action Steal",
-		"lines: [{pattern: 'x', step: '-', shows: ['owner = 1']}]": "map.yaml:1:43: owner is not known",
-		"event: $e\nsteps:\n  a: sent letters":                     "map.yaml:3:6: letters is no variable",
+		"lines: [{pattern: 'x', step: 'Acquire(1, '}]":             "map.yaml:1:30: unexpected end of the file",
+		"lines: [{pattern: 'x', step: 'Steal(1)'}]":                "map.yaml:1:30: Next has no action Steal",
+		"lines: [{pattern: 'x', step: '-', shows: ['owner = 1']}]": "map.yaml:1:43: owner is not defined",
+		"event: $e\nsteps:\n  a: sent letters":                     "map.yaml:3:6: letters is not a variable",
 		"event: $e\nshows:\n  - holder[1] #  2\nsteps: {}":         "map.yaml:3:5: put this value into quotation marks: without them, # begins a comment",
 		"lnes: []": `map.yaml:1:1: unknown field "lnes"`,
 	} {

@@ -2,7 +2,6 @@ package binding
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -33,7 +32,7 @@ type constants struct {
 // member is a value that a constant has.
 type member struct {
 	constant string
-	value.Value
+	hash     uint64
 }
 
 // Complete gives the constants of a specification their values, as far as no configuration does:
@@ -62,7 +61,9 @@ func Complete(m *syntax.Module, o *tla.Options, b Binding, doubtful bool, each f
 	}
 	var unknown []string
 	for _, n := range o.Missing(m) {
-		if o.Constants[n] = value.String(n); !tla.IsModelValue(m, n) || len(c.named[n]) > 0 {
+		if tla.IsModelValue(m, n) && len(c.named[n]) == 0 {
+			o.Guess(n)
+		} else {
 			unknown = append(unknown, n)
 			o.Constants[n] = tla.Placeholder(n)
 		}
@@ -76,7 +77,7 @@ func Complete(m *syntax.Module, o *tla.Options, b Binding, doubtful bool, each f
 	c.unknown = unknown
 	c.onlyNamed = len(c.doubtful) == 0 && !slices.ContainsFunc(unknown, func(n string) bool { return len(c.named[n]) == 0 })
 	if err := c.collect(m, *o, b, each); err != nil {
-		return ask(m, append(unknown, slices.Sorted(maps.Keys(c.doubtful))...), err.Error())
+		return err
 	}
 	for _, n := range unknown {
 		if why := c.missing[n]; why != "" {
@@ -110,6 +111,9 @@ func Complete(m *syntax.Module, o *tla.Options, b Binding, doubtful bool, each f
 func (c *constants) collect(m *syntax.Module, o tla.Options, b Binding, each func(func(line []byte)) error) (err error) {
 	o.Invariants = nil
 	if c.checker, err = tla.New(m, o); err != nil {
+		if len(c.unknown) > 0 {
+			return ask(m, c.unknown, err.Error())
+		}
 		return err
 	}
 	if err := b.Bind(c.checker); err != nil {
@@ -179,19 +183,17 @@ func (c *constants) line(b Binding, line []byte) {
 
 // add notes a member of a constant.
 func (c *constants) add(name string, v value.Value) {
-	if m := (member{name, v}); c.seen[m] {
+	m := member{name, v.Hash()}
+	if c.seen[m] {
 		return
-	} else if len(c.seen) < 1<<16 {
-		c.seen[m] = true
 	}
+	c.seen[m] = true
 	if set, ok := c.doubtful[name]; ok {
-		if _, in := value.Member(v, set, true); in == value.No {
+		if _, in := value.Member(v, set); in == value.No {
 			c.foreign[name] = true
 		}
 	}
-	if !slices.ContainsFunc(c.found[name], func(w value.Value) bool { return value.Identical(v, w) }) {
-		c.found[name] = append(c.found[name], v)
-	}
+	c.found[name] = append(c.found[name], v)
 }
 
 // constants of a log that uses the specification's names are all in its arguments.
@@ -207,7 +209,7 @@ func (o *named) watch(key func(int, value.Value))                    { o.key = k
 func (m *Mapped) constants(o *tla.Options) (map[string][]string, error) {
 	named := make(map[string][]string)
 	for n, t := range m.file.Constants {
-		if paths := strings.TrimPrefix(t.string, "all "); strings.HasPrefix(paths, "$") {
+		if paths := strings.TrimPrefix(t.Value, "all "); strings.HasPrefix(paths, "$") {
 			for _, p := range strings.Fields(paths) {
 				named[n] = append(named[n], strings.TrimPrefix(p, "$"))
 			}
@@ -215,11 +217,13 @@ func (m *Mapped) constants(o *tla.Options) (map[string][]string, error) {
 			m.paths = append(m.paths, named[n]...)
 			continue
 		}
-		e, err := syntax.Expression("", t.string)
-		if err != nil {
-			return nil, placed(m.name, t.wrong(err))
+		e, err := syntax.Expression("", t.Value)
+		if err == nil {
+			o.Constants[n], err = tla.Evaluate(e)
 		}
-		o.Constants[n] = tla.Evaluate(e)
+		if err != nil {
+			return nil, adapters.InFile(m.name, wrong(t, err))
+		}
 	}
 	return named, nil
 }
@@ -242,8 +246,8 @@ func (m *Mapped) look(line []byte) {
 }
 
 func (m *Mapped) shown(path string) value.Value { return m.terms.Get(path) }
-func (m *Mapped) gives(constant string) bool    { return m.file.Constants[constant].string != "" }
+func (m *Mapped) gives(constant string) bool    { return m.file.Constants[constant].Value != "" }
 func (m *Mapped) all(constant string) bool {
-	return strings.HasPrefix(m.file.Constants[constant].string, "all ")
+	return strings.HasPrefix(m.file.Constants[constant].Value, "all ")
 }
 func (m *Mapped) watch(func(int, value.Value)) {}

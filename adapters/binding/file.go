@@ -1,19 +1,15 @@
 package binding
 
 import (
-	"bytes"
 	"errors"
-	"fmt"
 	"strings"
 
-	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/token"
 
 	"github.com/tracecheck/tracecheck/adapters"
 )
 
-// file is a mapping file with a spec part, as it is written. docs/spec.md tells of every key.
+// file is a mapping file with a spec part, as it is written. docs/spec.md explains every key.
 type file struct {
 	Spec      string          `yaml:"spec"`    // the specification, beside this file
 	Config    string          `yaml:"config"`  // TLC's configuration file
@@ -71,7 +67,8 @@ func (s *steps) UnmarshalYAML(n ast.Node) error {
 		switch item := item.(type) {
 		case *ast.MappingNode:
 			if len(item.Values) != 1 {
-				return text{}.at(item).errorf("one condition and its step are expected here")
+				at := item.GetToken().Position
+				return text{Line: at.Line, Column: at.Column}.Errorf("one condition and its step are expected here")
 			}
 			err = errors.Join(c.when.UnmarshalYAML(item.Values[0].Key), c.step.UnmarshalYAML(item.Values[0].Value))
 		case *ast.MappingValueNode:
@@ -88,89 +85,26 @@ func (s *steps) UnmarshalYAML(n ast.Node) error {
 }
 
 // text is a value with its place in the file.
-type text struct {
-	string
-	line, column int
-	plain        bool // it is written without quotation marks
-}
-
-func (t text) at(n ast.Node) text {
-	if p := n.GetToken().Position; p != nil {
-		t.line, t.column = p.Line, p.Column
-	}
-	return t
-}
-
-// UnmarshalYAML implements [yaml.NodeUnmarshaler].
-func (t *text) UnmarshalYAML(n ast.Node) error {
-	*t = t.at(n)
-	switch n := n.(type) {
-	case *ast.StringNode:
-		t.string, t.plain = n.Value, n.Token.Type == token.StringType
-	case *ast.LiteralNode:
-		t.string = n.Value.Value
-	case *ast.IntegerNode, *ast.BoolNode:
-		t.string = n.GetToken().Value
-	default:
-		return t.errorf("a single value is expected here, not %s", n.Type())
-	}
-	return nil
-}
-
-// mistake is something wrong at a place of the file.
-type mistake struct {
-	line, column int
-	what         string
-}
-
-func (m mistake) Error() string { return m.what }
-
-func (t text) errorf(format string, args ...any) error {
-	return mistake{t.line, t.column, fmt.Sprintf(format, args...)}
-}
+type text = adapters.Scalar
 
 // decode reads the YAML. Its errors begin with file:line:column.
-func decode(name string, src []byte) (f *file, err error) {
-	defer func() {
-		if p := recover(); p != nil { // the library panics at some odd input
-			err = fmt.Errorf("%s:1:1: no YAML that can be read: %v", name, p)
-		}
-	}()
-	if err := adapters.LimitYAML(name, src); err != nil {
+func decode(name string, src []byte) (*file, error) {
+	f := &file{}
+	if err := adapters.DecodeYAML(name, src, f); err != nil {
 		return nil, err
 	}
-	f = &file{}
-	if err := yaml.NewDecoder(bytes.NewReader(src), yaml.DisallowUnknownField()).Decode(f); err != nil {
-		return nil, placed(name, err)
-	}
-	return f, placed(name, f.comments(strings.Split(string(src), "\n")))
-}
-
-// placed writes an error with the place that it is about.
-func placed(name string, err error) error {
-	var m mistake
-	var y yaml.Error
-	switch {
-	case err == nil:
-		return nil
-	case errors.As(err, &m):
-		return fmt.Errorf("%s:%d:%d: %s", name, max(1, m.line), max(1, m.column), m.what)
-	case errors.As(err, &y) && y.GetToken() != nil && y.GetToken().Position != nil:
-		p := y.GetToken().Position
-		return fmt.Errorf("%s:%d:%d: %s", name, p.Line, p.Column, y.GetMessage())
-	}
-	return fmt.Errorf("%s:1:1: %w", name, err)
+	return f, adapters.InFile(name, f.comments(strings.Split(string(src), "\n")))
 }
 
 // comments refuses a condition that # cuts short: in YAML, a # behind a space begins a comment
 // unless the value is in quotation marks.
 func (f *file) comments(lines []string) error {
 	for _, t := range f.texts() {
-		if !t.plain || t.line < 1 || t.line > len(lines) {
+		if !t.Plain || t.Line < 1 || t.Line > len(lines) {
 			continue
 		}
-		if l := lines[t.line-1]; strings.Contains(l[min(len(l), t.column-1):], " #") {
-			return t.errorf("put this value into quotation marks: without them, # begins a comment")
+		if l := lines[t.Line-1]; strings.HasPrefix(strings.TrimLeft(l[min(len(l), t.Column-1+len(t.Value)):], " "), "#") {
+			return t.Errorf("put this value into quotation marks: without them, # begins a comment")
 		}
 	}
 	return nil

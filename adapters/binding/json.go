@@ -17,6 +17,7 @@ type texts map[string]value.Value
 func (t texts) value(s string) value.Value {
 	v, ok := t[s]
 	if !ok {
+		s = strings.Clone(s) // not the whole line
 		v = value.String(s)
 		if len(t) < 1<<16 {
 			t[s] = v
@@ -31,7 +32,7 @@ func (t texts) json(r gjson.Result) value.Value {
 	case gjson.String:
 		return t.value(r.Str)
 	case gjson.Number:
-		if n, err := strconv.ParseInt(r.Raw, 10, 62); err == nil {
+		if n, err := strconv.ParseInt(strings.TrimSuffix(r.Raw, ".0"), 10, 62); err == nil {
 			return value.Int(n)
 		}
 	case gjson.True, gjson.False:
@@ -65,7 +66,9 @@ func (t texts) typed(r gjson.Result) (v value.Value, is bool) {
 		items, _ := value.Elements(t.json(x))
 		switch k.Str {
 		case "#bigint":
-			v = t.text(x.Str)
+			if v = t.text(x.Str); v.Kind() != value.KindInt {
+				v = value.Unknown
+			}
 		case "#tup":
 			v = value.Tuple(items...)
 		case "#set":
@@ -208,11 +211,14 @@ func (t texts) raw(s []byte) value.Value {
 		n := int64(0)
 		for _, c := range s {
 			if c < '0' || c > '9' {
-				return value.Unknown
+				return t.json(gjson.ParseBytes(s))
 			}
 			n = 10*n + int64(c-'0')
 		}
 		return value.Int(n)
+	}
+	if s[0] == 't' || s[0] == 'f' {
+		return value.Is(s[0] == 't').Value()
 	}
 	return t.json(gjson.ParseBytes(s))
 }

@@ -1,17 +1,18 @@
 package binding
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec/tla"
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
-	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
 // Mapped is the binding that a mapping file describes.
@@ -32,15 +33,15 @@ type Mapped struct {
 
 	checker  *tla.Checker
 	terms    *tla.Terms
-	shows    []*tla.Statement
-	set      []*tla.Statement
+	shows    []tla.Claim       // of every line
+	set      []tla.Claim       // of the first lines of a server
 	rules    map[string][]rule // by the value of event, or the number of the pattern
-	lines    [][]*tla.Statement
+	keys     keys
 	messages map[string]*tla.Pattern
-	hidden   map[string]bool
-	first    map[string]bool // the events that servers begin with
-	fits     int             // the pattern that fits the present line
 }
+
+// keys are the $names with a fixed meaning; nil where the file names none.
+type keys struct{ event, kind, clock, server *tla.Term }
 
 // rule is a step that a line may be.
 type rule struct {
@@ -50,6 +51,7 @@ type rule struct {
 	args     []*tla.Term // nil where the line does not show it
 	message  int         // the argument that is a message; -1 if none is
 	variable int         // of sent
+	shows    []tla.Claim // what the line says about the state
 	first    []rule      // steps before this one: A(x); B(x)
 }
 
@@ -69,14 +71,14 @@ func Parse(name string, src []byte) (*Mapped, error) {
 	}
 	m := &Mapped{Spec: f.Spec, Config: f.Config, Next: f.Next, Network: f.Network, Decoded: f.Decoded, name: name, file: f, texts: make(texts)}
 	for _, l := range f.Lines {
-		p, err := regexp.Compile(l.Pattern.string)
+		p, err := regexp.Compile(l.Pattern.Value)
 		if err != nil {
-			return nil, placed(name, l.Pattern.errorf("%v", err))
+			return nil, adapters.InFile(name, l.Pattern.Errorf("%v", err))
 		}
 		m.patterns = append(m.patterns, p)
 	}
-	if (len(f.Lines) == 0) == (f.Event.string == "") {
-		return nil, fmt.Errorf("%s:1:1: either lines, of a text log, or event with steps, of a log in JSON, are needed", name)
+	if (len(f.Lines) == 0) == (f.Event.Value == "") {
+		return nil, fmt.Errorf("%s:1:1: the file needs either lines (for a text log) or event and steps (for a JSON log)", name)
 	}
 	return m, nil
 }
@@ -85,108 +87,144 @@ func Parse(name string, src []byte) (*Mapped, error) {
 func (m *Mapped) Bind(c *tla.Checker) error {
 	m.checker, m.terms = c, c.Terms()
 	m.rules, m.messages = make(map[string][]rule), make(map[string]*tla.Pattern)
-	m.hidden, m.first = set(m.file.Hides), set(m.file.Begin.Lines)
-	m.lines, m.shows, m.set, m.wanted = nil, nil, nil, wanted{}
-	return placed(m.name, m.bind())
-}
-
-func set(names []string) map[string]bool {
-	s := make(map[string]bool)
-	for _, n := range names {
-		s[n] = true
-	}
-	return s
+	err := m.bind()
+	m.texts, m.wanted = c.Words(), wanted{}
+	return adapters.InFile(m.name, err)
 }
 
 func (m *Mapped) bind() (err error) {
 	f := m.file
-	for _, t := range []text{dollar(f.Event), dollar(f.Kind), dollar(f.Clock), dollar(f.Begin.Server)} {
-		if _, err := m.parse(t); err != nil {
-			return err
+	key := func(t text) (x *tla.Term) {
+		if err == nil {
+			x, err = m.term(dollar(t))
 		}
+		return x
 	}
+	m.keys = keys{key(f.Event), key(f.Kind), key(f.Clock), key(f.Begin.Server)}
 	for _, p := range m.paths {
-		if _, err := m.parse(text{string: "$" + p}); err != nil {
-			return err
-		}
+		key(text{Value: p})
 	}
-	for i, l := range f.Lines {
+	if err != nil {
+		return err
+	}
+	if m.shows, err = m.claims(f.Shows); err != nil {
+		return err
+	}
+	if m.set, err = m.claims(slices.Concat(f.Shows, f.Begin.Set)); err != nil {
+		return err
+	}
+	return cmp.Or(m.bindLines(), m.bindSteps(), m.bindMessages())
+}
+
+func (m *Mapped) bindLines() error {
+	for i, l := range m.file.Lines {
+		for _, t := range append([]text{l.Step}, l.Shows...) {
+			for _, name := range captures.FindAllString(t.Value, -1) {
+				if m.patterns[i].SubexpIndex(name[1:]) < 0 {
+					return t.Errorf("the pattern does not capture %s; add a group (?P<%s>…)", name, name[1:])
+				}
+			}
+		}
 		r, err := m.rule(choice{step: l.Step})
 		if err != nil {
 			return err
 		}
-		m.rules[number(i)] = []rule{r}
-		says, err := m.statements(l.Shows)
-		if err != nil {
+		if r.shows, err = m.claims(l.Shows); err != nil {
 			return err
 		}
-		m.lines = append(m.lines, says)
+		if r.kind != nothing {
+			r.shows = slices.Concat(m.shows, r.shows)
+		}
+		m.rules[strconv.Itoa(i)] = []rule{r}
 	}
-	for names, list := range f.Steps {
-		for _, c := range list {
+	return nil
+}
+
+var captures = regexp.MustCompile(`\$[A-Za-z_]\w*`)
+
+func (m *Mapped) bindSteps() error {
+	for _, names := range slices.Sorted(maps.Keys(m.file.Steps)) {
+		for _, c := range m.file.Steps[names] {
 			r, err := m.rule(c)
 			if err != nil {
 				return err
 			}
-			for _, n := range strings.Fields(names) {
+			events := strings.Fields(names)
+			if len(events) > 1 { // or it is one event with spaces, "lock granted"
+				events = append(events, names)
+			}
+			for _, n := range events {
+				if r.shows = nil; r.kind != nothing && !slices.Contains(m.file.Hides, n) {
+					r.shows = m.shows
+				}
 				m.rules[n] = append(m.rules[n], r)
 			}
 		}
 	}
-	for kinds, t := range f.Messages {
-		both := t
-		if f.Message.string != "" {
-			both.string = "(" + f.Message.string + ") /\\ (" + t.string + ")"
-		}
-		e, err := m.parse(both)
+	return nil
+}
+
+func (m *Mapped) bindMessages() error {
+	for _, kinds := range slices.Sorted(maps.Keys(m.file.Messages)) {
+		t := m.file.Messages[kinds]
+		t.Value = "(" + cmp.Or(m.file.Message.Value, "TRUE") + ") /\\ (" + t.Value + ")"
+		e, err := m.parse(t)
 		if err != nil {
 			return err
 		}
 		p, err := m.terms.Pattern(e)
 		if err != nil {
-			return both.errorf("%v", err)
+			return wrong(t, err)
 		}
 		for _, kind := range strings.Fields(kinds) {
 			m.messages[kind] = p
 		}
 	}
-	if m.shows, err = m.statements(f.Shows); err == nil {
-		m.set, err = m.statements(f.Begin.Set)
-	}
-	return err
+	return nil
 }
 
-func number(i int) string { return fmt.Sprint("#", i) }
+// term compiles an expression of the file; nil if it is empty.
+func (m *Mapped) term(t text) (*tla.Term, error) {
+	if t.Value == "" {
+		return nil, nil
+	}
+	e, err := m.parse(t)
+	if err != nil {
+		return nil, err
+	}
+	x, err := m.terms.Term(e)
+	if err != nil {
+		return nil, wrong(t, err)
+	}
+	return x, nil
+}
 
 // dollar writes a path as a $name.
 func dollar(t text) text {
-	if t.string != "" && !strings.HasPrefix(t.string, "$") {
-		t.string = "$" + t.string
+	if t.Value != "" && !strings.HasPrefix(t.Value, "$") {
+		t.Value = "$" + t.Value
 	}
 	return t
 }
 
 func (m *Mapped) parse(t text) (*syntax.Expr, error) {
-	if t.string == "" {
-		return nil, nil
-	}
-	e, err := m.terms.Parse("", t.string)
+	e, err := m.terms.Parse("", t.Value)
 	if err != nil {
-		return nil, t.wrong(err)
+		return nil, wrong(t, err)
 	}
 	return e, nil
 }
 
 // wrong places an error within an expression of the file.
-func (t text) wrong(err error) error {
+func wrong(t text, err error) error {
 	var e *syntax.Error
-	if errors.As(err, &e) {
-		return t.errorf("%s", e.Message)
+	if errors.As(err, &e) && (e.Source == nil || e.Source.Name == "") { // else it is in the specification
+		return t.Errorf("%s", e.Message)
 	}
-	return t.errorf("%v", err)
+	return t.Errorf("%v", err)
 }
 
-func (m *Mapped) statements(list []text) (says []*tla.Statement, err error) {
+func (m *Mapped) claims(list []text) (says []tla.Claim, err error) {
 	for _, t := range list {
 		e, err := m.parse(t)
 		if err != nil {
@@ -194,9 +232,9 @@ func (m *Mapped) statements(list []text) (says []*tla.Statement, err error) {
 		}
 		s, err := m.terms.Statement(e)
 		if err != nil {
-			return nil, t.wrong(err)
+			return nil, wrong(t, err)
 		}
-		says = append(says, s)
+		says = append(says, s.Claim())
 	}
 	return says, nil
 }
@@ -204,16 +242,10 @@ func (m *Mapped) statements(list []text) (says []*tla.Statement, err error) {
 // rule compiles a step: Action(args), "sent variable" or "-".
 func (m *Mapped) rule(c choice) (r rule, err error) {
 	r.message = -1
-	if c.when.string != "" {
-		e, err := m.parse(c.when)
-		if err != nil {
-			return r, err
-		}
-		if r.when, err = m.terms.Term(e); err != nil {
-			return r, c.when.wrong(err)
-		}
+	if r.when, err = m.term(c.when); err != nil {
+		return r, err
 	}
-	s := strings.TrimSpace(c.step.string)
+	s := strings.TrimSpace(c.step.Value)
 	if s == "" || s == "-" {
 		r.kind = nothing
 		return r, nil
@@ -221,32 +253,32 @@ func (m *Mapped) rule(c choice) (r rule, err error) {
 	if v, ok := strings.CutPrefix(s, "sent "); ok {
 		r.kind = sent
 		if r.variable, ok = m.checker.Variable(strings.TrimSpace(v)); !ok {
-			return r, c.step.errorf("%s is no variable", v)
+			return r, c.step.Errorf("%s is not a variable", v)
 		}
 		return r, nil
 	}
 	if at := strings.LastIndex(s, ";"); at >= 0 {
 		for _, part := range strings.Split(s[:at], ";") {
 			one := c.step
-			one.string = part
+			one.Value = part
 			before, err := m.rule(choice{step: one})
 			if err != nil {
 				return r, err
 			}
 			r.first = append(r.first, before)
 		}
-		c.step.string = s[at+1:]
+		c.step.Value = s[at+1:]
 	}
 	e, err := m.parse(c.step)
 	if err != nil {
 		return r, err
 	}
 	if e.Kind != syntax.Call {
-		return r, c.step.errorf("an action is expected here, such as Acquire($client, $lock)")
+		return r, c.step.Errorf("an action is expected here, such as Acquire($client, $lock)")
 	}
-	r.action = e.Name
+	r.action = strings.Join(append(e.Names, e.Name), "!")
 	if err := m.checker.Prepare(r.action); err != nil {
-		return r, c.step.wrong(err)
+		return r, wrong(c.step, err)
 	}
 	for i, a := range e.Args {
 		switch {
@@ -256,180 +288,15 @@ func (m *Mapped) rule(c choice) (r rule, err error) {
 		case a.Kind == syntax.Call && a.Name == "m" && len(m.file.Messages) > 0:
 			r.args, r.message = append(r.args, nil), i
 			if m.Network == "" {
-				return r, c.step.errorf("a step that takes a message needs a network")
+				return r, c.step.Errorf("a step that takes a message needs a network")
 			}
 			continue
 		}
 		x, err := m.terms.Term(a)
 		if err != nil {
-			return r, c.step.wrong(err)
+			return r, wrong(c.step, err)
 		}
 		r.args = append(r.args, x)
 	}
 	return r, nil
-}
-
-// Read implements [Binding].
-func (m *Mapped) Read(data []byte, e *tla.Event, memory *Memory) adapters.Outcome {
-	name, out := m.values(data)
-	if out.Why != "" {
-		return out
-	}
-	memory.Clock, _ = m.value(m.file.Clock).AsInt()
-	if m.begins(name, memory) {
-		e.NoStep = true
-		for _, s := range append(slices.Clip(m.shows), m.set...) {
-			e.Begin = append(e.Begin, s.Claim())
-		}
-		return adapters.Outcome{}
-	}
-	if _, known := m.rules[name]; !known {
-		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "no step for the event " + name}
-	}
-	if !memory.Late {
-		return m.choose(name, e)
-	}
-	e.Late = func() {
-		e.NoStep = m.choose(name, e).Why != "" || e.NoStep
-	}
-	return adapters.Outcome{}
-}
-
-// choose finds the rule for the present line, as the system stands now.
-func (m *Mapped) choose(name string, e *tla.Event) adapters.Outcome {
-	rules := m.rules[name]
-	at := slices.IndexFunc(rules, func(r rule) bool { return r.when == nil || r.when.Value().Truth() == value.Yes })
-	if at < 0 || rules[at].kind == nothing {
-		return adapters.Outcome{Verdict: adapters.Ignored, Why: "no step of the specification"}
-	}
-	return m.event(&rules[at], name, e)
-}
-
-// event fills an event by the rule for the line.
-func (m *Mapped) event(r *rule, name string, e *tla.Event) adapters.Outcome {
-	var message tla.Argument
-	if r.message >= 0 || r.kind == sent {
-		kind := m.present(m.file.Kind)
-		p := m.messages[kind]
-		if p == nil {
-			return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "no description of the message " + kind}
-		}
-		message = p.Argument()
-	}
-	if r.kind == sent {
-		e.NoStep, e.Before = true, []tla.Claim{m.checker.Sent(r.variable, message)}
-		return adapters.Outcome{}
-	}
-	for i := range r.first {
-		first := &tla.Event{}
-		m.step(&r.first[i], first)
-		e.First = append(e.First, first)
-	}
-	m.step(r, e)
-	says := m.claims(name)
-	if r.message < 0 {
-		e.After = says
-		return adapters.Outcome{}
-	}
-	e.Args[r.message], e.Until, e.Before = message, true, says
-	return adapters.Outcome{}
-}
-
-// step fills in the action and its arguments.
-func (m *Mapped) step(r *rule, e *tla.Event) {
-	e.Action = r.action
-	for _, a := range r.args {
-		arg := tla.Argument{Loose: len(m.patterns) > 0}
-		if a != nil {
-			if v := a.Value(); !v.IsUnknown() {
-				arg.Value = v
-			}
-		}
-		e.Args = append(e.Args, arg)
-	}
-}
-
-// claims are what the present line says of the state.
-func (m *Mapped) claims(name string) (list []tla.Claim) {
-	if m.hidden[name] {
-		return nil
-	}
-	says := m.shows
-	if len(m.patterns) > 0 {
-		says = append(slices.Clip(says), m.lines[m.fits]...)
-	}
-	for _, s := range says {
-		list = append(list, s.Claim())
-	}
-	return list
-}
-
-// present returns the text of a value of the present line.
-func (m *Mapped) present(t text) string { return m.value(t).String() }
-
-func (m *Mapped) value(t text) value.Value { return m.terms.Get(strings.TrimPrefix(t.string, "$")) }
-
-// begins reports whether this is one of the first lines of a server, which are believed.
-func (m *Mapped) begins(name string, memory *Memory) bool {
-	if m.file.Begin.Server.string == "" {
-		return false
-	}
-	server := m.present(m.file.Begin.Server)
-	if memory.Begun[server] || !m.first[name] {
-		if memory.Begun == nil {
-			memory.Begun = make(map[string]bool)
-		}
-		memory.Begun[server] = true
-		return false
-	}
-	return true
-}
-
-// values gives all $names their values in a line, and returns the name of its event.
-func (m *Mapped) values(data []byte) (name string, out adapters.Outcome) {
-	if len(m.patterns) > 0 {
-		return m.captured(data)
-	}
-	if !jsonline.IsValid(data) {
-		return "", adapters.Outcome{Verdict: adapters.Unrecognised, Why: "not JSON"}
-	}
-	if m.wanted.size != len(m.terms.Names) {
-		m.wanted = wants(m.terms.Names)
-	}
-	for i := range m.terms.Names {
-		m.terms.SetAt(i, value.Unknown)
-	}
-	m.find(data, &m.wanted, func(i int, text []byte) { m.terms.SetAt(i, m.texts.raw(text)) })
-	if name = m.present(m.file.Event); name == "?" {
-		return "", adapters.Outcome{Verdict: adapters.Unrecognised, Why: "no event"}
-	}
-	return name, adapters.Outcome{}
-}
-
-// find calls found for every value that is wanted of a line in JSON.
-func (m *Mapped) find(line []byte, of *wanted, found func(int, []byte)) {
-	if at := blank(line, 0); line[at] == '{' || line[at] == '[' {
-		of.look(line, at, found)
-	}
-}
-
-// captured gives the $names what the first pattern captures that fits a line of text.
-func (m *Mapped) captured(data []byte) (name string, out adapters.Outcome) {
-	for i, p := range m.patterns {
-		found := p.FindSubmatch(data)
-		if found == nil {
-			continue
-		}
-		for _, n := range m.terms.Names {
-			m.terms.Set(n, value.Unknown)
-		}
-		for k, n := range p.SubexpNames() {
-			if n != "" && slices.Contains(m.terms.Names, n) && found[k] != nil {
-				m.terms.Set(n, m.texts.text(string(found[k])))
-			}
-		}
-		m.fits = i
-		return number(i), adapters.Outcome{}
-	}
-	return "", adapters.Outcome{Verdict: adapters.Ignored, Why: "fits no pattern"}
 }

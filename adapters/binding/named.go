@@ -2,6 +2,8 @@ package binding
 
 import (
 	"cmp"
+	"errors"
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -16,17 +18,25 @@ import (
 type named struct {
 	checker *tla.Checker
 	texts   texts
-	known   map[string]string      // the action that an event names
-	unread  map[string]string      // why an action cannot be checked
+	known   map[string]meant // by event
+	actions []tla.Action
 	key     func(int, value.Value) // see watch
 }
 
 // Own returns the binding of a log that uses the specification's names.
-func Own() Binding { return &named{texts: make(texts)} }
+func Own() Binding { return &named{} }
 
 func (o *named) Bind(c *tla.Checker) error {
-	o.checker, o.known, o.unread = c, make(map[string]string), make(map[string]string)
-	return nil
+	o.checker, o.known, o.actions, o.texts = c, make(map[string]meant), c.Actions(), c.Words()
+	var first error // one action that we cannot evaluate only matters if a line names it
+	for _, a := range o.actions {
+		err := c.Prepare(a.Name)
+		if err == nil {
+			return nil
+		}
+		first = cmp.Or(first, err)
+	}
+	return first
 }
 
 func (o *named) Read(line []byte, e *tla.Event, m *Memory) adapters.Outcome {
@@ -69,50 +79,51 @@ func (o *named) Read(line []byte, e *tla.Event, m *Memory) adapters.Outcome {
 	switch {
 	case e.Action == "" && !said:
 		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "neither an event nor a variable"}
-	case e.Action == "":
-		return adapters.Outcome{}
-	case e.Action == First:
+	case e.Action == First || e.Action == "Stuttering" || e.Action == o.checker.Init() && o.action(e.Action).why != "":
 		e.Action, e.NoStep, e.Before, e.After = "", true, e.After, nil
 		return adapters.Outcome{}
-	case e.Action == "Stuttering":
-		e.Action, e.NoStep = "", true
-		return adapters.Outcome{}
 	}
-	name, seen := o.known[e.Action]
-	if !seen {
-		name = o.action(e.Action)
-		o.known[e.Action] = name
+	a := o.action(e.Action)
+	if e.Action = a.name; a.why != "" {
+		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: a.why}
 	}
-	if name == "" {
-		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: cmp.Or(o.unread[e.Action], foreign+e.Action)}
-	}
-	e.Action = name
 	return adapters.Outcome{}
 }
 
 // First is the event of a line that shows the state in which the system begins.
 const First = "#first"
 
-// foreign begins the reason why a line is not recognised that names an event which is no action. It
-// may have changed anything.
-const foreign = "no action is called "
+// These begin the reasons for not checking a line that may have changed the state.
+const (
+	foreign   = "no action is called "
+	unchecked = "the step cannot be checked: "
+)
 
-// action returns the action that an event names, in whatever case; empty if there is none.
-func (o *named) action(event string) string {
-	if o.checker.Prepare(event) == nil {
-		return event
+// action returns the action that an event names, in whatever case, or why the line cannot be checked.
+func (o *named) action(event string) (a meant) {
+	a, seen := o.known[event]
+	if seen {
+		return a
 	}
-	for _, a := range o.checker.Actions() {
-		if !strings.EqualFold(a, event) {
-			continue
-		}
-		err := o.checker.Prepare(a)
-		if err == nil {
-			return a
-		}
-		o.unread[event] = foreign + event + " that can be checked: " + err.Error()
+	a.name = strings.Clone(event)
+	if i := slices.IndexFunc(o.actions, func(a tla.Action) bool { return strings.EqualFold(a.Name, event) }); i >= 0 && o.checker.Prepare(event) != nil {
+		a.name = o.actions[i].Name
 	}
-	return ""
+	if err := o.checker.Prepare(a.name); errors.Is(err, tla.ErrNoAction) {
+		a.why = foreign + event
+	} else if err != nil {
+		a.why = unchecked + err.Error()
+	}
+	if len(o.known) < 1<<12 {
+		o.known[strings.Clone(event)] = a
+	}
+	return a
+}
+
+// meant is the action that an event names.
+type meant struct {
+	name string
+	why  string // why it cannot be checked; empty if it can
 }
 
 // claim is what a line shows of a variable: its value, or how it was changed.
@@ -120,7 +131,7 @@ func (o *named) claim(variable int, v gjson.Result) tla.Claim {
 	if o.key != nil {
 		o.keys(variable, v)
 	}
-	if !v.IsArray() || !v.Get("0.op").Exists() {
+	if !isUpdates(v) {
 		return o.checker.Shows(variable, o.texts.json(v))
 	}
 	var updates []tla.Update
@@ -131,6 +142,15 @@ func (o *named) claim(variable int, v gjson.Result) tla.Claim {
 	return o.checker.Updated(variable, updates)
 }
 
+// isUpdates reports whether a value is a list of changes, and not a sequence of records with a field op.
+func isUpdates(v gjson.Result) bool {
+	if !v.IsArray() {
+		return false
+	}
+	first := v.Get("0")
+	return first.Get("op").Exists() && (first.Get("path").IsArray() || first.Get("args").IsArray() || first.Get("op").Str == "Clear")
+}
+
 func (o *named) list(r gjson.Result) (items []value.Value) {
 	r.ForEach(func(_, v gjson.Result) bool {
 		items = append(items, o.texts.json(v))
@@ -139,7 +159,7 @@ func (o *named) list(r gjson.Result) (items []value.Value) {
 	return items
 }
 
-// keys tells of the keys that a line shows of a variable.
+// keys reports the keys that a line shows of a variable.
 func (o *named) keys(variable int, v gjson.Result) {
 	v.ForEach(func(k, u gjson.Result) bool {
 		if v.IsObject() {

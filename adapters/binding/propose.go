@@ -19,7 +19,7 @@ func Propose(specification string, actions []tla.Action, lines [][]byte) []byte 
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "# Which line of the log is which step of %s. docs/spec.md explains every key.\n", specification)
 	fmt.Fprintf(&b, "# The actions are: %s\n", listed(actions))
-	fmt.Fprintf(&b, "# A step '-' is none. Where a line is an action, write it there, with $NAME for what the pattern captures.\n")
+	fmt.Fprintf(&b, "# '-' means no step. Replace it with the action, and use $NAME for what the pattern captures.\n")
 	fmt.Fprintf(&b, "spec: %s\n", specification)
 	if path := eventPath(lines); path != "" {
 		proposeJSON(&b, path, actions, lines)

@@ -112,22 +112,22 @@ func Parse(name string, src []byte) (*Mapping, error) {
 		return nil, err
 	}
 	m, err := f.compile()
-	return m, place(name, err)
+	return m, adapters.InFile(name, err)
 }
 
 func (f *file) compile() (*Mapping, error) {
-	if f.Name.string == "" {
-		return nil, f.Name.errorf("the key name is missing: what the mapping is called")
+	if f.Name.Value == "" {
+		return nil, f.Name.Errorf("the key name is missing: what the mapping is called")
 	}
-	m := &Mapping{set: f.remembered(), Name: f.Name.string, Title: f.Title, Doc: f.Doc, Tests: f.Tests, profile: f.Profile.spec(f.Name.string)}
+	m := &Mapping{set: f.remembered(), Name: f.Name.Value, Title: f.Title, Doc: f.Doc, Tests: f.Tests, profile: f.Profile.spec(f.Name.Value)}
 	m.Enable, m.Cannot, m.keywords = f.Enable, f.Cannot, sync.OnceValue(m.wordsOfRows)
 	if err := f.conventions(m); err != nil {
 		return nil, err
 	}
 	for _, s := range f.Shows {
-		fact, ok := factNames[s.string]
+		fact, ok := factNames[s.Value]
 		if !ok {
-			return nil, s.errorf("unknown fact %q; there are %s", s.string, keys(factNames))
+			return nil, s.Errorf("unknown fact %q; there are %s", s.Value, keys(factNames))
 		}
 		m.shows |= fact
 	}
@@ -156,7 +156,7 @@ func (f *file) compile() (*Mapping, error) {
 		m.rows = append(m.rows, &row{line: line{Why: why}, pattern: p})
 	}
 	if len(m.rows)+len(m.sentinels) == 0 {
-		return nil, f.Name.errorf("there is neither a line nor a sentinel to look for")
+		return nil, f.Name.Errorf("there is neither a line nor a sentinel to look for")
 	}
 	return m, nil
 }
@@ -174,16 +174,16 @@ func (f *file) remembered() map[string]bool {
 
 // conventions reads how the log writes what has no value of its own.
 func (f *file) conventions(m *Mapping) error {
-	switch f.FirstIndex.string {
+	switch f.FirstIndex.Value {
 	case "", "1":
 		m.first = 1
 	case "0":
 	default:
-		return f.FirstIndex.errorf("firstIndex is 0 or 1, the index that the log gives to its first entry")
+		return f.FirstIndex.Errorf("firstIndex is 0 or 1, the index that the log gives to its first entry")
 	}
 	m.none = []string{"none"}
 	for _, t := range f.None {
-		m.none = append(m.none, t.string)
+		m.none = append(m.none, t.Value)
 	}
 	return nil
 }
@@ -203,64 +203,64 @@ const theRest = "(?P<message>.*)$"
 
 func (e *envelope) compile(m *Mapping) (err error) {
 	switch {
-	case e.Regexp.string != "" && len(e.JSON) > 0:
-		return e.Regexp.errorf("an envelope is a regexp or json, not both")
+	case e.Regexp.Value != "" && len(e.JSON) > 0:
+		return e.Regexp.Errorf("an envelope is a regexp or json, not both")
 	case len(e.JSON) > 0:
-		if e.JSON["message"].string == "" {
-			return e.Mark.errorf("envelope: json needs the path of message")
+		if e.JSON["message"].Value == "" {
+			return e.Mark.Errorf("envelope: json needs the path of message")
 		}
 		m.json = e.JSON
-	case e.Regexp.string != "":
+	case e.Regexp.Value != "":
 		before := e.Regexp
 		if _, err := compilePattern(before); err != nil {
 			return err
 		}
-		before.string, m.toTheEnd = strings.CutSuffix(before.string, theRest)
+		before.Value, m.toTheEnd = strings.CutSuffix(before.Value, theRest)
 		if m.envelope, err = compilePattern(before); err != nil {
 			return err
 		}
 		m.mark = m.envelope.words
 	}
-	if e.Mark.string != "" {
-		m.mark = words{[]byte(e.Mark.string)}
+	if e.Mark.Value != "" {
+		m.mark = words{[]byte(e.Mark.Value)}
 	}
 	return nil
 }
 
 func (l *line) compile(m *Mapping) (*row, error) {
 	r := &row{line: *l, fields: make(map[string]string)}
-	if l.Pattern.string == "" {
-		return nil, l.Action.errorf("the key pattern is missing: the sentence to look for")
+	if l.Pattern.Value == "" {
+		return nil, l.Action.Errorf("the key pattern is missing: the sentence to look for")
 	}
 	var err error
 	if r.pattern, err = compilePattern(l.Pattern); err != nil {
 		return nil, err
 	}
-	if l.Begin.string != "" {
+	if l.Begin.Value != "" {
 		if r.begin, err = compilePattern(l.Begin); err != nil {
 			return nil, err
 		}
 	}
-	if l.Action.string != "" {
-		step, ok := actions[l.Action.string]
+	if l.Action.Value != "" {
+		step, ok := actions[l.Action.Value]
 		if !ok {
-			return nil, l.Action.errorf("unknown action %q; there are %s", l.Action.string, keys(actions))
+			return nil, l.Action.Errorf("unknown action %q; there are %s", l.Action.Value, keys(actions))
 		}
 		r.acts, r.kind, r.message = true, spec.Kind(step[0]), spec.MessageType(step[1])
-	} else if l.Why == "" && len(l.Set) == 0 && l.Note.string == "" {
-		return nil, l.Pattern.errorf("a line has an action, or else why it is ignored")
+	} else if l.Why == "" && len(l.Set) == 0 && l.Note.Value == "" {
+		return nil, l.Pattern.Errorf("a line has an action, or else why it is ignored")
 	}
-	if (l.Note.string == "trouble" || l.Note.string == "says") && l.Text.string == "" {
-		return nil, l.Note.errorf("the key text is missing: what the line tells, as it goes on behind the name of the server")
+	if (l.Note.Value == "trouble" || l.Note.Value == "says") && l.Text.Value == "" {
+		return nil, l.Note.Errorf("the key text is missing: what the line tells, as it goes on behind the name of the server")
 	}
-	if _, known := notes[l.Note.string]; !known && l.Note.string != "" {
-		return nil, l.Note.errorf("unknown note %q; there are %s", l.Note.string, keys(notes))
+	if _, known := notes[l.Note.Value]; !known && l.Note.Value != "" {
+		return nil, l.Note.Errorf("unknown note %q; there are %s", l.Note.Value, keys(notes))
 	}
 	for k, path := range l.Fields {
 		if m.json == nil {
-			return nil, path.errorf("fields are paths into JSON, and the envelope is none")
+			return nil, path.Errorf("fields are paths into JSON, and the envelope is none")
 		}
-		r.fields[k] = path.string
+		r.fields[k] = path.Value
 	}
 	return r, r.bind(m)
 }
@@ -268,22 +268,22 @@ func (l *line) compile(m *Mapping) (*row, error) {
 // bind looks at all the values of a row.
 func (r *row) bind(m *Mapping) (err error) {
 	known := func(k string) bool {
-		if slices.Contains(r.pattern.names, k) || r.fields[k] != "" || m.json[k].string != "" {
+		if slices.Contains(r.pattern.names, k) || r.fields[k] != "" || m.json[k].Value != "" {
 			return true
 		}
 		return m.envelope != nil && slices.Contains(m.envelope.names, k) || k == "server" || k == "group"
 	}
 	bind := func(key string, t text) value {
-		if strings.Contains(t.string, "${") {
-			return value{key: key, template: parts(t.string)}
+		if strings.Contains(t.Value, "${") {
+			return value{key: key, template: parts(t.Value)}
 		}
-		v, isVariable := strings.CutPrefix(t.string, "$")
+		v, isVariable := strings.CutPrefix(t.Value, "$")
 		return value{key: key, text: v, variable: isVariable}
 	}
 	all := func(values map[string]text, allowed func(string) bool, names string) (list []value, err error) {
 		for _, k := range slices.Sorted(maps.Keys(values)) {
 			if allowed != nil && !allowed(k) {
-				return nil, values[k].errorf("unknown key %q; there are %s", k, names)
+				return nil, values[k].Errorf("unknown key %q; there are %s", k, names)
 			}
 			list = append(list, bind(k, values[k]))
 		}
@@ -310,21 +310,21 @@ func (r *row) bind(m *Mapping) (err error) {
 		return err
 	}
 	for _, list := range []map[string]text{r.Before, r.After} {
-		if role, ok := list["role"]; ok && !strings.HasPrefix(role.string, "$") && roleNamed(role.string) == spec.UnknownRole {
-			return role.errorf("unknown role %q; there are Candidate, Follower, Leader, PreCandidate", role.string)
+		if role, ok := list["role"]; ok && !strings.HasPrefix(role.Value, "$") && roleNamed(role.Value) == spec.UnknownRole {
+			return role.Errorf("unknown role %q; there are Candidate, Follower, Leader, PreCandidate", role.Value)
 		}
 	}
 	if len(r.about) > 0 && r.message == spec.NoMessage {
-		return r.Action.errorf("a step without a message has no message fields")
+		return r.Action.Errorf("a step without a message has no message fields")
 	}
 	if r.same, err = all(r.Same, nil, ""); err != nil {
 		return err
 	}
 	for _, t := range r.Needs {
-		r.needs = append(r.needs, t.string)
+		r.needs = append(r.needs, t.Value)
 	}
 	for _, t := range r.Forget {
-		r.forget = append(r.forget, t.string)
+		r.forget = append(r.forget, t.Value)
 	}
 	r.server, r.group, r.peer = bind("server", r.Server), bind("group", r.Group), bind("peer", r.Peer)
 	r.index, r.term = bind("index", r.Index), bind("term", r.Term)
@@ -336,13 +336,13 @@ func (r *row) bind(m *Mapping) (err error) {
 // remembers has to be on the line itself.
 func (r *row) settled(m *Mapping, here func(string) bool) error {
 	check := func(t text, known func(string) bool) error {
-		for _, v := range parts(t.string) {
+		for _, v := range parts(t.Value) {
 			name, variable := v.text, v.variable
-			if !variable && !strings.Contains(t.string, "${") {
+			if !variable && !strings.Contains(t.Value, "${") {
 				name, variable = strings.CutPrefix(v.text, "$")
 			}
 			if variable && !known(name) {
-				return t.errorf("nothing sets $%s%s: a value is a group of the pattern, as in (?P<%s>\\d+), a field, a value of the envelope, or set by another line",
+				return t.Errorf("nothing sets $%s%s: a value is a group of the pattern, as in (?P<%s>\\d+), a field, a value of the envelope, or set by another line",
 					name, adapters.DidYouMean(name, r.namesHere(m)), name)
 			}
 		}
@@ -415,11 +415,11 @@ type pattern struct {
 }
 
 func compilePattern(t text) (*pattern, error) {
-	re, err := regexp.Compile(t.string)
+	re, err := regexp.Compile(t.Value)
 	if err != nil {
-		return nil, t.errorf("%v", err)
+		return nil, t.Errorf("%v", err)
 	}
-	return &pattern{Regexp: re, words: wordsOf(t.string), names: re.SubexpNames()}, nil
+	return &pattern{Regexp: re, words: wordsOf(t.Value), names: re.SubexpNames()}, nil
 }
 
 func keys[V any](m map[string]V) string {

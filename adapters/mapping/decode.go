@@ -126,7 +126,7 @@ func (m *Mapping) open(r *reading) bool {
 			return false
 		}
 		r.object = r.line[i:]
-		r.message = []byte(gjson.GetBytes(r.object, m.json["message"].string).String())
+		r.message = []byte(gjson.GetBytes(r.object, m.json["message"].Value).String())
 	case m.envelope != nil:
 		if r.envelope = m.envelope.FindSubmatchIndex(r.line); r.envelope == nil {
 			return false
@@ -143,7 +143,7 @@ func (m *Mapping) open(r *reading) bool {
 
 // lookEnvelope finds a value of the envelope; nil if it has none.
 func (m *Mapping) lookEnvelope(r *reading, name string) []byte {
-	if path := m.json[name].string; path != "" && r.object != nil {
+	if path := m.json[name].Value; path != "" && r.object != nil {
 		if v := gjson.GetBytes(r.object, path); v.Exists() {
 			return []byte(v.String())
 		}
@@ -252,7 +252,7 @@ func (d *decoder) fill(r *reading, a *spec.Action) adapters.Outcome {
 	row := r.row
 	if !row.acts {
 		d.tells(r, a)
-		return adapters.Outcome{Verdict: adapters.Ignored, Why: nonEmpty(row.Why, nonEmpty(row.Note.string, "remembered only"))}
+		return adapters.Outcome{Verdict: adapters.Ignored, Why: nonEmpty(row.Why, nonEmpty(row.Note.Value, "remembered only"))}
 	}
 	if !d.known(r) {
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: "what it is about is not known"}

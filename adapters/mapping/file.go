@@ -1,15 +1,6 @@
 package mapping
 
-import (
-	"bytes"
-	"errors"
-	"fmt"
-
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
-
-	"github.com/tracecheck/tracecheck/adapters"
-)
+import "github.com/tracecheck/tracecheck/adapters"
 
 // file is a mapping as it is written. docs/adapters/mapping.md tells of every key.
 type file struct {
@@ -89,80 +80,10 @@ type Test struct {
 }
 
 // text is a scalar with its place in the file.
-type text struct {
-	string
-	line, column int
-}
-
-// UnmarshalYAML implements [yaml.NodeUnmarshaler].
-func (t *text) UnmarshalYAML(n ast.Node) error {
-	if p := n.GetToken().Position; p != nil {
-		t.line, t.column = p.Line, p.Column
-	}
-	switch n := n.(type) {
-	case *ast.StringNode:
-		t.string = n.Value
-	case *ast.LiteralNode:
-		t.string = n.Value.Value
-	case *ast.IntegerNode, *ast.BoolNode, *ast.FloatNode:
-		t.string = n.GetToken().Value
-	case *ast.NullNode:
-	default:
-		return t.errorf("a single value is expected here, not %s", n.Type())
-	}
-	return nil
-}
-
-// mistake is something wrong at a place of the file.
-type mistake struct {
-	line, column int
-	what         string
-}
-
-func (m mistake) Error() string { return m.what }
-
-func (t text) errorf(format string, args ...any) error {
-	return mistake{t.line, t.column, fmt.Sprintf(format, args...)}
-}
+type text = adapters.Scalar
 
 // decodeFile reads a mapping's YAML. Its errors begin with file:line:column.
 func decodeFile(name string, src []byte) (*file, error) {
 	f := &file{}
-	if err := adapters.LimitYAML(name, src); err != nil {
-		return nil, err
-	}
-	err := decodeStrictly(src, f)
-	return f, place(name, err)
-}
-
-// decodeStrictly turns a panic of the YAML library, which odd input can bring about,
-// into an error.
-func decodeStrictly(src []byte, f *file) (err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("this is not valid YAML: %v", p)
-		}
-	}()
-	return yaml.NewDecoder(bytes.NewReader(src), yaml.DisallowUnknownField()).Decode(f)
-}
-
-// place writes an error with the place that it is about.
-func place(name string, err error) error {
-	var m mistake
-	var y yaml.Error
-	switch {
-	case err == nil:
-		return nil
-	case errors.As(err, &m):
-		if m.line == 0 {
-			return fmt.Errorf("%s:1:1: %s", name, m.what)
-		}
-		return fmt.Errorf("%s:%d:%d: %s", name, m.line, m.column, m.what)
-	case errors.As(err, &y):
-		if t := y.GetToken(); t != nil && t.Position != nil {
-			return fmt.Errorf("%s:%d:%d: %s", name, t.Position.Line, t.Position.Column, y.GetMessage())
-		}
-		return fmt.Errorf("%s:1:1: %s", name, y.GetMessage())
-	}
-	return fmt.Errorf("%s:1:1: %w", name, err)
+	return f, adapters.DecodeYAML(name, src, f)
 }

@@ -19,7 +19,7 @@ var notes = map[string]spec.NoteKind{
 // tells fills in the note of a row. A remark is of no server: its text is the value called
 // text, or else the whole message.
 func (d *decoder) tells(r *reading, a *spec.Action) {
-	kind := notes[r.row.Note.string]
+	kind := notes[r.row.Note.Value]
 	if kind == spec.NoNote {
 		return
 	}

@@ -28,7 +28,7 @@ type Sentence struct{ Words, Step, Claims string }
 func (m *Mapping) Sentences() (list []Sentence) {
 	for _, r := range m.rows {
 		if r.acts {
-			list = append(list, Sentence{readable(r.pattern.String()), r.Action.string, r.claims()})
+			list = append(list, Sentence{readable(r.pattern.String()), r.Action.Value, r.claims()})
 		}
 	}
 	return list
@@ -71,11 +71,11 @@ func (m *Mapping) Alarms() (list []string) {
 
 // Names reports whether the lines name what a value is of, "server" or "group".
 func (m *Mapping) Names(what string) bool {
-	if m.json[what].string != "" || m.envelope != nil && slices.Contains(m.envelope.names, what) {
+	if m.json[what].Value != "" || m.envelope != nil && slices.Contains(m.envelope.names, what) {
 		return true
 	}
 	return slices.ContainsFunc(m.rows, func(r *row) bool {
-		return r.acts && (slices.Contains(r.pattern.names, what) || what == "group" && r.Group.string != "")
+		return r.acts && (slices.Contains(r.pattern.names, what) || what == "group" && r.Group.Value != "")
 	})
 }
 

@@ -325,7 +325,7 @@ func (r *checkRun) trace(j *check.Job, number int) error {
 // to be read again; then nothing was reported.
 func (r *checkRun) read(j *check.Job, number int, given *check.Choice, once bool) (undecided bool, err error) {
 	if r.state != "" {
-		return false, r.resume(j, number)
+		return false, r.resume(j, number, given)
 	}
 	t, live, err := r.open(j, number, given)
 	if err != nil {

@@ -117,8 +117,8 @@ func (r *checkRun) tail(path string, from ingest.Spot, number int) (*pipe, error
 }
 
 // resume follows a file from where --state says that the last run stopped.
-func (r *checkRun) resume(j *check.Job, number int) error {
-	kept, err := r.kept(j.Path)
+func (r *checkRun) resume(j *check.Job, number int, given *check.Choice) error {
+	kept, err := r.kept(j.Path, given)
 	if err != nil {
 		return r.unread(j.Path, number, fmt.Errorf("--state: %w", err))
 	}

@@ -67,12 +67,15 @@ func groupIn(args []string) (*topicURL, error) {
 // asMember is run for a member of a consumer group.
 func (f *checkFlags) asMember(c *cobra.Command, u *topicURL) error {
 	switch {
-	case f.specification != nil:
-		return exit{2, errors.New("--spec is not for a consumer group; without group=, each partition of the topic is a trace")}
 	case f.context > 0:
 		return exit{2, errors.New("--context is not for a consumer group: the records around one are of other traces")}
 	case len(f.nodes) > 0 || f.follow:
 		return exit{2, errors.New("--node and --follow are for files; a topic has follow=true")}
+	}
+	if f.specification != nil {
+		if _, err := f.specification.Choice(nil); err != nil {
+			return exit{2, err}
+		}
 	}
 	there, err := u.client.Partitions(context.Background())
 	if err != nil {
@@ -93,7 +96,7 @@ func (r *checkRun) group(u *topicURL) error {
 	defer store.Close()
 	g := &groupRun{checkRun: r, url: u, store: store, version: version(), ctx: ctx, cancel: cancel, shares: make(map[int]*share)}
 	defer g.release()
-	if g.states, g.form, err = r.stateForm(); err != nil {
+	if g.states, g.form, err = r.stateForm(r.given); err != nil {
 		return exit{2, err}
 	}
 	// The code of the program takes memory too, which Go's limit does not count. A lower GOMEMLIMIT stays.

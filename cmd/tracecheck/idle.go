@@ -54,11 +54,11 @@ func (s *share) thaw(key string) (*keyed, error) {
 	if was == nil || err != nil {
 		return nil, err
 	}
-	state, err := s.run.states.Thaw(was.Frozen)
+	state, err := s.states.Thaw(was.Frozen)
 	if err != nil {
 		return nil, err
 	}
-	return s.activate(key, state.(*check.State).Keyed(s.run.reported()), was.Next, s.run.states.Size(was.Frozen)), nil
+	return s.activate(key, state.(*check.State).Keyed(s.run.reported()), was.Next, s.states.Size(was.Frozen)), nil
 }
 
 // use returns the trace of a key, which is active afterwards. It returns nil for a new key.
@@ -80,13 +80,13 @@ func (s *share) freeze(k *keyed) bool {
 	if !k.changed {
 		return true
 	}
-	frozen, err := s.run.states.Freeze(s.buffer[:0], k.State())
+	frozen, err := s.states.Freeze(s.buffer[:0], k.State())
 	if err != nil {
 		k.sizedAt = k.Report.Lines.Read
 		return false
 	}
 	s.kept.Put(checkpoint.State{Key: k.key, Next: k.next, Frozen: frozen})
-	s.resize(k, s.run.states.Size(frozen))
+	s.resize(k, s.states.Size(frozen))
 	s.buffer, k.changed = frozen, false
 	return true
 }

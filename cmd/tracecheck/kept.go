@@ -19,6 +19,7 @@ type keptFile struct {
 	run    *checkRun
 	path   string
 	folder string
+	given  *check.Choice // nil if the first lines choose the adapter
 	store  *checkpoint.Partition
 	states *freeze.Plan
 
@@ -34,19 +35,19 @@ const (
 )
 
 // kept opens the saved state of a file.
-func (r *checkRun) kept(path string) (*keptFile, error) {
+func (r *checkRun) kept(path string, given *check.Choice) (*keptFile, error) {
 	full, err := filepath.Abs(path)
 	if err != nil {
 		return nil, err
 	}
 	sum := sha256.Sum256([]byte(full)) // several folders may have a file of this name
-	k := &keptFile{run: r, path: path, folder: filepath.Join(r.state, fmt.Sprintf("%s-%x", filepath.Base(path), sum[:4])), saved: time.Now()}
+	k := &keptFile{run: r, path: path, given: given, folder: filepath.Join(r.state, fmt.Sprintf("%s-%x", filepath.Base(path), sum[:4])), saved: time.Now()}
 	folder, err := checkpoint.NewFolder(k.folder)
 	if err != nil {
 		return nil, err
 	}
 	var form checkpoint.Form
-	if k.states, form, err = r.stateForm(); err != nil {
+	if k.states, form, err = r.stateForm(given); err != nil {
 		return nil, err
 	}
 	k.store, err = checkpoint.Open(r.interrupt.ctx, folder, 0, form)
@@ -99,7 +100,7 @@ func (k *keptFile) open(number int) (live *pipe, d *check.Driver, err error) {
 	}
 	k.tail, live.kept = live.tail, k
 	if state == nil {
-		if k.trace, err = check.OpenReader(live, k.path, k.path, r.given); err != nil {
+		if k.trace, err = check.OpenReader(live, k.path, k.path, k.given); err != nil {
 			return nil, nil, err
 		}
 		return live, r.driver(k.trace, false, true), nil

@@ -16,6 +16,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
+	"github.com/tracecheck/tracecheck/checkpoint/freeze"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/topic"
 )
@@ -25,6 +26,8 @@ import (
 type share struct {
 	run    *groupRun
 	number int
+	given  *check.Choice // nil if the first record of a key chooses the adapter
+	states *freeze.Plan
 	kept   *checkpoint.Partition
 
 	saving sync.Mutex // one save at a time
@@ -63,12 +66,16 @@ const whyUnknown = "no adapter recognises the first record of its key"
 func (g *groupRun) takeUp(ctx context.Context, number, budget int) (*share, error) {
 	g.loading.Lock()
 	defer g.loading.Unlock()
-	kept, err := checkpoint.Open(ctx, g.store, number, g.form)
+	given, states, form, err := g.reading()
+	if err != nil {
+		return nil, err
+	}
+	kept, err := checkpoint.Open(ctx, g.store, number, form)
 	if err != nil {
 		return nil, err
 	}
 	s := &share{
-		run: g, number: number, kept: kept, next: kept.Next, saved: kept.Next, dirty: kept.Upgraded,
+		given: given, states: states, run: g, number: number, kept: kept, next: kept.Next, saved: kept.Next, dirty: kept.Upgraded,
 		active: make(map[string]*keyed), budget: budget,
 	}
 	for _, key := range kept.Keys() { // to find damage now, and to count idle keys in the metrics
@@ -155,7 +162,7 @@ func (s *share) take(rec *ingest.Record) error {
 
 // begin starts the trace of a new key. It returns nil if no adapter recognises the record.
 func (s *share) begin(rec *ingest.Record) (*keyed, error) {
-	a, err := check.Choose([][]byte{rec.Data}, s.run.given)
+	a, err := check.Choose([][]byte{rec.Data}, s.given)
 	if err != nil {
 		s.aside.add(whyUnknown, s.next)
 		return nil, nil

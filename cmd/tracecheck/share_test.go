@@ -29,7 +29,7 @@ func newTopicOf(t *testing.T) *topicOf {
 	u, err := parseTopicURL("kafka://b:9092/raft?group=g&state=x")
 	require.NoError(t, err)
 	g := &groupRun{checkRun: &checkRun{checkFlags: &checkFlags{max: 20, quiet: true}}, url: u, store: store}
-	g.states, g.form, err = g.stateForm()
+	g.states, g.form, err = g.stateForm(nil)
 	require.NoError(t, err)
 	return &topicOf{t: t, run: g, budget: 1 << 30}
 }

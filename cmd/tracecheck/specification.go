@@ -17,9 +17,6 @@ func (f *checkFlags) readSpecification() error {
 	if err != nil {
 		return exit{2, err}
 	}
-	if f.state != "" {
-		return exit{2, errors.New("--state does not go together with --spec")}
-	}
 	if f.reader.adapter != "" || f.reader.groupKey != "" {
 		given, err := (&readerFlags{adapter: f.reader.adapter, groupKey: f.reader.groupKey}).choice()
 		if err != nil {
@@ -64,7 +61,7 @@ func (r *checkRun) bind(j *check.Job) (*check.Choice, error) {
 		unreadable = read(line)
 		return unreadable
 	})
-	if unreadable != nil { // whoever opens it again tells of that
+	if unreadable != nil { // the check itself reports this error
 		return r.given, nil
 	}
 	return choice, err
@@ -93,7 +90,7 @@ func newSpec() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "spec",
 		Short: "Bind your own TLA+ specification to a log, or test it",
-		Long: `A specification in TLA+ says which steps a system may take. check --spec holds a log
+		Long: `A specification in TLA+ says which steps a system may take. check --spec checks a log
 against it. docs/spec.md teaches it with a lock server.`,
 		Example: `  tracecheck check --spec LockServer.tla trace.ndjson
   tracecheck spec bind LockServer.tla server.log > lock.yaml
@@ -109,9 +106,8 @@ func newSpecBind() *cobra.Command {
 	return &cobra.Command{
 		Use:   "bind SPEC LOG",
 		Short: "Write the beginning of a mapping file that binds a log to a specification",
-		Long: `Bind writes a mapping file with a step for each kind of line of the log, as far as
-names are alike, and all actions of the specification to choose from. docs/spec.md tells
-of every key.`,
+		Long: `Bind writes a mapping file with a step for each kind of line of the log, guessed from
+similar names. It lists all actions of the specification. docs/spec.md explains every key.`,
 		Example: "  tracecheck spec bind LockServer.tla server.log\n  tracecheck spec bind LockServer.tla server.log > lock.yaml",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 2 {
@@ -142,7 +138,7 @@ func newSpecTest() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "test FILE.speck [TRACE]",
 		Short: "Find the mistakes of a specification, with the built-in machine as the judge",
-		Long: `Test holds a specification of Raft, in the language of KafkaKRaft.speck, against a trace
+		Long: `Test checks a specification of Raft, in the language of KafkaKRaft.speck, against a trace
 that the built-in machine judges, too. If that accepts the trace and the file does
 not, the file is wrong, and its line is named. Without a trace, it finds only the
 mistakes that can be seen in the file.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"os"
 	"os/exec"
@@ -11,6 +12,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 var refusedAt = regexp.MustCompile(`(?m)^   --> \S+?(?:ndjson|log):(\d+)$`)
@@ -94,4 +99,47 @@ func TestEtcdraft(t *testing.T) {
 			require.Equal(t, want, refusedLines(out)[0], out)
 		})
 	}
+}
+
+// TestSpecificationState: a check that is saved, and continued with a freshly compiled specification,
+// gives the same report.
+func TestSpecificationState(t *testing.T) {
+	const dir = "../../samples/spec/"
+	same := func(spec, mapping, log string, every int) {
+		require.Equal(t, reportInParts(t, spec, mapping, log, 1<<30), reportInParts(t, spec, mapping, log, every), log)
+	}
+	same(dir+"lock-server/LockServer.tla", "", dir+"lock-server-twice/trace.ndjson", 3)
+	same(dir+"lock-server/LockServer.tla", dir+"lock-server-text/lock.yaml", dir+"lock-server-text/trace.log", 2)
+	same(dir+"two-phase-commit/TwoPhaseCommit.tla", "", dir+"two-phase-commit/trace.ndjson", 7)
+	same(etcdsSpecification(t), dir+"etcd-raft/etcdraft.yaml", "../../samples/etcd-raft/mutant-no-truncate/trace.ndjson", 50)
+}
+
+func reportInParts(t *testing.T, spec, mapping, log string, every int) string {
+	s, err := check.ReadSpecification(spec, mapping, "")
+	require.NoError(t, err)
+	compile := func() *check.Choice {
+		c, err := s.Choice((&check.Job{Path: log}).Lines)
+		require.NoError(t, err)
+		return c
+	}
+	src, err := ingest.Open(log, 0)
+	require.NoError(t, err)
+	defer src.Close()
+	first := compile()
+	plan, d := statesOf(first), check.NewKeyed(first, log, check.Options{})
+	for n, rec := 1, (ingest.Record{}); src.Next(&rec); n++ {
+		require.NoError(t, d.Take(&rec))
+		if n%every == 0 {
+			frozen, err := plan.Freeze(nil, d.State())
+			require.NoError(t, err)
+			plan = statesOf(compile())
+			state, err := plan.Thaw(frozen)
+			require.NoError(t, err)
+			d = state.(*check.State).Keyed(check.Options{})
+		}
+	}
+	require.NoError(t, d.Finish())
+	var out bytes.Buffer
+	require.NoError(t, report.JSON(&out, []*report.Report{d.Report}))
+	return out.String()
 }

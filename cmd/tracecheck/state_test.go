@@ -21,7 +21,7 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-var states = sync.OnceValue(func() *freeze.Plan { return statesOf(check.Adapters()) })
+var states = sync.OnceValue(func() *freeze.Plan { return statesOf(nil) })
 
 // TestStateGoesOn: a trace whose state is frozen and thawed now and then, as if each
 // part of it were checked by another process, has the report of one that is checked
@@ -97,7 +97,7 @@ func thawed(t *testing.T, d *check.Keyed) *check.Keyed {
 // TestStateWithGroupKey: the state of a trace whose lines name their cluster knows these names.
 func TestStateWithGroupKey(t *testing.T) {
 	a := etcdraft.Keyed("test")
-	plan := statesOf(append(check.Adapters(), a))
+	plan := statesOf(&check.Choice{Adapter: a})
 	d := check.NewKeyed(&check.Choice{Adapter: a}, "", check.Options{})
 	for _, test := range []string{"TestA", "TestB", "TestA"} {
 		line := fmt.Sprintf(`{"test":%q,"tag":"trace","event":{"name":"Ready","nid":"1","log":3}}`, test)

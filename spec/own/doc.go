@@ -1,4 +1,4 @@
-// Package own makes a reference machine of a specification that the user has brought, as the
-// others are: a [spec.Protocol] that takes actions, and writes down what is not allowed. Package
+// Package own turns the user's specification into a reference machine: a [spec.Protocol]
+// that takes actions and reports those that are not allowed. Package
 // tla holds the states that the system may be in.
 package own

@@ -11,13 +11,14 @@ import (
 // action.
 type Step struct {
 	tla.Event
+	Standing *tla.Standing // of the log
 
 	// Foreign is an earlier line that may have changed anything, as the specification does not
 	// know its event: "line 7: no action is called Reset". Empty if there is none.
 	Foreign string
 
-	// Hidden is what the source of the log does not show although steps consist of it; empty if
-	// there is nothing. Then it is never sure that the system conforms, or that it does not.
+	// Hidden names steps that this kind of log never shows, such as received messages. Unless it
+	// is empty, the verdict is inconclusive.
 	Hidden string
 }
 
@@ -26,13 +27,14 @@ type Step struct {
 type Machine struct {
 	book     *spec.Book
 	checker  *tla.Checker
-	standing *tla.Standing
+	standing *tla.Standing // nil before the first line
+	lost     bool          // lines are missing before the next one
 
 	decided   map[*spec.Rule]*spec.Tally
 	explained int               // lines
 	about     map[string]string // by action: the breach that its last explained refusal was
 	foreign   string
-	unplaced  bool // the present line, or one before it, may belong elsewhere
+	unplaced  bool // the current line, or one before it, may belong elsewhere
 
 	hidden spec.Doubt // see [Step]
 	doubt  spec.Doubt // since when it is not sure that the system conforms
@@ -40,9 +42,9 @@ type Machine struct {
 }
 
 // New returns what makes the machine of a group, see [spec.Group.Protocol].
-func New(c *tla.Checker, s *tla.Standing) func(*spec.Book) spec.Protocol {
+func New(c *tla.Checker) func(*spec.Book) spec.Protocol {
 	return func(b *spec.Book) spec.Protocol {
-		m := &Machine{book: b, checker: c, standing: s, decided: make(map[*spec.Rule]*spec.Tally), about: make(map[string]string)}
+		m := &Machine{book: b, checker: c, decided: make(map[*spec.Rule]*spec.Tally), about: make(map[string]string)}
 		for _, r := range Rules {
 			m.decided[r] = &spec.Tally{}
 		}
@@ -53,8 +55,10 @@ func New(c *tla.Checker, s *tla.Standing) func(*spec.Book) spec.Protocol {
 // Replay implements [spec.Protocol].
 func (m *Machine) Replay(a *spec.Action) {
 	e := a.Own.(*Step)
+	m.standing = e.Standing
 	m.checker.Use(m.standing)
-	if a.Flags&(spec.LinesLost|spec.OwnLinesLost) != 0 {
+	if m.lost || a.Flags&(spec.LinesLost|spec.OwnLinesLost) != 0 {
+		m.lost = false
 		m.checker.Gap()
 	}
 	e.Ref = uint64(a.Ref)
@@ -87,21 +91,20 @@ func (m *Machine) Replay(a *spec.Action) {
 			Rule: notTrue, Message: fmt.Sprintf("%s is not true after %s", name, e), About: name,
 			Doubtful: m.doubtful(), Help: m.other(),
 		}
-		if !m.book.Brief {
-			why := m.checker.Falsified(name)
-			m.reason(b, &why, &e.Event)
+		if m.explained++; !m.book.Brief && m.explained <= mostExplained {
+			m.reason(b, m.checker.Falsified(name), &e.Event)
 		}
 		m.breach(b)
 	}
 }
 
-// doubtful reports whether a breach may have another reason than a fault of the system.
+// doubtful reports whether a breach may have a cause other than a fault of the system.
 func (m *Machine) doubtful() bool { return m.foreign != "" || m.unplaced }
 
 // other is that reason; empty if there is nothing to say.
 func (m *Machine) other() string {
 	if m.foreign == "" && m.unplaced {
-		return "the lines of several logs stand in the order of their times, and clocks differ; give each line a logical clock, and the answer is certain"
+		return "the logs were merged by their time stamps, and clocks differ; add a logical clock to each line for a certain answer"
 	}
 	return m.foreign
 }
@@ -126,7 +129,7 @@ func (m *Machine) tally(e *tla.Event) {
 // mostDoubts is how often a doubt is explained, which takes as long as a line.
 const mostDoubts = 100
 
-// weigh notes since when it is not sure that the system conforms.
+// weigh notes the first line after which we cannot be sure that the system conforms.
 func (m *Machine) weigh(e *tla.Event) {
 	switch {
 	case m.checker.Sure():
@@ -136,9 +139,7 @@ func (m *Machine) weigh(e *tla.Event) {
 		if m.doubts++; m.doubts > mostDoubts {
 			return
 		}
-		if at := m.checker.Doubt(e); at.Source != nil {
-			m.doubt.Why = fmt.Sprintf("whether %s (%s) is true depends on what is unknown", at.Text(), at)
-		}
+		m.doubt.Why = m.checker.Doubt(e)
 	}
 }
 
@@ -151,10 +152,7 @@ func (m *Machine) breach(b *spec.Breach) {
 }
 
 // Lose implements [spec.Protocol].
-func (m *Machine) Lose() {
-	m.checker.Use(m.standing)
-	m.checker.Gap()
-}
+func (m *Machine) Lose() { m.lost = true }
 
 // Decided implements [spec.Protocol].
 func (m *Machine) Decided(r *spec.Rule) (spec.Tally, bool) {
@@ -167,6 +165,9 @@ func (m *Machine) Decided(r *spec.Rule) (spec.Tally, bool) {
 
 // Doubt implements [spec.Protocol].
 func (m *Machine) Doubt() spec.Doubt {
+	if m.standing == nil {
+		return spec.Doubt{}
+	}
 	m.checker.Use(m.standing)
 	d := m.doubt
 	if m.hidden.Ref != 0 {

@@ -41,20 +41,28 @@ func (m *Machine) explain(b *spec.Breach, e *tla.Event) {
 		b.Allowed = why.Closest
 	}
 	b.About = e.Action
-	if len(why.Reasons) > 0 {
-		m.reason(b, &why.Reasons[0], e)
+	m.reason(b, why.Reason, e)
+	if why.States > 1 && b.Help == "" {
+		b.Help = fmt.Sprintf("the earlier lines leave %d states possible, and none allows this step; the values are from the closest one", why.States)
 	}
 }
 
 // reason says why something is false.
 func (m *Machine) reason(b *spec.Breach, r *tla.Reason, e *tla.Event) {
+	if r == nil {
+		return
+	}
+	if name := m.checker.Guessed(r); name != "" && m.foreign == "" {
+		m.foreign = fmt.Sprintf("no configuration gives the constant %s a value; if it only stands for itself, write CONSTANT %[1]s = %[1]s", name)
+		b.Doubtful, b.Help = true, m.foreign
+	}
 	switch {
 	case r.Kind == tla.NotSent:
 		b.Rule, b.Message = notSent, fmt.Sprintf("no step of %s has sent %s", m.checker.Name(), r.Text)
 	case r.Kind == tla.Shown:
 		b.Rule, b.Message = notShown, m.shown(r, e)
 	case r.Kind == tla.Outside && m.foreign == "":
-		m.foreign = "the configuration may be that of a smaller model: " + r.Text
+		m.foreign = "the configuration may be for a smaller model: " + r.Text
 		b.Doubtful, b.Help = true, m.foreign
 	}
 	if r.Source != nil {
@@ -98,13 +106,11 @@ func side(text string, v value.Value) string {
 // reads lists what the condition has read, and the lines that made that so, the oldest first.
 func (m *Machine) reads(b *spec.Breach, r *tla.Reason) {
 	var before []string
-	var deeds []*tla.Deed
 	for _, read := range r.Reads {
 		before = append(before, read.Name+" = "+read.Value.String())
-		if read.By == nil || slices.Contains(deeds, read.By) {
+		if read.By.Ref == 0 || slices.ContainsFunc(b.Why, func(e spec.Evidence) bool { return uint64(e.Ref) == read.By.Ref }) {
 			continue
 		}
-		deeds = append(deeds, read.By)
 		b.Why = append(b.Why, spec.Evidence{Ref: spec.Ref(read.By.Ref), What: read.By.String(), Change: read.Name + " = " + read.Value.String()})
 	}
 	b.Before = strings.Join(before, "  ")

@@ -12,7 +12,7 @@ var (
 		Doc:     "With check --spec. Some state that the system may be in must allow the step. The report names the condition that is false in the one that comes nearest.",
 		Breaks:  "A lock server grants a lock that somebody has.",
 		Allowed: "The line leaves out an argument, and some value of it is allowed.",
-		Causes:  "A check that was left out or stands outside of the lock that protects it; or the specification says less than the system may do.",
+		Causes:  "A check that was left out or runs outside the lock that protects it. Or the specification is stricter than the system needs to be.",
 	}
 	notShown = &spec.Rule{
 		ID: "T02", Name: "shown-differently", Statement: "a step leads to the state that its line shows",

@@ -27,7 +27,7 @@ func absent(f *File) []Remark {
 	if len(without) == 0 || at == 0 {
 		return nil
 	}
-	return []Remark{{at, "no action is called " + strings.Join(without, ", ") + ", and servers of Raft do that"}}
+	return []Remark{{at, "no action is called " + strings.Join(without, ", ") + ", although Raft needs these steps"}}
 }
 
 // writes are logs that change, or count as committed, at the wrong step.
@@ -38,7 +38,7 @@ func writes(f *File) (list []Remark) {
 		case s.Name == "log" && a.Name == "AppendEntries":
 			list = append(list, Remark{s.Line, "a leader writes to its log when it sends entries, and not when a client asks for it"})
 		case s.Name == "commitIndex" && a.Name == "BecomeLeader":
-			list = append(list, Remark{s.Line, "a new leader takes entries for committed that a majority may not have"})
+			list = append(list, Remark{s.Line, "a new leader commits entries that a majority may not have"})
 		}
 	})
 	return list
@@ -55,5 +55,5 @@ func anybody(f *File) []Remark {
 	if asks {
 		return nil
 	}
-	return []Remark{{a.Line, "leaders and candidates take entries, too, and stay what they are: nothing asks for state or changes it"}}
+	return []Remark{{a.Line, "leaders and candidates accept entries without stepping down: the action neither checks nor changes state"}}
 }

@@ -171,7 +171,7 @@ func votes(f *File) (list []Remark) {
 	f.statements(func(_ *Action, s *Statement) {
 		compares(s, func(op string, left, right *syntax.Expr) {
 			if op == "=" && left.Name == "votedFor" && right.Name == "None" && !resets {
-				list = append(list, Remark{s.Line, "a server votes only once ever: nothing makes votedFor None again, and a candidate that asks twice is refused"})
+				list = append(list, Remark{s.Line, "a server votes only once ever: nothing resets votedFor, and a candidate that asks twice is refused"})
 			}
 		})
 	})
@@ -208,7 +208,7 @@ func late(f *File) (list []Remark) {
 			})
 		})
 		if at > 0 && !exact {
-			list = append(list, Remark{at, "a request passes that is of an earlier term: nothing compares " + term + " for equality"})
+			list = append(list, Remark{at, "a request from an earlier term is accepted: nothing compares " + term + " for equality"})
 		}
 	}
 	return list
@@ -218,7 +218,7 @@ func late(f *File) (list []Remark) {
 func falling(f *File) (list []Remark) {
 	f.statements(func(_ *Action, s *Statement) {
 		if s.Kind == Assign && s.Name == "commitIndex" && !slices.Contains(read(s.Expr), "commitIndex") {
-			text := "commitIndex may fall, since its old value does not count"
+			text := "commitIndex may decrease, because its old value is ignored"
 			if s.Expr.Name == "min of" && !slices.Contains(read(s.Expr), "prevLogIndex") {
 				text += "; it may also pass what the message has verified"
 			}
@@ -232,7 +232,7 @@ func falling(f *File) (list []Remark) {
 func uncut(f *File) (list []Remark) {
 	f.statements(func(a *Action, s *Statement) {
 		if s.Kind == Assign && s.Name == "log" && s.Expr.Name == "append of" && strings.HasPrefix(a.Name, "Handle") {
-			list = append(list, Remark{s.Line, "entries go behind the whole log: what conflicts is not cut, and a request that comes again is appended twice"})
+			list = append(list, Remark{s.Line, "entries are always appended at the end: conflicting ones are not removed, and a repeated request is appended twice"})
 		}
 	})
 	return list

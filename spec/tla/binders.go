@@ -5,69 +5,56 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// each runs something for every choice of the names that a quantifier binds, until it returns
-// false. It returns false itself if there may be choices that it does not know.
-type each func(f *frame, do func() bool) (all bool)
-
-// ranges compiles the sets of a quantifier, and binds its names.
-func (c *compiler) ranges(binds []syntax.Bind, env *scope, primed bool) (run each, names *scope) {
-	if len(binds) == 0 {
-		return func(_ *frame, do func() bool) bool { do(); return true }, env
-	}
-	b := binds[0]
-	if b.Set == nil {
-		panic(&syntax.Error{Message: "a quantifier without a set is not supported"})
-	}
-	set := c.expr(b.Set, env, primed)
-	slots := make([]int, len(b.Names))
-	names = env
-	for i, n := range b.Names {
-		slots[i] = c.slot()
-		names = &scope{names, n, &binding{slot: slots[i]}}
-	}
-	rest, names := c.ranges(binds[1:], names, primed)
-	if b.Tuple {
-		return tuples(set, slots, rest), names
-	}
-	var choose func(f *frame, s value.Value, i int, do func() bool) (all, on bool)
-	choose = func(f *frame, s value.Value, i int, do func() bool) (all, on bool) {
-		if i == len(slots) {
-			on = true
-			all = rest(f, func() bool { on = do(); return on })
-			return all, on
-		}
-		all, on = true, true
-		if !value.Each(s, func(v value.Value) bool {
-			f.spend(1)
-			f.local[slots[i]] = v
-			more, next := choose(f, s, i+1, do)
-			all, on = all && more, next
-			return on
-		}) {
-			all = false
-		}
-		return all, on
-	}
-	return func(f *frame, do func() bool) bool {
-		all, _ := choose(f, set(f), 0, do)
-		return all
-	}, names
+// ranged is one name of a quantifier with its set, followed by the other names.
+type ranged struct {
+	set   eval
+	slots []int // several for a tuple
+	tuple bool
+	next  *ranged
 }
 
-// tuples binds the elements of the tuples in a set.
-func tuples(set eval, slots []int, rest each) each {
-	return func(f *frame, do func() bool) bool {
-		all, on := true, true
-		known := value.Each(set(f), func(t value.Value) bool {
-			f.spend(1)
-			for i, s := range slots {
-				f.local[s] = value.Apply(t, value.Int(int64(i+1)))
+// ranges compiles the sets of a quantifier, and binds its names.
+func (c *compiler) ranges(binds []syntax.Bind, env *scope, primed bool) (first *ranged, names *scope) {
+	link := &first
+	for _, b := range binds {
+		set := c.expr(b.Set, env, primed)
+		var r *ranged
+		for _, n := range b.Names {
+			if r == nil || !b.Tuple {
+				r = &ranged{set: set, tuple: b.Tuple}
+				*link, link = r, &r.next
 			}
-			all = rest(f, func() bool { on = do(); return on }) && all
-			return on
-		})
-		return known && all
+			env = &scope{env, n, &binding{slot: c.slot()}}
+			r.slots = append(r.slots, env.slot)
+		}
 	}
+	return first, env
+}
+
+// each calls do for every choice of the names until it returns false. It returns false itself if
+// there may be choices that it does not know.
+func (r *ranged) each(f *frame, do func() bool) bool {
+	all, _ := r.from(f, do)
+	return all
+}
+
+func (r *ranged) from(f *frame, do func() bool) (all, on bool) {
+	if r == nil {
+		return true, do()
+	}
+	all, on = true, true
+	set := r.set(f)
+	known := value.Each(set, func(v value.Value) bool {
+		f.visit(set, v)
+		f.local[r.slots[0]] = v
+		for i := 0; r.tuple && i < len(r.slots); i++ {
+			f.local[r.slots[i]] = value.Apply(v, value.Int(int64(i+1)))
+		}
+		more, next := r.next.from(f, do)
+		all, on = all && more, next
+		return on
+	})
+	return all && known, on
 }
 
 // boundSlots returns the slots of the names that were bound since outer, the first one first.
@@ -99,7 +86,7 @@ func (c *compiler) quantifier(e *syntax.Expr, env *scope, primed bool) eval {
 	}
 	return func(f *frame) value.Value {
 		answer := decides.Not()
-		if !run(f, func() bool {
+		if !run.each(f, func() bool {
 			switch t := body(f).Truth(); t {
 			case decides:
 				answer = decides
@@ -142,8 +129,9 @@ func (c *compiler) filter(e *syntax.Expr, env *scope, primed bool) eval {
 		return func(f *frame) value.Value { return swept.filter(f, set(f), slots[0], body) }
 	}
 	return func(f *frame) value.Value {
-		return value.Filter(set(f), func(v value.Value) value.Truth {
-			f.spend(1)
+		s := set(f)
+		return value.Filter(s, func(v value.Value) value.Truth {
+			f.visit(s, v)
 			f.local[slots[0]] = v
 			if b.Tuple {
 				for i, s := range slots {
@@ -161,7 +149,7 @@ func (c *compiler) mapping(e *syntax.Expr, env *scope, primed bool) eval {
 	body := c.expr(e.Args[0], names, primed)
 	return func(f *frame) value.Value {
 		var items []value.Value
-		if !run(f, func() bool { items = append(items, body(f)); return true }) {
+		if !run.each(f, func() bool { items = append(items, f.built(body(f))); return true }) {
 			return value.Open(items...)
 		}
 		return value.SetOf(items...)

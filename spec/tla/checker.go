@@ -1,20 +1,24 @@
 package tla
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// Options say which part of a specification the log is held against.
+// Options say which part of a specification the log is checked against.
 type Options struct {
 	Init, Next string                 // the names of these formulas
 	Constants  map[string]value.Value // all of them
 	Instead    map[string]string      // operators that stand for constants or other operators
 	Network    string                 // the variable with the messages that are under way, if they may be lost, repeated and reordered
 	Invariants []string
+	Guessed    []string // constants that we took for model values, although they may be something else
 
 	Width int // how many possible states are kept apart at most; 0 is 4096
 	Work  int // how much may be done for one line; 0 is enough for a fraction of a second
@@ -30,29 +34,13 @@ type Checker struct {
 	compiler   *compiler
 	options    Options
 	network    int // the variable; -1 if there is none
-	actions    map[string]step
+	actions    map[string]*compiled
 	invariants []*invariant
 
 	frame frame
+	walk  walk
 	*Standing
 	first *Standing // before the first line of any log
-}
-
-// state is one state that the system may be in.
-type state struct {
-	values  []value.Value
-	key     uint64
-	before  *state // from which a step led here; nil unless [Options.Keep] is set
-	assumed bool   // it is only possible if something is true that is not known
-}
-
-func (s *state) hash() uint64 {
-	if s.key == 0 {
-		for i, v := range s.values {
-			s.key = s.key*1000003 + v.Hash() + uint64(i)
-		}
-	}
-	return s.key
 }
 
 const (
@@ -60,73 +48,55 @@ const (
 	leastWidth   = 32
 	defaultWork  = 300_000 // takes less than a second
 	leastWork    = 5_000
-	mostInitial  = 100_000
+	mostHistory  = 64 // members of a history variable
 )
 
 // New compiles a specification. Its constants have to be known.
-func New(m *syntax.Module, o Options) (c *Checker, err error) {
-	defer func() {
-		switch r := recover().(type) {
-		case nil:
-		case *syntax.Error:
-			c, err = nil, r
-		case tooMuch:
-			c, err = nil, fmt.Errorf("%s: %s has too many states, or takes too long to evaluate", m.Source.Name, o.Init)
-		default:
-			panic(r)
-		}
-	}()
-	if o.Width == 0 {
-		o.Width = defaultWidth
-	}
-	if o.Work == 0 {
-		o.Work = defaultWork
-	}
-	c = &Checker{module: m, options: o, network: -1, actions: make(map[string]step), compiler: newCompiler(m, o), Standing: &Standing{}}
-	for _, name := range m.Constants {
-		if _, ok := o.Constants[name]; !ok && o.Instead[name] == "" {
-			return nil, fmt.Errorf("%s: the constant %s has no value", m.Source.Name, name)
-		}
+func New(m *syntax.Module, o Options) (*Checker, error) {
+	o.Width, o.Work = cmp.Or(o.Width, defaultWidth), cmp.Or(o.Work, defaultWork)
+	c := &Checker{module: m, options: o, network: -1, actions: make(map[string]*compiled), compiler: newCompiler(m, o), Standing: &Standing{}}
+	c.walk.reach = c.reach
+	if missing := o.Missing(m); len(missing) > 0 {
+		return nil, fmt.Errorf("%s: the constant %s has no value", m.Source.Name, missing[0])
 	}
 	if o.Network != "" {
-		v, ok := c.compiler.variables[o.Network]
-		if !ok {
+		if c.network = slices.Index(m.Variables, o.Network); c.network < 0 {
 			return nil, fmt.Errorf("%s has no variable %s", m.Source.Name, o.Network)
 		}
-		c.network = v
 	}
-	for _, name := range []string{o.Init, o.Next} {
-		if d := m.Defs[name]; d == nil || d.Body == nil {
-			if e := m.Unread[name]; e != nil {
-				return nil, e
-			}
-			return nil, fmt.Errorf("%s does not define %s", m.Source.Name, name)
+	for _, name := range append([]string{o.Init, o.Next}, o.Invariants...) {
+		switch d := m.Defs[name]; {
+		case d == nil && m.Unread[name] != nil:
+			return nil, m.Unread[name]
+		case d == nil || d.Body == nil || len(d.Params) > 0:
+			return nil, fmt.Errorf("%s does not define a formula %s", m.Source.Name, name)
 		}
 	}
-	c.frame.limit = 10 * o.Work
-	c.begin()
-	c.trail = make([]trail, len(m.Variables))
+	if err := c.compiler.try(func() { c.begin(); c.findHistory() }); err != nil {
+		return nil, err
+	}
 	for _, name := range o.Invariants {
-		i, err := c.invariant(name)
-		if err != nil {
+		if err := c.compiler.try(func() { c.invariants = append(c.invariants, c.invariant(name)) }); err != nil {
 			return nil, err
 		}
-		c.invariants = append(c.invariants, i)
 	}
 	c.attend()
-	c.Broken() // which are true in the beginning
+	c.Broken() // notes which are true at the start
 	c.first = c.Standing
 	c.Use(c.Begin())
 	return c, nil
 }
 
 func newCompiler(m *syntax.Module, o Options) *compiler {
+	main := &home{module: m}
 	c := &compiler{
-		home: home{module: m}, texts: make(map[string]value.Value), variables: make(map[string]int), constants: o.Constants, instead: o.Instead,
-		ready: make(map[cached]ready), steps: make(map[*syntax.Def]bool),
-		recursive: make(map[*syntax.Def]*routine), anyOrder: make(map[*syntax.Expr]bool), instances: make(map[*syntax.Def]home),
+		home: main, main: main, community: &home{module: community, outer: main},
+		constants: o.Constants, instead: o.Instead, exact: o.exact, history: make([]bool, len(m.Variables)),
+		texts: make(map[string]value.Value), variables: make(map[string]int), domains: make(map[int]string),
+		ready: make(map[cached]ready), recursive: make(map[cached]*routine),
+		anyOrder: make(map[*syntax.Expr]bool), instances: make(map[instantiated]*home),
 	}
-	c.exact = o.exact
+	c.actions = newSearch(c.acts)
 	for i, v := range m.Variables {
 		c.variables[v] = i
 	}
@@ -135,37 +105,58 @@ func newCompiler(m *syntax.Module, o Options) *compiler {
 
 // begin computes the states in which the system may begin.
 func (c *Checker) begin() {
-	k := c.compiler
+	k, f := c.compiler, &c.frame
+	var found stateSet
 	k.init = true
-	call := &syntax.Expr{Kind: syntax.Call, Name: c.options.Init}
-	run := k.action(call, nil, false, func(f *frame) { f.reach(f) })
-	k.init, k.steps = false, make(map[*syntax.Def]bool)
-	f := &c.frame
+	run := k.action(named(c.options.Init), nil, false, func(f *frame) {
+		f.spend(10)
+		s := c.state(f, &state{})
+		if s.before = nil; c.network >= 0 {
+			s.values[c.network] = value.Network(s.values[c.network])
+		}
+		found.add(s)
+	})
+	k.init, k.actions = false, newSearch(k.acts)
 	f.grow(k.slots)
-	f.next = make([]value.Value, len(k.variables))
+	f.next = make([]value.Value, len(c.module.Variables))
 	f.now = f.next
-	seen := make(map[uint64]bool)
-	f.reach = func(f *frame) {
-		s := &state{values: slices.Clone(f.next), assumed: f.assumed > 0}
-		for i, v := range s.values {
-			if v.None() {
-				s.values[i] = value.Unknown
-			}
-		}
-		if c.network >= 0 {
-			s.values[c.network] = value.Network()
-		}
-		if len(c.states) > mostInitial {
-			panic(tooMuch{})
-		}
-		if !seen[s.hash()] {
-			seen[s.key] = true
-			c.states = append(c.states, s)
-		}
+	done := f.bounded(4*c.options.Work, func() { f.everyPick(func() bool { run(f); return true }) })
+	init := c.module.Defs[c.options.Init].Body
+	switch c.states = found.list; {
+	case len(c.states) == 0 && done:
+		fail(init, "%s allows no state at all; check the constants", c.options.Init)
+	case len(c.states) == 0:
+		fail(init, "%s takes too long to evaluate; use smaller constants", c.options.Init)
+	case !done: // one unknown state stands for all the others
+		others := &state{values: slices.Repeat([]value.Value{value.Unknown}, len(f.next)), assumed: true}
+		c.states = append(c.states[:min(len(c.states), leastWidth)], others)
 	}
-	f.everyPick(func() bool { run(f); return true })
-	if len(c.states) == 0 {
-		panic(&syntax.Error{Place: c.module.Defs[c.options.Init].Place, Message: c.options.Init + " allows no state at all"})
+}
+
+// findHistory finds the variables that only their own next value reads, such as allLogs in raft.tla.
+// They only serve proofs. We forget them when they grow large, unless a line shows them.
+func (c *Checker) findHistory() {
+	k := c.compiler
+	read := make([]bool, len(k.history))
+	s := newSearch(func(e *syntax.Expr, m meaning) value.Truth {
+		if m.variable >= 0 {
+			read[m.variable] = true
+		}
+		if x := k.assigned(e, nil); x >= 0 {
+			k.uses(e.Args[1], nil, func(m meaning) {
+				if m.variable >= 0 && m.variable != x {
+					read[m.variable] = true
+				}
+			})
+			return value.No
+		}
+		return value.Is(e.Kind != syntax.Unchanged).And(value.Maybe)
+	})
+	for _, name := range append([]string{c.options.Next}, c.options.Invariants...) {
+		k.finds(s, named(name), nil)
+	}
+	for i := range read {
+		k.history[i] = !read[i] && !k.exact && !c.options.Keep
 	}
 }
 
@@ -175,53 +166,48 @@ func (f *frame) grow(slots int) {
 	}
 }
 
-// action returns the steps of an action by its name, or all steps for "". It returns nil if Next
-// has no such action.
-func (c *Checker) action(name string) step {
-	run, known := c.actions[name]
-	if known {
-		return run
-	}
-	k := c.compiler
-	k.target = target{
-		name: name, leads: make(map[*syntax.Def]bool), hints: make(map[int]map[hint]int),
-		drawn: make(map[int]string), free: make(map[int]bool),
-	}
-	next := &syntax.Expr{Kind: syntax.Call, Name: c.options.Next}
-	run = k.action(next, nil, name != "", func(f *frame) { f.reach(f) })
-	c.actions[name] = run
-	c.frame.grow(k.slots)
-	return run
+// compiled is Next, restricted to one action.
+type compiled struct {
+	run step // nil if there is an error
+	err error
+	target
 }
+
+// action compiles an action by its name, or all of Next for "".
+func (c *Checker) action(name string) *compiled {
+	if a := c.actions[name]; a != nil {
+		return a
+	}
+	a, k := &compiled{}, c.compiler
+	k.target = target{
+		name: name, leads: newSearch(k.isTarget), hints: make(map[int]map[hint]int),
+		drawn: make(map[int]string), free: make(map[int]bool), effects: make([]effect, len(c.module.Variables)),
+	}
+	a.err = k.try(func() { a.run = k.action(named(c.options.Next), nil, name != "", func(f *frame) { f.reach(f) }) })
+	a.target, k.target = k.target, target{}
+	if a.leads = nil; a.run == nil && a.err == nil {
+		a.err = fmt.Errorf("%s has %w %s", c.options.Next, ErrNoAction, name)
+		return a // not remembered: a log may have any number of other names
+	}
+	c.actions[name] = a
+	c.frame.grow(k.slots)
+	return a
+}
+
+// ErrNoAction means that Next has no action of the name.
+var ErrNoAction = errors.New("no action")
 
 // Prepare compiles the action that lines name. It returns an error if the specification has no
 // such action, or if what it needs is not supported.
-func (c *Checker) Prepare(action string) (err error) {
-	defer func() {
-		switch r := recover().(type) {
-		case nil:
-		case *syntax.Error:
-			err = r
-		default:
-			panic(r)
-		}
-	}()
-	if c.action(action) == nil {
-		return fmt.Errorf("%s has no action %s", c.options.Next, action)
-	}
-	return nil
-}
+func (c *Checker) Prepare(action string) error { return c.action(action).err }
 
 // Drawn returns the constants that the arguments of an action are taken from, "" where there is
 // none: with \E l \in Lck : Release(l), an argument of Release says what is in Lck.
 func (c *Checker) Drawn(action string) (constants []string) {
-	delete(c.actions, action)
-	if c.Prepare(action) != nil {
-		return nil
-	}
+	a := c.action(action)
 	for i := range 20 {
-		name := c.compiler.drawn[i]
-		if c.compiler.free[i] {
+		name := a.drawn[i]
+		if a.free[i] {
 			name = ""
 		}
 		constants = append(constants, name)
@@ -247,4 +233,25 @@ func (c *Checker) Domain(variable int) value.Value {
 // whether the system conforms.
 func (c *Checker) Sure() bool {
 	return slices.ContainsFunc(c.states, func(s *state) bool { return !s.assumed })
+}
+
+// Init is the name of the formula for the first state.
+func (c *Checker) Init() string { return c.options.Init }
+
+// Words returns the strings and model values of the specification, by their text. Comparing
+// with these is fastest.
+func (c *Checker) Words() map[string]value.Value {
+	words := maps.Clone(c.compiler.texts)
+	add := func(v value.Value) bool {
+		if s, ok := v.Text(); ok {
+			words[s] = v
+		}
+		return true
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.options.Constants)) {
+		if v := c.options.Constants[name]; add(v) && v.Kind() == value.KindSet {
+			value.Each(v, add)
+		}
+	}
+	return words
 }

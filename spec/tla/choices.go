@@ -16,7 +16,13 @@ type choices struct {
 	outside  []int     // slots that are bound outside
 	bad      bool      // it depends on something else
 
-	true map[uint64][]value.Value // what was read, by the choice
+	seen map[uint64]*inputs // by the hash of the choice
+}
+
+// inputs are the values that the body last read for one choice.
+type inputs struct {
+	values []value.Value // v and v[i] for each element, then the whole variables
+	held   bool          // the body was true
 }
 
 // element is v[i], where i is the name in a slot.
@@ -49,7 +55,7 @@ func (c *compiler) changed(slots []int, compile func() eval) eval {
 	if !c.growing || len(slots) == 0 {
 		return compile()
 	}
-	r := &choices{slot: slices.Min(slots), true: make(map[uint64][]value.Value)}
+	r := &choices{slot: slices.Min(slots), seen: make(map[uint64]*inputs)}
 	c.choices = append(c.choices, r)
 	body := compile()
 	c.choices = c.choices[:len(c.choices)-1]
@@ -72,44 +78,40 @@ func (c *compiler) changed(slots []int, compile func() eval) eval {
 				key = key*1000003 + v.Hash()
 			}
 		}
-		last, known := r.true[key]
-		if known && r.same(f, last) {
+		last := r.seen[key]
+		if last == nil {
+			if len(r.seen) == mostChoices {
+				return body(f)
+			}
+			last = &inputs{values: make([]value.Value, 2*len(r.elements)+len(r.whole))}
+			r.seen[key] = last
+		}
+		if r.refresh(f, last); last.held {
 			return value.True
 		}
 		picks := f.picks
 		v := body(f)
-		if v.Truth() == value.Yes && picks == f.picks {
-			if len(r.true) > 4096 {
-				clear(r.true)
-			}
-			r.true[key] = r.read(f, last[:0])
-		} else if known {
-			delete(r.true, key)
-		}
+		last.held = v == value.True && picks == f.picks
 		return v
 	}
 }
 
-func (r *choices) same(f *frame, last []value.Value) bool {
-	for i, e := range r.elements {
-		if !last[i].Same(value.Apply(f.now[e.variable], f.local[e.slot])) {
-			return false
+// mostChoices is how many choices of one quantifier are remembered.
+const mostChoices = 4096
+
+// refresh reads the present inputs. If one has changed, the body must be evaluated again.
+func (r *choices) refresh(f *frame, last *inputs) {
+	values := last.values
+	for _, e := range r.elements {
+		if v := f.now[e.variable]; v != values[0] {
+			part := value.Apply(v, f.local[e.slot])
+			last.held = last.held && part == values[1]
+			values[0], values[1] = v, part
 		}
+		values = values[2:]
 	}
 	for i, v := range r.whole {
-		if !last[len(r.elements)+i].Same(f.now[v]) {
-			return false
-		}
+		last.held = last.held && f.now[v] == values[i]
+		values[i] = f.now[v]
 	}
-	return true
-}
-
-func (r *choices) read(f *frame, to []value.Value) []value.Value {
-	for _, e := range r.elements {
-		to = append(to, value.Apply(f.now[e.variable], f.local[e.slot]))
-	}
-	for _, v := range r.whole {
-		to = append(to, f.now[v])
-	}
-	return to
 }

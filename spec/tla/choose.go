@@ -65,7 +65,7 @@ func (c *compiler) choose(e *syntax.Expr, env *scope, primed bool) eval {
 		var few [8]value.Value
 		found := few[:0]
 		unsure := false
-		if !run(f, func() bool {
+		if !run.each(f, func() bool {
 			switch body(f).Truth() {
 			case value.Maybe:
 				unsure = true
@@ -110,7 +110,7 @@ func (c *compiler) fresh(e *syntax.Expr, env *scope, primed bool) eval {
 			return func(f *frame) value.Value { return value.Fresh(name, e.Place.String(), set(f)) }
 		}
 	}
-	return constant(value.Fresh(name, e.Place.String(), value.SetOf()))
+	return constant(value.Unknown)
 }
 
 // extreme recognises CHOOSE x \in S : \A y \in S : x >= y, the largest of a set.
@@ -130,31 +130,5 @@ func (c *compiler) extreme(e *syntax.Expr, env *scope, primed bool) (eval, bool)
 	}
 	set := c.expr(e.Binds[0].Set, env, primed)
 	greatest := by.Name == ">="
-	return func(f *frame) value.Value { return extreme(f, set(f), greatest) }, true
-}
-
-// extreme returns the greatest or the least integer of a set.
-func extreme(f *frame, s value.Value, greatest bool) (found value.Value) {
-	if first, last, ok := value.Ends(s); ok {
-		if greatest {
-			first = last
-		}
-		return value.Int(first)
-	}
-	known := true
-	all := value.Each(s, func(v value.Value) bool {
-		f.spend(1)
-		n, ok := v.AsInt()
-		known = ok
-		if found.None() {
-			found = v
-		} else if m, _ := found.AsInt(); n > m == greatest {
-			found = v
-		}
-		return known
-	})
-	if !all || !known || found.None() {
-		return value.Unknown
-	}
-	return found
+	return func(f *frame) value.Value { return value.Extreme(f.built(set(f)), greatest) }, true
 }

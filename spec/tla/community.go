@@ -22,22 +22,14 @@ var community = func() *syntax.Module {
 
 // common compiles the use of an operator of the community modules.
 func (c *compiler) common(e *syntax.Expr, env *scope, primed bool) (x eval, ok bool) {
-	d := community.Defs[e.Name]
-	if d == nil || len(d.Params) != len(e.Args) {
+	m := c.lookup(e.Name, c.community, nil)
+	if m.args = e.Args; m.body == nil {
 		return nil, false
 	}
-	inner, clear := c.pass(d.Params, e.Args, nil, env, primed)
-	c.within(home{module: community}, func() {
-		if r := c.routineOf(d); r != nil {
-			call := &syntax.Expr{Kind: syntax.Call, Name: d.Name, Place: e.Place}
-			for _, p := range d.Params {
-				call.Args = append(call.Args, &syntax.Expr{Kind: syntax.Call, Name: p, Place: e.Place})
-			}
-			x = c.calls(call, r, inner, primed)
-		} else {
-			x = c.expr(d.Body, inner, primed)
-		}
-	})
+	if r := c.routineOf(m); r != nil {
+		return c.calls(e, e.Args, r, env, primed), true
+	}
+	clear := c.expand(e, m, env, primed, func(inner *scope) { x = c.expr(m.body, inner, primed) })
 	return clearing(clear, x), true
 }
 
@@ -51,15 +43,14 @@ func (c *compiler) enabled(e *syntax.Expr, env *scope) eval {
 			found = value.Yes
 		}
 	})
-	c.reads(-1)
-	for i := range c.module.Variables {
-		c.saw(i)
-	}
+	c.readsAll()
 	return func(f *frame) value.Value {
 		next, assumed, held, line := f.next, f.assumed, f.held, f.line
 		f.next, f.assumed, f.line = make([]value.Value, len(next)), 0, &Event{}
-		found = value.No
+		why, force := f.why, f.force
+		f.why, f.force, found = nil, false, value.No
 		run(f)
+		f.why, f.force = why, force
 		f.next, f.assumed, f.held, f.line = next, assumed, held, line
 		return found.Value()
 	}

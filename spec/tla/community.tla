@@ -11,7 +11,9 @@ FlattenSet(S) == UNION S
 SymDiff(S, T) == (S \ T) \cup (T \ S)
 kSubset(k, S) == {T \in SUBSET S : Cardinality(T) = k}
 ChooseUnique(S, P(_)) == CHOOSE x \in S : P(x)
-MapThenFoldSet(op(_, _), base, f(_), choose(_), S) == FoldSet(LAMBDA x, y : op(f(x), y), base, S)
+RECURSIVE MapThenFoldSet(_, _, _, _, _)
+MapThenFoldSet(op(_, _), base, f(_), pick(_), S) ==
+    IF S = {} THEN base ELSE LET x == pick(S) IN op(f(x), MapThenFoldSet(op, base, f, pick, S \ {x}))
 MapThenSumSet(f(_), S) == FoldSet(LAMBDA x, y : f(x) + y, 0, S)
 
 \* Functions
@@ -19,7 +21,7 @@ Restrict(f, S) == [x \in S |-> f[x]]
 RestrictDomain(f, P(_)) == [x \in {y \in DOMAIN f : P(y)} |-> f[x]]
 RestrictValues(f, P(_)) == [x \in {y \in DOMAIN f : P(f[y])} |-> f[x]]
 IsRestriction(f, g) == DOMAIN f \subseteq DOMAIN g /\ \A x \in DOMAIN f : f[x] = g[x]
-Pointwise(op(_, _), f, g) == [x \in DOMAIN f |-> op(f[x], g[x])]
+Pointwise(f, g, op(_, _)) == [x \in DOMAIN f |-> op(f[x], g[x])]
 Inverse(f, S, T) == [t \in T |-> CHOOSE s \in S : t \in {f[x] : x \in S} => f[s] = t]
 AntiFunction(f) == [y \in Range(f) |-> CHOOSE x \in DOMAIN f : f[x] = y]
 IsInjective(f) == Cardinality(Range(f)) = Cardinality(DOMAIN f)
@@ -34,7 +36,8 @@ FoldFunctionOnSet(op(_, _), base, f, S) == FoldSet(LAMBDA x, y : op(f[x], y), ba
 \* SequencesExt
 SetToSeq(S) == CHOOSE s \in SetToSeqs(S) : TRUE
 SetToSortSeq(S, op(_, _)) == SortSeq(SetToAnySeq(S), op)
-Snoc(s, x) == Append(s, x)
+Snoc(x, s) == Append(s, x)
+Front(s) == SubSeq(s, 1, Len(s) - 1)
 Reverse(s) == [i \in 1..Len(s) |-> s[Len(s) - i + 1]]
 Remove(s, x) == SelectSeq(s, LAMBDA y : y # x)
 RemoveAt(s, i) == SubSeq(s, 1, i - 1) \o SubSeq(s, i + 1, Len(s))
@@ -52,7 +55,9 @@ CommonPrefixes(S) == {p \in UNION {Prefixes(s) : s \in S} : \A s \in S : IsPrefi
 LongestCommonPrefix(S) == LET P == CommonPrefixes(S) IN CHOOSE p \in P : \A q \in P : Len(q) <= Len(p)
 SubSeqs(s) == {SubSeq(s, i, j) : i \in 1..Len(s) + 1, j \in 0..Len(s)}
 FlattenSeq(s) == FoldLeft(\o, <<>>, s)
-Zip(s, t) == [i \in 1..Len(s) |-> <<s[i], t[i]>>]
+Zip(s, t) == [i \in 1..Min({Len(s), Len(t)}) |-> <<s[i], t[i]>>]
+AllSubSeqs(s) == {[i \in 1..Cardinality(I) |-> s[SetToSortSeq(I, <)[i]]] : I \in SUBSET DOMAIN s}
+ToBag(s) == [x \in Range(s) |-> Cardinality({i \in DOMAIN s : s[i] = x})]
 SeqMod(a, b) == IF a % b = 0 THEN b ELSE a % b
 TupleOf(S, n) == [1..n -> S]
 SeqOf(S, n) == UNION {[1..m -> S] : m \in 0..n}
@@ -76,21 +81,22 @@ ProductBag(b) == FoldBag( *, 1, b)
 RandomElement(S) == CHOOSE x \in S : TRUE
 
 \* Combinatorics and Relation
-factorial(n) == FoldSet( *, 1, 1..n)
-choose(n, k) == factorial(n) \div (factorial(k) * factorial(n - k))
+factorial[n \in 0..19] == FoldSet( *, 1, 1..n)
+choose(n, k) == factorial[n] \div (factorial[k] * factorial[n - k])
 IsReflexive(R, S) == \A x \in S : R[x, x]
 IsIrreflexive(R, S) == \A x \in S : ~R[x, x]
 IsSymmetric(R, S) == \A x, y \in S : R[x, y] <=> R[y, x]
 IsTransitive(R, S) == \A x, y, z \in S : R[x, y] /\ R[y, z] => R[x, z]
 
 \* Graphs, which have nodes and edges
-Successors(G, n) == {m \in G.node : <<n, m>> \in G.edge}
+Successors(G, n) == {m \in G.node : <<n, m>> \in G.edge \/ {n, m} \in G.edge}
 RECURSIVE ReachedFrom(_, _)
 ReachedFrom(G, S) == LET T == S \cup UNION {Successors(G, n) : n \in S} IN IF T = S THEN S ELSE ReachedFrom(G, T)
 AreConnectedIn(m, n, G) == n \in ReachedFrom(G, {m})
 IsStronglyConnected(G) == \A m, n \in G.node : AreConnectedIn(m, n, G)
 IsDirectedGraph(G) == G.edge \subseteq (G.node \X G.node)
-IsUndirectedGraph(G) == IsDirectedGraph(G) /\ \A e \in G.edge : <<e[2], e[1]>> \in G.edge
+IsUndirectedGraph(G) == \/ G.edge \subseteq {{m, n} : m, n \in G.node}
+                        \/ IsDirectedGraph(G) /\ \A e \in G.edge : <<e[2], e[1]>> \in G.edge
 DirectedSubgraph(G) == {H \in [node : SUBSET G.node, edge : SUBSET G.edge] : IsDirectedGraph(H)}
 Transpose(G) == [node |-> G.node, edge |-> {<<e[2], e[1]>> : e \in G.edge}]
 ====

@@ -1,6 +1,10 @@
 package tla
 
-import "github.com/tracecheck/tracecheck/spec/tla/syntax"
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec/tla/syntax"
+)
 
 // Sums over a set are written with CHOOSE:
 //
@@ -30,7 +34,7 @@ func (c *compiler) commutes(r *routine) {
 					s.rest = y.Name
 				}
 			}
-			c.anyOrder[p] = contains(params, s.all) && s.is(e.Args[0])
+			c.anyOrder[p] = slices.Contains(params, s.all) && s.is(e.Args[0])
 		}
 		return true
 	})
@@ -75,7 +79,7 @@ func (s *sum) is(e *syntax.Expr) bool {
 // known returns the operation that a parameter stands for: ReduceSet(+, S, 0).
 func (s *sum) known(name string) string {
 	for i, b := range s.operators {
-		if b != nil && s.params[i] == name && b.env == nil {
+		if b != nil && s.params[i] == name && b.params[0] == "argument 1" {
 			return b.body.Name
 		}
 	}
@@ -97,13 +101,16 @@ func (s *sum) without(e *syntax.Expr) bool {
 	if s.rest != "" && e.Name == s.rest && len(e.Args) == 0 {
 		return true
 	}
-	return e.Name == `\` && e.Args[0].Name == s.all && e.Args[1].Kind == syntax.Set &&
+	return e.Name == `\` && len(e.Args) == 2 && e.Args[0].Name == s.all && e.Args[1].Kind == syntax.Set &&
 		len(e.Args[1].Args) == 1 && e.Args[1].Args[0].Name == s.one
 }
 
 // again reports whether the operator is called for the rest, with a total that was added to or
 // with the same other arguments.
 func (s *sum) again(args []*syntax.Expr) bool {
+	if len(args) != len(s.params) {
+		return false
+	}
 	rest := false
 	for i, a := range args {
 		switch {

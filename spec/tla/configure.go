@@ -3,6 +3,8 @@ package tla
 import (
 	"fmt"
 	"maps"
+	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -11,24 +13,14 @@ import (
 // Configure returns what a configuration file of TLC says of a module; without one, what the
 // module says itself. Constants that are still missing are not in the result.
 func Configure(m *syntax.Module, c *syntax.Config) (o Options, err error) {
-	defer func() {
-		switch r := recover().(type) {
-		case nil:
-		case *syntax.Error:
-			err = r
-		default:
-			panic(r)
-		}
-	}()
 	o = Options{Constants: make(map[string]value.Value), Instead: make(map[string]string)}
 	if c != nil {
 		o.Init, o.Next, o.Invariants = c.Init, c.Next, c.Invariants
 		maps.Copy(o.Instead, c.Instead)
-		for name, e := range c.Constants {
-			if d := m.Defs[name]; d != nil && d.Body != nil {
-				delete(m.Defs, name) // Nat = 0..3
+		for _, name := range slices.Sorted(maps.Keys(c.Constants)) {
+			if o.Constants[name], err = Evaluate(c.Constants[name]); err != nil {
+				return o, err
 			}
-			o.Constants[name] = Evaluate(e)
 		}
 	}
 	if o.Init == "" || o.Next == "" {
@@ -41,21 +33,21 @@ func Configure(m *syntax.Module, c *syntax.Config) (o Options, err error) {
 		}
 	}
 	if o.Init == "" || o.Next == "" {
-		return o, fmt.Errorf("%s: name the formulas for the first state and the next one, in a configuration file with INIT and NEXT", m.Source.Name)
+		return o, fmt.Errorf("%s: cannot find Init and Next; name them in a configuration file, with INIT and NEXT", m.Source.Name)
 	}
 	return o, nil
 }
 
 // Evaluate returns the value of an expression in which every name that is not known is a model
 // value, as in a configuration file.
-func Evaluate(e *syntax.Expr) value.Value {
-	m := &syntax.Module{Source: &syntax.Source{}}
-	c := newCompiler(m, Options{})
-	c.models = true
-	x := c.expr(e, nil, false)
-	f := &frame{limit: defaultWork}
-	f.grow(c.slots)
-	return x(f)
+func Evaluate(e *syntax.Expr) (value.Value, error) {
+	n := NewNames()
+	n.compiler.models = true
+	run, err := n.Term(e)
+	if err != nil {
+		return value.Unknown, err
+	}
+	return run(), nil
 }
 
 // formula finds Init and Next in Spec == Init /\ [][Next]_vars.
@@ -64,7 +56,7 @@ func formula(m *syntax.Module, c *syntax.Config) (init, next string) {
 	if c != nil && c.Spec != "" {
 		name = c.Spec
 	}
-	init, next = inFormula(m, m.Defs[name], 0)
+	init, next = inFormula(m, name)
 	if c != nil && c.Spec != "" {
 		return init, next
 	}
@@ -75,34 +67,49 @@ func formula(m *syntax.Module, c *syntax.Config) (init, next string) {
 	if next == "" && has("Next") {
 		next = "Next"
 	}
-	for i := len(m.Order) - 1; i >= 0 && (init == "" || next == ""); i-- { // TPSpec == TPInit /\ [][TPNext]_vars
-		init, next = inFormula(m, m.Defs[m.Order[i]], 0)
+	for i := len(m.Order) - 1; i >= max(0, len(m.Order)-50) && (init == "" || next == ""); i-- { // TPSpec == TPInit /\ [][TPNext]_vars
+		init, next = inFormula(m, m.Order[i])
 	}
 	return init, next
 }
 
-func inFormula(m *syntax.Module, d *syntax.Def, depth int) (init, next string) {
-	if d == nil || d.Body == nil || depth > 10 {
-		return "", ""
+// inFormula returns the names of Init and Next in a formula. If they are written out there, it
+// defines them.
+func inFormula(m *syntax.Module, name string) (init, next string) {
+	define := func(as string, e *syntax.Expr) string {
+		if e.Kind == syntax.Call && len(e.Args)+len(e.Names) == 0 {
+			return e.Name
+		}
+		as += " of " + name
+		m.Defs[as] = &syntax.Def{Name: as, Body: e, Module: m, Place: e.Place}
+		return as
 	}
-	for _, e := range conjuncts(d.Body) {
-		switch {
-		case e.Kind == syntax.Call && e.Name == "[]" && len(e.Args) == 1 && e.Args[0].Kind == syntax.Box:
-			next = e.Args[0].Args[0].Name
-			if next == "" { // [A \/ B]_vars
-				next = m.Name + " next step"
-				m.Defs[next] = &syntax.Def{Name: next, Body: e.Args[0].Args[0], Module: m, Place: e.Place}
-			}
-		case e.Kind == syntax.Call && len(e.Args) == 0 && len(e.Names) == 0 && m.Defs[e.Name] != nil:
-			a, b := inFormula(m, m.Defs[e.Name], depth+1)
-			if b != "" {
-				init, next = a, b
-			} else if init == "" {
-				init = e.Name
+	k, first := newCompiler(m, Options{}), &syntax.Expr{Kind: syntax.And}
+	temporal := newSearch(func(e *syntax.Expr, _ meaning) value.Truth {
+		fairness := strings.HasPrefix(e.Name, "WF_") || strings.HasPrefix(e.Name, "SF_") || m.Unread[e.Name] != nil && len(first.Args) > 0
+		return value.Is(fairness || e.Name == "[]" || e.Name == "<>" || e.Name == "~>").Or(value.Maybe)
+	})
+	var split func(*syntax.Expr)
+	split = func(formula *syntax.Expr) {
+		k.grow(formula)
+		for _, e := range conjuncts(formula) {
+			switch d := m.Defs[e.Name]; {
+			case e.Name == "[]" && e.Args[0].Kind == syntax.Box && next == "":
+				next = define("the next step", e.Args[0].Args[0])
+			case !k.finds(temporal, e, nil):
+				first.Args, first.Place = append(first.Args, e), e.Place
+			case d != nil && d.Body != nil && len(d.Params)+len(e.Names) == 0:
+				split(d.Body)
 			}
 		}
 	}
-	return init, next
+	if m.Defs[name] == nil || k.try(func() { split(named(name)) }) != nil || next == "" || len(first.Args) == 0 {
+		return "", ""
+	}
+	if len(first.Args) == 1 {
+		first = first.Args[0]
+	}
+	return define("the first state", first), next
 }
 
 // conjuncts returns the parts of a conjunction, in their order.

@@ -1,7 +1,9 @@
 package tla
 
 import (
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -29,11 +31,13 @@ func IsModelValue(m *syntax.Module, name string) bool {
 			plain = plain && !is(b.Set)
 		}
 		switch {
-		case e.Kind == syntax.Functions || e.Kind == syntax.Records:
+		case e.Kind == syntax.Apply || e.Kind == syntax.Field || e.Kind == syntax.If || e.Kind == syntax.Except:
+			plain = plain && !is(e.Args[0])
+		case e.Kind == syntax.And || e.Kind == syntax.Or || e.Name == `\X` || e.Name == "=>" || e.Name == "UNION" || e.Kind == syntax.Functions || e.Kind == syntax.Records:
 			plain = plain && !slices.ContainsFunc(e.Args, is)
-		case e.Kind == syntax.Call && (e.Name == `\in` || e.Name == `\notin`):
+		case e.Kind == syntax.Call && len(e.Args) == 2 && (e.Name == `\in` || e.Name == `\notin`):
 			plain = plain && !is(e.Args[1])
-		case e.Kind == syntax.Call && e.Name != "=" && e.Name != "#" && (unary[e.Name] != nil || binary[e.Name] != nil):
+		case e.Kind == syntax.Call && e.Name != "=" && e.Name != "#" && e.Name != ":>" && e.Name != "Append" && (unary[e.Name] != nil || binary[e.Name] != nil):
 			plain = plain && !slices.ContainsFunc(e.Args, is)
 		}
 		return plain
@@ -44,6 +48,37 @@ func IsModelValue(m *syntax.Module, name string) bool {
 	return plain
 }
 
-// Placeholder is the value of a constant that the log has yet to show: a set by which it is known where
-// it is the domain of a variable.
+// Placeholder stands for a constant until the log has been read. It lets us recognise the
+// variables that have the constant as their domain.
 func Placeholder(constant string) value.Value { return value.SetOf(value.String("one of " + constant)) }
+
+// nothing matches the usual names of a model value that stands for the lack of a value.
+var nothing = regexp.MustCompile(`^(No[A-Z_]|NO_|(?i:none|nil|null|nothing|nobody|noone|free|undef|unlocked|absent|missing|bottom|defaultInit))`)
+
+// Guess takes a constant for a model value.
+func (o *Options) Guess(name string) {
+	if o.Constants[name] = value.Model(name); !nothing.MatchString(name) {
+		o.Guessed = append(o.Guessed, name)
+	}
+}
+
+// Guessed returns the constant that a reason depends on, if we only guessed its value. In
+// count = Limit, Limit is probably a number. In state = Leader, with state = Follower, both are names.
+func (c *Checker) Guessed(r *Reason) string {
+	a, b := r.Left.String(), r.Right.String()
+	if r.Kind == Shown {
+		a, b = r.Text, r.Have
+	}
+	in := func(side string) string {
+		for _, word := range strings.FieldsFunc(side, func(r rune) bool { return strings.ContainsRune(" ,<>[]{}()", r) }) {
+			if slices.Contains(c.options.Guessed, word) {
+				return word
+			}
+		}
+		return ""
+	}
+	if a, b = in(a), in(b); a != "" && b != "" {
+		return ""
+	}
+	return a + b
+}

@@ -1,12 +1,15 @@
 package tla
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -71,6 +74,7 @@ type counter struct {
 	*Checker
 	constraints []func(now, next []value.Value) bool
 	view        *Term
+	visit       func(*state)  // called for each distinct state; may be nil
 	same        []value.Value // permutations of model values
 }
 
@@ -178,7 +182,9 @@ func (n *counter) count(most int) (states int, unknown bool) {
 		}
 		if k := n.key(s); !seen[k] {
 			seen[k] = true
-			todo = append(todo, s)
+			if todo = append(todo, s); n.visit != nil {
+				n.visit(s)
+			}
 			unknown = unknown || s.assumed
 		}
 	}
@@ -189,7 +195,8 @@ func (n *counter) count(most int) (states int, unknown bool) {
 	for len(todo) > 0 && len(seen) <= most {
 		s := todo[0]
 		todo = todo[1:]
-		to, _ := n.successors([]*state{s}, &Event{}, nil)
+		n.frame.work = 0
+		to := n.successors([]*state{s}, &Event{})
 		for _, next := range to {
 			add(s, next)
 		}
@@ -197,7 +204,7 @@ func (n *counter) count(most int) (states int, unknown bool) {
 	return len(seen), unknown
 }
 
-// TestPublished holds the number of states against those that TLC has found, which the
+// TestPublished compares the numbers of states with those that TLC has found, which the
 // repository tlaplus/Examples publishes. TLAPLUS_EXAMPLES is the folder of a clone.
 func TestPublished(t *testing.T) {
 	root := os.Getenv("TLAPLUS_EXAMPLES")
@@ -226,6 +233,7 @@ func TestPublished(t *testing.T) {
 			}
 		}
 	}
+	require.GreaterOrEqual(t, same, 60)
 	t.Logf("%d models have the same number of states, %d use what is not supported", same, passedOver)
 }
 
@@ -275,6 +283,7 @@ func (m *model) count(root string) (n int, why string) {
 		return 0, "SYMMETRY of many states"
 	}
 	of, err := c.counter(cfg)
+	err = cmp.Or(err, c.Prepare(""))
 	if err != nil {
 		return 0, "not supported: " + err.Error()
 	}

@@ -10,6 +10,6 @@
 // log: the state is kept, but marked as one that rests on an assumption. The same holds for an
 // expression that has no value, and for work that would take too long.
 //
-//	Parse ─▶ syntax.Module ─▶ New ─▶ Checker.Step(line) ─▶ explained, or refused ─▶ Checker.Reasons
+//	Parse ─▶ syntax.Module ─▶ New ─▶ Checker.Step(line) ─▶ explained, or refused ─▶ Checker.Explain
 //	                           └ compiles expressions and actions to functions
 package tla

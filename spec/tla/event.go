@@ -38,7 +38,7 @@ type Argument struct {
 
 	// Or the argument is a record, of which some fields are known, and a condition.
 	Fields, Values []value.Value
-	Where          func(value.Value) value.Truth
+	pattern        *Pattern
 }
 
 // String is the step as a person would write it: Acquire(bob, disk).
@@ -67,27 +67,34 @@ func (e *Event) arg(i int) *Argument {
 	return &e.Args[i]
 }
 
+// shown returns the value that the line shows for a variable after the step; none if it shows none.
+func (e *Event) shown(variable int) (v value.Value) {
+	for i := 0; e != nil && i < len(e.After); i++ {
+		if x := &e.After[i]; x.about == variable+1 && !x.whole.None() {
+			v = x.whole
+		}
+	}
+	return v
+}
+
 // allows reports whether the argument may be v.
 func (a *Argument) allows(v value.Value) bool {
-	switch {
-	case !a.Value.None() && a.Loose:
+	if !a.Value.None() {
 		return value.Shows(a.Value, v) != value.No
-	case !a.Value.None():
-		return value.Equal(a.Value, v) != value.No
 	}
 	for i, f := range a.Fields {
 		if value.Equal(value.Apply(v, f), a.Values[i]) == value.No {
 			return false
 		}
 	}
-	return a.Where == nil || a.Where(v) != value.No
+	return a.pattern.fits(v) != value.No
 }
 
 // Claim is something that a line says of the variables. Both functions get all variables, in the
 // order of the module.
 type Claim struct {
 	// Says writes what the line shows and what the variables have instead, for reasons:
-	// "holder[disk] = None", "bob". The second is empty if there is no telling.
+	// "holder[disk] = None", "bob". The second may be empty.
 	Says func(after []value.Value) (shown, have string)
 
 	// Sent: it is not about a value but about a message that was sent.
@@ -95,13 +102,15 @@ type Claim struct {
 
 	about int // the variable that it is about, counted from 1; 0 if there are others
 
+	whole value.Value // the value that the line shows for all of that variable; mostly none
+
 	// part returns the key of the variable that it is about; nil, or no value, if that is all of it.
 	part func(after []value.Value) value.Value
 
 	// Check says whether it holds.
 	Check func(before, after []value.Value) value.Truth
 
-	// Believe changes the variables so that it holds; nil if there is no telling how.
+	// Believe changes the variables so that it holds; nil if we do not know how.
 	Believe func(before, after []value.Value)
 }
 

@@ -36,7 +36,7 @@ func (c *compiler) except(e *syntax.Expr, env *scope, primed bool) eval {
 func (u *update) change(f *frame, v value.Value, at int) value.Value {
 	if at == len(u.path) {
 		f.local[u.old] = v
-		return u.new(f)
+		return f.built(u.new(f))
 	}
 	k := u.path[at](f)
 	old := value.Apply(v, k)
@@ -46,5 +46,6 @@ func (u *update) change(f *frame, v value.Value, at int) value.Value {
 	if elements, ok := value.Elements(v); ok && len(elements) == 0 {
 		return v // nothing is in its domain
 	}
+	f.spend(value.Size(v) / 16)
 	return value.Set(v, k, u.change(f, old, at+1))
 }

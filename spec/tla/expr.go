@@ -1,6 +1,9 @@
 package tla
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -9,6 +12,9 @@ import (
 func (c *compiler) kind(e *syntax.Expr, env *scope, primed bool) eval {
 	switch e.Kind {
 	case syntax.Literal:
+		if s, ok := e.Value.Text(); ok {
+			return constant(c.text(s))
+		}
 		return constant(e.Value)
 	case syntax.Call:
 		return c.name(e, env, primed)
@@ -35,7 +41,11 @@ func (c *compiler) kind(e *syntax.Expr, env *scope, primed bool) eval {
 		return c.function(e, env, primed)
 	case syntax.Functions:
 		runs := c.all(e.Args, env, primed)
-		return func(f *frame) value.Value { return value.Functions(runs[0](f), runs[1](f)) }
+		return func(f *frame) value.Value {
+			domain := runs[0](f)
+			f.spend(value.Size(domain) / 4)
+			return value.Functions(domain, runs[1](f))
+		}
 	case syntax.All, syntax.Exists:
 		return c.quantifier(e, env, primed)
 	case syntax.Filter:
@@ -48,6 +58,8 @@ func (c *compiler) kind(e *syntax.Expr, env *scope, primed bool) eval {
 		return c.except(e, env, primed)
 	case syntax.Unchanged:
 		return c.unchangedValue(e, env)
+	case syntax.Box, syntax.Angle:
+		return c.expr(subscripted(e), env, primed)
 	case syntax.Lambda:
 		fail(e, "LAMBDA can only be an argument")
 	}
@@ -111,12 +123,12 @@ func (c *compiler) cases(e *syntax.Expr, env *scope, primed bool) eval {
 // apply is f[x]. Of a variable it is noted which part was read.
 func (c *compiler) apply(e *syntax.Expr, env *scope, primed bool) eval {
 	x := c.expr(e.Args[1], env, primed)
-	if r := c.recursiveFunction(e.Args[0], env); r != nil {
+	if r := c.routineOf(c.resolve(e.Args[0], env)); r != nil && r.def.Function {
 		return c.call(r, []eval{x}, primed)
 	}
 	if i, ok := c.isVariable(e.Args[0], env); ok && !primed && !c.init {
 		c.reads(-1)
-		c.sawElement(i, e.Args[1], env)
+		c.upTo(e.Args[0], e.Args[1], env, func() { c.sawElement(i, e.Args[1], env) })
 		return func(f *frame) value.Value {
 			k := x(f)
 			if f.why != nil {
@@ -128,26 +140,6 @@ func (c *compiler) apply(e *syntax.Expr, env *scope, primed bool) eval {
 	var fn eval
 	c.upTo(e.Args[0], e.Args[1], env, func() { fn = c.expr(e.Args[0], env, primed) })
 	return func(f *frame) value.Value { return value.Apply(fn(f), x(f)) }
-}
-
-// isVariable reports which variable an expression is. In a module that was instantiated, another
-// name may stand for it.
-func (c *compiler) isVariable(e *syntax.Expr, env *scope) (i int, ok bool) {
-	if e.Kind != syntax.Call || len(e.Args) > 0 || len(e.Names) > 0 {
-		return 0, false
-	}
-	b := env.find(e.Name)
-	if b == nil {
-		b = c.base.find(e.Name)
-	}
-	if b == nil {
-		i, ok = c.variables[e.Name]
-		return i, ok
-	}
-	if b.body != nil && len(b.params) == 0 {
-		c.within(b.home, func() { i, ok = c.isVariable(b.body, b.env) })
-	}
-	return i, ok
 }
 
 func (c *compiler) field(e *syntax.Expr, env *scope, primed bool) eval {
@@ -175,7 +167,7 @@ func (c *compiler) elements(e *syntax.Expr, env *scope, primed bool) eval {
 	return func(f *frame) value.Value {
 		items := make([]value.Value, len(runs))
 		for i, run := range runs {
-			items[i] = run(f)
+			items[i] = f.built(run(f))
 		}
 		if e.Kind == syntax.Set {
 			return value.SetOf(items...)
@@ -186,27 +178,33 @@ func (c *compiler) elements(e *syntax.Expr, env *scope, primed bool) eval {
 
 // record is a record or a set of records. The names are sorted here, not each time.
 func (c *compiler) record(e *syntax.Expr, env *scope, primed bool) eval {
-	names, args := append([]string(nil), e.Names...), append([]*syntax.Expr(nil), e.Args...)
-	for i := range names {
-		for j := i; j > 0 && names[j] < names[j-1]; j-- {
-			names[j], names[j-1] = names[j-1], names[j]
-			args[j], args[j-1] = args[j-1], args[j]
-		}
+	fields := make(map[string]*syntax.Expr)
+	for i, n := range e.Names {
+		fields[n] = e.Args[i]
 	}
-	keys := make([]value.Value, len(names))
-	for i, n := range names {
-		keys[i] = c.text(n)
+	var keys []value.Value
+	var runs []eval
+	for _, n := range slices.Sorted(maps.Keys(fields)) {
+		keys, runs = append(keys, c.text(n)), append(runs, c.expr(fields[n], env, primed))
 	}
-	runs := c.all(args, env, primed)
+	var last value.Value // equal records in a row, such as the entries of one term, share their memory
 	return func(f *frame) value.Value {
 		items := make([]value.Value, len(runs))
 		for i, run := range runs {
-			items[i] = run(f)
+			if items[i] = run(f); e.Kind == syntax.Record {
+				items[i] = f.built(items[i])
+			}
 		}
 		if e.Kind == syntax.Records {
 			return value.Product(keys, items)
 		}
-		return value.Function(keys, items)
+		if !last.None() && !last.Partly() {
+			if before, _ := value.Contents(last); slices.Equal(before, items) {
+				return last
+			}
+		}
+		last = value.Sorted(keys, items)
+		return last
 	}
 }
 
@@ -218,23 +216,37 @@ func (c *compiler) function(e *syntax.Expr, env *scope, primed bool) eval {
 		body := c.expr(e.Args[0], &scope{env, e.Binds[0].Names[0], &binding{slot: slot}}, primed)
 		return func(f *frame) value.Value { return build(f, set(f), slot, body) }
 	}
-	each, names := c.ranges(e.Binds, env, primed)
-	body := c.expr(e.Args[0], names, primed)
-	slots := boundSlots(names, env)
-	return func(f *frame) value.Value {
-		var keys, items []value.Value
-		if !each(f, func() bool {
-			k := make([]value.Value, len(slots))
-			for i, s := range slots {
-				k[i] = f.local[s]
+	// Each name is a part of the key: [<<a, b>> \in S, c \in T |-> …] has the keys <<<<a, b>>, c>>.
+	set, key := c.expr(domainOf(e), env, primed), c.slot()
+	var paths [][]int64
+	at := int64(0)
+	for _, b := range e.Binds {
+		for i, name := range b.Names {
+			if i == 0 || !b.Tuple {
+				at++
 			}
-			keys, items = append(keys, value.Tuple(k...)), append(items, body(f))
-			return true
-		}) {
-			return value.Unknown
+			var path []int64
+			if len(e.Binds) > 1 || !b.Tuple {
+				path = append(path, at)
+			}
+			if b.Tuple {
+				path = append(path, int64(i+1))
+			}
+			paths, env = append(paths, path), &scope{env, name, &binding{slot: c.slot()}}
 		}
-		return value.Function(keys, items)
 	}
+	body := c.expr(e.Args[0], env, primed)
+	bound := func(f *frame) value.Value {
+		for i, path := range paths {
+			v := f.local[key]
+			for _, n := range path {
+				v = value.Apply(v, value.Int(n))
+			}
+			f.local[key+1+i] = v
+		}
+		return body(f)
+	}
+	return func(f *frame) value.Value { return build(f, set(f), key, bound) }
 }
 
 // build evaluates the body of a function for all of its domain. A network is a function from its
@@ -243,14 +255,14 @@ func build(f *frame, domain value.Value, slot int, body eval) value.Value {
 	if domain.Kind() == value.KindNetwork {
 		return domain
 	}
-	if !domain.IsSet() {
+	if !value.Listable(domain, 100_000) || domain.Kind() == value.KindSet && domain.Partly() {
 		return value.Unknown
 	}
 	var keys, items []value.Value
 	value.Each(domain, func(k value.Value) bool {
 		f.spend(1)
 		f.local[slot] = k
-		keys, items = append(keys, k), append(items, body(f))
+		keys, items = append(keys, k), append(items, f.built(body(f)))
 		return true
 	})
 	return value.Function(keys, items)

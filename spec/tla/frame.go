@@ -1,6 +1,9 @@
 package tla
 
-import "github.com/tracecheck/tracecheck/spec/tla/value"
+import (
+	"github.com/tracecheck/tracecheck/spec/tla/syntax"
+	"github.com/tracecheck/tracecheck/spec/tla/value"
+)
 
 // frame is what compiled code works on.
 type frame struct {
@@ -8,31 +11,23 @@ type frame struct {
 	next  []value.Value // and after it; none where the action has not said yet
 	local []value.Value // parameters, LETs and bound names, each in its own slot
 
-	line   *Event       // the one that is being explained
-	reach  func(*frame) // called for every state that a step leads to
-	taken  []value.Value
-	record bool // the arguments of each step go to taken
+	line    *Event       // the one that is being explained
+	reach   func(*frame) // called for every state that a step leads to
+	reached int          // how many states were reached so far
+	taken   []value.Value
+	record  bool // the arguments of each step go to taken
 
 	assumed int      // how many conditions on the way were unknown, and taken for true
 	picked  []picked // what CHOOSE has picked
 	picks   int      // how often it had several values to pick from
 	held    int      // how many conditions were true on the way
-	work    int      // how much was done for the present line
+	work    int      // how much was done for the current line
 	limit   int      // how much may be done
-	deep    int      // calls of recursive operators around the present one
-	blind   int      // branches around the present expression of which the condition is unknown
+	deep    int      // calls of recursive operators around the current one
+	blind   int      // branches around the current expression of which the condition is unknown
 	why     *notes
 	force   bool // conditions that are false are passed over, and counted
 	forced  int
-}
-
-// passes goes on although a condition is false, if the step is forced.
-func (f *frame) passes(then step) {
-	if f.force {
-		f.forced++
-		then(f)
-		f.forced--
-	}
 }
 
 // tooMuch is thrown when a line needs more work than is allowed.
@@ -43,6 +38,14 @@ func (f *frame) spend(n int) {
 	if f.work += n; f.work > f.limit {
 		panic(tooMuch{})
 	}
+}
+
+// visit counts the work for one member of a set. A lazy set has just built it.
+func (f *frame) visit(set, member value.Value) {
+	if set.Kind() == value.KindLazy {
+		f.work += value.Size(member) / 2
+	}
+	f.spend(1)
 }
 
 // eval computes a value. step goes on with whatever an action leads to.
@@ -62,9 +65,70 @@ func once(run eval) eval {
 		}
 		picks := f.picks
 		v := run(f)
-		if picks == f.picks {
+		if picks == f.picks && f.blind == 0 {
 			known = v
 		}
 		return v
+	}
+}
+
+// paid counts some work for each evaluation.
+func paid(work int, run eval) eval {
+	return func(f *frame) value.Value {
+		f.spend(work)
+		return run(f)
+	}
+}
+
+// built prepares a value for being stored in another one or in a variable, see [value.Built].
+func (f *frame) built(v value.Value) value.Value {
+	if v.Kind() != value.KindLazy || !value.Listable(v, 1<<14) {
+		return v
+	}
+	f.spend(value.Size(v) / 8)
+	return value.Built(v)
+}
+
+// bounded runs something with a limit on its work, and reports whether it finished.
+func (f *frame) bounded(limit int, do func()) (done bool) {
+	defer func() {
+		if done {
+			return
+		}
+		if r := recover(); r != (tooMuch{}) {
+			panic(r)
+		}
+		f.clean()
+	}()
+	f.work, f.limit = 0, limit
+	do()
+	return true
+}
+
+// clean makes the frame ready after its work was interrupted.
+func (f *frame) clean() {
+	*f = frame{local: f.local, next: make([]value.Value, len(f.next)), work: f.work}
+}
+
+// goOn continues a step unless a condition is false. If it is unknown, the step rests on an assumption.
+func (f *frame) goOn(t value.Truth, at *syntax.Expr, then step) {
+	switch t {
+	case value.Yes:
+		f.held++
+		then(f)
+		f.held--
+	case value.Maybe:
+		if f.why != nil {
+			f.why.doubt(f, at)
+		}
+		f.assumed++
+		then(f)
+		f.assumed--
+	default:
+		if f.force {
+			f.forced++
+			then(f)
+			f.forced--
+		}
 	}
 }

@@ -7,16 +7,17 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// arity says how many arguments the operators have that are passed to other operators by name.
-var arity = make(map[string]int)
-
-func init() {
-	for name := range unary {
-		arity[name] = 1
+// arity returns how many arguments a built-in operator takes; 0 if there is none of that name.
+func arity(name string) int {
+	switch {
+	case unary[name] != nil:
+		return 1
+	case binary[name] != nil:
+		return 2
+	case community.Defs[name] != nil:
+		return len(community.Defs[name].Params)
 	}
-	for name := range binary {
-		arity[name] = 2
-	}
+	return 0
 }
 
 // passed is an operator that another one was given.
@@ -55,13 +56,14 @@ var folds = map[string]struct {
 	base, over   int // which arguments these are
 	elementFirst bool
 	backwards    bool
+	unordered    bool // the specification leaves the order open
 }{
-	"FoldSet":      {1, 2, true, true},
-	"FoldSeq":      {1, 2, true, true},
-	"FoldFunction": {1, 2, true, true},
-	"FoldLeft":     {1, 2, false, false},
-	"FoldRight":    {2, 1, true, true},
-	"FoldBag":      {1, 2, false, false},
+	"FoldSet":      {base: 1, over: 2, elementFirst: true, unordered: true},
+	"FoldSeq":      {base: 1, over: 2, elementFirst: true, unordered: true},
+	"FoldFunction": {base: 1, over: 2, elementFirst: true, unordered: true},
+	"FoldLeft":     {base: 1, over: 2},
+	"FoldRight":    {base: 2, over: 1, elementFirst: true, backwards: true},
+	"FoldBag":      {base: 1, over: 2},
 }
 
 // higher compiles the operators that take operators.
@@ -99,15 +101,9 @@ func (c *compiler) fold(e *syntax.Expr, env *scope, primed bool) eval {
 	if e.Name == "FoldBag" {
 		contents = value.InBag
 	}
-	return func(f *frame) value.Value {
-		r := base(f)
-		items, ok := contents(over(f))
-		if !ok {
-			return value.Unknown
-		}
-		for i := range items {
-			x := items[i]
-			if how.backwards {
+	through := func(f *frame, r value.Value, items []value.Value, backwards bool) value.Value {
+		for i, x := range items {
+			if backwards {
 				x = items[len(items)-1-i]
 			}
 			if how.elementFirst {
@@ -115,6 +111,19 @@ func (c *compiler) fold(e *syntax.Expr, env *scope, primed bool) eval {
 			} else {
 				r = op.call(f, r, x)
 			}
+		}
+		return r
+	}
+	return func(f *frame) value.Value {
+		start := base(f)
+		items, ok := contents(over(f))
+		if !ok {
+			return value.Unknown
+		}
+		r := through(f, start, items, how.backwards)
+		// If the order matters, the system may have used another one than we do.
+		if how.unordered && !c.exact && !value.Identical(r, through(f, start, items, true)) {
+			return value.Unknown
 		}
 		return r
 	}

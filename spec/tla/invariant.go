@@ -1,17 +1,14 @@
 package tla
 
 import (
-	"fmt"
 	"slices"
 
-	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
 // invariant is a condition that every state has to meet.
 type invariant struct {
 	name  string
-	def   *syntax.Def
 	run   eval
 	reads []int // the variables
 	*watched
@@ -19,8 +16,8 @@ type invariant struct {
 
 // watched is what is known of an invariant in one log.
 type watched struct {
-	// held: it was true after the last time that the state was what lines showed, and not what
-	// steps led to. Only then can a step break it.
+	// held: it has been true since the state was last set without a step. Only then can a
+	// step break it.
 	held bool
 	last []value.Value // the variables that it reads, when it was true last
 
@@ -28,35 +25,18 @@ type watched struct {
 	dropped bool // it takes too long, and is not evaluated any more
 }
 
-func (c *Checker) invariant(name string) (i *invariant, err error) {
-	defer func() {
-		if e, ok := recover().(*syntax.Error); ok {
-			i, err = nil, e
+func (c *Checker) invariant(name string) *invariant {
+	k := c.compiler
+	k.growing = true
+	i := &invariant{name: name, run: k.expr(named(name), nil, false)}
+	k.growing = false
+	c.frame.grow(k.slots)
+	k.uses(named(name), nil, func(m meaning) {
+		if m.variable >= 0 && !slices.Contains(i.reads, m.variable) {
+			i.reads = append(i.reads, m.variable)
 		}
-	}()
-	d := c.module.Defs[name]
-	if d == nil || d.Body == nil {
-		return nil, fmt.Errorf("%s does not define the invariant %s", c.module.Source.Name, name)
-	}
-	call := &syntax.Expr{Kind: syntax.Call, Name: name, Place: d.Place}
-	c.compiler.growing = true
-	i = &invariant{name: name, def: d, run: c.compiler.expr(call, nil, false)}
-	c.compiler.growing = false
-	c.frame.grow(c.compiler.slots)
-	seen := make(map[*syntax.Def]bool)
-	var look func(*syntax.Expr) bool
-	look = func(e *syntax.Expr) bool {
-		if v, ok := c.compiler.variables[e.Name]; ok && e.Kind == syntax.Call && !slices.Contains(i.reads, v) {
-			i.reads = append(i.reads, v)
-		}
-		if d := c.module.Defs[e.Name]; e.Kind == syntax.Call && d != nil && !seen[d] {
-			seen[d] = true
-			syntax.Walk(d.Body, look)
-		}
-		return true
-	}
-	syntax.Walk(call, look)
-	return i, nil
+	})
+	return i
 }
 
 // Broken returns the invariants that were true before the last step, and are false in all states
@@ -66,7 +46,7 @@ func (c *Checker) Broken() (names []string) {
 		if i.dropped || i.same(c.states) {
 			continue
 		}
-		i.last = nil
+		i.last = i.last[:0]
 		switch c.truth(i) {
 		case value.Yes:
 			i.held = true
@@ -95,7 +75,7 @@ func (c *Checker) Dropped() (names []string) {
 
 // same reports whether nothing that the invariant reads has changed since it was true.
 func (i *invariant) same(states []*state) bool {
-	if i.last == nil || len(states) > 1 {
+	if len(i.last) == 0 || len(states) > 1 {
 		return false
 	}
 	for k, v := range i.reads {
@@ -116,23 +96,21 @@ func (i *invariant) remember(values []value.Value) {
 // in all of them.
 func (c *Checker) truth(i *invariant) (t value.Truth) {
 	f := &c.frame
-	done := false
-	c.within(func() {
+	done := f.bounded(c.options.Work+c.Steps, func() {
 		t = value.No
 		for _, s := range c.states {
-			f.now, f.next = s.values, s.values
+			f.now = s.values
 			f.everyPick(func() bool {
 				t = t.Or(i.run(f).Truth())
 				return t != value.Yes
 			})
-			if t == value.Yes {
+			if t == value.Yes || t == value.Maybe && i.held { // other states cannot change the outcome
 				break
 			}
 		}
-		done = true
 	})
 	i.work += f.work
-	i.dropped = !done || i.work > 10*defaultWork+200*c.Steps
+	i.dropped = !done || i.work > 10*defaultWork+2000*c.Steps
 	if !done {
 		return value.Maybe
 	}

@@ -10,10 +10,13 @@ import (
 func (c *compiler) membership(e *syntax.Expr, env *scope, primed bool) eval {
 	x := c.expr(e.Args[0], env, primed)
 	slot := c.slot()
+	typing := c.typing
+	c.typing = c.growing
 	in := c.tested(slot, e.Args[1], env, primed)
+	c.typing = typing
 	not := e.Name == `\notin`
 	return func(f *frame) value.Value {
-		f.local[slot] = x(f)
+		f.local[slot] = f.built(x(f))
 		v := in(f)
 		if not {
 			return v.Truth().Not().Value()
@@ -24,8 +27,10 @@ func (c *compiler) membership(e *syntax.Expr, env *scope, primed bool) eval {
 
 // tested compiles the condition that the value in a slot is a member of a set.
 func (c *compiler) tested(slot int, set *syntax.Expr, env *scope, primed bool) eval {
-	if body, inner, clear, ok := c.entered(set, env, primed); ok {
-		return clearing(clear, c.tested(slot, body, inner, primed))
+	if m := c.resolve(set, env); m.body != nil && c.routineOf(m) == nil && (len(m.params) > 0 || m.body.Kind == syntax.Filter) {
+		var x eval
+		clear := c.expand(set, m, env, primed, func(inner *scope) { x = c.tested(slot, m.body, inner, primed) })
+		return clearing(clear, x)
 	}
 	b := set.Binds
 	if set.Kind == syntax.Filter && len(b) == 1 && len(b[0].Names) == 1 && !b[0].Tuple {
@@ -39,19 +44,22 @@ func (c *compiler) tested(slot int, set *syntax.Expr, env *scope, primed bool) e
 			return t.Value()
 		}
 	}
+	if set.Kind == syntax.Call && set.Name == "SUBSET" {
+		of := c.expr(set.Args[0], env, primed)
+		return func(f *frame) value.Value {
+			s, x := of(f), f.local[slot]
+			f.spend(value.Size(x) / 8)
+			return value.Is(x.IsSet() || x.IsUnknown()).And(value.Subset(x, s)).Value()
+		}
+	}
 	s := c.expr(set, env, primed)
-	return func(f *frame) value.Value { return value.In(f.local[slot], s(f)).Value() }
-}
-
-// entered returns the body of an operator with parameters that an expression calls.
-func (c *compiler) entered(e *syntax.Expr, env *scope, primed bool) (body *syntax.Expr, inner *scope, clear []int, ok bool) {
-	if e.Kind != syntax.Call || len(e.Names) > 0 || len(e.Args) == 0 || env.find(e.Name) != nil {
-		return nil, nil, nil, false
+	return func(f *frame) value.Value {
+		of, x := s(f), f.local[slot]
+		if of.Kind() == value.KindSet && (of.Partly() || x.Partly()) { // every member is compared
+			f.spend(value.Size(of) / 8)
+		} else if of.Kind() == value.KindLazy && x.Kind() != value.KindSequence {
+			f.spend(value.Size(x) / 8)
+		}
+		return value.In(x, of).Value()
 	}
-	d := c.definition(e)
-	if d == nil || len(d.Params) == 0 || c.routineOf(d) != nil {
-		return nil, nil, nil, false
-	}
-	inner, clear = c.pass(d.Params, e.Args, nil, env, primed)
-	return d.Body, inner, clear, true
 }

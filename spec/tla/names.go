@@ -39,19 +39,14 @@ func (n *Names) Get(name string) value.Value {
 
 // Term compiles an expression. All its names have to have a value already.
 func (n *Names) Term(e *syntax.Expr) (run func() value.Value, err error) {
-	defer func() {
-		switch r := recover().(type) {
-		case nil:
-		case *syntax.Error:
-			run, err = nil, r
-		default:
-			panic(r)
-		}
-	}()
-	x := n.compiler.expr(e, n.env, false)
+	var x eval
+	if err := n.compiler.try(func() { x = n.compiler.expr(e, n.env, false) }); err != nil {
+		return nil, err
+	}
 	n.frame.grow(n.compiler.slots)
 	return func() value.Value {
-		n.frame.work, n.frame.limit = 0, 1<<40
-		return x(&n.frame)
+		v := value.Unknown
+		n.frame.bounded(defaultWork, func() { v = n.frame.built(x(&n.frame)) })
+		return v
 	}, nil
 }

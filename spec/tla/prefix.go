@@ -14,12 +14,14 @@ import (
 // prefix is what a condition about n reads, collected while it is compiled.
 type prefix struct {
 	name      string
-	slot      int   // of n; what is older is bound outside
-	outside   []int // slots that are read and bound outside
-	sequences []int // variables that are read as v[x][n], or SubSeq(v[x], 1, n)
-	whole     []int // variables that are read in another way
-	within    int   // > 0 while v[x] is compiled
-	bad       bool  // it depends on something else
+	slot      int    // of n; what is older is bound outside
+	outside   []int  // slots that are read and bound outside
+	sequences []int  // variables that are read as v[x][n], or SubSeq(v[x], 1, n)
+	plain     []int  // variables that are read as v[n], or SubSeq(v, 1, n)
+	whole     []int  // variables that are read in another way
+	within    *[]int // sequences or plain, while v[x] or v is compiled
+	of        int    // that variable
+	bad       bool   // it depends on something else
 
 	memories map[uint64]*memory
 }
@@ -35,8 +37,8 @@ type memory struct {
 func (c *compiler) saw(variable int) {
 	for _, p := range c.prefixes {
 		list := &p.whole
-		if p.within > 0 {
-			list = &p.sequences
+		if p.within != nil && p.of == variable {
+			list = p.within
 		}
 		if !slices.Contains(*list, variable) {
 			*list = append(*list, variable)
@@ -71,22 +73,20 @@ func (c *compiler) sawSlot(slot int, argument bool) {
 	}
 }
 
-// upTo compiles v[x] of v[x][n] or SubSeq(v[x], 1, n), where n is the name of the innermost prefix.
-func (c *compiler) upTo(of, n *syntax.Expr, env *scope, compile func()) {
-	last := len(c.prefixes) - 1
-	if last < 0 || n.Kind != syntax.Call || len(n.Args) > 0 || of.Kind != syntax.Apply {
-		compile()
-		return
+// upTo compiles s in s[n] or SubSeq(s, 1, n). If n is the name of a prefix and s is v or v[x], only
+// the first n elements count as read.
+func (c *compiler) upTo(s, n *syntax.Expr, env *scope, compile func()) {
+	b := c.resolve(n, env).bound
+	at := slices.IndexFunc(c.prefixes, func(p *prefix) bool { return b != nil && p.name != "" && p.slot == b.slot })
+	if at >= 0 {
+		p := c.prefixes[at]
+		defer func(within *[]int, of int) { p.within, p.of = within, of }(p.within, p.of)
+		if p.within = &p.plain; s.Kind == syntax.Apply && !mentions(s.Args[1], s.Args[0].Name) {
+			p.within, s = &p.sequences, s.Args[0]
+		}
+		p.of, _ = c.isVariable(s, env)
 	}
-	p := c.prefixes[last]
-	b := env.find(n.Name)
-	if _, is := c.isVariable(of.Args[0], env); !is || b == nil || b.slot != p.slot {
-		compile()
-		return
-	}
-	p.within++
 	compile()
-	p.within--
 }
 
 // remembered compiles \A or a filter over 1..k. It returns nil if it is of another form.
@@ -94,12 +94,15 @@ func (c *compiler) remembered(e *syntax.Expr, env *scope) eval {
 	if !c.growing || len(e.Binds) != 1 || len(e.Binds[0].Names) != 1 || e.Binds[0].Tuple {
 		return nil
 	}
-	set := c.expr(e.Binds[0].Set, env, false)
+	set, fixed := c.compile(e.Binds[0].Set, env, false)
+	if fixed { // it does not grow
+		return nil
+	}
 	p := &prefix{name: e.Binds[0].Names[0], slot: c.slot(), memories: make(map[uint64]*memory)}
 	c.prefixes = append(c.prefixes, p)
 	body := c.expr(e.Args[0], &scope{env, p.name, &binding{slot: p.slot}}, false)
 	c.prefixes = c.prefixes[:len(c.prefixes)-1]
-	if p.bad || len(p.sequences) == 0 {
+	if p.bad || len(p.sequences)+len(p.plain) == 0 {
 		return nil
 	}
 	all := e.Kind == syntax.All
@@ -107,7 +110,7 @@ func (c *compiler) remembered(e *syntax.Expr, env *scope) eval {
 		s := set(f)
 		first, last, ok := value.Ends(s)
 		if !ok {
-			return p.plain(f, s, body, all)
+			return p.afresh(f, s, body, all)
 		}
 		m := p.recall(f, first)
 		picks := f.picks
@@ -124,19 +127,24 @@ func (c *compiler) remembered(e *syntax.Expr, env *scope) eval {
 			case t == value.No && all:
 				return value.False
 			case t == value.Yes && !all:
-				m.found = value.Union(m.found, value.Interval(n, n))
+				found := value.Union(m.found, value.Interval(n, n))
+				f.spend(value.Copied(m.found, found) / 16)
+				m.found = found
 			}
 			m.good = n
 		}
 		if all {
 			return value.True
 		}
+		if m.good <= last {
+			return m.found
+		}
 		return value.Intersect(m.found, s)
 	}
 }
 
-// plain evaluates the condition for a set that is no interval.
-func (p *prefix) plain(f *frame, s value.Value, body eval, all bool) value.Value {
+// afresh evaluates the condition for a set that is no interval.
+func (p *prefix) afresh(f *frame, s value.Value, body eval, all bool) value.Value {
 	is := func(v value.Value) value.Truth {
 		f.spend(1)
 		f.local[p.slot] = v
@@ -182,18 +190,22 @@ func (p *prefix) recall(f *frame, first int64) *memory {
 			good = min(good, value.CommonPrefix(m.variables[len(p.whole)+i], f.now[v]))
 		}
 	}
+	for i, v := range p.plain {
+		if good >= first {
+			good = min(good, int64(value.SamePrefix(m.variables[len(p.whole)+len(p.sequences)+i], f.now[v])))
+		}
+	}
 	m.first, m.good = first, max(first-1, good)
 	if m.found.None() || m.good < first {
 		m.found = value.SetOf()
-	} else {
+	} else if last, _ := value.Extreme(m.found, true).AsInt(); last > m.good {
 		m.found = value.Intersect(m.found, value.Interval(first, m.good))
 	}
 	m.variables = m.variables[:0]
-	for _, v := range p.whole {
-		m.variables = append(m.variables, f.now[v])
-	}
-	for _, v := range p.sequences {
-		m.variables = append(m.variables, f.now[v])
+	for _, list := range [...][]int{p.whole, p.sequences, p.plain} {
+		for _, v := range list {
+			m.variables = append(m.variables, f.now[v])
+		}
 	}
 	return m
 }

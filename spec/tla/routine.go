@@ -12,6 +12,7 @@ import (
 type routine struct {
 	def      *syntax.Def
 	env      *scope
+	home     *home
 	params   []int
 	from, to int // its slots
 	run      [2]eval
@@ -25,16 +26,27 @@ type routine struct {
 // deepest is how deep recursion may go.
 const deepest = 2000
 
-// routineOf returns the routine of a definition that is recursive, else nil.
-func (c *compiler) routineOf(d *syntax.Def) *routine {
-	if r, known := c.recursive[d]; known {
-		return r
+// routineOf returns the routine that a name stands for; nil if it is something else.
+func (c *compiler) routineOf(m meaning) *routine {
+	if m.bound != nil {
+		return m.bound.routine
 	}
-	c.recursive[d] = nil
-	if d.Function && mentions(d.Body, d.Name) || c.module.Recursive[d.Name] {
-		c.recursive[d] = &routine{def: d}
+	if m.body == nil || !onDemand(m.def) && !m.def.Module.Recursive[m.def.Name] {
+		return nil
 	}
-	return c.recursive[d]
+	key := cached{def: m.def, home: m.home, init: c.init}
+	if c.recursive[key] == nil {
+		c.recursive[key] = &routine{def: m.def, home: m.home}
+	}
+	return c.recursive[key]
+}
+
+// onDemand reports whether a function is computed for one argument at a time, because it is
+// recursive or its domain is infinite.
+func onDemand(d *syntax.Def) bool {
+	return d.Function && (mentions(d.Body, d.Name) || slices.ContainsFunc(d.Body.Binds, func(b syntax.Bind) bool {
+		return mentions(b.Set, "Nat") || mentions(b.Set, "Int") || mentions(b.Set, "Seq")
+	}))
 }
 
 // with returns the routine for a call that passes these operators.
@@ -43,11 +55,11 @@ func (r *routine) with(operators []*binding) *routine {
 		return r
 	}
 	for _, o := range r.others {
-		if slices.EqualFunc(o.operators, operators, sameOperator) {
+		if slices.Equal(o.operators, operators) {
 			return o
 		}
 	}
-	o := &routine{def: r.def, env: r.env, operators: operators}
+	o := &routine{def: r.def, env: r.env, home: r.home, operators: operators}
 	for i, b := range operators {
 		if b != nil {
 			o.env = &scope{o.env, r.def.Params[i], b}
@@ -57,24 +69,19 @@ func (r *routine) with(operators []*binding) *routine {
 	return o
 }
 
-func sameOperator(a, b *binding) bool {
-	return a == b || a != nil && b != nil && a.env == nil && b.env == nil && a.home == b.home &&
-		a.body.Kind == syntax.Call && a.body.Name == b.body.Name && len(a.params) == len(b.params)
-}
-
 // calls compiles the call of a routine. A function that is used without an argument is built
 // from all its values.
-func (c *compiler) calls(e *syntax.Expr, r *routine, env *scope, primed bool) eval {
+func (c *compiler) calls(e *syntax.Expr, given []*syntax.Expr, r *routine, env *scope, primed bool) eval {
 	if r.def.Function {
 		return c.whole(r, primed)
 	}
-	if len(e.Args) != len(r.def.Params) {
-		fail(e, "%s takes %d arguments, and has %d here", e.Name, len(r.def.Params), len(e.Args))
+	if len(given) != len(r.def.Params) {
+		fail(e, "%s takes %d arguments, and has %d here", e.Name, len(r.def.Params), len(given))
 	}
-	operators := make([]*binding, len(e.Args))
+	operators := make([]*binding, len(given))
 	var args []eval
-	for i, a := range e.Args {
-		if operators[i] = c.operatorOf(a, env); operators[i] == nil {
+	for i, a := range given {
+		if operators[i] = c.operator(a, env); operators[i] == nil {
 			args = append(args, c.expr(a, env, primed))
 		}
 	}
@@ -87,8 +94,11 @@ func (c *compiler) call(r *routine, args []eval, primed bool) eval {
 	if primed {
 		way = 1
 	}
-	c.routine(r, way, primed)
-	c.reads(-1)
+	growing := c.growing
+	c.growing = false // the memory of an invariant cannot be entered twice
+	c.within(r.home, func() { c.routine(r, way, primed) })
+	c.growing = growing
+	c.readsAll()
 	for _, p := range c.prefixes {
 		p.bad = true
 	}
@@ -110,7 +120,11 @@ func (c *compiler) call(r *routine, args []eval, primed bool) eval {
 		f.spend(1 + (r.to-r.from)/8)
 		saved := append([]value.Value(nil), f.local[r.from:r.to]...)
 		for i, slot := range r.params {
-			f.local[slot] = given[i]
+			if len(given) < len(r.params) { // f[a, b] is f[<<a, b>>]
+				f.local[slot] = value.Apply(given[0], value.Int(int64(i+1)))
+			} else {
+				f.local[slot] = given[i]
+			}
 		}
 		v := r.run[way](f)
 		copy(f.local[r.from:r.to], saved)
@@ -129,10 +143,13 @@ func (c *compiler) routine(r *routine, way int, primed bool) {
 	names := r.def.Params
 	body := r.def.Body
 	if r.def.Function {
-		if len(body.Binds) != 1 || body.Binds[0].Tuple || len(body.Binds[0].Names) != 1 {
-			fail(body, "recursive functions of several arguments are not supported")
+		for _, b := range body.Binds {
+			if b.Tuple && len(body.Binds) > 1 {
+				fail(body, "a recursive function with a tuple beside other arguments is not supported")
+			}
+			names = append(names, b.Names...)
 		}
-		names, body = body.Binds[0].Names, body.Args[0]
+		body = body.Args[0]
 	}
 	if r.operators != nil {
 		names = nil
@@ -160,25 +177,31 @@ func (c *compiler) routine(r *routine, way int, primed bool) {
 
 // whole is a recursive function as a value.
 func (c *compiler) whole(r *routine, primed bool) eval {
-	domain := c.expr(r.def.Body.Binds[0].Set, r.env, primed)
+	var domain eval
+	c.within(r.home, func() { domain = c.expr(domainOf(r.def.Body), r.env, primed) })
 	slot := c.slot()
 	one := c.call(r, []eval{func(f *frame) value.Value { return f.local[slot] }}, primed)
 	return func(f *frame) value.Value { return build(f, domain(f), slot, one) }
 }
 
-// recursiveFunction returns the routine if an expression is the name of a recursive function.
-func (c *compiler) recursiveFunction(e *syntax.Expr, env *scope) *routine {
-	if e.Kind != syntax.Call || len(e.Args) > 0 || len(e.Names) > 0 {
-		return nil
-	}
-	if b := env.find(e.Name); b != nil {
-		if b.routine != nil && b.routine.def.Function {
-			return b.routine
+// domainOf returns the domain of [x \in S, y \in T |-> …], which is S \X T.
+func domainOf(function *syntax.Expr) *syntax.Expr {
+	product := &syntax.Expr{Kind: syntax.Call, Name: `\X`, Place: function.Place}
+	for _, b := range function.Binds {
+		for i := 0; i < len(b.Names) && (i == 0 || !b.Tuple); i++ {
+			product.Args = append(product.Args, b.Set)
 		}
-		return nil
 	}
-	if d := c.module.Defs[e.Name]; d != nil && d.Function {
-		return c.routineOf(d)
+	if len(product.Args) == 1 {
+		return product.Args[0]
 	}
-	return nil
+	return product
+}
+
+// readsAll notes that the current expression may read any variable.
+func (c *compiler) readsAll() {
+	c.reads(-1)
+	for i := range len(c.variables) {
+		c.saw(i)
+	}
 }

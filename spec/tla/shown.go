@@ -19,37 +19,30 @@ type Update struct {
 // writes it.
 func (c *Checker) Shows(variable int, v value.Value) Claim {
 	return Claim{
-		about: variable + 1,
-		part:  func(after []value.Value) value.Value { return differing(nil, v, after[variable]).key() },
+		about: variable + 1, whole: v,
+		part: func(after []value.Value) value.Value { return differing(nil, v, after[variable]).key() },
 		Says: func(after []value.Value) (shown, have string) {
 			d := differing(nil, v, after[variable])
 			return c.module.Variables[variable] + pathName(d.path) + " = " + d.shown.String(), d.have.String()
 		},
-		Check: func(_, after []value.Value) value.Truth { return value.Shows(v, after[variable]) },
-		Believe: func(_, after []value.Value) {
-			if value.Plain(v) {
-				after[variable] = v
-			}
-		},
+		Check:   func(_, after []value.Value) value.Truth { return value.Shows(v, after[variable]) },
+		Believe: func(_, after []value.Value) { after[variable] = value.Fill(after[variable], v) },
 	}
 }
 
 // Updated returns the claim that a step changes a variable in this way.
 func (c *Checker) Updated(variable int, updates []Update) Claim {
+	updates = lasting(updates)
+	if len(updates) == 1 && updates[0].replaces() && len(updates[0].Path) == 0 && len(updates[0].Args) == 1 {
+		return c.Shows(variable, updates[0].Args[0])
+	}
 	return Claim{
 		about: variable + 1,
 		part: func(after []value.Value) value.Value {
-			if len(updates) != 1 {
+			if len(updates) != 1 || len(updates[0].Path) == 0 {
 				return value.Value{}
 			}
-			u := &updates[0]
-			if len(u.Path) == 0 && u.replaces() && len(u.Args) == 1 {
-				return differing(nil, u.Args[0], after[variable]).key()
-			}
-			if len(u.Path) == 0 {
-				return value.Value{}
-			}
-			return value.Key(after[variable], u.Path[0])
+			return value.Key(after[variable], updates[0].Path[0])
 		},
 		Says: func(after []value.Value) (shown, have string) {
 			for _, u := range updates {
@@ -81,19 +74,48 @@ func (c *Checker) Updated(variable int, updates []Update) Claim {
 		},
 		Believe: func(before, after []value.Value) {
 			for _, u := range updates {
-				if len(u.Args) != 1 || !value.Plain(u.Args[0]) {
-					continue
+				if len(u.Args) == 1 && u.replaces() {
+					after[variable] = put(after[variable], u.Path, value.Fill(at(after[variable], u.Path), u.Args[0]))
+				} else if old := at(before[variable], u.Path); len(updates) == 1 && len(u.Args) == 1 && u.Op == "AddElement" && old.IsSet() {
+					x, in := value.Member(u.Args[0], at(after[variable], u.Path))
+					if in == value.No {
+						x = value.Unknown
+					}
+					x = value.Fill(x, u.Args[0])
+					after[variable] = put(after[variable], u.Path, value.Union(old, value.SetOf(x)))
 				}
-				v := u.Args[0]
-				if old := at(before[variable], u.Path); u.Op == "AddElement" && old.IsSet() {
-					v = value.Union(old, value.SetOf(v))
-				} else if !u.replaces() {
-					continue
-				}
-				after[variable] = put(after[variable], u.Path, v)
 			}
 		},
 	}
+}
+
+// lasting returns the updates that the states before and after the step can confirm. If two updates
+// touch the same part, the value between them is in neither state.
+func lasting(updates []Update) (list []Update) {
+	if len(updates) == 1 {
+		return updates
+	}
+	for i, u := range updates {
+		clashes := func(v Update) bool {
+			n := min(len(u.Path), len(v.Path))
+			return slices.EqualFunc(u.Path[:n], v.Path[:n], value.Identical) && !u.commutes(&v)
+		}
+		if !slices.ContainsFunc(updates[i+1:], clashes) && (u.replaces() || !slices.ContainsFunc(updates[:i], clashes)) {
+			list = append(list, u)
+		}
+	}
+	if len(list) < len(updates) { // changes that add up are checked together or not at all
+		return slices.DeleteFunc(list, func(u Update) bool { return !u.replaces() })
+	}
+	return list
+}
+
+// commutes reports whether two updates of the same part have the same result in either order.
+func (u *Update) commutes(v *Update) bool {
+	both := func(ops ...string) bool { return slices.Contains(ops, u.Op) && slices.Contains(ops, v.Op) }
+	differ := len(u.Args) > 0 && len(v.Args) > 0 && !value.Identical(u.Args[0], v.Args[0])
+	return len(u.Path) == len(v.Path) &&
+		(both("Add", "Sub") || both("AddElement", "AddElements") || differ && (both("AddElement", "RemoveElement") || both("SetKey")))
 }
 
 // difference is a part of a variable that the line shows otherwise.
@@ -180,6 +202,9 @@ func (u *Update) apply(before, after value.Value, path []value.Value) (value.Val
 	if u.Op == "Clear" {
 		return after, value.Equal(value.Int(0), howMany(after))
 	}
+	if u.Op == "Unchanged" {
+		return before, value.Yes
+	}
 	return after, value.Maybe
 }
 
@@ -210,18 +235,18 @@ func (u *Update) change(before, after, arg value.Value) (value.Value, value.Trut
 	}
 	switch u.Op {
 	case "AddElement":
-		x, in := value.Member(arg, after, true)
+		x, in := value.Member(arg, after)
 		return value.Union(before, value.SetOf(x)), in
 	case "AddElements":
 		all := value.Yes
 		items, _ := value.Elements(arg)
 		for _, item := range items {
-			x, in := value.Member(item, after, true)
+			x, in := value.Member(item, after)
 			before, all = value.Union(before, value.SetOf(x)), all.And(in)
 		}
 		return before, all
 	case "RemoveElement":
-		x, _ := value.Member(arg, before, true)
+		x, _ := value.Member(arg, before)
 		return value.Minus(before, value.SetOf(x)), value.In(x, after).Not()
 	}
 	return after, value.Maybe // there are others, which we do not know

@@ -15,7 +15,9 @@ func TestUpdated(t *testing.T) {
 	v := func(text string) value.Value {
 		e, err := syntax.Expression("", text)
 		require.NoError(t, err)
-		return Evaluate(e)
+		x, err := Evaluate(e)
+		require.NoError(t, err)
+		return x
 	}
 	for _, u := range []struct {
 		op, path, args, before, after string

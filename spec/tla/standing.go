@@ -2,20 +2,21 @@ package tla
 
 import "slices"
 
-// Standing is how a system stands after the lines of one log so far. It is all that a [Checker]
-// knows of the log; the rest of it is the specification, which many logs can share.
+// Standing is all that a [Checker] knows about one log: the possible states after the lines so far.
+// It is plain data, which a checkpoint can save. Many logs can share one Checker.
 type Standing struct {
-	states  []*state
-	before  []*state // those before the last step
-	refused *state   // that before the first line which was refused; nil if none was, or if they are not kept
-	trail   []trail
-	watched []*watched // by invariant
-	worked  int        // how much was done for lines that left many states
+	states   []*state
+	before   []*state // those before the last step
+	refused  *state   // the state before the first refused line; nil if none was, or if they are not kept
+	trail    []trail
+	watched  []*watched // by invariant
+	gaveUpAt int        // the last step that needed too much work
+	worked   int        // how much was done for lines that left many states
 
 	// Counted for the report.
-	Steps, Widest int
-	Joined        int // how often states were too many, and joined to one with unknown parts
-	GaveUp        int // how often a line needed too much work, and its effects became unknown
+	Steps  int
+	Joined int // how often states were too many, and joined to one with unknown parts
+	GaveUp int // how often a line needed too much work, and its effects became unknown
 }
 
 // Name is the name of the specification's file.
@@ -24,7 +25,7 @@ func (c *Checker) Name() string { return c.module.Source.Name }
 // Invariants is how many invariants are checked.
 func (c *Checker) Invariants() int { return len(c.invariants) }
 
-// Begin returns how the system stands before the first line of another log.
+// Begin returns the standing of a new log.
 func (c *Checker) Begin() *Standing {
 	s := &Standing{trail: make([]trail, len(c.module.Variables))}
 	for _, first := range c.first.states {
@@ -38,7 +39,7 @@ func (c *Checker) Begin() *Standing {
 	return s
 }
 
-// Use goes on with the log that s is of.
+// Use switches to the log of s.
 func (c *Checker) Use(s *Standing) {
 	if c.Standing != s {
 		c.Standing = s
@@ -46,7 +47,7 @@ func (c *Checker) Use(s *Standing) {
 	}
 }
 
-// attend gives the invariants what is known of them in the present log.
+// attend points the invariants to their data for the current log.
 func (c *Checker) attend() {
 	for k, i := range c.invariants {
 		if k == len(c.watched) {

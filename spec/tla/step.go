@@ -2,9 +2,7 @@ package tla
 
 import (
 	"cmp"
-	"slices"
 
-	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
@@ -14,6 +12,11 @@ func (c *Checker) Step(e *Event) (explained bool) {
 	c.Steps++
 	if len(e.Begin) > 0 {
 		c.Believe(e.Begin)
+	}
+	for i := range e.After {
+		if v := e.After[i].about; v > 0 {
+			c.trail[v-1].shown = true
+		}
 	}
 	before := c.states
 	for _, first := range e.First {
@@ -31,51 +34,27 @@ func (c *Checker) Step(e *Event) (explained bool) {
 
 // take takes one step.
 func (c *Checker) take(e *Event) (explained bool) {
-	c.frame.work, c.frame.limit = 0, c.patience()
-	defer func() {
-		r := recover()
-		if r == nil {
-			return
+	var from, to []*state
+	c.walk.found, c.walk.done = stateSet{}, 0
+	done := c.frame.bounded(c.patience()+100*len(c.states), func() {
+		if from = c.matching(e); !e.NoStep {
+			to = c.successors(from, e)
 		}
-		if _, ok := r.(tooMuch); !ok {
-			panic(r)
-		}
-		c.GaveUp++
-		c.frame.clean(len(c.module.Variables))
-		c.set(e, []*state{c.lost(e)})
-		explained = true
-	}()
-	from := c.matching(e)
-	if len(from) == 0 {
-		return false
-	}
-	if e.NoStep {
+	})
+	switch {
+	case !done:
+		// One state that we did find is enough to show that the system conforms.
+		c.GaveUp, c.gaveUpAt = c.GaveUp+1, c.Steps
+		to = c.walk.found.list
+		to = append(to[:min(len(to), max(1, c.walk.done/2))], c.lost(e))
+		c.walk.parent = c.states[0]
+	case e.NoStep && len(from) > 0:
 		c.states = from
 		return true
-	}
-	var to []*state
-	if e.Until {
-		for range 1000 {
-			var again []*state
-			to, again = c.successors(from, e, to)
-			if from = again; len(from) == 0 {
-				break
-			}
-		}
-	} else {
-		to, _ = c.successors(from, e, nil)
-	}
-	if e.Action == "" { // [Next]_vars: perhaps nothing has happened
-		for _, s := range from {
-			if c.holds(e.After, s.values, s.values) != value.No {
-				to = append(to, s)
-			}
-		}
-	}
-	if len(to) == 0 {
+	case len(to) == 0:
 		return false
 	}
-	c.set(e, to)
+	c.set(e, c.walk.parent, to)
 	return true
 }
 
@@ -88,25 +67,19 @@ func (c *Checker) patience() int {
 // width is how many states are kept apart. It becomes less with the work that they have made, so that
 // a short log is looked at closely, and a long one ends.
 func (c *Checker) width() int {
-	return max(c.options.Width>>min(c.worked/(50*defaultWork), 60), min(c.options.Width, leastWidth))
+	return max(c.options.Width>>min(c.worked/(20*defaultWork), 60), min(c.options.Width, leastWidth))
 }
 
-// clean makes the frame ready after its work was broken off.
-func (f *frame) clean(variables int) {
-	f.next = make([]value.Value, variables)
-	f.assumed, f.held, f.deep, f.blind, f.why, f.record, f.force, f.forced = 0, 0, 0, 0, nil, false, false, 0
-}
-
-// set takes over the states after a line.
-func (c *Checker) set(e *Event, to []*state) {
+// set takes over the states after a line. The first of them came from parent.
+func (c *Checker) set(e *Event, parent *state, to []*state) {
+	c.follow(e, parent.values, to[0].values)
 	if most := c.width(); len(to) > most {
 		to = fewer(to, most)
 		c.Joined++
 	}
-	if c.Widest = max(c.Widest, len(to)); len(to) > leastWidth {
+	if len(to) > leastWidth {
 		c.worked += c.frame.work
 	}
-	c.follow(e, c.states[0].values, to[0].values)
 	c.before, c.states = c.states, to
 }
 
@@ -120,8 +93,8 @@ func (c *Checker) holds(claims []Claim, before, after []value.Value) value.Truth
 	return t
 }
 
-// matching returns the states in which the line may have been written. What they do not know, the
-// line tells.
+// matching returns the states in which the line may have been written. The line fills in their
+// unknown parts.
 func (c *Checker) matching(e *Event) []*state {
 	if len(e.Before) == 0 {
 		return c.states
@@ -149,48 +122,71 @@ func learn(claims []Claim, before, after []value.Value) {
 	}
 }
 
-// successors adds to list the states that the line leads to. If it is one that takes a message,
-// the second result are those in which the message is still there.
-func (c *Checker) successors(from []*state, e *Event, list []*state) (to, again []*state) {
-	run := c.action(e.Action)
+// walk is the search for the states after one line.
+type walk struct {
+	from   *state
+	parent *state // of the first state that was found
+	done   int    // states whose successors are all found
+	found  stateSet
+	again  stateSet // with [Event.Until]: states in which the message is still there
+	reach  step     // [Checker.reach], allocated once
+}
+
+// successors returns the states that the line leads to.
+func (c *Checker) successors(from []*state, e *Event) []*state {
+	run, f, w := c.action(e.Action).run, &c.frame, &c.walk
 	if run == nil {
-		return list, nil
+		panic(tooMuch{}) // an action that we cannot evaluate may do anything
 	}
-	f := &c.frame
-	f.line = e
-	known := make(map[uint64]int, len(list))
-	for i, s := range list {
-		known[s.hash()] = i
-	}
-	for _, s := range from {
-		f.now = s.values
-		f.reach = func(f *frame) {
-			f.spend(5)
-			n := c.reached(f, s, e)
-			if n == nil {
-				return
+	*w = walk{reach: w.reach}
+	f.line, f.reach = e, w.reach
+	for seen := 0; len(from) > 0; from, seen = w.again.list[seen:], len(w.again.list) {
+		for _, s := range from {
+			w.from, f.now = s, s.values
+			f.everyPick(func() bool { run(f); return true })
+			if e.Action == "" && c.holds(e.After, s.values, s.values) != value.No { // [Next]_vars: perhaps nothing happened
+				w.parent = cmp.Or(w.parent, s)
+				w.found.add(s)
 			}
-			if e.Until {
-				v, taken := value.Taken(n.values[c.network])
-				if n.values[c.network] = v; !taken {
-					if n.hash() != s.hash() { // a step that changes nothing leads nowhere
-						again = append(again, n)
-					}
-					return
-				}
-			}
-			if i, ok := known[n.hash()]; ok {
-				if list[i].assumed && !n.assumed {
-					list[i] = n
-				}
-				return
-			}
-			known[n.key] = len(list)
-			list = append(list, n)
+			w.done++
 		}
-		f.everyPick(func() bool { run(f); return true })
 	}
-	return list, again
+	return w.found.list
+}
+
+// reach keeps the state after a step, unless the line shows another one.
+func (c *Checker) reach(f *frame) {
+	f.spend(10 + 5*len(f.line.After))
+	w, e := &c.walk, f.line
+	s, taken := c.state(f, w.from), false
+	if c.network >= 0 {
+		s.values[c.network], taken = value.Taken(s.values[c.network])
+		f.spend(value.Copied(w.from.values[c.network], s.values[c.network]) / 4)
+	}
+	for i := range e.After {
+		switch x := &e.After[i]; x.Check(w.from.values, s.values) {
+		case value.No:
+			if f.why != nil {
+				f.held += 1000 + i // all conditions held
+				f.why.claim(f, x, s.values)
+				f.held -= 1000 + i
+			}
+			return
+		case value.Maybe:
+			if x.about > 0 && s.values[x.about-1].IsUnknown() && c.compiler.history[x.about-1] {
+				s.assumed = true // we forgot what the line shows
+			}
+			if x.Believe != nil {
+				x.Believe(w.from.values, s.values)
+			}
+		}
+	}
+	if f.reached++; e.Until && !taken {
+		w.again.add(s)
+		return
+	}
+	w.parent = cmp.Or(w.parent, w.from)
+	w.found.add(s)
 }
 
 // state returns the state that a step leads to.
@@ -200,177 +196,10 @@ func (c *Checker) state(f *frame, from *state) *state {
 		if v.None() { // Next does not say what becomes of it
 			v = value.Unknown
 		}
+		if c.compiler.history[i] && v.IsSet() && !value.Listable(v, mostHistory) && !c.trail[i].shown {
+			v = value.Unknown
+		}
 		values[i] = v
 	}
 	return c.link(&state{values: values, assumed: from.assumed || f.assumed > 0}, from)
-}
-
-// reached returns the state after a step, unless the line says otherwise.
-func (c *Checker) reached(f *frame, from *state, e *Event) *state {
-	n := c.state(f, from)
-	values := n.values
-	if c.network >= 0 && !e.Until {
-		values[c.network], _ = value.Taken(values[c.network])
-	}
-	for i := range e.After {
-		switch x := &e.After[i]; x.Check(from.values, values) {
-		case value.No:
-			if f.why != nil {
-				f.why.claim(f, x, values)
-			}
-			return nil
-		case value.Maybe:
-			if x.Believe != nil {
-				x.Believe(from.values, values)
-			}
-		}
-	}
-	return n
-}
-
-// fewer makes so many states of more: it keeps some as they are, and joins the others. One that stays
-// is enough to show that the system conforms.
-func fewer(list []*state, most int) []*state {
-	slices.SortFunc(list, func(a, b *state) int {
-		if a.assumed != b.assumed {
-			if a.assumed {
-				return 1
-			}
-			return -1
-		}
-		return cmp.Compare(a.hash()*0x9e3779b97f4a7c15, b.hash()*0x9e3779b97f4a7c15) // any, but always the same
-	})
-	return append(list[:most-1:most-1], join(list[most-1:]))
-}
-
-// join makes one state of several. Where they differ it is unknown.
-func join(list []*state) *state {
-	s := &state{values: slices.Clone(list[0].values), assumed: true, before: list[0].before}
-	for _, t := range list[1:] {
-		for i := range s.values {
-			s.values[i] = value.Join(s.values[i], t.values[i])
-		}
-	}
-	return s
-}
-
-// lost returns the state after a line that takes too much work: all that its action may change is
-// unknown.
-func (c *Checker) lost(e *Event) *state {
-	s := join(c.states)
-	for _, i := range c.writes(e.Action) {
-		s.values[i] = value.Forget(s.values[i])
-	}
-	learn(e.After, c.states[0].values, s.values)
-	return s
-}
-
-// writes returns the variables that an action may change.
-func (c *Checker) writes(action string) (list []int) {
-	if action == "" {
-		action = c.options.Next
-	}
-	seen := make(map[*syntax.Def]bool)
-	var look func(*syntax.Expr) bool
-	look = func(e *syntax.Expr) bool {
-		switch e.Kind {
-		case syntax.Unchanged:
-			return false
-		case syntax.Prime:
-			syntax.Walk(e.Args[0], func(x *syntax.Expr) bool {
-				if i, ok := c.compiler.variables[x.Name]; ok && x.Kind == syntax.Call && !slices.Contains(list, i) {
-					list = append(list, i)
-				}
-				return true
-			})
-		case syntax.Call:
-			if d := c.module.Defs[e.Name]; d != nil && !seen[d] {
-				seen[d] = true
-				syntax.Walk(d.Body, look)
-			}
-			if len(e.Names) > 0 { // of another module: anything
-				for i := range c.module.Variables {
-					list = append(list, i)
-				}
-			}
-		}
-		return true
-	}
-	syntax.Walk(&syntax.Expr{Kind: syntax.Call, Name: action}, look)
-	return list
-}
-
-// Gap says that lines are missing: nothing is known of the variables any more but their domains.
-func (c *Checker) Gap() {
-	s := join(c.states)
-	for i := range s.values {
-		if i != c.network {
-			s.values[i] = value.Forget(s.values[i])
-		}
-	}
-	c.states = []*state{s}
-}
-
-// Resync goes on after a line that was refused, as if it were true: the action is taken although
-// it is not allowed, and then the variables are what the line shows.
-func (c *Checker) Resync(e *Event) {
-	s := c.states[0].copy()
-	if c.refused == nil {
-		c.refused = c.states[0]
-	}
-	c.states = []*state{s}
-	believe(e.Before, s.values)
-	if e.NoStep || len(e.Before) > 0 && c.Step(e) {
-		return
-	}
-	var forced *state
-	least := 0
-	c.within(func() {
-		run, f := c.action(e.Action), &c.frame
-		if run == nil || e.Action == "" {
-			return
-		}
-		f.force, f.line, f.now = true, e, s.values
-		f.reach = func(f *frame) {
-			f.spend(5)
-			if forced == nil || f.forced < least {
-				forced, least = c.state(f, s), f.forced
-			}
-		}
-		run(f)
-	})
-	if forced != nil {
-		c.set(e, []*state{forced})
-	}
-	believed := c.states[0].copy()
-	believe(e.After, believed.values)
-	c.follow(e, c.states[0].values, believed.values)
-	c.states = []*state{believed}
-}
-
-func (s *state) copy() *state {
-	return &state{values: slices.Clone(s.values), assumed: s.assumed, before: s.before}
-}
-
-// Believe changes the states so that what a line shows is true, without a step.
-func (c *Checker) Believe(claims []Claim) {
-	for _, s := range c.states {
-		for i := range claims {
-			if x := &claims[i]; x.Believe != nil {
-				x.Believe(s.values, s.values)
-			}
-		}
-		s.key = 0
-	}
-	for _, i := range c.invariants {
-		i.held = false
-	}
-}
-
-func believe(claims []Claim, values []value.Value) {
-	for i := range claims {
-		if x := &claims[i]; x.Believe != nil && x.Check(values, values) == value.No {
-			x.Believe(values, values)
-		}
-	}
 }

@@ -1,6 +1,9 @@
 package tla
 
-import "github.com/tracecheck/tracecheck/spec/tla/value"
+import (
+	"github.com/tracecheck/tracecheck/spec/tla/syntax"
+	"github.com/tracecheck/tracecheck/spec/tla/value"
+)
 
 // sweep finds the members of a long interval for which a condition holds, in a few steps. If the
 // condition only ever compares the bound name with other values, each comparison knows up to
@@ -35,7 +38,9 @@ func (s *sweep) filter(f *frame, set value.Value, slot int, body eval) value.Val
 		}
 		to, _ := f.local[s.until].AsInt()
 		if to = max(x, to); t == value.Yes {
-			found = value.Union(found, value.Interval(x, to))
+			more := value.Union(found, value.Interval(x, to))
+			f.spend(value.Copied(found, more) / 16)
+			found = more
 		}
 		x = to + 1
 	}
@@ -55,4 +60,39 @@ func (s *sweep) compared(f *frame, x, y int64) {
 	if to, _ := f.local[s.until].AsInt(); same < to {
 		f.local[s.until] = value.Int(same)
 	}
+}
+
+// swept is a comparison with a name that runs through an interval, see [sweep].
+func (c *compiler) swept(e *syntax.Expr, env *scope, primed bool) (eval, bool) {
+	of := func(x *syntax.Expr) *binding {
+		if x.Kind != syntax.Call || len(x.Args) > 0 {
+			return nil
+		}
+		if b := env.find(x.Name); b != nil && b.sweep != nil {
+			return b
+		}
+		return nil
+	}
+	left, right := of(e.Args[0]), of(e.Args[1])
+	if (left == nil) == (right == nil) {
+		return nil, false
+	}
+	b, other := left, e.Args[1]
+	if b == nil {
+		b, other = right, e.Args[0]
+	}
+	y, op, s := c.expr(other, env, primed), binary[e.Name], b.sweep
+	c.reads(b.slot)
+	c.sawSlot(b.slot, true) // a remembered result would skip the comparison
+	return func(f *frame) value.Value {
+		x, v := f.local[b.slot], y(f)
+		if n, ok := v.AsInt(); ok {
+			m, _ := x.AsInt()
+			s.compared(f, m, n)
+		}
+		if left != nil {
+			return op(x, v)
+		}
+		return op(v, x)
+	}, true
 }

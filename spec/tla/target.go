@@ -1,6 +1,12 @@
 package tla
 
 import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -13,9 +19,11 @@ import (
 //	\E m \in messages : Handle(m.to, m)         m is argument 2, and m.to is argument 1
 type target struct {
 	name  string
-	leads map[*syntax.Def]bool
+	leads *search
 	sites int // how many calls of the action were compiled
 	hints map[int]map[hint]int
+
+	effects []effect // by variable
 
 	drawn map[int]string // from which constant an argument is taken
 	free  map[int]bool   // an argument that is not always taken from that constant
@@ -29,82 +37,28 @@ type hint struct {
 }
 
 // leadsTo reports whether the target is called somewhere in an expression.
-func (c *compiler) leadsTo(e *syntax.Expr, env *scope) (is bool) {
-	syntax.Walk(e, func(x *syntax.Expr) bool {
-		if !is && x.Kind == syntax.Call {
-			is = c.callLeads(x, env)
-		}
-		return !is
-	})
-	return is
-}
+func (c *compiler) leadsTo(e *syntax.Expr, env *scope) bool { return c.finds(c.leads, e, env) }
 
-func (c *compiler) callLeads(e *syntax.Expr, env *scope) bool {
-	if len(e.Names) > 0 {
-		d := c.module.Defs[e.Names[0]]
-		is := false
-		if d != nil && d.Instance != nil && d.Instance.Module != nil {
-			c.within(c.homeOf(d), func() {
-				is = c.callLeads(&syntax.Expr{Kind: syntax.Call, Name: e.Name, Names: e.Names[1:]}, nil)
-			})
-		}
-		return is
+// isTarget is the search of leadsTo. A line may name Send, or Channel!Send.
+func (c *compiler) isTarget(e *syntax.Expr, m meaning) value.Truth {
+	switch name := c.target.name; {
+	case e.Name == "ENABLED" || e.Name == "~":
+		return value.No
+	case m.def != nil && m.body != nil && (e.Name == name || m.def.Name == name || len(e.Names) > 0 && strings.Join(e.Names, "!")+"!"+e.Name == name):
+		return value.Yes
 	}
-	b := env.find(e.Name)
-	if b == nil {
-		b = c.base.find(e.Name)
-	}
-	if b != nil {
-		is := false
-		if b.body != nil {
-			c.within(b.home, func() { is = c.leadsTo(b.body, b.env) })
-		}
-		return is
-	}
-	d := c.module.Defs[e.Name]
-	if d == nil || d.Body == nil {
-		return false
-	}
-	if d.Name == c.target.name {
-		return true
-	}
-	is, known := c.leads[d]
-	if !known {
-		c.leads[d] = false
-		is = c.leadsTo(d.Body, nil)
-		c.leads[d] = is
-	}
-	return is
+	return value.Maybe
 }
 
 // enter compiles the call of an action.
 func (c *compiler) enter(e *syntax.Expr, env *scope, seek bool, then step) (s step) {
-	if len(e.Names) > 0 {
-		c.inside(e, env, func(inner *syntax.Expr) { s = c.enter(inner, env, seek, then) })
-		return s
-	}
-	b := env.find(e.Name)
-	if b == nil {
-		b = c.base.find(e.Name)
-	}
-	if b != nil {
-		if b.body == nil || len(b.params) != len(e.Args) {
-			return c.guard(e, env, then)
-		}
-		inner, clear := c.pass(b.params, e.Args, b.env, env, c.init)
-		c.within(b.home, func() { s = c.action(b.body, inner, seek, then) })
-		return clearingStep(clear, s)
-	}
-	d := c.definition(e)
-	if d == nil {
+	m := c.resolve(e, env)
+	if c.routineOf(m) != nil || m.body == nil {
 		return c.guard(e, env, then)
 	}
-	if c.routineOf(d) != nil {
-		fail(e, "recursive actions are not supported")
-	}
-	hit := seek && d.Name == c.target.name
-	inner, clear := c.pass(d.Params, e.Args, nil, env, c.init)
-	if s = c.action(d.Body, inner, seek && !hit, then); s != nil && hit {
+	hit := seek && c.isTarget(e, m) == value.Yes
+	clear := c.expand(e, m, env, c.init, func(inner *scope) { s = c.action(m.body, inner, seek && !hit, then) })
+	if s != nil && hit {
 		s = c.hit(e, env, s)
 	}
 	return clearingStep(clear, s)
@@ -131,6 +85,10 @@ func (c *compiler) hit(e *syntax.Expr, env *scope, then step) step {
 	return func(f *frame) {
 		for k, run := range args {
 			if k < len(f.line.Args) && !f.line.Args[k].allows(run(f)) {
+				if f.why != nil && !f.line.Args[k].Value.None() {
+					f.why.begin()
+					f.why.note(f, Reason{Place: e.Args[k].Place, For: fmt.Sprintf("  is %s, and the line has %s", run(f), f.line.Args[k].Value)})
+				}
 				return
 			}
 		}
@@ -140,7 +98,9 @@ func (c *compiler) hit(e *syntax.Expr, env *scope, then step) step {
 				f.taken = append(f.taken, run(f))
 			}
 		}
+		f.held += 100 // what fails from here on says more than a wrong argument
 		then(f)
+		f.held -= 100
 	}
 }
 
@@ -153,25 +113,19 @@ func (c *compiler) hint(slot int, h hint) {
 
 // trace follows an argument to the bound name that it is, or that it is a field of.
 func (c *compiler) trace(e *syntax.Expr, env *scope) (slot int, field string) {
-	switch {
-	case e.Kind == syntax.Field:
-		if slot, f := c.trace(e.Args[0], env); slot >= 0 && f == "" {
-			return slot, e.Name
+	x, m := c.unfold(e, env)
+	switch b := m.bound; {
+	case x.body.Kind == syntax.Field:
+		c.grow(e)
+		c.within(x.home, func() { slot, field = c.trace(x.body.Args[0], x.env) })
+		if slot >= 0 && field == "" {
+			return slot, x.body.Name
 		}
-	case e.Kind == syntax.Call && len(e.Args) == 0 && len(e.Names) == 0:
-		b := env.find(e.Name)
-		if b == nil {
-			b = c.base.find(e.Name)
-		}
-		switch {
-		case b == nil:
-		case b.slot >= 0:
-			return b.slot, ""
-		case b.from != nil:
-			return c.trace(b.from.expr, b.from.env)
-		case b.body != nil && len(b.params) == 0:
-			return c.trace(b.body, b.env)
-		}
+	case b != nil && b.from != nil:
+		c.within(b.from.home, func() { slot, field = c.trace(b.from.body, b.from.env) })
+		return slot, field
+	case b != nil:
+		return b.slot, ""
 	}
 	return -1, ""
 }
@@ -194,7 +148,7 @@ func (c *compiler) choice(binds []syntax.Bind, i int, e *syntax.Expr, env *scope
 	for range i { // the set does not know the names before this one
 		outside = outside.up
 	}
-	set := c.expr(b.Set, outside, c.init)
+	set, fixed := c.compile(b.Set, outside, c.init)
 	slot := c.slot()
 	var parts []int
 	inner := &scope{env, b.Names[i], &binding{slot: slot}}
@@ -210,18 +164,24 @@ func (c *compiler) choice(binds []syntax.Bind, i int, e *syntax.Expr, env *scope
 	if next == nil {
 		return nil
 	}
-	p := &pick{set: set, slot: slot, parts: parts, next: next}
+	p := &pick{set: set, slot: slot, parts: parts, next: next, at: b.Set, name: b.Names[i], fixed: fixed}
+	c.uses(b.Set, outside, func(m meaning) {
+		if !m.constant.None() {
+			p.constants = append(p.constants, m.constant)
+		}
+	})
 	if seek && !b.Tuple {
 		c.give(p, b.Set, c.sites-before)
 	}
 	return p.run
 }
 
-// give says which arguments of the line tell what is bound, if they do so for every call of the
+// give says which arguments of the line show the bound value, if they do so for every call of the
 // action inside of the quantifier.
 func (c *compiler) give(p *pick, set *syntax.Expr, sites int) {
-	for h, n := range c.hints[p.slot] {
-		if n != sites {
+	hints := slices.SortedFunc(maps.Keys(c.hints[p.slot]), func(a, b hint) int { return cmp.Or(a.argument-b.argument, a.part-b.part) })
+	for _, h := range hints {
+		if c.hints[p.slot][h] != sites {
 			continue
 		}
 		if h.field != "" {
@@ -235,7 +195,6 @@ func (c *compiler) give(p *pick, set *syntax.Expr, sites int) {
 			c.draw(h.argument, set)
 		}
 	}
-	sortFields(p.fields)
 }
 
 // draw notes from which constant an argument is taken.
@@ -246,86 +205,4 @@ func (c *compiler) draw(argument int, set *syntax.Expr) {
 		return
 	}
 	c.drawn[argument] = set.Name
-}
-
-func sortFields(list []field) {
-	for i := range list {
-		for j := i; j > 0 && list[j].argument < list[j-1].argument; j-- {
-			list[j], list[j-1] = list[j-1], list[j]
-		}
-	}
-}
-
-// pick is one name of a quantifier.
-type pick struct {
-	set   eval
-	slot  int
-	parts []int // the names of a tuple
-	next  step
-
-	argument, part int // the argument that tells the value, counted from 1; 0 if there is none
-	fields         []field
-}
-
-// field is a field of the bound value that an argument tells.
-type field struct {
-	name     value.Value
-	argument int
-}
-
-func (p *pick) run(f *frame) {
-	set := p.set(f)
-	if arg := f.line.arg(p.argument - 1); arg != nil && !arg.Value.None() {
-		v := arg.Value
-		if p.part > 0 {
-			v = value.Apply(v, value.Int(int64(p.part)))
-		}
-		p.given(f, v, set, arg.Loose)
-		return
-	}
-	var known [12]value.Value
-	names, values := known[:0:6], known[6:6]
-	for _, d := range p.fields {
-		if arg := f.line.arg(d.argument); arg != nil && !arg.Value.None() && !arg.Loose && len(names) < 6 {
-			names, values = append(names, d.name), append(values, arg.Value)
-		}
-	}
-	if arg := f.line.arg(p.argument - 1); arg != nil && p.part == 0 {
-		names, values = append(names, arg.Fields...), append(values, arg.Values...)
-	}
-	if !value.Matching(set, names, values, func(v value.Value) bool { f.spend(1); p.bind(f, v); return true }) {
-		for _, v := range value.Some(set) {
-			p.bind(f, v)
-		}
-		p.assume(f, value.Unknown)
-	}
-}
-
-// given binds the value that the line shows, if it is in the set.
-func (p *pick) given(f *frame, v, set value.Value, loose bool) {
-	v, in := value.Member(v, set, loose)
-	switch in {
-	case value.Yes:
-		p.bind(f, v)
-	case value.Maybe:
-		p.assume(f, v)
-	default:
-		if f.why != nil {
-			f.why.outside(f, p.argument, v, set)
-		}
-	}
-}
-
-func (p *pick) assume(f *frame, v value.Value) {
-	f.assumed++
-	p.bind(f, v)
-	f.assumed--
-}
-
-func (p *pick) bind(f *frame, v value.Value) {
-	f.local[p.slot] = v
-	for i, s := range p.parts {
-		f.local[s] = value.Apply(v, value.Int(int64(i+1)))
-	}
-	p.next(f)
 }

@@ -2,6 +2,7 @@ package tla
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
@@ -32,13 +33,13 @@ func (t *Terms) bind(name string) {
 	t.checker.frame.grow(t.checker.compiler.slots)
 }
 
-// Set gives a $name its value in the present line.
+// Set gives a $name its value in the current line.
 func (t *Terms) Set(name string, v value.Value) { t.checker.frame.local[t.slots["$"+name]] = v }
 
 // SetAt is Set for the $name at a place of Names.
 func (t *Terms) SetAt(i int, v value.Value) { t.checker.frame.local[t.places[i]] = v }
 
-// Get returns the value of a $name in the present line.
+// Get returns the value of a $name in the current line.
 func (t *Terms) Get(name string) value.Value {
 	slot, ok := t.slots["$"+name]
 	if v := t.checker.frame.local[slot]; ok && !v.None() {
@@ -65,7 +66,7 @@ func (t *Terms) Parse(place, text string) (*syntax.Expr, error) {
 
 var dollar = regexp.MustCompile(`\$[\w.]+`)
 
-// filled writes an expression with what the present line has for its $names.
+// filled writes an expression with what the current line has for its $names.
 func (t *Terms) filled(text string) string {
 	return dollar.ReplaceAllStringFunc(text, func(name string) string {
 		if v := t.Get(name[1:]); !v.IsUnknown() {
@@ -79,35 +80,48 @@ func (t *Terms) filled(text string) string {
 type Term struct {
 	terms *Terms
 	run   eval
+	slot  int // if the term is only a $name; else -1
 }
 
 // Term compiles an expression.
 func (t *Terms) Term(e *syntax.Expr) (x *Term, err error) {
-	defer func() {
-		switch r := recover().(type) {
-		case nil:
-		case *syntax.Error:
-			x, err = nil, r
-		default:
-			panic(r)
+	k := t.checker.compiler
+	err = k.try(func() {
+		x = &Term{t, k.expr(e, t.env, false), -1}
+		if b := k.resolve(e, t.env).bound; b != nil && e.Name != "m" {
+			x.slot = b.slot
 		}
-	}()
-	x = &Term{t, t.checker.compiler.expr(e, t.env, false)}
-	t.checker.frame.grow(t.checker.compiler.slots)
-	return x, nil
+		k.uses(e, t.env, func(m meaning) {
+			if m.variable >= 0 {
+				k.history[m.variable] = false
+			}
+		})
+	})
+	t.checker.frame.grow(k.slots)
+	return x, err
 }
 
-// Value evaluates the term in the present state.
-func (x *Term) Value() value.Value { return x.in(x.terms.checker.states[0].values) }
+// Value evaluates the term before the step of the current line.
+func (x *Term) Value() value.Value {
+	c, v := x.terms.checker, value.Unknown
+	if x.slot >= 0 {
+		return c.frame.local[x.slot]
+	}
+	c.frame.bounded(c.patience(), func() {
+		all := x.in(c.states[0].values)
+		for _, s := range c.states[1:] {
+			all = value.Join(all, x.in(s.values))
+		}
+		v = all
+	})
+	return v
+}
 
 // in evaluates the term where the variables have these values.
 func (x *Term) in(variables []value.Value) value.Value {
 	f := &x.terms.checker.frame
 	now, why := f.now, f.why
 	f.now, f.why = variables, nil
-	if f.limit == 0 {
-		f.limit = x.terms.checker.options.Work
-	}
 	v := x.run(f)
 	f.now, f.why = now, why
 	return v
@@ -162,7 +176,7 @@ func (t *Terms) Statement(e *syntax.Expr) (s *Statement, err error) {
 	return s, nil
 }
 
-// Claim returns what the present line says.
+// Claim returns the statement as a claim. It is always about the line that was read last.
 func (s *Statement) Claim() Claim {
 	c := Claim{
 		Check: func(_, after []value.Value) value.Truth { return s.all.in(after).Truth() },
@@ -171,11 +185,6 @@ func (s *Statement) Claim() Claim {
 	if s.left == nil {
 		return c
 	}
-	equal := value.Equal
-	if s.shown {
-		equal = value.Shows
-	}
-	c.Check = func(_, after []value.Value) value.Truth { return equal(s.right.in(after), s.left.in(after)) }
 	if s.variable < 0 {
 		c.Says = func(after []value.Value) (shown, have string) {
 			return s.terms.filled(s.text) + " = " + s.right.in(after).String(), s.left.in(after).String()
@@ -211,6 +220,8 @@ func (s *Statement) Claim() Claim {
 		if s.length {
 			n, _ := to.AsInt()
 			to = value.Resize(old, n)
+		} else if s.shown {
+			to = value.Fill(old, to)
 		}
 		if s.key != nil {
 			to = value.Set(after[v], k, to)
@@ -226,6 +237,7 @@ type Pattern struct {
 	fields []value.Value
 	values []*Term
 	rest   []*Term
+	known  [2][]value.Value // memory for the fields and values of an Argument
 }
 
 // Pattern compiles a condition about a message m.
@@ -249,36 +261,39 @@ func (t *Terms) Pattern(e *syntax.Expr) (*Pattern, error) {
 	return p, nil
 }
 
-// Argument returns what the present line says of the message.
+// Argument returns what the current line says of the message. It is valid until the next line.
 func (p *Pattern) Argument() (a Argument) {
+	a.Fields, a.Values = p.known[0][:0], p.known[1][:0]
 	for i, x := range p.values {
 		if v := x.Value(); !v.Partly() {
 			a.Fields, a.Values = append(a.Fields, p.fields[i]), append(a.Values, v)
 		}
 	}
-	if len(p.rest) > 0 {
-		a.Where = func(m value.Value) value.Truth {
-			is := value.Yes
-			for _, x := range p.rest {
-				f := &x.terms.checker.frame
-				f.local[p.slot] = m
-				is = is.And(x.in(f.now).Truth())
-			}
-			return is
-		}
-	}
+	p.known, a.pattern = [2][]value.Value{a.Fields, a.Values}, p
 	return a
+}
+
+// fits says whether a message meets the conditions that are not simply values of fields.
+func (p *Pattern) fits(m value.Value) value.Truth {
+	is := value.Yes
+	for i := 0; p != nil && i < len(p.rest) && is != value.No; i++ {
+		f := &p.rest[i].terms.checker.frame
+		f.local[p.slot] = m
+		is = is.And(p.rest[i].in(f.now).Truth())
+	}
+	return is
 }
 
 // Sent returns the claim that a message is among those that a variable holds: a set, a bag, or the
 // network.
 func (c *Checker) Sent(variable int, m Argument) Claim {
-	record := value.Function(append([]value.Value(nil), m.Fields...), append([]value.Value(nil), m.Values...))
+	record := func() value.Value { return value.Function(slices.Clone(m.Fields), slices.Clone(m.Values)) }
 	return Claim{
 		Sent: true,
-		Says: func([]value.Value) (shown, have string) { return "the message " + record.String(), "" },
+		Says: func([]value.Value) (shown, have string) { return "the message " + record().String(), "" },
 		Check: func(_, after []value.Value) value.Truth {
 			found := value.No
+			c.frame.now = after
 			messages := after[variable]
 			if !messages.IsSet() {
 				messages = value.Domain(messages)
@@ -294,7 +309,11 @@ func (c *Checker) Sent(variable int, m Argument) Claim {
 			return found
 		},
 		Believe: func(_, after []value.Value) {
-			after[variable] = value.BagPlus(after[variable], value.BagOf(value.SetOf(record)))
+			if one := value.SetOf(record()); after[variable].IsSet() {
+				after[variable] = value.Union(after[variable], one)
+			} else {
+				after[variable] = value.BagPlus(after[variable], value.BagOf(one))
+			}
 		},
 	}
 }

@@ -1,46 +1,42 @@
 package tla
 
 import (
+	"cmp"
+
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// Deed is a line that changed something.
-type Deed struct {
+// Change is a line that changed something.
+type Change struct {
 	Ref    uint64
 	Action string
 	Args   []value.Value
 }
 
-func (d *Deed) String() string {
-	return called(d.Action, len(d.Args), func(i int) string { return d.Args[i].String() })
+func (d *Change) String() string {
+	return called(cmp.Or(d.Action, "a step"), len(d.Args), func(i int) string { return d.Args[i].String() })
 }
 
 // trail says which lines last changed a variable, and each value of it if it is a function.
 type trail struct {
-	whole *Deed
-	parts []*Deed
+	whole Change
+	parts []Change
+	shown bool // a line has shown the variable
 }
 
 // follow notes what a line has changed.
 func (c *Checker) follow(e *Event, before, after []value.Value) {
-	var by *Deed
 	for i := range after {
 		if after[i].Same(before[i]) {
 			continue
 		}
-		if by == nil {
-			by = &Deed{Ref: e.Ref, Action: e.Action}
-			for k := range e.Args {
-				by.Args = append(by.Args, e.Args[k].Value)
-			}
-		}
 		t := &c.trail[i]
-		t.whole = by
+		t.whole.set(e)
 		n := value.Differences(before[i], after[i], func(k, of int) {
 			if len(t.parts) != of {
-				t.parts = make([]*Deed, of)
+				t.parts = make([]Change, of)
 			}
-			t.parts[k] = by
+			t.parts[k].set(e)
 		})
 		if n < 0 {
 			t.parts = nil
@@ -48,8 +44,16 @@ func (c *Checker) follow(e *Event, before, after []value.Value) {
 	}
 }
 
+// set overwrites a change, and reuses its memory.
+func (d *Change) set(e *Event) {
+	d.Ref, d.Action, d.Args = e.Ref, e.Action, d.Args[:0]
+	for k := range e.Args {
+		d.Args = append(d.Args, e.Args[k].Value)
+	}
+}
+
 // last returns the line that last changed what a condition has read.
-func (c *Checker) last(r *Read) *Deed {
+func (c *Checker) last(r *Read) Change {
 	t := &c.trail[r.variable]
 	if r.key.None() || t.parts == nil {
 		return t.whole

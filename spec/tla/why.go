@@ -38,7 +38,7 @@ const (
 type Read struct {
 	Name  string // "holder[disk]"
 	Value value.Value
-	By    *Deed // the last line that changed it; nil if none did
+	By    Change // the last line that changed it; its Ref is 0 if none did
 
 	variable int
 	key      value.Value // none if it is all of the variable
@@ -48,8 +48,8 @@ type Read struct {
 type notes struct {
 	names   []string // of the variables
 	reads   []Read
-	reasons []Reason
-	doubts  []syntax.Place // conditions that are neither true nor false
+	best    *Reason      // nil until there is one
+	doubted syntax.Place // the first condition that was unknown
 
 	set map[int]syntax.Place // where the step says what a variable becomes
 }
@@ -69,26 +69,26 @@ func (n *notes) readField(variable int, name value.Value) {
 func part(key value.Value) string { return "[" + key.String() + "]" }
 
 func (n *notes) add(r Read) {
-	if !slices.ContainsFunc(n.reads, func(s Read) bool { return s.Name == r.Name }) {
+	if len(n.reads) < 24 && !slices.ContainsFunc(n.reads, func(s Read) bool { return s.Name == r.Name }) {
 		n.reads = append(n.reads, r)
 	}
 }
 
 // doubt notes a condition that depends on something unknown.
 func (n *notes) doubt(f *frame, e *syntax.Expr) {
-	if f.assumed == 0 && len(n.doubts) < 10 {
-		n.doubts = append(n.doubts, e.Place)
+	if f.assumed == 0 && n.doubted.Source == nil {
+		n.doubted = e.Place
 	}
 }
 
 // refuse notes a condition that is false, as the smallest part of it that is.
-func (n *notes) refuse(c *compiler, f *frame, e *syntax.Expr, env *scope, h home) {
-	if len(n.reasons) >= 200 {
+func (n *notes) refuse(c *compiler, f *frame, at closure) {
+	if !n.wants(f) {
 		return
 	}
-	c.within(h, func() {
-		r := Reason{Held: f.held}
-		part, env := n.smallest(c, f, e, env, &r.For)
+	c.within(at.home, func() {
+		var r Reason
+		part, env := n.smallest(c, f, at.body, at.env, &r.For)
 		r.Place, r.Text = part.Place, part.Text()
 		n.begin()
 		if part.Kind == syntax.Call && len(part.Args) == 2 && (binary[part.Name] != nil || part.Name == `\in` || part.Name == `\notin`) {
@@ -97,9 +97,19 @@ func (n *notes) refuse(c *compiler, f *frame, e *syntax.Expr, env *scope, h home
 		} else {
 			n.value(c, f, part, env)
 		}
-		r.Reads = n.parts(f.now)
-		n.reasons = append(n.reasons, r)
+		n.note(f, r)
 	})
+}
+
+// wants reports whether a reason at this point is closer to an allowed step than the best so far.
+func (n *notes) wants(f *frame) bool { return n.best == nil || f.held > n.best.Held }
+
+// note keeps a reason, with what was read since begin, if it is the best so far.
+func (n *notes) note(f *frame, r Reason) {
+	if n.wants(f) {
+		r.Held, r.Reads = f.held, n.parts(f.now)
+		n.best = &r
+	}
 }
 
 // parts returns what was read, with its values.
@@ -178,41 +188,20 @@ func (n *notes) smallest(c *compiler, f *frame, e *syntax.Expr, env *scope, of *
 	return e, env
 }
 
-// opened returns the definition that a condition is a call of, Open(t) == status[t] = "open", or
-// the condition itself.
+// opened returns the body of the definition that a condition calls, and moves the compiler to its
+// module. It returns any other condition as it is.
 func (n *notes) opened(c *compiler, f *frame, e *syntax.Expr, env *scope) (*syntax.Expr, *scope) {
-	if e.Kind != syntax.Call || len(e.Names) > 0 {
+	m := c.resolve(e, env)
+	if m.bound != nil && m.bound.from != nil {
+		m.closure = m.bound.from.closure
+	}
+	if m.body == nil || m.body.Source == nil || c.routineOf(m) != nil {
 		return e, env
 	}
-	if len(e.Args) == 0 {
-		if body := n.defined(c, e, env); body != nil {
-			return body, nil
-		}
-		return e, env
-	}
-	if c.module.Defs[e.Name] == nil || c.base.find(e.Name) != nil {
-		return e, env
-	}
-	body, inner, clear, ok := c.entered(e, env, c.init)
-	if !ok {
-		return e, env
-	}
+	c.expand(e, m, env, c.init, func(inner *scope) { env = inner })
+	c.home = m.home
 	f.grow(c.slots)
-	for _, s := range clear {
-		f.local[s] = value.Value{}
-	}
-	return body, inner
-}
-
-// defined returns the condition that a name stands for: Safe == A /\ B.
-func (n *notes) defined(c *compiler, e *syntax.Expr, env *scope) *syntax.Expr {
-	if env.find(e.Name) != nil || c.base.find(e.Name) != nil {
-		return nil
-	}
-	if d := c.module.Defs[e.Name]; d != nil && d.Body != nil && len(d.Params) == 0 && c.routineOf(d) == nil {
-		return d.Body
-	}
-	return nil
+	return m.body, env
 }
 
 // example finds members for which the body of a quantifier is true, or false, and binds the names to them.
@@ -222,7 +211,7 @@ func (n *notes) example(c *compiler, f *frame, e *syntax.Expr, env *scope, is va
 	f.grow(c.slots)
 	slots := boundSlots(inner, env)
 	var found []value.Value
-	run(f, func() bool {
+	run.each(f, func() bool {
 		if body(f).Truth() == is {
 			for _, s := range slots {
 				found = append(found, f.local[s])
@@ -244,27 +233,24 @@ func (n *notes) example(c *compiler, f *frame, e *syntax.Expr, env *scope, is va
 	return inner
 }
 
-// outside notes that an argument of the line is not in the set that the specification takes it from.
-func (n *notes) outside(f *frame, argument int, v, set value.Value) {
-	n.reasons = append(n.reasons, Reason{Kind: Outside, Text: "argument " + value.Int(int64(argument)).String() + " is " + v.String() + ", which is not in " + set.String(), Held: f.held})
-}
-
 // claim notes that the line shows another state than the one that the step leads to.
 func (n *notes) claim(f *frame, c *Claim, after []value.Value) {
-	r := Reason{Kind: Shown, Held: f.held + 1}
+	if !n.wants(f) {
+		return
+	}
+	r := Reason{Kind: Shown}
 	if c.Sent {
 		r.Kind = NotSent
 	}
 	r.Text, r.Have = c.Says(after)
+	n.begin()
 	if v := c.about - 1; v >= 0 {
 		r.Place = n.set[v]
-		n.begin()
 		if key := c.partOf(after); key.None() || value.Apply(f.now[v], key).IsUnknown() {
 			n.read(v)
 		} else {
 			n.readAt(v, key)
 		}
-		r.Reads = n.parts(f.now)
 	}
-	n.reasons = append(n.reasons, r)
+	n.note(f, r)
 }

@@ -26,8 +26,8 @@ func init() {
 
 // ParseConfig reads a configuration file of TLC.
 func ParseConfig(file string, text []byte) (c *Config, err error) {
-	src := &Source{file, strings.Split(string(text), "\n")}
-	p := &parser{src: src, tokens: lex(src), module: &Module{}}
+	src := source(file, string(text))
+	p := &parser{src: src, tokens: lex(src, 0), module: &Module{}}
 	c = &Config{Constants: make(map[string]*Expr), Instead: make(map[string]string), Others: make(map[string][]string)}
 	defer caught(&err)
 	section := ""
@@ -59,14 +59,16 @@ func ParseConfig(file string, text []byte) (c *Config, err error) {
 
 // constant reads "X = value" or "X <- Operator".
 func (p *parser) constant(c *Config, t token) {
-	if p.accept("<-") {
-		if p.accept("[") { // [Module]Operator
-			p.take()
-			p.want("]")
-		}
-		c.Instead[t.text] = p.take().text
-		return
+	replaced := p.accept("<-")
+	if !replaced {
+		p.want("=")
 	}
-	p.want("=")
-	c.Constants[t.text] = p.expr(5)
+	if p.is("[") && p.peek(2).text == "]" { // [Module]Name
+		p.at += 3
+	}
+	if replaced {
+		c.Instead[t.text] = p.take().text
+	} else {
+		c.Constants[t.text] = p.expr(5)
+	}
 }

@@ -11,10 +11,10 @@ var infix = map[string]int{
 	"=>": 1, "<=>": 2, "~>": 2, "-+->": 2, `/\`: 3, `\/`: 3,
 	"=": 5, "#": 5, "<": 5, ">": 5, "<=": 5, ">=": 5, `\in`: 5, `\notin`: 5, `\subseteq`: 5, `\subset`: 5, `\supseteq`: 5, `\supset`: 5,
 	`\prec`: 5, `\preceq`: 5, `\succ`: 5, `\succeq`: 5, `\sqsubseteq`: 5, `\sqsupseteq`: 5, `\sqsubset`: 5, `\sqsupset`: 5,
-	`\sim`: 5, `\simeq`: 5, `\approx`: 5, `\cong`: 5, `\doteq`: 5, `\asymp`: 5, `\propto`: 5, "|-": 5, "|=": 5, "-|": 5, "=|": 5, ":=": 5, "::=": 5,
+	`\cdot`: 5, `\ll`: 5, `\gg`: 5, `\sim`: 5, `\simeq`: 5, `\approx`: 5, `\cong`: 5, `\doteq`: 5, `\asymp`: 5, `\propto`: 5, "|-": 5, "|=": 5, "-|": 5, "=|": 5, ":=": 5, "::=": 5,
 	"@@": 6, ":>": 7, "<:": 7, `\`: 8, `\cup`: 8, `\cap`: 8, "..": 9, "...": 9, `\sqcup`: 9, `\sqcap`: 9, `\uplus`: 9, "!!": 9, "??": 9, "##": 9, "$": 9, "$$": 9, `\wr`: 9,
-	"+": 10, "++": 10, "(+)": 10, `\oplus`: 10, "|": 10, "||": 10, `\X`: 10,
-	"-": 11, "--": 11, "(-)": 11, `\ominus`: 11,
+	"+": 10, "++": 10, "(+)": 10, "|": 10, "||": 10, `\X`: 10,
+	"-": 11, "--": 11, "(-)": 11,
 	"%": 12, "%%": 12, "*": 13, "**": 13, "/": 13, "//": 13, `\div`: 13, `\o`: 13, "&": 13, "&&": 13, "(.)": 13, "(/)": 13, `\odot`: 13, `\oslash`: 13, `\otimes`: 13, `\bullet`: 13, `\star`: 13, `\bigcirc`: 13,
 	"^": 14, "^^": 14,
 }
@@ -23,6 +23,7 @@ var infix = map[string]int{
 var spelled = map[string]string{
 	`\land`: `/\`, `\lor`: `\/`, "/=": "#", "=<": "<=", `\leq`: "<=", `\geq`: ">=", `\union`: `\cup`, `\intersect`: `\cap`,
 	`\lnot`: "~", `\neg`: "~", `\circ`: `\o`, `\times`: `\X`, `\equiv`: "<=>", `\exists`: `\E`, `\forall`: `\A`,
+	`\oplus`: "(+)", `\ominus`: "(-)", `\E`: `\E`, `\A`: `\A`, `\EE`: `\EE`, `\AA`: `\AA`,
 }
 
 func operator(t token) string {
@@ -48,15 +49,22 @@ func (p *parser) expr(min int) *Expr {
 	} else {
 		left = p.unary()
 	}
-	for {
+	for chain := 0; ; chain++ {
 		o := p.peek(0)
 		op := operator(o)
 		binds := infix[op]
 		if binds == 0 || binds <= min || op == "-" && o.first && p.begins() {
 			return left
 		}
+		if chain > longestChain {
+			p.fail(o, "this expression is too long; split it into definitions")
+		}
 		p.at++
 		right := p.expr(binds)
+		if op == `\X` && chain > 0 && left.Name == op { // A \X B \X C has triples, (A \X B) \X C has pairs
+			left.Args, left.Place = append(left.Args, right), p.from(t)
+			continue
+		}
 		e := &Expr{Kind: Call, Name: op, Args: []*Expr{left, right}}
 		if op == `/\` {
 			e.Kind, e.Name = And, ""
@@ -75,9 +83,9 @@ func (p *parser) list(op string) *Expr {
 	if op == `\/` {
 		e.Kind = Or
 	}
-	for o := t; operator(o) == op && o.column == t.column; o = p.peek(0) {
+	for o := t; operator(o) == op && o.indent == t.indent; o = p.peek(0) {
 		p.at++
-		p.lists = append(p.lists, bullet{o.line, o.column})
+		p.lists = append(p.lists, bullet{o.line, o.indent})
 		e.Args = append(e.Args, p.expr(0))
 		p.lists = p.lists[:len(p.lists)-1]
 	}
@@ -126,8 +134,11 @@ func (p *parser) unary() *Expr {
 
 // behind reads what follows an operand: ', [x], .field.
 func (p *parser) behind(t token, e *Expr) *Expr {
-	for {
+	for chain := 0; ; chain++ {
 		next := p.peek(0)
+		if chain > longestChain {
+			p.fail(next, "this expression is too long; split it into definitions")
+		}
 		if next.kind != symbol {
 			return e
 		}
@@ -232,15 +243,21 @@ func (p *parser) named(t token) *Expr {
 		p.fail(t, "unexpected %s", t.text)
 	}
 	e := &Expr{Kind: Call, Name: t.text}
-	for p.is("!") { // Instance!Operator
-		p.at++
-		e.Names = append(e.Names, e.Name)
-		e.Name = p.take().text
+	if t.text == "WF_" || t.text == "SF_" { // WF_<<x, y>>(A)
+		p.operand()
 	}
-	if p.is("(") {
-		p.at++
-		e.Args = p.arguments()
-		p.want(")")
+	for {
+		if p.accept("(") {
+			e.Args = append(e.Args, p.arguments()...)
+			p.want(")")
+		}
+		if !p.accept("!") {
+			break
+		}
+		e.Names, e.Name = append(e.Names, e.Name), p.name() // Instance(a)!Operator(b) has the arguments a, b
+	}
+	if p.accept("::") { // a label
+		return p.expr(0)
 	}
 	return e
 }
@@ -259,27 +276,6 @@ func (p *parser) arguments() (list []*Expr) {
 			return list
 		}
 	}
-}
-
-func (p *parser) tuple() *Expr {
-	e := &Expr{Kind: Tuple}
-	if !p.is(">>") {
-		e.Args = p.exprs()
-	}
-	p.want(">>")
-	if t := p.peek(0); t.kind == word && t.text[0] == '_' && len(e.Args) == 1 { // <<A>>_v
-		return p.subscript(e.Args[0])
-	}
-	return e
-}
-
-func (p *parser) subscript(of *Expr) *Expr {
-	t := p.take()
-	e := &Expr{Kind: Box, Args: []*Expr{of, {Kind: Call, Name: t.text[1:]}}}
-	if t.text == "_" {
-		e.Args[1] = p.operand()
-	}
-	return e
 }
 
 func (p *parser) cases() *Expr {
@@ -344,150 +340,6 @@ func (p *parser) binds() (list []Bind) {
 		p.want(`\in`)
 		b.Set = p.expr(5)
 		list = append(list, b)
-		if !p.accept(",") {
-			return list
-		}
-	}
-}
-
-// set reads {a, b}, {x \in S : P} or {e : x \in S}.
-func (p *parser) set() *Expr {
-	if p.accept("}") {
-		return &Expr{Kind: Set}
-	}
-	if at, is := p.at, p.filters(); is {
-		b := p.binds()
-		if p.accept(":") {
-			e := &Expr{Kind: Filter, Binds: b, Args: []*Expr{p.expr(0)}}
-			p.want("}")
-			return e
-		}
-		p.at = at // {x \in S, y}: a set of Booleans
-	}
-	first := p.expr(0)
-	e := &Expr{Kind: Set, Args: []*Expr{first}}
-	if p.accept(":") {
-		e.Kind, e.Binds = Map, p.binds()
-	} else {
-		for p.accept(",") {
-			e.Args = append(e.Args, p.expr(0))
-		}
-	}
-	p.want("}")
-	return e
-}
-
-// filters reports whether "x \in" or "<<x, y>> \in" comes next.
-func (p *parser) filters() bool {
-	n := 0
-	if p.peek(0).text == "<<" {
-		for n = 1; p.peek(n).kind == word || p.peek(n).text == ","; n++ {
-		}
-		if p.peek(n).text != ">>" {
-			return false
-		}
-	} else if t := p.peek(0); t.kind != word || keywords[t.text] {
-		return false
-	}
-	return operator(p.peek(n+1)) == `\in`
-}
-
-// square reads all that stands in square brackets.
-func (p *parser) square() *Expr {
-	t, next := p.peek(0), p.peek(1)
-	switch {
-	case t.kind == word && (next.text == "|->" || next.text == ":") && next.kind == symbol:
-		return p.record(next.text)
-	case p.binding():
-		e := &Expr{Kind: Function, Binds: p.binds()}
-		p.want("|->")
-		e.Args = []*Expr{p.expr(0)}
-		p.want("]")
-		return e
-	}
-	first := p.expr(0)
-	switch {
-	case p.accept("->"):
-		e := &Expr{Kind: Functions, Args: []*Expr{first, p.expr(0)}}
-		p.want("]")
-		return e
-	case p.accept("EXCEPT"):
-		e := &Expr{Kind: Except, Args: []*Expr{first}, Updates: p.updates()}
-		p.want("]")
-		return e
-	}
-	p.want("]")
-	if s := p.peek(0); s.kind == word && s.text[0] == '_' {
-		return p.subscript(first)
-	}
-	p.fail(p.peek(0), "expected |->, ->, EXCEPT or a subscript after [%s]", first.Text())
-	return nil
-}
-
-// binding reports whether "x, y \in S … |->" comes next.
-func (p *parser) binding() bool {
-	depth := 0
-	if !p.filters() && p.peek(1).text != "," {
-		return false
-	}
-	for n := p.at; n < len(p.tokens); n++ {
-		switch p.tokens[n].text {
-		case "[", "(", "{", "<<":
-			depth++
-		case "]", ")", "}", ">>":
-			if depth--; depth < 0 {
-				return false
-			}
-		case "|->":
-			if depth == 0 {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-func (p *parser) record(between string) *Expr {
-	e := &Expr{Kind: Record}
-	if between == ":" {
-		e.Kind = Records
-	}
-	for {
-		e.Names = append(e.Names, p.take().text)
-		p.want(between)
-		e.Args = append(e.Args, p.expr(0))
-		if !p.accept(",") {
-			break
-		}
-	}
-	p.want("]")
-	return e
-}
-
-// updates reads ![a][b].c = e, !.d = f.
-func (p *parser) updates() (list []Update) {
-	for {
-		p.want("!")
-		u := Update{}
-		for !p.accept("=") {
-			t := p.take()
-			switch t.text {
-			case "[":
-				args := p.exprs()
-				if len(args) > 1 {
-					args = []*Expr{{Kind: Tuple, Args: args, Place: p.from(t)}}
-				}
-				u.Path = append(u.Path, args[0])
-				p.want("]")
-			case ".":
-				f := p.take()
-				u.Path = append(u.Path, &Expr{Kind: Literal, Value: value.String(f.text), Place: p.from(f)})
-			default:
-				p.fail(t, "expected [ or . after !, found %s", t.text)
-			}
-		}
-		u.New = p.expr(0)
-		list = append(list, u)
 		if !p.accept(",") {
 			return list
 		}

@@ -1,6 +1,9 @@
 package syntax
 
-import "strings"
+import (
+	"strings"
+	"unicode/utf8"
+)
 
 type tokenKind uint8
 
@@ -19,6 +22,7 @@ type token struct {
 	text         string
 	line, column int
 	to           int  // the column behind it
+	indent       int  // the column as an editor shows it, which lines up the bullets of a list
 	first        bool // of its line
 }
 
@@ -26,14 +30,15 @@ type token struct {
 var symbols = []string{
 	"<=>", "(+)", "(-)", "(.)", "(/)", "|->", "...", "::=", "-+->", "<->",
 	"/\\", "\\/", "->", "<-", "==", "=>", "<=", ">=", "=<", "/=", "..", ":>", "<:", "@@", "<<", ">>", "[]", "<>", "~>",
-	"||", "&&", "^^", "??", "!!", "##", "%%", "++", "--", "**", "//", ":=", "|-", "-|", "|=", "=|",
+	"||", "&&", "^^", "??", "!!", "##", "%%", "++", "--", "**", "//", ":=", "::", "|-", "-|", "|=", "=|",
 }
 
-// lex cuts a module into tokens. Comments are left out.
-func lex(src *Source) (tokens []token) {
+// lex cuts the lines from index start on into tokens, without comments.
+func lex(src *Source, start int) (tokens []token) {
 	depth := 0 // of comments that hold comments
-	for n, l := range src.Lines {
-		first := true
+	for n := start; n < len(src.Lines); n++ {
+		l := src.Lines[n]
+		first, indent, counted := true, 0, 0
 		for at := 0; at < len(l); {
 			rest := l[at:]
 			switch {
@@ -53,9 +58,13 @@ func lex(src *Source) (tokens []token) {
 				break
 			}
 			kind, size := next(rest)
-			t := token{kind, rest[:size], n + 1, at + 1, at + size + 1, first}
+			indent, counted = advance(indent, l[counted:at]), at
+			t := token{kind, rest[:size], n + 1, at + 1, at + size + 1, indent + 1, first}
 			if kind == text {
 				t.text = unquote(t.text)
+			} else if ascii := glyphs[t.text]; ascii != "" {
+				t.kind, _ = next(ascii)
+				t.text = ascii
 			}
 			tokens = append(tokens, t)
 			first = false
@@ -63,6 +72,24 @@ func lex(src *Source) (tokens []token) {
 		}
 	}
 	return append(tokens, token{kind: end, text: "end of the file", line: len(src.Lines) + 1, column: 0, first: true})
+}
+
+// advance returns the column after some text. Tab stops are 8 apart, as in TLA+'s own parser.
+func advance(column int, text string) int {
+	for _, r := range text {
+		if column++; r == '\t' {
+			column = (column + 7) &^ 7
+		}
+	}
+	return column
+}
+
+// glyphs are the Unicode spellings of symbols.
+var glyphs = map[string]string{
+	"≜": "==", "∧": `/\`, "∨": `\/`, "¬": "~", "⇒": "=>", "⇔": "<=>", "≡": "<=>", "∀": `\A`, "∃": `\E`, "≠": "#", "≤": "<=", "≥": ">=",
+	"∈": `\in`, "∉": `\notin`, "∪": `\cup`, "∩": `\cap`, "⊆": `\subseteq`, "⊂": `\subset`, "⊇": `\supseteq`, "⊃": `\supset`, "×": `\X`,
+	"⟨": "<<", "⟩": ">>", "↦": "|->", "→": "->", "←": "<-", "‥": "..", "∘": `\o`, "÷": `\div`, "⊕": "(+)", "⊖": "(-)", "∷": "::",
+	"□": "[]", "◇": "<>", "↝": "~>", "ℕ": "Nat", "ℤ": "Int",
 }
 
 // next returns the kind and the length of the first token.
@@ -98,8 +125,11 @@ func next(s string) (tokenKind, int) {
 		return word, n
 	case c == '\\' && len(s) > 1 && isLetter(s[1]) && s[1] != '_':
 		n := 1
-		for n < len(s) && isLetter(s[n]) && s[n] != '_' {
+		for n < len(s) && isLetter(s[n]) && n < 16 {
 			n++
+		}
+		for n > 1 && infix[s[:n]] == 0 && spelled[s[:n]] == "" { // S\T is a difference
+			n--
 		}
 		return symbol, n
 	}
@@ -108,7 +138,8 @@ func next(s string) (tokenKind, int) {
 			return symbol, len(o)
 		}
 	}
-	return symbol, 1
+	_, size := utf8.DecodeRuneInString(s)
+	return symbol, size
 }
 
 func isLetter(c byte) bool { return c == '_' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' }

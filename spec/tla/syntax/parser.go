@@ -2,19 +2,24 @@ package syntax
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
 
-// deepest is how deep expressions may be nested.
-const deepest = 400
+// Limits that keep the stack and the memory small.
+const (
+	deepest      = 400     // nested expressions
+	longestChain = 2000    // operators in a row, as in a + b + c
+	largestFile  = 4 << 20 // bytes
+)
 
 // parser reads the tokens of one file.
 type parser struct {
 	src    *Source
 	tokens []token
 	at     int
-	lists  []bullet // the lists of conjuncts or disjuncts around the present token
+	lists  []bullet // the lists of conjuncts or disjuncts around the current token
 	depth  int
 	module *Module
 	units  *units // nil where there is an expression only
@@ -28,7 +33,7 @@ type bullet struct{ line, column int }
 func (p *parser) peek(n int) token {
 	t := p.tokens[min(p.at+n, len(p.tokens)-1)]
 	for i := len(p.lists) - 1; i >= 0; i-- {
-		if b := p.lists[i]; t.line > b.line && t.column <= b.column {
+		if b := p.lists[i]; t.line > b.line && t.indent <= b.column {
 			t.kind, t.text = end, "end of the list item"
 			break
 		}
@@ -123,35 +128,47 @@ func init() {
 // Parse reads a module. open returns the text of a module of that name that this one extends
 // or instantiates; it returns nil for TLA+'s own modules, and may be nil itself.
 func Parse(file string, text []byte, open func(module string) (file string, text []byte)) (m *Module, err error) {
-	return parse(file, text, open, nil)
+	return parse(file, text, open, make(map[string]*Module))
 }
 
-// parse is Parse for a module that those in path need.
-func parse(file string, text []byte, open func(string) (string, []byte), path []string) (m *Module, err error) {
-	src := &Source{file, strings.Split(string(text), "\n")}
-	p := &parser{src: src, tokens: lex(src)}
+var header = regexp.MustCompile(`----\s*MODULE\b`)
+
+// parse is Parse with the modules that were read so far.
+func parse(file string, text []byte, open func(string) (string, []byte), loaded map[string]*Module) (m *Module, err error) {
+	if len(text) > largestFile {
+		return nil, &Error{Place{Source: source(file, ""), Line: 1, Column: 1}, "the file is larger than 4 MB; is it a specification?"}
+	}
+	src := source(file, string(text))
+	// Any text may stand before the header.
+	p := &parser{src: src, tokens: lex(src, max(0, slices.IndexFunc(src.Lines, header.MatchString)))}
 	defer caught(&err)
 	for !p.is("MODULE") {
 		if p.tokens[p.at].kind == end {
-			p.fail(token{line: 1, column: 1, to: 1}, "no ---- MODULE Name ---- begins here")
+			p.fail(token{line: 1, column: 1, to: 1}, "this is not a TLA+ module: the line ---- MODULE Name ---- is missing")
 		}
 		p.at++
 	}
-	p.at++
-	m = &Module{
-		Name: p.name(), Source: src,
+	p.units = &units{parser: p, open: open, loaded: loaded}
+	return p.units.body(), nil
+}
+
+// body reads a module from the word MODULE to its last line.
+func (u *units) body() *Module {
+	u.want("MODULE")
+	outer := u.module
+	u.module = &Module{
+		Name: u.name(), Source: u.src,
 		Defs: make(map[string]*Def), Unread: make(map[string]*Error), Recursive: make(map[string]bool),
 	}
-	p.module = m
-	p.units = &units{parser: p, open: open, path: append(path, m.Name)}
-	p.units.read()
-	return m, nil
+	u.extend(outer, nil) // a module inside another one sees its names
+	u.read()
+	return u.module
 }
 
 // Expression reads an expression by itself, as a mapping file has it.
 func Expression(name, text string) (e *Expr, err error) {
-	src := &Source{name, strings.Split(text, "\n")}
-	p := &parser{src: src, tokens: lex(src), module: &Module{}}
+	src := source(name, text)
+	p := &parser{src: src, tokens: lex(src, 0), module: &Module{}}
 	defer caught(&err)
 	e = p.expr(0)
 	if t := p.peek(0); t.kind != end {
@@ -163,8 +180,8 @@ func Expression(name, text string) (e *Expr, err error) {
 // units reads the parts of a module.
 type units struct {
 	*parser
-	open func(string) (string, []byte)
-	path []string // the modules that led to this one
+	open   func(string) (string, []byte)
+	loaded map[string]*Module // by name; nil while the module is being read
 }
 
 func (u *units) read() {
@@ -175,10 +192,15 @@ func (u *units) read() {
 			return
 		case t.kind == line:
 			u.at++
+		case t.text == "MODULE":
+			outer := u.module
+			inner := u.body()
+			u.module, u.loaded[inner.Name] = outer, inner
+			u.at = min(u.at+1, len(u.tokens)-1)
 		case t.text == "EXTENDS":
 			u.at++
 			for _, name := range u.names() {
-				u.extend(u.load(name, t), false)
+				u.extend(u.load(name, t), nil)
 			}
 		case t.text == "VARIABLE" || t.text == "VARIABLES":
 			u.at++
@@ -194,7 +216,8 @@ func (u *units) read() {
 		case t.text == "LOCAL":
 			u.at++
 		case t.text == "INSTANCE":
-			u.extend(u.instance().Module, true)
+			i := u.instance()
+			u.extend(i.Module, i)
 		case t.kind == word && !keywords[t.text] || t.kind == symbol && t.text == "-":
 			u.definition()
 		default: // ASSUME, THEOREM with its proof, and whatever else there is
@@ -222,6 +245,12 @@ func (u *units) definition() {
 		u.skip(t)
 	}()
 	d := u.def()
+	if t := u.peek(0); t.kind == symbol && t.text != "-" { // else we would check half of the definition
+		u.fail(t, "unexpected %s", t.text)
+	}
+	if u.tokens[begin-1].text == "LOCAL" {
+		u.src.Locals[d.Name] = d
+	}
 	u.module.define(d)
 }
 
@@ -301,33 +330,51 @@ func (p *parser) declared() (list []*Def) {
 	}
 }
 
+var builtIn = strings.Fields("Naturals Integers Sequences FiniteSets Bags TLC TLAPS")
+
 // load reads a module that this one needs; nil if it is one of TLA+'s own.
 func (u *units) load(name string, t token) *Module {
+	if m, known := u.loaded[name]; known {
+		if m == nil {
+			u.fail(t, "module %s needs itself", name)
+		}
+		return m
+	}
 	if u.open == nil {
 		return nil
 	}
-	if slices.Contains(u.path, name) {
-		u.fail(t, "module %s needs itself", name)
-	}
 	file, text := u.open(name)
 	if text == nil {
+		if !slices.Contains(builtIn, name) {
+			u.module.Absent = append(u.module.Absent, name)
+		}
 		return nil
 	}
-	m, err := parse(file, text, u.open, u.path)
+	u.loaded[name] = nil
+	m, err := parse(file, text, u.open, u.loaded)
 	if err != nil {
 		panic(err)
 	}
+	u.loaded[name] = m
 	return m
 }
 
 // extend takes over all that another module has. With instance, its constants and variables are
 // those of this module, which have the same names.
-func (u *units) extend(m *Module, instance bool) {
+func (u *units) extend(m *Module, instance *Instance) {
 	if m == nil {
 		return
 	}
 	for _, n := range m.Order {
-		u.module.define(m.Defs[n])
+		d := m.Defs[n]
+		if u.module.Defs[n] != nil && (d.Source.Locals[n] == d || d.Body == nil && d.Instance == nil) {
+			continue // a LOCAL definition, or a declared operator that this module defines
+		}
+		if instance != nil && len(instance.With) > 0 {
+			imported := *d
+			imported.Via, d = instance, &imported
+		}
+		u.module.define(d)
 	}
 	for n, e := range m.Unread {
 		u.module.Unread[n] = e
@@ -335,7 +382,7 @@ func (u *units) extend(m *Module, instance bool) {
 	for n := range m.Recursive {
 		u.module.Recursive[n] = true
 	}
-	if instance {
+	if instance != nil {
 		return
 	}
 	add := func(to *[]string, names []string) {

@@ -11,6 +11,14 @@ import (
 type Source struct {
 	Name  string
 	Lines []string
+
+	// Locals are the LOCAL definitions of the file. Names in this file mean them, whatever other
+	// modules define.
+	Locals map[string]*Def
+}
+
+func source(name, text string) *Source {
+	return &Source{name, strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n"), make(map[string]*Def)}
 }
 
 // Place is a piece of a Source. Lines and columns count from 1, and columns are bytes.
@@ -89,6 +97,7 @@ const (
 	Unchanged             // UNCHANGED Args[0]
 	Lambda                // LAMBDA Names : Args[0]
 	Box                   // [Args[0]]_Args[1]
+	Angle                 // <<Args[0]>>_Args[1]
 )
 
 // Expr is an expression.
@@ -125,6 +134,7 @@ type Def struct {
 	Function bool  // f[x \in S] == …; Body is the function
 	Module   *Module
 	Instance *Instance // Name == INSTANCE …; Body is nil
+	Via      *Instance // the INSTANCE … WITH without a name that this definition comes from; mostly nil
 	Place
 }
 
@@ -143,6 +153,7 @@ type Module struct {
 	Order     []string          // the names of Defs as they stand in the file
 	Unread    map[string]*Error // definitions that cannot be read
 	Recursive map[string]bool   // operators that are declared with RECURSIVE
+	Absent    []string          // modules that it needs, which are neither built in nor in its folder
 	Source    *Source
 }
 

@@ -22,9 +22,18 @@ func count(a, b Value, sign int64) Value {
 	if !a.isFunction() || !b.isFunction() || partly(a.o.items) || partly(b.o.items) {
 		return Unknown
 	}
+	switch {
+	case len(b.o.items) == 0:
+		return a
+	case len(a.o.items) == 0 && sign > 0:
+		return b
+	}
 	mine := domain(a)
 	keys, items := slices.Clone(mine), slices.Clone(a.o.items)
 	for i, k := range domain(b) {
+		if (a.o.unknown || k.o.unknown) && slices.ContainsFunc(mine, func(m Value) bool { return Equal(m, k) == Maybe }) {
+			return Unknown
+		}
 		n := b.o.items[i].n * sign
 		if j, ok := find(mine, k); ok {
 			items[j] = Int(items[j].n + n)
@@ -44,7 +53,7 @@ func count(a, b Value, sign int64) Value {
 
 // BagOf returns the bag that has every member of a set once.
 func BagOf(s Value) Value {
-	if s = finite(s); !s.IsSet() || s.o.open {
+	if s = finite(s); Card(s).IsUnknown() {
 		return Unknown
 	}
 	keys := members(s)

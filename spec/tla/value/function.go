@@ -20,7 +20,9 @@ func Function(keys, items []Value) Value {
 	return function(keys, items)
 }
 
-// function is Function with sorted keys.
+// Sorted is [Function] for keys that are sorted already, such as the names of a record's fields.
+func Sorted(keys, items []Value) Value { return function(keys, items) }
+
 func function(keys, items []Value) Value {
 	n := len(keys)
 	if n == 0 {
@@ -37,7 +39,7 @@ func function(keys, items []Value) Value {
 	return Value{o, 0}
 }
 
-func pair(k, v Value) uint64 { return mix(times(k.Hash(), 3) + v.Hash()) }
+func pair(k, v Value) uint64 { return mix(3*k.Hash() + v.Hash()) }
 
 // Record returns a record. Names and values are kept.
 func Record(names []string, items []Value) Value {
@@ -75,7 +77,12 @@ func Apply(f, x Value) Value {
 			return o.items[x.n-1]
 		}
 	case KindFunction:
-		if i, ok := find(o.keys, x); ok {
+		for i := 0; i < len(o.keys) && i < 8 && !x.o.unknown; i++ { // mostly the very same string
+			if o.keys[i] == x {
+				return o.items[i]
+			}
+		}
+		if i, ok := find(o.keys, x); ok && (!x.o.unknown || surely(x, o.keys[i])) {
 			return o.items[i]
 		}
 	case KindNetwork:
@@ -112,7 +119,7 @@ func Set(f, x, v Value) Value {
 	default:
 		return Unknown
 	}
-	if x.o.unknown {
+	if x.o.unknown || o.unknown && partly(o.keys) {
 		return anywhere(f, x, v)
 	}
 	if o.kind == KindSequence {
@@ -127,10 +134,11 @@ func Set(f, x, v Value) Value {
 	if !ok || o.items[i] == v && !v.IsUnknown() {
 		return f
 	}
-	items := slices.Clone(o.items)
+	items := make([]Value, len(o.items))
+	copy(items, o.items)
 	items[i] = v
 	hash := plus(minus(o.hash, pair(x, o.items[i])), pair(x, v))
-	return Value{&object{kind: KindFunction, keys: o.keys, items: items, hash: hash, unknown: partly(items)}, 0}
+	return Value{&object{kind: KindFunction, keys: o.keys, items: items, hash: hash, unknown: v.o.unknown || o.unknown && (partly(items) || partly(o.keys))}, 0}
 }
 
 // anywhere is [f EXCEPT ![x] = v] where x is not known: every value may be v.
@@ -190,6 +198,9 @@ func Merge(f, g Value) Value {
 		return Unknown
 	}
 	mine, others := domain(f), domain(g)
+	if partly(mine) || partly(others) { // two keys may be the same
+		return Unknown
+	}
 	keys, items := slices.Clone(mine), slices.Clone(f.o.items)
 	for i, k := range others {
 		if _, ok := find(mine, k); !ok {
@@ -203,10 +214,19 @@ func (v Value) isFunction() bool { return v.o.kind == KindFunction || v.o.kind =
 
 // Join returns what two values have in common; the rest of it is unknown.
 func Join(a, b Value) Value {
+	budget := mostLazy
+	return join(a, b, &budget)
+}
+
+// join looks at no more parts than the budget allows. Values share parts, so there may be 2^n.
+func join(a, b Value, budget *int) Value {
 	x, y := a.o, b.o
-	switch {
-	case identical(a, b):
+	if identical(a, b) {
 		return a
+	}
+	switch *budget -= len(x.items); {
+	case *budget < 0:
+		return Unknown
 	case x.kind == KindFunction && y.kind == KindFunction && len(x.keys) == len(y.keys):
 		for i := range x.keys {
 			if !identical(x.keys[i], y.keys[i]) {
@@ -219,7 +239,7 @@ func Join(a, b Value) Value {
 	}
 	items := make([]Value, len(x.items))
 	for i := range items {
-		items[i] = Join(x.items[i], y.items[i])
+		items[i] = join(x.items[i], y.items[i], budget)
 	}
 	if x.kind == KindSequence {
 		return Tuple(items...)
@@ -227,23 +247,19 @@ func Join(a, b Value) Value {
 	return function(x.keys, items)
 }
 
-// Forget returns a value with the domain of f, where it has one, and nothing else known.
+// Forget returns a function with the domain of f and unknown values; Unknown if f is no function.
 func Forget(f Value) Value {
-	if f.o.kind != KindFunction {
+	if !f.isFunction() {
 		return Unknown
 	}
-	items := make([]Value, len(f.o.items))
-	for i := range items {
-		items[i] = Unknown
-	}
-	return function(f.o.keys, items)
+	return function(domain(f), slices.Repeat([]Value{Unknown}, len(f.o.items)))
 }
 
 // Differences calls do for the place of every value that two functions with the same keys do not
 // share, with the number of keys. It returns how many there are; -1 if their keys differ.
 func Differences(f, g Value, do func(place, of int)) (n int) {
 	x, y := f.o, g.o
-	if x.kind != KindFunction || y.kind != KindFunction || len(x.keys) != len(y.keys) || &x.keys[0] != &y.keys[0] {
+	if x.kind != KindFunction || y.kind != KindFunction || len(x.keys) != len(y.keys) || &x.keys[0] != &y.keys[0] && !slices.EqualFunc(x.keys, y.keys, identical) {
 		if x.kind != KindSequence || y.kind != KindSequence || len(x.items) != len(y.items) || len(x.items) > far {
 			return -1
 		}

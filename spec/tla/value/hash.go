@@ -16,7 +16,7 @@ func mix(x uint64) uint64 {
 	x *= 0xd6e8feb86659fd93
 	x ^= x >> 32
 	x *= 0xd6e8feb86659fd93
-	return (x ^ x>>32) % prime
+	return min((x^x>>32)&prime, prime-1)
 }
 
 func times(a, b uint64) uint64 {

@@ -1,186 +1,247 @@
 package value
 
-// lazy is a set that is not built: it is asked for its members.
-type lazy struct {
-	name string
-	has  func(Value) Truth
-	each func(do func(Value) bool) (all bool) // nil if the set is infinite
-	some []Value                              // members of an infinite set that are worth trying
-}
+import "slices"
 
-// newLazy returns a lazy set. Sets that are made in the same way of the same values are equal.
-func newLazy(l lazy, from ...Value) Value {
-	h := String(l.name).Hash()
-	for _, v := range from {
-		h = mix(times(h, 7) + v.Hash())
+// A lazy set is not built. It stores how it is made of other sets, which is enough to test and to
+// list its members. It is plain data, so a state that holds one can be saved.
+
+// form is how a lazy set is made of the sets in its items.
+type form uint8
+
+const (
+	naturals form = iota
+	integers
+	allStrings
+	sequences  // Seq(items[0])
+	powerset   // SUBSET items[0]
+	product    // the functions f with f[keys[i]] \in items[i]
+	union      // items[0] \cup items[1]
+	difference // items[0] \ items[1]
+)
+
+var formNames = [...]string{"Nat", "Int", "STRING", "a set of sequences", "a set of subsets", "a set of functions", "a union", "a difference"}
+
+const (
+	huge     = 1 << 30 // the size of every finite set that is at least this large
+	endless  = 1 << 31 // the size of a set that cannot be listed
+	mostLazy = 1 << 16 // larger lazy sets and intervals are never built
+	heaviest = 1 << 12 // bounds how deeply lazy sets nest, and so the cost of a membership test
+)
+
+// The infinite sets of TLA+.
+var (
+	Naturals = lazy(naturals, endless, nil)
+	Integers = lazy(integers, endless, nil)
+	Strings  = lazy(allStrings, endless, nil)
+)
+
+// lazy returns a set with at most size members.
+func lazy(f form, size int64, keys []Value, sets ...Value) Value {
+	h, weight, open := mix(uint64(f)+77), int64(1), false
+	for _, k := range keys {
+		h = mix(times(h, 7) + k.Hash())
 	}
-	return Value{&object{kind: KindLazy, lazy: &l, hash: h}, 0}
-}
-
-// Where returns the infinite set of all values for which has is Yes.
-func Where(name string, has func(Value) Truth, from ...Value) Value {
-	return newLazy(lazy{name: name, has: has}, from...)
-}
-
-// Integers returns the set of all integers that are at least least.
-func Integers(name string, least int64) Value {
-	s := Where(name, func(v Value) Truth {
-		if v.IsUnknown() {
-			return Maybe
+	for _, s := range sets {
+		h = mix(times(h, 7) + s.Hash())
+		open = open || !complete(s)
+		switch {
+		case s.o.kind != KindLazy:
+		case f >= union:
+			weight += s.n
+		default:
+			weight = max(weight, 2*s.n)
 		}
-		return Is(v.o == integer && v.n >= least)
-	})
-	for i := max(least, -1); i <= 12; i++ {
-		s.o.lazy.some = append(s.o.lazy.some, Int(i))
 	}
-	return s
+	if weight > heaviest {
+		return Unknown
+	}
+	return Value{&object{kind: KindLazy, form: f, unknown: true, open: open, keys: keys, items: sets, n: size, hash: h}, weight}
 }
 
-// Some returns members of an infinite set: nobody can try all numbers, but most systems count from 0.
-func Some(s Value) []Value {
-	if s.o.kind == KindLazy {
-		return s.o.lazy.some
+// bound returns how many members [Each] lists at most: a number up to huge, or endless.
+func bound(s Value) int64 {
+	switch s.o.kind {
+	case KindSet:
+		return int64(len(s.o.items))
+	case KindInterval:
+		return min(s.n-s.o.n+1, huge)
+	case KindNetwork:
+		return s.n
+	case KindLazy:
+		return s.o.n
 	}
-	return nil
+	return endless
 }
 
-// Strings is STRING.
-var Strings = Where("STRING", func(v Value) Truth {
-	if v.IsUnknown() {
-		return Maybe
+// Listable reports whether s is a set with at most n known members.
+func Listable(s Value, n int) bool { return bound(s) <= int64(n) }
+
+// small reports whether an operation may go through all members of s.
+func small(s Value) bool { return bound(s) <= mostLazy || s.o.kind == KindSet }
+
+// Built returns a lazy set as an ordinary one if it is small enough, and any other value as it is.
+// Only ordinary sets have the same hash when they are equal.
+func Built(v Value) Value {
+	if v.o.kind == KindLazy {
+		if s := finite(v); s.IsSet() {
+			return s
+		}
 	}
-	return Is(v.o.kind == KindString)
-})
+	return v
+}
 
 // Sequences returns Seq(s).
-func Sequences(s Value) Value {
-	return Where("Seq", func(v Value) Truth {
-		if v.IsUnknown() {
-			return Maybe
-		}
-		if v.o.kind != KindSequence {
-			return No
-		}
-		return allIn(v.o.items, func(int) Value { return s })
-	}, s)
-}
+func Sequences(s Value) Value { return lazy(sequences, endless, nil, s) }
 
-func allIn(items []Value, sets func(int) Value) Truth {
-	answer := Yes
-	for i, v := range items {
-		if answer = answer.And(In(v, sets(i))); answer == No {
-			break
-		}
+// Powerset returns SUBSET s.
+func Powerset(s Value) Value {
+	if n := bound(s); n < 64 {
+		return lazy(powerset, 1<<min(n, 30), nil, s)
 	}
-	return answer
+	return lazy(powerset, endless, nil, s)
 }
 
-// either is the union of two sets of which one is lazy.
-func either(s, t Value) Value {
-	l := lazy{name: "a union", has: func(v Value) Truth { return In(v, s).Or(In(v, t)) }}
-	if enumerable(s) && enumerable(t) {
-		l.each = func(do func(Value) bool) bool {
-			on := true
-			all := Each(s, func(v Value) bool { on = do(v); return on })
-			return !on || Each(t, func(v Value) bool { return In(v, s) == Yes || do(v) }) && all
-		}
-	}
-	return newLazy(l, s, t)
-}
-
-func enumerable(s Value) bool {
-	return s.IsSet() && (s.o.kind != KindLazy || s.o.lazy.each != nil)
-}
-
-// Product returns the functions that have these keys, which are sorted, and whose values are in
-// the set of the same place: [S -> T], a set of records, or S \X T.
+// Product returns the functions that map each of the sorted keys into the set at the same index:
+// [S -> T], a set of records, or S \X T.
 func Product(keys, sets []Value) Value {
-	l := lazy{name: "a set of functions", has: func(v Value) Truth {
-		if v.IsUnknown() {
-			return Maybe
-		}
-		if !v.isFunction() || len(v.o.items) != len(keys) {
-			return No
-		}
-		for i, k := range domain(v) {
-			if !identical(k, keys[i]) {
-				return No
-			}
-		}
-		return allIn(v.o.items, func(i int) Value { return sets[i] })
-	}}
-	can := true
+	size := int64(1)
 	for _, s := range sets {
-		can = can && enumerable(s)
+		switch n := bound(s); {
+		case identical(s, none):
+			return none
+		case n == endless || size == endless || len(keys) > 256:
+			size = endless
+		default:
+			size = min(size*n, huge)
+		}
 	}
-	if can {
-		l.each = func(do func(Value) bool) bool { return product(keys, sets, make([]Value, len(keys)), 0, do) }
-	}
-	return newLazy(l, append(append([]Value(nil), keys...), sets...)...)
-}
-
-// product enumerates the functions, the values from at on being free.
-func product(keys, sets, items []Value, at int, do func(Value) bool) (all bool) {
-	on := true
-	if at == len(keys) {
-		return do(function(keys, append([]Value(nil), items...)))
-	}
-	return Each(sets[at], func(v Value) bool {
-		items[at] = v
-		on = product(keys, sets, items, at+1, do)
-		return on
-	}) && on
+	return lazy(product, size, keys, sets...)
 }
 
 // Functions returns [s -> t].
 func Functions(s, t Value) Value {
-	if s = finite(s); !s.IsSet() {
-		return Where("a set of functions", func(Value) Truth { return Maybe }, Unknown)
+	if s = finite(s); s.o.unknown {
+		return Unknown
 	}
 	keys := members(s)
-	sets := make([]Value, len(keys))
-	for i := range sets {
-		sets[i] = t
-	}
-	return Product(keys, sets)
+	return Product(keys, slices.Repeat([]Value{t}, len(keys)))
 }
 
-// Powerset returns SUBSET s.
-func Powerset(s Value) Value {
-	l := lazy{name: "SUBSET", has: func(v Value) Truth {
-		if v.IsUnknown() {
-			return Maybe
-		}
-		return Is(v.IsSet()).And(Subset(v, s))
-	}}
-	if enumerable(s) {
-		l.each = func(do func(Value) bool) bool {
-			f := finite(s)
-			if !f.IsSet() {
-				return false
-			}
-			on := true
-			subsets(members(f), nil, func(v Value) bool { on = do(v); return on })
-			return !f.o.open || !on
-		}
+// either is the union of two sets, of which one is lazy or too large to list.
+func either(s, t Value) Value {
+	if max(bound(s), bound(t)) == endless {
+		return lazy(union, endless, nil, s, t)
 	}
-	return newLazy(l, s)
+	return lazy(union, min(bound(s)+bound(t), huge), nil, s, t)
 }
 
-// subsets enumerates the sets that have chosen and any of rest.
-func subsets(rest, chosen []Value, do func(Value) bool) bool {
-	if len(rest) == 0 {
-		return do(set(append([]Value(nil), chosen...)))
+// without is s \ t, where s is too large to list.
+func without(s, t Value) Value {
+	if s.o.kind == KindLazy && s.o.form == difference {
+		s, t = s.o.items[0], Union(s.o.items[1], t)
 	}
-	return subsets(rest[1:], chosen, do) && subsets(rest[1:], append(chosen[:len(chosen):len(chosen)], rest[0]), do)
+	return lazy(difference, endless, nil, s, t)
+}
+
+// Some returns members of an endless set that are worth trying. Most systems count from 0.
+func Some(s Value) (list []Value) {
+	for i := int64(-1); i <= 12 && s.o.kind == KindLazy; i++ {
+		if In(Int(i), s) == Yes {
+			list = append(list, Int(i))
+		}
+	}
+	return list
+}
+
+// Any returns what all members of a set have in common: the domain, if they are functions.
+func Any(s Value) Value {
+	if s.o.kind != KindLazy || s.o.form != product {
+		return Unknown
+	}
+	return function(s.o.keys, slices.Repeat([]Value{Unknown}, len(s.o.keys)))
+}
+
+// inLazy says whether v is a member of a lazy set.
+func (o *object) inLazy(v Value) Truth {
+	if v.IsUnknown() || v.o.kind == KindNetwork {
+		return Maybe
+	}
+	switch o.form {
+	case naturals, integers:
+		return Is(v.o == integer && (v.n >= 0 || o.form == integers))
+	case allStrings:
+		return Is(v.o.kind == KindString)
+	case sequences:
+		if v.o.kind != KindSequence {
+			return No
+		}
+		return v.o.allIn(o.items[0])
+	case powerset:
+		return Is(v.IsSet()).And(Subset(v, o.items[0]))
+	case union:
+		return In(v, o.items[0]).Or(In(v, o.items[1]))
+	case difference:
+		return In(v, o.items[0]).And(In(v, o.items[1]).Not())
+	}
+	if !v.isFunction() || len(v.o.items) != len(o.keys) || !slices.EqualFunc(domain(v), o.keys, identical) {
+		return No
+	}
+	answer := Yes
+	for i := 0; i < len(o.items) && answer != No; i++ {
+		answer = answer.And(In(v.o.items[i], o.items[i]))
+	}
+	return answer
+}
+
+// nth returns member i of a set, for i below its bound. It returns no value if that member also has
+// a lower number.
+func nth(s Value, i int64) Value {
+	o := s.o
+	switch {
+	case o.kind == KindSet:
+		return o.items[i]
+	case o.kind == KindInterval:
+		return Int(o.n + i)
+	case o.kind == KindNetwork:
+		return o.net.messages[i]
+	case o.form == union && i < bound(o.items[0]):
+		return nth(o.items[0], i)
+	case o.form == union:
+		if v := nth(o.items[1], i-bound(o.items[0])); !v.None() && In(v, o.items[0]) != Yes {
+			return v
+		}
+		return Value{}
+	}
+	items := make([]Value, len(o.keys))
+	for k := len(items) - 1; k >= 0; k-- { // a product: each digit of i picks one value
+		n := bound(o.items[k])
+		items[k], i = nth(o.items[k], i%n), i/n
+	}
+	for bit := int64(0); o.form == powerset && i>>bit > 0; bit++ {
+		if i>>bit&1 == 1 {
+			items = append(items, nth(o.items[0], bit))
+		}
+	}
+	switch {
+	case slices.ContainsFunc(items, Value.None):
+		return Value{}
+	case o.form == powerset:
+		return SetOf(items...)
+	}
+	return function(o.keys, items)
+}
+
+// complete reports whether the numbers below its bound give all members of a set.
+func complete(s Value) bool {
+	if s.o.kind == KindNetwork {
+		return !s.o.net.lost
+	}
+	return bound(s) < huge && !s.o.open
 }
 
 func equalLazy(a, b Value) Truth {
 	if !a.IsSet() || !b.IsSet() {
 		return No
 	}
-	if a, b = finite(a), finite(b); a.IsSet() && b.IsSet() {
-		return Equal(a, b)
-	}
-	return Maybe
+	return Subset(a, b).And(Subset(b, a))
 }

@@ -2,8 +2,19 @@ package value
 
 import "slices"
 
-// Size returns how many members, elements or values a value has.
-func Size(v Value) int { return len(v.o.items) }
+// Size returns how many members, elements or values an operation on v goes through at most. Each
+// member of a lazy set counts several times, because it has to be built first.
+func Size(v Value) int {
+	switch {
+	case !v.IsSet():
+		return len(v.o.items) + len(v.o.text)/16
+	case !small(v) || v.o.kind == KindNetwork:
+		return 0
+	case v.o.kind == KindLazy:
+		return int(v.o.n) * (16 + len(v.o.keys))
+	}
+	return int(bound(v))
+}
 
 // Contents returns what a fold goes through: members, elements, or the values of a
 // function.
@@ -15,7 +26,7 @@ func Contents(v Value) (items []Value, ok bool) {
 		return v.o.net.messages[:v.n], !v.o.net.lost
 	case KindSet, KindInterval, KindLazy:
 		s := finite(v)
-		return members(s), s.IsSet() && !s.o.open
+		return members(s), !Card(s).IsUnknown()
 	}
 	return nil, false
 }
@@ -30,7 +41,7 @@ func InBag(b Value) (items []Value, ok bool) {
 	}
 	for i, k := range domain(b) {
 		n, known := b.o.items[i].AsInt()
-		if !known || n > most {
+		if !known || n+int64(len(items)) > mostLazy {
 			return nil, false
 		}
 		for range n {
@@ -38,15 +49,6 @@ func InBag(b Value) (items []Value, ok bool) {
 		}
 	}
 	return items, true
-}
-
-// Flatten returns UNION s.
-func Flatten(s Value) Value {
-	u := none
-	if !Each(s, func(v Value) bool { u = Union(u, v); return !u.IsUnknown() }) {
-		return Unknown
-	}
-	return u
 }
 
 // Range returns the set of all values of a function or a sequence.
@@ -69,7 +71,7 @@ func Orders(s Value) Value {
 
 // arranged returns what as makes of every order of the members.
 func arranged(s Value, as func(keys, items []Value) Value) Value {
-	if s = finite(s); !s.IsSet() || s.o.open || len(members(s)) > 8 {
+	if s = finite(s); !s.IsSet() || s.o.open || s.o.unknown || bound(s) > 7 {
 		return Unknown
 	}
 	keys := members(s)
@@ -92,3 +94,20 @@ func arranged(s Value, as func(keys, items []Value) Value) Value {
 
 // Finite reports whether a value is one that can be written down.
 func Finite(v Value) bool { return v.o.kind < KindNetwork }
+
+// Extreme returns the greatest or the least member of a set of integers.
+func Extreme(s Value, greatest bool) Value {
+	first, last := Int(s.o.n), Int(s.n)
+	if n := len(s.o.items); s.o.kind == KindSet && n > 0 && !s.o.open {
+		first, last = s.o.items[0], s.o.items[n-1]
+	} else if s.o.kind != KindInterval {
+		return Unknown
+	}
+	switch {
+	case first.o != integer || last.o != integer:
+		return Unknown
+	case greatest:
+		return last
+	}
+	return first
+}

@@ -5,39 +5,35 @@ import "slices"
 // network is every message that was ever sent. The real network may lose, repeat and reorder
 // them, so none ever leaves it. Values share it: each knows how many of the messages it has.
 type network struct {
-	messages []Value
-	places   map[uint64]int // where a message is, by its hash
-	indexes  []*index
-	vague    []int // the messages of which parts are unknown
-	lost     bool  // old messages were forgotten: what is not here may have been sent
+	messages     []Value
+	whole, taken *object        // of its values, see [Taken]
+	hashes       []uint64       // hashes[n] is the hash of the first n messages
+	places       map[uint64]int // where a message is, by its hash
+	indexes      []*index
+	vague        []int // the messages of which parts are unknown
+	resent       []int // old messages that were sent again lately
+	lost         bool  // old messages were forgotten: what is not here may have been sent
 }
 
 // index finds messages by what they have in some fields.
 type index struct {
-	fields []Value
-	places map[uint64][]int
-	vague  []int // messages that have something unknown in these fields
-	done   int   // how many messages are in it
+	fields  []Value
+	latest  map[uint64]int32 // by the hash of the fields: the latest message, counted from 1
+	earlier []int32          // by message: the one before it with the same hash; 0 if there is none
+	vague   []int            // messages that have something unknown in these fields
 }
 
-// remembered is how many messages a network has at most. Then it forgets the older half.
+// remembered is how many messages a network has at most. Then it keeps only the newest quarter.
 const remembered = 1 << 14
 
-// Network returns a network without messages. It stands for a set of messages, for a bag, and
+// Network returns a network with its first messages. It stands for a set of messages, for a bag, and
 // for a function from messages to how many there are.
-func Network() Value {
-	return Value{&object{kind: KindNetwork, net: &network{places: map[uint64]int{}}, hash: mix(3)}, 0}
-}
+func Network(first Value) Value { return intoNetwork(Value{newNetwork(0).whole, 0}, first) }
 
-func (s *network) size(v Value) int { return int(v.n) }
-
-func (s *network) each(v Value, do func(Value) bool) bool {
-	for _, m := range s.messages[:v.n] {
-		if !do(m) {
-			return true
-		}
-	}
-	return !s.lost
+func newNetwork(room int) *network {
+	s := &network{places: make(map[uint64]int, room), messages: make([]Value, 0, room), hashes: append(make([]uint64, 0, room+1), mix(3))}
+	s.whole, s.taken = &object{kind: KindNetwork, net: s}, &object{kind: KindNetwork, net: s, open: true}
+	return s
 }
 
 func (s *network) has(v, m Value) Truth {
@@ -60,28 +56,37 @@ func (s *network) add(v, m Value) Value {
 	n := int(v.n)
 	at, known := s.places[m.Hash()]
 	if known && at < n {
+		if at < remembered*3/4 && n >= remembered*3/4 && !slices.Contains(s.resent, at) && len(s.resent) < remembered/16 {
+			s.resent = append(s.resent, at)
+		}
 		return v
 	}
-	o := *v.o
-	o.hash = plus(o.hash, mix(m.Hash()))
 	if known && at == n { // another possible state has sent the same
-		return Value{&o, int64(n + 1)}
+		return Value{v.o, int64(n + 1)}
 	}
 	if len(s.messages) != n || n >= remembered {
 		s = s.copy(n)
 	}
 	s.keep(m)
-	o.net = s
-	return Value{&o, int64(len(s.messages))}
+	if v.o.open {
+		return Value{s.taken, int64(len(s.messages))}
+	}
+	return Value{s.whole, int64(len(s.messages))}
 }
 
-// copy returns a network of its own for the first n messages, or the newer half of them.
+// copy returns a network of its own for the first n messages, or for the newest of them.
 func (s *network) copy(n int) *network {
 	from := 0
 	if n >= remembered {
-		from = n - remembered/2
+		from = n - remembered/4
 	}
-	t := &network{places: make(map[uint64]int, n-from), lost: s.lost || from > 0}
+	t := newNetwork(n)
+	t.lost = s.lost || from > 0
+	for _, at := range s.resent {
+		if at < from {
+			t.keep(s.messages[at])
+		}
+	}
 	for _, m := range s.messages[from:n] {
 		t.keep(m)
 	}
@@ -93,6 +98,7 @@ func (s *network) keep(m Value) {
 	if m.o.unknown {
 		s.vague = append(s.vague, len(s.messages))
 	}
+	s.hashes = append(s.hashes, plus(s.hashes[len(s.messages)], asMember(m)))
 	s.messages = append(s.messages, m)
 }
 
@@ -112,17 +118,20 @@ func Matching(s Value, fields, values []Value, do func(Value) bool) (all bool) {
 	}
 	net := s.o.net
 	x := net.index(fields)
-	for _, places := range [][]int{x.places[key(values)], x.vague} {
-		for i := len(places) - 1; i >= 0; i-- {
-			if int64(places[i]) < s.n && !do(net.messages[places[i]]) {
-				return true
-			}
+	for at := x.latest[hashOf(values)]; at > 0; at = x.earlier[at-1] {
+		if int64(at) <= s.n && !do(net.messages[at-1]) {
+			return true
+		}
+	}
+	for _, at := range x.vague {
+		if int64(at) < s.n && !do(net.messages[at]) {
+			return true
 		}
 	}
 	return !net.lost
 }
 
-func key(values []Value) (h uint64) {
+func hashOf(values []Value) (h uint64) {
 	for _, v := range values {
 		h = mix(h + v.Hash())
 	}
@@ -137,57 +146,55 @@ func (s *network) index(fields []Value) *index {
 		}
 	}
 	if x == nil {
-		x = &index{fields: slices.Clone(fields), places: map[uint64][]int{}}
+		x = &index{fields: slices.Clone(fields), latest: make(map[uint64]int32, len(s.messages))}
 		s.indexes = append(s.indexes, x)
 	}
-	values := make([]Value, len(fields))
+	var few [12]Value
+	values := append(few[:0], fields...)
 next:
-	for ; x.done < len(s.messages); x.done++ {
+	for at := len(x.earlier); at < len(s.messages); at++ {
+		x.earlier = append(x.earlier, 0)
 		for i, f := range fields {
-			if values[i] = Apply(s.messages[x.done], f); values[i].IsUnknown() && Place(s.messages[x.done], f) < 0 {
+			if values[i] = Apply(s.messages[at], f); values[i].IsUnknown() && Place(s.messages[at], f) < 0 {
 				continue next // a message of another kind, without this field
 			}
 		}
 		if partly(values) {
-			x.vague = append(x.vague, x.done)
+			x.vague = append(x.vague, at)
 			continue
 		}
-		h := key(values)
-		x.places[h] = append(x.places[h], x.done)
+		h := hashOf(values)
+		x.earlier[at], x.latest[h] = x.latest[h], int32(at+1)
 	}
 	return x
 }
 
-// intoNetwork adds the keys of the other function to a network.
+// intoNetwork adds the members of a set, or the keys of a function, to a network.
 func intoNetwork(f, g Value) Value {
 	if f.o.kind != KindNetwork {
 		f, g = g, f
 	}
-	switch g.o.kind {
-	case KindNetwork:
+	if g.o.kind == KindNetwork {
 		return f
-	case KindFunction, KindSequence:
+	}
+	if g.isFunction() {
 		for _, m := range domain(g) {
 			f = f.o.net.add(f, m)
 		}
-		return f
+	} else if !small(g) || !Each(g, func(m Value) bool { f = f.o.net.add(f, m); return true }) {
+		return Unknown
 	}
-	return Unknown
+	return f
 }
 
 // taken marks a network from which a message was taken.
-func taken(v Value) Value {
-	o := *v.o
-	o.open = true
-	return Value{&o, v.n}
-}
+func taken(v Value) Value { return Value{v.o.net.taken, v.n} }
 
 // Taken reports whether a message was taken out of a network, and returns it without that mark.
+// If the network is unknown, a message may have been taken.
 func Taken(v Value) (Value, bool) {
 	if v.o.kind != KindNetwork || !v.o.open {
-		return v, false
+		return v, v.IsUnknown()
 	}
-	o := *v.o
-	o.open = false
-	return Value{&o, v.n}, true
+	return Value{v.o.net.whole, v.n}, true
 }

@@ -5,6 +5,11 @@ package value
 type log struct {
 	items []Value
 	marks []mark // marks[i] is about the first i items
+	last  Value  // the latest result of SubSeq; invariants ask for the same one many times
+
+	// The first typed items are members of the set with this hash, so a type invariant skips them.
+	typed int
+	set   uint64
 }
 
 // mark is what is known of a prefix.
@@ -52,7 +57,7 @@ func (l *log) window(from, to int) Value {
 		h = minus(h, times(a.hash, power(to-from)))
 	}
 	return Value{&object{
-		kind: KindSequence, items: l.items[from:to:to], from: from, log: l,
+		kind: KindSequence, items: l.items[from:to:to], n: int64(from), log: l,
 		hash: ofLength(h, to-from), unknown: b.unknown > a.unknown,
 	}, 0}
 }
@@ -63,21 +68,57 @@ func Append(s, v Value) Value {
 	if o.kind != KindSequence {
 		return Unknown
 	}
-	l, end := o.log, o.from+len(o.items)
-	if l == nil || len(l.items) != end {
-		l = &log{items: make([]Value, 0, 2*len(o.items)+4), marks: make([]mark, 1, 2*len(o.items)+5)}
+	l, from, n := o.log, int(o.n), len(o.items)
+	switch {
+	case l != nil && from+n < len(l.items) && surely(l.items[from+n], v): // another state appended the same
+		return l.window(from, from+n+1)
+	case l == nil || from+n < len(l.items) || from > n+far: // a queue lets go of its old elements, too
+		l, from = &log{items: make([]Value, 0, n+n/4+2), marks: make([]mark, 1, n+n/4+3)}, 0
 		for _, x := range o.items {
 			l.add(x)
 		}
-		l.add(v)
-		return l.window(0, len(l.items))
 	}
 	l.add(v)
-	return l.window(o.from, end+1)
+	return l.window(from, from+n+1)
+}
+
+// allIn says whether all elements of a sequence are in a set.
+func (o *object) allIn(set Value) Truth {
+	l, from, start := o.log, int(o.n), 0
+	if l != nil && l.set != set.Hash() {
+		l.set, l.typed = set.Hash(), 0
+	} else if l != nil {
+		start = max(0, l.typed-from)
+	}
+	for i := start; i < len(o.items); i++ {
+		if in := In(o.items[i], set); in != Yes {
+			return in
+		}
+		if l != nil && l.typed == from+i {
+			l.typed++
+		}
+	}
+	return Yes
+}
+
+// Copied returns how many elements had to be copied to make v of old.
+func Copied(old, v Value) int {
+	switch {
+	case v.o.net != nil && v.o.net != old.o.net:
+		return int(v.n)
+	case v.o == old.o:
+		return 0
+	case v.o.log != nil && v.o.log == old.o.log:
+		return max(0, len(v.o.items)-len(old.o.items))
+	}
+	return len(v.o.items) + len(v.o.text)
 }
 
 // Concat returns the elements of two sequences in one.
 func Concat(s, t Value) Value {
+	if s.o.kind == KindString && t.o.kind == KindString && len(s.o.text)+len(t.o.text) <= mostLazy {
+		return String(s.o.text + t.o.text)
+	}
 	if s.o.kind != KindSequence || t.o.kind != KindSequence || len(s.o.items)+len(t.o.items) > most {
 		return Unknown
 	}
@@ -103,14 +144,20 @@ func SubSeq(s Value, from, to int64) Value {
 	case from == 1 && to == n:
 		return s
 	}
-	if o.log != nil {
-		return o.log.window(o.from+int(from)-1, o.from+int(to))
+	if l := o.log; l != nil {
+		if last := l.last.o; last == nil || last.n != o.n+from-1 || int64(len(last.items)) != to-from+1 {
+			l.last = l.window(int(o.n+from-1), int(o.n+to))
+		}
+		return l.last
 	}
 	return Tuple(o.items[from-1 : to : to]...)
 }
 
 // Len returns the length of a sequence.
 func Len(s Value) Value {
+	if s.o.kind == KindString && !s.o.model {
+		return Int(int64(len(s.o.text)))
+	}
 	if s.o.kind != KindSequence {
 		return Unknown
 	}
@@ -142,14 +189,17 @@ func Resize(s Value, n int64) Value {
 // SamePrefix returns how many elements two sequences surely have in common at their beginning.
 func SamePrefix(s, t Value) int {
 	x, y := s.o, t.o
+	if x.kind != KindSequence || y.kind != KindSequence {
+		return 0
+	}
 	n := min(len(x.items), len(y.items))
-	if x.log != nil && x.log == y.log && x.from == y.from {
+	if x.log != nil && x.log == y.log && x.n == y.n {
 		return n
 	}
 	low, high := 0, n
 	for low < high {
 		mid := (low + high + 1) / 2
-		if a, b := SubSeq(s, 1, int64(mid)), SubSeq(t, 1, int64(mid)); !a.o.unknown && a.o.hash == b.o.hash {
+		if equalUpTo(s, t, int64(mid)) == Yes {
 			low = mid
 		} else {
 			high = mid - 1
@@ -180,4 +230,27 @@ func CommonPrefix(f, g Value) int64 {
 		n = min(n, int64(SamePrefix(s, t)))
 	}
 	return n
+}
+
+// IsPrefix says whether t begins with s.
+func IsPrefix(s, t Value) Truth {
+	if s.o.kind != KindSequence || t.o.kind != KindSequence {
+		return Maybe
+	}
+	n := int64(len(s.o.items))
+	if n > int64(len(t.o.items)) {
+		return No
+	}
+	return equalUpTo(s, t, n)
+}
+
+// equalUpTo says whether SubSeq(s, 1, n) = SubSeq(t, 1, n). It builds neither of them if it can.
+func equalUpTo(s, t Value, n int64) Truth {
+	marked := func(o *object) bool {
+		return o.log != nil && o.n == 0 && !o.unknown && n >= 0 && n <= int64(len(o.items))
+	}
+	if marked(s.o) && marked(t.o) {
+		return Is(s.o.log.marks[n].hash == t.o.log.marks[n].hash)
+	}
+	return Equal(SubSeq(s, 1, n), SubSeq(t, 1, n))
 }

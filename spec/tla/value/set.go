@@ -25,21 +25,35 @@ func sorted(items []Value) []Value {
 	if !slices.IsSortedFunc(items, compare) {
 		slices.SortFunc(items, compare)
 	}
-	return slices.CompactFunc(items, func(a, b Value) bool { return !a.IsUnknown() && identical(a, b) })
+	return slices.CompactFunc(items, func(a, b Value) bool { return surely(a, b) })
 }
+
+// surely reports whether two members are the same one. <<1, ?>> and <<1, ?>> may differ.
+func surely(a, b Value) bool { return identical(a, b) && (!a.o.unknown || a == b && !a.IsUnknown()) }
 
 // set is SetOf with sorted members that do not repeat.
 func set(items []Value) Value {
-	n := len(items)
-	if n > 0 && items[0].o == integer && items[n-1].o == integer && items[n-1].n-items[0].n == int64(n-1) {
-		return Interval(items[0].n, items[n-1].n)
+	switch {
+	case len(items) == 0:
+		return none
+	case consecutive(items):
+		return Interval(items[0].n, items[len(items)-1].n)
 	}
-	o := &object{kind: KindSet, items: items, hash: plus(5, uint64(n))}
+	o := &object{kind: KindSet, items: items, hash: none.o.hash}
 	for _, v := range items {
-		o.hash = plus(o.hash, mix(v.Hash()+3))
+		o.hash = plus(o.hash, asMember(v))
 		o.unknown = o.unknown || v.o.unknown
 	}
 	return Value{o, 0}
+}
+
+// asMember is what a member adds to the hash of its set.
+func asMember(v Value) uint64 { return mix(v.Hash() + 3) }
+
+// consecutive reports whether sorted members, at least one, form an interval.
+func consecutive(items []Value) bool {
+	first, last := items[0], items[len(items)-1]
+	return first.o == integer && last.o == integer && last.n-first.n == int64(len(items)-1)
 }
 
 // Interval returns from..to.
@@ -47,12 +61,18 @@ func Interval(from, to int64) Value {
 	if to < from {
 		return none
 	}
-	return Value{&object{kind: KindInterval, last: to}, from}
+	if from == 1 {
+		return Value{fromOne, to}
+	}
+	return Value{&object{kind: KindInterval, n: from}, to}
 }
+
+// fromOne saves an allocation for 1..n, the domain of every sequence.
+var fromOne = &object{kind: KindInterval, n: 1}
 
 // Ends returns the first and the last member of an interval.
 func Ends(s Value) (first, last int64, ok bool) {
-	return s.n, s.o.last, s.o.kind == KindInterval
+	return s.o.n, s.n, s.o.kind == KindInterval
 }
 
 // IsSet reports whether a value is a set.
@@ -64,11 +84,11 @@ func members(s Value) []Value {
 	case KindSet:
 		return s.o.items
 	case KindInterval:
-		if s.o.last-s.n >= most {
+		if s.n-s.o.n >= most {
 			return nil
 		}
-		items := make([]Value, 0, s.o.last-s.n+1)
-		for i := s.n; i <= s.o.last; i++ {
+		items := make([]Value, 0, s.n-s.o.n+1)
+		for i := s.o.n; i <= s.n; i++ {
 			items = append(items, Int(i))
 		}
 		return items
@@ -78,46 +98,36 @@ func members(s Value) []Value {
 
 // finite returns a set with all its members, or Unknown.
 func finite(s Value) Value {
-	switch s.o.kind {
-	case KindSet:
+	switch {
+	case !small(s) || s.o.kind == KindNetwork:
+		return Unknown
+	case s.o.kind != KindLazy:
 		return s
-	case KindInterval:
-		if s.o.last-s.n < most {
-			return s
-		}
-	case KindLazy:
-		var items []Value
-		if Each(s, func(v Value) bool { items = append(items, v); return len(items) < most }) && len(items) < most {
-			return SetOf(items...)
-		}
 	}
-	return Unknown
+	var items []Value
+	if !Each(s, func(v Value) bool { items = append(items, v); return true }) {
+		return Open(items...)
+	}
+	return SetOf(items...)
 }
 
 // Each calls do for every member until it returns false. It returns false if there may be
 // members that it does not know; of an unknown set it knows none.
 func Each(s Value, do func(Value) bool) (all bool) {
-	switch s.o.kind {
-	case KindSet:
+	if s.o.kind == KindSet {
 		for _, v := range s.o.items {
 			if !do(v) {
 				return true
 			}
 		}
 		return !s.o.open
-	case KindInterval:
-		for i := s.n; i <= s.o.last; i++ {
-			if !do(Int(i)) {
-				return true
-			}
-		}
-		return true
-	case KindNetwork:
-		return s.o.net.each(s, do)
-	case KindLazy:
-		return s.o.lazy.each != nil && s.o.lazy.each(do)
 	}
-	return false
+	for i, n := int64(0), bound(s); i < n && n != endless; i++ {
+		if v := nth(s, i); !v.None() && !do(v) {
+			return true
+		}
+	}
+	return complete(s)
 }
 
 // In says whether x is a member.
@@ -129,11 +139,11 @@ func In(x, s Value) Truth {
 		if x.IsUnknown() {
 			return Maybe
 		}
-		return Is(x.o == integer && x.n >= s.n && x.n <= s.o.last)
+		return Is(x.o == integer && x.n >= s.o.n && x.n <= s.n)
 	case KindNetwork:
 		return s.o.net.has(s, x)
 	case KindLazy:
-		return s.o.lazy.has(x)
+		return s.o.inLazy(x)
 	}
 	return Maybe
 }
@@ -143,8 +153,8 @@ func (o *object) has(x Value) Truth {
 		if _, ok := find(o.items, x); ok {
 			return Yes
 		}
-		if !o.unknown && x.o.kind < KindLazy {
-			return Is(false).Or(openly(o.open))
+		if !o.unknown && !x.o.open {
+			return openly(o.open)
 		}
 	}
 	answer := openly(o.open)
@@ -166,16 +176,19 @@ func openly(open bool) Truth {
 
 // Subset says whether every member of s is one of t.
 func Subset(s, t Value) Truth {
-	if s.o == t.o && s.n == t.n && s.IsSet() {
+	if s.o == t.o && s.o.n == t.o.n && s.IsSet() {
 		return Yes
 	}
 	if a, b, ok := Ends(s); ok {
 		if c, d, ok := Ends(t); ok {
 			return Is(c <= a && b <= d)
 		}
+		if t.o.kind == KindLazy && t.o.form <= integers {
+			return In(Int(a), t)
+		}
 	}
 	answer := Yes
-	if !Each(s, func(v Value) bool { answer = answer.And(In(v, t)); return answer != No }) {
+	if !small(s) || !Each(s, func(v Value) bool { answer = answer.And(In(v, t)); return answer != No }) {
 		answer = answer.And(Maybe)
 	}
 	return answer
@@ -188,7 +201,7 @@ func Card(s Value) Value {
 	}
 	switch o := s.o; {
 	case o.kind == KindInterval:
-		return Int(o.last - s.n + 1)
+		return Int(s.n - o.n + 1)
 	case o.kind == KindSet && !o.open && (!o.unknown || len(o.items) == 1):
 		return Int(int64(len(o.items)))
 	}
@@ -197,52 +210,67 @@ func Card(s Value) Value {
 
 // Union returns the members of both sets.
 func Union(s, t Value) Value {
-	if s.o.kind == KindLazy || t.o.kind == KindLazy {
-		return either(s, t)
+	if t.o.kind == KindNetwork || s.o.kind != KindNetwork && bound(s) < bound(t) {
+		s, t = t, s // s is the larger one
 	}
 	switch {
-	case s.o.kind == KindNetwork && t.o.kind != KindNetwork:
-		return intoNetwork(s, BagOf(t))
-	case t.o.kind == KindNetwork:
-		return intoNetwork(t, BagOf(s))
-	}
-	s, t = finite(s), finite(t)
-	if !s.IsSet() || !t.IsSet() {
+	case s.o.kind == KindNetwork:
+		return intoNetwork(s, t)
+	case !s.IsSet() || !t.IsSet():
 		return Unknown
-	}
-	switch {
 	case identical(t, none):
 		return s
-	case identical(s, none):
-		return t
-	case s.o.kind == KindInterval && t.o.kind == KindInterval && s.n <= t.o.last+1 && t.n <= s.o.last+1:
-		return Interval(min(s.n, t.n), max(s.o.last, t.o.last))
+	case s.o.kind == KindInterval && t.o.kind == KindInterval && s.o.n <= t.n+1 && t.o.n <= s.n+1:
+		return Interval(min(s.o.n, t.o.n), max(s.n, t.n))
+	case s.o.kind == KindLazy || t.o.kind == KindLazy || !small(s):
+		return either(s, t)
+	case s.o.unknown || t.o.unknown || s.o.open || t.o.open:
+		return vagueUnion(s, t)
 	}
-	a, b := members(s), members(t)
-	items := make([]Value, 0, len(a)+len(b))
-	for len(a) > 0 && len(b) > 0 {
-		switch c := compare(a[0], b[0]); {
-		case c < 0:
-			items, a = append(items, a[0]), a[1:]
-		case c > 0 || a[0].IsUnknown():
-			items, b = append(items, b[0]), b[1:]
-		default:
-			items, a, b = append(items, a[0]), a[1:], b[1:]
+	// Sets grow by a few members at a time. Copy the runs between these, and correct the hash.
+	rest, hash := members(s), s.o.hash
+	items := make([]Value, 0, len(rest)+int(bound(t)))
+	for _, v := range members(t) {
+		if i, in := slices.BinarySearchFunc(rest, v, compare); !in {
+			items, rest = append(append(items, rest[:i]...), v), rest[i:]
+			hash = plus(hash, asMember(v))
 		}
 	}
-	items = append(append(items, a...), b...)
-	if u := set(items); !s.o.open && !t.o.open {
-		return u
+	if len(items) == 0 {
+		return s
 	}
-	return open(set(items))
+	if items = append(items, rest...); s.o.kind == KindInterval || consecutive(items) {
+		return set(items)
+	}
+	return Value{&object{kind: KindSet, items: items, hash: hash}, 0}
+}
+
+// Add returns a set with one more member.
+func Add(s, v Value) Value {
+	if s.o.kind == KindNetwork {
+		return s.o.net.add(s, v)
+	}
+	return Union(s, SetOf(v))
+}
+
+// vagueUnion is [Union] where members are unknown, or may be missing.
+func vagueUnion(s, t Value) Value {
+	u := SetOf(slices.Concat(members(s), members(t))...)
+	switch {
+	case u.o.unknown && len(u.o.items) > far: // every test would go through all of them
+		return Unknown
+	case s.o.open || t.o.open:
+		return open(u)
+	}
+	return u
 }
 
 // Filter returns the members for which keep is Yes. Where it is Maybe, the result is unknown.
 func Filter(s Value, keep func(Value) Truth) Value {
-	if s.o.kind == KindNetwork {
+	if s.o.kind == KindNetwork || !s.IsSet() {
 		return Unknown
 	}
-	var items []Value
+	items := make([]Value, 0, min(bound(s), 4))
 	sure := true
 	all := Each(s, func(v Value) bool {
 		switch keep(v) {
@@ -254,12 +282,16 @@ func Filter(s Value, keep func(Value) Truth) Value {
 		return sure && len(items) <= most
 	})
 	switch {
-	case !sure || len(items) > most || !all && !s.o.open:
+	case !sure || len(items) > most || bound(s) == endless:
 		return Unknown
 	case !all:
 		return Open(items...)
+	case s.o.kind == KindLazy:
+		return SetOf(items...)
+	case int64(len(items)) == bound(s):
+		return s
 	}
-	return SetOf(items...)
+	return set(items)
 }
 
 // Intersect returns the members of s that are also in t.
@@ -269,8 +301,11 @@ func Intersect(s, t Value) Value {
 			return Interval(max(a, c), min(b, d))
 		}
 	}
-	if s.o.kind == KindLazy && s.o.lazy.each == nil {
+	if bound(t) < bound(s) && !t.o.open || s.o.kind == KindNetwork {
 		s, t = t, s
+	}
+	if !small(s) {
+		return Unknown
 	}
 	return Filter(s, func(v Value) Truth { return In(v, t) })
 }
@@ -280,6 +315,9 @@ func Intersect(s, t Value) Value {
 func Minus(s, t Value) Value {
 	if s.o.kind == KindNetwork {
 		return taken(s)
+	}
+	if s.IsSet() && !small(s) {
+		return without(s, t)
 	}
 	return Filter(s, func(v Value) Truth { return In(v, t).Not() })
 }

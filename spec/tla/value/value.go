@@ -1,10 +1,5 @@
 package value
 
-import (
-	"strconv"
-	"strings"
-)
-
 // Kind is the form of a value.
 type Kind uint8
 
@@ -25,24 +20,24 @@ const (
 // Value is a value of TLA+. The zero Value is none at all: see [Value.None].
 type Value struct {
 	o *object
-	n int64 // an integer, 0 or 1 of a Boolean, the first of an interval
+	n int64 // an integer, 0 or 1 of a Boolean, the last of an interval, the weight of a lazy set
 }
 
 // object is what values share. It is never changed.
 type object struct {
 	kind    Kind
-	unknown bool   // a part of it is unknown
-	open    bool   // a set that may have more members than are known; a network of which one was taken
-	hash    uint64 // of everything but integers and Booleans
+	form    form   // of a lazy set
+	unknown bool   // the hash does not decide equality: a part is unknown, or a lazy set
+	open    bool   // a set that may have more members; a network from which a message was taken
+	model   bool   // a string that is a model value, see [Model]
+	hash    uint64 // 0 where it depends on Value.n
 
 	text  string  // a string
 	keys  []Value // of a function, sorted
 	items []Value // the values of a function, the members of a set (sorted), the elements of a sequence
-	last  int64   // of an interval
-	from  int     // where items begins in log
+	n     int64   // the first member of an interval; where a sequence starts in log; the size of a lazy set
 	log   *log    // the memory that a sequence shares with others; nil if it has its own
 	net   *network
-	lazy  *lazy // also of a string that is [Fresh]
 }
 
 var (
@@ -68,16 +63,25 @@ func String(s string) Value {
 	return Value{&object{kind: KindString, text: s, hash: mix(h)}, 0}
 }
 
-// Fresh returns a value that is different from all others. place tells those apart that have the same
-// name. A log may write it as anything that is not in a set.
-func Fresh(name, place string, notIn Value) Value {
-	v := String(place)
-	v.o.text, v.o.lazy = name, &lazy{has: func(shown Value) Truth {
-		_, in := Member(shown, notIn, true)
-		return in.Not()
-	}}
+// Model returns a model value, such as None. It equals the string of that name. A log that shows
+// it cannot mean a record or a set.
+func Model(name string) Value {
+	v := String(name)
+	v.o.model = true
 	return v
 }
+
+// Fresh returns a value that differs from all others: CHOOSE v : v \notin S. The place separates
+// values with the same name. A log may write it as anything that is not in S.
+func Fresh(name, place string, notIn Value) Value {
+	v := String(place)
+	v.o.text, v.o.items = name, []Value{notIn}
+	return v
+}
+
+// Singletons returns the objects that values recognise by their address. A saved state must refer
+// to them, not copy them.
+func Singletons() []any { return []any{integer, boolean, Unknown.o} }
 
 // None reports whether v is the zero Value, which stands for no value at all.
 func (v Value) None() bool { return v.o == nil }
@@ -102,84 +106,22 @@ func (v Value) Text() (s string, ok bool) { return v.o.text, v.o.kind == KindStr
 
 // Hash is equal for equal values.
 func (v Value) Hash() uint64 {
+	if v.o.hash != 0 {
+		return v.o.hash
+	}
+	return v.computeHash()
+}
+
+func (v Value) computeHash() uint64 {
 	switch v.o.kind {
+	case KindNetwork:
+		return v.o.net.hashes[v.n]
 	case KindInt:
 		return mix(uint64(v.n) + 0x1234567)
 	case KindBool:
 		return mix(uint64(v.n) + 0x7654321_0000)
 	case KindInterval:
-		return mix(mix(uint64(v.n)+3) + uint64(v.o.last))
+		return mix(mix(uint64(v.n)+3) + uint64(v.o.n))
 	}
 	return v.o.hash
-}
-
-// longest is how many elements String writes.
-const longest = 12
-
-// String writes a value as TLA+ does, but strings without quotation marks, and long values
-// shortened.
-func (v Value) String() string {
-	if v.None() {
-		return "_"
-	}
-	o := v.o
-	switch o.kind {
-	case KindUnknown:
-		return "?"
-	case KindInt:
-		return strconv.FormatInt(v.n, 10)
-	case KindBool:
-		return strings.ToUpper(strconv.FormatBool(v.n == 1))
-	case KindString:
-		if o.text == "" || strings.ContainsAny(o.text, " ,\n") {
-			return strconv.Quote(o.text)
-		}
-		return o.text
-	case KindInterval:
-		if o.last-v.n < 3 {
-			return "{" + list(members(v), ", ") + "}"
-		}
-		return strconv.FormatInt(v.n, 10) + ".." + strconv.FormatInt(o.last, 10)
-	case KindNetwork:
-		return strconv.Itoa(o.net.size(v)) + " messages"
-	case KindLazy:
-		return o.lazy.name
-	case KindSet:
-		return "{" + list(o.items, ", ") + "}"
-	case KindSequence:
-		return "<<" + list(o.items, ", ") + ">>"
-	}
-	return v.function()
-}
-
-// function writes a record, or a function.
-func (v Value) function() string {
-	record := true
-	for _, k := range v.o.keys {
-		record = record && k.o.kind == KindString
-	}
-	var b []string
-	for i, k := range v.o.keys {
-		if i == longest {
-			b = append(b, "…")
-			break
-		}
-		b = append(b, k.String()+" |-> "+v.o.items[i].String())
-	}
-	if record {
-		return "[" + strings.Join(b, ", ") + "]"
-	}
-	return "(" + strings.Join(b, ", ") + ")"
-}
-
-func list(items []Value, between string) string {
-	var b []string
-	for i, x := range items {
-		if i == longest {
-			b = append(b, "… "+strconv.Itoa(len(items))+" in all")
-			break
-		}
-		b = append(b, x.String())
-	}
-	return strings.Join(b, between)
 }

@@ -1,0 +1,80 @@
+package tla
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec/tla/value"
+)
+
+// state is one state that the system may be in.
+type state struct {
+	values  []value.Value
+	key     uint64
+	before  *state // from which a step led here; nil unless [Options.Keep] is set
+	assumed bool   // it is only possible if something is true that is not known
+}
+
+func (s *state) hash() uint64 {
+	if s.key == 0 {
+		for i, v := range s.values {
+			s.key = s.key*1000003 + v.Hash() + uint64(i)
+		}
+	}
+	return s.key
+}
+
+func (s *state) copy() *state {
+	return &state{values: slices.Clone(s.values), assumed: s.assumed, before: s.before}
+}
+
+// fewer reduces the states to at most so many: it keeps some as they are, and joins the others. One that stays
+// is enough to show that the system conforms.
+func fewer(list []*state, most int) []*state {
+	slices.SortFunc(list, func(a, b *state) int {
+		if a.assumed != b.assumed {
+			if a.assumed {
+				return 1
+			}
+			return -1
+		}
+		return cmp.Compare(a.hash()*0x9e3779b97f4a7c15, b.hash()*0x9e3779b97f4a7c15) // any, but always the same
+	})
+	return append(list[:most-1:most-1], join(list[most-1:]))
+}
+
+// join makes one state of several. Where they differ it is unknown.
+func join(list []*state) *state {
+	s := &state{values: slices.Clone(list[0].values), assumed: true, before: list[0].before}
+	for _, t := range list[1:] {
+		for i := range s.values {
+			s.values[i] = value.Join(s.values[i], t.values[i])
+		}
+	}
+	return s
+}
+
+// stateSet collects distinct states. Mostly there is only one, which needs no hash.
+type stateSet struct {
+	list   []*state
+	places map[uint64]int
+}
+
+// add keeps a state. Of two equal ones it keeps the one without an assumption.
+func (t *stateSet) add(s *state) {
+	if t.list == nil {
+		t.list = []*state{s}
+		return
+	}
+	if t.places == nil {
+		t.places = map[uint64]int{t.list[0].hash(): 0}
+	}
+	if i, ok := t.places[s.hash()]; ok {
+		if t.list[i].assumed && !s.assumed {
+			t.list[i] = s
+		}
+		return
+	}
+	t.places[s.hash()] = len(t.list)
+	t.list = append(t.list, s)
+}
