@@ -21,6 +21,7 @@ type data struct {
 	assumed          kafkahistory.Assumptions
 
 	// These are filled during the check.
+	mixed  bool                // two dumps contradict each other
 	places []report.Position   // by number, see [data.mark]
 	texts  []string            // the paths of the text files, see [textRef]
 	latest []*logdir.Partition // of each partition, the copy of its latest leader

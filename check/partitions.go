@@ -64,10 +64,14 @@ func (d *Driver) disks(all *data) error {
 	}
 	breaches, tallies := join.Finish()
 	for i := range breaches {
-		all.locate(join, &breaches[i])
+		if all.locate(join, &breaches[i]); all.mixed {
+			breaches[i].Doubtful, breaches[i].Help = true, mixedDumps
+		}
 	}
 	return d.judged("transactions", transactions.Rules, tallies, breaches)
 }
+
+const mixedDumps = "the dumps are from different clusters, or a topic was created again; the disks would show their ids"
 
 // partition reports what the copies of one partition show by themselves.
 func (d *Driver) partition(all *data, o *outcome) error {
@@ -84,7 +88,8 @@ func (d *Driver) partition(all *data, o *outcome) error {
 	for i := range o.Breaches {
 		b := &o.Breaches[i]
 		if all.resolve(o, b); b.Rule == replicas.CopiesMatch && o.parts[0].Printed {
-			b.Doubtful, b.Help = true, "the dumps are of two topics with the same name; the disks would show their ids"
+			b.Doubtful, b.Help = true, mixedDumps
+			all.mixed = true
 		}
 	}
 	all.account(d.Checker, o)

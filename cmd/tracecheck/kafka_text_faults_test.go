@@ -80,6 +80,12 @@ func TestTextDamage(t *testing.T) {
 	}
 }
 
+// TestDumpsOfTwoClusters: they contradict each other, but neither cluster is at fault.
+func TestDumpsOfTwoClusters(t *testing.T) {
+	out, _, code := tracecheck(t, "check", kafkaSamples+dump39, kafkaSamples+dump44)
+	require.Equal(t, 4, code, out)
+}
+
 func kafkaSample(t *testing.T, file string) string {
 	f, err := os.Open(kafkaSamples + file)
 	require.NoError(t, err)

@@ -1,6 +1,7 @@
 package kafkatest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -66,7 +67,7 @@ func failover(t *testing.T, r Release, c *checker, o Options, protocols ...strin
 				got = append(got, record{l.Of, a.Offset})
 			}
 		}
-		if !slices.Equal(got, want) {
+		if !slices.Equal(sorted(got), sorted(want)) {
 			t.Errorf("%s: the account has %v, and the clients miss %v", files, got, want)
 		}
 	}
@@ -87,6 +88,10 @@ func failover(t *testing.T, r Release, c *checker, o Options, protocols ...strin
 type record struct {
 	partition string
 	offset    int
+}
+
+func sorted(all []record) []record {
+	return slices.SortedFunc(slices.Values(all), func(a, b record) int { return cmp.Or(cmp.Compare(a.partition, b.partition), a.offset-b.offset) })
 }
 
 // missed returns the acknowledged records outside of transactions that the last consumer did not read.

@@ -24,6 +24,8 @@ type Disk struct {
 	// Unclean: some leader was elected that may have lacked committed records.
 	Unclean bool
 
+	compared, matched int // sightings at its offsets, and how many of them it confirms
+
 	partition *partition
 	end       int64
 	open      map[int64]*transaction // by producer id
@@ -95,6 +97,33 @@ func (d *Disk) See(r *Stored) {
 	s.disk = &onDisk{r.Epoch, r.Kind != replicas.Data, txn}
 	for i := range s.seen {
 		s.seen[i].stored = !s.disk.marker && s.seen[i].value.stored(r)
+		if d.compared++; s.seen[i].stored {
+			d.matched++
+		}
+	}
+}
+
+// dropForeignDisks ignores the disks if they contradict most of the history. Then they are probably from another run,
+// and a few values match by chance.
+func (h *History) dropForeignDisks() {
+	compared, matched := 0, 0
+	for _, p := range h.partitions {
+		if p.disk != nil {
+			compared, matched = compared+p.disk.compared, matched+p.disk.matched
+		}
+	}
+	if 3*matched >= compared {
+		return
+	}
+	h.unknown("the disks match only %d of %s in the history, so the two are not compared; they may be from different runs, or encode values differently", matched, records(compared))
+	for _, p := range h.partitions {
+		p.disk, p.uncompacted = nil, h.Uncompacted
+		for _, s := range p.slots {
+			s.disk = nil
+			for i := range s.seen {
+				s.seen[i].stored = false
+			}
+		}
 	}
 }
 

@@ -198,6 +198,7 @@ func (h *History) Finish() *Result {
 			}
 		}
 	}
+	h.dropForeignDisks()
 	for _, p := range h.partitions {
 		p.offsets = slices.Sorted(maps.Keys(p.slots))
 	}
