@@ -60,9 +60,9 @@ func TestStream(t *testing.T) {
 // so that the other traces are checked.
 func TestMistakes(t *testing.T) {
 	for want, o := range map[string]tracecheck.Options{
-		"unknown adapter \"etcdraft\"; there are native, etcd-raft, ": {Adapter: "etcdraft"},
+		"unknown adapter \"etcdraft\"; expected one of native, etcd-raft, ": {Adapter: "etcdraft"},
 		"open nowhere.yaml: ": {Mapping: "nowhere.yaml"},
-		"exclude each other":  {Adapter: "native", Mapping: "nowhere.yaml"},
+		"not both":  {Adapter: "native", Mapping: "nowhere.yaml"},
 	} {
 		_, err := tracecheck.CheckFiles([]string{conforms}, o)
 		require.ErrorContains(t, err, want)

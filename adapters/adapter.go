@@ -5,24 +5,23 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Adapter describes a source of traces. It is a constant value; adapters are
-// listed in an explicit slice in package check.
+// Adapter describes one kind of log. It is a constant value; adapters are listed in an explicit slice in package
+// check.
 type Adapter struct {
 	Name  string     // as given to -a
 	Title string     // one line: what it reads
 	Doc   string     // a few sentences: how the source is switched on, what it cannot show
-	Shows spec.Facts // what the source shows when nothing is left out
+	Shows spec.Facts // what the log shows when nothing is left out
 
 	// Log says how to make a trace show a kind of fact, for people who write the trace themselves: "`commitIndex`". A kind
 	// that is not in it cannot be shown.
 	Log map[spec.Facts]string
 
-	// Rules are the rules of its protocol beside the invariants; nil is those of Raft.
+	// Rules are the rules of its protocol, without the invariants; nil means Raft's.
 	Rules []*spec.Rule
 
-	// Against is the specification that the user has brought for the trace; empty where the machine
-	// of its protocol checks it. Whoever writes lines for a specification writes one for each step,
-	// so that the same line twice is two steps.
+	// Against names the user's specification, or is empty for a built-in protocol. With a specification every line is a
+	// step, even if it repeats.
 	Against string
 
 	// Beside names the logs that one server writes side by side, such as "controller.log".
@@ -32,9 +31,8 @@ type Adapter struct {
 	// Partitions: the lines are of brokers that keep partitions of topics on their disks, as package logdir reads them.
 	Partitions bool
 
-	// Printed: a process prints these lines for people. So a file of them has passed through
-	// hands and tools that may have put them into another order, or joined those of several
-	// processes. Dated: a time stands on each of them, unless somebody cut it off.
+	// Printed: this is an ordinary log, which people and tools may have reordered or concatenated. Dated: every line has
+	// a time stamp, unless somebody removed it.
 	Printed, Dated bool
 
 	// Tables points to read-only data that all its decoders share, such as a compiled mapping; nil if
@@ -60,15 +58,13 @@ type Decoder interface {
 	// panics, whatever the bytes are.
 	Decode(rec *ingest.Record, a *spec.Action) Outcome
 
-	// Span finds what the field f is written as in a line that Decode has
-	// understood: line[start:end], or 0, 0 if it is not there. It is called for
-	// findings only and may be slow.
+	// Span returns the position of field f in a decoded line, or 0, 0 if it is not there. It is only called for findings
+	// and may be slow.
 	Span(line []byte, f spec.Field) (start, end int)
 }
 
-// Introduced is a [Decoder] of traces whose lines may not say whose they are. It
-// is told before the first line, and only if the source is a file, what the file
-// is called and which lines are the first.
+// Introduced is a [Decoder] for lines that may not name their server. If the input is a file, Introduce passes its
+// name and first lines before decoding starts.
 type Introduced interface {
 	Introduce(file string, head [][]byte)
 }
@@ -93,9 +89,9 @@ const (
 type Outcome struct {
 	Verdict Verdict
 	Why     string
-	Warn    *spec.Rule // a Q rule that a readable line breaks, such as a key that stands twice; else nil
+	Warn    *spec.Rule // a Q rule that a readable line breaks, such as a key that appears twice; otherwise nil
 
-	// Mistakes are what the adapter did not understand of the line, each with its own words. A trace that has any never
-	// conforms. The slice is reused by the next call of Decode.
+	// Mistakes lists what the adapter did not understand. A trace with mistakes never conforms. The next call of Decode
+	// reuses the slice.
 	Mistakes []Mistake
 }

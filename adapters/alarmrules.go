@@ -2,17 +2,17 @@ package adapters
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// The rules that an implementation itself says to be broken. It is its own word: the lines
-// around it need not show how it came to that.
+// The rules for alarms: faults that an implementation reports itself. The other lines need not show the cause.
 var (
 	LogLost = &spec.Rule{
 		ID: "A01", Name: "log-lost",
 		Statement: "no member says that its log has lost entries",
-		Doc:       "What a member has acknowledged counts for the majority. If it loses that, committed entries may be lost with the next election. Most implementations stop then, and stop again after each restart.",
-		Breaks:    "tocommit(8) is out of range [lastIndex(3)]. Was the raft log corrupted, truncated, or lost?",
-		Allowed:   "a follower that is behind, and asks for the entries that it lacks",
-		Causes:    "a data folder that was deleted, restored from an old copy or shared by two members; a disk that loses what was written before a power cut; fsync switched off",
-		Cite:      "Raft §5.2, persistent state",
+		Doc: "Acknowledged entries count towards the majority. If a member loses them, the next election may lose committed entries. Most " +
+			"implementations crash when they notice, and again after each restart.",
+		Breaks:  "tocommit(8) is out of range [lastIndex(3)]. Was the raft log corrupted, truncated, or lost?",
+		Allowed: "a follower that is behind, and asks for the entries that it lacks",
+		Causes:  "a data folder that was deleted, restored from an old copy or shared by two members; a disk that loses what was written before a power cut; fsync switched off",
+		Cite:    "Raft §5.2, persistent state",
 	}
 	TwoLeaders = &spec.Rule{
 		ID: "A02", Name: "two-leaders",
@@ -25,7 +25,7 @@ var (
 	}
 	CommittedChanged = &spec.Rule{
 		ID: "A03", Name: "committed-entry-changed",
-		Statement: "no member says that a committed entry was to be changed",
+		Statement: "no member reports an attempt to change a committed entry",
 		Doc:       "A committed entry is final, and clients have been told so. A leader that wants to replace it lacks it, and should not have been elected.",
 		Breaks:    "entry 12 conflict with committed entry [committed(14)]",
 		Allowed:   "a leader that replaces entries which were never committed",
@@ -44,7 +44,7 @@ var (
 	LogDamaged = &spec.Rule{
 		ID: "A05", Name: "log-damaged",
 		Statement: "no member says that its log on the disk is damaged",
-		Doc:       "What was torn by a crash is repaired without a word of this kind. What remains is damage that the member cannot repair by itself.",
+		Doc:       "Members repair torn writes after a crash without raising this alarm. It means damage that the member cannot repair itself.",
 		Breaks:    "read wal error (walpb: crc mismatch) and cannot be repaired",
 		Allowed:   "repaired WAL",
 		Causes:    "a faulty disk, a copy of a running member's folder, a file that was deleted",
@@ -52,8 +52,8 @@ var (
 	}
 	ImpossibleState = &spec.Rule{
 		ID: "A06", Name: "impossible-state",
-		Statement: "no member says that its consensus is in a state that cannot be",
-		Doc:       "A failed assertion of the code that keeps the members in agreement. What it means stands in its sentence.",
+		Statement: "no member reports an impossible consensus state",
+		Doc:       "An assertion in the consensus code has failed. The quoted message says which one.",
 		Breaks:    "panic: invalid transition [leader -> candidate]",
 		Allowed:   "a failed assertion about memory, disks or peers",
 		Causes:    "a bug of the implementation, or one of the other alarms before it",

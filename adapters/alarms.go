@@ -11,11 +11,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// alarm is a sentence with which an implementation says that its log or its consensus is
-// broken. An election, a timeout, a full disk or a network error is no alarm.
+// alarm is a message in which an implementation reports that its log or its consensus is broken. Elections, timeouts,
+// full disks and network errors are not alarms.
 type alarm struct {
 	rule    *spec.Rule
-	key     string                  // stands in every line that has the sentence, so that most lines cost no regular expression
+	key     string                  // literal text in the message; saves the regular expression on most lines
 	says    lazy.Regexp             // the whole sentence
 	means   func(m []string) string // the sentence with its numbers explained; m is what the groups of says have matched
 	adapter string                  // reads the logs of the implementation; empty if several may, or none
@@ -43,7 +43,7 @@ var alarms = []alarm{
 	says(CommittedChanged, "etcd-server", "with committed entry", `entry (\d+) conflict with committed entry \[committed\((\d+)\)\]`, replaced),
 	says(CommittedChanged, "tikv", "with committed entry", `entry (\d+) conflict with committed entry (\d+)`, replaced),
 	says(ImpossibleState, "etcd-server", "invalid transition [", `invalid transition \[(leader|follower) -> ((?:pre-)?candidate|leader)\]`, func(m []string) string {
-		return fmt.Sprintf("a %s of this member was about to become %s, which Raft does not allow", m[1], m[2])
+		return fmt.Sprintf("this member was about to change from %s to %s, which Raft does not allow", m[1], m[2])
 	}),
 	// etcd
 	says(DataDiffer, "etcd-server", "found data inconsistency", `\w+ found data inconsistency with peers`, always("the data of this member differ from those of the others")),
@@ -85,7 +85,7 @@ var alarms = []alarm{
 		return "server " + m[1] + ", which leads term " + m[2] + ", wants to replace entries that are committed here"
 	}),
 	says(LogLost, "nuraft", "Some records were lost", `Some records were lost, last committed log index (\d+), smallest available log index on disk (\d+)\. Manual intervention`, func(m []string) string {
-		return "the log of this server begins with entry " + commas(m[2]) + ", and its snapshot ends at " + commas(m[1]) + ": what lies between is lost"
+		return "the log of this server begins with entry " + commas(m[2]) + ", and its snapshot ends at " + commas(m[1]) + ": the entries in between are lost"
 	}),
 	says(LogDamaged, "nuraft", "broken changelog entry", `Removing changelog \S+,? because it'?s? goes after broken changelog entry`, always("the log of this server is damaged on its disk, and it drops what follows")),
 	// dqlite, as in MicroK8s and LXD
@@ -105,9 +105,9 @@ var alarms = []alarm{
 	says(DataDiffer, "zeebe", "Expected to find the same entry", `Expected to find the same entry at a committed index on all nodes.*`, always("the members hold different entries at a committed index")),
 	says(LogDamaged, "zeebe", "Log segment may be corrupted", `Record doesn't match checksum\. Log segment may be corrupted`, always("the log of this server is damaged on its disk")),
 	// Redpanda
-	says(ImpossibleState, "redpanda", "Assert failure", `Assert failure: \S*raft/.*`, always("this node found its raft in a state that cannot be")),
+	says(ImpossibleState, "redpanda", "Assert failure", `Assert failure: \S*raft/.*`, always("this node's Raft is in an impossible state")),
 	// openraft
-	says(LogLost, "openraft", "log reversion is not allowed", `follower log reversion is not allowed.*`, always("a follower has lost entries that this leader counts as held")),
+	says(LogLost, "openraft", "log reversion is not allowed", `follower log reversion is not allowed.*`, always("a follower has lost entries that it had acknowledged")),
 	// ScyllaDB
 	says(TwoLeaders, "scylladb", "from an unexpected leader", `Got append request/install snapshot/read_quorum from an unexpected leader.*`, always("this server heard from two leaders in one term")),
 	// Apache Kafka
@@ -122,7 +122,7 @@ var alarms = []alarm{
 }
 
 func heldLess(m []string) string {
-	return "this member has lost " + entries(m[1], m[2]) + " that the leader counts as held"
+	return "this member has lost " + entries(m[1], m[2]) + " that it had acknowledged"
 }
 
 func committedLess(m []string) string {
@@ -137,7 +137,7 @@ func replaced(m []string) string {
 	return "the log would change at entry " + commas(m[1]) + ", and all entries up to " + commas(m[2]) + " are committed"
 }
 
-// entries says how many lie between the end that a log should have and the one that it has.
+// entries describes the entries between the actual and the expected end of a log: "entry 8", "5 entries".
 func entries(should, has string) string {
 	a, _ := strconv.ParseUint(should, 10, 64)
 	b, _ := strconv.ParseUint(has, 10, 64)
@@ -167,12 +167,13 @@ var alarmKeys = sync.OnceValue(func() *Keywords {
 	return NewKeywords(texts)
 })
 
-// causes are what makes an assertion fail that says nothing of the log.
+// causes matches failures that come from the environment and say nothing about the log.
 var causes = lazy.MustCompile(`(?i)no space left|out of memory|bad_alloc|too many open files|permission denied`)
 
 const (
-	replaceMember = "a restart does not bring back what is lost. While the other members are a majority, remove this one, and add it again as a new member with an empty data folder"
-	saveFolders   = "copy the data folders of all members before any of them is restarted, wiped or restored"
+	replaceMember = "a restart will not recover the lost data. If the other members still have a majority, remove this one and add it again as a " +
+		"new member with an empty data folder"
+	saveFolders = "copy the data folders of all members before any of them is restarted, wiped or restored"
 )
 
 // helps are what to do about an alarm.
@@ -184,11 +185,11 @@ var helps = map[*spec.Rule]string{
 // WhyAlarm is why a line with an alarm is not replayed.
 const WhyAlarm = "an alarm of the implementation"
 
-// Alarm is what an implementation says of itself in a line.
+// Alarm is a fault that an implementation reports in a line.
 type Alarm struct {
 	Rule     *spec.Rule
 	Means    string // the sentence with its numbers explained
-	Help     string // what is mostly right to do now
+	Help     string // the usual next step
 	From, To int    // where the sentence stands in the line
 	Adapter  string // reads the logs of the implementation; empty if that is not certain
 }
@@ -215,8 +216,7 @@ func FindAlarm(line []byte) (found Alarm, ok bool) {
 	return found, false
 }
 
-// Alarms are the sentences that are known of an implementation, by the name of the adapter that
-// reads its logs: regular expressions.
+// Alarms returns the regular expressions of the alarms that belong to an adapter.
 func Alarms(adapter string) (sentences []string) {
 	for _, a := range alarms {
 		if a.adapter == adapter {

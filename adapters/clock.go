@@ -2,10 +2,9 @@ package adapters
 
 import "github.com/tracecheck/tracecheck/adapters/jsonline"
 
-// Clock reads a time stamp as nanoseconds: seconds, milliseconds, microseconds or
-// nanoseconds since 1970, as most loggers write them, or ISO 8601 with or without
-// a zone. It returns 0 for what it does not understand. Two stamps of one writer
-// compare as their readings do; nothing else is to be made of a reading.
+// Clock reads a time stamp as nanoseconds: seconds, milliseconds, microseconds or nanoseconds since 1970, as most
+// loggers write them, or ISO 8601 with or without a zone. It returns 0 for what it does not understand. Use the
+// result only to compare stamps from the same writer.
 func Clock(text string) uint64 {
 	if len(text) >= 19 && text[4] == '-' && text[7] == '-' {
 		return calendar(text)
@@ -98,7 +97,7 @@ func zone(text string) (seconds int64, ok bool) {
 
 // days counts the days from 1970-01-01 to a date of the Gregorian calendar.
 func days(year, month, day uint64) uint64 {
-	if month <= 2 { // count the year from March, so that its odd day comes last
+	if month <= 2 { // count the year from March, so that the leap day comes last
 		year, month = year-1, month+12
 	}
 	return 365*year + year/4 - year/100 + year/400 + (153*(month-3)+2)/5 + day - 1 - 719468

@@ -1,24 +1,21 @@
 package adapters
 
-// Member is a [Decoder] that wants to know that its trace is the log of one server
-// of a cluster, and that the logs of the others are read into the same groups, each
-// by a decoder of its own. It is told before the first line, after Introduce. What
-// only one file can tell, such as that the same server begins anew, is then named
-// after that server, so that nothing of another file is taken for it.
+// Member is a [Decoder] that needs to know when it reads one server's log while other decoders fill the same groups.
+// Member is called after Introduce and before the first line. Groups that the decoder infers from its file alone then
+// carry the server's name, so they cannot collide.
 type Member interface {
 	Member(server string)
 }
 
-// Clocked is a [Decoder] whose lines may have a logical clock, as Lamport's: what depends on a line
-// has a higher one. It orders the lines of several logs better than any time.
+// Clocked is a [Decoder] whose lines may have a logical (Lamport) clock. That orders several logs better than time
+// stamps.
 type Clocked interface {
 	// Clock returns the clock of the line that was decoded last; ok is false if it has none.
 	Clock() (n int64, ok bool)
 }
 
-// Declaring is a [Decoder] whose traces say something about the whole cluster. It
-// returns what the lines so far have declared, in a form in which files of one
-// cluster have the same; empty if nothing.
+// Declaring is a [Decoder] whose traces have a header about the whole cluster. Declared returns it in a form that is
+// equal for all files of a cluster, or "".
 type Declaring interface {
 	Declared() string
 }

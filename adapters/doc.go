@@ -1,8 +1,6 @@
-// Package adapters says what an adapter is: the one place that knows what a
-// source writes, and turns each line of it into at most one action of the
-// specification with claims about the acting server's variables.
+// Package adapters defines what an adapter is. An adapter knows one kind of log. It turns each line into at most one
+// action, with claims about the acting server's variables.
 //
-// An adapter knows nothing of rules. Where an implementation is freer than the
-// paper it picks fields of [spec.Profile]; what its source shows it declares as
-// [spec.Facts]. Everything else about checking is the same for every source.
+// An adapter knows nothing about rules. It describes how the implementation differs from the paper with a
+// [spec.Profile], and what the log shows with [spec.Facts]. The rest of the check is the same for all logs.
 package adapters

@@ -12,19 +12,19 @@ import (
 // who wrote the instrumentation: `unknown key "current_term" in "after" (did you mean "currentTerm"?)`.
 type Mistake struct {
 	Rule  *spec.Rule
-	About string // what is wrong, without what differs from line to line; mistakes that have it in common are one
+	About string // the part that is the same on every line; mistakes that share it are folded
 	Word  string // how it is written in the line, so that a report can point at it
 	Text  string
 }
 
-// Mistakes collects the mistakes of one line. One slip of the pen is on thousands of lines, so its text is made once.
+// Mistakes collects the mistakes of one line. One typo repeats on thousands of lines, so its text is cached.
 type Mistakes struct {
-	List  []Mistake // of the present line
+	List  []Mistake // of the current line
 	known map[spot]Mistake
 }
 
-// spot is where a mistake is: the object or key, and the word in it. Of a wrong value, it has the first byte too, which
-// tells a text from a negative number and a number from an object.
+// spot identifies a mistake by its place and word. For a wrong value it includes the first byte, which distinguishes
+// strings, negative numbers and objects.
 type spot struct {
 	place, word string
 	begins      byte
@@ -49,7 +49,7 @@ func (m *Mistakes) UnknownKey(place, key, hint string, known []string) {
 }
 
 // UnknownWord notes a word where one of a list is expected: an action, a role, the type of a message. Meant is the right
-// one, if it is known; else the nearest is suggested.
+// one, if it is known; otherwise the nearest is suggested.
 func (m *Mistakes) UnknownWord(place, key, word, meant string, known []string) {
 	m.note(UnknownValue, spot{place + "." + key, word, 0}, func() string {
 		near := DidYouMean(word, known)
@@ -57,7 +57,7 @@ func (m *Mistakes) UnknownWord(place, key, word, meant string, known []string) {
 			near = DidYouMean(meant, []string{meant})
 		}
 		if near == "" && len(known) <= 24 {
-			near = "; it is one of " + strings.Join(known, ", ")
+			near = "; expected one of " + strings.Join(known, ", ")
 		}
 		return fmt.Sprintf("unknown %s %q%s%s", key, word, within(place), near)
 	})
@@ -71,9 +71,9 @@ func (m *Mistakes) WrongValue(place, key, value, want string) {
 	}
 	m.note(UnknownValue, spot{place, key, begins}, func() string {
 		if value == "" {
-			return fmt.Sprintf("%q%s is missing; it is %s", key, within(place), want)
+			return fmt.Sprintf("%q%s is missing; expected %s", key, within(place), want)
 		}
-		text := fmt.Sprintf("%q%s is %s, and not %s", key, within(place), shortened(value), want)
+		text := fmt.Sprintf("%q%s is %s; expected %s", key, within(place), shortened(value), want)
 		if digits := strings.Trim(value, `"`); digits != value && strings.Contains(want, "number") && digits != "" && strings.Trim(digits, "0123456789") == "" {
 			text += "; write it without quotes"
 		}
@@ -81,7 +81,7 @@ func (m *Mistakes) WrongValue(place, key, value, want string) {
 	})
 }
 
-// Explain notes why a line has no meaning, unless a value of it that was noted already says so.
+// Explain records why a line is unusable, unless a wrong value already explains it.
 func (m *Mistakes) Explain(why string) {
 	if !slices.ContainsFunc(m.List, func(m Mistake) bool { return m.Rule == UnknownValue }) {
 		m.note(UnknownValue, spot{word: why}, func() string { return why })

@@ -2,8 +2,8 @@ package adapters
 
 import "strings"
 
-// Nearest returns the known word that somebody most likely meant, or "" if none is near. How a word is put together does
-// not count: "current_term" is "currentTerm". Where nothing is nearer, one word may be a part of the other, as "term" is.
+// Nearest returns the known word that was most likely meant, or "". It ignores case and separators, so "current_term"
+// matches "currentTerm". As a last resort it matches part of a word, such as "term".
 func Nearest(word string, known []string) string {
 	short := plain(word)
 	best, distance := "", max(len(short)/3+1, min(len(short), 2)) // how many changes are too many
@@ -36,12 +36,12 @@ func DidYouMean(word string, known []string) string {
 	return ""
 }
 
-// plain returns a word in lower case, without what joins its parts.
+// plain returns a word in lower case, without separators.
 func plain(word string) string {
 	return strings.ToLower(strings.NewReplacer("_", "", "-", "", " ", "", ".", "").Replace(word))
 }
 
-// editDistance is how many bytes have to be put in, taken out, changed or swapped with the next one to make b of a.
+// editDistance counts the insertions, deletions, substitutions and adjacent swaps that turn a into b.
 func editDistance(a, b string) int {
 	before, row, next := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range row {

@@ -11,7 +11,7 @@ var (
 	LineTooLong = &spec.Rule{
 		ID: "Q01", Name: "line-too-long",
 		Statement: "a line is at most 16 MiB long",
-		Doc:       "A longer line is not read into memory. It counts as damaged, reading goes on after it, and what it said is unknown from there on.",
+		Doc:       "A longer line is skipped and counts as damaged. The check continues as if the line were missing.",
 		Breaks:    "a line of 20 MiB",
 		Allowed:   "a line of 15 MiB",
 		Causes:    "a binary file, or a log without line ends",
@@ -28,7 +28,7 @@ var (
 	}
 	CutLine = &spec.Rule{
 		ID: "Q03", Name: "cut-line",
-		Statement: "every line is whole",
+		Statement: "every line is complete",
 		Doc:       "A line that does not parse was cut by a crash, by rotation or by a copy in mid-write, or had another line written into it. What it said is unknown.",
 		Breaks:    "{\"name\":\"BecomeLe",
 		Allowed:   "an empty line",
@@ -55,37 +55,43 @@ var (
 	}
 	UnknownKey = &spec.Rule{
 		ID: "Q09", Name: "unknown-key", Spoils: true,
-		Statement: "every key of a line is one that its format has",
-		Doc:       "A misspelt key says nothing, and so weakens the check without anybody noticing. A trace that has one never conforms. In the native format, a key of your own begins with an underscore.",
-		Breaks:    "{\"comit\":3}",
-		Allowed:   "{\"commit\":3}",
-		Causes:    "a misspelt key, a trace of a later version of the format",
+		Statement: "every key in a line is defined by its format",
+		Doc: "A misspelt key would silently weaken the check. A trace that has one never conforms. In the native format, a key of your own " +
+			"begins with an underscore.",
+		Breaks:  "{\"comit\":3}",
+		Allowed: "{\"commit\":3}",
+		Causes:  "a misspelt key, a trace of a later version of the format",
 	}
 	UnknownValue = &spec.Rule{
 		ID: "Q19", Name: "unknown-value", Spoils: true,
-		Statement: "every action and every value is one that the format has",
-		Doc:       "A line with an unknown action, or with a value of the wrong type, is whole, but what it says is not known. What its server did is unknown until it is shown again, and the trace never conforms.",
-		Breaks:    "{\"action\":\"BecomLeader\"}",
-		Allowed:   "{\"action\":\"BecomeLeader\"}",
-		Causes:    "a misspelt action, a number in quotes, -1 for a missing value",
+		Statement: "every action and value is valid in its format",
+		Doc: "A line with an unknown action or a value of the wrong type cannot be replayed. The server's state is unknown until a later " +
+			"line shows it, and the trace never conforms.",
+		Breaks:  "{\"action\":\"BecomLeader\"}",
+		Allowed: "{\"action\":\"BecomeLeader\"}",
+		Causes:  "a misspelt action, a number in quotes, -1 for a missing value",
 	}
 	ClockAgainstCausality = &spec.Rule{
 		ID: "Q15", Name: "clock-against-causality",
 		Statement: "by the clocks of the servers, no message is received before it was sent",
-		Doc:       "Where each server has a file of its own, the files are put into one order by causality: a message is received after it was sent, whatever the clocks say. A clock that says otherwise is wrong by at least the difference. It changes nothing about the verdict, and it misleads whoever reads the files side by side. Less than 5 ms, or than the stamps can show, is taken for the delay of the logger.",
-		Breaks:    "1 sends at 10:00:05; 2 receives it at 10:00:01",
-		Allowed:   "1 sends at 10:00:01; 2 receives it at 10:00:05",
-		Causes:    "a server without NTP, a clock that was set, stamps in local time without their zone, which are taken for UTC",
-		Faults:    "D6",
+		Doc: "The files of a cluster are merged by causality, not by time. If a receipt has an earlier time stamp than its send, the clocks " +
+			"differ by at least that much. Clock skew never changes the verdict, but it can mislead you when you compare the files. " +
+			"Differences below 5 ms, or below the resolution of the stamps, are ignored.",
+		Breaks:  "1 sends at 10:00:05; 2 receives it at 10:00:01",
+		Allowed: "1 sends at 10:00:01; 2 receives it at 10:00:05",
+		Causes:  "a server without NTP, a clock that was changed, local time stamps without a zone (read as UTC)",
+		Faults:  "D6",
 	}
 	RecordsMissing = &spec.Rule{
 		ID: "Q16", Name: "records-missing",
-		Statement: "a topic gives all its records, and a log that is followed all its lines",
-		Doc:       "What is missing is unknown, and so is the state of every server after it. A log that is followed may lose lines when it is emptied after it was copied, when it is rotated several times while nobody reads, or when the new file may not be read. Offsets of transaction markers, and those that compaction of the topic has taken away, are named as such where the broker tells them apart.",
-		Breaks:    "offset 17 is followed by offset 40",
-		Allowed:   "offset 17 is followed by offset 19, and 18 is the marker of a transaction",
-		Causes:    "retention that removed segments while they were read, a compacted topic, an offset that was reset; logrotate with copytruncate, or with create and a mode that keeps tracecheck out",
-		Faults:    "D1",
+		Statement: "no records of a topic, and no lines of a followed log, are missing",
+		Doc: "After a gap, the state of every server is unknown. A followed log can lose lines if it is copied and truncated, if it rotates " +
+			"several times between reads, or if the new file is unreadable. Gaps from transaction markers or compaction are labelled as " +
+			"such if the broker identifies them.",
+		Breaks:  "offset 17 is followed by offset 40",
+		Allowed: "offset 17 is followed by offset 19, and 18 is the marker of a transaction",
+		Causes:  "retention that removed segments while they were read, a compacted topic, an offset that was reset; logrotate with copytruncate, or with create and a mode that keeps tracecheck out",
+		Faults:  "D1",
 	}
 )
 

@@ -12,8 +12,8 @@ var troubles = []trouble{
 	tells("luster ID mismatch", ``, "hears from a member of another cluster: one of them was rebuilt, or has the data of another cluster"),
 	tells("permanently removed from the cluster", ``, "was removed from the cluster, and cannot come back with its old data folder"),
 	tells("has already been bootstrapped", `member (?P<id>\w+) has already been bootstrapped`, "starts without data, although member ${id} has run before: its data folder is gone"),
-	tells("member count is unequal", ``, "starts with a list of members that is not that of the cluster"),
-	tells("unmatched member while checking PeerURLs", ``, "starts with a list of members that is not that of the cluster"),
+	tells("member count is unequal", ``, "starts with a member list that differs from the cluster's"),
+	tells("unmatched member while checking PeerURLs", ``, "starts with a member list that differs from the cluster's"),
 	tells("database space exceeded", ``, "accepts no writes, because its database is full"),
 	tells(`"alarm":"NOSPACE"`, ``, "accepts no writes, because its database is full"),
 	tells("clock drift", `"remote-peer-id":"(?P<peer>\w+)","clock-drift":"(?P<took>[^"]+)"`, "and {peer} have clocks that differ by {took}"),
@@ -41,7 +41,7 @@ var troubles = []trouble{
 	tells("signal; shutting down", `"signal":"(?P<signal>[^"]+)"`, "was told to stop (${signal})"),
 	tells("signal, shutting down", `received (?P<signal>\w+) signal, shutting down`, "was told to stop (${signal})"),
 
-	tells("found conflict at index", `found conflict at index (?P<index>\d+)`, "replaced its log from entry ${index} on, which was not that of the leader"),
+	tells("found conflict at index", `found conflict at index (?P<index>\d+)`, "replaced its log from entry ${index} on, because it differed from the leader's"),
 
 	// Consul, Nomad, Vault
 	mentions("New leader elected: ", `New leader elected: (?:payload=)?"?(?P<node>[^\s"]+)`, "heard that ${node} was elected leader"),
@@ -75,7 +75,7 @@ var troubles = []trouble{
 	tells("Readloop processing time", `Readloop processing time: (?P<took>\S+)`, "took {took} for one read: it is overloaded"),
 
 	// Redpanda and ScyllaDB
-	tells("Reactor stalled for", `Reactor stalled for (?P<took>\d+ ms)`, "stood still for {took}"),
+	tells("Reactor stalled for", `Reactor stalled for (?P<took>\d+ ms)`, "stalled for {took}"),
 	tellsOf(unreachable, "sending heartbeats to node", `heartbeats to node \{?(?:id: \{)?(?P<peer>\d+)`),
 	tellsOf(unreachable, "Closing unresponsive connection", `connection to (?P<peer>\d+)`),
 	tells("has restarted, now UP", `Node (?P<node>\S+) has restarted, now UP`, "saw that ${node} restarted"),
@@ -91,10 +91,10 @@ var troubles = []trouble{
 	tells("Waiting for Mnesia tables", ``, "waits for the nodes that were stopped after it"),
 
 	// CockroachDB
-	tells("lost quorum (down:", `request to r(?P<range>\d+).*lost quorum \(down: (?P<down>[^;]*?)\)(?:;|$)`, "has no quorum for range ${range}: down are ${down}"),
+	tells("lost quorum (down:", `request to r(?P<range>\d+).*lost quorum \(down: (?P<down>[^;]*?)\)(?:;|$)`, "has no quorum for range ${range} (down: ${down})"),
 	tells("lacks a quorum of live replicas", `live replicas \((?P<alive>\d+)/(?P<all>\d+)\)`, "has ranges without a quorum: ${alive} of ${all} replicas are alive"),
 	tells(`"lead":"0","raftState"`, `"term":(?P<term>\d+).*"lead":"0"`, "has a range in which nobody leads (term ${term})"),
-	tells("first range unavailable", ``, "could not reach the first range, without which it finds no other"),
+	tells("first range unavailable", ``, "could not reach the first range, which it needs to find the others"),
 	tells("disk stall detected", ``, "stopped, because its disk did not answer"),
 	tells("disk slowness detected", `exceeded (?P<took>[\d.]+\w+)`, "waited {took} for its disk"),
 	tells("slow heartbeat took", `slow heartbeat took (?P<took>[\d.]+\w+)`, "took {took} to renew its liveness"),
@@ -109,7 +109,7 @@ var troubles = []trouble{
 	tellsOf(unreachable, "Fail to issue RPC to", `Fail to issue RPC to (?P<peer>[^,\s]+)`),
 	tellsOf(unreachable, "Channel in TRANSIENT_FAILURE", `state: (?P<peer>\S+[^.\s])`),
 
-	// whatever is under them
+	// the operating system and the network
 	tells("certificate has expired", ``, "could not connect, because a certificate has expired"),
 	tells("no space left on device", ``, "could not write: its disk is full"),
 	tells("too many open files", ``, "had too many open files"),

@@ -10,14 +10,13 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// trouble is a sentence with which a program tells what troubles it: a disk that is slow, a
-// member that it cannot reach. It breaks no rule, and it is often why a leader was lost.
+// trouble is a log message about a problem, such as a slow disk or an unreachable member. It breaks no rule, but
+// often explains why a leader was lost.
 //
-// What it means goes on behind the name of the server that says so. The groups of the pattern
-// stand in it as ${name}. Two of them are known to all: peer is another server, and took a time
-// as Go writes it.
+// means continues a sentence that starts with the server's name, and ${name} in it is a group of the pattern. Two
+// groups are special: peer is another server, and took is a Go duration.
 type trouble struct {
-	key   string // stands in every line that has the sentence
+	key   string // literal text that every match contains
 	says  lazy.Regexp
 	kind  spec.NoteKind
 	means string // only of a spec.Trouble and a spec.Says; the story has its own words for the other kinds
@@ -31,15 +30,14 @@ func tellsOf(kind spec.NoteKind, key, sentence string) trouble {
 	return trouble{key, lazy.MustCompile(sentence), kind, ""}
 }
 
-// mentions is a sentence that is no trouble, but part of what happened.
+// mentions is for a harmless message that belongs in the story.
 func mentions(key, sentence, means string) trouble {
 	return trouble{key, lazy.MustCompile(sentence), spec.Says, means}
 }
 
 const unreachable = spec.CannotReach
 
-// FindTrouble looks in a line for trouble that its program tells of. peer is another server that
-// it names, if it names one.
+// FindTrouble returns the note for a line that reports a known problem.
 func FindTrouble(line []byte) (n spec.Note, found bool) {
 	for i := troubleKeys().First(line); i < len(troubles); i++ {
 		if t := &troubles[i]; t.in(line) {
@@ -71,7 +69,7 @@ func (t *trouble) note(line []byte, at []int) spec.Note {
 	return n
 }
 
-// troubleKeys finds lines that may tell of trouble.
+// troubleKeys finds lines that may report a problem.
 var troubleKeys = sync.OnceValue(func() *Keywords {
 	var texts []string
 	for _, t := range troubles {

@@ -11,16 +11,16 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// The limits of a mapping file. The longest that there are have some hundred lines and five levels.
+// Limits for a mapping file. The largest real ones have a few hundred lines and five levels.
 const (
 	maxYAML   = 1 << 20 // bytes
 	maxLevels = 50      // lists and maps within each other
 )
 
-// limitYAML refuses a file that would cost the parser gigabytes: it takes memory for every level at every level.
+// limitYAML rejects a file that would cost the parser gigabytes: its memory is quadratic in the nesting depth.
 func limitYAML(name string, src []byte) error {
 	if len(src) > maxYAML {
-		return fmt.Errorf("%s:1:1: the file has %d bytes, and may have %d", name, len(src), maxYAML)
+		return fmt.Errorf("%s:1:1: the file has %d bytes; the limit is %d", name, len(src), maxYAML)
 	}
 	open, inLine, line := 0, 0, 0 // levels that are open by brackets, and those that one line opens by dashes and colons
 	for _, t := range lexer.Tokenize(string(src)) {
@@ -36,7 +36,7 @@ func limitYAML(name string, src []byte) error {
 			inLine++
 		}
 		if open > maxLevels || inLine > maxLevels {
-			return fmt.Errorf("%s:%d:1: there are more than %d lists and maps within each other", name, line, maxLevels)
+			return fmt.Errorf("%s:%d:1: lists and maps are nested more than %d levels deep", name, line, maxLevels)
 		}
 	}
 	return nil

@@ -79,8 +79,7 @@ func ReadMapping(path string) (*mapping.Mapping, error) {
 	return mapping.Parse(path, text)
 }
 
-// Unknown is the error of an input that is whole, as far as anyone can tell, but that nothing
-// here can read. Its report is inconclusive.
+// Unknown is the error for an undamaged input that no adapter can read. Its report is inconclusive.
 type Unknown struct{ error }
 
 func (u Unknown) Unwrap() error { return u.error }

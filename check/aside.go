@@ -11,9 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 )
 
-// Expand turns arguments into the paths to check: a folder into its files. Those that are no
-// logs of consensus are left out, and listed in left unless they are Kafka's data. See
-// [ingest.Expand].
+// Expand replaces folders by their files. It skips files that are not consensus logs and lists them in left, unless
+// they are Kafka's data. See [ingest.Expand].
 func Expand(args []string) (paths, left []string, err error) {
 	paths, err = ingest.Expand(args, isPartition, func(path string) bool {
 		if metadatalog.Aside(path) {
@@ -28,21 +27,19 @@ func Expand(args []string) (paths, left []string, err error) {
 	return paths, left, err
 }
 
-// isPartition reports whether a path is read as a whole: the metadata log of a node of Kafka's, or a broker's copy of a
-// partition.
+// isPartition reports whether a folder is read as one unit: a Kafka metadata log or a partition.
 func isPartition(path string) bool { return metadatalog.Is(path) || logdir.Is(path) }
 
-// notes are how the names of files end that are rarely logs: people's notes, settings and
-// pictures lie beside them.
+// notes are the extensions of files that are rarely logs.
 var notes = []string{".txt", ".md", ".properties", ".conf", ".yaml", ".yml", ".toml", ".xml", ".html", ".csv", ".tsv", ".sh", ".png", ".tla", ".cfg", ".speck", ".go"}
 
-// quiet are logs that Kafka writes beside those that speak of its quorum.
+// quiet are Kafka's logs that say nothing about its quorum.
 var quiet = []string{
 	"log-cleaner.log", "kafka-request.log", "kafka-authorizer.log", "kafkaServer-gc.log", "gc.log",
 }
 
-// leftOut reports whether a file of a folder is no log of consensus, by its name and its first
-// lines. Such a file is still checked if it is an argument itself.
+// leftOut reports whether to skip a file in a folder, judging by its name and first lines. A file given as an
+// argument is never skipped.
 func leftOut(path string) bool {
 	if info, err := os.Stat(path); err != nil || info.IsDir() {
 		return false
@@ -55,7 +52,7 @@ func leftOut(path string) bool {
 func recognised(path string) bool {
 	src, err := ingest.Open(path, 0)
 	if err != nil {
-		return true // whoever opens it later tells why it cannot be read
+		return true // the check will report the error
 	}
 	defer src.Close()
 	_, err = Choose(src.Head(sniffed), nil)

@@ -2,8 +2,7 @@ package check
 
 import "github.com/tracecheck/tracecheck/ingest"
 
-// clock reads the time of the line that is being checked. The story asks for it only at
-// lines that matter, since reading it takes longer than most lines can afford.
+// clock reads the time of the current line. That is slow, so the story asks only at important lines.
 type clock struct {
 	line   *ingest.Record
 	merged *cluster // the logs that are read together, which know the times of their lines; nil for one log

@@ -22,7 +22,7 @@ type cluster struct {
 	order    *order.Merge
 	last     *member   // whose line was read last
 	files    []string  // by number, all pieces of all logs
-	of       []*member // by the number of a file: whose log it is of
+	of       []*member // by file number: the log it belongs to
 	size     int64     // of all files, in bytes
 	refs     *refs
 	year     int // for times without a year: the first year that any file shows; 0 if none does
@@ -117,15 +117,14 @@ func (c *cluster) Offset() (n int64) {
 	return n
 }
 
-// Flaws lists where the clocks of two servers contradict the order in which one of them
-// received what the other one sent.
+// Flaws reports clock skew: messages that were received before they were sent.
 func (c *cluster) Flaws() (flaws []spec.Breach) {
 	for _, k := range c.order.Clocks() {
 		receiver, sender := c.members[k.Receiver].log.server, c.members[k.Sender].log.server
-		message := fmt.Sprintf("the clock of %s is at least %s behind that of %s: what it received in this line was sent at %s",
+		message := fmt.Sprintf("the clock of %s is at least %s behind that of %s: the message it receives here was sent at %s",
 			receiver, time.Duration(k.Size).Round(time.Millisecond), sender, c.Place(c.refs.of(ingest.SplitRef(k.Sent))))
 		if k.Count > 1 {
-			message += fmt.Sprintf("; %d messages show it, this one the most", k.Count)
+			message += fmt.Sprintf("; this is the largest difference among %d messages", k.Count)
 		}
 		flaws = append(flaws, spec.Breach{Rule: adapters.ClockAgainstCausality, Ref: c.refs.of(ingest.SplitRef(k.Received)), Message: message})
 	}

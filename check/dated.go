@@ -5,14 +5,13 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// dated looks whether the lines of a log stand in the order in which their servers wrote
-// them. People sort logs, export them, join their pieces and cut off what they take for
-// noise. The times on the lines tell: each server's only go forward.
+// dated detects lines that are out of order because somebody sorted, joined or trimmed the log. The time stamps of
+// each server must never go back.
 type dated struct {
-	always bool // the source writes a time on every line
+	always bool // the log writes a time on every line
 	stamps ingest.Stamps
 	newest map[writer]int64 // the latest time of its lines
-	last   writer           // whose line was the last, and the latest time of its lines
+	last   writer           // the writer of the last line; at is its latest time
 	at     int64
 	all    int64 // the latest time of all lines
 	joined bool  // a line is earlier than one of another server before it

@@ -30,11 +30,11 @@ type Driver struct {
 	Stop  func() bool                            // called after each line is read; true ends the reading
 	After func()                                 // called after each line is checked; may be nil
 
-	groups map[uint32]bool // whether a group is checked, as far as it was asked; nil if all are
+	groups map[uint32]bool // caches whether each group is checked; nil if all are
 	names  []string        // of the groups that are checked
 
 	reasons map[reason]*report.Reason
-	story   *story.Watch // nil if the story is not told
+	story   *story.Watch // nil if there is no story
 	action  *spec.Action // the last one that was replayed
 	clock   clock
 }
@@ -58,7 +58,7 @@ func NewDriver(t *Trace, o Options) *Driver {
 	}
 	d.limit(o)
 	if t.adapter.Against != "" {
-		return d // of a system that we know nothing else of
+		return d // there is no story for a user's specification
 	}
 	d.story = story.New(d.clock.read)
 	d.Checker.Watch = d.story.See
@@ -70,7 +70,7 @@ func NewDriver(t *Trace, o Options) *Driver {
 	return d
 }
 
-// Detail has the story keep how all servers stand at each moment. Call it before Run.
+// Detail makes the story record every server's state at each moment. Call it before Run.
 func (d *Driver) Detail() {
 	if d.story != nil {
 		d.story.Detailed = true
@@ -166,7 +166,7 @@ func (d *Driver) Run() error {
 // line accounts for one line and replays it if it is an action.
 func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) error {
 	if d.groups != nil && out.Verdict == adapters.Checked && !d.asked(a.Group) {
-		out = adapters.Outcome{Verdict: adapters.Ignored, Why: "of a group that is not asked for"}
+		out = adapters.Outcome{Verdict: adapters.Ignored, Why: "group not selected"}
 	}
 	l := &d.Report.Lines
 	l.Read++
@@ -223,14 +223,14 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) 
 	if out.Warn.Alarm() {
 		return d.alarm(rec, out.Warn)
 	}
-	message := "not so in this line, which was read all the same: " + out.Warn.Statement
+	message := "the line was read, but breaks the rule that " + out.Warn.Statement
 	if out.Warn == quality.RepeatedLine {
 		message = "the line repeats the one before it and was not replayed again"
 	}
 	return d.quality(rec, out.Warn, message)
 }
 
-// hear tells the story of a line that is not replayed.
+// hear passes a line that is not replayed to the story.
 func (d *Driver) hear(rec *ingest.Record, a *spec.Action) {
 	merged := d.clock.merged
 	switch a.Ref = rec.Ref; {
@@ -239,7 +239,7 @@ func (d *Driver) hear(rec *ingest.Record, a *spec.Action) {
 		if merged != nil {
 			d.story.Lives(merged.last.self, rec.Ref)
 		}
-	case a.Server == spec.Nil && a.Note.Kind != spec.HarnessRemark: // trouble of whoever wrote the log
+	case a.Server == spec.Nil && a.Note.Kind != spec.HarnessRemark: // the note is about the log's own server
 		if merged != nil {
 			a.Server = merged.last.self
 		}
@@ -258,8 +258,7 @@ func (d *Driver) quality(rec *ingest.Record, rule *spec.Rule, message string) er
 	return nil
 }
 
-// alarm lists what the implementation says of itself in a line, with its whole sentence. A
-// mapping of the user's has sentences of its own, of which nobody knows what they mean.
+// alarm reports an alarm and quotes it. Sentinels from a user's mapping get a generic message.
 func (d *Driver) alarm(rec *ingest.Record, rule *spec.Rule) error {
 	message := "the implementation says in this line that its consensus is broken"
 	said, ok := adapters.FindAlarm(rec.Data)
@@ -287,11 +286,10 @@ func (d *Driver) count(kind, why string, rec *ingest.Record) {
 	r.Count++
 }
 
-// list adds a finding to the report, with its line and the places in it that
-// show the breach, beside those that are given.
+// list adds a finding to the report. It highlights the finding's fields and the given spans.
 func (d *Driver) list(rec *ingest.Record, f *replay.Finding, spans ...[2]int) error {
 	r := &report.Finding{Finding: f, Pos: d.trace.Place(f.Ref)}
-	if f.Ref == rec.Ref { // else an earlier line, which is gone
+	if f.Ref == rec.Ref { // otherwise an earlier line, which is gone
 		r.Line = bytes.Clone(rec.Text())
 	}
 	for _, e := range f.Why {

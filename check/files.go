@@ -10,8 +10,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Files checks files and folders. The logs of the servers of one cluster are one trace.
-// The reports stand in the order of the files.
+// Files checks files and folders. The logs of the servers of one cluster are one trace. The reports are in the order
+// of the files.
 func Files(paths []string, o Options) (reports []*report.Report, err error) {
 	paths, _, err = Expand(paths)
 	if err != nil {

@@ -11,8 +11,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// glance is what the first lines of a file show: whose log it is, and which servers it
-// knows.
+// glance is what the first lines of a file show: which server wrote it, and which others it names.
 type glance struct {
 	path     string
 	part     *ingest.Part // the log among those that were joined into the file; nil if it is one log
@@ -23,10 +22,10 @@ type glance struct {
 	declared string          // what the header says of the cluster; see [adapters.Declaring]
 	head     []byte          // the lines
 	first    ingest.Stamp    // of the first line that has a time; zero if none has
-	reversed bool            // the newest line comes first, and a packed file cannot be read from its end
+	reversed bool            // the newest line comes first, and a compressed file cannot be read from its end
 }
 
-// glanced is how many lines a glance takes in.
+// glanced is how many lines a glance reads.
 const glanced = 2000
 
 // look reads the first lines of a file. Name is the server that wrote them, if they do
@@ -92,8 +91,8 @@ func introduce(d adapters.Decoder, name string, src *ingest.Source) {
 	}
 }
 
-// names reports whether the first lines name a server, as one of the cluster or anywhere
-// in their text. A short name such as "1" is in every text, so it counts only as the former.
+// names reports whether the first lines mention a server, as a member or anywhere in their text. A short name such as
+// "1" counts only as a member.
 func (g *glance) names(server string) bool {
 	if g.known[server] {
 		return true
@@ -122,9 +121,8 @@ func wordByte(c byte) bool {
 
 var logSuffix = regexp.MustCompile(`(?i)\.(gz|zst|bz2|log|txt|text|out|json|ndjson|jsonl)$`)
 
-// nameOf guesses the name of a server from the path of its log: "n1" for "logs/n1.log".
-// If several logs have the same name, it is not alone, and the folder counts: "n1" for
-// "n1/raft.log".
+// nameOf guesses the name of a server from the path of its log: "n1" for "logs/n1.log". If several logs have the same
+// name, alone is false and the folder is used: "n1" for "n1/raft.log".
 func nameOf(path string, alone bool) string {
 	log := ingest.PieceOf(path).Log
 	if !alone {

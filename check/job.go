@@ -31,7 +31,7 @@ func (j *Job) Title() string {
 	for _, l := range j.logs {
 		names = append(names, l.called(l.title()))
 	}
-	names = slices.Compact(names) // of joined logs
+	names = slices.Compact(names) // joined logs share a file name
 	for _, d := range j.disks {
 		if j.data != nil {
 			names = append(names, filepath.Dir(d.Path)) // with the partitions beside it

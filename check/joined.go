@@ -9,8 +9,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Joined is [Plan] for a file that holds what came from standard input, if that is the logs of
-// several servers; else it returns nil. Reports call the file by another name.
+// Joined is [Plan] for a saved copy of standard input. It returns nil unless the file holds the logs of several
+// servers. called is its name in reports.
 func Joined(path, called string, o Options) []*Job { return o.joined(path, called) }
 
 // joined plans a file into which a tool has joined the logs of several servers, as `docker
@@ -29,7 +29,7 @@ func (o *Options) joined(path, called string) (jobs []*Job) {
 	for _, p := range parts {
 		p.File = called
 	}
-	for _, short := range []bool{false, true} { // lines may name a server otherwise than the tool does
+	for _, short := range []bool{false, true} { // the lines may use a shorter name than the prefix does
 		ingest.NameParts(parts, short)
 		var together bool
 		if jobs, together = o.ofParts(path, parts); together {
@@ -47,7 +47,7 @@ func (o *Options) ofParts(path string, parts []*ingest.Part) (jobs []*Job, toget
 	logs := map[string][]*serverLog{}
 	var names []string
 	for _, p := range parts {
-		named := *p // the next names are not for it
+		named := *p // a copy, because the parts may be renamed
 		g := lookAt(path, &named, p.Name, o.Adapter)
 		if g.err != nil {
 			continue

@@ -23,9 +23,9 @@ const (
 // see: lines that are blank, too long or repeated.
 type lines struct {
 	decoder adapters.Decoder
-	last    []byte // the line before, to notice one that stands twice
-	dated   *dated // whether they stand in order; nil if that is not in doubt, see [adapters.Adapter.Printed]
-	joined  bool   // lines of several servers may have been joined, and where one belongs among those of others is not known
+	last    []byte // the previous line, to detect repeats
+	dated   *dated // checks their order; nil unless [adapters.Adapter.Printed]
+	joined  bool   // logs may have been concatenated, so the order across servers is unknown
 	steps   bool   // each line is a step, see [adapters.Adapter.Against]
 }
 
@@ -38,8 +38,7 @@ func (c *Choice) lines(d adapters.Decoder) lines {
 	return l
 }
 
-// decode says what becomes of a line: a is the action of a [adapters.Checked] line. A
-// damaged line always breaks a Q rule.
+// decode classifies a line, and fills a if it is [adapters.Checked]. A damaged line always breaks a Q rule.
 func (l *lines) decode(rec *ingest.Record, a *spec.Action) (out adapters.Outcome) {
 	a.Reset()
 	switch {

@@ -122,7 +122,7 @@ func (m *member) grow() {
 	m.from = 0
 }
 
-// own reports whether a line belongs into this log. It does not if its server has another one.
+// own reports whether a line belongs in this log. It does not if its server has another log.
 func (m *member) own(a *spec.Action) bool {
 	owner := m.cluster.byServer[m.cluster.groups.List[a.Group].NameOf(a.Server)]
 	if owner != nil && owner != m {
@@ -132,7 +132,7 @@ func (m *member) own(a *spec.Action) bool {
 	return true
 }
 
-// turn goes on with the next piece of a rotated log.
+// turn continues with the next piece of a rotated log.
 func (m *member) turn() bool {
 	if m.Err() != nil {
 		m.errs = append(m.errs, m.Err())
@@ -180,8 +180,7 @@ func (m *member) readAhead() {
 	}
 }
 
-// first opens the first piece, or all logs that the server wrote side by side. It returns how
-// many files that are.
+// first opens the first piece, or all logs that the server wrote side by side. It returns the number of files opened.
 func (m *member) first() (src *ingest.Source, files int, err error) {
 	if m.log.beside {
 		src, err = ingest.Braid(m.log.server, m.log.paths, m.number)

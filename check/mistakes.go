@@ -7,7 +7,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// mistakes reports what was not understood of a line. If that is its action, nobody knows what its server did.
+// mistakes reports the mistakes in a line. An unknown action counts as a missing line.
 func (d *Driver) mistakes(rec *ingest.Record, out *adapters.Outcome) error {
 	if len(out.Mistakes) > 0 && out.Verdict == adapters.Unrecognised {
 		d.Checker.Gap()

@@ -6,11 +6,9 @@ import (
 	"slices"
 )
 
-// oneCluster returns the logs that are of one cluster, or the reason why they are not.
-// One adapter has to read all of them, each has to be of a server of its own, their
-// headers must agree, and their first lines have to name each other's servers. The last is
-// not asked if sure is set: then the user has said which log is of which server. Empty
-// logs, and those that cannot be read, are left out.
+// oneCluster returns the logs that form one cluster, or the reason why they do not. They must share an adapter, come
+// from different servers, have matching headers, and mention each other in their first lines. If sure is set, the
+// user has named the servers and the last test is skipped. Empty and unreadable logs are left out.
 func oneCluster(logs []*serverLog, sure bool) (together []*serverLog, reason string) {
 	for _, l := range logs {
 		if l.glance.err == nil && !empty(l) {
@@ -30,9 +28,9 @@ func oneCluster(logs []*serverLog, sure bool) (together []*serverLog, reason str
 		case len(g.acting) > 1:
 			return nil, fmt.Sprintf("%s holds the lines of several servers, such as %s and %s", g.path, g.acting[0], g.acting[1])
 		case g.reversed:
-			return nil, fmt.Sprintf("%s has its newest line first, and what is packed cannot be read from its end", g.path)
+			return nil, fmt.Sprintf("%s has its newest line first, and a compressed file cannot be read backwards", g.path)
 		case other != nil:
-			return nil, fmt.Sprintf("%s and %s are both of server %s", other.glance.path, g.path, l.server)
+			return nil, fmt.Sprintf("%s and %s are both from server %s", other.glance.path, g.path, l.server)
 		case g.declared != first.glance.declared:
 			return nil, fmt.Sprintf("the headers of %s and %s differ", first.glance.path, g.path)
 		}
@@ -41,7 +39,7 @@ func oneCluster(logs []*serverLog, sure bool) (together []*serverLog, reason str
 	for _, l := range together {
 		for _, other := range together {
 			if other != l && copied(l.glance, other.glance) {
-				return nil, fmt.Sprintf("%s and %s begin with the same lines, as a log and a copy of it", l.glance.path, other.glance.path)
+				return nil, fmt.Sprintf("%s and %s begin with the same lines, so one seems to be a copy", l.glance.path, other.glance.path)
 			}
 		}
 	}
@@ -50,7 +48,7 @@ func oneCluster(logs []*serverLog, sure bool) (together []*serverLog, reason str
 	}
 	for _, l := range unknown(together) {
 		if !silent(l) {
-			return nil, fmt.Sprintf("the first lines of %s and of the others do not name each other's servers; if they are of one cluster, name the server of each with --node NAME=FILE",
+			return nil, fmt.Sprintf("the first lines of %s and of the others do not name each other's servers; if they belong to one cluster, name the server of each with --node NAME=FILE",
 				l.glance.path)
 		}
 		together = slices.DeleteFunc(together, func(other *serverLog) bool { return other == l })
@@ -68,8 +66,8 @@ func copied(g, of *glance) bool {
 	return g.first.Time != 0 && bytes.HasPrefix(g.head, of.head) && bytes.Count(of.head, []byte("\n")) >= lines-1
 }
 
-// silent reports whether a log names no server at all, as that of a server which has never
-// joined a cluster. It is left out, and does not keep the others apart.
+// silent reports whether a log names no server, for example because its server never joined. It is left out, and the
+// others can still form a cluster.
 func silent(l *serverLog) bool { return len(l.glance.acting) == 0 && len(l.glance.known) == 0 }
 
 func empty(l *serverLog) bool { return len(l.glance.head) == 0 }

@@ -36,7 +36,7 @@ func Asked(adapter, mapping string, complete bool) (o Options, err error) {
 	o.Complete, o.MaxFindings = complete, MaxFindings
 	switch {
 	case adapter != "" && mapping != "":
-		return o, errors.New("an adapter and a mapping exclude each other")
+		return o, errors.New("choose an adapter or a mapping, not both")
 	case mapping != "":
 		m, err := ReadMapping(mapping)
 		if err != nil {
@@ -46,7 +46,7 @@ func Asked(adapter, mapping string, complete bool) (o Options, err error) {
 	case adapter != "":
 		a := Named(adapter)
 		if a == nil {
-			return o, fmt.Errorf("unknown adapter %q; there are %s", adapter, strings.Join(AdapterNames(), ", "))
+			return o, fmt.Errorf("unknown adapter %q; expected one of %s", adapter, strings.Join(AdapterNames(), ", "))
 		}
 		o.Adapter = &Choice{Adapter: a, How: "as asked for"}
 	}

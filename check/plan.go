@@ -64,7 +64,7 @@ func (o *Options) planFiles(paths []string) (jobs []*Job, note string, err error
 	together, reason := oneCluster(logs, len(o.Servers) > 0)
 	switch {
 	case reason != "" && len(o.Servers) > 0:
-		return nil, "", fmt.Errorf("the files are not those of one cluster: %s", reason)
+		return nil, "", fmt.Errorf("the files do not belong to one cluster: %s", reason)
 	case reason != "" && !anyRotated(logs):
 		return each(reason)
 	case reason != "":

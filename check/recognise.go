@@ -42,10 +42,9 @@ func alarmed(lines [][]byte) *adapters.Adapter {
 }
 
 const (
-	// lookedThrough is in how many bytes of a source an adapter looks for lines that it knows.
+	// lookedThrough is how many bytes are searched for lines that an adapter knows.
 	lookedThrough = 4 << 20
-	// ratherSure is how sure an adapter has to be of lines further down. A log of another program
-	// holds a word of each of them sooner or later.
+	// ratherSure is the score that an adapter needs on later lines. Any long log contains a weak match eventually.
 	ratherSure = 60
 )
 
@@ -57,15 +56,14 @@ func known(lines [][]byte) *adapters.Adapter {
 	return alarmed(lines)
 }
 
-// chooseLater looks for an adapter beyond the first lines: a program may print much before its
-// consensus says a word. Of a pipe it waits for more. It returns nil if no adapter knows a line. seen is how many lines
-// have been looked at.
+// chooseLater searches beyond the first seen lines, because a program may print a lot before its first consensus
+// line. On a pipe it waits for more. It returns nil if no adapter matches.
 func chooseLater(src *ingest.Source, seen int) *Choice {
 	for looked := seen; ; {
 		lines := src.Head(math.MaxInt)
 		for looked < len(lines) {
 			end := min(seen+sniffed, len(lines))
-			for _, from := range []int{seen, looked} { // what came last may be clearer than what came with it
+			for _, from := range []int{seen, looked} { // the new lines alone may give a clearer match
 				if a := known(lines[from:end]); a != nil {
 					return &Choice{Adapter: a, How: fmt.Sprintf("detected from the lines after line %d; -a NAME chooses another", from)}
 				}

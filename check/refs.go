@@ -6,11 +6,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// refs makes a [spec.Ref] of each line of several files. It rises in the merged order,
-// because evidence is listed by it. Its bits are, from the highest: how often a line had a
-// lower file and line number than the line before, the file, the line. The first of them is
-// full after a thousand million lines of three files. From then on refs rise only within
-// each file.
+// refs numbers the lines of several files so that refs rise in the merged order, by which evidence is sorted. From
+// the highest bits down, a ref holds a count of turns, the file and the line. A turn is a step back in (file, line).
+// With three files the count saturates after billions of lines; then refs rise only within each file.
 type refs struct {
 	files uint // bits of the number of a file
 	turns uint64
@@ -32,7 +30,7 @@ func (r *refs) next(file int, line uint64) spec.Ref {
 	return spec.Ref(r.turns<<(refLine+r.files) | at)
 }
 
-// of returns a ref that says where a line is, and not when it comes.
+// of returns a ref with a line's position but without its merged order.
 func (r *refs) of(file int, line uint64) spec.Ref {
 	return spec.Ref(uint64(file)<<refLine | line&(1<<refLine-1))
 }

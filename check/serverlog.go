@@ -15,8 +15,8 @@ import (
 type serverLog struct {
 	paths  []string
 	beside bool   // the paths are logs that the server wrote side by side, with their pieces
-	server string // the name of the server, from the lines if they have it, else from the file
-	name   string // the name of the server without a look at the lines
+	server string // the name of the server, from the lines if they have it, otherwise from the file
+	name   string // the name from the file or the user, ignoring the lines
 	glance *glance
 }
 
@@ -79,8 +79,7 @@ func sideBySide(logs []*serverLog) (joined []*serverLog) {
 	return joined
 }
 
-// title returns the path that stands for the log in reports: of a rotated one that of the newest piece, of logs side by side
-// that of the one which says most.
+// title returns the path that names the log in reports: the newest piece, or the most informative of several logs.
 func (l *serverLog) title() string {
 	title, best := l.paths[len(l.paths)-1], len(l.glance.adapter.Beside)
 	for _, path := range l.paths {
@@ -110,8 +109,8 @@ func (l *serverLog) describe() string {
 	return strings.Join(parts, " + ")
 }
 
-// goesWith reports whether two logs were written side by side by one server: their adapter
-// knows such logs by their names, and their lines are of the same server, as far as they say.
+// goesWith reports whether one server wrote both logs at the same time. The adapter must know both file names, and
+// the lines must not name different servers.
 func (l *serverLog) goesWith(other *serverLog) bool {
 	a, b := l.glance, other.glance
 	return a.err == nil && b.err == nil && a.adapter.Name == b.adapter.Name && a.first.Time != 0 && b.first.Time != 0 &&

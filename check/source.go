@@ -10,8 +10,7 @@ import (
 // Source is where the lines of a trace come from: one stream, the logs of the servers of
 // a cluster, or the records of one key of a topic.
 type Source interface {
-	// Next reads the next line and says what becomes of it: a is the action of a
-	// [adapters.Checked] line. It returns false at the end.
+	// Next reads and classifies the next line, and fills a if it is [adapters.Checked]. It returns false at the end.
 	Next(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, ok bool)
 
 	// Place says where a line is.

@@ -48,7 +48,7 @@ func Open(path string, stdin io.Reader, given *Choice) (*Trace, error) {
 	}
 	t, err := introduced(src, path, given)
 	if err == nil && backwards {
-		t.files = "read from its end, since its newest line stands first"
+		t.files = "read backwards, because its newest line comes first"
 	}
 	return t, err
 }
@@ -81,7 +81,7 @@ func introduced(src *ingest.Source, file string, given *Choice) (*Trace, error) 
 }
 
 // openSource opens a file. If the newest line comes first, it reads the file from its end,
-// which is not possible if the file is packed.
+// which is not possible if the file is compressed.
 func openSource(path string, number int) (src *ingest.Source, backwards bool, err error) {
 	src, err = ingest.Open(path, number)
 	if err != nil || src.Packed() || src.Size() <= 0 || !ingest.NewestFirst(src.Head(sniffed)) {

@@ -10,14 +10,14 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// unknownLog is the error for a log that no adapter takes for its own: its first lines. The error quotes them, so that a
-// wrong file is noticed, and says how to go on.
+// unknownLog is the error for a log that no adapter recognises. It quotes the first line, so that the user notices a
+// wrong file.
 type unknownLog [][]byte
 
 func (lines unknownLog) Error() string {
 	text := "no adapter recognises the first lines; the log begins with " + quoted(lines)
 	if a, n, mistake := closest(lines); a != nil {
-		text += fmt.Sprintf("; %s comes closest, with %d of %d lines (-a %s reads it all the same)", a.Name, n, len(lines), a.Name)
+		text += fmt.Sprintf("; %s comes closest, with %d of %d lines (-a %s reads it anyway)", a.Name, n, len(lines), a.Name)
 		if mistake != "" {
 			text += ", but: " + mistake
 		}
@@ -25,8 +25,8 @@ func (lines unknownLog) Error() string {
 	return text
 }
 
-// closest returns the adapter that understands most of the lines, and how many: those that it reads, and those in which it
-// can name a mistake, with the first of these.
+// closest returns the adapter that understands the most lines, their number, and the first mistake. A line counts if
+// the adapter reads it or can name a mistake in it.
 func closest(lines [][]byte) (best *adapters.Adapter, most int, mistake string) {
 	for _, a := range Adapters() {
 		d, n, first := a.New(&spec.Groups{}), 0, ""

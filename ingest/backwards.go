@@ -7,8 +7,8 @@ import (
 	"os"
 )
 
-// NewestFirst says whether the first lines of a source stand the newest first, as
-// log viewers export them: nearly every stamp is earlier than the one before.
+// NewestFirst reports whether lines are in reverse order, as log viewers export them: nearly every time stamp goes
+// back.
 func NewestFirst(lines [][]byte) bool {
 	var s Stamps
 	last, later, earlier := int64(0), 0, 0
@@ -27,8 +27,7 @@ func NewestFirst(lines [][]byte) bool {
 	return earlier >= 5 && earlier >= 20*later
 }
 
-// OpenBackwards opens a file whose newest line stands first: the last line is read
-// first. The lines keep their numbers. A file that is packed cannot be read so.
+// OpenBackwards reads an uncompressed file from its last line to its first. The lines keep their numbers.
 func OpenBackwards(path string, number int) (*Source, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -86,8 +85,8 @@ func countLines(f *os.File) (n uint64, last byte, err error) {
 // backwards reads the lines of a file from the last to the first.
 type backwards struct {
 	f     io.ReaderAt
-	start int64  // of what was read
-	buf   []byte // of that, what was not delivered
+	start int64  // file offset of buf
+	buf   []byte // read but not yet delivered
 	out   []byte // a line that is being delivered
 	done  bool
 }
@@ -103,7 +102,7 @@ func (b *backwards) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// line makes the line before the last one ready, with its end.
+// line puts the previous line into out, with its newline.
 func (b *backwards) line() error {
 	for {
 		if i := bytes.LastIndexByte(b.buf, '\n'); i >= 0 {

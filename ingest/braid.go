@@ -2,9 +2,8 @@ package ingest
 
 import "errors"
 
-// A server may write several logs side by side, as Kafka does. A braid is the lines of all of them in the order in which
-// they were written, as far as their times tell. A line without a time, such as one of a stack trace, stays behind the one
-// before it.
+// A server may write several logs at once, as Kafka does. A braid merges their lines by time. A line without a time,
+// such as part of a stack trace, stays with the line before it.
 
 // strand is one of the logs of a braid.
 type strand struct {
@@ -24,8 +23,7 @@ func (s *strand) advance() {
 	}
 }
 
-// Braid returns a source of the lines of several files. The number of the first is in its refs, that of the second is one
-// higher, and so on.
+// Braid merges several files by time. Their refs use the file numbers number, number+1, and so on.
 func Braid(name string, paths []string, number int) (*Source, error) {
 	b := &Source{name: name, number: number, raw: &counter{}}
 	for i, path := range paths {

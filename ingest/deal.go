@@ -8,7 +8,7 @@ import (
 
 // Dealt is a line of joined logs that are read while they are written.
 type Dealt struct {
-	Server string // whose it is
+	Server string // the server that wrote it
 	Text   []byte // as that server wrote it, with its line end
 	Number uint64 // among all lines, from 1 on
 }
@@ -41,5 +41,5 @@ func (j *Joint) Deal(r io.Reader, take func(Dealt) error) error {
 	}
 }
 
-// Numbered is a reader whose lines have numbers of their own: that of the next line, each time it is asked.
+// Numbered is a reader that supplies its own line numbers. Call NextNumber once per line.
 type Numbered interface{ NextNumber() uint64 }

@@ -1,8 +1,6 @@
 // Package ingest turns bytes into records with positions.
 //
-// It opens files, folders and standard input, sees through gzip and zstd by
-// their magic bytes, cuts the stream into lines, and gives every line a
-// [spec.Ref] that says where it stands. What is wrong with a line as text (too
-// long, cut, not UTF-8, binary) is said with the record; nothing is lost and
-// nothing is read into memory whole. What a line means is for package adapters.
+// It opens files, folders and standard input, decompresses them if needed, splits them into lines, and gives each
+// line a [spec.Ref]. A record says if its line is too long, cut off, not UTF-8 or binary. No line is dropped, and no
+// file is loaded whole. Package adapters decides what a line means.
 package ingest

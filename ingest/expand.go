@@ -8,13 +8,11 @@ import (
 	"strings"
 )
 
-// Expand turns command-line arguments into paths of sources: a file is itself,
-// a folder is its files in the order of their names, hidden ones left out, and
-// "-" is standard input, which may be named once. Links are followed to files,
-// and to a folder only where it is an argument. What is not there is a path like
-// any other: opening it tells, and keeps nobody from checking the rest. A folder
-// that is read as a whole, as the log of a node in segments is, is one path; what lies
-// aside of it in a folder, and is no trace, is left out.
+// Expand turns command-line arguments into paths. A folder becomes its files, sorted by name and without hidden ones.
+// "-" is standard input and may appear once. Links to folders are followed only as arguments. Missing paths are kept,
+// so that they fail later without stopping the other checks.
+//
+// A folder for which whole is true stays one path. Entries for which aside is true are skipped.
 func Expand(args []string, whole, aside func(path string) bool) ([]string, error) {
 	var paths []string
 	stdin := false
@@ -36,7 +34,7 @@ func Expand(args []string, whole, aside func(path string) bool) ([]string, error
 		case err != nil:
 			return nil, err
 		case len(files) == 0 && left:
-			files = []string{arg} // opening it tells what it is
+			files = []string{arg} // opening it reports the problem
 		case len(files) == 0:
 			return nil, fmt.Errorf("%s: the folder holds no files", arg)
 		}
@@ -80,8 +78,7 @@ func filesOf(dir string, whole, aside func(string) bool) (files []string, left b
 	return files, left, err
 }
 
-// isFileLink says whether path links to a file, or to what is not there, which
-// opening it will tell.
+// isFileLink reports whether path is a link to a file, or a broken link.
 func isFileLink(path string, d fs.DirEntry) bool {
 	if d.Type()&fs.ModeSymlink == 0 {
 		return false

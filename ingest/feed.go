@@ -19,7 +19,7 @@ type Feed interface {
 	Close() error
 }
 
-// A Placer is a [Feed] of several files: it says in which of them, and at which offset there, a row stands.
+// A Placer is a [Feed] of several files. Place returns a row's file and its offset there.
 type Placer interface {
 	Place(offset uint64) (file string, at uint64)
 }
@@ -27,10 +27,10 @@ type Placer interface {
 // Row is one record of a [Feed].
 type Row struct {
 	Value   []byte
-	Decoded Decoded // in place of Value; else nil
-	Key     []byte  // of a record of a topic that has one; else nil
+	Decoded Decoded // in place of Value; otherwise nil
+	Key     []byte  // of a record of a topic that has one; otherwise nil
 	Offset  uint64  // its position, from 0
-	// Aside says why the record is no line of the trace, such as the marker that ends
+	// Aside says why the record is not a line of the trace, such as the marker that ends
 	// a transaction; empty if it is one.
 	Aside string
 	// Lost says that records are missing from Offset on; there is no value.
@@ -67,10 +67,10 @@ func NewFeed(f Feed, name string, number int) *Source {
 	return &Source{name: name, number: number, size: -1, raw: &counter{}, closer: f, feed: f}
 }
 
-// Offsets says whether positions are offsets, from 0, and not lines, from 1.
+// Offsets reports whether positions are offsets, from 0, and not lines, from 1.
 func (s *Source) Offsets() bool { return s.feed != nil }
 
-// Place is where a record of a [Feed] stands: the name of its source and its offset.
+// Place returns the source name and the offset of a record from a [Feed].
 func (s *Source) Place(ref spec.Ref) (source string, offset uint64) {
 	if p, ok := s.feed.(Placer); ok {
 		return p.Place(SplitOffset(ref))
@@ -138,7 +138,7 @@ func (s *Source) nextRow(rec *Record) bool {
 	return true
 }
 
-// unbroken has blanks in place of the line ends within a record, which JSON may have.
+// unbroken replaces the line breaks in a record, which JSON allows, by spaces.
 func unbroken(value []byte) []byte {
 	if bytes.IndexByte(value, '\n') < 0 {
 		return value

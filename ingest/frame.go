@@ -9,8 +9,8 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// Container runtimes and journald put each line of a program into a frame of their own. The lines
-// are read as the program wrote them. Only where such a line has no time, it gets that of its frame.
+// Container runtimes and journald wrap each line in a frame. This file removes it. A line without a time stamp gets
+// the frame's.
 
 // unwrapper returns the line of the trace that a line of a source holds, or why it holds none.
 type unwrapper interface {
@@ -99,7 +99,7 @@ func cutDocker(line []byte) (time, inner []byte, part, ok bool) {
 	return []byte(v[2].String()), text, !bytes.HasSuffix(text, []byte("\n")), v[1].Exists() && v[2].Exists()
 }
 
-// cutJournal reads `journalctl -o json`. A message that is no text is a list of bytes.
+// cutJournal reads `journalctl -o json`. A message that is not text is a list of bytes.
 func cutJournal(line []byte) (stamp, inner []byte, part, ok bool) {
 	if !bytes.HasPrefix(line, []byte("{")) || !bytes.Contains(line, []byte(`"MESSAGE"`)) || !gjson.ValidBytes(line) {
 		return nil, nil, false, false

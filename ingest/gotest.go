@@ -7,17 +7,16 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// goTest unwraps what `go test -json` prints: one event a line, in which the output of a
-// test is a string. A trace that a test has printed or logged is read as if it stood there
-// by itself, and the line numbers are those of the file.
+// goTest unwraps the events of `go test -json`, so that a trace printed by a test can be read. Line numbers refer to
+// the file.
 type goTest struct {
 	begun map[string][]byte // by package: the beginning of a line that go test has cut into several events
 }
 
 // The reasons why an event holds no line of the trace.
 const (
-	whyGoTest = "go test's own"
-	whyPart   = "the beginning of a line that goes on in the next event"
+	whyGoTest = "output of go test"
+	whyPart   = "part of a line that continues in the next event"
 )
 
 // isGoTest reports whether a source whose first line this is comes from `go test -json`.

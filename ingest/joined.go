@@ -17,7 +17,7 @@ type Joint struct {
 	plain  func(name, beside string) bool
 }
 
-// colour is what terminals take for a colour.
+// colour matches ANSI colour codes.
 const colour = `(?:\x1b\[[\d;]*m)*`
 
 var joints = []*Joint{
@@ -29,7 +29,7 @@ var joints = []*Joint{
 
 func anyName(string, string) bool { return true }
 
-// levels are words that stand before a bar in logs of one server.
+// levels are log levels. Before a "|" they could be mistaken for a container's name.
 var levels = []string{"trace", "debug", "info", "warn", "warning", "error", "fatal", "panic", "critical"}
 
 func noLevel(name, _ string) bool {
@@ -57,10 +57,10 @@ func JointOf(lines [][]byte) *Joint {
 // Prefixed reports whether a line may be one of joined logs.
 func Prefixed(line []byte) bool { return JointOf([][]byte{line, line}) != nil }
 
-// whose is a log among the joined ones.
+// whose identifies one of the joined logs.
 type whose struct{ name, beside string }
 
-// cut returns whose a line is, and the line as that server wrote it.
+// cut splits a line into its origin and the text that the server wrote.
 func (j *Joint) cut(line []byte) (of whose, rest []byte, ok bool) {
 	at := j.prefix.FindSubmatchIndex(line)
 	if at == nil {
@@ -121,9 +121,8 @@ func Parts(path string) (parts []*Part) {
 	return parts
 }
 
-// NameParts names the servers whose logs the parts are, as short as keeps them apart: by the
-// pod or the host alone, or together with the container or the program. With short, what all
-// names have in common is left out: n1 and n2 for raft-n1-1 and raft-n2-1.
+// NameParts gives each part the shortest unique name: the pod or host, plus the container or program if needed. short
+// also removes what all names share, so raft-n1-1 and raft-n2-1 become n1 and n2.
 func NameParts(parts []*Part, short bool) {
 	defer func() {
 		if short {
@@ -190,7 +189,7 @@ func (p *Part) Open(path string, number int) (*Source, error) {
 type partReader struct {
 	part    *Part
 	all     *Source
-	mine    bool     // the last line with a prefix was of this log; one without goes on with it
+	mine    bool     // the last prefix named this log; lines without one continue it
 	numbers []uint64 // of the lines that were read and not delivered
 	out     []byte
 }

@@ -15,10 +15,10 @@ type Record struct {
 	Data  []byte   // without the line end; valid until the next record is read
 	Ref   spec.Ref // its position
 	Flaws Flaws    // what is wrong with it as text
-	Aside string   // why it is no line of the trace; see [Row]. With the flaw Lost: why lines may be missing
-	Key   []byte   // of a record of a topic that has one; else nil
+	Aside string   // why it is not a line of the trace; see [Row]. With the flaw Lost: why lines may be missing
+	Key   []byte   // of a record of a topic that has one; otherwise nil
 
-	// Parsed is what a [Parser] made of Data, if the line was read ahead; else nil. It lasts as long as Data.
+	// Parsed is what a [Parser] made of Data, if the line was read ahead; otherwise nil. It lasts as long as Data.
 	Parsed any
 }
 

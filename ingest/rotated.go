@@ -9,11 +9,10 @@ import (
 	"strings"
 )
 
-// Piece is a file by its name: the log that it is a piece of, and how old it is
-// among the pieces.
+// Piece is a parsed file name: which log the file belongs to, and its age.
 type Piece struct {
 	Path string
-	Log  string // the path of the log that is being written, which other pieces were before
+	Log  string // the path of the current log, such as n1.log for n1.log.2.gz
 	age  int    // 2 for name.2; higher is older; 0 if there is no number
 	date string // 20261201 for name-20261201; empty if there is no date
 }
@@ -43,7 +42,7 @@ func PieceOf(path string) Piece {
 	return p
 }
 
-// Current says whether the name is that of the log itself.
+// Current reports whether the name is that of the log itself.
 func (p *Piece) Current() bool { return p.age == 0 && p.date == "" }
 
 // Rotated groups files into logs, in the order of first appearance. Each log has its oldest piece first.

@@ -36,25 +36,25 @@ type Source struct {
 	filled     int64  // bytes that were ever in buf
 	gaps       Gapped // nil if nobody knows of any
 	line       uint64
-	from       uint64 // read backwards: the number of the last line and 1; else 0
+	from       uint64 // when reading backwards, the number of lines plus 1; otherwise 0
 	eof        bool
 	err        error
 
-	part    *partReader // if the lines are one of several joined logs; else nil
+	part    *partReader // if the lines are one of several joined logs; otherwise nil
 	numbers Numbered    // nil if the lines are numbered as they come
 
 	skipped uint64    // lines that an earlier process has read, see [Continue]
-	wrapped unwrapper // unwraps the lines; nil if they are as they are
+	wrapped unwrapper // nil if the lines are not wrapped
 
-	feed Feed  // in place of r and buf; else nil
+	feed Feed  // in place of r and buf; otherwise nil
 	rows []Row // read from feed and not delivered
 
-	strands []*strand // of a [Braid], in place of r and buf; else nil
+	strands []*strand // of a [Braid], in place of r and buf; otherwise nil
 	last    *strand   // the one whose line was delivered last
 
 	mayGoAhead bool // see [Source.ReadAhead]
 	parse      Parser
-	ahead      *ahead // reads in place of this source; else nil
+	ahead      *ahead // reads in place of this source; otherwise nil
 }
 
 // counter counts the bytes that were read from the underlying file.
@@ -98,9 +98,8 @@ func Open(path string, number int) (*Source, error) {
 	return s, nil
 }
 
-// NewReader returns a Source over any reader. Gzip, zstd and bzip2 are seen by
-// their first bytes, whatever the name says, and so is UTF-16, in which some
-// editors and consoles of Windows save a log.
+// NewReader returns a Source over any reader. It detects gzip, zstd, bzip2 and UTF-16 by their first bytes. Some
+// Windows tools save logs as UTF-16.
 func NewReader(r io.Reader, name string, number int) (*Source, error) {
 	s := &Source{name: name, number: number, size: -1, raw: &counter{r: r}}
 	peek := bufio.NewReaderSize(s.raw, 64<<10) // what one read of a file brings is what Head shows
@@ -118,15 +117,15 @@ func NewReader(r io.Reader, name string, number int) (*Source, error) {
 	return s, nil
 }
 
-// Gapped is a reader that knows where lines may be missing: an empty line stands for them. Missing says why, or nothing
-// if a line that begins there was empty already.
+// Gapped is a reader that marks possibly missing lines with an empty line. Missing returns the reason, or "" for a
+// line that really was empty.
 type Gapped interface {
 	Missing(at int64) (why string)
 }
 
-// unpack returns what a file holds, by its first bytes.
+// unpack decompresses or decodes a file according to its first bytes.
 func unpack(peek *bufio.Reader) (io.Reader, error) {
-	head, _ := peek.Peek(4) // a short file is as it is
+	head, _ := peek.Peek(4) // a shorter file is plain text
 	switch {
 	case bytes.HasPrefix(head, []byte{0x1f, 0x8b}):
 		return gzip.NewReader(peek)
@@ -140,7 +139,7 @@ func unpack(peek *bufio.Reader) (io.Reader, error) {
 	return peek, nil
 }
 
-// Packed says whether the bytes of the file are not those of its lines.
+// Packed reports whether the file is compressed, in UTF-16, or the output of go test -json.
 func (s *Source) Packed() bool { return s.packed || isGoTest(s.first()) }
 
 // Name returns the name for reports.
@@ -247,7 +246,7 @@ func (s *Source) Next(rec *Record) bool {
 	}
 }
 
-// skipLong delivers the beginning of a line that is too long and passes over the
+// skipLong delivers the beginning of a line that is too long and skips the
 // rest of it.
 func (s *Source) skipLong(rec *Record) bool {
 	kept := bytes.Clone(s.buf[s.start : s.start+keptOfLong])
@@ -364,9 +363,8 @@ func (s *Source) Head(n int) [][]byte {
 // mostAhead bounds what is read of a pipe and not consumed.
 const mostAhead = 64 << 20
 
-// More reads on without consuming anything, so that [Source.Head] shows further lines: of a file
-// all that there is up to a number of bytes, of a pipe what comes next, and the more the more there
-// is already. It returns false if there is no more.
+// More buffers more input, so that [Source.Head] shows more lines. It reads a file up to limit bytes. On a pipe it
+// waits until the buffer has grown by a sixteenth. It returns false if there is no more.
 func (s *Source) More(limit int) bool {
 	if s.feed != nil || s.strands != nil {
 		return false
@@ -384,7 +382,7 @@ func (s *Source) More(limit int) bool {
 // framesSeen is how many lines decide whether lines are wrapped.
 const framesSeen = 16
 
-// headLines is Head with the lines as they stand.
+// headLines is Head without unwrapping.
 func (s *Source) headLines(n int) (lines [][]byte) {
 	rest := bytes.TrimPrefix(s.buf[s.start:s.end], bom)
 	for len(lines) < n && len(rest) > 0 {
@@ -398,8 +396,7 @@ func (s *Source) headLines(n int) (lines [][]byte) {
 	return lines
 }
 
-// headTests is Head for the output of go test. Tests print much that is no trace, so JSON
-// lines come first, wherever they stand.
+// headTests is Head for go test's output. Tests print a lot of other text, so it returns the JSON lines first.
 func (s *Source) headTests(n int) [][]byte {
 	tests := &goTest{begun: make(map[string][]byte)}
 	var structured, others [][]byte

@@ -11,10 +11,8 @@ type Stamp struct {
 	Grain int64 // the smallest difference that the stamp can show, in nanoseconds
 }
 
-// Stamps reads the time stamps of the lines of one source: a date and a time as
-// ISO 8601 and its relatives write them, of any zone, or seconds since 1970 in
-// whichever unit, or syslog's and klog's, which have no year and get 1970. Lines of
-// one source are alike, so the stamp is looked for where the last one was.
+// Stamps reads the time stamps of one source. It knows ISO 8601 and similar formats, Unix time in any unit, and
+// syslog and klog, whose missing year becomes 1970. It looks first where the previous line had its stamp.
 type Stamps struct {
 	at     int // where the last one began
 	before byte
@@ -48,7 +46,7 @@ func (s *Stamps) Read(line []byte) (Stamp, bool) {
 	return s.search(line)
 }
 
-// stampKeys are the keys of a JSON line under which a time stands.
+// stampKeys are the JSON keys that may hold a time.
 var stampKeys = [][]byte{[]byte(`"ts":`), []byte(`"time":`), []byte(`"@timestamp":`), []byte(`"timestamp":`)}
 
 // searched is how much of the beginning of a line is searched for a date.
@@ -159,7 +157,7 @@ func clock(line []byte, at int) (int64, bool) {
 	return h*3600 + m*60 + sec, b[2] == ':' && b[5] == ':' && h < 24 && m < 60 && sec <= 60
 }
 
-// two reads two digits; what is none gives more than 99.
+// two reads two digits. It returns 100 for anything else.
 func two(a, b byte) int64 {
 	a, b = a-'0', b-'0'
 	if a > 9 || b > 9 {
@@ -185,7 +183,7 @@ func fraction(line []byte, at int) (nanos, grain int64, end int) {
 	return nanos * grain, grain, at
 }
 
-// grains is what the last of so many digits behind the point is worth, in nanoseconds.
+// grains is the resolution in nanoseconds, by number of decimal places.
 var grains = [...]int64{1e9, 1e8, 1e7, 1e6, 1e5, 1e4, 1e3, 100, 10, 1}
 
 // zone reads +01:00, +0100 or +01, behind a blank or not, as seconds.
@@ -223,8 +221,7 @@ func daysOf(year, month, day int64) int64 {
 	return 365*year + year/4 - year/100 + year/400 + (153*(month-3)+2)/5 + day - 719469
 }
 
-// epoch reads a number of seconds since 1970, or of parts of one: which, the number
-// of its digits tells.
+// epoch reads Unix time. The number of digits gives the unit.
 func epoch(_ *Stamps, line []byte, at int) (Stamp, bool) {
 	from, v := at, int64(0)
 	for ; at < len(line) && digit(line[at]) && at-from < 19; at++ {
@@ -290,10 +287,10 @@ func klog(_ *Stamps, line []byte, at int) (Stamp, bool) {
 	return Stamp{(daysOf(year, month, day)*86400+seconds)*1e9 + nanos, grain}, true
 }
 
-// HasYear says whether the stamp tells the year.
+// HasYear reports whether the stamp has a year.
 func (s Stamp) HasYear() bool { return s.Time >= 400*86400*1e9 }
 
-// InYear returns a stamp that has no year in a given one.
+// InYear adds a year to a stamp that has none.
 func (s Stamp) InYear(year int) Stamp {
 	t := time.Unix(0, s.Time).UTC()
 	s.Time += time.Date(year, t.Month(), t.Day(), 0, 0, 0, 0, time.UTC).Sub(time.Date(1970, t.Month(), t.Day(), 0, 0, 0, 0, time.UTC)).Nanoseconds()

@@ -12,7 +12,7 @@ import (
 	"slices"
 )
 
-// piece is a file that a log has become when it was rotated.
+// piece is a rotated file of a log.
 type piece struct {
 	Piece
 	f    *os.File
@@ -23,8 +23,8 @@ type piece struct {
 	cut  bool // lines may be missing after it
 }
 
-// overtaken goes over to the log that is at the path now, since the file that was read is another one or, if it was cut,
-// was emptied. What has come between the two is read first. It returns false if there is nothing new yet.
+// overtaken switches to the file that is now at the path, after a rotation or, if cut is set, a truncation. Files in
+// between are read first. It returns false if there is nothing new yet.
 func (t *Tail) overtaken(cut bool) bool {
 	next, err := t.open(t.path)
 	if err != nil {
@@ -53,7 +53,7 @@ func (t *Tail) overtaken(cut bool) bool {
 	return true
 }
 
-// bar notes, once, that the new file may not be read.
+// bar reports once that permission to read the new file was denied.
 func (t *Tail) bar(err error) bool {
 	t.mu.Lock()
 	was := t.barred
@@ -65,7 +65,7 @@ func (t *Tail) bar(err error) bool {
 	return !was
 }
 
-// older reads on in the files that came between. It returns 0 at the end of one.
+// older reads from the rotated files. It returns 0 at the end of each.
 func (t *Tail) older(p []byte) int {
 	now := t.ahead[0]
 	n, err := now.r.Read(p)
@@ -119,7 +119,7 @@ func (t *Tail) between(next *os.File, cut bool) (rest []*piece, found bool) {
 	return all[first:], found
 }
 
-// begin has a file read from its beginning.
+// begin prepares to read p from its start.
 func (p *piece) begin() {
 	p.at = &Spot{File: inode(p.f)}
 	_, err := p.f.Seek(0, io.SeekStart)
@@ -131,7 +131,7 @@ func (p *piece) begin() {
 	}
 }
 
-// goOn has a file read from a spot on, if it is the file of that spot.
+// goOn prepares to read p from a spot, and reports whether the spot is in p.
 func (p *piece) goOn(from *Spot) bool {
 	at := *from
 	at.File = inode(p.f)
@@ -161,8 +161,7 @@ func (p *piece) goOn(from *Spot) bool {
 	return err == nil && bytes.Equal(last, at.Last)
 }
 
-// pieces opens the files that the log has become, from the oldest to the youngest. While a log is being rotated they
-// change their names, so it looks until they stay.
+// pieces opens the rotated files, oldest first. It retries while a rotation is renaming them.
 func (t *Tail) pieces(next *os.File) (all []*piece) {
 	for range 10 {
 		all = nil
@@ -174,7 +173,7 @@ func (t *Tail) pieces(next *os.File) (all []*piece) {
 				continue
 			}
 			if info, err := os.Stat(path); err == nil {
-				f, err := os.Open(path) // one that may not be read is missed when its turn comes
+				f, err := os.Open(path) // an error is reported when the file's turn comes
 				all = append(all, &piece{Piece: p, f: f, info: info, err: err})
 			}
 		}

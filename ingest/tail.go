@@ -38,12 +38,12 @@ type Tail struct {
 	barred bool // the file at the path may not be read
 }
 
-// Spot is a place in a log file by which it is known again, whatever it is called or packed into.
+// Spot is a position in a log file that can be found again after the file is renamed or compressed.
 type Spot struct {
 	Head   []byte // its first bytes
 	Last   []byte // the bytes before Offset; empty if they are not known
 	Offset int64
-	File   uint64 // the number that the file system gives it; 0 if that is not known
+	File   uint64 // its inode; 0 if unknown
 }
 
 // begun marks where a file begins in the delivered bytes.
@@ -82,7 +82,7 @@ func NewTail(path string, from Spot, done <-chan struct{}) (*Tail, error) {
 	known := from.File
 	from.File = inode(f)
 	if t.at = &from; !t.same() {
-		t.overtaken(known == from.File) // else it was renamed
+		t.overtaken(known == from.File) // otherwise it was renamed
 	}
 	return t, nil
 }
@@ -183,8 +183,7 @@ func (t *Tail) same() bool {
 	return true
 }
 
-// turn goes over to a new file, or to the start of the same one, if there is need to. It reports whether there is
-// something to read now.
+// turn switches files after a rotation or truncation. It reports whether there is something to read.
 func (t *Tail) turn() bool {
 	now, err := os.Stat(t.path)
 	if err != nil { // it is between two files
@@ -241,7 +240,7 @@ func (t *Tail) Missing(at int64) string {
 	return why
 }
 
-// Where returns the place in its file of a byte that was delivered. It is not asked again about earlier ones.
+// Where returns the file position of a delivered byte. Later calls must not ask for earlier bytes.
 func (t *Tail) Where(at int64) Spot {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -7,22 +7,19 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// ClockContradiction is the largest difference by which a message was received
-// before it was sent, by the clocks of the two servers: so much, at least, the
-// clock of the receiver is behind that of the sender.
+// ClockContradiction describes messages whose receipt has an earlier time stamp than their send. The receiver's clock
+// is at least Size behind the sender's.
 type ClockContradiction struct {
 	Receiver, Sender int   // streams
 	Size             int64 // nanoseconds
 	Received, Sent   spec.Ref
-	Count            uint64 // messages between the two for which it is so
+	Count            uint64 // number of such messages between the two
 }
 
-// jitter is how much later than it happened a line may be written, in
-// nanoseconds: a message is often on its way before the line about it is.
+// jitter is the logging delay that we tolerate, in nanoseconds. A message often leaves before its line is written.
 const jitter = 5e6
 
-// compare looks at the clocks of the receiver, whose next line receives a message,
-// and of its sender. The receiver's is set forward if it is behind.
+// compare checks the time stamps at both ends of a message, and moves the receiver's clock forward if it is behind.
 func (m *Merge) compare(receiver, sender int, sent *letter) {
 	s, l := &m.streams[receiver], m.streams[receiver].line
 	if l.Time == 0 || sent.time == 0 {
@@ -47,7 +44,7 @@ func (m *Merge) compare(receiver, sender int, sent *letter) {
 	}
 }
 
-// Clocks returns what the clocks of the servers contradict, the largest first.
+// Clocks returns the detected clock skews, largest first.
 func (m *Merge) Clocks() (found []*ClockContradiction) {
 	for _, c := range m.clocks {
 		if c != nil {

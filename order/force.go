@@ -6,23 +6,19 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// window is how many lines ahead a line that others depend on is looked for when
-// every server waits for one.
+// window is how many lines to search ahead when all streams are blocked.
 const window = 512
 
-// How sure it is that a line which waits does so in vain, the surest last.
+// Why a stream is blocked. The later a reason is listed, the safer it is to ignore.
 const (
 	sentSoon   = iota // the message that it receives is sent within the window
 	sentNever         // it is not
 	entersTerm        // it waits for a term to begin, which need not be shown
 )
 
-// force returns the stream that goes on although its next line depends on one that
-// is yet to come, when all of them wait; -1 if all have ended. Rather than receive
-// a message before it is sent, a server enters a term before it has begun. Else it
-// is one whose message is sent in none of the next lines of its sender, the oldest.
-// If each is sent there, the lines of some server are not in the order in which
-// things happened, and the one goes on that is the least far.
+// force picks a stream to continue when all are blocked, or returns -1 if all have ended. It prefers one that waits
+// for a term to begin. Next is the oldest one whose message is not sent within the window. Otherwise some log is out
+// of order, and it picks the stream that is furthest behind.
 func (m *Merge) force() int {
 	best, sure := -1, 0
 	for i := range m.streams {
@@ -56,13 +52,13 @@ func (m *Merge) force() int {
 	return best
 }
 
-// behind says whether s is less far in the life of the cluster.
+// behind compares two streams by term, last index and time.
 func (s *stream) behind(o *stream) bool {
 	return cmp.Or(cmp.Compare(s.term, o.term), cmp.Compare(s.index, o.index), cmp.Compare(s.at, o.at)) < 0
 }
 
-// sendsSoon says whether a stream sends a message within the window. If it sends
-// none of that type there, and never has, nobody waits for one of it from then on.
+// sendsSoon reports whether a stream sends a message within the window. If the stream has never logged that type of
+// message, nobody waits for that type again.
 func (m *Merge) sendsSoon(sender int, key uint64, t spec.MessageType) bool {
 	s := &m.streams[sender]
 	for k := 1; k < window; k++ {

@@ -5,16 +5,15 @@ import "github.com/tracecheck/tracecheck/spec"
 // letter is a message that was sent: its key, and when and where.
 type letter struct {
 	key   uint64
-	time  int64 // by the sender's clock; 0 if not told
+	time  int64 // by the sender's clock; 0 if not shown
 	grain int64
 	ref   spec.Ref
 
 	granted bool // an answer that says yes
 }
 
-// maxLetters bounds what is remembered of the messages to one server: the younger
-// and the older generation hold that many each. A message that arrives after so
-// many others is taken for one that nobody sent.
+// maxLetters is the size of each generation of [mail]. A message that arrives after both have filled up counts as
+// never sent.
 const maxLetters = 1 << 13
 
 // mail is the messages to one server, as sets by open addressing. When the younger
@@ -41,7 +40,7 @@ func (m *mail) put(l letter) *letter {
 		return was
 	}
 	if was := m.old.find(l.key); was != nil {
-		l = *was // it shall last as long as the later one
+		l = *was // keep it as long as the new one
 	}
 	if m.young.count == maxLetters {
 		m.young, m.old = m.old, m.young

@@ -9,31 +9,25 @@ import (
 // Line is what a [Merge] has to know of a line of one server.
 type Line struct {
 	Action *spec.Action // nil: the line says nothing of the protocol
-	Time   int64        // nanoseconds since 1970 by the clock of its server; 0 if not told
-	Grain  int64        // the smallest difference of two times that the stamp can show, in nanoseconds
+	Time   int64        // nanoseconds since 1970 by the clock of its server; 0 if not shown
+	Grain  int64        // resolution of the time stamp, in nanoseconds
 }
 
 // Lines are the lines of one server, in the order in which it wrote them.
 type Lines interface {
-	// Ahead returns the line that stands k places after the next one, 0 being the
-	// next one itself; nil if the lines end before it. It is valid until Take.
+	// Ahead returns the k-th upcoming line, counting from 0, or nil past the end. It is valid until Take.
 	Ahead(k int) *Line
-	// Take passes over the next line.
+	// Take consumes the next line.
 	Take()
 }
 
-// Merge puts the lines of several servers of one cluster into one order, by
-// causality: the lines of a server stay in their order, a message is received after
-// it was sent, and a server enters a term that another one has begun after that one
-// did. Any order of that kind is one in which the same servers could
-// have done the same, each seeing the same; so it does not matter which it is, and
-// clocks, which disagree, decide only what causality leaves open.
+// Merge orders the lines of a cluster's servers by causality. Each server's lines keep their order, a message is sent
+// before it is received, and a term begins before others enter it. All such orders look the same to each server, so
+// any of them will do. Clocks only break ties.
 //
-// It holds one line of each server, and of the messages that were sent a
-// fingerprint for a while. If every server waits for a line of another, that is
-// missing, or stands too late. Then a server goes on without it, see force; that
-// nobody sent what it received is a finding of the machine, which takes the
-// sender's state for unknown from there on.
+// It holds one line per server and the fingerprints of recent messages. If all servers wait for each other, a line is
+// missing or late. Then one continues anyway; see force. The replay reports the missing send and treats the sender's
+// state as unknown.
 type Merge struct {
 	groups  *spec.Groups
 	names   map[string]int // streams by the name of their server
@@ -42,9 +36,9 @@ type Merge struct {
 	clocks  []*ClockContradiction // by receiver and sender
 	terms   []uint64              // by group: the highest term in which a server has been
 
-	strangers int // streams of which no line has shown yet whose they are
+	strangers int // number of streams whose server is not known yet
 
-	// Forced counts the lines that went on before what they depend on.
+	// Forced counts the lines that were taken before a line they depend on.
 	Forced uint64
 }
 
@@ -54,16 +48,16 @@ type stream struct {
 	line  *Line // the next; nil at the end, or if it is yet to be looked at
 	ended bool
 
-	identified bool // a line has shown whose they are, or they have ended
+	identified bool // its server is known, or it has ended
 
 	waits  uint64 // the key of the message that the next line receives, if it is yet to be sent
 	sender int32  // the stream that is to send it
-	enters uint64 // the term that the next line enters, if no server has begun it; else 0
+	enters uint64 // the term that the next line enters, if no server has begun it; otherwise 0
 	placed bool   // the next line receives what was sent before, or what no stream sends
 
-	at          int64  // the time of the next line, by a clock that contradicts nothing so far
-	shift       int64  // what was added to the server's clock for that
-	term, index uint64 // where the server has come to
+	at          int64  // the time of the next line, corrected for skew
+	shift       int64  // that correction, in nanoseconds
+	term, index uint64 // the server's latest term and last index
 	shown       bool   // it has shown a term
 	taken       uint64
 
@@ -86,9 +80,8 @@ func NewMerge(groups *spec.Groups, names []string, lines []Lines) *Merge {
 	return m
 }
 
-// Next returns the stream whose next line is the next of all, and takes it, so
-// that the line is what [Lines] of that stream has just passed over. It returns -1
-// at the end of all.
+// Next takes the next line in the merged order and returns the index of its stream. It returns -1 when all streams
+// have ended.
 func (m *Merge) Next() int {
 	best := m.pick()
 	if best < 0 {
@@ -122,7 +115,7 @@ func (m *Merge) pick() int {
 				continue
 			}
 			if !m.load(i) {
-				return m.pick() // who waited for it waits no longer
+				return m.pick() // its end may have unblocked other streams
 			}
 		}
 		if s.waits == 0 && s.enters == 0 && (best < 0 || s.before(&m.streams[best])) {
@@ -132,8 +125,7 @@ func (m *Merge) pick() int {
 	return best
 }
 
-// before says whether the next line of s goes first, as far as causality leaves it
-// open: the older one, or else the one that is less far in the life of the cluster.
+// before breaks ties that causality leaves: by time, then by term and last index.
 func (s *stream) before(o *stream) bool {
 	if s.at != o.at {
 		return s.at < o.at
@@ -174,8 +166,8 @@ func (m *Merge) load(i int) bool {
 	return true
 }
 
-// identify learns from a line whose the lines of a stream are. The name that the stream was
-// given need not be the one that its lines use.
+// identify learns the server of a stream from a line. The lines may use a name other than the one given to
+// [NewMerge].
 func (m *Merge) identify(i int, a *spec.Action) {
 	s := &m.streams[i]
 	if s.identified || a.Server == spec.Nil {
@@ -184,7 +176,7 @@ func (m *Merge) identify(i int, a *spec.Action) {
 	m.known(s)
 	if m.owner(a.Group, a.Server) < 0 {
 		m.names[m.groups.List[a.Group].NameOf(a.Server)] = i
-		m.owners = nil // some were looked for in vain
+		m.owners = nil // forget failed lookups
 	}
 }
 
@@ -195,7 +187,7 @@ func (m *Merge) known(s *stream) {
 	}
 }
 
-// progress notes how far in the life of the cluster a line is.
+// progress records the term and last index of a line.
 func (s *stream) progress(a *spec.Action) {
 	if a.Before.Has&spec.HasTerm != 0 {
 		s.term, s.shown = a.Before.CurrentTerm, true
@@ -210,13 +202,12 @@ func (s *stream) progress(a *spec.Action) {
 	}
 }
 
-// receive lets a stream wait if its next line receives what is yet to be sent, and
-// sets its clock if that was sent later than it arrived.
+// receive blocks a stream until its next message has been sent, and corrects its clock if needed.
 func (m *Merge) receive(i int, a *spec.Action) {
 	from := m.owner(a.Group, a.Message.From)
 	s := &m.streams[i]
 	if from < 0 || from == int32(i) {
-		s.placed = from >= 0 || m.strangers == 0 // else its lines may be among those of which it is not known yet whose they are
+		s.placed = from >= 0 || m.strangers == 0 // otherwise the sender may be an unidentified stream
 		return
 	}
 	s.placed = false
@@ -233,7 +224,7 @@ func (m *Merge) receive(i int, a *spec.Action) {
 	s.waits, s.sender = key, from
 }
 
-// sent notes a message on its way, and wakes who waits for it.
+// sent records a sent message and unblocks its receiver.
 func (m *Merge) sent(i int, l *Line) {
 	a := l.Action
 	m.streams[i].sends |= 1 << a.Message.Type
@@ -270,12 +261,11 @@ func (m *Merge) owner(group uint32, id spec.ID) int32 {
 	return max(of[id]-1, -1)
 }
 
-// bothEnds are the facts of a source that shows the same of a message at both ends.
+// bothEnds marks a log that shows the same message fields at the sender and the receiver.
 const bothEnds = spec.ShowsSends | spec.ShowsReceives
 
-// key is what a message is recognised by at both of its ends, never 0. Where the
-// source does not promise to show both, they may show different fields of it, and
-// it is recognised by its type, its ends and its term: then it is not the whole of it.
+// key identifies a message at both ends, and is never 0. If the ends may show different fields, it covers only type,
+// sender, receiver and term, and whole is false.
 func (m *Merge) key(a *spec.Action) (key uint64, whole bool) {
 	msg := &a.Message
 	if m.groups.List[a.Group].Shows&bothEnds == bothEnds {
@@ -285,9 +275,8 @@ func (m *Merge) key(a *spec.Action) (key uint64, whole bool) {
 	return mix(rough.Fingerprint(), uint64(a.Group)), false
 }
 
-// proves says whether a message that is known by its type, ends and term only was
-// sent before a message like it arrived, so that what that shows of the sender was
-// so before.
+// proves reports whether a match by partial key is enough to show that the sender had already reached the state that
+// msg implies.
 func (l *letter) proves(msg *spec.Message) bool {
 	switch msg.Type {
 	case spec.RequestVoteRequest, spec.AppendEntriesRequest, spec.HeartbeatRequest, spec.InstallSnapshotRequest:

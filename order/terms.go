@@ -2,12 +2,10 @@ package order
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// A term begins with the election of one server, and others enter it by a message
-// that goes back to that. So a line that shows a server in a term in which none has
-// been waits for the one that begins it, even if the messages between are not shown.
+// A term begins with one server's election, and the others learn of it by messages. So a line in a new term waits for
+// the line that begins the term, even if the log omits those messages.
 
-// begins says whether a line may show a server in a new term by itself: one that
-// begins an election, or has won one, or reads back what it was in before.
+// begins reports whether a line can be the first of a term: an election, a win or a restart.
 func begins(a *spec.Action) bool {
 	switch a.Kind {
 	case spec.Timeout, spec.BecomePreCandidate, spec.BecomeLeader, spec.Restart:
@@ -26,7 +24,7 @@ func (m *Merge) term(group uint32) uint64 {
 	return m.terms[group]
 }
 
-// begun notes that a server of a group is in a term, and wakes who waits for that.
+// begun records that a term has begun, and unblocks the streams that wait for it.
 func (m *Merge) begun(group uint32, term uint64) {
 	m.terms[group] = term
 	for i := range m.streams {
@@ -37,8 +35,7 @@ func (m *Merge) begun(group uint32, term uint64) {
 	}
 }
 
-// beginsSoon says whether another stream begins a term of a group within the window.
-// It is unknown if that is not seen and the lines go on behind it.
+// beginsSoon reports whether another stream begins a term. It returns Unknown if the window ends first.
 func (m *Merge) beginsSoon(self int, group uint32, term uint64) spec.Truth {
 	truth := spec.Fails
 	for i := range m.streams {

@@ -6,30 +6,31 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A cluster begins once. A file in which its servers begin twice may hold two clusters, each with its own servers 1, 2 and 3,
-// as parallel tests write them that share a logger. The second cluster looks like the first after a crash that took terms,
-// votes and entries with it. Two signs tell them apart:
+// A cluster starts from scratch only once. If its servers do so twice, the file may hold two clusters with the same
+// server names, such as parallel tests that share a logger. The second cluster looks like the first after a crash
+// that lost everything. Two signs reveal it.
 //
-//   - A server that starts again in its own cluster comes back with the log that it had. If a majority comes back without
-//     that, they are other servers. While there are few lines since, nothing can prove that they are not.
-//   - The server that was there before is not dead. Lines go on from where it had been before the start.
+// First, a server that restarts keeps its log. If a majority comes back without it, they may be different servers,
+// and a few lines cannot prove otherwise.
 //
-// This is only asked where no line says of which cluster it is ([spec.Group.Guessed]), and the servers share a file.
+// Second, the old server is still alive: lines continue from its state before the restart.
+//
+// This applies only if the servers share a file and the lines do not name their cluster ([spec.Group.Guessed]).
 
-// beginnings is what a trace shows of starts, all names together.
+// beginnings tracks the starts of all servers in a trace.
 type beginnings struct {
 	names   int  // how many servers have lines
 	again   int  // of these, how many have begun again
-	lines   int  // since one began again
-	accused bool // and meanwhile a server was found at fault
-	resumed bool // a server went on from where it had been before it started again
+	lines   int  // lines since the last such start
+	accused bool // there was a finding soon after a majority began again
+	resumed bool // a server continued from its state before a restart
 }
 
-// beginning is what the lines under one name show of starts.
+// beginning tracks the starts under one server name.
 type beginning struct {
 	seen    bool   // there are lines
 	talks   bool   // it has sent or received a message
-	founded uint64 // the end of its log before that, which every cluster may have that begins like this
+	founded uint64 // its last index before that; any cluster with the same bootstrap has it
 	again   bool   // it has started again, and not shown that it is the same server
 }
 
@@ -45,7 +46,7 @@ func (s *signs) twoBegin() bool {
 // most reports whether a majority of the servers has begun again.
 func (b *beginnings) most() bool { return 2*b.again > b.names }
 
-// accuse notes a finding. If servers have just begun again, no later line can clear it of doubt.
+// accuse records a finding. If the servers have just begun again, it stays in doubt for good.
 func (b *beginnings) accuse() { b.accused = b.accused || b.most() && b.lines < provesNew }
 
 // beginAgain looks for servers that begin a second time.
@@ -74,8 +75,8 @@ func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 	}
 }
 
-// crosses reports whether a server that has begun again receives a message of one that has not. So both are of one cluster,
-// unless the line is of the server that was there before.
+// crosses reports whether a server that has begun again receives a message from one that has not. Then both are in
+// one cluster, unless the line belongs to the old server of that name.
 func (l *lines) crosses(w *writer, a *spec.Action) bool {
 	from := l.writer(a.Message.From)
 	if !from.acts || from.beginning.again || !l.sent.has(a.Message.Fingerprint()) {
@@ -85,16 +86,15 @@ func (l *lines) crosses(w *writer, a *spec.Action) bool {
 	return !slices.ContainsFunc(w.left, func(p place) bool { return p.ended && p.leadsTo(&now) })
 }
 
-// mayBegin reports whether it may matter for [lines.beginAgain] what the next line says.
+// mayBegin reports whether [lines.beginAgain] needs to see the next line.
 func (t *trail) mayBegin() bool { return !t.beginning.talks || t.beginning.again }
 
-// isBack reports whether a server that starts shows the log that it had, and more of it than it was founded with.
+// isBack reports whether a restarted server still has its log, beyond the bootstrap entries.
 func (t *trail) isBack(now *spec.State) bool {
 	return now.Has&spec.HasLastIndex != 0 && now.LastIndex > t.beginning.founded && now.LastIndex >= t.at.commit && now.LastIndex <= t.at.log
 }
 
-// resumes looks at a line that shows its server elsewhere than it was. Does it go on from where the server had been before
-// it started again?
+// resumes detects a line that jumps back to the server's state before its restart.
 func (l *lines) resumes(w *writer, was *place, named bool) {
 	now := &w.at
 	leaps := !named && l.group.Profile.RolesAnnounced && now.term != was.term

@@ -7,15 +7,15 @@ import (
 	"github.com/tracecheck/tracecheck/spec/partitions"
 )
 
-// Disks is what was compared of the copies of partitions that brokers keep on their disks.
+// Disks counts the partition data on brokers' disks that was compared.
 type Disks struct {
 	Partitions, Copies int
 	Batches            uint64
 }
 
-// Judged takes what somebody else has judged: rules that need no machine, since what they look at lies before them as a whole,
-// such as a partition on a disk. A breach stands whatever lines are missing, unless it is Doubtful: then it is
-// inconclusive, and its Help says what else would explain it. About is what the breaches are of, if they do not say it.
+// Judged adds the results of rules that need no machine, such as those for a partition on a disk. Missing lines do
+// not weaken these breaches. A Doubtful one is inconclusive, and its Help gives the other explanation. about is the
+// default for Breach.About.
 func (c *Checker) Judged(about string, rules []*spec.Rule, tallies []spec.Tally, breaches []spec.Breach) []*Finding {
 	c.fresh = c.fresh[:0]
 	if c.judged == nil {
@@ -44,18 +44,18 @@ func (c *Checker) Judged(about string, rules []*spec.Rule, tallies []spec.Tally,
 	return c.fresh
 }
 
-// Compared notes how much lies on disks. A partition of which there is only one copy is compared with nothing.
+// Compared adds to the counts of data on disks. A partition with only one copy is not compared.
 func (c *Checker) Compared(d Disks) {
 	c.disks.Partitions += d.Partitions
 	c.disks.Copies += d.Copies
 	c.disks.Batches += d.Batches
 }
 
-// Holds takes what a broker's disk says of the end of a partition.
+// Holds records where a partition ends on a broker's disk.
 func (c *Checker) Holds(e *partitions.Event, ref spec.Ref) { c.ledger.See(e, ref) }
 
-// Heard takes what the histories of clients say about the data.
+// Heard records what the histories of clients say about the data.
 func (c *Checker) Heard(clients *partitions.Clients) { c.ledger.Heard(clients) }
 
-// NotKnown takes a question about the data that the input leaves open.
+// NotKnown records a question about the data that the input leaves open.
 func (c *Checker) NotKnown(sentence string) { c.ledger.NotKnown(sentence) }

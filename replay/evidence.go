@@ -22,7 +22,7 @@ func (s *Summary) Weigh(replayed, unrecognised uint64) {
 		s.Verdict = Inconclusive
 	}
 	certain := s.Verdict == Conforms || s.Verdict == Inconclusive && s.Open == 0 && !s.Mixed && !s.Spoilt
-	if certain && s.Account.Lost() { // the lines of the data prove it, whatever those of the protocol come to
+	if certain && s.Account.Lost() { // a loss is proven even if too little of the protocol was checked
 		s.Verdict = Loss
 	}
 }

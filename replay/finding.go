@@ -7,23 +7,20 @@ import "github.com/tracecheck/tracecheck/spec"
 type Finding struct {
 	spec.Breach
 
-	// Open: it stands only if no line is missing. Then it is not a violation but
-	// inconclusive: either the server is at fault, or the trace lacks a line.
+	// Open: the finding is inconclusive. Either the server is at fault, or the trace lacks a line.
 	Open bool
 
 	// Unless is what else would explain an open finding, if that is not a missing line.
 	Unless string
 
-	// Missing is the sending of a message which would explain an open finding, had a
-	// line shown that it arrived; the zero Mark if there is none to name.
+	// Missing is the send of a message whose arrival would explain an open finding, or the zero Mark.
 	Missing spec.Mark
 
 	// Withdrawn: it was reported as a violation at its line, and later lines have shown
 	// that it may be explained by missing ones.
 	Withdrawn bool
 
-	// After: the same server already had a violation, so that this one may be
-	// nothing but its consequence.
+	// After: the same server had an earlier violation, which may have caused this one.
 	After bool
 
 	// Folded counts later findings of the same rule and server that are not
@@ -40,7 +37,7 @@ type Finding struct {
 	strength strength
 }
 
-// Twice reports whether a finding stands only if its line was not written twice.
+// Twice reports whether a duplicated line would explain the finding.
 func (f *Finding) Twice() bool { return f.strength == ifOnce && !f.Doubtful }
 
 // Coverage says, for one rule, how often it could be decided.
@@ -50,7 +47,7 @@ type Coverage struct {
 	Assumed  uint64 // the trace did not show enough to decide it
 	Broken   uint64 // breaches, folded ones included
 	Missing  spec.Facts
-	// Missing is what the rule needs and the source does not show; if it is not
+	// Missing is what the rule needs and the log does not show; if it is not
 	// zero the rule is not checkable. A checkable rule with Verified, Assumed
 	// and Broken all zero was not exercised.
 }
@@ -79,8 +76,7 @@ func (c *Coverage) exercised() bool {
 // Verdict is the answer for a trace.
 type Verdict string
 
-// The verdicts. Damaged stands beside the three of the protocol: something of
-// the input could not be read, so that a clean bill would be a lie.
+// The verdicts. DamagedInput means that part of the input was unreadable, so the trace cannot be said to conform.
 const (
 	Conforms     Verdict = "conforms"
 	Violation    Verdict = "violation"

@@ -7,35 +7,34 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
-// lines looks at each line of a group before any machine replays it. It asks what the
-// lines say about themselves: is one missing, repeated or late, was every message that
-// arrives also sent, and are they the lines of one cluster, the oldest first?
+// lines checks the lines of a group before they are replayed. Is a line missing, repeated or late? Was every received
+// message sent? Do the lines come from one cluster, oldest first?
 //
-// It knows no machine. What a machine must know, it finds in the flags of the action:
-// [spec.LinesLost], [spec.OwnLinesLost], [spec.Unsent] and [spec.Unplaced].
+// It passes its results to the machines as flags of the action: [spec.LinesLost], [spec.OwnLinesLost], [spec.Unsent]
+// and [spec.Unplaced].
 type lines struct {
 	group   *spec.Group
 	writers []*writer // by server ID
 	sent    sent
 	acting  int  // how many servers have lines
-	hole    bool // a server has counted on over missing lines, and until then nobody knew of them
+	hole    bool // a server's line numbers have revealed a gap
 	lost    bool // lines of any server are missing before the next one that is replayed
-	silent  bool // and on such lines messages may have been sent
+	silent  bool // lost lines may have included sends
 
-	signs *signs // that the trace proves nothing
-	round round  // of starts
+	signs *signs // evidence of mixed or misordered lines
+	round round  // the current round of restarts
 	fell  int    // how often a term or a commit index fell
 	seam  seam
 
-	strangers []*stranger // names that may stand for no server
+	strangers []*stranger // names that may not refer to any server
 	undated   undated
 
 	action  *spec.Action
-	flaws   []*spec.Breach // of the present line
+	flaws   []*spec.Breach // of the current line
 	tallies [numLineRules]spec.Tally
 }
 
-// writer is a server as the one who writes lines.
+// writer tracks the lines of one server.
 type writer struct {
 	*trail
 
@@ -43,23 +42,23 @@ type writer struct {
 	before uint64 // the time of the line before that one
 	late   uint64 // the number or the time of its last line that came too late
 	over   uint64 // what seq was then
-	early  uint8  // how many lines in a row came too late, each not before the other
+	early  uint8  // number of consecutive late lines that are in order among themselves
 
 	counts bool // it numbers its lines without gaps, so that a missing one is noticed
-	gap    bool // a line of it is missing or was passed over, so what it did is not known
-	silent bool // lines of it are missing, and on them messages may have been sent
+	gap    bool // one of its lines is missing or was skipped, so its state is unknown
+	silent bool // some of its lines are missing and may have included sends
 
 	acts    bool // it has lines
-	settled bool // nothing about its start is left to look at
+	settled bool // all checks of its start are done
 	started bool // it has started in this round
-	met     bool // and was compared with what it was before, or it is new
+	met     bool // its states before and after that start were compared, or it is new
 	heard   heard
-	lost    uint64 // the term that it had before it started with nothing; 0 if it is known what came then
+	lost    uint64 // its term before it restarted empty; 0 once its next term is known
 
 	known     bool      // it has lines, or a configuration names it
 	named     bool      // it is the other end of a message
-	stranger  *stranger // as long as neither was so
-	blank     *stranger // that it has voted for last, in blankTerm; else nil
+	stranger  *stranger // set while the name is not known
+	blank     *stranger // the unknown name that it last voted for, in blankTerm; otherwise nil
 	blankTerm uint64
 }
 
@@ -77,10 +76,8 @@ var lineRules = [numLineRules]*spec.Rule{
 	quality.LinesInSequence, quality.TimeGoesOn, quality.MessageSent, quality.OneServerPerName, quality.OldestLineFirst,
 }
 
-// newLines returns the lines of a group of which none has been seen. Where an adapter
-// had to guess which lines are of which group ([spec.Group.Guessed]), kin is the lines
-// of another such group of the same trace, or nil if there is none. Two clusters may be
-// mixed across such groups, so they share their evidence.
+// newLines returns the line checks for a new group. If the group is [spec.Group.Guessed], kin belongs to another
+// guessed group of the trace, or is nil. Two clusters may be mixed across such groups, so they share their evidence.
 func newLines(g *spec.Group, kin *lines) *lines {
 	l := &lines{group: g}
 	switch {
@@ -94,8 +91,7 @@ func newLines(g *spec.Group, kin *lines) *lines {
 	return l
 }
 
-// look reports whether machines are to replay a line. What it shows to be wrong with the
-// trace is in l.flaws until the next call.
+// look checks a line and reports whether to replay it. Its flaws are in l.flaws until the next call.
 func (l *lines) look(a *spec.Action) (replay bool) {
 	l.action, l.flaws = a, l.flaws[:0]
 	w := l.writer(a.Server)
@@ -135,7 +131,7 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	return replay
 }
 
-// places looks at where a line shows its server, and for whom it has voted.
+// places checks the state and the vote that a line shows.
 func (l *lines) places(w *writer, a *spec.Action) {
 	if (a.Before.Has|a.After.Has)&spec.HasVote != 0 {
 		l.votes(w, a, &a.Before)
@@ -149,8 +145,8 @@ func (l *lines) places(w *writer, a *spec.Action) {
 	}
 }
 
-// saysAgain reports whether a line claims nothing, or what the last one claimed, or only the term in
-// which the server was. This is so for nearly every line, and then there is nothing to look at.
+// saysAgain is the fast path. It reports whether a line claims nothing, repeats the last claim, or shows only the
+// unchanged term.
 func (t *trail) saysAgain(c *spec.State) bool { return t.stays(c) || *c == t.said }
 
 // inOrder looks at the number or the time of a line, and reports whether it is to be replayed.
@@ -176,10 +172,10 @@ func (l *lines) newWriter(id spec.ID) *writer {
 	return l.writers[id]
 }
 
-// lose says that lines were lost, of whatever server.
+// lose records that lines of any server may have been lost.
 func (l *lines) lose() { l.lost, l.silent = true, true }
 
-// tellLost tells the machines of missing lines, on the next line that is replayed.
+// tellLost sets the flags for missing lines on the next replayed action.
 func (l *lines) tellLost(w *writer, a *spec.Action, replay bool) {
 	if a.Flags&spec.LinesLost != 0 {
 		l.lose()
@@ -199,15 +195,13 @@ func (l *lines) tellLost(w *writer, a *spec.Action, replay bool) {
 	l.lost, w.gap = false, false
 }
 
-// mixture returns the finding that the trace proves nothing, once that is certain: it
-// holds the lines of several clusters, or they are in the wrong order. It holds for all
-// lines of the group, and for those of all groups that share the evidence.
+// mixture returns the finding that the lines are certainly mixed or misordered, or nil. It applies to all lines of
+// all groups that share the evidence.
 func (l *lines) mixture() *spec.Breach { return l.signs.found }
 
-// suspect reports whether the trace may well prove nothing. One return is enough: no
-// trace of a single cluster that we know has any, whatever is wrong with its servers. But
-// where no line is missing, a server that falls back for one line looks the same. Ask when
-// a violation is about to be reported, and again at the end.
+// suspect reports whether the lines may be mixed or misordered. One return is enough, because no known trace of a
+// single cluster has any. The exception is a complete trace, where a server that falls back for one line looks the
+// same. Call it before reporting a violation, and again at the end.
 func (l *lines) suspect() bool {
 	return l.signs.found != nil || l.group.Mixed != 0 || l.signs.returns > 0 && !l.group.Counted || l.strange() || l.misnamed() || l.signs.anew || l.signs.twoBegin()
 }
@@ -222,7 +216,7 @@ func (l *lines) tally(r *spec.Rule) (t spec.Tally, ok bool) {
 	return t, false
 }
 
-// flaw adds a flaw of the trace that the present line shows.
+// flaw adds a flaw of the trace that the current line shows.
 func (l *lines) flaw(rule int, fields []spec.Field, format string, args ...any) *spec.Breach {
 	l.tallies[rule].Broken++
 	b := &spec.Breach{
@@ -233,7 +227,7 @@ func (l *lines) flaw(rule int, fields []spec.Field, format string, args ...any) 
 	return b
 }
 
-// name returns the name of the server of the present line.
+// name returns the name of the server of the current line.
 func (l *lines) name() string { return l.group.NameOf(l.action.Server) }
 
 var inServer = []spec.Field{spec.FieldServer}

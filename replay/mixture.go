@@ -7,28 +7,27 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
-// Several clusters in one file, or two servers under one name, contradict each other
-// line by line, as the worst of servers would. What gives them away is that each of them
-// goes on from where it was itself. So the lines under one name leap back and forth, and
-// each time they land where they had left off:
+// Several clusters in one file, or two servers with one name, contradict each other like a badly broken server. But
+// each continues from its own state. So the lines under one name jump back and forth, and always land where they left
+// off:
 //
 //	server 1   term 2   log 12   commit 10
 //	server 1   term 4   log 3    commit 3
 //	server 1   term 2   log 12   commit 10    a return
 //
-// A server at fault goes back as well. But it loses one thing: its term, or its vote, or
-// the end of its log. It does not lose several at once and find them again as they were.
+// A faulty server goes back too, but it loses one thing: its term, its vote or the end of its log. It does not lose
+// several at once and then get them back unchanged.
 
 // signs is the evidence that a trace proves nothing: it holds several clusters, or its
 // lines are in the wrong order.
 type signs struct {
 	trails  map[string]*trail // by name, where groups share them
-	returns int               // how often lines went on from where they had left off
+	returns int               // how often lines jumped back to an earlier state
 	turns   int               // how often late lines did, see [lines.late]
 	twice   int               // messages that came more than once, see [lines.repeats]
 	once    int               // messages that did not
-	anew    bool              // a server that had more has begun with the first terms, see [lines.anew]
-	found   *spec.Breach      // what is certain; nil as long as nothing is
+	anew    bool              // a server restarted empty and went through early terms again, see [lines.anew]
+	found   *spec.Breach      // the finding, once it is certain; otherwise nil
 
 	beginnings beginnings
 	at         spec.Ref // where the last sign was
@@ -41,7 +40,7 @@ const (
 	enoughTwice   = 4
 )
 
-// settledOnce is how many messages that came once settle that messages do so in this trace.
+// settledOnce is how many messages must appear once before we stop looking for doubled ones.
 const settledOnce = 64
 
 // trail returns the trail of a server that is new to a group.
@@ -56,7 +55,7 @@ func (s *signs) trail(name string) *trail {
 	return t
 }
 
-// follow compares where a line shows its server with where it was before.
+// follow compares the state on a line with the server's previous state.
 func (l *lines) follow(w *writer, a *spec.Action) {
 	if starts(a) {
 		l.starts(w)
@@ -77,8 +76,7 @@ func (l *lines) follow(w *writer, a *spec.Action) {
 // starts reports whether a line says that its server has started.
 func starts(a *spec.Action) bool { return a.Kind == spec.Restart || a.Flags&spec.Restarted != 0 }
 
-// moves looks at a line that shows its server elsewhere. Has it returned to a place that
-// its lines had left?
+// moves handles a line that shows a changed state, and checks whether it returns to an earlier one.
 func (l *lines) moves(w *writer, a *spec.Action) {
 	was := w.at
 	before := was.with(&a.Before)
@@ -101,8 +99,8 @@ func (l *lines) moves(w *writer, a *spec.Action) {
 	}
 }
 
-// returns reports whether a line leaps back to a place that was left, and notes that.
-// Named is that the line says how the server came to its term and role.
+// returns records and reports a jump back to an earlier place. named means that the line is a step that changes the
+// term or role.
 func (l *lines) returns(w *writer, was, now *place, shown spec.StateFields, named bool) bool {
 	if len(w.left) == 0 || shown&placed == 0 || l.changes(was, now, named) < 2 {
 		return false
@@ -117,7 +115,7 @@ func (l *lines) returns(w *writer, was, now *place, shown spec.StateFields, name
 		l.signs.returns++
 		l.signs.at = l.action.Ref
 		if l.signs.returns == enoughReturns {
-			b := l.mixed("again and again its lines go on from where they had left off some lines before")
+			b := l.mixed("its lines keep jumping back to earlier states")
 			l.because(b, from.ref, "is at "+from.String())
 			l.because(b, was.ref, "is at "+was.String())
 			l.because(b, l.action.Ref, "is back at "+from.String())
@@ -127,10 +125,9 @@ func (l *lines) returns(w *writer, was, now *place, shown spec.StateFields, name
 	return false
 }
 
-// changes counts what differs between two places: the standing, the end of the log and
-// the commit index. The standing counts twice if the source has a line for every change
-// of it, and this is none. Within one standing only a leader is looked at: no message that
-// it receives can cut its log.
+// changes counts the differences between two places: the standing (term, vote and role), the last index and the
+// commit index. The standing counts twice if it changed without the line that the log promises. If the standing is
+// the same, only a leader counts, because no message can truncate its log.
 func (l *lines) changes(was, now *place, named bool) (n int) {
 	switch {
 	case !now.standsElse(was):
@@ -151,10 +148,9 @@ func (l *lines) changes(was, now *place, named bool) (n int) {
 	return n
 }
 
-// repeats notes a message that a server sends or receives. Two clusters that do the same
-// at the same time are always in the same place, but all their messages come twice. Left
-// out are heartbeats, which repeat themselves, and sources that hide what messages say:
-// there, many look the same.
+// repeats counts messages that appear twice. Two clusters in lockstep always have the same state, but all their
+// messages are doubled. It ignores heartbeats and logs that hide message fields, where many messages look alike
+// anyway.
 func (l *lines) repeats(t *trail, m *spec.Message, fingerprint uint64) {
 	const told = spec.ShowsTerm | spec.ShowsLastIndex | spec.ShowsLogTerms | spec.ShowsCommit
 	s := l.signs
@@ -175,26 +171,24 @@ func (l *lines) repeats(t *trail, m *spec.Message, fingerprint uint64) {
 	t.message, t.again = fingerprint, false
 }
 
-// foreign looks at the end of a message that is on this line. It is the server of the line,
-// or that server has two names.
+// foreign checks that the local end of a message is the server of the line. Otherwise the names are mixed up.
 func (l *lines) foreign(end spec.ID, how string) {
 	if end != l.action.Server && end != spec.Nil && l.signs.found == nil {
 		l.mixed(how + l.group.NameOf(end))
 	}
 }
 
-// mixed says that a name stands for several servers. It returns nil if it is certain
-// already that the trace proves nothing.
+// mixed reports that several servers share a name. It returns nil if the trace already has such a finding.
 func (l *lines) mixed(how string) *spec.Breach {
 	b := l.provesNothing(serverRule, inServer,
-		"the name %s stands for more than one server, or the lines of several clusters are mixed: %s", l.name(), how)
+		"several servers share the name %s, or the lines of several clusters are mixed: %s", l.name(), how)
 	if b != nil {
 		b.Help = oneFile
 	}
 	return b
 }
 
-// several returns the flaw of a log that names several servers as its own. Which of its lines are whose is not known.
+// several returns the flaw for a log that several servers wrote and that cannot be split.
 func (l *lines) several() *spec.Breach {
 	if l.group.Mixed == 0 || l.signs.found != nil {
 		return nil
@@ -202,17 +196,17 @@ func (l *lines) several() *spec.Breach {
 	l.tallies[serverRule].Broken++
 	l.signs.found = &spec.Breach{
 		Rule: quality.OneServerPerName, Group: l.group.Index, Ref: l.group.Mixed,
-		Message: "the file holds the logs of several servers, and most lines do not say whose they are; nothing proves a fault of any server here",
-		Help:    "give the log of each server a file of its own: tracecheck check n1.log n2.log n3.log",
+		Message: "the file mixes the logs of several servers, and most lines do not name their server; no fault can be proved from this trace",
+		Help:    "use one file per server: tracecheck check n1.log n2.log n3.log",
 	}
 	return l.signs.found
 }
 
 // oneFile is what to do about several clusters in one file.
-const oneFile = "give each test, or each cluster, a file of its own; or name the cluster on every line, and check with --group-key"
+const oneFile = "use one file per test or cluster, or name the cluster on every line and pass --group-key"
 
-// doubted returns the flaw that explains why no finding is certain, if the lines of several clusters may be mixed and
-// nothing has said so yet.
+// doubted returns the flaw for clusters that may be mixed, unless one was already reported. It explains why the
+// findings are inconclusive.
 func (l *lines) doubted() *spec.Breach {
 	s := l.signs
 	mixed := s.returns > 0 && !l.group.Counted || l.strange() || s.anew || s.twoBegin()
@@ -222,8 +216,8 @@ func (l *lines) doubted() *spec.Breach {
 	l.tallies[serverRule].Broken++
 	s.found = &spec.Breach{
 		Rule: quality.OneServerPerName, Group: l.group.Index, Server: l.action.Server, Ref: cmp.Or(s.at, l.action.Ref), Help: oneFile,
-		Message: "the trace may hold the lines of several clusters: its servers begin anew, or go on from where they had left off before; " +
-			"nothing proves a fault of any server here",
+		Message: "the trace may mix several clusters: its servers start from scratch again, or jump back to earlier states; no fault can be " +
+			"proved from this trace",
 	}
 	return s.found
 }
@@ -234,7 +228,7 @@ func (l *lines) provesNothing(rule int, fields []spec.Field, format string, args
 	if l.signs.found != nil {
 		return nil
 	}
-	l.signs.found = l.flaw(rule, fields, format+"; nothing proves a fault of any server here", args...)
+	l.signs.found = l.flaw(rule, fields, format+"; no fault can be proved from this trace", args...)
 	return l.signs.found
 }
 

@@ -6,11 +6,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// inSequence looks at the number of a line, and reports whether the line is to be
-// replayed. One that comes again, or after later ones, says nothing new.
+// inSequence checks the number of a line and reports whether to replay it. Repeated and late lines are skipped.
 func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 	if a.Flags&spec.LinesLost != 0 {
-		l.flaw(numberRule, nil, "lines are missing before line %d, which is of server %s; what any server did meanwhile is not known",
+		l.flaw(numberRule, nil, "lines are missing before line %d (server %s); the steps of all servers in that gap are unknown",
 			a.Seq, l.name())
 	}
 	last, sparse := w.seq, a.Flags&spec.SparseSeq != 0
@@ -20,7 +19,7 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 	case last == 0 || a.Seq == last+1 || sparse && a.Seq > last || restarts:
 		l.tallies[numberRule].Verified++
 	case a.Seq <= last:
-		l.flaw(numberRule, inServer, "line %d of server %s comes again or late; its last line was %d, and this one was not replayed",
+		l.flaw(numberRule, inServer, "line %d of server %s is repeated or late and was skipped; the line before it was %d",
 			a.Seq, l.name(), last)
 		l.late(w, a.Seq)
 		return false
@@ -29,19 +28,18 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 		if a.Seq == last+2 {
 			missing = fmt.Sprintf("line %d of server %s is", last+1, l.name())
 		}
-		l.flaw(numberRule, inServer, "%s missing; what it did meanwhile is not known", missing)
+		l.flaw(numberRule, inServer, "%s missing; its steps in that gap are unknown", missing)
 		w.gap, w.silent, l.hole = true, true, true
 	}
 	w.seq = a.Seq
 	return true
 }
 
-// misread is how many lines in a row must be too early to show that it is not they who
-// are wrong: one line before them was stamped too late.
+// misread is how many consecutive lines must go back in time before we blame the one stamp before them instead.
 const misread = 4
 
-// inTime is [lines.inSequence] for lines that have a time. One that is earlier than the line
-// before says that lines are out of order, so what the server does now is not known.
+// inTime is [lines.inSequence] for time stamps. If one goes back, lines are out of order and the server's state is
+// unknown.
 func (l *lines) inTime(w *writer, a *spec.Action) bool {
 	if a.Seq >= w.seq {
 		if a.Seq > w.seq {
@@ -62,19 +60,18 @@ func (l *lines) inTime(w *writer, a *spec.Action) bool {
 		w.seq, w.early = a.Seq, 0
 		return true
 	}
-	l.flaw(timeRule, inServer, "this line of server %s is earlier than the one before it: it comes again or late, or the clock was set back; it was not replayed",
+	l.flaw(timeRule, inServer, "this line of server %s is older than the one before it and was skipped: it is repeated or late, or the clock was set back",
 		l.name())
 	return false
 }
 
-// late notes a line that comes too late. Single lines do so for many reasons. But where
-// two servers write under one name they take turns: each late line goes on from the one
-// before it, while the lines in order have gone on as well.
+// late records a late line. A single one can have many causes. But if two servers share a name, two rising sequences
+// alternate.
 func (l *lines) late(w *writer, seq uint64) {
 	if seq >= w.late && seq < w.over && w.over < w.seq {
 		l.signs.turns++
 		if l.signs.turns == enoughTurns {
-			l.mixed("again and again its lines go back in time, or in their numbers, and forth")
+			l.mixed("its time stamps or line numbers keep going back and forth")
 		}
 	}
 	w.late, w.over = seq, w.seq

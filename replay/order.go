@@ -5,11 +5,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
-// onlyFalls is how many falls are no chance, if hardly anything rises between them.
+// onlyFalls is how many decreases indicate reverse order, if hardly anything increases.
 const onlyFalls = 4
 
-// falls counts how often terms and commit indexes fall. If they do little else, and fall on
-// from there, the newest line stands first.
+// falls counts how often terms and commit indexes decrease. If they rarely increase, the log is in reverse order.
 func (l *lines) falls(w *writer, was *place) {
 	switch {
 	case w.at.term < was.term:
@@ -29,14 +28,13 @@ func (l *lines) falls(w *writer, was *place) {
 		rose += w.rose
 	}
 	if l.fell > onlyFalls*rose {
-		l.backwards("the lines stand in reverse order: terms, commit indexes and logs fall, and fall on from there")
+		l.backwards("the lines are in reverse order: terms, commit indexes and log indexes keep falling")
 	}
 }
 
-// seam is where two pieces of a log may have been joined in the wrong order: from there on the
-// servers are back in earlier terms, and none goes on from where it was. A server at fault falls
-// back alone, and the others go on around it. Only terms tell: a restart without a line may undo
-// the rest.
+// seam is a point where two pieces of a log may have been joined in the wrong order: after it, all servers are in
+// earlier terms. A faulty server falls back alone while the others continue. Only terms count, because an unlogged
+// restart can reset other values.
 type seam struct {
 	open   bool
 	fallen spec.Set // the servers that have fallen back since the first of them did
@@ -47,25 +45,24 @@ func (l *lines) fallsBack() {
 	l.seam.open = true
 	l.seam.fallen.Add(l.action.Server)
 	if n := l.seam.fallen.Len(); n > 1 && 2*n > l.acting {
-		l.backwards("one after another the servers are back in an earlier term, and none goes on from where it was: " +
-			"older lines stand after newer ones")
+		l.backwards("older lines come after newer ones: one server after another falls back to an earlier term, and none continues where it was")
 	}
 }
 
-// crossed looks at a line after what may be a seam. There is none if the line shows a server that goes on.
+// crossed dismisses a suspected seam if a server continues normally across it.
 func (l *lines) crossed(w *writer, a *spec.Action) {
 	if (a.Before.Has|a.After.Has)&spec.HasTerm != 0 && !w.fresh && !l.seam.fallen.Has(a.Server) {
 		l.seam = seam{}
 	}
 }
 
-// undated is the first line of which nothing shows that it stands after the one before it of its server.
+// undated is the first line with the flag [spec.Undated].
 type undated struct {
 	ref    spec.Ref
 	server spec.ID
 }
 
-// disordered returns the flaw that explains why no finding is certain that rests on the order of lines.
+// disordered returns the flaw that explains why findings that depend on the order of lines are inconclusive.
 func (l *lines) disordered() *spec.Breach {
 	u := l.undated
 	if u.ref == 0 || l.signs.found != nil {
@@ -74,20 +71,19 @@ func (l *lines) disordered() *spec.Breach {
 	l.tallies[orderRule].Broken++
 	return &spec.Breach{
 		Rule: quality.OldestLineFirst, Group: l.group.Index, Server: u.server, Ref: u.ref,
-		Message: "this line of server " + l.group.NameOf(u.server) + " is earlier than one before it, or has no time, " +
-			"so nothing shows in which order its lines were written",
-		Help: "give the log as the server wrote it, with its times: the oldest line first, none twice",
+		Message: "this line of server " + l.group.NameOf(u.server) + " is older than a line before it or has no time stamp, so the order of its lines is unknown",
+		Help:    "pass the log as the server wrote it: with time stamps, oldest line first, and no duplicates",
 	}
 }
 
 // heard is what others have received from a server before its first line.
 type heard struct {
 	messages  int
-	term, log uint64 // the highest term, and the last entry that it told of in that term
+	term, log uint64 // the highest term in those messages, and the highest index in that term
 }
 
-// enoughHeard is how many messages of a server without lines are more than what was on
-// its way when the trace began.
+// enoughHeard is how many messages from a server without lines are too many to have been in flight when the trace
+// began.
 const enoughHeard = 3
 
 // hears notes a message of a server that has no lines yet.
@@ -109,8 +105,8 @@ func (l *lines) hears(from *writer, a *spec.Action) {
 	}
 }
 
-// beginsLate looks at the first line of a server that shows its term. If others have heard of
-// a later state, its lines stand after those of another server instead of between them.
+// beginsLate checks the first line that shows a server's term. If others have already seen a later state, the logs
+// were concatenated instead of merged.
 func (l *lines) beginsLate(w *writer) {
 	h := w.heard
 	w.heard = heard{}
@@ -118,15 +114,14 @@ func (l *lines) beginsLate(w *writer) {
 	if h.messages < enoughHeard || !before {
 		return
 	}
-	b := l.backwards("the lines of server %s begin here, in a state from before the %d messages that others have received of it: "+
-		"the lines of one server stand after those of another", l.name(), h.messages)
+	b := l.backwards("the logs seem to be concatenated: the lines of server %s begin here, but others have already received %d messages from it "+
+		"that show a later state", l.name(), h.messages)
 	if b != nil {
-		b.Help = "give the file of each server by itself: tracecheck check n1.log n2.log n3.log"
+		b.Help = "pass each server's file separately: tracecheck check n1.log n2.log n3.log"
 	}
 }
 
-// backwards says that the lines are in the wrong order. It returns nil if it is certain
-// already that the trace proves nothing.
+// backwards reports that the lines are in the wrong order. It returns nil if the trace already has such a finding.
 func (l *lines) backwards(format string, args ...any) *spec.Breach {
 	return l.provesNothing(orderRule, []spec.Field{spec.FieldTerm, spec.FieldCommit, spec.FieldLastIndex}, format, args...)
 }

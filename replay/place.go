@@ -6,7 +6,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// place is where a server is, as far as its lines have shown.
+// place is a server's state as its own lines show it.
 type place struct {
 	ref         spec.Ref // the last line that showed it there
 	term        uint64
@@ -18,11 +18,10 @@ type place struct {
 	ended       bool             // the server started again from here
 }
 
-// placed is what a line may show of a place.
+// placed lists the fields of a place.
 const placed = spec.HasTerm | spec.HasVote | spec.HasRole | spec.HasLastIndex | spec.HasCommit
 
-// with returns the place after a line that claims c. A vote and a role are those of one
-// term.
+// with returns the place after a line that claims c. A new term resets the vote and the role.
 func (p place) with(c *spec.State) place {
 	if c.Has&spec.HasTerm != 0 && c.CurrentTerm != p.term {
 		p.term, p.vote, p.leads = c.CurrentTerm, spec.Nil, false
@@ -44,7 +43,7 @@ func (p place) with(c *spec.State) place {
 	return p
 }
 
-// same reports whether two places are the same in what a line has shown of q.
+// same reports whether p and q agree in the term and the shown fields.
 func (p *place) same(q *place, shown spec.StateFields) bool {
 	return p.term == q.term && shown&placed&^p.has == 0 &&
 		(shown&spec.HasLastIndex == 0 || p.log == q.log) &&
@@ -53,8 +52,7 @@ func (p *place) same(q *place, shown spec.StateFields) bool {
 		(shown&spec.HasRole == 0 || p.leads == q.leads)
 }
 
-// standsElse reports whether a server has another standing than it had: another term,
-// another vote in it, or it stops leading.
+// standsElse reports whether the server has changed its term or its vote, or stopped leading.
 func (p *place) standsElse(was *place) bool {
 	return was.has&spec.HasTerm != 0 && p.term != was.term ||
 		was.vote != spec.Nil && p.vote != was.vote || was.leads && !p.leads
@@ -64,11 +62,11 @@ func (p *place) String() string {
 	return fmt.Sprintf("term %d, log %d, commit %d", p.term, p.log, p.commit)
 }
 
-// trail is where the lines under one name have led.
+// trail is the recent history of states under one server name.
 type trail struct {
 	at    place
-	said  spec.State // what the last line claimed that was looked at, see [trail.saysAgain]
-	left  []place    // the last places from which the lines leapt away
+	said  spec.State // the last claim that was examined, see [trail.saysAgain]
+	left  []place    // the latest places that the lines jumped away from
 	last  int        // the index of the latest of them
 	rose  int        // how often a term or a commit index has risen
 	fresh bool       // the server has just started, and may have lost some of what it had
@@ -83,14 +81,13 @@ type trail struct {
 // turns line by line, a third of the returns are noticed. That is plenty.
 const mostLeft = 8
 
-// stays reports whether a line that claims c shows nothing but the term in which the server was.
+// stays reports whether c shows at most the unchanged term.
 func (t *trail) stays(c *spec.State) bool {
 	return c.Has&^spec.HasTerm == 0 && (c.Has == 0 || c.CurrentTerm == t.at.term && t.at.has&spec.HasTerm != 0)
 }
 
-// goesOn reports whether a line that claims c shows the server where it was, or further
-// along its log, and notes how far. This is so for nearly every line. A leader that comes
-// further may have leapt to a place that it had left, so that is looked at more closely.
+// goesOn is the fast path. It reports whether c shows the same state or only a higher last or commit index, and
+// records those. A leader whose commit index rises may have jumped to an earlier place, so it takes the slow path.
 func (t *trail) goesOn(c *spec.State) bool {
 	p := &t.at
 	if c.Has&placed&^p.has != 0 ||
@@ -114,7 +111,7 @@ func (t *trail) goesOn(c *spec.State) bool {
 	return true
 }
 
-// leave remembers a place from which the lines leap away.
+// leave remembers a place that the lines jump away from.
 func (t *trail) leave(p place) {
 	if len(t.left) < mostLeft {
 		t.last = len(t.left)

@@ -6,22 +6,21 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Clusters that run one after another may write into one file under the same names, as
-// tests do. Then all servers start, and some come back with what they cannot have: they
-// are strangers. A server looks like one if its disk was lost. But no cluster survives that
-// of a majority at once, so of those there is another one.
+// Tests often run one cluster after another, with the same names and the same log file. Then all servers restart, and
+// some come back with an impossible state. We call these strangers. One stranger may just have lost its disk. A
+// majority of strangers is a different cluster.
 
-// round is a round of starts: no server has gone on since that has not started.
+// round is a stretch of the trace in which only restarted servers write lines.
 type round struct {
 	starts    int // servers that have started
 	strangers int // and how many of them are strangers
-	lines     int // that they have written since
+	lines     int // lines that they have written since
 }
 
-// longRound is how many lines must pass for a server that writes none to be gone.
+// longRound is the number of lines after which a silent server counts as gone.
 const longRound = 16
 
-// strange reports whether only strangers are left, be it a single one, and others are gone.
+// strange reports whether only strangers are still writing, and other servers are gone.
 func (l *lines) strange() bool {
 	r := &l.round
 	return r.strangers > 0 && r.strangers == r.starts && r.lines >= longRound &&
@@ -47,14 +46,13 @@ func (l *lines) starts(w *writer) {
 	l.round.starts++
 }
 
-// begins looks at a line of a server that has just started, or of which no line was there
-// before.
+// begins checks the first lines of a server that is new or has just restarted.
 func (l *lines) begins(w *writer, starts bool) {
 	l.round.lines++
 	term := w.at.shown&spec.HasTerm != 0
 	if w.fresh && term {
 		l.meet(w, &w.left[w.last])
-		w.fresh = starts // it is, until the next line
+		w.fresh = starts // it stays fresh until the next line
 	}
 	switch {
 	case !w.acts:
@@ -69,7 +67,7 @@ func (l *lines) begins(w *writer, starts bool) {
 	w.settled = !w.fresh && w.heard.messages == 0
 }
 
-// endRound notes that a server goes on that has not started.
+// endRound ends the current round of restarts.
 func (l *lines) endRound() {
 	l.round = round{}
 	for _, w := range l.writers {
@@ -77,7 +75,7 @@ func (l *lines) endRound() {
 	}
 }
 
-// meet looks at a server that has started and shows what it has read back.
+// meet compares a server's state after a restart with its state before.
 func (l *lines) meet(w *writer, before *place) {
 	if !w.started || w.met || before.has&w.at.has&spec.HasLastIndex == 0 {
 		return
@@ -91,12 +89,12 @@ func (l *lines) meet(w *writer, before *place) {
 	}
 	l.round.strangers++
 	if n := l.round.strangers; n > 1 && 2*n > l.acting {
-		l.mixed("one after another its servers start with what they cannot have, as those of another cluster do")
+		l.mixed("one server after another starts with a state that it cannot have, as if it belonged to another cluster")
 	}
 }
 
-// anew looks where a server goes that has started with nothing, though it had more. Its cluster, if it is still there,
-// takes it back to a term no lower than the one it had. Only another cluster lives through the first terms.
+// anew checks the next term of a server that restarted empty. Its old cluster would bring it back to at least its old
+// term. Only a new cluster goes through the early terms again.
 func (l *lines) anew(w *writer, a *spec.Action) {
 	if w.lost == 0 || a.Kind == spec.Timeout || w.at.term <= l.group.Profile.BootstrapTerm {
 		return

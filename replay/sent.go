@@ -6,7 +6,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// sends notes that a server sends a message. That is true even of a line that comes late.
+// sends records a sent message, even if its line is late.
 func (l *lines) sends(w *writer, a *spec.Action) {
 	m := &a.Message
 	h := m.Fingerprint()
@@ -14,7 +14,7 @@ func (l *lines) sends(w *writer, a *spec.Action) {
 		l.repeats(w.trail, m, h)
 	}
 	if m.From != a.Server {
-		l.foreign(m.From, "it sends a message that is from ")
+		l.foreign(m.From, "it sends a message whose sender is ")
 	}
 	l.sent.add(h)
 }
@@ -28,10 +28,10 @@ func (l *lines) arrives(w *writer, a *spec.Action) {
 		l.repeats(w.trail, m, ^h)
 	}
 	if m.To != a.Server {
-		l.foreign(m.To, "it receives a message that is to ")
+		l.foreign(m.To, "it receives a message addressed to ")
 	}
 	if l.sent.has(h) {
-		a.Flags &^= spec.Unplaced // its sender had come so far on a line above
+		a.Flags &^= spec.Unplaced // the send was on an earlier line
 		l.tallies[sentRule].Verified++
 		return
 	}
@@ -48,9 +48,9 @@ func (l *lines) arrives(w *writer, a *spec.Action) {
 		return
 	}
 	sender := l.group.NameOf(m.From)
-	b := l.flaw(sentRule, []spec.Field{spec.FieldAction, spec.FieldPeer}, "server %s received a %s that no line of server %s sends", l.name(), m.Type, sender)
+	b := l.flaw(sentRule, []spec.Field{spec.FieldAction, spec.FieldPeer}, "server %s received a %s, but no line shows server %s sending it", l.name(), m.Type, sender)
 	b.LinesMissing = !from.counts && !l.group.Counted
-	a.Flags |= spec.Unplaced // the line that sends it may come late, and others of its server with it
+	a.Flags |= spec.Unplaced // the send and the lines around it may come later
 	if b.LinesMissing {
 		a.Flags |= spec.Unsent
 		b.Message += "; so lines of server " + sender + " are missing"
@@ -59,36 +59,34 @@ func (l *lines) arrives(w *writer, a *spec.Action) {
 	}
 }
 
-// knowsSent reports whether a message like this has a line when it is sent, and we would
-// remember it.
+// knowsSent reports whether the send of m would have been logged and remembered.
 func (l *lines) knowsSent(m *spec.Message) bool {
 	const both = spec.ShowsSends | spec.ShowsReceives
 	return l.group.Shows&both == both && !l.silent && !l.sent.forgot && !(l.group.Profile.VoteAnswersUnsent && answersVote(m.Type))
 }
 
-// answersVote reports whether a message is an answer to a candidate, or makes one.
+// answersVote reports whether a message answers a candidate or starts an election.
 func answersVote(t spec.MessageType) bool {
 	return t == spec.RequestVoteResponse || t == spec.PreVoteResponse || t == spec.TimeoutNow
 }
 
-// remembered is how many of the last messages are surely remembered.
+// remembered is how many of the last messages are certainly remembered.
 const remembered = 1 << 15
 
-// recents is how many of them are looked for first: most messages arrive soon
-// after they were sent, and so small a table stays in the processor's cache.
+// recents is the size of the table that is searched first. Most messages arrive soon, and a small table stays in the
+// CPU cache.
 const recents = 1 << 10
 
 // sent remembers the fingerprints of messages: the last ones, and two generations of
 // older ones. When the younger generation is full, the older one is forgotten. From
-// then on a message that is not found may have been sent all the same.
+// then on a message that is not found may have been sent anyway.
 type sent struct {
 	recent     []uint64 // the fingerprint h at h mod its length, until another takes its place
 	young, old generation
 	forgot     bool
 }
 
-// generation is a list of fingerprints in the order in which they came. Few are ever
-// looked for, so they are put into a set only when one is.
+// generation is a list of fingerprints in arrival order. Lookups are rare, so the set is built on demand.
 type generation struct {
 	list []uint64
 	set  []uint64 // of the first n of the list, by open addressing; 0 is a free slot

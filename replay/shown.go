@@ -2,7 +2,7 @@ package replay
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// shown is what the lines of a group have shown so far, whatever the source says that it shows.
+// shown records what the lines of a group have really shown, regardless of what the adapter promises.
 type shown struct {
 	claims   spec.StateFields
 	messages spec.MessageFields
@@ -21,8 +21,8 @@ func (s *shown) see(a *spec.Action) {
 	}
 }
 
-// facts returns the kinds of facts of which something was shown. Of those that may just not have happened, such as a
-// snapshot, it returns all.
+// facts returns the kinds of facts seen so far. It always includes those that may simply not have happened, such as
+// snapshots.
 func (s *shown) facts() spec.Facts {
 	const mayNotHappen = spec.ShowsConfigLog | spec.ShowsRestart | spec.ShowsSnapshots | spec.ShowsPreVote | spec.ShowsReads |
 		spec.ShowsPersist | spec.ShowsClientAcks | spec.ShowsTransfer | spec.ShowsProgress

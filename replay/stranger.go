@@ -9,31 +9,29 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
-// A stranger is a name that stands for no server. People who instrument a Raft make two mistakes with names:
+// A stranger is a name that refers to no server. People who instrument a Raft make two mistakes with names. They
+// write "no vote" as 0, -1 or "none", which looks like a vote for a server. Or they give a server two names, such as
+// n1 on its own lines and 10.0.0.1 as a peer.
 //
-//   - They write "no vote" as 0, -1 or "none", which looks like a vote for a server of that name.
-//   - They call a server by one name where it acts and by another where it is a peer, such as n1 and 10.0.0.1, or they
-//     count servers from 1 in one place and from 0 in the other.
-//
-// Either makes a healthy cluster look faulty. A name is that of a server if it has lines, or if a configuration names it. A
-// server that joins may have neither at first, so a stranger is reported only at the end of the trace.
+// Either makes a healthy cluster look faulty. A name is known if it has lines or appears in a configuration. A
+// joining server may have neither at first, so strangers are reported only at the end of the trace.
 type stranger struct {
 	id     spec.ID
 	first  spec.Ref // the line that named it first
 	votes  int      // how often it was voted for
 	peers  int      // how often it was the other end of a message
 	blank  bool     // its name is a word for "none"
-	proven bool     // as a vote it makes no sense: a server shows another one in the same term, or it is in term 0
+	proven bool     // it cannot be a real vote: it is in term 0, or the voter shows another one in that term
 }
 
 // blanks are ways to write "none", in lower case.
 var blanks = []string{"0", "-1", "none", "nil", "<nil>", "null", "undefined", "-", "n/a", "00000000-0000-0000-0000-000000000000"}
 
-// enoughPeers is how many messages to or from a stranger are no chance.
+// enoughPeers is how many messages to or from a stranger rule out a coincidence.
 const enoughPeers = 3
 
-// halfSaid looks at a message without its other end. Nobody can say for whom a vote is then, or whose request an answer is
-// for. So the line only shows its server, and what follows from the message counts as missing.
+// halfSaid handles a message without a peer. Only the server's state is used, and the message counts as a missing
+// line.
 func (l *lines) halfSaid(w *writer, a *spec.Action) {
 	a.Kind, a.Message = spec.Observe, spec.Message{}
 	l.lost, w.gap = true, true
@@ -45,8 +43,8 @@ func (l *lines) isServer(w *writer, id spec.ID) bool {
 	return w.known
 }
 
-// votes looks at the vote that a line shows. A vote for "none" is none where the servers are declared. Else it says nothing,
-// since there may be a server of that name.
+// votes checks the name in a vote. If the servers are declared, a word like "none" means no vote. Otherwise the vote
+// is unknown, because a server may have that name.
 func (l *lines) votes(w *writer, a *spec.Action, claim *spec.State) {
 	term := w.at.term
 	if claim.Has&spec.HasTerm != 0 {
@@ -99,7 +97,7 @@ func (l *lines) stranger(of *writer, id spec.ID, a *spec.Action) *stranger {
 	return of.stranger
 }
 
-// unknown reports whether a stranger is one still, so that somebody made a mistake.
+// unknown reports whether a stranger is certainly a mistake in the trace.
 func (l *lines) unknown(s *stranger) bool {
 	if l.isServer(l.writers[s.id], s.id) {
 		return false
@@ -122,7 +120,7 @@ func (l *lines) misnamed() bool {
 	return slices.ContainsFunc(l.strangers, func(s *stranger) bool { return !s.blank && l.unknown(s) })
 }
 
-// voids is how many names are none of a server.
+// voids counts the names that refer to no server.
 func (l *lines) voids() (n int) {
 	for _, s := range l.strangers {
 		if l.unknown(s) {
@@ -143,15 +141,15 @@ func (l *lines) introduceStrangers() (flaws []*spec.Breach) {
 		switch {
 		case s.blank && s.peers == 0:
 			b.Message = fmt.Sprintf("votedFor is %s on %d lines, and no server has that name", name, s.votes)
-			b.Help = "where no vote was given, write null; if there is such a server, name it in the voters of the header"
+			b.Help = "write null for no vote; if that server exists, add it to the voters in the header"
 		case s.peers == 0:
-			b.Message = fmt.Sprintf("server %s is voted for, and it is none of the declared servers %s", name, l.declared())
+			b.Message = fmt.Sprintf("server %s gets a vote, but is not one of the declared servers %s", name, l.declared())
 		default:
-			b.Message = fmt.Sprintf("server %s sends or receives %d messages, and it is none of the declared servers %s; server %s is, and no message names it",
+			b.Message = fmt.Sprintf("server %s sends or receives %d messages, but is not one of the declared servers %s; server %s is declared, but no message names it",
 				name, s.peers, l.declared(), l.group.NameOf(l.unnamed()))
 		}
 		if b.Help == "" {
-			b.Help = "give each server one name, in all keys; does one of them count from 0, and another from 1?"
+			b.Help = "use the same name for a server in all keys; does one key count from 0 and another from 1?"
 		}
 		flaws = append(flaws, b)
 	}

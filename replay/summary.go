@@ -23,17 +23,17 @@ type Summary struct {
 	// Mixed: the trace may hold the lines of several clusters, or be in the wrong order.
 	Mixed bool
 
-	PassedOver uint64     // actions that were not replayed, being late or repeated
-	Spoilt     bool       // the trace breaks a rule that says that nobody knows what it says, see [spec.Rule.Spoils]
-	Shown      spec.Facts // of which some line has shown something
+	PassedOver uint64     // late or repeated actions that were skipped
+	Spoilt     bool       // the meaning of the trace is unclear, see [spec.Rule.Spoils]
+	Shown      spec.Facts // the kinds of facts that the lines have shown
 	Exercised  int        // rules that had anything to check, also those that were not asked for
 
 	Findings []Finding // in the order of their lines; violations and Q findings
 
 	// How many findings there are, folded ones and those beyond the limit of listed
 	// ones included.
-	Violations uint64 // that stand whatever lines are missing
-	Open       uint64 // that stand only if none is
+	Violations uint64 // findings that missing lines cannot explain
+	Open       uint64 // findings that a missing line would explain
 	Quality    uint64 // about the trace itself
 	Alarms     uint64 // that the implementation has raised itself
 
@@ -43,7 +43,7 @@ type Summary struct {
 
 	Coverage []Coverage // one for each rule, in the order of the rules
 
-	Account *partitions.Account // what became of the data; nil if the source does not show it
+	Account *partitions.Account // the data losses; nil if the logs do not show data
 	Disks   Disks               // what was looked at on disks, beside the lines
 }
 
@@ -89,7 +89,7 @@ func (c *Checker) Finish() *Summary {
 		s.Spoilt = s.Spoilt || r.Spoils
 	}
 	verified := uint64(0)
-	if len(live) > 0 || s.Account == nil || c.judged != nil { // else no line is about a protocol
+	if len(live) > 0 || s.Account == nil || c.judged != nil { // otherwise no line is about a protocol
 		verified = c.cover(s, live, shows)
 	}
 	c.settle(s)
@@ -147,7 +147,7 @@ func (c *Checker) covered(s *Summary, cov Coverage) (verified uint64) {
 	return cov.Verified
 }
 
-// settle lists the findings with what is known of them in the end.
+// settle decides at the end which findings are violations, and adds all findings to the summary.
 func (c *Checker) settle(s *Summary) {
 	for _, f := range c.findings {
 		if f.strength != aboutTrace && f.strength != proven {
@@ -159,10 +159,9 @@ func (c *Checker) settle(s *Summary) {
 	}
 }
 
-// judged reports whether a rule is one of the protocols of the groups, or about their
-// lines; without any group, whether it is one of Raft.
+// judged reports whether a rule applies to any of the groups. Without groups, Raft's rules apply.
 func judged(r *spec.Rule, live []*trial) bool {
-	if r.Invariant() { // of consensus
+	if r.Invariant() { // the invariants do not apply to a user's specification
 		return len(live) == 0 || slices.ContainsFunc(live, func(t *trial) bool {
 			_, users := t.readings[0].Decided(own.Rules[0])
 			return !users
@@ -177,8 +176,8 @@ func judged(r *spec.Rule, live []*trial) bool {
 	return len(live) == 0 && (lines || slices.Contains(spec.Rules, r))
 }
 
-// Broken tells how often each rule was found broken so far, repeats included: for
-// certain, and if no line is missing.
+// Broken calls each with the number of violations and of inconclusive findings so far, per rule and including
+// repeats.
 func (c *Checker) Broken(each func(r *spec.Rule, certain, open uint64)) {
 	for r, times := range c.quality {
 		each(r, times, 0)
@@ -205,8 +204,7 @@ func (c *Checker) Broken(each func(r *spec.Rule, certain, open uint64)) {
 	}
 }
 
-// Standings tells what is known of every server of every group now. It is for those who
-// watch a live log.
+// Standings calls each with the current state of every server. It is for watching a live log.
 func (c *Checker) Standings(each func(g *spec.Group, server spec.ID, s spec.State)) {
 	for _, t := range c.trials {
 		if t == nil {

@@ -5,26 +5,24 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A trace is judged in two readings. The first believes what its source promises; the
-// second allows for missing lines. What neither allows is a violation. What only the
-// first objects to is inconclusive: either a server is at fault, or a line is missing.
+// A trace is replayed in two readings. The first assumes that no line is missing; the second allows for missing
+// lines. If both object, it is a violation. If only the first does, it is inconclusive.
 //
-// The second reading believes one thing, that a message has at least one of its two
-// lines. The trace itself can refute that, and then a third takes its place, in which
-// messages may lack both.
+// The second reading still assumes that each message has its send or its receipt. If the trace disproves that, a
+// third reading decides, which allows messages without any line.
 
-// strength says how much a finding stands, from the weakest to the strongest.
+// strength is the condition under which a finding holds, from weakest to strongest.
 type strength uint8
 
 const (
 	aboutTrace strength = iota // a flaw of the trace itself
-	ifOnce                     // if its line was not written twice, or if it is doubtful by itself
+	ifOnce                     // only if its line is not a duplicate; also for Doubtful breaches
 	ifComplete                 // if no line is missing
-	ifMessages                 // whatever lines are missing, if no message lacks both of its two
+	ifMessages                 // if every message has its send or its receipt
 	certain                    // whatever is missing
-	proven                     // whatever the trace is like: it was not found in its lines
+	proven                     // always: it was found in data, not in lines
 	numStrengths
-	beyond = numStrengths // what no finding has: of a trace that proves nothing
+	beyond = numStrengths // no finding reaches it; required if lines are mixed or misordered
 )
 
 // trial is the replay of one group.
@@ -32,17 +30,17 @@ type trial struct {
 	group    *spec.Group
 	lines    *lines
 	readings []*reading // the first, and if lines may be missing the others beside it
-	gaps     int        // of those of the Checker, how many it knows of
+	gaps     int        // Checker.gaps at this group's last action
 
 	faulty     spec.Set // the servers that had a finding
 	broken     map[*spec.Rule]*[numStrengths]uint64
-	found      []verdictOf // by the present action
+	found      []verdictOf // by the current action
 	unsent     bool        // a message has arrived that no line sends
 	passedOver uint64
 	shown      shown
 }
 
-// verdictOf is a breach, and how much it stands.
+// verdictOf is a breach and its strength.
 type verdictOf struct {
 	*spec.Breach
 	strength strength
@@ -69,13 +67,13 @@ func (t *trial) step(a *spec.Action) bool {
 		first.observe()
 	}
 	if len(t.readings) == 1 && len(first.Breaches) == 0 {
-		return false // as nearly always
+		return false // the common case
 	}
 	t.compare(a)
 	return len(t.found) > 0
 }
 
-// compare collects what the first reading has found, and what the others make of that.
+// compare collects the breaches of the first reading and weighs them against the other readings.
 func (t *trial) compare(a *spec.Action) {
 	t.found = t.found[:0]
 	for _, b := range t.readings[0].Breaches {
@@ -88,9 +86,8 @@ func (t *trial) compare(a *spec.Action) {
 	}
 }
 
-// weigh strengthens what the first reading has found by what another one finds. What that
-// one finds by itself counts only after the first has found something: then it goes on
-// from what a faulty line claimed, and may miss what the other still sees.
+// weigh strengthens the findings of the first reading if r objects too. Breaches that only r finds count after an
+// earlier finding, because the first reading then continues from a faulty state and may miss them.
 func (t *trial) weigh(r *reading, to strength) {
 	if len(r.Breaches) == 0 {
 		if len(t.found) > 0 && to == ifMessages {
@@ -111,7 +108,7 @@ func (t *trial) weigh(r *reading, to strength) {
 	}
 }
 
-// needed is how much a finding under a rule must stand to be a violation.
+// needed returns the strength that makes a finding a violation.
 func (t *trial) needed(r *spec.Rule) strength {
 	const both = spec.ShowsSends | spec.ShowsReceives
 	switch {
@@ -159,7 +156,7 @@ func newReading(g *spec.Group, r spec.Reading) *reading {
 	return m
 }
 
-// observe shows what became a fact to the invariants that look at its kind.
+// observe passes the new facts to the invariants.
 func (r *reading) observe() {
 	for i := range r.Facts {
 		f := &r.Facts[i]

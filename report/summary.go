@@ -217,7 +217,7 @@ func silent(r *Report) string {
 
 // foreign reports whether no line is about consensus.
 func (r *Report) foreign() bool {
-	others := []string{"not of raft", "line of another module", "not of the quorum", "blank line"}
+	others := []string{"not a Raft line", "line of another module", "not of the quorum", "blank line"}
 	return r.Lines.Checked == 0 && !slices.ContainsFunc(r.Lines.Reasons, func(reason Reason) bool { return !slices.Contains(others, reason.Name) })
 }
 

@@ -66,10 +66,9 @@ const (
 	HasCommittable
 )
 
-// State is what one line claims about the variables of the acting server. Only
-// the fields in Has are claimed. Whether the values are those before or after
-// the step depends on where the State stands in the [Action]; an adapter gets
-// that right for each field by itself, since real sources mix the two.
+// State is what one line claims about the variables of the acting server. Only the fields in Has are claimed. An
+// [Action] has one State from before the step and one from after it. Real logs mix the two, so an adapter must place
+// each field separately.
 type State struct {
 	Has           StateFields
 	Role          Role
@@ -81,7 +80,7 @@ type State struct {
 	CommitIndex   uint64
 	AppliedIndex  uint64
 	SnapshotIndex uint64 // last index that the server's snapshot covers
-	SnapshotTerm  uint64 // its term; 0: not told
+	SnapshotTerm  uint64 // its term; 0: not shown
 	FirstIndex    uint64 // first index that is still in the log
 	Committable   uint64 // CCF: index of the last entry that may end a commit; LastIndex if there is no such notion
 }
@@ -102,9 +101,9 @@ const (
 type Entry struct {
 	Kind    EntryKind
 	HasHash bool
-	Config  ConfigID // of a Configuration entry, where the line tells
+	Config  ConfigID // of a Configuration entry; 0 if not shown
 	Index   uint64
-	Term    uint64 // 0: not told
+	Term    uint64 // 0: not shown
 	Hash    uint64 // of the contents
 }
 
@@ -112,8 +111,8 @@ type Entry struct {
 type ActionFlags uint16
 
 const (
-	// Tentative: the step was begun and may yet come to nothing, such as a
-	// proposal that can still be dropped. Later lines show whether it happened.
+	// Tentative: the step has begun but may still fail, such as a proposal that can be dropped. Later lines show whether
+	// it happened.
 	Tentative ActionFlags = 1 << iota
 	// Persisting: the After values are handed to stable storage with this step.
 	// It does not say that they have reached it.
@@ -122,41 +121,36 @@ const (
 	Durable
 	// HandsOut: everything up to the commit index is handed to the application.
 	HandsOut
-	// Restarted: the server restarted unseen before this step.
+	// Restarted: the server restarted before this step, and no line showed it.
 	Restarted
-	// SparseSeq: Seq rises with every line of Server and may skip numbers, since
-	// others are counted with it. It tells lines that come again or late, and no
-	// more.
+	// SparseSeq: Seq rises with every line of Server, but may skip numbers because servers share the counter. It reveals
+	// repeated and late lines, but not missing ones.
 	SparseSeq
-	// ClockSeq: Seq is what the clock of Server said, in whatever unit. Lines may
-	// have the same reading; one with an earlier reading than the line before is
-	// out of order, comes again, or shows that the clock was set back.
+	// ClockSeq: Seq is a time stamp of Server, in any unit. Lines may share one. If it goes back, the line is late or
+	// repeated, or the clock was set back.
 	ClockSeq
-	// LinesLost: lines are missing right before this one, of whatever server.
+	// LinesLost: lines of any server may be missing right before this one.
 	LinesLost
-	// Unplaced: the lines of several servers were put into one order, and it is not
-	// known where this one belongs: lines of others that stand later may be older. A
-	// message that was received shows of its sender what was so at some time; a term
-	// that is entered may have begun.
+	// Unplaced: several logs were merged, and the position of this line is a guess. Later lines of other servers may be
+	// older. So a received message shows its sender's state at some time, not now, and a term that is entered may have
+	// begun elsewhere.
 	Unplaced
-	// SameLine: the line is the one before it to the byte, and nothing in it tells a
-	// step that was taken twice from a line that was written twice.
+	// SameLine: the line is identical to the previous one. The step may have happened twice, or the line may have been
+	// written twice.
 	SameLine
 	// OwnLinesLost: lines of Server are missing right before this one.
 	OwnLinesLost
-	// Unsent: no line has sent the message that arrives, although the source shows
-	// what is sent. So lines of its sender are missing.
+	// Unsent: the log shows sends, but not the send of this message. So lines of the sender are missing.
 	Unsent
-	// SentElsewhere: from here on messages may arrive that were sent in lines which
-	// count for another group, since a server was taken for one of another cluster.
+	// SentElsewhere: from here on, the send of a message may be in another group, because its sender was assigned to
+	// another cluster.
 	SentElsewhere
-	// Undated: nothing shows that Server wrote this line after the one before it, since
-	// its time is earlier, or is missing where the source writes one on every line.
+	// Undated: this line may be out of order. Its time stamp goes back, or is missing in a log that has one on every
+	// line.
 	Undated
 )
 
-// Action is what one line of a trace says. It is flat and is reused from line
-// to line; a receiver keeps nothing of it.
+// Action is what one line of a trace says. It is reused for the next line, so callers must not keep it.
 type Action struct {
 	Kind    Kind
 	Flags   ActionFlags
@@ -164,12 +158,12 @@ type Action struct {
 	Server  ID // who acts
 	Peer    ID // TransferLeadership: the target; otherwise see Message
 	Ref     Ref
-	Seq     uint64  // the number of the line among those of Server in this incarnation or ever, from 1 on; 0 if not told
+	Seq     uint64  // line counter of Server, from 1; a restart may reset it; 0 if not shown
 	Before  State   // claims about Server before the step
 	After   State   // claims about Server after the step
 	Message Message // Send, Receive, DropMessage, DuplicateMessage
 
-	// Index and Term are the log position that a step is about, 0 if not told:
+	// Index and Term are the log position that a step is about, 0 if not shown:
 	// the entry of Apply and Acknowledge, the index of AdvanceCommitIndex, the
 	// last index of TakeSnapshot, InstallSnapshot and CompactLog, the index that
 	// a Read reflects.
@@ -185,7 +179,7 @@ type Action struct {
 	Hash    uint64
 	HasHash bool
 
-	// Note is what the line says beside, which checks nothing.
+	// Note is extra information for the story. No rule checks it.
 	Note Note
 
 	// Own is what the line says in the terms of the group's own [Protocol]; nil in

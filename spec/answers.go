@@ -1,10 +1,10 @@
 package spec
 
-// answers is what a server may have been answered as candidate and as leader of one term.
+// answers holds the votes and acknowledgements that a server may have received in one term.
 type answers struct {
 	answered uint64  // the term
 	granted  Set     // who may have voted for it
-	match    []Range // by ID: how far each has acknowledged its log, and may have
+	match    []Range // by ID: the acknowledged index; Lo is certain, Hi is possible
 }
 
 // reset empties a for another term.
@@ -13,7 +13,7 @@ func (a *answers) reset(term uint64) {
 	clear(a.match)
 }
 
-// matchOf returns how far a server has acknowledged the log of its leader, and may have.
+// matchOf returns the range of the index that a server has acknowledged.
 func (a *answers) matchOf(id ID) *Range {
 	for int(id) >= len(a.match) {
 		a.match = append(a.match, Range{})
@@ -21,8 +21,8 @@ func (a *answers) matchOf(id ID) *Range {
 	return &a.match[id]
 }
 
-// answersIn returns where the answers to s in a term are kept; nil if the term is over for
-// s. Answers for a term that s may yet enter leave those for its present one alone.
+// answersIn returns the answers to s in a term, or nil if s has left that term. Answers for a future term are kept
+// separately.
 func (m *Machine) answersIn(s *server, term uint64) *answers {
 	switch {
 	case term < s.term.Lo.N || term < s.answered:
@@ -31,7 +31,7 @@ func (m *Machine) answersIn(s *server, term uint64) *answers {
 		return &s.answers
 	}
 	a := &s.later
-	if s.answered < s.term.Lo.N || s.answered == 0 { // nobody asks for those any more
+	if s.answered < s.term.Lo.N || s.answered == 0 { // the old answers are no longer needed
 		a = &s.answers
 	}
 	if term < a.answered {
@@ -45,7 +45,7 @@ func (m *Machine) answersIn(s *server, term uint64) *answers {
 	return a
 }
 
-// turnTo makes the answers in a term the present ones.
+// turnTo makes the answers in a term the current ones.
 func (s *server) turnTo(term uint64) {
 	if s.answered == term {
 		return

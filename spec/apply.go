@@ -1,9 +1,9 @@
 package spec
 
-// What an application is given and clients are told: Raft §5.3, §8, thesis §6.4.
+// Applying entries and answering clients: Raft §5.3, §8, thesis §6.4.
 
-// mayBeCommitted says whether an index is committed for s by now: whether its commit
-// index, which may have moved since a line showed it, has reached it.
+// mayBeCommitted reports whether the commit index of s has reached n. It may have advanced since a line last showed
+// it.
 func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 	a := m.action
 	switch {
@@ -19,7 +19,7 @@ func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 	return Fails
 }
 
-// restsOnCommit checks what may happen only when everything up to n is committed for s.
+// restsOnCommit checks a step that requires s to have committed everything up to n.
 func (m *Machine) restsOnCommit(s *server, n uint64, rule *Rule) {
 	if m.mayBeCommitted(s, n) == Fails {
 		m.commitsUntold(s, n, rule)
@@ -28,7 +28,7 @@ func (m *Machine) restsOnCommit(s *server, n uint64, rule *Rule) {
 	}
 }
 
-// apply is an entry that is given to the state machine.
+// apply replays the application of an entry to the state machine.
 func (m *Machine) apply(s *server, a *Action) {
 	if a.Index == 0 {
 		return
@@ -68,7 +68,7 @@ func (m *Machine) inOrder(s *server, n uint64) {
 	}
 }
 
-// claimApplied takes the claim that s has applied everything up to n.
+// claimApplied checks the claim that s has applied everything up to n.
 func (m *Machine) claimApplied(s *server, n uint64) {
 	m.keepsApplied(s, n, ApplyInOrder, "shows lastApplied")
 	if n > s.commit.Lo.N {
@@ -77,8 +77,7 @@ func (m *Machine) claimApplied(s *server, n uint64) {
 	s.applied.set(n, m.by)
 }
 
-// keepsApplied checks that the state machine of s does not go back. deed says what brings
-// it to n.
+// keepsApplied checks that lastApplied does not fall to n. deed describes the step for the message.
 func (m *Machine) keepsApplied(s *server, n uint64, rule *Rule, deed string) {
 	if b := m.breaks(rule, s, s.applied.keeps(n)); b != nil {
 		b.Message = sprintf("server %s %s %d; it had applied everything up to %d, so its state goes back", m.Name(s.id), deed, n, s.applied.Lo.N)
@@ -87,7 +86,7 @@ func (m *Machine) keepsApplied(s *server, n uint64, rule *Rule, deed string) {
 	}
 }
 
-// tellsClient is a client that is told that its entry is committed.
+// tellsClient replays a success reply to a client.
 func (m *Machine) tellsClient(s *server, a *Action) {
 	if a.Index == 0 {
 		return
@@ -99,15 +98,15 @@ func (m *Machine) tellsClient(s *server, a *Action) {
 	}
 }
 
-// afterOwnCommit checks what a leader may only do when an entry of its own term is committed:
-// until then it does not know what else is.
+// afterOwnCommit checks a step that a leader may take only after it has committed an entry of its own term. Until
+// then its commit index may be stale.
 func (m *Machine) afterOwnCommit(s *server, rule *Rule, deed string) {
 	truth, first := Unknown, m.firstOwn(s)
 	if s.leads() && s.term.exact() && first != 0 {
 		truth = m.mayBeCommitted(s, first)
 	}
 	if b := m.breaks(rule, s, truth); b != nil {
-		b.Message = sprintf("leader %s of term %d %s; nothing of its own term is committed yet, its commit index is %d", m.Name(s.id), s.term.Lo.N, deed, s.commit.Lo.N)
+		b.Message = sprintf("leader %s of term %d %s; no entry of that term is committed yet, and its commit index is %d", m.Name(s.id), s.term.Lo.N, deed, s.commit.Lo.N)
 		b.Allowed = "waiting until the first entry of its own term is committed"
 		m.finish(b, deed, FieldAction, FieldRole, FieldTerm, FieldCommit)
 	}

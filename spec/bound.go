@@ -1,12 +1,10 @@
 package spec
 
-// Any is a number that nothing bounds: the commit index of a server that no
-// line has shown lies between 0 and Any.
+// Any is the upper bound of an unknown number. A commit index that no line has shown is between 0 and Any.
 const Any = ^uint64(0)
 
-// Mark is a line of the trace that has set a bound: which line it is, who acted
-// on it, and how. The zero Mark is no line, for a bound that was there before
-// the trace.
+// Mark identifies the line that set a bound: its position, its server and its step. The zero Mark means that the
+// bound predates the trace.
 type Mark struct {
 	Ref    Ref
 	Server ID
@@ -21,7 +19,7 @@ type Deed struct {
 	Type MessageType // of the line's message
 }
 
-// Bound is one end of what a number may be, and the line that set it.
+// Bound is one end of a [Range], and the line that set it.
 type Bound struct {
 	N  uint64
 	By Mark
@@ -34,9 +32,8 @@ func (b *Bound) raise(n uint64, by Mark) {
 	}
 }
 
-// Range is what a number may be now: at least Lo and at most Hi. After a line
-// has shown a commit index of 7, both are 7; after a leader has then told the
-// server that 9 is committed, Hi is 9.
+// Range holds the possible values of a number, from Lo to Hi. If a line shows commit index 7, both are 7. If the
+// server then receives leaderCommit 9, Hi becomes 9.
 type Range struct{ Lo, Hi Bound }
 
 // exactly returns the range that holds only n.
@@ -54,7 +51,7 @@ func (r *Range) upTo(n uint64, by Mark) { r.Hi.raise(n, by) }
 // shown reports whether Lo is what a line has shown last.
 func (r *Range) shown() bool { return r.Lo.By.Ref != 0 || r.exact() }
 
-// reaches says whether the number may be as high as n.
+// reaches reports whether the number may be as high as n.
 func (r *Range) reaches(n uint64) Truth {
 	if r.open() {
 		return Unknown
@@ -62,7 +59,7 @@ func (r *Range) reaches(n uint64) Truth {
 	return Is(n <= r.Hi.N)
 }
 
-// keeps says whether n is at least what the number has been, for one that never falls.
+// keeps reports whether n is at least Lo. It is for numbers that never decrease.
 func (r *Range) keeps(n uint64) Truth {
 	switch {
 	case n < r.Lo.N:
@@ -92,11 +89,11 @@ const everyRole Roles = 1<<Follower | 1<<PreCandidate | 1<<Candidate | 1<<Leader
 func only(r Role) Roles          { return 1 << r }
 func (rs Roles) has(r Role) bool { return rs>>r&1 != 0 }
 
-// Votes is whom a server may have voted for in its present term. {Nil, 2} says
-// that it has not voted, or has voted for 2 since.
+// Votes holds the possible values of votedFor in the current term. {Nil, 2} means that the server has not voted, or
+// has voted for 2.
 type Votes struct {
 	Any bool // it may have voted for anybody
-	Of  Set  // else one of these, [Nil] being nobody
+	Of  Set  // otherwise the candidates; [Nil] means no vote
 	By  Mark
 }
 
@@ -104,7 +101,7 @@ func votedFor(id ID, by Mark) Votes { return Votes{Of: SetOf(id), By: by} }
 
 func (v *Votes) may(id ID) bool { return v.Any || v.Of.Has(id) }
 
-// one returns the vote if there is only one that it may be.
+// one returns the vote if only one is possible.
 func (v *Votes) one() (id ID, known bool) {
 	if v.Any {
 		return Nil, false

@@ -11,27 +11,25 @@ type Breach struct {
 	Rule    *Rule
 	Group   uint32
 	Server  ID
-	Ref     Ref    // the line at which it shows
+	Ref     Ref    // the line that reveals it
 	Message string // one sentence that stands alone, without position and rule
 	Step    string // the specification's step, "HandleRequestVoteRequest(4 ← 3, term 2)"
 	Before  string // the acting server before the step, "server 4: Follower  term 2  votedFor 2  log 5@1  commit 5"
 
-	// Why is the causal slice: the earlier lines that, with this one, make the
-	// breach, oldest first. It always ends with the line at Ref.
+	// Why lists the lines that together prove the breach, oldest first. It always ends with the line at Ref.
 	Why []Evidence
 
-	Fields  []Field // what in the line at Ref shows it
+	Fields  []Field // the values to highlight in that line
 	Allowed string  // what would have been allowed here
-	Help    string  // the only place that guesses
+	Help    string  // a likely cause; the only field that may guess
 
-	Condition *Condition // of a specification that the user has brought, which is false; nil if there is none
-	About     string     // what tells it from other breaches of its rule by the same server; mostly nothing
+	Condition *Condition // the false condition of a user's specification; otherwise nil
+	About     string     // keeps it from being folded with breaches of the same rule and server; usually empty
 
-	// Doubtful: it stands only if nothing has happened that no line tells of.
+	// Doubtful: something that the log does not show could explain it.
 	Doubtful bool
 
-	// LinesMissing: a message has arrived that no line sends, and that line may be missing,
-	// since nothing would have told of that.
+	// LinesMissing: a message arrived without a send, and the line of the send could have been lost unnoticed.
 	LinesMissing bool
 }
 
@@ -41,10 +39,10 @@ type Condition struct {
 	Line     int
 	Text     string // the line
 	From, To int    // the condition within it, in bytes
-	Values   string // what its parts are, "holder[l] is bob"
+	Values   string // the values of its parts, "holder[l] is bob"
 }
 
-// Evidence is one line of a breach's causal slice and what it contributes.
+// Evidence is one of the lines that prove a breach.
 type Evidence struct {
 	Ref    Ref
 	Server string // who acted, by its name in the trace

@@ -1,7 +1,7 @@
 package spec
 
-// claim compares what a line shows of its server with what is known, and narrows
-// that to it. The term comes first, since the others are judged in it.
+// claim checks the state that a line shows against the possible states of s, and narrows them. The term comes first,
+// because the other values depend on it.
 func (m *Machine) claim(s *server, c *State) {
 	if c.Has&HasTerm != 0 && (!s.term.is(c.CurrentTerm) || s.restored) {
 		m.claimTerm(s, c.CurrentTerm, nil)
@@ -11,8 +11,8 @@ func (m *Machine) claim(s *server, c *State) {
 	}
 }
 
-// claimInTerm takes the claims that are judged in the term of s: then the configuration comes
-// first, by which a commit is judged, and the log before the commit, which is about it.
+// claimInTerm checks the claims that depend on the term. The configuration and the log come before the commit index,
+// which is checked against both.
 func (m *Machine) claimInTerm(s *server, c *State) {
 	if c.Has&HasRole != 0 && s.roles != only(c.Role) {
 		m.claimRole(s, c.Role)

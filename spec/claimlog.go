@@ -2,25 +2,24 @@ package spec
 
 import "slices"
 
-// How the end of a log that a line shows is compared with the logs that its server
-// may have.
+// Checking the last index and term that a line shows against the possible logs of its server.
 
-// claimLog takes the claim of a line about the end of the log of s.
+// claimLog checks the claim of a line about the end of the log of s.
 func (m *Machine) claimLog(s *server, c *State) {
 	switch term := c.lastTerm(); {
 	case term < s.term.Lo.N:
 	case term > s.term.Hi.N:
 		m.entryAllowed(s, &Entry{Index: c.LastIndex, Term: term}, 0)
 	case s.roles == only(Candidate) && s.term.exact() && term > m.Group.Profile.BootstrapTerm:
-		m.needsRole(s, Follower, StepDownOnAppend, "has entries of the leader") // to whom it has lost
+		m.needsRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
 	}
 	m.logEnds(s, c.LastIndex, c.lastTerm(), nil)
 	if c == &m.action.After {
 		s.logShown = m.ref
 	}
-	switch { // what it appended as leader shows in its log by now
+	switch { // everything it appended as leader is visible now
 	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N):
-		s.mayAppend(m.Group.Profile.BootstrapTerm) // a first configuration writes itself
+		s.mayAppend(m.Group.Profile.BootstrapTerm) // bootstrapping appends entries without a leader
 	case s.roles.has(Leader):
 		s.mayAppend(s.knownTerm())
 	default:
@@ -28,16 +27,15 @@ func (m *Machine) claimLog(s *server, c *State) {
 	}
 }
 
-// logEnds takes the claim that the log of s ends with index@term, where term 0 is not
-// told. rule is the one that a vote request breaks by it; nil stands for the rules
-// about how logs change.
+// logEnds checks the claim that the log of s ends with index@term; term 0 is unknown. rule is set if the claim comes
+// from a vote request. If it is nil, the rules about log changes apply.
 func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 	l, one := s.logs.one()
 	if one && l.End == index && l.Base.Index == index && (term == 0 || m.lastTerm(l) == term) {
 		l.Least = 0
 		return // as before
 	}
-	was, any := s.logs.of[0], s.logs.any // the others are what it may have become since
+	was, any := s.logs.of[0], s.logs.any // the log last shown; the others may have followed from it
 	if index < s.commit.Lo.N && rule == nil && !s.leads() {
 		m.cutsCommitted(s, index, term)
 	}
@@ -67,8 +65,8 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 	s.logs.set(next, m.by)
 }
 
-// hasTaken narrows the logs of s to one that ends with index@term, if s has plainly taken the
-// request that it was sent last. So it is on nearly every line that shows a longer log.
+// hasTaken is the fast path for a log that has grown. If the last request explains index@term, it narrows the logs of
+// s to that one and returns true.
 func (m *Machine) hasTaken(s *server, index, term uint64) bool {
 	l, next := &s.logs.of[0], &s.logs.of[1]
 	if s.logs.n != 2 || l.End >= index || l.Led != 0 || next.End != index || !next.whole() || term != 0 && m.lastTerm(next) != term {
@@ -86,8 +84,8 @@ func (m *Machine) keepLogs(s *server, index, term uint64) bool {
 	return m.keep(s, func(l *Log) bool { return m.ends(l, index, term, leads) })
 }
 
-// ends narrows l to a log that ends with index@term, term 0 being not told. One that its
-// server appended to as leader may have grown; leads says that it surely was the leader.
+// ends narrows l to a log that ends with index@term, and reports whether that is possible. Term 0 is unknown. A
+// leader's log may have grown; leads means that the server certainly was the leader.
 func (m *Machine) ends(l *Log, index, term uint64, leads bool) bool {
 	switch {
 	case l.End == Any && index >= l.Base.Index:
@@ -121,22 +119,20 @@ func (m *Machine) ends(l *Log, index, term uint64, leads bool) bool {
 	return has != Fails
 }
 
-// keep narrows the logs of s to those that fit: first among those that it may have by
-// now, then among those that it comes to if it acts late on what it has been asked. It
-// returns false, and changes nothing, if none fits.
+// keep narrows the logs of s to those that fit. It tries the current ones first, then those that result from handling
+// pending requests late. If none fits, it changes nothing and returns false.
 func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
 	if m.narrow(s, &s.logs, fit) {
 		return true
 	}
 	if s.logShown == m.ref {
-		return false // this line shows its log: it is as it was before it acted
+		return false // this line shows the log, so no pending request has changed it
 	}
 	late := m.late(s)
 	return m.narrow(s, &late, fit)
 }
 
-// narrow sets the logs of s to those of from that fit, unless none does. What fit makes of a
-// log takes its place.
+// narrow sets the logs of s to the logs in from that fit, unless none does. fit may modify the log it is given.
 func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 	logs, moved := from.all(), from != &s.logs || from.any
 	if from.any {
@@ -155,7 +151,7 @@ func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 		}
 		moved = moved || *l != logs[i]
 		if !slices.Contains(s.logs.of[:n], *l) {
-			s.logs.of[n] = *l // never before the one that is looked at
+			s.logs.of[n] = *l // n <= i, so no unread log is overwritten
 			n++
 		}
 	}
@@ -169,8 +165,7 @@ func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 	return true
 }
 
-// logMoved counts the rules that a claim about a log has decided, and teaches the
-// lineage what is certain of it.
+// logMoved counts the rules that a log change has exercised, and adds what is certain to the lineage.
 func (m *Machine) logMoved(s *server, old *Log, any bool, index uint64) {
 	m.logsMoved++
 	l, one := s.logs.one()
@@ -187,7 +182,7 @@ func (m *Machine) logMoved(s *server, old *Log, any bool, index uint64) {
 			m.decide(LeaderEntryTerm, Holds)
 			m.grew(old, l)
 		}
-	case index > old.End && l.Led != 0: // with its own entries, if it has led meanwhile
+	case index > old.End && l.Led != 0: // it may have appended them itself as leader
 		m.decide(AppendNeedsRequest, Unknown)
 	case index > old.End:
 		m.decide(PrevMatch, Holds)
@@ -199,7 +194,7 @@ func (m *Machine) logMoved(s *server, old *Log, any bool, index uint64) {
 	m.decide(TruncateKeepsCommitted, Is(index >= s.commit.Lo.N))
 }
 
-// grew teaches the lineage that a leader has appended to the log old, which is l now.
+// grew records in the lineage that a leader's log grew from old to l.
 func (m *Machine) grew(old, l *Log) {
 	if l.Led == 0 || l.Led == Any || l.Base.Run == 0 {
 		return
@@ -215,7 +210,7 @@ func (m *Machine) grew(old, l *Log) {
 	}
 }
 
-// tells takes the claim that s has an entry of a term at an index.
+// tells checks the claim that s has an entry of a term at an index.
 func (m *Machine) tells(s *server, index, term uint64, rule *Rule) {
 	if l, one := s.logs.one(); one {
 		has := m.hasEntry(l, index, term)

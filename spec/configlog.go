@@ -2,13 +2,13 @@ package spec
 
 import "slices"
 
-// What is remembered of configurations, so that the one of a server can follow its log.
+// The history of configurations, which lets a server's configuration follow its log.
 
 // configTrail is what lines have shown of one configuration.
 type configTrail struct {
 	shown Ref    // the last line that shows it
-	known bool   // where it comes from is known:
-	index uint64 // the first entry that brought it; 0 if it was there before any that a line shows
+	known bool   // index is valid
+	index uint64 // its first entry; 0 if it predates all entries in the trace
 }
 
 // trail returns what lines have shown of a configuration.
@@ -30,8 +30,7 @@ type configEntry struct {
 // maxConfigEntries is how many configuration entries are remembered.
 const maxConfigEntries = 32
 
-// brings remembers the configuration of an entry, and returns what is known of that entry
-// already; nil if nothing is.
+// brings records the configuration of an entry. It returns the earlier record of that entry, or nil.
 func (m *Machine) brings(t Tip, c ConfigID, by ID) *configEntry {
 	for i := range m.changes {
 		if m.changes[i].tip == t {
@@ -55,8 +54,7 @@ func (m *Machine) latest(log Tip) (best configEntry, found bool) {
 	return best, best.config != 0
 }
 
-// replacedConfig says whether the entry that brought a configuration, at an index, is not
-// in a log, which has another one there.
+// replacedConfig reports whether the log has a different entry at the index where c was written.
 func (m *Machine) replacedConfig(log Tip, c ConfigID, index uint64) bool {
 	for _, e := range m.changes {
 		if e.config == c && e.tip.Index == index {
@@ -66,13 +64,13 @@ func (m *Machine) replacedConfig(log Tip, c ConfigID, index uint64) bool {
 	return false
 }
 
-// sameVoters says whether two configurations have the same sets of voters, in whatever order.
+// sameVoters reports whether two configurations have the same sets of voters, in whatever order.
 func (m *Machine) sameVoters(x, y ConfigID) bool {
 	a, b := m.Group.ConfigOf(x), m.Group.ConfigOf(y)
 	return x == y || a.within(b) && b.within(a)
 }
 
-// within says whether each set of voters of c is one of d.
+// within reports whether d has every voter set of c.
 func (c *Config) within(d *Config) bool {
 	for i := range c.Quorums {
 		if !slices.ContainsFunc(d.Quorums, c.Quorums[i].Equal) {

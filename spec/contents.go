@@ -1,8 +1,7 @@
 package spec
 
-// Contents remembers what entries hold, as hashes, for as long as someone may
-// still disagree about them. It is a ring over indexes: memory is bounded
-// whatever the length of the log, and what has left the ring is unknown.
+// Contents remembers the hashes of recent entries. It is a ring buffer by index, so its memory is bounded. Older
+// entries are unknown.
 type Contents struct {
 	slots []content // len is a power of two; slot of index i is i mod len
 }
@@ -18,9 +17,8 @@ type content struct {
 // maxContents bounds the ring: that many of the newest entries are remembered.
 const maxContents = 1 << 16
 
-// Put records the hash of the entry at t, which a server shows. If another hash
-// is known for the same entry it is left as it is, and the line and the server
-// that showed it are returned with agrees false.
+// Put records the hash that a server shows for the entry at t. If the entry already has a different hash, Put keeps
+// that one and returns its line and server, with agrees false.
 func (c *Contents) Put(t Tip, hash uint64, ref Ref, by ID) (earlier Ref, shownBy ID, agrees bool) {
 	if c.slots == nil {
 		c.slots = make([]content, 8)

@@ -1,8 +1,8 @@
 package spec
 
-// What a leader may find committed by counting: raft.tla AdvanceCommitIndex.
+// How a leader advances its commit index: raft.tla AdvanceCommitIndex.
 
-// holders are the servers that may hold the log of s, their leader, up to an index.
+// holders returns the servers that may have acknowledged an index to leader s.
 func (s *server) holders(index uint64) (set Set) {
 	for id := range s.match {
 		if s.match[id].Hi.N >= index {
@@ -12,8 +12,7 @@ func (s *server) holders(index uint64) (set Set) {
 	return set
 }
 
-// mayCount says whether s may find everything up to n committed as leader: a majority
-// holds it together with an entry of its own term.
+// mayCount reports whether leader s may commit n. A majority must hold both n and an entry of the leader's term.
 func (m *Machine) mayCount(s *server, n uint64) Truth {
 	if s.anyAnswer {
 		return Unknown
@@ -32,7 +31,7 @@ func (m *Machine) mayCount(s *server, n uint64) Truth {
 	return Fails
 }
 
-// firstOwn is the index of the first entry of the present term of s; 0 if it is not known.
+// firstOwn is the index of the first entry of the current term of s; 0 if it is not known.
 func (m *Machine) firstOwn(s *server) uint64 {
 	if run := m.Lineage.Find(s.term.Lo.N); run != 0 && m.Lineage.Run(run).Rooted {
 		return m.Lineage.Run(run).Low
@@ -40,8 +39,8 @@ func (m *Machine) firstOwn(s *server) uint64 {
 	return 0
 }
 
-// count widens the commit index of s, which may lead, to what it may have found
-// committed by now. It is asked when that is over: when s leaves its term or steps down.
+// count raises the upper bound of the commit index to what s may have committed as leader. Call it when s leaves its
+// term or steps down.
 func (m *Machine) count(s *server) {
 	if s.anyAnswer {
 		s.commit.upTo(Any, m.by)
@@ -55,8 +54,8 @@ func (m *Machine) count(s *server) {
 	}
 }
 
-// countBy is AdvanceCommitIndex by one configuration, which counts up to an index: the highest
-// that a majority of each set of voters holds, if it is of the leader's own term.
+// countBy is AdvanceCommitIndex for one configuration, capped at upTo. It finds the highest index of the leader's
+// term that a majority of each voter set holds.
 func (m *Machine) countBy(s *server, c *Config, upTo uint64) {
 	agreed := Bound{N: Any}
 	for q := range c.Quorums {

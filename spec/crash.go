@@ -2,15 +2,14 @@ package spec
 
 import "slices"
 
-// crash is Restart: s has what is on its disk, and nothing else. c is what the line
-// shows from after it. sure is false if s only may have restarted, unseen: then what it
-// was sent may still be on its way.
+// crash replays Restart: s keeps only what is on its disk. c is the state after the restart. sure is false if the
+// restart is only assumed; then messages to s may still be in flight.
 func (m *Machine) crash(s *server, c *State, sure bool) {
 	d, was, configs, configIndex := &s.disk, s.logs, s.configs, s.configIndex
 	if s.roles.has(Leader) && s.term.Lo.By.Ref != 0 {
 		m.count(s) // what it may have committed when it led
 	}
-	s.logs = m.late(s) // what it has had, whether a line showed it or not
+	s.logs = m.late(s) // every log it may have had, shown or not
 	for i := range s.logs.all() {
 		if l := &s.logs.of[i]; l.Led != 0 {
 			l.End = Any
@@ -21,7 +20,7 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	if s.logs.any || d.logs.any {
 		d.logs = open
 	}
-	if m.mayBeOnDisk(s); d.logs.any { // there are too many to tell them apart
+	if m.mayBeOnDisk(s); d.logs.any { // too many to track
 		d.logs = open
 	}
 	first := s.restarts == 0 && s.term.open() && s.term.Lo.N == 0
@@ -36,7 +35,7 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	m.forgets(s, first)
 	if sure {
 		s.anyRequest, s.anyAnswer = false, false
-		if !m.early() { // else it may still arrive
+		if !m.early() { // otherwise its messages may still arrive
 			s.forgetMail()
 		}
 	}
@@ -47,18 +46,17 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	d.logs = Logs{}
 	m.mayBeOnDisk(s)
 	if l, one := s.logs.one(); one && l.whole() && was.n == 1 && was.of[0].Base == l.Base && !m.Group.Profile.ConfigOnApply {
-		s.configs, s.configIndex = configs, configIndex // that of its log, which is as it was
+		s.configs, s.configIndex = configs, configIndex // the log is unchanged, and so is its configuration
 	}
 }
 
-// startsAnew takes s for another server under an old name, with an empty disk.
+// startsAnew treats s as a new server that reuses an old name, with an empty disk.
 func (m *Machine) startsAnew(s *server) {
 	s.disk = disk{}
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id, Known: true})
 }
 
-// forgets sets everything but the log to what a restart leaves. first says that nothing
-// is known of s from before.
+// forgets resets everything but the log after a restart. first means that nothing was known about s before.
 func (m *Machine) forgets(s *server, first bool) {
 	was, inTerm := s.vote, s.term
 	s.term = Range{Lo: s.disk.term, Hi: inTerm.Hi}
@@ -70,7 +68,7 @@ func (m *Machine) forgets(s *server, first bool) {
 	s.becomes(Follower, m.by)
 	term := s.term.Lo.N
 	if !first && s.term.exact() && !was.Any && !s.anyRequest && !s.asked.incomplete(term) {
-		s.vote.Of.Add(Nil) // what it had, or nothing yet, in the only term that it can be in
+		s.vote.Of.Add(Nil) // the term is unchanged, but the vote may not have been written
 		for i := range s.asked.of {
 			if r := &s.asked.of[i]; r.Type == RequestVoteRequest && r.Term == term && was.may(Nil) {
 				s.vote.Of.Add(r.From)
@@ -86,7 +84,7 @@ func (m *Machine) forgets(s *server, first bool) {
 	s.restored = true
 }
 
-// forgetMail forgets what s was asked and answered.
+// forgetMail drops the requests and answers that s has received.
 func (s *server) forgetMail() {
 	s.requests.clear()
 	s.asked.clear()
@@ -95,8 +93,8 @@ func (s *server) forgetMail() {
 	s.later.reset(0)
 }
 
-// logsOnDisk returns the logs that s may have read back: the beginning of one that it
-// had, and not shorter than what that shares with the one that is proven.
+// logsOnDisk returns the logs that s may have read back. Each is a prefix of a log that it had, and keeps what that
+// log shares with the acknowledged one.
 func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 	d := &s.disk
 	shown := m.by.Kind == Restart && c.Has&HasLastIndex != 0
@@ -145,8 +143,8 @@ func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 	return may
 }
 
-// mayBeRemoved says whether s may have been removed from the cluster since its last line:
-// somebody has shown a configuration without it.
+// mayBeRemoved reports whether s may have left the cluster since its last line: another server has shown a
+// configuration without it.
 func (m *Machine) mayBeRemoved(s *server) bool {
 	for id := range m.configs {
 		if c := m.Group.ConfigOf(ConfigID(id)); c != nil && m.configs[id].shown > s.lastLine && len(c.Quorums) > 0 && c.Quorums[0].Len() > 0 && !c.IsVoter(s.id) {
@@ -156,8 +154,8 @@ func (m *Machine) mayBeRemoved(s *server) bool {
 	return slices.ContainsFunc(m.servers, func(o *server) bool { return o != nil && o != s && o.applies > s.lastLine })
 }
 
-// writtenFirst checks that what a message depends on is on stable storage before the
-// message is sent, for sources that show persistence.
+// writtenFirst checks that the term and the vote are on stable storage before a message that depends on them is sent.
+// It needs a log that shows persistence.
 func (m *Machine) writtenFirst(s *server, msg *Message) {
 	d, truth := &s.disk, Is(s.disk.term.N >= msg.Term)
 	if truth == Fails && !d.written {

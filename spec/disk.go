@@ -1,15 +1,14 @@
 package spec
 
-// What a server has on stable storage, and what is left of it after a crash: raft.tla
-// Restart, Raft Figure 2.
+// Stable storage and crashes: raft.tla Restart, Raft Figure 2.
 //
-// A crash may come before a write, so a server can lose whatever nobody has seen. What
-// somebody was answered it had written before: that is a proof.
+// A crash may come before a write, so a server can lose any state that nobody has seen. But it must write before it
+// answers, so an answer that arrives proves the write.
 
-// disk is at least what has been proven, and at most everything that the server ever had.
+// disk bounds what a server has on stable storage: at least what is proven, at most everything it ever had.
 type disk struct {
 	term  Bound     // the highest term that is proven to be there
-	votes [4]ballot // proven votes, the last ones; a free place has candidate Nil
+	votes [4]ballot // the latest proven votes; an unused slot has candidate Nil
 
 	// proof is the last log that was acknowledged, to the leader of proofTerm. A later
 	// leader may have made the server cut it since.
@@ -17,11 +16,11 @@ type disk struct {
 	proofTerm uint64
 	proofBy   Mark
 
-	logs  Logs            // each of these, or the beginning of one, may be there
+	logs  Logs            // the disk holds a prefix of one of these
 	since [maxLogs]uint64 // the term in which the server had each of them
 
 	written bool   // the trace has shown a term on stable storage
-	from    uint64 // since this term; votes of earlier ones may have been written before
+	from    uint64 // votes up to this term may have been written before the trace
 }
 
 // ballot is a vote that its candidate has received.
@@ -41,16 +40,15 @@ func (d *disk) vote(term uint64) (ballot, bool) {
 	return ballot{}, false
 }
 
-// proves takes a message that has arrived for proof of what its sender cannot lose: an
-// answer that grants a vote or acknowledges entries is one, and so is the request of a
-// candidate that writes its own vote first.
+// proves records what a received message proves about its sender's disk. A granted vote and an acknowledgement are
+// proofs. So is a vote request, if candidates persist their own vote first.
 func (m *Machine) proves(from *server, msg *Message) {
 	p := &m.Group.Profile
 	asks := msg.Type == RequestVoteRequest && p.SelfVoteOnTimeout && !p.AsksBeforeVoting
 	if msg.Has&MsgTerm == 0 || !asks && (msg.Has&MsgSuccess == 0 || !msg.Success) {
 		return
 	}
-	placed := m.action.Flags&Unplaced == 0 // else lines of its sender up to here may be older than the message
+	placed := m.action.Flags&Unplaced == 0 // otherwise the sender's next lines may be older than the message
 	switch {
 	case msg.Type == RequestVoteRequest:
 		m.keepsVote(from, msg.Term, from.id)
@@ -66,11 +64,11 @@ func (m *Machine) proves(from *server, msg *Message) {
 	}
 }
 
-// keepsVote makes it a fact that s has voted for a candidate.
+// keepsVote records the fact that s has voted for a candidate.
 func (m *Machine) keepsVote(s *server, term uint64, candidate ID) {
 	m.AddFact(&Fact{Kind: Voted, Server: s.id, Peer: candidate, Term: term})
 	if _, ok := s.disk.vote(term); ok || s.id != m.by.Server && m.action.Flags&Unplaced != 0 {
-		return // it is known, or there may be later lines of s from before it
+		return // already known, or the next lines of s may be older than the vote
 	}
 	copy(s.disk.votes[1:], s.disk.votes[:])
 	s.disk.votes[0] = ballot{term, candidate, m.by}
@@ -93,7 +91,7 @@ func (m *Machine) keepsLog(s *server, t Tip, term uint64) {
 	for i := range d.logs.all() {
 		l := d.logs.of[i]
 		if d.since[i] <= term && m.holds(&l, t) == Fails {
-			continue // it had that one before
+			continue // it had replaced that log by then
 		}
 		d.logs.of[n], d.since[n] = l, d.since[i]
 		n++
@@ -101,7 +99,7 @@ func (m *Machine) keepsLog(s *server, t Tip, term uint64) {
 	d.logs.n = n
 }
 
-// mayBeOnDisk notes that the present logs of s may reach its disk.
+// mayBeOnDisk notes that the current logs of s may reach its disk.
 func (m *Machine) mayBeOnDisk(s *server) {
 	d := &s.disk
 	if d.logs.any {
@@ -110,7 +108,7 @@ func (m *Machine) mayBeOnDisk(s *server) {
 next:
 	for k := range s.logs.all() {
 		l := s.logs.of[k]
-		l.Least = 0 // the beginning of a log may be there all the same
+		l.Least = 0 // any prefix may be on disk anyway
 		for i := range d.logs.all() {
 			o := &d.logs.of[i]
 			if *o == l {
@@ -127,7 +125,7 @@ next:
 	}
 }
 
-// stores takes what a line says of stable storage, and of what is handed to the application.
+// stores records what a line shows as persisted or as handed to the application.
 func (m *Machine) stores(s *server, a *Action) {
 	c := &a.After
 	if a.Flags&HandsOut != 0 && s.commit.exact() {
@@ -146,7 +144,7 @@ func (m *Machine) stores(s *server, a *Action) {
 		if !d.written {
 			d.written, d.from = true, c.CurrentTerm
 			if c.Has&HasVote != 0 && c.CurrentTerm > 0 {
-				d.from-- // nothing of this term is missing either
+				d.from-- // the vote of this term is known, too
 			}
 		}
 	}

@@ -1,23 +1,17 @@
-// Package spec is the reference state machine of Raft: what the specification
-// allows a server to do, and what it has to leave alone.
+// Package spec is the reference state machine of Raft. It decides which steps the specification allows.
 //
-// The machine is fed one [Action] at a time. An action is what one line of a
-// trace says: which server did what, with which message, and which values the
-// line claims for the server's variables before or after the step. The machine
-// keeps two things. The view is what it knows of each server now: its term,
-// role, vote, log and commit index, each of which may be unknown. The facts are
-// what can never become untrue again: who voted for whom in a term, who led a
-// term, what stands at an index, what is committed. A step that the view or the
-// facts rule out is a [Breach]; a step that cannot be judged, because the trace
-// does not show enough, is accepted and counted as assumed. Nothing that is
-// unknown is ever a breach.
+// The machine replays one [Action] at a time. An action is one line of a trace: which server did what, with which
+// message, and the server's variables before or after the step. The machine keeps two things. For each server, it
+// keeps the possible values of the term, role, vote, log and commit index. For the group, it keeps facts that stay
+// true forever: who voted for whom, who led a term, which entry is at an index, and what is committed.
 //
-// The package is pure: it does no input or output, starts no goroutine, reads
-// no clock and imports only the standard library. It knows nothing of files and
-// formats; package ingest and the packages under adapters do.
+// A step that contradicts either is a [Breach]. If the trace shows too little to decide, the step is accepted and
+// counted as assumed. Unknown is never a breach.
 //
-// The names are those of the specification: Ongaro and Ousterhout's paper ("In
-// Search of an Understandable Consensus Algorithm", cited as Raft §n), Ongaro's
-// dissertation (cited as thesis §n) and his TLA+ module raft.tla, whose actions
-// the small steps of this package are.
+// The package does no I/O, starts no goroutine, reads no clock and imports only the standard library. Files and
+// formats belong to package ingest and the adapters.
+//
+// Names follow Ongaro and Ousterhout's paper ("In Search of an Understandable Consensus Algorithm", cited as Raft
+// §n), Ongaro's dissertation (cited as thesis §n) and his TLA+ module raft.tla. 43@2 means entry 43, written in term
+// 2.
 package spec

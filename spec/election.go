@@ -2,7 +2,7 @@ package spec
 
 // Roles and elections: raft.tla Timeout and BecomeLeader, Raft §5.2.
 
-// claimRole takes the claim that s has a role.
+// claimRole checks the claim that s has a role.
 func (m *Machine) claimRole(s *server, r Role) {
 	switch {
 	case s.roles.has(r), !m.announced() && r != Leader: // the line itself shows the change
@@ -26,7 +26,7 @@ func (m *Machine) claimRole(s *server, r Role) {
 	}
 }
 
-// campaigns is the change of role with which an election or a pre-vote begins.
+// campaigns replays the role change that starts an election or a pre-vote.
 func (m *Machine) campaigns(s *server, as Role) {
 	truth := Unknown
 	switch {
@@ -46,12 +46,11 @@ func (m *Machine) campaigns(s *server, as Role) {
 	s.becomes(as, m.by)
 }
 
-// timeout is Timeout: s becomes candidate of a term above the one it is in. after is
-// what the line shows from after the step.
+// timeout replays Timeout: s becomes a candidate in a higher term. after is the state after the step.
 func (m *Machine) timeout(s *server, after *State) {
 	was, before := s.roles, s.term
 	m.campaigns(s, Candidate)
-	// A message of it may have told of this candidacy before the line that names it.
+	// A vote request may have revealed this candidacy before its Timeout line.
 	told := s.stood != before.Lo.N && was.has(Candidate) && was.has(PreCandidate) && !m.Group.Profile.RolesAnnounced
 	if after.Has&HasTerm == 0 {
 		if !told {
@@ -93,7 +92,7 @@ func (m *Machine) timeout(s *server, after *State) {
 	s.anyAnswer = !m.believes(ShowsReceives) && !m.early()
 }
 
-// becomeLeader is BecomeLeader.
+// becomeLeader replays BecomeLeader.
 func (m *Machine) becomeLeader(s *server, after *State) {
 	m.claim(s, &State{Has: after.Has & HasTerm, CurrentTerm: after.CurrentTerm})
 	if after.Has&HasConfig != 0 {
@@ -103,7 +102,7 @@ func (m *Machine) becomeLeader(s *server, after *State) {
 		return
 	}
 	if after.Has&HasLastIndex != 0 && m.keepLogs(s, after.LastIndex, after.lastTerm()) {
-		s.mayAppend(0) // rather the log before the election than one that has an entry more
+		s.mayAppend(0) // prefer the log before the election to one with an extra entry
 	}
 	m.needsRole(s, Candidate, RoleGraph, "becomes leader")
 	m.elected(s)
@@ -111,8 +110,8 @@ func (m *Machine) becomeLeader(s *server, after *State) {
 	s.mayAppend(s.term.Lo.N) // its first entry may belong to this step
 }
 
-// actsAsLeader takes what only a leader does for the first sign that s was elected, if no
-// line has shown its role in this term.
+// actsAsLeader infers an election from a step that only a leader takes, if no line has shown the role of s in this
+// term.
 func (m *Machine) actsAsLeader(s *server) {
 	if s.role == UnknownRole && !s.roles.has(Leader) {
 		m.elected(s)
@@ -121,7 +120,7 @@ func (m *Machine) actsAsLeader(s *server) {
 	}
 }
 
-// elected is what an election needs, and what comes of it.
+// elected checks the quorum of an election and records the new leader.
 func (m *Machine) elected(s *server) {
 	m.Elections++
 	term := s.term.Lo.N
@@ -145,7 +144,7 @@ func (m *Machine) elected(s *server) {
 		m.leads(s.id, term)
 		return
 	}
-	second := m.leaderOf(term) != Nil && m.leaderOf(term) != s.id // that there are two is for Election Safety to say
+	second := m.leaderOf(term) != Nil && m.leaderOf(term) != s.id // Election Safety reports a second leader
 	if _, agrees := m.Lineage.Lead(term, s.id, l.Base, true, m.ref); !agrees && !second {
 		m.diverged(s.id, l.End+1, term, l.Base)
 	}
@@ -153,8 +152,8 @@ func (m *Machine) elected(s *server) {
 	m.AddFact(&Fact{Kind: Elected, Server: s.id, Term: term, Tip: l.Base, Known: true})
 }
 
-// votesUnseen reports whether a majority may have voted without any line: the source has
-// none for an answer that is sent, or it has shown no vote at all so far.
+// votesUnseen reports whether a majority may have voted without any line: the log omits sent answers, or has shown no
+// vote so far.
 func (m *Machine) votesUnseen() bool { return m.Group.Profile.VoteAnswersUnsent || !m.polled }
 
 // electionQuorum checks that those who may have voted for s are a majority of a
@@ -166,25 +165,25 @@ func (m *Machine) electionQuorum(s *server, term uint64) {
 	}
 	if b := m.breaks(ElectionQuorum, s, truth); b != nil {
 		config := m.configText(m.Group.ConfigOf(s.configs[1]))
-		b.Message = sprintf("server %s became Leader of term %d with the votes of %s; that is no majority of %s", m.Name(s.id), term, m.setText(s.granted), config)
+		b.Message = sprintf("server %s became Leader of term %d with the votes of %s; that is not a majority of %s", m.Name(s.id), term, m.setText(s.granted), config)
 		for _, id := range s.granted.Members() {
 			if v, ok := m.server(id).disk.vote(term); ok && v.candidate == s.id && id != s.id {
 				m.because(b, v.by, "")
 			}
 		}
 		m.becauseConfig(b, s, s.granted)
-		b.Allowed = sprintf("staying Candidate until a majority of %s has granted in term %d", config, term)
+		b.Allowed = sprintf("staying Candidate until a majority of %s has voted for it in term %d", config, term)
 		m.finish(b, sprintf("becomes leader of term %d", term), FieldAction, FieldRole, FieldTerm, FieldConfig)
 	}
 }
 
-// mayWin says whether the votes that s may have are a majority: Unknown if its
+// mayWin reports whether the votes that s may have are a majority: Unknown if its
 // configuration is not known.
 func (m *Machine) mayWin(s *server) Truth {
 	return m.inForce(s, func(c *Config) bool { return c.Quorum(s.granted) })
 }
 
-// leads makes it a fact that a server leads a term.
+// leads records the fact that a server leads a term.
 func (m *Machine) leads(id ID, term uint64) {
 	if m.leader == id && m.leaderTerm == term || id == Nil || term == 0 {
 		return
@@ -202,17 +201,16 @@ func (m *Machine) leaderOf(term uint64) ID {
 	return Nil
 }
 
-// showsOwnConfig reports whether the line shows the configuration by which its server took
-// the step that the line names. What it did before, it may have done by another one.
+// showsOwnConfig reports whether the line shows the configuration used for its own step. Earlier steps may have used
+// another.
 func (m *Machine) showsOwnConfig() bool {
 	a := m.action
 	return m.between && a.Before.Has&HasConfig != 0 || a.Kind == BecomeLeader && a.After.Has&HasConfig != 0
 }
 
-// inForce asks a question about each configuration that may be in force on s: the one
-// before the line, the one on it and, if lines may be missing and this one does not
-// tell, whatever was shown anywhere since. It holds if the answer is yes for one of
-// them, and is unknown if any may be in force.
+// inForce tests each configuration that may be in force on s: the one before the line and the one on it. If lines may
+// be missing and this line shows none, it also tests those shown anywhere since. It returns Holds if one passes, and
+// Unknown if the configuration is not known.
 func (m *Machine) inForce(s *server, is func(*Config) bool) Truth {
 	for i, id := range s.configs {
 		if i == 1 && id == s.configs[0] {

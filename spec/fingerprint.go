@@ -25,7 +25,7 @@ var seeds = [...]uint64{
 	0xa54ff53a5f1d36f1, 0x510e527fade682d1, 0x9b05688c2b3e6c1f,
 }
 
-// fold mixes two words into one by the two halves of their product.
+// fold mixes two words by XORing the halves of their 128-bit product.
 func fold(a, b uint64) uint64 {
 	hi, lo := bits.Mul64(a, b)
 	return hi ^ lo

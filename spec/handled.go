@@ -1,20 +1,19 @@
 package spec
 
-// What a request makes of a log: raft.tla HandleAppendEntriesRequest, Raft §5.3 and
-// Figure 13. All entries of a request are taken at once. raft.tla takes one entry at a
-// time; [Log.Least] says which logs a line may show in between.
+// How a request changes a log: raft.tla HandleAppendEntriesRequest, Raft §5.3 and Figure 13. All entries of a request
+// are taken at once. raft.tla takes one entry at a time; [Log.Least] says which logs a line may show in between.
 
-// mayHandle adds to ls what may come of each of its logs when their server acts on r.
+// mayHandle adds to ls every log that can result from handling r on one of its logs.
 func (m *Machine) mayHandle(ls *Logs, r *request) {
 	for _, l := range ls.all() {
 		m.handled(ls, &l, r)
 	}
 }
 
-// handled adds to ls what may come of the log l when its server acts on r.
+// handled adds to ls every log that can result from handling r on l.
 func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 	if r.Has&logPlace != logPlace || r.Type == AppendEntriesRequest && r.Has&MsgEntries == 0 || r.Type == InstallSnapshotRequest && r.LogIndex == 0 {
-		*ls = anyLog(ls.by) // it may have brought anything
+		*ls = anyLog(ls.by) // the request may contain anything
 		return
 	}
 	t := r.log
@@ -27,14 +26,14 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 		if t.Run == 0 && r.LogTerm != 0 {
 			t = m.saw(t.Index, r.LogTerm)
 		}
-		if m.holds(l, t) != Holds { // else it keeps its log
+		if m.holds(l, t) != Holds { // otherwise it keeps its log
 			ls.add(wholeLog(t))
 		}
 		return
 	}
 	whole := m.Group.Profile.WholeRequests
 	if r.Has&MsgLogTerm != 0 && m.hasEntry(l, r.LogIndex, r.LogTerm) == Fails {
-		if !whole && r.LogIndex <= l.End { // refused, and what conflicts may go at once
+		if !whole && r.LogIndex <= l.End { // refused, but the conflicting entries may be removed now
 			cut := *l
 			cut.Least = r.LogIndex
 			ls.add(cut)
@@ -71,7 +70,7 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 		if c, ok := m.Lineage.Common(l.Base, t); ok {
 			next.Least = c.Index + 1
 		}
-		if l.End != Any && l.End >= next.Least { // its own entries may go one by one
+		if l.End != Any && l.End >= next.Least { // its own entries may be removed one by one
 			cut := *l
 			cut.Least = next.Least
 			ls.add(cut)
@@ -80,8 +79,7 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 	ls.add(next)
 }
 
-// handledInPart adds the log that ends with the entries of a request of which not all
-// terms are known.
+// handledInPart adds the log that results from a request whose entry terms are not all known.
 func (m *Machine) handledInPart(ls *Logs, l *Log, r *request, whole bool) {
 	prev := m.saw(r.LogIndex, r.LogTerm)
 	if l.Base.Index > prev.Index && l.Base.Index == l.End && r.end() >= l.End && r.Term == m.lastTerm(l) &&
@@ -95,8 +93,7 @@ func (m *Machine) handledInPart(ls *Logs, l *Log, r *request, whole bool) {
 	ls.add(next)
 }
 
-// late returns every log that s may come to by what it has been asked and has not
-// acted on yet.
+// late returns every log that s can reach by handling its pending requests.
 func (m *Machine) late(s *server) Logs {
 	all := s.logs
 	if s.anyRequest && s.roles != only(Leader) || s.requests.incomplete(s.term.Lo.N) {
@@ -132,7 +129,7 @@ func (m *Machine) extend(t Tip, term uint64) Tip {
 	return next
 }
 
-// diverged makes it a fact that a piece of a log contradicts what is known of the
+// diverged records the fact that a piece of a log contradicts what is known of the
 // same entry elsewhere.
 func (m *Machine) diverged(id ID, index, term uint64, t Tip) {
 	m.AddFact(&Fact{Kind: Diverged, Server: id, Index: index, Term: term, Tip: t})

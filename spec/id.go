@@ -91,7 +91,7 @@ func (s Set) Equal(t Set) bool {
 	return n == t.Len() && s.Both(t) == n
 }
 
-// append writes the members of s, each ended by a comma, behind b.
+// append appends the members of s to b, each followed by a comma.
 func (s Set) append(b []byte) []byte {
 	for _, id := range s.Members() {
 		b = append(strconv.AppendUint(b, uint64(id), 10), ',')

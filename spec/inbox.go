@@ -1,11 +1,10 @@
 package spec
 
-// request is what a leader or a candidate has asked of a server, which may act on it now,
-// later or never, and the line that shows it.
+// request is a message from a leader or a candidate, and its line. The receiver may handle it now, later or never.
 type request struct {
 	Message
 	by  Mark
-	log Tip // of a leader's request: its log up to the last entry that it brings, as far as it was known
+	log Tip // the leader's log up to the last entry of the request, as far as known
 }
 
 // end returns the index of the last entry that r brings.
@@ -14,9 +13,8 @@ func (r *request) end() uint64 { return r.LogIndex + r.Entries }
 // maxRequests is how many requests an inbox keeps.
 const maxRequests = 8
 
-// inbox keeps the requests that a server may still act on, the oldest first. Of
-// those for which there is no room it remembers only up to which term they came:
-// in such a term the server may have been asked anything.
+// inbox holds the pending requests of a server, oldest first. When it overflows, it remembers the highest term it
+// dropped. Up to that term, any request is possible.
 type inbox struct {
 	of    []request
 	above uint64 // the highest term of a request that is not kept; 0 if all are
@@ -25,7 +23,7 @@ type inbox struct {
 // incomplete reports whether requests of a term may be missing.
 func (b *inbox) incomplete(term uint64) bool { return b.above != 0 && b.above >= term }
 
-// drop takes out the requests that are done: those that can change nothing any more.
+// drop removes the requests that can no longer change anything.
 func (b *inbox) drop(done func(*request) bool) {
 	kept := b.of[:0]
 	for i := range b.of {
@@ -36,7 +34,7 @@ func (b *inbox) drop(done func(*request) bool) {
 	b.of = kept
 }
 
-// add keeps a request: in place of one that asks the same, or of the oldest if there is no room.
+// add stores a request. It replaces an equivalent one, or the oldest if the inbox is full.
 func (b *inbox) add(msg *Message, by Mark) *request {
 	for i := range b.of {
 		if r := &b.of[i]; r.Type == msg.Type && r.From == msg.From && r.Term == msg.Term && r.LogIndex == msg.LogIndex && r.Entries == msg.Entries {
@@ -53,11 +51,11 @@ func (b *inbox) add(msg *Message, by Mark) *request {
 	return &b.of[len(b.of)-1]
 }
 
-// clear forgets all requests and keeps the room.
+// clear empties the inbox and keeps its capacity.
 func (b *inbox) clear() { b.of, b.above = b.of[:0], 0 }
 
-// last returns the newest request of a kind, by a server in a term, or by anybody; nil if
-// there is none. One that has arrived again stands where it was, so the lines decide.
+// last returns the newest request of a kind from a server in a term, or nil. If from is Nil, any sender and term
+// match. A repeated request keeps its slot, so "newest" goes by line.
 func (b *inbox) last(kind MessageType, from ID, term uint64) (newest *request) {
 	for i := range b.of {
 		r := &b.of[i]

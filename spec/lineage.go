@@ -2,25 +2,21 @@ package spec
 
 import "slices"
 
-// Lineage is what is known of every log of a group at once.
+// Lineage describes all logs of a group in one structure.
 //
-// In Raft an entry is identified by its index and term, and so is everything
-// before it; and the entries of one term are appended by one leader, one after
-// the other. So it is enough to know, for each term, the index of its first
-// entry and the entry that this one follows: its [Run]. A log is then its last
-// entry, a [Tip], and questions about logs (what stands at an index, is this a
-// prefix of that) are walks over the runs between, never over entries.
+// In Raft, an index and a term identify an entry and everything before it. One leader appends all entries of a term,
+// in order. So it is enough to store one [Run] per term: its first index and the entry before that. A log is then
+// just its last entry, a [Tip]. Looking up an index or comparing two logs walks over terms, never over entries.
 //
-// Log Matching is the statement that a new piece of lineage agrees with the
-// pieces that are known. Where one does not, the term gets a second run, a
-// variant, so that what follows the breach is judged by what the trace claims.
+// Log Matching holds as long as every new piece agrees with the lineage. If one does not, the term gets a second run,
+// a variant. Later lines are then checked against what the trace claims.
 type Lineage struct {
 	runs   []Run // runs[0] stands for "not known"
 	byTerm map[uint64]RunID
 
 	varied []uint64 // terms that have more than one run
 
-	cachedTerm uint64 // the term looked up last, since most lines speak of one term
+	cachedTerm uint64 // the last term looked up; most lines repeat it
 	cachedRun  RunID
 }
 
@@ -54,7 +50,7 @@ func NewLineage() *Lineage {
 // Run returns the run of that id, which must not be zero.
 func (l *Lineage) Run(id RunID) *Run { return &l.runs[id] }
 
-// Find returns the present run of a term; zero if none is known.
+// Find returns the current run of a term; zero if none is known.
 func (l *Lineage) Find(term uint64) RunID {
 	if term != l.cachedTerm || l.cachedRun == 0 {
 		l.cachedTerm, l.cachedRun = term, l.byTerm[term]
@@ -62,8 +58,7 @@ func (l *Lineage) Find(term uint64) RunID {
 	return l.cachedRun
 }
 
-// Open returns the present run of a term, made without any knowledge of its
-// place if there is none. Term 0 has no entries and no run.
+// Open returns the current run of a term, and creates an unplaced one if needed. Term 0 has no entries and no run.
 func (l *Lineage) Open(term uint64) RunID {
 	if term == 0 {
 		return 0
@@ -83,7 +78,7 @@ func (l *Lineage) add(r Run) RunID {
 }
 
 // Variant makes a second run of the term of r, for a trace that contradicts the
-// first, and makes it the present one.
+// first, and makes it the current one.
 func (l *Lineage) Variant(r RunID) RunID {
 	l.varied = append(l.varied, l.runs[r].Term)
 	old := l.runs[r]
@@ -99,8 +94,7 @@ func (l *Lineage) Term(t Tip) (term uint64, known bool) {
 	return l.runs[t.Run].Term, t.Run != 0
 }
 
-// Covers says whether an index, if the log of a run reaches it, is of that very
-// run. It spares most questions the walk.
+// Covers reports whether an index is at or after the known start of run r. This saves the walk in most lookups.
 func (l *Lineage) Covers(r RunID, index uint64) bool {
 	low := l.runs[r].Low
 	return low != 0 && index >= low
@@ -113,7 +107,7 @@ func (l *Lineage) At(t Tip, index uint64) (at Tip, known bool) {
 	if index == 0 {
 		return Tip{}, true
 	}
-	for steps := 0; index <= t.Index && t.Run != 0 && steps < len(l.runs); steps++ { // a ring leads nowhere
+	for steps := 0; index <= t.Index && t.Run != 0 && steps < len(l.runs); steps++ { // the bound guards against cycles
 		r := &l.runs[t.Run]
 		if r.Low != 0 && index >= r.Low {
 			return Tip{index, t.Run}, true
@@ -132,11 +126,11 @@ func (l *Lineage) At(t Tip, index uint64) (at Tip, known bool) {
 // Stretch is a part of a log whose entries are of one term.
 type Stretch struct{ First, Last, Term uint64 }
 
-// Stretches returns the log that ends with an entry as stretches, the earliest first. They begin where the lines
-// do: what no line has shown is left out, and so is what the lines contradict each other in.
+// Stretches splits the log that ends with index@term by term, oldest first. It omits parts that are unknown or
+// contradictory.
 func (l *Lineage) Stretches(index, term uint64) (log []Stretch) {
 	t := Tip{index, l.Find(term)}
-	for steps := 0; t.Index > 0 && t.Run != 0 && steps < len(l.runs); steps++ { // a ring leads nowhere
+	for steps := 0; t.Index > 0 && t.Run != 0 && steps < len(l.runs); steps++ { // the bound guards against cycles
 		r := &l.runs[t.Run]
 		if slices.Contains(l.varied, r.Term) {
 			break
@@ -153,9 +147,8 @@ func (l *Lineage) Stretches(index, term uint64) (log []Stretch) {
 	return log
 }
 
-// Branch returns the log of the leader of a run, as far as index: the tip that
-// a follower has which holds everything of it. It is not known if the index is
-// below what is known of the term.
+// Branch returns the log of the leader of run r, up to index. It returns false if the lineage is not known that far
+// back.
 func (l *Lineage) Branch(r RunID, index uint64) (Tip, bool) {
 	if l.Covers(r, index) {
 		return Tip{index, r}, true
@@ -202,7 +195,7 @@ func (l *Lineage) HasTerm(t Tip, index, term uint64) Truth {
 
 // Common returns the longest common prefix of two logs, and whether it is known.
 func (l *Lineage) Common(a, b Tip) (Tip, bool) {
-	for range 2 * len(l.runs) { // each run is left once by either log, unless they are a ring
+	for range 2 * len(l.runs) { // each log leaves each run once, unless there is a cycle
 		if a.Index > b.Index {
 			a, b = b, a
 		}
@@ -220,8 +213,7 @@ func (l *Lineage) Common(a, b Tip) (Tip, bool) {
 		if at.Run == a.Run {
 			return a, true
 		}
-		// They differ at a.Index: leave the run of the higher term, which cannot
-		// be below an entry of the lower one in a common prefix.
+		// They differ at a.Index. Step back out of the run with the higher term: it cannot be in the common prefix.
 		x, y := &l.runs[a.Run], &l.runs[at.Run]
 		if y.Term > x.Term {
 			x, b, at = y, a, a

@@ -5,22 +5,19 @@ import (
 	"strings"
 )
 
-// Log is one log that a server may have. Usually it is known as a whole: Base is
-// its last entry, and End the index of that. Where less is known, the server
-// surely holds Base and everything before it, and what lies between Base and End
-// is open: Base 5@2 and End 9 is a log of nine entries of which the first five
-// are known.
+// Log is one possible log of a server. Usually it is fully known: Base is the last entry and End its index. Otherwise
+// the entries after Base are unknown. For example, Base 5@2 and End 9 is a log of nine entries, of which the first
+// five are known.
 type Log struct {
 	Base Tip
 	End  uint64 // the index of its last entry; Any if that is not known
 
-	// Least, if not 0, says that the log may end earlier than End, but holds
-	// everything before Least. A server that takes the entries of a request one by
-	// one shows such ends.
+	// Least, if not 0, says that the log may end earlier than End, but holds everything before Least. This happens while
+	// a server appends the entries of a request one by one.
 	Least uint64
 
-	// Led, if not 0, says that entries may follow End which the server appended
-	// itself as leader of this term; Any stands for a term that is not known.
+	// Led, if not 0, is a term in which the server may have appended more entries as leader. Any means that the term is
+	// unknown.
 	Led uint64
 }
 
@@ -39,7 +36,7 @@ func (l *Log) reaches(index uint64) {
 	}
 }
 
-// maxLogs is how many logs of a server are told apart.
+// maxLogs is how many possible logs are tracked per server.
 const maxLogs = 6
 
 // Logs is the set of the logs that a server may have by now. A follower that has
@@ -56,10 +53,10 @@ func anyLog(by Mark) Logs { return Logs{any: true, by: by} }
 
 func (ls *Logs) all() []Log { return ls.of[:ls.n] }
 
-// one returns the log if there is only one that it may be.
+// one returns the log if only one is possible.
 func (ls *Logs) one() (l *Log, only bool) { return &ls.of[0], ls.n == 1 }
 
-// add puts a log into the set. A set that is full becomes that of all logs.
+// add adds a log to the set. If the set overflows, any log becomes possible.
 func (ls *Logs) add(l Log) {
 	if ls.any || slices.Contains(ls.all(), l) {
 		return
@@ -79,7 +76,7 @@ func (ls *Logs) set(l Log, by Mark) {
 	}
 }
 
-// own says whether entries of a term may follow l that its server appended itself.
+// own reports whether the server may have appended entries of a term to l as leader.
 func (l *Log) own(term uint64) Truth {
 	if l.Led != 0 && (term == 0 || l.Led == Any || l.Led == term) {
 		return Unknown
@@ -87,7 +84,7 @@ func (l *Log) own(term uint64) Truth {
 	return Fails
 }
 
-// hasEntry says whether l has an entry of a term at an index.
+// hasEntry reports whether l has an entry of a term at an index.
 func (m *Machine) hasEntry(l *Log, index, term uint64) Truth {
 	switch {
 	case index > l.End:
@@ -101,7 +98,7 @@ func (m *Machine) hasEntry(l *Log, index, term uint64) Truth {
 	return m.Lineage.HasTerm(l.Base, index, term)
 }
 
-// holds says whether l has the entry t and everything before it.
+// holds reports whether l has the entry t and everything before it.
 func (m *Machine) holds(l *Log, t Tip) Truth {
 	switch {
 	case t.Index == 0 || t.Run == l.Base.Run && t.Index <= l.Base.Index && m.Lineage.Covers(t.Run, t.Index):
@@ -119,8 +116,7 @@ func (m *Machine) holds(l *Log, t Tip) Truth {
 	return Unknown
 }
 
-// is says whether something is true of the log: it holds, or fails, if it does so for
-// every one that it may be.
+// is tests every possible log. It returns their common result, or Unknown if they disagree.
 func (ls *Logs) is(is func(l *Log) Truth) (truth Truth) {
 	for i := range ls.all() {
 		t := is(&ls.of[i])
@@ -132,7 +128,7 @@ func (ls *Logs) is(is func(l *Log) Truth) (truth Truth) {
 	return truth
 }
 
-// reach says whether the log ends at an index or later.
+// reach reports whether the log ends at an index or later.
 func (ls *Logs) reach(index uint64) Truth {
 	return ls.is(func(l *Log) Truth {
 		if l.End == Any || index > l.End && l.Led != 0 {
@@ -148,13 +144,13 @@ func (m *Machine) branch(term, index uint64) Tip {
 	return t
 }
 
-// lastTerm returns the term of the last entry that l surely holds; 0 if it is not known.
+// lastTerm returns the term of the last entry that l certainly holds; 0 if it is not known.
 func (m *Machine) lastTerm(l *Log) uint64 {
 	term, _ := m.Lineage.Term(l.Base)
 	return term
 }
 
-// logText writes a log: "9@3", or "an end at 9, with 5@2" where only a part is known.
+// logText formats the end of a log: "9@3", or "9", "5@2 or later" or "anywhere" if less is known.
 func (m *Machine) logText(l *Log) string {
 	switch {
 	case l.whole():

@@ -2,7 +2,7 @@ package spec
 
 // Membership changes: Raft §6, thesis §4.
 
-// claimConfig takes the configuration that a line shows to be in force.
+// claimConfig checks the configuration that a line shows to be in force.
 func (m *Machine) claimConfig(s *server, c *State) {
 	if was := s.configs[1]; was != c.Config {
 		m.followsByStep(s, m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
@@ -17,8 +17,8 @@ func (m *Machine) claimConfig(s *server, c *State) {
 	m.trail(c.Config).shown = m.ref
 }
 
-// configWritten takes a configuration entry that is written to the log of s. It is in
-// force at once, unless the implementation waits until it is applied.
+// configWritten records a configuration entry that is written to the log of s. It is in force at once, unless the
+// implementation waits until it is applied.
 func (m *Machine) configWritten(s *server, e *Entry) {
 	k := m.trail(e.Config)
 	if k.shown = m.ref; !k.known && e.Index != 0 {
@@ -36,8 +36,8 @@ func (m *Machine) configWritten(s *server, e *Entry) {
 	s.configs[1], s.configAt, s.configIndex = e.Config, m.ref, max(e.Index, 1)
 }
 
-// followConfig lets the configuration follow a log that has moved: entries that it has
-// taken may bring one, and entries that are gone take theirs back.
+// followConfig updates the configuration after a log change. New entries may bring one, and removed entries undo
+// theirs.
 func (m *Machine) followConfig(s *server, l *Log) {
 	if len(m.changes) == 0 || m.Group.Profile.ConfigOnApply || m.action.After.Has&HasConfig != 0 || m.action.Before.Has&HasConfig != 0 {
 		return
@@ -53,14 +53,13 @@ func (m *Machine) followConfig(s *server, l *Log) {
 	}
 }
 
-// configApplied takes a configuration that is in force when it is applied for the claim
-// that its entry is committed.
+// configApplied checks that the entry of an applied configuration is committed.
 func (m *Machine) configApplied(s *server, c ConfigID) {
 	k := m.trail(c)
 	if k.index != 0 {
 		m.commitsAtLeast(s, k.index, CommitQuorum)
 	}
-	k.known = true // else it was there before any entry that a line shows
+	k.known = true // otherwise it was there before any entry that a line shows
 }
 
 // followsByStep checks that a configuration follows the one of s by one voter, or through a
@@ -75,16 +74,15 @@ func (m *Machine) followsByStep(s *server, next *Config, sure bool) {
 		truth = Unknown
 	}
 	if b := m.breaks(SingleStepOrJoint, s, truth); b != nil {
-		b.Message = sprintf("server %s went from configuration %s to %s; that is more than one voter at a time and no joint step", m.Name(s.id), m.configText(old), m.configText(next))
+		b.Message = sprintf("server %s went from configuration %s to %s; that changes more than one voter without a joint configuration", m.Name(s.id), m.configText(old), m.configText(next))
 		m.because(b, s.configSince, "configuration "+m.configText(old))
 		b.Allowed = sprintf("one voter more or less than %s, or a joint configuration with it", m.configText(old))
 		m.finish(b, "shows configuration "+m.configText(next), FieldConfig)
 	}
 }
 
-// mayHavePassed says whether there may have been another configuration between the one
-// in force and the one that a line shows: a log that has grown by more than one entry may
-// have brought several, and so may that of a follower, whose last entries can be replaced.
+// mayHavePassed reports whether s may have had other configurations between the known one and the one in c. That is
+// possible if its log grew by more than one entry, or if it is a follower, whose entries can be replaced.
 func (m *Machine) mayHavePassed(s *server, c *State) bool {
 	switch {
 	case s.snapshot.offered.Type != NoMessage, s.anyRequest:
@@ -97,9 +95,8 @@ func (m *Machine) mayHavePassed(s *server, c *State) bool {
 	return c.LastIndex > s.configIndex+1
 }
 
-// proposesConfig checks a leader that proposes a configuration: the last one is
-// committed, and so is an entry of its own term (the 2015 bug of the single-server
-// change); and the new one is a single step away.
+// proposesConfig checks a leader that proposes a configuration. The previous one must be committed, and so must an
+// entry of its own term (the single-server bug of 2015). The new one must be a single step away.
 func (m *Machine) proposesConfig(s *server, a *Action) {
 	if m.Group.Profile.UncheckedConfigs || !s.roles.has(Leader) {
 		return
@@ -124,23 +121,22 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 
 func (m *Machine) oneAtATime(s *server, e *configEntry) {
 	if b := m.breaks(OneChangeAtATime, s, m.mayBeCommitted(s, e.tip.Index)); b != nil {
-		b.Message = sprintf("leader %s proposed another configuration; the one at %s is not committed yet, its commit index is %d", m.Name(s.id), m.TipText(e.tip), s.commit.Lo.N)
+		b.Message = sprintf("leader %s proposed another configuration; the one at %s is not committed yet, and its commit index is %d", m.Name(s.id), m.TipText(e.tip), s.commit.Lo.N)
 		m.Because(b, e.ref, s.id, "appends configuration "+m.configText(m.Group.ConfigOf(e.config)))
 		b.Allowed = sprintf("waiting until %d is committed", e.tip.Index)
 		m.finish(b, "proposes a configuration", FieldAction, FieldCommit, FieldConfig)
 	}
 }
 
-// becauseConfig adds the line that brought the configuration of s, if those who are too few
-// in it would be a quorum in the one before.
+// becauseConfig adds the line that changed the configuration of s, if few was a quorum before that change.
 func (m *Machine) becauseConfig(b *Breach, s *server, few Set) {
 	if was := m.Group.ConfigOf(s.configWas); was != nil && was.Quorum(few) {
 		m.because(b, s.configSince, "configuration "+m.configText(m.Group.ConfigOf(s.configs[1])))
 	}
 }
 
-// singleStep says whether a configuration may follow another directly: a majority of one
-// always meets a majority of the other.
+// singleStep reports whether a configuration may follow another directly: a majority of one always overlaps a majority
+// of the other.
 func singleStep(old, next *Config) Truth {
 	if len(old.Quorums) == 0 || len(next.Quorums) == 0 {
 		return Unknown

@@ -56,19 +56,17 @@ type Message struct {
 	From, To ID
 	Term     uint64
 
-	// LogIndex and LogTerm are an (index, term) of the log of the sender of a
-	// request: lastLogIndex and lastLogTerm of a vote request, prevLogIndex and
-	// prevLogTerm of AppendEntries, lastIncludedIndex and lastIncludedTerm of
-	// InstallSnapshot. In a rejecting AppendEntriesResponse they are what the
-	// receiver says of its own log at LogIndex; in a granting RequestVoteResponse,
-	// where the line shows it, the end of the candidate's log.
+	// LogIndex and LogTerm are an (index, term) of the log of the sender of a request: lastLogIndex and lastLogTerm of a
+	// vote request, prevLogIndex and prevLogTerm of AppendEntries, lastIncludedIndex and lastIncludedTerm of
+	// InstallSnapshot. In a rejecting AppendEntriesResponse they are what the receiver says of its own log at LogIndex;
+	// in a granting RequestVoteResponse, if the line shows it, the end of the candidate's log.
 	LogIndex, LogTerm uint64
 
 	Entries     uint64 // AppendEntries: number of entries
-	LastTerm    uint64 // AppendEntries: term of the last entry, where the message tells
+	LastTerm    uint64 // AppendEntries: term of the last entry, if shown
 	Commit      uint64 // AppendEntries, Heartbeat: leaderCommit
 	Match       uint64 // AppendEntriesResponse: the last index that the receiver says it shares with the leader
-	LeaderMatch uint64 // matchIndex[From or To], as the leader on whose line this is keeps it, before the step; not a part of the message
+	LeaderMatch uint64 // the leader's matchIndex for the peer, before the step; not part of the message
 	ID          uint64 // identity of the message, equal at both ends
 }
 

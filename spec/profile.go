@@ -39,8 +39,8 @@ type Profile struct {
 	// one comes late and says less. raft.tla to the letter.
 	MatchAsLastSaid bool
 
-	// SendsAfterStepDown: what a leader or a candidate sends to each server is sent
-	// by tasks of their own, which may send a last message when it is so no more.
+	// SendsAfterStepDown: a separate task sends to each peer, and may send one more message after the leader or
+	// candidate has stepped down.
 	SendsAfterStepDown bool
 
 	// AsksBeforeVoting: a candidate may ask others for their votes before its own
@@ -49,12 +49,9 @@ type Profile struct {
 	// asynchronous storage).
 	AsksBeforeVoting bool
 
-	// CountsByFormerConfig: a leader may find that entries are committed by the
-	// configuration before the one in force, up to and including the entry that
-	// brings the latter. Acknowledgements are counted by tasks of their own, which
-	// hear of a configuration after its entry is on its way, and the leader acts on
-	// what they found later still. Two configurations that follow each other have
-	// no majorities apart, so nothing is lost (hashicorp).
+	// CountsByFormerConfig: a leader may use the previous configuration to commit entries, up to and including the entry
+	// of the new one. Separate tasks count acknowledgements, and they learn of a new configuration late. This is safe
+	// because majorities of consecutive configurations overlap (hashicorp).
 	CountsByFormerConfig bool
 
 	// RolesAnnounced: a term and a role change only on a line that says so, and so
@@ -62,8 +59,7 @@ type Profile struct {
 	// configuration changes right after the line that applies it.
 	RolesAnnounced bool
 
-	// VoteAnswersUnsent: no line shows that a vote request is answered, or that a
-	// server is told to campaign, only that the message arrives (CCF).
+	// VoteAnswersUnsent: vote answers and TimeoutNow are logged when they arrive, but not when they are sent (CCF).
 	VoteAnswersUnsent bool
 
 	// ReplyInRequestTerm: the answer to a message of an older term carries that

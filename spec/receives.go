@@ -1,17 +1,16 @@
 package spec
 
-// A message that arrives widens what is known of its receiver: it may act on it now,
-// later or never.
+// A received message widens the receiver's state, because it may be handled now, later or never.
 
-// receives takes a message that a line shows to have arrived at s.
+// receives replays the arrival of a message at s.
 func (m *Machine) receives(s *server, a *Action) {
 	msg := &a.Message
 	from := m.server(msg.From)
 	if a.Flags&Unsent != 0 {
-		from.unbound() // lines of it are missing
+		from.unbound() // some of the sender's lines are missing
 	}
 	if s.anyRequest && a.Before.Has&HasCommit != 0 && (m.believes(ShowsReceives) || m.early()) {
-		s.anyRequest = false // what it had received before shows by now
+		s.anyRequest = false // earlier messages have taken effect by now
 		s.commit.Hi = s.commit.Lo
 		s.commit.upTo(s.told.N, s.told.By)
 	}
@@ -24,7 +23,7 @@ func (m *Machine) receives(s *server, a *Action) {
 	}
 	if msg.moves() {
 		m.begun = max(m.begun, msg.Term)
-		if !m.announced() || a.After.Has != 0 { // what it made of it may be on this very line
+		if !m.announced() || a.After.Has != 0 { // this line may already show the effect
 			s.term.upTo(msg.Term, m.by)
 		}
 	}
@@ -37,7 +36,7 @@ func (m *Machine) receives(s *server, a *Action) {
 	m.arrives(s, msg)
 }
 
-// termless takes a message of which the line does not show the term.
+// termless handles a message whose term is not shown.
 func (m *Machine) termless(s *server, t MessageType) {
 	switch t {
 	case TimeoutNow: // an election has its own line
@@ -49,7 +48,7 @@ func (m *Machine) termless(s *server, t MessageType) {
 	s.anyAnswer, s.heard = true, Bound{Any, m.by}
 }
 
-// arrives widens s by what a message may change in it.
+// arrives widens the state of s by every effect that the message can have.
 func (m *Machine) arrives(s *server, msg *Message) {
 	if msg.moves() {
 		s.heard.raise(msg.Term, m.by)
@@ -86,7 +85,7 @@ func (m *Machine) arrives(s *server, msg *Message) {
 	}
 }
 
-// acknowledged takes the answer of a follower to s, its leader.
+// acknowledged records a follower's answer to leader s.
 func (m *Machine) acknowledged(s *server, msg *Message) {
 	letter, shown := m.Group.Profile.MatchAsLastSaid, msg.Has&MsgMatch != 0
 	if msg.Has&MsgSuccess != 0 && !msg.Success || shown && msg.Match == 0 && !letter {
@@ -122,8 +121,8 @@ func (m *Machine) withinLeaderLog(s *server, msg *Message) {
 	}
 }
 
-// keepsMatch compares the matchIndex of a peer that a leader shows, as it was before the
-// line, with what that peer has answered. It falls to 0 for a server that was added anew.
+// keepsMatch checks the matchIndex that a leader shows for a peer against the peer's acknowledgements. It may fall to
+// 0 if the peer was removed and added again.
 func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
 	if !s.term.is(msg.Term) || !s.leads() || peer == s.id || s.answered != msg.Term || s.anyAnswer && m.reading != NothingMissing {
 		return
@@ -141,12 +140,12 @@ func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
 	if b := m.breaks(MatchKeepsAcknowledged, s, truth); b != nil {
 		b.Message = sprintf("leader %s of term %d keeps %d as the matchIndex of %s, which has acknowledged %d", m.Name(s.id), msg.Term, kept, m.Name(peer), before.N)
 		m.because(b, before.By, sprintf("matchIndex of %s is %d", m.Name(peer), before.N))
-		b.Allowed = sprintf("matchIndex %d, or 0 if %s has been added anew", before.N, m.Name(peer))
+		b.Allowed = sprintf("matchIndex %d, or 0 if %s was removed and added again", before.N, m.Name(peer))
 		m.finish(b, sprintf("has matchIndex %d of %s", kept, m.Name(peer)), FieldPeer, FieldLeaderMatch)
 	}
 }
 
-// requested takes a request of a leader, which s may act on.
+// requested records a leader's request, which s may handle at any time.
 func (m *Machine) requested(s *server, msg *Message) {
 	told := m.tellsCommit(msg)
 	s.commit.upTo(told, m.by)
@@ -171,8 +170,8 @@ func (m *Machine) requested(s *server, msg *Message) {
 	}
 }
 
-// tellsCommit is the highest commit index that a request of a leader brings its receiver:
-// min(leaderCommit, index of the last new entry).
+// tellsCommit returns the highest commit index that a request allows its receiver: min(leaderCommit, index of the
+// last new entry).
 func (m *Machine) tellsCommit(msg *Message) uint64 {
 	switch {
 	case msg.Type == InstallSnapshotRequest && msg.LogIndex == 0: // no snapshot ends there

@@ -2,10 +2,9 @@ package spec
 
 import "slices"
 
-// Entries that a line shows: ClientRequest, and what is written to a log by whatever
-// made it; Raft §5.3.
+// Entries that a line shows, from ClientRequest or any other write to the log: Raft §5.3.
 
-// clientRequest is a leader that appends entries, or is about to.
+// clientRequest replays a leader appending entries, or preparing to.
 func (m *Machine) clientRequest(s *server, a *Action) {
 	if !m.between { // the step changes neither its term nor its role
 		m.claim(s, &State{Has: a.After.Has & (HasTerm | HasRole), CurrentTerm: a.After.CurrentTerm, Role: a.After.Role})
@@ -28,7 +27,7 @@ func (m *Machine) leadersEntry(s *server, e *Entry) {
 	}
 	l, one := s.logs.one()
 	if e.Term == 0 || !s.term.exact() || one && e.Index <= l.End || m.mayBootstrap(e.Term) {
-		return // it is shown a second time, or nobody created it
+		return // not a new entry, or a bootstrap entry
 	}
 	if b := m.breaks(LeaderEntryTerm, s, Is(e.Term == s.term.Lo.N)); b != nil {
 		b.Message = sprintf("leader %s of term %d appended an entry of term %d; a leader's new entries have its own term", m.Name(s.id), s.term.Lo.N, e.Term)
@@ -37,7 +36,7 @@ func (m *Machine) leadersEntry(s *server, e *Entry) {
 	}
 }
 
-// writes takes the entries that a line shows to be written to the log of s.
+// writes checks the entries that a line shows to be written to the log of s.
 func (m *Machine) writes(s *server, a *Action) {
 	if len(a.Entries) == 0 {
 		return
@@ -69,7 +68,7 @@ func (m *Machine) writes(s *server, a *Action) {
 	if a.After.Has&HasLastIndex == 0 {
 		m.logEnds(s, last.Index, last.Term, nil)
 	}
-	if m.quiet && follow { // it must not have written them, but it has, behind what was there
+	if m.quiet && follow { // the write was not allowed, but it happened: continue from it
 		for i := range a.Entries {
 			was = m.extend(was, a.Entries[i].Term)
 		}
@@ -77,8 +76,7 @@ func (m *Machine) writes(s *server, a *Action) {
 	}
 }
 
-// entryAllowed checks the term of an entry: at most that of its server, and not below
-// that of the entry before it.
+// entryAllowed checks that an entry's term is between that of the previous entry and the server's current term.
 func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 	if e.Term == 0 {
 		return
@@ -114,18 +112,17 @@ func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 // contiguous checks that an entry follows the last one, or replaces one.
 func (m *Machine) contiguous(s *server, e *Entry) {
 	truth := s.logs.reach(max(e.Index, 1) - 1)
-	if truth == Fails { // by what it has been sent, its log may reach that far
+	if truth == Fails { // a pending request may have filled the gap
 		late := m.late(s)
 		truth = late.reach(e.Index - 1)
 	}
 	if b := m.breaks(Contiguous, s, truth); b != nil {
-		b.Message = sprintf("server %s wrote entry %d; its log ends at %s, so entries are missing between", m.Name(s.id), e.Index, m.logsText(&s.logs))
+		b.Message = sprintf("server %s wrote entry %d; its log ends at %s, which leaves a gap", m.Name(s.id), e.Index, m.logsText(&s.logs))
 		m.finish(b, sprintf("writes entry %d", e.Index), FieldEntryIndex, FieldLastIndex)
 	}
 }
 
-// showsEntries takes what a line shows of entries, whoever has them, for claims about
-// the log of its server and for facts about what the entries hold.
+// showsEntries checks the entries on a line against the server's log, and records their contents.
 func (m *Machine) showsEntries(s *server, a *Action) {
 	if a.Flags&Tentative != 0 || a.Kind == Apply {
 		return
@@ -142,7 +139,7 @@ func (m *Machine) showsEntries(s *server, a *Action) {
 		}
 		if own {
 			m.tells(s, e.Index, e.Term, rule)
-			if l, one := s.logs.one(); one && i > 0 && a.Entries[i-1].Term != e.Term { // what the first entry of a term follows
+			if l, one := s.logs.one(); one && i > 0 && a.Entries[i-1].Term != e.Term { // the entry before the first one of a term
 				m.Lineage.Learn(l.Base, e.Index-1, a.Entries[i-1].Term, m.ref)
 			}
 		}
@@ -153,7 +150,7 @@ func (m *Machine) showsEntries(s *server, a *Action) {
 	}
 }
 
-// holdsContents compares what an entry holds with what it was shown to hold before.
+// holdsContents compares the contents of an entry with what earlier lines showed.
 func (m *Machine) holdsContents(s *server, e *Entry) {
 	t := Tip{e.Index, m.Lineage.Find(e.Term)}
 	if t.Run == 0 {

@@ -1,11 +1,10 @@
 package spec
 
-// Facts is a set of kinds of facts. An adapter declares the set that its source
-// shows; a rule declares the set that it needs. What a rule needs and a source
-// does not show is "not checkable", and that is known before the run.
+// Facts is a set of kinds of facts. An adapter declares which ones its logs show, and a rule declares which ones it
+// needs. If one is missing, the rule is "not checkable".
 type Facts uint32
 
-// The kinds of facts that a source may show.
+// The kinds of facts that a log may show.
 const (
 	ShowsTerm       Facts = 1 << iota // a server's currentTerm
 	ShowsRole                         // a server's role, or the events that change it
@@ -53,14 +52,13 @@ type Rule struct {
 	Causes    string // what usually causes a breach in practice
 	Faults    string // the known faults that it catches, "F01 F10"
 
-	// Spoils: a trace that breaks it never conforms, since nobody knows what it says.
+	// Spoils: a trace that breaks it never conforms, because its meaning is unclear.
 	Spoils bool
 
-	// Timeless: what it compares never changes, so that a breach is one in whatever order
-	// the lines stand.
+	// Timeless: a breach counts regardless of the order of lines.
 	Timeless bool
 
-	slot uint // of its counters in [Machine.decided]: numTruths times its position in Rules
+	slot uint // index of its counters in [Machine.decided]: numTruths times its position in Rules
 }
 
 // Invariant reports whether the rule is one of the safety invariants rather
@@ -71,6 +69,6 @@ func (r *Rule) Invariant() bool { return r.ID[0] == 'I' }
 // the protocol. Such a finding is never a protocol violation.
 func (r *Rule) Quality() bool { return r.ID[0] == 'Q' }
 
-// Alarm reports whether the implementation itself says that the rule is broken. What the
-// lines show is not asked.
+// Alarm reports whether the rule is for faults that the implementation reports itself. They are not verified against
+// other lines.
 func (r *Rule) Alarm() bool { return r.ID[0] == 'A' }

@@ -21,7 +21,7 @@ var Rules = number(
 	RestartKeepsVote, RestartKeepsTerm, RestartKeepsLog, TermPersistedFirst, VotePersistedFirst,
 )
 
-// number gives each rule its slot, by which the machine counts.
+// number assigns each rule the slot of its counters.
 func number(rules ...*Rule) []*Rule {
 	for i, r := range rules {
 		r.slot = numTruths * uint(i)

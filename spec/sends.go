@@ -2,14 +2,14 @@ package spec
 
 // A message that is sent is a set of claims about its sender.
 
-// sends takes a message that s sends.
+// sends checks a message that s sends.
 func (m *Machine) sends(s *server, msg *Message) {
 	if m.early() && msg.To != Nil && msg.Has&MsgTerm != 0 {
 		m.arrives(m.server(msg.To), msg)
 	}
 	switch {
 	case msg.Type == PreVoteResponse && msg.Success && msg.Has&MsgSuccess != 0:
-		var r *request // that it answers: any that it may grant, or else the newest
+		var r *request // the request it answers: one that it may grant, or else the newest
 		for i := range s.asked.of {
 			if o := &s.asked.of[i]; o.Type == PreVoteRequest && o.From == msg.To && o.Term == msg.Term && (r == nil || !m.mayGrant(s, r)) {
 				r = o
@@ -39,8 +39,8 @@ func (m *Machine) sends(s *server, msg *Message) {
 	}
 }
 
-// speaksIn takes the term of a message: s is in it or has entered it. It returns false if
-// the message says nothing more of s.
+// speaksIn checks the term of a message against that of its sender s. It returns false if the rest of the message
+// should not be checked.
 func (m *Machine) speaksIn(s *server, msg *Message) bool {
 	rule := MessageTerm
 	if msg.Type == RequestVoteResponse && msg.Success {
@@ -67,7 +67,7 @@ func (m *Machine) speaksIn(s *server, msg *Message) bool {
 	return true
 }
 
-// asksForVote is RequestVote.
+// asksForVote replays RequestVote.
 func (m *Machine) asksForVote(s *server, msg *Message) {
 	m.needsRole(s, Candidate, VoteRequestFromCandidate, "asks for a vote")
 	s.speaksAs(Candidate, m.by)
@@ -79,7 +79,7 @@ func (m *Machine) asksForVote(s *server, msg *Message) {
 		return
 	}
 	m.logEnds(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
-	s.mayAppend(0) // it is no leader any more
+	s.mayAppend(0) // it is no longer a leader
 	m.decide(CandidateOffersOwnLog, Holds)
 }
 
@@ -92,7 +92,7 @@ func (m *Machine) needsRole(s *server, r Role, rule *Rule, deed string) {
 	}
 }
 
-// is says whether s has a role. It holds if a line has shown that one last, though the
+// is reports whether s has a role. It holds if a line has shown that one last, though the
 // server may have stepped down since.
 func (s *server) is(r Role) Truth {
 	switch {
@@ -104,14 +104,14 @@ func (s *server) is(r Role) Truth {
 	return Fails
 }
 
-// speaksAs takes the word of s for its role, if no line has shown that in its present term.
+// speaksAs infers the role of s from a message, if no line has shown its role in this term.
 func (s *server) speaksAs(r Role, by Mark) {
 	if s.role == UnknownRole && s.roles.has(r) {
 		s.role, s.rolesBy = r, by
 	}
 }
 
-// sendsAsLeader is AppendEntries, and the heartbeats and snapshots of a leader.
+// sendsAsLeader checks AppendEntries, heartbeats and snapshots.
 func (m *Machine) sendsAsLeader(s *server, msg *Message) {
 	m.actsAsLeader(s)
 	m.needsRole(s, Leader, AppendFromLeader, sent[msg.Type])
@@ -122,7 +122,7 @@ func (m *Machine) sendsAsLeader(s *server, msg *Message) {
 	switch {
 	case msg.Type == AppendEntriesRequest && msg.Has&logPlace == logPlace && msg.LogIndex > 0:
 		m.tells(s, msg.LogIndex, msg.LogTerm, SendsOwnLog)
-		if msg.LogTerm != msg.Term { // it may be the entry that those of its own term follow
+		if msg.LogTerm != msg.Term { // it may be the last entry before the leader's own term
 			m.Lineage.Learn(Tip{msg.LogIndex + 1, m.Lineage.Find(msg.Term)}, msg.LogIndex, msg.LogTerm, m.ref)
 		}
 		if msg.Has&MsgLastTerm != 0 && msg.Entries > 0 {
@@ -145,13 +145,13 @@ func (m *Machine) sendsAsLeader(s *server, msg *Message) {
 	}
 	if (m.action.Before.Has|m.action.After.Has)&HasCommit != 0 {
 		m.restsOnCommit(s, msg.Commit, SendsOwnCommit)
-	} else { // its lines do not show a commit index, so take what it tells others for it
+	} else { // the line shows no commit index, so infer it from leaderCommit
 		m.commitsAtLeast(s, msg.Commit, SendsOwnCommit)
 	}
 }
 
-// reaches says whether the log of s, a leader, reaches an index. It may have grown since a
-// line has shown it, unless the present one does.
+// reaches reports whether the log of s, a leader, reaches an index. It may have grown since a
+// line has shown it, unless the current one does.
 func (m *Machine) reaches(s *server, index uint64) Truth {
 	switch a := m.action; {
 	case a.After.Has&HasLastIndex != 0:
@@ -162,8 +162,8 @@ func (m *Machine) reaches(s *server, index uint64) Truth {
 	return s.logs.reach(index)
 }
 
-// heartbeatWithinMatch checks the commit index of a heartbeat, which no entry before it
-// guards: it lies within what its receiver has acknowledged.
+// heartbeatWithinMatch checks that a heartbeat commits no more than its receiver has acknowledged. A heartbeat has no
+// prevLogIndex to protect the receiver.
 func (m *Machine) heartbeatWithinMatch(s *server, msg *Message) {
 	if s.anyAnswer || s.anyRequest || msg.Has&MsgLogIndex != 0 {
 		return
@@ -177,7 +177,7 @@ func (m *Machine) heartbeatWithinMatch(s *server, msg *Message) {
 	}
 }
 
-// answersLeader takes what a follower says that it holds, or why it refuses.
+// answersLeader checks a follower's acknowledgement or refusal against its log.
 func (m *Machine) answersLeader(s *server, msg *Message) {
 	switch {
 	case msg.Has&MsgSuccess == 0:
@@ -217,13 +217,13 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 		b.Message = sprintf("server %s told leader %s of term %d that it holds the log up to %s; its own %s",
 			m.Name(s.id), m.Name(msg.To), msg.Term, m.TipText(t), m.hasAt(s, t.Index))
 		m.becauseSent(b, s.requests.last(AppendEntriesRequest, Nil, 0))
-		b.Allowed = "an acknowledgement of what its log shares with the leader's"
+		b.Allowed = "acknowledging only entries that match the leader's log"
 		m.finish(b, sprintf("acknowledges %d", msg.Match), FieldLastIndex, FieldMessageIndex, FieldMessageResult)
 	}
 }
 
-// lastWords says whether a message is of a term that its sender led or stood for and does
-// so no more, where such a message may still leave. It says nothing of the present.
+// lastWords reports whether a message may be left over from an earlier leadership or candidacy; see
+// [Profile.SendsAfterStepDown]. Such a message says nothing about the sender's current state.
 func (m *Machine) lastWords(s *server, msg *Message) bool {
 	if !m.Group.Profile.SendsAfterStepDown {
 		return false

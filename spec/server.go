@@ -1,8 +1,7 @@
 package spec
 
-// server is what is known of one server: for each of its variables, what it may
-// be now. A line narrows that to what it shows; a message, or time in which lines
-// may be missing, widens it.
+// server holds the possible values of one server's variables. A line narrows them to what it shows. A message, or a
+// stretch where lines may be missing, widens them.
 type server struct {
 	id   ID
 	gaps uint32 // [Machine.gaps] when it was last looked at
@@ -11,9 +10,9 @@ type server struct {
 	term    Range
 	commit  Range
 	applied Range
-	vote    Votes // in its present term
+	vote    Votes // in its current term
 	roles   Roles
-	role    Role // that a line showed last
+	role    Role // the role last shown
 	rolesBy Mark
 	logs    Logs
 
@@ -21,45 +20,44 @@ type server struct {
 	// present line, and the one on it. 0 is any.
 	configs     [2]ConfigID
 	configAt    Ref      // the last line that showed configs[1]
-	configSince Mark     // the first one
-	configWas   ConfigID // the one before it
+	configSince Mark     // the first line that showed it
+	configWas   ConfigID // the configuration before it
 	configIndex uint64   // the index of the entry that brought configs[1]; 0 if a line showed it by itself
-	former      ConfigID // the one before, by which a leader may count as far as formerUntil; see [Profile.CountsByFormerConfig]
+	former      ConfigID // the previous one, valid for commits up to formerUntil; see [Profile.CountsByFormerConfig]
 	formerUntil uint64
-	applies     Ref // the line on which it applied a configuration that none has shown yet; 0 if it has not
+	applies     Ref // the line where it applied a configuration that is not shown yet; otherwise 0
 
-	answers         // in its present term
+	answers         // in its current term
 	later   answers // in a term that it may yet enter
 
-	// What it may have been asked, and may still act on.
-	requests inbox  // of leaders
-	asked    inbox  // of candidates
-	heard    Bound  // the highest term that a message may have brought it
-	told     Bound  // the highest commit index that a leader may have told it
-	toldTerm uint64 // the term of the last leader that did
-	toldOld  uint64 // the highest that leaders before that one may have told it
+	// Messages that it may have received and may still handle.
+	requests inbox  // from leaders
+	asked    inbox  // from candidates
+	heard    Bound  // the highest term in those messages
+	told     Bound  // the highest commit index that they allow
+	toldTerm uint64 // the term of the latest leader among their senders
+	toldOld  uint64 // the value of told before that leader
 
-	// Messages may have reached it that no line shows. Then its log, its commit index
-	// and its term may have changed by any request, and any server may have answered it.
+	// It may have received requests or answers that no line shows. A request can change its log, commit index and term.
+	// An answer can be a vote or an acknowledgement from anybody.
 	anyRequest, anyAnswer bool
 
 	disk     disk
 	snapshot snapshot
 
-	acted       bool   // the trace has lines of it
+	acted       bool   // it has lines in the trace
 	restored    bool   // it has started, and no line has shown the term that it read back
 	stood       uint64 // the term of its last Timeout
 	committable uint64 // [Profile.SignedCommits]: the index of the last entry that may end a commit
 	signs       uint64 // the index of the next one, which it is about to append as leader; 0 if there is none
 	logShown    Ref    // the last line that showed its log after the step
-	restartedAt Ref    // the last line before which it was taken to have restarted unseen
+	restartedAt Ref    // the last line before which a restart was assumed
 	restarts    int
 	startedAt   Ref // the line of its last restart
-	lastLine    Ref // its last line before the present one
+	lastLine    Ref // its last line before the current one
 }
 
-// unbound makes everything about s possible, as before its first line and where
-// lines of it are missing.
+// unbound makes every state possible for s. It is used before its first line and after missing lines.
 func (s *server) unbound() {
 	s.term, s.commit, s.applied = unbounded, unbounded, unbounded
 	s.roles, s.vote, s.logs = everyRole, Votes{Any: true}, anyLog(Mark{})
@@ -81,10 +79,10 @@ func (s *server) knownTerm() uint64 {
 	return s.term.Lo.N
 }
 
-// leads says that s is leader, as far as any line shows: it may only have stepped down.
+// leads reports whether s is the leader, unless it has stepped down without a line.
 func (s *server) leads() bool { return s.roles&^only(Follower) == only(Leader) }
 
-// State implements [Protocol]. What has changed since without a line is not in it.
+// State implements [Protocol]. It omits changes that no line has shown.
 func (m *Machine) State(id ID) (c State) {
 	if int(id) >= len(m.servers) {
 		return c

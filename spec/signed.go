@@ -1,15 +1,15 @@
 package spec
 
-// Where only signatures may end a commit (CCF): what follows the last one cannot be proven
-// to a client, and the next leader drops it. See [Profile.SignedCommits].
+// In CCF a commit must end with a signature. Later entries cannot be proved to a client, and the next leader drops
+// them. See [Profile.SignedCommits].
 
-// showsCommittable says whether the present line shows the last entry that may end a commit.
+// showsCommittable reports whether the current line shows the last entry that may end a commit.
 func (m *Machine) showsCommittable() bool {
 	return (m.action.Before.Has|m.action.After.Has)&HasCommittable != 0
 }
 
-// commitsSigned checks that a leader commits up to a signature. Where the line does not
-// show the last one, that cannot be told but for what lies between two of them.
+// commitsSigned checks that a leader commits up to a signature. If the line does not show the last one, only an index
+// between two known signatures can be rejected.
 func (m *Machine) commitsSigned(s *server, n uint64) {
 	if !s.leads() || !m.showsCommittable() && (n <= s.committable || n >= s.signs) {
 		return

@@ -2,13 +2,12 @@ package spec
 
 import "slices"
 
-// What may have happened to a server since its last line, without a line. Where
-// the source promises a line for everything this is next to nothing.
+// What may have happened to a server between two of its lines. If the log shows every step, that is almost nothing.
 
-// everything is what a source must promise so that nothing happens between two lines.
+// everything is what a log must promise so that nothing happens between two lines.
 const everything = ShowsTerm | ShowsRole | ShowsVote | ShowsReceives | ShowsSends | ShowsLastIndex | ShowsConfig | ShowsRestart | ShowsApply | ShowsSnapshots
 
-// since widens what is known of s by what may have happened where less is promised.
+// since widens the state of s by the steps that the log does not promise to show.
 func (m *Machine) since(s *server) {
 	if !m.believes(ShowsReceives) && !m.early() {
 		s.anyRequest, s.anyAnswer = true, true
@@ -42,8 +41,8 @@ func (m *Machine) since(s *server) {
 	m.mayHaveTaken(s)
 }
 
-// mayDropUnsigned allows for what follows the last signature, which may go with a new
-// term. A leader keeps it.
+// mayDropUnsigned allows a server to drop the entries after its last signature, as it may in a new term. A leader
+// keeps them.
 func (m *Machine) mayDropUnsigned(s *server) {
 	if m.Group.Profile.SignedCommits && s.roles != only(Leader) {
 		for i := range s.logs.all() {
@@ -52,8 +51,8 @@ func (m *Machine) mayDropUnsigned(s *server) {
 	}
 }
 
-// mayHaveActed widens s by the steps that it may have taken itself, where their
-// lines may be missing and every message has one of its two.
+// mayHaveActed widens the state of s by its own steps, whose lines may be missing. Every message still has its send
+// or its receipt.
 func (m *Machine) mayHaveActed(s *server) {
 	s.term.upTo(Any, m.by)
 	if m.Group.Shows&ShowsConfig == 0 {
@@ -88,12 +87,11 @@ func (s *server) mayAppend(term uint64) {
 	s.logs.n = 0
 	for _, l := range all {
 		l.Led = term
-		s.logs.add(l) // unless it has differed from another one in nothing else
+		s.logs.add(l) // merges logs that differed only in Led
 	}
 }
 
-// ledNowhereElse takes a line that shows s still in the term of its last line: what it may
-// have appended as leader since is of that term.
+// ledNowhereElse records that s is still in the same term. So any entries it appended as leader have that term.
 func (s *server) ledNowhereElse(term uint64) {
 	for i := range s.logs.all() {
 		if l := &s.logs.of[i]; l.Led == Any {
@@ -104,7 +102,7 @@ func (s *server) ledNowhereElse(term uint64) {
 
 // mayEnter widens the term of s to those that it may have entered by now.
 func (m *Machine) mayEnter(s *server) {
-	s.term.upTo(m.Group.Profile.BootstrapTerm, m.by) // nobody need have begun that
+	s.term.upTo(m.Group.Profile.BootstrapTerm, m.by) // the bootstrap term needs no election
 	s.term.upTo(s.heard.N, s.heard.By)
 	switch {
 	case s.anyRequest || !m.believes(ShowsReceives|ShowsRole|ShowsTerm):
@@ -130,8 +128,8 @@ func (m *Machine) allShown() bool {
 	return len(m.servers) > m.Group.Servers() && !slices.ContainsFunc(m.servers[1:], silent)
 }
 
-// laterTerm takes a claim that cannot be true in the present term of s for the first
-// sign of a later one, unless the line shows the term.
+// laterTerm tries to explain a claim by moving s to a later term, and reports whether it did. That is impossible if
+// the line shows the term.
 func (m *Machine) laterTerm(s *server) bool {
 	a := m.action
 	if m.announced() || (a.Before.Has|a.After.Has)&HasTerm != 0 {
@@ -147,9 +145,8 @@ func (m *Machine) laterTerm(s *server) bool {
 	return true
 }
 
-// restartedUnseen takes a claim that only a restart explains for a restart without a
-// line, where that is possible, and says whether it is. The server still has what is
-// on its disk. It does so once for each line.
+// restartedUnseen tries to explain a claim by a restart without a line, and reports whether that is possible. The
+// server keeps its disk. It assumes at most one restart per line.
 func (m *Machine) restartedUnseen(s *server) bool {
 	if m.believes(ShowsRestart) || s.restartedAt == m.ref || m.between {
 		return false

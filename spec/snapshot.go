@@ -5,24 +5,24 @@ package spec
 // snapshot is what is known of the snapshots of one server.
 type snapshot struct {
 	covers  Range   // the last index that its snapshot covers
-	image   image   // what that holds, where a line has told
+	image   image   // its hash, if shown
 	offered request // the last one that a leader has sent it; kind NoMessage if none
 	tip     Tip     // the last entry of the one that it installed last
 	over    Tip     // the end of its log before that; Index 0 if it is not known
 	overBy  Mark    // the line that showed that log
 	by      Mark    // the line that installed the snapshot
-	judged  bool    // whether it has replaced that log has been judged
+	judged  bool    // rule S09 has been checked for it
 }
 
-// image is a hash of what a snapshot holds. Two of one index may differ by their encoding
-// alone; then nothing is known.
+// image is the hash of a snapshot. Two snapshots of one index may differ only in encoding; then vague is set and the
+// hash is not compared.
 type image struct {
 	index, hash uint64
 	by          Mark
 	vague       bool
 }
 
-// takeSnapshot is a server that writes a snapshot of its own state.
+// takeSnapshot replays a server taking a snapshot of its own state.
 func (m *Machine) takeSnapshot(s *server, a *Action) {
 	if a.Index > s.applied.Hi.N && !m.Group.Profile.AppliesCommandsOnly {
 		if b := m.breaks(SnapshotCommitted, s, Fails); b != nil {
@@ -46,7 +46,7 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 	s.snapshot.covers.set(max(a.Index, s.snapshot.covers.Lo.N), m.by)
 }
 
-// claimSnapshot takes what a line shows of the snapshot of s.
+// claimSnapshot checks the snapshot index and term that a line shows.
 func (m *Machine) claimSnapshot(s *server, c *State) {
 	if l, one := s.logs.one(); c.SnapshotTerm != 0 && one && c.SnapshotIndex <= l.End {
 		m.tells(s, c.SnapshotIndex, c.SnapshotTerm, SnapshotTerm)
@@ -54,8 +54,8 @@ func (m *Machine) claimSnapshot(s *server, c *State) {
 	s.snapshot.covers.set(c.SnapshotIndex, m.by)
 }
 
-// installSnapshot is a server that puts a snapshot of its leader in the place of its log.
-// One that has the snapshot's last entry keeps what follows.
+// installSnapshot replays the installation of a leader's snapshot. It replaces the log, unless the log has the
+// snapshot's last entry.
 func (m *Machine) installSnapshot(s *server, a *Action) {
 	r := &s.snapshot.offered
 	index, term := a.Index, a.Term
@@ -89,7 +89,7 @@ func (m *Machine) restore(s *server, t Tip) {
 	sn.tip, sn.over, sn.overBy, sn.by, sn.judged = t, m.replaced(&s.logs, t), s.logs.by, m.by, false
 	kept, keeps := Logs{by: m.by, any: s.logs.any}, Unknown
 	if !kept.any {
-		keeps = Is(s.commit.Lo.N <= t.Index) // what is committed
+		keeps = Is(s.commit.Lo.N <= t.Index) // the snapshot covers all committed entries
 	}
 	for _, l := range s.logs.all() {
 		truth := m.holds(&l, t)
@@ -113,8 +113,7 @@ func (m *Machine) restore(s *server, t Tip) {
 	m.mayBeOnDisk(s)
 }
 
-// replaced returns the end of the log that a snapshot which ends with t replaces, if it can
-// only be one.
+// replaced returns the end of the log that the snapshot at t replaces, or the zero Tip if that is not certain.
 func (m *Machine) replaced(ls *Logs, t Tip) (over Tip) {
 	for i := range ls.all() {
 		switch l := &ls.of[i]; {
@@ -128,7 +127,7 @@ func (m *Machine) replaced(ls *Logs, t Tip) (over Tip) {
 	return over
 }
 
-// installsFresh checks that a snapshot is of the leader of the present term.
+// installsFresh checks that a snapshot does not come from an older term.
 func (m *Machine) installsFresh(s *server, r *request, index uint64) {
 	if r.Type == NoMessage || r.Has&MsgTerm == 0 {
 		return
@@ -151,7 +150,7 @@ func (m *Machine) installsWhole(s *server, a *Action, index uint64) {
 		truth = Is(sent.hash == a.Hash)
 	}
 	if b := m.breaks(SnapshotWhole, s, truth); b != nil {
-		b.Message = sprintf("server %s installed a snapshot up to %d that is not the one which %s took", m.Name(s.id), index, m.Name(r.From))
+		b.Message = sprintf("server %s installed a snapshot up to %d that differs from the one that %s took", m.Name(s.id), index, m.Name(r.From))
 		m.because(b, sent.by, sprintf("takes a snapshot up to %d", index))
 		m.becauseSent(b, r)
 		m.finish(b, sprintf("installs a snapshot up to %d", index), FieldSnapshotIndex, FieldEntryHash)
@@ -159,8 +158,8 @@ func (m *Machine) installsWhole(s *server, a *Action, index uint64) {
 	s.snapshot.image = image{index, a.Hash, m.by, false}
 }
 
-// becauseInstalled explains an entry that a leader sends although its log has another one
-// there, if that other one is in a snapshot that it has installed.
+// becauseInstalled improves the message for a leader that sends an entry which contradicts a snapshot it has
+// installed.
 func (m *Machine) becauseInstalled(b *Breach, s *server, index, term uint64) {
 	in := &s.snapshot
 	if in.by.Ref == 0 || in.by.Ref == m.ref || index > in.tip.Index {
@@ -172,23 +171,23 @@ func (m *Machine) becauseInstalled(b *Breach, s *server, index, term uint64) {
 	m.because(b, in.overBy, "log "+m.TipText(in.over))
 	m.because(b, in.by, sprintf("log %s→%s", m.TipText(in.over), m.TipText(in.tip)))
 	if m.Lineage.HasTerm(in.over, index, term) == Holds {
-		b.Help = sprintf("keeping the log, which ended at %s, under the snapshot instead of discarding it (Raft Figure 13, rule 7) looks like this", m.TipText(in.over))
+		b.Help = sprintf("it may have kept its old log, which ended at %s, when it installed the snapshot (Raft Figure 13, rule 7)", m.TipText(in.over))
 	}
 }
 
-// beginsAt checks the first index that the log of s still has: what is gone is in its snapshot.
+// beginsAt checks that the snapshot of s covers everything before the first index of its log.
 func (m *Machine) beginsAt(s *server, first uint64, rule *Rule) {
 	if b := m.breaks(rule, s, s.snapshot.covers.reaches(max(first, 1)-1)); b != nil {
 		taken := s.snapshot.covers.Hi.N
-		b.Message = sprintf("the log of server %s begins at %d; its snapshot ends at %d, so entries are missing between", m.Name(s.id), first, taken)
+		b.Message = sprintf("the log of server %s begins at %d; its snapshot ends at %d, which leaves a gap", m.Name(s.id), first, taken)
 		b.Allowed = sprintf("a log that begins at %d or earlier", taken+1)
 		m.finish(b, sprintf("has a log that begins at %d", first), FieldEntryIndex, FieldSnapshotIndex)
 	}
 	m.keptUnder(s, first)
 }
 
-// keptUnder checks, when the first index of a log shows, that a snapshot which s has
-// installed has replaced the log before it, if the two contradict each other.
+// keptUnder checks that s discarded an old log that contradicts its installed snapshot. It runs when a line shows the
+// first index.
 func (m *Machine) keptUnder(s *server, first uint64) {
 	in := &s.snapshot
 	if in.over.Index == 0 || in.judged || first == 0 {
@@ -205,7 +204,7 @@ func (m *Machine) keptUnder(s *server, first uint64) {
 		m.because(b, in.overBy, "log "+m.TipText(in.over))
 		m.because(b, in.by, sprintf("log %s→%s", m.TipText(in.over), m.TipText(in.tip)))
 		b.Allowed = sprintf("discarding the whole log, up to %s", m.TipText(in.over))
-		b.Help = "whoever is sent these entries later takes them for committed"
+		b.Help = "if it becomes leader, it may send these entries as if they were committed"
 		b.Fields = []Field{FieldEntryIndex, FieldSnapshotIndex}
 		m.finish(b, sprintf("keeps its log from %d on", first))
 	}

@@ -2,10 +2,10 @@ package spec
 
 // currentTerm: raft.tla UpdateTerm and Timeout, Raft §5.1.
 
-// claimTerm takes the claim that s is in a term. rule says what is broken if the
-// term lies below what is known; nil stands for a line that shows the term itself.
+// claimTerm checks the claim that s is in a term. rule is the rule to report if the term is too low, or nil if the
+// line shows the term itself.
 func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
-	if s.term.is(term) { // and it has just read it back
+	if s.term.is(term) { // it has just read the term back from disk
 		s.restored = false
 		m.decide(RestartKeepsTerm, Holds)
 		return
@@ -24,7 +24,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 		return
 	}
 	lo := s.term.Lo
-	if term < s.disk.term.N && lo.By.Ref == 0 && !m.mayBeRemoved(s) { // lines of it are missing, but not the proof
+	if term < s.disk.term.N && lo.By.Ref == 0 && !m.mayBeRemoved(s) { // some of its lines are missing, but the proof still holds
 		lo, s.restored = s.disk.term, true
 	}
 	if s.restored && term >= lo.N {
@@ -50,8 +50,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 	m.enter(s, term)
 }
 
-// termTooLow reports a term below the one that s is in, or below the one that it
-// cannot have lost in a restart.
+// termTooLow reports a term below the current term of s, or below the term proven to be on its disk.
 func (m *Machine) termTooLow(s *server, term uint64, lo Bound, rule *Rule) {
 	switch {
 	case !s.restored && rule != nil:
@@ -75,7 +74,7 @@ func (m *Machine) termTooLow(s *server, term uint64, lo Bound, rule *Rule) {
 	}
 }
 
-// wrongTerm reports a message of another term than the one that its sender is in.
+// wrongTerm reports a message whose term differs from its sender's.
 func (m *Machine) wrongTerm(s *server, term uint64, rule *Rule) {
 	if b := m.breaks(rule, s, Fails); b != nil {
 		msg, own := &m.action.Message, s.term.Lo.N
@@ -88,7 +87,7 @@ func (m *Machine) wrongTerm(s *server, term uint64, rule *Rule) {
 	}
 }
 
-// enter is UpdateTerm: s is in a term, and what belonged to an earlier one is gone.
+// enter replays UpdateTerm: s enters a term and drops the state of the previous one.
 func (m *Machine) enter(s *server, term uint64) {
 	if s.roles.has(Leader) {
 		m.count(s)
@@ -111,7 +110,7 @@ func (m *Machine) enter(s *server, term uint64) {
 	m.votesIn(s, known)
 }
 
-// rolesIn sets what s may be in a term that it has just entered.
+// rolesIn sets the possible roles of s in a term that it has just entered.
 func (m *Machine) rolesIn(s *server, known bool) {
 	s.becomes(Follower, m.by)
 	if m.by.Kind == Restart {
@@ -125,8 +124,8 @@ func (m *Machine) rolesIn(s *server, known bool) {
 	}
 }
 
-// votesIn sets whom s may have voted for in a term that it has just entered: nobody,
-// or whoever has asked it in this term already.
+// votesIn sets the possible votes of s in a term that it has just entered: none, or any candidate that has already
+// asked.
 func (m *Machine) votesIn(s *server, known bool) {
 	term := s.term.Lo.N
 	s.vote = Votes{Any: !known || s.anyRequest || s.asked.incomplete(term), Of: SetOf(Nil), By: m.by}
@@ -138,7 +137,7 @@ func (m *Machine) votesIn(s *server, known bool) {
 			s.vote.Of.Add(r.From)
 		}
 	}
-	if s.restored { // this is no new term: it may have voted before
+	if s.restored { // it restarted in this term and may have voted before
 		s.restored, s.vote.Any = false, true
 	}
 	if v, ok := s.disk.vote(term); ok {

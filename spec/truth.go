@@ -1,9 +1,7 @@
 package spec
 
-// Truth is the value of a guard in a world that is only partly seen. Traces of
-// real systems are partial, so a guard of the specification may hold, may fail,
-// or may depend on something that the trace has not shown. Only Fails is ever a
-// breach.
+// Truth is the outcome of a guard. Real traces are partial, so a guard may hold, fail, or depend on something that
+// the trace does not show. Only Fails is a breach.
 type Truth uint8
 
 // The three values of [Truth].
@@ -23,7 +21,7 @@ func Is(b bool) Truth {
 	return Fails
 }
 
-// And is Fails if either side fails, else Unknown if either is unknown.
+// And is Fails if either side fails, otherwise Unknown if either is unknown.
 func (t Truth) And(u Truth) Truth {
 	switch {
 	case t == Fails || u == Fails:
@@ -34,7 +32,7 @@ func (t Truth) And(u Truth) Truth {
 	return Holds
 }
 
-// Or is Holds if either side holds, else Unknown if either is unknown.
+// Or is Holds if either side holds, otherwise Unknown if either is unknown.
 func (t Truth) Or(u Truth) Truth {
 	switch {
 	case t == Holds || u == Holds:

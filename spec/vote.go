@@ -4,10 +4,10 @@ package spec
 
 const logPlace = MsgLogIndex | MsgLogTerm
 
-// claimVote takes the claim that s has voted for a candidate in its term; Nil is nobody.
+// claimVote checks the claim that s has voted for a candidate in its term; Nil is nobody.
 func (m *Machine) claimVote(s *server, candidate ID) {
 	if s.vote.is(candidate) {
-		if m.decide(VoteKept, Holds); s.vote.By.Ref < s.startedAt { // it is as it was before the restart
+		if m.decide(VoteKept, Holds); s.vote.By.Ref < s.startedAt { // unchanged by the restart
 			s.vote.By = m.by
 			if _, proven := s.disk.vote(s.term.Lo.N); proven {
 				m.decide(RestartKeepsVote, Holds)
@@ -22,12 +22,12 @@ func (m *Machine) claimVote(s *server, candidate ID) {
 	if truth == Fails && m.laterTerm(s) || truth == Holds && s.vote.Any {
 		truth = Unknown
 	}
-	if truth == Fails && s.vote.may(Nil) { // it has voted since its last line, for one that it may not
+	if truth == Fails && s.vote.may(Nil) { // it has cast a vote that was not allowed
 		m.votes(s, candidate, s.term.Lo.N, s.asked.last(RequestVoteRequest, candidate, s.term.Lo.N))
 	}
 	rule, term := VoteKept, s.term.Lo.N
 	given, proven := s.disk.vote(term)
-	if proven && s.vote.By.Ref < s.startedAt && m.Group.Shows&ShowsRestart != 0 { // else a restart is only a guess
+	if proven && s.vote.By.Ref < s.startedAt && m.Group.Shows&ShowsRestart != 0 { // otherwise a restart is only a guess
 		rule = RestartKeepsVote
 	}
 	if b := m.breaks(rule, s, truth); b != nil {
@@ -36,7 +36,7 @@ func (m *Machine) claimVote(s *server, candidate ID) {
 		if rule == RestartKeepsVote {
 			b.Message = sprintf("server %s restarted with votedFor %s in term %d; it had voted for %s in that term, and %s has seen it",
 				m.Name(s.id), m.Name(candidate), term, m.Name(given.candidate), m.Name(given.candidate))
-			b.Help = "the vote is persisted before the answer leaves (Raft Figure 2)"
+			b.Help = "the vote must be persisted before the answer is sent (Raft Figure 2)"
 			m.because(b, s.rolesBy, "")
 		}
 		b.Allowed = sprintf("votedFor %s, or any vote after term %d", m.Name(was), term)
@@ -45,8 +45,8 @@ func (m *Machine) claimVote(s *server, candidate ID) {
 	s.vote = votedFor(candidate, m.by)
 }
 
-// mayHaveVoted says whether s may have voted for a candidate by now: it was shown to
-// have, or it had voted for nobody and the candidate has asked.
+// mayHaveVoted reports whether s may have voted for a candidate: a line showed that vote, or s had not voted and the
+// candidate has asked.
 func (m *Machine) mayHaveVoted(s *server, candidate ID) bool {
 	switch {
 	case s.vote.may(candidate):
@@ -62,7 +62,7 @@ func (m *Machine) mayHaveVoted(s *server, candidate ID) bool {
 	return r != nil && m.mayGrant(s, r)
 }
 
-// grants is the step of HandleRequestVoteRequest that gives a vote, as the answer shows it.
+// grants checks an answer that grants a vote (HandleRequestVoteRequest).
 func (m *Machine) grants(s *server, msg *Message) {
 	truth := Is(s.vote.may(msg.To) || s.vote.may(Nil))
 	if truth == Fails && m.restartedInTerm(s) {
@@ -82,9 +82,9 @@ func (m *Machine) grants(s *server, msg *Message) {
 	}
 	s.vote = votedFor(msg.To, m.by)
 	if msg.To == s.id && r == nil {
-		return // a candidate need not ask itself on a line
+		return // a candidate's request to itself needs no line
 	}
-	if m.Group.Profile.SelfVoteOnTimeout { // else a candidate may not have voted yet
+	if m.Group.Profile.SelfVoteOnTimeout { // otherwise a candidate may not have voted yet
 		s.speaksAs(Follower, m.by)
 	}
 	m.votes(s, msg.To, msg.Term, r)
@@ -107,18 +107,16 @@ func (m *Machine) votes(s *server, candidate ID, term uint64, r *request) {
 		truth = Unknown
 	}
 	if b := m.breaks(GrantAnswersRequest, s, truth); b != nil {
-		b.Message = sprintf("server %s granted its vote to %s in term %d; it has received no request of that term from it", m.Name(s.id), m.Name(candidate), term)
+		b.Message = sprintf("server %s granted its vote to %s in term %d; it has received no vote request from that candidate in that term", m.Name(s.id), m.Name(candidate), term)
 		m.finish(b, "grants", FieldAction, FieldVote, FieldPeer, FieldMessageTerm)
 	}
 }
 
-// votesUpToDate checks that the log of a candidate is good enough for what s grants it, its vote
-// or a pre-vote. A pre-vote binds nobody, but it may send the candidate into an election that it
-// cannot win.
+// votesUpToDate checks that the candidate's log is up to date enough for the vote or pre-vote that s grants.
 func (m *Machine) votesUpToDate(s *server, r *request, rule *Rule, grant string) {
 	if b := m.breaks(rule, s, m.upToDate(s, r)); b != nil {
 		own := m.logsText(&s.logs)
-		b.Message = sprintf("server %s granted %s to %s in term %d; the candidate's log ends at %s, its own at %s is more up to date",
+		b.Message = sprintf("server %s granted %s to %s in term %d; the candidate's log ends at %s, but its own ends at %s and is more up to date",
 			m.Name(s.id), grant, m.Name(r.From), r.Term, position(r.LogIndex, r.LogTerm), own)
 		m.becauseAsked(b, r)
 		b.Allowed = sprintf("%s → %s refuse (term %d), or a grant to a candidate whose log ends at %s or later", m.Name(s.id), m.Name(r.From), r.Term, own)
@@ -126,7 +124,7 @@ func (m *Machine) votesUpToDate(s *server, r *request, rule *Rule, grant string)
 	}
 }
 
-// mayGrant says whether the log of a candidate may be good enough for s.
+// mayGrant reports whether the log of a candidate may be good enough for s.
 func (m *Machine) mayGrant(s *server, r *request) bool { return m.upToDate(s, r) != Fails }
 
 // upToDate is the guard of the vote: the log of the candidate is at least as up to date

@@ -1,17 +1,15 @@
 package spec
 
-// The findings about logs: which rule a claim breaks that no log of the server fits,
-// and the lines that show it.
+// Findings about logs. When no possible log fits a claim, this file picks the broken rule and the evidence.
 
-// wrongLog reports a claim about the end of a log that s cannot have. rule is given for
-// a vote request. It returns what the log ends with now, if it took entries that it must
-// not take, or is only shorter.
+// wrongLog reports a last entry that s cannot have. rule is set for a vote request. If s wrongly accepted or removed
+// entries, it returns the part of the log that is still known.
 func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip) {
 	shorter, _ := m.Lineage.At(s.logs.of[0].Base, index)
 	if m.quiet {
 		return shorter
 	}
-	last, l := position(index, term), &s.logs.of[0] // what a line has shown; the others may have come of that
+	last, l := position(index, term), &s.logs.of[0] // the log last shown; the others may have followed from it
 	var r *request
 	if rule == nil {
 		if s.leads() && l.whole() && index <= l.End {
@@ -24,7 +22,7 @@ func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip)
 	m.becauseSent(b, r)
 	switch rule {
 	case PrevMatch:
-		if at, known := m.Lineage.At(l.Base, r.LogIndex); known { // they follow another entry than in the log of their leader
+		if at, known := m.Lineage.At(l.Base, r.LogIndex); known { // in the leader's log they follow a different entry
 			term, _ := m.Lineage.Term(m.branch(r.Term, r.LogIndex+1))
 			m.diverged(s.id, r.LogIndex+1, term, at)
 		}
@@ -41,7 +39,7 @@ func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip)
 	return took
 }
 
-// leaderCuts makes it a fact that a leader changed what was in its log. The invariant
+// leaderCuts records the fact that a leader changed what was in its log. The invariant
 // Leader Append-Only reports it.
 func (m *Machine) leaderCuts(s *server, old Tip, index, term uint64) {
 	now, ok := m.Lineage.At(old, index)
@@ -52,8 +50,7 @@ func (m *Machine) leaderCuts(s *server, old Tip, index, term uint64) {
 	m.quiet = true
 }
 
-// logRule names what is wrong with a log that ends with index@term where l was, and the
-// request that comes nearest to explaining it.
+// logRule returns the rule that a change from l to index@term breaks, and the request that best explains the change.
 func (m *Machine) logRule(s *server, l *Log, index, term uint64) (*Rule, *request) {
 	switch {
 	case term > s.term.Hi.N && term > m.Group.Profile.BootstrapTerm:
@@ -82,7 +79,7 @@ func (m *Machine) logRule(s *server, l *Log, index, term uint64) (*Rule, *reques
 	return AppendNeedsRequest, nil
 }
 
-// conflicts says whether l has another entry than the log that ends with t, where both have one.
+// conflicts reports whether l and the log that ends with t differ at an index that both have.
 func (m *Machine) conflicts(l *Log, t Tip) bool {
 	return m.Lineage.Same(l.Base, t, min(l.Base.Index, t.Index)) == Fails
 }
@@ -105,14 +102,14 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 		b.Message = sprintf("the log of server %s ends at %s after a restart; it had %s", name, last, had)
 		m.because(b, s.disk.proofBy, "log "+m.TipText(s.disk.proof))
 	case PrevMatch:
-		b.Message = sprintf("server %s took entries that follow %s, and its log ends at %s now; it ended at %s, which does not hold that entry",
+		b.Message = sprintf("server %s accepted entries that follow %s, and its log now ends at %s; before, it ended at %s and did not have that entry",
 			name, position(r.LogIndex, r.LogTerm), last, had)
 		b.Allowed = sprintf("%s → %s refuse", name, m.Name(r.From))
 	case TruncateAtConflict:
-		b.Message = sprintf("server %s changed its log from %s to %s; only what conflicts with its leader's entries, which end at %d, may go", name, had, last, r.end())
+		b.Message = sprintf("server %s changed its log from %s to %s; it must truncate at the first conflict with its leader's entries, which end at %d", name, had, last, r.end())
 	case TruncateNeedsConflict:
 		b.Message = sprintf("server %s shortened its log from %s to %s; no entry that its leader sent conflicts with one of its own", name, had, last)
-		b.Help = "cutting the log at the end of every request, instead of at the first conflict, looks like this when an old request comes late"
+		b.Help = "it may be truncating at the end of every request instead of at the first conflict; a late request then removes entries"
 	default:
 		b.Message = sprintf("the log of server %s, %s, went from %s to %s; no request of term %d brought such entries", name, s.role, had, last, s.term.Lo.N)
 	}
@@ -127,7 +124,7 @@ func (m *Machine) cutsCommitted(s *server, index, term uint64) {
 	}
 }
 
-// wrongEntry reports a message that speaks of an entry which its sender cannot have.
+// wrongEntry reports a line that names an entry which s cannot have.
 func (m *Machine) wrongEntry(s *server, index, term uint64, rule *Rule) {
 	b := m.breaks(rule, s, Fails)
 	if b == nil {
@@ -139,7 +136,7 @@ func (m *Machine) wrongEntry(s *server, index, term uint64, rule *Rule) {
 	case SendsWithinLog:
 		b.Message = sprintf("leader %s sent %s entries up to %d; its own log %s", m.Name(s.id), m.Name(msg.To), index, own)
 	case ConflictRemoved:
-		b.Message = sprintf("server %s says that its entry %d has term %d; by its answers its log %s, so it kept an entry that conflicts with its leader's", m.Name(s.id), index, term, own)
+		b.Message = sprintf("server %s says that its entry %d has term %d; according to its earlier answers, its log %s, so it kept an entry that conflicts with its leader's", m.Name(s.id), index, term, own)
 		m.because(b, s.disk.proofBy, "log "+m.TipText(s.disk.proof))
 		m.keptConflict(s, index)
 	case ApplyOwnLog:
@@ -151,11 +148,11 @@ func (m *Machine) wrongEntry(s *server, index, term uint64, rule *Rule) {
 		b.Message = sprintf("leader %s sent %s entry %d@%d; its own log %s", m.Name(s.id), m.Name(msg.To), index, term, own)
 		m.becauseInstalled(b, s, index, term)
 	}
-	m.finish(b, sprintf("tells of %d@%d", index, term), fields...)
+	m.finish(b, sprintf("shows entry %d@%d", index, term), fields...)
 }
 
-// keptConflict makes facts of a server whose own word shows that it never held an entry
-// at an index which it has acknowledged: whoever counted it counted too many.
+// keptConflict records that s never had an entry that it acknowledged. A leader that counted it may have had no
+// quorum.
 func (m *Machine) keptConflict(s *server, index uint64) {
 	l, one := s.logs.one()
 	if !one || !l.whole() {
@@ -168,7 +165,7 @@ func (m *Machine) keptConflict(s *server, index uint64) {
 	if s.disk.proof.Index >= index {
 		m.AddFact(&Fact{Kind: Disowned, Server: s.id, Term: s.term.Lo.N, Tip: at, Index: index})
 	}
-	if next, ok := m.Lineage.At(l.Base, index+1); ok { // what it has appended since follows another entry than elsewhere
+	if next, ok := m.Lineage.At(l.Base, index+1); ok { // its later entries follow a different entry than in other logs
 		m.AddFact(&Fact{Kind: Diverged, Server: s.id, Index: index + 1, Tip: at, Term: m.Lineage.Run(next.Run).Term, Earlier: s.logs.by.Ref})
 	}
 }

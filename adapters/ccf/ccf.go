@@ -22,17 +22,16 @@ var Adapter = adapters.Adapter{
 	Name:  "ccf",
 	Title: "CCF consensus trace (raft_trace lines), raw or preprocessed",
 	Doc: `Build CCF with -DCCF_RAFT_TRACING, or run its raft driver. Votes are shown in
-messages only, and the answer to a vote request only where it is received, so
-what a node persisted and most of what a voter thought cannot be seen.`,
+messages only, and the answer to a vote request only where it is received, so the trace does not
+show what a node persisted or why it voted.`,
 	Shows: shows,
 	Sniff: sniff,
 	Ahead: format.Ahead,
 	New:   func(groups *spec.Groups) adapters.Decoder { return &decoder{groups: groups} },
 }
 
-// shows: sends are shown but for answers to vote requests.
-// A node never starts again: one that stops comes back as a node of another name. So
-// there is no restart that could go unseen.
+// shows: all sends are logged except vote answers. A stopped node comes back under a new name, so no restart can go
+// unseen.
 const shows = spec.ShowsRestart | spec.ShowsTerm | spec.ShowsRole | spec.ShowsLastIndex | spec.ShowsLogTerms | spec.ShowsCommit |
 	spec.ShowsSends | spec.ShowsReceives | spec.ShowsConfig | spec.ShowsVote | spec.ShowsProgress
 
@@ -181,8 +180,8 @@ func (d *decoder) details(l *line, a *spec.Action) {
 			entry.Kind = spec.Signature
 		}
 		a.Entries = append(a.Entries, entry)
-		// A configuration entry is told to the node's peers while it is being
-		// appended: the lines that follow still show the last index without it.
+		// A configuration entry is sent to the node's peers while it is being appended: the lines that follow still show
+		// the last index without it.
 		a.Flags |= spec.Tentative
 	case "commit":
 		a.Index = l.index

@@ -53,7 +53,7 @@ var profile = spec.Profile{
 	ConfigOnApply:     true, // switchToConfig runs when the entry is applied
 	BootstrapTerm:     1,    // Bootstrap writes the first ConfChanges in term 1
 	WholeRequests:     true, // an append is traced when all entries are there
-	RolesAnnounced:    true, // becomeFollower and its like trace, and so does maybeCommit
+	RolesAnnounced:    true, // becomeFollower, its siblings and maybeCommit all write an event
 }
 
 // decoder is the state of reading one trace.
@@ -103,8 +103,7 @@ func (d *decoder) event(e *event, a *spec.Action) adapters.Outcome {
 	return d.step(e, a)
 }
 
-// notObject says what a line is that does not begin as an event does: text that
-// was never meant to be one, or nothing.
+// notObject classifies a line that is not a JSON object: blank, or other text.
 func notObject(line []byte) adapters.Outcome {
 	if len(bytes.TrimSpace(line)) == 0 {
 		return ignored(whyBlank)
@@ -121,7 +120,7 @@ const (
 	whyText       = "not a JSON object"
 	whyIncomplete = "an event without its name, its node or its message"
 	whyEvent      = "unknown event"
-	whyMessage    = "unknown message type, or not one of this event"
+	whyMessage    = "unknown message type, or the wrong one for this event"
 	whyRole       = "unknown role"
 	whyServers    = "more than 65,535 servers"
 )

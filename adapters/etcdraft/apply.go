@@ -52,7 +52,7 @@ func entryKind(e *event) spec.EntryKind {
 }
 
 // digest reads the application's running hash of all that it applied: its value
-// if it is a hexadecimal number of 64 bits, else a hash of however it is written.
+// if it is a hexadecimal number of 64 bits, otherwise a hash of however it is written.
 func digest(json string) uint64 {
 	if n := len(json); n > 2 && n <= 18 && json[0] == '"' {
 		if value, err := strconv.ParseUint(json[1:n-1], 16, 64); err == nil {

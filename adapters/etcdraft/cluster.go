@@ -8,30 +8,25 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// One file may hold the traces of several clusters, one after the other: the
-// output of a test run, whose tests all call their nodes 1, 2, 3. Nothing marks
-// where one ends. What shows is a node that was there before and starts with an
-// empty log; but a node whose disk was lost looks the same at first.
+// One file may hold several clusters in a row, such as tests that all call their nodes 1, 2 and 3. Nothing marks the
+// boundary. The only sign is a known node that starts with an empty log, but a lost disk looks the same at first.
 //
-// So the next cluster is begun on suspicion. A known node that starts with an
-// empty log opens it, and whoever starts with an empty log before the first
-// message arrives joins it. If later a node receives a message from a node of an
-// older cluster, there was only one cluster: the nodes of the younger one go
-// back, each as restarted. Sending decides nothing, since a node may send to one
-// of its own cluster that has yet to start and is known from the older one.
+// So such a node opens a new cluster tentatively. Nodes that start empty before the first message arrives join it. If
+// a node later receives a message from an older cluster, the guess was wrong: the nodes move back, marked as
+// restarted. A send proves nothing, because its receiver may not have started yet.
 //
-// A node that starts with entries in its log stays where it is.
+// A node that starts with entries in its log stays in its cluster.
 
 // clusters knows which cluster each node of the trace belongs to now.
 type clusters struct {
 	groups    *spec.Groups
-	name      string           // that the lines give the first of them; empty if they give none
+	name      string           // the first cluster's name in the lines; may be empty
 	opened    int              // clusters so far
-	member    string           // " of n1" if others have files of their own: which clusters of theirs are the same nothing tells
+	member    string           // " of n1" if each node has its own file; keeps their guessed clusters apart
 	nodes     map[string]*node // that have written a line, by nid
 	recent    [16]*node        // a cache of nodes, by the last byte of the nid
 	order     []*node          // the same, in order of appearance
-	newest    *cluster         // that has nodes: where a node is that nobody knew
+	newest    *cluster         // the latest cluster with nodes; new nodes join it
 	gathering bool             // no message has arrived since newest was opened
 }
 
@@ -46,12 +41,11 @@ type cluster struct {
 	confs  map[string]*conf
 	last   *conf
 
-	lost       int  // the value of numbers.lost that its lines have told of
+	lost       int  // numbers.lost at this cluster's last line
 	unnumbered bool // some line has no number
 }
 
-// counted says whether a line of the cluster could be missing unnoticed, now that
-// there is one more, with a number or without.
+// counted updates [spec.Group.Counted] after a line with or without a number.
 func (c *cluster) counted(numbered bool) {
 	c.unnumbered = c.unnumbered || !numbered
 	c.group.Counted = c.groups.Complete || !c.unnumbered
@@ -63,7 +57,7 @@ type node struct {
 	cluster   *cluster
 	id        spec.ID // in the cluster's group
 	restoring bool    // between InitState and the first BecomeFollower
-	moved     bool    // back to its cluster, as restarted, since its last line
+	moved     bool    // it moved back to an older cluster since its last line
 	united    bool    // its cluster has just been united with another one
 	seq       uint64  // the number of its last line, as the logger counts; 0: none yet
 }

@@ -6,10 +6,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// event holds the fields of one line as they are written, in whatever order
-// they stood. Its strings are pieces of the line and die with it.
+// event holds the raw fields of one line. Its strings point into the line.
 type event struct {
-	has keys // which keys stood in the line
+	has keys // the keys that the line has
 
 	time           string // JSON, as the logger writes it
 	seq            uint64 // the number of the line, see numbers.go; 0 if it has none
@@ -24,7 +23,7 @@ type event struct {
 	index          uint64 // tag "apply": of the entry
 	kind           string // tag "apply": type of the entry
 	data, chain    string // tag "apply": JSON
-	twice, inexact bool   // a key stands twice; a node id is a number above 2^53
+	twice, inexact bool   // a key appears twice; a node id is a number above 2^53
 	wrong          bool   // a value has the wrong type or is out of range
 	crowded        bool   // a node has no id, since the group has too many
 
@@ -34,9 +33,9 @@ type event struct {
 	knownRole   bool
 	specRole    spec.Role
 	messageType spec.MessageType
-	foreign     bool // the line is no event, but some other line of the application
+	foreign     bool // the line is other output of the application
 
-	badKey   keys   // whose value is wrong, the first of them
+	badKey   keys   // the first key with a wrong value
 	badValue string // JSON
 	unknown  []unknownKey
 }
@@ -104,7 +103,7 @@ func verdict(o *jsonline.Object[event], line []byte) adapters.Outcome {
 	return adapters.Outcome{}
 }
 
-// outcome is that of an event that was understood, as far as its values allow.
+// outcome classifies a known event by the problems in its values.
 func (e *event) outcome(n *node) adapters.Outcome {
 	switch {
 	case e.wrong: // in conf, which is read late

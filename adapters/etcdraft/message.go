@@ -35,7 +35,7 @@ func (c *cluster) message(e *event, kind spec.MessageType, m *spec.Message) {
 	case spec.HeartbeatRequest: // index and logTerm are zero and mean nothing
 		m.Commit = w.commit
 		m.Has |= given(e.has, msgCommit, spec.MsgCommit)
-	case spec.InstallSnapshotRequest: // entries is the index of the snapshot; its term is not told
+	case spec.InstallSnapshotRequest: // entries is the index of the snapshot; its term is not shown
 		m.LogIndex = w.entries
 		m.Has |= given(e.has, msgEntries, spec.MsgLogIndex)
 	case spec.RequestVoteResponse:
@@ -48,13 +48,13 @@ func (c *cluster) message(e *event, kind spec.MessageType, m *spec.Message) {
 	}
 }
 
-// answer fills in what an MsgAppResp says of the receiver's log. An acceptance
-// has in index the last index that is surely shared: the last of the request,
-// the commit index for a request that ends before it, the end of the log after a
-// snapshot, or zero, which says nothing, to a leader of an older term. A
-// rejection repeats the request's index there; in rejectHint it has a lower
-// index of the receiver's own log, and in logTerm the term of its entry there,
-// or zero if it is compacted or not there.
+// answer reads what an MsgAppResp says about the follower's log.
+//
+// On success, index is the last index known to match. That is the end of the request, the commit index if the request
+// ends before it, or the end of the log after a snapshot. It is zero in a reply to an older term.
+//
+// On rejection, rejectHint is an index in the follower's log, and logTerm is the term there, or zero if the entry is
+// compacted or missing.
 func answer(e *event, m *spec.Message) {
 	w := &e.message
 	switch {

@@ -8,9 +8,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// raft writes its events itself, so a mistake in them comes from whatever stands between: a logger that renames keys, a
-// copy of the struct with other tags. A later raft may add keys, so an unknown one is a mistake only if it looks like one
-// of ours that is missing.
+// raft writes its events itself, so a mistake in them comes from the code in between: a logger that renames keys, a
+// copy of the struct with other tags. A later raft may add keys, so an unknown one is a mistake only if it looks like
+// one of ours that is missing.
 
 // unknownKey is a key that an event, its state or its message does not have.
 type unknownKey struct {
@@ -18,7 +18,7 @@ type unknownKey struct {
 	key string
 }
 
-// fields has the keys of each object, and whether a line has them.
+// fields maps the keys of each object to their bits.
 var fields = map[keys]map[string]keys{
 	keyEvent: {"name": keyName, "nid": keyNID, "state": keyState, "role": keyRole, "log": keyLog, "conf": keyConf, "msg": keyMsg},
 	keyState: {"term": keyTerm, "vote": keyVote, "commit": keyCommit},
@@ -28,7 +28,7 @@ var fields = map[keys]map[string]keys{
 
 var places = map[keys]string{keyEvent: "event", keyState: "state", keyMsg: "msg"}
 
-// refuse says that a value is none that its key may have.
+// refuse records an invalid value. The first one counts.
 func (e *event) refuse(k keys, value string) {
 	if !e.wrong {
 		e.wrong, e.badKey, e.badValue = true, k, value
@@ -83,7 +83,7 @@ func (e *event) explainMissing(m *adapters.Mistakes) {
 	}
 }
 
-// placeOf returns where a key is, and how it is called.
+// placeOf returns the object and the name of a key.
 func (e *event) placeOf(k keys) (place, key string) {
 	for in, known := range fields {
 		for name, bit := range known {

@@ -11,18 +11,18 @@ import "github.com/tracecheck/tracecheck/spec"
 //	       each its own          all together
 type numbers struct {
 	last    uint64 // the number of the last line; 0 before the first
-	writer  *node  // that wrote it; nil for a line that says nothing of raft
+	writer  *node  // the node of that line; nil if it was not a raft event
 	settled bool   // it is known how lines are counted
 	skipped bool   // a number was missing before that was known
 
 	// If all are counted together:
 	shared bool
-	before uint64 // how many lines the processes wrote that ended before this one
+	before uint64 // lines written by earlier processes
 	lost   int    // how often lines were missing
 }
 
-// count hands on the number of a line of n. Where each node counts its own, the machine
-// notices what is missing; else the line says so itself.
+// count sets the line number of an action. With a counter per node, the replay detects gaps. With a shared counter,
+// count flags them itself.
 func (c *numbers) count(seq uint64, n *node, a *spec.Action) {
 	n.cluster.counted(seq != 0)
 	if seq == 0 {
@@ -49,11 +49,10 @@ func (c *numbers) count(seq uint64, n *node, a *spec.Action) {
 	}
 }
 
-// unheard is a cluster's lost before its first line: what is missing before that
-// makes nothing unknown.
+// unheard is cluster.lost before the cluster's first line. Earlier gaps do not matter.
 const unheard = -1
 
-// pass takes the number of a line that says nothing of raft.
+// pass counts a line that is not a raft event.
 func (c *numbers) pass(seq uint64) {
 	if seq != 0 {
 		c.skipped = c.skipped || c.last != 0 && seq > c.last+1
@@ -62,7 +61,7 @@ func (c *numbers) pass(seq uint64) {
 	}
 }
 
-// settle looks at the first line of a node after one of another.
+// settle tries to decide, when the node changes, whether the counter is shared.
 func (c *numbers) settle(seq uint64, n *node) {
 	own, next := seq == n.seq+1, seq == c.last+1
 	switch {
@@ -78,12 +77,12 @@ func (c *numbers) settle(seq uint64, n *node) {
 	}
 }
 
-// follow goes on to a number, and notices what is missing before it.
+// follow advances to a number and counts a gap before it.
 func (c *numbers) follow(seq uint64) {
 	if c.shared && seq > c.last+1 {
 		c.lost++
 	}
-	if !c.shared || seq > c.last { // else the line comes again or late
+	if !c.shared || seq > c.last { // otherwise the line comes again or late
 		c.last = seq
 	}
 }

@@ -150,7 +150,7 @@ func (r reader) inMessage(key string, v gjson.Result) {
 	}
 }
 
-// other notes a key that is none of ours.
+// other records an unknown key.
 func (r reader) other(in keys, key string, v gjson.Result) {
 	r.unknown = append(r.unknown, unknownKey{in, key})
 	r.Skip(key, v)

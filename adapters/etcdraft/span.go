@@ -9,8 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// paths says where a field stands in an event; a field that no event shows has
-// no path. Where it depends on the event, path knows better.
+// paths has the JSON path of each field that events show. The function path handles the exceptions.
 var paths = [spec.NumFields]string{
 	spec.FieldAction:         "name",
 	spec.FieldServer:         "nid",

@@ -151,10 +151,8 @@ func (c *cluster) state(e *event, role spec.Role, s *spec.State) {
 	}
 }
 
-// splitGrant moves the vote of a line that grants one to another node to the
-// claims about before, and the term with it, which says of which term the vote
-// is: raft sends the answer first and sets Vote after it. The answer that a
-// candidate sends itself comes after its own vote, and a refusal changes nothing.
+// splitGrant moves the vote and its term to Before on a line that grants a vote to another node, because raft sends
+// the answer before it sets Vote. Refusals and a candidate's answer to itself need no change.
 func splitGrant(a *spec.Action) {
 	m := &a.Message
 	if !m.Success || m.From == m.To || a.After.Has&spec.HasVote == 0 {

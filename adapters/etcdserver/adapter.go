@@ -1,11 +1,8 @@
-// Package etcdserver reads the raft lines of the log that an etcd member writes
-// anyway: zap's JSON and console, capnslog of older versions, and raft's own
-// logger, whatever a log collector has put in front; and those that dockerd writes
-// of the raft of a swarm's managers.
+// Package etcdserver reads the raft lines in the ordinary logs of etcd and of Docker's swarm managers. It knows zap's
+// JSON and console formats, capnslog and raft's own logger, with any collector's prefix.
 //
-// A log tells of elections and of restarts and hides replication, and it may be
-// sampled. So a value counts on the line that shows it and no further, and what
-// lasts are the facts: who led a term, who voted for whom.
+// These logs show elections and restarts but no replication, and they may be sampled. So a value holds only for its
+// line. Only facts last: who led a term, and who voted for whom.
 package etcdserver
 
 import (
@@ -45,7 +42,7 @@ type decoder struct {
 	clusters clusters
 }
 
-var notOfRaft = adapters.Outcome{Verdict: adapters.Ignored, Why: "not of raft"}
+var notOfRaft = adapters.Outcome{Verdict: adapters.Ignored, Why: "not a Raft line"}
 
 // marks are in the lines of raft's logger, also in those that no row knows.
 var marks = []string{`"raft"`, "module=raft"}
@@ -98,7 +95,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	return notOfRaft
 }
 
-// writer is who wrote a line, as far as what stands around its message tells.
+// writer is the component that wrote a line.
 type writer uint8
 
 const (

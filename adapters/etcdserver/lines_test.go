@@ -80,15 +80,15 @@ func TestSentences(t *testing.T) {
 // TestOtherLines: what says nothing is named, and nothing is ever damaged.
 func TestOtherLines(t *testing.T) {
 	for line, want := range map[string]adapters.Outcome{
-		`{"level":"info","caller":"rafthttp/peer.go:133","msg":"starting remote peer"}`: {Verdict: adapters.Ignored, Why: "not of raft"},
+		`{"level":"info","caller":"rafthttp/peer.go:133","msg":"starting remote peer"}`: {Verdict: adapters.Ignored, Why: "not a Raft line"},
 		`{"level":"info","logger":"raft","msg":"a1 lost leader b2 at term 2"}`:          {Verdict: adapters.Ignored, Why: "no leader"},
 		`{"level":"info","logger":"raft","msg":"a1 does something new"}`:                {Verdict: adapters.Unrecognised, Why: "unknown raft message"},
-		`{"level":"info","logger":"raft","msg":"a1 beca`:                                {Verdict: adapters.Ignored, Why: "not of raft"},
+		`{"level":"info","logger":"raft","msg":"a1 beca`:                                {Verdict: adapters.Ignored, Why: "not a Raft line"},
 		`level=info msg="26eb09ce1c2e6f1e does something new" module=raft`:              {Verdict: adapters.Unrecognised, Why: "unknown raft message"},
 		`level=info msg="raft.node: 26eb09ce1c2e6f1e sings" module=raft`:                {Verdict: adapters.Unrecognised, Why: "unknown raft message"},
-		`level=error msg="failed to leave: \"26eb09ce1c2e6f1e\"" module=raft`:           {Verdict: adapters.Ignored, Why: "not of raft"},
-		`level=error msg="soft state changed" raft_id=22dfbb4840c97329`:                 {Verdict: adapters.Ignored, Why: "not of raft"},
-		"\x00\xff": {Verdict: adapters.Ignored, Why: "not of raft"},
+		`level=error msg="failed to leave: \"26eb09ce1c2e6f1e\"" module=raft`:           {Verdict: adapters.Ignored, Why: "not a Raft line"},
+		`level=error msg="soft state changed" raft_id=22dfbb4840c97329`:                 {Verdict: adapters.Ignored, Why: "not a Raft line"},
+		"\x00\xff": {Verdict: adapters.Ignored, Why: "not a Raft line"},
 	} {
 		var a spec.Action
 		require.Equal(t, want, Adapter.New(new(spec.Groups)).Decode(&ingest.Record{Data: []byte(line)}, &a), line)

@@ -2,11 +2,10 @@ package etcdserver
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// What raft says of its reasons. The first group of each sentence is the member that wrote it.
+// Notes for the story. The first group of each pattern is the member that wrote the line.
 
-// refuses is a vote that a member refuses. The ends of both logs stand in the line, and so
-// they tell whether those are the reason. The term is that of the candidate: the member has
-// entered it before it answers.
+// refuses decodes a refused vote. The line shows the ends of both logs, which may be the reason. The member has
+// already entered the candidate's term.
 func refuses(d *decoder, m [][]byte, n *spec.Note) {
 	n.Kind, n.Peer, n.Term = spec.Refuses, d.member(m[4]), number(m[7])
 	term, index := number(m[2]), number(m[3])

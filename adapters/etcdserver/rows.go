@@ -8,19 +8,18 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// row is one sentence of raft: words that it holds, so that most lines cost no
-// regular expression, the sentence, and what it says. Without an action it is
-// known to say nothing that could be checked.
+// row describes one raft message. key is literal text that saves the regular expression on most lines. A row without
+// an action has nothing to check.
 type row struct {
 	key     []byte
 	pattern lazy.Regexp
 	why     string
 	action  func(d *decoder, m [][]byte, a *spec.Action)
-	note    func(d *decoder, m [][]byte, n *spec.Note) // what a sentence without an action tells beside; may be nil
+	note    func(d *decoder, m [][]byte, n *spec.Note) // fills in a note if there is no action; may be nil
 }
 
-// telling is how sure a line of the row makes that a log is etcd's. What other rafts
-// print without ids as well, such as raft-rs, makes less sure than their adapters are.
+// telling is the sniff score of a matching line. Rows without an action score low, because other libraries such as
+// raft-rs print them too.
 func (r *row) telling() int {
 	if r.action == nil {
 		return 30
@@ -39,7 +38,7 @@ func silent(key, why string) row {
 	return row{key: []byte(key), pattern: lazy.MustCompile(regexp.QuoteMeta(key)), why: why}
 }
 
-// noted is a sentence that checks nothing, and tells why something happens.
+// noted is for a message that only adds a note to the story.
 func noted(key, why, pattern string, note func(d *decoder, m [][]byte, n *spec.Note)) row {
 	return row{key: []byte(key), pattern: lazy.MustCompile(pattern), why: why, note: note}
 }
@@ -63,7 +62,7 @@ var rows = []row{
 	noted("quorum is not active", "quorum is not active", id+` stepped down to follower since quorum`, losesQuorum),
 	noted("to transfer leadership to", "leadership transfer", id+` \[term:? \d+\] starts to transfer leadership to `+id, handsOver),
 	noted("received MsgTimeoutNow from", "leadership transfer", id+` \[term:? \d+\] received MsgTimeoutNow from `+id, askedToLead),
-	silent("received vote ", "an answer that is no vote"),
+	silent("received vote ", "an answer that is not a vote"),
 	silent("sent vote request", "a request for votes, before it is sent"),
 	silent("rejected MsgVote", "a vote that was refused"),
 	silent("rejected MsgPreVote", "a vote that was refused"),
@@ -114,7 +113,7 @@ func (d *decoder) member(b []byte) spec.ID {
 	return d.group.Server(b)
 }
 
-// newRaft is a member that starts, with what it has read from its disk.
+// newRaft decodes a start, with the state read from disk.
 func newRaft(d *decoder, m [][]byte, a *spec.Action) {
 	a.Kind, a.Server, a.Flags = spec.Restart, d.member(m[1]), spec.Durable
 	a.After = spec.State{
@@ -159,7 +158,7 @@ func casts(d *decoder, m [][]byte, a *spec.Action) {
 	}
 }
 
-// hears is an answer to a candidate: what it grants is a fact then.
+// hears decodes an answer that a candidate receives. A granted vote becomes a fact.
 func hears(d *decoder, m [][]byte, a *spec.Action) {
 	a.Kind, a.Server = spec.Receive, d.member(m[1])
 	a.Message = spec.Message{Type: spec.RequestVoteResponse, From: d.member(m[4]), To: a.Server, Term: number(m[5]),

@@ -11,19 +11,17 @@ import (
 //
 //	time="2018-03-28T15:08:16Z" level=info msg="26eb09ce1c2e6f1e became leader at term 2" module=raft node.id=x7pk…
 //
-// One log may tell of several clusters: a host leaves one swarm and begins or joins another,
+// One log may cover several clusters: a host leaves one swarm and begins or joins another,
 // and people put the logs of several members into one file. Nothing in a line names the cluster.
 
-// clusters are those of a log: a member is of that of the first member, if some line of
-// either names the other, and of one of its own as long as nothing ties it to another. So
-// the members of two clusters are never held against each other.
+// clusters assigns members to groups. A member has its own group until a line links it to another member. So members
+// of different clusters are never compared.
 type clusters struct {
 	of    map[string]*spec.Group // where the lines of a member belong
 	named map[string]*spec.Group // where a member was last named
 }
 
-// memberID is an id of a member, which are random. Shorter ones are rare, and terms and
-// indexes look like them.
+// memberID matches a member's random id. Shorter ids are rare and look like terms and indexes.
 var memberID = regexp.MustCompile(`\b[0-9a-f]{13,16}\b`)
 
 // cluster is the group of a line: the first member that it names wrote it.
@@ -53,7 +51,7 @@ func (d *decoder) cluster(text []byte) *spec.Group {
 	return g
 }
 
-// only is the group of a log that tells of one cluster.
+// only returns the default group.
 func (d *decoder) only() *spec.Group {
 	if d.first == nil {
 		d.first = d.groups.Get("", profile, shows)
@@ -80,8 +78,7 @@ func logrus(line []byte) (from, to int, found bool) {
 	return i, len(line), true
 }
 
-// ofRaft says whether a line of swarmkit's module raft is of the raft in it, and not of
-// swarmkit around it: those sentences begin with a member.
+// ofRaft reports whether a message comes from the raft library rather than from swarmkit: it begins with a member id.
 func ofRaft(text []byte) bool {
 	text = bytes.TrimPrefix(text, []byte("raft.node: "))
 	text = bytes.TrimPrefix(text, []byte("newRaft "))

@@ -1,12 +1,9 @@
-// Package hashicorp reads the logs of hashicorp/raft as Consul, Nomad, Vault and
-// others print them: hclog text and JSON, and the Go log lines of old versions.
-// A file is the log of one server.
+// Package hashicorp reads the logs of hashicorp/raft as Consul, Nomad, Vault and others print them: hclog text and
+// JSON, and the Go log lines of old versions. A file is the log of one server.
 //
-// These logs show elections and snapshots and little else: no append, no commit,
-// and of the term only what the server itself does with it. So almost nothing is
-// promised in what the adapter shows. What it claims is compared with what was
-// on stable storage for sure: a server that has counted its own vote of a term
-// has persisted that term.
+// These logs show elections and snapshots and little else: no append, no commit, and only some changes of the term.
+// So the adapter promises almost nothing. Its claims are checked against what was certainly on stable storage: a
+// server that has counted its own vote of a term has persisted that term.
 package hashicorp
 
 import (
@@ -19,9 +16,9 @@ import (
 var Adapter = adapters.Adapter{
 	Name:  "hashicorp",
 	Title: "logs of hashicorp/raft (Consul, Nomad, Vault): hclog text or JSON, one server per file",
-	Doc: `The log as it is; at level INFO it has elections, restarts and snapshots, at DEBUG the
-votes as well. Appends, commits and what other servers do are in no line, so a
-log that conforms says little about replication.`,
+	Doc: `Reads the log as it is. Level INFO shows elections, restarts and snapshots; DEBUG adds
+votes. The log does not show appends, commits or what other servers do, so "conforms" says
+little about replication.`,
 	Shows: shows, Printed: true, Dated: true,
 	Sniff: sniff,
 	New:   func(groups *spec.Groups) adapters.Decoder { return newDecoder(groups) },
@@ -38,9 +35,9 @@ var profile = spec.Profile{
 type decoder struct {
 	groups  *spec.Groups
 	byKey   map[string]*stream
-	name    string      // of the server of a file that holds one only; empty until it is known
+	name    string      // the server's name if the file has only one; empty until known
 	cluster [][2]string // address and id of each server of a configuration in the first lines
-	member  string      // the same, followed by a blank, if others of its cluster have files of their own; else empty
+	member  string      // that name plus a space if each server has its own file; otherwise empty
 	line    line
 	key     []byte
 }
@@ -49,7 +46,7 @@ func newDecoder(groups *spec.Groups) *decoder {
 	return &decoder{groups: groups, byKey: make(map[string]*stream)}
 }
 
-// The reasons for which a line is no action.
+// The reasons for which a line is not an action.
 const (
 	whyText    = "not a log line"
 	whyModule  = "line of another module"
@@ -58,10 +55,10 @@ const (
 	whyNetwork = "replication and transport"
 	whyFiles   = "snapshot files and restoring"
 	whyStorage = "storage error"
-	whyMixed   = "several servers that nothing tells apart"
+	whyMixed   = "several servers that cannot be separated"
 	whyLate    = "older than the line before it"
-	whyMany    = "more servers than can be told apart"
-	whyValue   = "a value is missing or no number"
+	whyMany    = "too many servers"
+	whyValue   = "a value is missing or not a number"
 )
 
 func ignored(why string) adapters.Outcome {
@@ -121,7 +118,7 @@ func (l *line) row() (r row, ok bool) {
 	return r, ok
 }
 
-// readKnown reads a line and reports whether it is one of raft that is known.
+// readKnown parses a line and reports whether it is a known raft message.
 func (l *line) readKnown(data []byte) (ok bool) {
 	if l.read(data) == raftLine {
 		_, ok = l.row()

@@ -44,7 +44,7 @@ func readObject(r *jsonline.Recorder, line gjson.Result, o *object) {
 	}
 }
 
-// readJSON takes such a line apart. Outer is what stands before it.
+// readJSON parses such a line. outer is the text before it.
 func (l *line) readJSON(outer, data []byte) kindOfLine {
 	if !bytes.Contains(data, []byte("raft")) && !bytes.Contains(data, []byte("snapshot")) && jsonline.IsValid(data) {
 		return otherModule // as most lines of a real server are

@@ -5,15 +5,14 @@ import (
 	"strings"
 )
 
-// pattern is a sentence of before version 1.1.2, with what stands in its places.
+// pattern is a message format from before version 1.1.2.
 type pattern struct {
-	literals [][]byte // before, between and behind the places
-	keys     [][]byte // what later versions call what stands in each place; empty if nothing reads it
+	literals [][]byte // the text around the placeholders
+	keys     [][]byte // the field name of each placeholder in later versions; empty if unused
 	message  []byte   // of later versions
 }
 
-// sentences are written with {key} for what stands in a place. Of two that begin
-// alike the longer one stands first.
+// sentences use {key} for placeholders. If two begin alike, the longer one comes first.
 var sentences = [...]struct{ text, message string }{
 	{"Initial configuration (index={index}): {servers}", "initial configuration"},
 	{"{node} entering Follower state (Leader: {leader})", "entering follower state"},
@@ -109,8 +108,7 @@ var patterns = func() (list []pattern) {
 	return list
 }()
 
-// prose puts a line of before version 1.1.2 into the words of later ones. It
-// reports whether it is such a line.
+// prose translates a line from before version 1.1.2 into the later wording, and reports whether it did.
 func (l *line) prose() bool {
 	text := l.text
 	if text == nil {
@@ -125,8 +123,7 @@ func (l *line) prose() bool {
 	return false
 }
 
-// matches fills in the fields of a line that is such a sentence. What follows it
-// is nobody's business: versions differ in what they add.
+// matches fills in the fields if the line fits p. Trailing text is ignored, because it differs between versions.
 func (l *line) matches(p *pattern, text []byte) bool {
 	rest, ok := bytes.CutPrefix(text, p.literals[0])
 	if !ok {

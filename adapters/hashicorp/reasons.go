@@ -55,14 +55,14 @@ var reasons = map[string]reason{
 	"installSnapshot rejected to":                {kind: spec.Trouble, peer: "peer", text: "could not install a snapshot on {peer}"},
 }
 
-// reason is what a message tells, and which fields name the other server and the ends of logs.
+// reason gives the note for a message, and the fields that hold its peer and numbers.
 type reason struct {
 	kind          spec.NoteKind
 	peer, has, of string
 	text          string // of a spec.Trouble
 }
 
-// tells fills in what a line says of the reason for something.
+// tells fills in the note of an action.
 func (st *stream) tells(l *line, a *spec.Action) {
 	r, ok := reasons[string(l.message)]
 	if !ok {
@@ -95,9 +95,8 @@ func (st *stream) tells(l *line, a *spec.Action) {
 	}
 }
 
-// other is the server of a name in a line that tells a reason. Some lines call a server by its
-// id and others by its address. People know the address better than a random id, and any other
-// id better than the address.
+// other resolves the peer in a note. Lines use ids and addresses. The story prefers the id, unless it is a random
+// UUID.
 func (st *stream) other(name []byte) spec.ID {
 	name = bytes.Trim(name, `"`)
 	if words := bytes.Fields(bytes.Trim(name, "{}")); len(words) == 3 && name[0] == '{' {
@@ -121,5 +120,5 @@ func (st *stream) other(name []byte) spec.ID {
 	return st.peer(name)
 }
 
-// random is an id that nobody can remember.
+// random matches a UUID.
 var random = regexp.MustCompile(`^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f-]+$`)

@@ -6,16 +6,15 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// row says what a message of raft becomes: an action, filled in by read, which
-// reports whether the line has what it must have; or, without read, a line that
-// is ignored, and why. Of some of those note remembers something all the same.
+// row describes how to decode one raft message. read fills in the action and reports whether the line has the
+// required fields. Without read, the line is ignored for the reason why. note may update the stream in both cases.
 type row struct {
 	kind spec.Kind
 	read func(st *stream, l *line, a *spec.Action) bool
 	why  string
 	note func(st *stream, l *line)
 
-	role spec.Role // that the server turns to
+	role spec.Role // the server's new role
 	own  bool      // its id is that of the server itself
 }
 
@@ -57,7 +56,7 @@ var rows = map[string]row{
 	"ignoring installSnapshot request with older term than current term": {kind: spec.Observe, read: readOlderSnapshot},
 }
 
-// silent are the messages of raft that are not replayed, by why.
+// silent lists the messages that are not replayed, by reason.
 var silent = map[string][]string{
 	whyNothing: {
 		"heartbeat timeout reached, starting election", "Election timeout reached, restarting election",
@@ -264,8 +263,7 @@ func readNewerTerm(st *stream, l *line, a *spec.Action) bool {
 	return ok || l.get("term") == nil
 }
 
-// readDuplicate: a request of the term in which the server has voted already is
-// one of its own term by then.
+// readDuplicate: the server has already voted in this term, so it is its current term.
 func readDuplicate(_ *stream, l *line, a *spec.Action) bool {
 	term, ok := l.number("term")
 	a.Before.CurrentTerm, a.Before.Has = term, spec.HasTerm

@@ -34,8 +34,8 @@ func (d *decoder) Span(data []byte, f spec.Field) (start, end int) {
 	return 0, 0
 }
 
-// within finds where a part of a line stands in it: parts are slices of the line,
-// but for a JSON string that has to be unescaped.
+// within returns the position of a subslice in the line. It returns 0, 0 for a copy, such as an unescaped JSON
+// string.
 func within(data, part []byte) (start, end int) {
 	if len(part) == 0 || len(data) == 0 {
 		return 0, 0

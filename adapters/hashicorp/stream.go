@@ -10,9 +10,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// stream is the log of one server. A file has one, unless a collector has put
-// several into it and says on each line whose it is. What it says of others is
-// not compared: nothing tells whether two servers are of one cluster.
+// stream is the log of one server. A file has several if a collector joined them and labelled each line. Streams are
+// not compared, because they may belong to different clusters.
 type stream struct {
 	groups *spec.Groups
 	group  *spec.Group
@@ -21,7 +20,7 @@ type stream struct {
 	id     spec.ID
 	life   int // how many logs the server has had, each beginning empty
 
-	called map[string]string // what other servers are called in sentences, by their other name
+	called map[string]string // the preferred name of each peer, by its other name
 
 	address string // as the server calls itself
 	self    string // its id, by which others know it
@@ -39,8 +38,8 @@ type stream struct {
 	servers     string // the last configuration shown
 }
 
-// Introduce implements [adapters.Introduced]: the server is called as it calls
-// itself in the first lines, or else as the file is called.
+// Introduce implements [adapters.Introduced]. The server's name comes from its first lines, or else from the file
+// name.
 func (d *decoder) Introduce(file string, head [][]byte) {
 	d.name = filepath.Base(file)
 	address := ""
@@ -61,8 +60,8 @@ func (d *decoder) Introduce(file string, head [][]byte) {
 // idAndAddress is a server in a configuration: {Suffrage:Voter ID:n1 Address:10.0.0.1:8300}.
 var idAndAddress = regexp.MustCompile(`\bID:(\S+) Address:([^\s}]+)`)
 
-// Member implements [adapters.Member]. A server calls itself by its address and the
-// others by their ids; which are the same, a configuration tells.
+// Member implements [adapters.Member]. A server calls itself by its address and the others by their ids. The
+// configuration links the two.
 func (d *decoder) Member(server string) {
 	d.name, d.member = server, server+" "
 	group := d.groups.Get("", profile, shows)
@@ -71,8 +70,7 @@ func (d *decoder) Member(server string) {
 	}
 }
 
-// maxStreams is how many servers in one file are told apart, maxLives how many
-// logs that one of them has one after another.
+// maxStreams limits the servers per file, and maxLives how often each can start with an empty log.
 const (
 	maxStreams = 1024
 	maxLives   = 1024
@@ -110,8 +108,7 @@ func (st *stream) begin(group string) {
 	st.id = st.group.Server([]byte(st.name))
 }
 
-// appendOuter appends what stays the same of what a collector puts before the
-// lines of a server: everything but time stamps and process ids.
+// appendOuter appends a collector's line prefix, without time stamps and process ids.
 func appendOuter(key, outer []byte) []byte {
 	for len(outer) > 0 {
 		var word []byte
@@ -131,7 +128,7 @@ func appendOuter(key, outer []byte) []byte {
 	return key
 }
 
-// timeWord says whether a word is part of a time stamp.
+// timeWord reports whether a word is part of a time stamp.
 func timeWord(w []byte) bool {
 	if len(w) == 3 && bytes.Contains([]byte("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec Mon Tue Wed Thu Fri Sat Sun UTC GMT"), w) {
 		return true
@@ -142,7 +139,7 @@ func timeWord(w []byte) bool {
 	return len(w) > 0 && w[0] >= '0' && w[0] <= '9' && bytes.Trim(w, "0123456789:.,-/+TZ])>") == nil
 }
 
-// identify learns who the server is, and says whether that can be told.
+// identify learns the server's name. It returns false if several servers are mixed.
 func (st *stream) identify(l *line, r *row, ref spec.Ref) bool {
 	if address := l.address(); len(address) > 0 {
 		st.is(&st.address, address, ref)
@@ -171,9 +168,8 @@ func (st *stream) is(known *string, name []byte, ref spec.Ref) {
 	*known = string(name)
 }
 
-// turns follows the server's role, of which every change has a line of one level.
-// If it turns into what it cannot become, these are the lines of several servers,
-// or lines are missing, and nothing is compared from there on.
+// turns tracks the server's role; every change is logged. An impossible change means mixed servers or missing lines,
+// and ends the checking of this stream.
 func (st *stream) turns(r spec.Role) {
 	switch {
 	case r == spec.UnknownRole:
@@ -184,10 +180,8 @@ func (st *stream) turns(r spec.Role) {
 	st.role = r
 }
 
-// late says whether a line was written before the last one: goroutines overtake
-// each other by microseconds, collectors send a piece twice, files are joined in
-// the wrong order, clocks are set. Whatever it was, the line does not say what
-// came next.
+// late reports whether a line is older than the previous one. Goroutines race, collectors resend, and clocks change.
+// In any case, the line is not the next step.
 func (st *stream) late(stamp []byte) bool {
 	if len(stamp) == len(st.stamp) && bytes.Compare(stamp, st.stamp) < 0 {
 		st.role = spec.UnknownRole
@@ -222,10 +216,8 @@ func (st *stream) peer(name []byte) spec.ID {
 	return st.group.Server(name)
 }
 
-// restarts notes a start with the given configuration. A server that starts with
-// a log that begins anew, having had one, has a new life: a data folder was
-// removed, or a file is written by one server after another. Terms of one life
-// say nothing of the next.
+// restarts records a start with the given configuration. If the Raft log has started over, the data folder was
+// removed or this is another server. It gets a new group, because its terms are unrelated to the old ones.
 func (st *stream) restarts(index uint64, servers []byte) {
 	blank := index == 0
 	again := st.seen && (blank || index < st.configIndex || index == st.configIndex && st.servers != "" && st.servers != string(servers))

@@ -1,10 +1,8 @@
-// Package hashicorpwrapped reads the event stream of a wrapper around the
-// interfaces that hashicorp/raft takes from its embedder: LogStore, StableStore,
-// Transport, SnapshotStore and FSM. Nothing of raft itself is changed, and still
+// Package hashicorpwrapped reads the event stream of a wrapper around the interfaces that hashicorp/raft takes from
+// its embedder: LogStore, StableStore, Transport, SnapshotStore and FSM. Nothing of raft itself is changed, and still
 // every message, every write to disk and every applied entry has a line.
 //
-// A line shows only what has just happened, so it claims little; what a server
-// has is the sum of its lines.
+// A line shows only what has just happened, so it claims little; a server's state follows from all its lines.
 package hashicorpwrapped
 
 import (
@@ -43,7 +41,7 @@ var profile = spec.Profile{
 	AsksBeforeVoting: true, CountsByFormerConfig: true, BareHeartbeats: true,
 }
 
-// sniff knows a line by its event, node and place in the order of all lines.
+// sniff looks for the keys ev, node and seq.
 func sniff(lines [][]byte) int {
 	seen, ours := 0, 0
 	for _, line := range lines {

@@ -36,9 +36,8 @@ func newDecoder(groups *spec.Groups) *decoder {
 	return &decoder{groups: groups, nodes: make(map[string]*node), configs: make(map[string]spec.ConfigID)}
 }
 
-// ends remembers, for requests under way, up to which index they reach: an
-// answer to one says only that it was accepted. Its lastI is the last index of
-// the log from before the request, and no matchIndex.
+// ends remembers the last index of each request in flight, because the answer only says that it was accepted. The
+// answer's lastI is from before the request, so it is not the matchIndex.
 type ends struct {
 	ring [1 << 12]struct {
 		id, end   uint64
@@ -133,7 +132,7 @@ func (d *decoder) event(a *spec.Action) adapters.Outcome {
 	return adapters.Outcome{}
 }
 
-// start is a server that starts, with what it has read from its stores.
+// start decodes a start, with the state read from the stores.
 func (d *decoder) start(n *node, a *spec.Action) {
 	*n = node{id: n.id, role: spec.Follower, term: d.term, termKnown: true, voteTerm: d.t, vote: d.group.Server([]byte(d.cand)), place: n.place}
 	n.last = max(d.lastI, d.prevI)
@@ -228,8 +227,7 @@ func (d *decoder) apply(a *spec.Action) {
 	}
 }
 
-// restore is an FSM that is filled from a snapshot: one that was received, or the
-// server's own at its start.
+// restore decodes an FSM restore, from a received snapshot or from the server's own at startup.
 func (d *decoder) restore(n *node, a *spec.Action) {
 	n.last = 0
 	if n.receiving == d.i && d.i != 0 {

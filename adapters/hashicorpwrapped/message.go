@@ -47,7 +47,7 @@ func (d *decoder) message(n *node, a *spec.Action) adapters.Outcome {
 		d.request(n, a)
 	} else {
 		m.Type = d.line.response
-		if !d.order.whole && (!d.asked.has(d.id) || d.outgrown(n)) { // else the numbers tell
+		if !d.order.whole && (!d.asked.has(d.id) || d.outgrown(n)) { // otherwise the line numbers reveal gaps
 			a.Flags |= spec.LinesLost
 		}
 		if d.rpc == "timeoutnow" {
@@ -61,7 +61,7 @@ func (d *decoder) message(n *node, a *spec.Action) adapters.Outcome {
 	return adapters.Outcome{}
 }
 
-// outgrown says whether a follower's answer shows a log that is longer than any
+// outgrown reports whether a follower's answer shows a log that is longer than any
 // line has stored.
 func (d *decoder) outgrown(n *node) bool {
 	return d.ev == "reply" && d.rpc == "append" && n.last != 0 && d.lastI > n.last

@@ -2,10 +2,8 @@ package hashicorpwrapped
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// The wrapper numbers the lines of all servers together, so in the file of one
-// server the numbers rise and skip those of the others. A line that does not rise
-// comes again or late. In a file of all servers the numbers are whole, and one
-// that is missing is a line that was lost.
+// The wrapper uses one counter for all servers. In a file of one server, the numbers rise with gaps; a number that
+// does not rise is a repeated or late line. In a file of all servers, a gap is a lost line.
 
 // order watches the numbers of a whole file.
 type order struct {
@@ -15,15 +13,14 @@ type order struct {
 	lines    int
 	gaps     int  // how often a number was missing
 	switches int  // how often the server changed
-	shared   bool // lines of several servers stand in it
-	decided  bool // whether it is one of all servers
-	whole    bool // it is
+	shared   bool // the file has lines of several servers
+	decided  bool // whole is valid
+	whole    bool // the file has the lines of all servers
 	lost     bool // lines are missing, and no action has said so yet
 }
 
-// Whether a file in which several servers take turns is one of all servers is decided
-// after so many lines: it is unless numbers are missing all the time, as in one of
-// some of them. Until then a number that is missing is taken for a line that was lost.
+// After this many lines and server changes, a file with few gaps counts as having all servers. Until then, every gap
+// counts as a lost line.
 const (
 	enoughLines    = 50
 	enoughSwitches = 5
@@ -56,14 +53,14 @@ func (o *order) next(n *node, seq uint64) {
 	}
 }
 
-// place is where a server's lines have come to.
+// place is the number, time and incarnation of a server's last line.
 type place struct {
 	seq, ts, inc uint64
 	base         uint64 // added to the numbers of a process that counts from 1 again
 }
 
-// number hands a line's number on, and reports whether the line comes again or
-// late. A process that starts may count anew.
+// number sets the line number of an action, and reports whether the line is repeated or late. A new process may count
+// from 1 again.
 func (d *decoder) number(n *node, a *spec.Action) (late bool) {
 	p := &n.place
 	if d.seq == 0 {
@@ -89,7 +86,7 @@ func (d *decoder) number(n *node, a *spec.Action) (late bool) {
 	return false
 }
 
-// tellLost lets an action say that lines are missing before it.
+// tellLost flags an action if lines are missing before it.
 func (o *order) tellLost(a *spec.Action) {
 	if o.lost {
 		a.Flags |= spec.LinesLost

@@ -1,9 +1,7 @@
-// Package mapping reads logs as a mapping file describes them: what stands around
-// every message, and which sentence says what. The mappings that come with it are
-// in the folder mappings.
+// Package mapping reads logs as a mapping file describes them: the envelope around each message, and the step that
+// each message means. The built-in mappings are in the folder mappings.
 //
-// A log shows some lines of some servers, so a value counts on the line that shows
-// it and no further, unless the mapping declares that its every change is shown.
+// Logs are partial, so a value holds only for its line, unless the mapping declares that every change is logged.
 package mapping
 
 import (

@@ -11,7 +11,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Mapping is a file that was found to be in order.
+// Mapping is a validated, compiled mapping file.
 type Mapping struct {
 	Name, Title, Doc string
 	Enable           string // how the implementation is made to write the lines
@@ -23,22 +23,21 @@ type Mapping struct {
 	envelope  *pattern        // nil: the whole line, or JSON
 	toTheEnd  bool            // the message is all that follows the envelope
 	json      map[string]text // paths by what they hold; nil: no JSON
-	mark      words           // none: every line is of the source
+	mark      words           // identifies the implementation's lines; if empty, all lines match
 	detect    []*pattern
 	sentinels []*pattern
 	rows      []*row
 	keywords  func() *adapters.Keywords // a line without any of them fits no row
 	first     uint64                    // the index of the first entry, as the log counts: 1, or 0
-	none      []string                  // what stands where a server has no vote
+	none      []string                  // the words for "no vote", such as "-1"
 	set       map[string]bool           // the names that some line remembers
 }
 
-// row is one kind of line. Without an action it is known to say nothing that could
-// be checked; it may change what is remembered all the same.
+// row is one kind of line. Without an action it has nothing to check, but it may still set remembered values.
 type row struct {
 	line
 	pattern *pattern
-	begin   *pattern // of a record of several lines: its first
+	begin   *pattern // matches the first line of a multi-line record; may be nil
 	fields  map[string]string
 	acts    bool
 	kind    spec.Kind
@@ -52,7 +51,7 @@ type row struct {
 	peer    value
 	index   value
 	term    value
-	text    value // of the note, as has, of and took
+	text    value // text, has, of and took belong to the note
 	has     value
 	of      value
 	took    value
@@ -117,7 +116,7 @@ func Parse(name string, src []byte) (*Mapping, error) {
 
 func (f *file) compile() (*Mapping, error) {
 	if f.Name.Value == "" {
-		return nil, f.Name.Errorf("the key name is missing: what the mapping is called")
+		return nil, f.Name.Errorf("the key name is missing: give the mapping a name")
 	}
 	m := &Mapping{set: f.remembered(), Name: f.Name.Value, Title: f.Title, Doc: f.Doc, Tests: f.Tests, profile: f.Profile.spec(f.Name.Value)}
 	m.Enable, m.Cannot, m.keywords = f.Enable, f.Cannot, sync.OnceValue(m.wordsOfRows)
@@ -127,7 +126,7 @@ func (f *file) compile() (*Mapping, error) {
 	for _, s := range f.Shows {
 		fact, ok := factNames[s.Value]
 		if !ok {
-			return nil, s.Errorf("unknown fact %q; there are %s", s.Value, keys(factNames))
+			return nil, s.Errorf("unknown fact %q; expected one of %s", s.Value, keys(factNames))
 		}
 		m.shows |= fact
 	}
@@ -156,7 +155,7 @@ func (f *file) compile() (*Mapping, error) {
 		m.rows = append(m.rows, &row{line: line{Why: why}, pattern: p})
 	}
 	if len(m.rows)+len(m.sentinels) == 0 {
-		return nil, f.Name.Errorf("there is neither a line nor a sentinel to look for")
+		return nil, f.Name.Errorf("the mapping has nothing to look for: add lines or sentinels")
 	}
 	return m, nil
 }
@@ -172,7 +171,7 @@ func (f *file) remembered() map[string]bool {
 	return names
 }
 
-// conventions reads how the log writes what has no value of its own.
+// conventions reads firstIndex and none.
 func (f *file) conventions(m *Mapping) error {
 	switch f.FirstIndex.Value {
 	case "", "1":
@@ -244,28 +243,28 @@ func (l *line) compile(m *Mapping) (*row, error) {
 	if l.Action.Value != "" {
 		step, ok := actions[l.Action.Value]
 		if !ok {
-			return nil, l.Action.Errorf("unknown action %q; there are %s", l.Action.Value, keys(actions))
+			return nil, l.Action.Errorf("unknown action %q; expected one of %s", l.Action.Value, keys(actions))
 		}
 		r.acts, r.kind, r.message = true, spec.Kind(step[0]), spec.MessageType(step[1])
 	} else if l.Why == "" && len(l.Set) == 0 && l.Note.Value == "" {
-		return nil, l.Pattern.Errorf("a line has an action, or else why it is ignored")
+		return nil, l.Pattern.Errorf("a line needs an action, or the key why with a reason to ignore it")
 	}
 	if (l.Note.Value == "trouble" || l.Note.Value == "says") && l.Text.Value == "" {
-		return nil, l.Note.Errorf("the key text is missing: what the line tells, as it goes on behind the name of the server")
+		return nil, l.Note.Errorf("the key text is missing: write the sentence for the story, without the server's name at its start")
 	}
 	if _, known := notes[l.Note.Value]; !known && l.Note.Value != "" {
-		return nil, l.Note.Errorf("unknown note %q; there are %s", l.Note.Value, keys(notes))
+		return nil, l.Note.Errorf("unknown note %q; expected one of %s", l.Note.Value, keys(notes))
 	}
 	for k, path := range l.Fields {
 		if m.json == nil {
-			return nil, path.Errorf("fields are paths into JSON, and the envelope is none")
+			return nil, path.Errorf("fields are JSON paths, so they need a json envelope")
 		}
 		r.fields[k] = path.Value
 	}
 	return r, r.bind(m)
 }
 
-// bind looks at all the values of a row.
+// bind validates and compiles the values of a row.
 func (r *row) bind(m *Mapping) (err error) {
 	known := func(k string) bool {
 		if slices.Contains(r.pattern.names, k) || r.fields[k] != "" || m.json[k].Value != "" {
@@ -283,7 +282,7 @@ func (r *row) bind(m *Mapping) (err error) {
 	all := func(values map[string]text, allowed func(string) bool, names string) (list []value, err error) {
 		for _, k := range slices.Sorted(maps.Keys(values)) {
 			if allowed != nil && !allowed(k) {
-				return nil, values[k].Errorf("unknown key %q; there are %s", k, names)
+				return nil, values[k].Errorf("unknown key %q; expected one of %s", k, names)
 			}
 			list = append(list, bind(k, values[k]))
 		}
@@ -311,7 +310,7 @@ func (r *row) bind(m *Mapping) (err error) {
 	}
 	for _, list := range []map[string]text{r.Before, r.After} {
 		if role, ok := list["role"]; ok && !strings.HasPrefix(role.Value, "$") && roleNamed(role.Value) == spec.UnknownRole {
-			return role.Errorf("unknown role %q; there are Candidate, Follower, Leader, PreCandidate", role.Value)
+			return role.Errorf("unknown role %q; expected one of Candidate, Follower, Leader, PreCandidate", role.Value)
 		}
 	}
 	if len(r.about) > 0 && r.message == spec.NoMessage {

@@ -15,14 +15,14 @@ import (
 type decoder struct {
 	mapping  *Mapping
 	groups   *spec.Groups
-	file     string // what the source is called: the server of lines that name none
+	file     string // the file name; the default server for lines that name none
 	memories map[memoryKey]*memory
 	seen     reading
 }
 
 // WhyForeign is why a line is ignored that the envelope does not fit: it is of some
 // other part of the program.
-const WhyForeign = "not of raft"
+const WhyForeign = "not a Raft line"
 
 type memoryKey struct{ group, server string }
 
@@ -35,7 +35,7 @@ type memory struct {
 	begun  memoryKey // group and server of its first line
 }
 
-// A record that is longer than this is none.
+// Longer records are dropped.
 const (
 	maxRecordLines = 16
 	maxRecordBytes = 1 << 16
@@ -95,8 +95,8 @@ func (d *decoder) unknown(data []byte) adapters.Outcome {
 	return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "unknown message"}
 }
 
-// unwrapped is for a line that the envelope does not fit. Without a mark it is of some
-// other part of the program; with one it is of the source, whose envelope is a new one.
+// unwrapped classifies a line that does not fit the envelope. If it has the mark, the envelope may have changed.
+// Otherwise it comes from another part of the program.
 func (d *decoder) unwrapped(data []byte) adapters.Outcome {
 	if len(d.mapping.mark) == 0 {
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: WhyForeign}
@@ -166,7 +166,7 @@ func submatch(p *pattern, text []byte, match []int, name string) []byte {
 	return nil
 }
 
-// find looks for the row that the message is of.
+// find looks for the first row that matches the message.
 func (d *decoder) find(r *reading) bool {
 	for _, row := range d.mapping.rows {
 		if row.begin != nil || !row.pattern.words.in(r.message) {
@@ -255,7 +255,7 @@ func (d *decoder) fill(r *reading, a *spec.Action) adapters.Outcome {
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: nonEmpty(row.Why, nonEmpty(row.Note.Value, "remembered only"))}
 	}
 	if !d.known(r) {
-		return adapters.Outcome{Verdict: adapters.Ignored, Why: "what it is about is not known"}
+		return adapters.Outcome{Verdict: adapters.Ignored, Why: "depends on a value that is not known"}
 	}
 	if len(r.server) == 0 {
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: "no server"}
@@ -281,7 +281,7 @@ func (d *decoder) fill(r *reading, a *spec.Action) adapters.Outcome {
 	return adapters.Outcome{}
 }
 
-// known reports whether everything is known that the row needs, and is what it has to be.
+// known reports whether the row's needs and same conditions hold.
 func (d *decoder) known(r *reading) bool {
 	for _, name := range r.row.needs {
 		if d.look(r, name) == nil {

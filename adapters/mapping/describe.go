@@ -59,7 +59,7 @@ func Describe(a *spec.Action, o adapters.Outcome, g *spec.Groups) string {
 	return b.String()
 }
 
-// describeNote says what a line tells beside: " · note n1 log-is-older peer=n2 term=3".
+// describeNote formats the note of a line: " · note n1 log-is-older peer=n2 term=3".
 func describeNote(a *spec.Action, g *spec.Groups) string {
 	for _, name := range slices.Sorted(maps.Keys(notes)) {
 		if notes[name] != a.Note.Kind {

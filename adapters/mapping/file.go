@@ -2,7 +2,7 @@ package mapping
 
 import "github.com/tracecheck/tracecheck/adapters"
 
-// file is a mapping as it is written. docs/adapters/mapping.md tells of every key.
+// file is a mapping as it is written. docs/adapters/mapping.md describes every key.
 type file struct {
 	Name     text     `yaml:"name"`
 	Title    string   `yaml:"title"`
@@ -52,7 +52,7 @@ type line struct {
 	Action  text            `yaml:"action"`
 	Why     string          `yaml:"why"`
 	Note    text            `yaml:"note"`
-	Text    text            `yaml:"text"` // of a note: what the trouble is, behind the name of the server
+	Text    text            `yaml:"text"` // the note's sentence, without the server's name at its start
 	Has     text            `yaml:"has"`
 	Of      text            `yaml:"of"`
 	Took    text            `yaml:"took"`

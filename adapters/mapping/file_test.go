@@ -24,7 +24,7 @@ func TestMistakesHaveTheirPlace(t *testing.T) {
 		"name: x\nshows: [everything]\nlines: []\n":                                   `m.yaml:2:9: unknown fact "everything"`,
 		"title: x\n":                        "m.yaml:1:1: the key name is missing",
 		"name: [":                           "m.yaml:1:",
-		"name: x\nlines:\n  - pattern: a\n": "m.yaml:3:14: a line has an action",
+		"name: x\nlines:\n  - pattern: a\n": "m.yaml:3:14: a line needs an action",
 	} {
 		_, err := Parse("m.yaml", []byte(src))
 		require.ErrorContains(t, err, want, src)
@@ -168,10 +168,10 @@ func TestSpan(t *testing.T) {
 // TestDeep: what would take gigabytes to parse is refused before.
 func TestDeep(t *testing.T) {
 	for text, want := range map[string]string{
-		strings.Repeat("[", 400_000):              "m.yaml:1:1: there are more than 50 lists and maps within each other",
-		strings.Repeat("{a: ", 400):               "m.yaml:1:1: there are more than 50 lists and maps within each other",
-		"\n" + strings.Repeat("- ", 100_000):      "m.yaml:2:1: there are more than 50 lists and maps within each other",
-		"name: " + strings.Repeat("x", 2_000_000): "m.yaml:1:1: the file has 2000006 bytes, and may have 1048576",
+		strings.Repeat("[", 400_000):              "m.yaml:1:1: lists and maps are nested more than 50 levels deep",
+		strings.Repeat("{a: ", 400):               "m.yaml:1:1: lists and maps are nested more than 50 levels deep",
+		"\n" + strings.Repeat("- ", 100_000):      "m.yaml:2:1: lists and maps are nested more than 50 levels deep",
+		"name: " + strings.Repeat("x", 2_000_000): "m.yaml:1:1: the file has 2000006 bytes; the limit is 1048576",
 	} {
 		_, err := Parse("m.yaml", []byte(text))
 		require.EqualError(t, err, want)
@@ -273,12 +273,12 @@ tests:
   - lines: ['n1 grants ticket a', 'n1 asked by n2 in 4, ticket b', 'n1 grants ticket a',
       'n1 asked by n2 in 4, ticket b', 'n1 grants ticket b', 'n1 grants ticket b']
     want:
-      - 'ignored: what it is about is not known'
+      - 'ignored: depends on a value that is not known'
       - n1 HandleRequestVoteRequest from=n2 to=n1 term=4
-      - 'ignored: what it is about is not known'
+      - 'ignored: depends on a value that is not known'
       - n1 HandleRequestVoteRequest from=n2 to=n1 term=4
       - n1 RespondRequestVote from=n1 to=n2 term=4 success=true
-      - 'ignored: what it is about is not known'
+      - 'ignored: depends on a value that is not known'
 `))
 	require.NoError(t, err)
 	require.Empty(t, m.Run(m.Tests[0]))
@@ -295,7 +295,7 @@ lines: [{pattern: '^leads', action: BecomeLeader}]
 	require.NoError(t, err)
 	require.Empty(t, m.Run(Test{
 		Lines: []string{"raft n1: leads", "raft [n1] leads", "band n1 leads"},
-		Want:  []string{"n1 BecomeLeader", "unrecognised", "ignored: not of raft"},
+		Want:  []string{"n1 BecomeLeader", "unrecognised", "ignored: not a Raft line"},
 	}))
 }
 
@@ -317,5 +317,5 @@ lines:
 	out := d.Decode(&ingest.Record{Data: []byte("test: partition n5")}, &a)
 	require.Equal(t, "ignored: remark · note remark partition n5", Describe(&a, out, groups))
 	_, err = Parse("m.yaml", []byte("name: mine\nlines:\n  - {pattern: x, note: quorum}\n"))
-	require.ErrorContains(t, err, `m.yaml:3:24: unknown note "quorum"; there are`)
+	require.ErrorContains(t, err, `m.yaml:3:24: unknown note "quorum"; expected one of`)
 }

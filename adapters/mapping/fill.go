@@ -48,7 +48,7 @@ func (d *decoder) state(r *reading, s *spec.State, values []value, g *spec.Group
 		}
 	}
 	if s.Has&spec.HasSnapshot != 0 && s.SnapshotIndex == 0 {
-		s.Has &^= spec.HasSnapshot // a term by itself is of no snapshot
+		s.Has &^= spec.HasSnapshot // a term without an index identifies no snapshot
 	}
 }
 
@@ -151,7 +151,7 @@ func (d *decoder) number(key string, text []byte) (uint64, bool) {
 	return n + 1, true
 }
 
-// number reads digits. What does not fit in 53 bits is no index and no term.
+// number parses digits. It rejects values that do not fit in 53 bits.
 func number(text []byte) (uint64, bool) {
 	if len(text) == 0 || len(text) > 19 {
 		return 0, false

@@ -12,10 +12,10 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
-// What the lines of a log let one guess before anybody has described them: which server each is of, how it counts its
-// entries, and what it writes where there is no vote.
+// Guesses for a new mapping: where the lines name their server, how entries are numbered, and how "no vote" is
+// written.
 
-// mostServers is how many values a name may have and still be that of servers.
+// mostServers is how many distinct values a field may have to be taken for the server name.
 const mostServers = 15
 
 // serverPaths are keys under which structured logs have the server, the likeliest first.
@@ -94,7 +94,7 @@ func conventionsOf(lines [][]byte, s servers) string {
 	}
 	for _, none := range []string{"0", "-1", "nil", "<nil>", "null", "None", "-"} {
 		if n := counts[none]; n > 0 && !slices.Contains(s.names, none) {
-			fmt.Fprintf(&out, "none: ['%s'] # votes are for %s (%d), and no server is called so\n", none, none, n)
+			fmt.Fprintf(&out, "none: ['%s'] # votes are for %s (%d), and no server has that name\n", none, none, n)
 			break
 		}
 	}
@@ -107,7 +107,7 @@ func conventionsOf(lines [][]byte, s servers) string {
 	if out.Len() == 0 {
 		return ""
 	}
-	return "\n# How the log writes what the paper has otherwise.\n" + out.String()
+	return "\n# Where the log's conventions differ from the paper's.\n" + out.String()
 }
 
 // excerpt returns a piece of a line that can stand in a comment.

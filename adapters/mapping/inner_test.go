@@ -22,7 +22,7 @@ lines: [{pattern: '^leads (?P<term>\d+)', action: BecomeLeader, after: {currentT
 		`time="2026-03-01T10:00:00Z" level=info msg="leads 3"`,
 	}
 	const leads = "a BecomeLeader after.role=Leader after.currentTerm=3"
-	require.Empty(t, m.Run(Test{Lines: lines, Want: []string{leads, leads, leads, "ignored: not of raft"}}))
+	require.Empty(t, m.Run(Test{Lines: lines, Want: []string{leads, leads, leads, "ignored: not a Raft line"}}))
 	for i, want := range []int{60, 60, 60, 0} {
 		require.Equal(t, want, m.sniff([][]byte{[]byte(lines[i])}), lines[i])
 	}

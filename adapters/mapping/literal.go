@@ -7,8 +7,8 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 )
 
-// words are texts one of which stands in everything that a pattern matches; none if
-// the pattern promises nothing.
+// words are literals, one of which appears in every match of a pattern. The list is empty if there are no such
+// literals.
 type words [][]byte
 
 // in reports whether a text may match.
@@ -28,8 +28,7 @@ func (w words) in(text []byte) bool {
 // itself is cheaper.
 const maxWords = 24
 
-// wordsOf finds the longest texts of which every match of a regular expression holds
-// one: those of all branches, if it branches.
+// wordsOf returns the longest required literals of a regular expression, one per alternative.
 func wordsOf(pattern string) (w words) {
 	re, err := syntax.Parse(pattern, syntax.Perl)
 	if err != nil {

@@ -4,8 +4,8 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 )
 
-// memory returns what is remembered of the server of a line; nil if there is
-// nothing yet and none is to be made.
+// memory returns the remembered values of the line's server. If there are none, it creates them if make is set, and
+// otherwise returns nil.
 func (d *decoder) memory(r *reading, make bool) *memory {
 	if m := d.memories[memoryKey{string(r.group), string(r.server)}]; m != nil || !make {
 		return m
@@ -15,7 +15,7 @@ func (d *decoder) memory(r *reading, make bool) *memory {
 	return m
 }
 
-// remember does what the row says about the memory, after the action was filled.
+// remember applies the row's set and forget, after the action was filled.
 func (d *decoder) remember(r *reading) {
 	if r.memory == nil {
 		return
@@ -38,10 +38,10 @@ func (d *decoder) joins() bool {
 	return m != nil && m.row != nil
 }
 
-// begin is for a line of no row: it may be the first of a record.
+// begin checks whether an unmatched line starts a multi-line record.
 //
-// There is one record at a time, since the lines that go on with it mostly carry
-// no name; a line between them that is of a row itself ends it.
+// Only one record is open at a time, because continuation lines rarely name their server. A line that matches a row
+// ends it.
 func (d *decoder) begin(r *reading) adapters.Outcome {
 	for _, row := range d.mapping.rows {
 		if row.begin == nil || !row.begin.words.in(r.message) || !row.begin.Match(r.message) {
@@ -81,7 +81,7 @@ func (d *decoder) join(r *reading) (out adapters.Outcome, part bool) {
 	return adapters.Outcome{Verdict: adapters.Ignored, Why: "part of a record"}, true
 }
 
-// complete looks whether the record is whole.
+// complete reports whether the record now matches its pattern.
 func (d *decoder) complete(r *reading, m *memory) bool {
 	match := m.row.pattern.FindSubmatchIndex(m.record)
 	if match == nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// notes are the values of the key note: what a line tells beside, for the story of the run.
+// notes are the values of the key note, which adds a line to the story.
 var notes = map[string]spec.NoteKind{
 	"refuses": spec.Refuses, "log-is-older": spec.LogIsOlder, "hears-leader": spec.HearsLeader, "quorum-lost": spec.QuorumLost,
 	"hands-over": spec.HandsOver, "asked-to-lead": spec.AskedToLead, "hears-newer": spec.HearsNewer, "hears-later": spec.HearsLater, "leads": spec.LeadsTerm,
@@ -16,8 +16,8 @@ var notes = map[string]spec.NoteKind{
 	"lags": spec.Lags, "starts-empty": spec.StartsEmpty, "trouble": spec.Trouble, "says": spec.Says,
 }
 
-// tells fills in the note of a row. A remark is of no server: its text is the value called
-// text, or else the whole message.
+// tells fills in the note of a row. A remark has no server: its text is the value called text, or else the whole
+// message.
 func (d *decoder) tells(r *reading, a *spec.Action) {
 	kind := notes[r.row.Note.Value]
 	if kind == spec.NoNote {

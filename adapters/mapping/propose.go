@@ -12,14 +12,14 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
-// A sentence is a way in which people write that a Raft takes a step.
+// A sentence is a common wording for a Raft step.
 type sentence struct {
 	phrase lazy.Regexp
 	action string
 	keys   string // of the line in the mapping, beside what it shows of the server
 }
 
-// sentences are tried in this order. Somebody reads what comes of them before it is used, so they may be wrong now and then.
+// sentences are tried in this order. The user reviews the result, so a wrong guess does no harm.
 var sentences = []sentence{
 	{lazy.MustCompile(`(?i)\b(?:became|becom(?:es|ing)|elected(?: as)?|is now|now) (?:the |a )?(?:new )?leader\b|\bwon (?:the )?election\b`),
 		"BecomeLeader", "role: Leader"},
@@ -50,13 +50,13 @@ var variables = []struct {
 // proposal is a kind of line that a mapping may begin with.
 type proposal struct {
 	text  string // in the mapping, without its comment
-	step  int    // the sentence that it is of; those that only show a state come last
+	step  int    // index into sentences; lines that only show a state come last
 	like  string // a line of that kind
 	lines int
 }
 
-// propose returns the kinds of lines that the log has. They are in the order of the sentences, since of several patterns the
-// first that matches counts, and those that show most first. The message is what patterns look at.
+// propose returns the kinds of lines in a log. The first matching pattern wins, so they are sorted by sentence, and
+// the most detailed come first. message extracts the text to match.
 func propose(lines [][]byte, message func([]byte) string, s servers) (list []proposal) {
 	at := make(map[string]int) // by text
 	for _, line := range lines {
@@ -89,7 +89,7 @@ type piece struct {
 	pattern    string
 }
 
-// proposed writes the kind of a line, or "" if it says nothing that we know, and tells which sentence it is.
+// proposed returns the YAML for a line and the index of its sentence, or "" if the line is not understood.
 func proposed(message string, line []byte, s servers) (text string, step int) {
 	var pieces []piece
 	values := make(map[string]string) // by key of the state

@@ -12,11 +12,10 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
-// telling are words of lines that may say something about a protocol.
+// telling matches words that suggest a consensus line.
 var telling = lazy.MustCompile(`(?i)\b(raft|term|epoch|vote[ds]?|voting|elect\w*|leader|candidate|follower|commit\w*|append\w*|snapshot|appl(y|ied)|index|truncat\w*)\b`)
 
-// Scaffold writes the beginning of a mapping file for a log, which parses as it is: the envelope with the server, and the
-// lines that say what Raft does, as far as both can be guessed.
+// Scaffold returns a valid starter mapping for a log, with a guessed envelope and guessed lines.
 func Scaffold(lines [][]byte) []byte {
 	key := messageKey(lines)
 	message := func(line []byte) string { return string(line) }
@@ -28,7 +27,7 @@ func Scaffold(lines [][]byte) []byte {
 	out.WriteString(`# A mapping file: how the lines of a log are read. Every key is described in
 # docs/adapters/mapping.md. "tracecheck mapping test FILE LOG" shows what is missing.
 name: my-raft
-title: what the log is of
+title: the system that writes this log
 
 # Where the implementation is freer than the paper; leave it out otherwise.
 # profile: {selfVoteOnTimeout: true}
@@ -37,7 +36,7 @@ title: what the log is of
 	out.WriteString(envelopeFor(key, s))
 	out.WriteString(conventionsOf(lines, s))
 	out.WriteString(`
-# What is said when a state is found that cannot be: the implementation's own alarm.
+# Messages in which the implementation reports an impossible state.
 # sentinels: ['this should not happen']
 
 # Each kind of line: a regular expression with named groups, the step of the specification, and what it shows of the
@@ -82,9 +81,9 @@ func writeShapes(out *bytes.Buffer, lines [][]byte) {
 
 // envelopeFor writes where a line has its message and its server.
 func envelopeFor(key string, s servers) string {
-	about := "# What stands around every message. A server that no line names is called as the file is.\n"
+	about := "# The text around every message. If no line names the server, the file name is used.\n"
 	if s.place != "" {
-		about = fmt.Sprintf("# What stands around every message. The log seems to be of %s.\n", excerpt([]byte(strings.Join(s.names, ", "))))
+		about = fmt.Sprintf("# The text around every message. The servers seem to be %s.\n", excerpt([]byte(strings.Join(s.names, ", "))))
 	}
 	switch {
 	case key != "" && s.place != "":

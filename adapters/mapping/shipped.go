@@ -12,8 +12,7 @@ import (
 //go:embed mappings
 var files embed.FS
 
-// Shipped are the mappings that come with the program, by name. They are in order:
-// a test says so.
+// Shipped returns the built-in mappings, sorted by name. A test checks that they are valid.
 var Shipped = sync.OnceValue(func() (list []*Mapping) {
 	names, err := fs.Glob(files, "mappings/*.yaml")
 	if err != nil {

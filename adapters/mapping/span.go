@@ -18,8 +18,7 @@ var places = [spec.NumFields][]string{
 	spec.FieldSnapshotIndex: {"snapshotIndex"}, spec.FieldSnapshotTerm: {"snapshotTerm"}, spec.FieldServer: {"server"},
 }
 
-// Span implements [adapters.Decoder]. Of a record of several lines only the last is
-// at hand, so the whole of it is pointed at.
+// Span implements [adapters.Decoder]. For a multi-line record, it highlights the whole last line.
 func (d *decoder) Span(line []byte, f spec.Field) (start, end int) {
 	r := reading{line: line}
 	if !d.mapping.unwrap(&r) {

@@ -8,7 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 )
 
-// about is what `tracecheck adapters -v` tells of a mapping.
+// about returns the description that `tracecheck adapters -v` prints.
 func (m *Mapping) about() string {
 	parts := []string{strings.TrimSpace(m.Doc)}
 	if m.Enable != "" {
@@ -34,7 +34,7 @@ func (m *Mapping) Sentences() (list []Sentence) {
 	return list
 }
 
-// claims are the names of what a row shows, with the side that it is of.
+// claims lists the values that a row shows, such as "after currentTerm".
 func (r *row) claims() string {
 	var list []string
 	for _, side := range []struct {
@@ -48,7 +48,7 @@ func (r *row) claims() string {
 	return strings.Join(list, ", ")
 }
 
-// Counted are the reasons for which lines are counted and say nothing.
+// Counted returns the reasons for which the mapping ignores lines.
 func (m *Mapping) Counted() (list []string) {
 	for _, r := range m.rows {
 		if !r.acts && r.Why != "" && !slices.Contains(list, r.Why) {
@@ -69,7 +69,7 @@ func (m *Mapping) Alarms() (list []string) {
 	return list
 }
 
-// Names reports whether the lines name what a value is of, "server" or "group".
+// Names reports whether the lines name their "server" or "group".
 func (m *Mapping) Names(what string) bool {
 	if m.json[what].Value != "" || m.envelope != nil && slices.Contains(m.envelope.names, what) {
 		return true
@@ -87,8 +87,7 @@ var (
 // ungrouped takes the parentheses from groups that have no name.
 var ungrouped = strings.NewReplacer(`(\d+)`, `\d+`, `(\S+)`, `\S+`, `(\w+)`, `\w+`)
 
-// readable is a regular expression with its captured values as ‹name›, and what is
-// only there to match literally without its backslashes.
+// readable formats a regular expression for people: captures become ‹name›, and escapes are removed.
 func readable(pattern string) string {
 	pattern = captured.ReplaceAllString(strings.TrimPrefix(pattern, "^"), "‹$1›")
 	pattern = strings.NewReplacer(`\d+`, "‹number›", `\S+`, "‹word›", `(?:`, "(", `.*`, "…").Replace(pattern)

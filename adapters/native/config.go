@@ -8,8 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// maxTexts is how many texts of configurations are remembered for each group.
-// A group has few; a trace that writes one in ever new ways is read all the same.
+// maxTexts limits the cache of parsed configurations per group.
 const maxTexts = 1024
 
 // config reads a configuration. It is parsed once for each way in which it is
@@ -24,7 +23,7 @@ func (d *decoder) config(key, json string) spec.ConfigID {
 			return 0
 		}
 		id = g.Config(c)
-		if d.warning == warning && len(d.mistakes.List) == mistakes { // otherwise every line that has this text shall be warned of
+		if d.warning == warning && len(d.mistakes.List) == mistakes { // faulty texts are not cached, so that each line gets its warning
 			if len(g.texts) == maxTexts {
 				clear(g.texts)
 			}
@@ -37,9 +36,8 @@ func (d *decoder) config(key, json string) spec.ConfigID {
 	return id
 }
 
-// parseConfig reads a list of voters, or an object: with voters, and with
-// outgoing too if it is joint; or with any number of sets of which each must
-// agree, as quorums; and with learners.
+// parseConfig reads a list of voters or an object. The object has voters (plus outgoing, if joint) or quorums, and
+// optionally learners.
 func (d *decoder) parseConfig(key string, v gjson.Result) (c spec.Config) {
 	if v.IsArray() {
 		addQuorum(&c, d.servers(key, v, &c))

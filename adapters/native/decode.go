@@ -89,8 +89,8 @@ func (d *decoder) action(l *line, a *spec.Action) {
 	d.count(a)
 }
 
-// position takes the entries that stand beside the action, and the log position
-// that it is about. An entry that stands alone is that position.
+// position reads the top-level entries and the index and term of an action. A single "entry" supplies both by
+// default.
 func (d *decoder) position(l *line, a *spec.Action) {
 	d.place = ""
 	if (l.entry != "" || l.entries != "") && len(a.Entries) > 0 || l.entry != "" && l.entries != "" {

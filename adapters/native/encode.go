@@ -53,8 +53,7 @@ func (e *Encoder) note(key, why string) error {
 	return e.flush()
 }
 
-// Encode writes one action. Its group and server must exist. An error is one of
-// the writer.
+// Encode writes one action. Its group and server must exist. Errors come from the writer.
 func (e *Encoder) Encode(a *spec.Action) error {
 	g := e.groups.List[a.Group]
 	e.begin('{')
@@ -134,8 +133,7 @@ func (e *Encoder) flags(flags spec.ActionFlags) {
 	e.end(']')
 }
 
-// The pieces of JSON. Whatever is written last, comma knows whether another
-// member or item needs one before it.
+// JSON helpers. comma looks at the last byte to decide whether a separator is needed.
 
 func (e *Encoder) begin(bracket byte) { e.b = append(e.b, bracket) }
 func (e *Encoder) end(bracket byte)   { e.b = append(e.b, bracket) }

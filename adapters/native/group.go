@@ -45,8 +45,8 @@ func (d *decoder) Declared() string {
 	return text
 }
 
-// declare reads a header line. With a group it speaks of that group, without one
-// of every group that has no header of its own. What it leaves out stays as it was.
+// declare reads a header. It applies to the named group, or else to all groups without their own header. Omitted keys
+// keep their values.
 func (d *decoder) declare(m *members, name string, named bool) {
 	if v := m[keyHeader]; d.number("tracecheck", v) != version {
 		d.wrong("tracecheck", v, "1, the version of the format that this program reads")
@@ -97,7 +97,7 @@ func (d *decoder) redeclare(m *members, g *group, h *header) {
 	}
 }
 
-// facts reads the kinds of facts of which a trace shows all.
+// facts reads "shows": the kinds of facts that the trace logs completely.
 func (d *decoder) facts(v gjson.Result) (shows spec.Facts) {
 	d.list("shows", v, func(v gjson.Result) {
 		for i, name := range factNames {
@@ -133,7 +133,7 @@ func newGroup(groups *spec.Groups, name string, h *header) *group {
 	return &group{Group: groups.Get(name, h.profile, h.shows), texts: make(map[string]spec.ConfigID), complete: h.complete}
 }
 
-// count says whether a line of the group could be missing unnoticed.
+// count updates [spec.Group.Counted].
 func (d *decoder) count(a *spec.Action) {
 	g := d.group
 	g.unnumbered = g.unnumbered || a.Seq == 0 || a.Flags&(spec.SparseSeq|spec.ClockSeq) != 0
@@ -152,9 +152,8 @@ func (d *decoder) setVoters(g *group, h *header) {
 	d.group = current
 }
 
-// firstConfig claims the header's configuration for a voter of it that begins,
-// or begins again, and shows none itself. It stops once a line has shown another
-// configuration: with which one a server begins then is not known.
+// firstConfig gives the header's configuration to a voter that starts without showing one. It stops after the first
+// configuration change, because the header may then be stale.
 func (g *group) firstConfig(a *spec.Action) {
 	if a.Kind == spec.ChangeConfiguration || a.Kind == spec.ApplyConfiguration {
 		g.reconfigured = true

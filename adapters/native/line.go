@@ -44,7 +44,7 @@ var lineKeys = [numKeys]string{
 	"flags", "group", "seq", "time", "src", "tracecheck", "profile", "shows", "voters", "complete", "skip", "damaged", "unrecognised",
 }
 
-// Why a line is no action.
+// Why a line is not an action.
 const (
 	whyNoObject      = "not a JSON object"
 	whyNoJSON        = "not valid JSON"
@@ -68,7 +68,7 @@ type line struct {
 	verdict  adapters.Verdict // Checked if it is an action
 	ownWhy   bool             // the line gives the reason itself
 	named    bool             // it names its group
-	why      string           // it is no action
+	why      string           // why it is not an action
 	group    string
 	header   *members // nil unless it is a header
 	problems *values  // nil if nothing is wrong with it
@@ -167,7 +167,7 @@ func (r *reader) classify(m *members, l *line) {
 	}
 }
 
-// notes are the keys of a line that says what became of a line of another source.
+// notes are the keys that record an unchecked line of a converted log.
 var notes = [...]struct {
 	key     int
 	verdict adapters.Verdict

@@ -29,9 +29,8 @@ func (d *decoder) message(from *message, a *spec.Action) {
 	ownEnd(a)
 }
 
-// message reads a message. For an action that sends or receives, the name of the
-// action tells the type of the message; for any other the message does, and by
-// the type go the names of its keys.
+// message reads a message. Its type comes from the action's name for sends and receipts, and from "type" otherwise.
+// The type determines the names of the keys.
 func (r *reader) message(v gjson.Result, m *message) {
 	if m.Type == spec.NoMessage {
 		if t := v.Get("type"); t.Exists() {
@@ -103,7 +102,7 @@ func (r *reader) messageType(v gjson.Result, m *message) {
 	r.strange("type", v, typeNames())
 }
 
-// ownEnd fills in the end of a message that is the acting server, as it must be.
+// ownEnd defaults the local end of a message to the acting server.
 func ownEnd(a *spec.Action) {
 	m := &a.Message
 	switch {
@@ -123,8 +122,7 @@ func (r *reader) messageEntries(v gjson.Result, m *message) {
 	}
 }
 
-// numberEntries gives the entries of a message that do not tell their index the
-// one that they must have: they follow the entry at prevLogIndex.
+// numberEntries fills in missing entry indexes, counting from prevLogIndex.
 func numberEntries(a *spec.Action) {
 	if !followPrev(&a.Message) {
 		return

@@ -10,7 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// What people write instead of what the format has, and what to tell them.
+// Common mistakes in hand-written traces, and the hints for them.
 
 // The keys of each object; those of a message go by its type, see names.go.
 var (
@@ -23,8 +23,8 @@ var (
 		"leaderMatchIndex", "id", "transfer"}
 )
 
-// meantKeys and meantActions have common names for what the format calls otherwise, where the spelling gives no hint. They
-// are in lower case and without underscores.
+// meantKeys and meantActions map common synonyms to the format's names. Their keys are in lower case, without
+// underscores.
 var meantKeys = map[string]string{
 	"node": "server", "nodeid": "server", "nid": "server", "replica": "server", "self": "server", "id": "server",
 	"event": "action", "type": "action", "step": "action", "msg": "message",
@@ -47,7 +47,7 @@ func meant(names map[string]string, name string) string {
 	return names[strings.ToLower(strings.ReplaceAll(name, "_", ""))]
 }
 
-// countsFromOne is said to people whose log is an array.
+// countsFromOne is the hint for logs that are indexed from 0.
 const countsFromOne = "an index: the first entry has index 1, and an empty log ends at 0, so add 1 to every index"
 
 // loggerKeys are what structured loggers add to every line. They say nothing about Raft.
@@ -80,7 +80,7 @@ func (vs *values) fail(key, want string) {
 	}
 }
 
-// wrong makes the line damaged by a value that is not what its key takes.
+// wrong marks the line as damaged by an invalid value.
 func (vs *values) wrong(key string, v gjson.Result, want string) {
 	if vs.bad == "" {
 		vs.mistakes.WrongValue(vs.place, key, v.Raw, want)
@@ -88,7 +88,7 @@ func (vs *values) wrong(key string, v gjson.Result, want string) {
 	vs.fail(key, want)
 }
 
-// strange makes the line damaged by a word that is none of those that its key takes.
+// strange marks the line as damaged by a word that is not in known.
 func (vs *values) strange(key string, v gjson.Result, known []string) {
 	want := "one of " + strings.Join(known, ", ")
 	if v.Type != gjson.String {
@@ -121,7 +121,7 @@ func (m *members) looksLikeStep() bool {
 	return m.hasAny(keyBefore, keyAfter, keyEntry, keyEntries) || m[keyMessage].IsObject()
 }
 
-// unknownAtTop notes a key that a line does not have. It may be one of the objects in the line.
+// unknownAtTop records an unknown top-level key. It may belong in a nested object.
 func (vs *values) unknownAtTop(key string) {
 	switch {
 	case slices.Contains(loggerKeys, key):

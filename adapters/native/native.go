@@ -34,10 +34,8 @@ var Adapter = adapters.Adapter{
 	New:   func(groups *spec.Groups) adapters.Decoder { return newDecoder(groups) },
 }
 
-// lineFacts is what single lines prove by themselves, and so what is taken of a
-// trace that declares nothing. The others are about what a trace leaves out: that
-// it has every message, every pre-vote, every write to stable storage. Only the
-// one who writes the trace knows that, and says so in the header.
+// lineFacts is the default for "shows": the facts that single lines prove. The other facts promise completeness, such
+// as a line for every message. Only the trace's author can declare those.
 const lineFacts = spec.ShowsTerm | spec.ShowsRole | spec.ShowsVote | spec.ShowsLastIndex | spec.ShowsLogTerms |
 	spec.ShowsContents | spec.ShowsCommit | spec.ShowsApply | spec.ShowsConfig | spec.ShowsConfigLog |
 	spec.ShowsRestart | spec.ShowsSnapshots | spec.ShowsReads | spec.ShowsClientAcks | spec.ShowsTransfer

@@ -44,8 +44,7 @@ func (vs *values) warn(r *spec.Rule) {
 	}
 }
 
-// maxKeys is how many keys of an object are held against each other. None of ours
-// has as many.
+// maxKeys is how many keys of an object are checked for duplicates. No valid object has that many.
 const maxKeys = 24
 
 // object calls visit for every member of an object, and notes a key that stands

@@ -162,10 +162,10 @@ func TestCopies(t *testing.T) {
 		out, stderr, _ := tracecheck(t, "check", dir)
 		require.Empty(t, out)
 		require.Contains(t, stderr, "each file is a trace of its own: ")
-		require.Contains(t, stderr, "begin with the same lines, as a log and a copy of it")
+		require.Contains(t, stderr, "begin with the same lines, so one seems to be a copy")
 		_, stderr, code := tracecheck(t, "check", "--node", "a="+filepath.Join(dir, "n1.log"), "--node", "b="+filepath.Join(dir, "n1-copy.log"))
 		require.Equal(t, 2, code)
-		require.Contains(t, stderr, "as a log and a copy of it")
+		require.Contains(t, stderr, "so one seems to be a copy")
 	}
 }
 

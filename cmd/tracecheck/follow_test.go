@@ -191,10 +191,10 @@ func TestGroups(t *testing.T) {
 	require.Equal(t, 1, code, out+errs)
 	out, errs, code = tracecheck(t, "check", "--group", "b", path)
 	require.Equal(t, 1, code, out+errs)
-	require.Contains(t, errs, "1 ignored: of a group that is not asked for")
+	require.Contains(t, errs, "1 ignored: group not selected")
 	out, errs, code = tracecheck(t, "check", "--group", "a", path)
 	require.NotEqual(t, 1, code, out+errs)
-	require.Contains(t, errs, "2 ignored: of a group that is not asked for")
+	require.Contains(t, errs, "2 ignored: group not selected")
 	_, errs, code = tracecheck(t, "check", "--group", "c", path)
 	require.Equal(t, 4, code, errs)
 }

@@ -28,5 +28,5 @@ func TestClustersInOneFile(t *testing.T) {
 	require.Equal(t, 4, run(newInterrupt(), []string{"check", path}, nil, &out, &summary))
 	require.NotRegexp(t, "(?m)^violation", out.String())
 	require.Contains(t, summary.String(), "lines of several clusters")
-	require.Contains(t, summary.String(), "give each test, or each cluster, a file of its own")
+	require.Contains(t, summary.String(), "use one file per test or cluster")
 }

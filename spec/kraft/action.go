@@ -58,7 +58,7 @@ type Action struct {
 	From   State // From.Name is Null at a start, Unknown if the line does not show it
 	Vote   Vote
 	Leader spec.ID
-	Time   uint64 // of the line by the server's clock, in milliseconds of any beginning; 0 is unknown
+	Time   uint64 // the line's time in milliseconds, from any origin; 0 if unknown
 	Epoch  uint64
 	Base   uint64
 	Offset uint64
@@ -73,14 +73,14 @@ type Action struct {
 
 	Voters Voters
 
-	// Of BatchHeld and LeaderChangeHeld: what the batch holds, as a checksum of its bytes from the attributes on, and
-	// whether that is control records.
+	// For BatchHeld and LeaderChangeHeld: a checksum of the batch from its attributes on, and whether it has control
+	// records.
 	Content uint32
 	Control bool
 	Fresh   bool // what is before the batch is not known
 	Change  LeaderChange
 
-	// Of VotersHeld, and of BatchHeld and LeaderChangeHeld whose first record lists the voters: Lists.
+	// Of means that Set holds the voters: for VotersHeld, and for a batch whose first record lists them.
 	Lists bool
 	Set   KeySet
 

@@ -7,7 +7,7 @@ import (
 )
 
 // A server that has been in an epoch and starts in epoch 0, with neither a vote
-// nor a leader, has an empty disk. What that means the line alone does not say:
+// nor a leader, has an empty disk. The line alone does not say why:
 //
 //   - it is a server of another cluster, which was rebuilt and writes to the
 //     same log file: nothing that it says has to do with what was before;
@@ -15,11 +15,10 @@ import (
 //   - it is a voter with another directory id, and so another voter (KIP-853);
 //   - it is the same voter, without its log and its vote.
 //
-// So what it shows is no fact for the invariants until another line tells that
+// So its lines produce no facts for the invariants until another line shows that
 // the cluster is still the same one.
 
-// emptyStart is a start from an empty disk of which it is not known yet whether it
-// is in the cluster of before.
+// emptyStart is a start from an empty disk that may or may not be in the same cluster.
 type emptyStart struct {
 	ref       spec.Ref
 	was       State // what its disk held before
@@ -27,10 +26,10 @@ type emptyStart struct {
 	high      uint64 // its high watermark before, if known
 	knewHigh  bool
 	cluster   uint32
-	keeps     spec.Truth // the result of [VoterKeepsDisk] if it is
+	keeps     spec.Truth // the outcome of [VoterKeepsDisk] if the cluster is the same
 	onlyVoter bool
 	reached   bool    // it has learnt a high watermark since
-	others    []*node // those that had come at least as far as its epoch, and have not started from scratch since
+	others    []*node // servers that had reached its epoch and still have their disks
 }
 
 // startsEmpty notices that a server starts from an empty disk.
@@ -53,9 +52,8 @@ func (m *Machine) startsEmpty(n *node, to *State) bool {
 	return true
 }
 
-// shownIn notes that a server is in an epoch. A step to an earlier one is a breach. But a
-// server that simply is in an earlier one has started from an empty disk, on a line that is
-// missing, or the lines are out of order. Either way nothing that was known of it holds now.
+// shownIn records a server's epoch. A transition to an earlier epoch is a breach. But if the server just appears in
+// one, its empty start is missing or lines are out of order. Then its old state is dropped.
 func (m *Machine) shownIn(n *node, epoch uint64, known bool) {
 	switch {
 	case !known || epoch >= n.stable.Epoch:
@@ -72,8 +70,8 @@ func (n *node) forget() {
 	n.stable, n.stood, n.cluster, n.lasting, n.quorum = State{}, false, 0, lasting{}, quorum{}
 }
 
-// beginsAnew notes that the disk of a server is, or may be, an empty one. keeps is what
-// [VoterKeepsDisk] comes to if the cluster turns out to be the one of before.
+// beginsAnew records that a server's disk may be empty. keeps is the outcome of [VoterKeepsDisk] if the cluster turns
+// out to be the same.
 func (m *Machine) beginsAnew(n *node, keeps spec.Truth) {
 	e := &emptyStart{
 		ref: m.base.Ref(), was: n.stable, wasRef: n.stableRef, high: n.top, knewHigh: n.top > 0, cluster: n.cluster,
@@ -101,8 +99,7 @@ func (m *Machine) beginsAnew(n *node, keeps spec.Truth) {
 	n.forget()
 }
 
-// appearsLate is asked about a server that no line has shown before. If others have begun
-// again, it may be in the new cluster with them, and the same lines will tell.
+// appearsLate handles a server's first line. If others have started empty, it may be in a new cluster with them.
 func (m *Machine) appearsLate() *emptyStart {
 	for _, o := range m.nodes {
 		if o != nil && o.empty != nil {
@@ -121,8 +118,7 @@ func (e *emptyStart) forget(n *node) {
 	}
 }
 
-// otherGoesOn: a server that has not started from scratch takes a step, so its cluster is
-// the one of before for those that have.
+// otherGoesOn: a server with its old disk takes a step, which shows that the cluster was not rebuilt.
 func (m *Machine) otherGoesOn(n *node) {
 	if n.empty != nil {
 		return
@@ -133,7 +129,7 @@ func (m *Machine) otherGoesOn(n *node) {
 		}
 		for _, other := range o.empty.others {
 			if other == n {
-				m.sameCluster(o, "takes another step in the cluster of before")
+				m.sameCluster(o, "takes another step in the original cluster")
 				break
 			}
 		}
@@ -150,16 +146,15 @@ func (m *Machine) ofCluster(n *node, cluster uint32) {
 	}
 	n.cluster = cluster
 	if n.empty != nil && n.empty.cluster == cluster {
-		m.sameCluster(n, "gets a vote request of the cluster of before")
+		m.sameCluster(n, "gets a vote request from the original cluster")
 	}
 }
 
-// longLog is how much must have been committed before for the first high watermark
-// after the start to tell anything: a server may start late in a new cluster.
+// longLog is the high watermark that a rebuilt cluster is assumed not to reach before a late server starts.
 const longLog = 10_000
 
-// reaches: a cluster that was rebuilt begins at offset 0; the first high
-// watermark in it does not reach what was known before.
+// reaches: a rebuilt cluster starts at offset 0. So if the first high watermark reaches the old one, the cluster is
+// the same.
 func (m *Machine) reaches(n *node, high uint64) {
 	if e := n.empty; e != nil && !e.onlyVoter && e.knewHigh {
 		if high >= e.high && e.high >= longLog && !e.reached {
@@ -170,9 +165,8 @@ func (m *Machine) reaches(n *node, high uint64) {
 	}
 }
 
-// sameCluster: a server that started from an empty disk did so in the cluster of
-// before. As a voter that is known by its id alone it has forgotten its vote, and
-// what it held may be committed no more.
+// sameCluster: confirms that a server started empty in its old cluster. A voter without a directory id has then lost
+// its vote and its copies of committed records.
 func (m *Machine) sameCluster(n *node, what string) {
 	e := n.empty
 	n.empty = nil

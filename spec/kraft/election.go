@@ -2,8 +2,8 @@ package kraft
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// voteKept: within an epoch a vote neither changes its directory nor goes away.
-// That it goes to another id is what vote-once says.
+// voteKept: checks that a vote keeps its directory id and does not disappear within an epoch. The invariant vote-once
+// covers votes for another id.
 func (m *Machine) voteKept(n *node, from, to *State) {
 	if !from.HasEpoch || !to.HasEpoch || from.Epoch != to.Epoch || !from.HasVote || !to.HasVote || from.Vote.ID == spec.Nil {
 		return
@@ -19,7 +19,7 @@ func (m *Machine) voteKept(n *node, from, to *State) {
 	}
 	if m.check(VoteKept, truth) {
 		b := m.breach(VoteKept, n, spec.FieldVote)
-		b.Message = sprintf("server %s has voted for %s in epoch %d, and now its vote of that epoch is another",
+		b.Message = sprintf("server %s has voted for %s in epoch %d, and now shows a different vote in that epoch",
 			m.base.Name(n.id), m.base.Name(x.ID), from.Epoch)
 		if y.ID == spec.Nil {
 			b.Message = sprintf("server %s has voted for %s in epoch %d, and now shows no vote of that epoch",
@@ -30,8 +30,7 @@ func (m *Machine) voteKept(n *node, from, to *State) {
 	}
 }
 
-// voterOnly: only a voter stands for election. Whom it counts votes of are the
-// voters, as it knows them.
+// voterOnly: checks that a candidate is among the voters whose votes it counts.
 func (m *Machine) voterOnly(n *node, from, to *State) {
 	truth := spec.Unknown
 	switch {

@@ -2,7 +2,7 @@ package kraft
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// lasting is what stays true of a server long after the line that showed it: across its
+// lasting is knowledge about a server that stays true: across its
 // restarts, and whatever lines are missing since. Only two things end it, and then all of it
 // is forgotten:
 //   - The server has an empty disk. It may be in another cluster now.
@@ -16,7 +16,7 @@ type lasting struct {
 	startRef spec.Ref // 0: it has not been elected yet
 }
 
-// committed returns an offset up to which everything is committed and surely is in the
+// committed returns an offset up to which everything is committed and certainly is in the
 // server's log, and the line that shows it. ok is false if no such offset is known.
 //
 // While the process lives that is its high watermark. After a start it is the highest one
@@ -31,7 +31,7 @@ func (n *node) committed() (end uint64, by spec.Ref, ok bool) {
 	return n.top, n.topRef, n.top > 0 && v.Known && v.Set.Has(n.id) && v.Set.Len() > 1
 }
 
-// isOrWas says whether what committed returns is the high watermark of the living process.
+// isOrWas returns "is" if committed refers to the running process, and "was" otherwise.
 func (n *node) isOrWas() string {
 	if n.hasHigh {
 		return "is"

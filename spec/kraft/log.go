@@ -6,10 +6,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// highMoves notes the high watermark of a server, shown in an epoch: what is
-// below is committed by the end of that epoch. Where the line does not show the
-// epoch it is 0, and the next line that does makes it a fact: the state that was
-// shown last may be another than the present one.
+// highMoves records a server's high watermark: all earlier records are committed by the end of the epoch. If the line
+// shows no epoch, pass 0. The fact then waits for a line that does, because the last known state may be stale.
 func (m *Machine) highMoves(n *node, high, epoch uint64) {
 	truth := spec.Unknown
 	if n.hasHigh {
@@ -74,7 +72,7 @@ func (m *Machine) leadersHigh(n *node, a *Action) {
 }
 
 // leaderOf returns the epoch in which a leader sets its high watermark. Most lines do not
-// name it; then it is the one of the state that was shown last, or 0 if that is no leader.
+// name it; then it is the one of the state that was shown last, or 0 if that is not a leader.
 func (n *node) leaderOf(a *Action) uint64 {
 	if a.Epoch == 0 && n.state.Name == Leader {
 		return n.state.Epoch
@@ -114,10 +112,10 @@ func (m *Machine) highIsMajoritys(n *node, a *Action) {
 	}
 	if m.check(HighIsMajoritys, truth) {
 		b := m.breach(HighIsMajoritys, n, spec.FieldCommit)
-		b.Message = sprintf("leader %s sets the high watermark to %d; of %d voters a majority has no more than %d",
+		b.Message = sprintf("leader %s sets the high watermark to %d; a majority of its %d voters has only reached %d",
 			m.base.Name(n.id), a.Offset, len(ends), want)
 		if want >= a.Offset || !known {
-			b.Message = sprintf("leader %s sets the high watermark to %d; that is not the end offset at %d of its %d voters in descending order",
+			b.Message = sprintf("leader %s sets the high watermark to %d; that is not at position %d when the end offsets of its %d voters are sorted in descending order",
 				m.base.Name(n.id), a.Offset, len(ends)/2, len(ends))
 		}
 		m.finish(b, sprintf("sets the high watermark to %d", a.Offset))
@@ -134,7 +132,7 @@ func (m *Machine) followersHigh(n *node, a *Action) {
 // truncated: a follower cuts its log to where it agrees with its leader's.
 func (m *Machine) truncated(n *node, a *Action) {
 	n.hasEnd = false
-	m.keepsCommitted(n, a, "cuts its log to %d")
+	m.keepsCommitted(n, a, "truncates its log to %d")
 }
 
 // snapshotLoaded: a follower replaces its log by its leader's snapshot, which
@@ -166,9 +164,8 @@ func (m *Machine) keepsCommitted(n *node, a *Action, what string) {
 	}
 }
 
-// snapshot is the id of a snapshot: the end offset of what it holds, and the
-// epoch of the last record of that. Both are of the committed log, of which
-// there is one.
+// snapshot identifies a snapshot by its end offset and the epoch of its last record. Both refer to the committed log,
+// which all servers share.
 type snapshot struct {
 	end, epoch uint64
 	server     spec.ID

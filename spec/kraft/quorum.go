@@ -21,7 +21,7 @@ type quorum struct {
 	sureTo uint64
 }
 
-// learn takes in the voters that a line shows.
+// learn records the voters that a line shows.
 func (q *quorum) learn(v Voters, by spec.Ref) {
 	if !v.Known || v.Set.Len() == 0 {
 		return
@@ -32,7 +32,7 @@ func (q *quorum) learn(v Voters, by spec.Ref) {
 	q.voters, q.votersRef, q.sureIn = v, by, 0
 }
 
-// elected takes in the voters who were asked when the server became leader.
+// elected records the voters who were asked when the server became leader.
 func (q *quorum) elected(from, to *State, by spec.Ref) {
 	if from.Name != Candidate || !from.Voters.Known {
 		return
@@ -74,7 +74,7 @@ func (m *Machine) highCountsVoters(n *node, a *Action) {
 		b.Message = sprintf("leader %s counts the end offsets of %d servers for its high watermark; there are %d voters",
 			m.base.Name(n.id), len(a.Ends), n.voters.Set.Len())
 		if extra != spec.Nil {
-			b.Message = sprintf("leader %s counts the end offset of %s for its high watermark, which is not a voter",
+			b.Message = sprintf("leader %s counts the end offset of %s for its high watermark, but that server is not a voter",
 				m.base.Name(n.id), m.base.Name(extra))
 		}
 		m.because(b, n.votersRef, n.id, sprintf("has %d voters", n.voters.Set.Len()))

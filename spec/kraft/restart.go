@@ -15,7 +15,7 @@ func (m *Machine) restart(n *node, to *State) {
 	if m.check(StartsFromQuorumState, m.startsFrom(n, to)) {
 		b := m.breach(StartsFromQuorumState, n, spec.FieldRole, spec.FieldVote)
 		s := &n.stable
-		b.Message = sprintf("server %s starts as %s; before it ended it was %s", m.base.Name(n.id), m.text(to), m.text(s))
+		b.Message = sprintf("server %s starts as %s; before it stopped, it was %s", m.base.Name(n.id), m.text(to), m.text(s))
 		if s.Name == Unknown {
 			b.Message = sprintf("server %s starts as %s", m.base.Name(n.id), m.text(to))
 		}
@@ -52,7 +52,7 @@ func (m *Machine) startsFrom(n *node, to *State) spec.Truth {
 	case s.HasLeader && s.Leader != spec.Nil:
 		switch {
 		case to.HasLeader:
-			return spec.Is(to.Leader == s.Leader || to.Leader != spec.Nil) // another leader is the invariant's affair
+			return spec.Is(to.Leader == s.Leader || to.Leader != spec.Nil) // Election Safety reports a different leader
 		case to.Name == Voted:
 			return spec.Fails
 		}
@@ -66,7 +66,7 @@ func (m *Machine) startsFrom(n *node, to *State) spec.Truth {
 		if !to.HasVote || to.HasLeader && to.Leader != spec.Nil {
 			return spec.Unknown
 		}
-		return spec.Is(to.Vote.ID != spec.Nil) // a vote for another is the invariant's affair
+		return spec.Is(to.Vote.ID != spec.Nil) // vote-once reports a different vote
 	}
 	return spec.Unknown
 }

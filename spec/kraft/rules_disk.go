@@ -8,12 +8,13 @@ var (
 		ID: "K19", Name: "kraft-batches-contiguous",
 		Statement: "in a segment of the metadata log each batch begins at the offset where the one before it ends",
 		Formula:   "b follows a ⇒ b.baseOffset = a.lastOffset + 1",
-		Doc:       "The metadata log is never compacted, so it has no gaps. A batch that is not whole at the end of the last segment was being written when the process ended, and is left out.",
-		Breaks:    "lastOffset: 50; baseOffset: 53",
-		Allowed:   "lastOffset: 50; baseOffset: 51",
-		Causes:    "segments of two nodes in one folder, a restored folder, damage",
-		Cite:      "KIP-595 · UnifiedLog.append",
-		Needs:     spec.ShowsContents,
+		Doc: "The metadata log is never compacted, so it has no gaps. An incomplete batch at the end of the last segment was being written " +
+			"when the process ended, and is left out.",
+		Breaks:  "lastOffset: 50; baseOffset: 53",
+		Allowed: "lastOffset: 50; baseOffset: 51",
+		Causes:  "segments of two nodes in one folder, a restored folder, damage",
+		Cite:    "KIP-595 · UnifiedLog.append",
+		Needs:   spec.ShowsContents,
 	}
 	EpochsNeverFall = &spec.Rule{
 		ID: "K20", Name: "kraft-log-epochs-never-fall",
@@ -30,23 +31,25 @@ var (
 		ID: "K21", Name: "kraft-epoch-begins-with-leader-change",
 		Statement: "each epoch in the metadata log begins with its one LeaderChange record",
 		Formula:   "b follows a ⇒ (b.epoch > a.epoch ⇔ b begins with LeaderChange)",
-		Doc:       "A new leader writes it before anything else; with it the records of earlier epochs become committed. Where the log begins in the middle of an epoch the record is in the snapshot's past.",
-		Breaks:    "a batch of epoch 5; then one of epoch 6 that holds a TopicRecord",
-		Allowed:   "a batch of epoch 5; then a control batch of epoch 6 with LeaderChange",
-		Causes:    "a leader that writes before it knows that it leads",
-		Cite:      "KIP-595, LeaderChangeMessage · LeaderState.appendStartOfEpochControlRecords",
-		Needs:     spec.ShowsContents,
+		Doc: "A new leader writes this record first. Committing it also commits the records of earlier epochs. If the log starts in the " +
+			"middle of an epoch, the record was deleted after a snapshot.",
+		Breaks:  "a batch of epoch 5; then one of epoch 6 that holds a TopicRecord",
+		Allowed: "a batch of epoch 5; then a control batch of epoch 6 with LeaderChange",
+		Causes:  "a leader that writes before it knows that it leads",
+		Cite:    "KIP-595, LeaderChangeMessage · LeaderState.appendStartOfEpochControlRecords",
+		Needs:   spec.ShowsContents,
 	}
 	ChangeOfMajority = &spec.Rule{
 		ID: "K22", Name: "kraft-leader-change-of-majority",
 		Statement: "a LeaderChange record names a voter as leader, with the votes of a majority of the voters, its own among them",
 		Formula:   "leaderId ∈ grantingVoters ⊆ voters ∧ 2 · |grantingVoters| > |voters|",
-		Doc:       "The record itself lists the voters and who has granted, so that it can be checked by hand. dump-log of Kafka before 4.1 does not print it, the segments have it.",
-		Breaks:    `{"leaderId":1,"voters":[1,2,3],"grantingVoters":[1]}`,
-		Allowed:   `{"leaderId":1,"voters":[1,2,3],"grantingVoters":[1,3]}`,
-		Causes:    "votes counted wrongly, a leader that is not a voter",
-		Cite:      "KIP-595, LeaderChangeMessage",
-		Needs:     spec.ShowsContents | spec.ShowsVote,
+		Doc: "The record lists the voters and those who voted for the leader, so you can check it by hand. Before Kafka 4.1, kafka-dump-log " +
+			"does not print these lists; check the segment files instead.",
+		Breaks:  `{"leaderId":1,"voters":[1,2,3],"grantingVoters":[1]}`,
+		Allowed: `{"leaderId":1,"voters":[1,2,3],"grantingVoters":[1,3]}`,
+		Causes:  "votes counted wrongly, a leader that is not a voter",
+		Cite:    "KIP-595, LeaderChangeMessage",
+		Needs:   spec.ShowsContents | spec.ShowsVote,
 	}
 	LogsMatch = &spec.Rule{
 		ID: "K23", Name: "kraft-logs-match",
@@ -74,12 +77,13 @@ var (
 		ID: "K25", Name: "kraft-log-holds-committed",
 		Statement: "a log with records of a later epoch holds what any server's snapshot says was committed before",
 		Formula:   "snapshot (e, p) of any server ∧ o < e ⇒ log[i][o].epoch ≤ p",
-		Doc:       "The records of an epoch follow the log of its leader, and every leader has all that was committed (Leader Completeness). A log whose end has not been truncated yet differs by earlier epochs, never by later ones.",
-		Breaks:    "snapshot 100-3 of server 1; server 2 holds offset 98 of epoch 4",
-		Allowed:   "snapshot 100-3 of server 1; server 2 holds offset 98 of epoch 2",
-		Causes:    "a leader that was elected without committed records, such as by a voter that came back with an empty disk (KAFKA-14205)",
-		Cite:      "Raft §5.4 · KIP-595, KIP-630 · KAFKA-14205",
-		Needs:     spec.ShowsContents | spec.ShowsSnapshots,
+		Doc: "Every leader has all committed records (Leader Completeness) and appends after them. A follower that has yet to truncate may " +
+			"have records of earlier epochs there, but never of later ones.",
+		Breaks:  "snapshot 100-3 of server 1; server 2 holds offset 98 of epoch 4",
+		Allowed: "snapshot 100-3 of server 1; server 2 holds offset 98 of epoch 2",
+		Causes:  "a leader that was elected without committed records, such as by a voter that came back with an empty disk (KAFKA-14205)",
+		Cite:    "Raft §5.4 · KIP-595, KIP-630 · KAFKA-14205",
+		Needs:   spec.ShowsContents | spec.ShowsSnapshots,
 	}
 	StartHasSnapshot = &spec.Rule{
 		ID: "K26", Name: "kraft-log-start-has-snapshot",
@@ -94,7 +98,7 @@ var (
 	}
 	EpochListAgrees = &spec.Rule{
 		ID: "K27", Name: "kraft-epoch-checkpoint-agrees",
-		Statement: "leader-epoch-checkpoint lists no epoch from before the offset of its first record in the log",
+		Statement: "leader-epoch-checkpoint never starts an epoch before that epoch's first record in the log",
 		Formula:   "(p, s) ∈ leaderEpochCheckpoint[i] ∧ log[i] has the first record of p, at o ⇒ s ≥ o",
 		Doc:       "A leader uses this file to find where logs diverge. Kafka writes it after the log, so a missing entry proves nothing. If old records were deleted, the first entry is the start of the log.",
 		Breaks:    "epoch 5 begins at offset 51; the file has `5 49`",
@@ -118,12 +122,13 @@ var (
 		ID: "K30", Name: "kraft-snapshot-on-batch-boundary",
 		Statement: "a snapshot ends where a batch of the server's own log ends, never within one",
 		Formula:   "snapshot (e, p) of i ∧ b ∈ log[i] ⇒ ¬(b.baseOffset < e ≤ b.lastOffset)",
-		Doc:       "A server that begins with the snapshot fetches from its end offset on, and is sent whole batches: it would be given records that the snapshot holds already. Kafka 4.0 and later refuse to write such a snapshot; where the log's metadata.version is older, or is not shown, it is not checked.",
-		Breaks:    "a batch from offset 40 to 49; snapshot 45-3",
-		Allowed:   "a batch from offset 40 to 49; snapshot 50-3",
-		Causes:    "an end offset that is off by some records, a snapshot of a state in the middle of a batch",
-		Cite:      "KIP-630 · KAFKA-14619 · KafkaMetadataLog.createNewSnapshot",
-		Needs:     spec.ShowsContents | spec.ShowsSnapshots,
+		Doc: "A server that loads the snapshot fetches whole batches from its end offset, so it would get some records twice. Kafka 4.0 and " +
+			"later refuse to write such a snapshot. The rule is not checked if metadata.version is older or unknown.",
+		Breaks:  "a batch from offset 40 to 49; snapshot 45-3",
+		Allowed: "a batch from offset 40 to 49; snapshot 50-3",
+		Causes:  "an end offset that is off by some records, a snapshot of a state in the middle of a batch",
+		Cite:    "KIP-630 · KAFKA-14619 · KafkaMetadataLog.createNewSnapshot",
+		Needs:   spec.ShowsContents | spec.ShowsSnapshots,
 	}
 	VotersChangeByOne = &spec.Rule{
 		ID: "K29", Name: "kraft-voters-change-by-one",

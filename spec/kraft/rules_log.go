@@ -28,9 +28,9 @@ var (
 	}
 	HighIsMajoritys = &spec.Rule{
 		ID: "K11", Name: "kraft-high-watermark-is-majoritys",
-		Statement: "the high watermark that a leader sets is the end offset at n/2 of its n voters' in descending order",
+		Statement: "a leader sets the high watermark to the highest end offset that a majority of the voters has reached",
 		Formula:   "state[i] = Leader sets highWatermark'[i] = h ⇒ h = the end offset at n ÷ 2 (from 0) of those of its n voters, in descending order",
-		Doc:       "A majority of the voters then holds everything below it. The line that sets it lists all of them; nothing else is needed to check it by hand.",
+		Doc:       "A majority of the voters then holds everything below it. The line that sets it lists all their end offsets, so you can check it by hand.",
 		Breaks:    "voters at 60, 51, 40; high watermark 60",
 		Allowed:   "voters at 60, 51, 40; high watermark 51",
 		Causes:    "an off-by-one in the index, offsets that are not sorted",
@@ -39,25 +39,28 @@ var (
 	}
 	HighCountsVoters = &spec.Rule{
 		ID: "K12", Name: "kraft-high-watermark-counts-voters",
-		Statement: "a leader counts the end offsets of the voters for the high watermark, all of them and nobody else's",
+		Statement: "a leader computes the high watermark from all voters, and only from voters",
 		Formula:   "state[i] = Leader sets highWatermark'[i] from the end offsets of S ⇒ S = voters[i]",
-		Doc:       "If a leader counts others than the voters shown last, the line of a change may be missing. Two kinds of lines leave no room for that: the first high watermark of an epoch, and those up to which the record of the last change is not committed, since Kafka refuses another change until then. Where the configuration names the voters (controller.quorum.voters), no line does.",
-		Breaks:    "voters 1, 2, 3; the high watermark is computed from 1, 2, 3 and 4",
-		Allowed:   "voters 1, 2, 3; the high watermark is computed from 3, 1 and 2",
-		Causes:    "an observer or a leader outside of the set that is counted (KAFKA-16530, KAFKA-16531)",
-		Cite:      "KIP-595, KIP-853 · KAFKA-16530",
-		Needs:     spec.ShowsCommit | spec.ShowsConfig | spec.ShowsProgress,
+		Doc: "If a leader counts a different set than the last known voters, the line of a change may be missing. So this is reported only " +
+			"when Kafka allows no change: at the first high watermark of an epoch, while the last change is uncommitted, or with static " +
+			"voters (controller.quorum.voters).",
+		Breaks:  "voters 1, 2, 3; the high watermark is computed from 1, 2, 3 and 4",
+		Allowed: "voters 1, 2, 3; the high watermark is computed from 3, 1 and 2",
+		Causes:  "an observer or a leader outside of the set that is counted (KAFKA-16530, KAFKA-16531)",
+		Cite:    "KIP-595, KIP-853 · KAFKA-16530",
+		Needs:   spec.ShowsCommit | spec.ShowsConfig | spec.ShowsProgress,
 	}
 	TruncationKeepsCommitted = &spec.Rule{
 		ID: "K13", Name: "kraft-truncation-keeps-committed",
-		Statement: "no KRaft server cuts its log, or replaces it by a snapshot, below its high watermark",
+		Statement: "no KRaft server truncates its log, or replaces it by a snapshot, below its high watermark",
 		Formula:   "i truncates to e, or replaces its log by a snapshot that ends at e ⇒ e ≥ highWatermark[i]",
-		Doc:       "What is below the high watermark is committed, and no leader asks to remove it. Kafka itself ends the process if one does. After a start the high watermark from before counts, if the server is a voter: it has flushed everything below. A broker need not.",
-		Breaks:    "high watermark 51; truncated to offset 50",
-		Allowed:   "high watermark 51; truncated to offset 51",
-		Causes:    "KAFKA-12460; a leader that was elected without committed records",
-		Cite:      "KIP-595, KIP-630 · KAFKA-12460",
-		Needs:     spec.ShowsCommit | spec.ShowsLastIndex,
+		Doc: "Records below the high watermark are committed, so no leader asks to remove them. Kafka stops the process if one does. After " +
+			"a restart, a voter's old high watermark still counts, because it has flushed those records. An observer may not have.",
+		Breaks:  "high watermark 51; truncated to offset 50",
+		Allowed: "high watermark 51; truncated to offset 51",
+		Causes:  "KAFKA-12460; a leader that was elected without committed records",
+		Cite:    "KIP-595, KIP-630 · KAFKA-12460",
+		Needs:   spec.ShowsCommit | spec.ShowsLastIndex,
 	}
 	SnapshotIDsAgree = &spec.Rule{
 		ID: "K14", Name: "kraft-snapshot-ids-agree",
@@ -74,7 +77,7 @@ var (
 		ID: "K15", Name: "kraft-leader-appends-at-end",
 		Statement: "a leader appends at the end of its log, and its LeaderChange record at the offset where its epoch starts",
 		Formula:   "state[i] = Leader appends at o ⇒ o = logEndOffset[i]; the first record of its epoch is LeaderChange at epochStartOffset[i]",
-		Doc:       "Where a line between is missing the next base offset may be higher; it is never lower.",
+		Doc:       "If a line is missing, the next base offset may be higher. It is never lower.",
 		Breaks:    "Leader with epochStartOffset=51; the first batch at base offset 0",
 		Allowed:   "Leader with epochStartOffset=51; the first batch at base offset 51",
 		Causes:    "KAFKA-12331",
@@ -83,7 +86,7 @@ var (
 	}
 	AppendedEpoch = &spec.Rule{
 		ID: "K16", Name: "kraft-appended-epoch",
-		Statement: "a leader appends records of its own epoch, and a follower none of a later epoch than its own",
+		Statement: "a leader appends only records of its own epoch, and a follower never appends records of a later epoch",
 		Formula:   "state[i] = Leader appends a record of epoch e ⇒ e = epoch[i]; a follower ⇒ e ≤ epoch[i]",
 		Doc:       "Records of a later epoch come from a leader that the follower has not heard of.",
 		Breaks:    "Follower(epoch=5) appends records of epoch 6",

@@ -52,12 +52,13 @@ var (
 		ID: "K05", Name: "kraft-grants-up-to-date",
 		Statement: "a KRaft server grants no vote to a candidate whose log ends before the voter's own high watermark",
 		Formula:   "i grants m ⇒ m.lastOffset ≥ highWatermark[i]",
-		Doc:       "What is below the high watermark is committed, and such a candidate does not hold it: either its log is older than the voter's, or committed records are lost. After a start the voter's high watermark from before counts until it learns a new one: it has flushed everything below.",
-		Breaks:    "a voter with high watermark 51 grants a candidate with lastOffset=50",
-		Allowed:   "a voter with high watermark 51 grants a candidate with lastOffset=51",
-		Causes:    "a voter that came back with an empty disk (KAFKA-12181, KAFKA-14205), log ends compared wrongly",
-		Cite:      "KIP-595 · Raft §5.4.1",
-		Needs:     spec.ShowsVote | spec.ShowsCommit,
+		Doc: "Such a candidate lacks committed records: either its log is behind the voter's, or those records were lost. After a restart, " +
+			"the voter's old high watermark counts until it learns a new one, because it has flushed those records.",
+		Breaks:  "a voter with high watermark 51 grants a candidate with lastOffset=50",
+		Allowed: "a voter with high watermark 51 grants a candidate with lastOffset=51",
+		Causes:  "a voter that came back with an empty disk (KAFKA-12181, KAFKA-14205), log ends compared wrongly",
+		Cite:    "KIP-595 · Raft §5.4.1",
+		Needs:   spec.ShowsVote | spec.ShowsCommit,
 	}
 	RequestSane = &spec.Rule{
 		ID: "K06", Name: "kraft-request-before-epoch",

@@ -7,7 +7,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
-// diskLog is the log on a server's disk, read from its begin to its end.
+// diskLog is the part of a server's log on disk that has been read.
 type diskLog struct {
 	end    uint64 // exclusive
 	base   uint64 // of the last batch
@@ -28,7 +28,7 @@ func (d *diskLog) text() string {
 	return sprintf("a log up to %d, the last record of epoch %d", d.end, d.epoch)
 }
 
-// epochStart is the offset of the first record of an epoch that was read. It is the epoch's first where sure.
+// epochStart is the first record read of an epoch. sure means that the epoch really starts there.
 type epochStart struct {
 	epoch, offset uint64
 	ref           spec.Ref
@@ -155,7 +155,7 @@ func (m *Machine) epochBegins(n *node, a *Action) {
 	}
 }
 
-// changeOfMajority: who leads was elected by the voters that the record lists.
+// changeOfMajority: checks that a majority of the listed voters elected the leader.
 func (m *Machine) changeOfMajority(n *node, a *Action) {
 	c := &a.Change
 	granted := c.Granting.Len()
@@ -207,10 +207,11 @@ func (m *Machine) holdsCommitted(n *node, a *Action) {
 	}
 }
 
-// lacksCommitted is the breach: a record of the epoch stands at the offset, before the end of a snapshot of an earlier one.
+// lacksCommitted reports a record whose epoch is later than that of a snapshot which covers its offset.
 func (m *Machine) lacksCommitted(n *node, epoch, offset, end, committed uint64, ref spec.Ref, server spec.ID, read spec.Ref) {
 	b := m.breach(HoldsCommitted, n, spec.FieldEntryTerm)
-	b.Message = sprintf("the log of server %s holds a record of epoch %d before offset %d; the snapshot %d-%d of server %s says that what is committed up to there ends in epoch %d",
+	b.Message = sprintf("the log of server %s holds a record of epoch %d before offset %d; the snapshot %d-%d of server %s says that the committed "+
+		"records up to there end in epoch %d",
 		m.base.Name(n.id), epoch, end, end, committed, m.base.Name(server), committed)
 	b.Allowed = sprintf("records up to epoch %d before offset %d", committed, end)
 	batch, has := sprintf("a batch of epoch %d at offset %d", epoch, offset), sprintf("has snapshot %d-%d", end, committed)
@@ -271,8 +272,8 @@ func (d *diskLog) epochAt(offset uint64) (uint64, bool) {
 	return 0, false
 }
 
-// epochListed: leader-epoch-checkpoint has the offsets at which epochs start. It is written later than the log, so what it
-// lacks, or has of an end that is gone, says nothing. Where the log's begin was cut off it lists that.
+// epochListed: checks an entry of leader-epoch-checkpoint. The file is written after the log, so missing or stale
+// entries prove nothing. If old records were deleted, its first entry is the start of the log.
 func (m *Machine) epochListed(n *node, a *Action) {
 	truth := spec.Unknown
 	var start epochStart
@@ -296,7 +297,7 @@ func (m *Machine) epochListed(n *node, a *Action) {
 	}
 }
 
-// quorumStateHeld: what a server has written down of the latest epoch binds it.
+// quorumStateHeld: turns the leader and the vote in a quorum-state file into facts.
 func (m *Machine) quorumStateHeld(n *node, a *Action) {
 	if a.Leader != spec.Nil {
 		m.leads(n, a.Leader, a.Epoch, 0, false)

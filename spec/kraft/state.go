@@ -45,7 +45,7 @@ const (
 // State is a state as a line prints it. What the line does not print is not known.
 type State struct {
 	Name     Name
-	Versions Columns // those that print it so; 0 is any
+	Versions Columns // the versions that print this format; 0 is any
 	HasEpoch bool
 	Epoch    uint64
 

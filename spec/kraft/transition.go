@@ -50,12 +50,11 @@ func (m *Machine) transition(n *node, a *Action) {
 	m.persist(n, to)
 }
 
-// follows: a transition goes out from the state that the one before went to.
-// Where it does not, lines are missing.
+// follows: checks that a transition starts in the state where the last one ended. Otherwise lines are missing.
 func (m *Machine) follows(n *node, from *State) {
 	if n.state.Name != Unknown && !n.state.same(from) {
 		b := m.breach(quality.ChangeHasLine, n, spec.FieldRole)
-		b.Message = sprintf("server %s goes on from %s; the line before left it as %s", m.base.Name(n.id), m.text(from), m.text(&n.state))
+		b.Message = sprintf("server %s makes a transition from %s, but its previous line shows %s", m.base.Name(n.id), m.text(from), m.text(&n.state))
 		m.because(b, n.ref, n.id, "becomes "+m.text(&n.state))
 		m.finish(b, "is "+m.text(from))
 	}
@@ -79,8 +78,8 @@ func (m *Machine) attempted(n *node, a *Action) {
 	n.attempt = a.To
 }
 
-// persist notes what quorum-state holds now. Resigned and Prospective stand in
-// memory only; but a vote that is given while Prospective is written.
+// persist notes what quorum-state holds now. Resigned and Prospective exist only in memory, but a vote that is given
+// while Prospective is written.
 func (m *Machine) persist(n *node, to *State) {
 	n.attempt = State{}
 	switch {
@@ -96,7 +95,7 @@ func (m *Machine) persist(n *node, to *State) {
 	}
 }
 
-// observe takes in the high watermark that a state prints.
+// observe records the high watermark that a state prints.
 func (m *Machine) observe(n *node, s *State) {
 	if s.KnowHigh {
 		m.highMoves(n, s.High, s.Epoch)
@@ -136,8 +135,7 @@ func (m *Machine) claims(n *node, s *State) {
 	}
 }
 
-// leads makes it a fact that a server leads an epoch, with a log that ended at
-// start when it was elected. It is n that shows it.
+// leads records the fact that a server leads an epoch from offset start. n is the server whose line shows it.
 func (m *Machine) leads(n *node, leader spec.ID, epoch, start uint64, known bool) {
 	if n.empty != nil {
 		return
@@ -151,7 +149,7 @@ func (m *Machine) leads(n *node, leader spec.ID, epoch, start uint64, known bool
 	m.fact(n, spec.Fact{Kind: spec.Elected, Server: leader, Term: epoch, Known: known, Tip: tip})
 }
 
-// fact shows the invariants what n has shown, unless it may be of another cluster.
+// fact passes a fact from n to the invariants, unless n may be in another cluster.
 func (m *Machine) fact(n *node, f spec.Fact) {
 	if n.empty == nil {
 		m.base.AddFact(&f)
@@ -162,8 +160,8 @@ func (m *Machine) votes(n *node, epoch uint64, candidate spec.ID) {
 	m.fact(n, spec.Fact{Kind: spec.Voted, Server: n.as, Peer: candidate, Term: epoch})
 }
 
-// epochMoves shows the epoch of a server to the invariants. What is compared with
-// is what it has on its disk, so it holds across restarts.
+// epochMoves passes a server's epoch to the invariants. It is compared with the epoch on disk, so the check works
+// across restarts.
 func (m *Machine) epochMoves(n *node, epoch uint64) {
 	if n.stable.HasEpoch {
 		m.fact(n, spec.Fact{Kind: spec.TermMoved, Server: n.as, Old: n.stable.Epoch, Term: epoch})
@@ -254,7 +252,7 @@ func (m *Machine) allowed(v Columns, n *node, from, to *State) spec.Truth {
 	return spec.Unknown
 }
 
-// atMost reports whether all versions of v are among w; without any it does not.
+// atMost reports whether v is a non-empty subset of w.
 func (v Columns) atMost(w Columns) bool { return v != 0 && v&^w == 0 }
 
 // allowedFrom says in words what the table allows.

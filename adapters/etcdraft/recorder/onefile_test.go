@@ -40,7 +40,7 @@ func TestOneFile(t *testing.T) {
 			}
 			said := err.Error()
 			if strings.Contains("\n"+said, "\nviolation") || !strings.Contains(said, "\ninconclusive: ") ||
-				!strings.Contains(said, "give each test, or each cluster, a file of its own") {
+				!strings.Contains(said, "use one file per test or cluster") {
 				t.Errorf("it says:\n%s", said)
 			}
 		})

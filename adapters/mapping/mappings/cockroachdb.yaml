@@ -1,14 +1,15 @@
 name: cockroachdb
 title: "logs of CockroachDB: the Raft groups of its ranges"
 doc: |
-  Elections and granted votes with both ends of logs, for each range: two leaders of a term, two votes of
+  Elections and granted votes with both servers' last entries, for each range.
+  It finds two leaders of a term, two votes of
   a replica in a term, a vote for an older log. A range is a group and a replica is a server, so one
   file holds thousands of groups. Formats crdb-v1 and crdb-v2.
 enable: |
   cockroach start --vmodule=raft=1 (or raft=2). At the default verbosity only a range that is stuck
   prints the state of its raft, with who leads which term.
 cannot: |
-  Entries and commits. That a replica became a follower is not taken from its line: a start prints it too.
+  Entries and commits. "became follower" is not used, because a start prints it too.
   The JSON formats are not read.
 profile: {selfVoteOnTimeout: true, bootstrapTerm: 5}
 envelope:
@@ -81,7 +82,7 @@ tests:
       - '[42] 1 HandleRequestVoteResponse from=2 to=1 term=7 success=true'
       - '[42] 1 BecomeLeader after.role=Leader after.currentTerm=7'
       - '[2335433] 2c Timeout after.role=Candidate after.currentTerm=8'
-      - 'ignored: not of raft'
+      - 'ignored: not a Raft line'
   - lines: # at the default verbosity
       - 'W240511 09:10:11.000001 288 kv/kvserver/replica_circuit_breaker.go:268 ⋮ [T1,n2,s2,r27/2:‹/System/tsd›] 31  replica unavailable: (n2,s2):2 unable to serve request to r27; raft status: {"id":"2","term":347,"vote":"0","commit":25448,"lead":"1","raftState":"StateFollower","applied":25448}'
       - 'W240511 09:10:11.000002 288 kv/kvserver/replica_circuit_breaker.go:268 ⋮ [T1,n2,s2,r28/2:‹/System/tsd›] 32  replica unavailable: lost quorum; raft status: {"id":"2","term":9,"vote":"2","commit":31,"lead":"0","raftState":"StatePreCandidate","applied":31}'

@@ -1,8 +1,8 @@
 name: dqlite
 title: "logs of programs on dqlite: MicroK8s, LXD and Incus"
 doc: |
-  Who cannot be reached, who knows no leader, and a log that cannot be read at a start. That is for the story of
-  an incident alone.
+  Who cannot be reached, who knows no leader, and a log that cannot be read at a start. This only feeds the story of
+  an incident.
 enable: |
   Nothing. The Go client of dqlite prints why it finds no leader.
 cannot: |
@@ -35,5 +35,5 @@ tests:
       - 'ignored: no leader · note k1.log trouble peer=10.0.0.1:9001: heard from {peer} that it knows no leader'
       - 'ignored: a member that does not answer · note k1.log cannot-reach peer=10.0.0.3:9001'
       - 'ignored: no leader · note k1.log trouble: found no leader'
-      - 'ignored: not of raft'
+      - 'ignored: not a Raft line'
       - sentinel

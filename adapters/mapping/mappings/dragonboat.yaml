@@ -1,13 +1,14 @@
 name: dragonboat
 title: "logs of dragonboat: the state in front of every raft line"
 doc: |
-  Elections, granted votes with both ends of logs, and who leads a term, for each shard: two leaders
+  Elections, granted votes with both servers' last entries, and who leads a term, for each shard.
+  It finds two leaders
   of a term, two votes of a replica in a term, a vote for an older log.
 enable: |
   logger.GetLogger("raft").SetLevel(logger.INFO), which is the default level.
 cannot: |
-  Every line carries first, last, term, commit and applied of its replica; which side of the step they are of
-  differs from line to line, so they are claimed with votes only. Entries and commits cannot be seen.
+  Every line carries first, last, term, commit and applied of its replica. They may be from before or after
+  the step, so they are used only for votes. Entries and commits cannot be seen.
 profile: {selfVoteOnTimeout: true, configOnApply: true, bootstrapTerm: 1}
 envelope:
   regexp: '\[f:(?P<first>\d+),l:(?P<last>\d+),t:(?:0|(?P<lastTerm>\d+)),c:(?P<commit>\d+),a:(?P<applied>\d+)\] \[0*(?P<group>\d+):0*(?P<server>\d+)\] t(?P<now>\d+) (?P<message>.*)$'
@@ -56,7 +57,7 @@ tests:
     want:
       - '[128] 2 Timeout after.role=Candidate after.currentTerm=4'
       - '[128] 2 BecomeLeader after.role=Leader after.currentTerm=4'
-      - 'ignored: not of raft'
+      - 'ignored: not a Raft line'
   - lines: # replicas are written in two ways, and so are roles
       - '2024-08-01 10:00:00.000001 W raft: [f:1,l:12,t:3,c:11,a:11] [00128:00003] t4 cast vote from n00002 index 13 term 4, log term: 3'
       - '2024-08-01 10:00:00.000002 W raft: [f:1,l:13,t:3,c:11,a:11] [00128:00002] t4 received RequestVoteResp from n00003'

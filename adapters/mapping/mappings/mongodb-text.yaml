@@ -1,8 +1,8 @@
 name: mongodb-text
 title: "text logs of mongod before 4.4: elections of a replica set"
 doc: |
-  Elections of protocol version 1: who votes for whom, who wins which term, and why a member does not campaign:
-  two primaries of a term.
+  Elections of protocol version 1: who votes for whom, who wins which term, and why a member does not campaign.
+  It finds two primaries of a term.
 enable: |
   Nothing; the component REPL is at the default verbosity.
 cannot: |
@@ -89,4 +89,4 @@ tests:
       - 'ignored: an election is due · note k1.log loses-leader'
       - k1.log BecomeLeader after.role=Leader after.currentTerm=3
       - "ignored: a vote that was refused · note k1.log trouble peer=10.0.0.3:27017: was refused the vote of {peer}: candidate's data is staler than mine"
-      - 'ignored: not of raft'
+      - 'ignored: not a Raft line'

@@ -1,12 +1,12 @@
 name: mongodb
 title: "logs of mongod: elections of a replica set"
 doc: |
-  Elections of protocol version 1: who campaigns after a dry run, and who wins which term: two
+  Elections of protocol version 1: who campaigns after a dry run, and who wins which term. It finds two
   primaries of a term.
 enable: |
   Nothing; the lines of the component ELECTION are at the default verbosity since 4.4.
 cannot: |
-  Votes of others, steps down, whose lines have no term, and the oplog, which is pulled and not
+  Votes of others, step-downs, whose lines have no term, and the oplog, which is pulled and not
   logged. The log of a member does not name it.
 profile: {selfVoteOnTimeout: true}
 envelope:
@@ -71,7 +71,7 @@ tests:
     want:
       - k1.log Timeout after.role=Candidate after.currentTerm=9
       - 'ignored: a vote that is stored'
-      - 'ignored: not of raft'
+      - 'ignored: not a Raft line'
   - file: k1.log
     lines:
       - '{"t":{"$date":"2024-07-01T10:00:00.003+00:00"},"s":"I",  "c":"ELECTION", "id":21438,   "ctx":"ReplCoord-1","msg":"Conducting a dry run election to see if we could be elected","attr":{"currentTerm":8}}'

@@ -1,13 +1,13 @@
 name: nuraft
 title: logs of NuRaft, by itself or in ClickHouse Keeper
 doc: |
-  Elections, who leads a term, vote requests, what voters decide and what candidates are answered:
-  two leaders of a term, two votes of a server in a term. Records of several lines are put together.
+  Elections, who leads a term, vote requests, what voters decide and the answers that candidates get.
+  It finds two leaders of a term, two votes of a server in a term. Records of several lines are put together.
 enable: |
   Level debug or trace of the raft logger; in ClickHouse Keeper, level trace of the server's logger.
 cannot: |
-  Append requests and their answers, commits and what is applied, whose lines do not say all that they
-  are about; a step down. Peers are called by their numbers, so give those to the files with --node.
+  Append requests and their answers, commits and what is applied, whose lines are incomplete;
+  step-downs. Peers are named by number, so give each file its number with --node.
 profile: {selfVoteOnTimeout: true}
 envelope:
   regexp: '(?:\d{4}\.\d\d\.\d\d [\d:.]+ \[ \d+ \] \{[^}]*\} <\w+> (?:RaftInstance|NuRaft): |\d{4}-\d\d-\d\d\|[\d:.]+\|(?:TRACE|DEBUG|INFO |INFO|WARN |WARN|ERROR|FATAL)\|)(?P<message>.*)$'
@@ -94,7 +94,7 @@ tests:
     want:
       - k1.log BecomeLeader after.role=Leader after.currentTerm=12
       - 'ignored: pre-votes and priorities'
-      - 'ignored: not of raft'
+      - 'ignored: not a Raft line'
       - 'ignored: pre-votes and priorities · note k1.log loses-leader'
       - 'ignored: a slow disk or network · note k1.log trouble: took 895 ms to write what the leader sent, probably because of a slow disk'
   - file: k1.log

@@ -1,7 +1,7 @@
 name: openraft
 title: logs of openraft, with the span that names the node
 doc: |
-  The terms of a node's votes: a term that falls, or is below one in which the node is known to have been.
+  The terms of a node's votes. It finds a term below one that the node is known to have reached.
 enable: |
   Level info or debug of openraft (RUST_LOG=openraft=info), as text of tracing-subscriber with its spans,
   which name the node.

@@ -1,8 +1,8 @@
 name: patroni
 title: "logs of Patroni, also with its own raft"
 doc: |
-  Who holds the lock of the leader, and why a member gives it up or cannot take it. That is for the story of an
-  incident alone.
+  Who holds the leader lock, and why a member gives it up or cannot take it. This only feeds the story of an
+  incident.
 enable: |
   Nothing; level INFO is the default.
 cannot: |
@@ -15,7 +15,7 @@ lines:
   - pattern: '^no action\. +I am \((?P<server>[^)]+)\), the leader with the lock'
     why: who leads
     note: says
-    text: held the lock of the leader
+    text: held the leader lock
   - pattern: '^no action\. +I am \((?P<server>[^)]+)\), a secondary,? and following a leader \((?P<peer>[^)]+)\)'
     why: who leads
     note: says
@@ -25,7 +25,7 @@ lines:
     why: who leads
     note: says
     peer: $peer
-    text: 'saw that {peer} held the lock of the leader'
+    text: 'saw that {peer} held the leader lock'
   - pattern: '^raft has lost majority'
     why: no majority
     note: trouble
@@ -33,7 +33,7 @@ lines:
   - pattern: '^failed to update leader lock'
     why: the lock is lost
     note: trouble
-    text: could not renew the lock of the leader
+    text: could not renew the leader lock
   - pattern: '^(?:demoted self|Demoting self) because (?P<why>.{1,80})'
     why: a step down
     note: trouble
@@ -49,7 +49,7 @@ lines:
   - pattern: '^[Ee]rror communicating with DCS|DCS is not accessible'
     why: the lock is lost
     note: trouble
-    text: could not reach the store that holds the lock of the leader
+    text: could not reach the store that holds the leader lock
   - pattern: '^not promoting because (?P<why>.{1,80})'
     why: no election
     note: trouble
@@ -66,7 +66,7 @@ tests:
       - '2024-07-25 10:00:58,833 INFO: demoted self because failed to update leader lock in DCS'
       - '2024-07-25 10:00:58,834 WARNING: Loop time exceeded, rescheduling immediately.'
     want:
-      - 'ignored: who leads · note pg1 says peer=pg2: saw that {peer} held the lock of the leader'
-      - 'ignored: the lock is lost · note k1.log trouble: could not renew the lock of the leader'
+      - 'ignored: who leads · note pg1 says peer=pg2: saw that {peer} held the leader lock'
+      - 'ignored: the lock is lost · note k1.log trouble: could not renew the leader lock'
       - 'ignored: a step down · note k1.log trouble: gave up the leadership, because failed to update leader lock in DCS'
-      - 'ignored: not of raft'
+      - 'ignored: not a Raft line'

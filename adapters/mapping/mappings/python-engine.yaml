@@ -1,12 +1,12 @@
 name: python-engine
 title: printed lines of a small Raft engine in Python
 doc: |
-  Votes, the leader of a term, and what is applied with its contents: two votes of a node in a term, two
+  Votes, the leader of a term, and what is applied with its contents. It finds two votes of a node in a term, two
   leaders of a term, nodes that apply different things at one index.
 enable: |
   Nothing; the engine prints it. Keep the output of one run in a file.
 cannot: |
-  Messages, terms of entries, and restarts, so that the output of two runs is not to be put into one file.
+  Messages, terms of entries, and restarts. So do not put two runs into one file.
 shows: [apply, contents]
 profile: {selfVoteOnTimeout: true}
 envelope: {mark: "Node "}

@@ -1,14 +1,14 @@
 name: rabbitmq-ra
 title: "logs of RabbitMQ: the quorum queues of ra"
 doc: |
-  For each queue and process of it: the votes that are granted, and who leads a term: two leaders of a
+  Granted votes and who leads a term, for each process of a queue. It finds two leaders of a
   term that one process has met.
 enable: |
   Level info, which is the default, is enough; log.file.level = debug in rabbitmq.conf adds pre-votes.
 cannot: |
-  Two votes in a term: a vote is logged before it is on disk, and a process may have its number again
-  after a restart. Commits and entries, and anything across processes of a queue: a queue may be deleted and made
-  anew under its name, so a process is a group of its own. A line names its queue, and not its node.
+  Two votes in a term: a vote is logged before it is on disk, and a process number may be reused
+  after a restart. Commits and entries, and anything across processes of a queue: a queue may be deleted and created
+  again under the same name, so a process is a group of its own. A line names its queue, and not its node.
 profile: {selfVoteOnTimeout: true}
 envelope:
   regexp: "^\\d{4}-\\d\\d-\\d\\d [^\\[]+\\[\\w+\\] (?P<pid><[\\d.]+>) queue '(?P<queue>[^']*)' in vhost '(?P<vhost>[^']*)': (?P<message>.*)$"

@@ -1,13 +1,13 @@
 name: redpanda
 title: "logs of Redpanda: the raft group of each partition"
 doc: |
-  Who leads a term, for the raft group of each partition: two leaders of a term.
+  Who leads a term, for the raft group of each partition. It finds two leaders of a term.
 enable: |
   Nothing; level info of the logger raft is the default.
 cannot: |
-  Votes, steps down, commits and entries: debug and trace of raft show more of them, which is counted
-  only. A line carries its group, and not its node. Threads write side by side, so that lines may stand
-  out of the order of time.
+  Votes, step-downs, commits and entries: debug and trace of raft show more of them, which is counted
+  only. A line carries its group, and not its node. Threads write concurrently, so lines may be
+  out of order.
 profile: {selfVoteOnTimeout: true}
 envelope:
   regexp: '\b(?:TRACE|DEBUG|INFO|WARN|ERROR) +\S+ \S+ \[shard +\d+(?::\w+)?\] raft - (?:\[follower: (?:\{id: )?\{?(?P<follower>\d+)[^\]]*\] )?\[group_id:\d+, \{(?P<group>[^}\]]+)\}[^\]]*\] (?:- )?(?P<source>\w+\.cc):\d+ - (?P<message>.*)$'
@@ -60,7 +60,7 @@ tests:
     want:
       - '[kafka/t/0] k1.log BecomeLeader after.role=Leader after.currentTerm=3'
       - 'ignored: a start, whose place among the lines is not certain'
-      - 'ignored: not of raft'
+      - 'ignored: not a Raft line'
   - file: k1.log
     lines:
       - 'INFO  2024-09-01 10:00:00,001 [shard 5] raft - [group_id:66, {kafka/t/4}] consensus.cc:1566 - Received vote request with larger term from node {id: {2}, revision: {12}}, received 20, current 19'

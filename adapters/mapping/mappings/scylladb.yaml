@@ -1,7 +1,7 @@
 name: scylladb
 title: "logs of ScyllaDB: the raft group of its topology and schema"
 doc: |
-  Who begins and ceases to lead group 0. The lines have no term, so nearly nothing can be checked; a node
+  Who starts and stops leading group 0. The lines have no term, so nearly nothing can be checked; a node
   that hears from two leaders in one term says so itself.
 enable: |
   Nothing; level info is the default.
@@ -48,5 +48,5 @@ tests:
       - 'ignored: topology, which builds on raft'
       - '[group 0] k1.log BecomeFollower after.role=Follower · note k1.log trouble: lost the leadership'
       - 'ignored: who is reachable · note k1.log cannot-reach peer=5c1e'
-      - 'ignored: not of raft'
+      - 'ignored: not a Raft line'
       - sentinel
