@@ -62,7 +62,7 @@ func TestMistakes(t *testing.T) {
 	for want, o := range map[string]tracecheck.Options{
 		"unknown adapter \"etcdraft\"; expected one of native, etcd-raft, ": {Adapter: "etcdraft"},
 		"open nowhere.yaml: ": {Mapping: "nowhere.yaml"},
-		"not both":  {Adapter: "native", Mapping: "nowhere.yaml"},
+		"not both":            {Adapter: "native", Mapping: "nowhere.yaml"},
 	} {
 		_, err := tracecheck.CheckFiles([]string{conforms}, o)
 		require.ErrorContains(t, err, want)
