@@ -1,6 +1,7 @@
 package binding
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"strings"
@@ -110,4 +111,11 @@ func TestShipped(t *testing.T) {
 		_, err = Parse(f, text)
 		require.NoError(t, err)
 	}
+}
+
+// TestProposeRareLine: the pattern for a line that occurs once also fits other names.
+func TestProposeRareLine(t *testing.T) {
+	actions := []tla.Action{{Name: "Begin", Params: []string{"t"}}, {Name: "Abort", Params: []string{"t"}}}
+	file := Propose("M.tla", actions, bytes.Split([]byte("t1 begins\nt2 begins\nt2 aborts"), []byte("\n")))
+	require.Contains(t, string(file), `{pattern: '(?P<t>\w+) aborts', step: 'Abort($t)'}`)
 }

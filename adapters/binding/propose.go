@@ -139,6 +139,7 @@ func proposeText(b *bytes.Buffer, actions []tla.Action, lines [][]byte) {
 // shapes sorts lines by their kind. The verb is the same in all of them, and so is at least half of
 // the other words.
 func shapes(actions []tla.Action, lines [][]byte) (list []*shape) {
+	varying := make(map[string]bool) // words that stand where lines of one kind differ
 next:
 	for _, l := range lines {
 		words := strings.Fields(prefix.ReplaceAllString(string(l), ""))
@@ -150,16 +151,23 @@ next:
 			verb = min(1, len(words)-1)
 		}
 		for _, s := range list {
-			if s.takes(words, verb) {
+			if s.takes(words, verb, varying) {
 				continue next
 			}
 		}
 		list = append(list, &shape{words, string(l), verb})
 	}
+	for _, s := range list { // a line that occurs only once has a name in it, too
+		for i, w := range s.words {
+			if varying[w] && i != s.verb {
+				s.words[i] = ""
+			}
+		}
+	}
 	return list
 }
 
-func (s *shape) takes(words []string, verb int) bool {
+func (s *shape) takes(words []string, verb int, varying map[string]bool) bool {
 	if len(words) != len(s.words) || verb != s.verb || words[verb] != s.words[verb] {
 		return false
 	}
@@ -174,6 +182,7 @@ func (s *shape) takes(words []string, verb int) bool {
 	}
 	for i, w := range words {
 		if s.words[i] != w {
+			varying[w], varying[s.words[i]] = true, true
 			s.words[i] = ""
 		}
 	}
