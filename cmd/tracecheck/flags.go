@@ -48,8 +48,6 @@ func (f *checkFlags) valid() error {
 		return exit{2, fmt.Errorf("unknown value %q for --fail-on, which takes loss or committed-loss%s", f.failOn, suggest(f.failOn, losses))}
 	case !slices.Contains(colors, f.color):
 		return exit{2, fmt.Errorf("unknown value %q for --color, which takes auto, always or never%s", f.color, suggest(f.color, colors))}
-	case f.state != "" && f.spec != "":
-		return exit{2, errors.New("--state cannot save a check against --spec; leave out --state")}
 	case f.max < 0:
 		return exit{2, errors.New("--max-violations must not be negative")}
 	case f.context < 0:

@@ -150,17 +150,25 @@ func TestFollowSpecification(t *testing.T) {
 	require.Contains(t, errs, "say what the constant Player of Turn is, in Turn.cfg or with --config FILE: a log that is still being written does not show all of it")
 
 	write("Turn.cfg", "CONSTANT Player = {1, 2}\n")
-	var out, told running
-	in := newInterrupt()
-	ended := make(chan int)
-	go func() {
-		ended <- run(in, []string{"check", "--spec", spec, "--follow", log}, strings.NewReader(""), &out, &told)
-	}()
-	write("a.ndjson", `{"event":"Play","event_args":[2]}`+"\n"+`{"event":"Play","event_args":[2]}`+"\n")
-	require.Eventually(t, func() bool { return strings.Contains(out.text(), "violation T01 not-a-step: Play(2) ") }, time.Minute, time.Millisecond, "it is told of at once")
-	in.ask()
-	require.Equal(t, 1, <-ended)
-	require.Contains(t, told.text(), "1 of 3 steps are not allowed by Turn.tla")
+	follow := func(lines, finding string) (summary string) {
+		var out, errs running
+		in, ended := newInterrupt(), make(chan int)
+		go func() {
+			args := []string{"check", "--spec", spec, "--follow", "--state", filepath.Join(dir, "state"), log}
+			ended <- run(in, args, strings.NewReader(""), &out, &errs)
+		}()
+		write("a.ndjson", lines)
+		require.Eventually(t, func() bool { return strings.Contains(out.text(), finding) }, time.Minute, time.Millisecond, "it is reported at once")
+		in.ask()
+		require.Equal(t, 1, <-ended)
+		return errs.text()
+	}
+	summary := follow(strings.Repeat(`{"event":"Play","event_args":[2]}`+"\n", 2), "violation T01 not-a-step: Play(2) ")
+	require.Contains(t, summary, "1 of 3 steps are not allowed by Turn.tla")
+
+	summary = follow(`{"event":"Play","event_args":[1],"last":2}`+"\n", "violation T02 ")
+	require.Contains(t, summary, "continuing at line 4")
+	require.Contains(t, summary, "2 of 4 steps are not allowed by Turn.tla")
 }
 
 // TestFollowWhat: only files of lines are followed.

@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
 	"github.com/tracecheck/tracecheck/ingest"
 )
@@ -179,4 +181,29 @@ func TestShareIdle(t *testing.T) {
 	require.Equal(t, all.lines(), one.lines())
 	require.ElementsMatch(t, all.broken, one.broken)
 	require.Equal(t, len(all.servers), len(one.servers)+one.left)
+}
+
+// TestShareSpecification: with --spec each key is a system of its own, and moves to the next owner.
+func TestShareSpecification(t *testing.T) {
+	const dir = "../../samples/spec/two-phase-commit/"
+	p := newTopicOf(t)
+	log, err := os.ReadFile(dir + "trace.ndjson")
+	require.NoError(t, err)
+	p.run.specification, err = check.ReadSpecification(dir+"TwoPhaseCommit.tla", "", "")
+	require.NoError(t, err)
+	lines := strings.Split(strings.TrimSpace(string(log)), "\n")
+	var s *share
+	for part := range slices.Chunk(lines, 25) {
+		for _, line := range part {
+			p.write("a", line)
+			p.write("b", line)
+		}
+		s = p.takeUp()
+		require.Equal(t, uint64(len(p.records)-2*len(part)), s.kept.Next)
+		require.NoError(t, s.save())
+	}
+	b := s.active["b"]
+	require.NoError(t, b.Finish())
+	require.Equal(t, uint64(len(lines)), b.Report.Lines.Read)
+	require.Zero(t, b.Report.ExitCode())
 }

@@ -106,7 +106,8 @@ func applied2(name string, a, b eval) eval {
 	smaller, first := name == `\cap`, name == `\subseteq` || name == `\`
 	return func(f *frame) value.Value {
 		x := a(f)
-		if x.Kind() == value.KindNetwork && removes { // nothing leaves a network
+		// Nothing leaves a network, and a forgotten set stays unknown. The second operand does not matter.
+		if x.Kind() == value.KindNetwork && removes || x.IsUnknown() && name == `\cup` {
 			return op(x, x)
 		}
 		y := b(f)
