@@ -95,7 +95,7 @@ func (t *Tail) older(p []byte) int {
 func (t *Tail) between(next *os.File, cut bool) (rest []*piece, found bool) {
 	all := t.pieces(next)
 	first := len(all)
-	if open, err := t.f.Stat(); err == nil && !cut {
+	if open, err := t.f.Stat(); err == nil && !cut && t.at.in(t.f) {
 		if i := slices.IndexFunc(all, func(p *piece) bool { return os.SameFile(p.info, open) }); i >= 0 {
 			first, found = i+1, true // it has been read to its end
 		}
@@ -148,7 +148,7 @@ func (p *piece) goOn(from *Spot) bool {
 	if _, err := io.ReadFull(r, head); err != nil || !bytes.Equal(head, at.Head) {
 		return false
 	}
-	p.r = r
+	p.r = io.MultiReader(bytes.NewReader(head[min(at.Offset, int64(len(head))):]), r) // the spot may lie within the head
 	skip := at.Offset - int64(len(head)+len(last))
 	if skip < 0 { // the two overlap, so the first says it all
 		_, err = io.CopyN(io.Discard, r, at.Offset-int64(len(head)))

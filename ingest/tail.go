@@ -244,11 +244,13 @@ func (t *Tail) Missing(at int64) string {
 func (t *Tail) Where(at int64) Spot {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for len(t.files) > 1 && t.files[1].at <= at {
+	// Between two files, choose the end of the first: the start of a file has no bytes to recognise it by.
+	for len(t.files) > 1 && t.files[1].at < at {
 		t.files = t.files[1:]
 	}
 	b := t.files[0]
-	return Spot{Head: bytes.Clone(b.file.Head), Offset: b.from + max(0, at-b.at), File: b.file.File}
+	offset := min(b.from+max(0, at-b.at), b.file.Offset) // the mark of a gap is in no file
+	return Spot{Head: bytes.Clone(b.file.Head), Offset: offset, File: b.file.File}
 }
 
 // inode is the number of a file, where files have one.

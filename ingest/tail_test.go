@@ -3,6 +3,7 @@ package ingest
 import (
 	"compress/gzip"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -279,4 +280,29 @@ func TestTailOfMany(t *testing.T) {
 	for i, line := range got {
 		require.Equal(t, fmt.Sprint(i), line)
 	}
+}
+
+// TestTailStopsBetweenFiles: a reader that lags may stop exactly at the end of a rotated file. The next one loses nothing.
+func TestTailStopsBetweenFiles(t *testing.T) {
+	path, done := filepath.Join(t.TempDir(), "x.log"), make(chan struct{})
+	close(done)
+	rotate := func(suffix, text string) {
+		require.NoError(t, os.Rename(path, path+suffix))
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
+	}
+	read := func(tail *Tail) string {
+		text, err := io.ReadAll(tail)
+		require.NoError(t, err)
+		require.NoError(t, tail.Close())
+		return string(text)
+	}
+	require.NoError(t, os.WriteFile(path, []byte("a\n"), 0o644))
+	first, err := NewTail(path, Spot{}, done)
+	require.NoError(t, err)
+	rotate("-20260101", "b\n")
+	require.Equal(t, "a\nb\n", read(first))
+	rotate("-20260102", "c\n")
+	second, err := NewTail(path, first.Where(2), done)
+	require.NoError(t, err)
+	require.Equal(t, "b\nc\n", read(second))
 }

@@ -40,9 +40,9 @@ func TestNewFields(t *testing.T) {
 		vote uint8
 	}
 	type after struct {
-		note  string
+		Note  string
 		vote  uint8
-		fresh bool
+		Fresh bool
 		term  int64
 	}
 	old := &uses[before]{list: []before{{1, 2}, {3, 4}}, array: [2]before{{5, 6}, {7, 8}}, byKey: map[before]before{{1, 2}: {3, 4}}}

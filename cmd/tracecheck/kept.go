@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"path/filepath"
@@ -50,7 +51,7 @@ func (r *checkRun) kept(path string, given *check.Choice) (*keptFile, error) {
 	if k.states, form, err = r.stateForm(given); err != nil {
 		return nil, err
 	}
-	k.store, err = checkpoint.Open(r.interrupt.ctx, folder, 0, form)
+	k.store, err = checkpoint.Open(context.Background(), folder, 0, form) // even after a signal: the verdict needs it
 	return k, err
 }
 
