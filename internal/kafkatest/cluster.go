@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/rand"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"maps"
 	mathrand "math/rand/v2"
@@ -119,17 +120,17 @@ func freePort() int {
 // Nodes are the controllers and the broker.
 func (c *Cluster) Nodes() []*Node { return append(append([]*Node(nil), c.Controllers...), c.Broker) }
 
-// configure makes a node's settings: short timeouts, few threads.
+// configure makes a node's settings: few threads, and timeouts that a busy machine can meet.
 func (c *Cluster) configure(n *Node) {
 	n.settings = map[string]string{
 		"node.id":                                   strconv.Itoa(n.ID),
 		"log.dirs":                                  n.file("data"),
 		"controller.listener.names":                 "CONTROLLER",
 		"listener.security.protocol.map":            "CONTROLLER:PLAINTEXT,BROKER:PLAINTEXT",
-		"controller.quorum.election.timeout.ms":     "1000",
+		"controller.quorum.election.timeout.ms":     "2000",
 		"controller.quorum.election.backoff.max.ms": "500",
-		"controller.quorum.fetch.timeout.ms":        "1500",
-		"controller.quorum.request.timeout.ms":      "1000",
+		"controller.quorum.fetch.timeout.ms":        "4000",
+		"controller.quorum.request.timeout.ms":      "3000",
 		"broker.heartbeat.interval.ms":              "500",
 		"broker.session.timeout.ms":                 "6000",
 		"num.network.threads":                       "1",
@@ -267,7 +268,7 @@ func (c *Cluster) Followers(leader *Node) []*Node {
 func (c *Cluster) clientConfig() string {
 	file := filepath.Join(c.Folder, "client.properties")
 	if size(file) == 0 {
-		text := "default.api.timeout.ms=4000\nrequest.timeout.ms=2000\nretry.backoff.ms=50\nsocket.connection.setup.timeout.ms=1000\n"
+		text := "default.api.timeout.ms=8000\nrequest.timeout.ms=4000\nretry.backoff.ms=200\nsocket.connection.setup.timeout.ms=3000\n"
 		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 			panic(err)
 		}
@@ -298,16 +299,23 @@ func (c *Cluster) Describe(view string) (string, error) {
 
 // CreateTopic creates a topic with some partitions.
 func (c *Cluster) CreateTopic(name string, partitions int) error {
-	_, err := c.commands.Run("org.apache.kafka.tools.TopicCommand", "--bootstrap-server", c.Broker.address(), "--command-config", c.clientConfig(),
-		"--create", "--if-not-exists", "--topic", name, "--partitions", strconv.Itoa(partitions))
-	return err
+	return c.topicCommand("--create", "--if-not-exists", "--topic", name, "--partitions", strconv.Itoa(partitions))
 }
 
 // DeleteTopic deletes a topic.
 func (c *Cluster) DeleteTopic(name string) error {
-	_, err := c.commands.Run("org.apache.kafka.tools.TopicCommand", "--bootstrap-server", c.Broker.address(), "--command-config", c.clientConfig(),
-		"--delete", "--topic", name)
-	return err
+	return c.topicCommand("--delete", "--if-exists", "--topic", name)
+}
+
+// topicCommand runs kafka-topics until it succeeds.
+func (c *Cluster) topicCommand(args ...string) error {
+	args = append(args, "--bootstrap-server", c.Broker.address(), "--command-config", c.clientConfig())
+	var last error
+	err := Await("kafka-topics", func() bool {
+		_, last = c.commands.Run("org.apache.kafka.tools.TopicCommand", args...)
+		return last == nil
+	})
+	return errors.Join(err, last)
 }
 
 // Join starts a new controller, which is an observer until AddController.

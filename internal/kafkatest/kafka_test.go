@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -49,10 +50,17 @@ func TestKafka(t *testing.T) {
 	}
 	t.Run("record table", func(t *testing.T) { recordTable(t, releases[0]) })
 	t.Run("coordinator table", func(t *testing.T) { coordinatorTable(t, releases[0]) })
+	// One cluster per core. With more, controllers miss their heartbeats and never stop electing.
+	cores := make(chan struct{}, runtime.GOMAXPROCS(0))
 	for i, r := range releases {
 		run := func(name string, test func(*testing.T)) {
 			if chosen(name, i) {
-				t.Run(r.Version+"-"+name, func(t *testing.T) { t.Parallel(); test(t) })
+				t.Run(r.Version+"-"+name, func(t *testing.T) {
+					t.Parallel()
+					cores <- struct{}{}
+					defer func() { <-cores }()
+					test(t)
+				})
 			}
 		}
 		for _, s := range Scenarios {

@@ -9,7 +9,7 @@ import (
 )
 
 // patience bounds every wait. It is far more than a wait takes on an idle machine.
-const patience = 90 * time.Second
+const patience = 150 * time.Second
 
 // A process is a Java process in a group of its own, so that its end is the end of all that it has started.
 type process struct {

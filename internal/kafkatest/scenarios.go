@@ -79,7 +79,7 @@ func (p Play) Run() error {
 	defer os.RemoveAll(c.Folder) // what is kept has been copied
 	defer c.Close()
 	c.newer = p.Newer
-	poll, err := c.StartPoll(p.Folder, time.Second)
+	poll, err := c.StartPoll(p.Folder, 3*time.Second)
 	if err != nil {
 		return err
 	}
@@ -137,9 +137,7 @@ func quiet(c *Cluster) error {
 
 // settle waits until the leader of now has committed all that it had when asked, that is, until a topic is created.
 func (c *Cluster) settle() error {
-	return Await("a topic created", func() bool {
-		return c.CreateTopic(fmt.Sprintf("settled-%d", time.Now().UnixNano()), 1) == nil
-	})
+	return c.CreateTopic(fmt.Sprintf("settled-%d", time.Now().UnixNano()), 1)
 }
 
 // back starts a node and waits until it follows.
