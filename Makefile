@@ -36,7 +36,7 @@ test-disks: ## write disks with the stores of etcd and hashicorp/raft, and compa
 race: export GORACE = halt_on_error=1
 race: ## run the tests of everything that starts goroutines under the race detector
 	go test -race ./ingest ./checkpoint
-	go test -race ./check ./cmd/tracecheck -run '^Test(Follow|Pipe|Ended|StartedAgain|Interrupt|Signals|LiveFindings|NewestBatch|SegmentsAre|SameReportOnAnyCores)'
+	go test -race ./check ./cmd/tracecheck -run '^Test(Follow|Pipe|Ended|StartedAgain|Interrupt|Signals|LiveFindings|NewestBatch|SegmentsAre|SameReport)'
 	cd ingest/topic/topictest && GOFLAGS=-race go test -race=false -count=1 -run 'TestGroup(GoesOn|Metrics)' .
 	cd adapters/hashicorp/recorder && go test -race -count=1 -run 'TestTrace' .
 
@@ -62,12 +62,10 @@ faults: ## plant every known fault again and rewrite docs/faults.md and docs/kra
 	go test ./cmd/tracecheck -run 'TestDamage$$|TestRealFaults|TestKraftFaults|TestDiskFaults|TestPartitionFaults|TestTextFaults' -update
 
 FUZZTIME ?= 10s
-fuzz: ## run every fuzz target for FUZZTIME (10s)
+FUZZJOBS ?= 2
+fuzz: ## run every fuzz target for FUZZTIME (10s), FUZZJOBS (2) at a time
 	@grep -rn '^func Fuzz' --include=*_test.go . | sed -E 's|/[^/]*_test.go:[0-9]+:func (Fuzz[A-Za-z0-9]*).*| \1|' | \
-	while read -r dir target; do \
-		echo "== $$dir $$target"; \
-		go test "$$dir" -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1x || exit 1; \
-	done
+	xargs -n 2 -P $(FUZZJOBS) internal/ci/fuzz.sh $(FUZZTIME)
 
 fidelity: ## count the states of every model that TLC has explored, also those of millions, and try every line
 	go test ./spec -run 'TestFidelity|TestStepsAsLines|TestClaims' -large -v -timeout 60m
@@ -79,8 +77,8 @@ soak: build ## follow three rotated logs for SOAKTIME (1h), then stream SOAK sim
 	go build -o bin/soak ./internal/soak
 	bin/soak -events $(SOAK) | internal/soak/watch.sh bin/tracecheck check -
 
-bench: ## speed and memory: events/s, MB/s, allocations, beside a bare scan
-	go test ./... -run '^$$' -bench . -benchmem
+bench: build ## measure speed and memory against the targets: the tables of docs/performance.md
+	@go run ./internal/bench
 
 release-check: ## build a release without publishing it: archives, checksums, SBOMs, and the image where Docker runs
 	internal/release/check.sh

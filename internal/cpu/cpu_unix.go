@@ -3,6 +3,8 @@
 package cpu
 
 import (
+	"os"
+	"runtime"
 	"syscall"
 	"time"
 )
@@ -14,4 +16,13 @@ func Time() time.Duration {
 		panic(err)
 	}
 	return time.Duration(use.Utime.Nano() + use.Stime.Nano())
+}
+
+// PeakMemory is the most memory that a process had at once, in bytes.
+func PeakMemory(p *os.ProcessState) int64 {
+	peak := int64(p.SysUsage().(*syscall.Rusage).Maxrss)
+	if runtime.GOOS == "darwin" {
+		return peak
+	}
+	return peak << 10
 }

@@ -43,8 +43,8 @@ var may = map[string][]string{
 	"check":      {"report", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec"},
 	"checkpoint": {"ingest"},
 	"samples":    {},
-	"internal":   {"check", "report", "survivors", "spec", "adapters/*"}, // what tests of several rooms share
-	"recorders":  {"internal"},                                           // modules of their own, which the program never imports
+	"internal":   {"check", "report", "survivors", "ingest", "spec", "adapters/*"}, // what tests of several rooms share
+	"recorders":  {"internal"},                                                     // modules of their own, which the program never imports
 	"cmd":        {"check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "checkpoint", "samples", "spec", "invariants"},
 }
 
