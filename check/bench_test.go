@@ -9,7 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/cpu"
 	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // benchTraces are long enough to be measured; the large one is not part of the
@@ -28,6 +30,35 @@ func BenchmarkCheck(b *testing.B) {
 		d := NewDriver(t, Options{})
 		require.NoError(b, d.Run())
 		require.Equal(b, replay.Conforms, d.Report.Summary.Verdict)
+	})
+}
+
+// BenchmarkReplay is the replay with all invariants on the first lines of a real trace, without decoding.
+func BenchmarkReplay(b *testing.B) {
+	t, err := Open(benchTraces[2], nil, nil)
+	if err != nil {
+		t, err = Open(benchTraces[0], nil, nil)
+	}
+	require.NoError(b, err)
+	defer t.Close()
+	var actions []spec.Action
+	for len(actions) < 20_000 {
+		var a spec.Action
+		if _, ok := t.Next(new(ingest.Record), &a); !ok {
+			break
+		}
+		actions = append(actions, a)
+	}
+	b.Run("etcd-raft", func(b *testing.B) {
+		began := cpu.Time()
+		for b.Loop() {
+			c := replay.New(t.Groups, replay.Options{Once: true})
+			for i := range actions {
+				c.Step(&actions[i])
+			}
+			require.False(b, c.Undecided())
+		}
+		b.ReportMetric(float64(cpu.Time()-began)/float64(b.N*len(actions)), "cpu-ns/event")
 	})
 }
 

@@ -13,8 +13,8 @@ import (
 type Parser func(records []Record, memory any) any
 
 const (
-	batchLines  = 1024
-	batchBytes  = 256 << 10
+	batchLines  = 512
+	batchBytes  = 192 << 10
 	mostWorkers = 3 // more would only wait for the goroutine that replays the lines
 
 	// worthAhead is how many bytes are read the plain way first. A short file is done before workers pay off.
@@ -58,7 +58,7 @@ func (s *Source) ReadAhead(parse Parser) {
 func (s *Source) goAhead() {
 	s.mayGoAhead = false
 	workers := min(runtime.GOMAXPROCS(0), mostWorkers)
-	batches := 2*workers + 2
+	batches := workers + 3
 	a := &ahead{parse: s.parse, source: *s, free: make(chan *batch, batches), queue: make(chan *batch, batches)}
 	for range batches {
 		a.free <- &batch{ready: make(chan struct{}, 1)}

@@ -94,14 +94,15 @@ type reader struct {
 
 func readLine(rec *jsonline.Recorder, object gjson.Result, l *line) {
 	r := &reader{Recorder: rec}
-	m := r.collect(object)
+	m := new(members)
+	r.collect(object, m)
 	if v, ok := m.get(keyGroup); ok {
 		l.named = true
 		r.groupName(v, &l.group)
 	}
 	switch {
 	case m.hasAny(keyHeader) && r.bad == "":
-		l.header = m
+		l.header = new(*m) // a copy, so that m stays on the stack
 	case m.hasAny(keyProfile, keyShows, keyVoters, keyComplete):
 		r.fail("profile, shows, voters or complete", `in a header, a line with "tracecheck":1`)
 	}
@@ -111,8 +112,7 @@ func readLine(rec *jsonline.Recorder, object gjson.Result, l *line) {
 
 // collect walks over the line once and keeps the values of the keys that it knows. They may come
 // in any order, but a message can only be read when the action is known.
-func (r *reader) collect(object gjson.Result) *members {
-	m := new(members)
+func (r *reader) collect(object gjson.Result, m *members) {
 	for key, v := range object.ForEach {
 		k := slices.Index(lineKeys[:], key.Str)
 		if k < 0 || k == keyTime || k == keySrc {
@@ -127,7 +127,6 @@ func (r *reader) collect(object gjson.Result) *members {
 		}
 		m[k] = v
 	}
-	return m
 }
 
 // groupName reads the name of a group: a string, or a whole number, which stands for its digits.

@@ -26,7 +26,7 @@ func (vs *values) problems() *values {
 	if vs.warning == nil && vs.bad == "" && len(vs.mistakes.List) == 0 {
 		return nil
 	}
-	return vs
+	return new(*vs)
 }
 
 // include adds the problems of a part of the line. They may be nil.

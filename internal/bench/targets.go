@@ -45,6 +45,7 @@ func targets(inputs []*input) string {
 	g.atMost("memory for one group, MB", 32, float64(etcd.command.memory)/(1<<20))
 	g.atMost("memory for a further group of 3 servers, KB", 4, groupMemory()/(1<<10))
 	g.atMost("start-up, ms", 10, 1e3*fastest(30, nil, program, "version").wall.Seconds())
+	benchmark("./check", "Replay$", "cpu-ns/event", 100, g.atMost)
 	benchmark("./replay", "Replay$", "cpu-ns/event", 100, g.atMost)
 	benchmark("./check", "Partition$", "MB/cpu-s", 500, g.atLeast)
 	benchmark("./check", "MetadataLog$", "MB/cpu-s", 100, g.atLeast)
