@@ -31,7 +31,7 @@ func count(a, b Value, sign int64) Value {
 	mine := domain(a)
 	keys, items := slices.Clone(mine), slices.Clone(a.o.items)
 	for i, k := range domain(b) {
-		if (a.o.unknown || k.o.unknown) && slices.ContainsFunc(mine, func(m Value) bool { return Equal(m, k) == Maybe }) {
+		if (a.o.unknown || k.vague()) && slices.ContainsFunc(mine, func(m Value) bool { return Equal(m, k) == Maybe }) {
 			return Unknown
 		}
 		n := b.o.items[i].n * sign

@@ -34,7 +34,7 @@ func function(keys, items []Value) Value {
 	o := &object{kind: KindFunction, keys: keys, items: items, hash: 11}
 	for i, k := range keys {
 		o.hash = plus(o.hash, pair(k, items[i]))
-		o.unknown = o.unknown || k.o.unknown || items[i].o.unknown
+		o.unknown = o.unknown || k.vague() || items[i].vague()
 	}
 	return Value{o, 0}
 }
@@ -77,12 +77,12 @@ func Apply(f, x Value) Value {
 			return o.items[x.n-1]
 		}
 	case KindFunction:
-		for i := 0; i < len(o.keys) && i < 8 && !x.o.unknown; i++ { // mostly the very same string
+		for i := 0; i < len(o.keys) && i < 8 && !x.vague(); i++ { // mostly the very same string
 			if o.keys[i] == x {
 				return o.items[i]
 			}
 		}
-		if i, ok := find(o.keys, x); ok && (!x.o.unknown || surely(x, o.keys[i])) {
+		if i, ok := find(o.keys, x); ok && (!x.vague() || surely(x, o.keys[i])) {
 			return o.items[i]
 		}
 	case KindNetwork:
@@ -119,7 +119,7 @@ func Set(f, x, v Value) Value {
 	default:
 		return Unknown
 	}
-	if x.o.unknown || o.unknown && partly(o.keys) {
+	if x.vague() || o.unknown && partly(o.keys) {
 		return anywhere(f, x, v)
 	}
 	if o.kind == KindSequence {
@@ -138,7 +138,7 @@ func Set(f, x, v Value) Value {
 	copy(items, o.items)
 	items[i] = v
 	hash := plus(minus(o.hash, pair(x, o.items[i])), pair(x, v))
-	return Value{&object{kind: KindFunction, keys: o.keys, items: items, hash: hash, unknown: v.o.unknown || o.unknown && (partly(items) || partly(o.keys))}, 0}
+	return Value{&object{kind: KindFunction, keys: o.keys, items: items, hash: hash, unknown: v.vague() || o.unknown && (partly(items) || partly(o.keys))}, 0}
 }
 
 // anywhere is [f EXCEPT ![x] = v] where x is not known: every value may be v.
@@ -157,7 +157,7 @@ func anywhere(f, x, v Value) Value {
 
 func partly(items []Value) bool {
 	for _, v := range items {
-		if v.o.unknown {
+		if v.vague() {
 			return true
 		}
 	}

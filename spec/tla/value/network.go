@@ -37,10 +37,10 @@ func newNetwork(room int) *network {
 }
 
 func (s *network) has(v, m Value) Truth {
-	if i, ok := s.places[m.Hash()]; ok && int64(i) < v.n {
+	if i, ok := s.places[m.Hash()]; ok && int64(i) < v.n && (!m.vague() || surely(s.messages[i], m)) {
 		return Yes
 	}
-	if s.lost || m.o.unknown {
+	if s.lost || m.vague() {
 		return Maybe
 	}
 	for _, i := range s.vague {
@@ -95,7 +95,7 @@ func (s *network) copy(n int) *network {
 
 func (s *network) keep(m Value) {
 	s.places[m.Hash()] = len(s.messages)
-	if m.o.unknown {
+	if m.vague() {
 		s.vague = append(s.vague, len(s.messages))
 	}
 	s.hashes = append(s.hashes, plus(s.hashes[len(s.messages)], asMember(m)))

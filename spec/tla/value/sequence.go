@@ -29,7 +29,7 @@ func Tuple(items ...Value) Value {
 	var h uint64
 	for _, v := range items {
 		h = plus(times(h, base), v.Hash())
-		o.unknown = o.unknown || v.o.unknown
+		o.unknown = o.unknown || v.vague()
 	}
 	o.hash = ofLength(h, len(items))
 	return Value{o, 0}
@@ -40,7 +40,7 @@ func ofLength(h uint64, n int) uint64 { return mix(h ^ uint64(n)<<40) }
 func (l *log) add(v Value) {
 	m := l.marks[len(l.items)]
 	m.hash = plus(times(m.hash, base), v.Hash())
-	if v.o.unknown {
+	if v.vague() {
 		m.unknown++
 	}
 	l.items, l.marks = append(l.items, v), append(l.marks, m)

@@ -17,7 +17,7 @@ func Open(items ...Value) Value { return open(SetOf(items...)) }
 func Opened(s Value) Value { return open(s) }
 
 func open(s Value) Value {
-	return Value{&object{kind: KindSet, items: members(s), open: true, hash: s.Hash(), unknown: s.o.unknown}, 0}
+	return Value{&object{kind: KindSet, items: members(s), open: true, hash: mix(s.Hash() + 1), unknown: s.o.unknown}, 0}
 }
 
 // sorted sorts the members and drops repeats.
@@ -29,7 +29,7 @@ func sorted(items []Value) []Value {
 }
 
 // surely reports whether two members are the same one. <<1, ?>> and <<1, ?>> may differ.
-func surely(a, b Value) bool { return identical(a, b) && (!a.o.unknown || a == b && !a.IsUnknown()) }
+func surely(a, b Value) bool { return identical(a, b) && (!a.vague() || a == b && !a.IsUnknown()) }
 
 // set is SetOf with sorted members that do not repeat.
 func set(items []Value) Value {
@@ -42,7 +42,7 @@ func set(items []Value) Value {
 	o := &object{kind: KindSet, items: items, hash: none.o.hash}
 	for _, v := range items {
 		o.hash = plus(o.hash, asMember(v))
-		o.unknown = o.unknown || v.o.unknown
+		o.unknown = o.unknown || v.vague()
 	}
 	return Value{o, 0}
 }
@@ -149,11 +149,11 @@ func In(x, s Value) Truth {
 }
 
 func (o *object) has(x Value) Truth {
-	if !x.o.unknown {
+	if !x.vague() {
 		if _, ok := find(o.items, x); ok {
 			return Yes
 		}
-		if !o.unknown && !x.o.open {
+		if !o.unknown {
 			return openly(o.open)
 		}
 	}
@@ -176,7 +176,7 @@ func openly(open bool) Truth {
 
 // Subset says whether every member of s is one of t.
 func Subset(s, t Value) Truth {
-	if s.o == t.o && s.o.n == t.o.n && s.IsSet() {
+	if s.o == t.o && s.n == t.n && s.IsSet() {
 		return Yes
 	}
 	if a, b, ok := Ends(s); ok {

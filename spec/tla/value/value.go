@@ -95,6 +95,10 @@ func (v Value) IsUnknown() bool { return v.o == Unknown.o }
 // Partly reports whether the value, or a part of it, is unknown.
 func (v Value) Partly() bool { return v.o.unknown }
 
+// vague reports whether two values that look like v may still differ: a part is unknown, or v is a
+// set that may have more members. Whatever holds such a value is partly unknown.
+func (v Value) vague() bool { return v.o.unknown || v.o.open && v.o.kind == KindSet }
+
 // Same reports whether two values are one in memory. If they are, they are equal.
 func (v Value) Same(w Value) bool { return v == w }
 
