@@ -14,7 +14,7 @@ type Parser func(records []Record, memory any) any
 
 const (
 	batchLines  = 512
-	batchBytes  = 192 << 10
+	batchBytes  = 128 << 10
 	mostWorkers = 3 // more would only wait for the goroutine that replays the lines
 
 	// worthAhead is how many bytes are read the plain way first. A short file is done before workers pay off.

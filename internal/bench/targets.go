@@ -47,7 +47,7 @@ func targets(inputs []*input) string {
 	g.atMost("start-up, ms", 10, 1e3*fastest(30, nil, program, "version").wall.Seconds())
 	benchmark("./check", "Replay$", "cpu-ns/event", 100, g.atMost)
 	benchmark("./replay", "Replay$", "cpu-ns/event", 100, g.atMost)
-	benchmark("./check", "Partition$", "MB/cpu-s", 500, g.atLeast)
+	benchmark("./check", "Partition$/check", "MB/cpu-s", 500, g.atLeast)
 	benchmark("./check", "MetadataLog$", "MB/cpu-s", 100, g.atLeast)
 	benchmark("./check", "Specification$/invariants=0", "events/cpu-s", 100_000, g.atLeast)
 	benchmark("./check", "Specification$/invariants=4", "events/cpu-s", 50_000, g.atLeast)
