@@ -11,14 +11,14 @@ import (
 //go:embed community.tla
 var communityText []byte
 
-// community are the operators of TLA+'s community modules that are written in TLA+ themselves.
-var community = func() *syntax.Module {
+// community parses the operators of TLA+'s community modules that are written in TLA+ themselves.
+func community() *syntax.Module {
 	m, err := syntax.Parse("community.tla", communityText, nil)
 	if err != nil || len(m.Unread) > 0 {
 		panic(fmt.Sprint(err, m.Unread))
 	}
 	return m
-}()
+}
 
 // common compiles the use of an operator of the community modules.
 func (c *compiler) common(e *syntax.Expr, env *scope, primed bool) (x eval, ok bool) {

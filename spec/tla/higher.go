@@ -8,8 +8,8 @@ import (
 )
 
 // arity returns how many arguments a built-in operator takes; 0 if there is none of that name.
-func arity(name string) int {
-	switch {
+func (c *compiler) arity(name string) int {
+	switch community := c.community.module; {
 	case unary[name] != nil:
 		return 1
 	case binary[name] != nil:

@@ -79,7 +79,7 @@ func (s naive) assign(e *syntax.Expr, in *naiveName) (list []naiveState) {
 func naiveStates(t *testing.T, m *syntax.Module, o Options) []string {
 	library := parse(t, "testdata/naive.tla")
 	require.Empty(t, library.Unread)
-	in := (&naiveName{}).module(library).module(community).module(m)
+	in := (&naiveName{}).module(library).module(community()).module(m)
 	seen := make(map[string]bool)
 	for todo := (naive{next: naiveState{}}).steps(named(o.Init), in); len(todo) > 0; todo = todo[1:] {
 		var values []any

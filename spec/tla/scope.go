@@ -126,7 +126,7 @@ func (c *compiler) operator(e *syntax.Expr, env *scope) *binding {
 	m := c.resolve(e, env)
 	n := len(m.params)
 	if m.def == nil && m.bound == nil && m.home != nil {
-		n = arity(e.Name)
+		n = c.arity(e.Name)
 	}
 	switch {
 	case n == 0 || len(m.args) > 0:
