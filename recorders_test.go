@@ -45,6 +45,15 @@ func TestRecordersPage(t *testing.T) {
 			report, err := tracecheck.CheckFiles([]string{filepath.Join(dir, "trace.ndjson")}, tracecheck.Options{})
 			require.NoError(t, err)
 			require.NoError(t, report.Err())
+
+			// The header must promise enough to count votes: with five more voters, the same election is lost.
+			trace, err := os.ReadFile(filepath.Join(dir, "trace.ndjson"))
+			require.NoError(t, err)
+			trace = regexp.MustCompile(`"voters": ?\[`).ReplaceAll(trace, []byte(`"voters":["v","w","x","y","z",`))
+			require.NoError(t, os.WriteFile(filepath.Join(dir, "minority.ndjson"), trace, 0o644))
+			report, err = tracecheck.CheckFiles([]string{filepath.Join(dir, "minority.ndjson")}, tracecheck.Options{})
+			require.NoError(t, err)
+			require.ErrorContains(t, report.Err(), "quorum")
 		})
 	}
 }

@@ -142,6 +142,9 @@ func against(r *Report) string {
 		text = cmp.Or(r.Incomplete, "some lines could not be read")
 	case replay.Conforms:
 		text = fmt.Sprintf("all %d steps are allowed by %s", s.Actions, r.Against)
+		if n := r.Lines.Unrecognised; n > 0 {
+			text += fmt.Sprintf(" (%s not recognised)", plural(n, "more line"))
+		}
 	default:
 		text = fmt.Sprintf("nothing that %s forbids was seen, but the lines do not show enough to be sure, %s", r.Against, r.doubt())
 		if r.Acquitted > 0 {

@@ -25,7 +25,7 @@ var Adapter = adapters.Adapter{
 	Log: map[spec.Facts]string{
 		spec.ShowsTerm: "`currentTerm`", spec.ShowsRole: "`role`", spec.ShowsVote: "`votedFor`",
 		spec.ShowsLastIndex: "`lastLogIndex`", spec.ShowsLogTerms: "`lastLogTerm`", spec.ShowsContents: "the `hash` of entries",
-		spec.ShowsCommit: "`commitIndex`", spec.ShowsApply: "`Apply` for each entry", spec.ShowsConfig: "`voters` in the header",
+		spec.ShowsCommit: "`commitIndex`", spec.ShowsApply: "`Apply` for each entry", spec.ShowsConfig: "`voters` in the header (with `configuration` in `shows`)",
 		spec.ShowsSends:    "all sent messages (with `sent-messages` in `shows`)",
 		spec.ShowsReceives: "all received messages (with `received-messages` in `shows`)",
 	},

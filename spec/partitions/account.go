@@ -203,13 +203,17 @@ func (g *gone) message(loss *Loss) (text string) {
 	case loss.Doubtful > 0:
 		text += ", which may have been committed"
 	}
+	them := "them"
+	if n == 1 {
+		them = "it"
+	}
 	if g.by != nil {
-		text += fmt.Sprintf(": broker %d became leader without them", g.by.broker)
+		text += fmt.Sprintf(": broker %d became leader without %s", g.by.broker, them)
 		if g.leftOut() {
 			text += ", though it was not in sync"
 		}
 	} else {
-		text += fmt.Sprintf(": leader %d does not have them", g.cuts[0].leader)
+		text += fmt.Sprintf(": leader %d does not have %s", g.cuts[0].leader, them)
 		if g.cuts[0].onDisk {
 			text = strings.Replace(text, ": leader", ": broker", 1)
 		}
