@@ -194,7 +194,9 @@ func (t *Tail) turn() bool {
 		return false
 	}
 	if os.SameFile(now, open) {
-		return !t.same() && t.overtaken(true)
+		// An empty file has no bytes to recognise its copy by, so wait a moment for the first ones.
+		early := now.Size() == 0 && t.now().Sub(t.looked) < unseen
+		return !t.same() && !early && t.overtaken(true)
 	}
 	if now.Size() == 0 || open.Size() > t.at.Offset { // the writer may have the old one still
 		return false

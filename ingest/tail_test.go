@@ -306,3 +306,29 @@ func TestTailStopsBetweenFiles(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "b\nc\n", read(second))
 }
+
+// TestTailPausedOnEmptyFile: the reader sees the truncated log while it is empty, and then misses a whole rotation.
+func TestTailPausedOnEmptyFile(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "x.log")
+	write := func(suffix, text string) { require.NoError(t, os.WriteFile(path+suffix, []byte(text), 0o644)) }
+	write("", "a\n")
+	tail, err := NewTail(path, Spot{}, nil)
+	require.NoError(t, err)
+	defer tail.Close()
+	waits := 0
+	tail.now = func() time.Time { return time.Unix(1, 0) }
+	tail.wait = func() bool {
+		switch waits++; waits {
+		case 1:
+			write("-20260101", "a\n")
+			write("", "")
+		case 2:
+			write("-20260102", "b\n")
+			write("", "c\n")
+		}
+		return waits < 3
+	}
+	text, err := io.ReadAll(tail)
+	require.NoError(t, err)
+	require.Equal(t, "a\n\nb\n\nc\n", string(text))
+}
