@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 )
 
 // piece is a rotated file of a log.
@@ -30,7 +31,8 @@ func (t *Tail) overtaken(cut bool) bool {
 	if err != nil {
 		return errors.Is(err, fs.ErrPermission) && t.bar(err)
 	}
-	between, found := t.between(next, cut)
+	start := startOf(next)
+	between, found := t.between(next, start, cut)
 	switch {
 	case found:
 	case cut:
@@ -38,19 +40,43 @@ func (t *Tail) overtaken(cut bool) bool {
 	case t.now().Sub(t.looked) > unseen:
 		t.gap("lines may be missing: %s was replaced, and the old file is gone", t.path)
 	}
-	t.ahead = between
-	if len(between) > 0 {
-		t.begin(between[0].at)
-	}
 	t.f.Close()
-	t.f, t.at, t.hole, t.looked = next, &Spot{File: inode(next)}, false, t.now()
-	if len(between) == 0 {
-		t.begin(t.at)
-	}
+	t.f, t.hole, t.looked = next, false, t.now()
+	t.goThrough(between, start)
 	t.mu.Lock()
 	t.barred = false
 	t.mu.Unlock()
 	return true
+}
+
+// startOf returns the spot before the first byte of a file. It has the file's first bytes already,
+// so a truncation is noticed even if it comes before anything is read.
+func startOf(f *os.File) *Spot {
+	head := make([]byte, headKept)
+	n, _ := f.ReadAt(head, 0) // a short file has a short head
+	return &Spot{Head: head[:n], File: inode(f)}
+}
+
+// goThrough reads rotated files next, and then the log from its start.
+func (t *Tail) goThrough(between []*piece, start *Spot) {
+	t.ahead, t.before, t.at = between, t.at, start
+	if n := len(between); n > 0 {
+		start, t.before = between[0].at, between[n-1].at
+	}
+	t.begin(start)
+}
+
+// firstBytes is called when a log that was empty has content. It may have been filled, copied and
+// truncated since, and only copies that are newer than the file before it can show that.
+func (t *Tail) firstBytes() {
+	start := startOf(t.f)
+	t.at = t.before
+	between, found := t.between(t.f, start, true)
+	if found { // the first one has been read
+		between[0].f.Close()
+		between = between[1:]
+	}
+	t.goThrough(between, start)
 }
 
 // bar reports once that permission to read the new file was denied.
@@ -92,7 +118,7 @@ func (t *Tail) older(p []byte) int {
 
 // between returns the rotated files to read before next. After a truncation, they begin with the unread
 // part of the copy. Found says whether the file that was read last is among the rotated ones.
-func (t *Tail) between(next *os.File, cut bool) (rest []*piece, found bool) {
+func (t *Tail) between(next *os.File, start *Spot, cut bool) (rest []*piece, found bool) {
 	all := t.pieces(next)
 	first := len(all)
 	if open, err := t.f.Stat(); err == nil && !cut && t.at.in(t.f) {
@@ -100,12 +126,17 @@ func (t *Tail) between(next *os.File, cut bool) (rest []*piece, found bool) {
 			first, found = i+1, true // it has been read to its end
 		}
 	}
-	for i := len(all) - 1; i >= 0 && !found && t.at.Offset > 0; i-- {
+	for i := len(all) - 1; i >= 0 && !found && len(t.at.Head) > 0; i-- {
 		if all[i].goOn(t.at) {
 			first, found = i, true
 		} else {
 			all[i].at = nil
 		}
+	}
+	// The newest copy may be of the bytes that next still holds. They must not be read twice.
+	if last := len(all) - 1; cut && last > first && start.recognises(all[last].f) {
+		all[last].f.Close()
+		all = all[:last]
 	}
 	for i, p := range all {
 		if i < first {
@@ -118,6 +149,10 @@ func (t *Tail) between(next *os.File, cut bool) (rest []*piece, found bool) {
 	}
 	return all[first:], found
 }
+
+// recognises reports whether a file begins like that of s. Zeros say nothing: any log whose writer
+// keeps its offset begins with them.
+func (s *Spot) recognises(f *os.File) bool { return len(s.Head) > 0 && s.Head[0] != 0 && s.in(f) }
 
 // begin prepares to read p from its start.
 func (p *piece) begin() {
@@ -165,24 +200,20 @@ func (p *piece) goOn(from *Spot) bool {
 func (t *Tail) pieces(next *os.File) (all []*piece) {
 	for range 10 {
 		all = nil
-		entries, _ := os.ReadDir(filepath.Dir(t.path)) // no folder, no pieces
-		for _, e := range entries {
-			path := filepath.Join(filepath.Dir(t.path), e.Name())
-			p := PieceOf(path)
-			if p.Log != filepath.Clean(t.path) || p.Current() {
-				continue
-			}
+		paths := t.rotated()
+		for _, path := range paths {
 			if info, err := os.Stat(path); err == nil {
 				f, err := os.Open(path) // an error is reported when the file's turn comes
-				all = append(all, &piece{Piece: p, f: f, info: info, err: err})
+				all = append(all, &piece{Piece: PieceOf(path), f: f, info: info, err: err})
 			}
 		}
-		if stay(all) {
+		if stay(all) && slices.Equal(paths, t.rotated()) { // else a file may have slipped through under a new name
 			break
 		}
 		for _, p := range all {
 			p.f.Close()
 		}
+		time.Sleep(tailEvery / 10)
 	}
 	slices.SortStableFunc(all, func(a, b *piece) int {
 		return cmp.Or(olderFirst(a.Piece, b.Piece), cmp.Compare(len(a.Path), len(b.Path)))
@@ -198,6 +229,18 @@ func (t *Tail) pieces(next *os.File) (all []*piece) {
 		}
 		return false
 	})
+}
+
+// rotated lists the rotated files of the log.
+func (t *Tail) rotated() (paths []string) {
+	entries, _ := os.ReadDir(filepath.Dir(t.path)) // no folder, no pieces
+	for _, e := range entries {
+		path := filepath.Join(filepath.Dir(t.path), e.Name())
+		if p := PieceOf(path); p.Log == filepath.Clean(t.path) && !p.Current() {
+			paths = append(paths, path)
+		}
+	}
+	return paths
 }
 
 // stay reports whether all files still have the names under which they were opened.

@@ -24,6 +24,7 @@ type Tail struct {
 
 	f      *os.File  // the log, whatever it is called by now
 	at     *Spot     // up to where it was read
+	before *Spot     // the end of the file before f; nil until the first rotation
 	looked time.Time // when the log was last seen at its path
 	hole   bool      // f has had only zeros so far: it was truncated, and the writer kept its offset
 	ahead  []*piece  // rotated files to read before f
@@ -101,6 +102,10 @@ func (t *Tail) Read(p []byte) (int, error) {
 			continue
 		}
 		n, err := t.f.ReadAt(p, t.at.Offset)
+		if n > 0 && len(t.at.Head) == 0 && t.before != nil {
+			t.firstBytes()
+			continue
+		}
 		if n > 0 {
 			if !t.same() {
 				if !t.overtaken(true) && !t.wait() {
@@ -149,8 +154,8 @@ func (t *Tail) filled(p []byte, n int) int {
 func (t *Tail) add(s *Spot, read []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if missing := headKept - len(s.Head); missing > 0 && s.Offset == int64(len(s.Head)) {
-		s.Head = append(s.Head, read[:min(missing, len(read))]...)
+	if have := int64(len(s.Head)) - s.Offset; have >= 0 && have < int64(len(read)) { // the head ends within these bytes
+		s.Head = append(s.Head, read[have:min(int(have)+headKept-len(s.Head), len(read))]...)
 	}
 	s.Last = append(s.Last, read[max(0, len(read)-lastKept):]...)
 	s.Last = bytes.Clone(s.Last[max(0, len(s.Last)-lastKept):])
