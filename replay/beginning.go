@@ -82,7 +82,7 @@ func (l *lines) crosses(w *writer, a *spec.Action) bool {
 	if !from.acts || from.beginning.again || !l.sent.has(a.Message.Fingerprint()) {
 		return false
 	}
-	now := w.at.with(&a.Before)
+	now := w.at.with(l.group, &a.Before)
 	return !slices.ContainsFunc(w.left, func(p place) bool { return p.ended && p.leadsTo(&now) })
 }
 
@@ -116,7 +116,7 @@ func (l *lines) resumes(w *writer, was *place, named bool) {
 func (p *place) leadsTo(q *place) bool {
 	both := p.has & q.has
 	if both&spec.HasTerm != 0 && (q.term < p.term || q.term > p.term+1 ||
-		q.term == p.term && both&spec.HasVote != 0 && p.vote != spec.Nil && q.vote != p.vote) {
+		q.term == p.term && both&spec.HasVote != 0 && p.vote != "" && q.vote != p.vote) {
 		return false
 	}
 	return both&spec.HasLastIndex != 0 && q.log == p.log && (both&spec.HasCommit == 0 || q.commit >= p.commit)

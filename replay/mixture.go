@@ -64,7 +64,7 @@ func (l *lines) follow(w *writer, a *spec.Action) {
 		l.beginAgain(w, a, starts(a))
 	}
 	t := w.trail
-	if !t.stays(&a.Before) && !t.goesOn(&a.Before) || !t.stays(&a.After) && !t.goesOn(&a.After) {
+	if !t.stays(&a.Before) && !t.goesOn(l.group, &a.Before) || !t.stays(&a.After) && !t.goesOn(l.group, &a.After) {
 		l.moves(w, a)
 	}
 	t.at.ref, t.at.shown = a.Ref, a.Before.Has|a.After.Has
@@ -79,8 +79,8 @@ func starts(a *spec.Action) bool { return a.Kind == spec.Restart || a.Flags&spec
 // moves handles a line that shows a changed state, and checks whether it returns to an earlier one.
 func (l *lines) moves(w *writer, a *spec.Action) {
 	was := w.at
-	before := was.with(&a.Before)
-	w.at = before.with(&a.After)
+	before := was.with(l.group, &a.Before)
+	w.at = before.with(l.group, &a.After)
 	l.anew(w, a)
 	named := a.Kind == spec.Timeout || a.Kind == spec.BecomeLeader || a.Kind == spec.BecomeFollower
 	if was.has != 0 {

@@ -11,7 +11,7 @@ type place struct {
 	ref         spec.Ref // the last line that showed it there
 	term        uint64
 	log, commit uint64 // the index of its last entry, and its commit index
-	vote        spec.ID
+	vote        string // a name, because groups that share a trail have different ids; empty for no vote
 	leads       bool
 	has         spec.StateFields // which of these are known
 	shown       spec.StateFields // which of these the last line showed
@@ -22,13 +22,13 @@ type place struct {
 const placed = spec.HasTerm | spec.HasVote | spec.HasRole | spec.HasLastIndex | spec.HasCommit
 
 // with returns the place after a line that claims c. A new term resets the vote and the role.
-func (p place) with(c *spec.State) place {
+func (p place) with(g *spec.Group, c *spec.State) place {
 	if c.Has&spec.HasTerm != 0 && c.CurrentTerm != p.term {
-		p.term, p.vote, p.leads = c.CurrentTerm, spec.Nil, false
+		p.term, p.vote, p.leads = c.CurrentTerm, "", false
 		p.has &^= spec.HasVote | spec.HasRole
 	}
 	if c.Has&spec.HasVote != 0 {
-		p.vote = c.VotedFor
+		p.vote = voteOf(g, c)
 	}
 	if c.Has&spec.HasRole != 0 {
 		p.leads = c.Role == spec.Leader
@@ -55,7 +55,7 @@ func (p *place) same(q *place, shown spec.StateFields) bool {
 // standsElse reports whether the server has changed its term or its vote, or stopped leading.
 func (p *place) standsElse(was *place) bool {
 	return was.has&spec.HasTerm != 0 && p.term != was.term ||
-		was.vote != spec.Nil && p.vote != was.vote || was.leads && !p.leads
+		was.vote != "" && p.vote != was.vote || was.leads && !p.leads
 }
 
 func (p *place) String() string {
@@ -88,11 +88,11 @@ func (t *trail) stays(c *spec.State) bool {
 
 // goesOn is the fast path. It reports whether c shows the same state or only a higher last or commit index, and
 // records those. A leader whose commit index rises may have jumped to an earlier place, so it takes the slow path.
-func (t *trail) goesOn(c *spec.State) bool {
+func (t *trail) goesOn(g *spec.Group, c *spec.State) bool {
 	p := &t.at
 	if c.Has&placed&^p.has != 0 ||
 		c.Has&spec.HasTerm != 0 && c.CurrentTerm != p.term ||
-		c.Has&spec.HasVote != 0 && c.VotedFor != p.vote ||
+		c.Has&spec.HasVote != 0 && voteOf(g, c) != p.vote ||
 		c.Has&spec.HasRole != 0 && (c.Role == spec.Leader) != p.leads ||
 		c.Has&spec.HasLastIndex != 0 && c.LastIndex < p.log ||
 		c.Has&spec.HasCommit != 0 && c.CommitIndex < p.commit {
@@ -120,4 +120,12 @@ func (t *trail) leave(p place) {
 	}
 	t.last = (t.last + 1) % mostLeft
 	t.left[t.last] = p
+}
+
+// voteOf returns the vote that c claims, as a place holds it.
+func voteOf(g *spec.Group, c *spec.State) string {
+	if c.VotedFor == spec.Nil {
+		return ""
+	}
+	return g.NameOf(c.VotedFor)
 }

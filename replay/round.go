@@ -108,7 +108,7 @@ func (l *lines) anew(w *writer, a *spec.Action) {
 // lacks reports whether a server comes back without its term or its vote, and without
 // entries that it knew to be committed.
 func (l *lines) lacks(now, before *place) bool {
-	standing := now.term < before.term || now.term == before.term && before.vote != spec.Nil && now.vote != before.vote
+	standing := now.term < before.term || now.term == before.term && before.vote != "" && now.vote != before.vote
 	return standing && (now.log < before.commit || now.log == 0)
 }
 
@@ -121,5 +121,5 @@ func (l *lines) hasMore(now, before *place) bool {
 		return false
 	}
 	return now.term > before.term || now.log > before.log || now.commit > before.commit ||
-		now.term == before.term && now.vote != before.vote && now.vote != spec.Nil
+		now.term == before.term && now.vote != before.vote && now.vote != ""
 }

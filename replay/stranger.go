@@ -67,7 +67,7 @@ func (l *lines) votes(w *writer, a *spec.Action, claim *spec.State) {
 	}
 	s := l.stranger(of, claim.VotedFor, a)
 	s.votes++
-	s.blank, s.proven = blank, s.proven || declared || term == 0 || w.at.vote != spec.Nil && w.at.term == term
+	s.blank, s.proven = blank, s.proven || declared || term == 0 || w.at.vote != "" && w.at.term == term
 	if blank && declared {
 		claim.VotedFor = spec.Nil
 		return

@@ -72,3 +72,11 @@ func TestSeedsRepeat(t *testing.T) {
 		}
 	}
 }
+
+// TestEmptyVotersRestart: in this run, two of three servers restart with a vote and an empty log.
+// The adapter first takes them for a new cluster, in which their candidate has another id.
+func TestEmptyVotersRestart(t *testing.T) {
+	if wrong := check(run(t, 880773050).trace.lines, true); wrong != "" {
+		t.Error(wrong)
+	}
+}
