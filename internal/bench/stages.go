@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"math"
 	"os"
 	"os/exec"
 	"runtime"
@@ -30,18 +31,21 @@ const (
 	linesPerRound = 100_000
 )
 
-// measure runs the stages in turns, so that a busy moment hits all alike. It keeps the best time
-// of each, and the median of the ratios.
+// measure runs the stages in turns. The speed of a shared machine changes from second to second,
+// so it compares times only within a round. The total is the best of all rounds.
 func measure(in *input) stages {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	var read, decoded, checked, ratios []float64
-	for i := range rounds {
-		read, decoded, checked = append(read, perLine(in.read)), append(decoded, perLine(in.decode)), append(checked, perLine(in.check))
-		ratios = append(ratios, checked[i]/perLine(in.yardstick))
+	var read, decoded, ratios []float64
+	best := math.Inf(1)
+	for range rounds {
+		r, d, total := perLine(in.read), perLine(in.decode), perLine(in.check)
+		read, decoded, ratios = append(read, r/total), append(decoded, d/total), append(ratios, total/perLine(in.yardstick))
+		best = min(best, total)
 	}
-	slices.Sort(ratios)
-	return stages{slices.Min(read), slices.Min(decoded), slices.Min(checked), ratios[rounds/2], in.lineLength()}
+	return stages{best * median(read), best * median(decoded), best, median(ratios), in.lineLength()}
 }
+
+func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
 
 // perLine repeats a pass until it has seen enough lines. The pass calls start when its file is open.
 func perLine(pass func(start func()) (lines int)) float64 {

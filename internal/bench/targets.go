@@ -38,10 +38,14 @@ func targets(inputs []*input) string {
 		g.atLeast(in.name+", million events/s on one core", in.target, 1e3/in.stages.checked)
 	}
 	on := func(cores string) float64 {
-		return fastest(5, []string{"GOMAXPROCS=" + cores}, program, "check", "-q", etcd.file).wall.Seconds()
+		return fastest(1, []string{"GOMAXPROCS=" + cores}, program, "check", "-q", etcd.file).wall.Seconds()
+	}
+	var gains []float64
+	for range 7 {
+		gains = append(gains, on("1")/on("2"))
 	}
 	g.atMost(etcd.name+", × gjson", 1.5, etcd.stages.ratio)
-	g.atLeast(etcd.name+", gain from a second core", 1.7, on("1")/on("2"))
+	g.atLeast(etcd.name+", gain from a second core", 1.7, median(gains))
 	g.atMost("memory for one group, MB", 32, float64(etcd.command.memory)/(1<<20))
 	g.atMost("memory for a further group of 3 servers, KB", 4, groupMemory()/(1<<10))
 	g.atMost("start-up, ms", 10, 1e3*fastest(30, nil, program, "version").wall.Seconds())
