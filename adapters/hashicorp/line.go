@@ -22,7 +22,7 @@ type kindOfLine uint8
 
 const (
 	noLine      kindOfLine = iota // continuation, panic, anything
-	otherModule                   // a log line, and not of raft
+	otherModule                   // a log line from another module
 	raftLine
 )
 

@@ -25,7 +25,7 @@ type released struct {
 	States  map[uint32][]byte // by the checksum of the sample
 }
 
-// TestStatesOfLastRelease: if this build accepts the states of the last release, it continues them
+// TestStatesOfLastRelease: this build accepts the states of the last release, and continues them
 // to the right findings. Run it with -update for each release.
 func TestStatesOfLastRelease(t *testing.T) {
 	if *update {
@@ -39,7 +39,7 @@ func TestStatesOfLastRelease(t *testing.T) {
 	require.NoError(t, gob.NewDecoder(bytes.NewReader(text)).Decode(&old))
 	upgrade, err := states().Upgrader(old.Layout)
 	if err != nil || old.Version != stateVersion {
-		t.Skipf("this build refuses the states of the last release, so say that in the changelog: version %d, %v", old.Version, err)
+		t.Fatalf("this build refuses the states of the last release; if that is intended, say so in the changelog and run with -update: version %d, %v", old.Version, err)
 	}
 	continued := 0
 	halves(t, func(sum uint32, d *check.Keyed, rest []ingest.Record) {
