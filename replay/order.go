@@ -45,7 +45,10 @@ func (l *lines) fallsBack() {
 	l.seam.open = true
 	l.seam.fallen.Add(l.action.Server)
 	if n := l.seam.fallen.Len(); n > 1 && 2*n > l.acting {
-		l.backwards("older lines come after newer ones: one server after another falls back to an earlier term, and none continues where it was")
+		b := l.backwards("older lines come after newer ones: one server after another falls back to an earlier term, and none continues where it was")
+		if b != nil { // a second cluster that lags behind looks the same
+			b.Help = "put the oldest lines first; if the file mixes clusters, " + oneFile
+		}
 	}
 }
 

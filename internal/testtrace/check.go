@@ -5,6 +5,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
 // judge checks a trace. The text of the error is the report on a trace that does not
@@ -21,7 +22,8 @@ func judge(path string) (short bool, err error) {
 	}
 	r := reports[0]
 	for _, f := range r.Findings {
-		if f.Rule.ID == "Q17" { // one-server-per-name
+		// A recorder writes its lines in order. If they seem to go back in time, they are from a cluster that lags.
+		if f.Rule.ID == quality.OneServerPerName.ID || f.Rule.ID == quality.OldestLineFirst.ID {
 			return false, errMixed
 		}
 	}

@@ -28,6 +28,7 @@ const (
 )
 
 func TestOutcomes(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir()) // an earlier run may have left traces
 	for name, c := range map[string]struct {
 		test func(testing.TB)
 		want []string // what the test says; empty: nothing at all
@@ -37,6 +38,17 @@ func TestOutcomes(t *testing.T) {
 		"violation": {
 			test: func(t testing.TB) { record(t, starts, votes, again) },
 			want: []string{"does not conform", "violation V02 vote-kept-within-term", "ndjson:3\n", "the trace of this test is in "},
+			kept: true,
+		},
+		"a second cluster lags behind the first": {
+			test: func(t testing.TB) {
+				record(t,
+					`{"action":"Observe","server":"n1","seq":1,"after":{"currentTerm":2}}`,
+					`{"action":"Observe","server":"n2","seq":1,"after":{"currentTerm":2}}`,
+					`{"action":"Observe","server":"n1","seq":2,"after":{"currentTerm":1}}`,
+					`{"action":"Observe","server":"n2","seq":2,"after":{"currentTerm":1}}`)
+			},
+			want: []string{"this test cannot be checked: it has several clusters"},
 			kept: true,
 		},
 		"a server that only starts": {
