@@ -24,10 +24,11 @@ type keptFile struct {
 	store  *checkpoint.Partition
 	states *freeze.Plan
 
-	trace *check.Trace
-	tail  *ingest.Tail
-	at    int64 // bytes from the tail, up to the end of the last checked line
-	saved time.Time
+	trace  *check.Trace
+	tail   *ingest.Tail
+	at     int64 // bytes from the tail, up to the end of the last checked line
+	saved  time.Time
+	buffer []byte // the last frozen state, whose memory the next one reuses
 }
 
 const (
@@ -148,10 +149,11 @@ func (k *keptFile) save(d *check.Driver) {
 	}
 	state := d.StateOf()
 	state.Spot = k.tail.Where(k.at)
-	frozen, err := k.states.Freeze(nil, state)
+	frozen, err := k.states.Freeze(k.buffer[:0], state)
 	if err != nil {
 		return
 	}
+	k.buffer = frozen
 	k.store.Put(checkpoint.State{Key: fileKey, Next: lines, Frozen: frozen})
 	if err := k.store.Save(lines, nil); err != nil {
 		k.run.complain(fmt.Errorf("--state: %w", err))

@@ -19,12 +19,12 @@ import (
 // seen notes when each finding stands in the report that grows.
 type seen struct {
 	mu    sync.Mutex
-	when  map[string]time.Time // by trace and group
+	when  map[string]time.Time // by trace and term
 	times map[string]int
 	false []string // what the simulated clusters were accused of
 }
 
-// read reads the report again. Findings of planted groups are known by their rule: two leaders in one term.
+// read reads the report again. Findings of the planted group are known by their rule: two leaders in one term.
 func (s *seen) read(dir string) {
 	text, err := os.ReadFile(filepath.Join(dir, "found.ndjson"))
 	if err != nil {
@@ -34,13 +34,13 @@ func (s *seen) read(dir string) {
 	defer s.mu.Unlock()
 	s.times, s.false = make(map[string]int), nil
 	for line := range strings.Lines(string(text)) {
-		v := gjson.GetMany(line, "type", "class", "group", "trace", "rule.id")
+		v := gjson.GetMany(line, "type", "class", "group", "trace", "rule.id", "why.0.what")
 		switch {
 		case v[0].Str != "finding" || v[1].Str != "violation" && v[1].Str != "alarm":
-		case !strings.HasPrefix(v[2].Str, "planted-"):
+		case v[2].Str != "planted":
 			s.false = append(s.false, strings.TrimSpace(line))
 		case v[4].Str == "I01":
-			key := v[3].Str + " " + v[2].Str
+			key := v[3].Str + " " + v[5].Str
 			s.times[key]++
 			if _, known := s.when[key]; !known {
 				s.when[key] = time.Now()
@@ -80,12 +80,12 @@ func compare(dir string, logs []*log, w *watcher) error {
 			wrong("%s: a gap where nothing can be lost", l.name)
 		}
 		for _, p := range l.planted {
-			key := l.path + " " + p.group
+			key := fmt.Sprint(l.path, " leads term ", p.term)
 			switch n := w.seen.times[key]; {
 			case n > 1:
-				wrong("%s: %s was reported %d times", l.name, p.group, n)
+				wrong("%s: the violation in term %d was reported %d times", l.name, p.term, n)
 			case n == 0 && read == l.lines:
-				wrong("%s: %s was not reported", l.name, p.group)
+				wrong("%s: the violation in term %d was not reported", l.name, p.term)
 			case n == 1 && !w.disturbedBetween(p.at, w.seen.when[key]):
 				late = append(late, w.seen.when[key].Sub(p.at))
 			}
@@ -103,7 +103,11 @@ func compare(dir string, logs []*log, w *watcher) error {
 	}
 	if n := len(w.memory); n >= 4 {
 		early, after := slices.Max(w.memory[:n/2]), slices.Max(w.memory[n/2:])
-		fmt.Printf("soak: memory %d MB in the first half, %d MB in the second\n", early, after)
+		var sixths []int
+		for part := range slices.Chunk(w.memory, (n+5)/6) {
+			sixths = append(sixths, slices.Max(part))
+		}
+		fmt.Printf("soak: peak memory over time, in MB: %v\n", sixths)
 		if after > early+early/2+20 {
 			wrong("the memory has grown")
 		}

@@ -29,8 +29,8 @@ type log struct {
 
 // planted is a violation that the cluster would never commit: two leaders of one term, in a group of their own.
 type planted struct {
-	group string
-	at    time.Time
+	term int
+	at   time.Time
 }
 
 const (
@@ -86,13 +86,17 @@ func (l *log) write(seed uint64, end time.Time) (err error) {
 	return err
 }
 
-// plant adds a violation to what is written next.
+// plant adds a violation to what is written next. All are in one group, each in a new term: the watcher must not fold
+// them into the first, and has no reason to need more memory.
 func (l *log) plant(to *bytes.Buffer) {
-	group := fmt.Sprintf("planted-%d", len(l.planted))
+	const line = `{"action":%q,"group":"planted","server":"%d","after":{"role":%q,"currentTerm":%d}}` + "\n"
+	term := len(l.planted) + 1
 	for server := range 2 {
-		fmt.Fprintf(to, `{"action":"BecomeLeader","group":%q,"server":"%d","after":{"role":"Leader","currentTerm":2}}`+"\n", group, server)
+		fmt.Fprintf(to, line, "BecomeFollower", server, "Follower", term-1)
+		fmt.Fprintf(to, line, "Timeout", server, "Candidate", term)
+		fmt.Fprintf(to, line, "BecomeLeader", server, "Leader", term)
 	}
-	l.planted = append(l.planted, planted{group, time.Now()})
+	l.planted = append(l.planted, planted{term, time.Now()})
 }
 
 // rename is what logrotate does by default.
