@@ -19,7 +19,7 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// BuiltIn are the adapters that are written in Go. A new one is one line here.
+// BuiltIn lists the adapters that are written in Go. Add new ones here.
 var BuiltIn = []*adapters.Adapter{
 	&native.Adapter,
 	&etcdraft.Adapter,
@@ -35,7 +35,7 @@ var BuiltIn = []*adapters.Adapter{
 // so call it only if no built-in adapter will do.
 var mapped = sync.OnceValue(mapping.Adapters)
 
-// Adapters returns all adapters, in the order in which they are asked whether a trace is theirs.
+// Adapters returns all adapters in detection order. The earlier one wins a tie.
 func Adapters() []*adapters.Adapter { return slices.Concat(BuiltIn, mapped()) }
 
 // AdapterNames lists the names of all adapters.
@@ -55,7 +55,7 @@ type Choice struct {
 	// type that its interfaces may hold.
 	Program, Kinds []any
 
-	path func() *report.Path // how a specification explains the trace; nil if it is not kept
+	path func() *report.Path // returns the specification's states for -o itf and tlc; otherwise nil
 }
 
 // Named returns the adapter of that name, or nil if there is none.
@@ -84,8 +84,7 @@ type Unknown struct{ error }
 
 func (u Unknown) Unwrap() error { return u.error }
 
-// Choose returns the adapter for a trace that begins with these lines: the given one,
-// or else the one that is surest of them.
+// Choose returns the given adapter, or if that is nil the best match for the first lines of a trace.
 func Choose(lines [][]byte, given *Choice) (*Choice, error) {
 	if given != nil {
 		return given, nil

@@ -11,8 +11,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 )
 
-// partitions takes the partitions of Kafka's topics out of the paths: the folders in which brokers keep them, and single
-// segments. It leaves the metadata log in rest.
+// partitions takes Kafka's partition folders and segment files out of paths. It leaves the metadata log in rest.
 func (o *Options) partitions(paths []string) (found []*logdir.Partition, rest []string) {
 	dirs := map[string]*logdir.Dir{}
 	segments := map[string][]string{} // by their folder
@@ -49,8 +48,8 @@ func (o *Options) partitions(paths []string) (found []*logdir.Partition, rest []
 	return found, rest
 }
 
-// attach makes the partitions of each cluster part of a job: of the brokers' logs, since both tell what was lost, or else of the
-// metadata logs, or one of their own.
+// attach adds the partitions of each cluster to a job. It prefers the job of the brokers' logs, so that a loss that
+// both show is reported once. Next best is the job of the metadata logs, and then a new job.
 func (o *Options) attach(found []*logdir.Partition, jobs []*Job) []*Job {
 	clusters := map[string][]*logdir.Partition{}
 	var order []string
@@ -78,6 +77,7 @@ func (o *Options) attach(found []*logdir.Partition, jobs []*Job) []*Job {
 				}
 			}
 		}
+		// Text logs are not matched by cluster id, so use them only if there is a single cluster.
 		if logs := o.brokerLogs(jobs); len(order) == 1 && logs != nil && !o.Separate {
 			to = logs
 		}

@@ -14,14 +14,14 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// cluster is the [Source] of the logs of the servers of one cluster.
+// cluster is the [Input] that merges the logs of several servers.
 type cluster struct {
 	groups   *spec.Groups
 	members  []*member
 	byServer map[string]*member
 	order    *order.Merge
-	last     *member   // whose line was read last
-	files    []string  // by number, all pieces of all logs
+	last     *member   // the log of the current line
+	files    []string  // every file of every log, by file number
 	of       []*member // by file number: the log it belongs to
 	size     int64     // of all files, in bytes
 	refs     *refs
@@ -66,7 +66,7 @@ func openCluster(j *Job, given *Choice) (*Trace, error) {
 	return &Trace{Source: c, Name: j.Title(), Groups: c.groups, adapter: given, files: c.describe()}, nil
 }
 
-// Next reads the line whose turn it is, as [order.Merge] says.
+// Next returns the next line in the order that [order.Merge] chooses.
 func (c *cluster) Next(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, ok bool) {
 	i := c.order.Next()
 	if i < 0 {

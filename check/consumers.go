@@ -12,10 +12,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec/consumers"
 )
 
-// assignors are those that come with Kafka. Each of them gives a partition to one member.
+// assignors are Kafka's built-in assignors. They give each partition to one member; a custom one need not.
 var assignors = []string{"range", "roundrobin", "sticky", "cooperative-sticky"}
 
-// consumerGroups judges the groups of a partition of __consumer_offsets.
+// consumerGroups checks the consumer groups in a partition of __consumer_offsets. It ignores other partitions.
 func (d *Driver) consumerGroups(all *data, o *outcome) error {
 	part := o.part()
 	if part == nil || !strings.HasPrefix(o.name, offsets+"-") {
@@ -30,6 +30,7 @@ func (d *Driver) consumerGroups(all *data, o *outcome) error {
 	}}
 	last := int64(-1)
 	for raw := range part.Records() {
+		// A batch is written atomically, so the state only has to be valid between batches.
 		if raw.Batch.Base != last {
 			c.Ends()
 			last = raw.Batch.Base
@@ -45,6 +46,7 @@ func (d *Driver) consumerGroups(all *data, o *outcome) error {
 	}
 	c.Ends()
 	breaches, tallies := c.Finish()
+	// The coordinator's refs are offsets plus one. Turn them into positions on the disk.
 	for i := range breaches {
 		b := &breaches[i]
 		for k := range b.Why {
@@ -83,6 +85,7 @@ func apply(c *consumers.Coordinator, names map[string]string, offset int64, r co
 			return
 		}
 		var owns []string
+		// A member still owns a partition until it has revoked it.
 		for _, list := range []string{"assignedPartitions", "partitionsPendingRevocation"} {
 			owns = append(owns, named(value.Get(list), "topicId", names)...)
 		}
@@ -90,7 +93,7 @@ func apply(c *consumers.Coordinator, names map[string]string, offset int64, r co
 	}
 }
 
-// owners reads what the members of a classic group were assigned. What cannot be read is nobody's.
+// owners returns the assignments of a classic consumer group. An unreadable assignment counts as empty.
 func owners(group gjson.Result) (all []consumers.Owner) {
 	for _, m := range group.Get("members").Array() {
 		o := consumers.Owner{ID: m.Get("memberId").Str}

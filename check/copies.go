@@ -13,18 +13,18 @@ import (
 	"github.com/tracecheck/tracecheck/spec/replicas"
 )
 
-// copies are the copies of one partition on the disks of several brokers, or on one.
+// copies holds all copies of one partition that were found.
 type copies struct {
 	name  string // "orders-3"
-	topic string
+	topic string // the topic id; empty if unknown
 	parts []*logdir.Partition
 }
 
-// copiesOf puts the copies of each partition together, in the order of their names.
+// copiesOf groups partition folders by partition, sorted by name.
 func copiesOf(parts []*logdir.Partition) (all []*copies) {
 	by := map[[2]string]*copies{}
 	for _, p := range parts {
-		key := [2]string{p.Name, p.Topic} // a topic that is made again has another id
+		key := [2]string{p.Name, p.Topic} // a recreated topic has a new id
 		c := by[key]
 		if c == nil {
 			c = &copies{name: p.Name, topic: p.Topic}
@@ -39,7 +39,7 @@ func copiesOf(parts []*logdir.Partition) (all []*copies) {
 
 // trouble is a place in a copy that cannot be read.
 type trouble struct {
-	copy   int
+	copy   int // index into copies.parts
 	offset int64
 	what   string
 }
@@ -62,6 +62,7 @@ func (c *copies) scan(known *surroundings) *outcome {
 		defer readers[i].batches.Close()
 	}
 	out := &outcome{copies: c}
+	// A k-way merge: always take the batch with the lowest base offset.
 	for {
 		var next *copyReader
 		for _, r := range readers {
@@ -81,7 +82,7 @@ func (c *copies) scan(known *surroundings) *outcome {
 	return out
 }
 
-// copy says what is known of a copy before its first batch.
+// copy describes a copy from its checkpoint and snapshot files.
 func (c *copies) copy(part *logdir.Partition) *replicas.Copy {
 	d := part.Dir
 	own := &replicas.Copy{Name: c.called(part), Broker: d.Node, Start: d.Start[part.Name], High: d.High[part.Name]}
@@ -123,18 +124,18 @@ func broker(part *logdir.Partition) int {
 
 // copyReader reads the segments of one copy, one after the other.
 type copyReader struct {
-	number int
+	number int // index into copies.parts
 	part   *logdir.Partition
 	judge  *replicas.Partition
 
-	segment  int // the next
+	segment  int // index of the next segment to open
 	open     bool
 	batches  logdir.Reader
 	batch    recordbatch.Batch
-	pending  bool // batch is read, and not taken
-	at       int64
+	pending  bool  // batch was peeked but not taken yet
+	at       int64 // the offset after the last batch taken
 	troubles []trouble
-	out      replicas.Batch
+	out      replicas.Batch // reused for every batch
 }
 
 // peek reads the next batch, unless it is there already. It returns false at the end.
@@ -182,6 +183,7 @@ func (r *copyReader) ended() {
 	s := r.part.Segments[r.segment-1]
 	if index, ok := logdir.Index(s.Path); ok && !r.part.Printed {
 		whole := int64(0)
+		// The index of an active segment may lag behind. Only that of a closed segment must be complete.
 		if r.segment < len(r.part.Segments) || r.part.Dir.Clean || r.part.Closed(r.at) {
 			whole = r.at
 		}
@@ -196,6 +198,7 @@ func (r *copyReader) ended() {
 	r.open = false
 }
 
+// trouble records damage. The rules forget the copy's state, so that the gap raises no false alarm.
 func (r *copyReader) trouble(what string) {
 	if len(r.troubles) < 100 {
 		r.troubles = append(r.troubles, trouble{r.number, r.at, strings.TrimSpace(what)})

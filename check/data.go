@@ -12,8 +12,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// data is what shows the records of one Kafka cluster: its partitions, on disks or in dumps, and the histories of its
-// clients. None of it has an order with the lines of logs, so it is checked after them.
+// data holds the partitions, dumps and client histories of one Kafka cluster. They cannot be ordered with log lines, so
+// they are checked afterwards.
 type data struct {
 	all              []*copies
 	known            *surroundings
@@ -22,9 +22,9 @@ type data struct {
 
 	// These are filled during the check.
 	mixed  bool                // two dumps contradict each other
-	places []report.Position   // by number, see [data.mark]
+	places []report.Position   // indexed by the refs that mark returns
 	texts  []string            // the paths of the text files, see [textRef]
-	latest []*logdir.Partition // of each partition, the copy of its latest leader
+	latest []*logdir.Partition // for each partition, the copy of its latest leader
 }
 
 // A [spec.Ref] with dataBit is a position in the data. With textBit it holds the number of a file and a line,
@@ -66,7 +66,7 @@ func place(part *logdir.Partition, offset int64) report.Position {
 	return report.Position{Source: source, Line: uint64(max(0, offset)), Unit: "offset"}
 }
 
-// adapter is what a report names as its adapter if there are no logs beside the data.
+// adapter returns a placeholder for the report's adapter line, for a job without logs.
 func (d *data) adapter() *Choice {
 	name, how := "kafka-history", "detected from the first lines"
 	if len(d.dumps) > 0 {

@@ -14,7 +14,7 @@ type dated struct {
 	last   writer           // the writer of the last line; at is its latest time
 	at     int64
 	all    int64 // the latest time of all lines
-	joined bool  // a line is earlier than one of another server before it
+	joined bool  // time went back between servers, so their logs were probably concatenated
 }
 
 // writer is a server of a group.

@@ -14,8 +14,8 @@ import (
 // maxDisks is how many nodes' metadata logs are read side by side.
 const maxDisks = 255
 
-// disks makes jobs of the metadata logs of Kafka's nodes among the paths, and returns the other paths as rest. All
-// nodes of a cluster are one trace; meta.properties beside each log names the cluster. So are the segments of one log.
+// disks makes one job per cluster from the Kafka metadata logs in paths, and returns the other paths. meta.properties
+// names the cluster. Segments in one folder count as one log.
 func (o *Options) disks(paths []string) (jobs []*Job, rest []string, note string) {
 	var folders []*Job
 	segments := map[string]*Job{} // by their folder
@@ -62,6 +62,7 @@ func (o *Options) disks(paths []string) (jobs []*Job, rest []string, note string
 			jobs = append(jobs, j)
 			continue
 		}
+		// A second disk of the same node is checked separately.
 		if other := c.disk(d.Node); other != nil || len(c.disks) == maxDisks {
 			jobs = append(jobs, j)
 			if other != nil {
@@ -74,7 +75,7 @@ func (o *Options) disks(paths []string) (jobs []*Job, rest []string, note string
 	return jobs, rest, note
 }
 
-// lookAtDisk makes a job of the folder of a node, or of some of its segments. Name is that of the node, if it is given.
+// lookAtDisk makes a job from a node's folder or from some of its segments. A non-empty name overrides the node id.
 func lookAtDisk(name, path string, more ...string) *Job {
 	d, err := metadatalog.Look(path, more...)
 	if err != nil {

@@ -1,6 +1,6 @@
-// Package check takes traces from files to reports. It opens them, chooses the adapter,
-// decides which files are the logs of one cluster, accounts for every line, and hands
-// the actions to package replay.
+// Package check turns files into reports. It knows nothing about flags, terminals or networks.
 //
-// It knows no flags, no terminal and no network.
+// [Plan] reads the first lines of each file and groups the files into one [Job] per trace. Opening a job chooses the
+// adapter and returns a [Trace], which decodes lines into actions. A [Driver] counts each line, replays it, and fills
+// in the report. [Files] does all of that in one call.
 package check

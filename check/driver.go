@@ -22,10 +22,10 @@ type Driver struct {
 	trace   *Trace
 	Checker *replay.Checker
 	Report  *report.Report
-	Bytes   uint64 // of the lines read, unpacked
+	Bytes   uint64 // bytes read, after decompression
 
 	Seen  func(*ingest.Record) error             // called for each line before it is checked
-	Acts  func(*spec.Action, *spec.Group, int64) // called for each line that is replayed, before that, with its time in ns; may be nil
+	Acts  func(*spec.Action, *spec.Group, int64) // called before each action is replayed, with its time in ns; may be nil
 	Found func(*report.Finding) error            // called for each finding, when its line is checked
 	Stop  func() bool                            // called after each line is read; true ends the reading
 	After func()                                 // called after each line is checked; may be nil
@@ -85,7 +85,7 @@ func (d *Driver) Moments() int {
 	return d.story.Moments() + len(d.Report.Findings)
 }
 
-// limit applies the options that are about the groups of the trace.
+// limit applies --group and --complete.
 func (d *Driver) limit(o Options) {
 	if len(o.Groups) > 0 {
 		d.names, d.groups = o.Groups, make(map[uint32]bool)
@@ -105,20 +105,18 @@ func (d *Driver) asked(group uint32) bool {
 	return is
 }
 
-// Err is what ended the reading before the end of the trace; nil if nothing did.
+// Err returns the read error that cut the trace short, or nil.
 func (d *Driver) Err() error { return d.trace.Err() }
 
-// Crash is a panic of ours together with the line that was being checked.
+// Crash wraps a panic with the position of the line that caused it.
 type Crash struct {
 	Value any
 	At    report.Position
 	Stack []byte
 }
 
-// Run reads the trace to its end, or until Stop says so, or until it is known that the
-// trace has to be read again (see [replay.Options.Once]). The report is complete for the
-// lines that were read. An error comes from Seen or Found; trouble with the input is in
-// the report.
+// Run reads the trace until it ends, Stop returns true, or a second pass is needed (see [replay.Options.Once]). The
+// report covers the lines that were read. Errors come only from Seen and Found; bad input goes into the report.
 func (d *Driver) Run() error {
 	var rec ingest.Record
 	d.clock.line = &rec
@@ -204,8 +202,7 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) 
 		d.count("unrecognised", out.Why, rec)
 		d.hear(rec, a)
 	case adapters.Damaged:
-		// What the line said is unknown, and so is the state of every server
-		// until it is shown again.
+		// The line may have changed any server, so all states are unknown until they are shown again.
 		l.Damaged++
 		d.count("damaged", out.Why, rec)
 		d.Checker.Gap()
@@ -251,6 +248,7 @@ func (d *Driver) hear(rec *ingest.Record, a *spec.Action) {
 	}
 }
 
+// quality reports a problem with the trace itself, under a Q rule.
 func (d *Driver) quality(rec *ingest.Record, rule *spec.Rule, message string) error {
 	if f := d.Checker.Quality(rule, rec.Ref, message); f != nil {
 		return d.list(rec, f)
@@ -276,6 +274,7 @@ func (d *Driver) alarm(rec *ingest.Record, rule *spec.Rule) error {
 	return d.list(rec, f, [2]int{said.From, said.To})
 }
 
+// count counts an unchecked line under its reason, and remembers the first such line.
 func (d *Driver) count(kind, why string, rec *ingest.Record) {
 	key := reason{kind, why}
 	r := d.reasons[key]
@@ -354,6 +353,7 @@ func (d *Driver) Finish() error {
 	} else if d.Stop() {
 		r.Incomplete = "interrupted"
 	}
+	// Damage prevents a pass, but never hides a violation or an alarm.
 	if v := r.Summary.Verdict; v != replay.Violation && v != replay.Alarm && (l.Damaged > 0 || d.trace.Err() != nil) {
 		r.Summary.Verdict = replay.DamagedInput
 	}

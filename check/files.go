@@ -30,7 +30,7 @@ func Files(paths []string, o Options) (reports []*report.Report, err error) {
 	return reports, nil
 }
 
-// Reader checks one trace as it comes.
+// Reader checks one trace in a single pass.
 func Reader(r io.Reader, name string, o Options) *report.Report {
 	t, err := OpenReader(r, name, "", o.Adapter)
 	if err != nil {
@@ -75,7 +75,7 @@ func run(d *Driver) *Driver {
 	return d
 }
 
-// Unread is the report on a trace that cannot be opened, or that no adapter reads.
+// Unread returns the report for a trace that cannot be opened, or that no adapter reads.
 func Unread(name string, err error) *report.Report {
 	verdict := replay.DamagedInput
 	if errors.As(err, new(Unknown)) {

@@ -14,25 +14,24 @@ import (
 // glance is what the first lines of a file show: which server wrote it, and which others it names.
 type glance struct {
 	path     string
-	part     *ingest.Part // the log among those that were joined into the file; nil if it is one log
+	part     *ingest.Part // which log of a joined file; nil for an ordinary file
 	err      error        // why it cannot be read
 	adapter  *Choice
 	acting   []string        // the servers that wrote the lines; the log of one server has one at most
 	known    map[string]bool // every server that the lines name
-	declared string          // what the header says of the cluster; see [adapters.Declaring]
-	head     []byte          // the lines
+	declared string          // the cluster as the header declares it; see [adapters.Declaring]
+	head     []byte          // the text of the first lines
 	first    ingest.Stamp    // of the first line that has a time; zero if none has
 	reversed bool            // the newest line comes first, and a compressed file cannot be read from its end
 }
 
-// glanced is how many lines a glance reads.
+// glanced is how many lines a preview reads.
 const glanced = 2000
 
-// look reads the first lines of a file. Name is the server that wrote them, if they do
-// not say which one did.
+// look previews a file. name is the server to assume if the lines name none.
 func look(path, name string, given *Choice) *glance { return lookAt(path, nil, name, given) }
 
-// lookAt is [look] at one of the logs that were joined into a file.
+// lookAt previews one log of a joined file, or the whole file if part is nil.
 func lookAt(path string, part *ingest.Part, name string, given *Choice) *glance {
 	g := &glance{path: path, part: part, known: make(map[string]bool)}
 	src, err := openPart(path, part, 0)
@@ -100,6 +99,7 @@ func (g *glance) names(server string) bool {
 	if len(server) < 2 || plainNumber.MatchString(server) {
 		return false
 	}
+	// Match whole words only: n1 is not in n10.
 	for rest := g.head; ; {
 		at := bytes.Index(rest, []byte(server))
 		if at < 0 {

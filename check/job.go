@@ -14,15 +14,14 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Job is the input of one report: a single file, the logs of the servers of one cluster,
-// or the metadata logs that Kafka's nodes keep on their disks. One of logs and disks, or
-// neither, is set.
+// Job is the input of one report: a single file, the logs of one cluster, or Kafka's metadata logs. At most one of logs
+// and disks is set.
 type Job struct {
 	Path  string                // of a single file; "-" is standard input
 	logs  []*serverLog          // one for each server
 	disks []*metadatalog.Folder // one for each node
 	data  *data                 // partitions that belong to the same cluster; nil if there are none
-	err   error                 // why Path cannot be read; nil if it can, as far as is known
+	err   error                 // set if planning already found Path unreadable
 }
 
 // Title is the name of the trace in reports: "n1.log, n2.log, n3.log".
@@ -81,12 +80,12 @@ func (j *Job) Open(stdin io.Reader, given *Choice) (*Trace, error) {
 	return t, err
 }
 
-// onlyData reports whether there are partitions alone, and no lines.
+// onlyData reports whether the job has Kafka data but no logs.
 func (j *Job) onlyData() bool {
 	return j.data != nil && j.Path == "" && j.logs == nil && j.disks == nil
 }
 
-// lines opens what the job has beside partitions.
+// lines opens the job's logs. A job without any gets an empty trace.
 func (j *Job) lines(stdin io.Reader, given *Choice) (*Trace, error) {
 	switch {
 	case j.err != nil:

@@ -13,10 +13,8 @@ import (
 // servers. called is its name in reports.
 func Joined(path, called string, o Options) []*Job { return o.joined(path, called) }
 
-// joined plans a file into which a tool has joined the logs of several servers, as `docker
-// compose logs` does. They are checked as the separate files that they came from; those that no
-// adapter reads, such as of a web server, are left out. It returns nil if the file can be read
-// as it is.
+// joined splits a file with the logs of several servers, as `docker compose logs` prints them, and plans them like
+// separate files. It skips logs that no adapter reads. It returns nil if the file needs no splitting.
 func (o *Options) joined(path, called string) (jobs []*Job) {
 	info, err := os.Stat(path)
 	if o.Separate || len(o.Servers) > 0 || isAddress(path) || err != nil || !info.Mode().IsRegular() {
@@ -41,8 +39,7 @@ func (o *Options) joined(path, called string) (jobs []*Job) {
 	return jobs
 }
 
-// ofParts decides which of the logs in a file are of one cluster; together says that some are.
-// Each of the others is a trace of its own.
+// ofParts groups the logs of a joined file into jobs. together reports whether any of them form a cluster.
 func (o *Options) ofParts(path string, parts []*ingest.Part) (jobs []*Job, together bool) {
 	logs := map[string][]*serverLog{}
 	var names []string

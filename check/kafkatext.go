@@ -18,7 +18,7 @@ import (
 type kafkaText struct {
 	path string
 	kind textKind
-	node string // of a dump: the broker that it is from
+	node string // for a dump, the broker id or the file name
 }
 
 type textKind uint8

@@ -19,8 +19,8 @@ const (
 	whyLost     = "records are missing from this offset on"
 )
 
-// lines turns the lines of one source into actions. It sorts out what no adapter needs to
-// see: lines that are blank, too long or repeated.
+// lines turns the lines of one log into actions. It filters out blank, overlong and repeated lines before the adapter
+// sees them.
 type lines struct {
 	decoder adapters.Decoder
 	last    []byte // the previous line, to detect repeats
@@ -29,7 +29,7 @@ type lines struct {
 	steps   bool   // each line is a step, see [adapters.Adapter.Against]
 }
 
-// lines returns the lines of one source, which nobody has read yet.
+// lines wraps an adapter's decoder for a new log.
 func (c *Choice) lines(d adapters.Decoder) lines {
 	l := lines{decoder: d, steps: c.Against != ""}
 	if c.Printed {
@@ -44,7 +44,7 @@ func (l *lines) decode(rec *ingest.Record, a *spec.Action) (out adapters.Outcome
 	switch {
 	case rec.Flaws&ingest.Lost != 0:
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: cmp.Or(rec.Aside, whyLost), Warn: adapters.RecordsMissing}
-	case rec.Decoded != nil:
+	case rec.Decoded != nil: // already decoded, so there is no text to filter
 		return l.decoder.Decode(rec, a)
 	case rec.Aside != "":
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: rec.Aside}
@@ -61,6 +61,7 @@ func (l *lines) decode(rec *ingest.Record, a *spec.Action) (out adapters.Outcome
 	if same {
 		a.Flags |= spec.SameLine
 	}
+	// A line without a step may still be an alarm, or matter to the story.
 	if out.Verdict != adapters.Checked {
 		if alarm, ok := adapters.FindAlarm(rec.Data); ok {
 			a.Reset()
@@ -83,12 +84,11 @@ func (l *lines) decode(rec *ingest.Record, a *spec.Action) (out adapters.Outcome
 	return out
 }
 
-// stamps are the keys of times and numbers.
+// stamps are the JSON keys of timestamps and sequence numbers.
 var stamps = [][]byte{[]byte(`"ts"`), []byte(`"time"`), []byte(`"h_ts"`), []byte(`"@timestamp"`), []byte(`"seq"`)}
 
-// unique reports whether a line has a time or a number, which no other line has. Without
-// one, the same line twice may be two events: a leader sends the same heartbeat again and
-// again.
+// unique reports whether a line has a timestamp or a sequence number. Without one, two equal lines may be two events,
+// such as heartbeats.
 func unique(line []byte) bool {
 	return line[0] == '{' && slices.ContainsFunc(stamps, func(k []byte) bool { return bytes.Contains(line, k) })
 }

@@ -18,7 +18,7 @@ type member struct {
 
 	log    *serverLog
 	parse  ingest.Parser  // the adapter's; may be nil
-	next   int            // which piece of the log comes after it
+	next   int            // index of the next file in log.paths
 	number int            // the number of the first piece among the files of the cluster
 	stamps *ingest.Stamps // reads the times of the lines; nil if the cluster has one log only
 
@@ -26,13 +26,13 @@ type member struct {
 	self    spec.ID // the server, in the group below
 	group   uint32
 	errs    []error
-	passed  int64 // the size of the pieces before, in bytes
+	passed  int64 // bytes in the files already read
 
-	// ring holds the line that was taken last and those that were read ahead, nearly always one.
+	// ring holds the current line and the lookahead, which is nearly always one line. Its length is a power of two.
 	ring  []*slot
-	from  int // where in the ring the next line is
-	count int
-	taken *slot
+	from  int   // where in the ring the next line is
+	count int   // lines of lookahead
+	taken *slot // the current line
 }
 
 // slot is a line that was read.
@@ -93,6 +93,7 @@ func (m *member) read() bool {
 			s.line.Action = nil
 		}
 	}
+	// A logical clock is better than a timestamp.
 	if d, ok := m.decoder.(adapters.Clocked); ok {
 		if n, ok := d.Clock(); ok {
 			s.line.Time, s.line.Grain = n, 1
@@ -110,6 +111,7 @@ func (m *member) read() bool {
 	return true
 }
 
+// grow doubles the ring, and moves the next line to its front.
 func (m *member) grow() {
 	was := m.ring
 	m.ring = make([]*slot, max(4, 2*len(was)))

@@ -29,7 +29,7 @@ func (d *Driver) mistakes(rec *ingest.Record, out *adapters.Outcome) error {
 	return nil
 }
 
-// atEnd reports what only the end of the trace settles.
+// atEnd reports the findings that can only be decided at the end of the trace.
 func (d *Driver) atEnd() error {
 	for _, f := range d.Checker.AtEnd() {
 		if err := d.list(&ingest.Record{}, f); err != nil {

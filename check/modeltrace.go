@@ -19,7 +19,7 @@ const longestModelTrace = 256 << 20
 func openStates(path string) (*ingest.Source, error) {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() || info.Size() > longestModelTrace || !strings.HasSuffix(path, ".json") {
-		return nil, nil // whoever opens it tells what is wrong
+		return nil, nil // the caller opens it as a log, and reports any error
 	}
 	text, err := os.ReadFile(path)
 	if err != nil || !gjson.ValidBytes(text) {
@@ -30,10 +30,10 @@ func openStates(path string) (*ingest.Source, error) {
 	if trace.Get("counterexample").Exists() {
 		trace = trace.Get("counterexample")
 	}
-	for i, s := range trace.Get("states").Array() {
+	for i, s := range trace.Get("states").Array() { // ITF
 		state(&lines, i, s)
 	}
-	for i, s := range trace.Get("state").Array() {
+	for i, s := range trace.Get("state").Array() { // TLC: pairs of number and state
 		state(&lines, i, s.Get("1"))
 	}
 	if lines.Len() == 0 {

@@ -11,13 +11,13 @@ import (
 
 // Options say how traces are read, what is checked and what is reported.
 type Options struct {
-	Adapter *Choice // the adapter that reads the traces; nil: the one that is surest of the first lines
+	Adapter *Choice // nil to detect the adapter from the first lines
 
 	// Servers names the server of each log, by path: "10.0.0.1.log": "a". If it is not
 	// empty, all files are the logs of one cluster.
 	Servers map[string]string
 
-	Separate bool     // each file is a trace of its own, whatever it holds
+	Separate bool     // never merge files into one trace
 	Complete bool     // no line of the traces is missing
 	Groups   []string // the Raft groups to check, by name; empty is all
 
@@ -30,8 +30,7 @@ type Options struct {
 // MaxFindings is how many findings of a trace are listed, unless the user says otherwise.
 const MaxFindings = 20
 
-// Asked returns the options of a program that names an adapter, or a mapping file, or
-// neither.
+// Asked builds options from an adapter name or a mapping path. Both may be empty.
 func Asked(adapter, mapping string, complete bool) (o Options, err error) {
 	o.Complete, o.MaxFindings = complete, MaxFindings
 	switch {

@@ -16,10 +16,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec/transactions"
 )
 
-// judge judges one partition. Several are judged at the same time.
+// judge checks partition i. It runs concurrently with other partitions.
 func (d *data) judge(i int) *outcome {
 	defer func() {
-		if p := recover(); p != nil { // another goroutine reports it, and that one has another stack
+		if p := recover(); p != nil { // keep this stack, because another goroutine reports the panic
 			panic(fmt.Sprintf("%s: %v\n%s", d.all[i].name, p, debug.Stack()))
 		}
 	}()
@@ -97,7 +97,7 @@ func (d *Driver) partition(all *data, o *outcome) error {
 	return d.judged(o.name, replicas.Rules, o.Tallies, o.Breaches)
 }
 
-// judged lists what was found without any line.
+// judged reports breaches that were found outside the replay, such as on disks.
 func (d *Driver) judged(about string, rules []*spec.Rule, tallies []spec.Tally, breaches []spec.Breach) error {
 	for _, f := range d.Checker.Judged(about, rules, tallies, breaches) {
 		if err := d.list(&ingest.Record{}, f); err != nil {
@@ -107,7 +107,7 @@ func (d *Driver) judged(about string, rules []*spec.Rule, tallies []spec.Tally, 
 	return nil
 }
 
-// resolve gives the positions in a breach to the trace.
+// resolve translates the refs of a breach from (copy, offset) to refs of the trace.
 func (d *data) resolve(o *outcome, b *spec.Breach) {
 	known := map[spec.Ref]spec.Ref{}
 	at := func(ref spec.Ref) spec.Ref {
@@ -144,6 +144,7 @@ func (d *data) account(c *replay.Checker, o *outcome) {
 		e.Epoch, e.Last, e.Next = uint64(x.Epoch), uint64(x.Last), uint64(x.Next)
 		e.End, e.To, e.High = uint64(x.From), uint64(x.To), uint64(x.High)
 		c.Holds(&e, d.mark(place(part, x.From)))
+		// Add the election that replaced these records. It shows which setting allowed the loss.
 		for _, n := range d.known.elections[o.key()] {
 			if n.epoch == e.Next {
 				c.Holds(&partitions.Event{Kind: partitions.Elected, Partition: o.name, Topic: o.topic, Broker: n.leader, Leader: n.leader,

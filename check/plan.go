@@ -8,9 +8,8 @@ import (
 	"strings"
 )
 
-// Plan decides which files are one trace together, from their first lines. If several
-// files are not one trace, the note says why, in one line. It is an error if
-// [Options.Servers] names files that are not the logs of one cluster.
+// Plan groups files into traces by their first lines. If files stay separate, note says why. It fails if
+// [Options.Servers] names files that are not from one cluster.
 func Plan(paths []string, o Options) (jobs []*Job, note string, err error) {
 	for _, path := range slices.Sorted(maps.Keys(o.Servers)) {
 		if !slices.Contains(paths, path) {
@@ -19,6 +18,7 @@ func Plan(paths []string, o Options) (jobs []*Job, note string, err error) {
 	}
 	found, paths := o.partitions(paths)
 	texts, paths := o.kafkaTexts(paths)
+	// Kafka's data is attached last, when the jobs for the logs exist.
 	if len(found)+len(texts) > 0 {
 		defer func() {
 			if err == nil {
@@ -44,7 +44,7 @@ func Plan(paths []string, o Options) (jobs []*Job, note string, err error) {
 // not a file. An address is a trace of its own, which the caller opens.
 func isAddress(path string) bool { return strings.Contains(path, "://") }
 
-// planFiles is [Plan] without the metadata logs of Kafka's nodes.
+// planFiles is [Plan] for ordinary log files.
 func (o *Options) planFiles(paths []string) (jobs []*Job, note string, err error) {
 	each := func(note string) ([]*Job, string, error) {
 		for _, p := range paths {

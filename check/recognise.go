@@ -9,12 +9,11 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// surest returns the adapter that is surest that the lines are its own, and how sure it is; nil
-// if none knows them.
+// surest returns the adapter with the highest Sniff score, and that score. It returns nil if all score 0.
 func surest(lines [][]byte) (best *adapters.Adapter, sure int) {
 	ask := func(list []*adapters.Adapter) {
 		for _, a := range list {
-			if sure == 100 { // nobody can be surer
+			if sure == 100 { // the highest score
 				return
 			}
 			if n := a.Sniff(lines); n > sure {
@@ -22,14 +21,15 @@ func surest(lines [][]byte) (best *adapters.Adapter, sure int) {
 			}
 		}
 	}
+	// Loading the mappings is slow, so skip them if they cannot win.
 	if ask(BuiltIn); sure < mapping.Sureness {
 		ask(mapped())
 	}
 	return best, sure
 }
 
-// alarmed returns the adapter of the implementation that raises an alarm in the lines; nil if
-// none does. A crash loop begins with a panic, and may hold no other line of the consensus.
+// alarmed returns the adapter whose alarm appears in the lines, or nil. The log of a crash loop may contain nothing
+// else to recognise.
 func alarmed(lines [][]byte) *adapters.Adapter {
 	for _, line := range lines {
 		if alarm, ok := adapters.FindAlarm(line); ok {
@@ -48,7 +48,7 @@ const (
 	ratherSure = 60
 )
 
-// known returns the adapter that is rather sure of some lines; nil if none is.
+// known returns an adapter that matches the lines well, or nil.
 func known(lines [][]byte) *adapters.Adapter {
 	if a, sure := surest(lines); sure >= ratherSure {
 		return a

@@ -8,8 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// records is the [Source] of the records of one key of a topic. Whoever reads the topic
-// hands them to [Keyed.Take] one by one, so there is never a next one to read.
+// records is the [Input] for one key of a topic. Records are pushed to [Keyed.Take], so Next never returns one.
 type records struct {
 	name string // of the trace
 	lines
@@ -40,7 +39,7 @@ type Keyed struct {
 	action  spec.Action
 }
 
-// NewKeyed returns the check of a trace whose records are yet to come.
+// NewKeyed starts the check of a new key.
 func NewKeyed(a *Choice, name string, o Options) *Keyed {
 	groups := &spec.Groups{}
 	return newKeyed(a, groups, &records{name, a.lines(a.New(groups))}, o)
@@ -48,7 +47,7 @@ func NewKeyed(a *Choice, name string, o Options) *Keyed {
 
 func newKeyed(a *Choice, groups *spec.Groups, r *records, o Options) *Keyed {
 	d := NewDriver(&Trace{Source: r, Name: r.name, Groups: groups, adapter: a}, o)
-	d.story, d.Checker.Watch = nil, nil // it is no part of the state that another process goes on from
+	d.story, d.Checker.Watch = nil, nil // the story is not part of a saved state
 	return &Keyed{Driver: d, records: r}
 }
 
@@ -57,12 +56,11 @@ func (k *Keyed) Take(rec *ingest.Record) error {
 	return k.line(rec, &k.action, k.records.decode(rec, &k.action))
 }
 
-// State is all that is known of a trace between two of its records, so that another
-// process can go on where this one was and come to the same verdict.
+// State is everything that another process needs to continue a check and reach the same verdict.
 type State struct {
 	Adapter *adapters.Adapter
 	Decoder adapters.Decoder
-	Last    []byte      // the line before
+	Last    []byte      // the previous line, to detect a repeat
 	Dated   *dated      // the times of the lines so far
 	Spot    ingest.Spot // where a followed file continues; zero for a key of a topic
 
@@ -72,7 +70,7 @@ type State struct {
 	Reasons map[reason]*report.Reason
 }
 
-// State returns the present state, which the check goes on to share.
+// State returns the current state. It shares memory with k, so freeze it before the next record.
 func (k *Keyed) State() *State {
 	return &State{
 		Adapter: k.trace.adapter.Adapter, Decoder: k.records.decoder, Last: k.records.last, Dated: k.records.dated,
@@ -80,7 +78,7 @@ func (k *Keyed) State() *State {
 	}
 }
 
-// Keyed returns a check that goes on from a state.
+// Keyed resumes the check of a key.
 func (s *State) Keyed(o Options) *Keyed {
 	a := &Choice{Adapter: s.Adapter, How: s.Report.How}
 	r := &records{s.Report.Trace, a.lines(s.Decoder)}

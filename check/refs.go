@@ -10,7 +10,7 @@ import (
 // the highest bits down, a ref holds a count of turns, the file and the line. A turn is a step back in (file, line).
 // With three files the count saturates after billions of lines; then refs rise only within each file.
 type refs struct {
-	files uint // bits of the number of a file
+	files uint // how many bits the file number has
 	turns uint64
 	last  uint64 // the ref of the last line, without the turns
 }

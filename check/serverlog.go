@@ -10,17 +10,16 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// serverLog is the log of one server: a file, or the pieces into which it was
-// rotated, the oldest first.
+// serverLog is the log of one server: a single file, or its rotated files, oldest first.
 type serverLog struct {
 	paths  []string
-	beside bool   // the paths are logs that the server wrote side by side, with their pieces
+	beside bool   // the files cover the same time, such as server.log and state-change.log
 	server string // the name of the server, from the lines if they have it, otherwise from the file
 	name   string // the name from the file or the user, ignoring the lines
 	glance *glance
 }
 
-// called is what a file of the log is called in reports.
+// called returns the name of a file in reports.
 func (l *serverLog) called(path string) string {
 	if part := l.glance.part; part != nil {
 		return part.File
@@ -122,6 +121,7 @@ func (l *serverLog) goesWith(other *serverLog) bool {
 // base returns the name of a log without its folder: "n1.log" for "logs/n1.log.2.gz".
 func base(path string) string { return filepath.Base(ingest.PieceOf(path).Log) }
 
+// newLog makes a log from the previews of its files. A server name in the lines overrides name.
 func newLog(name string, looks []*glance) *serverLog {
 	l := &serverLog{name: name, server: name, glance: looks[0]}
 	for _, g := range looks {
@@ -165,9 +165,9 @@ func pieces(looks []*glance) []*glance {
 		return looks
 	}
 	if current.Current() {
-		return nil // n1.log has to be younger than n1.log.1
+		return nil // n1.log must be newer than n1.log.1
 	}
-	slices.Reverse(looks) // in some names, the highest number is the youngest piece
+	slices.Reverse(looks) // some loggers give the newest file the highest number
 	if slices.IsSortedFunc(looks, byTime) {
 		return looks
 	}

@@ -19,10 +19,10 @@ type Source interface {
 	// Span finds a field in a line, as [adapters.Decoder] does.
 	Span(ref spec.Ref, line []byte, f spec.Field) (start, end int)
 
-	// Flaws are what is wrong with the source as a whole. They are known at its end.
+	// Flaws returns problems of the input as a whole, such as clock skew. Call it at the end.
 	Flaws() []spec.Breach
 
-	// Err is what ended the reading before the end; nil if nothing did.
+	// Err returns the read error that ended the input early, or nil.
 	Err() error
 
 	// Size is how many bytes there are to read, or -1 if that is not known. Offset is how
@@ -33,7 +33,7 @@ type Source interface {
 	Close() error
 }
 
-// stream is the [Source] of a single file, of standard input, or of the partition of a topic.
+// stream is the [Input] of a single file, standard input, or a topic partition.
 type stream struct {
 	*ingest.Source
 	lines

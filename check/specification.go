@@ -22,16 +22,15 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// Specification is a specification in TLA+ that its user has written, and how lines are read as
-// steps of it.
+// Specification is a user's TLA+ specification, with the binding from lines to its steps.
 type Specification struct {
 	module  *syntax.Module
 	options tla.Options
-	found   bool   // nobody has named the configuration; it was beside the specification
-	mapping string // the path and the text of the mapping file; none if the log has the names itself
-	text    []byte
+	found   bool     // the configuration was not named by the user, so the log may override it
+	mapping string   // the path of the mapping file; empty if the log uses the specification's names
+	text    []byte   // the contents of that file
 	digest  [32]byte // of all files that were read
-	decoded bool     // the mapping file is for the events that adapters make of a log
+	decoded bool     // the mapping has `decoded: true`, and sees an adapter's events
 
 	// Adapter reads the log in that case; nil if its first lines decide.
 	Adapter *adapters.Adapter
@@ -82,16 +81,14 @@ func ReadSpecification(path, mapping, config string) (*Specification, error) {
 	return s, nil
 }
 
-// Settled reports whether all constants are known without a look at the log, and for sure: the
-// user has named the configuration, or the mapping file gives them.
+// Settled reports whether all constants are final without reading the log.
 func (s *Specification) Settled() bool {
 	_, err := s.Choice(nil)
 	return err == nil && !s.found
 }
 
-// Choice returns the adapter that reads the lines of one trace as steps of the specification. each
-// calls a function for all lines of the trace, since some may be needed to know what the constants
-// are; it is nil if the trace is still being written.
+// Choice returns the adapter that reads one trace as steps of the specification. each iterates over the trace's lines,
+// to learn the constants. It is nil for a live trace.
 func (s *Specification) Choice(each func(line func([]byte)) error) (*Choice, error) {
 	first, err := s.binding()
 	if err != nil {
@@ -126,7 +123,7 @@ func (s *Specification) Choice(each func(line func([]byte)) error) (*Choice, err
 				err = b.Bind(c)
 			}
 			if err != nil {
-				panic(err) // it was all right before
+				panic(err) // the same binding compiled above
 			}
 		}
 		return b
@@ -146,7 +143,7 @@ func (s *Specification) Choice(each func(line func([]byte)) error) (*Choice, err
 	return choice, nil
 }
 
-// binding returns what says which line is which step. It is of one log.
+// binding returns a new binding. Each log needs its own.
 func (s *Specification) binding() (binding.Binding, error) {
 	if s.mapping == "" {
 		return binding.Own(), nil
@@ -163,7 +160,7 @@ func (s *Specification) Plain() *Choice {
 	}, How: "with --spec"}
 }
 
-// stepless is a decoder that says nothing.
+// stepless is a decoder that ignores every line.
 type stepless struct{}
 
 func (stepless) Decode(*ingest.Record, *spec.Action) adapters.Outcome {
@@ -172,8 +169,8 @@ func (stepless) Decode(*ingest.Record, *spec.Action) adapters.Outcome {
 
 func (stepless) Span([]byte, spec.Field) (start, end int) { return 0, 0 }
 
-// Acquit says that a system is right although the user's specification does not allow what it did,
-// if a built-in machine accepts the trace of the job.
+// Acquit asks the built-in machine for a second opinion. If it accepts the trace, violations of the user's
+// specification become inconclusive.
 func (j *Job) Acquit(r *report.Report) {
 	if r.Against == "" || r.Summary.Verdict != replay.Violation || j.Path == "" || !j.Lasts() {
 		return
@@ -192,7 +189,7 @@ func (j *Job) Acquit(r *report.Report) {
 	}
 }
 
-// Lines calls a function for all lines of the job, in whatever order.
+// Lines calls line for every line of the job, file by file.
 func (j *Job) Lines(line func([]byte)) error {
 	paths := []string{j.Path}
 	for _, l := range j.logs {
@@ -216,7 +213,7 @@ func (j *Job) Lines(line func([]byte)) error {
 	return nil
 }
 
-// Each calls a function for all lines of a source, and closes it.
+// Each calls line for every line of src, and closes it.
 func Each(src *ingest.Source, line func([]byte)) error {
 	for rec := (ingest.Record{}); src.Next(&rec); {
 		line(rec.Data)
@@ -224,10 +221,10 @@ func Each(src *ingest.Source, line func([]byte)) error {
 	return errors.Join(src.Err(), src.Close())
 }
 
-// Decoded reports whether the mapping file is for the events that adapters make of a log.
+// Decoded reports whether the mapping has `decoded: true`.
 func (s *Specification) Decoded() bool { return s.decoded }
 
-// Propose writes the beginning of a mapping file for a log.
+// Propose returns a starter mapping file for a log.
 func (s *Specification) Propose(lines [][]byte) []byte {
 	return binding.Propose(s.module.Source.Name, tla.Actions(s.module, s.options.Next), lines)
 }
@@ -242,18 +239,19 @@ func (s *Specification) read(path string) ([]byte, error) {
 // Digest changes when a module or the configuration changes. A saved state is of no use after that.
 func (s *Specification) Digest() []byte { return s.digest[:] }
 
-// besides opens the modules that a specification extends. They stand in its folder.
+// besides returns a loader for the modules in the specification's folder.
 func (s *Specification) besides(path string) func(string) (string, []byte) {
 	return func(module string) (string, []byte) {
 		name := module + ".tla"
 		text, err := s.read(filepath.Join(filepath.Dir(path), name))
 		if err != nil {
-			return "", nil // one of TLA+'s own, or it is missed where it is used
+			return "", nil // a standard module, or a missing one that is reported where it is used
 		}
 		return name, text
 	}
 }
 
+// readConfig reads the named configuration, or else the optional one beside the specification.
 func (s *Specification) readConfig(path, config string) (*syntax.Config, error) {
 	asked := config != ""
 	if !asked {

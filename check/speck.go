@@ -16,8 +16,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// Speck is the outcome of a specification in the language of package speck that was held against a
-// trace which the built-in machine has judged, too.
+// Speck is the result of testing a .speck specification against a trace, with the built-in machine's verdict for
+// comparison.
 type Speck struct {
 	*speck.Test
 	Trace   string
@@ -26,7 +26,7 @@ type Speck struct {
 	place   func(spec.Ref) report.Position
 }
 
-// TestSpeck reads a specification and a trace.
+// TestSpeck tests a .speck file against a trace. The trace may be "".
 func TestSpeck(file, trace string, given *Choice) (*Speck, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -56,8 +56,7 @@ func TestSpeck(file, trace string, given *Choice) (*Speck, error) {
 	return s, s.replay(trace, given)
 }
 
-// replay goes through the trace once more, beside the built-in machine, which knows what no line
-// shows.
+// replay feeds the trace to the specification. The built-in machine supplies the values that the lines do not show.
 func (s *Speck) replay(trace string, given *Choice) error {
 	t, err := Open(trace, os.Stdin, given)
 	if err != nil {
@@ -115,7 +114,7 @@ func (s *Speck) replay(trace string, given *Choice) error {
 	}
 }
 
-// shown returns what a line claims, and where it claims nothing what else is known.
+// shown returns first, or second if first has no values.
 func shown(first, second spec.State) spec.State {
 	if first.Has == 0 {
 		return second
@@ -123,7 +122,7 @@ func shown(first, second spec.State) spec.State {
 	return first
 }
 
-// variables returns what is known of a server under the names that Raft's variables have.
+// variables returns the known parts of a state under the paper's variable names.
 func variables(g *spec.Group, s spec.State) map[string]value.Value {
 	m := make(map[string]value.Value)
 	set := func(has spec.StateFields, name string, v func() value.Value) {
@@ -145,9 +144,10 @@ func variables(g *spec.Group, s spec.State) map[string]value.Value {
 	return m
 }
 
-// unknownEntries is a log of which nothing is known but its length, as long as any so far.
+// unknownEntries is a shared sequence of unknown values. It grows to the longest log so far.
 var unknownEntries = value.Tuple()
 
+// entries returns a log of n unknown entries.
 func entries(n uint64) value.Value {
 	if n > 1<<20 {
 		return value.Unknown
@@ -158,7 +158,7 @@ func entries(n uint64) value.Value {
 	return value.SubSeq(unknownEntries, 1, int64(n))
 }
 
-// arguments returns what a message holds under the names that parameters usually have.
+// arguments returns the fields of a message under all their usual parameter names.
 func arguments(g *spec.Group, a *spec.Action) map[string]value.Value {
 	m, args := &a.Message, make(map[string]value.Value)
 	set := func(has bool, v value.Value, names ...string) {
@@ -221,8 +221,8 @@ func (s *Speck) Write(w io.Writer) (wrong bool, err error) {
 	return len(s.Faults)+len(remarks) > 0, err
 }
 
-// instead names our own rule in place of an invariant of the file that is on this line. What several
-// servers have in common cannot be said in a file about one.
+// instead names the built-in rule that replaces the invariant on this line, or returns "". A specification of one
+// server cannot state an invariant about several.
 func instead(f *speck.File, line int) string {
 	for _, i := range f.Invariants {
 		for _, r := range replay.Rules() {

@@ -15,14 +15,13 @@ import (
 	"github.com/tracecheck/tracecheck/spec/replicas"
 )
 
-// surroundings are what the metadata log says that matters to the partitions: which topics are compacted, and until when the
-// brokers have lived.
+// surroundings is what the partition rules need from the metadata log: compaction, deleted topics and elections.
 type surroundings struct {
-	until     int64                      // milliseconds since 1970; 0 if it is not known
+	until     int64                      // the cluster's last sign of life, in ms since 1970; 0 if unknown
 	compacted map[string]bool            // the topics whose cleanup.policy was compact at some time
 	removed   map[string]bool            // the topics that were deleted at some time
 	known     bool                       // there is a metadata log
-	whole     bool                       // it begins with the cluster
+	whole     bool                       // it starts at the cluster's first record
 	elections map[partitionID][]election // by rising epoch
 	epochs    map[partitionID]uint64     // how many leader epochs are known, from epoch 0 on
 }
@@ -36,9 +35,9 @@ type partitionID struct {
 // election makes a broker the leader of a partition.
 type election struct {
 	epoch          uint64
-	leader, before int
-	eligible       []int // the brokers that had all that was committed, as far as the controllers knew
-	direct         bool  // the leader was in sync, and took over without a time in which nobody led
+	leader, before int   // broker ids of the new and the previous leader; -1 for none
+	eligible       []int // the brokers that the controllers believed to have every committed record
+	direct         bool  // the leader was in sync, and the partition was not offline before
 	at             report.Position
 }
 
@@ -77,17 +76,17 @@ type leading struct {
 	epoch     uint64
 	offline   bool     // nobody leads
 	fromStart bool     // all its epochs were read
-	eligible  [3][]int // in sync, eligible although they are not, and those that were last
+	eligible  [3][]int // the ISR, the eligible leader replicas (ELR), and the last known ELR
 }
 
-// elect notes a record that makes a partition, or changes it. The epoch rises with each record that names a leader.
+// elect applies a record that creates or changes a partition. Each record that names a leader starts an epoch.
 func (s *surroundings) elect(now map[partitionID]*leading, r *metadata.Record, at report.Position) {
 	key := partitionID{r.Topic, r.Partition}
 	l := now[key]
 	made := r.Type == metadata.Partition
 	if l == nil {
 		if l = (&leading{leader: -1}); !made {
-			return // it was made before the log begins
+			return // created before the log begins, so its epoch is unknown
 		}
 		now[key] = l
 	}
@@ -129,19 +128,19 @@ func (s *surroundings) note(key partitionID, e election) {
 	}
 }
 
-// offsets is where consumer groups keep how far they have come. All batches of transactions there have sequence 0.
+// offsets is the topic of committed offsets. All its transactional batches have sequence 0.
 const offsets = "__consumer_offsets"
 
 // alwaysCompacted are topics that Kafka compacts without saying so in the metadata log of every version.
 var alwaysCompacted = []string{offsets, "__transaction_state"}
 
-// describe gives a partition what is known of its topic.
+// describe sets whether a partition is compacted. If that is unknown, both Compacted and Uncompacted stay false.
 func (s *surroundings) describe(p *replicas.Partition, c *copies) {
 	topic := topicOf(c.name)
 	if s.until > 0 && topic != offsets {
 		p.Fresh = s.until - replicas.Memory
 	}
-	listed := true // the brokers say which partitions the log cleaner has been at
+	listed := true // every broker has the log cleaner's checkpoint
 	p.Compacted = s.compacted[topic] || slices.Contains(alwaysCompacted, topic)
 	for _, part := range c.parts {
 		_, cleaned := part.Dir.Cleaned[part.Name]

@@ -10,15 +10,14 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Trace is an open source with its name and its adapter. Commands read lines only through
-// it, so that they agree on what becomes of every line.
+// Trace is an open input with its name and adapter. All commands read through it, so they classify lines alike.
 type Trace struct {
 	Source
 	Name    string       // for reports
 	Groups  *spec.Groups // the Raft groups that the lines name; the decoder fills them
 	adapter *Choice
 	files   string // for reports: "one cluster of 3 servers: …"; empty if there is nothing to say
-	data    *data  // the partitions that lie beside the lines; nil if there are none
+	data    *data  // checked after the lines; may be nil
 }
 
 // Place says where a line is, or an offset of a partition.
@@ -101,12 +100,13 @@ func openPart(path string, part *ingest.Part, number int) (src *ingest.Source, e
 	return src, err
 }
 
-// NewTrace chooses the adapter of a source that is open. If there is none, it closes the source.
+// NewTrace chooses the adapter for an open source. On failure it closes the source.
 func NewTrace(src *ingest.Source, given *Choice) (*Trace, error) { return introduced(src, "", given) }
 
-// sniffed is how many lines an adapter is asked about.
+// sniffed is how many lines are used to detect the adapter.
 const sniffed = 64
 
+// chooseFor is [Choose] for a source. It looks past the first lines if needed, and its errors say what to try next.
 func chooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
 	head := src.Head(sniffed)
 	a, err := Choose(head, given)

@@ -63,7 +63,7 @@ func decision(rawKey, rawValue []byte) (r transactions.Record, ok bool) {
 	return r, ok
 }
 
-// locate gives the positions in a breach of transactions to the trace, and names the brokers.
+// locate translates the refs of a transaction breach to refs of the trace, and names their partitions.
 func (d *data) locate(join *transactions.Join, b *spec.Breach) {
 	for i := range b.Why {
 		number, offset := join.Place(b.Why[i].Ref)

@@ -14,8 +14,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec/own"
 )
 
-// translator reads a log of Raft with the adapter for it and hands on each line as `tracecheck decode`
-// writes it. So one mapping file binds the logs of all sources to a specification.
+// translator converts any Raft log to the events that `tracecheck decode` prints. So one mapping file binds all of them
+// to a specification.
 type translator struct {
 	source adapters.Decoder
 	groups *spec.Groups
@@ -31,7 +31,7 @@ func newTranslator(a *adapters.Adapter) *translator {
 	return t
 }
 
-// line returns the line as an event; out says what became of it if it is none.
+// line returns a line as an event, or nil and the reason why it is not one.
 func (t *translator) line(rec *ingest.Record) (line []byte, out adapters.Outcome) {
 	t.action.Reset()
 	out = t.source.Decode(rec, &t.action)
@@ -45,13 +45,12 @@ func (t *translator) line(rec *ingest.Record) (line []byte, out adapters.Outcome
 	}
 	t.text.Reset()
 	if err := t.events.Encode(&t.action); err != nil {
-		panic(err) // memory takes everything
+		panic(err) // writing to a buffer cannot fail
 	}
 	return bytes.TrimSpace(t.text.Bytes()), out
 }
 
-// hidden says what the source does not show although the steps of a specification consist of it;
-// empty if there is nothing. Then a line that is refused may be one that was not expected.
+// hidden says which steps the log leaves out, or returns "". If it leaves out any, a refused line proves nothing.
 func (t *translator) hidden() string {
 	missing := (spec.ShowsSends | spec.ShowsReceives | spec.ShowsTerm | spec.ShowsRole) &^ t.groups.List[0].Shows
 	if missing == 0 {
@@ -67,7 +66,7 @@ type translated struct {
 	record           ingest.Record
 }
 
-// translate returns an adapter that takes the events of another one.
+// translate chains two adapters: the second reads the events of the first.
 func translate(source, takes *adapters.Adapter) *adapters.Adapter {
 	a := *takes
 	a.Title = source.Title

@@ -1,5 +1,4 @@
-// Package report writes the outcome of a check for people and for programs:
-// text with the line that cannot be explained and why, one JSON document, or a
-// stream of findings. The same trace gives the same bytes: nothing in a report
-// depends on time, on the machine or on the order of a map.
+// Package report writes the result of a check as text, JSON, NDJSON, JUnit, GitHub annotations or Markdown.
+//
+// The same trace always gives the same bytes: no report depends on the clock, the machine or map order.
 package report

@@ -5,9 +5,7 @@ import (
 	"strings"
 )
 
-// Err returns nil exactly where the exit status is 0. Otherwise the text of the error is
-// the report on the traces that do not conform: their findings, and what was and was not
-// checked.
+// Err returns nil if the exit status is 0. Otherwise the error's text is the full report of each failing trace.
 func Err(rs []*Report) error {
 	var text strings.Builder
 	for _, r := range deciding(rs) {

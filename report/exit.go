@@ -46,8 +46,8 @@ func (r *Report) ExitCode() int {
 	return code
 }
 
-// deciding returns the reports that decide the outcome of a run. An empty trace among
-// others proves nothing for or against them, so it is left out, unless the check is strict.
+// deciding returns the reports that count for the exit status. Empty traces do not, unless the check is strict or all
+// are empty.
 func deciding(rs []*Report) []*Report {
 	var rest []*Report
 	for _, r := range rs {

@@ -45,7 +45,7 @@ func GitHub(out io.Writer, rs []*Report) error {
 	return w.err
 }
 
-// first is the finding that the verdict rests on; nil if there is none.
+// first returns the first finding of the verdict's class, or nil.
 func (r *Report) first() *Finding {
 	for _, f := range r.Findings {
 		if f.class() == string(r.Summary.Verdict) {
@@ -74,7 +74,7 @@ func (w *writer) command(level string, at Position, title, message string) {
 	w.printf("::%s %stitle=%s::%s\n", level, place, property.Replace(title), data.Replace(clean(message)))
 }
 
-// data and property escape what would end the message of a command, and a property of it.
+// Escapes for the message and the properties of a workflow command.
 var (
 	data     = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
 	property = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")

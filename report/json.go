@@ -11,6 +11,7 @@ import (
 // Schema is the version of the JSON reports.
 const Schema = 1
 
+// document is the root of -o json. docs/report.schema.json describes it and the types below. Users depend on the keys.
 type document struct {
 	Schema  int             `json:"schema"`
 	Tool    string          `json:"tool"`
@@ -56,7 +57,7 @@ type summaryDocument struct {
 	Alarms     uint64 `json:"alarms"`
 }
 
-// dataDocument says what became of the data that the system was given.
+// dataDocument says which of Kafka's records were lost.
 type dataDocument struct {
 	Scope   string           `json:"scope"`
 	Losses  []lossDocument   `json:"losses"`
@@ -73,6 +74,7 @@ type clientsDocument struct {
 	Notes        []string `json:"notes,omitempty"`
 }
 
+// missedDocument is a lost record that a client had seen acknowledged or had read.
 type missedDocument struct {
 	Offset   uint64   `json:"offset"`
 	Value    string   `json:"value,omitempty"`
@@ -117,7 +119,7 @@ type findingDocument struct {
 	Spans    [][2]int           `json:"spans"`
 }
 
-// conditionDocument is what is false in the user's specification.
+// conditionDocument is the condition of a user's specification that was false.
 type conditionDocument struct {
 	Place  string `json:"place"`
 	Text   string `json:"text"`
@@ -157,6 +159,7 @@ func JSON(out io.Writer, rs []*Report) error {
 		doc.Traces = append(doc.Traces, r.document())
 	}
 	code := 0
+	// The worst verdict wins. A loss exits with 0, but still outranks "conforms".
 	for _, r := range deciding(rs) {
 		v := r.Summary.Verdict
 		if worse := Worse(code, ExitCode(v)); worse != code || code == 0 && v == replay.Loss {

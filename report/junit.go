@@ -9,9 +9,8 @@ import (
 	"github.com/tracecheck/tracecheck/replay"
 )
 
-// JUnit writes the traces as test cases in the XML of JUnit, which nearly every CI
-// system reads. A violation or an alarm is a failure, as of a test. A trace that gives no answer,
-// being damaged or inconclusive, is an error. An empty one is skipped.
+// JUnit writes one JUnit test case per trace. A violation or an alarm is a failure, a damaged or inconclusive trace is
+// an error, and an empty one is skipped.
 func JUnit(out io.Writer, rs []*Report) error {
 	suite := junit.Testsuite{Name: "tracecheck", Time: "0"} // the same trace gives the same report
 	spared := len(deciding(rs)) < len(rs)
@@ -27,7 +26,7 @@ func JUnit(out io.Writer, rs []*Report) error {
 	return all.WriteXML(out)
 }
 
-// testcase is one trace; spared says that an empty one does no harm.
+// testcase converts one report. With skipEmpty, an empty trace is skipped instead of failing.
 func (r *Report) testcase(spared bool) junit.Testcase {
 	c := junit.Testcase{Name: clean(r.Trace), Classname: "tracecheck", Time: "0"}
 	result := &junit.Result{Message: clean(headline(r)), Type: r.verdict(), Data: r.whole()}

@@ -89,12 +89,13 @@ func lost(a *partitions.Account) string {
 	return fmt.Sprintf("%s of %s %s gone, %s", plural(records, "record"), plural(uint64(len(of)), "partition"), are, how)
 }
 
-// data writes what became of the data, below the head of the summary.
+// data writes the "data" and "clients" rows of the summary.
 func (w *writer) data(a *partitions.Account) {
 	if a == nil {
 		return
 	}
 	text := "nothing was lost in them"
+	// Say "nothing was lost" only if there was something to compare and nothing is unknown.
 	switch {
 	case len(a.Losses) > 0:
 		text = "lost " + amounts(a.Losses)
@@ -146,7 +147,7 @@ func missed(all []partitions.Missed) string {
 	return text + "; -o json lists each"
 }
 
-// listedUnknown and listedLosses are how many the summary lists of what is not known, and of what was lost.
+// How many unknowns and losses the summary lists.
 const listedUnknown, listedLosses = 5, 20
 
 // amounts lists losses in short: "73 of orders-0, 30 of payments-1".

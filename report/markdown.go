@@ -67,6 +67,7 @@ func (w *writer) reports(rs []*Report) {
 			return
 		}
 		fence := "```"
+		// The report quotes log lines, which may contain a fence.
 		for strings.Contains(text, fence) {
 			fence += "`"
 		}
@@ -82,7 +83,7 @@ func cut(s string) string {
 	return s
 }
 
-// inline is a text within a paragraph or a cell, where nothing in it is markup.
+// inline escapes text for a paragraph or a table cell.
 func inline(s string) string {
 	s = html.EscapeString(Plain(strings.Join(strings.Fields(s), " ")))
 	for _, c := range `\` + "`*_[]~" {

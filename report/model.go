@@ -8,11 +8,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// Path is how the user's specification explains a log: the variables in each state, up to the first
-// line that it does not allow.
+// Path is a sequence of states of the user's specification that explains a log, up to the first refused line.
 type Path struct {
-	Names  []string
-	States [][]value.Value
+	Names  []string        // the variables
+	States [][]value.Value // States[i][k] is the value of Names[k] in state i
 }
 
 // object is a JSON object.
@@ -59,7 +58,7 @@ func write(out io.Writer, v any) error {
 	return e.Encode(v)
 }
 
-// itf is a value in the Informal Trace Format.
+// itf converts a value to the Informal Trace Format.
 func itf(v value.Value) any {
 	switch v.Kind() {
 	case value.KindInt:
@@ -85,7 +84,7 @@ func itf(v value.Value) any {
 	return object{"#unserializable": v.String()}
 }
 
-// untyped is a value as TLC writes it: a set is a list, and so is a sequence.
+// untyped converts a value to TLC's JSON, where sets and sequences are both lists.
 func untyped(v value.Value) any {
 	switch v.Kind() {
 	case value.KindInt:
@@ -112,7 +111,7 @@ func untyped(v value.Value) any {
 	return v.String()
 }
 
-// all are the elements of a sequence, or the members of a set.
+// all converts each element of a sequence or a set.
 func all(v value.Value, as func(value.Value) any) []any {
 	list := []any{}
 	add := func(x value.Value) bool {
@@ -129,7 +128,7 @@ func all(v value.Value, as func(value.Value) any) []any {
 	return list
 }
 
-// record is a function on strings; nil if it is another function.
+// record converts a function to an object. It returns nil unless all keys are strings.
 func record(v value.Value, as func(value.Value) any) object {
 	o := object{}
 	value.Each(value.Domain(v), func(k value.Value) bool {

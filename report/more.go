@@ -8,7 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// mostAdvice is how many things to log are named. The next ones show when these are logged.
+// mostAdvice is how many suggestions a summary makes.
 const mostAdvice = 3
 
 // more says what to log so that more rules can be checked, the most useful first: "log `commitIndex` to check 9 more rules".
@@ -35,8 +35,7 @@ func (r *Report) more() (advice []string) {
 	return advice
 }
 
-// best returns what would let most rules be checked, and how many. One thing to log comes before two that are only of use
-// together.
+// best returns the facts that unlock the most rules, and how many. It prefers a single fact to a combination.
 func best(lacks []spec.Facts) (next spec.Facts, gain int) {
 	fewest := len(spec.FactNames)
 	for _, candidate := range lacks {
@@ -74,7 +73,7 @@ func (r *Report) howToLog(facts spec.Facts) (text string) {
 	return text
 }
 
-// each takes a set of facts apart.
+// each splits a set of facts into single bits.
 func each(facts spec.Facts) (single []spec.Facts) {
 	for i := range spec.FactNames {
 		if facts>>i&1 != 0 {

@@ -41,8 +41,8 @@ func overall(rs []*Report) string {
 	return plural(uint64(len(rs)), "trace") + ": " + strings.Join(parts, ", ")
 }
 
-// verdict names the verdict for people. They also want to know that a trace was empty, and
-// why a strict check fails although the trace conforms.
+// verdict returns the verdict as text reports show it. It adds "empty", and "flawed" for a conforming trace that fails
+// --strict.
 func (r *Report) verdict() string {
 	switch {
 	case r.Empty():

@@ -8,14 +8,13 @@ import (
 	"unicode/utf8"
 )
 
-// Names of servers and files, and whatever else a log brings, may hold anything: escape sequences that move the cursor,
-// marks that turn the direction of the text, line ends that begin a line of their own. All text for people is written
-// through Fprintf, which shows them as Go writes them: \x1b, \u202e, \n. JSON, XML and HTML have rules of their own.
+// Text from a log is untrusted. It may contain terminal escapes, direction marks or line breaks. So all terminal output
+// goes through Fprintf, which escapes them: \x1b, \u202e, \n. JSON, XML and HTML have their own escaping.
 
-// Raw is text that was made for the terminal, such as a coloured word, and is written as it is.
+// Raw is trusted text, such as a coloured word, that is not escaped.
 type Raw string
 
-// Fprintf is [fmt.Fprintf] with all arguments made plain; the format is ours. [Raw] is left as it is.
+// Fprintf is [fmt.Fprintf] with all arguments escaped, except [Raw] ones. The format must be trusted.
 func Fprintf(w io.Writer, format string, args ...any) (int, error) {
 	shown := make([]any, len(args))
 	for i, a := range args {
@@ -29,7 +28,7 @@ func Fprintf(w io.Writer, format string, args ...any) (int, error) {
 	return fmt.Fprintf(w, format, shown...)
 }
 
-// plain is an argument that is made plain when it has been formatted.
+// plain wraps an argument, to escape it after formatting.
 type plain struct{ v any }
 
 // Format implements [fmt.Formatter].
@@ -57,5 +56,5 @@ func Plain(text string) string {
 	return string(out)
 }
 
-// Prints reports whether a character shows as itself and changes nothing around it.
+// Prints reports whether a character is safe to print.
 func Prints(r rune) bool { return r == ' ' || strconv.IsPrint(r) }

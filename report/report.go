@@ -13,8 +13,8 @@ type Report struct {
 	Tool    string // "tracecheck"
 	Version string
 	Trace   string // the name of the trace, as given on the command line; "<stdin>"
-	Adapter string
-	Files   string // which files were put together, and as what; empty for a file by itself
+	Adapter string // such as "etcd-raft"; empty if the trace could not be opened
+	Files   string // "one cluster of 3 servers: …"; usually empty for a single file
 	How     string // how the adapter was chosen: "detected from the first 64 lines", "given with -a"
 
 	Log map[spec.Facts]string // what to log to show each kind of fact; nil if the user cannot change the log
@@ -30,8 +30,7 @@ type Report struct {
 	// error that ended the reading. Empty if it was.
 	Incomplete string
 
-	// Against is the specification that the user has brought; empty where a built-in machine has
-	// checked the trace.
+	// Against names the user's specification, such as "LockServer.tla". It is empty for a built-in machine.
 	Against string
 
 	// Path is how that specification explains the trace; nil unless it is asked for.
@@ -48,8 +47,8 @@ type Report struct {
 	// with the trace itself, and not empty.
 	Strict bool
 
-	// FailOn says which lost data counts as a failure, although no rule was broken: "loss" is all that anybody may miss,
-	// "committed-loss" only what may have been committed. Empty is none.
+	// FailOn is the value of --fail-on: "" ignores losses, "loss" fails on any that a client may notice, and
+	// "committed-loss" only on records that may have been committed.
 	FailOn string
 }
 
@@ -65,7 +64,7 @@ type Lines struct {
 // kind and name.
 type Reason struct {
 	Kind  string // "ignored", "damaged", "unrecognised"
-	Name  string
+	Name  string // such as "blank line"
 	Count uint64
 	First Position
 }
@@ -77,7 +76,7 @@ type Position struct {
 	Unit   string `json:"unit,omitempty"` // "offset" if Line is one; empty if it is a line
 }
 
-// String is a position for people.
+// String returns "n1.log:51" or "orders-0 offset 20".
 func (p Position) String() string {
 	if p.Unit != "" {
 		return fmt.Sprintf("%s %s %d", p.Source, p.Unit, p.Line)
@@ -85,7 +84,7 @@ func (p Position) String() string {
 	return fmt.Sprintf("%s:%d", p.Source, p.Line)
 }
 
-// within is String without the source.
+// within returns the position without its file: "line 51".
 func (p Position) within() string {
 	return fmt.Sprintf("%s %d", cmp.Or(p.Unit, "line"), p.Line)
 }

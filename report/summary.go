@@ -64,7 +64,7 @@ func (r *Report) Short(o TextOptions) bool {
 	return o.Many && !o.Verbose && (r.ExitCode() == 0 && r.Summary.Verdict != replay.Loss || r.Empty())
 }
 
-// headline is what the verdict rests on.
+// headline returns the text after the verdict and the trace's name: the first finding, or what was checked.
 func headline(r *Report) string {
 	s := r.Summary
 	if r.Empty() {
@@ -122,6 +122,7 @@ func headline(r *Report) string {
 		servers = plural(uint64(s.Groups), "group") + ", " + servers
 	}
 	lines := plural(r.Lines.Read, "line")
+	// If few lines were checked, say how few, so that the pass does not look stronger than it is.
 	if r.Lines.Checked < r.Lines.Read/2 || r.Lines.Read < 20 {
 		lines = fmt.Sprintf("nothing wrong seen in %s of %s", thousands(r.Lines.Checked), lines)
 	}
@@ -132,7 +133,7 @@ func headline(r *Report) string {
 		s.MaxTerm, plural(s.Elections, "election"), plural(s.Restarts, "restart"), s.MaxCommit)
 }
 
-// against is what came of a trace that was held against the user's specification.
+// against returns the headline for a check with --spec.
 func against(r *Report) string {
 	s, text := r.Summary, ""
 	switch s.Verdict {
@@ -159,7 +160,7 @@ func against(r *Report) string {
 	return text
 }
 
-// doubt says since when it is not sure that the system conforms, and why.
+// doubt says from which line on the result is uncertain, and why.
 func (r *Report) doubt() string {
 	d := r.Summary.Doubt
 	if d.Ref == 0 {
@@ -182,7 +183,7 @@ func (r *Report) spoiler() *Finding {
 	return nil
 }
 
-// scant says that too little was checked to say that the trace conforms, and why.
+// scant returns the headline for a trace in which too little could be checked.
 func scant(r *Report) string {
 	l := &r.Lines
 	if d := r.Summary.Disks; d.Partitions > 0 && d.Batches == 0 && r.Lines.Read == 0 {
@@ -224,7 +225,7 @@ func (r *Report) foreign() bool {
 	return r.Lines.Checked == 0 && !slices.ContainsFunc(r.Lines.Reasons, func(reason Reason) bool { return !slices.Contains(others, reason.Name) })
 }
 
-// at names a line: by its number, and by its file too where there are several.
+// at formats a position. It includes the file only if the trace has several.
 func (r *Report) at(p Position) string {
 	if r.Files != "" {
 		return p.String()
@@ -266,7 +267,7 @@ func coverage(w *writer, s *replay.Summary) {
 	w.printf("%s\n", Raw(t.Render()))
 }
 
-// Missing names a set of facts.
+// Missing returns the names of a set of facts: "terms", "votes".
 func Missing(f spec.Facts) []string {
 	names := []string{}
 	for i, name := range spec.FactNames {
@@ -284,7 +285,7 @@ func plural(n uint64, noun string) string {
 	return thousands(n) + " " + noun + "s"
 }
 
-// counted is [plural] for nouns that do not end in s.
+// counted is [plural] for irregular nouns.
 func counted(n uint64, one, many string) string {
 	if n == 1 {
 		return "1 " + one

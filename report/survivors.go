@@ -164,7 +164,7 @@ func SurvivorsJSON(out io.Writer, r *survivors.Result) error {
 	return e.Encode(doc)
 }
 
-// some makes an empty list of none, so that JSON has [] and not null.
+// some replaces nil by an empty slice, so that JSON has [] and not null.
 func some[T any](list []T) []T {
 	if list == nil {
 		return []T{}

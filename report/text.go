@@ -21,8 +21,7 @@ type TextOptions struct {
 	Many    bool // there are several traces, so one that passes gets a single line
 }
 
-// writer keeps the first error, so that a full disk or a closed pipe is said
-// once and never swallowed.
+// writer remembers its first error and skips later writes, so callers check once at the end.
 type writer struct {
 	w   io.Writer
 	err error
@@ -34,8 +33,7 @@ func (w *writer) printf(format string, args ...any) {
 	}
 }
 
-// Text writes the diagnostic of one finding: what is not allowed, the line that
-// shows it, the rule, and the earlier lines that make it so.
+// Text writes one finding: the message, the line, the rule, and the earlier lines that prove it.
 func Text(out io.Writer, f *Finding, o TextOptions) error {
 	if o.Width == 0 {
 		o.Width = 100
@@ -101,8 +99,8 @@ func (f *Finding) class() string {
 	return violation
 }
 
-// Otherwise is the other reading of a finding that is not certain: what line may be
-// missing instead, or written twice. Empty for one that is certain.
+// Otherwise returns the innocent explanation of an inconclusive finding, such as a missing line. It is empty for a
+// violation.
 func (f *Finding) Otherwise() string {
 	switch {
 	case !f.Open:
@@ -129,7 +127,7 @@ func Withdrawn(out io.Writer, f *Finding) error {
 	return err
 }
 
-// Repeats writes how often a finding came again.
+// Repeats writes how often a finding was repeated.
 func Repeats(out io.Writer, f *Finding) error {
 	if f.Folded == 0 {
 		return nil
@@ -158,7 +156,7 @@ func (w *writer) field(label string, width int, text string) {
 	w.printf("%s\n", strings.TrimRight(line, " "))
 }
 
-// why writes the causal slice as a table.
+// why writes the evidence as a table. Lines in the same file as pos are shown by number only.
 func why(w *writer, pos Position, lines []Evidence) {
 	var at, who []string
 	atWidth, whoWidth, whatWidth := 0, 0, 0
@@ -205,7 +203,7 @@ func excerpt(w *writer, f *Finding, o TextOptions) {
 	}
 }
 
-// condition shows what is false in the user's specification.
+// condition underlines the false condition in the user's specification.
 func condition(w *writer, c *spec.Condition) {
 	number := strconv.Itoa(c.Line)
 	text := strings.ReplaceAll(c.Text, "\t", " ")
@@ -233,6 +231,7 @@ func window(line []byte, spans [][2]int, width int) (text, marks string) {
 		}
 		margin := max(4, (width-marked)/len(spans)-2)
 		used := 0
+		// Most of the margin goes before a span, where its key is. Pieces that touch are merged.
 		for _, s := range spans {
 			from, to := max(0, s[0]-margin*4/5), min(len(line), s[1]+margin/5)
 			if n := len(pieces); n > 0 && from <= pieces[n-1].to+1 {
@@ -259,6 +258,7 @@ func window(line []byte, spans [][2]int, width int) (text, marks string) {
 	}
 	var t, c strings.Builder
 	end := 0
+	// Draw the pieces, with "…" for each gap and "^" below each span.
 	for _, p := range pieces {
 		if p.from > end {
 			t.WriteRune('…')

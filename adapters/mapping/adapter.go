@@ -19,10 +19,10 @@ func (m *Mapping) Adapter() *adapters.Adapter {
 	}
 }
 
-// Sureness is how sure a mapping is of lines that it detects, on the scale of [adapters.Adapter.Sniff].
+// Sureness is the [adapters.Adapter.Sniff] score of a mapping whose detect pattern matches.
 const Sureness = 60
 
-// sniff is rather sure if one line holds what only this source writes.
+// sniff recognises a log if any line matches a detect pattern.
 func (m *Mapping) sniff(lines [][]byte) int {
 	for _, line := range lines {
 		line = unlinked(line)

@@ -14,19 +14,19 @@ import (
 // Mapping is a validated, compiled mapping file.
 type Mapping struct {
 	Name, Title, Doc string
-	Enable           string // how the implementation is made to write the lines
+	Enable           string // how to make the system write these lines
 	Cannot           string // what they do not show
 	Tests            []Test
 
 	profile   spec.Profile
 	shows     spec.Facts
-	envelope  *pattern        // nil: the whole line, or JSON
+	envelope  *pattern        // nil without an envelope, and for JSON
 	toTheEnd  bool            // the message is all that follows the envelope
-	json      map[string]text // paths by what they hold; nil: no JSON
+	json      map[string]text // gjson paths by name, such as "message": "msg"; nil for text logs
 	mark      words           // identifies the implementation's lines; if empty, all lines match
 	detect    []*pattern
 	sentinels []*pattern
-	rows      []*row
+	rows      []*row                    // lines, then ignore; the first match wins
 	keywords  func() *adapters.Keywords // a line without any of them fits no row
 	first     uint64                    // the index of the first entry, as the log counts: 1, or 0
 	none      []string                  // the words for "no vote", such as "-1"
@@ -37,15 +37,15 @@ type Mapping struct {
 type row struct {
 	line
 	pattern *pattern
-	begin   *pattern // matches the first line of a multi-line record; may be nil
-	fields  map[string]string
-	acts    bool
+	begin   *pattern          // matches the first line of a multi-line record; may be nil
+	fields  map[string]string // gjson paths by name
+	acts    bool              // the row has an action
 	kind    spec.Kind
 	message spec.MessageType
 	set     []value
 	forget  []string
 	needs   []string
-	same    []value // names whose values must be these
+	same    []value // the line is ignored unless each key has this value
 	server  value
 	group   value
 	peer    value
@@ -61,14 +61,14 @@ type row struct {
 	entry   []value
 }
 
-// value is a key with what it gets: a literal, or a captured or remembered value.
+// value is the right side of a key in a mapping: a literal, "$name", or a template.
 type value struct {
 	key, text string
-	variable  bool
-	template  []value // of "${a} ${b}": texts and variables in turn
+	variable  bool    // text is a name to look up
+	template  []value // for "${a} ${b}", its literals and variables in order; otherwise nil
 }
 
-// actions are the specification's names of steps.
+// actions maps a step's name, such as "RequestVote", to its [spec.Kind] and [spec.MessageType].
 var actions = func() map[string][2]int {
 	m := make(map[string][2]int)
 	for k := range spec.NumKinds {
@@ -83,12 +83,14 @@ var actions = func() map[string][2]int {
 	return m
 }()
 
+// stateKeys are the keys of before and after.
 var stateKeys = map[string]spec.StateFields{
 	"role": spec.HasRole, "currentTerm": spec.HasTerm, "votedFor": spec.HasVote, "lastIndex": spec.HasLastIndex,
 	"lastTerm": spec.HasLastTerm, "commitIndex": spec.HasCommit, "appliedIndex": spec.HasApplied,
 	"snapshotIndex": spec.HasSnapshot, "snapshotTerm": spec.HasSnapshot, "firstIndex": spec.HasFirstIndex,
 }
 
+// messageKeys are the keys of message. The two servers have no presence bit.
 var messageKeys = map[string]spec.MessageFields{
 	"from": 0, "to": 0, "term": spec.MsgTerm, "logIndex": spec.MsgLogIndex, "logTerm": spec.MsgLogTerm,
 	"entries": spec.MsgEntries, "lastTerm": spec.MsgLastTerm, "commit": spec.MsgCommit,
@@ -97,6 +99,7 @@ var messageKeys = map[string]spec.MessageFields{
 
 var entryKeys = map[string]bool{"index": true, "term": true, "contents": true}
 
+// factNames are the values of shows.
 var factNames = map[string]spec.Facts{
 	"term": spec.ShowsTerm, "role": spec.ShowsRole, "vote": spec.ShowsVote, "lastIndex": spec.ShowsLastIndex,
 	"logTerms": spec.ShowsLogTerms, "contents": spec.ShowsContents, "commit": spec.ShowsCommit, "apply": spec.ShowsApply,
@@ -114,6 +117,7 @@ func Parse(name string, src []byte) (*Mapping, error) {
 	return m, adapters.InFile(name, err)
 }
 
+// compile validates the file and compiles its patterns. It stops at the first mistake.
 func (f *file) compile() (*Mapping, error) {
 	if f.Name.Value == "" {
 		return nil, f.Name.Errorf("the key name is missing: give the mapping a name")
@@ -196,8 +200,7 @@ func (p profile) spec(name string) spec.Profile {
 	}
 }
 
-// theRest is how most envelopes end. What follows is the message then, and the
-// regular expression need not walk over it.
+// theRest is how most envelopes end. It is cut off, so that the regular expression need not scan the message.
 const theRest = "(?P<message>.*)$"
 
 func (e *envelope) compile(m *Mapping) (err error) {
@@ -226,6 +229,7 @@ func (e *envelope) compile(m *Mapping) (err error) {
 	return nil
 }
 
+// compile validates one item of lines and turns it into a row.
 func (l *line) compile(m *Mapping) (*row, error) {
 	r := &row{line: *l, fields: make(map[string]string)}
 	if l.Pattern.Value == "" {
@@ -331,8 +335,8 @@ func (r *row) bind(m *Mapping) (err error) {
 	return nil
 }
 
-// settled checks that every $name of a row has a value: on this line, or remembered from another one. What a line
-// remembers has to be on the line itself.
+// settled checks that every $name of a row is defined, on this line or by another line's set. The values of set itself
+// must come from this line.
 func (r *row) settled(m *Mapping, here func(string) bool) error {
 	check := func(t text, known func(string) bool) error {
 		for _, v := range parts(t.Value) {
@@ -405,12 +409,11 @@ func patterns(texts []text) (list []*pattern, err error) {
 	return list, nil
 }
 
-// pattern is a regular expression with words that every match holds, so that most
-// lines cost no regular expression.
+// pattern is a regular expression with a cheap prefilter, which rejects most lines.
 type pattern struct {
 	*regexp.Regexp
 	words words
-	names []string
+	names []string // of the capture groups
 }
 
 func compilePattern(t text) (*pattern, error) {

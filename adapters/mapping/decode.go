@@ -12,25 +12,25 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// decoder reads one log. For each line it removes the envelope, finds the first matching row, and fills in the action.
 type decoder struct {
 	mapping  *Mapping
 	groups   *spec.Groups
-	file     string // the file name; the default server for lines that name none
-	memories map[memoryKey]*memory
-	seen     reading
+	file     string                // the file name; the default server for lines that name none
+	memories map[memoryKey]*memory // the zero key also holds the open multi-line record
+	seen     reading               // the current line; reused
 }
 
-// WhyForeign is why a line is ignored that the envelope does not fit: it is of some
-// other part of the program.
+// WhyForeign is the reason for ignoring a line from another part of the program.
 const WhyForeign = "not a Raft line"
 
 type memoryKey struct{ group, server string }
 
 // memory is what is remembered of a server between its lines.
 type memory struct {
-	values map[string]string
-	row    *row // whose record is being put together
-	record []byte
+	values map[string]string // written by set, removed by forget
+	row    *row              // the row of the open multi-line record; nil if none is open
+	record []byte            // its lines so far, joined by spaces
 	lines  int
 	begun  memoryKey // group and server of its first line
 }
@@ -44,12 +44,12 @@ const (
 // reading is one line with what was found in it.
 type reading struct {
 	line          []byte
-	message       []byte
-	envelope      []int
+	message       []byte // the line without its envelope
+	envelope      []int  // submatch indexes into line
 	object        []byte // the JSON object
-	record        []byte // what the row's pattern matched in
+	record        []byte // the message, or the whole multi-line record
 	row           *row
-	match         []int
+	match         []int // submatch indexes into record
 	group, server []byte
 	memory        *memory
 }
@@ -74,7 +74,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if !joining && !d.mapping.keywords().In(data) {
 		return d.unknown(data)
 	}
-	if !d.mapping.unwrap(r) && !joining { // a record may go on without an envelope
+	if !d.mapping.unwrap(r) && !joining { // continuation lines need no envelope
 		return d.unwrapped(data)
 	}
 	if joining {
@@ -88,6 +88,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	return d.act(r, a)
 }
 
+// unknown classifies a line that no row matches. It is unrecognised only if it has the mark.
 func (d *decoder) unknown(data []byte) adapters.Outcome {
 	if !d.mapping.mark.in(data) {
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: WhyForeign}
@@ -104,8 +105,7 @@ func (d *decoder) unwrapped(data []byte) adapters.Outcome {
 	return d.unknown(data)
 }
 
-// unwrap takes the envelope off, and says whether there was one. Another logger may have
-// wrapped the line together with it.
+// unwrap removes the envelope and reports whether it matched. It also looks inside another logger's wrapper.
 func (m *Mapping) unwrap(r *reading) bool {
 	if m.open(r) {
 		return true
@@ -117,6 +117,7 @@ func (m *Mapping) unwrap(r *reading) bool {
 	return false
 }
 
+// open matches the envelope, and sets the message, group and server of r.
 func (m *Mapping) open(r *reading) bool {
 	r.message = r.line
 	switch {
@@ -155,8 +156,7 @@ func (m *Mapping) lookEnvelope(r *reading, name string) []byte {
 	return nil
 }
 
-// submatch is what a named group has matched; nil if it took no part. Of several
-// groups of that name it is the first that did.
+// submatch returns the text of a named group, or nil. If several groups share the name, the first that matched wins.
 func submatch(p *pattern, text []byte, match []int, name string) []byte {
 	for i, n := range p.names {
 		if n == name && i > 0 && 2*i+1 < len(match) && match[2*i] >= 0 {
@@ -180,8 +180,8 @@ func (d *decoder) find(r *reading) bool {
 	return false
 }
 
-// look finds a value: what the line has captured, what the envelope tells, what is
-// remembered of the server. It returns nil if nothing is known.
+// look finds a name among the captures, the fields, the remembered values and the envelope, in that order. It returns
+// nil if the name has no value.
 func (d *decoder) look(r *reading, name string) []byte {
 	if v := submatch(r.row.pattern, r.record, r.match, name); v != nil {
 		return v
@@ -206,6 +206,7 @@ func (d *decoder) look(r *reading, name string) []byte {
 	return d.mapping.lookEnvelope(r, name)
 }
 
+// value evaluates v for the current line. It returns nil if any variable is unknown.
 func (d *decoder) value(r *reading, v value) []byte {
 	if v.template != nil {
 		var whole []byte
@@ -227,7 +228,7 @@ func (d *decoder) value(r *reading, v value) []byte {
 	return []byte(v.text)
 }
 
-// act fills an action from the row that was found.
+// act resolves the line's group and server, fills in the action, and updates the remembered values.
 func (d *decoder) act(r *reading, a *spec.Action) adapters.Outcome {
 	row := r.row
 	if g := d.value(r, row.group); g != nil {
@@ -248,6 +249,7 @@ func (d *decoder) act(r *reading, a *spec.Action) adapters.Outcome {
 	return out
 }
 
+// fill builds the action of a matched row, or says why the line is ignored.
 func (d *decoder) fill(r *reading, a *spec.Action) adapters.Outcome {
 	row := r.row
 	if !row.acts {

@@ -124,7 +124,7 @@ func describeState(b *strings.Builder, side string, s *spec.State, g *spec.Group
 	}
 }
 
-// Run runs an inline test, and says what is different; empty if nothing is.
+// Run runs an inline test and returns its failures.
 func (m *Mapping) Run(t Test) (differences []string) {
 	for i, got := range m.answers(t) {
 		switch {
@@ -140,7 +140,7 @@ func (m *Mapping) Run(t Test) (differences []string) {
 	return differences
 }
 
-// answers says what becomes of each line of a test.
+// answers decodes the lines of a test and describes each result.
 func (m *Mapping) answers(t Test) (all []string) {
 	groups := &spec.Groups{}
 	d := m.Adapter().New(groups)

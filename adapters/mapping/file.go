@@ -23,7 +23,7 @@ type file struct {
 	Tests     []Test          `yaml:"tests"`
 }
 
-// profile is what of [spec.Profile] a mapping may choose.
+// profile is the part of [spec.Profile] that a mapping can set.
 type profile struct {
 	SelfVoteOnTimeout    bool   `yaml:"selfVoteOnTimeout"`
 	SelfAck              bool   `yaml:"selfAck"`
@@ -36,8 +36,7 @@ type profile struct {
 	BootstrapTerm        uint64 `yaml:"bootstrapTerm"`
 }
 
-// envelope is what stands around the message of every line: a regular expression
-// with groups named after what they hold, or paths into a JSON object.
+// envelope describes the text around each message, by a regular expression with named groups or by JSON paths.
 type envelope struct {
 	Regexp text            `yaml:"regexp"`
 	JSON   map[string]text `yaml:"json"`
@@ -72,7 +71,7 @@ type line struct {
 	Message map[string]text `yaml:"message"`
 }
 
-// Test is an inline test: lines, and what becomes of each as [Describe] says it.
+// Test is an inline test: lines, and the expected [Describe] text for each.
 type Test struct {
 	File  string   `yaml:"file"`
 	Lines []string `yaml:"lines"`

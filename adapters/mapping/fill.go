@@ -8,7 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// state fills claims. What cannot be read is not claimed.
+// state fills in before or after. A value that cannot be parsed counts as not shown.
 func (d *decoder) state(r *reading, s *spec.State, values []value, g *spec.Group) {
 	for _, v := range values {
 		text := d.value(r, v)
@@ -52,7 +52,7 @@ func (d *decoder) state(r *reading, s *spec.State, values []value, g *spec.Group
 	}
 }
 
-// message fills the message of a step that has one. The end that acts is the server.
+// message fills in the message of a step. The acting server is the default sender or receiver.
 func (d *decoder) message(r *reading, a *spec.Action, g *spec.Group) {
 	m := &a.Message
 	if m.Type = r.row.message; m.Type == spec.NoMessage {

@@ -24,7 +24,7 @@ var serverPaths = []string{
 	"instance", "host", "hostname", "name", "logger",
 }
 
-// serverPlaces are places where lines of text have it.
+// serverPlaces are patterns for the server in a text log: node=1, [n1], or a bare n1.
 var serverPlaces = []string{
 	`\b(?:server|node|replica|member|self|me|id|host)(?:[_-]?id)?[=:] ?"?(?P<server>[\w.:-]*\w)`,
 	`\[(?P<server>[A-Za-z][\w.-]*\d|\d{1,3})\]`,
@@ -66,7 +66,7 @@ func serversIn(lines [][]byte, json bool) servers {
 			}
 		}
 		needed := len(lines) * 2 / 3
-		if !json { // the envelope has it, so that lines without it would not be read
+		if !json { // stricter, because the envelope rejects lines without it
 			needed = len(lines) * 19 / 20
 		}
 		if found > 0 && found >= needed && len(names) <= mostServers {
@@ -78,12 +78,12 @@ func serversIn(lines [][]byte, json bool) servers {
 }
 
 var (
-	votes      = lazy.MustCompile(`(?i)\bvoted?[_ ]?for\\?"?\s*[=:]\s*\\?"?([\w.:<>/-]*)`)
-	emptyLog   = lazy.MustCompile(`(?i)\b(?:index|commit|applied)\\?"?\s*[=: ]\s*-1\b`)
-	firstEntry = lazy.MustCompile(`(?i)\b(?:append|appl|propos|commit)\w*\b.*\b(?:entry|index)\\?"?\s*[=: ]\s*0\b`)
+	votes      = lazy.MustCompile(`(?i)\bvoted?[_ ]?for\\?"?\s*[=:]\s*\\?"?([\w.:<>/-]*)`)                          // votedFor=-1
+	emptyLog   = lazy.MustCompile(`(?i)\b(?:index|commit|applied)\\?"?\s*[=: ]\s*-1\b`)                             // commit=-1
+	firstEntry = lazy.MustCompile(`(?i)\b(?:append|appl|propos|commit)\w*\b.*\b(?:entry|index)\\?"?\s*[=: ]\s*0\b`) // appended entry 0
 )
 
-// conventionsOf writes the keys that say how the log counts, and what means no vote; each with its reason.
+// conventionsOf guesses the keys none and firstIndex, and returns them as commented YAML.
 func conventionsOf(lines [][]byte, s servers) string {
 	var out strings.Builder
 	counts := make(map[string]int)
@@ -110,7 +110,7 @@ func conventionsOf(lines [][]byte, s servers) string {
 	return "\n# Where the log's conventions differ from the paper's.\n" + out.String()
 }
 
-// excerpt returns a piece of a line that can stand in a comment.
+// excerpt shortens a line and makes it safe for a YAML comment.
 func excerpt(text []byte) string {
 	const most = 120
 	return strings.ToValidUTF8(oneLine(string(bytes.TrimSpace(text[:min(len(text), most)]))), "?")

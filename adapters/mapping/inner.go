@@ -32,7 +32,7 @@ func inner(line []byte) []byte {
 	return nil
 }
 
-// link is an address that a page has made a link of: [10.0.0.1:7848](http://10.0.0.1:7848/).
+// link matches an address that a web page turned into a Markdown link: [10.0.0.1:7848](http://10.0.0.1:7848/).
 var link = regexp.MustCompile(`\[([^\[\]\s]+)\]\(https?://[^)\s]*\)`)
 
 // unlinked takes the links out of a line that was copied from a page.

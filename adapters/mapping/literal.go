@@ -40,13 +40,14 @@ func wordsOf(pattern string) (w words) {
 	return w
 }
 
+// literals returns strings of which every match of re contains at least one, or nil if there are none.
 func literals(re *syntax.Regexp) (best []string) {
 	switch re.Op {
 	case syntax.OpLiteral:
 		if re.Flags&syntax.FoldCase == 0 {
 			return []string{string(re.Rune)}
 		}
-	case syntax.OpConcat:
+	case syntax.OpConcat: // any part will do; longer words reject more lines
 		for _, sub := range re.Sub {
 			if l := literals(sub); shortest(l) > shortest(best) {
 				best = l
@@ -59,7 +60,7 @@ func literals(re *syntax.Regexp) (best []string) {
 		if re.Min > 0 {
 			return literals(re.Sub[0])
 		}
-	case syntax.OpAlternate:
+	case syntax.OpAlternate: // every branch must contribute
 		for _, sub := range re.Sub {
 			l := literals(sub)
 			if len(l) == 0 || len(best)+len(l) > maxWords {

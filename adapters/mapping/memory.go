@@ -32,7 +32,7 @@ func (d *decoder) remember(r *reading) {
 	}
 }
 
-// joins reports whether a record of several lines may be going on.
+// joins reports whether a multi-line record is open.
 func (d *decoder) joins() bool {
 	m := d.memories[memoryKey{}]
 	return m != nil && m.row != nil
@@ -59,8 +59,8 @@ func (d *decoder) begin(r *reading) adapters.Outcome {
 	return d.unknown(r.line)
 }
 
-// join adds a line to the record that is going on. The line that completes it gives
-// the record's action; the others are parts of it.
+// join adds a line to the open record. If part is false, the caller decodes the line: it has completed the record, or
+// does not belong to it.
 func (d *decoder) join(r *reading) (out adapters.Outcome, part bool) {
 	m := d.memories[memoryKey{}]
 	if d.find(r) || m.lines >= maxRecordLines || len(m.record)+len(r.message) > maxRecordBytes {

@@ -16,7 +16,7 @@ import (
 type sentence struct {
 	phrase lazy.Regexp
 	action string
-	keys   string // of the line in the mapping, beside what it shows of the server
+	keys   string // "role: Leader" and the like; for a vote, "to" or "from", the key of the peer
 }
 
 // sentences are tried in this order. The user reviews the result, so a wrong guess does no harm.
@@ -34,7 +34,7 @@ var sentences = []sentence{
 	{lazy.MustCompile(`(?i)\bappl(?:ied|ies|ying)\b`), "Apply", ""},
 }
 
-// variables are what lines say of a server's state: the key in a mapping, how it is written, and what its value looks like.
+// variables are the state variables to look for: the mapping key, the capture name, and a pattern for the value.
 var variables = []struct {
 	key, name string
 	find      lazy.Regexp
@@ -47,12 +47,12 @@ var variables = []struct {
 	{"index", "index", lazy.MustCompile(`(?i)\b(?:entry|index)\s?[=: ]\s?(\d+)`)},
 }
 
-// proposal is a kind of line that a mapping may begin with.
+// proposal is a guessed item of lines.
 type proposal struct {
-	text  string // in the mapping, without its comment
+	text  string // its YAML
 	step  int    // index into sentences; lines that only show a state come last
-	like  string // a line of that kind
-	lines int
+	like  string // the first line that it matches
+	lines int    // how many lines it matches
 }
 
 // propose returns the kinds of lines in a log. The first matching pattern wins, so they are sorted by sentence, and
@@ -83,7 +83,7 @@ func propose(lines [][]byte, message func([]byte) string, s servers) (list []pro
 	return list
 }
 
-// piece is a part of a message that its pattern takes over.
+// piece is a byte range of a message, with the pattern that will match it.
 type piece struct {
 	start, end int
 	pattern    string
@@ -146,7 +146,7 @@ func proposed(message string, line []byte, s servers) (text string, step int) {
 
 func (s servers) json() bool { return slices.Contains(serverPaths, s.place) }
 
-// fieldOf finds a key of a structured log that has a value of the state.
+// fieldOf returns the JSON key that matches one of names, ignoring case and underscores, or "".
 func fieldOf(line []byte, names ...string) string {
 	if len(line) == 0 || line[0] != '{' {
 		return ""
@@ -167,7 +167,7 @@ var simpleKey = lazy.MustCompile(`^\w+$`)
 
 var beforeDigits = lazy.MustCompile(`^[^\d"']*`)
 
-// peerIn finds the name of another server behind a phrase, with the word before it.
+// peerIn finds a server's name after position from. The piece includes the word before the name.
 func peerIn(message string, from int, s servers) (piece, bool) {
 	for _, word := range nameLike().FindAllStringIndex(message[from:], -1) {
 		start, end := from+word[0], from+word[1]
@@ -193,8 +193,8 @@ func classOf(value string) string {
 
 var references = lazy.MustCompile(`\$(\w+)`)
 
-// written writes a kind of line. Pieces that overlap one before them are left out, and so are their values. It returns "" if the step
-// needs one of them.
+// written formats a proposal as YAML. It drops overlapping pieces and their values, and returns "" if the step needs
+// one of them.
 func written(pieces []piece, action, fields, keys string, values map[string]string) string {
 	slices.SortFunc(pieces, func(a, b piece) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(b.end, a.end)) })
 	pattern, end := "", -1

@@ -63,7 +63,7 @@ tests:
 	return out.Bytes()
 }
 
-// writeShapes lists the shapes of lines that may say something, as comments.
+// writeShapes lists the most frequent shapes of consensus lines, as comments.
 func writeShapes(out *bytes.Buffer, lines [][]byte) {
 	var shapes Shapes
 	for _, l := range lines {
@@ -128,7 +128,7 @@ func testFor(mapping []byte, key string, proposals []proposal) []byte {
 	return out.Bytes()
 }
 
-// excerptWhole returns a line if it can stand in a YAML file as it is, or else "".
+// excerptWhole returns a line if YAML can hold it unchanged, or else "".
 func excerptWhole(line string) string {
 	if line = strings.TrimSpace(line); utf8.ValidString(line) && oneLine(line) == line {
 		return line
@@ -136,6 +136,7 @@ func excerptWhole(line string) string {
 	return ""
 }
 
+// oneLine replaces control characters and line separators by spaces.
 func oneLine(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f || r == 0x85 || r == 0x2028 || r == 0x2029 || r == 0xfeff {

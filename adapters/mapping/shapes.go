@@ -15,8 +15,7 @@ var (
 	numerals = lazy.MustCompile(`[0-9]+([.:,][0-9]+)*`)
 )
 
-// Shape is a line with what differs from line to line taken out: numbers, ids, hex
-// and quoted text.
+// Shape replaces numbers, ids and quoted text by placeholders: "n1 leads term 3" becomes "ID leads term #".
 func Shape(line []byte) string {
 	const most = 400
 	line = line[:min(len(line), most)]

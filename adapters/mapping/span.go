@@ -6,8 +6,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// places are the keys of a row whose captured value shows a field: first those of
-// the state, then those of the message or the entry.
+// places lists, for each field, the mapping keys whose capture a report may underline.
 var places = [spec.NumFields][]string{
 	spec.FieldTerm: {"currentTerm"}, spec.FieldRole: {"role"}, spec.FieldVote: {"votedFor", "to"},
 	spec.FieldLastIndex: {"lastIndex"}, spec.FieldLastTerm: {"lastTerm"}, spec.FieldCommit: {"commitIndex", "index"},
@@ -46,7 +45,7 @@ func (d *decoder) Span(line []byte, f spec.Field) (start, end int) {
 	return 0, 0
 }
 
-// variable is the name of the capture that a key gets; empty if it gets none.
+// variable returns the name of the capture that supplies a key. It defaults to the key itself.
 func (r *row) variable(key string) string {
 	for _, list := range [][]value{r.before, r.after, r.about, r.entry, {r.server, r.index, r.term, r.peer}} {
 		for _, v := range list {

@@ -20,8 +20,7 @@ func (m *Mapping) about() string {
 	return strings.Join(parts, "\n")
 }
 
-// Sentence is a kind of line as a reader sees it: the words with the captured
-// values by name, the step that it is, and what it claims.
+// Sentence describes a row for the generated documentation: its pattern in readable form, its step, and its claims.
 type Sentence struct{ Words, Step, Claims string }
 
 // Sentences are the kinds of lines that are steps, in the order in which they are tried.
@@ -58,7 +57,7 @@ func (m *Mapping) Counted() (list []string) {
 	return list
 }
 
-// Alarms are the sentences of the implementation's own alarm.
+// Alarms returns the system's alarm patterns in readable form.
 func (m *Mapping) Alarms() (list []string) {
 	for _, sentence := range adapters.Alarms(m.Name) {
 		list = append(list, readable(ungrouped.Replace(sentence)))

@@ -16,7 +16,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/topic"
 )
 
-// The variables that hold who reads a topic or a quorum.
+// The environment variables with the Kafka credentials.
 const (
 	userVariable     = "TRACECHECK_KAFKA_USERNAME"
 	passwordVariable = "TRACECHECK_KAFKA_PASSWORD"
@@ -26,17 +26,18 @@ const (
 var errPassword = errors.New("do not put a user or a password into the address, because lists of processes would show them; set " +
 	userVariable + " and " + passwordVariable + ", or give properties=FILE")
 
+// jaas finds the credentials in sasl.jaas.config: username="alice" password="secret".
 var jaas = regexp.MustCompile(`(username|password)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|([^\s;]+))`)
 
-// An access is how a Kafka cluster lets a client in.
+// access holds the TLS and SASL settings for a Kafka cluster.
 type access struct {
-	tls            *tls.Config // nil: in the clear
+	tls            *tls.Config // nil without TLS
 	mechanism      string      // the SASL mechanism in capitals, such as PLAIN; empty without SASL
 	user, password string
 }
 
-// accessOf reads it from the options of an address, the properties file that they
-// name, and the environment. Errors name files and keys, never values of credentials.
+// accessOf reads the settings from the URL's options, the properties file that they name, and the environment. Errors
+// never contain credentials.
 func accessOf(options url.Values) (a access, err error) {
 	file := map[string]string{}
 	if path := options.Get("properties"); path != "" {
@@ -64,7 +65,7 @@ func accessOf(options url.Values) (a access, err error) {
 	return a, err
 }
 
-// identify finds the user and the password.
+// identify takes the user and password from the environment, else from librdkafka's keys, else from Java's JAAS line.
 func (a *access) identify(file map[string]string) {
 	a.user, a.password = os.Getenv(userVariable), os.Getenv(passwordVariable)
 	if a.user == "" {
@@ -83,6 +84,7 @@ func (a *access) identify(file map[string]string) {
 	}
 }
 
+// encryption returns the TLS configuration, or nil for plain text. Naming a CA file turns TLS on.
 func encryption(options url.Values, file map[string]string, protocol string) (*tls.Config, error) {
 	ca := options.Get("ca")
 	if ca == "" {
@@ -112,7 +114,7 @@ func encryption(options url.Values, file map[string]string, protocol string) (*t
 	return c, nil
 }
 
-// let gives a client of topics what it needs to be let in.
+// let applies the settings to a topic client.
 func (a access) let(c *topic.Client) (err error) {
 	c.TLS = a.tls
 	switch a.mechanism {
@@ -129,7 +131,7 @@ func (a access) let(c *topic.Client) (err error) {
 	return nil
 }
 
-// properties reads the lines KEY=VALUE of a file as Kafka's own tools take it.
+// properties parses a Java properties file: KEY=VALUE lines, comments, and lines continued with a backslash.
 func properties(text string) map[string]string {
 	values := map[string]string{}
 	text = regexp.MustCompile(`\\\r?\n[ \t]*`).ReplaceAllString(text, "")

@@ -17,8 +17,8 @@ import (
 type clusterURL struct {
 	name    string // without its options
 	options []kgo.Opt
-	topics  []string
-	keep    string // the folder that keeps the copy; if empty, it is removed after the check
+	topics  []string // downloaded in full, in addition to the internal topics
+	keep    string   // the folder that keeps the copy; if empty, it is removed after the check
 }
 
 // isCluster reports whether an address names a cluster, and not a topic with the lines of a log.

@@ -5,9 +5,8 @@ import (
 	"runtime/debug"
 )
 
-// build says which source this program was built from, and with which Go. Go itself
-// writes both into the program. A program that `go install` has built from a released
-// version does not know its commit, but the version names it.
+// build returns the commit and the Go version, such as "(commit 3f2a9c1b7d04, go1.26)". A release built by `go install`
+// has no commit.
 func build(info *debug.BuildInfo) string {
 	commit, changed := "", ""
 	for _, s := range info.Settings {

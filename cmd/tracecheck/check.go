@@ -17,28 +17,28 @@ import (
 // checkFlags are the flags of check.
 type checkFlags struct {
 	reader        readerFlags
-	outputs       []string
-	browse        bool // open the page of the run in a browser
-	only, skip    []string
-	max, context  int
-	failOn        string // see [report.Report.FailOn]
+	outputs       []string // each -o: "text", "json=report.json"
+	browse        bool     // open the page of the run in a browser
+	only, skip    []string // --rule and --skip; rule ids after validation
+	max, context  int      // --max-violations and --context
+	failOn        string   // see [report.Report.FailOn]
 	strict, quiet bool
 	verbose       bool
-	color         string
+	color         string // "auto", "always" or "never"
 	separate      bool
 	complete      bool // no line of the traces is missing
 	follow        bool
 	nodes         []string // NAME=FILE
 	assume        []string // KEY=VALUE
-	groups        []string // that are checked; empty is all
+	groups        []string // the Raft groups to check; empty means all
 	state         string   // the folder for the states of followed files; empty if they are not saved
 	memory        byteSize // the budget of a consumer group member
-	metrics       string   // the address at which they are served; empty is nowhere
-	spec, config  string   // a specification in TLA+, in place of Raft's, and TLC's configuration of it
+	metrics       string   // the listen address, such as ":9464"; empty for no metrics
+	spec, config  string   // the paths of a TLA+ specification and its TLC configuration
 
-	given         *check.Choice        // what reader says
+	given         *check.Choice        // the adapter that the flags ask for; nil to detect one
 	specification *check.Specification // read from spec; nil without --spec
-	input         string               // the file that keeps standard input for it; empty if none does
+	input         string               // a temporary copy of standard input, to learn the constants from; usually empty
 	interrupt     *interrupt
 }
 
@@ -85,6 +85,7 @@ func newCheck(in *interrupt) *cobra.Command {
 	return c
 }
 
+// run turns the arguments into jobs, one per trace, and checks them.
 func (f *checkFlags) run(c *cobra.Command, args []string) error {
 	if len(args)+len(f.nodes) == 0 {
 		return exit{2, errors.New("check needs a file, a folder, or - for standard input")}
@@ -134,7 +135,7 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 	if f.state != "" && !f.follow {
 		return exit{2, errors.New("--state is for files that are followed, with --follow")}
 	}
-	if f.follow || f.spec != "" && len(f.nodes) == 0 { // a log cannot be put into one order with others that have not been written yet
+	if f.follow || f.spec != "" && len(f.nodes) == 0 { // these logs are never merged into one trace
 		f.separate = true
 	}
 	servers, err := f.named(paths)
@@ -154,6 +155,7 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 	}
 	var jobs []*check.Job
 	var note string
+	// Standard input may hold several servers, as from `docker compose logs`.
 	if len(paths) == 1 && paths[0] == "-" && !f.separate && len(servers) == 0 {
 		in, err := joinedInput(f.interrupt, c, o)
 		defer in.close()

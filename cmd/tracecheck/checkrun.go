@@ -22,7 +22,7 @@ type checkRun struct {
 	reports []*report.Report
 	many    bool // there is more than one trace
 	endless bool // only an interrupt is expected to end it
-	code    int  // the worst so far
+	code    int  // the worst exit status so far
 
 	side *sideBySide // nil unless several traces are checked at the same time
 }
@@ -61,11 +61,10 @@ func (r *checkRun) open(j *check.Job, number int, given *check.Choice) (t *check
 	return t, live, err
 }
 
-// trace checks one trace. Bad input is reported at once and changes the exit status. An error means that a
-// report could not be written.
+// trace checks one trace. Bad input is reported at once and changes the exit status. An error means that a report could
+// not be written.
 //
-// A trace that can be read again is judged in the first reading alone, and once more in
-// both if that finds something.
+// A file gets a fast pass in the first reading only. If that finds something, a second pass uses all readings.
 func (r *checkRun) trace(j *check.Job, number int) error {
 	given := r.given
 	if r.specification != nil {
@@ -85,8 +84,8 @@ func (r *checkRun) trace(j *check.Job, number int) error {
 	return err
 }
 
-// read reads a trace from its beginning to its end. With once, undecided says that it has
-// to be read again; then nothing was reported.
+// read makes one pass over a trace. With once, it uses only the first reading. If it returns undecided, it has reported
+// nothing, and a second pass is needed.
 func (r *checkRun) read(j *check.Job, number int, given *check.Choice, once bool) (undecided bool, err error) {
 	if r.state != "" {
 		return false, r.resume(j, number, given)
@@ -124,7 +123,7 @@ func (r *checkRun) examine(t *check.Trace, d *check.Driver, live *pipe, number i
 	if p := r.outs.page(); p != nil {
 		p.begins(d, t)
 	}
-	atOnce := !once && (r.context > 0 || live != nil || r.endless) // else findings are shown in the end, when it is settled what they are worth
+	atOnce := !once && (r.context > 0 || live != nil || r.endless) // otherwise wait for the end, because later lines can withdraw a finding
 	if atOnce {
 		var seen occasions
 		d.Found = func(f *report.Finding) error {
@@ -157,7 +156,7 @@ func (r *checkRun) examine(t *check.Trace, d *check.Driver, live *pipe, number i
 	return false, r.conclude(d, !atOnce, time.Since(bar.began))
 }
 
-// driver returns what checks a trace as the flags say.
+// driver returns a driver that is configured by the flags.
 func (f *checkFlags) driver(t *check.Trace, once, live bool) *check.Driver {
 	o := f.reported()
 	o.Once, o.Live = once, live
@@ -171,7 +170,7 @@ func (f *checkFlags) reported() check.Options {
 	return check.Options{Complete: f.complete, Groups: f.groups, Options: replay.Options{Only: f.only, Skip: f.skip, MaxFindings: f.max}}
 }
 
-// conclude reports on a trace that has been read.
+// conclude reports on a finished trace. Set findings if they have not been printed yet.
 func (r *checkRun) conclude(d *check.Driver, findings bool, took time.Duration) error {
 	if findings {
 		for _, f := range d.Report.Findings {
@@ -203,8 +202,8 @@ func (r *checkRun) complain(err error) {
 	r.code = report.Worse(r.code, 3)
 }
 
-// summarise writes the summary for people. After a long run it says how fast that
-// was. Reports never say it, since they are the same for the same trace.
+// summarise prints the summary, and the speed if the run took a second or more. Report files omit the speed, so that
+// they are reproducible.
 func (r *checkRun) summarise(d *check.Driver, took time.Duration) error {
 	if r.interrupt.asked.Load() {
 		fmt.Fprintln(r.stderr, "interrupted: what follows is about the lines read so far")

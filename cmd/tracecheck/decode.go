@@ -34,7 +34,7 @@ That format has no KRaft steps, so they are printed as text in "skip" lines.`,
 				return err
 			}
 			var t *check.Trace
-			if isTopic(args[0]) { // an interrupt ends the reading, and else the program
+			if isTopic(args[0]) { // an interrupt ends a topic cleanly
 				t, err = openTopic(in.hear(), args[0], given)
 			} else {
 				t, err = check.Open(args[0], c.InOrStdin(), given)

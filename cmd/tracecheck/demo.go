@@ -14,7 +14,7 @@ import (
 	"github.com/tracecheck/tracecheck/samples"
 )
 
-// demos are the traces that are built in, and what must come of each.
+// demos are the built-in traces with their expected results.
 var demos = []struct {
 	path    string
 	data    []byte

@@ -15,7 +15,7 @@ var (
 	losses = []string{"loss", "committed-loss"}
 )
 
-// valid checks what cobra cannot, and writes rules by their ids.
+// valid checks what cobra cannot, loads the mapping or specification, and replaces rule names by ids.
 func (f *checkFlags) valid() error {
 	var err error
 	if f.spec == "" {
@@ -56,7 +56,7 @@ func (f *checkFlags) valid() error {
 	return nil
 }
 
-// named reads --node NAME=FILE: the names of the servers by the paths of their logs.
+// named parses --node NAME=FILE into a map from path to server name.
 func (f *checkFlags) named(paths []string) (map[string]string, error) {
 	named := make(map[string]string)
 	for _, n := range f.nodes {
@@ -64,6 +64,7 @@ func (f *checkFlags) named(paths []string) (map[string]string, error) {
 		if !ok || name == "" || path == "" {
 			return nil, exit{2, fmt.Errorf("--node %s: write it as NAME=FILE, such as n1=server.log", n)}
 		}
+		// Use the spelling of the argument: ./n1.log and n1.log are one file.
 		for _, p := range paths {
 			if filepath.Clean(p) == filepath.Clean(path) {
 				path = p

@@ -11,7 +11,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 )
 
-// mayFollow says why the jobs cannot be followed: only files can, each as a trace of its own.
+// mayFollow returns an error unless every job is a regular text file.
 func (f *checkFlags) mayFollow(jobs []*check.Job) error {
 	for _, j := range jobs {
 		info, err := os.Stat(j.Path)
@@ -29,13 +29,13 @@ func (f *checkFlags) mayFollow(jobs []*check.Job) error {
 	return nil
 }
 
-// sideBySide is the checks of several traces at the same time. One of them has the turn, and gives it away while it waits
-// for its next line; so everything else is as if there were one.
+// sideBySide checks several live traces, one goroutine each. A goroutine holds the turn mutex except while it waits for
+// input, so outputs and reports need no locks of their own.
 type sideBySide struct {
 	turn  sync.Mutex
 	ended []chan struct{} // by trace; closed when its check ends
 	errs  []error
-	crash any // a panic of one of them
+	crash any // a recovered panic, which wait raises again
 
 	all       sync.WaitGroup
 	interrupt *interrupt
@@ -47,7 +47,7 @@ func (r *checkRun) sideBySide() *sideBySide {
 	return r.side
 }
 
-// begin starts one more check. Whoever calls it does not have the turn.
+// begin starts one more check. The caller must not hold turn.
 func (s *sideBySide) begin(check func(number int) error) {
 	s.turn.Lock()
 	number, ended := len(s.ended), make(chan struct{})

@@ -21,9 +21,8 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// groupRun is check as a member of a consumer group of Kafka: the partitions of a
-// topic are shared out among the members, and go from one to another with the states
-// of their traces when members come and go.
+// groupRun runs check as a member of a Kafka consumer group. When a rebalance moves a partition, its new owner
+// continues from the saved states.
 type groupRun struct {
 	*checkRun
 	url   *topicURL
@@ -37,15 +36,14 @@ type groupRun struct {
 	ctx    context.Context // of the whole run
 	cancel context.CancelFunc
 
-	mu     sync.Mutex // what follows, and the outputs
-	shares map[int]*share
-	left   map[int]bool // partitions of this generation whose end is still to come
-	err    error        // the first
-	crash  any          // the first panic
+	mu     sync.Mutex     // guards the fields below and the outputs
+	shares map[int]*share // by partition number
+	left   map[int]bool   // assigned partitions that are not yet read to their end
+	err    error          // the first error
+	crash  any            // the first panic
 }
 
-// groupIn returns the topic among args that is to be checked as a member of a
-// consumer group; nil if there is none.
+// groupIn returns the topic URL in args that has group=, or nil.
 func groupIn(args []string) (*topicURL, error) {
 	for _, arg := range args {
 		if !isTopic(arg) || isCluster(arg) {
@@ -64,7 +62,7 @@ func groupIn(args []string) (*topicURL, error) {
 	return nil, nil
 }
 
-// asMember is run for a member of a consumer group.
+// asMember replaces [checkFlags.run] for a consumer group.
 func (f *checkFlags) asMember(c *cobra.Command, u *topicURL) error {
 	switch {
 	case f.context > 0:
@@ -84,8 +82,7 @@ func (f *checkFlags) asMember(c *cobra.Command, u *topicURL) error {
 	return f.within(c, len(there), u.follow, func(r *checkRun) error { return r.group(u) })
 }
 
-// group checks the topic at u until it is interrupted or, if it is not followed, until
-// each partition that was given to this member has been read to its end.
+// group checks the topic until an interrupt. Without follow=true, it stops at the end of the assigned partitions.
 func (r *checkRun) group(u *topicURL) error {
 	ctx, cancel := context.WithCancel(r.interrupt.ctx)
 	defer cancel()
@@ -112,7 +109,7 @@ func (r *checkRun) group(u *topicURL) error {
 		return exit{2, fmt.Errorf("%s: %w", u.base, err)}
 	}
 	g.generations(members)
-	members.Close() // and all shares are left
+	members.Close() // waits until every partition is saved
 	if g.crash != nil {
 		panic(g.crash)
 	}
@@ -129,7 +126,7 @@ const (
 	activeShare = 3
 )
 
-// generations takes part in the group until the run ends.
+// generations rejoins the consumer group after each rebalance, until the run ends.
 func (g *groupRun) generations(members *kafka.ConsumerGroup) {
 	failed := 0
 	for {
@@ -139,6 +136,7 @@ func (g *groupRun) generations(members *kafka.ConsumerGroup) {
 			return
 		case err != nil:
 			var of kafka.Error
+			// An unknown member id or an old generation only means that we missed a rebalance.
 			if failed++; failed >= patientAttempts || errors.As(err, &of) && !of.Temporary() && of != kafka.UnknownMemberId && of != kafka.IllegalGeneration {
 				g.fail(g.url.client.Plain(err))
 				return
@@ -153,7 +151,7 @@ func (g *groupRun) generations(members *kafka.ConsumerGroup) {
 // patientAttempts is how often in a row joining the group may fail.
 const patientAttempts = 10
 
-// generation takes up the partitions that this member has until the next rebalance.
+// generation starts a goroutine for each assigned partition. They run until the next rebalance.
 func (g *groupRun) generation(gen *kafka.Generation) {
 	var mine []int
 	for _, a := range gen.Assignments[g.url.client.Topic] {
@@ -188,6 +186,7 @@ func (g *groupRun) generation(gen *kafka.Generation) {
 	}
 }
 
+// partitions formats a list: "partitions 0, 3".
 func partitions(numbers []int) string {
 	switch len(numbers) {
 	case 0:
@@ -208,6 +207,7 @@ func (g *groupRun) say(format string, args ...any) {
 	report.Fprintf(g.stderr, "tracecheck: "+format+"\n", args...)
 }
 
+// fail records the first error and ends the run.
 func (g *groupRun) fail(err error) {
 	g.mu.Lock()
 	if g.err == nil {
@@ -234,10 +234,10 @@ func (g *groupRun) hold(ctx context.Context, gen *kafka.Generation, number, budg
 	clock := make(chan error, 1)
 	go func() { clock <- s.clock(ctx, gen) }()
 	err = s.read(ctx)
-	if err == nil && ctx.Err() == nil { // the end
+	if err == nil && ctx.Err() == nil { // the partition is read to its end
 		err = s.keep(gen)
 		g.end(number)
-		<-ctx.Done() // to go would end the generation
+		<-ctx.Done() // returning would end the generation for all partitions
 	}
 	cancel()
 	err = errors.Join(err, <-clock, s.keep(gen))
@@ -247,7 +247,7 @@ func (g *groupRun) hold(ctx context.Context, gen *kafka.Generation, number, budg
 	return err
 }
 
-// merged is done when one of two contexts is.
+// merged returns a context that is done when a or b is.
 func merged(a, b context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(b)
 	stop := context.AfterFunc(a, cancel)
@@ -280,7 +280,7 @@ func (g *groupRun) release() {
 	clear(g.shares)
 }
 
-// finish reports on the traces that this member has at the end, from their beginning.
+// finish reports on the keys that this member owns at the end, including what earlier owners checked.
 func (g *groupRun) finish() error {
 	t := tally{verdicts: make(map[replay.Verdict]int), before: storedViolations{}}
 	for _, number := range slices.Sorted(maps.Keys(g.shares)) {

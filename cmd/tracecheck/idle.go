@@ -43,6 +43,7 @@ func (s *share) activate(key string, d *check.Keyed, next uint64, size int) *key
 	return k
 }
 
+// resize updates the memory estimate, given the size of the key's state in bytes.
 func (s *share) resize(k *keyed, state int) {
 	s.size += state + driverSize - k.size
 	k.size, k.sizedAt = state+driverSize, k.Report.Lines.Read
@@ -107,6 +108,7 @@ func (s *share) shrink() error {
 	return nil
 }
 
+// drop removes a key from memory without saving it.
 func (s *share) drop(k *keyed) {
 	s.size -= k.size
 	s.recent.Remove(k.place)

@@ -12,10 +12,10 @@ import (
 // SIGHUP make it.
 type interrupt struct {
 	asked  atomic.Bool
-	ctx    context.Context // done when it is asked for, and not before asked is set
+	ctx    context.Context // cancelled after the flag above is set
 	cancel context.CancelFunc
 
-	heard  atomic.Bool // a command ends by itself when it is asked to; else a signal ends the program
+	heard  atomic.Bool // the command stops by itself; otherwise a signal exits at once
 	ctrlC  atomic.Bool // a person asked, not a supervisor
 	ending atomic.Bool // the reports are written, so nothing is left to interrupt
 }
@@ -33,14 +33,13 @@ func (in *interrupt) hear() context.Context {
 	return in.ctx
 }
 
-// ask ends the reading.
+// ask asks the command to stop reading.
 func (in *interrupt) ask() {
 	in.asked.Store(true)
 	in.cancel()
 }
 
-// catch takes the signals of this process from now on until it exits. At no time is a signal left to the system, which
-// would end the program without a report.
+// catch handles signals until the process exits. The default handler would exit without a report.
 func (in *interrupt) catch() {
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)

@@ -20,10 +20,10 @@ import (
 
 // joined is standard input with the logs of several servers, as `docker compose logs` prints them.
 type joined struct {
-	jobs []*check.Job // if it has ended: the logs of each server, put into one order
-	live io.Reader    // if it has not ended: all of it, to be checked as it arrives
-	join *ingest.Joint
-	file *os.File
+	jobs []*check.Job  // if it has ended: the logs of each server, put into one order
+	live io.Reader     // if it has not ended: all of it, to be checked as it arrives
+	join *ingest.Joint // how the prefixes name the servers; nil for a single log
+	file *os.File      // the temporary copy; may be nil
 }
 
 // followed is the pause after which input counts as live. A finished log arrives without pauses.
@@ -74,9 +74,9 @@ func (j *joined) close() {
 	}
 }
 
-// copyUntil copies what comes through a pipe until it ends, or is interrupted, or nothing has come for some time.
+// copyUntil copies from the pipe until it ends, is interrupted, or stays silent for the given time.
 func (p *pipe) copyUntil(w io.Writer, silence time.Duration) (ended bool, err error) {
-	const looks = 4 // a machine that has no time for us is not silent
+	const looks = 4 // several ticks, so that one stall of this process does not count as silence
 	timer := time.NewTicker(silence / looks)
 	defer timer.Stop()
 	for silent := 0; silent < looks; silent++ {
@@ -165,11 +165,11 @@ func (r *checkRun) deal(j *joined) error {
 	return nil
 }
 
-// dealt is the log of one server among those that are read as they come. It implements [ingest.Numbered].
+// dealt carries the lines of one server out of live joined logs. It implements [ingest.Numbered].
 type dealt struct {
 	pipe
 	mu      sync.Mutex
-	numbers []uint64 // of the lines that were not delivered yet
+	numbers []uint64 // the original numbers of the lines in the pipe
 }
 
 // take passes on a line. It blocks until the previous one is read.

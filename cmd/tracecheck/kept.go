@@ -114,7 +114,7 @@ func (k *keptFile) open(number int) (live *pipe, d *check.Driver, err error) {
 	return live, d, nil
 }
 
-// watch has a driver save its state regularly, and when it ends.
+// watch makes a driver save its state regularly, and when it ends.
 func (k *keptFile) watch(d *check.Driver, live *pipe) {
 	seen, after, tick := d.Seen, d.After, live.tick
 	d.Seen = func(rec *ingest.Record) error {
@@ -144,7 +144,7 @@ func (k *keptFile) watch(d *check.Driver, live *pipe) {
 func (k *keptFile) save(d *check.Driver) {
 	k.saved = time.Now()
 	lines := d.Report.Lines.Read
-	if lines == k.store.Next {
+	if lines == k.store.Next { // nothing new since the last save
 		return
 	}
 	state := d.StateOf()

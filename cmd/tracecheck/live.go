@@ -24,7 +24,7 @@ type quorumURL struct {
 	name        string // without its options
 	controllers []string
 	options     []kgo.Opt
-	follow      time.Duration // read on for so long after the end is reached
+	follow      time.Duration // how long to keep reading after the end of the log; 0 stops there
 	keep        string        // the folder for the fetched log; empty for a temporary one
 }
 
@@ -32,7 +32,7 @@ const quorumScheme = "kraft://"
 
 func parseQuorumURL(arg string) (quorumURL, error) {
 	var q quorumURL
-	// net/url knows no list of hosts.
+	// net/url cannot parse a list of hosts.
 	rest, query, _ := strings.Cut(strings.TrimPrefix(arg, quorumScheme), "?")
 	if strings.Contains(rest, "@") {
 		return q, fmt.Errorf("kraft://: %w", errPassword)
@@ -79,7 +79,7 @@ func (q *quorumURL) option(name, value string) (err error) {
 	return nil
 }
 
-// options are what a client of controllers needs to be let in.
+// options returns the settings as options for franz-go.
 func (a access) options() (opts []kgo.Opt) {
 	if a.tls != nil {
 		opts = append(opts, kgo.DialTLSConfig(a.tls))

@@ -1,5 +1,4 @@
-// Command tracecheck checks what a real consensus system did, as its event log
-// shows it, against what the specification of Raft allows.
+// Command tracecheck checks the logs of a distributed system against its specification.
 package main
 
 import (
@@ -164,7 +163,7 @@ func newVersion() *cobra.Command {
 	}
 }
 
-// version is the module's version as the build knows it.
+// version returns the module version from the build info, or a default for development builds.
 func version() string {
 	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" && info.Main.Version != "(devel)" {
 		return info.Main.Version

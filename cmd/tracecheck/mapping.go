@@ -84,8 +84,7 @@ log cannot be read.`,
 	return c
 }
 
-// unmatched writes what becomes of the lines of a log, and the shapes of those that
-// a mapping does not know.
+// unmatched counts the lines of a log by outcome, and lists the most frequent shapes that the mapping misses.
 func unmatched(w *bytes.Buffer, m *mapping.Mapping, path string, most int) error {
 	t, err := check.Open(path, os.Stdin, &check.Choice{Adapter: m.Adapter()})
 	if err != nil {

@@ -56,14 +56,14 @@ func (ms *metrics) trace(number int) *measured {
 
 // measured holds the latest snapshot of one trace.
 type measured struct {
-	asked atomic.Bool
+	asked atomic.Bool // a scrape is waiting for a new snapshot
 	now   atomic.Pointer[measures]
 	last  time.Time                   // when now was made
-	fresh chan struct{}               // a new one has been made
+	fresh chan struct{}               // signals a new snapshot
 	tail  atomic.Pointer[ingest.Tail] // nil unless the trace is a followed file
 }
 
-// measures are the numbers of one moment.
+// measures holds the numbers of one trace at one moment.
 type measures struct {
 	trace                 string
 	checked, ignored      uint64
@@ -77,7 +77,7 @@ type measures struct {
 
 type brokenRule struct {
 	rule       *spec.Rule
-	sure, open uint64 // for certain, and only if no line is missing
+	sure, open uint64 // violations, and inconclusive findings
 }
 
 type serverNow struct {
@@ -85,7 +85,7 @@ type serverNow struct {
 	state         spec.State
 }
 
-// shownServers bounds the series that one trace makes, and measuredEvery is how old the numbers may be.
+// shownServers limits the series of one trace. measuredEvery is the interval between snapshots.
 const (
 	shownServers  = 2000
 	measuredEvery = time.Second
@@ -116,7 +116,7 @@ func (ms *metrics) serve(address string) (string, error) {
 	}
 	mux := http.NewServeMux()
 	mux.Handle("/metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{
-		ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: mostScrapes, // one bad series is to hide no other
+		ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: mostScrapes, // one bad series must not hide the others
 	}))
 	ms.server = &http.Server{
 		Handler: mux, ReadHeaderTimeout: scrapeTime, ReadTimeout: scrapeTime, WriteTimeout: 3 * scrapeTime, IdleTimeout: 6 * scrapeTime,
@@ -130,7 +130,7 @@ func (ms *metrics) serve(address string) (string, error) {
 	return at, nil
 }
 
-// watch has a driver look at its trace after each line, and while it waits for one.
+// watch makes a driver refresh its snapshot after each line, and while it waits for one.
 func (ms *metrics) watch(number int, d *check.Driver, live *pipe) {
 	m := ms.trace(number)
 	d.After = func() { m.look(d) }
@@ -252,8 +252,8 @@ func (ms *metrics) Collect(to chan<- prometheus.Metric) {
 	}
 }
 
-// patienceOfScrapes is how long a scrape waits for a new snapshot. A source that is blocked on its next
-// record sends none.
+// patienceOfScrapes is how long a scrape waits for a new snapshot. A check that is blocked on its next record sends
+// none.
 const patienceOfScrapes = 300 * time.Millisecond
 
 func (m *measured) collect(to chan<- prometheus.Metric) {

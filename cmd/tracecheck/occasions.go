@@ -12,34 +12,35 @@ import (
 // period.
 type occasions struct {
 	last map[occasion]*occurrence
-	room float64   // how many more may be printed now
+	room float64   // a token bucket: how many repeats may be printed now
 	at   time.Time // when room was last filled up
 }
 
-// occasion is what two findings have in common of which one is a repeat of the other.
+// occasion identifies findings that count as repeats of each other.
 type occasion struct {
 	rule   *spec.Rule
 	group  uint32
 	server spec.ID
-	open   bool
+	open   bool // the finding is inconclusive
 }
 
+// occurrence is the highest term and the latest time of such a finding.
 type occurrence struct {
 	term uint64
 	seen time.Time
 }
 
 const (
-	// quiet is how long nothing like it may have been found for a finding to be news again.
+	// After this long without a repeat, the next one is printed again.
 	quiet = time.Minute
-	// atOnceMost repeats may be printed one after the other, and then one in every perRepeat.
+	// The size of the token bucket, and the time to gain one token.
 	atOnceMost = 20
 	perRepeat  = 10 * time.Second
-	// mostOccasions bounds the memory. When it is reached, all occasions are forgotten.
+	// mostOccasions bounds the memory. When it is reached, the filter starts over.
 	mostOccasions = 10_000
 )
 
-// news reports whether a finding is to be printed. One that is listed always is.
+// news reports whether to print a finding. One that the report lists is always printed.
 func (o *occasions) news(f *report.Finding, now time.Time) bool {
 	if o.last == nil || len(o.last) >= mostOccasions {
 		o.last = make(map[occasion]*occurrence)

@@ -15,19 +15,19 @@ type outFile struct {
 	path string // its final name; empty if it is written in place
 }
 
-// growth is how a report comes into being.
+// growth says how a report file is written.
 type growth int
 
 const (
-	whole  growth = iota // at the end of the run
-	grows                // it is read while it is written, in its place
-	goesOn               // so too, and it begins with what a run before has written
+	whole  growth = iota // under a temporary name, then renamed
+	grows                // directly, so that it can be read meanwhile
+	goesOn               // directly, after the output of earlier runs
 )
 
-// createOut creates the file of a report. One that goes to a device or a pipe is written in its place, too.
+// createOut creates a report file. Devices and pipes are always written directly.
 func createOut(path string, how growth) (*outFile, error) {
 	if real, err := filepath.EvalSymlinks(path); err == nil {
-		path = real // the link stays
+		path = real // replace the target, not the link
 	}
 	info, err := os.Stat(path)
 	there := err == nil
@@ -40,9 +40,9 @@ func createOut(path string, how growth) (*outFile, error) {
 			return &outFile{file, path}, nil
 		}
 		if !there || !errors.Is(err, fs.ErrPermission) {
-			return nil, fmt.Errorf("%s: %w", path, errors.Unwrap(err)) // without the other name
+			return nil, fmt.Errorf("%s: %w", path, errors.Unwrap(err)) // hide the temporary name
 		}
-	} // else only the file itself may be written to, and not its folder
+	} // the folder is read-only, but the file may be writable
 	flags := os.O_CREATE | os.O_WRONLY | os.O_TRUNC
 	if how == goesOn {
 		flags = os.O_CREATE | os.O_WRONLY | os.O_APPEND
@@ -63,7 +63,7 @@ func (f *outFile) finish() error {
 	if os.Rename(part, f.path) == nil {
 		return nil
 	}
-	text, err := os.ReadFile(part) // a file that is mounted by itself cannot be replaced
+	text, err := os.ReadFile(part) // a bind-mounted file cannot be replaced by renaming
 	if err == nil {
 		err = os.WriteFile(f.path, text, 0o666)
 	}

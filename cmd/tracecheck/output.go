@@ -15,12 +15,12 @@ import (
 
 // output is one report that was asked for with -o FORMAT[=PATH].
 type output struct {
-	format string
+	format string // one of formats
 	w      io.Writer
 	file   *outFile // nil for standard output
 	text   report.TextOptions
 	around *surroundings // text: the lines around a finding; nil if not asked for
-	page   *pageOutput   // html: nil of any other format
+	page   *pageOutput   // nil unless the format is html
 }
 
 var formats = []string{"text", "json", "ndjson", "junit", "github", "markdown", "html", "itf", "tlc"}
@@ -52,8 +52,7 @@ func (f *checkFlags) checkOutputs() error {
 	return nil
 }
 
-// spareTraces refuses an -o that names one of the traces, which creating the
-// report would empty before it is read.
+// spareTraces refuses an -o that would overwrite one of the traces.
 func (f *checkFlags) spareTraces(traces []string) error {
 	for _, o := range f.outputs {
 		_, path, named := strings.Cut(o, "=")
@@ -124,7 +123,7 @@ func (outs outputs) seen(file string, line []byte) error {
 	return nil
 }
 
-// found writes a finding where findings are shown as they come.
+// found writes a finding to the streaming outputs: text and ndjson.
 func (outs outputs) found(r *report.Report, f *report.Finding) error {
 	for _, o := range outs {
 		var err error
@@ -206,8 +205,7 @@ func (outs outputs) finish(rs []*report.Report) error {
 	return nil
 }
 
-// paths writes how the user's specification explains the first trace that it does not allow, or else
-// the first of all.
+// paths writes the specification's states for the first trace with a violation, or else for the first trace.
 func paths(w io.Writer, format string, rs []*report.Report) error {
 	i := slices.IndexFunc(rs, func(r *report.Report) bool { return r.Path != nil && r.Summary.Verdict == replay.Violation })
 	if i < 0 {

@@ -9,8 +9,8 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// independent reports whether several traces can be checked at the same time. They can if all are
-// plain files, and nothing has to watch their lines go by.
+// independent reports whether the traces can be checked in parallel: all are regular files, and no output needs to see
+// each line.
 func (r *checkRun) independent(jobs []*check.Job) bool {
 	watched := r.context > 0 || r.outs.page() != nil || r.metrics != nil || r.specification != nil
 	return len(jobs) > 1 && !watched && !slices.ContainsFunc(jobs, func(j *check.Job) bool { return !j.Lasts() })

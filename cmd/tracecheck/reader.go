@@ -17,9 +17,8 @@ type readerFlags struct {
 
 const groupKeyUsage = "etcd-raft: the lines name their Raft group under this JSON key, such as test or labels.cluster"
 
-// choice returns the adapter that the flags ask for, or nil if they leave it to the
-// first lines. A mapping file is read at once, so that a mistake in it is reported before
-// anything else.
+// choice returns the adapter that the flags ask for, or nil to detect one. It reads a mapping file at once, so that its
+// mistakes are reported first.
 func (f *readerFlags) choice() (*check.Choice, error) {
 	switch {
 	case f.mapping != "" && f.adapter != "":

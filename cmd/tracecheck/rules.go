@@ -61,7 +61,7 @@ func newExplain() *cobra.Command {
 	}
 }
 
-// explain is all that is known of a rule.
+// explain returns the text of `tracecheck explain`.
 func explain(r *spec.Rule) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %s\n", r.ID, r.Name)
@@ -82,7 +82,7 @@ func explain(r *spec.Rule) string {
 // part is one labelled section in the description of a rule.
 type part struct{ label, text string }
 
-// aboutRule returns what there is to say of a rule, in order.
+// aboutRule returns the non-empty sections of a rule's description.
 func aboutRule(r *spec.Rule) (parts []part) {
 	for _, p := range []part{
 		{"rule", r.Statement}, {"formula", r.Formula}, {"source", r.Cite}, {"why", r.Doc}, {"breaks", r.Breaks},
@@ -96,7 +96,7 @@ func aboutRule(r *spec.Rule) (parts []part) {
 	return parts
 }
 
-// showing names the adapters whose sources show all that a rule needs.
+// showing names the adapters whose logs show everything that a rule needs.
 func showing(r *spec.Rule) (names []string) {
 	if r.Needs == 0 {
 		return nil
@@ -109,7 +109,7 @@ func showing(r *spec.Rule) (names []string) {
 	return names
 }
 
-// judges reports whether a rule is one of the protocol of an adapter's source.
+// judges reports whether a rule belongs to the adapter's protocol. Invariants belong to all protocols.
 func judges(a *adapters.Adapter, r *spec.Rule) bool {
 	switch {
 	case r.Invariant():

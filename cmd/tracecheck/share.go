@@ -31,9 +31,9 @@ type share struct {
 	kept   *checkpoint.Partition
 
 	saving sync.Mutex // one save at a time
-	saved  uint64     // the floor
+	saved  uint64     // the floor: the states of all keys are saved up to this offset
 
-	mu    sync.Mutex // the reader takes records while the clock saves
+	mu    sync.Mutex // guards the fields below, because reading and saving run concurrently
 	next  uint64     // the offset after the last record
 	took  time.Time  // when that record was read
 	dirty bool       // something has changed since the last save
@@ -176,6 +176,7 @@ func (s *share) begin(rec *ingest.Record) (*keyed, error) {
 	return k, err
 }
 
+// line gives a record to one key, unless the key's state already includes it.
 func (s *share) line(k *keyed, rec *ingest.Record) error {
 	if s.next <= k.next && rec.Flaws&ingest.Lost == 0 {
 		return nil // the state includes this record; a gap, however, may reach beyond the state
@@ -210,7 +211,7 @@ func (s *share) measure(m *measured) {
 	m.show(next)
 }
 
-// clockEvery is how often the clock looks whether there is something to do.
+// clockEvery is how often a share checks whether a snapshot or a save is due.
 const clockEvery = 100 * time.Millisecond
 
 // clock updates the metrics and saves the share at intervals.

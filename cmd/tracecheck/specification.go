@@ -31,9 +31,8 @@ func (f *checkFlags) readSpecification() error {
 	return nil
 }
 
-// bind returns what reads a trace as steps of the specification. Of a log that is still being
-// written, and of standard input with a configuration that the user has named, nothing is read
-// before its turn.
+// bind returns the adapter that reads a trace as steps of the specification. It may scan the whole trace first to learn
+// the constants, unless the trace is live.
 func (r *checkRun) bind(j *check.Job) (*check.Choice, error) {
 	if r.checkFlags.follow {
 		return r.specification.Choice(nil)
@@ -67,8 +66,8 @@ func (r *checkRun) bind(j *check.Job) (*check.Choice, error) {
 	return choice, err
 }
 
-// keepInput keeps standard input in a file until done is called, if what the constants are is only
-// known after its last line.
+// keepInput copies standard input to a temporary file if the constants must be learned from it. Call done to delete the
+// file.
 func (f *checkFlags) keepInput(c *cobra.Command) (done func(), err error) {
 	if f.specification.Settled() {
 		return func() {}, nil

@@ -8,9 +8,8 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// surroundings writes findings together with the n source lines before and
-// after each, as --context asks. A finding waits until the lines after it have
-// been read.
+// surroundings prints each finding with the n lines before and after it, for --context. A finding waits until those
+// lines have been read.
 type surroundings struct {
 	n    int
 	w    io.Writer
@@ -80,7 +79,7 @@ func (s *surroundings) finding(f *report.Finding) {
 	})
 }
 
-// flush ends a trace: nothing follows the findings that wait.
+// flush prints the findings that are still waiting at the end of a trace.
 func (s *surroundings) flush() error {
 	for len(s.waiting) > 0 {
 		if err := s.write(); err != nil {
@@ -119,7 +118,7 @@ func (s *surroundings) write() error {
 // clipped is how much of a line the context shows, in bytes.
 const clipped = 120
 
-// clip copies the beginning of a line, made fit for a terminal.
+// clip returns a shortened copy of a line without control characters.
 func clip(line []byte) []byte {
 	more := len(line) > clipped
 	line = bytes.ToValidUTF8(line[:min(len(line), clipped)], []byte("\uFFFD"))

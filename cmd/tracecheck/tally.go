@@ -16,7 +16,7 @@ type tally struct {
 	partitions, keys, empty                       int
 	verdicts                                      map[replay.Verdict]int
 	read, checked, ignored, unrecognised, damaged uint64
-	broken                                        []*report.Report // the first of them
+	broken                                        []*report.Report // the first few reports with a violation or an alarm
 	before                                        storedViolations // known only from earlier runs
 }
 
@@ -41,7 +41,7 @@ func (t *tally) add(r *report.Report) {
 	t.damaged += l.Damaged
 }
 
-// write writes it for people.
+// write prints the summary of all keys.
 func (t *tally) write(w io.Writer, u *topicURL) error {
 	var verdicts []string
 	for _, v := range []replay.Verdict{replay.Conforms, replay.Violation, replay.Alarm, replay.Loss, replay.Inconclusive, replay.DamagedInput} {
@@ -75,7 +75,7 @@ func (t *tally) write(w io.Writer, u *topicURL) error {
 	return err
 }
 
-// some counts things.
+// some formats a count: "1 key", "3 keys".
 func some(n int, thing string) string {
 	if n == 1 {
 		return "1 " + thing

@@ -13,14 +13,13 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// pipe reads what a running program writes, which may be silent for hours as the
-// log of an idle cluster is. It ends when the interrupt comes.
+// pipe is an interruptible reader for live input, which may be silent for hours.
 type pipe struct {
 	chunks chan []byte // filled by pump; closed at the end, with err set before
 	err    error
-	rest   []byte // of the last chunk
+	rest   []byte // the unread part of the last chunk
 	done   <-chan struct{}
-	tick   func() error // called by the reader every now and then, whether or not anything comes; nil at first
+	tick   func() error // called regularly from Read, even without input; may be nil
 	ticked time.Time
 	turn   *sync.Mutex  // the reader holds it except while it waits; nil if there is only one trace
 	tail   *ingest.Tail // nil unless a file is followed
@@ -45,6 +44,7 @@ func (in *interrupt) stdin(r io.Reader) *pipe {
 	return p
 }
 
+// pump reads r on its own goroutine, because a blocked Read cannot be interrupted.
 func (p *pipe) pump(r io.Reader) {
 	for {
 		chunk := make([]byte, 1<<16)
@@ -95,7 +95,7 @@ func (p *pipe) next() ([]byte, error) {
 	}
 }
 
-// await waits for a chunk, the end, or the timer; then it returns neither.
+// await waits for a chunk or the end. It returns nil, nil if the timer fires first.
 func (p *pipe) await(timer <-chan time.Time) ([]byte, error) {
 	if p.turn != nil {
 		p.turn.Unlock()
@@ -139,7 +139,7 @@ type progress struct {
 	bar    *progressbar.ProgressBar
 }
 
-// line is called for each line.
+// line counts a line, and redraws the bar every 4,096 lines.
 func (p *progress) line() {
 	if p.lines++; p.lines&0xfff != 0 || p.source.Size() <= 0 || !terminal(p.w) {
 		return

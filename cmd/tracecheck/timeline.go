@@ -17,7 +17,7 @@ import (
 // timelineFlags are the flags of timeline.
 type timelineFlags struct {
 	reader   readerFlags
-	from, to string
+	from, to string // a line or a time: "1200", "05:38:40"; empty for no limit
 	all      bool
 	ascii    bool
 	color    string
@@ -61,7 +61,7 @@ many elections, you get a strip of who led when, and one row for each storm; --a
 	return c
 }
 
-// unicodeTerminal reports whether the locale is UTF-8, as far as it is set.
+// unicodeTerminal reports whether the locale is UTF-8 or unset.
 func unicodeTerminal() bool {
 	for _, name := range []string{"LC_ALL", "LC_CTYPE", "LANG"} {
 		if v := os.Getenv(name); v != "" {

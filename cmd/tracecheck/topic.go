@@ -37,9 +37,9 @@ type topicURL struct {
 	follow    bool
 	group     string        // the consumer group that this process is a member of; empty: none
 	state     string        // where a consumer group saves its states: a folder, or topic:NAME
-	session   time.Duration // after which a member that is not heard of is out
+	session   time.Duration // the consumer group's session timeout
 	save      time.Duration // how often states are saved
-	base      string
+	base      string        // the URL without its options
 	values    url.Values
 }
 
@@ -78,7 +78,7 @@ func parseTopicURL(arg string) (*topicURL, error) {
 	return u, nil
 }
 
-// grouped checks what goes with a group and what does not.
+// grouped validates the options of a consumer group, and sets their defaults.
 func (u *topicURL) grouped() error {
 	switch {
 	case u.group == "" && (u.state != "" || u.session != 0 || u.save != 0):
@@ -130,6 +130,7 @@ func (u *topicURL) option(key, value string) (err error) {
 	return nil
 }
 
+// startOf parses from=: an offset, a time, "earliest" or "latest".
 func startOf(value string) (topic.Start, error) {
 	s := topic.Start{Offset: -1}
 	if n, err := strconv.ParseInt(value, 10, 64); err == nil && n >= 0 {
@@ -155,7 +156,7 @@ func (u *topicURL) name(partition int) string {
 	return fmt.Sprintf("%s?partition=%d", u.base, partition)
 }
 
-// topics puts the partitions of every topic among args in its place.
+// topics replaces each topic URL in args by one URL per partition.
 func topics(args []string) (paths []string, err error) {
 	for _, arg := range args {
 		if !isTopic(arg) {
@@ -197,6 +198,7 @@ func openTopic(ctx context.Context, arg string, given *check.Choice) (*check.Tra
 	return check.NewTrace(src, given)
 }
 
+// topicSource opens the partition that a URL names. A topic with one partition needs no partition=.
 func topicSource(ctx context.Context, arg string) (*ingest.Source, error) {
 	u, err := parseTopicURL(arg)
 	if err != nil {
