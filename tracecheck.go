@@ -31,7 +31,7 @@ type Options struct {
 // Check reads one trace to its end and checks it. An error means that the options are
 // wrong. What is wrong with the trace, even if it cannot be read, is in the report.
 func Check(r io.Reader, o Options) (*Report, error) {
-	how, err := check.Asked(o.Adapter, o.Mapping, o.Complete)
+	how, err := check.NewOptions(o.Adapter, o.Mapping, o.Complete)
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +41,7 @@ func Check(r io.Reader, o Options) (*Report, error) {
 // CheckFiles checks files, and all files in folders. It checks the logs of the servers of
 // one cluster together. An error means that the options are wrong or that there are no files.
 func CheckFiles(paths []string, o Options) (*Report, error) {
-	how, err := check.Asked(o.Adapter, o.Mapping, o.Complete)
+	how, err := check.NewOptions(o.Adapter, o.Mapping, o.Complete)
 	if err != nil {
 		return nil, err
 	}

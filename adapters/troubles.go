@@ -22,11 +22,11 @@ type trouble struct {
 	means string // only of a spec.Trouble and a spec.Says; the story has its own words for the other kinds
 }
 
-func tells(key, sentence, means string) trouble {
+func troubleText(key, sentence, means string) trouble {
 	return trouble{key, lazy.MustCompile(sentence), spec.Trouble, means}
 }
 
-func tellsOf(kind spec.NoteKind, key, sentence string) trouble {
+func troubleKind(kind spec.NoteKind, key, sentence string) trouble {
 	return trouble{key, lazy.MustCompile(sentence), kind, ""}
 }
 

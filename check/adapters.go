@@ -89,8 +89,8 @@ func Choose(lines [][]byte, given *Choice) (*Choice, error) {
 	if given != nil {
 		return given, nil
 	}
-	best, _ := surest(lines)
-	if a := alarmed(lines); best == nil && a != nil {
+	best, _ := bestMatch(lines)
+	if a := matchByAlarm(lines); best == nil && a != nil {
 		return &Choice{Adapter: a, How: "detected by an alarm in the first lines; -a NAME chooses another"}, nil
 	}
 	switch {

@@ -64,7 +64,7 @@ func (o *Options) attach(found []*logdir.Partition, jobs []*Job) []*Job {
 		clusters[id] = append(clusters[id], p)
 	}
 	for _, id := range order {
-		d := &data{all: copiesOf(clusters[id])}
+		d := &kafkaData{all: copiesOf(clusters[id])}
 		var folders []*metadatalog.Folder
 		var to *Job
 		for _, j := range jobs {
@@ -85,7 +85,7 @@ func (o *Options) attach(found []*logdir.Partition, jobs []*Job) []*Job {
 			to = &Job{}
 			jobs = append(jobs, to)
 		}
-		d.known = survey(folders, clusters[id])
+		d.known = readMetadata(folders, clusters[id])
 		to.data = d
 	}
 	return jobs
@@ -120,7 +120,7 @@ func (o *Options) attachTexts(texts []kafkaText, jobs []*Job) []*Job {
 			jobs, shared[t.kind] = append(jobs, to), to
 		}
 		if to.data == nil {
-			to.data = &data{known: survey(nil, nil)}
+			to.data = &kafkaData{known: readMetadata(nil, nil)}
 		}
 		if to.data.assumed = o.Assumed; t.kind == dumpText {
 			to.data.dumps = append(to.data.dumps, t)
@@ -150,14 +150,14 @@ func nearest(clusters []*Job, path string) *Job {
 // brokerLogs returns the only job that reads the logs of brokers; nil if there is none, or several.
 func (o *Options) brokerLogs(jobs []*Job) (only *Job) {
 	for _, j := range jobs {
-		var g *glance
+		var g *preview
 		switch {
 		case j.err != nil || j.disks != nil || j.onlyData() || j.Path == "-" || isAddress(j.Path):
 			continue
 		case j.logs != nil:
-			g = j.logs[0].glance
+			g = j.logs[0].preview
 		default:
-			g = look(j.Path, "", o.Adapter)
+			g = previewFile(j.Path, "", o.Adapter)
 		}
 		if g.err != nil || !g.adapter.Partitions {
 			continue

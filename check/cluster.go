@@ -31,14 +31,14 @@ type cluster struct {
 // openCluster opens the logs of several servers as one trace.
 func openCluster(j *Job, given *Choice) (*Trace, error) {
 	c := &cluster{groups: &spec.Groups{}, byServer: make(map[string]*member)}
-	first := j.logs[0].glance
+	first := j.logs[0].preview
 	if given == nil {
 		given = first.adapter
 	}
 	var names []string
 	var lines []order.Lines
 	for _, l := range j.logs {
-		if first := l.glance.first; c.year == 0 && first.HasYear() {
+		if first := l.preview.first; c.year == 0 && first.HasYear() {
 			c.year = time.Unix(0, first.Time).UTC().Year()
 		}
 		m := &member{log: l, number: len(c.files), cluster: c}
@@ -46,7 +46,7 @@ func openCluster(j *Job, given *Choice) (*Trace, error) {
 			m.stamps = &ingest.Stamps{}
 		}
 		for _, path := range l.paths {
-			c.files = append(c.files, l.called(path))
+			c.files = append(c.files, l.displayName(path))
 			if info, err := os.Stat(path); err == nil {
 				c.size += info.Size()
 			}
@@ -63,7 +63,7 @@ func openCluster(j *Job, given *Choice) (*Trace, error) {
 	}
 	c.refs = newRefs(len(c.files))
 	c.order = order.NewMerge(c.groups, names, lines)
-	return &Trace{Source: c, Name: j.Title(), Groups: c.groups, adapter: given, files: c.describe()}, nil
+	return &Trace{Input: c, Name: j.Title(), Groups: c.groups, adapter: given, files: c.describe()}, nil
 }
 
 // Next returns the next line in the order that [order.Merge] chooses.
@@ -136,7 +136,7 @@ func (c *cluster) describe() string {
 	var parts []string
 	for _, m := range c.members {
 		where := m.log.describe()
-		if part := m.log.glance.part; part != nil {
+		if part := m.log.preview.part; part != nil {
 			where = fmt.Sprintf("(%s in %s)", part.Name, part.File)
 		}
 		parts = append(parts, m.log.server+" "+where)

@@ -16,7 +16,7 @@ import (
 var assignors = []string{"range", "roundrobin", "sticky", "cooperative-sticky"}
 
 // consumerGroups checks the consumer groups in a partition of __consumer_offsets. It ignores other partitions.
-func (d *Driver) consumerGroups(all *data, o *outcome) error {
+func (d *Driver) consumerGroups(all *kafkaData, o *outcome) error {
 	part := o.part()
 	if part == nil || !strings.HasPrefix(o.name, offsets+"-") {
 		return nil
@@ -54,7 +54,7 @@ func (d *Driver) consumerGroups(all *data, o *outcome) error {
 		}
 		b.Ref = all.mark(place(part, int64(b.Ref)-1))
 	}
-	return d.judged(o.name, consumers.Rules, tallies, breaches)
+	return d.reportBreaches(o.name, consumers.Rules, tallies, breaches)
 }
 
 // apply passes a record to the coordinator's machine.

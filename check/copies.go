@@ -37,8 +37,8 @@ func copiesOf(parts []*logdir.Partition) (all []*copies) {
 	return all
 }
 
-// trouble is a place in a copy that cannot be read.
-type trouble struct {
+// damage is a place in a copy that cannot be read.
+type damage struct {
 	copy   int // index into copies.parts
 	offset int64
 	what   string
@@ -48,11 +48,11 @@ type trouble struct {
 type outcome struct {
 	*copies
 	*replicas.Result
-	troubles []trouble
+	damaged []damage
 }
 
 // scan reads all copies of a partition once, side by side, by offset.
-func (c *copies) scan(known *surroundings) *outcome {
+func (c *copies) scan(known *clusterMetadata) *outcome {
 	p := &replicas.Partition{Name: c.name}
 	known.describe(p, c)
 	readers := make([]*copyReader, len(c.parts))
@@ -77,7 +77,7 @@ func (c *copies) scan(known *surroundings) *outcome {
 	}
 	out.Result = p.Finish()
 	for _, r := range readers {
-		out.troubles = append(out.troubles, r.troubles...)
+		out.damaged = append(out.damaged, r.damaged...)
 	}
 	return out
 }
@@ -85,7 +85,7 @@ func (c *copies) scan(known *surroundings) *outcome {
 // copy describes a copy from its checkpoint and snapshot files.
 func (c *copies) copy(part *logdir.Partition) *replicas.Copy {
 	d := part.Dir
-	own := &replicas.Copy{Name: c.called(part), Broker: d.Node, Start: d.Start[part.Name], High: d.High[part.Name]}
+	own := &replicas.Copy{Name: c.displayName(part), Broker: d.Node, Start: d.Start[part.Name], High: d.High[part.Name]}
 	part.Epochs(func(epoch, start int64) {
 		own.Listed = append(own.Listed, replicas.Epoch{Epoch: int32(epoch), Start: start})
 	})
@@ -99,8 +99,8 @@ func (c *copies) copy(part *logdir.Partition) *replicas.Copy {
 	return own
 }
 
-// called names the broker of a copy, and its folder too if there are two copies of one broker.
-func (c *copies) called(part *logdir.Partition) string {
+// displayName names the broker of a copy, and its folder too if there are two copies of one broker.
+func (c *copies) displayName(part *logdir.Partition) string {
 	name := "broker " + part.Dir.Node
 	if broker(part) < 0 {
 		name = part.Dir.Node
@@ -128,31 +128,31 @@ type copyReader struct {
 	part   *logdir.Partition
 	judge  *replicas.Partition
 
-	segment  int // index of the next segment to open
-	open     bool
-	batches  logdir.Reader
-	batch    recordbatch.Batch
-	pending  bool  // batch was peeked but not taken yet
-	at       int64 // the offset after the last batch taken
-	troubles []trouble
-	out      replicas.Batch // reused for every batch
+	segment int // index of the next segment to open
+	open    bool
+	batches logdir.Reader
+	batch   recordbatch.Batch
+	pending bool  // batch was peeked but not taken yet
+	at      int64 // the offset after the last batch taken
+	damaged []damage
+	out     replicas.Batch // reused for every batch
 }
 
 // peek reads the next batch, unless it is there already. It returns false at the end.
 func (r *copyReader) peek() bool {
 	for !r.pending {
-		if !r.open && !r.turn() {
+		if !r.open && !r.nextFile() {
 			return false
 		}
 		switch err := r.batches.Next(&r.batch); {
 		case err == nil:
 			r.pending = true
 		case errors.Is(err, recordbatch.ErrCRC):
-			r.trouble("the checksum of the batch at byte " + strconv.FormatInt(r.batch.Position, 10) + " does not match")
+			r.damage("the checksum of the batch at byte " + strconv.FormatInt(r.batch.Position, 10) + " does not match")
 		default:
 			last := r.segment == len(r.part.Segments)
 			if err != io.EOF && !(last && errors.Is(err, recordbatch.ErrTorn)) { // the last batch was being written
-				r.trouble(err.Error())
+				r.damage(err.Error())
 			}
 			r.ended()
 		}
@@ -160,13 +160,13 @@ func (r *copyReader) peek() bool {
 	return true
 }
 
-// turn opens the next segment.
-func (r *copyReader) turn() bool {
+// nextFile opens the next segment.
+func (r *copyReader) nextFile() bool {
 	for r.segment < len(r.part.Segments) {
 		s := r.part.Segments[r.segment]
 		r.segment++
 		if err := r.batches.Open(s); err != nil {
-			r.trouble(err.Error())
+			r.damage(err.Error())
 			continue
 		}
 		r.open = true
@@ -193,15 +193,15 @@ func (r *copyReader) ended() {
 		}
 		r.judge.Indexed(r.number, entries, whole)
 	} else {
-		r.judge.NotIndexed(r.number, r.part.Whole && r.part.Dir.Source == "")
+		r.judge.NotIndexed(r.number, r.part.Whole && r.part.Dir.Address == "")
 	}
 	r.open = false
 }
 
-// trouble records damage. The rules forget the copy's state, so that the gap raises no false alarm.
-func (r *copyReader) trouble(what string) {
-	if len(r.troubles) < 100 {
-		r.troubles = append(r.troubles, trouble{r.number, r.at, strings.TrimSpace(what)})
+// damage records damage. The rules forget the copy's state, so that the gap raises no false alarm.
+func (r *copyReader) damage(what string) {
+	if len(r.damaged) < 100 {
+		r.damaged = append(r.damaged, damage{r.number, r.at, strings.TrimSpace(what)})
 	}
 	r.judge.Forget(r.number)
 }

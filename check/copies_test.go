@@ -58,12 +58,12 @@ func partition(t testing.TB, node string, segment []byte) *logdir.Partition {
 // last segment is damaged.
 func TestNewestBatchIsBeingWritten(t *testing.T) {
 	whole := append(batch(0, 5, 100), batch(5, 5, 100)...)
-	o := (&copies{name: "orders-0", parts: []*logdir.Partition{partition(t, "1", whole[:150])}}).scan(&surroundings{})
-	require.Empty(t, o.troubles)
+	o := (&copies{name: "orders-0", parts: []*logdir.Partition{partition(t, "1", whole[:150])}}).scan(&clusterMetadata{})
+	require.Empty(t, o.damaged)
 	require.Equal(t, uint64(1), o.Batches)
 	whole[199]++
-	o = (&copies{name: "orders-0", parts: []*logdir.Partition{partition(t, "1", append(whole, batch(10, 5, 100)...))}}).scan(&surroundings{})
-	require.Len(t, o.troubles, 1)
+	o = (&copies{name: "orders-0", parts: []*logdir.Partition{partition(t, "1", append(whole, batch(10, 5, 100)...))}}).scan(&clusterMetadata{})
+	require.Len(t, o.damaged, 1)
 	require.Empty(t, o.Breaches, "nobody knows what the damaged batch was")
 	require.Equal(t, uint64(2), o.Batches)
 }
@@ -77,7 +77,7 @@ func TestSegmentsAreDeletedWhileTheyAreCopied(t *testing.T) {
 	}
 	part, err := logdir.Look(part.Path, part.Dir)
 	require.NoError(t, err)
-	o := (&copies{name: "orders-0", parts: []*logdir.Partition{part}}).scan(&surroundings{until: 1, known: true, whole: true})
+	o := (&copies{name: "orders-0", parts: []*logdir.Partition{part}}).scan(&clusterMetadata{until: 1, known: true, whole: true})
 	require.Empty(t, o.Breaches)
 	require.Equal(t, uint64(3), o.Batches)
 }
@@ -89,7 +89,7 @@ func FuzzCopies(f *testing.F) {
 	f.Add(batch(1<<40, 1<<30, 100), whole)
 	f.Fuzz(func(t *testing.T, a, b []byte) {
 		parts := []*logdir.Partition{partition(t, "1", repair(a)), partition(t, "2", repair(b))}
-		o := (&copies{name: "orders-0", parts: parts}).scan(&surroundings{until: 1, known: true, whole: true})
+		o := (&copies{name: "orders-0", parts: parts}).scan(&clusterMetadata{until: 1, known: true, whole: true})
 		require.LessOrEqual(t, o.Batches, uint64(len(a)+len(b))/recordbatch.HeadSize)
 	})
 }
@@ -123,7 +123,7 @@ func BenchmarkPartition(b *testing.B) {
 		require.Equal(b, io.EOF, err)
 	})
 	measure("check", func() {
-		o := (&copies{name: "orders-0", parts: []*logdir.Partition{part}}).scan(&surroundings{until: 1})
+		o := (&copies{name: "orders-0", parts: []*logdir.Partition{part}}).scan(&clusterMetadata{until: 1})
 		require.Empty(b, o.Breaches)
 	})
 }

@@ -12,11 +12,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// data holds the partitions, dumps and client histories of one Kafka cluster. They cannot be ordered with log lines, so
+// kafkaData holds the partitions, dumps and client histories of one Kafka cluster. They cannot be ordered with log lines, so
 // they are checked afterwards.
-type data struct {
+type kafkaData struct {
 	all              []*copies
-	known            *surroundings
+	known            *clusterMetadata
 	dumps, histories []kafkaText
 	assumed          kafkahistory.Assumptions
 
@@ -40,13 +40,13 @@ func textRef(file int, line uint64) spec.Ref {
 }
 
 // mark returns a ref for a place on a disk.
-func (d *data) mark(p report.Position) spec.Ref {
+func (d *kafkaData) mark(p report.Position) spec.Ref {
 	d.places = append(d.places, p)
 	return dataBit | spec.Ref(len(d.places)-1)
 }
 
 // place is the inverse of mark and textRef.
-func (d *data) place(ref spec.Ref) report.Position {
+func (d *kafkaData) place(ref spec.Ref) report.Position {
 	n := uint64(ref &^ (dataBit | textBit))
 	if ref&textBit == 0 {
 		return d.places[n]
@@ -60,18 +60,18 @@ func place(part *logdir.Partition, offset int64) report.Position {
 		return report.Position{Source: part.Path, Line: part.Line(offset)}
 	}
 	source := part.Segment(offset)
-	if part.Dir.Source != "" {
-		source = part.Dir.Source + "/" + part.Name
+	if part.Dir.Address != "" {
+		source = part.Dir.Address + "/" + part.Name
 	}
 	return report.Position{Source: source, Line: uint64(max(0, offset)), Unit: "offset"}
 }
 
 // adapter returns a placeholder for the report's adapter line, for a job without logs.
-func (d *data) adapter() *Choice {
+func (d *kafkaData) adapter() *Choice {
 	name, how := "kafka-history", "detected from the first lines"
 	if len(d.dumps) > 0 {
 		name = "kafka-dump-log"
-	} else if len(d.all) > 0 && d.all[0].parts[0].Dir.Source != "" {
+	} else if len(d.all) > 0 && d.all[0].parts[0].Dir.Address != "" {
 		name, how = "kafka-partitions", "read from the brokers"
 	} else if len(d.all) > 0 {
 		name, how = "kafka-partitions", "detected from the names of the files"
@@ -79,15 +79,15 @@ func (d *data) adapter() *Choice {
 	return &Choice{Adapter: &adapters.Adapter{Name: name}, How: how}
 }
 
-// sources returns the log.dirs of the partitions, and the files that were given by themselves.
-func (d *data) sources() (paths []string) {
+// inputPaths returns the log.dirs of the partitions, and the files that were given by themselves.
+func (d *kafkaData) inputPaths() (paths []string) {
 	for _, c := range d.all {
 		for _, p := range c.parts {
 			path := p.Path
 			if p.Whole && len(d.all) > 1 {
 				path = p.Dir.Path
 			}
-			paths = append(paths, cmp.Or(p.Dir.Source, path))
+			paths = append(paths, cmp.Or(p.Dir.Address, path))
 		}
 	}
 	for _, t := range slices.Concat(d.dumps, d.histories) {
@@ -98,7 +98,7 @@ func (d *data) sources() (paths []string) {
 }
 
 // describe lists what there is: "18 partitions on the disks of 3 brokers", "the history h.ndjson".
-func (d *data) describe() (all []string) {
+func (d *kafkaData) describe() (all []string) {
 	if n := len(d.histories); n == 1 {
 		all = []string{"the history " + d.histories[0].path}
 	} else if n > 1 {
@@ -118,7 +118,7 @@ func (d *data) describe() (all []string) {
 		what = "partition " + d.all[0].name
 	}
 	switch dir := d.all[0].parts[0].Dir; {
-	case dir.Source != "":
+	case dir.Address != "":
 		return append(all, what+" of a running cluster")
 	case len(nodes) == 1:
 		return append(all, what+" on the disk of broker "+dir.Node)

@@ -36,12 +36,12 @@ func (o *Options) disks(paths []string) (jobs []*Job, rest []string, note string
 			}
 			jobs = append(jobs, &Job{Path: p, err: Unknown{err}})
 		case info.IsDir() || o.Separate:
-			folders = append(folders, lookAtDisk(o.Servers[p], p))
+			folders = append(folders, diskJob(o.Servers[p], p))
 		case segments[filepath.Dir(p)] != nil:
 			j := segments[filepath.Dir(p)]
-			*j = *lookAtDisk(o.Servers[p], j.Path, append(j.more(), p)...)
+			*j = *diskJob(o.Servers[p], j.Path, append(j.more(), p)...)
 		default:
-			j := lookAtDisk(o.Servers[p], p)
+			j := diskJob(o.Servers[p], p)
 			segments[filepath.Dir(p)] = j
 			folders = append(folders, j)
 		}
@@ -75,8 +75,8 @@ func (o *Options) disks(paths []string) (jobs []*Job, rest []string, note string
 	return jobs, rest, note
 }
 
-// lookAtDisk makes a job from a node's folder or from some of its segments. A non-empty name overrides the node id.
-func lookAtDisk(name, path string, more ...string) *Job {
+// diskJob makes a job from a node's folder or from some of its segments. A non-empty name overrides the node id.
+func diskJob(name, path string, more ...string) *Job {
 	d, err := metadatalog.Look(path, more...)
 	if err != nil {
 		return &Job{Path: path, err: err}

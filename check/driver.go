@@ -62,7 +62,7 @@ func NewDriver(t *Trace, o Options) *Driver {
 	}
 	d.story = story.New(d.clock.read)
 	d.Checker.Watch = d.story.See
-	if c, ok := t.Source.(*cluster); ok && len(c.members) > 1 {
+	if c, ok := t.Input.(*cluster); ok && len(c.members) > 1 {
 		d.clock.merged, d.story.Merged = c, true
 	} else {
 		d.story.File = filepath.Base(t.Name)
@@ -95,8 +95,8 @@ func (d *Driver) limit(o Options) {
 	}
 }
 
-// asked reports whether a group is checked.
-func (d *Driver) asked(group uint32) bool {
+// selected reports whether a group is checked.
+func (d *Driver) selected(group uint32) bool {
 	is, known := d.groups[group]
 	if !known {
 		is = slices.Contains(d.names, d.trace.Groups.List[group].Name)
@@ -163,7 +163,7 @@ func (d *Driver) Run() error {
 
 // line accounts for one line and replays it if it is an action.
 func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) error {
-	if d.groups != nil && out.Verdict == adapters.Checked && !d.asked(a.Group) {
+	if d.groups != nil && out.Verdict == adapters.Checked && !d.selected(a.Group) {
 		out = adapters.Outcome{Verdict: adapters.Ignored, Why: "group not selected"}
 	}
 	l := &d.Report.Lines
@@ -196,11 +196,11 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) 
 			l.Blank++
 		}
 		d.count("ignored", out.Why, rec)
-		d.hear(rec, a)
+		d.noteForStory(rec, a)
 	case adapters.Unrecognised:
 		l.Unrecognised++
 		d.count("unrecognised", out.Why, rec)
-		d.hear(rec, a)
+		d.noteForStory(rec, a)
 	case adapters.Damaged:
 		// The line may have changed any server, so all states are unknown until they are shown again.
 		l.Damaged++
@@ -227,8 +227,8 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) 
 	return d.quality(rec, out.Warn, message)
 }
 
-// hear passes a line that is not replayed to the story.
-func (d *Driver) hear(rec *ingest.Record, a *spec.Action) {
+// noteForStory passes a line that is not replayed to the story.
+func (d *Driver) noteForStory(rec *ingest.Record, a *spec.Action) {
 	merged := d.clock.merged
 	switch a.Ref = rec.Ref; {
 	case d.story == nil:
@@ -243,7 +243,7 @@ func (d *Driver) hear(rec *ingest.Record, a *spec.Action) {
 		if merged == nil || a.Server != spec.Nil {
 			d.story.Hear(a, nil)
 		}
-	case d.groups == nil || d.asked(a.Group):
+	case d.groups == nil || d.selected(a.Group):
 		d.story.Hear(a, d.trace.Groups.List[a.Group])
 	}
 }
@@ -343,7 +343,7 @@ func (d *Driver) Finish() error {
 		r.Path = path()
 	}
 	if d.story != nil {
-		if s, ok := d.trace.Source.(*stream); ok {
+		if s, ok := d.trace.Input.(*stream); ok {
 			d.story.Joined = s.dated != nil && s.dated.joined
 		}
 		r.Story = d.story.Tell(r.Summary.Mixed, d.clock.skewed)

@@ -34,7 +34,7 @@ func Files(paths []string, o Options) (reports []*report.Report, err error) {
 func Reader(r io.Reader, name string, o Options) *report.Report {
 	t, err := OpenReader(r, name, "", o.Adapter)
 	if err != nil {
-		return Unread(name, err)
+		return Unreadable(name, err)
 	}
 	return run(NewDriver(t, o)).Report
 }
@@ -45,7 +45,7 @@ func (j *Job) check(o Options) *report.Report {
 		return NewDriver(t, o)
 	})
 	if err != nil {
-		return Unread(j.Title(), err)
+		return Unreadable(j.Title(), err)
 	}
 	return d.Report
 }
@@ -54,7 +54,7 @@ func (j *Job) check(o Options) *report.Report {
 // the trace again in all readings, to learn how certain the findings are. It asks for a driver for
 // each pass, and returns the last one. The error says why the trace cannot be opened.
 func (j *Job) Check(given *Choice, driver func(t *Trace, once bool) *Driver) (*Driver, error) {
-	for _, once := range []bool{j.Lasts(), false} {
+	for _, once := range []bool{j.Rereadable(), false} {
 		t, err := j.Open(os.Stdin, given)
 		if err != nil {
 			return nil, err
@@ -75,8 +75,8 @@ func run(d *Driver) *Driver {
 	return d
 }
 
-// Unread returns the report for a trace that cannot be opened, or that no adapter reads.
-func Unread(name string, err error) *report.Report {
+// Unreadable returns the report for a trace that cannot be opened, or that no adapter reads.
+func Unreadable(name string, err error) *report.Report {
 	verdict := replay.DamagedInput
 	if errors.As(err, new(Unknown)) {
 		verdict = replay.Inconclusive

@@ -14,7 +14,7 @@ import (
 )
 
 // readHistories reads what the clients saw. It returns nil if there are no histories.
-func (d *Driver) readHistories(all *data) (*clients.History, error) {
+func (d *Driver) readHistories(all *kafkaData) (*clients.History, error) {
 	if len(all.histories) == 0 {
 		return nil, nil
 	}
@@ -45,7 +45,7 @@ func (d *Driver) readHistories(all *data) (*clients.History, error) {
 }
 
 // compare gives the newest copy of a partition to the history. This is the only check that opens the records of users.
-func (d *data) compare(h *clients.History, o *outcome) {
+func (d *kafkaData) compare(h *clients.History, o *outcome) {
 	part := o.part()
 	if d.known.removed[topicOf(o.name)] {
 		h.Forget(o.name)
@@ -54,7 +54,7 @@ func (d *data) compare(h *clients.History, o *outcome) {
 		return
 	}
 	disk := &clients.Disk{
-		Broker: o.called(part), At: func(offset int64) spec.Ref { return d.mark(place(part, offset)) },
+		Broker: o.displayName(part), At: func(offset int64) spec.Ref { return d.mark(place(part, offset)) },
 		Start: part.Dir.Start[o.name], Compacted: o.Compacted, Uncompacted: o.Uncompacted,
 	}
 	if len(part.Segments) > 0 && part.Whole {

@@ -20,7 +20,7 @@ type Job struct {
 	Path  string                // of a single file; "-" is standard input
 	logs  []*serverLog          // one for each server
 	disks []*metadatalog.Folder // one for each node
-	data  *data                 // partitions that belong to the same cluster; nil if there are none
+	data  *kafkaData            // partitions that belong to the same cluster; nil if there are none
 	err   error                 // set if planning already found Path unreadable
 }
 
@@ -28,7 +28,7 @@ type Job struct {
 func (j *Job) Title() string {
 	var names []string
 	for _, l := range j.logs {
-		names = append(names, l.called(l.title()))
+		names = append(names, l.displayName(l.title()))
 	}
 	names = slices.Compact(names) // joined logs share a file name
 	for _, d := range j.disks {
@@ -36,10 +36,10 @@ func (j *Job) Title() string {
 			names = append(names, filepath.Dir(d.Path)) // with the partitions beside it
 			continue
 		}
-		names = append(names, cmp.Or(d.Source, d.Path))
+		names = append(names, cmp.Or(d.Address, d.Path))
 	}
 	if names == nil && j.Path == "" {
-		names = j.data.sources()
+		names = j.data.inputPaths()
 	}
 	if names == nil {
 		return j.Path
@@ -50,8 +50,8 @@ func (j *Job) Title() string {
 	return strings.Join(names, ", ")
 }
 
-// Lasts reports whether the input can be read a second time. A pipe cannot.
-func (j *Job) Lasts() bool {
+// Rereadable reports whether the input can be read a second time. A pipe cannot.
+func (j *Job) Rereadable() bool {
 	if j.disks != nil || j.onlyData() {
 		return true
 	}
@@ -92,7 +92,7 @@ func (j *Job) lines(stdin io.Reader, given *Choice) (*Trace, error) {
 		return nil, j.err
 	case j.onlyData():
 		src, err := ingest.NewReader(strings.NewReader(""), j.Title(), 0)
-		return &Trace{Source: &stream{Source: src}, Name: j.Title(), Groups: &spec.Groups{}, adapter: j.data.adapter()}, err
+		return &Trace{Input: &stream{Source: src}, Name: j.Title(), Groups: &spec.Groups{}, adapter: j.data.adapter()}, err
 	case j.disks != nil:
 		return openDisks(j, given)
 	case j.logs != nil:

@@ -30,22 +30,22 @@ func (o *Options) joined(path, called string) (jobs []*Job) {
 	for _, short := range []bool{false, true} { // the lines may use a shorter name than the prefix does
 		ingest.NameParts(parts, short)
 		var together bool
-		if jobs, together = o.ofParts(path, parts); together {
+		if jobs, together = o.planParts(path, parts); together {
 			return jobs
 		}
 	}
 	ingest.NameParts(parts, false)
-	jobs, _ = o.ofParts(path, parts)
+	jobs, _ = o.planParts(path, parts)
 	return jobs
 }
 
-// ofParts groups the logs of a joined file into jobs. together reports whether any of them form a cluster.
-func (o *Options) ofParts(path string, parts []*ingest.Part) (jobs []*Job, together bool) {
+// planParts groups the logs of a joined file into jobs. together reports whether any of them form a cluster.
+func (o *Options) planParts(path string, parts []*ingest.Part) (jobs []*Job, together bool) {
 	logs := map[string][]*serverLog{}
 	var names []string
 	for _, p := range parts {
 		named := *p // a copy, because the parts may be renamed
-		g := lookAt(path, &named, p.Name, o.Adapter)
+		g := previewPart(path, &named, p.Name, o.Adapter)
 		if g.err != nil {
 			continue
 		}
@@ -53,7 +53,7 @@ func (o *Options) ofParts(path string, parts []*ingest.Part) (jobs []*Job, toget
 		if logs[name] == nil {
 			names = append(names, name)
 		}
-		logs[name] = append(logs[name], newLog(p.Name, []*glance{g}))
+		logs[name] = append(logs[name], newLog(p.Name, []*preview{g}))
 	}
 	for _, name := range names {
 		cluster, _ := oneCluster(logs[name], false)
@@ -92,14 +92,14 @@ func (o *Options) understands(path string, p *ingest.Part) bool {
 	if err != nil {
 		return false
 	}
-	t, err := introduced(src, path, o.Adapter)
+	t, err := newTrace(src, path, o.Adapter)
 	if err != nil {
 		return false
 	}
 	defer t.Close()
 	var rec ingest.Record
 	var a spec.Action
-	for read := 0; read < lookedThrough; read += len(rec.Data) + 1 {
+	for read := 0; read < maxSearchBytes; read += len(rec.Data) + 1 {
 		out, ok := t.Next(&rec, &a)
 		if !ok || out.Verdict == adapters.Checked || a.Note.Kind != spec.NoNote && a.Server != spec.Nil {
 			return ok

@@ -62,7 +62,7 @@ func sniffText(path string) textKind {
 		return otherText
 	}
 	defer src.Close()
-	return textKindOf(src.Head(sniffed))
+	return textKindOf(src.Head(sniffLines))
 }
 
 // kafkaTexts takes the dumps and histories out of the paths.
@@ -81,7 +81,7 @@ func (o *Options) kafkaTexts(paths []string) (found []kafkaText, rest []string) 
 }
 
 // readText passes each line of a file to decode, and accounts for it in the report.
-func (d *Driver) readText(all *data, path string, decode func(*ingest.Record) adapters.Outcome) error {
+func (d *Driver) readText(all *kafkaData, path string, decode func(*ingest.Record) adapters.Outcome) error {
 	number := len(all.texts)
 	all.texts = append(all.texts, path)
 	rec := ingest.Record{Ref: textRef(number, 1)}
@@ -134,7 +134,7 @@ func (d *Driver) textLine(rec *ingest.Record, out adapters.Outcome) error {
 
 // readDumps turns the dumps into partitions. Dumps and disks are never part of the same data: a dump shows neither its
 // cluster nor the ids of its topics.
-func (d *Driver) readDumps(all *data) error {
+func (d *Driver) readDumps(all *kafkaData) error {
 	var parts []*logdir.Partition
 	for _, text := range all.dumps {
 		dump := &logdir.Dump{Path: text.path, Node: text.node}
@@ -154,7 +154,7 @@ func (d *Driver) readDumps(all *data) error {
 		parts = append(parts, dump.Partitions...)
 	}
 	if parts != nil {
-		all.all, all.known = copiesOf(parts), survey(nil, parts)
+		all.all, all.known = copiesOf(parts), readMetadata(nil, parts)
 	}
 	return nil
 }

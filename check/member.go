@@ -79,7 +79,7 @@ func (m *member) read() bool {
 		if s.out, ok = m.stream.Next(&s.rec, &s.action); ok {
 			break
 		}
-		if !m.turn() {
+		if !m.nextFile() {
 			return false
 		}
 	}
@@ -134,8 +134,8 @@ func (m *member) own(a *spec.Action) bool {
 	return true
 }
 
-// turn continues with the next piece of a rotated log.
-func (m *member) turn() bool {
+// nextFile continues with the next piece of a rotated log.
+func (m *member) nextFile() bool {
 	if m.Err() != nil {
 		m.errs = append(m.errs, m.Err())
 	}
@@ -173,11 +173,11 @@ func (m *member) open(a *Choice, groups *spec.Groups) error {
 	return nil
 }
 
-// mostAhead is the largest cluster whose logs are read ahead. Each log needs a few MB for that.
-const mostAhead = 7
+// maxReadAhead is the largest cluster whose logs are read ahead. Each log needs a few MB for that.
+const maxReadAhead = 7
 
 func (m *member) readAhead() {
-	if len(m.cluster.members) <= mostAhead {
+	if len(m.cluster.members) <= maxReadAhead {
 		m.ReadAhead(m.parse)
 	}
 }
@@ -188,6 +188,6 @@ func (m *member) first() (src *ingest.Source, files int, err error) {
 		src, err = ingest.Braid(m.log.server, m.log.paths, m.number)
 		return src, len(m.log.paths), err
 	}
-	src, err = openPart(m.log.paths[0], m.log.glance.part, m.number)
+	src, err = openPart(m.log.paths[0], m.log.preview.part, m.number)
 	return src, 1, err
 }

@@ -30,8 +30,8 @@ type Options struct {
 // MaxFindings is how many findings of a trace are listed, unless the user says otherwise.
 const MaxFindings = 20
 
-// Asked builds options from an adapter name or a mapping path. Both may be empty.
-func Asked(adapter, mapping string, complete bool) (o Options, err error) {
+// NewOptions builds options from an adapter name or a mapping path. Both may be empty.
+func NewOptions(adapter, mapping string, complete bool) (o Options, err error) {
 	o.Complete, o.MaxFindings = complete, MaxFindings
 	switch {
 	case adapter != "" && mapping != "":

@@ -17,7 +17,7 @@ import (
 )
 
 // judge checks partition i. It runs concurrently with other partitions.
-func (d *data) judge(i int) *outcome {
+func (d *kafkaData) judge(i int) *outcome {
 	defer func() {
 		if p := recover(); p != nil { // keep this stack, because another goroutine reports the panic
 			panic(fmt.Sprintf("%s: %v\n%s", d.all[i].name, p, debug.Stack()))
@@ -27,7 +27,7 @@ func (d *data) judge(i int) *outcome {
 }
 
 // disks checks the partitions and histories that belong to a trace.
-func (d *Driver) disks(all *data) error {
+func (d *Driver) disks(all *kafkaData) error {
 	all.places, all.latest, all.texts = nil, nil, nil // from an earlier reading
 	if err := d.readDumps(all); err != nil {
 		return err
@@ -58,7 +58,7 @@ func (d *Driver) disks(all *data) error {
 	if history != nil {
 		r := history.Finish()
 		d.Checker.Heard(&r.Clients)
-		if err := d.judged("", clients.Rules, r.Tallies, r.Breaches); err != nil || len(all.all) == 0 {
+		if err := d.reportBreaches("", clients.Rules, r.Tallies, r.Breaches); err != nil || len(all.all) == 0 {
 			return err
 		}
 	}
@@ -68,18 +68,18 @@ func (d *Driver) disks(all *data) error {
 			breaches[i].Doubtful, breaches[i].Help = true, mixedDumps
 		}
 	}
-	return d.judged("transactions", transactions.Rules, tallies, breaches)
+	return d.reportBreaches("transactions", transactions.Rules, tallies, breaches)
 }
 
 const mixedDumps = "the dumps are from different clusters, or a topic was created again; the disks would show their ids"
 
 // partition reports what the copies of one partition show by themselves.
-func (d *Driver) partition(all *data, o *outcome) error {
+func (d *Driver) partition(all *kafkaData, o *outcome) error {
 	if err := d.consumerGroups(all, o); err != nil {
 		return err
 	}
 	d.Checker.Compared(replay.Disks{Partitions: 1, Copies: len(o.parts), Batches: o.Batches})
-	for _, t := range o.troubles {
+	for _, t := range o.damaged {
 		rec := ingest.Record{Ref: all.mark(place(o.parts[t.copy], t.offset)), Data: []byte(t.what)}
 		if err := d.line(&rec, &spec.Action{}, adapters.Outcome{Verdict: adapters.Damaged, Why: "a batch of a partition cannot be read"}); err != nil {
 			return err
@@ -94,11 +94,11 @@ func (d *Driver) partition(all *data, o *outcome) error {
 	}
 	all.account(d.Checker, o)
 	all.latest = append(all.latest, o.part())
-	return d.judged(o.name, replicas.Rules, o.Tallies, o.Breaches)
+	return d.reportBreaches(o.name, replicas.Rules, o.Tallies, o.Breaches)
 }
 
-// judged reports breaches that were found outside the replay, such as on disks.
-func (d *Driver) judged(about string, rules []*spec.Rule, tallies []spec.Tally, breaches []spec.Breach) error {
+// reportBreaches reports breaches that were found outside the replay, such as on disks.
+func (d *Driver) reportBreaches(about string, rules []*spec.Rule, tallies []spec.Tally, breaches []spec.Breach) error {
 	for _, f := range d.Checker.Judged(about, rules, tallies, breaches) {
 		if err := d.list(&ingest.Record{}, f); err != nil {
 			return err
@@ -108,7 +108,7 @@ func (d *Driver) judged(about string, rules []*spec.Rule, tallies []spec.Tally, 
 }
 
 // resolve translates the refs of a breach from (copy, offset) to refs of the trace.
-func (d *data) resolve(o *outcome, b *spec.Breach) {
+func (d *kafkaData) resolve(o *outcome, b *spec.Breach) {
 	known := map[spec.Ref]spec.Ref{}
 	at := func(ref spec.Ref) spec.Ref {
 		if known[ref] == 0 {
@@ -124,7 +124,7 @@ func (d *data) resolve(o *outcome, b *spec.Breach) {
 }
 
 // account gives the ledger each copy, and where it diverges from the latest leader's.
-func (d *data) account(c *replay.Checker, o *outcome) {
+func (d *kafkaData) account(c *replay.Checker, o *outcome) {
 	for k, part := range o.parts {
 		e := partitions.Event{Kind: partitions.Holds, Partition: o.name, Topic: o.topic, Broker: broker(part), Leader: -1}
 		i := slices.IndexFunc(o.Departed, func(x replicas.Departure) bool { return x.Copy == k })

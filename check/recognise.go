@@ -9,8 +9,8 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// surest returns the adapter with the highest Sniff score, and that score. It returns nil if all score 0.
-func surest(lines [][]byte) (best *adapters.Adapter, sure int) {
+// bestMatch returns the adapter with the highest Sniff score, and that score. It returns nil if all score 0.
+func bestMatch(lines [][]byte) (best *adapters.Adapter, sure int) {
 	ask := func(list []*adapters.Adapter) {
 		for _, a := range list {
 			if sure == 100 { // the highest score
@@ -22,15 +22,15 @@ func surest(lines [][]byte) (best *adapters.Adapter, sure int) {
 		}
 	}
 	// Loading the mappings is slow, so skip them if they cannot win.
-	if ask(BuiltIn); sure < mapping.Sureness {
+	if ask(BuiltIn); sure < mapping.Score {
 		ask(mapped())
 	}
 	return best, sure
 }
 
-// alarmed returns the adapter whose alarm appears in the lines, or nil. The log of a crash loop may contain nothing
+// matchByAlarm returns the adapter whose alarm appears in the lines, or nil. The log of a crash loop may contain nothing
 // else to recognise.
-func alarmed(lines [][]byte) *adapters.Adapter {
+func matchByAlarm(lines [][]byte) *adapters.Adapter {
 	for _, line := range lines {
 		if alarm, ok := adapters.FindAlarm(line); ok {
 			if a := Named(alarm.Adapter); a != nil {
@@ -42,18 +42,18 @@ func alarmed(lines [][]byte) *adapters.Adapter {
 }
 
 const (
-	// lookedThrough is how many bytes are searched for lines that an adapter knows.
-	lookedThrough = 4 << 20
-	// ratherSure is the score that an adapter needs on later lines. Any long log contains a weak match eventually.
-	ratherSure = 60
+	// maxSearchBytes is how many bytes are searched for lines that an adapter knows.
+	maxSearchBytes = 4 << 20
+	// goodScore is the score that an adapter needs on later lines. Any long log contains a weak match eventually.
+	goodScore = 60
 )
 
-// known returns an adapter that matches the lines well, or nil.
-func known(lines [][]byte) *adapters.Adapter {
-	if a, sure := surest(lines); sure >= ratherSure {
+// goodMatch returns an adapter that matches the lines well, or nil.
+func goodMatch(lines [][]byte) *adapters.Adapter {
+	if a, sure := bestMatch(lines); sure >= goodScore {
 		return a
 	}
-	return alarmed(lines)
+	return matchByAlarm(lines)
 }
 
 // chooseLater searches beyond the first seen lines, because a program may print a lot before its first consensus
@@ -62,17 +62,17 @@ func chooseLater(src *ingest.Source, seen int) *Choice {
 	for looked := seen; ; {
 		lines := src.Head(math.MaxInt)
 		for looked < len(lines) {
-			end := min(seen+sniffed, len(lines))
+			end := min(seen+sniffLines, len(lines))
 			for _, from := range []int{seen, looked} { // the new lines alone may give a clearer match
-				if a := known(lines[from:end]); a != nil {
+				if a := goodMatch(lines[from:end]); a != nil {
 					return &Choice{Adapter: a, How: fmt.Sprintf("detected from the lines after line %d; -a NAME chooses another", from)}
 				}
 			}
-			if looked = end; end == seen+sniffed {
+			if looked = end; end == seen+sniffLines {
 				seen = end
 			}
 		}
-		if !src.More(lookedThrough) {
+		if !src.More(maxSearchBytes) {
 			return nil
 		}
 	}

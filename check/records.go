@@ -46,7 +46,7 @@ func NewKeyed(a *Choice, name string, o Options) *Keyed {
 }
 
 func newKeyed(a *Choice, groups *spec.Groups, r *records, o Options) *Keyed {
-	d := NewDriver(&Trace{Source: r, Name: r.name, Groups: groups, adapter: a}, o)
+	d := NewDriver(&Trace{Input: r, Name: r.name, Groups: groups, adapter: a}, o)
 	d.story, d.Checker.Watch = nil, nil // the story is not part of a saved state
 	return &Keyed{Driver: d, records: r}
 }

@@ -9,7 +9,7 @@ import (
 // StateOf returns the current state of a live trace, so that another process can continue it. It returns
 // nil for other traces. The state shares memory with the driver.
 func (d *Driver) StateOf() *State {
-	s, ok := d.trace.Source.(*stream)
+	s, ok := d.trace.Input.(*stream)
 	if !ok {
 		return nil
 	}
@@ -23,7 +23,7 @@ func (d *Driver) StateOf() *State {
 
 // Passed is how many bytes of a live trace were delivered, including the current line.
 func (t *Trace) Passed() int64 {
-	if s, ok := t.Source.(*stream); ok {
+	if s, ok := t.Input.(*stream); ok {
 		return s.Source.Passed()
 	}
 	return 0
@@ -35,7 +35,7 @@ func (s *State) Resume(r io.Reader, o Options) (*Trace, *Driver) {
 	a := &Choice{Adapter: s.Adapter, How: s.Report.How}
 	lines := a.lines(s.Decoder)
 	lines.last, lines.dated, lines.joined = s.Last, s.Dated, s.Adapter.Printed
-	t := &Trace{Source: &stream{src, lines}, Name: s.Report.Trace, Groups: s.Report.Groups, adapter: a}
+	t := &Trace{Input: &stream{src, lines}, Name: s.Report.Trace, Groups: s.Report.Groups, adapter: a}
 	d := NewDriver(t, o)
 	watch := d.Checker.Watch
 	d.Checker, d.Report, d.Bytes, d.reasons = s.Checker, s.Report, s.Bytes, s.Reasons

@@ -12,16 +12,16 @@ import (
 
 // serverLog is the log of one server: a single file, or its rotated files, oldest first.
 type serverLog struct {
-	paths  []string
-	beside bool   // the files cover the same time, such as server.log and state-change.log
-	server string // the name of the server, from the lines if they have it, otherwise from the file
-	name   string // the name from the file or the user, ignoring the lines
-	glance *glance
+	paths   []string
+	beside  bool   // the files cover the same time, such as server.log and state-change.log
+	server  string // the name of the server, from the lines if they have it, otherwise from the file
+	name    string // the name from the file or the user, ignoring the lines
+	preview *preview
 }
 
-// called returns the name of a file in reports.
-func (l *serverLog) called(path string) string {
-	if part := l.glance.part; part != nil {
+// displayName returns the name of a file in reports.
+func (l *serverLog) displayName(path string) string {
+	if part := l.preview.part; part != nil {
 		return part.File
 	}
 	return path
@@ -45,16 +45,16 @@ func (o *Options) logs(paths []string) (logs []*serverLog) {
 				name = given
 			}
 		}
-		var looks []*glance
+		var previews []*preview
 		for _, p := range set {
-			looks = append(looks, look(p, name, o.Adapter))
+			previews = append(previews, previewFile(p, name, o.Adapter))
 		}
-		if ordered := pieces(looks); ordered != nil {
+		if ordered := pieces(previews); ordered != nil {
 			logs = append(logs, newLog(name, ordered))
 			continue
 		}
-		for _, g := range looks {
-			logs = append(logs, newLog(nameOf(g.path, true), []*glance{g}))
+		for _, g := range previews {
+			logs = append(logs, newLog(nameOf(g.path, true), []*preview{g}))
 		}
 	}
 	return sideBySide(logs)
@@ -70,19 +70,19 @@ func sideBySide(logs []*serverLog) (joined []*serverLog) {
 		}
 		into := joined[i]
 		into.paths, into.beside = append(into.paths, l.paths...), true
-		if len(into.glance.acting) == 0 {
-			into.glance.acting, into.server = l.glance.acting, l.server
+		if len(into.preview.acting) == 0 {
+			into.preview.acting, into.server = l.preview.acting, l.server
 		}
-		maps.Copy(into.glance.known, l.glance.known)
+		maps.Copy(into.preview.known, l.preview.known)
 	}
 	return joined
 }
 
 // title returns the path that names the log in reports: the newest piece, or the most informative of several logs.
 func (l *serverLog) title() string {
-	title, best := l.paths[len(l.paths)-1], len(l.glance.adapter.Beside)
+	title, best := l.paths[len(l.paths)-1], len(l.preview.adapter.Beside)
 	for _, path := range l.paths {
-		if i := slices.Index(l.glance.adapter.Beside, base(path)); l.beside && i >= 0 && i <= best {
+		if i := slices.Index(l.preview.adapter.Beside, base(path)); l.beside && i >= 0 && i <= best {
 			title, best = path, i
 		}
 	}
@@ -111,7 +111,7 @@ func (l *serverLog) describe() string {
 // goesWith reports whether one server wrote both logs at the same time. The adapter must know both file names, and
 // the lines must not name different servers.
 func (l *serverLog) goesWith(other *serverLog) bool {
-	a, b := l.glance, other.glance
+	a, b := l.preview, other.preview
 	return a.err == nil && b.err == nil && a.adapter.Name == b.adapter.Name && a.first.Time != 0 && b.first.Time != 0 &&
 		slices.Contains(a.adapter.Beside, base(a.path)) && slices.Contains(a.adapter.Beside, base(b.path)) &&
 		filepath.Dir(a.path) == filepath.Dir(b.path) && base(a.path) != base(b.path) &&
@@ -122,31 +122,31 @@ func (l *serverLog) goesWith(other *serverLog) bool {
 func base(path string) string { return filepath.Base(ingest.PieceOf(path).Log) }
 
 // newLog makes a log from the previews of its files. A server name in the lines overrides name.
-func newLog(name string, looks []*glance) *serverLog {
-	l := &serverLog{name: name, server: name, glance: looks[0]}
-	for _, g := range looks {
+func newLog(name string, previews []*preview) *serverLog {
+	l := &serverLog{name: name, server: name, preview: previews[0]}
+	for _, g := range previews {
 		l.paths = append(l.paths, g.path)
 	}
-	if len(l.glance.acting) == 1 {
-		l.server = l.glance.acting[0]
+	if len(l.preview.acting) == 1 {
+		l.server = l.preview.acting[0]
 	}
 	return l
 }
 
 // pieces returns the pieces of a rotated log, the oldest first. It returns nil if the
 // files are separate logs: "node.1" and "node.2" may just as well be two servers.
-func pieces(looks []*glance) []*glance {
-	if len(looks) == 1 {
-		return looks
+func pieces(previews []*preview) []*preview {
+	if len(previews) == 1 {
+		return previews
 	}
-	current := ingest.PieceOf(looks[len(looks)-1].path)
+	current := ingest.PieceOf(previews[len(previews)-1].path)
 	same := current.Current()
-	for _, g := range looks {
-		if g.err != nil || g.adapter.Name != looks[0].adapter.Name || len(g.acting) > 1 || g.reversed {
+	for _, g := range previews {
+		if g.err != nil || g.adapter.Name != previews[0].adapter.Name || len(g.acting) > 1 || g.reversed {
 			return nil
 		}
-		if len(g.acting) == 1 && len(looks[0].acting) == 1 {
-			if g.acting[0] != looks[0].acting[0] {
+		if len(g.acting) == 1 && len(previews[0].acting) == 1 {
+			if g.acting[0] != previews[0].acting[0] {
 				return nil
 			}
 			same = true
@@ -155,21 +155,21 @@ func pieces(looks []*glance) []*glance {
 	if !same {
 		return nil
 	}
-	byTime := func(a, b *glance) int {
+	byTime := func(a, b *preview) int {
 		if a.first.Time == 0 || b.first.Time == 0 {
 			return 0
 		}
 		return int(min(1, max(-1, a.first.Time-b.first.Time)))
 	}
-	if slices.IsSortedFunc(looks, byTime) {
-		return looks
+	if slices.IsSortedFunc(previews, byTime) {
+		return previews
 	}
 	if current.Current() {
 		return nil // n1.log must be newer than n1.log.1
 	}
-	slices.Reverse(looks) // some loggers give the newest file the highest number
-	if slices.IsSortedFunc(looks, byTime) {
-		return looks
+	slices.Reverse(previews) // some loggers give the newest file the highest number
+	if slices.IsSortedFunc(previews, byTime) {
+		return previews
 	}
 	return nil
 }

@@ -65,7 +65,7 @@ func ReadSpecification(path, mapping, config string) (*Specification, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.module, err = syntax.Parse(filepath.Base(path), text, s.besides(path)); err != nil {
+	if s.module, err = syntax.Parse(filepath.Base(path), text, s.moduleLoader(path)); err != nil {
 		return nil, err
 	}
 	s.found = config == ""
@@ -96,7 +96,7 @@ func (s *Specification) Choice(each func(line func([]byte)) error) (*Choice, err
 	}
 	var source *adapters.Adapter
 	if s.decoded {
-		if source, each, err = s.source(each); err != nil {
+		if source, each, err = s.reader(each); err != nil {
 			return nil, err
 		}
 	}
@@ -172,7 +172,7 @@ func (stepless) Span([]byte, spec.Field) (start, end int) { return 0, 0 }
 // Acquit asks the built-in machine for a second opinion. If it accepts the trace, violations of the user's
 // specification become inconclusive.
 func (j *Job) Acquit(r *report.Report) {
-	if r.Against == "" || r.Summary.Verdict != replay.Violation || j.Path == "" || !j.Lasts() {
+	if r.Against == "" || r.Summary.Verdict != replay.Violation || j.Path == "" || !j.Rereadable() {
 		return
 	}
 	t, err := Open(j.Path, nil, nil)
@@ -239,8 +239,8 @@ func (s *Specification) read(path string) ([]byte, error) {
 // Digest changes when a module or the configuration changes. A saved state is of no use after that.
 func (s *Specification) Digest() []byte { return s.digest[:] }
 
-// besides returns a loader for the modules in the specification's folder.
-func (s *Specification) besides(path string) func(string) (string, []byte) {
+// moduleLoader returns a loader for the modules in the specification's folder.
+func (s *Specification) moduleLoader(path string) func(string) (string, []byte) {
 	return func(module string) (string, []byte) {
 		name := module + ".tla"
 		text, err := s.read(filepath.Join(filepath.Dir(path), name))

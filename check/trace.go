@@ -12,12 +12,12 @@ import (
 
 // Trace is an open input with its name and adapter. All commands read through it, so they classify lines alike.
 type Trace struct {
-	Source
+	Input
 	Name    string       // for reports
 	Groups  *spec.Groups // the Raft groups that the lines name; the decoder fills them
 	adapter *Choice
-	files   string // for reports: "one cluster of 3 servers: …"; empty if there is nothing to say
-	data    *data  // checked after the lines; may be nil
+	files   string     // for reports: "one cluster of 3 servers: …"; empty if there is nothing to say
+	data    *kafkaData // checked after the lines; may be nil
 }
 
 // Place says where a line is, or an offset of a partition.
@@ -25,7 +25,7 @@ func (t *Trace) Place(ref spec.Ref) report.Position {
 	if ref&dataBit != 0 && t.data != nil {
 		return t.data.place(ref)
 	}
-	return t.Source.Place(ref)
+	return t.Input.Place(ref)
 }
 
 // Open opens a file, or stdin for "-", and chooses its adapter.
@@ -38,14 +38,14 @@ func Open(path string, stdin io.Reader, given *Choice) (*Trace, error) {
 			if err != nil {
 				return nil, err
 			}
-			return introduced(src, path, given)
+			return newTrace(src, path, given)
 		}
 	}
 	src, backwards, err := openSource(path, 0)
 	if err != nil {
 		return nil, err
 	}
-	t, err := introduced(src, path, given)
+	t, err := newTrace(src, path, given)
 	if err == nil && backwards {
 		t.files = "read backwards, because its newest line comes first"
 	}
@@ -59,11 +59,11 @@ func OpenReader(r io.Reader, name, file string, given *Choice) (*Trace, error) {
 	if err != nil {
 		return nil, err
 	}
-	return introduced(src, file, given)
+	return newTrace(src, file, given)
 }
 
-// introduced chooses the adapter, and tells it the path of the file, if there is one.
-func introduced(src *ingest.Source, file string, given *Choice) (*Trace, error) {
+// newTrace chooses the adapter, and tells it the path of the file, if there is one.
+func newTrace(src *ingest.Source, file string, given *Choice) (*Trace, error) {
 	a, err := chooseFor(src, given)
 	if err != nil {
 		src.Close()
@@ -76,14 +76,14 @@ func introduced(src *ingest.Source, file string, given *Choice) (*Trace, error) 
 		introduce(l.decoder, file, src)
 	}
 	src.ReadAhead(a.Ahead)
-	return &Trace{Source: &stream{src, l}, Name: src.Name(), Groups: groups, adapter: a}, nil
+	return &Trace{Input: &stream{src, l}, Name: src.Name(), Groups: groups, adapter: a}, nil
 }
 
 // openSource opens a file. If the newest line comes first, it reads the file from its end,
 // which is not possible if the file is compressed.
 func openSource(path string, number int) (src *ingest.Source, backwards bool, err error) {
 	src, err = ingest.Open(path, number)
-	if err != nil || src.Packed() || src.Size() <= 0 || !ingest.NewestFirst(src.Head(sniffed)) {
+	if err != nil || src.Packed() || src.Size() <= 0 || !ingest.NewestFirst(src.Head(sniffLines)) {
 		return src, false, err
 	}
 	src.Close()
@@ -101,14 +101,14 @@ func openPart(path string, part *ingest.Part, number int) (src *ingest.Source, e
 }
 
 // NewTrace chooses the adapter for an open source. On failure it closes the source.
-func NewTrace(src *ingest.Source, given *Choice) (*Trace, error) { return introduced(src, "", given) }
+func NewTrace(src *ingest.Source, given *Choice) (*Trace, error) { return newTrace(src, "", given) }
 
-// sniffed is how many lines are used to detect the adapter.
-const sniffed = 64
+// sniffLines is how many lines are used to detect the adapter.
+const sniffLines = 64
 
 // chooseFor is [Choose] for a source. It looks past the first lines if needed, and its errors say what to try next.
 func chooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
-	head := src.Head(sniffed)
+	head := src.Head(sniffLines)
 	a, err := Choose(head, given)
 	if errors.As(err, new(Unknown)) {
 		if later := chooseLater(src, len(head)); later != nil {

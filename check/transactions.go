@@ -30,7 +30,7 @@ func (o *outcome) coordinates(join *transactions.Join, number int) {
 		return
 	}
 	c := join.Coordinator(number, o.name)
-	c.Before, c.Skipped = part.Dir.Before[o.name], !part.Whole || len(o.troubles) > 0
+	c.Before, c.Skipped = part.Dir.Before[o.name], !part.Whole || len(o.damaged) > 0
 	for raw := range part.Records() {
 		if r, ok := decision(raw.Key, raw.Value); ok {
 			r.Offset = raw.Offset
@@ -64,7 +64,7 @@ func decision(rawKey, rawValue []byte) (r transactions.Record, ok bool) {
 }
 
 // locate translates the refs of a transaction breach to refs of the trace, and names their partitions.
-func (d *data) locate(join *transactions.Join, b *spec.Breach) {
+func (d *kafkaData) locate(join *transactions.Join, b *spec.Breach) {
 	for i := range b.Why {
 		number, offset := join.Place(b.Why[i].Ref)
 		b.Why[i].Ref, b.Why[i].Server = d.mark(place(d.latest[number], offset)), d.all[number].name

@@ -17,7 +17,7 @@ import (
 // translator converts any Raft log to the events that `tracecheck decode` prints. So one mapping file binds all of them
 // to a specification.
 type translator struct {
-	source adapters.Decoder
+	reader adapters.Decoder
 	groups *spec.Groups
 	events *native.Encoder
 	text   bytes.Buffer
@@ -26,7 +26,7 @@ type translator struct {
 
 func newTranslator(a *adapters.Adapter) *translator {
 	t := &translator{groups: &spec.Groups{}}
-	t.source = a.New(t.groups)
+	t.reader = a.New(t.groups)
 	t.events = native.NewEncoder(&t.text, t.groups)
 	return t
 }
@@ -34,7 +34,7 @@ func newTranslator(a *adapters.Adapter) *translator {
 // line returns a line as an event, or nil and the reason why it is not one.
 func (t *translator) line(rec *ingest.Record) (line []byte, out adapters.Outcome) {
 	t.action.Reset()
-	out = t.source.Decode(rec, &t.action)
+	out = t.reader.Decode(rec, &t.action)
 	switch {
 	case out.Verdict != adapters.Checked:
 		return nil, out
@@ -56,7 +56,7 @@ func (t *translator) hidden() string {
 	if missing == 0 {
 		return ""
 	}
-	return "this log does not show " + strings.Join(report.Missing(missing), ", ") + ", so steps of the specification have no line"
+	return "this log does not show " + strings.Join(report.FactNames(missing), ", ") + ", so steps of the specification have no line"
 }
 
 // translated is the decoder of such a log.
@@ -67,18 +67,18 @@ type translated struct {
 }
 
 // translate chains two adapters: the second reads the events of the first.
-func translate(source, takes *adapters.Adapter) *adapters.Adapter {
+func translate(reader, takes *adapters.Adapter) *adapters.Adapter {
 	a := *takes
-	a.Title = source.Title
+	a.Title = reader.Title
 	a.New = func(groups *spec.Groups) adapters.Decoder {
-		return &translated{translator: newTranslator(source), Decoder: takes.New(groups)}
+		return &translated{translator: newTranslator(reader), Decoder: takes.New(groups)}
 	}
 	return &a
 }
 
 // Introduce implements [adapters.Introduced].
 func (t *translated) Introduce(file string, head [][]byte) {
-	if d, ok := t.source.(adapters.Introduced); ok {
+	if d, ok := t.reader.(adapters.Introduced); ok {
 		d.Introduce(file, head)
 	}
 }
@@ -97,9 +97,9 @@ func (t *translated) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome
 	return out
 }
 
-// source returns the adapter that reads the log before the binding does, and the lines that the
+// reader returns the adapter that reads the log before the binding does, and the lines that the
 // binding sees.
-func (s *Specification) source(each func(func([]byte)) error) (*adapters.Adapter, func(func([]byte)) error, error) {
+func (s *Specification) reader(each func(func([]byte)) error) (*adapters.Adapter, func(func([]byte)) error, error) {
 	if s.Adapter != nil && each == nil {
 		return s.Adapter, nil, nil
 	}
@@ -110,7 +110,7 @@ func (s *Specification) source(each func(func([]byte)) error) (*adapters.Adapter
 	if a == nil {
 		var head [][]byte
 		if err := each(func(line []byte) {
-			if len(head) < sniffed {
+			if len(head) < sniffLines {
 				head = append(head, bytes.Clone(line))
 			}
 		}); err != nil {

@@ -99,7 +99,7 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 		replay = l.inOrder(w, a)
 	}
 	if l.lost || w.gap || a.Flags&(spec.LinesLost|spec.SentElsewhere) != 0 {
-		l.tellLost(w, a, replay)
+		l.flagLost(w, a, replay)
 	}
 	if a.Flags&spec.Undated != 0 && l.undated.ref == 0 {
 		l.undated = undated{a.Ref, a.Server}
@@ -175,8 +175,8 @@ func (l *lines) newWriter(id spec.ID) *writer {
 // lose records that lines of any server may have been lost.
 func (l *lines) lose() { l.lost, l.silent = true, true }
 
-// tellLost sets the flags for missing lines on the next replayed action.
-func (l *lines) tellLost(w *writer, a *spec.Action, replay bool) {
+// flagLost sets the flags for missing lines on the next replayed action.
+func (l *lines) flagLost(w *writer, a *spec.Action, replay bool) {
 	if a.Flags&spec.LinesLost != 0 {
 		l.lose()
 	}
@@ -203,7 +203,7 @@ func (l *lines) mixture() *spec.Breach { return l.signs.found }
 // single cluster has any. The exception is a complete trace, where a server that falls back for one line looks the
 // same. Call it before reporting a violation, and again at the end.
 func (l *lines) suspect() bool {
-	return l.signs.found != nil || l.group.Mixed != 0 || l.signs.returns > 0 && !l.group.Counted || l.strange() || l.misnamed() || l.signs.anew || l.signs.twoBegin()
+	return l.signs.found != nil || l.group.Mixed != 0 || l.signs.returns > 0 && !l.group.Counted || l.strange() || l.misnamed() || l.signs.startedOver || l.signs.twoBegin()
 }
 
 // tally returns how often a rule was decided; ok is false if it is not judged here.

@@ -21,13 +21,13 @@ import (
 // signs is the evidence that a trace proves nothing: it holds several clusters, or its
 // lines are in the wrong order.
 type signs struct {
-	trails  map[string]*trail // by name, where groups share them
-	returns int               // how often lines jumped back to an earlier state
-	turns   int               // how often late lines did, see [lines.late]
-	twice   int               // messages that came more than once, see [lines.repeats]
-	once    int               // messages that did not
-	anew    bool              // a server restarted empty and went through early terms again, see [lines.anew]
-	found   *spec.Breach      // the finding, once it is certain; otherwise nil
+	trails      map[string]*trail // by name, where groups share them
+	returns     int               // how often lines jumped back to an earlier state
+	turns       int               // how often late lines did, see [lines.late]
+	twice       int               // messages that came more than once, see [lines.repeats]
+	once        int               // messages that did not
+	startedOver bool              // a server restarted empty and went through early terms again, see [lines.startedOver]
+	found       *spec.Breach      // the finding, once it is certain; otherwise nil
 
 	beginnings beginnings
 	at         spec.Ref // where the last sign was
@@ -81,7 +81,7 @@ func (l *lines) moves(w *writer, a *spec.Action) {
 	was := w.at
 	before := was.with(l.group, &a.Before)
 	w.at = before.with(l.group, &a.After)
-	l.anew(w, a)
+	l.startedOver(w, a)
 	named := a.Kind == spec.Timeout || a.Kind == spec.BecomeLeader || a.Kind == spec.BecomeFollower
 	if was.has != 0 {
 		l.resumes(w, &was, named)
@@ -209,7 +209,7 @@ const oneFile = "use one file per test or cluster, or name the cluster on every 
 // findings are inconclusive.
 func (l *lines) doubted() *spec.Breach {
 	s := l.signs
-	mixed := s.returns > 0 && !l.group.Counted || l.strange() || s.anew || s.twoBegin()
+	mixed := s.returns > 0 && !l.group.Counted || l.strange() || s.startedOver || s.twoBegin()
 	if !mixed || s.found != nil {
 		return nil
 	}

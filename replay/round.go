@@ -93,14 +93,14 @@ func (l *lines) meet(w *writer, before *place) {
 	}
 }
 
-// anew checks the next term of a server that restarted empty. Its old cluster would bring it back to at least its old
+// startedOver checks the next term of a server that restarted empty. Its old cluster would bring it back to at least its old
 // term. Only a new cluster goes through the early terms again.
-func (l *lines) anew(w *writer, a *spec.Action) {
+func (l *lines) startedOver(w *writer, a *spec.Action) {
 	if w.lost == 0 || a.Kind == spec.Timeout || w.at.term <= l.group.Profile.BootstrapTerm {
 		return
 	}
 	if w.at.term < w.lost {
-		l.signs.anew, l.signs.at = true, a.Ref
+		l.signs.startedOver, l.signs.at = true, a.Ref
 	}
 	w.lost = 0
 }

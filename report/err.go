@@ -10,7 +10,7 @@ func Err(rs []*Report) error {
 	var text strings.Builder
 	for _, r := range deciding(rs) {
 		if r.ExitCode() != 0 {
-			text.WriteString(r.whole())
+			text.WriteString(r.fullText())
 		}
 	}
 	if text.Len() == 0 {

@@ -30,8 +30,8 @@ func (r *Report) Empty() bool {
 	return r.Incomplete == "" && r.Lines.Read == r.Lines.Blank && r.Summary.Disks.Partitions == 0
 }
 
-// unread reports whether the trace could not be opened, or no adapter reads it.
-func (r *Report) unread() bool { return r.Incomplete != "" && r.Adapter == "" }
+// unreadable reports whether the trace could not be opened, or no adapter reads it.
+func (r *Report) unreadable() bool { return r.Incomplete != "" && r.Adapter == "" }
 
 // ExitCode is the exit status for the trace by itself. A strict check also fails if a
 // line was not recognised, or if the trace itself is flawed.

@@ -23,7 +23,7 @@ func (r *Report) Head() []story.Sentence {
 	case f.class() == alarm:
 		return append(r.quote(f), leaders(r.Story, head)...)
 	default:
-		return append(r.accuse(f), leaders(r.Story, head)...)
+		return append(r.violationSentences(f), leaders(r.Story, head)...)
 	}
 }
 
@@ -50,9 +50,9 @@ func leaders(s *story.Story, head []story.Sentence) []story.Sentence {
 	return head
 }
 
-// accuse describes the first violation.
-func (r *Report) accuse(f *Finding) []story.Sentence {
-	head := []story.Sentence{{Text: opening(f.Message)}}
+// violationSentences describes the first violation.
+func (r *Report) violationSentences(f *Finding) []story.Sentence {
+	head := []story.Sentence{{Text: asSentence(f.Message)}}
 	text := fmt.Sprintf("It shows in %s", r.at(f.Pos))
 	if why := r.because(f); why != "" {
 		text += "; " + why
@@ -69,7 +69,7 @@ func (r *Report) quote(f *Finding) []story.Sentence {
 	} else {
 		text += "."
 	}
-	return []story.Sentence{{Text: opening(means)}, {Text: text}}
+	return []story.Sentence{{Text: asSentence(means)}, {Text: text}}
 }
 
 // because names the earlier lines that make a line a violation: "lines 41 and 42 are why".
@@ -102,9 +102,9 @@ func list(words []string) string {
 	return strings.Join(words[:n-1], ", ") + " and " + words[n-1]
 }
 
-// opening turns a message into a sentence: "server 2 granted …" gets a capital and a full stop. A name at
+// asSentence turns a message into a sentence: "server 2 granted …" gets a capital and a full stop. A name at
 // the start is left as it is.
-func opening(message string) string {
+func asSentence(message string) string {
 	for _, word := range []string{"server ", "leader ", "the ", "a ", "an ", "entry ", "voter ", "this ", "two "} {
 		if strings.HasPrefix(message, word) {
 			first, size := utf8.DecodeRuneInString(message)

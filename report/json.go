@@ -83,19 +83,19 @@ type missedDocument struct {
 }
 
 type lossDocument struct {
-	Of        string             `json:"of"`
-	Records   uint64             `json:"records"`
-	First     uint64             `json:"first"`
-	Last      uint64             `json:"last"`
-	Committed uint64             `json:"committed"`
-	Doubtful  uint64             `json:"doubtful"`
-	Untold    bool               `json:"untold"`
-	Position  Position           `json:"position"`
-	Time      string             `json:"time,omitempty"`
-	Message   string             `json:"message"`
-	Why       []evidenceDocument `json:"why"`
-	Allowed   string             `json:"allowed"`
-	Missed    []missedDocument   `json:"acknowledged,omitempty"`
+	Of             string             `json:"of"`
+	Records        uint64             `json:"records"`
+	First          uint64             `json:"first"`
+	Last           uint64             `json:"last"`
+	Committed      uint64             `json:"committed"`
+	Doubtful       uint64             `json:"doubtful"`
+	Unacknowledged bool               `json:"untold"`
+	Position       Position           `json:"position"`
+	Time           string             `json:"time,omitempty"`
+	Message        string             `json:"message"`
+	Why            []evidenceDocument `json:"why"`
+	Allowed        string             `json:"allowed"`
+	Missed         []missedDocument   `json:"acknowledged,omitempty"`
 }
 
 type findingDocument struct {
@@ -196,7 +196,7 @@ func (r *Report) document() traceDocument {
 	}
 	for i := range s.Coverage {
 		c := &s.Coverage[i]
-		d.Coverage = append(d.Coverage, coverageDocument{c.Rule.ID, c.Status(), c.Verified, c.Assumed, c.Broken, Missing(c.Missing)})
+		d.Coverage = append(d.Coverage, coverageDocument{c.Rule.ID, c.Status(), c.Verified, c.Assumed, c.Broken, FactNames(c.Missing)})
 	}
 	return d
 }
@@ -216,7 +216,7 @@ func (r *Report) data() *dataDocument {
 			missed = append(missed, missedDocument{m.Offset, m.Value, m.Seen.Server, r.Place(m.Seen.Ref)})
 		}
 		d.Losses = append(d.Losses, lossDocument{
-			l.Of, l.Records, l.First, l.Last, l.Committed, l.Doubtful, l.Untold, l.Pos, l.Time, l.Message, evidence(l.Why), l.Allowed, missed,
+			l.Of, l.Records, l.First, l.Last, l.Committed, l.Doubtful, l.Unacknowledged, l.Pos, l.Time, l.Message, evidence(l.Why), l.Allowed, missed,
 		})
 	}
 	return d

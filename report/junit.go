@@ -13,9 +13,9 @@ import (
 // an error, and an empty one is skipped.
 func JUnit(out io.Writer, rs []*Report) error {
 	suite := junit.Testsuite{Name: "tracecheck", Time: "0"} // the same trace gives the same report
-	spared := len(deciding(rs)) < len(rs)
+	skipEmpty := len(deciding(rs)) < len(rs)
 	for _, r := range rs {
-		suite.AddTestcase(r.testcase(spared))
+		suite.AddTestcase(r.testcase(skipEmpty))
 	}
 	var all junit.Testsuites
 	all.AddSuite(suite)
@@ -27,11 +27,11 @@ func JUnit(out io.Writer, rs []*Report) error {
 }
 
 // testcase converts one report. With skipEmpty, an empty trace is skipped instead of failing.
-func (r *Report) testcase(spared bool) junit.Testcase {
+func (r *Report) testcase(skipEmpty bool) junit.Testcase {
 	c := junit.Testcase{Name: clean(r.Trace), Classname: "tracecheck", Time: "0"}
-	result := &junit.Result{Message: clean(headline(r)), Type: r.verdict(), Data: r.whole()}
+	result := &junit.Result{Message: clean(headline(r)), Type: r.verdict(), Data: r.fullText()}
 	switch {
-	case r.Empty() && spared:
+	case r.Empty() && skipEmpty:
 		c.Skipped = &junit.Result{Message: result.Message}
 	case r.Summary.Verdict == replay.Violation, r.Summary.Verdict == replay.Alarm, r.Summary.Verdict == replay.Loss && r.ExitCode() != 0:
 		c.Failure = result

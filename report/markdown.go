@@ -61,7 +61,7 @@ func (w *writer) traces(rs []*Report) {
 func (w *writer) reports(rs []*Report) {
 	size := 0
 	for i, r := range rs {
-		text := r.whole()
+		text := r.fullText()
 		if size += len(text); size > maxReports && i > 0 {
 			w.printf("The reports of %s are left out, since the page would be too long.\n\n", plural(uint64(len(rs)-i), "more trace"))
 			return

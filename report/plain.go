@@ -38,14 +38,14 @@ func (p plain) Format(s fmt.State, verb rune) {
 
 // Plain replaces every unprintable character with an escape.
 func Plain(text string) string {
-	odd := strings.IndexFunc(text, func(r rune) bool { return r == utf8.RuneError || !Prints(r) })
+	odd := strings.IndexFunc(text, func(r rune) bool { return r == utf8.RuneError || !Printable(r) })
 	if odd < 0 {
 		return text
 	}
 	out := []byte(text[:odd])
 	for rest := text[odd:]; rest != ""; {
 		r, n := utf8.DecodeRuneInString(rest)
-		if r == utf8.RuneError && n == 1 || !Prints(r) {
+		if r == utf8.RuneError && n == 1 || !Printable(r) {
 			quoted := strconv.Quote(rest[:n])
 			out = append(out, quoted[1:len(quoted)-1]...)
 		} else {
@@ -56,5 +56,5 @@ func Plain(text string) string {
 	return string(out)
 }
 
-// Prints reports whether a character is safe to print.
-func Prints(r rune) bool { return r == ' ' || strconv.IsPrint(r) }
+// Printable reports whether a character is safe to print.
+func Printable(r rune) bool { return r == ' ' || strconv.IsPrint(r) }

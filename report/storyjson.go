@@ -86,7 +86,7 @@ func (r *Report) storyDocument() *storyDocument {
 	}
 	d := &storyDocument{Word: s.Word, Head: []sentenceDocument{}, Servers: []serverDocument{}, Reigns: []reignDocument{}, Moments: []momentDocument{}}
 	for _, h := range r.Head() {
-		d.Head = append(d.Head, sentenceDocument{h.Text, r.perhaps(h.At)})
+		d.Head = append(d.Head, sentenceDocument{h.Text, r.optionalPlace(h.At)})
 	}
 	if s.Group == nil { // several groups, or none, share only the head
 		return d
@@ -105,7 +105,7 @@ func (r *Report) storyDocument() *storyDocument {
 		if elected {
 			from = g.Won
 		}
-		d.Reigns = append(d.Reigns, reignDocument{s.Group.NameOf(g.Leader), g.Term, elected, r.place(from), endNames[g.End], r.perhaps(g.Until), r.named(g.By)})
+		d.Reigns = append(d.Reigns, reignDocument{s.Group.NameOf(g.Leader), g.Term, elected, r.place(from), endNames[g.End], r.optionalPlace(g.Until), r.named(g.By)})
 	}
 	for _, m := range s.Moments {
 		d.Moments = append(d.Moments, r.moment(m))
@@ -149,7 +149,7 @@ func (r *Report) place(p story.Place) placeDocument {
 	return d
 }
 
-func (r *Report) perhaps(p story.Place) *placeDocument {
+func (r *Report) optionalPlace(p story.Place) *placeDocument {
 	if !p.Known() {
 		return nil
 	}

@@ -70,11 +70,11 @@ func headline(r *Report) string {
 	if r.Empty() {
 		return "there is nothing to check"
 	}
-	if r.unread() {
+	if r.unreadable() {
 		return r.Incomplete
 	}
 	if r.Against != "" {
-		return against(r)
+		return specHeadline(r)
 	}
 	switch s.Verdict {
 	case replay.Loss:
@@ -104,7 +104,7 @@ func headline(r *Report) string {
 				return fmt.Sprintf("either a server is at fault or a line is missing, first at %s, %s %s (%s)", r.at(f.Pos), f.Rule.ID, f.Rule.Name, plural(s.Open, "finding"))
 			}
 		}
-		return scant(r)
+		return tooLittle(r)
 	case replay.DamagedInput:
 		if r.Incomplete != "" {
 			return "no violation in what could be read; " + r.Incomplete
@@ -133,8 +133,8 @@ func headline(r *Report) string {
 		s.MaxTerm, plural(s.Elections, "election"), plural(s.Restarts, "restart"), s.MaxCommit)
 }
 
-// against returns the headline for a check with --spec.
-func against(r *Report) string {
+// specHeadline returns the headline for a check with --spec.
+func specHeadline(r *Report) string {
 	s, text := r.Summary, ""
 	switch s.Verdict {
 	case replay.Violation:
@@ -183,8 +183,8 @@ func (r *Report) spoiler() *Finding {
 	return nil
 }
 
-// scant returns the headline for a trace in which too little could be checked.
-func scant(r *Report) string {
+// tooLittle returns the headline for a trace in which too little could be checked.
+func tooLittle(r *Report) string {
 	l := &r.Lines
 	if d := r.Summary.Disks; d.Partitions > 0 && d.Batches == 0 && r.Lines.Read == 0 {
 		return "the partitions are empty"
@@ -196,7 +196,7 @@ func scant(r *Report) string {
 		return "these lines are about data alone, and show no loss"
 	}
 	if r.Summary.Exercised == 0 {
-		return silent(r)
+		return nothingChecked(r)
 	}
 	text := fmt.Sprintf("nothing wrong seen in %s of %s", thousands(l.Checked), plural(l.Read, "line"))
 	switch {
@@ -208,8 +208,8 @@ func scant(r *Report) string {
 	return text
 }
 
-// silent says why no rule had anything to look at.
-func silent(r *Report) string {
+// nothingChecked says why no rule had anything to look at.
+func nothingChecked(r *Report) string {
 	switch {
 	case len(r.Head()) > 0:
 		return "these lines show what happened, but no rule could check them"
@@ -262,13 +262,13 @@ func coverage(w *writer, s *replay.Summary) {
 	t.AppendHeader(table.Row{"rule", "name", "status", "verified", "assumed", "broken", "the source does not show"})
 	for i := range s.Coverage {
 		c := &s.Coverage[i]
-		t.AppendRow(table.Row{c.Rule.ID, c.Rule.Name, c.Status(), c.Verified, c.Assumed, c.Broken, strings.Join(Missing(c.Missing), ", ")})
+		t.AppendRow(table.Row{c.Rule.ID, c.Rule.Name, c.Status(), c.Verified, c.Assumed, c.Broken, strings.Join(FactNames(c.Missing), ", ")})
 	}
 	w.printf("%s\n", Raw(t.Render()))
 }
 
-// Missing returns the names of a set of facts: "terms", "votes".
-func Missing(f spec.Facts) []string {
+// FactNames returns the names of a set of facts: "terms", "votes".
+func FactNames(f spec.Facts) []string {
 	names := []string{}
 	for i, name := range spec.FactNames {
 		if f&(1<<i) != 0 {

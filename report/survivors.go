@@ -132,8 +132,8 @@ type conflictDocument struct {
 func SurvivorsJSON(out io.Writer, r *survivors.Result) error {
 	doc := survivorsDocument{
 		Schema: Schema, System: r.System.Name, Headline: r.Headline(), Manual: r.System.Manual,
-		Reasons: some(r.Reasons()), Steps: some(r.Steps()), Certain: r.Certain(), Majority: r.Majority,
-		Voters: some(r.Voters), Missing: some(r.Missing), Committed: r.System.Index(r.Committed),
+		Reasons: nonNil(r.Reasons()), Steps: nonNil(r.Steps()), Certain: r.Certain(), Majority: r.Majority,
+		Voters: nonNil(r.Voters), Missing: nonNil(r.Missing), Committed: r.System.Index(r.Committed),
 		Disks: []diskDocument{}, Only: []onlyDocument{}, Conflicts: []conflictDocument{},
 	}
 	if r.Best != nil {
@@ -149,7 +149,7 @@ func SurvivorsJSON(out io.Writer, r *survivors.Result) error {
 		}
 		doc.Disks = append(doc.Disks, diskDocument{
 			Name: d.Name, Path: d.Path, Member: d.Member, First: r.System.Index(d.First()), Last: id(d.Last()), Snapshot: id(d.Snapshot),
-			Commit: r.System.Index(d.Commit), Term: d.Term, Vote: d.Vote, Torn: d.Torn, Damage: some(d.Damage), Notes: some(d.Notes),
+			Commit: r.System.Index(d.Commit), Term: d.Term, Vote: d.Vote, Torn: d.Torn, Damage: nonNil(d.Damage), Notes: nonNil(d.Notes),
 		})
 	}
 	for _, o := range r.Only {
@@ -164,8 +164,8 @@ func SurvivorsJSON(out io.Writer, r *survivors.Result) error {
 	return e.Encode(doc)
 }
 
-// some replaces nil by an empty slice, so that JSON has [] and not null.
-func some[T any](list []T) []T {
+// nonNil replaces nil by an empty slice, so that JSON has [] and not null.
+func nonNil[T any](list []T) []T {
 	if list == nil {
 		return []T{}
 	}

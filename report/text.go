@@ -266,7 +266,7 @@ func window(line []byte, spans [][2]int, width int) (text, marks string) {
 		}
 		for i := p.from; i < p.to; {
 			r, n := utf8.DecodeRune(line[i:])
-			if r == utf8.RuneError && n == 1 || !Prints(r) {
+			if r == utf8.RuneError && n == 1 || !Printable(r) {
 				r = '·'
 			}
 			t.WriteRune(r)

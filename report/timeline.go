@@ -67,7 +67,7 @@ func Timeline(out io.Writer, r *Report, o TimelineOptions) error {
 	}
 	switch s := r.Story; {
 	case s == nil || s.Group == nil:
-		w.printf("There is no timeline: %s.\n", untold(r))
+		w.printf("There is no timeline: %s.\n", whyNoTimeline(r))
 	case len(s.Moments) == 0:
 		w.printf("No election, start or stop was recognised in these lines.\n")
 	default:
@@ -88,8 +88,8 @@ func newTimeline(out io.Writer, r *Report, o TimelineOptions) *timeline {
 	return w
 }
 
-// untold says why there is no timeline.
-func untold(r *Report) string {
+// whyNoTimeline says why there is no timeline.
+func whyNoTimeline(r *Report) string {
 	if r.Story != nil && len(r.Story.Parts) > 1 {
 		return fmt.Sprintf("these lines cover %d Raft groups; choose one with --group", len(r.Story.Parts))
 	}

@@ -22,7 +22,7 @@ func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 // restsOnCommit checks a step that requires s to have committed everything up to n.
 func (m *Machine) restsOnCommit(s *server, n uint64, rule *Rule) {
 	if m.mayBeCommitted(s, n) == Fails {
-		m.commitsUntold(s, n, rule)
+		m.commitUnexplained(s, n, rule)
 	} else {
 		m.commitsAtLeast(s, n, rule)
 	}
@@ -38,7 +38,7 @@ func (m *Machine) apply(s *server, a *Action) {
 	t := Tip{Index: a.Index}
 	if a.Term != 0 {
 		if l, one := s.logs.one(); !one || a.Index <= l.End || l.Led != 0 {
-			m.tells(s, a.Index, a.Term, ApplyOwnLog)
+			m.claimEntryTerm(s, a.Index, a.Term, ApplyOwnLog)
 		}
 		t.Run = m.Lineage.Find(a.Term)
 	} else if l, one := s.logs.one(); one {
@@ -86,8 +86,8 @@ func (m *Machine) keepsApplied(s *server, n uint64, rule *Rule, deed string) {
 	}
 }
 
-// tellsClient replays a success reply to a client.
-func (m *Machine) tellsClient(s *server, a *Action) {
+// repliesToClient replays a success reply to a client.
+func (m *Machine) repliesToClient(s *server, a *Action) {
 	if a.Index == 0 {
 		return
 	}

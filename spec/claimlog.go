@@ -210,8 +210,8 @@ func (m *Machine) grew(old, l *Log) {
 	}
 }
 
-// tells checks the claim that s has an entry of a term at an index.
-func (m *Machine) tells(s *server, index, term uint64, rule *Rule) {
+// claimEntryTerm checks the claim that s has an entry of a term at an index.
+func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
 	if l, one := s.logs.one(); one {
 		has := m.hasEntry(l, index, term)
 		if has == Unknown && l.Led == term && index > l.End && m.lastTerm(l) == term { // a leader that has gone on appending

@@ -25,7 +25,7 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	}
 	first := s.restarts == 0 && s.term.open() && s.term.Lo.N == 0
 	if c.Has&HasLastIndex != 0 && c.LastIndex == 0 && d.term.N > 0 && m.mayBeRemoved(s) {
-		m.startsAnew(s)
+		m.startsFresh(s)
 		d.logs.add(Log{})
 		s.term, s.commit, first = Range{}, Range{}, true
 	}
@@ -50,8 +50,8 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	}
 }
 
-// startsAnew treats s as a new server that reuses an old name, with an empty disk.
-func (m *Machine) startsAnew(s *server) {
+// startsFresh treats s as a new server that reuses an old name, with an empty disk.
+func (m *Machine) startsFresh(s *server) {
 	s.disk = disk{}
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id, Known: true})
 }
@@ -88,7 +88,7 @@ func (m *Machine) forgets(s *server, first bool) {
 func (s *server) forgetMail() {
 	s.requests.clear()
 	s.asked.clear()
-	s.told, s.toldTerm, s.toldOld, s.heard = Bound{}, 0, 0, Bound{}
+	s.mayCommit, s.mayCommitTerm, s.mayCommitOld, s.heard = Bound{}, 0, 0, Bound{}
 	s.reset(0)
 	s.later.reset(0)
 }

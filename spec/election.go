@@ -51,9 +51,9 @@ func (m *Machine) timeout(s *server, after *State) {
 	was, before := s.roles, s.term
 	m.campaigns(s, Candidate)
 	// A vote request may have revealed this candidacy before its Timeout line.
-	told := s.stood != before.Lo.N && was.has(Candidate) && was.has(PreCandidate) && !m.Group.Profile.RolesAnnounced
+	revealed := s.stood != before.Lo.N && was.has(Candidate) && was.has(PreCandidate) && !m.Group.Profile.RolesAnnounced
 	if after.Has&HasTerm == 0 {
-		if !told {
+		if !revealed {
 			m.enter(s, before.Lo.N+1)
 		}
 		s.term.Hi = Bound{before.Hi.N, m.by}
@@ -62,7 +62,7 @@ func (m *Machine) timeout(s *server, after *State) {
 		}
 	} else {
 		term := after.CurrentTerm
-		if s.stood = term; told && term == before.Lo.N {
+		if s.stood = term; revealed && term == before.Lo.N {
 			s.vote = votedFor(s.id, m.by)
 			return
 		}
@@ -130,8 +130,8 @@ func (m *Machine) elected(s *server) {
 		s.reset(term)
 	}
 	s.matchOf(s.id).upTo(Any, m.by)
-	if s.toldTerm <= term { // from now on it counts for itself
-		s.told = Bound{}
+	if s.mayCommitTerm <= term { // from now on it counts for itself
+		s.mayCommit = Bound{}
 	}
 	l, one := s.logs.one()
 	switch {

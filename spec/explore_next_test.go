@@ -298,7 +298,7 @@ func (n *turn) alreadyDone() bool {
 	_, ok := n.handles(Action{Kind: Send, After: n.from.shown(), Message: answer})
 	if ok {
 		v := n.from
-		v.commitIndex = n.m.tellsCommit(&n.msg.Message)
+		v.commitIndex = n.m.commitAllowedBy(&n.msg.Message)
 		n.reply("AlreadyDone", v, answer)
 	}
 	return ok

@@ -12,7 +12,7 @@ func (m *Machine) receives(s *server, a *Action) {
 	if s.anyRequest && a.Before.Has&HasCommit != 0 && (m.believes(ShowsReceives) || m.early()) {
 		s.anyRequest = false // earlier messages have taken effect by now
 		s.commit.Hi = s.commit.Lo
-		s.commit.upTo(s.told.N, s.told.By)
+		s.commit.upTo(s.mayCommit.N, s.mayCommit.By)
 	}
 	if a.After.Has != 0 {
 		m.maySteppedDown(s)
@@ -147,17 +147,17 @@ func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
 
 // requested records a leader's request, which s may handle at any time.
 func (m *Machine) requested(s *server, msg *Message) {
-	told := m.tellsCommit(msg)
-	s.commit.upTo(told, m.by)
-	if msg.Term > s.toldTerm {
-		s.toldTerm, s.toldOld = msg.Term, s.told.N
+	allowed := m.commitAllowedBy(msg)
+	s.commit.upTo(allowed, m.by)
+	if msg.Term > s.mayCommitTerm {
+		s.mayCommitTerm, s.mayCommitOld = msg.Term, s.mayCommit.N
 	}
-	s.told.raise(told, m.by)
+	s.mayCommit.raise(allowed, m.by)
 	switch msg.Type {
 	case HeartbeatRequest:
 		return
 	case InstallSnapshotRequest:
-		s.applied.upTo(told, m.by)
+		s.applied.upTo(allowed, m.by)
 	}
 	l, one := s.logs.one()
 	s.requests.drop(func(r *request) bool {
@@ -170,9 +170,9 @@ func (m *Machine) requested(s *server, msg *Message) {
 	}
 }
 
-// tellsCommit returns the highest commit index that a request allows its receiver: min(leaderCommit, index of the
+// commitAllowedBy returns the highest commit index that a request allows its receiver: min(leaderCommit, index of the
 // last new entry).
-func (m *Machine) tellsCommit(msg *Message) uint64 {
+func (m *Machine) commitAllowedBy(msg *Message) uint64 {
 	switch {
 	case msg.Type == InstallSnapshotRequest && msg.LogIndex == 0: // no snapshot ends there
 		return Any

@@ -131,14 +131,14 @@ func (m *Machine) showsEntries(s *server, a *Action) {
 	if a.Kind == Send {
 		rule = SendsOwnLog
 	}
-	own := a.Kind != Receive && !m.lastWords(s, &a.Message)
+	own := a.Kind != Receive && !m.sentAfterStepDown(s, &a.Message)
 	for i := range a.Entries {
 		e := &a.Entries[i]
 		if e.Index == 0 || e.Term == 0 {
 			continue
 		}
 		if own {
-			m.tells(s, e.Index, e.Term, rule)
+			m.claimEntryTerm(s, e.Index, e.Term, rule)
 			if l, one := s.logs.one(); one && i > 0 && a.Entries[i-1].Term != e.Term { // the entry before the first one of a term
 				m.Lineage.Learn(l.Base, e.Index-1, a.Entries[i-1].Term, m.ref)
 			}

@@ -19,7 +19,7 @@ func (m *Machine) sends(s *server, msg *Message) {
 			m.votesUpToDate(s, r, PreVoteUpToDate, "a pre-vote")
 		}
 		return
-	case msg.Type == PreVoteRequest || msg.Type == PreVoteResponse || msg.Has&MsgTerm == 0 || m.lastWords(s, msg) || !m.speaksIn(s, msg):
+	case msg.Type == PreVoteRequest || msg.Type == PreVoteResponse || msg.Has&MsgTerm == 0 || m.sentAfterStepDown(s, msg) || !m.speaksIn(s, msg):
 		return
 	}
 	switch msg.Type {
@@ -121,12 +121,12 @@ func (m *Machine) sendsAsLeader(s *server, msg *Message) {
 	}
 	switch {
 	case msg.Type == AppendEntriesRequest && msg.Has&logPlace == logPlace && msg.LogIndex > 0:
-		m.tells(s, msg.LogIndex, msg.LogTerm, SendsOwnLog)
+		m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, SendsOwnLog)
 		if msg.LogTerm != msg.Term { // it may be the last entry before the leader's own term
 			m.Lineage.Learn(Tip{msg.LogIndex + 1, m.Lineage.Find(msg.Term)}, msg.LogIndex, msg.LogTerm, m.ref)
 		}
 		if msg.Has&MsgLastTerm != 0 && msg.Entries > 0 {
-			m.tells(s, msg.LogIndex+msg.Entries, msg.LastTerm, SendsOwnLog)
+			m.claimEntryTerm(s, msg.LogIndex+msg.Entries, msg.LastTerm, SendsOwnLog)
 		}
 		end := msg.LogIndex + msg.Entries
 		if truth := m.reaches(s, end); truth == Fails {
@@ -184,7 +184,7 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 		return
 	case !msg.Success:
 		if msg.Has&logPlace == logPlace && msg.LogTerm != 0 {
-			m.tells(s, msg.LogIndex, msg.LogTerm, ConflictRemoved)
+			m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, ConflictRemoved)
 		}
 		return
 	case msg.Has&MsgMatch == 0 || msg.Match == 0 || msg.To == s.id:
@@ -222,9 +222,9 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 	}
 }
 
-// lastWords reports whether a message may be left over from an earlier leadership or candidacy; see
+// sentAfterStepDown reports whether a message may be left over from an earlier leadership or candidacy; see
 // [Profile.SendsAfterStepDown]. Such a message says nothing about the sender's current state.
-func (m *Machine) lastWords(s *server, msg *Message) bool {
+func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 	if !m.Group.Profile.SendsAfterStepDown {
 		return false
 	}

@@ -31,12 +31,12 @@ type server struct {
 	later   answers // in a term that it may yet enter
 
 	// Messages that it may have received and may still handle.
-	requests inbox  // from leaders
-	asked    inbox  // from candidates
-	heard    Bound  // the highest term in those messages
-	told     Bound  // the highest commit index that they allow
-	toldTerm uint64 // the term of the latest leader among their senders
-	toldOld  uint64 // the value of told before that leader
+	requests      inbox  // from leaders
+	asked         inbox  // from candidates
+	heard         Bound  // the highest term in those messages
+	mayCommit     Bound  // the highest commit index that they allow
+	mayCommitTerm uint64 // the term of the latest leader among their senders
+	mayCommitOld  uint64 // the value of mayCommit before that leader
 
 	// It may have received requests or answers that no line shows. A request can change its log, commit index and term.
 	// An answer can be a vote or an acknowledgement from anybody.

@@ -32,6 +32,6 @@ func (m *Machine) offersSigned(s *server, msg *Message) {
 		return
 	}
 	if msg.LogIndex > 0 {
-		m.tells(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
+		m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
 	}
 }

@@ -155,7 +155,7 @@ func (m *Machine) restartedUnseen(s *server) bool {
 	m.crash(s, &State{}, false)
 	s.restored = false
 	if m.mayBeRemoved(s) { // it may have come back under its old name, with an empty disk
-		m.startsAnew(s)
+		m.startsFresh(s)
 		s.unbound()
 	}
 	return true

@@ -34,7 +34,7 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 		m.restsOnCommit(s, a.Index, SnapshotCommitted)
 	}
 	if l, one := s.logs.one(); a.Term != 0 && (!one || a.Index <= l.End) {
-		m.tells(s, a.Index, a.Term, SnapshotTerm)
+		m.claimEntryTerm(s, a.Index, a.Term, SnapshotTerm)
 	}
 	if a.HasHash {
 		if a.Term != 0 {
@@ -49,7 +49,7 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 // claimSnapshot checks the snapshot index and term that a line shows.
 func (m *Machine) claimSnapshot(s *server, c *State) {
 	if l, one := s.logs.one(); c.SnapshotTerm != 0 && one && c.SnapshotIndex <= l.End {
-		m.tells(s, c.SnapshotIndex, c.SnapshotTerm, SnapshotTerm)
+		m.claimEntryTerm(s, c.SnapshotIndex, c.SnapshotTerm, SnapshotTerm)
 	}
 	s.snapshot.covers.set(c.SnapshotIndex, m.by)
 }

@@ -178,7 +178,7 @@ func sniff(lines [][]byte) int {
 			}
 			for i := range rows {
 				if r := &rows[i]; bytes.Contains(line, r.key) && r.pattern().Match(line) {
-					best = max(best, r.telling())
+					best = max(best, r.score())
 				}
 			}
 		}

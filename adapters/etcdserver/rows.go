@@ -18,9 +18,9 @@ type row struct {
 	note    func(d *decoder, m [][]byte, n *spec.Note) // fills in a note if there is no action; may be nil
 }
 
-// telling is the sniff score of a matching line. Rows without an action score low, because other libraries such as
+// score is the sniff score of a matching line. Rows without an action score low, because other libraries such as
 // raft-rs print them too.
-func (r *row) telling() int {
+func (r *row) score() int {
 	if r.action == nil {
 		return 30
 	}

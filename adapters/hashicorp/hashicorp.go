@@ -97,7 +97,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if row.note != nil {
 		row.note(st, l)
 	}
-	st.tells(l, a)
+	st.fillNote(l, a)
 	if row.read == nil {
 		return ignored(row.why)
 	}

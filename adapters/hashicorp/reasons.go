@@ -62,8 +62,8 @@ type reason struct {
 	text          string // of a spec.Trouble
 }
 
-// tells fills in the note of an action.
-func (st *stream) tells(l *line, a *spec.Action) {
+// fillNote fills in the note of an action.
+func (st *stream) fillNote(l *line, a *spec.Action) {
 	r, ok := reasons[string(l.message)]
 	if !ok {
 		return

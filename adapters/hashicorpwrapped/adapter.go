@@ -114,7 +114,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if out.Verdict != adapters.Checked {
 		return out
 	}
-	d.order.tellLost(a)
+	d.order.flagLost(a)
 	if d.twice {
 		out.Warn = adapters.DuplicateKey
 	}

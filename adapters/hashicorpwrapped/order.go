@@ -86,8 +86,8 @@ func (d *decoder) number(n *node, a *spec.Action) (late bool) {
 	return false
 }
 
-// tellLost flags an action if lines are missing before it.
-func (o *order) tellLost(a *spec.Action) {
+// flagLost flags an action if lines are missing before it.
+func (o *order) flagLost(a *spec.Action) {
 	if o.lost {
 		a.Flags |= spec.LinesLost
 		o.lost = false

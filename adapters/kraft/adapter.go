@@ -122,7 +122,7 @@ func (d *decoder) line(line []byte, a *spec.Action) (out adapters.Outcome, cut b
 	if d.message(m.text, &d.own) {
 		return d.of(m.node, clock(line[:m.from]), a), false
 	}
-	d.tells(&m, a)
+	d.fillNote(&m, a)
 	return adapters.Outcome{Verdict: adapters.Ignored, Why: "says nothing that is checked"}, false
 }
 
@@ -139,8 +139,8 @@ func (d *decoder) leadsAtLeast(m *message, a *spec.Action) {
 	}
 }
 
-// tells reads why a leader resigns, and that a server is about to stop.
-func (d *decoder) tells(m *message, a *spec.Action) {
+// fillNote reads why a leader resigns, and that a server is about to stop.
+func (d *decoder) fillNote(m *message, a *spec.Action) {
 	for _, r := range reasons {
 		rest, ok := bytes.CutPrefix(m.text, r.begins)
 		if !ok {

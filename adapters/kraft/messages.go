@@ -19,16 +19,16 @@ func (d *decoder) message(b []byte, a *kraft.Action) bool {
 	case bytes.Contains(b, []byte("VoteResponseData(")):
 		d.granted(b, a)
 	case bytes.Contains(b, []byte("QuorumEpochRequestData(")): // of Begin and of End
-		d.leaderTold(b, "PartitionData(", a)
+		d.namedLeader(b, "PartitionData(", a)
 	case bytes.Contains(b, []byte("FetchResponseData(")):
-		d.leaderTold(b, "LeaderIdAndEpoch(", a)
+		d.namedLeader(b, "LeaderIdAndEpoch(", a)
 	}
 	return a.Kind != kraft.Nothing
 }
 
-// leaderTold reads who leads which epoch, in the first structure of a name. An id of -1 is
+// namedLeader reads who leads which epoch, in the first structure of a name. An id of -1 is
 // nobody.
-func (d *decoder) leaderTold(b []byte, name string, a *kraft.Action) {
+func (d *decoder) namedLeader(b []byte, name string, a *kraft.Action) {
 	i := bytes.Index(b, []byte(name))
 	if i < 0 {
 		return

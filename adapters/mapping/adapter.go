@@ -19,8 +19,8 @@ func (m *Mapping) Adapter() *adapters.Adapter {
 	}
 }
 
-// Sureness is the [adapters.Adapter.Sniff] score of a mapping whose detect pattern matches.
-const Sureness = 60
+// Score is the [adapters.Adapter.Sniff] score of a mapping whose detect pattern matches.
+const Score = 60
 
 // sniff recognises a log if any line matches a detect pattern.
 func (m *Mapping) sniff(lines [][]byte) int {
@@ -28,7 +28,7 @@ func (m *Mapping) sniff(lines [][]byte) int {
 		line = unlinked(line)
 		for _, p := range m.detect {
 			if p.words.in(line) && (p.Match(line) || p.Match(inner(line))) {
-				return Sureness
+				return Score
 			}
 		}
 	}

@@ -200,8 +200,8 @@ func (p profile) spec(name string) spec.Profile {
 	}
 }
 
-// theRest is how most envelopes end. It is cut off, so that the regular expression need not scan the message.
-const theRest = "(?P<message>.*)$"
+// messageSuffix is how most envelopes end. It is cut off, so that the regular expression need not scan the message.
+const messageSuffix = "(?P<message>.*)$"
 
 func (e *envelope) compile(m *Mapping) (err error) {
 	switch {
@@ -217,7 +217,7 @@ func (e *envelope) compile(m *Mapping) (err error) {
 		if _, err := compilePattern(before); err != nil {
 			return err
 		}
-		before.Value, m.toTheEnd = strings.CutSuffix(before.Value, theRest)
+		before.Value, m.toTheEnd = strings.CutSuffix(before.Value, messageSuffix)
 		if m.envelope, err = compilePattern(before); err != nil {
 			return err
 		}
@@ -292,7 +292,7 @@ func (r *row) bind(m *Mapping) (err error) {
 		}
 		return list, nil
 	}
-	if err := r.settled(m, known); err != nil {
+	if err := r.checkVariables(m, known); err != nil {
 		return err
 	}
 	inState := func(k string) bool { _, ok := stateKeys[k]; return ok }
@@ -335,9 +335,9 @@ func (r *row) bind(m *Mapping) (err error) {
 	return nil
 }
 
-// settled checks that every $name of a row is defined, on this line or by another line's set. The values of set itself
+// checkVariables checks that every $name of a row is defined, on this line or by another line's set. The values of set itself
 // must come from this line.
-func (r *row) settled(m *Mapping, here func(string) bool) error {
+func (r *row) checkVariables(m *Mapping, here func(string) bool) error {
 	check := func(t text, known func(string) bool) error {
 		for _, v := range parts(t.Value) {
 			name, variable := v.text, v.variable

@@ -18,7 +18,7 @@ type decoder struct {
 	groups   *spec.Groups
 	file     string                // the file name; the default server for lines that name none
 	memories map[memoryKey]*memory // the zero key also holds the open multi-line record
-	seen     reading               // the current line; reused
+	seen     parsedLine            // the current line; reused
 }
 
 // WhyForeign is the reason for ignoring a line from another part of the program.
@@ -41,8 +41,8 @@ const (
 	maxRecordBytes = 1 << 16
 )
 
-// reading is one line with what was found in it.
-type reading struct {
+// parsedLine is one line with what was found in it.
+type parsedLine struct {
 	line          []byte
 	message       []byte // the line without its envelope
 	envelope      []int  // submatch indexes into line
@@ -69,13 +69,13 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 		}
 	}
 	r := &d.seen
-	*r = reading{line: data}
+	*r = parsedLine{line: data}
 	joining := d.joins()
 	if !joining && !d.mapping.keywords().In(data) {
 		return d.unknown(data)
 	}
 	if !d.mapping.unwrap(r) && !joining { // continuation lines need no envelope
-		return d.unwrapped(data)
+		return d.noEnvelope(data)
 	}
 	if joining {
 		if out, part := d.join(r); part {
@@ -96,9 +96,9 @@ func (d *decoder) unknown(data []byte) adapters.Outcome {
 	return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "unknown message"}
 }
 
-// unwrapped classifies a line that does not fit the envelope. If it has the mark, the envelope may have changed.
+// noEnvelope classifies a line that does not fit the envelope. If it has the mark, the envelope may have changed.
 // Otherwise it comes from another part of the program.
-func (d *decoder) unwrapped(data []byte) adapters.Outcome {
+func (d *decoder) noEnvelope(data []byte) adapters.Outcome {
 	if len(d.mapping.mark) == 0 {
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: WhyForeign}
 	}
@@ -106,7 +106,7 @@ func (d *decoder) unwrapped(data []byte) adapters.Outcome {
 }
 
 // unwrap removes the envelope and reports whether it matched. It also looks inside another logger's wrapper.
-func (m *Mapping) unwrap(r *reading) bool {
+func (m *Mapping) unwrap(r *parsedLine) bool {
 	if m.open(r) {
 		return true
 	}
@@ -118,7 +118,7 @@ func (m *Mapping) unwrap(r *reading) bool {
 }
 
 // open matches the envelope, and sets the message, group and server of r.
-func (m *Mapping) open(r *reading) bool {
+func (m *Mapping) open(r *parsedLine) bool {
 	r.message = r.line
 	switch {
 	case m.json != nil:
@@ -138,12 +138,12 @@ func (m *Mapping) open(r *reading) bool {
 			r.message = r.line[r.envelope[2*i]:r.envelope[2*i+1]]
 		}
 	}
-	r.group, r.server = m.lookEnvelope(r, "group"), m.lookEnvelope(r, "server")
+	r.group, r.server = m.lookupEnvelope(r, "group"), m.lookupEnvelope(r, "server")
 	return true
 }
 
-// lookEnvelope finds a value of the envelope; nil if it has none.
-func (m *Mapping) lookEnvelope(r *reading, name string) []byte {
+// lookupEnvelope finds a value of the envelope; nil if it has none.
+func (m *Mapping) lookupEnvelope(r *parsedLine, name string) []byte {
 	if path := m.json[name].Value; path != "" && r.object != nil {
 		if v := gjson.GetBytes(r.object, path); v.Exists() {
 			return []byte(v.String())
@@ -167,7 +167,7 @@ func submatch(p *pattern, text []byte, match []int, name string) []byte {
 }
 
 // find looks for the first row that matches the message.
-func (d *decoder) find(r *reading) bool {
+func (d *decoder) find(r *parsedLine) bool {
 	for _, row := range d.mapping.rows {
 		if row.begin != nil || !row.pattern.words.in(r.message) {
 			continue
@@ -180,9 +180,9 @@ func (d *decoder) find(r *reading) bool {
 	return false
 }
 
-// look finds a name among the captures, the fields, the remembered values and the envelope, in that order. It returns
+// lookup finds a name among the captures, the fields, the remembered values and the envelope, in that order. It returns
 // nil if the name has no value.
-func (d *decoder) look(r *reading, name string) []byte {
+func (d *decoder) lookup(r *parsedLine, name string) []byte {
 	if v := submatch(r.row.pattern, r.record, r.match, name); v != nil {
 		return v
 	}
@@ -203,11 +203,11 @@ func (d *decoder) look(r *reading, name string) []byte {
 	case "group":
 		return r.group
 	}
-	return d.mapping.lookEnvelope(r, name)
+	return d.mapping.lookupEnvelope(r, name)
 }
 
 // value evaluates v for the current line. It returns nil if any variable is unknown.
-func (d *decoder) value(r *reading, v value) []byte {
+func (d *decoder) value(r *parsedLine, v value) []byte {
 	if v.template != nil {
 		var whole []byte
 		for _, part := range v.template {
@@ -220,7 +220,7 @@ func (d *decoder) value(r *reading, v value) []byte {
 		return whole
 	}
 	if v.variable {
-		return d.look(r, v.text)
+		return d.lookup(r, v.text)
 	}
 	if v.text == "" {
 		return nil
@@ -229,7 +229,7 @@ func (d *decoder) value(r *reading, v value) []byte {
 }
 
 // act resolves the line's group and server, fills in the action, and updates the remembered values.
-func (d *decoder) act(r *reading, a *spec.Action) adapters.Outcome {
+func (d *decoder) act(r *parsedLine, a *spec.Action) adapters.Outcome {
 	row := r.row
 	if g := d.value(r, row.group); g != nil {
 		r.group = g
@@ -250,10 +250,10 @@ func (d *decoder) act(r *reading, a *spec.Action) adapters.Outcome {
 }
 
 // fill builds the action of a matched row, or says why the line is ignored.
-func (d *decoder) fill(r *reading, a *spec.Action) adapters.Outcome {
+func (d *decoder) fill(r *parsedLine, a *spec.Action) adapters.Outcome {
 	row := r.row
 	if !row.acts {
-		d.tells(r, a)
+		d.fillNote(r, a)
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: nonEmpty(row.Why, nonEmpty(row.Note.Value, "remembered only"))}
 	}
 	if !d.known(r) {
@@ -276,7 +276,7 @@ func (d *decoder) fill(r *reading, a *spec.Action) adapters.Outcome {
 		a.Flags |= spec.Durable
 	}
 	d.message(r, a, group)
-	d.tells(r, a)
+	d.fillNote(r, a)
 	if len(row.entry) > 0 {
 		d.entry(r, a)
 	}
@@ -284,14 +284,14 @@ func (d *decoder) fill(r *reading, a *spec.Action) adapters.Outcome {
 }
 
 // known reports whether the row's needs and same conditions hold.
-func (d *decoder) known(r *reading) bool {
+func (d *decoder) known(r *parsedLine) bool {
 	for _, name := range r.row.needs {
-		if d.look(r, name) == nil {
+		if d.lookup(r, name) == nil {
 			return false
 		}
 	}
 	for _, v := range r.row.same {
-		got, want := d.look(r, v.key), d.value(r, v)
+		got, want := d.lookup(r, v.key), d.value(r, v)
 		if got == nil || want == nil || !bytes.Equal(got, want) {
 			return false
 		}

@@ -9,7 +9,7 @@ import (
 )
 
 // state fills in before or after. A value that cannot be parsed counts as not shown.
-func (d *decoder) state(r *reading, s *spec.State, values []value, g *spec.Group) {
+func (d *decoder) state(r *parsedLine, s *spec.State, values []value, g *spec.Group) {
 	for _, v := range values {
 		text := d.value(r, v)
 		n, isNumber := d.number(v.key, text)
@@ -53,7 +53,7 @@ func (d *decoder) state(r *reading, s *spec.State, values []value, g *spec.Group
 }
 
 // message fills in the message of a step. The acting server is the default sender or receiver.
-func (d *decoder) message(r *reading, a *spec.Action, g *spec.Group) {
+func (d *decoder) message(r *parsedLine, a *spec.Action, g *spec.Group) {
 	m := &a.Message
 	if m.Type = r.row.message; m.Type == spec.NoMessage {
 		return
@@ -108,7 +108,7 @@ func (d *decoder) message(r *reading, a *spec.Action, g *spec.Group) {
 }
 
 // entry fills the one entry that a line shows.
-func (d *decoder) entry(r *reading, a *spec.Action) {
+func (d *decoder) entry(r *parsedLine, a *spec.Action) {
 	var e spec.Entry
 	for _, v := range r.row.entry {
 		text := d.value(r, v)

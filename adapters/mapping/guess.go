@@ -15,8 +15,8 @@ import (
 // Guesses for a new mapping: where the lines name their server, how entries are numbered, and how "no vote" is
 // written.
 
-// mostServers is how many distinct values a field may have to be taken for the server name.
-const mostServers = 15
+// maxServers is how many distinct values a field may have to be taken for the server name.
+const maxServers = 15
 
 // serverPaths are keys under which structured logs have the server, the likeliest first.
 var serverPaths = []string{
@@ -61,7 +61,7 @@ func serversIn(lines [][]byte, json bool) servers {
 				continue
 			}
 			found++
-			if !slices.Contains(names, name) && len(names) <= mostServers {
+			if !slices.Contains(names, name) && len(names) <= maxServers {
 				names = append(names, name)
 			}
 		}
@@ -69,7 +69,7 @@ func serversIn(lines [][]byte, json bool) servers {
 		if !json { // stricter, because the envelope rejects lines without it
 			needed = len(lines) * 19 / 20
 		}
-		if found > 0 && found >= needed && len(names) <= mostServers {
+		if found > 0 && found >= needed && len(names) <= maxServers {
 			slices.Sort(names)
 			return servers{place, names}
 		}

@@ -6,7 +6,7 @@ import (
 
 // memory returns the remembered values of the line's server. If there are none, it creates them if make is set, and
 // otherwise returns nil.
-func (d *decoder) memory(r *reading, make bool) *memory {
+func (d *decoder) memory(r *parsedLine, make bool) *memory {
 	if m := d.memories[memoryKey{string(r.group), string(r.server)}]; m != nil || !make {
 		return m
 	}
@@ -16,7 +16,7 @@ func (d *decoder) memory(r *reading, make bool) *memory {
 }
 
 // remember applies the row's set and forget, after the action was filled.
-func (d *decoder) remember(r *reading) {
+func (d *decoder) remember(r *parsedLine) {
 	if r.memory == nil {
 		return
 	}
@@ -42,7 +42,7 @@ func (d *decoder) joins() bool {
 //
 // Only one record is open at a time, because continuation lines rarely name their server. A line that matches a row
 // ends it.
-func (d *decoder) begin(r *reading) adapters.Outcome {
+func (d *decoder) begin(r *parsedLine) adapters.Outcome {
 	for _, row := range d.mapping.rows {
 		if row.begin == nil || !row.begin.words.in(r.message) || !row.begin.Match(r.message) {
 			continue
@@ -61,7 +61,7 @@ func (d *decoder) begin(r *reading) adapters.Outcome {
 
 // join adds a line to the open record. If part is false, the caller decodes the line: it has completed the record, or
 // does not belong to it.
-func (d *decoder) join(r *reading) (out adapters.Outcome, part bool) {
+func (d *decoder) join(r *parsedLine) (out adapters.Outcome, part bool) {
 	m := d.memories[memoryKey{}]
 	if d.find(r) || m.lines >= maxRecordLines || len(m.record)+len(r.message) > maxRecordBytes {
 		m.row = nil
@@ -82,7 +82,7 @@ func (d *decoder) join(r *reading) (out adapters.Outcome, part bool) {
 }
 
 // complete reports whether the record now matches its pattern.
-func (d *decoder) complete(r *reading, m *memory) bool {
+func (d *decoder) complete(r *parsedLine, m *memory) bool {
 	match := m.row.pattern.FindSubmatchIndex(m.record)
 	if match == nil {
 		return false

@@ -16,9 +16,9 @@ var notes = map[string]spec.NoteKind{
 	"lags": spec.Lags, "starts-empty": spec.StartsEmpty, "trouble": spec.Trouble, "says": spec.Says,
 }
 
-// tells fills in the note of a row. A remark has no server: its text is the value called text, or else the whole
+// fillNote fills in the note of a row. A remark has no server: its text is the value called text, or else the whole
 // message.
-func (d *decoder) tells(r *reading, a *spec.Action) {
+func (d *decoder) fillNote(r *parsedLine, a *spec.Action) {
 	kind := notes[r.row.Note.Value]
 	if kind == spec.NoNote {
 		return
@@ -36,7 +36,7 @@ func (d *decoder) tells(r *reading, a *spec.Action) {
 		n.Took = took.Nanoseconds()
 	}
 	if kind == spec.HarnessRemark {
-		if n.Text = string(d.look(r, "text")); n.Text == "" {
+		if n.Text = string(d.lookup(r, "text")); n.Text == "" {
 			n.Text = string(r.record)
 		}
 	}

@@ -60,10 +60,10 @@ type proposal struct {
 func propose(lines [][]byte, message func([]byte) string, s servers) (list []proposal) {
 	at := make(map[string]int) // by text
 	for _, line := range lines {
-		if !telling().Match(line) {
+		if !consensusWords().Match(line) {
 			continue
 		}
-		text, step := proposed(message(line), line, s)
+		text, step := proposeRow(message(line), line, s)
 		if text == "" {
 			continue
 		}
@@ -89,8 +89,8 @@ type piece struct {
 	pattern    string
 }
 
-// proposed returns the YAML for a line and the index of its sentence, or "" if the line is not understood.
-func proposed(message string, line []byte, s servers) (text string, step int) {
+// proposeRow returns the YAML for a line and the index of its sentence, or "" if the line is not understood.
+func proposeRow(message string, line []byte, s servers) (text string, step int) {
 	var pieces []piece
 	values := make(map[string]string) // by key of the state
 	fields := ""
@@ -129,7 +129,7 @@ func proposed(message string, line []byte, s servers) (text string, step int) {
 			values["role"] = strings.TrimPrefix(step.keys, "role: ")
 		}
 		pieces = append(pieces, piece{m[0], m[1], regexp.QuoteMeta(message[m[0]:m[1]])})
-		return written(pieces, step.action, fields, keys, values), i
+		return rowYAML(pieces, step.action, fields, keys, values), i
 	}
 	if len(values) < 2 {
 		return "", 0
@@ -141,7 +141,7 @@ func proposed(message string, line []byte, s servers) (text string, step int) {
 		}
 		pieces = append(pieces, piece{0, len(words), "^" + regexp.QuoteMeta(words)})
 	}
-	return written(pieces, "Observe", fields, "", values), len(sentences) // a line that shows the state now and then
+	return rowYAML(pieces, "Observe", fields, "", values), len(sentences) // a line that shows the state now and then
 }
 
 func (s servers) json() bool { return slices.Contains(serverPaths, s.place) }
@@ -193,9 +193,9 @@ func classOf(value string) string {
 
 var references = lazy.MustCompile(`\$(\w+)`)
 
-// written formats a proposal as YAML. It drops overlapping pieces and their values, and returns "" if the step needs
+// rowYAML formats a proposal as YAML. It drops overlapping pieces and their values, and returns "" if the step needs
 // one of them.
-func written(pieces []piece, action, fields, keys string, values map[string]string) string {
+func rowYAML(pieces []piece, action, fields, keys string, values map[string]string) string {
 	slices.SortFunc(pieces, func(a, b piece) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(b.end, a.end)) })
 	pattern, end := "", -1
 	for _, p := range pieces {

@@ -12,8 +12,8 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
-// telling matches words that suggest a consensus line.
-var telling = lazy.MustCompile(`(?i)\b(raft|term|epoch|vote[ds]?|voting|elect\w*|leader|candidate|follower|commit\w*|append\w*|snapshot|appl(y|ied)|index|truncat\w*)\b`)
+// consensusWords matches words that suggest a consensus line.
+var consensusWords = lazy.MustCompile(`(?i)\b(raft|term|epoch|vote[ds]?|voting|elect\w*|leader|candidate|follower|commit\w*|append\w*|snapshot|appl(y|ied)|index|truncat\w*)\b`)
 
 // Scaffold returns a valid starter mapping for a log, with a guessed envelope and guessed lines.
 func Scaffold(lines [][]byte) []byte {
@@ -67,7 +67,7 @@ tests:
 func writeShapes(out *bytes.Buffer, lines [][]byte) {
 	var shapes Shapes
 	for _, l := range lines {
-		if telling().Match(l) {
+		if consensusWords().Match(l) {
 			shapes.Add(l)
 		}
 	}

@@ -12,10 +12,10 @@ import (
 // Encoder writes actions in the native format. Each call writes one line, so
 // that line k of what is written is about line k of what was read.
 type Encoder struct {
-	w      io.Writer
-	groups *spec.Groups
-	lines  int
-	told   map[uint32]declared // what the header of each group said
+	w       io.Writer
+	groups  *spec.Groups
+	lines   int
+	headers map[uint32]declared // what the header of each group said
 
 	complete bool // some header has said that no line is missing, which others may inherit
 
@@ -32,7 +32,7 @@ type declared struct {
 // it writes is a header, and so is the first of each group, with what the group
 // declares; a group whose facts change while it is read gets another.
 func NewEncoder(w io.Writer, groups *spec.Groups) *Encoder {
-	return &Encoder{w: w, groups: groups, told: make(map[uint32]declared)}
+	return &Encoder{w: w, groups: groups, headers: make(map[uint32]declared)}
 }
 
 // Skip writes a line for one that says nothing of the protocol.
@@ -82,10 +82,10 @@ func (e *Encoder) Encode(a *spec.Action) error {
 // header declares the group unless the last one said the same.
 func (e *Encoder) header(g *spec.Group) {
 	now := declared{g.Profile, g.Shows, g.Counted}
-	if last, ok := e.told[g.Index]; ok && last == now {
+	if last, ok := e.headers[g.Index]; ok && last == now {
 		return
 	}
-	e.told[g.Index] = now
+	e.headers[g.Index] = now
 	e.number("tracecheck", version)
 	e.profile(g.Profile)
 	e.key("shows")

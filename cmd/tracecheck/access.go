@@ -52,7 +52,7 @@ func accessOf(options url.Values) (a access, err error) {
 	if a.mechanism == "" && (protocol == "" || strings.HasPrefix(protocol, "SASL")) {
 		a.mechanism = strings.ToUpper(file["sasl.mechanism"])
 	}
-	a.identify(file)
+	a.readCredentials(file)
 	switch a.mechanism {
 	case "", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512":
 	default:
@@ -61,12 +61,12 @@ func accessOf(options url.Values) (a access, err error) {
 	if a.mechanism != "" && a.user == "" {
 		return a, fmt.Errorf("sasl needs a user: set %s and %s, or give properties=FILE", userVariable, passwordVariable)
 	}
-	a.tls, err = encryption(options, file, protocol)
+	a.tls, err = tlsConfig(options, file, protocol)
 	return a, err
 }
 
-// identify takes the user and password from the environment, else from librdkafka's keys, else from Java's JAAS line.
-func (a *access) identify(file map[string]string) {
+// readCredentials takes the user and password from the environment, else from librdkafka's keys, else from Java's JAAS line.
+func (a *access) readCredentials(file map[string]string) {
 	a.user, a.password = os.Getenv(userVariable), os.Getenv(passwordVariable)
 	if a.user == "" {
 		a.user, a.password = file["sasl.username"], file["sasl.password"]
@@ -84,8 +84,8 @@ func (a *access) identify(file map[string]string) {
 	}
 }
 
-// encryption returns the TLS configuration, or nil for plain text. Naming a CA file turns TLS on.
-func encryption(options url.Values, file map[string]string, protocol string) (*tls.Config, error) {
+// tlsConfig returns the TLS configuration, or nil for plain text. Naming a CA file turns TLS on.
+func tlsConfig(options url.Values, file map[string]string, protocol string) (*tls.Config, error) {
 	ca := options.Get("ca")
 	if ca == "" {
 		ca = file["ssl.ca.location"]
@@ -114,8 +114,8 @@ func encryption(options url.Values, file map[string]string, protocol string) (*t
 	return c, nil
 }
 
-// let applies the settings to a topic client.
-func (a access) let(c *topic.Client) (err error) {
+// configure applies the settings to a topic client.
+func (a access) configure(c *topic.Client) (err error) {
 	c.TLS = a.tls
 	switch a.mechanism {
 	case "PLAIN":

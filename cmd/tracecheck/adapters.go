@@ -46,7 +46,7 @@ func adaptersTable() string {
 	}
 	t.SetColumnConfigs([]table.ColumnConfig{wrapped(2, 36), wrapped(3, 44)})
 	for _, a := range check.Adapters() {
-		t.AppendRow(table.Row{a.Name, a.Title, strings.Join(report.Missing(a.Shows), ", ")})
+		t.AppendRow(table.Row{a.Name, a.Title, strings.Join(report.FactNames(a.Shows), ", ")})
 	}
 	return t.Render()
 }

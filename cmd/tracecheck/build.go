@@ -5,9 +5,9 @@ import (
 	"runtime/debug"
 )
 
-// build returns the commit and the Go version, such as "(commit 3f2a9c1b7d04, go1.26)". A release built by `go install`
+// buildDetails returns the commit and the Go version, such as "(commit 3f2a9c1b7d04, go1.26)". A release built by `go install`
 // has no commit.
-func build(info *debug.BuildInfo) string {
+func buildDetails(info *debug.BuildInfo) string {
 	commit, changed := "", ""
 	for _, s := range info.Settings {
 		switch {

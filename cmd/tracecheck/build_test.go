@@ -16,7 +16,7 @@ func TestBuild(t *testing.T) {
 		"(commit 3bf1d20aa7c1 with changes, go1.26.0)": {commit, changed},
 		"(go1.26.0)": nil,
 	} {
-		require.Equal(t, want, build(&debug.BuildInfo{GoVersion: "go1.26.0", Settings: settings}))
+		require.Equal(t, want, buildDetails(&debug.BuildInfo{GoVersion: "go1.26.0", Settings: settings}))
 	}
 	out, _, code := tracecheck(t, "version")
 	require.Zero(t, code)

@@ -90,10 +90,10 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 	if len(args)+len(f.nodes) == 0 {
 		return exit{2, errors.New("check needs a file, a folder, or - for standard input")}
 	}
-	if err := f.mayDraw(args); err != nil {
+	if err := f.checkPageAllowed(args); err != nil {
 		return err
 	}
-	if err := f.valid(); err != nil {
+	if err := f.validate(); err != nil {
 		return err
 	}
 	if f.browse {
@@ -114,12 +114,12 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 	if c.Flags().Changed("memory") {
 		return exit{2, errors.New("--memory needs a consumer group: kafka://…?group=NAME")}
 	}
-	args, remove, err := live(f.interrupt, args)
+	args, remove, err := mirrorClusters(f.interrupt, args)
 	defer remove()
 	if err != nil {
 		return err
 	}
-	if args, err = topics(args); err != nil {
+	if args, err = expandTopics(args); err != nil {
 		return exit{3, err}
 	}
 	paths, left, err := check.Expand(args)
@@ -129,7 +129,7 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 	if len(left) > 0 && !f.quiet {
 		report.Fprintf(c.ErrOrStderr(), "tracecheck: skipped, because it is not a log: %s\n", strings.Join(left, ", "))
 	}
-	if err := f.spareTraces(paths); err != nil {
+	if err := f.checkNoOverwrite(paths); err != nil {
 		return err
 	}
 	if f.state != "" && !f.follow {
@@ -138,7 +138,7 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 	if f.follow || f.spec != "" && len(f.nodes) == 0 { // these logs are never merged into one trace
 		f.separate = true
 	}
-	servers, err := f.named(paths)
+	servers, err := f.nodeNames(paths)
 	if err != nil {
 		return err
 	}
@@ -163,7 +163,7 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 			return exit{3, err}
 		}
 		if in.live != nil {
-			return f.within(c, 2, true, func(r *checkRun) error { return r.overall(r.deal(in)) })
+			return f.withOutputs(c, 2, true, func(r *checkRun) error { return r.overall(r.checkJoinedLive(in)) })
 		}
 		jobs = in.jobs
 	}
@@ -174,12 +174,12 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 		return exit{2, fmt.Errorf("--node: %w", err)}
 	}
 	if f.follow {
-		if err := f.mayFollow(jobs); err != nil {
+		if err := f.checkFollowable(jobs); err != nil {
 			return err
 		}
 	}
 	endless := f.follow || len(paths) == 1 && (paths[0] == "-" || isFollowed(paths[0]))
-	return f.within(c, len(jobs), endless, func(r *checkRun) error {
+	return f.withOutputs(c, len(jobs), endless, func(r *checkRun) error {
 		if note != "" && !f.quiet {
 			report.Fprintf(r.stderr, "tracecheck: each file is a trace of its own: %s\n", note)
 		}
@@ -195,15 +195,15 @@ func (r *checkRun) overall(err error) error {
 	return report.Overall(r.stderr, r.reports)
 }
 
-// within opens the outputs, serves the metrics, runs do, and returns the exit status. Endless means that
+// withOutputs opens the outputs, serves the metrics, runs do, and returns the exit status. Endless means that
 // only a signal is expected to end the run.
-func (f *checkFlags) within(c *cobra.Command, traces int, endless bool, do func(*checkRun) error) error {
+func (f *checkFlags) withOutputs(c *cobra.Command, traces int, endless bool, do func(*checkRun) error) error {
 	outs, err := f.open(c.OutOrStdout(), traces, endless)
 	if err != nil {
 		return err
 	}
 	defer outs.discard()
-	f.interrupt.hear()
+	f.interrupt.listen()
 	r := &checkRun{checkFlags: f, outs: outs, stderr: c.ErrOrStderr(), stdin: c.InOrStdin(), many: traces > 1, endless: endless}
 	if f.metrics != "" {
 		r.metrics = newMetrics(traces)
@@ -240,7 +240,7 @@ func (f *checkFlags) within(c *cobra.Command, traces int, endless bool, do func(
 func (r *checkRun) status() int {
 	code := report.Worse(r.code, report.ExitCodeOf(r.reports))
 	found := code != 0 && code != report.ExitCode(replay.Inconclusive)
-	if found || !r.interrupt.asked.Load() || r.endless && !r.interrupt.ctrlC.Load() {
+	if found || !r.interrupt.requested.Load() || r.endless && !r.interrupt.ctrlC.Load() {
 		return code
 	}
 	return 130

@@ -24,7 +24,7 @@ type checkRun struct {
 	endless bool // only an interrupt is expected to end it
 	code    int  // the worst exit status so far
 
-	side *sideBySide // nil unless several traces are checked at the same time
+	side *liveChecks // nil unless several traces are checked at the same time
 }
 
 // all checks the traces.
@@ -36,7 +36,7 @@ func (r *checkRun) all(jobs []*check.Job) error {
 		return r.parallel(jobs)
 	}
 	for i, j := range jobs {
-		if err := r.trace(j, i); err != nil || r.interrupt.asked.Load() {
+		if err := r.trace(j, i); err != nil || r.interrupt.requested.Load() {
 			return err
 		}
 	}
@@ -73,7 +73,7 @@ func (r *checkRun) trace(j *check.Job, number int) error {
 			return exit{2, err}
 		}
 	}
-	if r.checkFlags.follow || !j.Lasts() {
+	if r.checkFlags.follow || !j.Rereadable() {
 		_, err := r.read(j, number, given, false)
 		return err
 	}
@@ -92,17 +92,17 @@ func (r *checkRun) read(j *check.Job, number int, given *check.Choice, once bool
 	}
 	t, live, err := r.open(j, number, given)
 	if err != nil {
-		return false, r.unread(j.Title(), number, err)
+		return false, r.reportUnreadable(j.Title(), number, err)
 	}
 	return r.examine(t, r.driver(t, once, live != nil || r.endless), live, number, once)
 }
 
-// unread reports that a trace could not be opened.
-func (r *checkRun) unread(title string, number int, err error) error {
-	unread := check.Unread(title, err)
+// reportUnreadable reports that a trace could not be opened.
+func (r *checkRun) reportUnreadable(title string, number int, err error) error {
+	unread := check.Unreadable(title, err)
 	unread.Version, unread.Strict = version(), r.strict
 	report.Fprintf(r.stderr, "tracecheck: %v\n", err)
-	r.afterThoseBefore(number)
+	r.waitForEarlier(number)
 	r.reports = append(r.reports, unread)
 	return r.outs.end(unread)
 }
@@ -110,8 +110,8 @@ func (r *checkRun) unread(title string, number int, err error) error {
 // examine checks an open trace, with the same results as [checkRun.read].
 func (r *checkRun) examine(t *check.Trace, d *check.Driver, live *pipe, number int, once bool) (undecided bool, err error) {
 	defer t.Close()
-	bar := progress{source: t, w: r.stderr, began: time.Now()}
-	interrupted := r.interrupt.asked.Load
+	bar := progress{trace: t, w: r.stderr, began: time.Now()}
+	interrupted := r.interrupt.requested.Load
 	d.Stop = interrupted
 	d.Seen = func(rec *ingest.Record) error { bar.line(); return nil }
 	if r.context > 0 && !once {
@@ -125,9 +125,9 @@ func (r *checkRun) examine(t *check.Trace, d *check.Driver, live *pipe, number i
 	}
 	atOnce := !once && (r.context > 0 || live != nil || r.endless) // otherwise wait for the end, because later lines can withdraw a finding
 	if atOnce {
-		var seen occasions
+		var seen repeatFilter
 		d.Found = func(f *report.Finding) error {
-			if !seen.news(f, time.Now()) {
+			if !seen.shouldPrint(f, time.Now()) {
 				return nil
 			}
 			bar.clear()
@@ -151,7 +151,7 @@ func (r *checkRun) examine(t *check.Trace, d *check.Driver, live *pipe, number i
 	if once && !interrupted() && (d.Checker.Undecided() || r.context > 0 && len(d.Report.Findings) > 0) {
 		return true, nil
 	}
-	r.afterThoseBefore(number)
+	r.waitForEarlier(number)
 	(&check.Job{Path: t.Name}).Acquit(d.Report)
 	return false, r.conclude(d, !atOnce, time.Since(bar.began))
 }
@@ -205,7 +205,7 @@ func (r *checkRun) complain(err error) {
 // summarise prints the summary, and the speed if the run took a second or more. Report files omit the speed, so that
 // they are reproducible.
 func (r *checkRun) summarise(d *check.Driver, took time.Duration) error {
-	if r.interrupt.asked.Load() {
+	if r.interrupt.requested.Load() {
 		fmt.Fprintln(r.stderr, "interrupted: what follows is about the lines read so far")
 	}
 	o := report.TextOptions{Color: colored(r.color, r.stderr), Verbose: r.verbose, Many: r.many}

@@ -35,7 +35,7 @@ That format has no KRaft steps, so they are printed as text in "skip" lines.`,
 			}
 			var t *check.Trace
 			if isTopic(args[0]) { // an interrupt ends a topic cleanly
-				t, err = openTopic(in.hear(), args[0], given)
+				t, err = openTopic(in.listen(), args[0], given)
 			} else {
 				t, err = check.Open(args[0], c.InOrStdin(), given)
 			}

@@ -15,8 +15,8 @@ var (
 	losses = []string{"loss", "committed-loss"}
 )
 
-// valid checks what cobra cannot, loads the mapping or specification, and replaces rule names by ids.
-func (f *checkFlags) valid() error {
+// validate checks what cobra cannot, loads the mapping or specification, and replaces rule names by ids.
+func (f *checkFlags) validate() error {
 	var err error
 	if f.spec == "" {
 		f.given, err = f.reader.choice()
@@ -56,8 +56,8 @@ func (f *checkFlags) valid() error {
 	return nil
 }
 
-// named parses --node NAME=FILE into a map from path to server name.
-func (f *checkFlags) named(paths []string) (map[string]string, error) {
+// nodeNames parses --node NAME=FILE into a map from path to server name.
+func (f *checkFlags) nodeNames(paths []string) (map[string]string, error) {
 	named := make(map[string]string)
 	for _, n := range f.nodes {
 		name, path, ok := strings.Cut(n, "=")
@@ -86,15 +86,15 @@ func (f *checkFlags) named(paths []string) (map[string]string, error) {
 // byteSize is a flag such as 512MiB or 2GB.
 type byteSize int64
 
-// leastMemory is what the program and its Kafka client need without any key.
-const leastMemory = 64e6
+// minMemory is what the program and its Kafka client need without any key.
+const minMemory = 64e6
 
 func (b *byteSize) Type() string   { return "size" }
 func (b *byteSize) String() string { return strings.ReplaceAll(humanize.IBytes(uint64(*b)), " ", "") }
 
 func (b *byteSize) Set(text string) error {
 	n, err := humanize.ParseBytes(text)
-	if *b = byteSize(n); err != nil || *b < leastMemory {
+	if *b = byteSize(n); err != nil || *b < minMemory {
 		return errors.New("give a size of at least 64MB, such as 512MiB or 2GB")
 	}
 	return nil

@@ -11,8 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 )
 
-// mayFollow returns an error unless every job is a regular text file.
-func (f *checkFlags) mayFollow(jobs []*check.Job) error {
+// checkFollowable returns an error unless every job is a regular text file.
+func (f *checkFlags) checkFollowable(jobs []*check.Job) error {
 	for _, j := range jobs {
 		info, err := os.Stat(j.Path)
 		switch {
@@ -29,9 +29,9 @@ func (f *checkFlags) mayFollow(jobs []*check.Job) error {
 	return nil
 }
 
-// sideBySide checks several live traces, one goroutine each. A goroutine holds the turn mutex except while it waits for
+// liveChecks checks several live traces, one goroutine each. A goroutine holds the turn mutex except while it waits for
 // input, so outputs and reports need no locks of their own.
-type sideBySide struct {
+type liveChecks struct {
 	turn  sync.Mutex
 	ended []chan struct{} // by trace; closed when its check ends
 	errs  []error
@@ -42,18 +42,18 @@ type sideBySide struct {
 	metrics   *metrics // nil if none are served
 }
 
-func (r *checkRun) sideBySide() *sideBySide {
-	r.side = &sideBySide{interrupt: r.interrupt, metrics: r.metrics}
+func (r *checkRun) liveChecks() *liveChecks {
+	r.side = &liveChecks{interrupt: r.interrupt, metrics: r.metrics}
 	return r.side
 }
 
 // begin starts one more check. The caller must not hold turn.
-func (s *sideBySide) begin(check func(number int) error) {
+func (s *liveChecks) begin(check func(number int) error) {
 	s.turn.Lock()
 	number, ended := len(s.ended), make(chan struct{})
 	s.ended = append(s.ended, ended)
 	if s.metrics != nil {
-		s.metrics.atLeast(number + 1)
+		s.metrics.grow(number + 1)
 	}
 	s.turn.Unlock()
 	s.all.Go(func() {
@@ -63,18 +63,18 @@ func (s *sideBySide) begin(check func(number int) error) {
 		defer func() {
 			if p := recover(); p != nil { // wait panics with it
 				s.crash = p
-				s.interrupt.ask()
+				s.interrupt.request()
 			}
 		}()
 		if err := check(number); err != nil {
 			s.errs = append(s.errs, err)
-			s.interrupt.ask()
+			s.interrupt.request()
 		}
 	})
 }
 
 // wait waits until all have ended.
-func (s *sideBySide) wait() error {
+func (s *liveChecks) wait() error {
 	s.all.Wait()
 	if s.crash != nil {
 		panic(s.crash)
@@ -84,15 +84,15 @@ func (s *sideBySide) wait() error {
 
 // follow checks files that are being written, all at the same time, until it is interrupted.
 func (r *checkRun) follow(jobs []*check.Job) error {
-	side := r.sideBySide()
+	side := r.liveChecks()
 	for _, j := range jobs {
 		side.begin(func(number int) error { return r.trace(j, number) })
 	}
 	return side.wait()
 }
 
-// afterThoseBefore waits for all earlier traces, so that reports come in a fixed order.
-func (r *checkRun) afterThoseBefore(number int) {
+// waitForEarlier waits for all earlier traces, so that reports come in a fixed order.
+func (r *checkRun) waitForEarlier(number int) {
 	if r.side == nil || number == 0 {
 		return
 	}
@@ -120,12 +120,12 @@ func (r *checkRun) tail(path string, from ingest.Spot, number int) (*pipe, error
 func (r *checkRun) resume(j *check.Job, number int, given *check.Choice) error {
 	kept, err := r.kept(j.Path, given)
 	if err != nil {
-		return r.unread(j.Path, number, fmt.Errorf("--state: %w", err))
+		return r.reportUnreadable(j.Path, number, fmt.Errorf("--state: %w", err))
 	}
 	live, d, err := kept.open(number)
 	if err != nil {
-		defer kept.countStored(check.Unread(j.Path, err))
-		return r.unread(j.Path, number, err)
+		defer kept.countStored(check.Unreadable(j.Path, err))
+		return r.reportUnreadable(j.Path, number, err)
 	}
 	if _, err = r.examine(kept.trace, d, live, number, false); err == nil {
 		kept.countStored(d.Report)

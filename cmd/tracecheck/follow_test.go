@@ -122,7 +122,7 @@ func TestFollow(t *testing.T) {
 		require.Contains(t, last, want)
 	}
 
-	in.ask()
+	in.request()
 	require.Equal(t, 1, <-code, "an interrupt is the usual end, so the verdict counts")
 	text := errs.text()
 	first, second := strings.Index(text, "violation: "+path), strings.Index(text, "conforms: "+other)
@@ -159,7 +159,7 @@ func TestFollowSpecification(t *testing.T) {
 		}()
 		write("a.ndjson", lines)
 		require.Eventually(t, func() bool { return strings.Contains(out.text(), finding) }, time.Minute, time.Millisecond, "it is reported at once")
-		in.ask()
+		in.request()
 		require.Equal(t, 1, <-ended)
 		return errs.text()
 	}
@@ -210,13 +210,13 @@ func TestGroups(t *testing.T) {
 // TestLastLineTime: a line moves the time of the last line, also if the numbers are only updated later.
 func TestLastLineTime(t *testing.T) {
 	d := check.NewKeyed(&check.Choice{Adapter: check.Adapters()[0]}, "", check.Options{})
-	var m measured
+	var m traceMetrics
 	look := func() time.Time {
 		m.asked.Store(true)
-		m.look(d.Driver)
+		m.refresh(d.Driver)
 		return m.now.Load().read
 	}
-	m.show(&measures{})
+	m.publish(&snapshot{})
 	require.Zero(t, look())
 	d.Report.Lines.Checked++
 	require.NotZero(t, look())

@@ -79,7 +79,7 @@ func (f *checkFlags) asMember(c *cobra.Command, u *topicURL) error {
 	if err != nil {
 		return exit{3, fmt.Errorf("%s: %w", u.base, err)}
 	}
-	return f.within(c, len(there), u.follow, func(r *checkRun) error { return r.group(u) })
+	return f.withOutputs(c, len(there), u.follow, func(r *checkRun) error { return r.group(u) })
 }
 
 // group checks the topic until an interrupt. Without follow=true, it stops at the end of the assigned partitions.
@@ -100,7 +100,7 @@ func (r *checkRun) group(u *topicURL) error {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), int64(r.memory)-codeSize)))
 	members, err := kafka.NewConsumerGroup(kafka.ConsumerGroupConfig{
 		ID: u.group, Brokers: u.client.Brokers, Topics: []string{u.client.Topic},
-		Dialer:         &kafka.Dialer{ClientID: "tracecheck", Timeout: dialPatience, DualStack: true, TLS: u.client.TLS, SASLMechanism: u.client.SASL},
+		Dialer:         &kafka.Dialer{ClientID: "tracecheck", Timeout: dialTimeout, DualStack: true, TLS: u.client.TLS, SASLMechanism: u.client.SASL},
 		SessionTimeout: u.session, HeartbeatInterval: u.session / 5, RebalanceTimeout: 6 * u.session, JoinGroupBackoff: time.Second,
 		GroupBalancers:        []kafka.GroupBalancer{kafka.RangeGroupBalancer{}},
 		WatchPartitionChanges: true, StartOffset: kafka.FirstOffset,
@@ -120,8 +120,8 @@ func (r *checkRun) group(u *topicURL) error {
 }
 
 const (
-	dialPatience = 10 * time.Second
-	codeSize     = 24 << 20
+	dialTimeout = 10 * time.Second
+	codeSize    = 24 << 20
 	// Active keys get one part in activeShare of --memory. The rest is for garbage, fetched records and the index of idle keys.
 	activeShare = 3
 )
@@ -137,7 +137,7 @@ func (g *groupRun) generations(members *kafka.ConsumerGroup) {
 		case err != nil:
 			var of kafka.Error
 			// An unknown member id or an old generation only means that we missed a rebalance.
-			if failed++; failed >= patientAttempts || errors.As(err, &of) && !of.Temporary() && of != kafka.UnknownMemberId && of != kafka.IllegalGeneration {
+			if failed++; failed >= maxJoinAttempts || errors.As(err, &of) && !of.Temporary() && of != kafka.UnknownMemberId && of != kafka.IllegalGeneration {
 				g.fail(g.url.client.Plain(err))
 				return
 			}
@@ -148,8 +148,8 @@ func (g *groupRun) generations(members *kafka.ConsumerGroup) {
 	}
 }
 
-// patientAttempts is how often in a row joining the group may fail.
-const patientAttempts = 10
+// maxJoinAttempts is how often in a row joining the group may fail.
+const maxJoinAttempts = 10
 
 // generation starts a goroutine for each assigned partition. They run until the next rebalance.
 func (g *groupRun) generation(gen *kafka.Generation) {
@@ -165,7 +165,7 @@ func (g *groupRun) generation(gen *kafka.Generation) {
 		g.left[number] = true
 	}
 	g.mu.Unlock()
-	g.say("generation %d of group %s: %s", gen.ID, g.url.group, partitions(mine))
+	g.logf("generation %d of group %s: %s", gen.ID, g.url.group, partitions(mine))
 	if len(mine) == 0 && !g.url.follow {
 		g.cancel()
 	}
@@ -197,8 +197,8 @@ func partitions(numbers []int) string {
 	return "partitions " + strings.Trim(strings.Join(strings.Fields(fmt.Sprint(numbers)), ", "), "[]")
 }
 
-// say prints a message about the consumer group.
-func (g *groupRun) say(format string, args ...any) {
+// logf prints a message about the consumer group.
+func (g *groupRun) logf(format string, args ...any) {
 	if g.quiet {
 		return
 	}
@@ -221,7 +221,7 @@ func (g *groupRun) fail(err error) {
 func (g *groupRun) hold(ctx context.Context, gen *kafka.Generation, number, budget int) error {
 	ctx, cancel := merged(ctx, g.ctx)
 	defer cancel()
-	s, err := g.takeUp(ctx, number, budget)
+	s, err := g.loadShare(ctx, number, budget)
 	if err != nil {
 		if ctx.Err() != nil {
 			return nil
@@ -232,15 +232,15 @@ func (g *groupRun) hold(ctx context.Context, gen *kafka.Generation, number, budg
 	g.shares[number] = s
 	g.mu.Unlock()
 	clock := make(chan error, 1)
-	go func() { clock <- s.clock(ctx, gen) }()
+	go func() { clock <- s.maintain(ctx, gen) }()
 	err = s.read(ctx)
 	if err == nil && ctx.Err() == nil { // the partition is read to its end
-		err = s.keep(gen)
+		err = s.saveAndCommit(gen)
 		g.end(number)
 		<-ctx.Done() // returning would end the generation for all partitions
 	}
 	cancel()
-	err = errors.Join(err, <-clock, s.keep(gen))
+	err = errors.Join(err, <-clock, s.saveAndCommit(gen))
 	if g.metrics != nil && number < len(g.metrics.traces) {
 		g.metrics.trace(number).now.Store(nil) // another member has it now
 	}
@@ -290,7 +290,7 @@ func (g *groupRun) finish() error {
 		if s.kept.LostStates() > 0 {
 			g.code = report.Worse(g.code, 3)
 		}
-		for why, n := range s.aside.Count {
+		for why, n := range s.skippedRecords.Count {
 			t.read, t.ignored = t.read+n, t.ignored+n
 			if why == whyUnknown {
 				t.ignored, t.unrecognised = t.ignored-n, t.unrecognised+n

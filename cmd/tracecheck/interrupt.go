@@ -11,13 +11,13 @@ import (
 // interrupt is a request to stop reading, report what is known, and exit cleanly. Ctrl-C, SIGTERM and
 // SIGHUP make it.
 type interrupt struct {
-	asked  atomic.Bool
-	ctx    context.Context // cancelled after the flag above is set
-	cancel context.CancelFunc
+	requested atomic.Bool
+	ctx       context.Context // cancelled after the flag above is set
+	cancel    context.CancelFunc
 
-	heard  atomic.Bool // the command stops by itself; otherwise a signal exits at once
-	ctrlC  atomic.Bool // a person asked, not a supervisor
-	ending atomic.Bool // the reports are written, so nothing is left to interrupt
+	listening atomic.Bool // the command stops by itself; otherwise a signal exits at once
+	ctrlC     atomic.Bool // a person asked, not a supervisor
+	ending    atomic.Bool // the reports are written, so nothing is left to interrupt
 }
 
 func newInterrupt() *interrupt {
@@ -26,16 +26,16 @@ func newInterrupt() *interrupt {
 	return in
 }
 
-// hear returns the context that a signal cancels. By calling it, a command promises to end when that
+// listen returns the context that a signal cancels. By calling it, a command promises to end when that
 // happens.
-func (in *interrupt) hear() context.Context {
-	in.heard.Store(true)
+func (in *interrupt) listen() context.Context {
+	in.listening.Store(true)
 	return in.ctx
 }
 
-// ask asks the command to stop reading.
-func (in *interrupt) ask() {
-	in.asked.Store(true)
+// request asks the command to stop reading.
+func (in *interrupt) request() {
+	in.requested.Store(true)
 	in.cancel()
 }
 
@@ -61,12 +61,12 @@ func (in *interrupt) signal(s os.Signal) (now bool) {
 	switch {
 	case in.ending.Load():
 		return false
-	case !in.heard.Load(), s == os.Interrupt && in.ctrlC.Load():
+	case !in.listening.Load(), s == os.Interrupt && in.ctrlC.Load():
 		return true
 	}
 	if s == os.Interrupt {
 		in.ctrlC.Store(true)
 	}
-	in.ask()
+	in.request()
 	return false
 }

@@ -26,15 +26,15 @@ type joined struct {
 	file *os.File      // the temporary copy; may be nil
 }
 
-// followed is the pause after which input counts as live. A finished log arrives without pauses.
-const followed = 2 * time.Second
+// livePause is the pause after which input counts as live. A finished log arrives without pauses.
+const livePause = 2 * time.Second
 
 // joinedInput copies joined logs from standard input to a file, because their lines can only be ordered
 // once all have arrived. If the input pauses, as `docker compose logs -f` does, it sets live instead of
 // jobs. For any other input it sets neither.
 func joinedInput(in *interrupt, c *cobra.Command, o check.Options) (*joined, error) {
 	j := &joined{}
-	in.hear()
+	in.listen()
 	stdin := bufio.NewReaderSize(c.InOrStdin(), 64<<10)
 	c.SetIn(stdin)
 	if j.join = severalServers(stdin); j.join == nil {
@@ -46,7 +46,7 @@ func joinedInput(in *interrupt, c *cobra.Command, o check.Options) (*joined, err
 	}
 	j.file = file
 	rest := in.stdin(stdin)
-	ended, err := rest.copyUntil(file, followed)
+	ended, err := rest.copyUntil(file, livePause)
 	if err != nil {
 		return j, err
 	}
@@ -116,18 +116,18 @@ func severalServers(in *bufio.Reader) *ingest.Joint {
 	}
 }
 
-// deal checks live joined logs. Each server is a separate trace, because the lines cannot be ordered yet.
+// checkJoinedLive checks live joined logs. Each server is a separate trace, because the lines cannot be ordered yet.
 // Logs that no adapter reads, such as a web server's, are skipped.
-func (r *checkRun) deal(j *joined) error {
+func (r *checkRun) checkJoinedLive(j *joined) error {
 	r.many = true
-	side := r.sideBySide()
-	servers := map[string]*dealt{}
+	side := r.liveChecks()
+	servers := map[string]*serverPipe{}
 	var left []string
 	var unknown error
 	err := j.join.Deal(j.live, func(l ingest.Dealt) error {
 		d := servers[l.Server]
 		if d == nil {
-			d = &dealt{pipe: pipe{chunks: make(chan []byte), done: r.interrupt.ctx.Done(), turn: &side.turn}}
+			d = &serverPipe{pipe: pipe{chunks: make(chan []byte), done: r.interrupt.ctx.Done(), turn: &side.turn}}
 			servers[l.Server] = d
 			side.begin(func(number int) error {
 				defer func() { go d.drain() }()
@@ -137,7 +137,7 @@ func (r *checkRun) deal(j *joined) error {
 					return nil
 				}
 				if err != nil {
-					return r.unread(l.Server, number, err)
+					return r.reportUnreadable(l.Server, number, err)
 				}
 				_, err = r.examine(t, r.driver(t, false, true), &d.pipe, number, false)
 				return err
@@ -157,7 +157,7 @@ func (r *checkRun) deal(j *joined) error {
 	}
 	switch {
 	case len(r.reports) == 0 && unknown != nil:
-		return r.unread("<stdin>", 0, unknown)
+		return r.reportUnreadable("<stdin>", 0, unknown)
 	case len(left) > 0 && !r.quiet:
 		slices.Sort(left)
 		report.Fprintf(r.stderr, "tracecheck: skipped, because no adapter recognises them: %s\n", strings.Join(left, ", "))
@@ -165,15 +165,15 @@ func (r *checkRun) deal(j *joined) error {
 	return nil
 }
 
-// dealt carries the lines of one server out of live joined logs. It implements [ingest.Numbered].
-type dealt struct {
+// serverPipe carries the lines of one server out of live joined logs. It implements [ingest.Numbered].
+type serverPipe struct {
 	pipe
 	mu      sync.Mutex
 	numbers []uint64 // the original numbers of the lines in the pipe
 }
 
 // take passes on a line. It blocks until the previous one is read.
-func (d *dealt) take(l *ingest.Dealt) error {
+func (d *serverPipe) take(l *ingest.Dealt) error {
 	d.mu.Lock()
 	d.numbers = append(d.numbers, l.Number)
 	d.mu.Unlock()
@@ -186,13 +186,13 @@ func (d *dealt) take(l *ingest.Dealt) error {
 }
 
 // drain discards the lines that arrive after the check has ended.
-func (d *dealt) drain() {
+func (d *serverPipe) drain() {
 	for range d.chunks {
 	}
 }
 
 // NextNumber implements [ingest.Numbered].
-func (d *dealt) NextNumber() uint64 {
+func (d *serverPipe) NextNumber() uint64 {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	n := d.numbers[0]

@@ -155,7 +155,7 @@ func newVersion() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error {
 			about := ""
 			if info, ok := debug.ReadBuildInfo(); ok {
-				about = " " + build(info)
+				about = " " + buildDetails(info)
 			}
 			_, err := fmt.Fprintf(c.OutOrStdout(), "tracecheck %s%s\n", version(), about)
 			return err

@@ -182,7 +182,7 @@ func TestInterrupt(t *testing.T) {
 func TestSignals(t *testing.T) {
 	in := newInterrupt()
 	require.True(t, in.signal(syscall.SIGTERM), "nobody hears it")
-	require.NoError(t, in.hear().Err())
+	require.NoError(t, in.listen().Err())
 	for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGTERM, syscall.SIGTERM, os.Interrupt} {
 		require.False(t, in.signal(s))
 		require.ErrorIs(t, in.ctx.Err(), context.Canceled)

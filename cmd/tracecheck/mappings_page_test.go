@@ -57,7 +57,7 @@ func mappingSection(b *strings.Builder, m *mapping.Mapping) {
 		false: "the lines do not name them; the name comes from the file, or from `--node NAME=FILE`",
 	}[m.Names("server")])
 	item("Groups", map[bool]string{true: "the lines name them; each is checked by itself", false: "one in a file"}[m.Names("group")])
-	item("Shows every change of", strings.Join(report.Missing(m.Adapter().Shows), ", "))
+	item("Shows every change of", strings.Join(report.FactNames(m.Adapter().Shows), ", "))
 	item("Its own alarms (A01 to A06)", codes(m.Alarms()))
 	item("Counted only", strings.Join(m.Counted(), "; "))
 	item("Samples", strings.Join(sampleLinks(m.Name), ", "))

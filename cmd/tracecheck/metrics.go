@@ -28,43 +28,43 @@ import (
 type metrics struct {
 	server *http.Server
 	mu     sync.Mutex
-	traces []*measured // by the number of the trace
+	traces []*traceMetrics // by the number of the trace
 }
 
 // newMetrics returns metrics for the given number of traces.
 func newMetrics(traces int) *metrics {
 	ms := &metrics{}
-	ms.atLeast(traces)
+	ms.grow(traces)
 	return ms
 }
 
-// atLeast makes room for the given number of traces.
-func (ms *metrics) atLeast(traces int) {
+// grow makes room for the given number of traces.
+func (ms *metrics) grow(traces int) {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
 	for len(ms.traces) < traces {
-		ms.traces = append(ms.traces, &measured{fresh: make(chan struct{}, 1)})
+		ms.traces = append(ms.traces, &traceMetrics{fresh: make(chan struct{}, 1)})
 	}
 }
 
 // trace returns the metrics of one trace.
-func (ms *metrics) trace(number int) *measured {
+func (ms *metrics) trace(number int) *traceMetrics {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
 	return ms.traces[number]
 }
 
-// measured holds the latest snapshot of one trace.
-type measured struct {
+// traceMetrics holds the latest snapshot of one trace.
+type traceMetrics struct {
 	asked atomic.Bool // a scrape is waiting for a new snapshot
-	now   atomic.Pointer[measures]
+	now   atomic.Pointer[snapshot]
 	last  time.Time                   // when now was made
 	fresh chan struct{}               // signals a new snapshot
 	tail  atomic.Pointer[ingest.Tail] // nil unless the trace is a followed file
 }
 
-// measures holds the numbers of one trace at one moment.
-type measures struct {
+// snapshot holds the numbers of one trace at one moment.
+type snapshot struct {
 	trace                 string
 	checked, ignored      uint64
 	unrecognised, damaged uint64
@@ -93,9 +93,9 @@ const (
 
 // Limits for clients. A scrape is one request on one connection.
 const (
-	mostConnections = 32
-	mostScrapes     = 8 // at a time
-	scrapeTime      = 10 * time.Second
+	maxConnections = 32
+	maxScrapes     = 8 // at a time
+	scrapeTime     = 10 * time.Second
 )
 
 // serve starts the server and returns its address. Port 0 picks a free port. Without a host it listens on
@@ -109,14 +109,14 @@ func (ms *metrics) serve(address string) (string, error) {
 		return "", fmt.Errorf("--metrics: %w", err)
 	}
 	at := listener.Addr().String()
-	listener = netutil.LimitListener(listener, mostConnections)
+	listener = netutil.LimitListener(listener, maxConnections)
 	registry := prometheus.NewRegistry()
 	if err := registry.Register(ms); err != nil {
 		return "", err
 	}
 	mux := http.NewServeMux()
 	mux.Handle("/metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{
-		ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: mostScrapes, // one bad series must not hide the others
+		ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: maxScrapes, // one bad series must not hide the others
 	}))
 	ms.server = &http.Server{
 		Handler: mux, ReadHeaderTimeout: scrapeTime, ReadTimeout: scrapeTime, WriteTimeout: 3 * scrapeTime, IdleTimeout: 6 * scrapeTime,
@@ -133,36 +133,36 @@ func (ms *metrics) serve(address string) (string, error) {
 // watch makes a driver refresh its snapshot after each line, and while it waits for one.
 func (ms *metrics) watch(number int, d *check.Driver, live *pipe) {
 	m := ms.trace(number)
-	d.After = func() { m.look(d) }
+	d.After = func() { m.refresh(d) }
 	if live == nil {
 		return
 	}
 	live.tick = func() error {
-		m.look(d)
+		m.refresh(d)
 		return nil
 	}
 }
 
 func (ms *metrics) close() error { return ms.server.Close() }
 
-// look takes a new snapshot if the last is old or a scrape is waiting. Only the goroutine that checks the
+// refresh takes a new snapshot if the last is old or a scrape is waiting. Only the goroutine that checks the
 // trace may call it.
-func (m *measured) look(d *check.Driver) {
+func (m *traceMetrics) refresh(d *check.Driver) {
 	now := time.Now()
 	if !m.asked.Load() && now.Sub(m.last) < measuredEvery {
 		return
 	}
 	m.last = now
-	next := &measures{trace: report.Plain(d.Report.Trace), read: now}
+	next := &snapshot{trace: report.Plain(d.Report.Trace), read: now}
 	next.add(d, "")
 	if was := m.now.Load(); was != nil && was.lines() == next.lines() {
 		next.read = was.read
 	}
-	m.show(next)
+	m.publish(next)
 }
 
-// show publishes a snapshot.
-func (m *measured) show(next *measures) {
+// publish publishes a snapshot.
+func (m *traceMetrics) publish(next *snapshot) {
 	m.asked.Store(false)
 	m.now.Store(next)
 	select {
@@ -172,7 +172,7 @@ func (m *measured) show(next *measures) {
 }
 
 // tally adds the counters of one trace (sign +1), or takes them out again (-1). Its servers count as not shown.
-func (ms *measures) tally(d *check.Driver, sign int) {
+func (ms *snapshot) tally(d *check.Driver, sign int) {
 	l, by := &d.Report.Lines, uint64(sign)
 	ms.checked += by * l.Checked
 	ms.ignored += by * l.Ignored
@@ -183,10 +183,10 @@ func (ms *measures) tally(d *check.Driver, sign int) {
 	d.Checker.Standings(func(*spec.Group, spec.ID, spec.State) { ms.left += sign })
 }
 
-func (ms *measures) lines() uint64 { return ms.checked + ms.ignored + ms.unrecognised + ms.damaged }
+func (ms *snapshot) lines() uint64 { return ms.checked + ms.ignored + ms.unrecognised + ms.damaged }
 
 // add adds one trace and shows its servers. Name goes before the names of its groups; it is empty for a single trace.
-func (ms *measures) add(d *check.Driver, name string) {
+func (ms *snapshot) add(d *check.Driver, name string) {
 	ms.tally(d, +1)
 	d.Checker.Standings(func(g *spec.Group, id spec.ID, s spec.State) {
 		group := cmp.Or(name, g.Name)
@@ -212,23 +212,23 @@ func count(list []brokenRule, r *spec.Rule, sure, open uint64) []brokenRule {
 }
 
 var (
-	linesDesc   = prometheus.NewDesc("tracecheck_lines_total", "Lines read, by what became of them.", []string{"trace", "verdict"}, nil)
-	violationsD = prometheus.NewDesc("tracecheck_violations_total", "Violations and alarms found, by rule.", []string{"trace", "rule"}, nil)
-	qualityDesc = prometheus.NewDesc("tracecheck_quality_findings_total", "Findings about the trace itself, by rule.", []string{"trace", "rule"}, nil)
-	openDesc    = prometheus.NewDesc("tracecheck_inconclusive_total", "Findings that are violations only if no line is missing, by rule.", []string{"trace", "rule"}, nil)
-	groupsDesc  = prometheus.NewDesc("tracecheck_groups", "Raft groups seen.", []string{"trace"}, nil)
-	lagDesc     = prometheus.NewDesc("tracecheck_lag_bytes", "Bytes of a followed file that are yet to be read.", []string{"trace"}, nil)
-	lastDesc    = prometheus.NewDesc("tracecheck_last_line_timestamp_seconds", "When the last line was read.", []string{"trace"}, nil)
-	lostDesc    = prometheus.NewDesc("tracecheck_gaps_total", "How often lines or records were lost, or may have been.", []string{"trace"}, nil)
-	barredDesc  = prometheus.NewDesc("tracecheck_unreadable_files", "1 while a followed file cannot be read, else 0.", []string{"trace"}, nil)
-	termDesc    = prometheus.NewDesc("tracecheck_term", "The current term (KRaft: epoch) of a server, as last shown.", []string{"trace", "group", "server"}, nil)
-	commitDesc  = prometheus.NewDesc("tracecheck_commit_index", "The commit index (KRaft: high watermark) of a server, as last shown.", []string{"trace", "group", "server"}, nil)
-	leftDesc    = prometheus.NewDesc("tracecheck_servers_not_shown", "Servers of which there are too many to show each.", []string{"trace"}, nil)
+	linesDesc      = prometheus.NewDesc("tracecheck_lines_total", "Lines read, by what became of them.", []string{"trace", "verdict"}, nil)
+	violationsDesc = prometheus.NewDesc("tracecheck_violations_total", "Violations and alarms found, by rule.", []string{"trace", "rule"}, nil)
+	qualityDesc    = prometheus.NewDesc("tracecheck_quality_findings_total", "Findings about the trace itself, by rule.", []string{"trace", "rule"}, nil)
+	openDesc       = prometheus.NewDesc("tracecheck_inconclusive_total", "Findings that are violations only if no line is missing, by rule.", []string{"trace", "rule"}, nil)
+	groupsDesc     = prometheus.NewDesc("tracecheck_groups", "Raft groups seen.", []string{"trace"}, nil)
+	lagDesc        = prometheus.NewDesc("tracecheck_lag_bytes", "Bytes of a followed file that are yet to be read.", []string{"trace"}, nil)
+	lastDesc       = prometheus.NewDesc("tracecheck_last_line_timestamp_seconds", "When the last line was read.", []string{"trace"}, nil)
+	lostDesc       = prometheus.NewDesc("tracecheck_gaps_total", "How often lines or records were lost, or may have been.", []string{"trace"}, nil)
+	unreadableDesc = prometheus.NewDesc("tracecheck_unreadable_files", "1 while a followed file cannot be read, else 0.", []string{"trace"}, nil)
+	termDesc       = prometheus.NewDesc("tracecheck_term", "The current term (KRaft: epoch) of a server, as last shown.", []string{"trace", "group", "server"}, nil)
+	commitDesc     = prometheus.NewDesc("tracecheck_commit_index", "The commit index (KRaft: high watermark) of a server, as last shown.", []string{"trace", "group", "server"}, nil)
+	leftDesc       = prometheus.NewDesc("tracecheck_servers_not_shown", "Servers of which there are too many to show each.", []string{"trace"}, nil)
 )
 
 // Describe implements [prometheus.Collector].
 func (ms *metrics) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{linesDesc, violationsD, qualityDesc, openDesc, groupsDesc, lagDesc, lastDesc, lostDesc, barredDesc, termDesc, commitDesc, leftDesc} {
+	for _, d := range []*prometheus.Desc{linesDesc, violationsDesc, qualityDesc, openDesc, groupsDesc, lagDesc, lastDesc, lostDesc, unreadableDesc, termDesc, commitDesc, leftDesc} {
 		to <- d
 	}
 }
@@ -252,14 +252,14 @@ func (ms *metrics) Collect(to chan<- prometheus.Metric) {
 	}
 }
 
-// patienceOfScrapes is how long a scrape waits for a new snapshot. A check that is blocked on its next record sends
+// snapshotTimeout is how long a scrape waits for a new snapshot. A check that is blocked on its next record sends
 // none.
-const patienceOfScrapes = 300 * time.Millisecond
+const snapshotTimeout = 300 * time.Millisecond
 
-func (m *measured) collect(to chan<- prometheus.Metric) {
+func (m *traceMetrics) collect(to chan<- prometheus.Metric) {
 	select {
 	case <-m.fresh:
-	case <-time.After(patienceOfScrapes):
+	case <-time.After(snapshotTimeout):
 	}
 	now := m.now.Load()
 	if now == nil {
@@ -285,7 +285,7 @@ func (m *measured) collect(to chan<- prometheus.Metric) {
 			continue
 		}
 		if b.sure > 0 {
-			counter(violationsD, b.sure, b.rule.ID)
+			counter(violationsDesc, b.sure, b.rule.ID)
 		}
 		if b.open > 0 {
 			counter(openDesc, b.open, b.rule.ID)
@@ -302,7 +302,7 @@ func (m *measured) collect(to chan<- prometheus.Metric) {
 		if h.Barred {
 			barred = 1
 		}
-		gauge(barredDesc, barred)
+		gauge(unreadableDesc, barred)
 	}
 	for _, s := range now.servers {
 		if s.state.Has&spec.HasTerm != 0 {

@@ -15,23 +15,23 @@ type outFile struct {
 	path string // its final name; empty if it is written in place
 }
 
-// growth says how a report file is written.
-type growth int
+// writeMode says how a report file is written.
+type writeMode int
 
 const (
-	whole  growth = iota // under a temporary name, then renamed
-	grows                // directly, so that it can be read meanwhile
-	goesOn               // directly, after the output of earlier runs
+	atomically writeMode = iota // under a temporary name, then renamed
+	inPlace                     // directly, so that it can be read meanwhile
+	appending                   // directly, after the output of earlier runs
 )
 
 // createOut creates a report file. Devices and pipes are always written directly.
-func createOut(path string, how growth) (*outFile, error) {
+func createOut(path string, how writeMode) (*outFile, error) {
 	if real, err := filepath.EvalSymlinks(path); err == nil {
 		path = real // replace the target, not the link
 	}
 	info, err := os.Stat(path)
 	there := err == nil
-	if how == whole && (!there || info.Mode().IsRegular()) {
+	if how == atomically && (!there || info.Mode().IsRegular()) {
 		file, err := os.OpenFile(fmt.Sprintf("%s.%d.part", path, os.Getpid()), os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o666)
 		if err == nil {
 			if there {
@@ -44,7 +44,7 @@ func createOut(path string, how growth) (*outFile, error) {
 		}
 	} // the folder is read-only, but the file may be writable
 	flags := os.O_CREATE | os.O_WRONLY | os.O_TRUNC
-	if how == goesOn {
+	if how == appending {
 		flags = os.O_CREATE | os.O_WRONLY | os.O_APPEND
 	}
 	file, err := os.OpenFile(path, flags, 0o666)

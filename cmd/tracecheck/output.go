@@ -19,8 +19,8 @@ type output struct {
 	w      io.Writer
 	file   *outFile // nil for standard output
 	text   report.TextOptions
-	around *surroundings // text: the lines around a finding; nil if not asked for
-	page   *pageOutput   // nil unless the format is html
+	around *contextPrinter // text: the lines around a finding; nil if not asked for
+	page   *pageOutput     // nil unless the format is html
 }
 
 var formats = []string{"text", "json", "ndjson", "junit", "github", "markdown", "html", "itf", "tlc"}
@@ -52,8 +52,8 @@ func (f *checkFlags) checkOutputs() error {
 	return nil
 }
 
-// spareTraces refuses an -o that would overwrite one of the traces.
-func (f *checkFlags) spareTraces(traces []string) error {
+// checkNoOverwrite refuses an -o that would overwrite one of the traces.
+func (f *checkFlags) checkNoOverwrite(traces []string) error {
 	for _, o := range f.outputs {
 		_, path, named := strings.Cut(o, "=")
 		if !named {
@@ -83,11 +83,11 @@ func (f *checkFlags) open(stdout io.Writer, traces int, endless bool) (outs outp
 		format, path, named := strings.Cut(o, "=")
 		out := &output{format: format, w: stdout}
 		if named {
-			how := whole
+			how := atomically
 			if endless && (format == "text" || format == "ndjson") {
-				how = grows
+				how = inPlace
 				if f.state != "" {
-					how = goesOn
+					how = appending
 				}
 			}
 			if out.file, err = createOut(path, how); err != nil {
@@ -98,7 +98,7 @@ func (f *checkFlags) open(stdout io.Writer, traces int, endless bool) (outs outp
 		}
 		out.text = report.TextOptions{Color: colored(f.color, out.w), Verbose: f.verbose, Many: traces > 1}
 		if f.context > 0 && format == "text" {
-			out.around = &surroundings{n: f.context, w: out.w, text: out.text}
+			out.around = &contextPrinter{n: f.context, w: out.w, text: out.text}
 		}
 		if format == "html" {
 			out.page = &pageOutput{}
@@ -194,7 +194,7 @@ func (outs outputs) finish(rs []*report.Report) error {
 		case "html":
 			err = o.page.write(o.w, rs)
 		case "itf", "tlc":
-			err = paths(o.w, o.format, rs)
+			err = writeStates(o.w, o.format, rs)
 		case "github":
 			err = errors.Join(report.GitHub(o.w, rs), stepSummary(rs))
 		}
@@ -205,8 +205,8 @@ func (outs outputs) finish(rs []*report.Report) error {
 	return nil
 }
 
-// paths writes the specification's states for the first trace with a violation, or else for the first trace.
-func paths(w io.Writer, format string, rs []*report.Report) error {
+// writeStates writes the specification's states for the first trace with a violation, or else for the first trace.
+func writeStates(w io.Writer, format string, rs []*report.Report) error {
 	i := slices.IndexFunc(rs, func(r *report.Report) bool { return r.Path != nil && r.Summary.Verdict == replay.Violation })
 	if i < 0 {
 		i = slices.IndexFunc(rs, func(r *report.Report) bool { return r.Path != nil })

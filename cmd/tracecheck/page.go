@@ -77,8 +77,8 @@ func (p *pageOutput) write(w io.Writer, rs []*report.Report) error {
 	return html.Write(w, p.shown, p.kept, others)
 }
 
-// mayDraw refuses a page for followed files and for consumer groups, which have no single finished run.
-func (f *checkFlags) mayDraw(args []string) error {
+// checkPageAllowed refuses a page for followed files and for consumer groups, which have no single finished run.
+func (f *checkFlags) checkPageAllowed(args []string) error {
 	asked := f.browse
 	for _, o := range f.outputs {
 		format, _, _ := strings.Cut(o, "=")

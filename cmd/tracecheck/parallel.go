@@ -13,7 +13,7 @@ import (
 // each line.
 func (r *checkRun) independent(jobs []*check.Job) bool {
 	watched := r.context > 0 || r.outs.page() != nil || r.metrics != nil || r.specification != nil
-	return len(jobs) > 1 && !watched && !slices.ContainsFunc(jobs, func(j *check.Job) bool { return !j.Lasts() })
+	return len(jobs) > 1 && !watched && !slices.ContainsFunc(jobs, func(j *check.Job) bool { return !j.Rereadable() })
 }
 
 // checked is a trace that waits for its turn to be reported.
@@ -31,7 +31,7 @@ func (r *checkRun) parallel(jobs []*check.Job) error {
 		defer bar.clear()
 		d, err := jobs[i].Check(r.given, func(t *check.Trace, once bool) *check.Driver {
 			d := r.driver(t, once, false)
-			bar.source, d.Stop = t, r.interrupt.asked.Load
+			bar.trace, d.Stop = t, r.interrupt.requested.Load
 			d.Seen = func(*ingest.Record) error {
 				if awaited.Load() == int64(i) {
 					bar.line()
@@ -45,11 +45,11 @@ func (r *checkRun) parallel(jobs []*check.Job) error {
 	for i, c := range check.InOrder(len(jobs), work) {
 		var err error
 		if c.err != nil {
-			err = r.unread(jobs[i].Title(), i, c.err)
+			err = r.reportUnreadable(jobs[i].Title(), i, c.err)
 		} else {
 			err = r.conclude(c.driver, true, c.took)
 		}
-		if err != nil || r.interrupt.asked.Load() {
+		if err != nil || r.interrupt.requested.Load() {
 			return err
 		}
 		awaited.Add(1)

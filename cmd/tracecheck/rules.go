@@ -86,7 +86,7 @@ type part struct{ label, text string }
 func aboutRule(r *spec.Rule) (parts []part) {
 	for _, p := range []part{
 		{"rule", r.Statement}, {"formula", r.Formula}, {"source", r.Cite}, {"why", r.Doc}, {"breaks", r.Breaks},
-		{"allowed", r.Allowed}, {"causes", r.Causes}, {"faults", r.Faults}, {"needs", strings.Join(report.Missing(r.Needs), ", ")},
+		{"allowed", r.Allowed}, {"causes", r.Causes}, {"faults", r.Faults}, {"needs", strings.Join(report.FactNames(r.Needs), ", ")},
 		{"shown by", strings.Join(showing(r), ", ")},
 	} {
 		if p.text != "" {
@@ -102,15 +102,15 @@ func showing(r *spec.Rule) (names []string) {
 		return nil
 	}
 	for _, a := range check.Adapters() {
-		if r.Needs&^a.Shows == 0 && judges(a, r) {
+		if r.Needs&^a.Shows == 0 && appliesTo(a, r) {
 			names = append(names, a.Name)
 		}
 	}
 	return names
 }
 
-// judges reports whether a rule belongs to the adapter's protocol. Invariants belong to all protocols.
-func judges(a *adapters.Adapter, r *spec.Rule) bool {
+// appliesTo reports whether a rule belongs to the adapter's protocol. Invariants belong to all protocols.
+func appliesTo(a *adapters.Adapter, r *spec.Rule) bool {
 	switch {
 	case r.Invariant():
 		return true
@@ -181,7 +181,7 @@ func rulesJSON(w io.Writer) error {
 	for _, r := range allRules() {
 		rules = append(rules, document{
 			r.ID, r.Name, r.Statement, r.Formula, r.Cite, r.Doc, r.Breaks, r.Allowed, r.Causes,
-			strings.Fields(r.Faults), report.Missing(r.Needs),
+			strings.Fields(r.Faults), report.FactNames(r.Needs),
 		})
 	}
 	e := json.NewEncoder(w)

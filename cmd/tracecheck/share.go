@@ -33,28 +33,28 @@ type share struct {
 	saving sync.Mutex // one save at a time
 	saved  uint64     // the floor: the states of all keys are saved up to this offset
 
-	mu    sync.Mutex // guards the fields below, because reading and saving run concurrently
-	next  uint64     // the offset after the last record
-	took  time.Time  // when that record was read
-	dirty bool       // something has changed since the last save
-	aside aside
+	mu             sync.Mutex // guards the fields below, because reading and saving run concurrently
+	next           uint64     // the offset after the last record
+	took           time.Time  // when that record was read
+	dirty          bool       // something has changed since the last save
+	skippedRecords skippedRecords
 
 	// The keys in memory, see idle.go.
 	active       map[string]*keyed
 	recent       list.List // of *keyed, least recently used first
 	size, budget int       // bytes that they take, and may take
-	idle         measures  // the counters of all other keys
+	idle         snapshot  // the counters of all other keys
 	buffer       []byte    // reused for freezing
 }
 
-// aside counts the records of a partition that belong to no trace. It is saved with the floor.
-type aside struct {
+// skippedRecords counts the records of a partition that belong to no trace. It is saved with the floor.
+type skippedRecords struct {
 	Count map[string]uint64 // by reason
 	Next  uint64            // the offset after the last record that was counted
 }
 
 // add counts a record, unless an earlier owner has.
-func (a *aside) add(why string, next uint64) {
+func (a *skippedRecords) add(why string, next uint64) {
 	if next > a.Next {
 		a.Count[why]++
 	}
@@ -62,8 +62,8 @@ func (a *aside) add(why string, next uint64) {
 
 const whyUnknown = "no adapter recognises the first record of its key"
 
-// takeUp loads a partition as its last owner left it. Its active keys may take budget bytes.
-func (g *groupRun) takeUp(ctx context.Context, number, budget int) (*share, error) {
+// loadShare loads a partition as its last owner left it. Its active keys may take budget bytes.
+func (g *groupRun) loadShare(ctx context.Context, number, budget int) (*share, error) {
 	g.loading.Lock()
 	defer g.loading.Unlock()
 	given, states, form, err := g.reading()
@@ -87,19 +87,19 @@ func (g *groupRun) takeUp(ctx context.Context, number, budget int) (*share, erro
 			return nil, err
 		}
 	}
-	if json.Unmarshal(kept.Notes, &s.aside) != nil || s.aside.Count == nil {
-		s.aside = aside{Count: make(map[string]uint64), Next: kept.Next} // at worst, counts are lost
+	if json.Unmarshal(kept.Notes, &s.skippedRecords) != nil || s.skippedRecords.Count == nil {
+		s.skippedRecords = skippedRecords{Count: make(map[string]uint64), Next: kept.Next} // at worst, counts are lost
 	}
 	for _, err := range kept.Damaged {
-		g.say("skipped %v", err)
+		g.logf("skipped %v", err)
 	}
 	if n := kept.LostStates(); n > 0 {
-		g.say("partition %d: %s cannot be read; those keys start again after a gap", number, some(n, "state"))
+		g.logf("partition %d: %s cannot be read; those keys start again after a gap", number, plural(n, "state"))
 	}
 	if kept.Upgraded {
-		g.say("partition %d: continuing at offset %d with the states of an earlier build", number, kept.Next)
+		g.logf("partition %d: continuing at offset %d with the states of an earlier build", number, kept.Next)
 	} else if !kept.Begun && kept.Unusable != nil {
-		g.say("partition %d: %v; starting again at the first record", number, kept.Unusable)
+		g.logf("partition %d: %v; starting again at the first record", number, kept.Unusable)
 	}
 	return s, nil
 }
@@ -141,7 +141,7 @@ func (s *share) take(rec *ingest.Record) error {
 	case rec.Flaws&ingest.Lost != 0: // the lost records may belong to any key
 		return s.each(func(k *keyed) error { return s.line(k, rec) })
 	case rec.Aside != "":
-		s.aside.add(rec.Aside, s.next)
+		s.skippedRecords.add(rec.Aside, s.next)
 		return nil
 	}
 	k, err := s.use(rec.Key)
@@ -164,7 +164,7 @@ func (s *share) take(rec *ingest.Record) error {
 func (s *share) begin(rec *ingest.Record) (*keyed, error) {
 	a, err := check.Choose([][]byte{rec.Data}, s.given)
 	if err != nil {
-		s.aside.add(whyUnknown, s.next)
+		s.skippedRecords.add(whyUnknown, s.next)
 		return nil, nil
 	}
 	key := string(rec.Key)
@@ -189,7 +189,7 @@ func (s *share) line(k *keyed, rec *ingest.Record) error {
 }
 
 // measure updates the metrics of the partition. A group without a name is labelled with its key.
-func (s *share) measure(m *measured) {
+func (s *share) measure(m *traceMetrics) {
 	if !m.asked.Load() && time.Since(m.last) < measuredEvery {
 		return
 	}
@@ -198,7 +198,7 @@ func (s *share) measure(m *measured) {
 	m.last = time.Now()
 	next := new(s.idle)
 	next.trace, next.read, next.broken = s.run.url.name(s.number), s.took, slices.Clone(s.idle.broken)
-	for why, n := range s.aside.Count {
+	for why, n := range s.skippedRecords.Count {
 		if why == whyUnknown {
 			next.unrecognised += n
 		} else {
@@ -208,15 +208,15 @@ func (s *share) measure(m *measured) {
 	for _, key := range slices.Sorted(maps.Keys(s.active)) {
 		next.add(s.active[key].Driver, key)
 	}
-	m.show(next)
+	m.publish(next)
 }
 
-// clockEvery is how often a share checks whether a snapshot or a save is due.
-const clockEvery = 100 * time.Millisecond
+// maintainEvery is how often a share checks whether a snapshot or a save is due.
+const maintainEvery = 100 * time.Millisecond
 
-// clock updates the metrics and saves the share at intervals.
-func (s *share) clock(ctx context.Context, gen *kafka.Generation) error {
-	tick := time.NewTicker(clockEvery)
+// maintain updates the metrics and saves the share at intervals.
+func (s *share) maintain(ctx context.Context, gen *kafka.Generation) error {
+	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
 	saved := time.Now()
 	for {
@@ -231,7 +231,7 @@ func (s *share) clock(ctx context.Context, gen *kafka.Generation) error {
 		if time.Since(saved) < s.run.url.save {
 			continue
 		}
-		if err := s.keep(gen); err != nil {
+		if err := s.saveAndCommit(gen); err != nil {
 			s.run.fail(err)
 			return err
 		}
@@ -239,9 +239,9 @@ func (s *share) clock(ctx context.Context, gen *kafka.Generation) error {
 	}
 }
 
-// keep saves the share. It also commits the offset, but only for tools that watch the lag: a new owner
+// saveAndCommit saves the share. It also commits the offset, but only for tools that watch the lag: a new owner
 // starts at the floor.
-func (s *share) keep(gen *kafka.Generation) error {
+func (s *share) saveAndCommit(gen *kafka.Generation) error {
 	s.saving.Lock()
 	defer s.saving.Unlock()
 	if err := s.save(); err != nil {
@@ -261,7 +261,7 @@ func (s *share) save() error {
 		}
 	}
 	s.dirty = false
-	notes, err := json.Marshal(aside{s.aside.Count, max(s.next, s.aside.Next)})
+	notes, err := json.Marshal(skippedRecords{s.skippedRecords.Count, max(s.next, s.skippedRecords.Next)})
 	s.mu.Unlock()
 	if err != nil || !dirty {
 		return err

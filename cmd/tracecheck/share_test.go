@@ -45,9 +45,9 @@ func (p *topicOf) marker() {
 	p.records = append(p.records, ingest.Record{Aside: "marker", Ref: ingest.MakeRef(0, uint64(len(p.records))+1)})
 }
 
-// takeUp is a new owner who reads up to the present end.
-func (p *topicOf) takeUp() *share {
-	s, err := p.run.takeUp(context.Background(), 0, p.budget)
+// loadShare is a new owner who reads up to the present end.
+func (p *topicOf) loadShare() *share {
+	s, err := p.run.loadShare(context.Background(), 0, p.budget)
 	require.NoError(p.t, err)
 	p.t.Cleanup(s.kept.Close)
 	for i := s.next; i < uint64(len(p.records)); i++ {
@@ -73,25 +73,25 @@ func TestShareMidway(t *testing.T) {
 	meta("1", `{"type":"TOPIC_RECORD","version":0,"data":{"name":"a","topicId":"AAAAAAAAAAAAAAAAAAAAAA"}}`)
 	p.marker()
 	p.write("raft", `{"action":"Timeout","server":"a","after":{"currentTerm":1,"role":"Candidate","votedFor":"a"}}`)
-	s := p.takeUp()
+	s := p.loadShare()
 	_, err := states().Freeze(nil, s.active["metadata"].State())
 	require.Error(t, err, "else this test shows nothing")
 	require.NoError(t, s.save())
 	require.Equal(t, uint64(1), s.saved, "the floor is below the first record of what could not be kept")
 
-	s = p.takeUp()
+	s = p.loadShare()
 	require.Equal(t, uint64(2), s.active["raft"].Report.Lines.Read)
 	require.Equal(t, uint64(4), s.active["metadata"].Report.Lines.Read)
-	require.Equal(t, uint64(1), s.aside.Count["marker"])
+	require.Equal(t, uint64(1), s.skippedRecords.Count["marker"])
 	meta("2", `{"type":"ABORT_TRANSACTION_RECORD","version":0,"data":{"reason":"x"}}`)
 	p.marker()
-	s = p.takeUp()
+	s = p.loadShare()
 	require.NoError(t, s.save())
 	require.Equal(t, uint64(len(p.records)), s.saved)
-	s = p.takeUp()
+	s = p.loadShare()
 	require.Equal(t, uint64(5), s.active["metadata"].Report.Lines.Read)
-	require.Equal(t, uint64(2), s.aside.Count["marker"])
-	var notes aside
+	require.Equal(t, uint64(2), s.skippedRecords.Count["marker"])
+	var notes skippedRecords
 	require.NoError(t, json.Unmarshal(s.kept.Notes, &notes))
 	require.Equal(t, s.next, notes.Next)
 }
@@ -102,12 +102,12 @@ func TestShareLost(t *testing.T) {
 	p := newTopicOf(t)
 	p.write("raft", `{"tracecheck":1,"voters":["a","b","c"]}`)
 	p.write("raft", `{"action":"Timeout","server":"a","after":{"currentTerm":1,"role":"Candidate","votedFor":"a"}}`)
-	s := p.takeUp()
+	s := p.loadShare()
 	state := checkpoint.State{Key: "raft", Next: 2}
 	state.Frozen, _ = states().Freeze(nil, s.active["raft"].State())
 	s.kept.Put(state)
 	require.NoError(t, s.kept.Save(1, nil))
-	s, err := p.run.takeUp(context.Background(), 0, p.budget)
+	s, err := p.run.loadShare(context.Background(), 0, p.budget)
 	require.NoError(t, err)
 	require.Equal(t, uint64(1), s.next)
 	require.NoError(t, s.take(&ingest.Record{Ref: ingest.MakeRef(0, 2), Flaws: ingest.Lost}))
@@ -123,7 +123,7 @@ func TestShareDamaged(t *testing.T) {
 		p.write(key, `{"tracecheck":1,"voters":["a","b","c"]}`)
 		p.write(key, `{"action":"BecomeLeader","server":"a","after":{"currentTerm":2,"role":"Leader"}}`)
 	}
-	s := p.takeUp()
+	s := p.loadShare()
 	require.NoError(t, s.save())
 	finding := fmt.Sprintf(`{"type":"finding","class":"violation","trace":%q,"rule":{"id":"V01"},"position":{"line":1}}`, s.active["one"].Report.Trace)
 	require.NoError(t, s.kept.ReportOnce(1, "V01", "one", func() ([]byte, error) { return []byte(finding), nil }))
@@ -137,7 +137,7 @@ func TestShareDamaged(t *testing.T) {
 	}
 	p.write("one", `{"action":"BecomeFollower","server":"a","after":{"currentTerm":3,"role":"Follower"}}`)
 	p.write("two", `{"action":"BecomeFollower","server":"a","after":{"currentTerm":3,"role":"Follower"}}`)
-	s = p.takeUp()
+	s = p.loadShare()
 	require.Equal(t, uint64(1), s.active["one"].Report.Lines.Damaged)
 	require.Equal(t, uint64(2), s.active["one"].Report.Lines.Read)
 	require.Equal(t, uint64(3), s.active["two"].Report.Lines.Read)
@@ -146,14 +146,14 @@ func TestShareDamaged(t *testing.T) {
 	stored.dropKnown(s.active["one"].Report)
 	require.Equal(t, storedViolations{s.active["one"].Report.Trace: {{"V01", 1}}}, stored)
 	require.NoError(t, s.save())
-	require.Zero(t, p.takeUp().kept.LostStates())
+	require.Zero(t, p.loadShare().kept.LostStates())
 }
 
 // TestShareIdle: with room for a single key, reports and metrics are the same as with room for all.
 func TestShareIdle(t *testing.T) {
 	text, err := os.ReadFile("../../samples/etcd-raft/mutant-double-vote/trace.ndjson")
 	require.NoError(t, err)
-	check := func(budget, active int) (string, *measures) {
+	check := func(budget, active int) (string, *snapshot) {
 		var out strings.Builder
 		p := newTopicOf(t)
 		p.budget, p.run.outs = budget, outputs{{format: "ndjson", w: &out}}
@@ -162,13 +162,13 @@ func TestShareIdle(t *testing.T) {
 				p.write(key, strings.TrimSpace(line))
 			}
 			if len(p.records) == 120 {
-				require.NoError(t, p.takeUp().save())
+				require.NoError(t, p.loadShare().save())
 			}
 		}
 		p.records[200].Flaws = ingest.Lost
-		s := p.takeUp()
+		s := p.loadShare()
 		require.Len(t, s.active, active)
-		var m measured
+		var m traceMetrics
 		s.measure(&m)
 		p.run.shares = map[int]*share{0: s}
 		require.NoError(t, p.run.finish())
@@ -198,7 +198,7 @@ func TestShareSpecification(t *testing.T) {
 			p.write("a", line)
 			p.write("b", line)
 		}
-		s = p.takeUp()
+		s = p.loadShare()
 		require.Equal(t, uint64(len(p.records)-2*len(part)), s.kept.Next)
 		require.NoError(t, s.save())
 	}

@@ -14,7 +14,7 @@ import (
 // language of its own.
 const seed = "../../../shared/seeds/001_3c645a8f96e98b22.txt"
 
-var named = regexp.MustCompile(`(?m)^\S+\.speck:(\d+): `)
+var nodeNames = regexp.MustCompile(`(?m)^\S+\.speck:(\d+): `)
 
 // TestSeed: real traces, which the built-in machine accepts, show which lines of the seed are wrong.
 func TestSeed(t *testing.T) {
@@ -44,7 +44,7 @@ func TestSeed(t *testing.T) {
 
 // lines are the line numbers that a report begins lines with.
 func lines(report string) (numbers []string) {
-	for _, m := range named.FindAllStringSubmatch(report, -1) {
+	for _, m := range nodeNames.FindAllStringSubmatch(report, -1) {
 		numbers = append(numbers, m[1])
 	}
 	return numbers

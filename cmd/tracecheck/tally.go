@@ -53,7 +53,7 @@ func (t *tally) write(w io.Writer, u *topicURL) error {
 	if t.keys == 0 {
 		verdicts = []string{"nothing could be checked"}
 	}
-	report.Fprintf(&out, "%s: %s of %s: %s\n", u.base, some(t.keys, "key"), some(t.partitions, "partition"), strings.Join(verdicts, ", "))
+	report.Fprintf(&out, "%s: %s of %s: %s\n", u.base, plural(t.keys, "key"), plural(t.partitions, "partition"), strings.Join(verdicts, ", "))
 	report.Fprintf(&out, "  records %d read = %d checked + %d ignored + %d unrecognised + %d damaged\n",
 		t.read, t.checked, t.ignored, t.unrecognised, t.damaged)
 	for _, r := range t.broken {
@@ -75,8 +75,8 @@ func (t *tally) write(w io.Writer, u *topicURL) error {
 	return err
 }
 
-// some formats a count: "1 key", "3 keys".
-func some(n int, thing string) string {
+// plural formats a count: "1 key", "3 keys".
+func plural(n int, thing string) string {
 	if n == 1 {
 		return "1 " + thing
 	}

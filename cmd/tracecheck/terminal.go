@@ -23,7 +23,7 @@ type pipe struct {
 	ticked time.Time
 	turn   *sync.Mutex  // the reader holds it except while it waits; nil if there is only one trace
 	tail   *ingest.Tail // nil unless a file is followed
-	kept   *keptFile    // nil without --state
+	kept   *savedFile   // nil without --state
 }
 
 // Missing implements [ingest.Gapped].
@@ -132,27 +132,27 @@ func terminal(w io.Writer) bool {
 
 // progress is a bar on a terminal, for an input that takes longer than a second.
 type progress struct {
-	source *check.Trace
-	w      io.Writer
-	began  time.Time
-	lines  uint
-	bar    *progressbar.ProgressBar
+	trace *check.Trace
+	w     io.Writer
+	began time.Time
+	lines uint
+	bar   *progressbar.ProgressBar
 }
 
 // line counts a line, and redraws the bar every 4,096 lines.
 func (p *progress) line() {
-	if p.lines++; p.lines&0xfff != 0 || p.source.Size() <= 0 || !terminal(p.w) {
+	if p.lines++; p.lines&0xfff != 0 || p.trace.Size() <= 0 || !terminal(p.w) {
 		return
 	}
 	if p.bar == nil {
 		if time.Since(p.began) < time.Second {
 			return
 		}
-		p.bar = progressbar.NewOptions64(p.source.Size(),
+		p.bar = progressbar.NewOptions64(p.trace.Size(),
 			progressbar.OptionSetWriter(p.w), progressbar.OptionShowBytes(true), progressbar.OptionClearOnFinish(),
-			progressbar.OptionSetDescription(p.source.Name), progressbar.OptionThrottle(100*time.Millisecond))
+			progressbar.OptionSetDescription(p.trace.Name), progressbar.OptionThrottle(100*time.Millisecond))
 	}
-	_ = p.bar.Set64(p.source.Offset()) // a bar that cannot be drawn is no reason to stop
+	_ = p.bar.Set64(p.trace.Offset()) // a bar that cannot be drawn is no reason to stop
 }
 
 // clear removes the bar before anything else is written.

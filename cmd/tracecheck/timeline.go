@@ -87,7 +87,7 @@ func (f *timelineFlags) run(c *cobra.Command, args []string) error {
 	if o.To, err = report.ReadBound(f.to); err != nil {
 		return exit{2, fmt.Errorf("--to: %w", err)}
 	}
-	servers, err := (&checkFlags{nodes: f.nodes}).named(args)
+	servers, err := (&checkFlags{nodes: f.nodes}).nodeNames(args)
 	if err != nil {
 		return err
 	}

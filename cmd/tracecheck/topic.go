@@ -65,12 +65,12 @@ func parseTopicURL(arg string) (*topicURL, error) {
 			return nil, fmt.Errorf("%s: %w", u.base, err)
 		}
 	}
-	if err := u.grouped(); err != nil {
+	if err := u.checkGroupOptions(); err != nil {
 		return nil, fmt.Errorf("%s: %w", u.base, err)
 	}
 	a, err := accessOf(values)
 	if err == nil {
-		err = a.let(u.client)
+		err = a.configure(u.client)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", u.base, err)
@@ -78,8 +78,8 @@ func parseTopicURL(arg string) (*topicURL, error) {
 	return u, nil
 }
 
-// grouped validates the options of a consumer group, and sets their defaults.
-func (u *topicURL) grouped() error {
+// checkGroupOptions validates the options of a consumer group, and sets their defaults.
+func (u *topicURL) checkGroupOptions() error {
 	switch {
 	case u.group == "" && (u.state != "" || u.session != 0 || u.save != 0):
 		return errors.New("state=, session= and save= are for a consumer group; name it with group=")
@@ -156,8 +156,8 @@ func (u *topicURL) name(partition int) string {
 	return fmt.Sprintf("%s?partition=%d", u.base, partition)
 }
 
-// topics replaces each topic URL in args by one URL per partition.
-func topics(args []string) (paths []string, err error) {
+// expandTopics replaces each topic URL in args by one URL per partition.
+func expandTopics(args []string) (paths []string, err error) {
 	for _, arg := range args {
 		if !isTopic(arg) {
 			paths = append(paths, arg)

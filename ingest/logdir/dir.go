@@ -22,8 +22,8 @@ type Dir struct {
 	Until int64
 
 	// These are set if the folder is a copy of a running cluster.
-	Source string           // its address
-	Before map[string]int64 // where the logs of the transaction coordinators ended before anything was copied
+	Address string           // its address
+	Before  map[string]int64 // where the logs of the transaction coordinators ended before anything was copied
 }
 
 // MirrorFile marks a folder as the copy of a running cluster. It has the fields Source, Until and Before of a [Dir].
@@ -52,8 +52,8 @@ func Open(path string) *Dir {
 		}
 	}
 	if about := properties(filepath.Join(path, MirrorFile)); len(about) > 0 {
-		d.Source, d.Until, d.Before = about["source"], number(about["time"]), checkpoint(filepath.Join(path, MirrorFile))
-		d.Node, d.Cluster = d.Source, whole // Before is true only of this copy, so it is joined with no other
+		d.Address, d.Until, d.Before = about["source"], number(about["time"]), checkpoint(filepath.Join(path, MirrorFile))
+		d.Node, d.Cluster = d.Address, whole // Before is true only of this copy, so it is joined with no other
 	}
 	return d
 }

@@ -56,10 +56,10 @@ func (f *Feed) Place(at uint64) (path string, offset uint64) {
 	n := f.nodes[at%uint64(len(f.nodes))]
 	offset = at / uint64(len(f.nodes))
 	if offset > maxOffset { // the number of a line
-		return cmp.Or(n.folder.Source, n.folder.Path) + "/" + AnswersFile, offset - maxOffset
+		return cmp.Or(n.folder.Address, n.folder.Path) + "/" + AnswersFile, offset - maxOffset
 	}
-	if n.folder.Source != "" {
-		return n.folder.Source, offset
+	if n.folder.Address != "" {
+		return n.folder.Address, offset
 	}
 	segments := n.folder.segments
 	i := sort.Search(len(segments), func(i int) bool { return segments[i].offset > int64(offset) })

@@ -20,7 +20,7 @@ type Folder struct {
 	More    []string // the files beside Path, if it is one
 	Node    string   // its node.id, or else the name of a folder that is its own
 	Cluster string   // cluster.id; empty if it is unknown
-	Source  string   // the address of the running quorum that it was copied from; empty for a disk
+	Address string   // the address of the running quorum that it was copied from; empty for a disk
 
 	segments  []file // by their first offset
 	snapshots []file // by their end offset
@@ -157,8 +157,8 @@ func (f *Folder) name(dir string) {
 		dir = whole
 	}
 	above := logdir.Open(filepath.Dir(dir))
-	f.Node, f.Cluster, f.Source = above.Node, above.Cluster, above.Source
-	if f.Source != "" { // without a cluster id it is compared with what diverged from it
+	f.Node, f.Cluster, f.Address = above.Node, above.Cluster, above.Address
+	if f.Address != "" { // without a cluster id it is compared with what diverged from it
 		f.Node, f.Cluster = "leader", ""
 	}
 	f.Node = strings.Map(func(r rune) rune {

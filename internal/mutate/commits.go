@@ -70,7 +70,7 @@ var commits = []*Fault{
 	{"F58", "a follower commits beyond what its leader said", []string{"C03"}, func(t *Trace) int {
 		i := t.pick(func(i int, a *spec.Action) bool {
 			s := &t.after[i]
-			return is(a, spec.Send, spec.AppendEntriesResponse) && a.Message.Success && s.LastIndex > s.CommitIndex && t.told(i) < s.LastIndex
+			return is(a, spec.Send, spec.AppendEntriesResponse) && a.Message.Success && s.LastIndex > s.CommitIndex && t.highestKnownCommit(i) < s.LastIndex
 		})
 		if i < 0 {
 			return i
@@ -209,9 +209,9 @@ var commits = []*Fault{
 	}},
 }
 
-// told is the highest leaderCommit that was sent to the server of action i, or
+// highestKnownCommit is the highest leaderCommit that was sent to the server of action i, or
 // that it has committed as a leader itself.
-func (t *Trace) told(i int) (highest uint64) {
+func (t *Trace) highestKnownCommit(i int) (highest uint64) {
 	for k := range i {
 		switch a := &t.Actions[k]; {
 		case a.Message.To == t.Actions[i].Server:

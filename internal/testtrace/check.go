@@ -12,7 +12,7 @@ import (
 // conform. short is true if nothing is wrong and too little has happened to be sure: a
 // server that starts and stops is no reason to fail a test.
 func judge(path string) (short bool, err error) {
-	o, err := check.Asked("", "", false)
+	o, err := check.NewOptions("", "", false)
 	if err != nil {
 		return false, err
 	}

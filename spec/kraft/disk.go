@@ -48,7 +48,7 @@ func (m *Machine) startsEmpty(n *node, to *State) bool {
 	} else if (n.stood || n.voters.Known && n.voters.Set.Has(n.id)) && to.Voters.Set.Has(n.id) {
 		keeps = n.voters.Directories
 	}
-	m.beginsAnew(n, keeps)
+	m.startsFresh(n, keeps)
 	return true
 }
 
@@ -60,7 +60,7 @@ func (m *Machine) shownIn(n *node, epoch uint64, known bool) {
 	case n.empty != nil:
 		n.forget()
 	default:
-		m.beginsAnew(n, spec.Unknown)
+		m.startsFresh(n, spec.Unknown)
 	}
 }
 
@@ -70,9 +70,9 @@ func (n *node) forget() {
 	n.stable, n.stood, n.cluster, n.lasting, n.quorum = State{}, false, 0, lasting{}, quorum{}
 }
 
-// beginsAnew records that a server's disk may be empty. keeps is the outcome of [VoterKeepsDisk] if the cluster turns
+// startsFresh records that a server's disk may be empty. keeps is the outcome of [VoterKeepsDisk] if the cluster turns
 // out to be the same.
-func (m *Machine) beginsAnew(n *node, keeps spec.Truth) {
+func (m *Machine) startsFresh(n *node, keeps spec.Truth) {
 	e := &emptyStart{
 		ref: m.base.Ref(), was: n.stable, wasRef: n.stableRef, high: n.top, knewHigh: n.top > 0, cluster: n.cluster,
 		keeps:     keeps,
@@ -142,7 +142,7 @@ func (m *Machine) ofCluster(n *node, cluster uint32) {
 		return
 	}
 	if n.cluster != 0 && n.cluster != cluster && n.empty == nil {
-		m.beginsAnew(n, spec.Unknown) // the line of its start is missing
+		m.startsFresh(n, spec.Unknown) // the line of its start is missing
 	}
 	n.cluster = cluster
 	if n.empty != nil && n.empty.cluster == cluster {

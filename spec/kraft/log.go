@@ -26,10 +26,10 @@ func (m *Machine) highMoves(n *node, high, epoch uint64) {
 		m.reaches(n, high)
 		m.base.MaxCommit = max(m.base.MaxCommit, high)
 	}
-	if epoch == 0 || n.told == high {
+	if epoch == 0 || n.published == high {
 		return
 	}
-	n.told = high
+	n.published = high
 	run := m.base.Lineage.Find(epoch)
 	if run == 0 {
 		return

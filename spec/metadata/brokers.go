@@ -30,7 +30,7 @@ func (m *Image) register(r *Record, ref spec.Ref) {
 		v.Message = fmt.Sprintf("broker %d is registered at offset %d with broker epoch %d", r.Broker, r.Offset, r.BrokerEpoch)
 		v.Allowed = fmt.Sprintf("a broker epoch of at most %d", r.Offset)
 		if had {
-			v.Ref, v.Earlier = was.ref, was.told()
+			v.Ref, v.Earlier = was.ref, was.lastRecord()
 			least := was.epoch
 			switch {
 			case again:
@@ -49,8 +49,8 @@ func (m *Image) register(r *Record, ref spec.Ref) {
 	m.does(func() { putBack(m.brokers, id, was, had) })
 }
 
-// told says what the record at ref did: registered the broker, or was about it.
-func (b *broker) told() string {
+// lastRecord says what the record at ref did: registered the broker, or was about it.
+func (b *broker) lastRecord() string {
 	if b.hasIncarnation {
 		return fmt.Sprintf("registers it with broker epoch %d", b.epoch)
 	}
@@ -70,7 +70,7 @@ func (m *Image) ofBroker(r *Record, ref spec.Ref) {
 		v.Allowed = "a record about a broker that is registered, with its epoch"
 		if had {
 			v.Message = fmt.Sprintf("a record is about broker %d with broker epoch %d; it is registered with %d", r.Broker, r.BrokerEpoch, was.epoch)
-			v.Ref, v.Earlier = was.ref, was.told()
+			v.Ref, v.Earlier = was.ref, was.lastRecord()
 		}
 	}
 	id := r.Broker

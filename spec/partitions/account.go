@@ -178,7 +178,7 @@ func (l *Ledger) loss(p *partition, g *gone) Loss {
 		loss.Time = "before " + g.cuts[0].of.time
 	}
 	loss.Why = g.why()
-	loss.Allowed, loss.Untold = l.allowed(p, g, sync)
+	loss.Allowed, loss.Unacknowledged = l.allowed(p, g, sync)
 	return loss
 }
 
@@ -261,7 +261,7 @@ func (g *gone) why() (why []spec.Evidence) {
 	if l := g.by; l != nil && l.eligible != nil {
 		add(l.elected.ref, l.broker, "is elected leader of epoch %d; %s had all that was committed", l.epoch, brokers(l.eligible))
 	} else if l := g.before; g.leftOut() {
-		add(l.told.ref, l.broker, "leads epoch %d: in sync %s", l.epoch, are(l.inSync))
+		add(l.inSyncAt.ref, l.broker, "leads epoch %d: in sync %s", l.epoch, are(l.inSync))
 	}
 	if l := g.by; l != nil && l.ref != l.elected.ref {
 		add(l.ref, l.broker, "begins to lead epoch %d, with a log that ends at offset %d", l.epoch, l.start)

@@ -80,7 +80,7 @@ func account(t *testing.T, lines []string) string {
 	var b strings.Builder
 	fmt.Fprintln(&b, s.Account.Scope)
 	for _, l := range s.Account.Losses {
-		fmt.Fprintf(&b, "%s\n  %s; %d committed, %d doubtful, untold %t\n", l.Message, l.Time, l.Committed, l.Doubtful, l.Untold)
+		fmt.Fprintf(&b, "%s\n  %s; %d committed, %d doubtful, untold %t\n", l.Message, l.Time, l.Committed, l.Doubtful, l.Unacknowledged)
 		for _, e := range l.Why {
 			_, n := ingest.SplitRef(e.Ref)
 			fmt.Fprintf(&b, "  line %d: %s %s\n", n, e.Server, e.What)

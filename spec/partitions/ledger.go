@@ -34,7 +34,7 @@ type leadership struct {
 	high           uint64 // the highest high watermark that the leader has shown
 	highest        mark   // where
 	first, inSync  []int  // the brokers in sync when it began, and as shown last; nil if unknown
-	told           mark   // where inSync was shown
+	inSyncAt       mark   // where inSync was shown
 	eligible       []int  // the brokers that had all that was committed when it was elected; nil if unknown
 	elected        mark   // where eligible was shown
 }
@@ -181,7 +181,7 @@ func (p *partition) shows(e *Event, at mark) {
 		l.high, l.highest = e.High, at
 	}
 	if e.InSync != nil {
-		l.inSync, l.told = e.InSync, at
+		l.inSync, l.inSyncAt = e.InSync, at
 	}
 }
 

@@ -15,8 +15,8 @@ type Loss struct {
 	Committed   uint64 // how many of them were committed for certain, so that everybody could take them for safe
 	Doubtful    uint64 // how many more may have been
 
-	// Untold: the records were never acknowledged, so nobody misses them.
-	Untold bool
+	// Unacknowledged: the records were never acknowledged, so nobody misses them.
+	Unacknowledged bool
 
 	Message string   // one sentence that stands alone, without position
 	Ref     spec.Ref // the line that shows the moment, or else the line that shows the loss
@@ -45,7 +45,7 @@ type Account struct {
 
 // Lost reports whether anybody misses anything.
 func (a *Account) Lost() bool {
-	return a != nil && slices.ContainsFunc(a.Losses, func(l Loss) bool { return !l.Untold })
+	return a != nil && slices.ContainsFunc(a.Losses, func(l Loss) bool { return !l.Unacknowledged })
 }
 
 // LostCommitted reports whether something is lost that was committed, or may have been.

@@ -14,9 +14,9 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// keptFile is what --state saves for a followed file: the state of its trace, the position in the
+// savedFile is what --state saves for a followed file: the state of its trace, the position in the
 // file, and the findings that were printed.
-type keptFile struct {
+type savedFile struct {
 	run    *checkRun
 	path   string
 	folder string
@@ -37,13 +37,13 @@ const (
 )
 
 // kept opens the saved state of a file.
-func (r *checkRun) kept(path string, given *check.Choice) (*keptFile, error) {
+func (r *checkRun) kept(path string, given *check.Choice) (*savedFile, error) {
 	full, err := filepath.Abs(path)
 	if err != nil {
 		return nil, err
 	}
 	sum := sha256.Sum256([]byte(full)) // several folders may have a file of this name
-	k := &keptFile{run: r, path: path, given: given, folder: filepath.Join(r.state, fmt.Sprintf("%s-%x", filepath.Base(path), sum[:4])), saved: time.Now()}
+	k := &savedFile{run: r, path: path, given: given, folder: filepath.Join(r.state, fmt.Sprintf("%s-%x", filepath.Base(path), sum[:4])), saved: time.Now()}
 	folder, err := checkpoint.NewFolder(k.folder)
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func (r *checkRun) kept(path string, given *check.Choice) (*keptFile, error) {
 }
 
 // load returns the saved state, or nil if the check must start at the first line.
-func (k *keptFile) load() (state *check.State) {
+func (k *savedFile) load() (state *check.State) {
 	was, err := k.store.Get(fileKey)
 	if was != nil && err == nil {
 		var thawed any
@@ -68,30 +68,30 @@ func (k *keptFile) load() (state *check.State) {
 		k.store.Lose(fileKey, err)
 	}
 	for _, err := range k.store.Damaged {
-		k.say("skipped in %s: %v", k.folder, err)
+		k.logf("skipped in %s: %v", k.folder, err)
 	}
 	switch {
 	case state != nil:
 		if !k.run.quiet {
-			k.say("continuing at line %d", state.Report.Lines.Read+1)
+			k.logf("continuing at line %d", state.Report.Lines.Read+1)
 		}
 		return state
 	case k.store.Begun:
-		k.say("the saved state is damaged; starting again at line 1 of the current file")
+		k.logf("the saved state is damaged; starting again at line 1 of the current file")
 		k.run.code = report.Worse(k.run.code, 3)
 	case k.store.Unusable != nil:
-		k.say("%v; starting again at line 1 of the current file", k.store.Unusable)
+		k.logf("%v; starting again at line 1 of the current file", k.store.Unusable)
 	}
 	k.store.Next = 0
 	return nil
 }
 
-func (k *keptFile) say(format string, args ...any) {
+func (k *savedFile) logf(format string, args ...any) {
 	report.Fprintf(k.run.stderr, "tracecheck: %s: %s\n", k.path, fmt.Sprintf(format, args...))
 }
 
 // open follows the file from its saved position, or else from its first line.
-func (k *keptFile) open(number int) (live *pipe, d *check.Driver, err error) {
+func (k *savedFile) open(number int) (live *pipe, d *check.Driver, err error) {
 	r, state := k.run, k.load()
 	var from ingest.Spot
 	if state != nil {
@@ -115,7 +115,7 @@ func (k *keptFile) open(number int) (live *pipe, d *check.Driver, err error) {
 }
 
 // watch makes a driver save its state regularly, and when it ends.
-func (k *keptFile) watch(d *check.Driver, live *pipe) {
+func (k *savedFile) watch(d *check.Driver, live *pipe) {
 	seen, after, tick := d.Seen, d.After, live.tick
 	d.Seen = func(rec *ingest.Record) error {
 		k.at = k.trace.Passed()
@@ -125,7 +125,7 @@ func (k *keptFile) watch(d *check.Driver, live *pipe) {
 		if after != nil {
 			after()
 		}
-		if k.run.interrupt.asked.Load() || time.Since(k.saved) >= saveEvery {
+		if k.run.interrupt.requested.Load() || time.Since(k.saved) >= saveEvery {
 			k.save(d)
 		}
 	}
@@ -141,7 +141,7 @@ func (k *keptFile) watch(d *check.Driver, live *pipe) {
 }
 
 // save saves the state. If the trace cannot be frozen at this line, the next call tries again.
-func (k *keptFile) save(d *check.Driver) {
+func (k *savedFile) save(d *check.Driver) {
 	k.saved = time.Now()
 	lines := d.Report.Lines.Read
 	if lines == k.store.Next { // nothing new since the last save
@@ -163,12 +163,12 @@ func (k *keptFile) save(d *check.Driver) {
 }
 
 // countStored makes the violations of earlier runs count, if the finished report lacks them.
-func (k *keptFile) countStored(r *report.Report) {
+func (k *savedFile) countStored(r *report.Report) {
 	stored := storedViolations{}
 	stored.read(k.store)
 	stored.dropKnown(r)
 	if len(stored) > 0 && r.ExitCode() != 1 {
-		k.say("violation: an earlier run found one in lines that this summary does not cover. See the findings in %s, and delete that folder to forget them", k.folder)
+		k.logf("violation: an earlier run found one in lines that this summary does not cover. See the findings in %s, and delete that folder to forget them", k.folder)
 		k.run.code = report.Worse(k.run.code, 1)
 	}
 }

@@ -96,9 +96,9 @@ func (a access) options() (opts []kgo.Opt) {
 	return opts
 }
 
-// live copies every running quorum or cluster among args into a folder, and returns that in its place. Remove deletes
+// mirrorClusters copies every running quorum or cluster among args into a folder, and returns that in its place. Remove deletes
 // the temporary folders.
-func live(in *interrupt, args []string) (paths []string, remove func(), err error) {
+func mirrorClusters(in *interrupt, args []string) (paths []string, remove func(), err error) {
 	var folders []string
 	remove = func() {
 		for _, folder := range folders {
@@ -130,7 +130,7 @@ func live(in *interrupt, args []string) (paths []string, remove func(), err erro
 			}
 			folders = append(folders, folder)
 		}
-		if err := read(in.hear(), folder); err != nil {
+		if err := read(in.listen(), folder); err != nil {
 			return nil, remove, exit{3, fmt.Errorf("%s: %w", name, err)}
 		}
 		paths = append(paths, folder)

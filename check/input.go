@@ -7,9 +7,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Source is where the lines of a trace come from: one stream, the logs of the servers of
+// Input is where the lines of a trace come from: one stream, the logs of the servers of
 // a cluster, or the records of one key of a topic.
-type Source interface {
+type Input interface {
 	// Next reads and classifies the next line, and fills a if it is [adapters.Checked]. It returns false at the end.
 	Next(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, ok bool)
 

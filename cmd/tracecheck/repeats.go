@@ -7,17 +7,17 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// occasions decides which findings of a live check are printed. A report lists a finding once and counts
+// repeatFilter decides which findings of a live check are printed. A report lists a finding once and counts
 // its repeats. But the person on call needs to know when it happens again, in a new term or after a quiet
 // period.
-type occasions struct {
-	last map[occasion]*occurrence
+type repeatFilter struct {
+	last map[repeatKey]*occurrence
 	room float64   // a token bucket: how many repeats may be printed now
 	at   time.Time // when room was last filled up
 }
 
-// occasion identifies findings that count as repeats of each other.
-type occasion struct {
+// repeatKey identifies findings that count as repeats of each other.
+type repeatKey struct {
 	rule   *spec.Rule
 	group  uint32
 	server spec.ID
@@ -32,29 +32,29 @@ type occurrence struct {
 
 const (
 	// After this long without a repeat, the next one is printed again.
-	quiet = time.Minute
+	quietPeriod = time.Minute
 	// The size of the token bucket, and the time to gain one token.
-	atOnceMost = 20
-	perRepeat  = 10 * time.Second
-	// mostOccasions bounds the memory. When it is reached, the filter starts over.
-	mostOccasions = 10_000
+	repeatBurst = 20
+	perRepeat   = 10 * time.Second
+	// maxRepeatKeys bounds the memory. When it is reached, the filter starts over.
+	maxRepeatKeys = 10_000
 )
 
-// news reports whether to print a finding. One that the report lists is always printed.
-func (o *occasions) news(f *report.Finding, now time.Time) bool {
-	if o.last == nil || len(o.last) >= mostOccasions {
-		o.last = make(map[occasion]*occurrence)
+// shouldPrint reports whether to print a finding. One that the report lists is always printed.
+func (o *repeatFilter) shouldPrint(f *report.Finding, now time.Time) bool {
+	if o.last == nil || len(o.last) >= maxRepeatKeys {
+		o.last = make(map[repeatKey]*occurrence)
 	}
 	if o.at.IsZero() {
-		o.room, o.at = atOnceMost, now
+		o.room, o.at = repeatBurst, now
 	}
-	key := occasion{f.Rule, f.Group, f.Server, f.Open}
+	key := repeatKey{f.Rule, f.Group, f.Server, f.Open}
 	before := o.last[key]
 	if before == nil {
 		before = &occurrence{}
 		o.last[key] = before
 	}
-	again := f.Term > before.term || now.Sub(before.seen) >= quiet
+	again := f.Term > before.term || now.Sub(before.seen) >= quietPeriod
 	before.seen = now
 	if !f.Unlisted || again {
 		before.term = max(before.term, f.Term)
@@ -62,7 +62,7 @@ func (o *occasions) news(f *report.Finding, now time.Time) bool {
 	if !f.Unlisted {
 		return true
 	}
-	o.room = min(atOnceMost, o.room+float64(now.Sub(o.at))/float64(perRepeat))
+	o.room = min(repeatBurst, o.room+float64(now.Sub(o.at))/float64(perRepeat))
 	o.at = now
 	if !again || o.room < 1 {
 		return false

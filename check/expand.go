@@ -18,7 +18,7 @@ func Expand(args []string) (paths, left []string, err error) {
 		if metadatalog.Aside(path) {
 			return true
 		}
-		out := leftOut(path)
+		out := shouldSkip(path)
 		if out {
 			left = append(left, path)
 		}
@@ -30,22 +30,22 @@ func Expand(args []string) (paths, left []string, err error) {
 // isPartition reports whether a folder is read as one unit: a Kafka metadata log or a partition.
 func isPartition(path string) bool { return metadatalog.Is(path) || logdir.Is(path) }
 
-// notes are the extensions of files that are rarely logs.
-var notes = []string{".txt", ".md", ".properties", ".conf", ".yaml", ".yml", ".toml", ".xml", ".html", ".csv", ".tsv", ".sh", ".png", ".tla", ".cfg", ".speck", ".go"}
+// nonLogExtensions are the extensions of files that are rarely logs.
+var nonLogExtensions = []string{".txt", ".md", ".properties", ".conf", ".yaml", ".yml", ".toml", ".xml", ".html", ".csv", ".tsv", ".sh", ".png", ".tla", ".cfg", ".speck", ".go"}
 
-// quiet are Kafka's logs that say nothing about its quorum.
-var quiet = []string{
+// irrelevantLogs are Kafka's logs that say nothing about its quorum.
+var irrelevantLogs = []string{
 	"log-cleaner.log", "kafka-request.log", "kafka-authorizer.log", "kafkaServer-gc.log", "gc.log",
 }
 
-// leftOut reports whether to skip a file in a folder, judging by its name and first lines. A file given as an
+// shouldSkip reports whether to skip a file in a folder, judging by its name and first lines. A file given as an
 // argument is never skipped.
-func leftOut(path string) bool {
+func shouldSkip(path string) bool {
 	if info, err := os.Stat(path); err != nil || info.IsDir() {
 		return false
 	}
-	return slices.Contains(quiet, base(path)) ||
-		slices.Contains(notes, strings.ToLower(filepath.Ext(path))) && !recognised(path)
+	return slices.Contains(irrelevantLogs, base(path)) ||
+		slices.Contains(nonLogExtensions, strings.ToLower(filepath.Ext(path))) && !recognised(path)
 }
 
 // recognised reports whether an adapter knows the first lines of a file.
@@ -55,6 +55,6 @@ func recognised(path string) bool {
 		return true // the check will report the error
 	}
 	defer src.Close()
-	_, err = Choose(src.Head(sniffed), nil)
-	return err == nil || textKindOf(src.Head(sniffed)) != otherText
+	_, err = Choose(src.Head(sniffLines), nil)
+	return err == nil || textKindOf(src.Head(sniffLines)) != otherText
 }

@@ -13,18 +13,18 @@ import (
 
 // TestOccasions: what happens again is news in a new term and after a quiet minute, and a flood of it is not printed.
 func TestOccasions(t *testing.T) {
-	var o occasions
+	var o repeatFilter
 	rule, now := &spec.Rule{ID: "V01"}, time.Unix(1000, 0)
 	found := func(server spec.ID, term uint64, unlisted bool) bool {
-		return o.news(&report.Finding{Finding: &replay.Finding{Breach: spec.Breach{Rule: rule, Server: server}, Term: term, Unlisted: unlisted}}, now)
+		return o.shouldPrint(&report.Finding{Finding: &replay.Finding{Breach: spec.Breach{Rule: rule, Server: server}, Term: term, Unlisted: unlisted}}, now)
 	}
 	require.True(t, found(1, 1, false))
 	require.False(t, found(1, 1, true), "a repeat")
 	require.True(t, found(1, 500, true), "a new term")
 	require.True(t, found(2, 500, true), "another server, beyond the limit of the report")
-	now = now.Add(quiet / 2)
+	now = now.Add(quietPeriod / 2)
 	require.False(t, found(1, 500, true))
-	now = now.Add(quiet)
+	now = now.Add(quietPeriod)
 	require.True(t, found(1, 500, true), "it was quiet before")
 	printed := 0
 	for term := range uint64(1000) {
@@ -33,6 +33,6 @@ func TestOccasions(t *testing.T) {
 			printed++
 		}
 	}
-	require.LessOrEqual(t, printed, atOnceMost)
-	require.GreaterOrEqual(t, printed, atOnceMost/2)
+	require.LessOrEqual(t, printed, repeatBurst)
+	require.GreaterOrEqual(t, printed, repeatBurst/2)
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// mostAdvice is how many suggestions a summary makes.
-const mostAdvice = 3
+// maxAdvice is how many suggestions a summary makes.
+const maxAdvice = 3
 
 // more says what to log so that more rules can be checked, the most useful first: "log `commitIndex` to check 9 more rules".
 func (r *Report) more() (advice []string) {
@@ -21,7 +21,7 @@ func (r *Report) more() (advice []string) {
 			lacks = append(lacks, lack)
 		}
 	}
-	for range mostAdvice {
+	for range maxAdvice {
 		next, gain := best(lacks)
 		if gain == 0 {
 			break

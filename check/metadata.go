@@ -15,8 +15,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec/replicas"
 )
 
-// surroundings is what the partition rules need from the metadata log: compaction, deleted topics and elections.
-type surroundings struct {
+// clusterMetadata is what the partition rules need from the metadata log: compaction, deleted topics and elections.
+type clusterMetadata struct {
 	until     int64                      // the cluster's last sign of life, in ms since 1970; 0 if unknown
 	compacted map[string]bool            // the topics whose cleanup.policy was compact at some time
 	removed   map[string]bool            // the topics that were deleted at some time
@@ -41,9 +41,9 @@ type election struct {
 	at             report.Position
 }
 
-// survey reads the metadata logs of a cluster.
-func survey(folders []*metadatalog.Folder, parts []*logdir.Partition) *surroundings {
-	s := &surroundings{compacted: map[string]bool{}, removed: map[string]bool{}, elections: map[partitionID][]election{}, epochs: map[partitionID]uint64{}}
+// readMetadata reads the metadata logs of a cluster.
+func readMetadata(folders []*metadatalog.Folder, parts []*logdir.Partition) *clusterMetadata {
+	s := &clusterMetadata{compacted: map[string]bool{}, removed: map[string]bool{}, elections: map[partitionID][]election{}, epochs: map[partitionID]uint64{}}
 	for _, p := range parts {
 		s.until = max(s.until, p.Dir.Until)
 	}
@@ -80,7 +80,7 @@ type leading struct {
 }
 
 // elect applies a record that creates or changes a partition. Each record that names a leader starts an epoch.
-func (s *surroundings) elect(now map[partitionID]*leading, r *metadata.Record, at report.Position) {
+func (s *clusterMetadata) elect(now map[partitionID]*leading, r *metadata.Record, at report.Position) {
 	key := partitionID{r.Topic, r.Partition}
 	l := now[key]
 	made := r.Type == metadata.Partition
@@ -121,7 +121,7 @@ func (s *surroundings) elect(now map[partitionID]*leading, r *metadata.Record, a
 }
 
 // note adds an election, unless the log of another node has shown it.
-func (s *surroundings) note(key partitionID, e election) {
+func (s *clusterMetadata) note(key partitionID, e election) {
 	i, found := slices.BinarySearchFunc(s.elections[key], e, func(a, b election) int { return cmp.Compare(a.epoch, b.epoch) })
 	if !found {
 		s.elections[key] = slices.Insert(s.elections[key], i, e)
@@ -135,7 +135,7 @@ const offsets = "__consumer_offsets"
 var alwaysCompacted = []string{offsets, "__transaction_state"}
 
 // describe sets whether a partition is compacted. If that is unknown, both Compacted and Uncompacted stay false.
-func (s *surroundings) describe(p *replicas.Partition, c *copies) {
+func (s *clusterMetadata) describe(p *replicas.Partition, c *copies) {
 	topic := topicOf(c.name)
 	if s.until > 0 && topic != offsets {
 		p.Fresh = s.until - replicas.Memory
@@ -153,7 +153,7 @@ func (s *surroundings) describe(p *replicas.Partition, c *copies) {
 // safe returns the first leader epoch of a partition that may lack committed records: its leader was not in sync, or all
 // replicas had been down and may have lost the ends of their logs, or the metadata log does not show it.
 // Unclean says that a leader was elected although the controllers knew that it was behind.
-func (s *surroundings) safe(c *copies) (epoch uint64, unclean bool) {
+func (s *clusterMetadata) safe(c *copies) (epoch uint64, unclean bool) {
 	epoch = s.epochs[c.key()]
 	for _, e := range s.elections[c.key()] {
 		if !e.direct {

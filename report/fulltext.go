@@ -6,10 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// whole returns the full text report of a trace. Formats with room for free text include it, so that CI
+// fullText returns the full text report of a trace. Formats with room for free text include it, so that CI
 // shows the same as the terminal.
-func (r *Report) whole() string {
-	if r.unread() {
+func (r *Report) fullText() string {
+	if r.unreadable() {
 		return clean("cannot be read: " + r.Incomplete + "\n")
 	}
 	var b strings.Builder // writing to it never fails

@@ -8,16 +8,16 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// surroundings prints each finding with the n lines before and after it, for --context. A finding waits until those
+// contextPrinter prints each finding with the n lines before and after it, for --context. A finding waits until those
 // lines have been read.
-type surroundings struct {
+type contextPrinter struct {
 	n    int
 	w    io.Writer
 	text report.TextOptions
 
 	files   map[string]*recent
 	now     *recent // the file of the current line
-	waiting []*surrounded
+	waiting []*pendingFinding
 }
 
 // recent is the current line of a file and the n before it, oldest first.
@@ -26,8 +26,8 @@ type recent struct {
 	present []byte
 }
 
-// surrounded is a finding with the lines around its own.
-type surrounded struct {
+// pendingFinding is a finding with the lines around its own.
+type pendingFinding struct {
 	finding *report.Finding
 	file    *recent
 	lines   [][]byte
@@ -36,7 +36,7 @@ type surrounded struct {
 }
 
 // line receives each line before it is checked.
-func (s *surroundings) line(file string, line []byte) error {
+func (s *contextPrinter) line(file string, line []byte) error {
 	r := s.files[file]
 	if r == nil {
 		r = &recent{}
@@ -67,20 +67,20 @@ func (s *surroundings) line(file string, line []byte) error {
 }
 
 // finding receives a finding. One about an earlier line has no text.
-func (s *surroundings) finding(f *report.Finding) {
+func (s *contextPrinter) finding(f *report.Finding) {
 	if f.Line == nil {
-		s.waiting = append(s.waiting, &surrounded{finding: f})
+		s.waiting = append(s.waiting, &pendingFinding{finding: f})
 		return
 	}
 	r := s.now
 	lines := append(append([][]byte(nil), r.before...), r.present)
-	s.waiting = append(s.waiting, &surrounded{
+	s.waiting = append(s.waiting, &pendingFinding{
 		finding: f, file: r, lines: lines, first: f.Pos.Line - uint64(len(r.before)), missing: s.n,
 	})
 }
 
 // flush prints the findings that are still waiting at the end of a trace.
-func (s *surroundings) flush() error {
+func (s *contextPrinter) flush() error {
 	for len(s.waiting) > 0 {
 		if err := s.write(); err != nil {
 			return err
@@ -91,7 +91,7 @@ func (s *surroundings) flush() error {
 }
 
 // write writes the finding that has waited longest.
-func (s *surroundings) write() error {
+func (s *contextPrinter) write() error {
 	w := s.waiting[0]
 	s.waiting = s.waiting[1:]
 	if err := report.Text(s.w, w.finding, s.text); err != nil {
@@ -123,7 +123,7 @@ func clip(line []byte) []byte {
 	more := len(line) > clipped
 	line = bytes.ToValidUTF8(line[:min(len(line), clipped)], []byte("\uFFFD"))
 	line = bytes.Map(func(r rune) rune {
-		if !report.Prints(r) {
+		if !report.Printable(r) {
 			return '·'
 		}
 		return r

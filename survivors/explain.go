@@ -74,7 +74,7 @@ func (r *Result) Reasons() (all []string) {
 	r.why(say)
 	r.unknown(say)
 	for _, o := range r.Only {
-		all = append(all, r.tellOnly(o))
+		all = append(all, r.describeOnly(o))
 	}
 	for _, d := range r.Disks {
 		if why := d.lost(); why != "" {
@@ -143,8 +143,8 @@ func (r *Result) unknown(say func(string, ...any)) {
 	}
 }
 
-// tellOnly says what only one disk has: "Only n2 has entry 1,204 of term 7. It may have been committed."
-func (r *Result) tellOnly(o Only) string {
+// describeOnly says what only one disk has: "Only n2 has entry 1,204 of term 7. It may have been committed."
+func (r *Result) describeOnly(o Only) string {
 	what, it := r.System.Entry+" "+r.System.Number(o.From), "It"
 	if o.To > o.From {
 		what, it = fmt.Sprintf("%s %s to %s", entries(r.System.Entry), r.System.Number(o.From), r.System.Number(o.To)), "They"

@@ -11,8 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// glance is what the first lines of a file show: which server wrote it, and which others it names.
-type glance struct {
+// preview is what the first lines of a file show: which server wrote it, and which others it names.
+type preview struct {
 	path     string
 	part     *ingest.Part // which log of a joined file; nil for an ordinary file
 	err      error        // why it cannot be read
@@ -25,15 +25,17 @@ type glance struct {
 	reversed bool            // the newest line comes first, and a compressed file cannot be read from its end
 }
 
-// glanced is how many lines a preview reads.
-const glanced = 2000
+// previewLines is how many lines a preview reads.
+const previewLines = 2000
 
-// look previews a file. name is the server to assume if the lines name none.
-func look(path, name string, given *Choice) *glance { return lookAt(path, nil, name, given) }
+// previewFile previews a file. name is the server to assume if the lines name none.
+func previewFile(path, name string, given *Choice) *preview {
+	return previewPart(path, nil, name, given)
+}
 
-// lookAt previews one log of a joined file, or the whole file if part is nil.
-func lookAt(path string, part *ingest.Part, name string, given *Choice) *glance {
-	g := &glance{path: path, part: part, known: make(map[string]bool)}
+// previewPart previews one log of a joined file, or the whole file if part is nil.
+func previewPart(path string, part *ingest.Part, name string, given *Choice) *preview {
+	g := &preview{path: path, part: part, known: make(map[string]bool)}
 	src, err := openPart(path, part, 0)
 	if err != nil {
 		g.err = err
@@ -43,9 +45,9 @@ func lookAt(path string, part *ingest.Part, name string, given *Choice) *glance 
 	if g.adapter, g.err = chooseFor(src, given); g.err != nil {
 		return g
 	}
-	lines := src.Head(glanced)
+	lines := src.Head(previewLines)
 	g.head = bytes.Join(lines, []byte("\n"))
-	g.reversed = ingest.NewestFirst(lines[:min(len(lines), sniffed)])
+	g.reversed = ingest.NewestFirst(lines[:min(len(lines), sniffLines)])
 	g.first = firstStamp(lines)
 	groups := &spec.Groups{}
 	d := g.adapter.New(groups)
@@ -86,13 +88,13 @@ func firstStamp(lines [][]byte) (stamp ingest.Stamp) {
 // introduce tells a decoder which server wrote the lines, in case they do not say it.
 func introduce(d adapters.Decoder, name string, src *ingest.Source) {
 	if d, ok := d.(adapters.Introduced); ok {
-		d.Introduce(name, src.Head(sniffed))
+		d.Introduce(name, src.Head(sniffLines))
 	}
 }
 
 // names reports whether the first lines mention a server, as a member or anywhere in their text. A short name such as
 // "1" counts only as a member.
-func (g *glance) names(server string) bool {
+func (g *preview) names(server string) bool {
 	if g.known[server] {
 		return true
 	}
