@@ -10,7 +10,7 @@ import (
 type Adapter struct {
 	Name  string     // as given to -a
 	Title string     // one line: what it reads
-	Doc   string     // a few sentences: how the source is switched on, what it cannot show
+	Doc   string     // a few sentences: how to turn the log on, and what it cannot show
 	Shows spec.Facts // what the log shows when nothing is left out
 
 	// Log says how to make a trace show a kind of fact, for people who write the trace themselves: "`commitIndex`". A kind
@@ -28,7 +28,7 @@ type Adapter struct {
 	// Those of one folder are read together, in the order of their times.
 	Beside []string
 
-	// Partitions: the lines are of brokers that keep partitions of topics on their disks, as package logdir reads them.
+	// Partitions is set for logs of Kafka's brokers, which can be joined with the partitions on their disks.
 	Partitions bool
 
 	// Printed: this is an ordinary log, which people and tools may have reordered or concatenated. Dated: every line has
@@ -39,12 +39,11 @@ type Adapter struct {
 	// there is none. A saved state refers to it and does not copy it.
 	Tables any
 
-	// Sniff looks at the first lines of a source, at most 64, and returns how
-	// sure it is that they are its own: 0 not at all, 100 certain.
+	// Sniff scores how well the first lines of a log (at most 64) fit this adapter: 0 not at all, 100 certainly. The
+	// highest score wins.
 	Sniff func(lines [][]byte) int
 
-	// New returns a decoder for one trace. Names, configurations and groups are
-	// interned in groups, which is the decoder's to fill.
+	// New returns a decoder for one trace. The decoder registers its Raft groups, servers and configurations in groups.
 	New func(groups *spec.Groups) Decoder
 
 	// Ahead does the part of decoding that needs nothing but the line, so that other cores can do it. It may be nil.
@@ -53,9 +52,8 @@ type Adapter struct {
 
 // Decoder turns the lines of one trace into actions, in order.
 type Decoder interface {
-	// Decode reads one record. If it returns [Checked] it has filled a, which the
-	// caller has reset; the group of a.Group exists in the groups then. It never
-	// panics, whatever the bytes are.
+	// Decode reads one line. The caller has reset a. For [Checked], Decode fills in a, and a.Group must exist. It must
+	// not panic on any input.
 	Decode(rec *ingest.Record, a *spec.Action) Outcome
 
 	// Span returns the position of field f in a decoded line, or 0, 0 if it is not there. It is only called for findings
@@ -69,7 +67,7 @@ type Introduced interface {
 	Introduce(file string, head [][]byte)
 }
 
-// Verdict is what became of a line. Every line gets exactly one.
+// Verdict classifies a line. Every line gets exactly one.
 type Verdict uint8
 
 const (

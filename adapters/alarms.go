@@ -16,9 +16,9 @@ import (
 type alarm struct {
 	rule    *spec.Rule
 	key     string                  // literal text in the message; saves the regular expression on most lines
-	says    lazy.Regexp             // the whole sentence
-	means   func(m []string) string // the sentence with its numbers explained; m is what the groups of says have matched
-	adapter string                  // reads the logs of the implementation; empty if several may, or none
+	says    lazy.Regexp             // matches the whole message
+	means   func(m []string) string // explains the message, given the submatches
+	adapter string                  // the adapter for this implementation's logs; empty if that is ambiguous
 }
 
 func says(rule *spec.Rule, adapter, key, sentence string, means func(m []string) string) alarm {
@@ -28,8 +28,8 @@ func says(rule *spec.Rule, adapter, key, sentence string, means func(m []string)
 // always is an explanation without numbers.
 func always(text string) func([]string) string { return func([]string) string { return text } }
 
-// alarms is the one list of such sentences, for all implementations. Raft's own libraries are
-// used by many programs, so that any log may hold them.
+// alarms is one list for all implementations, because Raft libraries are embedded in many programs and any log may
+// contain their alarms.
 var alarms = []alarm{
 	// etcd's raft, and raft-rs, which follows it. A leader sends as commit index at most what
 	// the member has acknowledged.
@@ -121,6 +121,7 @@ var alarms = []alarm{
 	says(LogDamaged, "", "invalid freelist page", `invalid freelist page: \d+.*`, always("the database file of this member is damaged")),
 }
 
+// These explain an alarm whose two numbers are the expected and the actual end of the log.
 func heldLess(m []string) string {
 	return "this member has lost " + entries(m[1], m[2]) + " that it had acknowledged"
 }
@@ -176,7 +177,7 @@ const (
 	saveFolders = "copy the data folders of all members before any of them is restarted, wiped or restored"
 )
 
-// helps are what to do about an alarm.
+// helps says what to do about each kind of alarm.
 var helps = map[*spec.Rule]string{
 	LogLost: replaceMember, LogDamaged: replaceMember, TwoLeaders: saveFolders, CommittedChanged: saveFolders,
 	DataDiffer: "find out which members agree, and take the one that differs out of service; " + saveFolders,
@@ -190,7 +191,7 @@ type Alarm struct {
 	Rule     *spec.Rule
 	Means    string // the sentence with its numbers explained
 	Help     string // the usual next step
-	From, To int    // where the sentence stands in the line
+	From, To int    // the byte range of the message in the line
 	Adapter  string // reads the logs of the implementation; empty if that is not certain
 }
 

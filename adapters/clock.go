@@ -45,6 +45,7 @@ var powersOfTen = [...]uint64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9}
 // and a zone, either of which may be missing.
 func calendar(text string) uint64 {
 	var part [6]uint64
+	// The year has four digits, and every other part two.
 	for i, at := range [...]int{0, 5, 8, 11, 14, 17} {
 		v, n := jsonline.Digits(text[at:min(len(text), at+2+2*(1-min(i, 1)))])
 		if n != 2 && i > 0 || i == 0 && n != 4 {

@@ -88,6 +88,7 @@ func (m *Mistakes) Explain(why string) {
 	}
 }
 
+// note adds a mistake to the line. It calls text only the first time that the mistake is seen.
 func (m *Mistakes) note(rule *spec.Rule, at spot, text func() string) {
 	mistake, ok := m.known[at]
 	if !ok {

@@ -15,6 +15,7 @@ func Nearest(word string, known []string) string {
 	if best != "" || len(short) < 4 {
 		return best
 	}
+	// Prefer the shortest known word that contains the input, then one that the input contains.
 	for _, k := range known {
 		if p := plain(k); strings.Contains(p, short) && (best == "" || len(p) < len(plain(best))) {
 			best = k
@@ -41,7 +42,8 @@ func plain(word string) string {
 	return strings.ToLower(strings.NewReplacer("_", "", "-", "", " ", "", ".", "").Replace(word))
 }
 
-// editDistance counts the insertions, deletions, substitutions and adjacent swaps that turn a into b.
+// editDistance counts the insertions, deletions, substitutions and adjacent swaps that turn a into b. It keeps three
+// rows of the usual table; a swap looks two rows back.
 func editDistance(a, b string) int {
 	before, row, next := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range row {

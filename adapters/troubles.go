@@ -19,13 +19,15 @@ type trouble struct {
 	key   string // literal text that every match contains
 	says  lazy.Regexp
 	kind  spec.NoteKind
-	means string // only of a spec.Trouble and a spec.Says; the story has its own words for the other kinds
+	means string // for spec.Trouble and spec.Says; the story words the other kinds itself
 }
 
+// troubleText describes a problem with its own sentence for the story.
 func troubleText(key, sentence, means string) trouble {
 	return trouble{key, lazy.MustCompile(sentence), spec.Trouble, means}
 }
 
+// troubleKind describes a problem of a kind that the story knows, such as [spec.CannotReach].
 func troubleKind(kind spec.NoteKind, key, sentence string) trouble {
 	return trouble{key, lazy.MustCompile(sentence), kind, ""}
 }
@@ -51,6 +53,7 @@ func (t *trouble) in(line []byte) bool {
 	return bytes.Contains(line, []byte(t.key)) && t.says().Match(line)
 }
 
+// note builds the note from the submatch indexes at.
 func (t *trouble) note(line []byte, at []int) spec.Note {
 	n := spec.Note{Kind: t.kind}
 	if k := t.says().SubexpIndex("peer"); k >= 0 && at[2*k] >= 0 {

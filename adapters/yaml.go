@@ -22,7 +22,7 @@ func limitYAML(name string, src []byte) error {
 	if len(src) > maxYAML {
 		return fmt.Errorf("%s:1:1: the file has %d bytes; the limit is %d", name, len(src), maxYAML)
 	}
-	open, inLine, line := 0, 0, 0 // levels that are open by brackets, and those that one line opens by dashes and colons
+	open, inLine, line := 0, 0, 0 // depth by brackets, and depth by dashes and keys within one line
 	for _, t := range lexer.Tokenize(string(src)) {
 		if t.Position != nil && t.Position.Line != line {
 			inLine, line = 0, t.Position.Line

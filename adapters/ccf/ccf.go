@@ -46,13 +46,14 @@ type decoder struct {
 	configs map[string]spec.ConfigID // by their JSON
 }
 
-// event is how a function of the trace is read.
+// event says which step a traced function is.
 type event struct {
 	kind     spec.Kind
 	message  spec.MessageType
 	newState bool // leadership_state and current_view are those after the event
 }
 
+// events is keyed by the line's "function".
 var events = map[string]*event{
 	"become_candidate":             {kind: spec.Timeout, newState: true},
 	"become_pre_vote_candidate":    {kind: spec.BecomePreCandidate, newState: true},
@@ -107,6 +108,7 @@ func (d *decoder) action(l *line, a *spec.Action) adapters.Outcome {
 	}
 	a.Kind, a.Message.Type = l.event.kind, l.event.message
 	a.Server = d.server(l.node)
+	// A dropped message is attributed to its sender.
 	if a.Kind == spec.DropMessage {
 		a.Server = d.server(l.from)
 	}
@@ -136,7 +138,7 @@ func (d *decoder) server(name string) spec.ID { return d.group.Server(jsonline.B
 // maxConfigs bounds how many texts of configurations are remembered.
 const maxConfigs = 1024
 
-// config returns the active configurations as one, in which each has to agree. It is 0 if the line shows none.
+// config combines the active configurations into one that needs a quorum of each. It returns 0 if the line shows none.
 func (d *decoder) config(l *line) spec.ConfigID {
 	if l.configurations == "" {
 		return 0
@@ -165,12 +167,11 @@ func (d *decoder) config(l *line) spec.ConfigID {
 	return id
 }
 
-// details fills in what is particular to a function.
+// details fills in the values that only some functions have.
 func (d *decoder) details(l *line, a *spec.Action) {
 	switch l.function {
 	case "add_configuration":
-		// It is printed while the entry is being appended, which the line before
-		// has shown already; the last index is still the one from before.
+		// This line is printed in the middle of an append, so its last index is stale.
 		a.Before.Has &^= spec.HasLastIndex | spec.HasCommittable
 	case "bootstrap":
 		a.After.CommitIndex = l.index
@@ -191,6 +192,7 @@ func (d *decoder) details(l *line, a *spec.Action) {
 	}
 }
 
+// message fills in the message from "packet". Votes and pre-votes share a function, and differ in the packet's name.
 func (d *decoder) message(l *line, a *spec.Action) {
 	m, p := &a.Message, &l.packet
 	if a.Kind == spec.Send {
@@ -216,7 +218,7 @@ func (d *decoder) message(l *line, a *spec.Action) {
 		if m.Success {
 			m.Match, m.Has = p.lastIndex, m.Has|spec.MsgMatch
 		}
-	case spec.RequestVoteRequest:
+	case spec.RequestVoteRequest: // CCF compares the last signature, not the last entry
 		if p.name == "raft_request_pre_vote" {
 			m.Type = spec.PreVoteRequest
 		}

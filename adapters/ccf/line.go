@@ -10,10 +10,10 @@ import (
 // line holds the values of one line. A number that is missing is 0. The strings point into the line.
 type line struct {
 	hasMsg, hasCmd bool
-	twice          bool // a key is there twice
-	clock          uint64
+	twice          bool   // a key is there twice
+	clock          uint64 // h_ts
 
-	// Of "msg".
+	// From "msg".
 	function       string
 	event          *event // what function stands for; nil if it is unknown
 	from, to       string
@@ -24,7 +24,7 @@ type line struct {
 	match          uint64
 	hasMatch       bool
 
-	// Of "msg.state".
+	// From "msg.state".
 	node        string
 	state       spec.State
 	committable string // JSON: a list of indexes
@@ -43,6 +43,7 @@ type packet struct {
 	committableIndex, committableTerm uint64
 }
 
+// format calls read once for each new layout of keys, and parses later lines with the template that it learned.
 var format = jsonline.Format[line]{Read: read, Finish: (*line).readCommittable}
 
 // reader fills one line.
@@ -95,9 +96,11 @@ func (r reader) other(key string, v gjson.Result) {
 // name reads the name of a node.
 func (r reader) name(v gjson.Result, to *string) {
 	r.Text(v, to)
-	*to = v.String() // it differs only for values that are no holes: null is no name, and 1e3 is 1000
+	*to = v.String() // normalises unusual values: null is no name, and 1e3 is 1000
 }
 
+// atTop and the methods below each read one member of one object. Values that vary go through the recorder. Values that
+// are read directly, such as "function", become part of the template.
 func (r reader) atTop(key string, v gjson.Result) {
 	switch key {
 	case "h_ts":

@@ -37,14 +37,14 @@ var profile = spec.Profile{Name: "etcd-raft", SelfVoteOnTimeout: true, SelfAck: 
 
 type decoder struct {
 	groups   *spec.Groups
-	first    *spec.Group // the one without a name
-	group    *spec.Group // that of the line
+	first    *spec.Group // the default group, which has no name
+	group    *spec.Group // the group of the current line
 	clusters clusters
 }
 
 var notOfRaft = adapters.Outcome{Verdict: adapters.Ignored, Why: "not a Raft line"}
 
-// marks are in the lines of raft's logger, also in those that no row knows.
+// marks identify lines of raft's logger, including those that no row matches.
 var marks = []string{`"raft"`, "module=raft"}
 
 // keywords finds the lines that may be raft's. In the log of a healthy member, that is one in a hundred.
@@ -101,7 +101,7 @@ type writer uint8
 const (
 	unknown   writer = iota
 	etcdRaft         // etcd's raft
-	swarmkit         // dockerd, or its raft of a version that does not say so
+	swarmkit         // dockerd, or raft in a version that does not tag its lines
 	swarmRaft        // the raft of a swarm
 )
 
@@ -148,6 +148,7 @@ var zapFormat = jsonline.Format[zapLine]{Read: func(r *jsonline.Recorder, object
 	}
 }}
 
+// swarmWriter distinguishes the raft library from the rest of dockerd.
 func swarmWriter(line, text []byte) writer {
 	if moduleRaft(line) && ofRaft(text) {
 		return swarmRaft
@@ -155,10 +156,10 @@ func swarmWriter(line, text []byte) writer {
 	return swarmkit
 }
 
-// callers are files of etcd, as zap names them.
+// callers matches etcd's packages in zap's "caller".
 var callers = regexp.MustCompile(`"caller":"(etcdserver|rafthttp|embed|etcdmain|mvcc|membership|v3rpc|etcdutl)/`)
 
-// ranged is the tag of a line about a range: its id, and that of the replica.
+// ranged matches CockroachDB's range tag, such as [n1,s1,r5/2].
 var ranged = regexp.MustCompile(`\[[^\]]*\br\d+/\d+[^\]]*\]`)
 
 // sniff knows etcd's callers and raft's sentences.
@@ -167,11 +168,11 @@ func sniff(lines [][]byte) int {
 	for _, line := range lines {
 		switch {
 		case bytes.Contains(line, []byte(`"tag":"trace"`)):
-			return 0 // the trace of a raft that was built to write one
+			return 0 // a with_tla trace, which the etcd-raft adapter reads
 		case bytes.Contains(line, []byte(`"logger":"raft"`)), callers.Match(line):
 			best = max(best, 90)
 		case ranged.Match(line):
-			// CockroachDB's, whose ranges would be taken for one group.
+			// CockroachDB prints the same messages, but this adapter would mix up its ranges.
 		default:
 			if bytes.Contains(line, []byte("etcdserver: ")) {
 				best = max(best, 20) // a client of etcd that quotes its error

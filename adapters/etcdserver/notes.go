@@ -17,8 +17,8 @@ func refuses(d *decoder, m [][]byte, n *spec.Note) {
 	}
 }
 
-// hearsLeader is a vote that a member does not even consider: the lease of its leader has not
-// run out. The term is its own, not that of the candidate.
+// hearsLeader decodes a vote request that is ignored because the leader's lease still holds. The term is the voter's,
+// not the candidate's.
 func hearsLeader(d *decoder, m [][]byte, n *spec.Note) {
 	n.Kind, n.Peer, n.Term = spec.HearsLeader, d.member(m[2]), number(m[3])
 }
@@ -31,7 +31,7 @@ func askedToLead(d *decoder, m [][]byte, n *spec.Note) {
 	n.Kind, n.Peer = spec.AskedToLead, d.member(m[2])
 }
 
-// isRefused is a candidate that counts votes against it.
+// isRefused decodes a candidate's tally with rejections.
 func isRefused(_ *decoder, m [][]byte, n *spec.Note) {
 	n.Kind = spec.Trouble
 	n.Text = "campaigned, and got " + string(m[2]) + " votes and " + string(m[3]) + " refusals"
@@ -51,7 +51,7 @@ func dropsRequests(_ *decoder, _ [][]byte, n *spec.Note) {
 	n.Kind, n.Text = spec.Says, "dropped requests because it had no leader"
 }
 
-// hearsOldLeader is a message that only the leader of its term sends.
+// hearsOldLeader decodes a stale message that shows who led an earlier term.
 func hearsOldLeader(d *decoder, m [][]byte, n *spec.Note) {
 	n.Kind, n.Peer, n.Term = spec.LeadsTerm, d.member(m[2]), number(m[3])
 }

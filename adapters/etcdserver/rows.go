@@ -13,7 +13,7 @@ import (
 type row struct {
 	key     []byte
 	pattern lazy.Regexp
-	why     string
+	why     string // the reason for ignoring a line without an action
 	action  func(d *decoder, m [][]byte, a *spec.Action)
 	note    func(d *decoder, m [][]byte, n *spec.Note) // fills in a note if there is no action; may be nil
 }
@@ -27,13 +27,15 @@ func (r *row) score() int {
 	return 70
 }
 
-// id is a member's id, as all sentences but those of configurations write it.
+// id matches a member id in hexadecimal.
 const id = `\b([0-9a-f]{1,16})`
 
+// sentence is for a message that is a step. The action gets the pattern's submatches; the first is the member.
 func sentence(key, pattern string, action func(d *decoder, m [][]byte, a *spec.Action)) row {
 	return row{key: []byte(key), pattern: lazy.MustCompile(pattern), action: action}
 }
 
+// silent is for a known message with nothing to check.
 func silent(key, why string) row {
 	return row{key: []byte(key), pattern: lazy.MustCompile(regexp.QuoteMeta(key)), why: why}
 }
@@ -43,6 +45,7 @@ func noted(key, why, pattern string, note func(d *decoder, m [][]byte, n *spec.N
 	return row{key: []byte(key), pattern: lazy.MustCompile(pattern), why: why, note: note}
 }
 
+// rows are tried in order, so the detailed patterns come before the catch-alls.
 var rows = []row{
 	sentence("newRaft", `newRaft `+id+` \[peers: \[[^\]]*\], term: (\d+), commit: (\d+), applied: (\d+), lastindex: (\d+), lastterm: (\d+)\]`, newRaft),
 	sentence("became", id+` became (follower|pre-candidate|candidate|leader) at term (\d+)`, becomes),
@@ -102,10 +105,11 @@ var rows = []row{
 }
 
 func number(b []byte) uint64 {
-	n, _ := strconv.ParseUint(string(b), 10, 64) // the pattern has digits only; what is too large is no index
+	n, _ := strconv.ParseUint(string(b), 10, 64) // the pattern guarantees digits
 	return n
 }
 
+// member resolves a member id. raft prints 0 for nobody.
 func (d *decoder) member(b []byte) spec.ID {
 	if string(b) == "0" {
 		return spec.Nil
@@ -122,12 +126,13 @@ func newRaft(d *decoder, m [][]byte, a *spec.Action) {
 	}
 }
 
+// becomes decodes "ID became ROLE at term N".
 func becomes(d *decoder, m [][]byte, a *spec.Action) {
 	a.Server = d.member(m[1])
 	a.After = spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: number(m[3])}
 	switch string(m[2]) {
 	case "follower":
-		if a.After.CurrentTerm == 0 { // it starts with an empty disk, which the next line tells
+		if a.After.CurrentTerm == 0 { // an empty disk; the newRaft line that follows reports the start
 			a.After = spec.State{}
 			return
 		}
@@ -141,11 +146,11 @@ func becomes(d *decoder, m [][]byte, a *spec.Action) {
 	}
 }
 
-// casts is a vote, or a pre-vote, with both ends of logs and the vote before it.
+// casts decodes a granted vote or pre-vote. The line shows the ends of both logs and the previous vote.
 func casts(d *decoder, m [][]byte, a *spec.Action) {
 	a.Kind, a.Server = spec.Send, d.member(m[1])
 	if string(m[5]) == "MsgPreVote" {
-		a.Kind = spec.Observe // it binds nobody
+		a.Kind = spec.Observe // a pre-vote changes no state
 		return
 	}
 	a.Before = spec.State{
@@ -168,6 +173,7 @@ func hears(d *decoder, m [][]byte, a *spec.Action) {
 	}
 }
 
+// asks decodes an outgoing vote or pre-vote request.
 func asks(d *decoder, m [][]byte, a *spec.Action) {
 	a.Kind, a.Server = spec.Send, d.member(m[1])
 	a.Message = spec.Message{Type: spec.RequestVoteRequest, From: a.Server, To: d.member(m[5]), Term: number(m[6]),
@@ -177,13 +183,13 @@ func asks(d *decoder, m [][]byte, a *spec.Action) {
 	}
 }
 
-// follows is a member that knows a leader: it has heard from it in that term.
+// follows decodes "elected leader" and "changed leader" as a heartbeat, which shows the same: who leads that term.
 func follows(d *decoder, m [][]byte, a *spec.Action) {
 	a.Kind, a.Server = spec.Receive, d.member(m[1])
 	a.Message = spec.Message{Type: spec.HeartbeatRequest, From: d.member(m[2]), To: a.Server, Term: number(m[3]), Has: spec.MsgTerm}
 }
 
-// hearsHigher is a message that raises the term. Only some say who leads.
+// hearsHigher decodes a message with a higher term. Appends, heartbeats and snapshots also show who leads it.
 func hearsHigher(d *decoder, m [][]byte, a *spec.Action) {
 	a.Server = d.member(m[1])
 	a.Before = spec.State{Has: spec.HasTerm, CurrentTerm: number(m[2])}

@@ -24,7 +24,7 @@ type clusters struct {
 // memberID matches a member's random id. Shorter ids are rare and look like terms and indexes.
 var memberID = regexp.MustCompile(`\b[0-9a-f]{13,16}\b`)
 
-// cluster is the group of a line: the first member that it names wrote it.
+// cluster returns the group of a line. The first member id in the text is its writer.
 func (d *decoder) cluster(text []byte) *spec.Group {
 	ids := memberID.FindAll(text, -1)
 	if len(ids) == 0 {
@@ -86,7 +86,7 @@ func ofRaft(text []byte) bool {
 	return at != nil && at[0] == 0
 }
 
-// moduleRaft says that a line of logrus, as text or JSON, is of the module raft.
+// moduleRaft reports whether a logrus line, in text or JSON, comes from the raft module.
 func moduleRaft(line []byte) bool {
 	return bytes.Contains(line, []byte("module=raft")) || bytes.Contains(line, []byte(`"module":"raft"`))
 }

@@ -34,12 +34,12 @@ var profile = spec.Profile{
 
 type decoder struct {
 	groups  *spec.Groups
-	byKey   map[string]*stream
-	name    string      // the server's name if the file has only one; empty until known
-	cluster [][2]string // address and id of each server of a configuration in the first lines
-	member  string      // that name plus a space if each server has its own file; otherwise empty
-	line    line
-	key     []byte
+	byKey   map[string]*stream // by module and collector prefix
+	name    string             // the server's name if the file has only one; empty until known
+	cluster [][2]string        // address and id of each server of a configuration in the first lines
+	member  string             // that name plus a space if each server has its own file; otherwise empty
+	line    line               // the current line; reused
+	key     []byte             // a buffer for the key into byKey
 }
 
 func newDecoder(groups *spec.Groups) *decoder {
@@ -69,9 +69,8 @@ func unrecognised(why string) adapters.Outcome {
 	return adapters.Outcome{Verdict: adapters.Unrecognised, Why: why}
 }
 
-// Decode implements [adapters.Decoder]. No line is damaged: a log has lines of
-// other programs, wrapped lines and stack traces in it, and none of them is a
-// sign that a line of ours was lost.
+// Decode implements [adapters.Decoder]. It never reports damage: foreign lines and stack traces are normal in these
+// logs, and do not mean that a raft line was lost.
 func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	l := &d.line
 	switch l.read(rec.Data) {
@@ -105,11 +104,11 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if !row.read(st, l, a) {
 		return unrecognised(whyValue)
 	}
-	a.Group, a.Server = st.group.Index, st.id // a start may have begun another life
+	a.Group, a.Server = st.group.Index, st.id // a start with an empty log moves to a new group
 	return adapters.Outcome{Verdict: adapters.Checked}
 }
 
-// row finds out what a line of raft says, in whichever wording.
+// row looks up the message, in the current or the old wording.
 func (l *line) row() (r row, ok bool) {
 	r, ok = rows[string(l.message)]
 	if !ok && l.prose() {
@@ -126,7 +125,7 @@ func (l *line) readKnown(data []byte) (ok bool) {
 	return ok
 }
 
-// sniff looks for lines of a raft module that say what only hashicorp/raft says.
+// sniff counts the known raft messages.
 func sniff(lines [][]byte) int {
 	known := 0
 	var l line

@@ -4,15 +4,15 @@ import (
 	"bytes"
 )
 
-// line is a log line in its parts. They point into the line.
+// line is a parsed log line. Its slices point into the original.
 type line struct {
-	outer   []byte // what a collector has put before the line, time stamps included
-	suffix  []byte // what a collector has put after it, behind a tab
-	stamp   []byte // when it was written, if stamps of that form sort as text
-	module  []byte
-	message []byte
-	text    []byte // message and fields as they stand, of a text line
-	fields  []field
+	outer   []byte  // what a collector has put before the line, time stamps included
+	suffix  []byte  // what a collector has put after it, behind a tab
+	stamp   []byte  // the timestamp, if its format sorts as text; otherwise nil
+	module  []byte  // such as "agent.server.raft"
+	message []byte  // such as "election won"
+	text    []byte  // the message with its fields; nil for JSON
+	fields  []field // such as term=3
 }
 
 type field struct{ key, value []byte }
@@ -38,7 +38,7 @@ func (l *line) read(data []byte) kindOfLine {
 // maxFields is how many fields of a line are looked at; raft's have seven at most.
 const maxFields = 32
 
-// ofModule says what a line is by the name of its module.
+// ofModule classifies a line by its module. It folds raft's submodules into raft, so that they share a stream.
 func (l *line) ofModule() kindOfLine {
 	if len(l.module) == 0 {
 		return otherModule
@@ -74,7 +74,7 @@ func (l *line) readText(data []byte) kindOfLine {
 	}
 	rest = bytes.TrimLeft(rest, " ")
 	if at := bytes.Index(rest, []byte(": ")); at > 0 && bytes.Contains(rest[:at], []byte(".go:")) {
-		rest = rest[at+2:] // include-location
+		rest = rest[at+2:] // hclog's IncludeLocation
 	}
 	if bytes.HasPrefix(bytes.TrimSpace(l.outer), []byte("[raft] ")) { // rqlite has the module in front
 		l.outer = bytes.TrimPrefix(bytes.TrimSpace(l.outer), []byte("[raft] "))
@@ -94,6 +94,7 @@ func (l *line) readText(data []byte) kindOfLine {
 	return raftLine
 }
 
+// afterLevel finds a level such as [INFO] near the start, records the prefix and the timestamp, and returns the rest.
 func (l *line) afterLevel(data []byte) (rest []byte, ok bool) {
 	for from := 0; ; {
 		at := bytes.IndexByte(data[from:], '[')
@@ -143,8 +144,7 @@ func (l *line) readSyslog(data []byte) kindOfLine {
 	return l.ofModule()
 }
 
-// split cuts message and fields apart: the fields begin behind the last ": "
-// before the first '='.
+// split separates the message from its fields. They begin after the last ": " before the first '='.
 func (l *line) split(text []byte) {
 	if at := bytes.LastIndexByte(text, '\t'); at >= 0 {
 		text, l.suffix = text[:at], text[at+1:]
@@ -172,7 +172,7 @@ func (l *line) split(text []byte) {
 	}
 }
 
-// cutValue reads a value, which is quoted as Go quotes if it holds a blank.
+// cutValue reads one value. hclog quotes values that contain spaces.
 func cutValue(text []byte) (value, rest []byte) {
 	if len(text) > 0 && text[0] == '"' {
 		for i := 1; i < len(text); i++ {

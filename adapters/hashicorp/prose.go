@@ -9,7 +9,7 @@ import (
 type pattern struct {
 	literals [][]byte // the text around the placeholders
 	keys     [][]byte // the field name of each placeholder in later versions; empty if unused
-	message  []byte   // of later versions
+	message  []byte   // the same message in later versions
 }
 
 // sentences use {key} for placeholders. If two begin alike, the longer one comes first.
@@ -89,6 +89,7 @@ var sentences = [...]struct{ text, message string }{
 	{"accepted connection from: {}", "accepted connection"},
 }
 
+// patterns are the sentences, split at their placeholders.
 var patterns = func() (list []pattern) {
 	for _, s := range sentences {
 		p := pattern{message: []byte(s.message)}

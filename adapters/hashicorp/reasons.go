@@ -9,8 +9,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// reasons are the messages that tell why something happens. "lost leadership because received
-// a requestVote with a newer term" does not say that this server led: followers print it too.
+// reasons are the messages that add a note to the story. "lost leadership because …" does not prove that the server
+// led: followers print it too.
 var reasons = map[string]reason{
 	"failed to contact quorum of nodes, stepping down":           {kind: spec.QuorumLost},
 	"peer has newer term, stopping replication":                  {kind: spec.HearsNewer, peer: "peer"},
@@ -99,6 +99,7 @@ func (st *stream) fillNote(l *line, a *spec.Action) {
 // UUID.
 func (st *stream) other(name []byte) spec.ID {
 	name = bytes.Trim(name, `"`)
+	// "{Voter n1 10.0.0.1:8300}" has both names, so remember that they belong together.
 	if words := bytes.Fields(bytes.Trim(name, "{}")); len(words) == 3 && name[0] == '{' {
 		id, address := string(words[1]), string(words[2])
 		if random.MatchString(id) {

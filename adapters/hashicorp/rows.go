@@ -15,11 +15,10 @@ type row struct {
 	note func(st *stream, l *line)
 
 	role spec.Role // the server's new role
-	own  bool      // its id is that of the server itself
+	own  bool      // the field "id" names the server itself
 }
 
-// rows holds every message that says something of the state, in the wording of
-// version 1.1.2 and later. What older ones say is put into it by prose.go.
+// rows holds the known messages, as worded since version 1.1.2. prose.go translates older ones.
 var rows = map[string]row{
 	"initial configuration":    {kind: spec.Restart, read: readStart},
 	"entering follower state":  {kind: spec.BecomeFollower, read: readFollower, role: spec.Follower},
@@ -112,7 +111,7 @@ func init() {
 
 func readNothing(*stream, *line, *spec.Action) bool { return true }
 
-// noteServers: the configuration is shown without the index of its entry.
+// noteServers remembers the configuration. It cannot be replayed, because the line lacks its index.
 func noteServers(st *stream, l *line) { st.servers = string(l.get("servers")) }
 
 // readStart: the server has read its stable storage. Neither term nor vote is shown.
@@ -130,8 +129,8 @@ func readFollower(st *stream, _ *line, _ *spec.Action) bool {
 	return true
 }
 
-// readCandidate: the term is the one that the server means to enter, one more
-// than its own. With pre-vote it may never enter it.
+// readCandidate decodes a campaign. The line shows the next term, which the server may never enter if its pre-vote
+// fails.
 func readCandidate(st *stream, l *line, a *spec.Action) bool {
 	term, ok := l.number("term")
 	st.campaign = term
@@ -168,9 +167,7 @@ func readVoteForSelf(_ *stream, l *line, a *spec.Action) bool {
 	return ok
 }
 
-// hasVoted claims that the server is in a term and has voted for itself. If
-// another server has answered to that, it cannot be undone any more: term and
-// vote are persisted before anyone is asked.
+// hasVoted claims that the server has voted for itself in a term. Once a peer has answered, the vote counts as durable.
 func (st *stream) hasVoted(a *spec.Action, term uint64, answered bool) {
 	a.After.CurrentTerm, a.After.VotedFor = term, st.id
 	a.After.Has |= spec.HasTerm | spec.HasVote
@@ -179,8 +176,8 @@ func (st *stream) hasVoted(a *spec.Action, term uint64, answered bool) {
 	}
 }
 
-// sends fills in a message to the server that a field names. It is written by a
-// goroutine of its own, so it tells nothing of the server's state by then.
+// sends fills in an outgoing message. A separate goroutine logs it, so the line says nothing about the server's current
+// state.
 func (st *stream) sends(a *spec.Action, t spec.MessageType, to []byte) bool {
 	a.Message.Type, a.Message.From, a.Message.To = t, st.id, st.peer(to)
 	return a.Message.To != spec.Nil
@@ -191,6 +188,7 @@ func (st *stream) receives(a *spec.Action, t spec.MessageType, from []byte) bool
 	return a.Message.From != spec.Nil
 }
 
+// In requests, the field "from" names the receiver: the server that the vote is wanted from.
 func readAskPreVote(st *stream, l *line, a *spec.Action) bool {
 	return withTerm(a, l) && st.sends(a, spec.PreVoteRequest, l.get("from"))
 }
@@ -205,8 +203,7 @@ func withTerm(a *spec.Action, l *line) (ok bool) {
 	return ok
 }
 
-// readPreVoteGranted: a refusal is not read, since a request that could not be
-// sent looks the same.
+// readPreVoteGranted decodes a granted pre-vote. Refusals are skipped, because a failed request is logged the same way.
 func readPreVoteGranted(st *stream, l *line, a *spec.Action) bool {
 	a.Message.Success, a.Message.Has = true, spec.MsgSuccess
 	if !withTerm(a, l) || !st.receives(a, spec.PreVoteResponse, l.get("from")) {
@@ -222,7 +219,7 @@ func readPreVoteGranted(st *stream, l *line, a *spec.Action) bool {
 func readVoteGranted(st *stream, l *line, a *spec.Action) bool {
 	term, ok := l.number("term")
 	if !ok {
-		// The oldest versions tell neither term nor voter.
+		// The oldest versions log neither term nor voter.
 		a.Kind = spec.Observe
 		return l.get("term") == nil
 	}
@@ -230,6 +227,7 @@ func readVoteGranted(st *stream, l *line, a *spec.Action) bool {
 	if !st.receives(a, spec.RequestVoteResponse, l.get("from")) {
 		return false
 	}
+	// A candidate logs its own vote too. That is not a message.
 	if a.Message.From == st.id {
 		a.Kind, a.Message = spec.Observe, spec.Message{}
 	}
@@ -237,8 +235,7 @@ func readVoteGranted(st *stream, l *line, a *spec.Action) bool {
 	return true
 }
 
-// readWon: before 1.3.10 the term is not shown; then it is that of the candidate
-// line before, in whose loop the term does not change.
+// readWon decodes an election win. Before 1.3.10 the line has no term, so it takes that of the campaign.
 func readWon(st *stream, l *line, a *spec.Action) bool {
 	term, ok := l.number("term")
 	if l.get("term") == nil {
@@ -282,7 +279,7 @@ func readLastIndex(_ *stream, l *line, a *spec.Action) bool {
 	return ok
 }
 
-// readTruncate: what is removed reaches to the end of the log.
+// readTruncate decodes the removal of a suffix, so "to" is the old last index.
 func readTruncate(_ *stream, l *line, a *spec.Action) bool {
 	from, ok := l.number("from")
 	to, ok2 := l.number("to")
@@ -299,8 +296,7 @@ func readRejected(st *stream, l *line, a *spec.Action) bool {
 	return st.receives(a, spec.AppendEntriesResponse, serverID(l.get("peer")))
 }
 
-// serverID reads the id of a server that is written as a whole: as text
-// {Voter n1 10.0.0.1:8300}, as JSON {"Suffrage":0,"ID":"n1",…}, or its id alone.
+// serverID extracts the id from {Voter n1 10.0.0.1:8300}, from {"Suffrage":0,"ID":"n1",…}, or from a bare id.
 func serverID(v []byte) []byte {
 	if len(v) < 2 || v[0] != '{' {
 		return v
@@ -325,8 +321,7 @@ func readTransfer(st *stream, l *line, a *spec.Action) bool {
 	return true
 }
 
-// readTake: the log is compacted before the line that says that the snapshot is
-// complete.
+// readTake decodes the start of a snapshot. Its completion is logged too late, after the compaction that relies on it.
 func readTake(_ *stream, l *line, a *spec.Action) (ok bool) {
 	a.Index, ok = l.number("index")
 	a.Flags |= spec.Tentative
@@ -362,6 +357,7 @@ func readSnapshot(st *stream, l *line, a *spec.Action) bool {
 	return ok && ok2 || l.get("last-index") == nil
 }
 
+// readInstalled takes the snapshot's position from the preceding restore lines; it is 0 without them.
 func readInstalled(st *stream, _ *line, a *spec.Action) bool {
 	a.Index, a.Term = st.restoring[0], st.restoring[1]
 	st.restoring = [2]uint64{}

@@ -18,7 +18,7 @@ type stream struct {
 	key    string
 	name   string
 	id     spec.ID
-	life   int // how many logs the server has had, each beginning empty
+	life   int // how often the server has started over with an empty log
 
 	called map[string]string // the preferred name of each peer, by its other name
 
@@ -26,13 +26,13 @@ type stream struct {
 	self    string // its id, by which others know it
 	started bool   // it has started since the last line that shows its address
 	role    spec.Role
-	mixed   bool
+	mixed   bool // the lines seem to come from several servers, so checking has stopped
 
 	stamp []byte // of the last line
 
-	campaign  uint64 // term of the candidate line, while nothing has come after it
-	restoring [2]uint64
-	seen      bool
+	campaign  uint64    // the term of the current campaign; 0 if there is none
+	restoring [2]uint64 // index and term of the snapshot being restored
+	seen      bool      // a start has been seen
 
 	configIndex uint64 // of the last initial configuration
 	servers     string // the last configuration shown
@@ -152,8 +152,7 @@ func (st *stream) identify(l *line, r *row, ref spec.Ref) bool {
 	return !st.mixed
 }
 
-// is compares a name that the server gives to itself with the one it had. It may
-// have another one after a start; otherwise there are two servers.
+// is records the name that the server gives itself. It may change at a start. Any other change means two servers.
 func (st *stream) is(known *string, name []byte, ref spec.Ref) {
 	switch {
 	case len(name) == 0 || *known == string(name):
@@ -207,8 +206,7 @@ func (l *line) address() []byte {
 	return nil
 }
 
-// peer returns the server of a name that a line gives to another one; Nil if it
-// has none.
+// peer resolves a server's name, which may be this server's own id or address.
 func (st *stream) peer(name []byte) spec.ID {
 	if len(name) > 0 && (string(name) == st.self || string(name) == st.address) {
 		return st.id
@@ -229,6 +227,7 @@ func (st *stream) restarts(index uint64, servers []byte) {
 	}
 }
 
+// beginAgain moves the stream to a new group, so that later lines are not compared with earlier ones.
 func (st *stream) beginAgain() {
 	if st.life++; st.life == maxLives {
 		st.mixed = true

@@ -61,7 +61,7 @@ func sniff(lines [][]byte) int {
 	return 95 * ours / seen
 }
 
-// spans are the paths of what a finding points at.
+// spans maps the fields that findings underline to JSON paths.
 var spans = [spec.NumFields][]string{
 	spec.FieldAction: {"ev"}, spec.FieldServer: {"node"}, spec.FieldPeer: {"peer"}, spec.FieldRole: {"role"},
 	spec.FieldTerm: {"term"}, spec.FieldVote: {"cand"}, spec.FieldLastIndex: {"lastI", "min"}, spec.FieldLastTerm: {"lastT"},
@@ -82,7 +82,6 @@ func (d *decoder) Span(line []byte, f spec.Field) (start, end int) {
 	return 0, 0
 }
 
-// outcomes with their reasons.
 func ignored(why string) adapters.Outcome {
 	return adapters.Outcome{Verdict: adapters.Ignored, Why: why}
 }
@@ -103,7 +102,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	case jsonline.NoObject:
 		return unrecognised("not a JSON object")
 	case jsonline.Invalid:
-		d.order.last++ // it had a number
+		d.order.last++ // assume that it used up one number, so that no second gap is reported
 		return damaged("not valid JSON")
 	}
 	d.line = &o.Fields

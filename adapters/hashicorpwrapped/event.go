@@ -8,7 +8,7 @@ import (
 )
 
 type decoder struct {
-	*line   // that is being decoded; nil between lines
+	*line   // the current line; nil between lines
 	groups  *spec.Groups
 	group   *spec.Group
 	nodes   map[string]*node
@@ -18,17 +18,17 @@ type decoder struct {
 	order   order
 }
 
-// node is what the decoder keeps of a server, since a line shows so little.
+// node is what the decoder remembers about a server between its lines.
 type node struct {
 	id        spec.ID
 	role      spec.Role // unknown in a trace that begins in the middle, until it changes
 	term      uint64
-	termKnown bool // from its start, or from a line that wrote it
-	voteTerm  uint64
+	termKnown bool   // from its start, or from a line that wrote it
+	voteTerm  uint64 // raft writes the term of a vote and its candidate separately
 	vote      spec.ID
 	receiving uint64 // last index of the snapshot that it is receiving; 0 if none
 	termOf    uint64 // the term of that snapshot's last entry
-	last      uint64 // index of the last entry that a line has stored; 0 if that may not be the last of all
+	last      uint64 // the last stored index; 0 if unknown
 	place     place
 }
 
@@ -55,9 +55,8 @@ func (e *ends) get(id uint64) (end uint64, heartbeat, known bool) {
 	return r.end, r.heartbeat, r.id == id && id != 0
 }
 
-// asked remembers which requests have a line, their sender's or their receiver's.
-// In a file of one server there is always one of the two: an answer without its
-// request says that lines are missing.
+// asked remembers the ids of recent requests, sent or received. An answer without its request means that lines are
+// missing.
 type asked [1 << 12]uint64
 
 func (q *asked) put(id uint64) { q[id%uint64(len(q))] = id }
@@ -132,7 +131,7 @@ func (d *decoder) event(a *spec.Action) adapters.Outcome {
 	return adapters.Outcome{}
 }
 
-// start decodes a start, with the state read from the stores.
+// start decodes a start. Here prevI and prevT are the snapshot, and t is the term of the stored vote.
 func (d *decoder) start(n *node, a *spec.Action) {
 	*n = node{id: n.id, role: spec.Follower, term: d.term, termKnown: true, voteTerm: d.t, vote: d.group.Server([]byte(d.cand)), place: n.place}
 	n.last = max(d.lastI, d.prevI)
@@ -145,6 +144,7 @@ func (d *decoder) start(n *node, a *spec.Action) {
 	if d.prevI > d.lastI {
 		a.After.LastTerm = d.prevT
 	}
+	// A vote from an earlier term no longer counts.
 	if d.t == d.term {
 		a.After.VotedFor = n.vote
 	}
@@ -154,18 +154,17 @@ func (d *decoder) start(n *node, a *spec.Action) {
 	}
 }
 
-// writesTerm is a write of CurrentTerm. A candidate writes it when its election
-// begins, since a pre-vote before it changes nothing; anybody else has heard of
-// it. NewRaft writes it once more as it is.
+// writesTerm decodes a write of CurrentTerm. For a candidate, this starts the election. Any other server has learned of
+// a newer term.
 func (d *decoder) writesTerm(n *node, a *spec.Action) {
 	a.Flags |= spec.Durable
 	a.After = spec.State{Has: spec.HasTerm, CurrentTerm: d.term}
 	switch {
-	case d.term == n.term && n.termKnown:
+	case d.term == n.term && n.termKnown: // NewRaft rewrites the unchanged term
 	case n.role == spec.Candidate:
 		a.Kind = spec.Timeout
-	case n.role == spec.UnknownRole || !n.termKnown: // it may be the term that it was in
-	case n.role == spec.Leader: // it has stepped down before, in a line that is missing
+	case n.role == spec.UnknownRole || !n.termKnown: // the term may be unchanged
+	case n.role == spec.Leader: // the line in which it stepped down is missing
 		n.role = spec.UnknownRole
 	default:
 		a.After.Has |= spec.HasVote | spec.HasRole

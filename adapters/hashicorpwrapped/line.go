@@ -11,16 +11,16 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// line is what one line says. A key that is not there is zero: the wrapper leaves zeros out.
-// The strings point into the line.
+// line holds the keys of one line; docs/adapters/hashicorp-wrapped.md describes them. The wrapper omits zeros. The
+// strings point into the line.
 type line struct {
 	ev, node, rpc, peer, cand, role, err string
-	note                                 string // what the test says that it does
-	seq, ts, inc                         uint64
-	id, term, i, t                       uint64
+	note                                 string // a remark by the test, such as "partition n5"
+	seq, ts, inc                         uint64 // line number, time, and incarnation of the server
+	id, term, i, t                       uint64 // id pairs a request with its answer; i and t are an index and its term
 	lastI, lastT, prevI, prevT           uint64
-	lc, min, max                         uint64
-	ok, xfer                             bool
+	lc, min, max                         uint64 // leaderCommit, and a range of deleted entries
+	ok, xfer                             bool   // success; the vote request is part of a leadership transfer
 	hash                                 string // hexadecimal
 	ents                                 string // JSON
 

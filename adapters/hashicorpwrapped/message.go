@@ -17,8 +17,7 @@ var responses = map[string]spec.MessageType{
 	"snapshot": spec.InstallSnapshotResponse,
 }
 
-// message is a request or an answer that is sent or that arrives: send and recv,
-// reply and ack.
+// message decodes one of the four lines of an RPC: send and recv for the request, reply and ack for the answer.
 func (d *decoder) message(n *node, a *spec.Action) adapters.Outcome {
 	peer := d.group.Server(jsonline.Bytes(d.peer))
 	if peer == spec.Nil {
@@ -67,6 +66,7 @@ func (d *decoder) outgrown(n *node) bool {
 	return d.ev == "reply" && d.rpc == "append" && n.last != 0 && d.lastI > n.last
 }
 
+// request fills in a request, and remembers what is needed to decode its answer.
 func (d *decoder) request(n *node, a *spec.Action) {
 	m := &a.Message
 	switch m.Type {
@@ -74,7 +74,7 @@ func (d *decoder) request(n *node, a *spec.Action) {
 		d.entries(a)
 		heartbeat := d.prevI == 0 && len(a.Entries) == 0 && d.lc == 0
 		d.ends.put(d.id, d.prevI+uint64(len(a.Entries)), heartbeat)
-		if heartbeat { // not a consistency check: it says nothing of the log
+		if heartbeat { // a heartbeat says nothing about the log
 			m.Type = spec.HeartbeatRequest
 			return
 		}
@@ -94,6 +94,7 @@ func (d *decoder) request(n *node, a *spec.Action) {
 	}
 }
 
+// response fills in an answer. The match index comes from the request.
 func (d *decoder) response(n *node, a *spec.Action) {
 	m := &a.Message
 	m.Success = d.ok

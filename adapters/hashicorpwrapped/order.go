@@ -7,9 +7,9 @@ import "github.com/tracecheck/tracecheck/spec"
 
 // order watches the numbers of a whole file.
 type order struct {
-	last     uint64
-	first    *node
-	prev     *node
+	last     uint64 // the highest number so far
+	first    *node  // the server of the first line
+	prev     *node  // the server of the previous line
 	lines    int
 	gaps     int  // how often a number was missing
 	switches int  // how often the server changed
@@ -27,7 +27,7 @@ const (
 	rareGaps       = 4 // lines for each gap, at least
 )
 
-// next takes the number of a line. A line of no server has n = nil.
+// next records the number of a line. n is nil for a line without a server.
 func (o *order) next(n *node, seq uint64) {
 	o.lines++
 	if o.last != 0 && seq > o.last+1 {

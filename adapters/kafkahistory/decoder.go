@@ -15,8 +15,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec/clients"
 )
 
-// Assumptions are settings that the user knows and a history does not show, such as "acks": "all".
-// What a line says itself wins.
+// Assumptions are the settings from --assume, such as "acks": "all". A value in the history overrides them.
 type Assumptions map[string]string
 
 // assumable are the allowed values of each setting. Besides them, key.N names the partition of Jepsen's key N.
@@ -87,6 +86,7 @@ func (d *Decoder) setting(field gjson.Result, name string) string {
 	return strings.Clone(strings.ToLower(field.String()))
 }
 
+// truth compares a setting with yes. An empty setting is unknown.
 func truth(setting, yes string) spec.Truth {
 	switch setting {
 	case "":
@@ -113,8 +113,7 @@ func damaged(why string) adapters.Outcome {
 	return adapters.Outcome{Verdict: adapters.Damaged, Why: why}
 }
 
-// Sniff reports whether some first lines are those of a history. Whole says that it is the history of a whole test, with all
-// its clients.
+// Sniff reports whether the lines begin a history, and whether it covers all clients of a test.
 func Sniff(lines [][]byte) (is, whole bool) {
 	for _, line := range lines {
 		if bytes.Contains(line, []byte(`"name":"startup_complete"`)) && bytes.HasPrefix(line, []byte(`{"timestamp":`)) {

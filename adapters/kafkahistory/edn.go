@@ -14,7 +14,7 @@ func isEDN(line []byte) bool {
 // collection is a map, vector, list or set that is still open.
 type collection struct {
 	isMap bool
-	items int
+	items int // so far; in a map, keys and values both count
 	start int // of its current item in the output
 }
 
@@ -86,6 +86,7 @@ func (c *collection) separate(out []byte) []byte {
 	return out
 }
 
+// appendAtom writes a scalar as JSON: nil becomes null, and :ok becomes "ok".
 func appendAtom(out, word []byte) []byte {
 	switch {
 	case string(word) == "nil":
@@ -93,6 +94,6 @@ func appendAtom(out, word []byte) []byte {
 	case word[0] != ':' && json.Valid(word):
 		return append(out, word...)
 	}
-	quoted, _ := json.Marshal(strings.TrimPrefix(string(word), ":")) // a string always can be
+	quoted, _ := json.Marshal(strings.TrimPrefix(string(word), ":")) // cannot fail for a string
 	return append(out, quoted...)
 }

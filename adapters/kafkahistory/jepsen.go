@@ -39,7 +39,7 @@ func (d *Decoder) jepsen(fields map[string]gjson.Result, op *clients.Op) adapter
 		op.Kind = clients.Assign
 	case f == "commit":
 		op.Kind = clients.Commit
-	case f != "send" && f != "poll" && f != "txn":
+	case f != "send" && f != "poll" && f != "txn": // any other operation may have moved the consumer's position
 		op.Kind = clients.Move
 	default:
 		if op.Transactional = d.transactional(fields, f); op.Transactional == spec.Holds {

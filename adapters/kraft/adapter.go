@@ -48,23 +48,22 @@ const shows = spec.ShowsTerm | spec.ShowsRole | spec.ShowsVote | spec.ShowsCommi
 type decoder struct {
 	groups      *spec.Groups
 	group       *spec.Group
-	directories map[string]uint32 // and clusters, by their ids
-	own         kraft.Action
-	event       partitions.Event
+	directories map[string]uint32 // small numbers for directory ids and cluster ids, from 1
+	own         kraft.Action      // reused for each quorum line
+	event       partitions.Event  // reused for each partition line
 
 	recent [repeats]uint64 // hashes of the last lines that were read, a ring
 	at     int
 	seed   maphash.Seed
 
-	held  []byte // the beginning of a message that goes on in the next line
+	held  []byte // a message that continues on the next line; see wrapped.go
 	parts int    // how many lines it has had so far
 }
 
 // repeats is how many recent lines are remembered to detect a duplicate.
 const repeats = 64
 
-// repeated reports whether a line with a time, which makes it unique but for what
-// happens twice within a millisecond, is one of the last ones again.
+// repeated reports whether a line equals a recent one. Call it only for lines with a timestamp.
 func (d *decoder) repeated(line []byte) bool {
 	h := maphash.Bytes(d.seed, line)
 	if slices.Contains(d.recent[:], h) {
@@ -93,7 +92,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	return out
 }
 
-// line reads one line; cut says that its message ends too early.
+// line decodes one line. cut reports that its message is incomplete.
 func (d *decoder) line(line []byte, a *spec.Action) (out adapters.Outcome, cut bool) {
 	m, ok := find(line)
 	if !ok && d.partition(line, a) {
@@ -126,7 +125,7 @@ func (d *decoder) line(line []byte, a *spec.Action) (out adapters.Outcome, cut b
 	return adapters.Outcome{Verdict: adapters.Ignored, Why: "says nothing that is checked"}, false
 }
 
-// leadsAtLeast reads who leads, or led before, from a line that is cut after that.
+// leadsAtLeast salvages a leader and its epoch from a truncated transition, for the story.
 func (d *decoder) leadsAtLeast(m *message, a *spec.Action) {
 	state, ok := bytes.CutPrefix(m.text, []byte("Completed transition to Leader"))
 	if !ok {
@@ -158,6 +157,7 @@ func (d *decoder) fillNote(m *message, a *spec.Action) {
 	}
 }
 
+// reasons are the messages that only add a note to the story.
 var reasons = []struct {
 	begins []byte
 	kind   spec.NoteKind
@@ -174,7 +174,7 @@ var reasons = []struct {
 	{[]byte("Node "), spec.CannotReach, []byte(" disconnected")},
 }
 
-// of makes what was read an action of a node at a time.
+// of attaches the decoded step to a, with its node and time.
 func (d *decoder) of(node []byte, time uint64, a *spec.Action) adapters.Outcome {
 	a.Server = d.id(node)
 	d.own.Time = time
@@ -190,7 +190,7 @@ func sniff(lines [][]byte) int {
 	best := 0
 	for _, line := range lines {
 		if bytes.HasPrefix(bytes.TrimSpace(line), []byte("{")) {
-			continue // JSON: of another source, whatever it quotes
+			continue // another system's JSON may quote Kafka
 		}
 		if m, ok := find(line); ok && (m.raft || m.snapshot) {
 			return 95

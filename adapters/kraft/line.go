@@ -2,8 +2,7 @@ package kraft
 
 import "bytes"
 
-// prefixes are the beginnings of what Kafka puts before the messages of a node,
-// up to the number of the node.
+// prefixes are the tags that Kafka puts before a message, up to the node id. find relies on their order.
 var prefixes = [][]byte{
 	[]byte("[RaftManager id="), []byte("[RaftManager nodeId="),
 	[]byte("[QuorumController id="), []byte("[Controller "), []byte("[SnapshotGenerator id="), []byte("[SnapshotEmitter id="),
@@ -11,17 +10,16 @@ var prefixes = [][]byte{
 	[]byte("[RaftLog partition=__cluster_metadata-0, nodeId="), []byte("[MetadataLog partition=__cluster_metadata-0, nodeId="),
 }
 
-// message is the text of a line of a node, without what the layout puts around it.
+// message is the part of a line from the node's tag on.
 type message struct {
 	node     []byte // digits
 	text     []byte
-	from     int // where text begins in the line
-	raft     bool
-	snapshot bool
+	from     int  // where text begins in the line
+	raft     bool // the tag is RaftManager
+	snapshot bool // the tag is SnapshotGenerator
 }
 
-// find finds a node's message in a line of any layout: the layouts differ in what
-// is before the node's prefix and in what is after the message.
+// find locates the node's tag in the first 200 bytes or so, whatever the log4j layout.
 func find(line []byte) (m message, ok bool) {
 	at := bytes.IndexByte(line, '[')
 	for at >= 0 && at < len(line) {
@@ -52,9 +50,8 @@ func find(line []byte) (m message, ok bool) {
 	return m, false
 }
 
-// clock reads the time of day and date that stands near the beginning of a line,
-// as in 2026-12-01 14:58:28,436, in milliseconds; 0 if there is none. Months count
-// as 31 days: the numbers are only compared.
+// clock converts a timestamp such as 2026-12-01 14:58:28,436 to milliseconds, or returns 0. The result is only good for
+// comparing: every month counts as 31 days.
 func clock(line []byte) uint64 {
 	b := stamp(line)
 	if b == nil {
@@ -75,8 +72,7 @@ func clock(line []byte) uint64 {
 	return ((((v[0]*12+v[1])*31+v[2])*24+v[3])*3600+v[4]*60+v[5])*1000 + ms
 }
 
-// stamp returns the date and time near the beginning of a line as they stand there, with
-// milliseconds if it has them; nil if there are none.
+// stamp returns the text of the timestamp near the start of a line, or nil.
 func stamp(line []byte) []byte {
 	for i := 0; i+19 <= len(line) && i < 40; i++ {
 		if line[i] < '0' || line[i] > '9' {

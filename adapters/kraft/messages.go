@@ -6,19 +6,17 @@ import (
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
-// At TRACE Kafka prints every request and response whole. Most of what they say the lines
-// about states say as well; beyond that a message tells who led an epoch when it was sent,
-// and the answer to a vote request whom the server has voted for.
+// At TRACE, Kafka logs every request and response. We take two things from them: who leads an epoch, and who got a
+// vote. The transitions already show the rest.
 
-// message reads a line about a request or a response. It returns false for one that says
-// neither, and for one that is cut, since nothing follows from its absence.
+// message decodes a request or a response. It returns false if the line shows no leader or vote, or is truncated.
 func (d *decoder) message(b []byte, a *kraft.Action) bool {
 	switch {
 	case !bytes.HasPrefix(b, []byte("Received inbound message ")) && !bytes.HasPrefix(b, []byte("Sent outbound request: ")) &&
 		!bytes.HasPrefix(b, []byte("Sent response ")):
 	case bytes.Contains(b, []byte("VoteResponseData(")):
 		d.granted(b, a)
-	case bytes.Contains(b, []byte("QuorumEpochRequestData(")): // of Begin and of End
+	case bytes.Contains(b, []byte("QuorumEpochRequestData(")): // BeginQuorumEpoch or EndQuorumEpoch
 		d.namedLeader(b, "PartitionData(", a)
 	case bytes.Contains(b, []byte("FetchResponseData(")):
 		d.namedLeader(b, "LeaderIdAndEpoch(", a)
@@ -26,8 +24,7 @@ func (d *decoder) message(b []byte, a *kraft.Action) bool {
 	return a.Kind != kraft.Nothing
 }
 
-// namedLeader reads who leads which epoch, in the first structure of a name. An id of -1 is
-// nobody.
+// namedLeader reads leaderId and leaderEpoch from the first structure with that name. An id of -1 means no leader.
 func (d *decoder) namedLeader(b []byte, name string, a *kraft.Action) {
 	i := bytes.Index(b, []byte(name))
 	if i < 0 {
@@ -46,7 +43,7 @@ func (d *decoder) namedLeader(b []byte, name string, a *kraft.Action) {
 	}
 }
 
-// granted reads the answer that grants a vote, which stands with the request that it answers.
+// granted decodes a response that grants a vote. The line also contains the request.
 func (d *decoder) granted(b []byte, a *kraft.Action) {
 	answer, request, both := bytes.Cut(b, []byte(" to inbound request "))
 	if !both || !bytes.Contains(answer, []byte("voteGranted=true")) {

@@ -8,8 +8,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec/partitions"
 )
 
-// Beside what the quorum does, a broker says who leads each partition, and from which offset on: in state-change.log, and in
-// server.log where it cuts its copy of a partition. See package partitions for what follows from that.
+// Brokers also log the leader of each partition (state-change.log) and each truncation (server.log). Package partitions
+// works out from these which records were lost.
 
 // partition reads a line about a partition, or about a setting that matters to it. It returns false if the line is neither.
 func (d *decoder) partition(line []byte, a *spec.Action) bool {
@@ -24,7 +24,7 @@ func (d *decoder) partition(line []byte, a *spec.Action) bool {
 		if !setting(before, rest, e) {
 			return false
 		}
-		e.Time, a.Own = string(stamp(line)), e // no line says which broker it is of
+		e.Time, a.Own = string(stamp(line)), e // the line names no broker
 		return true
 	}
 	if !ok {
@@ -36,7 +36,7 @@ func (d *decoder) partition(line []byte, a *spec.Action) bool {
 	return a.Server != spec.Nil
 }
 
-// stateChange reads what a broker says when it begins a leader's epoch, or goes on in it.
+// stateChange decodes a broker starting a leader epoch as leader or follower, or staying its leader.
 func stateChange(b []byte, e *partitions.Event) bool {
 	var ok bool
 	if e.Broker, b, ok = id(b); !ok {
@@ -75,8 +75,8 @@ func stateChange(b []byte, e *partitions.Event) bool {
 	return value(b, "starts at leader epoch ", &e.Epoch) && value(b, "from offset ", &e.End) && value(b, "high watermark ", &e.High)
 }
 
-// cuts reads that a follower cuts its log where the leader says that an epoch ends. If the leader does not know the epoch, or
-// is too old to be asked, the follower goes back to its own high watermark, and gets the same records again.
+// cuts decodes a follower truncating its log to the end of an epoch. It skips truncations to the high watermark, after
+// which the follower may fetch the same records again.
 func cuts(b []byte, e *partitions.Event) (ok bool) {
 	e.Kind = partitions.Cuts
 	if e.Broker, b, ok = id(b); !ok {
@@ -96,8 +96,8 @@ func cuts(b []byte, e *partitions.Event) (ok bool) {
 	return value(what, "(offset=", &e.End) && value(what, "leaderEpoch=", &e.Epoch) && value(what, "endOffset=", &end)
 }
 
-// setting reads how unclean.leader.election.enable is set: in the settings that Kafka prints at its start, for a topic whose
-// log is created, and where either changes.
+// setting reads unclean.leader.election.enable from the startup configuration, a new partition, or a configuration
+// update.
 func setting(before, b []byte, e *partitions.Event) bool {
 	e.Kind = partitions.Unclean
 	b = bytes.TrimLeft(b, " =->")

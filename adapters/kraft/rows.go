@@ -7,15 +7,13 @@ import (
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
-// row is a kind of message that says something: how it begins and how what
-// follows is read. A row's read returns false if the message is not whole.
+// row decodes the messages with one prefix. read gets the rest, and returns false if that is truncated.
 type row struct {
 	begins string
 	read   func(d *decoder, rest []byte, a *kraft.Action) bool
 }
 
-// rows are the messages that are read, in the words of Kafka 3.3 to 4.4. None of
-// their beginnings is the beginning of another.
+// rows covers the wording of Kafka 3.3 to 4.4. No prefix is a prefix of another.
 var rows = []row{
 	{"Completed transition to ", func(d *decoder, b []byte, a *kraft.Action) bool { return d.transition(kraft.Transition, b, a) }},
 	{"Attempting durable transition to ", func(d *decoder, b []byte, a *kraft.Action) bool { return d.transition(kraft.Attempt, b, a) }},
@@ -46,11 +44,12 @@ var rows = []row{
 		return true
 	}},
 	{"Initialized snapshots with IDs ", func(_ *decoder, _ []byte, a *kraft.Action) bool {
-		a.Kind = kraft.LinesMissing // the process starts: what it was before is over
+		a.Kind = kraft.LinesMissing // a new process, so the previous state no longer holds
 		return true
 	}},
 }
 
+// transition reads "STATE(…)" or "STATE(…) from STATE(…)".
 func (d *decoder) transition(kind kraft.Kind, b []byte, a *kraft.Action) bool {
 	a.Kind = kind
 	rest, ok := d.state(b, &a.To)
@@ -65,12 +64,12 @@ func (d *decoder) transition(kind kraft.Kind, b []byte, a *kraft.Action) bool {
 	return a.To.Name != kraft.Null && a.To.HasEpoch
 }
 
-// vote reads a vote request and the answer to it.
+// vote reads a vote request and its answer. Later versions renamed candidateId, candidateEpoch and so on to replica….
 func (d *decoder) vote(b []byte, a *kraft.Action) bool {
 	a.Kind = kraft.VoteDecided
 	if rest, ok := bytes.CutPrefix(b, []byte("clusterId='")); ok {
 		if end := bytes.IndexByte(rest, '\''); end > 0 {
-			a.Vote.Cluster = d.directory(rest[:end]) // one more name, of a cluster
+			a.Vote.Cluster = d.directory(rest[:end]) // cluster ids share the table of directory ids
 		}
 	}
 	i := bytes.Index(b, []byte("PartitionData("))
@@ -109,13 +108,12 @@ func (d *decoder) vote(b []byte, a *kraft.Action) bool {
 	return epoch && v.Candidate.ID != spec.Nil
 }
 
-// high reads the lines in which a high watermark moves: of a leader with the end
-// offsets of its voters, of a follower without.
+// high decodes a new high watermark. A leader's line also lists the end offsets of its voters.
 func (d *decoder) high(b []byte, a *kraft.Action) bool {
 	v := valueAt(b)
 	a.Kind = kraft.FollowersHigh
 	if a.Offset, a.HasOffset = offset(v); !a.HasOffset {
-		return bytes.HasPrefix(v, []byte("Optional")) // known no more: it says nothing
+		return bytes.HasPrefix(v, []byte("Optional")) // Optional.empty is complete, but has nothing to check
 	}
 	if i := bytes.Index(b, []byte("for epoch ")); i >= 0 {
 		a.Epoch, _, a.HasEpoch = leading(b[i+len("for epoch "):])
@@ -159,6 +157,7 @@ func (d *decoder) voterEnd(replica []byte) (e kraft.VoterEnd) {
 	return e
 }
 
+// truncated reads "N … from leader ID".
 func (d *decoder) truncated(b []byte, a *kraft.Action) (ok bool) {
 	a.Kind = kraft.Truncated
 	a.Offset, b, a.HasOffset = leading(b)
@@ -176,6 +175,7 @@ func (d *decoder) snapshotLoaded(b []byte, a *kraft.Action) bool {
 	return i >= 0 && d.offsetAndEpoch(b[i:], a)
 }
 
+// offsetAndEpoch reads the first OffsetAndEpoch(offset=…, epoch=…) in b.
 func (d *decoder) offsetAndEpoch(b []byte, a *kraft.Action) bool {
 	i := bytes.Index(b, []byte("OffsetAndEpoch"))
 	if i < 0 {
@@ -229,6 +229,7 @@ func (d *decoder) followerAppended(b []byte, a *kraft.Action) bool {
 	return d.offsetAndEpoch(b, a)
 }
 
+// votersChanged reads a voter set, and the offset of its record if the line has one.
 func (d *decoder) votersChanged(b []byte, a *kraft.Action) bool {
 	a.Kind = kraft.VotersChanged
 	a.Voters = d.voters(b)
@@ -238,6 +239,7 @@ func (d *decoder) votersChanged(b []byte, a *kraft.Action) bool {
 	return a.Voters.Known
 }
 
+// active reads "EPOCH, next write offset N". The offset is optional.
 func (d *decoder) active(b []byte, a *kraft.Action) bool {
 	a.Kind = kraft.BecameActive
 	a.Epoch, b, a.HasEpoch = leading(b)
@@ -247,6 +249,7 @@ func (d *decoder) active(b []byte, a *kraft.Action) bool {
 	return a.HasEpoch
 }
 
+// leaderSeen reads "EPOCH, the leader is ID". Without an id there is no known leader.
 func (d *decoder) leaderSeen(b []byte, a *kraft.Action) bool {
 	a.Kind = kraft.LeaderSeen
 	a.Epoch, b, a.HasEpoch = leading(b)

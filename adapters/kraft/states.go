@@ -7,6 +7,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
+// stateNames covers the spellings of all versions.
 var stateNames = map[string]kraft.Name{
 	"Unattached": kraft.Unattached, "UnattachedState": kraft.Unattached, "Voted": kraft.Voted, "VotedState": kraft.Voted,
 	"ProspectiveState": kraft.Prospective, "Prospective": kraft.Prospective, "CandidateState": kraft.Candidate, "Candidate": kraft.Candidate,
@@ -14,8 +15,7 @@ var stateNames = map[string]kraft.Name{
 	"ResignedState": kraft.Resigned, "Resigned": kraft.Resigned,
 }
 
-// state reads what a state prints of itself; rest is what follows it. ok is false
-// if b does not begin with a state.
+// state parses a state such as FollowerState(epoch=3, leader=1, …) and returns the text after it.
 func (d *decoder) state(b []byte, s *kraft.State) (rest []byte, ok bool) {
 	if bytes.HasPrefix(b, []byte("null")) {
 		s.Name = kraft.Null
@@ -48,7 +48,7 @@ func (d *decoder) state(b []byte, s *kraft.State) (rest []byte, ok bool) {
 	return rest, true
 }
 
-// columns says which versions print a state like this.
+// columns infers the possible Kafka versions from the keys of a state. The allowed transitions differ between versions.
 func columns(name string, n kraft.Name, in []byte) kraft.Columns {
 	has := func(key string) bool { _, ok := field(in, key); return ok }
 	switch n {
@@ -92,6 +92,7 @@ func columns(name string, n kraft.Name, in []byte) kraft.Columns {
 	return 0
 }
 
+// stateLeader reads the leader. A leader's own state has no such key, so its local id is used.
 func (d *decoder) stateLeader(in []byte, s *kraft.State) {
 	for _, key := range [...]string{"leaderId", "leader"} {
 		v, ok := field(in, key)
@@ -118,6 +119,7 @@ func (d *decoder) stateLeader(in []byte, s *kraft.State) {
 	}
 }
 
+// stateVote reads votedKey, or votedId in older versions.
 func (d *decoder) stateVote(in []byte, s *kraft.State) {
 	if v, ok := field(in, "votedKey"); ok {
 		s.HasVote = true
@@ -130,7 +132,7 @@ func (d *decoder) stateVote(in []byte, s *kraft.State) {
 	}
 }
 
-// stateVoters reads voters=[1, 2, 3] or a list or map of voters with more of each.
+// stateVoters reads the key "voters", if the state has it.
 func (d *decoder) stateVoters(in []byte, s *kraft.State) {
 	v, ok := field(in, "voters")
 	if !ok {
@@ -166,8 +168,8 @@ func (d *decoder) voters(v []byte) (set kraft.Voters) {
 	return set
 }
 
-// voter adds a voter to a set. Its key, ReplicaKey(id=1, directoryId=…), says whether voters
-// have directory ids. Where a line gives only the id it is empty.
+// voter adds a voter to a set. key is ReplicaKey(id=1, directoryId=…) if the line has it, and shows whether voters have
+// directory ids.
 func (d *decoder) voter(set *kraft.Voters, id, key []byte) {
 	if k := d.key(id).ID; k != spec.Nil {
 		set.Set.Add(k)
@@ -209,7 +211,7 @@ func (d *decoder) ballots(in []byte, s *kraft.State) {
 		case "GRANTED":
 			s.Granted.Add(d.id(key))
 		case "REJECTED", "UNRECORDED":
-		default: // 3.9 prints the object, not what it holds
+		default: // 3.9 prints the object's address instead of its state
 			s.HasBallots = false
 		}
 	})
@@ -242,7 +244,7 @@ func (d *decoder) key(b []byte) (k kraft.Key) {
 // directory interns a directory id; 0 is none.
 func (d *decoder) directory(b []byte) uint32 {
 	b, ok := present(b)
-	if !ok || string(b) == "AAAAAAAAAAAAAAAAAAAAAA" {
+	if !ok || string(b) == "AAAAAAAAAAAAAAAAAAAAAA" { // the zero UUID
 		return 0
 	}
 	n, ok := d.directories[string(b)]

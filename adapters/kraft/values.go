@@ -2,14 +2,10 @@ package kraft
 
 import "bytes"
 
-// Kafka prints states and requests with Java's toString: Name(key=value, …),
-// records as Name[key=value, …], maps as {key=value, …}, lists as [value, …],
-// nested as they come. They differ from version to version in which keys they have
-// and in little things, such as a comma that is missing. So they are read by
-// balanced brackets and by the names of keys, never by a pattern for a version.
+// Kafka prints states and requests with Java's toString: Name(key=value, …), Name[key=value, …], {key=value, …} and
+// [value, …], nested freely. Keys and punctuation vary between versions, so we match brackets and look up keys by name.
 
-// body returns what stands between the first bracket of b and its partner, what
-// stands before it, and what follows; ok is false if the brackets do not balance.
+// body splits "name(inside)rest" at the first bracket. ok is false if there is none, or it is never closed.
 func body(b []byte) (name, inside, rest []byte, ok bool) {
 	open := bytes.IndexAny(b, "([{")
 	if open < 0 {
@@ -38,9 +34,7 @@ func partner(b []byte, open int) int {
 	return -1
 }
 
-// field returns the value of a key at the top level of b, up to the next comma
-// or, where one is missing, the next space before a key. ok is false if b does
-// not have the key.
+// field returns the value of a top-level key: "3" for epoch in "epoch=3, voters=[1, 2]".
 func field(b []byte, key string) (value []byte, ok bool) {
 	depth := 0
 	for i := 0; i < len(b); i++ {
@@ -67,7 +61,7 @@ func startsKey(b []byte, i int, key string) bool {
 	return len(rest) > len(key) && string(rest[:len(key)]) == key && rest[len(key)] == '='
 }
 
-// valueAt returns the value that b begins with.
+// valueAt returns b up to the first comma or space outside brackets.
 func valueAt(b []byte) []byte {
 	depth := 0
 	for i := 0; i < len(b); i++ {
@@ -87,8 +81,7 @@ func valueAt(b []byte) []byte {
 	return b
 }
 
-// each calls f with each key and value of a map's body, or each value of a
-// list's with an empty key.
+// each calls f for each item of a map or a list. For a list, key is nil.
 func each(b []byte, f func(key, value []byte)) {
 	for len(b) > 0 {
 		b = bytes.TrimLeft(b, ", ")
@@ -105,8 +98,7 @@ func each(b []byte, f func(key, value []byte)) {
 	}
 }
 
-// number reads a decimal number that b consists of. Negative ones and those that
-// are too large are not read.
+// number parses b as an unsigned decimal of at most 19 digits.
 func number(b []byte) (n uint64, ok bool) {
 	if len(b) == 0 || len(b) > 19 {
 		return 0, false
@@ -130,8 +122,7 @@ func leading(b []byte) (n uint64, rest []byte, ok bool) {
 	return n, b[i:], ok
 }
 
-// present takes the value out of Optional[x] or OptionalInt[x]; ok is false if it
-// is empty. A value without such a wrapping is itself.
+// present unwraps Optional[x], and returns other values unchanged. ok is false for all of Kafka's ways to write "none".
 func present(b []byte) (value []byte, ok bool) {
 	switch string(b) {
 	case "", "Optional.empty", "OptionalInt.empty", "OptionalLong.empty", "null", "-1", "<undefined>":

@@ -8,20 +8,18 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A log that was copied from a page or a terminal has long messages broken into
-// several lines. Where a message ends too early it is held, and read together with
-// the lines that follow until it is whole; a line that has a time or a node of its
-// own says that it was cut.
+// Pasting from a web page or a terminal wraps long messages. So an incomplete message is held, and joined with the next
+// lines until it parses. If a new log line starts first, the message was truncated.
 
 const whyWrapped = "goes on in the next line"
 
-// In how many lines, and how many bytes, a message is looked for.
+// Limits for one wrapped message.
 const (
 	maxParts = 12
 	maxHeld  = 1 << 16
 )
 
-// hold keeps a line whose message goes on.
+// hold saves an incomplete message, unless it is too long.
 func (d *decoder) hold(line []byte) bool {
 	if len(line) > maxHeld {
 		return false
@@ -30,8 +28,7 @@ func (d *decoder) hold(line []byte) bool {
 	return true
 }
 
-// goesOn reads what is held together with the next line. It is not done if that
-// line has to be read by itself.
+// goesOn joins a line to the held message, or decodes it alone if it starts a new log line.
 func (d *decoder) goesOn(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, done bool) {
 	line := bytes.TrimSpace(rec.Data)
 	if _, own := find(line); own || clock(line) != 0 || len(d.held)+len(line) > maxHeld {
@@ -41,12 +38,12 @@ func (d *decoder) goesOn(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 			out = adapters.Outcome{Verdict: adapters.Ignored, Why: whyWrapped}
 		}
 		if out.Warn == nil {
-			out.Warn = adapters.CutLine // of the line before
+			out.Warn = adapters.CutLine // about the held line
 		}
 		return out, true
 	}
 	before := len(d.held)
-	for _, between := range [...]string{" ", ""} { // it was broken at a space, or anywhere
+	for _, between := range [...]string{" ", ""} { // the break may have replaced a space, or split a word
 		d.held = append(append(d.held[:before], between...), line...)
 		if out, cut := d.line(d.held, a); !cut {
 			d.held = d.held[:0]

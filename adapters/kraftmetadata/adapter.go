@@ -1,11 +1,8 @@
-// Package kraftmetadata reads what Apache Kafka keeps of its metadata quorum on disks,
-// and what its tools tell about it: the metadata log of one node or of several, line by
-// line as package metadatalog or Kafka's own kafka-dump-log writes it, and the answers
-// of kafka-metadata-quorum, asked again and again.
+// Package kraftmetadata reads Kafka's metadata log, from package metadatalog or from kafka-dump-log, and the output of
+// kafka-metadata-quorum describe.
 //
-// A log on a disk is the past of its server up to a moment: which records it holds, of
-// which epochs, who led them and by whose votes, which snapshots stand for what is gone.
-// Only snapshots show what is committed.
+// A log on disk shows a server's records, their epochs, who led each epoch with whose votes, and its snapshots. Only
+// snapshots show what is committed.
 package kraftmetadata
 
 import (
@@ -53,32 +50,32 @@ type decoder struct {
 
 	name string // of the server, for lines that do not name one
 
-	// Of kafka-dump-log.
+	// State for the output of kafka-dump-log.
 	dump     bool   // the line names no server, so it comes from kafka-dump-log
 	snapshot bool   // the file that is printed is a snapshot
 	foreign  bool   // it belongs to another partition than the metadata log
 	folder   string // of the file; another folder means another server
 	end      uint64 // of the last batch, exclusive
 	hasEnd   bool
-	next     uint64       // the byte of the file at which it ends
+	next     uint64       // the byte position after the last batch
 	held     kraft.Action // a control batch whose first record is in the next line
-	holds    bool
-	dropped  bool   // an earlier control batch was printed without its records
-	control  bool   // the last batch is a control batch
-	broken   bool   // and it is cut, or its checksum does not match
-	expect   uint64 // the offset of the record in the next line of the log
-	within   uint64 // the same within a snapshot
-	missed   bool   // lines of records were left out of a dump, and no action has said so
+	holds    bool         // held is valid
+	dropped  bool         // an earlier control batch was printed without its records
+	control  bool         // the last batch is a control batch
+	broken   bool         // the last batch is truncated or has a bad checksum
+	expect   uint64       // the offset of the record in the next line of the log
+	within   uint64       // the same within a snapshot
+	missed   bool         // lines of records were left out of a dump, and no action has said so
 
 	directories map[string]uint32 // of voters, by their ids
 
-	// Of kafka-metadata-quorum.
+	// State for the output of kafka-metadata-quorum.
 	leader   spec.ID
 	epoch    uint64
 	hasEpoch bool
-	ends     uint64  // where the leader's log ends, in a table
-	ahead    spec.ID // of the replicas before the leader the one that has come farthest
-	farthest uint64
+	ends     uint64  // the leader's end offset
+	ahead    spec.ID // among the rows above the leader's, the replica with the longest log
+	farthest uint64  // its end offset
 }
 
 // Introduce implements [adapters.Introduced].
@@ -178,8 +175,8 @@ func (d *decoder) line(text []byte) adapters.Outcome {
 	return d.replica(text)
 }
 
-// sniff knows the first lines of the tools, and of folders. kafka-dump-log prints every partition in the same form, so a
-// batch alone says nothing: the file that is named before it does, and so does what only the metadata log holds.
+// sniff looks for text that only the metadata log has. A batch alone is not enough, because kafka-dump-log prints all
+// partitions alike.
 func sniff(lines [][]byte) int {
 	for _, line := range lines {
 		_, text := whose(line)

@@ -8,11 +8,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
-// What kafka-metadata-quorum describe answers, asked once or again and again.
+// This file reads the output of kafka-metadata-quorum describe. Several runs may be concatenated.
 
 func described(*decoder, []byte) adapters.Outcome { return ignored("of an answer of the quorum") }
 
-// describes begins an answer of the quorum.
+// describes starts a new --status answer.
 func (d *decoder) describes([]byte) adapters.Outcome {
 	d.leader, d.hasEpoch = spec.Nil, false
 	return ignored("of an answer of the quorum")
@@ -38,7 +38,7 @@ func (d *decoder) leaderEpoch(rest []byte) adapters.Outcome {
 	return adapters.Outcome{}
 }
 
-// highWatermark is a line that only leaders answer with.
+// highWatermark combines the high watermark with the leader and epoch from the lines above it.
 func (d *decoder) highWatermark(rest []byte) adapters.Outcome {
 	if d.leader == spec.Nil || !d.hasEpoch {
 		return ignored("an answer without a leader")
@@ -72,6 +72,7 @@ func (d *decoder) replica(text []byte) adapters.Outcome {
 		return ignored("a replica whose end is not known")
 	}
 	id := d.group.Server(fields[0])
+	// At the leader's row, check the longest log among the rows above it.
 	if status == "Leader" {
 		d.leader, d.ends = id, end
 		id, end = d.ahead, d.farthest

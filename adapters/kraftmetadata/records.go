@@ -12,7 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
-// recordTypes are the names of the types in the JSON of Kafka's tools. Of the others see asides.
+// recordTypes maps the type names of Kafka's tools to the records that the rules read.
 var recordTypes = map[string]metadata.Type{
 	"REGISTER_BROKER_RECORD": metadata.RegisterBroker, "UNREGISTER_BROKER_RECORD": metadata.UnregisterBroker,
 	"TOPIC_RECORD": metadata.Topic, "PARTITION_RECORD": metadata.Partition, "PARTITION_CHANGE_RECORD": metadata.PartitionChange,
@@ -23,7 +23,7 @@ var recordTypes = map[string]metadata.Type{
 	"ABORT_TRANSACTION_RECORD": metadata.AbortTransaction, "CLEAR_ELR_RECORD": metadata.ClearElr, "FEATURE_LEVEL_RECORD": metadata.FeatureLevel,
 }
 
-// asides are the types that change nothing that is looked at. What is neither here nor above came later, and may.
+// asides are the types that no rule needs. A type in neither list is newer than this code, and may change anything.
 var asides = []string{
 	"CONFIG_RECORD", "ACCESS_CONTROL_RECORD", "DELEGATION_TOKEN_RECORD", "USER_SCRAM_CREDENTIAL_RECORD",
 	"CLIENT_QUOTA_RECORD", "ACCESS_CONTROL_ENTRY_RECORD", "REMOVE_ACCESS_CONTROL_ENTRY_RECORD", "NO_OP_RECORD",
@@ -138,6 +138,7 @@ func fields(r *metadata.Record, data gjson.Result) (ok bool) {
 	return ok
 }
 
+// list reads an array of broker ids. null leaves them unknown.
 func list(ids *metadata.Ids, v gjson.Result) bool {
 	if v.Type == gjson.Null {
 		return true

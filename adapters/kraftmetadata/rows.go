@@ -50,7 +50,7 @@ func value(text []byte, key string) (n uint64, ok bool) {
 	return number(text[i+len(key):])
 }
 
-// number reads the digits that b begins with, up to a blank or another sign that may follow.
+// number parses leading digits. A space, comma, tab or the end must follow.
 func number(b []byte) (n uint64, ok bool) {
 	i := 0
 	for i < len(b) && '0' <= b[i] && b[i] <= '9' && i < 18 {
@@ -60,7 +60,7 @@ func number(b []byte) (n uint64, ok bool) {
 	return n, i > 0 && (i == len(b) || b[i] == ' ' || b[i] == ',' || b[i] == '\t')
 }
 
-// batch reads the line of a batch, which has the same words everywhere.
+// batch reads "baseOffset: 5 lastOffset: 7 … partitionLeaderEpoch: 2 … crc: 123".
 func (d *decoder) batch(rest []byte) adapters.Outcome {
 	base, ok1 := number(rest)
 	last, ok2 := value(rest, " lastOffset: ")
@@ -88,6 +88,7 @@ func (d *decoder) batch(rest []byte) adapters.Outcome {
 		d.change(rest[at+len(" LeaderChange: "):])
 		return adapters.Outcome{}
 	}
+	// A dump shows the type of a control batch only on the next line.
 	if control && d.dump {
 		d.held, d.holds = *own, true
 		return ignored("a control batch, whose first record follows")
@@ -95,8 +96,8 @@ func (d *decoder) batch(rest []byte) adapters.Outcome {
 	return adapters.Outcome{}
 }
 
-// trusted reports whether nothing is missing between the last batch of a dump and this one, which stands in its file at the
-// byte where that one ends.
+// trusted reports whether a batch starts at the byte where the previous one ended. Then a jump in offsets is in the log
+// itself, and not a missing line.
 func (d *decoder) trusted(rest []byte) bool {
 	position, ok := value(rest, " position: ")
 	return ok && position > 0 && position == d.next
@@ -112,7 +113,7 @@ func nextPosition(rest []byte) uint64 {
 	return position + size
 }
 
-// record reads the line of a record. Of a control batch in a dump only the first says something here.
+// record reads the line of a record. The first record of a held control batch completes that batch.
 func (d *decoder) record(rest []byte) adapters.Outcome {
 	d.follows(rest)
 	if d.snapshot {
@@ -140,7 +141,7 @@ func (d *decoder) record(rest []byte) adapters.Outcome {
 	return adapters.Outcome{}
 }
 
-// follows notices where lines of records are left out of a dump.
+// follows detects missing record lines in a dump, by their offsets.
 func (d *decoder) follows(rest []byte) {
 	if !d.dump {
 		return
@@ -173,7 +174,7 @@ func (d *decoder) change(text []byte) {
 	c.Voters, c.Granting = d.voters(all.Get("voters")), d.voters(all.Get("grantingVoters"))
 }
 
-// voterSet reads the record that lists the voters, and reports whether the line has it. Where it cannot be read the list is
+// voterSet reads a KRaftVoters record, and reports whether the line is one. If it cannot be parsed, the voters become
 // unknown.
 func (d *decoder) voterSet(rest []byte) bool {
 	i, payload := bytes.Index(rest, []byte("KRaftVoters")), bytes.Index(rest, payloadKey[1:])
@@ -200,7 +201,7 @@ func (d *decoder) voterSet(rest []byte) bool {
 
 // directory numbers the id of a directory; 0 is none.
 func (d *decoder) directory(id string) uint32 {
-	if strings.Trim(id, "A") == "" {
+	if strings.Trim(id, "A") == "" { // the zero UUID
 		return 0
 	}
 	n, ok := d.directories[id]
@@ -214,7 +215,7 @@ func (d *decoder) directory(id string) uint32 {
 // maxDirectories limits how many directory ids are remembered.
 const maxDirectories = 1 << 16
 
-// maxVoters bounds the sets that are believed.
+// maxVoters limits the size of a voter set from untrusted input.
 const maxVoters = 1000
 
 func (d *decoder) voters(list gjson.Result) (set spec.Set) {
@@ -250,13 +251,13 @@ func (d *decoder) dumping(rest []byte) adapters.Outcome {
 		return ignored("the name of a file")
 	}
 	if d.folder != "" && folder != d.folder {
-		d.name, d.hasEnd = folder, false // of another server
+		d.name, d.hasEnd = folder, false // another server's log
 	}
 	d.folder, d.within = folder, 0
 	return ignored("the name of a file")
 }
 
-// starts reads at which offset the file begins that kafka-dump-log prints.
+// starts reads the first offset of a dumped segment.
 func (d *decoder) starts(rest []byte) adapters.Outcome {
 	start, ok := number(rest)
 	if !ok {

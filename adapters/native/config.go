@@ -11,8 +11,7 @@ import (
 // maxTexts limits the cache of parsed configurations per group.
 const maxTexts = 1024
 
-// config reads a configuration. It is parsed once for each way in which it is
-// written, since every line of a trace may show it.
+// config reads a configuration. The result is cached by its text, because every line may repeat it.
 func (d *decoder) config(key, json string) spec.ConfigID {
 	g := d.group
 	id, ok := g.texts[json]
@@ -85,6 +84,7 @@ func addQuorum(c *spec.Config, voters spec.Set) {
 	}
 }
 
+// config writes the shortest form that fits: a list of voters, voters and outgoing, or quorums.
 func (e *Encoder) config(key string, g *spec.Group, id spec.ConfigID) {
 	c := g.ConfigOf(id)
 	if c == nil {

@@ -12,9 +12,9 @@ type decoder struct {
 	byName map[string]*group
 	own    map[string]header // headers that name a group
 	common header            // for every other group
-	whys   map[string]string // reasons of skip, damaged and unrecognised, so that each is one string
+	whys   map[string]string // interned reasons of skip, damaged and unrecognised
 
-	// Of the line that is being read:
+	// State of the current line.
 	group *group
 	values
 }
@@ -26,8 +26,8 @@ func newDecoder(groups *spec.Groups) *decoder {
 	}
 }
 
-// Decode implements [adapters.Decoder]. The format reads what needs nothing but the line. What is
-// left for the decoder depends on the lines before: headers, groups, names and configurations.
+// Decode implements [adapters.Decoder]. The line is already parsed, perhaps on another core. Decode resolves what
+// depends on earlier lines: headers, groups, names and configurations.
 func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	o := format.Of(rec)
 	defer o.Release()
@@ -61,7 +61,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	return adapters.Outcome{Verdict: verdict, Why: why, Warn: d.warning, Mistakes: d.mistakes.List}
 }
 
-// maxWhys is how many different reasons are told apart.
+// maxWhys limits the distinct reasons. Further ones are counted as "other".
 const maxWhys = 64
 
 // why returns a copy of a reason that outlives the line.

@@ -9,8 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Encoder writes actions in the native format. Each call writes one line, so
-// that line k of what is written is about line k of what was read.
+// Encoder writes actions in the native format. Each call writes exactly one line, so line numbers match the input.
 type Encoder struct {
 	w       io.Writer
 	groups  *spec.Groups
@@ -19,31 +18,32 @@ type Encoder struct {
 
 	complete bool // some header has said that no line is missing, which others may inherit
 
-	b []byte
+	b []byte // the line being built
 }
 
+// declared is the content of a header.
 type declared struct {
 	profile  spec.Profile
 	shows    spec.Facts
 	complete bool
 }
 
-// NewEncoder returns an Encoder for the groups of one trace. The first line that
-// it writes is a header, and so is the first of each group, with what the group
-// declares; a group whose facts change while it is read gets another.
+// NewEncoder returns an Encoder for one trace. It adds header keys to the first line of each group, and again whenever
+// they change.
 func NewEncoder(w io.Writer, groups *spec.Groups) *Encoder {
 	return &Encoder{w: w, groups: groups, headers: make(map[uint32]declared)}
 }
 
-// Skip writes a line for one that says nothing of the protocol.
+// Skip writes the placeholder for an ignored line.
 func (e *Encoder) Skip(why string) error { return e.note("skip", why) }
 
-// Damaged writes a line for one that could not be read.
+// Damaged writes the placeholder for an unreadable line.
 func (e *Encoder) Damaged(why string) error { return e.note("damaged", why) }
 
-// Unrecognised writes a line for one that no adapter knows.
+// Unrecognised writes the placeholder for an unknown line.
 func (e *Encoder) Unrecognised(why string) error { return e.note("unrecognised", why) }
 
+// note writes a placeholder. The first line always carries the version, so that the format is detected.
 func (e *Encoder) note(key, why string) error {
 	e.begin('{')
 	if e.lines == 0 {
@@ -102,8 +102,7 @@ func (e *Encoder) header(g *spec.Group) {
 	}
 }
 
-// position writes the log position that the step is about, and the entries that
-// do not stand in a message.
+// position writes the step's index and term, and any entries outside its message.
 func (e *Encoder) position(g *spec.Group, a *spec.Action, inMessage bool) {
 	alone := len(a.Entries) == 1 && !inMessage
 	if alone && a.Index == a.Entries[0].Index && a.Term == a.Entries[0].Term {
@@ -162,6 +161,7 @@ func (e *Encoder) number(key string, n uint64) {
 	e.b = strconv.AppendUint(e.b, n, 10)
 }
 
+// numberIf omits the key if n is 0.
 func (e *Encoder) numberIf(key string, n uint64) {
 	if n != 0 {
 		e.number(key, n)
@@ -190,6 +190,7 @@ func (e *Encoder) server(key string, g *spec.Group, id spec.ID) {
 	}
 }
 
+// flush closes the object and writes the line.
 func (e *Encoder) flush() error {
 	e.b = append(e.b, '}', '\n')
 	_, err := e.w.Write(e.b)

@@ -65,6 +65,7 @@ func (d *decoder) entry(json string, a *spec.Action) {
 	if e.Config != 0 && e.Kind == spec.UnknownEntry {
 		e.Kind = spec.Configuration
 	}
+	// A configuration entry without its members still makes the header's voters stale.
 	if e.Config == 0 && e.Kind == spec.Configuration {
 		d.group.reconfigured = true
 	}

@@ -33,7 +33,7 @@ type header struct {
 	complete bool // no line of the group is missing
 }
 
-// Declared implements [adapters.Declaring]: what the headers have said.
+// Declared implements [adapters.Declaring].
 func (d *decoder) Declared() string {
 	describe := func(h header) string {
 		return fmt.Sprintf("%+v %x %s %t", h.profile, h.shows, strings.Join(strings.Fields(h.voters), ""), h.complete)
@@ -66,7 +66,7 @@ func (d *decoder) declare(m *members, name string, named bool) {
 	}
 	if v, ok := m.get(keyVoters); ok {
 		h.voters = strings.Clone(v.Raw)
-		d.group = newGroup(&spec.Groups{}, "", &h) // only to see that it can be read
+		d.group = newGroup(&spec.Groups{}, "", &h) // a throwaway group, to validate the voters
 		d.config("voters", v.Raw)
 		d.group = nil
 	}
@@ -111,7 +111,7 @@ func (d *decoder) facts(v gjson.Result) (shows spec.Facts) {
 	return shows
 }
 
-// choose makes the group of that name the group of the line.
+// choose selects the group of the current line, and creates it on first use.
 func (d *decoder) choose(name string) {
 	if d.group != nil && d.group.Name == name {
 		return
@@ -133,7 +133,7 @@ func newGroup(groups *spec.Groups, name string, h *header) *group {
 	return &group{Group: groups.Get(name, h.profile, h.shows), texts: make(map[string]spec.ConfigID), complete: h.complete}
 }
 
-// count updates [spec.Group.Counted].
+// count updates [spec.Group.Counted]: gaps are detectable only while every line has a consecutive seq.
 func (d *decoder) count(a *spec.Action) {
 	g := d.group
 	g.unnumbered = g.unnumbered || a.Seq == 0 || a.Flags&(spec.SparseSeq|spec.ClockSeq) != 0

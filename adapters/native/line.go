@@ -39,6 +39,7 @@ const (
 	numKeys
 )
 
+// lineKeys must be in the order of the constants above.
 var lineKeys = [numKeys]string{
 	"action", "server", "peer", "before", "after", "message", "index", "term", "entry", "entries", "stateHash",
 	"flags", "group", "seq", "time", "src", "tracecheck", "profile", "shows", "voters", "complete", "skip", "damaged", "unrecognised",
@@ -53,7 +54,7 @@ const (
 	whyUnknownAction = "unknown action"
 )
 
-// members are the values of a line, by key. One that is missing does not exist.
+// members holds the top-level values of a line, indexed by key.
 type members [numKeys]gjson.Result
 
 func (m *members) get(key int) (gjson.Result, bool) { return m[key], m[key].Exists() }
@@ -92,6 +93,7 @@ type reader struct {
 	values
 }
 
+// readLine parses a line without looking at earlier ones, so it may run on any core.
 func readLine(rec *jsonline.Recorder, object gjson.Result, l *line) {
 	r := &reader{Recorder: rec}
 	m := new(members)
@@ -149,6 +151,7 @@ func (r *reader) classify(m *members, l *line) {
 	case !acts && m.hasAny(keyHeader):
 		l.verdict, l.why = adapters.Ignored, whyHeader
 	case !acts:
+		// Other JSON lines of the program are not mistakes in the trace.
 		if l.verdict, l.why = adapters.Unrecognised, whyNoAction; !m.looksLikeStep() {
 			r.mistakes.Reset()
 		}

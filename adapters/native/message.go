@@ -134,12 +134,12 @@ func numberEntries(a *spec.Action) {
 	}
 }
 
+// followPrev reports whether the indexes of a message's entries follow from its prevLogIndex.
 func followPrev(m *spec.Message) bool {
 	return m.Type == spec.AppendEntriesRequest && m.Has&spec.MsgLogIndex != 0
 }
 
-// entriesInMessage reports whether the entries of an action can be written as
-// those of its message, and are the same when they are read again.
+// entriesInMessage reports whether the entries can be written inside the message and read back unchanged.
 func entriesInMessage(a *spec.Action) bool {
 	m := &a.Message
 	if m.Has&spec.MsgEntries == 0 || len(a.Entries) == 0 || m.Entries != uint64(len(a.Entries)) {
@@ -148,6 +148,7 @@ func entriesInMessage(a *spec.Action) bool {
 	return !followPrev(m) || !slices.ContainsFunc(a.Entries, func(e spec.Entry) bool { return e.Index == 0 })
 }
 
+// message writes the fields that a message has, under the key names for its type.
 func (e *Encoder) message(g *spec.Group, a *spec.Action, withEntries bool) {
 	m := &a.Message
 	keys := keysOf[m.Type]

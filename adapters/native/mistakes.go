@@ -12,7 +12,7 @@ import (
 
 // Common mistakes in hand-written traces, and the hints for them.
 
-// The keys of each object; those of a message go by its type, see names.go.
+// The valid keys of each object. names.go has those that depend on the message type.
 var (
 	stateKeys = []string{"role", "currentTerm", "votedFor", "lastLogIndex", "lastLogTerm", "commitIndex", "lastApplied",
 		"config", "snapshot", "firstIndex", "committable"}
@@ -42,7 +42,7 @@ var meantActions = map[string]string{
 	"sendappendentries": "AppendEntries", "sendrequestvote": "RequestVote", "sendheartbeat": "Heartbeat",
 }
 
-// meant looks up a name in one of them.
+// meant returns the format's name for a synonym, or "".
 func meant(names map[string]string, name string) string {
 	return names[strings.ToLower(strings.ReplaceAll(name, "_", ""))]
 }
@@ -101,10 +101,10 @@ func (vs *values) strange(key string, v gjson.Result, known []string) {
 	vs.fail(key, want)
 }
 
-// own reports whether a key belongs to whoever wrote the trace.
+// own reports whether a key is the user's own. Keys that start with "_" are never mistakes.
 func own(key string) bool { return key != "" && key[0] == '_' }
 
-// unknown notes a key that the object which is being read does not have.
+// unknown reports an unknown key in the current object.
 func (vs *values) unknown(key string, known []string) {
 	if own(key) {
 		return
@@ -134,7 +134,7 @@ func (vs *values) unknownAtTop(key string) {
 	}
 }
 
-// unknownInMessage notes a key that a message of this type does not have. One of another type's message may be meant.
+// unknownInMessage reports an unknown key in a message. For a key of another message type, it suggests the equivalent.
 func (vs *values) unknownInMessage(key string, keys *messageKeys) {
 	hint := ""
 	for _, other := range keysOf {

@@ -30,9 +30,7 @@ var steps = func() map[string]step {
 	return all
 }()
 
-// factNames are the names in "shows": factNames[i] is the bit 1<<i of
-// [spec.Facts]. They are the words of the reports, "sent messages", in
-// kebab-case, so that what a report misses can be looked up and declared.
+// factNames are the values of "shows", such as "sent-messages". factNames[i] is bit i of [spec.Facts].
 var factNames = func() []string {
 	names := make([]string, len(spec.FactNames))
 	for i, words := range spec.FactNames {
@@ -41,6 +39,7 @@ var factNames = func() []string {
 	return names
 }()
 
+// flagNames are the values of "flags".
 var flagNames = [...]struct {
 	name string
 	flag spec.ActionFlags

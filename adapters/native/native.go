@@ -1,10 +1,7 @@
-// Package native reads and writes tracecheck's own trace format: one JSON object
-// per line, at most one action per line, every field optional. It is what people
-// write who instrument their own Raft, and what `tracecheck decode` prints of
-// any other source. docs/trace-format.md describes it for those who write it.
+// Package native reads and writes tracecheck's own trace format: one JSON object per line, with at most one action.
+// Users write it from their own Raft, and `tracecheck decode` converts other logs to it. See docs/trace-format.md.
 //
-// [Adapter] reads it and [Encoder] writes it. They share the names in names.go,
-// and lose nothing: an action that is written and read again is the same action.
+// [Adapter] reads it and [Encoder] writes it. An action survives the round trip unchanged.
 package native
 
 import (
@@ -40,8 +37,7 @@ const lineFacts = spec.ShowsTerm | spec.ShowsRole | spec.ShowsVote | spec.ShowsL
 	spec.ShowsContents | spec.ShowsCommit | spec.ShowsApply | spec.ShowsConfig | spec.ShowsConfigLog |
 	spec.ShowsRestart | spec.ShowsSnapshots | spec.ShowsReads | spec.ShowsClientAcks | spec.ShowsTransfer
 
-// sniff is certain of a header, and sure of a line with one of our actions. An action that looks like one of ours may be
-// misspelt, which is worth a report.
+// sniff scores a header highest, then a known action. A misspelt action scores low, so that the typo gets reported.
 func sniff(lines [][]byte) int {
 	best := 0
 	for _, line := range lines {

@@ -5,8 +5,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// spans says where a line may have what a finding points at; the first that is
-// there counts.
+// spans lists the JSON paths to underline for each field. The first one present wins.
 var spans = [spec.NumFields][]string{
 	spec.FieldAction:         {"action"},
 	spec.FieldServer:         {"server"},

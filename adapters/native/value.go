@@ -47,8 +47,7 @@ func (vs *values) warn(r *spec.Rule) {
 // maxKeys is how many keys of an object are checked for duplicates. No valid object has that many.
 const maxKeys = 24
 
-// object calls visit for every member of an object, and notes a key that stands
-// twice; since later values overwrite earlier ones, the last one counts.
+// object calls visit for each member of an object. A duplicate key gets a warning, and its last value wins.
 func (vs *values) object(key string, v gjson.Result, visit func(key string, v gjson.Result)) {
 	if !v.IsObject() {
 		vs.wrong(key, v, "an object")
@@ -120,6 +119,7 @@ func (vs *values) name(key string, v gjson.Result) string {
 	name := v.Str
 	if v.Type == gjson.Number && digits(v.Raw) {
 		name = v.Raw
+		// Many JSON tools round such numbers, which could merge two servers.
 		if len(name) > len(maxExact) || len(name) == len(maxExact) && name > maxExact {
 			vs.warn(adapters.InexactNumber)
 		}
@@ -144,8 +144,7 @@ func (r *reader) count(key string, v gjson.Result, to *uint64) {
 	}
 }
 
-// vote reads votedFor. No vote is null, or the empty string that a variable of
-// type string holds then.
+// vote reads votedFor. Both null and "" mean no vote.
 func (r *reader) vote(v gjson.Result, to *string) {
 	switch {
 	case v.Type == gjson.Null || v.Type == gjson.String && v.Str == "":
@@ -210,6 +209,7 @@ func (t *token) hash() uint64 {
 	return hashOf(t.text)
 }
 
+// hexadecimal parses up to 16 hex digits. Unlike strconv, it does not allocate on failure.
 func hexadecimal(s string) (n uint64, ok bool) {
 	if s == "" || len(s) > 16 {
 		return 0, false

@@ -11,8 +11,7 @@ import (
 	"unsafe"
 )
 
-// object is a piece of memory that pointers and slices lead into: count elements of
-// a shape, of which the first used are state and the rest is room to grow.
+// object is an array that pointers and slices point into. It has count elements, of which the first used are saved.
 type object struct {
 	*shape
 	at          unsafe.Pointer
@@ -21,14 +20,15 @@ type object struct {
 
 func (o *object) end() uintptr { return uintptr(o.at) + uintptr(o.count)*o.size }
 
-// freezer is one call of [Plan.Freeze].
+// freezer is one call of [Plan.Freeze]. It walks all reachable memory, merges the views that overlap into objects, and
+// writes each pointer as an object number and an offset.
 type freezer struct {
 	*Plan
-	met     map[met]*object // each object as each pointer and slice has it
-	objects []object        // the same, merged so that none overlap, by address
-	maps    map[unsafe.Pointer]int
-	mapped  []reflect.Value // the maps, by number
-	inside  []reflect.Value // copies of what maps and interfaces hold; kept alive
+	met     map[met]*object        // one view per address and type
+	objects []object               // the same, merged so that none overlap, by address
+	maps    map[unsafe.Pointer]int // index into mapped
+	mapped  []reflect.Value        // the maps, by number
+	inside  []reflect.Value        // copies of what maps and interfaces hold; kept alive
 	out     []byte
 }
 
@@ -38,7 +38,7 @@ type met struct {
 	*shape
 }
 
-// slice is what a slice has in memory.
+// slice is the runtime's slice header.
 type slice struct {
 	at       unsafe.Pointer
 	len, cap int
@@ -64,6 +64,7 @@ func (p *Plan) Freeze(out []byte, v any) (_ []byte, err error) {
 		}
 	}()
 	f.pointer(p.root, root.UnsafePointer())
+	// Merging can add elements that were not walked, and those can point to more objects. Repeat until nothing is new.
 	for f.merge(); f.widen(); f.merge() {
 	}
 	begin := len(f.out)
@@ -117,6 +118,7 @@ func (f *freezer) isStatic(at unsafe.Pointer) bool {
 	return is
 }
 
+// pointer treats a pointer as a slice of one element.
 func (f *freezer) pointer(s *shape, to unsafe.Pointer) {
 	f.view(s, &slice{to, 1, 1})
 }
@@ -135,6 +137,7 @@ func (f *freezer) view(s *shape, h *slice) bool {
 	return o.used > walked
 }
 
+// mapping numbers a map on first sight, and walks its keys and values.
 func (f *freezer) mapping(s *shape, at unsafe.Pointer) {
 	m := reflect.NewAt(s.typ, at).Elem()
 	id := m.UnsafePointer()
@@ -155,7 +158,7 @@ func (f *freezer) mapping(s *shape, at unsafe.Pointer) {
 // isPlain says whether nothing can be reached from a shape.
 func isPlain(s *shape) bool { return s.plain || s.kind == reflect.String || s.moment }
 
-// copied gives a value a place in memory.
+// copied returns an addressable copy of v. Map entries and interface values have no address.
 func (f *freezer) copied(s *shape, v reflect.Value) unsafe.Pointer {
 	c := reflect.New(s.typ)
 	c.Elem().Set(v)
@@ -163,7 +166,7 @@ func (f *freezer) copied(s *shape, v reflect.Value) unsafe.Pointer {
 	return c.UnsafePointer()
 }
 
-// held gives what an interface holds a place in memory.
+// held returns the shape and a copy of an interface's dynamic value.
 func (f *freezer) held(v reflect.Value) (*shape, unsafe.Pointer) {
 	s := f.byType[v.Type()]
 	if s == nil {
@@ -207,7 +210,7 @@ func (f *freezer) widen() (more bool) {
 	return more
 }
 
-// join adds to an object one that begins within it.
+// join extends o to cover an object that starts inside it.
 func (o *object) join(other *object) {
 	begin := uintptr(other.at) - uintptr(o.at)
 	end := begin + uintptr(other.used)*other.size
@@ -234,7 +237,8 @@ func (f *freezer) find(at unsafe.Pointer) (number int, offset uintptr) {
 
 func (f *freezer) number(n int) { f.out = binary.AppendUvarint(f.out, uint64(n)) }
 
-// write writes all objects and maps. Where the root is comes first.
+// write writes the sizes of all objects and maps, the root's address, and then all contents. So Thaw can allocate
+// everything before it meets a pointer.
 func (f *freezer) write(root unsafe.Pointer) {
 	f.number(len(f.objects))
 	for i := range f.objects {
@@ -275,13 +279,14 @@ func (f *freezer) contents(s *shape, at unsafe.Pointer, n int) {
 	}
 }
 
+// value writes one value. Maps and interfaces use 0 for nil, and otherwise their number plus one.
 func (f *freezer) value(s *shape, at unsafe.Pointer) {
 	switch {
 	case s.plain:
 		f.contents(s, at, 1)
 		return
 	case s.moment:
-		// What a clock within the process says means nothing in another.
+		// MarshalBinary drops the monotonic clock, which means nothing in another process.
 		text, err := (*(*time.Time)(at)).MarshalBinary()
 		if err != nil {
 			panic(notState{err})
@@ -329,8 +334,8 @@ func (f *freezer) value(s *shape, at unsafe.Pointer) {
 const (
 	isNil = iota
 	isStatic
-	isEmpty // a pointer to something without size, or a slice that is not nil and has no room
-	inObject
+	isEmpty  // a pointer to something without size, or a slice that is not nil and has no room
+	inObject // plus the object's number; an offset follows
 )
 
 func (f *freezer) address(s *shape, to unsafe.Pointer) {
@@ -370,6 +375,7 @@ func (f *freezer) slice(s *shape, h *slice) {
 	f.number(h.cap)
 }
 
+// function writes a function as the number of its static. Closures cannot be saved.
 func (f *freezer) function(s *shape, to unsafe.Pointer) {
 	n, is := f.byPtr[to]
 	switch {

@@ -56,6 +56,7 @@ func (p *Plan) layout() layout {
 	return l
 }
 
+// nameOf returns a name that identifies a type across builds.
 func nameOf(t reflect.Type) string {
 	if t.Kind() == reflect.Pointer {
 		return "*" + nameOf(t.Elem())
@@ -162,6 +163,7 @@ func (t *savedType) fits(now *shape) bool {
 	return t.Size == now.size
 }
 
+// fields matches the fields of a struct by name. They stay in the saved order, which is the order of the bytes.
 func (m *matcher) fields(s *shape, t savedType, now *shape) {
 	plain, moved := true, t.Size != now.size || len(t.Fields) != len(now.fields)
 	for _, saved := range t.Fields {

@@ -16,8 +16,8 @@ type Plan struct {
 	root    *shape
 	shapes  []*shape // every type that a state can contain, the root first
 	byType  map[reflect.Type]*shape
-	statics []static // by number
-	byPtr   map[unsafe.Pointer]int
+	statics []static               // by number
+	byPtr   map[unsafe.Pointer]int // index into statics
 }
 
 // static is one of the [Statics].
@@ -27,17 +27,17 @@ type static struct {
 	at    unsafe.Pointer // what a pointer to it holds; for a function the word of its value
 }
 
-// shape is how the memory of a type is read.
+// shape caches what freezing needs to know about a type.
 type shape struct {
 	typ    reflect.Type
 	kind   reflect.Kind
-	number int
+	number int // index into Plan.shapes
 	size   uintptr
 	plain  bool // it holds no pointer: its bytes are its state
 	fields []field
 	elem   *shape // of a pointer, slice, array or map
 	key    *shape // of a map
-	moment bool   // time.Time
+	moment bool   // the type is time.Time
 
 	// These matter when a state of another build is read, see [Plan.Upgrader].
 	savedSize uintptr // the size in that build
@@ -63,9 +63,8 @@ func (s *shape) depth() (n int) {
 
 var moment = reflect.TypeFor[time.Time]()
 
-// NewPlan returns the plan for values that v points to. kinds are values of the
-// concrete types that interfaces within may hold. The error names a type that has
-// no state which could be frozen.
+// NewPlan returns the plan for the type that v points to. kinds has one value of each concrete type that its interfaces
+// may hold. It fails for channels and raw pointers.
 func NewPlan(v any, kinds []any, statics Statics) (*Plan, error) {
 	p := &Plan{byType: make(map[reflect.Type]*shape), byPtr: make(map[unsafe.Pointer]int)}
 	var err error
@@ -81,6 +80,7 @@ func NewPlan(v any, kinds []any, statics Statics) (*Plan, error) {
 	return p, nil
 }
 
+// shape returns the shape of t. It registers the shape before its parts, so that recursive types terminate.
 func (p *Plan) shape(t reflect.Type) (*shape, error) {
 	if s := p.byType[t]; s != nil {
 		return s, nil

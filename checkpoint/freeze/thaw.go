@@ -10,13 +10,13 @@ import (
 	"unsafe"
 )
 
-// errDamaged is what Thaw says of bytes that Freeze has not written.
+// errDamaged means that the bytes are not a valid frozen state.
 var errDamaged = errors.New("freeze: the state is damaged")
 
 // thawer is one call of [Plan.Thaw].
 type thawer struct {
 	*Plan
-	in      []byte
+	in      []byte // the unread bytes
 	objects []object
 	maps    []thawedMap
 }
@@ -71,6 +71,7 @@ func (p *Plan) Size(frozen []byte) int {
 	return total
 }
 
+// sound aborts with errDamaged unless the condition holds. Thaw recovers the panic.
 func (t *thawer) sound(is bool) {
 	if !is {
 		panic(errDamaged)
@@ -96,10 +97,10 @@ func (t *thawer) shapeOf(number int) *shape {
 	return t.shapes[number]
 }
 
-// room is how many bytes of memory a state may take for each byte that it is written in.
+// room limits the bytes allocated per byte of input, so that a damaged state cannot exhaust memory.
 const room = 1 << 12
 
-// make makes all objects and maps, empty.
+// make allocates all objects and maps, still empty.
 func (t *thawer) make() {
 	total, most := uintptr(0), uintptr(len(t.in))*room
 	for range t.number() {
@@ -118,7 +119,7 @@ func (t *thawer) make() {
 	}
 }
 
-// within returns the address of count targets in an object.
+// within returns the address at an offset in an object, after checking that count targets fit there.
 func (t *thawer) within(number, offset int, target *shape, count int) unsafe.Pointer {
 	t.sound(number < len(t.objects))
 	o := &t.objects[number]
@@ -156,7 +157,7 @@ func (t *thawer) contents(s *shape, at unsafe.Pointer, n int) {
 	}
 }
 
-// fill fills the maps, when all that their keys lead to is there.
+// fill fills the maps. Their entries come last in the input.
 func (t *thawer) fill() {
 	for _, m := range t.maps {
 		s := m.shape
@@ -169,6 +170,7 @@ func (t *thawer) fill() {
 	}
 }
 
+// value is the inverse of [freezer.value].
 func (t *thawer) value(s *shape, at unsafe.Pointer) {
 	switch {
 	case s.plain:
@@ -240,6 +242,7 @@ func (t *thawer) slice(s *shape, h *slice) {
 	*h = slice{t.within(where-inObject, offset, s.elem, capacity), length, capacity}
 }
 
+// held restores an interface: its dynamic type, then its value.
 func (t *thawer) held(s *shape, at unsafe.Pointer) {
 	n := t.number()
 	if n == 0 {

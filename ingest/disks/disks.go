@@ -1,4 +1,4 @@
-// Package disks finds the disks of the members of a cluster below folders, and reads them.
+// Package disks finds and reads the data directories of a cluster's members, for `tracecheck survivors`.
 package disks
 
 import (
@@ -19,6 +19,7 @@ type format struct {
 	read func(path string) (*survivors.Disk, error)
 }
 
+// formats are tried in order on every folder.
 var formats = []format{
 	{etcddisk.Is, etcddisk.Read},
 	{metadatalog.Is, readKafka},
@@ -33,10 +34,10 @@ func readKafka(path string) (*survivors.Disk, error) {
 	return f.Disk()
 }
 
-// maxDepth is how far below a folder disks are looked for: from /backup, /backup/n1/var/lib/etcd is 4.
+// maxDepth limits the search. /backup/n1/var/lib/etcd is at depth 4 below /backup.
 const maxDepth = 6
 
-// Read reads the disks that are in or below the folders. They must be of the members of one cluster.
+// Read reads the disks in or below the folders. They must all belong to one cluster.
 func Read(paths []string) (all []*survivors.Disk, err error) {
 	for _, path := range paths {
 		found, err := below(path)

@@ -8,8 +8,8 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// name gives a name to each disk that does not tell one: what its path has and the others do not. If that is the id of a
-// voter, the disk is taken for that voter's.
+// name names each unnamed disk after the distinctive part of its path. If that matches a voter's id, the disk counts as
+// that voter's.
 func name(all []*survivors.Disk) {
 	voters := map[string]bool{}
 	for _, d := range all {

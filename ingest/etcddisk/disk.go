@@ -12,7 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// system is what etcd's users need to know.
+// system holds etcd's vocabulary and recovery steps.
 var system = &survivors.System{
 	Name: "etcd", Entry: "entry", Term: "term", CommittedOnly: true,
 	Restart: []string{
@@ -45,17 +45,17 @@ func folders(path string) (wal, snap string, found bool) {
 	return "", "", false
 }
 
-// A reader puts together what the files say.
+// A reader collects the contents of one member's files.
 type reader struct {
 	disk    *survivors.Disk
-	node    uint64 // the member's own id
-	state   hardState
-	changes []change
-	voters  *survivors.Config // of the newest snapshot that tells
-	damaged bool              // what follows is not part of the log that can be read
+	node    uint64            // the member's own id
+	state   hardState         // the latest one in the log
+	changes []change          // the configuration changes still in the log
+	voters  *survivors.Config // from the newest snapshot that has them; may be nil
+	damaged bool              // damage was found, so later entries do not count
 	old     bool              // the segment lies before the newest snapshot: etcd no longer reads it
 	newest  uint64            // index of the newest snapshot in member/snap
-	crc     uint32
+	crc     uint32            // the running checksum, carried from segment to segment
 }
 
 // Read reads the disk of a member.
@@ -73,6 +73,7 @@ func Read(path string) (*survivors.Disk, error) {
 	return r.done(), nil
 }
 
+// done completes the disk, and replays the configuration changes on top of the snapshot's voters.
 func (r *reader) done() *survivors.Disk {
 	d := r.disk
 	if r.node != 0 {
@@ -88,7 +89,7 @@ func (r *reader) done() *survivors.Disk {
 		now = *r.voters
 		d.Configs = append([]survivors.Config{now}, d.Configs...)
 	}
-	if r.voters != nil || d.First() == 1 { // else the voters that the changes began with are not known
+	if r.voters != nil || d.First() == 1 { // otherwise the initial voters are unknown
 		for _, c := range r.changes {
 			if c.index > now.Index {
 				now = c.apply(now)

@@ -47,7 +47,7 @@ func (r *reader) wal(dir string) error {
 
 // part is the first or the second number in the name of a segment.
 func part(name string, i int) uint64 {
-	n, _ := strconv.ParseUint(walName.FindStringSubmatch(name)[i], 16, 64) // 16 digits always are a number
+	n, _ := strconv.ParseUint(walName.FindStringSubmatch(name)[i], 16, 64) // 16 hex digits always parse
 	return n
 }
 
@@ -77,7 +77,7 @@ func (r *reader) records(s *segment, name string) {
 		case err == errTorn:
 			r.disk.Torn = fmt.Sprintf("%s at byte %d", name, s.at)
 			return
-		case errors.As(err, &one):
+		case errors.As(err, &one): // one bad record; the next may be readable
 			r.damage(name, err.Error())
 		case err != nil:
 			r.damage(name, err.Error())
@@ -89,6 +89,7 @@ func (r *reader) records(s *segment, name string) {
 	}
 }
 
+// damage records damage. In a segment that etcd no longer reads, it is only a note.
 func (r *reader) damage(where, what string) {
 	if r.old {
 		r.disk.Notes = append(r.disk.Notes, fmt.Sprintf("%s: %s; that is older than the newest snapshot, and not needed", where, what))
@@ -101,7 +102,7 @@ func (r *reader) damage(where, what string) {
 	}
 }
 
-// record takes in a record. It returns false if it makes no sense.
+// record applies a record. It returns false if the record is malformed.
 func (r *reader) record(rec record) bool {
 	switch rec.kind {
 	case typeMetadata:
@@ -132,7 +133,8 @@ func (r *reader) record(rec record) bool {
 	return rec.kind == typeCRC
 }
 
-// entry appends an entry. A leader may have replaced what stood there.
+// entry appends an entry, and returns false if that leaves a gap. The file is append-only, so a repeated index replaces
+// that entry and all later ones.
 func (r *reader) entry(e entry) bool {
 	d := r.disk
 	if r.damaged {
@@ -165,7 +167,7 @@ func (r *reader) entry(e entry) bool {
 	return true
 }
 
-// snapshot takes note of a snapshot. One from the leader that lies behind the end of the log replaces all of it.
+// snapshot records a snapshot. One beyond the end of the log came from the leader, and replaces the log.
 func (r *reader) snapshot(p point) {
 	d := r.disk
 	if p.Index == 0 || p.Index < d.Snapshot.Index {

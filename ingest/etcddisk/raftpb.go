@@ -8,7 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// The messages of etcd's raftpb, as far as they say who holds what. Field numbers are those of raft.proto.
+// Parsers for the fields of etcd's raftpb that we need. The field numbers are from raft.proto.
 
 // An entry is raftpb.Entry.
 type entry struct {
@@ -50,10 +50,10 @@ func parseState(b []byte) (s hardState, ok bool) {
 	return s, ok
 }
 
-// A point is a snapshot as the log notes it, or the metadata of one.
+// A point is the position and the voters of a snapshot.
 type point struct {
 	survivors.ID
-	voters *survivors.Config // nil if it does not tell
+	voters *survivors.Config // nil if not recorded
 }
 
 // parsePoint reads walpb.Snapshot.
@@ -75,7 +75,7 @@ func parsePoint(b []byte) (p point, ok bool) {
 func parseSnapshot(b []byte) (p point, ok bool) {
 	whole := true
 	ok = protobuf.Fields(b, func(number int, _ uint64, b []byte) {
-		if number != 2 {
+		if number != 2 { // only the metadata
 			return
 		}
 		whole = protobuf.Fields(b, func(number int, v uint64, b []byte) {
@@ -104,7 +104,7 @@ func parseConfState(b []byte) *survivors.Config {
 	c := &survivors.Config{}
 	protobuf.Fields(b, func(number int, v uint64, b []byte) {
 		ids := []string{memberID(v)}
-		if b != nil { // several in one field
+		if b != nil { // packed encoding
 			ids = nil
 			for _, v := range protobuf.Numbers(b) {
 				ids = append(ids, memberID(v))
@@ -130,15 +130,17 @@ func memberID(id uint64) string { return strconv.FormatUint(id, 16) }
 type change struct {
 	index uint64
 	steps []step
-	leave bool // it ends the time in which the majority of the old voters is needed too
-	joint bool // it begins it
+	leave bool // it leaves joint consensus
+	joint bool // it enters joint consensus
 }
 
+// A step is raftpb.ConfChangeSingle.
 type step struct {
 	kind uint64 // 0 add a voter, 1 remove, 2 update its address, 3 add a learner
 	id   string
 }
 
+// parseChange reads a ConfChange or a ConfChangeV2. An empty ConfChangeV2 leaves joint consensus.
 func parseChange(e entry) (c change, ok bool) {
 	c.index = e.Index
 	if e.kind == 1 {

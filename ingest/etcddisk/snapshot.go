@@ -18,7 +18,7 @@ import (
 // maxSnapshot is far beyond what etcd keeps in such a file; the data itself is in the database.
 const maxSnapshot = 1 << 30
 
-// snapshots reads the newest snapshot whose checksum is right. Older members of a cluster say only there who votes.
+// snapshots reads the newest snapshot with a valid checksum. It may be the only record of the voters.
 func (r *reader) snapshots(dir string) {
 	names, _ := filepath.Glob(filepath.Join(dir, "*.snap")) // the pattern is a valid one
 	slices.Sort(names)
@@ -62,8 +62,8 @@ func openSnapshot(text []byte) (p point, err error) {
 	return p, nil
 }
 
-// database reads from the database which entry was applied last, and what the members are called. What is applied was
-// committed, also if the log has not noted that yet.
+// database reads the last applied index and the members' names. An applied entry is committed, even if the log does not
+// say so yet.
 func (r *reader) database(path string) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -30,8 +30,8 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // of 8 bytes. The checksum of a record covers the data of all records before it.
 type segment struct {
 	r    *bufio.Reader
-	left int64 // bytes behind the last record that was read
-	at   int64 // where that ended
+	left int64 // unread bytes
+	at   int64 // the position of the next record
 	last bool  // it is the newest segment, whose end may be torn
 	crc  uint32
 	buf  []byte
@@ -64,6 +64,7 @@ func (s *segment) next() (rec record, err error) {
 		return rec, io.EOF
 	}
 	size, pad := int64(length<<8>>8), int64(0)
+	// If the top bit is set, the top byte also holds the length of the padding.
 	if length>>63 != 0 {
 		pad = int64(length >> 56 & 7)
 	}
@@ -100,8 +101,9 @@ func (s *segment) next() (rec record, err error) {
 	if rec.kind != typeCRC {
 		before = crc32.Update(before, castagnoli, rec.data)
 	}
-	s.crc = crc // also if it is wrong: the next record rests on it
+	s.crc = crc // even if it is wrong, because the next checksum builds on it
 	if before != crc && (rec.kind != typeCRC || before != 0) {
+		// A sector of zeros means an interrupted write, not corruption.
 		if s.last && sector.Missing(all, at+8) {
 			return rec, errTorn
 		}
@@ -110,7 +112,7 @@ func (s *segment) next() (rec record, err error) {
 	return rec, nil
 }
 
-// broken is the error of a record that the file does not hold to its end.
+// broken classifies a truncated record: normal in the newest segment, damage in any other.
 func (s *segment) broken(err error) error {
 	if s.last {
 		return errTorn

@@ -1,6 +1,5 @@
-// Package hashicorpdisk reads what a stopped server that is built on hashicorp/raft has on its disk, as Consul, Nomad and
-// Vault: its log, in raft-boltdb (raft.db) or in raft-wal (segments and wal-meta.db), its term and its vote, and its
-// snapshots. It opens files for reading only, and takes no lock.
+// Package hashicorpdisk reads the disk of a stopped hashicorp/raft server, such as Consul, Nomad or Vault: its log,
+// term, vote and snapshots. It supports raft-boltdb and raft-wal. It opens files read-only, and takes no lock.
 package hashicorpdisk
 
 import (
@@ -17,7 +16,7 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// system is what the users of these servers need to know.
+// system holds the vocabulary and the recovery steps for these servers.
 var system = &survivors.System{
 	Name: "hashicorp/raft", Entry: "entry", Term: "term",
 	Restart: []string{
@@ -32,7 +31,7 @@ var system = &survivors.System{
 	Manual: "https://developer.hashicorp.com/consul/tutorials/operate-consul/recovery-outage",
 }
 
-// The files of a store, in the order in which they are looked for.
+// The main files of raft-boltdb and raft-wal.
 const (
 	boltName = "raft.db"
 	walName  = "wal-meta.db"
@@ -73,6 +72,7 @@ func Read(path string) (*survivors.Disk, error) {
 	d.Configs = nil
 	snapshots(d, filepath.Join(raft, "snapshots"))
 	vault(d, raft)
+	// The snapshot's configuration supersedes those before it.
 	for _, c := range logged {
 		if c.Index > d.Snapshot.Index || d.Snapshot.Index == 0 {
 			d.Configs = append(d.Configs, c)
@@ -102,6 +102,7 @@ func readStore(d *survivors.Disk, path string) error {
 		return nil
 	}
 	stable, order := "conf", binary.ByteOrder(binary.BigEndian)
+	// The two stores differ in bucket name and byte order.
 	if filepath.Base(path) == walName {
 		stable, order = "stable", binary.LittleEndian
 		segments(d, db, filepath.Dir(path))
@@ -110,6 +111,7 @@ func readStore(d *survivors.Disk, path string) error {
 	}
 	if b := bucket(d, db, stable); b != nil {
 		d.Term = number(d, b, "CurrentTerm", order)
+		// A vote from an earlier term no longer counts.
 		if vote, _ := b.Get("LastVoteCand"); number(d, b, "LastVoteTerm", order) == d.Term {
 			d.Vote = printable(vote)
 		}
@@ -146,6 +148,7 @@ func bucket(d *survivors.Disk, db *bolt.File, name string) *bolt.Bucket {
 	return b
 }
 
+// number reads an 8-byte value, or returns 0.
 func number(d *survivors.Disk, b *bolt.Bucket, key string, order binary.ByteOrder) uint64 {
 	v, err := b.Get(key)
 	if err != nil {
@@ -163,7 +166,7 @@ func damage(d *survivors.Disk, where string, err error) {
 	}
 }
 
-// add appends an entry. Where entries are left out, what stands before the gap is older than a snapshot, or lost.
+// add appends an entry. Gaps are handled later, when the snapshot is known.
 func add(d *survivors.Disk, l entry) {
 	if l.kind == configuration {
 		if c, err := parseConfiguration(l.index, l.data); err == nil {
@@ -173,8 +176,8 @@ func add(d *survivors.Disk, l entry) {
 	d.Log = append(d.Log, survivors.Entry{Index: l.index, Last: l.index, Term: l.term, Sum: l.sum()})
 }
 
-// newest keeps what the log holds behind the newest snapshot. Under a snapshot the store may still have entries that the
-// snapshot has replaced. If the rest has a gap, the log counts up to there.
+// newest keeps only the entries after the snapshot, because earlier ones may be stale. A gap after it is damage, and
+// ends the log.
 func newest(d *survivors.Disk) {
 	at := slices.IndexFunc(d.Log, func(e survivors.Entry) bool { return e.Index > d.Snapshot.Index })
 	if at < 0 {
@@ -199,7 +202,7 @@ func newest(d *survivors.Disk) {
 	d.Log = log
 }
 
-// name finds the server's id, which these programs keep in a file beside the folder of the log.
+// name reads the server's id from the file node-id, or returns "".
 func name(raft string) string {
 	for _, dir := range []string{filepath.Dir(raft), raft} {
 		if text, err := os.ReadFile(filepath.Join(dir, "node-id")); err == nil && len(text) < 256 {
@@ -209,7 +212,7 @@ func name(raft string) string {
 	return ""
 }
 
-// printable is the address of a candidate; empty if it is none.
+// printable returns b as a string, or "" if it is not text.
 func printable(b []byte) string {
 	s := string(b)
 	if strings.IndexFunc(s, func(r rune) bool { return !unicode.IsPrint(r) }) >= 0 {

@@ -23,6 +23,7 @@ type entry struct {
 	data              []byte
 }
 
+// sum returns a checksum for comparing the entry between disks.
 func (e entry) sum() uint32 { return crc32.Update(uint32(e.kind), castagnoli, e.data) }
 
 // parsePacked reads an entry in MessagePack, as raft-boltdb writes it.
@@ -48,7 +49,7 @@ func parsePacked(b []byte) (e entry, err error) {
 	return e, err
 }
 
-// parseBinary reads an entry in the format of raft-wal: numbers of variable length, and the lengths of texts before them.
+// parseBinary reads an entry of raft-wal: index, term, type and data length as uvarints, then the data.
 func parseBinary(b []byte) (e entry, err error) {
 	for _, to := range []*uint64{&e.index, &e.term, &e.kind} {
 		v, n := binary.Uvarint(b)
@@ -87,7 +88,7 @@ func parseConfiguration(index uint64, b []byte) (c survivors.Config, err error) 
 				}
 				return rest, err
 			})
-			if suffrage == 0 && err == nil {
+			if suffrage == 0 && err == nil { // raft.Voter
 				c.Voters = append(c.Voters, string(id))
 			}
 		}

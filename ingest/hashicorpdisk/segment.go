@@ -17,8 +17,8 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// A segment of raft-wal is a header and frames of 8 bytes and a payload: entries, at the end an index, and behind each
-// write a frame that commits it, with a checksum of everything since the one before.
+// A raft-wal segment is a header followed by frames: entries, and an index at the end. Each write ends with a commit
+// frame, which has the checksum of that write.
 const (
 	segmentMagic  = 0x58eb6b0d
 	segmentHeader = 32
@@ -31,9 +31,9 @@ const (
 
 // segmentInfo is what wal-meta.db says of a segment.
 type segmentInfo struct {
-	ID, BaseIndex, MinIndex, MaxIndex uint64
+	ID, BaseIndex, MinIndex, MaxIndex uint64 // truncation only moves MinIndex and MaxIndex; 0 is no maximum
 	Codec                             uint64
-	SealTime                          time.Time
+	SealTime                          time.Time // zero while the segment is still being written
 }
 
 func (s segmentInfo) name() string { return fmt.Sprintf("%020d-%016x.wal", s.BaseIndex, s.ID) }
@@ -57,7 +57,7 @@ func segments(d *survivors.Disk, db *bolt.File, dir string) {
 		open := s.SealTime.IsZero()
 		f, err := os.Open(filepath.Join(dir, s.name()))
 		if open && errors.Is(err, os.ErrNotExist) {
-			continue // it is listed before it is made
+			continue // it is listed before it is created
 		}
 		if err != nil {
 			damage(d, s.name(), err)
@@ -68,7 +68,7 @@ func segments(d *survivors.Disk, db *bolt.File, dir string) {
 	}
 }
 
-// readSegment adds the entries of a segment. Those of a write that is not whole do not count.
+// readSegment adds the entries of all committed writes in a segment.
 func readSegment(d *survivors.Disk, f io.Reader, s segmentInfo) {
 	r := bufio.NewReaderSize(f, 256<<10)
 	head := make([]byte, segmentHeader)
@@ -135,7 +135,7 @@ func (w write) add(d *survivors.Disk, s segmentInfo) {
 	}
 }
 
-// ended says why a segment ends. The newest one may end with a write that is not whole.
+// ended classifies an early end: a torn write in the newest segment, damage in a sealed one.
 func ended(d *survivors.Disk, s segmentInfo, err error, at int64, open bool) {
 	sealed := !s.SealTime.IsZero()
 	switch {
@@ -149,7 +149,7 @@ func ended(d *survivors.Disk, s segmentInfo, err error, at int64, open bool) {
 type frame struct {
 	kind  byte
 	value uint32 // the length of the payload, or the checksum of a commit
-	all   []byte // with its header and the zeros behind it
+	all   []byte // including header and padding
 }
 
 // readFrame reads a frame. io.EOF is the end, or space that was allocated in advance.
