@@ -16,12 +16,12 @@ import (
 type alarm struct {
 	rule    *spec.Rule
 	key     string                  // literal text in the message; saves the regular expression on most lines
-	says    lazy.Regexp             // matches the whole message
+	pattern lazy.Regexp             // matches the whole message
 	means   func(m []string) string // explains the message, given the submatches
 	adapter string                  // the adapter for this implementation's logs; empty if that is ambiguous
 }
 
-func says(rule *spec.Rule, adapter, key, sentence string, means func(m []string) string) alarm {
+func newAlarm(rule *spec.Rule, adapter, key, sentence string, means func(m []string) string) alarm {
 	return alarm{rule, key, lazy.MustCompile(sentence), means, adapter}
 }
 
@@ -33,92 +33,92 @@ func always(text string) func([]string) string { return func([]string) string { 
 var alarms = []alarm{
 	// etcd's raft, and raft-rs, which follows it. A leader sends as commit index at most what
 	// the member has acknowledged.
-	says(LogLost, "etcd-server", "out of range", `tocommit\((\d+)\) is out of range \[lastIndex\((\d+)\)\](?:\. Was the raft log corrupted, truncated, or lost\?)?`, heldLess),
-	says(LogLost, "tikv", "out of range", `to_commit (\d+) is out of range \[last_index (\d+)\]`, heldLess),
-	says(LogLost, "etcd-server", "out of range", `state\.commit (\d+) is out of range \[\d+, (\d+)\]`, committedLess),
-	says(LogLost, "tikv", "out of range", `hs\.commit (\d+) is out of range \[\d+, (\d+)\]`, committedLess),
-	says(LogLost, "etcd-server", "out of range", `applied\((\d+)\) is out of range \[prevApplied\(\d+\), committed\((\d+)\)\]`, appliedLess),
-	says(LogLost, "tikv", "out of range", `applied\((\d+)\) is out of range \[prev_applied\(\d+\), committed\((\d+)\)\]`, appliedLess),
-	says(CommittedChanged, "etcd-server", "out of range", `after\((\d+)\) is out of range \[committed\((\d+)\)\]`, replaced),
-	says(CommittedChanged, "etcd-server", "with committed entry", `entry (\d+) conflict with committed entry \[committed\((\d+)\)\]`, replaced),
-	says(CommittedChanged, "tikv", "with committed entry", `entry (\d+) conflict with committed entry (\d+)`, replaced),
-	says(ImpossibleState, "etcd-server", "invalid transition [", `invalid transition \[(leader|follower) -> ((?:pre-)?candidate|leader)\]`, func(m []string) string {
+	newAlarm(LogLost, "etcd-server", "out of range", `tocommit\((\d+)\) is out of range \[lastIndex\((\d+)\)\](?:\. Was the raft log corrupted, truncated, or lost\?)?`, heldLess),
+	newAlarm(LogLost, "tikv", "out of range", `to_commit (\d+) is out of range \[last_index (\d+)\]`, heldLess),
+	newAlarm(LogLost, "etcd-server", "out of range", `state\.commit (\d+) is out of range \[\d+, (\d+)\]`, committedLess),
+	newAlarm(LogLost, "tikv", "out of range", `hs\.commit (\d+) is out of range \[\d+, (\d+)\]`, committedLess),
+	newAlarm(LogLost, "etcd-server", "out of range", `applied\((\d+)\) is out of range \[prevApplied\(\d+\), committed\((\d+)\)\]`, appliedLess),
+	newAlarm(LogLost, "tikv", "out of range", `applied\((\d+)\) is out of range \[prev_applied\(\d+\), committed\((\d+)\)\]`, appliedLess),
+	newAlarm(CommittedChanged, "etcd-server", "out of range", `after\((\d+)\) is out of range \[committed\((\d+)\)\]`, replaced),
+	newAlarm(CommittedChanged, "etcd-server", "with committed entry", `entry (\d+) conflict with committed entry \[committed\((\d+)\)\]`, replaced),
+	newAlarm(CommittedChanged, "tikv", "with committed entry", `entry (\d+) conflict with committed entry (\d+)`, replaced),
+	newAlarm(ImpossibleState, "etcd-server", "invalid transition [", `invalid transition \[(leader|follower) -> ((?:pre-)?candidate|leader)\]`, func(m []string) string {
 		return fmt.Sprintf("this member was about to change from %s to %s, which Raft does not allow", m[1], m[2])
 	}),
 	// etcd
-	says(DataDiffer, "etcd-server", "found data inconsistency", `\w+ found data inconsistency with peers`, always("the data of this member differ from those of the others")),
-	says(DataDiffer, "etcd-server", "alarm CORRUPT", `alarm CORRUPT raised by peer \w+`, always("the data of the members differ")),
-	says(DataDiffer, "etcd-server", `"CORRUPT"`, `"msg":"alarm raised".*?"alarm":"CORRUPT"[^}]*`, always("the data of the members differ")),
-	says(LogDamaged, "etcd-server", "cannot be repaired", `read wal error \(.*\) and cannot be repaired|failed to read WAL, cannot be repaired[^}]*`, always("the log of this member cannot be read from its disk")),
-	says(LogDamaged, "etcd-server", "failed to find database snapshot", `failed to find database snapshot file(?: \([^)]*\))?`, always("a snapshot that the log of this member builds on is missing on its disk")),
+	newAlarm(DataDiffer, "etcd-server", "found data inconsistency", `\w+ found data inconsistency with peers`, always("the data of this member differ from those of the others")),
+	newAlarm(DataDiffer, "etcd-server", "alarm CORRUPT", `alarm CORRUPT raised by peer \w+`, always("the data of the members differ")),
+	newAlarm(DataDiffer, "etcd-server", `"CORRUPT"`, `"msg":"alarm raised".*?"alarm":"CORRUPT"[^}]*`, always("the data of the members differ")),
+	newAlarm(LogDamaged, "etcd-server", "cannot be repaired", `read wal error \(.*\) and cannot be repaired|failed to read WAL, cannot be repaired[^}]*`, always("the log of this member cannot be read from its disk")),
+	newAlarm(LogDamaged, "etcd-server", "failed to find database snapshot", `failed to find database snapshot file(?: \([^)]*\))?`, always("a snapshot that the log of this member builds on is missing on its disk")),
 	// TiKV
-	says(LogLost, "tikv", "unexpected raft log index", `unexpected raft log index: last_index (\d+) < applied_index (\d+)`, func(m []string) string {
+	newAlarm(LogLost, "tikv", "unexpected raft log index", `unexpected raft log index: last_index (\d+) < applied_index (\d+)`, func(m []string) string {
 		return appliedLess([]string{m[0], m[2], m[1]})
 	}),
-	says(LogLost, "tikv", "may lose data", `entry at (?:apply index )?(\d+) doesn't exist, may lose data`, func(m []string) string {
+	newAlarm(LogLost, "tikv", "may lose data", `entry at (?:apply index )?(\d+) doesn't exist, may lose data`, func(m []string) string {
 		return "this replica has lost entry " + commas(m[1]) + " of its log"
 	}),
-	says(DataDiffer, "tikv", "not correct, want", `\[region (\d+)\] hash (?:at \d+ )?not correct, want .*`, func(m []string) string {
+	newAlarm(DataDiffer, "tikv", "not correct, want", `\[region (\d+)\] hash (?:at \d+ )?not correct, want .*`, func(m []string) string {
 		return "the data of this replica of region " + m[1] + " differ from those of the others"
 	}),
 	// CockroachDB
-	says(DataDiffer, "cockroachdb", "a replica inconsistency", `[Tt]his node is terminating because a replica inconsistency was detected between .*`, always("the data of this replica differ from those of the others")),
+	newAlarm(DataDiffer, "cockroachdb", "a replica inconsistency", `[Tt]his node is terminating because a replica inconsistency was detected between .*`, always("the data of this replica differ from those of the others")),
 	// dragonboat
-	says(LogLost, "dragonboat", "invalid commitTo", `invalid commitTo index (\d+), lastIndex\(\) (\d+)`, heldLess),
-	says(CommittedChanged, "dragonboat", "with committed entry", `entry (\d+) conflicts with committed entry, committed (\d+)`, replaced),
-	says(CommittedChanged, "dragonboat", "committed entries being", `committed entries being changed, committed (\d+), first idx (\d+)`, func(m []string) string {
+	newAlarm(LogLost, "dragonboat", "invalid commitTo", `invalid commitTo index (\d+), lastIndex\(\) (\d+)`, heldLess),
+	newAlarm(CommittedChanged, "dragonboat", "with committed entry", `entry (\d+) conflicts with committed entry, committed (\d+)`, replaced),
+	newAlarm(CommittedChanged, "dragonboat", "committed entries being", `committed entries being changed, committed (\d+), first idx (\d+)`, func(m []string) string {
 		return replaced([]string{m[0], m[2], m[1]})
 	}),
-	says(LogLost, "dragonboat", "committed value moving", `committed value moving backwards.*`, always("the commit index of this replica would go back")),
-	says(ImpossibleState, "dragonboat", "transitioning to ", `transitioning to (?:candidate state from leader|leader state from follower)`, always("this replica was about to change its role in a way that Raft does not allow")),
+	newAlarm(LogLost, "dragonboat", "committed value moving", `committed value moving backwards.*`, always("the commit index of this replica would go back")),
+	newAlarm(ImpossibleState, "dragonboat", "transitioning to ", `transitioning to (?:candidate state from leader|leader state from follower)`, always("this replica was about to change its role in a way that Raft does not allow")),
 	// NATS JetStream
-	says(TwoLeaders, "nats-jetstream", "using the same term", `Two leaders using the same term`, always("two servers lead in the same term")),
-	says(LogDamaged, "nats-jetstream", "Corrupt WAL", `Corrupt WAL, will truncate`, always("the log of this server is damaged on its disk, and it drops what follows")),
+	newAlarm(TwoLeaders, "nats-jetstream", "using the same term", `Two leaders using the same term`, always("two servers lead in the same term")),
+	newAlarm(LogDamaged, "nats-jetstream", "Corrupt WAL", `Corrupt WAL, will truncate`, always("the log of this server is damaged on its disk, and it drops what follows")),
 	// NuRaft and ClickHouse Keeper
-	says(TwoLeaders, "nuraft", "with same term, there must", `from another leader ?\((\d+)\) with same term, there must be a bug`, func(m []string) string {
+	newAlarm(TwoLeaders, "nuraft", "with same term, there must", `from another leader ?\((\d+)\) with same term, there must be a bug`, func(m []string) string {
 		return "server " + m[1] + " leads in the same term as this one"
 	}),
-	says(LogDamaged, "nuraft", "must be log corruption", `empty log at idx (\d+), must be log corruption`, func(m []string) string {
+	newAlarm(LogDamaged, "nuraft", "must be log corruption", `empty log at idx (\d+), must be log corruption`, func(m []string) string {
 		return "entry " + commas(m[1]) + " of this server's log cannot be read from its disk"
 	}),
-	says(CommittedChanged, "nuraft", "rolled back already", "Refused an `append_entries` request from server (\\d+) \\(term (\\d+)\\) which would have rolled back already committed logs(?:: it wanted to overwrite starting at log index \\d+)?", func(m []string) string {
+	newAlarm(CommittedChanged, "nuraft", "rolled back already", "Refused an `append_entries` request from server (\\d+) \\(term (\\d+)\\) which would have rolled back already committed logs(?:: it wanted to overwrite starting at log index \\d+)?", func(m []string) string {
 		return "server " + m[1] + ", which leads term " + m[2] + ", wants to replace entries that are committed here"
 	}),
-	says(LogLost, "nuraft", "Some records were lost", `Some records were lost, last committed log index (\d+), smallest available log index on disk (\d+)\. Manual intervention`, func(m []string) string {
+	newAlarm(LogLost, "nuraft", "Some records were lost", `Some records were lost, last committed log index (\d+), smallest available log index on disk (\d+)\. Manual intervention`, func(m []string) string {
 		return "the log of this server begins with entry " + commas(m[2]) + ", and its snapshot ends at " + commas(m[1]) + ": the entries in between are lost"
 	}),
-	says(LogDamaged, "nuraft", "broken changelog entry", `Removing changelog \S+,? because it'?s? goes after broken changelog entry`, always("the log of this server is damaged on its disk, and it drops what follows")),
+	newAlarm(LogDamaged, "nuraft", "broken changelog entry", `Removing changelog \S+,? because it'?s? goes after broken changelog entry`, always("the log of this server is damaged on its disk, and it drops what follows")),
 	// dqlite, as in MicroK8s and LXD
-	says(LogDamaged, "dqlite", "raft_start(): io:", `raft_start\(\): io: .*(?:checksum|corrupt|invalid|unexpected|past last snapshot|past first log index)[^"\\]*`, always("the log of this server cannot be read from its disk")),
+	newAlarm(LogDamaged, "dqlite", "raft_start(): io:", `raft_start\(\): io: .*(?:checksum|corrupt|invalid|unexpected|past last snapshot|past first log index)[^"\\]*`, always("the log of this server cannot be read from its disk")),
 	// RabbitMQ
-	says(TwoLeaders, "rabbitmq-ra", "this should not happen", `saw append_entries_rpc for same term (\d+) this should not happen`, func(m []string) string {
+	newAlarm(TwoLeaders, "rabbitmq-ra", "this should not happen", `saw append_entries_rpc for same term (\d+) this should not happen`, func(m []string) string {
 		return "this member leads term " + m[1] + ", and so does another one"
 	}),
 	// RedisRaft
-	says(CommittedChanged, "redisraft", "with committed entry", `AE (?:prev|entry) conflicts with committed entry.*`, always("the leader wants to replace an entry that is committed here")),
+	newAlarm(CommittedChanged, "redisraft", "with committed entry", `AE (?:prev|entry) conflicts with committed entry.*`, always("the leader wants to replace an entry that is committed here")),
 	// SOFAJRaft, and braft, which it follows
-	says(TwoLeaders, "sofajraft", "declares that it is the leader", `Another peer[ =](\S+) declares that it is the leader at term[ =](\d+) which (?:was|is) occupied by leader[ =]?(\S*[^\s.])?`, func(m []string) string {
+	newAlarm(TwoLeaders, "sofajraft", "declares that it is the leader", `Another peer[ =](\S+) declares that it is the leader at term[ =](\d+) which (?:was|is) occupied by leader[ =]?(\S*[^\s.])?`, func(m []string) string {
 		return strings.TrimSpace(m[1] + " leads term " + m[2] + ", and so does " + m[3])
 	}),
 	// Zeebe
-	says(CommittedChanged, "zeebe", "lower than the commit index", `Expected to delete index after (\d+), but it is lower than the commit index (\d+).*`, replaced),
-	says(DataDiffer, "zeebe", "Expected to find the same entry", `Expected to find the same entry at a committed index on all nodes.*`, always("the members hold different entries at a committed index")),
-	says(LogDamaged, "zeebe", "Log segment may be corrupted", `Record doesn't match checksum\. Log segment may be corrupted`, always("the log of this server is damaged on its disk")),
+	newAlarm(CommittedChanged, "zeebe", "lower than the commit index", `Expected to delete index after (\d+), but it is lower than the commit index (\d+).*`, replaced),
+	newAlarm(DataDiffer, "zeebe", "Expected to find the same entry", `Expected to find the same entry at a committed index on all nodes.*`, always("the members hold different entries at a committed index")),
+	newAlarm(LogDamaged, "zeebe", "Log segment may be corrupted", `Record doesn't match checksum\. Log segment may be corrupted`, always("the log of this server is damaged on its disk")),
 	// Redpanda
-	says(ImpossibleState, "redpanda", "Assert failure", `Assert failure: \S*raft/.*`, always("this node's Raft is in an impossible state")),
+	newAlarm(ImpossibleState, "redpanda", "Assert failure", `Assert failure: \S*raft/.*`, always("this node's Raft is in an impossible state")),
 	// openraft
-	says(LogLost, "openraft", "log reversion is not allowed", `follower log reversion is not allowed.*`, always("a follower has lost entries that it had acknowledged")),
+	newAlarm(LogLost, "openraft", "log reversion is not allowed", `follower log reversion is not allowed.*`, always("a follower has lost entries that it had acknowledged")),
 	// ScyllaDB
-	says(TwoLeaders, "scylladb", "from an unexpected leader", `Got append request/install snapshot/read_quorum from an unexpected leader.*`, always("this server heard from two leaders in one term")),
+	newAlarm(TwoLeaders, "scylladb", "from an unexpected leader", `Got append request/install snapshot/read_quorum from an unexpected leader.*`, always("this server heard from two leaders in one term")),
 	// Apache Kafka
-	says(TwoLeaders, "kraft", "inconsistent with current leader", `Received request or response with leader .* which is inconsistent with current leader.*`, always("this node heard of two leaders in one epoch")),
-	says(CommittedChanged, "kraft", "below the current high watermark", `[^:]*\b(\d+), which is below the current high watermark (\d+)?.*`, func(m []string) string {
+	newAlarm(TwoLeaders, "kraft", "inconsistent with current leader", `Received request or response with leader .* which is inconsistent with current leader.*`, always("this node heard of two leaders in one epoch")),
+	newAlarm(CommittedChanged, "kraft", "below the current high watermark", `[^:]*\b(\d+), which is below the current high watermark (\d+)?.*`, func(m []string) string {
 		return "the leader wants this node to drop its log from offset " + commas(m[1]) + " on, which is committed"
 	}),
-	says(CommittedChanged, "kraft", "The leader sent a snapshot id", `The leader sent a snapshot id with a valid .*`, always("the leader names a snapshot that it cannot have")),
+	newAlarm(CommittedChanged, "kraft", "The leader sent a snapshot id", `The leader sent a snapshot id with a valid .*`, always("the leader names a snapshot that it cannot have")),
 	// bbolt, in which hashicorp/raft keeps its log, and etcd its data
-	says(LogDamaged, "", "all reachable pages", `freepages: failed to get all reachable pages.*`, always("the database file of this member is damaged")),
-	says(LogDamaged, "", "invalid freelist page", `invalid freelist page: \d+.*`, always("the database file of this member is damaged")),
+	newAlarm(LogDamaged, "", "all reachable pages", `freepages: failed to get all reachable pages.*`, always("the database file of this member is damaged")),
+	newAlarm(LogDamaged, "", "invalid freelist page", `invalid freelist page: \d+.*`, always("the database file of this member is damaged")),
 }
 
 // These explain an alarm whose two numbers are the expected and the actual end of the log.
@@ -168,8 +168,8 @@ var alarmKeys = sync.OnceValue(func() *Keywords {
 	return NewKeywords(texts)
 })
 
-// causes matches failures that come from the environment and say nothing about the log.
-var causes = lazy.MustCompile(`(?i)no space left|out of memory|bad_alloc|too many open files|permission denied`)
+// environmental matches failures that come from the environment and say nothing about the log.
+var environmental = lazy.MustCompile(`(?i)no space left|out of memory|bad_alloc|too many open files|permission denied`)
 
 const (
 	replaceMember = "a restart will not recover the lost data. If the other members still have a majority, remove this one and add it again as a " +
@@ -202,8 +202,8 @@ func FindAlarm(line []byte) (found Alarm, ok bool) {
 		if !bytes.Contains(line, []byte(a.key)) {
 			continue
 		}
-		at := a.says().FindSubmatchIndex(line)
-		if at == nil || causes().Match(line) {
+		at := a.pattern().FindSubmatchIndex(line)
+		if at == nil || environmental().Match(line) {
 			continue
 		}
 		m := make([]string, len(at)/2)
@@ -221,7 +221,7 @@ func FindAlarm(line []byte) (found Alarm, ok bool) {
 func Alarms(adapter string) (sentences []string) {
 	for _, a := range alarms {
 		if a.adapter == adapter {
-			sentences = append(sentences, a.says().String())
+			sentences = append(sentences, a.pattern().String())
 		}
 	}
 	return sentences

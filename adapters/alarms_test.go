@@ -64,13 +64,13 @@ func TestAlarms(t *testing.T) {
 		require.True(t, ok, line)
 		require.Equal(t, want, got.Rule.ID+" "+got.Means)
 		for i := range alarms {
-			if a := &alarms[i]; a.rule == got.Rule && a.says().MatchString(line) {
+			if a := &alarms[i]; a.rule == got.Rule && a.pattern().MatchString(line) {
 				known[a] = true
 			}
 		}
 	}
 	for i := range alarms {
-		require.True(t, known[&alarms[i]], "no line shows %s", alarms[i].says)
+		require.True(t, known[&alarms[i]], "no line shows %s", alarms[i].pattern)
 	}
 }
 

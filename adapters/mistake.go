@@ -30,8 +30,8 @@ type spot struct {
 	begins      byte
 }
 
-// mostMistakes is how many different mistakes are remembered.
-const mostMistakes = 1000
+// maxMistakes is how many different mistakes are remembered.
+const maxMistakes = 1000
 
 // Reset begins a line.
 func (m *Mistakes) Reset() { m.List = m.List[:0] }
@@ -92,7 +92,7 @@ func (m *Mistakes) Explain(why string) {
 func (m *Mistakes) note(rule *spec.Rule, at spot, text func() string) {
 	mistake, ok := m.known[at]
 	if !ok {
-		if m.known == nil || len(m.known) == mostMistakes {
+		if m.known == nil || len(m.known) == maxMistakes {
 			m.known = make(map[spot]Mistake)
 		}
 		at.place, at.word = strings.Clone(at.place), strings.Clone(at.word)

@@ -16,10 +16,10 @@ import (
 // means continues a sentence that starts with the server's name, and ${name} in it is a group of the pattern. Two
 // groups are special: peer is another server, and took is a Go duration.
 type trouble struct {
-	key   string // literal text that every match contains
-	says  lazy.Regexp
-	kind  spec.NoteKind
-	means string // for spec.Trouble and spec.Says; the story words the other kinds itself
+	key     string // literal text that every match contains
+	pattern lazy.Regexp
+	kind    spec.NoteKind
+	means   string // for spec.Trouble and spec.Says; the story words the other kinds itself
 }
 
 // troubleText describes a problem with its own sentence for the story.
@@ -43,32 +43,32 @@ const unreachable = spec.CannotReach
 func FindTrouble(line []byte) (n spec.Note, found bool) {
 	for i := troubleKeys().First(line); i < len(troubles); i++ {
 		if t := &troubles[i]; t.in(line) {
-			return t.note(line, t.says().FindSubmatchIndex(line)), true
+			return t.note(line, t.pattern().FindSubmatchIndex(line)), true
 		}
 	}
 	return n, false
 }
 
 func (t *trouble) in(line []byte) bool {
-	return bytes.Contains(line, []byte(t.key)) && t.says().Match(line)
+	return bytes.Contains(line, []byte(t.key)) && t.pattern().Match(line)
 }
 
 // note builds the note from the submatch indexes at.
 func (t *trouble) note(line []byte, at []int) spec.Note {
 	n := spec.Note{Kind: t.kind}
-	if k := t.says().SubexpIndex("peer"); k >= 0 && at[2*k] >= 0 {
+	if k := t.pattern().SubexpIndex("peer"); k >= 0 && at[2*k] >= 0 {
 		n.Other = string(line[at[2*k]:at[2*k+1]])
 		if name, _, linked := strings.Cut(n.Other, "](http"); linked { // the line was copied from a page
 			n.Other = strings.TrimPrefix(name, "[")
 		}
 	}
-	if k := t.says().SubexpIndex("took"); k >= 0 && at[2*k] >= 0 {
+	if k := t.pattern().SubexpIndex("took"); k >= 0 && at[2*k] >= 0 {
 		d, err := time.ParseDuration(strings.ReplaceAll(string(line[at[2*k]:at[2*k+1]]), " ", ""))
 		if err == nil {
 			n.Took = d.Nanoseconds()
 		}
 	}
-	n.Text = string(t.says().Expand(nil, []byte(t.means), line, at))
+	n.Text = string(t.pattern().Expand(nil, []byte(t.means), line, at))
 	return n
 }
 

@@ -132,7 +132,7 @@ func TestTroubles(t *testing.T) {
 		shown[first([]byte(c[0]))] = true
 	}
 	for i := range troubles {
-		require.True(t, shown[&troubles[i]], "no line shows %s %s", troubles[i].key, troubles[i].says)
+		require.True(t, shown[&troubles[i]], "no line shows %s %s", troubles[i].key, troubles[i].pattern)
 	}
 }
 

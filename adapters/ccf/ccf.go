@@ -127,7 +127,7 @@ func (d *decoder) action(l *line, a *spec.Action) adapters.Outcome {
 		side.Has |= spec.HasConfig
 	}
 	d.details(l, a)
-	if l.twice {
+	if l.duplicateKey {
 		return adapters.Outcome{Verdict: adapters.Checked, Warn: adapters.DuplicateKey}
 	}
 	return adapters.Outcome{Verdict: adapters.Checked}
@@ -160,7 +160,7 @@ func (d *decoder) config(l *line) spec.ConfigID {
 		id = d.group.Config(c)
 	}
 	if jsonline.RepeatsKey(list) {
-		l.twice = true
+		l.duplicateKey = true
 	} else if len(d.configs) < maxConfigs {
 		d.configs[strings.Clone(l.configurations)] = id
 	}

@@ -10,7 +10,7 @@ import (
 // line holds the values of one line. A number that is missing is 0. The strings point into the line.
 type line struct {
 	hasMsg, hasCmd bool
-	twice          bool   // a key is there twice
+	duplicateKey   bool   // a key is there twice
 	clock          uint64 // h_ts
 
 	// From "msg".
@@ -76,7 +76,7 @@ func (r reader) object(object gjson.Result, member func(key string, v gjson.Resu
 	seen := make(map[string]bool)
 	for key, v := range object.ForEach {
 		if seen[key.Str] {
-			r.twice = true
+			r.duplicateKey = true
 			continue
 		}
 		seen[key.Str] = true

@@ -42,7 +42,7 @@ type decoder struct {
 	clusters clusters
 }
 
-var notOfRaft = adapters.Outcome{Verdict: adapters.Ignored, Why: "not a Raft line"}
+var notRaft = adapters.Outcome{Verdict: adapters.Ignored, Why: "not a Raft line"}
 
 // marks identify lines of raft's logger, including those that no row matches.
 var marks = []string{`"raft"`, "module=raft"}
@@ -61,7 +61,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	line := rec.Data
 	first := keywords().First(line)
 	if first == len(rows)+len(marks) {
-		return notOfRaft
+		return notRaft
 	}
 	text, who := message(line)
 	for i := first; i < len(rows); i++ {
@@ -92,7 +92,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if who == etcdRaft || who == swarmRaft {
 		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "unknown raft message"}
 	}
-	return notOfRaft
+	return notRaft
 }
 
 // writer is the component that wrote a line.
@@ -150,7 +150,7 @@ var zapFormat = jsonline.Format[zapLine]{Read: func(r *jsonline.Recorder, object
 
 // swarmWriter distinguishes the raft library from the rest of dockerd.
 func swarmWriter(line, text []byte) writer {
-	if moduleRaft(line) && ofRaft(text) {
+	if moduleRaft(line) && fromRaftLibrary(text) {
 		return swarmRaft
 	}
 	return swarmkit
@@ -159,8 +159,8 @@ func swarmWriter(line, text []byte) writer {
 // callers matches etcd's packages in zap's "caller".
 var callers = regexp.MustCompile(`"caller":"(etcdserver|rafthttp|embed|etcdmain|mvcc|membership|v3rpc|etcdutl)/`)
 
-// ranged matches CockroachDB's range tag, such as [n1,s1,r5/2].
-var ranged = regexp.MustCompile(`\[[^\]]*\br\d+/\d+[^\]]*\]`)
+// rangeTag matches CockroachDB's range tag, such as [n1,s1,r5/2].
+var rangeTag = regexp.MustCompile(`\[[^\]]*\br\d+/\d+[^\]]*\]`)
 
 // sniff knows etcd's callers and raft's sentences.
 func sniff(lines [][]byte) int {
@@ -171,7 +171,7 @@ func sniff(lines [][]byte) int {
 			return 0 // a with_tla trace, which the etcd-raft adapter reads
 		case bytes.Contains(line, []byte(`"logger":"raft"`)), callers.Match(line):
 			best = max(best, 90)
-		case ranged.Match(line):
+		case rangeTag.Match(line):
 			// CockroachDB prints the same messages, but this adapter would mix up its ranges.
 		default:
 			if bytes.Contains(line, []byte("etcdserver: ")) {

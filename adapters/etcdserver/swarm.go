@@ -28,11 +28,11 @@ var memberID = regexp.MustCompile(`\b[0-9a-f]{13,16}\b`)
 func (d *decoder) cluster(text []byte) *spec.Group {
 	ids := memberID.FindAll(text, -1)
 	if len(ids) == 0 {
-		return d.only()
+		return d.defaultGroup()
 	}
 	s, self := &d.clusters, string(ids[0])
 	if s.of == nil {
-		s.of, s.named = map[string]*spec.Group{self: d.only()}, make(map[string]*spec.Group)
+		s.of, s.named = map[string]*spec.Group{self: d.defaultGroup()}, make(map[string]*spec.Group)
 	}
 	g := s.of[self]
 	for _, id := range ids {
@@ -51,8 +51,8 @@ func (d *decoder) cluster(text []byte) *spec.Group {
 	return g
 }
 
-// only returns the default group.
-func (d *decoder) only() *spec.Group {
+// defaultGroup returns the default group.
+func (d *decoder) defaultGroup() *spec.Group {
 	if d.first == nil {
 		d.first = d.groups.Get("", profile, shows)
 	}
@@ -78,8 +78,8 @@ func logrus(line []byte) (from, to int, found bool) {
 	return i, len(line), true
 }
 
-// ofRaft reports whether a message comes from the raft library rather than from swarmkit: it begins with a member id.
-func ofRaft(text []byte) bool {
+// fromRaftLibrary reports whether a message comes from the raft library rather than from swarmkit: it begins with a member id.
+func fromRaftLibrary(text []byte) bool {
 	text = bytes.TrimPrefix(text, []byte("raft.node: "))
 	text = bytes.TrimPrefix(text, []byte("newRaft "))
 	at := memberID.FindIndex(text)

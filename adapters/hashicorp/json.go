@@ -45,7 +45,7 @@ func readObject(r *jsonline.Recorder, line gjson.Result, o *object) {
 }
 
 // readJSON parses such a line. outer is the text before it.
-func (l *line) readJSON(outer, data []byte) kindOfLine {
+func (l *line) readJSON(outer, data []byte) lineKind {
 	if !bytes.Contains(data, []byte("raft")) && !bytes.Contains(data, []byte("snapshot")) && jsonline.IsValid(data) {
 		return otherModule // as most lines of a real server are
 	}
@@ -59,7 +59,7 @@ func (l *line) readJSON(outer, data []byte) kindOfLine {
 	for i, key := range o.keys {
 		l.fields = append(l.fields, field{jsonline.Bytes(key), orNil(o.values[i])})
 	}
-	return l.ofModule()
+	return l.classify()
 }
 
 // orNil returns a value as bytes. An empty one counts as missing.

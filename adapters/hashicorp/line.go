@@ -17,17 +17,17 @@ type line struct {
 
 type field struct{ key, value []byte }
 
-// kindOfLine is what a line is before its message is looked at.
-type kindOfLine uint8
+// lineKind is what a line is before its message is looked at.
+type lineKind uint8
 
 const (
-	noLine      kindOfLine = iota // continuation, panic, anything
-	otherModule                   // a log line from another module
+	noLine      lineKind = iota // continuation, panic, anything
+	otherModule                 // a log line from another module
 	raftLine
 )
 
 // read takes a line apart.
-func (l *line) read(data []byte) kindOfLine {
+func (l *line) read(data []byte) lineKind {
 	*l = line{fields: l.fields[:0]}
 	if at := bytes.IndexByte(data, '{'); at >= 0 && bytes.HasPrefix(data[at:], []byte(`{"@`)) {
 		return l.readJSON(data[:at], bytes.TrimSpace(data[at:]))
@@ -38,8 +38,8 @@ func (l *line) read(data []byte) kindOfLine {
 // maxFields is how many fields of a line are looked at; raft's have seven at most.
 const maxFields = 32
 
-// ofModule classifies a line by its module. It folds raft's submodules into raft, so that they share a stream.
-func (l *line) ofModule() kindOfLine {
+// classify classifies a line by its module. It folds raft's submodules into raft, so that they share a stream.
+func (l *line) classify() lineKind {
 	if len(l.module) == 0 {
 		return otherModule
 	}
@@ -67,7 +67,7 @@ func (l *line) ofModule() kindOfLine {
 var levels = [][]byte{[]byte("INFO]"), []byte("DEBUG]"), []byte("WARN]"), []byte("ERROR]"), []byte("TRACE]"), []byte("ERR]")}
 
 // readText reads a text line: time, [LEVEL], perhaps file:line:, module:, message.
-func (l *line) readText(data []byte) kindOfLine {
+func (l *line) readText(data []byte) lineKind {
 	rest, ok := l.afterLevel(data)
 	if !ok {
 		return l.readSyslog(data)
@@ -80,14 +80,14 @@ func (l *line) readText(data []byte) kindOfLine {
 		l.outer = bytes.TrimPrefix(bytes.TrimSpace(l.outer), []byte("[raft] "))
 		l.module = []byte("raft")
 		l.split(rest)
-		return l.ofModule()
+		return l.classify()
 	}
 	at := bytes.Index(rest, []byte(": "))
 	if at <= 0 || bytes.IndexByte(rest[:at], ' ') >= 0 {
 		return otherModule // a line of the program itself
 	}
 	l.module = rest[:at]
-	if l.ofModule() == otherModule {
+	if l.classify() == otherModule {
 		return otherModule
 	}
 	l.split(rest[at+2:])
@@ -130,7 +130,7 @@ func stampOf(outer []byte) []byte {
 }
 
 // readSyslog reads a line whose level was lost on the way: "… consul[17203]: raft: message".
-func (l *line) readSyslog(data []byte) kindOfLine {
+func (l *line) readSyslog(data []byte) lineKind {
 	at := bytes.Index(data, []byte("raft: "))
 	if at < 0 || at > 400 {
 		return noLine
@@ -141,7 +141,7 @@ func (l *line) readSyslog(data []byte) kindOfLine {
 	}
 	l.outer, l.module = data[:start], data[start:at+4]
 	l.split(data[at+6:])
-	return l.ofModule()
+	return l.classify()
 }
 
 // split separates the message from its fields. They begin after the last ": " before the first '='.

@@ -102,24 +102,24 @@ func (st *stream) other(name []byte) spec.ID {
 	// "{Voter n1 10.0.0.1:8300}" has both names, so remember that they belong together.
 	if words := bytes.Fields(bytes.Trim(name, "{}")); len(words) == 3 && name[0] == '{' {
 		id, address := string(words[1]), string(words[2])
-		if random.MatchString(id) {
+		if uuid.MatchString(id) {
 			id, address = address, id
 		}
-		if name = []byte(id); len(st.called) < maxStreams {
-			if st.called == nil {
-				st.called = make(map[string]string)
+		if name = []byte(id); len(st.aliases) < maxStreams {
+			if st.aliases == nil {
+				st.aliases = make(map[string]string)
 			}
-			st.called[address] = id
+			st.aliases[address] = id
 		}
 	}
 	if len(name) > 0 && name[0] == '{' {
 		name = serverID(name)
 	}
-	if known := st.called[string(name)]; known != "" {
+	if known := st.aliases[string(name)]; known != "" {
 		name = []byte(known)
 	}
 	return st.peer(name)
 }
 
-// random matches a UUID.
-var random = regexp.MustCompile(`^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f-]+$`)
+// uuid matches a UUID.
+var uuid = regexp.MustCompile(`^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f-]+$`)

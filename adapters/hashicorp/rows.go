@@ -245,8 +245,8 @@ func readWon(st *stream, l *line, a *spec.Action) bool {
 		}
 	}
 	if ok {
-		tally, told := l.number("tally")
-		st.hasVoted(a, term, told && tally > 1)
+		tally, shown := l.number("tally")
+		st.hasVoted(a, term, shown && tally > 1)
 	}
 	return ok
 }

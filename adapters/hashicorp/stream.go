@@ -20,7 +20,7 @@ type stream struct {
 	id     spec.ID
 	life   int // how often the server has started over with an empty log
 
-	called map[string]string // the preferred name of each peer, by its other name
+	aliases map[string]string // the preferred name of each peer, by its other name
 
 	address string // as the server calls itself
 	self    string // its id, by which others know it
@@ -142,18 +142,18 @@ func timeWord(w []byte) bool {
 // identify learns the server's name. It returns false if several servers are mixed.
 func (st *stream) identify(l *line, r *row, ref spec.Ref) bool {
 	if address := l.address(); len(address) > 0 {
-		st.is(&st.address, address, ref)
+		st.recordName(&st.address, address, ref)
 		st.started = false
 	}
 	if r.own {
-		st.is(&st.self, l.get("id"), ref)
+		st.recordName(&st.self, l.get("id"), ref)
 	}
-	st.turns(r.role)
+	st.trackRole(r.role)
 	return !st.mixed
 }
 
-// is records the name that the server gives itself. It may change at a start. Any other change means two servers.
-func (st *stream) is(known *string, name []byte, ref spec.Ref) {
+// recordName records the name that the server gives itself. It may change at a start. Any other change means two servers.
+func (st *stream) recordName(known *string, name []byte, ref spec.Ref) {
 	switch {
 	case len(name) == 0 || *known == string(name):
 		return
@@ -167,9 +167,9 @@ func (st *stream) is(known *string, name []byte, ref spec.Ref) {
 	*known = string(name)
 }
 
-// turns tracks the server's role; every change is logged. An impossible change means mixed servers or missing lines,
+// trackRole tracks the server's role; every change is logged. An impossible change means mixed servers or missing lines,
 // and ends the checking of this stream.
-func (st *stream) turns(r spec.Role) {
+func (st *stream) trackRole(r spec.Role) {
 	switch {
 	case r == spec.UnknownRole:
 		return

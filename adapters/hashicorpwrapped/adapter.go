@@ -114,7 +114,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 		return out
 	}
 	d.order.flagLost(a)
-	if d.twice {
+	if d.duplicateKey {
 		out.Warn = adapters.DuplicateKey
 	}
 	return out

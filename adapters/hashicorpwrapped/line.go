@@ -25,7 +25,7 @@ type line struct {
 	ents                                 string // JSON
 
 	request, response spec.MessageType // what rpc stands for; NoMessage if it is unknown
-	twice             bool             // a key is there twice
+	duplicateKey      bool             // a key is there twice
 }
 
 var format = jsonline.Format[line]{Read: readLine}
@@ -37,7 +37,7 @@ func readLine(r *jsonline.Recorder, object gjson.Result, l *line) {
 		case !l.read(r, key.Str, v):
 			r.Skip(key.Str, v)
 		case slices.Contains(seen, key.Str):
-			l.twice = true
+			l.duplicateKey = true
 		default:
 			seen = append(seen, key.Str)
 		}

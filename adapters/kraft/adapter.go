@@ -81,7 +81,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 		d.group.Protocol = kraft.New
 	}
 	if len(d.held) > 0 {
-		if out, done := d.goesOn(rec, a); done {
+		if out, done := d.continueHeld(rec, a); done {
 			return out
 		}
 	}
@@ -112,21 +112,21 @@ func (d *decoder) line(line []byte, a *spec.Action) (out adapters.Outcome, cut b
 		}
 		d.own.Reset()
 		if !r.read(d, m.text[len(r.begins):], &d.own) {
-			d.leadsAtLeast(&m, a)
+			d.salvageLeader(&m, a)
 			return adapters.Outcome{Verdict: adapters.Damaged, Why: "a message of the quorum is cut"}, true
 		}
-		return d.of(m.node, time, a), false
+		return d.emit(m.node, time, a), false
 	}
 	d.own.Reset()
 	if d.message(m.text, &d.own) {
-		return d.of(m.node, clock(line[:m.from]), a), false
+		return d.emit(m.node, clock(line[:m.from]), a), false
 	}
 	d.fillNote(&m, a)
 	return adapters.Outcome{Verdict: adapters.Ignored, Why: "says nothing that is checked"}, false
 }
 
-// leadsAtLeast salvages a leader and its epoch from a truncated transition, for the story.
-func (d *decoder) leadsAtLeast(m *message, a *spec.Action) {
+// salvageLeader salvages a leader and its epoch from a truncated transition, for the story.
+func (d *decoder) salvageLeader(m *message, a *spec.Action) {
 	state, ok := bytes.CutPrefix(m.text, []byte("Completed transition to Leader"))
 	if !ok {
 		_, state, ok = bytes.Cut(m.text, []byte(" from Leader("))
@@ -174,8 +174,8 @@ var reasons = []struct {
 	{[]byte("Node "), spec.CannotReach, []byte(" disconnected")},
 }
 
-// of attaches the decoded step to a, with its node and time.
-func (d *decoder) of(node []byte, time uint64, a *spec.Action) adapters.Outcome {
+// emit attaches the decoded step to a, with its node and time.
+func (d *decoder) emit(node []byte, time uint64, a *spec.Action) adapters.Outcome {
 	a.Server = d.id(node)
 	d.own.Time = time
 	a.Own = &d.own

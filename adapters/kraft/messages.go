@@ -35,9 +35,9 @@ func (d *decoder) namedLeader(b []byte, name string, a *kraft.Action) {
 		return
 	}
 	leader, _ := field(in, "leaderId")
-	told, _ := field(in, "leaderEpoch")
+	epochText, _ := field(in, "leaderEpoch")
 	_, some := number(leader)
-	epoch, whole := number(told)
+	epoch, whole := number(epochText)
 	if some && whole {
 		a.Kind, a.Leader, a.Epoch, a.HasEpoch = kraft.LeaderSeen, d.id(leader), epoch, true
 	}

@@ -84,8 +84,8 @@ func cuts(b []byte, e *partitions.Event) (ok bool) {
 	}
 	rest, leader := after(b, "leaderId=")
 	what, cut := after(rest, "Truncating partition ")
-	_, told := after(what, "due to leader epoch and offset ")
-	if !leader || !cut || !told {
+	_, byEpoch := after(what, "due to leader epoch and offset ")
+	if !leader || !cut || !byEpoch {
 		return false
 	}
 	if e.Leader, _, ok = id(rest); !ok {

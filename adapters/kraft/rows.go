@@ -18,7 +18,7 @@ var rows = []row{
 	{"Completed transition to ", func(d *decoder, b []byte, a *kraft.Action) bool { return d.transition(kraft.Transition, b, a) }},
 	{"Attempting durable transition to ", func(d *decoder, b []byte, a *kraft.Action) bool { return d.transition(kraft.Attempt, b, a) }},
 	{"Vote request VoteRequestData(", (*decoder).vote},
-	{"High watermark set to ", (*decoder).high},
+	{"High watermark set to ", (*decoder).highWatermark},
 	{"Follower high watermark updated to ", func(d *decoder, b []byte, a *kraft.Action) bool {
 		a.Kind = kraft.FollowersHigh
 		a.Offset, a.HasOffset = offset(valueAt(b))
@@ -108,8 +108,8 @@ func (d *decoder) vote(b []byte, a *kraft.Action) bool {
 	return epoch && v.Candidate.ID != spec.Nil
 }
 
-// high decodes a new high watermark. A leader's line also lists the end offsets of its voters.
-func (d *decoder) high(b []byte, a *kraft.Action) bool {
+// highWatermark decodes a new high watermark. A leader's line also lists the end offsets of its voters.
+func (d *decoder) highWatermark(b []byte, a *kraft.Action) bool {
 	v := valueAt(b)
 	a.Kind = kraft.FollowersHigh
 	if a.Offset, a.HasOffset = offset(v); !a.HasOffset {

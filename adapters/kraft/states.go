@@ -175,7 +175,7 @@ func (d *decoder) voter(set *kraft.Voters, id, key []byte) {
 		set.Set.Add(k)
 	}
 	_, in, _, _ := body(key)
-	if _, told := field(in, "directoryId"); told && set.Directories != spec.Holds {
+	if _, shown := field(in, "directoryId"); shown && set.Directories != spec.Holds {
 		set.Directories = spec.Is(d.key(key).Directory != 0)
 	}
 }

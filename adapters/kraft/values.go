@@ -11,15 +11,15 @@ func body(b []byte) (name, inside, rest []byte, ok bool) {
 	if open < 0 {
 		return b, nil, nil, false
 	}
-	end := partner(b, open)
+	end := closingBracket(b, open)
 	if end < 0 {
 		return b[:open], nil, nil, false
 	}
 	return b[:open], b[open+1 : end], b[end+1:], true
 }
 
-// partner returns where the bracket at open is closed, or -1.
-func partner(b []byte, open int) int {
+// closingBracket returns where the bracket at open is closed, or -1.
+func closingBracket(b []byte, open int) int {
 	depth := 0
 	for i := open; i < len(b); i++ {
 		switch b[i] {

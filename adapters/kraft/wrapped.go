@@ -28,8 +28,8 @@ func (d *decoder) hold(line []byte) bool {
 	return true
 }
 
-// goesOn joins a line to the held message, or decodes it alone if it starts a new log line.
-func (d *decoder) goesOn(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, done bool) {
+// continueHeld joins a line to the held message, or decodes it alone if it starts a new log line.
+func (d *decoder) continueHeld(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, done bool) {
 	line := bytes.TrimSpace(rec.Data)
 	if _, own := find(line); own || clock(line) != 0 || len(d.held)+len(line) > maxHeld {
 		d.held = d.held[:0]

@@ -95,7 +95,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 		return adapters.Outcome{}
 	}
 	d.own.Reset()
-	server, text := whose(rec.Data)
+	server, text := cutNode(rec.Data)
 	d.dump, d.own.Record = len(server) == 0, &d.parsed
 	out := d.line(text)
 	if out.Verdict != adapters.Checked {
@@ -136,8 +136,8 @@ func (d *decoder) entry(e *metadatalog.Entry) *kraft.Action {
 	return own
 }
 
-// whose splits "node NAME: " off.
-func whose(line []byte) (server, text []byte) {
+// cutNode splits "node NAME: " off.
+func cutNode(line []byte) (server, text []byte) {
 	rest, ok := bytes.CutPrefix(line, []byte("node "))
 	if !ok {
 		return nil, line
@@ -179,7 +179,7 @@ func (d *decoder) line(text []byte) adapters.Outcome {
 // partitions alike.
 func sniff(lines [][]byte) int {
 	for _, line := range lines {
-		_, text := whose(line)
+		_, text := cutNode(line)
 		switch {
 		case bytes.HasPrefix(text, []byte("baseOffset: ")) && len(text) < len(line),
 			bytes.Contains(text, []byte(" LeaderChange: ")), bytes.Contains(text, []byte("_RECORD\",\"version\":")),

@@ -23,8 +23,8 @@ var recordTypes = map[string]metadata.Type{
 	"ABORT_TRANSACTION_RECORD": metadata.AbortTransaction, "CLEAR_ELR_RECORD": metadata.ClearElr, "FEATURE_LEVEL_RECORD": metadata.FeatureLevel,
 }
 
-// asides are the types that no rule needs. A type in neither list is newer than this code, and may change anything.
-var asides = []string{
+// ignoredTypes are the types that no rule needs. A type in neither list is newer than this code, and may change anything.
+var ignoredTypes = []string{
 	"CONFIG_RECORD", "ACCESS_CONTROL_RECORD", "DELEGATION_TOKEN_RECORD", "USER_SCRAM_CREDENTIAL_RECORD",
 	"CLIENT_QUOTA_RECORD", "ACCESS_CONTROL_ENTRY_RECORD", "REMOVE_ACCESS_CONTROL_ENTRY_RECORD", "NO_OP_RECORD",
 	"ZK_MIGRATION_STATE_RECORD", "REMOVE_USER_SCRAM_CREDENTIAL_RECORD", "REMOVE_DELEGATION_TOKEN_RECORD",
@@ -60,16 +60,16 @@ func (d *decoder) payload(rest []byte, kind kraft.Kind) adapters.Outcome {
 	}
 	all := gjson.ParseBytes(text)
 	name := all.Get("type").String()
-	t, looked := recordTypes[name]
-	if !looked && slices.Contains(asides, name) {
+	t, known := recordTypes[name]
+	if !known && slices.Contains(ignoredTypes, name) {
 		return ignored("a metadata record of another type")
 	}
-	if !looked {
+	if !known {
 		t = metadata.NotKnown
 	}
 	r.Reset()
 	r.Type = t
-	if r.Offset, looked = value(rest, "offset: "); !looked {
+	if r.Offset, known = value(rest, "offset: "); !known {
 		r.Offset = d.end
 	}
 	if t != metadata.NotKnown && !fields(r, all.Get("data")) {

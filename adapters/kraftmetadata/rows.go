@@ -81,7 +81,7 @@ func (d *decoder) batch(rest []byte) adapters.Outcome {
 	d.expect = base
 	own := &d.own
 	own.Kind, own.Base, own.Offset, own.Epoch, own.Content, own.Control = kraft.BatchHeld, base, last+1, epoch, uint32(crc), control
-	own.Fresh = d.dropped || d.hasEnd && base != d.end && d.dump && !d.trusted(rest)
+	own.Fresh = d.dropped || d.hasEnd && base != d.end && d.dump && !d.contiguous(rest)
 	d.end, d.hasEnd, d.dropped, d.next = last+1, true, false, nextPosition(rest)
 	d.control = control
 	if at := bytes.Index(rest, []byte(" LeaderChange: ")); at >= 0 {
@@ -96,9 +96,9 @@ func (d *decoder) batch(rest []byte) adapters.Outcome {
 	return adapters.Outcome{}
 }
 
-// trusted reports whether a batch starts at the byte where the previous one ended. Then a jump in offsets is in the log
+// contiguous reports whether a batch starts at the byte where the previous one ended. Then a jump in offsets is in the log
 // itself, and not a missing line.
-func (d *decoder) trusted(rest []byte) bool {
+func (d *decoder) contiguous(rest []byte) bool {
 	position, ok := value(rest, " position: ")
 	return ok && position > 0 && position == d.next
 }
@@ -150,11 +150,11 @@ func (d *decoder) follows(rest []byte) {
 	if d.snapshot {
 		expect = &d.within
 	}
-	at, told := *expect, false
+	at, shown := *expect, false
 	if after, ok := bytes.CutPrefix(rest, []byte("offset: ")); ok {
-		at, told = number(after)
+		at, shown = number(after)
 	}
-	d.missed = d.missed || at != *expect || !told && !d.snapshot && at >= d.end
+	d.missed = d.missed || at != *expect || !shown && !d.snapshot && at >= d.end
 	*expect = at + 1
 }
 

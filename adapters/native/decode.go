@@ -8,11 +8,11 @@ import (
 )
 
 type decoder struct {
-	groups *spec.Groups
-	byName map[string]*group
-	own    map[string]header // headers that name a group
-	common header            // for every other group
-	whys   map[string]string // interned reasons of skip, damaged and unrecognised
+	groups  *spec.Groups
+	byName  map[string]*group
+	own     map[string]header // headers that name a group
+	common  header            // for every other group
+	reasons map[string]string // interned reasons of skip, damaged and unrecognised
 
 	// State of the current line.
 	group *group
@@ -22,7 +22,7 @@ type decoder struct {
 func newDecoder(groups *spec.Groups) *decoder {
 	return &decoder{
 		groups: groups, byName: make(map[string]*group), own: make(map[string]header),
-		common: header{profile: Presets[defaultProfile], shows: lineFacts}, whys: make(map[string]string),
+		common: header{profile: Presets[defaultProfile], shows: lineFacts}, reasons: make(map[string]string),
 	}
 }
 
@@ -61,19 +61,19 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	return adapters.Outcome{Verdict: verdict, Why: why, Warn: d.warning, Mistakes: d.mistakes.List}
 }
 
-// maxWhys limits the distinct reasons. Further ones are counted as "other".
-const maxWhys = 64
+// maxReasons limits the distinct reasons. Further ones are counted as "other".
+const maxReasons = 64
 
 // why returns a copy of a reason that outlives the line.
 func (d *decoder) why(text string) string {
-	if why, ok := d.whys[text]; ok {
+	if why, ok := d.reasons[text]; ok {
 		return why
 	}
-	if len(d.whys) == maxWhys {
+	if len(d.reasons) == maxReasons {
 		return "other"
 	}
 	why := string([]byte(text))
-	d.whys[why] = why
+	d.reasons[why] = why
 	return why
 }
 

@@ -78,7 +78,7 @@ func (r *reader) entryKind(v gjson.Result) spec.EntryKind {
 			return k
 		}
 	}
-	r.strange("kind", v, entryKindNames[1:])
+	r.unknownWord("kind", v, entryKindNames[1:])
 	return spec.UnknownEntry
 }
 

@@ -106,7 +106,7 @@ func (d *decoder) facts(v gjson.Result) (shows spec.Facts) {
 				return
 			}
 		}
-		d.strange("shows", v, factNames)
+		d.unknownWord("shows", v, factNames)
 	})
 	return shows
 }

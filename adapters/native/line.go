@@ -238,6 +238,6 @@ func (r *reader) flag(v gjson.Result) spec.ActionFlags {
 	for _, f := range flagNames {
 		known = append(known, f.name)
 	}
-	r.strange("flags", v, known)
+	r.unknownWord("flags", v, known)
 	return 0
 }

@@ -26,7 +26,7 @@ func (d *decoder) message(from *message, a *spec.Action) {
 		m.Entries = uint64(len(a.Entries))
 		numberEntries(a)
 	}
-	ownEnd(a)
+	defaultEndpoint(a)
 }
 
 // message reads a message. Its type comes from the action's name for sends and receipts, and from "type" otherwise.
@@ -99,11 +99,11 @@ func (r *reader) messageType(v gjson.Result, m *message) {
 		r.wrong("type", v, m.Type.String()+", the message of this action")
 		return
 	}
-	r.strange("type", v, typeNames())
+	r.unknownWord("type", v, typeNames())
 }
 
-// ownEnd defaults the local end of a message to the acting server.
-func ownEnd(a *spec.Action) {
+// defaultEndpoint defaults the local end of a message to the acting server.
+func defaultEndpoint(a *spec.Action) {
 	m := &a.Message
 	switch {
 	case a.Kind == spec.Send && m.From == spec.Nil:

@@ -88,8 +88,8 @@ func (vs *values) wrong(key string, v gjson.Result, want string) {
 	vs.fail(key, want)
 }
 
-// strange marks the line as damaged by a word that is not in known.
-func (vs *values) strange(key string, v gjson.Result, known []string) {
+// unknownWord marks the line as damaged by a word that is not in known.
+func (vs *values) unknownWord(key string, v gjson.Result, known []string) {
 	want := "one of " + strings.Join(known, ", ")
 	if v.Type != gjson.String {
 		vs.wrong(key, v, want)
@@ -101,12 +101,12 @@ func (vs *values) strange(key string, v gjson.Result, known []string) {
 	vs.fail(key, want)
 }
 
-// own reports whether a key is the user's own. Keys that start with "_" are never mistakes.
-func own(key string) bool { return key != "" && key[0] == '_' }
+// userKey reports whether a key is the user's own. Keys that start with "_" are never mistakes.
+func userKey(key string) bool { return key != "" && key[0] == '_' }
 
 // unknown reports an unknown key in the current object.
 func (vs *values) unknown(key string, known []string) {
-	if own(key) {
+	if userKey(key) {
 		return
 	}
 	hint := ""

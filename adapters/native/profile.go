@@ -53,7 +53,7 @@ func (d *decoder) profile(v gjson.Result) spec.Profile {
 	if v.Type == gjson.String {
 		p, ok := Presets[v.Str]
 		if !ok {
-			d.strange("profile", v, slices.Sorted(maps.Keys(Presets)))
+			d.unknownWord("profile", v, slices.Sorted(maps.Keys(Presets)))
 		}
 		return p
 	}

@@ -76,7 +76,7 @@ func (r *reader) role(v gjson.Result) spec.Role {
 			return r
 		}
 	}
-	r.strange("role", v, roleNames)
+	r.unknownWord("role", v, roleNames)
 	return spec.UnknownRole
 }
 

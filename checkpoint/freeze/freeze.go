@@ -77,7 +77,7 @@ type notState struct{ error }
 
 // walk finds all objects that can be reached from memory of a shape.
 func (f *freezer) walk(s *shape, at unsafe.Pointer) {
-	if s.plain || s.moment {
+	if s.plain || s.isTime {
 		return
 	}
 	switch s.kind {
@@ -156,7 +156,7 @@ func (f *freezer) mapping(s *shape, at unsafe.Pointer) {
 }
 
 // isPlain says whether nothing can be reached from a shape.
-func isPlain(s *shape) bool { return s.plain || s.kind == reflect.String || s.moment }
+func isPlain(s *shape) bool { return s.plain || s.kind == reflect.String || s.isTime }
 
 // copied returns an addressable copy of v. Map entries and interface values have no address.
 func (f *freezer) copied(s *shape, v reflect.Value) unsafe.Pointer {
@@ -285,7 +285,7 @@ func (f *freezer) value(s *shape, at unsafe.Pointer) {
 	case s.plain:
 		f.contents(s, at, 1)
 		return
-	case s.moment:
+	case s.isTime:
 		// MarshalBinary drops the monotonic clock, which means nothing in another process.
 		text, err := (*(*time.Time)(at)).MarshalBinary()
 		if err != nil {

@@ -132,7 +132,7 @@ func (m *matcher) match(number int, now *shape) *shape {
 		m.err = fmt.Errorf("freeze: %s has changed to %s", t.Name, now.typ)
 		return now
 	}
-	s = &shape{typ: now.typ, kind: now.kind, size: now.size, savedSize: t.Size, plain: now.plain, moment: now.moment}
+	s = &shape{typ: now.typ, kind: now.kind, size: now.size, savedSize: t.Size, plain: now.plain, isTime: now.isTime}
 	// A part may lead back to this type. Until all parts are known, assume that they have moved.
 	m.shapes[number], s.moved = s, len(t.Fields) > 0 || s.kind == reflect.Array
 	if now.key != nil {
@@ -144,7 +144,7 @@ func (m *matcher) match(number int, now *shape) *shape {
 	switch {
 	case s.kind == reflect.Array:
 		s.plain, s.moved = s.elem.plain, s.elem.moved
-	case s.kind == reflect.Struct && !s.moment:
+	case s.kind == reflect.Struct && !s.isTime:
 		m.fields(s, t, now)
 	}
 	return s

@@ -37,7 +37,7 @@ type shape struct {
 	fields []field
 	elem   *shape // of a pointer, slice, array or map
 	key    *shape // of a map
-	moment bool   // the type is time.Time
+	isTime bool   // the type is time.Time
 
 	// These matter when a state of another build is read, see [Plan.Upgrader].
 	savedSize uintptr // the size in that build
@@ -61,7 +61,7 @@ func (s *shape) depth() (n int) {
 	return n
 }
 
-var moment = reflect.TypeFor[time.Time]()
+var timeType = reflect.TypeFor[time.Time]()
 
 // NewPlan returns the plan for the type that v points to. kinds has one value of each concrete type that its interfaces
 // may hold. It fails for channels and raw pointers.
@@ -85,7 +85,7 @@ func (p *Plan) shape(t reflect.Type) (*shape, error) {
 	if s := p.byType[t]; s != nil {
 		return s, nil
 	}
-	s := &shape{typ: t, kind: t.Kind(), number: len(p.shapes), size: t.Size(), savedSize: t.Size(), moment: t == moment}
+	s := &shape{typ: t, kind: t.Kind(), number: len(p.shapes), size: t.Size(), savedSize: t.Size(), isTime: t == timeType}
 	p.byType[t] = s
 	p.shapes = append(p.shapes, s)
 	var err error
@@ -115,8 +115,8 @@ func (p *Plan) shape(t reflect.Type) (*shape, error) {
 }
 
 func (p *Plan) structure(s *shape) error {
-	s.plain = !s.moment
-	if s.moment {
+	s.plain = !s.isTime
+	if s.isTime {
 		return nil
 	}
 	for i := range s.typ.NumField() {

@@ -43,14 +43,14 @@ func (p *Plan) Thaw(in []byte) (v any, err error) {
 			err = errDamaged
 		}
 	}()
-	t.make()
+	t.allocate()
 	number, offset := t.number(), t.number()
 	root := t.within(number, offset, p.root, 1)
 	for i := range t.objects {
 		t.contents(t.objects[i].shape, t.objects[i].at, t.objects[i].used)
 	}
 	t.fill()
-	t.sound(len(t.in) == 0)
+	t.require(len(t.in) == 0)
 	return reflect.NewAt(p.root.typ, root).Interface(), nil
 }
 
@@ -71,8 +71,8 @@ func (p *Plan) Size(frozen []byte) int {
 	return total
 }
 
-// sound aborts with errDamaged unless the condition holds. Thaw recovers the panic.
-func (t *thawer) sound(is bool) {
+// require aborts with errDamaged unless the condition holds. Thaw recovers the panic.
+func (t *thawer) require(is bool) {
 	if !is {
 		panic(errDamaged)
 	}
@@ -80,57 +80,57 @@ func (t *thawer) sound(is bool) {
 
 func (t *thawer) number() int {
 	n, size := binary.Uvarint(t.in)
-	t.sound(size > 0 && n <= 1<<48)
+	t.require(size > 0 && n <= 1<<48)
 	t.in = t.in[size:]
 	return int(n)
 }
 
 func (t *thawer) bytes(n int) []byte {
-	t.sound(n <= len(t.in))
+	t.require(n <= len(t.in))
 	b := t.in[:n]
 	t.in = t.in[n:]
 	return b
 }
 
 func (t *thawer) shapeOf(number int) *shape {
-	t.sound(number < len(t.shapes))
+	t.require(number < len(t.shapes))
 	return t.shapes[number]
 }
 
-// room limits the bytes allocated per byte of input, so that a damaged state cannot exhaust memory.
-const room = 1 << 12
+// maxExpansion limits the bytes allocated per byte of input, so that a damaged state cannot exhaust memory.
+const maxExpansion = 1 << 12
 
-// make allocates all objects and maps, still empty.
-func (t *thawer) make() {
-	total, most := uintptr(0), uintptr(len(t.in))*room
+// allocate allocates all objects and maps, still empty.
+func (t *thawer) allocate() {
+	total, most := uintptr(0), uintptr(len(t.in))*maxExpansion
 	for range t.number() {
 		s, count, used := t.shapeOf(t.number()), t.number(), t.number()
-		t.sound(used <= count && s.size > 0 && uintptr(count) <= most/s.size)
+		t.require(used <= count && s.size > 0 && uintptr(count) <= most/s.size)
 		total += uintptr(count) * s.size
-		t.sound(total <= most)
+		t.require(total <= most)
 		o := object{shape: s, count: count, used: used}
 		o.at = reflect.MakeSlice(reflect.SliceOf(s.typ), count, count).UnsafePointer()
 		t.objects = append(t.objects, o)
 	}
 	for range t.number() {
 		s, size := t.shapeOf(t.number()), t.number()
-		t.sound(s.kind == reflect.Map && size <= len(t.in))
+		t.require(s.kind == reflect.Map && size <= len(t.in))
 		t.maps = append(t.maps, thawedMap{reflect.MakeMapWithSize(s.typ, size), s, size})
 	}
 }
 
 // within returns the address at an offset in an object, after checking that count targets fit there.
 func (t *thawer) within(number, offset int, target *shape, count int) unsafe.Pointer {
-	t.sound(number < len(t.objects))
+	t.require(number < len(t.objects))
 	o := &t.objects[number]
 	at, ok := o.relocate(uintptr(offset), target)
-	t.sound(ok && at+uintptr(count)*target.size <= uintptr(o.count)*o.size)
+	t.require(ok && at+uintptr(count)*target.size <= uintptr(o.count)*o.size)
 	return unsafe.Add(o.at, at)
 }
 
 // spread copies n values without pointers from their saved bytes to where their fields are now.
 func (t *thawer) spread(s *shape, at unsafe.Pointer, n int, saved []byte) {
-	t.sound(uintptr(n)*s.savedSize <= uintptr(len(saved)))
+	t.require(uintptr(n)*s.savedSize <= uintptr(len(saved)))
 	if !s.moved {
 		copy(unsafe.Slice((*byte)(at), uintptr(n)*s.size), saved)
 		return
@@ -141,7 +141,7 @@ func (t *thawer) spread(s *shape, at unsafe.Pointer, n int, saved []byte) {
 			t.spread(s.elem, to, s.typ.Len(), from)
 		}
 		for _, f := range s.fields {
-			t.sound(f.savedAt <= uintptr(len(from)))
+			t.require(f.savedAt <= uintptr(len(from)))
 			t.spread(f.shape, unsafe.Add(to, f.at), 1, from[f.savedAt:])
 		}
 	}
@@ -176,8 +176,8 @@ func (t *thawer) value(s *shape, at unsafe.Pointer) {
 	case s.plain:
 		t.contents(s, at, 1)
 		return
-	case s.moment:
-		t.sound((*time.Time)(at).UnmarshalBinary(t.bytes(t.number())) == nil)
+	case s.isTime:
+		t.require((*time.Time)(at).UnmarshalBinary(t.bytes(t.number())) == nil)
 		return
 	}
 	switch s.kind {
@@ -195,7 +195,7 @@ func (t *thawer) value(s *shape, at unsafe.Pointer) {
 		t.slice(s, (*slice)(at))
 	case reflect.Map:
 		if n := t.number(); n > 0 {
-			t.sound(n <= len(t.maps) && t.maps[n-1].Type() == s.typ)
+			t.require(n <= len(t.maps) && t.maps[n-1].Type() == s.typ)
 			reflect.NewAt(s.typ, at).Elem().Set(t.maps[n-1].Value)
 		}
 	case reflect.Interface:
@@ -211,13 +211,13 @@ func (t *thawer) address(s *shape) unsafe.Pointer {
 		return nil
 	case isStatic:
 		n := t.number()
-		t.sound(n < len(t.statics))
+		t.require(n < len(t.statics))
 		return t.statics[n].at
 	case isEmpty:
-		t.sound(s.kind == reflect.Pointer)
+		t.require(s.kind == reflect.Pointer)
 		return reflect.New(s.elem.typ).UnsafePointer()
 	default:
-		t.sound(s.kind == reflect.Pointer)
+		t.require(s.kind == reflect.Pointer)
 		return t.within(n-inObject, t.number(), s.elem, 1)
 	}
 }
@@ -232,13 +232,13 @@ func (t *thawer) slice(s *shape, h *slice) {
 		offset = t.number()
 	}
 	length, capacity := t.number(), t.number()
-	t.sound(length <= capacity)
+	t.require(length <= capacity)
 	if where == isEmpty {
-		t.sound(capacity == 0 || s.elem.size == 0)
+		t.require(capacity == 0 || s.elem.size == 0)
 		*h = slice{reflect.MakeSlice(s.typ, 0, 0).UnsafePointer(), length, capacity}
 		return
 	}
-	t.sound(where >= inObject && s.elem.size > 0 && uintptr(capacity) <= (1<<48)/s.elem.size)
+	t.require(where >= inObject && s.elem.size > 0 && uintptr(capacity) <= (1<<48)/s.elem.size)
 	*h = slice{t.within(where-inObject, offset, s.elem, capacity), length, capacity}
 }
 
@@ -249,7 +249,7 @@ func (t *thawer) held(s *shape, at unsafe.Pointer) {
 		return
 	}
 	of := t.shapeOf(n - 1)
-	t.sound(of.typ.AssignableTo(s.typ))
+	t.require(of.typ.AssignableTo(s.typ))
 	v := reflect.New(of.typ)
 	t.value(of, v.UnsafePointer())
 	reflect.NewAt(s.typ, at).Elem().Set(v.Elem())

@@ -79,7 +79,7 @@ func Read(path string) (*survivors.Disk, error) {
 		}
 	}
 	d.Commit = d.Snapshot.Index
-	newest(d)
+	trimToSnapshot(d)
 	slices.SortStableFunc(d.Configs, func(a, b survivors.Config) int { return cmp.Compare(a.Index, b.Index) })
 	d.Member = name(raft)
 	return d, nil
@@ -176,9 +176,9 @@ func add(d *survivors.Disk, l entry) {
 	d.Log = append(d.Log, survivors.Entry{Index: l.index, Last: l.index, Term: l.term, Sum: l.sum()})
 }
 
-// newest keeps only the entries after the snapshot, because earlier ones may be stale. A gap after it is damage, and
+// trimToSnapshot keeps only the entries after the snapshot, because earlier ones may be stale. A gap after it is damage, and
 // ends the log.
-func newest(d *survivors.Disk) {
+func trimToSnapshot(d *survivors.Disk) {
 	at := slices.IndexFunc(d.Log, func(e survivors.Entry) bool { return e.Index > d.Snapshot.Index })
 	if at < 0 {
 		d.Log = nil

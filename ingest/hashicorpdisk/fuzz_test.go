@@ -39,7 +39,7 @@ func raw(index, term byte, data string) []byte {
 func read(file []byte, s segmentInfo) *survivors.Disk {
 	d := &survivors.Disk{System: system}
 	readSegment(d, bytes.NewReader(file), s)
-	newest(d)
+	trimToSnapshot(d)
 	return d
 }
 
