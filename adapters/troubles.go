@@ -46,6 +46,9 @@ func FindTrouble(line []byte) (n spec.Note, found bool) {
 			return t.note(line, t.pattern().FindSubmatchIndex(line)), true
 		}
 	}
+	if bytes.IndexByte(line, '\\') >= 0 { // another logger may have escaped the quotes that the patterns look for
+		return FindTrouble(Quoted(line))
+	}
 	return n, false
 }
 

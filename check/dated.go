@@ -15,6 +15,7 @@ type dated struct {
 	at     int64
 	all    int64 // the latest time of all lines
 	joined bool  // time went back between servers, so their logs were probably concatenated
+	ties   ties
 }
 
 // writer is a server of a group.
@@ -33,7 +34,7 @@ func (d *dated) see(line []byte, a *spec.Action) {
 		d.last, d.at = w, d.newest[w]
 	}
 	stamp, ok := d.stamps.Read(line)
-	if !ok && d.always || ok && stamp.Time < d.at {
+	if !ok && d.always || ok && (stamp.Time < d.at || d.ties.shuffled(line, stamp, a)) {
 		a.Flags |= spec.Undated
 	}
 	d.joined = d.joined || ok && stamp.Time < d.all && stamp.Time >= d.at

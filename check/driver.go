@@ -65,7 +65,7 @@ func NewDriver(t *Trace, o Options) *Driver {
 	if c, ok := t.Input.(*cluster); ok && len(c.members) > 1 {
 		d.clock.merged, d.story.Merged = c, true
 	} else {
-		d.story.File = filepath.Base(t.Name)
+		d.story.File, d.story.Backwards = filepath.Base(t.Name), t.backwards
 	}
 	return d
 }
@@ -346,7 +346,7 @@ func (d *Driver) Finish() error {
 		if s, ok := d.trace.Input.(*stream); ok {
 			d.story.Joined = s.dated != nil && s.dated.joined
 		}
-		r.Story = d.story.Tell(r.Summary.Mixed, d.clock.skewed)
+		r.Story = d.story.Tell(r.Summary.Jumbled, d.clock.skewed || r.Summary.Mixed)
 	}
 	if err := d.trace.Err(); err != nil {
 		r.Incomplete = err.Error()

@@ -18,6 +18,8 @@ type Trace struct {
 	adapter *Choice
 	files   string     // for reports: "one cluster of 3 servers: …"; empty if there is nothing to say
 	data    *kafkaData // checked after the lines; may be nil
+
+	backwards bool // the file is read from its end
 }
 
 // Place says where a line is, or an offset of a partition.
@@ -47,7 +49,7 @@ func Open(path string, stdin io.Reader, given *Choice) (*Trace, error) {
 	}
 	t, err := newTrace(src, path, given)
 	if err == nil && backwards {
-		t.files = "read backwards, because its newest line comes first"
+		t.backwards, t.files = true, "read backwards, because its newest line comes first"
 	}
 	return t, err
 }

@@ -24,7 +24,7 @@ func NewestFirst(lines [][]byte) bool {
 		}
 		last = stamp.Time
 	}
-	return earlier >= 5 && earlier >= 20*later
+	return earlier >= 3 && earlier >= 20*later
 }
 
 // OpenBackwards reads an uncompressed file from its last line to its first. The lines keep their numbers.

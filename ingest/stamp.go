@@ -82,8 +82,18 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 			}
 		}
 	}
+	for at := 1; at < min(len(head), longestPrefix) && head[0] != '{'; at++ {
+		if head[at]-'A' < 26 && (head[at-1] == ' ' || head[at-1] == ':') {
+			if stamp, ok := s.try(line, at, syslogForm, klogForm); ok {
+				return stamp, true
+			}
+		}
+	}
 	return Stamp{}, false
 }
+
+// longestPrefix is how much may come before a stamp without a year, such as the name of a container.
+const longestPrefix = 80
 
 // try reads a stamp at a place in one of several forms and remembers which it was.
 func (s *Stamps) try(line []byte, at int, forms ...form) (Stamp, bool) {
@@ -138,6 +148,9 @@ func dated(s *Stamps, line []byte, at int) (Stamp, bool) {
 	}
 	if c := line[at+10]; c != 'T' && c != ' ' && c != 't' && c != '_' && c != '|' {
 		return Stamp{}, false
+	}
+	if line[at+11] == '@' { // Kibana: 2026-12-01 @ 05:17:20
+		at += 2
 	}
 	seconds, ok := clock(line, at+11)
 	if !ok {

@@ -22,6 +22,8 @@ type Summary struct {
 
 	// Mixed: the trace may hold the lines of several clusters, or be in the wrong order.
 	Mixed bool
+	// Jumbled: Mixed, and more than the time stamps suggests it.
+	Jumbled bool
 
 	PassedOver uint64     // late or repeated actions that were skipped
 	Spoilt     bool       // the meaning of the trace is unclear, see [spec.Rule.Spoils]
@@ -72,6 +74,7 @@ func (c *Checker) Finish() *Summary {
 		}
 		mixed = mixed || t.lines.mixture() != nil
 		s.Mixed = s.Mixed || t.lines.suspect() || t.lines.undated.ref != 0
+		s.Jumbled = s.Jumbled || t.lines.suspect() || t.lines.undated.ref != 0 && t.faulty.Len() > 0
 	}
 	c.Broken(func(r *spec.Rule, violations, open uint64) {
 		switch {

@@ -115,19 +115,20 @@ func asSentence(message string) string {
 	return strings.TrimSuffix(message, ".") + "."
 }
 
-// head writes the headline, and below it the other sentences, each with its place.
+// head writes the sentences, each after its time or line if it has one.
 func (w *writer) head(r *Report) {
 	head := r.Head()
 	places, width := make([]string, len(head)), 0
 	for k, s := range head {
-		if k > 0 {
+		// The headline has a place only if it begins a sequence of events.
+		if k > 0 || len(head) > 1 && r.Story.Compare(s.At, head[1].At) < 0 {
 			places[k] = r.when(s.At)
 			width = max(width, len(places[k])+2)
 		}
 	}
 	for k, s := range head {
 		margin := ""
-		if k > 0 && width > 2 {
+		if places[k] != "" {
 			margin = fmt.Sprintf("%-*s", width, places[k])
 		}
 		w.wrapped("  "+margin, 100, s.Text)
@@ -144,6 +145,8 @@ func (r *Report) when(p story.Place) string {
 		return time.Unix(0, p.Time).UTC().Format("Jan 02 15:04")
 	case p.Time != 0 && !r.Story.Brief():
 		return time.Unix(0, p.Time).UTC().Format("15:04:05")
+	case p.Time != 0 && len(r.Story.Reigns) < 2: // an excerpt, in which fractions of a second matter
+		return time.Unix(0, p.Time).UTC().Format("15:04:05.000")
 	case r.Files == "" && r.Place(p.Ref).Unit == "": // the records of a disk say nothing to anybody
 		return r.Place(p.Ref).within()
 	}

@@ -30,6 +30,9 @@ func (s *Story) in(text string) string {
 	if s.Group == nil || s.Group.Name == "" || strings.HasPrefix(s.Group.Name, "group ") {
 		return text
 	}
+	if s.Group.Servers() > 0 && strings.HasSuffix(s.Group.Name, " "+s.Group.NameOf(1)) { // one server's lines, kept apart from the others
+		return text
+	}
 	return "Group " + s.Group.Name + ": " + text
 }
 

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -141,16 +142,23 @@ func (s *Story) standing() (head []Sentence) {
 }
 
 // Brief reports whether the run is too short for times in whole seconds, and has finer ones.
-func (s *Story) Brief() bool {
-	n := len(s.Moments)
-	finer := func(m *Moment) bool { return m.Time%int64(second) != 0 }
-	return n == 0 || span(s.Moments[n-1].Time-s.Moments[0].Time) < 2*second && slices.ContainsFunc(s.Moments, finer)
-}
+func (s *Story) Brief() bool { return s.length < 2*second && s.fractions }
 
 // Long reports whether the run lasts more than a day, so that its times need a date.
-func (s *Story) Long() bool {
-	n := len(s.Moments)
-	return n > 0 && s.Moments[0].Time != 0 && span(s.Moments[n-1].Time-s.Moments[0].Time) > 24*hour
+func (s *Story) Long() bool { return s.length > 24*hour }
+
+// measure finds how long the run lasts, across all its groups.
+func (s *Story) measure() {
+	var first, last int64
+	for _, part := range append([]*Story{s}, s.Parts...) {
+		for _, m := range part.Moments {
+			if m.Time != 0 {
+				first, last = min(cmp.Or(first, m.Time), m.Time), max(last, m.Time)
+				s.fractions = s.fractions || m.Time%int64(second) != 0
+			}
+		}
+	}
+	s.length = span(last - first)
 }
 
 // begun is the line that shows best when a leadership began.

@@ -16,6 +16,10 @@ func (w *Watch) kraft(l *Lane, a *kraft.Action) {
 	switch a.Kind {
 	case kraft.Transition:
 		w.transition(l, a)
+	case kraft.Attempt: // the line that completes it may be missing
+		if a.To.Name == kraft.Candidate {
+			w.campaign(l.ID, a.To.Epoch)
+		}
 	case kraft.VoteDecided:
 		if !a.Vote.Pre {
 			w.vote(Vote{Of: l.ID, Granted: a.Vote.Granted}, a.Vote.Candidate.ID, a.Vote.Epoch)

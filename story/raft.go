@@ -48,8 +48,18 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 	case spec.Send, spec.Receive:
 		w.message(l, &a.Message, a.Kind == spec.Send)
 	}
-	w.shows(l, &a.Before)
-	w.shows(l, &a.After)
+	if l.differs(&a.Before) {
+		w.shows(l, &a.Before)
+	}
+	if l.differs(&a.After) {
+		w.shows(l, &a.After)
+	}
+}
+
+// differs reports whether a state may say something new about the role or the term. Few lines do.
+func (l *Lane) differs(s *spec.State) bool {
+	return s.Has&(spec.HasRole|spec.HasTerm) != 0 &&
+		(s.Role != l.role || s.CurrentTerm != l.term || s.Role == spec.Leader && (l.led == nil || l.led.Term != l.term))
 }
 
 // shownTerm is the term of a server after the step, as the line shows it; 0 if it does not.

@@ -54,7 +54,7 @@ func (s *Story) Says(m *Moment) string {
 func (s *Story) Answers(m *Moment) (granted, refused []spec.ID) {
 	for _, v := range m.Votes {
 		switch {
-		case m.Won && m.Reign.Won.Known() && v.Ref > m.Reign.Won.Ref && !s.Clocked:
+		case m.Won && m.Reign.Won.Known() && compareLines(v.Ref, m.Reign.Won.Ref, s.Backwards) > 0 && !s.Clocked:
 		case v.Granted:
 			granted = append(granted, v.Of)
 		default:

@@ -31,16 +31,30 @@ type Story struct {
 	// follows causality.
 	Clocked bool
 
+	// Backwards: the newest line of the file comes first.
+	Backwards bool
+
 	// Lineage knows which entries every log has; nil unless [Watch.Detailed].
 	Lineage *spec.Lineage
+
+	length    span // from the first moment to the last
+	fractions bool // the times are finer than whole seconds
 }
 
 // Compare puts two places into the order of the story.
 func (s *Story) Compare(a, b Place) int {
-	if s.Clocked {
-		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Ref, b.Ref))
+	if s.Clocked && a.Time != b.Time {
+		return cmp.Compare(a.Time, b.Time)
 	}
-	return cmp.Compare(a.Ref, b.Ref)
+	return compareLines(a.Ref, b.Ref, s.Backwards)
+}
+
+// compareLines orders two lines as they were read. No line at all comes first.
+func compareLines(a, b spec.Ref, backwards bool) int {
+	if backwards && a != 0 && b != 0 {
+		a, b = b, a
+	}
+	return cmp.Compare(a, b)
 }
 
 // Place is where a line is, and when it was written.

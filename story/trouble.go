@@ -113,6 +113,9 @@ func (s *Story) troubled(m *Moment) string {
 func (s *Story) others(m *Moment) string {
 	var words []string
 	for _, id := range m.With {
+		if id == m.Server && len(m.With) == 1 {
+			return "itself"
+		}
 		words = append(words, s.Name(id))
 	}
 	for _, name := range m.Complaint.Others {
@@ -149,7 +152,8 @@ func (s *Story) again(m *Moment) string {
 // settled reports whether m is a pre-vote that was followed by a campaign or a new leader. Such a pre-vote
 // is no trouble.
 func (w *Watch) settled(m *Moment) bool {
-	return m.Kind == Troubled && m.Complaint.Kind == spec.AsksFirst && max(w.elected, w.lanes[m.Server].campaigned) > m.Ref
+	later := func(line spec.Ref) bool { return compareLines(line, m.Ref, w.Backwards) > 0 }
+	return m.Kind == Troubled && m.Complaint.Kind == spec.AsksFirst && (later(w.elected) || later(w.lanes[m.Server].campaigned))
 }
 
 // weights say which trouble explains most.

@@ -19,6 +19,8 @@ type Watch struct {
 	Merged bool
 	// Joined: one file has the logs of several servers, not sorted by time. This is only known at the end.
 	Joined bool
+	// Backwards: the file is read from its last line to its first.
+	Backwards bool
 
 	// Detailed: each moment has the states of all servers.
 	Detailed bool
@@ -80,7 +82,10 @@ func (w *Watch) See(a *spec.Action, b *spec.Book) {
 	} else {
 		w.raft(l, a)
 	}
-	l.last = w.seen()
+	l.last = Place{Event: w.events, Ref: w.ref}
+	if w.Merged || w.Detailed { // otherwise reading the time costs more than the rest of the story
+		l.last.Time = w.Clock()
+	}
 	w.events++
 }
 
@@ -89,7 +94,7 @@ func (w *Watch) Lives(id spec.ID, ref spec.Ref) {
 	if id != spec.Nil && int(id) < len(w.lanes) && w.lanes[id] != nil && w.Clock() != 0 { // a line without a time continues the previous one
 		w.ref = ref
 		w.pauses(w.lanes[id])
-		w.lanes[id].last = w.seen()
+		w.lanes[id].last = w.here()
 	}
 }
 
@@ -109,14 +114,6 @@ func (w *Watch) pauses(l *Lane) {
 	if d := span(now - l.last.Time); d > l.silence {
 		l.silence, l.silent, l.resumed = d, l.last, now
 	}
-}
-
-// seen is the place of the current line. It has a time only if that is free or needed.
-func (w *Watch) seen() Place {
-	if w.Merged || w.Detailed {
-		return w.here()
-	}
-	return Place{Event: w.events, Ref: w.ref}
 }
 
 // Hear records the note of a line that was not replayed. If g is nil, the note is about the server as a
@@ -156,7 +153,7 @@ func (w *Watch) of(g *spec.Group) *Watch {
 	}
 	if w.others[g.Index] == nil {
 		other := New(w.Clock)
-		other.Merged, other.File, other.group = w.Merged, w.File, g
+		other.Merged, other.Backwards, other.File, other.group = w.Merged, w.Backwards, w.File, g
 		w.others[g.Index] = other
 	}
 	w.now = w.others[g.Index]
@@ -348,7 +345,8 @@ func (w *Watch) stops(l *Lane) {
 // Tell returns the story of what was seen. mixed says that the trace proves nothing, and
 // skewed that the clocks of the servers disagree.
 func (w *Watch) Tell(mixed, skewed bool) *Story {
-	s := &Story{Word: "term", Events: w.events, Unclear: mixed || w.torn, Skewed: skewed}
+	s := &Story{Word: "term", Events: w.events, Unclear: mixed || w.torn, Skewed: skewed, Backwards: w.Backwards}
+	defer s.measure()
 	if w.group == nil {
 		s.Moments = w.moments
 		return s

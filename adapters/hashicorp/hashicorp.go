@@ -130,7 +130,7 @@ func sniff(lines [][]byte) int {
 	known := 0
 	var l line
 	for _, text := range lines {
-		if l.readKnown(text) {
+		if l.readKnown(text) && (!l.unnamed || l.address() != nil) { // any Raft may print "election won"
 			known++
 		}
 	}

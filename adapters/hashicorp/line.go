@@ -2,6 +2,8 @@ package hashicorp
 
 import (
 	"bytes"
+
+	"github.com/tracecheck/tracecheck/adapters"
 )
 
 // line is a parsed log line. Its slices point into the original.
@@ -13,6 +15,7 @@ type line struct {
 	message []byte  // such as "election won"
 	text    []byte  // the message with its fields; nil for JSON
 	fields  []field // such as term=3
+	unnamed bool    // the logger has no name, so the module is a guess
 }
 
 type field struct{ key, value []byte }
@@ -29,6 +32,7 @@ const (
 // read takes a line apart.
 func (l *line) read(data []byte) lineKind {
 	*l = line{fields: l.fields[:0]}
+	data = adapters.AfterKlog(adapters.Unquoted(data))
 	if at := bytes.IndexByte(data, '{'); at >= 0 && bytes.HasPrefix(data[at:], []byte(`{"@`)) {
 		return l.readJSON(data[:at], bytes.TrimSpace(data[at:]))
 	}
@@ -64,7 +68,10 @@ func (l *line) classify() lineKind {
 	return otherModule
 }
 
-var levels = [][]byte{[]byte("INFO]"), []byte("DEBUG]"), []byte("WARN]"), []byte("ERROR]"), []byte("TRACE]"), []byte("ERR]")}
+var levels = [][]byte{
+	[]byte("INFO]"), []byte("DEBUG]"), []byte("WARN]"), []byte("ERROR]"), []byte("TRACE]"), []byte("ERR]"),
+	[]byte("INF]"), []byte("DBG]"), []byte("WRN]"),
+}
 
 // readText reads a text line: time, [LEVEL], perhaps file:line:, module:, message.
 func (l *line) readText(data []byte) lineKind {
@@ -72,7 +79,7 @@ func (l *line) readText(data []byte) lineKind {
 	if !ok {
 		return l.readSyslog(data)
 	}
-	rest = bytes.TrimLeft(rest, " ")
+	rest = bytes.TrimPrefix(bytes.TrimLeft(rest, " "), []byte("STREAM: ")) // NATS Streaming
 	if at := bytes.Index(rest, []byte(": ")); at > 0 && bytes.Contains(rest[:at], []byte(".go:")) {
 		rest = rest[at+2:] // hclog's IncludeLocation
 	}
@@ -84,13 +91,23 @@ func (l *line) readText(data []byte) lineKind {
 	}
 	at := bytes.Index(rest, []byte(": "))
 	if at <= 0 || bytes.IndexByte(rest[:at], ' ') >= 0 {
-		return otherModule // a line of the program itself
+		return l.readUnnamed(rest)
 	}
 	l.module = rest[:at]
 	if l.classify() == otherModule {
 		return otherModule
 	}
 	l.split(rest[at+2:])
+	return raftLine
+}
+
+// readUnnamed reads a line from a logger without a name. It is the program's own, unless the message is one of raft's.
+func (l *line) readUnnamed(text []byte) lineKind {
+	l.split(text)
+	if _, known := rows[string(l.message)]; !known {
+		return otherModule
+	}
+	l.module, l.unnamed = []byte("raft"), true
 	return raftLine
 }
 

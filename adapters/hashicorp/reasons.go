@@ -90,7 +90,11 @@ func (st *stream) fillNote(l *line, a *spec.Action) {
 	if peer == nil { // in other versions
 		peer = append(l.get("leader"), l.get("last-leader")...)
 	}
-	if n.Peer = st.other(peer); n.Peer == spec.Nil {
+	switch n.Peer = st.other(peer); {
+	case n.Peer != spec.Nil:
+	case r.kind == spec.LosesLeader: // it may never have had one
+		*n = spec.Note{Kind: spec.Says, Text: "heard from no leader"}
+	default:
 		*n = spec.Note{}
 	}
 }

@@ -136,7 +136,10 @@ func readCandidate(st *stream, l *line, a *spec.Action) bool {
 	st.campaign = term
 	if ok {
 		proposes(a, term)
-		a.Note = spec.Note{Kind: spec.Campaigns, Term: term}
+	}
+	a.Note = spec.Note{Kind: spec.Campaigns, Term: term}
+	if term == 0 { // old versions do not print it
+		a.Note = spec.Note{Kind: spec.Says, Text: "campaigned"}
 	}
 	return ok || l.get("term") == nil
 }

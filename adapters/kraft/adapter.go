@@ -94,6 +94,9 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 
 // line decodes one line. cut reports that its message is incomplete.
 func (d *decoder) line(line []byte, a *spec.Action) (out adapters.Outcome, cut bool) {
+	if len(line) > 0 && line[0] != '[' { // Kafka's own layout begins with one
+		line = adapters.Unquoted(line)
+	}
 	m, ok := find(line)
 	if !ok && d.partition(line, a) {
 		return adapters.Outcome{}, false
@@ -189,7 +192,7 @@ func (d *decoder) emit(node []byte, time uint64, a *spec.Action) adapters.Outcom
 func sniff(lines [][]byte) int {
 	best := 0
 	for _, line := range lines {
-		if bytes.HasPrefix(bytes.TrimSpace(line), []byte("{")) {
+		if line = adapters.Unquoted(line); bytes.HasPrefix(bytes.TrimSpace(line), []byte("{")) {
 			continue // another system's JSON may quote Kafka
 		}
 		if m, ok := find(line); ok && (m.raft || m.snapshot) {

@@ -25,12 +25,18 @@ const Score = 60
 // sniff recognises a log if any line matches a detect pattern.
 func (m *Mapping) sniff(lines [][]byte) int {
 	for _, line := range lines {
-		line = unlinked(line)
-		for _, p := range m.detect {
-			if p.words.in(line) && (p.Match(line) || p.Match(inner(line))) {
-				return Score
-			}
+		if line = unlinked(line); m.detects(line) || m.detects(adapters.Quoted(line)) {
+			return Score
 		}
 	}
 	return 0
+}
+
+func (m *Mapping) detects(line []byte) bool {
+	for _, p := range m.detect {
+		if len(line) > 0 && p.words.in(line) && (p.Match(line) || p.Match(bare(line))) {
+			return true
+		}
+	}
+	return false
 }

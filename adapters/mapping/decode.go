@@ -62,7 +62,8 @@ func (d *decoder) Member(server string) { d.file = server }
 
 // Decode implements [adapters.Decoder].
 func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
-	data := unlinked(rec.Data)
+	joining := d.joins()
+	data := d.mapping.own(rec.Data, joining)
 	for _, p := range d.mapping.sentinels {
 		if p.words.in(data) && p.Match(data) {
 			return adapters.Outcome{Verdict: adapters.Ignored, Why: adapters.WhyAlarm, Warn: adapters.ImpossibleState}
@@ -70,7 +71,6 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	}
 	r := &d.seen
 	*r = parsedLine{line: data}
-	joining := d.joins()
 	if !joining && !d.mapping.keywords().In(data) {
 		return d.unknown(data)
 	}
@@ -105,12 +105,12 @@ func (d *decoder) noEnvelope(data []byte) adapters.Outcome {
 	return d.unknown(data)
 }
 
-// unwrap removes the envelope and reports whether it matched. It also looks inside another logger's wrapper.
+// unwrap removes the envelope and reports whether it matched. It may come after a prefix.
 func (m *Mapping) unwrap(r *parsedLine) bool {
 	if m.open(r) {
 		return true
 	}
-	if line := inner(r.line); line != nil {
+	if line := bare(r.line); len(line) < len(r.line) {
 		r.line = line
 		return m.open(r)
 	}

@@ -3,33 +3,31 @@ package mapping
 import (
 	"bytes"
 	"regexp"
-	"strconv"
+
+	"github.com/tracecheck/tracecheck/adapters"
 )
 
-// Programs that embed an implementation write its lines with a logger of their own: logrus puts
-// them into msg="…", and klog puts its header before them.
+// prefix matches an indent, the line number of grep -n, or a collector's time stamp.
+var prefix = regexp.MustCompile(`^(?:[ \t]+|\d+:|\d{4}-\d\d-\d\dT[\d:.Z+-]+ |[A-Z][a-z]{2} [ \d]\d [\d:]{8} )`)
 
-var (
-	logrusText = regexp.MustCompile(`\blevel=\w+ .*?\bmsg=("(?:[^"\\]|\\.)*")`)
-	klogHeader = regexp.MustCompile(`^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ [\w./-]+:\d+\] `)
-)
+// bare returns a line without such a prefix, and without klog's header.
+func bare(line []byte) []byte {
+	return adapters.AfterKlog(line[len(prefix.Find(line)):])
+}
 
-// inner returns the line that another logger has wrapped; nil if none has.
-func inner(line []byte) []byte {
-	if bytes.Contains(line, []byte("level=")) {
-		if m := logrusText.FindSubmatch(line); m != nil {
-			if text, err := strconv.Unquote(string(m[1])); err == nil {
-				return []byte(text)
-			}
-		}
+// own returns the part of a line that the implementation wrote. If another logger has quoted a line that fits the
+// envelope, it is that line. A mapping may also be written for the logger's own format, and then gets the whole line.
+// A line that continues a record needs no envelope.
+func (m *Mapping) own(line []byte, continued bool) []byte {
+	line = unlinked(line)
+	inner := adapters.Quoted(line)
+	if inner == nil || m.envelope == nil && m.json == nil {
+		return line
 	}
-	if m := klogHeader.FindIndex(line); m != nil {
-		return line[m[1]:]
+	if m.unwrap(&parsedLine{line: inner}) || continued && !m.unwrap(&parsedLine{line: line}) {
+		return inner
 	}
-	if text := bytes.TrimLeft(line, " \t"); len(text) < len(line) { // pasted with an indent
-		return text
-	}
-	return nil
+	return line
 }
 
 // link matches an address that a web page turned into a Markdown link: [10.0.0.1:7848](http://10.0.0.1:7848/).

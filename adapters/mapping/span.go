@@ -19,7 +19,7 @@ var places = [spec.NumFields][]string{
 
 // Span implements [adapters.Decoder]. For a multi-line record, it highlights the whole last line.
 func (d *decoder) Span(line []byte, f spec.Field) (start, end int) {
-	r := parsedLine{line: line}
+	r := parsedLine{line: d.mapping.own(line, false)}
 	if !d.mapping.unwrap(&r) {
 		return 0, 0
 	}

@@ -8,9 +8,9 @@ enable: |
 cannot: |
   Terms, votes, entries and commits: PySyncObj, the raft in Patroni, prints none of them.
 envelope:
-  regexp: '\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d+ (?:\w+ )?(?:\[\d+\]: )?(?:DEBUG|INFO|WARNING|ERROR|CRITICAL): (?P<message>.*)$'
+  regexp: '\d{4}-\d\d-\d\d (?:@ )?\d\d:\d\d:\d\d(?:[,.]\d+)?(?:\t| (?:\w+ )?(?:\[\d+\]: )?(?:DEBUG|INFO|WARNING|ERROR|CRITICAL): )(?P<message>.*)$'
   mark: 'Patroni'
-detect: ['(?:INFO|ERROR|WARNING): (?:Lock owner: |no action\. I am \(|[Dd]emot(?:ed|ing) self|failed to update leader lock|raft has lost majority|promoted self to leader|[Ee]rror communicating with DCS)']
+detect: ['(?:INFO|ERROR|WARNING): (?:Lock owner: |no action\. I am \(|[Dd]emot(?:ed|ing) self|failed to update leader lock|raft has lost majority|promoted self to leader|[Ee]rror communicating with DCS)', 'Lock owner: \S+; I am \S']
 lines:
   - pattern: '^no action\. +I am \((?P<server>[^)]+)\), the leader with the lock'
     why: who leads
@@ -21,11 +21,15 @@ lines:
     note: says
     peer: $peer
     text: 'followed {peer}'
+  - pattern: '^Lock owner: None; I am (?P<server>\S+)'
+    why: who leads
+    note: says
+    text: saw that nobody held the leader lock
   - pattern: '^Lock owner: (?P<peer>[^;]+); I am (?P<server>\S+)'
     why: who leads
     note: says
     peer: $peer
-    text: 'saw that {peer} held the leader lock'
+    text: 'saw {peer} hold the leader lock'
   - pattern: '^raft has lost majority'
     why: no majority
     note: trouble
@@ -34,10 +38,10 @@ lines:
     why: the lock is lost
     note: trouble
     text: could not renew the leader lock
-  - pattern: '^(?:demoted self|Demoting self) because (?P<why>.{1,80})'
+  - pattern: '^[Dd]emot(?:ed|ing) self because (?P<why>.{1,80})'
     why: a step down
     note: trouble
-    text: 'gave up the leadership, because ${why}'
+    text: 'gave up the leadership: "${why}"'
   - pattern: '^Demoting self'
     why: a step down
     note: trouble
@@ -53,7 +57,7 @@ lines:
   - pattern: '^not promoting because (?P<why>.{1,80})'
     why: no election
     note: trouble
-    text: 'did not become leader, because ${why}'
+    text: 'did not become leader: "${why}"'
   - pattern: '^following a different leader because I am not the healthiest node'
     why: no election
     note: trouble
@@ -66,7 +70,7 @@ tests:
       - '2024-07-25 10:00:58,833 INFO: demoted self because failed to update leader lock in DCS'
       - '2024-07-25 10:00:58,834 WARNING: Loop time exceeded, rescheduling immediately.'
     want:
-      - 'ignored: who leads · note pg1 says peer=pg2: saw that {peer} held the leader lock'
+      - 'ignored: who leads · note pg1 says peer=pg2: saw {peer} hold the leader lock'
       - 'ignored: the lock is lost · note k1.log trouble: could not renew the leader lock'
-      - 'ignored: a step down · note k1.log trouble: gave up the leadership, because failed to update leader lock in DCS'
+      - 'ignored: a step down · note k1.log trouble: gave up the leadership: "failed to update leader lock in DCS"'
       - 'ignored: not a Raft line'

@@ -9,7 +9,9 @@ cannot: |
   Messages, terms of entries, and restarts. So do not put two runs into one file.
 shows: [apply, contents]
 profile: {selfVoteOnTimeout: true}
-envelope: {mark: "Node "}
+envelope:
+  regexp: '^(?P<message>(?:\[?Node |\*\*\* |State Machine ).*)$'
+  mark: "Node "
 detect:
   - '^\[Node \S+\] Voted FOR \S+ in Term \d+'
   - '^\*\*\* \S+ ELECTED LEADER for Term \d+'
