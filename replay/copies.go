@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/loss"
 	"github.com/tracecheck/tracecheck/spec/partitions"
 )
 
@@ -55,7 +56,7 @@ func (c *Checker) Compared(d Disks) {
 func (c *Checker) Holds(e *partitions.Event, ref spec.Ref) { c.ledger.See(e, ref) }
 
 // Heard records what the histories of clients say about the data.
-func (c *Checker) Heard(clients *partitions.Clients) { c.ledger.Heard(clients) }
+func (c *Checker) Heard(clients *loss.Clients) { c.ledger.Heard(clients) }
 
 // NotKnown records a question about the data that the input leaves open.
 func (c *Checker) NotKnown(sentence string) { c.ledger.NotKnown(sentence) }

@@ -6,7 +6,7 @@ import (
 )
 
 // A log may also show the replicated data. Then [Summary.Account] says what was lost. A [Finding] is something the
-// protocol forbids; a [partitions.Loss] is something the settings allow.
+// protocol forbids; a [loss.Loss] is something the settings allow.
 
 // Loss is the verdict on a trace that breaks no rule, and in which data was lost.
 const Loss Verdict = "loss"

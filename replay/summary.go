@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/loss"
 	"github.com/tracecheck/tracecheck/spec/own"
-	"github.com/tracecheck/tracecheck/spec/partitions"
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
@@ -45,8 +45,8 @@ type Summary struct {
 
 	Coverage []Coverage // one for each rule, in the order of the rules
 
-	Account *partitions.Account // the data losses; nil if the logs do not show data
-	Disks   Disks               // what was looked at on disks, beside the lines
+	Account *loss.Account // the data losses; nil if the logs do not show data
+	Disks   Disks         // what was looked at on disks, beside the lines
 }
 
 // Finish returns the outcome. The Checker must not be used afterwards.

@@ -7,12 +7,12 @@ import (
 
 	"github.com/fatih/color"
 
-	"github.com/tracecheck/tracecheck/spec/partitions"
+	"github.com/tracecheck/tracecheck/spec/loss"
 )
 
-// Loss is a [partitions.Loss] with its positions.
+// Loss is a [loss.Loss] with its positions.
 type Loss struct {
-	*partitions.Loss
+	*loss.Loss
 	Pos Position
 	Why []Evidence
 }
@@ -63,7 +63,7 @@ func (l *Loss) text() string {
 }
 
 // lost sums up what was lost: "112 records of 3 partitions are gone, 30 of them committed".
-func lost(a *partitions.Account) string {
+func lost(a *loss.Account) string {
 	var records, committed, doubtful uint64
 	of := map[string]bool{}
 	for i := range a.Losses {
@@ -90,7 +90,7 @@ func lost(a *partitions.Account) string {
 }
 
 // data writes the "data" and "clients" rows of the summary.
-func (w *writer) data(a *partitions.Account) {
+func (w *writer) data(a *loss.Account) {
 	if a == nil {
 		return
 	}
@@ -121,7 +121,7 @@ func (w *writer) data(a *partitions.Account) {
 }
 
 // clients writes what became of the records that the histories name.
-func (w *writer) clients(c *partitions.Clients) {
+func (w *writer) clients(c *loss.Clients) {
 	text := fmt.Sprintf("%s acknowledged, %s read", plural(c.Acknowledged, "record"), thousands(c.Read))
 	if c.Stored > 0 {
 		text += fmt.Sprintf("; of the acknowledged, %s are on the brokers, %s were deleted and %s compacted", thousands(c.Stored), thousands(c.Deleted), thousands(c.Compacted))
@@ -136,7 +136,7 @@ func (w *writer) clients(c *partitions.Clients) {
 }
 
 // missed names the lost records that clients rely on; empty if the histories have none.
-func missed(all []partitions.Missed) string {
+func missed(all []loss.Missed) string {
 	if len(all) == 0 {
 		return ""
 	}
@@ -151,7 +151,7 @@ func missed(all []partitions.Missed) string {
 const listedUnknown, listedLosses = 5, 20
 
 // amounts lists losses in short: "73 of orders-0, 30 of payments-1".
-func amounts(losses []partitions.Loss) string {
+func amounts(losses []loss.Loss) string {
 	var parts []string
 	for _, l := range losses[:min(len(losses), listedLosses)] {
 		parts = append(parts, thousands(l.Records)+" of "+l.Of)

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
-	"github.com/tracecheck/tracecheck/spec/partitions"
+	"github.com/tracecheck/tracecheck/spec/loss"
 )
 
 // History is what all clients of one cluster saw. It keeps every record that they name.
@@ -27,7 +27,7 @@ type History struct {
 type Result struct {
 	Breaches []spec.Breach // a Doubtful one says in its Help what else would explain it
 	Tallies  []spec.Tally  // one for each of [Rules]
-	partitions.Clients
+	loss.Clients
 }
 
 type clientID struct {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
-	"github.com/tracecheck/tracecheck/spec/partitions"
+	"github.com/tracecheck/tracecheck/spec/loss"
 )
 
 // survival finds the records that were replaced by others at their offsets.
@@ -146,8 +146,8 @@ func (h *History) lose(p *partition, offset int64, lost []*sighting, safe bool, 
 	}
 }
 
-func (s *sighting) missed(p *partition, offset int64, proof *spec.Evidence) partitions.Missed {
-	m := partitions.Missed{Partition: p.name, Offset: uint64(offset), Value: s.value.Text, Seen: s.evidence(offset), Proof: proof, Committed: spec.Unknown}
+func (s *sighting) missed(p *partition, offset int64, proof *spec.Evidence) loss.Missed {
+	m := loss.Missed{Partition: p.name, Offset: uint64(offset), Value: s.value.Text, Seen: s.evidence(offset), Proof: proof, Committed: spec.Unknown}
 	switch {
 	case s.committed():
 		m.Committed = spec.Holds

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/loss"
 )
 
 // gone is a stretch of a partition's log that a leader began without.
@@ -24,11 +25,12 @@ type gone struct {
 func (g *gone) committed() uint64 { return min(max(g.high, g.from), g.to) - g.from }
 
 // Account returns what was lost; nil if the input says nothing about data.
-func (l *Ledger) Account() *Account {
+func (l *Ledger) Account() *loss.Account {
 	if len(l.names)+len(l.unknown) == 0 && l.clients == nil {
 		return nil
 	}
-	a := &Account{Unknown: slices.Clone(l.unknown)}
+	a := &loss.Account{Unknown: slices.Clone(l.unknown)}
+	var causes []*gone
 	changes, count := 0, 0
 	disks := map[int]bool{}
 	missing := map[int]int{} // brokers that have led partitions, and have no line since others took over: how many
@@ -36,7 +38,7 @@ func (l *Ledger) Account() *Account {
 		for _, p := range l.partitions[name] {
 			count++
 			for _, g := range p.gone() {
-				a.Losses = append(a.Losses, l.loss(p, g))
+				a.Losses, causes = append(a.Losses, l.loss(p, g)), append(causes, g)
 			}
 			changes += p.changes(missing)
 			if len(p.disks) > 1 {
@@ -58,11 +60,11 @@ func (l *Ledger) Account() *Account {
 		a.Scope = "the partitions"
 	}
 	if l.clients != nil {
-		if a.join(l.clients); count == 0 {
+		if join(a, causes, l.clients); count == 0 {
 			a.Scope = "the records of " + plural(l.clients.Count, "client")
 		}
 	}
-	slices.SortStableFunc(a.Losses, func(a, b Loss) int {
+	slices.SortStableFunc(a.Losses, func(a, b loss.Loss) int {
 		return cmp.Or(cmp.Compare(b.Committed, a.Committed), cmp.Compare(b.Records, a.Records))
 	})
 	for _, broker := range sorted(missing) {
@@ -165,42 +167,42 @@ func (p *partition) ahead() (unknown []string) {
 }
 
 // loss puts a loss into words.
-func (l *Ledger) loss(p *partition, g *gone) Loss {
+func (l *Ledger) loss(p *partition, g *gone) loss.Loss {
 	n := g.to - g.from
-	loss := Loss{Of: p.name, Records: n, First: g.from, Last: g.to - 1, Committed: g.committed(), gone: g}
+	lost := loss.Loss{Of: p.name, Records: n, First: g.from, Last: g.to - 1, Committed: g.committed()}
 	sync := l.sync(p, g)
 	if sync == unknownSync || sync == outOfSync {
-		loss.Doubtful = n - loss.Committed
+		lost.Doubtful = n - lost.Committed
 	}
-	loss.Message = g.message(&loss)
-	loss.Ref, loss.Time = g.moment().ref, g.moment().time
-	if g.by == nil && loss.Time != "" {
-		loss.Time = "before " + g.cuts[0].of.time
+	lost.Message = g.message(&lost)
+	lost.Ref, lost.Time = g.moment().ref, g.moment().time
+	if g.by == nil && lost.Time != "" {
+		lost.Time = "before " + g.cuts[0].of.time
 	}
-	loss.Why = g.why()
-	loss.Allowed, loss.Unacknowledged = l.allowed(p, g, sync)
-	return loss
+	lost.Why = g.why()
+	lost.Allowed, lost.Unacknowledged = l.allowed(p, g, sync)
+	return lost
 }
 
 // message describes a loss in one sentence.
-func (g *gone) message(loss *Loss) (text string) {
-	n := loss.Records
+func (g *gone) message(lost *loss.Loss) (text string) {
+	n := lost.Records
 	what := plural(int(n), "record")
-	if loss.Committed == n {
+	if lost.Committed == n {
 		what = strings.Replace(what, " ", " committed ", 1)
 	}
 	if had := g.had(); had != "" {
 		what += " of " + had
 	}
-	where := between(loss.First, loss.Last)
+	where := between(lost.First, lost.Last)
 	if epoch, ok := g.epoch(); ok {
 		where += fmt.Sprintf(" of epoch %d", epoch)
 	}
-	text = fmt.Sprintf("%s has lost %s, %s", loss.Of, what, where)
+	text = fmt.Sprintf("%s has lost %s, %s", lost.Of, what, where)
 	switch {
-	case loss.Committed > 0 && loss.Committed < n:
-		text += fmt.Sprintf("; the first %d were committed", loss.Committed)
-	case loss.Doubtful > 0:
+	case lost.Committed > 0 && lost.Committed < n:
+		text += fmt.Sprintf("; the first %d were committed", lost.Committed)
+	case lost.Doubtful > 0:
 		text += ", which may have been committed"
 	}
 	them := "them"

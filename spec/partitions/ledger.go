@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/loss"
 )
 
 // Ledger is what the lines of all brokers have shown so far. It grows with the changes of leaders, not with the records.
@@ -12,7 +13,7 @@ type Ledger struct {
 	names      []string // of the partitions, in the order in which they appeared
 	partitions map[string][]*partition
 	unclean    map[string][]setting // by topic, in the order of the lines; "" is the cluster
-	clients    *Clients             // nil without histories
+	clients    *loss.Clients        // nil without histories
 	unknown    []string
 }
 

@@ -7,58 +7,34 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/loss"
 )
 
-// Clients is what the histories of producers and consumers add to the account.
-type Clients struct {
-	Count              int
-	Acknowledged, Read uint64 // records; those of a transaction count as acknowledged only if it was committed
-
-	// How many acknowledged records are on the disks, below the start of their log, or removed by the log cleaner.
-	Stored, Deleted, Compacted uint64
-
-	Missed  []Missed
-	Notes   []string // what is allowed but worth knowing, such as duplicates
-	Unknown []string
-}
-
-// Missed is a record that a client sent or read, and that is not at its offset any more.
-type Missed struct {
-	Partition string
-	Offset    uint64
-	Value     string     // empty if the history has no payloads
-	Committed spec.Truth // Holds: it was read, or sent with acks=all. Fails: it was sent with acks=1
-	Seen      spec.Evidence
-
-	// Proof shows that it is gone. It is nil if the record is only missing from a disk that may be old.
-	// Then it counts only if the brokers show a loss at that offset.
-	Proof *spec.Evidence
-}
-
 // Heard adds what the clients saw.
-func (l *Ledger) Heard(c *Clients) { l.clients = c }
+func (l *Ledger) Heard(c *loss.Clients) { l.clients = c }
 
 const byUnknownCause = byElection + ". Or the last in-sync replica lost the end of its log, or the topic was created again. " +
 	"If you can rule these out, --assume durable=true makes this a violation"
 
 // join adds the records that clients miss to the losses that the brokers show. The others become losses of their own.
-func (a *Account) join(c *Clients) {
+// causes has an element for each loss in a.
+func join(a *loss.Account, causes []*gone, c *loss.Clients) {
 	a.Clients = c
 	a.Unknown = append(a.Unknown, c.Unknown...)
 	missed := slices.Clone(c.Missed)
-	slices.SortStableFunc(missed, func(x, y Missed) int {
+	slices.SortStableFunc(missed, func(x, y loss.Missed) int {
 		return cmp.Or(cmp.Compare(x.Partition, y.Partition), cmp.Compare(x.Offset, y.Offset))
 	})
 	shown, absent := len(a.Losses), map[string]int{}
 	for _, m := range missed {
-		i := slices.IndexFunc(a.Losses[:shown], func(l Loss) bool { return l.contains(m) })
+		i := slices.IndexFunc(a.Losses[:shown], func(l loss.Loss) bool { return contains(&l, m) })
 		if i < 0 {
 			if m.Proof == nil {
 				absent[m.Partition]++
 				continue
 			}
-			if i = len(a.Losses) - 1; i < shown || !a.Losses[i].continues(m) {
-				a.Losses, i = append(a.Losses, Loss{Of: m.Partition, First: m.Offset}), i+1
+			if i = len(a.Losses) - 1; i < shown || !continues(&a.Losses[i], m) {
+				a.Losses, i = append(a.Losses, loss.Loss{Of: m.Partition, First: m.Offset}), i+1
 			}
 			a.Losses[i].Last = m.Offset
 		}
@@ -69,27 +45,27 @@ func (a *Account) join(c *Clients) {
 	}
 	for i := range a.Losses {
 		if l := &a.Losses[i]; i >= shown {
-			l.fromClients()
+			fromClients(l)
 		} else if len(l.Missed) > 0 {
-			l.withClients()
+			causes[i].withClients(l)
 		}
 	}
 }
 
 // contains reports whether a record can be one of those that the brokers show as lost. Records come by offset.
-func (l *Loss) contains(m Missed) bool {
+func contains(l *loss.Loss, m loss.Missed) bool {
 	taken := len(l.Missed) > 0 && l.Missed[len(l.Missed)-1].Offset == m.Offset
 	replacement := m.Proof == nil && m.Committed == spec.Holds && l.Committed+l.Doubtful == 0
 	return l.Of == m.Partition && l.First <= m.Offset && m.Offset <= l.Last && !taken && !replacement
 }
 
 // continues reports whether a record belongs to the same run of lost records.
-func (l *Loss) continues(m Missed) bool {
+func continues(l *loss.Loss, m loss.Missed) bool {
 	return l.Of == m.Partition && m.Offset <= l.Last+1 && m.Committed == l.Missed[0].Committed
 }
 
 // fromClients describes a loss that only the clients show.
-func (l *Loss) fromClients() {
+func fromClients(l *loss.Loss) {
 	first := l.Missed[0]
 	l.Records, l.Ref, l.Why = uint64(len(l.Missed)), first.Seen.Ref, []spec.Evidence{first.Seen, *first.Proof}
 	what := "acknowledged record"
@@ -105,7 +81,7 @@ func (l *Loss) fromClients() {
 }
 
 // withClients updates a loss that the brokers show. A committed record proves that all before it were committed.
-func (l *Loss) withClients() {
+func (g *gone) withClients(l *loss.Loss) {
 	l.Why = append(l.Why, l.Missed[0].Seen)
 	for _, m := range l.Missed {
 		if n := m.Offset - l.First + 1; m.Committed == spec.Holds && n > l.Committed {
@@ -115,5 +91,5 @@ func (l *Loss) withClients() {
 			l.Committed, l.Doubtful = n, l.Records-n
 		}
 	}
-	l.Message = l.gone.message(l)
+	l.Message = g.message(l)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/kraft"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/loss"
 	"github.com/tracecheck/tracecheck/spec/partitions"
 )
 
@@ -40,7 +41,7 @@ func TestMissingLines(t *testing.T) {
 					}
 				}
 				for _, l := range play(all, gone).Losses {
-					require.True(t, slices.ContainsFunc(whole.Losses, func(w partitions.Loss) bool {
+					require.True(t, slices.ContainsFunc(whole.Losses, func(w loss.Loss) bool {
 						return w.Of == l.Of && w.First <= l.First && l.Last <= w.Last && l.Committed <= w.Committed && l.Committed+l.Doubtful >= min(l.Records, w.Doubtful)
 					}), "without %v: %s", gone, l.Message)
 				}
@@ -50,7 +51,7 @@ func TestMissingLines(t *testing.T) {
 }
 
 // play gives a ledger all events but those that are gone.
-func play(all []partitions.Event, gone map[int][2]int) *partitions.Account {
+func play(all []partitions.Event, gone map[int][2]int) *loss.Account {
 	var l partitions.Ledger
 	for i := range all {
 		if out, ok := gone[all[i].Broker]; !ok || i < out[0] || i >= out[1] {
@@ -60,7 +61,7 @@ func play(all []partitions.Event, gone map[int][2]int) *partitions.Account {
 	if a := l.Account(); a != nil {
 		return a
 	}
-	return &partitions.Account{}
+	return &loss.Account{}
 }
 
 // events reads what the logs of the brokers in a folder say, in the order of their times.

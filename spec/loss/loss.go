@@ -1,4 +1,6 @@
-package partitions
+// Package loss describes data that a system lost without breaking a rule. A machine makes these values, and the
+// replay and the reports read them, whatever the system is.
+package loss
 
 import (
 	"slices"
@@ -28,8 +30,6 @@ type Loss struct {
 	Allowed string // which setting allows it, or what else may have led to it
 
 	Missed []Missed // the lost records that the histories of clients name, by offset
-
-	gone *gone // nil if only clients show the loss
 }
 
 // Account says what happened to a system's data, as far as the input shows.
@@ -51,4 +51,30 @@ func (a *Account) Lost() bool {
 // LostCommitted reports whether something is lost that was committed, or may have been.
 func (a *Account) LostCommitted() bool {
 	return a != nil && slices.ContainsFunc(a.Losses, func(l Loss) bool { return l.Committed+l.Doubtful > 0 })
+}
+
+// Clients is what the histories of producers and consumers add to the account.
+type Clients struct {
+	Count              int
+	Acknowledged, Read uint64 // records; those of a transaction count as acknowledged only if it was committed
+
+	// How many acknowledged records are on the disks, below the start of their log, or removed by the log cleaner.
+	Stored, Deleted, Compacted uint64
+
+	Missed  []Missed
+	Notes   []string // what is allowed but worth knowing, such as duplicates
+	Unknown []string
+}
+
+// Missed is a record that a client sent or read, and that is not at its offset any more.
+type Missed struct {
+	Partition string
+	Offset    uint64
+	Value     string     // empty if the history has no payloads
+	Committed spec.Truth // Holds: it was read, or sent with acks=all. Fails: it was sent with acks=1
+	Seen      spec.Evidence
+
+	// Proof shows that it is gone. It is nil if the record is only missing from a disk that may be old.
+	// Then it counts only if the brokers show a loss at that offset.
+	Proof *spec.Evidence
 }
