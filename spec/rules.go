@@ -2,7 +2,7 @@ package spec
 
 // Rules are the rules of this package, the guards of the machine, in the order
 // of their ids. The safety invariants are in package invariants.
-var Rules = number(
+var Rules = Number(
 	OneVotePerTerm, VoteKept, UpToDate, GrantAnswersRequest, TermIncrements, RoleGraph, ElectionQuorum, VoteInCurrentTerm,
 	VoteRequestFromCandidate, CandidateOffersOwnLog, AppendFromLeader, StepDownOnAppend, TermHasCause, PreVoteUpToDate, MessageTerm,
 
@@ -21,10 +21,31 @@ var Rules = number(
 	RestartKeepsVote, RestartKeepsTerm, RestartKeepsLog, TermPersistedFirst, VotePersistedFirst,
 )
 
-// number assigns each rule the slot of its counters.
-func number(rules ...*Rule) []*Rule {
+// Number gives each rule of one machine its place in [Counts].
+func Number(rules ...*Rule) []*Rule {
 	for i, r := range rules {
 		r.slot = numTruths * uint(i)
 	}
 	return rules
+}
+
+// Counts holds how often each rule of a machine was verified, assumed and broken. It is indexed by Rule.slot + [Truth].
+type Counts []uint64
+
+// NewCounts returns empty counts for rules that [Number] has numbered.
+func NewCounts(rules []*Rule) Counts { return make(Counts, numTruths*len(rules)) }
+
+// Add counts the outcome of a rule, and reports whether it is broken.
+func (c Counts) Add(r *Rule, t Truth) bool {
+	c[r.slot+uint(t)]++
+	return t == Fails
+}
+
+// Of returns the counts of r; ok is false if r is not among the rules.
+func (c Counts) Of(rules []*Rule, r *Rule) (t Tally, ok bool) {
+	if i := int(r.slot / numTruths); i >= len(rules) || rules[i] != r {
+		return t, false
+	}
+	n := c[r.slot:]
+	return Tally{Verified: n[Holds], Assumed: n[Unknown], Broken: n[Fails]}, true
 }

@@ -29,7 +29,7 @@ func (m *Machine) snapshotRecordHeld(n *node, a *Action) {
 	n.ready, n.load = n.load, nil
 	if n.image != nil && n.image.Whole() {
 		if n.disk.known && n.disk.end == n.ends {
-			if v := n.image.Compare(n.ready); m.decide(len(Rules)+v.Rule, v.Truth) {
+			if v := n.image.Compare(n.ready); m.check(metadata.Rules[v.Rule], v.Truth) {
 				m.explain(n, &v, endsSnapshot)
 			}
 		}
@@ -66,7 +66,7 @@ func (m *Machine) apply(n *node, image *metadata.Image, r *metadata.Record) {
 	verdicts := image.Apply(r, m.base.Ref())
 	for i := range verdicts {
 		v := &verdicts[i]
-		if !m.decide(len(Rules)+v.Rule, v.Truth) {
+		if !m.check(metadata.Rules[v.Rule], v.Truth) {
 			continue
 		}
 		m.explain(n, v, r.Type.String())

@@ -17,4 +17,4 @@ var Rules = []*spec.Rule{
 }
 
 // WithRecords are [Rules] and the rules about metadata records.
-var WithRecords = slices.Concat(Rules, metadata.Rules)
+var WithRecords = spec.Number(slices.Concat(Rules, metadata.Rules)...)
