@@ -11,9 +11,9 @@ import (
 
 // A Feed brings records that are not lines of a file, such as those of a topic.
 type Feed interface {
-	// Next returns the next record, whose value is valid until the call after it, and
+	// Next returns the next record, which is valid until the call after it, and
 	// io.EOF at the end. It may wait.
-	Next() (Row, error)
+	Next() (*Row, error)
 	// Ready says whether Next returns without waiting.
 	Ready() bool
 	Close() error
@@ -85,47 +85,48 @@ func SplitOffset(ref spec.Ref) uint64 {
 	return n - 1
 }
 
-// read reads one row from the feed. It reports false at the end.
-func (s *Source) read(row *Row) bool {
+// read reads one row from the feed. It returns nil at the end.
+func (s *Source) read() *Row {
 	if s.eof {
-		return false
+		return nil
 	}
-	var err error
-	if *row, err = s.feed.Next(); err != nil {
+	row, err := s.feed.Next()
+	if err != nil {
 		s.eof = true
 		if !errors.Is(err, io.EOF) {
 			s.err = fmt.Errorf("%s: %w", s.name, err)
 		}
-		return false
+		return nil
 	}
 	if row.Decoded == nil {
 		row.Value = bytes.TrimRight(row.Value, "\r\n")
 		s.raw.n += int64(len(row.Value))
 	}
-	return true
+	return row
 }
 
 // pull reads one row ahead, and keeps it as text.
 func (s *Source) pull() bool {
-	var row Row
-	if !s.read(&row) {
+	row := s.read()
+	if row == nil {
 		return false
 	}
 	row.Value, row.Decoded = bytes.Clone(row.Text()), nil
-	s.rows = append(s.rows, row)
+	s.rows = append(s.rows, *row)
 	return true
 }
 
 // nextRow is Next over a feed.
 func (s *Source) nextRow(rec *Record) bool {
-	var row Row
+	var row *Row
 	if len(s.rows) > 0 {
-		row, s.rows = s.rows[0], s.rows[1:]
-	} else if !s.read(&row) {
+		row, s.rows = &s.rows[0], s.rows[1:]
+	} else if row = s.read(); row == nil {
 		return false
 	}
 	s.line++
-	*rec = Record{Data: row.Value, Decoded: row.Decoded, Key: row.Key, Ref: MakeRef(s.number, row.Offset+1), Aside: row.Aside}
+	rec.Data, rec.Decoded, rec.Key, rec.Aside = row.Value, row.Decoded, row.Key, row.Aside
+	rec.Ref, rec.Flaws, rec.Parsed = MakeRef(s.number, row.Offset+1), 0, nil
 	switch {
 	case row.Decoded != nil:
 	case row.Lost:

@@ -2,44 +2,50 @@ package message
 
 import (
 	"encoding/base64"
-	"encoding/binary"
 	"encoding/json"
 	"math"
 	"strconv"
 )
 
-// Cursor reads from the front of B. After a failure everything that it reads is zero.
+// Cursor reads B from its start. Once it has failed, what it reads means nothing.
 type Cursor struct {
 	B      []byte
 	Failed bool
 
+	at       int  // how many bytes of B are read
 	flexible bool // lengths are short, and there are tagged fields
 }
 
-// Take reads n bytes.
-func (c *Cursor) Take(n int64) []byte {
-	if n < 0 || n > int64(len(c.B)) {
-		c.Failed, c.B = true, nil
-		return nil
+// Left returns the number of unread bytes.
+func (c *Cursor) Left() int64 { return int64(len(c.B) - c.at) }
+
+// skip passes over n bytes.
+func (c *Cursor) skip(n int64) {
+	if uint64(n) > uint64(c.Left()) {
+		c.Failed = true
+		return
 	}
-	taken := c.B[:n]
-	c.B = c.B[n:]
-	return taken
+	c.at += int(n)
 }
 
-// Uvarint reads a number of variable length.
-func (c *Cursor) Uvarint() uint64 {
-	if b := c.B; len(b) > 0 && b[0] < 0x80 { // as most are
-		c.B = b[1:]
-		return uint64(b[0])
+// Take reads n bytes, or none if there are fewer.
+func (c *Cursor) Take(n int64) []byte {
+	start := c.at
+	c.skip(n)
+	return c.B[start:c.at]
+}
+
+// Uvarint reads a number of variable length. It is kept small enough to inline.
+func (c *Cursor) Uvarint() (n uint64) {
+	for shift := uint(0); shift < 63 && uint(c.at) < uint(len(c.B)); shift += 7 {
+		b := c.B[c.at]
+		n |= uint64(b&0x7f) << shift
+		if c.at++; b < 0x80 {
+			return n
+		}
 	}
-	n, size := binary.Uvarint(c.B)
-	if size <= 0 {
-		c.Failed, c.B = true, nil
-		return 0
-	}
-	c.B = c.B[size:]
-	return n
+	c.Failed = true
+	return 0
 }
 
 // Fixed reads a number of n bytes.
@@ -96,20 +102,19 @@ func (c *Cursor) object(line []byte, fields []field, version int64, depth int) [
 	}
 	for n := c.Uvarint(); n > 0 && !c.Failed; n-- {
 		tag, size := c.Uvarint(), c.Uvarint()
-		if size > uint64(len(c.B)) {
+		if size > uint64(c.Left()) {
 			c.Failed = true
 			break
 		}
-		rest := c.B[size:]
+		end := c.at + int(size)
 		for i := range fields {
 			if f := &fields[i]; f.tagged.Has(version) && f.tag == tag {
-				c.B = c.B[:size]
 				one(f)
-				c.Failed = c.Failed || len(c.B) > 0
+				c.Failed = c.Failed || c.at != end
 				break
 			}
 		}
-		c.B = rest // this also skips an unknown tag
+		c.at = end // this also skips an unknown tag
 	}
 	return append(line, '}')
 }
@@ -122,7 +127,7 @@ func (c *Cursor) value(line []byte, f *field, kind string, version int64, depth 
 			c.Failed = c.Failed || !f.nullable.Has(version)
 			return append(line, "null"...)
 		}
-		if n > int64(len(c.B)) {
+		if n > c.Left() {
 			c.Failed = true
 			return line
 		}

@@ -29,69 +29,71 @@ func layouts(fields []field, n int64) []layout {
 	return all
 }
 
-// Scan reads the same message as [Definition.Append], and fails in the same cases, but writes no text.
-// It calls each with the name and the bytes of every field at the top level that is not null. The bytes are without their
-// length: a list of three int32 has 12. The version must be one of d.Versions.
-func (d *Definition) Scan(c *Cursor, version int64, each func(name string, value []byte)) {
-	c.flexible = d.flexible.Has(version)
-	c.scanObject(&d.layouts[version], version, each)
+// Value is a field of a message. Its bytes are without their length: a list of three int32 has 12.
+type Value struct {
+	Name  string // "Replicas"
+	Bytes []byte
 }
 
-// scanObject reads the fields of a message. Each may be nil.
-func (c *Cursor) scanObject(l *layout, version int64, each func(string, []byte)) {
+// Scan reads the same message as [Definition.Append], and fails in the same cases, but writes no text. It appends the
+// fields at the top level that are not null. The version must be one of d.Versions.
+func (d *Definition) Scan(values []Value, c *Cursor, version int64) []Value {
+	c.flexible = d.flexible.Has(version)
+	c.scanObject(&d.layouts[version], version, &values)
+	return values
+}
+
+// scanObject reads the fields of a message, and appends them to values unless that is nil.
+func (c *Cursor) scanObject(l *layout, version int64, values *[]Value) {
 	for _, f := range l.fixed {
-		c.scanField(f, version, each)
+		c.scanField(f, version, values)
 	}
 	if !c.flexible {
 		return
 	}
 	for n := c.Uvarint(); n > 0 && !c.Failed; n-- {
-		tag := c.Uvarint()
-		inside := c.Take(int64(c.Uvarint()))
-		rest := c.B
-		if tag < uint64(len(l.tagged)) && l.tagged[tag] != nil {
-			c.B = inside
-			c.scanField(l.tagged[tag], version, each)
-			c.Failed = c.Failed || len(c.B) > 0
+		tag, size := c.Uvarint(), int64(c.Uvarint())
+		if tag >= uint64(len(l.tagged)) || l.tagged[tag] == nil {
+			c.skip(size)
+			continue
 		}
-		c.B = rest
+		start := c.at
+		if c.scanField(l.tagged[tag], version, values); int64(c.at-start) != size {
+			c.Failed = true
+		}
 	}
 }
 
-func (c *Cursor) scanField(f *field, version int64, each func(string, []byte)) {
-	n := int64(1)
-	if f.list {
-		n = c.sized(f, f.kind, version)
+func (c *Cursor) scanField(f *field, version int64, values *[]Value) {
+	n := int64(1) // elements of a list, or bytes of a string
+	if f.list || f.width == 0 && f.element != "struct" {
+		if n = c.sized(f, f.kind, version); n < 0 {
+			return
+		}
 	}
-	value := c.B
+	start := c.at
 	switch {
-	case n < 0:
-		return
 	case f.width > 0:
-		c.Take(n * f.width)
+		c.skip(n * f.width)
 	case f.element == "struct":
 		for ; n > 0 && !c.Failed; n-- {
 			c.scanObject(&f.layouts[version], version, nil)
 		}
 	case f.list: // of strings
 		for ; n > 0 && !c.Failed; n-- {
-			c.Take(max(0, c.sized(f, f.element, version)))
+			c.skip(max(0, c.sized(f, f.element, version)))
 		}
-	default: // a string, or bytes
-		if n = c.sized(f, f.element, version); n < 0 {
-			return
-		}
-		value = c.B
-		c.Take(n)
+	default:
+		c.skip(n)
 	}
-	if each != nil && !c.Failed {
-		each(f.name, value[:len(value)-len(c.B)])
+	if values != nil {
+		*values = append(*values, Value{f.name, c.B[start:c.at]})
 	}
 }
 
 // sized reads the length of a list, a string or bytes. It fails if the length is impossible, or if null is not allowed.
 func (c *Cursor) sized(f *field, kind string, version int64) int64 {
 	n := c.length(kind)
-	c.Failed = c.Failed || n > int64(len(c.B)) || n < 0 && !f.nullable.Has(version)
+	c.Failed = c.Failed || n > c.Left() || n < 0 && !f.nullable.Has(version)
 	return n
 }

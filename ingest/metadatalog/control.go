@@ -41,7 +41,7 @@ func appendVoterSet(line, key, value []byte) (_ []byte, known bool) {
 	end := len(line)
 	c := message.Cursor{B: value}
 	line = votersRecord.Append(append(line, ' '), &c, 0)
-	if c.Failed || len(c.B) > 0 {
+	if c.Failed || c.Left() > 0 {
 		return line[:end], true
 	}
 	return line, true

@@ -16,7 +16,9 @@ type Entry struct {
 	Record   metadata.Record
 	Snapshot bool // the record is in a snapshot
 
-	value []byte // of the record
+	value  []byte          // of the record
+	head   Batch           // what Batch points to, once the entry is in a chunk
+	fields []message.Value // of the value; kept for its capacity
 }
 
 // AppendText writes the entry as kafka-dump-log does.
@@ -48,17 +50,18 @@ func (e *Entry) read(offset int64, value []byte) (known bool, err error) {
 	if err != nil {
 		return true, err
 	}
-	if known = shown(d.Key); known {
-		e.Record.Reset()
-		e.Batch, e.value, e.Record.Type, e.Record.Offset = nil, value, metadata.Type(d.Key), uint64(offset)
-		d.Scan(&c, version, e.field)
-	} else {
-		d.Scan(&c, version, nil)
-	}
-	if c.Failed || len(c.B) > 0 {
+	if e.fields = d.Scan(e.fields[:0], &c, version); c.Failed || c.Left() > 0 {
 		return true, recordbatch.ErrRecord
 	}
-	return known, nil
+	if !shown(d.Key) {
+		return false, nil
+	}
+	e.Record.Reset()
+	e.Batch, e.value, e.Record.Type, e.Record.Offset = nil, value, metadata.Type(d.Key), uint64(offset)
+	for _, f := range e.fields {
+		e.field(f.Name, f.Bytes)
+	}
+	return true, nil
 }
 
 // field keeps a field of the record if a rule needs it.

@@ -4,54 +4,47 @@ import (
 	"cmp"
 	"io"
 	"sort"
-
-	"github.com/tracecheck/tracecheck/ingest"
+	"sync"
 )
 
 // Feed reads the folders of the nodes of one cluster side by side, by offset. It implements [ingest.Feed].
 type Feed struct {
 	nodes []*node
-	last  *node // whose row was returned last
+
+	current *chunk // the rows that Next returns
+	taken   int    // how many of them it has returned
+	coming  *chunk // the rows after them, which another goroutine reads meanwhile
+	filling sync.WaitGroup
 }
 
 // Open returns a feed of folders, each of another node of one cluster.
 func Open(folders []*Folder) *Feed {
-	f := &Feed{}
-	for _, folder := range folders {
-		f.nodes = append(f.nodes, newNode(folder))
+	f := &Feed{current: new(chunk)}
+	for i, folder := range folders {
+		f.nodes = append(f.nodes, newNode(folder, i))
 	}
 	return f
 }
 
-// Next implements [ingest.Feed]. A row's offset is the record's offset times the number of nodes, plus the node's index.
-// So it rises from row to row, and [Feed.Place] can split it again.
-func (f *Feed) Next() (ingest.Row, error) {
-	if f.last != nil {
-		f.last.hasRow, f.last = false, nil
-	}
-	best := -1
-	for i, n := range f.nodes {
+// earliest returns the node whose next row has the lowest offset; io.EOF if none has a row.
+func earliest(nodes []*node) (best *node, err error) {
+	for _, n := range nodes {
 		row, err := n.peek()
-		if err == io.EOF {
-			continue
+		if err != nil && err != io.EOF {
+			return nil, err
 		}
-		if err != nil {
-			return ingest.Row{}, err
-		}
-		if best < 0 || row.Offset < f.nodes[best].row.Offset {
-			best = i
+		if err == nil && (best == nil || row.Offset < best.row.Offset) {
+			best = n
 		}
 	}
-	if best < 0 {
-		return ingest.Row{}, io.EOF
+	if best == nil {
+		return nil, io.EOF
 	}
-	f.last = f.nodes[best]
-	row := f.last.row
-	row.Offset = row.Offset*uint64(len(f.nodes)) + uint64(best)
-	return row, nil
+	return best, nil
 }
 
-// Place returns the file and the offset of a row. It implements [ingest.Placer].
+// Place returns the file and the offset of a row. It implements [ingest.Placer]. A row is at its record's offset
+// times the number of nodes, plus the node's index, so positions rise from row to row.
 func (f *Feed) Place(at uint64) (path string, offset uint64) {
 	n := f.nodes[at%uint64(len(f.nodes))]
 	offset = at / uint64(len(f.nodes))
@@ -72,16 +65,9 @@ func (f *Feed) Place(at uint64) (path string, offset uint64) {
 // Ready implements [ingest.Feed].
 func (f *Feed) Ready() bool { return true }
 
-// Read is how many bytes were read.
-func (f *Feed) Read() (bytes int64) {
-	for _, n := range f.nodes {
-		bytes += n.read
-	}
-	return bytes
-}
-
 // Close implements [ingest.Feed].
 func (f *Feed) Close() error {
+	f.filling.Wait()
 	for _, n := range f.nodes {
 		n.shut()
 	}

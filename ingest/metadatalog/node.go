@@ -16,6 +16,7 @@ import (
 // snapshots among them, and then the other files of the folder.
 type node struct {
 	folder *Folder
+	index  int // among the nodes of the feed
 	prefix string
 
 	segment   int // the next to be opened
@@ -28,7 +29,6 @@ type node struct {
 	extra     []string
 	answered  int // lines of the folder's answers that were delivered
 	started   bool
-	read      int64 // bytes
 
 	records recordbatch.Records // of the batch that was delivered last, as far as they are not delivered
 
@@ -41,11 +41,11 @@ type node struct {
 	row     ingest.Row // the next
 	hasRow  bool
 	waiting []ingest.Row // the rows after it
-	entry   Entry
+	entry   *Entry
 }
 
-func newNode(f *Folder) *node {
-	n := &node{folder: f, prefix: "node " + f.Node + ": ", snapshots: f.snapshots, entry: Entry{Node: []byte(f.Node)}}
+func newNode(f *Folder, index int) *node {
+	n := &node{folder: f, index: index, prefix: "node " + f.Node + ": ", snapshots: f.snapshots, entry: &Entry{Node: []byte(f.Node)}}
 	for _, e := range f.epochs {
 		n.extra = append(n.extra, fmt.Sprintf("%sleader-epoch-checkpoint: epoch %d startOffset %d", n.prefix, e.epoch, e.start))
 	}
@@ -106,7 +106,7 @@ func (n *node) advance() error {
 		if n.entry.Batch = &n.batch; n.batch.Control || n.batch.Epoch < 0 { // the adapter reports the latter as damaged
 			n.put(n.batch.Base, string(n.entry.AppendText(nil)))
 		} else {
-			n.row, n.hasRow = ingest.Row{Offset: uint64(n.batch.Base), Decoded: &n.entry}, true
+			n.row, n.hasRow = ingest.Row{Offset: uint64(n.batch.Base), Decoded: n.entry}, true
 		}
 		n.records = n.batch.All()
 		switch {
@@ -169,7 +169,6 @@ func (n *node) load() error {
 		}
 		err := n.batches.Next(&n.batch)
 		if err == nil {
-			n.read += int64(n.batch.Size)
 			n.pending = true
 			return nil
 		}
@@ -214,9 +213,7 @@ func (n *node) openSnapshot(s file) error {
 	var b Batch
 	in := newBatches(f)
 	for err == nil {
-		if err = in.Next(&b); err == nil {
-			n.read += int64(b.Size)
-		}
+		err = in.Next(&b)
 	}
 	n.put(s.offset, fmt.Sprintf("%ssnapshot end offset: %d, epoch: %d", n.prefix, s.offset, s.epoch))
 	switch {

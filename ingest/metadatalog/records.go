@@ -41,7 +41,7 @@ func appendPayload(line, value []byte, wanted func(apiKey uint64) bool) (_ []byt
 	line = strconv.AppendInt(line, version, 10)
 	line = append(line, `,"data":`...)
 	line = d.Append(line, &c, version)
-	if c.Failed || len(c.B) > 0 {
+	if c.Failed || c.Left() > 0 {
 		return line[:start], true, recordbatch.ErrRecord
 	}
 	return append(line, '}'), true, nil

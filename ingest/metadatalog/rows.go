@@ -46,7 +46,7 @@ func (n *node) record(of string, at *int64) {
 			continue
 		case text == nil:
 			n.entry.Snapshot = at != nil
-			n.row, n.hasRow = ingest.Row{Offset: uint64(where), Decoded: &n.entry}, true
+			n.row, n.hasRow = ingest.Row{Offset: uint64(where), Decoded: n.entry}, true
 			return
 		}
 		n.put(where, fmt.Sprintf("%s%s| offset: %d%s", n.prefix, of, offset, text))

@@ -88,19 +88,17 @@ func (r *Records) Next() (offset int64, key, value []byte, ok bool, err error) {
 // failed is the position after something that cannot be read. Reading on from there fails too.
 const failed = -1
 
-// varint reads a number at a position, and returns the position after it.
+// varint reads a number at a position, and returns the position after it. It is kept small enough to inline.
 func varint(b []byte, at int) (n int64, next int) {
-	if at < 0 || at >= len(b) {
-		return 0, failed
+	var x uint64
+	for shift := uint(0); shift < 64 && uint(at) < uint(len(b)); shift += 7 {
+		c := b[at]
+		x |= uint64(c&0x7f) << shift
+		if at++; c < 0x80 {
+			return int64(x>>1) ^ -int64(x&1), at
+		}
 	}
-	if x := b[at]; x < 0x80 { // as most are
-		return int64(x>>1) ^ -int64(x&1), at + 1
-	}
-	n, size := binary.Varint(b[at:])
-	if size <= 0 {
-		return 0, failed
-	}
-	return n, at + size
+	return 0, failed
 }
 
 // blob reads a length and that many bytes. A length of -1 stands for null.

@@ -94,16 +94,16 @@ func (p *Partition) Close() error {
 }
 
 // Next returns the next record.
-func (p *Partition) Next() (ingest.Row, error) {
+func (p *Partition) Next() (*ingest.Row, error) {
 	for len(p.rows) == 0 {
 		if p.end >= 0 && p.next >= p.end || p.ctx.Err() != nil {
-			return ingest.Row{}, io.EOF
+			return nil, io.EOF
 		}
 		if err := p.fetch(); err != nil && p.ctx.Err() == nil {
-			return ingest.Row{}, err
+			return nil, err
 		}
 	}
-	row := p.rows[0]
+	row := &p.rows[0]
 	p.rows = p.rows[1:]
 	return row, nil
 }
