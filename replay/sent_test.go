@@ -32,8 +32,9 @@ func TestSentMessagesAreRemembered(t *testing.T) {
 func TestSentStaysSmall(t *testing.T) {
 	for _, c := range []struct{ messages, bytes int }{{0, 0}, {10, 300}, {100, 2000}, {1000, 20000}} {
 		var s sent
+		r := rand.New(rand.NewPCG(1, 2))
 		for range c.messages {
-			s.add(rand.Uint64())
+			s.add(r.Uint64())
 		}
 		require.LessOrEqual(t, 8*(cap(s.recent)+cap(s.young.list)+cap(s.old.list)), c.bytes, "%d messages", c.messages)
 	}

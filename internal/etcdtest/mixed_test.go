@@ -39,11 +39,12 @@ func TestMixed(t *testing.T) {
 			of[k] = pool[which][:min(len(pool[which]), length)]
 		}
 		run, numbered := []int{1, 3, 10}[r.Intn(3)], []string{"", "ts", "seq"}[r.Intn(3)]
-		s := verdict(renumber(interleave(r, run, of), numbered))
+		mixed := renumber(interleave(r, run, of), numbered)
+		s := verdict(mixed)
 		verdicts[s.Verdict]++
 		if s.Verdict == replay.Violation || clusters > 5 && s.Verdict != replay.Inconclusive {
-			t.Errorf("file %d of seed %d: %d clusters, %d lines at a time, numbered by %q: %s, %s",
-				i, *first, clusters, run, numbered, s.Verdict, describe(s))
+			t.Errorf("file %d of seed %d: %d clusters, %d lines at a time, numbered by %q: %s, %s\nthe trace is in %s",
+				i, *first, clusters, run, numbered, s.Verdict, describe(s), keep(mixed))
 		}
 	}
 	t.Logf("of %d files: %v", *mixes, verdicts)

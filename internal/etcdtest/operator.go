@@ -74,7 +74,7 @@ func (c *cluster) replace(l *server) {
 		if c.removal == 0 {
 			c.removal = c.members.index
 		}
-		if c.allKnow(c.removal) {
+		if c.allKnow(c.removal) && l.running() { // a leader that removed itself is gone now
 			c.propose(l, raftpb.ConfChangeAddNode, s.id)
 		}
 	}

@@ -3,7 +3,10 @@
 package etcdtest
 
 import (
+	"bytes"
+	"errors"
 	"flag"
+	"os"
 	"reflect"
 	"strconv"
 	"testing"
@@ -26,7 +29,7 @@ func TestVariedSetUps(t *testing.T) {
 		c := run(t, seed)
 		for _, v := range c.views() {
 			if wrong := check(v.lines, v.whole); wrong != "" {
-				t.Errorf("seed %d, %s: %s\n%+v", seed, v.name, wrong, c.setup)
+				t.Errorf("seed %d, %s: %s\n%+v\nthe trace is in %s", seed, v.name, wrong, c.setup, keep(v.lines))
 				failed++
 				break
 			}
@@ -73,10 +76,26 @@ func TestSeedsRepeat(t *testing.T) {
 	}
 }
 
-// TestEmptyVotersRestart: in this run, two of three servers restart with a vote and an empty log.
-// The adapter first takes them for a new cluster, in which their candidate has another id.
-func TestEmptyVotersRestart(t *testing.T) {
-	if wrong := check(run(t, 880773050).trace.lines, true); wrong != "" {
-		t.Error(wrong)
+// TestRareRuns repeats runs that new seeds seldom produce.
+func TestRareRuns(t *testing.T) {
+	for seed, what := range map[int64]string{
+		880773050: "two of three servers restart with a vote and an empty log, so they look like a new cluster",
+		171486474: "a server that was taken for part of a new cluster restarts before its next line in the old one",
+		171487938: "the leader has removed itself when the operator adds a server again",
+	} {
+		for _, v := range run(t, seed).views() {
+			if wrong := check(v.lines, v.whole); wrong != "" {
+				t.Errorf("seed %d (%s), %s: %s", seed, what, v.name, wrong)
+			}
+		}
 	}
+}
+
+// keep writes a trace to a temporary file that outlasts the test, and returns its path.
+func keep(lines [][]byte) string {
+	f, err := os.CreateTemp("", "etcdtest-*.ndjson")
+	must(err)
+	_, err = f.Write(append(bytes.Join(lines, []byte("\n")), '\n'))
+	must(errors.Join(err, f.Close()))
+	return f.Name()
 }
