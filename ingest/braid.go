@@ -37,7 +37,7 @@ func Braid(name string, paths []string, number int) (*Source, error) {
 	return b, nil
 }
 
-// nextOfStrands delivers the earliest of the next lines. Of lines of the same time, those of one file stay together.
+// nextOfStrands delivers the earliest of the next lines. On equal times it stays with the same file.
 func (s *Source) nextOfStrands(rec *Record) bool {
 	if s.last == nil {
 		for _, t := range s.strands {

@@ -43,7 +43,7 @@ func Expand(args []string, whole, aside func(path string) bool) ([]string, error
 	return paths, nil
 }
 
-// filesOf lists the sources in a folder; left says that something was left out.
+// filesOf lists the inputs in a folder. left reports whether any were skipped.
 func filesOf(dir string, whole, aside func(string) bool) (files []string, left bool, err error) {
 	root := dir + string(filepath.Separator) // a link to a folder is that folder
 	err = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {

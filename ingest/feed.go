@@ -62,7 +62,7 @@ func (r *Record) Size() int {
 	return len(r.Data) + 1
 }
 
-// NewFeed returns a Source over records. Their offsets stand in place of line numbers.
+// NewFeed returns a Source over records. It uses their offsets as line numbers.
 func NewFeed(f Feed, name string, number int) *Source {
 	return &Source{name: name, number: number, size: -1, raw: &counter{}, closer: f, feed: f}
 }

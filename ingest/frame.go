@@ -12,14 +12,14 @@ import (
 // Container runtimes and journald wrap each line in a frame. This file removes it. A line without a time stamp gets
 // the frame's.
 
-// unwrapper returns the line of the trace that a line of a source holds, or why it holds none.
+// unwrapper extracts the log line from a wrapped line, or says why there is none.
 type unwrapper interface {
 	unwrap(line []byte) (inner []byte, aside string)
 }
 
 // wrapping is a way to wrap lines.
 type wrapping struct {
-	// cut returns the time, the line, and whether the line goes on in the next frame.
+	// cut returns the time, the line, and whether the line continues in the next frame.
 	cut func(line []byte) (time, inner []byte, part, ok bool)
 }
 
@@ -46,7 +46,7 @@ func frameOf(lines [][]byte) unwrapper {
 // framed unwraps the lines of one source.
 type framed struct {
 	*wrapping
-	begun []byte // the beginning of a line that goes on in the next frame
+	begun []byte // a line that continues in the next frame
 }
 
 func (f *framed) unwrap(line []byte) ([]byte, string) {

@@ -19,7 +19,7 @@ const (
 	whyPart   = "part of a line that continues in the next event"
 )
 
-// isGoTest reports whether a source whose first line this is comes from `go test -json`.
+// isGoTest recognises the output of `go test -json` by its first line.
 func isGoTest(first []byte) bool {
 	if !bytes.HasPrefix(first, []byte("{")) || !gjson.ValidBytes(first) {
 		return false

@@ -12,7 +12,7 @@ import (
 // `docker compose logs`, `kubectl logs --prefix`, stern and `journalctl`. A Joint is the way in
 // which one of them does it.
 type Joint struct {
-	prefix *regexp.Regexp // its groups are the name, and what else tells two logs apart
+	prefix *regexp.Regexp // captures the server's name, and anything else that distinguishes two logs
 	timed  bool           // it begins with a time, which stays on lines that have no other
 	plain  func(name, beside string) bool
 }
@@ -82,7 +82,7 @@ func (j *Joint) cut(line []byte) (of whose, rest []byte, ok bool) {
 	return of, rest, true
 }
 
-// maxJoined is how many logs are told apart.
+// maxJoined is the most logs that one file is split into.
 const maxJoined = 256
 
 // Part is the log of one server among those that were joined into a file.

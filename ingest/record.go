@@ -39,8 +39,7 @@ const (
 	Lost
 )
 
-// MaxLine is the length in bytes of the longest line that is read whole. A
-// longer one is damaged, and reading goes on after it.
+// MaxLine is the longest line in bytes. A longer one counts as damaged, and reading continues after it.
 const MaxLine = 16 << 20
 
 // A Ref holds the number of the source in the upper 16 bits and the line,

@@ -7,7 +7,7 @@ import (
 
 // Stamp is the time that a line says it was written.
 type Stamp struct {
-	Time  int64 // nanoseconds since 1970 by the clock of its writer; one without a zone is taken for UTC
+	Time  int64 // nanoseconds since 1970, by the writer's clock; UTC if the stamp has no zone
 	Grain int64 // the smallest difference that the stamp can show, in nanoseconds
 }
 
@@ -199,7 +199,7 @@ func fraction(line []byte, at int) (nanos, grain int64, end int) {
 // grains is the resolution in nanoseconds, by number of decimal places.
 var grains = [...]int64{1e9, 1e8, 1e7, 1e6, 1e5, 1e4, 1e3, 100, 10, 1}
 
-// zone reads +01:00, +0100 or +01, behind a blank or not, as seconds.
+// zone converts +01:00, +0100 or +01 to seconds. A space may come first.
 func zone(line []byte, at int) int64 {
 	if at+1 < len(line) && line[at] == ' ' && (line[at+1] == '+' || line[at+1] == '-') {
 		at++

@@ -33,8 +33,7 @@ func (m *mail) find(key uint64) *letter {
 	return m.old.find(key)
 }
 
-// put adds a message. Of several that look the same the first one counts, as a
-// message that arrives may be any of them.
+// put adds a message. Among identical ones the first counts, because a receipt may belong to any of them.
 func (m *mail) put(l letter) *letter {
 	if was := m.young.find(l.key); was != nil {
 		return was

@@ -8,7 +8,7 @@ import (
 
 // Line is what a [Merge] has to know of a line of one server.
 type Line struct {
-	Action *spec.Action // nil: the line says nothing of the protocol
+	Action *spec.Action // nil if the line is not a step
 	Time   int64        // nanoseconds since 1970 by the clock of its server; 0 if not shown
 	Grain  int64        // resolution of the time stamp, in nanoseconds
 }
@@ -45,7 +45,7 @@ type Merge struct {
 // stream is the lines of one server and how far they have come.
 type stream struct {
 	lines Lines
-	line  *Line // the next; nil at the end, or if it is yet to be looked at
+	line  *Line // the next line; nil at the end, or before it is read
 	ended bool
 
 	identified bool // its server is known, or it has ended

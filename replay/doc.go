@@ -1,7 +1,5 @@
-// Package replay steps the reference machine through the actions of a trace,
-// lets the invariants look at what became a fact, and collects what is found
-// and what was covered.
+// Package replay runs a trace's actions through the reference machine, passes new facts to the invariants, and collects
+// findings and coverage.
 //
-// It takes actions from anywhere: a file's adapter, a slice in a test, a
-// simulator. It knows neither files nor formats.
+// It knows neither files nor formats. Actions may come from an adapter, a test or a simulator.
 package replay

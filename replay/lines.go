@@ -73,7 +73,7 @@ const (
 )
 
 var lineRules = [numLineRules]*spec.Rule{
-	quality.LinesInSequence, quality.TimeGoesOn, quality.MessageSent, quality.OneServerPerName, quality.OldestLineFirst,
+	quality.LinesInSequence, quality.TimeAdvances, quality.MessageSent, quality.OneServerPerName, quality.OldestLineFirst,
 }
 
 // newLines returns the line checks for a new group. If the group is [spec.Group.Guessed], kin belongs to another

@@ -68,7 +68,7 @@ func TestLinesAreCounted(t *testing.T) {
 		l.look(&a)
 	}
 	for rule, want := range map[*spec.Rule]spec.Tally{
-		quality.LinesInSequence: {Verified: 2, Broken: 1}, quality.TimeGoesOn: {Verified: 1}, quality.MessageSent: {Verified: 1, Assumed: 1, Broken: 1},
+		quality.LinesInSequence: {Verified: 2, Broken: 1}, quality.TimeAdvances: {Verified: 1}, quality.MessageSent: {Verified: 1, Assumed: 1, Broken: 1},
 	} {
 		got, ok := l.tally(rule)
 		require.True(t, ok)

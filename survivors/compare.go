@@ -86,8 +86,7 @@ func (r *Result) first(better func(a, b *Disk) bool) (best *Disk) {
 	return best
 }
 
-// keepsMore reports whether a new cluster that is made from a has more than one made from b. What is known to be committed
-// comes first.
+// keepsMore reports whether a new cluster made from a keeps more than one made from b. Committed entries count first.
 func (r *Result) keepsMore(a, b *Disk) bool {
 	if x, y := r.settled(a), r.settled(b); x != y {
 		return x > y

@@ -62,7 +62,7 @@ type Disk struct {
 
 	Torn   string   // where the last write is incomplete, as after a crash; else empty
 	Damage []Damage // what else cannot be read
-	Beyond ID       // the last entry that can be read behind the damage
+	Beyond ID       // the last readable entry after the damage
 	Notes  []string // what was not read, and why
 }
 
@@ -116,8 +116,8 @@ func (d *Disk) lost() string {
 	return ""
 }
 
-// common is the highest index up to which two disks hold the same entries. Whatever lies under a snapshot was
-// committed, so where one of the two has only a snapshot left, they count as equal.
+// common returns the highest index up to which two disks agree. Entries in a snapshot were committed, so they count as
+// equal.
 func common(a, b *Disk) uint64 {
 	index := min(a.Last().Index, b.Last().Index)
 	for index > 0 {

@@ -9,8 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// apply fills a from a line that the application wrote about an entry that it
-// applied. raft itself knows nothing of these lines.
+// apply decodes a line that the application, not raft, wrote when it applied an entry.
 func (d *decoder) apply(e *event, a *spec.Action) adapters.Outcome {
 	if e.name != "Apply" {
 		return unrecognised(whyEvent)

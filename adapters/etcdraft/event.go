@@ -27,7 +27,7 @@ type event struct {
 	wrong          bool   // a value has the wrong type or is out of range
 	crowded        bool   // a node has no id, since the group has too many
 
-	// What the fields above stand for.
+	// Derived from the fields above.
 	clock       uint64 // time in ns; 0 if the line has a number, or no time
 	step        *step  // nil if the name is unknown
 	knownRole   bool

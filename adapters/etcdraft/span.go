@@ -44,7 +44,7 @@ func (d *decoder) Span(line []byte, f spec.Field) (start, end int) {
 	return adapters.JSONSpan(line, prefix+p)
 }
 
-// path returns where a field stands in an event.
+// path returns the JSON path of a field in an event.
 func path(event gjson.Result, f spec.Field) string {
 	kind := event.Get("msg.type").Str
 	switch {

@@ -41,8 +41,8 @@ var steps = map[string]*step{
 	"BecomeCandidate": {kind: spec.Timeout, claims: all},
 	"BecomeLeader":    {kind: spec.BecomeLeader, claims: all}, // before the no-op is appended
 
-	// Proposals are traced before the append and may be refused after the line.
-	// The lines of a batch all show the same last index, so it is no claim.
+	// A proposal is traced before the append, and may still be refused. All lines of a batch show the same last index,
+	// so it is not checked.
 	"Replicate":  {kind: spec.ClientRequest, flags: spec.Tentative, before: true, claims: all &^ spec.HasLastIndex},
 	"ChangeConf": {kind: spec.ChangeConfiguration, flags: spec.Tentative, before: true, claims: all &^ spec.HasLastIndex},
 

@@ -42,7 +42,7 @@ const (
 	noHole    kind = iota
 	unsigned       // 41: a whole number of at most 19 digits. Its field is a uint64; all others are strings
 	digits         // 41: a whole number of at most 15 digits, which a double holds exactly
-	text           // n2: what stands between the quotes of a string that is not empty
+	text           // n2: a non-empty string, without its quotes
 	rawNumber      // -1.5e3
 	rawString      // "n2", with its quotes
 	rawArray       // [1,2]

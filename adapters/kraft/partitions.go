@@ -44,7 +44,7 @@ func stateChange(b []byte, e *partitions.Event) bool {
 	}
 	b = bytes.TrimPrefix(b, []byte("] "))
 	if rest, found := bytes.CutPrefix(b, []byte("Skipped the become-leader state change for ")); found {
-		e.Kind, e.Leader = partitions.GoesOn, e.Broker
+		e.Kind, e.Leader = partitions.StaysLeader, e.Broker
 		e.Partition = string(valueAt(rest))
 		e.Topic, e.InSync = topicID(rest), inSync(rest)
 		return value(rest, "the leader with leader epoch ", &e.Epoch) && value(rest, "high watermark ", &e.High)

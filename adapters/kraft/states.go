@@ -42,14 +42,14 @@ func (d *decoder) state(b []byte, s *kraft.State) (rest []byte, ok bool) {
 		s.Start, s.HasStart = number(v)
 	}
 	d.ballots(in, s)
-	if s.Versions = columns(string(name), s.Name, in); s.Versions == kraft.Before39 {
+	if s.Versions = versionsOf(string(name), s.Name, in); s.Versions == kraft.Before39 {
 		s.Voters.Directories = spec.Fails
 	}
 	return rest, true
 }
 
-// columns infers the possible Kafka versions from the keys of a state. The allowed transitions differ between versions.
-func columns(name string, n kraft.Name, in []byte) kraft.Columns {
+// versionsOf infers the possible Kafka versions from the keys of a state. The allowed transitions differ between versions.
+func versionsOf(name string, n kraft.Name, in []byte) kraft.Versions {
 	has := func(key string) bool { _, ok := field(in, key); return ok }
 	switch n {
 	case kraft.Voted:

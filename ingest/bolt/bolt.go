@@ -47,7 +47,7 @@ type File struct {
 type Bucket struct {
 	f      *File
 	root   uint64
-	inline []byte // its only page, if it is so small that it has none of its own
+	inline []byte // the contents of a bucket that is too small for a page of its own
 }
 
 // Open finds the valid beginning of a file.
@@ -70,7 +70,7 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 		f.pageSize, f.root, newest = pageSize, binary.LittleEndian.Uint64(b[16:]), txid
 	}
 	consider(0)
-	for size := int64(minPageSize); size <= maxPageSize; size *= 2 { // the second page tells its size only once it is found
+	for size := int64(minPageSize); size <= maxPageSize; size *= 2 { // the page size is unknown, so try each one
 		consider(size)
 	}
 	if f.pageSize == 0 {
@@ -93,7 +93,7 @@ func (f *File) Bucket(name string) (b *Bucket, err error) {
 		return false
 	})
 	if b != nil {
-		err = nil // what is damaged lies elsewhere
+		err = nil // the damage is elsewhere
 	}
 	return b, err
 }

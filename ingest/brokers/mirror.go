@@ -30,7 +30,7 @@ const transactionState = "__transaction_state"
 type Mirror struct {
 	Name   string   // for reports: "kafka://broker:9092"
 	Folder string   // must be empty
-	Topics []string // that are copied in full. Of any other partition, only the batch is copied at which consumers wait
+	Topics []string // copied in full; from other partitions, only the batch that blocks consumers is copied
 
 	client *kgo.Client
 	high   strings.Builder // replication-offset-checkpoint

@@ -22,7 +22,7 @@ type Dump struct {
 	Partitions []*Partition
 
 	folder  string       // of the segment that is being printed
-	skip    bool         // that file is no segment of a partition
+	skip    bool         // the current file is not a partition segment
 	part    *Partition   // nil before the first batch of folder
 	batch   printedBatch // the last one, while its records follow; line is 0 if there is none
 	records int32        // how many of them were kept

@@ -37,7 +37,7 @@ var (
 	snapshotName  = regexp.MustCompile(`^(\d{20})\.snapshot$`)
 )
 
-// Is reports whether a path is the folder of a partition. What was deleted, or is on its way to another disk, has another name.
+// Is reports whether a path is a partition's folder. Folders that are being deleted or moved do not count.
 func Is(path string) bool {
 	if !partitionName.MatchString(filepath.Base(path)) {
 		return false

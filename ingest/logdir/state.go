@@ -29,7 +29,7 @@ const (
 	indexEntry    = 2 + 8 + 8 + 8 + 8
 )
 
-// Snapshots reads the producer snapshots. One that is not whole, or of another version, is left out.
+// Snapshots reads the producer snapshots. It skips incomplete ones and unknown versions.
 func (p *Partition) Snapshots() (all []Snapshot) {
 	for _, f := range p.snapshots {
 		if producers, ok := readSnapshot(f.Path); ok {

@@ -15,8 +15,8 @@ import (
 // metadataTopic is the topic id of __cluster_metadata, as partition.metadata has it.
 const metadataTopic = "AAAAAAAAAAAAAAAAAAAAAQ"
 
-// isMetadata reports whether a segment is one of the metadata log. Its folder says so, or else its first batch. An empty
-// segment that lies by itself may be one.
+// isMetadata reports whether a segment belongs to the metadata log, by its folder or else its first batch. A lone empty
+// segment counts.
 func isMetadata(path string) bool {
 	first, empty, ok := firstBatch(path)
 	if !ok {

@@ -8,7 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/recordbatch"
 )
 
-// errLater: a record is of a type or a version that the table does not have.
+// errLater means that a record's type or version is unknown.
 var errLater = errors.New("a record of a later version of Kafka")
 
 // frame reads the type and the version at the start of a record.

@@ -19,7 +19,8 @@ type Position struct {
 type Sink interface {
 	// Append takes whole batches that follow the ones before; all of them are committed.
 	Append(first int64, batches []byte) error
-	// Snapshot takes a snapshot whose last record has at.Offset-1 and at.Epoch; the log goes on at at.Offset.
+	// Snapshot receives a snapshot whose last record has offset at.Offset-1 and epoch at.Epoch. The log continues at
+	// at.Offset.
 	Snapshot(at Position, content []byte) error
 	// Diverged: the leader's log is another one from at on, though all that was given was committed. The next Append
 	// begins at at.

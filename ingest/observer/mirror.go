@@ -31,9 +31,8 @@ const (
 	patience = 30 * time.Second
 )
 
-// Run mirrors until the end of ctx, or, if it does not follow, only until it has what was committed when it began. A
-// second Run goes on where the first has ended. If it follows it outlasts elections and lost connections, and the end of
-// ctx is no error.
+// Run copies everything that is committed when it starts. With follow it continues through elections and lost
+// connections until ctx ends, which is not an error. A second call resumes where the first stopped.
 func (m *Mirror) Run(ctx context.Context, follow bool) error {
 	defer m.close()
 	goal := int64(-1)

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// A View is what one controller says of the quorum at one moment.
+// A View is one controller's description of the quorum at one moment.
 type View struct {
 	// Address is the controller that was asked.
 	Address string

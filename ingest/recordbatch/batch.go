@@ -16,7 +16,7 @@ type Batch struct {
 	Control       bool // its records are control records
 	Transactional bool
 	Appended      bool // the broker set Time and MaxTime (LogAppendTime)
-	Cleaned       bool // the log cleaner has looked at it: Time is when its tombstones may go
+	Cleaned       bool // the log cleaner has processed it; Time is then when its tombstones expire
 
 	Codec   int8  // of Records: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd
 	Count   int32 // of records; 0 if the log cleaner has removed them all

@@ -29,12 +29,12 @@ type Partition struct {
 	ctx    context.Context
 	number int
 	next   int64 // the offset to deliver next
-	end    int64 // where to stop; -1 to go on for as long as ctx lasts
+	end    int64 // the offset to stop at; -1 to follow until ctx ends
 	rows   []ingest.Row
 	failed int // requests in a row that brought nothing although there is something
 }
 
-// Why a record is no line of the trace.
+// Reasons for skipping a record.
 const (
 	Marker  = "transaction marker"
 	Aborted = "record of an aborted transaction"
@@ -210,7 +210,7 @@ func (p *Partition) take(batches []protocol.RecordReader, aborted []fetch.Respon
 	return nil
 }
 
-// ended says whether a marker of the transaction's producer stands between its first record and an offset.
+// ended reports whether a transaction's marker comes before an offset.
 func (p *Partition) ended(batches []protocol.RecordReader, t fetch.ResponseTransaction, before int64) bool {
 	for _, b := range batches {
 		if c, ok := b.(*protocol.ControlBatch); ok && c.ProducerID == t.ProducerID &&
@@ -231,7 +231,7 @@ func (p *Partition) rowsOf(b protocol.RecordReader, aside string) error {
 		if err != nil {
 			return fmt.Errorf("partition %d, after offset %d: %w", p.number, p.next-1, err)
 		}
-		if r.Offset < p.next { // a batch comes whole, also if reading begins within it
+		if r.Offset < p.next { // the broker sends whole batches, even if we start in the middle
 			continue
 		}
 		if p.end >= 0 && r.Offset >= p.end { // written after the reading began
@@ -258,7 +258,7 @@ func (p *Partition) rowsOf(b protocol.RecordReader, aside string) error {
 	}
 }
 
-// lose notes that no record stands between the next offset and another.
+// lose records a gap from the next offset up to until.
 func (p *Partition) lose(until int64) {
 	p.rows = append(p.rows, ingest.Row{Offset: uint64(p.next), Lost: true})
 	p.next = until

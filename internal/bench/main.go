@@ -57,7 +57,7 @@ func run(guarding bool) (ok bool) {
 	return true
 }
 
-// guard reports whether every source is about as fast as the page says, compared with gjson.
+// guard reports whether every adapter is about as fast as documented, relative to gjson.
 func guard(inputs []*input, text string) (ok bool) {
 	ok = true
 	for _, in := range inputs {

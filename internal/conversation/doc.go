@@ -26,7 +26,7 @@
 //	                     once. Also self-ack, config-on-apply, unchecked-configs, signed,
 //	                     bootstrap, commands-only, asks-first, former-config, announced,
 //	                     votes-unsent, request-term, whole-requests
-//	hides=(receives) shows=(persist)   what the source shows: by default all but persist
+//	hides=(receives) shows=(persist)   what the log shows: by default all but persist
 //
 // A line is one step of one server:
 //

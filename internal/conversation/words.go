@@ -46,8 +46,7 @@ var roles = map[string]spec.Role{
 	"follower": spec.Follower, "pre-candidate": spec.PreCandidate, "candidate": spec.Candidate, "leader": spec.Leader,
 }
 
-// action reads a line that is one step: who, what, and the rest word by word.
-// The parts of a message end at a bar; behind it stand values of the server.
+// action parses one step. Words before a bar describe the message, and words after it the server.
 func (c *conversation) action(who string, kind spec.Kind, msg message, peer string, words []string) (a spec.Action, err error) {
 	a = spec.Action{Kind: kind, Server: c.server(who)}
 	inMessage := msg.kind != spec.NoMessage

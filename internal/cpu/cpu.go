@@ -1,3 +1,2 @@
-// Package cpu tells benchmarks how much processor time they have had. It does not count
-// what else the machine does, as a clock would.
+// Package cpu measures the CPU time of this process, for benchmarks on a busy machine.
 package cpu

@@ -11,7 +11,7 @@ import (
 // patience bounds every wait. It is far more than a wait takes on an idle machine.
 const patience = 150 * time.Second
 
-// A process is a Java process in a group of its own, so that its end is the end of all that it has started.
+// A process is a Java process in its own process group, so that its children can be killed with it.
 type process struct {
 	cmd  *exec.Cmd
 	done chan struct{}

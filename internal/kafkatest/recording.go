@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// A Poll writes down what the quorum says of itself while a scenario runs, as an operator with a loop in the shell would.
+// A Poll records the quorum's status at intervals while a scenario runs.
 type Poll struct {
 	stop chan struct{}
 	done sync.WaitGroup

@@ -305,7 +305,8 @@ func truncation(c *Cluster) error {
 	others := c.Followers(leader)
 	others[0].Pause()
 	others[1].Pause()
-	// A record is about 75 bytes. What was being fetched when they were paused reaches them; more than that does not.
+	// A record is about 75 bytes. A fetch that was in flight still reaches the paused followers, so write more than
+	// that.
 	grown := leader.logBytes() + 400
 	err = Await("a leader that writes alone", func() bool { return leader.logBytes() > grown })
 	leader.Kill()

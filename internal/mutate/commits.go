@@ -274,8 +274,8 @@ func (t *Trace) propose(i int, c spec.Config) int {
 
 func majority(of, held spec.Set) bool { return 2*of.Both(held) > of.Len() }
 
-// commitsWith lets a leader that has just heard an acknowledgement commit an
-// entry of its own term, where it and those who hold the entry fit.
+// commitsWith makes a leader commit an entry of its own term right after an acknowledgement, where fits accepts the
+// servers that hold it.
 func (t *Trace) commitsWith(fits func(i int, c *spec.Config, held spec.Set) bool) int {
 	index := make(map[int]uint64)
 	i := t.pick(func(i int, a *spec.Action) bool {

@@ -6,15 +6,13 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Damage is something that happens to a trace on its way from the servers to the
-// checker. It says nothing of the servers.
+// Damage is a change to a trace between the servers and the checker, such as a lost line. The servers are not at fault.
 type Damage struct {
 	ID, What string
 	Do       func(t *Trace)
 }
 
-// Damages are those that change which lines there are, and in what order. What
-// changes the text of lines is for those who write them.
+// Damages lists the ways to drop, repeat and reorder lines. Damage to the text of a line is tested elsewhere.
 var Damages = []*Damage{
 	{"D1", "single lines are dropped", func(t *Trace) {
 		for range 1 + t.draw.IntN(3) {
@@ -75,7 +73,7 @@ var Damages = []*Damage{
 	}},
 }
 
-// Lines is what the lines of a trace tell of their order.
+// Lines says how much the lines of a trace reveal about their order.
 type Lines uint8
 
 const (
@@ -85,7 +83,7 @@ const (
 	NumLines
 )
 
-// Damage does a damage to a trace whose lines tell so much of their order.
+// Damage applies do to the trace, with that much ordering information in its lines.
 func (t *Trace) Damage(do func(t *Trace), lines Lines) {
 	for i := range t.Actions {
 		a := &t.Actions[i]

@@ -97,8 +97,7 @@ func (c *Cluster) change(s *server) {
 	c.append(s, spec.Entry{Kind: spec.Configuration, Config: c.Group.Config(next)})
 }
 
-// changed goes on after a commit: a committed joint configuration is left, and a
-// leader that is no longer in the configuration steps down.
+// changed continues a configuration change after a commit: it leaves joint consensus, and a removed leader steps down.
 func (c *Cluster) changed(s *server) {
 	id, at := s.config()
 	if at == 0 || at > s.commit {

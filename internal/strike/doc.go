@@ -3,9 +3,9 @@
 // Take the trace of a healthy cluster and strike one thing from it. A healthy cluster wrote what is
 // left, so a violation in it is a false alarm. Two kinds of things can be struck:
 //
-//   - What the source shows: a promise of the header, a key, a kind of line. The header still tells
+//   - What the log shows: a promise of the header, a key, a kind of line. The header still tells
 //     the truth and no line is missing, so nothing at all may be found.
-//   - Lines that the source did write: one line, a message that arrives, a restart, a stretch of one
+//   - Lines that the log did write: one line, a message that arrives, a restart, a stretch of one
 //     server, the beginning. The checker may say that lines are missing. It may not report a violation.
 //
 // For example, server 1 commits entry 5 once servers 2 and 3 have acknowledged it. Strike the lines on

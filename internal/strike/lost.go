@@ -14,9 +14,8 @@ type line struct {
 	kind   spec.Kind
 }
 
-// lostLines returns strikes in which lines are lost that the source did write. Which lines is
-// drawn at random, several times for each way in which logs lose lines. Where lines are missing
-// already, there are none: a second gap could take the other line of a message that the first took.
+// lostLines returns strikes that drop random lines, several for each way in which logs lose them. It returns none if
+// the trace already has gaps, because a second gap could remove both lines of a message.
 func lostLines(t *trace, draws int) (strikes []strike) {
 	if t.partial {
 		return nil

@@ -8,8 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// lessShown returns what can be struck of what a source shows: promises, keys, kinds of lines.
-// No line is missing then, and the header is still true.
+// lessShown returns strikes that make a log show less: fewer promises, keys or kinds of lines. The header stays true.
 func lessShown(t *trace) []strike {
 	seen := survey(t)
 	strikes := []strike{{what: "nothing"}}

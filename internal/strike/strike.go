@@ -6,12 +6,12 @@ import "github.com/tracecheck/tracecheck/spec"
 type strike struct {
 	what string
 
-	// edit takes from an action what the source no longer shows. It returns false if the source
-	// no longer writes the line. breaks is the promise that is not true any more.
+	// edit removes from an action what the log no longer shows, and returns false to drop the line. breaks is the
+	// promise that no longer holds.
 	edit   func(*spec.Action) bool
 	breaks promise
 
-	// lost are the lines that are missing, though the source wrote them.
+	// lost are lines that were written but are missing.
 	lost map[spec.Ref]bool
 }
 

@@ -12,9 +12,8 @@ import (
 // there is none.
 type Lacks func(m *spec.Book, id spec.ID, truth *spec.State) string
 
-// Truth lets a simulated cluster run, and strikes one thing after the other from its trace. What is
-// left must allow for the true state of every server at any time. Each way to lose lines is tried a
-// number of times. It returns what was wrong, one error for each strike.
+// Truth runs a simulated cluster and applies each strike to its trace. The rest must always allow the true state of
+// every server. It returns one error per failing strike.
 func Truth(seed uint64, draws int, lacks Lacks) (wrong []error) {
 	l := live(seed)
 	whole := l.trace()
@@ -33,9 +32,8 @@ func Truth(seed uint64, draws int, lacks Lacks) (wrong []error) {
 	return wrong
 }
 
-// contained replays what a strike leaves of the lines. After every action, also those without
-// a line, it compares the true states with what the machine holds possible. Where lines are
-// lost, that is the machine of the second reading.
+// contained replays a struck trace, and checks after every action that the machine allows the true states. If lines
+// were lost, it uses the second reading.
 func (l *life) contained(s *strike, lacks Lacks) error {
 	g := l.groups.List[0]
 	shows, profile := g.Shows, g.Profile

@@ -91,7 +91,7 @@ func (h *History) hidden(p *partition, offset int64, x *sighting) {
 		append(why, x.evidence(offset))...)
 }
 
-// atomic compares what a producer was told with the marker behind its record.
+// atomic compares the outcome that a producer saw with the marker after its record.
 func (h *History) atomic(p *partition, offset int64, x *sighting) {
 	txn := p.slots[offset].disk.txn
 	if x.Outcome == Info || x.Transactional == spec.Fails {
@@ -101,13 +101,13 @@ func (h *History) atomic(p *partition, offset int64, x *sighting) {
 		h.verified(Atomic)
 		return
 	}
-	told, marker, unless := "committed", "ABORT", ""
+	outcome, marker, unless := "committed", "ABORT", ""
 	if x.Outcome == Fail {
-		told, marker = "aborted", "COMMIT"
+		outcome, marker = "aborted", "COMMIT"
 	}
 	if !h.Durable && txn.epoch >= p.disk.Safe {
 		unless = "an unclean election lost the right marker; the metadata log would show that"
 	}
-	h.breach(Atomic, p, x.Op, unless, fmt.Sprintf("%s %s a transaction, but the marker for its record at offset %d says %s", x.Client, told, offset, marker),
+	h.breach(Atomic, p, x.Op, unless, fmt.Sprintf("%s %s a transaction, but the marker for its record at offset %d says %s", x.Client, outcome, offset, marker),
 		p.disk.says(txn.marker, "has the %s marker", marker), x.evidence(offset))
 }

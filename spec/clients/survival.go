@@ -123,7 +123,7 @@ func (h *History) lose(p *partition, offset int64, lost []*sighting, safe bool, 
 		if first.gone {
 			continue
 		}
-		// Of all who saw the same record, the one with the strongest promise speaks for it.
+		// If several clients saw the record, use the one with the strongest guarantee.
 		x := first
 		for _, same := range lost {
 			if !same.differs(first) {

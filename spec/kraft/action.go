@@ -8,8 +8,7 @@ import (
 // Kind is what an [Action] does.
 type Kind uint8
 
-// The kinds of actions. "Completed" and "attempted" are the words of the lines:
-// an attempt is printed before the state is written to the disk.
+// The kinds of actions, with the fields of [Action] that each one sets. Those ending in Held come from a disk.
 const (
 	Nothing            Kind = iota
 	Transition              // To is the state now, From the one before; no From at a start
@@ -29,14 +28,14 @@ const (
 	LinesMissing            // lines of the server are missing or out of order before this one
 	LogBegins               // the log on the server's disk begins at Offset; Base is the latest end of a snapshot beside it, if HasEpoch
 	BatchHeld               // the log on the server's disk holds the batch Base..Offset (exclusive) of Epoch
-	LeaderChangeHeld        // and that batch begins with the LeaderChange record in Change
+	LeaderChangeHeld        // a BatchHeld that begins with the LeaderChange record in Change
 	SnapshotHeld            // the server's disk holds a snapshot that ends at Offset, of Epoch
 	EpochListed             // leader-epoch-checkpoint says that Epoch starts at Offset
 	QuorumStateHeld         // quorum-state holds Epoch, with Leader and the vote for Vote.Candidate, as far as it has them
 	QuorumDescribed         // Leader leads Epoch and its high watermark is Offset, as a controller answers
 	ReplicaDescribed        // the log of Leader ends at Offset, and it knows that the log of Vote.Candidate ends at Base
-	RecordHeld              // and that batch holds the metadata record in Record
-	VotersHeld              // and that batch holds at Offset a record that lists the voters in Set
+	RecordHeld              // the current batch holds the metadata record in Record
+	VotersHeld              // the current batch holds, at Offset, a record that lists the voters in Set
 	VoteSent                // the server answers the request in Vote with its vote
 	SnapshotRecordHeld      // the snapshot that was read last holds Record; its control records are among them
 	numKinds
@@ -50,8 +49,7 @@ var kindNames = [numKinds]string{
 	"ReadRecord", "ReadVoters", "GrantVote", "ReadSnapshotRecord",
 }
 
-// Action is what one line says, in KRaft's terms. It is flat and reused from
-// line to line.
+// Action is what one line says, in KRaft's terms. Kind determines which fields are set. It is reused for each line.
 type Action struct {
 	Kind   Kind
 	To     State
@@ -65,11 +63,10 @@ type Action struct {
 
 	HasEpoch, HasOffset bool
 
-	// Of LeadersHigh: the end offsets of the voters, descending, as the line lists
-	// them, and which of them was taken.
-	Ends   []VoterEnd
-	Taken  int
-	Listed bool
+	// For LeadersHigh.
+	Ends   []VoterEnd // the voters' end offsets, as listed: highest first
+	Taken  int        // the index in Ends that the leader chose
+	Listed bool       // the line has that list
 
 	Voters Voters
 
@@ -77,14 +74,14 @@ type Action struct {
 	// records.
 	Content uint32
 	Control bool
-	Fresh   bool // what is before the batch is not known
+	Fresh   bool // batches before this one may be missing
 	Change  LeaderChange
 
-	// Of means that Set holds the voters: for VotersHeld, and for a batch whose first record lists them.
+	// Lists says that Set is valid: for VotersHeld, and for a batch whose first record lists the voters.
 	Lists bool
 	Set   KeySet
 
-	Missed bool // of these, RecordHeld and SnapshotRecordHeld: records are missing before this action
+	Missed bool // records are missing before this batch or record
 
 	Record *metadata.Record // of RecordHeld and SnapshotRecordHeld
 }
@@ -109,15 +106,14 @@ type Vote struct {
 	Epoch     uint64 // the candidate's
 	LastEpoch uint64 // of the last record of its log
 	LastEnd   uint64 // the end offset of its log
-	Pre       bool
+	Pre       bool   // a pre-vote (KIP-996)
 	Granted   bool
 	Known     bool // LastEpoch and LastEnd are known
 
 	Cluster uint32 // the cluster whose request it is; 0 is unknown
 }
 
-// Key is a voter's identity: its id, and the id of the directory that holds its
-// log, which a new disk does not share. Directory 0 is not known.
+// Key identifies a voter by its node id and its directory id. A new disk gets a new directory id; 0 is unknown.
 type Key struct {
 	ID        spec.ID
 	Directory uint32
@@ -134,8 +130,7 @@ type Voters struct {
 	Known bool
 	Set   spec.Set
 
-	// Directories: a voter is known by its id and a directory id (kraft.version 1). If that
-	// fails, it is known by its id alone, and the configuration names all voters.
+	// Directories holds if voters have directory ids (kraft.version 1), and fails for a static quorum.
 	Directories spec.Truth
 }
 

@@ -2,7 +2,7 @@ package kraft
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// onBoundary: a snapshot ends where a batch of the log does.
+// onBoundary checks that a snapshot ends at a batch boundary. It only fails for Kafka 4.0 and later.
 func (m *Machine) onBoundary(n *node, a *Action) {
 	d := &n.disk
 	truth := spec.Unknown

@@ -2,7 +2,8 @@ package kraft
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// quorumDescribed is the answer of a controller to DescribeQuorum. One that has been deposed may answer for its old epoch.
+// quorumDescribed checks an answer to DescribeQuorum. A deposed leader may still answer for its old epoch, so only
+// answers of one epoch are compared.
 func (m *Machine) quorumDescribed(a *Action) {
 	if a.Leader == spec.Nil {
 		return
@@ -28,7 +29,7 @@ func (m *Machine) quorumDescribed(a *Action) {
 	m.base.MaxCommit = max(m.base.MaxCommit, a.Offset)
 }
 
-// replicaDescribed compares two ends of logs in one answer of a leader.
+// replicaDescribed checks that no replica is ahead of its leader within one answer.
 func (m *Machine) replicaDescribed(a *Action) {
 	n, replica := m.node(a.Leader), a.Vote.Candidate.ID
 	if !m.check(ReplicaWithinLeaderLog, spec.Is(a.Base <= a.Offset)) {

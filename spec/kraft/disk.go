@@ -25,14 +25,14 @@ type emptyStart struct {
 	wasRef    spec.Ref
 	high      uint64 // its high watermark before, if known
 	knewHigh  bool
-	cluster   uint32
+	cluster   uint32     // its cluster id before; 0 if unknown
 	keeps     spec.Truth // the outcome of [VoterKeepsDisk] if the cluster is the same
-	onlyVoter bool
-	reached   bool    // it has learnt a high watermark since
-	others    []*node // servers that had reached its epoch and still have their disks
+	onlyVoter bool       // it was the only voter
+	reached   bool       // it has learnt a high watermark since
+	others    []*node    // servers that had reached its epoch and still have their disks
 }
 
-// startsEmpty notices that a server starts from an empty disk.
+// startsEmpty reports whether a server that had state now starts without any, and records that.
 func (m *Machine) startsEmpty(n *node, to *State) bool {
 	empty := to.HasEpoch && to.Epoch == 0 && to.Name == Unattached && to.Vote.ID == spec.Nil && to.Leader == spec.Nil
 	if !empty {
@@ -109,6 +109,7 @@ func (m *Machine) appearsLate() *emptyStart {
 	return nil
 }
 
+// forget removes n from the witnesses of the old cluster.
 func (e *emptyStart) forget(n *node) {
 	for i, o := range e.others {
 		if o == n {
@@ -118,8 +119,8 @@ func (e *emptyStart) forget(n *node) {
 	}
 }
 
-// otherGoesOn: a server with its old disk takes a step, which shows that the cluster was not rebuilt.
-func (m *Machine) otherGoesOn(n *node) {
+// oldClusterContinues handles a step by a server that still has its old disk. It proves that the cluster was not rebuilt.
+func (m *Machine) oldClusterContinues(n *node) {
 	if n.empty != nil {
 		return
 	}
@@ -136,8 +137,8 @@ func (m *Machine) otherGoesOn(n *node) {
 	}
 }
 
-// ofCluster: a vote request names its cluster.
-func (m *Machine) ofCluster(n *node, cluster uint32) {
+// seeCluster records the cluster id that a server's line shows.
+func (m *Machine) seeCluster(n *node, cluster uint32) {
 	if cluster == 0 {
 		return
 	}
@@ -153,8 +154,8 @@ func (m *Machine) ofCluster(n *node, cluster uint32) {
 // longLog is the high watermark that a rebuilt cluster is assumed not to reach before a late server starts.
 const longLog = 10_000
 
-// reaches: a rebuilt cluster starts at offset 0. So if the first high watermark reaches the old one, the cluster is
-// the same.
+// reaches looks at the first high watermark after an empty start. A rebuilt cluster starts at 0, so one as high as
+// before means the same cluster.
 func (m *Machine) reaches(n *node, high uint64) {
 	if e := n.empty; e != nil && !e.onlyVoter && e.knewHigh {
 		if high >= e.high && e.high >= longLog && !e.reached {
@@ -165,8 +166,8 @@ func (m *Machine) reaches(n *node, high uint64) {
 	}
 }
 
-// sameCluster: confirms that a server started empty in its old cluster. A voter without a directory id has then lost
-// its vote and its copies of committed records.
+// sameCluster confirms that a server started empty in its old cluster. A voter without a directory id has then lost its
+// vote and its committed records.
 func (m *Machine) sameCluster(n *node, what string) {
 	e := n.empty
 	n.empty = nil

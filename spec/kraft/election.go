@@ -2,7 +2,7 @@ package kraft
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// voteKept: checks that a vote keeps its directory id and does not disappear within an epoch. The invariant vote-once
+// voteKept checks that a vote keeps its directory id and does not disappear within an epoch. The invariant vote-once
 // covers votes for another id.
 func (m *Machine) voteKept(n *node, from, to *State) {
 	if !from.HasEpoch || !to.HasEpoch || from.Epoch != to.Epoch || !from.HasVote || !to.HasVote || from.Vote.ID == spec.Nil {
@@ -30,7 +30,7 @@ func (m *Machine) voteKept(n *node, from, to *State) {
 	}
 }
 
-// voterOnly: checks that a candidate is among the voters whose votes it counts.
+// voterOnly checks that a candidate is a voter.
 func (m *Machine) voterOnly(n *node, from, to *State) {
 	truth := spec.Unknown
 	switch {
@@ -47,7 +47,7 @@ func (m *Machine) voterOnly(n *node, from, to *State) {
 	}
 }
 
-// majority: a candidate that becomes leader has the votes of a majority.
+// majority checks that a new leader has the votes of a majority.
 func (m *Machine) majority(n *node, from, to *State) {
 	truth := spec.Unknown
 	if from.HasBallots {
@@ -63,10 +63,11 @@ func (m *Machine) majority(n *node, from, to *State) {
 	}
 }
 
-// voteDecided: the server has answered a vote request.
+// voteDecided checks the answer to a vote request. A refusal is always allowed.
 func (m *Machine) voteDecided(n *node, a *Action) {
 	v := &a.Vote
-	m.ofCluster(n, v.Cluster)
+	m.seeCluster(n, v.Cluster)
+	// Remember the request: it shows the last epoch in the log of the next leader.
 	if !v.Pre && (!m.asked.Known || v.Epoch >= m.asked.Epoch) {
 		m.asked = request{*v, m.base.Ref()}
 	}
@@ -83,7 +84,7 @@ func (m *Machine) voteDecided(n *node, a *Action) {
 	}
 }
 
-// grantsInState: in which states a vote is given.
+// grantsInState checks that the server's state allows it to vote.
 func (m *Machine) grantsInState(n *node, v *Vote) {
 	s := &n.state
 	truth := spec.Unknown
@@ -99,7 +100,7 @@ func (m *Machine) grantsInState(n *node, v *Vote) {
 		truth = spec.Fails
 	}
 	if m.check(GrantsInState, truth) {
-		b := m.unsure(GrantsInState, n)
+		b := m.pendingBreach(GrantsInState, n)
 		b.Message = sprintf("server %s grants %s its vote of epoch %d while it is %s",
 			m.base.Name(n.id), m.base.Name(v.Candidate.ID), v.Epoch, m.text(s))
 		if v.Pre {
@@ -111,12 +112,12 @@ func (m *Machine) grantsInState(n *node, v *Vote) {
 	}
 }
 
-// grantsUpToDate: a candidate whose log ends before the voter's own high
-// watermark lacks what is committed, whatever the epoch of its last record.
+// grantsUpToDate checks that the candidate's log reaches the voter's high watermark. A shorter log lacks committed
+// records, whatever its last epoch.
 func (m *Machine) grantsUpToDate(n *node, v *Vote) {
 	truth := spec.Unknown
 	high, by, known := n.committed()
-	if known && v.Epoch >= n.stable.Epoch { // it refuses an earlier one, unless lines are missing and its disk is a new one
+	if known && v.Epoch >= n.stable.Epoch { // a grant for an earlier epoch suggests a new disk and missing lines
 		truth = spec.Is(v.LastEnd >= high)
 	}
 	if m.check(GrantsUpToDate, truth) {
@@ -129,7 +130,8 @@ func (m *Machine) grantsUpToDate(n *node, v *Vote) {
 	}
 }
 
-// requestSane: the last record of a candidate's log is of an earlier epoch.
+// requestSane checks that the candidate's last record is from an earlier epoch. A pre-vote is asked in the current
+// epoch.
 func (m *Machine) requestSane(n *node, v *Vote) {
 	truth := spec.Is(v.LastEpoch < v.Epoch || v.Pre && v.LastEpoch == v.Epoch)
 	if m.check(RequestSane, truth) {
@@ -140,8 +142,7 @@ func (m *Machine) requestSane(n *node, v *Vote) {
 	}
 }
 
-// becameActive: the controller of a leader becomes active when the leader's
-// first batch, of its LeaderChange record, is committed and read.
+// becameActive checks that a controller becomes active only after its LeaderChange record.
 func (m *Machine) becameActive(n *node, a *Action) {
 	if a.HasEpoch {
 		m.leads(n, n.id, a.Epoch, 0, false)

@@ -47,8 +47,8 @@ func (n *node) reached(high uint64, by spec.Ref) {
 	}
 }
 
-// endsAt notes where the log of a follower ends. If that is below its highest high watermark,
-// a power cut has taken what the disk should have kept, and nobody knows what is left.
+// endsAt records the end of a follower's log. If that is below an earlier high watermark, the disk has lost data, and
+// the watermark no longer counts.
 func (n *node) endsAt(end uint64) {
 	if end < n.top {
 		n.top = 0

@@ -41,12 +41,12 @@ func (m *Machine) highMoves(n *node, high, epoch uint64) {
 	m.fact(n, spec.Fact{Kind: spec.Committed, Server: n.as, Term: epoch, Tip: tip, Index: high, Ref: m.base.Ref()})
 }
 
-// leadersHigh: a leader computes the high watermark: of the voters' end offsets in
-// descending order the one at n/2, if it is beyond the start of the epoch.
+// leadersHigh checks a leader's new high watermark. It must be reached by a majority, and cover a record of the
+// leader's own epoch.
 func (m *Machine) leadersHigh(n *node, a *Action) {
 	m.shownIn(n, a.Epoch, a.HasEpoch)
 	if a.Listed {
-		m.highIsMajoritys(n, a)
+		m.highFromMajority(n, a)
 		m.highCountsVoters(n, a)
 	}
 	if !a.HasOffset {
@@ -80,18 +80,17 @@ func (n *node) leaderOf(a *Action) uint64 {
 	return a.Epoch
 }
 
-// leadersBreach begins a breach of a line in which a leader sets its high watermark. If the
-// line does not name the epoch, the leader may have been deposed and elected again since
-// the state that was shown last, on lines that are missing. So the breach waits.
+// leadersBreach begins a breach about a leader's high watermark. If the line has no epoch, missing lines may hide a
+// re-election, so the breach stays pending.
 func (m *Machine) leadersBreach(r *spec.Rule, n *node, a *Action, fields ...spec.Field) *spec.Breach {
 	if a.Epoch == 0 {
-		return m.unsure(r, n, fields...)
+		return m.pendingBreach(r, n, fields...)
 	}
 	return m.breach(r, n, fields...)
 }
 
-// highIsMajoritys checks the arithmetic that the line itself shows.
-func (m *Machine) highIsMajoritys(n *node, a *Action) {
+// highFromMajority checks the leader's arithmetic. With the end offsets 9, 7 and 4, the high watermark must be 7.
+func (m *Machine) highFromMajority(n *node, a *Action) {
 	truth := spec.Holds
 	want, known := uint64(0), true
 	ends := a.Ends
@@ -103,15 +102,15 @@ func (m *Machine) highIsMajoritys(n *node, a *Action) {
 		known = ends[at].Known
 		want = ends[at].End
 		truth = spec.Is(a.Taken == at)
-		for i := 1; i < len(ends); i++ { // one that is not known counts as the least
+		for i := 1; i < len(ends); i++ { // an unknown end offset sorts last
 			if ends[i].Known && (!ends[i-1].Known || ends[i].End > ends[i-1].End) {
 				truth = spec.Fails
 			}
 		}
 		truth = truth.And(spec.Is(known && want == a.Offset))
 	}
-	if m.check(HighIsMajoritys, truth) {
-		b := m.breach(HighIsMajoritys, n, spec.FieldCommit)
+	if m.check(HighFromMajority, truth) {
+		b := m.breach(HighFromMajority, n, spec.FieldCommit)
 		b.Message = sprintf("leader %s sets the high watermark to %d; a majority of its %d voters has only reached %d",
 			m.base.Name(n.id), a.Offset, len(ends), want)
 		if want >= a.Offset || !known {
@@ -129,14 +128,13 @@ func (m *Machine) followersHigh(n *node, a *Action) {
 	}
 }
 
-// truncated: a follower cuts its log to where it agrees with its leader's.
+// truncated handles a follower truncating its log to match its leader's.
 func (m *Machine) truncated(n *node, a *Action) {
 	n.hasEnd = false
 	m.keepsCommitted(n, a, "truncates its log to %d")
 }
 
-// snapshotLoaded: a follower replaces its log by its leader's snapshot, which
-// holds only what is committed.
+// snapshotLoaded handles a follower replacing its log with a snapshot. Everything in a snapshot is committed.
 func (m *Machine) snapshotLoaded(n *node, a *Action) {
 	n.hasEnd = false
 	m.keepsCommitted(n, a, "replaces its log by a snapshot that ends at %d")
@@ -146,6 +144,8 @@ func (m *Machine) snapshotLoaded(n *node, a *Action) {
 	}
 }
 
+// keepsCommitted checks that a log that now ends at a.Offset has lost no committed record. what is a format for that
+// offset.
 func (m *Machine) keepsCommitted(n *node, a *Action, what string) {
 	if !a.HasOffset {
 		return
@@ -175,8 +175,10 @@ type snapshot struct {
 // keptSnapshots bounds the memory: ids of that many snapshots are remembered.
 const keptSnapshots = 1024
 
+// snapshotTaken checks a snapshot's id against the known ones. All describe the committed log, so epochs must rise with
+// offsets.
 func (m *Machine) snapshotTaken(n *node, a *Action) {
-	if !a.HasOffset || !a.HasEpoch || a.Offset == 0 || n.empty != nil { // 0-0 is what a node is formatted with
+	if !a.HasOffset || !a.HasEpoch || a.Offset == 0 || n.empty != nil { // 0-0 is the bootstrap snapshot
 		return
 	}
 	at, found := slices.BinarySearchFunc(m.snapshots, a.Offset, func(s snapshot, end uint64) int {
@@ -219,12 +221,11 @@ func (m *Machine) snapshotTaken(n *node, a *Action) {
 	m.snapshots = slices.Insert(m.snapshots, at, snapshot{a.Offset, a.Epoch, n.id, m.base.Ref()})
 }
 
-// leaderAppended: a leader appends to the end of its log, beginning with the
-// LeaderChange record at the start of its epoch.
+// leaderAppended checks that a leader appends at the end of its log.
 func (m *Machine) leaderAppended(n *node, a *Action) {
 	m.appendedEpoch(n, a, true)
 	truth := spec.Unknown
-	if n.hasEnd && a.Base <= n.end { // a later one: the lines between are not all shown
+	if n.hasEnd && a.Base <= n.end { // a higher offset only means that some appends were not logged
 		truth = spec.Is(a.Base == n.end && a.Offset > a.Base)
 	}
 	if m.check(LeaderAppendsAtEnd, truth) {
@@ -244,7 +245,8 @@ func (m *Machine) followerAppended(n *node, a *Action) {
 	}
 }
 
-// appendedEpoch: no log holds a record of an epoch that its server has not seen.
+// appendedEpoch checks that appended records are not from a later epoch than the server's. A leader appends only in its
+// own.
 func (m *Machine) appendedEpoch(n *node, a *Action, leader bool) {
 	truth := spec.Unknown
 	if a.HasEpoch && n.state.Name != Unknown && n.state.HasEpoch {
@@ -254,7 +256,7 @@ func (m *Machine) appendedEpoch(n *node, a *Action, leader bool) {
 		}
 	}
 	if m.check(AppendedEpoch, truth) {
-		b := m.unsure(AppendedEpoch, n)
+		b := m.pendingBreach(AppendedEpoch, n)
 		b.Message = sprintf("server %s in epoch %d appends records of epoch %d", m.base.Name(n.id), n.state.Epoch, a.Epoch)
 		m.because(b, n.ref, n.id, "is "+m.text(&n.state))
 		m.finish(b, sprintf("appends records of epoch %d", a.Epoch))

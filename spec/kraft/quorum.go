@@ -44,7 +44,7 @@ func (q *quorum) elected(from, to *State, by spec.Ref) {
 	}
 }
 
-// votersChanged: a record of the log lists the voters, or a process says whom it begins with.
+// votersChanged records a new voter set, from a log record or from startup.
 func (m *Machine) votersChanged(n *node, a *Action) {
 	n.learn(a.Voters, m.base.Ref())
 	if n.state.Name == Leader && a.HasOffset {
@@ -52,9 +52,8 @@ func (m *Machine) votersChanged(n *node, a *Action) {
 	}
 }
 
-// highCountsVoters: a leader counts the end offsets of the voters, all of them and nobody
-// else's. If it counts others than those shown last, the line of a change may be missing, so
-// that is a breach only where the voters are certain.
+// highCountsVoters checks that a leader counts exactly the voters. A missing line may hide a change, so it only fails
+// while the voters are certain.
 func (m *Machine) highCountsVoters(n *node, a *Action) {
 	truth, extra := spec.Unknown, spec.Nil
 	if n.voters.Known {

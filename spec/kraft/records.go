@@ -27,6 +27,7 @@ func (m *Machine) snapshotRecordHeld(n *node, a *Action) {
 		return
 	}
 	n.ready, n.load = n.load, nil
+	// With the whole log, compare the snapshot with it. Otherwise the snapshot becomes the starting point.
 	if n.image != nil && n.image.Whole() {
 		if n.disk.known && n.disk.end == n.ends {
 			if v := n.image.Compare(n.ready); m.check(metadata.Rules[v.Rule], v.Truth) {
@@ -49,8 +50,7 @@ func (n *node) missed(kind Kind) {
 	}
 }
 
-// arrives: the log of a server reaches an offset. If a snapshot ends there, it is the image
-// from there on, unless the whole log is known.
+// arrives handles the log reaching an offset. A snapshot that ends there replaces a partial image.
 func (m *Machine) arrives(n *node, offset uint64) {
 	if n.ready == nil || n.ends != offset {
 		return
@@ -73,7 +73,7 @@ func (m *Machine) apply(n *node, image *metadata.Image, r *metadata.Record) {
 	}
 }
 
-// explain makes a breach of a verdict that fails.
+// explain turns a failed metadata rule into a breach.
 func (m *Machine) explain(n *node, v *metadata.Verdict, what string) {
 	b := m.breach(metadata.Rules[v.Rule], n, spec.FieldAction)
 	b.Message = sprintf("in the metadata of server %s %s", m.base.Name(n.id), v.Message)

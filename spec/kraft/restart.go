@@ -2,7 +2,7 @@ package kraft
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// restart: the process starts in the state that quorum-state holds.
+// restart checks a process start against the state that was last stored in quorum-state.
 func (m *Machine) restart(n *node, to *State) {
 	n.hasHigh, n.hasEnd = false, false
 	if !to.HasEpoch {
@@ -25,18 +25,18 @@ func (m *Machine) restart(n *node, to *State) {
 	}
 }
 
-// startsFrom judges the state in which a process begins against what its
-// quorum-state file holds.
+// startsFrom reports whether the stored state allows a process to start in state to.
 func (m *Machine) startsFrom(n *node, to *State) spec.Truth {
 	if to.Name == Leader || to.Name == Prospective {
 		return spec.Fails // whatever the file holds
 	}
 	s := &n.stable
+	// After an interrupted write, the file may hold either state.
 	if s.Name == Unknown || s.Epoch != to.Epoch || n.attempt.Name != Unknown {
 		return spec.Unknown
 	}
 	switch {
-	case s.Name == Leader:
+	case s.Name == Leader: // a leader restarts as Resigned
 		switch {
 		case to.Name == Resigned:
 			return spec.Holds
@@ -46,10 +46,10 @@ func (m *Machine) startsFrom(n *node, to *State) spec.Truth {
 		return spec.Unknown
 	case to.Name == Resigned:
 		if s.Name == Candidate {
-			return spec.Unknown // it was elected, and ended before it could say so
+			return spec.Unknown // it may have won, and crashed before logging that
 		}
 		return spec.Is(s.HasLeader && s.Leader == n.id)
-	case s.HasLeader && s.Leader != spec.Nil:
+	case s.HasLeader && s.Leader != spec.Nil: // a stored leader is not forgotten
 		switch {
 		case to.HasLeader:
 			return spec.Is(to.Leader == s.Leader || to.Leader != spec.Nil) // Election Safety reports a different leader
@@ -62,7 +62,7 @@ func (m *Machine) startsFrom(n *node, to *State) spec.Truth {
 			return spec.Holds
 		}
 		return spec.Is(!to.HasVote || to.Vote.ID != spec.Nil || to.HasLeader && to.Leader != spec.Nil)
-	case s.HasVote && s.Vote.ID != spec.Nil:
+	case s.HasVote && s.Vote.ID != spec.Nil: // nor is a stored vote
 		if !to.HasVote || to.HasLeader && to.Leader != spec.Nil {
 			return spec.Unknown
 		}
@@ -71,6 +71,7 @@ func (m *Machine) startsFrom(n *node, to *State) spec.Truth {
 	return spec.Unknown
 }
 
+// startsAs describes the allowed start after a stored state, for reports.
 func startsAs(n Name) string {
 	switch n {
 	case Leader:

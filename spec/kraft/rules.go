@@ -10,7 +10,7 @@ import (
 // Rules are the rules of KRaft beside the safety invariants, in the order of their ids.
 var Rules = []*spec.Rule{
 	LegalTransition, StartsFromQuorumState, VoteKept, GrantsInState, GrantsUpToDate, RequestSane, VoterStands,
-	LeaderHasMajority, HighNeverFalls, HighBeyondEpochStart, HighIsMajoritys, HighCountsVoters,
+	LeaderHasMajority, HighNeverFalls, HighBeyondEpochStart, HighFromMajority, HighCountsVoters,
 	TruncationKeepsCommitted, SnapshotIDsAgree, LeaderAppendsAtEnd, AppendedEpoch, ActiveAfterLeaderChange, VoterKeepsDisk,
 	BatchesContiguous, EpochsNeverFall, EpochBegins, ChangeOfMajority, LogsMatch, SnapshotOfOwnLog, HoldsCommitted,
 	StartHasSnapshot, EpochListAgrees, ReplicaWithinLeaderLog, VotersChangeByOne, SnapshotOnBoundary,

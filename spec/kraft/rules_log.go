@@ -26,7 +26,7 @@ var (
 		Cite:      "KIP-595 · Raft §5.4.2 · KAFKA-12619",
 		Needs:     spec.ShowsCommit | spec.ShowsLastIndex,
 	}
-	HighIsMajoritys = &spec.Rule{
+	HighFromMajority = &spec.Rule{
 		ID: "K11", Name: "kraft-high-watermark-is-majoritys",
 		Statement: "a leader sets the high watermark to the highest end offset that a majority of the voters has reached",
 		Formula:   "state[i] = Leader sets highWatermark'[i] = h ⇒ h = the end offset at n ÷ 2 (from 0) of those of its n voters, in descending order",

@@ -38,19 +38,19 @@ type epochStart struct {
 // held is a batch that some server's disk holds.
 type held struct {
 	base, end, epoch uint64
-	content          uint32
+	content          uint32 // its checksum
 	server           spec.ID
 	ref              spec.Ref
 }
 
-// keptBatches is how many batches are remembered to be compared with those of the other servers, a power of two. The logs of
-// several servers are read side by side, so that a few would do.
+// keptBatches is how many batches are remembered for comparison. A few would do, because the logs are read side by
+// side.
 const keptBatches = 1 << 12
 
 // keptEpochs bounds the starts of epochs that are remembered for each server.
 const keptEpochs = 1 << 14
 
-// logBegins: what was before the log is in a snapshot.
+// logBegins checks that a snapshot covers everything before the start of a log.
 func (m *Machine) logBegins(n *node, a *Action) {
 	n.disk = diskLog{end: a.Offset}
 	n.image, n.load = metadata.New(a.Offset == 0), nil
@@ -103,6 +103,7 @@ func (m *Machine) batchHeld(n *node, a *Action) {
 	}
 }
 
+// contiguous checks that a batch is not empty, and starts where the previous one ended.
 func (m *Machine) contiguous(n *node, a *Action) {
 	d := &n.disk
 	truth := spec.Unknown
@@ -118,6 +119,7 @@ func (m *Machine) contiguous(n *node, a *Action) {
 	}
 }
 
+// epochRises checks that epochs never fall along a log.
 func (m *Machine) epochRises(n *node, a *Action) {
 	d := &n.disk
 	truth := spec.Unknown
@@ -133,7 +135,7 @@ func (m *Machine) epochRises(n *node, a *Action) {
 	}
 }
 
-// epochBegins: an epoch begins with its LeaderChange, and has one.
+// epochBegins checks that a batch is a LeaderChange exactly if it starts an epoch.
 func (m *Machine) epochBegins(n *node, a *Action) {
 	d := &n.disk
 	truth := spec.Unknown
@@ -155,7 +157,7 @@ func (m *Machine) epochBegins(n *node, a *Action) {
 	}
 }
 
-// changeOfMajority: checks that a majority of the listed voters elected the leader.
+// changeOfMajority checks that a majority of the listed voters elected the leader.
 func (m *Machine) changeOfMajority(n *node, a *Action) {
 	c := &a.Change
 	granted := c.Granting.Len()
@@ -172,7 +174,7 @@ func (m *Machine) changeOfMajority(n *node, a *Action) {
 	}
 }
 
-// matches: one leader wrote the records of an epoch, and each offset once.
+// matches checks Log Matching: batches with the same offset and epoch are identical on all servers.
 func (m *Machine) matches(n *node, a *Action) {
 	if m.batches == nil {
 		m.batches = make([]held, keptBatches)
@@ -193,11 +195,11 @@ func (m *Machine) matches(n *node, a *Action) {
 	*at = held{a.Base, a.Offset, a.Epoch, a.Content, n.id, m.base.Ref()}
 }
 
-// holdsCommitted: a snapshot holds what is committed, and every later leader's log holds that.
+// holdsCommitted checks that no record inside the range of a snapshot has a later epoch than the snapshot.
 func (m *Machine) holdsCommitted(n *node, a *Action) {
 	truth := spec.Unknown
 	var broken *snapshot
-	// The first that ends later; what is behind it is of the same or a later epoch.
+	// The first snapshot that covers the batch is the strictest one.
 	if i := sort.Search(len(m.snapshots), func(i int) bool { return m.snapshots[i].end > a.Base }); i < len(m.snapshots) {
 		broken = &m.snapshots[i]
 		truth = spec.Is(a.Epoch <= broken.epoch)
@@ -215,6 +217,7 @@ func (m *Machine) lacksCommitted(n *node, epoch, offset, end, committed uint64, 
 		m.base.Name(n.id), epoch, end, end, committed, m.base.Name(server), committed)
 	b.Allowed = sprintf("records up to epoch %d before offset %d", committed, end)
 	batch, has := sprintf("a batch of epoch %d at offset %d", epoch, offset), sprintf("has snapshot %d-%d", end, committed)
+	// The current line is either the batch or the snapshot, whichever was read second.
 	if read == m.base.Ref() {
 		m.because(b, ref, server, has)
 		m.finish(b, batch)
@@ -228,7 +231,7 @@ func (m *Machine) lacksCommitted(n *node, epoch, offset, end, committed uint64, 
 func (m *Machine) snapshotOnDisk(n *node, a *Action) {
 	m.snapshotTaken(n, a)
 	n.ends, n.load, n.ready = a.Offset, nil, nil
-	if a.Offset == 0 { // what a node is formatted with
+	if a.Offset == 0 { // the bootstrap snapshot
 		return
 	}
 	m.base.MaxCommit = max(m.base.MaxCommit, a.Offset)
@@ -248,6 +251,7 @@ func (m *Machine) snapshotOnDisk(n *node, a *Action) {
 		b.Allowed = sprintf("snapshot %d-%d", a.Offset, at)
 		m.finish(b, sprintf("has snapshot %d-%d", a.Offset, a.Epoch))
 	}
+	// Other servers' logs may have been read before this snapshot was known.
 	for _, other := range m.nodes {
 		if other == nil || other == n || !other.disk.known {
 			continue
@@ -272,7 +276,7 @@ func (d *diskLog) epochAt(offset uint64) (uint64, bool) {
 	return 0, false
 }
 
-// epochListed: checks an entry of leader-epoch-checkpoint. The file is written after the log, so missing or stale
+// epochListed checks an entry of leader-epoch-checkpoint. The file is written after the log, so missing or stale
 // entries prove nothing. If old records were deleted, its first entry is the start of the log.
 func (m *Machine) epochListed(n *node, a *Action) {
 	truth := spec.Unknown
@@ -297,7 +301,7 @@ func (m *Machine) epochListed(n *node, a *Action) {
 	}
 }
 
-// quorumStateHeld: turns the leader and the vote in a quorum-state file into facts.
+// quorumStateHeld turns the leader and the vote in a quorum-state file into facts.
 func (m *Machine) quorumStateHeld(n *node, a *Action) {
 	if a.Leader != spec.Nil {
 		m.leads(n, a.Leader, a.Epoch, 0, false)

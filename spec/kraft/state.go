@@ -11,8 +11,8 @@ var sprintf = fmt.Sprintf
 // Name is the name of a server's state.
 type Name uint8
 
-// The states of Kafka's QuorumState. Voted is that of versions up to 3.8,
-// Prospective that of 4.0 and later. Null is no state, before the first.
+// The states of Kafka's QuorumState. Voted exists up to 3.8, and Prospective since 4.0. Null is the state before the
+// first.
 const (
 	Unknown Name = iota
 	Null
@@ -30,13 +30,12 @@ func (n Name) String() string {
 	return [numNames]string{"?", "null", "Unattached", "Voted", "Prospective", "Candidate", "Leader", "Follower", "Resigned"}[n]
 }
 
-// Columns is a set of columns of the table of transitions: which versions of
-// Kafka may have written a line.
-type Columns uint8
+// Versions is a set of Kafka versions that may have written a line. They differ in the transitions that they allow.
+type Versions uint8
 
-// The columns.
+// The ranges of versions.
 const (
-	Before39 Columns = 1 << iota // 3.3 to 3.8
+	Before39 Versions = 1 << iota // 3.3 to 3.8
 	Kafka39
 	Since40
 	AnyVersion = Before39 | Kafka39 | Since40
@@ -45,7 +44,7 @@ const (
 // State is a state as a line prints it. What the line does not print is not known.
 type State struct {
 	Name     Name
-	Versions Columns // the versions that print this format; 0 is any
+	Versions Versions // the versions that print this format; 0 is any
 	HasEpoch bool
 	Epoch    uint64
 
@@ -57,16 +56,16 @@ type State struct {
 
 	Voters Voters
 
-	HasHigh  bool // the line prints it
+	HasHigh  bool // the line prints a high watermark
 	KnowHigh bool // and it is not empty
 	High     uint64
 
 	HasStart bool
 	Start    uint64 // of a Leader: the end offset of its log when it was elected
 
-	HasBallots bool // of a Candidate: who of Voters is known to have granted
-	Granted    spec.Set
-	Directory  uint32 // the server's own; 0 is unknown
+	HasBallots bool     // for a Candidate: Granted is known
+	Granted    spec.Set // the voters that have granted their vote
+	Directory  uint32   // the server's own; 0 is unknown
 }
 
 // same reports whether two printed states may be the same one.
@@ -74,7 +73,7 @@ func (s *State) same(t *State) bool {
 	return s.Name == t.Name && (!s.HasEpoch || !t.HasEpoch || s.Epoch == t.Epoch)
 }
 
-// text writes a state for people.
+// text formats a state: "Follower epoch 3 leader 1".
 func (m *Machine) text(s *State) string {
 	t := s.Name.String()
 	if s.HasEpoch {

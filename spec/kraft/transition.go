@@ -5,7 +5,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
-// transition is a step of Kafka's QuorumState that has been completed.
+// transition checks a completed transition of Kafka's QuorumState, and records the new state.
 func (m *Machine) transition(n *node, a *Action) {
 	from, to := &a.From, &a.To
 	switch from.Name {
@@ -24,8 +24,9 @@ func (m *Machine) transition(n *node, a *Action) {
 		}
 	default:
 		m.follows(n, from)
-		m.otherGoesOn(n)
+		m.oldClusterContinues(n)
 		m.observe(n, from)
+		// A falling epoch is left to the invariant, so that it is reported once.
 		if from.HasEpoch && to.HasEpoch && to.Epoch < from.Epoch {
 			n.stable.HasEpoch, n.stable.Epoch = true, max(n.stable.Epoch, from.Epoch)
 			m.epochMoves(n, to.Epoch)
@@ -50,7 +51,7 @@ func (m *Machine) transition(n *node, a *Action) {
 	m.persist(n, to)
 }
 
-// follows: checks that a transition starts in the state where the last one ended. Otherwise lines are missing.
+// follows checks that a transition starts in the state where the last one ended. Otherwise lines are missing.
 func (m *Machine) follows(n *node, from *State) {
 	if n.state.Name != Unknown && !n.state.same(from) {
 		b := m.breach(quality.ChangeHasLine, n, spec.FieldRole)
@@ -67,10 +68,10 @@ func (m *Machine) follows(n *node, from *State) {
 	m.shownIn(n, from.Epoch, from.HasEpoch)
 }
 
-// attempted: the state is being written; a crash may leave the old one or the new.
+// attempted records a state that is being written. A crash may leave the old one or the new one.
 func (m *Machine) attempted(n *node, a *Action) {
 	if a.From.Name == Null && n.stable.HasEpoch && a.To.Epoch <= n.stable.Epoch {
-		return // a start, in what is on the disk already
+		return // a start in the state that is already on disk
 	}
 	if a.From.Name != Null && n.state.Name != Unknown && a.From.Name != Unknown && !n.state.same(&a.From) {
 		n.lose()
@@ -102,8 +103,7 @@ func (m *Machine) observe(n *node, s *State) {
 	}
 }
 
-// claims makes facts of what a state says: who leads its epoch, and whom the
-// server has voted for in it.
+// claims turns a state into facts: who leads its epoch, and whom the server voted for.
 func (m *Machine) claims(n *node, s *State) {
 	if !s.HasEpoch {
 		return
@@ -141,6 +141,7 @@ func (m *Machine) leads(n *node, leader spec.ID, epoch, start uint64, known bool
 		return
 	}
 	tip := spec.Tip{Index: start}
+	// The winner's vote request shows the epoch of its last record, which links its log to the lineage.
 	if known && m.asked.Known && m.asked.Candidate.ID == leader && m.asked.Epoch == epoch &&
 		m.asked.LastEnd == start && m.asked.LastEpoch < epoch { // a run follows one of an earlier epoch
 		tip.Run = m.base.Lineage.Open(m.asked.LastEpoch)
@@ -156,6 +157,7 @@ func (m *Machine) fact(n *node, f spec.Fact) {
 	}
 }
 
+// votes records the fact that n voted for a candidate.
 func (m *Machine) votes(n *node, epoch uint64, candidate spec.ID) {
 	m.fact(n, spec.Fact{Kind: spec.Voted, Server: n.as, Peer: candidate, Term: epoch})
 }
@@ -168,10 +170,10 @@ func (m *Machine) epochMoves(n *node, epoch uint64) {
 	}
 }
 
-// moves judges a transition by the table of QuorumState.
+// moves checks that some Kafka version that fits the line allows the transition.
 func (m *Machine) moves(n *node, from, to *State) {
 	versions := AnyVersion
-	for _, v := range [...]Columns{from.Versions, to.Versions} {
+	for _, v := range [...]Versions{from.Versions, to.Versions} {
 		if v != 0 {
 			versions &= v
 		}
@@ -205,8 +207,8 @@ func (m *Machine) moves(n *node, from, to *State) {
 	}
 }
 
-// allowed is one column of the table. Epochs do not fall here.
-func (m *Machine) allowed(v Columns, n *node, from, to *State) spec.Truth {
+// allowed is QuorumState's transition table for one range of versions. The caller has ruled out a falling epoch.
+func (m *Machine) allowed(v Versions, n *node, from, to *State) spec.Truth {
 	same, later := to.Epoch == from.Epoch, to.Epoch > from.Epoch
 	f := from.Name
 	switch to.Name {
@@ -241,7 +243,7 @@ func (m *Machine) allowed(v Columns, n *node, from, to *State) spec.Truth {
 		}
 		switch {
 		case later, f == Unattached, f == Voted, f == Candidate, f == Resigned:
-			return spec.Holds // from Resigned: two leaders in one epoch, which the invariant says
+			return spec.Holds // from Resigned this means two leaders, which the invariant reports
 		case f == Follower:
 			return spec.Is(v != Before39)
 		}
@@ -253,7 +255,7 @@ func (m *Machine) allowed(v Columns, n *node, from, to *State) spec.Truth {
 }
 
 // atMost reports whether v is a non-empty subset of w.
-func (v Columns) atMost(w Columns) bool { return v != 0 && v&^w == 0 }
+func (v Versions) atMost(w Versions) bool { return v != 0 && v&^w == 0 }
 
 // allowedFrom says in words what the table allows.
 func allowedFrom(f Name) string {

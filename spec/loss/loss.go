@@ -34,9 +34,9 @@ type Loss struct {
 
 // Account says what happened to a system's data, as far as the input shows.
 type Account struct {
-	Scope    string // what was looked at: "54 changes of leader in 18 partitions"
-	Changes  int    // of leaders; without any, the lines say nothing of losses
-	Disks    bool   // partitions on disks were looked at
+	Scope    string // what was checked: "54 changes of leader in 18 partitions"
+	Changes  int    // leader changes; without any, the lines cannot show a loss
+	Disks    bool   // partitions on disks were checked
 	Compared int    // how many partitions have copies on several brokers
 	Losses   []Loss
 	Clients  *Clients // nil without histories

@@ -7,9 +7,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Compare says whether a snapshot holds what the records before it come to, and if it does
-// not, in what way. An image that does not hold everything, or is within a transaction,
-// cannot tell.
+// Compare checks that a snapshot equals this image, and names the first difference. The result is unknown if the image
+// is partial or inside a transaction.
 func (m *Image) Compare(snapshot *Image) Verdict {
 	v := Verdict{Rule: ruleSnapshot, Truth: spec.Unknown}
 	if !m.whole || !snapshot.whole || m.transaction != 0 {

@@ -66,7 +66,7 @@ func (m *Image) Whole() bool { return m.whole }
 // latest3 is the metadata.version of Kafka 3.9.
 const latest3 = 21
 
-// Since40 reports whether the records say that every server is of Kafka 4.0 or later.
+// Since40 reports whether the records show that all servers run Kafka 4.0 or later.
 func (m *Image) Since40() bool { return m.version > latest3 }
 
 // setLevel records metadata.version, and ignores other features.
@@ -79,20 +79,19 @@ func (m *Image) setLevel(r *Record) {
 	m.does(func() { m.version = was })
 }
 
-// Verdict is what became of one rule at one record.
+// Verdict is the result of one rule for one record.
 type Verdict struct {
 	Rule  int // in [Rules]
 	Truth spec.Truth
 
-	// Where it fails: what is wrong, what would be right, and what an earlier record, at
-	// Ref, has to do with it.
+	// Set if the rule fails: what is wrong, what is allowed, and the earlier record at Ref that proves it.
 	Message, Allowed string
 	Ref              spec.Ref
 	Earlier          string
 }
 
-// Apply applies a record, which stands at ref, and says what the rules make of it. The
-// slice is reused by the next call. A record that cannot be applied is left out.
+// Apply applies the record at ref and returns the results of its rules. The next call reuses the slice. A record that
+// does not fit is skipped.
 func (m *Image) Apply(r *Record, ref spec.Ref) []Verdict {
 	m.verdicts = m.verdicts[:0]
 	if r.Type == Unreadable || r.Type == NotKnown {

@@ -53,8 +53,7 @@ type Ids struct {
 	List  []int32
 }
 
-// Record is one record, with the fields that are looked at. It is reused from record to
-// record; the image keeps copies.
+// Record holds the fields of a record that the rules need. It is reused, so the image keeps copies.
 type Record struct {
 	Type   Type
 	Offset uint64 // in the log; of a snapshot's record the snapshot's end offset

@@ -19,11 +19,11 @@ const (
 	ruleSnapshot
 )
 
-// needs is what a source shows that shows records.
+// needs is what these rules need: the contents of the records.
 const needs = spec.ShowsContents
 
-// Rules are the rules of metadata records. Where one of D01 to D07 or D12 is broken, some or
-// all of Kafka's own servers fail as they apply the record; of the others they take no notice.
+// Rules are the rules for metadata records. A record that breaks D01 to D07 or D12 makes some or all of Kafka's servers
+// fail. They do not notice the others.
 var Rules = []*spec.Rule{
 	ruleTransactions: {
 		ID: "D01", Name: "metadata-transactions-do-not-nest",

@@ -6,8 +6,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// maxUndo bounds what is kept to take a transaction back. What an abort of a longer one leaves
-// is not known.
+// maxUndo limits the undo log. If a longer transaction is aborted, the image becomes unknown.
 const maxUndo = 1 << 18
 
 // does keeps how to take a change back while a transaction is open.
@@ -61,8 +60,7 @@ func (m *Image) bound(r *Record, ref spec.Ref) {
 	}
 }
 
-// ends leaves the image without an open transaction. Where it was not seen from its begin, what
-// an abort takes back may be anything that was seen of it.
+// ends closes the open transaction. If its start was not seen, an abort may undo anything seen so far.
 func (m *Image) ends(aborted bool) {
 	switch {
 	case !aborted:

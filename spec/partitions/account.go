@@ -153,7 +153,7 @@ func (p *partition) changes(missing map[int]int) (n int) {
 	return n
 }
 
-// ahead names the brokers that came to a leader with more records than it began with, if no line says what became of them.
+// ahead lists the brokers that had more records than their new leader, if no line shows what happened to those.
 func (p *partition) ahead() (unknown []string) {
 	for _, r := range slices.Concat(p.past, p.followers) {
 		l := p.leadership(r.epoch)

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// sync says whether a new leader had been in sync with the one before it. If so, it has all records that were committed. What a
-// broker shows of its high watermark when it comes back proves nothing: it may be some seconds old.
+// sync says whether a new leader was in sync with the previous one, and so has all committed records. The high
+// watermark of a restarted broker proves nothing, because it may be seconds old.
 type sync uint8
 
 const (

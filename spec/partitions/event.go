@@ -10,8 +10,8 @@ const (
 	// Starts: Broker begins Epoch, as the leader or as a follower of Leader. Its log ends at End, and its high watermark is High.
 	Starts
 
-	// GoesOn: Broker still leads Epoch, its high watermark is High, and the brokers in InSync have all that is committed.
-	GoesOn
+	// StaysLeader: Broker still leads Epoch, its high watermark is High, and the brokers in InSync have all that is committed.
+	StaysLeader
 
 	// Cuts: Broker, a follower of Leader, cuts its log to End, because there the leader's log of Epoch ends.
 	Cuts
@@ -30,8 +30,8 @@ const (
 	Unclean
 )
 
-// Event is what one line says of a partition. It is flat and reused from line to line. Ends of logs and high watermarks are
-// exclusive offsets.
+// Event is what one line says about a partition. It is reused for each line. End offsets and high watermarks are
+// exclusive.
 type Event struct {
 	Kind      Kind
 	Partition string // "orders-3"; of Unclean: the topic

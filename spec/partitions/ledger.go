@@ -22,7 +22,7 @@ type partition struct {
 	name, topic string // topic is the id; empty until a line shows it
 	leaders     []leadership
 	followers   []*replica // as they are, one for each broker
-	past        []*replica // as they were in earlier epochs, if no line has said what became of the end of their log
+	past        []*replica // replicas from earlier epochs whose last records are not accounted for
 	cuts        []cut
 	disks       []int // the brokers whose disks are here
 }
@@ -88,7 +88,7 @@ func (l *Ledger) See(e *Event, ref spec.Ref) {
 			p.leads(e, at)
 		}
 		p.starts(e, at)
-	case GoesOn:
+	case StaysLeader:
 		p.shows(e, at)
 	case Cuts:
 		p.cut(e, at)

@@ -41,7 +41,7 @@ var (
 		Cite:    "docs/trace-format.md, seq",
 		Faults:  "D1 D2 D6 D10",
 	}
-	TimeGoesOn = &spec.Rule{
+	TimeAdvances = &spec.Rule{
 		ID: "Q07", Name: "time-goes-on",
 		Statement: "the time stamps of a server's lines never go back",
 		Doc: "If a server's time stamps go back, a line is late or repeated, or the clock was set back. These cases look alike, so such " +
@@ -108,5 +108,5 @@ var (
 
 // Rules are the rules of this package, in the order of their ids, except [RepeatedLine] and [UnknownServer].
 var Rules = []*spec.Rule{
-	TimeGoesOn, MessageSent, LinesInSequence, ChangeHasLine, OneServerPerName, OldestLineFirst,
+	TimeAdvances, MessageSent, LinesInSequence, ChangeHasLine, OneServerPerName, OldestLineFirst,
 }

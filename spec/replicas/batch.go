@@ -20,7 +20,7 @@ type Batch struct {
 	Count      int32 // of records; 0 if the log cleaner has removed them all
 
 	Transactional bool
-	Cleaned       bool // the log cleaner has looked at it
+	Cleaned       bool // the log cleaner has processed it
 
 	Producer      int64 // -1 if it is not idempotent
 	ProducerEpoch int16

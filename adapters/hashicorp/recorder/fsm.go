@@ -20,7 +20,7 @@ type batching struct {
 
 type configured struct{ inner raft.ConfigurationStore }
 
-// wrapFSM wraps a state machine in one that is no less: raft looks for what it has.
+// wrapFSM wraps a state machine and keeps its optional interfaces, because raft checks for them.
 func (s *server) wrapFSM(fsm raft.FSM) raft.FSM {
 	m := stateMachine{fsm, s}
 	b, batches := fsm.(raft.BatchingFSM)

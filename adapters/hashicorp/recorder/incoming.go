@@ -21,7 +21,7 @@ func (t *transport) serve(from <-chan raft.RPC) {
 	}
 }
 
-// What arrives beside the answers of raft.
+// Signals that share a channel with raft's answers.
 type (
 	question struct{} // of raft's main goroutine: see waitForAnswer
 	closing  struct{} // the transport is closed, and there will be no answer
@@ -58,12 +58,10 @@ func (t *transport) handle(rpc *raft.RPC) bool {
 	return true
 }
 
-// waitForAnswer returns when the line of an answer that raft has given is written. If raft
-// has not answered yet, it returns at once.
+// waitForAnswer blocks until an answer that raft has already given is recorded. Otherwise it returns at once.
 //
-// Raft goes on as soon as it has answered, so its next step could be written before the
-// answer is. Therefore its main goroutine asks before each step. A question is taken only by
-// a handle that waits for an answer.
+// raft continues as soon as it has answered, so its next step could be recorded before the answer. To prevent that, its
+// main goroutine calls this before each step.
 func (s *server) waitForAnswer() {
 	for s.request.Load() != nil {
 		select {

@@ -92,8 +92,8 @@ func (l *line) hash(e *raft.Log) {
 // castagnoli is the checksum that processors compute themselves.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// entries adds a list of log entries. sent is for those of a message, which say less: they
-// follow each other, and the receiver has a line of its own when it appends them.
+// entries adds a list of log entries. Set sent for those in a message. They need less detail, because they are
+// consecutive and the receiver records them again.
 func (l *line) entries(logs []*raft.Log, sent bool) {
 	l.key("entries")
 	l.text = append(l.text, '[')

@@ -35,8 +35,7 @@ func kindOf(request any) *kind {
 	return nil
 }
 
-// heartbeat reports whether a request is no consistency check: it has no position, no
-// entries and no commit index, and says nothing of the log.
+// heartbeat reports whether a request has no log position, entries or commit index.
 func heartbeat(r *raft.AppendEntriesRequest) bool {
 	return r.PrevLogEntry == 0 && len(r.Entries) == 0 && r.LeaderCommitIndex == 0
 }
@@ -68,8 +67,8 @@ func (l *line) request(request any) {
 	}
 }
 
-// response adds what a line shows of the answer to a request. What an append acknowledges
-// follows from the request: LastLog of the answer is the end of the log from before it.
+// response adds the fields of an answer. The match index comes from the request, because the answer's LastLog is from
+// before the append.
 func (l *line) response(request, response any) {
 	switch a := response.(type) {
 	case *raft.AppendEntriesResponse:

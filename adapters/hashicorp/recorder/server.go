@@ -123,8 +123,7 @@ func (s *server) start(logs raft.LogStore, stable raft.StableStore, snaps raft.S
 	return nil
 }
 
-// lastEntry returns the last entry of a log that goes on from a snapshot, and the last
-// configuration after the snapshot, if there is one.
+// lastEntry returns the last entry of a log that follows a snapshot, and its last configuration, if any.
 func lastEntry(logs raft.LogStore, snapshot raft.SnapshotMeta) (last raft.Log, config *raft.Configuration, err error) {
 	end, err := logs.LastIndex()
 	if err != nil || end <= snapshot.Index {
@@ -166,8 +165,7 @@ func (s *server) step(f func()) {
 	f()
 }
 
-// inTurn is step for what raft's main goroutine does. That one may have answered a request
-// just before, and the line of the answer has to come first.
+// inTurn is step for raft's main goroutine. It first waits until a pending answer is recorded.
 func (s *server) inTurn(f func()) {
 	s.waitForAnswer()
 	s.step(f)

@@ -13,7 +13,7 @@ const (
 	keyVote     = "LastVoteCand"
 )
 
-// stableStore writes a line when something is on disk, before raft goes on.
+// stableStore records each write when it is on disk, before raft continues.
 type stableStore struct {
 	raft.StableStore
 	s *server

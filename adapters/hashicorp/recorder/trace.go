@@ -29,7 +29,7 @@ import (
 // Trace writes the lines of the servers of one process. Its methods may be called
 // at the same time.
 type Trace struct {
-	mu  sync.Mutex // over every step of every server, so that lines stand in the order of the steps
+	mu  sync.Mutex // held for every step of every server, to keep the lines in order
 	w   io.Writer
 	err error
 
@@ -110,8 +110,7 @@ func (t *Trace) starts(id raft.ServerID, empty bool) *uint64 {
 	return t.lines[id]
 }
 
-// Err returns the first error of writing. After it nothing more is written, and
-// raft goes on as it is.
+// Err returns the first write error. Recording stops after it, but raft keeps running.
 func (t *Trace) Err() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -23,7 +23,7 @@ type preVoting struct {
 	inner raft.WithPreVote
 }
 
-// wrapTransport returns what raft gets in place of a transport, and what is behind it.
+// wrapTransport returns the transport to give to raft, and the recording wrapper inside it.
 func (s *server) wrapTransport(trans raft.Transport) (raft.Transport, *transport) {
 	t := &transport{Transport: trans, s: s, requests: make(chan raft.RPC, 1),
 		closed: make(chan struct{}), served: make(chan struct{})}

@@ -1,3 +1,3 @@
-// Package topictest holds the tests of topics as a source, against a broker within the
-// process. It is a module of its own so that users do not get the broker.
+// Package topictest tests reading from topics against an in-process broker. It is a separate module, so that users do
+// not depend on the broker.
 package topictest

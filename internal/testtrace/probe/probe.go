@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// Test is what became of a test.
+// Test is the result of a test.
 type Test struct {
 	testing.TB
 	name     string
