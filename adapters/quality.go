@@ -46,11 +46,11 @@ var (
 	}
 	InexactNumber = &spec.Rule{
 		ID: "Q05", Name: "inexact-number",
-		Statement: "a number that names something is an integer of at most 2^53 or a string",
+		Statement: "a numeric id is an integer of at most 2^53 or a string",
 		Doc:       "Tools that hold JSON numbers as doubles round integers above 2^53, so two servers may end up with one id. The digits are read exactly; whether the writer rounded them cannot be seen.",
 		Breaks:    "{\"node\":9007199254740993}",
 		Allowed:   "{\"node\":\"9007199254740993\"}",
-		Causes:    "64-bit ids that went through a tool that knows doubles only",
+		Causes:    "64-bit ids that went through a tool that stores numbers as doubles",
 		Faults:    "D14",
 	}
 	UnknownKey = &spec.Rule{

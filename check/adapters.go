@@ -2,11 +2,14 @@ package check
 
 import (
 	"bytes"
+	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/binding"
 	"github.com/tracecheck/tracecheck/adapters/ccf"
 	"github.com/tracecheck/tracecheck/adapters/etcdraft"
 	"github.com/tracecheck/tracecheck/adapters/etcdserver"
@@ -76,7 +79,13 @@ func ReadMapping(path string) (*mapping.Mapping, error) {
 	if err != nil {
 		return nil, err
 	}
-	return mapping.Parse(path, text)
+	m, err := mapping.Parse(path, text)
+	if err != nil {
+		if b, other := binding.Parse(path, text); other == nil && b.Spec != "" {
+			return nil, fmt.Errorf("%s maps a log to a TLA+ specification; use it with check --spec %s", path, filepath.Join(filepath.Dir(path), b.Spec))
+		}
+	}
+	return m, err
 }
 
 // Unknown is the error for an undamaged input that no adapter can read. Its report is inconclusive.

@@ -66,7 +66,7 @@ func (o *Options) disks(paths []string) (jobs []*Job, rest []string, note string
 		if other := c.disk(d.Node); other != nil || len(c.disks) == maxDisks {
 			jobs = append(jobs, j)
 			if other != nil {
-				note = cmp.Or(note, fmt.Sprintf("%s and %s are both of node %s", other.Path, d.Path, d.Node))
+				note = cmp.Or(note, fmt.Sprintf("%s and %s both belong to node %s", other.Path, d.Path, d.Node))
 			}
 			continue
 		}

@@ -39,9 +39,9 @@ func (t *translator) line(rec *ingest.Record) (line []byte, out adapters.Outcome
 	case out.Verdict != adapters.Checked:
 		return nil, out
 	case t.action.Own != nil || t.action.Server == spec.Nil:
-		return nil, adapters.Outcome{Verdict: adapters.Ignored, Why: "of another protocol than Raft"}
+		return nil, adapters.Outcome{Verdict: adapters.Ignored, Why: "not a Raft step"}
 	case t.action.Group > 0:
-		return nil, adapters.Outcome{Verdict: adapters.Ignored, Why: "of another Raft group than the first"}
+		return nil, adapters.Outcome{Verdict: adapters.Ignored, Why: "not from the first Raft group"}
 	}
 	t.text.Reset()
 	if err := t.events.Encode(&t.action); err != nil {
@@ -123,7 +123,7 @@ func (s *Specification) reader(each func(func([]byte)) error) (*adapters.Adapter
 		a = c.Adapter
 	}
 	if a.Rules != nil {
-		return nil, nil, fmt.Errorf("the log is one of %s, and the mapping file is for the events of Raft", a.Name)
+		return nil, nil, fmt.Errorf("this is a %s log, but a mapping with `decoded: true` reads only Raft's events", a.Name)
 	}
 	return a, func(do func([]byte)) error {
 		t, n := newTranslator(a), uint64(0)

@@ -91,7 +91,7 @@ func compacted(ctx context.Context, log *topic.Client) error {
 type notCompacted string
 
 func (policy notCompacted) Error() string {
-	return fmt.Sprintf("cleanup.policy is %s; states would be deleted that are needed: set it to compact", string(policy))
+	return fmt.Sprintf("cleanup.policy is %s; set it to compact, or Kafka will delete saved states", string(policy))
 }
 
 func (t *Topic) view(partition int) *view {

@@ -22,6 +22,9 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	s := r.Summary
 	w.printf("%s: %s: %s\n", r.verdict(), r.Trace, headline(r))
 	if r.Short(o) {
+		if a := s.Account; a != nil && (a.Changes+a.Compared > 0 || a.Clients != nil) {
+			w.data(a) // "was anything lost?" deserves an answer even then
+		}
 		return w.err
 	}
 	w.head(r)
@@ -205,6 +208,11 @@ func tooLittle(r *Report) string {
 	case r.Summary.Exercised < replay.MinRules:
 		return fmt.Sprintf("%s, but only %s had anything to check", text, plural(uint64(r.Summary.Exercised), "rule"))
 	}
+	for _, f := range r.Findings {
+		if f.class() == aboutTrace {
+			return fmt.Sprintf("%s, but the trace itself has problems, first at %s, %s %s", text, r.at(f.Pos), f.Rule.ID, f.Rule.Name)
+		}
+	}
 	return text
 }
 
@@ -221,7 +229,7 @@ func nothingChecked(r *Report) string {
 
 // foreign reports whether no line is about consensus.
 func (r *Report) foreign() bool {
-	others := []string{"not a Raft line", "line of another module", "not of the quorum", "blank line"}
+	others := []string{"not a Raft line", "line of another module", "not a quorum line", "blank line"}
 	return r.Lines.Checked == 0 && !slices.ContainsFunc(r.Lines.Reasons, func(reason Reason) bool { return !slices.Contains(others, reason.Name) })
 }
 
@@ -259,7 +267,7 @@ func (w *writer) rules(s *replay.Summary, o TextOptions) {
 func coverage(w *writer, s *replay.Summary) {
 	t := table.NewWriter()
 	t.SetStyle(table.StyleLight)
-	t.AppendHeader(table.Row{"rule", "name", "status", "verified", "assumed", "broken", "the source does not show"})
+	t.AppendHeader(table.Row{"rule", "name", "status", "verified", "assumed", "broken", "the log does not show"})
 	for i := range s.Coverage {
 		c := &s.Coverage[i]
 		t.AppendRow(table.Row{c.Rule.ID, c.Rule.Name, c.Status(), c.Verified, c.Assumed, c.Broken, strings.Join(FactNames(c.Missing), ", ")})

@@ -39,14 +39,14 @@ func Survivors(out io.Writer, r *survivors.Result, o TextOptions) error {
 			w.wrapped("", 100, d.Name+": damaged: "+x.Where+": "+x.What+".")
 		}
 		if d.Beyond.Index > 0 {
-			w.wrapped("", 100, d.Name+": behind the damage there are entries up to "+r.System.Show(d.Beyond)+". They are not counted.")
+			w.wrapped("", 100, d.Name+": after the damage there are entries up to "+r.System.Show(d.Beyond)+". They are not counted.")
 		}
 		for _, note := range d.Notes {
 			w.wrapped("", 100, d.Name+": "+note+".")
 		}
 	}
 	if steps := r.Steps(); len(steps) > 0 {
-		w.printf("\nTo go on (%s):\n", r.System.Manual)
+		w.printf("\nNext steps (%s):\n", r.System.Manual)
 		for i, s := range steps {
 			w.wrapped("  "+thousands(uint64(i+1))+". ", 100, s)
 		}

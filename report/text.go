@@ -108,7 +108,7 @@ func (f *Finding) Otherwise() string {
 	case f.Unless != "":
 		return f.Unless
 	case f.Doubtful:
-		return "something has happened that the log, the configuration or the specification does not tell of"
+		return "something has happened that the log, the configuration or the specification does not show"
 	case f.Twice():
 		return "this line was written twice, and the server is not at fault"
 	case f.Sent.Line == 0:

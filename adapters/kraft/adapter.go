@@ -102,7 +102,7 @@ func (d *decoder) line(line []byte, a *spec.Action) (out adapters.Outcome, cut b
 		return adapters.Outcome{}, false
 	}
 	if !ok {
-		return adapters.Outcome{Verdict: adapters.Ignored, Why: "not of the quorum"}, false
+		return adapters.Outcome{Verdict: adapters.Ignored, Why: "not a quorum line"}, false
 	}
 	for i := range rows {
 		r := &rows[i]
@@ -116,7 +116,7 @@ func (d *decoder) line(line []byte, a *spec.Action) (out adapters.Outcome, cut b
 		d.own.Reset()
 		if !r.read(d, m.text[len(r.begins):], &d.own) {
 			d.salvageLeader(&m, a)
-			return adapters.Outcome{Verdict: adapters.Damaged, Why: "a message of the quorum is cut"}, true
+			return adapters.Outcome{Verdict: adapters.Damaged, Why: "a quorum message is cut off"}, true
 		}
 		return d.emit(m.node, time, a), false
 	}

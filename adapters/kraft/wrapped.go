@@ -11,7 +11,7 @@ import (
 // Pasting from a web page or a terminal wraps long messages. So an incomplete message is held, and joined with the next
 // lines until it parses. If a new log line starts first, the message was truncated.
 
-const whyWrapped = "goes on in the next line"
+const whyWrapped = "continues on the next line"
 
 // Limits for one wrapped message.
 const (
@@ -52,7 +52,7 @@ func (d *decoder) continueHeld(rec *ingest.Record, a *spec.Action) (out adapters
 	}
 	if d.parts++; d.parts >= maxParts {
 		d.held = d.held[:0]
-		return adapters.Outcome{Verdict: adapters.Damaged, Why: "a message of the quorum is cut"}, true
+		return adapters.Outcome{Verdict: adapters.Damaged, Why: "a quorum message is cut off"}, true
 	}
 	d.held = append(append(d.held[:before], ' '), line...)
 	return adapters.Outcome{Verdict: adapters.Ignored, Why: whyWrapped}, true

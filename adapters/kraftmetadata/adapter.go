@@ -157,7 +157,7 @@ func damaged(why string) adapters.Outcome {
 	return adapters.Outcome{Verdict: adapters.Damaged, Why: why}
 }
 
-var cut = damaged("a line of the log is cut")
+var cut = damaged("the line is cut off")
 
 // line reads a line into d.own.
 func (d *decoder) line(text []byte) adapters.Outcome {
@@ -165,7 +165,7 @@ func (d *decoder) line(text []byte) adapters.Outcome {
 		d.holds, d.dropped = false, true // its first record is missing
 	}
 	if d.foreign && !bytes.HasPrefix(text, []byte("Dumping ")) {
-		return ignored("of another partition; dump it into a separate file")
+		return ignored("from another partition; dump it into a separate file")
 	}
 	for i := range rows {
 		if rest, ok := bytes.CutPrefix(text, []byte(rows[i].begins)); ok {

@@ -10,12 +10,12 @@ import (
 
 // This file reads the output of kafka-metadata-quorum describe. Several runs may be concatenated.
 
-func described(*decoder, []byte) adapters.Outcome { return ignored("of an answer of the quorum") }
+func described(*decoder, []byte) adapters.Outcome { return ignored("part of a describe answer") }
 
 // describes starts a new --status answer.
 func (d *decoder) describes([]byte) adapters.Outcome {
 	d.leader, d.hasEpoch = spec.Nil, false
-	return ignored("of an answer of the quorum")
+	return ignored("part of a describe answer")
 }
 
 func (d *decoder) leaderID(rest []byte) adapters.Outcome {
@@ -26,7 +26,7 @@ func (d *decoder) leaderID(rest []byte) adapters.Outcome {
 		}
 		d.leader = d.group.Server(id)
 	}
-	return ignored("of an answer of the quorum")
+	return ignored("part of a describe answer")
 }
 
 func (d *decoder) leaderEpoch(rest []byte) adapters.Outcome {
@@ -52,7 +52,7 @@ func (d *decoder) highWatermark(rest []byte) adapters.Outcome {
 func (d *decoder) table([]byte) adapters.Outcome {
 	d.leader, d.ends, d.farthest = spec.Nil, 0, 0
 	d.ahead = spec.Nil
-	return ignored("of an answer of the quorum")
+	return ignored("part of a describe answer")
 }
 
 // replica reads a row of describe --replication: NodeId, DirectoryId from 3.9 on, LogEndOffset, Lag, two times, Status.

@@ -29,7 +29,7 @@ var rows = []struct {
 	{"Dumping ", (*decoder).dumping},
 	{"leader-epoch-checkpoint: epoch ", (*decoder).epochStart},
 	{"quorum-state: ", (*decoder).quorumState},
-	{"torn: ", func(*decoder, []byte) adapters.Outcome { return ignored("a last batch that was not wholly written") }},
+	{"torn: ", func(*decoder, []byte) adapters.Outcome { return ignored("an incomplete last batch") }},
 	{"damaged: ", func(*decoder, []byte) adapters.Outcome { return damaged("a batch cannot be read") }},
 	{"ClusterId:", (*decoder).describes},
 	{"LeaderId:", (*decoder).leaderID},
@@ -70,7 +70,7 @@ func (d *decoder) batch(rest []byte) adapters.Outcome {
 	d.broken = !d.snapshot
 	switch {
 	case d.snapshot:
-		return ignored("of a snapshot")
+		return ignored("a batch in a snapshot")
 	case !ok1 || !ok2 || !ok3 || !ok4 || last < base || crc > 1<<32-1:
 		return cut
 	case bytes.Contains(rest, []byte(" isvalid: false")):
@@ -120,7 +120,7 @@ func (d *decoder) record(rest []byte) adapters.Outcome {
 		return d.snapshotRecord(rest)
 	}
 	if d.broken {
-		return ignored("of a batch that cannot be read")
+		return ignored("a record in an unreadable batch")
 	}
 	lists := d.control && d.voterSet(rest)
 	if !d.holds && lists {

@@ -55,7 +55,7 @@ lines:
 	writeShapes(&out, lines)
 	out.WriteString(`
 # ignore:
-#   why they say nothing: 'a pattern'
+#   the reason to ignore them: 'a pattern'
 
 tests:
 `)
@@ -72,7 +72,7 @@ func writeShapes(out *bytes.Buffer, lines [][]byte) {
 		}
 	}
 	if most := shapes.Most(30); len(most) > 0 {
-		out.WriteString("\n# Shapes of lines of the log that may say something, with how many there are:\n")
+		out.WriteString("\n# Kinds of lines that may be about Raft, and how often each appears:\n")
 		for _, s := range most {
 			fmt.Fprintf(out, "# %6d  %s\n", s.Lines, strings.ToValidUTF8(oneLine(s.Shape), "?"))
 		}

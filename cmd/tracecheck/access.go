@@ -23,7 +23,7 @@ const (
 )
 
 // errPassword refuses an address with a password in it, without repeating it.
-var errPassword = errors.New("do not put a user or a password into the address, because lists of processes would show them; set " +
+var errPassword = errors.New("do not put a user or a password into the address, because ps would show them; set " +
 	userVariable + " and " + passwordVariable + ", or give properties=FILE")
 
 // jaas finds the credentials in sasl.jaas.config: username="alice" password="secret".

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -15,19 +16,27 @@ import (
 func newAdapters() *cobra.Command {
 	var verbose bool
 	c := &cobra.Command{
-		Use:   "adapters",
+		Use:   "adapters [NAME…]",
 		Short: "List the systems whose logs can be read, and what each log shows",
 		Example: `  tracecheck adapters
+  tracecheck adapters tikv
   tracecheck adapters -v`,
-		Args: noArguments,
-		RunE: func(c *cobra.Command, _ []string) error {
-			out := adaptersTable() + "\n"
-			if verbose {
-				for _, a := range check.Adapters() {
-					out += fmt.Sprintf("\n%s\n\n  %s\n", a.Name, strings.ReplaceAll(strings.TrimSpace(a.Doc), "\n", "\n  "))
+		RunE: func(c *cobra.Command, names []string) error {
+			var parts []string
+			if len(names) == 0 {
+				parts = []string{adaptersTable(), "`tracecheck adapters NAME` says how to turn a log on, and what it cannot show."}
+				if verbose {
+					names = check.AdapterNames()
 				}
 			}
-			_, err := fmt.Fprint(c.OutOrStdout(), out)
+			for _, name := range names {
+				a, err := adapterNamed(name)
+				if err != nil {
+					return err
+				}
+				parts = append(parts, a.Name, "  "+strings.ReplaceAll(strings.TrimSpace(a.Doc), "\n", "\n  "))
+			}
+			_, err := fmt.Fprintln(c.OutOrStdout(), strings.Join(parts, "\n\n"))
 			return err
 		},
 	}
@@ -40,13 +49,13 @@ func adaptersTable() string {
 	t.SetStyle(table.StyleLight)
 	t.Style().Format.Header = text.FormatDefault
 	t.Style().Options.SeparateRows = true
-	t.AppendHeader(table.Row{"name", "reads", "shows"})
+	t.AppendHeader(table.Row{"name", "reads", "shows completely"})
 	wrapped := func(number, width int) table.ColumnConfig {
 		return table.ColumnConfig{Number: number, WidthMax: width, WidthMaxEnforcer: text.WrapSoft}
 	}
 	t.SetColumnConfigs([]table.ColumnConfig{wrapped(2, 36), wrapped(3, 44)})
 	for _, a := range check.Adapters() {
-		t.AppendRow(table.Row{a.Name, a.Title, strings.Join(report.FactNames(a.Shows), ", ")})
+		t.AppendRow(table.Row{a.Name, a.Title, cmp.Or(strings.Join(report.FactNames(a.Shows), ", "), "(single events only)")})
 	}
 	return t.Render()
 }

@@ -58,14 +58,14 @@ func newCheck(in *interrupt) *cobra.Command {
 	}
 	fl := c.Flags()
 	fl.StringVarP(&f.reader.adapter, "adapter", "a", "", "the adapter that reads the traces (default: detected from the first lines)")
-	fl.StringVarP(&f.reader.mapping, "mapping", "m", "", "read the traces as this mapping file says; see docs/adapters/mapping.md")
-	fl.StringVar(&f.spec, "spec", "", "check against this specification in TLA+, and not against Raft; see docs/spec.md")
+	fl.StringVarP(&f.reader.mapping, "mapping", "m", "", "read the logs with this mapping file; see docs/adapters/mapping.md")
+	fl.StringVar(&f.spec, "spec", "", "check against this TLA+ specification instead of Raft; see docs/spec.md")
 	fl.StringVar(&f.config, "config", "", "with --spec: the configuration file of TLC (default: the one beside the specification)")
 	fl.StringArrayVarP(&f.outputs, "output", "o", nil, "write a report, FORMAT[=PATH]: text, json, ndjson, junit, github, markdown or html, with --spec also itf or tlc; may repeat (default text)")
 	fl.BoolVar(&f.browse, "open", false, "write the page of the run (-o html) to a temporary file and open it in the browser")
 	fl.StringSliceVar(&f.only, "rule", nil, "report only these rules, by id or name; may repeat")
 	fl.StringSliceVar(&f.skip, "skip", nil, "do not report these rules, by id or name; may repeat")
-	fl.BoolVar(&f.separate, "separate", false, "each file is a trace of its own, whatever it holds")
+	fl.BoolVar(&f.separate, "separate", false, "check each file separately, even if they look like one cluster")
 	fl.BoolVar(&f.complete, "complete", false, "declare the traces complete: no line is missing, so no missing line can explain a finding")
 	fl.StringArrayVar(&f.nodes, "node", nil, "NAME=FILE: FILE is the log of server NAME, and all files belong to one cluster; may repeat")
 	fl.BoolVar(&f.follow, "follow", false, "keep reading files as they grow and are rotated, until interrupted")
@@ -75,8 +75,8 @@ func newCheck(in *interrupt) *cobra.Command {
 	fl.StringVar(&f.reader.groupKey, "group-key", "", groupKeyUsage)
 	fl.StringVar(&f.metrics, "metrics", "", "serve Prometheus metrics at ADDR/metrics while checking: :9464 for this machine only, 0.0.0.0:9464 for all")
 	fl.IntVar(&f.max, "max-violations", check.MaxFindings, "list at most this many findings of a trace and count the rest; 0 lists all")
-	fl.IntVar(&f.context, "context", 0, "show this many source lines before and after the line of a finding")
-	fl.StringVar(&f.failOn, "fail-on", "", "exit 1 also on loss: data is gone, and the settings of the system allow it; or only on committed-loss")
+	fl.IntVar(&f.context, "context", 0, "show this many log lines before and after the line of a finding")
+	fl.StringVar(&f.failOn, "fail-on", "", "exit 1 if data was lost, even if the settings allow it: loss (any) or committed-loss")
 	fl.StringArrayVar(&f.assume, "assume", nil, "KEY=VALUE: a setting that the histories of Kafka's clients do not show, such as acks=all; see docs/kafka-clients.md; may repeat")
 	fl.BoolVar(&f.strict, "strict", false, "exit 3 if a line is not recognised or the trace itself is flawed, 4 if a trace is empty")
 	fl.BoolVarP(&f.quiet, "quiet", "q", false, "no summary on standard error")
@@ -89,6 +89,9 @@ func newCheck(in *interrupt) *cobra.Command {
 func (f *checkFlags) run(c *cobra.Command, args []string) error {
 	if len(args)+len(f.nodes) == 0 {
 		return exit{2, errors.New("check needs a file, a folder, or - for standard input")}
+	}
+	if err := misplaced(args); err != nil {
+		return exit{2, err}
 	}
 	if err := f.checkPageAllowed(args); err != nil {
 		return err
@@ -133,7 +136,7 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 		return err
 	}
 	if f.state != "" && !f.follow {
-		return exit{2, errors.New("--state is for files that are followed, with --follow")}
+		return exit{2, errors.New("--state needs --follow")}
 	}
 	if f.follow || f.spec != "" && len(f.nodes) == 0 { // these logs are never merged into one trace
 		f.separate = true

@@ -14,13 +14,13 @@ What you can pass:
 
 Several servers: pass the logs of all servers of a cluster together. They are checked
 as one trace, in an order in which every message is sent before it is received,
-whatever the clocks say. A file into which docker compose logs, kubectl logs --prefix,
-stern or journalctl has joined several servers works too. --node NAME=FILE names a
+whatever the clocks say. The combined output of docker compose logs, kubectl logs
+--prefix, stern or journalctl works too. --node NAME=FILE names a
 server whose log does not. With --separate each file is a trace of its own, as in CI.
 See docs/ordering.md.
 
-Live logs: --follow reads on as files grow and are rotated. --state DIR lets a watcher
-that is started again go on where it was. See docs/metrics.md.
+Live logs: --follow keeps reading as files grow and are rotated. With --state DIR, it
+resumes where it stopped after a restart. See docs/metrics.md.
 
 Findings go to standard output as soon as they are found. The summary of each trace
 goes to standard error. docs/report.md explains both.
@@ -33,9 +33,9 @@ Exit status:
   4    inconclusive: a missing line would explain what looks wrong, or too little could be
        checked. That is, fewer than half of the lines that could matter were understood,
        or fewer than five rules had anything to check
-  5    a bug of tracecheck
+  5    a bug in tracecheck
   130  interrupted by Ctrl-C before anything was found
-Of several traces the worst counts, in the order 5, 1, 3, 4, 0. An empty trace among
+With several traces the worst wins, in the order 5, 1, 3, 4, 0. An empty trace among
 others counts only with --strict.
 
 If no line of the log is missing, say so with --complete. Then the answer is certain.`

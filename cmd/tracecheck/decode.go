@@ -20,9 +20,8 @@ func newDecode(in *interrupt) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "decode FILE",
 		Short: "Show how tracecheck understood each line of a log",
-		Long: `Decode prints what tracecheck understood of a trace, in its own format (see
-docs/trace-format.md): line k of what it prints is about line k of what it read,
-and checking either gives the same verdict under the same rule at the same line.
+		Long: `Decode converts a log to tracecheck's own format (see docs/trace-format.md), line for
+line. Checking the output gives the same verdict, rule and line as checking the log.
 
 That format has no KRaft steps, so they are printed as text in "skip" lines.`,
 		Example: `  tracecheck decode trace.ndjson
@@ -50,7 +49,7 @@ That format has no KRaft steps, so they are printed as text in "skip" lines.`,
 		},
 	}
 	c.Flags().StringVarP(&reader.adapter, "adapter", "a", "", "the adapter that reads the trace (default: detected from the first lines)")
-	c.Flags().StringVarP(&reader.mapping, "mapping", "m", "", "read the trace as this mapping file says")
+	c.Flags().StringVarP(&reader.mapping, "mapping", "m", "", "read the log with this mapping file")
 	c.Flags().StringVar(&reader.groupKey, "group-key", "", groupKeyUsage)
 	return c
 }

@@ -36,9 +36,8 @@ func newDemo() *cobra.Command {
 	return &cobra.Command{
 		Use:   "demo",
 		Short: "Check two built-in traces: a healthy one, and one with a bug",
-		Long: `Demo checks two traces that are built into the program, and that lie in the folder
-samples of its source: one that conforms, and one that does not. It exits 0 if
-both come out as they must.`,
+		Long: `Demo checks two built-in traces of etcd's raft library: a healthy one, and one with a
+planted bug. It exits 0 if both get the expected verdict.`,
 		Example: "  tracecheck demo\n  tracecheck demo | less",
 		Args:    noArguments,
 		RunE:    func(c *cobra.Command, _ []string) error { return demo(c.OutOrStdout()) },

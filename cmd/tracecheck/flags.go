@@ -78,7 +78,7 @@ func (f *checkFlags) nodeNames(paths []string) (map[string]string, error) {
 		named[path] = name
 	}
 	if len(named) > 0 && (f.separate || slices.Contains(paths, "-")) {
-		return nil, exit{2, errors.New("--node names a file of a cluster; it does not go with --separate or standard input")}
+		return nil, exit{2, errors.New("--node names a file of a cluster; it cannot be used with --separate or standard input")}
 	}
 	return named, nil
 }

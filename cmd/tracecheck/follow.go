@@ -17,7 +17,7 @@ func (f *checkFlags) checkFollowable(jobs []*check.Job) error {
 		info, err := os.Stat(j.Path)
 		switch {
 		case j.Path == "-" || isTopic(j.Path):
-			return exit{2, fmt.Errorf("--follow is for files; %s is followed as it is, or with its own option", j.Path)}
+			return exit{2, fmt.Errorf("--follow is for files; %s needs no flag: standard input is always followed, and a topic takes follow=true", j.Path)}
 		case metadatalog.Is(j.Path):
 			return exit{2, fmt.Errorf("--follow: %s is not a log of lines", j.Title())}
 		case err != nil:

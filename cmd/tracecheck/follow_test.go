@@ -174,7 +174,7 @@ func TestFollowSpecification(t *testing.T) {
 // TestFollowWhat: only files of lines are followed.
 func TestFollowWhat(t *testing.T) {
 	for args, want := range map[string]string{
-		"-":         "--follow is for files; - is followed as it is, or with its own option",
+		"-":         "--follow is for files; - needs no flag: standard input is always followed, and a topic takes follow=true",
 		t.TempDir(): "the folder holds no files",
 		"/dev/null": "--follow: /dev/null is not a file",
 		"none.log":  "no such file",

@@ -54,7 +54,7 @@ func groupIn(args []string) (*topicURL, error) {
 		case err != nil:
 			return nil, exit{2, err}
 		case u.group != "" && len(args) > 1:
-			return nil, exit{2, fmt.Errorf("%s: a member of a group checks one topic and nothing else", u.base)}
+			return nil, exit{2, fmt.Errorf("%s: with group=, pass one topic and nothing else", u.base)}
 		case u.group != "":
 			return u, nil
 		}
@@ -66,7 +66,7 @@ func groupIn(args []string) (*topicURL, error) {
 func (f *checkFlags) asMember(c *cobra.Command, u *topicURL) error {
 	switch {
 	case f.context > 0:
-		return exit{2, errors.New("--context is not for a consumer group: the records around one are of other traces")}
+		return exit{2, errors.New("--context does not work in a consumer group: neighbouring records belong to other traces")}
 	case len(f.nodes) > 0 || f.follow:
 		return exit{2, errors.New("--node and --follow are for files; a topic has follow=true")}
 	}

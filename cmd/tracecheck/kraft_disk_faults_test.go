@@ -128,7 +128,7 @@ var diskFaults = []struct {
 	{"an eligible replica that is in sync", "4.4-leader-killed", func(d *disk) {
 		d.add(false, metadataRecord(d.value(44, partition2, partitionSize-1), []byte{1, 1, 5, 2, 0, 0, 0, 10}))
 	}, "D10", 76},
-	{"a partition that is said anew has older epochs", "4.4-leader-killed", func(d *disk) {
+	{"a partition's new record has older epochs", "4.4-leader-killed", func(d *disk) {
 		d.add(false, metadataRecord(d.value(44, partition2, partitionSize)))
 	}, "D11", 76},
 	{"a record that cannot be read, of a batch with the right checksum", "4.4-leader-killed", func(d *disk) { d.change(20, "\x01\x11\x00", -3, 2) }, "D12", 20},

@@ -98,6 +98,9 @@ over, and why.`,
 			if len(args) == 0 {
 				return c.Help()
 			}
+			if _, err := os.Stat(args[0]); err == nil {
+				return exit{2, fmt.Errorf("unknown command %q; to check it, run: tracecheck check %s", args[0], strings.Join(args, " "))}
+			}
 			var known []string
 			for _, sub := range c.Commands() {
 				known = append(known, sub.Name())
@@ -105,6 +108,9 @@ over, and why.`,
 			return exit{2, fmt.Errorf("unknown command %q%s", args[0], suggest(args[0], known))}
 		},
 	}
+	root.Version = version()
+	root.SetVersionTemplate("tracecheck {{.Version}}\n")
+	root.Flags().Bool("version", false, "print the version") // declared here, or cobra would also take -v
 	root.SetFlagErrorFunc(flagError)
 	root.AddCommand(newCheck(in), newExplain(), newRules(), newAdapters(), newTimeline(), newSurvivors(), newDecode(in), newMapping(), newSpec(), newDemo(), newVersion())
 	root.InitDefaultCompletionCmd()
@@ -135,7 +141,7 @@ func flagError(c *cobra.Command, err error) error {
 
 // flagTypes says what a value of each type of flag looks like.
 var flagTypes = map[string]string{
-	"bool": "true or false", "int": "a whole number", "stringSlice": "names with commas between them",
+	"bool": "true or false", "int": "a whole number", "stringSlice": "names separated by commas",
 }
 
 // noArguments refuses arguments.

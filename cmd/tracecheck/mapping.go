@@ -19,8 +19,8 @@ func newMapping() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "mapping",
 		Short: "Teach tracecheck a new log: begin or test a mapping file",
-		Long: `A mapping file describes a log that no adapter reads: what stands around every
-message, and which sentence says what. docs/adapters/mapping.md explains every key.
+		Long: `A mapping file describes a log that no adapter reads: the text around each
+message, and the step that it means. docs/adapters/mapping.md explains every key.
 check and decode take it with -m.`,
 		Example: `  tracecheck mapping new raft.log > mapping.yaml
   tracecheck mapping test mapping.yaml raft.log
@@ -37,11 +37,11 @@ func newMappingTest() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "test FILE [LOG]",
 		Short: "Run the inline tests of a mapping and list the lines of a log that it misses",
-		Long: `Test runs the inline tests of a mapping file. With a log it also reads that and
-prints the most frequent shapes of lines that the mapping does not recognise, or
-takes for lines of something else; numbers, ids and quoted text are left out.
+		Long: `Test runs the inline tests of a mapping file. Given a log, it also lists the most
+frequent kinds of lines that the mapping misses, with numbers, ids and quoted text
+replaced by placeholders.
 
-Exit status: 0 all tests pass, 1 one fails, 2 the mapping is not in order, 3 the
+Exit status: 0 all tests pass, 1 one fails, 2 the mapping is invalid, 3 the
 log cannot be read.`,
 		Example: "  tracecheck mapping test mapping.yaml\n  tracecheck mapping test mapping.yaml raft.log",
 		Args: func(_ *cobra.Command, args []string) error {
@@ -113,7 +113,7 @@ func unmatched(w *bytes.Buffer, m *mapping.Mapping, path string, most int) error
 	for _, list := range []struct {
 		title  string
 		shapes *mapping.Shapes
-	}{{"unrecognised", &unknown}, {"taken for lines of something else", &foreign}} {
+	}{{"unrecognised", &unknown}, {"ignored, because they do not look like Raft lines", &foreign}} {
 		for i, s := range list.shapes.Most(most) {
 			if i == 0 {
 				report.Fprintf(w, "\n%s:\n", list.title)
@@ -127,11 +127,10 @@ func unmatched(w *bytes.Buffer, m *mapping.Mapping, path string, most int) error
 func newMappingNew() *cobra.Command {
 	return &cobra.Command{
 		Use:   "new LOG",
-		Short: "Write the beginning of a mapping file for a log",
-		Long: `New writes a mapping file with comments for a log. It guesses from the lines where
-the server is, which of them are steps of Raft, whether entries are counted from 0,
-and what stands where a server has no vote. Read the file before you rely on it.
-The shapes of lines that may say something are in it as comments.`,
+		Short: "Draft a mapping file for a log",
+		Long: `New prints a commented mapping file for a log. It guesses where the lines name their
+server, which lines are Raft steps, whether entries are counted from 0, and how "no
+vote" is written. Read the file before you rely on it.`,
 		Example: "  tracecheck mapping new raft.log\n  tracecheck mapping new raft.log > mapping.yaml",
 		Args:    oneArgument("a log"),
 		RunE: func(c *cobra.Command, args []string) error {

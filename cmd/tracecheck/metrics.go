@@ -212,7 +212,7 @@ func count(list []brokenRule, r *spec.Rule, sure, open uint64) []brokenRule {
 }
 
 var (
-	linesDesc      = prometheus.NewDesc("tracecheck_lines_total", "Lines read, by what became of them.", []string{"trace", "verdict"}, nil)
+	linesDesc      = prometheus.NewDesc("tracecheck_lines_total", "Lines read, by outcome.", []string{"trace", "verdict"}, nil)
 	violationsDesc = prometheus.NewDesc("tracecheck_violations_total", "Violations and alarms found, by rule.", []string{"trace", "rule"}, nil)
 	qualityDesc    = prometheus.NewDesc("tracecheck_quality_findings_total", "Findings about the trace itself, by rule.", []string{"trace", "rule"}, nil)
 	openDesc       = prometheus.NewDesc("tracecheck_inconclusive_total", "Findings that are violations only if no line is missing, by rule.", []string{"trace", "rule"}, nil)
@@ -223,7 +223,7 @@ var (
 	unreadableDesc = prometheus.NewDesc("tracecheck_unreadable_files", "1 while a followed file cannot be read, else 0.", []string{"trace"}, nil)
 	termDesc       = prometheus.NewDesc("tracecheck_term", "The current term (KRaft: epoch) of a server, as last shown.", []string{"trace", "group", "server"}, nil)
 	commitDesc     = prometheus.NewDesc("tracecheck_commit_index", "The commit index (KRaft: high watermark) of a server, as last shown.", []string{"trace", "group", "server"}, nil)
-	leftDesc       = prometheus.NewDesc("tracecheck_servers_not_shown", "Servers of which there are too many to show each.", []string{"trace"}, nil)
+	leftDesc       = prometheus.NewDesc("tracecheck_servers_not_shown", "Servers without series of their own, because there are too many.", []string{"trace"}, nil)
 )
 
 // Describe implements [prometheus.Collector].

@@ -85,7 +85,7 @@ func (f *checkFlags) checkPageAllowed(args []string) error {
 		asked = asked || format == "html"
 	}
 	if u, _ := groupIn(args); asked && (f.follow || u != nil) {
-		return exit{2, errors.New("-o html and --open do not go together with --follow, or group= of a topic")}
+		return exit{2, errors.New("-o html and --open cannot be used with --follow or with a consumer group")}
 	}
 	return nil
 }

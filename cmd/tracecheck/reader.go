@@ -22,7 +22,7 @@ const groupKeyUsage = "etcd-raft: the lines name their Raft group under this JSO
 func (f *readerFlags) choice() (*check.Choice, error) {
 	switch {
 	case f.mapping != "" && f.adapter != "":
-		return nil, exit{2, errors.New("-a and -m exclude each other")}
+		return nil, exit{2, errors.New("use -a or -m, not both")}
 	case f.mapping != "" && f.groupKey == "":
 		m, err := check.ReadMapping(f.mapping)
 		if err != nil {
@@ -36,9 +36,14 @@ func (f *readerFlags) choice() (*check.Choice, error) {
 	case f.adapter == "":
 		return nil, nil
 	}
-	a := check.Named(f.adapter)
+	return adapterNamed(f.adapter)
+}
+
+// adapterNamed finds an adapter, or suggests a similar name.
+func adapterNamed(name string) (*check.Choice, error) {
+	a := check.Named(name)
 	if a == nil {
-		return nil, exit{2, fmt.Errorf("unknown adapter %q%s", f.adapter, suggest(f.adapter, check.AdapterNames()))}
+		return nil, exit{2, fmt.Errorf("unknown adapter %q%s", name, suggest(name, check.AdapterNames()))}
 	}
 	return &check.Choice{Adapter: a, How: "given with -a"}, nil
 }

@@ -126,13 +126,16 @@ func newRules() *cobra.Command {
 		Use:   "rules",
 		Short: "List all rules",
 		Long: `Rules lists everything that is checked. The letter of an id is its family:
-V votes, terms and roles; L log; C commitment, application and reads; S snapshots;
-M membership; P persistence and restarts; K and D KRaft's quorum and its records; R, E, X
-and G what Kafka's brokers keep of topics: copies of partitions, idempotent producers,
-transactions and consumer groups; H the histories of Kafka's clients;
-I safety invariants; T what a specification of your own
-demands (check --spec); A alarms, which an implementation raises itself; Q the quality of
-the trace itself, which is never a violation of the protocol.`,
+
+  Raft   V votes, terms and roles   L log          C commits, applying and reads
+         S snapshots                M membership   P persistence and restarts
+         I safety invariants
+  Kafka  K the KRaft quorum         D metadata     R copies of partitions
+         E idempotent producers     X transactions G consumer groups
+         H client histories
+  Other  T your own specification (check --spec)
+         A alarms that the system raises itself
+         Q problems with the trace, which are never violations`,
 		Example: `  tracecheck rules
   tracecheck rules -o json | jq -r '.[] | select(.faults | index("F01")) | .id'`,
 		Args: noArguments,

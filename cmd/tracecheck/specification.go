@@ -104,7 +104,7 @@ against it. docs/spec.md teaches it with a lock server.`,
 func newSpecBind() *cobra.Command {
 	return &cobra.Command{
 		Use:   "bind SPEC LOG",
-		Short: "Write the beginning of a mapping file that binds a log to a specification",
+		Short: "Draft a mapping file that binds a log to a specification",
 		Long: `Bind writes a mapping file with a step for each kind of line of the log, guessed from
 similar names. It lists all actions of the specification. docs/spec.md explains every key.`,
 		Example: "  tracecheck spec bind LockServer.tla server.log\n  tracecheck spec bind LockServer.tla server.log > lock.yaml",

@@ -2,6 +2,9 @@ package main
 
 import (
 	"fmt"
+	"os"
+	"regexp"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -20,4 +23,21 @@ func oneArgument(what string) cobra.PositionalArgs {
 		}
 		return exit{2, fmt.Errorf("%s needs one argument, %s; %d were given", c.Name(), what, len(args))}
 	}
+}
+
+// hostAndPort matches an address without a scheme, such as broker:9092.
+var hostAndPort = regexp.MustCompile(`^[\w.-]+:\d{4,5}$`)
+
+// misplaced returns advice if the first argument of check is a specification or a broker instead of a log.
+func misplaced(args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	switch _, err := os.Stat(args[0]); {
+	case strings.HasSuffix(args[0], ".tla"):
+		return fmt.Errorf("%s is a specification, not a log; run: tracecheck check --spec %[1]s LOG", args[0])
+	case err != nil && hostAndPort.MatchString(args[0]):
+		return fmt.Errorf("%s is not a file; write kafka://%[1]s for a broker, or kraft://%[1]s for a controller", args[0])
+	}
+	return nil
 }

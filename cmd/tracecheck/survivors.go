@@ -18,12 +18,12 @@ func newSurvivors() *cobra.Command {
 		Short: "Compare the disks of a stopped cluster: who holds what, and which one to recover from",
 		Long: `Survivors reads the data directories of the members of a stopped cluster. It says which
 member holds which entries, which of them only one member has, and whether they may
-have been committed. Then it says how to go on: start the members again, or from which
-of them to make a new cluster.
+have been committed. Then it says what to do: restart the members, or build a new
+cluster from one of them.
 
 It reads etcd, servers that are built on hashicorp/raft (Consul, Nomad, Vault), and the
 metadata of Kafka's controllers. Name the data directory of every member that you can
-still reach, or a folder with all of them. Copies are as good.
+still reach, or a folder with all of them. Copies work too.
 
 It writes nothing, takes no lock and opens files for reading only. Stop the members
 first: the disk of a running one changes while it is read.

@@ -30,7 +30,7 @@ func newTimeline() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "timeline FILE…",
 		Short: "Show what happened in a run: elections, starts, stops, and why",
-		Long: `Timeline reads traces as check does, and tells what happened in them: first in a few
+		Long: `Timeline reads traces as check does, and shows what happened in them: first in a few
 sentences, then a row for each election, start and stop, with a lane for each server.
 
   ◆ ◇     an election, won or not; ● a vote that was given, ✗ one that was refused
@@ -48,11 +48,11 @@ many elections, you get a strip of who led when, and one row for each storm; --a
 	}
 	fl := c.Flags()
 	fl.StringVarP(&f.reader.adapter, "adapter", "a", "", "the adapter that reads the traces (default: detected from the first lines)")
-	fl.StringVarP(&f.reader.mapping, "mapping", "m", "", "read the traces as this mapping file says")
+	fl.StringVarP(&f.reader.mapping, "mapping", "m", "", "read the logs with this mapping file")
 	fl.StringVar(&f.reader.groupKey, "group-key", "", groupKeyUsage)
 	fl.StringVar(&f.from, "from", "", "begin at this line or time")
 	fl.StringVar(&f.to, "to", "", "end at this line or time")
-	fl.BoolVar(&f.all, "all", false, "every moment, however many there are")
+	fl.BoolVar(&f.all, "all", false, "show every row, even in an election storm")
 	fl.StringArrayVar(&f.groups, "group", nil, "show only this Raft group, by its name in reports")
 	fl.StringArrayVar(&f.nodes, "node", nil, "NAME=FILE: FILE is the log of server NAME, and all files belong to one cluster; may repeat")
 	fl.BoolVar(&f.ascii, "ascii", !unicodeTerminal(), "draw with ASCII signs (default: where the locale is not UTF-8)")

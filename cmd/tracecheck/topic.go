@@ -88,7 +88,7 @@ func (u *topicURL) checkGroupOptions() error {
 	case u.state == "":
 		return errors.New("group= needs state=topic:NAME or state=FOLDER, so that the next process can continue")
 	case u.partition >= 0 || u.values.Has("from"):
-		return errors.New("partition= and from= do not go with group=, which shares out all partitions and goes on where they were left")
+		return errors.New("partition= and from= cannot be used with group=, which assigns the partitions and resumes each from its saved state")
 	}
 	u.session, u.save = cmp.Or(u.session, 10*time.Second), cmp.Or(u.save, 10*time.Second)
 	return nil

@@ -33,7 +33,7 @@ const (
 )
 
 // ErrNotBolt says that a file has no valid first page.
-var ErrNotBolt = errors.New("no page at its beginning is one of bbolt's")
+var ErrNotBolt = errors.New("it has no valid bbolt header")
 
 // A File is a bbolt file that is being read.
 type File struct {
@@ -146,13 +146,13 @@ func (w *walk) fail(page uint64, what string) {
 
 func (w *walk) visit(id uint64, depth int) {
 	if w.left--; w.left < 0 || depth > maxDepth {
-		w.fail(id, "the tree goes round in circles")
+		w.fail(id, "the tree has a cycle")
 		w.done = true
 		return
 	}
 	at := int64(id) * w.f.pageSize
 	if id > uint64(w.f.size/w.f.pageSize) || at >= w.f.size {
-		w.fail(id, "lies behind the end of the file")
+		w.fail(id, "is beyond the end of the file")
 		return
 	}
 	head := make([]byte, headerSize)
@@ -194,7 +194,7 @@ func (w *walk) page(p []byte, id uint64, depth int) {
 		key := begin + uint64(binary.LittleEndian.Uint32(e[8:]))
 		end := key + uint64(binary.LittleEndian.Uint32(e[12:]))
 		if end > uint64(len(e)) {
-			w.fail(id, "has an element that does not end in it")
+			w.fail(id, "has an element that overruns it")
 			return
 		}
 		w.done = !w.do(binary.LittleEndian.Uint32(e), e[begin:key], e[key:end])

@@ -93,7 +93,7 @@ func oneCluster(all []*survivors.Disk) error {
 			return fmt.Errorf("%s is a disk of %s, and %s one of %s: name the disks of one cluster", first.Path, first.System.Name, d.Path, d.System.Name)
 		}
 		if d.Cluster != first.Cluster && d.Cluster != "" && first.Cluster != "" {
-			return fmt.Errorf("%s is of cluster %s, and %s of cluster %s: name the disks of one cluster", first.Path, first.Cluster, d.Path, d.Cluster)
+			return fmt.Errorf("%s belongs to cluster %s, but %s to cluster %s: name the disks of one cluster", first.Path, first.Cluster, d.Path, d.Cluster)
 		}
 		if other := member[d.Member]; other != nil && d.Member != "" {
 			return fmt.Errorf("%s and %s are both disks of %s: name only the latest", other.Path, d.Path, d.Name)

@@ -22,7 +22,7 @@ const (
 )
 
 // errTorn says that a record was not written to its end.
-var errTorn = errors.New("the last record is not whole")
+var errTorn = errors.New("the last record is incomplete")
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 

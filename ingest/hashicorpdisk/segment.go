@@ -80,7 +80,7 @@ func readSegment(d *survivors.Disk, f io.Reader, s segmentInfo) {
 		damage(d, s.name(), err)
 		return
 	case binary.LittleEndian.Uint32(head) != segmentMagic || binary.LittleEndian.Uint64(head[24:]) != s.Codec || s.Codec != 1:
-		damage(d, s.name(), errors.New("it does not begin as a segment whose entries can be read"))
+		damage(d, s.name(), errors.New("its header or its codec is unknown"))
 		return
 	}
 	w := write{crc: crc32.Checksum(head, castagnoli)}

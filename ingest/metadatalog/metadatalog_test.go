@@ -111,19 +111,19 @@ func TestDamage(t *testing.T) {
 		want  string // a row; a loss is "(lost)"
 		left  int    // batches that are read
 	}{
-		{"the last batch is cut", func(f map[string][]byte) { f[second] = f[second][:70] }, "torn: " + second + ": the last batch is not whole", 2},
-		{"the last header is cut", func(f map[string][]byte) { f[second] = f[second][:20] }, "torn: " + second + ": the last batch is not whole", 2},
+		{"the last batch is cut", func(f map[string][]byte) { f[second] = f[second][:70] }, "torn: " + second + ": the last batch is incomplete", 2},
+		{"the last header is cut", func(f map[string][]byte) { f[second] = f[second][:20] }, "torn: " + second + ": the last batch is incomplete", 2},
 		{"zeros behind the end", func(f map[string][]byte) { f[second] = append(f[second], make([]byte, 100)...) }, "baseOffset: 51 lastOffset: 51", 3},
 		{"a few zeros behind the end", func(f map[string][]byte) { f[second] = append(f[second], make([]byte, 9)...) }, "baseOffset: 51 lastOffset: 51", 3},
-		{"a segment before the last is cut", func(f map[string][]byte) { f[first] = f[first][:len(f[first])-3] }, "damaged: " + first + ": the last batch is not whole", 2},
+		{"a segment before the last is cut", func(f map[string][]byte) { f[first] = f[first][:len(f[first])-3] }, "damaged: " + first + ": the last batch is incomplete", 2},
 		{"a byte has changed", func(f map[string][]byte) { f[first][len(f[first])-1] ^= 1 }, "damaged: " + first + ": at byte 106: the checksum of the batch does not match", 2},
 		{"a segment is missing", func(f map[string][]byte) { f["00000000000000000080.log"] = made(80, 2, 1, false, nil) }, "(lost)", 4},
 		{"an offset beyond belief", func(f map[string][]byte) { f[second] = made(1<<50, 2, 1, false, nil) }, "damaged: " + second + ": at byte 0: the checksum of the batch does not match", 2},
-		{"another format", func(f map[string][]byte) { f[second][16] = 1 }, "torn: " + second + ": at byte 0: message format 1: the last batch is not whole", 2},
+		{"another format", func(f map[string][]byte) { f[second][16] = 1 }, "torn: " + second + ": at byte 0: message format 1: the last batch is incomplete", 2},
 		{"a snapshot is cut", func(f map[string][]byte) {
 			const name = "00000000000000000051-0000000001.checkpoint"
 			f[name] = f[name][:len(f[name])-1]
-		}, "damaged: 00000000000000000051-0000000001.checkpoint: the last batch is not whole", 3},
+		}, "damaged: 00000000000000000051-0000000001.checkpoint: the last batch is incomplete", 3},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			files := whole()

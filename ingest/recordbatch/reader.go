@@ -13,7 +13,7 @@ import (
 // The ways in which a file ends, or breaks off. Behind ErrTorn nothing more is read: the process ended, or the file was
 // copied, while the batch was being written. Behind ErrCRC the next batch can be read.
 var (
-	ErrTorn = errors.New("the last batch is not whole")
+	ErrTorn = errors.New("the last batch is incomplete")
 	ErrCRC  = errors.New("the checksum of the batch does not match")
 )
 

@@ -141,7 +141,7 @@ var commits = []*Fault{
 		}
 		return i
 	}},
-	{"F67", "a client is told of a commit that is none", []string{"C10"}, func(t *Trace) int {
+	{"F67", "a client gets a success reply for an uncommitted entry", []string{"C10"}, func(t *Trace) int {
 		i := t.pick(func(i int, a *spec.Action) bool {
 			return a.Kind == spec.ClientRequest && t.after[i].LastIndex > t.after[i].CommitIndex
 		})

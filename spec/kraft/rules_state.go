@@ -19,7 +19,7 @@ var (
 		ID: "K02", Name: "kraft-starts-from-quorum-state",
 		Statement: "a KRaft server starts in the state that its quorum-state file holds, and never as Leader",
 		Formula:   "Start(i) ⇒ (state'[i], epoch'[i]) = initialize(quorumState[i]) ∧ state'[i] ≠ Leader",
-		Doc:       "A former leader starts as Resigned, or it could reuse its offsets for other records. A server that voted starts with that vote. Where the process ended while it was writing the file, both the old and the new state are allowed.",
+		Doc:       "A former leader starts as Resigned, or it could reuse its offsets for other records. A server that voted starts with that vote. If the process ended while it was writing the file, both the old and the new state are allowed.",
 		Breaks:    "Leader(epoch=5); then a start as Leader(epoch=5), or as Unattached(epoch=5) without the vote that was given",
 		Allowed:   "Leader(epoch=5); then a start as Resigned(epoch=5)",
 		Causes:    "KAFKA-10527; a quorum-state file that was lost, could not be read and was reset (up to 3.7), or was restored from an old copy",

@@ -36,7 +36,7 @@ func (m *Image) register(r *Record, ref spec.Ref) {
 			case again:
 				v.Message += fmt.Sprintf(", in the incarnation that has epoch %d", was.epoch)
 			case was.hasIncarnation:
-				v.Message += fmt.Sprintf("; its incarnation before had %d", was.epoch)
+				v.Message += fmt.Sprintf("; its previous incarnation had %d", was.epoch)
 				least++
 			default:
 				v.Message += fmt.Sprintf("; it had %d before", was.epoch)

@@ -95,7 +95,7 @@ func (m *Image) partition(r *Record, t *topic) *partition {
 		}
 	}
 	if v := m.verdict(rulePartitionExists, truth); v != nil {
-		v.Message = fmt.Sprintf("partition %s-%d is changed, which does not exist", t.name, r.Partition)
+		v.Message = fmt.Sprintf("partition %s-%d is changed, but does not exist", t.name, r.Partition)
 		v.Ref, v.Earlier, v.Allowed = t.ref, "creates the topic", "a change of a partition of the topic"
 	}
 	if truth == spec.Unknown {

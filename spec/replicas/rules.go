@@ -8,7 +8,7 @@ var (
 		ID: "R01", Name: "offsets-contiguous",
 		Statement: "in a copy of a partition each batch begins at the offset where the one before it ends",
 		Formula:   "b follows a ⇒ b.baseOffset = a.lastOffset + 1",
-		Doc:       "An offset that is used twice is always wrong. A gap is only checked if the topic was never compacted, as far as the metadata log and the disks say: the log cleaner leaves gaps. Where a log begins says nothing, since old records are deleted; nor does a segment that is missing, since that happens when the disk of a running broker is copied.",
+		Doc:       "An offset that is used twice is always wrong. A gap is only checked if the topic was never compacted, as far as the metadata log and the disks say: the log cleaner leaves gaps. A log may begin at any offset, because old records are deleted. A missing segment is allowed too: that happens when the disk of a running broker is copied.",
 		Breaks:    "a batch with the offsets 40 to 49; then one that begins at 45",
 		Allowed:   "a batch with the offsets 40 to 49; then one that begins at 50",
 		Causes:    "segments of two brokers in one folder, damage, a restored file",
@@ -28,9 +28,9 @@ var (
 	}
 	CopiesMatch = &spec.Rule{
 		ID: "R03", Name: "copies-match",
-		Statement: "what two copies of a partition hold at one offset, written in one epoch, is the same",
+		Statement: "batches with the same offset and leader epoch are identical in all copies of a partition",
 		Formula:   "∀ copies i, j, a ∈ i, b ∈ j: (a.baseOffset, a.epoch) = (b.baseOffset, b.epoch) ⇒ a = b",
-		Doc:       "One leader writes the records of an epoch, and followers copy its batches as they are. Batches are compared by their checksums. Where one of the copies was compacted they are not compared, since each broker compacts by itself.",
+		Doc:       "One leader writes the records of an epoch, and followers copy its batches as they are. Batches are compared by their checksums. Compacted copies are not compared, because each broker compacts independently.",
 		Breaks:    "broker 1 holds offset 51 of epoch 5 with crc 3714449884, broker 2 with crc 1000101001",
 		Allowed:   "broker 1 holds offset 51 of epoch 5, broker 2 offset 51 of epoch 6",
 		Causes:    "two leaders in one epoch, a copy that was not cut where it parted from the leader's, a disk that has changed",
@@ -57,7 +57,7 @@ var (
 		ID: "E01", Name: "no-sequence-twice",
 		Statement: "a partition never holds a record of an idempotent producer twice",
 		Formula:   "(producerId, producerEpoch, sequence) is unique in a log",
-		Doc:       "The same value at two offsets is no breach: the producer may have sent it again under a new epoch. Not checked where the broker may have forgotten the producer, in compacted topics, and in __consumer_offsets, whose batches all have sequence 0.",
+		Doc:       "The same value at two offsets is allowed: the producer may have sent it again under a new epoch. Not checked where the broker may have forgotten the producer, in compacted topics, and in __consumer_offsets, whose batches all have sequence 0.",
 		Breaks:    "producer 4 writes the sequences 10 to 14 in epoch 0; then 12 to 14 in epoch 0",
 		Allowed:   "producer 4 writes the sequences 10 to 14 in epoch 0; then 0 to 2 in epoch 1",
 		Causes:    "a broker that lost the state of its producers in a change of leader",
@@ -66,9 +66,9 @@ var (
 	}
 	NoGaps = &spec.Rule{
 		ID: "E02", Name: "sequences-without-gap",
-		Statement: "the sequences of an idempotent producer follow each other",
+		Statement: "the sequence numbers of an idempotent producer have no gaps",
 		Formula:   "b follows a of one producerId and epoch ⇒ b.baseSequence = a.lastSequence + 1",
-		Doc:       "The leader refuses a batch if the one before it is missing. So a gap says that records are gone which the leader had. It has the same exceptions as E01.",
+		Doc:       "The leader refuses a batch if the one before it is missing. So a gap means that records were lost after the leader had accepted them. It has the same exceptions as E01.",
 		Breaks:    "producer 4 writes the sequences 10 to 14; then 20 to 22",
 		Allowed:   "producer 4 writes the sequences 10 to 14; then 15",
 		Causes:    "records that were lost from the middle of a log, a leader without the state of its producers",
@@ -79,7 +79,7 @@ var (
 		ID: "E03", Name: "producer-epochs-never-fall",
 		Statement: "along a partition the epoch of a producer never falls",
 		Formula:   "b follows a of one producerId ⇒ b.producerEpoch ≥ a.producerEpoch",
-		Doc:       "A higher epoch fences the instance that had the lower one off. What that writes afterwards must be refused.",
+		Doc:       "A higher epoch fences the old producer instance. The leader must refuse its later writes.",
 		Breaks:    "producer 4 writes in epoch 6; then in epoch 5",
 		Allowed:   "producer 4 writes in epoch 5; then in epoch 7",
 		Causes:    "a fenced producer that was let in (a zombie), a leader without the state of its producers",
@@ -116,7 +116,7 @@ var (
 		ID: "X07", Name: "nothing-after-the-end",
 		Statement: "a producer writes nothing in the epoch of a transaction that has ended, if each transaction has an epoch of its own",
 		Formula:   "b follows marker m of one producerId ⇒ b.producerEpoch ≥ m.producerEpoch",
-		Doc:       "With transaction.version 2 the marker has a higher epoch than the data. Records that come late are refused then, where they once joined the next transaction. With older versions data and marker have one epoch, and nothing can be said.",
+		Doc:       "With transaction.version 2 the marker has a higher epoch than the data. So late records are refused, instead of joining the next transaction. With older versions data and marker share an epoch, so the rule is not checked.",
 		Breaks:    "the marker of producer 4 in epoch 8; then data of epoch 7",
 		Allowed:   "the marker of producer 4 in epoch 8; then data of epoch 8, the next transaction",
 		Causes:    "a late write that was let in: a transaction that hangs, or a record that joins the wrong one (KAFKA-14402)",
@@ -136,7 +136,7 @@ var (
 	}
 	OnlyTransactional = &spec.Rule{
 		ID: "X09", Name: "only-transactional-while-open",
-		Statement: "while a transaction of a producer is open in a partition, all that it writes there belongs to it",
+		Statement: "a producer with an open transaction in a partition writes only transactional records there",
 		Formula:   "open(p) ∧ b.producerId = p ⇒ b.isTransactional",
 		Doc:       "The leader refuses anything else.",
 		Breaks:    "transactional data of producer 4; then a batch of it that is not transactional, without a marker between",
