@@ -23,7 +23,7 @@ test-etcd: ## check varied clusters of the real etcd raft, new ones each time; E
 	cd internal/etcdtest && go test -count=1 -tags with_tla . $(ETCD)
 
 PAGE ?=
-test-page: ## open the page of -o html in headless Chromium; PAGE='-shots DIR' keeps screenshots
+test-page: ## open the page of -o html in headless Chromium; PAGE='-shots DIR' keeps screenshots, PAGE='-bench Zoom' times zooming
 	cd internal/pagetest && go test -count=1 . $(PAGE)
 
 screenshots: ## retake the pictures in the README (needs Chromium and pngquant)

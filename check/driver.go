@@ -304,7 +304,7 @@ func (d *Driver) list(rec *ingest.Record, f *replay.Finding, spans ...[2]int) er
 	}
 	r.Spans = disjoint(append(r.Spans, spans...))
 	if d.story != nil && d.story.Detailed {
-		r.States = d.story.States()
+		r.States, r.Event = d.story.States(), d.story.Event()
 		if d.action != nil && f.Ref == d.action.Ref && (d.action.Kind == spec.Send || d.action.Kind == spec.Receive) {
 			r.Carry = slices.Clone(d.action.Entries)
 		}
@@ -346,7 +346,7 @@ func (d *Driver) Finish() error {
 		if s, ok := d.trace.Input.(*stream); ok {
 			d.story.Joined = s.dated != nil && s.dated.joined
 		}
-		r.Story = d.story.Tell(r.Summary.Jumbled, d.clock.skewed || r.Summary.Mixed)
+		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed || r.Summary.Mixed)
 	}
 	if err := d.trace.Err(); err != nil {
 		r.Incomplete = err.Error()

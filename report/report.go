@@ -100,6 +100,7 @@ type Finding struct {
 	Why    []Evidence
 	States []spec.State // the state of each server after the line, by ID; only for a page
 	Carry  []spec.Entry // the entries of the message in the line; only for a page
+	Event  uint64       // the number of the line's action, as the story counts them; only for a page
 	Sent   Position     // where the message of Missing was sent; zero if there is none
 }
 

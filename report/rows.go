@@ -147,7 +147,7 @@ func (w *timeline) placed(ref spec.Ref, server spec.ID, f *Finding) story.Place 
 	if ref == f.Ref && f.Line != nil {
 		var stamps ingest.Stamps
 		stamp, _ := stamps.Read(f.Line)
-		p.Time = stamp.Time
+		p.Time, p.Event = stamp.Time, f.Event
 		return p
 	}
 	if int(server) < len(w.Story.Lanes) && w.Story.Lanes[server] != nil {

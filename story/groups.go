@@ -12,16 +12,16 @@ import (
 // overview is the head for several groups, such as the partitions of one server. What many of them share
 // is said once.
 func (s *Story) overview() []Sentence {
-	var telling []*Story
+	var eventful []*Story
 	for _, p := range s.Parts {
 		if len(p.Moments) > 0 && !p.Unclear {
-			telling = append(telling, p)
+			eventful = append(eventful, p)
 		}
 	}
-	if len(telling) == 1 {
-		return telling[0].Head()
+	if len(eventful) == 1 {
+		return eventful[0].Head()
 	}
-	head := slices.Concat(elected(telling), followed(telling), campaigning(telling), alike(telling))
+	head := slices.Concat(elected(eventful), followed(eventful), campaigning(eventful), alike(eventful))
 	return head[:min(len(head), maxSentences)]
 }
 
@@ -133,7 +133,7 @@ func campaigning(parts []*Story) []Sentence {
 }
 
 // alike has a sentence for each kind of reason or trouble. It names one group and counts the others.
-func alike(parts []*Story) (told []Sentence) {
+func alike(parts []*Story) (head []Sentence) {
 	type kind struct {
 		kind   Kind
 		reason spec.NoteKind
@@ -178,9 +178,9 @@ func alike(parts []*Story) (told []Sentence) {
 		if g.n > 0 {
 			text += fmt.Sprintf(" The same in %s.", count(g.n, "other group"))
 		}
-		told = append(told, Sentence{g.part.in(text), g.m.Place})
+		head = append(head, Sentence{g.part.in(text), g.m.Place})
 	}
-	return told
+	return head
 }
 
 // weight says how much a moment explains.

@@ -21,7 +21,7 @@ const maxChanges = 3
 // maxSentences is how long the head may be.
 const maxSentences = 6
 
-// Head tells the story in a few sentences. The first one is the headline.
+// Head sums up the story in a few sentences. The first one is the headline.
 func (s *Story) Head() []Sentence {
 	switch {
 	case len(s.Parts) > 0:
@@ -71,20 +71,20 @@ func (s *Story) leaders() (head, last []Sentence) {
 	if d, ok := s.lasted(); ok && n > 1 {
 		text += " in " + d.String()
 	}
-	head, told := []Sentence{{Text: text + "."}}, false
+	head, explained := []Sentence{{Text: text + "."}}, false
 	storms := s.worstStorms()
 	head = append(head, storms...)
 	for k := max(1, len(s.Reigns)-maxChanges+len(storms)); k < len(s.Reigns); k++ {
 		text := s.change(s.Reigns[k-1], s.Reigns[k])
-		if told = text != ""; told {
+		if explained = text != ""; explained {
 			head = append(head, Sentence{text, s.Reigns[k].begun()})
 		}
 	}
-	if !told {
+	if !explained {
 		head = append(head, Sentence{fmt.Sprintf("The last leader seen is %s (%s %d).", s.Name(latest.Leader), s.Word, latest.Term), latest.begun()})
 	}
-	if n == 1 && all && told && len(storms) == 0 {
-		head = head[1:] // which says it as well
+	if n == 1 && all && explained && len(storms) == 0 {
+		head = head[1:] // the next sentence says the same
 	}
 	return head, last
 }
@@ -93,7 +93,7 @@ func (s *Story) leaders() (head, last []Sentence) {
 // keep failing.
 func (s *Story) rise() []Sentence {
 	var most *Lane
-	terms := 3 + len(s.Reigns) // as many at least
+	terms := 3 + len(s.Reigns) // fewer are not worth a sentence
 	if len(s.Reigns) > 1 {
 		return nil // the changes of leader say more
 	}
@@ -129,7 +129,7 @@ func (s *Story) rise() []Sentence {
 func (s *Story) standing() (head []Sentence) {
 	for _, l := range s.Lanes {
 		if l != nil && l.heard.Kind == spec.ShutsDown && len(head) < maxNamed {
-			head = append(head, Sentence{sentence("%s was told to stop.", s.Name(l.ID)), Place{}})
+			head = append(head, Sentence{sentence("%s was explained to stop.", s.Name(l.ID)), Place{}})
 			continue
 		}
 		if l == nil || l.role == spec.UnknownRole || l.term == 0 || len(head) == maxNamed {

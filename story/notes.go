@@ -42,7 +42,7 @@ func (w *Watch) note(l *Lane, n *spec.Note) {
 		w.stops(l)
 		return
 	case spec.HearsLater:
-		if l.heard.Kind != spec.NoNote && l.lines <= l.heard.line+near { // which says more
+		if l.heard.Kind != spec.NoNote && l.lines <= l.heard.line+near { // keep the earlier, more specific note
 			return
 		}
 	case spec.Campaigns:

@@ -65,7 +65,7 @@ func (s *Story) reason(m *Moment) string {
 }
 
 // farAhead is the first leader that is seen after a start, if its term is much later than that of
-// the server that started. A cluster that is just set up does not come that far.
+// the server that started. A new cluster does not reach such a term.
 func (s *Story) farAhead(m *Moment) *Reign {
 	const much = 5
 	for _, r := range s.Reigns {

@@ -52,7 +52,7 @@ func (s *Story) over(r *Reign, later []*Reign) bool {
 	return false
 }
 
-// together makes one moment of servers that start or stop one right after the other.
+// together merges the starts or stops of several servers that come within a second.
 func together(moments []*Moment) []*Moment {
 	kept := moments[:0]
 	for _, m := range moments {

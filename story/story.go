@@ -16,15 +16,15 @@ type Story struct {
 	Moments []*Moment   // in the order in which they were replayed
 	Parts   []*Story    // one for each group, if there are several
 
-	// Unnamed is the server whose lines do not say what it is called; Nil if there is none.
+	// Unnamed is the server whose name appears in no line; Nil if there is none.
 	Unnamed spec.ID
 
-	// Unclear: the lines name two leaders of one term, or prove nothing. Then nothing is said
-	// of who led.
+	// Unclear: the lines name two leaders of one term, or prove nothing. Then the story
+	// names no leader.
 	Unclear bool
 
-	// Skewed: the clocks of the servers are known to disagree. Then nothing is said of how
-	// long anything took.
+	// Skewed: the clocks of the servers are known to disagree. Then the story
+	// gives no durations.
 	Skewed bool
 
 	// Clocked: the moments are sorted by time. With one log for each server, the order of the replay only
@@ -78,13 +78,13 @@ type Lane struct {
 	resumed    int64 // when that ended
 	role       spec.Role
 	term       uint64
-	lines      uint64   // how many it has so far
-	spoke      bool     // a line is its own, though nothing was replayed of it
-	led        *Reign   // the last one of it; nil if it has not led
-	ended      uint64   // what lines was when that ended
+	lines      uint64   // how many of its lines were replayed
+	spoke      bool     // it wrote a line with only a note
+	led        *Reign   // its last reign; nil if it has not led
+	ended      uint64   // the value of lines when that reign ended
 	heard      note     // its last note, which may explain why it steps down
 	campaigned spec.Ref // the last line in which it became candidate or leader
-	won        Place    // the line in which it was elected, as long as none has shown of which term
+	won        Place    // the line in which it was elected, until a later line shows the term
 }
 
 // Turn is a change of a server's role or term.
@@ -98,7 +98,7 @@ type Turn struct {
 type Reign struct {
 	Leader spec.ID
 	Term   uint64
-	Seen   Place // the first line that shows it, of whatever server
+	Seen   Place // the first line that shows it, in any server's log
 	Own    Place // the first line of the leader that shows it
 	Won    Place // the line of the leader that says that it was elected
 
@@ -119,11 +119,11 @@ const (
 	Resigned               // it gave the leadership up by itself
 	HandedOver             // it was asked to hand over, and did
 	Deposed                // it learned of a later term
-	Started                // it was started again
-	Stopped                // it was stopped in good order
+	Started                // it restarted
+	Stopped                // it shut down cleanly
 )
 
-// Kind is what a [Moment] is.
+// Kind classifies a [Moment].
 type Kind uint8
 
 // The kinds of moments.
@@ -139,7 +139,7 @@ const (
 	Troubled             // Server reports trouble: Complaint; With are the other servers involved
 )
 
-// Moment is something that belongs into the story.
+// Moment is one event of the story, and one row of the timeline.
 type Moment struct {
 	Place
 	Kind   Kind

@@ -13,7 +13,7 @@ import (
 // Complaint is one kind of trouble that a server reports, often in many lines.
 type Complaint struct {
 	spec.Note          // from the line with the longest Took; Has and Of come from the last line
-	First     uint64   // what Has was in the first line
+	First     uint64   // the value of Has in the first line
 	Others    []string // other servers that the lines name, and that the group does not know by that name
 	Lines     uint64
 	Until     Place // the last line
@@ -28,7 +28,7 @@ func pause(kind spec.NoteKind) span {
 	return 10 * minute
 }
 
-// complaint is what lines have to share to be of one [Complaint].
+// complaint is the key that groups lines into one [Complaint].
 type complaint struct {
 	server spec.ID
 	kind   spec.NoteKind
@@ -195,7 +195,7 @@ func (c *Complaint) add(n *spec.Note, lines uint64, until Place) {
 }
 
 // complaints returns sentences about the most important trouble, up to a limit.
-func (s *Story) complaints(most int) (told []Sentence) {
+func (s *Story) complaints(most int) (head []Sentence) {
 	all := s.Troubles()
 	if len(s.Reigns) > 1 { // there is enough to say without remarks
 		all = slices.DeleteFunc(all, func(m *Moment) bool { return weight(m) == 0 })
@@ -204,7 +204,7 @@ func (s *Story) complaints(most int) (told []Sentence) {
 		return cmp.Or(cmp.Compare(weights[b.Complaint.Kind], weights[a.Complaint.Kind]), cmp.Compare(b.Complaint.Lines, a.Complaint.Lines))
 	})
 	for _, m := range all[:min(len(all), max(most, 0))] {
-		told = append(told, Sentence{capital(s.troubled(m)) + ".", m.Place})
+		head = append(head, Sentence{capital(s.troubled(m)) + ".", m.Place})
 	}
-	return told
+	return head
 }

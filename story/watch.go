@@ -25,7 +25,7 @@ type Watch struct {
 	// Detailed: each moment has the states of all servers.
 	Detailed bool
 
-	// File is what the only file is called. A server of that name is one that no line names.
+	// File is the name of the only file. Adapters use it for a server that no line names.
 	File string
 
 	book   *spec.Book
@@ -38,7 +38,7 @@ type Watch struct {
 	ref       spec.Ref
 	lanes     []*Lane
 	reigns    map[uint64]*Reign // by term
-	last      *Reign            // that a line showed last: most lines show it again
+	last      *Reign            // the reign seen last; most lines repeat it
 	elected   spec.Ref          // the last line that showed a new reign
 	elections map[ballot]*Moment
 	moments   []*Moment
@@ -52,7 +52,7 @@ type ballot struct {
 	term      uint64
 }
 
-// note is a [spec.Note] as long as it may explain what comes next.
+// note is a recent [spec.Note], which may explain the server's next step.
 type note struct {
 	spec.Note
 	line uint64 // of the server, counted as [Lane.lines]
@@ -101,15 +101,15 @@ func (w *Watch) Lives(id spec.ID, ref spec.Ref) {
 // starting is how long a process may take from its first line until Raft says that it starts.
 const starting = 30 * second
 
-// pauses notes after which line a server was silent for longest lately. If it starts soon
-// after that, it was down: it pauses while it starts, too, but not for as long.
+// pauses records a server's longest recent silence. If a start follows soon, the server was down during that
+// silence. It also pauses while it starts, but not for as long.
 func (w *Watch) pauses(l *Lane) {
 	now := w.Clock()
 	if now == 0 || l.last.Time == 0 {
 		return
 	}
 	if span(now-l.resumed) > starting {
-		l.silence = second // shorter pauses are none
+		l.silence = second // ignore shorter pauses
 	}
 	if d := span(now - l.last.Time); d > l.silence {
 		l.silence, l.silent, l.resumed = d, l.last, now
@@ -185,6 +185,9 @@ func (w *Watch) moment(m *Moment) *Moment {
 
 // Moments is how many moments there are so far.
 func (w *Watch) Moments() int { return len(w.moments) }
+
+// Event is the number of the last action.
+func (w *Watch) Event() uint64 { return max(w.events, 1) - 1 }
 
 // States returns the state of each server after the last line, by ID.
 func (w *Watch) States() (all []spec.State) {
@@ -334,7 +337,7 @@ func (w *Watch) wasDown(l *Lane) {
 	}
 }
 
-// stops notes that a server stops in good order.
+// stops notes that a server shuts down cleanly.
 func (w *Watch) stops(l *Lane) {
 	if over := w.turns(l, spec.UnknownRole, l.term); over != nil {
 		over.End = Stopped
@@ -342,9 +345,9 @@ func (w *Watch) stops(l *Lane) {
 	w.moment(&Moment{Kind: Stop, Server: l.ID, Term: l.term})
 }
 
-// Tell returns the story of what was seen. mixed says that the trace proves nothing, and
+// Story returns the story so far. mixed says that the trace proves nothing, and
 // skewed that the clocks of the servers disagree.
-func (w *Watch) Tell(mixed, skewed bool) *Story {
+func (w *Watch) Story(mixed, skewed bool) *Story {
 	s := &Story{Word: "term", Events: w.events, Unclear: mixed || w.torn, Skewed: skewed, Backwards: w.Backwards}
 	defer s.measure()
 	if w.group == nil {
@@ -399,11 +402,11 @@ func (w *Watch) only() (id spec.ID) {
 func (w *Watch) parts(mixed, skewed bool) []*Story {
 	others := w.others
 	w.others = nil
-	all := []*Story{w.Tell(mixed, skewed)}
+	all := []*Story{w.Story(mixed, skewed)}
 	w.others = others
 	for _, other := range others {
 		if other != nil {
-			all = append(all, other.Tell(mixed, skewed))
+			all = append(all, other.Story(mixed, skewed))
 		}
 	}
 	return all

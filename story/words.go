@@ -11,7 +11,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Name is how a server is called in a sentence. A bare number needs a noun: "server 2", "n1".
+// Name returns a server's name for use in a sentence. A bare number needs a noun: "server 2", "n1".
 func (s *Story) Name(id spec.ID) string {
 	switch {
 	case id == spec.Nil && len(s.Lanes) > 2: // the log has several servers
@@ -141,7 +141,7 @@ func (d span) String() string {
 	return fmt.Sprintf("%d days", d/(24*hour))
 }
 
-// bare lists servers where it is plain that they are some: "1 and 2".
+// bare lists servers without the noun: "1 and 2".
 func (s *Story) bare(ids []spec.ID) string {
 	return strings.TrimPrefix(strings.TrimPrefix(s.names(ids), "servers "), "server ")
 }

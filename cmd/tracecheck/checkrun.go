@@ -120,9 +120,6 @@ func (r *checkRun) examine(t *check.Trace, d *check.Driver, live *pipe, number i
 			return r.outs.seen(t.Place(rec.Ref).Source, rec.Text())
 		}
 	}
-	if p := r.outs.page(); p != nil {
-		p.begins(d, t)
-	}
 	atOnce := !once && (r.context > 0 || live != nil || r.endless) // otherwise wait for the end, because later lines can withdraw a finding
 	if atOnce {
 		var seen repeatFilter
@@ -136,6 +133,9 @@ func (r *checkRun) examine(t *check.Trace, d *check.Driver, live *pipe, number i
 			}
 			return r.outs.found(d.Report, f)
 		}
+	}
+	if p := r.outs.page(); p != nil {
+		p.begins(d, t)
 	}
 	if r.metrics != nil {
 		r.metrics.watch(number, d, live)

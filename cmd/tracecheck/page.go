@@ -39,7 +39,13 @@ func (p *pageOutput) begins(d *check.Driver, t *check.Trace) {
 	p.lines, p.seen = &html.Pieces{}, 0
 	d.Detail()
 	d.Acts = p.lines.Acts
-	seen := d.Seen
+	seen, found := d.Seen, d.Found
+	d.Found = func(f *report.Finding) error {
+		if !f.Unlisted {
+			p.lines.Breaks()
+		}
+		return found(f)
+	}
 	d.Seen = func(rec *ingest.Record) error {
 		if n := d.Moments(); n != p.seen { // they came with the line before
 			p.seen = n

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -25,6 +26,9 @@ import (
 var program = flag.String("program", "", "the tracecheck that writes the pages, instead of one that is built first")
 
 var shots = flag.String("shots", "", "write a screenshot of every page to this folder")
+
+// patience only ends a test that hangs. Each step waits for its condition, so a slow machine is no failure.
+const patience = 5 * time.Minute
 
 // tracecheck builds the program once.
 var tracecheck = sync.OnceValues(func() (string, error) {
@@ -48,7 +52,7 @@ var tracecheck = sync.OnceValues(func() (string, error) {
 var chromium = sync.OnceValue(func() context.Context {
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
 		if path, err := exec.LookPath(name); err == nil {
-			options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox)
+			options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.WSURLReadTimeout(patience))
 			ctx, _ := chromedp.NewExecAllocator(context.Background(), options...)
 			ctx, _ = chromedp.NewContext(ctx)
 			if err := chromedp.Do(ctx); err != nil { // starts it
@@ -69,20 +73,20 @@ func TestMain(m *testing.M) {
 }
 
 // tab opens a tab, or skips the test where there is no browser.
-func tab(t *testing.T) context.Context {
+func tab(t testing.TB) context.Context {
 	browser := chromium()
 	if browser == nil {
 		t.Skip("there is no Chromium on this machine")
 	}
 	ctx, stop := chromedp.NewContext(browser)
 	t.Cleanup(stop)
-	ctx, stop = context.WithTimeout(ctx, time.Minute)
+	ctx, stop = context.WithTimeout(ctx, patience)
 	t.Cleanup(stop)
 	return ctx
 }
 
-// open writes the page of a trace, opens it, and fails on whatever the browser complains of.
-func open(t *testing.T, ctx context.Context, width int64, dark bool, args ...string) {
+// open writes the page of a trace, opens it, and fails on whatever the browser complains of. It returns the path.
+func open(t testing.TB, ctx context.Context, width int64, dark bool, args ...string) string {
 	program, err := tracecheck()
 	if err != nil {
 		t.Fatal(err)
@@ -93,18 +97,7 @@ func open(t *testing.T, ctx context.Context, width int64, dark bool, args ...str
 	if out, err := check.CombinedOutput(); err != nil && check.ProcessState.ExitCode() != 1 && check.ProcessState.ExitCode() != 4 {
 		t.Fatalf("%v: %s", err, out)
 	}
-	if err := chromedp.Listen(ctx, func(event any) {
-		switch e := event.(type) {
-		case *runtime.EventExceptionThrown:
-			t.Errorf("an exception: %s %v", e.ExceptionDetails.Text, e.ExceptionDetails.Exception)
-		case *runtime.EventConsoleAPICalled:
-			t.Errorf("the console has a line of type %v", e.Type)
-		case *log.EventEntryAdded:
-			t.Errorf("the browser says: %s", e.Entry.Text)
-		}
-	}); err != nil {
-		t.Fatal(err)
-	}
+	watch(t, ctx)
 	scheme := "light"
 	if dark {
 		scheme = "dark"
@@ -116,30 +109,66 @@ func open(t *testing.T, ctx context.Context, width int64, dark bool, args ...str
 	if _, err := chromedp.Call(ctx, log.Enable, cdp.Empty{}); err != nil {
 		t.Fatal(err)
 	}
-	do(t, ctx, chromedp.EmulateViewport(width, 900), chromedp.Navigate("file://"+path), chromedp.WaitReady(chromedp.CSS("html[data-ready=true]")))
+	do(t, ctx, chromedp.EmulateViewport(width, 900), chromedp.Navigate("file://"+path))
+	appears(t, ctx, "html[data-ready=true]")
+	return path
 }
 
-func do(t *testing.T, ctx context.Context, steps ...chromedp.Action[chromedp.Void]) {
+func do(t testing.TB, ctx context.Context, steps ...chromedp.Action[chromedp.Void]) {
 	t.Helper()
 	if err := chromedp.Do(ctx, steps...); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// holds evaluates an expression that must be true.
-func holds(t *testing.T, ctx context.Context, what, expression string) {
-	t.Helper()
-	is, err := chromedp.Run(ctx, chromedp.Evaluate[bool](expression))
-	if err != nil {
+// watch fails the test at its end if the browser has reported an error. Hints about slow frames do not count.
+func watch(t testing.TB, ctx context.Context) {
+	var first atomic.Pointer[string] // events arrive on another goroutine, even after the test
+	complain := func(what ...any) { first.CompareAndSwap(nil, new(fmt.Sprintln(what...))) }
+	t.Cleanup(func() {
+		if text := first.Load(); text != nil {
+			t.Error(*text)
+		}
+	})
+	if err := chromedp.Listen(ctx, func(event any) {
+		switch e := event.(type) {
+		case *runtime.EventExceptionThrown:
+			complain("exception:", e.ExceptionDetails.Text, e.ExceptionDetails.Exception)
+		case *runtime.EventConsoleAPICalled:
+			complain("console:", e.Type)
+		case *log.EventEntryAdded:
+			if e.Entry.Level == "error" {
+				complain("browser:", e.Entry.Text)
+			}
+		}
+	}); err != nil {
 		t.Fatal(err)
-	}
-	if !is {
-		t.Errorf("this does not hold: %s", what)
 	}
 }
 
+// holds waits until an expression is true. The page unpacks and redraws in the background, so a single look could
+// come too early, and a handle to an element could go stale.
+func holds(t testing.TB, ctx context.Context, what, expression string) {
+	t.Helper()
+	wait := `new Promise(function look(done) { try { if (` + expression + `) return done(true) } catch {} setTimeout(look, 10, done) })`
+	if _, err := chromedp.Run(ctx, chromedp.Evaluate[bool](wait, chromedp.EvalAwaitPromise)); err != nil {
+		t.Fatalf("this does not hold: %s: %v", what, err)
+	}
+}
+
+func appears(t testing.TB, ctx context.Context, selector string) {
+	t.Helper()
+	holds(t, ctx, selector+" appears", fmt.Sprintf("document.querySelector(%q)", selector))
+}
+
+// click clicks the first element that has a text, as soon as there is one.
+func click(t testing.TB, ctx context.Context, selector, text string) {
+	t.Helper()
+	holds(t, ctx, selector+" can be clicked", fmt.Sprintf("[...document.querySelectorAll(%q)].find(e => e.textContent.includes(%q)).click(), true", selector, text))
+}
+
 // shot writes a screenshot, if somebody wants to look at it.
-func shot(t *testing.T, ctx context.Context, name string) {
+func shot(t testing.TB, ctx context.Context, name string) {
 	if *shots == "" {
 		return
 	}
@@ -228,7 +257,8 @@ func TestReadme(t *testing.T) {
 	for _, theme := range []string{"light", "dark"} {
 		ctx := tab(t)
 		open(t, ctx, 1240, theme == "dark", doubleVote)
-		do(t, ctx, chromedp.EmulateViewport(1240, 686), chromedp.WaitReady(chromedp.CSS("#strip .arrow")))
+		do(t, ctx, chromedp.EmulateViewport(1240, 716))
+		appears(t, ctx, "#strip .arrow")
 		shot(t, ctx, "story-"+theme)
 	}
 }
@@ -241,12 +271,16 @@ func TestKeys(t *testing.T) {
 	holds(t, ctx, "k goes up", `document.querySelector("[aria-current=true]").textContent.includes("InstallSnapshot")`)
 	do(t, ctx, chromedp.KeyEvent("n"))
 	holds(t, ctx, "n goes to the violation", `document.querySelector("[aria-current=true]").classList.contains("violation")`)
-	do(t, ctx, chromedp.Click(chromedp.CSS("aside .more")), chromedp.WaitVisible(chromedp.CSS(".piece [aria-current=true]")))
+	click(t, ctx, "aside .more", "")
+	appears(t, ctx, ".piece [aria-current=true]")
 	holds(t, ctx, "the line of the log is in view", inView)
 	shot(t, ctx, "every-line")
-	do(t, ctx, chromedp.KeyEvent("j"), chromedp.WaitVisible(`//aside//pre[contains(., "snap_accept") or contains(., "4617")]`))
+	do(t, ctx, chromedp.KeyEvent("j"))
 	holds(t, ctx, "j goes to the next line of the log", `document.querySelector(".piece [aria-current=true]").textContent.startsWith("4617")`)
-	do(t, ctx, chromedp.SendKeys(chromedp.CSS("#search"), "leadership to n5\r"), chromedp.WaitVisible(`//aside//pre[contains(., "transfer leadership")]`))
+	do(t, ctx, chromedp.KeyEvent("/"))
+	holds(t, ctx, "/ goes to the search", `document.activeElement.id === "search" && (document.activeElement.value = "leadership to n5")`)
+	do(t, ctx, chromedp.KeyEvent("\r"))
+	holds(t, ctx, "the search finds its line", `document.querySelector("aside pre").textContent.includes("transfer leadership")`)
 	shot(t, ctx, "search")
 }
 
@@ -256,12 +290,13 @@ func TestMessages(t *testing.T) {
 	for _, width := range []int64{1280, 400} {
 		ctx := tab(t)
 		open(t, ctx, width, width > 400, doubleVote)
-		do(t, ctx, chromedp.WaitReady(chromedp.CSS("#strip .arrow")), chromedp.KeyEvent("a"), chromedp.WaitReady(chromedp.CSS(".piece .arrow")))
+		appears(t, ctx, "#strip .arrow")
+		do(t, ctx, chromedp.KeyEvent("a"))
 		holds(t, ctx, "the first message ends at the line that receives it", `(() => {
-			const y = document.querySelector(".piece .arrow path").getBBox(), lines = [...document.querySelectorAll(".piece button")];
+			const y = document.querySelector(".piece .arrow .tips").getBBox(), lines = [...document.querySelectorAll(".piece button")];
 			return lines[Math.floor((y.y + y.height) / 20)].textContent.includes("Receive") })()`)
 		holds(t, ctx, "the line of the violation is in view", inView)
-		holds(t, ctx, "it is told in words", `document.querySelector(".piece [aria-current=true]").textContent.includes("answers a vote request → 3")`)
+		holds(t, ctx, "it is described in words", `document.querySelector(".piece [aria-current=true]").textContent.includes("answers a vote request → 3")`)
 		holds(t, ctx, "nothing is wider than the window", fits)
 		shot(t, ctx, fmt.Sprint("messages-", width))
 	}
@@ -271,7 +306,7 @@ func TestMessages(t *testing.T) {
 	for range 8 {
 		do(t, ctx, chromedp.KeyEvent("+"))
 	}
-	do(t, ctx, chromedp.WaitReady(chromedp.CSS("#strip .arrow")))
+	appears(t, ctx, "#strip .arrow")
 	shot(t, ctx, "zoomed")
 }
 
@@ -279,7 +314,7 @@ func TestMessages(t *testing.T) {
 func TestLogs(t *testing.T) {
 	ctx := tab(t)
 	open(t, ctx, 1280, false, staleLog)
-	do(t, ctx, chromedp.Click(`//li/button[contains(., "old leader n5 reconnected")]`), chromedp.WaitVisible(chromedp.CSS("aside .logs")))
+	click(t, ctx, "li > button", "old leader n5 reconnected")
 	holds(t, ctx, "n2 and n5 have different entries at the end", `(() => {
 		const color = k => document.querySelectorAll(".logs li")[k].querySelector("i:last-of-type").style.background;
 		return color(1) === "var(--term-3)" && color(4) === "var(--term-2)" })()`)
@@ -306,4 +341,18 @@ func TestHostileNames(t *testing.T) {
 	holds(t, ctx, "no name has become an element", `document.querySelectorAll("img").length === 0`)
 	holds(t, ctx, "the name is shown", `document.querySelector("h1").textContent.includes("<img")`)
 	shot(t, ctx, "hostile")
+}
+
+// TestCommits: the strip shows the commit index only if the log has every change of it.
+func TestCommits(t *testing.T) {
+	ctx := tab(t)
+	open(t, ctx, 1280, false, staleLog)
+	appears(t, ctx, "#strip .commits")
+	click(t, ctx, "button", "Order")
+	holds(t, ctx, "the violation comes after the first election", `strip.axis.rows[selected] > strip.axis.position(tracks.wins[0])`)
+	shot(t, ctx, "order")
+
+	ctx = tab(t)
+	open(t, ctx, 1280, false, "samples/kraft/4.4-leader-killed/trace.log")
+	holds(t, ctx, "KRaft's log has no area", `!document.querySelector("#strip .commits")`)
 }

@@ -4,12 +4,17 @@ const arrows = { most: 400 };
 
 const laneOf = new Map(data.servers.map((server, k) => [server.id, k]));
 
-// line draws an arrow that ends shortly before x, y. It is dotted if the line that sent the message is out of view.
-arrows.line = (fromX, fromY, x, y, cut) => {
-  const length = Math.hypot(x - fromX, y - fromY) || 1, dx = (x - fromX) / length, dy = (y - fromY) / length;
-  const tip = [x - 3 * dx, y - 3 * dy], back = [x - 9 * dx, y - 9 * dy];
-  return draw("g", { class: "arrow" }, draw("line", { x1: fromX, y1: fromY, x2: back[0], y2: back[1], "stroke-dasharray": cut ? "2 3" : "" }),
-    draw("path", { d: `M${tip[0]} ${tip[1]}L${back[0] - 3 * dy} ${back[1] + 3 * dx}L${back[0] + 3 * dy} ${back[1] - 3 * dx}z` }));
+// draw makes one element of arrows that end shortly before x, y. An arrow is dotted if its sender is out of view.
+arrows.draw = messages => {
+  let solid = "", dotted = "", tips = "";
+  for (const [fromX, fromY, x, y, cut] of messages) {
+    const length = Math.hypot(x - fromX, y - fromY) || 1, dx = (x - fromX) / length, dy = (y - fromY) / length;
+    const point = (back, side) => `${(x - back * dx - side * dy).toFixed(1)} ${(y - back * dy + side * dx).toFixed(1)}`;
+    const shaft = `M${point(length, 0)}L${point(9, 0)}`;
+    if (cut) dotted += shaft; else solid += shaft;
+    tips += `M${point(3, 0)}L${point(9, 3)}L${point(9, -3)}z`;
+  }
+  return draw("g", { class: "arrow" }, draw("path", { d: solid }), draw("path", { d: dotted, "stroke-dasharray": "2 3" }), draw("path", { d: tips, class: "tips" }));
 };
 
 // lanes draws the lanes beside the lines of a piece.
@@ -30,51 +35,41 @@ arrows.lanes = (all, event, gap) => {
     if (lane === undefined) return;
     dots.append(draw("circle", { cx: x(lane), cy: y(row), r: 3 }));
     const from = laneOf.get(act.from);
-    if (from !== undefined && from !== lane) picture.append(arrows.line(x(from), Math.max(0, y(row - act.back)), x(lane), y(row), row < act.back));
+    if (from !== undefined && from !== lane) picture.append(arrows.draw([[x(from), Math.max(0, y(row - act.back)), x(lane), y(row), row < act.back]]));
   });
   picture.append(dots);
   return picture;
 };
 
-// anchors are the moments whose place in the order is known: [event, position]. What lies between them is interpolated.
-arrows.anchors = () => [...data.rows, ...data.servers.flatMap(server => server.turns)]
-  .map(at => [at.o, strip.position(at)]).sort((a, b) => a[0] - b[0]);
-
-const between = (points, value, from, to) => {
-  const k = points.findIndex(point => point[from] >= value);
-  if (k <= 0) return points.at(k)?.[to] ?? 0;
-  const a = points[k - 1], b = points[k];
-  return a[to] + (b[to] - a[to]) * (value - a[from]) / (b[from] - a[from] || 1);
-};
-
-// near are the pieces with lines that the strip shows.
-arrows.near = ([from, to], points) => {
-  const [first, last] = strip.byTime ? [] : [from, to].map(position => between(points, position, 1, 0));
-  return [...data.pieces.keys()].filter(k => {
-    const { times, event } = data.pieces[k];
-    if (strip.byTime) return times && data.zero + times[1] / 1000 >= from && data.zero + times[0] / 1000 <= to;
-    return event <= last && (data.pieces[k + 1]?.event ?? Infinity) >= first;
-  });
-};
+// near lists the pieces that have lines in a view.
+arrows.near = ([from, to]) => [...data.pieces.keys()].filter(k => {
+  const { times, event } = data.pieces[k];
+  if (strip.axis.byTime) return times && data.zero + times[1] / 1000 >= from && data.zero + times[0] / 1000 <= to;
+  return strip.axis.position({ o: event }) <= to && strip.axis.position({ o: data.pieces[k + 1]?.event ?? Infinity }) >= from;
+});
 
 // inStrip draws the messages of the lines that the strip shows, if they are few.
 arrows.inStrip = async (picture, view) => {
-  const points = strip.byTime ? [] : arrows.anchors(), near = arrows.near(view, points), all = [];
+  const near = arrows.near(view), acts = [], places = [];
   if (near.length > 3) return;
   for (const k of near) {
     let event = data.pieces[k].event;
-    for (const line of await lines.read(k) ?? []) {
-      const place = strip.byTime ? line.t : between(points, line.act ? event++ : event, 0, 1);
-      all.push({ ...line, place: line.act ? place : null });
+    for (const { act, t } of await lines.read(k) ?? []) {
+      acts.push(act);
+      places.push(act ? strip.axis.position({ t, o: event++ }) : null);
     }
   }
-  const inView = line => line.place !== null && line.place >= view[0] && line.place <= view[1];
-  if (strip.view !== view || all.filter(inView).length > arrows.most) return; // or it was zoomed meanwhile
-  all.forEach((line, row) => {
-    const lane = laneOf.get(line.act?.server), from = laneOf.get(line.act?.from), sent = all[row - line.act?.back];
-    if (lane === undefined || !inView(line)) return;
-    const x = strip.x({ position: line.place }), y = strip.y(lane);
-    if (from !== undefined && from !== lane && sent?.place != null) picture.append(arrows.line(strip.x({ position: sent.place }), strip.y(from), x, y, !inView(sent)));
-    picture.append(draw("circle", { cx: x, cy: y, r: 2, class: "act" }));
+  const inView = place => place !== null && place >= view[0] && place <= view[1];
+  if (!picture.isConnected || places.filter(inView).length > arrows.most) return;
+  const messages = [];
+  let dots = "";
+  acts.forEach((act, row) => {
+    if (!inView(places[row]) || !laneOf.has(act.server)) return;
+    const lane = laneOf.get(act.server), from = laneOf.get(act.from), sent = places[row - act.back];
+    const x = strip.x(places[row]), y = strip.y(lane);
+    if (from !== undefined && from !== lane && sent != null) messages.push([strip.x(sent), strip.y(from), x, y, !inView(sent)]);
+    dots += `M${x} ${y}h0`;
   });
+  if (messages.length) picture.append(arrows.draw(messages));
+  picture.append(draw("path", { d: dots, class: "act" }));
 };

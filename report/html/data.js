@@ -6,6 +6,29 @@ const data = JSON.parse(document.getElementById("data").textContent);
 const report = data.report;
 const $ = id => document.getElementById(id);
 
+// unpack turns a series into its points; see series.go. t is the time in ms, and o the number of the event.
+function unpack(differences, name) {
+  const points = [];
+  for (let k = 0, t = 0, o = 0, value = 0, role = 0; k < differences?.length; k += 4) {
+    const point = { t: (t += differences[k]) / 1000, o: o += differences[k + 1], role: role += differences[k + 3] };
+    point[name] = value += differences[k + 2];
+    points.push(point);
+  }
+  return points;
+}
+for (const server of data.servers) server.turns = unpack(server.turns, "term");
+data.commits = unpack(data.commits, "commit");
+
+// upTo counts the numbers of a sorted list that are at most a limit.
+function upTo(sorted, limit) {
+  let low = 0, high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (sorted[middle] <= limit) low = middle + 1; else high = middle;
+  }
+  return low;
+}
+
 // make returns an element with properties and children.
 function make(tag, properties, ...children) {
   const element = Object.assign(document.createElement(tag), properties);

@@ -2,11 +2,10 @@ package html
 
 import (
 	"crypto/sha256"
-	_ "embed" // the parts of the page
+	"embed"
 	"encoding/base64"
 	"html/template"
 	"io"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -19,38 +18,27 @@ var shell string
 //go:embed page.css
 var style string
 
-//go:embed data.js
-var dataScript string
+//go:embed *.js
+var scripts embed.FS
 
-//go:embed strip.js
-var stripScript string
-
-//go:embed list.js
-var listScript string
-
-//go:embed lines.js
-var linesScript string
-
-//go:embed details.js
-var detailsScript string
-
-//go:embed logs.js
-var logsScript string
-
-//go:embed arrows.js
-var arrowsScript string
-
-//go:embed main.js
-var mainScript string
-
-// maxRows is how many moments the page shows before it makes one row of many elections.
-const maxRows = 2000
+// script joins the scripts. Each may use those before it while it loads.
+func script() (all []byte) {
+	for _, name := range []string{"data", "axis", "strip", "tracks", "list", "lines", "details", "logs", "arrows", "main"} {
+		text, err := scripts.ReadFile(name + ".js")
+		if err != nil {
+			panic(err)
+		}
+		all = append(all, text...)
+	}
+	return all
+}
 
 // page is the data of a trace, which the scripts read as JSON.
 type page struct {
 	Report  any      `json:"report"` // as -o json has it
 	Servers []server `json:"servers"`
 	Rows    []row    `json:"rows"`
+	Commits series   `json:"commits"`
 	Sources []string `json:"sources"`
 	Pieces  []*piece `json:"pieces"`
 	Others  []string `json:"others"` // the traces that are not on this page
@@ -64,15 +52,7 @@ type page struct {
 type server struct {
 	ID    spec.ID `json:"id"`
 	Name  string  `json:"name"`
-	Turns []turn  `json:"turns"`
-}
-
-// turn is a change of a server's role or term.
-type turn struct {
-	Time  float64   `json:"t"` // ms since Start
-	Order uint64    `json:"o"`
-	Role  spec.Role `json:"role"` // 0 nothing is known, 1 follows, 2 asks, 3 campaigns, 4 leads
-	Term  uint64    `json:"term"`
+	Turns series  `json:"turns"` // each change of its term or role
 }
 
 // row is a moment, a line that explains a violation, or the violation itself.
@@ -107,10 +87,11 @@ func Write(out io.Writer, r *report.Report, lines *Pieces, others []string) erro
 	lines.thin(named)
 	p.Zero = p.since(lines.zero)
 	p.Pieces = lines.list
-	script := strings.Join([]string{dataScript, stripScript, listScript, linesScript, detailsScript, logsScript, arrowsScript, mainScript}, "\n")
-	digest := sha256.Sum256([]byte(script))
+	p.Commits = p.commits(&lines.progress)
+	code := script()
+	digest := sha256.Sum256(code)
 	return template.Must(template.New("page").Parse(shell)).Execute(out, map[string]any{
-		"Title": r.Trace, "Style": template.CSS(style), "Script": template.JS(script), "Data": p, "Pieces": lines.list,
+		"Title": r.Trace, "Style": template.CSS(style), "Script": template.JS(code), "Data": p, "Pieces": lines.list,
 		"Digest": base64.StdEncoding.EncodeToString(digest[:]),
 	})
 }

@@ -1,10 +1,17 @@
 // Every line of the log. The page stores them in compressed pieces, and unpacks a piece when it comes into
 // view.
-const lines = { height: 20, open: new Map() };
+const lines = { height: 20, open: new Map(), mostOpen: 8 };
 
-// read returns the lines of a piece; null if the page leaves them out. act says which server did something in a line, and
+// read is unpack with a small cache, because each step of zooming asks for the same pieces.
+lines.read = k => {
+  if (!lines.open.has(k)) lines.open.set(k, lines.unpack(k));
+  if (lines.open.size > lines.mostOpen) lines.open.delete(lines.open.keys().next().value);
+  return lines.open.get(k);
+};
+
+// unpack returns the lines of a piece; null if the page leaves them out. act says which server did something in a line, and
 // which server sent the message that arrived, how many lines ago.
-lines.read = async k => {
+lines.unpack = async k => {
   const packed = $(`piece-${k}`);
   if (!packed) return null;
   const bytes = Uint8Array.from(atob(packed.textContent), c => c.charCodeAt(0));
@@ -45,7 +52,7 @@ lines.fill = async box => {
   const k = +box.dataset.piece, all = await lines.read(k);
   if (!all) {
     box.style.height = "40px";
-    box.replaceChildren(make("p", {}, `${plural(data.pieces[k].lines, "line")} are not kept in this page: nothing happens near them.`));
+    box.replaceChildren(make("p", {}, `${plural(data.pieces[k].lines, "line")} are left out to keep this page small.`));
     return;
   }
   const gap = innerWidth < 720 ? 9 : 18;

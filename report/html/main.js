@@ -24,12 +24,14 @@ function head() {
   $("headline").textContent = first?.text ?? headline();
   $("head").append(...more.map(({ text, at }) => {
     const k = at ? data.rows.findIndex(row => row.line === at.line && data.sources[row.source] === at.source) : -1;
-    const link = k < 0 ? make("span") : make("button", {}, data.rows[k].clock || `line ${number(data.rows[k].line)}`);
-    if (k >= 0) link.addEventListener("click", () => { view("story"); select(k); });
+    if (k < 0) return make("li", {}, make("span", { className: "timeless" }, text));
+    const link = make("button", {}, data.rows[k].clock || `line ${number(data.rows[k].line)}`);
+    link.addEventListener("click", () => { view("story"); select(k); });
     return make("li", {}, link, make("span", {}, text));
   }));
   const reigns = report.story?.reigns ?? [];
   $("strip").ariaLabel = "Who led when: " + (reigns.map(reign => `${reign.server} ${report.story.word} ${reign.term}`).join(", ") || "nobody is seen to lead");
+  if (data.commits.length) $("strip").ariaLabel += `. ${tracks.rise()}`;
 }
 
 function legend() {
@@ -57,7 +59,7 @@ const step = by => $("story").hidden ? lines.step(by) : select(Math.max(0, Math.
 const keys = {
   j: () => step(1), k: () => step(-1),
   n: nextViolation, a: everyLine, s: () => view("story"), "/": () => $("search").focus(),
-  "+": () => strip.zoom(0.5), "-": () => strip.zoom(2), 0: () => { strip.view = null; strip.render(); }, Escape: details.close,
+  "+": () => strip.zoom(0.5), "-": () => strip.zoom(2), 0: () => strip.zoom(Infinity), Escape: details.close,
 };
 
 function listen() {
@@ -65,8 +67,7 @@ function listen() {
   on("show-story", keys.s); on("show-lines", keys.a); on("violation", () => { view("story"); select(violations[0]); });
   on("zoom-in", keys["+"]); on("zoom-out", keys["-"]); on("zoom-all", keys[0]);
   const axis = byTime => () => {
-    Object.assign(strip, { byTime, view: null });
-    $("by-time").ariaPressed = byTime; $("by-order").ariaPressed = !byTime;
+    strip.use(byTime);
     strip.render();
   };
   on("by-time", axis(true)); on("by-order", axis(false));
@@ -86,7 +87,7 @@ function begin() {
   head();
   legend();
   listen();
-  if (!strip.byTime) { $("by-time").ariaPressed = false; $("by-order").ariaPressed = true; }
+  strip.use(data.rows.some(row => row.t > 0));
   if (violations.length) {
     $("violation").hidden = false;
     $("violation").textContent = violations.length > 1 ? `First of ${violations.length} violations` : "Show the violation";

@@ -15,7 +15,7 @@ import (
 // view.
 const (
 	pieceLines = 1024
-	maxPieces  = 100 // more lines are left out, but for those near a moment
+	maxPieces  = 100 // more lines are left out, except those near a moment
 	maxLine    = 2000
 )
 
@@ -29,6 +29,7 @@ type Pieces struct {
 	lines  int // in open
 	spans  map[int][2]uint64
 	busy   bool    // something happened in them
+	broken bool    // one of them has a finding
 	kept   int     // pieces that still have their text
 	event  uint64  // the number of the next action, as the story counts them
 	events uint64  // the number of the first one in open
@@ -44,11 +45,14 @@ type Pieces struct {
 	prev int64     // the time of the line before it, in µs since zero; 0 at the beginning of open
 	zero int64     // the first time of all, in ns since 1970
 	mail mail
+
+	progress progress
 }
 
 // Acts records the action of the line that was added last, and links a received message to its sender. The
 // time is in ns since 1970, or 0.
 func (p *Pieces) Acts(a *spec.Action, g *spec.Group, time int64) {
+	p.progress.see(a, g, p.event, time)
 	p.event++
 	if p.time = ""; time != 0 {
 		if p.zero == 0 {
@@ -89,6 +93,9 @@ func (p *Pieces) write() {
 
 // Happens says that the line that was added last belongs to the story.
 func (p *Pieces) Happens() { p.busy = true }
+
+// Breaks says that the line that was added last has a finding. Its piece is kept, however many came before.
+func (p *Pieces) Breaks() { p.broken = true }
 
 // piece is a part of the lines.
 type piece struct {
@@ -155,14 +162,14 @@ func (p *Pieces) pack() error {
 			next.Spans = append(next.Spans, [3]uint64{uint64(source), span[0], span[1]})
 		}
 	}
-	if p.kept >= maxPieces && !p.busy || p.kept >= 2*maxPieces {
+	if !p.broken && (p.kept >= maxPieces && !p.busy || p.kept >= 2*maxPieces) {
 		next.Text = "" // else a log of any length would be kept in memory
 	} else {
 		p.kept++
 	}
 	p.list = append(p.list, next)
 	p.open.Reset()
-	p.lines, p.spans, p.busy, p.events, p.times, p.prev = 0, nil, false, p.event, nil, 0
+	p.lines, p.spans, p.busy, p.broken, p.events, p.times, p.prev = 0, nil, false, false, p.event, nil, 0
 	return nil
 }
 

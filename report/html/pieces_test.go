@@ -53,3 +53,12 @@ func TestSize(t *testing.T) {
 	require.NotEmpty(t, p.list[p.find(last)].Text, "the story names a line of it")
 	require.Empty(t, p.list[0].Text)
 }
+
+// TestLateFinding: the line of a finding is kept even when the page is full.
+func TestLateFinding(t *testing.T) {
+	p := &Pieces{kept: 2 * maxPieces}
+	require.NoError(t, p.Add(report.Position{Source: "trace", Line: 1}, []byte("x")))
+	p.Breaks()
+	require.NoError(t, p.pack())
+	require.NotEmpty(t, p.list[0].Text)
+}

@@ -1,6 +1,7 @@
 package html
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -22,9 +23,10 @@ const (
 	acts
 )
 
-// fill takes the story into the page. It returns the lines that the page names.
+// fill copies the story into the page. It returns the lines that the page names, findings first.
 func (p *page) fill(r *report.Report, lines *Pieces) (named []report.Position) {
 	servers, rows := report.Rows(r, report.TimelineOptions{All: r.Story != nil && len(r.Story.Moments) <= maxRows})
+	rows = shorten(rows)
 	p.Servers, p.Rows = []server{}, []row{}
 	for _, row := range rows {
 		if t := row.At.Time; t != 0 && (p.first == 0 || t < p.first) {
@@ -48,19 +50,38 @@ func (p *page) fill(r *report.Report, lines *Pieces) (named []report.Position) {
 			}
 			named = append(named, from.Pos)
 		}
+		if n := len(p.Rows); n > 0 && to.Order == 0 { // the event of a line of evidence is not known
+			to.Order = p.Rows[n-1].Order
+		}
 		p.Rows = append(p.Rows, to)
 	}
 	for k, f := range r.Findings {
-		named = append(named, f.Pos)
+		named = slices.Insert(named, k, f.Pos)
 		if len(rows) == 0 && !f.Open && !f.Rule.Quality() {
-			p.accuse(f, k, lines)
+			p.addFinding(f, k, lines)
 		}
 	}
 	return named
 }
 
-// accuse shows a violation if there is no timeline, as with several groups.
-func (p *page) accuse(f *report.Finding, number int, lines *Pieces) {
+// maxRows is how many moments the list shows. Beyond that it folds storms, and then the middle of the run.
+const maxRows = 400
+
+// shorten replaces the middle of a long list by one row. Findings stay.
+func shorten(rows []report.Row) []report.Row {
+	if len(rows) <= maxRows {
+		return rows
+	}
+	from, to := maxRows/4, len(rows)-maxRows*3/4
+	findings := slices.DeleteFunc(slices.Clone(rows[from:to]), func(r report.Row) bool { return r.Finding == nil })
+	first := rows[from]
+	gap := report.Row{At: first.At, Time: first.Time, Pos: first.Pos}
+	gap.Text = fmt.Sprintf("%d rows are left out here; tracecheck timeline prints them all", to-from-len(findings))
+	return slices.Concat(rows[:from], []report.Row{gap}, findings, rows[to:])
+}
+
+// addFinding shows a violation if there is no timeline, as with several groups.
+func (p *page) addFinding(f *report.Finding, number int, lines *Pieces) {
 	add := func(kind, mark, text string, at report.Position) {
 		p.Rows = append(p.Rows, row{
 			Order: uint64(len(p.Rows)), Kind: kind, Mark: mark, Text: text, Finding: number, Source: lines.number[at.Source], Line: at.Line,
@@ -74,14 +95,14 @@ func (p *page) accuse(f *report.Finding, number int, lines *Pieces) {
 }
 
 func (p *page) server(id spec.ID) server {
-	s := server{ID: id, Name: p.story.Group.NameOf(id), Turns: []turn{}}
+	s := server{ID: id, Name: p.story.Group.NameOf(id)}
 	if int(id) < len(p.story.Lanes) && p.story.Lanes[id] != nil {
 		last := p.first
 		for _, t := range p.story.Lanes[id].Turns {
 			if t.Time != 0 { // else it is that of the line before
 				last = t.Time
 			}
-			s.Turns = append(s.Turns, turn{p.since(last), t.Event, t.Role, t.Term})
+			s.Turns.add(p.micros(last), t.Event, t.Term, int64(t.Role))
 		}
 	}
 	return s
@@ -89,6 +110,9 @@ func (p *page) server(id spec.ID) server {
 
 // since is a time in ms since the first one of the story.
 func (p *page) since(t int64) float64 { return float64(t-p.first) / 1e6 }
+
+// micros is the same in µs. An unknown time counts as the first one.
+func (p *page) micros(t int64) int64 { return (cmp.Or(t, p.first) - p.first) / 1e3 }
 
 // row builds a row: the signs on its lanes, and the state of each server.
 func (p *page) row(from *report.Row, servers []spec.ID, place map[spec.ID]int) row {
@@ -116,13 +140,13 @@ func (p *page) row(from *report.Row, servers []spec.ID, place map[spec.ID]int) r
 	case m != nil:
 		to.Kind = kinds[m.Kind]
 		p.signs(m, on)
-		p.stand(&to, m.States, servers)
+		p.addStates(&to, m.States, servers)
 	case from.Finding != nil && from.Server != spec.Nil:
 		to.Kind = "why"
 		on(acts, from.Server)
 	case from.Finding != nil:
 		to.Kind = "violation"
-		p.stand(&to, from.Finding.States, servers)
+		p.addStates(&to, from.Finding.States, servers)
 		to.Carry = carried(from.Finding.Carry)
 	}
 	return to
@@ -162,11 +186,11 @@ func (p *page) signs(m *story.Moment, on func(sign int, ids ...spec.ID)) {
 	}
 }
 
-// maxStretches bounds what a row says of a log with entries of very many terms: its end is what matters.
+// maxStretches limits how many terms of a log a row shows. It keeps the latest.
 const maxStretches = 24
 
-// stand adds the state and the log of each server after a line.
-func (p *page) stand(to *row, all []spec.State, servers []spec.ID) {
+// addStates adds the state and the log of each server after a line.
+func (p *page) addStates(to *row, all []spec.State, servers []spec.ID) {
 	to.States = p.states(all, servers)
 	for _, id := range servers {
 		log, commit := stretches{}, uint64(0)
