@@ -93,7 +93,7 @@ var troubles = []trouble{
 	// CockroachDB
 	troubleText("lost quorum (down:", `request to r(?P<range>\d+).*lost quorum \(down: (?P<down>[^;]*?)\)(?:;|$)`, "has no quorum for range ${range} (down: ${down})"),
 	troubleText("lacks a quorum of live replicas", `live replicas \((?P<alive>\d+)/(?P<all>\d+)\)`, "has ranges without a quorum: ${alive} of ${all} replicas are alive"),
-	troubleText(`"lead":"0","raftState"`, `"term":(?P<term>\d+).*"lead":"0"`, "has a range in which nobody leads (term ${term})"),
+	troubleText("raftState", `"term":(?P<term>\d+).*"lead":"0","raftState"`, "has a range in which nobody leads (term ${term})"),
 	troubleText("first range unavailable", ``, "could not reach the first range, which it needs to find the others"),
 	troubleText("disk stall detected", ``, "stopped, because its disk did not answer"),
 	troubleText("disk slowness detected", `exceeded (?P<took>[\d.]+\w+)`, "waited {took} for its disk"),

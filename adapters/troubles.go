@@ -41,12 +41,13 @@ const unreachable = spec.CannotReach
 
 // FindTrouble returns the note for a line that reports a known problem.
 func FindTrouble(line []byte) (n spec.Note, found bool) {
-	for i := troubleKeys().First(line); i < len(troubles); i++ {
+	first := troubleKeys().First(line)
+	for i := first; i < len(troubles); i++ {
 		if t := &troubles[i]; t.in(line) {
 			return t.note(line, t.pattern().FindSubmatchIndex(line)), true
 		}
 	}
-	if bytes.IndexByte(line, '\\') >= 0 { // another logger may have escaped the quotes that the patterns look for
+	if first < len(troubles) && bytes.IndexByte(line, '\\') >= 0 { // another logger may have escaped the quotes that the patterns look for
 		return FindTrouble(Quoted(line))
 	}
 	return n, false

@@ -17,7 +17,8 @@ import (
 //	time="2026-03-01T10:00:00Z" level=info msg="MESSAGE"
 //	{"level":"info","msg":"MESSAGE"}
 func Quoted(line []byte) []byte {
-	if !bytes.Contains(line, []byte("msg")) {
+	// Most lines are ruled out at once. hclog's keys begin with @.
+	if at := bytes.IndexByte(line, '"'); at < 0 || bytes.HasPrefix(line[at:], []byte(`"@`)) {
 		return nil
 	}
 	if line[0] == '{' {

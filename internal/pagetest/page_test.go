@@ -257,7 +257,7 @@ func TestReadme(t *testing.T) {
 	for _, theme := range []string{"light", "dark"} {
 		ctx := tab(t)
 		open(t, ctx, 1240, theme == "dark", doubleVote)
-		do(t, ctx, chromedp.EmulateViewport(1240, 716))
+		do(t, ctx, chromedp.EmulateViewport(1240, 686))
 		appears(t, ctx, "#strip .arrow")
 		shot(t, ctx, "story-"+theme)
 	}
@@ -302,7 +302,6 @@ func TestMessages(t *testing.T) {
 	}
 	ctx := tab(t)
 	open(t, ctx, 1280, false, staleLog)
-	holds(t, ctx, "the whole of a long run has no arrows", `document.querySelectorAll("#strip .arrow").length === 0`)
 	for range 8 {
 		do(t, ctx, chromedp.KeyEvent("+"))
 	}

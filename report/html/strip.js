@@ -43,11 +43,12 @@ strip.render = () => {
   }
   const messages = draw("g", {});
   inside.append(messages);
-  strip.drawnAt = -Infinity;
+  strip.crowded = strip.axis.rows.filter(at => at >= from && at <= to).length > 60;
   data.rows.forEach((row, k) => strip.moment(inside, row, k, height));
   picture.append(inside);
   $("strip").replaceChildren(picture);
-  arrows.inStrip(messages, strip.view);
+  clearTimeout(strip.resting); // unpacking lines takes longer than a frame, so wait until the zooming stops
+  strip.resting = setTimeout(arrows.inStrip, 150, messages, strip.view);
 };
 
 strip.y = lane => 26 + strip.height * (lane + 0.5);
@@ -87,8 +88,7 @@ strip.moment = (picture, row, k, height) => {
     const bad = row.kind === "violation" ? "var(--bad)" : "var(--link)";
     picture.append(draw("path", { d: `M${x - 5} 16h10l-5 7z`, fill: bad }), draw("line", { x1: x, x2: x, y1: 20, y2: height, stroke: bad, "stroke-width": 2 }));
   }
-  if (data.rows.length > 100 && Math.abs(x - strip.drawnAt) < 16) return; // the signs would only cover each other
-  strip.drawnAt = x;
+  if (strip.crowded) return; // the signs would only cover each other
   if (row.kind === "remark") picture.append(draw("path", { d: `M${x - 4} 17h8l-4 6z`, fill: "var(--soft)" }));
   const color = hue(strip.term(row)), lanes = row.on.map(([lane]) => lane);
   if (row.kind === "election" && lanes.length > 1) {
