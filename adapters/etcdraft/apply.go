@@ -69,9 +69,5 @@ func hashOf(json string) uint64 {
 	if json[0] == '"' {
 		text = gjson.Parse(json).Str
 	}
-	h := uint64(14695981039346656037)
-	for i := range len(text) {
-		h = (h ^ uint64(text[i])) * 1099511628211
-	}
-	return h
+	return adapters.Hash(text)
 }

@@ -221,7 +221,7 @@ func (d *decoder) log(n *node, a *spec.Action) {
 
 func (d *decoder) apply(a *spec.Action) {
 	a.Kind, a.Index, a.Term = spec.Apply, d.i, d.t
-	if hash, ok := hexadecimal(d.hash); ok {
+	if hash, ok := adapters.Hexadecimal(d.hash); ok {
 		a.Entries = append(a.Entries, spec.Entry{Kind: spec.Command, Index: d.i, Term: d.t, Hash: hash, HasHash: true})
 	}
 }

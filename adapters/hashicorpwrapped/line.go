@@ -2,11 +2,11 @@ package hashicorpwrapped
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -108,14 +108,6 @@ func (l *line) read(r *jsonline.Recorder, key string, v gjson.Result) bool {
 	return true
 }
 
-func hexadecimal(s string) (uint64, bool) {
-	if s == "" { // the error would be an allocation
-		return 0, false
-	}
-	h, err := strconv.ParseUint(s, 16, 64)
-	return h, err == nil
-}
-
 var entryKinds = map[string]spec.EntryKind{
 	"cmd": spec.Command, "config": spec.Configuration, "noop": spec.NoOp, "barrier": spec.NoOp,
 }
@@ -152,7 +144,7 @@ func (d *decoder) entries(a *spec.Action) {
 	for _, item := range gjson.Parse(d.ents).ForEach {
 		o := entryFormat.Parse(item.Raw)
 		e := &o.Fields
-		e.Hash, e.HasHash = hexadecimal(e.hash)
+		e.Hash, e.HasHash = adapters.Hexadecimal(e.hash)
 		if e.config != "" {
 			e.Config = d.config(e.config)
 		}

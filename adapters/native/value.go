@@ -195,7 +195,7 @@ func (t *token) identity() uint64 {
 			return n
 		}
 	}
-	return hashOf(t.text)
+	return adapters.Hash(t.text)
 }
 
 // hash is the token as a hash. Up to 16 hexadecimal digits are the hash itself, and any other string is hashed.
@@ -203,37 +203,8 @@ func (t *token) hash() uint64 {
 	if !t.isText {
 		return t.number
 	}
-	if h, ok := hexadecimal(t.text); ok {
+	if h, ok := adapters.Hexadecimal(t.text); ok {
 		return h
 	}
-	return hashOf(t.text)
-}
-
-// hexadecimal parses up to 16 hex digits. Unlike strconv, it does not allocate on failure.
-func hexadecimal(s string) (n uint64, ok bool) {
-	if s == "" || len(s) > 16 {
-		return 0, false
-	}
-	for i := range len(s) {
-		c := s[i]
-		switch {
-		case c-'0' <= 9:
-			c -= '0'
-		case c|0x20 >= 'a' && c|0x20 <= 'f':
-			c = c | 0x20 - 'a' + 10
-		default:
-			return 0, false
-		}
-		n = n<<4 | uint64(c)
-	}
-	return n, true
-}
-
-// hashOf is FNV-1a.
-func hashOf(s string) uint64 {
-	h := uint64(14695981039346656037)
-	for i := range len(s) {
-		h = (h ^ uint64(s[i])) * 1099511628211
-	}
-	return h
+	return adapters.Hash(t.text)
 }
