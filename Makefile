@@ -52,8 +52,10 @@ docs: ## rewrite docs/rules.md, docs/cli.md, docs/adapters/mappings.md, the tabl
 # The packages whose tests are conversations in text files.
 conversations = $(shell go list -f '{{range .TestImports}}{{if eq . "github.com/cockroachdb/datadriven"}}{{$$.Dir}}{{end}}{{end}}{{range .XTestImports}}{{if eq . "github.com/cockroachdb/datadriven"}}{{$$.Dir}}{{end}}{{end}}' ./...)
 
-golden: docs ## rewrite every golden file; read the difference before you commit it
+# The pages come after the samples, because docs/adapters/mappings.md quotes their verdicts.
+golden: ## rewrite every golden file; read the difference before you commit it
 	go test ./cmd/tracecheck -run 'TestSamples|TestTimelines|TestKafkaRecordings' -update
+	$(MAKE) docs
 	$(if $(conversations),go test $(conversations) -rewrite)
 	git diff --stat
 
