@@ -11,8 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// TestOccasions: what happens again is news in a new term and after a quiet minute, and a flood of it is not printed.
-func TestOccasions(t *testing.T) {
+// TestRepeatFilter: what happens again is news in a new term and after a quiet minute, and a flood of it is not printed.
+func TestRepeatFilter(t *testing.T) {
 	var o repeatFilter
 	rule, now := &spec.Rule{ID: "V01"}, time.Unix(1000, 0)
 	found := func(server spec.ID, term uint64, unlisted bool) bool {

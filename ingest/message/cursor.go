@@ -7,13 +7,13 @@ import (
 	"strconv"
 )
 
-// Cursor reads B from its start. Once it has failed, what it reads means nothing.
+// Cursor reads B from the start. Errors are sticky, so callers check Failed once at the end.
 type Cursor struct {
 	B      []byte
 	Failed bool
 
 	at       int  // how many bytes of B are read
-	flexible bool // lengths are short, and there are tagged fields
+	flexible bool // the version has varint lengths and tagged fields (KIP-482)
 }
 
 // Left returns the number of unread bytes.
@@ -48,7 +48,7 @@ func (c *Cursor) Uvarint() (n uint64) {
 	return 0
 }
 
-// Fixed reads a number of n bytes.
+// Fixed reads a big-endian number of n bytes.
 func (c *Cursor) Fixed(n int64) (u uint64) {
 	for _, x := range c.Take(n) {
 		u = u<<8 | uint64(x)
@@ -100,6 +100,7 @@ func (c *Cursor) object(line []byte, fields []field, version int64, depth int) [
 	if !c.flexible {
 		return append(line, '}')
 	}
+	// Each tagged field is a tag, a size and a value.
 	for n := c.Uvarint(); n > 0 && !c.Failed; n-- {
 		tag, size := c.Uvarint(), c.Uvarint()
 		if size > uint64(c.Left()) {
@@ -127,6 +128,7 @@ func (c *Cursor) value(line []byte, f *field, kind string, version int64, depth 
 			c.Failed = c.Failed || !f.nullable.Has(version)
 			return append(line, "null"...)
 		}
+		// Every element takes at least one byte, so this stops absurd lengths early.
 		if n > c.Left() {
 			c.Failed = true
 			return line
@@ -200,6 +202,7 @@ func (c *Cursor) text(line []byte, f *field, kind string, version int64) []byte 
 	return appendString(line, b)
 }
 
+// appendString writes a JSON string, without allocating if it is plain ASCII.
 func appendString(line, b []byte) []byte {
 	for _, x := range b {
 		if x < ' ' || x >= 0x7f || x == '"' || x == '\\' {

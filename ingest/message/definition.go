@@ -1,6 +1,7 @@
-// Package message reads what Apache Kafka writes by its message definitions: the records of its metadata log, and those of the
-// coordinators of transactions and groups. It prints them as Kafka's own tools do, so one reader takes what is on a disk and what
-// a tool has printed of it. The definitions come from the jars of a release, as a table of text.
+// Package message decodes Kafka's versioned messages: the records of its metadata log and of its coordinators. It
+// prints them as Kafka's tools do, so one parser handles both disks and dumps.
+//
+// The definitions are a text table, extracted from the jars of a release.
 package message
 
 import (
@@ -24,11 +25,11 @@ type field struct {
 	name     string // "PartitionId"
 	kind     string // "[]int32"
 	list     bool
-	element  string // kind without "[]"
-	width    int64  // of an element in bytes; 0 if it varies
-	versions Versions
-	nullable Versions
-	tagged   Versions
+	element  string   // kind without "[]"
+	width    int64    // of an element in bytes; 0 if it varies
+	versions Versions // in which it exists
+	nullable Versions // in which it may be null
+	tagged   Versions // in which it is a tagged field
 	tag      uint64
 	fields   []field  // of []struct
 	layouts  []layout // of these, by version
@@ -40,9 +41,8 @@ type Versions struct{ from, to int64 }
 // Has reports whether a version is one of them.
 func (v Versions) Has(n int64) bool { return v.from <= n && n < v.to }
 
-// MustParse reads a table, which is part of the program. A message: its key, its name, its versions, and behind "flexible" those
-// that are, if not all. A field: its name, its type, the versions that have it, those in which it may be null, its tag and the
-// versions that have it as a tagged field.
+// MustParse parses a built-in table. A message is "KEY NAME VERSIONS [flexible VERSIONS]". Its fields follow, indented
+// by tabs: "NAME TYPE VERSIONS [null VERSIONS] [tag N VERSIONS]".
 func MustParse(text string) (all []*Definition) {
 	var open []*[]field // by depth: where the next field goes
 	for line := range strings.Lines(text) {
@@ -80,6 +80,7 @@ func MustParse(text string) (all []*Definition) {
 	return all
 }
 
+// parseVersions reads "none", "2", "0-3" or "1+".
 func parseVersions(text string) Versions {
 	if text == "none" {
 		return Versions{}

@@ -17,7 +17,8 @@ type batches struct{ *recordbatch.Reader }
 
 func newBatches(r io.Reader) *batches { return &batches{recordbatch.NewReader(r)} }
 
-// Next returns what [recordbatch.Reader.Next] does. A batch of an impossible offset counts as one with a wrong checksum.
+// Next is [recordbatch.Reader.Next], but treats an impossible offset as a bad checksum. The checksum does not cover the
+// base offset.
 func (s *batches) Next(b *Batch) error {
 	err := s.Reader.Next(b)
 	if err == nil && b.Last >= maxOffset {

@@ -47,7 +47,7 @@ func appendVoterSet(line, key, value []byte) (_ []byte, known bool) {
 	return line, true
 }
 
-// leaderChange opens the first record of a control batch. false: it is not a LeaderChange, or cannot be read.
+// leaderChange decodes the first record of a control batch, if it is a readable LeaderChange.
 func leaderChange(b *Batch) (change kmsg.LeaderChangeMessage, ok bool) {
 	if !b.Control || b.Codec != 0 || b.Count < 1 {
 		return change, false

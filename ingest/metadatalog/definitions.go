@@ -11,7 +11,7 @@ import (
 //go:embed records.txt
 var recordsText string
 
-// definition is what a record of one apiKey holds.
+// definition describes the records of one apiKey.
 type definition struct {
 	*message.Definition
 	name string // as Kafka's tools write it: PARTITION_CHANGE_RECORD

@@ -14,7 +14,7 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// system is what the users of Kafka need to know.
+// system holds Kafka's vocabulary and recovery steps.
 var system = &survivors.System{
 	Name: "Kafka", Entry: "record", Term: "epoch", Member: "node ", FromZero: true,
 	Restart: []string{
@@ -30,7 +30,7 @@ var system = &survivors.System{
 	Manual: "https://kafka.apache.org/documentation/#kraft",
 }
 
-// Disk reads what the folder holds, without the records themselves, so that it can be compared with others.
+// Disk summarises the folder for `tracecheck survivors`.
 func (f *Folder) Disk() (*survivors.Disk, error) {
 	d := &survivors.Disk{Path: f.Path, Name: system.Member + f.Node, Member: f.Node, Cluster: f.Cluster, System: system}
 	f.quorum(d)
@@ -86,7 +86,7 @@ func (f *Folder) quorum(d *survivors.Disk) {
 	}
 }
 
-// segment adds the batches of a segment.
+// segment adds the batches of a segment, up to the first damage. Offset k becomes index k+1.
 func (f *Folder) segment(d *survivors.Disk, s file, last bool) error {
 	r, err := os.Open(s.path)
 	if err != nil {
@@ -132,7 +132,7 @@ func damaged(d *survivors.Disk, where string, err error) {
 	}
 }
 
-// voters verifies a snapshot, and reads who voted when it was made.
+// voters verifies a snapshot's checksums, and reads its voters.
 func voters(d *survivors.Disk, s file) error {
 	r, err := os.Open(s.path)
 	if err != nil {
@@ -153,7 +153,7 @@ func voters(d *survivors.Disk, s file) error {
 	}
 }
 
-// votersOf lists the voters that a control batch names, once for each of its records that has them.
+// votersOf returns the voter sets in a control batch: from LeaderChange, and from KRaftVoters records.
 func votersOf(b *Batch) (all [][]string) {
 	if !b.Control {
 		return nil

@@ -43,7 +43,7 @@ func (e *Entry) Size() int {
 	return e.Batch.Size
 }
 
-// read makes e the record in a value. Its results are those of [appendPayload].
+// read decodes a record's value into e. It returns the same results as [appendPayload].
 func (e *Entry) read(offset int64, value []byte) (known bool, err error) {
 	c := message.Cursor{B: value}
 	d, version, err := frame(&c)

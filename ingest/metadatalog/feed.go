@@ -17,7 +17,7 @@ type Feed struct {
 	filling sync.WaitGroup
 }
 
-// Open returns a feed of folders, each of another node of one cluster.
+// Open returns a feed over the folders of one cluster, one per node.
 func Open(folders []*Folder) *Feed {
 	f := &Feed{current: new(chunk)}
 	for i, folder := range folders {
@@ -48,7 +48,7 @@ func earliest(nodes []*node) (best *node, err error) {
 func (f *Feed) Place(at uint64) (path string, offset uint64) {
 	n := f.nodes[at%uint64(len(f.nodes))]
 	offset = at / uint64(len(f.nodes))
-	if offset > maxOffset { // the number of a line
+	if offset > maxOffset { // not an offset, but a line of AnswersFile
 		return cmp.Or(n.folder.Address, n.folder.Path) + "/" + AnswersFile, offset - maxOffset
 	}
 	if n.folder.Address != "" {

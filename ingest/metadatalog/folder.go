@@ -17,17 +17,17 @@ import (
 // A Folder is the metadata log of one node: its folder, or a single file of that.
 type Folder struct {
 	Path    string
-	More    []string // the files beside Path, if it is one
-	Node    string   // its node.id, or else the name of a folder that is its own
+	More    []string // further files, if Path is a single file
+	Node    string   // its node.id, or else the name of its folder
 	Cluster string   // cluster.id; empty if it is unknown
 	Address string   // the address of the running quorum that it was copied from; empty for a disk
 
-	segments  []file // by their first offset
-	snapshots []file // by their end offset
-	epochs    []listed
+	segments  []file   // by their first offset
+	snapshots []file   // by their end offset
+	epochs    []listed // from leader-epoch-checkpoint
 	state     string   // what quorum-state holds; empty if there is none
 	answers   []string // the lines of AnswersFile
-	whole     bool     // it is what a node has, and not some files of it
+	whole     bool     // a node's complete folder, so a missing snapshot is really missing
 }
 
 // AnswersFile is in the copy of a running quorum. It has the controllers' answers, as kafka-metadata-quorum prints them.
@@ -75,11 +75,10 @@ var aside = []string{
 	"partition.metadata", "leader-epoch-checkpoint",
 }
 
-// besideSegment are the files that Kafka keeps beside each segment, by how their names end.
+// besideSegment matches the index files and leftovers of a segment.
 var besideSegment = regexp.MustCompile(`^\d{20}\.(index|timeindex|txnindex|snapshot|log\.(deleted|cleaned|swap))$`)
 
-// Aside reports whether a path in a node's data folder is something other than the metadata log: the partitions of
-// other topics, and what Kafka notes about them.
+// Aside reports whether a path in a data folder is Kafka's, but not part of the metadata log.
 func Aside(path string) bool {
 	if name := filepath.Base(path); slices.Contains(aside, name) || besideSegment.MatchString(name) {
 		return true
@@ -88,7 +87,7 @@ func Aside(path string) bool {
 	return err == nil && !Is(path)
 }
 
-// Look lists what a folder holds, or takes single files of one folder together.
+// Look lists a folder, or the given files of one folder. It opens no segments.
 func Look(path string, more ...string) (*Folder, error) {
 	f := &Folder{Path: path, More: more}
 	info, err := os.Stat(path)
@@ -147,7 +146,7 @@ func Look(path string, more ...string) (*Folder, error) {
 }
 
 func number(digits string) int64 {
-	n, _ := strconv.ParseInt(digits, 10, 64) // 0 where it is beyond: there is no such file of Kafka's
+	n, _ := strconv.ParseInt(digits, 10, 64) // Kafka's offsets always fit
 	return n
 }
 
@@ -169,7 +168,7 @@ func (f *Folder) name(dir string) {
 	}, f.Node)
 }
 
-// epochs reads leader-epoch-checkpoint: a version, a count, and a line for each epoch. What cannot be read is left out.
+// epochs reads the "EPOCH OFFSET" lines of leader-epoch-checkpoint, and skips all others.
 func epochs(path string) (list []listed, err error) {
 	text, err := os.ReadFile(path)
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/recordbatch"
 )
 
-// Every partition of Kafka's is a log of segments with the same names and the same format, the metadata log among them.
-// Only the metadata log holds what the quorum agreed on. So each segment has to be identified before it is read.
+// The segments of the metadata log have the same names and format as those of any partition. This file tells them
+// apart.
 
 // metadataTopic is the topic id of __cluster_metadata, as partition.metadata has it.
 const metadataTopic = "AAAAAAAAAAAAAAAAAAAAAQ"
@@ -59,7 +59,7 @@ func firstBatch(path string) (b *Batch, empty, ok bool) {
 	if len(bytes.Trim(head[:n], "\x00")) == 0 {
 		return nil, true, true
 	}
-	if n < recordbatch.HeadSize || head[16] != 2 {
+	if n < recordbatch.HeadSize || head[16] != 2 { // the magic byte of record batch format 2
 		return nil, false, false
 	}
 	if _, err := f.Seek(0, 0); err != nil {
@@ -72,8 +72,7 @@ func firstBatch(path string) (b *Batch, empty, ok bool) {
 	return b, false, true
 }
 
-// beginsAsMetadata reports whether a batch is one of the metadata log: a new leader begins its epoch there with a control
-// record that no other log has, and every other record can be read as one of the quorum's controllers.
+// beginsAsMetadata reports whether a batch is a LeaderChange, or consists only of metadata records.
 func beginsAsMetadata(b *Batch) bool {
 	if b == nil {
 		return false
@@ -99,8 +98,8 @@ func beginsAsMetadata(b *Batch) bool {
 	}
 }
 
-// Holds says what a path of Kafka's holds that is not the metadata log: "a segment of the partition orders-0". It is empty if
-// the path does not belong to Kafka.
+// Holds describes Kafka data that is not the metadata log: "a segment of the partition orders-0". It returns "" for
+// anything else.
 func Holds(path string) string {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		if _, err := os.Stat(filepath.Join(path, "meta.properties")); err == nil {

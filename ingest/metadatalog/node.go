@@ -12,25 +12,25 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/recordbatch"
 )
 
-// node reads the folder of one node, row by row, in the order of their offsets: where the log begins, its batches, its
-// snapshots among them, and then the other files of the folder.
+// node reads one node's folder as rows, in offset order: the start of the log, its batches and snapshots, and then the
+// other files.
 type node struct {
 	folder *Folder
-	index  int // among the nodes of the feed
-	prefix string
+	index  int    // among the nodes of the feed
+	prefix string // "node 2: "
 
-	segment   int // the next to be opened
-	open      *os.File
+	segment   int      // index of the next segment to open
+	open      *os.File // the current segment; nil between segments
 	batches   *batches
 	batch     Batch
-	pending   bool // batch is read and not delivered
-	end       int64
-	snapshots []file // that are not delivered
-	extra     []string
-	answered  int // lines of the folder's answers that were delivered
+	pending   bool     // batch is read and not delivered
+	end       int64    // the offset after the last delivered batch
+	snapshots []file   // not delivered yet
+	extra     []string // rows for leader-epoch-checkpoint and quorum-state; they come last
+	answered  int      // lines of the folder's answers that were delivered
 	started   bool
 
-	records recordbatch.Records // of the batch that was delivered last, as far as they are not delivered
+	records recordbatch.Records // the undelivered records of the current batch
 
 	// The snapshot whose records are being delivered, nil without one.
 	snapshot *os.File
@@ -69,11 +69,12 @@ func (n *node) peek() (*ingest.Row, error) {
 	return &n.row, nil
 }
 
+// put queues a row of text.
 func (n *node) put(offset int64, text string) {
 	n.waiting = append(n.waiting, ingest.Row{Offset: uint64(offset), Value: []byte(text)})
 }
 
-// advance makes one or more rows.
+// advance takes one step through the folder. It may produce several rows, or none.
 func (n *node) advance() error {
 	if !n.started {
 		n.started = true
@@ -95,6 +96,7 @@ func (n *node) advance() error {
 			return nil
 		}
 	}
+	// A snapshot goes right after the last batch that it covers, so that it can be compared with the log at that point.
 	if len(n.snapshots) > 0 && (!n.pending || n.snapshots[0].offset <= n.batch.Base) {
 		s := n.snapshots[0]
 		n.snapshots = n.snapshots[1:]
@@ -109,6 +111,7 @@ func (n *node) advance() error {
 			n.row, n.hasRow = ingest.Row{Offset: uint64(n.batch.Base), Decoded: n.entry}, true
 		}
 		n.records = n.batch.All()
+		// Compressed records are not decoded. These rows make the rules forget what they may have changed.
 		switch {
 		case n.batch.Codec != 0 && n.batch.Control:
 			n.put(n.batch.Base, fmt.Sprintf("%s| offset: %d KRaftVoters", n.prefix, n.batch.Base))
@@ -147,7 +150,7 @@ func (n *node) begin() {
 	n.put(n.end, text)
 }
 
-// load reads the next batch, of the next segment if need be. Without one, pending stays false.
+// load reads the next batch, and opens the next segment if needed. At the end, pending stays false.
 func (n *node) load() error {
 	for {
 		if n.open == nil {
@@ -161,7 +164,7 @@ func (n *node) load() error {
 				return err
 			}
 			n.open, n.batches = f, newBatches(f)
-			if s.offset != n.end { // of a folder that was copied while its log was replaced, perhaps
+			if s.offset != n.end { // a segment is missing; perhaps the log changed while it was copied
 				n.waiting = append(n.waiting, ingest.Row{Offset: uint64(n.end), Lost: true})
 				n.end = s.offset
 				return nil
@@ -181,6 +184,7 @@ func (n *node) load() error {
 			return nil
 		case errors.Is(err, recordbatch.ErrTorn):
 			what := "damaged"
+			// Only the last segment may end with an interrupted write.
 			if n.segment == len(n.folder.segments) {
 				what = "torn"
 			}
@@ -221,7 +225,7 @@ func (n *node) openSnapshot(s file) error {
 		n.put(s.offset, fmt.Sprintf("%sdamaged: %s: %v", n.prefix, filepath.Base(s.path), err))
 	case err != io.EOF:
 		return fmt.Errorf("%s: %w", s.path, err)
-	case s.offset > 0 && len(n.folder.segments) > 0 && s.offset >= n.folder.segments[0].offset:
+	case s.offset > 0 && len(n.folder.segments) > 0 && s.offset >= n.folder.segments[0].offset: // its records matter only if the log reaches it
 		again, err := os.Open(s.path)
 		if err != nil {
 			return err

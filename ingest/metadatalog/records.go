@@ -47,8 +47,8 @@ func appendPayload(line, value []byte, wanted func(apiKey uint64) bool) (_ []byt
 	return append(line, '}'), true, nil
 }
 
-// shown are the apiKeys of the records that have a row of their own: those that say which topics, partitions and brokers there
-// are, the levels of features, and transactions. The others are part of their batch's row.
+// shown reports whether the rules need a record type: topics, partitions, brokers, producer ids, feature levels and
+// transactions. records.txt has the names of these keys.
 func shown(apiKey uint64) bool {
 	switch apiKey {
 	case 0, 1, 2, 3, 5, 7, 8, 9, 12, 15, 17, 23, 24, 25, 28:

@@ -2,7 +2,7 @@ package mutate
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// commits inserts a line behind action i by which a server commits an index.
+// commits inserts a commit of index by the same server after action i. Like most helpers here, it passes on an i of -1.
 func (t *Trace) commits(i int, index uint64) int {
 	if i < 0 {
 		return i
@@ -11,8 +11,7 @@ func (t *Trace) commits(i int, index uint64) int {
 		After: spec.State{Has: spec.HasCommit, CommitIndex: index}})
 }
 
-// acked counts the servers that have acknowledged an index to the leader of
-// action i, itself among them.
+// acked returns the servers that have acknowledged index to the leader of action i, including itself.
 func (t *Trace) acked(i int, index uint64) spec.Set {
 	set := spec.SetOf(t.Actions[i].Server)
 	for k := i; k >= 0; k-- {
@@ -179,6 +178,7 @@ var commits = []*Fault{
 	{"F84", "a quorum by the configuration before the last", []string{"C01"}, func(t *Trace) int {
 		return t.commitsWith(func(i int, c *spec.Config, held spec.Set) bool {
 			k := i
+			// Find the leader's latest configuration change.
 			for k >= 0 && (t.Actions[k].Server != t.Actions[i].Server || t.Actions[k].Kind != spec.ChangeConfiguration) {
 				k--
 			}
@@ -248,7 +248,7 @@ func (t *Trace) committed(i int) (highest uint64) {
 	return highest
 }
 
-// changeAgain lets a leader remove that many voters from its configuration.
+// changeAgain makes a leader propose to remove that many other voters.
 func (t *Trace) changeAgain(i, voters int) int {
 	if i < 0 {
 		return i
@@ -266,6 +266,7 @@ func (t *Trace) changeAgain(i, voters int) int {
 	return t.propose(i, spec.Config{Quorums: []spec.Set{set}})
 }
 
+// propose inserts a proposal of c after action i.
 func (t *Trace) propose(i int, c spec.Config) int {
 	s := t.after[i]
 	e := spec.Entry{Kind: spec.Configuration, Index: s.LastIndex + 1, Term: s.CurrentTerm, Config: t.Group.Config(c)}

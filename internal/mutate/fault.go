@@ -2,11 +2,10 @@ package mutate
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// Fault is one known fault: its id in the list of faults, what goes wrong, which
-// rules may name it, and how it is planted.
+// Fault is a known bug, and the way to plant it in a healthy trace.
 type Fault struct {
-	ID, What string
-	Rules    []string
+	ID, What string   // "F56", "a commit without a quorum"
+	Rules    []string // the rules that may report it
 
 	// Plant changes a trace and returns the action at which the fault can be seen
 	// for the first time, or -1 if the trace has no place for it.
@@ -16,7 +15,7 @@ type Fault struct {
 // Faults are all faults that are planted, by family.
 var Faults = append(append(append(append(votes, logs...), commits...), snapshots...), persistence...)
 
-// rare are the faults that need much trouble.
+// rare are the faults that only find a place in very turbulent runs.
 var rare = []string{"F08", "F24", "F73", "F75", "F88"}
 
 // Plant plants a fault and numbers the lines.

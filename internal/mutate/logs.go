@@ -9,7 +9,7 @@ func (t *Trace) writes(fits func(i int, a *spec.Action) bool) int {
 	})
 }
 
-// claim inserts a line that shows another end of the log behind action i.
+// claim inserts a line after action i that shows index as the end of the log.
 func (t *Trace) claim(i int, index uint64) int {
 	if i < 0 {
 		return i
@@ -80,6 +80,7 @@ var logs = []*Fault{
 		}
 		t.Actions[answer].After.LastIndex, t.Actions[answer].After.LastTerm = was.LastIndex, was.LastTerm
 		t.Actions[answer].After.Has &^= spec.HasCommit
+		// Remove the write, but keep the successful answer.
 		for k := answer - 1; k >= i; k-- {
 			if a := &t.Actions[k]; a.Server == t.Actions[i].Server {
 				t.remove(k)
@@ -206,6 +207,7 @@ var logs = []*Fault{
 			return -1
 		}
 		write := t.Actions[i]
+		// Move the write to after the answer, which then still shows the old log.
 		for k := i; k <= answer; k++ {
 			if a := &t.Actions[k]; a.Server == write.Server {
 				a.After.LastIndex, a.After.LastTerm = was.LastIndex, was.LastTerm

@@ -6,8 +6,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// unpersisted removes a line that says what is on disk, right before a message
-// that depends on it, and returns the place of that message.
+// unpersisted removes the write that a message depends on, and returns the index of that message.
 func (t *Trace) unpersisted(fits func(a *spec.Action) bool, sends func(a *spec.Action) bool) int {
 	i := t.pick(func(i int, a *spec.Action) bool {
 		if a.Kind != spec.Observe || a.Flags&spec.Durable == 0 || len(a.Entries) > 0 || i == 0 || !fits(a) {
@@ -32,7 +31,7 @@ func (t *Trace) stays(i int) bool {
 	})
 }
 
-// persistence are the faults of what is written, in which order, and read back.
+// persistence are the faults of writing to disk and reading back.
 var persistence = []*Fault{
 	{"F30", "a voter comes back with an empty disk", []string{"P01", "P02", "P03", "I06"}, func(t *Trace) int {
 		return t.of(spec.Restart, func(i int, a *spec.Action) bool { return a.After.CurrentTerm > 0 && t.stays(i) }, func(a *spec.Action) {

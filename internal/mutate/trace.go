@@ -15,7 +15,7 @@ type Trace struct {
 	Group   *spec.Group
 	Actions []spec.Action
 
-	before, after []spec.State
+	before, after []spec.State // by index into Actions; not updated when a fault is planted
 	draw          *rand.Rand
 }
 
@@ -32,9 +32,7 @@ func Simulated(o simulate.Options) *Trace {
 	return t
 }
 
-// From returns a trace of which these are the actions, in order. It has one group,
-// and what its lines do not show of a server is what the reference machine knows
-// of it by then.
+// From wraps the actions of a real trace with one group. The reference machine supplies the states.
 func From(groups *spec.Groups, actions []spec.Action, seed uint64) *Trace {
 	t := &Trace{Groups: groups, Group: groups.List[0], Actions: actions, draw: rand.New(rand.NewPCG(seed, 3))}
 	t.before, t.after = make([]spec.State, len(actions)), make([]spec.State, len(actions))
@@ -65,7 +63,7 @@ func (t *Trace) view() {
 	}
 }
 
-// pick returns one of the actions for which fits holds, -1 if there is none.
+// pick returns the index of a random action that fits, or -1.
 func (t *Trace) pick(fits func(i int, a *spec.Action) bool) int {
 	var at []int
 	for i := range t.Actions {
@@ -96,7 +94,7 @@ func (t *Trace) next(i int, fits func(a *spec.Action) bool) int {
 	return -1
 }
 
-// insert puts actions behind action i and returns the place of the last.
+// insert adds actions after action i, and returns the index of the last one.
 func (t *Trace) insert(i int, actions ...spec.Action) int {
 	t.Actions = slices.Insert(t.Actions, i+1, actions...)
 	return i + len(actions)
@@ -115,7 +113,7 @@ func (t *Trace) number() {
 	}
 }
 
-// unknown is the configuration of a server of which none is known: it has no voters.
+// unknown stands for an unknown configuration. It has no voters.
 var unknown = &spec.Config{Quorums: []spec.Set{{}}}
 
 // config is the configuration of a state.
@@ -131,7 +129,7 @@ func (t *Trace) voters(s *spec.State) spec.Set {
 	return t.config(s).Quorums[0]
 }
 
-// other returns a voter that is not id.
+// other returns a random voter other than id. There must be one.
 func (t *Trace) other(s *spec.State, id spec.ID) spec.ID {
 	members := t.voters(s).Members()
 	for {
