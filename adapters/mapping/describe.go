@@ -131,7 +131,7 @@ func (m *Mapping) Run(t Test) (differences []string) {
 		case i >= len(t.Want):
 			differences = append(differences, fmt.Sprintf("line %d: nothing is wanted, got %q", i+1, got))
 		case t.Want[i] != got:
-			differences = append(differences, fmt.Sprintf("line %d: want %q\n        got  %q", i+1, t.Want[i], got))
+			differences = append(differences, fmt.Sprintf("line %d: want %q\n          got  %q", i+1, t.Want[i], got))
 		}
 	}
 	if len(t.Want) > len(t.Lines) {

@@ -240,6 +240,7 @@ func rowYAML(pieces []piece, action, fields, keys string, values map[string]stri
 // durableHint follows a proposed vote. It is only a hint, because the log cannot show whether it is true. If a server
 // logs a vote and crashes before writing it, it may vote again, and a wrong guess would report that.
 const durableHint = `
-    # To find double votes, replace the line above with these two. Do that only if the vote is on disk before it is logged.
+    # To find double votes, replace the line above with these two, and update the test below.
+    # Do that only if the vote is on disk before it is logged.
     # after: {currentTerm: $term, votedFor: $peer}
     # durable: true`

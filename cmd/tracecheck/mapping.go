@@ -61,7 +61,7 @@ log cannot be read.`,
 					failed++
 					report.Fprintf(out, "test %d fails:\n", i+1)
 					for _, difference := range d {
-						report.Fprintf(out, "  %s\n", difference)
+						report.Fprintf(out, "  %s\n", report.Raw(difference)) // two lines, whose values are already quoted
 					}
 				}
 			}
