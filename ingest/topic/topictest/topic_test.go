@@ -146,7 +146,7 @@ func TestErrors(t *testing.T) {
 		"kafka://" + addr + "/raft?sasl=plain":                   "sasl needs a user: set TRACECHECK_KAFKA_USERNAME",
 		"kafka://" + addr + "/raft?group=g":                      "group= needs state=topic:NAME or state=FOLDER",
 		"kafka://" + addr + "/raft?state=x":                      "name it with group=",
-		"kafka://" + addr + "/raft?group=g&state=x&partition=0":  "partition= and from= do not go with group=",
+		"kafka://" + addr + "/raft?group=g&state=x&partition=0":  "partition= and from= cannot be used with group=",
 		"kafka://" + addr + "/raft?group=g&state=topic:raft&x=1": "unknown option x",
 		"kafka://" + addr + "/raft?group=g&state=topic:raft":     "cleanup.policy is delete",
 		"kafka://" + addr + "/raft?group=g&session=1ms&state=x":  "session=1ms is not a duration such as 10s",
