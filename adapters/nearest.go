@@ -37,6 +37,13 @@ func DidYouMean(word string, known []string) string {
 	return ""
 }
 
+// IsTypo reports whether a word is almost surely a misspelling of another one. It is stricter than [Nearest]: apart from
+// case and separators, only one letter may differ, and none in a short word.
+func IsTypo(word, of string) bool {
+	a, b := plain(word), plain(of)
+	return a == b || max(len(a), len(b)) >= 4 && editDistance(a, b) == 1
+}
+
 // plain returns a word in lower case, without separators.
 func plain(word string) string {
 	return strings.ToLower(strings.NewReplacer("_", "", "-", "", " ", "", ".", "").Replace(word))

@@ -337,6 +337,8 @@ func (d *Driver) Finish() error {
 	r.Summary = d.Checker.Finish()
 	if r.Against == "" {
 		r.Summary.Weigh(l.Checked, l.Unrecognised)
+	} else if l.Checked == 0 { // without a step the checker assumes Raft, whose rules do not apply
+		r.Summary.Coverage = nil
 	}
 	r.Place = d.trace.Place
 	if path := d.trace.adapter.path; path != nil {

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec/tla"
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -20,7 +19,7 @@ type constants struct {
 	onlyNamed bool                // there are no others
 	drawn     map[string][]string // by action: from which constant each argument is taken
 	found     map[string][]value.Value
-	seen      map[member]bool
+	seen      map[member][]value.Value
 	missing   map[string]string // the action that does not always show the argument
 
 	unknown  []string               // sets that no configuration gives
@@ -29,7 +28,7 @@ type constants struct {
 	memory   Memory
 }
 
-// member is a value that a constant has.
+// member groups the values of a constant by their hash.
 type member struct {
 	constant string
 	hash     uint64
@@ -48,7 +47,7 @@ type member struct {
 func Complete(m *syntax.Module, o *tla.Options, b Binding, doubtful bool, each func(func(line []byte)) error) error {
 	c := &constants{
 		drawn: make(map[string][]string), found: make(map[string][]value.Value), missing: make(map[string]string),
-		seen: make(map[member]bool), doubtful: make(map[string]value.Value), foreign: make(map[string]bool),
+		seen: make(map[member][]value.Value), doubtful: make(map[string]value.Value), foreign: make(map[string]bool),
 	}
 	var err error
 	if c.named, err = b.constants(o); err != nil {
@@ -61,6 +60,9 @@ func Complete(m *syntax.Module, o *tla.Options, b Binding, doubtful bool, each f
 	}
 	var unknown []string
 	for _, n := range o.Missing(m) {
+		if tla.IsNumber(m, n) && len(c.named[n]) == 0 {
+			return ask(m, []string{n}, "a number cannot be read from the log; write for example CONSTANT "+n+" = 3")
+		}
 		if tla.IsModelValue(m, n) && len(c.named[n]) == 0 {
 			o.Guess(n)
 		} else {
@@ -127,7 +129,7 @@ func (c *constants) collect(m *syntax.Module, o tla.Options, b Binding, each fun
 // key notes a key of a variable that a line shows. If the variable is a function on a constant, it
 // is a member of that.
 func (c *constants) key(variable int, key value.Value) {
-	domain := c.checker.Domain(variable)
+	domain := value.Domain(c.checker.Initial(variable))
 	for n, v := range c.doubtful {
 		if value.Identical(domain, v) {
 			c.add(n, key)
@@ -184,10 +186,10 @@ func (c *constants) line(b Binding, line []byte) {
 // add notes a member of a constant.
 func (c *constants) add(name string, v value.Value) {
 	m := member{name, v.Hash()}
-	if c.seen[m] {
+	if slices.ContainsFunc(c.seen[m], func(w value.Value) bool { return value.Identical(v, w) }) {
 		return
 	}
-	c.seen[m] = true
+	c.seen[m] = append(c.seen[m], v)
 	if set, ok := c.doubtful[name]; ok {
 		if _, in := value.Member(v, set); in == value.No {
 			c.foreign[name] = true
@@ -234,14 +236,9 @@ func (m *Mapped) look(line []byte) {
 		m.captured(line)
 		return
 	}
-	if m.ofConstants.size == 0 {
-		m.ofConstants = wants(m.paths)
-	}
-	for _, p := range m.paths {
-		m.terms.Set(p, value.Unknown)
-	}
-	if jsonline.IsValid(line) {
-		m.find(line, &m.ofConstants, func(i int, text []byte) { m.terms.Set(m.paths[i], m.texts.raw(text)) })
+	m.ofConstants.read(line)
+	for i, p := range m.paths {
+		m.terms.Set(p, m.ofConstants.value(i, m.texts))
 	}
 }
 

@@ -1,13 +1,12 @@
 package binding
 
 import (
-	"bytes"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
@@ -96,129 +95,49 @@ func (t texts) text(s string) value.Value {
 	return t.value(s)
 }
 
-// wanted are the paths of the values that a mapping file uses, as a tree, so that a line is gone
-// through only once.
-type wanted struct {
-	size  int // how many there are
-	leaf  int // which one ends here; -1 if none does
-	keys  []string
-	below []*wanted
-}
-
-func wants(paths []string) wanted {
-	root := wanted{size: len(paths), leaf: -1}
-	for i, path := range paths {
-		w := &root
-		for _, key := range strings.Split(path, ".") {
-			at := slices.Index(w.keys, key)
-			if at < 0 {
-				at = len(w.keys)
-				w.keys, w.below = append(w.keys, key), append(w.below, &wanted{leaf: -1})
-			}
-			w = w.below[at]
-		}
-		w.leaf = i
-	}
-	return root
-}
-
-// look calls found for every path that leads to a value, with its text. The text is valid JSON, which is
-// gone through once.
-func (w *wanted) look(s []byte, i int, found func(leaf int, text []byte)) (end int) {
-	object := s[i] == '{'
-	for at := 0; ; at++ {
-		if i = blank(s, i+1); s[i] == '}' || s[i] == ']' {
-			return i + 1
-		}
-		var below *wanted
-		if object {
-			to := skipped(s, i)
-			below = w.key(s[i+1 : to-1])
-			i = blank(s, blank(s, to)+1) // behind the colon
-		} else if len(w.keys) > 0 {
-			below = w.key(strconv.AppendInt(nil, int64(at), 10))
-		}
-		switch {
-		case below == nil:
-			end = skipped(s, i)
-		case len(below.keys) > 0 && (s[i] == '{' || s[i] == '['):
-			end = below.look(s, i, found)
-		default:
-			end = skipped(s, i)
-		}
-		if below != nil && below.leaf >= 0 {
-			found(below.leaf, s[i:end])
-		}
-		if i = blank(s, end); s[i] != ',' {
-			return i + 1
-		}
-	}
-}
-
-// key returns what is wanted below a key.
-func (w *wanted) key(name []byte) *wanted {
-	for i, k := range w.keys {
-		if string(name) == k {
-			return w.below[i]
-		}
-	}
-	return nil
-}
-
-// blank returns where the next token begins.
-func blank(s []byte, i int) int {
-	for s[i] == ' ' || s[i] == '\t' || s[i] == '\n' || s[i] == '\r' {
-		i++
-	}
-	return i
-}
-
-// skipped returns where a value ends.
-func skipped(s []byte, i int) int {
-	for open := 0; ; i++ {
-		switch s[i] {
-		case '"':
-			for i++; s[i] != '"'; i++ {
-				if s[i] == '\\' {
-					i++
-				}
-			}
-		case '{', '[':
-			open++
-			continue
-		case '}', ']':
-			open--
-		case ',', ':', ' ', '\t', '\n', '\r':
-			continue
-		default: // a number, or a word
-			for i+1 < len(s) && s[i+1] >= '+' && s[i+1] != ',' && s[i+1] != ']' && s[i+1] != '}' {
-				i++
-			}
-		}
-		if open == 0 {
-			return i + 1
-		}
-	}
-}
-
-// raw returns the value of a text.
-func (t texts) raw(s []byte) value.Value {
-	if s[0] == '"' {
-		if v, known := t[string(s[1:len(s)-1])]; known && bytes.IndexByte(s, '\\') < 0 {
-			return v
-		}
-	} else if len(s) < 10 && s[0] <= '9' && s[0] >= '0' {
-		n := int64(0)
-		for _, c := range s {
-			if c < '0' || c > '9' {
-				return t.json(gjson.ParseBytes(s))
-			}
-			n = 10*n + int64(c-'0')
-		}
-		return value.Int(n)
-	}
-	if s[0] == 't' || s[0] == 'f' {
+// raw returns the value of a piece of valid JSON; Unknown if it is empty.
+func (t texts) raw(s string) value.Value {
+	switch {
+	case s == "":
+		return value.Unknown
+	case s[0] == '"' && strings.IndexByte(s, '\\') < 0:
+		return t.value(s[1 : len(s)-1])
+	case s[0] == 't' || s[0] == 'f':
 		return value.Is(s[0] == 't').Value()
 	}
-	return t.json(gjson.ParseBytes(s))
+	if n, length := jsonline.Digits(s); length == len(s) && length < 18 {
+		return value.Int(int64(n))
+	}
+	return t.json(gjson.Parse(s))
+}
+
+// fields reads some $names from lines in JSON.
+type fields struct {
+	paths *jsonline.Paths
+	found []string // by path: its text in the current line
+	last  []field  // by path; lists and objects often repeat from line to line
+}
+
+type field struct {
+	text  []byte
+	value value.Value
+}
+
+func newFields(paths []string) *fields {
+	return &fields{jsonline.NewPaths(paths), make([]string, len(paths)), make([]field, len(paths))}
+}
+
+// read reports whether a line is valid JSON. If it is not, every value is unknown.
+func (f *fields) read(line []byte) bool { return f.paths.Find(line, f.found) }
+
+// value returns the value at path i of the line that was read last.
+func (f *fields) value(i int, t texts) value.Value {
+	text, last := f.found[i], &f.last[i]
+	if text == "" || text[0] != '[' && text[0] != '{' {
+		return t.raw(text)
+	}
+	if text != string(last.text) || last.value.Partly() { // two nulls may stand for different values
+		last.text, last.value = append(last.text[:0], text...), t.raw(text)
+	}
+	return last.value
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"github.com/tracecheck/tracecheck/spec/tla/value"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 )
 
 var paths = []string{"a", "a.b", "a.b.c", "list.1", "list.0.x", "x"}
@@ -20,12 +20,11 @@ func FuzzLook(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, line []byte) {
-		r := gjson.ParseBytes(line)
-		if !gjson.ValidBytes(line) || !r.IsObject() {
+		r, got := gjson.ParseBytes(line), newFields(paths)
+		require.Equal(t, jsonline.IsValid(line), got.read(line))
+		if !jsonline.IsValid(line) || !r.IsObject() {
 			return
 		}
-		m, w, got := &Mapped{}, wants(paths), make([]value.Value, len(paths))
-		m.find(line, &w, func(i int, text []byte) { got[i] = make(texts).raw(text) })
 		twice := false
 		r.ForEach(func(k, _ gjson.Result) bool {
 			twice = twice || k.Raw != `"`+k.Str+`"`
@@ -36,9 +35,9 @@ func FuzzLook(f *testing.F) {
 		}
 		for _, i := range []int{0, 5} {
 			if want := r.Get(paths[i]); want.Exists() {
-				require.Equal(t, make(texts).json(want).String(), got[i].String(), "%s of %s", paths[i], line)
+				require.Equal(t, make(texts).json(want).String(), got.value(i, make(texts)).String(), "%s of %s", paths[i], line)
 			} else {
-				require.True(t, got[i].None(), "%s of %s", paths[i], line)
+				require.Empty(t, got.found[i], "%s of %s", paths[i], line)
 			}
 		}
 	})

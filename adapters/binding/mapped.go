@@ -27,9 +27,9 @@ type Mapped struct {
 	patterns []*regexp.Regexp
 	texts    texts
 	paths    []string // of constants
-	wanted   wanted   // the $names as a tree
+	wanted   *fields  // all $names
 
-	ofConstants wanted // only those in paths
+	ofConstants *fields // only those in paths
 
 	checker  *tla.Checker
 	terms    *tla.Terms
@@ -88,7 +88,7 @@ func (m *Mapped) Bind(c *tla.Checker) error {
 	m.checker, m.terms = c, c.Terms()
 	m.rules, m.messages = make(map[string][]rule), make(map[string]*tla.Pattern)
 	err := m.bind()
-	m.texts, m.wanted = c.Words(), wanted{}
+	m.texts, m.wanted, m.ofConstants = c.Words(), newFields(m.terms.Names), newFields(m.paths)
 	return adapters.InFile(m.name, err)
 }
 

@@ -21,10 +21,16 @@ type named struct {
 	known   map[string]meant // by event
 	actions []tla.Action
 	key     func(int, value.Value) // see watch
+
+	typos    map[string]string // by key: the one that was probably meant, or ""
+	mistakes adapters.Mistakes
 }
 
+// mostNames is how many events and keys are remembered.
+const mostNames = 1 << 12
+
 // Own returns the binding of a log that uses the specification's names.
-func Own() Binding { return &named{} }
+func Own() Binding { return &named{typos: make(map[string]string)} }
 
 func (o *named) Bind(c *tla.Checker) error {
 	o.checker, o.known, o.actions, o.texts = c, make(map[string]meant), c.Actions(), c.Words()
@@ -40,6 +46,13 @@ func (o *named) Bind(c *tla.Checker) error {
 }
 
 func (o *named) Read(line []byte, e *tla.Event, m *Memory) adapters.Outcome {
+	o.mistakes.Reset()
+	out := o.read(line, e, m)
+	out.Mistakes = o.mistakes.List
+	return out
+}
+
+func (o *named) read(line []byte, e *tla.Event, m *Memory) adapters.Outcome {
 	if !jsonline.IsValid(line) {
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: "not JSON"}
 	}
@@ -72,6 +85,8 @@ func (o *named) Read(line []byte, e *tla.Event, m *Memory) adapters.Outcome {
 				e.After = append(e.After, o.claim(i, v))
 			} else if k.Str == "clock" {
 				m.Clock = v.Int()
+			} else {
+				o.unknownKey(r, k.Str, v)
 			}
 		}
 		return true
@@ -114,7 +129,7 @@ func (o *named) action(event string) (a meant) {
 	} else if err != nil {
 		a.why = unchecked + err.Error()
 	}
-	if len(o.known) < 1<<12 {
+	if len(o.known) < mostNames {
 		o.known[strings.Clone(event)] = a
 	}
 	return a

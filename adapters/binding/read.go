@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/spec/tla"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -24,21 +23,21 @@ func (m *Mapped) Read(data []byte, e *tla.Event, memory *Memory) adapters.Outcom
 		e.NoStep, e.Begin = true, m.set
 		return adapters.Outcome{}
 	}
-	if _, known := m.rules[name]; !known {
+	rules, known := m.rules[name]
+	if !known {
 		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "no step for the event " + name}
 	}
 	if !memory.Late {
-		return m.choose(name, e)
+		return m.choose(rules, e)
 	}
 	e.Late = func() {
-		e.NoStep = m.choose(name, e).Why != "" || e.NoStep
+		e.NoStep = m.choose(rules, e).Why != "" || e.NoStep
 	}
 	return adapters.Outcome{}
 }
 
 // choose finds the rule for the current line, in the current state.
-func (m *Mapped) choose(name string, e *tla.Event) adapters.Outcome {
-	rules := m.rules[name]
+func (m *Mapped) choose(rules []rule, e *tla.Event) adapters.Outcome {
 	at := slices.IndexFunc(rules, func(r rule) bool { return r.when == nil || r.when.Value().Truth() == value.Yes })
 	if at < 0 || rules[at].kind == nothing && len(rules[at].shows) == 0 {
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: "no step of the specification"}
@@ -117,30 +116,19 @@ func (m *Mapped) values(data []byte) (name string, out adapters.Outcome) {
 	if len(m.patterns) > 0 {
 		return m.captured(data)
 	}
-	if !jsonline.IsValid(data) {
+	if !m.wanted.read(data) {
 		if bytes.HasPrefix(data, []byte("{")) { // a line that was cut may have been a step
 			return "", adapters.Outcome{Verdict: adapters.Damaged, Why: "not JSON"}
 		}
 		return "", adapters.Outcome{Verdict: adapters.Unrecognised, Why: "not JSON"}
 	}
-	if m.wanted.size != len(m.terms.Names) {
-		m.wanted = wants(m.terms.Names)
-	}
 	for i := range m.terms.Names {
-		m.terms.SetAt(i, value.Unknown)
+		m.terms.SetAt(i, m.wanted.value(i, m.texts))
 	}
-	m.find(data, &m.wanted, func(i int, text []byte) { m.terms.SetAt(i, m.texts.raw(text)) })
 	if name = word(m.keys.event); name == "?" {
 		return "", adapters.Outcome{Verdict: adapters.Unrecognised, Why: "no event"}
 	}
 	return name, adapters.Outcome{}
-}
-
-// find calls found for every value that is wanted of a line in JSON.
-func (m *Mapped) find(line []byte, of *wanted, found func(int, []byte)) {
-	if at := blank(line, 0); line[at] == '{' || line[at] == '[' {
-		of.look(line, at, found)
-	}
 }
 
 // captured gives the $names what the first pattern captures that fits a line of text.

@@ -22,11 +22,13 @@ func (m *Machine) refuse(e *tla.Event) {
 		m.breach(b)
 		return
 	}
-	b.Message = fmt.Sprintf("%s is not a step of %s", e, m.checker.Name())
 	if m.explained++; m.explained <= mostExplained {
 		m.explain(b, e)
 	} else if b.About = m.about[e.Action]; b.About == "" {
 		b.About = e.Action
+	}
+	if b.Message == "" {
+		b.Message = fmt.Sprintf("%s is not a step of %s", e, m.checker.Name())
 	}
 	m.about[e.Action] = b.About
 	m.decided[b.Rule].Broken++

@@ -129,21 +129,26 @@ func (c *compiler) unchanged(e *syntax.Expr, env *scope, then step) step {
 // keep is UNCHANGED of at most 64 variables.
 func (c *compiler) keep(list []int, at closure, then step) step {
 	return func(f *frame) {
-		set, same := uint64(0), value.Yes // set has a bit for each variable that gets its value here
+		given, same := uint64(0), value.Yes // given has a bit for each variable that had its value already
+		now, next := f.now, f.next
 		for i, x := range list {
-			if f.next[x].None() {
-				if f.next[x], set = f.now[x], set|1<<i; f.why != nil {
-					f.why.set[x] = at.body.Place
-				}
-			} else if !f.next[x].Same(f.now[x]) {
-				same = same.And(value.Equal(f.next[x], f.now[x]))
+			if next[x].None() {
+				next[x] = now[x]
+			} else if given |= 1 << i; next[x] != now[x] {
+				same = same.And(value.Equal(next[x], now[x]))
+			}
+		}
+		for i := 0; f.why != nil && i < len(list); i++ {
+			if given>>i&1 == 0 {
+				f.why.set[list[i]] = at.body.Place
 			}
 		}
 		c.test(f, same, at, then)
-		for i, x := range list {
-			if set>>i&1 == 1 {
-				f.next[x] = value.Value{}
+		for _, x := range list {
+			if given&1 == 0 {
+				next[x] = value.Value{}
 			}
+			given >>= 1
 		}
 	}
 }

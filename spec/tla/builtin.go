@@ -30,13 +30,16 @@ func (c *compiler) builtin(e *syntax.Expr, env *scope, primed bool) (eval, bool)
 		if x, ok := c.swept(e, env, primed); ok {
 			return x, true
 		}
+		if x, ok := c.barred(e, env, primed); ok {
+			return x, true
+		}
 	case `\X`:
 		return c.product(e, env, primed), true
 	case "ENABLED":
 		return c.enabled(e, env), true
 	case "Max", "Min":
-		if set := e.Args[0]; set.Kind == syntax.Set && len(set.Args) == 2 { // without building the set
-			return applied2(strings.ToLower(e.Name)+" of", c.expr(set.Args[0], env, primed), c.expr(set.Args[1], env, primed)), true
+		if len(e.Args) == 1 {
+			return c.extremeOf(e.Args[0], env, primed, e.Name == "Max"), true
 		}
 	case `\cup`:
 		if one := e.Args[1]; one.Kind == syntax.Set && len(one.Args) == 1 {
@@ -62,7 +65,7 @@ func applied1(name string, a eval) eval {
 	switch name {
 	case "~", "-.", "Len", "Head", "Last", "Seq", "SUBSET", "Known":
 		return func(f *frame) value.Value { return op(a(f)) }
-	case "Tail", "DOMAIN", "Max", "Min", "Cardinality":
+	case "Tail", "DOMAIN", "Cardinality":
 		return func(f *frame) value.Value {
 			x := a(f)
 			f.spend(listing(x))
@@ -87,8 +90,12 @@ func applied2(name string, a, b eval) eval {
 	case "<", ">", "<=", ">=", "+", "-", "*", `\div`, "%", "..", "IsPrefix", "min of", "max of":
 		return func(f *frame) value.Value { return op(a(f), b(f)) }
 	case "=", "#":
+		equals := name == "="
 		return func(f *frame) value.Value {
 			x, y := a(f), b(f)
+			if x.Kind() == value.KindInt && y.Kind() == value.KindInt || x == y && !x.Partly() {
+				return value.Is((x == y) == equals).Value()
+			}
 			if x.IsSet() && (x.Partly() || y.Partly()) {
 				f.spend((value.Size(x) + value.Size(y)) / 8)
 			}

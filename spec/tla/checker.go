@@ -39,6 +39,7 @@ type Checker struct {
 
 	frame frame
 	walk  walk
+	spare *state // memory for the next state; may be nil
 	*Standing
 	first *Standing // before the first line of any log
 }
@@ -224,10 +225,11 @@ func (c *Checker) Variable(name string) (i int, ok bool) {
 	return i, ok
 }
 
-// Domain returns the domain of a variable, if it is a function.
-func (c *Checker) Domain(variable int) value.Value {
-	return value.Domain(c.states[0].values[variable])
-}
+// Variables returns the names of all variables.
+func (c *Checker) Variables() []string { return c.module.Variables }
+
+// Initial returns the value of a variable in one of the initial states.
+func (c *Checker) Initial(variable int) value.Value { return c.first.states[0].values[variable] }
 
 // Sure reports whether a state remains that rests on no assumption. If not, it is not known
 // whether the system conforms.

@@ -15,18 +15,26 @@ type choices struct {
 	whole    []int     // variables that are read in another way
 	outside  []int     // slots that are bound outside
 	bad      bool      // it depends on something else
-
-	seen map[uint64]*inputs // by the hash of the choice
 }
 
 // inputs are the values that the body last read for one choice.
 type inputs struct {
-	values []value.Value // v and v[i] for each element, then the whole variables
-	held   bool          // the body was true
+	elements []reading
+	whole    []value.Value
+	result   value.Value // TRUE or unknown; none if the body must be evaluated
+}
+
+// reading is v[i] as it was read last.
+type reading struct {
+	variable      int
+	of, key, part value.Value // v, i and v[i]
+	place         int         // of i among the keys of v
 }
 
 // element is v[i], where i is the name in a slot.
 type element struct{ variable, slot int }
+
+func (e element) in(f *frame) value.Value { return value.Apply(f.now[e.variable], f.local[e.slot]) }
 
 // sawElement notes that v[x] is read.
 func (c *compiler) sawElement(variable int, x *syntax.Expr, env *scope) {
@@ -55,7 +63,7 @@ func (c *compiler) changed(slots []int, compile func() eval) eval {
 	if !c.growing || len(slots) == 0 {
 		return compile()
 	}
-	r := &choices{slot: slices.Min(slots), seen: make(map[uint64]*inputs)}
+	r := &choices{slot: slices.Min(slots)}
 	c.choices = append(c.choices, r)
 	body := compile()
 	c.choices = c.choices[:len(c.choices)-1]
@@ -70,48 +78,49 @@ func (c *compiler) changed(slots []int, compile func() eval) eval {
 	if r.bad {
 		return body
 	}
-	by := append(slices.Clone(slots), r.outside...)
+	seen := memo[inputs]{slots: slices.Concat(slots, r.outside)}
 	return func(f *frame) value.Value {
-		key := uint64(3)
-		for _, s := range by {
-			if v := f.local[s]; !v.None() {
-				key = key*1000003 + v.Hash()
-			}
-		}
-		last := r.seen[key]
-		if last == nil {
-			if len(r.seen) == mostChoices {
-				return body(f)
-			}
-			last = &inputs{values: make([]value.Value, 2*len(r.elements)+len(r.whole))}
-			r.seen[key] = last
-		}
-		if r.refresh(f, last); last.held {
-			return value.True
+		last := seen.of(f)
+		if r.refresh(f, last); !last.result.None() {
+			return last.result
 		}
 		picks := f.picks
 		v := body(f)
-		last.held = v == value.True && picks == f.picks
+		if v != value.False && picks == f.picks {
+			last.result = v
+		}
 		return v
 	}
 }
 
-// mostChoices is how many choices of one quantifier are remembered.
-const mostChoices = 4096
-
 // refresh reads the present inputs. If one has changed, the body must be evaluated again.
 func (r *choices) refresh(f *frame, last *inputs) {
-	values := last.values
-	for _, e := range r.elements {
-		if v := f.now[e.variable]; v != values[0] {
-			part := value.Apply(v, f.local[e.slot])
-			last.held = last.held && part == values[1]
-			values[0], values[1] = v, part
+	if last.whole == nil {
+		last.whole = make([]value.Value, len(r.whole))
+		for _, e := range r.elements {
+			last.elements = append(last.elements, reading{variable: e.variable, key: f.local[e.slot]})
 		}
-		values = values[2:]
+	}
+	now, elements := f.now, last.elements
+	for i := range elements {
+		if e := &elements[i]; e.of != now[e.variable] && e.changes(now[e.variable]) {
+			last.result = value.Value{}
+		}
 	}
 	for i, v := range r.whole {
-		last.held = last.held && f.now[v] == values[i]
-		values[i] = f.now[v]
+		if now[v] != last.whole[i] {
+			last.whole[i], last.result = now[v], value.Value{}
+		}
 	}
+}
+
+// changes reads another value of v, and reports whether v[i] is another one too.
+func (e *reading) changes(v value.Value) bool {
+	part, ok := value.At(v, e.key, e.place)
+	if !ok {
+		part, e.place = value.Apply(v, e.key), value.Place(v, e.key)
+	}
+	changed := part != e.part || part.IsUnknown()
+	e.of, e.part = v, part
+	return changed
 }

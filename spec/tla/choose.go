@@ -1,6 +1,8 @@
 package tla
 
 import (
+	"slices"
+
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -11,23 +13,24 @@ import (
 
 // picked is one choice that was made.
 type picked struct {
-	from     uint64 // the hash of the values
-	at, most int    // which one was taken, of how many
+	from []value.Value
+	at   int // which one was taken
 }
 
 // mostPicks is how many combinations are tried.
 const mostPicks = 200
 
-// take returns which of n values is picked.
-func (f *frame) take(from uint64, n int) int {
+// take returns the value that is picked from these.
+func (f *frame) take(from []value.Value) value.Value {
 	f.picks++
-	for i := range f.picked {
-		if f.picked[i].from == from {
-			return f.picked[i].at
+	f.spend(len(f.picked) / 8)
+	for _, p := range f.picked {
+		if slices.EqualFunc(p.from, from, value.Identical) {
+			return from[p.at]
 		}
 	}
-	f.picked = append(f.picked, picked{from: from, most: n})
-	return 0
+	f.picked = append(f.picked, picked{from: append([]value.Value(nil), from...)})
+	return from[0]
 }
 
 // everyPick runs something with every combination of what CHOOSE may pick, until it returns false.
@@ -35,7 +38,7 @@ func (f *frame) everyPick(run func() bool) {
 	f.picked = f.picked[:0]
 	for n := 1; run(); n++ {
 		last := len(f.picked) - 1
-		for ; last >= 0 && f.picked[last].at+1 == f.picked[last].most; last-- {
+		for ; last >= 0 && f.picked[last].at+1 == len(f.picked[last].from); last-- {
 		}
 		if last < 0 {
 			return
@@ -88,11 +91,7 @@ func (c *compiler) choose(e *syntax.Expr, env *scope, primed bool) eval {
 		if len(found) == 1 {
 			return found[0]
 		}
-		from := uint64(len(found))
-		for _, v := range found {
-			from = from*1000003 + v.Hash()
-		}
-		return found[f.take(from, len(found))]
+		return f.take(found)
 	}
 }
 
@@ -128,7 +127,26 @@ func (c *compiler) extreme(e *syntax.Expr, env *scope, primed bool) (eval, bool)
 		!is(by.Args[0], x) || !is(by.Args[1], y) || mentions(all.Binds[0].Set, x) {
 		return nil, false
 	}
-	set := c.expr(e.Binds[0].Set, env, primed)
-	greatest := by.Name == ">="
-	return func(f *frame) value.Value { return value.Extreme(f.built(set(f)), greatest) }, true
+	return c.extremeOf(e.Binds[0].Set, env, primed, by.Name == ">="), true
+}
+
+// extremeOf compiles the greatest or the least member of a set. It does not build {a, b}.
+func (c *compiler) extremeOf(e *syntax.Expr, env *scope, primed, greatest bool) (x eval) {
+	written := closure{e, env, c.home}
+	if b := c.resolve(e, env).bound; b != nil && b.from != nil && b.from.primed == primed {
+		written = b.from.closure
+	}
+	if written.body.Kind != syntax.Set || len(written.body.Args) != 2 {
+		set := c.expr(e, env, primed)
+		return func(f *frame) value.Value { return value.Extreme(f.built(set(f)), greatest) }
+	}
+	op := "min of"
+	if greatest {
+		op = "max of"
+	}
+	c.within(written.home, func() {
+		both := c.all(written.body.Args, written.env, primed)
+		x = applied2(op, both[0], both[1])
+	})
+	return x
 }

@@ -218,7 +218,9 @@ func (c *compiler) shared(m meaning, primed bool) eval {
 		c.prefixes, c.choices = []*prefix{p}, nil
 		c.within(m.home, func() { x.run, x.fixed = c.compile(m.body, nil, primed) })
 		c.prefixes, c.choices = prefixes, choices
-		x.variables = append(p.whole, p.sequences...)
+		for _, in := range p.inputs {
+			x.variables = append(x.variables, in.variable)
+		}
 		c.ready[key] = x
 	}
 	for _, v := range x.variables {

@@ -48,6 +48,18 @@ func IsModelValue(m *syntax.Module, name string) bool {
 	return plain
 }
 
+// IsNumber reports whether the specification does arithmetic with a constant.
+func IsNumber(m *syntax.Module, name string) (is bool) {
+	arithmetic := strings.Fields(`< > <= >= + - * \div % ^ ..`)
+	for _, d := range m.Defs {
+		syntax.Walk(d.Body, func(e *syntax.Expr) bool {
+			is = is || slices.Contains(arithmetic, e.Name) && slices.ContainsFunc(e.Args, func(a *syntax.Expr) bool { return a.Kind == syntax.Call && a.Name == name })
+			return !is
+		})
+	}
+	return is
+}
+
 // Placeholder stands for a constant until the log has been read. It lets us recognise the
 // variables that have the constant as their domain.
 func Placeholder(constant string) value.Value { return value.SetOf(value.String("one of " + constant)) }

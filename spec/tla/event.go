@@ -34,7 +34,8 @@ type Event struct {
 // Argument is an argument of the action. The zero Argument is one that the line does not show.
 type Argument struct {
 	Value value.Value
-	Loose bool // the value is as a log writes it, see [value.Shows]
+	Loose bool        // the value is as a log writes it, see [value.Shows]
+	like  value.Value // a value that the specification has in its place, see [value.Like]
 
 	// Or the argument is a record, of which some fields are known, and a condition.
 	Fields, Values []value.Value
@@ -46,7 +47,7 @@ func (e *Event) String() string {
 	if e.Action == "" {
 		return "any step"
 	}
-	return called(e.Action, len(e.Args), func(i int) string { return e.Args[i].Value.String() })
+	return called(e.Action, len(e.Args), func(i int) string { return value.Like(e.Args[i].Value, e.Args[i].like).String() })
 }
 
 func called(name string, n int, arg func(int) string) string {
@@ -80,7 +81,8 @@ func (e *Event) shown(variable int) (v value.Value) {
 // allows reports whether the argument may be v.
 func (a *Argument) allows(v value.Value) bool {
 	if !a.Value.None() {
-		return value.Shows(a.Value, v) != value.No
+		a.like = v
+		return a.Value == v || value.Shows(a.Value, v) != value.No
 	}
 	for i, f := range a.Fields {
 		if value.Equal(value.Apply(v, f), a.Values[i]) == value.No {

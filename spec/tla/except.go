@@ -41,7 +41,7 @@ func (u *update) change(f *frame, v value.Value, at int) value.Value {
 	k := u.path[at](f)
 	old := value.Apply(v, k)
 	if v.IsUnknown() {
-		return v
+		return value.Unknown
 	}
 	if elements, ok := value.Elements(v); ok && len(elements) == 0 {
 		return v // nothing is in its domain

@@ -117,7 +117,8 @@ func (c *Checker) closest(e *Event) string {
 				best = called(action, len(f.taken), func(i int) string { return f.taken[i].String() })
 			}
 		}
-		f.everyPick(func() bool { run(f); return false })
+		// An action with many choices must not use up the time of the others.
+		f.bounded(leastWork, func() { f.everyPick(func() bool { run(f); return false }) })
 	}
 	if e.Action != "" && !e.Until {
 		try(e.Action, 1)

@@ -157,7 +157,11 @@ func (c *compiler) field(e *syntax.Expr, env *scope, primed bool) eval {
 	}
 	r := c.expr(e.Args[0], env, primed)
 	return func(f *frame) (v value.Value) {
-		v, at = value.Field(r(f), name, at)
+		record := r(f)
+		v, ok := value.At(record, name, at)
+		if !ok {
+			v, at = value.Field(record, name, at)
+		}
 		return v
 	}
 }

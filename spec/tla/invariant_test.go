@@ -13,7 +13,7 @@ import (
 // TestRemembered: invariants that remember what they have found say the same as without a memory,
 // however the logs change.
 func TestRemembered(t *testing.T) {
-	names := []string{"LogMatching", "LastOfTerm", "Complete"}
+	names := []string{"LogMatching", "LastOfTerm", "Complete", "NotAhead", "OwnTerm"}
 	c := open(t, "testdata/logs.tla", Options{Invariants: names})
 	var plain []eval
 	for _, n := range names {
@@ -41,6 +41,23 @@ func TestRemembered(t *testing.T) {
 	for k := range names {
 		require.Greater(t, said[k][value.Yes], 100, names[k])
 		require.Greater(t, said[k][value.No], 100, names[k])
+	}
+}
+
+// TestElectionsStayCheap: a new term does not send an invariant through the whole log again.
+func TestElectionsStayCheap(t *testing.T) {
+	c := open(t, "testdata/logs.tla", Options{Invariants: []string{"LogMatching", "NotAhead", "LastOfTerm"}})
+	v := c.states[0].values
+	for term := int64(1); term <= 500; term++ {
+		for i := range int64(3) {
+			server, entry := value.Int(i+1), value.Record([]string{"term"}, []value.Value{value.Int(term)})
+			v[0] = value.Set(v[0], server, value.Append(value.Apply(v[0], server), entry))
+			v[1] = value.Set(v[1], server, value.Int(term))
+		}
+		for _, i := range c.invariants {
+			require.Equal(t, value.Yes, c.truth(i), i.name)
+			require.Less(t, c.frame.work, 400, "%s in term %d", i.name, term)
+		}
 	}
 }
 

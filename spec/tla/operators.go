@@ -92,8 +92,8 @@ var binary = map[string]op2{
 	"@@":        value.Merge,
 	"(+)":       value.BagPlus,
 	"(-)":       value.BagMinus,
-	"BagAdd":    func(a, b value.Value) value.Value { return value.BagPlus(a, value.BagOf(value.SetOf(b))) },
-	"BagRemove": func(a, b value.Value) value.Value { return value.BagMinus(a, value.BagOf(value.SetOf(b))) },
+	"BagAdd":    func(a, b value.Value) value.Value { return value.BagPlus(a, value.BagOfOne(b)) },
+	"BagRemove": func(a, b value.Value) value.Value { return value.BagMinus(a, value.BagOfOne(b)) },
 	"BagIn":     func(a, b value.Value) value.Value { return value.In(a, value.Domain(b)).Value() },
 	"CopiesIn":  copiesIn,
 	`\o`:        value.Concat,
@@ -121,7 +121,7 @@ var binary = map[string]op2{
 
 func isKnown(v value.Value) value.Value {
 	if v.IsUnknown() {
-		return v
+		return value.Unknown
 	}
 	return value.True
 }

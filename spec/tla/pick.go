@@ -2,6 +2,7 @@ package tla
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -63,7 +64,7 @@ func (p *pick) search(f *frame, set value.Value, arg *Argument) {
 		pattern = arg.pattern
 	}
 	tried, reached := false, f.reached
-	if len(names) > 0 && set.Kind() != value.KindNetwork && !value.Listable(set, 1<<20) {
+	if len(names) > 0 && set.IsSet() && set.Kind() != value.KindNetwork && !value.Listable(set, 1<<20) {
 		names = nil // so that every member that we pass counts as work
 	}
 	var vague []value.Value
@@ -85,15 +86,28 @@ func (p *pick) search(f *frame, set value.Value, arg *Argument) {
 		p.bind(f, v, value.Yes)
 	}
 	switch {
-	case all && !tried && f.why != nil:
-		f.why.note(f, Reason{Place: p.at.Place, For: "  is " + set.String() + ", which has no " + p.name + " for this step"})
+	case all && f.why != nil:
+		p.blame(f, tried)
 	case !all:
 		for _, v := range value.Some(set) {
 			f.spend(1)
 			p.bind(f, v, value.Yes)
 		}
-		p.bind(f, value.Unknown, value.Maybe)
+		p.bind(f, value.Partial(names, values[:len(names)]), value.Maybe)
 	}
+}
+
+// blame notes that the set has no member for the line. That says more than how one member differs.
+func (p *pick) blame(f *frame, tried bool) {
+	held := f.held
+	if best := f.why.best; best != nil && !p.fixed && (best.slot-1 == p.slot || slices.Contains(p.parts, best.slot-1)) {
+		f.why.best, f.held = nil, best.Held
+	} else if tried {
+		return
+	}
+	f.why.begin()
+	f.why.note(f, Reason{Place: p.at.Place, For: "  is " + p.set(f).String() + ", which has no " + p.name + " for this step"})
+	f.held = held
 }
 
 // given binds each member that may be the value which the line shows.
@@ -104,9 +118,14 @@ func (p *pick) given(f *frame, v, set value.Value) {
 		return
 	}
 	if f.why != nil {
-		r := Reason{Place: p.at.Place, For: fmt.Sprintf("  is %s, and %s is %s", set, p.name, v)}
+		like := value.Example(set)
+		if p.part == 0 {
+			f.line.arg(p.argument - 1).like = like
+		}
+		shown := value.Like(v, like)
+		r := Reason{Place: p.at.Place, For: fmt.Sprintf("  is %s, and %s is %s", set, p.name, shown)}
 		if p.foreign(v) {
-			r.Kind, r.Text = Outside, fmt.Sprintf("argument %d is %s, which is not in %s", p.argument, v, set)
+			r.Kind, r.Text = Outside, fmt.Sprintf("argument %d is %s, which is not in %s", p.argument, shown, set)
 		}
 		f.why.note(f, r)
 	}

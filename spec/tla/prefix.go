@@ -1,6 +1,7 @@
 package tla
 
 import (
+	"math"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
@@ -13,35 +14,67 @@ import (
 
 // prefix is what a condition about n reads, collected while it is compiled.
 type prefix struct {
-	name      string
-	slot      int    // of n; what is older is bound outside
-	outside   []int  // slots that are read and bound outside
-	sequences []int  // variables that are read as v[x][n], or SubSeq(v[x], 1, n)
-	plain     []int  // variables that are read as v[n], or SubSeq(v, 1, n)
-	whole     []int  // variables that are read in another way
-	within    *[]int // sequences or plain, while v[x] or v is compiled
-	of        int    // that variable
-	bad       bool   // it depends on something else
+	name    string
+	slot    int       // of n; older slots are bound outside
+	outside []int     // slots that are read and bound outside
+	inputs  []input   // the variables that are read
+	bars    []element // see [bar]
+	within  *input    // set while the s of s[n] is compiled
+	bad     bool      // it depends on something else
 
-	memories map[uint64]*memory
+	memories memo[memory]
+	current  *memory // the one that is being extended; nil for a set that is no interval
+}
+
+// input is a variable that a condition about n reads, and how much of it.
+type input struct {
+	variable int
+	extent   extent
+	key      int // the slot of x, for oneLog
+}
+
+type extent uint8
+
+const (
+	anything extent = iota
+	ownLog          // v[n], or SubSeq(v, 1, n)
+	oneLog          // v[x][n], where x is bound outside
+	anyLog          // v[e][n], for any other e
+)
+
+// unchanged returns up to which n the condition reads the same in two values of the variable.
+func (in input) unchanged(f *frame, old, now value.Value) int64 {
+	if in.extent == oneLog && old != now {
+		old, now = value.Apply(old, f.local[in.key]), value.Apply(now, f.local[in.key])
+	}
+	switch {
+	case old == now || in.extent == anything && value.Identical(old, now):
+		return math.MaxInt64
+	case in.extent == anything || old.Kind() != now.Kind():
+		return math.MinInt64
+	case in.extent == anyLog:
+		return value.CommonPrefix(old, now)
+	}
+	return int64(value.SamePrefix(old, now))
 }
 
 // memory is what was found for one choice of the names that are bound outside.
 type memory struct {
 	first, good int64 // for these the condition was evaluated
 	found       value.Value
-	variables   []value.Value
+	variables   []value.Value // by input; empty if nothing is remembered
+	bars        []bar
 }
 
 // saw notes that a variable is read.
 func (c *compiler) saw(variable int) {
 	for _, p := range c.prefixes {
-		list := &p.whole
-		if p.within != nil && p.of == variable {
-			list = p.within
+		in := input{variable: variable}
+		if p.within != nil && p.within.variable == variable {
+			in = *p.within
 		}
-		if !slices.Contains(*list, variable) {
-			*list = append(*list, variable)
+		if !slices.Contains(p.inputs, in) {
+			p.inputs = append(p.inputs, in)
 		}
 	}
 	for _, r := range c.choices {
@@ -80,39 +113,53 @@ func (c *compiler) upTo(s, n *syntax.Expr, env *scope, compile func()) {
 	at := slices.IndexFunc(c.prefixes, func(p *prefix) bool { return b != nil && p.name != "" && p.slot == b.slot })
 	if at >= 0 {
 		p := c.prefixes[at]
-		defer func(within *[]int, of int) { p.within, p.of = within, of }(p.within, p.of)
-		if p.within = &p.plain; s.Kind == syntax.Apply && !mentions(s.Args[1], s.Args[0].Name) {
-			p.within, s = &p.sequences, s.Args[0]
+		defer func(within *input) { p.within = within }(p.within)
+		p.within = &input{extent: ownLog}
+		if s.Kind == syntax.Apply && !mentions(s.Args[1], s.Args[0].Name) {
+			p.within.extent = anyLog
+			if x := c.resolve(s.Args[1], env).bound; p.isOutside(x) {
+				p.within.extent, p.within.key = oneLog, x.slot
+			}
+			s = s.Args[0]
 		}
-		p.of, _ = c.isVariable(s, env)
+		p.within.variable, _ = c.isVariable(s, env)
 	}
 	compile()
 }
+
+// isOutside reports whether a quantifier around the condition binds a name. b may be nil.
+func (p *prefix) isOutside(b *binding) bool { return b != nil && b.slot >= 0 && b.slot < p.slot }
 
 // remembered compiles \A or a filter over 1..k. It returns nil if it is of another form.
 func (c *compiler) remembered(e *syntax.Expr, env *scope) eval {
 	if !c.growing || len(e.Binds) != 1 || len(e.Binds[0].Names) != 1 || e.Binds[0].Tuple {
 		return nil
 	}
+	if x := exchanged(e); x != nil {
+		return c.expr(x, env, false)
+	}
 	set, fixed := c.compile(e.Binds[0].Set, env, false)
 	if fixed { // it does not grow
 		return nil
 	}
-	p := &prefix{name: e.Binds[0].Names[0], slot: c.slot(), memories: make(map[uint64]*memory)}
+	p := &prefix{name: e.Binds[0].Names[0], slot: c.slot()}
 	c.prefixes = append(c.prefixes, p)
 	body := c.expr(e.Args[0], &scope{env, p.name, &binding{slot: p.slot}}, false)
 	c.prefixes = c.prefixes[:len(c.prefixes)-1]
-	if p.bad || len(p.sequences)+len(p.plain) == 0 {
+	if p.bad || !slices.ContainsFunc(p.inputs, func(in input) bool { return in.extent != anything }) {
 		return nil
 	}
+	p.memories.slots = p.outside
 	all := e.Kind == syntax.All
 	return func(f *frame) value.Value {
 		s := set(f)
 		first, last, ok := value.Ends(s)
-		if !ok {
+		if !ok || first < 1 {
+			p.current = nil
 			return p.afresh(f, s, body, all)
 		}
 		m := p.recall(f, first)
+		p.current = m
 		picks := f.picks
 		for n := m.good + 1; n <= last; n++ {
 			f.spend(1)
@@ -162,38 +209,21 @@ func (p *prefix) afresh(f *frame, s value.Value, body eval, all bool) value.Valu
 
 // recall returns what is still true of what was found earlier.
 func (p *prefix) recall(f *frame, first int64) *memory {
-	key := uint64(7)
-	for _, s := range p.outside {
-		if v := f.local[s]; !v.None() {
-			key = key*1000003 + v.Hash()
-		}
-	}
-	m := p.memories[key]
-	if m == nil {
-		if len(p.memories) > 4096 {
-			clear(p.memories)
-		}
-		m = &memory{}
-		p.memories[key] = m
-	}
+	m := p.memories.of(f)
 	good := m.good
-	if m.variables == nil || m.first != first {
+	if len(m.variables) == 0 || m.first != first {
 		good = first - 1
 	}
-	for i, v := range p.whole {
-		if good >= first && !value.Identical(m.variables[i], f.now[v]) {
-			good = first - 1
+	for i, in := range p.inputs {
+		if good >= first {
+			good = min(good, in.unchanged(f, m.variables[i], f.now[in.variable]))
 		}
 	}
-	for i, v := range p.sequences {
-		if good >= first {
-			good = min(good, value.CommonPrefix(m.variables[len(p.whole)+i], f.now[v]))
-		}
+	if m.bars == nil {
+		m.bars = make([]bar, len(p.bars))
 	}
-	for i, v := range p.plain {
-		if good >= first {
-			good = min(good, int64(value.SamePrefix(m.variables[len(p.whole)+len(p.sequences)+i], f.now[v])))
-		}
+	for i, height := range p.bars {
+		good = min(good, m.bars[i].move(height.in(f)))
 	}
 	m.first, m.good = first, max(first-1, good)
 	if m.found.None() || m.good < first {
@@ -202,10 +232,8 @@ func (p *prefix) recall(f *frame, first int64) *memory {
 		m.found = value.Intersect(m.found, value.Interval(first, m.good))
 	}
 	m.variables = m.variables[:0]
-	for _, list := range [...][]int{p.whole, p.sequences, p.plain} {
-		for _, v := range list {
-			m.variables = append(m.variables, f.now[v])
-		}
+	for _, in := range p.inputs {
+		m.variables = append(m.variables, f.now[in.variable])
 	}
 	return m
 }

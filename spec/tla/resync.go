@@ -25,16 +25,30 @@ func (c *Checker) Gap() { c.states = []*state{c.lost(&Event{})} }
 // Resync goes on after a line that was refused, as if it were true: the action is taken although
 // it is not allowed, and then the variables are what the line shows.
 func (c *Checker) Resync(e *Event) {
-	s := join(c.states)
-	s.assumed = len(c.states) > 1 || c.states[0].assumed
 	if c.refused == nil {
 		c.refused = c.states[0]
 	}
-	c.states = []*state{s}
-	c.aside(func() { believe(e.Before, s.values, s.values) })
-	if e.NoStep || len(e.Before) > 0 && c.Step(e) {
+	// A few states stay apart. Joining them could make the whole network unknown for good.
+	if len(c.states) > leastWidth {
+		c.states = []*state{join(c.states)}
+	}
+	var all stateSet
+	for _, s := range c.states {
+		s = s.copy()
+		c.aside(func() { believe(e.Before, s.values, s.values) })
+		all.add(s)
+	}
+	if c.states = all.list; e.NoStep || len(e.Before) > 0 && c.Step(e) {
 		return
 	}
+	c.force(e)
+}
+
+// force takes a step although it is not allowed, in the way that breaks the fewest conditions.
+func (c *Checker) force(e *Event) {
+	s := join(c.states)
+	s.assumed = len(c.states) > 1 || c.states[0].assumed
+	c.states = []*state{s}
 	var forced *state
 	least := 0
 	c.aside(func() {
@@ -52,7 +66,8 @@ func (c *Checker) Resync(e *Event) {
 		run(f)
 	})
 	if forced != nil {
-		c.set(e, s, []*state{forced})
+		c.follow(e, s.values, forced.values)
+		c.set([]*state{forced})
 	}
 	believed := c.states[0].copy()
 	c.aside(func() { believe(e.After, s.values, believed.values) })

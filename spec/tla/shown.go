@@ -23,7 +23,7 @@ func (c *Checker) Shows(variable int, v value.Value) Claim {
 		part: func(after []value.Value) value.Value { return differing(nil, v, after[variable]).key() },
 		Says: func(after []value.Value) (shown, have string) {
 			d := differing(nil, v, after[variable])
-			return c.module.Variables[variable] + pathName(d.path) + " = " + d.shown.String(), d.have.String()
+			return c.module.Variables[variable] + pathName(d.path) + " = " + value.Like(d.shown, d.have).String(), d.have.String()
 		},
 		Check:   func(_, after []value.Value) value.Truth { return value.Shows(v, after[variable]) },
 		Believe: func(_, after []value.Value) { after[variable] = value.Fill(after[variable], v) },
@@ -48,11 +48,13 @@ func (c *Checker) Updated(variable int, updates []Update) Claim {
 			for _, u := range updates {
 				if u.replaces() && len(u.Args) == 1 {
 					d := differing(u.Path, u.Args[0], at(after[variable], u.Path))
-					shown += ", " + c.module.Variables[variable] + pathName(d.path) + " = " + d.shown.String()
+					shown += ", " + c.module.Variables[variable] + pathName(d.path) + " = " + value.Like(d.shown, d.have).String()
 					have += ", " + d.have.String()
 					continue
 				}
-				change := called(u.Op, len(u.Args), func(i int) string { return u.Args[i].String() })
+				change := called(u.Op, len(u.Args), func(i int) string {
+					return value.Like(u.Args[i], value.Example(at(after[variable], u.Path))).String()
+				})
 				shown += ", " + change + " of " + c.module.Variables[variable] + pathName(u.Path)
 				have += ", " + at(after[variable], u.Path).String()
 			}

@@ -17,9 +17,7 @@ type state struct {
 
 func (s *state) hash() uint64 {
 	if s.key == 0 {
-		for i, v := range s.values {
-			s.key = s.key*1000003 + v.Hash() + uint64(i)
-		}
+		s.key = value.HashOf(s.values)
 	}
 	return s.key
 }
@@ -38,7 +36,7 @@ func fewer(list []*state, most int) []*state {
 			}
 			return -1
 		}
-		return cmp.Compare(a.hash()*0x9e3779b97f4a7c15, b.hash()*0x9e3779b97f4a7c15) // any, but always the same
+		return cmp.Compare(a.hash(), b.hash()) // any, but always the same
 	})
 	return append(list[:most-1:most-1], join(list[most-1:]))
 }
@@ -57,7 +55,7 @@ func join(list []*state) *state {
 // stateSet collects distinct states. Mostly there is only one, which needs no hash.
 type stateSet struct {
 	list   []*state
-	places map[uint64]int
+	places map[uint64]int // by hash; a state whose hash is taken uses the next free number
 }
 
 // add keeps a state. Of two equal ones it keeps the one without an assumption.
@@ -69,12 +67,26 @@ func (t *stateSet) add(s *state) {
 	if t.places == nil {
 		t.places = map[uint64]int{t.list[0].hash(): 0}
 	}
-	if i, ok := t.places[s.hash()]; ok {
-		if t.list[i].assumed && !s.assumed {
-			t.list[i] = s
+	for key := s.hash(); ; key++ {
+		i, taken := t.places[key]
+		if !taken {
+			t.places[key], t.list = len(t.list), append(t.list, s)
+			return
 		}
-		return
+		if slices.EqualFunc(t.list[i].values, s.values, value.Identical) {
+			if t.list[i].assumed && !s.assumed {
+				t.list[i] = s
+			}
+			return
+		}
 	}
-	t.places[s.hash()] = len(t.list)
-	t.list = append(t.list, s)
+}
+
+// shrink reduces the set to at most so many states, see [fewer].
+func (t *stateSet) shrink(most int) {
+	list := fewer(t.list, most)
+	*t = stateSet{}
+	for _, s := range list {
+		t.add(s)
+	}
 }

@@ -1,15 +1,12 @@
 package tla
 
-import (
-	"cmp"
-
-	"github.com/tracecheck/tracecheck/spec/tla/value"
-)
+import "github.com/tracecheck/tracecheck/spec/tla/value"
 
 // Step takes one line. It returns false if no state that the system may be in allows it; then the
 // states stay as they were, see [Checker.Resync].
 func (c *Checker) Step(e *Event) (explained bool) {
 	c.Steps++
+	c.recycle()
 	if len(e.Begin) > 0 {
 		c.Believe(e.Begin)
 	}
@@ -32,6 +29,14 @@ func (c *Checker) Step(e *Event) (explained bool) {
 	return true
 }
 
+// recycle frees the state before the last step. Only [Checker.Doubt] needed it.
+func (c *Checker) recycle() {
+	if len(c.before) == 1 && len(c.states) == 1 && c.before[0] != c.states[0] && !c.options.Keep {
+		c.spare = c.before[0]
+	}
+	c.before = nil
+}
+
 // take takes one step.
 func (c *Checker) take(e *Event) (explained bool) {
 	var from, to []*state
@@ -47,14 +52,15 @@ func (c *Checker) take(e *Event) (explained bool) {
 		c.GaveUp, c.gaveUpAt = c.GaveUp+1, c.Steps
 		to = c.walk.found.list
 		to = append(to[:min(len(to), max(1, c.walk.done/2))], c.lost(e))
-		c.walk.parent = c.states[0]
+		c.walk.parent, c.walk.first = c.states[0], to[0]
 	case e.NoStep && len(from) > 0:
 		c.states = from
 		return true
 	case len(to) == 0:
 		return false
 	}
-	c.set(e, c.walk.parent, to)
+	c.follow(e, c.walk.parent.values, c.walk.first.values)
+	c.set(to)
 	return true
 }
 
@@ -70,9 +76,8 @@ func (c *Checker) width() int {
 	return max(c.options.Width>>min(c.worked/(20*defaultWork), 60), min(c.options.Width, leastWidth))
 }
 
-// set takes over the states after a line. The first of them came from parent.
-func (c *Checker) set(e *Event, parent *state, to []*state) {
-	c.follow(e, parent.values, to[0].values)
+// set takes over the states after a line.
+func (c *Checker) set(to []*state) {
 	if most := c.width(); len(to) > most {
 		to = fewer(to, most)
 		c.Joined++
@@ -97,6 +102,9 @@ func (c *Checker) holds(claims []Claim, before, after []value.Value) value.Truth
 // unknown parts.
 func (c *Checker) matching(e *Event) []*state {
 	if len(e.Before) == 0 {
+		return c.states
+	}
+	if s := c.states[0]; len(c.states) == 1 && c.holds(e.Before, s.values, s.values) == value.Yes {
 		return c.states
 	}
 	var list []*state
@@ -125,7 +133,8 @@ func learn(claims []Claim, before, after []value.Value) {
 // walk is the search for the states after one line.
 type walk struct {
 	from   *state
-	parent *state // of the first state that was found
+	first  *state // the first state that was found
+	parent *state // the one that first came from
 	done   int    // states whose successors are all found
 	found  stateSet
 	again  stateSet // with [Event.Until]: states in which the message is still there
@@ -145,8 +154,7 @@ func (c *Checker) successors(from []*state, e *Event) []*state {
 			w.from, f.now = s, s.values
 			f.everyPick(func() bool { run(f); return true })
 			if e.Action == "" && c.holds(e.After, s.values, s.values) != value.No { // [Next]_vars: perhaps nothing happened
-				w.parent = cmp.Or(w.parent, s)
-				w.found.add(s)
+				c.found(s)
 			}
 			w.done++
 		}
@@ -185,21 +193,39 @@ func (c *Checker) reach(f *frame) {
 		w.again.add(s)
 		return
 	}
-	w.parent = cmp.Or(w.parent, w.from)
-	w.found.add(s)
+	c.found(s)
+}
+
+// found keeps a state that the line may lead to. It joins states early, so that they never fill the memory.
+func (c *Checker) found(s *state) {
+	w := &c.walk
+	if w.first == nil {
+		w.parent, w.first = w.from, s
+	}
+	if w.found.add(s); len(w.found.list) > 2*c.options.Width && !c.options.exact {
+		w.found.shrink(c.options.Width)
+		c.Joined++
+	}
 }
 
 // state returns the state that a step leads to.
 func (c *Checker) state(f *frame, from *state) *state {
-	values := make([]value.Value, len(f.next))
+	s := c.spare
+	if c.spare = nil; s == nil {
+		s = &state{values: make([]value.Value, len(f.next))}
+	}
+	values, history := s.values, c.compiler.history
 	for i, v := range f.next {
 		if v.None() { // Next does not say what becomes of it
 			v = value.Unknown
 		}
-		if c.compiler.history[i] && v.IsSet() && !value.Listable(v, mostHistory) && !c.trail[i].shown {
+		if history[i] && v.IsSet() && !value.Listable(v, mostHistory) && c.trail != nil && !c.trail[i].shown {
 			v = value.Unknown
 		}
-		values[i] = v
+		if values[i] != v { // most stay the same, and a write costs the collector time
+			values[i] = v
+		}
 	}
-	return c.link(&state{values: values, assumed: from.assumed || f.assumed > 0}, from)
+	s.key, s.assumed = 0, from.assumed || f.assumed > 0
+	return c.link(s, from)
 }

@@ -67,8 +67,10 @@ func (c *compiler) enter(e *syntax.Expr, env *scope, seek bool, then step) (s st
 // hit is the call of the action that the line names: its arguments have to be those of the line.
 func (c *compiler) hit(e *syntax.Expr, env *scope, then step) step {
 	c.sites++
+	slots := make([]int, len(e.Args))
 	for k, a := range e.Args {
-		if slot, field := c.trace(a, env); slot >= 0 {
+		slot, field := c.trace(a, env)
+		if slots[k] = slot; slot >= 0 {
 			c.hint(slot, hint{argument: k, field: field})
 		} else {
 			c.free[k] = true
@@ -87,7 +89,8 @@ func (c *compiler) hit(e *syntax.Expr, env *scope, then step) step {
 			if k < len(f.line.Args) && !f.line.Args[k].allows(run(f)) {
 				if f.why != nil && !f.line.Args[k].Value.None() {
 					f.why.begin()
-					f.why.note(f, Reason{Place: e.Args[k].Place, For: fmt.Sprintf("  is %s, and the line has %s", run(f), f.line.Args[k].Value)})
+					text := fmt.Sprintf("  is %s, and the line has %s", run(f), value.Like(f.line.Args[k].Value, run(f)))
+					f.why.note(f, Reason{Place: e.Args[k].Place, For: text, slot: slots[k] + 1})
 				}
 				return
 			}
@@ -165,6 +168,9 @@ func (c *compiler) choice(binds []syntax.Bind, i int, e *syntax.Expr, env *scope
 		return nil
 	}
 	p := &pick{set: set, slot: slot, parts: parts, next: next, at: b.Set, name: b.Names[i], fixed: fixed}
+	if b.Tuple {
+		p.name = "<<" + strings.Join(b.Names, ", ") + ">>"
+	}
 	c.uses(b.Set, outside, func(m meaning) {
 		if !m.constant.None() {
 			p.constants = append(p.constants, m.constant)

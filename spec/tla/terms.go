@@ -176,6 +176,15 @@ func (t *Terms) Statement(e *syntax.Expr) (s *Statement, err error) {
 	return s, nil
 }
 
+// written is the right side of the comparison, in the form of the left one.
+func (s *Statement) written(variables []value.Value) string {
+	v := s.right.in(variables)
+	if s.shown {
+		v = value.Like(v, s.left.in(variables))
+	}
+	return v.String()
+}
+
 // Claim returns the statement as a claim. It is always about the line that was read last.
 func (s *Statement) Claim() Claim {
 	c := Claim{
@@ -187,7 +196,7 @@ func (s *Statement) Claim() Claim {
 	}
 	if s.variable < 0 {
 		c.Says = func(after []value.Value) (shown, have string) {
-			return s.terms.filled(s.text) + " = " + s.right.in(after).String(), s.left.in(after).String()
+			return s.terms.filled(s.text) + " = " + s.written(after), s.left.in(after).String()
 		}
 		return c
 	}
@@ -204,7 +213,7 @@ func (s *Statement) Claim() Claim {
 		if s.length {
 			name = "Len(" + name + ")"
 		}
-		return name + " = " + s.right.in(after).String(), s.left.in(after).String()
+		return name + " = " + s.written(after), s.left.in(after).String()
 	}
 	c.Believe = func(_, after []value.Value) {
 		to := s.right.in(after)

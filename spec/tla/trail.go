@@ -2,6 +2,7 @@ package tla
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -27,28 +28,49 @@ type trail struct {
 // follow notes what a line has changed.
 func (c *Checker) follow(e *Event, before, after []value.Value) {
 	for i := range after {
-		if after[i].Same(before[i]) {
-			continue
-		}
-		t := &c.trail[i]
-		t.whole.set(e)
-		n := value.Differences(before[i], after[i], func(k, of int) {
-			if len(t.parts) != of {
-				t.parts = make([]Change, of)
-			}
-			t.parts[k].set(e)
-		})
-		if n < 0 {
-			t.parts = nil
+		if !after[i].Same(before[i]) {
+			c.trail[i].follow(e, before[i], after[i])
 		}
 	}
+}
+
+func (t *trail) follow(e *Event, before, after value.Value) {
+	if value.Differences(before, after, func(k, of int) {
+		if len(t.parts) != of {
+			t.parts = make([]Change, of)
+		}
+		t.parts[k].set(e)
+	}) < 0 {
+		t.parts = t.rekeyed(e, before, after)
+	}
+	t.whole.set(e)
+}
+
+// rekeyed returns the parts after a small function got other keys; nil for any other value.
+func (t *trail) rekeyed(e *Event, before, after value.Value) (parts []Change) {
+	if after.Kind() != value.KindFunction || value.Size(after) > 16 {
+		return nil
+	}
+	value.Each(value.Domain(after), func(key value.Value) bool {
+		var d Change
+		if !value.Identical(value.Apply(before, key), value.Apply(after, key)) {
+			d.set(e)
+		} else if k := value.Place(before, key); k >= 0 && k < len(t.parts) {
+			d = t.parts[k]
+		} else {
+			d = Change{t.whole.Ref, t.whole.Action, slices.Clone(t.whole.Args)}
+		}
+		parts = append(parts, d)
+		return true
+	})
+	return parts
 }
 
 // set overwrites a change, and reuses its memory.
 func (d *Change) set(e *Event) {
 	d.Ref, d.Action, d.Args = e.Ref, e.Action, d.Args[:0]
 	for k := range e.Args {
-		d.Args = append(d.Args, e.Args[k].Value)
+		d.Args = append(d.Args, value.Like(e.Args[k].Value, e.Args[k].like))
 	}
 }
 

@@ -21,6 +21,8 @@ type Reason struct {
 
 	Held  int    // how many conditions held before this one
 	Reads []Read // what the condition depends on
+
+	slot int // of the bound name that gave an argument another value than the line has, plus 1
 }
 
 // ReasonKind is what kept a step from being possible.

@@ -38,7 +38,7 @@ messages:
   MsgApp: m.mtype = AppendEntriesRequest /\ m.msubtype = "app" /\ m.mprevLogIndex = $event.msg.index /\ m.mprevLogTerm = $event.msg.logTerm /\ m.mcommitIndex = $event.msg.commit /\ Len(m.mentries) = $event.msg.entries
   MsgHeartbeat: m.mtype = AppendEntriesRequest /\ m.msubtype = "heartbeat" /\ m.mcommitIndex = $event.msg.commit
   MsgSnap: m.mtype = AppendEntriesRequest /\ m.msubtype = "snapshot" /\ Len(m.mentries) = $event.msg.entries
-  MsgAppResp: m.mtype = AppendEntriesResponse /\ m.msuccess = ~$event.msg.reject /\ m.msubtype /= "heartbeat" /\ ($event.msg.reject \/ m.mmatchIndex = $event.msg.index)
+  MsgAppResp: m.mtype = AppendEntriesResponse /\ m.msuccess = ~$event.msg.reject /\ m.msubtype /= "heartbeat" /\ m.mmatchIndex = IF $event.msg.reject THEN 0 ELSE $event.msg.index
   MsgHeartbeatResp: m.mtype = AppendEntriesResponse /\ m.msubtype = "heartbeat"
   MsgVote: m.mtype = RequestVoteRequest /\ m.mlastLogIndex = $event.msg.index /\ m.mlastLogTerm = $event.msg.logTerm
   MsgVoteResp: m.mtype = RequestVoteResponse /\ m.mvoteGranted = ~$event.msg.reject

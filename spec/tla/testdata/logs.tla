@@ -12,4 +12,6 @@ LastOfTerm == \A i, j \in Server : term[i] > 1 =>
   Max({n \in DOMAIN log[i] : log[i][n].term = term[i]} \cup {0}) >= Max({n \in DOMAIN log[j] : log[j][n].term = term[i]} \cup {0})
 Complete == \A i \in Server : LET committed == SubSeq(log[i], 1, commit[i]) IN
   \A n \in 1..Len(committed) : LET e == log[i][n] IN \A l \in {k \in Server : term[k] = 3} : term[l] > e.term => log[l][n] = e
+NotAhead == \A n \in DOMAIN log[1] : \A i \in {2, 3} : log[1][n].term <= term[i]
+OwnTerm == \A i \in {1} : \A n \in DOMAIN log[i] : term[i] # log[i][n].term \/ \E j \in {2, 3} : n <= commit[j]
 ====

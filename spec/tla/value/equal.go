@@ -1,10 +1,6 @@
 package value
 
-import (
-	"cmp"
-	"slices"
-	"strings"
-)
+import "slices"
 
 // far is how many elements are compared one by one where parts are unknown. Beyond that the
 // answer is Maybe: walking over a long log at every line would take too long.
@@ -14,18 +10,18 @@ const far = 64
 func Equal(a, b Value) Truth {
 	x, y := a.o, b.o
 	switch {
-	case x == Unknown.o || y == Unknown.o:
+	case x.kind == KindUnknown || y.kind == KindUnknown:
 		return Maybe
 	case x == y && a.n == b.n:
 		return Yes
 	case x.kind <= KindString || y.kind <= KindString:
-		return Is(x.kind == KindString && y.kind == KindString && x.hash == y.hash && x.text == y.text)
+		return Is(x.kind == KindString && Identical(a, b))
 	case x.kind == KindLazy || y.kind == KindLazy:
 		return equalLazy(a, b)
 	case x.kind == KindNetwork || y.kind == KindNetwork:
 		return Maybe
 	case !x.unknown && !y.unknown && !x.open && !y.open:
-		return Is(x.kind == y.kind && a.Hash() == b.Hash())
+		return Is(Identical(a, b))
 	case x.kind == KindSequence && y.kind == KindSequence && len(x.items) > far:
 		return Is(len(x.items) == len(y.items)).And(Maybe)
 	case tangled(x, 1) || tangled(y, 1):
@@ -67,7 +63,7 @@ func fewer(x, y *object) bool {
 // equalParts compares two sequences of one length, or two functions.
 func equalParts(x, y *object) Truth {
 	for i, k := range x.keys {
-		if !identical(k, y.keys[i]) {
+		if !Identical(k, y.keys[i]) {
 			return No
 		}
 	}
@@ -81,38 +77,4 @@ func equalParts(x, y *object) Truth {
 		}
 	}
 	return answer
-}
-
-// identical reports whether two values have the same known and unknown parts.
-func identical(a, b Value) bool {
-	x, y := a.o, b.o
-	switch {
-	case x == y:
-		return a.n == b.n
-	case x.kind != y.kind || x.kind <= KindBool:
-		return false
-	case x.kind == KindString:
-		return x.hash == y.hash && x.text == y.text
-	}
-	return a.Hash() == b.Hash() && x.open == y.open
-}
-
-// Identical reports whether two values are equal in all their known and unknown parts.
-func Identical(a, b Value) bool { return identical(a, b) }
-
-// compare is the order in which keys and members are sorted: numbers and strings as people
-// expect it, everything else by its hash.
-func compare(a, b Value) int {
-	x, y := a.o, b.o
-	switch {
-	case x.kind != y.kind:
-		return cmp.Compare(x.kind, y.kind)
-	case x.kind <= KindBool:
-		return cmp.Compare(a.n, b.n)
-	case x == y && a.n == b.n:
-		return 0
-	case x.kind == KindString:
-		return cmp.Or(strings.Compare(x.text, y.text), cmp.Compare(x.hash, y.hash))
-	}
-	return cmp.Compare(a.Hash(), b.Hash())
 }

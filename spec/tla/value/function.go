@@ -52,36 +52,38 @@ func Record(names []string, items []Value) Value {
 
 // find returns where a key is among sorted ones.
 func find(keys []Value, k Value) (int, bool) {
-	if len(keys) <= 8 {
-		for i := range keys {
-			if keys[i] == k {
-				return i, true
-			}
-		}
-		for i := range keys {
-			if identical(keys[i], k) {
-				return i, true
-			}
-		}
-		return 0, false
+	if len(keys) > 12 {
+		return slices.BinarySearchFunc(keys, k, compare)
 	}
-	return slices.BinarySearchFunc(keys, k, compare)
+	for i := range keys { // usually it is the very same string
+		if keys[i] == k {
+			return i, true
+		}
+	}
+	for i := range keys {
+		if keys[i].o.hash == k.o.hash && Identical(keys[i], k) {
+			return i, true
+		}
+	}
+	return 0, false
 }
 
 // Apply returns f[x].
 func Apply(f, x Value) Value {
 	o := f.o
+	if x.o.kind == KindString && o.kind == KindFunction && len(o.keys) <= 12 { // the most common case
+		for i := range o.keys {
+			if o.keys[i].o == x.o {
+				return o.items[i]
+			}
+		}
+	}
 	switch o.kind {
 	case KindSequence:
 		if x.o == integer && x.n >= 1 && x.n <= int64(len(o.items)) {
 			return o.items[x.n-1]
 		}
 	case KindFunction:
-		for i := 0; i < len(o.keys) && i < 8 && !x.vague(); i++ { // mostly the very same string
-			if o.keys[i] == x {
-				return o.items[i]
-			}
-		}
 		if i, ok := find(o.keys, x); ok && (!x.vague() || surely(x, o.keys[i])) {
 			return o.items[i]
 		}
@@ -97,7 +99,7 @@ func Apply(f, x Value) Value {
 // at the place, which saves the search.
 func Field(r Value, name Value, at int) (Value, int) {
 	o := r.o
-	if o.kind != KindFunction {
+	if o.kind != KindFunction && o.kind != KindUnknown || r.isHeap() {
 		return Unknown, at
 	}
 	if at < len(o.keys) && o.keys[at] == name {
@@ -107,6 +109,14 @@ func Field(r Value, name Value, at int) (Value, int) {
 		return o.items[i], i
 	}
 	return Unknown, at
+}
+
+// At returns f[x] if x is the key at this place, see [Place]. It is small enough to be inlined.
+func At(f, x Value, place int) (v Value, ok bool) {
+	if o := f.o; o.kind == KindFunction && uint(place) < uint(len(o.keys)) && o.keys[place] == x {
+		return o.items[place], true
+	}
+	return Value{}, false
 }
 
 // Set returns [f EXCEPT ![x] = v].
@@ -134,11 +144,24 @@ func Set(f, x, v Value) Value {
 	if !ok || o.items[i] == v && !v.IsUnknown() {
 		return f
 	}
-	items := make([]Value, len(o.items))
-	copy(items, o.items)
-	items[i] = v
-	hash := plus(minus(o.hash, pair(x, o.items[i])), pair(x, v))
-	return Value{&object{kind: KindFunction, keys: o.keys, items: items, hash: hash, unknown: v.vague() || o.unknown && (partly(items) || partly(o.keys))}, 0}
+	g := withItems(o.items)
+	g.kind, g.keys, g.items[i] = KindFunction, o.keys, v
+	g.hash = plus(minus(o.hash, pair(x, o.items[i])), pair(x, v))
+	g.unknown = v.vague() || o.unknown && partly(g.items)
+	return Value{g, 0}
+}
+
+// withItems returns a new object with a copy of the items. For a few, one allocation holds both.
+func withItems(items []Value) *object {
+	if len(items) > 4 {
+		return &object{items: slices.Clone(items)}
+	}
+	both := &struct {
+		object
+		room [4]Value
+	}{}
+	both.items = both.room[:copy(both.room[:], items):len(items)]
+	return &both.object
 }
 
 // anywhere is [f EXCEPT ![x] = v] where x is not known: every value may be v.
@@ -166,7 +189,7 @@ func partly(items []Value) bool {
 
 // domain returns the sorted keys of a function.
 func domain(f Value) []Value {
-	if f.o.kind == KindFunction {
+	if f.o.kind != KindSequence {
 		return f.o.keys
 	}
 	keys := make([]Value, len(f.o.items))
@@ -178,6 +201,9 @@ func domain(f Value) []Value {
 
 // Domain returns DOMAIN f.
 func Domain(f Value) Value {
+	if f.isHeap() {
+		return set(f.o.keys)
+	}
 	switch f.o.kind {
 	case KindSequence:
 		return Interval(1, int64(len(f.o.items)))
@@ -221,7 +247,7 @@ func Join(a, b Value) Value {
 // join looks at no more parts than the budget allows. Values share parts, so there may be 2^n.
 func join(a, b Value, budget *int) Value {
 	x, y := a.o, b.o
-	if identical(a, b) {
+	if Identical(a, b) {
 		return a
 	}
 	switch *budget -= len(x.items); {
@@ -229,7 +255,7 @@ func join(a, b Value, budget *int) Value {
 		return Unknown
 	case x.kind == KindFunction && y.kind == KindFunction && len(x.keys) == len(y.keys):
 		for i := range x.keys {
-			if !identical(x.keys[i], y.keys[i]) {
+			if !Identical(x.keys[i], y.keys[i]) {
 				return Unknown
 			}
 		}
@@ -259,13 +285,13 @@ func Forget(f Value) Value {
 // share, with the number of keys. It returns how many there are; -1 if their keys differ.
 func Differences(f, g Value, do func(place, of int)) (n int) {
 	x, y := f.o, g.o
-	if x.kind != KindFunction || y.kind != KindFunction || len(x.keys) != len(y.keys) || &x.keys[0] != &y.keys[0] && !slices.EqualFunc(x.keys, y.keys, identical) {
+	if x.kind != KindFunction || y.kind != KindFunction || len(x.keys) != len(y.keys) || &x.keys[0] != &y.keys[0] && !slices.EqualFunc(x.keys, y.keys, Identical) {
 		if x.kind != KindSequence || y.kind != KindSequence || len(x.items) != len(y.items) || len(x.items) > far {
 			return -1
 		}
 	}
 	for i := range x.items {
-		if x.items[i] != y.items[i] && !identical(x.items[i], y.items[i]) {
+		if x.items[i] != y.items[i] && !Identical(x.items[i], y.items[i]) {
 			do(i, len(x.items))
 			n++
 		}

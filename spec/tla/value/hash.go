@@ -10,13 +10,16 @@ const (
 	base  = 0x1e3779b97f4a7c15 % prime
 )
 
+// mask keeps the bits of a hash. Tests clear it to force collisions.
+var mask uint64 = prime
+
 // mix spreads a number over all that are below the prime.
 func mix(x uint64) uint64 {
 	x ^= x >> 32
 	x *= 0xd6e8feb86659fd93
 	x ^= x >> 32
 	x *= 0xd6e8feb86659fd93
-	return min((x^x>>32)&prime, prime-1)
+	return min((x^x>>32)&mask, prime-1)
 }
 
 func times(a, b uint64) uint64 {
@@ -48,4 +51,12 @@ func power(n int) uint64 {
 		b = times(b, b)
 	}
 	return r
+}
+
+// HashOf returns a hash of several values in their order.
+func HashOf(values []Value) (h uint64) {
+	for _, v := range values {
+		h = h*base + v.Hash()
+	}
+	return mix(h)
 }

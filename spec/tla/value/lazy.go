@@ -107,7 +107,7 @@ func Product(keys, sets []Value) Value {
 	size := int64(1)
 	for _, s := range sets {
 		switch n := bound(s); {
-		case identical(s, none):
+		case Identical(s, none):
 			return none
 		case n == endless || size == endless || len(keys) > 256:
 			size = endless
@@ -183,7 +183,7 @@ func (o *object) inLazy(v Value) Truth {
 	case difference:
 		return In(v, o.items[0]).And(In(v, o.items[1]).Not())
 	}
-	if !v.isFunction() || len(v.o.items) != len(o.keys) || !slices.EqualFunc(domain(v), o.keys, identical) {
+	if !v.isFunction() || len(v.o.items) != len(o.keys) || !slices.EqualFunc(domain(v), o.keys, Identical) {
 		return No
 	}
 	answer := Yes

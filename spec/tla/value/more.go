@@ -36,7 +36,7 @@ func InBag(b Value) (items []Value, ok bool) {
 	if b.o.kind == KindNetwork {
 		return Contents(b)
 	}
-	if !b.isFunction() {
+	if !b.isBag() {
 		return nil, false
 	}
 	for i, k := range domain(b) {

@@ -6,21 +6,13 @@ import "slices"
 // them, so none ever leaves it. Values share it: each knows how many of the messages it has.
 type network struct {
 	messages     []Value
-	whole, taken *object        // of its values, see [Taken]
-	hashes       []uint64       // hashes[n] is the hash of the first n messages
-	places       map[uint64]int // where a message is, by its hash
+	whole, taken *object  // of its values, see [Taken]
+	hashes       []uint64 // hashes[n] is the hash of the first n messages
+	places       table    // finds a message by its hash
 	indexes      []*index
 	vague        []int // the messages of which parts are unknown
 	resent       []int // old messages that were sent again lately
 	lost         bool  // old messages were forgotten: what is not here may have been sent
-}
-
-// index finds messages by what they have in some fields.
-type index struct {
-	fields  []Value
-	latest  map[uint64]int32 // by the hash of the fields: the latest message, counted from 1
-	earlier []int32          // by message: the one before it with the same hash; 0 if there is none
-	vague   []int            // messages that have something unknown in these fields
 }
 
 // remembered is how many messages a network has at most. Then it keeps only the newest quarter.
@@ -31,13 +23,23 @@ const remembered = 1 << 14
 func Network(first Value) Value { return intoNetwork(Value{newNetwork(0).whole, 0}, first) }
 
 func newNetwork(room int) *network {
-	s := &network{places: make(map[uint64]int, room), messages: make([]Value, 0, room), hashes: append(make([]uint64, 0, room+1), mix(3))}
+	s := &network{messages: make([]Value, 0, room), hashes: append(make([]uint64, 0, room+1), mix(3))}
 	s.whole, s.taken = &object{kind: KindNetwork, net: s}, &object{kind: KindNetwork, net: s, open: true}
 	return s
 }
 
+// place returns where a message is.
+func (s *network) place(m Value) (at int, ok bool) {
+	for at := range s.places.find(m.Hash()) {
+		if Identical(s.messages[at], m) {
+			return at, true
+		}
+	}
+	return 0, false
+}
+
 func (s *network) has(v, m Value) Truth {
-	if i, ok := s.places[m.Hash()]; ok && int64(i) < v.n && (!m.vague() || surely(s.messages[i], m)) {
+	if i, ok := s.place(m); ok && int64(i) < v.n && (!m.vague() || surely(s.messages[i], m)) {
 		return Yes
 	}
 	if s.lost || m.vague() {
@@ -54,7 +56,7 @@ func (s *network) has(v, m Value) Truth {
 // add returns the network with one more message.
 func (s *network) add(v, m Value) Value {
 	n := int(v.n)
-	at, known := s.places[m.Hash()]
+	at, known := s.place(m)
 	if known && at < n {
 		if at < remembered*3/4 && n >= remembered*3/4 && !slices.Contains(s.resent, at) && len(s.resent) < remembered/16 {
 			s.resent = append(s.resent, at)
@@ -80,7 +82,7 @@ func (s *network) copy(n int) *network {
 	if n >= remembered {
 		from = n - remembered/4
 	}
-	t := newNetwork(n)
+	t := newNetwork(min(n+far, remembered))
 	t.lost = s.lost || from > 0
 	for _, at := range s.resent {
 		if at < from {
@@ -94,7 +96,7 @@ func (s *network) copy(n int) *network {
 }
 
 func (s *network) keep(m Value) {
-	s.places[m.Hash()] = len(s.messages)
+	s.places.add(m.Hash(), len(s.messages))
 	if m.vague() {
 		s.vague = append(s.vague, len(s.messages))
 	}
@@ -106,67 +108,30 @@ func (s *network) keep(m Value) {
 // until it returns false. It returns false if there may be others. Of any other set than a
 // network it looks at every member.
 func Matching(s Value, fields, values []Value, do func(Value) bool) (all bool) {
-	if s.o.kind != KindNetwork || len(fields) == 0 {
-		return Each(s, func(m Value) bool {
-			for i, f := range fields {
-				if Equal(Apply(m, f), values[i]) == No {
-					return true
-				}
+	try := func(m Value) bool {
+		for i, f := range fields {
+			if v := Apply(m, f); v != values[i] && Equal(v, values[i]) == No {
+				return true
 			}
-			return do(m)
-		})
+		}
+		return do(m)
+	}
+	if s.o.kind != KindNetwork || len(fields) == 0 {
+		return Each(s, try)
 	}
 	net := s.o.net
 	x := net.index(fields)
-	for at := x.latest[hashOf(values)]; at > 0; at = x.earlier[at-1] {
-		if int64(at) <= s.n && !do(net.messages[at-1]) {
+	for at := range x.find(HashOf(values)) {
+		if int64(at) < s.n && !try(net.messages[at]) {
 			return true
 		}
 	}
 	for _, at := range x.vague {
-		if int64(at) < s.n && !do(net.messages[at]) {
+		if int64(at) < s.n && !try(net.messages[at]) {
 			return true
 		}
 	}
 	return !net.lost
-}
-
-func hashOf(values []Value) (h uint64) {
-	for _, v := range values {
-		h = mix(h + v.Hash())
-	}
-	return h
-}
-
-func (s *network) index(fields []Value) *index {
-	var x *index
-	for _, c := range s.indexes {
-		if slices.EqualFunc(c.fields, fields, identical) {
-			x = c
-		}
-	}
-	if x == nil {
-		x = &index{fields: slices.Clone(fields), latest: make(map[uint64]int32, len(s.messages))}
-		s.indexes = append(s.indexes, x)
-	}
-	var few [12]Value
-	values := append(few[:0], fields...)
-next:
-	for at := len(x.earlier); at < len(s.messages); at++ {
-		x.earlier = append(x.earlier, 0)
-		for i, f := range fields {
-			if values[i] = Apply(s.messages[at], f); values[i].IsUnknown() && Place(s.messages[at], f) < 0 {
-				continue next // a message of another kind, without this field
-			}
-		}
-		if partly(values) {
-			x.vague = append(x.vague, at)
-			continue
-		}
-		h := hashOf(values)
-		x.earlier[at], x.latest[h] = x.latest[h], int32(at+1)
-	}
-	return x
 }
 
 // intoNetwork adds the members of a set, or the keys of a function, to a network.
@@ -177,7 +142,7 @@ func intoNetwork(f, g Value) Value {
 	if g.o.kind == KindNetwork {
 		return f
 	}
-	if g.isFunction() {
+	if g.isBag() {
 		for _, m := range domain(g) {
 			f = f.o.net.add(f, m)
 		}

@@ -2,6 +2,7 @@ package value
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -73,4 +74,33 @@ func printList(b []byte, open string, keys, items []Value, end string) []byte {
 		b = x.print(b)
 	}
 	return append(b, end...)
+}
+
+// Like prepares a value from a log for printing. A list becomes a set wherever the model, a value of
+// the specification, has a set. The model may be none.
+func Like(shown, model Value) Value {
+	if shown.None() || model.None() || !shown.isFunction() {
+		return shown
+	}
+	items, keys := slices.Clone(shown.o.items), domain(shown)
+	for i, k := range keys {
+		part := Apply(model, Key(model, k))
+		if part.IsUnknown() {
+			part = Example(model)
+		}
+		items[i] = Like(items[i], part)
+	}
+	if shown.o.kind == KindSequence && model.IsSet() {
+		return SetOf(items...)
+	}
+	return function(keys, items)
+}
+
+// Example returns one member of a set or one element of a sequence; none if it knows none.
+func Example(of Value) (v Value) {
+	if of.o.kind == KindSequence && len(of.o.items) > 0 {
+		return of.o.items[0]
+	}
+	Each(of, func(m Value) bool { v = m; return false })
+	return v
 }

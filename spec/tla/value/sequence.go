@@ -1,22 +1,6 @@
 package value
 
-// log is memory that sequences share: each is a window into it. Appending to a sequence that
-// ends where the memory ends takes the next place in it; any other is copied first.
-type log struct {
-	items []Value
-	marks []mark // marks[i] is about the first i items
-	last  Value  // the latest result of SubSeq; invariants ask for the same one many times
-
-	// The first typed items are members of the set with this hash, so a type invariant skips them.
-	typed int
-	set   uint64
-}
-
-// mark is what is known of a prefix.
-type mark struct {
-	hash    uint64
-	unknown int // how many items are unknown or have unknown parts
-}
+import "slices"
 
 var empty = Value{&object{kind: KindSequence, hash: mix(99)}, 0}
 
@@ -37,56 +21,25 @@ func Tuple(items ...Value) Value {
 
 func ofLength(h uint64, n int) uint64 { return mix(h ^ uint64(n)<<40) }
 
-func (l *log) add(v Value) {
-	m := l.marks[len(l.items)]
-	m.hash = plus(times(m.hash, base), v.Hash())
-	if v.vague() {
-		m.unknown++
-	}
-	l.items, l.marks = append(l.items, v), append(l.marks, m)
-}
-
-// window returns the items from+1 to to as a sequence.
-func (l *log) window(from, to int) Value {
-	if from >= to {
-		return empty
-	}
-	a, b := l.marks[from], l.marks[to]
-	h := b.hash
-	if from > 0 {
-		h = minus(h, times(a.hash, power(to-from)))
-	}
-	return Value{&object{
-		kind: KindSequence, items: l.items[from:to:to], n: int64(from), log: l,
-		hash: ofLength(h, to-from), unknown: b.unknown > a.unknown,
-	}, 0}
-}
-
 // Append returns a sequence with one more element.
 func Append(s, v Value) Value {
 	o := s.o
 	if o.kind != KindSequence {
 		return Unknown
 	}
-	l, from, n := o.log, int(o.n), len(o.items)
-	switch {
-	case l != nil && from+n < len(l.items) && surely(l.items[from+n], v): // another state appended the same
-		return l.window(from, from+n+1)
-	case l == nil || from+n < len(l.items) || from > n+far: // a queue lets go of its old elements, too
-		l, from = &log{items: make([]Value, 0, n+n/4+2), marks: make([]mark, 1, n+n/4+3)}, 0
-		for _, x := range o.items {
-			l.add(x)
-		}
+	if l, end := o.log, int(o.n)+len(o.items); l != nil && end < len(l.items) && surely(l.items[end], v) {
+		return l.window(int(o.n), end+1) // another state appended the same
 	}
+	l, from := o.growable()
 	l.add(v)
-	return l.window(from, from+n+1)
+	return l.window(from, len(l.items))
 }
 
 // allIn says whether all elements of a sequence are in a set.
 func (o *object) allIn(set Value) Truth {
 	l, from, start := o.log, int(o.n), 0
-	if l != nil && l.set != set.Hash() {
-		l.set, l.typed = set.Hash(), 0
+	if l != nil && (l.set.None() || !Identical(l.set, set)) {
+		l.set, l.typed = set, 0
 	} else if l != nil {
 		start = max(0, l.typed-from)
 	}
@@ -143,6 +96,8 @@ func SubSeq(s Value, from, to int64) Value {
 		return Unknown
 	case from == 1 && to == n:
 		return s
+	case to-from < short && n > far: // a message with a few entries must not keep an old log alive
+		return Tuple(slices.Clone(o.items[from-1 : to])...)
 	}
 	if l := o.log; l != nil {
 		if last := l.last.o; last == nil || last.n != o.n+from-1 || int64(len(last.items)) != to-from+1 {
@@ -169,43 +124,32 @@ func Elements(s Value) (items []Value, ok bool) {
 	return s.o.items, s.o.kind == KindSequence
 }
 
-// Resize cuts a sequence, or lengthens it with unknown elements.
+// Resize cuts a sequence, or pads it with unknown elements. If nothing is known about a long
+// sequence it stays unknown, because every later line might have to build it again.
 func Resize(s Value, n int64) Value {
-	if s.o.kind != KindSequence {
+	if s.o.kind != KindSequence && n <= 4*far {
 		s = empty
 	}
-	if n < 0 || n > most {
+	if s.o.kind != KindSequence || n < 0 || n > most {
 		return Unknown
 	}
 	if int64(len(s.o.items)) >= n {
 		return SubSeq(s, 1, n)
 	}
-	for int64(len(s.o.items)) < n {
-		s = Append(s, Unknown)
+	l, from := s.o.growable()
+	for len(l.items) < from+int(n) {
+		l.add(Unknown)
 	}
-	return s
+	return l.window(from, len(l.items))
 }
 
-// SamePrefix returns how many elements two sequences surely have in common at their beginning.
+// SamePrefix returns how many leading elements of two sequences are [Identical].
 func SamePrefix(s, t Value) int {
-	x, y := s.o, t.o
-	if x.kind != KindSequence || y.kind != KindSequence {
+	if s.o.kind != KindSequence || t.o.kind != KindSequence {
 		return 0
 	}
-	n := min(len(x.items), len(y.items))
-	if x.log != nil && x.log == y.log && x.n == y.n {
-		return n
-	}
-	low, high := 0, n
-	for low < high {
-		mid := (low + high + 1) / 2
-		if equalUpTo(s, t, int64(mid)) == Yes {
-			low = mid
-		} else {
-			high = mid - 1
-		}
-	}
-	return low
+	var c comparison
+	return c.prefix(s.o, t.o)
 }
 
 // CommonPrefix returns up to where the sequences in two functions are the same, for all keys.
@@ -241,16 +185,8 @@ func IsPrefix(s, t Value) Truth {
 	if n > int64(len(t.o.items)) {
 		return No
 	}
-	return equalUpTo(s, t, n)
-}
-
-// equalUpTo says whether SubSeq(s, 1, n) = SubSeq(t, 1, n). It builds neither of them if it can.
-func equalUpTo(s, t Value, n int64) Truth {
-	marked := func(o *object) bool {
-		return o.log != nil && o.n == 0 && !o.unknown && n >= 0 && n <= int64(len(o.items))
+	if s.o.log != nil && t.o.log != nil && !s.o.unknown && !t.o.unknown { // saves building the prefix
+		return Is(SamePrefix(s, t) == int(n))
 	}
-	if marked(s.o) && marked(t.o) {
-		return Is(s.o.log.marks[n].hash == t.o.log.marks[n].hash)
-	}
-	return Equal(SubSeq(s, 1, n), SubSeq(t, 1, n))
+	return Equal(s, SubSeq(t, 1, n))
 }

@@ -29,7 +29,7 @@ func sorted(items []Value) []Value {
 }
 
 // surely reports whether two members are the same one. <<1, ?>> and <<1, ?>> may differ.
-func surely(a, b Value) bool { return identical(a, b) && (!a.vague() || a == b && !a.IsUnknown()) }
+func surely(a, b Value) bool { return Identical(a, b) && (!a.vague() || a == b && !a.IsUnknown()) }
 
 // set is SetOf with sorted members that do not repeat.
 func set(items []Value) Value {
@@ -218,7 +218,7 @@ func Union(s, t Value) Value {
 		return intoNetwork(s, t)
 	case !s.IsSet() || !t.IsSet():
 		return Unknown
-	case identical(t, none):
+	case Identical(t, none):
 		return s
 	case s.o.kind == KindInterval && t.o.kind == KindInterval && s.o.n <= t.n+1 && t.o.n <= s.n+1:
 		return Interval(min(s.o.n, t.o.n), max(s.n, t.n))

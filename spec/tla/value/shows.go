@@ -1,9 +1,11 @@
 package value
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // Logs are JSON or text, which have fewer forms than TLA+. A list may stand for a sequence, a set
@@ -14,15 +16,18 @@ import (
 func Shows(shown, v Value) Truth {
 	x, y := shown.o, v.o
 	switch {
-	case x == Unknown.o || y == Unknown.o:
+	case x.kind == KindUnknown || y.kind == KindUnknown:
 		return Maybe
 	case x.kind <= KindString && y.kind <= KindString:
 		return showsScalar(shown, v)
 	case x.kind <= KindString:
+		if list, ok := listed(x.text); ok && (v.IsSet() || y.kind == KindSequence) {
+			return Shows(list, v)
+		}
 		return Is(!x.model).And(Maybe)
 	case y.kind <= KindString: // a log may write None as [] or {}
 		return Is(!y.model || len(x.items) == 0).And(Maybe)
-	case !x.unknown && identical(shown, v):
+	case !x.unknown && Identical(shown, v):
 		return Yes
 	case v.IsSet() && shown.IsSet():
 		return showsSet(members(shown), v)
@@ -35,6 +40,22 @@ func Shows(shown, v Value) Truth {
 	}
 	return showsList(x.items, v)
 }
+
+// listed reads a list of words or numbers as text logs print it: [a b], {1, 2} or <<"a">>.
+func listed(text string) (list Value, ok bool) {
+	if text == "" || !strings.Contains("[{<", text[:1]) || !wordList().MatchString(text) {
+		return Unknown, false
+	}
+	var items []Value
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(`[]{}<>, "'`, r) }) {
+		items = append(items, String(word))
+	}
+	return Tuple(items...), true
+}
+
+var wordList = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(\[|\{|<<)([\w, -]|"[\w-]+"|'[\w-]+')*(\]|\}|>>)$`)
+})
 
 func showsScalar(shown, v Value) Truth {
 	switch x, y := shown.o, v.o; {
@@ -131,7 +152,7 @@ func Key(f, x Value) Value {
 }
 
 func key(f, x Value) (Value, Truth) {
-	if i, ok := find(f.o.keys, x); ok && !x.o.unknown {
+	if i, ok := find(f.o.keys, x); ok && !x.o.unknown && f.o.kind == KindFunction {
 		return f.o.keys[i], Yes
 	}
 	return Member(x, Domain(f))
@@ -276,5 +297,6 @@ func plain(x Value) bool {
 		return x.o.kind == KindInt || x.o.kind == KindBool
 	}
 	_, err := strconv.ParseInt(x.o.text, 10, 64)
-	return err != nil && !strings.EqualFold(x.o.text, "true") && !strings.EqualFold(x.o.text, "false")
+	_, list := listed(x.o.text)
+	return err != nil && !list && !strings.EqualFold(x.o.text, "true") && !strings.EqualFold(x.o.text, "false")
 }

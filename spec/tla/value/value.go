@@ -23,12 +23,12 @@ type Value struct {
 	n int64 // an integer, 0 or 1 of a Boolean, the last of an interval, the weight of a lazy set
 }
 
-// object is what values share. It is never changed.
+// object is what values share. Only its class ever changes.
 type object struct {
 	kind    Kind
 	form    form   // of a lazy set
-	unknown bool   // the hash does not decide equality: a part is unknown, or a lazy set
-	open    bool   // a set that may have more members; a network from which a message was taken
+	unknown bool   // a part is unknown, or it is a lazy set
+	open    bool   // a set that may have more members; a network from which a message was taken; a heap
 	model   bool   // a string that is a model value, see [Model]
 	hash    uint64 // 0 where it depends on Value.n
 
@@ -38,6 +38,7 @@ type object struct {
 	n     int64   // the first member of an interval; where a sequence starts in log; the size of a lazy set
 	log   *log    // the memory that a sequence shares with others; nil if it has its own
 	net   *network
+	class *class // nil until a long comparison finds an identical object
 }
 
 var (
@@ -74,9 +75,19 @@ func Model(name string) Value {
 // Fresh returns a value that differs from all others: CHOOSE v : v \notin S. The place separates
 // values with the same name. A log may write it as anything that is not in S.
 func Fresh(name, place string, notIn Value) Value {
-	v := String(place)
-	v.o.text, v.o.items = name, []Value{notIn}
+	v := String(name)
+	v.o.keys, v.o.items = []Value{String(place)}, []Value{notIn}
 	return v
+}
+
+// Partial returns a record of which only these fields are known, such as a message that the network
+// has forgotten. [Field] reads them. For every other operation the value is unknown.
+func Partial(fields, values []Value) Value {
+	if len(fields) == 0 {
+		return Unknown
+	}
+	known := Function(append([]Value(nil), fields...), append([]Value(nil), values...))
+	return Value{&object{kind: KindUnknown, unknown: true, hash: Unknown.o.hash, keys: known.o.keys, items: known.o.items}, 0}
 }
 
 // Singletons returns the objects that values recognise by their address. A saved state must refer
@@ -89,8 +100,8 @@ func (v Value) None() bool { return v.o == nil }
 // Kind returns the form of the value.
 func (v Value) Kind() Kind { return v.o.kind }
 
-// IsUnknown reports whether nothing is known of the value.
-func (v Value) IsUnknown() bool { return v.o == Unknown.o }
+// IsUnknown reports whether the value counts as [Unknown]. A [Partial] record does.
+func (v Value) IsUnknown() bool { return v.o != nil && v.o.kind == KindUnknown }
 
 // Partly reports whether the value, or a part of it, is unknown.
 func (v Value) Partly() bool { return v.o.unknown }
@@ -108,7 +119,7 @@ func (v Value) AsInt() (n int64, ok bool) { return v.n, v.o == integer }
 // Text returns a string or the name of a model value.
 func (v Value) Text() (s string, ok bool) { return v.o.text, v.o.kind == KindString }
 
-// Hash is equal for equal values.
+// Hash is equal for identical values. Different values may share a hash too, see [Identical].
 func (v Value) Hash() uint64 {
 	if v.o.hash != 0 {
 		return v.o.hash
