@@ -162,13 +162,16 @@ func (c *Checker) settle(s *Summary) {
 	}
 }
 
+// ofUser reports whether the group is checked against a user's specification.
+func (t *trial) ofUser() bool {
+	_, is := t.readings[0].Decided(own.Rules[0])
+	return is
+}
+
 // judged reports whether a rule applies to any of the groups. Without groups, Raft's rules apply.
 func judged(r *spec.Rule, live []*trial) bool {
 	if r.Invariant() { // the invariants do not apply to a user's specification
-		return len(live) == 0 || slices.ContainsFunc(live, func(t *trial) bool {
-			_, users := t.readings[0].Decided(own.Rules[0])
-			return !users
-		})
+		return len(live) == 0 || slices.ContainsFunc(live, func(t *trial) bool { return !t.ofUser() })
 	}
 	lines := slices.Contains(quality.Rules, r)
 	for _, t := range live {
