@@ -122,10 +122,10 @@ func (m *Machine) mayBootstrap(term uint64) bool {
 	return term <= b && m.leaderOf(b) == Nil
 }
 
-// allShown reports whether every server that a line names has lines of its own.
+// allShown reports whether every server that a line names has all its lines in this group.
 func (m *Machine) allShown() bool {
 	silent := func(s *server) bool { return s == nil || !s.acted }
-	return len(m.servers) > m.Group.Servers() && !slices.ContainsFunc(m.servers[1:], silent)
+	return !m.Group.Split && len(m.servers) > m.Group.Servers() && !slices.ContainsFunc(m.servers[1:], silent)
 }
 
 // laterTerm tries to explain a claim by moving s to a later term, and reports whether it did. That is impossible if

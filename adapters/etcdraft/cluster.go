@@ -103,6 +103,7 @@ func (cs *clusters) acting(e *event, kind spec.Kind) *node {
 		if !cs.gathering || n.cluster == cs.newest {
 			cs.open()
 		}
+		n.cluster.group.Split = true
 		n.join(cs.newest)
 	}
 	if kind == spec.Receive {
@@ -120,7 +121,7 @@ func (cs *clusters) unite(older, younger *cluster) {
 	if older.group.Index > younger.group.Index {
 		older, younger = younger, older
 	}
-	cs.newest = older
+	cs.newest, older.group.Split = older, true
 	for _, n := range cs.order {
 		if n.cluster == younger {
 			n.join(older)

@@ -81,6 +81,7 @@ func TestRareRuns(t *testing.T) {
 	for seed, what := range map[int64]string{
 		880773050: "two of three servers restart with a vote and an empty log, so they look like a new cluster",
 		171486474: "a server that was taken for part of a new cluster restarts before its next line in the old one",
+		470375069: "a server learns a term through a pre-vote, from a peer that was taken for part of a new cluster",
 		171487938: "the leader has removed itself when the operator adds a server again",
 	} {
 		for _, v := range run(t, seed).views() {
