@@ -47,7 +47,7 @@ steps:
   BecomeCandidate: Timeout($event.nid)
   BecomeLeader: BecomeLeader($event.nid)
   BecomeFollower:
-    - 'state[$event.nid] = $event.role /\ currentTerm[$event.nid] = $event.state.term': '-' # the message that made it one told already
+    - 'state[$event.nid] = $event.role /\ currentTerm[$event.nid] = $event.state.term': '-' # a message has already made it a follower
     - StepDownToFollower($event.nid)
   Replicate: ClientRequest($event.nid, _)
   Commit: AdvanceCommitIndex($event.nid)

@@ -63,5 +63,5 @@ steps:
     - Receive(m)
   HandleRequestVoteRequest HandleRequestVoteResponse HandleAppendEntriesRequest: Receive(m)
 
-  # The message that made it a follower has told already, and the others change nothing here.
+  # A message has already made it a follower, and the other events change nothing here.
   BecomeFollower Observe ApplyConfiguration Apply Heartbeat HandleHeartbeatRequest RespondHeartbeat HandleHeartbeatResponse TakeSnapshot CompactLog: '-'
