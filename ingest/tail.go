@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -66,11 +67,7 @@ const (
 // NewTail follows the file at path, from its beginning or from where another Tail was. done ends it: then Read returns
 // io.EOF.
 func NewTail(path string, from Spot, done <-chan struct{}) (*Tail, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	t := &Tail{path: path, f: f, end: '\n', now: time.Now, open: os.Open, gaps: make(map[int64]string)}
+	t := &Tail{path: path, end: '\n', now: time.Now, open: os.Open, gaps: make(map[int64]string)}
 	t.wait = func() bool {
 		select {
 		case <-done:
@@ -79,6 +76,15 @@ func NewTail(path string, from Spot, done <-chan struct{}) (*Tail, error) {
 			return true
 		}
 	}
+	// In the middle of a rotation there is no file at the path.
+	f, err := os.Open(path)
+	for tries := unseen / tailEvery; errors.Is(err, os.ErrNotExist) && tries > 0 && t.wait(); tries-- {
+		f, err = os.Open(path)
+	}
+	if err != nil {
+		return nil, err
+	}
+	t.f = f
 	t.begin(&from)
 	known := from.File
 	from.File = inode(f)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -211,8 +212,20 @@ func TestRotation(t *testing.T) {
 			require.Zero(t, r.tail.Health().Behind)
 		})
 	}
-	_, err := NewTail(filepath.Join(t.TempDir(), "none"), Spot{}, nil)
-	require.ErrorIs(t, err, os.ErrNotExist)
+}
+
+// TestStartsDuringRotation: a missing log is an error only if it stays missing.
+func TestStartsDuringRotation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "x.log")
+		_, err := NewTail(path, Spot{}, nil)
+		require.ErrorIs(t, err, os.ErrNotExist)
+
+		time.AfterFunc(unseen/2, func() { _ = os.WriteFile(path, nil, 0o644) })
+		tail, err := NewTail(path, Spot{}, nil)
+		require.NoError(t, err)
+		require.NoError(t, tail.Close())
+	})
 }
 
 // TestBarred: a new file that may not be read is said at once, and read as soon as it may be.
