@@ -102,6 +102,7 @@ func (f *Folder) Put(_ context.Context, partition int, records []Record) error {
 	return errors.Join(errs...)
 }
 
+// put writes a temporary file and renames it, so that a reader never sees half a record.
 func put(path string, value []byte) (err error) {
 	file, err := os.CreateTemp(filepath.Dir(path), "*"+unfinished)
 	if err != nil {
@@ -122,7 +123,7 @@ func put(path string, value []byte) (err error) {
 	return os.Rename(file.Name(), path)
 }
 
-// settle brings the names in a folder to the disk.
+// settle syncs a folder, so that its renames survive a power failure.
 func settle(folder string) error {
 	d, err := os.Open(folder)
 	if err != nil {

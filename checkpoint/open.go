@@ -48,7 +48,7 @@ type build struct {
 type saved struct {
 	Record
 	*build
-	next uint64
+	next uint64 // the offset in its name
 	of   string // the digest of the key; empty for a floor
 }
 
@@ -103,6 +103,7 @@ func Open(ctx context.Context, store Store, number int, form Form) (*Partition, 
 
 // sort groups records by form, with the oldest first in each.
 func (p *Partition) sort(records []Record) map[string]*build {
+	// Offsets are padded with zeros, so sorting by name sorts by offset.
 	slices.SortFunc(records, func(a, b Record) int { return cmp.Compare(a.Name, b.Name) })
 	builds := make(map[string]*build)
 	for _, r := range records {

@@ -147,7 +147,7 @@ func (p *Partition) Save(next uint64, notes []byte) error {
 		if err := p.saveStates(batch); err != nil {
 			p.mu.Lock()
 			defer p.mu.Unlock()
-			maps.Copy(p.unsaved, keys)
+			maps.Copy(p.unsaved, keys) // the next Save tries them again
 			return err
 		}
 	}

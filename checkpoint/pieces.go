@@ -11,7 +11,7 @@ import (
 	"github.com/segmentio/kafka-go"
 )
 
-// pair is one record of the topic of states; without a value it forgets the key.
+// pair is one record of the state topic. Without a value it is a tombstone.
 type pair struct {
 	key   string
 	value []byte
@@ -47,7 +47,7 @@ func pieceKey(key string, i int) string {
 	return key + "+" + strconv.Itoa(i)
 }
 
-// cutOff takes the head off a piece; of is 0 if it has none.
+// cutOff parses the header of a piece, such as piece 0 of 3. of is 0 if the header is invalid.
 func cutOff(piece []byte) (number, of int, rest []byte) {
 	i, a := binary.Uvarint(piece)
 	if a <= 0 {
@@ -76,10 +76,10 @@ func join(key string, parts map[string][]byte) (value []byte, whole bool) {
 	return rest, true
 }
 
-// How often, and after which pauses, what may pass is tried.
+// attempts is how often a temporary error is retried.
 const attempts = 8
 
-// again does something until it succeeds or fails for good.
+// again calls do until it succeeds or fails for good. The pause doubles from 100 ms up to 2 s.
 func again(ctx context.Context, do func() error) error {
 	for i := 0; ; i++ {
 		err := do()

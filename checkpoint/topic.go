@@ -65,7 +65,7 @@ func create(ctx context.Context, log *topic.Client, partitions int) error {
 	return err
 }
 
-// compacted says whether the topic is known, and that it is compacted.
+// compacted returns an error unless the topic exists and is compacted.
 func compacted(ctx context.Context, log *topic.Client) error {
 	configs, err := log.Kafka().DescribeConfigs(ctx, &kafka.DescribeConfigsRequest{Resources: []kafka.DescribeConfigRequestResource{
 		{ResourceType: kafka.ResourceTypeTopic, ResourceName: log.Topic, ConfigNames: []string{"cleanup.policy"}},
@@ -212,7 +212,7 @@ func (t *Topic) Remove(ctx context.Context, partition int, names []string) error
 	return t.write(ctx, partition, list)
 }
 
-// write writes records in batches that Kafka takes.
+// write produces records in batches that stay below Kafka's size limit.
 func (t *Topic) write(ctx context.Context, partition int, list []pair) error {
 	for len(list) > 0 {
 		n, size := 1, list[0].size()

@@ -118,6 +118,7 @@ func (b *backwards) line() error {
 			b.out = append(b.buf, '\n')
 			return nil
 		}
+		// No line starts in buf yet, so read further back. Doubling keeps a very long line from taking quadratic time.
 		n := min(b.start, int64(max(chunk, len(b.buf))))
 		more := make([]byte, int(n)+len(b.buf))
 		if _, err := b.f.ReadAt(more[:n], b.start-n); err != nil {

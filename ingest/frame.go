@@ -36,7 +36,7 @@ func frameOf(lines [][]byte) unwrapper {
 				out++
 			}
 		}
-		if in > 0 && in >= 9*out {
+		if in > 0 && in >= 9*out { // at least nine lines in ten
 			return &framed{wrapping: f}
 		}
 	}

@@ -12,9 +12,9 @@ import (
 // `docker compose logs`, `kubectl logs --prefix`, stern and `journalctl`. A Joint is the way in
 // which one of them does it.
 type Joint struct {
-	prefix *regexp.Regexp // captures the server's name, and anything else that distinguishes two logs
-	timed  bool           // it begins with a time, which stays on lines that have no other
-	plain  func(name, beside string) bool
+	prefix *regexp.Regexp                 // captures the server's name, and anything else that distinguishes two logs
+	timed  bool                           // it begins with a time, which stays on lines that have no other
+	plain  func(name, beside string) bool // rejects false matches, such as "INFO |"
 }
 
 // colour matches ANSI colour codes.
@@ -47,7 +47,7 @@ func JointOf(lines [][]byte) *Joint {
 				without++
 			}
 		}
-		if with >= 2 && with >= 9*without {
+		if with >= 2 && with >= 9*without { // at least nine lines in ten
 			return j
 		}
 	}
@@ -57,7 +57,7 @@ func JointOf(lines [][]byte) *Joint {
 // Prefixed reports whether a line may be one of joined logs.
 func Prefixed(line []byte) bool { return JointOf([][]byte{line, line}) != nil }
 
-// whose identifies one of the joined logs.
+// whose identifies one of the joined logs: a pod and its container, or a host and its program. beside may be empty.
 type whose struct{ name, beside string }
 
 // cut splits a line into its origin and the text that the server wrote.

@@ -62,7 +62,7 @@ func flawsOf(line []byte) (f Flaws) {
 		return 0
 	}
 	for _, b := range line {
-		if b < ' ' && b != '\t' && b != 0x1b {
+		if b < ' ' && b != '\t' && b != 0x1b { // 0x1b starts a colour code
 			f |= Binary
 		}
 	}

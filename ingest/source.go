@@ -23,19 +23,19 @@ const keptOfLong = 4 << 10
 // Source is a stream of lines: a file, or standard input.
 type Source struct {
 	name   string
-	number int
-	size   int64
+	number int   // goes into every [spec.Ref]
+	size   int64 // in bytes; -1 for a pipe or a feed
 
 	raw    *counter
-	packed bool
+	packed bool // compressed, or in UTF-16
 	closer io.Closer
 	r      io.Reader
 
 	buf        []byte // buf[start:end] is read and not delivered
 	start, end int
 	filled     int64  // bytes that were ever in buf
-	gaps       Gapped // nil if nobody knows of any
-	line       uint64
+	gaps       Gapped // nil if the reader cannot report gaps
+	line       uint64 // how many lines were delivered
 	from       uint64 // when reading backwards, the number of lines plus 1; otherwise 0
 	eof        bool
 	err        error
@@ -145,8 +145,8 @@ func (s *Source) Packed() bool { return s.packed || isGoTest(s.first()) }
 // Name returns the name for reports.
 func (s *Source) Name() string { return s.name }
 
-// Continue reads the rest of a plain text, of which so many lines were read before. Unlike
-// [NewReader], it does not wait for the first bytes.
+// Continue reads the rest of a plain text. lines is how many were read before. Unlike [NewReader], it does not wait for
+// the first bytes.
 func Continue(r io.Reader, name string, lines uint64) *Source {
 	s := &Source{name: name, size: -1, raw: &counter{r: r}, buf: make([]byte, chunk), line: lines, skipped: lines}
 	s.r = s.raw
@@ -219,7 +219,7 @@ func (s *Source) Next(rec *Record) bool {
 		s.goAhead()
 		return s.nextAhead(rec)
 	}
-	scanned := 0
+	scanned := 0 // bytes already searched for a line end
 	for {
 		if i := bytes.IndexByte(s.buf[s.start+scanned:s.end], '\n'); i >= 0 {
 			n := scanned + i
@@ -288,6 +288,7 @@ func (s *Source) fill() {
 	}
 }
 
+// deliver unwraps a line and fills rec with it. The first line decides how all lines are wrapped.
 func (s *Source) deliver(rec *Record, line []byte, flaws Flaws) {
 	s.line++
 	if s.line == s.skipped+1 {

@@ -14,8 +14,8 @@ type Stamp struct {
 // Stamps reads the time stamps of one source. It knows ISO 8601 and similar formats, Unix time in any unit, and
 // syslog and klog, whose missing year becomes 1970. It looks first where the previous line had its stamp.
 type Stamps struct {
-	at     int // where the last one began
-	before byte
+	at     int  // where the last one began
+	before byte // the byte in front of it, such as a quotation mark
 	form   form
 
 	day  [10]byte // the last date that was read, and its midnight
@@ -75,6 +75,7 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 		return stamp, true
 	}
 	head := line[:min(len(line), searched)]
+	// Look for a date anywhere near the start: four digits and a separator, as in "2026-".
 	for at := 4; at < len(head); at++ {
 		if c := head[at]; dateMark(c) && (at == 4 || !digit(head[at-5])) {
 			if stamp, ok := s.try(line, at-4, datedForm); ok {
@@ -82,6 +83,7 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 			}
 		}
 	}
+	// Last, try each capitalised word: "Dec  1" or "I1201" may follow a prefix.
 	for at := 1; at < min(len(head), longestPrefix) && head[0] != '{'; at++ {
 		if head[at]-'A' < 26 && (head[at-1] == ' ' || head[at-1] == ':') {
 			if stamp, ok := s.try(line, at, syslogForm, klogForm); ok {
@@ -228,6 +230,7 @@ func zone(line []byte, at int) int64 {
 
 // daysOf is the number of days from 1970-01-01 to a date.
 func daysOf(year, month, day int64) int64 {
+	// Start the year in March, so that the leap day comes last. (153*m+2)/5 is then the number of days before month m.
 	if month <= 2 {
 		year, month = year-1, month+12
 	}

@@ -121,6 +121,8 @@ func (t *Tail) older(p []byte) int {
 func (t *Tail) between(next *os.File, start *Spot, cut bool) (rest []*piece, found bool) {
 	all := t.pieces(next)
 	first := len(all)
+	// After a rename, the open file is one of the rotated ones. After a copy or compression, only its bytes can identify
+	// it.
 	if open, err := t.f.Stat(); err == nil && !cut && t.at.in(t.f) {
 		if i := slices.IndexFunc(all, func(p *piece) bool { return os.SameFile(p.info, open) }); i >= 0 {
 			first, found = i+1, true // it has been read to its end

@@ -33,11 +33,11 @@ type Tail struct {
 	due []byte // line ends that are delivered next
 	end byte   // the last byte delivered
 
-	mu     sync.Mutex // the reader of the lines also uses the fields below
-	out    int64      // bytes that were delivered
-	files  []begun    // the files that Where may still be asked about
-	gaps   map[int64]string
-	barred bool // the file at the path may not be read
+	mu     sync.Mutex       // the reader of the lines also uses the fields below
+	out    int64            // bytes that were delivered
+	files  []begun          // the files that Where may still be asked about
+	gaps   map[int64]string // why lines may be missing, by offset in the delivered bytes
+	barred bool             // the file at the path may not be read
 }
 
 // Spot is a position in a log file that can be found again after the file is renamed or compressed.
@@ -113,6 +113,7 @@ func (t *Tail) Read(p []byte) (int, error) {
 			continue
 		}
 		if n > 0 {
+			// The file may have been truncated and refilled past our offset. Then these bytes do not continue the old ones.
 			if !t.same() {
 				if !t.overtaken(true) && !t.wait() {
 					return 0, io.EOF
@@ -272,6 +273,7 @@ func inode(f *os.File) uint64 {
 	if err != nil {
 		return 0
 	}
+	// Reflection avoids build tags: Windows has no syscall.Stat_t.
 	if sys := reflect.Indirect(reflect.ValueOf(info.Sys())); sys.Kind() == reflect.Struct {
 		if ino := sys.FieldByName("Ino"); ino.IsValid() && ino.CanUint() {
 			return ino.Uint()

@@ -30,6 +30,7 @@ func (m *Merge) compare(receiver, sender int, sent *letter) {
 		s.at += late
 	}
 	size := sent.time - l.Time
+	// A difference below the resolution of either stamp may be rounding.
 	if size < max(jitter, l.Grain, sent.grain) {
 		return
 	}

@@ -46,6 +46,7 @@ func (m *Merge) force() int {
 	}
 	m.Forced++
 	s := &m.streams[best]
+	// The line that begins the term may still come. Tell the replay that this line may be early.
 	if a := s.line.Action; sure == entersTerm && m.beginsSoon(best, a.Group, s.enters) != spec.Fails {
 		a.Flags |= spec.Unplaced
 	}

@@ -59,7 +59,7 @@ type stream struct {
 	shift       int64  // that correction, in nanoseconds
 	term, index uint64 // the server's latest term and last index
 	shown       bool   // it has shown a term
-	taken       uint64
+	taken       uint64 // how many of its lines were taken
 
 	mail  mail   // what was sent to this server
 	sends uint32 // the types of messages that it was seen to send, by bit
@@ -140,6 +140,7 @@ func (m *Merge) load(i int) bool {
 	if s.line == nil {
 		s.ended = true
 		m.known(s)
+		// The messages that others wait for will never come from this stream.
 		for k := range m.streams {
 			if o := &m.streams[k]; o.waits != 0 && o.sender == int32(i) {
 				o.waits = 0
@@ -161,6 +162,8 @@ func (m *Merge) load(i int) bool {
 	if a.Kind == spec.Receive {
 		m.receive(i, a)
 	} else if shown && s.term > max(m.term(a.Group), m.groups.List[a.Group].Profile.BootstrapTerm) && !begins(a) {
+		// It follows into a term that nobody has begun, so it waits. The first term of a log never waits: that one may
+		// predate all logs.
 		s.enters = s.term
 	}
 	return true
@@ -218,6 +221,7 @@ func (m *Merge) receive(i int, a *spec.Action) {
 		m.compare(i, int(from), sent)
 		return
 	}
+	// Do not wait for a sender that has ended, or that does not log this type of message.
 	if o.ended || o.mute&^o.sends&(1<<a.Message.Type) != 0 {
 		return
 	}
@@ -282,7 +286,7 @@ func (l *letter) proves(msg *spec.Message) bool {
 	case spec.RequestVoteRequest, spec.AppendEntriesRequest, spec.HeartbeatRequest, spec.InstallSnapshotRequest:
 		return true
 	case spec.RequestVoteResponse:
-		return l.granted || !msg.Success
+		return l.granted || !msg.Success // an earlier refusal has the same key, but does not prove a grant
 	}
 	return false
 }

@@ -40,6 +40,7 @@ const provesNew = 100
 // twoBegin reports whether the trace may hold a second cluster, so that nothing proves a fault.
 func (s *signs) twoBegin() bool {
 	b := &s.beginnings
+	// A majority that begins again is cleared only by provesNew lines without a finding, and only if no line jumped back.
 	return b.resumed || b.most() && (b.lines < provesNew || b.accused || s.returns > 0)
 }
 
@@ -61,6 +62,7 @@ func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 	if !own.talks {
 		own.founded = max(own.founded, w.at.log)
 	}
+	// It had a state before, and starts without its log.
 	if starts && w.at.has != 0 && !w.isBack(&a.After) {
 		if !own.again {
 			own.again = true
@@ -97,7 +99,7 @@ func (t *trail) isBack(now *spec.State) bool {
 // resumes detects a line that jumps back to the server's state before its restart.
 func (l *lines) resumes(w *writer, was *place, named bool) {
 	now := &w.at
-	leaps := !named && l.group.Profile.RolesAnnounced && now.term != was.term
+	leaps := !named && l.group.Profile.RolesAnnounced && now.term != was.term // the term changed without the line that announces it
 	if !l.group.Guessed || l.group.Apart || !leaps && was.leadsTo(now) {
 		return
 	}
@@ -115,6 +117,7 @@ func (l *lines) resumes(w *writer, was *place, named bool) {
 // leadsTo reports whether a server that was at p may be at q a line or two later, as far as both are known.
 func (p *place) leadsTo(q *place) bool {
 	both := p.has & q.has
+	// Within a line or two, the term rises by at most one, and a vote stays unless the term changes.
 	if both&spec.HasTerm != 0 && (q.term < p.term || q.term > p.term+1 ||
 		q.term == p.term && both&spec.HasVote != 0 && p.vote != "" && q.vote != p.vote) {
 		return false

@@ -107,6 +107,7 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	if l.group.Doubled() {
 		l.mixed("a configuration names a server twice")
 	}
+	// The fast path: no server is starting, and this line shows nothing new about its server's state.
 	if w.settled && l.round.starts == 0 && w.saysAgain(&a.Before) && w.saysAgain(&a.After) && !starts(a) && !(l.group.Guessed && w.mayBegin()) {
 		w.at.ref, w.at.shown = a.Ref, a.Before.Has|a.After.Has
 		l.signs.beginnings.lines++
@@ -183,7 +184,7 @@ func (l *lines) flagLost(w *writer, a *spec.Action, replay bool) {
 	if a.Flags&spec.SentElsewhere != 0 {
 		l.silent = true
 	}
-	if !replay {
+	if !replay { // keep the flags for the next line that is replayed
 		return
 	}
 	if l.lost {

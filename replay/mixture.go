@@ -90,9 +90,12 @@ func (l *lines) moves(w *writer, a *spec.Action) {
 		return // it may have lost some of what it had
 	}
 	l.falls(w, &was)
+	// The jump may show in the state before the step, or only in the state after it.
 	if l.returns(w, &was, &before, a.Before.Has, false) || l.returns(w, &was, &w.at, a.Before.Has|a.After.Has, named) {
 		return
 	}
+	// Remember the old place if the move is suspicious, so that a return to it is noticed. After the first one, remember
+	// ordinary changes of term too.
 	fell := w.at.term < was.term || w.at.log < was.log || w.at.commit < was.commit
 	if fell || w.at.standsElse(&was) && (len(w.left) > 0 || !named) {
 		w.leave(was)
@@ -111,7 +114,7 @@ func (l *lines) returns(w *writer, was, now *place, shown spec.StateFields, name
 			continue
 		}
 		from := *p
-		*p = *was
+		*p = *was // the next return would come back to was
 		l.signs.returns++
 		l.signs.at = l.action.Ref
 		if l.signs.returns == enoughReturns {
@@ -162,6 +165,7 @@ func (l *lines) repeats(t *trail, m *spec.Message, fingerprint uint64) {
 		return
 	case t.again:
 		s.twice++
+		// Retries double some messages. Require more than three in four.
 		if s.twice >= enoughTwice && s.twice > 3*s.once && l.group.Shows&told == told {
 			l.mixed("nearly all of its messages come twice")
 		}

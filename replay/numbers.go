@@ -50,6 +50,7 @@ func (l *lines) inTime(w *writer, a *spec.Action) bool {
 		return true
 	}
 	w.gap = true
+	// In 10, 99, 11, 12, 13, 14 the wrong stamp is 99. So count the late lines that continue in order from 10.
 	if a.Seq < w.before || w.early > 0 && a.Seq < w.late {
 		w.early = 0
 	} else {
@@ -68,6 +69,7 @@ func (l *lines) inTime(w *writer, a *spec.Action) bool {
 // late records a late line. A single one can have many causes. But if two servers share a name, two rising sequences
 // alternate.
 func (l *lines) late(w *writer, seq uint64) {
+	// In 50, 7, 51, 8, the late lines rise (7, 8), and so do the others (50, 51). That is one turn.
 	if seq >= w.late && seq < w.over && w.over < w.seq {
 		l.signs.turns++
 		if l.signs.turns == enoughTurns {

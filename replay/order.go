@@ -44,7 +44,7 @@ type seam struct {
 func (l *lines) fallsBack() {
 	l.seam.open = true
 	l.seam.fallen.Add(l.action.Server)
-	if n := l.seam.fallen.Len(); n > 1 && 2*n > l.acting {
+	if n := l.seam.fallen.Len(); n > 1 && 2*n > l.acting { // a majority, and at least two servers
 		b := l.backwards("older lines come after newer ones: one server after another falls back to an earlier term, and none continues where it was")
 		if b != nil { // a second cluster that lags behind looks the same
 			b.Help = "put the oldest lines first; if the file mixes clusters, " + oneFile
@@ -92,6 +92,7 @@ const enoughHeard = 3
 // hears notes a message of a server that has no lines yet.
 func (l *lines) hears(from *writer, a *spec.Action) {
 	m, h := &a.Message, &from.heard
+	// Skip messages that do not prove what state the sender had reached by now.
 	if m.Has&spec.MsgTerm == 0 || a.Flags&spec.Unplaced != 0 || m.Type == spec.PreVoteRequest || m.Type == spec.PreVoteResponse {
 		return
 	}

@@ -36,7 +36,7 @@ func (l *lines) starts(w *writer) {
 		w.leave(w.at)
 		w.at.ended = false
 	}
-	if !w.acts {
+	if !w.acts { // a first start is not a restart
 		return
 	}
 	if w.started {
@@ -81,7 +81,7 @@ func (l *lines) meet(w *writer, before *place) {
 		return
 	}
 	w.met = true
-	if w.at.log == 0 && w.at.term < before.term {
+	if w.at.log == 0 && w.at.term < before.term { // it came back empty; see [lines.startedOver]
 		w.lost = before.term
 	}
 	if !l.lacks(&w.at, before) && !l.hasMore(&w.at, before) {
@@ -96,6 +96,7 @@ func (l *lines) meet(w *writer, before *place) {
 // startedOver checks the next term of a server that restarted empty. Its old cluster would bring it back to at least its old
 // term. Only a new cluster goes through the early terms again.
 func (l *lines) startedOver(w *writer, a *spec.Action) {
+	// Its own elections and its bootstrap say nothing about the cluster around it.
 	if w.lost == 0 || a.Kind == spec.Timeout || w.at.term <= l.group.Profile.BootstrapTerm {
 		return
 	}

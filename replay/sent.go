@@ -25,7 +25,7 @@ func (l *lines) arrives(w *writer, a *spec.Action) {
 	m := &a.Message
 	h := m.Fingerprint()
 	if l.signs.once < settledOnce {
-		l.repeats(w.trail, m, ^h)
+		l.repeats(w.trail, m, ^h) // ^h keeps a receipt apart from the send of the same message
 	}
 	if m.To != a.Server {
 		l.foreign(m.To, "it receives a message addressed to ")
@@ -43,6 +43,7 @@ func (l *lines) arrives(w *writer, a *spec.Action) {
 	if !from.acts {
 		l.hears(from, a)
 	}
+	// A missing send means something only if we would have seen it.
 	if !from.acts || from.silent || !l.knowsSent(m) {
 		l.tallies[sentRule].Assumed++
 		return
@@ -134,6 +135,7 @@ func (g *generation) has(h uint64) bool {
 	if len(g.list) == 0 {
 		return false
 	}
+	// Keep the set at most half full, so that probing always reaches a free slot.
 	if 2*len(g.list) > len(g.set) {
 		g.set, g.n = make([]uint64, 1<<bits.Len(uint(2*len(g.list)))), 0
 	}

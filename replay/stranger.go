@@ -55,6 +55,7 @@ func (l *lines) votes(w *writer, a *spec.Action, claim *spec.State) {
 	}
 	of := l.writer(claim.VotedFor)
 	if of.known || l.isServer(of, claim.VotedFor) {
+		// It "voted for 0" and now votes for a real server in the same term. So 0 meant no vote.
 		if w.blank != nil && w.blankTerm == term {
 			w.blank.proven = true
 		}
@@ -62,6 +63,7 @@ func (l *lines) votes(w *writer, a *spec.Action, claim *spec.State) {
 	}
 	declared := l.group.Declared()
 	blank := slices.Contains(blanks, strings.ToLower(l.group.NameOf(claim.VotedFor)))
+	// Believe the name if a message has used it, or if it looks real and there is no list of servers to check it against.
 	if of.named || !blank && !declared {
 		return
 	}
@@ -102,6 +104,7 @@ func (l *lines) unknown(s *stranger) bool {
 	if l.isServer(l.writers[s.id], s.id) {
 		return false
 	}
+	// Either it only ever appears as an impossible vote, or it takes the place of a declared server in messages.
 	return s.proven && s.peers == 0 || s.peers >= enoughPeers && l.group.Declared() && l.unnamed() != spec.Nil
 }
 

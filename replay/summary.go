@@ -101,7 +101,8 @@ func (c *Checker) Finish() *Summary {
 		s.Verdict = Violation
 	case s.Alarms > 0:
 		s.Verdict = Alarm
-	case verified == 0, s.Open > 0, s.Doubt.Ref != 0, mixed, s.Spoilt, 10*s.PassedOver > s.Actions: // too little to say either
+	case verified == 0, s.Open > 0, s.Doubt.Ref != 0, mixed, s.Spoilt, 10*s.PassedOver > s.Actions:
+		// Nothing was verified, something is in doubt, or over a tenth was skipped.
 		s.Verdict = Inconclusive
 	default:
 		s.Verdict = Conforms

@@ -32,11 +32,11 @@ type trial struct {
 	readings []*reading // the first, and if lines may be missing the others beside it
 	gaps     int        // Checker.gaps at this group's last action
 
-	faulty     spec.Set // the servers that had a finding
-	broken     map[*spec.Rule]*[numStrengths]uint64
-	found      []verdictOf // by the current action
-	unsent     bool        // a message has arrived that no line sends
-	passedOver uint64
+	faulty     spec.Set                             // the servers that had a finding
+	broken     map[*spec.Rule]*[numStrengths]uint64 // the number of findings, by rule and strength
+	found      []verdictOf                          // by the current action
+	unsent     bool                                 // a message has arrived that no line sends
+	passedOver uint64                               // late or repeated actions that were skipped
 	shown      shown
 }
 
@@ -82,7 +82,7 @@ func (t *trial) compare(a *spec.Action) {
 	for k, r := range t.readings[1:] {
 		r.Step(a)
 		r.observe()
-		t.weigh(r, ifMessages+strength(k))
+		t.weigh(r, ifMessages+strength(k)) // ifMessages for the second reading, certain for the third
 	}
 }
 
@@ -90,6 +90,7 @@ func (t *trial) compare(a *spec.Action) {
 // earlier finding, because the first reading then continues from a faulty state and may miss them.
 func (t *trial) weigh(r *reading, to strength) {
 	if len(r.Breaches) == 0 {
+		// The second reading accepts the line. Keep the message that it relied on, so that the report can name it.
 		if len(t.found) > 0 && to == ifMessages {
 			t.found[0].missing = r.Leans
 		}
@@ -114,9 +115,10 @@ func (t *trial) needed(r *spec.Rule) strength {
 	switch {
 	case t.lines.suspect(), t.lines.undated.ref != 0 && !r.Timeless:
 		return beyond
-	case t.group.Protocol != nil, t.group.Counted && !t.lines.hole:
+	case t.group.Protocol != nil, t.group.Counted && !t.lines.hole: // there is only one reading, or no line is missing
 		return ifComplete
 	case t.unsent || t.group.Shows&both != both || t.lines.acting < t.group.Servers()-t.lines.voids():
+		// A message may have no line at either end.
 		return certain
 	}
 	return ifMessages

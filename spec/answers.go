@@ -30,6 +30,7 @@ func (m *Machine) answersIn(s *server, term uint64) *answers {
 	case term == s.answered:
 		return &s.answers
 	}
+	// A future term goes into s.later, so that it does not overwrite the answers of the current one.
 	a := &s.later
 	if s.answered < s.term.Lo.N || s.answered == 0 { // the old answers are no longer needed
 		a = &s.answers
@@ -39,6 +40,7 @@ func (m *Machine) answersIn(s *server, term uint64) *answers {
 	}
 	if term > a.answered {
 		a.reset(term)
+		// A server may count its own vote and its own log without a message.
 		a.granted.Add(s.id)
 		a.matchOf(s.id).upTo(Any, m.by)
 	}

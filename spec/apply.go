@@ -13,6 +13,7 @@ func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 		return Fails // this very line shows it
 	case a.After.Has&HasCommit != 0 && n > a.After.CommitIndex:
 		return Fails
+	// No line has shown n yet. But a leader's request may have allowed it, or s may have counted it as leader.
 	case n <= s.commit.Hi.N, s.anyRequest, s.roles.has(Leader) && m.mayCount(s, n) != Fails:
 		return Unknown
 	}
@@ -35,6 +36,8 @@ func (m *Machine) apply(s *server, a *Action) {
 	}
 	m.restsOnCommit(s, a.Index, ApplyCommitted)
 	m.inOrder(s, a.Index)
+	// Find out which entry this is, so that it can be compared with what others apply at that index. Use the term on the
+	// line, or else the server's log.
 	t := Tip{Index: a.Index}
 	if a.Term != 0 {
 		if l, one := s.logs.one(); !one || a.Index <= l.End || l.Led != 0 {
@@ -57,6 +60,7 @@ func (m *Machine) apply(s *server, a *Action) {
 
 // inOrder checks that an entry is the next one to apply.
 func (m *Machine) inOrder(s *server, n uint64) {
+	// After entry 7 comes 8. If only commands are shown, 9 is fine too: 8 may have been a no-op.
 	truth := Is(n > s.applied.Lo.N && (n <= s.applied.Hi.N+1 || m.Group.Profile.AppliesCommandsOnly))
 	if s.applied.open() {
 		truth = Unknown

@@ -3,6 +3,7 @@ package spec
 // claim checks the state that a line shows against the possible states of s, and narrows them. The term comes first,
 // because the other values depend on it.
 func (m *Machine) claim(s *server, c *State) {
+	// An unchanged term needs no check, except after a restart: then it shows what the disk has kept.
 	if c.Has&HasTerm != 0 && (!s.term.is(c.CurrentTerm) || s.restored) {
 		m.claimTerm(s, c.CurrentTerm, nil)
 	}

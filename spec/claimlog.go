@@ -6,6 +6,8 @@ import "slices"
 
 // claimLog checks the claim of a line about the end of the log of s.
 func (m *Machine) claimLog(s *server, c *State) {
+	// The last entry cannot be from a future term. And a candidate cannot have one from its own term, because only the
+	// winner writes those.
 	switch term := c.lastTerm(); {
 	case term < s.term.Lo.N:
 	case term > s.term.Hi.N:
@@ -31,15 +33,18 @@ func (m *Machine) claimLog(s *server, c *State) {
 // from a vote request. If it is nil, the rules about log changes apply.
 func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 	l, one := s.logs.one()
+	// The common case: the log ends where it did before.
 	if one && l.End == index && l.Base.Index == index && (term == 0 || m.lastTerm(l) == term) {
 		l.Least = 0
 		return // as before
 	}
 	was, any := s.logs.of[0], s.logs.any // the log last shown; the others may have followed from it
+	// A follower that has committed 7 must not show a log that ends at 6. For a leader, Leader Append-Only reports that.
 	if index < s.commit.Lo.N && rule == nil && !s.leads() {
 		m.cutsCommitted(s, index, term)
 	}
 	if m.hasTaken(s, index, term) || m.keepLogs(s, index, term) {
+		// The request that brought these entries may have a send but no receipt.
 		for i := range s.requests.of {
 			if r := &s.requests.of[i]; r.end() == index && r.Type == AppendEntriesRequest {
 				m.leansOn(s, r.by)
@@ -48,12 +53,15 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 		m.logMoved(s, &was, any, index)
 		return
 	}
+	// No possible log fits. A restart without a line could explain it, because a crash loses entries that were not written
+	// yet.
 	if vote := s.vote; s.roles != only(Leader) && m.restartedInTerm(s) {
 		s.vote = vote
 		if m.keepLogs(s, index, term) {
 			return
 		}
 	}
+	// Report it and continue from the log on this line. Otherwise every later line would be reported too.
 	took := m.wrongLog(s, index, term, rule)
 	if term != 0 {
 		took = m.saw(index, term)
@@ -69,6 +77,7 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 // s to that one and returns true.
 func (m *Machine) hasTaken(s *server, index, term uint64) bool {
 	l, next := &s.logs.of[0], &s.logs.of[1]
+	// There must be exactly two logs: one before the request, and one after it that ends with index@term.
 	if s.logs.n != 2 || l.End >= index || l.Led != 0 || next.End != index || !next.whole() || term != 0 && m.lastTerm(next) != term {
 		return false
 	}
@@ -88,17 +97,20 @@ func (m *Machine) keepLogs(s *server, index, term uint64) bool {
 // leader's log may have grown; leads means that the server certainly was the leader.
 func (m *Machine) ends(l *Log, index, term uint64, leads bool) bool {
 	switch {
-	case l.End == Any && index >= l.Base.Index:
+	case l.End == Any && index >= l.Base.Index: // the end was unknown
 		l.End = index
 	case index > l.End && (l.Led == Any || l.Led != 0 && term == 0 && !leads):
+		// It may have appended entries as leader, but only this line can say in which term.
 		if l.End = index; term != 0 {
 			l.Base = m.saw(index, term)
 		}
 		return true
 	case index > l.End && l.Led != 0 && (term == 0 || term == l.Led):
+		// It has appended entries as leader of term Led: with Led 3, 5@2 grows to 8@3.
 		*l = Log{Base: Tip{Index: index, Run: m.Lineage.Open(l.Led)}, End: index, Led: l.Led}
 		return true
 	case index < l.End && l.Least != 0 && index+1 >= l.Least:
+		// The line shows the log halfway through a request, or after a crash. Cut l at index.
 		if l.End, l.Least = index, 0; index >= l.Base.Index {
 			break
 		}
@@ -109,6 +121,7 @@ func (m *Machine) ends(l *Log, index, term uint64, leads bool) bool {
 	case index != l.End:
 		return false
 	}
+	// The index fits. Now compare the term, or learn it if it was unknown.
 	if l.Least = 0; term == 0 || index == 0 {
 		return true
 	}
@@ -135,6 +148,7 @@ func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
 // narrow sets the logs of s to the logs in from that fit, unless none does. fit may modify the log it is given.
 func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 	logs, moved := from.all(), from != &s.logs || from.any
+	// "Any log" is tried as one log with an unknown end, which fit can fill in.
 	if from.any {
 		m.open[0] = Log{End: Any}
 		if s.roles.has(Leader) {
@@ -199,6 +213,7 @@ func (m *Machine) grew(old, l *Log) {
 	if l.Led == 0 || l.Led == Any || l.Base.Run == 0 {
 		return
 	}
+	// These are the first entries of its term, so the term's run begins right after the old log.
 	if old.whole() && old.Base.Run != l.Base.Run {
 		m.extend(old.Base, l.Led)
 	}
@@ -228,6 +243,7 @@ func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
 	if s.logs.any {
 		truth = Unknown
 	}
+	// Drop the logs that cannot have the entry. A log that is unknown at that index learns it.
 	if !m.keep(s, func(l *Log) bool {
 		t := m.hasEntry(l, index, term)
 		if t == Unknown && index > l.Base.Index {

@@ -24,6 +24,7 @@ func (c *Contents) Put(t Tip, hash uint64, ref Ref, by ID) (earlier Ref, shownBy
 		c.slots = make([]content, 8)
 	}
 	slot := c.slot(t.Index)
+	// The ring starts small and doubles on a collision, so a quiet group needs little memory.
 	for slot.index != 0 && slot.index != t.Index && len(c.slots) < maxContents {
 		old := c.slots
 		c.slots = make([]content, 2*len(old))
@@ -37,7 +38,7 @@ func (c *Contents) Put(t Tip, hash uint64, ref Ref, by ID) (earlier Ref, shownBy
 	if slot.index == t.Index && slot.run == t.Run {
 		return slot.ref, slot.by, slot.hash == hash
 	}
-	if slot.index <= t.Index {
+	if slot.index <= t.Index { // an old entry must not evict a newer one
 		*slot = content{t.Index, t.Run, by, hash, ref}
 	}
 	return 0, Nil, true

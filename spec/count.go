@@ -21,10 +21,12 @@ func (m *Machine) mayCount(s *server, n uint64) Truth {
 	if l, one := s.logs.one(); one && l.End < first && s.logShown == m.ref {
 		return Fails // it has no entry of its own term yet
 	}
+	// If the leader's term begins at 8, entry 6 is committed only when a majority holds 8 (Raft §5.4.2).
 	held := s.holders(max(n, first))
 	if truth := m.inForce(s, func(c *Config) bool { return c.Quorum(held) }); truth != Fails {
 		return truth
 	}
+	// See [Profile.CountsByFormerConfig].
 	if c := m.Group.ConfigOf(s.former); c != nil && n <= s.formerUntil && c.Quorum(held) {
 		return Holds
 	}
@@ -46,6 +48,7 @@ func (m *Machine) count(s *server) {
 		s.commit.upTo(Any, m.by)
 		return
 	}
+	// The callback returns false, so inForce visits every configuration. If one is unknown, any commit index is possible.
 	if m.inForce(s, func(c *Config) bool { m.countBy(s, c, Any); return false }) != Fails {
 		s.commit.upTo(Any, m.by)
 	}
@@ -57,6 +60,7 @@ func (m *Machine) count(s *server) {
 // countBy is AdvanceCommitIndex for one configuration, capped at upTo. It finds the highest index of the leader's
 // term that a majority of each voter set holds.
 func (m *Machine) countBy(s *server, c *Config, upTo uint64) {
+	// In a joint configuration, the set that lags most decides.
 	agreed := Bound{N: Any}
 	for q := range c.Quorums {
 		if k := s.agreed(&c.Quorums[q]); k.N < agreed.N {
@@ -71,6 +75,7 @@ func (m *Machine) countBy(s *server, c *Config, upTo uint64) {
 // agreed is the highest index that a majority of a set of voters may hold, and the line
 // that shows it.
 func (s *server) agreed(voters *Set) (best Bound) {
+	// Try each voter's index. For 9, 7 and 4, the highest that two of the three hold is 7.
 	for id := range s.match {
 		k := s.match[id].Hi
 		if k.N <= best.N || !voters.Has(ID(id)) {

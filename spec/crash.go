@@ -11,10 +11,11 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	}
 	s.logs = m.late(s) // every log it may have had, shown or not
 	for i := range s.logs.all() {
-		if l := &s.logs.of[i]; l.Led != 0 {
+		if l := &s.logs.of[i]; l.Led != 0 { // as leader, it may have appended any number of entries
 			l.End = Any
 		}
 	}
+	// logsOnDisk needs a list of logs, so "any log" becomes one log with an unknown end.
 	open := Logs{n: 1}
 	open.of[0].End = Any
 	if s.logs.any || d.logs.any {
@@ -23,7 +24,9 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	if m.mayBeOnDisk(s); d.logs.any { // too many to track
 		d.logs = open
 	}
-	first := s.restarts == 0 && s.term.open() && s.term.Lo.N == 0
+	first := s.restarts == 0 && s.term.open() && s.term.Lo.N == 0 // nothing is known about s yet
+	// An empty log after a restart is usually data loss. But an operator may have removed the server, wiped it and added
+	// it again.
 	if c.Has&HasLastIndex != 0 && c.LastIndex == 0 && d.term.N > 0 && m.mayBeRemoved(s) {
 		m.startsFresh(s)
 		d.logs.add(Log{})
@@ -59,6 +62,7 @@ func (m *Machine) startsFresh(s *server) {
 // forgets resets everything but the log after a restart. first means that nothing was known about s before.
 func (m *Machine) forgets(s *server, first bool) {
 	was, inTerm := s.vote, s.term
+	// The term may fall back to the one proven to be on disk. commitIndex is volatile, so it may fall to 0.
 	s.term = Range{Lo: s.disk.term, Hi: inTerm.Hi}
 	s.commit.Lo = Bound{0, m.by}
 	s.applied = unbounded
@@ -69,6 +73,7 @@ func (m *Machine) forgets(s *server, first bool) {
 	term := s.term.Lo.N
 	if !first && s.term.exact() && !was.Any && !s.anyRequest && !s.asked.incomplete(term) {
 		s.vote.Of.Add(Nil) // the term is unchanged, but the vote may not have been written
+		// If it had not voted, it may have granted a pending request just before the crash.
 		for i := range s.asked.of {
 			if r := &s.asked.of[i]; r.Type == RequestVoteRequest && r.Term == term && was.may(Nil) {
 				s.vote.Of.Add(r.From)
@@ -77,6 +82,7 @@ func (m *Machine) forgets(s *server, first bool) {
 	} else {
 		s.vote = Votes{Any: true, By: m.by}
 	}
+	// A vote that is proven to be on disk overrides all of that.
 	if v, ok := s.disk.vote(term); ok && s.term.exact() {
 		s.vote = votedFor(v.candidate, v.by)
 	}
@@ -99,6 +105,8 @@ func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 	d := &s.disk
 	shown := m.by.Kind == Restart && c.Has&HasLastIndex != 0
 	for k := range d.logs.all() {
+		// least is the prefix of o that must survive. If s acknowledged 7@2 and a later leader replaced the entries from 6
+		// on, that is only 1 to 5.
 		o, least := &d.logs.of[k], d.proof
 		if d.proof.Index > 0 && m.holds(o, d.proof) != Holds {
 			common, ok := m.Lineage.Common(o.Base, d.proof)
@@ -109,18 +117,18 @@ func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 		switch {
 		case !shown && o.End == Any:
 			may.add(Log{Base: least, End: Any})
-		case !shown:
+		case !shown: // it may end anywhere from least to o.End
 			l := Log{Base: o.Base, End: o.End, Least: 1}
 			l.reaches(least.Index)
 			may.add(l)
-		case c.LastIndex < least.Index || c.LastIndex > o.End:
+		case c.LastIndex < least.Index || c.LastIndex > o.End: // too short or too long to come from o
 		case c.LastIndex <= o.Base.Index:
 			if at, ok := m.Lineage.At(o.Base, c.LastIndex); ok {
 				may.add(wholeLog(at))
 				continue
 			}
 			fallthrough
-		default:
+		default: // the length fits, but the last entry is unknown
 			may.add(Log{Base: least, End: c.LastIndex})
 		}
 	}
@@ -151,6 +159,7 @@ func (m *Machine) mayBeRemoved(s *server) bool {
 			return true
 		}
 	}
+	// A configuration that was applied but is not shown yet may lack s, too.
 	return slices.ContainsFunc(m.servers, func(o *server) bool { return o != nil && o != s && o.applies > s.lastLine })
 }
 
@@ -158,7 +167,7 @@ func (m *Machine) mayBeRemoved(s *server) bool {
 // It needs a log that shows persistence.
 func (m *Machine) writtenFirst(s *server, msg *Message) {
 	d, truth := &s.disk, Is(s.disk.term.N >= msg.Term)
-	if truth == Fails && !d.written {
+	if truth == Fails && !d.written { // no write was shown yet, so the term may have been on disk before
 		truth = Unknown
 	}
 	if b := m.breaks(TermPersistedFirst, s, truth); b != nil {
@@ -167,6 +176,7 @@ func (m *Machine) writtenFirst(s *server, msg *Message) {
 		b.Allowed = sprintf("persisting term %d first", msg.Term)
 		m.finish(b, sprintf("sends %s", msg.Type), FieldMessageTerm)
 	}
+	// Two messages depend on a vote: a grant, and the request of a candidate that votes for itself first.
 	candidate := msg.To
 	switch {
 	case msg.Type == RequestVoteRequest && (m.Group.Profile.AsksBeforeVoting || !m.Group.Profile.SelfVoteOnTimeout):
@@ -178,6 +188,7 @@ func (m *Machine) writtenFirst(s *server, msg *Message) {
 	}
 	v, ok := d.vote(msg.Term)
 	truth = Is(ok && v.candidate == candidate)
+	// The vote may have been written before the trace began, or the log may not show votes.
 	if !ok && (!d.written || d.from >= msg.Term || !m.believes(ShowsVote)) {
 		truth = Unknown
 	}

@@ -70,6 +70,7 @@ func (m *Machine) keepsVote(s *server, term uint64, candidate ID) {
 	if _, ok := s.disk.vote(term); ok || s.id != m.by.Server && m.action.Flags&Unplaced != 0 {
 		return // already known, or the next lines of s may be older than the vote
 	}
+	// The newest vote goes first, and the oldest drops out.
 	copy(s.disk.votes[1:], s.disk.votes[:])
 	s.disk.votes[0] = ballot{term, candidate, m.by}
 }
@@ -78,7 +79,7 @@ func (m *Machine) keepsVote(s *server, term uint64, candidate ID) {
 func (m *Machine) keepsLog(s *server, t Tip, term uint64) {
 	d := &s.disk
 	switch {
-	case t.Run == 0 || term < d.proofTerm || t == d.proof:
+	case t.Run == 0 || term < d.proofTerm || t == d.proof: // unknown, outdated or repeated
 		return
 	case t.Index < d.proof.Index && m.Lineage.Same(d.proof, t, t.Index) == Holds:
 		return // it has more than that
@@ -87,6 +88,7 @@ func (m *Machine) keepsLog(s *server, t Tip, term uint64) {
 	if d.logs.n < 2 {
 		return
 	}
+	// The acknowledgement rules out the older logs that lack t.
 	n := 0
 	for i := range d.logs.all() {
 		l := d.logs.of[i]
@@ -114,6 +116,7 @@ next:
 			if *o == l {
 				continue next
 			}
+			// If l extends o, it replaces o: the prefixes of 9@2 include those of 7@2. This keeps the list short.
 			if o.End <= l.End && (o.Base == l.Base || o.End == o.Base.Index && (o.Base.Run == l.Base.Run && o.Base.Run != 0 || m.holds(&l, o.Base) == Holds)) {
 				*o, d.since[i] = l, s.term.Lo.N
 				continue next
@@ -151,6 +154,7 @@ func (m *Machine) stores(s *server, a *Action) {
 	if c.Has&HasVote != 0 && c.VotedFor != Nil && s.term.exact() {
 		m.keepsVote(s, s.term.Lo.N, c.VotedFor)
 	}
+	// This line shows the whole log as durable, so no earlier log can come back after a crash.
 	if l, one := s.logs.one(); one && c.Has&HasLastIndex != 0 && l.whole() && l.End > 0 {
 		d.proof, d.proofTerm, d.proofBy = l.Base, s.term.Lo.N, m.by
 		d.logs = Logs{}

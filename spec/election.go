@@ -6,7 +6,7 @@ package spec
 func (m *Machine) claimRole(s *server, r Role) {
 	switch {
 	case s.roles.has(r), !m.announced() && r != Leader: // the line itself shows the change
-	case r == Leader && s.roles.has(Candidate):
+	case r == Leader && s.roles.has(Candidate): // it has won, and no BecomeLeader line said so
 		m.elected(s)
 	default:
 		if b := m.breaks(RoleGraph, s, Fails); b != nil {
@@ -14,9 +14,11 @@ func (m *Machine) claimRole(s *server, r Role) {
 			m.finish(b, sprintf("shows role %s", r), FieldRole, FieldTerm)
 		}
 	}
+	// Its leadership ends here. It may have committed more before that.
 	if r != Leader && s.roles.has(Leader) {
 		m.count(s)
 	}
+	// For evidence, keep the first line that showed this role.
 	if s.role != r || !s.roles.has(r) {
 		s.rolesBy = m.by
 	}
@@ -53,6 +55,7 @@ func (m *Machine) timeout(s *server, after *State) {
 	// A vote request may have revealed this candidacy before its Timeout line.
 	revealed := s.stood != before.Lo.N && was.has(Candidate) && was.has(PreCandidate) && !m.Group.Profile.RolesAnnounced
 	if after.Has&HasTerm == 0 {
+		// The line does not show the new term, so both bounds move up: 4..6 becomes 5..7.
 		if !revealed {
 			m.enter(s, before.Lo.N+1)
 		}
@@ -70,7 +73,7 @@ func (m *Machine) timeout(s *server, after *State) {
 		if truth == Fails && m.restartedUnseen(s) { // it may have lost the term, and begin the same election again
 			truth = Is(term > s.term.Lo.N)
 		}
-		if before.Lo.By.Ref == 0 {
+		if before.Lo.By.Ref == 0 { // no line has shown its earlier term
 			truth = Unknown
 		}
 		if b := m.breaks(TermIncrements, s, truth); b != nil {
@@ -83,6 +86,7 @@ func (m *Machine) timeout(s *server, after *State) {
 	}
 	s.becomes(Candidate, m.by)
 	s.vote = votedFor(s.id, m.by)
+	// In raft.tla a candidate starts without a vote, and asks itself like any other server.
 	if !m.Group.Profile.SelfVoteOnTimeout {
 		s.vote = votedFor(Nil, m.by)
 		if !m.early() {
@@ -98,7 +102,7 @@ func (m *Machine) becomeLeader(s *server, after *State) {
 	if after.Has&HasConfig != 0 {
 		s.configs[1] = after.Config
 	}
-	if s.roles == only(Leader) {
+	if s.roles == only(Leader) { // an earlier line has already revealed the win
 		return
 	}
 	if after.Has&HasLastIndex != 0 && m.keepLogs(s, after.LastIndex, after.lastTerm()) {
@@ -126,6 +130,7 @@ func (m *Machine) elected(s *server) {
 	term := s.term.Lo.N
 	m.electionQuorum(s, term)
 	s.anyAnswer = false
+	// matchIndex starts at 0 in each term. The leader's own log counts in full, unless the profile has SelfAck.
 	if s.answered != term {
 		s.reset(term)
 	}
@@ -140,6 +145,7 @@ func (m *Machine) elected(s *server) {
 	case one && l.End != Any && m.Group.Profile.SelfAck && m.reading == NothingMissing:
 		s.match[s.id].Hi = Bound{l.End, m.by}
 	}
+	// The new term's entries follow the log at the election. If that log is not known exactly, record only who leads.
 	if !one || !l.whole() || l.Led != 0 || m.lastTerm(l) >= term {
 		m.leads(s.id, term)
 		return
@@ -160,6 +166,7 @@ func (m *Machine) votesUnseen() bool { return m.Group.Profile.VoteAnswersUnsent 
 // configuration that may be in force.
 func (m *Machine) electionQuorum(s *server, term uint64) {
 	truth := m.mayWin(s)
+	// Too few votes prove nothing if others may have arrived without a line.
 	if truth == Fails && (s.anyAnswer || m.reading != NothingMissing && m.votesUnseen()) {
 		truth = Unknown
 	}

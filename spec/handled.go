@@ -16,6 +16,7 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 		*ls = anyLog(ls.by) // the request may contain anything
 		return
 	}
+	// t is the last entry of the request. Its term may have become known since the request arrived.
 	t := r.log
 	if t.Run == 0 {
 		if t = m.branch(r.Term, t.Index); t.Run == 0 && r.LastTerm != 0 {
@@ -32,6 +33,7 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 		return
 	}
 	whole := m.Group.Profile.WholeRequests
+	// The consistency check: l must have prevLogIndex@prevLogTerm.
 	if r.Has&MsgLogTerm != 0 && m.hasEntry(l, r.LogIndex, r.LogTerm) == Fails {
 		if !whole && r.LogIndex <= l.End { // refused, but the conflicting entries may be removed now
 			cut := *l
@@ -53,6 +55,7 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 	case Holds:
 		return // all of it is there already
 	case Unknown:
+		// It may have these entries already. Then it keeps its log, including what follows them.
 		keeps := *l
 		if t.Run != 0 && t.Index > l.Base.Index {
 			keeps.Base = t
@@ -64,6 +67,7 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 		m.handledInPart(ls, l, r, whole)
 		return
 	}
+	// Otherwise it drops what conflicts, and ends up with the leader's log up to t.
 	next := wholeLog(t)
 	if !whole { // a line may show any step between
 		next.Least = r.LogIndex + 1
@@ -82,6 +86,8 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 // handledInPart adds the log that results from a request whose entry terms are not all known.
 func (m *Machine) handledInPart(ls *Logs, l *Log, r *request, whole bool) {
 	prev := m.saw(r.LogIndex, r.LogTerm)
+	// If l already ends in the leader's term, it is a prefix of the leader's log. So the new log is known up to there, not
+	// only up to prev.
 	if l.Base.Index > prev.Index && l.Base.Index == l.End && r.end() >= l.End && r.Term == m.lastTerm(l) &&
 		m.hasEntry(l, r.LogIndex, r.LogTerm) == Holds {
 		prev = l.Base
@@ -96,6 +102,7 @@ func (m *Machine) handledInPart(ls *Logs, l *Log, r *request, whole bool) {
 // late returns every log that s can reach by handling its pending requests.
 func (m *Machine) late(s *server) Logs {
 	all := s.logs
+	// Unknown requests can do anything to a log. So can those that a full inbox has dropped.
 	if s.anyRequest && s.roles != only(Leader) || s.requests.incomplete(s.term.Lo.N) {
 		return anyLog(m.by)
 	}

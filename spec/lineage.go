@@ -248,6 +248,7 @@ func (l *Lineage) Lead(term uint64, leader ID, t Tip, known bool, ref Ref) (RunI
 // follow records that the first entry of a run follows t.
 func (l *Lineage) follow(id RunID, t Tip, ref Ref) (RunID, bool) {
 	r := &l.runs[id]
+	// A run with an entry at 5 cannot begin after entry 7. And once its start is known, t must be the same parent.
 	agrees := r.Low == 0 || r.Low > t.Index
 	if r.Rooted {
 		agrees = r.Parent.Index == t.Index && (r.Parent.Run == t.Run || r.Parent.Run == 0 || t.Run == 0)
@@ -281,7 +282,7 @@ func (l *Lineage) Extend(t Tip, term uint64, ref Ref) (Tip, bool) {
 		return Tip{Index: next.Index}, true
 	case t.Run == 0 && t.Index > 0: // that entry is of an unknown term, which may be this very term
 		return l.Saw(next.Index, term, ref)
-	case t.Run == 0 || l.runs[t.Run].Term != term:
+	case t.Run == 0 || l.runs[t.Run].Term != term: // the first entry of a term
 		next.Run, agrees = l.follow(l.Open(term), t, ref)
 	}
 	r := &l.runs[next.Run]
@@ -298,14 +299,14 @@ func (l *Lineage) Learn(t Tip, index, term uint64, ref Ref) {
 		}
 		r := &l.runs[t.Run]
 		switch {
-		case r.Rooted && r.Parent.Run != 0:
+		case r.Rooted && r.Parent.Run != 0: // this link is known, so walk further back
 			t = r.Parent
 			continue
-		case !r.Rooted && r.Term == term:
+		case !r.Rooted && r.Term == term: // the run reaches further back than we knew
 			if r.Low == 0 || index < r.Low {
 				r.Low = index
 			}
-		case r.Rooted && r.Parent.Index == index, !r.Rooted && r.Low == index+1:
+		case r.Rooted && r.Parent.Index == index, !r.Rooted && r.Low == index+1: // the entry right before the run
 			if id := l.Find(term); id != 0 && l.runs[id].Rooted && index < l.runs[id].Low {
 				return // it contradicts what is known
 			}
@@ -327,6 +328,7 @@ func (l *Lineage) Saw(index, term uint64, ref Ref) (Tip, bool) {
 	if id == 0 {
 		return Tip{Index: index}, true
 	}
+	// If term 3 is known to begin at index 8, there can be no entry 6@3.
 	agrees := !l.runs[id].Rooted || index >= l.runs[id].Low
 	if !agrees {
 		id = l.Variant(id)

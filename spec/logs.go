@@ -102,15 +102,16 @@ func (m *Machine) hasEntry(l *Log, index, term uint64) Truth {
 func (m *Machine) holds(l *Log, t Tip) Truth {
 	switch {
 	case t.Index == 0 || t.Run == l.Base.Run && t.Index <= l.Base.Index && m.Lineage.Covers(t.Run, t.Index):
+		// The fast path: t is in the last run of l.
 		return Holds
-	case t.Index > l.End && l.Led != Any:
+	case t.Index > l.End && l.Led != Any: // past the end: only its own appends as leader can get there
 		term, _ := m.Lineage.Term(t)
 		return l.own(term)
 	case t.Run == 0:
 		return Unknown
 	case t.Index <= l.Base.Index:
 		return m.Lineage.Same(l.Base, t, t.Index)
-	case l.Base.Run != 0 && m.Lineage.Same(l.Base, t, l.Base.Index) == Fails:
+	case l.Base.Run != 0 && m.Lineage.Same(l.Base, t, l.Base.Index) == Fails: // t is in the unknown part, but the known part already differs
 		return Fails
 	}
 	return Unknown

@@ -9,6 +9,7 @@ func (m *Machine) claimConfig(s *server, c *State) {
 		s.configSince, s.configWas = m.by, was
 	}
 	s.configs[1], s.applies, s.configAt = c.Config, 0, m.ref
+	// Remember how long the log was, so that followConfig can tell which entries are newer than this configuration.
 	if l, one := s.logs.one(); c.Has&HasLastIndex != 0 {
 		s.configIndex = c.LastIndex
 	} else if one && l.End != Any {
@@ -39,6 +40,7 @@ func (m *Machine) configWritten(s *server, e *Entry) {
 // followConfig updates the configuration after a log change. New entries may bring one, and removed entries undo
 // theirs.
 func (m *Machine) followConfig(s *server, l *Log) {
+	// The log decides only if configurations take effect when they are written, and this line shows none itself.
 	if len(m.changes) == 0 || m.Group.Profile.ConfigOnApply || m.action.After.Has&HasConfig != 0 || m.action.Before.Has&HasConfig != 0 {
 		return
 	}
@@ -48,7 +50,7 @@ func (m *Machine) followConfig(s *server, l *Log) {
 	case ok && (e.tip.Index > s.configIndex || gone):
 		s.configs[1], s.configIndex = e.config, e.tip.Index
 		s.configSince = Mark{Ref: e.ref, Server: e.by}
-	case gone:
+	case gone: // its entry was removed, and no earlier one is remembered
 		s.configs[1], s.configIndex = 0, 0
 	}
 }
@@ -145,6 +147,7 @@ func singleStep(old, next *Config) Truth {
 		for j := range next.Quorums {
 			a, b := old.Quorums[i], next.Quorums[j]
 			if len(old.Quorums) == 1 && len(next.Quorums) == 1 {
+				// Count the voters that leave or join. {1 2 3} to {1 2 4} is two changes.
 				both := a.Both(b)
 				return Is(a.Len()-both+b.Len()-both <= 1)
 			}

@@ -14,6 +14,7 @@ func (m *Machine) receives(s *server, a *Action) {
 		s.commit.Hi = s.commit.Lo
 		s.commit.upTo(s.mayCommit.N, s.mayCommit.By)
 	}
+	// The line shows the state after the message, which may have made s step down.
 	if a.After.Has != 0 {
 		m.maySteppedDown(s)
 	}
@@ -42,6 +43,7 @@ func (m *Machine) termless(s *server, t MessageType) {
 	case TimeoutNow: // an election has its own line
 		return
 	case RequestVoteResponse, PreVoteResponse, AppendEntriesResponse, HeartbeatResponse, InstallSnapshotResponse:
+		// An answer cannot change the log.
 	default:
 		s.anyRequest = true
 	}
@@ -60,12 +62,13 @@ func (m *Machine) arrives(s *server, msg *Message) {
 			s.asked.drop(func(r *request) bool { return r.Term < s.term.Lo.N })
 		}
 		r := s.asked.add(msg, m.by)
+		// A request for a later term waits in the inbox until s enters that term; see [Machine.votesIn].
 		if msg.Type == RequestVoteRequest && msg.Term == s.term.Lo.N && s.vote.may(Nil) && m.mayGrant(s, r) {
 			s.vote.Of.Add(msg.From)
 		}
 	case RequestVoteResponse:
 		m.polled = true
-		if msg.Success || msg.Has&MsgSuccess == 0 {
+		if msg.Success || msg.Has&MsgSuccess == 0 { // a result that is not shown may be a grant
 			if a := m.answersIn(s, msg.Term); a != nil {
 				a.granted.Add(msg.From)
 			}
@@ -76,7 +79,7 @@ func (m *Machine) arrives(s *server, msg *Message) {
 		if msg.Type == InstallSnapshotRequest {
 			s.snapshot.offered = request{Message: *msg, by: m.by}
 		}
-		if msg.Term < s.term.Lo.N {
+		if msg.Term < s.term.Lo.N { // from a stale leader, so s must refuse it
 			return
 		}
 		m.leads(msg.From, msg.Term)
@@ -88,6 +91,7 @@ func (m *Machine) arrives(s *server, msg *Message) {
 // acknowledged records a follower's answer to leader s.
 func (m *Machine) acknowledged(s *server, msg *Message) {
 	letter, shown := m.Group.Profile.MatchAsLastSaid, msg.Has&MsgMatch != 0
+	// A refusal acknowledges nothing.
 	if msg.Has&MsgSuccess != 0 && !msg.Success || shown && msg.Match == 0 && !letter {
 		return
 	}
@@ -104,6 +108,7 @@ func (m *Machine) acknowledged(s *server, msg *Message) {
 		*k = Range{} // to the letter of raft.tla an older answer may lower it
 	}
 	k.upTo(msg.Match, m.by)
+	// A message that was only sent may never arrive, so only a receipt raises the lower bound.
 	if m.by.Kind == Receive {
 		k.Lo.raise(msg.Match, m.by)
 		m.withinLeaderLog(s, msg)
@@ -124,6 +129,7 @@ func (m *Machine) withinLeaderLog(s *server, msg *Message) {
 // keepsMatch checks the matchIndex that a leader shows for a peer against the peer's acknowledgements. It may fall to
 // 0 if the peer was removed and added again.
 func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
+	// Only the leader of this term has a matchIndex to compare.
 	if !s.term.is(msg.Term) || !s.leads() || peer == s.id || s.answered != msg.Term || s.anyAnswer && m.reading != NothingMissing {
 		return
 	}
@@ -160,12 +166,13 @@ func (m *Machine) requested(s *server, msg *Message) {
 		s.applied.upTo(allowed, m.by)
 	}
 	l, one := s.logs.one()
+	// Drop the requests that are stale, or whose entries s already has.
 	s.requests.drop(func(r *request) bool {
 		return r.Term < s.term.Lo.N || one && m.holds(l, r.log) == Holds
 	})
 	r := s.requests.add(msg, m.by)
 	r.log = m.branch(r.Term, r.end())
-	if r.Term > s.term.Lo.N || s.roles != only(Leader) {
+	if r.Term > s.term.Lo.N || s.roles != only(Leader) { // a leader takes no entries in its own term
 		m.mayHandle(&s.logs, r)
 	}
 }

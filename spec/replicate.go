@@ -65,6 +65,7 @@ func (m *Machine) writes(s *server, a *Action) {
 	m.contiguous(s, &a.Entries[0])
 	l, one := s.logs.one()
 	was, follow := l.Base, one && l.whole() && a.Entries[0].Index == l.End+1
+	// Unless the line shows the end of the log, the last entry written is the end.
 	if a.After.Has&HasLastIndex == 0 {
 		m.logEnds(s, last.Index, last.Term, nil)
 	}
@@ -76,7 +77,8 @@ func (m *Machine) writes(s *server, a *Action) {
 	}
 }
 
-// entryAllowed checks that an entry's term is between that of the previous entry and the server's current term.
+// entryAllowed checks that an entry's term is between that of the previous entry and the server's current term. before
+// is the term of the previous entry, or 0 to look it up in the log.
 func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 	if e.Term == 0 {
 		return
@@ -87,7 +89,7 @@ func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 		}
 	}
 	bound := max(s.term.Hi.N, m.Group.Profile.BootstrapTerm)
-	if e.Term > bound && !m.announced() {
+	if e.Term > bound && !m.announced() { // it may have entered that term without a line
 		m.mayEnter(s)
 		bound = s.term.Hi.N
 	}
@@ -131,6 +133,7 @@ func (m *Machine) showsEntries(s *server, a *Action) {
 	if a.Kind == Send {
 		rule = SendsOwnLog
 	}
+	// Received entries are not in the log yet, and those of a leftover message may be gone from it.
 	own := a.Kind != Receive && !m.sentAfterStepDown(s, &a.Message)
 	for i := range a.Entries {
 		e := &a.Entries[i]

@@ -4,6 +4,7 @@ package spec
 
 // sends checks a message that s sends.
 func (m *Machine) sends(s *server, msg *Message) {
+	// The receipt may be missing from the log, so the receiver may act on the message from now on.
 	if m.early() && msg.To != Nil && msg.Has&MsgTerm != 0 {
 		m.arrives(m.server(msg.To), msg)
 	}
@@ -19,6 +20,7 @@ func (m *Machine) sends(s *server, msg *Message) {
 			m.votesUpToDate(s, r, PreVoteUpToDate, "a pre-vote")
 		}
 		return
+	// A pre-vote may carry a term that its sender has not entered, so it says nothing about the sender's state.
 	case msg.Type == PreVoteRequest || msg.Type == PreVoteResponse || msg.Has&MsgTerm == 0 || m.sentAfterStepDown(s, msg) || !m.speaksIn(s, msg):
 		return
 	}
@@ -51,7 +53,7 @@ func (m *Machine) speaksIn(s *server, msg *Message) bool {
 	case s.term.is(msg.Term):
 		m.decide(rule, Holds)
 		return true
-	case s.term.Lo.By.Ref == 0:
+	case s.term.Lo.By.Ref == 0: // no line has shown its term yet
 		truth = Unknown
 	case msg.Term < s.term.Lo.N && m.Group.Profile.ReplyInRequestTerm:
 		m.decide(rule, Unknown)
@@ -183,21 +185,24 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 	case msg.Has&MsgSuccess == 0:
 		return
 	case !msg.Success:
+		// A refusal may name one of the follower's entries, to help the leader find the conflict.
 		if msg.Has&logPlace == logPlace && msg.LogTerm != 0 {
 			m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, ConflictRemoved)
 		}
 		return
-	case msg.Has&MsgMatch == 0 || msg.Match == 0 || msg.To == s.id:
+	case msg.Has&MsgMatch == 0 || msg.Match == 0 || msg.To == s.id: // nothing is acknowledged, or the leader acknowledges its own write
 		return
 	}
 	m.needsRole(s, Follower, StepDownOnAppend, "accepts entries")
 	s.speaksAs(Follower, m.by)
+	// Acknowledging 7 in term 3 claims that s has the log of the leader of term 3, up to entry 7.
 	t := m.branch(msg.Term, msg.Match)
 	if l, one := s.logs.one(); one && m.holds(l, t) == Holds {
 		l.reaches(t.Index)
 		m.decide(AckMatchesLog, Holds)
 		return
 	}
+	// Drop the logs that contradict the claim. Those that were unknown so far learn it.
 	truth := Holds
 	if m.keep(s, func(l *Log) bool {
 		h := m.holds(l, t)
@@ -231,6 +236,7 @@ func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 	switch msg.Type {
 	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
 		leader := m.leaderOf(msg.Term)
+		// s may have led the term of the message, and may have stopped leading since.
 		return (leader == s.id || leader == Nil) && (msg.Term < s.term.Lo.N || m.reading != NothingMissing || !s.roles.has(Leader))
 	case RequestVoteRequest:
 		return msg.Term < s.term.Lo.N || s.roles != only(Candidate)

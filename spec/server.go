@@ -7,13 +7,13 @@ type server struct {
 	gaps uint32 // [Machine.gaps] when it was last looked at
 
 	// The variables of raft.tla.
-	term    Range
-	commit  Range
-	applied Range
+	term    Range // currentTerm
+	commit  Range // commitIndex
+	applied Range // lastApplied
 	vote    Votes // in its current term
-	roles   Roles
-	role    Role // the role last shown
-	rolesBy Mark
+	roles   Roles // those it may have now, such as Leader or Follower
+	role    Role  // the role last shown
+	rolesBy Mark  // the line that showed it
 	logs    Logs
 
 	// configs are the configurations that may be in force: the one before the
@@ -22,7 +22,7 @@ type server struct {
 	configAt    Ref      // the last line that showed configs[1]
 	configSince Mark     // the first line that showed it
 	configWas   ConfigID // the configuration before it
-	configIndex uint64   // the index of the entry that brought configs[1]; 0 if a line showed it by itself
+	configIndex uint64   // the entry that brought configs[1], or the log's end when a line showed it; 0 if unknown
 	former      ConfigID // the previous one, valid for commits up to formerUntil; see [Profile.CountsByFormerConfig]
 	formerUntil uint64
 	applies     Ref // the line where it applied a configuration that is not shown yet; otherwise 0
@@ -52,9 +52,9 @@ type server struct {
 	signs       uint64 // the index of the next one, which it is about to append as leader; 0 if there is none
 	logShown    Ref    // the last line that showed its log after the step
 	restartedAt Ref    // the last line before which a restart was assumed
-	restarts    int
-	startedAt   Ref // the line of its last restart
-	lastLine    Ref // its last line before the current one
+	restarts    int    // shown or assumed
+	startedAt   Ref    // the line of its last restart
+	lastLine    Ref    // its last line before the current one
 }
 
 // unbound makes every state possible for s. It is used before its first line and after missing lines.
@@ -102,6 +102,7 @@ func (m *Machine) State(id ID) (c State) {
 	knows(HasApplied, s.applied.shown())
 	vote, known := s.vote.one()
 	c.VotedFor, c.Config, c.Committable, c.SnapshotIndex = vote, s.configs[1], s.committable, s.snapshot.covers.Lo.N
+	// If it may have voted but no line has shown that, report no vote.
 	knows(HasVote, known || !s.vote.Any && s.vote.Of.Has(Nil))
 	knows(HasConfig, c.Config != 0)
 	knows(HasSnapshot, s.snapshot.covers.exact())

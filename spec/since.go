@@ -25,6 +25,7 @@ func (m *Machine) since(s *server) {
 		m.mayHaveActed(s)
 		return
 	}
+	// Whole elections may be hidden: s may have won one and appended entries.
 	if !m.believes(ShowsRole | ShowsTerm) {
 		if s.roles != only(Leader) || !m.believes(ShowsTerm) {
 			s.mayAppend(Any)
@@ -32,7 +33,7 @@ func (m *Machine) since(s *server) {
 		s.roles, s.anyAnswer = everyRole, true
 		s.term.upTo(Any, m.by)
 	}
-	if !m.believes(ShowsVote) && s.vote.may(Nil) {
+	if !m.believes(ShowsVote) && s.vote.may(Nil) { // a known vote stays for the rest of the term
 		s.vote.Any = true
 	}
 	if !m.believes(ShowsConfig) {
@@ -58,6 +59,7 @@ func (m *Machine) mayHaveActed(s *server) {
 	if m.Group.Shows&ShowsConfig == 0 {
 		s.configs = [2]ConfigID{}
 	}
+	// It can campaign by itself. But to lead it needs votes, and those would have left a line.
 	mayLead := s.roles.has(Leader) || s.anyAnswer || m.votesUnseen() || m.mayWin(s) != Fails
 	s.roles |= everyRole &^ only(Leader)
 	if mayLead {
@@ -107,10 +109,10 @@ func (m *Machine) mayEnter(s *server) {
 	switch {
 	case s.anyRequest || !m.believes(ShowsReceives|ShowsRole|ShowsTerm):
 		s.term.upTo(Any, m.by)
-	case m.believes(ShowsPreVote):
+	case m.believes(ShowsPreVote): // every message that can carry a term is shown, so heard is the limit
 	case m.allShown():
 		s.term.upTo(m.begun, m.by) // by a message of a kind that is not shown
-	default:
+	default: // a server without lines may have begun any term
 		s.term.upTo(Any, m.by)
 	}
 }
@@ -138,6 +140,7 @@ func (m *Machine) laterTerm(s *server) bool {
 	if m.mayEnter(s); s.term.exact() {
 		return false
 	}
+	// We know only that the term is higher, so any role and any vote are possible in it.
 	hi := s.term.Hi
 	m.enter(s, s.term.Lo.N+1)
 	s.term.Hi, s.roles, s.vote = hi, everyRole, Votes{Any: true, By: m.by}
@@ -148,6 +151,7 @@ func (m *Machine) laterTerm(s *server) bool {
 // restartedUnseen tries to explain a claim by a restart without a line, and reports whether that is possible. The
 // server keeps its disk. It assumes at most one restart per line.
 func (m *Machine) restartedUnseen(s *server) bool {
+	// Once the line has shown the state before its step, there is no room left for a restart.
 	if m.believes(ShowsRestart) || s.restartedAt == m.ref || m.between {
 		return false
 	}
@@ -168,6 +172,7 @@ func (m *Machine) restartedInTerm(s *server) bool {
 	if !m.restartedUnseen(s) {
 		return false
 	}
+	// This line has already settled these three. The restart must not undo that.
 	s.term, s.roles, s.configs = was.term, was.roles, was.configs
 	s.vote = Votes{Any: true, By: m.by}
 	if v, ok := s.disk.vote(s.term.Lo.N); ok && s.term.exact() {

@@ -24,6 +24,7 @@ type image struct {
 
 // takeSnapshot replays a server taking a snapshot of its own state.
 func (m *Machine) takeSnapshot(s *server, a *Action) {
+	// If only commands are shown as applied, the snapshot may rightly end later, at a no-op.
 	if a.Index > s.applied.Hi.N && !m.Group.Profile.AppliesCommandsOnly {
 		if b := m.breaks(SnapshotCommitted, s, Fails); b != nil {
 			b.Message = sprintf("server %s took a snapshot up to %d; its lastApplied is %d", m.Name(s.id), a.Index, s.applied.Hi.N)
@@ -59,7 +60,7 @@ func (m *Machine) claimSnapshot(s *server, c *State) {
 func (m *Machine) installSnapshot(s *server, a *Action) {
 	r := &s.snapshot.offered
 	index, term := a.Index, a.Term
-	if index == 0 {
+	if index == 0 { // not shown, so take the snapshot that was offered last
 		index, term = r.end(), r.LogTerm
 	}
 	if index == 0 {
@@ -91,6 +92,7 @@ func (m *Machine) restore(s *server, t Tip) {
 	if !kept.any {
 		keeps = Is(s.commit.Lo.N <= t.Index) // the snapshot covers all committed entries
 	}
+	// Figure 13: a log that has t is kept, and any other is discarded. If that is unknown, both are possible.
 	for _, l := range s.logs.all() {
 		truth := m.holds(&l, t)
 		if l.End >= s.commit.Lo.N {
@@ -117,7 +119,7 @@ func (m *Machine) restore(s *server, t Tip) {
 func (m *Machine) replaced(ls *Logs, t Tip) (over Tip) {
 	for i := range ls.all() {
 		switch l := &ls.of[i]; {
-		case l.Base == t:
+		case l.Base == t: // this is the snapshot itself, added when its request arrived
 		case !l.whole() || over.Index != 0 && over != l.Base:
 			return Tip{}
 		default:
@@ -146,6 +148,7 @@ func (m *Machine) installsWhole(s *server, a *Action, index uint64) {
 	}
 	r, truth := &s.snapshot.offered, Unknown
 	sent := m.server(r.From).snapshot.image
+	// The hashes are comparable only if the sender's latest snapshot is the one that it sent.
 	if r.Type != NoMessage && r.end() == index && sent.index == index && !sent.vague {
 		truth = Is(sent.hash == a.Hash)
 	}
@@ -195,7 +198,7 @@ func (m *Machine) keptUnder(s *server, first uint64) {
 	}
 	left := min(in.over.Index, in.tip.Index) // the last old entry that the snapshot covers
 	truth := m.Lineage.Same(in.over, in.tip, left)
-	if first > left {
+	if first > left { // the old entries are gone
 		truth = Holds
 	}
 	if b := m.breaks(SnapshotReplacesLog, s, truth); b != nil {

@@ -10,6 +10,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 		m.decide(RestartKeepsTerm, Holds)
 		return
 	}
+	// Widen the range only now that it matters: a pending message may explain the higher term.
 	if term > s.term.Hi.N {
 		if m.announced() {
 			s.term.upTo(s.heard.N, s.heard.By)
@@ -18,7 +19,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 		}
 	}
 	m.begun = max(m.begun, term)
-	if term == s.term.Lo.N && !s.restored {
+	if term == s.term.Lo.N && !s.restored { // it has stayed in its term
 		s.term.Hi = s.term.Lo
 		s.ledNowhereElse(term)
 		return
@@ -31,7 +32,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 		m.decide(RestartKeepsTerm, Holds)
 	}
 	switch {
-	case term < lo.N && m.restartedUnseen(s) && term >= s.disk.term.N:
+	case term < lo.N && m.restartedUnseen(s) && term >= s.disk.term.N: // a restart without a line lost a term that nobody had seen
 	case term < lo.N:
 		m.termTooLow(s, term, lo, rule)
 	default:
@@ -55,7 +56,7 @@ func (m *Machine) termTooLow(s *server, term uint64, lo Bound, rule *Rule) {
 	switch {
 	case !s.restored && rule != nil:
 		m.wrongTerm(s, term, rule)
-	case m.quiet:
+	case m.quiet: // the line already has a finding
 	case !s.restored: // the invariant Term Monotonicity reports it
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: lo.N})
 		m.quiet = true
@@ -92,11 +93,12 @@ func (m *Machine) enter(s *server, term uint64) {
 	if s.roles.has(Leader) {
 		m.count(s)
 	}
-	known := s.term.Lo.By.Ref != 0
+	known := s.term.Lo.By.Ref != 0 // an earlier line has shown its term
 	if known && term > s.term.Lo.N && len(s.requests.of) > 0 {
 		s.logs = m.late(s) // until now it may have acted on what it had received
 	}
 	if known && !s.restored && !m.quiet {
+		// termTooLow reports a term that falls. min keeps this fact from reporting one.
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: min(s.term.Lo.N, term)})
 	}
 	m.MaxTerm = max(m.MaxTerm, term)
@@ -116,6 +118,7 @@ func (m *Machine) rolesIn(s *server, known bool) {
 	if m.by.Kind == Restart {
 		return // it has done nothing since
 	}
+	// It may have entered the term by campaigning. It can already lead only if its votes may have arrived unseen.
 	if !m.announced() {
 		s.roles, s.role = everyRole&^only(Leader), UnknownRole
 	}
@@ -140,7 +143,7 @@ func (m *Machine) votesIn(s *server, known bool) {
 	if s.restored { // it restarted in this term and may have voted before
 		s.restored, s.vote.Any = false, true
 	}
-	if v, ok := s.disk.vote(term); ok {
+	if v, ok := s.disk.vote(term); ok { // a proven vote rules out all others
 		s.vote = votedFor(v.candidate, v.by)
 	}
 }

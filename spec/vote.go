@@ -2,6 +2,7 @@ package spec
 
 // votedFor: raft.tla HandleRequestVoteRequest, Raft §5.2 and §5.4.1.
 
+// logPlace marks a message that shows both the index and the term of a log position.
 const logPlace = MsgLogIndex | MsgLogTerm
 
 // claimVote checks the claim that s has voted for a candidate in its term; Nil is nobody.
@@ -16,6 +17,7 @@ func (m *Machine) claimVote(s *server, candidate ID) {
 		return
 	}
 	truth := Is(m.mayHaveVoted(s, candidate))
+	// Try the harmless explanations first: a restart that lost an unwritten vote, or a later term that no line has shown.
 	if truth == Fails && m.restartedInTerm(s) {
 		truth = Is(m.mayHaveVoted(s, candidate))
 	}
@@ -64,6 +66,7 @@ func (m *Machine) mayHaveVoted(s *server, candidate ID) bool {
 
 // grants checks an answer that grants a vote (HandleRequestVoteRequest).
 func (m *Machine) grants(s *server, msg *Message) {
+	// Granting the same candidate again is allowed, because a request can be repeated.
 	truth := Is(s.vote.may(msg.To) || s.vote.may(Nil))
 	if truth == Fails && m.restartedInTerm(s) {
 		truth = Is(s.vote.may(msg.To) || s.vote.may(Nil))
@@ -139,7 +142,7 @@ func (m *Machine) upToDate(s *server, r *request) Truth {
 		case m.Group.Profile.SignedCommits: // the last entries that may end a commit are compared
 			own, _ = m.Lineage.At(l.Base, s.committable)
 			end, whole = own.Index, true
-		case l.Least != 0:
+		case l.Least != 0: // compare with the shortest log that it may have
 			end, whole = l.Least-1, false
 		case end == Any:
 			end = own.Index
@@ -156,7 +159,7 @@ func (m *Machine) upToDate(s *server, r *request) Truth {
 		case whole:
 			return Holds
 		}
-		return Unknown
+		return Unknown // the unknown rest of its log may be ahead of the candidate's
 	})
 }
 

@@ -57,9 +57,10 @@ func (m *Machine) logRule(s *server, l *Log, index, term uint64) (*Rule, *reques
 		return EntryTermAtMostCurrent, nil
 	case s.leads():
 		return LeaderEntryTerm, nil
-	case s.logShown < s.startedAt && index <= l.End:
+	case s.logShown < s.startedAt && index <= l.End: // the log has not been shown since the restart
 		return RestartKeepsLog, nil
 	}
+	// Look for a request that s has handled wrongly, newest first.
 	for i := len(s.requests.of) - 1; i >= 0; i-- {
 		r := &s.requests.of[i]
 		if r.Type != AppendEntriesRequest || r.Term < s.term.Lo.N {
@@ -67,9 +68,9 @@ func (m *Machine) logRule(s *server, l *Log, index, term uint64) (*Rule, *reques
 		}
 		refuses := m.hasEntry(l, r.LogIndex, r.LogTerm) == Fails
 		switch {
-		case refuses && index > r.LogIndex && index <= r.end():
+		case refuses && index > r.LogIndex && index <= r.end(): // it took entries that it had to refuse
 			return PrevMatch, r
-		case !refuses && index <= l.End && m.conflicts(l, m.branch(r.Term, r.end())):
+		case !refuses && index <= l.End && m.conflicts(l, m.branch(r.Term, r.end())): // it had to truncate, but did so in the wrong place
 			return TruncateAtConflict, r
 		}
 	}

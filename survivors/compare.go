@@ -36,7 +36,7 @@ const (
 	Never     Fate = "not committed"
 )
 
-// Only are entries that no other disk holds.
+// Only is a range of entries that no other disk holds.
 type Only struct {
 	Disk     *Disk
 	From, To uint64
@@ -100,6 +100,8 @@ func (r *Result) settled(d *Disk) uint64 {
 	if r.System.CommittedOnly {
 		return known
 	}
+	// Another disk can vouch for the entries that it shares with d. If they agree up to 9 and it has committed 7, the
+	// first 7 entries of d are committed.
 	for _, other := range r.Disks {
 		known = max(known, min(common(d, other), other.Commit))
 	}
@@ -108,6 +110,7 @@ func (r *Result) settled(d *Disk) uint64 {
 
 // only finds the entries that only d holds, and whether they were committed.
 func (r *Result) only(d *Disk, q quorum) {
+	// from is the first index that d shares with nobody. Its entries up to known are committed.
 	from, known := uint64(1), d.Commit
 	for _, other := range r.Disks {
 		if other != d {
@@ -125,10 +128,10 @@ func (r *Result) only(d *Disk, q quorum) {
 	}
 	fate := Perhaps
 	switch {
-	case len(r.Conflicts) > 0:
+	case len(r.Conflicts) > 0: // Raft's guarantees do not hold, so nothing can be ruled out
 	case r.Certain() && d != r.Best:
 		fate = Never // the log that holds all committed entries does not have them
-	case !q.possible(d):
+	case !q.possible(d): // even with all missing voters, no majority had them
 		fate = Never
 	}
 	r.add(d, from, last, fate)

@@ -55,7 +55,7 @@ func matching(a, b *Disk) *Conflict {
 
 // safety is State Machine Safety: no two members commit different entries at one index.
 func safety(a, b *Disk) *Conflict {
-	index := common(a, b) + 1
+	index := common(a, b) + 1 // the first index at which they differ
 	x, y := a.term(index), b.term(index)
 	if x == 0 || y == 0 || index > min(a.Commit, b.Commit) {
 		return nil

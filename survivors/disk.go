@@ -38,7 +38,7 @@ type Config struct {
 	Outgoing []string // while the voters are being replaced, the old ones, whose majority is needed too
 }
 
-// A Damage is a place from which on a disk cannot be read.
+// A Damage is the place where a disk becomes unreadable.
 type Damage struct {
 	Where string `json:"where"` // "0000000000000000-0000000000000000.wal at byte 4096"
 	What  string `json:"what"`

@@ -17,7 +17,7 @@ func (r *Result) quorum() quorum {
 	q := quorum{configs: inForce(r.Disks, r.Committed), sound: map[string]bool{}}
 	for _, d := range r.Disks {
 		switch {
-		case d.lost() != "":
+		case d.lost() != "": // it may have lost what it acknowledged, so it does not count
 		case d.Member == "":
 			q.strange++
 		default:
@@ -41,8 +41,7 @@ func (r *Result) quorum() quorum {
 	return q
 }
 
-// inForce lists the configurations of which each may have been in force at the end: the latest that is known to be
-// committed, and all that came after it.
+// inForce lists the configurations that may have been in force at the end: the last committed one, and all later ones.
 func inForce(disks []*Disk, committed uint64) (list []Config) {
 	var settled uint64
 	for _, d := range disks {

@@ -23,11 +23,12 @@ func (p *partition) aborter(offset int64, read *sighting) *Op {
 
 // isolation finds the consumers that show read_committed by leaving out an aborted record.
 func (h *History) isolation(p *partition) {
-	if !p.uncompacted || p.rewritten {
+	if !p.uncompacted || p.rewritten { // compaction or a loss would leave out records too
 		return
 	}
 	for _, j := range p.jumps {
 		c := h.client(j.to.op)
+		// Only a gap inside one poll proves it. Between two polls the consumer may have moved.
 		if c.filters != nil || !j.within || j.between > 0 {
 			continue
 		}

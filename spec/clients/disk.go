@@ -81,7 +81,7 @@ func (d *Disk) See(r *Stored) {
 	if r.Producer >= 0 {
 		txn = entry(&d.open, r.Producer)
 		if r.Kind != replicas.Data {
-			if r.Offset < d.High {
+			if r.Offset < d.High { // a marker above the high watermark may still be truncated
 				*txn = transaction{r.Kind, r.Offset, r.Epoch}
 			}
 			delete(d.open, r.Producer)
@@ -112,7 +112,7 @@ func (h *History) dropForeignDisks() {
 			compared, matched = compared+p.disk.compared, matched+p.disk.matched
 		}
 	}
-	if 3*matched >= compared {
+	if 3*matched >= compared { // at least a third match
 		return
 	}
 	h.unknown("the disks match only %d of %s in the history, so the two are not compared; they may be from different runs, or encode values differently", matched, records(compared))

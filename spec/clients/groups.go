@@ -64,6 +64,7 @@ func (h *History) deliveries(p *partition) {
 // delivered checks two reads of a consumer group that are next to each other by offset.
 func (h *History) delivered(p *partition, g *progress, j jump) {
 	a, b := j.from.op, j.to.op
+	// Exactly-once applies only if the history is complete and nothing but transactions moved the offsets.
 	exact := b.Numbered && !h.broken && !h.groups[b.Group].manual
 	var due []int64
 	for _, offset := range p.between(j.from.offset, j.to.offset) {
@@ -71,6 +72,7 @@ func (h *History) delivered(p *partition, g *progress, j jump) {
 			due = append(due, offset)
 		}
 	}
+	// A transaction with an unknown outcome may have processed the records in between, if it can have run between a and b.
 	couldCommit := func(op *Op) bool { return !b.before(op) && (op.Outcome == Invoke || !op.before(a)) }
 	switch twice := j.from.offset == j.to.offset; {
 	case twice && exact:

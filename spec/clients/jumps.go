@@ -70,6 +70,8 @@ func (p *partition) due(offset int64, trusted bool) bool {
 	if trusted && s.disk != nil && offset < p.disk.High {
 		return !s.disk.marker && s.disk.txn == nil || s.ended(replicas.Commit)
 	}
+	// Without the disk, somebody must have read the record. A successful send, or read_committed, shows that it was not
+	// aborted.
 	r := s.reader()
 	return r != nil && (s.sent() != nil || r.ReadCommitted == spec.Holds && p.aborter(offset, r) == nil)
 }
@@ -93,6 +95,8 @@ func (p *partition) retained(j jump) bool {
 	if j.within || p.confirms(j.from.offset) && p.confirms(j.to.offset) {
 		return true
 	}
+	// Retention deletes from the front. If somebody later read the jump's start or the next offset, the skipped records
+	// still existed.
 	for _, offset := range p.between(j.from.offset-1, j.from.offset+2) {
 		if slices.ContainsFunc(p.slots[offset].seen, func(x sighting) bool { return x.read && j.to.op.before(x.Op) }) {
 			return true
@@ -176,6 +180,7 @@ func (h *History) passes(p *partition, j jump, unread map[int64]bool) {
 		s := p.slots[offset]
 		switch x := s.sent(); {
 		case x == nil || s.reader() != nil || p.disk != nil && offset < p.disk.end:
+			// Not acknowledged, read by somebody, or left to the disk to decide.
 		case p.uncompacted && j.unless() == "" && p.retained(j):
 			delete(unread, offset)
 			h.lose(p, offset, []*sighting{x}, h.Durable, j.to.op.says("reads offset %d after offset %d, and nobody reads offset %d", j.to.offset, j.from.offset, offset))

@@ -27,6 +27,7 @@ func (h *History) survival(p *partition) {
 		safe := h.Durable
 		for i := range s.seen {
 			switch x := &s.seen[i]; {
+			// The disk has another committed record here, and it is newer than this sighting.
 			case s.disk != nil && !x.stored && offset < p.disk.High && stored.after(x.Op):
 				lost, safe = append(lost, x), safe || s.disk.epoch < p.disk.Safe
 				proof = p.disk.says(offset, "has another record there, from leader epoch %d", s.disk.epoch)
@@ -71,6 +72,8 @@ func (s *slot) winner(stored newest) (best *sighting) {
 			if x.committed() {
 				best = x
 			}
+		// With equal guarantees the later one wins. A record on a disk that is newer than the other sighting counts as
+		// later.
 		case x.stored && stored.after(best.Op), !x.before(best.Op) && !(best.stored && stored.after(x.Op)):
 			best = x
 		}
@@ -133,7 +136,7 @@ func (h *History) lose(p *partition, offset int64, lost []*sighting, safe bool, 
 				}
 			}
 		}
-		p.rewritten = p.rewritten || x.committed() || x.Acks == ""
+		p.rewritten = p.rewritten || x.committed() || x.Acks == "" // unknown acks may have been acks=all
 		switch {
 		case !x.read && x.Outcome == Fail: // nobody misses it
 		case safe && x.read:

@@ -16,7 +16,7 @@ type Coordinator struct {
 	// Kept reports whether a topic was never deleted, as far as is known for certain.
 	Kept func(partition string) bool
 
-	next    int64
+	next    int64 // the offset expected next
 	groups  map[string]*group
 	changed map[string]bool // the groups with a member that has changed in this batch
 
@@ -28,7 +28,7 @@ type Coordinator struct {
 type group struct {
 	epoch   int32 // or generation
 	at      int64 // where it was written
-	known   bool
+	known   bool  // epoch and at are valid
 	members map[string]*member
 }
 
@@ -48,7 +48,7 @@ type Owner struct {
 // maxKept bounds how many breaches are kept.
 const maxKept = 50
 
-// At takes the offset of a record, before what it says. Markers and records of other kinds have one too.
+// At moves to the offset of the next record. Call it first for every record, including markers, or they look like gaps.
 func (c *Coordinator) At(offset int64) {
 	if offset != c.next {
 		c.found = nil
@@ -75,10 +75,11 @@ func (c *Coordinator) group(name string) *group {
 	return g
 }
 
-// Gone takes that a group is deleted.
+// Gone records that a consumer group was deleted.
 func (c *Coordinator) Gone(name string) { delete(c.groups, name) }
 
-// Generation takes a generation of a classic group. Strict says that its assignor gives each partition to one member.
+// Generation checks a new generation of a classic consumer group. strict means that its assignor gives each partition to
+// one member.
 func (c *Coordinator) Generation(at int64, name string, generation int32, strict bool, owners []Owner) {
 	g := c.group(name)
 	c.rises(at, name, g, generation)
@@ -99,7 +100,7 @@ func (c *Coordinator) Generation(at int64, name string, generation int32, strict
 	}
 }
 
-// Epoch takes the epoch of a group of the new protocol.
+// Epoch checks the epoch of a consumer group that uses the new protocol (KIP-848).
 func (c *Coordinator) Epoch(at int64, name string, epoch int32) {
 	c.rises(at, name, c.group(name), epoch)
 }
@@ -114,7 +115,7 @@ func (c *Coordinator) rises(at int64, name string, g *group, epoch int32) {
 	g.epoch, g.at, g.known = epoch, at, true
 }
 
-// Member takes what a member of the new protocol owns.
+// Member records which partitions a member owns under the new protocol.
 func (c *Coordinator) Member(at int64, name, id string, epoch int32, owns []string) {
 	c.group(name).members[id] = &member{epoch: epoch, at: at, owns: owns}
 	if c.changed == nil {
@@ -123,10 +124,11 @@ func (c *Coordinator) Member(at int64, name, id string, epoch int32, owns []stri
 	c.changed[name] = true
 }
 
-// Left takes that a member of the new protocol is gone.
+// Left records that a member has left, under the new protocol.
 func (c *Coordinator) Left(name, id string) { delete(c.group(name).members, id) }
 
-// Deleted takes that the offset of a partition is deleted.
+// Deleted checks the deletion of a committed offset. No member may own the partition, unless its topic may have been
+// deleted.
 func (c *Coordinator) Deleted(at int64, name, partition string) {
 	g := c.groups[name]
 	if g == nil || !c.Kept(partition) {
@@ -142,7 +144,8 @@ func (c *Coordinator) Deleted(at int64, name, partition string) {
 	c.tallies[offsetsKept].Verified++
 }
 
-// Ends takes the end of a batch: what it says holds as a whole.
+// Ends checks the owners at the end of a batch. A batch is atomic, so a partition may have two owners halfway through
+// it.
 func (c *Coordinator) Ends() {
 	for _, name := range slices.Sorted(maps.Keys(c.changed)) {
 		if g := c.groups[name]; g != nil {
@@ -182,7 +185,7 @@ func (c *Coordinator) owners(name string, g *group) {
 // breach wraps a reported breach; it is empty if there were too many.
 type breach struct{ *spec.Breach }
 
-// breach notes one. Its positions are offsets, plus 1.
+// breach records a broken rule. Its Ref is the offset plus 1, because 0 means no position.
 func (c *Coordinator) breach(rule int, at int64, format string, args ...any) breach {
 	if len(c.found) == maxKept {
 		return breach{}

@@ -6,9 +6,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// register: a broker that starts again is given the offset at which its registration is
-// to be written as its epoch. The same incarnation keeps the one that it has; before Kafka
-// 4.0 it may be given a new one too.
+// register checks a broker's registration. A restarted broker gets a new epoch: the offset planned for this record. The
+// same incarnation keeps its epoch, although before Kafka 4.0 it may get a new one too.
 func (m *Image) register(r *Record, ref spec.Ref) {
 	was, had := m.brokers[r.Broker]
 	again := had && was.hasIncarnation && was.incarnation == r.Incarnation
@@ -18,7 +17,7 @@ func (m *Image) register(r *Record, ref spec.Ref) {
 		truth = spec.Fails
 	case !had && !m.whole:
 		truth = spec.Unknown
-	case !had:
+	case !had: // its first registration
 	case again:
 		truth = spec.Is(r.BrokerEpoch >= was.epoch)
 	case !was.hasIncarnation && r.BrokerEpoch == was.epoch: // it may be the same one
@@ -57,8 +56,8 @@ func (b *broker) lastRecord() string {
 	return fmt.Sprintf("is about it with broker epoch %d", b.epoch)
 }
 
-// ofBroker: a record about a broker names the epoch that it is registered with. An image that
-// does not hold everything knows the registration from then on, but for the incarnation.
+// ofBroker checks that a record names the epoch with which its broker is registered. A partial image learns the epoch of
+// an unknown broker from it, but not the incarnation.
 func (m *Image) ofBroker(r *Record, ref spec.Ref) {
 	was, had := m.brokers[r.Broker]
 	truth := m.missing()

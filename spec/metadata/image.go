@@ -8,7 +8,7 @@ import (
 
 // Image is the state after the records that were applied so far. [New] makes one.
 type Image struct {
-	whole   bool // it holds all that there is
+	whole   bool // false for a partial image
 	topics  map[UUID]*topic
 	names   map[string]UUID
 	brokers map[int32]*broker
@@ -18,10 +18,10 @@ type Image struct {
 
 	version int16 // metadata.version; 0: not known
 
-	transaction spec.Ref // the record that began the one that is open; 0: none is
-	bounded     bool     // whether one is open is known
-	undo        []func() // takes back what the open transaction did, last first
-	partly      bool     // and that is not all of it
+	transaction spec.Ref // the record that began the open transaction; 0 if none is open
+	bounded     bool     // we know whether a transaction is open
+	undo        []func() // reverts the open transaction when run backwards
+	partly      bool     // undo is incomplete, so an abort makes the image unknown
 
 	verdicts []Verdict
 	inLoad   bool // a snapshot is being loaded
@@ -35,17 +35,16 @@ type topic struct {
 	partitions map[int32]*partition
 }
 
-// partition is what is known of a partition. In an image that does not hold everything, what
-// the records so far have unknown is missing from it.
+// partition is what is known of a partition. A partial image has only the fields that records have shown.
 type partition struct {
 	replicas, isr, adding Ids
 	elr, lastKnownElr     Ids
 	leader                int32 // Same: not known
-	hasEpochs             bool
+	hasEpochs             bool  // the two epochs below are known
 	leaderEpoch           int32
 	partitionEpoch        int32
 	ref                   spec.Ref
-	saved                 spec.Ref // the transaction in which it was saved to be taken back
+	saved                 spec.Ref // the transaction whose undo log already has it
 }
 
 type broker struct {
@@ -55,12 +54,12 @@ type broker struct {
 	ref            spec.Ref
 }
 
-// New returns an image without anything in it. whole: there was nothing before.
+// New returns an empty image. whole means that no records came before.
 func New(whole bool) *Image {
 	return &Image{whole: whole, bounded: whole, topics: make(map[UUID]*topic), names: make(map[string]UUID), brokers: make(map[int32]*broker)}
 }
 
-// Whole reports whether the image holds all that there is.
+// Whole reports whether the image is complete, not partial.
 func (m *Image) Whole() bool { return m.whole }
 
 // latest3 is the metadata.version of Kafka 3.9.
@@ -96,6 +95,7 @@ func (m *Image) Apply(r *Record, ref spec.Ref) []Verdict {
 	m.verdicts = m.verdicts[:0]
 	if r.Type == Unreadable || r.Type == NotKnown {
 		m.Forget()
+		// An unreadable record fails the rule. A record of a newer type leaves it unknown.
 		if v := m.verdict(ruleReadable, spec.Unknown.And(spec.Is(r.Type == NotKnown))); v != nil {
 			v.Message, v.Allowed = fmt.Sprintf("the record at offset %d cannot be read", r.Offset), "a record of a known frame that ends where its length says"
 		}
@@ -131,14 +131,14 @@ func (m *Image) Apply(r *Record, ref spec.Ref) []Verdict {
 	return m.verdicts
 }
 
-// Forget leaves nothing known: a record that is not read may have changed anything.
+// Forget empties the image and makes it partial, because a skipped record may have changed anything.
 func (m *Image) Forget() {
 	was := *m
 	*m = *New(false)
 	m.verdicts, m.inLoad = was.verdicts, was.inLoad
 }
 
-// verdict notes what a rule makes of the record, and returns it to be explained if it fails.
+// verdict records the result of a rule. If it fails, verdict returns it for the caller to explain; otherwise nil.
 func (m *Image) verdict(rule int, t spec.Truth) *Verdict {
 	m.verdicts = append(m.verdicts, Verdict{})
 	v := &m.verdicts[len(m.verdicts)-1]
@@ -149,8 +149,7 @@ func (m *Image) verdict(rule int, t spec.Truth) *Verdict {
 	return v
 }
 
-// missing is Fails for what is missing from an image that holds everything, and Unknown
-// from another.
+// missing is the result for something that the image lacks: Fails if it is complete, Unknown if it is partial.
 func (m *Image) missing() spec.Truth {
 	if m.whole {
 		return spec.Fails

@@ -63,7 +63,7 @@ func (m *Image) changePartition(r *Record, ref spec.Ref) {
 	set := func(to, ids *Ids) {
 		switch {
 		case !ids.Known:
-		case m.transaction != 0: // the old one may be wanted again
+		case m.transaction != 0: // an abort needs the old list, so do not overwrite it
 			*to = Ids{Known: true, List: slices.Clone(ids.List)}
 		default:
 			*to = Ids{Known: true, List: append(to.List[:0], ids.List...)}
@@ -107,7 +107,7 @@ func (m *Image) partition(r *Record, t *topic) *partition {
 	return p
 }
 
-// save keeps how a partition was before the transaction that is open changed it.
+// save adds a partition to the undo log, once per transaction.
 func (m *Image) save(p *partition) {
 	if m.transaction == 0 || p.saved == m.transaction {
 		return
@@ -132,13 +132,16 @@ func (m *Image) clearElr(r *Record, ref spec.Ref) {
 			had := len(p.elr.List) > 0 || len(p.lastKnownElr.List) > 0
 			m.save(p)
 			p.elr, p.lastKnownElr, p.ref = Ids{Known: sure}, Ids{Known: sure}, ref
+			// The epoch rises only if the record really changed this partition. If that is uncertain, the epochs become
+			// unknown.
 			p.hasEpochs = p.hasEpochs && sure && had
 			p.partitionEpoch++
 		}
 	}
 }
 
-// judge is what holds of every partition by the way in which controllers make its records.
+// judge checks the invariants of a partition: in-sync replicas are replicas, the leader is in sync, and eligible
+// replicas are not.
 func (m *Image) judge(t *topic, number int32, p *partition, before spec.Ref) {
 	explain := func(v *Verdict, message, allowed string) {
 		v.Message = fmt.Sprintf("partition %s-%d has %s", t.name, number, message)

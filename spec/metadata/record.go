@@ -3,7 +3,7 @@ package metadata
 // Type is the type of a record: its apiKey in Kafka's message definitions.
 type Type uint8
 
-// The types that change the image. All others are applied as nothing.
+// The types that the image knows. It ignores all others.
 const (
 	RegisterBroker           Type = 0
 	UnregisterBroker         Type = 1

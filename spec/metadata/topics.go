@@ -35,8 +35,8 @@ func (m *Image) addTopic(r *Record, ref spec.Ref) {
 	})
 }
 
-// topic returns the topic that a record is about, and says whether there is one. An image that
-// does not hold everything knows one from then on.
+// topic checks that the topic of a record exists, and returns it or nil. A partial image adds a topic that it has not
+// seen.
 func (m *Image) topic(r *Record, ref spec.Ref) *topic {
 	t := m.topics[r.Topic]
 	if t != nil {
@@ -64,7 +64,7 @@ func (m *Image) removeTopic(r *Record, ref spec.Ref) {
 	}
 	id := r.Topic
 	delete(m.topics, id)
-	hasName := t.named && m.names[t.name] == id // not where another has taken it
+	hasName := t.named && m.names[t.name] == id // a newer topic may have taken the name
 	if hasName {
 		delete(m.names, t.name)
 	}

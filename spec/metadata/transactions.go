@@ -9,7 +9,7 @@ import (
 // maxUndo limits the undo log. If a longer transaction is aborted, the image becomes unknown.
 const maxUndo = 1 << 18
 
-// does keeps how to take a change back while a transaction is open.
+// does adds a step to the undo log, if a transaction is open.
 func (m *Image) does(undo func()) {
 	switch {
 	case m.transaction == 0:
@@ -20,7 +20,7 @@ func (m *Image) does(undo func()) {
 	}
 }
 
-// putBack makes a place of a map what it was.
+// putBack restores a map entry, or deletes it if there was none.
 func putBack[K comparable, V any](in map[K]V, key K, was V, had bool) {
 	if had {
 		in[key] = was
@@ -71,6 +71,6 @@ func (m *Image) ends(aborted bool) {
 			undo()
 		}
 	}
-	clear(m.undo) // they hold what was
+	clear(m.undo) // release the old values
 	m.transaction, m.bounded, m.undo, m.partly = 0, true, m.undo[:0], false
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec/loss"
 )
 
-// gone is a stretch of a partition's log that a leader began without.
+// gone is a range of offsets that a new leader did not have.
 type gone struct {
 	from, to uint64      // offsets; to is exclusive
 	high     uint64      // everything below was committed, as far as anybody has shown
@@ -33,7 +33,7 @@ func (l *Ledger) Account() *loss.Account {
 	var causes []*gone
 	changes, count := 0, 0
 	disks := map[int]bool{}
-	missing := map[int]int{} // brokers that have led partitions, and have no line since others took over: how many
+	missing := map[int]int{} // by silent broker: how many partitions others took over from it
 	for _, name := range l.names {
 		for _, p := range l.partitions[name] {
 			count++
@@ -74,10 +74,12 @@ func (l *Ledger) Account() *loss.Account {
 	return a
 }
 
-// gone finds what leaders began without.
+// gone finds the records that new leaders did not have.
 func (p *partition) gone() (all []*gone) {
 	var shown *leadership
 	high := uint64(0)
+	// The first proof: a leader starts below an earlier high watermark. If that was 100 and it starts at 90, offsets 90 to
+	// 99 are gone.
 	for i := range p.leaders {
 		l := &p.leaders[i]
 		if high > l.start && p.topic != "" { // without the topic's id, the epochs may be those of two topics of one name
@@ -88,6 +90,7 @@ func (p *partition) gone() (all []*gone) {
 			high, shown = l.high, l
 		}
 	}
+	// The second proof: a follower truncates. Followers that drop the same records share one loss.
 	for i := range p.cuts {
 		c := &p.cuts[i]
 		by := p.without(c)
@@ -157,6 +160,7 @@ func (p *partition) changes(missing map[int]int) (n int) {
 func (p *partition) ahead() (unknown []string) {
 	for _, r := range slices.Concat(p.past, p.followers) {
 		l := p.leadership(r.epoch)
+		// Skip it if a truncation already accounts for the records, or if they may have come from this leader.
 		if l == nil || l.broker == r.broker || r.cut > 0 || r.again || !r.known || r.end <= l.start {
 			continue
 		}
@@ -301,7 +305,7 @@ func plural(n int, noun string) string {
 	return strconv.Itoa(n) + " " + noun + "s"
 }
 
-// are says which brokers are what was said before: "is broker 2 alone", "are brokers 1 and 2".
+// are completes "in sync …": "is broker 2 alone", "are brokers 1 and 2".
 func are(inSync []int) string {
 	if len(inSync) == 1 {
 		return fmt.Sprintf("is broker %d alone", inSync[0])

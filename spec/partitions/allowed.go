@@ -16,7 +16,7 @@ const (
 	outOfSync
 )
 
-// sync finds out whether the leader had been in sync that began without some records.
+// sync decides whether the leader that lacked the records of g was in sync when it was elected.
 func (l *Ledger) sync(p *partition, g *gone) sync {
 	switch {
 	case g.committed() > 0:
@@ -50,7 +50,7 @@ const (
 	byElection  = "unclean.leader.election.enable=true: a broker that is not in sync may become leader"
 )
 
-// allowed says which setting allows a loss. If untold, nobody misses anything.
+// allowed says which setting allows a loss. untold means that the records were never acknowledged.
 func (l *Ledger) allowed(p *partition, g *gone, how sync) (text string, untold bool) {
 	topic := topicOf(p.name)
 	set := l.setting(topic, g)
@@ -74,6 +74,7 @@ func (l *Ledger) allowed(p *partition, g *gone, how sync) (text string, untold b
 
 // setting returns how unclean.leader.election.enable was set for a topic when it lost records; nil if no line shows it.
 func (l *Ledger) setting(topic string, g *gone) *setting {
+	// The topic's setting overrides the cluster's. Use the last value before the loss, or else the first one shown.
 	for _, name := range []string{topic, ""} {
 		known := l.unclean[name]
 		for i := len(known) - 1; i >= 0; i-- {

@@ -16,9 +16,8 @@ const (
 	// Cuts: Broker, a follower of Leader, cuts its log to End, because there the leader's log of Epoch ends.
 	Cuts
 
-	// Holds: the log on Broker's disk ends at To, and agrees with Leader's log up to End. The records
-	// after End have the epochs Epoch to Last, while Leader's log continues with epoch Next. To
-	// is End if nothing parts.
+	// Holds: the log on Broker's disk ends at To, and agrees with Leader's log up to End. The records after End have the
+	// epochs Epoch to Last, while Leader's log continues with epoch Next. To equals End if the logs do not diverge.
 	Holds
 
 	// Elected: the controllers make Broker the leader of Epoch, whose records begin at End. InSync are the brokers that had all
@@ -40,7 +39,7 @@ type Event struct {
 	Leader    int // -1: none
 	Epoch     uint64
 	End, High uint64
-	To        uint64 // of Holds, as the next two
+	To        uint64 // To, Next and Last are only set for Holds
 	Next      uint64
 	Last      uint64
 	InSync    []int  // of a leader; nil if unknown

@@ -30,8 +30,8 @@ type partition struct {
 // leadership is the first line that a leader of an epoch has written about it.
 type leadership struct {
 	mark
-	broker, before int
-	epoch, start   uint64
+	broker, before int    // the leader, and the one before it or -1
+	epoch, start   uint64 // start is where its log ended when it began to lead
 	high           uint64 // the highest high watermark that the leader has shown
 	highest        mark   // where
 	first, inSync  []int  // the brokers in sync when it began, and as shown last; nil if unknown
@@ -45,11 +45,11 @@ type replica struct {
 	mark
 	broker    int
 	epoch     uint64
-	end, high uint64
+	end, high uint64 // its log end offset and its high watermark
 	was       uint64 // the epoch that it was in before, if known
-	known     bool
-	again     bool // it was restarted within its epoch, so that its log may hold records of that
-	cut       int  // 1 more than the number of its cut in this epoch; 0 if there is none
+	known     bool   // was is valid
+	again     bool   // it was restarted within its epoch, so that its log may hold records of that
+	cut       int    // 1 more than the number of its cut in this epoch; 0 if there is none
 }
 
 // cut says that a follower has cut its log.
@@ -68,13 +68,13 @@ type mark struct {
 	time string
 }
 
-// setting is a line that shows how unclean.leader.election.enable is set, if the one before has shown it set otherwise.
+// setting is a line that shows a new value of unclean.leader.election.enable.
 type setting struct {
 	mark
 	on bool
 }
 
-// See takes what a line says.
+// See records an event.
 func (l *Ledger) See(e *Event, ref spec.Ref) {
 	at := mark{ref, e.Time}
 	if e.Kind == Unclean {
@@ -204,7 +204,7 @@ func (p *partition) replica(broker int) *replica {
 	return nil
 }
 
-// starts notes with how much of a log a broker begins an epoch.
+// starts records where a broker's log ends when it enters an epoch.
 func (p *partition) starts(e *Event, at mark) {
 	r := p.replica(e.Broker)
 	if r == nil {
@@ -222,8 +222,8 @@ func (p *partition) starts(e *Event, at mark) {
 	r.mark, r.epoch, r.end, r.high, r.cut = at, e.Epoch, e.End, e.High, 0
 }
 
-// cut notes that a follower has cut its log. If no line has shown where the log ended, nobody knows how much it was. So it is
-// if the log had records of the epoch that the follower is in, as far as the lines say: it has grown since.
+// cut records that a follower has truncated its log. It ignores the event if the old end of the log is unknown. That
+// includes a log with records of the follower's current epoch, which has grown since its end was shown.
 func (p *partition) cut(e *Event, at mark) {
 	r := p.replica(e.Broker)
 	if r == nil || e.End >= r.end || e.Epoch >= r.epoch {

@@ -55,6 +55,8 @@ func join(a *loss.Account, causes []*gone, c *loss.Clients) {
 // contains reports whether a record can be one of those that the brokers show as lost. Records come by offset.
 func contains(l *loss.Loss, m loss.Missed) bool {
 	taken := len(l.Missed) > 0 && l.Missed[len(l.Missed)-1].Offset == m.Offset
+	// The brokers lost only uncommitted records here. So a committed one at the same offset is the record that replaced
+	// them.
 	replacement := m.Proof == nil && m.Committed == spec.Holds && l.Committed+l.Doubtful == 0
 	return l.Of == m.Partition && l.First <= m.Offset && m.Offset <= l.Last && !taken && !replacement
 }

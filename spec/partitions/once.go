@@ -6,8 +6,7 @@ import (
 	"slices"
 )
 
-// once leaves each record to the first leader that began without it. A loss by a leader without lines comes first: it shows only
-// when later leaders begin without the same records, or when brokers drop them.
+// once counts each lost record once, for the first leader that lacked it. Losses whose leader has no lines come first.
 func (p *partition) once(all []*gone) (left []*gone) {
 	began := func(g *gone) uint64 {
 		if g.by == nil {
@@ -29,7 +28,7 @@ func (p *partition) once(all []*gone) (left []*gone) {
 	return left
 }
 
-// take takes from a later loss the records that were gone already.
+// take moves the overlap of two losses, and what follows it, from the later one to g.
 func (g *gone) take(later *gone) {
 	if later.to > g.to { // their brokers show it
 		g.cuts = append(g.cuts, later.cuts...)
@@ -52,7 +51,7 @@ func (p *partition) share(a, b *gone) bool {
 	return aFirst <= bLast && bFirst <= aLast
 }
 
-// written returns the epochs in which records from an offset on may have been written that are gone.
+// written returns the range of epochs in which the records of g, from offset on, may have been written.
 func (p *partition) written(g *gone, offset uint64) (first, last uint64) {
 	first = math.MaxUint64
 	log := func(from, to uint64) { // a log with records of these epochs

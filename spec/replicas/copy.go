@@ -12,10 +12,10 @@ type Copy struct {
 	// Snapshots are its producer snapshots, by offset.
 	Snapshots []Snapshot
 
-	begun     bool
-	first     int64
-	last      Batch // the latest
-	epochs    []Epoch
+	begun     bool    // a batch was read, so first and last are valid
+	first     int64   // the offset of the first batch
+	last      Batch   // the latest
+	epochs    []Epoch // as the batches show them
 	producers map[int64]*producer
 	latest    *producer // whose batch came last
 	aborted   []Aborted // in the present segment, with data
@@ -80,6 +80,7 @@ func (p *Partition) departures(latest int) (all []Departure) {
 			continue
 		}
 		for _, own := range c.epochs {
+			// If epoch 4 ends at 100 here and the leader's next epoch starts at 90, this copy diverges at 90.
 			next, found := p.Copies[latest].after(own.Epoch)
 			if !found || next.Start >= own.end {
 				continue
@@ -93,7 +94,7 @@ func (p *Partition) departures(latest int) (all []Departure) {
 	return all
 }
 
-// latest returns the copy that has seen the latest leader, or has most of the same; -1 if there is none.
+// latest returns the copy with the highest leader epoch, and among those the longest; -1 if there is none.
 func (p *Partition) latest() (latest int) {
 	latest = -1
 	for k, c := range p.Copies {
@@ -104,7 +105,7 @@ func (p *Partition) latest() (latest int) {
 	return latest
 }
 
-// witness returns a copy of another broker that says the same as the latest one of where an epoch begins, or else the latest one.
+// witness returns a copy on another broker that agrees on where epoch next begins, or else latest.
 func (p *Partition) witness(latest int, broker string, epoch int32, next Epoch) int {
 	for k, c := range p.Copies {
 		if after, found := c.after(epoch); found && after == next && c.Broker != broker {
@@ -114,7 +115,7 @@ func (p *Partition) witness(latest int, broker string, epoch int32, next Epoch) 
 	return latest
 }
 
-// newer reports whether a copy has seen a later leader than another one, or has more of the same.
+// newer compares two copies by leader epoch, then by length.
 func (c *Copy) newer(other *Copy) bool {
 	a, b := c.lastEpoch(), other.lastEpoch()
 	return a > b || a == b && c.end() > other.end()

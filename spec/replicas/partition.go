@@ -12,12 +12,12 @@ type Partition struct {
 	Name   string // "orders-3"
 	Copies []*Copy
 
-	// Compacted: the log cleaner works on the topic, or has once, as far as is known. A batch may show it too.
+	// Compacted: the topic is or was compacted, according to its settings or its batches.
 	Compacted bool
-	// Uncompacted: it is known that it never has. Only then a gap is a breach.
+	// Uncompacted: it is known that it never was. Only then is a gap a breach.
 	Uncompacted bool
-	// Fresh is a time, in milliseconds since 1970. No broker has forgotten a producer whose latest record is not older. 0: not
-	// known, and then nothing that rests on a broker's memory is checked.
+	// Fresh is a time, in milliseconds since 1970. Brokers still remember every producer that has written since then. If
+	// it is 0 (unknown), the rules that depend on that memory are skipped.
 	Fresh int64
 
 	found   []*found
@@ -71,6 +71,7 @@ func Split(ref spec.Ref) (copy int, offset int64) {
 func (p *Partition) See(copy int, b *Batch) {
 	p.batches++
 	c := p.Copies[copy]
+	// A batch with offsets 10 to 14 and only three records has been through the log cleaner.
 	if b.Count == 0 || b.Cleaned || !p.Uncompacted && int64(b.Count) <= b.Last-b.Base {
 		p.Compacted, c.gap = true, true
 	}
@@ -120,6 +121,7 @@ func (p *Partition) position(copy int, c *Copy, b *Batch) {
 func (p *Partition) compare(copy int, c *Copy, b *Batch) {
 	for k, other := range p.Copies {
 		o := &other.last
+		// Only overlapping batches of the same leader must be equal. Different epochs are a [Departure].
 		if k == copy || !other.begun || o.Last < b.Base || o.Epoch != b.Epoch {
 			continue
 		}
@@ -135,8 +137,8 @@ func (p *Partition) compare(copy int, c *Copy, b *Batch) {
 	}
 }
 
-// breach notes that a batch breaks a rule. It returns nil if that is known already, as of another copy, or if there are too
-// many. With whole, the breach stands only if the topic is not compacted.
+// breach records that a batch breaks a rule. It returns nil if another copy has shown the same, or if there are too
+// many. If whole is set, the breach counts only if the topic is not compacted.
 func (p *Partition) breach(r *spec.Rule, copy int, b *Batch, whole bool, format string, args ...any) *found {
 	return p.breachAt(r, copy, b.Base, b.Producer, whole, format, args...)
 }

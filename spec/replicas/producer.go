@@ -2,7 +2,7 @@ package replicas
 
 // producer is what a broker remembers of a producer in one copy.
 type producer struct {
-	epoch    int16
+	epoch    int16 // -1 before its first batch
 	marked   bool  // a marker has raised the epoch
 	known    bool  // the last sequence is known
 	whole    bool  // the log shows where the open transaction begins, if there is one
@@ -12,7 +12,7 @@ type producer struct {
 	openBy   int64 // see [Transactional.OpenBy]
 	last     int64 // the offset of the last record with data; -1 if the epoch has none yet
 	at       int64 // the offset of the last record or marker
-	time     int64
+	time     int64 // the timestamp of that batch, in milliseconds since 1970
 
 	transactions *Transactional // those that have ended; nil if none has
 }
@@ -45,8 +45,10 @@ func (p *Partition) produce(copy int, c *Copy, b *Batch) {
 	}
 }
 
-// write judges data, and notes it.
+// write checks a batch of data and updates its producer.
 func (p *Partition) write(copy int, c *Copy, b *Batch, w *producer) {
+	// A broker accepts any sequence from a producer that it has forgotten. So check only if the last batch is recent and
+	// not deleted.
 	if w.epoch >= 0 && p.Fresh > 0 && min(w.time, b.Time) >= p.Fresh && b.Time-w.time < Memory && w.at >= c.Start {
 		p.inSequence(copy, b, w)
 	}
@@ -84,13 +86,13 @@ func (p *Partition) inSequence(copy int, b *Batch, w *producer) {
 	}
 	p.tallies[producerEpochsRise].Verified++
 	switch next := follows(w.sequence); {
-	case b.ProducerEpoch > w.epoch || w.sequence < 0 && w.known:
+	case b.ProducerEpoch > w.epoch || w.sequence < 0 && w.known: // the first data of an epoch
 		if b.Sequence != 0 {
 			p.breach(EpochBeginsAtZero, copy, b, true, "producer %d begins epoch %d with sequence %d", b.Producer, b.ProducerEpoch, b.Sequence)
 			return
 		}
 		p.tallies[epochBeginsAtZero].Verified++
-	case !w.known:
+	case !w.known: // only markers so far, so any sequence may follow
 	case b.Sequence == next:
 		p.tallies[noGaps].Verified++
 		p.tallies[noRepeats].Verified++
@@ -116,6 +118,8 @@ func (p *Partition) end(copy int, c *Copy, b *Batch, w *producer) {
 	if b.ProducerEpoch < w.epoch && p.Fresh > 0 && min(w.time, b.Time) >= p.Fresh {
 		p.breach(ProducerEpochsRise, copy, b, true, "a marker ends a transaction of producer %d in epoch %d, and it has reached epoch %d", b.Producer, b.ProducerEpoch, w.epoch)
 	}
+	// A marker with a new epoch resets the sequence. If it is the first that we see of the producer, the sequence stays
+	// unknown.
 	if b.ProducerEpoch != w.epoch {
 		w.marked, w.known, w.sequence, w.last, w.first = true, w.epoch >= 0, -1, -1, -1
 	}

@@ -73,6 +73,7 @@ type Aborted struct {
 // known to be complete: beyond, the broker may have been stopped before it wrote an entry.
 func (p *Partition) Indexed(copy int, index []Aborted, whole int64) {
 	c := p.Copies[copy]
+	// Both lists are sorted by the offset of the marker, so walk them together.
 	rest, broken := index, p.counts[AbortsIndexed]
 	for _, a := range c.aborted {
 		for len(rest) > 0 && rest[0].Last < a.Last {
@@ -88,7 +89,7 @@ func (p *Partition) Indexed(copy int, index []Aborted, whole int64) {
 			}
 			p.breachAt(AbortsIndexed, copy, a.Last, a.Producer, true, "the transaction index of %s says that the marker at offset %d aborts producer %d from offset %d on, and it aborts producer %d from offset %d on",
 				c.Name, a.Last, e.Producer, e.First, a.Producer, a.First)
-		case a.Last < whole || len(rest) > 0:
+		case a.Last < whole || len(rest) > 0: // the index is complete up to here, or has later entries
 			p.breachAt(AbortsIndexed, copy, a.Last, a.Producer, true, "the transaction index of %s lacks the transaction of producer %d that was aborted at offset %d: consumers read its records, though they should not",
 				c.Name, a.Producer, a.Last)
 		}

@@ -33,7 +33,8 @@ func ParseState(text string) (State, bool) {
 	return 0, false
 }
 
-// before are the states from which a coordinator enters one. With transaction.version 2 it may also abort what has not begun.
+// before lists the states that may precede each state. With transaction.version 2, an abort needs no ongoing
+// transaction.
 var before = [numStates][]State{
 	Empty:          {Empty, CompleteCommit, CompleteAbort},
 	Ongoing:        {Ongoing, Empty, CompleteCommit, CompleteAbort},
@@ -56,8 +57,8 @@ type Record struct {
 	Updated    int64
 }
 
-// Coordinator follows one partition of __transaction_state. Its log is compacted: of what is old only the last record of each id is
-// left. So a record is checked by the one before it only if no offset is missing between them.
+// Coordinator follows one partition of __transaction_state. Compaction keeps only the last record of each id. So a
+// record is compared with the previous one only if no offset is missing between them.
 type Coordinator struct {
 	// Before is set for a running cluster. The records below this offset were written before any partition was read, and
 	// the log itself was read after all of them.
@@ -68,16 +69,16 @@ type Coordinator struct {
 
 	part      int // its number, for positions
 	name      string
-	next      int64
-	gaps      int
+	next      int64 // the offset expected next
+	gaps      int   // how often offsets were missing
 	ids       map[string]*id
-	latest    int64 // the time of the latest record
-	decisions map[int64]*decisions
+	latest    int64                // the time of the latest record
+	decisions map[int64]*decisions // by producer id
 }
 
 // id is a transactional id.
 type id struct {
-	gaps  int
+	gaps  int      // Coordinator.gaps at its last record; if that has changed, records may be missing
 	may   []Record // the states that the coordinator may be in, the last record first
 	began *Record  // where the producer got its present epoch; nil if the log does not show it
 }
@@ -93,7 +94,7 @@ type decisions struct {
 type decision struct {
 	epoch           int16
 	commit, abort   bool // both, if a decision was written twice
-	complete        bool
+	complete        bool // CompleteCommit or CompleteAbort has followed
 	offset          int64
 	started, ended  int64
 	partitions      []string
@@ -120,7 +121,7 @@ func (j *Join) See(c *Coordinator, r *Record) {
 		w = &id{gaps: -1}
 		c.ids[r.ID] = w
 	}
-	known := w.gaps == c.gaps
+	known := w.gaps == c.gaps // no record of this id can be missing
 	if known {
 		j.follows(c, w, r)
 	} else {
@@ -148,7 +149,7 @@ func (m *Record) leads(r *Record) bool { return slices.Contains(before[r.State],
 func (m *Record) rises(r *Record) bool {
 	by := int(r.Epoch) - int(m.Epoch)
 	switch {
-	case r.Producer != m.Producer:
+	case r.Producer != m.Producer: // a new producer id has its own epochs
 		return true
 	case r.State == Ongoing || r.State == CompleteCommit || r.State == CompleteAbort:
 		return by == 0
@@ -183,7 +184,7 @@ func (c *Coordinator) decide(r *Record, w *id, known bool) {
 	}
 	d.last, d.gaps = *r, c.gaps
 	n := len(d.all)
-	open := n > 0 && !d.all[n-1].complete && known
+	open := n > 0 && !d.all[n-1].complete && known // the last decision is still waiting for its Complete record
 	switch r.State {
 	case PrepareCommit, PrepareAbort:
 		if !open {
@@ -193,6 +194,8 @@ func (c *Coordinator) decide(r *Record, w *id, known bool) {
 					d.all[i].firstOfItsEpoch = d.all[i].firstOfItsEpoch && d.all[i].epoch != d.all[0].epoch
 				}
 			}
+			// Markers are matched to decisions by counting within an epoch. That works only if we have seen the epoch from its
+			// start.
 			first := known && (w.may[0].Epoch != r.Epoch || w.began != nil && w.began.Epoch == r.Epoch && w.began.Producer == r.Producer)
 			if k := len(d.all); k > 0 && d.all[k-1].epoch == r.Epoch && d.all[k-1].gaps == c.gaps {
 				first = d.all[k-1].firstOfItsEpoch

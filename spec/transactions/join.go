@@ -1,6 +1,6 @@
-// Package transactions joins what the transactions of Kafka's producers have left in the partitions with what their coordinators
-// have decided. It finds transactions that were committed in one partition and aborted in another, that ended otherwise than
-// decided, or that nobody will ever end.
+// Package transactions compares the markers in Kafka's partitions with the decisions of the transaction coordinators. It
+// finds transactions that were committed in one partition and aborted in another, that ended against the decision, or
+// that hang.
 package transactions
 
 import (
@@ -85,7 +85,7 @@ func (b *breach) because(j *Join, p place, format string, args ...any) *breach {
 	return b
 }
 
-// Finish joins everything.
+// Finish runs the checks that need all partitions, and returns the results.
 func (j *Join) Finish() (breaches []spec.Breach, tallies []spec.Tally) {
 	j.outcomes()
 	for _, c := range j.coordinators {
@@ -111,8 +111,8 @@ type ending struct {
 	epoch    int16
 }
 
-// outcomes looks for transactions with two outcomes. That a marker has the epoch after that of the data proves that the epoch is
-// the transaction's own.
+// outcomes looks for transactions that were both committed and aborted. Several transactions can share a producer epoch.
+// But if the data has epoch 4 and its marker has 5, each transaction bumps the epoch, so 5 identifies this one.
 func (j *Join) outcomes() {
 	type committed struct {
 		place
@@ -175,6 +175,7 @@ func (j *Join) decided(c *Coordinator, k int, producer int64, d *decisions) {
 				due = append(due, &d.all[i])
 			}
 		}
+		// If earlier decisions of this epoch may be missing, we cannot tell which marker belongs to which.
 		if len(due) == 0 || slices.ContainsFunc(d.all[from:i], func(x decision) bool { return !x.firstOfItsEpoch }) {
 			continue
 		}
@@ -232,6 +233,8 @@ func (j *Join) match(c *Coordinator, k int, producer int64, due []*decision, end
 		if n < len(ended) {
 			j.tallies[endedEverywhere].Verified++
 		} else if x.complete && !p.Compacted && p.First > 0 && p.First+slack < x.started && x.ended+slack < p.Last {
+			// The partition has markers from well before and well after the transaction. So neither retention nor an old copy
+			// explains this.
 			j.breach(endedEverywhere, place{c.part, x.offset}, "the transaction of producer %d that ended with epoch %d is complete for its coordinator, and %s has no marker of it", producer, x.epoch, p.name).
 				because(j, place{c.part, x.offset}, "the coordinator decides %s, and %s belongs to the transaction", x, p.name).
 				because(j, place{k, p.LastMarker}, "%s has markers of later transactions", p.name)
