@@ -78,6 +78,20 @@ func TestComplete(t *testing.T) {
 		"not every line with Acquire shows the argument that is taken from it")
 }
 
+// TestNumbersAsKeys: 17 and "17" are one member. As two, a step would change one of them and the
+// line would be compared with the other.
+func TestNumbersAsKeys(t *testing.T) {
+	for log, want := range map[string]value.Value{
+		`{"event": "Acquire", "event_args": ["bob", 17], "holder": {"17": "bob", "18": "None"}}`:                         value.Open(value.Int(17), value.Int(18)),
+		`{"event": "Acquire", "event_args": ["bob", "17"], "holder": {"17": "bob"}}`:                                     value.Open(value.String("17")),
+		`{"event": "Acquire", "event_args": ["bob", "17"], "holder": [{"op": "Update", "path": [17], "args": ["bob"]}]}`: value.Open(value.String("17")),
+	} {
+		m, o := module(t)
+		require.NoError(t, Complete(m, &o, Own(), false, func(do func([]byte)) error { do([]byte(log)); return nil }))
+		assert.True(t, value.Identical(want, o.Constants["Lck"]), "%s\nLck is %s", log, o.Constants["Lck"])
+	}
+}
+
 // TestOwnLines: what becomes of lines that are no steps.
 func TestOwnLines(t *testing.T) {
 	m, o := module(t)

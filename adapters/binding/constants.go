@@ -3,6 +3,7 @@ package binding
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -19,6 +20,7 @@ type constants struct {
 	onlyNamed bool                // there are no others
 	drawn     map[string][]string // by action: from which constant each argument is taken
 	found     map[string][]value.Value
+	keys      map[string][]value.Value // members that were shown as keys of a variable; see [constants.mergeKeys]
 	seen      map[member][]value.Value
 	missing   map[string]string // the action that does not always show the argument
 
@@ -32,6 +34,7 @@ type constants struct {
 type member struct {
 	constant string
 	hash     uint64
+	key      bool // shown as a key, not as an argument
 }
 
 // Complete gives the constants of a specification their values, as far as no configuration does:
@@ -48,6 +51,7 @@ func Complete(m *syntax.Module, o *tla.Options, b Binding, doubtful bool, each f
 	c := &constants{
 		drawn: make(map[string][]string), found: make(map[string][]value.Value), missing: make(map[string]string),
 		seen: make(map[member][]value.Value), doubtful: make(map[string]value.Value), foreign: make(map[string]bool),
+		keys: make(map[string][]value.Value),
 	}
 	var err error
 	if c.named, err = b.constants(o); err != nil {
@@ -81,6 +85,7 @@ func Complete(m *syntax.Module, o *tla.Options, b Binding, doubtful bool, each f
 	if err := c.collect(m, *o, b, each); err != nil {
 		return err
 	}
+	c.mergeKeys()
 	for _, n := range unknown {
 		if why := c.missing[n]; why != "" {
 			return ask(m, []string{n}, "not every line with "+why+" shows the argument that is taken from it")
@@ -132,12 +137,12 @@ func (c *constants) key(variable int, key value.Value) {
 	domain := value.Domain(c.checker.Initial(variable))
 	for n, v := range c.doubtful {
 		if value.Identical(domain, v) {
-			c.add(n, key)
+			c.addKey(n, key)
 		}
 	}
 	for _, n := range c.unknown {
 		if value.Identical(domain, tla.Placeholder(n)) {
-			c.add(n, key)
+			c.addKey(n, key)
 		}
 	}
 }
@@ -183,10 +188,42 @@ func (c *constants) line(b Binding, line []byte) {
 	}
 }
 
+// has reports whether v was already noted under m.
+func (c *constants) has(m member, v value.Value) bool {
+	return slices.ContainsFunc(c.seen[m], func(w value.Value) bool { return value.Identical(v, w) })
+}
+
+// addKey notes a member that a line shows as a key.
+func (c *constants) addKey(name string, v value.Value) {
+	if m := (member{name, v.Hash(), true}); !c.has(m, v) {
+		c.seen[m], c.keys[name] = append(c.seen[m], v), append(c.keys[name], v)
+	}
+}
+
+// mergeKeys adds the keys to the members, in the form that the other members have. JSON has only
+// strings as keys, so the argument 17 and the key "17" are one member, not two.
+func (c *constants) mergeKeys() {
+	isNumber := func(v value.Value) bool { _, is := v.AsInt(); return is }
+	for name, keys := range c.keys {
+		numbers := slices.ContainsFunc(c.found[name], isNumber) || len(c.found[name]) == 0 && slices.ContainsFunc(keys, isNumber)
+		for _, k := range keys {
+			text, _ := k.Text()
+			switch n, err := strconv.ParseInt(text, 10, 62); {
+			case c.has(member{name, k.Hash(), false}, k):
+			case numbers && err == nil && strconv.FormatInt(n, 10) == text: // but "007" is a name
+				k = value.Int(n)
+			case !numbers && isNumber(k): // from the path of a change
+				k = value.String(k.String())
+			}
+			c.add(name, k)
+		}
+	}
+}
+
 // add notes a member of a constant.
 func (c *constants) add(name string, v value.Value) {
-	m := member{name, v.Hash()}
-	if slices.ContainsFunc(c.seen[m], func(w value.Value) bool { return value.Identical(v, w) }) {
+	m := member{name, v.Hash(), false}
+	if c.has(m, v) {
 		return
 	}
 	c.seen[m] = append(c.seen[m], v)
