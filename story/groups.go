@@ -36,6 +36,9 @@ func (s *Story) in(text string) string {
 	return "Group " + s.Group.Name + ": " + text
 }
 
+// unnamedGroup is what sentences call a group whose lines do not name it.
+const unnamedGroup = "the unnamed group"
+
 // maxNamed is how many groups a sentence names.
 const maxNamed = 3
 
@@ -51,7 +54,7 @@ func elected(parts []*Story) []Sentence {
 		}
 		r := p.Reigns[len(p.Reigns)-1]
 		if n++; n <= maxNamed {
-			words = append(words, fmt.Sprintf("%s (%s, %s %d)", cmp.Or(p.Group.Name, "one without a name"), p.Name(r.Leader), p.Word, r.Term))
+			words = append(words, fmt.Sprintf("%s (%s, %s %d)", cmp.Or(p.Group.Name, unnamedGroup), p.Name(r.Leader), p.Word, r.Term))
 		}
 		for _, r := range p.Reigns {
 			if !first.Known() || r.Won.Known() && r.Won.Time < first.Time {
@@ -73,7 +76,11 @@ func elected(parts []*Story) []Sentence {
 		text += " within " + d.String()
 	}
 	if n == 1 {
-		return []Sentence{{"A leader was elected in the group " + words[0] + ".", first}}
+		kind := "group "
+		if strings.HasPrefix(words[0], kind) || strings.HasPrefix(words[0], unnamedGroup) {
+			kind = ""
+		}
+		return []Sentence{{"A leader was elected in " + kind + words[0] + ".", first}}
 	}
 	return []Sentence{{text + ": " + list(words) + ".", first}}
 }
@@ -88,7 +95,7 @@ func followed(parts []*Story) []Sentence {
 		}
 		r := p.Reigns[len(p.Reigns)-1]
 		first = cmp.Or(first, r.Seen)
-		words = append(words, fmt.Sprintf("%s in %s (%s %d)", p.Name(r.Leader), cmp.Or(p.Group.Name, "the unnamed group"), p.Word, r.Term))
+		words = append(words, fmt.Sprintf("%s in %s (%s %d)", p.Name(r.Leader), cmp.Or(p.Group.Name, unnamedGroup), p.Word, r.Term))
 	}
 	switch n := len(words); {
 	case n == 0:
