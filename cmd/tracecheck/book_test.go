@@ -17,7 +17,7 @@ import (
 // or in the folder that a comment in front of the block names: <!-- in samples/x -->.
 //
 // A line "tracecheck …" without the dollar is an example for the reader's own files.
-// Its command and flags must exist.
+// It runs on samples instead, see [example].
 func TestBook(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
@@ -31,9 +31,9 @@ func TestBook(t *testing.T) {
 		require.NoError(t, err)
 		name, _ := filepath.Rel(root, page)
 		t.Run(name, func(t *testing.T) {
+			reader := example{root: root, page: filepath.Base(page), folder: t.TempDir()}
 			for _, b := range blocks(string(text)) {
-				t.Chdir(filepath.Join(root, b.folder))
-				ran += b.run(t)
+				ran += b.run(t, reader)
 			}
 		})
 	}
@@ -77,7 +77,7 @@ func blocks(page string) (found []block) {
 }
 
 // run runs the commands of a block, and returns how many there were.
-func (b block) run(t *testing.T) (n int) {
+func (b block) run(t *testing.T, reader example) (n int) {
 	for i := 0; i < len(b.lines); i++ {
 		line := b.lines[i]
 		command, shown := strings.CutPrefix(line, "$ ")
@@ -87,8 +87,7 @@ func (b block) run(t *testing.T) (n int) {
 		}
 		n++
 		if !shown {
-			_, stderr, code := tracecheck(t, append(args, "--help")...)
-			require.Zero(t, code, "%s\n%s", line, stderr)
+			reader.run(t, command)
 			continue
 		}
 		var want []string
@@ -96,6 +95,7 @@ func (b block) run(t *testing.T) (n int) {
 			i++
 			want = append(want, b.lines[i])
 		}
+		t.Chdir(filepath.Join(reader.root, b.folder))
 		stdout, stderr, _ := tracecheck(t, args...)
 		contains(t, line, stdout+stderr, want)
 	}
@@ -104,11 +104,11 @@ func (b block) run(t *testing.T) (n int) {
 
 // documented returns what a shell would pass to tracecheck; nil if the line runs something else.
 func documented(command string) []string {
+	command, _, _ = strings.Cut(command, " #")
 	_, command, found := strings.Cut(" "+command, " tracecheck ")
 	if !found {
 		return nil
 	}
-	command, _, _ = strings.Cut(command, " #")
 	command, _, _ = strings.Cut(command, "   ") // an explanation beside the command
 	for _, end := range []string{" |", " >", " 2>", " &&", " ||"} {
 		command, _, _ = strings.Cut(command, end)

@@ -1,0 +1,128 @@
+package main
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// example runs the commands of one page that name the reader's own files.
+type example struct {
+	root   string // of the repository
+	page   string // "spec.md"
+	folder string // where the commands run and write
+}
+
+const (
+	bookNodes    = "kraft/4.4-leader-paused/nodes/"
+	bookMetadata = "kraft-metadata/4.4-leader-killed/trace/"
+	bookBrokers  = "kafka-partitions/4.4-unclean/trace/"
+	bookEtcd     = "etcd-server/kills-and-restarts/trace.log"
+	bookConsul   = "hashicorp/restarts-and-snapshots/trace.log"
+)
+
+// standIns says which sample stands in for which of the reader's files. "-" is standard input.
+// A row applies if the page's name or the command contains when. The first match wins.
+var standIns = []struct{ when, names, sample string }{
+	{"LockServer", "LockServer.tla", "spec/lock-server/LockServer.tla"},
+	{"LockServer", "trace.ndjson", "spec/lock-server/trace.ndjson"},
+	{"LockServer", "server.log", "spec/lock-server-text/trace.log"},
+	{"LockServer", "lock.yaml", "spec/lock-server-text/lock.yaml"},
+	{"--from", "logs/", bookEtcd},
+	{"etcd-server.md", "-", bookEtcd},
+	{"hashicorp.md", "- vault.log", bookConsul},
+	{"kraft.md", "- server.log", bookNodes + "node1.log.gz"},
+	{"", "- trace.ndjson traces/", "etcd-raft/replication/trace.ndjson"},
+	{"", "test.json", "etcd-raft/go-test-json/trace.json"},
+	{"", "raft.log", bookConsul},
+	{"", "logs/", bookNodes},
+	{"", "n1.log etcd-0.log consul1.log c1/server.log 10.0.0.1.log", bookNodes + "node1.log.gz"},
+	{"", "n2.log etcd-1.log consul2.log c2/server.log 10.0.0.2.log", bookNodes + "node2.log.gz"},
+	{"", "n3.log etcd-2.log consul3.log c3/server.log", bookNodes + "node3.log.gz"},
+	{"", "/backup", "etcd-disks"},
+	{"", "/backup/n1", "etcd-disks/n1"},
+	{"", "/backup/n2", "etcd-disks/n2"},
+	{"", "/var/lib/kafka", bookMetadata + "node1"},
+	{"", "c1/__cluster_metadata-0", bookMetadata + "node1/__cluster_metadata-0"},
+	{"", "c2/__cluster_metadata-0", bookMetadata + "node2/__cluster_metadata-0"},
+	{"", "c3/__cluster_metadata-0", bookMetadata + "node3/__cluster_metadata-0"},
+	{"", "00000000000000000000.log", bookMetadata + "node1/__cluster_metadata-0/00000000000000000000.log"},
+	{"kafka.md", "/data/broker1", bookMetadata + "node1"},
+	{"kafka.md", "/data/broker2", bookMetadata + "node2"},
+	{"kafka.md", "/mnt/dead-broker3", bookMetadata + "node3"},
+	{"", "/data/broker1", bookBrokers + "node3"},
+	{"", "/data/broker2", bookBrokers + "node2-dead"},
+	{"", "tracecheck-history/", bookBrokers + "producer-clean-1.json"},
+	{"", "history.edn", "../cmd/tracecheck/testdata/book/history.edn"},
+}
+
+// cannotRun matches the examples of which only the command and the flags are checked.
+var cannotRun = regexp.MustCompile(strings.Join([]string{
+	`kafka://|kraft://|kafka-[a-z-]+\.sh`, // they need a broker, or Kafka's tools
+	`--metrics|--open`,                    // they listen on a fixed port, or start a browser
+	`raft\.tla|KafkaKRaft\.speck`,         // these specifications are not in the repository
+	`a=a\.ndjson`,                         // no sample of a specification has a log for each process
+	`completion`,                          // cobra prints the script to the real standard output
+}, "|"))
+
+// exitOf returns the exit status that a command must have with its samples.
+func exitOf(command string) int {
+	switch {
+	case strings.Contains(command, "test.json"), strings.Contains(command, "-m lock.yaml"):
+		return 1 // these samples have a planted bug
+	case strings.Contains(command, "survivors"), strings.Contains(command, "-m mapping.yaml"):
+		return 4 // two disks of five; a guessed mapping that nobody has corrected
+	}
+	return 0
+}
+
+var redirection = regexp.MustCompile(` > ([\w.]+)`)
+
+// run runs one line. Each tracecheck in its pipeline must end as expected; other programs are left out.
+func (e example) run(t *testing.T, line string) {
+	if cannotRun.MatchString(line) {
+		t.Log("flags only:", line)
+		_, stderr, code := tracecheck(t, append(documented(line), "--help")...)
+		require.Zero(t, code, "%s\n%s", line, stderr)
+		return
+	}
+	t.Log("runs:", line)
+	t.Chdir(e.folder)
+	piped, err := os.ReadFile(e.standIn(line, "-"))
+	require.NoError(t, err)
+	for command := range strings.SplitSeq(line, " | ") {
+		args := documented(command)
+		if args == nil {
+			continue
+		}
+		for i, arg := range args {
+			if at := strings.Index(arg, "=") + 1; arg != "-" { // --node NAME=FILE
+				args[i] = arg[:at] + e.standIn(line, arg[at:])
+			}
+		}
+		var stdout, stderr bytes.Buffer
+		code := run(newInterrupt(), args, bytes.NewReader(piped), &stdout, &stderr)
+		assert.Equal(t, exitOf(command), code, "%s\n%s", line, &stderr)
+		piped = stdout.Bytes()
+	}
+	if m := redirection.FindStringSubmatch(line); m != nil {
+		require.NoError(t, os.WriteFile(m[1], piped, 0o644))
+	}
+}
+
+// standIn returns the path of the sample for a name, or else the name.
+func (e example) standIn(line, name string) string {
+	for _, s := range standIns {
+		if strings.Contains(e.page+" "+line, s.when) && slices.Contains(strings.Fields(s.names), name) {
+			return filepath.Join(e.root, "samples", s.sample)
+		}
+	}
+	return name
+}
