@@ -21,6 +21,9 @@ func (c *compiler) builtin(e *syntax.Expr, env *scope, primed bool) (eval, bool)
 	if x, ok := c.loosely(e, env, primed); ok {
 		return x, true
 	}
+	if x, ok := c.memberwise(e, env, primed); ok {
+		return x, true
+	}
 	switch e.Name {
 	case "=>":
 		return c.implies(e, env, primed), true
@@ -169,6 +172,9 @@ func flatten(sets eval) eval {
 }
 
 func (c *compiler) subSeq(e *syntax.Expr, env *scope, primed bool) eval {
+	for _, p := range c.prefixes {
+		p.sliced = true
+	}
 	ends := c.all(e.Args[1:], env, primed)
 	var of eval
 	compile := func() { of = c.expr(e.Args[0], env, primed) }

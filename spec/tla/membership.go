@@ -12,7 +12,8 @@ func (c *compiler) membership(e *syntax.Expr, env *scope, primed bool) eval {
 	slot := c.slot()
 	typing := c.typing
 	c.typing = c.growing
-	in := c.tested(slot, e.Args[1], env, primed)
+	var in eval
+	c.asked(e.Args[0], e.Args[1], env, func() { in = c.tested(slot, e.Args[1], env, primed) })
 	c.typing = typing
 	not := e.Name == `\notin`
 	return func(f *frame) value.Value {
@@ -44,12 +45,22 @@ func (c *compiler) tested(slot int, set *syntax.Expr, env *scope, primed bool) e
 			return t.Value()
 		}
 	}
-	if set.Kind == syntax.Call && set.Name == "SUBSET" {
+	if isOperator(set, "SUBSET") {
 		of := c.expr(set.Args[0], env, primed)
 		return func(f *frame) value.Value {
 			s, x := of(f), f.local[slot]
 			f.spend(value.Size(x) / 8)
 			return value.Is(x.IsSet() || x.IsUnknown()).And(value.Subset(x, s)).Value()
+		}
+	}
+	if isOperator(set, "DOMAIN") {
+		of := c.expr(set.Args[0], env, primed)
+		return func(f *frame) value.Value {
+			g, x := of(f), f.local[slot]
+			if g.Kind() != value.KindSequence && (g.Partly() || x.Partly()) { // the domain is built
+				f.spend(value.Size(g) / 8)
+			}
+			return value.InDomain(x, g).Value()
 		}
 	}
 	s := c.expr(set, env, primed)

@@ -21,7 +21,9 @@ type prefix struct {
 	bars    []element // see [bar]
 	within  *input    // set while the s of s[n] is compiled
 	bad     bool      // it depends on something else
+	sliced  bool      // it uses SubSeq, so it may read more of a log than element n
 
+	deltas   memo[delta]
 	memories memo[memory]
 	current  *memory // the one that is being extended; nil for a set that is no interval
 }
@@ -36,10 +38,11 @@ type input struct {
 type extent uint8
 
 const (
-	anything extent = iota
-	ownLog          // v[n], or SubSeq(v, 1, n)
-	oneLog          // v[x][n], where x is bound outside
-	anyLog          // v[e][n], for any other e
+	anything  extent = iota
+	ownLog           // v[n], or SubSeq(v, 1, n)
+	oneLog           // v[x][n], where x is bound outside
+	anyLog           // v[e][n], for any other e
+	oneMember        // n \in v, or n \in DOMAIN v
 )
 
 // unchanged returns up to which n the condition reads the same in two values of the variable.
@@ -50,7 +53,7 @@ func (in input) unchanged(f *frame, old, now value.Value) int64 {
 	switch {
 	case old == now || in.extent == anything && value.Identical(old, now):
 		return math.MaxInt64
-	case in.extent == anything || old.Kind() != now.Kind():
+	case in.extent == anything || in.extent == oneMember || old.Kind() != now.Kind():
 		return math.MinInt64
 	case in.extent == anyLog:
 		return value.CommonPrefix(old, now)
@@ -109,10 +112,7 @@ func (c *compiler) sawSlot(slot int, argument bool) {
 // upTo compiles s in s[n] or SubSeq(s, 1, n). If n is the name of a prefix and s is v or v[x], only
 // the first n elements count as read.
 func (c *compiler) upTo(s, n *syntax.Expr, env *scope, compile func()) {
-	b := c.resolve(n, env).bound
-	at := slices.IndexFunc(c.prefixes, func(p *prefix) bool { return b != nil && p.name != "" && p.slot == b.slot })
-	if at >= 0 {
-		p := c.prefixes[at]
+	if p := c.prefixOf(n, env); p != nil {
 		defer func(within *input) { p.within = within }(p.within)
 		p.within = &input{extent: ownLog}
 		if s.Kind == syntax.Apply && !mentions(s.Args[1], s.Args[0].Name) {
@@ -127,10 +127,21 @@ func (c *compiler) upTo(s, n *syntax.Expr, env *scope, compile func()) {
 	compile()
 }
 
+// prefixOf returns the prefix whose name n is, or nil.
+func (c *compiler) prefixOf(n *syntax.Expr, env *scope) *prefix {
+	b := c.resolve(n, env).bound
+	for _, p := range c.prefixes {
+		if b != nil && p.name != "" && p.slot == b.slot {
+			return p
+		}
+	}
+	return nil
+}
+
 // isOutside reports whether a quantifier around the condition binds a name. b may be nil.
 func (p *prefix) isOutside(b *binding) bool { return b != nil && b.slot >= 0 && b.slot < p.slot }
 
-// remembered compiles \A or a filter over 1..k. It returns nil if it is of another form.
+// remembered compiles \A over a set that changes, or a filter over 1..k. It returns nil if it is of another form.
 func (c *compiler) remembered(e *syntax.Expr, env *scope) eval {
 	if !c.growing || len(e.Binds) != 1 || len(e.Binds[0].Names) != 1 || e.Binds[0].Tuple {
 		return nil
@@ -146,54 +157,64 @@ func (c *compiler) remembered(e *syntax.Expr, env *scope) eval {
 	c.prefixes = append(c.prefixes, p)
 	body := c.expr(e.Args[0], &scope{env, p.name, &binding{slot: p.slot}}, false)
 	c.prefixes = c.prefixes[:len(c.prefixes)-1]
-	if p.bad || !slices.ContainsFunc(p.inputs, func(in input) bool { return in.extent != anything }) {
+	all := e.Kind == syntax.All
+	partial := slices.ContainsFunc(p.inputs, func(in input) bool { return in.extent != anything && (all || in.extent != oneMember) })
+	if p.bad || !partial && !(all && len(p.inputs)+len(p.bars) == 0) {
 		return nil
 	}
-	p.memories.slots = p.outside
-	all := e.Kind == syntax.All
+	p.memories.slots, p.deltas.slots = p.outside, p.outside
+	byMember := all && slices.ContainsFunc(p.inputs, func(in input) bool { return in.extent == oneMember })
 	return func(f *frame) value.Value {
 		s := set(f)
-		first, last, ok := value.Ends(s)
-		if !ok || first < 1 {
-			p.current = nil
-			return p.afresh(f, s, body, all)
+		first, _, ok := value.Ends(s)
+		switch p.current = nil; {
+		case ok && first >= 1 && partial && !byMember:
+			return p.extend(f, s, body, all)
+		case all:
+			return p.forAll(f, s, body)
 		}
-		m := p.recall(f, first)
-		p.current = m
-		picks := f.picks
-		for n := m.good + 1; n <= last; n++ {
-			f.spend(1)
-			f.local[p.slot] = value.Int(n)
-			t := body(f).Truth()
-			if picks != f.picks { // another pick of CHOOSE may lead to something else
-				m.variables = nil
-			}
-			switch {
-			case t == value.Maybe:
-				return value.Unknown
-			case t == value.No && all:
-				return value.False
-			case t == value.Yes && !all:
-				found := value.Union(m.found, value.Interval(n, n))
-				f.spend(value.Copied(m.found, found) / 16)
-				m.found = found
-			}
-			m.good = n
-		}
-		if all {
-			return value.True
-		}
-		if m.good <= last {
-			return m.found
-		}
-		return value.Intersect(m.found, s)
+		return p.afresh(f, s, body, false)
 	}
 }
 
-// afresh evaluates the condition for a set that is no interval.
+// extend evaluates the condition for the part of an interval that is not remembered.
+func (p *prefix) extend(f *frame, s value.Value, body eval, all bool) value.Value {
+	first, last, _ := value.Ends(s)
+	m := p.recall(f, first)
+	p.current = m
+	picks := f.picks
+	for n := m.good + 1; n <= last; n++ {
+		f.spend(1)
+		f.local[p.slot] = value.Int(n)
+		t := body(f).Truth()
+		if picks != f.picks { // another pick of CHOOSE may lead to something else
+			m.variables = nil
+		}
+		switch {
+		case t == value.Maybe:
+			return value.Unknown
+		case t == value.No && all:
+			return value.False
+		case t == value.Yes && !all:
+			found := value.Union(m.found, value.Interval(n, n))
+			f.spend(value.Copied(m.found, found) / 16)
+			m.found = found
+		}
+		m.good = n
+	}
+	if all {
+		return value.True
+	}
+	if m.good <= last {
+		return m.found
+	}
+	return value.Intersect(m.found, s)
+}
+
+// afresh evaluates the condition for every member.
 func (p *prefix) afresh(f *frame, s value.Value, body eval, all bool) value.Value {
 	is := func(v value.Value) value.Truth {
-		f.spend(1)
+		f.visit(s, v)
 		f.local[p.slot] = v
 		return body(f).Truth()
 	}

@@ -224,6 +224,13 @@ func Merge(f, g Value) Value {
 		return Unknown
 	}
 	mine, others := domain(f), domain(g)
+	switch { // most functions grow by one key, which needs no sorting
+	case f.vague() || g.vague():
+	case f.o.kind == KindFunction && len(others) == 1:
+		return withKey(f, others[0], g.o.items[0], false)
+	case g.o.kind == KindFunction && len(mine) == 1:
+		return withKey(g, mine[0], f.o.items[0], true)
+	}
 	if partly(mine) || partly(others) { // two keys may be the same
 		return Unknown
 	}

@@ -319,5 +319,8 @@ func Minus(s, t Value) Value {
 	if s.IsSet() && !small(s) {
 		return without(s, t)
 	}
+	if s.o.kind == KindSet && !s.vague() && !t.vague() && Card(t) == Int(1) {
+		return withoutMember(s, members(t)[0])
+	}
 	return Filter(s, func(v Value) Truth { return In(v, t).Not() })
 }

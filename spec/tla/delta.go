@@ -1,0 +1,121 @@
+package tla
+
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec/tla/syntax"
+	"github.com/tracecheck/tracecheck/spec/tla/value"
+)
+
+// Invariants also speak of sets that grow: \A j \in done : status[j] = "done". This condition reads status only at j.
+// If it was true in an earlier state, it can only be false for a new member of done, or where status has changed.
+
+// delta is the last state in which such a condition was true of all members.
+type delta struct {
+	set       value.Value   // none until there is such a state
+	variables []value.Value // by input
+}
+
+// fewMembers is the size up to which it is cheaper to evaluate the condition for a whole set.
+const fewMembers = 16
+
+// forAll evaluates \A for the members of s that may have a new answer.
+func (p *prefix) forAll(f *frame, s value.Value, body eval) value.Value {
+	if value.Size(s) <= fewMembers || p.sliced || len(p.bars) > 0 {
+		return p.afresh(f, s, body, true)
+	}
+	d, picks := p.deltas.of(f), f.picks
+	answer := p.afresh(f, p.suspects(f, d, s), body, true)
+	if answer == value.True && picks == f.picks {
+		d.set, d.variables = s, d.variables[:0]
+		for _, in := range p.inputs {
+			d.variables = append(d.variables, f.now[in.variable])
+		}
+	}
+	return answer
+}
+
+// suspects returns the members of s that are new since d, or for which the condition reads something else. In doubt
+// it returns s.
+func (p *prefix) suspects(f *frame, d *delta, s value.Value) value.Value {
+	var changed []value.Value
+	compare := func(old, now value.Value) bool {
+		if old != now {
+			f.spend(value.Size(now) / 256)
+		}
+		return value.Changes(old, now, func(key value.Value) { changed = append(changed, key) })
+	}
+	if d.set.None() || s.Partly() || !compare(d.set, s) {
+		return s
+	}
+	for i, in := range p.inputs {
+		old, now := d.variables[i], f.now[in.variable]
+		if in.extent == oneLog {
+			old, now = value.Apply(old, f.local[in.key]), value.Apply(now, f.local[in.key])
+		}
+		if old != now && (in.extent == anything || in.extent == anyLog || !compare(old, now)) {
+			return s
+		}
+	}
+	f.spend(len(changed))
+	return value.SetOf(slices.DeleteFunc(changed, func(key value.Value) bool { return value.In(key, s) == value.No })...)
+}
+
+// asked compiles the set in x \in v or x \in DOMAIN v. If x is the name of a prefix, v is only read at x.
+func (c *compiler) asked(x, set *syntax.Expr, env *scope, compile func()) {
+	if p := c.prefixOf(x, env); p != nil {
+		if isOperator(set, "DOMAIN") {
+			set = set.Args[0]
+		}
+		defer func(within *input) { p.within = within }(p.within)
+		p.within = &input{extent: oneMember}
+		p.within.variable, _ = c.isVariable(set, env)
+	}
+	compile()
+}
+
+func isOperator(e *syntax.Expr, name string) bool {
+	return e.Kind == syntax.Call && e.Name == name && len(e.Args) > 0
+}
+
+// memberwise compiles v \subseteq T and v \cap T = {} in an invariant. While the variable v is a large set, they are
+// evaluated as \A x \in v : x \in T, or \notin.
+func (c *compiler) memberwise(e *syntax.Expr, env *scope, primed bool) (eval, bool) {
+	sets, test := e, `\in`
+	switch {
+	case !c.growing || primed:
+		return nil, false
+	case e.Name == "=" && isOperator(e.Args[0], `\cap`) && e.Args[1].Kind == syntax.Set && len(e.Args[1].Args) == 0:
+		sets, test = e.Args[0], `\notin`
+	case e.Name != `\subseteq`:
+		return nil, false
+	}
+	v, ok := c.isVariable(sets.Args[0], env)
+	if !ok || !c.isAtHand(sets.Args[1], env) {
+		return nil, false
+	}
+	const x = "a member" // no specification can have this name
+	body := &syntax.Expr{Kind: syntax.Call, Place: e.Place, Name: test, Args: []*syntax.Expr{named(x), sets.Args[1]}}
+	binds := []syntax.Bind{{Names: []string{x}, Set: sets.Args[0]}}
+	each := c.expr(&syntax.Expr{Kind: syntax.All, Place: e.Place, Binds: binds, Args: []*syntax.Expr{body}}, env, false)
+	whole := applied2(e.Name, c.expr(e.Args[0], env, false), c.expr(e.Args[1], env, false))
+	return func(f *frame) value.Value {
+		// Only the plain form may say no: its answer is the one that a report explains.
+		if s := f.now[v]; s.Kind() == value.KindSet && value.Size(s) > fewMembers && each(f) == value.True {
+			return value.True
+		}
+		return whole(f)
+	}, true
+}
+
+// isAtHand reports whether a set needs no building for each test: it is a variable, its domain, or a constant.
+func (c *compiler) isAtHand(set *syntax.Expr, env *scope) bool {
+	if isOperator(set, "DOMAIN") {
+		set = set.Args[0]
+	}
+	if _, ok := c.isVariable(set, env); ok {
+		return true
+	}
+	_, fixed := c.compile(set, env, false)
+	return fixed
+}
