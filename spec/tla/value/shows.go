@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 )
 
 // Logs are JSON or text, which have fewer forms than TLA+. A list may stand for a sequence, a set
@@ -43,7 +42,7 @@ func Shows(shown, v Value) Truth {
 
 // listed reads a list of words or numbers as text logs print it: [a b], {1, 2} or <<"a">>.
 func listed(text string) (list Value, ok bool) {
-	if text == "" || !strings.Contains("[{<", text[:1]) || !wordList().MatchString(text) {
+	if text == "" || !strings.Contains("[{<", text[:1]) || !wordList.MatchString(text) {
 		return Unknown, false
 	}
 	var items []Value
@@ -53,9 +52,7 @@ func listed(text string) (list Value, ok bool) {
 	return Tuple(items...), true
 }
 
-var wordList = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(\[|\{|<<)([\w, -]|"[\w-]+"|'[\w-]+')*(\]|\}|>>)$`)
-})
+var wordList = regexp.MustCompile(`^(\[|\{|<<)([\w, -]|"[\w-]+"|'[\w-]+')*(\]|\}|>>)$`)
 
 func showsScalar(shown, v Value) Truth {
 	switch x, y := shown.o, v.o; {
