@@ -52,7 +52,7 @@ func targets(inputs []*input) string {
 	benchmark("./check", "Replay$", "cpu-ns/event", 100, g.atMost)
 	benchmark("./replay", "Replay$", "cpu-ns/event", 100, g.atMost)
 	benchmark("./check", "Partition$/check", "MB/cpu-s", 500, g.atLeast)
-	benchmark("./check", "MetadataLog$", "MB/cpu-s", 100, g.atLeast)
+	benchmark("./check", "MetadataLog$", "MB/s", 100, g.atLeast)
 	benchmark("./check", "Specification$/invariants=0", "events/cpu-s", 100_000, g.atLeast)
 	benchmark("./check", "Specification$/invariants=4", "events/cpu-s", 50_000, g.atLeast)
 	return g.RenderMarkdown()
