@@ -66,8 +66,7 @@ faults: ## plant every known fault again and rewrite docs/faults.md and docs/kra
 FUZZTIME ?= 10s
 FUZZJOBS ?= 2
 fuzz: ## run every fuzz target for FUZZTIME (10s), FUZZJOBS (2) at a time
-	@grep -rn '^func Fuzz' --include=*_test.go . | sed -E 's|/[^/]*_test.go:[0-9]+:func (Fuzz[A-Za-z0-9]*).*| \1|' | \
-	xargs -n 2 -P $(FUZZJOBS) internal/ci/fuzz.sh $(FUZZTIME)
+	@internal/ci/fuzz.sh $(FUZZTIME) $(FUZZJOBS)
 
 fidelity: ## count the states of every model that TLC has explored, also those of millions, and try every line
 	go test ./spec -run 'TestFidelity|TestStepsAsLines|TestClaims' -large -v -timeout 60m

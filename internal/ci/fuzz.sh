@@ -1,13 +1,32 @@
-#!/bin/sh
-# fuzz.sh TIME PACKAGE TARGET runs one fuzz target on one core. It prints one line, or all output if the target fails.
-out=$(go test "$2" -run '^$' -fuzz "^$3\$" -fuzztime "$1" -fuzzminimizetime 1x -parallel 1 2>&1)
-status=$?
-# Go's fuzzer sometimes reports the end of -fuzztime as a failure. It has no failing input then.
-if printf '%s\n' "$out" | grep -qx ' *context deadline exceeded' && ! printf '%s\n' "$out" | grep -q 'Failing input'; then
-  status=0
-fi
-if [ "$status" != 0 ]; then
-  printf 'FAIL %s %s\n%s\n' "$2" "$3" "$out"
-  exit 1
-fi
-echo "$2 $3: $(printf '%s\n' "$out" | grep '^fuzz:' | tail -n 1)"
+#!/usr/bin/env bash
+# fuzz.sh TIME JOBS runs every fuzz target for TIME on one core, JOBS at a time. It prints one line for each target,
+# or all its output if it fails.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+
+duration=$1 jobs=$2
+corpus=$(go env GOCACHE)/fuzz/$(go list -m)
+binaries=$(mktemp -d)
+trap 'rm -rf "$binaries"' EXIT
+
+# fuzz PACKAGE TARGET
+fuzz() {
+  if ! out=$(cd "$1" && "$binaries/${1##*/}.test" -test.run '^$' -test.fuzz "^$2\$" -test.fuzztime "$duration" \
+    -test.fuzzminimizetime 1x -test.parallel 1 -test.fuzzcachedir "$corpus/$1" 2>&1); then
+    # Go's fuzzer sometimes reports the end of its time as a failure. It has no failing input then.
+    if ! grep -qx ' *context deadline exceeded' <<<"$out" || grep -q 'Failing input' <<<"$out"; then
+      printf 'FAIL %s %s\n%s\n' "$1" "$2" "$out"
+      return 1
+    fi
+  fi
+  echo "$1 $2: $(grep '^fuzz:' <<<"$out" | tail -n 1)"
+}
+export -f fuzz
+export duration corpus binaries
+
+targets=$(grep -r '^func Fuzz' --include='*_test.go' . | sed -E 's|/[^/]*_test.go:func (Fuzz[A-Za-z0-9]*).*| \1|' | sort)
+
+# Only our own packages get coverage counters. `go test -fuzz` would compile every dependency again, which takes
+# longer than the fuzzing.
+cut -d ' ' -f 1 <<<"$targets" | uniq | xargs go test -c -vet=off -gcflags=./...=-d=libfuzzer -ldflags=-w -o "$binaries/"
+xargs -n 2 -P "$jobs" bash -c 'fuzz "$@"' - <<<"$targets"
