@@ -136,7 +136,7 @@ func (c *cluster) describe() string {
 	var parts []string
 	for _, m := range c.members {
 		where := m.log.describe()
-		if part := m.log.preview.part; part != nil {
+		if part := m.log.preview.part; part != nil && !part.Whole {
 			where = fmt.Sprintf("(%s in %s)", part.Name, part.File)
 		}
 		parts = append(parts, m.log.server+" "+where)

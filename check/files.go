@@ -20,9 +20,12 @@ func Files(paths []string, o Options) (reports []*report.Report, err error) {
 	if len(paths) == 0 {
 		return nil, errors.New("there are no files to check")
 	}
-	jobs, _, err := Plan(paths, o)
+	jobs, note, err := Plan(paths, o)
 	if err != nil {
 		return nil, err
+	}
+	if note != "" && o.Apart != nil {
+		o.Apart(note)
 	}
 	for _, r := range InOrder(len(jobs), func(i int) *report.Report { return jobs[i].check(o) }) {
 		reports = append(reports, r)

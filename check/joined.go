@@ -1,7 +1,9 @@
 package check
 
 import (
+	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -11,36 +13,59 @@ import (
 
 // Joined is [Plan] for a saved copy of standard input. It returns nil unless the file holds the logs of several
 // servers. called is its name in reports.
-func Joined(path, called string, o Options) []*Job { return o.joined(path, called) }
+func Joined(path, called string, o Options) (jobs []*Job, note string) {
+	parts := o.parts(path, called)
+	if len(parts) == 0 || parts[0].Whole {
+		return nil, ""
+	}
+	return o.joined(path, parts)
+}
 
-// joined splits a file with the logs of several servers, as `docker compose logs` prints them, and plans them like
-// separate files. It skips logs that no adapter reads. It returns nil if the file needs no splitting.
-func (o *Options) joined(path, called string) (jobs []*Job) {
+// parts lists the logs in a file whose lines say where they come from, as in `docker compose logs`. It skips logs
+// that no adapter reads.
+func (o *Options) parts(path, called string) []*ingest.Part {
 	info, err := os.Stat(path)
-	if o.Separate || len(o.Servers) > 0 || isAddress(path) || err != nil || !info.Mode().IsRegular() {
+	if o.Separate || isAddress(path) || err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
 	parts := slices.DeleteFunc(ingest.Parts(path), func(p *ingest.Part) bool { return !o.reads(path, p) })
-	if len(parts) == 0 || len(parts) == 1 && !o.prefixHinders(path, parts[0]) {
-		return nil
-	}
 	for _, p := range parts {
-		p.File = called
+		p.File, p.Whole = called, len(parts) == 1 && !o.prefixHinders(path, p)
 	}
-	for _, short := range []bool{false, true} { // the lines may use a shorter name than the prefix does
-		ingest.NameParts(parts, short)
-		var together bool
-		if jobs, together = o.planParts(path, parts); together {
-			return jobs
-		}
-	}
-	ingest.NameParts(parts, false)
-	jobs, _ = o.planParts(path, parts)
-	return jobs
+	nameParts(parts, false)
+	return parts
 }
 
-// planParts groups the logs of a joined file into jobs. together reports whether any of them form a cluster.
-func (o *Options) planParts(path string, parts []*ingest.Part) (jobs []*Job, together bool) {
+// nameParts is [ingest.NameParts], but a part that came from a file gets the name that the file would give it.
+func nameParts(parts []*ingest.Part, short bool) {
+	if len(parts) == 0 || parts[0].Path() == "" {
+		ingest.NameParts(parts, short)
+		return
+	}
+	for _, p := range parts {
+		namesake := func(other *ingest.Part) bool {
+			return base(other.Path()) == base(p.Path()) && filepath.Dir(other.Path()) != filepath.Dir(p.Path())
+		}
+		p.Name = nameOf(p.Path(), !slices.ContainsFunc(parts, namesake))
+	}
+}
+
+// joined plans the logs in one file like separate files. If they stay separate, note says so.
+func (o *Options) joined(path string, parts []*ingest.Part) (jobs []*Job, note string) {
+	jobs = o.planParts(path, parts)
+	if len(jobs) < len(parts) || len(parts) == 1 {
+		return jobs, ""
+	}
+	nameParts(parts, true) // the lines may use a shorter name than the prefix does
+	if short := o.planParts(path, parts); len(short) < len(jobs) {
+		return short, ""
+	}
+	return jobs, fmt.Sprintf("%s holds %d logs that do not seem to be of one cluster; if they are, save each to a file and name its server with --node NAME=FILE",
+		parts[0].File, len(parts))
+}
+
+// planParts groups the logs of a joined file into jobs.
+func (o *Options) planParts(path string, parts []*ingest.Part) (jobs []*Job) {
 	logs := map[string][]*serverLog{}
 	var names []string
 	for _, p := range parts {
@@ -58,7 +83,7 @@ func (o *Options) planParts(path string, parts []*ingest.Part) (jobs []*Job, tog
 	for _, name := range names {
 		cluster, _ := oneCluster(logs[name], false)
 		if len(cluster) > 0 {
-			jobs, together = append(jobs, &Job{logs: cluster}), true
+			jobs = append(jobs, &Job{logs: cluster})
 		}
 		for _, l := range logs[name] {
 			if !slices.Contains(cluster, l) {
@@ -66,7 +91,7 @@ func (o *Options) planParts(path string, parts []*ingest.Part) (jobs []*Job, tog
 			}
 		}
 	}
-	return jobs, together
+	return jobs
 }
 
 // reads reports whether there is an adapter for one of the logs of a file.

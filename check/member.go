@@ -142,7 +142,8 @@ func (m *member) nextFile() bool {
 	if m.next == len(m.log.paths) {
 		return false
 	}
-	src, _, err := openSource(m.log.paths[m.next], m.number+m.next)
+	path := m.log.paths[m.next]
+	src, err := openPart(path, m.log.parts[path], m.number+m.next)
 	if err != nil {
 		m.errs = append(m.errs, err)
 		m.next = len(m.log.paths)

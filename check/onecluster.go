@@ -41,6 +41,9 @@ func oneCluster(logs []*serverLog, sure bool) (together []*serverLog, reason str
 			if other != l && copied(l.preview, other.preview) {
 				return nil, fmt.Sprintf("%s and %s begin with the same lines, so one seems to be a copy", l.preview.path, other.preview.path)
 			}
+			if other != l && !sure && samePlace(l, other) {
+				return nil, fmt.Sprintf("%s and %s are both from %s", l.preview.path, other.preview.path, l.preview.part.Name)
+			}
 		}
 	}
 	if sure {
@@ -64,6 +67,13 @@ func oneCluster(logs []*serverLog, sure bool) (together []*serverLog, reason str
 func copied(g, of *preview) bool {
 	const lines = 3 // fewer may be the same by chance
 	return g.first.Time != 0 && bytes.HasPrefix(g.head, of.head) && bytes.Count(of.head, []byte("\n")) >= lines-1
+}
+
+// samePlace reports whether the prefixes of two logs name one host, and the lines of l do not name their server. Then
+// both logs may be of one server.
+func samePlace(l, other *serverLog) bool {
+	a, b := l.preview.part, other.preview.part
+	return a != nil && b != nil && a.Name == b.Name && l.server == l.name
 }
 
 // silent reports whether a log names no server, for example because its server never joined. It is left out, and the

@@ -17,6 +17,9 @@ type Options struct {
 	// empty, all files are the logs of one cluster.
 	Servers map[string]string
 
+	// Apart is told why [Files] does not check the files as one cluster. It may be nil.
+	Apart func(why string)
+
 	Separate bool     // never merge files into one trace
 	Complete bool     // no line of the traces is missing
 	Groups   []string // the Raft groups to check, by name; empty is all

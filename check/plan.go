@@ -1,11 +1,14 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/tracecheck/tracecheck/ingest"
 )
 
 // Plan groups files into traces by their first lines. If files stay separate, note says why. It fails if
@@ -27,16 +30,23 @@ func Plan(paths []string, o Options) (jobs []*Job, note string, err error) {
 		}()
 	}
 	before, paths, note := o.disks(paths)
-	for _, path := range slices.Clone(paths) {
-		if parts := o.joined(path, path); parts != nil {
-			before = append(before, parts...)
-			paths = slices.DeleteFunc(paths, func(other string) bool { return other == path })
+	var files []string
+	prefixed := map[string]*ingest.Part{} // the files with one log, whose lines have a prefix
+	for _, path := range paths {
+		switch parts := o.parts(path, path); {
+		case len(parts) > 1 && len(o.Servers) == 0:
+			jobs, apart := o.joined(path, parts)
+			before, note = append(before, jobs...), cmp.Or(note, apart)
+			continue
+		case len(parts) == 1:
+			prefixed[path] = parts[0]
 		}
+		files = append(files, path)
 	}
-	if len(paths) == 0 {
+	if len(files) == 0 {
 		return before, note, nil
 	}
-	jobs, note, err = o.planFiles(paths)
+	jobs, note, err = o.planFiles(files, prefixed)
 	return append(before, jobs...), note, err
 }
 
@@ -45,10 +55,10 @@ func Plan(paths []string, o Options) (jobs []*Job, note string, err error) {
 func isAddress(path string) bool { return strings.Contains(path, "://") }
 
 // planFiles is [Plan] for ordinary log files.
-func (o *Options) planFiles(paths []string) (jobs []*Job, note string, err error) {
+func (o *Options) planFiles(paths []string, prefixed map[string]*ingest.Part) (jobs []*Job, note string, err error) {
 	each := func(note string) ([]*Job, string, error) {
 		for _, p := range paths {
-			jobs = append(jobs, &Job{Path: p})
+			jobs = append(jobs, o.alone(p, prefixed[p])...)
 		}
 		return jobs, note, nil
 	}
@@ -60,7 +70,7 @@ func (o *Options) planFiles(paths []string) (jobs []*Job, note string, err error
 			return each(fmt.Sprintf("%s can be read only once", p))
 		}
 	}
-	logs := o.logs(paths)
+	logs := o.logs(paths, prefixed)
 	together, reason := oneCluster(logs, len(o.Servers) > 0)
 	switch {
 	case reason != "" && len(o.Servers) > 0:
@@ -82,8 +92,16 @@ func (o *Options) planFiles(paths []string) (jobs []*Job, note string, err error
 		case len(l.paths) > 1:
 			jobs = append(jobs, &Job{logs: []*serverLog{l}})
 		default:
-			jobs = append(jobs, &Job{Path: l.paths[0]})
+			jobs = append(jobs, o.alone(l.paths[0], prefixed[l.paths[0]])...)
 		}
 	}
 	return jobs, reason, nil
+}
+
+// alone plans a file as a trace of its own. part is its only log if the lines have a prefix; otherwise nil.
+func (o *Options) alone(path string, part *ingest.Part) []*Job {
+	if part == nil || part.Whole {
+		return []*Job{{Path: path}}
+	}
+	return o.planParts(path, []*ingest.Part{part})
 }

@@ -13,15 +13,16 @@ import (
 // serverLog is the log of one server: a single file, or its rotated files, oldest first.
 type serverLog struct {
 	paths   []string
-	beside  bool   // the files cover the same time, such as server.log and state-change.log
-	server  string // the name of the server, from the lines if they have it, otherwise from the file
-	name    string // the name from the file or the user, ignoring the lines
+	parts   map[string]*ingest.Part // by path: the log in a file whose lines have a prefix
+	beside  bool                    // the files cover the same time, such as server.log and state-change.log
+	server  string                  // the name of the server, from the lines if they have it, otherwise from the file
+	name    string                  // the name from the file or the user, ignoring the lines
 	preview *preview
 }
 
 // displayName returns the name of a file in reports.
 func (l *serverLog) displayName(path string) string {
-	if part := l.preview.part; part != nil {
+	if part := l.parts[path]; part != nil {
 		return part.File
 	}
 	return path
@@ -32,7 +33,7 @@ func anyRotated(logs []*serverLog) bool {
 }
 
 // logs looks at the first lines of the files, and joins the pieces of rotated logs.
-func (o *Options) logs(paths []string) (logs []*serverLog) {
+func (o *Options) logs(paths []string, prefixed map[string]*ingest.Part) (logs []*serverLog) {
 	bases := map[string]int{}
 	sets := ingest.Rotated(paths)
 	for _, set := range sets {
@@ -47,7 +48,11 @@ func (o *Options) logs(paths []string) (logs []*serverLog) {
 		}
 		var previews []*preview
 		for _, p := range set {
-			previews = append(previews, previewFile(p, name, o.Adapter))
+			g := previewPart(p, prefixed[p], name, o.Adapter)
+			if g.reversed && g.part != nil { // only a whole file can be read backwards
+				g = previewFile(p, name, o.Adapter)
+			}
+			previews = append(previews, g)
 		}
 		if ordered := pieces(previews); ordered != nil {
 			logs = append(logs, newLog(name, ordered))
@@ -123,9 +128,9 @@ func base(path string) string { return filepath.Base(ingest.PieceOf(path).Log) }
 
 // newLog makes a log from the previews of its files. A server name in the lines overrides name.
 func newLog(name string, previews []*preview) *serverLog {
-	l := &serverLog{name: name, server: name, preview: previews[0]}
+	l := &serverLog{name: name, server: name, preview: previews[0], parts: map[string]*ingest.Part{}}
 	for _, g := range previews {
-		l.paths = append(l.paths, g.path)
+		l.paths, l.parts[g.path] = append(l.paths, g.path), g.part
 	}
 	if len(l.preview.acting) == 1 {
 		l.server = l.preview.acting[0]

@@ -111,6 +111,9 @@ const sniffLines = 64
 // chooseFor is [Choose] for a source. It looks past the first lines if needed, and its errors say what to try next.
 func chooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
 	head := src.Head(sniffLines)
+	if command := ingest.Unpacker(head); command != "" {
+		return nil, Unknown{fmt.Errorf("%s: this is an archive; unpack it with %s, and check the files in it", src.Name(), command)}
+	}
 	a, err := Choose(head, given)
 	if errors.As(err, new(Unknown)) {
 		if later := chooseLater(src, len(head)); later != nil {

@@ -63,11 +63,15 @@ func (f *framed) unwrap(line []byte) ([]byte, string) {
 		return nil, whyPart
 	}
 	inner = bytes.TrimRight(inner, "\r\n")
-	if len(inner) > 0 && !hasClock(inner) {
+	if !continues(inner) && !hasClock(inner) {
 		inner = append(append(bytes.Clone(time), ' '), inner...)
 	}
 	return inner, ""
 }
+
+// continues reports whether a line is empty or indented with a tab, as in Kafka's list of its settings. Such a line
+// belongs to the one before it, and a time in front would hide that.
+func continues(line []byte) bool { return len(line) == 0 || line[0] == '\t' }
 
 var clockTime = regexp.MustCompile(`\d\d:\d\d:\d\d|"ts":|"time":|"@timestamp":`)
 

@@ -11,7 +11,7 @@ import (
 // wrote them, with a time where they have none of their own.
 func TestFrames(t *testing.T) {
 	for text, want := range map[string]string{
-		"2026-03-01T10:00:00.123456789Z stderr F 2026/03/01 10:00:00 up\n2026-03-01T10:00:01.5+01:00 stdout F \tat x\n": "1 2026/03/01 10:00:00 up|2 2026-03-01T10:00:01.5+01:00 \tat x",
+		"2026-03-01T10:00:00.123456789Z stderr F 2026/03/01 10:00:00 up\n2026-03-01T10:00:01.5+01:00 stdout F \tat x\n": "1 2026/03/01 10:00:00 up|2 \tat x",
 		"2026-03-01T10:00:00.1Z stderr P 10:00:00 a\n2026-03-01T10:00:00.1Z stderr F  b\n":                              "2 10:00:00 a b",
 		`{"log":"10:00:00 \"up\"\n","stream":"stderr","time":"2026-03-01T10:00:00.1Z"}`:                                 `1 10:00:00 "up"`,
 		`{"__REALTIME_TIMESTAMP":"1772359200000001","MESSAGE":"a1 became leader","_HOSTNAME":"h1"}`:                     "1 2026-03-01T10:00:00.000001Z a1 became leader",

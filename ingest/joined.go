@@ -1,86 +1,10 @@
 package ingest
 
 import (
-	"bytes"
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 )
-
-// Some tools print the logs of several servers as one, with the name of its server on each line:
-// `docker compose logs`, `kubectl logs --prefix`, stern and `journalctl`. A Joint is the way in
-// which one of them does it.
-type Joint struct {
-	prefix *regexp.Regexp                 // captures the server's name, and anything else that distinguishes two logs
-	timed  bool                           // it begins with a time, which stays on lines that have no other
-	plain  func(name, beside string) bool // rejects false matches, such as "INFO |"
-}
-
-// colour matches ANSI colour codes.
-const colour = `(?:\x1b\[[\d;]*m)*`
-
-var joints = []*Joint{
-	{prefix: regexp.MustCompile(`^` + colour + `([A-Za-z][\w.-]+)` + colour + ` +` + colour + `\|` + colour + ` ?` + colour), plain: noLevel},                             // docker compose
-	{prefix: regexp.MustCompile(`^\[pod/([^/\]\s]+)/([^\]\s]+)\] `), plain: anyName},                                                                                      // kubectl
-	{prefix: regexp.MustCompile(`^` + colour + `([a-z][a-z0-9.]*-[a-z0-9.-]*[a-z0-9])` + colour + ` ` + colour + `([a-z][a-z0-9-]*)` + colour + ` `), plain: anyName},     // stern
-	{prefix: regexp.MustCompile(`^(?:[A-Z][a-z]{2} [ \d]\d [\d:]{8}|\d{4}-\d\d-\d\dT[\d:.]+[+-][\d:]+) ([\w.-]+) ([\w.@-]+)(?:\[\d+\])?: `), plain: anyName, timed: true}, // journalctl
-}
-
-func anyName(string, string) bool { return true }
-
-// levels are log levels. Before a "|" they could be mistaken for a container's name.
-var levels = []string{"trace", "debug", "info", "warn", "warning", "error", "fatal", "panic", "critical"}
-
-func noLevel(name, _ string) bool {
-	return !slices.Contains(levels, string(bytes.ToLower([]byte(name))))
-}
-
-// JointOf returns how the first lines of a source are joined; nil if they are the log of one server.
-func JointOf(lines [][]byte) *Joint {
-	for _, j := range joints {
-		with, without := 0, 0
-		for _, line := range lines {
-			if _, _, ok := j.cut(line); ok {
-				with++
-			} else if len(bytes.TrimSpace(line)) > 0 {
-				without++
-			}
-		}
-		if with >= 2 && with >= 9*without { // at least nine lines in ten
-			return j
-		}
-	}
-	return nil
-}
-
-// Prefixed reports whether a line may be one of joined logs.
-func Prefixed(line []byte) bool { return JointOf([][]byte{line, line}) != nil }
-
-// whose identifies one of the joined logs: a pod and its container, or a host and its program. beside may be empty.
-type whose struct{ name, beside string }
-
-// cut splits a line into its origin and the text that the server wrote.
-func (j *Joint) cut(line []byte) (of whose, rest []byte, ok bool) {
-	at := j.prefix.FindSubmatchIndex(line)
-	if at == nil {
-		return of, line, false
-	}
-	of.name = string(line[at[2]:at[3]])
-	if len(at) > 4 {
-		of.beside = string(line[at[4]:at[5]])
-	}
-	if !j.plain(of.name, of.beside) {
-		return whose{}, line, false
-	}
-	rest = line[at[1]:]
-	if j.timed {
-		if _, own := new(Stamps).Read(rest); !own {
-			rest = append(line[:at[2]:at[2]], rest...) // the time alone
-		}
-	}
-	return of, rest, true
-}
 
 // maxJoined is the most logs that one file is split into.
 const maxJoined = 256
@@ -89,8 +13,20 @@ const maxJoined = 256
 type Part struct {
 	Name string // of the server; see [NameParts]
 	File string // what the file is called in reports
+
+	// Whole keeps the other lines of the file too, as they are. They are then counted as lines of this log.
+	Whole bool
+
 	of   whose
 	join *Joint
+}
+
+// Path returns the file that the log came from, if the tool names files as grep does; otherwise "".
+func (p *Part) Path() string {
+	if !p.join.files {
+		return ""
+	}
+	return p.of.name
 }
 
 // Parts lists the logs that were joined into a file; none if it is the log of one server. It
@@ -219,7 +155,10 @@ func (r *partReader) line() bool {
 		if ok {
 			r.mine = of == r.part.of
 		}
-		if r.mine {
+		if !r.mine {
+			line = rec.Data
+		}
+		if r.mine || r.part.Whole {
 			_, number := SplitRef(rec.Ref)
 			r.numbers = append(r.numbers, number)
 			r.out = append(append(r.out[:0], line...), '\n')

@@ -168,7 +168,7 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 		if in.live != nil {
 			return f.withOutputs(c, 2, true, func(r *checkRun) error { return r.overall(r.checkJoinedLive(in)) })
 		}
-		jobs = in.jobs
+		jobs, note = in.jobs, in.note
 	}
 	if jobs == nil {
 		jobs, note, err = check.Plan(paths, o)
@@ -184,11 +184,13 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 	endless := f.follow || len(paths) == 1 && (paths[0] == "-" || isFollowed(paths[0]))
 	return f.withOutputs(c, len(jobs), endless, func(r *checkRun) error {
 		if note != "" && !f.quiet {
-			report.Fprintf(r.stderr, "tracecheck: each file is a trace of its own: %s\n", note)
+			report.Fprintf(r.stderr, apartMessage, note)
 		}
 		return r.overall(r.all(jobs))
 	})
 }
+
+const apartMessage = "tracecheck: each file is a trace of its own: %s\n"
 
 // overall ends a run with the summary of all traces.
 func (r *checkRun) overall(err error) error {

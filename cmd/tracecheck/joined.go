@@ -21,16 +21,24 @@ import (
 // joined is standard input with the logs of several servers, as `docker compose logs` prints them.
 type joined struct {
 	jobs []*check.Job  // if it has ended: the logs of each server, put into one order
+	note string        // why they are not one cluster; may be empty
 	live io.Reader     // if it has not ended: all of it, to be checked as it arrives
 	join *ingest.Joint // how the prefixes name the servers; nil for a single log
 	file *os.File      // the temporary copy; may be nil
 }
 
-// livePause is the pause after which input counts as live. A finished log arrives without pauses.
-const livePause = 2 * time.Second
+// A finished log arrives fast and without pauses. A live one pauses, or trickles in if its servers are never quiet.
+// These count ticks, so that one stall of this process does not look like a pause.
+const (
+	liveTick     = 500 * time.Millisecond
+	pauseTicks   = 4
+	trickleTicks = 20
+	trickleBytes = 64 << 10 // in one tick
+	spoolTicks   = 240      // even the fastest input is live after two minutes, so that it cannot fill the disk
+)
 
 // joinedInput copies joined logs from standard input to a file, because their lines can only be ordered
-// once all have arrived. If the input pauses, as `docker compose logs -f` does, it sets live instead of
+// once all have arrived. If the input slows down, as `docker compose logs -f` does, it sets live instead of
 // jobs. For any other input it sets neither.
 func joinedInput(in *interrupt, c *cobra.Command, o check.Options) (*joined, error) {
 	j := &joined{}
@@ -46,12 +54,14 @@ func joinedInput(in *interrupt, c *cobra.Command, o check.Options) (*joined, err
 	}
 	j.file = file
 	rest := in.stdin(stdin)
-	ended, err := rest.copyUntil(file, livePause)
+	ticker := time.NewTicker(liveTick)
+	defer ticker.Stop()
+	ended, err := rest.copyUntilLive(file, ticker.C)
 	if err != nil {
 		return j, err
 	}
 	if ended {
-		if j.jobs = check.Joined(file.Name(), "<stdin>", o); j.jobs != nil {
+		if j.jobs, j.note = check.Joined(file.Name(), "<stdin>", o); j.jobs != nil {
 			return j, nil
 		}
 	}
@@ -74,26 +84,25 @@ func (j *joined) close() {
 	}
 }
 
-// copyUntil copies from the pipe until it ends, is interrupted, or stays silent for the given time.
-func (p *pipe) copyUntil(w io.Writer, silence time.Duration) (ended bool, err error) {
-	const looks = 4 // several ticks, so that one stall of this process does not count as silence
-	timer := time.NewTicker(silence / looks)
-	defer timer.Stop()
-	for silent := 0; silent < looks; silent++ {
-		chunk, err := p.await(timer.C)
-		if err != nil {
-			if err == io.EOF {
-				err = nil
-			}
+// copyUntilLive copies from the pipe until it ends, is interrupted, or turns out to be live.
+func (p *pipe) copyUntilLive(w io.Writer, tick <-chan time.Time) (ended bool, err error) {
+	var ticks, paused, trickled, arrived int
+	for paused < pauseTicks && trickled < trickleTicks && ticks < spoolTicks {
+		switch chunk, err := p.await(tick); {
+		case err == io.EOF:
+			return true, nil
+		case err != nil:
 			return true, err
+		case chunk == nil:
+			ticks, paused, trickled, arrived = ticks+1, paused+1, trickled+1, 0
+		default:
+			if _, err := w.Write(chunk); err != nil {
+				return false, err
+			}
+			if paused, arrived = 0, arrived+len(chunk); arrived > trickleBytes {
+				trickled = 0
+			}
 		}
-		if chunk == nil {
-			continue
-		}
-		if _, err := w.Write(chunk); err != nil {
-			return false, err
-		}
-		silent = -1
 	}
 	return false, nil
 }

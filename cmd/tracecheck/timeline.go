@@ -99,6 +99,7 @@ func (f *timelineFlags) run(c *cobra.Command, args []string) error {
 	slices.Sort(args)
 	reports, err := check.Files(args, check.Options{
 		Adapter: given, Groups: f.groups, Servers: servers, Options: replay.Options{MaxFindings: check.MaxFindings},
+		Apart: func(why string) { report.Fprintf(c.ErrOrStderr(), apartMessage, why) },
 	})
 	if err != nil {
 		return exit{3, err}
