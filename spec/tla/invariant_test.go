@@ -13,7 +13,7 @@ import (
 // TestRemembered: invariants that remember what they have found say the same as without a memory,
 // however the logs change.
 func TestRemembered(t *testing.T) {
-	names := []string{"LogMatching", "LastOfTerm", "Complete", "NotAhead", "OwnTerm"}
+	names := []string{"LogMatching", "LastOfTerm", "Complete", "NotAhead", "OwnTerm", "Follows"}
 	c := open(t, "testdata/logs.tla", Options{Invariants: names})
 	var plain []eval
 	for _, n := range names {

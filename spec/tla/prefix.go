@@ -115,7 +115,7 @@ func (c *compiler) upTo(s, n *syntax.Expr, env *scope, compile func()) {
 	if p := c.prefixOf(n, env); p != nil {
 		defer func(within *input) { p.within = within }(p.within)
 		p.within = &input{extent: ownLog}
-		if s.Kind == syntax.Apply && !mentions(s.Args[1], s.Args[0].Name) {
+		if s.Kind == syntax.Apply && !c.dependsOn(s.Args[1], s.Args[0], env) {
 			p.within.extent = anyLog
 			if x := c.resolve(s.Args[1], env).bound; p.isOutside(x) {
 				p.within.extent, p.within.key = oneLog, x.slot
@@ -125,6 +125,15 @@ func (c *compiler) upTo(s, n *syntax.Expr, env *scope, compile func()) {
 		p.within.variable, _ = c.isVariable(s, env)
 	}
 	compile()
+}
+
+// dependsOn reports whether e reads a variable, directly or through definitions. In log[Longest][n], the key may
+// depend on all of the log.
+func (c *compiler) dependsOn(e, variable *syntax.Expr, env *scope) (does bool) {
+	if v, ok := c.isVariable(variable, env); ok {
+		c.uses(e, env, func(m meaning) { does = does || m.variable == v })
+	}
+	return does
 }
 
 // prefixOf returns the prefix whose name n is, or nil.

@@ -14,4 +14,6 @@ Complete == \A i \in Server : LET committed == SubSeq(log[i], 1, commit[i]) IN
   \A n \in 1..Len(committed) : LET e == log[i][n] IN \A l \in {k \in Server : term[k] = 3} : term[l] > e.term => log[l][n] = e
 NotAhead == \A n \in DOMAIN log[1] : \A i \in {2, 3} : log[1][n].term <= term[i]
 OwnTerm == \A i \in {1} : \A n \in DOMAIN log[i] : term[i] # log[i][n].term \/ \E j \in {2, 3} : n <= commit[j]
+Longest == IF Len(log[1]) >= Len(log[2]) THEN 1 ELSE 2
+Follows == \A n \in 1..Min({Len(log[i]) : i \in Server}) : log[Longest][n] = log[3][n]
 ====

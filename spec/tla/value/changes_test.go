@@ -30,3 +30,11 @@ func TestOneAtATime(t *testing.T) {
 		}
 	}
 }
+
+// TestCommonPrefixOfOtherKeys: the same logs under other keys have nothing in common.
+func TestCommonPrefixOfOtherKeys(t *testing.T) {
+	log := Tuple(True)
+	at := func(key int64, v Value) Value { return Function([]Value{Int(key)}, []Value{v}) }
+	require.Zero(t, CommonPrefix(at(2, log), at(3, log)))
+	require.Zero(t, CommonPrefix(at(2, log), at(1, Append(log, True))))
+}

@@ -159,7 +159,7 @@ func CommonPrefix(f, g Value) int64 {
 	switch {
 	case f == g:
 		return all
-	case !f.isFunction() || !g.isFunction() || len(x.items) != len(y.items):
+	case !f.isFunction() || !g.isFunction() || len(x.items) != len(y.items) || !slices.Equal(x.keys, y.keys):
 		return 0
 	}
 	n := int64(all)
@@ -168,7 +168,7 @@ func CommonPrefix(f, g Value) int64 {
 		if s == t {
 			continue
 		}
-		if s.o.kind != KindSequence || t.o.kind != KindSequence || len(x.keys) > 0 && x.keys[i] != y.keys[i] {
+		if s.o.kind != KindSequence || t.o.kind != KindSequence {
 			return 0
 		}
 		n = min(n, int64(SamePrefix(s, t)))
