@@ -38,7 +38,8 @@ type compiler struct {
 	models    bool                  // names that nothing defines are model values
 	anyOrder  map[*syntax.Expr]bool // of CHOOSE: whatever it picks, the result is the same, see [compiler.commutes]
 
-	growing  bool       // an invariant is compiled, see [prefix]
+	growing  bool       // an invariant is compiled with a memory, see [prefix]
+	judging  bool       // an invariant is compiled, with or without a memory
 	typing   bool       // and in it the S of x \in S
 	prefixes []*prefix  // those around the current expression
 	choices  []*choices // and these
@@ -78,7 +79,7 @@ func (c *compiler) try(compile func()) (err error) {
 
 // reset forgets where the compiler was when it was interrupted.
 func (c *compiler) reset() {
-	c.home, c.prefixes, c.choices, c.growing, c.typing = c.main, nil, nil, false, false
+	c.home, c.prefixes, c.choices, c.growing, c.judging, c.typing = c.main, nil, nil, false, false, false
 }
 
 // ready is a definition that was compiled already.
@@ -94,7 +95,7 @@ type cached struct {
 	primed bool
 	init   bool
 
-	growing, typing bool
+	growing, judging, typing bool
 }
 
 func (c *compiler) slot() int {
@@ -210,7 +211,7 @@ func (c *compiler) variable(i int, primed bool) eval {
 
 // shared compiles a definition without parameters once for all its uses.
 func (c *compiler) shared(m meaning, primed bool) eval {
-	key := cached{m.def, m.home, primed, c.init, c.growing, c.typing}
+	key := cached{m.def, m.home, primed, c.init, c.growing, c.judging, c.typing}
 	x, ok := c.ready[key]
 	if !ok {
 		prefixes, choices := c.prefixes, c.choices

@@ -53,7 +53,7 @@ func (p *prefix) suspects(f *frame, d *delta, s value.Value) value.Value {
 		if in.extent == oneLog {
 			old, now = value.Apply(old, f.local[in.key]), value.Apply(now, f.local[in.key])
 		}
-		if old != now && (in.extent == anything || in.extent == anyLog || !compare(old, now)) {
+		if old != now && (in.extent == anything || in.extent == anyLog || in.shift != 0 || !compare(old, now)) {
 			return s
 		}
 	}
@@ -64,12 +64,9 @@ func (p *prefix) suspects(f *frame, d *delta, s value.Value) value.Value {
 // asked compiles the set in x \in v or x \in DOMAIN v. If x is the name of a prefix, v is only read at x.
 func (c *compiler) asked(x, set *syntax.Expr, env *scope, compile func()) {
 	if p := c.prefixOf(x, env); p != nil {
-		if isOperator(set, "DOMAIN") {
-			set = set.Args[0]
-		}
 		defer func(within *input) { p.within = within }(p.within)
 		p.within = &input{extent: oneMember}
-		p.within.variable, _ = c.isVariable(set, env)
+		p.within.variable, _ = c.variableOrDomain(set, env)
 	}
 	compile()
 }
@@ -78,30 +75,34 @@ func isOperator(e *syntax.Expr, name string) bool {
 	return e.Kind == syntax.Call && e.Name == name && len(e.Args) > 0
 }
 
-// memberwise compiles v \subseteq T and v \cap T = {} in an invariant. While the variable v is a large set, they are
-// evaluated as \A x \in v : x \in T, or \notin.
+// memberwise compiles S \subseteq T, S \in SUBSET T and S \cap T = {} in an invariant, where S is a variable or its
+// domain. While S is large, they are evaluated as \A x \in S : x \in T, or \notin.
 func (c *compiler) memberwise(e *syntax.Expr, env *scope, primed bool) (eval, bool) {
-	sets, test := e, `\in`
+	sets, test := e.Args, `\in`
 	switch {
 	case !c.growing || primed:
 		return nil, false
 	case e.Name == "=" && isOperator(e.Args[0], `\cap`) && e.Args[1].Kind == syntax.Set && len(e.Args[1].Args) == 0:
-		sets, test = e.Args[0], `\notin`
+		sets, test = e.Args[0].Args, `\notin`
+	case e.Name == `\in` && isOperator(e.Args[1], "SUBSET"):
+		sets = []*syntax.Expr{e.Args[0], e.Args[1].Args[0]}
 	case e.Name != `\subseteq`:
 		return nil, false
 	}
-	v, ok := c.isVariable(sets.Args[0], env)
-	if !ok || !c.isAtHand(sets.Args[1], env) {
+	v, ok := c.variableOrDomain(sets[0], env)
+	if !ok || !c.isAtHand(sets[1], env) {
 		return nil, false
 	}
 	const x = "a member" // no specification can have this name
-	body := &syntax.Expr{Kind: syntax.Call, Place: e.Place, Name: test, Args: []*syntax.Expr{named(x), sets.Args[1]}}
-	binds := []syntax.Bind{{Names: []string{x}, Set: sets.Args[0]}}
+	body := &syntax.Expr{Kind: syntax.Call, Place: e.Place, Name: test, Args: []*syntax.Expr{named(x), sets[1]}}
+	binds := []syntax.Bind{{Names: []string{x}, Set: sets[0]}}
 	each := c.expr(&syntax.Expr{Kind: syntax.All, Place: e.Place, Binds: binds, Args: []*syntax.Expr{body}}, env, false)
-	whole := applied2(e.Name, c.expr(e.Args[0], env, false), c.expr(e.Args[1], env, false))
+	c.growing = false
+	whole := c.expr(e, env, false)
+	c.growing = true
 	return func(f *frame) value.Value {
 		// Only the plain form may say no: its answer is the one that a report explains.
-		if s := f.now[v]; s.Kind() == value.KindSet && value.Size(s) > fewMembers && each(f) == value.True {
+		if s := f.now[v]; (s.Kind() == value.KindSet || s.Kind() == value.KindFunction) && value.Size(s) > fewMembers && each(f) == value.True {
 			return value.True
 		}
 		return whole(f)
@@ -110,12 +111,17 @@ func (c *compiler) memberwise(e *syntax.Expr, env *scope, primed bool) (eval, bo
 
 // isAtHand reports whether a set needs no building for each test: it is a variable, its domain, or a constant.
 func (c *compiler) isAtHand(set *syntax.Expr, env *scope) bool {
-	if isOperator(set, "DOMAIN") {
-		set = set.Args[0]
-	}
-	if _, ok := c.isVariable(set, env); ok {
+	if _, ok := c.variableOrDomain(set, env); ok {
 		return true
 	}
 	_, fixed := c.compile(set, env, false)
 	return fixed
+}
+
+// variableOrDomain returns v for the sets v and DOMAIN v.
+func (c *compiler) variableOrDomain(set *syntax.Expr, env *scope) (v int, ok bool) {
+	if isOperator(set, "DOMAIN") {
+		set = set.Args[0]
+	}
+	return c.isVariable(set, env)
 }

@@ -30,7 +30,7 @@ func finishJob(v []value.Value, job value.Value) {
 // TestDeltas: an invariant that looks only at what changed says the same as one that looks at everything. With a stride
 // of 1, the sets are intervals and the function is a sequence.
 func TestDeltas(t *testing.T) {
-	names := []string{"Finished", "Recorded", "Submitted", "Apart", "Positive", "Limited", "Neighbour"}
+	names := []string{"Finished", "Recorded", "Submitted", "Apart", "Positive", "Limited", "Neighbour", "Typed"}
 	for _, stride := range []int64{1, 2} {
 		c, r := open(t, "testdata/jobs.tla", Options{Invariants: names}), rand.New(rand.NewSource(1))
 		var plain []eval
@@ -81,7 +81,7 @@ func damageJobs(r *rand.Rand, v []value.Value, job value.Value) []value.Value {
 
 // TestGrowingSetsStayCheap: a new member does not send an invariant through the whole set again.
 func TestGrowingSetsStayCheap(t *testing.T) {
-	c := open(t, "testdata/jobs.tla", Options{Invariants: []string{"Finished", "Submitted", "Apart", "Positive", "Limited"}})
+	c := open(t, "testdata/jobs.tla", Options{Invariants: []string{"Finished", "Submitted", "Apart", "Positive", "Limited", "Subset"}})
 	for n := int64(1); n <= 1000; n++ {
 		finishJob(c.states[0].values, value.Int(2*n))
 		for _, i := range c.invariants {

@@ -27,9 +27,9 @@ type watched struct {
 
 func (c *Checker) invariant(name string) *invariant {
 	k := c.compiler
-	k.growing = true
+	k.growing, k.judging = true, true
 	i := &invariant{name: name, run: k.expr(named(name), nil, false)}
-	k.growing = false
+	k.growing, k.judging = false, false
 	c.frame.grow(k.slots)
 	k.uses(named(name), nil, func(m meaning) {
 		if m.variable >= 0 && !slices.Contains(i.reads, m.variable) {

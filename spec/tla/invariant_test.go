@@ -13,7 +13,7 @@ import (
 // TestRemembered: invariants that remember what they have found say the same as without a memory,
 // however the logs change.
 func TestRemembered(t *testing.T) {
-	names := []string{"LogMatching", "LastOfTerm", "Complete", "NotAhead", "OwnTerm", "Follows"}
+	names := []string{"LogMatching", "LastOfTerm", "Complete", "NotAhead", "OwnTerm", "Follows", "Rising", "NotFalling"}
 	c := open(t, "testdata/logs.tla", Options{Invariants: names})
 	var plain []eval
 	for _, n := range names {
@@ -46,7 +46,7 @@ func TestRemembered(t *testing.T) {
 
 // TestElectionsStayCheap: a new term does not send an invariant through the whole log again.
 func TestElectionsStayCheap(t *testing.T) {
-	c := open(t, "testdata/logs.tla", Options{Invariants: []string{"LogMatching", "NotAhead", "LastOfTerm"}})
+	c := open(t, "testdata/logs.tla", Options{Invariants: []string{"LogMatching", "NotAhead", "LastOfTerm", "Rising", "NotFalling"}})
 	v := c.states[0].values
 	for term := int64(1); term <= 500; term++ {
 		for i := range int64(3) {

@@ -11,7 +11,7 @@ func (c *compiler) membership(e *syntax.Expr, env *scope, primed bool) eval {
 	x := c.expr(e.Args[0], env, primed)
 	slot := c.slot()
 	typing := c.typing
-	c.typing = c.growing
+	c.typing = c.judging
 	var in eval
 	c.asked(e.Args[0], e.Args[1], env, func() { in = c.tested(slot, e.Args[1], env, primed) })
 	c.typing = typing

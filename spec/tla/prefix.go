@@ -32,7 +32,8 @@ type prefix struct {
 type input struct {
 	variable int
 	extent   extent
-	key      int // the slot of x, for oneLog
+	key      int   // the slot of x, for oneLog
+	shift    int64 // 1 for v[n + 1], -1 for v[n - 1]
 }
 
 type extent uint8
@@ -56,9 +57,9 @@ func (in input) unchanged(f *frame, old, now value.Value) int64 {
 	case in.extent == anything || in.extent == oneMember || old.Kind() != now.Kind():
 		return math.MinInt64
 	case in.extent == anyLog:
-		return value.CommonPrefix(old, now)
+		return value.CommonPrefix(old, now) - max(0, in.shift)
 	}
-	return int64(value.SamePrefix(old, now))
+	return int64(value.SamePrefix(old, now)) - max(0, in.shift)
 }
 
 // memory is what was found for one choice of the names that are bound outside.
@@ -112,9 +113,10 @@ func (c *compiler) sawSlot(slot int, argument bool) {
 // upTo compiles s in s[n] or SubSeq(s, 1, n). If n is the name of a prefix and s is v or v[x], only
 // the first n elements count as read.
 func (c *compiler) upTo(s, n *syntax.Expr, env *scope, compile func()) {
+	n, shift := c.shifted(n, env)
 	if p := c.prefixOf(n, env); p != nil {
 		defer func(within *input) { p.within = within }(p.within)
-		p.within = &input{extent: ownLog}
+		p.within = &input{extent: ownLog, shift: shift}
 		if s.Kind == syntax.Apply && !c.dependsOn(s.Args[1], s.Args[0], env) {
 			p.within.extent = anyLog
 			if x := c.resolve(s.Args[1], env).bound; p.isOutside(x) {
@@ -125,6 +127,21 @@ func (c *compiler) upTo(s, n *syntax.Expr, env *scope, compile func()) {
 		p.within.variable, _ = c.isVariable(s, env)
 	}
 	compile()
+}
+
+// shifted splits n + 1 or n - 1 into n and the number. It returns any other expression as it is.
+func (c *compiler) shifted(e *syntax.Expr, env *scope) (n *syntax.Expr, shift int64) {
+	if !isOperator(e, "+") && !isOperator(e, "-") || c.resolve(e, env).body != nil {
+		return e, 0
+	}
+	shift, ok := e.Args[len(e.Args)-1].Value.AsInt()
+	switch {
+	case !ok:
+		return e, 0
+	case e.Name == "-":
+		return e.Args[0], -shift
+	}
+	return e.Args[0], shift
 }
 
 // dependsOn reports whether e reads a variable, directly or through definitions. In log[Longest][n], the key may

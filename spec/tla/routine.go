@@ -94,10 +94,11 @@ func (c *compiler) call(r *routine, args []eval, primed bool) eval {
 	if primed {
 		way = 1
 	}
-	growing := c.growing
+	growing, judging := c.growing, c.judging
+	c.judging = false // actions call the same routine
 	c.growing = false // the memory of an invariant cannot be entered twice
 	c.within(r.home, func() { c.routine(r, way, primed) })
-	c.growing = growing
+	c.growing, c.judging = growing, judging
 	c.readsAll()
 	for _, p := range c.prefixes {
 		p.bad = true

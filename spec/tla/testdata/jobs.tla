@@ -12,4 +12,6 @@ Apart == done \cap queue = {}
 Positive == \A j \in done : j > 0
 Limited == \A j \in done : status[j] <= limit
 Neighbour == \A j \in done : j \in DOMAIN status /\ j + 2 \notin queue
+Typed == done \in SUBSET (Nat \ {0}) /\ DOMAIN status \subseteq Nat
+Subset == done \in SUBSET Nat
 ====

@@ -16,4 +16,6 @@ NotAhead == \A n \in DOMAIN log[1] : \A i \in {2, 3} : log[1][n].term <= term[i]
 OwnTerm == \A i \in {1} : \A n \in DOMAIN log[i] : term[i] # log[i][n].term \/ \E j \in {2, 3} : n <= commit[j]
 Longest == IF Len(log[1]) >= Len(log[2]) THEN 1 ELSE 2
 Follows == \A n \in 1..Min({Len(log[i]) : i \in Server}) : log[Longest][n] = log[3][n]
+Rising == \A n \in 2..Len(log[1]) : log[1][n - 1].term <= log[1][n].term
+NotFalling == \A i \in Server : \A n \in 1..Len(log[i]) - 1 : log[i][n].term <= log[i][n + 1].term
 ====
