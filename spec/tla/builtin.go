@@ -29,6 +29,8 @@ func (c *compiler) builtin(e *syntax.Expr, env *scope, primed bool) (eval, bool)
 		return c.implies(e, env, primed), true
 	case `\in`, `\notin`:
 		return c.membership(e, env, primed), true
+	case `\subseteq`:
+		return c.subset(e, env, primed), true
 	case "=", "#", "<", ">", "<=", ">=":
 		if x, ok := c.swept(e, env, primed); ok {
 			return x, true

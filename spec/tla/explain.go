@@ -45,6 +45,7 @@ func (c *Checker) Explain(e *Event) (r Refusal) {
 
 // Falsified says why an invariant is false; nil if that takes too long.
 func (c *Checker) Falsified(invariant string) *Reason {
+	c.compiler.judging = true // until noting resets the compiler
 	return c.noting(func(f *frame) { f.why.refuse(c.compiler, f, closure{named(invariant), nil, c.compiler.main}) }).best
 }
 

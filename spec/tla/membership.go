@@ -26,6 +26,14 @@ func (c *compiler) membership(e *syntax.Expr, env *scope, primed bool) eval {
 	}
 }
 
+// subset is S \subseteq T. In an invariant, T is a type as it is in x \in T.
+func (c *compiler) subset(e *syntax.Expr, env *scope, primed bool) eval {
+	s := c.expr(e.Args[0], env, primed)
+	defer func(typing bool) { c.typing = typing }(c.typing)
+	c.typing = c.judging
+	return applied2(e.Name, s, c.expr(e.Args[1], env, primed))
+}
+
 // tested compiles the condition that the value in a slot is a member of a set.
 func (c *compiler) tested(slot int, set *syntax.Expr, env *scope, primed bool) eval {
 	if m := c.resolve(set, env); m.body != nil && c.routineOf(m) == nil && (len(m.params) > 0 || m.body.Kind == syntax.Filter) {
