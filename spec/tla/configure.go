@@ -67,8 +67,12 @@ func formula(m *syntax.Module, c *syntax.Config) (init, next string) {
 	if next == "" && has("Next") {
 		next = "Next"
 	}
-	for i := len(m.Order) - 1; i >= max(0, len(m.Order)-50) && (init == "" || next == ""); i-- { // TPSpec == TPInit /\ [][TPNext]_vars
-		init, next = inFormula(m, m.Order[i])
+	// The module's own formulas come first: it may end with an INSTANCE of the one that it refines.
+	own := slices.DeleteFunc(slices.Clone(m.Order), func(n string) bool { return m.Defs[n] == nil || m.Defs[n].Source != m.Source })
+	for _, names := range [][]string{own, m.Order} {
+		for i := len(names) - 1; i >= max(0, len(names)-50) && (init == "" || next == ""); i-- { // TPSpec == TPInit /\ [][TPNext]_vars
+			init, next = inFormula(m, names[i])
+		}
 	}
 	return init, next
 }
