@@ -80,6 +80,18 @@ ProductBag(b) == FoldBag( *, 1, b)
 \* TLC
 RandomElement(S) == CHOOSE x \in S : TRUE
 
+\* Apalache and Variants
+ApaFoldSet(op(_, _), base, S) == FoldSet(LAMBDA x, sum : op(sum, x), base, S)
+ApaFoldSeqLeft(op(_, _), base, s) == FoldLeft(op, base, s)
+MkSeq(n, f(_)) == [i \in 1..n |-> f(i)]
+FunAsSeq(f, n, most) == [i \in 1..Min({n, most}) |-> f[i]]
+SetAsFun(S) == [k \in {p[1] : p \in S} |-> (CHOOSE p \in S : p[1] = k)[2]]
+Variant(t, x) == [tag |-> t, value |-> x]
+VariantTag(v) == v.tag
+VariantFilter(t, S) == {v.value : v \in {w \in S : w.tag = t}}
+VariantGetUnsafe(t, v) == v.value
+VariantGetOrElse(t, v, other) == IF v.tag = t THEN v.value ELSE other
+
 \* Combinatorics and Relation
 factorial[n \in 0..19] == FoldSet( *, 1, 1..n)
 choose(n, k) == factorial[n] \div (factorial[k] * factorial[n - k])
