@@ -106,6 +106,9 @@ func (c *compiler) assign(e *syntax.Expr, x int, env *scope, then step) step {
 		if shown := f.line.shown(x); !shown.None() && !value.Listable(s, 100) {
 			value.Members(shown, s, try)
 		} else if !value.Listable(s, mostValues) || !value.Each(s, func(v value.Value) bool { try(v, value.Yes); return true }) {
+			for _, n := range f.numbers(s) {
+				try(n, value.Yes)
+			}
 			try(value.Any(s), value.Maybe)
 		}
 	}

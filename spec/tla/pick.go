@@ -89,7 +89,7 @@ func (p *pick) search(f *frame, set value.Value, arg *Argument) {
 	case all && f.why != nil:
 		p.blame(f, tried)
 	case !all:
-		for _, v := range value.Some(set) {
+		for _, v := range append(f.numbers(set), value.Some(set)...) {
 			f.spend(1)
 			p.bind(f, v, value.Yes)
 		}
