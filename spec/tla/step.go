@@ -52,14 +52,13 @@ func (c *Checker) take(e *Event) (explained bool) {
 		c.GaveUp, c.gaveUpAt = c.GaveUp+1, c.Steps
 		to = c.walk.found.list
 		to = append(to[:min(len(to), max(1, c.walk.done/2))], c.lost(e))
-		c.walk.parent, c.walk.first = c.states[0], to[0]
+		c.followOther(e, c.states[0].values, to[len(to)-1].values)
 	case e.NoStep && len(from) > 0:
 		c.states = from
 		return true
 	case len(to) == 0:
 		return false
 	}
-	c.follow(e, c.walk.parent.values, c.walk.first.values)
 	c.set(to)
 	return true
 }
@@ -132,13 +131,11 @@ func learn(claims []Claim, before, after []value.Value) {
 
 // walk is the search for the states after one line.
 type walk struct {
-	from   *state
-	first  *state // the first state that was found
-	parent *state // the one that first came from
-	done   int    // states whose successors are all found
-	found  stateSet
-	again  stateSet // with [Event.Until]: states in which the message is still there
-	reach  step     // [Checker.reach], allocated once
+	from  *state
+	done  int // states whose successors are all found
+	found stateSet
+	again stateSet // with [Event.Until]: states in which the message is still there
+	reach step     // [Checker.reach], allocated once
 }
 
 // successors returns the states that the line leads to.
@@ -199,8 +196,12 @@ func (c *Checker) reach(f *frame) {
 // found keeps a state that the line may lead to. It joins states early, so that they never fill the memory.
 func (c *Checker) found(s *state) {
 	w := &c.walk
-	if w.first == nil {
-		w.parent, w.first = w.from, s
+	switch f := &c.frame; {
+	case f.why != nil || c.options.exact: // no line is being taken
+	case len(w.found.list) == 0:
+		c.follow(f.line, w.from.values, s.values)
+	default:
+		c.followOther(f.line, w.from.values, s.values)
 	}
 	if w.found.add(s); len(w.found.list) > 2*c.options.Width && !c.options.exact {
 		w.found.shrink(c.options.Width)

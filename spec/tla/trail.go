@@ -34,6 +34,29 @@ func (c *Checker) follow(e *Event, before, after []value.Value) {
 	}
 }
 
+// followOther notes what the same line has changed in another possible state. Any of them may be the one that a
+// report shows, and it must not blame an earlier line for the value.
+func (c *Checker) followOther(e *Event, before, after []value.Value) {
+	for i := range after {
+		if after[i].Same(before[i]) {
+			continue
+		}
+		t := &c.trail[i]
+		fits := len(t.parts) > 0 && len(t.parts) == value.Size(after[i])
+		if !fits || value.Differences(before[i], after[i], func(k, _ int) { t.parts[k].again(e) }) < 0 {
+			t.parts = nil
+		}
+		t.whole.again(e)
+	}
+}
+
+// again is set, unless the change is already that line.
+func (d *Change) again(e *Event) {
+	if d.Ref != e.Ref {
+		d.set(e)
+	}
+}
+
 func (t *trail) follow(e *Event, before, after value.Value) {
 	if value.Differences(before, after, func(k, of int) {
 		if len(t.parts) != of {
