@@ -58,7 +58,7 @@ func state(to *bytes.Buffer, i int, s gjson.Result) {
 		to.WriteByte(',')
 		to.Write(gjson.AppendJSONString(nil, name))
 		to.WriteByte(':')
-		to.WriteString(strings.Join(strings.Fields(v.Raw), " "))
+		to.WriteString(v.Get("@ugly").Raw) // on one line
 		return true
 	})
 	to.WriteString("}\n")

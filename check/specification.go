@@ -106,6 +106,7 @@ func (s *Specification) Choice(each func(line func([]byte)) error) (*Choice, err
 	if o.Constants == nil {
 		o.Constants = make(map[string]value.Value)
 	}
+	o.Unconfirmed = s.found && len(o.Constants) > 0
 	if err := binding.Complete(s.module, &o, first, s.found, each); err != nil {
 		return nil, err
 	}

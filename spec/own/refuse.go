@@ -17,6 +17,9 @@ const mostExplained = 100
 
 // refuse notes a line that no possible state allows, and goes on as if it were true.
 func (m *Machine) refuse(e *tla.Event) {
+	if m.foreign == "" && m.checker.MayBeOtherModel(e) {
+		m.foreign = "the configuration may be for another model; name the right one with --config"
+	}
 	b := &spec.Breach{Rule: notAStep, Doubtful: m.doubtful(), Help: m.other()}
 	if m.book.Brief {
 		m.breach(b)

@@ -94,3 +94,8 @@ func (c *Checker) Guessed(r *Reason) string {
 	}
 	return a + b
 }
+
+// MayBeOtherModel reports whether a refused line shows the initial state, and the constants may not be those of the log.
+func (c *Checker) MayBeOtherModel(e *Event) bool {
+	return c.options.Unconfirmed && c.Steps == 1 && e.NoStep
+}
