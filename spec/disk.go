@@ -8,7 +8,7 @@ package spec
 // disk bounds what a server has on stable storage: at least what is proven, at most everything it ever had.
 type disk struct {
 	term  Bound     // the highest term that is proven to be there
-	votes [4]ballot // the latest proven votes; an unused slot has candidate Nil
+	votes [4]ballot // the proven votes of the highest terms; an unused slot has candidate Nil
 
 	// proof is the last log that was acknowledged, to the leader of proofTerm. A later
 	// leader may have made the server cut it since.
@@ -20,7 +20,7 @@ type disk struct {
 	since [maxLogs]uint64 // the term in which the server had each of them
 
 	written bool   // the trace has shown a term on stable storage
-	from    uint64 // votes up to this term may have been written before the trace
+	from    uint64 // votes up to this term may have been written before the trace, or are no longer in votes
 }
 
 // ballot is a vote that its candidate has received.
@@ -70,9 +70,14 @@ func (m *Machine) keepsVote(s *server, term uint64, candidate ID) {
 	if _, ok := s.disk.vote(term); ok || s.id != m.by.Server && m.action.Flags&Unplaced != 0 {
 		return // already known, or the next lines of s may be older than the vote
 	}
-	// The newest vote goes first, and the oldest drops out.
-	copy(s.disk.votes[1:], s.disk.votes[:])
-	s.disk.votes[0] = ballot{term, candidate, m.by}
+	// The vote of the lowest term drops out. That may be this one, because messages can be very late.
+	b := ballot{term, candidate, m.by}
+	for i := range s.disk.votes {
+		if v := &s.disk.votes[i]; v.term <= b.term {
+			*v, b = b, *v
+		}
+	}
+	s.disk.from = max(s.disk.from, b.term)
 }
 
 // keepsLog notes that s has acknowledged the log up to t to the leader of a term.
