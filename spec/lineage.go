@@ -1,6 +1,9 @@
 package spec
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Lineage describes all logs of a group in one structure.
 //
@@ -40,6 +43,11 @@ type Run struct {
 	Parent Tip    // meaningful if Rooted; its Run may be unknown
 	Leader ID     // who led the term; Nil if not known
 	Ref    Ref    // the line that showed the leader, or the first entry
+
+	// far is an earlier run of the same log, or 0. It is 1, 3, 7, 15, … runs back, so that a walk over n terms takes
+	// about log n steps.
+	far   RunID
+	skips int32 // how many runs back
 }
 
 // NewLineage returns an empty lineage.
@@ -115,12 +123,20 @@ func (l *Lineage) At(t Tip, index uint64) (at Tip, known bool) {
 		if !r.Rooted {
 			break
 		}
-		t = r.Parent
+		t = l.back(r, index)
 	}
 	if index == t.Index {
 		return t, t.Run != 0
 	}
 	return Tip{Index: index}, false
+}
+
+// back takes one step from a rooted run towards an earlier index, and never past it.
+func (l *Lineage) back(r *Run, index uint64) Tip {
+	if low := l.runs[r.far].Low; index < low {
+		return Tip{low, r.far}
+	}
+	return r.Parent
 }
 
 // Stretch is a part of a log whose entries are of one term.
@@ -258,17 +274,20 @@ func (l *Lineage) follow(id RunID, t Tip, ref Ref) (RunID, bool) {
 		r = &l.runs[id]
 	}
 	if !r.Rooted || r.Parent.Run == 0 {
-		r.root(t, ref)
+		l.root(r, t, ref)
 	}
 	return id, agrees
 }
 
 // root fixes where a run begins: right after the entry t.
-func (r *Run) root(t Tip, ref Ref) {
+func (l *Lineage) root(r *Run, t Tip, ref Ref) {
 	r.Rooted, r.Parent, r.Low = true, t, t.Index+1
-	r.End = max(r.End, t.Index)
-	if r.Ref == 0 {
-		r.Ref = ref
+	r.End, r.Ref = max(r.End, t.Index), cmp.Or(r.Ref, ref)
+	if p := &l.runs[t.Run]; p.Rooted && p.Low <= t.Index {
+		r.far, r.skips = t.Run, 1
+		if f := &l.runs[p.far]; p.far != 0 && f.skips == p.skips { // two equal jumps become one
+			r.far, r.skips = f.far, 2*p.skips+1
+		}
 	}
 }
 
@@ -300,7 +319,7 @@ func (l *Lineage) Learn(t Tip, index, term uint64, ref Ref) {
 		r := &l.runs[t.Run]
 		switch {
 		case r.Rooted && r.Parent.Run != 0: // this link is known, so walk further back
-			t = r.Parent
+			t = l.back(r, index)
 			continue
 		case !r.Rooted && r.Term == term: // the run reaches further back than we knew
 			if r.Low == 0 || index < r.Low {
@@ -311,7 +330,7 @@ func (l *Lineage) Learn(t Tip, index, term uint64, ref Ref) {
 				return // it contradicts what is known
 			}
 			parent, _ := l.Saw(index, term, ref)
-			l.runs[t.Run].root(parent, ref)
+			l.root(&l.runs[t.Run], parent, ref)
 		}
 		return
 	}
@@ -337,9 +356,6 @@ func (l *Lineage) Saw(index, term uint64, ref Ref) (Tip, bool) {
 	if !r.Rooted && (r.Low == 0 || index < r.Low) {
 		r.Low = index
 	}
-	r.End = max(r.End, index)
-	if r.Ref == 0 {
-		r.Ref = ref
-	}
+	r.End, r.Ref = max(r.End, index), cmp.Or(r.Ref, ref)
 	return Tip{index, id}, agrees
 }
