@@ -61,7 +61,7 @@ func NewDriver(t *Trace, o Options) *Driver {
 		return d // there is no story for a user's specification
 	}
 	d.story = story.New(d.clock.read)
-	d.Checker.Watch = d.story.See
+	d.Checker.Watch, d.story.Endless = d.story.See, o.Live
 	if c, ok := t.Input.(*cluster); ok && len(c.members) > 1 {
 		d.clock.merged, d.story.Merged = c, true
 	} else {

@@ -23,6 +23,14 @@ const maxSentences = 6
 
 // Head sums up the story in a few sentences. The first one is the headline.
 func (s *Story) Head() []Sentence {
+	head := s.sentences()
+	if s.Since.Known() && len(head) > 0 {
+		head = append(head, Sentence{"The story of this long watch begins here. Earlier lines were checked, but are not part of it.", s.Since})
+	}
+	return head
+}
+
+func (s *Story) sentences() []Sentence {
 	switch {
 	case len(s.Parts) > 0:
 		return s.overview()
@@ -129,7 +137,7 @@ func (s *Story) rise() []Sentence {
 func (s *Story) standing() (head []Sentence) {
 	for _, l := range s.Lanes {
 		if l != nil && l.heard.Kind == spec.ShutsDown && len(head) < maxNamed {
-			head = append(head, Sentence{sentence("%s was explained to stop.", s.Name(l.ID)), Place{}})
+			head = append(head, Sentence{sentence("%s was told to stop.", s.Name(l.ID)), Place{}})
 			continue
 		}
 		if l == nil || l.role == spec.UnknownRole || l.term == 0 || len(head) == maxNamed {

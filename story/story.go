@@ -16,6 +16,9 @@ type Story struct {
 	Moments []*Moment   // in the order in which they were replayed
 	Parts   []*Story    // one for each group, if there are several
 
+	// Since is where the story begins, if an [Watch.Endless] watch has forgotten what came before.
+	Since Place
+
 	// Unnamed is the server whose name appears in no line; Nil if there is none.
 	Unnamed spec.ID
 

@@ -25,6 +25,9 @@ type Watch struct {
 	// Detailed: each moment has the states of all servers.
 	Detailed bool
 
+	// Endless: the lines may never end, so old parts of the story are forgotten.
+	Endless bool
+
 	// File is the name of the only file. Adapters use it for a server that no line names.
 	File string
 
@@ -44,6 +47,8 @@ type Watch struct {
 	moments   []*Moment
 
 	complaints map[complaint]*Moment // the last of each kind
+
+	chapters chapters
 }
 
 // ballot is a candidacy.
@@ -154,6 +159,7 @@ func (w *Watch) of(g *spec.Group) *Watch {
 	if w.others[g.Index] == nil {
 		other := New(w.Clock)
 		other.Merged, other.Backwards, other.File, other.group = w.Merged, w.Backwards, w.File, g
+		other.Endless = w.Endless
 		w.others[g.Index] = other
 	}
 	w.now = w.others[g.Index]
@@ -179,6 +185,7 @@ func (w *Watch) moment(m *Moment) *Moment {
 	if w.Detailed {
 		m.States = w.States()
 	}
+	w.grow()
 	w.moments = append(w.moments, m)
 	return m
 }
@@ -222,6 +229,7 @@ func (w *Watch) turns(l *Lane, role spec.Role, term uint64) (over *Reign) {
 		}
 		w.explains(l, over)
 	}
+	w.grow()
 	l.role, l.term = role, term
 	l.Turns = append(l.Turns, Turn{w.here(), role, term})
 	return over
@@ -238,6 +246,7 @@ func (w *Watch) leads(id spec.ID, term uint64, own, won bool) {
 	}
 	r := w.reigns[term]
 	if r == nil {
+		w.grow()
 		r = &Reign{Leader: id, Term: term, Seen: w.here()}
 		w.reigns[term], w.elected = r, w.ref
 	}
@@ -351,14 +360,14 @@ func (w *Watch) Story(mixed, skewed bool) *Story {
 	s := &Story{Word: "term", Events: w.events, Unclear: mixed || w.torn, Skewed: skewed, Backwards: w.Backwards}
 	defer s.measure()
 	if w.group == nil {
-		s.Moments = w.moments
+		s.Moments, s.Since = w.moments, w.chapters.previous
 		return s
 	}
 	if len(w.others) > 0 {
 		s.Parts = w.parts(mixed, skewed)
 		return s
 	}
-	s.Group, s.Lanes = w.group, w.lanes
+	s.Group, s.Lanes, s.Since = w.group, w.lanes, w.chapters.previous
 	for id := range w.group.Servers() {
 		if w.File != "" && w.group.NameOf(spec.ID(id+1)) == w.File {
 			s.Unnamed = spec.ID(id + 1)
