@@ -49,12 +49,11 @@ func (m *Machine) answersIn(s *server, term uint64) *answers {
 
 // turnTo makes the answers in a term the current ones.
 func (s *server) turnTo(term uint64) {
-	if s.answered == term {
-		return
-	}
-	if s.later.answered == term {
+	switch term {
+	case s.answered:
+	case s.later.answered:
 		s.answers, s.later = s.later, s.answers
-		return
+	default:
+		s.reset(term)
 	}
-	s.reset(term)
 }

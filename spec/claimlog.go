@@ -66,11 +66,10 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 	if term != 0 {
 		took = m.saw(index, term)
 	}
-	next := Log{End: index}
-	if took.Run != 0 {
-		next.Base = took
+	if took.Run == 0 {
+		took = Tip{}
 	}
-	s.logs.set(next, m.by)
+	s.logs.set(Log{Base: took, End: index}, m.by)
 }
 
 // hasTaken is the fast path for a log that has grown. If the last request explains index@term, it narrows the logs of

@@ -72,10 +72,6 @@ func (m *Machine) sameVoters(x, y ConfigID) bool {
 
 // within reports whether d has every voter set of c.
 func (c *Config) within(d *Config) bool {
-	for i := range c.Quorums {
-		if !slices.ContainsFunc(d.Quorums, c.Quorums[i].Equal) {
-			return false
-		}
-	}
-	return true
+	missing := func(voters Set) bool { return !slices.ContainsFunc(d.Quorums, voters.Equal) }
+	return !slices.ContainsFunc(c.Quorums, missing)
 }

@@ -44,12 +44,11 @@ func (m *Machine) firstOwn(s *server) uint64 {
 // count raises the upper bound of the commit index to what s may have committed as leader. Call it when s leaves its
 // term or steps down.
 func (m *Machine) count(s *server) {
-	if s.anyAnswer {
-		s.commit.upTo(Any, m.by)
+	if !s.roles.has(Leader) {
 		return
 	}
 	// The callback returns false, so inForce visits every configuration. If one is unknown, any commit index is possible.
-	if m.inForce(s, func(c *Config) bool { m.countBy(s, c, Any); return false }) != Fails {
+	if s.anyAnswer || m.inForce(s, func(c *Config) bool { m.countBy(s, c, Any); return false }) != Fails {
 		s.commit.upTo(Any, m.by)
 	}
 	if c := m.Group.ConfigOf(s.former); c != nil {

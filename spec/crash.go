@@ -6,7 +6,7 @@ import "slices"
 // restart is only assumed; then messages to s may still be in flight.
 func (m *Machine) crash(s *server, c *State, sure bool) {
 	d, was, configs, configIndex := &s.disk, s.logs, s.configs, s.configIndex
-	if s.roles.has(Leader) && s.term.Lo.By.Ref != 0 {
+	if s.term.Lo.By.Ref != 0 {
 		m.count(s) // what it may have committed when it led
 	}
 	s.logs = m.late(s) // every log it may have had, shown or not

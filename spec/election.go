@@ -15,7 +15,7 @@ func (m *Machine) claimRole(s *server, r Role) {
 		}
 	}
 	// Its leadership ends here. It may have committed more before that.
-	if r != Leader && s.roles.has(Leader) {
+	if r != Leader {
 		m.count(s)
 	}
 	// For evidence, keep the first line that showed this role.
@@ -30,21 +30,16 @@ func (m *Machine) claimRole(s *server, r Role) {
 
 // campaigns replays the role change that starts an election or a pre-vote.
 func (m *Machine) campaigns(s *server, as Role) {
-	truth := Unknown
-	switch {
-	case s.roles == only(Leader):
-		truth = Fails
-	case !s.roles.has(Leader):
-		truth = Holds
+	truth := Is(s.roles != only(Leader))
+	if truth == Holds && s.roles.has(Leader) {
+		truth = Unknown
 	}
 	if b := m.breaks(RoleGraph, s, truth); b != nil {
 		b.Message = sprintf("server %s became %s; it was Leader of term %d, and a leader becomes Follower first", m.Name(s.id), as, s.term.Lo.N)
 		b.Allowed = "a leader steps down to Follower, and a follower begins an election"
 		m.finish(b, "campaigns", FieldAction, FieldRole, FieldTerm)
 	}
-	if s.roles.has(Leader) {
-		m.count(s)
-	}
+	m.count(s)
 	s.becomes(as, m.by)
 }
 

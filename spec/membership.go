@@ -91,10 +91,8 @@ func (m *Machine) mayHavePassed(s *server, c *State) bool {
 		return true
 	case m.Group.Profile.ConfigOnApply:
 		return false // each has a line when it is applied
-	case s.roles != only(Leader) || c.Has&HasLastIndex == 0:
-		return true
 	}
-	return c.LastIndex > s.configIndex+1
+	return s.roles != only(Leader) || c.Has&HasLastIndex == 0 || c.LastIndex > s.configIndex+1
 }
 
 // proposesConfig checks a leader that proposes a configuration. The previous one must be committed, and so must an

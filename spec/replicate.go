@@ -83,10 +83,8 @@ func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 	if e.Term == 0 {
 		return
 	}
-	if before == 0 && e.Index > 0 {
-		if l, one := s.logs.one(); one && l.Base.Index == e.Index-1 {
-			before = m.lastTerm(l)
-		}
+	if l, one := s.logs.one(); before == 0 && one && e.Index > 0 && l.Base.Index == e.Index-1 {
+		before = m.lastTerm(l)
 	}
 	bound := max(s.term.Hi.N, m.Group.Profile.BootstrapTerm)
 	if e.Term > bound && !m.announced() { // it may have entered that term without a line

@@ -29,9 +29,7 @@ func (m *Machine) offersSigned(s *server, msg *Message) {
 			b.Allowed = sprintf("a request with %d", s.committable)
 			m.finish(b, "asks for a vote", FieldMessageIndex, FieldLastIndex)
 		}
-		return
-	}
-	if msg.LogIndex > 0 {
+	} else if msg.LogIndex > 0 {
 		m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
 	}
 }

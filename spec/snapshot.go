@@ -25,14 +25,12 @@ type image struct {
 // takeSnapshot replays a server taking a snapshot of its own state.
 func (m *Machine) takeSnapshot(s *server, a *Action) {
 	// If only commands are shown as applied, the snapshot may rightly end later, at a no-op.
-	if a.Index > s.applied.Hi.N && !m.Group.Profile.AppliesCommandsOnly {
-		if b := m.breaks(SnapshotCommitted, s, Fails); b != nil {
-			b.Message = sprintf("server %s took a snapshot up to %d; its lastApplied is %d", m.Name(s.id), a.Index, s.applied.Hi.N)
-			b.Allowed = sprintf("a snapshot up to %d", s.applied.Hi.N)
-			m.finish(b, sprintf("takes a snapshot up to %d", a.Index), FieldSnapshotIndex, FieldApplied)
-		}
-	} else {
+	if a.Index <= s.applied.Hi.N || m.Group.Profile.AppliesCommandsOnly {
 		m.restsOnCommit(s, a.Index, SnapshotCommitted)
+	} else if b := m.breaks(SnapshotCommitted, s, Fails); b != nil {
+		b.Message = sprintf("server %s took a snapshot up to %d; its lastApplied is %d", m.Name(s.id), a.Index, s.applied.Hi.N)
+		b.Allowed = sprintf("a snapshot up to %d", s.applied.Hi.N)
+		m.finish(b, sprintf("takes a snapshot up to %d", a.Index), FieldSnapshotIndex, FieldApplied)
 	}
 	if l, one := s.logs.one(); a.Term != 0 && (!one || a.Index <= l.End) {
 		m.claimEntryTerm(s, a.Index, a.Term, SnapshotTerm)
@@ -131,7 +129,7 @@ func (m *Machine) replaced(ls *Logs, t Tip) (over Tip) {
 
 // installsFresh checks that a snapshot does not come from an older term.
 func (m *Machine) installsFresh(s *server, r *request, index uint64) {
-	if r.Type == NoMessage || r.Has&MsgTerm == 0 {
+	if r.Has&MsgTerm == 0 {
 		return
 	}
 	if b := m.breaks(StaleSnapshotRefused, s, s.term.keeps(r.Term)); b != nil {

@@ -11,12 +11,10 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 		return
 	}
 	// Widen the range only now that it matters: a pending message may explain the higher term.
-	if term > s.term.Hi.N {
-		if m.announced() {
-			s.term.upTo(s.heard.N, s.heard.By)
-		} else {
-			m.mayEnter(s)
-		}
+	if term > s.term.Hi.N && m.announced() {
+		s.term.upTo(s.heard.N, s.heard.By)
+	} else if term > s.term.Hi.N {
+		m.mayEnter(s)
 	}
 	m.begun = max(m.begun, term)
 	if term == s.term.Lo.N && !s.restored { // it has stayed in its term
@@ -90,9 +88,7 @@ func (m *Machine) wrongTerm(s *server, term uint64, rule *Rule) {
 
 // enter replays UpdateTerm: s enters a term and drops the state of the previous one.
 func (m *Machine) enter(s *server, term uint64) {
-	if s.roles.has(Leader) {
-		m.count(s)
-	}
+	m.count(s)
 	known := s.term.Lo.By.Ref != 0 // an earlier line has shown its term
 	if known && term > s.term.Lo.N && len(s.requests.of) > 0 {
 		s.logs = m.late(s) // until now it may have acted on what it had received

@@ -57,11 +57,9 @@ func (m *Machine) mayHaveVoted(s *server, candidate ID) bool {
 		return false
 	case candidate == s.id && s.roles.has(Candidate):
 		return true // its request to itself need not have a line
-	case s.anyRequest || s.asked.incomplete(s.term.Lo.N):
-		return true
 	}
 	r := s.asked.last(RequestVoteRequest, candidate, s.term.Lo.N)
-	return r != nil && m.mayGrant(s, r)
+	return s.anyRequest || s.asked.incomplete(s.term.Lo.N) || r != nil && m.mayGrant(s, r)
 }
 
 // grants checks an answer that grants a vote (HandleRequestVoteRequest).

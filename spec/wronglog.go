@@ -156,11 +156,8 @@ func (m *Machine) wrongEntry(s *server, index, term uint64, rule *Rule) {
 // quorum.
 func (m *Machine) keptConflict(s *server, index uint64) {
 	l, one := s.logs.one()
-	if !one || !l.whole() {
-		return
-	}
 	at, known := m.Lineage.At(l.Base, index)
-	if !known {
+	if !one || !l.whole() || !known {
 		return
 	}
 	if s.disk.proof.Index >= index {
