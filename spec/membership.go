@@ -87,7 +87,7 @@ func (m *Machine) followsByStep(s *server, next *Config, sure bool) {
 // possible if its log grew by more than one entry, or if it is a follower, whose entries can be replaced.
 func (m *Machine) mayHavePassed(s *server, c *State) bool {
 	switch {
-	case s.snapshot.offered.Type != NoMessage, s.anyRequest:
+	case s.snapshot.offered.Type != NoMessage, s.anyRequest, m.electionsOnly():
 		return true
 	case m.Group.Profile.ConfigOnApply:
 		return false // each has a line when it is applied

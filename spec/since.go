@@ -73,10 +73,16 @@ func (m *Machine) mayHaveActed(s *server) {
 // mayHaveTaken makes the log and the commit index of s unknown, if a request that no
 // line shows may have reached it.
 func (m *Machine) mayHaveTaken(s *server) {
-	if s.anyRequest && s.roles != only(Leader) {
+	if (s.anyRequest || m.electionsOnly()) && s.roles != only(Leader) {
 		s.logs = anyLog(m.by)
 		s.commit.upTo(Any, m.by)
 	}
+}
+
+// electionsOnly reports whether the trace may leave out replication: it promises nothing about logs, and has shown no
+// AppendEntries so far. Its promise to show all messages then covers only the votes.
+func (m *Machine) electionsOnly() bool {
+	return !m.replicated && m.Group.Shows&(ShowsLastIndex|ShowsLogTerms|ShowsCommit) == 0
 }
 
 // mayAppend says that s may have appended entries as leader of a term, unseen.
@@ -109,7 +115,7 @@ func (m *Machine) mayEnter(s *server) {
 	switch {
 	case s.anyRequest || !m.believes(ShowsReceives|ShowsRole|ShowsTerm):
 		s.term.upTo(Any, m.by)
-	case m.believes(ShowsPreVote): // every message that can carry a term is shown, so heard is the limit
+	case m.believes(ShowsPreVote) && !m.electionsOnly(): // every message that can carry a term is shown, so heard is the limit
 	case m.allShown():
 		s.term.upTo(m.begun, m.by) // by a message of a kind that is not shown
 	default: // a server without lines may have begun any term

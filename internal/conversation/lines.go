@@ -13,6 +13,7 @@ var facts = map[string]spec.Facts{
 	"receives": spec.ShowsReceives, "sends": spec.ShowsSends, "persist": spec.ShowsPersist,
 	"pre-votes": spec.ShowsPreVote, "votes": spec.ShowsVote, "roles": spec.ShowsRole,
 	"restarts": spec.ShowsRestart, "config": spec.ShowsConfig, "config-log": spec.ShowsConfigLog,
+	"replication": spec.ShowsLastIndex | spec.ShowsLogTerms | spec.ShowsCommit,
 }
 
 var readings = map[string]spec.Reading{"lines-missing": spec.LinesMissing, "messages-missing": spec.MessagesMissing}
