@@ -93,6 +93,10 @@ func (m *Machine) timeout(s *server, after *State) {
 
 // becomeLeader replays BecomeLeader.
 func (m *Machine) becomeLeader(s *server, after *State) {
+	// The only voter campaigns and wins in one step, so its Timeout needs no line.
+	if c := m.Group.ConfigOf(s.configs[1]); c != nil && c.Quorum(SetOf(s.id)) && after.CurrentTerm > s.term.Hi.N && !m.announced() {
+		m.timeout(s, after)
+	}
 	m.claim(s, &State{Has: after.Has & HasTerm, CurrentTerm: after.CurrentTerm})
 	if after.Has&HasConfig != 0 {
 		s.configs[1] = after.Config
