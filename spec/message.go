@@ -64,7 +64,7 @@ type Message struct {
 
 	Entries     uint64 // AppendEntries: number of entries
 	LastTerm    uint64 // AppendEntries: term of the last entry, if shown
-	Commit      uint64 // AppendEntries, Heartbeat: leaderCommit
+	Commit      uint64 // AppendEntries, Heartbeat: leaderCommit. For votes, see [Message.relays]
 	Match       uint64 // AppendEntriesResponse: the last index that the receiver says it shares with the leader
 	LeaderMatch uint64 // the leader's matchIndex for the peer, before the step; not part of the message
 	ID          uint64 // identity of the message, equal at both ends
@@ -75,3 +75,6 @@ type Message struct {
 func (m *Message) moves() bool {
 	return m.Type != PreVoteRequest && (m.Type != PreVoteResponse || !m.Success)
 }
+
+// relays reports whether m is a vote or pre-vote message that passes on its sender's commit index, as in raft-rs.
+func (m *Message) relays() bool { return m.Type <= PreVoteResponse && m.Has&MsgCommit != 0 }

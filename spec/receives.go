@@ -55,6 +55,11 @@ func (m *Machine) arrives(s *server, msg *Message) {
 	if msg.moves() {
 		s.heard.raise(msg.Term, m.by)
 	}
+	if msg.relays() {
+		s.relayed = max(s.relayed, msg.Commit)
+		s.commit.upTo(msg.Commit, m.by)
+		s.mayCommit.raise(msg.Commit, m.by)
+	}
 	switch msg.Type {
 	case RequestVoteRequest, PreVoteRequest:
 		m.polled = m.polled || msg.Type == RequestVoteRequest

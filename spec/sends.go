@@ -8,6 +8,9 @@ func (m *Machine) sends(s *server, msg *Message) {
 	if m.early() && msg.To != Nil && msg.Has&MsgTerm != 0 {
 		m.arrives(m.server(msg.To), msg)
 	}
+	if msg.relays() {
+		m.restsOnCommit(s, msg.Commit, SendsOwnCommit)
+	}
 	switch {
 	case msg.Type == PreVoteResponse && msg.Success && msg.Has&MsgSuccess != 0:
 		var r *request // the request it answers: one that it may grant, or else the newest

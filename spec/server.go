@@ -37,6 +37,7 @@ type server struct {
 	mayCommit     Bound  // the highest commit index that they allow
 	mayCommitTerm uint64 // the term of the latest leader among their senders
 	mayCommitOld  uint64 // the value of mayCommit before that leader
+	relayed       uint64 // the highest commit index that came with a vote; see [Message.relays]
 
 	// It may have received requests or answers that no line shows. A request can change its log, commit index and term.
 	// An answer can be a vote or an acknowledgement from anybody.
