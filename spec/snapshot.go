@@ -129,7 +129,8 @@ func (m *Machine) replaced(ls *Logs, t Tip) (over Tip) {
 
 // installsFresh checks that a snapshot does not come from an older term.
 func (m *Machine) installsFresh(s *server, r *request, index uint64) {
-	if r.Has&MsgTerm == 0 {
+	// The snapshot may have come with another request than r.
+	if r.Has&MsgTerm == 0 || r.LogIndex != 0 && r.end() != index || m.Group.Shows&ShowsReceives == 0 {
 		return
 	}
 	if b := m.breaks(StaleSnapshotRefused, s, s.term.keeps(r.Term)); b != nil {
