@@ -78,7 +78,7 @@ func (m *Machine) arrives(s *server, msg *Message) {
 				a.granted.Add(msg.From)
 			}
 		}
-	case AppendEntriesResponse:
+	case AppendEntriesResponse, InstallSnapshotResponse:
 		m.acknowledged(s, msg)
 	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
 		if msg.Type == InstallSnapshotRequest {
@@ -105,6 +105,10 @@ func (m *Machine) acknowledged(s *server, msg *Message) {
 		return
 	}
 	k := a.matchOf(msg.From)
+	if msg.Type == InstallSnapshotResponse { // a snapshot holds only what s has committed
+		k.upTo(s.commit.Hi.N, m.by)
+		return
+	}
 	if !shown {
 		k.upTo(Any, m.by)
 		return
