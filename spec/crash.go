@@ -144,6 +144,10 @@ func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 		m.because(b, d.proofBy, "log "+m.TipText(d.proof))
 		b.Allowed = sprintf("a log that ends at %d or later", d.proof.Index)
 		b.Help = "entries are persisted before they are acknowledged (Raft Figure 2)"
+		if c.LastIndex >= d.proof.Index { // it is too long, not too short
+			b.Message = sprintf("the log of server %s ends at %d after a restart; no line shows it getting that many entries", m.Name(s.id), c.LastIndex)
+			b.Allowed, b.Help = "a log that ends no later than "+m.logsText(&d.logs), ""
+		}
 		m.finish(b, sprintf("shows a log that ends at %d", c.LastIndex), FieldLastIndex)
 	}
 	d.proof = Tip{}
