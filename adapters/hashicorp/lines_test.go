@@ -80,6 +80,8 @@ func TestRows(t *testing.T) {
 		{`failed to append to logs: error="disk full"`, "ignored: " + whyStorage},
 		{`removed ourself, shutting down`, `"Stop","server":"self"`},
 		{`starting snapshot up to: index=64`, `"TakeSnapshot","server":"self","index":64,"flags":["tentative"]`},
+		{`leadership transfer in progress`, "ignored: " + whyNothing},
+		{`found temporary snapshot: name=2-9-1.tmp`, "ignored: " + whyFiles},
 		{`snapshot complete up to: index=64`, "ignored: " + whyFiles},
 		{`compacting logs: from=1 to=54`, `"CompactLog","server":"self","index":54`},
 		{`installing snapshot on: peer=b id=4-94-1796102314790 size=36`, `"SendSnapshot","server":"self","message":{"from":"self","to":"b","lastIncludedIndex":94,"lastIncludedTerm":4}`},

@@ -73,6 +73,7 @@ var silent = map[string][]string{
 		"new leader elected, stepping down", "lost leadership during transfer (expected)", "leadership transfer timeout",
 		"removed ourself, transitioning to follower", "previous log term mis-match",
 		"skipping application of old log", "restored user snapshot",
+		"cannot transfer leadership to itself", "leadership transfer in progress",
 	},
 	whyNetwork: {
 		"failed to make requestVote RPC", "target does not support pre-vote RPC, treating as granted", "failed to contact",
@@ -89,7 +90,7 @@ var silent = map[string][]string{
 		"copied to local snapshot", "snapshot network transfer progress", "creating new snapshot", "reaping snapshot",
 		"failed to open snapshot", "failed to restore snapshot", "failed to take snapshot", "failed to list snapshots",
 		"failed to create snapshot to install", "failed to finalize snapshot", "failed to copy snapshot",
-		"failed to reap snapshots",
+		"failed to reap snapshots", "failed to get meta data to open snapshot", "found temporary snapshot",
 	},
 	whyStorage: {
 		"failed to get last vote term", "failed to get last vote candidate", "failed to persist vote", "failed to get log entry",

@@ -40,7 +40,11 @@ lines:
     why: a later term
     note: hears-later
     peer: $peer
+  - pattern: '^has lost quorum'
+    why: quorum is lost
+    note: quorum-lost
 ignore:
+  a message of an older term: '^ignored \w+ with lower term'
   probing of logs: '^(?:rejected Replicate|conflict|paused|decreased)'
   a vote that was refused: '^(?:rejected vote|dropped)'
   snapshots: 'snapshot'
@@ -48,7 +52,7 @@ ignore:
   pre-votes: '[pP]re-?[vV]ote'
   who does not vote: '^became an? (?:observer|witness|nonVoting)'
   an election is due: '^(?:campaign |will campaign|sent RequestVote)'
-  members: '^set (?:remote|observer|witness|nonVoting)'
+  members: '^(?:set (?:remote|observer|witness|nonVoting)|added bootstrap)'
 tests:
   - lines:
       - '2024-08-01 10:00:00.000001 I raft: [f:1,l:12,t:3,c:11,a:11] [128:2] t4 became candidate'
@@ -72,6 +76,14 @@ tests:
       - 'ignored: counting votes'
       - '[128] 2 BecomeLeader after.role=Leader after.currentTerm=4'
       - '[128] 1 RespondRequestVote from=1 to=2 term=5 logIndex=14 logTerm=4 success=true before.currentTerm=5 before.lastIndex=12'
+  - lines: # what changes no state
+      - '2024-08-01 10:00:00.000001 I raft: [f:1,l:0,t:0,c:0,a:0] [128:2] t1 added bootstrap ConfigChangeAddNode, 2, b'
+      - '2024-08-01 10:00:00.000002 I raft: [f:1,l:9,t:4,c:9,a:9] [128:2] t4 ignored Heartbeat with lower term (3) from n00001'
+      - '2024-08-01 10:00:00.000003 W raft: [f:1,l:9,t:4,c:9,a:9] [128:2] t4 has lost quorum'
+    want:
+      - 'ignored: members'
+      - 'ignored: a message of an older term'
+      - 'ignored: quorum is lost · note 2 quorum-lost'
   - lines: # panics
       - '2024-08-01 10:00:00.000001 C raft: invalid commitTo index 15, lastIndex() 12'
       - '2024-08-01 10:00:00.000002 C raft: entry 9 conflicts with committed entry, committed 11'
