@@ -60,7 +60,8 @@ func (m *Machine) apply(s *server, a *Action) {
 func (m *Machine) inOrder(s *server, n uint64) {
 	// After entry 7 comes 8. If only commands are shown, 9 is fine too: 8 may have been a no-op.
 	truth := Is(n > s.applied.Lo.N && (n <= s.applied.Hi.N+1 || m.Group.Profile.AppliesCommandsOnly))
-	if s.applied.open() {
+	// A snapshot skips entries. Only a trace that shows snapshots or receipts rules one out.
+	if s.applied.open() || n > s.applied.Hi.N+1 && m.Group.Shows&(ShowsSnapshots|ShowsReceives) == 0 {
 		truth = Unknown
 	}
 	if b := m.breaks(ApplyInOrder, s, truth); b != nil {

@@ -10,7 +10,7 @@ import (
 )
 
 var facts = map[string]spec.Facts{
-	"receives": spec.ShowsReceives, "sends": spec.ShowsSends, "persist": spec.ShowsPersist,
+	"receives": spec.ShowsReceives, "sends": spec.ShowsSends, "persist": spec.ShowsPersist, "snapshots": spec.ShowsSnapshots,
 	"pre-votes": spec.ShowsPreVote, "votes": spec.ShowsVote, "roles": spec.ShowsRole,
 	"restarts": spec.ShowsRestart, "config": spec.ShowsConfig, "config-log": spec.ShowsConfigLog,
 	"replication": spec.ShowsLastIndex | spec.ShowsLogTerms | spec.ShowsCommit,
