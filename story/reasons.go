@@ -101,7 +101,8 @@ func (s *Story) leaderless(m *Moment) string {
 	if s.Skewed || m.Time == 0 {
 		return ""
 	}
-	for _, o := range s.Moments {
+	from, _ := slices.BinarySearchFunc(s.Moments, m, func(a, b *Moment) int { return s.Compare(a.Place, b.Place) })
+	for _, o := range s.Moments[from:] {
 		if o.Kind != Election && o.Kind != Leads || s.Compare(o.Place, m.Place) <= 0 {
 			continue
 		}
