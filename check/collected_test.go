@@ -76,6 +76,15 @@ func TestCollectedTwice(t *testing.T) {
 	}))
 }
 
+// TestStranger: the log of a server that never joined does not break up the cluster.
+func TestStranger(t *testing.T) {
+	assert.Equal(t, "[][I01]", violationsIn(t, map[string]string{
+		"h0.log": wrap("{line}", winsTerm4("10.9.9.1:1", "10.9.9.2:1")),
+		"h1.log": wrap("{line}", winsTerm4("10.0.0.1:1", "10.0.0.2:1")),
+		"h2.log": wrap("{line}", winsTerm4("10.0.0.2:1", "10.0.0.1:1")),
+	}))
+}
+
 // violationsIn checks a folder with the given files, and lists the broken rules of each trace.
 func violationsIn(t *testing.T, files map[string]string) (result string) {
 	dir := t.TempDir()

@@ -53,12 +53,14 @@ func nameParts(parts []*ingest.Part, short bool) {
 // joined plans the logs in one file like separate files. If they stay separate, note says so.
 func (o *Options) joined(path string, parts []*ingest.Part) (jobs []*Job, note string) {
 	jobs = o.planParts(path, parts)
+	if len(jobs) > 1 {
+		nameParts(parts, true) // the lines may use a shorter name than the prefix does
+		if short := o.planParts(path, parts); len(short) < len(jobs) {
+			jobs = short
+		}
+	}
 	if len(jobs) < len(parts) || len(parts) == 1 {
 		return jobs, ""
-	}
-	nameParts(parts, true) // the lines may use a shorter name than the prefix does
-	if short := o.planParts(path, parts); len(short) < len(jobs) {
-		return short, ""
 	}
 	return jobs, fmt.Sprintf("%s holds %d logs that do not seem to be of one cluster; if they are, save each to a file and name its server with --node NAME=FILE",
 		parts[0].File, len(parts))
@@ -81,12 +83,12 @@ func (o *Options) planParts(path string, parts []*ingest.Part) (jobs []*Job) {
 		logs[name] = append(logs[name], newLog(p.Name, []*preview{g}))
 	}
 	for _, name := range names {
-		cluster, _ := oneCluster(logs[name], false)
-		if len(cluster) > 0 {
+		found, _ := clusters(logs[name], false)
+		for _, cluster := range found {
 			jobs = append(jobs, &Job{logs: cluster})
 		}
 		for _, l := range logs[name] {
-			if !slices.Contains(cluster, l) {
+			if clusterOf(l, found) == nil {
 				jobs = append(jobs, &Job{logs: []*serverLog{l}})
 			}
 		}

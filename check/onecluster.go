@@ -6,60 +6,74 @@ import (
 	"slices"
 )
 
-// oneCluster returns the logs that form one cluster, or the reason why they do not. They must share an adapter, come
-// from different servers, have matching headers, and mention each other in their first lines. If sure is set, the
-// user has named the servers and the last test is skipped. Empty and unreadable logs are left out.
-func oneCluster(logs []*serverLog, sure bool) (together []*serverLog, reason string) {
-	for _, l := range logs {
-		if l.preview.err == nil && !empty(l) {
-			together = append(together, l)
-		}
-	}
-	if len(together) < 2 {
+// clusters groups logs into clusters of two or more. The logs of a cluster mention each other in their first lines. If
+// sure is set, the user has named the servers, and all logs are one cluster. Empty and unreadable logs are left out.
+// reason says why the others are not all in one cluster.
+func clusters(logs []*serverLog, sure bool) (found [][]*serverLog, reason string) {
+	logs = slices.DeleteFunc(slices.Clone(logs), func(l *serverLog) bool { return l.preview.err != nil || empty(l) })
+	if len(logs) < 2 {
 		return nil, ""
 	}
+	if reason = conflict(logs, sure); reason != "" {
+		return nil, reason
+	}
+	if sure {
+		return [][]*serverLog{logs}, ""
+	}
+	var sets [][]*serverLog
+	for slices.ContainsFunc(logs, func(l *serverLog) bool { return !silent(l) }) {
+		strangers := unlinked(logs)
+		sets = append(sets, slices.DeleteFunc(logs, func(l *serverLog) bool { return slices.Contains(strangers, l) }))
+		logs = strangers
+	}
+	if len(sets) > 1 {
+		slices.SortStableFunc(sets, func(a, b []*serverLog) int { return len(b) - len(a) })
+		reason = fmt.Sprintf("the first lines of %s and of the others do not name each other's servers; if they belong to one cluster, name the server of each with --node NAME=FILE",
+			sets[1][0].preview.path)
+	}
+	return slices.DeleteFunc(sets, func(set []*serverLog) bool { return len(set) < 2 }), reason
+}
+
+// clusterOf returns the cluster that has a log, or nil.
+func clusterOf(l *serverLog, found [][]*serverLog) []*serverLog {
+	if i := slices.IndexFunc(found, func(set []*serverLog) bool { return slices.Contains(set, l) }); i >= 0 {
+		return found[i]
+	}
+	return nil
+}
+
+// conflict says why logs cannot be checked together, or returns "". They must share an adapter, come from different
+// servers, and have matching headers.
+func conflict(together []*serverLog, sure bool) string {
 	first := together[0]
 	owner := map[string]*serverLog{}
 	for _, l := range together {
 		g := l.preview
 		switch other := owner[l.server]; {
 		case g.adapter.Name != first.preview.adapter.Name:
-			return nil, fmt.Sprintf("%s is read by adapter %s, %s by %s", first.preview.path, first.preview.adapter.Name, g.path, g.adapter.Name)
+			return fmt.Sprintf("%s is read by adapter %s, %s by %s", first.preview.path, first.preview.adapter.Name, g.path, g.adapter.Name)
 		case len(g.acting) > 1:
-			return nil, fmt.Sprintf("%s holds the lines of several servers, such as %s and %s", g.path, g.acting[0], g.acting[1])
+			return fmt.Sprintf("%s holds the lines of several servers, such as %s and %s", g.path, g.acting[0], g.acting[1])
 		case g.reversed:
-			return nil, fmt.Sprintf("%s has its newest line first, and a compressed file cannot be read backwards", g.path)
+			return fmt.Sprintf("%s has its newest line first, and a compressed file cannot be read backwards", g.path)
 		case other != nil:
-			return nil, fmt.Sprintf("%s and %s are both from server %s", other.preview.path, g.path, l.server)
+			return fmt.Sprintf("%s and %s are both from server %s", other.preview.path, g.path, l.server)
 		case g.declared != first.preview.declared:
-			return nil, fmt.Sprintf("the headers of %s and %s differ", first.preview.path, g.path)
+			return fmt.Sprintf("the headers of %s and %s differ", first.preview.path, g.path)
 		}
 		owner[l.server] = l
 	}
 	for _, l := range together {
 		for _, other := range together {
 			if other != l && copied(l.preview, other.preview) {
-				return nil, fmt.Sprintf("%s and %s begin with the same lines, so one seems to be a copy", l.preview.path, other.preview.path)
+				return fmt.Sprintf("%s and %s begin with the same lines, so one seems to be a copy", l.preview.path, other.preview.path)
 			}
 			if other != l && !sure && samePlace(l, other) {
-				return nil, fmt.Sprintf("%s and %s are both from %s", l.preview.path, other.preview.path, l.preview.part.Name)
+				return fmt.Sprintf("%s and %s are both from %s", l.preview.path, other.preview.path, l.preview.part.Name)
 			}
 		}
 	}
-	if sure {
-		return together, ""
-	}
-	for _, l := range unlinked(together) {
-		if !silent(l) {
-			return nil, fmt.Sprintf("the first lines of %s and of the others do not name each other's servers; if they belong to one cluster, name the server of each with --node NAME=FILE",
-				l.preview.path)
-		}
-		together = slices.DeleteFunc(together, func(other *serverLog) bool { return other == l })
-	}
-	if len(together) < 2 {
-		return nil, ""
-	}
-	return together, ""
+	return ""
 }
 
 // copied reports whether a log begins with the first lines of another. Two servers never

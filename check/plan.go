@@ -71,24 +71,20 @@ func (o *Options) planFiles(paths []string, prefixed map[string]*ingest.Part) (j
 		}
 	}
 	logs := o.logs(paths, prefixed)
-	together, reason := oneCluster(logs, len(o.Servers) > 0)
+	found, reason := clusters(logs, len(o.Servers) > 0)
 	switch {
 	case reason != "" && len(o.Servers) > 0:
 		return nil, "", fmt.Errorf("the files do not belong to one cluster: %s", reason)
-	case reason != "" && !anyRotated(logs):
+	case reason != "" && len(found) == 0 && !anyRotated(logs):
 		return each(reason)
-	case reason != "":
-		together = nil
 	}
-	// The logs of the cluster take the place of the first of them. Every other file is a
+	// The logs of a cluster take the place of the first of them. Every other file is a
 	// trace of its own.
-	placed := false
 	for _, l := range logs {
-		switch in := slices.Contains(together, l); {
-		case in && !placed:
-			jobs = append(jobs, &Job{logs: together})
-			placed = true
-		case in:
+		switch cluster := clusterOf(l, found); {
+		case cluster != nil && cluster[0] == l:
+			jobs = append(jobs, &Job{logs: cluster})
+		case cluster != nil:
 		case len(l.paths) > 1:
 			jobs = append(jobs, &Job{logs: []*serverLog{l}})
 		default:

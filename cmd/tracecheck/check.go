@@ -190,7 +190,7 @@ func (f *checkFlags) run(c *cobra.Command, args []string) error {
 	})
 }
 
-const apartMessage = "tracecheck: each file is a trace of its own: %s\n"
+const apartMessage = "tracecheck: these files are not checked as one cluster: %s\n"
 
 // overall ends a run with the summary of all traces.
 func (r *checkRun) overall(err error) error {

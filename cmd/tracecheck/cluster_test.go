@@ -161,7 +161,7 @@ func TestCopies(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "n1-copy.log"), text[:cut], 0o644))
 		out, stderr, _ := tracecheck(t, "check", dir)
 		require.Empty(t, out)
-		require.Contains(t, stderr, "each file is a trace of its own: ")
+		require.Contains(t, stderr, "these files are not checked as one cluster: ")
 		require.Contains(t, stderr, "begin with the same lines, so one seems to be a copy")
 		_, stderr, code := tracecheck(t, "check", "--node", "a="+filepath.Join(dir, "n1.log"), "--node", "b="+filepath.Join(dir, "n1-copy.log"))
 		require.Equal(t, 2, code)
