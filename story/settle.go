@@ -25,11 +25,9 @@ func (s *Story) settle(elections map[ballot]*Moment) {
 	s.Clocked = s.Clocked && !slices.ContainsFunc(moments, func(m *Moment) bool { return m.Time == 0 })
 	slices.SortStableFunc(moments, func(a, b *Moment) int { return s.Compare(a.Place, b.Place) })
 	s.Moments = together(moments)
-	if s.Clocked {
-		for _, l := range s.Lanes {
-			if l != nil {
-				slices.SortStableFunc(l.Turns, func(a, b Turn) int { return s.Compare(a.Place, b.Place) })
-			}
+	for _, l := range s.Lanes {
+		if l != nil {
+			slices.SortStableFunc(l.Turns, func(a, b Turn) int { return s.Compare(a.Place, b.Place) })
 		}
 	}
 }

@@ -2,6 +2,7 @@ package story
 
 import (
 	"cmp"
+	"sort"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -193,11 +194,9 @@ func (s *Story) At(id spec.ID, p Place) (now Turn) {
 	if int(id) >= len(s.Lanes) || s.Lanes[id] == nil {
 		return now
 	}
-	for _, t := range s.Lanes[id].Turns {
-		if s.Compare(t.Place, p) > 0 {
-			break
-		}
-		now = t
+	turns := s.Lanes[id].Turns
+	if n := sort.Search(len(turns), func(i int) bool { return s.Compare(turns[i].Place, p) > 0 }); n > 0 {
+		now = turns[n-1]
 	}
 	return now
 }
