@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"errors"
-	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,12 +18,12 @@ import (
 	"github.com/tracecheck/tracecheck/spec/own"
 	"github.com/tracecheck/tracecheck/spec/tla"
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
-	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
 // Specification is a user's TLA+ specification, with the binding from lines to its steps.
 type Specification struct {
 	module  *syntax.Module
+	config  *syntax.Config // nil if there is none
 	options tla.Options
 	found   bool     // the configuration was not named by the user, so the log may override it
 	mapping string   // the path of the mapping file; empty if the log uses the specification's names
@@ -69,13 +68,16 @@ func ReadSpecification(path, mapping, config string) (*Specification, error) {
 		return nil, err
 	}
 	s.found = config == ""
-	c, err := s.readConfig(path, config)
-	if err != nil {
+	if s.found {
+		config = strings.TrimSuffix(path, filepath.Ext(path)) + ".cfg"
+	}
+	if s.config, err = s.readConfig(config); err != nil {
 		return nil, err
 	}
-	if s.options, err = tla.Configure(s.module, c); err != nil {
+	if s.options, err = tla.Configure(s.module, s.config); err != nil {
 		return nil, err
 	}
+	s.options.ConfigFile = filepath.Base(config)
 	s.options.Next = cmp.Or(m.Next, s.options.Next)
 	s.options.Network, s.decoded = m.Network, m.Decoded
 	return s, nil
@@ -102,9 +104,8 @@ func (s *Specification) Choice(each func(line func([]byte)) error) (*Choice, err
 	}
 	o := s.options
 	o.Keep = s.Keep
-	o.Constants = maps.Clone(o.Constants)
-	if o.Constants == nil {
-		o.Constants = make(map[string]value.Value)
+	if o.Constants, err = tla.Constants(s.config); err != nil {
+		return nil, err
 	}
 	o.Unconfirmed = s.found && len(o.Constants) > 0
 	if err := binding.Complete(s.module, &o, first, s.found, each); err != nil {
@@ -253,13 +254,9 @@ func (s *Specification) moduleLoader(path string) func(string) (string, []byte) 
 }
 
 // readConfig reads the named configuration, or else the optional one beside the specification.
-func (s *Specification) readConfig(path, config string) (*syntax.Config, error) {
-	asked := config != ""
-	if !asked {
-		config = strings.TrimSuffix(path, filepath.Ext(path)) + ".cfg"
-	}
+func (s *Specification) readConfig(config string) (*syntax.Config, error) {
 	text, err := s.read(config)
-	if errors.Is(err, os.ErrNotExist) && !asked {
+	if errors.Is(err, os.ErrNotExist) && s.found {
 		return nil, nil
 	}
 	if err != nil {

@@ -61,6 +61,9 @@ func Complete(m *syntax.Module, o *tla.Options, b Binding, doubtful bool, each f
 		if doubtful && v.IsSet() && value.Finite(v) && slices.Contains(m.Constants, n) && !b.gives(n) {
 			c.doubtful[n] = v
 		}
+		if doubtful && v.Kind() == value.KindInt && !b.gives(n) {
+			o.Borrowed = append(o.Borrowed, n)
+		}
 	}
 	var unknown []string
 	for _, n := range o.Missing(m) {

@@ -50,6 +50,16 @@ func (m *Machine) explain(b *spec.Breach, e *tla.Event) {
 	if why.States > 1 && b.Help == "" {
 		b.Help = fmt.Sprintf("the earlier lines leave %d states possible, and none allows this step; the values are from the closest one", why.States)
 	}
+	if why.Reason == nil {
+		return
+	}
+	if numbers, file := m.checker.Borrowed(why.Reason, e); len(numbers) > 0 {
+		if b.Help != "" {
+			b.Help += "; "
+		}
+		b.Help += fmt.Sprintf("%s, found beside the specification, sets %s; if your system differs, name another file with --config",
+			file, strings.Join(numbers, " and "))
+	}
 }
 
 // reason says why something is false.
@@ -93,8 +103,11 @@ func condition(r *tla.Reason) *spec.Condition {
 	if r.LastLine != r.Line {
 		c.To = len(c.Text)
 	}
-	if !r.Left.None() {
-		c.Values = side(r.Sides[0], r.Left) + side(r.Sides[1], r.Right)
+	for i, v := range []value.Value{r.Left, r.Right} {
+		// A side may be a bound name, which r.For already has.
+		if s := side(r.Sides[i], v); !v.None() && !strings.Contains(c.Values+r.For+"  ", s+"  ") {
+			c.Values += s
+		}
 	}
 	c.Values += r.For
 	return c

@@ -20,7 +20,9 @@ type Options struct {
 	Invariants []string
 	Guessed    []string // constants that we took for model values, although they may be something else
 
-	Unconfirmed bool // constants come from a configuration that nobody named for this log
+	Unconfirmed bool     // constants come from a configuration that nobody named for this log
+	Borrowed    []string // those of them that are numbers
+	ConfigFile  string   // the name of that configuration
 
 	Width int // how many possible states are kept apart at most; 0 is 4096
 	Work  int // how much may be done for one line; 0 is enough for a fraction of a second

@@ -13,15 +13,13 @@ import (
 // Configure returns what a configuration file of TLC says of a module; without one, what the
 // module says itself. Constants that are still missing are not in the result.
 func Configure(m *syntax.Module, c *syntax.Config) (o Options, err error) {
-	o = Options{Constants: make(map[string]value.Value), Instead: make(map[string]string)}
+	o = Options{Instead: make(map[string]string)}
+	if o.Constants, err = Constants(c); err != nil {
+		return o, err
+	}
 	if c != nil {
 		o.Init, o.Next, o.Invariants = c.Init, c.Next, c.Invariants
 		maps.Copy(o.Instead, c.Instead)
-		for _, name := range slices.Sorted(maps.Keys(c.Constants)) {
-			if o.Constants[name], err = Evaluate(c.Constants[name]); err != nil {
-				return o, err
-			}
-		}
 	}
 	if o.Init == "" || o.Next == "" {
 		init, next := formula(m, c)
@@ -36,6 +34,21 @@ func Configure(m *syntax.Module, c *syntax.Config) (o Options, err error) {
 		return o, fmt.Errorf("%s: cannot find Init and Next; name them in a configuration file, with INIT and NEXT", m.Source.Name)
 	}
 	return o, nil
+}
+
+// Constants evaluates the constants of a configuration, which may be nil. Checkers that run in parallel each need
+// their own, because reading a value may fill a cache in it.
+func Constants(c *syntax.Config) (values map[string]value.Value, err error) {
+	values = make(map[string]value.Value)
+	if c == nil {
+		return values, nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.Constants)) {
+		if values[name], err = Evaluate(c.Constants[name]); err != nil {
+			return nil, err
+		}
+	}
+	return values, nil
 }
 
 // Evaluate returns the value of an expression in which every name that is not known is a model

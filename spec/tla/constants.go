@@ -1,6 +1,7 @@
 package tla
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -98,4 +99,50 @@ func (c *Checker) Guessed(r *Reason) string {
 // MayBeOtherModel reports whether a refused line shows the initial state, and the constants may not be those of the log.
 func (c *Checker) MayBeOtherModel(e *Event) bool {
 	return c.options.Unconfirmed && c.Steps == 1 && e.NoStep
+}
+
+// Borrowed returns the numbers of [Options.Borrowed] that a reason depends on, such as "TTL = 2", and their file.
+// A number counts if the condition reads it, or if a step computed from it what the condition reads.
+func (c *Checker) Borrowed(r *Reason, e *Event) (numbers []string, file string) {
+	if len(c.options.Borrowed) == 0 {
+		return nil, ""
+	}
+	k := c.compiler
+	collect := func(in *syntax.Expr, env *scope) {
+		k.finds(newSearch(func(x *syntax.Expr, m meaning) value.Truth {
+			if !m.constant.None() && slices.Contains(c.options.Borrowed, x.Name) {
+				numbers = append(numbers, x.Name+" = "+m.constant.String())
+			}
+			return value.Maybe
+		}), in, env)
+	}
+	c.aside(func() {
+		if at := r.condition; at.body != nil {
+			k.within(cmp.Or(at.home, k.main), func() { collect(at.body, at.env) })
+		}
+		for _, read := range r.Reads {
+			action := read.By.Action
+			if r.Kind == Shown {
+				action = e.Action
+			}
+			for _, x := range c.assignments(action, c.module.Variables[read.variable]) {
+				collect(x, nil)
+			}
+		}
+	})
+	slices.Sort(numbers)
+	return slices.Compact(numbers), c.options.ConfigFile
+}
+
+// assignments returns the right sides of variable' = … in an action.
+func (c *Checker) assignments(action, variable string) (list []*syntax.Expr) {
+	if d := c.module.Defs[action]; d != nil && d.Body != nil {
+		c.compiler.finds(newSearch(func(x *syntax.Expr, _ meaning) value.Truth {
+			if isOperator(x, "=") && x.Args[0].Kind == syntax.Prime && x.Args[0].Args[0].Name == variable {
+				list = append(list, x.Args[1])
+			}
+			return value.Maybe
+		}), d.Body, nil)
+	}
+	return list
 }

@@ -106,7 +106,7 @@ func (p *pick) blame(f *frame, tried bool) {
 		return
 	}
 	f.why.begin()
-	f.why.note(f, Reason{Place: p.at.Place, For: "  is " + p.set(f).String() + ", which has no " + p.name + " for this step"})
+	f.why.note(f, Reason{Place: p.at.Place, condition: closure{body: p.at}, For: "  is " + p.set(f).String() + ", which has no " + p.name + " for this step"})
 	f.held = held
 }
 
@@ -123,7 +123,7 @@ func (p *pick) given(f *frame, v, set value.Value) {
 			f.line.arg(p.argument - 1).like = like
 		}
 		shown := value.Like(v, like)
-		r := Reason{Place: p.at.Place, For: fmt.Sprintf("  is %s, and %s is %s", set, p.name, shown)}
+		r := Reason{Place: p.at.Place, condition: closure{body: p.at}, For: fmt.Sprintf("  is %s, and %s is %s", set, p.name, shown)}
 		if p.foreign(v) {
 			r.Kind, r.Text = Outside, fmt.Sprintf("argument %d is %s, which is not in %s", p.argument, shown, set)
 		}

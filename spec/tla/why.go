@@ -22,7 +22,8 @@ type Reason struct {
 	Held  int    // how many conditions held before this one
 	Reads []Read // what the condition depends on
 
-	slot int // of the bound name that gave an argument another value than the line has, plus 1
+	condition closure // or the set of a bound name; its body is nil for what a line shows
+	slot      int     // of the bound name that gave an argument another value than the line has, plus 1
 }
 
 // ReasonKind is what kept a step from being possible.
@@ -91,7 +92,7 @@ func (n *notes) refuse(c *compiler, f *frame, at closure) {
 	c.within(at.home, func() {
 		var r Reason
 		part, env := n.smallest(c, f, at.body, at.env, &r.For)
-		r.Place, r.Text = part.Place, part.Text()
+		r.Place, r.Text, r.condition = part.Place, part.Text(), closure{part, env, c.home}
 		n.begin()
 		if part.Kind == syntax.Call && len(part.Args) == 2 && (binary[part.Name] != nil || part.Name == `\in` || part.Name == `\notin`) {
 			r.Left, r.Right = n.value(c, f, part.Args[0], env), n.value(c, f, part.Args[1], env)
