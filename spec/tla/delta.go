@@ -19,9 +19,26 @@ type delta struct {
 // fewMembers is the size up to which it is cheaper to evaluate the condition for a whole set.
 const fewMembers = 16
 
+// hasMany reports whether a set or a function has more than a few members.
+func hasMany(v value.Value) bool {
+	return value.Size(v) > fewMembers || v.Kind() == value.KindInterval && !value.Listable(v, fewMembers)
+}
+
+// readsTable reports whether the condition reads sequences only at n, and one of them is used as a table. A table
+// changes anywhere, so little of it is a common prefix.
+func (p *prefix) readsTable(f *frame) (does bool) {
+	for _, in := range p.inputs {
+		if in.extent == oneLog || in.extent == anyLog || in.shift != 0 {
+			return false
+		}
+		does = does || in.extent == ownLog && value.InTree(f.now[in.variable])
+	}
+	return does && !p.sliced && len(p.bars) == 0
+}
+
 // forAll evaluates \A for the members of s that may have a new answer.
 func (p *prefix) forAll(f *frame, s value.Value, body eval) value.Value {
-	if value.Size(s) <= fewMembers || p.sliced || len(p.bars) > 0 {
+	if !hasMany(s) || p.sliced || len(p.bars) > 0 {
 		return p.afresh(f, s, body, true)
 	}
 	d, picks := p.deltas.of(f), f.picks
@@ -40,10 +57,9 @@ func (p *prefix) forAll(f *frame, s value.Value, body eval) value.Value {
 func (p *prefix) suspects(f *frame, d *delta, s value.Value) value.Value {
 	var changed []value.Value
 	compare := func(old, now value.Value) bool {
-		if old != now {
-			f.spend(value.Size(now) / 256)
-		}
-		return value.Changes(old, now, func(key value.Value) { changed = append(changed, key) })
+		steps, ok := value.Changes(old, now, func(key value.Value) { changed = append(changed, key) })
+		f.spend(steps / 8)
+		return ok
 	}
 	if d.set.None() || s.Partly() || !compare(d.set, s) {
 		return s
@@ -98,11 +114,20 @@ func (c *compiler) memberwise(e *syntax.Expr, env *scope, primed bool) (eval, bo
 	binds := []syntax.Bind{{Names: []string{x}, Set: sets[0]}}
 	each := c.expr(&syntax.Expr{Kind: syntax.All, Place: e.Place, Binds: binds, Args: []*syntax.Expr{body}}, env, false)
 	c.growing = false
-	whole := c.expr(e, env, false)
+	whole, other := c.expr(e, env, false), c.expr(sets[1], env, false)
 	c.growing = true
+	pays := func(f *frame) bool {
+		switch s := f.now[v]; s.Kind() {
+		case value.KindSet, value.KindFunction:
+			return hasMany(s)
+		case value.KindInterval, value.KindSequence: // two intervals are compared by their ends
+			return hasMany(s) && other(f).Kind() == value.KindSet
+		}
+		return false
+	}
 	return func(f *frame) value.Value {
 		// Only the plain form may say no: its answer is the one that a report explains.
-		if s := f.now[v]; (s.Kind() == value.KindSet || s.Kind() == value.KindFunction) && value.Size(s) > fewMembers && each(f) == value.True {
+		if pays(f) && each(f) == value.True {
 			return value.True
 		}
 		return whole(f)

@@ -43,7 +43,7 @@ func (u *update) change(f *frame, v value.Value, at int) value.Value {
 	if v.IsUnknown() {
 		return value.Unknown
 	}
-	if elements, ok := value.Elements(v); ok && len(elements) == 0 {
+	if v.Kind() == value.KindSequence && value.Size(v) == 0 {
 		return v // nothing is in its domain
 	}
 	f.spend(value.Size(v) / 16)

@@ -226,13 +226,13 @@ func init() {
 		return value.Len(a)
 	}
 	binary["item of"] = func(f, x value.Value) value.Value {
-		if _, list := value.Elements(f); list { // counted from 0
+		if f.Kind() == value.KindSequence { // counted from 0
 			return value.Apply(f, integers(x, value.Int(1), plus))
 		}
 		return value.Apply(f, x)
 	}
 	binary["append of"] = func(s, x value.Value) value.Value {
-		if _, list := value.Elements(x); list {
+		if x.Kind() == value.KindSequence {
 			return value.Concat(s, x)
 		}
 		return value.Append(s, x)

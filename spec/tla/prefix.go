@@ -194,7 +194,7 @@ func (c *compiler) remembered(e *syntax.Expr, env *scope) eval {
 		s := set(f)
 		first, _, ok := value.Ends(s)
 		switch p.current = nil; {
-		case ok && first >= 1 && partial && !byMember:
+		case ok && first >= 1 && partial && !byMember && !(all && p.readsTable(f)):
 			return p.extend(f, s, body, all)
 		case all:
 			return p.forAll(f, s, body)

@@ -20,9 +20,31 @@ func (d *Change) String() string {
 
 // trail says which lines last changed a variable, and each value of it if it is a function.
 type trail struct {
-	whole Change
-	parts []Change
-	shown bool // a line has shown the variable
+	whole  Change
+	parts  []Change        // by the place of the key
+	sparse map[int]*Change // replaces parts for a large function, where each new key would allocate them again
+	keys   int             // how many that function has
+	shown  bool            // a line has shown the variable
+}
+
+// mostParts is the size of the largest function for which a trail allocates all parts.
+const mostParts = 64
+
+// part returns the last change at place k of a function with so many keys.
+func (t *trail) part(k, of int) *Change {
+	if len(t.parts) != of && of <= mostParts {
+		t.parts, t.sparse = make([]Change, of), nil
+	}
+	if len(t.parts) == of {
+		return &t.parts[k]
+	}
+	if t.sparse == nil || t.keys != of {
+		t.parts, t.sparse, t.keys = nil, make(map[int]*Change), of
+	}
+	if t.sparse[k] == nil {
+		t.sparse[k] = &Change{}
+	}
+	return t.sparse[k]
 }
 
 // follow notes what a line has changed.
@@ -42,9 +64,9 @@ func (c *Checker) followOther(e *Event, before, after []value.Value) {
 			continue
 		}
 		t := &c.trail[i]
-		fits := len(t.parts) > 0 && len(t.parts) == value.Size(after[i])
-		if !fits || value.Differences(before[i], after[i], func(k, _ int) { t.parts[k].again(e) }) < 0 {
-			t.parts = nil
+		fits := len(t.parts) > 0 && len(t.parts) == value.Size(after[i]) || t.sparse != nil && t.keys == value.Size(after[i])
+		if !fits || value.Differences(before[i], after[i], func(k, of int) { t.part(k, of).again(e) }) < 0 {
+			t.parts, t.sparse = nil, nil
 		}
 		t.whole.again(e)
 	}
@@ -58,13 +80,8 @@ func (d *Change) again(e *Event) {
 }
 
 func (t *trail) follow(e *Event, before, after value.Value) {
-	if value.Differences(before, after, func(k, of int) {
-		if len(t.parts) != of {
-			t.parts = make([]Change, of)
-		}
-		t.parts[k].set(e)
-	}) < 0 {
-		t.parts = t.rekeyed(e, before, after)
+	if value.Differences(before, after, func(k, of int) { t.part(k, of).set(e) }) < 0 {
+		t.parts, t.sparse = t.rekeyed(e, before, after), nil
 	}
 	t.whole.set(e)
 }
@@ -100,11 +117,14 @@ func (d *Change) set(e *Event) {
 // last returns the line that last changed what a condition has read.
 func (c *Checker) last(r *Read) Change {
 	t := &c.trail[r.variable]
-	if r.key.None() || t.parts == nil {
+	if r.key.None() {
 		return t.whole
 	}
-	if k := value.Place(c.states[0].values[r.variable], r.key); k >= 0 && k < len(t.parts) {
+	switch k := value.Place(c.states[0].values[r.variable], r.key); {
+	case k >= 0 && k < len(t.parts):
 		return t.parts[k]
+	case k >= 0 && k < t.keys && t.sparse != nil:
+		return *cmp.Or(t.sparse[k], &Change{})
 	}
 	return t.whole
 }

@@ -28,15 +28,15 @@ func (v Value) isBag() bool { return v.isFunction() || v.isHeap() }
 // count adds b to a, or subtracts it if sign is -1.
 func count(a, b Value, sign int64) Value {
 	switch {
-	case !a.isBag() || !b.isBag() || partly(a.o.items) || partly(b.o.items):
+	case !a.isBag() || !b.isBag() || partly(a.o.allItems()) || partly(b.o.allItems()):
 		return Unknown
-	case len(b.o.items) == 0:
+	case b.o.size() == 0:
 		return a
-	case len(a.o.items) == 0 && sign > 0:
+	case a.o.size() == 0 && sign > 0:
 		return b
 	}
-	room := len(a.o.items) + len(b.o.items)
-	keys, items := append(make([]Value, 0, room), domain(a)...), append(make([]Value, 0, room), a.o.items...)
+	room := a.o.size() + b.o.size()
+	keys, items := append(make([]Value, 0, room), domain(a)...), append(make([]Value, 0, room), a.o.allItems()...)
 	for i, k := range domain(b) {
 		at, found := slices.BinarySearchFunc(keys, k, compare)
 		for found && !surely(keys[at], k) {
@@ -46,7 +46,7 @@ func count(a, b Value, sign int64) Value {
 		if !found {
 			keys, items = slices.Insert(keys, at, k), slices.Insert(items, at, Int(0))
 		}
-		n := items[at].n + sign*b.o.items[i].n
+		n := items[at].n + sign*b.o.item(i).n
 		if items[at] = Int(n); n <= 0 {
 			keys, items = slices.Delete(keys, at, at+1), slices.Delete(items, at, at+1)
 		}

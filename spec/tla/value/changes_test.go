@@ -25,7 +25,8 @@ func TestOneAtATime(t *testing.T) {
 			require.True(t, Identical(Filter(Interval(1, 8), func(v Value) Truth { return InDomain(v, f).Not() }), left), "%v", left)
 
 			var changed []Value
-			require.True(t, Changes(old, f, func(v Value) { changed = append(changed, v) }))
+			_, ok := Changes(old, f, func(v Value) { changed = append(changed, v) })
+			require.True(t, ok)
 			require.Equal(t, []Value{key}, changed)
 		}
 	}

@@ -8,5 +8,6 @@
 // Every value has one form only: a function on 1..n is a sequence, a record is a function on
 // strings, and a set of consecutive integers is an interval. Model values are strings.
 // Values are never changed. They share what they have in common, so that adding an entry to
-// a log costs the same whatever its length.
+// a log costs the same whatever its length. Large sets and functions share the nodes of a tree.
+// Reading a value may fill a cache in it, so goroutines must not share large values.
 package value

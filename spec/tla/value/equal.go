@@ -22,8 +22,8 @@ func Equal(a, b Value) Truth {
 		return Maybe
 	case !x.unknown && !y.unknown && !x.open && !y.open:
 		return Is(Identical(a, b))
-	case x.kind == KindSequence && y.kind == KindSequence && len(x.items) > far:
-		return Is(len(x.items) == len(y.items)).And(Maybe)
+	case x.kind == KindSequence && y.kind == KindSequence && x.size() > far:
+		return Is(x.size() == y.size()).And(Maybe)
 	case tangled(x, 1) || tangled(y, 1):
 		return Maybe
 	case a.IsSet() && b.IsSet():
@@ -31,9 +31,9 @@ func Equal(a, b Value) Truth {
 			return No
 		}
 		return Subset(a, b).And(Subset(b, a))
-	case partly(x.keys) || partly(y.keys):
+	case partly(x.allKeys()) || partly(y.allKeys()):
 		return Maybe
-	case x.kind != y.kind || len(x.items) != len(y.items):
+	case x.kind != y.kind || x.size() != y.size():
 		return No
 	}
 	return equalParts(x, y)
@@ -57,22 +57,22 @@ func tangled(o *object, paths int) bool {
 
 // fewer reports whether a set surely has fewer members than another one.
 func fewer(x, y *object) bool {
-	return x.kind == KindSet && y.kind == KindSet && !x.open && !y.unknown && len(x.items) < len(y.items)
+	return x.kind == KindSet && y.kind == KindSet && !x.open && !y.unknown && x.size() < y.size()
 }
 
 // equalParts compares two sequences of one length, or two functions.
 func equalParts(x, y *object) Truth {
-	for i, k := range x.keys {
-		if !Identical(k, y.keys[i]) {
+	for i, k := range x.allKeys() {
+		if !Identical(k, y.key(i)) {
 			return No
 		}
 	}
 	answer := Yes
-	for i := range x.items {
+	for i := range x.allItems() {
 		if i == far {
 			return Maybe
 		}
-		if answer = answer.And(Equal(x.items[i], y.items[i])); answer == No {
+		if answer = answer.And(Equal(x.item(i), y.item(i))); answer == No {
 			return No
 		}
 	}

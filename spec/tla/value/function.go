@@ -31,13 +31,16 @@ func function(keys, items []Value) Value {
 	if keys[0] == Int(1) && keys[n-1] == Int(int64(n)) {
 		return Tuple(items...)
 	}
-	o := &object{kind: KindFunction, keys: keys, items: items, hash: 11}
+	o := &object{kind: KindFunction, keys: keys, items: items, hash: noPairs}
 	for i, k := range keys {
 		o.hash = plus(o.hash, pair(k, items[i]))
 		o.unknown = o.unknown || k.vague() || items[i].vague()
 	}
 	return Value{o, 0}
 }
+
+// noPairs is the hash of a function before its pairs are added.
+const noPairs = 11
 
 func pair(k, v Value) uint64 { return mix(3*k.Hash() + v.Hash()) }
 
@@ -71,7 +74,7 @@ func find(keys []Value, k Value) (int, bool) {
 // Apply returns f[x].
 func Apply(f, x Value) Value {
 	o := f.o
-	if x.o.kind == KindString && o.kind == KindFunction && len(o.keys) <= 12 { // the most common case
+	if x.o.kind == KindString && o.kind == KindFunction && len(o.keys) <= 12 { // the most common case; it finds nothing in a tree
 		for i := range o.keys {
 			if o.keys[i].o == x.o {
 				return o.items[i]
@@ -80,12 +83,12 @@ func Apply(f, x Value) Value {
 	}
 	switch o.kind {
 	case KindSequence:
-		if x.o == integer && x.n >= 1 && x.n <= int64(len(o.items)) {
-			return o.items[x.n-1]
+		if x.o == integer && x.n >= 1 && x.n <= int64(o.size()) {
+			return o.item(int(x.n - 1))
 		}
 	case KindFunction:
-		if i, ok := find(o.keys, x); ok && (!x.vague() || surely(x, o.keys[i])) {
-			return o.items[i]
+		if i, ok := o.find(x); ok && (!x.vague() || surely(x, o.key(i))) {
+			return o.item(i)
 		}
 	case KindNetwork:
 		if o.net.has(f, x) == Yes {
@@ -105,13 +108,14 @@ func Field(r Value, name Value, at int) (Value, int) {
 	if at < len(o.keys) && o.keys[at] == name {
 		return o.items[at], at
 	}
-	if i, ok := find(o.keys, name); ok {
-		return o.items[i], i
+	if i, ok := o.find(name); ok {
+		return o.item(i), i
 	}
 	return Unknown, at
 }
 
-// At returns f[x] if x is the key at this place, see [Place]. It is small enough to be inlined.
+// At returns f[x] if x is the key at this place, see [Place]. It is small enough to be inlined,
+// and finds nothing in a tree.
 func At(f, x Value, place int) (v Value, ok bool) {
 	if o := f.o; o.kind == KindFunction && uint(place) < uint(len(o.keys)) && o.keys[place] == x {
 		return o.items[place], true
@@ -129,24 +133,27 @@ func Set(f, x, v Value) Value {
 	default:
 		return Unknown
 	}
-	if x.vague() || o.unknown && partly(o.keys) {
+	if x.vague() || o.unknown && partly(o.allKeys()) {
 		return anywhere(f, x, v)
 	}
+	if f.isLargeFunction() && !v.vague() && InDomain(x, f) == Yes {
+		return largePut(f, x, v)
+	}
 	if o.kind == KindSequence {
-		if x.o != integer || x.n < 1 || x.n > int64(len(o.items)) {
+		if x.o != integer || x.n < 1 || x.n > int64(o.size()) {
 			return f
 		}
-		items := slices.Clone(o.items)
+		items := slices.Clone(o.allItems())
 		items[x.n-1] = v
 		return Tuple(items...)
 	}
-	i, ok := find(o.keys, x)
-	if !ok || o.items[i] == v && !v.IsUnknown() {
+	i, ok := o.find(x)
+	if !ok || o.item(i) == v && !v.IsUnknown() {
 		return f
 	}
-	g := withItems(o.items)
-	g.kind, g.keys, g.items[i] = KindFunction, o.keys, v
-	g.hash = plus(minus(o.hash, pair(x, o.items[i])), pair(x, v))
+	g := withItems(o.allItems())
+	g.kind, g.keys, g.items[i] = KindFunction, o.allKeys(), v
+	g.hash = plus(minus(o.hash, pair(x, o.item(i))), pair(x, v))
 	g.unknown = v.vague() || o.unknown && partly(g.items)
 	return Value{g, 0}
 }
@@ -166,7 +173,7 @@ func withItems(items []Value) *object {
 
 // anywhere is [f EXCEPT ![x] = v] where x is not known: every value may be v.
 func anywhere(f, x, v Value) Value {
-	items := slices.Clone(f.o.items)
+	items := slices.Clone(f.o.allItems())
 	for i, k := range domain(f) {
 		if Equal(k, x) != No {
 			items[i] = Join(items[i], v)
@@ -175,7 +182,7 @@ func anywhere(f, x, v Value) Value {
 	if f.o.kind == KindSequence {
 		return Tuple(items...)
 	}
-	return function(f.o.keys, items)
+	return function(f.o.allKeys(), items)
 }
 
 func partly(items []Value) bool {
@@ -190,9 +197,9 @@ func partly(items []Value) bool {
 // domain returns the sorted keys of a function.
 func domain(f Value) []Value {
 	if f.o.kind != KindSequence {
-		return f.o.keys
+		return f.o.allKeys()
 	}
-	keys := make([]Value, len(f.o.items))
+	keys := make([]Value, f.o.size())
 	for i := range keys {
 		keys[i] = Int(int64(i + 1))
 	}
@@ -201,14 +208,17 @@ func domain(f Value) []Value {
 
 // Domain returns DOMAIN f.
 func Domain(f Value) Value {
+	if InTree(f) && f.isFunction() {
+		return f.o.tree.set()
+	}
 	if f.isHeap() {
-		return set(f.o.keys)
+		return set(f.o.allKeys())
 	}
 	switch f.o.kind {
 	case KindSequence:
-		return Interval(1, int64(len(f.o.items)))
+		return Interval(1, int64(f.o.size()))
 	case KindFunction:
-		return set(f.o.keys)
+		return set(f.o.allKeys())
 	case KindNetwork:
 		return f
 	}
@@ -223,21 +233,33 @@ func Merge(f, g Value) Value {
 	if !f.isFunction() || !g.isFunction() {
 		return Unknown
 	}
-	mine, others := domain(f), domain(g)
 	switch { // most functions grow by one key, which needs no sorting
 	case f.vague() || g.vague():
-	case f.o.kind == KindFunction && len(others) == 1:
-		return withKey(f, others[0], g.o.items[0], false)
-	case g.o.kind == KindFunction && len(mine) == 1:
-		return withKey(g, mine[0], f.o.items[0], true)
+	case f.isLargeFunction() && g.o.size() <= short:
+		for i, k := range domain(g) {
+			if InDomain(k, f) == No {
+				f = largePut(f, k, g.o.item(i))
+			}
+		}
+		return f
+	case g.isLargeFunction() && f.o.size() <= short:
+		for i, k := range domain(f) {
+			g = largePut(g, k, f.o.item(i))
+		}
+		return g
+	case f.o.kind == KindFunction && g.o.size() == 1:
+		return withKey(f, domain(g)[0], g.o.item(0), false)
+	case g.o.kind == KindFunction && f.o.size() == 1:
+		return withKey(g, domain(f)[0], f.o.item(0), true)
 	}
+	mine, others := domain(f), domain(g)
 	if partly(mine) || partly(others) { // two keys may be the same
 		return Unknown
 	}
-	keys, items := slices.Clone(mine), slices.Clone(f.o.items)
+	keys, items := slices.Clone(mine), slices.Clone(f.o.allItems())
 	for i, k := range others {
 		if _, ok := find(mine, k); !ok {
-			keys, items = append(keys, k), append(items, g.o.items[i])
+			keys, items = append(keys, k), append(items, g.o.item(i))
 		}
 	}
 	return Function(keys, items)
@@ -257,27 +279,27 @@ func join(a, b Value, budget *int) Value {
 	if Identical(a, b) {
 		return a
 	}
-	switch *budget -= len(x.items); {
+	switch *budget -= x.size(); {
 	case *budget < 0:
 		return Unknown
-	case x.kind == KindFunction && y.kind == KindFunction && len(x.keys) == len(y.keys):
-		for i := range x.keys {
-			if !Identical(x.keys[i], y.keys[i]) {
+	case x.kind == KindFunction && y.kind == KindFunction && x.size() == y.size():
+		for i := range x.allKeys() {
+			if !Identical(x.key(i), y.key(i)) {
 				return Unknown
 			}
 		}
-	case x.kind == KindSequence && y.kind == KindSequence && len(x.items) == len(y.items) && len(x.items) <= far:
+	case x.kind == KindSequence && y.kind == KindSequence && x.size() == y.size() && x.size() <= far:
 	default:
 		return Unknown
 	}
-	items := make([]Value, len(x.items))
+	items := make([]Value, x.size())
 	for i := range items {
-		items[i] = join(x.items[i], y.items[i], budget)
+		items[i] = join(x.item(i), y.item(i), budget)
 	}
 	if x.kind == KindSequence {
 		return Tuple(items...)
 	}
-	return function(x.keys, items)
+	return function(x.allKeys(), items)
 }
 
 // Forget returns a function with the domain of f and unknown values; Unknown if f is no function.
@@ -285,25 +307,7 @@ func Forget(f Value) Value {
 	if !f.isFunction() {
 		return Unknown
 	}
-	return function(domain(f), slices.Repeat([]Value{Unknown}, len(f.o.items)))
-}
-
-// Differences calls do for the place of every value that two functions with the same keys do not
-// share, with the number of keys. It returns how many there are; -1 if their keys differ.
-func Differences(f, g Value, do func(place, of int)) (n int) {
-	x, y := f.o, g.o
-	if x.kind != KindFunction || y.kind != KindFunction || len(x.keys) != len(y.keys) || &x.keys[0] != &y.keys[0] && !slices.EqualFunc(x.keys, y.keys, Identical) {
-		if x.kind != KindSequence || y.kind != KindSequence || len(x.items) != len(y.items) || len(x.items) > far {
-			return -1
-		}
-	}
-	for i := range x.items {
-		if x.items[i] != y.items[i] && !Identical(x.items[i], y.items[i]) {
-			do(i, len(x.items))
-			n++
-		}
-	}
-	return n
+	return function(domain(f), slices.Repeat([]Value{Unknown}, f.o.size()))
 }
 
 // Place returns where the value for a key stands among the values of a function; -1 if nowhere.
@@ -314,7 +318,7 @@ func Place(f, key Value) int {
 			return int(n) - 1
 		}
 	case KindFunction:
-		if i, ok := find(f.o.keys, key); ok {
+		if i, ok := f.o.find(key); ok {
 			return i
 		}
 	}

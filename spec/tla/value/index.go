@@ -70,7 +70,7 @@ next:
 			if k < 0 {
 				continue next // a message of another kind
 			}
-			values[i] = m.o.items[k]
+			values[i] = m.o.item(k)
 		}
 		if partly(values) {
 			x.vague = append(x.vague, x.seen)

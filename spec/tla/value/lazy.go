@@ -62,7 +62,7 @@ func lazy(f form, size int64, keys []Value, sets ...Value) Value {
 func bound(s Value) int64 {
 	switch s.o.kind {
 	case KindSet:
-		return int64(len(s.o.items))
+		return int64(s.o.size())
 	case KindInterval:
 		return min(s.n-s.o.n+1, huge)
 	case KindNetwork:
@@ -77,7 +77,10 @@ func bound(s Value) int64 {
 func Listable(s Value, n int) bool { return bound(s) <= int64(n) }
 
 // small reports whether an operation may go through all members of s.
-func small(s Value) bool { return bound(s) <= mostLazy || s.o.kind == KindSet }
+func small(s Value) bool {
+	n := bound(s)
+	return n <= mostLazy || s.o.kind == KindSet || s.o.grown && (n < most || InTree(s))
+}
 
 // Built returns a lazy set as an ordinary one if it is small enough, and any other value as it is.
 // Only ordinary sets have the same hash when they are equal.
@@ -183,12 +186,12 @@ func (o *object) inLazy(v Value) Truth {
 	case difference:
 		return In(v, o.items[0]).And(In(v, o.items[1]).Not())
 	}
-	if !v.isFunction() || len(v.o.items) != len(o.keys) || !slices.EqualFunc(domain(v), o.keys, Identical) {
+	if !v.isFunction() || v.o.size() != len(o.keys) || !slices.EqualFunc(domain(v), o.keys, Identical) {
 		return No
 	}
 	answer := Yes
 	for i := 0; i < len(o.items) && answer != No; i++ {
-		answer = answer.And(In(v.o.items[i], o.items[i]))
+		answer = answer.And(In(v.o.item(i), o.items[i]))
 	}
 	return answer
 }
@@ -199,7 +202,7 @@ func nth(s Value, i int64) Value {
 	o := s.o
 	switch {
 	case o.kind == KindSet:
-		return o.items[i]
+		return o.item(int(i))
 	case o.kind == KindInterval:
 		return Int(o.n + i)
 	case o.kind == KindNetwork:

@@ -60,19 +60,19 @@ func (l *log) window(from, to int) Value {
 // growable returns a log that ends with this sequence, and where the sequence starts in it. It makes
 // a copy if other items follow the sequence, or if a queue has left many old ones behind.
 func (o *object) growable() (l *log, from int) {
-	old, from, n := o.log, int(o.n), len(o.items)
+	old, from, n := o.log, int(o.n), o.size()
 	if old != nil && from+n == len(old.items) && from <= n+far {
 		return old, from
 	}
 	l = &log{items: make([]Value, 0, n+n/8+2), hashes: make([]uint64, 1, n+n/8+3)}
 	if old == nil || from > 0 || n <= far {
-		for _, v := range o.items {
+		for _, v := range o.allItems() {
 			l.add(v)
 		}
 		return l, 0
 	}
 	// A long log was cut at its end. All that we know about the rest stays true.
-	l.items, l.hashes = append(l.items, o.items...), append(l.hashes[:0], old.hashes[:n+1]...)
+	l.items, l.hashes = append(l.items, o.allItems()...), append(l.hashes[:0], old.hashes[:n+1]...)
 	l.vague = slices.Clone(old.vague[:old.vagueBefore(n)])
 	l.set, l.typed = old.set, min(old.typed, n)
 	old.overlap(0, l, 0).to = n

@@ -7,7 +7,7 @@ import "slices"
 func Size(v Value) int {
 	switch {
 	case !v.IsSet():
-		return len(v.o.items) + len(v.o.text)/16
+		return v.o.size() + len(v.o.text)/16
 	case !small(v) || v.o.kind == KindNetwork:
 		return 0
 	case v.o.kind == KindLazy:
@@ -21,7 +21,7 @@ func Size(v Value) int {
 func Contents(v Value) (items []Value, ok bool) {
 	switch v.o.kind {
 	case KindSequence, KindFunction:
-		return v.o.items, true
+		return v.o.allItems(), true
 	case KindNetwork:
 		return v.o.net.messages[:v.n], !v.o.net.lost
 	case KindSet, KindInterval, KindLazy:
@@ -40,7 +40,7 @@ func InBag(b Value) (items []Value, ok bool) {
 		return nil, false
 	}
 	for i, k := range domain(b) {
-		n, known := b.o.items[i].AsInt()
+		n, known := b.o.item(i).AsInt()
 		if !known || n+int64(len(items)) > mostLazy {
 			return nil, false
 		}
@@ -56,7 +56,7 @@ func Range(f Value) Value {
 	if !f.isFunction() {
 		return Unknown
 	}
-	return SetOf(slices.Clone(f.o.items)...)
+	return SetOf(slices.Clone(f.o.allItems())...)
 }
 
 // Permutations returns the set of all bijections from a set to itself.
@@ -98,8 +98,8 @@ func Finite(v Value) bool { return v.o.kind < KindNetwork }
 // Extreme returns the greatest or the least member of a set of integers.
 func Extreme(s Value, greatest bool) Value {
 	first, last := Int(s.o.n), Int(s.n)
-	if n := len(s.o.items); s.o.kind == KindSet && n > 0 && !s.o.open {
-		first, last = s.o.items[0], s.o.items[n-1]
+	if n := s.o.size(); s.o.kind == KindSet && n > 0 && !s.o.open {
+		first, last = s.o.item(0), s.o.item(n-1)
 	} else if s.o.kind != KindInterval {
 		return Unknown
 	}

@@ -64,9 +64,11 @@ func (c *comparison) objects(x, y *object) int {
 	if x.log != nil && y.log != nil {
 		same = c.prefix(x, y)
 	}
-	order := c.lists(x.keys, y.keys)
-	if order == 0 {
-		order = c.lists(x.items[same:], y.items[same:])
+	order := 0
+	if x.tree == nil || y.tree == nil || !c.twins(x.tree.keys, y.tree.keys) || !c.twins(x.tree.items, y.tree.items) {
+		if order = c.lists(x.allKeys(), y.allKeys()); order == 0 {
+			order = c.lists(x.allItems()[same:], y.allItems()[same:])
+		}
 	}
 	if order == 0 && c.visited-before > far {
 		unite(x, y)
@@ -88,6 +90,32 @@ func (c *comparison) lists(s, t []Value) int {
 		}
 	}
 	return 0
+}
+
+// twins reports whether a quick look proves two ropes identical. Both may be nil.
+func (c *comparison) twins(a, b *rope) bool {
+	if a == b || a.size != b.size {
+		return a == b
+	}
+	same, _ := c.skim(a, b)
+	return same == a.size
+}
+
+// skim returns how many leading values of two ropes are identical. If the ropes share little, it
+// stops early and done is false: slices are then faster to compare.
+func (c *comparison) skim(a, b *rope) (same int, done bool) {
+	for range far {
+		if same == min(a.size, b.size) {
+			return same, true
+		}
+		c.visited++
+		n := shared(a, same, b, same)
+		if n == 0 && c.values(a.at(same), b.at(same)) != 0 {
+			return same, true
+		}
+		same += max(n, 1)
+	}
+	return same, false
 }
 
 // unordered compares the messages of two networks. Usually only the last few differ.
@@ -117,7 +145,7 @@ func unite(x, y *object) {
 // prefix returns how many leading elements of two sequences are identical. For sequences that
 // grow, it only looks at the elements that are new since the last call.
 func (c *comparison) prefix(x, y *object) (same int) {
-	n := min(len(x.items), len(y.items))
+	n := min(x.size(), y.size())
 	var known *overlap
 	if x.log != nil && x.log == y.log && x.n == y.n {
 		return n
@@ -126,7 +154,13 @@ func (c *comparison) prefix(x, y *object) (same int) {
 		known = x.log.overlap(int(x.n), y.log, int(y.n))
 		same = min(n, known.to-int(x.n))
 	}
-	for ; same < n && (x.items[same] == y.items[same] || c.values(x.items[same], y.items[same]) == 0); same++ {
+	if x.tree != nil && y.tree != nil {
+		var done bool
+		if same, done = c.skim(x.tree.items, y.tree.items); done {
+			return same
+		}
+	}
+	for s, t := x.allItems(), y.allItems(); same < n && (s[same] == t[same] || c.values(s[same], t[same]) == 0); same++ {
 		c.visited++
 	}
 	if known != nil {

@@ -45,14 +45,14 @@ func (v Value) print(b []byte) []byte {
 	case KindLazy:
 		return append(b, formNames[o.form]...)
 	case KindSet:
-		return printList(b, "{", nil, o.items, "}")
+		return printList(b, "{", nil, o.allItems(), "}")
 	case KindSequence:
-		return printList(b, "<<", nil, o.items, ">>")
+		return printList(b, "<<", nil, o.allItems(), ">>")
 	case KindFunction:
-		if o.keys[0].o.kind == KindString && o.keys[len(o.keys)-1].o.kind == KindString {
-			return printList(b, "[", o.keys, o.items, "]")
+		if o.key(0).o.kind == KindString && o.key(o.size()-1).o.kind == KindString {
+			return printList(b, "[", o.allKeys(), o.allItems(), "]")
 		}
-		return printList(b, "(", o.keys, o.items, ")")
+		return printList(b, "(", o.allKeys(), o.allItems(), ")")
 	}
 	return append(b, '?')
 }
@@ -82,7 +82,7 @@ func Like(shown, model Value) Value {
 	if shown.None() || model.None() || !shown.isFunction() {
 		return shown
 	}
-	items, keys := slices.Clone(shown.o.items), domain(shown)
+	items, keys := slices.Clone(shown.o.allItems()), domain(shown)
 	for i, k := range keys {
 		part := Apply(model, Key(model, k))
 		if part.IsUnknown() {
@@ -98,8 +98,8 @@ func Like(shown, model Value) Value {
 
 // Example returns one member of a set or one element of a sequence; none if it knows none.
 func Example(of Value) (v Value) {
-	if of.o.kind == KindSequence && len(of.o.items) > 0 {
-		return of.o.items[0]
+	if of.o.kind == KindSequence && of.o.size() > 0 {
+		return of.o.item(0)
 	}
 	Each(of, func(m Value) bool { v = m; return false })
 	return v

@@ -27,7 +27,11 @@ func Append(s, v Value) Value {
 	if o.kind != KindSequence {
 		return Unknown
 	}
-	if l, end := o.log, int(o.n)+len(o.items); l != nil && end < len(l.items) && surely(l.items[end], v) {
+	// Once something has needed all elements in a row, a log serves the sequence better than a tree.
+	if InTree(s) && o.tree.items.flat == nil && !v.vague() {
+		return largePut(s, Int(int64(o.size()+1)), v)
+	}
+	if l, end := o.log, int(o.n)+o.size(); l != nil && end < len(l.items) && surely(l.items[end], v) {
 		return l.window(int(o.n), end+1) // another state appended the same
 	}
 	l, from := o.growable()
@@ -37,6 +41,9 @@ func Append(s, v Value) Value {
 
 // allIn says whether all elements of a sequence are in a set.
 func (o *object) allIn(set Value) Truth {
+	if o.tree != nil {
+		return o.tree.allIn(set)
+	}
 	l, from, start := o.log, int(o.n), 0
 	if l != nil && (l.set.None() || !Identical(l.set, set)) {
 		l.set, l.typed = set, 0
@@ -54,17 +61,20 @@ func (o *object) allIn(set Value) Truth {
 	return Yes
 }
 
-// Copied returns how many elements had to be copied to make v of old.
+// Copied returns how many elements had to be copied to make v of old. A changed tree counts in full,
+// because any later operation may copy its elements once.
 func Copied(old, v Value) int {
 	switch {
 	case v.o.net != nil && v.o.net != old.o.net:
 		return int(v.n)
-	case v.o == old.o:
+	case v.o == old.o, v.o.kind == KindInterval:
+		return 0
+	case InTree(v) && InTree(old) && v.o.tree.contents() == old.o.tree.keys: // DOMAIN
 		return 0
 	case v.o.log != nil && v.o.log == old.o.log:
-		return max(0, len(v.o.items)-len(old.o.items))
+		return max(0, v.o.size()-old.o.size())
 	}
-	return len(v.o.items) + len(v.o.text)
+	return v.o.size() + len(v.o.text)
 }
 
 // Concat returns the elements of two sequences in one.
@@ -72,13 +82,13 @@ func Concat(s, t Value) Value {
 	if s.o.kind == KindString && t.o.kind == KindString && len(s.o.text)+len(t.o.text) <= mostLazy {
 		return String(s.o.text + t.o.text)
 	}
-	if s.o.kind != KindSequence || t.o.kind != KindSequence || len(s.o.items)+len(t.o.items) > most {
+	if s.o.kind != KindSequence || t.o.kind != KindSequence || s.o.size()+t.o.size() > most {
 		return Unknown
 	}
-	if len(s.o.items) == 0 {
+	if s.o.size() == 0 {
 		return t
 	}
-	for _, v := range t.o.items {
+	for _, v := range t.o.allItems() {
 		s = Append(s, v)
 	}
 	return s
@@ -87,7 +97,7 @@ func Concat(s, t Value) Value {
 // SubSeq returns the elements from and to with all between them.
 func SubSeq(s Value, from, to int64) Value {
 	o := s.o
-	switch n := int64(len(o.items)); {
+	switch n := int64(o.size()); {
 	case o.kind != KindSequence:
 		return Unknown
 	case to < from:
@@ -97,7 +107,7 @@ func SubSeq(s Value, from, to int64) Value {
 	case from == 1 && to == n:
 		return s
 	case to-from < short && n > far: // a message with a few entries must not keep an old log alive
-		return Tuple(slices.Clone(o.items[from-1 : to])...)
+		return Tuple(slices.Clone(o.allItems()[from-1 : to])...)
 	}
 	if l := o.log; l != nil {
 		if last := l.last.o; last == nil || last.n != o.n+from-1 || int64(len(last.items)) != to-from+1 {
@@ -105,7 +115,7 @@ func SubSeq(s Value, from, to int64) Value {
 		}
 		return l.last
 	}
-	return Tuple(o.items[from-1 : to : to]...)
+	return Tuple(o.allItems()[from-1 : to : to]...)
 }
 
 // Len returns the length of a sequence.
@@ -116,12 +126,12 @@ func Len(s Value) Value {
 	if s.o.kind != KindSequence {
 		return Unknown
 	}
-	return Int(int64(len(s.o.items)))
+	return Int(int64(s.o.size()))
 }
 
 // Elements returns the elements of a sequence, which must not be changed.
 func Elements(s Value) (items []Value, ok bool) {
-	return s.o.items, s.o.kind == KindSequence
+	return s.o.allItems(), s.o.kind == KindSequence
 }
 
 // Resize cuts a sequence, or pads it with unknown elements. If nothing is known about a long
@@ -133,7 +143,7 @@ func Resize(s Value, n int64) Value {
 	if s.o.kind != KindSequence || n < 0 || n > most {
 		return Unknown
 	}
-	if int64(len(s.o.items)) >= n {
+	if int64(s.o.size()) >= n {
 		return SubSeq(s, 1, n)
 	}
 	l, from := s.o.growable()
@@ -159,12 +169,12 @@ func CommonPrefix(f, g Value) int64 {
 	switch {
 	case f == g:
 		return all
-	case !f.isFunction() || !g.isFunction() || len(x.items) != len(y.items) || !slices.Equal(x.keys, y.keys):
+	case !f.isFunction() || !g.isFunction() || x.size() != y.size() || !slices.Equal(x.allKeys(), y.allKeys()):
 		return 0
 	}
 	n := int64(all)
-	for i, s := range x.items {
-		t := y.items[i]
+	for i, s := range x.allItems() {
+		t := y.item(i)
 		if s == t {
 			continue
 		}
@@ -181,8 +191,8 @@ func IsPrefix(s, t Value) Truth {
 	if s.o.kind != KindSequence || t.o.kind != KindSequence {
 		return Maybe
 	}
-	n := int64(len(s.o.items))
-	if n > int64(len(t.o.items)) {
+	n := int64(s.o.size())
+	if n > int64(t.o.size()) {
 		return No
 	}
 	if s.o.log != nil && t.o.log != nil && !s.o.unknown && !t.o.unknown { // saves building the prefix

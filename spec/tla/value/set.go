@@ -82,8 +82,11 @@ func (v Value) IsSet() bool { return v.o.kind >= KindInterval }
 func members(s Value) []Value {
 	switch s.o.kind {
 	case KindSet:
-		return s.o.items
+		return s.o.allItems()
 	case KindInterval:
+		if InTree(s) {
+			return s.o.allItems()
+		}
 		if s.n-s.o.n >= most {
 			return nil
 		}
@@ -114,6 +117,12 @@ func finite(s Value) Value {
 // Each calls do for every member until it returns false. It returns false if there may be
 // members that it does not know; of an unknown set it knows none.
 func Each(s Value, do func(Value) bool) (all bool) {
+	if s.o.kind == KindSet && InTree(s) {
+		s.o.tree.keys.leaves(func(some []Value) bool {
+			return !slices.ContainsFunc(some, func(v Value) bool { return !do(v) })
+		})
+		return true
+	}
 	if s.o.kind == KindSet {
 		for _, v := range s.o.items {
 			if !do(v) {
@@ -150,7 +159,7 @@ func In(x, s Value) Truth {
 
 func (o *object) has(x Value) Truth {
 	if !x.vague() {
-		if _, ok := find(o.items, x); ok {
+		if _, ok := o.find(x); ok {
 			return Yes
 		}
 		if !o.unknown {
@@ -158,7 +167,7 @@ func (o *object) has(x Value) Truth {
 		}
 	}
 	answer := openly(o.open)
-	for _, m := range o.items {
+	for _, m := range o.allItems() {
 		if answer = answer.Or(Equal(m, x)); answer == Yes {
 			break
 		}
@@ -202,8 +211,8 @@ func Card(s Value) Value {
 	switch o := s.o; {
 	case o.kind == KindInterval:
 		return Int(s.n - o.n + 1)
-	case o.kind == KindSet && !o.open && (!o.unknown || len(o.items) == 1):
-		return Int(int64(len(o.items)))
+	case o.kind == KindSet && !o.open && (!o.unknown || o.size() == 1):
+		return Int(int64(o.size()))
 	}
 	return Unknown
 }
@@ -220,8 +229,13 @@ func Union(s, t Value) Value {
 		return Unknown
 	case Identical(t, none):
 		return s
-	case s.o.kind == KindInterval && t.o.kind == KindInterval && s.o.n <= t.n+1 && t.o.n <= s.n+1:
+	case s.o.kind == KindInterval && t.o.kind == KindInterval && s.o.n <= t.n+1 && t.o.n <= s.n+1 && !(InTree(s) && t.isFew()):
 		return Interval(min(s.o.n, t.o.n), max(s.n, t.n))
+	case s.isLargeSet() && t.isFew():
+		for _, v := range members(t) {
+			s = largeWith(s, v)
+		}
+		return s
 	case s.o.kind == KindLazy || t.o.kind == KindLazy || !small(s):
 		return either(s, t)
 	case s.o.unknown || t.o.unknown || s.o.open || t.o.open:
@@ -250,14 +264,18 @@ func Add(s, v Value) Value {
 	if s.o.kind == KindNetwork {
 		return s.o.net.add(s, v)
 	}
-	return Union(s, SetOf(v))
+	u := Union(s, SetOf(v))
+	if u.o.kind == KindInterval && !InTree(u) && !small(u) && small(s) {
+		u.o = &object{kind: KindInterval, n: u.o.n, grown: true}
+	}
+	return u
 }
 
 // vagueUnion is [Union] where members are unknown, or may be missing.
 func vagueUnion(s, t Value) Value {
 	u := SetOf(slices.Concat(members(s), members(t))...)
 	switch {
-	case u.o.unknown && len(u.o.items) > far: // every test would go through all of them
+	case u.o.unknown && u.o.size() > far: // every test would go through all of them
 		return Unknown
 	case s.o.open || t.o.open:
 		return open(u)
@@ -315,6 +333,12 @@ func Intersect(s, t Value) Value {
 func Minus(s, t Value) Value {
 	if s.o.kind == KindNetwork {
 		return taken(s)
+	}
+	if s.isLargeSet() && t.isFew() && bound(t) < bound(s) {
+		for _, v := range members(t) {
+			s = largeWithout(s, v)
+		}
+		return s
 	}
 	if s.IsSet() && !small(s) {
 		return without(s, t)

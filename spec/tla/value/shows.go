@@ -25,19 +25,19 @@ func Shows(shown, v Value) Truth {
 		}
 		return Is(!x.model).And(Maybe)
 	case y.kind <= KindString: // a log may write None as [] or {}
-		return Is(!y.model || len(x.items) == 0).And(Maybe)
+		return Is(!y.model || x.size() == 0).And(Maybe)
 	case !x.unknown && Identical(shown, v):
 		return Yes
 	case v.IsSet() && shown.IsSet():
 		return showsSet(members(shown), v)
 	case v.IsSet() && x.kind == KindSequence:
-		return showsSet(x.items, v)
+		return showsSet(x.allItems(), v)
 	case v.IsSet() || shown.IsSet():
 		return Maybe
 	case x.kind == KindFunction:
-		return showsFunction(x.keys, x.items, v)
+		return showsFunction(x.allKeys(), x.allItems(), v)
 	}
-	return showsList(x.items, v)
+	return showsList(x.allItems(), v)
 }
 
 // listed reads a list of words or numbers as text logs print it: [a b], {1, 2} or <<"a">>.
@@ -74,7 +74,7 @@ func showsScalar(shown, v Value) Truth {
 
 // showsList says whether a list shows a function: its values in order, or pairs of key and value.
 func showsList(shown []Value, f Value) Truth {
-	have := f.o.items
+	have := f.o.allItems()
 	answer := Is(len(shown) == len(have))
 	for i := 0; i < len(shown) && answer != No; i++ {
 		answer = answer.And(Shows(shown[i], have[i]))
@@ -84,14 +84,14 @@ func showsList(shown []Value, f Value) Truth {
 	}
 	var keys, items []Value
 	for _, pair := range shown {
-		if pair.o.kind == KindSequence && len(pair.o.items) == 2 {
-			keys, items = append(keys, pair.o.items[0]), append(items, pair.o.items[1])
+		if pair.o.kind == KindSequence && pair.o.size() == 2 {
+			keys, items = append(keys, pair.o.item(0)), append(items, pair.o.item(1))
 		}
 	}
 	switch {
 	case len(keys) > 0 && len(keys) == len(shown) && showsFunction(keys, items, f) != No:
 		return showsFunction(keys, items, f)
-	case len(shown) == len(have) && consecutive(f.o.keys) && f.o.keys[0].n == 0:
+	case len(shown) == len(have) && consecutive(f.o.allKeys()) && f.o.key(0).n == 0:
 		return answer
 	}
 	return Maybe // a bag as a list, say
@@ -149,8 +149,8 @@ func Key(f, x Value) Value {
 }
 
 func key(f, x Value) (Value, Truth) {
-	if i, ok := find(f.o.keys, x); ok && !x.o.unknown && f.o.kind == KindFunction {
-		return f.o.keys[i], Yes
+	if i, ok := f.o.find(x); ok && !x.o.unknown && f.o.kind == KindFunction {
+		return f.o.key(i), Yes
 	}
 	return Member(x, Domain(f))
 }
@@ -175,8 +175,8 @@ func Member(x, s Value) (found Value, in Truth) {
 func Members(x, s Value, do func(Value, Truth)) {
 	scalar := x.o.kind <= KindString && !x.IsUnknown()
 	if s.o.kind == KindSet && scalar {
-		if i, ok := find(s.o.items, x); ok {
-			do(s.o.items[i], Yes)
+		if i, ok := s.o.find(x); ok {
+			do(s.o.item(i), Yes)
 			return
 		}
 	}
@@ -237,7 +237,7 @@ func shaped(x, s Value) Value {
 		} else if n, also := Member(x, o.items[1]); in == No || also == Yes {
 			return n
 		}
-	case o.form == product && (x.o.kind == KindFunction || x.o.kind == KindSequence && len(x.o.items) == len(o.keys) && consecutive(o.keys)):
+	case o.form == product && (x.o.kind == KindFunction || x.o.kind == KindSequence && x.o.size() == len(o.keys) && consecutive(o.keys)):
 		items := make([]Value, len(o.keys))
 		for i, k := range o.keys {
 			if x.o.kind == KindSequence {
@@ -247,8 +247,8 @@ func shaped(x, s Value) Value {
 		}
 		return function(o.keys, items)
 	case (o.form == sequences || o.form == powerset) && x.o.kind == KindSequence:
-		items := make([]Value, len(x.o.items))
-		for i, item := range x.o.items {
+		items := make([]Value, x.o.size())
+		for i, item := range x.o.allItems() {
 			items[i] = part(item, o.items[0])
 		}
 		if o.form == powerset {
@@ -268,21 +268,21 @@ func Fill(v, shown Value) Value {
 		return v
 	case plain(shown), x.kind == KindString && y.kind == KindString:
 		return shown
-	case x.kind == KindFunction && v.isFunction(), x.kind == KindSequence && y.kind == KindSequence && len(x.items) == len(y.items):
-		items := slices.Clone(y.items)
+	case x.kind == KindFunction && v.isFunction(), x.kind == KindSequence && y.kind == KindSequence && x.size() == y.size():
+		items := slices.Clone(y.allItems())
 		for i, k := range domain(shown) {
 			at := Place(v, Key(v, k))
 			if at < 0 {
 				return Unknown
 			}
-			items[at] = Fill(items[at], x.items[i])
+			items[at] = Fill(items[at], x.item(i))
 		}
 		return function(domain(v), items)
-	case x.kind != KindSequence || slices.ContainsFunc(x.items, func(v Value) bool { return !plain(v) }):
+	case x.kind != KindSequence || slices.ContainsFunc(x.allItems(), func(v Value) bool { return !plain(v) }):
 	case y.kind == KindSequence:
 		return shown
 	case v.IsSet():
-		return SetOf(slices.Clone(x.items)...)
+		return SetOf(slices.Clone(x.allItems())...)
 	}
 	return Unknown
 }

@@ -23,13 +23,17 @@ type Value struct {
 	n int64 // an integer, 0 or 1 of a Boolean, the last of an interval, the weight of a lazy set
 }
 
-// object is what values share. Only its class ever changes.
+// object is what values share. Only its class and the caches in its tree ever change.
+//
+// An object with a tree has nil for keys and items. Read them through methods such as [object.item],
+// unless the object cannot have a tree: it is a string, a lazy set, or partly unknown.
 type object struct {
 	kind    Kind
 	form    form   // of a lazy set
 	unknown bool   // a part is unknown, or it is a lazy set
 	open    bool   // a set that may have more members; a network from which a message was taken; a heap
 	model   bool   // a string that is a model value, see [Model]
+	grown   bool   // an interval that grew member by member, and may be listed like any other set
 	hash    uint64 // 0 where it depends on Value.n
 
 	text  string  // a string
@@ -38,6 +42,7 @@ type object struct {
 	n     int64   // the first member of an interval; where a sequence starts in log; the size of a lazy set
 	log   *log    // the memory that a sequence shares with others; nil if it has its own
 	net   *network
+	tree  *tree  // replaces keys and items in a large value that was changed
 	class *class // nil until a long comparison finds an identical object
 }
 
