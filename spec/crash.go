@@ -10,11 +10,7 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 		m.count(s) // what it may have committed when it led
 	}
 	s.logs = m.late(s) // every log it may have had, shown or not
-	for i := range s.logs.all() {
-		if l := &s.logs.of[i]; l.Led != 0 { // as leader, it may have appended any number of entries
-			l.End = Any
-		}
-	}
+	s.mayHaveAppended(0)
 	// logsOnDisk needs a list of logs, so "any log" becomes one log with an unknown end.
 	open := Logs{n: 1}
 	open.of[0].End = Any

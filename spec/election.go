@@ -7,7 +7,7 @@ func (m *Machine) claimRole(s *server, r Role) {
 	switch {
 	case s.roles.has(r), !m.announced() && r != Leader: // the line itself shows the change
 	case r == Leader && s.roles.has(Candidate): // it has won, and no BecomeLeader line said so
-		m.elected(s)
+		m.wins(s)
 	default:
 		if b := m.breaks(RoleGraph, s, Fails); b != nil {
 			b.Message = sprintf("server %s shows role %s in term %d; it was %s, and only an election changes that", m.Name(s.id), r, s.term.Lo.N, s.role)
@@ -108,8 +108,14 @@ func (m *Machine) becomeLeader(s *server, after *State) {
 		s.mayAppend(0) // prefer the log before the election to one with an extra entry
 	}
 	m.needsRole(s, Candidate, RoleGraph, "becomes leader")
+	m.wins(s)
+}
+
+// wins makes s the leader of its term.
+func (m *Machine) wins(s *server) {
 	m.elected(s)
 	s.becomes(Leader, m.by)
+	s.mayHaveAppended(s.term.Lo.N)
 	s.mayAppend(s.term.Lo.N) // its first entry may belong to this step
 }
 
@@ -117,9 +123,7 @@ func (m *Machine) becomeLeader(s *server, after *State) {
 // term.
 func (m *Machine) actsAsLeader(s *server) {
 	if s.role == UnknownRole && !s.roles.has(Leader) {
-		m.elected(s)
-		s.becomes(Leader, m.by)
-		s.mayAppend(s.term.Lo.N)
+		m.wins(s)
 	}
 }
 

@@ -99,6 +99,16 @@ func (s *server) mayAppend(term uint64) {
 	}
 }
 
+// mayHaveAppended makes the end of the log unknown if s may have appended entries as leader of any term but one.
+// [Log.Led] holds only one term, so call this before it is overwritten.
+func (s *server) mayHaveAppended(except uint64) {
+	for i := range s.logs.all() {
+		if l := &s.logs.of[i]; l.Led != 0 && l.Led != except {
+			l.End = Any
+		}
+	}
+}
+
 // ledNowhereElse records that s is still in the same term. So any entries it appended as leader have that term.
 func (s *server) ledNowhereElse(term uint64) {
 	for i := range s.logs.all() {
