@@ -5,6 +5,9 @@ package spec
 func (m *Machine) claim(s *server, c *State) {
 	// An unchanged term needs no check, except after a restart: then it shows what the disk has kept.
 	if c.Has&HasTerm != 0 && (!s.term.is(c.CurrentTerm) || s.restored) {
+		if c.Role == Candidate && c.CurrentTerm > s.term.Hi.N && !m.announced() { // its Timeout needs no line of its own
+			m.mayCampaign(s)
+		}
 		m.claimTerm(s, c.CurrentTerm, nil)
 	}
 	if c.Has&^HasTerm != 0 {

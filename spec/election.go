@@ -55,9 +55,7 @@ func (m *Machine) timeout(s *server, after *State) {
 			m.enter(s, before.Lo.N+1)
 		}
 		s.term.Hi = Bound{before.Hi.N, m.by}
-		if m.mayEnter(s); s.term.Hi.N != Any {
-			s.term.Hi.N++
-		}
+		m.mayCampaign(s)
 	} else {
 		term := after.CurrentTerm
 		if s.stood = term; revealed && term == before.Lo.N {
@@ -89,6 +87,13 @@ func (m *Machine) timeout(s *server, after *State) {
 		}
 	}
 	s.anyAnswer = !m.believes(ShowsReceives) && !m.early()
+}
+
+// mayCampaign widens the term of s by one election.
+func (m *Machine) mayCampaign(s *server) {
+	if m.mayEnter(s); !s.term.open() {
+		s.term.Hi.N++
+	}
 }
 
 // becomeLeader replays BecomeLeader.
