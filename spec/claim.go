@@ -24,6 +24,10 @@ func (m *Machine) claimInTerm(s *server, c *State) {
 	if c.Has&HasVote != 0 {
 		m.claimVote(s, c.VotedFor)
 	}
+	// Remember the log, so that followConfig can tell which entries are newer than this configuration.
+	if l, one := s.logs.one(); c.Has&HasConfig != 0 && one && l.End != Any {
+		s.configTip, _ = m.Lineage.At(l.Base, l.End)
+	}
 	if c.Has&HasCommittable != 0 {
 		s.committable, s.signs = c.Committable, 0
 	}

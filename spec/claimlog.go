@@ -182,9 +182,7 @@ func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 func (m *Machine) logMoved(s *server, old *Log, any bool, index uint64) {
 	m.logsMoved++
 	l, one := s.logs.one()
-	if one {
-		m.followConfig(s, l)
-	}
+	m.followConfig(s)
 	if any || !one {
 		m.decide(AppendNeedsRequest, Unknown)
 		return

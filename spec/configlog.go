@@ -27,41 +27,44 @@ type configEntry struct {
 	by     ID
 }
 
-// maxConfigEntries is how many configuration entries are remembered.
+// maxConfigEntries is how many configuration entries are remembered: those with the highest indexes.
 const maxConfigEntries = 32
 
 // brings records the configuration of an entry. It returns the earlier record of that entry, or nil.
 func (m *Machine) brings(t Tip, c ConfigID, by ID) *configEntry {
-	for i := range m.changes {
+	i := 0
+	for ; i < len(m.changes) && m.changes[i].tip.Index >= t.Index; i++ {
 		if m.changes[i].tip == t {
 			return &m.changes[i]
 		}
 	}
-	m.changes = slices.Insert(m.changes, 0, configEntry{t, c, m.ref, by})
+	m.changes = slices.Insert(m.changes, i, configEntry{t, c, m.ref, by})
 	m.changes = m.changes[:min(len(m.changes), maxConfigEntries)]
 	return nil
 }
 
-// latest returns the last configuration entry of a log, if it is remembered.
-func (m *Machine) latest(log Tip) (best configEntry, found bool) {
-	for _, e := range m.changes {
-		if e.tip.Index > best.tip.Index && e.tip.Index <= log.Index {
-			if at, known := m.Lineage.At(log, e.tip.Index); known && at == e.tip {
-				best = e
-			}
+// latest returns the last configuration entry that may be in the log of s, and whether it is there.
+func (m *Machine) latest(s *server) (configEntry, Truth) {
+	for i, e := range m.changes {
+		if i == maxConfigEntries-1 { // this one stands for all that are forgotten
+			return e, Unknown
+		}
+		if has := m.mayHold(s, e.tip); has != Fails {
+			return e, has
 		}
 	}
-	return best, best.config != 0
+	return configEntry{}, Fails
 }
 
-// replacedConfig reports whether the log has a different entry at the index where c was written.
-func (m *Machine) replacedConfig(log Tip, c ConfigID, index uint64) bool {
-	for _, e := range m.changes {
-		if e.config == c && e.tip.Index == index {
-			return m.Lineage.Same(log, e.tip, index) == Fails
+// mayHold reports whether the log of s has the entry t. It ignores what s may have appended unseen as leader.
+func (m *Machine) mayHold(s *server, t Tip) Truth {
+	return s.logs.is(func(l *Log) Truth {
+		has := m.holds(&Log{Base: l.Base, End: l.End}, t)
+		if l.Least != 0 && l.Least <= t.Index { // the log may end before t
+			return has.And(Unknown)
 		}
-	}
-	return false
+		return has
+	})
 }
 
 // sameVoters reports whether two configurations have the same sets of voters, in whatever order.

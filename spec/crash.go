@@ -5,7 +5,7 @@ import "slices"
 // crash replays Restart: s keeps only what is on its disk. c is the state after the restart. sure is false if the
 // restart is only assumed; then messages to s may still be in flight.
 func (m *Machine) crash(s *server, c *State, sure bool) {
-	d, was, configs, configIndex := &s.disk, s.logs, s.configs, s.configIndex
+	d, was, configs, configTip := &s.disk, s.logs, s.configs, s.configTip
 	if s.term.Lo.By.Ref != 0 {
 		m.count(s) // what it may have committed when it led
 	}
@@ -45,7 +45,7 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	d.logs = Logs{}
 	m.mayBeOnDisk(s)
 	if l, one := s.logs.one(); one && l.whole() && was.n == 1 && was.of[0].Base == l.Base && !m.Group.Profile.ConfigOnApply {
-		s.configs, s.configIndex = configs, configIndex // the log is unchanged, and so is its configuration
+		s.configs, s.configTip = configs, configTip // the log is unchanged, and so is its configuration
 	}
 }
 
@@ -82,7 +82,7 @@ func (m *Machine) forgets(s *server, first bool) {
 	if v, ok := s.disk.vote(term); ok && s.term.exact() {
 		s.vote = votedFor(v.candidate, v.by)
 	}
-	s.configs, s.configIndex = [2]ConfigID{}, 0
+	s.configs, s.configTip = [2]ConfigID{}, Tip{}
 	s.restored = true
 }
 

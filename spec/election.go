@@ -173,6 +173,9 @@ func (m *Machine) votesUnseen() bool { return m.Group.Profile.VoteAnswersUnsent 
 // electionQuorum checks that those who may have voted for s are a majority of a
 // configuration that may be in force.
 func (m *Machine) electionQuorum(s *server, term uint64) {
+	if s.configAt < s.term.Lo.By.Ref { // no line has shown it in this term, and the log may have changed unseen
+		m.followConfig(s)
+	}
 	truth := m.mayWin(s)
 	// Too few votes prove nothing if others may have arrived without a line.
 	if truth == Fails && (s.anyAnswer || m.reading != NothingMissing && m.votesUnseen()) {

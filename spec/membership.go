@@ -9,12 +9,6 @@ func (m *Machine) claimConfig(s *server, c *State) {
 		s.configSince, s.configWas = m.by, was
 	}
 	s.configs[1], s.applies, s.configAt = c.Config, 0, m.ref
-	// Remember how long the log was, so that followConfig can tell which entries are newer than this configuration.
-	if l, one := s.logs.one(); c.Has&HasLastIndex != 0 {
-		s.configIndex = c.LastIndex
-	} else if one && l.End != Any {
-		s.configIndex = l.End
-	}
 	m.trail(c.Config).shown = m.ref
 }
 
@@ -34,24 +28,25 @@ func (m *Machine) configWritten(s *server, e *Entry) {
 		}
 		s.configSince, s.configWas = m.by, was
 	}
-	s.configs[1], s.configAt, s.configIndex = e.Config, m.ref, max(e.Index, 1)
+	s.configs[1], s.configAt, s.configTip = e.Config, m.ref, Tip{max(e.Index, 1), m.Lineage.Find(e.Term)}
 }
 
 // followConfig updates the configuration after a log change. New entries may bring one, and removed entries undo
 // theirs.
-func (m *Machine) followConfig(s *server, l *Log) {
+func (m *Machine) followConfig(s *server) {
 	// The log decides only if configurations take effect when they are written, and this line shows none itself.
 	if len(m.changes) == 0 || m.Group.Profile.ConfigOnApply || m.action.After.Has&HasConfig != 0 || m.action.Before.Has&HasConfig != 0 {
 		return
 	}
-	e, ok := m.latest(l.Base)
-	gone := l.End < s.configIndex || m.replacedConfig(l.Base, s.configs[1], s.configIndex)
+	e, has := m.latest(s)
+	kept := m.mayHold(s, s.configTip)
 	switch {
-	case ok && (e.tip.Index > s.configIndex || gone):
-		s.configs[1], s.configIndex = e.config, e.tip.Index
+	case e.tip.Index <= s.configTip.Index && (kept == Holds || kept == Unknown && s.configTip.Run == 0): // nothing newer is in the log
+	case has == Holds:
+		s.configs[1], s.configTip = e.config, e.tip
 		s.configSince = Mark{Ref: e.ref, Server: e.by}
-	case gone: // its entry was removed, and no earlier one is remembered
-		s.configs[1], s.configIndex = 0, 0
+	default:
+		s.configs[1], s.configTip = 0, Tip{}
 	}
 }
 
@@ -92,7 +87,7 @@ func (m *Machine) mayHavePassed(s *server, c *State) bool {
 	case m.Group.Profile.ConfigOnApply:
 		return false // each has a line when it is applied
 	}
-	return s.roles != only(Leader) || c.Has&HasLastIndex == 0 || c.LastIndex > s.configIndex+1
+	return s.roles != only(Leader) || c.Has&HasLastIndex == 0 || c.LastIndex > s.configTip.Index+1
 }
 
 // proposesConfig checks a leader that proposes a configuration. The previous one must be committed, and so must an
@@ -111,7 +106,7 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 		}
 	}
 	if !m.Group.Profile.ConfigOnApply && one {
-		if e, ok := m.latest(l.Base); ok {
+		if e, has := m.latest(s); has == Holds {
 			m.oneAtATime(s, &e)
 		}
 		m.afterOwnCommit(s, ChangeAfterOwnCommit, "proposes a configuration")
