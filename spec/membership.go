@@ -4,9 +4,9 @@ package spec
 
 // claimConfig checks the configuration that a line shows to be in force.
 func (m *Machine) claimConfig(s *server, c *State) {
-	if was := s.configs[1]; was != c.Config {
+	if s.configs[1] != c.Config {
 		m.followsByStep(s, m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
-		s.configSince, s.configWas = m.by, was
+		m.leavesConfig(s)
 	}
 	s.configs[1], s.applies, s.configAt = c.Config, 0, m.ref
 	m.trail(c.Config).shown = m.ref
@@ -26,9 +26,17 @@ func (m *Machine) configWritten(s *server, e *Entry) {
 		if m.Group.Profile.CountsByFormerConfig {
 			s.former, s.formerUntil = was, e.Index
 		}
-		s.configSince, s.configWas = m.by, was
+		m.leavesConfig(s)
 	}
 	s.configs[1], s.configAt, s.configTip = e.Config, m.ref, Tip{max(e.Index, 1), m.Lineage.Find(e.Term)}
+}
+
+// leavesConfig records that this line replaces the configuration of s.
+func (m *Machine) leavesConfig(s *server) {
+	if m.Group.Shows&ShowsCommit == 0 {
+		m.count(s) // it may have committed with the old majority
+	}
+	s.configSince, s.configWas = m.by, s.configs[1]
 }
 
 // followConfig updates the configuration after a log change. New entries may bring one, and removed entries undo
