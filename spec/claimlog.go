@@ -38,7 +38,7 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 		l.Least = 0
 		return // as before
 	}
-	was, any := s.logs.of[0], s.logs.any // the log last shown; the others may have followed from it
+	was, choices := s.logs.of[0], s.logs.n // the log last shown; the others may have followed from it
 	// A follower that has committed 7 must not show a log that ends at 6. For a leader, Leader Append-Only reports that.
 	if index < s.commit.Lo.N && rule == nil && !s.leads() {
 		m.cutsCommitted(s, index, term)
@@ -50,7 +50,7 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 				m.leansOn(s, r.by)
 			}
 		}
-		m.logMoved(s, &was, any, index)
+		m.logMoved(s, &was, choices, index)
 		return
 	}
 	// No possible log fits. A restart without a line could explain it, because a crash loses entries that were not written
@@ -178,12 +178,13 @@ func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 	return true
 }
 
-// logMoved counts the rules that a log change has exercised, and adds what is certain to the lineage.
-func (m *Machine) logMoved(s *server, old *Log, any bool, index uint64) {
+// logMoved counts the rules that a log change has exercised, and adds what is certain to the lineage. old is the
+// first of the logs that s may have had, and choices is their number; 0 means any log.
+func (m *Machine) logMoved(s *server, old *Log, choices int, index uint64) {
 	m.logsMoved++
 	l, one := s.logs.one()
 	m.followConfig(s)
-	if any || !one {
+	if choices == 0 || !one {
 		m.decide(AppendNeedsRequest, Unknown)
 		return
 	}
@@ -191,7 +192,7 @@ func (m *Machine) logMoved(s *server, old *Log, any bool, index uint64) {
 	case s.leads():
 		if index > old.End {
 			m.decide(LeaderEntryTerm, Holds)
-			m.grew(old, l)
+			m.grew(old, l, choices == 1)
 		}
 	case index > old.End && l.Led != 0: // it may have appended them itself as leader
 		m.decide(AppendNeedsRequest, Unknown)
@@ -205,13 +206,13 @@ func (m *Machine) logMoved(s *server, old *Log, any bool, index uint64) {
 	m.decide(TruncateKeepsCommitted, Is(index >= s.commit.Lo.N))
 }
 
-// grew records in the lineage that a leader's log grew from old to l.
-func (m *Machine) grew(old, l *Log) {
+// grew records in the lineage that a leader's log grew from old to l. sure is false if it may have had another log.
+func (m *Machine) grew(old, l *Log, sure bool) {
 	if l.Led == 0 || l.Led == Any || l.Base.Run == 0 {
 		return
 	}
 	// These are the first entries of its term, so the term's run begins right after the old log.
-	if old.whole() && old.Base.Run != l.Base.Run {
+	if sure && old.whole() && old.Base.Run != l.Base.Run {
 		m.extend(old.Base, l.Led)
 	}
 	r := m.Lineage.Run(l.Base.Run)
