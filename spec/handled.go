@@ -12,7 +12,7 @@ func (m *Machine) mayHandle(ls *Logs, r *request) {
 
 // handled adds to ls every log that can result from handling r on l.
 func (m *Machine) handled(ls *Logs, l *Log, r *request) {
-	if r.Has&logPlace != logPlace || r.Type == AppendEntriesRequest && r.Has&MsgEntries == 0 || r.Type == InstallSnapshotRequest && r.LogIndex == 0 {
+	if r.vague() {
 		*ls = anyLog(ls.by) // the request may contain anything
 		return
 	}

@@ -10,6 +10,11 @@ type request struct {
 // end returns the index of the last entry that r brings.
 func (r *request) end() uint64 { return r.LogIndex + r.Entries }
 
+// vague reports whether the line leaves open which entries r brings.
+func (r *request) vague() bool {
+	return r.Has&logPlace != logPlace || r.Type == AppendEntriesRequest && r.Has&MsgEntries == 0 || r.Type == InstallSnapshotRequest && r.LogIndex == 0
+}
+
 // maxRequests is how many requests an inbox keeps.
 const maxRequests = 8
 

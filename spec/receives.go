@@ -177,7 +177,7 @@ func (m *Machine) requested(s *server, msg *Message) {
 	l, one := s.logs.one()
 	// Drop the requests that are stale, or whose entries s already has.
 	s.requests.drop(func(r *request) bool {
-		return r.Term < s.term.Lo.N || one && m.holds(l, r.log) == Holds
+		return r.Term < s.term.Lo.N || one && !r.vague() && m.holds(l, r.log) == Holds
 	})
 	r := s.requests.add(msg, m.by)
 	r.log = m.branch(r.Term, r.end())
