@@ -106,10 +106,13 @@ func (m *Machine) late(s *server) Logs {
 	if s.anyRequest && s.roles != only(Leader) || s.requests.incomplete(s.term.Lo.N) {
 		return anyLog(m.by)
 	}
-	for k := range s.requests.of {
-		r := &s.requests.of[k]
-		if r.Term >= s.term.Lo.N {
-			m.mayHandle(&all, r)
+	// One request may make an earlier one fit, so repeat until no new log appears.
+	for had := 0; all.n > had; {
+		had = all.n
+		for k := range s.requests.of {
+			if r := &s.requests.of[k]; r.Term >= s.term.Lo.N {
+				m.mayHandle(&all, r)
+			}
 		}
 	}
 	return all
