@@ -32,6 +32,7 @@ func (m *Machine) claimLog(s *server, c *State) {
 // logEnds checks the claim that the log of s ends with index@term; term 0 is unknown. rule is set if the claim comes
 // from a vote request. If it is nil, the rules about log changes apply.
 func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
+	s.logEndIn = s.term.Lo.N
 	l, one := s.logs.one()
 	// The common case: the log ends where it did before.
 	if one && l.End == index && l.Base.Index == index && (term == 0 || m.lastTerm(l) == term) {

@@ -109,10 +109,11 @@ func (s *server) mayHaveAppended(except uint64) {
 	}
 }
 
-// ledNowhereElse records that s is still in the same term. So any entries it appended as leader have that term.
+// ledNowhereElse records that s is still in the same term. So any entries it appended as leader have that term,
+// unless its log was last shown in an earlier one.
 func (s *server) ledNowhereElse(term uint64) {
 	for i := range s.logs.all() {
-		if l := &s.logs.of[i]; l.Led == Any {
+		if l := &s.logs.of[i]; l.Led == Any && s.logEndIn == term {
 			l.Led = term
 		}
 	}
