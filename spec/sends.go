@@ -88,11 +88,17 @@ func (m *Machine) asksForVote(s *server, msg *Message) {
 	m.decide(CandidateOffersOwnLog, Holds)
 }
 
+// sentLate is the help for a request that may have been built before the state of its sender changed.
+const sentLate = "if the request was built earlier and sent by another thread, record it where it is built, or set sendsAfterStepDown in the profile"
+
 // needsRole checks that s has the role that a step needs. deed says what it does.
 func (m *Machine) needsRole(s *server, r Role, rule *Rule, deed string) {
 	if b := m.breaks(rule, s, s.is(r)); b != nil {
 		b.Message = sprintf("server %s %s in term %d; it is %s, and only a %s does that", m.Name(s.id), deed, s.term.Lo.N, s.role, r)
 		b.Allowed = sprintf("becoming %s first", r)
+		if rule == VoteRequestFromCandidate {
+			b.Help = sentLate
+		}
 		m.finish(b, deed, FieldAction, FieldRole, FieldTerm)
 	}
 }

@@ -80,6 +80,8 @@ func (m *Machine) wrongTerm(s *server, term uint64, rule *Rule) {
 		b.Message = sprintf("server %s sent %s to %s in term %d; its own term is %d", m.Name(s.id), msg.Type, m.Name(msg.To), term, own)
 		if rule == VoteInCurrentTerm {
 			b.Message = sprintf("server %s granted %s its vote of term %d; its own term is %d", m.Name(s.id), m.Name(msg.To), term, own)
+		} else if term < own && (msg.Type == RequestVoteRequest || msg.Type == AppendEntriesRequest) {
+			b.Help = sentLate
 		}
 		b.Allowed = sprintf("a message of term %d", own)
 		m.finish(b, sprintf("sends %s of term %d", msg.Type, term), FieldTerm, FieldMessageTerm)
