@@ -10,14 +10,7 @@ func (m *Machine) claim(s *server, c *State) {
 		}
 		m.claimTerm(s, c.CurrentTerm, nil)
 	}
-	if c.Has&^HasTerm != 0 {
-		m.claimInTerm(s, c)
-	}
-}
-
-// claimInTerm checks the claims that depend on the term. The configuration and the log come before the commit index,
-// which is checked against both.
-func (m *Machine) claimInTerm(s *server, c *State) {
+	// The configuration and the log come before the commit index, which is checked against both.
 	if c.Has&HasRole != 0 && s.roles != only(c.Role) {
 		m.claimRole(s, c.Role)
 	}

@@ -75,6 +75,8 @@ func (m *Machine) sameVoters(x, y ConfigID) bool {
 
 // within reports whether d has every voter set of c.
 func (c *Config) within(d *Config) bool {
-	missing := func(voters Set) bool { return !slices.ContainsFunc(d.Quorums, voters.Equal) }
-	return !slices.ContainsFunc(c.Quorums, missing)
+	return !slices.ContainsFunc(c.Quorums, func(voters Set) bool { return !d.has(voters) })
 }
+
+// has reports whether voters is one of the voter sets of c.
+func (c *Config) has(voters Set) bool { return slices.ContainsFunc(c.Quorums, voters.Equal) }

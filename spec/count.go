@@ -35,8 +35,8 @@ func (m *Machine) mayCount(s *server, n uint64) Truth {
 
 // firstOwn is the index of the first entry of the current term of s; 0 if it is not known.
 func (m *Machine) firstOwn(s *server) uint64 {
-	if run := m.Lineage.Find(s.term.Lo.N); run != 0 && m.Lineage.Run(run).Rooted {
-		return m.Lineage.Run(run).Low
+	if r := m.Lineage.Run(m.Lineage.Find(s.term.Lo.N)); r.Rooted {
+		return r.Low
 	}
 	return 0
 }

@@ -79,9 +79,7 @@ func (m *Machine) forgets(s *server, first bool) {
 		s.vote = Votes{Any: true, By: m.by}
 	}
 	// A vote that is proven to be on disk overrides all of that.
-	if v, ok := s.disk.vote(term); ok && s.term.exact() {
-		s.vote = votedFor(v.candidate, v.by)
-	}
+	s.recallVote()
 	s.configs, s.configTip = [2]ConfigID{}, Tip{}
 	s.restored = true
 }

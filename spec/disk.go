@@ -40,6 +40,13 @@ func (d *disk) vote(term uint64) (ballot, bool) {
 	return ballot{}, false
 }
 
+// recallVote narrows the vote of s to the one that is proven for its term, if there is one.
+func (s *server) recallVote() {
+	if v, ok := s.disk.vote(s.term.Lo.N); ok && s.term.exact() {
+		s.vote = votedFor(v.candidate, v.by)
+	}
+}
+
 // proves records what a received message proves about its sender's disk. A granted vote and an acknowledgement are
 // proofs. So is a vote request, if candidates persist their own vote first.
 func (m *Machine) proves(from *server, msg *Message) {

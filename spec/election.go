@@ -139,9 +139,7 @@ func (m *Machine) elected(s *server) {
 	m.electionQuorum(s, term)
 	s.anyAnswer = false
 	// matchIndex starts at 0 in each term. The leader's own log counts in full, unless the profile has SelfAck.
-	if s.answered != term {
-		s.reset(term)
-	}
+	s.turnTo(term)
 	s.matchOf(s.id).upTo(Any, m.by)
 	if s.mayCommitTerm <= term { // from now on it counts for itself
 		s.mayCommit = Bound{}
@@ -213,10 +211,7 @@ func (m *Machine) leads(id ID, term uint64) {
 
 // leaderOf returns who was first seen to lead a term; Nil if nobody was.
 func (m *Machine) leaderOf(term uint64) ID {
-	if run := m.Lineage.Find(term); run != 0 {
-		return m.Lineage.Run(run).Leader
-	}
-	return Nil
+	return m.Lineage.Run(m.Lineage.Find(term)).Leader
 }
 
 // showsOwnConfig reports whether the line shows the configuration used for its own step. Earlier steps may have used

@@ -34,7 +34,7 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 	}
 	whole := m.Group.Profile.WholeRequests
 	// The consistency check: l must have prevLogIndex@prevLogTerm.
-	if r.Has&MsgLogTerm != 0 && m.hasEntry(l, r.LogIndex, r.LogTerm) == Fails {
+	if m.hasEntry(l, r.LogIndex, r.LogTerm) == Fails {
 		if !whole && r.LogIndex <= l.End { // refused, but the conflicting entries may be removed now
 			cut := *l
 			cut.Least = r.LogIndex
@@ -120,9 +120,6 @@ func (m *Machine) late(s *server) Logs {
 
 // saw returns the position of an entry that a line names by index and term.
 func (m *Machine) saw(index, term uint64) Tip {
-	if index == 0 || term == 0 {
-		return Tip{Index: index}
-	}
 	t, agrees := m.Lineage.Saw(index, term, m.ref)
 	if !agrees {
 		m.diverged(m.by.Server, index, term, t)

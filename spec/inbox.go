@@ -1,5 +1,7 @@
 package spec
 
+import "slices"
+
 // request is a message from a leader or a candidate, and its line. The receiver may handle it now, later or never.
 type request struct {
 	Message
@@ -28,17 +30,6 @@ type inbox struct {
 // incomplete reports whether requests of a term may be missing.
 func (b *inbox) incomplete(term uint64) bool { return b.above != 0 && b.above >= term }
 
-// drop removes the requests that can no longer change anything.
-func (b *inbox) drop(done func(*request) bool) {
-	kept := b.of[:0]
-	for i := range b.of {
-		if !done(&b.of[i]) {
-			kept = append(kept, b.of[i])
-		}
-	}
-	b.of = kept
-}
-
 // add stores a request. It replaces an equivalent one, or the oldest if the inbox is full.
 func (b *inbox) add(msg *Message, by Mark) *request {
 	for i := range b.of {
@@ -49,8 +40,7 @@ func (b *inbox) add(msg *Message, by Mark) *request {
 	}
 	if len(b.of) == maxRequests {
 		b.above = max(b.above, b.of[0].Term)
-		copy(b.of, b.of[1:])
-		b.of = b.of[:maxRequests-1]
+		b.of = slices.Delete(b.of, 0, 1)
 	}
 	b.of = append(b.of, request{Message: *msg, by: by})
 	return &b.of[len(b.of)-1]

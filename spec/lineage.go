@@ -55,7 +55,7 @@ func NewLineage() *Lineage {
 	return &Lineage{runs: make([]Run, 1, 4), byTerm: make(map[uint64]RunID)}
 }
 
-// Run returns the run of that id, which must not be zero.
+// Run returns the run of that id. The run of zero is empty and must not be changed.
 func (l *Lineage) Run(id RunID) *Run { return &l.runs[id] }
 
 // Find returns the current run of a term; zero if none is known.
@@ -68,10 +68,7 @@ func (l *Lineage) Find(term uint64) RunID {
 
 // Open returns the current run of a term, and creates an unplaced one if needed. Term 0 has no entries and no run.
 func (l *Lineage) Open(term uint64) RunID {
-	if term == 0 {
-		return 0
-	}
-	if id := l.Find(term); id != 0 {
+	if id := l.Find(term); id != 0 || term == 0 {
 		return id
 	}
 	return l.add(Run{Term: term})
@@ -178,9 +175,6 @@ func (l *Lineage) Branch(r RunID, index uint64) (Tip, bool) {
 // Same reports whether two logs have the same entry at an index, and so the
 // same prefix up to it. It fails if either log ends before the index.
 func (l *Lineage) Same(a, b Tip, index uint64) Truth {
-	if index == 0 {
-		return Holds
-	}
 	if index > a.Index || index > b.Index {
 		return Fails
 	}
@@ -297,9 +291,7 @@ func (l *Lineage) root(r *Run, t Tip, ref Ref) {
 func (l *Lineage) Extend(t Tip, term uint64, ref Ref) (Tip, bool) {
 	next, agrees := Tip{t.Index + 1, t.Run}, true
 	switch {
-	case term == 0:
-		return Tip{Index: next.Index}, true
-	case t.Run == 0 && t.Index > 0: // that entry is of an unknown term, which may be this very term
+	case term == 0, t.Run == 0 && t.Index > 0: // one of the two terms is unknown, so they may be equal
 		return l.Saw(next.Index, term, ref)
 	case t.Run == 0 || l.runs[t.Run].Term != term: // the first entry of a term
 		next.Run, agrees = l.follow(l.Open(term), t, ref)
@@ -340,13 +332,10 @@ func (l *Lineage) Learn(t Tip, index, term uint64, ref Ref) {
 // precedes it, and returns its tip. It reports whether that agrees with what is
 // known; if not, the term goes on with a variant.
 func (l *Lineage) Saw(index, term uint64, ref Ref) (Tip, bool) {
-	if index == 0 {
-		return Tip{}, true
-	}
-	id := l.Open(term)
-	if id == 0 {
+	if index == 0 || term == 0 {
 		return Tip{Index: index}, true
 	}
+	id := l.Open(term)
 	// If term 3 is known to begin at index 8, there can be no entry 6@3.
 	agrees := !l.runs[id].Rooted || index >= l.runs[id].Low
 	if !agrees {

@@ -1,5 +1,7 @@
 package spec
 
+import "slices"
+
 // Membership changes: Raft §6, thesis §4.
 
 // claimConfig checks the configuration that a line shows to be in force.
@@ -144,18 +146,10 @@ func singleStep(old, next *Config) Truth {
 	if len(old.Quorums) == 0 || len(next.Quorums) == 0 {
 		return Unknown
 	}
-	for i := range old.Quorums {
-		for j := range next.Quorums {
-			a, b := old.Quorums[i], next.Quorums[j]
-			if len(old.Quorums) == 1 && len(next.Quorums) == 1 {
-				// Count the voters that leave or join. {1 2 3} to {1 2 4} is two changes.
-				both := a.Both(b)
-				return Is(a.Len()-both+b.Len()-both <= 1)
-			}
-			if a.Equal(b) {
-				return Holds // entering or leaving a joint configuration
-			}
-		}
+	if old.Joint() || next.Joint() { // entering or leaving a joint configuration keeps one of the sets
+		return Is(slices.ContainsFunc(old.Quorums, next.has))
 	}
-	return Fails
+	// Count the voters that leave or join. {1 2 3} to {1 2 4} is two changes.
+	a, b := old.Quorums[0], next.Quorums[0]
+	return Is(a.Len()+b.Len()-2*a.Both(b) <= 1)
 }

@@ -1,5 +1,7 @@
 package spec
 
+import "slices"
+
 // A received message widens the receiver's state, because it may be handled now, later or never.
 
 // receives replays the arrival of a message at s.
@@ -64,7 +66,7 @@ func (m *Machine) arrives(s *server, msg *Message) {
 	case RequestVoteRequest, PreVoteRequest:
 		m.polled = m.polled || msg.Type == RequestVoteRequest
 		if len(s.asked.of) == maxRequests {
-			s.asked.drop(func(r *request) bool { return r.Term < s.term.Lo.N })
+			s.asked.of = slices.DeleteFunc(s.asked.of, func(r request) bool { return r.Term < s.term.Lo.N })
 		}
 		r := s.asked.add(msg, m.by)
 		// A request for a later term waits in the inbox until s enters that term; see [Machine.votesIn].
@@ -176,7 +178,7 @@ func (m *Machine) requested(s *server, msg *Message) {
 	}
 	l, one := s.logs.one()
 	// Drop the requests that are stale, or whose entries s already has.
-	s.requests.drop(func(r *request) bool {
+	s.requests.of = slices.DeleteFunc(s.requests.of, func(r request) bool {
 		return r.Term < s.term.Lo.N || one && !r.vague() && m.holds(l, r.log) == Holds
 	})
 	r := s.requests.add(msg, m.by)

@@ -192,8 +192,6 @@ func (m *Machine) restartedInTerm(s *server) bool {
 	// This line has already settled these three. The restart must not undo that.
 	s.term, s.roles, s.configs = was.term, was.roles, was.configs
 	s.vote = Votes{Any: true, By: m.by}
-	if v, ok := s.disk.vote(s.term.Lo.N); ok && s.term.exact() {
-		s.vote = votedFor(v.candidate, v.by)
-	}
+	s.recallVote()
 	return true
 }

@@ -141,7 +141,5 @@ func (m *Machine) votesIn(s *server, known bool) {
 	if s.restored { // it restarted in this term and may have voted before
 		s.restored, s.vote.Any = false, true
 	}
-	if v, ok := s.disk.vote(term); ok { // a proven vote rules out all others
-		s.vote = votedFor(v.candidate, v.by)
-	}
+	s.recallVote()
 }

@@ -163,7 +163,7 @@ func (m *Machine) upToDate(s *server, r *request) Truth {
 
 // becauseAsked adds the request of a candidate to the evidence.
 func (m *Machine) becauseAsked(b *Breach, r *request) {
-	if r != nil && r.by.Ref != 0 {
+	if r != nil {
 		m.because(b, r.by, sprintf("term %d, last %s", r.Term, position(r.LogIndex, r.LogTerm)))
 	}
 }

@@ -16,7 +16,7 @@ func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip)
 			m.leaderCuts(s, l.Base, index, term)
 			return shorter
 		}
-		rule, r = m.logRule(s, l, index, term)
+		rule, r = m.logRule(s, l, index)
 	}
 	b := m.broken(rule, s)
 	m.becauseSent(b, r)
@@ -32,7 +32,7 @@ func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip)
 	}
 	m.logMessage(b, s, r, last)
 	fields := []Field{FieldLastIndex, FieldLastTerm, FieldMessageIndex, FieldMessageLogTerm}
-	if rule == LeaderEntryTerm || rule == EntryTermAtMostCurrent {
+	if rule == LeaderEntryTerm {
 		fields = []Field{FieldTerm, FieldLastIndex, FieldLastTerm}
 	}
 	m.finish(b, sprintf("shows a log that ends at %s", last), fields...)
@@ -50,11 +50,10 @@ func (m *Machine) leaderCuts(s *server, old Tip, index, term uint64) {
 	m.quiet = true
 }
 
-// logRule returns the rule that a change from l to index@term breaks, and the request that best explains the change.
-func (m *Machine) logRule(s *server, l *Log, index, term uint64) (*Rule, *request) {
+// logRule returns the rule that a change from l to a log that ends at index breaks, and the request that best
+// explains the change.
+func (m *Machine) logRule(s *server, l *Log, index uint64) (*Rule, *request) {
 	switch {
-	case term > s.term.Hi.N && term > m.Group.Profile.BootstrapTerm:
-		return EntryTermAtMostCurrent, nil
 	case s.leads():
 		return LeaderEntryTerm, nil
 	case s.logShown < s.startedAt && index <= l.End: // the log has not been shown since the restart
@@ -93,9 +92,6 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 	case CandidateOffersOwnLog:
 		b.Message = sprintf("server %s asked for votes with a log that ends at %s; its own ends at %s", name, last, may)
 		b.Allowed = "a request with " + may
-	case EntryTermAtMostCurrent:
-		b.Message = sprintf("the log of server %s ends at %s; its term is at most %d, and no entry has a term above its server's", name, last, s.term.Hi.N)
-		b.Allowed = sprintf("entries of term %d or lower", s.term.Hi.N)
 	case LeaderEntryTerm:
 		b.Message = sprintf("leader %s of term %d shows a new last entry %s; a leader's new entries have its own term", name, s.term.Lo.N, last)
 		b.Allowed = sprintf("an entry of term %d", s.term.Lo.N)
