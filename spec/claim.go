@@ -19,7 +19,8 @@ func (m *Machine) claim(s *server, c *State) {
 	}
 	// Remember the log, so that followConfig can tell which entries are newer than this configuration.
 	if l, one := s.logs.one(); c.Has&HasConfig != 0 && one && l.End != Any {
-		s.configTip, _ = m.Lineage.At(l.Base, l.End)
+		end, _ := m.Lineage.At(l.Base, l.End)
+		s.configIndex, s.configRun = end.Index, end.Run
 	}
 	if c.Has&HasCommittable != 0 {
 		s.committable, s.signs = c.Committable, 0

@@ -5,15 +5,14 @@ import "slices"
 // crash replays Restart: s keeps only what is on its disk. c is the state after the restart. sure is false if the
 // restart is only assumed; then messages to s may still be in flight.
 func (m *Machine) crash(s *server, c *State, sure bool) {
-	d, was, configs, configTip := &s.disk, s.logs, s.configs, s.configTip
+	d, was, configs, configIndex := &s.disk, s.logs, s.configs, s.configIndex
 	if s.term.Lo.By.Ref != 0 {
 		m.count(s) // what it may have committed when it led
 	}
 	s.logs = m.late(s) // every log it may have had, shown or not
 	s.mayHaveAppended(0)
 	// logsOnDisk needs a list of logs, so "any log" becomes one log with an unknown end.
-	open := Logs{n: 1}
-	open.of[0].End = Any
+	open := Logs{n: 1, of: [maxLogs]Log{{End: Any}}}
 	if s.logs.any || d.logs.any {
 		d.logs = open
 	}
@@ -45,7 +44,7 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	d.logs = Logs{}
 	m.mayBeOnDisk(s)
 	if l, one := s.logs.one(); one && l.whole() && was.n == 1 && was.of[0].Base == l.Base && !m.Group.Profile.ConfigOnApply {
-		s.configs, s.configTip = configs, configTip // the log is unchanged, and so is its configuration
+		s.configs, s.configIndex = configs, configIndex // the log is unchanged, and so is its configuration
 	}
 }
 
@@ -80,7 +79,7 @@ func (m *Machine) forgets(s *server, first bool) {
 	}
 	// A vote that is proven to be on disk overrides all of that.
 	s.recallVote()
-	s.configs, s.configTip = [2]ConfigID{}, Tip{}
+	s.configs, s.configIndex = [2]ConfigID{}, 0
 	s.restored = true
 }
 

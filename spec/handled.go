@@ -24,7 +24,7 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 		}
 	}
 	if r.Type == InstallSnapshotRequest {
-		if t.Run == 0 && r.LogTerm != 0 {
+		if t.Run == 0 {
 			t = m.saw(t.Index, r.LogTerm)
 		}
 		if m.holds(l, t) != Holds { // otherwise it keeps its log

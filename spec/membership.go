@@ -30,7 +30,7 @@ func (m *Machine) configWritten(s *server, e *Entry) {
 		}
 		m.leavesConfig(s)
 	}
-	s.configs[1], s.configAt, s.configTip = e.Config, m.ref, Tip{max(e.Index, 1), m.Lineage.Find(e.Term)}
+	s.configs[1], s.configAt, s.configIndex, s.configRun = e.Config, m.ref, max(e.Index, 1), m.Lineage.Find(e.Term)
 }
 
 // leavesConfig records that this line replaces the configuration of s.
@@ -49,14 +49,14 @@ func (m *Machine) followConfig(s *server) {
 		return
 	}
 	e, has := m.latest(s)
-	kept := m.mayHold(s, s.configTip)
+	kept := m.mayHold(s, Tip{s.configIndex, s.configRun})
 	switch {
-	case e.tip.Index <= s.configTip.Index && (kept == Holds || kept == Unknown && s.configTip.Run == 0): // nothing newer is in the log
+	case e.tip.Index <= s.configIndex && (kept == Holds || kept == Unknown && s.configRun == 0): // nothing newer is in the log
 	case has == Holds:
-		s.configs[1], s.configTip = e.config, e.tip
+		s.configs[1], s.configIndex, s.configRun = e.config, e.tip.Index, e.tip.Run
 		s.configSince = Mark{Ref: e.ref, Server: e.by}
 	default:
-		s.configs[1], s.configTip = 0, Tip{}
+		s.configs[1], s.configIndex = 0, 0
 	}
 }
 
@@ -97,7 +97,7 @@ func (m *Machine) mayHavePassed(s *server, c *State) bool {
 	case m.Group.Profile.ConfigOnApply:
 		return false // each has a line when it is applied
 	}
-	return s.roles != only(Leader) || c.Has&HasLastIndex == 0 || c.LastIndex > s.configTip.Index+1
+	return s.roles != only(Leader) || c.Has&HasLastIndex == 0 || c.LastIndex > s.configIndex+1
 }
 
 // proposesConfig checks a leader that proposes a configuration. The previous one must be committed, and so must an

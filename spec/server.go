@@ -22,7 +22,8 @@ type server struct {
 	configAt    Ref      // the last line that showed configs[1]
 	configSince Mark     // the first line that showed it
 	configWas   ConfigID // the configuration before it
-	configTip   Tip      // the entry that brought configs[1], or the log's end when a line showed it; zero if unknown
+	configIndex uint64   // the entry that brought configs[1], or the log's end when a line showed it; 0 if unknown
+	configRun   RunID    // the run of that entry; 0 if unknown
 	former      ConfigID // the previous one, valid for commits up to formerUntil; see [Profile.CountsByFormerConfig]
 	formerUntil uint64
 	applies     Ref // the line where it applied a configuration that is not shown yet; otherwise 0
@@ -63,7 +64,7 @@ type server struct {
 func (s *server) unbound() {
 	s.term, s.commit, s.applied = unbounded, unbounded, unbounded
 	s.roles, s.vote, s.logs = everyRole, Votes{Any: true}, anyLog(Mark{})
-	s.configs, s.configTip = [2]ConfigID{}, Tip{}
+	s.configs, s.configIndex = [2]ConfigID{}, 0
 	s.anyRequest, s.anyAnswer, s.restored = true, true, false
 	s.disk.logs = anyLog(Mark{})
 	s.disk.written = false // a write may be among the missing lines
