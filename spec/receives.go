@@ -177,9 +177,10 @@ func (m *Machine) requested(s *server, msg *Message) {
 		s.applied.upTo(allowed, m.by)
 	}
 	l, one := s.logs.one()
-	// Drop the requests that are stale, or whose entries s already has.
+	// Drop the requests that are stale, or whose entries s already has. A vague snapshot goes too, because it would
+	// allow any log for the rest of the term.
 	s.requests.of = slices.DeleteFunc(s.requests.of, func(r request) bool {
-		return r.Term < s.term.Lo.N || one && !r.vague() && m.holds(l, r.log) == Holds
+		return r.Term < s.term.Lo.N || one && (!r.vague() || r.Type == InstallSnapshotRequest) && m.holds(l, r.log) == Holds
 	})
 	r := s.requests.add(msg, m.by)
 	r.log = m.branch(r.Term, r.end())
