@@ -1,6 +1,8 @@
 // Command soak writes the trace of one simulated cluster that runs for a very
 // long time, in the native format, to standard output: what `make soak` pipes
 // into tracecheck to see that its memory stays flat.
+//
+// With -storm it does not stay flat, because tracecheck remembers each term that had a leader.
 package main
 
 import (
@@ -18,8 +20,9 @@ import (
 func main() {
 	events := flag.Uint64("events", 100_000_000, "how many events to write")
 	seed := flag.Uint64("seed", 1, "what decides everything")
+	storm := flag.Bool("storm", false, "overload the network, so that a new term begins every hundred events or so")
 	flag.Parse()
-	if err := run(*events, *seed); err != nil {
+	if err := run(*events, *seed, *storm); err != nil {
 		fmt.Fprintln(os.Stderr, "soak:", err)
 		os.Exit(1)
 	}
@@ -28,13 +31,16 @@ func main() {
 // errEnough ends a run that would go on.
 var errEnough = errors.New("enough events")
 
-func run(events, seed uint64) (err error) {
+func run(events, seed uint64, storm bool) (err error) {
 	out := bufio.NewWriterSize(os.Stdout, 1<<20)
 	groups := &spec.Groups{}
 	encoder := native.NewEncoder(out, groups)
 	o := simulate.Random(seed, 1<<62)
 	o.Batch = 8
 	o.Snapshots, o.Restarts, o.Changes, o.Transfers = 0.03, 0.001, 0.005, 0.001
+	if !storm {
+		o.Calm, o.Partitions, o.Restarts, o.Changes, o.Transfers = true, 0, 0.00005, 0.0001, 0.00005
+	}
 	defer func() {
 		if r := recover(); r != nil && r != errEnough {
 			panic(r)
