@@ -73,7 +73,7 @@ fidelity: ## count the states of every model that TLC has explored, also those o
 
 SOAK ?= 100000000
 SOAKTIME ?= 1h
-soak: build ## follow three rotated logs for SOAKTIME (1h), then stream SOAK simulated events through stdin (about 15 minutes)
+soak: build ## follow three rotated logs for SOAKTIME (1h), then stream SOAK simulated events through stdin (up to an hour)
 	go run ./internal/soak/live -for $(SOAKTIME)
 	go build -o bin/soak ./internal/soak
 	bin/soak -events $(SOAK) | internal/soak/watch.sh bin/tracecheck check -

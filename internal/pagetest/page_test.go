@@ -317,7 +317,7 @@ func TestLogs(t *testing.T) {
 	holds(t, ctx, "n2 and n5 have different entries at the end", `(() => {
 		const color = k => document.querySelectorAll(".logs li")[k].querySelector("i:last-of-type").style.background;
 		return color(1) === "var(--term-3)" && color(4) === "var(--term-2)" })()`)
-	holds(t, ctx, "a screen reader is told the same", `document.querySelectorAll(".logs .bar")[4].ariaLabel.startsWith("2 to 112 of term 2")`)
+	holds(t, ctx, "a screen reader is told the same", `document.querySelectorAll(".logs .bar")[4].ariaLabel.match(/^1 .*of term 1\W+2 to 112 of term 2/)`)
 	holds(t, ctx, "every button has a name", `[...document.querySelectorAll("button")].every(b => b.ariaLabel || b.textContent.trim() || b.closest("[aria-hidden=true], [hidden]"))`)
 	shot(t, ctx, "logs")
 }
