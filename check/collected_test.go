@@ -85,6 +85,16 @@ func TestStranger(t *testing.T) {
 	}))
 }
 
+// TestJoinedStrangers: the user learns that joined logs are checked one by one, even if other files are checked too.
+func TestJoinedStrangers(t *testing.T) {
+	joined, other := filepath.Join(t.TempDir(), "all"), "../samples/hashicorp/election/trace.log"
+	text := wrap("h1.log:{line}", winsTerm4("a:1", "b:1")) + wrap("h2.log:{line}", winsTerm4("c:1", "d:1"))
+	require.NoError(t, os.WriteFile(joined, []byte(text), 0o644))
+	_, note, err := Plan([]string{joined, other}, Options{})
+	require.NoError(t, err)
+	assert.Contains(t, note, "holds 2 logs")
+}
+
 // violationsIn checks a folder with the given files, and lists the broken rules of each trace.
 func violationsIn(t *testing.T, files map[string]string) (result string) {
 	dir := t.TempDir()

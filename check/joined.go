@@ -12,7 +12,7 @@ import (
 )
 
 // Joined is [Plan] for a saved copy of standard input. It returns nil unless the file holds the logs of several
-// servers. called is its name in reports.
+// servers. called is its name in reports. If the logs stay separate, note says so.
 func Joined(path, called string, o Options) (jobs []*Job, note string) {
 	parts := o.parts(path, called)
 	if len(parts) == 0 || parts[0].Whole {
@@ -62,7 +62,7 @@ func (o *Options) joined(path string, parts []*ingest.Part) (jobs []*Job, note s
 	if len(jobs) < len(parts) || len(parts) == 1 {
 		return jobs, ""
 	}
-	return jobs, fmt.Sprintf("%s holds %d logs that do not seem to be of one cluster; if they are, save each to a file and name its server with --node NAME=FILE",
+	return jobs, fmt.Sprintf("%s holds %d logs that do not seem to belong to one cluster; if they do, save each to a file and name its server with --node NAME=FILE",
 		parts[0].File, len(parts))
 }
 

@@ -84,7 +84,7 @@ func copied(g, of *preview) bool {
 }
 
 // samePlace reports whether the prefixes of two logs name one host, and the lines of l do not name their server. Then
-// both logs may be of one server.
+// both logs may come from the same server.
 func samePlace(l, other *serverLog) bool {
 	a, b := l.preview.part, other.preview.part
 	return a != nil && b != nil && a.Name == b.Name && l.server == l.name

@@ -31,12 +31,13 @@ func Plan(paths []string, o Options) (jobs []*Job, note string, err error) {
 	}
 	before, paths, note := o.disks(paths)
 	var files []string
+	var joinedNote string
 	prefixed := map[string]*ingest.Part{} // the files with one log, whose lines have a prefix
 	for _, path := range paths {
 		switch parts := o.parts(path, path); {
 		case len(parts) > 1 && len(o.Servers) == 0:
 			jobs, apart := o.joined(path, parts)
-			before, note = append(before, jobs...), cmp.Or(note, apart)
+			before, joinedNote = append(before, jobs...), cmp.Or(joinedNote, apart)
 			continue
 		case len(parts) == 1:
 			prefixed[path] = parts[0]
@@ -44,10 +45,10 @@ func Plan(paths []string, o Options) (jobs []*Job, note string, err error) {
 		files = append(files, path)
 	}
 	if len(files) == 0 {
-		return before, note, nil
+		return before, cmp.Or(note, joinedNote), nil
 	}
 	jobs, note, err = o.planFiles(files, prefixed)
-	return append(before, jobs...), note, err
+	return append(before, jobs...), cmp.Or(note, joinedNote), err
 }
 
 // isAddress reports whether a path is an address, such as kafka://broker:9092/topic, and
