@@ -12,7 +12,7 @@ func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 	case a.Before.Has&HasCommit != 0, a.After.Has&HasCommit != 0 && n > a.After.CommitIndex:
 		return Fails // this very line shows it
 	// No line has shown n yet. But a leader's request may have allowed it, or s may have counted it as leader.
-	case n <= s.commit.Hi.N, s.anyRequest, s.roles.has(Leader) && m.mayCount(s, n) != Fails:
+	case n <= s.commit.Hi.N, m.exposed(s), s.roles.has(Leader) && m.mayCount(s, n) != Fails:
 		return Unknown
 	}
 	return Fails

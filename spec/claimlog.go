@@ -193,6 +193,7 @@ func (m *Machine) logMoved(s *server, old *Log, choices int, index uint64) {
 	case s.leads():
 		if index > old.End {
 			m.decide(LeaderEntryTerm, Holds)
+			m.outdates(s, index)
 			m.grew(old, l, choices == 1)
 		}
 	case index > old.End && l.Led != 0: // it may have appended them itself as leader

@@ -14,12 +14,12 @@ func (s *server) holders(index uint64) (set Set) {
 
 // mayCount reports whether leader s may commit n. A majority must hold both n and an entry of the leader's term.
 func (m *Machine) mayCount(s *server, n uint64) Truth {
-	if s.anyAnswer {
-		return Unknown
-	}
 	first := m.firstOwn(s)
 	if l, one := s.logs.one(); one && l.End < first && s.logShown == m.ref {
 		return Fails // it has no entry of its own term yet
+	}
+	if s.anyAnswer {
+		return Unknown
 	}
 	// If the leader's term begins at 8, entry 6 is committed only when a majority holds 8 (Raft §5.4.2).
 	held := s.holders(max(n, first))

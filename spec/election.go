@@ -86,7 +86,7 @@ func (m *Machine) timeout(s *server, after *State) {
 			s.granted, s.answered = Set{}, s.term.Lo.N
 		}
 	}
-	s.anyAnswer = !m.believes(ShowsReceives) && !m.early()
+	s.anyAnswer = !m.seesReceipts()
 }
 
 // mayCampaign widens the term of s by one election.

@@ -103,7 +103,7 @@ func (m *Machine) handledInPart(ls *Logs, l *Log, r *request, whole bool) {
 func (m *Machine) late(s *server) Logs {
 	all := s.logs
 	// Unknown requests can do anything to a log. So can those that a full inbox has dropped.
-	if s.anyRequest && s.roles != only(Leader) || s.requests.incomplete(s.term.Lo.N) {
+	if m.exposed(s) && s.roles != only(Leader) || s.requests.incomplete(s.term.Lo.N) {
 		return anyLog(m.by)
 	}
 	// One request may make an earlier one fit, so repeat until no new log appears.

@@ -11,7 +11,7 @@ func (m *Machine) receives(s *server, a *Action) {
 	if a.Flags&Unsent != 0 {
 		from.unbound() // some of the sender's lines are missing
 	}
-	if s.anyRequest && a.Before.Has&HasCommit != 0 && (m.believes(ShowsReceives) || m.early()) {
+	if s.anyRequest && a.Before.Has&HasCommit != 0 && m.seesReceipts() {
 		s.anyRequest = false // earlier messages have taken effect by now
 		s.commit.Hi = s.commit.Lo
 		s.commit.upTo(s.mayCommit.N, s.mayCommit.By)
@@ -49,7 +49,7 @@ func (m *Machine) termless(s *server, t MessageType) {
 	default:
 		s.anyRequest = true
 	}
-	s.anyAnswer, s.heard = true, Bound{Any, m.by}
+	s.anyAnswer, s.newer, s.heard = true, 0, Bound{Any, m.by}
 }
 
 // arrives widens the state of s by every effect that the message can have.

@@ -176,7 +176,7 @@ func (m *Machine) reaches(s *server, index uint64) Truth {
 // heartbeatWithinMatch checks that a heartbeat commits no more than its receiver has acknowledged. A heartbeat has no
 // prevLogIndex to protect the receiver.
 func (m *Machine) heartbeatWithinMatch(s *server, msg *Message) {
-	if s.anyAnswer || s.anyRequest || msg.Has&MsgLogIndex != 0 {
+	if s.anyAnswer || msg.Commit < s.newer || m.exposed(s) || msg.Has&MsgLogIndex != 0 {
 		return
 	}
 	k := s.matchOf(msg.To).Hi

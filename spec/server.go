@@ -43,6 +43,7 @@ type server struct {
 	// It may have received requests or answers that no line shows. A request can change its log, commit index and term.
 	// An answer can be a vote or an acknowledgement from anybody.
 	anyRequest, anyAnswer bool
+	newer                 uint64 // the index of an entry of its term that was created after those messages; 0 if none is known
 
 	disk     disk
 	snapshot snapshot
@@ -65,7 +66,7 @@ func (s *server) unbound() {
 	s.term, s.commit, s.applied = unbounded, unbounded, unbounded
 	s.roles, s.vote, s.logs = everyRole, Votes{Any: true}, anyLog(Mark{})
 	s.configs, s.configIndex = [2]ConfigID{}, 0
-	s.anyRequest, s.anyAnswer, s.restored = true, true, false
+	s.anyRequest, s.anyAnswer, s.restored, s.newer = true, true, false, 0
 	s.disk.logs = anyLog(Mark{})
 	s.disk.written = false // a write may be among the missing lines
 	s.snapshot = snapshot{covers: unbounded}

@@ -9,7 +9,7 @@ const everything = ShowsTerm | ShowsRole | ShowsVote | ShowsReceives | ShowsSend
 
 // since widens the state of s by the steps that the log does not promise to show.
 func (m *Machine) since(s *server) {
-	if !m.believes(ShowsReceives) && !m.early() {
+	if !m.seesReceipts() {
 		s.anyRequest, s.anyAnswer = true, true
 	}
 	if !m.believes(ShowsRestart) {
@@ -68,21 +68,6 @@ func (m *Machine) mayHaveActed(s *server) {
 		s.mayAppend(Any)
 	}
 	m.mayHaveTaken(s)
-}
-
-// mayHaveTaken makes the log and the commit index of s unknown, if a request that no
-// line shows may have reached it.
-func (m *Machine) mayHaveTaken(s *server) {
-	if (s.anyRequest || m.electionsOnly()) && s.roles != only(Leader) {
-		s.logs = anyLog(m.by)
-		s.commit.upTo(Any, m.by)
-	}
-}
-
-// electionsOnly reports whether the trace may leave out replication: it promises nothing about logs, and has shown no
-// AppendEntries so far. Its promise to show all messages then covers only the votes.
-func (m *Machine) electionsOnly() bool {
-	return !m.replicated && m.Group.Shows&(ShowsLastIndex|ShowsLogTerms|ShowsCommit) == 0
 }
 
 // mayAppend says that s may have appended entries as leader of a term, unseen.

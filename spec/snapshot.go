@@ -35,10 +35,10 @@ func (m *Machine) takeSnapshot(s *server, a *Action) {
 	if l, one := s.logs.one(); a.Term != 0 && (!one || a.Index <= l.End) {
 		m.claimEntryTerm(s, a.Index, a.Term, SnapshotTerm)
 	}
+	if a.Term != 0 && !m.quiet {
+		m.AddFact(&Fact{Kind: Applied, Server: s.id, Tip: Tip{a.Index, m.Lineage.Find(a.Term)}, Index: a.Index, Term: a.Term})
+	}
 	if a.HasHash {
-		if a.Term != 0 {
-			m.AddFact(&Fact{Kind: Applied, Server: s.id, Tip: Tip{a.Index, m.Lineage.Find(a.Term)}, Index: a.Index, Term: a.Term})
-		}
 		was := s.snapshot.image
 		s.snapshot.image = image{a.Index, a.Hash, m.by, was.index == a.Index && (was.vague || was.hash != a.Hash)}
 	}

@@ -104,9 +104,9 @@ func (m *Machine) enter(s *server, term uint64) {
 	m.rolesIn(s, known || s.restored)
 	s.turnTo(term)
 	s.granted.Add(s.id)
-	s.signs = 0
+	s.signs, s.newer = 0, 0
 	m.mayDropUnsigned(s)
-	s.anyAnswer = !known && !s.restored || !m.believes(ShowsReceives) && !m.early() || s.heard.N == Any // answers without a term
+	s.anyAnswer = !known && !s.restored || !m.seesReceipts() || s.heard.N == Any // answers without a term
 	m.votesIn(s, known)
 }
 

@@ -104,7 +104,7 @@ func (m *Machine) votes(s *server, candidate ID, term uint64, r *request) {
 		return
 	}
 	truth := Fails
-	if s.anyRequest || s.asked.incomplete(term) || !m.believes(ShowsReceives) && !m.early() {
+	if s.anyRequest || s.asked.incomplete(term) || !m.seesReceipts() {
 		truth = Unknown
 	}
 	if b := m.breaks(GrantAnswersRequest, s, truth); b != nil {

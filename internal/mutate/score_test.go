@@ -24,6 +24,7 @@ const plants, tries = 25, 400
 type score struct {
 	planted, caught, byRule, atLine int
 	certain                         int // whatever lines may be missing
+	inView                          [len(views)]int
 	delays                          []int
 	rules                           map[string]int // that named it first
 	missed                          []string       // seeds of those that were not caught by the right rule
@@ -42,6 +43,11 @@ func (s *score) play(f *Fault, seed uint64) {
 		return
 	}
 	s.planted++
+	for v := range views {
+		if views[v].catches(t, f, at) {
+			s.inView[v]++
+		}
+	}
 	c := replay.New(t.Groups, replay.Options{})
 	for i := range t.Actions {
 		c.Step(&t.Actions[i])
@@ -100,6 +106,7 @@ func TestFaults(t *testing.T) {
 	}
 	require.GreaterOrEqual(t, 100*byRule, 95*planted)
 	compare(t, "<!-- score -->", table(scores))
+	compare(t, "<!-- views -->", viewTable(scores))
 }
 
 func table(scores []*score) string {

@@ -1,0 +1,55 @@
+package spec
+
+// Messages that no line shows. A server may have received them before the trace began, in a gap, or at any time if the
+// log leaves out receipts. They explain almost any log and any commit index. This file says when they do not.
+
+// exposed reports whether an unseen request may have changed the log or the commit index of s.
+func (m *Machine) exposed(s *server) bool { return s.anyRequest && !m.inOwnTerm(s) }
+
+// inOwnTerm reports whether s was the leader, and is still in that term after the current line. Nobody else sends
+// entries in that term.
+func (m *Machine) inOwnTerm(s *server) bool {
+	a, term := m.action, s.term.Lo.N
+	if s.role != Leader || m.leaderOf(term) != s.id || a.Kind == Restart || a.Kind == BecomeFollower ||
+		max(a.Before.CurrentTerm, a.After.CurrentTerm, a.Message.Term) > term {
+		return false
+	}
+	// A line without a term is good enough if a new term would have a line, and nobody has begun one.
+	return a.After.Has&HasTerm != 0 || a.After.Has == 0 && a.Before.Has&HasTerm != 0 || m.believes(ShowsTerm) && m.begun == term
+}
+
+// mayHaveTaken makes the log and the commit index of s unknown, if an unseen request may have reached it.
+func (m *Machine) mayHaveTaken(s *server) {
+	if (s.anyRequest || m.electionsOnly()) && s.roles != only(Leader) && !m.inOwnTerm(s) {
+		s.logs = anyLog(m.by)
+		s.commit.upTo(Any, m.by)
+	}
+}
+
+// outdates notes that the log of a leader ends at an index now. So its next entry is newer than every message so far.
+func (m *Machine) outdates(leader *server, index uint64) {
+	for _, s := range m.servers {
+		// A follower must have heard from this leader. Otherwise its lines may be later than their place suggests.
+		if s != nil && (s.anyRequest || s.anyAnswer) && s.newer == 0 && s.term.Lo.N == leader.knownTerm() && (s == leader || s.mayCommitTerm == s.term.Lo.N) {
+			s.newer = index + 1
+			s.matchOf(s.id).upTo(Any, m.by)
+		}
+	}
+}
+
+// catchesUp forgets the unseen messages once s has committed a newer entry. If entry 8 was created after them, they
+// bring, acknowledge and commit at most entry 7.
+func (m *Machine) catchesUp(s *server) {
+	if s.newer != 0 && s.commit.Lo.N >= s.newer && s.term.exact() && m.seesReceipts() {
+		s.anyRequest, s.anyAnswer = false, false
+	}
+}
+
+// seesReceipts reports whether each message that arrives has a line, at one end or the other.
+func (m *Machine) seesReceipts() bool { return m.believes(ShowsReceives) || m.early() }
+
+// electionsOnly reports whether the trace may leave out replication: it promises nothing about logs, and has shown no
+// AppendEntries so far. Its promise to show all messages then covers only the votes.
+func (m *Machine) electionsOnly() bool {
+	return !m.replicated && m.Group.Shows&(ShowsLastIndex|ShowsLogTerms|ShowsCommit) == 0
+}
