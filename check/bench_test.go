@@ -49,17 +49,19 @@ func BenchmarkReplay(b *testing.B) {
 		}
 		actions = append(actions, a)
 	}
-	b.Run("etcd-raft", func(b *testing.B) {
+	run := func(b *testing.B, o replay.Options) {
 		began := cpu.Time()
 		for b.Loop() {
-			c := replay.New(t.Groups, replay.Options{Once: true})
+			c := replay.New(t.Groups, o)
 			for i := range actions {
 				c.Step(&actions[i])
 			}
 			require.False(b, c.Undecided())
 		}
 		b.ReportMetric(float64(cpu.Time()-began)/float64(b.N*len(actions)), "cpu-ns/event")
-	})
+	}
+	b.Run("etcd-raft", func(b *testing.B) { run(b, replay.Options{Once: true}) })
+	b.Run("stream", func(b *testing.B) { run(b, replay.Options{}) }) // all three readings
 }
 
 // eachTrace measures f over each trace, unpacked and in memory.

@@ -95,20 +95,23 @@ func newLines(g *spec.Group, kin *lines) *lines {
 func (l *lines) look(a *spec.Action) (replay bool) {
 	l.action, l.flaws = a, l.flaws[:0]
 	w := l.writer(a.Server)
-	if replay = true; a.Seq != 0 {
-		replay = l.inOrder(w, a)
+	switch {
+	case a.Seq == 0:
+		replay = true
+	case a.Flags&spec.ClockSeq != 0:
+		replay = l.inTime(w, a)
+	default:
+		replay = l.inSequence(w, a)
 	}
-	if l.lost || w.gap || a.Flags&(spec.LinesLost|spec.SentElsewhere) != 0 {
+	if l.lost || w.gap || a.Flags&(spec.LinesLost|spec.SentElsewhere|spec.Undated) != 0 {
 		l.flagLost(w, a, replay)
-	}
-	if a.Flags&spec.Undated != 0 && l.undated.ref == 0 {
-		l.undated = undated{a.Ref, a.Server}
 	}
 	if l.group.Doubled() {
 		l.mixed("a configuration names a server twice")
 	}
-	// The fast path: no server is starting, and this line shows nothing new about its server's state.
-	if w.settled && l.round.starts == 0 && w.saysAgain(&a.Before) && w.saysAgain(&a.After) && !starts(a) && !(l.group.Guessed && w.mayBegin()) {
+	// The fast path: no server is starting, and this one simply goes on.
+	if w.settled && l.round.starts == 0 && !starts(a) && !(l.group.Guessed && w.mayBegin()) &&
+		(w.stays(&a.Before) || w.saysAgain(&a.Before)) && (w.stays(&a.After) || w.saysAgain(&a.After)) {
 		w.at.ref, w.at.shown = a.Ref, a.Before.Has|a.After.Has
 		l.signs.beginnings.lines++
 	} else {
@@ -117,17 +120,8 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	if l.seam.open {
 		l.crossed(w, a)
 	}
-	switch a.Kind {
-	case spec.Send:
-		l.meets(a, a.Message.To)
-		if l.sends(w, a); a.Message.To == spec.Nil {
-			l.halfSaid(w, a)
-		}
-	case spec.Receive:
-		l.meets(a, a.Message.From)
-		if l.arrives(w, a); a.Message.From == spec.Nil {
-			l.halfSaid(w, a)
-		}
+	if a.Kind == spec.Send || a.Kind == spec.Receive {
+		l.message(w, a)
 	}
 	return replay
 }
@@ -146,16 +140,11 @@ func (l *lines) places(w *writer, a *spec.Action) {
 	}
 }
 
-// saysAgain is the fast path. It reports whether a line claims nothing, repeats the last claim, or shows only the
-// unchanged term.
-func (t *trail) saysAgain(c *spec.State) bool { return t.stays(c) || *c == t.said }
-
-// inOrder looks at the number or the time of a line, and reports whether it is to be replayed.
-func (l *lines) inOrder(w *writer, a *spec.Action) bool {
-	if a.Flags&spec.ClockSeq != 0 {
-		return l.inTime(w, a)
-	}
-	return l.inSequence(w, a)
+// saysAgain reports whether c shows the same place as the last claim.
+func (t *trail) saysAgain(c *spec.State) bool {
+	s := &t.said
+	return c.LastIndex == s.LastIndex && c.CommitIndex == s.CommitIndex && c.CurrentTerm == s.CurrentTerm &&
+		c.Has == s.Has && c.Role == s.Role && c.VotedFor == s.VotedFor
 }
 
 // writer returns the record of a server, made on first use.
@@ -176,8 +165,11 @@ func (l *lines) newWriter(id spec.ID) *writer {
 // lose records that lines of any server may have been lost.
 func (l *lines) lose() { l.lost, l.silent = true, true }
 
-// flagLost sets the flags for missing lines on the next replayed action.
+// flagLost notes missing and undated lines, and flags the next replayed action.
 func (l *lines) flagLost(w *writer, a *spec.Action, replay bool) {
+	if a.Flags&spec.Undated != 0 && l.undated.ref == 0 {
+		l.undated = undated{a.Ref, a.Server}
+	}
 	if a.Flags&spec.LinesLost != 0 {
 		l.lose()
 	}

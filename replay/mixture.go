@@ -175,10 +175,14 @@ func (l *lines) repeats(t *trail, m *spec.Message, fingerprint uint64) {
 	t.message, t.again = fingerprint, false
 }
 
-// foreign checks that the local end of a message is the server of the line. Otherwise the names are mixed up.
-func (l *lines) foreign(end spec.ID, how string) {
-	if end != l.action.Server && end != spec.Nil && l.signs.found == nil {
-		l.mixed(how + l.group.NameOf(end))
+// foreign handles a message whose local end is not the server of the line. Then the names are mixed up.
+func (l *lines) foreign(end spec.ID) {
+	switch {
+	case end == spec.Nil || l.signs.found != nil:
+	case l.action.Kind == spec.Send:
+		l.mixed("it sends a message whose sender is " + l.group.NameOf(end))
+	default:
+		l.mixed("it receives a message addressed to " + l.group.NameOf(end))
 	}
 }
 

@@ -6,35 +6,41 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// sends records a sent message, even if its line is late.
-func (l *lines) sends(w *writer, a *spec.Action) {
+// message checks the two ends of a message. It remembers a send, even if its line is late, and looks up a receipt.
+func (l *lines) message(w *writer, a *spec.Action) {
 	m := &a.Message
 	h := m.Fingerprint()
+	own, peer, seen := m.From, m.To, h
+	if a.Kind == spec.Receive {
+		own, peer, seen = peer, own, ^h // ^h keeps a receipt apart from the send of the same message
+	}
+	if of := l.writer(peer); !of.named || !of.known {
+		l.meets(a, peer)
+	}
 	if l.signs.once < settledOnce {
-		l.repeats(w.trail, m, h)
+		l.repeats(w.trail, m, seen)
 	}
-	if m.From != a.Server {
-		l.foreign(m.From, "it sends a message whose sender is ")
+	if own != a.Server {
+		l.foreign(own)
 	}
-	l.sent.add(h)
-}
-
-// arrives checks that a message that arrives was sent. If no line has sent it, lines are
-// missing: that is a flaw of the trace and never a violation.
-func (l *lines) arrives(w *writer, a *spec.Action) {
-	m := &a.Message
-	h := m.Fingerprint()
-	if l.signs.once < settledOnce {
-		l.repeats(w.trail, m, ^h) // ^h keeps a receipt apart from the send of the same message
-	}
-	if m.To != a.Server {
-		l.foreign(m.To, "it receives a message addressed to ")
-	}
-	if l.sent.has(h) {
+	switch {
+	case a.Kind == spec.Send:
+		l.sent.add(h)
+	case l.sent.isRecent(h) || l.sent.has(h):
 		a.Flags &^= spec.Unplaced // the send was on an earlier line
 		l.tallies[sentRule].Verified++
-		return
+	default:
+		l.unsent(a)
 	}
+	if peer == spec.Nil {
+		l.halfSaid(w, a)
+	}
+}
+
+// unsent handles a message that arrives although no line has sent it. Then lines are missing. That is a flaw of the
+// trace and never a violation.
+func (l *lines) unsent(a *spec.Action) {
+	m := &a.Message
 	if m.From == spec.Nil {
 		l.tallies[sentRule].Assumed++
 		return
@@ -106,8 +112,11 @@ func (s *sent) add(h uint64) {
 	}
 }
 
-func (s *sent) has(h uint64) bool {
-	return len(s.recent) > 0 && s.recent[h&uint64(len(s.recent)-1)] == h || s.young.has(h) || s.old.has(h)
+func (s *sent) has(h uint64) bool { return s.isRecent(h) || s.young.has(h) || s.old.has(h) }
+
+// isRecent is the fast path of has.
+func (s *sent) isRecent(h uint64) bool {
+	return len(s.recent) > 0 && s.recent[h&uint64(len(s.recent)-1)] == h
 }
 
 // keep moves a fingerprint from the last messages to the older ones. The table of the

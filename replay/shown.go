@@ -14,7 +14,7 @@ type shown struct {
 func (s *shown) see(a *spec.Action) {
 	s.claims |= a.Before.Has | a.After.Has
 	s.messages |= a.Message.Has
-	s.kinds |= 1 << a.Kind
+	s.kinds |= 1 << (a.Kind & 63)
 	if len(a.Entries) > 0 {
 		s.hashes = s.hashes || a.Entries[0].HasHash
 		s.terms = s.terms || a.Entries[0].Term != 0

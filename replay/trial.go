@@ -56,30 +56,15 @@ func newTrial(g *spec.Group, kin *lines, once bool) *trial {
 	return t
 }
 
-// step replays an action in every reading, and reports whether it breaks anything. What it
-// breaks is in t.found.
-func (t *trial) step(a *spec.Action) bool {
-	if a.Flags&(spec.Unsent|spec.SentElsewhere) != 0 {
-		t.unsent = true
-	}
-	first := t.readings[0]
-	if first.Step(a); len(first.Facts) > 0 {
-		first.observe()
-	}
-	if len(t.readings) == 1 && len(first.Breaches) == 0 {
-		return false // the common case
-	}
-	t.compare(a)
-	return len(t.found) > 0
-}
-
-// compare collects the breaches of the first reading and weighs them against the other readings.
+// compare replays an action in the other readings, and weighs the breaches of the first against them. The result is
+// in t.found.
 func (t *trial) compare(a *spec.Action) {
 	t.found = t.found[:0]
 	for _, b := range t.readings[0].Breaches {
 		t.found = append(t.found, verdictOf{Breach: b, strength: ifComplete})
 	}
 	for k, r := range t.readings[1:] {
+		r.Brief = t.faulty.Len() == 0 // until then its own breaches are not reported
 		r.Step(a)
 		r.observe()
 		t.weigh(r, ifMessages+strength(k)) // ifMessages for the second reading, certain for the third

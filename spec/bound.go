@@ -86,8 +86,8 @@ type Roles uint8
 
 const everyRole Roles = 1<<Follower | 1<<PreCandidate | 1<<Candidate | 1<<Leader
 
-func only(r Role) Roles          { return 1 << r }
-func (rs Roles) has(r Role) bool { return rs>>r&1 != 0 }
+func only(r Role) Roles          { return 1 << (r & 7) } // the mask saves a check for overflow
+func (rs Roles) has(r Role) bool { return rs&only(r) != 0 }
 
 // Votes holds the possible values of votedFor in the current term. {Nil, 2} means that the server has not voted, or
 // has voted for 2.

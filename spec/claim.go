@@ -10,6 +10,9 @@ func (m *Machine) claim(s *server, c *State) {
 		}
 		m.claimTerm(s, c.CurrentTerm, nil)
 	}
+	if c.Has&^HasTerm == 0 {
+		return
+	}
 	// The configuration and the log come before the commit index, which is checked against both.
 	if c.Has&HasRole != 0 && s.roles != only(c.Role) {
 		m.claimRole(s, c.Role)
@@ -17,18 +20,10 @@ func (m *Machine) claim(s *server, c *State) {
 	if c.Has&HasVote != 0 {
 		m.claimVote(s, c.VotedFor)
 	}
-	// Remember the log, so that followConfig can tell which entries are newer than this configuration.
-	if l, one := s.logs.one(); c.Has&HasConfig != 0 && one && l.End != Any {
-		end, _ := m.Lineage.At(l.Base, l.End)
-		s.configIndex, s.configRun = end.Index, end.Run
-	}
 	if c.Has&HasCommittable != 0 {
 		s.committable, s.signs = c.Committable, 0
 	}
-	was := s.configs[1]
-	if c.Has&HasConfig != 0 {
-		m.claimConfig(s, c)
-	}
+	reconfigured := c.Has&HasConfig != 0 && m.claimConfig(s, c)
 	if c.Has&HasSnapshot != 0 {
 		m.claimSnapshot(s, c)
 	}
@@ -38,7 +33,7 @@ func (m *Machine) claim(s *server, c *State) {
 	if c.Has&HasCommit != 0 {
 		m.claimCommit(s, c.CommitIndex)
 	}
-	if s.configs[1] != was && m.Group.Profile.ConfigOnApply {
+	if reconfigured && m.Group.Profile.ConfigOnApply {
 		m.configApplied(s, s.configs[1])
 	}
 	if c.Has&HasApplied != 0 {

@@ -4,14 +4,20 @@ import "slices"
 
 // Membership changes: Raft §6, thesis §4.
 
-// claimConfig checks the configuration that a line shows to be in force.
-func (m *Machine) claimConfig(s *server, c *State) {
-	if s.configs[1] != c.Config {
+// claimConfig checks the configuration that a line shows to be in force, and reports whether it has changed.
+func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
+	// Remember the log, so that followConfig can tell which entries are newer than this configuration.
+	if l, one := s.logs.one(); !m.Group.Profile.ConfigOnApply && one && l.End != Any {
+		end, _ := m.Lineage.At(l.Base, l.End)
+		s.configIndex, s.configRun = end.Index, end.Run
+	}
+	if changed = s.configs[1] != c.Config; changed {
 		m.followsByStep(s, m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
 		m.leavesConfig(s)
 	}
 	s.configs[1], s.applies, s.configAt = c.Config, 0, m.ref
 	m.trail(c.Config).shown = m.ref
+	return changed
 }
 
 // configWritten records a configuration entry that is written to the log of s. It is in force at once, unless the

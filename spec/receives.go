@@ -7,9 +7,8 @@ import "slices"
 // receives replays the arrival of a message at s.
 func (m *Machine) receives(s *server, a *Action) {
 	msg := &a.Message
-	from := m.server(msg.From)
 	if a.Flags&Unsent != 0 {
-		from.unbound() // some of the sender's lines are missing
+		m.server(msg.From).unbound() // some of the sender's lines are missing
 	}
 	if s.anyRequest && a.Before.Has&HasCommit != 0 && m.seesReceipts() {
 		s.anyRequest = false // earlier messages have taken effect by now
@@ -31,7 +30,7 @@ func (m *Machine) receives(s *server, a *Action) {
 		}
 	}
 	if msg.Success || msg.Type == RequestVoteRequest {
-		m.proves(from, msg)
+		m.proves(m.server(msg.From), msg)
 	}
 	if msg.Type == AppendEntriesResponse && msg.Has&MsgLeaderMatch != 0 {
 		m.keepsMatch(s, msg.From, msg)
@@ -179,9 +178,14 @@ func (m *Machine) requested(s *server, msg *Message) {
 	l, one := s.logs.one()
 	// Drop the requests that are stale, or whose entries s already has. A vague snapshot goes too, because it would
 	// allow any log for the rest of the term.
-	s.requests.of = slices.DeleteFunc(s.requests.of, func(r request) bool {
-		return r.Term < s.term.Lo.N || one && (!r.vague() || r.Type == InstallSnapshotRequest) && m.holds(l, r.log) == Holds
-	})
+	pending := s.requests.of[:0]
+	for i := range s.requests.of {
+		r := &s.requests.of[i]
+		if r.Term >= s.term.Lo.N && !(one && (!r.vague() || r.Type == InstallSnapshotRequest) && m.holds(l, r.log) == Holds) {
+			pending = append(pending, *r)
+		}
+	}
+	s.requests.of = pending
 	r := s.requests.add(msg, m.by)
 	r.log = m.branch(r.Term, r.end())
 	if r.Term > s.term.Lo.N || s.roles != only(Leader) { // a leader takes no entries in its own term

@@ -9,17 +9,20 @@ const everything = ShowsTerm | ShowsRole | ShowsVote | ShowsReceives | ShowsSend
 
 // since widens the state of s by the steps that the log does not promise to show.
 func (m *Machine) since(s *server) {
+	if !m.believes(ShowsSnapshots) {
+		s.snapshot.covers.upTo(Any, m.by)
+	}
+	if !m.believes(ShowsApply | ShowsRestart) {
+		s.applied = unbounded
+	}
+	if m.believes(everything&^(ShowsSnapshots|ShowsApply)) && !s.anyRequest {
+		return
+	}
 	if !m.seesReceipts() {
 		s.anyRequest, s.anyAnswer = true, true
 	}
 	if !m.believes(ShowsRestart) {
 		s.commit.Lo.N = 0 // a restart forgets it
-	}
-	if !m.believes(ShowsSnapshots) {
-		s.snapshot.covers.upTo(Any, m.by)
-	}
-	if !m.believes(ShowsApply) || !m.believes(ShowsRestart) {
-		s.applied = unbounded
 	}
 	if m.early() {
 		m.mayHaveActed(s)
