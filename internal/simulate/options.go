@@ -20,7 +20,7 @@ type Options struct {
 	Joint           bool // membership changes by joint configurations
 	Batch           int  // entries in one request, at most
 	Bootstrap       bool // every log begins with the first configuration, 1@1, in term 1
-	Calm            bool // the network and the state machines keep up, and nobody times out while there is a leader
+	Calm            bool // the network and the state machines keep up, every request is answered, and nobody times out while there is a leader
 
 	// Watch, if set, is called after every action. Tests compare the true state of
 	// each server with what the lines have shown of it.

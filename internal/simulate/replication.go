@@ -97,7 +97,7 @@ func (c *Cluster) appendRequested(s *server, p *packet) {
 	c.follow(s, m.Term)
 	end := m.LogIndex + m.Entries
 	if m.LogIndex < s.snapshot.Index {
-		if end <= s.snapshot.Index {
+		if end <= s.snapshot.Index && !c.o.Calm {
 			return // an old request, all of which the snapshot covers
 		}
 	} else if e, ok := s.at(m.LogIndex); !ok || e.Term != m.LogTerm {
@@ -125,7 +125,7 @@ func (c *Cluster) appendRequested(s *server, p *packet) {
 		c.act(spec.Action{Kind: spec.AdvanceCommitIndex, Server: s.id,
 			After: spec.State{Has: spec.HasCommit, CommitIndex: commit}})
 	}
-	answer.Success, answer.Match = true, end
+	answer.Success, answer.Match = true, max(end, s.snapshot.Index)
 	answer.Has |= spec.MsgMatch
 	c.send(s, packet{message: answer})
 }

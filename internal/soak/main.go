@@ -2,8 +2,7 @@
 // long time, in the native format, to standard output: what `make soak` pipes
 // into tracecheck to see that its memory stays flat.
 //
-// With -storm it does not stay flat, because tracecheck remembers each term that had a leader. Without it, the
-// cluster of seed 1 stops committing after about 82,000 entries, so the rest of the run tests no new entries.
+// With -storm it does not stay flat, because tracecheck remembers each term that had a leader.
 package main
 
 import (
