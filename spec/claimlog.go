@@ -16,9 +16,7 @@ func (m *Machine) claimLog(s *server, c *State) {
 		m.needsRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
 	}
 	m.logEnds(s, c.LastIndex, c.lastTerm(), nil)
-	if c == &m.action.After {
-		s.logShown = m.ref
-	}
+	s.logShown = m.ref
 	switch { // everything it appended as leader is visible now
 	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N):
 		s.mayAppend(m.Group.Profile.BootstrapTerm) // bootstrapping appends entries without a leader

@@ -85,10 +85,10 @@ func (m *Machine) arrives(s *server, msg *Message) {
 		if msg.Type == InstallSnapshotRequest {
 			s.snapshot.offered = request{Message: *msg, by: m.by}
 		}
+		m.leads(msg.From, msg.Term)
 		if msg.Term < s.term.Lo.N { // from a stale leader, so s must refuse it
 			return
 		}
-		m.leads(msg.From, msg.Term)
 		s.roles |= only(Follower)
 		m.requested(s, msg)
 	}

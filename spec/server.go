@@ -54,7 +54,7 @@ type server struct {
 	stood       uint64 // the term of its last Timeout
 	committable uint64 // [Profile.SignedCommits]: the index of the last entry that may end a commit
 	signs       uint64 // the index of the next one, which it is about to append as leader; 0 if there is none
-	logShown    Ref    // the last line that showed its log after the step
+	logShown    Ref    // the last line that showed its log, with no step after that
 	logEndIn    uint64 // its term when a line last showed the end of its log
 	restartedAt Ref    // the last line before which a restart was assumed
 	restarts    int    // shown or assumed
