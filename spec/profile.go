@@ -39,8 +39,8 @@ type Profile struct {
 	// one comes late and says less. raft.tla to the letter.
 	MatchAsLastSaid bool
 
-	// SendsAfterStepDown: a separate task sends to each peer, and may send one more message after the leader or
-	// candidate has stepped down.
+	// SendsAfterStepDown: a leader or candidate builds a request, and a separate task may send it after the role has
+	// changed. For Raft, that is only a delayed message.
 	SendsAfterStepDown bool
 
 	// AsksBeforeVoting: a candidate may ask others for their votes before its own

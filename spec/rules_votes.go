@@ -86,8 +86,8 @@ var (
 		ID: "V09", Name: "vote-request-from-candidate",
 		Statement: "only a candidate asks for votes",
 		Formula:   "i sends RequestVoteRequest ⇒ state[i] = Candidate",
-		Doc:       "Votes requested outside an election may be counted in the wrong one. The rule does not apply to pre-votes.",
-		Breaks:    "1 becomes leader of term 4; 1 asks 3 for its vote of term 4",
+		Doc:       "Votes requested outside an election may be counted in the wrong one. The rule does not apply to pre-votes. With sendsAfterStepDown, the default of the native format, a former candidate may still send its requests.",
+		Breaks:    "1 votes for 2 in term 4; 1 asks 3 for its vote of term 4",
 		Allowed:   "1 becomes candidate of term 4; 1 asks 2 and 3 for their votes, as often as it likes",
 		Causes:    "requests are sent again by a timer that outlives the election",
 		Cite:      "raft.tla RequestVote: state[i] = Candidate", Needs: ShowsRole | ShowsSends, Faults: "F13",
@@ -149,7 +149,7 @@ var (
 		Doc:       "The receiver uses the term to decide whether to step down or ignore the message. A server need not enter a higher term, for example under a lease. It then answers with its current term.",
 		Breaks:    "3 is in term 5; it answers with term 4",
 		Allowed:   "3 is in term 5; a lease makes it refuse a vote of term 6; it answers with term 5",
-		Causes:    "a message is built before the term changes and sent after it, the term is copied from the request",
+		Causes:    "an answer is built before the term changes and sent after it, the term is copied from the request",
 		Cite:      "raft.tla: mterm |-> currentTerm[i] in every Send", Needs: ShowsTerm | ShowsSends, Faults: "F32 F46",
 	}
 )

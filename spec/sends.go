@@ -88,17 +88,11 @@ func (m *Machine) asksForVote(s *server, msg *Message) {
 	m.decide(CandidateOffersOwnLog, Holds)
 }
 
-// sentLate is the help for a request that may have been built before the state of its sender changed.
-const sentLate = "if the request was built earlier and sent by another thread, record it where it is built, or set sendsAfterStepDown in the profile"
-
 // needsRole checks that s has the role that a step needs. deed says what it does.
 func (m *Machine) needsRole(s *server, r Role, rule *Rule, deed string) {
 	if b := m.breaks(rule, s, s.is(r)); b != nil {
 		b.Message = sprintf("server %s %s in term %d; it is %s, and only a %s does that", m.Name(s.id), deed, s.term.Lo.N, s.role, r)
 		b.Allowed = sprintf("becoming %s first", r)
-		if rule == VoteRequestFromCandidate {
-			b.Help = sentLate
-		}
 		m.finish(b, deed, FieldAction, FieldRole, FieldTerm)
 	}
 }
@@ -242,13 +236,24 @@ func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 	if !m.Group.Profile.SendsAfterStepDown {
 		return false
 	}
+	past := 0 < msg.Term && msg.Term < s.term.Lo.N
 	switch msg.Type {
 	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
-		leader := m.leaderOf(msg.Term)
-		// s may have led the term of the message, and may have stopped leading since.
-		return (leader == s.id || leader == Nil) && (msg.Term < s.term.Lo.N || m.reading != NothingMissing || !s.roles.has(Leader))
+		// A leader of term 4 had no entry of term 5, so such a request was built after it stepped down.
+		return (past || s.is(Leader) != Holds) && max(msg.LogTerm, msg.LastTerm) <= msg.Term && m.mayHaveLed(s, msg.Term)
 	case RequestVoteRequest:
-		return msg.Term < s.term.Lo.N || s.roles != only(Candidate)
+		if v, proven := s.disk.vote(msg.Term); past {
+			return !proven || v.candidate == s.id
+		}
+		// It may have campaigned in its current term, and the election is over.
+		return msg.Term == s.term.Lo.N && s.vote.may(s.id) && (!s.roles.has(Candidate) || m.leaderOf(msg.Term) != Nil)
 	}
 	return false
+}
+
+// mayHaveLed reports whether s has led a term, or may have led it without a line that shows it.
+func (m *Machine) mayHaveLed(s *server, term uint64) bool {
+	leader := m.leaderOf(term)
+	unseen := term <= s.firstTerm || !m.believes(ShowsRole|ShowsTerm) && term <= s.term.Lo.N
+	return leader == s.id || leader == Nil && unseen && (term < s.term.Lo.N || s.role == Follower && s.vote.may(s.id))
 }

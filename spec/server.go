@@ -51,6 +51,7 @@ type server struct {
 
 	acted       bool   // it has lines in the trace
 	restored    bool   // it has started, and no line has shown the term that it read back
+	firstTerm   uint64 // the first term that a line has shown since the start of the trace, or since a gap
 	stood       uint64 // the term of its last Timeout
 	committable uint64 // [Profile.SignedCommits]: the index of the last entry that may end a commit
 	signs       uint64 // the index of the next one, which it is about to append as leader; 0 if there is none

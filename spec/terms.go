@@ -80,8 +80,6 @@ func (m *Machine) wrongTerm(s *server, term uint64, rule *Rule) {
 		b.Message = sprintf("server %s sent %s to %s in term %d; its own term is %d", m.Name(s.id), msg.Type, m.Name(msg.To), term, own)
 		if rule == VoteInCurrentTerm {
 			b.Message = sprintf("server %s granted %s its vote of term %d; its own term is %d", m.Name(s.id), m.Name(msg.To), term, own)
-		} else if term < own && (msg.Type == RequestVoteRequest || msg.Type == AppendEntriesRequest) {
-			b.Help = sentLate
 		}
 		b.Allowed = sprintf("a message of term %d", own)
 		m.finish(b, sprintf("sends %s of term %d", msg.Type, term), FieldTerm, FieldMessageTerm)
@@ -98,6 +96,9 @@ func (m *Machine) enter(s *server, term uint64) {
 	if known && !s.restored && !m.quiet {
 		// termTooLow reports a term that falls. min keeps this fact from reporting one.
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: min(s.term.Lo.N, term)})
+	}
+	if !known {
+		s.firstTerm = term
 	}
 	m.MaxTerm = max(m.MaxTerm, term)
 	s.term.set(term, m.by)

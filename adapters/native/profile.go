@@ -12,7 +12,7 @@ import (
 
 // Presets are the profiles that a header may name.
 var Presets = map[string]spec.Profile{
-	"raft":  {Name: "raft", SelfVoteOnTimeout: true},
+	"raft":  {Name: "raft", SelfVoteOnTimeout: true, SendsAfterStepDown: true},
 	"paper": {Name: "paper"},
 	"etcd-raft": {Name: "etcd-raft", SelfVoteOnTimeout: true, AsksBeforeVoting: true, SelfAck: true, ConfigOnApply: true,
 		BootstrapTerm: 1, RolesAnnounced: true, WholeRequests: true},

@@ -32,6 +32,7 @@ var profiles = map[string]func(p *spec.Profile){
 	"announced":         func(p *spec.Profile) { p.RolesAnnounced = true },
 	"votes-unsent":      func(p *spec.Profile) { p.VoteAnswersUnsent = true },
 	"whole-requests":    func(p *spec.Profile) { p.WholeRequests = true },
+	"sends-late":        func(p *spec.Profile) { p.SendsAfterStepDown = true },
 	"request-term":      func(p *spec.Profile) { p.ReplyInRequestTerm = true },
 }
 
