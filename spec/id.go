@@ -113,12 +113,9 @@ func (s Set) one() (id ID, ok bool) {
 // Members returns the servers of s in ascending order.
 func (s Set) Members() []ID {
 	ids := make([]ID, 0, s.Len())
-	for w := s.low; w != 0; w &= w - 1 {
-		ids = append(ids, ID(bits.TrailingZeros64(w)))
-	}
-	for i, word := range s.high {
+	for i, word := range append([]uint64{s.low}, s.high...) {
 		for w := word; w != 0; w &= w - 1 {
-			ids = append(ids, ID(64*(i+1)+bits.TrailingZeros64(w)))
+			ids = append(ids, ID(64*i+bits.TrailingZeros64(w)))
 		}
 	}
 	return ids

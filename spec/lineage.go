@@ -136,29 +136,8 @@ func (l *Lineage) back(r *Run, index uint64) Tip {
 	return r.Parent
 }
 
-// Stretch is a part of a log whose entries are of one term.
-type Stretch struct{ First, Last, Term uint64 }
-
-// Stretches splits the log that ends with index@term by term, oldest first. It omits parts that are unknown or
-// contradictory.
-func (l *Lineage) Stretches(index, term uint64) (log []Stretch) {
-	t := Tip{index, l.Find(term)}
-	for steps := 0; t.Index > 0 && t.Run != 0 && steps < len(l.runs); steps++ { // the bound guards against cycles
-		r := &l.runs[t.Run]
-		if slices.Contains(l.varied, r.Term) {
-			break
-		}
-		if r.Low != 0 && r.Low <= t.Index {
-			log = append(log, Stretch{r.Low, t.Index, r.Term})
-		}
-		if !r.Rooted {
-			break
-		}
-		t = r.Parent
-	}
-	slices.Reverse(log)
-	return log
-}
+// Varied reports whether the trace contradicts itself about the entries of a term.
+func (l *Lineage) Varied(term uint64) bool { return slices.Contains(l.varied, term) }
 
 // Branch returns the log of the leader of run r, up to index. It returns false if the lineage is not known that far
 // back.
@@ -166,7 +145,7 @@ func (l *Lineage) Branch(r RunID, index uint64) (Tip, bool) {
 	if l.Covers(r, index) {
 		return Tip{index, r}, true
 	}
-	if r == 0 || l.runs[r].Low == 0 {
+	if l.runs[r].Low == 0 {
 		return Tip{Index: index}, index == 0
 	}
 	return l.At(Tip{max(index, l.runs[r].End, l.runs[r].Low), r}, index)
@@ -212,23 +191,18 @@ func (l *Lineage) Common(a, b Tip) (Tip, bool) {
 		if a.Index == 0 {
 			return Tip{}, true
 		}
-		if a.Run == 0 || b.Run == 0 {
-			return Tip{}, false
-		}
 		// a ends no later than b: cut b down to a's length.
 		at, known := l.At(b, a.Index)
-		if !known {
-			return Tip{}, false
+		if !known || a.Run == 0 {
+			break
 		}
 		if at.Run == a.Run {
 			return a, true
 		}
 		// They differ at a.Index. Step back out of the run with the higher term: it cannot be in the common prefix.
 		x, y := &l.runs[a.Run], &l.runs[at.Run]
-		if y.Term > x.Term {
-			x, b, at = y, a, a
-		} else {
-			b = at
+		if b = at; y.Term > x.Term {
+			x, b = y, a
 		}
 		if !x.Rooted {
 			return Tip{}, false
@@ -243,13 +217,10 @@ func (l *Lineage) Common(a, b Tip) (Tip, bool) {
 // is known; if not, the term goes on with a variant.
 func (l *Lineage) Lead(term uint64, leader ID, t Tip, known bool, ref Ref) (RunID, bool) {
 	id := l.Open(term)
-	if id == 0 {
-		return 0, true
-	}
-	if r := &l.runs[id]; r.Leader == Nil {
+	if r := &l.runs[id]; id != 0 && r.Leader == Nil {
 		r.Leader, r.Ref = leader, ref
 	}
-	if !known {
+	if !known || id == 0 {
 		return id, true
 	}
 	return l.follow(id, t, ref)

@@ -1,7 +1,6 @@
 package spec
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -41,14 +40,6 @@ func TestLineageAgainstLogs(t *testing.T) {
 				require.Equal(t, Holds, l.HasTerm(tips[i], uint64(n+1), logs[i][n]))
 			}
 			require.Equal(t, Fails, l.HasTerm(tips[i], uint64(len(logs[i])+1), term))
-			if n := len(logs[i]); n > 0 {
-				var terms []uint64
-				for _, s := range l.Stretches(uint64(n), logs[i][n-1]) {
-					require.EqualValues(t, len(terms)+1, s.First)
-					terms = append(terms, slices.Repeat([]uint64{s.Term}, int(s.Last-s.First+1))...)
-				}
-				require.Equal(t, logs[i], terms)
-			}
 			for j := range logs {
 				common := 0
 				for common < min(len(logs[i]), len(logs[j])) && logs[i][common] == logs[j][common] {

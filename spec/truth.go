@@ -4,7 +4,7 @@ package spec
 // the trace does not show. Only Fails is a breach.
 type Truth uint8
 
-// The three values of [Truth].
+// The three values of [Truth]. Unknown is the least.
 const (
 	Unknown Truth = iota // the trace does not show enough; counted as assumed
 	Holds                // the guard holds; counted as verified
@@ -23,22 +23,16 @@ func Is(b bool) Truth {
 
 // And is Fails if either side fails, otherwise Unknown if either is unknown.
 func (t Truth) And(u Truth) Truth {
-	switch {
-	case t == Fails || u == Fails:
+	if t == Fails || u == Fails {
 		return Fails
-	case t == Unknown || u == Unknown:
-		return Unknown
 	}
-	return Holds
+	return min(t, u)
 }
 
 // Or is Holds if either side holds, otherwise Unknown if either is unknown.
 func (t Truth) Or(u Truth) Truth {
-	switch {
-	case t == Holds || u == Holds:
+	if t == Holds || u == Holds {
 		return Holds
-	case t == Unknown || u == Unknown:
-		return Unknown
 	}
-	return Fails
+	return min(t, u)
 }

@@ -189,6 +189,24 @@ func (p *page) signs(m *story.Moment, on func(sign int, ids ...spec.ID)) {
 // maxStretches limits how many terms of a log a row shows. It keeps the latest.
 const maxStretches = 24
 
+// stretchesOf splits the log that ends with index@term by term, oldest first. It omits parts that are unknown or
+// contradictory.
+func stretchesOf(l *spec.Lineage, index, term uint64) stretches {
+	log, t := stretches{}, spec.Tip{Index: index, Run: l.Find(term)}
+	for range maxStretches {
+		r := l.Run(t.Run)
+		if t.Index == 0 || l.Varied(r.Term) {
+			break
+		}
+		if l.Covers(t.Run, t.Index) {
+			log = append(log, [3]uint64{r.Low, t.Index, r.Term})
+		}
+		t = r.Parent // the empty log if it is not known
+	}
+	slices.Reverse(log)
+	return log
+}
+
 // addStates adds the state and the log of each server after a line.
 func (p *page) addStates(to *row, all []spec.State, servers []spec.ID) {
 	to.States = p.states(all, servers)
@@ -197,10 +215,7 @@ func (p *page) addStates(to *row, all []spec.State, servers []spec.ID) {
 		if int(id) < len(all) {
 			s := &all[id]
 			if s.Has&spec.HasLastIndex != 0 && s.Has&spec.HasLastTerm != 0 && p.story.Lineage != nil {
-				all := p.story.Lineage.Stretches(s.LastIndex, s.LastTerm)
-				for _, x := range all[max(0, len(all)-maxStretches):] {
-					log = append(log, [3]uint64{x.First, x.Last, x.Term})
-				}
+				log = stretchesOf(p.story.Lineage, s.LastIndex, s.LastTerm)
 			}
 			if s.Has&spec.HasCommit != 0 {
 				commit = s.CommitIndex
