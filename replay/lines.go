@@ -13,13 +13,15 @@ import (
 // It passes its results to the machines as flags of the action: [spec.LinesLost], [spec.OwnLinesLost], [spec.Unsent]
 // and [spec.Unplaced].
 type lines struct {
-	group   *spec.Group
-	writers []*writer // by server ID
-	sent    sent
-	acting  int  // how many servers have lines
-	hole    bool // a server's line numbers have revealed a gap
-	lost    bool // lines of any server are missing before the next one that is replayed
-	silent  bool // lost lines may have included sends
+	group     *spec.Group
+	writers   []*writer // by server ID
+	sent      sent
+	acting    int  // how many servers have lines
+	hole      bool // a server's line numbers have revealed a gap
+	lost      bool // lines of any server are missing before the next one that is replayed
+	unmatched bool // a message has arrived that no line sends
+	silent    bool // lost lines may have included sends
+	calm      bool // no line is missing, no server is starting, and no seam is open
 
 	signs *signs // evidence of mixed or misordered lines
 	round round  // the current round of restarts
@@ -91,7 +93,8 @@ func newLines(g *spec.Group, kin *lines) *lines {
 	return l
 }
 
-// look checks a line and reports whether to replay it. Its flaws are in l.flaws until the next call.
+// look checks a line and reports whether to replay it. Its flaws are in l.flaws until the next call. A line that is
+// not replayed always has one.
 func (l *lines) look(a *spec.Action) (replay bool) {
 	l.action, l.flaws = a, l.flaws[:0]
 	w := l.writer(a.Server)
@@ -103,22 +106,14 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	default:
 		replay = l.inSequence(w, a)
 	}
-	if l.lost || w.gap || a.Flags&(spec.LinesLost|spec.SentElsewhere|spec.Undated) != 0 {
-		l.flagLost(w, a, replay)
-	}
-	if l.group.Doubled() {
-		l.mixed("a configuration names a server twice")
-	}
-	// The fast path: no server is starting, and this one simply goes on.
-	if w.settled && l.round.starts == 0 && !starts(a) && !(l.group.Guessed && w.mayBegin()) &&
-		(w.stays(&a.Before) || w.saysAgain(&a.Before)) && (w.stays(&a.After) || w.saysAgain(&a.After)) {
+	// On nearly every line, nothing is missing, nobody is starting, and the server simply goes on.
+	const unusual = spec.LinesLost | spec.SentElsewhere | spec.Undated | spec.Restarted
+	if l.calm && w.calm == w && a.Flags&unusual == 0 && a.Kind != spec.Restart && !l.group.Doubled() &&
+		(w.stays(&a.Before) || w.goesOn(&a.Before)) && (w.stays(&a.After) || w.goesOn(&a.After)) {
 		w.at.ref, w.at.shown = a.Ref, a.Before.Has|a.After.Has
 		l.signs.beginnings.lines++
 	} else {
-		l.places(w, a)
-	}
-	if l.seam.open {
-		l.crossed(w, a)
+		l.lookClosely(w, a, replay)
 	}
 	if a.Kind == spec.Send || a.Kind == spec.Receive {
 		l.message(w, a)
@@ -126,25 +121,24 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	return replay
 }
 
-// places checks the state and the vote that a line shows.
-func (l *lines) places(w *writer, a *spec.Action) {
+// lookClosely checks the state and the vote that a line shows, and what may be missing before it.
+func (l *lines) lookClosely(w *writer, a *spec.Action, replay bool) {
+	l.flagLost(w, a, replay)
+	if l.group.Doubled() {
+		l.mixed("a configuration names a server twice")
+	}
 	if (a.Before.Has|a.After.Has)&spec.HasVote != 0 {
 		l.votes(w, a, &a.Before)
 		l.votes(w, a, &a.After)
 	}
 	l.follow(w, a)
-	if a.After.Has != 0 {
-		w.said = a.After
-	} else if a.Before.Has != 0 {
-		w.said = a.Before
+	if l.seam.open {
+		l.crossed(w, a)
 	}
-}
-
-// saysAgain reports whether c shows the same place as the last claim.
-func (t *trail) saysAgain(c *spec.State) bool {
-	s := &t.said
-	return c.LastIndex == s.LastIndex && c.CommitIndex == s.CommitIndex && c.CurrentTerm == s.CurrentTerm &&
-		c.Has == s.Has && c.Role == s.Role && c.VotedFor == s.VotedFor
+	l.calm, w.calm = !l.lost && l.round.starts == 0 && !l.seam.open, nil
+	if w.settled && !w.gap && !(l.group.Guessed && w.mayBegin()) {
+		w.calm = w
+	}
 }
 
 // writer returns the record of a server, made on first use.
@@ -163,7 +157,7 @@ func (l *lines) newWriter(id spec.ID) *writer {
 }
 
 // lose records that lines of any server may have been lost.
-func (l *lines) lose() { l.lost, l.silent = true, true }
+func (l *lines) lose() { l.lost, l.silent, l.calm = true, true, false }
 
 // flagLost notes missing and undated lines, and flags the next replayed action.
 func (l *lines) flagLost(w *writer, a *spec.Action, replay bool) {
@@ -174,7 +168,7 @@ func (l *lines) flagLost(w *writer, a *spec.Action, replay bool) {
 		l.lose()
 	}
 	if a.Flags&spec.SentElsewhere != 0 {
-		l.silent = true
+		l.silent, l.unmatched = true, true
 	}
 	if !replay { // keep the flags for the next line that is replayed
 		return

@@ -64,7 +64,8 @@ func (l *lines) follow(w *writer, a *spec.Action) {
 		l.beginAgain(w, a, starts(a))
 	}
 	t := w.trail
-	if !t.stays(&a.Before) && !t.goesOn(l.group, &a.Before) || !t.stays(&a.After) && !t.goesOn(l.group, &a.After) {
+	if !t.stays(&a.Before) && !t.goesOn(&a.Before) || !t.stays(&a.After) && !t.goesOn(&a.After) ||
+		t.at.group != l.group.Index && (a.Before.Has|a.After.Has)&spec.HasVote != 0 { // ids differ between groups
 		l.moves(w, a)
 	}
 	t.at.ref, t.at.shown = a.Ref, a.Before.Has|a.After.Has

@@ -29,7 +29,7 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 			missing = fmt.Sprintf("line %d of server %s is", last+1, l.name())
 		}
 		l.flaw(numberRule, inServer, "%s missing; its steps in that gap are unknown", missing)
-		w.gap, w.silent, l.hole = true, true, true
+		w.gap, w.silent, l.hole, w.calm = true, true, true, nil
 	}
 	w.seq = a.Seq
 	return true
@@ -49,7 +49,7 @@ func (l *lines) inTime(w *writer, a *spec.Action) bool {
 		l.tallies[timeRule].Verified++
 		return true
 	}
-	w.gap = true
+	w.gap, w.calm = true, nil
 	// In 10, 99, 11, 12, 13, 14 the wrong stamp is 99. So count the late lines that continue in order from 10.
 	if a.Seq < w.before || w.early > 0 && a.Seq < w.late {
 		w.early = 0

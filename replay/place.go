@@ -10,8 +10,10 @@ import (
 type place struct {
 	ref         spec.Ref // the last line that showed it there
 	term        uint64
-	log, commit uint64 // the index of its last entry, and its commit index
-	vote        string // a name, because groups that share a trail have different ids; empty for no vote
+	log, commit uint64  // the index of its last entry, and its commit index
+	vote        string  // a name, because groups that share a trail have different ids; empty for no vote
+	group       uint32  // the group that showed the vote
+	voteID      spec.ID // the id of the vote in that group
 	leads       bool
 	has         spec.StateFields // which of these are known
 	shown       spec.StateFields // which of these the last line showed
@@ -28,7 +30,7 @@ func (p place) with(g *spec.Group, c *spec.State) place {
 		p.has &^= spec.HasVote | spec.HasRole
 	}
 	if c.Has&spec.HasVote != 0 {
-		p.vote = voteOf(g, c)
+		p.vote, p.group, p.voteID = voteOf(g, c), g.Index, c.VotedFor
 	}
 	if c.Has&spec.HasRole != 0 {
 		p.leads = c.Role == spec.Leader
@@ -65,11 +67,11 @@ func (p *place) String() string {
 // trail is the recent history of states under one server name.
 type trail struct {
 	at    place
-	said  spec.State // the last claim that was examined, see [trail.saysAgain]
-	left  []place    // the latest places that the lines jumped away from
-	last  int        // the index of the latest of them
-	rose  int        // how often a term or a commit index has risen
-	fresh bool       // the server has just started, and may have lost some of what it had
+	calm  *writer // the writer of its last line, if that one is past its start and misses no line; otherwise nil
+	left  []place // the latest places that the lines jumped away from
+	last  int     // the index of the latest of them
+	rose  int     // how often a term or a commit index has risen
+	fresh bool    // the server has just started, and may have lost some of what it had
 
 	beginning beginning
 
@@ -83,16 +85,16 @@ const mostLeft = 8
 
 // stays reports whether c shows at most the unchanged term.
 func (t *trail) stays(c *spec.State) bool {
-	return c.Has&^spec.HasTerm == 0 && (c.Has == 0 || c.CurrentTerm == t.at.term && t.at.has&spec.HasTerm != 0)
+	return c.Has == 0 || c.Has == spec.HasTerm&t.at.has && c.CurrentTerm == t.at.term
 }
 
 // goesOn is the fast path. It reports whether c shows the same state or only a higher last or commit index, and
 // records those. A leader whose commit index rises may have jumped to an earlier place, so it takes the slow path.
-func (t *trail) goesOn(g *spec.Group, c *spec.State) bool {
+func (t *trail) goesOn(c *spec.State) bool {
 	p := &t.at
 	if c.Has&placed&^p.has != 0 ||
 		c.Has&spec.HasTerm != 0 && c.CurrentTerm != p.term ||
-		c.Has&spec.HasVote != 0 && voteOf(g, c) != p.vote ||
+		c.Has&spec.HasVote != 0 && c.VotedFor != p.voteID ||
 		c.Has&spec.HasRole != 0 && (c.Role == spec.Leader) != p.leads ||
 		c.Has&spec.HasLastIndex != 0 && c.LastIndex < p.log ||
 		c.Has&spec.HasCommit != 0 && c.CommitIndex < p.commit {

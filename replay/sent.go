@@ -60,6 +60,7 @@ func (l *lines) unsent(a *spec.Action) {
 	a.Flags |= spec.Unplaced // the send and the lines around it may come later
 	if b.LinesMissing {
 		a.Flags |= spec.Unsent
+		l.unmatched = true
 		b.Message += "; so lines of server " + sender + " are missing"
 	} else {
 		b.Message += ", and none of its lines is missing"
@@ -84,11 +85,10 @@ const remembered = 1 << 15
 // CPU cache.
 const recents = 1 << 10
 
-// sent remembers the fingerprints of messages: the last ones, and two generations of
-// older ones. When the younger generation is full, the older one is forgotten. From
-// then on a message that is not found may have been sent anyway.
+// sent remembers the fingerprints of messages, in two generations. When the younger one is full, the older one is
+// forgotten. From then on a message that is not found may have been sent anyway.
 type sent struct {
-	recent     []uint64 // the fingerprint h at h mod its length, until another takes its place
+	recent     []uint64 // a cache: the fingerprint h at h mod its length, until another takes its place
 	young, old generation
 	forgot     bool
 }
@@ -101,15 +101,14 @@ type generation struct {
 }
 
 func (s *sent) add(h uint64) {
-	if len(s.recent) == 0 {
-		s.recent = make([]uint64, 16)
+	if s.isRecent(h) { // heartbeats repeat
+		return
 	}
-	last := &s.recent[h&uint64(len(s.recent)-1)]
-	was := *last
-	*last = h
-	if was != 0 && was != h {
-		s.keep(was)
+	if len(s.young.list) == cap(s.young.list) {
+		s.makeRoom()
 	}
+	s.recent[h&uint64(len(s.recent)-1)] = h
+	s.young.list = append(s.young.list, h)
 }
 
 func (s *sent) has(h uint64) bool { return s.isRecent(h) || s.young.has(h) || s.old.has(h) }
@@ -119,23 +118,23 @@ func (s *sent) isRecent(h uint64) bool {
 	return len(s.recent) > 0 && s.recent[h&uint64(len(s.recent)-1)] == h
 }
 
-// keep moves a fingerprint from the last messages to the older ones. The table of the
-// last ones grows with their number, so that many groups of few messages stay small.
-func (s *sent) keep(h uint64) {
-	if len(s.young.list) == remembered {
+// makeRoom enlarges the young generation, or begins a new one. The tables start small, so that many groups of few
+// messages need little memory.
+func (s *sent) makeRoom() {
+	n := len(s.young.list)
+	if n == remembered {
 		s.forgot = s.forgot || len(s.old.list) > 0
 		s.young, s.old = s.old, s.young
 		s.young.list, s.young.n = s.young.list[:0], 0
 		clear(s.young.set)
 	}
-	s.young.list = append(s.young.list, h)
-	if n := len(s.recent); len(s.young.list) > 4*n && n < recents {
-		last := s.recent
-		s.recent = make([]uint64, 4*n)
-		for _, h := range last {
-			if h != 0 {
-				s.recent[h&uint64(4*n-1)] = h
-			}
+	if room := min(max(16, 2*n), remembered); cap(s.young.list) < room {
+		s.young.list = append(make([]uint64, 0, room), s.young.list...)
+	}
+	if len(s.recent) < recents {
+		s.recent = make([]uint64, cap(s.young.list)/2)
+		for _, h := range s.young.list {
+			s.recent[h&uint64(len(s.recent)-1)] = h
 		}
 	}
 }

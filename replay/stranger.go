@@ -34,7 +34,7 @@ const enoughPeers = 3
 // line.
 func (l *lines) halfSaid(w *writer, a *spec.Action) {
 	a.Kind, a.Message = spec.Observe, spec.Message{}
-	l.lost, w.gap = true, true
+	l.lost, w.gap, l.calm = true, true, false
 }
 
 // isServer reports whether a name is known to be that of a server.

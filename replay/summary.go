@@ -59,7 +59,7 @@ func (c *Checker) Finish() *Summary {
 			continue
 		}
 		live = append(live, t)
-		book := t.readings[0]
+		book := t.first.Book
 		s.Groups++
 		s.Servers += t.group.Servers()
 		s.Elections += book.Elections
@@ -165,7 +165,7 @@ func (c *Checker) settle(s *Summary) {
 
 // ofUser reports whether the group is checked against a user's specification.
 func (t *trial) ofUser() bool {
-	_, is := t.readings[0].Decided(own.Rules[0])
+	_, is := t.first.Decided(own.Rules[0])
 	return is
 }
 
@@ -176,7 +176,7 @@ func judged(r *spec.Rule, live []*trial) bool {
 	}
 	lines := slices.Contains(quality.Rules, r)
 	for _, t := range live {
-		if _, own := t.readings[0].Decided(r); own || lines && t.group.Protocol == nil {
+		if _, own := t.first.Decided(r); own || lines && t.group.Protocol == nil {
 			return true
 		}
 	}
@@ -218,7 +218,7 @@ func (c *Checker) Standings(each func(g *spec.Group, server spec.ID, s spec.Stat
 			continue
 		}
 		for id := 1; id <= t.group.Servers(); id++ {
-			if s := t.readings[0].State(spec.ID(id)); s.Has != 0 {
+			if s := t.first.State(spec.ID(id)); s.Has != 0 {
 				each(t.group, spec.ID(id), s)
 			}
 		}

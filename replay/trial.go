@@ -27,15 +27,15 @@ const (
 
 // trial is the replay of one group.
 type trial struct {
-	group    *spec.Group
-	lines    *lines
-	readings []*reading // the first, and if lines may be missing the others beside it
-	gaps     int        // Checker.gaps at this group's last action
+	group  *spec.Group
+	lines  lines
+	first  reading
+	others []reading // the second and the third; empty if only the first runs
+	gaps   int       // Checker.gaps at this group's last action
 
 	faulty     spec.Set                             // the servers that had a finding
 	broken     map[*spec.Rule]*[numStrengths]uint64 // the number of findings, by rule and strength
 	found      []verdictOf                          // by the current action
-	unsent     bool                                 // a message has arrived that no line sends
 	passedOver uint64                               // late or repeated actions that were skipped
 	shown      shown
 }
@@ -48,10 +48,10 @@ type verdictOf struct {
 }
 
 func newTrial(g *spec.Group, kin *lines, once bool) *trial {
-	t := &trial{group: g, lines: newLines(g, kin), readings: []*reading{newReading(g, spec.NothingMissing)}}
-	t.readings[0].Brief = once
+	t := &trial{group: g, lines: *newLines(g, kin), first: newReading(g, spec.NothingMissing)}
+	t.first.Brief = once
 	if !once && g.Protocol == nil {
-		t.readings = append(t.readings, newReading(g, spec.LinesMissing), newReading(g, spec.MessagesMissing))
+		t.others = []reading{newReading(g, spec.LinesMissing), newReading(g, spec.MessagesMissing)}
 	}
 	return t
 }
@@ -60,10 +60,11 @@ func newTrial(g *spec.Group, kin *lines, once bool) *trial {
 // in t.found.
 func (t *trial) compare(a *spec.Action) {
 	t.found = t.found[:0]
-	for _, b := range t.readings[0].Breaches {
+	for _, b := range t.first.Breaches {
 		t.found = append(t.found, verdictOf{Breach: b, strength: ifComplete})
 	}
-	for k, r := range t.readings[1:] {
+	for k := range t.others {
+		r := &t.others[k]
 		r.Brief = t.faulty.Len() == 0 // until then its own breaches are not reported
 		r.Step(a)
 		r.observe()
@@ -102,7 +103,7 @@ func (t *trial) needed(r *spec.Rule) strength {
 		return beyond
 	case t.group.Protocol != nil, t.group.Counted && !t.lines.hole: // there is only one reading, or no line is missing
 		return ifComplete
-	case t.unsent || t.group.Shows&both != both || t.lines.acting < t.group.Servers()-t.lines.voids():
+	case t.lines.unmatched || t.group.Shows&both != both || t.lines.acting < t.group.Servers()-t.lines.voids():
 		// A message may have no line at either end.
 		return certain
 	}
@@ -132,8 +133,8 @@ type watcher struct {
 	tally *spec.Tally
 }
 
-func newReading(g *spec.Group, r spec.Reading) *reading {
-	m := &reading{Book: spec.Open(g, r), tallies: make([]spec.Tally, len(invariants.All))}
+func newReading(g *spec.Group, r spec.Reading) reading {
+	m := reading{Book: spec.Open(g, r), tallies: make([]spec.Tally, len(invariants.All))}
 	for k, inv := range invariants.All {
 		w := watcher{inv.New(), &m.tallies[k]}
 		for _, kind := range inv.Facts {

@@ -1,5 +1,7 @@
 package spec
 
+import "cmp"
+
 // Kind is what an [Action] does. Together with the message's type it names a
 // step of the specification: Receive of a RequestVoteRequest is
 // HandleRequestVoteRequest. [Action.Name] gives that name.
@@ -225,12 +227,4 @@ func ActionName(k Kind, t MessageType) string {
 func (a *Action) Name() string { return ActionName(a.Kind, a.Message.Type) }
 
 // peer returns the other end of the message, or whom a is about; Nil if there is none.
-func (a *Action) peer() ID {
-	switch a.Kind {
-	case Send:
-		return a.Message.To
-	case Receive:
-		return a.Message.From
-	}
-	return a.Peer
-}
+func (a *Action) peer() ID { return cmp.Or(deedOf(a).peer(), a.Peer) }

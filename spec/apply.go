@@ -54,6 +54,9 @@ func (m *Machine) apply(s *server, a *Action) {
 		m.AddFact(&Fact{Kind: StateShown, Server: s.id, Index: a.Index, Hash: a.Hash})
 	}
 	s.applied = exactly(a.Index, m.by)
+	if r := &s.snapshot.offered; r.Type != NoMessage { // it may install that next
+		s.applied.upTo(m.commitAllowedBy(&r.Message), r.by)
+	}
 }
 
 // inOrder checks that an entry is the next one to apply.

@@ -3,20 +3,30 @@ package spec
 // Any is the upper bound of an unknown number. A commit index that no line has shown is between 0 and Any.
 const Any = ^uint64(0)
 
-// Mark identifies the line that set a bound: its position, its server and its step. The zero Mark means that the
-// bound predates the trace.
+// Mark identifies the line that set a bound. The zero Mark means that the bound predates the trace.
 type Mark struct {
-	Ref    Ref
-	Server ID
-	Peer   ID // the other end of the line's message; Nil if there is none
-	Deed
+	Ref Ref
+	deed
 }
 
-// Deed is what a server does on a line. (It is a type of its own because Go keeps structs of
-// at most four fields in registers, and marks are copied all the time.)
-type Deed struct {
-	Kind Kind
-	Type MessageType // of the line's message
+// deed is what happens on a line, such as "2 receives a heartbeat from 1". It is packed into one word, because marks
+// are copied all the time.
+type deed uint64
+
+func deedOf(a *Action) deed {
+	return deed(a.Message.From) | deed(a.Message.To)<<16 | deed(a.Server)<<32 | deed(a.Kind)<<48 | deed(a.Message.Type)<<56
+}
+
+func (d deed) server() ID           { return ID(d >> 32) }
+func (d deed) kind() Kind           { return Kind(d >> 48) }
+func (d deed) message() MessageType { return MessageType(d >> 56) }
+
+// peer returns the other end of the message; Nil if there is none.
+func (d deed) peer() ID {
+	if d.kind() == Receive {
+		return ID(d)
+	}
+	return ID(d >> 16)
 }
 
 // Bound is one end of a [Range], and the line that set it.

@@ -3,15 +3,11 @@ package spec
 // claim checks the state that a line shows against the possible states of s, and narrows them. The term comes first,
 // because the other values depend on it.
 func (m *Machine) claim(s *server, c *State) {
-	// An unchanged term needs no check, except after a restart: then it shows what the disk has kept.
-	if c.Has&HasTerm != 0 && (!s.term.is(c.CurrentTerm) || s.restored) {
+	if c.Has&HasTerm != 0 && !s.stays(c.CurrentTerm) {
 		if c.Role == Candidate && c.CurrentTerm > s.term.Hi.N && !m.announced() { // its Timeout needs no line of its own
 			m.mayCampaign(s)
 		}
 		m.claimTerm(s, c.CurrentTerm, nil)
-	}
-	if c.Has&^HasTerm == 0 {
-		return
 	}
 	// The configuration and the log come before the commit index, which is checked against both.
 	if c.Has&HasRole != 0 && s.roles != only(c.Role) {
@@ -30,7 +26,9 @@ func (m *Machine) claim(s *server, c *State) {
 	if c.Has&HasLastIndex != 0 {
 		m.claimLog(s, c)
 	}
-	if c.Has&HasCommit != 0 {
+	if c.Has&HasCommit != 0 && s.commit.is(c.CommitIndex) {
+		m.decide(CommitMonotonic, Holds)
+	} else if c.Has&HasCommit != 0 {
 		m.claimCommit(s, c.CommitIndex)
 	}
 	if reconfigured && m.Group.Profile.ConfigOnApply {
@@ -43,6 +41,10 @@ func (m *Machine) claim(s *server, c *State) {
 		m.beginsAt(s, c.FirstIndex, LogFollowsSnapshot)
 	}
 }
+
+// stays reports whether s is known to be in a term already. After a restart it is not: the next term that it shows
+// says what the disk has kept.
+func (s *server) stays(term uint64) bool { return s.term.is(term) && !s.restored }
 
 // lastTerm returns the term of the last entry, 0 if the line does not show it.
 func (c *State) lastTerm() uint64 {

@@ -35,16 +35,3 @@ func (c *Config) Quorum(agreed Set) bool {
 	}
 	return len(c.Quorums) > 0
 }
-
-// key is equal for equal configurations only.
-func (c *Config) key() string {
-	b := c.Learners.append(nil)
-	if c.Doubled {
-		b = append(b, '*')
-	}
-	for i := range c.Quorums {
-		b = append(b, '+')
-		b = c.Quorums[i].append(b)
-	}
-	return string(b)
-}

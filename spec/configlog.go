@@ -67,10 +67,10 @@ func (m *Machine) mayHold(s *server, t Tip) Truth {
 	})
 }
 
-// sameVoters reports whether two configurations have the same sets of voters, in whatever order.
+// sameVoters reports whether two configurations are known, and have the same sets of voters, in whatever order.
 func (m *Machine) sameVoters(x, y ConfigID) bool {
 	a, b := m.Group.ConfigOf(x), m.Group.ConfigOf(y)
-	return x == y || a.within(b) && b.within(a)
+	return a != nil && b != nil && a.within(b) && b.within(a)
 }
 
 // within reports whether d has every voter set of c.
@@ -79,4 +79,4 @@ func (c *Config) within(d *Config) bool {
 }
 
 // has reports whether voters is one of the voter sets of c.
-func (c *Config) has(voters Set) bool { return slices.ContainsFunc(c.Quorums, voters.Equal) }
+func (c *Config) has(voters Set) bool { return slices.Contains(c.Quorums, voters) }

@@ -31,6 +31,9 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	s.startedAt = m.ref
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id})
 	m.forgets(s, first)
+	if first && c.Has&HasLastIndex != 0 && m.Group.Profile.BootstrapTerm == 0 { // it has committed at most its log
+		s.commit.Hi.N = c.LastIndex
+	}
 	if sure {
 		s.anyRequest, s.anyAnswer = false, false
 		if !m.early() { // otherwise its messages may still arrive
@@ -96,7 +99,7 @@ func (s *server) forgetMail() {
 // log shares with the acknowledged one.
 func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 	d := &s.disk
-	shown := m.by.Kind == Restart && c.Has&HasLastIndex != 0
+	shown := m.by.kind() == Restart && c.Has&HasLastIndex != 0
 	// Only a later leader can replace what s has acknowledged, and s would be in that leader's term.
 	settled := c.CurrentTerm == d.proofTerm && m.begun == d.proofTerm && m.Lineage.Run(d.proof.Run).Term == d.proofTerm
 	for k := range d.logs.all() {

@@ -49,22 +49,18 @@ func (s *server) recallVote() {
 
 // proves records what a received message proves about its sender's disk. A granted vote and an acknowledgement are
 // proofs. So is a vote request, if candidates persist their own vote first.
-func (m *Machine) proves(from *server, msg *Message) {
-	p := &m.Group.Profile
-	asks := msg.Type == RequestVoteRequest && p.SelfVoteOnTimeout && !p.AsksBeforeVoting
-	if msg.Has&MsgTerm == 0 || !asks && (msg.Has&MsgSuccess == 0 || !msg.Success) {
-		return
-	}
+func (m *Machine) proves(msg *Message) {
+	p, from := &m.Group.Profile, m.server(msg.From)
 	placed := m.action.Flags&Unplaced == 0 // otherwise the sender's next lines may be older than the message
-	switch {
-	case msg.Type == RequestVoteRequest:
-		m.keepsVote(from, msg.Term, from.id)
-	case msg.Type == RequestVoteResponse:
-		m.keepsVote(from, msg.Term, msg.To)
-	case msg.Type != AppendEntriesResponse || msg.Match == 0 || msg.Has&MsgMatch == 0:
-		return
-	case placed:
+	switch yes := msg.Has&MsgSuccess != 0 && msg.Success; {
+	case msg.Type == AppendEntriesResponse && yes && msg.Match != 0 && msg.Has&MsgMatch != 0 && placed:
 		m.keepsLog(from, m.branch(msg.Term, msg.Match), msg.Term)
+	case msg.Type == RequestVoteResponse && yes:
+		m.keepsVote(from, msg.Term, msg.To)
+	case msg.Type == RequestVoteRequest && p.SelfVoteOnTimeout && !p.AsksBeforeVoting:
+		m.keepsVote(from, msg.Term, from.id)
+	default:
+		return
 	}
 	if placed {
 		from.disk.term.raise(msg.Term, m.by)
@@ -74,7 +70,7 @@ func (m *Machine) proves(from *server, msg *Message) {
 // keepsVote records the fact that s has voted for a candidate.
 func (m *Machine) keepsVote(s *server, term uint64, candidate ID) {
 	m.AddFact(&Fact{Kind: Voted, Server: s.id, Peer: candidate, Term: term})
-	if _, ok := s.disk.vote(term); ok || s.id != m.by.Server && m.action.Flags&Unplaced != 0 {
+	if _, ok := s.disk.vote(term); ok || s.id != m.by.server() && m.action.Flags&Unplaced != 0 {
 		return // already known, or the next lines of s may be older than the vote
 	}
 	// The vote of the lowest term drops out. That may be this one, because messages can be very late.

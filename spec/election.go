@@ -201,12 +201,17 @@ func (m *Machine) mayWin(s *server) Truth {
 
 // leads records the fact that a server leads a term.
 func (m *Machine) leads(id ID, term uint64) {
-	if m.leader == id && m.leaderTerm == term || id == Nil || term == 0 {
-		return
+	if m.leader != id || m.leaderTerm != term {
+		m.newLeader(id, term)
 	}
-	m.leader, m.leaderTerm = id, term
-	m.Lineage.Lead(term, id, Tip{}, false, m.ref)
-	m.AddFact(&Fact{Kind: Elected, Server: id, Term: term})
+}
+
+func (m *Machine) newLeader(id ID, term uint64) {
+	if id != Nil && term != 0 {
+		m.leader, m.leaderTerm = id, term
+		m.Lineage.Lead(term, id, Tip{}, false, m.ref)
+		m.AddFact(&Fact{Kind: Elected, Server: id, Term: term})
+	}
 }
 
 // leaderOf returns who was first seen to lead a term; Nil if nobody was.

@@ -14,7 +14,7 @@ func (n *turn) judgeStep(v *member) string {
 	if n.Judge == nil || len(facts) == 0 {
 		return ""
 	}
-	return n.Judge(n.m.Book, facts)
+	return n.Judge(&n.m.Book, facts)
 }
 
 // judge judges what a state shows. Many states show the same.
@@ -76,7 +76,7 @@ func (x *Explorer) judgeShown(s *state) string {
 			x.m.AddFact(&Fact{Kind: Elected, Server: msg.From, Term: msg.Term})
 		}
 	}
-	return x.Judge(x.m.Book, x.m.Facts)
+	return x.Judge(&x.m.Book, x.m.Facts)
 }
 
 // tip returns the log of v, and makes it a fact if it contradicts another one.

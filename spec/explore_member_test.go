@@ -102,13 +102,13 @@ func (x *Explorer) replay(id ID, lines []Action) {
 
 // forget makes the machine forget everything: each state is part of another history.
 func (m *Machine) forget() {
-	l := m.Lineage
+	l := &m.Lineage
 	l.runs = l.runs[:1]
 	clear(l.byTerm)
 	l.cachedTerm, l.cachedRun = 0, 0
 	m.servers = m.servers[:0]
 	m.Facts, m.Breaches = m.Facts[:0], m.Breaches[:0]
-	m.begun, m.leader, m.leaderTerm = 0, Nil, 0
+	m.begun, m.leader, m.leaderTerm, m.stated = 0, Nil, 0, commitment{}
 }
 
 // knowSent makes the machine know the entries that a request brings, as the lines of their
@@ -122,7 +122,7 @@ func (x *Explorer) knowSent(msg *letter) {
 
 // know puts the variables of v into the machine.
 func (x *Explorer) know(v *member) *server {
-	by := Mark{Ref: 1, Server: v.id}
+	by := Mark{1, deedOf(&Action{Server: v.id})}
 	s := x.m.server(v.id)
 	*s = server{
 		id: v.id, acted: true, role: v.role, roles: only(v.role), rolesBy: by,

@@ -5,28 +5,20 @@ import "math/bits"
 // Fingerprint is a 64-bit hash of everything that a message shows, never 0.
 // Both ends of a message have to show the same fields for it to be recognised.
 func (m *Message) Fingerprint() uint64 {
-	h := uint64(m.Type)<<56 ^ uint64(m.From)<<32 ^ uint64(m.To)<<16 ^ uint64(m.Has&^MsgLeaderMatch)<<1
+	// Terms and counts are small, so each shares a word with an index.
+	pair := func(index, small uint64) uint64 { return index ^ bits.RotateLeft64(small, 40) }
+	head := uint64(m.Type)<<56 | uint64(m.From)<<32 | uint64(m.To)<<16 | uint64(m.Has&^MsgLeaderMatch)<<1
 	if m.Success {
-		h ^= 1
+		head++
 	}
-	head := fold(h^seeds[0], m.Term^seeds[1])
 	if m.Has&MsgID != 0 {
-		return max(fold(head, m.ID^seeds[2]), 1)
+		return fold(fold(head, m.Term), m.ID) | 1<<63
 	}
-	log := fold(m.LogIndex^seeds[2], m.LogTerm^seeds[3])
-	rest := fold(m.Entries^seeds[4], m.Commit^seeds[5])
-	return max(fold(head^m.Match, log^rest), 1)
+	return (fold(head, pair(m.Match, m.Term)) + fold(pair(m.LogIndex, m.LogTerm), pair(m.Commit, m.Entries))) | 1<<63
 }
 
-// seeds are bits without a pattern: the fractions of the square roots of 2, 3,
-// 5, 7, 11 and 13.
-var seeds = [...]uint64{
-	0x6a09e667f3bcc908, 0xbb67ae8584caa73b, 0x3c6ef372fe94f82b,
-	0xa54ff53a5f1d36f1, 0x510e527fade682d1, 0x9b05688c2b3e6c1f,
-}
-
-// fold mixes two words by XORing the halves of their 128-bit product.
+// fold mixes two words by XORing the halves of their product. The constants are bits without a pattern.
 func fold(a, b uint64) uint64 {
-	hi, lo := bits.Mul64(a, b)
+	hi, lo := bits.Mul64(a^0x6a09e667f3bcc908, b^0xbb67ae8584caa73b)
 	return hi ^ lo
 }

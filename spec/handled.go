@@ -5,17 +5,16 @@ package spec
 
 // mayHandle adds to ls every log that can result from handling r on one of its logs.
 func (m *Machine) mayHandle(ls *Logs, r *request) {
-	for _, l := range ls.all() {
-		m.handled(ls, &l, r)
+	if r.vague {
+		*ls = anyLog(ls.by) // the request may contain anything
+	}
+	for i := range ls.n {
+		m.handled(ls, &ls.of[i], r)
 	}
 }
 
 // handled adds to ls every log that can result from handling r on l.
 func (m *Machine) handled(ls *Logs, l *Log, r *request) {
-	if r.vague() {
-		*ls = anyLog(ls.by) // the request may contain anything
-		return
-	}
 	// t is the last entry of the request. Its term may have become known since the request arrived.
 	t := r.log
 	if t.Run == 0 {
@@ -122,7 +121,7 @@ func (m *Machine) late(s *server) Logs {
 func (m *Machine) saw(index, term uint64) Tip {
 	t, agrees := m.Lineage.Saw(index, term, m.ref)
 	if !agrees {
-		m.diverged(m.by.Server, index, term, t)
+		m.diverged(m.by.server(), index, term, t)
 	}
 	return t
 }
@@ -131,7 +130,7 @@ func (m *Machine) saw(index, term uint64) Tip {
 func (m *Machine) extend(t Tip, term uint64) Tip {
 	next, agrees := m.Lineage.Extend(t, term, m.ref)
 	if !agrees {
-		m.diverged(m.by.Server, t.Index+1, term, t)
+		m.diverged(m.by.server(), t.Index+1, term, t)
 	}
 	return next
 }

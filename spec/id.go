@@ -3,7 +3,6 @@ package spec
 import (
 	"math/bits"
 	"slices"
-	"strconv"
 )
 
 // ID names a server within one group. IDs are small and dense, given out by
@@ -14,19 +13,16 @@ type ID uint16
 // Nil is raft.tla's Nil: no server.
 const Nil ID = 0
 
-// Set is a set of servers. The first 64 ids are held inline, so that sets of
-// ordinary clusters cost no allocation; a group that has seen more servers than
-// that spills into a slice and is still right. The zero value is the empty set.
-//
-// A Set is a value: Add and Remove never change a slice that another Set shares.
+// Set is a set of servers. It is a value: copy it with = and compare it with ==. The zero value is the empty set.
 type Set struct {
-	low  uint64
-	high []uint64
+	low uint64 // a bit for each id below 64, so that ordinary clusters cost no allocation
+
+	// high has a bit for each further id, eight to a byte. Its last byte is never zero.
+	high string
 }
 
 // SetOf returns the set of the given servers.
-func SetOf(ids ...ID) Set {
-	var s Set
+func SetOf(ids ...ID) (s Set) {
 	for _, id := range ids {
 		s.Add(id)
 	}
@@ -34,23 +30,24 @@ func SetOf(ids ...ID) Set {
 }
 
 // Add puts id into s.
-func (s *Set) Add(id ID) { s.AddNew(id) }
+func (s *Set) Add(id ID) {
+	if s.low |= 1 << id; id >= 64 {
+		s.addHigh(int(id - 64))
+	}
+}
+
+func (s *Set) addHigh(bit int) {
+	high := make([]byte, max(len(s.high), bit/8+1))
+	copy(high, s.high)
+	high[bit/8] |= 1 << (bit % 8)
+	s.high = string(high)
+}
 
 // AddNew is [Set.Add], and reports whether id was not in the set before.
 func (s *Set) AddNew(id ID) bool {
-	if s.Has(id) {
-		return false
-	}
-	if id < 64 {
-		s.low |= 1 << id
-		return true
-	}
-	word := int(id/64) - 1
-	grown := make([]uint64, max(len(s.high), word+1))
-	copy(grown, s.high)
-	grown[word] |= 1 << (id % 64)
-	s.high = grown
-	return true
+	had := s.Has(id)
+	s.Add(id)
+	return !had
 }
 
 // Remove takes id out of s.
@@ -63,59 +60,34 @@ func (s Set) Has(id ID) bool {
 	if id < 64 {
 		return s.low&(1<<id) != 0
 	}
-	word := int(id/64) - 1
-	return word < len(s.high) && s.high[word]&(1<<(id%64)) != 0
+	return int(id/8-8) < len(s.high) && s.high[id/8-8]&(1<<(id%8)) != 0
 }
 
 // Len returns the number of servers in s.
-func (s Set) Len() int {
-	n := bits.OnesCount64(s.low)
-	for _, w := range s.high {
-		n += bits.OnesCount64(w)
-	}
-	return n
-}
+func (s Set) Len() int { return s.Both(s) }
 
 // Both returns the number of servers that are in s and in t.
 func (s Set) Both(t Set) int {
 	n := bits.OnesCount64(s.low & t.low)
-	for i := 0; i < min(len(s.high), len(t.high)); i++ {
-		n += bits.OnesCount64(s.high[i] & t.high[i])
+	for i := range min(len(s.high), len(t.high)) {
+		n += bits.OnesCount8(s.high[i] & t.high[i])
 	}
 	return n
 }
 
-// Equal reports whether s and t hold the same servers.
-func (s Set) Equal(t Set) bool {
-	n := s.Len()
-	return n == t.Len() && s.Both(t) == n
-}
-
-// append appends the members of s to b, each followed by a comma.
-func (s Set) append(b []byte) []byte {
-	for _, id := range s.Members() {
-		b = append(strconv.AppendUint(b, uint64(id), 10), ',')
-	}
-	return b
-}
-
 // one returns the only server of s; ok is false if there are none or several.
 func (s Set) one() (id ID, ok bool) {
-	if s.high == nil {
+	if s.high == "" {
 		return ID(bits.TrailingZeros64(s.low)), s.low != 0 && s.low&(s.low-1) == 0
 	}
-	if s.Len() != 1 {
-		return Nil, false
-	}
-	return s.Members()[0], true
+	return s.Members()[0], s.Len() == 1
 }
 
 // Members returns the servers of s in ascending order.
-func (s Set) Members() []ID {
-	ids := make([]ID, 0, s.Len())
-	for i, word := range append([]uint64{s.low}, s.high...) {
-		for w := word; w != 0; w &= w - 1 {
-			ids = append(ids, ID(64*i+bits.TrailingZeros64(w)))
+func (s Set) Members() (ids []ID) {
+	for id := range 64 + 8*len(s.high) {
+		if s.Has(ID(id)) {
+			ids = append(ids, ID(id))
 		}
 	}
 	return ids

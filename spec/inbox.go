@@ -5,17 +5,13 @@ import "slices"
 // request is a message from a leader or a candidate, and its line. The receiver may handle it now, later or never.
 type request struct {
 	Message
-	by  Mark
-	log Tip // the leader's log up to the last entry of the request, as far as known
+	by    Mark
+	vague bool // the line leaves open which entries it brings
+	log   Tip  // the leader's log up to the last entry of the request, as far as known
 }
 
 // end returns the index of the last entry that r brings.
 func (r *request) end() uint64 { return r.LogIndex + r.Entries }
-
-// vague reports whether the line leaves open which entries r brings.
-func (r *request) vague() bool {
-	return r.Has&logPlace != logPlace || r.Type == AppendEntriesRequest && r.Has&MsgEntries == 0 || r.Type == InstallSnapshotRequest && r.LogIndex == 0
-}
 
 // maxRequests is how many requests an inbox keeps.
 const maxRequests = 8
@@ -42,8 +38,10 @@ func (b *inbox) add(msg *Message, by Mark) *request {
 		b.above = max(b.above, b.of[0].Term)
 		b.of = slices.Delete(b.of, 0, 1)
 	}
-	b.of = append(b.of, request{Message: *msg, by: by})
-	return &b.of[len(b.of)-1]
+	b.of = append(b.of, request{})
+	r := &b.of[len(b.of)-1]
+	r.Message, r.by = *msg, by
+	return r
 }
 
 // clear empties the inbox and keeps its capacity.

@@ -101,8 +101,7 @@ func (l *Lineage) Term(t Tip) (term uint64, known bool) {
 
 // Covers reports whether an index is at or after the known start of run r. This saves the walk in most lookups.
 func (l *Lineage) Covers(r RunID, index uint64) bool {
-	low := l.runs[r].Low
-	return low != 0 && index >= low
+	return index > l.runs[r].Low-1 // if Low is 0, which is unknown, this wraps around and is false
 }
 
 // At returns the entry at an index of the log that ends with t. The answer is
@@ -142,9 +141,6 @@ func (l *Lineage) Varied(term uint64) bool { return slices.Contains(l.varied, te
 // Branch returns the log of the leader of run r, up to index. It returns false if the lineage is not known that far
 // back.
 func (l *Lineage) Branch(r RunID, index uint64) (Tip, bool) {
-	if l.Covers(r, index) {
-		return Tip{index, r}, true
-	}
 	if l.runs[r].Low == 0 {
 		return Tip{Index: index}, index == 0
 	}

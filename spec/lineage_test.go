@@ -98,5 +98,5 @@ func TestSet(t *testing.T) {
 	require.True(t, s.Has(64))
 	require.False(t, u.Has(64))
 	require.Equal(t, 3, s.Both(u))
-	require.False(t, s.Equal(u))
+	require.False(t, (s == u))
 }

@@ -37,7 +37,7 @@ func (l *Log) reaches(index uint64) {
 }
 
 // maxLogs is how many possible logs are tracked per server.
-const maxLogs = 6
+const maxLogs = 8
 
 // Logs is the set of the logs that a server may have by now. A follower that has
 // received entries has two: with them and without them, since it may ignore any
@@ -58,10 +58,12 @@ func (ls *Logs) one() (l *Log, only bool) { return &ls.of[0], ls.n == 1 }
 
 // add adds a log to the set. If the set overflows, any log becomes possible.
 func (ls *Logs) add(l Log) {
-	if ls.any || slices.Contains(ls.all(), l) {
-		return
+	for i := range ls.n {
+		if ls.of[i].End == l.End && ls.of[i] == l {
+			return
+		}
 	}
-	if ls.n == maxLogs {
+	if ls.any || ls.n == maxLogs {
 		ls.n, ls.any = 0, true
 		return
 	}
@@ -94,6 +96,8 @@ func (m *Machine) hasEntry(l *Log, index, term uint64) Truth {
 			return Fails // terms never fall along a log
 		}
 		return Unknown
+	case m.Lineage.Covers(l.Base.Run, index):
+		return Is(m.Lineage.runs[l.Base.Run].Term == term)
 	}
 	return m.Lineage.HasTerm(l.Base, index, term)
 }
@@ -129,19 +133,24 @@ func (ls *Logs) is(is func(l *Log) Truth) (truth Truth) {
 	return truth
 }
 
-// reach reports whether the log ends at an index or later.
+// reach reports whether l ends at an index or later.
+func (l *Log) reach(index uint64) Truth {
+	if l.End == Any || index > l.End && l.Led != 0 {
+		return Unknown
+	}
+	return Is(index <= l.End)
+}
+
 func (ls *Logs) reach(index uint64) Truth {
-	return ls.is(func(l *Log) Truth {
-		if l.End == Any || index > l.End && l.Led != 0 {
-			return Unknown
-		}
-		return Is(index <= l.End)
-	})
+	return ls.is(func(l *Log) Truth { return l.reach(index) })
 }
 
 // branch returns the log of the leader of a term up to an index, as far as it is known.
 func (m *Machine) branch(term, index uint64) Tip {
-	t, _ := m.Lineage.Branch(m.Lineage.Find(term), index)
+	t := Tip{index, m.Lineage.Find(term)}
+	if !m.Lineage.Covers(t.Run, index) { // the entry is from an earlier term
+		t, _ = m.Lineage.Branch(t.Run, index)
+	}
 	return t
 }
 

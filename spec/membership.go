@@ -60,7 +60,7 @@ func (m *Machine) followConfig(s *server) {
 	case e.tip.Index <= s.configIndex && (kept == Holds || kept == Unknown && s.configRun == 0): // nothing newer is in the log
 	case has == Holds:
 		s.configs[1], s.configIndex, s.configRun = e.config, e.tip.Index, e.tip.Run
-		s.configSince = Mark{Ref: e.ref, Server: e.by}
+		s.configSince = Mark{e.ref, deedOf(&Action{Server: e.by})}
 	default:
 		s.configs[1], s.configIndex = 0, 0
 	}
@@ -112,22 +112,23 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 	if m.Group.Profile.UncheckedConfigs || !s.roles.has(Leader) {
 		return
 	}
-	var next *Config
+	var next ConfigID
 	l, one := s.logs.one()
 	for i := range a.Entries {
 		if e := &a.Entries[i]; e.Kind == Configuration {
-			if next = m.Group.ConfigOf(e.Config); one && e.Index != 0 && e.Index <= l.End {
+			if next = e.Config; one && e.Index != 0 && e.Index <= l.End {
 				return // it is in the log already
 			}
 		}
 	}
-	if !m.Group.Profile.ConfigOnApply && one {
-		if e, has := m.latest(s); has == Holds {
+	// Learners are in no majority, so only changes of the voters have to wait, and only for each other.
+	if !m.Group.Profile.ConfigOnApply && one && !m.sameVoters(s.configs[1], next) {
+		if e, has := m.latest(s); has == Holds && !m.sameVoters(s.configWas, e.config) {
 			m.oneAtATime(s, &e)
 		}
 		m.afterOwnCommit(s, ChangeAfterOwnCommit, "proposes a configuration")
 	}
-	m.followsByStep(s, next, m.believes(ShowsConfig) || m.believes(ShowsConfigLog))
+	m.followsByStep(s, m.Group.ConfigOf(next), m.believes(ShowsConfig) || m.believes(ShowsConfigLog))
 }
 
 func (m *Machine) oneAtATime(s *server, e *configEntry) {

@@ -30,7 +30,7 @@ func (m *Machine) receives(s *server, a *Action) {
 		}
 	}
 	if msg.Success || msg.Type == RequestVoteRequest {
-		m.proves(m.server(msg.From), msg)
+		m.proves(msg)
 	}
 	if msg.Type == AppendEntriesResponse && msg.Has&MsgLeaderMatch != 0 {
 		m.keepsMatch(s, msg.From, msg)
@@ -53,7 +53,7 @@ func (m *Machine) termless(s *server, t MessageType) {
 
 // arrives widens the state of s by every effect that the message can have.
 func (m *Machine) arrives(s *server, msg *Message) {
-	if msg.moves() {
+	if msg.Type != PreVoteRequest { // even a granted pre-vote may carry the voter's own term
 		s.heard.raise(msg.Term, m.by)
 	}
 	if msg.relays() {
@@ -119,7 +119,7 @@ func (m *Machine) acknowledged(s *server, msg *Message) {
 	}
 	k.upTo(msg.Match, m.by)
 	// A message that was only sent may never arrive, so only a receipt raises the lower bound.
-	if m.by.Kind == Receive {
+	if m.by.kind() == Receive {
 		k.Lo.raise(msg.Match, m.by)
 		m.withinLeaderLog(s, msg)
 	}
@@ -181,13 +181,14 @@ func (m *Machine) requested(s *server, msg *Message) {
 	pending := s.requests.of[:0]
 	for i := range s.requests.of {
 		r := &s.requests.of[i]
-		if r.Term >= s.term.Lo.N && !(one && (!r.vague() || r.Type == InstallSnapshotRequest) && m.holds(l, r.log) == Holds) {
+		if r.Term >= s.term.Lo.N && !(one && (!r.vague || r.Type == InstallSnapshotRequest) && m.holds(l, r.log) == Holds) {
 			pending = append(pending, *r)
 		}
 	}
 	s.requests.of = pending
 	r := s.requests.add(msg, m.by)
 	r.log = m.branch(r.Term, r.end())
+	r.vague = r.Has&logPlace != logPlace || r.Type == AppendEntriesRequest && r.Has&MsgEntries == 0 || r.Type == InstallSnapshotRequest && r.LogIndex == 0
 	if r.Term > s.term.Lo.N || s.roles != only(Leader) { // a leader takes no entries in its own term
 		m.mayHandle(&s.logs, r)
 	}

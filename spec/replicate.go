@@ -64,7 +64,7 @@ func (m *Machine) writes(s *server, a *Action) {
 	}
 	m.contiguous(s, &a.Entries[0])
 	l, one := s.logs.one()
-	was, follow := l.Base, one && l.whole() && a.Entries[0].Index == l.End+1
+	was, led, follow := l.Base, l.Led, one && l.whole() && a.Entries[0].Index == l.End+1
 	// Unless the line shows the end of the log, the last entry written is the end.
 	if a.After.Has&HasLastIndex == 0 {
 		m.logEnds(s, last.Index, last.Term, nil)
@@ -73,7 +73,7 @@ func (m *Machine) writes(s *server, a *Action) {
 		for i := range a.Entries {
 			was = m.extend(was, a.Entries[i].Term)
 		}
-		s.logs.set(wholeLog(was), m.by)
+		s.logs.set(Log{Base: was, End: was.Index, Led: led}, m.by)
 	}
 }
 
@@ -132,7 +132,7 @@ func (m *Machine) showsEntries(s *server, a *Action) {
 		rule = SendsOwnLog
 	}
 	// Received entries are not in the log yet, and those of a leftover message may be gone from it.
-	own := a.Kind != Receive && !m.sentAfterStepDown(s, &a.Message)
+	own := a.Kind != Receive && !(m.Group.Profile.SendsAfterStepDown && m.sentAfterStepDown(s, &a.Message))
 	for i := range a.Entries {
 		e := &a.Entries[i]
 		if e.Index == 0 || e.Term == 0 {

@@ -58,7 +58,7 @@ type Rule struct {
 	// Timeless: a breach counts regardless of the order of lines.
 	Timeless bool
 
-	slot uint // index of its counters in [Counts]: numTruths times its position among its machine's rules
+	slot uint8 // index of its counters in [Counts]: numTruths times its position among its machine's rules
 }
 
 // Invariant reports whether the rule is one of the safety invariants rather

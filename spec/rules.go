@@ -23,26 +23,27 @@ var Rules = Number(
 
 // Number gives each rule of one machine its place in [Counts].
 func Number(rules ...*Rule) []*Rule {
+	if numTruths*len(rules) > len(Counts{}) {
+		panic("spec: too many rules for Counts")
+	}
 	for i, r := range rules {
-		r.slot = numTruths * uint(i)
+		r.slot = uint8(numTruths * i)
 	}
 	return rules
 }
 
 // Counts holds how often each rule of a machine was verified, assumed and broken. It is indexed by Rule.slot + [Truth].
-type Counts []uint64
-
-// NewCounts returns empty counts for rules that [Number] has numbered.
-func NewCounts(rules []*Rule) Counts { return make(Counts, numTruths*len(rules)) }
+// Every byte is a valid index, so counting needs no bounds check.
+type Counts [256]uint64
 
 // Add counts the outcome of a rule, and reports whether it is broken.
-func (c Counts) Add(r *Rule, t Truth) bool {
-	c[r.slot+uint(t)]++
+func (c *Counts) Add(r *Rule, t Truth) bool {
+	c[r.slot+uint8(t)]++
 	return t == Fails
 }
 
 // Of returns the counts of r; ok is false if r is not among the rules.
-func (c Counts) Of(rules []*Rule, r *Rule) (t Tally, ok bool) {
+func (c *Counts) Of(rules []*Rule, r *Rule) (t Tally, ok bool) {
 	if i := int(r.slot / numTruths); i >= len(rules) || rules[i] != r {
 		return t, false
 	}

@@ -6,7 +6,7 @@ var (
 		ID: "M01", Name: "one-change-at-a-time",
 		Statement: "a leader proposes a configuration only when the one before is committed",
 		Formula:   "state[i] = Leader ∧ i appends a configuration at n ⇒ every configuration in log[i][1..n-1] lies at or below commitIndex[i]",
-		Doc:       "Two concurrent changes can be decided by majorities that do not overlap. The rule also applies to the two steps of a joint change.",
+		Doc:       "Two concurrent changes can be decided by majorities that do not overlap. The rule also applies to the two steps of a joint change, but not to a change of learners alone.",
 		Breaks:    "2@2 = {1,2,3,4} is appended, commit index 1; 3@2 = {1,2,3,4,5} is proposed",
 		Allowed:   "2@2 = {1,2,3,4} is appended and committed; 3@2 = {1,2,3,4,5} is proposed",
 		Causes:    "checking the configuration in force instead of the log, forgetting a pending change when the leader changes",

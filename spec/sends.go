@@ -12,19 +12,15 @@ func (m *Machine) sends(s *server, msg *Message) {
 		m.restsOnCommit(s, msg.Commit, SendsOwnCommit)
 	}
 	switch {
-	case msg.Type == PreVoteResponse && msg.Success && msg.Has&MsgSuccess != 0:
-		var r *request // the request it answers: one that it may grant, or else the newest
-		for i := range s.asked.of {
-			if o := &s.asked.of[i]; o.Type == PreVoteRequest && o.From == msg.To && o.Term == msg.Term && (r == nil || !m.mayGrant(s, r)) {
-				r = o
-			}
-		}
-		if !s.anyRequest && !s.asked.incomplete(msg.Term) {
-			m.votesUpToDate(s, r, PreVoteUpToDate, "a pre-vote")
-		}
-		return
 	// A pre-vote may carry a term that its sender has not entered, so it says nothing about the sender's state.
-	case msg.Type == PreVoteRequest || msg.Type == PreVoteResponse || msg.Has&MsgTerm == 0 || m.sentAfterStepDown(s, msg) || !m.speaksIn(s, msg):
+	case msg.Type == PreVoteRequest || msg.Type == PreVoteResponse:
+		m.preVotes(s, msg)
+		return
+	case msg.Has&MsgTerm == 0, m.Group.Profile.SendsAfterStepDown && m.sentAfterStepDown(s, msg):
+		return
+	case s.term.is(msg.Term):
+		m.decide(termRule(msg), Holds)
+	case !m.speaksIn(s, msg):
 		return
 	}
 	switch msg.Type {
@@ -44,18 +40,19 @@ func (m *Machine) sends(s *server, msg *Message) {
 	}
 }
 
-// speaksIn checks the term of a message against that of its sender s. It returns false if the rest of the message
-// should not be checked.
-func (m *Machine) speaksIn(s *server, msg *Message) bool {
-	rule := MessageTerm
+// termRule returns the rule that a message breaks if it does not carry its sender's term.
+func termRule(msg *Message) *Rule {
 	if msg.Type == RequestVoteResponse && msg.Success {
-		rule = VoteInCurrentTerm
+		return VoteInCurrentTerm
 	}
-	truth := Holds
+	return MessageTerm
+}
+
+// speaksIn checks the term of a message when its sender s is not known to be in that term. It returns false if the rest
+// of the message should not be checked.
+func (m *Machine) speaksIn(s *server, msg *Message) bool {
+	rule, truth := termRule(msg), Holds
 	switch {
-	case s.term.is(msg.Term):
-		m.decide(rule, Holds)
-		return true
 	case s.term.Lo.By.Ref == 0: // no line has shown its term yet
 		truth = Unknown
 	case msg.Term < s.term.Lo.N && m.Group.Profile.ReplyInRequestTerm:
@@ -101,12 +98,12 @@ func (m *Machine) needsRole(s *server, r Role, rule *Rule, deed string) {
 // server may have stepped down since.
 func (s *server) is(r Role) Truth {
 	switch {
-	case s.roles == only(r), s.role == r && s.roles.has(r):
+	case !s.roles.has(r):
+		return Fails
+	case s.role == r || s.roles == only(r):
 		return Holds
-	case s.roles.has(r):
-		return Unknown
 	}
-	return Fails
+	return Unknown
 }
 
 // speaksAs infers the role of s from a message, if no line has shown its role in this term.
@@ -163,6 +160,9 @@ func (m *Machine) reaches(s *server, index uint64) Truth {
 		return Is(index <= a.After.LastIndex)
 	case a.Before.Has&HasLastIndex != 0:
 		return Is(index <= a.Before.LastIndex)
+	}
+	if l, one := s.logs.one(); one {
+		return l.reach(index)
 	}
 	return s.logs.reach(index)
 }
@@ -233,9 +233,6 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 // sentAfterStepDown reports whether a message may be left over from an earlier leadership or candidacy; see
 // [Profile.SendsAfterStepDown]. Such a message says nothing about the sender's current state.
 func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
-	if !m.Group.Profile.SendsAfterStepDown {
-		return false
-	}
 	past := 0 < msg.Term && msg.Term < s.term.Lo.N
 	switch msg.Type {
 	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:

@@ -45,7 +45,7 @@ type server struct {
 	anyRequest, anyAnswer bool
 	newer                 uint64 // the index of an entry of its term that was created after those messages; 0 if none is known
 
-	stated   commitment // the last one that became a fact
+	stated   commitment // the last one that it has shown
 	disk     disk
 	snapshot snapshot
 

@@ -114,7 +114,7 @@ func (m *Machine) enter(s *server, term uint64) {
 // rolesIn sets the possible roles of s in a term that it has just entered.
 func (m *Machine) rolesIn(s *server, known bool) {
 	s.becomes(Follower, m.by)
-	if m.by.Kind == Restart {
+	if m.by.kind() == Restart {
 		return // it has done nothing since
 	}
 	// It may have entered the term by campaigning. It can already lead only if its votes may have arrived unseen.

@@ -4,7 +4,9 @@ package spec
 // log leaves out receipts. They explain almost any log and any commit index. This file says when they do not.
 
 // exposed reports whether an unseen request may have changed the log or the commit index of s.
-func (m *Machine) exposed(s *server) bool { return s.anyRequest && !m.inOwnTerm(s) }
+func (m *Machine) exposed(s *server) bool {
+	return s.anyRequest && (s.role != Leader || !m.inOwnTerm(s))
+}
 
 // inOwnTerm reports whether s was the leader, and is still in that term after the current line. Nobody else sends
 // entries in that term.

@@ -95,6 +95,21 @@ func (m *Machine) grants(s *server, msg *Message) {
 	}
 }
 
+// preVotes checks an answer that grants a pre-vote. It answers a request that s may grant, if there is one.
+func (m *Machine) preVotes(s *server, msg *Message) {
+	if !msg.Success || msg.Has&MsgSuccess == 0 || s.anyRequest || s.asked.incomplete(msg.Term) {
+		return
+	}
+	var r *request
+	for i := range s.asked.of {
+		// The answer carries the term of the request, or the voter's own, which is lower.
+		if o := &s.asked.of[i]; o.Type == PreVoteRequest && o.From == msg.To && o.Term >= msg.Term && (r == nil || !m.mayGrant(s, r)) {
+			r = o
+		}
+	}
+	m.votesUpToDate(s, r, PreVoteUpToDate, "a pre-vote")
+}
+
 // votes checks that a vote answers a request, r, and that the candidate's log is good enough.
 func (m *Machine) votes(s *server, candidate ID, term uint64, r *request) {
 	if r != nil {

@@ -388,7 +388,7 @@ func (w *Watch) Story(mixed, skewed bool) *Story {
 	s.Clocked = (w.Merged || w.Joined) && !skewed
 	s.Moments = slices.DeleteFunc(slices.Clone(w.moments), w.settled)
 	if w.Detailed && w.book != nil {
-		s.Lineage = w.book.Lineage
+		s.Lineage = &w.book.Lineage
 	}
 	s.settle(w.elections)
 	return s

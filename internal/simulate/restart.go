@@ -87,7 +87,7 @@ func (c *Cluster) change(s *server) {
 			voters.Add(t)
 		}
 	}
-	if voters.Equal(old.Quorums[0]) {
+	if voters == old.Quorums[0] {
 		return
 	}
 	next := spec.Config{Quorums: []spec.Set{voters}}
