@@ -159,12 +159,15 @@ func (m *Merge) load(i int) bool {
 	m.identify(i, a)
 	shown := s.shown
 	s.progress(a)
+	term := s.term
 	if a.Kind == spec.Receive {
 		m.receive(i, a)
-	} else if shown && s.term > max(m.term(a.Group), m.groups.List[a.Group].Profile.BootstrapTerm) && !begins(a) {
+		term = a.Before.CurrentTerm // the message itself may bring the term after the step
+	}
+	if shown && term > max(m.term(a.Group), m.groups.List[a.Group].Profile.BootstrapTerm) && !begins(a) {
 		// It follows into a term that nobody has begun, so it waits. The first term of a log never waits: that one may
 		// predate all logs.
-		s.enters = s.term
+		s.enters = term
 	}
 	return true
 }

@@ -27,6 +27,7 @@ type lines struct {
 	round round  // the current round of restarts
 	fell  int    // how often a term or a commit index fell
 	seam  seam
+	led   uint64 // the highest term in which a server became leader
 
 	strangers []*stranger // names that may not refer to any server
 	undated   undated
@@ -40,11 +41,12 @@ type lines struct {
 type writer struct {
 	*trail
 
-	seq    uint64 // the number or the time of its last line that was in order
-	before uint64 // the time of the line before that one
-	late   uint64 // the number or the time of its last line that came too late
-	over   uint64 // what seq was then
-	early  uint8  // number of consecutive late lines that are in order among themselves
+	seq       uint64 // the number or the time of its last line that was in order
+	before    uint64 // the time of the line before that one
+	readsBack uint64 // after it has begun to count anew, the number of the last line of that start; otherwise 0
+	late      uint64 // the number or the time of its last line that came too late
+	over      uint64 // what seq was then
+	early     uint8  // number of consecutive late lines that are in order among themselves
 
 	counts bool // it numbers its lines without gaps, so that a missing one is noticed
 	gap    bool // one of its lines is missing or was skipped, so its state is unknown
@@ -56,6 +58,8 @@ type writer struct {
 	met     bool // its states before and after that start were compared, or it is new
 	heard   heard
 	lost    uint64 // its term before it restarted empty; 0 once its next term is known
+	past    past
+	since   spec.Ref // its first line
 
 	known     bool      // it has lines, or a configuration names it
 	named     bool      // it is the other end of a message
@@ -78,17 +82,14 @@ var lineRules = [numLineRules]*spec.Rule{
 	quality.LinesInSequence, quality.TimeAdvances, quality.MessageSent, quality.OneServerPerName, quality.OldestLineFirst,
 }
 
-// newLines returns the line checks for a new group. If the group is [spec.Group.Guessed], kin belongs to another
-// guessed group of the trace, or is nil. Two clusters may be mixed across such groups, so they share their evidence.
+// newLines returns the line checks for a new group. kin belongs to an earlier group of the same [spec.Group.Family], or
+// is nil. Two clusters may be mixed across such groups, so they share their evidence.
 func newLines(g *spec.Group, kin *lines) *lines {
-	l := &lines{group: g}
-	switch {
-	case !g.Guessed:
-		l.signs = &signs{}
-	case kin == nil:
-		l.signs = &signs{trails: make(map[string]*trail)}
-	default:
+	l := &lines{group: g, signs: &signs{}}
+	if kin != nil {
 		l.signs = kin.signs
+	} else if g.Guessed() {
+		l.signs.trails = make(map[string]*trail)
 	}
 	return l
 }
@@ -108,10 +109,10 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	}
 	// On nearly every line, nothing is missing, nobody is starting, and the server simply goes on.
 	const unusual = spec.LinesLost | spec.SentElsewhere | spec.Undated | spec.Restarted
-	if l.calm && w.calm == w && a.Flags&unusual == 0 && a.Kind != spec.Restart && !l.group.Doubled() &&
+	if l.calm && w.calm == w && a.Flags&unusual == 0 && a.Kind != spec.Restart && a.Kind != spec.BecomeLeader && !l.group.Doubled() &&
 		(w.stays(&a.Before) || w.goesOn(&a.Before)) && (w.stays(&a.After) || w.goesOn(&a.After)) {
 		w.at.ref, w.at.shown = a.Ref, a.Before.Has|a.After.Has
-		l.signs.beginnings.lines++
+		l.signs.beginnings.now++
 	} else {
 		l.lookClosely(w, a, replay)
 	}
@@ -136,7 +137,7 @@ func (l *lines) lookClosely(w *writer, a *spec.Action, replay bool) {
 		l.crossed(w, a)
 	}
 	l.calm, w.calm = !l.lost && l.round.starts == 0 && !l.seam.open, nil
-	if w.settled && !w.gap && !(l.group.Guessed && w.mayBegin()) {
+	if w.settled && !w.gap && w.past.term == 0 && !(l.group.Guessed() && w.mayBegin()) {
 		w.calm = w
 	}
 }
@@ -190,7 +191,7 @@ func (l *lines) mixture() *spec.Breach { return l.signs.found }
 // single cluster has any. The exception is a complete trace, where a server that falls back for one line looks the
 // same. Call it before reporting a violation, and again at the end.
 func (l *lines) suspect() bool {
-	return l.signs.found != nil || l.group.Mixed != 0 || l.signs.returns > 0 && !l.group.Counted || l.strange() || l.misnamed() || l.signs.startedOver || l.signs.twoBegin()
+	return l.signs.found != nil || l.group.Mixed != 0 || l.signs.returns > 0 && !l.group.Counted || l.strange() || l.misnamed() || l.signs.twoBegin()
 }
 
 // tally returns how often a rule was decided; ok is false if it is not judged here.

@@ -27,6 +27,8 @@ type signs struct {
 	twice       int               // messages that came more than once, see [lines.repeats]
 	once        int               // messages that did not
 	startedOver bool              // a server restarted empty and went through early terms again, see [lines.startedOver]
+	lost        bool              // a server has lost its history
+	wonAgain    bool              // a server has won a term that was over, see [lines.repeatsPast]
 	found       *spec.Breach      // the finding, once it is certain; otherwise nil
 
 	beginnings beginnings
@@ -60,13 +62,19 @@ func (l *lines) follow(w *writer, a *spec.Action) {
 	if starts(a) {
 		l.starts(w)
 	}
-	if l.group.Guessed && !l.group.Apart {
+	if l.group.Guessed() && !l.group.Apart {
 		l.beginAgain(w, a, starts(a))
 	}
 	t := w.trail
 	if !t.stays(&a.Before) && !t.goesOn(&a.Before) || !t.stays(&a.After) && !t.goesOn(&a.After) ||
 		t.at.group != l.group.Index && (a.Before.Has|a.After.Has)&spec.HasVote != 0 { // ids differ between groups
 		l.moves(w, a)
+	}
+	if w.past.term != 0 {
+		l.repeatsPast(w, a)
+	}
+	if a.Kind == spec.BecomeLeader {
+		l.led = max(l.led, w.at.term)
 	}
 	t.at.ref, t.at.shown = a.Ref, a.Before.Has|a.After.Has
 	if !w.settled || l.round.starts > 0 {
@@ -83,6 +91,9 @@ func (l *lines) moves(w *writer, a *spec.Action) {
 	before := was.with(l.group, &a.Before)
 	w.at = before.with(l.group, &a.After)
 	l.startedOver(w, a)
+	if l.led != 0 && w.at.hasLost(&was) {
+		w.past, l.signs.lost = past{l.led, a.Ref}, true
+	}
 	named := a.Kind == spec.Timeout || a.Kind == spec.BecomeLeader || a.Kind == spec.BecomeFollower
 	if was.has != 0 {
 		l.resumes(w, &was, named)
@@ -218,17 +229,25 @@ const oneFile = "use one file per test or cluster, or name the cluster on every 
 // findings are inconclusive.
 func (l *lines) doubted() *spec.Breach {
 	s := l.signs
-	mixed := s.returns > 0 && !l.group.Counted || l.strange() || s.startedOver || s.twoBegin()
+	mixed := s.returns > 0 && !l.group.Counted || l.strange() || s.twoBegin()
 	if !mixed || s.found != nil {
 		return nil
 	}
 	l.tallies[serverRule].Broken++
 	s.found = &spec.Breach{
-		Rule: quality.OneServerPerName, Group: l.group.Index, Server: l.action.Server, Ref: cmp.Or(s.at, l.action.Ref), Help: oneFile,
+		Rule: quality.OneServerPerName, Group: l.group.Index, Ref: cmp.Or(s.at, l.last()), Help: oneFile,
 		Message: "the trace may mix several clusters: its servers start from scratch again, or jump back to earlier states; no fault can be " +
 			"proved from this trace",
 	}
 	return s.found
+}
+
+// last returns the last line of the group.
+func (l *lines) last() (ref spec.Ref) {
+	for _, w := range l.writers {
+		ref = max(ref, w.at.ref)
+	}
+	return ref
 }
 
 // provesNothing adds the flaw that undoes all violations. It returns nil if there is one

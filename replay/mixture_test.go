@@ -34,16 +34,15 @@ type opinion struct {
 // lookAt looks at the lines of all groups of a trace, as a [Checker] does.
 func lookAt(groups *spec.Groups, actions []spec.Action) (o opinion) {
 	var all []*lines
-	var kin *lines
 	for i := range actions {
 		a := actions[i]
 		for int(a.Group) >= len(all) {
 			g := groups.List[len(all)]
-			l := newLines(g, kin)
-			if g.Guessed {
-				kin = l
+			var kin *lines
+			if g.Guessed() && g.Family != g {
+				kin = all[g.Family.Index]
 			}
-			all = append(all, l)
+			all = append(all, newLines(g, kin))
 		}
 		all[a.Group].look(&a)
 		flaws := all[a.Group].flaws
@@ -234,6 +233,21 @@ func TestSingleClusters(t *testing.T) {
 	}
 	o := lookAt(decoded(&etcdraft.Adapter, text))
 	require.False(t, o.suspect, "one after another: %v", o.flaws)
+}
+
+// TestNamedClusters: clusters whose lines name them share no evidence, however they take turns.
+func TestNamedClusters(t *testing.T) {
+	healthy := files(t, "../samples/etcd-raft/[!m]*/trace.ndjson")
+	var named [][][]byte
+	for i, path := range slices.Sorted(maps.Keys(healthy)) {
+		var lines [][]byte
+		for _, line := range healthy[path] {
+			lines = append(lines, fmt.Appendf(nil, `{"test":%d,%s`, i, line[1:]))
+		}
+		named = append(named, lines)
+	}
+	o := lookAt(decoded(etcdraft.Keyed("test"), interleave(rand.New(rand.NewPCG(1, 1)), 3, named)))
+	require.False(t, o.suspect, "%v", o.flaws)
 }
 
 // TestSingleSimulatedClusters is [TestSingleClusters] for simulated clusters: whole traces,

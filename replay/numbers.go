@@ -14,14 +14,21 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 	}
 	last, sparse := w.seq, a.Flags&spec.SparseSeq != 0
 	w.counts = !sparse
-	restarts := a.Seq == 1 && (a.Kind == spec.Restart || a.Flags&spec.Restarted != 0) // and may count from 1 again
 	switch {
-	case last == 0 || a.Seq == last+1 || sparse && a.Seq > last || restarts:
+	case last == 0 || a.Seq == last+1 || sparse && a.Seq > last:
 		l.tallies[numberRule].Verified++
+	case a.Seq == 1 && a.Kind == spec.Restart || a.Flags&spec.Restarted != 0: // it counts anew
+		l.tallies[numberRule].Verified++
+		if !l.group.Complete {
+			w.silent, w.readsBack = true, a.Seq+startLines
+		}
 	case a.Seq <= last:
 		l.flaw(numberRule, inServer, "line %d of server %s is repeated or late and was skipped; the line before it was %d",
 			a.Seq, l.name(), last)
 		l.late(w, a.Seq)
+		if a.Seq < last { // the server may count anew, after a restart whose line is missing
+			w.gap, w.calm = true, nil
+		}
 		return false
 	default:
 		missing := fmt.Sprintf("lines %d to %d of server %s are", last+1, a.Seq-1, l.name())
@@ -33,6 +40,16 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 	}
 	w.seq = a.Seq
 	return true
+}
+
+// startLines is how many lines after a restart may still show what the server has read from its disk.
+const startLines = 3
+
+// mayLackTail reports whether a server has just begun to count its lines anew. A crash may then have taken the last
+// lines before the restart, and no number shows that.
+func (l *lines) mayLackTail(id spec.ID) bool {
+	w := l.writer(id)
+	return w.readsBack != 0 && w.seq <= w.readsBack
 }
 
 // misread is how many consecutive lines must go back in time before we blame the one stamp before them instead.

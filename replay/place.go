@@ -60,6 +60,12 @@ func (p *place) standsElse(was *place) bool {
 		was.vote != "" && p.vote != was.vote || was.leads && !p.leads
 }
 
+// hasLost reports whether a server has lost more than a crash can take: committed entries, or its whole log and with
+// it entries or a term.
+func (p *place) hasLost(was *place) bool {
+	return p.has&spec.HasLastIndex != 0 && (p.log < was.commit && p.log < was.log || p.log == 0 && (was.log > 0 || p.term < was.term))
+}
+
 func (p *place) String() string {
 	return fmt.Sprintf("term %d, log %d, commit %d", p.term, p.log, p.commit)
 }

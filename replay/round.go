@@ -57,6 +57,7 @@ func (l *lines) begins(w *writer, starts bool) {
 	switch {
 	case !w.acts:
 		w.acts, w.started, w.met = true, l.round.starts > 0, true
+		w.since, w.past = l.action.Ref, past{l.led, l.action.Ref}
 		l.acting++
 	case l.round.starts > 0 && !w.started:
 		l.endRound()
@@ -106,6 +107,31 @@ func (l *lines) startedOver(w *writer, a *spec.Action) {
 	w.lost = 0
 }
 
+// past is set while a server is cut off from the history of the group: it has lost its own or appears only now, and no
+// old server has reached it since.
+type past struct {
+	term uint64   // the highest term that had a leader by then; 0 if it has lost nothing
+	ref  spec.Ref // the line that showed the loss, or its first line
+}
+
+// repeatsPast notices a server that has fallen back, and wins a term that is over without the help of an old
+// server. A fault of one server cannot do that, but the next cluster in the file does. A server that was not seen before
+// counts too, if some old server also loses its history.
+func (l *lines) repeatsPast(w *writer, a *spec.Action) {
+	// Without receipts, it is unknown who has helped.
+	watched := l.tallies[sentRule].Verified > 0 || l.group.Servers() == 1
+	switch {
+	case w.at.term > w.past.term:
+		w.past = past{}
+	case a.Kind == spec.BecomeLeader && watched:
+		l.signs.wonAgain, l.signs.at = true, a.Ref
+	case a.Kind == spec.Receive:
+		if from := l.writer(a.Message.From); !from.acts || from.since < w.past.ref && from.past.term == 0 {
+			w.past = past{}
+		}
+	}
+}
+
 // lacks reports whether a server comes back without its term or its vote, and without
 // entries that it knew to be committed.
 func (l *lines) lacks(now, before *place) bool {
@@ -118,7 +144,8 @@ func (l *lines) lacks(now, before *place) bool {
 func (l *lines) hasMore(now, before *place) bool {
 	const state = spec.HasTerm | spec.HasLastIndex | spec.HasCommit
 	const facts = spec.ShowsTerm | spec.ShowsVote | spec.ShowsLastIndex | spec.ShowsCommit | spec.ShowsSends | spec.ShowsReceives
-	if before.shown&state != state || l.group.Shows&facts != facts {
+	// A line that only flags a restart also shows a later step.
+	if l.action.Flags&spec.Restarted != 0 || before.shown&state != state || l.group.Shows&facts != facts {
 		return false
 	}
 	return now.term > before.term || now.log > before.log || now.commit > before.commit ||

@@ -105,13 +105,14 @@ func (l *lines) unknown(s *stranger) bool {
 		return false
 	}
 	// Either it only ever appears as an impossible vote, or it takes the place of a declared server in messages.
-	return s.proven && s.peers == 0 || s.peers >= enoughPeers && l.group.Declared() && l.unnamed() != spec.Nil
+	return s.proven && s.peers == 0 && (s.blank || l.group.Shows&spec.ShowsConfig != 0) || s.peers >= enoughPeers && l.group.Declared() && l.unnamed() != spec.Nil
 }
 
-// unnamed returns a declared server that acts and that no message names. Its peers must have another name for it.
+// unnamed returns a declared server that acts and that no message names. Its peers must have another name for it. In the
+// file of a single server, no peer has lines that could name it.
 func (l *lines) unnamed() spec.ID {
 	for id, w := range l.writers {
-		if w.acts && !w.named && l.group.Configured(spec.ID(id)) {
+		if l.acting > 1 && w.acts && !w.named && l.group.Configured(spec.ID(id)) {
 			return spec.ID(id)
 		}
 	}

@@ -6,10 +6,10 @@ package spec
 // it.
 func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 	a := m.action
-	switch {
+	switch commits := m.between && (a.Kind == Receive || a.Kind == InstallSnapshot); { // the step itself may have moved it
 	case n <= s.commit.Lo.N:
 		return Holds
-	case a.Before.Has&HasCommit != 0, a.After.Has&HasCommit != 0 && n > a.After.CommitIndex:
+	case a.Before.Has&HasCommit != 0 && !commits, a.After.Has&HasCommit != 0 && n > a.After.CommitIndex:
 		return Fails // this very line shows it
 	// No line has shown n yet. But a leader's request may have allowed it, or s may have counted it as leader.
 	case n <= s.commit.Hi.N, m.exposed(s), s.roles.has(Leader) && m.mayCount(s, n) != Fails:
@@ -20,9 +20,13 @@ func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 
 // restsOnCommit checks a step that requires s to have committed everything up to n.
 func (m *Machine) restsOnCommit(s *server, n uint64, rule *Rule) {
-	if m.mayBeCommitted(s, n) == Fails {
+	switch {
+	// A restart may reset the commit index to 0, while the state machine or the snapshot still has entry n.
+	case n > s.commit.Lo.N && n <= s.carried && s.carried != Any && (n <= s.applied.Lo.N || s.applied.open()) && rule != SendsOwnCommit:
+		m.decide(rule, Unknown)
+	case m.mayBeCommitted(s, n) == Fails:
 		m.commitUnexplained(s, n, rule)
-	} else {
+	default:
 		m.commitsAtLeast(s, n, rule)
 	}
 }
@@ -54,9 +58,7 @@ func (m *Machine) apply(s *server, a *Action) {
 		m.AddFact(&Fact{Kind: StateShown, Server: s.id, Index: a.Index, Hash: a.Hash})
 	}
 	s.applied = exactly(a.Index, m.by)
-	if r := &s.snapshot.offered; r.Type != NoMessage { // it may install that next
-		s.applied.upTo(m.commitAllowedBy(&r.Message), r.by)
-	}
+	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By)
 }
 
 // inOrder checks that an entry is the next one to apply.
@@ -81,6 +83,7 @@ func (m *Machine) claimApplied(s *server, n uint64) {
 		m.restsOnCommit(s, n, ApplyCommitted)
 	}
 	s.applied.set(n, m.by)
+	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By)
 }
 
 // keepsApplied checks that lastApplied does not fall to n. deed describes the step for the message.

@@ -14,7 +14,7 @@ func (m *Machine) claim(s *server, c *State) {
 		m.claimRole(s, c.Role)
 	}
 	if c.Has&HasVote != 0 {
-		m.claimVote(s, c.VotedFor)
+		m.claimVote(s, c)
 	}
 	if c.Has&HasCommittable != 0 {
 		s.committable, s.signs = c.Committable, 0

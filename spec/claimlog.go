@@ -136,11 +136,11 @@ func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
 	if m.narrow(s, &s.logs, fit) {
 		return true
 	}
-	if s.logShown == m.ref {
-		return false // this line shows the log, so no pending request has changed it
-	}
-	late := m.late(s)
-	return m.narrow(s, &late, fit)
+	// If this line shows the end of the log, a pending request cannot have changed that.
+	late, shown, end := m.late(s), s.logShown == m.ref, s.logs.of[0].End
+	return m.narrow(s, &late, func(l *Log) bool {
+		return (!shown || m.ends(l, end, m.action.After.lastTerm(), false)) && fit(l) && (!shown || l.End == end)
+	})
 }
 
 // narrow sets the logs of s to the logs in from that fit, unless none does. fit may modify the log it is given.

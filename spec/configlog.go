@@ -67,6 +67,9 @@ func (m *Machine) mayHold(s *server, t Tip) Truth {
 	})
 }
 
+// simple reports whether a configuration is known to have one set of voters.
+func (m *Machine) simple(c ConfigID) bool { return len(m.Group.configs[c].Quorums) == 1 }
+
 // sameVoters reports whether two configurations are known, and have the same sets of voters, in whatever order.
 func (m *Machine) sameVoters(x, y ConfigID) bool {
 	a, b := m.Group.ConfigOf(x), m.Group.ConfigOf(y)

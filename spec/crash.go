@@ -30,9 +30,18 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	s.restarts++
 	s.startedAt = m.ref
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id})
+	// The crash may have come between writing a new term and the line for it.
+	if c.CurrentTerm > s.term.Hi.N && (c.VotedFor == s.id || c.Has&HasVote == 0) {
+		m.mayCampaign(s)
+	} else if c.CurrentTerm > s.term.Hi.N {
+		m.mayEnter(s)
+	}
 	m.forgets(s, first)
-	if first && c.Has&HasLastIndex != 0 && m.Group.Profile.BootstrapTerm == 0 { // it has committed at most its log
-		s.commit.Hi.N = c.LastIndex
+	if s.carried = s.commit.Hi.N; c.Has&HasLastIndex != 0 {
+		s.carried = min(s.carried, c.LastIndex)
+	}
+	if first && m.Group.Profile.BootstrapTerm == 0 {
+		s.commit.Hi.N = s.carried
 	}
 	if sure {
 		s.anyRequest, s.anyAnswer = false, false
@@ -168,6 +177,9 @@ func (m *Machine) mayBeRemoved(s *server) bool {
 // writtenFirst checks that the term and the vote are on stable storage before a message that depends on them is sent.
 // It needs a log that shows persistence.
 func (m *Machine) writtenFirst(s *server, msg *Message) {
+	if m.action.Flags&Durable != 0 { // the line shows the write and the message
+		m.stores(s, m.action)
+	}
 	d, truth := &s.disk, Is(s.disk.term.N >= msg.Term)
 	if truth == Fails && !d.written { // no write was shown yet, so the term may have been on disk before
 		truth = Unknown

@@ -75,7 +75,6 @@ func (m *Machine) timeout(s *server, after *State) {
 			m.finish(b, sprintf("becomes candidate of term %d", term), FieldAction, FieldTerm)
 		}
 		m.enter(s, term)
-		m.begun = max(m.begun, term)
 	}
 	s.becomes(Candidate, m.by)
 	s.vote = votedFor(s.id, m.by)
@@ -118,10 +117,13 @@ func (m *Machine) becomeLeader(s *server, after *State) {
 
 // wins makes s the leader of its term.
 func (m *Machine) wins(s *server) {
+	if m.Group.Shows&ShowsRestart == 0 && s.logEndIn != s.term.Lo.N { // it may have crashed and lost entries since its log was shown
+		s.logs = anyLog(m.by)
+	}
 	m.elected(s)
 	s.becomes(Leader, m.by)
 	s.mayHaveAppended(s.term.Lo.N)
-	s.mayAppend(s.term.Lo.N) // its first entry may belong to this step
+	s.mayAppend(s.knownTerm()) // its first entry may belong to this step
 }
 
 // actsAsLeader infers an election from a step that only a leader takes, if no line has shown the role of s in this
@@ -147,12 +149,13 @@ func (m *Machine) elected(s *server) {
 	l, one := s.logs.one()
 	switch {
 	case !s.term.exact():
+		s.ledUnseen = s.term.Hi.N
 		return
 	case one && l.End != Any && m.Group.Profile.SelfAck && m.reading == NothingMissing:
 		s.match[s.id].Hi = Bound{l.End, m.by}
 	}
 	// The new term's entries follow the log at the election. If that log is not known exactly, record only who leads.
-	if !one || !l.whole() || l.Led != 0 || m.lastTerm(l) >= term {
+	if !one || !l.whole() || l.Led != 0 || l.Least != 0 || m.lastTerm(l) >= term {
 		m.leads(s.id, term)
 		return
 	}

@@ -131,6 +131,10 @@ func (u *unseen) after(was *member, t *step) {
 	}
 	for v.commitIndex = lowest; v.commitIndex <= highest; v.commitIndex++ {
 		u.become(v)
+		if stood := v; t.name == "Restart" { // it may have crashed between a Timeout and the line for it
+			stood.currentTerm, stood.votedFor = v.currentTerm+1, v.id
+			u.may[stood.shown()] = true
+		}
 	}
 }
 

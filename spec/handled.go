@@ -33,12 +33,11 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 	}
 	whole := m.Group.Profile.WholeRequests
 	// The consistency check: l must have prevLogIndex@prevLogTerm.
-	if m.hasEntry(l, r.LogIndex, r.LogTerm) == Fails {
-		if !whole && r.LogIndex <= l.End { // refused, but the conflicting entries may be removed now
-			cut := *l
-			cut.Least = r.LogIndex
-			ls.add(cut)
-		}
+	has := m.hasEntry(l, r.LogIndex, r.LogTerm)
+	if has != Holds && !whole && r.LogIndex <= l.End && l.End != Any { // if it refuses, it may remove the conflicting entries now
+		ls.add(Log{Base: l.Base, End: l.End, Least: r.LogIndex, Led: l.Led})
+	}
+	if has == Fails {
 		return
 	}
 	if l.whole() && l.Base.Run == t.Run { // it goes on along the same branch
@@ -74,9 +73,7 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 			next.Least = c.Index + 1
 		}
 		if l.End != Any && l.End >= next.Least { // its own entries may be removed one by one
-			cut := *l
-			cut.Least = next.Least
-			ls.add(cut)
+			ls.add(Log{Base: l.Base, End: l.End, Least: next.Least, Led: l.Led})
 		}
 	}
 	ls.add(next)

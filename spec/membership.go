@@ -30,6 +30,10 @@ func (m *Machine) configWritten(s *server, e *Entry) {
 	if m.Group.Profile.ConfigOnApply || e.Config == 0 {
 		return
 	}
+	if m.action.Flags&Tentative != 0 { // it may be dropped, so the configuration is one of the two
+		s.configs[1] = 0
+		return
+	}
 	if was := s.configs[1]; was != e.Config {
 		if m.Group.Profile.CountsByFormerConfig {
 			s.former, s.formerUntil = was, e.Index
@@ -69,7 +73,7 @@ func (m *Machine) followConfig(s *server) {
 // configApplied checks that the entry of an applied configuration is committed.
 func (m *Machine) configApplied(s *server, c ConfigID) {
 	k := m.trail(c)
-	if k.index != 0 {
+	if k.index != 0 && s.configWas != 0 && s.logs.reach(k.index) != Fails { // otherwise an older entry may have had the same voters
 		m.commitsAtLeast(s, k.index, CommitQuorum)
 	}
 	k.known = true // otherwise it was there before any entry that a line shows
@@ -126,7 +130,9 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 		if e, has := m.latest(s); has == Holds && !m.sameVoters(s.configWas, e.config) {
 			m.oneAtATime(s, &e)
 		}
-		m.afterOwnCommit(s, ChangeAfterOwnCommit, "proposes a configuration")
+		if m.simple(next) && m.simple(s.configs[1]) { // a joint change is safe in any term
+			m.afterOwnCommit(s, ChangeAfterOwnCommit, "proposes a configuration")
+		}
 	}
 	m.followsByStep(s, m.Group.ConfigOf(next), m.believes(ShowsConfig) || m.believes(ShowsConfigLog))
 }

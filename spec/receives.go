@@ -10,14 +10,17 @@ func (m *Machine) receives(s *server, a *Action) {
 	if a.Flags&Unsent != 0 {
 		m.server(msg.From).unbound() // some of the sender's lines are missing
 	}
-	if s.anyRequest && a.Before.Has&HasCommit != 0 && m.seesReceipts() {
-		s.anyRequest = false // earlier messages have taken effect by now
+	if s.anyRequest && m.Group.Profile.RolesAnnounced && a.Before.Has&HasCommit != 0 && m.seesReceipts() {
+		s.anyRequest = false // it takes one message at a time, so the earlier ones have taken effect
 		s.commit.Hi = s.commit.Lo
 		s.commit.upTo(s.mayCommit.N, s.mayCommit.By)
 	}
 	// The line shows the state after the message, which may have made s step down.
 	if a.After.Has != 0 {
 		m.maySteppedDown(s)
+		if msg.Type == RequestVoteResponse { // or win
+			m.since(s)
+		}
 	}
 	if msg.Has&MsgTerm == 0 {
 		m.termless(s, msg.Type)
@@ -47,13 +50,16 @@ func (m *Machine) termless(s *server, t MessageType) {
 		// An answer cannot change the log.
 	default:
 		s.anyRequest = true
+		s.mayLoad(Any, m.by)
+		m.mayHaveTaken(s)
 	}
 	s.anyAnswer, s.newer, s.heard = true, 0, Bound{Any, m.by}
 }
 
 // arrives widens the state of s by every effect that the message can have.
 func (m *Machine) arrives(s *server, msg *Message) {
-	if msg.Type != PreVoteRequest { // even a granted pre-vote may carry the voter's own term
+	// Even a granted pre-vote may carry the voter's own term, if somebody has begun that term.
+	if msg.moves() || msg.Type == PreVoteResponse && (msg.Term <= m.begun || !m.allShown()) {
 		s.heard.raise(msg.Term, m.by)
 	}
 	if msg.relays() {
@@ -127,7 +133,7 @@ func (m *Machine) acknowledged(s *server, msg *Message) {
 
 // withinLeaderLog checks that nobody acknowledges more than its leader has.
 func (m *Machine) withinLeaderLog(s *server, msg *Message) {
-	if !s.term.is(msg.Term) || !s.leads() || msg.From == s.id {
+	if !s.term.is(msg.Term) || !s.leads() || msg.From == s.id || m.action.After.Role == Follower {
 		return
 	}
 	if b := m.breaks(AckWithinLeaderLog, s, m.reaches(s, msg.Match)); b != nil {
@@ -173,7 +179,7 @@ func (m *Machine) requested(s *server, msg *Message) {
 	case HeartbeatRequest:
 		return
 	case InstallSnapshotRequest:
-		s.applied.upTo(allowed, m.by)
+		s.mayLoad(allowed, m.by)
 	}
 	l, one := s.logs.one()
 	// Drop the requests that are stale, or whose entries s already has. A vague snapshot goes too, because it would

@@ -56,6 +56,8 @@ func (m *Machine) writes(s *server, a *Action) {
 	switch {
 	case a.Flags&Tentative != 0:
 		return
+	case a.Flags&(Persisting|Durable) != 0 && s.leads() && last.Index != 0 && s.logs.reach(last.Index+1) == Holds:
+		return // a leader writes to its disk in the background, and has appended more since
 	case last.Index == 0: // the line does not say where
 		for i := range s.logs.all() {
 			s.logs.of[i].End = Any

@@ -16,7 +16,7 @@ var (
 		ID: "M02", Name: "change-after-own-commit",
 		Statement: "a leader proposes a configuration only after an entry of its own term is committed",
 		Formula:   "state[i] = Leader ∧ i appends a configuration ⇒ ∃ n ≤ commitIndex[i]: log[i][n].term = currentTerm[i]",
-		Doc:       "Some logs may still hold an uncommitted change from an older leader. Committing an entry of the new term rules that change out. Otherwise two single-server changes can create majorities that do not overlap.",
+		Doc:       "Some logs may still hold an uncommitted change from an older leader. Committing an entry of the new term rules that change out. Otherwise two single-server changes can create majorities that do not overlap. Joint changes and changes of learners need not wait.",
 		Breaks:    "1 becomes leader of term 3; nothing of term 3 is committed; it proposes a configuration",
 		Allowed:   "1 becomes leader of term 3; 2@3 is committed; it proposes a configuration",
 		Causes:    "no empty entry at the start of a term, the single-server algorithm without its 2015 fix",

@@ -196,7 +196,9 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 	case msg.Has&MsgMatch == 0 || msg.Match == 0 || msg.To == s.id: // nothing is acknowledged, or the leader acknowledges its own write
 		return
 	}
-	m.needsRole(s, Follower, StepDownOnAppend, "accepts entries")
+	if s.role != PreCandidate { // the answer may have waited for the disk, and a pre-vote changes nothing
+		m.needsRole(s, Follower, StepDownOnAppend, "accepts entries")
+	}
 	s.speaksAs(Follower, m.by)
 	// Acknowledging 7 in term 3 claims that s has the log of the leader of term 3, up to entry 7.
 	t := m.branch(msg.Term, msg.Match)
@@ -233,7 +235,7 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 // sentAfterStepDown reports whether a message may be left over from an earlier leadership or candidacy; see
 // [Profile.SendsAfterStepDown]. Such a message says nothing about the sender's current state.
 func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
-	past := 0 < msg.Term && msg.Term < s.term.Lo.N
+	past := 0 < msg.Term && msg.Term < max(s.term.Lo.N, s.disk.term.N)
 	switch msg.Type {
 	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
 		// A leader of term 4 had no entry of term 5, so such a request was built after it stepped down.
@@ -251,6 +253,6 @@ func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 // mayHaveLed reports whether s has led a term, or may have led it without a line that shows it.
 func (m *Machine) mayHaveLed(s *server, term uint64) bool {
 	leader := m.leaderOf(term)
-	unseen := term <= s.firstTerm || !m.believes(ShowsRole|ShowsTerm) && term <= s.term.Lo.N
+	unseen := term <= s.ledUnseen || !m.believes(ShowsRole|ShowsTerm) && term <= s.term.Lo.N
 	return leader == s.id || leader == Nil && unseen && (term < s.term.Lo.N || s.role == Follower && s.vote.may(s.id))
 }

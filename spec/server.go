@@ -38,6 +38,7 @@ type server struct {
 	mayCommit     Bound  // the highest commit index that they allow
 	mayCommitTerm uint64 // the term of the latest leader among their senders
 	mayCommitOld  uint64 // the value of mayCommit before that leader
+	carried       uint64 // the highest index that it may have known to be committed before its last restart
 	relayed       uint64 // the highest commit index that came with a vote; see [Message.relays]
 
 	// It may have received requests or answers that no line shows. A request can change its log, commit index and term.
@@ -51,7 +52,7 @@ type server struct {
 
 	acted       bool   // it has lines in the trace
 	restored    bool   // it has started, and no line has shown the term that it read back
-	firstTerm   uint64 // the first term that a line has shown since the start of the trace, or since a gap
+	ledUnseen   uint64 // it may have led any term up to this one without a line that names the term
 	stood       uint64 // the term of its last Timeout
 	committable uint64 // [Profile.SignedCommits]: the index of the last entry that may end a commit
 	signs       uint64 // the index of the next one, which it is about to append as leader; 0 if there is none

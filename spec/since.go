@@ -115,7 +115,7 @@ func (m *Machine) mayEnter(s *server) {
 	case s.anyRequest || !m.believes(ShowsReceives|ShowsRole|ShowsTerm):
 		s.term.upTo(Any, m.by)
 	case m.believes(ShowsPreVote) && !m.electionsOnly(): // every message that can carry a term is shown, so heard is the limit
-	case m.allShown():
+	case m.allShown() && m.action.Flags&Unplaced == 0:
 		s.term.upTo(m.begun, m.by) // by a message of a kind that is not shown
 	default: // a server without lines may have begun any term
 		s.term.upTo(Any, m.by)
@@ -129,17 +129,18 @@ func (m *Machine) mayBootstrap(term uint64) bool {
 	return term <= b && m.leaderOf(b) == Nil
 }
 
-// allShown reports whether every server that a line names has all its lines in this group.
+// allShown reports whether every server that a line names has all its lines in this group. A single server may
+// have peers that no line names.
 func (m *Machine) allShown() bool {
 	silent := func(s *server) bool { return s == nil || !s.acted }
-	return !m.Group.Split && len(m.servers) > m.Group.Servers() && !slices.ContainsFunc(m.servers[1:], silent)
+	return !m.Group.Split && m.Group.Servers() > 1 && len(m.servers) > m.Group.Servers() && !slices.ContainsFunc(m.servers[1:], silent)
 }
 
-// laterTerm tries to explain a claim by moving s to a later term, and reports whether it did. That is impossible if
-// the line shows the term.
-func (m *Machine) laterTerm(s *server) bool {
-	a := m.action
-	if m.announced() || (a.Before.Has|a.After.Has)&HasTerm != 0 {
+// laterTerm tries to explain the claim c by moving s to a later term, and reports whether it did. That is impossible
+// if c shows the term, or if s is still in its old term after the step.
+func (m *Machine) laterTerm(s *server, c *State) bool {
+	after := &m.action.After
+	if m.announced() || c.Has&HasTerm != 0 || after.Has&HasTerm != 0 && after.CurrentTerm <= s.term.Lo.N {
 		return false
 	}
 	if m.mayEnter(s); s.term.exact() {

@@ -7,6 +7,7 @@ type snapshot struct {
 	covers  Range   // the last index that its snapshot covers
 	image   image   // its hash, if shown
 	offered request // the last one that a leader has sent it; kind NoMessage if none
+	waits   Bound   // the highest one that it has received, and that its state machine may load at any time
 	tip     Tip     // the last entry of the one that it installed last
 	over    Tip     // the end of its log before that; Index 0 if it is not known
 	overBy  Mark    // the line that showed that log
@@ -65,7 +66,10 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 		s.logs, s.applied = anyLog(m.by), unbounded
 		return
 	}
-	m.keepsApplied(s, index, InstallKeepsApplied, "installs a snapshot up to")
+	m.keepsApplied(s, max(index, a.After.AppliedIndex), InstallKeepsApplied, "installs a snapshot up to")
+	if m.quiet {
+		s.applied = exactly(index, m.by) // report it only once
+	}
 	m.installsFresh(s, r, index)
 	m.installsWhole(s, a, index)
 	t := m.saw(index, term)
@@ -74,11 +78,17 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 	}
 	m.restore(s, t)
 	s.commit.upTo(index, m.by)
-	s.applied = Range{Bound{index, m.by}, Bound{max(index, s.applied.Lo.N), m.by}}
+	s.mayLoad(index, m.by)
 	s.snapshot.covers.set(max(index, s.snapshot.covers.Lo.N), m.by)
-	s.snapshot.offered = request{}
-	if m.action.After.Has&HasConfig == 0 {
-		s.configs[1] = 0 // it came with the snapshot
+	s.snapshot.offered, s.configs[1] = request{}, 0 // the snapshot brings its own configuration
+}
+
+// mayLoad allows the state machine of s to load a snapshot up to an index, now or later.
+func (s *server) mayLoad(index uint64, by Mark) {
+	s.applied.upTo(index, by)
+	s.snapshot.covers.upTo(index, by)
+	if index != Any {
+		s.snapshot.waits.raise(index, by)
 	}
 }
 

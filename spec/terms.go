@@ -16,7 +16,6 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 	} else if term > s.term.Hi.N {
 		m.mayEnter(s)
 	}
-	m.begun = max(m.begun, term)
 	if term == s.term.Lo.N && !s.restored { // it has stayed in its term
 		s.term.Hi = s.term.Lo
 		s.ledNowhereElse(term)
@@ -98,9 +97,9 @@ func (m *Machine) enter(s *server, term uint64) {
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: min(s.term.Lo.N, term)})
 	}
 	if !known {
-		s.firstTerm = term
+		s.ledUnseen = term
 	}
-	m.MaxTerm = max(m.MaxTerm, term)
+	m.MaxTerm, m.begun = max(m.MaxTerm, term), max(m.begun, term)
 	s.term.set(term, m.by)
 	m.rolesIn(s, known || s.restored)
 	s.turnTo(term)
@@ -134,8 +133,9 @@ func (m *Machine) votesIn(s *server, known bool) {
 	if !m.announced() {
 		s.vote.Of.Add(s.id) // it may have campaigned
 	}
+	long := m.Group.Shows&ShowsTerm == 0 // it may have entered the term long ago, with a shorter log
 	for i := range s.asked.of {
-		if r := &s.asked.of[i]; r.Type == RequestVoteRequest && r.Term == term && m.mayGrant(s, r) {
+		if r := &s.asked.of[i]; r.Type == RequestVoteRequest && r.Term == term && (long || m.mayGrant(s, r)) {
 			s.vote.Of.Add(r.From)
 		}
 	}

@@ -6,7 +6,8 @@ package spec
 const logPlace = MsgLogIndex | MsgLogTerm
 
 // claimVote checks the claim that s has voted for a candidate in its term; Nil is nobody.
-func (m *Machine) claimVote(s *server, candidate ID) {
+func (m *Machine) claimVote(s *server, c *State) {
+	candidate := c.VotedFor
 	if s.vote.is(candidate) {
 		if m.decide(VoteKept, Holds); s.vote.By.Ref < s.startedAt { // unchanged by the restart
 			s.vote.By = m.by
@@ -21,7 +22,7 @@ func (m *Machine) claimVote(s *server, candidate ID) {
 	if truth == Fails && m.restartedInTerm(s) {
 		truth = Is(m.mayHaveVoted(s, candidate))
 	}
-	if truth == Fails && m.laterTerm(s) || truth == Holds && s.vote.Any {
+	if truth == Fails && m.laterTerm(s, c) || truth == Holds && s.vote.Any {
 		truth = Unknown
 	}
 	if truth == Fails && s.vote.may(Nil) { // it has cast a vote that was not allowed

@@ -1,6 +1,7 @@
 package etcdraft
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -21,6 +22,7 @@ import (
 type clusters struct {
 	groups    *spec.Groups
 	name      string           // the first cluster's name in the lines; may be empty
+	first     *spec.Group      // of the first cluster
 	opened    int              // clusters so far
 	member    string           // " of n1" if each node has its own file; keeps their guessed clusters apart
 	nodes     map[string]*node // that have written a line, by nid
@@ -36,10 +38,9 @@ func newClusters(groups *spec.Groups, name string) *clusters {
 
 // cluster is one Raft group, with what was learnt of its names.
 type cluster struct {
-	groups *spec.Groups // of the trace
-	group  *spec.Group
-	confs  map[string]*conf
-	last   *conf
+	group *spec.Group
+	confs map[string]*conf
+	last  *conf
 
 	lost       int  // numbers.lost at this cluster's last line
 	unnumbered bool // some line has no number
@@ -48,7 +49,7 @@ type cluster struct {
 // counted updates [spec.Group.Counted] after a line with or without a number.
 func (c *cluster) counted(numbered bool) {
 	c.unnumbered = c.unnumbered || !numbered
-	c.group.Counted = c.groups.Complete || !c.unnumbered
+	c.group.Counted = c.group.Complete || !c.unnumbered
 }
 
 // node is one node of the trace.
@@ -69,8 +70,9 @@ func (cs *clusters) open() {
 	if cs.opened++; cs.opened > 1 {
 		name = strings.TrimSpace(fmt.Sprintf("%s cluster %d%s", name, cs.opened, cs.member))
 	}
-	cs.newest = &cluster{groups: cs.groups, group: cs.groups.Get(name, profile, shows), confs: make(map[string]*conf), lost: unheard}
-	cs.newest.group.Guessed, cs.newest.group.Apart = true, cs.member != ""
+	cs.newest = &cluster{group: cs.groups.Get(name, profile, shows), confs: make(map[string]*conf), lost: unheard}
+	cs.first = cmp.Or(cs.first, cs.newest.group)
+	cs.newest.group.Family, cs.newest.group.Apart = cs.first, cs.member != ""
 	cs.gathering = true
 }
 

@@ -231,6 +231,7 @@ func (d *decoder) restore(n *node, a *spec.Action) {
 	n.last = 0
 	if n.receiving == d.i && d.i != 0 {
 		a.Kind, a.Index, a.Term = spec.InstallSnapshot, d.i, n.termOf
+		a.After = spec.State{Has: spec.HasApplied, AppliedIndex: d.i}
 		n.receiving = 0
 		return
 	}

@@ -20,7 +20,6 @@ type group struct {
 	reconfigured bool          // a line has shown another configuration, or a change to one
 	started      spec.Set      // servers that have acted
 
-	complete   bool // the header says that no line is missing
 	unnumbered bool // some line has no number, or one that may follow a gap
 }
 
@@ -90,8 +89,8 @@ func (d *decoder) declare(m *members, name string, named bool) {
 
 // redeclare applies a header line to a group that has begun.
 func (d *decoder) redeclare(m *members, g *group, h *header) {
-	g.Profile, g.Shows, g.complete = h.profile, h.shows, h.complete
-	g.Counted = g.complete || d.groups.Complete
+	g.Profile, g.Shows, g.Complete = h.profile, h.shows, h.complete || d.groups.Complete
+	g.Counted = g.Complete
 	if m.hasAny(keyVoters) {
 		d.setVoters(g, h)
 	}
@@ -130,14 +129,16 @@ func (d *decoder) choose(name string) {
 }
 
 func newGroup(groups *spec.Groups, name string, h *header) *group {
-	return &group{Group: groups.Get(name, h.profile, h.shows), texts: make(map[string]spec.ConfigID), complete: h.complete}
+	g := &group{Group: groups.Get(name, h.profile, h.shows), texts: make(map[string]spec.ConfigID)}
+	g.Complete = g.Complete || h.complete
+	return g
 }
 
 // count updates [spec.Group.Counted]: gaps are detectable only while every line has a consecutive seq.
 func (d *decoder) count(a *spec.Action) {
 	g := d.group
 	g.unnumbered = g.unnumbered || a.Seq == 0 || a.Flags&(spec.SparseSeq|spec.ClockSeq) != 0
-	g.Counted = g.complete || d.groups.Complete || !g.unnumbered
+	g.Counted = g.Complete || !g.unnumbered
 }
 
 // setVoters gives a group the voters of its header.

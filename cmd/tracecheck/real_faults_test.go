@@ -48,7 +48,7 @@ func decoded(t *testing.T, path string, seed uint64) *mutate.Trace {
 // a fault is certain.
 func inNative(t *testing.T, trace *mutate.Trace) string {
 	var b bytes.Buffer
-	trace.Group.Counted = true
+	trace.Groups.DeclareComplete()
 	e := native.NewEncoder(&b, trace.Groups)
 	for i := range trace.Actions {
 		trace.Actions[i].Seq = 0

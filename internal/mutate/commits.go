@@ -165,7 +165,7 @@ var commits = []*Fault{
 	{"F82", "a change before the leader has committed in its term", []string{"M02"}, func(t *Trace) int {
 		i := t.pick(func(i int, a *spec.Action) bool {
 			return a.Kind == spec.ClientRequest && len(a.Entries) > 0 && a.Entries[0].Kind == spec.NoOp && t.after[i].CommitIndex < t.after[i].LastIndex &&
-				t.voters(&t.after[i]).Len() > 2 && !t.changing(i)
+				t.voters(&t.after[i]).Len() > 2 && !t.config(&t.after[i]).Joint() && !t.changing(i)
 		})
 		return t.changeAgain(i, 1)
 	}},
