@@ -119,4 +119,5 @@ func (v *Votes) one() (id ID, known bool) {
 	return v.Of.one()
 }
 
-func (v *Votes) is(id ID) bool { return !v.Any && v.Of.Has(id) && v.Of.Len() == 1 }
+// is reports whether id is the only possible vote. It is a shortcut, and false for an id of 64 or more.
+func (v *Votes) is(id ID) bool { return !v.Any && v.Of == Set{low: 1 << id} }

@@ -8,14 +8,15 @@ import "slices"
 func (m *Machine) claimLog(s *server, c *State) {
 	// The last entry cannot be from a future term. And a candidate cannot have one from its own term, because only the
 	// winner writes those.
-	switch term := c.lastTerm(); {
+	term := c.lastTerm()
+	switch {
 	case term < s.term.Lo.N:
 	case term > s.term.Hi.N:
 		m.entryAllowed(s, &Entry{Index: c.LastIndex, Term: term}, 0)
 	case s.roles == only(Candidate) && s.term.exact() && term > m.Group.Profile.BootstrapTerm:
 		m.needsRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
 	}
-	m.logEnds(s, c.LastIndex, c.lastTerm(), nil)
+	m.logEnds(s, c.LastIndex, term, nil)
 	s.logShown = m.ref
 	switch { // everything it appended as leader is visible now
 	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N):

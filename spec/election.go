@@ -6,6 +6,7 @@ package spec
 func (m *Machine) claimRole(s *server, r Role) {
 	switch {
 	case s.roles.has(r), !m.announced() && r != Leader: // the line itself shows the change
+	case r == PreCandidate && s.roles != only(Leader): // pre-votes need no line
 	case r == Leader && s.roles.has(Candidate): // it has won, and no BecomeLeader line said so
 		m.wins(s)
 	default:

@@ -12,7 +12,7 @@ func (m *Machine) since(s *server) {
 	if !m.believes(ShowsSnapshots) {
 		s.snapshot.covers.upTo(Any, m.by)
 	}
-	if !m.believes(ShowsApply | ShowsRestart) {
+	if !m.believes(ShowsApply|ShowsRestart) && s.applied.shown() {
 		s.applied = unbounded
 	}
 	if m.believes(everything&^(ShowsSnapshots|ShowsApply)) && !s.anyRequest {
