@@ -27,6 +27,7 @@ const (
 
 // trial is the replay of one group.
 type trial struct {
+	index  uint32 // of the group
 	group  *spec.Group
 	lines  lines
 	first  reading
@@ -48,7 +49,7 @@ type verdictOf struct {
 }
 
 func newTrial(g *spec.Group, kin *lines, once bool) *trial {
-	t := &trial{group: g, lines: *newLines(g, kin), first: newReading(g, spec.NothingMissing)}
+	t := &trial{index: g.Index, group: g, lines: *newLines(g, kin), first: newReading(g, spec.NothingMissing)}
 	t.first.Brief = once
 	if !once && g.Protocol == nil {
 		t.others = []reading{newReading(g, spec.LinesMissing), newReading(g, spec.MessagesMissing)}
