@@ -15,6 +15,7 @@ import (
 type lines struct {
 	group     *spec.Group
 	writers   []*writer // by server ID
+	peers     uint64    // a bit for each of the first 64 ids that [lines.ends] is done with
 	sent      sent
 	acting    int  // how many servers have lines
 	hole      bool // a server's line numbers have revealed a gap
@@ -109,9 +110,11 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	}
 	// On nearly every line, nothing is missing, nobody is starting, and the server simply goes on.
 	const unusual = spec.LinesLost | spec.SentElsewhere | spec.Undated | spec.Restarted
-	if l.calm && w.calm == w && a.Flags&unusual == 0 && a.Kind != spec.Restart && a.Kind != spec.BecomeLeader && !l.group.Doubled() &&
-		(w.stays(&a.Before) || w.goesOn(&a.Before)) && (w.stays(&a.After) || w.goesOn(&a.After)) {
-		w.at.ref, w.at.shown = a.Ref, a.Before.Has|a.After.Has
+	t, before, after := w.trail, &a.Before, &a.After
+	if l.calm && t.calm == w && a.Flags&unusual == 0 && a.Kind != spec.Restart && a.Kind != spec.BecomeLeader && !l.group.Doubled &&
+		(before.Has == 0 || before.Has == spec.HasTerm&t.at.has && before.CurrentTerm == t.at.term || t.goesOn(before)) &&
+		(after.Has == 0 || t.goesOn(after)) {
+		t.at.ref, t.at.shown = a.Ref, before.Has|after.Has
 		l.signs.beginnings.now++
 	} else {
 		l.lookClosely(w, a, replay)
@@ -125,7 +128,7 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 // lookClosely checks the state and the vote that a line shows, and what may be missing before it.
 func (l *lines) lookClosely(w *writer, a *spec.Action, replay bool) {
 	l.flagLost(w, a, replay)
-	if l.group.Doubled() {
+	if l.group.Doubled {
 		l.mixed("a configuration names a server twice")
 	}
 	if (a.Before.Has|a.After.Has)&spec.HasVote != 0 {

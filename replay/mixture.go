@@ -66,7 +66,7 @@ func (l *lines) follow(w *writer, a *spec.Action) {
 		l.beginAgain(w, a, starts(a))
 	}
 	t := w.trail
-	if !t.stays(&a.Before) && !t.goesOn(&a.Before) || !t.stays(&a.After) && !t.goesOn(&a.After) ||
+	if !t.goesOn(&a.Before) || !t.goesOn(&a.After) ||
 		t.at.group != l.group.Index && (a.Before.Has|a.After.Has)&spec.HasVote != 0 { // ids differ between groups
 		l.moves(w, a)
 	}

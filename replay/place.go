@@ -89,11 +89,6 @@ type trail struct {
 // turns line by line, a third of the returns are noticed. That is plenty.
 const mostLeft = 8
 
-// stays reports whether c shows at most the unchanged term.
-func (t *trail) stays(c *spec.State) bool {
-	return c.Has == 0 || c.Has == spec.HasTerm&t.at.has && c.CurrentTerm == t.at.term
-}
-
 // goesOn is the fast path. It reports whether c shows the same state or only a higher last or commit index, and
 // records those. A leader whose commit index rises may have jumped to an earlier place, so it takes the slow path.
 func (t *trail) goesOn(c *spec.State) bool {

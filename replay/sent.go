@@ -10,27 +10,38 @@ import (
 func (l *lines) message(w *writer, a *spec.Action) {
 	m := &a.Message
 	h := m.Fingerprint()
-	own, peer, seen := m.From, m.To, h
-	if a.Kind == spec.Receive {
-		own, peer, seen = peer, own, ^h // ^h keeps a receipt apart from the send of the same message
+	if a.Kind == spec.Send {
+		l.sent.add(h)
+		if m.From != a.Server || !l.familiar(m.To) {
+			l.ends(w, m.From, m.To, h)
+		}
+		return
 	}
-	if of := l.writer(peer); !of.named || !of.known {
-		l.meets(a, peer)
+	if l.sent.isRecent(h) || l.sent.has(h) {
+		a.Flags &^= spec.Unplaced // the send was on an earlier line
+		l.tallies[sentRule].Verified++
+	} else {
+		l.unsent(a)
 	}
+	if m.To != a.Server || !l.familiar(m.From) {
+		l.ends(w, m.To, m.From, ^h) // ^h keeps a receipt apart from the send of the same message
+	}
+}
+
+// familiar reports whether a message to or from a peer can teach nothing new about names.
+func (l *lines) familiar(peer spec.ID) bool { return peer < 64 && l.peers>>peer&1 != 0 }
+
+// ends checks the names at the two ends of a message.
+func (l *lines) ends(w *writer, own, peer spec.ID, fingerprint uint64) {
+	a := l.action
+	l.meets(a, peer)
 	if l.signs.once < settledOnce {
-		l.repeats(w.trail, m, seen)
+		l.repeats(w.trail, &a.Message, fingerprint)
+	} else if of := l.writer(peer); of.named && of.known {
+		l.peers |= 1 << peer
 	}
 	if own != a.Server {
 		l.foreign(own)
-	}
-	switch {
-	case a.Kind == spec.Send:
-		l.sent.add(h)
-	case l.sent.isRecent(h) || l.sent.has(h):
-		a.Flags &^= spec.Unplaced // the send was on an earlier line
-		l.tallies[sentRule].Verified++
-	default:
-		l.unsent(a)
 	}
 	if peer == spec.Nil {
 		l.halfSaid(w, a)
@@ -101,14 +112,14 @@ type generation struct {
 }
 
 func (s *sent) add(h uint64) {
-	if s.isRecent(h) { // heartbeats repeat
-		return
-	}
 	if len(s.young.list) == cap(s.young.list) {
 		s.makeRoom()
 	}
-	s.recent[h&uint64(len(s.recent)-1)] = h
-	s.young.list = append(s.young.list, h)
+	if last := &s.recent[h&uint64(len(s.recent)-1)]; *last != h { // heartbeats repeat
+		n := len(s.young.list)
+		s.young.list = s.young.list[:n+1]
+		*last, s.young.list[n] = h, h
+	}
 }
 
 func (s *sent) has(h uint64) bool { return s.isRecent(h) || s.young.has(h) || s.old.has(h) }

@@ -54,7 +54,6 @@ var unbounded = Range{Hi: Bound{N: Any}}
 
 func (r *Range) exact() bool            { return r.Lo.N == r.Hi.N }
 func (r *Range) is(n uint64) bool       { return r.Lo.N == n && r.Hi.N == n }
-func (r *Range) has(n uint64) bool      { return r.Lo.N <= n && n <= r.Hi.N }
 func (r *Range) open() bool             { return r.Hi.N == Any }
 func (r *Range) upTo(n uint64, by Mark) { r.Hi.raise(n, by) }
 

@@ -45,7 +45,7 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 	}
 	if m.hasTaken(s, index, term) || m.keepLogs(s, index, term) {
 		// The request that brought these entries may have a send but no receipt.
-		for i := range s.requests.of {
+		for i := 0; m.early() && i < len(s.requests.of); i++ {
 			if r := &s.requests.of[i]; r.end() == index && r.Type == AppendEntriesRequest {
 				m.leansOn(s, r.by)
 			}
@@ -184,17 +184,15 @@ func (m *Machine) logMoved(s *server, old *Log, choices int, index uint64) {
 	m.logsMoved++
 	l, one := s.logs.one()
 	m.followConfig(s)
-	if choices == 0 || !one {
+	switch {
+	case choices == 0 || !one:
 		m.decide(AppendNeedsRequest, Unknown)
 		return
-	}
-	switch {
+	case s.leads() && index > old.End:
+		m.decide(LeaderEntryTerm, Holds)
+		m.outdates(s, index)
+		m.grew(old, l, choices == 1)
 	case s.leads():
-		if index > old.End {
-			m.decide(LeaderEntryTerm, Holds)
-			m.outdates(s, index)
-			m.grew(old, l, choices == 1)
-		}
 	case index > old.End && l.Led != 0: // it may have appended them itself as leader
 		m.decide(AppendNeedsRequest, Unknown)
 	case index > old.End:

@@ -19,7 +19,7 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	if m.mayBeOnDisk(s); d.logs.any { // too many to track
 		d.logs = open
 	}
-	first := s.restarts == 0 && s.term.open() && s.term.Lo.N == 0 // nothing is known about s yet
+	first := s.startedAt == 0 && s.term.open() && s.term.Lo.N == 0 // nothing is known about s yet
 	// An empty log after a restart is usually data loss. But an operator may have removed the server, wiped it and added
 	// it again.
 	if c.Has&HasLastIndex != 0 && c.LastIndex == 0 && d.term.N > 0 && m.mayBeRemoved(s) {
@@ -27,7 +27,6 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 		d.logs.add(Log{})
 		s.term, s.commit, first = Range{}, Range{}, true
 	}
-	s.restarts++
 	s.startedAt = m.ref
 	m.AddFact(&Fact{Kind: Incarnated, Server: s.id})
 	// The crash may have come between writing a new term and the line for it.
@@ -180,10 +179,8 @@ func (m *Machine) writtenFirst(s *server, msg *Message) {
 	if m.action.Flags&Durable != 0 { // the line shows the write and the message
 		m.stores(s, m.action)
 	}
-	d, truth := &s.disk, Is(s.disk.term.N >= msg.Term)
-	if truth == Fails && !d.written { // no write was shown yet, so the term may have been on disk before
-		truth = Unknown
-	}
+	// If no write was shown yet, the term may have been on disk before.
+	d, truth := &s.disk, Is(s.disk.term.N >= msg.Term).unless(!s.disk.written)
 	if b := m.breaks(TermPersistedFirst, s, truth); b != nil {
 		b.Message = sprintf("server %s sent %s of term %d; the last term on its stable storage is %d", m.Name(s.id), msg.Type, msg.Term, d.term.N)
 		m.because(b, d.term.By, sprintf("term %d is on disk", d.term.N))
@@ -201,11 +198,8 @@ func (m *Machine) writtenFirst(s *server, msg *Message) {
 		return
 	}
 	v, ok := d.vote(msg.Term)
-	truth = Is(ok && v.candidate == candidate)
 	// The vote may have been written before the trace began, or the log may not show votes.
-	if !ok && (!d.written || d.from >= msg.Term || !m.believes(ShowsVote)) {
-		truth = Unknown
-	}
+	truth = Is(ok && v.candidate == candidate).unless(!ok && (!d.written || d.from >= msg.Term || !m.believes(ShowsVote)))
 	if b := m.breaks(VotePersistedFirst, s, truth); b != nil {
 		b.Message = sprintf("server %s sent %s of term %d; its vote for %s is not on its stable storage", m.Name(s.id), msg.Type, msg.Term, m.Name(candidate))
 		m.because(b, v.by, "votedFor "+m.Name(v.candidate))

@@ -63,10 +63,8 @@ func (m *Machine) timeout(s *server, after *State) {
 			s.vote = votedFor(s.id, m.by)
 			return
 		}
-		truth := Is(term > before.Lo.N)
-		if truth == Fails && m.restartedUnseen(s) { // it may have lost the term, and begin the same election again
-			truth = Is(term > s.term.Lo.N)
-		}
+		// After an unseen restart it may have lost the term, and begin the same election again.
+		truth := Is(term > before.Lo.N || m.restartedUnseen(s) && term > s.term.Lo.N)
 		if before.Lo.By.Ref == 0 { // no line has shown its earlier term
 			truth = Unknown
 		}
@@ -127,12 +125,13 @@ func (m *Machine) wins(s *server) {
 	s.mayAppend(s.knownTerm()) // its first entry may belong to this step
 }
 
-// actsAsLeader infers an election from a step that only a leader takes, if no line has shown the role of s in this
-// term.
-func (m *Machine) actsAsLeader(s *server) {
+// needsLeader checks a step that only a leader takes. If no line has shown the role of s in this term, the step reveals
+// an election.
+func (m *Machine) needsLeader(s *server, rule *Rule, deed string) {
 	if s.role == UnknownRole && !s.roles.has(Leader) {
 		m.wins(s)
 	}
+	m.needsRole(s, Leader, rule, deed)
 }
 
 // elected checks the quorum of an election and records the new leader.
@@ -170,7 +169,9 @@ func (m *Machine) elected(s *server) {
 
 // votesUnseen reports whether a majority may have voted without any line: the log omits sent answers, or has shown no
 // vote so far.
-func (m *Machine) votesUnseen() bool { return m.Group.Profile.VoteAnswersUnsent || !m.polled }
+func (m *Machine) votesUnseen() bool {
+	return m.Group.Profile.VoteAnswersUnsent || m.seen&(1<<RequestVoteRequest|1<<RequestVoteResponse) == 0
+}
 
 // electionQuorum checks that those who may have voted for s are a majority of a
 // configuration that may be in force.
@@ -178,11 +179,8 @@ func (m *Machine) electionQuorum(s *server, term uint64) {
 	if s.configAt < s.term.Lo.By.Ref { // no line has shown it in this term, and the log may have changed unseen
 		m.followConfig(s)
 	}
-	truth := m.mayWin(s)
 	// Too few votes prove nothing if others may have arrived without a line.
-	if truth == Fails && (s.anyAnswer || m.reading != NothingMissing && m.votesUnseen()) {
-		truth = Unknown
-	}
+	truth := m.mayWin(s).unless(s.anyAnswer || m.reading != NothingMissing && m.votesUnseen())
 	if b := m.breaks(ElectionQuorum, s, truth); b != nil {
 		config := m.configText(m.Group.ConfigOf(s.configs[1]))
 		b.Message = sprintf("server %s became Leader of term %d with the votes of %s; that is not a majority of %s", m.Name(s.id), term, m.setText(s.granted), config)

@@ -107,6 +107,7 @@ func (m *Machine) forget() {
 	clear(l.byTerm)
 	l.cachedTerm, l.cachedRun = 0, 0
 	m.servers = m.servers[:0]
+	m.Lose()
 	m.Facts, m.Breaches = m.Facts[:0], m.Breaches[:0]
 	m.begun, m.leader, m.leaderTerm, m.stated = 0, Nil, 0, commitment{}
 }

@@ -108,7 +108,7 @@ func (x *Explorer) begin() (first state) {
 		x.Quorums = []Set{all}
 	}
 	x.config = g.Config(Config{Quorums: x.Quorums})
-	x.m = Open(g, NothingMissing).machine.(*Machine)
+	x.m = Open(g, NothingMissing).Protocol.(*Machine)
 	x.m.leftOut = x.Without
 	x.seen, x.steps, x.judged = map[state]struct{}{}, map[occasion][]step{}, map[state]string{}
 	x.letters.add(letter{})

@@ -41,11 +41,10 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 		return
 	}
 	if l.whole() && l.Base.Run == t.Run { // it goes on along the same branch
-		if next := wholeLog(t); t.Index > l.End {
-			if !whole {
-				next.Least = l.End + 1
-			}
-			ls.add(next)
+		if t.Index > l.End && whole {
+			ls.add(Log{Base: t, End: t.Index})
+		} else if t.Index > l.End {
+			ls.add(Log{Base: t, End: t.Index, Least: l.End + 1})
 		}
 		return
 	}

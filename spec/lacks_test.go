@@ -6,7 +6,7 @@ package spec
 // Lacks names a variable of a server whose true value the machine holds impossible; empty
 // if there is none.
 func (m *Book) Lacks(id ID, truth *State) string {
-	r := m.machine.(*Machine)
+	r := m.Protocol.(*Machine)
 	s := r.server(id)
 	if s.roles != only(Leader) {
 		s.roles |= only(Follower) | only(PreCandidate)
@@ -44,7 +44,9 @@ func (m *Book) Lacks(id ID, truth *State) string {
 // Sharp says which variables of a server are known well: its log exactly, the others
 // within bounds.
 func (m *Book) Sharp(id ID) (log, commit, term, vote bool) {
-	s := m.machine.(*Machine).server(id)
+	s := m.Protocol.(*Machine).server(id)
 	l, one := s.logs.one()
 	return one && l.whole(), !s.commit.open(), !s.term.open(), !s.vote.Any
 }
+
+func (r *Range) has(n uint64) bool { return r.Lo.N <= n && n <= r.Hi.N }

@@ -1,10 +1,5 @@
 package spec
 
-import (
-	"slices"
-	"strings"
-)
-
 // Log is one possible log of a server. Usually it is fully known: Base is the last entry and End its index. Otherwise
 // the entries after Base are unknown. For example, Base 5@2 and End 9 is a log of nine entries, of which the first
 // five are known.
@@ -59,7 +54,7 @@ func (ls *Logs) one() (l *Log, only bool) { return &ls.of[0], ls.n == 1 }
 // add adds a log to the set. If the set overflows, any log becomes possible.
 func (ls *Logs) add(l Log) {
 	for i := range ls.n {
-		if ls.of[i].End == l.End && ls.of[i] == l {
+		if o := &ls.of[i]; o.End == l.End && o.Base == l.Base && o.Least == l.Least && o.Led == l.Led {
 			return
 		}
 	}
@@ -67,8 +62,8 @@ func (ls *Logs) add(l Log) {
 		ls.n, ls.any = 0, true
 		return
 	}
-	ls.of[ls.n] = l
-	ls.n++
+	o := &ls.of[ls.n] // field by field, which is faster than a copy of what was just written
+	o.Base, o.End, o.Least, o.Led, ls.n = l.Base, l.End, l.Least, l.Led, ls.n+1
 }
 
 // set narrows the set to one log.
@@ -133,16 +128,14 @@ func (ls *Logs) is(is func(l *Log) Truth) (truth Truth) {
 	return truth
 }
 
-// reach reports whether l ends at an index or later.
-func (l *Log) reach(index uint64) Truth {
-	if l.End == Any || index > l.End && l.Led != 0 {
-		return Unknown
-	}
-	return Is(index <= l.End)
-}
-
+// reach reports whether the log ends at an index or later.
 func (ls *Logs) reach(index uint64) Truth {
-	return ls.is(func(l *Log) Truth { return l.reach(index) })
+	return ls.is(func(l *Log) Truth {
+		if l.End == Any || index > l.End && l.Led != 0 {
+			return Unknown
+		}
+		return Is(index <= l.End)
+	})
 }
 
 // branch returns the log of the leader of a term up to an index, as far as it is known.
@@ -158,31 +151,4 @@ func (m *Machine) branch(term, index uint64) Tip {
 func (m *Machine) lastTerm(l *Log) uint64 {
 	term, _ := m.Lineage.Term(l.Base)
 	return term
-}
-
-// logText formats the end of a log: "9@3", or "9", "5@2 or later" or "anywhere" if less is known.
-func (m *Machine) logText(l *Log) string {
-	switch {
-	case l.whole():
-		return m.TipText(l.Base)
-	case l.End == Any && l.Base.Index == 0:
-		return "anywhere"
-	case l.End == Any:
-		return m.TipText(l.Base) + " or later"
-	}
-	return sprintf("%d", l.End)
-}
-
-// logsText writes where the log of a server may end: "9@3 or 12@4".
-func (m *Machine) logsText(ls *Logs) string {
-	if ls.any {
-		return "anywhere"
-	}
-	var ends []string
-	for i := range ls.all() {
-		if end := m.logText(&ls.of[i]); !slices.Contains(ends, end) {
-			ends = append(ends, end)
-		}
-	}
-	return strings.Join(ends, " or ")
 }

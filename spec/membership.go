@@ -86,11 +86,7 @@ func (m *Machine) followsByStep(s *server, next *Config, sure bool) {
 	if old == nil || next == nil || m.Group.Profile.UncheckedConfigs {
 		return
 	}
-	truth := singleStep(old, next)
-	if truth == Fails && !sure {
-		truth = Unknown
-	}
-	if b := m.breaks(SingleStepOrJoint, s, truth); b != nil {
+	if b := m.breaks(SingleStepOrJoint, s, singleStep(old, next).unless(!sure)); b != nil {
 		b.Message = sprintf("server %s went from configuration %s to %s; that changes more than one voter without a joint configuration", m.Name(s.id), m.configText(old), m.configText(next))
 		m.because(b, s.configSince, "configuration "+m.configText(old))
 		b.Allowed = sprintf("one voter more or less than %s, or a joint configuration with it", m.configText(old))

@@ -1,6 +1,6 @@
 package spec
 
-import "slices"
+import "cmp"
 
 // A received message widens the receiver's state, because it may be handled now, later or never.
 
@@ -58,44 +58,15 @@ func (m *Machine) termless(s *server, t MessageType) {
 
 // arrives widens the state of s by every effect that the message can have.
 func (m *Machine) arrives(s *server, msg *Message) {
-	// Even a granted pre-vote may carry the voter's own term, if somebody has begun that term.
-	if msg.moves() || msg.Type == PreVoteResponse && (msg.Term <= m.begun || !m.allShown()) {
-		s.heard.raise(msg.Term, m.by)
+	if msg.Type <= PreVoteResponse {
+		m.polled(s, msg)
+		return
 	}
-	if msg.relays() {
-		s.relayed = max(s.relayed, msg.Commit)
-		s.commit.upTo(msg.Commit, m.by)
-		s.mayCommit.raise(msg.Commit, m.by)
-	}
+	s.heard.raise(msg.Term, m.by)
 	switch msg.Type {
-	case RequestVoteRequest, PreVoteRequest:
-		m.polled = m.polled || msg.Type == RequestVoteRequest
-		if len(s.asked.of) == maxRequests {
-			s.asked.of = slices.DeleteFunc(s.asked.of, func(r request) bool { return r.Term < s.term.Lo.N })
-		}
-		r := s.asked.add(msg, m.by)
-		// A request for a later term waits in the inbox until s enters that term; see [Machine.votesIn].
-		if msg.Type == RequestVoteRequest && msg.Term == s.term.Lo.N && s.vote.may(Nil) && m.mayGrant(s, r) {
-			s.vote.Of.Add(msg.From)
-		}
-	case RequestVoteResponse:
-		m.polled = true
-		if msg.Success || msg.Has&MsgSuccess == 0 { // a result that is not shown may be a grant
-			if a := m.answersIn(s, msg.Term); a != nil {
-				a.granted.Add(msg.From)
-			}
-		}
 	case AppendEntriesResponse, InstallSnapshotResponse:
 		m.acknowledged(s, msg)
 	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
-		if msg.Type == InstallSnapshotRequest {
-			s.snapshot.offered = request{Message: *msg, by: m.by}
-		}
-		m.leads(msg.From, msg.Term)
-		if msg.Term < s.term.Lo.N { // from a stale leader, so s must refuse it
-			return
-		}
-		s.roles |= only(Follower)
 		m.requested(s, msg)
 	}
 }
@@ -169,6 +140,14 @@ func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
 
 // requested records a leader's request, which s may handle at any time.
 func (m *Machine) requested(s *server, msg *Message) {
+	m.leads(msg.From, msg.Term)
+	if msg.Type == InstallSnapshotRequest {
+		s.snapshot.offered = request{Message: *msg, by: m.by}
+	}
+	if msg.Term < s.term.Lo.N { // from a stale leader, so s must refuse it
+		return
+	}
+	s.roles |= only(Follower)
 	allowed := m.commitAllowedBy(msg)
 	s.commit.upTo(allowed, m.by)
 	if msg.Term > s.mayCommitTerm {
@@ -181,17 +160,18 @@ func (m *Machine) requested(s *server, msg *Message) {
 	case InstallSnapshotRequest:
 		s.mayLoad(allowed, m.by)
 	}
-	l, one := s.logs.one()
 	// Drop the requests that are stale, or whose entries s already has. A vague snapshot goes too, because it would
 	// allow any log for the rest of the term.
-	pending := s.requests.of[:0]
-	for i := range s.requests.of {
-		r := &s.requests.of[i]
-		if r.Term >= s.term.Lo.N && !(one && (!r.vague || r.Type == InstallSnapshotRequest) && m.holds(l, r.log) == Holds) {
-			pending = append(pending, *r)
+	of, n := s.requests.of, 0
+	for i := range of {
+		r := &of[i]
+		if r.Term < s.term.Lo.N || s.logs.n == 1 && (!r.vague || r.Type == InstallSnapshotRequest) && m.holds(&s.logs.of[0], r.log) == Holds {
+			continue
 		}
+		of[n] = *r
+		n++
 	}
-	s.requests.of = pending
+	s.requests.of = s.requests.of[:n]
 	r := s.requests.add(msg, m.by)
 	r.log = m.branch(r.Term, r.end())
 	r.vague = r.Has&logPlace != logPlace || r.Type == AppendEntriesRequest && r.Has&MsgEntries == 0 || r.Type == InstallSnapshotRequest && r.LogIndex == 0
@@ -203,17 +183,16 @@ func (m *Machine) requested(s *server, msg *Message) {
 // commitAllowedBy returns the highest commit index that a request allows its receiver: min(leaderCommit, index of the
 // last new entry).
 func (m *Machine) commitAllowedBy(msg *Message) uint64 {
+	const complete = MsgCommit | MsgLogIndex | MsgEntries
 	switch {
-	case msg.Type == InstallSnapshotRequest && msg.LogIndex == 0: // no snapshot ends there
-		return Any
-	case msg.Type == InstallSnapshotRequest:
-		return msg.LogIndex
-	case msg.Has&MsgCommit == 0 && msg.Type == HeartbeatRequest && m.Group.Profile.BareHeartbeats:
-		return 0
-	case msg.Has&MsgCommit == 0:
-		return Any
-	case msg.Type == AppendEntriesRequest && msg.Has&(MsgLogIndex|MsgEntries) == MsgLogIndex|MsgEntries:
+	case msg.Type == AppendEntriesRequest && msg.Has&complete == complete:
 		return min(msg.Commit, msg.LogIndex+msg.Entries)
+	case msg.Type == InstallSnapshotRequest:
+		return cmp.Or(msg.LogIndex, Any) // no snapshot ends at 0, so the index is not shown
+	case msg.Has&MsgCommit != 0:
+		return msg.Commit
+	case msg.Type == HeartbeatRequest && m.Group.Profile.BareHeartbeats:
+		return 0
 	}
-	return msg.Commit
+	return Any
 }

@@ -9,8 +9,7 @@ func (m *Machine) clientRequest(s *server, a *Action) {
 	if !m.between { // the step changes neither its term nor its role
 		m.claim(s, &State{Has: a.After.Has & (HasTerm | HasRole), CurrentTerm: a.After.CurrentTerm, Role: a.After.Role})
 	}
-	m.actsAsLeader(s)
-	m.needsRole(s, Leader, EntryOrigin, "appends a new entry")
+	m.needsLeader(s, EntryOrigin, "appends a new entry")
 	if a.Kind == ChangeConfiguration || slices.ContainsFunc(a.Entries, func(e Entry) bool { return e.Kind == Configuration }) {
 		m.proposesConfig(s, a)
 	}

@@ -5,8 +5,12 @@ package spec
 // sends checks a message that s sends.
 func (m *Machine) sends(s *server, msg *Message) {
 	// The receipt may be missing from the log, so the receiver may act on the message from now on.
-	if m.early() && msg.To != Nil && msg.Has&MsgTerm != 0 {
-		m.arrives(m.server(msg.To), msg)
+	if m.early() && msg.To != Nil {
+		if to := m.server(msg.To); msg.Has&MsgTerm != 0 {
+			m.arrives(to, msg)
+		} else {
+			m.termless(to, msg.Type)
+		}
 	}
 	if msg.relays() {
 		m.restsOnCommit(s, msg.Commit, SendsOwnCommit)
@@ -115,8 +119,11 @@ func (s *server) speaksAs(r Role, by Mark) {
 
 // sendsAsLeader checks AppendEntries, heartbeats and snapshots.
 func (m *Machine) sendsAsLeader(s *server, msg *Message) {
-	m.actsAsLeader(s)
-	m.needsRole(s, Leader, AppendFromLeader, sent[msg.Type])
+	if s.role == Leader && s.roles.has(Leader) {
+		m.decide(AppendFromLeader, Holds)
+	} else {
+		m.needsLeader(s, AppendFromLeader, sent[msg.Type])
+	}
 	m.leads(s.id, msg.Term)
 	if msg.Has&MsgLeaderMatch != 0 {
 		m.keepsMatch(s, msg.To, msg)
@@ -160,9 +167,6 @@ func (m *Machine) reaches(s *server, index uint64) Truth {
 		return Is(index <= a.After.LastIndex)
 	case a.Before.Has&HasLastIndex != 0:
 		return Is(index <= a.Before.LastIndex)
-	}
-	if l, one := s.logs.one(); one {
-		return l.reach(index)
 	}
 	return s.logs.reach(index)
 }

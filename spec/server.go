@@ -59,8 +59,7 @@ type server struct {
 	logShown    Ref    // the last line that showed its log, with no step after that
 	logEndIn    uint64 // its term when a line last showed the end of its log
 	restartedAt Ref    // the last line before which a restart was assumed
-	restarts    int    // shown or assumed
-	startedAt   Ref    // the line of its last restart
+	startedAt   Ref    // the line of its last restart, shown or assumed
 	lastLine    Ref    // its last line before the current one
 }
 
@@ -95,30 +94,28 @@ func (m *Machine) State(id ID) (c State) {
 		return c
 	}
 	s := m.server(id)
-	knows := func(f StateFields, known bool) {
-		if known {
-			c.Has |= f
-		}
-	}
 	if s.roles.has(s.role) {
 		c.Role, c.Has = s.role, HasRole
 	}
 	c.CurrentTerm, c.CommitIndex, c.AppliedIndex = s.term.Lo.N, s.commit.Lo.N, s.applied.Lo.N
-	knows(HasTerm, s.term.shown())
-	knows(HasCommit, s.commit.shown())
-	knows(HasApplied, s.applied.shown())
 	vote, known := s.vote.one()
 	c.VotedFor, c.Config, c.Committable, c.SnapshotIndex = vote, s.configs[1], s.committable, s.snapshot.covers.Lo.N
-	// If it may have voted but no line has shown that, report no vote.
-	knows(HasVote, known || !s.vote.Any && s.vote.Of.Has(Nil))
-	knows(HasConfig, c.Config != 0)
-	knows(HasSnapshot, s.snapshot.covers.exact())
+	c.Has |= HasTerm.when(s.term.shown()) | HasCommit.when(s.commit.shown()) | HasApplied.when(s.applied.shown())
+	c.Has |= HasConfig.when(c.Config != 0) | HasSnapshot.when(s.snapshot.covers.exact())
+	c.Has |= HasVote.when(known || !s.vote.Any && s.vote.Of.Has(Nil)) // if it may have voted but no line has shown that, report no vote
 	if l := &s.logs.of[0]; s.logs.n > 0 && l.End != Any {
 		c.LastIndex, c.LastTerm = l.End, m.lastTerm(l)
-		knows(HasLastIndex, true)
-		knows(HasLastTerm, l.whole())
+		c.Has |= HasLastIndex | HasLastTerm.when(l.whole())
 	}
 	return c
+}
+
+// when returns f if it is known, and otherwise no field.
+func (f StateFields) when(known bool) StateFields {
+	if known {
+		return f
+	}
+	return 0
 }
 
 // Last writes the end of the log: "9@4", or "9@?" if the term is not known.

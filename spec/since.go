@@ -111,13 +111,11 @@ func (s *server) ledNowhereElse(term uint64) {
 func (m *Machine) mayEnter(s *server) {
 	s.term.upTo(m.Group.Profile.BootstrapTerm, m.by) // the bootstrap term needs no election
 	s.term.upTo(s.heard.N, s.heard.By)
-	switch {
-	case s.anyRequest || !m.believes(ShowsReceives|ShowsRole|ShowsTerm):
-		s.term.upTo(Any, m.by)
-	case m.believes(ShowsPreVote) && !m.electionsOnly(): // every message that can carry a term is shown, so heard is the limit
-	case m.allShown() && m.action.Flags&Unplaced == 0:
+	switch watched := !s.anyRequest && m.believes(ShowsReceives|ShowsRole|ShowsTerm); {
+	case watched && m.believes(ShowsPreVote) && !m.electionsOnly(): // every message that can carry a term is shown, so heard is the limit
+	case watched && m.allShown() && m.action.Flags&Unplaced == 0:
 		s.term.upTo(m.begun, m.by) // by a message of a kind that is not shown
-	default: // a server without lines may have begun any term
+	default: // an unseen message, or a server without lines, may bring any term
 		s.term.upTo(Any, m.by)
 	}
 }

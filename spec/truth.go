@@ -36,3 +36,11 @@ func (t Truth) Or(u Truth) Truth {
 	}
 	return min(t, u)
 }
+
+// unless turns Fails into Unknown if something that the trace does not show could explain it.
+func (t Truth) unless(unseen bool) Truth {
+	if t == Fails && unseen {
+		return Unknown
+	}
+	return t
+}

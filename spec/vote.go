@@ -1,9 +1,41 @@
 package spec
 
+import "slices"
+
 // votedFor: raft.tla HandleRequestVoteRequest, Raft §5.2 and §5.4.1.
 
 // logPlace marks a message that shows both the index and the term of a log position.
 const logPlace = MsgLogIndex | MsgLogTerm
+
+// polled widens the state of s by a message of an election.
+func (m *Machine) polled(s *server, msg *Message) {
+	// Even a granted pre-vote may carry the voter's own term, if somebody has begun that term.
+	if msg.moves() || msg.Type == PreVoteResponse && (msg.Term <= m.begun || !m.allShown()) {
+		s.heard.raise(msg.Term, m.by)
+	}
+	if msg.relays() {
+		s.relayed = max(s.relayed, msg.Commit)
+		s.commit.upTo(msg.Commit, m.by)
+		s.mayCommit.raise(msg.Commit, m.by)
+	}
+	switch msg.Type {
+	case RequestVoteRequest, PreVoteRequest:
+		if len(s.asked.of) == maxRequests {
+			s.asked.of = slices.DeleteFunc(s.asked.of, func(r request) bool { return r.Term < s.term.Lo.N })
+		}
+		r := s.asked.add(msg, m.by)
+		// A request for a later term waits in the inbox until s enters that term; see [Machine.votesIn].
+		if msg.Type == RequestVoteRequest && msg.Term == s.term.Lo.N && s.vote.may(Nil) && m.mayGrant(s, r) {
+			s.vote.Of.Add(msg.From)
+		}
+	case RequestVoteResponse:
+		if msg.Success || msg.Has&MsgSuccess == 0 { // a result that is not shown may be a grant
+			if a := m.answersIn(s, msg.Term); a != nil {
+				a.granted.Add(msg.From)
+			}
+		}
+	}
+}
 
 // claimVote checks the claim that s has voted for a candidate in its term; Nil is nobody.
 func (m *Machine) claimVote(s *server, c *State) {
@@ -17,11 +49,8 @@ func (m *Machine) claimVote(s *server, c *State) {
 		}
 		return
 	}
-	truth := Is(m.mayHaveVoted(s, candidate))
 	// Try the harmless explanations first: a restart that lost an unwritten vote, or a later term that no line has shown.
-	if truth == Fails && m.restartedInTerm(s) {
-		truth = Is(m.mayHaveVoted(s, candidate))
-	}
+	truth := Is(m.mayHaveVoted(s, candidate) || m.restartedInTerm(s) && m.mayHaveVoted(s, candidate))
 	if truth == Fails && m.laterTerm(s, c) || truth == Holds && s.vote.Any {
 		truth = Unknown
 	}
@@ -66,10 +95,8 @@ func (m *Machine) mayHaveVoted(s *server, candidate ID) bool {
 // grants checks an answer that grants a vote (HandleRequestVoteRequest).
 func (m *Machine) grants(s *server, msg *Message) {
 	// Granting the same candidate again is allowed, because a request can be repeated.
-	truth := Is(s.vote.may(msg.To) || s.vote.may(Nil))
-	if truth == Fails && m.restartedInTerm(s) {
-		truth = Is(s.vote.may(msg.To) || s.vote.may(Nil))
-	}
+	free := func() bool { return s.vote.may(msg.To) || s.vote.may(Nil) }
+	truth := Is(free() || m.restartedInTerm(s) && free())
 	if s.vote.Any {
 		truth = Unknown
 	}
@@ -77,7 +104,7 @@ func (m *Machine) grants(s *server, msg *Message) {
 	if b := m.breaks(OneVotePerTerm, s, truth); b != nil {
 		was, _ := s.vote.one()
 		b.Message = sprintf("server %s granted its vote to %s in term %d; it had already voted for %s", m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(was))
-		m.becauseAsked(b, r)
+		m.becauseSent(b, r)
 		b.Allowed = sprintf("%s → %s refuse (term %d), or any grant after %s reaches term ≥ %d", m.Name(s.id), m.Name(msg.To), msg.Term, m.Name(s.id), msg.Term+1)
 		b.Help = sprintf("a restart of %s that lost its vote would look like this", m.Name(s.id))
 		m.finish(b, "grants in the same term to another candidate", FieldTerm, FieldVote, FieldMessageTerm, FieldMessageResult)
@@ -119,10 +146,7 @@ func (m *Machine) votes(s *server, candidate ID, term uint64, r *request) {
 		m.votesUpToDate(s, r, UpToDate, "its vote")
 		return
 	}
-	truth := Fails
-	if s.anyRequest || s.asked.incomplete(term) || !m.seesReceipts() {
-		truth = Unknown
-	}
+	truth := Fails.unless(s.anyRequest || s.asked.incomplete(term) || !m.seesReceipts())
 	if b := m.breaks(GrantAnswersRequest, s, truth); b != nil {
 		b.Message = sprintf("server %s granted its vote to %s in term %d; it has received no vote request from that candidate in that term", m.Name(s.id), m.Name(candidate), term)
 		m.finish(b, "grants", FieldAction, FieldVote, FieldPeer, FieldMessageTerm)
@@ -135,7 +159,7 @@ func (m *Machine) votesUpToDate(s *server, r *request, rule *Rule, grant string)
 		own := m.logsText(&s.logs)
 		b.Message = sprintf("server %s granted %s to %s in term %d; the candidate's log ends at %s, but its own ends at %s and is more up to date",
 			m.Name(s.id), grant, m.Name(r.From), r.Term, position(r.LogIndex, r.LogTerm), own)
-		m.becauseAsked(b, r)
+		m.becauseSent(b, r)
 		b.Allowed = sprintf("%s → %s refuse (term %d), or a grant to a candidate whose log ends at %s or later", m.Name(s.id), m.Name(r.From), r.Term, own)
 		m.finish(b, "grants", FieldLastIndex, FieldVote, FieldMessageResult)
 	}
@@ -175,11 +199,4 @@ func (m *Machine) upToDate(s *server, r *request) Truth {
 		}
 		return Unknown // the unknown rest of its log may be ahead of the candidate's
 	})
-}
-
-// becauseAsked adds the request of a candidate to the evidence.
-func (m *Machine) becauseAsked(b *Breach, r *request) {
-	if r != nil {
-		m.because(b, r.by, sprintf("term %d, last %s", r.Term, position(r.LogIndex, r.LogTerm)))
-	}
 }

@@ -166,10 +166,12 @@ func (m *Machine) keptConflict(s *server, index uint64) {
 	}
 }
 
-// becauseSent adds a request of a leader to the evidence, if there is one.
+// becauseSent adds a request of a leader or a candidate to the evidence, if there is one.
 func (m *Machine) becauseSent(b *Breach, r *request) {
 	switch {
 	case r == nil:
+	case r.Type <= PreVoteResponse:
+		m.because(b, r.by, sprintf("term %d, last %s", r.Term, position(r.LogIndex, r.LogTerm)))
 	case r.Type == InstallSnapshotRequest:
 		m.because(b, r.by, sprintf("term %d, a snapshot up to %s", r.Term, position(r.LogIndex, r.LogTerm)))
 	default:
