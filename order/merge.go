@@ -36,8 +36,6 @@ type Merge struct {
 	clocks  []*ClockContradiction // by receiver and sender
 	terms   []uint64              // by group: the highest term in which a server has been
 
-	strangers int // number of streams whose server is not known yet
-
 	// Forced counts the lines that were taken before a line they depend on.
 	Forced uint64
 }
@@ -48,12 +46,10 @@ type stream struct {
 	line  *Line // the next line; nil at the end, or before it is read
 	ended bool
 
-	identified bool // its server is known, or it has ended
-
 	waits  uint64 // the key of the message that the next line receives, if it is yet to be sent
 	sender int32  // the stream that is to send it
 	enters uint64 // the term that the next line enters, if no server has begun it; otherwise 0
-	placed bool   // the next line receives what was sent before, or what no stream sends
+	placed bool   // the next line receives what was sent before
 
 	at          int64  // the time of the next line, corrected for skew
 	shift       int64  // that correction, in nanoseconds
@@ -71,7 +67,7 @@ type stream struct {
 func NewMerge(groups *spec.Groups, names []string, lines []Lines) *Merge {
 	m := &Merge{
 		groups: groups, names: make(map[string]int), streams: make([]stream, len(lines)),
-		clocks: make([]*ClockContradiction, len(lines)*len(lines)), strangers: len(lines),
+		clocks: make([]*ClockContradiction, len(lines)*len(lines)),
 	}
 	for i, l := range lines {
 		m.streams[i].lines = l
@@ -139,7 +135,6 @@ func (m *Merge) load(i int) bool {
 	s.line = s.lines.Ahead(0)
 	if s.line == nil {
 		s.ended = true
-		m.known(s)
 		// The messages that others wait for will never come from this stream.
 		for k := range m.streams {
 			if o := &m.streams[k]; o.waits != 0 && o.sender == int32(i) {
@@ -173,23 +168,11 @@ func (m *Merge) load(i int) bool {
 }
 
 // identify learns the server of a stream from a line. The lines may use a name other than the one given to
-// [NewMerge].
+// [NewMerge], and a member that replaces another may go on in the same log.
 func (m *Merge) identify(i int, a *spec.Action) {
-	s := &m.streams[i]
-	if s.identified || a.Server == spec.Nil {
-		return
-	}
-	m.known(s)
-	if m.owner(a.Group, a.Server) < 0 {
+	if a.Server != spec.Nil && m.owner(a.Group, a.Server) < 0 {
 		m.names[m.groups.List[a.Group].NameOf(a.Server)] = i
 		m.owners = nil // forget failed lookups
-	}
-}
-
-func (m *Merge) known(s *stream) {
-	if !s.identified {
-		s.identified = true
-		m.strangers--
 	}
 }
 
@@ -213,7 +196,7 @@ func (m *Merge) receive(i int, a *spec.Action) {
 	from := m.owner(a.Group, a.Message.From)
 	s := &m.streams[i]
 	if from < 0 || from == int32(i) {
-		s.placed = from >= 0 || m.strangers == 0 // otherwise the sender may be an unidentified stream
+		s.placed = from >= 0 // an unknown sender may yet turn up in one of the logs
 		return
 	}
 	s.placed = false

@@ -167,6 +167,33 @@ func TestMergedByOtherNamesConforms(t *testing.T) {
 	}
 }
 
+// TestReplacedMember: a member with a new name goes on in the log of an old one. Its vote proves nothing about its
+// lines that come later in the merge.
+func TestReplacedMember(t *testing.T) {
+	tr := &trace{groups: &spec.Groups{}}
+	g := tr.groups.Get("", spec.Profile{}, spec.ShowsTerm|spec.ShowsVote)
+	candidate, old, next := g.Server([]byte("a")), g.Server([]byte("old")), g.Server([]byte("new"))
+	grant := spec.Message{Type: spec.RequestVoteResponse, From: next, To: candidate, Term: 8, Success: true, Has: spec.MsgTerm | spec.MsgSuccess}
+	line := func(time int64, a spec.Action) order.Line {
+		a.Ref = spec.Ref(time)
+		return order.Line{Action: &a, Time: time, Grain: 1}
+	}
+	in := func(term uint64) spec.State { return spec.State{Has: spec.HasTerm, CurrentTerm: term} }
+	files := []*file{
+		{lines: []order.Line{
+			line(1, spec.Action{Server: candidate, After: in(8)}),
+			line(2, spec.Action{Kind: spec.Receive, Server: candidate, Message: grant}),
+		}},
+		{lines: []order.Line{
+			line(3, spec.Action{Server: old, After: in(3)}),
+			line(4, spec.Action{Kind: spec.Restart, Server: next, After: in(0)}),
+			line(5, spec.Action{Kind: spec.Send, Server: next, Message: grant}),
+		}},
+	}
+	s, _ := checked(tr, merge(tr, []string{"a", "old"}, files), files)
+	require.Empty(t, s.Findings)
+}
+
 // TestMergedWithoutSomeConforms: files that are missing, begin late or have lost
 // lines in the middle are no violation either.
 func TestMergedWithoutSomeConforms(t *testing.T) {

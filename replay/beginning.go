@@ -10,8 +10,9 @@ import (
 // server names, such as parallel tests that share a logger. The second cluster looks like the first after a crash
 // that lost everything. Two signs reveal it.
 //
-// First, a server that restarts keeps its log and its term. If a majority comes back without them, they may be
-// different servers. A finding close to those starts then proves nothing.
+// First, a server that restarts keeps its log and its term. If it comes back without them, it may be a different
+// server. A finding close to that start then proves nothing, until a server of the old cluster reaches it. If a majority
+// comes back like that, such a message is not enough.
 //
 // Second, the old server is still alive: lines continue from its state before the restart.
 //
@@ -23,63 +24,72 @@ type beginnings struct {
 	now     int
 	finding int  // the moment of the last finding; 0 if there was none
 	accused bool // a finding came close to the moment when a majority began again
-	resumed bool // a server continued from its state before a restart
+	resumed bool // the old server of a name was still running after the new one had started
 }
 
 // beginning tracks the starts under one server name.
 type beginning struct {
-	first int // the moment of its first line; 0 if it has none
-	again int // the moment when it began again; 0 if it did not, or has since shown that it is the same server
+	seen    bool // it has lines
+	again   int  // the moment when it began again; 0 if it did not, or has since shown that it is the same server
+	accused bool // a finding came close to that moment
+	faulty  bool // one of its lines has a finding
+	reading bool // it has started, and no line has shown its term since
 
-	talks     bool   // it has sent or received a message
+	talks     bool   // it has sent or received a message, or was running before the trace
 	log, term uint64 // its last index and its term before that; any cluster with the same bootstrap has them
 }
+
+// active reports whether the server takes part in a cluster. One that only waits to be added starts empty every time.
+func (s *beginning) active() bool { return s.talks || s.log > 0 || s.faulty }
 
 // near is how many lines may lie between the start of a second cluster and a finding that it causes.
 const near = 100
 
 // twoBegin reports whether the trace may hold a second cluster, so that nothing proves a fault.
-func (s *signs) twoBegin() bool {
-	b := &s.beginnings
-	return s.startedOver || s.lost && s.wonAgain || b.resumed || (b.accused || s.returns > 0) && b.most(0)
+func (l *lines) twoBegin() bool {
+	s, b := l.signs, &l.signs.beginnings
+	return s.startedOver || s.lost && (s.wonAgain || l.group.Redeclared) || b.resumed || b.accused || slices.ContainsFunc(b.all, func(o *beginning) bool { return o.accused }) || s.returns > 0 && b.most(0)
 }
 
-// most reports whether a majority of the servers has begun again after a moment. It leaves out those that appeared
-// only then, and those that wait to be added.
+// most reports whether a majority of the servers has begun again after a moment.
 func (b *beginnings) most(after int) bool {
-	began, again, names := b.now, 0, 0
+	again, names := 0, 0
 	for _, s := range b.all {
-		if s.again > after && (s.talks || s.log > 0) {
-			began = min(began, s.again)
-			again++
-		}
-	}
-	for _, s := range b.all {
-		if (s.first <= began || s.again > after) && (s.talks || s.log > 0) {
-			names++
+		if s.active() {
+			if names++; s.again > after {
+				again++
+			}
 		}
 	}
 	return 2*again > names
 }
 
-// accuse records a finding.
-func (b *beginnings) accuse() {
-	b.finding = b.now
+// accuse records a finding on a line of a server.
+func (b *beginnings) accuse(of *beginning) {
+	b.finding, of.faulty = b.now, true
 	b.weigh()
 }
 
-// weigh notices if a finding and the new beginning of a majority are close together.
+// weigh notices if a finding and a new beginning are close together.
 func (b *beginnings) weigh() {
 	recently := max(b.now-near, 0)
-	b.accused = b.accused || b.finding > recently && b.most(recently)
+	if b.finding <= recently {
+		return
+	}
+	b.accused = b.accused || b.most(recently)
+	for _, s := range b.all {
+		s.accused = s.accused || s.again > recently && s.active()
+	}
 }
 
 // beginAgain looks for servers that begin a second time.
 func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 	all, own := &l.signs.beginnings, &w.beginning
 	all.now++
-	if own.first == 0 {
-		own.first, all.all = all.now, append(all.all, own)
+	// A server that first starts when others are already at work may belong to the next cluster as well.
+	late := !own.seen && slices.ContainsFunc(all.all, func(o *beginning) bool { return o.talks })
+	if !own.seen {
+		own.seen, own.talks, all.all = true, !starts, append(all.all, own)
 	}
 	own.talks = own.talks || a.Kind == spec.Send || a.Kind == spec.Receive
 	if !own.talks {
@@ -88,17 +98,24 @@ func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 			own.term = w.at.term
 		}
 	}
+	if a.Kind == spec.Restart {
+		all.resumed = all.resumed || own.reading // two servers of this name are starting at the same time
+		own.reading = true
+	}
+	shows := own.reading && a.After.Has&spec.HasTerm != 0 // the term that it has read back
+	own.reading = own.reading && !shows
 	switch {
-	case starts && w.at.has != 0 && !w.hasLog(&a.After):
+	case starts && (late || w.at.has != 0 && !w.hasLog(&a.After)):
 		own.again, l.signs.at = all.now, a.Ref
 	case own.again == 0:
-	case w.fresh && a.After.Has&spec.HasTerm != 0: // the first line after the start that shows its term
+	case shows:
 		if w.hasTerm(a.After.CurrentTerm) {
-			own.again = 0
+			own.again, own.accused = 0, false
 		}
 		all.weigh()
 	case a.Kind == spec.Receive && l.crosses(w, a):
-		own.again = 0
+		own.again, own.accused = 0, false
+		all.accused = all.accused && all.most(0)
 	}
 }
 
@@ -106,7 +123,7 @@ func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 // are in one cluster, unless the line belongs to the old server of that name.
 func (l *lines) crosses(w *writer, a *spec.Action) bool {
 	from := l.writer(a.Message.From)
-	if !from.acts || from.beginning.again != 0 || from.beginning.first > w.beginning.again || !l.sent.has(a.Message.Fingerprint()) {
+	if !from.acts || from.beginning.again != 0 || !l.sent.has(a.Message.Fingerprint()) {
 		return false
 	}
 	now := w.at.with(l.group, &a.Before)
@@ -114,7 +131,9 @@ func (l *lines) crosses(w *writer, a *spec.Action) bool {
 }
 
 // mayBegin reports whether [lines.beginAgain] needs to see the next line.
-func (t *trail) mayBegin() bool { return !t.beginning.talks || t.beginning.again != 0 }
+func (t *trail) mayBegin() bool {
+	return !t.beginning.talks || t.beginning.again != 0 || t.beginning.reading
+}
 
 // hasLog reports whether a restarted server still has its log, beyond the bootstrap entries.
 func (t *trail) hasLog(now *spec.State) bool {

@@ -15,7 +15,7 @@ import (
 type lines struct {
 	group     *spec.Group
 	writers   []*writer // by server ID
-	peers     uint64    // a bit for each of the first 64 ids that [lines.ends] is done with
+	peers     uint64    // a bit for each id below 64 whose messages need no more checks of names
 	sent      sent
 	acting    int  // how many servers have lines
 	hole      bool // a server's line numbers have revealed a gap
@@ -60,7 +60,6 @@ type writer struct {
 	heard   heard
 	lost    uint64 // its term before it restarted empty; 0 once its next term is known
 	past    past
-	since   spec.Ref // its first line
 
 	known     bool      // it has lines, or a configuration names it
 	named     bool      // it is the other end of a message
@@ -111,7 +110,7 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	// On nearly every line, nothing is missing, nobody is starting, and the server simply goes on.
 	const unusual = spec.LinesLost | spec.SentElsewhere | spec.Undated | spec.Restarted
 	t, before, after := w.trail, &a.Before, &a.After
-	if l.calm && t.calm == w && a.Flags&unusual == 0 && a.Kind != spec.Restart && a.Kind != spec.BecomeLeader && !l.group.Doubled &&
+	if l.calm && t.steady == w && a.Flags&unusual == 0 && a.Kind != spec.Restart && a.Kind != spec.BecomeLeader && !l.group.Doubled &&
 		(before.Has == 0 || before.Has == spec.HasTerm&t.at.has && before.CurrentTerm == t.at.term || t.goesOn(before)) &&
 		(after.Has == 0 || t.goesOn(after)) {
 		t.at.ref, t.at.shown = a.Ref, before.Has|after.Has
@@ -139,9 +138,9 @@ func (l *lines) lookClosely(w *writer, a *spec.Action, replay bool) {
 	if l.seam.open {
 		l.crossed(w, a)
 	}
-	l.calm, w.calm = !l.lost && l.round.starts == 0 && !l.seam.open, nil
+	l.calm, w.steady = !l.lost && l.round.starts == 0 && !l.seam.open, nil
 	if w.settled && !w.gap && w.past.term == 0 && !(l.group.Guessed() && w.mayBegin()) {
-		w.calm = w
+		w.steady = w
 	}
 }
 
@@ -194,7 +193,7 @@ func (l *lines) mixture() *spec.Breach { return l.signs.found }
 // single cluster has any. The exception is a complete trace, where a server that falls back for one line looks the
 // same. Call it before reporting a violation, and again at the end.
 func (l *lines) suspect() bool {
-	return l.signs.found != nil || l.group.Mixed != 0 || l.signs.returns > 0 && !l.group.Counted || l.strange() || l.misnamed() || l.signs.twoBegin()
+	return l.signs.found != nil || l.group.Mixed != 0 || l.signs.returns > 0 && !l.group.Counted || l.strange() || l.misnamed() || l.twoBegin()
 }
 
 // tally returns how often a rule was decided; ok is false if it is not judged here.

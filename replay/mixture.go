@@ -92,7 +92,7 @@ func (l *lines) moves(w *writer, a *spec.Action) {
 	w.at = before.with(l.group, &a.After)
 	l.startedOver(w, a)
 	if l.led != 0 && w.at.hasLost(&was) {
-		w.past, l.signs.lost = past{l.led, a.Ref}, true
+		w.past, l.signs.lost = past{term: l.led, lost: true}, true
 	}
 	named := a.Kind == spec.Timeout || a.Kind == spec.BecomeLeader || a.Kind == spec.BecomeFollower
 	if was.has != 0 {
@@ -229,7 +229,7 @@ const oneFile = "use one file per test or cluster, or name the cluster on every 
 // findings are inconclusive.
 func (l *lines) doubted() *spec.Breach {
 	s := l.signs
-	mixed := s.returns > 0 && !l.group.Counted || l.strange() || s.twoBegin()
+	mixed := s.returns > 0 && !l.group.Counted || l.strange() || l.twoBegin()
 	if !mixed || s.found != nil {
 		return nil
 	}

@@ -17,7 +17,7 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 	switch {
 	case last == 0 || a.Seq == last+1 || sparse && a.Seq > last:
 		l.tallies[numberRule].Verified++
-	case a.Seq == 1 && a.Kind == spec.Restart || a.Flags&spec.Restarted != 0: // it counts anew
+	case a.Seq == 1 && starts(a) || a.Seq < last && a.Flags&spec.Restarted != 0: // it counts anew
 		l.tallies[numberRule].Verified++
 		if !l.group.Complete {
 			w.silent, w.readsBack = true, a.Seq+startLines
@@ -27,7 +27,7 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 			a.Seq, l.name(), last)
 		l.late(w, a.Seq)
 		if a.Seq < last { // the server may count anew, after a restart whose line is missing
-			w.gap, w.calm = true, nil
+			w.gap, w.steady = true, nil
 		}
 		return false
 	default:
@@ -36,7 +36,7 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 			missing = fmt.Sprintf("line %d of server %s is", last+1, l.name())
 		}
 		l.flaw(numberRule, inServer, "%s missing; its steps in that gap are unknown", missing)
-		w.gap, w.silent, l.hole, w.calm = true, true, true, nil
+		w.gap, w.silent, l.hole, w.steady = true, true, true, nil
 	}
 	w.seq = a.Seq
 	return true
@@ -45,11 +45,11 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 // startLines is how many lines after a restart may still show what the server has read from its disk.
 const startLines = 3
 
-// mayLackTail reports whether a server has just begun to count its lines anew. A crash may then have taken the last
-// lines before the restart, and no number shows that.
-func (l *lines) mayLackTail(id spec.ID) bool {
-	w := l.writer(id)
-	return w.readsBack != 0 && w.seq <= w.readsBack
+// mayLackTail reports whether a line shows what a server has read from its disk, and the server counts its lines anew. A
+// crash may then have taken the last lines before the restart, and no number shows that.
+func (l *lines) mayLackTail(a *spec.Action) bool {
+	w := l.writer(a.Server)
+	return w.readsBack != 0 && w.seq <= w.readsBack && (a.Kind == spec.Restart || a.Kind == spec.BecomeFollower)
 }
 
 // misread is how many consecutive lines must go back in time before we blame the one stamp before them instead.
@@ -66,7 +66,7 @@ func (l *lines) inTime(w *writer, a *spec.Action) bool {
 		l.tallies[timeRule].Verified++
 		return true
 	}
-	w.gap, w.calm = true, nil
+	w.gap, w.steady = true, nil
 	// In 10, 99, 11, 12, 13, 14 the wrong stamp is 99. So count the late lines that continue in order from 10.
 	if a.Seq < w.before || w.early > 0 && a.Seq < w.late {
 		w.early = 0

@@ -72,12 +72,12 @@ func (p *place) String() string {
 
 // trail is the recent history of states under one server name.
 type trail struct {
-	at    place
-	calm  *writer // the writer of its last line, if that one is past its start and misses no line; otherwise nil
-	left  []place // the latest places that the lines jumped away from
-	last  int     // the index of the latest of them
-	rose  int     // how often a term or a commit index has risen
-	fresh bool    // the server has just started, and may have lost some of what it had
+	at     place
+	steady *writer // the writer whose next line may take the fast path; nil if none may
+	left   []place // the latest places that the lines jumped away from
+	last   int     // the index of the latest of them
+	rose   int     // how often a term or a commit index has risen
+	fresh  bool    // the server has just started, and may have lost some of what it had
 
 	beginning beginning
 

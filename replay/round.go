@@ -57,7 +57,7 @@ func (l *lines) begins(w *writer, starts bool) {
 	switch {
 	case !w.acts:
 		w.acts, w.started, w.met = true, l.round.starts > 0, true
-		w.since, w.past = l.action.Ref, past{l.led, l.action.Ref}
+		w.past = past{term: l.led}
 		l.acting++
 	case l.round.starts > 0 && !w.started:
 		l.endRound()
@@ -107,29 +107,38 @@ func (l *lines) startedOver(w *writer, a *spec.Action) {
 	w.lost = 0
 }
 
-// past is set while a server is cut off from the history of the group: it has lost its own or appears only now, and no
-// old server has reached it since.
+// past says that a server is cut off from the history of its group: it has lost its own, or its first line comes after
+// an election. It ends when a server with that history reaches it.
 type past struct {
-	term uint64   // the highest term that had a leader by then; 0 if it has lost nothing
-	ref  spec.Ref // the line that showed the loss, or its first line
+	term   uint64 // the highest term that had a leader at that time; 0 if the server is not cut off
+	lost   bool   // it has lost its history; otherwise it is new
+	helped bool   // a server of the same kind has reached it
 }
 
-// repeatsPast notices a server that has fallen back, and wins a term that is over without the help of an old
-// server. A fault of one server cannot do that, but the next cluster in the file does. A server that was not seen before
-// counts too, if some old server also loses its history.
+// repeatsPast notices a server that is cut off, and wins a term that is over with only the help of its own kind. The next
+// cluster in the file does that. One lost disk does not: the winner then needs a vote from a server of another kind.
 func (l *lines) repeatsPast(w *writer, a *spec.Action) {
-	// Without receipts, it is unknown who has helped.
-	watched := l.tallies[sentRule].Verified > 0 || l.group.Servers() == 1
 	switch {
 	case w.at.term > w.past.term:
 		w.past = past{}
-	case a.Kind == spec.BecomeLeader && watched:
+	case a.Kind == spec.BecomeLeader && (w.past.helped || l.alone(a)):
 		l.signs.wonAgain, l.signs.at = true, a.Ref
 	case a.Kind == spec.Receive:
-		if from := l.writer(a.Message.From); !from.acts || from.since < w.past.ref && from.past.term == 0 {
+		if from := l.writer(a.Message.From); from.past.term != 0 && from.past.lost == w.past.lost {
+			w.past.helped = true
+		} else {
 			w.past = past{}
 		}
 	}
+}
+
+// alone reports whether the server of a line may be the only voter of its cluster, and so needs no votes.
+func (l *lines) alone(a *spec.Action) bool {
+	if c := l.group.ConfigOf(a.After.Config); c != nil {
+		return c.Quorum(spec.SetOf(a.Server))
+	}
+	// Where receipts are not shown, a winner always looks alone.
+	return l.group.Servers() == 1 || !l.group.Declared() && l.tallies[sentRule].Verified > 0
 }
 
 // lacks reports whether a server comes back without its term or its vote, and without

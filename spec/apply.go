@@ -22,7 +22,7 @@ func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 func (m *Machine) restsOnCommit(s *server, n uint64, rule *Rule) {
 	switch {
 	// A restart may reset the commit index to 0, while the state machine or the snapshot still has entry n.
-	case n > s.commit.Lo.N && n <= s.carried && s.carried != Any && (n <= s.applied.Lo.N || s.applied.open()) && rule != SendsOwnCommit:
+	case n > s.commit.Lo.N && n <= s.carried && s.carried != Any && (n <= s.applied.Lo.N || s.applied.open()) && (rule == ApplyCommitted || rule == SnapshotCommitted):
 		m.decide(rule, Unknown)
 	case m.mayBeCommitted(s, n) == Fails:
 		m.commitUnexplained(s, n, rule)

@@ -22,7 +22,7 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	first := s.startedAt == 0 && s.term.open() && s.term.Lo.N == 0 // nothing is known about s yet
 	// An empty log after a restart is usually data loss. But an operator may have removed the server, wiped it and added
 	// it again.
-	if c.Has&HasLastIndex != 0 && c.LastIndex == 0 && d.term.N > 0 && m.mayBeRemoved(s) {
+	if c.Has&HasLastIndex != 0 && c.LastIndex == 0 && d.term.N > 0 && m.mayBeRemoved(s, s.configSince.Ref) {
 		m.startsFresh(s)
 		d.logs.add(Log{})
 		s.term, s.commit, first = Range{}, Range{}, true
@@ -36,10 +36,12 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 		m.mayEnter(s)
 	}
 	m.forgets(s, first)
+	// It cannot have committed more than its log holds.
 	if s.carried = s.commit.Hi.N; c.Has&HasLastIndex != 0 {
 		s.carried = min(s.carried, c.LastIndex)
 	}
-	if first && m.Group.Profile.BootstrapTerm == 0 {
+	// That is the limit if no line shows the commit index that it reads back, and it does not write its first entries now.
+	if p := &m.Group.Profile; c.Has&HasCommit == 0 && !p.RolesAnnounced && (!first || p.BootstrapTerm == 0) {
 		s.commit.Hi.N = s.carried
 	}
 	if sure {
@@ -161,11 +163,11 @@ func (m *Machine) logsOnDisk(s *server, c *State) (may Logs) {
 	return may
 }
 
-// mayBeRemoved reports whether s may have left the cluster since its last line: another server has shown a
-// configuration without it.
-func (m *Machine) mayBeRemoved(s *server) bool {
+// mayBeRemoved reports whether s may have left the cluster: its own configuration lacks it, or one that another server
+// has shown after a line.
+func (m *Machine) mayBeRemoved(s *server, since Ref) bool {
 	for id := range m.configs {
-		if c := m.Group.ConfigOf(ConfigID(id)); c != nil && m.configs[id].shown > s.lastLine && len(c.Quorums) > 0 && c.Quorums[0].Len() > 0 && !c.IsVoter(s.id) {
+		if c := m.Group.ConfigOf(ConfigID(id)); c != nil && (m.configs[id].shown > since || s.configs[1] == ConfigID(id)) && len(c.Quorums) > 0 && c.Quorums[0].Len() > 0 && !c.IsVoter(s.id) {
 			return true
 		}
 	}

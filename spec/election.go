@@ -31,11 +31,7 @@ func (m *Machine) claimRole(s *server, r Role) {
 
 // campaigns replays the role change that starts an election or a pre-vote.
 func (m *Machine) campaigns(s *server, as Role) {
-	truth := Is(s.roles != only(Leader))
-	if truth == Holds && s.roles.has(Leader) {
-		truth = Unknown
-	}
-	if b := m.breaks(RoleGraph, s, truth); b != nil {
+	if b := m.breaks(RoleGraph, s, Is(!s.roles.has(Leader)).unless(s.roles != only(Leader))); b != nil {
 		b.Message = sprintf("server %s became %s; it was Leader of term %d, and a leader becomes Follower first", m.Name(s.id), as, s.term.Lo.N)
 		b.Allowed = "a leader steps down to Follower, and a follower begins an election"
 		m.finish(b, "campaigns", FieldAction, FieldRole, FieldTerm)
@@ -83,6 +79,10 @@ func (m *Machine) timeout(s *server, after *State) {
 		if !m.early() {
 			s.granted, s.answered = Set{}, s.term.Lo.N
 		}
+	}
+	// It may not have voted yet if it is no voter, or if it asks first and a later line shows the write of its own vote.
+	if c := m.Group.ConfigOf(s.configs[1]); c != nil && !c.IsVoter(s.id) || m.Group.Profile.AsksBeforeVoting && m.Group.Shows&ShowsPersist != 0 {
+		s.vote.Of.Add(Nil)
 	}
 	s.anyAnswer = !m.seesReceipts()
 }

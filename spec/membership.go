@@ -35,6 +35,9 @@ func (m *Machine) configWritten(s *server, e *Entry) {
 		return
 	}
 	if was := s.configs[1]; was != e.Config {
+		if was != 0 && !m.sameVoters(was, e.Config) {
+			s.change = configEntry{Tip{e.Index, m.Lineage.Find(e.Term)}, e.Config, m.ref, s.id}
+		}
 		if m.Group.Profile.CountsByFormerConfig {
 			s.former, s.formerUntil = was, e.Index
 		}
@@ -123,8 +126,10 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 	}
 	// Learners are in no majority, so only changes of the voters have to wait, and only for each other.
 	if !m.Group.Profile.ConfigOnApply && one && !m.sameVoters(s.configs[1], next) {
-		if e, has := m.latest(s); has == Holds && !m.sameVoters(s.configWas, e.config) {
+		if e, has := m.latest(s); has == Holds && !m.simple(e.config) {
 			m.oneAtATime(s, &e)
+		} else if m.mayHold(s, s.change.tip) == Holds {
+			m.oneAtATime(s, &s.change)
 		}
 		if m.simple(next) && m.simple(s.configs[1]) { // a joint change is safe in any term
 			m.afterOwnCommit(s, ChangeAfterOwnCommit, "proposes a configuration")
@@ -133,6 +138,7 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 	m.followsByStep(s, m.Group.ConfigOf(next), m.believes(ShowsConfig) || m.believes(ShowsConfigLog))
 }
 
+// oneAtATime checks that an earlier change is committed.
 func (m *Machine) oneAtATime(s *server, e *configEntry) {
 	if b := m.breaks(OneChangeAtATime, s, m.mayBeCommitted(s, e.tip.Index)); b != nil {
 		b.Message = sprintf("leader %s proposed another configuration; the one at %s is not committed yet, and its commit index is %d", m.Name(s.id), m.TipText(e.tip), s.commit.Lo.N)

@@ -70,6 +70,10 @@ type Profile struct {
 	// line shows its log between removing and appending (etcd).
 	WholeRequests bool
 
+	// CommitsPastRequest: a follower commits up to leaderCommit if its log is that long, even if the request ends earlier
+	// (hashicorp). The entries must still be the leader's.
+	CommitsPastRequest bool
+
 	// BareHeartbeats: a heartbeat carries no commit index (hashicorp).
 	BareHeartbeats bool
 }

@@ -185,7 +185,7 @@ func (m *Machine) requested(s *server, msg *Message) {
 func (m *Machine) commitAllowedBy(msg *Message) uint64 {
 	const complete = MsgCommit | MsgLogIndex | MsgEntries
 	switch {
-	case msg.Type == AppendEntriesRequest && msg.Has&complete == complete:
+	case msg.Type == AppendEntriesRequest && msg.Has&complete == complete && !m.Group.Profile.CommitsPastRequest:
 		return min(msg.Commit, msg.LogIndex+msg.Entries)
 	case msg.Type == InstallSnapshotRequest:
 		return cmp.Or(msg.LogIndex, Any) // no snapshot ends at 0, so the index is not shown

@@ -87,15 +87,11 @@ func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 	if l, one := s.logs.one(); before == 0 && one && e.Index > 0 && l.Base.Index == e.Index-1 {
 		before = m.lastTerm(l)
 	}
-	bound := max(s.term.Hi.N, m.Group.Profile.BootstrapTerm)
-	if e.Term > bound && !m.announced() { // it may have entered that term without a line
+	bootstraps := e.Term <= m.Group.Profile.BootstrapTerm
+	if e.Term > s.term.Hi.N && !bootstraps && !m.announced() { // it may have entered that term without a line
 		m.mayEnter(s)
-		bound = s.term.Hi.N
 	}
-	truth := Is(e.Term <= bound)
-	if bound == Any {
-		truth = Unknown
-	}
+	truth := s.term.reaches(e.Term).Or(Is(bootstraps))
 	if b := m.breaks(EntryTermAtMostCurrent, s, truth); b != nil {
 		b.Message = sprintf("server %s of term %d wrote entry %d@%d; no entry has a term above its server's", m.Name(s.id), s.term.Hi.N, e.Index, e.Term)
 		m.because(b, s.term.Hi.By, sprintf("term %d", s.term.Hi.N))

@@ -36,7 +36,7 @@ var (
 		ID: "C04", Name: "follower-commit-matched",
 		Statement: "a follower commits only entries that match its leader's log",
 		Formula:   "state[i] ≠ Leader ∧ commitIndex'[i] = n > commitIndex[i] ⇒ log'[i][1..n] = log[leader][1..n]",
-		Doc:       "leaderCommit refers to the leader's log. After the last entry that is known to match, the follower may have different entries. Some implementations commit further if their log is known to match anyway; for those, pass --skip C04.",
+		Doc:       "leaderCommit refers to the leader's log. After the last entry that is known to match, the follower may have different entries. Some implementations commit further if their log is known to match anyway; for those, set commitsPastRequest in the profile.",
 		Breaks:    "2 holds 9@1 10@2, the leader of term 3 has 9@1 10@3; a request after 9@1 with no entries says leaderCommit 11; 2 commits 10",
 		Allowed:   "the same request; 2 commits 9",
 		Causes:    "min(leaderCommit, last log index) instead of min(leaderCommit, last matching index)",

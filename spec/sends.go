@@ -70,7 +70,7 @@ func (m *Machine) speaksIn(s *server, msg *Message) bool {
 	}
 	m.claimTerm(s, msg.Term, rule)
 	m.decide(rule, truth)
-	return true
+	return s.term.Lo.N == msg.Term
 }
 
 // asksForVote replays RequestVote.
@@ -242,8 +242,10 @@ func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 	past := 0 < msg.Term && msg.Term < max(s.term.Lo.N, s.disk.term.N)
 	switch msg.Type {
 	case AppendEntriesRequest, HeartbeatRequest, InstallSnapshotRequest:
-		// A leader of term 4 had no entry of term 5, so such a request was built after it stepped down.
-		return (past || s.is(Leader) != Holds) && max(msg.LogTerm, msg.LastTerm) <= msg.Term && m.mayHaveLed(s, msg.Term)
+		// A leader of term 4 had no entry of term 5, so such a request was built after it stepped down. A snapshot is
+		// committed in any case, and may be opened only when it is sent.
+		built := max(msg.LogTerm, msg.LastTerm) <= msg.Term || msg.Type == InstallSnapshotRequest
+		return (past || s.is(Leader) != Holds) && built && m.mayHaveLed(s, msg.Term)
 	case RequestVoteRequest:
 		if v, proven := s.disk.vote(msg.Term); past {
 			return !proven || v.candidate == s.id

@@ -26,7 +26,8 @@ type server struct {
 	configRun   RunID    // the run of that entry; 0 if unknown
 	former      ConfigID // the previous one, valid for commits up to formerUntil; see [Profile.CountsByFormerConfig]
 	formerUntil uint64
-	applies     Ref // the line where it applied a configuration that is not shown yet; otherwise 0
+	change      configEntry // the last entry that it wrote and that changes the voters
+	applies     Ref         // the line where it applied a configuration that is not shown yet; otherwise 0
 
 	answers         // in its current term
 	later   answers // in a term that it may yet enter

@@ -131,7 +131,7 @@ func (m *Machine) mayBootstrap(term uint64) bool {
 // have peers that no line names.
 func (m *Machine) allShown() bool {
 	silent := func(s *server) bool { return s == nil || !s.acted }
-	return !m.Group.Split && m.Group.Servers() > 1 && len(m.servers) > m.Group.Servers() && !slices.ContainsFunc(m.servers[1:], silent)
+	return !m.Group.Split && (m.Group.Servers() > 1 || m.Group.Declared()) && len(m.servers) > m.Group.Servers() && !slices.ContainsFunc(m.servers[1:], silent)
 }
 
 // laterTerm tries to explain the claim c by moving s to a later term, and reports whether it did. That is impossible
@@ -162,7 +162,7 @@ func (m *Machine) restartedUnseen(s *server) bool {
 	s.restartedAt = m.ref
 	m.crash(s, &State{}, false)
 	s.restored = false
-	if m.mayBeRemoved(s) { // it may have come back under its old name, with an empty disk
+	if m.mayBeRemoved(s, s.lastLine) { // it may have come back under its old name, with an empty disk
 		m.startsFresh(s)
 		s.unbound()
 	}

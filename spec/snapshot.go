@@ -7,7 +7,7 @@ type snapshot struct {
 	covers  Range   // the last index that its snapshot covers
 	image   image   // its hash, if shown
 	offered request // the last one that a leader has sent it; kind NoMessage if none
-	waits   Bound   // the highest one that it has received, and that its state machine may load at any time
+	waits   Bound   // the highest index of a snapshot that it has received, and may load at any time
 	tip     Tip     // the last entry of the one that it installed last
 	over    Tip     // the end of its log before that; Index 0 if it is not known
 	overBy  Mark    // the line that showed that log

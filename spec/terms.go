@@ -22,7 +22,7 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 		return
 	}
 	lo := s.term.Lo
-	if term < s.disk.term.N && lo.By.Ref == 0 && !m.mayBeRemoved(s) { // some of its lines are missing, but the proof still holds
+	if term < s.disk.term.N && lo.By.Ref == 0 && !m.mayBeRemoved(s, s.lastLine) { // some of its lines are missing, but the proof still holds
 		lo, s.restored = s.disk.term, true
 	}
 	if s.restored && term >= lo.N {
@@ -30,8 +30,11 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 	}
 	switch {
 	case term < lo.N && m.restartedUnseen(s) && term >= s.disk.term.N: // a restart without a line lost a term that nobody had seen
+	case term < lo.N && !s.restored && rule != nil: // the message is wrong, but its sender stays in its term
+		m.wrongTerm(s, term, rule)
+		return
 	case term < lo.N:
-		m.termTooLow(s, term, lo, rule)
+		m.termTooLow(s, term, lo)
 	default:
 		if b := m.breaks(TermHasCause, s, s.term.reaches(term)); b != nil {
 			hi := s.term.Hi
@@ -49,10 +52,8 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 }
 
 // termTooLow reports a term below the current term of s, or below the term proven to be on its disk.
-func (m *Machine) termTooLow(s *server, term uint64, lo Bound, rule *Rule) {
+func (m *Machine) termTooLow(s *server, term uint64, lo Bound) {
 	switch {
-	case !s.restored && rule != nil:
-		m.wrongTerm(s, term, rule)
 	case m.quiet: // the line already has a finding
 	case !s.restored: // the invariant Term Monotonicity reports it
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: lo.N})

@@ -38,7 +38,7 @@ const shows = spec.ShowsTerm | spec.ShowsRole | spec.ShowsVote | spec.ShowsLastI
 // and barrier entries never reach the FSM, and each follower has its goroutine.
 var profile = spec.Profile{
 	Name: "hashicorp", SelfVoteOnTimeout: true, BootstrapTerm: 1, AppliesCommandsOnly: true, SendsAfterStepDown: true,
-	AsksBeforeVoting: true, CountsByFormerConfig: true, BareHeartbeats: true,
+	AsksBeforeVoting: true, CountsByFormerConfig: true, BareHeartbeats: true, CommitsPastRequest: true,
 }
 
 // sniff looks for the keys ev, node and seq.

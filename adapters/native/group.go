@@ -92,7 +92,9 @@ func (d *decoder) redeclare(m *members, g *group, h *header) {
 	g.Profile, g.Shows, g.Complete = h.profile, h.shows, h.complete || d.groups.Complete
 	g.Counted = g.Complete
 	if m.hasAny(keyVoters) {
+		was := g.voters
 		d.setVoters(g, h)
+		g.Redeclared = g.Redeclared || was != 0 && g.voters != was
 	}
 }
 

@@ -17,7 +17,7 @@ var Presets = map[string]spec.Profile{
 	"etcd-raft": {Name: "etcd-raft", SelfVoteOnTimeout: true, AsksBeforeVoting: true, SelfAck: true, ConfigOnApply: true,
 		BootstrapTerm: 1, RolesAnnounced: true, WholeRequests: true},
 	"hashicorp": {Name: "hashicorp", SelfVoteOnTimeout: true, BootstrapTerm: 1, AppliesCommandsOnly: true,
-		SendsAfterStepDown: true, AsksBeforeVoting: true, CountsByFormerConfig: true, BareHeartbeats: true},
+		SendsAfterStepDown: true, AsksBeforeVoting: true, CountsByFormerConfig: true, BareHeartbeats: true, CommitsPastRequest: true},
 	"ccf": {Name: "ccf", SelfVoteOnTimeout: true, UncheckedConfigs: true, SignedCommits: true, BootstrapTerm: 2,
 		ReplyInRequestTerm: true, VoteAnswersUnsent: true, RolesAnnounced: true},
 }
@@ -43,6 +43,7 @@ var profileFlags = [...]struct {
 	{"asksBeforeVoting", func(p *spec.Profile) *bool { return &p.AsksBeforeVoting }},
 	{"countsByFormerConfig", func(p *spec.Profile) *bool { return &p.CountsByFormerConfig }},
 	{"wholeRequests", func(p *spec.Profile) *bool { return &p.WholeRequests }},
+	{"commitsPastRequest", func(p *spec.Profile) *bool { return &p.CommitsPastRequest }},
 	{"bareHeartbeats", func(p *spec.Profile) *bool { return &p.BareHeartbeats }},
 	{"replyInRequestTerm", func(p *spec.Profile) *bool { return &p.ReplyInRequestTerm }},
 }

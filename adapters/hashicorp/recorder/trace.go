@@ -10,8 +10,8 @@
 //
 // What differs from raft without it: heartbeats of a NetworkTransport take the way
 // of all other requests, so that a slow disk may hold them up, and a server has
-// one request at a time. User restores (Raft.Restore) are not part of Raft and
-// make a trace that does not conform.
+// one request at a time. User restores (Raft.Restore) and raft.RecoverCluster are
+// not part of Raft, and make a trace that does not conform.
 package recorder
 
 import (
