@@ -131,6 +131,8 @@ func written(t *testing.T, g *spec.Group, words []string) spec.Action {
 			a.Message.To = g.Server([]byte(value))
 		case key == "restarts":
 			a.Kind = spec.Restart
+		case key == "restarted":
+			a.Flags |= spec.Restarted
 		case key == "stands":
 			a.Kind = spec.Timeout
 		case key == "wins":

@@ -17,7 +17,7 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 	switch {
 	case last == 0 || a.Seq == last+1 || sparse && a.Seq > last:
 		l.tallies[numberRule].Verified++
-	case a.Seq == 1 && starts(a) || a.Seq < last && a.Flags&spec.Restarted != 0: // it counts anew
+	case a.Seq == 1 && starts(a) || a.Flags&spec.Restarted != 0 && (a.Seq < last || sparse): // it counts anew
 		l.tallies[numberRule].Verified++
 		if !l.group.Complete {
 			w.silent, w.readsBack = true, a.Seq+startLines
