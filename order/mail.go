@@ -9,7 +9,8 @@ type letter struct {
 	grain int64
 	ref   spec.Ref
 
-	granted bool // an answer that says yes
+	granted  bool // an answer that says yes
+	recalled bool // it may never have left, see [Merge.answersAgain]
 }
 
 // maxLetters is the size of each generation of [mail]. A message that arrives after both have filled up counts as
@@ -36,9 +37,10 @@ func (m *mail) find(key uint64) *letter {
 // put adds a message. Among identical ones the first counts, because a receipt may belong to any of them.
 func (m *mail) put(l letter) *letter {
 	if was := m.young.find(l.key); was != nil {
+		was.recalled = false
 		return was
 	}
-	if was := m.old.find(l.key); was != nil {
+	if was := m.old.find(l.key); was != nil && !was.recalled {
 		l = *was // keep it as long as the new one
 	}
 	if m.young.count == maxLetters {

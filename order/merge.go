@@ -88,7 +88,7 @@ func (m *Merge) Next() int {
 	s := &m.streams[best]
 	if a := s.line.Action; a != nil && a.Kind == spec.Send {
 		m.sent(best, s.line)
-	} else if a != nil && a.Kind == spec.Receive && !s.placed {
+	} else if a != nil && (a.Kind == spec.Receive && !s.placed || a.Kind == spec.Restart && m.answersAgain(best)) {
 		a.Flags |= spec.Unplaced
 	}
 	if a := s.line.Action; a != nil && s.term > m.term(a.Group) {
@@ -202,7 +202,7 @@ func (m *Merge) receive(i int, a *spec.Action) {
 	s.placed = false
 	o := &m.streams[from]
 	key, whole := m.key(a)
-	if sent := s.mail.find(key); sent != nil {
+	if sent := s.mail.find(key); sent != nil && !sent.recalled {
 		s.placed = whole || sent.proves(&a.Message)
 		m.compare(i, int(from), sent)
 		return
@@ -224,7 +224,7 @@ func (m *Merge) sent(i int, l *Line) {
 	}
 	s := &m.streams[to]
 	key, whole := m.key(a)
-	sent := s.mail.put(letter{key, l.Time, l.Grain, a.Ref, a.Message.Success})
+	sent := s.mail.put(letter{key: key, time: l.Time, grain: l.Grain, ref: a.Ref, granted: a.Message.Success})
 	if s.waits == key {
 		s.waits = 0
 		s.placed = whole || sent.proves(&s.line.Action.Message)

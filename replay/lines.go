@@ -42,12 +42,14 @@ type lines struct {
 type writer struct {
 	*trail
 
-	seq       uint64 // the number or the time of its last line that was in order
-	before    uint64 // the time of the line before that one
-	readsBack uint64 // after it has begun to count anew, the number of the last line of that start; otherwise 0
-	late      uint64 // the number or the time of its last line that came too late
-	over      uint64 // what seq was then
-	early     uint8  // number of consecutive late lines that are in order among themselves
+	seq    uint64 // the number or the time of its last line that was in order
+	before uint64 // the time of the line before that one
+	late   uint64 // the number or the time of its last line that came too late
+	over   uint64 // what seq was then
+	early  uint8  // number of consecutive late lines that are in order among themselves
+
+	anew      bool     // it has begun to count anew, in a trace that is not declared complete
+	readsBack spec.Ref // the last line that belongs to its last restart
 
 	counts bool // it numbers its lines without gaps, so that a missing one is noticed
 	gap    bool // one of its lines is missing or was skipped, so its state is unknown

@@ -19,9 +19,8 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 		l.tallies[numberRule].Verified++
 	case a.Seq == 1 && starts(a) || a.Flags&spec.Restarted != 0 && (a.Seq < last || sparse): // it counts anew
 		l.tallies[numberRule].Verified++
-		if !l.group.Complete {
-			w.silent, w.readsBack = true, a.Seq+startLines
-		}
+		w.anew = !l.group.Complete
+		w.silent = w.silent || w.anew
 	case a.Seq <= last:
 		l.flaw(numberRule, inServer, "line %d of server %s is repeated or late and was skipped; the line before it was %d",
 			a.Seq, l.name(), last)
@@ -42,14 +41,11 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 	return true
 }
 
-// startLines is how many lines after a restart may still show what the server has read from its disk.
-const startLines = 3
-
 // mayLackTail reports whether a line shows what a server has read from its disk, and the server counts its lines anew. A
 // crash may then have taken the last lines before the restart, and no number shows that.
 func (l *lines) mayLackTail(a *spec.Action) bool {
 	w := l.writer(a.Server)
-	return w.readsBack != 0 && w.seq <= w.readsBack && (a.Kind == spec.Restart || a.Kind == spec.BecomeFollower)
+	return w.anew && w.readsBack == a.Ref && (a.Kind == spec.Restart || a.Kind == spec.BecomeFollower)
 }
 
 // misread is how many consecutive lines must go back in time before we blame the one stamp before them instead.

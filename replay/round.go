@@ -50,6 +50,9 @@ func (l *lines) starts(w *writer) {
 func (l *lines) begins(w *writer, starts bool) {
 	l.round.lines++
 	term := w.at.shown&spec.HasTerm != 0
+	if w.fresh {
+		w.readsBack = l.action.Ref
+	}
 	if w.fresh && term {
 		l.meet(w, &w.left[w.last])
 		w.fresh = starts // it stays fresh until the next line

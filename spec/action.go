@@ -135,7 +135,7 @@ const (
 	LinesLost
 	// Unplaced: several logs were merged, and the position of this line is a guess. Later lines of other servers may be
 	// older. So a received message shows its sender's state at some time, not now, and a term that is entered may have
-	// begun elsewhere.
+	// begun elsewhere. A restart may be older than the receipts of its server's answers.
 	Unplaced
 	// SameLine: the line is identical to the previous one. The step may have happened twice, or the line may have been
 	// written twice.

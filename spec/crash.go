@@ -19,6 +19,9 @@ func (m *Machine) crash(s *server, c *State, sure bool) {
 	if m.mayBeOnDisk(s); d.logs.any { // too many to track
 		d.logs = open
 	}
+	if m.by.kind() == Restart && m.action.Flags&Unplaced != 0 { // the receipts that prove its disk may belong after this line
+		d.term, d.votes, d.proof = Bound{}, [4]ballot{}, Tip{}
+	}
 	first := s.startedAt == 0 && s.term.open() && s.term.Lo.N == 0 // nothing is known about s yet
 	// An empty log after a restart is usually data loss. But an operator may have removed the server, wiped it and added
 	// it again.

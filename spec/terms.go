@@ -134,9 +134,9 @@ func (m *Machine) votesIn(s *server, known bool) {
 	if !m.announced() {
 		s.vote.Of.Add(s.id) // it may have campaigned
 	}
-	long := m.Group.Shows&ShowsTerm == 0 // it may have entered the term long ago, with a shorter log
 	for i := range s.asked.of {
-		if r := &s.asked.of[i]; r.Type == RequestVoteRequest && r.Term == term && (long || m.mayGrant(s, r)) {
+		// If terms are not always shown, it may have entered this one long ago, with a shorter log.
+		if r := &s.asked.of[i]; r.Type == RequestVoteRequest && r.Term == term && (m.Group.Shows&ShowsTerm == 0 || m.mayGrant(s, r)) {
 			s.vote.Of.Add(r.From)
 		}
 	}
