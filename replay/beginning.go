@@ -34,6 +34,7 @@ type beginning struct {
 	accused bool // a finding came close to that moment
 	faulty  bool // one of its lines has a finding
 	reading bool // it has started, and no line has shown its term since
+	grew    bool // it began again with a longer log than it had
 
 	talks     bool   // it has sent or received a message, or was running before the trace
 	log, term uint64 // its last index and its term before that; any cluster with the same bootstrap has them
@@ -98,6 +99,9 @@ func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 			own.term = w.at.term
 		}
 	}
+	if own.reading && a.Kind == spec.Receive && a.Before.LastIndex > w.at.log && l.ofOld(w, a) {
+		all.resumed = true // the old server is at work while the new one reads its disk
+	}
 	if a.Kind == spec.Restart {
 		all.resumed = all.resumed || own.reading // two servers of this name are starting at the same time
 		own.reading = true
@@ -105,11 +109,12 @@ func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 	shows := own.reading && a.After.Has&spec.HasTerm != 0 // the term that it has read back
 	own.reading = own.reading && !shows
 	switch {
-	case starts && (late || w.at.has != 0 && !w.hasLog(&a.After)):
+	case starts && (late || w.at.has != 0 && !w.hasLog(&a.After, len(all.all))):
 		own.again, l.signs.at = all.now, a.Ref
+		own.grew = w.at.has&spec.HasLastIndex != 0 && a.After.LastIndex > w.at.log
 	case own.again == 0:
 	case shows:
-		if w.hasTerm(a.After.CurrentTerm) {
+		if term := a.After.CurrentTerm; !own.grew && term > l.group.Profile.BootstrapTerm && w.hasTerm(term) {
 			own.again, own.accused = 0, false
 		}
 		all.weigh()
@@ -123,11 +128,13 @@ func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 // are in one cluster, unless the line belongs to the old server of that name.
 func (l *lines) crosses(w *writer, a *spec.Action) bool {
 	from := l.writer(a.Message.From)
-	if !from.acts || from.beginning.again != 0 || !l.sent.has(a.Message.Fingerprint()) {
-		return false
-	}
+	return from.acts && from.beginning.again == 0 && l.sent.has(a.Message.Fingerprint()) && !l.ofOld(w, a)
+}
+
+// ofOld reports whether a line continues from a state that its server had before a restart.
+func (l *lines) ofOld(w *writer, a *spec.Action) bool {
 	now := w.at.with(l.group, &a.Before)
-	return !slices.ContainsFunc(w.left, func(p place) bool { return p.ended && p.leadsTo(&now) })
+	return slices.ContainsFunc(w.left, func(p place) bool { return p.ended && p.leadsTo(&now) })
 }
 
 // mayBegin reports whether [lines.beginAgain] needs to see the next line.
@@ -135,9 +142,11 @@ func (t *trail) mayBegin() bool {
 	return !t.beginning.talks || t.beginning.again != 0 || t.beginning.reading
 }
 
-// hasLog reports whether a restarted server still has its log, beyond the bootstrap entries.
-func (t *trail) hasLog(now *spec.State) bool {
-	return now.Has&spec.HasLastIndex != 0 && now.LastIndex > t.beginning.log && now.LastIndex >= t.at.commit && now.LastIndex <= t.at.log
+// hasLog reports whether a restarted server still has its log, beyond the bootstrap entries. The next cluster may
+// bootstrap in another way than this one did, with one entry for each server.
+func (t *trail) hasLog(now *spec.State, servers int) bool {
+	bootstrap := max(t.beginning.log, uint64(servers))
+	return now.Has&spec.HasLastIndex != 0 && now.LastIndex > bootstrap && now.LastIndex >= t.at.commit && now.LastIndex <= t.at.log
 }
 
 // hasTerm reports whether a restarted server still has its term, and that is not the one it began with.
