@@ -200,6 +200,8 @@ func stretchesOf(l *spec.Lineage, index, term uint64) stretches {
 		}
 		if l.Covers(t.Run, t.Index) {
 			log = append(log, [3]uint64{r.Low, t.Index, r.Term})
+		} else if t.Run != 0 && r.Low == 0 { // this entry is the only one of its term that is known
+			log = append(log, [3]uint64{t.Index, t.Index, r.Term})
 		}
 		t = r.Parent // the empty log if it is not known
 	}
