@@ -49,7 +49,10 @@ const near = 100
 // twoBegin reports whether the trace may hold a second cluster, so that nothing proves a fault.
 func (l *lines) twoBegin() bool {
 	s, b := l.signs, &l.signs.beginnings
-	return s.startedOver || s.lost && (s.wonAgain || l.group.Redeclared) || b.resumed || b.accused || slices.ContainsFunc(b.all, func(o *beginning) bool { return o.accused }) || s.returns > 0 && b.most(0)
+	historyRepeats := s.startedOver || s.lost && (s.wonAgain || l.group.Redeclared)
+	oldOneLives := b.resumed || s.returns > 0 && b.most(0)
+	findingNearStart := b.accused || slices.ContainsFunc(b.all, func(o *beginning) bool { return o.accused })
+	return historyRepeats || oldOneLives || findingNearStart
 }
 
 // most reports whether a majority of the servers has begun again after a moment.

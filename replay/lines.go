@@ -195,7 +195,7 @@ func (l *lines) mixture() *spec.Breach { return l.signs.found }
 // single cluster has any. The exception is a complete trace, where a server that falls back for one line looks the
 // same. Call it before reporting a violation, and again at the end.
 func (l *lines) suspect() bool {
-	return l.signs.found != nil || l.group.Mixed != 0 || l.signs.returns > 0 && !l.group.Counted || l.strange() || l.misnamed() || l.twoBegin()
+	return l.signs.found != nil || l.group.Mixed != 0 || l.mayMix() || l.misnamed()
 }
 
 // tally returns how often a rule was decided; ok is false if it is not judged here.

@@ -225,12 +225,16 @@ func (l *lines) several() *spec.Breach {
 // oneFile is what to do about several clusters in one file.
 const oneFile = "use one file per test or cluster, or name the cluster on every line and pass --group-key"
 
+// mayMix reports whether the trace shows signs of several clusters, even if they are not enough to be certain.
+func (l *lines) mayMix() bool {
+	return l.signs.returns > 0 && !l.group.Counted || l.strange() || l.twoBegin()
+}
+
 // doubted returns the flaw for clusters that may be mixed, unless one was already reported. It explains why the
 // findings are inconclusive.
 func (l *lines) doubted() *spec.Breach {
 	s := l.signs
-	mixed := s.returns > 0 && !l.group.Counted || l.strange() || l.twoBegin()
-	if !mixed || s.found != nil {
+	if !l.mayMix() || s.found != nil {
 		return nil
 	}
 	l.tallies[serverRule].Broken++
