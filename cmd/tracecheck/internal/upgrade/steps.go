@@ -1,0 +1,29 @@
+// Package upgrade holds the steps that convert the saved states of earlier releases.
+package upgrade
+
+import (
+	"reflect"
+	"regexp"
+
+	"github.com/tracecheck/tracecheck/checkpoint/freeze"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/upgrade/format1"
+)
+
+// Steps convert the states of earlier releases. A state has the number of steps that its build
+// had, and gets the rest. So add new steps at the end, and never change or remove a released one.
+var Steps = []freeze.Step{
+	{Type: "main.state", Do: format1.Convert},
+	// Adapters were named with their place in the list.
+	{Do: func(n *freeze.Node) {
+		if n.Kind == reflect.Pointer {
+			n.Text = NumberedStatic.ReplaceAllString(n.Text, "$1 ")
+		}
+	}},
+	// An open record had a copy of its row, with the private fields of Go's regular expressions.
+	{Type: "adapters/mapping.memory", Do: func(n *freeze.Node) {
+		n.Fields["open"] = freeze.String(n.Take("row").Get("pattern", "Regexp", "expr").Text)
+	}},
+}
+
+// NumberedStatic matches the start of the name that aa094fc gave to an adapter or its tables.
+var NumberedStatic = regexp.MustCompile(`^(adapter|tables) \d+ `)
