@@ -7,6 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/internal/former"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -71,9 +72,11 @@ func (d *decoder) profile(v gjson.Result) spec.Profile {
 			d.text(key, v)
 		case "bootstrapTerm":
 			p.BootstrapTerm = d.number(key, v)
-		case "entriesAnnounced": // older traces have it; it never changed anything
-			d.truth(key, v)
 		default:
+			if slices.Contains(former.ProfileKeys, key) {
+				d.truth(key, v)
+				return
+			}
 			for i := range profileFlags {
 				if f := &profileFlags[i]; f.key == key {
 					*f.at(&p) = d.truth(key, v)

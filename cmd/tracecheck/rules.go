@@ -14,6 +14,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/internal/former"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -31,8 +32,27 @@ func allRules() []*spec.Rule {
 	return rules
 }
 
-// ruleNamed finds a rule by its id or name.
+// ruleIDs returns the ids that the values of --rule or --skip stand for. A retired rule brings its successors.
+func ruleIDs(names []string) ([]string, error) {
+	var ids []string
+	for _, name := range names {
+		r, err := ruleNamed(name)
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, r.ID)
+		if retired, ok := former.RuleNamed(name); ok {
+			ids = append(ids, retired.Successors...)
+		}
+	}
+	return ids, nil
+}
+
+// ruleNamed finds a rule by its id or name, also a retired one.
 func ruleNamed(name string) (*spec.Rule, error) {
+	if r, ok := former.RuleNamed(name); ok {
+		return &spec.Rule{ID: r.ID, Name: r.Name, Statement: r.Statement, Doc: r.Today}, nil
+	}
 	var known []string
 	for _, r := range allRules() {
 		if strings.EqualFold(r.ID, name) || strings.EqualFold(r.Name, name) {

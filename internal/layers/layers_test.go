@@ -37,7 +37,8 @@ var may = map[string][]string{
 	"ingest":     {"survivors", "spec"},
 	"survivors":  {},
 	"adapters":   {"ingest", "spec"},
-	"adapters/*": {"adapters", "ingest", "spec"},
+	"adapters/*": {"adapters", "ingest", "spec", "former"},
+	"former":     {}, // internal/former
 	"story":      {"spec"},
 	"report":     {"story", "survivors", "replay", "ingest", "spec"},
 	"check":      {"report", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec"},
@@ -45,7 +46,7 @@ var may = map[string][]string{
 	"samples":    {},
 	"internal":   {"check", "report", "survivors", "ingest", "spec", "adapters/*"}, // what tests of several rooms share
 	"recorders":  {"internal"},                                                     // modules of their own, which the program never imports
-	"cmd":        {"check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "checkpoint", "samples", "spec", "invariants"},
+	"cmd":        {"check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "checkpoint", "samples", "spec", "invariants", "former"},
 }
 
 // standardOnly are the rooms that import nothing but the standard library and
@@ -124,6 +125,9 @@ func judge(t *testing.T, dir, path string, src []byte) (wrong []string) {
 // room is the line of may that a folder belongs to.
 func room(dir string) string {
 	top, below, deeper := strings.Cut(dir, "/")
+	if dir == "internal/former" {
+		return "former"
+	}
 	if top == "adapters" && strings.HasSuffix(below, "/recorder") {
 		return "recorders"
 	}
