@@ -28,14 +28,51 @@ const (
 	Says                   // Server reports something harmless, in Text
 	Trouble                // Server reports any other problem; Text continues a sentence that starts with its name
 	DropsLeader            // Server no longer regards Peer as the leader, for whatever reason; Peer may be Server itself
+
+	// The kinds below are about a process, whatever groups it serves. So are ShutsDown, HasStopped and CannotReach. Such a
+	// note needs no group and no Server: with Server Nil it is about the process that writes the log.
+
+	// ProcessStarts is a line that a process writes once, as it starts. Text is the name of the program, such as "Nomad".
+	// Whoever declares it must also declare the program's goodbye (ShutsDown): a start without one before it is a crash.
+	ProcessStarts
+	Dies          // the process ends because of an error; Text is the error
+	FindsNoData   // the process starts without data. The story decides whether it is new or was wiped
+	Recovers      // it starts with what its disk held of Text (a stream, say; may be empty): Term, and Has entries or the last index
+	Forced        // an operator forces a new cluster or configuration on it; Text says how; Has is the last entry kept, if shown
+	Removes       // Peer, or else the server itself, is taken out of the cluster
+	Adds          // Peer, or else the server itself, is added to the cluster
+	Reaches       // Peer answers again
+	Leaderless    // the server says that it has no leader or no majority; Text may say so in other words
+	SlowDisk      // a write to its disk took Took
+	Overdue       // it did something Took too late, such as sending a heartbeat
+	Misconfigured // a setting is wrong; Text continues a sentence that starts with the server's name
+	Because       // the line continues the one before it with an error, as an exception does; Text is that error
+)
+
+// Cause classifies the error of a connection.
+type Cause uint8
+
+// The causes.
+const (
+	NoCause       Cause = iota
+	Refused             // the host answers, and nothing listens on the port
+	TimedOut            // no answer
+	NoRoute             // the network or a firewall says that the host cannot be reached
+	Closed              // the connection was closed or reset
+	UnknownHost         // the name does not resolve
+	BadTLS              // a certificate or a handshake was rejected
+	PortInUse           // another process listens on the port
+	OtherCluster        // the peer has another cluster id
+	WithoutVoters       // the server knows no voters
 )
 
 // Note is information that explains what happened but that no rule checks. A line with only a note counts as ignored.
 type Note struct {
-	Kind NoteKind
-	Peer ID
-	Term uint64 // 0: not shown
-	Text string // of a HarnessRemark or Trouble: "waited {took} for its disk"; {peer} is the other server, {has} and {of} are the numbers
+	Kind  NoteKind
+	Cause Cause // of CannotReach, Misconfigured and Because. Adapters may leave it out: it is read from the line
+	Peer  ID
+	Term  uint64 // 0: not shown
+	Text  string // of a HarnessRemark or Trouble: "waited {took} for its disk"; {peer} is the other server, {has} and {of} are the numbers
 
 	Other string // the other server, if the group does not know that name; otherwise see Peer
 
@@ -45,4 +82,9 @@ type Note struct {
 	ByTerm  bool  // Has and Of are terms
 	Leader  ID    // of HearsLeader: who led; Nil if not shown
 	Took    int64 // nanoseconds; 0: not shown
+
+	// Within is set on CannotReach and LosesLeader if Peer watches this server too: a Peer that is cut off but runs writes
+	// a complaint of its own at most this many nanoseconds after this line. A longer silence shows that it stood still.
+	// 0: it may stay silent.
+	Within int64
 }
