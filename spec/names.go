@@ -1,0 +1,139 @@
+package spec
+
+import "strings"
+
+// Owner interns the server that writes a log whose lines do not name it. log is any text that stands for that log, such
+// as the name of its file; see [Names.Log]. An empty one is [Nil].
+func (g *Group) Owner(log string) ID {
+	if log == "" {
+		return Nil
+	}
+	if g.roster == nil {
+		return g.intern(log)
+	}
+	return g.idOf(g.roster.owner(log), log)
+}
+
+// tiedServer is [Group.Server] for a trace that has a roster.
+func (g *Group) tiedServer(name []byte) ID {
+	r := g.roster
+	if server := r.holders[string(name)]; server != nil {
+		if id := g.interned(server); id != Nil {
+			return id
+		}
+		return g.idOf(server, string(name))
+	}
+	if r.keys[string(name)] != nil { // a file has the name of another server
+		server := &identity{}
+		r.holders[string(name)] = server
+		return g.idOf(server, string(name))
+	}
+	if id := g.ids[string(name)]; id != Nil {
+		return id
+	}
+	return g.intern(string(name))
+}
+
+// idOf interns a server, which a line calls by some name.
+func (g *Group) idOf(server *identity, called string) ID {
+	if id := g.interned(server); id != Nil {
+		return id
+	}
+	return g.intern(g.roster.key(server, called))
+}
+
+// interned returns the id that the group has given to a server, or Nil.
+func (g *Group) interned(server *identity) ID {
+	for _, key := range server.keys {
+		if id := g.ids[key]; id != Nil {
+			return id
+		}
+	}
+	return Nil
+}
+
+// identity returns all that is known of a server's names, or nil if it has only one.
+func (g *Group) identity(id ID) *identity {
+	if g.roster == nil || id == Nil {
+		return nil
+	}
+	return g.roster.keys[g.names[id]]
+}
+
+// Find returns the server that has a name, or [Nil] if the group does not know it. It interns no unknown name. An address
+// with any port or none also finds the only server on that host.
+func (g *Group) Find(name string) ID {
+	r := g.roster
+	if r == nil {
+		return g.ids[name]
+	}
+	if server := r.holders[name]; server != nil {
+		return g.idOf(server, name)
+	}
+	if id := g.ids[name]; id != Nil && r.keys[name] == nil {
+		return id
+	}
+	var found *identity
+	var address string
+	for _, tie := range r.ties {
+		server := r.holders[tie.Address]
+		switch {
+		case server == nil || server == found || hostOf(tie.Address) != hostOf(name):
+		case found != nil:
+			return Nil
+		default:
+			found, address = server, tie.Address
+		}
+	}
+	if found == nil {
+		return Nil
+	}
+	return g.idOf(found, address)
+}
+
+// hostOf returns an address without its port.
+func hostOf(address string) string {
+	if host, _, bracketed := strings.Cut(address, "]"); bracketed {
+		return strings.TrimPrefix(host, "[")
+	}
+	if strings.Count(address, ":") == 1 {
+		return address[:strings.IndexByte(address, ':')]
+	}
+	return address
+}
+
+// Current returns the id that a server has now. It differs from id only if a line tied two names after each had got an
+// id. Whoever lists or counts servers leaves out those for which it differs.
+func (g *Group) Current(id ID) ID {
+	if server := g.identity(id); server != nil {
+		return g.interned(server)
+	}
+	return id
+}
+
+// Label returns the name by which an operator knows a server: "n1" for 5783384be9eeae8f. It is for people, and may
+// improve as more lines are read. Programs get [Group.NameOf], which never changes.
+func (g *Group) Label(id ID) string {
+	server := g.identity(id)
+	if server == nil {
+		return g.names[id]
+	}
+	label := server.label()
+	if label == "" {
+		return server.keys[0]
+	}
+	// A member that was replaced has lost its name to its successor.
+	if holder := g.roster.holders[label]; holder != nil && holder != server && label != server.keys[0] {
+		return label + " (" + server.keys[0] + ")"
+	}
+	return label
+}
+
+// NamesOf returns the first name of each kind that a server has. It leaves out the cluster.
+func (g *Group) NamesOf(id ID) Names {
+	s := g.identity(id)
+	if s == nil {
+		return Names{}
+	}
+	return Names{ID: s.first(byID), Name: s.first(byName), Address: s.first(byAddress), Log: s.log, Given: s.given, File: s.file}
+}
