@@ -38,7 +38,7 @@ func TestSamples(t *testing.T) {
 				require.NoError(t, report.Err())
 				return
 			}
-			text, _, _ := strings.Cut(string(want), "\nexit ")
+			text, _, _ := strings.Cut(string(want), "\n\nwith -v:")
 			require.EqualError(t, report.Err(), text)
 		})
 	}

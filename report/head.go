@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -52,12 +53,11 @@ func leaders(s *story.Story, head []story.Sentence) []story.Sentence {
 
 // violationSentences describes the first violation.
 func (r *Report) violationSentences(f *Finding) []story.Sentence {
-	head := []story.Sentence{{Text: asSentence(f.Message)}}
-	text := fmt.Sprintf("It shows in %s", r.at(f.Pos))
-	if why := r.because(f); why != "" {
-		text += "; " + why
+	text := "It shows in " + r.at(f.Pos)
+	if proof := r.proof(f); proof != "" {
+		text += ", together with " + proof
 	}
-	return append(head, story.Sentence{Text: text + "."})
+	return []story.Sentence{{Text: asSentence(f.Message)}, {Text: text + "."}}
 }
 
 // quote explains the first alarm and quotes it.
@@ -72,25 +72,23 @@ func (r *Report) quote(f *Finding) []story.Sentence {
 	return []story.Sentence{{Text: asSentence(means)}, {Text: text}}
 }
 
-// because names the earlier lines that make a line a violation: "lines 41 and 42 are why".
-func (r *Report) because(f *Finding) string {
+// proof names the other lines that make a line a violation: "lines 41 and 42".
+func (r *Report) proof(f *Finding) string {
 	var lines []string
 	for _, e := range f.Why {
-		if e.Ref != f.Ref {
-			lines = append(lines, strings.TrimPrefix(r.at(e.Pos), "line "))
+		if at := r.at(e.Pos); e.Pos != f.Pos && !slices.Contains(lines, at) {
+			lines = append(lines, at)
 		}
 	}
 	switch n := len(lines); {
 	case n == 0:
 		return ""
-	case n == 1:
-		return r.at(f.Why[0].Pos) + " is why"
 	case n > 4:
-		return fmt.Sprintf("%d earlier lines are why", n)
-	case r.Files != "": // then each line has the name of its file
-		return list(lines) + " are why"
+		return fmt.Sprintf("%d earlier lines", n)
+	case n > 1 && strings.HasPrefix(lines[0], "line "):
+		return "lines " + strings.ReplaceAll(list(lines), "line ", "")
 	}
-	return "lines " + list(lines) + " are why"
+	return list(lines)
 }
 
 // list joins words: "1, 2 and 3".

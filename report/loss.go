@@ -7,6 +7,7 @@ import (
 
 	"github.com/fatih/color"
 
+	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/spec/loss"
 )
 
@@ -48,7 +49,7 @@ func LossText(out io.Writer, l *Loss, o TextOptions) error {
 	w.printf("%s %s\n", Raw(paint.Sprint("loss:")), l.Message)
 	w.printf("   --> %s\n", l.Pos)
 	w.field("when", o.Width, l.Time)
-	why(w, l.Pos, l.Why)
+	w.why(l.Pos, l.Why, o.Width)
 	w.field("clients", o.Width, missed(l.Missed))
 	w.field("allowed", o.Width, l.Allowed)
 	w.printf("\n")
@@ -90,7 +91,8 @@ func lost(a *loss.Account) string {
 }
 
 // data writes the "data" and "clients" rows of the summary.
-func (w *writer) data(a *loss.Account) {
+func (w *writer) data(s *replay.Summary) {
+	a := s.Account
 	if a == nil {
 		return
 	}
@@ -99,6 +101,8 @@ func (w *writer) data(a *loss.Account) {
 	switch {
 	case len(a.Losses) > 0:
 		text = "lost " + amounts(a.Losses)
+	case s.Violations > 0:
+		text = "see the violations; nothing else is seen to be lost"
 	case a.Clients != nil && a.Changes+a.Compared == 0:
 		text = "no loss seen"
 	case a.Changes+a.Compared == 0 && a.Disks:

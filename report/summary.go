@@ -8,58 +8,48 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/jedib0t/go-pretty/v6/table"
-
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Summary writes the outcome of one trace: the verdict in one line, what became
-// of every line, and what was and was not checked. The first line is enough for a
-// trace that passes among others.
+// Summary writes the outcome of one trace: the verdict in one line, what happened, and how much was checked. The first
+// line is enough for a trace that passes among others.
 func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w := &writer{w: out}
 	s := r.Summary
-	w.printf("%s: %s: %s\n", r.verdict(), r.Trace, headline(r))
+	w.printf("%s: %s: %s\n", r.verdict(), r.shortName(o), headline(r))
 	if r.Short(o) {
 		if a := s.Account; a != nil && (a.Changes+a.Compared > 0 || a.Clients != nil) {
-			w.data(a) // "was anything lost?" deserves an answer even then
+			w.data(s) // "was anything lost?" deserves an answer even then
 		}
 		return w.err
 	}
 	w.head(r)
-	w.data(s.Account)
-	w.field("files", 100, r.Files)
+	w.data(s)
 	if f := r.spoiler(); f != nil && s.Verdict == replay.Inconclusive {
 		w.field("help", 100, f.Help)
-	}
-	if r.Adapter != "" {
-		w.printf("  adapter %s (%s)\n", r.Adapter, r.How)
-	}
-	if r.Lines.Read > 0 || s.Disks.Partitions == 0 {
-		w.lines(r)
 	}
 	if s.Open > 0 && !s.Records() && !s.Spoilt && r.Against == "" {
 		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), and the answer is certain")
 	}
-	w.rules(s, o)
-	for i, text := range r.more() {
-		w.field([]string{"more", ""}[min(i, 1)], 100, text)
-	}
-	if o.Verbose && w.err == nil {
-		coverage(w, s)
+	if o.Verbose {
+		w.fullAccount(r)
+	} else {
+		w.briefAccount(r)
 	}
 	return w.err
 }
 
-// lines accounts for every line.
-func (w *writer) lines(r *Report) {
-	l := &r.Lines
-	w.printf("  lines   %s read = %s checked + %s ignored + %s unrecognised + %s damaged\n",
-		thousands(l.Read), thousands(l.Checked), thousands(l.Ignored), thousands(l.Unrecognised), thousands(l.Damaged))
-	for _, reason := range l.Reasons {
-		w.printf("          %s %s: %s, first at %s\n", thousands(reason.Count), reason.Kind, reason.Name, r.at(reason.First))
+// shortName names the trace by the folder of its files. Other traces may share that folder, so among many the files
+// stay, without it.
+func (r *Report) shortName(o TextOptions) string {
+	switch {
+	case r.Folder == "":
+		return r.Trace
+	case o.Many:
+		return strings.ReplaceAll(r.Trace, ", "+r.Folder, ", ")
 	}
+	return r.Folder
 }
 
 // Short reports whether one line is enough for a trace: it is one of many, and nothing is wrong with it.
@@ -132,8 +122,7 @@ func headline(r *Report) string {
 	if n := r.Lines.Unrecognised; n > 0 {
 		lines += fmt.Sprintf(" (%s not recognised)", thousands(n))
 	}
-	return fmt.Sprintf("%s, %s, term %d, %s, %s, commit %d", lines, servers,
-		s.MaxTerm, plural(s.Elections, "election"), plural(s.Restarts, "restart"), s.MaxCommit)
+	return fmt.Sprintf("%s, %s, term %d, %s", lines, servers, s.MaxTerm, plural(s.Elections, "election"))
 }
 
 // specHeadline returns the headline for a check with --spec.
@@ -233,46 +222,13 @@ func (r *Report) foreign() bool {
 	return r.Lines.Checked == 0 && !slices.ContainsFunc(r.Lines.Reasons, func(reason Reason) bool { return !slices.Contains(others, reason.Name) })
 }
 
-// at formats a position. It includes the file only if the trace has several.
+// at formats a position. It includes the file only if the trace has several, and leaves out their common folder.
 func (r *Report) at(p Position) string {
 	if r.Files != "" {
+		p.Source = strings.TrimPrefix(p.Source, r.Folder)
 		return p.String()
 	}
 	return p.within()
-}
-
-// rules says how many rules had anything to check. With -v a table of all of them follows.
-func (w *writer) rules(s *replay.Summary, o TextOptions) {
-	count := map[string]int{}
-	for i := range s.Coverage {
-		count[s.Coverage[i].Status()]++
-	}
-	var counts []string
-	for _, status := range []string{"broken", "verified", "assumed", "not exercised", "not checkable"} {
-		if n := count[status]; n > 0 {
-			counts = append(counts, fmt.Sprintf("%d %s", n, status))
-		}
-	}
-	if len(counts) == 0 {
-		return
-	}
-	hint := " (-v lists them)"
-	if o.Verbose {
-		hint = ""
-	}
-	w.printf("  rules   %s%s\n", strings.Join(counts, " · "), hint)
-}
-
-// coverage writes one row for each rule.
-func coverage(w *writer, s *replay.Summary) {
-	t := table.NewWriter()
-	t.SetStyle(table.StyleLight)
-	t.AppendHeader(table.Row{"rule", "name", "status", "verified", "assumed", "broken", "the log does not show"})
-	for i := range s.Coverage {
-		c := &s.Coverage[i]
-		t.AppendRow(table.Row{c.Rule.ID, c.Rule.Name, c.Status(), c.Verified, c.Assumed, c.Broken, strings.Join(FactNames(c.Missing), ", ")})
-	}
-	w.printf("%s\n", Raw(t.Render()))
 }
 
 // FactNames returns the names of a set of facts: "terms", "votes".

@@ -64,7 +64,7 @@ func Text(out io.Writer, f *Finding, o TextOptions) error {
 	if !f.Rule.Quality() {
 		w.field("before", o.Width, f.Before)
 		w.field("step", o.Width, f.Step)
-		why(w, f.Pos, f.Why)
+		w.why(f.Pos, f.Why, o.Width)
 	}
 	w.field("allowed", o.Width, f.Allowed)
 	w.field("or", o.Width, f.Otherwise())
@@ -154,42 +154,6 @@ func (w *writer) field(label string, width int, text string) {
 		used += n
 	}
 	w.printf("%s\n", strings.TrimRight(line, " "))
-}
-
-// why writes the evidence as a table. Lines in the same file as pos are shown by number only.
-func why(w *writer, pos Position, lines []Evidence) {
-	var at, who []string
-	atWidth, whoWidth, whatWidth := 0, 0, 0
-	for _, e := range lines {
-		a := e.Pos.within()
-		if e.Pos.Source != pos.Source {
-			a = e.Pos.String()
-		}
-		s := e.Server
-		if e.Peer != "" && e.Sends {
-			s += " → " + e.Peer
-		} else if e.Peer != "" {
-			s += " ← " + e.Peer
-		}
-		at, who = append(at, a), append(who, s)
-		atWidth = max(atWidth, utf8.RuneCountInString(a))
-		whoWidth = max(whoWidth, utf8.RuneCountInString(s))
-		if e.Change != "" {
-			whatWidth = max(whatWidth, utf8.RuneCountInString(e.What))
-		}
-	}
-	for i, e := range lines {
-		label := ""
-		if i == 0 {
-			label = "why"
-		}
-		pad := func(s string, n int) string { return s + strings.Repeat(" ", max(0, n-utf8.RuneCountInString(s))) }
-		row := fmt.Sprintf("  %-8s%d  %*s  %s  %s", label, i+1, atWidth, at[i], pad(who[i], whoWidth), e.What)
-		if e.Change != "" {
-			row = fmt.Sprintf("  %-8s%d  %*s  %s  %s  %s", label, i+1, atWidth, at[i], pad(who[i], whoWidth), pad(e.What, whatWidth), e.Change)
-		}
-		w.printf("%s\n", strings.TrimRight(row, " "))
-	}
 }
 
 // excerpt shows the pieces of the source line that matter, with carets below.

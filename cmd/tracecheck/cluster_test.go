@@ -141,7 +141,7 @@ func TestFilesOfOneServerEach(t *testing.T) {
 				}
 				require.NoError(t, os.WriteFile(filepath.Join(dir, node+".ndjson"), out, 0o644))
 			}
-			got, summary, code := tracecheck(t, "check", dir)
+			got, summary, code := tracecheck(t, "check", "-v", dir)
 			require.Contains(t, summary, "one cluster of", path)
 			require.Equal(t, wantCode, code, "%s, seed %d: %s%s", path, seed, got, summary)
 			require.Equal(t, brokenRules(want), brokenRules(got), "%s, seed %d", path, seed)

@@ -88,7 +88,7 @@ func TestFollow(t *testing.T) {
 	in := newInterrupt()
 	code := make(chan int)
 	go func() {
-		code <- run(in, []string{"check", "--follow", "--metrics", "127.0.0.1:0", path, other}, strings.NewReader(""), &out, &errs)
+		code <- run(in, []string{"check", "-v", "--follow", "--metrics", "127.0.0.1:0", path, other}, strings.NewReader(""), &out, &errs)
 	}()
 	s := &scraper{t, &errs}
 	read := 0
@@ -197,10 +197,10 @@ func TestGroups(t *testing.T) {
 	require.NoError(t, os.WriteFile(path, []byte(`{"tracecheck":1}`+"\n"+line("a", "1", 2)+line("b", "1", 2)+line("b", "2", 2)), 0o644))
 	out, errs, code := tracecheck(t, "check", path)
 	require.Equal(t, 1, code, out+errs)
-	out, errs, code = tracecheck(t, "check", "--group", "b", path)
+	out, errs, code = tracecheck(t, "check", "-v", "--group", "b", path)
 	require.Equal(t, 1, code, out+errs)
 	require.Contains(t, errs, "1 ignored: group not selected")
-	out, errs, code = tracecheck(t, "check", "--group", "a", path)
+	out, errs, code = tracecheck(t, "check", "-v", "--group", "a", path)
 	require.NotEqual(t, 1, code, out+errs)
 	require.Contains(t, errs, "2 ignored: group not selected")
 	_, errs, code = tracecheck(t, "check", "--group", "c", path)

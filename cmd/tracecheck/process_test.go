@@ -118,7 +118,7 @@ func TestStartedAgain(t *testing.T) {
 	dir := t.TempDir()
 	log, found := filepath.Join(dir, "n.log"), filepath.Join(dir, "found.ndjson")
 	again := func() *process {
-		p := start(t, "check", "--follow", "--state", filepath.Join(dir, "state"), "--metrics", "127.0.0.1:0", "-o", "ndjson="+found, log)
+		p := start(t, "check", "-v", "--follow", "--state", filepath.Join(dir, "state"), "--metrics", "127.0.0.1:0", "-o", "ndjson="+found, log)
 		return p
 	}
 	checked := func(p *process, n int) {

@@ -32,10 +32,14 @@ func TestSamples(t *testing.T) {
 		t.Run(strings.TrimPrefix(dir, "../../samples/"), func(t *testing.T) {
 			t.Chdir(dir)
 			out, summary, code := tracecheck(t, append([]string{"check"}, arguments(".", trace)...)...)
-			compare(t, "want.txt", fmt.Sprintf("%s%sexit %d\n", out, summary, code))
+			_, verbose, _ := tracecheck(t, append([]string{"check", "-v"}, arguments(".", trace)...)...)
+			compare(t, "want.txt", fmt.Sprintf("%s%s\nwith -v:\n%s\nexit %d\n", out, summary, account.FindString(verbose), code))
 		})
 	}
 }
+
+// account finds what -v says about files and lines, up to the table of rules.
+var account = regexp.MustCompile(`(?m)^  (files|adapter) .*\n(  .*\n)*`)
 
 // TestDecodedSamples: what decode prints checks with the same verdict, at the
 // same lines and under the same rules.
@@ -100,7 +104,7 @@ func TestSharedTraces(t *testing.T) {
 				continue
 			}
 			t.Run(strings.TrimPrefix(trace, shared+"/"), func(t *testing.T) {
-				out, summary, code := tracecheck(t, "check", "--strict", trace)
+				out, summary, code := tracecheck(t, "check", "-v", "--strict", trace)
 				require.Zero(t, code, "%s%s", out, summary)
 				require.Contains(t, summary, "+ 0 unrecognised + 0 damaged")
 				if !strings.Contains(trace, "large") {

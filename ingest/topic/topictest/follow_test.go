@@ -98,7 +98,7 @@ func TestDeletedBefore(t *testing.T) {
 	request.Topics = []kmsg.DeleteRecordsRequestTopic{{Topic: "raft", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: 20}}}}
 	_, err := request.RequestWith(t.Context(), w)
 	require.NoError(t, err)
-	_, stderr, _ := tracecheck(t, nil, "check", "kafka://"+addr+"/raft")
+	_, stderr, _ := tracecheck(t, nil, "check", "-v", "kafka://"+addr+"/raft")
 	require.Contains(t, stderr, "40 read = ")
 	_, stderr, code := tracecheck(t, nil, "check", "kafka://"+addr+"/raft?from=5")
 	require.Equal(t, 3, code)
@@ -123,7 +123,7 @@ func TestTrouble(t *testing.T) {
 	cluster.ControlKey(int16(kmsg.Fetch), func(kmsg.Request) (kmsg.Response, error, bool) {
 		return nil, net.ErrClosed, true
 	})
-	_, stderr, code := tracecheck(t, nil, "check", "kafka://"+addr+"/raft")
+	_, stderr, code := tracecheck(t, nil, "check", "-v", "kafka://"+addr+"/raft")
 	require.Zero(t, code, stderr)
 	require.Contains(t, stderr, "60 read = 60 checked")
 }

@@ -102,7 +102,7 @@ func TestCodecs(t *testing.T) {
 	addr := broker(t, 5)
 	for i, codec := range []kgo.CompressionCodec{kgo.NoCompression(), kgo.GzipCompression(), kgo.SnappyCompression(), kgo.Lz4Compression(), kgo.ZstdCompression()} {
 		write(t, writer(t, addr, kgo.ProducerBatchCompression(codec)), int32(i), lines(t, "replication"))
-		_, err, code := tracecheck(t, nil, "check", fmt.Sprintf("kafka://%s/raft?partition=%d", addr, i))
+		_, err, code := tracecheck(t, nil, "check", "-v", fmt.Sprintf("kafka://%s/raft?partition=%d", addr, i))
 		require.Zero(t, code, err)
 		require.Contains(t, err, "60 read = 60 checked")
 	}
@@ -126,7 +126,7 @@ func TestTransactions(t *testing.T) {
 		}
 		require.NoError(t, w.EndTransaction(context.Background(), kgo.TransactionEndTry(commit)))
 	}
-	_, err, code := tracecheck(t, nil, "check", "--strict", "kafka://"+addr+"/raft")
+	_, err, code := tracecheck(t, nil, "check", "-v", "--strict", "kafka://"+addr+"/raft")
 	require.Zero(t, code, err)
 	require.Contains(t, err, "93 read = 60 checked + 33 ignored + 0 unrecognised + 0 damaged")
 	require.Contains(t, err, "3 ignored: transaction marker, first at offset 30")

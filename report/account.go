@@ -1,0 +1,118 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+
+	"github.com/tracecheck/tracecheck/replay"
+)
+
+// briefAccount says in one line how much was checked. It adds the details that decide the verdict.
+func (w *writer) briefAccount(r *Report) {
+	if r.Adapter == "" {
+		return
+	}
+	l, s := &r.Lines, r.Summary
+	for _, reason := range l.Reasons {
+		if r.decides(reason) {
+			w.field("unread", 100, r.describe(reason))
+		}
+	}
+	if s.Verdict == replay.Inconclusive && s.Exercised < replay.MinRules {
+		w.advice(r)
+	}
+	var parts []string
+	if l.Read > 0 || s.Disks.Partitions == 0 {
+		parts = append(parts, thousands(l.Checked)+" of "+plural(l.Read, "line"))
+	}
+	if len(s.Coverage) > 0 {
+		count := statuses(s)
+		parts = append(parts, plural(count["broken"]+count["verified"]+count["assumed"], "rule"))
+	}
+	w.printf("  checked %s, with adapter %s (-v says more)\n", strings.Join(parts, " against "), r.Adapter)
+}
+
+// decides reports whether lines that were not checked are why the trace does not pass.
+func (r *Report) decides(reason Reason) bool {
+	switch reason.Kind {
+	case "damaged":
+		return true
+	case "unrecognised":
+		tooMany := r.Summary.Verdict == replay.Inconclusive && !replay.Understood(r.Lines.Checked, r.Lines.Unrecognised)
+		return tooMany || r.Strict
+	}
+	return false
+}
+
+// describe says how many lines were not checked for one reason, and where the first is.
+func (r *Report) describe(reason Reason) string {
+	return fmt.Sprintf("%s %s: %s, first at %s", thousands(reason.Count), reason.Kind, reason.Name, r.at(reason.First))
+}
+
+// fullAccount says what became of every file, line and rule.
+func (w *writer) fullAccount(r *Report) {
+	l, s := &r.Lines, r.Summary
+	w.field("files", 100, r.Files)
+	if r.Adapter != "" {
+		w.printf("  adapter %s (%s)\n", r.Adapter, r.How)
+	}
+	if l.Read > 0 || s.Disks.Partitions == 0 {
+		w.printf("  lines   %s read = %s checked + %s ignored + %s unrecognised + %s damaged\n",
+			thousands(l.Read), thousands(l.Checked), thousands(l.Ignored), thousands(l.Unrecognised), thousands(l.Damaged))
+	}
+	for _, reason := range l.Reasons {
+		w.printf("          %s\n", r.describe(reason))
+	}
+	if s.Groups > 0 && r.Against == "" {
+		w.printf("  run     term %d, %s, %s, commit %d\n", s.MaxTerm, plural(s.Elections, "election"), plural(s.Restarts, "restart"), s.MaxCommit)
+	}
+	w.rules(s)
+	w.advice(r)
+	w.coverage(s)
+}
+
+// advice says what to log so that more rules can be checked.
+func (w *writer) advice(r *Report) {
+	label := "more"
+	for _, text := range r.more() {
+		w.field(label, 100, text)
+		label = ""
+	}
+}
+
+// statuses counts the rules by their status.
+func statuses(s *replay.Summary) map[string]uint64 {
+	count := map[string]uint64{}
+	for i := range s.Coverage {
+		count[s.Coverage[i].Status()]++
+	}
+	return count
+}
+
+// rules says how many rules had anything to check.
+func (w *writer) rules(s *replay.Summary) {
+	count := statuses(s)
+	var counts []string
+	for _, status := range []string{"broken", "verified", "assumed", "not exercised", "not checkable"} {
+		if n := count[status]; n > 0 {
+			counts = append(counts, fmt.Sprintf("%d %s", n, status))
+		}
+	}
+	if len(counts) > 0 {
+		w.printf("  rules   %s\n", strings.Join(counts, " · "))
+	}
+}
+
+// coverage writes one row for each rule.
+func (w *writer) coverage(s *replay.Summary) {
+	t := table.NewWriter()
+	t.SetStyle(table.StyleLight)
+	t.AppendHeader(table.Row{"rule", "name", "status", "verified", "assumed", "broken", "the log does not show"})
+	for i := range s.Coverage {
+		c := &s.Coverage[i]
+		t.AppendRow(table.Row{c.Rule.ID, c.Rule.Name, c.Status(), c.Verified, c.Assumed, c.Broken, strings.Join(FactNames(c.Missing), ", ")})
+	}
+	w.printf("%s\n", Raw(t.Render()))
+}
