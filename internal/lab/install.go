@@ -1,0 +1,150 @@
+package lab
+
+import (
+	"crypto/sha256"
+	"embed"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+)
+
+// A tool is how a system is installed.
+type tool struct {
+	// folder is its folder in the cache.
+	folder string
+	// proof is a pattern for a file in that folder which exists only after this version has been installed whole.
+	proof   string
+	install func(folder string) error
+}
+
+// cache returns the folder in which the systems are installed.
+func cache() (string, error) {
+	folder := os.Getenv("TRACECHECK_LAB")
+	if folder == "" {
+		user, err := os.UserCacheDir()
+		if err != nil {
+			return "", err
+		}
+		folder = filepath.Join(user, "tracecheck", "lab")
+	}
+	folder, err := filepath.Abs(folder)
+	if err != nil {
+		return "", err
+	}
+	if err := os.MkdirAll(folder, 0o755); err != nil {
+		return "", err
+	}
+	return filepath.EvalSymlinks(folder)
+}
+
+// Install installs the system below $TRACECHECK_LAB, or the user's cache folder, unless it is there. It returns the folder.
+func (s *System) Install() (string, error) {
+	root, err := cache()
+	if err != nil {
+		return "", err
+	}
+	folder := filepath.Join(root, s.tool.folder)
+	lock, err := os.Create(folder + ".lock")
+	if err != nil {
+		return "", err
+	}
+	defer lock.Close()
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+		return "", err
+	}
+	if _, err := exec.LookPath("nft"); err != nil {
+		if err := apt("", "install", "-y", "--no-install-recommends", "nftables"); err != nil {
+			return "", fmt.Errorf("%w: it needs nft: %w", ErrUnavailable, err)
+		}
+	}
+	if found, _ := filepath.Glob(filepath.Join(folder, s.tool.proof)); len(found) > 0 {
+		return folder, nil
+	}
+	if err := errors.Join(os.RemoveAll(folder), s.tool.install(folder)); err != nil {
+		return "", fmt.Errorf("%w: installing %s: %w", ErrUnavailable, s, errors.Join(err, os.RemoveAll(folder)))
+	}
+	return folder, nil
+}
+
+func run(cmd *exec.Cmd) error {
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", cmd, err, out)
+	}
+	return nil
+}
+
+// runIn runs commands in a folder, until one fails.
+func runIn(folder string, commands ...[]string) error {
+	for _, args := range commands {
+		cmd := exec.Command(args[0], args[1:]...)
+		cmd.Dir = folder
+		if err := run(cmd); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// apt runs apt-get, and once more with new lists of packages if that fails.
+func apt(folder string, args ...string) error {
+	command := append([]string{"apt-get"}, args...)
+	if runIn(folder, command) == nil {
+		return nil
+	}
+	return runIn(folder, []string{"apt-get", "update"}, command)
+}
+
+// debian unpacks packages of Debian without installing them, so that no service starts. proof is a file of the last one.
+func debian(name, proof string, packages ...string) tool {
+	return tool{folder: name, proof: proof, install: func(folder string) error {
+		if err := os.MkdirAll(folder, 0o755); err != nil {
+			return err
+		}
+		for _, p := range packages {
+			if err := apt(folder, "download", p); err != nil {
+				return err
+			}
+			if err := runIn(folder, []string{"sh", "-c", "dpkg -x *.deb . && rm *.deb"}); err != nil {
+				return err
+			}
+		}
+		return nil
+	}}
+}
+
+// conda installs a package of conda-forge.
+func conda(name, version string) tool {
+	return tool{folder: name, proof: "conda-meta/" + name + "-" + version + "-*.json", install: func(folder string) error {
+		return runIn("", []string{"micromamba", "create", "-q", "-y", "-p", folder, "--override-channels", "-c", "conda-forge", name + "=" + version})
+	}}
+}
+
+//go:embed programs
+var programs embed.FS
+
+// source returns a file of programs/, and a name that changes with it.
+func source(name string) (text []byte, stamp string) {
+	text, err := programs.ReadFile("programs/" + name)
+	if err != nil {
+		panic(err)
+	}
+	return text, fmt.Sprintf("built-%.6x", sha256.Sum256(text))
+}
+
+// goProgram builds programs/NAME.go with one version of a module, as bin/NAME.
+func goProgram(name, module, version string) tool {
+	text, stamp := source(name + ".go")
+	return tool{folder: name + "-" + version, proof: stamp, install: func(folder string) error {
+		if err := errors.Join(os.MkdirAll(folder, 0o755), os.WriteFile(filepath.Join(folder, "main.go"), text, 0o644)); err != nil {
+			return err
+		}
+		return runIn(folder,
+			[]string{"go", "mod", "init", "program"},
+			[]string{"go", "get", module + "@v" + version},
+			[]string{"go", "build", "-mod=mod", "-trimpath", "-o", "bin/" + name, "main.go"},
+			[]string{"touch", stamp})
+	}}
+}
