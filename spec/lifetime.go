@@ -1,0 +1,89 @@
+package spec
+
+import (
+	"maps"
+	"slices"
+)
+
+// A group may be deleted, and another created under its name, as RabbitMQ does with queues. The new group begins with
+// term 1, so it must not be compared with the old one. A decoder cannot tell which of the two a line belongs to: that
+// depends on the logs of other servers, and it reads ahead of them. So it only marks the lines, and [Groups.Follow]
+// decides once they are in order.
+
+// Lifetime is what a line says about the existence of its group.
+type Lifetime uint8
+
+// The lifetimes. A decoder that uses one sets one on all its steps.
+const (
+	Everlasting Lifetime = iota // the name of a group is never used again
+	Continues                   // an ordinary step of a group whose name may be used again
+	Founds                      // a step of the first election of a group
+	Dissolves                   // a server discards the group with its term, vote and log; this line need not be a step
+)
+
+// life is what [Groups.Follow] knows of a group.
+type life struct {
+	successor *Group // the next group of that name; nil for the newest
+	first     *Group // the first group of that name; nil if it is this one
+	number    int    // how many groups had the name before
+
+	begun, led, dissolved bool
+	term                  uint64 // the highest that a step has shown
+}
+
+// Follow assigns a line to the group that has the name of a.Group at this point of the trace. If the line cannot belong to
+// the newest one, it creates a successor, such as "orders #2". Call it for each line, in the order of the trace.
+//
+// It errs towards a new group: that can only hide a fault, never invent one.
+func (gs *Groups) Follow(a *Action) {
+	if a.Lifetime == Everlasting {
+		return
+	}
+	g := gs.List[a.Group]
+	for g.life.successor != nil {
+		g = g.life.successor
+	}
+	if a.Lifetime == Dissolves {
+		g.life.dissolved = g.life.begun
+		a.Group = g.Index
+		return
+	}
+	if g.life.isOverAt(a) {
+		g = gs.succeed(g)
+	}
+	a.Group = g.Index
+	g.life.begun = true
+	g.life.led = g.life.led || a.Kind == BecomeLeader
+	g.life.term = max(g.life.term, a.After.CurrentTerm, a.Message.Term)
+}
+
+// isOverAt reports whether a step belongs to a later group. A first election shows that even if the line about the
+// deletion is missing.
+func (l *life) isOverAt(a *Action) bool {
+	pastFirstElection := l.term > 1 || l.led && a.Kind == BecomeLeader
+	return l.dissolved || a.Lifetime == Founds && pastFirstElection
+}
+
+// succeed creates the next group of a name. It gets the same ids, because lines that were read ahead already have them.
+func (gs *Groups) succeed(g *Group) *Group {
+	next := *g
+	next.Index = uint32(len(gs.List))
+	next.life = life{first: g.original(), number: g.life.number + 1}
+	next.Name = sprintf("%s #%d", g.BaseName(), next.life.number+1)
+	next.names, next.ids = slices.Clone(g.names), maps.Clone(g.ids)
+	next.configs, next.configIDs = slices.Clone(g.configs), maps.Clone(g.configIDs)
+	gs.List = append(gs.List, &next)
+	gs.byName[g.BaseName()] = &next
+	g.life.successor = &next
+	return &next
+}
+
+func (g *Group) original() *Group {
+	if g.life.first != nil {
+		return g.life.first
+	}
+	return g
+}
+
+// BaseName returns the name that the lines give to a group, without the number of a successor.
+func (g *Group) BaseName() string { return g.original().Name }

@@ -1,0 +1,38 @@
+package spec
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestFollow(t *testing.T) {
+	step := func(kind Kind, lifetime Lifetime, term uint64) Action {
+		return Action{Kind: kind, Lifetime: lifetime, After: State{Has: HasTerm, CurrentTerm: term}}
+	}
+	firstVote, firstLeader := step(Send, Founds, 1), step(BecomeLeader, Founds, 1)
+	laterLeader, deleted := step(BecomeLeader, Continues, 2), Action{Lifetime: Dissolves}
+	for name, c := range map[string]struct {
+		lines []Action
+		want  []string
+	}{
+		"a late vote of the first election": {[]Action{firstVote, firstLeader, firstVote, laterLeader}, []string{"q", "q", "q", "q"}},
+		"two leaders of a later term":       {[]Action{laterLeader, laterLeader}, []string{"q", "q"}},
+		"each member deletes it":            {[]Action{laterLeader, deleted, deleted, laterLeader}, []string{"q", "q", "q", "q #2"}},
+		"deleted before its first step":     {[]Action{deleted, firstLeader}, []string{"q", "q"}},
+		"the deletion is not shown":         {[]Action{laterLeader, firstVote, firstLeader, firstLeader}, []string{"q", "q #2", "q #2", "q #3"}},
+	} {
+		groups := &Groups{}
+		server := groups.Get("q", Profile{}, 0).Server([]byte("a"))
+		var got []string
+		for _, a := range c.lines { // all were decoded before the first was replayed
+			groups.Follow(&a)
+			got = append(got, groups.List[a.Group].Name)
+		}
+		require.Equal(t, c.want, got, name)
+		newest := groups.Get("q", Profile{}, 0)
+		require.Equal(t, got[len(got)-1], newest.Name, name)
+		require.Equal(t, "q", newest.BaseName(), name)
+		require.Equal(t, "a", newest.NameOf(server), name)
+	}
+}
