@@ -87,8 +87,9 @@ func (o *Options) planParts(path string, parts []*ingest.Part) (jobs []*Job) {
 		for _, cluster := range found {
 			jobs = append(jobs, &Job{logs: cluster})
 		}
+		clusterOf := byLog(found)
 		for _, l := range logs[name] {
-			if clusterOf(l, found) == nil {
+			if clusterOf[l.preview] == nil {
 				jobs = append(jobs, &Job{logs: []*serverLog{l}})
 			}
 		}

@@ -1,120 +1,208 @@
 package check
 
 import (
-	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 )
 
-// clusters groups logs into clusters of two or more. The logs of a cluster mention each other in their first lines. If
-// sure is set, the user has named the servers, and all logs are one cluster. Empty and unreadable logs are left out.
-// reason says why the others are not all in one cluster.
+// joinThem is the advice for logs that may be one cluster after all.
+const joinThem = "if they belong to one cluster, name the server of each with --node NAME=FILE"
+
+// clusters groups logs into clusters of two or more. The logs of a cluster name each other's servers. If sure is set, the
+// user has named the servers, and all logs are one cluster. Empty and unreadable logs are left out. reason says why the
+// others are not all in one cluster.
+//
+// Files of one server that follow each other may become one log: the first of them.
 func clusters(logs []*serverLog, sure bool) (found [][]*serverLog, reason string) {
 	logs = slices.DeleteFunc(slices.Clone(logs), func(l *serverLog) bool { return l.preview.err != nil || empty(l) })
 	if len(logs) < 2 {
 		return nil, ""
 	}
-	if reason = conflict(logs, sure); reason != "" {
-		return nil, reason
-	}
 	if sure {
+		if reason = conflict(logs, sure); reason != "" {
+			return nil, reason
+		}
+		avoidClashes(logs)
 		return [][]*serverLog{logs}, ""
 	}
-	var sets [][]*serverLog
-	for slices.ContainsFunc(logs, func(l *serverLog) bool { return !silent(l) }) {
-		strangers := unlinked(logs)
-		sets = append(sets, slices.DeleteFunc(logs, func(l *serverLog) bool { return slices.Contains(strangers, l) }))
-		logs = strangers
+	systems := splitBy(logs, func(i int) string { return logs[i].preview.adapter.Name })
+	for _, system := range systems {
+		renameNamesakes(system)
+		sets, why := clustersOfSystem(system)
+		found, reason = append(found, sets...), cmp.Or(reason, why)
 	}
-	if len(sets) > 1 {
-		slices.SortStableFunc(sets, func(a, b []*serverLog) int { return len(b) - len(a) })
-		reason = fmt.Sprintf("the first lines of %s and of the others do not name each other's servers; if they belong to one cluster, name the server of each with --node NAME=FILE",
-			sets[1][0].preview.path)
+	if i := slices.IndexFunc(systems, func(set []*serverLog) bool { return len(set) == 1 }); reason == "" && i >= 0 {
+		reason = otherAdapter(systems[(i+1)%len(systems)][0], systems[i][0]) + "; -a NAME reads all with one"
 	}
-	return slices.DeleteFunc(sets, func(set []*serverLog) bool { return len(set) < 2 }), reason
+	return found, reason
 }
 
-// clusterOf returns the cluster that has a log, or nil.
-func clusterOf(l *serverLog, found [][]*serverLog) []*serverLog {
-	if i := slices.IndexFunc(found, func(set []*serverLog) bool { return slices.Contains(set, l) }); i >= 0 {
-		return found[i]
+// clustersOfSystem is [clusters] for logs that one adapter reads. It keeps logs apart only after it has read them to
+// their ends.
+func clustersOfSystem(logs []*serverLog) (found [][]*serverLog, reason string) {
+	if len(logs) < 2 {
+		return nil, ""
 	}
-	return nil
+	g := &grouping{}
+	if g.add(logs); g.reason != "" && readAll(logs) {
+		g = &grouping{}
+		g.add(logs)
+	}
+	for _, cluster := range g.found {
+		avoidClashes(cluster)
+	}
+	return g.found, g.reason
+}
+
+// readAll surveys logs to their ends, and reports whether there was more to read. A log that mixes several servers
+// stays apart in any case.
+func readAll(logs []*serverLog) (more bool) {
+	for _, l := range logs {
+		for _, g := range l.files {
+			if !g.whole && unfit(l) == "" {
+				g.readAll()
+				more = true
+			}
+		}
+		l.sumUp()
+	}
+	return more
+}
+
+// grouping collects the clusters among the logs of one system.
+type grouping struct {
+	found  [][]*serverLog
+	reason string // the first reason to keep logs apart
+}
+
+func (g *grouping) apart(format string, args ...any) {
+	if g.reason == "" {
+		g.reason = fmt.Sprintf(format, args...)
+	}
+}
+
+// add finds the clusters among some logs.
+func (g *grouping) add(logs []*serverLog) {
+	var fit []*serverLog
+	for _, l := range logs {
+		if why := unfit(l); why != "" {
+			g.apart("%s", why)
+			continue
+		}
+		fit = append(fit, l)
+	}
+	sets := linked(fit, true)
+	for _, set := range sets {
+		g.addLinked(set)
+	}
+	if len(sets) < 2 {
+		return
+	}
+	slices.SortStableFunc(sets, func(a, b []*serverLog) int { return len(b) - len(a) })
+	most, stranger := sets[0][0], sets[1][0]
+	switch clusters, others := most.survey.self().clusters, stranger.survey.self().clusters; {
+	case differ(clusters, others):
+		g.apart("%s is from cluster %s and %s from cluster %s; %s", most.preview.path, clusters[0], stranger.preview.path, others[0], joinThem)
+	case stranger.survey.silent():
+		g.apart("no line of %s names a server; %s", stranger.preview.path, joinThem)
+	default:
+		g.apart("%s and the others do not name each other's servers; %s", stranger.preview.path, joinThem)
+	}
+}
+
+// addLinked finds the clusters among logs that name each other's servers.
+func (g *grouping) addLinked(logs []*serverLog) {
+	if len(logs) < 2 {
+		return
+	}
+	if a, b, name := twins(logs); a != nil {
+		if sets := separate(logs); sets != nil {
+			g.apart("%s and %s are both from a server %s, so they seem to be from different clusters; to join some of the files, name their servers with --node NAME=FILE",
+				a.preview.path, b.preview.path, name)
+			for _, set := range sets {
+				g.add(set)
+			}
+			return
+		}
+		logs = joinLives(logs)
+	}
+	if why := conflict(logs, false); why != "" {
+		g.apart("%s", why)
+		return
+	}
+	g.found = append(g.found, logs)
+}
+
+// byLog returns the cluster of each file.
+func byLog(found [][]*serverLog) map[*preview][]*serverLog {
+	clusterOf := map[*preview][]*serverLog{}
+	for _, cluster := range found {
+		for _, l := range cluster {
+			for _, file := range l.files {
+				clusterOf[file] = cluster
+			}
+		}
+	}
+	return clusterOf
+}
+
+// unfit says why a log cannot be part of a cluster, or returns "".
+func unfit(l *serverLog) string {
+	switch acting := l.survey.acting; {
+	case len(acting) > 1:
+		return fmt.Sprintf("%s holds the lines of several servers, such as %s and %s", l.preview.path, acting[0], acting[1])
+	case l.preview.reversed:
+		return fmt.Sprintf("%s has its newest line first, and a compressed file cannot be read backwards", l.preview.path)
+	}
+	return ""
 }
 
 // conflict says why logs cannot be checked together, or returns "". They must share an adapter, come from different
 // servers, and have matching headers.
 func conflict(together []*serverLog, sure bool) string {
 	first := together[0]
-	owner := map[string]*serverLog{}
 	for _, l := range together {
-		g := l.preview
-		switch other := owner[l.server]; {
+		switch g := l.preview; {
 		case g.adapter.Name != first.preview.adapter.Name:
-			return fmt.Sprintf("%s is read by adapter %s, %s by %s", first.preview.path, first.preview.adapter.Name, g.path, g.adapter.Name)
-		case len(g.acting) > 1:
-			return fmt.Sprintf("%s holds the lines of several servers, such as %s and %s", g.path, g.acting[0], g.acting[1])
-		case g.reversed:
-			return fmt.Sprintf("%s has its newest line first, and a compressed file cannot be read backwards", g.path)
-		case other != nil:
-			return fmt.Sprintf("%s and %s are both from server %s", other.preview.path, g.path, l.server)
+			return otherAdapter(first, l)
+		case unfit(l) != "":
+			return unfit(l)
 		case g.declared != first.preview.declared:
 			return fmt.Sprintf("the headers of %s and %s differ", first.preview.path, g.path)
 		}
-		owner[l.server] = l
 	}
-	for _, l := range together {
-		for _, other := range together {
-			if other != l && copied(l.preview, other.preview) {
-				return fmt.Sprintf("%s and %s begin with the same lines, so one seems to be a copy", l.preview.path, other.preview.path)
-			}
-			if other != l && !sure && samePlace(l, other) {
-				return fmt.Sprintf("%s and %s are both from %s", l.preview.path, other.preview.path, l.preview.part.Name)
-			}
+	if a, b, name := twins(together); a != nil {
+		return fmt.Sprintf("%s and %s are both from server %s", a.preview.path, b.preview.path, name)
+	}
+	for original, copy := range copies(together) {
+		return fmt.Sprintf("%s and %s begin with the same lines, so one seems to be a copy", together[original].preview.path, together[copy].preview.path)
+	}
+	if sure {
+		return ""
+	}
+	return samePlace(together)
+}
+
+func otherAdapter(a, b *serverLog) string {
+	return fmt.Sprintf("%s is read by adapter %s, %s by %s", a.preview.path, a.preview.adapter.Name, b.preview.path, b.preview.adapter.Name)
+}
+
+// samePlace says which two logs have prefixes that name one host, if the lines of one do not name their server. Then both
+// logs may come from the same server. It returns "" if there are none.
+func samePlace(logs []*serverLog) string {
+	from := map[string]*serverLog{}
+	for _, l := range logs {
+		part := l.preview.part
+		if part == nil {
+			continue
 		}
+		if other := from[part.Name]; other != nil && (l.server == l.name || other.server == other.name) {
+			return fmt.Sprintf("%s and %s are both from %s", other.preview.path, l.preview.path, part.Name)
+		}
+		from[part.Name] = l
 	}
 	return ""
 }
 
-// copied reports whether a log begins with the first lines of another. Two servers never
-// write the same lines at the same times.
-func copied(g, of *preview) bool {
-	const lines = 3 // fewer may be the same by chance
-	return g.first.Time != 0 && bytes.HasPrefix(g.head, of.head) && bytes.Count(of.head, []byte("\n")) >= lines-1
-}
-
-// samePlace reports whether the prefixes of two logs name one host, and the lines of l do not name their server. Then
-// both logs may come from the same server.
-func samePlace(l, other *serverLog) bool {
-	a, b := l.preview.part, other.preview.part
-	return a != nil && b != nil && a.Name == b.Name && l.server == l.name
-}
-
-// silent reports whether a log names no server, for example because its server never joined. It is left out, and the
-// others can still form a cluster.
-func silent(l *serverLog) bool { return len(l.preview.acting) == 0 && len(l.preview.known) == 0 }
-
 func empty(l *serverLog) bool { return len(l.preview.head) == 0 }
-
-// unlinked returns the logs that have no link to the first one that names a server. Two
-// logs are linked if one of them names the server of the other.
-func unlinked(logs []*serverLog) (strangers []*serverLog) {
-	first := max(0, slices.IndexFunc(logs, func(l *serverLog) bool { return !silent(l) }))
-	linked := map[*serverLog]bool{logs[first]: true}
-	for grown := true; grown; {
-		grown = false
-		for _, a := range logs {
-			for _, b := range logs {
-				if linked[a] && !linked[b] && (a.preview.names(b.server) || b.preview.names(a.server)) {
-					linked[b], grown = true, true
-				}
-			}
-		}
-	}
-	for _, l := range logs {
-		if !linked[l] {
-			strangers = append(strangers, l)
-		}
-	}
-	return strangers
-}

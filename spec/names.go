@@ -1,6 +1,9 @@
 package spec
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // Owner interns the server that writes a log whose lines do not name it. log is any text that stands for that log, such
 // as the name of its file; see [Names.Log]. An empty one is [Nil].
@@ -60,35 +63,50 @@ func (g *Group) identity(id ID) *identity {
 	return g.roster.keys[g.names[id]]
 }
 
-// Find returns the server that has a name, or [Nil] if the group does not know it. It interns no unknown name. An address
-// with any port or none also finds the only server on that host.
+// Find returns the server that has a name, or [Nil] if no line has shown one. It interns no unknown name. An address or
+// URL with any port or none also finds the only server on that host.
 func (g *Group) Find(name string) ID {
 	r := g.roster
 	if r == nil {
 		return g.ids[name]
 	}
-	if server := r.holders[name]; server != nil {
-		return g.idOf(server, name)
-	}
-	if id := g.ids[name]; id != Nil && r.keys[name] == nil {
+	if id := g.ids[name]; id != Nil && r.holders[name] == nil && r.keys[name] == nil {
 		return id
 	}
-	var found *identity
-	var address string
+	if server, called := r.find(name); server != nil {
+		return g.idOf(server, called)
+	}
+	return Nil
+}
+
+// find returns the server that a text names, and the name by which it was found. It returns nil if there is none.
+func (r *roster) find(text string) (server *identity, called string) {
+	if _, address, isURL := strings.Cut(text, "://"); isURL {
+		text, _, _ = strings.Cut(address, "/")
+	}
+	if server := r.holders[text]; server != nil {
+		return server, text
+	}
+	host := hostOf(text)
 	for _, tie := range r.ties {
-		server := r.holders[tie.Address]
+		holder := r.holders[tie.Address]
 		switch {
-		case server == nil || server == found || hostOf(tie.Address) != hostOf(name):
-		case found != nil:
-			return Nil
+		case holder == nil || holder == server || hostOf(tie.Address) != host:
+		case server != nil:
+			return nil, ""
 		default:
-			found, address = server, tie.Address
+			server, called = holder, tie.Address
 		}
 	}
-	if found == nil {
-		return Nil
+	if server != nil {
+		return server, called
 	}
-	return g.idOf(found, address)
+	// A name may be followed by its domain or data centre: n1.dc1.
+	short, _, _ := strings.Cut(host, ".")
+	if holder := r.holders[short]; holder != nil && holder.has(name{text: short, kind: byName}) {
+		return holder, short
+	}
+	return nil, ""
 }
 
 // hostOf returns an address without its port.
@@ -118,13 +136,38 @@ func (g *Group) Label(id ID) string {
 	if server == nil {
 		return g.names[id]
 	}
+	return g.roster.label(server, server.keys[0])
+}
+
+// Label is [Group.Label] for a name that [Group.NameOf] returns, or for any text that [Group.Find] knows. Any other text
+// is returned as it is.
+func (gs *Groups) Label(text string) string {
+	r := gs.roster
+	if r == nil {
+		return text
+	}
+	server := cmp.Or(r.keys[text], r.logs[text])
+	if server == nil {
+		server, _ = r.find(text)
+	}
+	switch {
+	case server == nil:
+		return text
+	case len(server.keys) > 0:
+		return r.label(server, server.keys[0])
+	}
+	return r.label(server, text)
+}
+
+// label returns the label of a server that is interned under key.
+func (r *roster) label(server *identity, key string) string {
 	label := server.label()
 	if label == "" {
-		return server.keys[0]
+		return key
 	}
 	// A member that was replaced has lost its name to its successor.
-	if holder := g.roster.holders[label]; holder != nil && holder != server && label != server.keys[0] {
-		return label + " (" + server.keys[0] + ")"
+	if holder := r.holders[label]; holder != nil && holder != server && label != key {
+		return label + " (" + key + ")"
 	}
 	return label
 }

@@ -22,7 +22,7 @@ type Names struct {
 	Cluster string
 
 	// Given and File come from whoever opened the log, not from its lines: the name that the user gave to the server, and
-	// the name of its file without the folder and the suffix.
+	// the name of its file without the folder and the suffix. With File and Log, [Group.NameOf] the server is Log.
 	Given, File string
 }
 
@@ -90,6 +90,9 @@ func (gs *Groups) Tie(n Names) {
 	}
 	if n.File != "" {
 		server.file = n.File
+	}
+	if n.File != "" && n.Log != "" {
+		r.key(server, n.Log)
 	}
 	if n.Given != "" {
 		server.given = n.Given

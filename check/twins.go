@@ -1,0 +1,146 @@
+package check
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Two logs are twins if their servers have the same name. They come from two clusters, such as two runs of one test, or
+// from one server at different times, or one is a copy.
+
+// twins returns two logs whose servers have the same name, and that name. a is nil if there are none.
+func twins(logs []*serverLog) (a, b *serverLog, name string) {
+	owner := map[string]*serverLog{}
+	for _, l := range logs {
+		for _, name := range l.identities() {
+			if other := owner[name]; other != nil && other != l {
+				return other, l, name
+			}
+			owner[name] = l
+		}
+	}
+	return nil, nil, ""
+}
+
+// separate divides logs that have twins into several clusters. It returns nil if nothing tells the clusters apart.
+func separate(logs []*serverLog) [][]*serverLog {
+	hasTwins := func(set []*serverLog) bool {
+		a, _, _ := twins(set)
+		return a != nil
+	}
+	alone := func(set []*serverLog) bool { return len(set) == 1 }
+	if sets := linked(logs, false); len(sets) > 1 && !slices.ContainsFunc(sets, alone) && !slices.ContainsFunc(sets, hasTwins) {
+		return sets
+	}
+	for _, split := range []func([]*serverLog) [][]*serverLog{byCluster, byTime, byFolder} {
+		sets := split(logs)
+		if len(sets) > 1 && len(sets) < len(logs) {
+			return sets
+		}
+	}
+	return nil
+}
+
+// byCluster divides logs by the cluster that they name first, if all name one.
+func byCluster(logs []*serverLog) [][]*serverLog {
+	var names []string
+	for _, l := range logs {
+		clusters := l.survey.self().clusters
+		if len(clusters) == 0 {
+			return nil
+		}
+		names = append(names, clusters[0])
+	}
+	return splitBy(logs, func(i int) string { return names[i] })
+}
+
+// byFolder divides logs by their folders right below the one that has them all. It returns nil if each server has a folder.
+func byFolder(logs []*serverLog) [][]*serverLog {
+	var folders [][]string
+	deepest := 0
+	for _, l := range logs {
+		folder := strings.Split(filepath.Dir(l.preview.path), string(filepath.Separator))
+		folders, deepest = append(folders, folder), max(deepest, len(folder))
+	}
+	for depth := 1; depth <= deepest; depth++ {
+		sets := splitBy(logs, func(i int) string { return strings.Join(folders[i][:min(depth, len(folders[i]))], "/") })
+		if len(sets) == 1 {
+			continue
+		}
+		if !slices.ContainsFunc(sets, hasSeveralServers) {
+			return nil
+		}
+		return sets
+	}
+	return nil
+}
+
+func hasSeveralServers(logs []*serverLog) bool {
+	return slices.ContainsFunc(logs, func(l *serverLog) bool { return !shares(l.identities(), logs[0].identities()) })
+}
+
+// byTime divides logs where none of them has a line.
+func byTime(logs []*serverLog) [][]*serverLog {
+	if slices.ContainsFunc(logs, func(l *serverLog) bool { return !l.dated() }) {
+		return nil
+	}
+	period := map[*serverLog]int{}
+	var periods int
+	var end int64
+	for i, l := range slices.SortedStableFunc(slices.Values(logs), olderFirst) {
+		if i == 0 || l.survey.first.Time > end {
+			periods++
+			end = l.survey.last
+		}
+		end = max(end, l.survey.last)
+		period[l] = periods
+	}
+	return splitBy(logs, func(i int) int { return period[logs[i]] })
+}
+
+// dated reports whether it is known when the log begins and ends.
+func (l *serverLog) dated() bool {
+	return l.survey.first.Time != 0 && !slices.ContainsFunc(l.files, func(g *preview) bool { return !g.whole })
+}
+
+func olderFirst(a, b *serverLog) int { return cmp.Compare(a.survey.first.Time, b.survey.first.Time) }
+
+// joinLives makes one log of the twins that follow each other in time, such as the logs of a container before and after
+// a restart. A third log must span the gap between them: that shows that the cluster is the same.
+func joinLives(logs []*serverLog) []*serverLog {
+	if slices.ContainsFunc(logs, func(l *serverLog) bool { return !l.dated() || l.beside }) {
+		return logs
+	}
+	latest := map[string]*serverLog{}
+	earlier := map[*serverLog]*serverLog{}
+	for _, l := range slices.SortedStableFunc(slices.Values(logs), olderFirst) {
+		names := l.identities()
+		i := slices.IndexFunc(names, func(name string) bool { return latest[name] != nil })
+		if i >= 0 {
+			earlier[l] = latest[names[i]]
+		}
+		for _, name := range names {
+			latest[name] = l
+		}
+	}
+	for l, before := range earlier {
+		spans := func(third *serverLog) bool {
+			return third.survey.first.Time <= before.survey.last && third.survey.last >= l.survey.first.Time && third != l && third != before
+		}
+		if before.survey.last > l.survey.first.Time || !slices.ContainsFunc(logs, spans) {
+			return logs
+		}
+	}
+	for _, l := range slices.SortedStableFunc(slices.Values(logs), olderFirst) {
+		first := l
+		for earlier[first] != nil {
+			first = earlier[first]
+		}
+		if first != l {
+			first.add(l.files)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(logs), func(l *serverLog) bool { return earlier[l] != nil })
+}
