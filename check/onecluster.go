@@ -32,8 +32,8 @@ func clusters(logs []*serverLog, sure bool) (found [][]*serverLog, reason string
 		sets, why := clustersOfSystem(system)
 		found, reason = append(found, sets...), cmp.Or(reason, why)
 	}
-	if i := slices.IndexFunc(systems, func(set []*serverLog) bool { return len(set) == 1 }); reason == "" && i >= 0 {
-		reason = otherAdapter(systems[(i+1)%len(systems)][0], systems[i][0]) + "; -a NAME reads all with one"
+	if reason == "" && len(systems) > 1 {
+		reason = otherAdapter(systems[0][0], systems[1][0])
 	}
 	return found, reason
 }
@@ -114,6 +114,13 @@ func (g *grouping) add(logs []*serverLog) {
 // addLinked finds the clusters among logs that name each other's servers.
 func (g *grouping) addLinked(logs []*serverLog) {
 	if len(logs) < 2 {
+		return
+	}
+	if sets := byPrefix(logs); len(sets) > 1 {
+		g.apart("the prefixes %s and %s seem to be from different clusters; %s", sets[0][0].name, sets[1][0].name, joinThem)
+		for _, set := range sets {
+			g.add(set)
+		}
 		return
 	}
 	if a, b, name := twins(logs); a != nil {

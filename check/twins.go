@@ -144,3 +144,36 @@ func joinLives(logs []*serverLog) []*serverLog {
 	}
 	return slices.DeleteFunc(slices.Clone(logs), func(l *serverLog) bool { return earlier[l] != nil })
 }
+
+// byPrefix divides the logs of a joined file whose servers have short names, which any cluster may use. Their prefixes
+// must differ by nothing but those names: east-kafka-1 goes with east-kafka-2, and not with west-kafka-2. It returns nil
+// if a prefix does not end with the name, or if the lines show that the cluster is one.
+func byPrefix(logs []*serverLog) [][]*serverLog {
+	const short = 8
+	var stems []string
+	for _, l := range logs {
+		part := l.preview.part
+		if part == nil || len(l.server) >= short || l.server == l.name {
+			return nil
+		}
+		stem, ok := stemOf(part.Name, l.server)
+		if !ok {
+			return nil
+		}
+		stems = append(stems, stem)
+	}
+	if len(byCluster(logs)) == 1 {
+		return nil
+	}
+	return splitBy(logs, func(i int) string { return stems[i] })
+}
+
+// stemOf returns a prefix without the name of its server. Docker Compose puts "-1" or "_1" behind the name.
+func stemOf(prefix, server string) (stem string, ok bool) {
+	for _, end := range []string{server + "-1", server + "_1", server} {
+		if stem, ok = strings.CutSuffix(prefix, end); ok {
+			return stem, true
+		}
+	}
+	return "", false
+}
