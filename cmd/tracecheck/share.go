@@ -79,10 +79,11 @@ func (g *groupRun) loadShare(ctx context.Context, number, budget int) (*share, e
 		active: make(map[string]*keyed), budget: budget,
 	}
 	for _, key := range kept.Keys() { // to find damage now, and to count idle keys in the metrics
-		if _, err := s.thaw(key); err != nil {
+		k, err := s.thaw(key)
+		if err != nil {
 			kept.Lose(key, err)
 		}
-		if err := cmp.Or(ctx.Err(), s.shrink()); err != nil {
+		if err := cmp.Or(ctx.Err(), s.reportHeldBack(k), s.shrink()); err != nil {
 			kept.Close()
 			return nil, err
 		}
@@ -102,6 +103,19 @@ func (g *groupRun) loadShare(ctx context.Context, number, budget int) (*share, e
 		g.logf("partition %d: %v; starting again at the first record", number, kept.Unusable)
 	}
 	return s, nil
+}
+
+// reportHeldBack reports the findings that an earlier release had saved but not yet printed. k may be nil.
+func (s *share) reportHeldBack(k *keyed) error {
+	if k == nil || !s.kept.Upgraded {
+		return nil
+	}
+	for _, f := range k.Report.Findings {
+		if err := k.Found(f); err != nil { // it skips those that the store has
+			return err
+		}
+	}
+	return nil
 }
 
 // read checks the records of the partition, until ctx is done or, unless the topic is

@@ -23,6 +23,8 @@ var Steps = []freeze.Step{
 	{Type: "adapters/mapping.memory", Do: func(n *freeze.Node) {
 		n.Fields["open"] = freeze.String(n.Take("row").Get("pattern", "Regexp", "expr").Text)
 	}},
+	// KRaft's recent lines were hashed with a key that ended with the process.
+	freeze.Drop("adapters/kraft.decoder", "seed", "recent", "at"),
 }
 
 // NumberedStatic matches the start of the name that aa094fc gave to an adapter or its tables.
