@@ -43,10 +43,19 @@ type Summary struct {
 	// user's specification take too long.
 	Doubt spec.Doubt
 
+	// Notes say how the trace was read, and what its header could change.
+	Notes []Note
+
 	Coverage []Coverage // one for each rule, in the order of the rules
 
 	Account *loss.Account // the data losses; nil if the logs do not show data
 	Disks   Disks         // what was looked at on disks, beside the lines
+}
+
+// Note is a sentence for the author of a trace.
+type Note struct {
+	Topic string `json:"topic"` // one word, such as "keys", "voters" or "profile"
+	Text  string `json:"text"`
 }
 
 // Finish returns the outcome. The Checker must not be used afterwards.

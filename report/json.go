@@ -33,6 +33,7 @@ type traceDocument struct {
 	Data     *dataDocument      `json:"data,omitempty"`
 	Findings []findingDocument  `json:"findings"`
 	Coverage []coverageDocument `json:"coverage"`
+	Notes    []replay.Note      `json:"notes,omitempty"`
 	Story    *storyDocument     `json:"story,omitempty"`
 }
 
@@ -190,6 +191,7 @@ func (r *Report) document() traceDocument {
 		Lines:   linesDocument{r.Lines.Read, r.Lines.Checked, r.Lines.Ignored, r.Lines.Unrecognised, r.Lines.Damaged},
 		Summary: summaryDocument{s.Groups, s.Servers, s.Elections, s.Restarts, s.MaxTerm, s.MaxCommit, s.Violations, s.Open, s.Quality, s.Alarms},
 		Data:    r.data(), Findings: []findingDocument{}, Coverage: []coverageDocument{}, Story: r.storyDocument(),
+		Notes: s.Notes,
 	}
 	for i := range r.Findings {
 		d.Findings = append(d.Findings, r.finding(r.Findings[i]))

@@ -29,8 +29,12 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if f := r.spoiler(); f != nil && s.Verdict == replay.Inconclusive {
 		w.field("help", 100, f.Help)
 	}
-	if s.Open > 0 && !s.Records() && !s.Spoilt && r.Against == "" {
+	mayLackLines := slices.ContainsFunc(r.Findings, func(f *Finding) bool { return f.Open && f.Unless == "" })
+	if mayLackLines && !s.Records() && !s.Spoilt && r.Against == "" {
 		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), and the answer is certain")
+	}
+	for _, note := range s.Notes {
+		w.field(note.Topic, 100, note.Text)
 	}
 	if o.Verbose {
 		w.fullAccount(r)

@@ -19,6 +19,9 @@ type Breach struct {
 	// Why lists the lines that together prove the breach, oldest first. It always ends with the line at Ref.
 	Why []Evidence
 
+	// Line is the text of the line at Ref, if the breach is reported after later lines were read; otherwise nil.
+	Line []byte
+
 	Fields  []Field // the values to highlight in that line
 	Allowed string  // what would have been allowed here
 	Help    string  // a likely cause; the only field that may guess
