@@ -56,8 +56,8 @@ func (c *Cluster) Wipe(servers ...int) {
 	}
 }
 
-// CanForce reports whether the lab can force a new cluster in this system.
-func (s *System) CanForce() bool {
+// canForce reports whether the lab can force a new cluster in this system.
+func (s *System) canForce(int) bool {
 	_, ok := s.drive(&Cluster{}).(forcer)
 	return ok
 }

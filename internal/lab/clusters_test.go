@@ -32,7 +32,7 @@ func TestClusters(t *testing.T) {
 	}
 	for _, system := range Systems {
 		for _, scenario := range Scenarios {
-			if !chosen(*systems, system.String()) || !chosen(*scenarios, scenario.Name) || !scenario.Fits(system) {
+			if !chosen(*systems, system.String()) || !chosen(*scenarios, scenario.Name) || !scenario.Fits(system, max(3, *servers)) {
 				continue
 			}
 			for i := range uint64(*runs) {

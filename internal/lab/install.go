@@ -63,8 +63,12 @@ func (s *System) Install() (string, error) {
 	if found, _ := filepath.Glob(filepath.Join(folder, s.tool.proof)); len(found) > 0 {
 		return folder, nil
 	}
-	if err := errors.Join(os.RemoveAll(folder), s.tool.install(folder)); err != nil {
-		return "", fmt.Errorf("%w: installing %s: %w", ErrUnavailable, s, errors.Join(err, os.RemoveAll(folder)))
+	err = errors.Join(os.RemoveAll(folder), s.tool.install(folder))
+	if errors.Is(err, exec.ErrNotFound) {
+		err = fmt.Errorf("%w: %w", ErrUnavailable, err)
+	}
+	if err != nil {
+		return "", fmt.Errorf("installing %s: %w", s, errors.Join(err, os.RemoveAll(folder)))
 	}
 	return folder, nil
 }
@@ -105,7 +109,7 @@ func debian(name, proof string, packages ...string) tool {
 		}
 		for _, p := range packages {
 			if err := apt(folder, "download", p); err != nil {
-				return err
+				return fmt.Errorf("%w: it needs the packages of Debian 12: %w", ErrUnavailable, err)
 			}
 			if err := runIn(folder, []string{"sh", "-c", "dpkg -x *.deb . && rm *.deb"}); err != nil {
 				return err
@@ -125,26 +129,54 @@ func conda(name, version string) tool {
 //go:embed programs
 var programs embed.FS
 
-// source returns a file of programs/, and a name that changes with it.
-func source(name string) (text []byte, stamp string) {
-	text, err := programs.ReadFile("programs/" + name)
-	if err != nil {
-		panic(err)
+// built returns a tool that copies files of programs/ into its folder, and runs commands there. A change of the files or
+// the commands builds it again.
+func built(folder string, files []string, commands ...[]string) tool {
+	hash := sha256.New()
+	fmt.Fprintln(hash, commands)
+	sources := map[string][]byte{}
+	for _, name := range files {
+		text, err := programs.ReadFile("programs/" + name)
+		if err != nil {
+			panic(err)
+		}
+		sources[name] = text
+		hash.Write(text)
 	}
-	return text, fmt.Sprintf("built-%.6x", sha256.Sum256(text))
+	stamp := fmt.Sprintf("built-%.6x", hash.Sum(nil))
+	return tool{folder: folder, proof: stamp, install: func(folder string) error {
+		if err := os.MkdirAll(folder, 0o755); err != nil {
+			return err
+		}
+		for name, text := range sources {
+			if err := os.WriteFile(filepath.Join(folder, name), text, 0o644); err != nil {
+				return err
+			}
+		}
+		return runIn(folder, append(commands, []string{"touch", stamp})...)
+	}}
 }
 
 // goProgram builds programs/NAME.go with one version of a module, as bin/NAME.
 func goProgram(name, module, version string) tool {
-	text, stamp := source(name + ".go")
-	return tool{folder: name + "-" + version, proof: stamp, install: func(folder string) error {
-		if err := errors.Join(os.MkdirAll(folder, 0o755), os.WriteFile(filepath.Join(folder, "main.go"), text, 0o644)); err != nil {
-			return err
-		}
-		return runIn(folder,
-			[]string{"go", "mod", "init", "program"},
-			[]string{"go", "get", module + "@v" + version},
-			[]string{"go", "build", "-mod=mod", "-trimpath", "-o", "bin/" + name, "main.go"},
-			[]string{"touch", stamp})
+	return built(name+"-"+version, []string{name + ".go"},
+		[]string{"go", "mod", "init", "program"},
+		[]string{"go", "get", module + "@v" + version},
+		[]string{"go", "build", "-mod=mod", "-trimpath", "-o", "bin/" + name, name + ".go"})
+}
+
+// goInstall builds the main package at the root of a module, as bin/NAME.
+func goInstall(name, module, version string) tool {
+	return tool{folder: name + "-" + version, proof: "bin/" + name, install: func(folder string) error {
+		cmd := exec.Command("go", "install", "-trimpath", module+"@v"+version)
+		cmd.Env = append(os.Environ(), "GOBIN="+filepath.Join(folder, "bin"))
+		return run(cmd)
 	}}
+}
+
+// sofaProgram compiles programs/Sofa.java beside the jars of one version of SOFAJRaft.
+func sofaProgram(version string) tool {
+	return built("sofajraft-"+version, []string{"Sofa.java", "pom.xml", "logback.xml"},
+		[]string{"mvn", "-q", "-B", "-Djraft=" + version, "dependency:copy-dependencies", "-DincludeScope=runtime", "-DoutputDirectory=."},
+		[]string{"javac", "-proc:none", "-cp", "*", "Sofa.java"})
 }

@@ -6,10 +6,10 @@ import (
 	"slices"
 )
 
-// CanChangeMembers reports whether the lab can add and remove members in this system.
-func (s *System) CanChangeMembers() bool {
+// canGrow reports whether the lab can add a member to so many servers, and remove one.
+func (s *System) canGrow(servers int) bool {
 	_, ok := s.drive(&Cluster{}).(remover)
-	return ok
+	return ok && s.Allows(servers+1)
 }
 
 // Enrol makes the lab count server n as a member, and returns without telling the cluster or starting it. It is for tests

@@ -12,7 +12,7 @@ type Scenario struct {
 	// Accident says that it does something which Raft does not tolerate.
 	Accident bool
 	// fits says which systems allow it. nil means all.
-	fits func(*System) bool
+	fits func(s *System, servers int) bool
 	play func(player)
 }
 
@@ -20,15 +20,17 @@ type Scenario struct {
 var Scenarios = []Scenario{
 	{Name: "healthy", Title: "The leader is killed, stopped, paused and cut off.", play: player.healthy},
 	{Name: "mixed", Title: "Five faults that Raft tolerates, of leaders and followers.", play: player.mixed},
-	{Name: "members", Title: "A member is added, the leader is killed, and a member is removed.", play: player.changes, fits: (*System).CanChangeMembers},
+	{Name: "members", Title: "A member is added, the leader is killed, and a member is removed.", play: player.changes, fits: (*System).canGrow},
 	{Name: "wiped", Title: "A follower loses its disk and starts under the same name.", play: player.wiped, Accident: true},
 	{Name: "restored-one", Title: "A follower goes back to an old copy of its disk.", play: player.restoredOne, Accident: true},
 	{Name: "restored-majority", Title: "A majority goes back to old copies of its disks. Then the others return.", play: player.restoredMajority, Accident: true},
-	{Name: "forced", Title: "A follower is made a cluster of one while the others live.", play: player.forced, Accident: true, fits: (*System).CanForce},
+	{Name: "forced", Title: "A follower is made a cluster of one while the others live.", play: player.forced, Accident: true, fits: (*System).canForce},
 }
 
-// Fits reports whether the scenario can be played with a system.
-func (s Scenario) Fits(system *System) bool { return s.fits == nil || s.fits(system) }
+// Fits reports whether the scenario can be played with so many servers of a system.
+func (s Scenario) Fits(system *System, servers int) bool {
+	return system.Allows(servers) && (s.fits == nil || s.fits(system, servers))
+}
 
 // Play plays the scenario. The seed decides the faults, their victims and how long they last, but not who wins an election.
 func (s Scenario) Play(c *Cluster, seed uint64) {
@@ -51,9 +53,10 @@ type player struct {
 func (p player) write(among ...int) { p.Write(p.Leader(among...), 5+p.chance.IntN(16)) }
 
 // hold lets a fault last until the others must have noticed it.
-func (p player) hold() {
+func (p player) hold(since time.Time) {
+	length := time.Duration((1.5 + p.chance.Float64()) * float64(p.System.notice))
 	if p.err == nil {
-		time.Sleep(time.Duration((1.5 + p.chance.Float64()) * float64(p.System.notice)))
+		time.Sleep(length - time.Since(since))
 	}
 }
 
@@ -94,10 +97,11 @@ var (
 // suffer has a fault hit the victims, writes if a majority is left, and waits until the cluster is whole again.
 func (p player) suffer(f fault, victims []int) {
 	f.begin(p.Cluster, victims...)
+	began := time.Now()
 	if len(p.Up()) >= p.majority() {
 		p.write()
 	}
-	p.hold()
+	p.hold(began)
 	f.end(p.Cluster, victims...)
 	p.Settle()
 }
@@ -110,7 +114,7 @@ func (p player) healthy() {
 
 func (p player) mixed() {
 	steps := []func(){p.loseMajority, p.rollingRestart}
-	if p.System.CanChangeMembers() {
+	if p.System.canGrow(p.Servers) {
 		steps = append(steps, p.addAndRemove)
 	}
 	for _, f := range faults {
@@ -162,11 +166,12 @@ func (p player) remove() {
 
 // aftermath gives a damaged cluster the time to mend or to break, and writes to it if it has a leader.
 func (p player) aftermath() {
-	p.hold()
-	p.Patience = 15 * p.System.notice
-	p.Settles(5 * p.System.notice)
+	began := time.Now()
+	p.Patience = 10 * p.System.notice
+	p.Settles(4 * p.System.notice)
+	p.hold(began)
 	p.write()
-	p.hold()
+	p.Settles(p.System.notice)
 }
 
 func (p player) wiped() {

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"fmt"
 	"os/exec"
 	"regexp"
@@ -14,6 +15,8 @@ type System struct {
 	Version string
 	// Verbose is the setting with which the system logs more about Raft, or empty if the lab knows of none.
 	Verbose string
+	// most is the largest number of voters that the system allows, if that is less than 9.
+	most int
 	// notice is about how long the servers need to notice that one of them is gone. Faults last a multiple of it.
 	notice time.Duration
 	tool   tool
@@ -23,8 +26,11 @@ type System struct {
 // String returns the name with the version, such as "etcd-3.4.23".
 func (s *System) String() string { return s.Name + "-" + s.Version }
 
+// Allows reports whether a cluster can have so many servers.
+func (s *System) Allows(servers int) bool { return servers <= cmp.Or(s.most, 9) }
+
 // Systems are all that the lab can run.
-var Systems = []*System{Etcd34, Etcd36, Etcd37, Consul, Nomad, Vault}
+var Systems = []*System{Etcd34, Etcd36, Etcd37, Consul, Nomad, Vault, NATS, Dragonboat, SOFAJRaft, MongoDB, RabbitMQ, Dqlite}
 
 // A Status is what a server says of itself in one Raft group.
 type Status struct {
