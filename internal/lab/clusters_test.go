@@ -1,65 +1,147 @@
 package lab
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/tracecheck/tracecheck/internal/truth"
 )
 
 var (
 	systems   = flag.String("systems", "all", "the systems to run, such as etcd-3.4,nomad")
+	turn      = flag.Int("turn", -1, "in place of -systems: Debian's etcd, and the other system whose turn this is")
 	scenarios = flag.String("scenarios", "mixed", "the scenarios to play, or all")
-	servers   = flag.Int("servers", 0, "the number of servers; by default 3 or 5, from the seed")
+	servers   = flag.Int("servers", 0, "the number of servers; by default 5 for every third seed, and else 3")
 	seed      = flag.Uint64("seed", 0, "the seed of the first run; by default a new one")
 	runs      = flag.Int("runs", 1, "how often to play each scenario with each system")
 	verbose   = flag.Bool("verbose", false, "turn on the system's setting for more lines about Raft")
 	keep      = flag.String("keep", "", "keep the recordings below this folder")
+	again     = flag.String("again", "", "play nothing, and judge the recordings below this folder")
 )
+
+// TestClusters plays scenarios with real clusters, and holds what tracecheck says of their logs to the truth.
+func TestClusters(t *testing.T) {
+	j := &judge{program: Tracecheck(t), scores: map[string]*score{}}
+	defer j.print()
+	if *again != "" {
+		files, _ := filepath.Glob(filepath.Join(*again, "*", "*", truth.Name))
+		if len(files) == 0 {
+			t.Fatalf("there is no %s/SYSTEM/RUN/%s", *again, truth.Name)
+		}
+		for _, file := range files {
+			folder := filepath.Dir(file)
+			system := filepath.Base(filepath.Dir(folder))
+			t.Run(system+"/"+filepath.Base(folder), func(t *testing.T) { j.judge(t, system, folder) })
+		}
+		return
+	}
+	plays := chosenPlays()
+	if len(plays) == 0 {
+		t.Fatal("the flags choose no run")
+	}
+	for _, p := range plays {
+		t.Run(p.name(), func(t *testing.T) { p.run(t, j) })
+	}
+}
+
+// A play is one run.
+type play struct {
+	Options
+	scenario Scenario
+	seed     uint64
+}
+
+func chosenPlays() []play {
+	first := cmp.Or(*seed, 1+rand.Uint64N(1_000_000))
+	var plays []play
+	for _, system := range chosenSystems() {
+		for _, scenario := range Scenarios {
+			for seed := first; seed < first+uint64(*runs) && chosen(*scenarios, scenario.Name); seed++ {
+				size := 3
+				if seed%3 == 0 && scenario.Fits(system, 5) && *turn < 0 {
+					size = 5
+				}
+				o := Options{System: system, Servers: cmp.Or(*servers, size), Verbose: *verbose, Title: scenario.Title}
+				if scenario.Fits(system, o.Servers) {
+					plays = append(plays, play{o, scenario, seed})
+				}
+			}
+		}
+	}
+	return plays
+}
+
+func chosenSystems() []*System {
+	if *turn >= 0 {
+		others := Systems[1:]
+		return []*System{Systems[0], others[*turn%len(others)]}
+	}
+	return slices.DeleteFunc(slices.Clone(Systems), func(s *System) bool { return !chosen(*systems, s.String()) })
+}
 
 // chosen reports whether a flag's list has the beginning of the name.
 func chosen(list, name string) bool {
 	return list == "all" || slices.ContainsFunc(strings.Split(list, ","), func(s string) bool { return strings.HasPrefix(name, s) })
 }
 
-func TestClusters(t *testing.T) {
-	if *seed == 0 {
-		*seed = 1 + rand.Uint64N(1_000_000)
+func (p play) name() string {
+	name := fmt.Sprintf("%s/%s-%d", p.System, p.scenario.Name, p.seed)
+	if p.Servers != 3 {
+		name += fmt.Sprintf("-of-%d", p.Servers)
 	}
-	for _, system := range Systems {
-		for _, scenario := range Scenarios {
-			if !chosen(*systems, system.String()) || !chosen(*scenarios, scenario.Name) || !scenario.Fits(system, max(3, *servers)) {
-				continue
-			}
-			for i := range uint64(*runs) {
-				s := *seed + i
-				name := fmt.Sprintf("%s/%s-%d", system, scenario.Name, s)
-				o := Options{System: system, Servers: *servers, Verbose: *verbose, Title: scenario.Title}
-				if *servers == 5 {
-					name += "-five"
-				}
-				if *verbose {
-					name += "-verbose"
-				}
-				t.Run(name, func(t *testing.T) {
-					o.Folder = t.TempDir()
-					c, err := Start(o)
-					if errors.Is(err, ErrUnavailable) {
-						t.Skip(err)
-					}
-					if err != nil {
-						t.Fatal(err)
-					}
-					scenario.Play(c, s)
-					if err := errors.Join(c.Close(), c.Save(filepath.Join(*keep, name))); err != nil {
-						t.Fatal(err)
-					}
-				})
-			}
+	if p.Verbose {
+		name += "-verbose"
+	}
+	return name
+}
+
+// run records and judges. A system that does not recover from a fault in time says nothing about tracecheck, so the logs
+// of such a run are judged like any others. A cluster that does not even form is started a second time.
+func (p play) run(t *testing.T, j *judge) {
+	c, err := p.start(t)
+	if err != nil && !errors.Is(err, ErrUnavailable) {
+		t.Logf("trying again: %v", err)
+		c, err = p.start(t)
+	}
+	if errors.Is(err, ErrUnavailable) {
+		t.Skip(err)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	p.scenario.Play(c, p.seed)
+	if err := c.Close(); err != nil {
+		t.Logf("cut short: %v", err)
+	}
+	root := *keep
+	if root == "" {
+		root, err = os.MkdirTemp("", "recordings")
+		if err != nil {
+			t.Fatal(err)
 		}
+		defer func() {
+			if !t.Failed() {
+				os.RemoveAll(root)
+			}
+		}()
 	}
+	folder := filepath.Join(root, p.name())
+	if err := c.Save(folder); err != nil {
+		t.Fatal(err)
+	}
+	j.judge(t, p.System.String(), folder)
+}
+
+func (p play) start(t *testing.T) (*Cluster, error) {
+	p.Folder = t.TempDir()
+	return Start(p.Options)
 }

@@ -1,0 +1,87 @@
+package lab
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/tracecheck/tracecheck/internal/truth"
+)
+
+// A judge runs tracecheck on recordings, and keeps a score for each system.
+type judge struct {
+	program string
+	scores  map[string]*score
+}
+
+type score struct {
+	runs, conform, wrong   int // of the runs without an accident
+	confirmed, unconfirmed int // leaders that those reports tell
+	accidents, found       int
+}
+
+func (j *judge) judge(t *testing.T, system, folder string) {
+	run, err := truth.Read(filepath.Join(folder, truth.Name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	logs, _ := filepath.Glob(filepath.Join(folder, "n?.log.gz"))
+	var stderr bytes.Buffer
+	cmd := exec.Command(j.program, append([]string{"check", "-q", "-o", "json"}, logs...)...)
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if cmd.ProcessState == nil {
+		t.Fatal(err)
+	}
+	grade := run.Judge(out, cmd.ProcessState.ExitCode())
+	if len(grade.Wrong) > 0 {
+		t.Errorf("%s\n%.2000sthe recording is in %s", strings.Join(grade.Wrong, "\n"), stderr.String(), folder)
+	}
+	if run.Accident && !grade.Found {
+		t.Log("the accident is not found")
+	}
+	if len(grade.Unconfirmed) > 0 {
+		t.Logf("the status API did not show that %v", grade.Unconfirmed)
+	}
+	if j.scores[system] == nil {
+		j.scores[system] = &score{}
+	}
+	j.scores[system].add(run, grade)
+}
+
+func (s *score) add(run *truth.Run, grade truth.Grade) {
+	if run.Accident {
+		s.accidents++
+		if grade.Found {
+			s.found++
+		}
+		return
+	}
+	s.runs++
+	s.confirmed += grade.Confirmed
+	s.unconfirmed += len(grade.Unconfirmed)
+	if grade.Verdict == "conforms" {
+		s.conform++
+	}
+	if len(grade.Wrong) > 0 {
+		s.wrong++
+	}
+}
+
+// print prints the table of docs/lab.md.
+func (j *judge) print() {
+	if len(j.scores) == 0 {
+		return
+	}
+	fmt.Println("| system | runs without an accident | wrong | conform | leaders confirmed | unconfirmed | accidents found |")
+	fmt.Println("| --- | --- | --- | --- | --- | --- | --- |")
+	for _, system := range slices.Sorted(maps.Keys(j.scores)) {
+		s := j.scores[system]
+		fmt.Printf("| %s | %d | %d | %d | %d | %d | %d of %d |\n", system, s.runs, s.wrong, s.conform, s.confirmed, s.unconfirmed, s.found, s.accidents)
+	}
+}

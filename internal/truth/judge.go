@@ -1,0 +1,105 @@
+package truth
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+)
+
+// A Grade says how a report compares with the truth.
+type Grade struct {
+	Verdict string
+	// Wrong has a sentence for each wrong answer.
+	Wrong []string
+	// Confirmed is the number of the report's leaders that the status API showed too.
+	Confirmed int
+	// Unconfirmed are those of terms in which the status API showed no leader. They may have lasted only a moment.
+	Unconfirmed []Leadership
+	// Found says that the report has a violation, or names an accident.
+	Found bool
+}
+
+// Judge grades the output and the exit status of `tracecheck check -o json` on all logs of the run. These answers are wrong:
+// a crash, more than one cluster, a violation or an accident where there was no accident, and another leader than the true one.
+func (r *Run) Judge(output []byte, exit int) Grade {
+	var g Grade
+	var doc report
+	const conforms, violation, inconclusive = 0, 1, 4
+	if err := json.Unmarshal(output, &doc); err != nil || !slices.Contains([]int{conforms, violation, inconclusive}, exit) {
+		g.Verdict = "crash"
+		g.wrong("there is no verdict, and the exit status is %d", exit)
+		return g
+	}
+	g.Verdict = doc.Verdict
+	if len(doc.Traces) != 1 {
+		g.wrong("the logs of one cluster are read as %d traces", len(doc.Traces))
+	}
+	for _, accusation := range accusations(doc, exit == violation) {
+		g.Found = true
+		if !r.Accident {
+			g.wrong("without an accident: %s", accusation)
+		}
+	}
+	for _, t := range doc.Traces {
+		r.judgeLeaders(&g, t.Story)
+	}
+	return g
+}
+
+func (g *Grade) wrong(format string, args ...any) {
+	g.Wrong = append(g.Wrong, fmt.Sprintf(format, args...))
+}
+
+// accusations returns what the report says that only an accident can make true.
+func accusations(doc report, failed bool) []string {
+	var all []string
+	for _, t := range doc.Traces {
+		for _, f := range t.Findings {
+			if f.Class == "violation" {
+				all = append(all, fmt.Sprintf("violation %s: %s", f.Rule.ID, f.Message))
+			}
+		}
+		for _, i := range t.Story.Incidents {
+			if slices.Contains([]string{"wiped", "old-copy", "forced"}, i.Kind) {
+				all = append(all, fmt.Sprintf("incident %s of %s", i.Kind, i.Server))
+			}
+		}
+	}
+	if failed && len(all) == 0 {
+		all = append(all, "exit status 1")
+	}
+	return all
+}
+
+func (r *Run) judgeLeaders(g *Grade, s story) {
+	for _, part := range s.Groups {
+		r.judgeLeaders(g, part)
+	}
+	for _, reign := range s.Reigns {
+		told := Leadership{Group: r.groupOf(s.Group), Server: s.number(reign.Server), Term: reign.Term}
+		rivals := r.leadersOf(told.Group, told.Term)
+		// After an accident a term can have a second leader, which the status API may have missed.
+		onlyLeader := len(rivals) > 0 && told.Term != 0 && !r.Accident
+		switch {
+		case told.Server == 0:
+			g.wrong("%q is said to lead term %d, and nothing shows which server that is", reign.Server, told.Term)
+		case slices.Contains(rivals, told.Server):
+			g.Confirmed++
+		case onlyLeader:
+			g.wrong("the report says that %s, but n%d did", told, rivals[0])
+		default:
+			g.Unconfirmed = append(g.Unconfirmed, told)
+		}
+	}
+}
+
+// leadersOf returns the servers that led a term of a group. Term 0, of a log that shows no terms, stands for any.
+func (r *Run) leadersOf(group string, term uint64) []int {
+	var servers []int
+	for _, l := range r.Leaders {
+		if l.Group == group && (term == 0 || l.Term == term) {
+			servers = append(servers, l.Server)
+		}
+	}
+	return servers
+}

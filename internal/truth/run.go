@@ -1,0 +1,56 @@
+package truth
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A Run is what a report is held to.
+type Run struct {
+	// Accident says that something was done which Raft does not tolerate.
+	Accident bool
+	// Leaders are all that the status API showed, each once. A leader that lasted only a moment may be missing.
+	Leaders []Leadership
+}
+
+var leads = regexp.MustCompile(statusAPI + `(?:in group (\S+), )?n(\d+) leads(?: term (\d+))?$`)
+
+// Read reads the file of a run that has ended.
+func Read(path string) (*Run, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	lines, _, ended := strings.Cut(string(text), end)
+	if !ended {
+		return nil, fmt.Errorf("%s lacks the line %q", path, end)
+	}
+	run := &Run{Accident: strings.Contains(lines, accident)}
+	for line := range strings.SplitSeq(lines, "\n") {
+		match := leads.FindStringSubmatch(line)
+		if match == nil {
+			continue
+		}
+		l := Leadership{Group: match[1]}
+		l.Server, _ = strconv.Atoi(match[2])
+		l.Term, _ = strconv.ParseUint(match[3], 10, 64) // 0 if there is none
+		if !slices.Contains(run.Leaders, l) {
+			run.Leaders = append(run.Leaders, l)
+		}
+	}
+	return run, nil
+}
+
+// groupOf returns the group of the truth that a report means by a name. Reports may add to the system's name, such as its account.
+func (r *Run) groupOf(name string) string {
+	for _, l := range r.Leaders {
+		if l.Group != "" && strings.Contains(name, l.Group) {
+			return l.Group
+		}
+	}
+	return ""
+}
