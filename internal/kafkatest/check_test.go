@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/tracecheck/tracecheck/internal/truth"
 )
 
 // A checker is a tracecheck that was built for the test.
@@ -59,6 +61,7 @@ var forms = []form{
 // where a voter has forgotten.
 func (c *checker) check(t *testing.T, folder string, s Scenario) {
 	compare(t, folder)
+	c.holdToTruth(t, folder)
 	if out, _ := exec.Command(c.binary, "check", filepath.Join(folder, "live")).CombinedOutput(); !bytes.HasPrefix(out, []byte("conforms: kraft://")) || bytes.Contains(out, []byte(" traces: ")) {
 		t.Errorf("want one report about the running quorum, got\n%s", out)
 	}
@@ -90,6 +93,23 @@ func (c *checker) check(t *testing.T, folder string, s Scenario) {
 	}
 	if len(skipped) > 0 {
 		t.Logf("not checked, for there is no adapter: %s", strings.Join(skipped, " "))
+	}
+}
+
+// holdToTruth compares the leaders and epochs that tracecheck reads from the logs with those that the quorum described.
+func (c *checker) holdToTruth(t *testing.T, folder string) {
+	run, err := truth.Read(filepath.Join(folder, truth.Name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	logs, _ := filepath.Glob(filepath.Join(folder, "node*/server.log"))
+	out, err := exec.Command(c.binary, append([]string{"check", "-q", "-o", "json"}, logs...)...).Output()
+	grade := run.Judge(out, exitCode(err))
+	for _, wrong := range grade.Wrong {
+		t.Error(wrong)
+	}
+	if grade.Confirmed == 0 {
+		t.Errorf("none of %v is told", run.Leaders)
 	}
 }
 

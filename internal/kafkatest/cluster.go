@@ -15,6 +15,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/tracecheck/tracecheck/internal/truth"
 )
 
 // Options say how a cluster is set up.
@@ -39,6 +41,7 @@ type Cluster struct {
 	release     Release
 	newer       Release
 	commands    *Commands
+	truth       *truth.File // nil if none is written
 }
 
 // NewCluster formats a cluster below folder; no node runs yet.
@@ -292,9 +295,15 @@ func (c *Cluster) running() string {
 	return strings.Join(all, ",")
 }
 
-// Describe is what kafka-metadata-quorum describe prints; view is --status or --replication.
+// Describe is what kafka-metadata-quorum describe prints; view is --status or --replication. The truth gets the leader.
 func (c *Cluster) Describe(view string) (string, error) {
-	return c.commands.Run(quorumCommand, "--bootstrap-controller", c.running(), "--command-config", c.clientConfig(), "describe", view)
+	text, err := c.commands.Run(quorumCommand, "--bootstrap-controller", c.running(), "--command-config", c.clientConfig(), "describe", view)
+	if match := leaderLine.FindStringSubmatch(text); match != nil {
+		leader, _ := strconv.Atoi(match[1])
+		epoch, _ := strconv.ParseUint(match[2], 10, 64)
+		c.truth.Leads(truth.Leadership{Server: leader, Term: epoch})
+	}
+	return text, err
 }
 
 // CreateTopic creates a topic with some partitions.
@@ -349,11 +358,13 @@ func (c *Cluster) AddController(n *Node) error {
 	if err := os.WriteFile(config, bytes.Join([][]byte{server, client}, nil), 0o644); err != nil {
 		return err
 	}
+	c.truth.Add(n.ID)
 	return c.change(directory, true, "--command-config", config, "add-controller")
 }
 
 // RemoveController takes a voter, by its id and directory id, out of the set. Like AddController it asks again.
 func (c *Cluster) RemoveController(id int, directory string) error {
+	c.truth.Remove(id)
 	return c.change(directory, false, "--command-config", c.clientConfig(),
 		"remove-controller", "--controller-id", strconv.Itoa(id), "--controller-directory-id", directory)
 }

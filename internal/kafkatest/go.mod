@@ -2,9 +2,14 @@ module github.com/tracecheck/tracecheck/internal/kafkatest
 
 go 1.26.0
 
-require github.com/segmentio/kafka-go v0.4.51
+require (
+	github.com/segmentio/kafka-go v0.4.51
+	github.com/tracecheck/tracecheck v0.0.0-00010101000000-000000000000
+)
 
 require (
-	github.com/klauspost/compress v1.15.9 // indirect
-	github.com/pierrec/lz4/v4 v4.1.15 // indirect
+	github.com/klauspost/compress v1.20.4 // indirect
+	github.com/pierrec/lz4/v4 v4.1.33 // indirect
 )
+
+replace github.com/tracecheck/tracecheck => ../..

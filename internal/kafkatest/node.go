@@ -64,25 +64,47 @@ func (n *Node) Start() error {
 		"-cp", n.release.classpath(), "kafka.Kafka", n.file("server.properties"))
 	cmd := exec.Command("java", args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = n.Folder, stdout, stdout
+	n.cluster.truth.Start(n.ID, n.address())
 	n.process, err = start(cmd)
 	return err
 }
 
 // Stop asks the server to shut down and waits until it has.
-func (n *Node) Stop() { n.process.end(syscall.SIGTERM) }
+func (n *Node) Stop() {
+	if n.Running() {
+		n.cluster.truth.Stop(n.ID)
+		n.process.end(syscall.SIGTERM)
+	}
+}
 
 // Kill ends the server at once.
-func (n *Node) Kill() { n.process.end(syscall.SIGKILL) }
+func (n *Node) Kill() {
+	if n.Running() {
+		n.cluster.truth.Kill(n.ID)
+		n.process.end(syscall.SIGKILL)
+	}
+}
 
-// Pause stops the process where it is, Resume lets it go on.
-func (n *Node) Pause()  { n.process.signal(syscall.SIGSTOP) }
-func (n *Node) Resume() { n.process.signal(syscall.SIGCONT) }
+// Pause stops the process where it is.
+func (n *Node) Pause() {
+	n.cluster.truth.Pause(n.ID)
+	n.process.signal(syscall.SIGSTOP)
+}
+
+// Resume lets a paused process go on.
+func (n *Node) Resume() {
+	n.cluster.truth.Resume(n.ID)
+	n.process.signal(syscall.SIGCONT)
+}
 
 // Running says that the process lives (a paused one does).
 func (n *Node) Running() bool { return n.process.running() }
 
 // Wipe removes all that a stopped server has kept.
-func (n *Node) Wipe() error { return os.RemoveAll(n.file("data")) }
+func (n *Node) Wipe() error {
+	n.cluster.truth.Wipe(n.ID)
+	return os.RemoveAll(n.file("data"))
+}
 
 // Log is all that the node's server.log holds now.
 func (n *Node) Log() string {

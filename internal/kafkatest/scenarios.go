@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/tracecheck/tracecheck/internal/truth"
 )
 
 // A Scenario is something that happens to a cluster that serves. When it ends the cluster serves again, so scenarios can
@@ -79,6 +81,12 @@ func (p Play) Run() error {
 	defer os.RemoveAll(c.Folder) // what is kept has been copied
 	defer c.Close()
 	c.newer = p.Newer
+	c.truth, err = truth.Create(filepath.Join(p.Folder, truth.Name))
+	if err != nil {
+		return err
+	}
+	defer c.truth.End()
+	c.truth.Did("%s", p.Says)
 	poll, err := c.StartPoll(p.Folder, 3*time.Second)
 	if err != nil {
 		return err
@@ -90,6 +98,7 @@ func (p Play) Run() error {
 	if err == nil {
 		c.Stop()
 	}
+	err = errors.Join(err, c.truth.End())
 	for _, n := range c.Nodes() {
 		n.Kill()
 	}
