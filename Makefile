@@ -1,6 +1,6 @@
 # `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak demo fidelity release-check ci
+.PHONY: help build test test-long test-install api test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak demo fidelity release-check ci
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
@@ -11,8 +11,21 @@ build: ## build bin/tracecheck
 demo: build ## check two real traces that are built in
 	bin/tracecheck demo
 
-test: ## run the tests
-	go test ./...
+# gotestsum ends with the tests that were skipped, their reasons and their number.
+bin/gotestsum: internal/ci/tools/go.mod
+	go build -C internal/ci/tools -o $(CURDIR)/bin/ gotest.tools/gotestsum
+
+test: bin/gotestsum ## run the tests, with the short form of each search
+	bin/gotestsum --format-hide-empty-pkg -- -short -timeout 30m ./...
+
+# The packages that have a longer form of a test.
+searches = $(sort $(dir $(shell grep -rl --include='*_test.go' 'testing.Short()' $(filter-out $(CURDIR),$(shell go list -f '{{.Dir}}' ./...)))))
+
+test-long: bin/gotestsum ## run the searches with all their seeds and the largest traces
+	bin/gotestsum --format-hide-empty-pkg -- -timeout 60m $(searches)
+
+test-install: ## fetch the command, the library and both recorders from this repository into an empty module, and run them
+	go test -count=1 -timeout 30m ./internal/ci -run TestInstall -install
 
 KAFKA ?=
 test-kafka: ## play scenarios with real Apache Kafka (needs Java 17 and Maven); KAFKA='-scenarios all -keep DIR'
@@ -40,10 +53,11 @@ race: ## run the tests of everything that starts goroutines under the race detec
 	cd ingest/topic/topictest && GOFLAGS=-race go test -race=false -count=1 -run 'TestGroup(GoesOn|Metrics)' .
 	cd adapters/hashicorp/recorder && go test -race -count=1 -run 'TestTrace' .
 
-lint: ## gofmt, vet, staticcheck
-	@bad=$$(gofmt -l .); test -z "$$bad" || { echo "not formatted: $$bad"; exit 1; }
-	go vet ./...
-	go tool staticcheck ./...
+lint: ## run the linters and type checkers
+	@internal/ci/lint.sh
+
+api: ## compare the exported Go names with those of each release
+	@internal/ci/api.sh
 
 docs: ## rewrite docs/rules.md, docs/cli.md, docs/adapters/mappings.md, the tables of docs/model.md and the demo in docs/start.md
 	go test ./cmd/tracecheck -run TestDocs -update

@@ -1,15 +1,32 @@
 #!/bin/sh
 # Download tracecheck from its releases, check the checksum, and put it into a folder.
-#
-#   install.sh [-b FOLDER] [VERSION]      the default is ./bin, and the latest version
 set -eu
 
+usage() {
+  cat <<'END'
+Usage: install.sh [-b FOLDER] [VERSION]
+
+Downloads a release of tracecheck, verifies its checksum, and installs the program.
+
+  -b FOLDER   where to put it (default: ./bin)
+  VERSION     such as v0.2.0 (default: latest)
+  -h, --help  print this help
+
+TRACECHECK_RELEASES names another place for the releases, such as a mirror or a file:// URL.
+END
+}
+
 folder=bin
-if [ "${1:-}" = -b ]; then
-  folder=$2
-  shift 2
-fi
-version=${1:-latest}
+version=latest
+while [ $# -gt 0 ]; do
+  case $1 in
+    -h | --help) usage && exit ;;
+    -b) folder=${2:?-b needs a folder} && shift ;;
+    -*) echo "install.sh: unknown option $1" >&2 && usage >&2 && exit 2 ;;
+    *) version=$1 ;;
+  esac
+  shift
+done
 releases=${TRACECHECK_RELEASES:-https://github.com/tracecheck/tracecheck/releases}
 
 fail() {

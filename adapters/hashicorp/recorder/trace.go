@@ -57,9 +57,17 @@ var tests = testtrace.Tests[*Trace]{
 //
 // The trace is checked when the test ends, after all functions of t.Cleanup that were
 // added later.
-func New(t testing.TB) *Trace {
-	t.Helper()
-	return tests.Of(t, "")
+//
+// to is a [testing.TB]. It may also be an [io.Writer], for which New is [NewWriter]. Anything else panics.
+func New(to any) *Trace {
+	switch to := to.(type) {
+	case testing.TB:
+		to.Helper()
+		return tests.Of(to, "")
+	case io.Writer:
+		return NewWriter(to)
+	}
+	panic(fmt.Sprintf("recorder.New takes a testing.TB or an io.Writer, not %T", to))
 }
 
 // NewGroup is New for a test with several Raft groups at the same time, whose servers have
