@@ -45,6 +45,11 @@ var alarms = []alarm{
 	newAlarm(ImpossibleState, "etcd-server", "invalid transition [", `invalid transition \[(leader|follower) -> ((?:pre-)?candidate|leader)\]`, func(m []string) string {
 		return fmt.Sprintf("this member was about to change from %s to %s, which Raft does not allow", m[1], m[2])
 	}),
+	newAlarm(ImpossibleState, "etcd-server", "removed all voters", `panic: removed all voters`, always("a change of members would leave the cluster without a voter")),
+	newAlarm(ImpossibleState, "etcd-server", "restore snapshot as leader", `attempted to restore snapshot as leader`, always("this member leads, and was sent a snapshot of its term")),
+	newAlarm(LogLost, "etcd-server", "is unavailable from storage", `entries\[\d+:\d+\) is unavailable from storage`, always("entries are missing from the log of this member")),
+	// hashicorp/raft
+	newAlarm(LogLost, "hashicorp", "panic: log not found", `panic: log not found`, always("an entry is missing from the log of this server")),
 	// etcd
 	newAlarm(DataDiffer, "etcd-server", "found data inconsistency", `\w+ found data inconsistency with peers`, always("the data of this member differ from those of the others")),
 	newAlarm(DataDiffer, "etcd-server", "alarm CORRUPT", `alarm CORRUPT raised by peer \w+`, always("the data of the members differ")),

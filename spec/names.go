@@ -102,9 +102,11 @@ func (r *roster) find(text string) (server *identity, called string) {
 		return server, called
 	}
 	// A name may be followed by its domain or data centre: n1.dc1.
-	short, _, _ := strings.Cut(host, ".")
-	if holder := r.holders[short]; holder != nil && holder.has(name{text: short, kind: byName}) {
-		return holder, short
+	for dot := strings.LastIndexByte(host, '.'); dot > 0; dot = strings.LastIndexByte(host, '.') {
+		host = host[:dot]
+		if holder := r.holders[host]; holder != nil && holder.has(name{text: host, kind: byName}) {
+			return holder, host
+		}
 	}
 	return nil, ""
 }

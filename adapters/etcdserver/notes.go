@@ -34,7 +34,14 @@ func askedToLead(d *decoder, m [][]byte, n *spec.Note) {
 // isRefused decodes a candidate's tally with rejections.
 func isRefused(_ *decoder, m [][]byte, n *spec.Note) {
 	n.Kind = spec.Trouble
-	n.Text = "campaigned, and got " + string(m[2]) + " votes and " + string(m[3]) + " refusals"
+	n.Text = "campaigned, and got " + counted(m[2], "vote") + " and " + counted(m[3], "refusal")
+}
+
+func counted(n []byte, noun string) string {
+	if string(n) == "1" {
+		return "1 " + noun
+	}
+	return string(n) + " " + noun + "s"
 }
 
 // refusesPreVote has no term: the line shows that of the voter, and nobody campaigns yet.

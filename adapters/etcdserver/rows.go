@@ -48,6 +48,7 @@ func noted(key, why, pattern string, note func(d *decoder, m [][]byte, n *spec.N
 // rows are tried in order, so the detailed patterns come before the catch-alls.
 var rows = []row{
 	sentence("newRaft", `newRaft `+id+` \[peers: \[[^\]]*\], term: (\d+), commit: (\d+), applied: (\d+), lastindex: (\d+), lastterm: (\d+)\]`, newRaft),
+	{key: []byte("became follower at term 0"), pattern: lazy.MustCompile(`became follower at term 0\b`), why: "an empty disk; the next line reports the start"},
 	sentence("became", id+` became (follower|pre-candidate|candidate|leader) at term (\d+)`, becomes),
 	sentence("cast Msg", id+` \[logterm: (\d+), index: (\d+), vote: ([0-9a-f]+)\] cast (MsgVote|MsgPreVote) for `+id+` \[logterm: (\d+), index: (\d+)\] at term (\d+)`, casts),
 	sentence(" received Msg", id+` received (MsgVoteResp|MsgPreVoteResp)( rejection)? from `+id+` at term (\d+)`, hears),
@@ -102,6 +103,15 @@ var rows = []row{
 	silent("promotable", "an election is due"),
 	silent("initiating automatic transition", "configuration"),
 	silent("ignoring conf change", "configuration"),
+	silent("cannot campaign at term", "an election is due"),
+	silent("abort previous transferring", "leadership transfer"),
+	silent("forgetting leader", "no leader"),
+	silent("message with lower term", "an old message"),
+	silent("starts to restore snapshot", "snapshot"),
+	silent("A tick missed to fire", "timers"),
+	silent("the unstable entries", "conflict, without a member"),
+	silent("unstable log; ignoring", "conflict, without a member"),
+	silent("unstable snapshot; ignoring", "conflict, without a member"),
 }
 
 func number(b []byte) uint64 {
@@ -132,10 +142,6 @@ func becomes(d *decoder, m [][]byte, a *spec.Action) {
 	a.After = spec.State{Has: spec.HasTerm | spec.HasRole, CurrentTerm: number(m[3])}
 	switch string(m[2]) {
 	case "follower":
-		if a.After.CurrentTerm == 0 { // an empty disk; the newRaft line that follows reports the start
-			a.After = spec.State{}
-			return
-		}
 		a.Kind, a.After.Role = spec.BecomeFollower, spec.Follower
 	case "pre-candidate":
 		a.Kind, a.After.Role = spec.BecomePreCandidate, spec.PreCandidate

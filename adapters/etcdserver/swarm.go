@@ -2,6 +2,7 @@ package etcdserver
 
 import (
 	"bytes"
+	"cmp"
 	"regexp"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -12,16 +13,63 @@ import (
 //	time="2018-03-28T15:08:16Z" level=info msg="26eb09ce1c2e6f1e became leader at term 2" module=raft node.id=x7pk…
 //
 // One log may cover several clusters: a host leaves one swarm and begins or joins another,
-// and people put the logs of several members into one file. Nothing in a line names the cluster.
+// and people put the logs of several members into one file. Only etcd names its cluster, and only at a start.
 
 // clusters assigns members to groups. A member has its own group until a line links it to another member. So members
 // of different clusters are never compared.
 type clusters struct {
 	of    map[string]*spec.Group // where the lines of a member belong
 	named map[string]*spec.Group // where a member was last named
+	sure  map[string]bool        // the members that have named their cluster
+	byID  byClusterID
 }
 
-// memberID matches a member's random id. Shorter ids are rare and look like terms and indexes.
+// byClusterID has the group of each cluster id. The decoders of all logs of a trace share it.
+type byClusterID map[string]*spec.Group
+
+// share returns the groups of the cluster ids, and makes the maps that are still missing.
+func (d *decoder) share() byClusterID {
+	s := &d.clusters
+	if s.of == nil {
+		s.of, s.named = make(map[string]*spec.Group), make(map[string]*spec.Group)
+	}
+	if s.byID == nil {
+		s.byID, s.sure = byClusterID{}, make(map[string]bool)
+	}
+	if shared, ok := d.groups.Shared.(byClusterID); ok {
+		s.byID = shared
+	}
+	d.groups.Shared = s.byID
+	return s.byID
+}
+
+// startsIn puts a member of etcd into the group of its cluster. The first cluster of a trace has the default group.
+func (d *decoder) startsIn(member, cluster string) {
+	if cluster == "" {
+		return
+	}
+	s := &d.clusters
+	groups := d.share()
+	switch stranger := len(s.of) > 0 && s.of[member] == nil && s.named[member] == nil; {
+	case groups[cluster] != nil:
+	case len(groups) == 0 && stranger: // the lines before it may be of its cluster or of another
+		return
+	case len(groups) == 0:
+		groups[cluster] = cmp.Or(s.of[member], s.named[member], d.defaultGroup())
+	case s.of[member] == nil:
+		groups[cluster] = d.groups.Get(member, profile, shows)
+	case s.sure[member]: // an id comes from the peer URL, so a new cluster may have it again
+		groups[cluster] = d.groups.Get("cluster "+cluster, profile, shows)
+	default:
+		groups[cluster] = s.of[member]
+	}
+	s.of[member], s.sure[member] = groups[cluster], true
+}
+
+// The lengths of a member's random id. Shorter ids are rare and look like terms and indexes.
+const shortestID, longestID = 13, 16
+
+// memberID matches such an id.
 var memberID = regexp.MustCompile(`\b[0-9a-f]{13,16}\b`)
 
 // cluster returns the group of a line. The first member id in the text is its writer.
@@ -31,13 +79,13 @@ func (d *decoder) cluster(text []byte) *spec.Group {
 		return d.defaultGroup()
 	}
 	s, self := &d.clusters, string(ids[0])
-	if s.of == nil {
+	if len(s.of) == 0 {
 		s.of, s.named = map[string]*spec.Group{self: d.defaultGroup()}, make(map[string]*spec.Group)
 	}
 	g := s.of[self]
 	for _, id := range ids {
 		tied := s.named[string(id)]
-		if tied != nil && (g == nil || g.Name == self) {
+		if tied != nil && (g == nil || g.Name == self && !s.sure[self]) {
 			g = tied
 		}
 	}

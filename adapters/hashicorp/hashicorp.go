@@ -7,6 +7,9 @@
 package hashicorp
 
 import (
+	"bytes"
+	"sync"
+
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
@@ -33,13 +36,14 @@ var profile = spec.Profile{
 }
 
 type decoder struct {
-	groups  *spec.Groups
-	byKey   map[string]*stream // by module and collector prefix
-	name    string             // the server's name if the file has only one; empty until known
-	cluster [][2]string        // address and id of each server of a configuration in the first lines
-	member  string             // that name plus a space if each server has its own file; otherwise empty
-	line    line               // the current line; reused
-	key     []byte             // a buffer for the key into byKey
+	groups   *spec.Groups
+	byKey    map[string]*stream // by module and collector prefix
+	byOrigin map[string]*stream // by collector prefix alone: the last one that began; may be nil
+	name     string             // the server's name if the file has only one; empty until known
+	member   string             // that name plus a space if each server has its own file; otherwise empty
+	next     process
+	line     line   // the current line; reused
+	key      []byte // a buffer for the key into byKey
 }
 
 func newDecoder(groups *spec.Groups) *decoder {
@@ -49,11 +53,14 @@ func newDecoder(groups *spec.Groups) *decoder {
 // The reasons for which a line is not an action.
 const (
 	whyText    = "not a log line"
+	whyBanner  = "banner, stack trace or the rest of a message"
+	whyExport  = "inside a record of an export that is not read"
 	whyModule  = "line of another module"
 	whyMessage = "unknown raft line"
 	whyNothing = "shows no value that can be checked"
 	whyNetwork = "replication and transport"
 	whyFiles   = "snapshot files and restoring"
+	whyProgram = "the program sets raft up"
 	whyStorage = "storage error"
 	whyMixed   = "several servers that cannot be separated"
 	whyLate    = "older than the line before it"
@@ -73,39 +80,86 @@ func unrecognised(why string) adapters.Outcome {
 // logs, and do not mean that a raft line was lost.
 func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	l := &d.line
-	switch l.read(rec.Data) {
-	case otherModule:
-		return ignored(whyModule)
-	case noLine:
-		return unrecognised(whyText)
+	if kind := l.read(rec.Data); kind != raftLine {
+		d.readProgram(l, rec.Data)
+		return notRaft(kind, rec.Data)
 	}
 	row, ok := l.row()
-	if !ok {
+	switch {
+	case d.exported(l):
+		return unrecognised(whyExport)
+	case !ok:
 		return unrecognised(whyMessage)
 	}
 	st := d.stream(l)
 	if st == nil {
-		return ignored(whyMany)
+		return unrecognised(whyMany)
 	}
-	if st.late(l.stamp) {
-		return ignored(whyLate)
+	if row.read != nil {
+		switch late := st.place(l.stamp); {
+		case late == setBack:
+			st.role, st.campaign = spec.UnknownRole, 0
+			a.Flags |= spec.Undated
+		case late == overtaken && row.kind != spec.BecomeLeader: // who won a term counts in any order
+			st.role = spec.UnknownRole
+			return unrecognised(whyLate)
+		}
 	}
 	if !st.identify(l, &row, rec.Ref) {
-		return ignored(whyMixed)
+		return unrecognised(whyMixed)
 	}
 	if row.note != nil {
-		row.note(st, l)
+		row.note(d, st, l)
 	}
-	st.fillNote(l, a)
+	st.tiePeers(l)
 	if row.read == nil {
+		st.fillNote(l, a)
 		return ignored(row.why)
 	}
-	a.Group, a.Server, a.Kind = st.group.Index, st.id, row.kind
-	if !row.read(st, l, a) {
+	return d.step(st, &row, rec.Ref, a)
+}
+
+// step decodes a line that is an action.
+func (d *decoder) step(st *stream, r *row, ref spec.Ref, a *spec.Action) adapters.Outcome {
+	l := &d.line
+	if term, shown := l.nextTerm(r); shown {
+		st.reaches(term)
+	}
+	var p process
+	if r.kind == spec.Restart {
+		p = d.takeProcess()
+		st.disk.announced, st.disk.noBarrier = p.disk.announced, p.disk.noBarrier
+		st.disk.recovered = st.disk.recovered || p.disk.recovered
+	}
+	st.fillNote(l, a)
+	a.Group, a.Server, a.Kind = st.group.Index, st.id, r.kind
+	if !r.read(st, l, a) {
 		return unrecognised(whyValue)
 	}
-	a.Group, a.Server = st.group.Index, st.id // a start with an empty log moves to a new group
+	st.stepped = true
+	st.hasID([]byte(p.id), ref)
+	a.Group, a.Server = st.group.Index, st.id // a start with another id is that of another server
 	return adapters.Outcome{Verdict: adapters.Checked}
+}
+
+// raftWords are in the lines of raft that matter most. Text that has one and is no log line is a piece of such a line.
+var raftWords = sync.OnceValue(func() *adapters.Keywords {
+	return adapters.NewKeywords([]string{
+		"initial configuration", "entering follower", "entering candidate", "entering leader", "election won", "vote granted",
+		"Node at ", " term=", "tally=", "Election won", `"@message"`,
+	})
+})
+
+// notRaft classifies a line that raft has not written. Banners, stack traces and the rest of a long error say nothing
+// about raft.
+func notRaft(kind lineKind, data []byte) adapters.Outcome {
+	switch {
+	case kind == otherModule:
+		return ignored(whyModule)
+	case raftWords().In(data) || bytes.HasPrefix(data, []byte("term=")):
+		return unrecognised(whyText)
+	}
+	return ignored(whyBanner)
 }
 
 // row looks up the message, in the current or the old wording.

@@ -46,7 +46,8 @@ func readObject(r *jsonline.Recorder, line gjson.Result, o *object) {
 
 // readJSON parses such a line. outer is the text before it.
 func (l *line) readJSON(outer, data []byte) lineKind {
-	if !bytes.Contains(data, []byte("raft")) && !bytes.Contains(data, []byte("snapshot")) && jsonline.IsValid(data) {
+	mayBeRaft := bytes.Contains(data, []byte("raft")) || bytes.Contains(data, []byte("snapshot"))
+	if !mayBeRaft && !programWords().In(data) && jsonline.IsValid(data) {
 		return otherModule // as most lines of a real server are
 	}
 	parsed := format.Parse(jsonline.View(data))

@@ -8,14 +8,16 @@ import (
 
 // line is a parsed log line. Its slices point into the original.
 type line struct {
-	outer   []byte  // what a collector has put before the line, time stamps included
-	suffix  []byte  // what a collector has put after it, behind a tab
-	stamp   []byte  // the timestamp, if its format sorts as text; otherwise nil
-	module  []byte  // such as "agent.server.raft"
-	message []byte  // such as "election won"
-	text    []byte  // the message with its fields; nil for JSON
-	fields  []field // such as term=3
-	unnamed bool    // the logger has no name, so the module is a guess
+	outer     []byte  // what a collector has put before the line, time stamps included
+	suffix    []byte  // what a collector has put after it, behind a tab
+	stamp     []byte  // the timestamp, if its format sorts as text; otherwise nil
+	module    []byte  // such as "agent.server.raft"
+	message   []byte  // such as "election won"
+	text      []byte  // the message with its fields; nil for JSON
+	fields    []field // such as term=3
+	rest      []byte  // of another module: the text after its name, not yet split; nil for JSON
+	transport bool    // the logger is that of the transport or the snapshots, and has no name of its own
+	unnamed   bool    // the logger has no name, so the module is a guess
 }
 
 type field struct{ key, value []byte }
@@ -33,10 +35,18 @@ const (
 func (l *line) read(data []byte) lineKind {
 	*l = line{fields: l.fields[:0]}
 	data = adapters.AfterKlog(adapters.Unquoted(data))
-	if at := bytes.IndexByte(data, '{'); at >= 0 && bytes.HasPrefix(data[at:], []byte(`{"@`)) {
+	if at := bytes.IndexByte(data, '{'); at >= 0 && isObject(data[at:]) {
 		return l.readJSON(data[:at], bytes.TrimSpace(data[at:]))
 	}
 	return l.readText(data)
+}
+
+// isObject reports whether text that begins with a brace is a line of hclog in JSON. A shipper may have added keys, or
+// changed their order.
+func isObject(text []byte) bool {
+	keys := bytes.TrimLeft(text[1:], " ")
+	return bytes.HasPrefix(keys, []byte(`"@`)) && !bytes.HasPrefix(keys, []byte(`"@timestamp"`)) ||
+		bytes.HasPrefix(keys, []byte(`"`)) && bytes.Contains(keys, []byte(`"@message"`))
 }
 
 // maxFields is how many fields of a line are looked at; raft's have seven at most.
@@ -61,7 +71,7 @@ func (l *line) classify() lineKind {
 		return raftLine
 	case "raft-net", "snapshot", "raft-transport": // before hclog, beside "raft"
 		if len(last) == len(m) {
-			l.module = []byte("raft")
+			l.module, l.transport = []byte("raft"), true
 			return raftLine
 		}
 	}
@@ -95,6 +105,7 @@ func (l *line) readText(data []byte) lineKind {
 	}
 	l.module = rest[:at]
 	if l.classify() == otherModule {
+		l.rest = rest[at+2:]
 		return otherModule
 	}
 	l.split(rest[at+2:])

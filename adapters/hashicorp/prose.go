@@ -65,6 +65,8 @@ var sentences = [...]struct{ text, message string }{
 	{"Failed to commit logs: {error}", "failed to commit logs"},
 	{"Failed to persist vote: {error}", "failed to persist vote"},
 	{"Failed to install snapshot {id}: {error}", "failed to install snapshot"},
+	{"InstallSnapshot to {peer} rejected", "installSnapshot rejected to"},
+	{"Unable to get address for server id {id}, using fallback address {fallback}: {error}", "unable to get address for server, using fallback address"},
 	{"Failed to send snapshot to {peer}: {error}", "failed to send snapshot to"},
 	{"Skipping application of old log: {index}", "skipping application of old log"},
 	{"Updating configuration with {command} ({server-id}, {server-addr}) to {servers}", "updating configuration"},

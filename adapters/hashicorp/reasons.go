@@ -1,8 +1,7 @@
 package hashicorp
 
 import (
-	"bytes"
-	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -73,9 +72,12 @@ func (st *stream) fillNote(l *line, a *spec.Action) {
 	n.Has, _ = l.number(r.has)
 	n.Of, _ = l.number(r.of)
 	n.ByTerm = r.has == "last-candidate-term"
-	n.Leader = st.other(l.get("leader"))
+	n.Leader = st.peer(l.get("leader"))
 	if d, err := time.ParseDuration(string(l.get("time"))); err == nil {
-		n.Took = d.Nanoseconds()
+		n.Took, n.Within = d.Nanoseconds(), 5*d.Nanoseconds()
+	}
+	if r.kind == spec.LosesLeader {
+		n.Within = patience.Nanoseconds()
 	}
 	if n.Of == 0 && strings.Contains(r.text, "{of}") { // the line was cut
 		*n = spec.Note{}
@@ -88,9 +90,9 @@ func (st *stream) fillNote(l *line, a *spec.Action) {
 		peer = l.get("from")
 	}
 	if peer == nil { // in other versions
-		peer = append(l.get("leader"), l.get("last-leader")...)
+		peer = slices.Concat(l.get("leader"), l.get("last-leader"))
 	}
-	switch n.Peer = st.other(peer); {
+	switch n.Peer = st.peer(peer); {
 	case n.Peer != spec.Nil:
 	case r.kind == spec.LosesLeader: // it may never have had one
 		*n = spec.Note{Kind: spec.Says, Text: "heard from no leader"}
@@ -99,31 +101,5 @@ func (st *stream) fillNote(l *line, a *spec.Action) {
 	}
 }
 
-// other resolves the peer in a note. Lines use ids and addresses. The story prefers the id, unless it is a random
-// UUID.
-func (st *stream) other(name []byte) spec.ID {
-	name = bytes.Trim(name, `"`)
-	// "{Voter n1 10.0.0.1:8300}" has both names, so remember that they belong together.
-	if words := bytes.Fields(bytes.Trim(name, "{}")); len(words) == 3 && name[0] == '{' {
-		id, address := string(words[1]), string(words[2])
-		if uuid.MatchString(id) {
-			id, address = address, id
-		}
-		if name = []byte(id); len(st.aliases) < maxStreams {
-			if st.aliases == nil {
-				st.aliases = make(map[string]string)
-			}
-			st.aliases[address] = id
-		}
-	}
-	if len(name) > 0 && name[0] == '{' {
-		name = serverID(name)
-	}
-	if known := st.aliases[string(name)]; known != "" {
-		name = []byte(known)
-	}
-	return st.peer(name)
-}
-
-// uuid matches a UUID.
-var uuid = regexp.MustCompile(`^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f-]+$`)
+// patience is about how long a server waits for another before it complains, with the settings of Consul, Nomad and Vault.
+const patience = 3 * time.Second

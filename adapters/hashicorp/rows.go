@@ -3,6 +3,7 @@ package hashicorp
 import (
 	"bytes"
 
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -12,10 +13,20 @@ type row struct {
 	kind spec.Kind
 	read func(st *stream, l *line, a *spec.Action) bool
 	why  string
-	note func(st *stream, l *line)
+	note func(d *decoder, st *stream, l *line)
 
 	role spec.Role // the server's new role
 	own  bool      // the field "id" names the server itself
+	in   string    // the field with a term that the server is in; without it, "term" is one that it wants to win
+}
+
+// nextTerm returns the lowest term that the server can still win, if the line shows it.
+func (l *line) nextTerm(r *row) (term uint64, shown bool) {
+	if r.in == "" {
+		return l.number("term")
+	}
+	term, shown = l.number(r.in)
+	return term + 1, shown
 }
 
 // rows holds the known messages, as worded since version 1.1.2. prose.go translates older ones.
@@ -24,18 +35,20 @@ var rows = map[string]row{
 	"entering follower state":  {kind: spec.BecomeFollower, read: readFollower, role: spec.Follower},
 	"entering candidate state": {kind: spec.Observe, read: readCandidate, role: spec.Candidate},
 	"updating configuration":   {why: whyNothing, note: noteServers},
+	"creating Raft":            {why: whyProgram, note: noteLocalID},
+	"raft recovery initiated":  {why: whyProgram, note: noteRecovery},
 	"entering leader state":    {kind: spec.Observe, read: readLeader, role: spec.Leader},
 
 	"pre-voting for self": {kind: spec.Observe, read: readPreVoteForSelf, own: true},
 	"asking for pre-vote": {kind: spec.Send, read: readAskPreVote},
 	"pre-vote granted":    {kind: spec.Receive, read: readPreVoteGranted},
-	"pre-vote denied: found newer term, falling back to follower": {kind: spec.BecomeFollower, read: readNewerTerm},
+	"pre-vote denied: found newer term, falling back to follower": {kind: spec.BecomeFollower, read: readNewerTerm, in: "term"},
 	"voting for self": {kind: spec.Timeout, read: readVoteForSelf, own: true},
 	"asking for vote": {kind: spec.Send, read: readAskVote},
 	"vote granted":    {kind: spec.Receive, read: readVoteGranted},
-	"newer term discovered, fallback to follower": {kind: spec.BecomeFollower, read: readNewerTerm},
+	"newer term discovered, fallback to follower": {kind: spec.BecomeFollower, read: readNewerTerm, in: "term"},
 	"election won":                                                       {kind: spec.BecomeLeader, read: readWon, role: spec.Leader},
-	"duplicate requestVote for same term":                                {kind: spec.Observe, read: readDuplicate},
+	"duplicate requestVote for same term":                                {kind: spec.Observe, read: readDuplicate, in: "term"},
 	"rejecting vote request since our last term is greater":              {kind: spec.Observe, read: readLastTerm},
 	"rejecting pre-vote request since our last term is greater":          {kind: spec.Observe, read: readLastTerm},
 	"rejecting vote request since our last index is greater":             {kind: spec.Observe, read: readLastIndex},
@@ -52,7 +65,7 @@ var rows = map[string]row{
 	"starting restore from snapshot":                                     {kind: spec.Observe, read: readSnapshot},
 	"restored from snapshot":                                             {kind: spec.Observe, read: readSnapshot},
 	"Installed remote snapshot":                                          {kind: spec.InstallSnapshot, read: readInstalled},
-	"ignoring installSnapshot request with older term than current term": {kind: spec.Observe, read: readOlderSnapshot},
+	"ignoring installSnapshot request with older term than current term": {kind: spec.Observe, read: readOlderSnapshot, in: "current-term"},
 }
 
 // silent lists the messages that are not replayed, by reason.
@@ -82,8 +95,17 @@ var silent = map[string][]string{
 		"failed to heartbeat to", "failed to start pipeline", "failed to start pipeline replication to", "failed to get log",
 		"failed to send snapshot to", "failed to install snapshot", "installSnapshot rejected to", "accepted connection",
 		"failed to accept connection", "failed to decode incoming command", "failed to flush response", "failed to decode rpc type",
+		"pre-vote is disabled because it is not supported by the Transport", "stream layer is closed",
 		"heartbeat failed", "got unexpected command", "expected heartbeat, got", "failed to make timeout now RPC",
 		"failed to set up leadership transfer", "unable to get address for server, using fallback address",
+		"unable to get address for sever, using fallback address", // so spelt before version 1.2
+	},
+	whyProgram: { // Vault writes these with raft's logger
+		"starting autopilot", "raft recovery found new config", "raft recovery deleted peers.json", "setting up raft cluster",
+		"finished setting up raft cluster", "reloaded raft config to set lower timeouts",
+		"adding server to raft", "adding server to raft via autopilot", "removing server from raft", "removing server from raft via autopilot",
+		"raft already started, not setting up cluster", "triggering raft config reload due to initial timeout",
+		"triggering raft config reload due to being candidate or leader",
 	},
 	whyFiles: {
 		"snapshot complete up to", "no logs to truncate", "removing all old logs from log store", "opening snapshot",
@@ -91,11 +113,17 @@ var silent = map[string][]string{
 		"failed to open snapshot", "failed to restore snapshot", "failed to take snapshot", "failed to list snapshots",
 		"failed to create snapshot to install", "failed to finalize snapshot", "failed to copy snapshot",
 		"failed to reap snapshots", "failed to get meta data to open snapshot", "found temporary snapshot",
+		"CRC checksum failed", "failed syncing parent directory", "failed to create state file", "failed to delete temporary snapshot directory",
+		"failed to get snapshots", "failed to make snapshot directly", "failed to move snapshot into place",
+		"failed to open snapshot parent directory", "failed to open state file", "failed to read metadata", "failed to read state file",
+		"failed to reap snapshot", "failed to receive whole snapshot", "failed to scan snapshot directory", "failed to write metadata",
+		"snapshot version not supported", "state file seek failed",
 	},
 	whyStorage: {
 		"failed to get last vote term", "failed to get last vote candidate", "failed to persist vote", "failed to get log entry",
 		"failed to clear log suffix", "failed to append to logs", "failed to commit logs", "failed to save current term",
-		"failed to get last log", "failed to compact logs",
+		"failed to get last log", "failed to compact logs", "failed to append entry", "failed to get last log index",
+		"failed to remove old logs", "failed to reset logs", "could not get configuration for stats",
 	},
 }
 
@@ -113,15 +141,32 @@ func init() {
 func readNothing(*stream, *line, *spec.Action) bool { return true }
 
 // noteServers remembers the configuration. It cannot be replayed, because the line lacks its index.
-func noteServers(st *stream, l *line) { st.servers = string(l.get("servers")) }
+func noteServers(_ *decoder, st *stream, l *line) { st.servers = string(l.get("servers")) }
+
+// localID is the server's id in the settings that Vault prints before it starts raft.
+var localID = lazy.MustCompile(`\bLocalID:\\?"([^"\\]+)\\?"`)
+
+func noteLocalID(d *decoder, _ *stream, l *line) {
+	if m := localID().FindSubmatch(l.get("config")); m != nil {
+		d.next.id = string(m[1])
+	}
+}
+
+func noteRecovery(_ *decoder, st *stream, _ *line) { st.disk.recovered = true }
 
 // readStart: the server has read its stable storage. Neither term nor vote is shown.
-func readStart(st *stream, l *line, _ *spec.Action) bool {
+func readStart(st *stream, l *line, a *spec.Action) bool {
 	index, ok := l.number("index")
-	if ok {
-		st.restarts(index, l.get("servers"))
+	if !ok {
+		return false
 	}
-	return ok
+	if st.isInitialised(index) {
+		a.Kind = spec.BecomeFollower
+	}
+	if st.starts(index, l.get("servers")) {
+		a.Note = spec.Note{Kind: spec.FindsNoData}
+	}
+	return true
 }
 
 // readFollower: the term is not shown.
@@ -175,6 +220,7 @@ func readVoteForSelf(_ *stream, l *line, a *spec.Action) bool {
 func (st *stream) hasVoted(a *spec.Action, term uint64, answered bool) {
 	a.After.CurrentTerm, a.After.VotedFor = term, st.id
 	a.After.Has |= spec.HasTerm | spec.HasVote
+	st.wins(term)
 	if answered {
 		a.Flags |= spec.Durable
 	}
@@ -297,23 +343,7 @@ func readTruncate(_ *stream, l *line, a *spec.Action) bool {
 
 func readRejected(st *stream, l *line, a *spec.Action) bool {
 	a.Message.Has = spec.MsgSuccess
-	return st.receives(a, spec.AppendEntriesResponse, serverID(l.get("peer")))
-}
-
-// serverID extracts the id from {Voter n1 10.0.0.1:8300}, from {"Suffrage":0,"ID":"n1",…}, or from a bare id.
-func serverID(v []byte) []byte {
-	if len(v) < 2 || v[0] != '{' {
-		return v
-	}
-	if at := bytes.Index(v, []byte(`"ID":"`)); at > 0 {
-		v = v[at+6:]
-		return v[:max(0, bytes.IndexByte(v, '"'))]
-	}
-	words := bytes.Fields(bytes.Trim(v, "{}"))
-	if len(words) == 3 {
-		return words[1]
-	}
-	return nil
+	return st.receives(a, spec.AppendEntriesResponse, l.get("peer"))
 }
 
 // readTransfer: version 1.8.0 prints the address of a pointer in place of the id
@@ -347,13 +377,14 @@ func readSendSnapshot(st *stream, l *line, a *spec.Action) bool {
 			a.Message.Has = spec.MsgLogIndex | spec.MsgLogTerm
 		}
 	}
-	return st.sends(a, spec.InstallSnapshotRequest, serverID(l.get("peer")))
+	return st.sends(a, spec.InstallSnapshotRequest, l.get("peer"))
 }
 
 // readSnapshot: the only lines with both index and term.
 func readSnapshot(st *stream, l *line, a *spec.Action) bool {
 	index, ok := l.number("last-index")
 	term, ok2 := l.number("last-term")
+	st.disk.recovered = st.disk.recovered || string(l.message) != "snapshot restore progress" // that one is also of snapshots from a leader
 	if ok && ok2 {
 		st.restoring = [2]uint64{index, term}
 		a.After.SnapshotIndex, a.After.SnapshotTerm, a.After.Has = index, term, spec.HasSnapshot

@@ -5,8 +5,9 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
-	"regexp"
+	"time"
 
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -16,96 +17,107 @@ type stream struct {
 	groups *spec.Groups
 	group  *spec.Group
 	key    string
-	name   string
+	name   string // what the roster calls this log; see [spec.Names.Log]
 	id     spec.ID
-	life   int // how often the server has started over with an empty log
+	life   int  // how often the stream has moved to another group
+	member bool // the file is one of several, each with the log of one server
 
-	aliases map[string]string // the preferred name of each peer, by its other name
+	transport bool // only the transport has written so far, which does not know the name of raft's logger
 
-	address string // as the server calls itself
-	self    string // its id, by which others know it
-	started bool   // it has started since the last line that shows its address
-	role    spec.Role
-	mixed   bool // the lines seem to come from several servers, so checking has stopped
+	address   string // as the server calls itself
+	self      string // its id, by which others know it
+	cluster   string // its data centre in Consul, or its region in Nomad
+	started   bool   // it has started since the last line that shows its address
+	confirmed bool   // it has shown the same id again since then
+	joining   bool   // it has started, and the program has not yet listed it among its servers
+	role      spec.Role
+	mixed     bool // the lines seem to come from several servers, so checking has stopped
 
-	stamp []byte // of the last line
+	stamp []byte // of the last step
 
 	campaign  uint64    // the term of the current campaign; 0 if there is none
 	restoring [2]uint64 // index and term of the snapshot being restored
 	seen      bool      // a start has been seen
+	stepped   bool      // any step has been seen
 
 	configIndex uint64 // of the last initial configuration
 	servers     string // the last configuration shown
+
+	disk    disk
+	history history
 }
 
 // Introduce implements [adapters.Introduced]. The server's name comes from its first lines, or else from the file
 // name.
 func (d *decoder) Introduce(file string, head [][]byte) {
 	d.name = filepath.Base(file)
-	address := ""
 	for _, text := range head {
-		if !d.line.readKnown(text) {
-			continue
+		if d.line.readKnown(text) && len(d.line.address()) > 0 {
+			d.name = string(d.line.address())
+			return
 		}
-		if own := d.line.address(); address == "" && len(own) > 0 {
-			address = string(own)
-		}
-		for _, m := range idAndAddress.FindAllSubmatch(d.line.get("servers"), maxFields) {
-			d.cluster = append(d.cluster, [2]string{string(m[2]), string(m[1])})
-		}
-	}
-	d.name = cmp.Or(address, d.name)
-}
-
-// idAndAddress is a server in a configuration: {Suffrage:Voter ID:n1 Address:10.0.0.1:8300}.
-var idAndAddress = regexp.MustCompile(`\bID:(\S+) Address:([^\s}]+)`)
-
-// Member implements [adapters.Member]. A server calls itself by its address and the others by their ids. The
-// configuration links the two.
-func (d *decoder) Member(server string) {
-	d.name, d.member = server, server+" "
-	group := d.groups.Get("", profile, shows)
-	for _, s := range d.cluster {
-		group.Alias([]byte(s[1]), group.Server([]byte(s[0])))
 	}
 }
 
-// maxStreams limits the servers per file, and maxLives how often each can start with an empty log.
+// Member implements [adapters.Member].
+func (d *decoder) Member(server string) { d.name, d.member = server, server+" " }
+
+// maxStreams limits the servers per file, and maxLives how often each can move to another group.
 const (
 	maxStreams = 1024
 	maxLives   = 1024
 )
 
-// stream returns the stream of a line, nil if there are too many.
+// stream returns the stream of a line of raft, nil if there are too many.
 func (d *decoder) stream(l *line) *stream {
 	d.key = append(d.key[:0], l.module...)
 	n := len(d.key)
-	d.key = appendOuter(d.key, l.outer)
-	if len(l.suffix) > 0 {
-		d.key = append(append(d.key, ' '), l.suffix...)
-	}
+	d.key = l.appendOrigin(d.key)
+	origin := d.key[n:]
 	if st := d.byKey[string(d.key)]; st != nil {
 		return st
 	}
-	if len(d.byKey) == maxStreams {
+	st := d.byOrigin[string(origin)]
+	switch {
+	case st != nil && l.transport:
+		return st
+	case st != nil && st.transport:
+		st.transport = false
+	case len(d.byKey) == maxStreams:
 		return nil
+	default:
+		st = d.newStream(string(bytes.Trim(origin, " :")))
+		st.transport = l.transport
 	}
-	st := &stream{groups: d.groups, key: d.member + string(d.key), name: string(bytes.Trim(d.key[n:], " :"))}
-	if st.name == "" || d.member != "" && len(d.byKey) == 0 {
-		st.name = cmp.Or(d.name, "self")
+	if d.byOrigin == nil {
+		d.byOrigin = make(map[string]*stream)
 	}
-	d.byKey[string(d.key)] = st
-	group := ""
-	if len(d.byKey) > 1 {
-		group = st.key
-	}
-	st.begin(group)
+	d.byKey[string(d.key)], d.byOrigin[string(origin)] = st, st
 	return st
 }
 
-func (st *stream) begin(group string) {
-	st.group = st.groups.Get(group, profile, shows)
-	st.id = st.group.Server([]byte(st.name))
+// newStream makes the stream for d.key. label is what a collector calls its server, or empty.
+func (d *decoder) newStream(label string) *stream {
+	first := len(d.byKey) == 0
+	st := &stream{groups: d.groups, key: d.member + string(d.key), name: label, member: first && d.member != ""}
+	if st.name == "" || st.member {
+		st.name = cmp.Or(d.name, "self")
+	}
+	group := st.key
+	if first {
+		group = ""
+	}
+	st.enter(generationOf(d.groups, d.groups.Get(group, profile, shows)))
+	return st
+}
+
+// appendOrigin appends what a collector has put around the line, without time stamps and process ids.
+func (l *line) appendOrigin(key []byte) []byte {
+	key = appendOuter(key, l.outer)
+	if len(l.suffix) > 0 {
+		key = append(append(key, ' '), l.suffix...)
+	}
+	return key
 }
 
 // appendOuter appends a collector's line prefix, without time stamps and process ids.
@@ -139,100 +151,131 @@ func timeWord(w []byte) bool {
 	return len(w) > 0 && w[0] >= '0' && w[0] <= '9' && bytes.Trim(w, "0123456789:.,-/+TZ])>") == nil
 }
 
-// identify learns the server's name. It returns false if several servers are mixed.
+// exported reports whether the line is a value in a record of JSON or CSV. The text before it is then no name of a
+// server, and nothing says which server wrote it.
+func (d *decoder) exported(l *line) bool {
+	if !bytes.ContainsAny(l.outer, `",;`) {
+		return false
+	}
+	d.key = appendOuter(d.key[:0], l.outer)
+	return bytes.ContainsAny(d.key, `",;`)
+}
+
+// identify follows the server's names and its role. It returns false if several servers are mixed.
 func (st *stream) identify(l *line, r *row, ref spec.Ref) bool {
-	if address := l.address(); len(address) > 0 {
-		st.recordName(&st.address, address, ref)
-		st.started = false
+	if address := l.address(); len(address) > 0 && !st.isID(address) {
+		st.hasAddress(address, ref)
 	}
 	if r.own {
-		st.recordName(&st.self, l.get("id"), ref)
+		st.hasID(l.get("id"), ref)
 	}
-	st.trackRole(r.role)
+	st.trackRole(r.role, ref)
 	return !st.mixed
 }
 
-// recordName records the name that the server gives itself. It may change at a start. Any other change means two servers.
-func (st *stream) recordName(known *string, name []byte, ref spec.Ref) {
-	switch {
-	case len(name) == 0 || *known == string(name):
+// trackRole tracks the server's role; every change is logged. An impossible change means mixed servers or missing lines.
+// If the lines of a member of a cluster all show one address, they are not mixed.
+func (st *stream) trackRole(r spec.Role, ref spec.Ref) {
+	if r == spec.UnknownRole {
 		return
-	case *known == "":
-	case st.started: // another server, or this one has moved
-		st.name = string(name)
-		st.beginAgain()
-	default:
-		st.mixed, st.group.Mixed = true, ref
 	}
-	*known = string(name)
-}
-
-// trackRole tracks the server's role; every change is logged. An impossible change means mixed servers or missing lines,
-// and ends the checking of this stream.
-func (st *stream) trackRole(r spec.Role) {
-	switch {
-	case r == spec.UnknownRole:
-		return
-	case r == spec.Candidate && st.role == spec.Leader, r == spec.Leader && st.role == spec.Follower:
-		st.mixed = true
+	impossible := r == spec.Candidate && st.role == spec.Leader || r == spec.Leader && st.role == spec.Follower
+	if impossible && (!st.member || st.address == "") {
+		st.mixes(ref)
 	}
 	st.role = r
 }
 
-// late reports whether a line is older than the previous one. Goroutines race, collectors resend, and clocks change.
-// In any case, the line is not the next step.
-func (st *stream) late(stamp []byte) bool {
-	if len(stamp) == len(st.stamp) && bytes.Compare(stamp, st.stamp) < 0 {
-		st.role = spec.UnknownRole
-		return true
+// mixes ends the checking of the stream, and with it all proof in its group.
+func (st *stream) mixes(ref spec.Ref) {
+	if !st.mixed {
+		st.mixed, st.group.Mixed = true, ref
 	}
-	st.stamp = append(st.stamp[:0], stamp...)
-	return false
 }
 
-// address returns how the server calls itself in a line: "Node at ADDRESS [Role]".
-func (l *line) address() []byte {
-	for i := range l.fields {
-		switch f := &l.fields[i]; string(f.key) {
-		case "follower", "node", "leader":
-			if v, ok := bytes.CutPrefix(f.value, []byte("Node at ")); ok {
-				if at := bytes.LastIndexByte(v, ' '); at > 0 {
-					v = v[:at]
-				}
-				return v
-			}
+// lateness says how a step stands to the one before it.
+type lateness uint8
+
+const (
+	inOrder   lateness = iota
+	overtaken          // it is a little older: goroutines take the time before they get their turn to write
+	setBack            // it is much older: the clock was set back, or pieces of the log were joined in the wrong order
+)
+
+// longestRace is how much older than the step before it a step may be, if both are where the server wrote them.
+const longestRace = time.Second
+
+// place compares the time of a step with that of the step before it.
+func (st *stream) place(stamp []byte) lateness {
+	late := inOrder
+	if len(stamp) == len(st.stamp) && bytes.Compare(stamp, st.stamp) < 0 {
+		var stamps ingest.Stamps
+		now, _ := stamps.Read(stamp)
+		before, _ := stamps.Read(st.stamp)
+		switch back := time.Duration(before.Time - now.Time); {
+		case back > longestRace:
+			late = setBack
+		case back >= 0: // otherwise only the time zone has changed
+			return overtaken
 		}
 	}
-	return nil
+	st.stamp = append(st.stamp[:0], stamp...)
+	return late
 }
 
-// peer resolves a server's name, which may be this server's own id or address.
-func (st *stream) peer(name []byte) spec.ID {
-	if len(name) > 0 && (string(name) == st.self || string(name) == st.address) {
-		return st.id
+// starts records a start with the given configuration, and reports whether the disk was empty.
+func (st *stream) starts(index uint64, servers []byte) (empty bool) {
+	empty = st.startsEmpty(index, servers)
+	if empty {
+		st.losesHistory()
+		st.self = "" // it may have a new one
 	}
-	return st.group.Server(name)
-}
-
-// restarts records a start with the given configuration. If the Raft log has started over, the data folder was
-// removed or this is another server. It gets a new group, because its terms are unrelated to the old ones.
-func (st *stream) restarts(index uint64, servers []byte) {
-	blank := index == 0
-	again := st.seen && (blank || index < st.configIndex || index == st.configIndex && st.servers != "" && st.servers != string(servers))
+	st.disk = disk{startsBlank: st.disk.startsBlank || index == 0, empty: empty}
 	st.seen = true
 	st.configIndex, st.servers = index, string(servers)
-	st.started, st.role, st.campaign, st.restoring = true, spec.UnknownRole, 0, [2]uint64{}
-	if again {
-		st.beginAgain()
-	}
+	st.started, st.joining = true, true
+	st.confirmed = false
+	st.role, st.campaign, st.restoring = spec.UnknownRole, 0, [2]uint64{}
+	return empty
 }
 
-// beginAgain moves the stream to a new group, so that later lines are not compared with earlier ones.
-func (st *stream) beginAgain() {
-	if st.life++; st.life == maxLives {
-		st.mixed = true
+// disk is what the lines around a start say about the data folder.
+type disk struct {
+	announced bool // Vault has begun a process since the last start. It then says whether it finds data.
+	noBarrier bool // Vault has found no data
+	recovered bool // a snapshot was restored or a recovery was forced since the last start
+
+	empty       bool // it was empty at the last start
+	startsBlank bool // the program has started without any configuration before, so it does not write one first
+}
+
+// startsEmpty reports whether a start is that of an empty data folder. Some programs write the first configuration before
+// they start raft, so entry 1 may be new. But it is also in an old copy of the folder, and a recovery writes it too.
+func (st *stream) startsEmpty(index uint64, servers []byte) bool {
+	switch {
+	case index != 1 || st.disk.recovered:
+		return index == 0
+	case st.disk.announced:
+		return st.disk.noBarrier
+	case st.disk.startsBlank && bytes.Count(servers, []byte("ID:")) > 1:
+		return false
+	}
+	return st.seen && (st.configIndex > 1 || st.servers != "" && st.servers != string(servers))
+}
+
+// isInitialised reports whether a start is the second half of Vault's first one. It starts raft once to write its keys, and
+// again when it is unsealed.
+func (st *stream) isInitialised(index uint64) bool {
+	return index == 1 && st.disk.empty && !st.disk.announced && st.role == spec.Leader && st.address == ""
+}
+
+// becomesOther goes on as another server, whose lines are not compared with earlier ones.
+func (st *stream) becomesOther(name []byte, ref spec.Ref) {
+	if st.life++; st.life >= maxLives {
+		st.mixes(ref)
 		return
 	}
-	st.self, st.address = "", ""
-	st.begin(fmt.Sprintf("%s, log %d", st.key, st.life+1))
+	st.name, st.self, st.address = string(name), "", ""
+	st.leave()
+	st.enter(generationOf(st.groups, st.groups.Get(fmt.Sprintf("%s, log %d", st.key, st.life+1), profile, shows)))
 }

@@ -40,7 +40,8 @@ var rows = []row{
 	{"In the new epoch ", (*decoder).leaderSeen},
 	{"Creating new QuorumController with clusterId ", func(d *decoder, b []byte, a *kraft.Action) bool {
 		a.Kind = kraft.ClusterNamed
-		a.Vote.Cluster = d.directory(bytes.TrimRight(valueAt(b), "."))
+		d.cluster = bytes.TrimRight(valueAt(b), ".")
+		a.Vote.Cluster = d.directory(d.cluster)
 		return true
 	}},
 	{"Initialized snapshots with IDs ", func(_ *decoder, _ []byte, a *kraft.Action) bool {
@@ -69,7 +70,8 @@ func (d *decoder) vote(b []byte, a *kraft.Action) bool {
 	a.Kind = kraft.VoteDecided
 	if rest, ok := bytes.CutPrefix(b, []byte("clusterId='")); ok {
 		if end := bytes.IndexByte(rest, '\''); end > 0 {
-			a.Vote.Cluster = d.directory(rest[:end]) // cluster ids share the table of directory ids
+			d.cluster = rest[:end]
+			a.Vote.Cluster = d.directory(d.cluster) // cluster ids share the table of directory ids
 		}
 	}
 	i := bytes.Index(b, []byte("PartitionData("))

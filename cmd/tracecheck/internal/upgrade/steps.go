@@ -25,6 +25,9 @@ var Steps = []freeze.Step{
 	}},
 	// KRaft's recent lines were hashed with a key that ended with the process.
 	freeze.Drop("adapters/kraft.decoder", "seed", "recent", "at"),
+	// hashicorp's names of peers are in the roster of the trace. Lines that have an id and an address tie them again.
+	freeze.Drop("adapters/hashicorp.decoder", "cluster"),
+	freeze.Drop("adapters/hashicorp.stream", "aliases"),
 }
 
 // NumberedStatic matches the start of the name that aa094fc gave to an adapter or its tables.

@@ -1,0 +1,151 @@
+package etcdserver
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/ingest/lazy"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// raft knows a member only by its id. The lines of etcd around it have its name, its peer URL and the id of its cluster.
+
+// naming is a line of etcd that says who is who. key is literal text in it.
+type naming struct {
+	key  string
+	read func(d *decoder, line []byte)
+}
+
+// namings cover capnslog, which etcd had up to 3.4, and zap.
+var namings = []naming{
+	{": name = ", (*decoder).readName},
+	{"starting an etcd server", (*decoder).readName},
+	{"starting member ", (*decoder).readStart}, // also "restarting"
+	{"starting local member", (*decoder).readStart},
+	{"forcing restart", (*decoder).readStart},
+	{"published {Name:", (*decoder).readPublished},
+	{"published local member", (*decoder).readPublished},
+	{"added member", (*decoder).readPeer},
+	{"added remote peer", (*decoder).readPeer},
+	{"updated member", (*decoder).readPeer},
+	{"failed to reach the peer", (*decoder).readPeer},
+}
+
+// field makes the pattern for a field of zap, in JSON or at the end of a console line.
+func field(key, value string) string { return `"` + key + `": ?\[?"` + value }
+
+var (
+	ownName        = lazy.MustCompile(`(?:embed|etcdserver): name = (\S+)|` + field("name", `([^"]+)"`))
+	initialCluster = lazy.MustCompile(field("initial-cluster", `([^"]+)"`))
+	localMember    = lazy.MustCompile(`member ` + id + ` in cluster|` + field("local-member-id", id+`"`))
+	localCluster   = lazy.MustCompile(`(?:in|to) cluster ([0-9a-f]{13,16})\b|` + field("cluster-id", id+`"`))
+	publishedName  = lazy.MustCompile(`\{Name:(\S+) ClientURLs`)
+	peerID         = lazy.MustCompile(`(?:added|updated|of) member ` + id + ` |` + field(`(?:[a-z-]+-peer|remote-member)-id`, id+`"`))
+	peerURL        = lazy.MustCompile(`(?:member \w+ \[|peerURL\(|` + field(`(?:[a-z-]+-peer-urls|address)`, ``) + `)\w+://([^\s"\])/]+)[\s"\])/]`)
+)
+
+// find returns the first submatch of a pattern that is not empty, or "".
+func find(pattern lazy.Regexp, line []byte) string {
+	for i, m := range pattern().FindSubmatch(line) {
+		if i > 0 && len(m) > 0 {
+			return string(m)
+		}
+	}
+	return ""
+}
+
+// readName reads the name of a process that starts, and those of its peers. Its id follows in a later line.
+func (d *decoder) readName(line []byte) {
+	name := find(ownName, line)
+	if name == "" {
+		return
+	}
+	d.starting = append(d.starting[:min(len(d.starting), maxStarting)], name)
+	for member := range strings.SplitSeq(find(initialCluster, line), ",") {
+		peer, url, _ := strings.Cut(member, "=")
+		if _, address, ok := strings.Cut(url, "://"); ok {
+			d.groups.Tie(spec.Names{Name: peer, Address: address})
+		}
+	}
+}
+
+// maxStarting limits the names that are remembered of processes which did not get as far as their ids.
+const maxStarting = 8
+
+// readStart reads the ids of a member that starts, and of its cluster. In a file with the lines of several members, several
+// may be starting, and then the name is not known.
+func (d *decoder) readStart(line []byte) {
+	own := spec.Names{ID: find(localMember, line), Cluster: find(localCluster, line)}
+	if own.ID == "" {
+		return
+	}
+	if names := slices.Compact(d.starting); len(names) == 1 {
+		own.Name = names[0]
+	}
+	d.starting = nil
+	d.tieOwn(own)
+	d.startsIn(own.ID, own.Cluster)
+}
+
+// readPublished reads the name that a member gives to the cluster. capnslog does not say which member.
+func (d *decoder) readPublished(line []byte) {
+	own := spec.Names{ID: find(localMember, line), Name: find(publishedName, line), Cluster: find(localCluster, line)}
+	if own.ID == "" && len(d.writers) == 1 {
+		own.ID = d.writer
+	}
+	if own.ID != "" {
+		d.tieOwn(own)
+	}
+}
+
+func (d *decoder) readPeer(line []byte) {
+	peer := spec.Names{ID: find(peerID, line), Address: find(peerURL, line)}
+	if peer.ID != "" && peer.Address != "" {
+		d.groups.Tie(peer)
+	}
+}
+
+// tieOwn ties names that a member gives itself. Each id has a log of its own, because a member that is removed and added
+// again is another voter.
+func (d *decoder) tieOwn(own spec.Names) {
+	own.Log = own.ID
+	d.groups.Tie(own)
+	if d.writers == nil {
+		d.writers = make(map[string]bool)
+	}
+	if len(d.writers) < maxWriters {
+		d.writers[own.ID] = true
+	}
+	d.writer = own.ID
+}
+
+const maxWriters = 1024
+
+// writes notes the member that has written a line.
+func (d *decoder) writes(member []byte) {
+	if d.writer != string(member) && len(member) > 0 && string(member) != "0" {
+		d.tieOwn(spec.Names{ID: string(member)})
+	}
+}
+
+// findWriter looks for the member in any line of zap. A piece of a log may have no line of raft.
+func (d *decoder) findWriter(line []byte) {
+	if bytes.Contains(line, []byte(`"local-member-id"`)) {
+		d.writes([]byte(find(localMember, line)))
+	}
+}
+
+// isHalf reports whether the id that a line of raft begins with is the second half of one. A console may have broken the
+// line there.
+func (d *decoder) isHalf(line, member []byte) bool {
+	if len(member) == longestID || d.writers[string(member)] {
+		return false
+	}
+	for known := range d.clusters.named {
+		if len(known) > len(member) && strings.HasSuffix(known, string(member)) {
+			return true
+		}
+	}
+	return bytes.HasPrefix(line, member) && len(member) < shortestID && len(d.clusters.named) > 0
+}

@@ -1,0 +1,124 @@
+package hashicorp
+
+import (
+	"bytes"
+	"strings"
+	"sync"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/ingest/lazy"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// programLines are the lines of Consul, Nomad and Vault that say who a server is, or what it finds on its disk.
+var programLines = []struct {
+	words string
+	read  func(d *decoder, l *line, data []byte)
+}{
+	{"Adding LAN server", (*decoder).readConsulServer},
+	{"adding server", (*decoder).readNomadServer},
+	{"Node ID: '", (*decoder).readNodeID},
+	{"==> Vault server configuration", func(d *decoder, _ *line, _ []byte) { d.next = process{disk: disk{announced: true}} }},
+	{"security barrier not initialized", func(d *decoder, _ *line, _ []byte) { d.next.disk.noBarrier = true }},
+	{"found peers.json", func(d *decoder, _ *line, _ []byte) { d.next.disk.recovered = true }},
+}
+
+var programWords = sync.OnceValue(func() *adapters.Keywords {
+	var words []string
+	for _, p := range programLines {
+		words = append(words, p.words)
+	}
+	return adapters.NewKeywords(words)
+})
+
+// process is what a program has said since raft last started. It counts for the next start.
+type process struct {
+	id   string // the server's
+	disk disk
+}
+
+// readProgram reads a line that is not raft's.
+func (d *decoder) readProgram(l *line, data []byte) {
+	if i := programWords().First(data); i < len(programLines) {
+		programLines[i].read(d, l, data)
+	}
+}
+
+// takeProcess returns what is known about the process that starts. A banner does not say which of several servers in a
+// file has printed it.
+func (d *decoder) takeProcess() process {
+	p := d.next
+	d.next = process{}
+	if len(d.byOrigin) > 1 {
+		return process{}
+	}
+	return p
+}
+
+// readNodeID reads Consul's banner. Nomad's has a node id too, but that is not the one that raft uses.
+func (d *decoder) readNodeID(_ *line, data []byte) {
+	_, rest, _ := bytes.Cut(data, []byte("Node ID: '"))
+	if id, _, closed := bytes.Cut(rest, []byte("'")); closed {
+		d.next.id = string(id)
+	}
+}
+
+// listedServer is a server as Consul and older versions of Nomad list it: n1 (Addr: tcp/10.0.0.1:8300) (DC: dc1).
+var listedServer = lazy.MustCompile(`([^\s"=]+) \(Addr: (?:tcp/)?(\S+)\) \(DC: ([^)]+)\)`)
+
+func (d *decoder) readConsulServer(l *line, data []byte) {
+	if m := listedServer().FindSubmatch(data); m != nil {
+		d.lists(l, spec.Names{Name: string(m[1]), Address: string(m[2]), Cluster: string(m[3])})
+	}
+}
+
+// readNomadServer reads a server of any region: name=n1.global addr=10.0.0.1:4647. Each region is a cluster.
+func (d *decoder) readNomadServer(l *line, data []byte) {
+	if string(l.module) != "nomad" {
+		return
+	}
+	if l.rest != nil {
+		l.split(l.rest)
+	}
+	name, address := string(l.get("name")), nomadAddress(l.get("addr"))
+	if m := listedServer().FindSubmatch(data); m != nil {
+		name, address = string(m[1]), string(m[2])
+	}
+	if dot := strings.LastIndexByte(name, '.'); dot > 0 && address != "" {
+		d.lists(l, spec.Names{Name: name[:dot], Address: address, Cluster: name[dot+1:]})
+	}
+}
+
+// jsonAddress is a TCP address as Go writes it in JSON.
+var jsonAddress = lazy.MustCompile(`^\{"IP":"([^"]+)","Port":(\d+)`)
+
+func nomadAddress(v []byte) string {
+	m := jsonAddress().FindSubmatch(v)
+	switch {
+	case m == nil:
+		return string(v)
+	case bytes.Contains(m[1], []byte(":")):
+		return "[" + string(m[1]) + "]:" + string(m[2])
+	}
+	return string(m[1]) + ":" + string(m[2])
+}
+
+// lists ties the names of a server that the program has found by gossip. After a start, it finds itself first.
+func (d *decoder) lists(l *line, server spec.Names) {
+	d.key = l.appendOrigin(d.key[:0])
+	st := d.byOrigin[string(d.key)]
+	if st != nil && st.mixed {
+		return
+	}
+	own := st != nil && (st.address == server.Address || st.started && st.joining)
+	switch {
+	case own:
+		st.joining, st.cluster = false, server.Cluster
+		server.Log = st.name
+	case st != nil && st.cluster != "" && st.cluster != server.Cluster:
+		return
+	default:
+		server.Cluster = ""
+	}
+	d.groups.Tie(server)
+}
