@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -92,7 +93,7 @@ func (st *stream) fillNote(l *line, a *spec.Action) {
 	if peer == nil { // in other versions
 		peer = slices.Concat(l.get("leader"), l.get("last-leader"))
 	}
-	switch n.Peer = st.peer(peer); {
+	switch n.Peer = st.noted(peer); {
 	case n.Peer != spec.Nil:
 	case r.kind == spec.LosesLeader: // it may never have had one
 		*n = spec.Note{Kind: spec.Says, Text: "heard from no leader"}
@@ -100,6 +101,16 @@ func (st *stream) fillNote(l *line, a *spec.Action) {
 		*n = spec.Note{}
 	}
 }
+
+// noted resolves the peer in a note. If it is new, it is interned by its id, unless that is a random UUID.
+func (st *stream) noted(name []byte) spec.ID {
+	if id, address := idAndAddress(name); address != nil && uuid().Match(id) {
+		return st.peer(address)
+	}
+	return st.peer(name)
+}
+
+var uuid = lazy.MustCompile(`^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f-]+$`)
 
 // patience is about how long a server waits for another before it complains, with the settings of Consul, Nomad and Vault.
 const patience = 3 * time.Second
