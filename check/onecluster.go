@@ -179,16 +179,27 @@ func conflict(together []*serverLog, sure bool) string {
 			return fmt.Sprintf("the headers of %s and %s differ", first.preview.path, g.path)
 		}
 	}
-	if a, b, name := twins(together); a != nil {
-		return fmt.Sprintf("%s and %s are both from server %s", a.preview.path, b.preview.path, name)
-	}
-	for original, copy := range copies(together) {
-		return fmt.Sprintf("%s and %s begin with the same lines, so one seems to be a copy", together[original].preview.path, together[copy].preview.path)
+	if why := twice(together); why != "" {
+		return why
 	}
 	if sure {
 		return ""
 	}
 	return samePlace(together)
+}
+
+// twice says which two logs are from one server, or returns "".
+func twice(logs []*serverLog) string {
+	a, b, name := twins(logs)
+	if a == nil || a.server != b.server {
+		for original, copy := range copies(logs) {
+			return fmt.Sprintf("%s and %s begin with the same lines, so one seems to be a copy", logs[original].preview.path, logs[copy].preview.path)
+		}
+	}
+	if a == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s and %s are both from server %s", a.preview.path, b.preview.path, name)
 }
 
 func otherAdapter(a, b *serverLog) string {
