@@ -1,6 +1,10 @@
-// Package check turns files into reports. It knows nothing about flags, terminals or networks.
+// Package check turns sources into reports. It knows nothing about flags, terminals or networks.
 //
-// [Plan] reads the first lines of each file and groups the files into one [Job] per trace. Opening a job chooses the
-// adapter and returns a [Trace], which decodes lines into actions. A [Driver] counts each line, replays it, and fills
-// in the report. [Files] does all of that in one call.
+//	[]Source ─▶ Gather ─▶ []*Job ─▶ Job.Run ─▶ Result
+//	                                   └─▶ Watchers
+//
+// [Gather] (source.go) copies pipes, and lets [Plan] group the files into one [Job] per trace. [Job.Run] (run.go) opens a
+// [Trace], which decodes lines into actions. A [Driver] (driver.go) counts each line, replays it, and fills in the report,
+// and verdict.go decides. Logs that are still being written are one more kind of job (live.go). [All] does everything in
+// one call.
 package check

@@ -3,7 +3,6 @@ package check
 import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -56,34 +55,13 @@ func (k *Keyed) Take(rec *ingest.Record) error {
 	return k.line(rec, &k.action, k.records.decode(rec, &k.action))
 }
 
-// State is everything that another process needs to continue a check and reach the same verdict.
-type State struct {
-	Adapter *adapters.Adapter
-	Decoder adapters.Decoder
-	Last    []byte      // the previous line, to detect a repeat
-	Dated   *dated      // the times of the lines so far
-	Spot    ingest.Spot // where a followed file continues; zero for a key of a topic
-
-	Checker *replay.Checker
-	Report  *report.Report // with the groups of the trace
-	Bytes   uint64
-	Reasons map[reason]*report.Reason
-}
-
 // State returns the current state. It shares memory with k, so freeze it before the next record.
-func (k *Keyed) State() *State {
-	return &State{
-		Adapter: k.trace.adapter.Adapter, Decoder: k.records.decoder, Last: k.records.last, Dated: k.records.dated,
-		Checker: k.Checker, Report: k.Report, Bytes: k.Bytes, Reasons: k.reasons,
-	}
-}
+func (k *Keyed) State() *State { return k.stateWith(&k.records.lines) }
 
 // Keyed resumes the check of a key.
 func (s *State) Keyed(o Options) *Keyed {
-	a := &Choice{Adapter: s.Adapter, How: s.Report.How}
-	r := &records{s.Report.Trace, a.lines(s.Decoder)}
-	r.last, r.dated = s.Last, s.Dated
-	k := newKeyed(a, s.Report.Groups, r, o)
-	k.Checker, k.Report, k.Bytes, k.reasons = s.Checker, s.Report, s.Bytes, s.Reasons
+	r := &records{s.Report.Trace, s.lines()}
+	k := newKeyed(s.choice(), s.Report.Groups, r, o)
+	s.restore(k.Driver, o)
 	return k
 }

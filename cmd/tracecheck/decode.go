@@ -3,7 +3,6 @@ package main
 import (
 	"bufio"
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -32,20 +31,12 @@ That format has no KRaft steps, so they are printed as text in "skip" lines.`,
 			if err != nil {
 				return err
 			}
-			var t *check.Trace
-			if isTopic(args[0]) { // an interrupt ends a topic cleanly
-				t, err = openTopic(in.listen(), args[0], given)
-			} else {
-				t, err = check.Open(args[0], c.InOrStdin(), given)
+			out := bufio.NewWriterSize(c.OutOrStdout(), 1<<16)
+			err = decodeLines(in, args[0], c.InOrStdin(), given, func(t *check.Trace) decoder { return encoder(t, out) })
+			if failed := out.Flush(); failed != nil {
+				return exit{3, fmt.Errorf("writing: %w", failed)}
 			}
-			if err != nil {
-				return exit{3, err}
-			}
-			defer t.Close()
-			if err := decode(t, c.OutOrStdout()); err != nil {
-				return exit{3, err}
-			}
-			return nil
+			return err
 		},
 	}
 	c.Flags().StringVarP(&reader.adapter, "adapter", "a", "", "the adapter that reads the trace (default: detected from the first lines)")
@@ -54,40 +45,24 @@ That format has no KRaft steps, so they are printed as text in "skip" lines.`,
 	return c
 }
 
-// decode writes one line for each line of a trace.
-func decode(t *check.Trace, w io.Writer) error {
-	out := bufio.NewWriterSize(w, 1<<16)
+// encoder writes one line for each line of a trace.
+func encoder(t *check.Trace, out *bufio.Writer) decoder {
 	e := native.NewEncoder(out, t.Groups)
-	var rec ingest.Record
-	var a spec.Action
-	for {
-		o, ok := t.Next(&rec, &a)
-		if !ok {
-			break
-		}
-		var err error
+	return func(_ *ingest.Record, a *spec.Action, o adapters.Outcome) error {
 		switch step, isKRaft := a.Own.(*kraft.Action); {
 		case o.Verdict == adapters.Checked && isKRaft:
-			err = e.Skip("KRaft: " + step.Summary(t.Groups.List[a.Group], a.Server))
+			return e.Skip("KRaft: " + step.Summary(t.Groups.List[a.Group], a.Server))
 		case o.Verdict == adapters.Checked && a.Own != nil:
-			err = e.Skip("not a step of Raft")
+			return e.Skip("not a step of Raft")
 		case o.Verdict == adapters.Checked:
-			err = e.Encode(&a)
+			return e.Encode(a)
 		case o.Verdict == adapters.Damaged:
-			err = e.Damaged(o.Why)
+			return e.Damaged(o.Why)
 		case o.Verdict == adapters.Unrecognised:
-			err = e.Unrecognised(o.Why)
+			return e.Unrecognised(o.Why)
 		case o.Why == check.WhyBlank:
-			err = out.WriteByte('\n')
-		default:
-			err = e.Skip(o.Why)
+			return out.WriteByte('\n')
 		}
-		if err != nil {
-			return fmt.Errorf("writing: %w", err)
-		}
+		return e.Skip(o.Why)
 	}
-	if err := out.Flush(); err != nil {
-		return fmt.Errorf("writing: %w", err)
-	}
-	return t.Err()
 }

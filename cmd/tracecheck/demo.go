@@ -2,6 +2,8 @@ package main
 
 import (
 	"bytes"
+	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -46,37 +48,37 @@ planted bug. It exits 0 if both get the expected verdict.`,
 
 func demo(w io.Writer) error {
 	text := report.TextOptions{Color: colored("auto", w)}
-	for i, demo := range demos {
+	for _, demo := range demos {
 		if _, err := fmt.Fprintf(w, "# %s\n$ tracecheck check --max-violations 1 %s\n", demo.about, demo.path); err != nil {
 			return exit{3, err}
 		}
-		src, err := ingest.NewReader(bytes.NewReader(demo.data), demo.path, i)
+		sample := check.Source{Name: demo.path, Open: func() (*ingest.Source, error) {
+			return ingest.NewReader(bytes.NewReader(demo.data), demo.path, 0)
+		}}
+		reports, err := check.All(context.Background(), []check.Source{sample}, check.Options{Options: replay.Options{MaxFindings: 1}})
 		if err != nil {
 			return err
 		}
-		t, err := check.NewTrace(src, nil)
-		if err != nil {
-			return err
-		}
-		d := check.NewDriver(t, check.Options{Options: replay.Options{MaxFindings: 1}})
-		d.Found = func(f *report.Finding) error { return report.Text(w, f, text) }
-		err = d.Run()
-		if err == nil {
-			err = report.Summary(w, d.Report, text)
+		r := reports[0]
+		for _, f := range r.Findings {
+			err = errors.Join(err, report.Text(w, f, text))
 		}
 		if err == nil {
-			_, err = fmt.Fprintf(w, "exit %d\n\n", report.ExitCode(d.Report.Summary.Verdict))
+			err = report.Summary(w, r, text)
+		}
+		if err == nil {
+			_, err = fmt.Fprintf(w, "exit %d\n\n", report.ExitCode(r.Summary.Verdict))
 		}
 		if err != nil {
 			return exit{3, err}
 		}
 		rule := ""
-		for _, f := range d.Report.Findings {
+		for _, f := range r.Findings {
 			rule = f.Rule.ID
 		}
-		if d.Report.Summary.Verdict != demo.verdict || rule != demo.rule {
+		if r.Summary.Verdict != demo.verdict || rule != demo.rule {
 			return exit{5, fmt.Errorf("%s came out as %s %s, not %s %s; please report this",
-				demo.path, d.Report.Summary.Verdict, rule, demo.verdict, demo.rule)}
+				demo.path, r.Summary.Verdict, rule, demo.verdict, demo.rule)}
 		}
 	}
 	return nil

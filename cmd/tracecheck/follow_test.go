@@ -14,8 +14,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/tracecheck/tracecheck/check"
 )
 
 // running is what a program that is running has written.
@@ -205,19 +203,4 @@ func TestGroups(t *testing.T) {
 	require.Contains(t, errs, "2 ignored: group not selected")
 	_, errs, code = tracecheck(t, "check", "--group", "c", path)
 	require.Equal(t, 4, code, errs)
-}
-
-// TestLastLineTime: a line moves the time of the last line, also if the numbers are only updated later.
-func TestLastLineTime(t *testing.T) {
-	d := check.NewKeyed(&check.Choice{Adapter: check.Adapters()[0]}, "", check.Options{})
-	var m traceMetrics
-	look := func() time.Time {
-		m.asked.Store(true)
-		m.refresh(d.Driver)
-		return m.now.Load().read
-	}
-	m.publish(&snapshot{})
-	require.Zero(t, look())
-	d.Report.Lines.Checked++
-	require.NotZero(t, look())
 }

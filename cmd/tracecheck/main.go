@@ -18,21 +18,6 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// exit is an error with its exit status. If err is nil, the problem is already reported.
-type exit struct {
-	code int
-	err  error
-}
-
-func (e exit) Error() string {
-	if e.err == nil {
-		return fmt.Sprintf("exit status %d", e.code)
-	}
-	return e.err.Error()
-}
-
-func (e exit) Unwrap() error { return e.err }
-
 func main() {
 	signal.Ignore(syscall.SIGPIPE) // a closed pipe is then an ordinary write error
 	in := newInterrupt()
@@ -112,7 +97,7 @@ over, and why.`,
 	root.SetVersionTemplate("tracecheck {{.Version}}\n")
 	root.Flags().Bool("version", false, "print the version") // declared here, or cobra would also take -v
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newCheck(in), newExplain(), newRules(), newAdapters(), newTimeline(), newSurvivors(), newDecode(in), newMapping(), newSpec(), newDemo(), newVersion())
+	root.AddCommand(newCheck(in), newExplain(), newRules(), newAdapters(), newTimeline(in), newSurvivors(), newDecode(in), newMapping(in), newSpec(), newDemo(), newVersion())
 	root.InitDefaultCompletionCmd()
 	for _, c := range root.Commands() {
 		if c.Name() == "completion" {

@@ -3,7 +3,7 @@ package main
 import (
 	"bytes"
 	"errors"
-	"os"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -15,7 +15,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-func newMapping() *cobra.Command {
+func newMapping(in *interrupt) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "mapping",
 		Short: "Teach tracecheck a new log: begin or test a mapping file",
@@ -28,11 +28,11 @@ check and decode take it with -m.`,
 		Args: noArguments,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(newMappingTest(), newMappingNew())
+	c.AddCommand(newMappingTest(in), newMappingNew())
 	return c
 }
 
-func newMappingTest() *cobra.Command {
+func newMappingTest(in *interrupt) *cobra.Command {
 	most := 20
 	c := &cobra.Command{
 		Use:   "test FILE [LOG]",
@@ -67,8 +67,8 @@ log cannot be read.`,
 			}
 			report.Fprintf(out, "%s: %d of %d tests pass\n", m.Name, len(m.Tests)-failed, len(m.Tests))
 			if len(args) == 2 {
-				if err := unmatched(out, m, args[1], most); err != nil {
-					return exit{3, err}
+				if err := unmatched(in, c.InOrStdin(), out, m, args[1], most); err != nil {
+					return err
 				}
 			}
 			if _, err := c.OutOrStdout().Write(out.Bytes()); err != nil {
@@ -85,21 +85,10 @@ log cannot be read.`,
 }
 
 // unmatched counts the lines of a log by outcome, and lists the most frequent shapes that the mapping misses.
-func unmatched(w *bytes.Buffer, m *mapping.Mapping, path string, most int) error {
-	t, err := check.Open(path, os.Stdin, &check.Choice{Adapter: m.Adapter()})
-	if err != nil {
-		return err
-	}
-	defer t.Close()
-	var rec ingest.Record
-	var a spec.Action
+func unmatched(in *interrupt, stdin io.Reader, w *bytes.Buffer, m *mapping.Mapping, path string, most int) error {
 	var unknown, foreign mapping.Shapes
 	counts := make(map[adapters.Verdict]int)
-	for {
-		out, ok := t.Next(&rec, &a)
-		if !ok {
-			break
-		}
+	count := func(rec *ingest.Record, _ *spec.Action, out adapters.Outcome) error {
 		counts[out.Verdict]++
 		switch {
 		case out.Verdict == adapters.Unrecognised:
@@ -107,6 +96,10 @@ func unmatched(w *bytes.Buffer, m *mapping.Mapping, path string, most int) error
 		case out.Why == mapping.WhyForeign:
 			foreign.Add(rec.Data)
 		}
+		return nil
+	}
+	if err := decodeLines(in, path, stdin, &check.Choice{Adapter: m.Adapter()}, func(*check.Trace) decoder { return count }); err != nil {
+		return err
 	}
 	report.Fprintf(w, "%s: %d actions, %d ignored, %d unrecognised, %d damaged\n", path,
 		counts[adapters.Checked], counts[adapters.Ignored], counts[adapters.Unrecognised], counts[adapters.Damaged])
@@ -121,7 +114,7 @@ func unmatched(w *bytes.Buffer, m *mapping.Mapping, path string, most int) error
 			report.Fprintf(w, "%8d  %s\n", s.Lines, s.Shape)
 		}
 	}
-	return t.Err()
+	return nil
 }
 
 func newMappingNew() *cobra.Command {

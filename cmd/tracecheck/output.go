@@ -11,6 +11,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/report/html"
 )
 
 // output is one report that was asked for with -o FORMAT[=PATH].
@@ -74,7 +75,7 @@ func (f *checkFlags) checkNoOverwrite(traces []string) error {
 
 // open opens the outputs; the default is text on standard output. In an endless run, text and ndjson files
 // are written in place, so that they can be read meanwhile.
-func (f *checkFlags) open(stdout io.Writer, traces int, endless bool) (outs outputs, err error) {
+func (f *checkFlags) open(stdout io.Writer, endless bool) (outs outputs, err error) {
 	asked := f.outputs
 	if len(asked) == 0 {
 		asked = []string{"text"}
@@ -96,12 +97,12 @@ func (f *checkFlags) open(stdout io.Writer, traces int, endless bool) (outs outp
 			}
 			out.w = out.file.File
 		}
-		out.text = report.TextOptions{Color: colored(f.color, out.w), Verbose: f.verbose, Many: traces > 1}
+		out.text = report.TextOptions{Color: colored(f.color, out.w), Verbose: f.verbose}
 		if f.context > 0 && format == "text" {
 			out.around = &contextPrinter{n: f.context, w: out.w, text: out.text}
 		}
 		if format == "html" {
-			out.page = &pageOutput{}
+			out.page = &pageOutput{lines: map[*report.Report]*html.Pieces{}}
 		}
 		outs = append(outs, out)
 	}
@@ -144,8 +145,9 @@ func (outs outputs) found(r *report.Report, f *report.Finding) error {
 
 // end writes what is known only at the end of a trace. A text that goes to a
 // file ends with the summary, which otherwise is on standard error.
-func (outs outputs) end(r *report.Report) error {
+func (outs outputs) end(r *report.Report, many bool) error {
 	for _, o := range outs {
+		o.text.Many = many
 		var err error
 		switch o.format {
 		case "text":
@@ -163,6 +165,8 @@ func (outs outputs) end(r *report.Report) error {
 			}
 		case "ndjson":
 			err = report.StreamEnd(o.w, r)
+		case "html":
+			o.page.ends(r)
 		}
 		if err != nil {
 			return err

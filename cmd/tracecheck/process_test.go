@@ -185,7 +185,7 @@ func TestPipeThatBeginsWithOtherLines(t *testing.T) {
 			in := newInterrupt()
 			var out, errs running
 			code := make(chan int)
-			go func() { code <- run(in, []string{"check", "-"}, read, &out, &errs) }()
+			go func() { code <- run(in, []string{"check", "-v", "-"}, read, &out, &errs) }()
 			_, err := io.WriteString(write, prefix(lines[0])+"+ exec etcd\n")
 			require.NoError(t, err)
 			for _, line := range lines[:len(lines)-1] {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/saved"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -126,13 +127,13 @@ func reportInParts(t *testing.T, spec, mapping, log string, every int) string {
 	require.NoError(t, err)
 	defer src.Close()
 	first := compile()
-	plan, d := statesOf(first), check.NewKeyed(first, log, check.Options{})
+	plan, d := saved.Plan(first), check.NewKeyed(first, log, check.Options{})
 	for n, rec := 1, (ingest.Record{}); src.Next(&rec); n++ {
 		require.NoError(t, d.Take(&rec))
 		if n%every == 0 {
 			frozen, err := plan.Freeze(nil, d.State())
 			require.NoError(t, err)
-			plan = statesOf(compile())
+			plan = saved.Plan(compile())
 			state, err := plan.Thaw(frozen)
 			require.NoError(t, err)
 			d = state.(*check.State).Keyed(check.Options{})

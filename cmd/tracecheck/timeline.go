@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/source"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -25,7 +26,7 @@ type timelineFlags struct {
 	nodes    []string // NAME=FILE
 }
 
-func newTimeline() *cobra.Command {
+func newTimeline(in *interrupt) *cobra.Command {
 	var f timelineFlags
 	c := &cobra.Command{
 		Use:   "timeline FILE…",
@@ -44,7 +45,7 @@ the logs of some servers are missing.
 many elections, you get a strip of who led when, and one row for each storm; --all shows every row.`,
 		Example: `  tracecheck timeline n1.log n2.log n3.log
   tracecheck timeline --from 05:38:30 --to 05:39:10 logs/`,
-		RunE: func(c *cobra.Command, args []string) error { return f.run(c, args) },
+		RunE: func(c *cobra.Command, args []string) error { return f.run(in, c, args) },
 	}
 	fl := c.Flags()
 	fl.StringVarP(&f.reader.adapter, "adapter", "a", "", "the adapter that reads the traces (default: detected from the first lines)")
@@ -72,7 +73,7 @@ func unicodeTerminal() bool {
 	return true
 }
 
-func (f *timelineFlags) run(c *cobra.Command, args []string) error {
+func (f *timelineFlags) run(in *interrupt, c *cobra.Command, args []string) error {
 	if len(args)+len(f.nodes) == 0 {
 		return exit{2, errors.New("timeline needs a file, a folder, or - for standard input")}
 	}
@@ -87,22 +88,28 @@ func (f *timelineFlags) run(c *cobra.Command, args []string) error {
 	if o.To, err = report.ReadBound(f.to); err != nil {
 		return exit{2, fmt.Errorf("--to: %w", err)}
 	}
-	servers, err := (&checkFlags{nodes: f.nodes}).nodeNames(args)
+	how := check.Options{Adapter: given, Groups: f.groups, Options: replay.Options{MaxFindings: check.MaxFindings}}
+	if how.Servers, err = serverNames(f.nodes); err != nil {
+		return err
+	}
+	tellAboutInput(&how, c.ErrOrStderr())
+	ctx := in.listen()
+	batch, done, err := gather(ctx, slices.Sorted(slices.Values(args)), source.Settings{Stdin: c.InOrStdin()}, how)
 	if err != nil {
 		return err
 	}
-	for path := range servers {
-		if !slices.Contains(args, path) {
-			args = append(args, path)
+	defer done()
+	var reports []*report.Report
+	for results, err := range batch.Run(ctx, nil) {
+		if err != nil {
+			return failure(err)
+		}
+		for _, result := range results {
+			reports = append(reports, result.Report)
 		}
 	}
-	slices.Sort(args)
-	reports, err := check.Files(args, check.Options{
-		Adapter: given, Groups: f.groups, Servers: servers, Options: replay.Options{MaxFindings: check.MaxFindings},
-		Apart: func(why string) { report.Fprintf(c.ErrOrStderr(), apartMessage, why) },
-	})
-	if err != nil {
-		return exit{3, err}
+	if ctx.Err() != nil && !batch.Live() {
+		return exit{code: 130}
 	}
 	code := 0
 	for k, r := range reports {

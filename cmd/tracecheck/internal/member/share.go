@@ -1,4 +1,4 @@
-package main
+package member
 
 import (
 	"cmp"
@@ -17,6 +17,7 @@ import (
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
 	"github.com/tracecheck/tracecheck/checkpoint/freeze"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/metrics"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/topic"
 )
@@ -24,11 +25,12 @@ import (
 // share is one partition of a topic, while this member of the consumer group owns it. It has a
 // trace for each key. Each continues from its saved state, and is saved for the next owner.
 type share struct {
-	run    *groupRun
-	number int
-	given  *check.Choice // nil if the first record of a key chooses the adapter
-	states *freeze.Plan
-	kept   *checkpoint.Partition
+	run     *groupRun
+	number  int
+	given   *check.Choice // nil if the first record of a key chooses the adapter
+	states  *freeze.Plan
+	kept    *checkpoint.Partition
+	metrics *metrics.Trace // nil if none are served
 
 	saving sync.Mutex // one save at a time
 	saved  uint64     // the floor: the states of all keys are saved up to this offset
@@ -41,10 +43,10 @@ type share struct {
 
 	// The keys in memory, see idle.go.
 	active       map[string]*keyed
-	recent       list.List // of *keyed, least recently used first
-	size, budget int       // bytes that they take, and may take
-	idle         snapshot  // the counters of all other keys
-	buffer       []byte    // reused for freezing
+	recent       list.List        // of *keyed, least recently used first
+	size, budget int              // bytes that they take, and may take
+	idle         metrics.Snapshot // the counters of all other keys
+	buffer       []byte           // reused for freezing
 }
 
 // skippedRecords counts the records of a partition that belong to no trace. It is saved with the floor.
@@ -125,8 +127,8 @@ func (s *share) read(ctx context.Context) error {
 	if s.kept.Begun {
 		from.Offset = int64(s.next)
 	}
-	u := s.run.url
-	p, err := u.client.Open(ctx, s.number, from, u.follow)
+	u := s.run.Topic
+	p, err := u.Client.Open(ctx, s.number, from, u.Follow)
 	switch {
 	case ctx.Err() != nil:
 		return nil // the partition is not ours any more
@@ -135,7 +137,7 @@ func (s *share) read(ctx context.Context) error {
 	case err != nil:
 		return err
 	}
-	src := ingest.NewFeed(p, u.name(s.number), 0)
+	src := ingest.NewFeed(p, u.Partition(s.number), 0)
 	var rec ingest.Record
 	for src.Next(&rec) {
 		if err := s.take(&rec); err != nil {
@@ -182,8 +184,8 @@ func (s *share) begin(rec *ingest.Record) (*keyed, error) {
 		return nil, nil
 	}
 	key := string(rec.Key)
-	title := fmt.Sprintf("%s key %q", s.run.url.name(s.number), key)
-	k := s.activate(key, check.NewKeyed(a, title, s.run.reported()), 0, newKeySize)
+	title := fmt.Sprintf("%s key %q", s.run.Topic.Partition(s.number), key)
+	k := s.activate(key, check.NewKeyed(a, title, s.run.options), 0, newKeySize)
 	if s.kept.Lost(key) {
 		err = k.Take(&ingest.Record{Ref: rec.Ref, Flaws: ingest.Lost, Aside: "the saved state of this key is damaged, so its earlier records are missing"})
 	}
@@ -202,27 +204,22 @@ func (s *share) line(k *keyed, rec *ingest.Record) error {
 	return k.Take(rec)
 }
 
-// measure updates the metrics of the partition. A group without a name is labelled with its key.
-func (s *share) measure(m *traceMetrics) {
-	if !m.asked.Load() && time.Since(m.last) < measuredEvery {
-		return
-	}
+// measure returns the metrics of the partition. A group without a name is labelled with its key.
+func (s *share) measure() *metrics.Snapshot {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	m.last = time.Now()
-	next := new(s.idle)
-	next.trace, next.read, next.broken = s.run.url.name(s.number), s.took, slices.Clone(s.idle.broken)
+	next := s.idle.Continued(s.run.Topic.Partition(s.number), s.took)
 	for why, n := range s.skippedRecords.Count {
 		if why == whyUnknown {
-			next.unrecognised += n
+			next.Skipped(0, n)
 		} else {
-			next.ignored += n
+			next.Skipped(n, 0)
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(s.active)) {
-		next.add(s.active[key].Driver, key)
+		next.Add(s.active[key].Driver, key)
 	}
-	m.publish(next)
+	return next
 }
 
 // maintainEvery is how often a share checks whether a snapshot or a save is due.
@@ -239,10 +236,10 @@ func (s *share) maintain(ctx context.Context, gen *kafka.Generation) error {
 			return nil
 		case <-tick.C:
 		}
-		if s.run.metrics != nil && s.number < len(s.run.metrics.traces) {
-			s.measure(s.run.metrics.trace(s.number))
+		if s.metrics != nil && s.metrics.Due() {
+			s.metrics.Publish(s.measure())
 		}
-		if time.Since(saved) < s.run.url.save {
+		if time.Since(saved) < s.run.Topic.Save {
 			continue
 		}
 		if err := s.saveAndCommit(gen); err != nil {
@@ -261,7 +258,7 @@ func (s *share) saveAndCommit(gen *kafka.Generation) error {
 	if err := s.save(); err != nil {
 		return err
 	}
-	_ = gen.CommitOffsets(map[string]map[int]int64{s.run.url.client.Topic: {s.number: int64(s.saved)}})
+	_ = gen.CommitOffsets(map[string]map[int]int64{s.run.Topic.Client.Topic: {s.number: int64(s.saved)}})
 	return nil
 }
 
@@ -285,4 +282,16 @@ func (s *share) save() error {
 	}
 	s.saved = floor
 	return nil
+}
+
+// reading returns how one partition is read and saved. Partitions are checked in parallel, so each
+// needs its own compiled specification.
+func (g *groupRun) reading() (given *check.Choice, plan *freeze.Plan, form checkpoint.Form, err error) {
+	if g.options.Spec == nil {
+		return g.options.Adapter, g.states, g.form, nil
+	}
+	if given, err = g.options.Spec.Choice(nil); err == nil {
+		plan, form, err = g.Saved.Form(given)
+	}
+	return given, plan, form, err
 }

@@ -1,4 +1,4 @@
-package main
+package member
 
 import (
 	"fmt"
@@ -7,17 +7,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/saved"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
 
 // tally sums up the reports of many keys.
 type tally struct {
-	partitions, keys, empty                       int
+	partitions, keys                              int
 	verdicts                                      map[replay.Verdict]int
 	read, checked, ignored, unrecognised, damaged uint64
 	broken                                        []*report.Report // the first few reports with a violation or an alarm
-	before                                        storedViolations // known only from earlier runs
+	before                                        saved.Violations // known only from earlier runs
 }
 
 // listed is how many traces with a violation are named.
@@ -25,10 +26,7 @@ const listed = 20
 
 func (t *tally) add(r *report.Report) {
 	t.keys++
-	if r.Empty() {
-		t.empty++
-	}
-	t.before.dropKnown(r)
+	t.before.DropKnown(r)
 	v := r.Summary.Verdict
 	if t.verdicts[v]++; (v == replay.Violation || v == replay.Alarm) && len(t.broken) < listed {
 		t.broken = append(t.broken, r)
@@ -42,7 +40,7 @@ func (t *tally) add(r *report.Report) {
 }
 
 // write prints the summary of all keys.
-func (t *tally) write(w io.Writer, u *topicURL) error {
+func (t *tally) write(w io.Writer, topic string) error {
 	var verdicts []string
 	for _, v := range []replay.Verdict{replay.Conforms, replay.Violation, replay.Alarm, replay.Loss, replay.Inconclusive, replay.DamagedInput} {
 		if n := t.verdicts[v]; n > 0 {
@@ -53,7 +51,7 @@ func (t *tally) write(w io.Writer, u *topicURL) error {
 	if t.keys == 0 {
 		verdicts = []string{"nothing could be checked"}
 	}
-	report.Fprintf(&out, "%s: %s of %s: %s\n", u.base, plural(t.keys, "key"), plural(t.partitions, "partition"), strings.Join(verdicts, ", "))
+	report.Fprintf(&out, "%s: %s of %s: %s\n", topic, plural(t.keys, "key"), plural(t.partitions, "partition"), strings.Join(verdicts, ", "))
 	report.Fprintf(&out, "  records %d read = %d checked + %d ignored + %d unrecognised + %d damaged\n",
 		t.read, t.checked, t.ignored, t.unrecognised, t.damaged)
 	for _, r := range t.broken {

@@ -1,4 +1,4 @@
-package main
+package source
 
 import (
 	"crypto/tls"
@@ -12,6 +12,9 @@ import (
 
 	"github.com/segmentio/kafka-go/sasl/plain"
 	"github.com/segmentio/kafka-go/sasl/scram"
+	"github.com/twmb/franz-go/pkg/kgo"
+	franzplain "github.com/twmb/franz-go/pkg/sasl/plain"
+	franzscram "github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"github.com/tracecheck/tracecheck/ingest/topic"
 )
@@ -142,4 +145,21 @@ func properties(text string) map[string]string {
 		}
 	}
 	return values
+}
+
+// options returns the settings as options for franz-go.
+func (a access) options() (opts []kgo.Opt) {
+	if a.tls != nil {
+		opts = append(opts, kgo.DialTLSConfig(a.tls))
+	}
+	s := franzscram.Auth{User: a.user, Pass: a.password}
+	switch a.mechanism {
+	case "PLAIN":
+		opts = append(opts, kgo.SASL(franzplain.Auth{User: a.user, Pass: a.password}.AsMechanism()))
+	case "SCRAM-SHA-256":
+		opts = append(opts, kgo.SASL(s.AsSha256Mechanism()))
+	case "SCRAM-SHA-512":
+		opts = append(opts, kgo.SASL(s.AsSha512Mechanism()))
+	}
+	return opts
 }

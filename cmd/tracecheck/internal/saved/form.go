@@ -1,4 +1,5 @@
-package main
+// Package saved keeps the states of checks between runs, and the findings that they have printed.
+package saved
 
 import (
 	"fmt"
@@ -22,22 +23,31 @@ import (
 // and neither does the text of the settings. A change of meaning is one of the [upgrade.Steps].
 const stateVersion = 2
 
-// stateForm returns how a run with these flags saves its states. given may be nil.
-func (f *checkFlags) stateForm(given *check.Choice) (plan *freeze.Plan, form checkpoint.Form, err error) {
+// Settings are the flags that give a state its meaning. A state that was saved with others is not used.
+type Settings struct {
+	Mapping  string // the path of the mapping file; may be empty
+	Adapter  string // as named by -a; may be empty
+	GroupKey string
+	Options  check.Options
+}
+
+// Form returns how a run saves its states. given is the adapter that the flags ask for; it may be nil.
+func (s Settings) Form(given *check.Choice) (plan *freeze.Plan, form checkpoint.Form, err error) {
 	var mapping []byte
-	if f.reader.mapping != "" {
-		if mapping, err = os.ReadFile(f.reader.mapping); err != nil {
+	if s.Mapping != "" {
+		if mapping, err = os.ReadFile(s.Mapping); err != nil {
 			return nil, form, err
 		}
 	}
-	plan = statesOf(given)
+	plan = Plan(given)
+	o := &s.Options
 	settings := fmt.Appendf(nil, "%d %q %q %q %q %q %q %v %d",
-		stateVersion, mapping, f.reader.adapter, f.reader.groupKey, f.only, f.skip, f.groups, f.complete, f.max)
-	if f.specification != nil {
-		settings = append(settings, f.specification.Digest()...)
+		stateVersion, mapping, s.Adapter, s.GroupKey, o.Only, o.Skip, o.Groups, o.Complete, o.MaxFindings)
+	if o.Spec != nil {
+		settings = append(settings, o.Spec.Digest()...)
 	}
 	form = checkpoint.Form{Settings: settings, Layout: plan.Layout(), Upgrader: plan.Upgrader}
-	if f.specification == nil {
+	if o.Spec == nil {
 		old := format1.Mapping{Text: mapping}
 		if mapping != nil {
 			old.Name = given.Adapter.Name
@@ -47,8 +57,8 @@ func (f *checkFlags) stateForm(given *check.Choice) (plan *freeze.Plan, form che
 	return plan, form, nil
 }
 
-// statesOf returns the plan for freezing the states of traces that a built-in adapter reads, or the given one.
-func statesOf(given *check.Choice) *freeze.Plan {
+// Plan returns the plan for freezing the states of traces that a built-in adapter reads, or the given one.
+func Plan(given *check.Choice) *freeze.Plan {
 	statics := freeze.Statics{"kraft.New": kraft.New}
 	kinds := []any{&spec.Machine{}, &kraft.Action{}, &ledger.Event{}, kraft.New(&spec.Book{})}
 	for _, inv := range invariants.All {
@@ -80,16 +90,4 @@ func statesOf(given *check.Choice) *freeze.Plan {
 	}
 	p.Steps = upgrade.Steps
 	return p
-}
-
-// reading returns how one partition is read and saved. Partitions are checked in parallel, so each
-// needs its own compiled specification.
-func (g *groupRun) reading() (given *check.Choice, plan *freeze.Plan, form checkpoint.Form, err error) {
-	if g.specification == nil {
-		return g.given, g.states, g.form, nil
-	}
-	if given, err = g.specification.Choice(nil); err == nil {
-		plan, form, err = g.stateForm(given)
-	}
-	return given, plan, form, err
 }

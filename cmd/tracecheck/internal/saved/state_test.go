@@ -1,4 +1,4 @@
-package main
+package saved
 
 import (
 	"bytes"
@@ -21,14 +21,14 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-var states = sync.OnceValue(func() *freeze.Plan { return statesOf(nil) })
+var states = sync.OnceValue(func() *freeze.Plan { return Plan(nil) })
 
 // TestStateGoesOn: a trace whose state is frozen and thawed now and then, as if each
 // part of it were checked by another process, has the report of one that is checked
 // in one go. All samples of files of lines are such traces.
 func TestStateGoesOn(t *testing.T) {
 	seen := map[string]int{}
-	require.NoError(t, filepath.WalkDir("../../samples", func(path string, e fs.DirEntry, err error) error {
+	require.NoError(t, filepath.WalkDir("../../../../samples", func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() || !isTraceFile(path) {
 			return err
 		}
@@ -40,7 +40,7 @@ func TestStateGoesOn(t *testing.T) {
 			return nil // a file that is read with others
 		}
 		seen[a.Name]++
-		name, _ := filepath.Rel("../../samples", path)
+		name, _ := filepath.Rel("../../../../samples", path)
 		t.Run(name, func(t *testing.T) {
 			start := func() *check.Keyed {
 				return check.NewKeyed(a, name, check.Options{Options: replay.Options{MaxFindings: 20}})
@@ -97,7 +97,7 @@ func thawed(t *testing.T, d *check.Keyed) *check.Keyed {
 // TestStateWithGroupKey: the state of a trace whose lines name their cluster knows these names.
 func TestStateWithGroupKey(t *testing.T) {
 	a := etcdraft.Keyed("test")
-	plan := statesOf(&check.Choice{Adapter: a})
+	plan := Plan(&check.Choice{Adapter: a})
 	d := check.NewKeyed(&check.Choice{Adapter: a}, "", check.Options{})
 	for _, test := range []string{"TestA", "TestB", "TestA"} {
 		line := fmt.Sprintf(`{"test":%q,"tag":"trace","event":{"name":"Ready","nid":"1","log":3}}`, test)
@@ -113,7 +113,7 @@ func TestStateWithGroupKey(t *testing.T) {
 
 // BenchmarkState is what writing and reading the state of one group costs.
 func BenchmarkState(b *testing.B) {
-	path := "../../samples/etcd-raft/membership/trace.ndjson"
+	path := "../../../../samples/etcd-raft/membership/trace.ndjson"
 	if _, err := os.Stat(path); err != nil {
 		b.Skip(err)
 	}

@@ -1,4 +1,4 @@
-package main
+package saved
 
 import (
 	"bytes"
@@ -12,9 +12,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// reportOnce prints a finding and stores it, unless an earlier process has. Detail
+// ReportOnce prints a finding and stores it, unless an earlier process has. Detail
 // distinguishes it from other findings at the same position.
-func reportOnce(p *checkpoint.Partition, detail string, r *report.Report, f *report.Finding, print func(*report.Report, *report.Finding) error) error {
+func ReportOnce(p *checkpoint.Partition, detail string, r *report.Report, f *report.Finding, print func(*report.Report, *report.Finding) error) error {
 	if f.Server != spec.Nil {
 		g := r.Groups.List[f.Group]
 		detail = fmt.Sprintf("%q %q %q", detail, g.Name, g.NameOf(f.Server))
@@ -29,16 +29,17 @@ func reportOnce(p *checkpoint.Partition, detail string, r *report.Report, f *rep
 	})
 }
 
-// storedViolations are the violations that earlier runs reported, by trace. They count in the
+// Violations are the violations that earlier runs reported, by trace. They count in the
 // verdict even if the state that knew of them is gone, for example after an upgrade.
-type storedViolations map[string][]storedViolation
+type Violations map[string][]storedViolation
 
 type storedViolation struct {
 	rule string
 	line uint64
 }
 
-func (s storedViolations) read(p *checkpoint.Partition) {
+// Read adds those of a partition.
+func (s Violations) Read(p *checkpoint.Partition) {
 	for _, r := range p.Findings {
 		v := gjson.GetManyBytes(r.Value, "class", "trace", "rule.id", "position.line")
 		if class, trace := v[0].Str, v[1].Str; class == "violation" || class == "alarm" {
@@ -47,15 +48,17 @@ func (s storedViolations) read(p *checkpoint.Partition) {
 	}
 }
 
-// dropKnown removes the violations that a report includes, as a finding or as its repeat. The report
+// DropKnown removes the violations that a report includes, as a finding or as its repeat. The report
 // decides about those, because later lines may have withdrawn them.
-func (s storedViolations) dropKnown(r *report.Report) {
-	s[r.Trace] = slices.DeleteFunc(s[r.Trace], func(v storedViolation) bool {
-		return slices.ContainsFunc(r.Findings, func(f *report.Finding) bool {
-			return f.Rule.ID == v.rule && f.Pos.Line <= v.line && v.line <= max(f.Pos.Line, f.Last.Line)
-		})
-	})
+func (s Violations) DropKnown(r *report.Report) {
+	s[r.Trace] = slices.DeleteFunc(s[r.Trace], func(v storedViolation) bool { return v.among(r.Findings) })
 	if len(s[r.Trace]) == 0 {
 		delete(s, r.Trace)
 	}
+}
+
+func (v storedViolation) among(findings []*report.Finding) bool {
+	return slices.ContainsFunc(findings, func(f *report.Finding) bool {
+		return f.Rule.ID == v.rule && f.Pos.Line <= v.line && v.line <= max(f.Pos.Line, f.Last.Line)
+	})
 }

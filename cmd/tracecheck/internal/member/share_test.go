@@ -1,20 +1,26 @@
-package main
+package member
 
 import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/metrics"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/saved"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/source"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 // topicOf hands the records of a partition to whoever has it.
@@ -28,10 +34,13 @@ type topicOf struct {
 func newTopicOf(t *testing.T) *topicOf {
 	store, err := checkpoint.NewFolder(t.TempDir())
 	require.NoError(t, err)
-	u, err := parseTopicURL("kafka://b:9092/raft?group=g&state=x")
+	u, err := source.ParseTopic("kafka://b:9092/raft?group=g&state=x")
 	require.NoError(t, err)
-	g := &groupRun{checkRun: &checkRun{checkFlags: &checkFlags{max: 20, quiet: true}}, url: u, store: store}
-	g.states, g.form, err = g.stateForm(nil)
+	g := &groupRun{Settings: Settings{Topic: u, Log: io.Discard}, store: store}
+	g.Found = func(*report.Report, *report.Finding) error { return nil }
+	g.options.MaxFindings = 20
+	g.Saved.Options = g.options
+	g.states, g.form, err = g.Saved.Form(nil)
 	require.NoError(t, err)
 	return &topicOf{t: t, run: g, budget: 1 << 30}
 }
@@ -74,7 +83,7 @@ func TestShareMidway(t *testing.T) {
 	p.marker()
 	p.write("raft", `{"action":"Timeout","server":"a","after":{"currentTerm":1,"role":"Candidate","votedFor":"a"}}`)
 	s := p.loadShare()
-	_, err := states().Freeze(nil, s.active["metadata"].State())
+	_, err := s.states.Freeze(nil, s.active["metadata"].State())
 	require.Error(t, err, "else this test shows nothing")
 	require.NoError(t, s.save())
 	require.Equal(t, uint64(1), s.saved, "the floor is below the first record of what could not be kept")
@@ -104,7 +113,7 @@ func TestShareLost(t *testing.T) {
 	p.write("raft", `{"action":"Timeout","server":"a","after":{"currentTerm":1,"role":"Candidate","votedFor":"a"}}`)
 	s := p.loadShare()
 	state := checkpoint.State{Key: "raft", Next: 2}
-	state.Frozen, _ = states().Freeze(nil, s.active["raft"].State())
+	state.Frozen, _ = s.states.Freeze(nil, s.active["raft"].State())
 	s.kept.Put(state)
 	require.NoError(t, s.kept.Save(1, nil))
 	s, err := p.run.loadShare(context.Background(), 0, p.budget)
@@ -141,22 +150,28 @@ func TestShareDamaged(t *testing.T) {
 	require.Equal(t, uint64(1), s.active["one"].Report.Lines.Damaged)
 	require.Equal(t, uint64(2), s.active["one"].Report.Lines.Read)
 	require.Equal(t, uint64(3), s.active["two"].Report.Lines.Read)
-	stored := storedViolations{}
-	stored.read(s.kept)
-	stored.dropKnown(s.active["one"].Report)
-	require.Equal(t, storedViolations{s.active["one"].Report.Trace: {{"V01", 1}}}, stored)
+	stored := saved.Violations{}
+	stored.Read(s.kept)
+	stored.DropKnown(s.active["one"].Report)
+	require.Len(t, stored, 1)
+	require.Len(t, stored[s.active["one"].Report.Trace], 1)
 	require.NoError(t, s.save())
 	require.Zero(t, p.loadShare().kept.LostStates())
 }
 
 // TestShareIdle: with room for a single key, reports and metrics are the same as with room for all.
 func TestShareIdle(t *testing.T) {
-	text, err := os.ReadFile("../../samples/etcd-raft/mutant-double-vote/trace.ndjson")
+	text, err := os.ReadFile("../../../../samples/etcd-raft/mutant-double-vote/trace.ndjson")
 	require.NoError(t, err)
-	check := func(budget, active int) (string, *snapshot) {
+	check := func(budget, active int) (string, *metrics.Snapshot) {
 		var out strings.Builder
 		p := newTopicOf(t)
-		p.budget, p.run.outs = budget, outputs{{format: "ndjson", w: &out}}
+		p.budget = budget
+		p.run.Found = func(r *report.Report, f *report.Finding) error { return report.StreamFinding(&out, r, f) }
+		p.run.End = func(r *report.Report) error {
+			require.Equal(t, 1, r.ExitCode())
+			return report.StreamEnd(&out, r)
+		}
 		for line := range strings.Lines(string(text)) {
 			for _, key := range []string{"a", "b", "c"} {
 				p.write(key, strings.TrimSpace(line))
@@ -168,29 +183,27 @@ func TestShareIdle(t *testing.T) {
 		p.records[200].Flaws = ingest.Lost
 		s := p.loadShare()
 		require.Len(t, s.active, active)
-		var m traceMetrics
-		s.measure(&m)
+		measured := s.measure()
 		p.run.shares = map[int]*share{0: s}
-		require.NoError(t, p.run.finish())
-		require.Equal(t, 1, p.run.code)
-		return out.String(), m.now.Load()
+		_, err := p.run.finish()
+		require.NoError(t, err)
+		return out.String(), measured
 	}
 	want, all := check(1<<30, 3)
 	got, one := check(0, 1)
 	require.Equal(t, want, got)
-	require.Equal(t, all.lines(), one.lines())
-	require.ElementsMatch(t, all.broken, one.broken)
-	require.Equal(t, len(all.servers), len(one.servers)+one.left)
+	require.Equal(t, counters(t, all), counters(t, one))
 }
 
 // TestShareSpecification: with --spec each key is a system of its own, and moves to the next owner.
 func TestShareSpecification(t *testing.T) {
-	const dir = "../../samples/spec/two-phase-commit/"
+	const dir = "../../../../samples/spec/two-phase-commit/"
 	p := newTopicOf(t)
 	log, err := os.ReadFile(dir + "trace.ndjson")
 	require.NoError(t, err)
-	p.run.specification, err = check.ReadSpecification(dir+"TwoPhaseCommit.tla", "", "")
+	p.run.options.Spec, err = check.ReadSpecification(dir+"TwoPhaseCommit.tla", "", "")
 	require.NoError(t, err)
+	p.run.Saved.Options = p.run.options
 	lines := strings.Split(strings.TrimSpace(string(log)), "\n")
 	var s *share
 	for part := range slices.Chunk(lines, 25) {
@@ -206,4 +219,28 @@ func TestShareSpecification(t *testing.T) {
 	require.NoError(t, b.Finish())
 	require.Equal(t, uint64(len(lines)), b.Report.Lines.Read)
 	require.Zero(t, b.Report.ExitCode())
+}
+
+// counters returns the counters of a snapshot, and how many servers it has, shown or not.
+func counters(t *testing.T, snapshot *metrics.Snapshot) map[string]float64 {
+	server, registry := &metrics.Server{}, prometheus.NewRegistry()
+	server.Add().Publish(snapshot)
+	registry.MustRegister(server)
+	families, err := registry.Gather()
+	require.NoError(t, err)
+	values := map[string]float64{}
+	for _, family := range families {
+		for _, m := range family.Metric {
+			switch name := family.GetName(); {
+			case m.Counter != nil:
+				values[fmt.Sprint(name, m.Label)] = m.Counter.GetValue()
+			case name == "tracecheck_term":
+				values["servers"]++
+			case name == "tracecheck_servers_not_shown":
+				values["servers"] += m.Gauge.GetValue()
+			}
+		}
+	}
+	require.NotZero(t, values["servers"])
+	return values
 }

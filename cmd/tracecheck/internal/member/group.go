@@ -1,9 +1,12 @@
-package main
+// Package member runs a check as a member of a Kafka consumer group. When a rebalance moves a partition, its new owner
+// continues from the saved states.
+package member
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"runtime/debug"
 	"slices"
@@ -12,25 +15,45 @@ import (
 	"time"
 
 	"github.com/segmentio/kafka-go"
-	"github.com/spf13/cobra"
 
+	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
 	"github.com/tracecheck/tracecheck/checkpoint/freeze"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/metrics"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/saved"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/source"
 	"github.com/tracecheck/tracecheck/ingest/topic"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// groupRun runs check as a member of a Kafka consumer group. When a rebalance moves a partition, its new owner
-// continues from the saved states.
+// Settings say what a member checks, and where its results go. The functions are called one at a time.
+type Settings struct {
+	Topic   *source.Topic
+	Saved   saved.Settings  // with the options of the check
+	Memory  int64           // the budget of the process, in bytes
+	Metrics *metrics.Server // nil if none are served
+
+	Found func(*report.Report, *report.Finding) error // for each finding that no member has reported yet
+	End   func(*report.Report) error                  // for each key, at the end
+	Log   io.Writer                                   // gets news of the consumer group, and the summary
+}
+
+// Outcome is what a member knows beyond the reports of its keys.
+type Outcome struct {
+	Earlier      bool // an earlier run found a violation that no report covers
+	Damaged      bool // a saved state was lost
+	Unrecognised bool // some records belong to no trace, because no adapter reads them
+}
+
+// groupRun is a member while it runs.
 type groupRun struct {
-	*checkRun
-	url   *topicURL
-	store checkpoint.Store
+	Settings
+	options check.Options
+	store   checkpoint.Store
 
 	states  *freeze.Plan
 	form    checkpoint.Form
-	version string     // of this build
 	loading sync.Mutex // one partition loads at a time, because that holds all its compressed states
 
 	ctx    context.Context // of the whole run
@@ -43,70 +66,32 @@ type groupRun struct {
 	crash  any            // the first panic
 }
 
-// groupIn returns the topic URL in args that has group=, or nil.
-func groupIn(args []string) (*topicURL, error) {
-	for _, arg := range args {
-		if !isTopic(arg) || isCluster(arg) {
-			continue
-		}
-		u, err := parseTopicURL(arg)
-		switch {
-		case err != nil:
-			return nil, exit{2, err}
-		case u.group != "" && len(args) > 1:
-			return nil, exit{2, fmt.Errorf("%s: with group=, pass one topic and nothing else", u.base)}
-		case u.group != "":
-			return u, nil
-		}
-	}
-	return nil, nil
-}
-
-// asMember replaces [checkFlags.run] for a consumer group.
-func (f *checkFlags) asMember(c *cobra.Command, u *topicURL) error {
-	switch {
-	case f.context > 0:
-		return exit{2, errors.New("--context does not work in a consumer group: neighbouring records belong to other traces")}
-	case len(f.nodes) > 0 || f.follow:
-		return exit{2, errors.New("--node and --follow are for files; a topic has follow=true")}
-	}
-	if f.specification != nil {
-		if _, err := f.specification.Choice(nil); err != nil {
-			return exit{2, err}
-		}
-	}
-	there, err := u.client.Partitions(context.Background())
-	if err != nil {
-		return exit{3, fmt.Errorf("%s: %w", u.base, err)}
-	}
-	return f.withOutputs(c, len(there), u.follow, func(r *checkRun) error { return r.group(u) })
-}
-
-// group checks the topic until an interrupt. Without follow=true, it stops at the end of the assigned partitions.
-func (r *checkRun) group(u *topicURL) error {
-	ctx, cancel := context.WithCancel(r.interrupt.ctx)
+// Run checks the topic until ctx is done. Without follow=true, it stops at the end of the assigned partitions.
+func Run(ctx context.Context, s Settings) (Outcome, error) {
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	store, err := u.store(ctx)
+	u := s.Topic
+	store, err := openStore(ctx, u)
 	if err != nil {
-		return exit{3, fmt.Errorf("%s: %w", u.base, err)}
+		return Outcome{}, fmt.Errorf("%s: %w", u.Name, err)
 	}
 	defer store.Close()
-	g := &groupRun{checkRun: r, url: u, store: store, version: version(), ctx: ctx, cancel: cancel, shares: make(map[int]*share)}
+	g := &groupRun{Settings: s, options: s.Saved.Options, store: store, ctx: ctx, cancel: cancel, shares: make(map[int]*share)}
 	defer g.release()
-	if g.states, g.form, err = r.stateForm(r.given); err != nil {
-		return exit{2, err}
+	if g.states, g.form, err = s.Saved.Form(g.options.Adapter); err != nil {
+		return Outcome{}, check.OptionError{Err: err}
 	}
 	// The code of the program takes memory too, which Go's limit does not count. A lower GOMEMLIMIT stays.
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), int64(r.memory)-codeSize)))
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), s.Memory-codeSize)))
 	members, err := kafka.NewConsumerGroup(kafka.ConsumerGroupConfig{
-		ID: u.group, Brokers: u.client.Brokers, Topics: []string{u.client.Topic},
-		Dialer:         &kafka.Dialer{ClientID: "tracecheck", Timeout: dialTimeout, DualStack: true, TLS: u.client.TLS, SASLMechanism: u.client.SASL},
-		SessionTimeout: u.session, HeartbeatInterval: u.session / 5, RebalanceTimeout: 6 * u.session, JoinGroupBackoff: time.Second,
+		ID: u.Group, Brokers: u.Client.Brokers, Topics: []string{u.Client.Topic},
+		Dialer:         &kafka.Dialer{ClientID: "tracecheck", Timeout: dialTimeout, DualStack: true, TLS: u.Client.TLS, SASLMechanism: u.Client.SASL},
+		SessionTimeout: u.Session, HeartbeatInterval: u.Session / 5, RebalanceTimeout: 6 * u.Session, JoinGroupBackoff: time.Second,
 		GroupBalancers:        []kafka.GroupBalancer{kafka.RangeGroupBalancer{}},
 		WatchPartitionChanges: true, StartOffset: kafka.FirstOffset,
 	})
 	if err != nil {
-		return exit{2, fmt.Errorf("%s: %w", u.base, err)}
+		return Outcome{}, check.OptionError{Err: fmt.Errorf("%s: %w", u.Name, err)}
 	}
 	g.generations(members)
 	members.Close() // waits until every partition is saved
@@ -114,7 +99,7 @@ func (r *checkRun) group(u *topicURL) error {
 		panic(g.crash)
 	}
 	if g.err != nil {
-		return exit{3, fmt.Errorf("%s: %w", u.base, g.err)}
+		return Outcome{}, fmt.Errorf("%s: %w", u.Name, g.err)
 	}
 	return g.finish()
 }
@@ -138,7 +123,7 @@ func (g *groupRun) generations(members *kafka.ConsumerGroup) {
 			var of kafka.Error
 			// An unknown member id or an old generation only means that we missed a rebalance.
 			if failed++; failed >= maxJoinAttempts || errors.As(err, &of) && !of.Temporary() && of != kafka.UnknownMemberId && of != kafka.IllegalGeneration {
-				g.fail(g.url.client.Plain(err))
+				g.fail(g.Topic.Client.Plain(err))
 				return
 			}
 			continue
@@ -154,7 +139,7 @@ const maxJoinAttempts = 10
 // generation starts a goroutine for each assigned partition. They run until the next rebalance.
 func (g *groupRun) generation(gen *kafka.Generation) {
 	var mine []int
-	for _, a := range gen.Assignments[g.url.client.Topic] {
+	for _, a := range gen.Assignments[g.Topic.Client.Topic] {
 		mine = append(mine, a.ID)
 	}
 	slices.Sort(mine)
@@ -165,8 +150,8 @@ func (g *groupRun) generation(gen *kafka.Generation) {
 		g.left[number] = true
 	}
 	g.mu.Unlock()
-	g.logf("generation %d of group %s: %s", gen.ID, g.url.group, partitions(mine))
-	if len(mine) == 0 && !g.url.follow {
+	g.logf("generation %d of group %s: %s", gen.ID, g.Topic.Group, partitions(mine))
+	if len(mine) == 0 && !g.Topic.Follow {
 		g.cancel()
 	}
 	for _, number := range mine {
@@ -179,7 +164,7 @@ func (g *groupRun) generation(gen *kafka.Generation) {
 					g.cancel()
 				}
 			}()
-			if err := g.hold(ctx, gen, number, int(g.memory)/activeShare/len(mine)); err != nil {
+			if err := g.hold(ctx, gen, number, int(g.Memory)/activeShare/len(mine)); err != nil {
 				g.fail(fmt.Errorf("partition %d: %w", number, err))
 			}
 		})
@@ -199,12 +184,9 @@ func partitions(numbers []int) string {
 
 // logf prints a message about the consumer group.
 func (g *groupRun) logf(format string, args ...any) {
-	if g.quiet {
-		return
-	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	report.Fprintf(g.stderr, "tracecheck: "+format+"\n", args...)
+	report.Fprintf(g.Log, "tracecheck: "+format+"\n", args...)
 }
 
 // fail records the first error and ends the run.
@@ -231,6 +213,10 @@ func (g *groupRun) hold(ctx context.Context, gen *kafka.Generation, number, budg
 	g.mu.Lock()
 	g.shares[number] = s
 	g.mu.Unlock()
+	if g.Metrics != nil {
+		s.metrics = g.Metrics.Add()
+		defer g.Metrics.Remove(s.metrics) // another member has the partition then
+	}
 	clock := make(chan error, 1)
 	go func() { clock <- s.maintain(ctx, gen) }()
 	err = s.read(ctx)
@@ -241,9 +227,6 @@ func (g *groupRun) hold(ctx context.Context, gen *kafka.Generation, number, budg
 	}
 	cancel()
 	err = errors.Join(err, <-clock, s.saveAndCommit(gen))
-	if g.metrics != nil && number < len(g.metrics.traces) {
-		g.metrics.trace(number).now.Store(nil) // another member has it now
-	}
 	return err
 }
 
@@ -269,7 +252,7 @@ func (g *groupRun) end(number int) {
 func (g *groupRun) print(r *report.Report, f *report.Finding) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.outs.found(r, f)
+	return g.Found(r, f)
 }
 
 // release forgets the partitions of a generation that has ended.
@@ -281,15 +264,13 @@ func (g *groupRun) release() {
 }
 
 // finish reports on the keys that this member owns at the end, including what earlier owners checked.
-func (g *groupRun) finish() error {
-	t := tally{verdicts: make(map[replay.Verdict]int), before: storedViolations{}}
+func (g *groupRun) finish() (out Outcome, err error) {
+	t := tally{verdicts: make(map[replay.Verdict]int), before: saved.Violations{}}
 	for _, number := range slices.Sorted(maps.Keys(g.shares)) {
 		s := g.shares[number]
 		t.partitions++
-		t.before.read(s.kept)
-		if s.kept.LostStates() > 0 {
-			g.code = report.Worse(g.code, 3)
-		}
+		t.before.Read(s.kept)
+		out.Damaged = out.Damaged || s.kept.LostStates() > 0
 		for why, n := range s.skippedRecords.Count {
 			t.read, t.ignored = t.read+n, t.ignored+n
 			if why == whyUnknown {
@@ -301,50 +282,33 @@ func (g *groupRun) finish() error {
 			return g.finishKey(k, &t)
 		})
 		if err != nil {
-			return err
+			return out, err
 		}
 	}
-	if len(t.before) > 0 {
-		g.code = report.Worse(g.code, 1)
-	}
-	if t.keys == t.empty {
-		g.code = report.Worse(g.code, report.ExitCode(replay.Inconclusive))
-	}
-	if g.strict && t.unrecognised > 0 {
-		g.code = report.Worse(g.code, 3)
-	}
-	if g.quiet {
-		return nil
-	}
-	return t.write(g.stderr, g.url)
+	out.Earlier = len(t.before) > 0
+	out.Unrecognised = t.unrecognised > 0
+	return out, t.write(g.Log, g.Topic.Name)
 }
 
-// finishKey reports on one key. The report stays in memory only if an output needs it later.
+// finishKey reports on one key.
 func (g *groupRun) finishKey(k *keyed, t *tally) error {
 	if err := k.Finish(); err != nil {
 		return err
 	}
 	r := k.Report
-	r.Strict, r.FailOn = g.strict, g.failOn
 	t.add(r)
-	if !r.Empty() || r.Strict {
-		g.code = report.Worse(g.code, r.ExitCode())
-	}
-	if !g.outs.streamed() {
-		g.reports = append(g.reports, r)
-	}
-	return g.outs.end(r)
+	return g.End(r)
 }
 
-// store opens the folder or topic of saved states.
-func (u *topicURL) store(ctx context.Context) (checkpoint.Store, error) {
-	name, is := strings.CutPrefix(u.state, "topic:")
-	if !is {
-		return checkpoint.NewFolder(u.state)
-	}
-	there, err := u.client.Partitions(ctx)
+// openStore opens the folder or topic of saved states.
+func openStore(ctx context.Context, u *source.Topic) (checkpoint.Store, error) {
+	there, err := u.Client.Partitions(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return checkpoint.NewTopic(ctx, &topic.Client{Brokers: u.client.Brokers, Topic: name, TLS: u.client.TLS, SASL: u.client.SASL}, len(there))
+	name, is := strings.CutPrefix(u.State, "topic:")
+	if !is {
+		return checkpoint.NewFolder(u.State)
+	}
+	return checkpoint.NewTopic(ctx, &topic.Client{Brokers: u.Client.Brokers, Topic: name, TLS: u.Client.TLS, SASL: u.Client.SASL}, len(there))
 }

@@ -1,4 +1,4 @@
-package main
+package member
 
 import (
 	"container/list"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/saved"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -36,8 +37,7 @@ const (
 // activate adds a key to those in memory.
 func (s *share) activate(key string, d *check.Keyed, next uint64, size int) *keyed {
 	k := &keyed{Keyed: d, key: key, next: next}
-	d.Report.Version = s.run.version
-	d.Found = func(f *report.Finding) error { return reportOnce(s.kept, key, d.Report, f, s.run.print) }
+	d.Found = func(f *report.Finding) error { return saved.ReportOnce(s.kept, key, d.Report, f, s.run.print) }
 	k.place, s.active[key] = s.recent.PushBack(k), k
 	s.resize(k, size)
 	return k
@@ -59,7 +59,7 @@ func (s *share) thaw(key string) (*keyed, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.activate(key, state.(*check.State).Keyed(s.run.reported()), was.Next, s.states.Size(was.Frozen)), nil
+	return s.activate(key, state.(*check.State).Keyed(s.run.options), was.Next, s.states.Size(was.Frozen)), nil
 }
 
 // use returns the trace of a key, which is active afterwards. It returns nil for a new key.
@@ -70,7 +70,7 @@ func (s *share) use(key []byte) (*keyed, error) {
 	}
 	k, err := s.thaw(string(key))
 	if k != nil {
-		s.idle.tally(k.Driver, -1)
+		s.idle.Tally(k.Driver, -1)
 	}
 	return k, err
 }
@@ -102,7 +102,7 @@ func (s *share) shrink() error {
 		if err := s.kept.Spill(k.key); err != nil {
 			return fmt.Errorf("moving an idle key out of memory: %w; set TMPDIR to a folder with free space, or raise --memory", err)
 		}
-		s.idle.tally(k.Driver, +1)
+		s.idle.Tally(k.Driver, +1)
 		s.drop(k)
 	}
 	return nil

@@ -1,4 +1,4 @@
-package main
+package source
 
 import (
 	"testing"
@@ -7,21 +7,32 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+func parseQuorumURL(arg string) (quorum, error) {
+	a, err := parse(arg)
+	if err != nil {
+		return quorum{}, err
+	}
+	return newQuorum(a)
+}
+
 func TestQuorumURL(t *testing.T) {
 	q, err := parseQuorumURL("kraft://a:9093,b:9094?follow=90s&keep=/var/x")
 	require.NoError(t, err)
-	require.Equal(t, quorumURL{name: "kraft://a:9093,b:9094", controllers: []string{"a:9093", "b:9094"}, follow: 90 * time.Second, keep: "/var/x"}, q)
+	require.Equal(t, "kraft://a:9093,b:9094", q.name)
+	require.Equal(t, []string{"a:9093", "b:9094"}, q.hosts)
+	require.Equal(t, 90*time.Second, q.follow)
+	require.Equal(t, "/var/x", q.options.Get("keep"))
 
 	t.Setenv(userVariable, "me")
 	t.Setenv(passwordVariable, "p@ss")
 	q, err = parseQuorumURL("kraft://a:9093?tls=true&sasl=plain")
 	require.NoError(t, err)
-	require.Equal(t, []string{"a:9093"}, q.controllers)
-	require.Len(t, q.options, 2, "SASL and TLS")
+	require.Equal(t, []string{"a:9093"}, q.hosts)
+	require.Len(t, q.access.options(), 2, "SASL and TLS")
 
 	q, err = parseQuorumURL("kraft://a:9093/?sasl=scram-sha-512")
 	require.NoError(t, err)
-	require.Len(t, q.options, 1)
+	require.Len(t, q.access.options(), 1)
 
 	_, err = parseQuorumURL("kraft://me:s3cret@a:9093?keep=x")
 	require.ErrorContains(t, err, passwordVariable)

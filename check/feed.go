@@ -1,0 +1,160 @@
+package check
+
+import (
+	"bytes"
+	"context"
+	"io"
+
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// feed reads one live input on a goroutine of its own, and hands its lines to the loop in live.go. It is a followed
+// file, a pipe, or a finished file that is checked together with those.
+type feed struct {
+	*input
+	tail  *ingest.Tail // nil unless the file is followed
+	split bool         // joined logs are taken apart
+	after uint64       // lines that an earlier run has read; the tail begins behind them
+
+	// These belong to the loop.
+	logs   map[string]*liveLog // by their prefix; that of an ordinary log is empty
+	order  []*liveLog          // the same, in the order of their first lines
+	passed int64               // bytes up to the end of the last line that was delivered
+	err    error               // why the reading has ended early
+}
+
+// delivery is the lines that a feed has read at once.
+type delivery struct {
+	from   *feed
+	lines  []fedLine
+	text   []byte // holds the lines
+	passed int64
+	ended  bool
+	err    error
+}
+
+// fedLine is a line, without the prefix that names its log.
+type fedLine struct {
+	prefix string
+	ingest.Record
+}
+
+// reading is a feed while its goroutine runs.
+type reading struct {
+	*feed
+	ctx  context.Context
+	from io.Reader
+	to   chan<- *delivery
+	next *delivery
+}
+
+// read delivers the lines of a feed until it ends or ctx is done. The last delivery says that it has ended.
+func (f *feed) read(ctx context.Context, to chan<- *delivery) {
+	r := &reading{feed: f, ctx: ctx, to: to, next: &delivery{from: f}}
+	src, err := r.open()
+	if err == nil {
+		r.lines(src)
+		err = src.Err()
+		src.Close()
+	}
+	r.next.ended, r.next.err = true, err
+	to <- r.next
+}
+
+func (r *reading) open() (*ingest.Source, error) {
+	switch {
+	case r.pipe != nil:
+		r.from = r.pipe
+	case r.tail != nil:
+		r.from = r.tail
+	default:
+		return ingest.Open(r.Path, 0)
+	}
+	if r.after > 0 {
+		return ingest.Continue(r, r.Name, r.after), nil
+	}
+	return ingest.NewReader(r, r.Name, 0)
+}
+
+// Read implements [io.Reader]. It first delivers the lines so far, because it may have to wait.
+func (r *reading) Read(p []byte) (int, error) {
+	r.deliver()
+	return r.from.Read(p)
+}
+
+// Missing implements [ingest.Gapped].
+func (r *reading) Missing(at int64) string {
+	if r.tail == nil {
+		return ""
+	}
+	return r.tail.Missing(at)
+}
+
+func (r *reading) lines(src *ingest.Source) {
+	var rec ingest.Record
+	next := func() bool { return src.Next(&rec) && r.ctx.Err() == nil } // an interrupt may have cut the line
+	joint := r.joint(src)
+	if joint == nil {
+		for next() {
+			r.add("", rec, src.Passed())
+		}
+		return
+	}
+	// The errors of Deal are those of its reader and of the function, and neither has any.
+	_ = joint.Deal(&lineByLine{next: next, rec: &rec}, func(l ingest.Dealt) error {
+		rec.Data = bytes.TrimSuffix(l.Text, []byte("\n"))
+		r.add(l.Server, rec, src.Passed())
+		return nil
+	})
+}
+
+// joint returns how the lines name their logs, or nil. It waits for a second line only if the first has a prefix.
+func (r *reading) joint(src *ingest.Source) *ingest.Joint {
+	if !r.split {
+		return nil
+	}
+	head := src.Head(sniffLines)
+	for len(head) == 1 && ingest.Prefixed(head[0]) && src.More(headSize) {
+		head = src.Head(sniffLines)
+	}
+	return ingest.JointOf(head)
+}
+
+// deliverySize is the most bytes of lines that wait for a delivery.
+const deliverySize = 64 << 10
+
+func (r *reading) add(prefix string, rec ingest.Record, passed int64) {
+	d := r.next
+	start := len(d.text)
+	d.text = append(d.text, rec.Data...) // if that moves the text, earlier lines keep the old one
+	rec.Data, rec.Parsed = d.text[start:len(d.text):len(d.text)], nil
+	d.lines, d.passed = append(d.lines, fedLine{prefix, rec}), passed
+	if len(d.text) >= deliverySize {
+		r.deliver()
+	}
+}
+
+func (r *reading) deliver() {
+	if len(r.next.lines) > 0 {
+		r.to <- r.next
+		r.next = &delivery{from: r.feed}
+	}
+}
+
+// lineByLine is a reader that never brings more than the rest of one line, so rec is the line that was read last.
+type lineByLine struct {
+	next func() bool
+	rec  *ingest.Record
+	line bytes.Buffer
+}
+
+func (l *lineByLine) Read(p []byte) (int, error) {
+	if l.line.Len() == 0 {
+		if !l.next() {
+			return 0, io.EOF
+		}
+		l.line.Write(l.rec.Data)
+		l.line.WriteByte('\n')
+	}
+	return l.line.Read(p)
+}

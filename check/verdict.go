@@ -1,0 +1,59 @@
+package check
+
+import (
+	"context"
+	"errors"
+
+	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// decide is the one place that gives a trace its verdict. The replay has said what the rules found, but it does not know
+// how much of the input it saw. readErr is why the input was not read to its end; nil if it was.
+func decide(r *report.Report, readErr error) {
+	s := r.Summary
+	if r.Adapter != "" && r.Against == "" {
+		s.Weigh(r.Lines.Checked, r.Lines.Unrecognised)
+	}
+	switch {
+	case r.Adapter == "" && errors.As(readErr, new(Unknown)):
+		s.Verdict = replay.Inconclusive
+	case r.Acquitted > 0:
+		s.Verdict = replay.Inconclusive
+	case s.Verdict == replay.Violation || s.Verdict == replay.Alarm:
+		// Damage prevents a pass, but never hides a violation or an alarm.
+	case r.Lines.Damaged > 0 || readErr != nil:
+		s.Verdict = replay.DamagedInput
+	}
+}
+
+// Unreadable returns the report for a trace that cannot be opened, or that no adapter reads.
+func Unreadable(name string, err error) *report.Report {
+	r := &report.Report{Tool: "tracecheck", Trace: name, Incomplete: err.Error(), Summary: &replay.Summary{}, Groups: &spec.Groups{}}
+	decide(r, err)
+	return r
+}
+
+// Acquit asks the built-in machine for a second opinion. If it accepts the trace, violations of the user's
+// specification become inconclusive. [Job.Run] has done that already.
+func (j *Job) Acquit(r *report.Report) {
+	s := r.Summary
+	if r.Against == "" || s.Verdict != replay.Violation || j.Path == "" || !j.Rereadable() {
+		return
+	}
+	builtIn, err := (&Job{Path: j.Path}).Run(context.Background(), Options{}, nil)
+	if err != nil || builtIn[0].Report.Summary.Verdict != replay.Conforms {
+		return
+	}
+	r.Acquitted = s.Violations
+	s.Open += s.Violations
+	s.Violations = 0
+	for _, f := range r.Findings {
+		if !f.Rule.Quality() {
+			f.Open, f.Doubtful = true, true
+			f.Help = "the built-in machine accepts this trace, so the specification is wrong here, and not the system"
+		}
+	}
+	decide(r, nil)
+}

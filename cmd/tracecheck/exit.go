@@ -1,0 +1,78 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+// exit is an error with its exit status. If err is nil, the problem is already reported.
+type exit struct {
+	code int
+	err  error
+}
+
+func (e exit) Error() string {
+	if e.err == nil {
+		return fmt.Sprintf("exit status %d", e.code)
+	}
+	return e.err.Error()
+}
+
+func (e exit) Unwrap() error { return e.err }
+
+// failure gives an error its exit status: 2 for the command line, and 3 for the input.
+func failure(err error) error {
+	switch {
+	case errors.As(err, new(exit)):
+		return err
+	case errors.As(err, new(check.OptionError)):
+		return exit{2, err}
+	}
+	return exit{3, err}
+}
+
+// status holds all that decides the exit status of check.
+type status struct {
+	worst   []*report.Report // the reports that decide so far
+	earlier bool             // an earlier run has found a violation that no report covers
+	damaged bool             // something besides the traces could not be read or saved
+}
+
+// add counts a finished trace. It keeps only one report for each exit status, because a topic may have millions of keys.
+func (s *status) add(r *report.Report) {
+	for _, kept := range s.worst {
+		if kept.ExitCode() == r.ExitCode() && kept.Empty() == r.Empty() {
+			return
+		}
+	}
+	s.worst = append(s.worst, r)
+}
+
+// exit is the one place that decides the exit status of check. A live check normally ends by SIGTERM, so its verdict
+// counts. After Ctrl-C, or if a signal cut a file short, the status is 130 unless something was found.
+func (s *status) exit(in *interrupt, endless bool) error {
+	inconclusive := report.ExitCode(replay.Inconclusive)
+	code := report.ExitCodeOf(s.worst)
+	if len(s.worst) == 0 {
+		code = inconclusive
+	}
+	if s.damaged {
+		code = report.Worse(code, report.ExitCode(replay.DamagedInput))
+	}
+	if s.earlier {
+		code = report.Worse(code, report.ExitCode(replay.Violation))
+	}
+	found := code != 0 && code != inconclusive
+	cutShort := in.requested.Load() && (!endless || in.ctrlC.Load())
+	if cutShort && !found {
+		code = 130
+	}
+	if code == 0 {
+		return nil
+	}
+	return exit{code: code}
+}

@@ -1,0 +1,83 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/source"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// gather turns the arguments of any command into jobs. Call done when they have run.
+func gather(ctx context.Context, args []string, s source.Settings, o check.Options) (b *check.Batch, done func(), err error) {
+	if len(o.Servers) > 0 && (o.Separate || slices.Contains(args, "-")) {
+		return nil, nil, exit{2, errors.New("--node names a file of a cluster; it cannot be used with --separate or standard input")}
+	}
+	for _, path := range slices.Sorted(maps.Keys(o.Servers)) {
+		if !slices.ContainsFunc(args, func(arg string) bool { return within(path, arg) }) {
+			args = append(slices.Clip(args), path)
+		}
+	}
+	list, err := source.Resolve(ctx, args, s)
+	if err == nil {
+		b, err = check.Gather(ctx, list.Sources, o)
+	}
+	if err != nil {
+		list.Close()
+		return nil, nil, failure(err)
+	}
+	return b, func() {
+		b.Close()
+		list.Close()
+	}, nil
+}
+
+// within reports whether a path is a file or folder, or lies in it.
+func within(path, folder string) bool {
+	rel, err := filepath.Rel(folder, path)
+	return err == nil && filepath.IsLocal(rel)
+}
+
+// tellAboutInput prints what a check has to say about its input.
+func tellAboutInput(o *check.Options, stderr io.Writer) {
+	o.Note = func(text string) { report.Fprintf(stderr, "tracecheck: %s\n", text) }
+	o.Apart = func(why string) { o.Note("these files are not checked as one cluster: " + why) }
+}
+
+// decoder gets each line of a log with what its adapter has made of it.
+type decoder func(*ingest.Record, *spec.Action, adapters.Outcome) error
+
+// decodeLines reads one log as check does, but checks nothing. begin is called when the log is open.
+func decodeLines(in *interrupt, arg string, stdin io.Reader, given *check.Choice, begin func(*check.Trace) decoder) error {
+	ctx := in.listen()
+	o := check.Options{Adapter: given, Separate: true, OnlyLogs: true, DecodeOnly: true}
+	batch, done, err := gather(ctx, []string{arg}, source.Settings{Stdin: stdin, Live: true}, o)
+	if err != nil {
+		return err
+	}
+	defer done()
+	if n := len(batch.Jobs); n > 1 {
+		return exit{3, fmt.Errorf("%s is one of %d logs; name one file, or one partition with partition=", batch.Jobs[0].Title(), n)}
+	}
+	for results, err := range batch.Run(ctx, func(p check.Pass) { p.Watch(check.Watcher{Decoded: begin(p.Trace)}) }) {
+		if err == nil {
+			err = results[0].Err
+		}
+		if err != nil {
+			return failure(err)
+		}
+	}
+	if ctx.Err() != nil && !batch.Live() {
+		return exit{code: 130}
+	}
+	return nil
+}

@@ -1,0 +1,123 @@
+package metrics
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/internal/former"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+var (
+	linesDesc      = prometheus.NewDesc("tracecheck_lines_total", "Lines read, by outcome.", []string{"trace", "verdict"}, nil)
+	violationsDesc = prometheus.NewDesc("tracecheck_violations_total", "Violations and alarms found, by rule.", []string{"trace", "rule"}, nil)
+	qualityDesc    = prometheus.NewDesc("tracecheck_quality_findings_total", "Findings about the trace itself, by rule.", []string{"trace", "rule"}, nil)
+	openDesc       = prometheus.NewDesc("tracecheck_inconclusive_total", "Findings that are violations only if no line is missing, by rule.", []string{"trace", "rule"}, nil)
+	doubtfulDesc   = prometheus.NewDesc(former.DoubtfulTotal, "The sum of tracecheck_inconclusive_total.", []string{"trace"}, nil)
+	waitingDesc    = prometheus.NewDesc(former.ViolationsWaiting, "Always 0: a violation counts at once.", []string{"trace", "rule"}, nil)
+	groupsDesc     = prometheus.NewDesc("tracecheck_groups", "Raft groups seen.", []string{"trace"}, nil)
+	lagDesc        = prometheus.NewDesc("tracecheck_lag_bytes", "Bytes of a followed file that are yet to be read.", []string{"trace"}, nil)
+	lastDesc       = prometheus.NewDesc("tracecheck_last_line_timestamp_seconds", "When the last line was read.", []string{"trace"}, nil)
+	lostDesc       = prometheus.NewDesc("tracecheck_gaps_total", "How often lines or records were lost, or may have been.", []string{"trace"}, nil)
+	unreadableDesc = prometheus.NewDesc("tracecheck_unreadable_files", "1 while a followed file cannot be read, else 0.", []string{"trace"}, nil)
+	termDesc       = prometheus.NewDesc("tracecheck_term", "The current term (KRaft: epoch) of a server, as last shown.", []string{"trace", "group", "server"}, nil)
+	commitDesc     = prometheus.NewDesc("tracecheck_commit_index", "The commit index (KRaft: high watermark) of a server, as last shown.", []string{"trace", "group", "server"}, nil)
+	leftDesc       = prometheus.NewDesc("tracecheck_servers_not_shown", "Servers without series of their own, because there are too many.", []string{"trace"}, nil)
+)
+
+// Describe implements [prometheus.Collector].
+func (s *Server) Describe(to chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{linesDesc, violationsDesc, qualityDesc, openDesc, doubtfulDesc, waitingDesc, groupsDesc, lagDesc, lastDesc, lostDesc, unreadableDesc, termDesc, commitDesc, leftDesc} {
+		to <- d
+	}
+}
+
+// Collect implements [prometheus.Collector].
+func (s *Server) Collect(to chan<- prometheus.Metric) {
+	seen := map[string]bool{} // a file that is given twice appears once
+	s.mu.Lock()
+	traces := slices.Clone(s.traces)
+	s.mu.Unlock()
+	for _, m := range traces {
+		m.asked.Store(true) // so that all answer at the same time
+	}
+	waited, cancel := context.WithTimeout(context.Background(), snapshotTimeout)
+	defer cancel()
+	for _, m := range traces {
+		select {
+		case <-m.fresh:
+		case <-waited.Done():
+		}
+		if now := m.now.Load(); now != nil && seen[now.trace] {
+			continue
+		} else if now != nil {
+			seen[now.trace] = true
+		}
+		m.collect(to)
+	}
+}
+
+// snapshotTimeout is how long a scrape waits for a new snapshot. A check that is blocked on its next record sends
+// none.
+const snapshotTimeout = 300 * time.Millisecond
+
+func (m *Trace) collect(to chan<- prometheus.Metric) {
+	now := m.now.Load()
+	if now == nil {
+		return // nothing was read yet
+	}
+	counter := func(d *prometheus.Desc, v uint64, labels ...string) {
+		to <- prometheus.MustNewConstMetric(d, prometheus.CounterValue, float64(v), append([]string{now.trace}, labels...)...)
+	}
+	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
+		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, append([]string{now.trace}, labels...)...)
+	}
+	counter(linesDesc, now.checked, "checked")
+	counter(linesDesc, now.ignored, "ignored")
+	counter(linesDesc, now.unrecognised, "unrecognised")
+	counter(linesDesc, now.damaged, "damaged")
+	var lost, doubtful uint64
+	for _, b := range now.broken {
+		if b.rule == adapters.RecordsMissing {
+			lost = b.sure
+		}
+		if b.rule.Quality() {
+			counter(qualityDesc, b.sure, b.rule.ID)
+			continue
+		}
+		doubtful += b.open
+		gauge(waitingDesc, 0, b.rule.ID)
+		if b.sure > 0 {
+			counter(violationsDesc, b.sure, b.rule.ID)
+		}
+		if b.open > 0 {
+			counter(openDesc, b.open, b.rule.ID)
+		}
+	}
+	gauge(groupsDesc, float64(now.groups))
+	gauge(lastDesc, float64(now.read.UnixMilli())/1000)
+	gauge(leftDesc, float64(now.left))
+	counter(lostDesc, lost)
+	counter(doubtfulDesc, doubtful)
+	for file, h := range now.files {
+		barred := 0.0
+		if h.Barred {
+			barred = 1
+		}
+		to <- prometheus.MustNewConstMetric(lagDesc, prometheus.GaugeValue, float64(h.Behind), report.Plain(file))
+		to <- prometheus.MustNewConstMetric(unreadableDesc, prometheus.GaugeValue, barred, report.Plain(file))
+	}
+	for _, s := range now.servers {
+		if s.state.Has&spec.HasTerm != 0 {
+			gauge(termDesc, float64(s.state.CurrentTerm), s.group, s.server)
+		}
+		if s.state.Has&spec.HasCommit != 0 {
+			gauge(commitDesc, float64(s.state.CommitIndex), s.group, s.server)
+		}
+	}
+}

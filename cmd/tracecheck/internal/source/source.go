@@ -1,0 +1,115 @@
+// Package source knows what an argument of the command means: a file, a folder, standard input, a topic, or a running
+// Kafka cluster.
+package source
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/check"
+)
+
+// Settings say how the arguments are read.
+type Settings struct {
+	Stdin  io.Reader
+	Follow bool // files and folders are followed
+	Live   bool // a pipe may never end
+}
+
+// List is the sources of the arguments.
+type List struct {
+	Sources []check.Source
+	folders []string // temporary, with the copies of running clusters
+}
+
+// Close deletes the copies of running clusters.
+func (l *List) Close() {
+	for _, folder := range l.folders {
+		os.RemoveAll(folder)
+	}
+}
+
+// wrong marks a mistake in the command line.
+func wrong(err error) error { return check.OptionError{Err: err} }
+
+// Resolve turns arguments into sources, and copies the running clusters among them. ctx ends that, and later the
+// reading of topics. Close the list also after an error.
+func Resolve(ctx context.Context, args []string, s Settings) (*List, error) {
+	l := &List{}
+	if i := slices.Index(args, "-"); i >= 0 && slices.Contains(args[i+1:], "-") {
+		return l, wrong(errors.New("standard input is named twice"))
+	}
+	for _, arg := range args {
+		var err error
+		switch kind := kindOf(arg); {
+		case s.Follow && (arg == "-" || kind == topicAddress):
+			name, _ := withoutSecrets(arg)
+			err = wrong(fmt.Errorf("--follow is for files; %s needs no flag: standard input is always followed, and a topic takes follow=true", name))
+		case arg == "-":
+			l.Sources = append(l.Sources, check.Source{Name: "<stdin>", Pipe: s.Stdin, Live: s.Live})
+		case kind == noAddress:
+			err = l.addPath(arg, s)
+		case kind == topicAddress:
+			err = l.addTopic(ctx, arg, len(args) == 1)
+		default:
+			err = l.addCluster(ctx, arg, s.Follow)
+		}
+		if err != nil {
+			return l, err
+		}
+	}
+	return l, nil
+}
+
+func (l *List) addPath(path string, s Settings) error {
+	live := s.Follow
+	if info, err := os.Stat(path); err == nil && !info.IsDir() && !info.Mode().IsRegular() {
+		if s.Follow && info.Mode()&os.ModeNamedPipe == 0 {
+			return wrong(fmt.Errorf("--follow: %s is not a file", path))
+		}
+		live = s.Live
+	}
+	l.Sources = append(l.Sources, check.Source{Path: path, Live: live})
+	return nil
+}
+
+// mirror is a running cluster that is copied into a folder, and checked there.
+type mirror interface {
+	read(ctx context.Context, folder string) error
+}
+
+// addCluster copies a running quorum or cluster.
+func (l *List) addCluster(ctx context.Context, arg string, follow bool) error {
+	a, err := parse(arg)
+	if err != nil {
+		return wrong(err)
+	}
+	if follow {
+		return wrong(fmt.Errorf("--follow: %s is not a log of lines", a.name))
+	}
+	var m mirror
+	if a.kind == quorumAddress {
+		m, err = newQuorum(a)
+	} else {
+		m, err = newCluster(a)
+	}
+	if err != nil {
+		return wrong(fmt.Errorf("%s: %w", a.name, err))
+	}
+	folder := a.options.Get("keep")
+	if folder == "" {
+		if folder, err = os.MkdirTemp("", "tracecheck"); err != nil {
+			return err
+		}
+		l.folders = append(l.folders, folder)
+	}
+	if err := m.read(ctx, folder); err != nil {
+		return fmt.Errorf("%s: %w", a.name, err)
+	}
+	l.Sources = append(l.Sources, check.Source{Path: folder})
+	return nil
+}
