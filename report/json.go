@@ -113,6 +113,7 @@ type findingDocument struct {
 	Allowed  string             `json:"allowed,omitempty"`
 	Or       string             `json:"or,omitempty"`
 	Help     string             `json:"help,omitempty"`
+	Caveat   string             `json:"caveat,omitempty"`
 	After    bool               `json:"afterViolation"`
 	Folded   int                `json:"folded"`
 	Last     *Position          `json:"last,omitempty"`
@@ -236,7 +237,7 @@ func (r *Report) finding(f *Finding) findingDocument {
 	d := findingDocument{
 		Rule:  ruleDocument{f.Rule.ID, f.Rule.Name, f.Rule.Statement, f.Rule.Cite},
 		Class: f.class(), Position: f.Pos, Message: f.Message, Step: f.Step, Before: f.Before,
-		Allowed: f.Allowed, Or: f.Otherwise(), Help: f.Help, After: f.After, Folded: f.Folded,
+		Allowed: f.Allowed, Or: f.Otherwise(), Help: f.Help, Caveat: f.Caveat, After: f.After, Folded: f.Folded,
 		Why: evidence(f.Why), Spans: [][2]int{},
 	}
 	if c := f.Condition; c != nil {

@@ -29,6 +29,9 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if f := r.spoiler(); f != nil && s.Verdict == replay.Inconclusive {
 		w.field("help", 100, f.Help)
 	}
+	if s.Verdict == replay.Inconclusive && s.Exercised < replay.MinRules && r.Setting != "" {
+		w.field("help", 100, "to log enough for a verdict, "+r.Setting)
+	}
 	mayLackLines := slices.ContainsFunc(r.Findings, func(f *Finding) bool { return f.Open && f.Unless == "" })
 	if mayLackLines && !s.Records() && !s.Spoilt && r.Against == "" {
 		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), and the answer is certain")

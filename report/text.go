@@ -69,6 +69,7 @@ func Text(out io.Writer, f *Finding, o TextOptions) error {
 	w.field("allowed", o.Width, f.Allowed)
 	w.field("or", o.Width, f.Otherwise())
 	w.field("help", o.Width, f.Help)
+	w.field("caution", o.Width, f.Caveat)
 	switch {
 	case f.After && f.Server == spec.Nil:
 		w.field("note", o.Width, "after an earlier violation, so this may be its consequence")

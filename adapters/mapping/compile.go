@@ -16,21 +16,26 @@ type Mapping struct {
 	Name, Title, Doc string
 	Enable           string // how to make the system write these lines
 	Cannot           string // what they do not show
+	Tested, Source   string // see [adapters.Adapter]
+	Setting          string // likewise
 	Tests            []Test
 
-	profile   spec.Profile
-	shows     spec.Facts
-	envelope  *pattern        // nil without an envelope, and for JSON
-	toTheEnd  bool            // the message is all that follows the envelope
-	json      map[string]text // gjson paths by name, such as "message": "msg"; nil for text logs
-	mark      words           // identifies the implementation's lines; if empty, all lines match
-	detect    []*pattern
-	sentinels []*pattern
-	rows      []*row                    // lines, then ignore; the first match wins
-	keywords  func() *adapters.Keywords // a line without any of them fits no row
-	first     uint64                    // the index of the first entry, as the log counts: 1, or 0
-	none      []string                  // the words for "no vote", such as "-1"
-	set       map[string]bool           // the names that some line remembers
+	profile     spec.Profile
+	shows       spec.Facts
+	envelope    *pattern        // nil without an envelope, and for JSON
+	toTheEnd    bool            // the message is all that follows the envelope
+	json        map[string]text // gjson paths by name, such as "message": "msg"; nil for text logs
+	mark        words           // identifies the implementation's lines; if empty, all lines match
+	detect      []*pattern
+	sentinels   []*pattern
+	drift       *pattern                  // lines that only an item of lines may account for; may be nil
+	mortal      bool                      // a group may be deleted, and its name used again
+	showsStarts bool                      // a line shows that the process starts
+	rows        []*row                    // lines, then ignore; the first match wins
+	keywords    func() *adapters.Keywords // a line without any of them fits no row
+	first       uint64                    // the index of the first entry, as the log counts: 1, or 0
+	none        []string                  // the words for "no vote", such as "-1"
+	set         map[string]bool           // the names that some line remembers
 }
 
 // row is one kind of line. Without an action it has nothing to check, but it may still set remembered values.
@@ -39,10 +44,13 @@ type row struct {
 	pattern *pattern
 	begin   *pattern          // matches the first line of a multi-line record; may be nil
 	fields  map[string]string // gjson paths by name
-	acts    bool              // the row has an action
+	when    []condition
+	ignores bool // the row is an item of ignore
+	acts    bool // the row has an action
 	kind    spec.Kind
 	message spec.MessageType
 	set     []value
+	keep    []value
 	forget  []string
 	needs   []string
 	same    []value // the line is ignored unless each key has this value
@@ -51,14 +59,14 @@ type row struct {
 	peer    value
 	index   value
 	term    value
-	text    value // text, has, of and took belong to the note
-	has     value
-	of      value
-	took    value
 	before  []value
 	after   []value
 	about   []value // the message's fields
 	entry   []value
+
+	note             note
+	lifetime         spec.Lifetime
+	names, peerNames []value
 }
 
 // value is the right side of a key in a mapping: a literal, "$name", or a template.
@@ -122,8 +130,13 @@ func (f *file) compile() (*Mapping, error) {
 	if f.Name.Value == "" {
 		return nil, f.Name.Errorf("the key name is missing: give the mapping a name")
 	}
+	if err := f.expandCases(); err != nil {
+		return nil, err
+	}
 	m := &Mapping{set: f.remembered(), Name: f.Name.Value, Title: f.Title, Doc: f.Doc, Tests: f.Tests, profile: f.Profile.spec(f.Name.Value)}
 	m.Enable, m.Cannot, m.keywords = f.Enable, f.Cannot, sync.OnceValue(m.wordsOfRows)
+	m.Tested, m.Source = f.Tested, f.Source
+	m.Setting = f.Setting
 	if err := f.conventions(m); err != nil {
 		return nil, err
 	}
@@ -144,19 +157,24 @@ func (f *file) compile() (*Mapping, error) {
 	if m.sentinels, err = patterns(f.Sentinels); err != nil {
 		return nil, err
 	}
-	for i := range f.Lines {
-		r, err := f.Lines[i].compile(m)
+	if err := f.compileDrift(m); err != nil {
+		return nil, err
+	}
+	for _, l := range f.Lines {
+		r, err := l.compile(m)
 		if err != nil {
 			return nil, err
 		}
 		m.rows = append(m.rows, r)
+		m.showsStarts = m.showsStarts || r.note.kind == spec.ProcessStarts
+		m.mortal = m.mortal || r.lifetime != spec.Everlasting
 	}
 	for _, why := range slices.Sorted(maps.Keys(f.Ignore)) {
 		p, err := compilePattern(f.Ignore[why])
 		if err != nil {
 			return nil, err
 		}
-		m.rows = append(m.rows, &row{line: line{Why: why}, pattern: p})
+		m.rows = append(m.rows, &row{line: line{Why: why}, pattern: p, ignores: true})
 	}
 	if len(m.rows)+len(m.sentinels) == 0 {
 		return nil, f.Name.Errorf("the mapping has nothing to look for: add lines or sentinels")
@@ -171,8 +189,23 @@ func (f *file) remembered() map[string]bool {
 		for name := range f.Lines[i].Set {
 			names[name] = true
 		}
+		for name := range f.Lines[i].Keep {
+			names[name] = true
+		}
 	}
 	return names
+}
+
+// compileDrift reads drift. It takes the place of the default mark.
+func (f *file) compileDrift(m *Mapping) (err error) {
+	if f.Drift.Value == "" {
+		return nil
+	}
+	if f.Envelope.Mark.Value == "" {
+		m.mark = nil
+	}
+	m.drift, err = compilePattern(f.Drift)
+	return err
 }
 
 // conventions reads firstIndex and none.
@@ -250,14 +283,17 @@ func (l *line) compile(m *Mapping) (*row, error) {
 			return nil, l.Action.Errorf("unknown action %q; expected one of %s", l.Action.Value, keys(actions))
 		}
 		r.acts, r.kind, r.message = true, spec.Kind(step[0]), spec.MessageType(step[1])
-	} else if l.Why == "" && len(l.Set) == 0 && l.Note.Value == "" {
+	} else if l.saysNothing() {
 		return nil, l.Pattern.Errorf("a line needs an action, or the key why with a reason to ignore it")
 	}
-	if (l.Note.Value == "trouble" || l.Note.Value == "says") && l.Text.Value == "" {
-		return nil, l.Note.Errorf("the key text is missing: write the sentence for the story, without the server's name at its start")
+	if r.note, err = l.compileNote(); err != nil {
+		return nil, err
 	}
-	if _, known := notes[l.Note.Value]; !known && l.Note.Value != "" {
-		return nil, l.Note.Errorf("unknown note %q; expected one of %s", l.Note.Value, keys(notes))
+	if r.when, err = l.compileConditions(); err != nil {
+		return nil, err
+	}
+	if r.lifetime, err = l.compileLifetime(); err != nil {
+		return nil, err
 	}
 	for k, path := range l.Fields {
 		if m.json == nil {
@@ -268,134 +304,23 @@ func (l *line) compile(m *Mapping) (*row, error) {
 	return r, r.bind(m)
 }
 
-// bind validates and compiles the values of a row.
-func (r *row) bind(m *Mapping) (err error) {
-	known := func(k string) bool {
-		if slices.Contains(r.pattern.names, k) || r.fields[k] != "" || m.json[k].Value != "" {
-			return true
-		}
-		return m.envelope != nil && slices.Contains(m.envelope.names, k) || k == "server" || k == "group"
-	}
-	bind := func(key string, t text) value {
-		if strings.Contains(t.Value, "${") {
-			return value{key: key, template: parts(t.Value)}
-		}
-		v, isVariable := strings.CutPrefix(t.Value, "$")
-		return value{key: key, text: v, variable: isVariable}
-	}
-	all := func(values map[string]text, allowed func(string) bool, names string) (list []value, err error) {
-		for _, k := range slices.Sorted(maps.Keys(values)) {
-			if allowed != nil && !allowed(k) {
-				return nil, values[k].Errorf("unknown key %q; expected one of %s", k, names)
-			}
-			list = append(list, bind(k, values[k]))
-		}
-		return list, nil
-	}
-	if err := r.checkVariables(m, known); err != nil {
-		return err
-	}
-	inState := func(k string) bool { _, ok := stateKeys[k]; return ok }
-	inMessage := func(k string) bool { _, ok := messageKeys[k]; return ok }
-	if r.set, err = all(r.Set, nil, ""); err != nil {
-		return err
-	}
-	if r.before, err = all(r.Before, inState, keys(stateKeys)); err != nil {
-		return err
-	}
-	if r.after, err = all(r.After, inState, keys(stateKeys)); err != nil {
-		return err
-	}
-	if r.about, err = all(r.Message, inMessage, keys(messageKeys)); err != nil {
-		return err
-	}
-	if r.entry, err = all(r.Entry, func(k string) bool { return entryKeys[k] }, keys(entryKeys)); err != nil {
-		return err
-	}
-	for _, list := range []map[string]text{r.Before, r.After} {
-		if role, ok := list["role"]; ok && !strings.HasPrefix(role.Value, "$") && roleNamed(role.Value) == spec.UnknownRole {
-			return role.Errorf("unknown role %q; expected one of Candidate, Follower, Leader, PreCandidate", role.Value)
-		}
-	}
-	if len(r.about) > 0 && r.message == spec.NoMessage {
-		return r.Action.Errorf("a step without a message has no message fields")
-	}
-	if r.same, err = all(r.Same, nil, ""); err != nil {
-		return err
-	}
-	for _, t := range r.Needs {
-		r.needs = append(r.needs, t.Value)
-	}
-	for _, t := range r.Forget {
-		r.forget = append(r.forget, t.Value)
-	}
-	r.server, r.group, r.peer = bind("server", r.Server), bind("group", r.Group), bind("peer", r.Peer)
-	r.index, r.term = bind("index", r.Index), bind("term", r.Term)
-	r.text, r.has, r.of, r.took = bind("text", r.Text), bind("has", r.Has), bind("of", r.Of), bind("took", r.Took)
-	return nil
+// saysNothing reports whether a line without an action has no other purpose either.
+func (l *line) saysNothing() bool {
+	values := len(l.Set) + len(l.Keep) + len(l.Names) + len(l.PeerNames)
+	return l.Why == "" && l.Note.Value == "" && values == 0
 }
 
-// checkVariables checks that every $name of a row is defined, on this line or by another line's set. The values of set itself
-// must come from this line.
-func (r *row) checkVariables(m *Mapping, here func(string) bool) error {
-	check := func(t text, known func(string) bool) error {
-		for _, v := range parts(t.Value) {
-			name, variable := v.text, v.variable
-			if !variable && !strings.Contains(t.Value, "${") {
-				name, variable = strings.CutPrefix(v.text, "$")
-			}
-			if variable && !known(name) {
-				return t.Errorf("nothing sets $%s%s: a value is a group of the pattern, as in (?P<%s>\\d+), a field, a value of the envelope, or set by another line",
-					name, adapters.DidYouMean(name, r.namesHere(m)), name)
-			}
-		}
-		return nil
+func (l *line) compileLifetime() (spec.Lifetime, error) {
+	isStep := l.Action.Value != ""
+	switch {
+	case l.Lifetime.Value == "":
+		return spec.Everlasting, nil
+	case l.Lifetime.Value == "founds" && isStep:
+		return spec.Founds, nil
+	case l.Lifetime.Value == "dissolves" && !isStep:
+		return spec.Dissolves, nil
 	}
-	anywhere := func(name string) bool { return here(name) || m.set[name] }
-	for _, name := range slices.Sorted(maps.Keys(r.Set)) {
-		if err := check(r.Set[name], here); err != nil {
-			return err
-		}
-	}
-	for _, values := range []map[string]text{r.Before, r.After, r.Message, r.Entry, r.Same} {
-		for _, key := range slices.Sorted(maps.Keys(values)) {
-			if err := check(values[key], anywhere); err != nil {
-				return err
-			}
-		}
-	}
-	for _, t := range []text{r.Server, r.Group, r.Peer, r.Index, r.Term, r.Text, r.Has, r.Of, r.Took} {
-		if err := check(t, anywhere); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// namesHere lists the names that have a value on a line of this kind.
-func (r *row) namesHere(m *Mapping) []string {
-	names := slices.Concat(slices.Collect(maps.Keys(r.fields)), slices.Collect(maps.Keys(m.json)), slices.Collect(maps.Keys(m.set)), r.pattern.names)
-	if m.envelope != nil {
-		names = append(names, m.envelope.names...)
-	}
-	slices.Sort(names)
-	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
-}
-
-// parts cuts "a ${b} c" into a text, a variable and a text.
-func parts(s string) (list []value) {
-	for {
-		before, rest, found := strings.Cut(s, "${")
-		if before != "" {
-			list = append(list, value{text: before})
-		}
-		if !found {
-			return list
-		}
-		name, after, _ := strings.Cut(rest, "}")
-		list = append(list, value{text: name, variable: true})
-		s = after
-	}
+	return 0, l.Lifetime.Errorf("lifetime is founds on a line with an action, or dissolves on a line without one")
 }
 
 func patterns(texts []text) (list []*pattern, err error) {

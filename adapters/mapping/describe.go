@@ -50,6 +50,9 @@ func Describe(a *spec.Action, o adapters.Outcome, g *spec.Groups) string {
 	if a.Flags&spec.Durable != 0 {
 		b.WriteString(" durable")
 	}
+	if a.KeptDisk {
+		b.WriteString(" restarted")
+	}
 	b.WriteString(describeNote(a, g))
 	for _, e := range a.Entries {
 		fmt.Fprintf(&b, " entry=%d", e.Index)
@@ -69,10 +72,15 @@ func describeNote(a *spec.Action, g *spec.Groups) string {
 		if a.Note.Kind == spec.HarnessRemark {
 			return " · note " + name + " " + a.Note.Text
 		}
-		group := g.List[a.Group]
-		text := fmt.Sprintf(" · note %s %s", group.NameOf(a.Server), name)
+		server := "none" // the note is about the process that writes the log
+		if a.Server != spec.Nil {
+			server = g.List[a.Group].NameOf(a.Server)
+		}
+		text := fmt.Sprintf(" · note %s %s", server, name)
 		if a.Note.Peer != spec.Nil {
-			text += " peer=" + group.NameOf(a.Note.Peer)
+			text += " peer=" + g.List[a.Group].NameOf(a.Note.Peer)
+		} else if a.Note.Other != "" {
+			text += " peer=" + a.Note.Other
 		}
 		if a.Note.Term > 0 {
 			text += fmt.Sprintf(" term=%d", a.Note.Term)
@@ -152,6 +160,7 @@ func (m *Mapping) answers(t Test) (all []string) {
 	for _, line := range t.Lines {
 		a.Reset()
 		outcome := d.Decode(&ingest.Record{Data: []byte(line)}, &a)
+		groups.Follow(&a)
 		if alarm, ok := adapters.FindAlarm([]byte(line)); ok && outcome.Verdict != adapters.Checked {
 			outcome = adapters.Outcome{Verdict: adapters.Ignored, Why: adapters.WhyAlarm, Warn: alarm.Rule}
 		}

@@ -21,13 +21,15 @@ func (m *Mapping) about() string {
 }
 
 // Sentence describes a row for the generated documentation: its pattern in readable form, its step, and its claims.
-type Sentence struct{ Words, Step, Claims string }
+type Sentence struct{ Words, Step, Claims, Source string }
 
 // Sentences are the kinds of lines that are steps, in the order in which they are tried.
 func (m *Mapping) Sentences() (list []Sentence) {
 	for _, r := range m.rows {
-		if r.acts {
-			list = append(list, Sentence{readable(r.pattern.String()), r.Action.Value, r.claims()})
+		s := Sentence{readable(r.pattern.String()), r.Action.Value, r.claims(), r.Source}
+		sameStep := func(o Sentence) bool { return o.Words == s.Words && o.Step == s.Step }
+		if r.acts && !slices.ContainsFunc(list, sameStep) {
+			list = append(list, s)
 		}
 	}
 	return list
@@ -74,6 +76,9 @@ func (m *Mapping) Names(what string) bool {
 		return true
 	}
 	return slices.ContainsFunc(m.rows, func(r *row) bool {
+		if what == "server" && len(r.names) > 0 {
+			return true
+		}
 		return r.acts && (slices.Contains(r.pattern.names, what) || what == "group" && r.Group.Value != "")
 	})
 }

@@ -8,7 +8,10 @@ type file struct {
 	Title    string   `yaml:"title"`
 	Doc      string   `yaml:"doc"`
 	Enable   string   `yaml:"enable"`
+	Setting  string   `yaml:"setting"`
 	Cannot   string   `yaml:"cannot"`
+	Tested   string   `yaml:"tested"`
+	Source   string   `yaml:"source"`
 	Profile  profile  `yaml:"profile"`
 	Shows    []text   `yaml:"shows"`
 	Envelope envelope `yaml:"envelope"`
@@ -18,6 +21,7 @@ type file struct {
 
 	Detect    []text          `yaml:"detect"`
 	Sentinels []text          `yaml:"sentinels"`
+	Drift     text            `yaml:"drift"`
 	Lines     []line          `yaml:"lines"`
 	Ignore    map[string]text `yaml:"ignore"`
 	Tests     []Test          `yaml:"tests"`
@@ -48,6 +52,10 @@ type line struct {
 	Pattern text            `yaml:"pattern"`
 	Begin   text            `yaml:"begin"`
 	Fields  map[string]text `yaml:"fields"`
+	Source  string          `yaml:"source"`
+	Cases   []line          `yaml:"cases"`
+	When    map[string]text `yaml:"when"`
+	Unless  map[string]text `yaml:"unless"`
 	Action  text            `yaml:"action"`
 	Why     string          `yaml:"why"`
 	Note    text            `yaml:"note"`
@@ -55,9 +63,12 @@ type line struct {
 	Has     text            `yaml:"has"`
 	Of      text            `yaml:"of"`
 	Took    text            `yaml:"took"`
+	Within  text            `yaml:"within"`
+	About   text            `yaml:"about"`
 	Needs   []text          `yaml:"needs"`
 	Same    map[string]text `yaml:"same"`
 	Set     map[string]text `yaml:"set"`
+	Keep    map[string]text `yaml:"keep"`
 	Forget  []text          `yaml:"forget"`
 	Server  text            `yaml:"server"`
 	Group   text            `yaml:"group"`
@@ -69,6 +80,10 @@ type line struct {
 	After   map[string]text `yaml:"after"`
 	Durable bool            `yaml:"durable"`
 	Message map[string]text `yaml:"message"`
+
+	Lifetime  text            `yaml:"lifetime"`
+	Names     map[string]text `yaml:"names"`
+	PeerNames map[string]text `yaml:"peerNames"`
 }
 
 // Test is an inline test: lines, and the expected [Describe] text for each.

@@ -27,7 +27,13 @@ func (d *decoder) Span(line []byte, f spec.Field) (start, end int) {
 	if base < 0 || len(r.message) == 0 {
 		return 0, 0 // a JSON string that has to be unescaped
 	}
-	if !d.find(&r) {
+	for _, row := range d.mapping.rows { // without conditions: what was remembered at that line is gone
+		if r.match = row.match(r.message); r.match != nil {
+			r.row = row
+			break
+		}
+	}
+	if r.row == nil {
 		return base, base + len(r.message)
 	}
 	if f == spec.FieldAction {

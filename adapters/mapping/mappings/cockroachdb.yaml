@@ -1,5 +1,6 @@
 name: cockroachdb
 title: "logs of CockroachDB: the Raft groups of its ranges"
+source: CockroachDB (commit ab0193c)
 doc: |
   Elections and granted votes with both servers' last entries, for each range.
   It finds two leaders of a term, two votes of
@@ -16,51 +17,73 @@ envelope:
   regexp: '^[A-Z]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} .*\[[^\]]*\br(?P<group>\d+)/\d+[^\]]*\] (?:\d+ +)?(?P<message>[‹]?(?P<server>[0-9a-f]+)[›]? .* at term .*|.*(?:have been waiting .* for proposing|raft status: ).*)'
   mark: ' at term '
 detect: ['^[A-Z]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} .*\[[^\]]*\br\d+/\d+[^\]]*\] .*(?:became (?:pre-)?(?:candidate|follower|leader) at term \d+|have been waiting|unable to serve request|slow lease acquisition)', 'github\.com/cockroachdb/cockroach/pkg/', '"raftState":"State\w+"', 'replica unavailable: \(n\d+,s\d+\)', '^[IWEF]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} \d+ [\w/.@-]+\.go:\d+ .*\[(?:[\w,-]+,)?n\d+\b']
+drift: '\b(?:became \S+ at term|(?:cast|rejected|sent|received) Msg(?:Pre)?Vote)'
 lines:
   - pattern: '^\S+ became pre-candidate at term (?P<term>\d+)'
+    source: pkg/raft/raft.go
     action: BecomePreCandidate
     after: {currentTerm: $term, role: PreCandidate}
   - pattern: '^\S+ became candidate at term (?P<term>\d+)'
+    source: pkg/raft/raft.go
     action: Timeout
     after: {currentTerm: $term, role: Candidate}
   - pattern: '^\S+ became leader at term (?P<term>\d+)'
+    source: pkg/raft/raft.go
     action: BecomeLeader
     after: {currentTerm: $term, role: Leader}
   - pattern: '^\S+ \[logterm: (?P<lastTerm>\d+), index: (?P<lastIndex>\d+), vote: 0\] cast MsgVote for (?P<candidate>[0-9a-f]+) \[logterm: (?P<logTerm>\d+), index: (?P<logIndex>\d+)\] at term (?P<term>\d+)'
+    source: pkg/raft/raft.go
     action: RespondRequestVote
     before: {currentTerm: $term, votedFor: none, lastIndex: $lastIndex, lastTerm: $lastTerm}
     message: {to: $candidate, term: $term, logIndex: $logIndex, logTerm: $logTerm, success: "true"}
   - pattern: '^\S+ \[logterm: (?P<lastTerm>\d+), index: (?P<lastIndex>\d+), vote: (?P<vote>[0-9a-f]+)\] cast MsgVote for (?P<candidate>[0-9a-f]+) \[logterm: (?P<logTerm>\d+), index: (?P<logIndex>\d+)\] at term (?P<term>\d+)'
+    source: pkg/raft/raft.go
     action: RespondRequestVote
     before: {currentTerm: $term, votedFor: $vote, lastIndex: $lastIndex, lastTerm: $lastTerm}
     message: {to: $candidate, term: $term, logIndex: $logIndex, logTerm: $logTerm, success: "true"}
   - pattern: '^\S+ received MsgVoteResp from (?P<voter>[0-9a-f]+) at term (?P<term>\d+)'
-    action: HandleRequestVoteResponse
-    message: {from: $voter, term: $term, success: "true"}
-  - pattern: '^\S+ \[logterm: .*\] ignored Msg(?:Pre)?Vote from (?P<candidate>[0-9a-f]+) .* at term (?P<term>\d+): lease is not expired'
+    source: pkg/raft/raft.go
+    cases:
+      - when: {voter: $server} # older versions count it before it is stored
+        why: its own vote
+      - action: HandleRequestVoteResponse
+        message: {from: $voter, term: $term, success: "true"}
+  - pattern: '^\S+ \[logterm: .*\] ignored Msg(?:Pre)?Vote from (?P<candidate>[0-9a-f]+) .* at term (?P<term>\d+): (?:lease is not expired|recently received communication from leader|supporting fortified leader)'
+    source: pkg/raft/raft.go
     why: a vote that was refused
     note: hears-leader
     peer: $candidate
     term: $term
   - pattern: '^\S+ \[logterm: .*\] rejected MsgVote from (?P<candidate>[0-9a-f]+) .* at term (?P<term>\d+)'
+    source: pkg/raft/raft.go
     why: a vote that was refused
     note: refuses
     peer: $candidate
     term: $term
   # A range that is stuck: its follower knows who leads the term. What the replica is itself may be old by now.
   - pattern: 'raft status: .{0,4}\{"id":"(?P<server>[0-9a-f]+)","term":(?P<term>\d+),"vote":"[0-9a-f]+","commit":\d+,"lead":"(?P<leader>[1-9a-f][0-9a-f]*)","raftState":"StateFollower"'
+    source: public logs of CockroachDB
     action: HandleHeartbeatRequest
     message: {from: $leader, term: $term}
   - begin: 'have been waiting .* for proposing'
     pattern: 'Raft status: .{0,4}\{"id":"(?P<server>[0-9a-f]+)","term":(?P<term>\d+),"vote":"[0-9a-f]+","commit":\d+,"lead":"(?P<leader>[1-9a-f][0-9a-f]*)","raftState":"StateFollower"'
+    source: public logs of CockroachDB
     action: HandleHeartbeatRequest
     message: {from: $leader, term: $term}
+  - pattern: '^\S+ became follower at term'
+    source: pkg/raft/raft.go
+    why: a start or a step down
+  - pattern: '^\S+ (?:\[logterm: .*(?:cast|rejected) MsgPreVote |received MsgPreVoteResp )'
+    source: pkg/raft/raft.go
+    why: a pre-vote, which binds nobody
+  - pattern: '^\S+ received MsgVoteResp rejection from'
+    source: pkg/raft/raft.go
+    why: a vote that was refused
+  - pattern: '^\S+ (?:\[logterm: \d+, index: \d+\] sent Msg(?:Pre)?Vote request to|is starting a new election at term|cannot campaign at term)'
+    source: pkg/raft/raft.go
+    why: a request for votes, before it is sent
 ignore:
   a range that is stuck: 'raft status: '
-  a start or a step down: '^\S+ became follower at term'
-  a pre-vote, which binds nobody: '^\S+ (?:\[logterm: .*cast MsgPreVote|received MsgPreVoteResp)'
-  a vote that was refused: '^\S+ (?:\[logterm: .*(?:rejected|ignored) |received Msg(?:Pre)?VoteResp rejection)'
-  a request for votes, before it is sent: '^\S+ (?:\[logterm: .*sent Msg(?:Pre)?Vote request|is starting a new election)'
   what it learns of others: '^\S+ (?:\[term: \d+\] |elected leader |lost leader |changed leader )'
 tests:
   - lines:

@@ -1,5 +1,6 @@
 name: openraft
 title: logs of openraft, with the span that names the node
+source: openraft 0.9 and 0.10
 doc: |
   The terms of a node's votes. It finds a term below one that the node is known to have reached.
 enable: |
@@ -13,23 +14,35 @@ envelope:
   regexp: '^(?:.*RaftCore\{id=(?P<server>\d+)[^}]*\}.*?\bopenraft::(?P<module>\S+): |.*?\bopenraft::\S+: )?(?P<message>.*)$'
   mark: 'openraft::'
 detect: ['\bopenraft::\w+', 'Engine::handle_vote_req', 'reject vote-request: by last_log_id']
+drift: 'openraft::\S+: .*(?:vote is changing|vote-request|become leader)'
 lines:
   - pattern: '^vote is changing from <?T(?P<old>\d+)-N\S+ to <?T(?P<term>\d+)-N'
+    source: engine/handler/vote_handler/mod.rs
     action: Observe
     before: {currentTerm: $old}
     after: {currentTerm: $term}
-  - pattern: 'handle_vote_req req=\{vote:<?T\d+-N(?P<asker>\d+)'
+  - pattern: '(?:handle_vote_req req=|handle vote request: req: )\{vote:<?T\d+-N(?P<asker>\d+)'
+    source: engine/engine_impl.rs
     why: votes
     set: {asker: $asker}
   - pattern: 'reject vote-request: by last_log_id: !\(req\.last_log_id\((?:Some\()?T(?P<theirs>\d+)-N?\d+[-.](?P<i>\d+)\)* >= my_last_log_id\((?:Some\()?T(?P<mine>\d+)-'
+    source: engine/engine_impl.rs
     why: votes
     note: log-is-older
     peer: $asker
     has: $theirs
     of: $mine
+  - pattern: '^become leader: node-\d+, my vote: <?T(?P<term>\d+)-'
+    source: engine/handler/vote_handler/mod.rs
+    why: who leads
+    note: says
+    text: 'became leader in term ${term}'
+  - pattern: '^(?:reject vote-request: |vote is changing to\b)'
+    source: engine/engine_impl.rs
+    why: votes
 ignore:
   replication: '^(?:append_entries |update_conflicting|update_matching|AppendEntries|truncate|purge)'
-  votes: '^(?:received RaftMsg::RequestVote|reject vote-request|new candidate|received Notification::HigherVote)'
+  votes: '^(?:received RaftMsg::RequestVote|handle vote request|(?:\S+: )?new candidate|received Notification::HigherVote)'
 tests:
   - lines:
       - |-

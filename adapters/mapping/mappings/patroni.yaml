@@ -1,5 +1,6 @@
 name: patroni
 title: "logs of Patroni, also with its own raft"
+source: Patroni 4.1
 doc: |
   Who holds the leader lock, and why a member gives it up or cannot take it. This only feeds the story of an
   incident.
@@ -9,59 +10,69 @@ cannot: |
   Terms, votes, entries and commits: PySyncObj, the raft in Patroni, prints none of them.
 envelope:
   regexp: '\d{4}-\d\d-\d\d (?:@ )?\d\d:\d\d:\d\d(?:[,.]\d+)?(?:\t| (?:\w+ )?(?:\[\d+\]: )?(?:DEBUG|INFO|WARNING|ERROR|CRITICAL): )(?P<message>.*)$'
-  mark: 'Patroni'
-detect: ['(?:INFO|ERROR|WARNING): (?:Lock owner: |no action\. I am \(|[Dd]emot(?:ed|ing) self|failed to update leader lock|raft has lost majority|promoted self to leader|[Ee]rror communicating with DCS)', 'Lock owner: \S+; I am \S']
+detect: ['(?:INFO|ERROR|WARNING): (?:Lock owner: |no action\. I am \(|[Dd]emot(?:ed|ing) self|failed to update leader lock|promoted self to leader|[Ee]rror communicating with DCS)', 'Lock owner: \S+; I am \S']
+drift: '(?:INFO|WARNING|ERROR): (?:no action\. |(?:promot|[Dd]emot)(?:ed|ing) self)'
 lines:
-  - pattern: '^no action\. +I am \((?P<server>[^)]+)\), the leader with the lock'
+  - pattern: '^no action\. +I am \((?P<server>[^)]+)\), the (?:standby )?leader with the lock'
+    source: patroni/ha.py
     why: who leads
     note: says
     text: held the leader lock
-  - pattern: '^no action\. +I am \((?P<server>[^)]+)\), a secondary,? and following a leader \((?P<peer>[^)]+)\)'
+  - pattern: '^no action\. +I am \((?P<server>[^)]+)\), a secondary,? and following a (?:standby )?leader \((?P<peer>[^)]+)\)'
+    source: patroni/ha.py
     why: who leads
     note: says
     peer: $peer
     text: 'followed {peer}'
   - pattern: '^Lock owner: None; I am (?P<server>\S+)'
+    source: patroni/ha.py
     why: who leads
     note: says
     text: saw that nobody held the leader lock
   - pattern: '^Lock owner: (?P<peer>[^;]+); I am (?P<server>\S+)'
+    source: patroni/ha.py
     why: who leads
     note: says
     peer: $peer
     text: 'saw {peer} hold the leader lock'
-  - pattern: '^raft has lost majority'
-    why: no majority
-    note: trouble
-    text: had no majority in its raft
   - pattern: '^failed to update leader lock'
+    source: patroni/ha.py
     why: the lock is lost
     note: trouble
     text: could not renew the leader lock
   - pattern: '^[Dd]emot(?:ed|ing) self because (?P<why>.{1,80})'
+    source: patroni/ha.py
     why: a step down
     note: trouble
     text: 'gave up the leadership: "${why}"'
   - pattern: '^Demoting self'
+    source: patroni/ha.py
     why: a step down
     note: trouble
     text: gave up the leadership
-  - pattern: '^promoted self to leader'
+  - pattern: '^promoted self to (?:a standby )?leader'
+    source: patroni/ha.py
     why: who leads
     note: says
     text: took the lock and became leader
   - pattern: '^[Ee]rror communicating with DCS|DCS is not accessible'
+    source: patroni/ha.py
     why: the lock is lost
     note: trouble
     text: could not reach the store that holds the leader lock
   - pattern: '^not promoting because (?P<why>.{1,80})'
+    source: patroni/ha.py
     why: no election
     note: trouble
     text: 'did not become leader: "${why}"'
-  - pattern: '^following a different leader because I am not the healthiest node'
+  - pattern: '^following a different leader because [Ii] am not the healthiest node'
+    source: patroni/ha.py
     why: no election
     note: trouble
     text: did not become leader, because another member was healthier
+  - pattern: '^no action\. +I am \([^)]+\)$'
+    source: patroni/ha.py
+    why: who leads
 tests:
   - file: k1.log
     lines:

@@ -1,67 +1,247 @@
 name: rabbitmq-ra
-title: "logs of RabbitMQ: the quorum queues of ra"
+title: "logs of RabbitMQ: quorum queues and the metadata store"
+tested: RabbitMQ 4.2
+source: ra 3.1 (ra_server.erl, ra_server_proc.erl)
 doc: |
-  Granted votes and who leads a term, for each process of a queue. It finds two leaders of a
-  term that one process has met.
+  Elections and granted votes of each quorum queue and of the metadata store, starts and stops, and lost nodes.
+  It finds two leaders of a term, two votes of a node in a term, and a node that comes back with an older term.
 enable: |
-  Level info, which is the default, is enough; log.file.level = debug in rabbitmq.conf adds pre-votes.
+  Nothing; level info is the default.
 cannot: |
-  Two votes in a term: a vote is logged before it is on disk, and a process number may be reused
-  after a restart. Commits and entries, and anything across processes of a queue: a queue may be deleted and created
-  again under the same name, so a process is a group of its own. A line names its queue, and not its node.
+  Entries and commits, and streams. A queue that is deleted and declared again, or that loses a member, continues as
+  a new group, such as "#2". Nothing is compared across that point.
 profile: {selfVoteOnTimeout: true}
 envelope:
-  regexp: "^\\d{4}-\\d\\d-\\d\\d [^\\[]+\\[\\w+\\] (?P<pid><[\\d.]+>) queue '(?P<queue>[^']*)' in vhost '(?P<vhost>[^']*)': (?P<message>.*)$"
-  mark: "queue '"
-detect: ["queue '[^']*' in vhost '[^']*': (follower|leader|candidate|detected a new leader|granting vote|declining|election called|vote granted|pre.vote|term mismatch|declining)", 'Quorum queue recovery: ']
+  regexp: '^(?:.*?\[\w+ *\] (?P<pid><[\d.]+>) )?(?:(?P<group>queue ''[^'']*'' in vhost ''[^'']*''|RabbitMQ metadata store):? )?(?P<message>.*)$'
+detect:
+  - "(?:queue '[^']*' in vhost '[^']*'|RabbitMQ metadata store): (?:follower|leader|Leader|candidate|detected a new leader|granting|declining|election called|vote granted|pre.vote|term mismatch)"
+  - 'Quorum queue recovery: '
+  - '<[\d.]+> +(?:starting Ra system: |Starting RabbitMQ \d|rabbit on node )'
+drift: "(?:' in vhost '[^']*'|RabbitMQ metadata store):? .*(?:\\bvot(?:e|ing)|election|candidate|leader|\\bterm\\b)"
 lines:
-  - pattern: "^granting vote for \\{'?(?P<q>[^,']+)'?,'?(?P<candidate>[^}']+)'?\\} with last indexterm \\{(?P<index>\\d+),(?P<logTerm>\\d+)\\} for term (?P<term>\\d+)"
-    action: RespondRequestVote
-    group: '${vhost} ${queue} ${pid}'
-    message: {to: $candidate, term: $term, success: "true", logIndex: $index, logTerm: $logTerm}
-  - pattern: "^detected a new leader \\{'?(?P<q>[^,']+)'?,'?(?P<leader>[^}']+)'?\\} in term (?P<term>\\d+)"
-    action: HandleHeartbeatRequest
-    group: '${vhost} ${queue} ${pid}'
-    message: {from: $leader, term: $term}
-  - pattern: "^leader saw \\w+ from \\{'?(?P<q>[^,']+)'?,'?(?P<peer>[^}']+)'?\\} for term (?P<term>\\d+) abdicates"
+  # The node
+  - pattern: '^Logging: configured log handlers are now ACTIVE'
+    note: process-starts
+    text: RabbitMQ
+  - pattern: '^SIGTERM received - shutting down'
+    note: shuts-down
+    about: process
+    text: SIGTERM
+  - pattern: '^RabbitMQ is asked to stop'
+    note: shuts-down
+    about: process
+  - pattern: '^Successfully stopped RabbitMQ and its dependencies'
+    note: stopped
+    about: process
+  - pattern: '^(?:BOOT FAILED|Application rabbit exited with reason: (?P<error>[^s].{0,120}))'
+    note: dies
+    text: $error
+  # The folder has the node's name, and is printed before the first election. The banner comes after it.
+  - pattern: '^starting Ra system: \w+ in directory: .*/(?:coordination|quorum)/(?P<node>[^/\s]+@[^/\s]+)$|^ node +: (?P<node>\S+@\S+)$'
+    why: the name of the node
+    names: {id: $node}
+  - pattern: '^DB: virgin node -> run peer discovery'
+    note: finds-no-data
+  - pattern: "^Quorum queue recovery: configured member of (?P<group>queue '[^']*' in vhost '[^']*') was not found"
+    note: starts-empty
+
+  # Other nodes
+  - pattern: "^node '?(?P<peer>[^'\\s]+)'? down: "
+    note: cannot-reach
+    about: process
+    peer: $peer
+  - pattern: "^node '?(?P<peer>[^'\\s]+)'? up$"
+    note: reaches
+    peer: $peer
+  - pattern: '^rabbit on node \S+ (?:up|down)$'
+    why: other nodes
+    keep: {clustered: 'yes'}
+  - pattern: "^Khepri clustering: Node '?(?P<peer>[^'\\s]+)'? successfully added to cluster"
+    note: adds
+    peer: $peer
+    keep: {clustered: 'yes'}
+
+  # Each new node leads a metadata store of its own, and deletes it to join the others. So the store's elections count
+  # only once the log has shown another node.
+  - pattern: '^Deleting server rabbitmq_metadata and its data directory'
+    cases:
+      - when: {clustered: 'yes'}
+        why: the metadata store is reset
+        group: RabbitMQ metadata store
+        lifetime: dissolves
+        forget: [clustered]
+      - why: the metadata store of a single node
+  - pattern: '^(?P<from>\w+) -> (?P<to>\w+) in term: (?P<term>\d+) '
+    cases:
+      - when: {group: RabbitMQ metadata store, clustered: 'yes', from: candidate, term: '1'}
+        why: the metadata store is reset
+        lifetime: dissolves
+        forget: [clustered]
+      - when: {group: RabbitMQ metadata store}
+        unless: {clustered: 'yes'}
+        why: the metadata store of a single node
+      - when: {from: candidate, to: leader, term: '1'}
+        action: BecomeLeader
+        lifetime: founds
+        after: {currentTerm: $term, role: Leader}
+        durable: true
+      - when: {from: candidate, to: leader}
+        action: BecomeLeader
+        after: {currentTerm: $term, role: Leader, votedFor: $server}
+        durable: true
+      - when: {from: leader, to: follower}
+        action: BecomeFollower
+        after: {currentTerm: $term, role: Follower}
+        durable: true
+      # The other changes are printed at level debug. A member that is added anew begins with term 0.
+      - when: {from: recovered, to: follower}
+        unless: {term: '0'}
+        action: Restart
+        after: {currentTerm: $term}
+      - when: {to: candidate}
+        unless: {term: '1'}
+        action: Timeout
+        after: {currentTerm: $term, role: Candidate}
+        durable: true
+      - why: a state that Raft does not have, or a pre-vote
+  - pattern: "^terminating with reason 'delete'"
+    cases:
+      - when: {group: 'queue .*'}
+        why: a member is deleted
+        lifetime: dissolves
+      - why: a member is deleted
+
+  # The term is on disk before a vote is printed, the vote itself only afterwards. So a vote is certain once the same
+  # process goes on.
+  - pattern: "^granting vote for \\{[^,]+,'?(?P<candidate>[^}']+)'?\\} with last (?:indexterm|\\{index, term\\}) \\{(?P<index>\\d+),(?P<logTerm>\\d+)\\} for term (?P<term>\\d+)"
+    cases:
+      - when: {pid: $voter, term: $votedIn}
+        action: RespondRequestVote
+        before: {currentTerm: $term, votedFor: $voted}
+        message: {to: $candidate, term: $term, success: "true", logIndex: $index, logTerm: $logTerm}
+      - when: {term: '1', index: '0'}
+        action: RespondRequestVote
+        lifetime: founds
+        message: {to: $candidate, term: $term, success: "true", logIndex: $index, logTerm: $logTerm}
+        set: {voter: $pid, votedIn: $term, voted: $candidate}
+      - action: RespondRequestVote
+        after: {currentTerm: $term}
+        durable: true
+        message: {to: $candidate, term: $term, success: "true", logIndex: $index, logTerm: $logTerm}
+        set: {voter: $pid, votedIn: $term, voted: $candidate}
+        keep: {clustered: 'yes'}
+  # A follower prints this again for the leader that it has just lost, even in the next term. So only its own term is
+  # certain, and the story hears only of a leader that differs from the last one.
+  - pattern: "^detected a new leader \\{[^,]+,'?(?P<leader>[^}']+)'?\\} in term (?P<term>\\d+)"
+    cases:
+      - when: {term: '1'}
+        why: who leads the first term
+        note: leads
+        peer: $leader
+        term: $term
+        set: {followed: $leader}
+      - when: {pid: $voter, term: $votedIn, leader: $voted}
+        unless: {leader: $followed}
+        action: Observe
+        after: {currentTerm: $term, votedFor: $voted}
+        durable: true
+        note: leads
+        peer: $leader
+        term: $term
+        set: {followed: $leader}
+      - when: {pid: $voter, term: $votedIn}
+        action: Observe
+        after: {currentTerm: $term, votedFor: $voted}
+        durable: true
+        set: {followed: $leader}
+      - when: {followed: '.+'}
+        unless: {leader: $followed}
+        action: Observe
+        after: {currentTerm: $term}
+        durable: true
+        note: leads
+        peer: $leader
+        term: $term
+        set: {followed: $leader}
+        keep: {clustered: 'yes'}
+      - action: Observe
+        after: {currentTerm: $term}
+        durable: true
+        set: {followed: $leader}
+        keep: {clustered: 'yes'}
+
+  - pattern: '^(?:Leader monitor down with|Leader node \S+ may be down)'
+    note: loses-leader
+  - pattern: "^leader saw \\w+ from \\{[^,]+,'?(?P<peer>[^}']+)'?\\} for term (?P<term>\\d+),? abdicates"
     why: a step down
-    group: '${vhost} ${queue} ${pid}'
     note: hears-newer
     peer: $peer
-  - pattern: "^declining (?:pre-)?vote for \\{'?(?P<q>[^,']+)'?,'?(?P<candidate>[^}']+)'?\\} for term (?P<term>\\d+)"
+    keep: {clustered: 'yes'}
+  - pattern: "^declining (?:pre-)?vote (?:for|to) \\{[^,]+,'?(?P<candidate>[^}']+)'?\\} for term (?P<term>\\d+)"
     why: a vote that was refused
-    group: '${vhost} ${queue} ${pid}'
     note: refuses
     peer: $candidate
     term: $term
-  - pattern: "^election called for in term (?P<term>\\d+)"
-    why: an election
-    group: '${vhost} ${queue} ${pid}'
-    note: campaigns
-    term: $term
-  - pattern: "^(?:follower did not have entry at (?P<index>\\d+)|term mismatch - follower had entry at (?P<index>\\d+) with term \\d+ but not with term \\d+)"
-    why: probing of logs
-    group: '${vhost} ${queue} ${pid}'
+  - pattern: "^transfer leadership to \\{[^,]+,'?(?P<peer>[^}']+)'?\\} requested"
+    note: hands-over
+    peer: $peer
+  - pattern: '^Forcing cluster change'
+    note: forced
+    text: the other members were dropped by force
+  - pattern: '^leader not in new cluster - goodbye'
+    note: removes
+  - pattern: "^leader saw peer with last_index \\[(?P<has>\\d+) in \\d+\\] lower than recorded match index \\[(?P<of>\\d+)\\]"
     note: trouble
-    text: 'lacks entry ${index}, and asked the leader for earlier entries'
-ignore:
-  an election: '^(?:election called for|vote granted for term|pre.vote|pre_vote|granting pre.vote)'
-  a vote that was refused: '^declining '
-  probing of logs: '^(?:follower did not have entry|setting last index to|follower with last index)'
-  a step down: 'abdicates term'
-  configuration: '^committing ra cluster change'
-  states: '^(?:(follower|candidate|leader|pre_vote|await_condition|recover\w*) ->|terminating|recovery)'
+    has: $has
+    of: $of
+    text: 'saw a follower whose log ends at entry {has}, although it had acknowledged {of}'
+  - pattern: '^term mismatch - follower had entry at (?P<index>\d+) '
+    note: says
+    text: 'had another entry ${index} than the leader, and asked for earlier entries'
+  - pattern: '^(?:(?:pre_vote )?election (?:called for|triggered)|vote granted for term|pre_vote granted|(?:granting|declining) pre-vote|follower (?:ignored \w+, non-voter|request_vote_rpc for)|candidate \w+ with higher term|is not new, setting election timeout)'
+    why: an election, before its result
+  - pattern: '^(?:follower (?:did not have entry|got append_entries_rpc|receiving snapshot)|setting last index|resetting last index|leader (?:received last_index|saw \w+ (?:for|from) unknown)|(?:receive|install|begin_accept|receiving)[_ ]snapshot|recover(?:y|ing) )'
+    why: replication
+  - pattern: '^(?:await_condition - Leader|Leader node \S+ is back up|(?:follower )?leader ca(?:ll|st) - |follower received leader command|transfer leadership requested|command .* NOT appended to log|terminating with |(?:\w+: )?(?:follower )?(?:applying|committing|enabling|reverting) (?:ra )?cluster change)'
+    why: requests and members
 tests:
   - file: k1.log
     lines:
-      - "2024-06-01 10:00:00.000000+00:00 [debug] <0.9.0> queue 'jobs' in vhost '/': granting vote for {'%2F_jobs',rabbit@a} with last indexterm {12,3} for term 4 previous term was 3"
-      - "2024-06-01 10:00:00.000000+00:00 [info] <0.9.0> queue 'jobs' in vhost '/': detected a new leader {'%2F_jobs',rabbit@a} in term 4"
-      - "2024-06-01 10:00:00.000000+00:00 [info] <0.9.0> queue 'jobs' in vhost '/': leader saw request_vote_rpc from {'%2F_jobs',rabbit@b} for term 5 abdicates term: 4!"
-      - "2024-06-01 10:00:00.000000+00:00 [debug] <0.9.0> queue 'jobs' in vhost '/': granting pre-vote for {'%2F_jobs',rabbit@b} machine version (their:ours:effective) 3:3:3 with last indexterm {12,3} for term 5 previous term 4"
-      - "2024-06-01 10:00:00.000000+00:00 [error] <0.9.0> queue 'jobs' in vhost '/': leader saw append_entries_rpc for same term 4 this should not happen!"
+      - "2026-06-01 10:00:00.000000+00:00 [info] <0.9.0>  node           : rabbit@c"
+      - "2026-06-01 10:00:00.000000+00:00 [info] <0.9.0> queue 'jobs' in vhost '/': detected a new leader {'%2F_jobs',rabbit@b} in term 3"
+      - "2026-06-01 10:00:00.000000+00:00 [info] <0.9.0> queue 'jobs' in vhost '/': granting vote for {'%2F_jobs',rabbit@a} with last {index, term} {12,3} for term 4 previous term was 3"
+      - "2026-06-01 10:00:00.000000+00:00 [info] <0.9.0> queue 'jobs' in vhost '/': detected a new leader {'%2F_jobs',rabbit@b} in term 4"
+      - "2026-06-01 10:00:00.000000+00:00 [info] <0.9.0> queue 'jobs' in vhost '/': detected a new leader {'%2F_jobs',rabbit@a} in term 4"
+      - "2026-06-01 10:00:00.000000+00:00 [info] <0.9.0> queue 'jobs' in vhost '/': granting vote for {'%2F_jobs',rabbit@b} with last indexterm {12,3} for term 4 previous term was 4"
+      - "2026-06-01 10:00:00.000000+00:00 [info] <0.9.0> queue 'jobs' in vhost '/': casting a vote for {'%2F_jobs',rabbit@b}"
+      - "2026-06-01 10:00:00.000000+00:00 [info] <0.9.0> queue 'jobs' in vhost '/': delivery_limit not set, defaulting to 20"
+      - "2026-06-01 10:00:00.000000+00:00 [error] <0.9.0> queue 'jobs' in vhost '/': leader saw append_entries_rpc for same term 4 this should not happen!"
     want:
-      - '[/ jobs <0.9.0>] k1.log RespondRequestVote from=k1.log to=rabbit@a term=4 logIndex=12 logTerm=3 success=true'
-      - '[/ jobs <0.9.0>] k1.log HandleHeartbeatRequest from=rabbit@a to=k1.log term=4'
-      - 'ignored: a step down · note k1.log hears-newer peer=rabbit@b'
-      - 'ignored: an election'
+      - 'ignored: the name of the node'
+      - "[queue 'jobs' in vhost '/'] k1.log Observe after.currentTerm=3 durable"
+      - "[queue 'jobs' in vhost '/'] k1.log RespondRequestVote from=k1.log to=rabbit@a term=4 logIndex=12 logTerm=3 success=true after.currentTerm=4 durable"
+      - "[queue 'jobs' in vhost '/'] k1.log Observe after.currentTerm=4 after.votedFor=rabbit@a durable"
+      - "[queue 'jobs' in vhost '/'] k1.log Observe peer=rabbit@a term=4 after.currentTerm=4 after.votedFor=rabbit@a durable · note k1.log leads peer=rabbit@a term=4"
+      - "[queue 'jobs' in vhost '/'] k1.log RespondRequestVote from=k1.log to=rabbit@b term=4 logIndex=12 logTerm=3 success=true before.currentTerm=4 before.votedFor=rabbit@a"
+      - unrecognised
+      - 'ignored: not a Raft line'
       - sentinel
+  - file: k1.log # a queue that is declared again, and a node that joins
+    lines:
+      - "2026-06-01 10:00:00.000000+00:00 [notice] <0.8.0> queue 'jobs' in vhost '/': candidate -> leader in term: 2 machine version: 7, last applied 9"
+      - "2026-06-01 10:00:00.000000+00:00 [notice] <0.8.0> queue 'jobs' in vhost '/': terminating with reason 'delete'"
+      - "2026-06-01 10:00:00.000000+00:00 [notice] <0.9.0> queue 'jobs' in vhost '/': candidate -> leader in term: 1 machine version: 7, last applied 0"
+      - "2026-06-01 10:00:00.000000+00:00 [notice] <0.7.0> RabbitMQ metadata store: candidate -> leader in term: 2 machine version: 2, last applied 17"
+      - "2026-06-01 10:00:00.000000+00:00 [info] <0.6.0> rabbit on node rabbit@a up"
+      - "2026-06-01 10:00:00.000000+00:00 [notice] <0.7.0> RabbitMQ metadata store: candidate -> leader in term: 2 machine version: 2, last applied 94"
+      - "2026-06-01 10:00:09.000000+00:00 [notice] <0.5.0> Logging: configured log handlers are now ACTIVE"
+      - "2026-06-01 10:00:09.000000+00:00 [info] <0.7.0> RabbitMQ metadata store: detected a new leader {rabbitmq_metadata,rabbit@a} in term 3"
+    want:
+      - "[queue 'jobs' in vhost '/'] k1.log BecomeLeader after.role=Leader after.currentTerm=2 after.votedFor=k1.log durable"
+      - 'ignored: a member is deleted'
+      - "[queue 'jobs' in vhost '/' #2] k1.log BecomeLeader after.role=Leader after.currentTerm=1 durable"
+      - 'ignored: the metadata store of a single node'
+      - 'ignored: other nodes'
+      - '[RabbitMQ metadata store] k1.log BecomeLeader after.role=Leader after.currentTerm=2 after.votedFor=k1.log durable'
+      - 'ignored: process-starts · note none process-starts: RabbitMQ'
+      - '[RabbitMQ metadata store] k1.log Observe after.currentTerm=3 durable restarted'

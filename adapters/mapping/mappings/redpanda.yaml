@@ -1,56 +1,97 @@
 name: redpanda
 title: "logs of Redpanda: the raft group of each partition"
+source: Redpanda 24.3
 doc: |
-  Who leads a term, for the raft group of each partition. It finds two leaders of a term.
+  Who leads a term, for the raft group of each partition, and the starts and stops of a node. It finds two leaders of a term.
 enable: |
   Nothing; level info of the logger raft is the default.
 cannot: |
-  Votes, step-downs, commits and entries: debug and trace of raft show more of them, which is counted
-  only. A line carries its group, and not its node. Threads write concurrently, so lines may be
-  out of order.
+  Votes, commits and entries. Threads write concurrently, so lines may be out of order. A topic that is deleted and
+  created again gets a new Raft group, which continues as "#2".
 profile: {selfVoteOnTimeout: true}
 envelope:
-  regexp: '\b(?:TRACE|DEBUG|INFO|WARN|ERROR) +\S+ \S+ \[shard +\d+(?::\w+)?\] raft - (?:\[follower: (?:\{id: )?\{?(?P<follower>\d+)[^\]]*\] )?\[group_id:\d+, \{(?P<group>[^}\]]+)\}[^\]]*\] (?:- )?(?P<source>\w+\.cc):\d+ - (?P<message>.*)$'
+  regexp: '\b(?:TRACE|DEBUG|INFO|WARN|ERROR) +\S+ \S+ \[shard +\d+(?::\w+)?\] (?:main - |raft - (?:\[follower: (?:\{id: )?\{?(?P<follower>\d+)[^\]]*\] )?\[group_id:\d+, \{(?P<group>[^}\]]+)\}[^\]]*\] (?:- )?)(?P<source>\w+\.cc):\d+ - (?P<message>.*)$'
   mark: 'raft - ['
 detect: ['raft - \[group_id:\d+, \{[^}]*\}\] ']
+drift: '\] raft - .*(?:the leader term|vote reply from|vote request with|[Ss]tepping down as)'
 lines:
+  - pattern: '^Redpanda v\d+\.'
+    source: redpanda/application.cc
+    note: process-starts
+    text: Redpanda
+  - pattern: '^Stopping\.\.\.'
+    source: redpanda/application.cc
+    note: shuts-down
+    about: process
+  - pattern: '^Shutdown complete\.'
+    source: redpanda/application.cc
+    note: stopped
+    about: process
+  - pattern: '^(?:Running with already-established|Registered with cluster as) node ID \{?(?P<id>\d+)'
+    source: redpanda/application.cc
+    why: the name of the node
+    names: {id: $id}
   - pattern: '^becoming the leader term:(?P<term>\d+)'
-    action: BecomeLeader
-    after: {currentTerm: $term, role: Leader}
+    source: raft/vote_stm.cc
+    cases:
+      - when: {term: '1'}
+        action: BecomeLeader
+        lifetime: founds
+        after: {currentTerm: $term, role: Leader}
+      - action: BecomeLeader
+        after: {currentTerm: $term, role: Leader}
   - pattern: '^became the leader term: ?(?P<term>\d+)'
+    source: raft/vote_stm.cc
     why: repeats who leads
     note: leads
     term: $term
   - pattern: '^unable to replicate configuration as a leader - error code: \d+ - raft::errc::(?P<error>\w+)'
+    source: raft/vote_stm.cc
     why: repeats who leads
     note: trouble
     text: 'was elected, and could not replicate its first entry (${error})'
   - pattern: '^[Rr]eceived vote request with larger term from node \{id: \{?(?P<peer>\d+).*, received (?P<term>\d+), current \d+'
+    source: raft/consensus.cc
     why: votes
     note: campaigns
     peer: $peer
     term: $term
   - pattern: '^\[?heartbeats_majority\]? [Ss]tepping down'
+    source: raft/consensus.cc
     why: a step down
     note: quorum-lost
   - pattern: '[Ss]tepping down as leader in term (?P<term>\d+)'
+    source: raft/consensus.cc
     why: a step down
     note: trouble
     text: 'stopped leading term ${term}'
-  - pattern: '^(?:recovery append entries error|Node .* recovery failed|Error while (?:sending|replicating))'
+  - pattern: '^(?:recovery append entries error|Node .* recovery failed)'
+    source: raft/recovery_stm.cc, raft/consensus.cc
     why: replication to a follower
     note: cannot-reach
     peer: $follower
   - pattern: '^Cannot transfer leadership: \{id: \{?(?P<peer>\d+).* needs recovery \((?P<has>\d+), \d+, (?P<of>\d+)\)'
+    source: raft/consensus.cc
     why: a transfer that failed
     note: trouble
     text: 'could not hand over to server ${peer}, which is behind'
+  - pattern: '^Force replacing configuration with'
+    source: raft/consensus.cc
+    note: forced
+    text: the configuration of a partition was replaced by force
+  - pattern: '^Inconsistency detected between KVStore last_applied offset'
+    source: raft/consensus.cc
+    note: trouble
+    text: starts with a log that is shorter than what it had applied
+  - pattern: '^(?:\[prev?-vote:? \w+\] )?(?:vote reply from|[Vv]ote failed|vote error from|vote dispatch|sending vote request|no longer a candidate)'
+    source: raft/vote_stm.cc
+    why: votes
 ignore:
   a start, whose place among the lines is not certain: '^[Ss]tart(ed|ing)'
-  votes: '^(?:vote reply|[Vv]ote|sending vote|[Rr]eceived vote)'
+  votes: '^(?:starting pre-vote|not granting vote)'
   old requests: '^Stale append entries'
   logs and snapshots: '^(?:Truncating log|Installing)|snapshot'
-  a step down: '[Ss]tepping down|^Resigned|^[Tt]ransfer'
+  a step down: 'stepping down - |^[Tt]ransfer leadership'
 tests:
   - file: k1.log
     lines:

@@ -1,5 +1,6 @@
 name: scylladb
 title: "logs of ScyllaDB: the raft group of its topology and schema"
+source: ScyllaDB 2026.3
 doc: |
   Who starts and stops leading group 0. The lines have no term, so nearly nothing can be checked; a node
   that hears from two leaders in one term says so itself.
@@ -9,30 +10,54 @@ cannot: |
   Terms, votes, entries and commits: only level trace of the logger raft has them, which is not read.
 profile: {selfVoteOnTimeout: true}
 envelope:
-  regexp: '\[shard +\d+(?::[\w ]+)?\] (?P<module>raft\w*) - (?P<message>.*)$'
+  regexp: '\[shard +\d+(?::[\w ]+)?\] (?P<module>raft\w*|init) - (?P<message>.*)$'
   mark: '] raft'
 detect: ['\[shard +\d+(?::[\w ]+)?\] (?:raft_group0|raft_group_registry|raft_topology) - ']
+drift: '\] raft\w* - .*(?:ing leadership|\belection\b)'
 lines:
+  - pattern: '^Scylla version \S+ with build-id \S+ starting'
+    source: main.cc
+    note: process-starts
+    text: ScyllaDB
+  - pattern: '^Signal received; shutting down'
+    source: main.cc
+    note: shuts-down
+    about: process
+  - pattern: '^Scylla version \S+ shutdown complete'
+    source: main.cc
+    note: stopped
+    about: process
+  - pattern: '^Server (?P<id>[0-9a-f-]+) is starting group 0'
+    source: service/raft/raft_group0.cc
+    why: the name of the server
+    names: {id: $id}
   - pattern: '^gaining leadership'
+    source: service/raft/raft_group0.cc
     action: BecomeLeader
     group: group 0
     after: {role: Leader}
     note: says
     text: became leader
   - pattern: '^losing leadership'
+    source: service/raft/raft_group0.cc
     action: BecomeFollower
     group: group 0
     after: {role: Follower}
     note: trouble
     text: lost the leadership
   - pattern: '^marking Raft server (?P<peer>\S+) as dead'
+    source: service/raft/raft_group_registry.cc
     group: group 0
     why: who is reachable
     note: cannot-reach
     peer: $peer
+  - pattern: '^marking Raft server (?P<peer>\S+) as alive'
+    source: service/raft/raft_group_registry.cc
+    why: who is reachable
+    note: reaches
+    peer: $peer
 ignore:
-  who is reachable: '^marking Raft server'
-  a start: '^(?:Server \S+ is starting group 0|setup_group0|finish_setup_after_join|Starting)'
+  a start: '^(?:setup_group0|finish_setup_after_join|Starting)'
   topology, which builds on raft: '^(?:start|stop|enter|exec|raft topology|topology|reload|updating|obtained|refresh|CDC|tablet|Tablet|removed|added|waiting|bootstrap|node|load|nothing|no )'
 tests:
   - file: k1.log

@@ -1,0 +1,79 @@
+package mapping
+
+import (
+	"net"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// nameKeys are the keys of names and peerNames.
+var nameKeys = map[string]bool{"id": true, "name": true, "address": true, "cluster": true}
+
+// writer is the server that writes a log. Lines that name no server are its lines.
+type writer struct {
+	id string // the last one that the log has called its own; empty if there was none
+
+	// changed is the first line in which the log calls another id its own, or 0. Such a file may mix the lines of several
+	// servers, so those that name none prove nothing.
+	changed spec.Ref
+}
+
+// tie tells the trace which names belong to one server.
+func (d *decoder) tie(r *parsedLine) {
+	if peer := d.names(r, r.row.peerNames); peer != (spec.Names{}) {
+		d.groups.Tie(peer)
+	}
+	own := d.names(r, r.row.names)
+	if own == (spec.Names{}) {
+		return
+	}
+	w := &d.writer
+	if own.ID != "" {
+		if w.id != "" && w.id != own.ID && w.changed == 0 {
+			w.changed = r.ref
+		}
+		w.id = own.ID
+	}
+	if w.changed == 0 {
+		own.Log = d.file
+	} else { // two ids of one log would become one server
+		own.ID = w.id
+	}
+	d.groups.Tie(own)
+	if r.unnamed && w.id != "" {
+		r.server = []byte(w.id)
+	}
+}
+
+// names evaluates names or peerNames.
+func (d *decoder) names(r *parsedLine, values []value) (n spec.Names) {
+	for _, v := range values {
+		switch text := string(d.value(r, v)); v.key {
+		case "id":
+			n.ID = text
+		case "name":
+			n.Name = text
+		case "cluster":
+			n.Cluster = text
+		case "address":
+			if !isWildcard(text) {
+				n.Address = text
+			}
+		}
+	}
+	return n
+}
+
+// isWildcard reports whether an address is one that any server may listen on, such as 0.0.0.0:6222.
+func isWildcard(address string) bool {
+	host, _, err := net.SplitHostPort(address)
+	return err == nil && (host == "" || net.ParseIP(host).IsUnspecified())
+}
+
+// serverOf interns the server of a line.
+func (d *decoder) serverOf(r *parsedLine, g *spec.Group) spec.ID {
+	if r.unnamed && d.writer.changed == 0 && d.file != "" {
+		return g.Owner(d.file)
+	}
+	return g.Server(r.server)
+}
