@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck"
+	"github.com/tracecheck/tracecheck/replay"
 )
 
 const (
@@ -56,13 +57,67 @@ func TestStream(t *testing.T) {
 	}
 }
 
+// TestValues: a test can read the verdict and the findings without parsing text.
+func TestValues(t *testing.T) {
+	report, err := tracecheck.CheckFiles([]string{conforms, faulty}, tracecheck.Options{})
+	require.NoError(t, err)
+	require.Equal(t, tracecheck.Violation, report.Verdict())
+	first := report.Findings()[0]
+	require.Equal(t, tracecheck.Violation, first.Class)
+	require.Equal(t, "V01", first.Rule)
+	require.Equal(t, "2", first.Server)
+	require.Equal(t, tracecheck.Line{File: faulty, Number: 51}, first.At)
+	require.Contains(t, first.Why, tracecheck.Line{File: faulty, Number: 42})
+
+	for path, want := range map[string]tracecheck.Verdict{conforms: tracecheck.Conforms, "LICENSE": tracecheck.Inconclusive, "nowhere": tracecheck.Damaged} {
+		report, err := tracecheck.CheckFiles([]string{path}, tracecheck.Options{})
+		require.NoError(t, err)
+		require.Equal(t, want, report.Verdict(), path)
+		require.Empty(t, report.Findings(), path)
+	}
+	require.EqualValues(t, replay.Alarm, tracecheck.Alarm)
+	require.EqualValues(t, replay.Loss, tracecheck.Loss)
+}
+
+// TestSpecification: a reader is held against a specification whose constants only the log shows.
+func TestSpecification(t *testing.T) {
+	f, err := os.Open("samples/spec/lock-server-twice/trace.ndjson")
+	require.NoError(t, err)
+	defer f.Close()
+	report, err := tracecheck.Check(f, tracecheck.Options{Name: "locks", Spec: "samples/spec/lock-server/LockServer.tla"})
+	require.NoError(t, err)
+	require.Equal(t, tracecheck.Violation, report.Verdict())
+	require.Equal(t, tracecheck.Line{File: "locks", Number: 4}, report.Findings()[0].At)
+}
+
+// TestServers: logs whose lines name nobody are one cluster, if the test names their servers.
+func TestServers(t *testing.T) {
+	logs := map[string]string{}
+	for _, name := range []string{"a", "b"} {
+		logs[name] = filepath.Join(t.TempDir(), "raft.log")
+		line := `{"tracecheck":1}` + "\n" + `{"action":"BecomeLeader","server":"` + name + `","after":{"currentTerm":2,"role":"Leader"}}` + "\n"
+		require.NoError(t, os.WriteFile(logs[name], []byte(line), 0o644))
+	}
+	apart, err := tracecheck.CheckFiles([]string{logs["a"], logs["b"]}, tracecheck.Options{})
+	require.NoError(t, err)
+	require.Empty(t, apart.Findings())
+	report, err := tracecheck.CheckServers(logs, tracecheck.Options{})
+	require.NoError(t, err)
+	require.Equal(t, "I01", report.Findings()[0].Rule)
+
+	_, err = tracecheck.CheckServers(map[string]string{"a": conforms, "b": conforms}, tracecheck.Options{})
+	require.ErrorContains(t, err, "the log of both a and b")
+}
+
 // TestMistakes: wrong options are an error at once. What cannot be read is in the report,
 // so that the other traces are checked.
 func TestMistakes(t *testing.T) {
 	for want, o := range map[string]tracecheck.Options{
 		"unknown adapter \"etcdraft\"; expected one of native, etcd-raft, ": {Adapter: "etcdraft"},
-		"open nowhere.yaml: ": {Mapping: "nowhere.yaml"},
-		"not both":            {Adapter: "native", Mapping: "nowhere.yaml"},
+		"open nowhere.yaml: ":   {Mapping: "nowhere.yaml"},
+		"open nowhere.tla: ":    {Spec: "nowhere.tla"},
+		"needs a specification": {Config: "a.cfg"},
+		"not both":              {Adapter: "native", Mapping: "nowhere.yaml"},
 	} {
 		_, err := tracecheck.CheckFiles([]string{conforms}, o)
 		require.ErrorContains(t, err, want)

@@ -163,7 +163,7 @@ func (g *liveLog) text(lines []ingest.Record) *ingest.Source {
 	for i := range lines {
 		text = append(append(text, lines[i].Data...), '\n')
 	}
-	return ingest.Continue(bytes.NewReader(text), g.name(), 0)
+	return ingest.Continue(bytes.NewReader(text), g.feed.Name, 0)
 }
 
 // recognise begins the trace of a log, once an adapter knows its lines.
@@ -220,6 +220,7 @@ func (c *liveCheck) beginAlone(g *liveLog, adapter *Choice) error {
 		g.feed.err = err
 		return nil
 	}
+	t.Name = g.name()
 	trace := c.begin(NewDriver(t, c.Options), g)
 	trace.skip(g.dropped, "long before the first line that the adapter knows")
 	for i := range g.kept {

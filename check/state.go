@@ -46,6 +46,7 @@ func (d *Driver) stateWith(l *lines) *State {
 // Refit renews what a state of an earlier release has copied from its program.
 func (s *State) Refit() {
 	s.Report.Log = s.Adapter.Log
+	s.Report.Setting = s.Adapter.Setting
 	s.Checker.Refit()
 }
 

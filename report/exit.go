@@ -1,6 +1,10 @@
 package report
 
-import "github.com/tracecheck/tracecheck/replay"
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/replay"
+)
 
 // ExitCode is the exit status for a verdict.
 func ExitCode(v replay.Verdict) int {
@@ -68,4 +72,24 @@ func ExitCodeOf(rs []*Report) int {
 		code = Worse(code, r.ExitCode())
 	}
 	return code
+}
+
+// VerdictOf is the verdict for several traces: the worst of those that decide.
+func VerdictOf(rs []*Report) replay.Verdict {
+	worstFirst := []replay.Verdict{replay.Violation, replay.Alarm, replay.DamagedInput, replay.Inconclusive, replay.Loss}
+	rs = deciding(rs)
+	for _, v := range worstFirst {
+		if slices.ContainsFunc(rs, func(r *Report) bool { return r.Summary.Verdict == v }) {
+			return v
+		}
+	}
+	return replay.Conforms
+}
+
+// Verdict is what the finding by itself would make of its trace. It is empty for a finding about the trace.
+func (f *Finding) Verdict() replay.Verdict {
+	if f.class() == aboutTrace {
+		return ""
+	}
+	return replay.Verdict(f.class())
 }

@@ -46,7 +46,16 @@ var may = map[string][]string{
 	"samples":    {},
 	"internal":   {"check", "report", "survivors", "ingest", "spec", "adapters/*"}, // what tests of several rooms share
 	"recorders":  {"internal"},                                                     // modules of their own, which the program never imports
-	"cmd":        {"check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "checkpoint", "samples", "spec", "invariants", "former"},
+	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
+	"cmd": {
+		"cmd/source", "cmd/member", "cmd/saved", "cmd/metrics",
+		"check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "former",
+	},
+	"cmd/source":  {"check", "ingest"},
+	"cmd/metrics": {"check", "report", "story", "ingest", "adapters", "spec", "former"},
+	"cmd/member":  {"cmd/source", "cmd/saved", "cmd/metrics", "check", "checkpoint", "report", "replay", "ingest"},
+	"cmd/saved":   {"cmd/upgrade", "check", "checkpoint", "report", "replay", "invariants", "adapters", "spec"},
+	"cmd/upgrade": {"check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "adapters/*", "spec", "former"},
 }
 
 // standardOnly are the rooms that import nothing but the standard library and
@@ -57,6 +66,9 @@ var standardOnly = []string{"spec", "invariants", "order", "replay", "story", "s
 // stands on it do without: they neither read nor write, know no time and start
 // nothing.
 var never = []string{"os", "io", "net", "log", "time", "sync", "unsafe", "math/rand"}
+
+// network are the beginnings of the imports that reach other machines. Neither the command nor check has any.
+var network = []string{"net/http", "github.com/segmentio/kafka-go", "github.com/twmb/franz-go/pkg/kgo", "github.com/prometheus/"}
 
 // TestImports reads the imports of every file that is built into the program.
 // Tests may look at whatever they need.
@@ -115,6 +127,8 @@ func judge(t *testing.T, dir, path string, src []byte) (wrong []string) {
 			wrong = append(wrong, "an adapter must not import another")
 		case !ours && slices.Contains(standardOnly, from) && strings.Contains(strings.Split(imported, "/")[0], "."):
 			wrong = append(wrong, fmt.Sprintf("%s imports only the standard library, not %s", from, imported))
+		case (from == "cmd" || from == "check") && slices.ContainsFunc(network, func(n string) bool { return strings.HasPrefix(imported, n) }):
+			wrong = append(wrong, fmt.Sprintf("%s knows no network and must not import %s", from, imported))
 		case slices.Contains(standardOnly, from) && slices.Contains(never, imported):
 			wrong = append(wrong, fmt.Sprintf("%s is pure and must not import %s", from, imported))
 		}
@@ -125,6 +139,10 @@ func judge(t *testing.T, dir, path string, src []byte) (wrong []string) {
 // room is the line of may that a folder belongs to.
 func room(dir string) string {
 	top, below, deeper := strings.Cut(dir, "/")
+	if inner, is := strings.CutPrefix(dir, "cmd/tracecheck/internal/"); is {
+		name, _, _ := strings.Cut(inner, "/")
+		return "cmd/" + name
+	}
 	if dir == "internal/former" {
 		return "former"
 	}
@@ -152,6 +170,9 @@ func TestWrongImportsAreSeen(t *testing.T) {
 		{".", module + "/replay", ". must not import replay"},
 		{"adapters/etcdraft", module + "/adapters/etcdraft/recorder", "adapters/* must not import recorders"},
 		{"cmd/tracecheck", module + "/adapters/etcdraft/recorder", "cmd must not import recorders"},
+		{"cmd/tracecheck", module + "/checkpoint", "cmd must not import checkpoint"},
+		{"cmd/tracecheck", "net/http", "cmd knows no network and must not import net/http"},
+		{"cmd/tracecheck/internal/saved", module + "/cmd/tracecheck/internal/member", "cmd/saved must not import cmd/member"},
 		{"cellar", "fmt", "the room cellar is not in the plan"},
 	} {
 		src := fmt.Appendf(nil, "package p\n\nimport _ %q\n", c.imports)
