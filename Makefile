@@ -1,6 +1,6 @@
 # `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-long test-install api test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak demo fidelity release-check ci
+.PHONY: help build test test-long test-install api test-clusters test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak demo fidelity release-check ci
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
@@ -26,6 +26,10 @@ test-long: bin/gotestsum ## run the searches with all their seeds and the larges
 
 test-install: ## fetch the command, the library and both recorders from this repository into an empty module, and run them
 	go test -count=1 -timeout 30m ./internal/ci -run TestInstall -install
+
+CLUSTERS ?=
+test-clusters: ## install real systems, play faults with them, and hold the reports to the truth (needs Linux and root); CLUSTERS='-systems etcd,nomad -scenarios all'
+	cd internal/lab && go test -count=1 -v -timeout 0 -run TestClusters . $(CLUSTERS)
 
 KAFKA ?=
 test-kafka: ## play scenarios with real Apache Kafka (needs Java 17 and Maven); KAFKA='-scenarios all -keep DIR'

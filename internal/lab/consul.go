@@ -33,7 +33,7 @@ performance {
 `
 
 func (c consul) command(n int) (*exec.Cmd, error) {
-	config, err := c.hcl(n, consulConfig, Name(n), c.Data(n), IP(n), c.Servers, hclList(each(c.Others(n), IP)))
+	config, err := c.hcl(n, consulConfig, Name(n), c.Data(n), IP(n), c.Servers, quotedList(each(c.Others(n), IP)))
 	return exec.Command(c.Tool("bin/consul"), "agent", "-config-file", config), err
 }
 

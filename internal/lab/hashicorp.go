@@ -32,8 +32,8 @@ func operatorVoters(a api, n int) ([]int, error) {
 	return serversIn(answer.Get("Servers.#(Voter==true)#.Address").Raw), err
 }
 
-// hclList returns a list of strings in HCL.
-func hclList(items []string) string {
+// quotedList returns a list of strings in HCL or YAML.
+func quotedList(items []string) string {
 	quoted := make([]string, len(items))
 	for i, item := range items {
 		quoted[i] = strconv.Quote(item)

@@ -46,7 +46,7 @@ server {
 `
 
 func (o nomad) command(n int) (*exec.Cmd, error) {
-	config, err := o.hcl(n, nomadConfig, Name(n), o.Data(n), IP(n), o.Servers, hclList(each(o.Others(n), IP)))
+	config, err := o.hcl(n, nomadConfig, Name(n), o.Data(n), IP(n), o.Servers, quotedList(each(o.Others(n), IP)))
 	return exec.Command(o.Tool("bin/nomad"), "agent", "-config", config), err
 }
 

@@ -212,7 +212,7 @@ func (c *Cluster) Stop(servers ...int) {
 		}
 		c.Truth.Stop(n)
 		p.ending.Store(true)
-		_ = p.cmd.Process.Signal(syscall.SIGTERM) // it may just have ended
+		p.signal(syscall.SIGTERM)
 		select {
 		case <-p.done:
 		case <-time.After(time.Minute):

@@ -30,7 +30,7 @@ func (s *System) String() string { return s.Name + "-" + s.Version }
 func (s *System) Allows(servers int) bool { return servers <= cmp.Or(s.most, 9) }
 
 // Systems are all that the lab can run.
-var Systems = []*System{Etcd34, Etcd36, Etcd37, Consul, Nomad, Vault, NATS, Dragonboat, SOFAJRaft, MongoDB, RabbitMQ, Dqlite}
+var Systems = []*System{Etcd34, Etcd36, Etcd37, Consul, Nomad, Vault, NATS, Dragonboat, SOFAJRaft, MongoDB, RabbitMQ, Dqlite, Patroni}
 
 // A Status is what a server says of itself in one Raft group.
 type Status struct {
