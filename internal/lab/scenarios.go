@@ -103,7 +103,13 @@ func (p player) suffer(f fault, victims []int) {
 	}
 	p.hold(began)
 	f.end(p.Cluster, victims...)
+	p.mend()
+}
+
+// mend waits until the cluster is whole. The next fault may come at once, or after a while.
+func (p player) mend() {
 	p.Settle()
+	time.Sleep(time.Duration(p.chance.Float64() * float64(p.System.notice) / 2))
 }
 
 func (p player) healthy() {
@@ -137,7 +143,7 @@ func (p player) rollingRestart() {
 		p.Leader()
 		p.Stop(n)
 		p.Start(n)
-		p.Settle()
+		p.mend()
 	}
 }
 

@@ -78,8 +78,10 @@ func (r *Run) judgeLeaders(g *Grade, s story) {
 	for _, reign := range s.Reigns {
 		told := Leadership{Group: r.groupOf(s.Group), Server: s.number(reign.Server), Term: reign.Term}
 		rivals := r.leadersOf(told.Group, told.Term)
-		// After an accident a term can have a second leader, which the status API may have missed.
-		onlyLeader := len(rivals) > 0 && told.Term != 0 && !r.Accident
+		// A term can have a second leader, which the status API may have missed: after an accident, and in RabbitMQ's
+		// metadata store, where each node leads term 1 alone before it joins.
+		shared := r.Accident || told.Group != "" && told.Term == 1
+		onlyLeader := len(rivals) > 0 && told.Term != 0 && !shared
 		switch {
 		case told.Server == 0:
 			g.wrong("%q is said to lead term %d, and nothing shows which server that is", reign.Server, told.Term)
