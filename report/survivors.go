@@ -96,6 +96,12 @@ type survivorsDocument struct {
 	Disks     []diskDocument     `json:"disks"`
 	Only      []onlyDocument     `json:"only"`
 	Conflicts []conflictDocument `json:"violations"`
+
+	Advice     survivors.Advice `json:"advice"`
+	From       string           `json:"from,omitempty"`
+	StartFirst []string         `json:"startFirst"`
+	StartThen  []string         `json:"startThen"`
+	Conditions []string         `json:"conditions"`
 }
 
 type diskDocument struct {
@@ -111,6 +117,8 @@ type diskDocument struct {
 	Torn     string             `json:"torn,omitempty"`
 	Damage   []survivors.Damage `json:"damage"`
 	Notes    []string           `json:"notes"`
+
+	CannotStart string `json:"cannotStart,omitempty"`
 }
 
 type onlyDocument struct {
@@ -135,6 +143,10 @@ func SurvivorsJSON(out io.Writer, r *survivors.Result) error {
 		Reasons: nonNil(r.Reasons()), Steps: nonNil(r.Steps()), Certain: r.Certain(), Majority: r.Majority,
 		Voters: nonNil(r.Voters), Missing: nonNil(r.Missing), Committed: r.System.Index(r.Committed),
 		Disks: []diskDocument{}, Only: []onlyDocument{}, Conflicts: []conflictDocument{},
+		Advice: r.Plan.Advice, StartFirst: diskNames(r.Plan.First), StartThen: diskNames(r.Plan.Then), Conditions: nonNil(r.Conditions()),
+	}
+	if r.Plan.From != nil {
+		doc.From = r.Plan.From.Name
 	}
 	if r.Best != nil {
 		doc.Best = r.Best.Name
@@ -150,6 +162,7 @@ func SurvivorsJSON(out io.Writer, r *survivors.Result) error {
 		doc.Disks = append(doc.Disks, diskDocument{
 			Name: d.Name, Path: d.Path, Member: d.Member, First: r.System.Index(d.First()), Last: id(d.Last()), Snapshot: id(d.Snapshot),
 			Commit: r.System.Index(d.Commit), Term: d.Term, Vote: d.Vote, Torn: d.Torn, Damage: nonNil(d.Damage), Notes: nonNil(d.Notes),
+			CannotStart: d.CannotStart,
 		})
 	}
 	for _, o := range r.Only {
@@ -162,6 +175,14 @@ func SurvivorsJSON(out io.Writer, r *survivors.Result) error {
 	e.SetIndent("", "  ")
 	e.SetEscapeHTML(false)
 	return e.Encode(doc)
+}
+
+func diskNames(disks []*survivors.Disk) []string {
+	names := []string{}
+	for _, d := range disks {
+		names = append(names, d.Name)
+	}
+	return names
 }
 
 // nonNil replaces nil by an empty slice, so that JSON has [] and not null.

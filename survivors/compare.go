@@ -11,37 +11,27 @@ type Result struct {
 	Disks  []*Disk // by name
 
 	Voters    []string // the ids of the latest voters; empty if unknown
-	Missing   []string // those of them without a disk, or without one that can be read to its end
-	Majority  bool     // the disks of a majority of the voters are here, and can be read
+	Missing   []string // those of them without a disk from which they can be started
+	Majority  bool     // the members that can be started can elect a leader
 	Assumed   bool     // some disks have no member id, and are assumed to be voters
 	Committed uint64   // the highest index that any disk shows to be committed
 
 	Best *Disk // its log would win an election; nil if no disk holds anything
-	Pick *Disk // the disk for a new cluster; nil without Best, and if disks contradict each other
+	Pick *Disk // the disk for a new cluster; nil if none is fit for that, and if disks contradict each other
 
 	Only      []Only
 	Conflicts []Conflict
+	Plan      Plan
+
+	fit    []*Disk // those of Disks from which a member can be started
+	config Config  // the list of Voters
+	stale  []*Disk // a majority that has less than a majority once had, so some of them are old copies
+	forced *Disk   // a disk that was made a new cluster by force, if another one is of the cluster before
 }
 
-// Certain reports whether it is known that Best holds every committed entry.
-func (r *Result) Certain() bool { return r.Majority && !r.Assumed && len(r.Conflicts) == 0 }
-
-// Fate says what became of an entry.
-type Fate string
-
-// The fates of an entry that only one disk holds.
-const (
-	Committed Fate = "committed"
-	Perhaps   Fate = "may have been committed"
-	Never     Fate = "not committed"
-)
-
-// Only is a range of entries that no other disk holds.
-type Only struct {
-	Disk     *Disk
-	From, To uint64
-	Terms    []uint64 // in which they were written, in order
-	Fate     Fate
+// Certain reports whether it is known that Best holds every committed entry, and will be elected.
+func (r *Result) Certain() bool {
+	return r.Majority && !r.Assumed && len(r.Conflicts) == 0 && !canOutvote(r.Plan.First, r.Best)
 }
 
 // Compare compares the disks of the members of one cluster, each of another member.
@@ -51,104 +41,97 @@ func Compare(disks []*Disk) *Result {
 	if len(r.Disks) == 0 {
 		return r
 	}
-	r.System = r.Disks[0].System
+	r.System = newest(r.Disks).System
 	for _, d := range r.Disks {
 		r.Committed = max(r.Committed, d.Commit)
 	}
-	quorum := r.quorum()
-	r.Best = r.first(func(a, b *Disk) bool { return a.Last().after(b.Last()) })
-	r.Conflicts = conflicts(r.Disks)
-	if r.Majority && !r.Assumed && len(r.Conflicts) == 0 {
-		r.Conflicts = overwritten(r.Disks, r.Best)
-	}
-	if r.Best == nil {
-		return r
-	}
+	r.fit = filter(r.Disks, func(d *Disk) bool { return r.unfit(d) == "" })
+	r.elect()
+	r.findConflicts()
 	if len(r.Conflicts) == 0 {
-		r.Pick = r.first(r.keepsMore)
+		r.Pick = r.pick()
 	}
+	r.Plan = r.plan()
 	for _, d := range r.Disks {
-		r.only(d, quorum)
+		r.only(d)
 	}
 	return r
 }
 
-// first returns the best disk, preferring undamaged ones. It returns nil if all are empty.
-func (r *Result) first(better func(a, b *Disk) bool) (best *Disk) {
-	for _, d := range r.Disks {
-		if d.Last().Index == 0 {
-			continue
-		}
-		if best == nil || d.lost() == "" && best.lost() != "" || (d.lost() == "") == (best.lost() == "") && better(d, best) {
-			best = d
-		}
+// unfit says why a member must not be started from its disk; empty if it may be.
+func (r *Result) unfit(d *Disk) string {
+	if why := d.unfit(); why != "" {
+		return why
 	}
-	return best
+	clusterHasRun := slices.ContainsFunc(r.Disks, func(o *Disk) bool { return !o.Blank && o.Last().Index > 0 })
+	if d.Blank && clusterHasRun {
+		return "it holds only what a member writes by itself into an empty folder, so it may have been wiped"
+	}
+	return ""
 }
 
-// keepsMore reports whether a new cluster made from a keeps more than one made from b. Committed entries count first.
-func (r *Result) keepsMore(a, b *Disk) bool {
-	if x, y := r.settled(a), r.settled(b); x != y {
-		return x > y
+// elect finds the best log and the voters, and whether a majority of them is here.
+func (r *Result) elect() {
+	r.Best = newest(winners(r.fit))
+	r.Majority = r.Best != nil
+	r.Assumed = slices.ContainsFunc(r.fit, func(d *Disk) bool { return d.Member == "" })
+	witness := cmp.Or(r.Best, newest(filter(r.Disks, func(d *Disk) bool { return len(d.Configs) > 0 })))
+	r.Best = cmp.Or(r.Best, newest(r.fit), newest(filter(r.Disks, func(d *Disk) bool { return d.Last().Index > 0 })))
+	if witness == nil {
+		return
 	}
-	return a.Last().after(b.Last())
+	r.config = witness.Configs[len(witness.Configs)-1]
+	r.Voters = r.config.Voters
+	if len(r.voting()) >= len(r.Voters) || r.Assumed {
+		return
+	}
+	for _, id := range r.Voters {
+		if !slices.ContainsFunc(r.voting(), func(d *Disk) bool { return d.Member == id }) {
+			r.Missing = append(r.Missing, id)
+		}
+	}
+}
+
+// voting returns the disks from which voters can be started.
+func (r *Result) voting() []*Disk { return filter(r.fit, r.config.votes) }
+
+// pick returns the disk of which a new cluster keeps most, or nil if none can become one. Committed entries count first.
+func (r *Result) pick() *Disk {
+	candidates := filter(r.fit, (*Disk).canBeForced)
+	if len(candidates) == 0 {
+		return nil
+	}
+	outsider := func(d *Disk) int {
+		if r.config.votes(d) {
+			return 0
+		}
+		return 1
+	}
+	return slices.MinFunc(candidates, func(a, b *Disk) int {
+		return cmp.Or(cmp.Compare(r.settled(b), r.settled(a)), newestFirst(a, b), cmp.Compare(outsider(a), outsider(b)))
+	})
+}
+
+// canBeForced reports whether a new cluster can be made from d. etcd does that by removing all other members, which leaves
+// no voter if d is a learner or was removed itself.
+func (d *Disk) canBeForced() bool {
+	configs := d.electorate()
+	return len(d.System.Restore) == 0 || len(configs) == 0 || configs[0].votes(d)
 }
 
 // settled is the highest index, known to be committed, that a new cluster made from d would keep.
 func (r *Result) settled(d *Disk) uint64 {
-	known := min(d.Commit, d.Last().Index)
 	if r.System.CommittedOnly {
-		return known
+		return min(d.Commit, d.Last().Index)
 	}
-	// Another disk can vouch for the entries that it shares with d. If they agree up to 9 and it has committed 7, the
-	// first 7 entries of d are committed.
+	return r.committedOn(d)
+}
+
+// committedOn is the index up to which the log of d is known to be committed. Another disk can vouch for the entries
+// that it shares with d: if they agree up to 9 and it has committed 7, the first 7 entries of d are committed.
+func (r *Result) committedOn(d *Disk) (known uint64) {
 	for _, other := range r.Disks {
 		known = max(known, min(common(d, other), other.Commit))
 	}
 	return known
-}
-
-// only finds the entries that only d holds, and whether they were committed.
-func (r *Result) only(d *Disk, q quorum) {
-	// from is the first index that d shares with nobody. Its entries up to known are committed.
-	from, known := uint64(1), d.Commit
-	for _, other := range r.Disks {
-		if other != d {
-			same := common(d, other)
-			from, known = max(from, same+1), max(known, min(same, other.Commit))
-		}
-	}
-	last := d.Last().Index
-	if len(r.Disks) < 2 || from > last {
-		return
-	}
-	if known >= from {
-		r.add(d, from, min(known, last), Committed)
-		from = known + 1
-	}
-	fate := Perhaps
-	switch {
-	case len(r.Conflicts) > 0: // Raft's guarantees do not hold, so nothing can be ruled out
-	case r.Certain() && d != r.Best:
-		fate = Never // the log that holds all committed entries does not have them
-	case !q.possible(d): // even with all missing voters, no majority had them
-		fate = Never
-	}
-	r.add(d, from, last, fate)
-}
-
-func (r *Result) add(d *Disk, from, to uint64, fate Fate) {
-	if from > to {
-		return
-	}
-	o := Only{Disk: d, From: from, To: to, Fate: fate}
-	for i := range d.Log {
-		if e := &d.Log[i]; e.Last >= from && e.Index <= to && (len(o.Terms) == 0 || o.Terms[len(o.Terms)-1] != e.Term) {
-			o.Terms = append(o.Terms, e.Term)
-		}
-	}
-	if len(o.Terms) == 0 {
-		o.Terms = []uint64{d.Snapshot.Term}
-	}
-	r.Only = append(r.Only, o)
 }

@@ -1,6 +1,9 @@
 package survivors
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
 // A Conflict is a pair of disks that cannot both come from a cluster that follows Raft.
 type Conflict struct {
@@ -9,23 +12,33 @@ type Conflict struct {
 	Text       string
 }
 
-// conflicts compares each pair of disks, and reports the first contradiction of each.
-func conflicts(disks []*Disk) (all []Conflict) {
-	for i, a := range disks {
-		for _, b := range disks[i+1:] {
-			for _, find := range []func(a, b *Disk) *Conflict{matching, safety, completeness} {
-				c := find(a, b)
-				if c == nil {
-					c = find(b, a)
-				}
-				if c != nil {
-					all = append(all, *c)
-					break
-				}
+// findConflicts reports the first contradiction of each pair of disks. If there is none, it holds the elections that the
+// disks allow.
+func (r *Result) findConflicts() {
+	for i, a := range r.Disks {
+		for _, b := range r.Disks[i+1:] {
+			if c := contradiction(a, b); c != nil {
+				r.Conflicts = append(r.Conflicts, *c)
 			}
+			r.forced = cmp.Or(r.forced, forcedOf(a, b))
 		}
 	}
-	return all
+	if len(r.Conflicts) > 0 {
+		return
+	}
+	if c := cmp.Or(r.forgottenCommit(), r.forgottenTerm(), r.twoClusters()); c != nil {
+		r.Conflicts = append(r.Conflicts, *c)
+	}
+}
+
+// contradiction returns the first contradiction between two logs, or nil.
+func contradiction(a, b *Disk) *Conflict {
+	for _, find := range []func(a, b *Disk) *Conflict{matching, safety, completeness, leftBehind} {
+		if c := cmp.Or(find(a, b), find(b, a)); c != nil {
+			return c
+		}
+	}
+	return nil
 }
 
 // matching is Log Matching: if two logs have an entry with the same index and term, they are the same up to there.
@@ -53,6 +66,20 @@ func matching(a, b *Disk) *Conflict {
 	return nil
 }
 
+// differOnce reports whether two logs differ in exactly one entry, and have an equal one after it.
+func differOnce(a, b *Disk) bool {
+	differing, healed := 0, false
+	for _, e := range a.Log {
+		if other, ok := b.entry(e.Index); ok {
+			healed = other == e
+			if !healed {
+				differing++
+			}
+		}
+	}
+	return differing == 1 && healed
+}
+
 // safety is State Machine Safety: no two members commit different entries at one index.
 func safety(a, b *Disk) *Conflict {
 	index := common(a, b) + 1 // the first index at which they differ
@@ -70,22 +97,9 @@ func safety(a, b *Disk) *Conflict {
 func completeness(a, b *Disk) *Conflict {
 	last, at := b.Last(), min(a.Commit, a.Last().Index)
 	term := a.term(at)
-	if b.lost() != "" || term == 0 || a.Term == 0 || last.Term <= max(a.Term, a.Last().Term) || common(a, b) >= at {
+	if b.unfit() != "" || term == 0 || a.Term == 0 || last.Term <= max(a.Term, a.Last().Term) || common(a, b) >= at {
 		return nil
 	}
 	return &Conflict{Rule: "I04", Name: "leader-completeness", A: a, B: b, Text: fmt.Sprintf(
 		"%s shows that %s was committed, and the log of %s ends with %s, of a later term, without it", a.Name, a.System.Show(ID{at, term}), b.Name, a.System.Show(last))}
-}
-
-// overwritten looks for a committed entry that the next leader would not have, although the disks of a majority are here.
-func overwritten(disks []*Disk, best *Disk) []Conflict {
-	for _, d := range disks {
-		at := min(d.Commit, d.Last().Index)
-		if d != best && common(d, best) < at {
-			return []Conflict{{Rule: "I04", Name: "leader-completeness", A: d, B: best, Text: fmt.Sprintf(
-				"%s shows that everything up to %s was committed, and %s, whose log would win the next election, does not have it",
-				d.Name, d.System.Show(ID{at, d.term(at)}), best.Name)}}
-		}
-	}
-	return nil
 }

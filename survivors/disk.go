@@ -6,6 +6,9 @@
 // The argument is Raft's own. A committed entry is on the disks of a majority. Any two majorities share a
 // member, so the disks of any majority have every committed entry. The most up-to-date log among them
 // holds all of those, because it would win the next election. Fewer disks give no such guarantee.
+//
+// The argument fails if a disk is an old copy, or was made a new cluster by force. So Compare holds every election that
+// the disks allow, and looks for a winner that Raft would rule out.
 package survivors
 
 import (
@@ -36,6 +39,10 @@ type Config struct {
 	Index    uint64
 	Voters   []string
 	Outgoing []string // while the voters are being replaced, the old ones, whose majority is needed too
+	Learners []string // the members that get the log and do not vote
+
+	// Directories has the id of each voter's disk, if the system tells the disks of one member apart.
+	Directories map[string]string
 }
 
 // A Damage is the place where a disk becomes unreadable.
@@ -52,13 +59,22 @@ type Disk struct {
 	Cluster string // the id of its cluster; empty if unknown
 	System  *System
 
-	Log      []Entry // in order and without gaps; it ends where the disk cannot be read any further
-	Snapshot ID      // the newest snapshot, zero without one; everything up to it is committed
-	Term     uint64  // the latest term that the member took part in
-	Vote     string  // for whom it voted in that term; empty for nobody
-	Commit   uint64  // the highest index that this disk shows to be committed
-	Configs  []Config
-	Names    map[string]string // the known names of members, by id
+	Directory string // the id of the disk itself, see [Config]; empty if it has none
+
+	Log       []Entry           // in order and without gaps; it ends where the disk cannot be read any further
+	Snapshot  ID                // the newest snapshot, zero without one; everything up to it is committed
+	Term      uint64            // the latest term that the member took part in
+	Vote      string            // for whom it voted in that term; empty for nobody
+	Commit    uint64            // the highest index that this disk shows to be committed
+	Applied   uint64            // up to where its database has applied the log; 0 if unknown
+	Configs   []Config          // by index
+	Names     map[string]string // the known names of members, by id
+	Addresses map[string]string // and their known addresses
+
+	Forced uint64 // the first entry that was written to make a new cluster by force; 0 if the log shows none
+	Blank  bool   // it has only the entries that a member writes by itself when it starts with an empty folder
+
+	CannotStart string // why the member cannot start from this disk, even if its log can be read; else empty
 
 	Torn   string   // where the last write is incomplete, as after a crash; else empty
 	Damage []Damage // what else cannot be read
@@ -102,18 +118,26 @@ func (d *Disk) term(index uint64) uint64 {
 	return 0
 }
 
-// lost says why a disk has less than the member had once; empty if nothing shows that.
-func (d *Disk) lost() string {
+// unfit says why a member must not be started from its disk: it would fail, or it has less than it once had. It is
+// empty if nothing shows that.
+func (d *Disk) unfit() string {
 	last := d.Last()
 	switch {
 	case len(d.Damage) > 0:
 		return "it is damaged"
+	case d.CannotStart != "":
+		return d.CannotStart
 	case last.Index == 0:
 		return "it holds no entry"
 	case last.Index < d.Commit:
 		return fmt.Sprintf("it shows that %s %s was committed, and its log ends at %s", d.System.Entry, d.System.Number(d.Commit), d.System.Number(last.Index))
 	}
 	return ""
+}
+
+// hasCommitted reports whether d holds every entry that other shows to be committed.
+func (d *Disk) hasCommitted(other *Disk) bool {
+	return d.Last().Index >= other.Commit && common(d, other) >= min(other.Commit, other.Last().Index)
 }
 
 // common returns the highest index up to which two disks agree. Entries in a snapshot were committed, so they count as

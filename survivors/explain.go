@@ -3,143 +3,164 @@ package survivors
 import (
 	"fmt"
 	"slices"
-	"strings"
 )
 
-// Headline says in one sentence what to do.
-func (r *Result) Headline() string {
-	switch {
-	case len(r.Conflicts) > 0:
-		return "These disks contradict each other. Copy all of them before you start anything."
-	case r.Best == nil:
-		return "These disks hold no log entries."
-	case r.Majority:
-		return fmt.Sprintf("Start %s again, unchanged: no committed %s is lost.", list(r.sound()), r.System.Entry)
-	case len(r.System.New) == 0:
-		return fmt.Sprintf("Keep the disk of %s: its log is the most complete one.", r.Pick.Name)
-	}
-	if disk := r.wanted(); disk != "" {
-		return fmt.Sprintf("Make the new cluster from %s, unless you can get back %s.", r.Pick.Name, disk)
-	}
-	return fmt.Sprintf("Make the new cluster from %s.", r.Pick.Name)
-}
+// sentences collects the reasons of a result.
+type sentences []string
 
-// wanted says which disks would make a majority: "the disk of n2 or n3". It is empty if that is not known.
-func (r *Result) wanted() string {
-	var away []string
-	for _, id := range r.Missing {
-		if !slices.ContainsFunc(r.Disks, func(d *Disk) bool { return d.Member == id }) {
-			away = append(away, id)
-		}
-	}
-	names := r.Names(away...)
-	slices.Sort(names)
-	switch need := len(r.Voters)/2 + 1 - len(r.sound()); {
-	case need > len(away) || need < 1 || len(r.Voters) == 0:
-		return ""
-	case need == 1:
-		return "the disk of " + or(names)
-	case need == len(away):
-		return "the disks of " + list(names)
-	default:
-		return fmt.Sprintf("%d of the disks of %s", need, list(names))
-	}
-}
-
-// sound lists the members whose disks can be read to their end.
-func (r *Result) sound() (names []string) {
-	for _, d := range r.Disks {
-		if d.lost() == "" && r.votes(d) {
-			names = append(names, d.Name)
-		}
-	}
-	return names
-}
-
-func (r *Result) votes(d *Disk) bool { return d.Member == "" || slices.Contains(r.Voters, d.Member) }
+func (s *sentences) say(format string, args ...any) { *s = append(*s, fmt.Sprintf(format, args...)) }
 
 // Reasons says why, and what cannot be known.
-func (r *Result) Reasons() (all []string) {
-	say := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
-	for _, c := range r.Conflicts {
-		say("Violation of %s %s: %s.", c.Rule, c.Name, c.Text)
+func (r *Result) Reasons() []string {
+	var s sentences
+	switch {
+	case r.Best == nil:
+	case len(r.Conflicts) > 0:
+		r.explainConflicts(&s)
+	case r.Majority:
+		r.explainRestart(&s)
+	default:
+		r.explainChoice(&s)
+		r.explainMinority(&s)
 	}
-	if len(r.Conflicts) > 0 {
-		say("Either a disk has lost or changed what was written to it, or somebody has already made a new cluster from one of them. If so, use that cluster.")
-		return all
+	if r.Assumed {
+		s.say("Some disks have no member id. This assumes that each belongs to a different voter. To be sure, name each folder after its member's id.")
 	}
-	if r.Best == nil {
-		return all
-	}
-	r.why(say)
-	r.unknown(say)
-	for _, o := range r.Only {
-		all = append(all, r.describeOnly(o))
+	if len(r.Conflicts) == 0 || len(r.stale) > 0 {
+		for _, o := range r.Only {
+			s.say("%s", r.describeOnly(o))
+		}
 	}
 	for _, d := range r.Disks {
-		if why := d.lost(); why != "" {
-			say("Leave %s stopped: %s. Add it again later, as a new member with an empty disk.", d.Name, why)
-		}
+		r.explainLeftOut(&s, d)
 	}
-	return all
+	return s
 }
 
-// why says what speaks for the disk that was chosen.
-func (r *Result) why(say func(string, ...any)) {
-	best, pick := r.Best.Last(), r.Pick
+func (r *Result) explainConflicts(s *sentences) {
+	for _, c := range r.Conflicts {
+		s.say("Violation of %s %s: %s.", c.Rule, c.Name, c.Text)
+	}
 	switch {
-	case r.Majority:
-		if len(r.Voters) == 1 {
-			say("%s is the only voter. Its log ends with %s.", r.Best.Name, r.System.Show(best))
-		} else {
-			say("%s, so one of them has every %s that was committed. That is %s: its log ends with %s, and no other log is more up to date.",
-				r.share(), r.System.Entry, r.Best.Name, r.System.Show(best))
-		}
-		if r.System.CommittedOnly || pick != r.Best {
-			say("Only if they cannot be started, make a new cluster from %s.", pick.Name)
-		}
-	case r.System.CommittedOnly && pick.Commit > 0:
-		say("It knows that everything up to %s %s was committed, and no other disk knows of more. %s keeps that much, and drops what comes after it in the log.",
-			r.System.Entry, r.System.Number(pick.Commit), r.System.Name)
-	case pick != r.Best:
-		say("It has everything that these disks show to be committed, up to %s %s. The log of %s ends in a later %s, with %s, but lacks some of that.",
-			r.System.Entry, r.System.Number(r.settled(pick)), r.Best.Name, r.System.Term, r.System.Show(best))
+	case r.forced != nil:
+		before := filter(r.Disks, func(d *Disk) bool { return forcedOf(r.forced, d) == r.forced })
+		s.say("%s %s of the cluster before that. Each side may have acknowledged writes that the other lacks.",
+			list(names(before)), isAre(len(before)))
+	case len(r.stale) > 0:
+		s.say("So the disk of %s is an old copy, or has lost what was written to it. If you have newer disks, compare those.", or(names(r.stale)))
 	default:
-		say("Its log ends with %s, and no other log here is more up to date.", r.System.Show(pick.Last()))
-	}
-	if pick.lost() != "" {
-		say("Every disk here is damaged. This is the best of them.")
-	}
-}
-
-// share says how many of the voters are here.
-func (r *Result) share() string {
-	names := r.sound()
-	if len(names) == len(r.Voters) {
-		return fmt.Sprintf("The disks of all %d voters are here", len(names))
-	}
-	return fmt.Sprintf("%s are a majority of the %d voters", list(names), len(r.Voters))
-}
-
-// unknown says what other disks could add.
-func (r *Result) unknown(say func(string, ...any)) {
-	if r.Assumed {
-		say("The disks have no member ids. This assumes that each belongs to a different voter.")
-	}
-	if r.Majority {
-		if len(r.Missing) > 0 {
-			say("The %s of %s %s not needed.", plural(len(r.Missing), "disk"), list(r.Names(r.Missing...)), isAre(len(r.Missing)))
+		s.say("Either a disk has lost or changed what was written to it, or somebody has already made a new cluster from one of them.")
+		if odd := r.oddOneOut(); odd != nil {
+			s.say("The other disks agree, and %s differs from them in a single %s. So it is probably damaged: compare them without it.", odd.Name, r.System.Entry)
 		}
-		return
 	}
-	if len(r.Voters) == 0 {
-		say("The disks do not list the voters. So more may have been committed than they show.")
-		return
+	if r.Plan.Advice == Restart {
+		s.say("The steps below keep all that %s has. Whether more was committed, these disks cannot tell.", r.Best.Name)
 	}
-	say("Disks of %d of the %d voters are here, which is not a majority. The others may have committed more, and these disks cannot tell.",
-		len(r.sound()), len(r.Voters))
+}
+
+// oddOneOut returns the disk that differs from several others in one entry, and agrees with them after it. Otherwise it
+// returns nil: a disk that has gone another way may be the only current one.
+func (r *Result) oddOneOut() *Disk {
+	odd := filter(r.Disks, func(d *Disk) bool {
+		return !slices.ContainsFunc(r.Conflicts, func(c Conflict) bool { return c.A != d && c.B != d || !differOnce(c.A, c.B) })
+	})
+	if len(odd) != 1 {
+		return nil
+	}
+	return odd[0]
+}
+
+func (r *Result) explainRestart(s *sentences) {
+	best, voting := r.System.Show(r.Best.Last()), r.voting()
+	if len(r.Voters) == 1 {
+		s.say("%s is the only voter. Its log ends with %s.", r.Best.Name, best)
+	} else {
+		share := fmt.Sprintf("%s are a majority of the %d voters", list(names(voting)), len(r.Voters))
+		if len(voting) >= len(r.Voters) {
+			share = fmt.Sprintf("The disks of all %d voters are here", len(r.Voters))
+		}
+		s.say("%s, so one of them has every %s that was committed. That is %s: its log ends with %s, and none of theirs is more up to date.",
+			share, r.System.Entry, r.Best.Name, best)
+	}
+	if len(r.Plan.Then) > 0 {
+		s.say("The order matters: without it, a log that is behind could win. That would lose writes if its disk is an old copy.")
+	}
+	if len(r.Missing) > 0 {
+		s.say("The %s of %s %s not needed.", plural(len(r.Missing), "disk"), list(r.Names(r.Missing...)), isAre(len(r.Missing)))
+	}
+	if r.forced != nil {
+		s.say("%s was made a new cluster by force. What the cluster before it had committed, these disks cannot tell.", r.forced.Name)
+	}
+	// Newer versions of hashicorp/raft give no vote to a candidate that they do not know as a voter.
+	knowBest := filter(r.fit, func(d *Disk) bool { return d.listsVoter(r.Best) })
+	if !wins(r.Best, knowBest) && r.Pick != nil && len(r.System.New) > 0 {
+		s.say("Some do not know yet that %s is a voter, and may refuse it. Only if they elect no leader, make a new cluster from %s.", r.Best.Name, r.Pick.Name)
+	}
+}
+
+// explainChoice says what speaks for the disk that was chosen.
+func (r *Result) explainChoice(s *sentences) {
+	from := r.Plan.From
+	switch {
+	case from == nil:
+		return
+	case r.Plan.Advice == Restore:
+		s.say("It does not vote, so %s cannot force it to be a new cluster. But its database has everything up to %s %s.",
+			r.System.Name, r.System.Entry, r.System.Number(from.Applied))
+		if r.Pick != nil {
+			s.say("A new cluster from %s, the best voter, would keep only up to %s.", r.Pick.Name, r.System.Number(r.settled(r.Pick)))
+		}
+	case r.System.CommittedOnly && from.Commit > 0:
+		s.say("It knows that everything up to %s %s was committed, and no other voter that can be started knows of more. %s keeps that much, and drops what comes after it in the log.",
+			r.System.Entry, r.System.Number(from.Commit), r.System.Name)
+	case r.Best.Last().after(from.Last()):
+		s.say("It has everything that these disks show to be committed, up to %s %s. The log of %s ends in a later %s, with %s, but lacks some of that.",
+			r.System.Entry, r.System.Number(r.settled(from)), r.Best.Name, r.System.Term, r.System.Show(r.Best.Last()))
+	default:
+		s.say("Its log ends with %s, and no other log that can be used is more up to date.", r.System.Show(from.Last()))
+	}
+	for _, d := range without(r.Disks, r.fit...) {
+		if d.Last().after(from.Last()) || d.Beyond.after(from.Last()) {
+			s.say("%s has more, but cannot be started. Keep its copy: the rest may be saved by hand.", d.Name)
+		}
+	}
+}
+
+// explainMinority says what other disks could add.
+func (r *Result) explainMinority(s *sentences) {
+	switch here := len(r.voting()); {
+	case len(r.Voters) == 0:
+		s.say("The disks do not list the voters. So more may have been committed than they show.")
+	case 2*here > len(r.Voters):
+		s.say("The voters were being changed, and none of these members has a majority of those that its own log lists. More may have been committed than they show.")
+	default:
+		s.say("Usable disks of %d of the %d voters are here, which is not a majority. The others may have committed more, and these disks cannot tell.",
+			here, len(r.Voters))
+	}
 	if disk := r.wanted(); disk != "" {
-		say("With %s nothing that was committed would be lost.", disk)
+		s.say("With %s nothing that was committed would be lost.", disk)
+	}
+}
+
+// explainLeftOut says why a disk does not count, if it does not.
+func (r *Result) explainLeftOut(s *sentences, d *Disk) {
+	switch why := r.unfit(d); {
+	case why != "" && r.Best == nil && len(d.Damage) == 0 && d.CannotStart == "":
+	case why != "":
+		s.say("Leave %s stopped: %s.", d.Name, why)
+	case len(r.Voters) == 0 || len(r.Conflicts) > 0 || r.config.votes(d) || d == r.Plan.From:
+	case r.config.replaced(d):
+		s.say("%s does not vote: its directory id is %s, and that of the voter is %s. It was formatted again.",
+			d.Name, d.Directory, r.config.Directories[d.Member])
+	case slices.Contains(r.config.Learners, d.Member):
+		s.say("%s is a learner, and does not vote. It may be started once its cluster has a leader.", d.Name)
+	case slices.Contains(r.Plan.First, d) || slices.Contains(r.Plan.Then, d):
+		s.say("%s is being removed, but its vote still counts.", d.Name)
+	case slices.ContainsFunc(d.Configs, func(c Config) bool { return c.votes(d) }):
+		s.say("Leave %s stopped: it is no longer a voter.", d.Name)
+	default:
+		s.say("%s is not a voter.", d.Name)
 	}
 }
 
@@ -167,23 +188,6 @@ func (r *Result) describeOnly(o Only) string {
 	return fmt.Sprintf("Only %s has %s of %s %s. %s %s.", o.Disk.Name, what, r.System.Term, list(terms), it, fate)
 }
 
-// Steps are what the system's manual says to do next; none if the disks contradict each other.
-func (r *Result) Steps() (steps []string) {
-	if r.Best == nil || len(r.Conflicts) > 0 {
-		return nil
-	}
-	from := r.System.New
-	if r.Majority {
-		from = r.System.Restart
-	} else if len(from) == 0 {
-		from = r.System.NoNew
-	}
-	for _, s := range from {
-		steps = append(steps, strings.ReplaceAll(s, "NAME", r.Pick.Name))
-	}
-	return steps
-}
-
 // Names returns the names of members, or their ids if no disk has a name.
 func (r *Result) Names(ids ...string) (names []string) {
 	for _, id := range ids {
@@ -199,26 +203,3 @@ func (r *Result) Names(ids ...string) (names []string) {
 	}
 	return names
 }
-
-func entries(word string) string {
-	if word == "entry" {
-		return "entries"
-	}
-	return word + "s"
-}
-
-func plural(n int, word string) string {
-	if n == 1 {
-		return word
-	}
-	return word + "s"
-}
-
-func isAre(n int) string {
-	if n == 1 {
-		return "is"
-	}
-	return "are"
-}
-
-func or(words []string) string { return strings.ReplaceAll(list(words), " and ", " or ") }

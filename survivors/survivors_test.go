@@ -13,9 +13,9 @@ import (
 )
 
 var systems = map[string]*survivors.System{
-	"etcd-like": {Name: "etcd", Entry: "entry", Term: "term", CommittedOnly: true, Restart: []string{"start them"}, New: []string{"force NAME"}, Manual: "manual"},
-	"compare":   {Name: "raft", Entry: "entry", Term: "term", Restart: []string{"start them"}, New: []string{"recover NAME"}, Manual: "manual"},
-	"no-way":    {Name: "kafka", Entry: "record", Term: "epoch", FromZero: true, Restart: []string{"start them"}, NoNew: []string{"keep NAME"}, Manual: "manual"},
+	"etcd-like": {Name: "etcd", Entry: "entry", Term: "term", CommittedOnly: true, ChangesOnCommit: true, Restore: []string{"restore NAME"}, Restart: []string{"replace the others"}, New: []string{"force NAME"}, Manual: "manual"},
+	"compare":   {Name: "raft", Entry: "entry", Term: "term", Restart: []string{"replace the others"}, New: []string{"recover NAME"}, Manual: "manual"},
+	"no-way":    {Name: "kafka", Entry: "record", Term: "epoch", FromZero: true, Restart: []string{"replace the others"}, NoNew: []string{"keep NAME"}, Manual: "manual"},
 }
 
 // TestConversations compares disks that are described in lines, see internal/disklines. The command says which kind of

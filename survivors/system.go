@@ -11,10 +11,14 @@ type System struct {
 	// committed, and drops the rest of its log.
 	CommittedOnly bool
 
-	// The steps to recover. NAME is the chosen member.
-	Restart []string // with a majority of the members
+	// ChangesOnCommit: a new list of voters counts once it is committed. Otherwise it counts once it is in the log.
+	ChangesOnCommit bool
+
+	// The steps to recover, after the disks are copied. NAME, MEMBER and ADDRESS stand for those of the chosen member.
+	Restart []string // with a majority of the members, after they have started: how to replace the others
 	New     []string // with a new cluster from one member; empty if the system documents no way
 	NoNew   []string // then: what can be done instead
+	Restore []string // with the database of a learner; empty if New works for a learner too
 	Manual  string   // the address of the manual's page
 }
 

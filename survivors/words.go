@@ -21,3 +21,34 @@ func list(words []string) string {
 	}
 	return strings.Join(words[:len(words)-1], ", ") + " and " + words[len(words)-1]
 }
+
+func entries(word string) string {
+	if word == "entry" {
+		return "entries"
+	}
+	return word + "s"
+}
+
+func plural(n int, word string) string {
+	if n == 1 {
+		return word
+	}
+	return word + "s"
+}
+
+func isAre(n int) string {
+	if n == 1 {
+		return "is"
+	}
+	return "are"
+}
+
+func or(words []string) string { return strings.ReplaceAll(list(words), " and ", " or ") }
+
+// names returns the names of some disks.
+func names(disks []*Disk) (all []string) {
+	for _, d := range disks {
+		all = append(all, d.Name)
+	}
+	return all
+}

@@ -19,7 +19,7 @@ func newSurvivors() *cobra.Command {
 		Long: `Survivors reads the data directories of the members of a stopped cluster. It says which
 member holds which entries, which of them only one member has, and whether they may
 have been committed. Then it says what to do: restart the members, or build a new
-cluster from one of them.
+cluster from one of them. Follow the steps in their order.
 
 It reads etcd, servers that are built on hashicorp/raft (Consul, Nomad, Vault), and the
 metadata of Kafka's controllers. Name the data directory of every member that you can
@@ -29,7 +29,7 @@ It writes nothing, takes no lock and opens files for reading only. Stop the memb
 first: the disk of a running one changes while it is read.
 
 Exit status: 0 if every committed entry is known to be there, 4 if that cannot be known,
-1 if the disks contradict each other.`,
+1 if the disks contradict each other, as old copies do beside a current disk.`,
 		Example: `  tracecheck survivors /backup/n1 /backup/n2
   tracecheck survivors -o json /backup`,
 		RunE: func(c *cobra.Command, args []string) error {

@@ -8,6 +8,7 @@ package bolt
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -86,16 +87,49 @@ func (f *File) Bucket(name string) (b *Bucket, err error) {
 		if string(k) != name || flags&isBucket == 0 || len(v) < bucketSize {
 			return true
 		}
-		b = &Bucket{f: f, root: binary.LittleEndian.Uint64(v)}
-		if b.root == 0 {
-			b.inline = bytes.Clone(v[bucketSize:])
-		}
+		b = f.bucket(v)
 		return false
 	})
 	if b != nil {
 		err = nil // the damage is elsewhere
 	}
 	return b, err
+}
+
+// Verify visits every page of every bucket on the top level, and returns the first damage. bbolt has no checksums, so
+// it finds pages that are lost or out of place and keys that are out of order, but no changed value.
+func (f *File) Verify() (damage error) {
+	top := &Bucket{f: f, root: f.root}
+	err := top.walk(func(flags uint32, name, v []byte) bool {
+		if flags&isBucket != 0 && len(v) >= bucketSize {
+			if err := f.bucket(v).verify(); err != nil {
+				damage = fmt.Errorf("bucket %q: %w", name, err)
+			}
+		}
+		return damage == nil
+	})
+	return cmp.Or(damage, err)
+}
+
+func (b *Bucket) verify() (disorder error) {
+	var before []byte
+	err := b.walk(func(_ uint32, k, _ []byte) bool {
+		if before != nil && bytes.Compare(before, k) >= 0 {
+			disorder = errors.New("its keys are out of order")
+		}
+		before = append(before[:0], k...)
+		return disorder == nil
+	})
+	return cmp.Or(err, disorder)
+}
+
+// bucket opens the bucket that a value describes.
+func (f *File) bucket(value []byte) *Bucket {
+	b := &Bucket{f: f, root: binary.LittleEndian.Uint64(value)}
+	if b.root == 0 {
+		b.inline = bytes.Clone(value[bucketSize:])
+	}
+	return b
 }
 
 // Each calls do with every key and value, in the order of the keys, until it returns false. They are valid until do

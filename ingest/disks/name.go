@@ -8,14 +8,14 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// name names each unnamed disk after the distinctive part of its path. If that matches a voter's id, the disk counts as
-// that voter's.
+// name names each unnamed disk after the distinctive part of its path. If that has a member's id, the disk counts as
+// that member's.
 func name(all []*survivors.Disk) {
-	voters := map[string]bool{}
+	members := map[string]bool{}
 	for _, d := range all {
 		for _, c := range d.Configs {
-			for _, v := range c.Voters {
-				voters[v] = true
+			for _, id := range slices.Concat(c.Voters, c.Learners) {
+				members[id] = true
 			}
 		}
 	}
@@ -24,11 +24,23 @@ func name(all []*survivors.Disk) {
 		if d.Name == "" {
 			d.Name = own
 		}
-		if d.Member == "" && voters[own] {
-			d.Member = own
+		if d.Member == "" {
+			d.Member = onlyMember(strings.Split(own, "/"), members)
 		}
 	}
 }
+
+// onlyMember returns the member that some folders are named after, or "" if that is not exactly one.
+func onlyMember(folders []string, members map[string]bool) string {
+	named := slices.DeleteFunc(folders, func(folder string) bool { return !members[folder] })
+	if len(named) != 1 {
+		return ""
+	}
+	return named[0]
+}
+
+// usualFolders are what the systems call the folders within a data directory. They name no member.
+var usualFolders = []string{"server", "raft", "wal", "member", "data"}
 
 // labels cuts from each path the folders that all paths begin or end with: /backup/n1/raft and /backup/n2/raft are n1 and n2.
 func labels(all []*survivors.Disk) (own []string) {
@@ -38,7 +50,11 @@ func labels(all []*survivors.Disk) (own []string) {
 		if whole, err := filepath.Abs(path); err == nil {
 			path = whole
 		}
-		parts = append(parts, strings.Split(filepath.ToSlash(path), "/"))
+		folders := strings.Split(filepath.ToSlash(path), "/")
+		for len(folders) > 2 && slices.Contains(usualFolders, folders[len(folders)-1]) {
+			folders = folders[:len(folders)-1]
+		}
+		parts = append(parts, folders)
 	}
 	same := func(at func(p []string) string) bool {
 		return !slices.ContainsFunc(parts, func(p []string) bool { return len(p) < 2 || at(p) != at(parts[0]) })

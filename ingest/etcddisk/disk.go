@@ -5,97 +5,131 @@
 package etcddisk
 
 import (
+	"cmp"
 	"fmt"
+	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
+// rejoin is the step that fills a new cluster.
+const rejoin = "Add the other members one by one: `etcdctl member add`, then start each with an empty data directory and --initial-cluster-state existing."
+
 // system holds etcd's vocabulary and recovery steps.
 var system = &survivors.System{
-	Name: "etcd", Entry: "entry", Term: "term", CommittedOnly: true,
+	Name: "etcd", Entry: "entry", Term: "term", CommittedOnly: true, ChangesOnCommit: true,
 	Restart: []string{
-		"Start etcd on each of these members with its data directory and its flags as they were. They elect a leader by themselves.",
-		"For each member that is gone: `etcdctl member remove ID`, then `etcdctl member add`, and start it with an empty data directory.",
+		"Replace each voter that is left out: `etcdctl member remove ID`, `etcdctl member add`, then start it with an empty data directory and --initial-cluster-state existing.",
 	},
 	New: []string{
-		"Copy the data directories of all members to a safe place.",
 		"Start etcd on NAME once with --force-new-cluster, then again without it. Take the newest patch release of your version: older ones keep less.",
-		"Add the other members one by one with `etcdctl member add`. Start each with an empty data directory and --initial-cluster-state existing.",
+		rejoin,
+	},
+	Restore: []string{
+		"On NAME, run `etcdutl snapshot restore COPY/member/snap/db --skip-hash-check` (etcdctl before 3.5) with a new --data-dir, " +
+			"its own --name and --initial-advertise-peer-urls, and an --initial-cluster of only itself. Start it from that directory.",
+		rejoin,
 	},
 	Manual: "https://etcd.io/docs/latest/op-guide/recovery/",
 }
 
-// Is reports whether a folder is a data directory of etcd.
+// Is reports whether a folder is a data directory of etcd, or what is left of one.
 func Is(path string) bool {
-	_, _, found := folders(path)
+	_, found := memberFolder(path)
 	return found
 }
 
-// folders finds the write-ahead log and the snapshots below a data directory, or below its folder "member".
-func folders(path string) (wal, snap string, found bool) {
+// memberFolder finds the folder with wal and snap: "member" below a data directory, or the path itself.
+func memberFolder(path string) (dir string, found bool) {
 	for _, dir := range []string{filepath.Join(path, "member"), path} {
-		wal = filepath.Join(dir, "wal")
-		names, _ := filepath.Glob(filepath.Join(wal, "*.wal")) // the pattern is a valid one
-		if slices.ContainsFunc(names, func(path string) bool { return walName.MatchString(filepath.Base(path)) }) {
-			return wal, filepath.Join(dir, "snap"), true
+		if len(segmentNames(filepath.Join(dir, "wal"))) > 0 || exists(filepath.Join(dir, "snap", "db")) {
+			return dir, true
 		}
 	}
-	return "", "", false
+	return "", false
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }
 
 // A reader collects the contents of one member's files.
 type reader struct {
 	disk    *survivors.Disk
-	node    uint64            // the member's own id
-	state   hardState         // the latest one in the log
-	changes []change          // the configuration changes still in the log
-	voters  *survivors.Config // from the newest snapshot that has them; may be nil
-	damaged bool              // damage was found, so later entries do not count
-	old     bool              // the segment lies before the newest snapshot: etcd no longer reads it
-	newest  uint64            // index of the newest snapshot in member/snap
-	crc     uint32            // the running checksum, carried from segment to segment
+	node    uint64    // the member's own id
+	state   hardState // the latest one in the log
+	changes []change  // the configuration changes still in the log
+	files   []point   // the snapshots in member/snap
+	logged  []point   // the snapshots that the log records
+	db      database
+	damaged bool   // damage was found, so later entries do not count
+	old     bool   // the segment lies before the newest snapshot
+	crc     uint32 // the running checksum, carried from segment to segment
 }
 
 // Read reads the disk of a member.
 func Read(path string) (*survivors.Disk, error) {
-	wal, snap, found := folders(path)
+	dir, found := memberFolder(path)
 	if !found {
 		return nil, fmt.Errorf("%s: holds no write-ahead log of etcd", path)
 	}
 	r := &reader{disk: &survivors.Disk{Path: path, System: system, Names: map[string]string{}}}
+	snap := filepath.Join(dir, "snap")
 	r.snapshots(snap)
-	if err := r.wal(wal); err != nil {
+	if err := r.wal(filepath.Join(dir, "wal")); err != nil {
 		return nil, err
 	}
 	r.database(filepath.Join(snap, "db"))
+	start := r.startingPoint()
+	// A database that came with the leader's snapshot waits beside the old one until etcd has put it in place.
+	if received := filepath.Join(snap, fmt.Sprintf("%016x.snap.db", start.Index)); r.db.applied < start.Index && exists(received) {
+		r.database(received)
+	}
+	r.checkStart(start)
 	return r.done(), nil
 }
 
-// done completes the disk, and replays the configuration changes on top of the snapshot's voters.
+// checkStart finds out whether etcd can start from a snapshot: the database must reach it, and the log go on from it.
+func (r *reader) checkStart(start point) {
+	d := r.disk
+	logBegins := cmp.Or(d.First(), d.Snapshot.Index+1)
+	switch {
+	case logBegins > start.Index+1:
+		r.cannotStart(fmt.Sprintf("its log begins at entry %d, and member/snap has no usable snapshot of the entries before", logBegins))
+	case start.Index == 0 && !r.db.found:
+		d.Notes = append(d.Notes, "the database member/snap/db is not here, so etcd builds it again from the log")
+	case !r.db.found:
+		r.cannotStart("its database member/snap/db is not here")
+	case r.db.applied < start.Index:
+		r.cannotStart(fmt.Sprintf("its database ends at entry %d, before its snapshot at %d", r.db.applied, start.Index))
+	}
+}
+
+// cannotStart records the first reason why etcd cannot start.
+func (r *reader) cannotStart(why string) { r.disk.CannotStart = cmp.Or(r.disk.CannotStart, why) }
+
+// done completes the disk.
 func (r *reader) done() *survivors.Disk {
 	d := r.disk
+	for id, m := range r.db.members {
+		if m.Name != "" {
+			d.Names[id] = m.Name
+		}
+	}
 	if r.node != 0 {
 		d.Member = memberID(r.node)
 		d.Name = d.Names[d.Member]
 	}
-	d.Term, d.Commit = r.state.term, max(d.Commit, r.state.commit, d.Snapshot.Index)
+	d.Term = r.state.term
 	if r.state.vote != 0 {
 		d.Vote = memberID(r.state.vote)
 	}
-	now := survivors.Config{}
-	if r.voters != nil {
-		now = *r.voters
-		d.Configs = append([]survivors.Config{now}, d.Configs...)
-	}
-	if r.voters != nil || d.First() == 1 { // otherwise the initial voters are unknown
-		for _, c := range r.changes {
-			if c.index > now.Index {
-				now = c.apply(now)
-				d.Configs = append(d.Configs, now)
-			}
-		}
-	}
+	d.Applied = r.db.applied
+	d.Commit = max(r.state.commit, d.Snapshot.Index, d.Applied)
+	d.Configs = r.configs()
+	d.Forced = r.forced()
+	d.Blank = r.blank()
 	return d
 }

@@ -1,8 +1,6 @@
 package etcddisk
 
 import (
-	"bufio"
-	"bytes"
 	"encoding/binary"
 	"hash/crc32"
 	"testing"
@@ -49,7 +47,7 @@ func record1(kind byte, data []byte) []byte { return append([]byte{kind, byte(le
 // read reads a segment that is the only one.
 func read(file []byte) *survivors.Disk {
 	r := &reader{disk: &survivors.Disk{System: system, Names: map[string]string{}}}
-	r.records(&segment{r: bufio.NewReader(bytes.NewReader(file)), left: int64(len(file)), last: true}, "segment")
+	r.records(&segment{data: file, last: true}, "segment")
 	return r.done()
 }
 

@@ -1,15 +1,12 @@
 package etcddisk
 
 import (
-	"bufio"
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 
 	"github.com/tracecheck/tracecheck/ingest/protobuf"
@@ -21,28 +18,34 @@ var walName = regexp.MustCompile(`^([0-9a-f]{16})-([0-9a-f]{16})\.wal$`)
 
 // wal reads the segments in their order.
 func (r *reader) wal(dir string) error {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return err
+	names := segmentNames(dir)
+	if len(names) == 0 {
+		r.cannotStart("its write-ahead log is not in member/wal (if it runs with --wal-dir, copy that folder there)")
 	}
-	var names []string
+	for i, name := range names {
+		r.old = i+1 < len(names) && part(names[i+1], 2) <= r.newestFile()
+		if i > 0 && part(name, 1) != part(names[i-1], 1)+1 {
+			r.damage(name, "the segment before it is missing")
+			r.crc = 0
+		}
+		data, err := os.ReadFile(filepath.Join(dir, name)) // etcd cuts them at 64 MB
+		if err != nil {
+			return err
+		}
+		r.records(&segment{data: data, last: i == len(names)-1, crc: r.crc}, name)
+	}
+	return nil
+}
+
+// segmentNames lists the segments in a folder, in their order.
+func segmentNames(dir string) (names []string) {
+	entries, _ := os.ReadDir(dir) // a folder that cannot be listed has none
 	for _, e := range entries {
 		if walName.MatchString(e.Name()) {
 			names = append(names, e.Name())
 		}
 	}
-	slices.Sort(names)
-	for i, name := range names {
-		r.old = i+1 < len(names) && part(names[i+1], 2) <= r.newest
-		if i > 0 && part(name, 1) != part(names[i-1], 1)+1 {
-			r.damage(name, "the segment before it is missing")
-			r.crc = 0
-		}
-		if err := r.segment(filepath.Join(dir, name), i == len(names)-1); err != nil {
-			return err
-		}
-	}
-	return nil
+	return names
 }
 
 // part is the first or the second number in the name of a segment.
@@ -51,25 +54,10 @@ func part(name string, i int) uint64 {
 	return n
 }
 
-func (r *reader) segment(path string, last bool) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	info, err := f.Stat()
-	if err != nil {
-		return err
-	}
-	r.records(&segment{r: bufio.NewReaderSize(f, 256<<10), left: info.Size(), last: last, crc: r.crc}, filepath.Base(path))
-	return nil
-}
-
 // records reads the records of a segment.
 func (r *reader) records(s *segment, name string) {
 	for {
 		rec, err := s.next()
-		var one errRecord
 		switch {
 		case err == io.EOF:
 			r.crc = s.crc
@@ -77,60 +65,74 @@ func (r *reader) records(s *segment, name string) {
 		case err == errTorn:
 			r.disk.Torn = fmt.Sprintf("%s at byte %d", name, s.at)
 			return
-		case errors.As(err, &one): // one bad record; the next may be readable
-			r.damage(name, err.Error())
 		case err != nil:
 			r.damage(name, err.Error())
-			r.crc = 0
-			return
 		case !r.record(rec):
 			r.damage(name, fmt.Sprintf("the record before byte %d cannot be read", s.at))
 		}
 	}
 }
 
-// damage records damage. In a segment that etcd no longer reads, it is only a note.
+// damage records damage. That keeps etcd from starting even in a segment before its snapshot, because it reads them all
+// to find the snapshots. But the log after such a segment is whole.
 func (r *reader) damage(where, what string) {
+	if len(r.disk.Damage) < 10 { // enough to know that the disk is a bad one
+		r.disk.Damage = append(r.disk.Damage, survivors.Damage{Where: where, What: what})
+	}
 	if r.old {
-		r.disk.Notes = append(r.disk.Notes, fmt.Sprintf("%s: %s; that is older than the newest snapshot, and not needed", where, what))
 		r.disk.Log, r.changes = nil, nil
 		return
 	}
 	r.damaged = true
-	if len(r.disk.Damage) < 10 { // enough to know that the disk is a bad one
-		r.disk.Damage = append(r.disk.Damage, survivors.Damage{Where: where, What: what})
-	}
 }
 
-// record applies a record. It returns false if the record is malformed.
+// maxTerm is more than any cluster reaches, and less than nearly every member id.
+const maxTerm = 1 << 48
+
+// record applies a record. It returns false if the record is malformed. The checksum does not cover its type, so its
+// content must fit that.
 func (r *reader) record(rec record) bool {
 	switch rec.kind {
 	case typeMetadata:
-		return protobuf.Fields(rec.data, func(number int, v uint64, _ []byte) {
-			switch number {
-			case 1:
-				r.node = v
-			case 2:
-				r.disk.Cluster = memberID(v)
-			}
-		})
+		return r.metadata(rec.data)
 	case typeEntry:
 		e, ok := parseEntry(rec.data)
-		return ok && r.entry(e)
+		return ok && e.Term > 0 && e.Term < maxTerm && r.entry(e)
 	case typeState:
 		s, ok := parseState(rec.data)
+		ok = ok && s.term >= r.state.term && s.term < maxTerm
 		if ok {
 			r.state = s
 		}
 		return ok
 	case typeSnapshot:
 		p, ok := parsePoint(rec.data)
+		ok = ok && p.Term < maxTerm
 		if ok {
 			r.snapshot(p)
 		}
 		return ok
 	}
 	return rec.kind == typeCRC
+}
+
+// metadata reads the ids of the member and its cluster, which every segment repeats.
+func (r *reader) metadata(data []byte) bool {
+	var node, cluster uint64
+	ok := protobuf.Fields(data, func(number int, v uint64, _ []byte) {
+		switch number {
+		case 1:
+			node = v
+		case 2:
+			cluster = v
+		}
+	})
+	if !ok || r.node != 0 && r.node != node {
+		return false
+	}
+	r.node = node
+	r.disk.Cluster = memberID(cluster)
+	return true
 }
 
 // entry appends an entry, and returns false if that leaves a gap. The file is append-only, so a repeated index replaces
@@ -167,17 +169,17 @@ func (r *reader) entry(e entry) bool {
 	return true
 }
 
-// snapshot records a snapshot. One beyond the end of the log came from the leader, and replaces the log.
+// snapshot records a snapshot. One whose last entry is not in the log came from the leader, and replaces the log.
 func (r *reader) snapshot(p point) {
 	d := r.disk
+	r.logged = append(r.logged, p)
 	if p.Index == 0 || p.Index < d.Snapshot.Index {
 		return
 	}
-	if p.Index > d.Last().Index && !r.damaged {
-		d.Log = nil
+	first := d.First()
+	overwrites := first > 0 && p.Index >= first && (p.Index-first >= uint64(len(d.Log)) || d.Log[p.Index-first].Term != p.Term)
+	if overwrites && !r.damaged {
+		d.Log, r.changes = nil, nil
 	}
 	d.Snapshot = p.ID
-	if p.voters != nil {
-		r.voters = p.voters
-	}
 }

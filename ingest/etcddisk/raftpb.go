@@ -1,7 +1,7 @@
 package etcddisk
 
 import (
-	"slices"
+	"encoding/json"
 	"strconv"
 
 	"github.com/tracecheck/tracecheck/ingest/protobuf"
@@ -37,6 +37,7 @@ func parseEntry(b []byte) (e entry, ok bool) {
 type hardState struct{ term, vote, commit uint64 }
 
 func parseState(b []byte) (s hardState, ok bool) {
+	known := true
 	ok = protobuf.Fields(b, func(number int, v uint64, _ []byte) {
 		switch number {
 		case 1:
@@ -45,9 +46,11 @@ func parseState(b []byte) (s hardState, ok bool) {
 			s.vote = v
 		case 3:
 			s.commit = v
+		default:
+			known = false
 		}
 	})
-	return s, ok
+	return s, ok && known
 }
 
 // A point is the position and the voters of a snapshot.
@@ -113,6 +116,8 @@ func parseConfState(b []byte) *survivors.Config {
 		switch number {
 		case 1:
 			c.Voters = append(c.Voters, ids...)
+		case 2:
+			c.Learners = append(c.Learners, ids...)
 		case 3:
 			c.Outgoing = append(c.Outgoing, ids...)
 		}
@@ -128,29 +133,43 @@ func memberID(id uint64) string { return strconv.FormatUint(id, 16) }
 
 // A change is an entry that changes who votes.
 type change struct {
-	index uint64
-	steps []step
-	leave bool // it leaves joint consensus
-	joint bool // it enters joint consensus
+	index   uint64
+	request uint64 // the id of the request that asked for it; 0 if etcd has written it by itself
+	member  member // the one that is added or updated
+	steps   []step
+	leave   bool // it leaves joint consensus
+	joint   bool // it enters joint consensus
 }
 
 // A step is raftpb.ConfChangeSingle.
 type step struct {
-	kind uint64 // 0 add a voter, 1 remove, 2 update its address, 3 add a learner
+	kind uint64
 	id   string
 }
+
+// The kinds of a step.
+const (
+	addVoter = iota
+	removeMember
+	updateMember
+	addLearner
+)
 
 // parseChange reads a ConfChange or a ConfChangeV2. An empty ConfChangeV2 leaves joint consensus.
 func parseChange(e entry) (c change, ok bool) {
 	c.index = e.Index
 	if e.kind == 1 {
 		var s step
-		ok = protobuf.Fields(e.data, func(number int, v uint64, _ []byte) {
+		ok = protobuf.Fields(e.data, func(number int, v uint64, b []byte) {
 			switch number {
+			case 1:
+				c.request = v
 			case 2:
 				s.kind = v
 			case 3:
 				s.id = memberID(v)
+			case 4:
+				_ = json.Unmarshal(b, &c.member) // other users of the library put anything here
 			}
 		})
 		c.steps = []step{s}
@@ -177,25 +196,4 @@ func parseChange(e entry) (c change, ok bool) {
 	c.leave = len(c.steps) == 0
 	c.joint = transition != 0 || len(c.steps) > 1
 	return c, ok
-}
-
-// apply makes the next configuration.
-func (c change) apply(before survivors.Config) survivors.Config {
-	next := survivors.Config{Index: c.index, Voters: slices.Clone(before.Voters), Outgoing: before.Outgoing}
-	if c.leave {
-		next.Outgoing = nil
-	}
-	if c.joint {
-		next.Outgoing = before.Voters
-	}
-	for _, s := range c.steps {
-		at := slices.Index(next.Voters, s.id)
-		switch {
-		case s.kind == 0 && at < 0:
-			next.Voters = append(next.Voters, s.id)
-		case (s.kind == 1 || s.kind == 3) && at >= 0:
-			next.Voters = slices.Delete(next.Voters, at, at+1)
-		}
-	}
-	return next
 }

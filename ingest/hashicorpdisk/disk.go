@@ -20,12 +20,11 @@ import (
 var system = &survivors.System{
 	Name: "hashicorp/raft", Entry: "entry", Term: "term",
 	Restart: []string{
-		"Start these servers with their data directories and their configuration as they were. They elect a leader by themselves.",
-		"Remove the servers that are gone: `consul operator raft remove-peer`, `nomad operator raft remove-peer` or `vault operator raft remove-peer`.",
+		"Replace each voter that is left out: remove it with `operator raft remove-peer` of consul, nomad or vault, then start it with an empty data directory and let it join.",
 	},
 	New: []string{
-		"Copy the data directories of all servers to a safe place.",
-		"Write a file peers.json into the folder `raft` of NAME that lists only NAME, and start it. All entries in its log then count as committed.",
+		`Write a file peers.json into the folder "raft" of NAME, with this line: [{"id":"MEMBER","address":"ADDRESS","non_voter":false}]`,
+		"Start NAME, and unseal it if it is Vault. All entries in its log then count as committed.",
 		"Start the other servers with empty data directories, and let them join.",
 	},
 	Manual: "https://developer.hashicorp.com/consul/tutorials/operate-consul/recovery-outage",
@@ -37,90 +36,146 @@ const (
 	walName  = "wal-meta.db"
 )
 
-// store finds the log below a data directory: in the folder itself, in "raft", or in "raft/wal".
-func store(path string) (file string, found bool) {
-	for _, name := range []string{walName, "wal/" + walName, "raft/wal/" + walName, boltName, "raft/" + boltName} {
-		file = filepath.Join(path, filepath.FromSlash(name))
-		if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
-			return file, true
+// raftFolder finds the folder with the log and the snapshots: "raft" below a data directory, or the path itself. Either
+// may be lost.
+func raftFolder(path string) (dir string, found bool) {
+	if isFile(path, walName) {
+		return filepath.Dir(filepath.Clean(path)), true
+	}
+	for _, dir := range []string{path, filepath.Join(path, "raft")} {
+		if isFile(dir, boltName) || isFile(dir, "wal", walName) {
+			return dir, true
 		}
 	}
-	return "", false
+	dir = filepath.Join(path, "raft")
+	snapshots, _ := os.ReadDir(filepath.Join(dir, "snapshots"))
+	hasSnapshot := slices.ContainsFunc(snapshots, func(e os.DirEntry) bool { return isFile(dir, "snapshots", e.Name(), "meta.json") })
+	return dir, hasSnapshot || isFile(path, vaultName)
 }
 
-// Is reports whether a folder holds the log of such a server.
+func isFile(path ...string) bool {
+	info, err := os.Stat(filepath.Join(path...))
+	return err == nil && info.Mode().IsRegular()
+}
+
+// Is reports whether a folder holds the log of such a server, or what is left of its data.
 func Is(path string) bool {
-	_, found := store(path)
+	_, found := raftFolder(path)
 	return found
+}
+
+// A reader collects the contents of one server's files.
+type reader struct {
+	disk      *survivors.Disk
+	logged    []survivors.Config // the configurations in the log
+	addresses map[string]string  // of the servers, by id
+}
+
+func newReader(path string) *reader {
+	return &reader{disk: &survivors.Disk{Path: path, System: system}, addresses: map[string]string{}}
 }
 
 // Read reads the disk of a server.
 func Read(path string) (*survivors.Disk, error) {
-	file, found := store(path)
+	raft, found := raftFolder(path)
 	if !found {
 		return nil, fmt.Errorf("%s: holds neither %s nor %s", path, boltName, walName)
 	}
-	d := &survivors.Disk{Path: path, System: system}
-	raft := filepath.Dir(file)
-	if filepath.Base(raft) == "wal" {
-		raft = filepath.Dir(raft)
+	r := newReader(path)
+	d := r.disk
+	var err error
+	if data := filepath.Join(raft, "..", vaultName); isFile(data) {
+		err = r.open(data, r.vault)
+	} else {
+		r.snapshots(filepath.Join(raft, "snapshots"))
 	}
-	if err := readStore(d, file); err != nil {
+	if err = cmp.Or(err, r.store(path, raft)); err != nil {
 		return nil, err
 	}
-	logged := d.Configs
-	d.Configs = nil
-	snapshots(d, filepath.Join(raft, "snapshots"))
-	vault(d, raft)
-	// The snapshot's configuration supersedes those before it.
-	for _, c := range logged {
-		if c.Index > d.Snapshot.Index || d.Snapshot.Index == 0 {
-			d.Configs = append(d.Configs, c)
-		}
+	r.joinSnapshot()
+	r.configs()
+	if d.Term == 0 && d.Last().Index > 0 { // it would vote a second time, and for a log that lacks what it has lost
+		d.CannotStart = cmp.Or(d.CannotStart, "it has lost its log store, with its term and its vote")
 	}
-	d.Commit = d.Snapshot.Index
-	trimToSnapshot(d)
-	slices.SortStableFunc(d.Configs, func(a, b survivors.Config) int { return cmp.Compare(a.Index, b.Index) })
+	d.Blank = d.Last() == survivors.ID{Index: 1, Term: 1}
 	d.Member = name(raft)
+	d.Addresses = r.addresses
+	if isFile(raft, "peers.json") {
+		d.CannotStart = cmp.Or(d.CannotStart, "it has a file peers.json, so it would make a new cluster by force: remove that file, and compare again")
+	}
 	return d, nil
 }
 
-// readStore reads the log, the term and the vote.
-func readStore(d *survivors.Disk, path string) error {
+// store reads the log, the term and the vote. If both stores are there, Consul and Vault use raft.db.
+func (r *reader) store(path, raft string) error {
+	d := r.disk
+	wal := filepath.Join(raft, "wal")
+	if isFile(path, walName) {
+		wal = path
+	}
+	switch {
+	case isFile(raft, boltName) && wal != path:
+		if isFile(wal, walName) {
+			d.Notes = append(d.Notes, "the folder wal is not read, because a server uses raft.db whenever that exists")
+		}
+		return r.open(filepath.Join(raft, boltName), func(db *bolt.File) {
+			r.boltLog(db)
+			r.stable(bucket(d, db, "conf"), binary.BigEndian)
+		})
+	case isFile(wal, walName):
+		return r.open(filepath.Join(wal, walName), func(db *bolt.File) {
+			r.segments(db, wal)
+			r.stable(bucket(d, db, "stable"), binary.LittleEndian)
+		})
+	}
+	return nil
+}
+
+// open verifies a bbolt file, and reads as much of it as it can.
+func (r *reader) open(path string, read func(*bolt.File)) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
 	info, err := f.Stat()
-	if err != nil {
+	if err != nil || info.Size() == 0 { // bbolt takes an empty file for a new database
 		return err
 	}
 	db, err := bolt.Open(f, info.Size())
 	if err != nil {
-		damage(d, path, err)
+		damage(r.disk, path, err)
 		return nil
 	}
-	stable, order := "conf", binary.ByteOrder(binary.BigEndian)
-	// The two stores differ in bucket name and byte order.
-	if filepath.Base(path) == walName {
-		stable, order = "stable", binary.LittleEndian
-		segments(d, db, filepath.Dir(path))
-	} else {
-		boltLog(d, db)
-	}
-	if b := bucket(d, db, stable); b != nil {
-		d.Term = number(d, b, "CurrentTerm", order)
-		// A vote from an earlier term no longer counts.
-		if vote, _ := b.Get("LastVoteCand"); number(d, b, "LastVoteTerm", order) == d.Term {
-			d.Vote = printable(vote)
-		}
+	before := len(r.disk.Damage)
+	read(db)
+	if err := db.Verify(); err != nil && len(r.disk.Damage) == before {
+		damage(r.disk, path, err)
 	}
 	return nil
 }
 
+// stable reads the term and the vote. The two stores differ in their byte order.
+func (r *reader) stable(b *bolt.Bucket, order binary.ByteOrder) {
+	if b == nil {
+		return
+	}
+	d := r.disk
+	number := func(key string) uint64 {
+		if v := value(d, b, key); len(v) == 8 {
+			return order.Uint64(v)
+		}
+		return 0
+	}
+	d.Term = number("CurrentTerm")
+	if number("LastVoteTerm") == d.Term { // a vote from an earlier term no longer counts
+		d.Vote = printable(value(d, b, "LastVoteCand"))
+	}
+}
+
 // boltLog reads the log from the bucket of raft-boltdb: the index is the key.
-func boltLog(d *survivors.Disk, db *bolt.File) {
+func (r *reader) boltLog(db *bolt.File) {
+	d := r.disk
 	logs := bucket(d, db, "logs")
 	if logs == nil {
 		return
@@ -131,7 +186,7 @@ func boltLog(d *survivors.Disk, db *bolt.File) {
 			damage(d, boltName, fmt.Errorf("entry %x cannot be read", k))
 			return true
 		}
-		add(d, l)
+		r.add(l)
 		return true
 	})
 	if err != nil {
@@ -148,16 +203,13 @@ func bucket(d *survivors.Disk, db *bolt.File, name string) *bolt.Bucket {
 	return b
 }
 
-// number reads an 8-byte value, or returns 0.
-func number(d *survivors.Disk, b *bolt.Bucket, key string, order binary.ByteOrder) uint64 {
+// value reads the value of a key; nil if it is not there.
+func value(d *survivors.Disk, b *bolt.Bucket, key string) []byte {
 	v, err := b.Get(key)
 	if err != nil {
 		damage(d, key, err)
 	}
-	if len(v) != 8 {
-		return 0
-	}
-	return order.Uint64(v)
+	return v
 }
 
 func damage(d *survivors.Disk, where string, err error) {
@@ -166,45 +218,9 @@ func damage(d *survivors.Disk, where string, err error) {
 	}
 }
 
-// add appends an entry. Gaps are handled later, when the snapshot is known.
-func add(d *survivors.Disk, l entry) {
-	if l.kind == configuration {
-		if c, err := parseConfiguration(l.index, l.data); err == nil {
-			d.Configs = append(d.Configs, c)
-		}
-	}
-	d.Log = append(d.Log, survivors.Entry{Index: l.index, Last: l.index, Term: l.term, Sum: l.sum()})
-}
-
-// trimToSnapshot keeps only the entries after the snapshot, because earlier ones may be stale. A gap after it is damage, and
-// ends the log.
-func trimToSnapshot(d *survivors.Disk) {
-	at := slices.IndexFunc(d.Log, func(e survivors.Entry) bool { return e.Index > d.Snapshot.Index })
-	if at < 0 {
-		d.Log = nil
-		return
-	}
-	log := d.Log[at:]
-	expected := d.Snapshot.Index + 1
-	if d.Snapshot.Index == 0 {
-		expected = log[0].Index
-	}
-	for i, e := range log {
-		if e.Index != expected {
-			last := log[len(log)-1]
-			d.Beyond = survivors.ID{Index: last.Index, Term: last.Term}
-			damage(d, "the log", fmt.Errorf("entries %d to %d are missing", expected, e.Index-1))
-			log = log[:i]
-			break
-		}
-		expected++
-	}
-	d.Log = log
-}
-
 // name reads the server's id from the file node-id, or returns "".
 func name(raft string) string {
-	for _, dir := range []string{filepath.Dir(raft), raft} {
+	for _, dir := range []string{filepath.Join(raft, ".."), raft} {
 		if text, err := os.ReadFile(filepath.Join(dir, "node-id")); err == nil && len(text) < 256 {
 			return strings.TrimSpace(string(text))
 		}

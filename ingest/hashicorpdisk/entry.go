@@ -24,7 +24,33 @@ type entry struct {
 }
 
 // sum returns a checksum for comparing the entry between disks.
-func (e entry) sum() uint32 { return crc32.Update(uint32(e.kind), castagnoli, e.data) }
+// The first entry has none. With bootstrap_expect each server writes its own, with the servers in the order it met them.
+func (e entry) sum() uint32 {
+	if e.index == 1 && e.term == 1 && e.kind == configuration {
+		return 0
+	}
+	return crc32.Update(uint32(e.kind), castagnoli, e.data)
+}
+
+// A server is raft.Server.
+type server struct {
+	ID, Address string
+	Suffrage    uint64 // 0 for a voter
+}
+
+// config takes note of the addresses of some servers, and returns them as the configuration from an index on.
+func (r *reader) config(index uint64, servers []server) survivors.Config {
+	c := survivors.Config{Index: index}
+	for _, s := range servers {
+		r.addresses[s.ID] = s.Address
+		if s.Suffrage == 0 {
+			c.Voters = append(c.Voters, s.ID)
+		} else {
+			c.Learners = append(c.Learners, s.ID)
+		}
+	}
+	return c
+}
 
 // parsePacked reads an entry in MessagePack, as raft-boltdb writes it.
 func parsePacked(b []byte) (e entry, err error) {
@@ -67,20 +93,21 @@ func parseBinary(b []byte) (e entry, err error) {
 }
 
 // parseConfiguration reads raft.Configuration.
-func parseConfiguration(index uint64, b []byte) (c survivors.Config, err error) {
-	c.Index = index
+func parseConfiguration(b []byte) (servers []server, err error) {
 	err = object(b, func(key string, v []byte) ([]byte, error) {
 		if key != "Servers" {
 			return msgp.Skip(v)
 		}
 		count, v, err := msgp.ReadArrayHeaderBytes(v)
 		for ; count > 0 && err == nil; count-- {
-			var id []byte
+			var id, address []byte
 			var suffrage uint64
 			v, err = fieldsOf(v, func(key string, v []byte) (rest []byte, err error) {
 				switch key {
 				case "ID":
 					id, rest, err = blob(v)
+				case "Address":
+					address, rest, err = blob(v)
 				case "Suffrage":
 					suffrage, rest, err = msgp.ReadUint64Bytes(v)
 				default:
@@ -88,13 +115,11 @@ func parseConfiguration(index uint64, b []byte) (c survivors.Config, err error) 
 				}
 				return rest, err
 			})
-			if suffrage == 0 && err == nil { // raft.Voter
-				c.Voters = append(c.Voters, string(id))
-			}
+			servers = append(servers, server{string(id), string(address), suffrage})
 		}
 		return v, err
 	})
-	return c, err
+	return servers, err
 }
 
 // object reads a map that is the whole of b.

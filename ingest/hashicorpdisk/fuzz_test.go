@@ -1,7 +1,6 @@
 package hashicorpdisk
 
 import (
-	"bytes"
 	"encoding/binary"
 	"hash/crc32"
 	"testing"
@@ -37,10 +36,11 @@ func raw(index, term byte, data string) []byte {
 }
 
 func read(file []byte, s segmentInfo) *survivors.Disk {
-	d := &survivors.Disk{System: system}
-	readSegment(d, bytes.NewReader(file), s)
-	trimToSnapshot(d)
-	return d
+	r := newReader("")
+	r.segment(file, s)
+	r.joinSnapshot()
+	r.configs()
+	return r.disk
 }
 
 var open = segmentInfo{BaseIndex: 1, MinIndex: 1, Codec: 1}
@@ -74,7 +74,7 @@ func FuzzEntries(f *testing.F) {
 	f.Add(written(raw(1, 1, "a"))[segmentHeader:])
 	f.Fuzz(func(t *testing.T, text []byte) {
 		parsePacked(text)
-		parseConfiguration(1, text)
+		parseConfiguration(text)
 		for _, file := range [][]byte{written(raw(1, 1, "a"), text, raw(3, 1, "c")), append(written(), text...)} {
 			d := read(file, open)
 			for i := range d.Log {

@@ -2,6 +2,7 @@ package hashicorpdisk
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,9 +10,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
-	"github.com/tracecheck/tracecheck/ingest/bolt"
-	"github.com/tracecheck/tracecheck/ingest/protobuf"
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
@@ -19,134 +19,80 @@ import (
 type snapshotMeta struct {
 	Index, Term        uint64
 	ConfigurationIndex uint64
-	Configuration      struct {
-		Servers []struct {
-			ID       string
-			Suffrage int
-		}
-	}
-	CRC []byte
+	Configuration      struct{ Servers []server }
+	CRC                []byte
+
+	folder string
 }
 
-// snapshots finds the newest snapshot whose checksum is right. A server falls back on an older one, too.
-func snapshots(d *survivors.Disk, dir string) {
-	paths, _ := filepath.Glob(filepath.Join(dir, "*", "meta.json")) // the pattern is a valid one
-	for _, path := range paths {
-		if filepath.Ext(filepath.Dir(path)) == ".tmp" {
-			continue // it was being written
-		}
-		m, err := readMeta(path)
-		if err != nil {
-			d.Notes = append(d.Notes, fmt.Sprintf("snapshot %s: %v", filepath.Base(filepath.Dir(path)), err))
+// snapshots finds the newest snapshot whose checksum is right. A server falls back on an older one too, and takes its
+// voters from the one that it loads.
+func (r *reader) snapshots(dir string) {
+	d := r.disk
+	entries, _ := os.ReadDir(dir) // a folder that cannot be listed has none
+	var listed []snapshotMeta
+	for _, e := range entries {
+		if !e.IsDir() || filepath.Ext(e.Name()) == ".tmp" { // it was being written
 			continue
 		}
-		c := survivors.Config{Index: m.ConfigurationIndex}
-		for _, s := range m.Configuration.Servers {
-			if s.Suffrage == 0 {
-				c.Voters = append(c.Voters, s.ID)
-			}
+		m, err := readMeta(filepath.Join(dir, e.Name()))
+		if err != nil {
+			d.Notes = append(d.Notes, fmt.Sprintf("snapshot %s: %v", e.Name(), err))
+			continue
 		}
-		took(d, survivors.ID{Index: m.Index, Term: m.Term}, c)
+		listed = append(listed, m)
+	}
+	slices.SortFunc(listed, func(a, b snapshotMeta) int {
+		return cmp.Or(cmp.Compare(b.Term, a.Term), cmp.Compare(b.Index, a.Index), cmp.Compare(b.folder, a.folder))
+	})
+	for _, m := range listed {
+		if err := m.verify(); err != nil {
+			d.Notes = append(d.Notes, fmt.Sprintf("snapshot %s: %v", filepath.Base(m.folder), err))
+			d.Commit = max(d.Commit, m.Index)
+			continue
+		}
+		r.load(survivors.ID{Index: m.Index, Term: m.Term}, r.config(m.ConfigurationIndex, m.Configuration.Servers))
+		return
+	}
+	if len(listed) > 0 {
+		d.CannotStart = "none of its snapshots can be loaded"
 	}
 }
 
-// took takes note of a snapshot, and who voted then.
-func took(d *survivors.Disk, at survivors.ID, c survivors.Config) {
-	if at.Index > d.Snapshot.Index {
-		d.Snapshot = at
-	}
+// load takes note of the snapshot that the server starts from, and of who voted then.
+func (r *reader) load(at survivors.ID, c survivors.Config) {
+	r.disk.Snapshot = at
+	r.disk.Commit = max(r.disk.Commit, at.Index)
+	r.disk.Configs = nil
 	if len(c.Voters) > 0 {
-		d.Configs = append(d.Configs, c)
+		r.disk.Configs = []survivors.Config{c}
 	}
 }
 
-// readMeta reads the description of a snapshot, and verifies the checksum of its data.
-func readMeta(path string) (m snapshotMeta, err error) {
-	text, err := os.ReadFile(path)
+// readMeta reads the description of the snapshot in a folder.
+func readMeta(folder string) (m snapshotMeta, err error) {
+	m.folder = folder
+	text, err := os.ReadFile(filepath.Join(folder, "meta.json"))
 	if err != nil {
 		return m, err
 	}
-	if err := json.Unmarshal(text, &m); err != nil {
-		return m, err
-	}
-	f, err := os.Open(filepath.Join(filepath.Dir(path), "state.bin"))
+	err = json.Unmarshal(text, &m)
+	return m, err
+}
+
+// verify compares the data of a snapshot with its checksum.
+func (m snapshotMeta) verify() error {
+	f, err := os.Open(filepath.Join(m.folder, "state.bin"))
 	if err != nil {
-		return m, err
+		return err
 	}
 	defer f.Close()
 	sum := crc64.New(crc64.MakeTable(crc64.ECMA))
 	if _, err := io.Copy(sum, f); err != nil {
-		return m, err
+		return err
 	}
 	if !bytes.Equal(sum.Sum(nil), m.CRC) {
-		return m, errors.New("the checksum does not match")
+		return errors.New("the checksum does not match")
 	}
-	return m, nil
-}
-
-// vault reads from Vault's database which entry was applied last. It stands for a snapshot: Vault keeps its data there.
-func vault(d *survivors.Disk, raft string) {
-	path := filepath.Join(filepath.Dir(raft), "vault.db")
-	f, err := os.Open(path)
-	if err != nil {
-		return
-	}
-	defer f.Close()
-	if err := readVault(d, f); err != nil {
-		damage(d, path, err)
-	}
-}
-
-func readVault(d *survivors.Disk, f *os.File) error {
-	info, err := f.Stat()
-	if err != nil {
-		return err
-	}
-	db, err := bolt.Open(f, info.Size())
-	if err != nil {
-		return err
-	}
-	config, err := db.Bucket("config")
-	if err != nil || config == nil {
-		return err
-	}
-	index, err := config.Get("latest_indexes")
-	if err != nil {
-		return err
-	}
-	servers, err := config.Get("latest_config")
-	if err != nil {
-		return err
-	}
-	var at survivors.ID
-	var c survivors.Config
-	protobuf.Fields(index, func(number int, v uint64, _ []byte) {
-		switch number {
-		case 1:
-			at.Term = v
-		case 2:
-			at.Index = v
-		}
-	})
-	protobuf.Fields(servers, func(number int, v uint64, b []byte) {
-		if number == 1 {
-			c.Index = v
-			return
-		}
-		var id string
-		suffrage := uint64(0)
-		protobuf.Fields(b, func(number int, v uint64, b []byte) {
-			switch number {
-			case 1:
-				suffrage = v
-			case 2:
-				id = string(b)
-			}
-		})
-		if suffrage == 0 && id != "" {
-			c.Voters = append(c.Voters, id)
-		}
-	})
-	took(d, at, c)
 	return nil
 }

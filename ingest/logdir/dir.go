@@ -12,6 +12,7 @@ type Dir struct {
 	Path    string
 	Node    string // node.id, or else the name of the folder
 	Cluster string // cluster.id; empty if it is unknown
+	ID      string // directory.id; empty before Kafka 3.7
 
 	High    map[string]int64 // the high watermark of each partition, some seconds old
 	Start   map[string]int64 // the first offset that was not deleted, where it lies within a segment
@@ -49,6 +50,8 @@ func Open(path string) *Dir {
 			d.Node = value
 		case "cluster.id":
 			d.Cluster = value
+		case "directory.id":
+			d.ID = value
 		}
 	}
 	if about := properties(filepath.Join(path, MirrorFile)); len(about) > 0 {

@@ -2,58 +2,90 @@ package metadatalog
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 
 	"github.com/tracecheck/tracecheck/ingest/recordbatch"
+	"github.com/tracecheck/tracecheck/spec/metadata"
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// system holds Kafka's vocabulary and recovery steps.
-var system = &survivors.System{
+// static holds Kafka's vocabulary, and the recovery steps for a quorum whose voters are in controller.quorum.voters.
+var static = &survivors.System{
 	Name: "Kafka", Entry: "record", Term: "epoch", Member: "node ", FromZero: true,
 	Restart: []string{
-		"Start these controllers with their folders and their configuration as they were. They elect a leader by themselves.",
-		"See whether all caught up: `kafka-metadata-quorum.sh --bootstrap-controller HOST:PORT describe --replication`.",
-		"Only then format the disk of a controller that is gone, with `kafka-storage.sh format`, and start it.",
+		caughtUp,
+		"Only then replace each voter that is left out, one at a time: empty its folder, run `kafka-storage.sh format`, and start it.",
 	},
 	NoNew: []string{
-		"Apache Kafka documents no way to make a quorum from fewer than a majority of its controllers. Do not format any disk.",
-		"Copy the folder __cluster_metadata-0 of every controller, and of every broker, to a safe place.",
+		"Copy the folder __cluster_metadata-0 of every broker too.",
+		"Do not format any disk. Apache Kafka documents no way to make a quorum from fewer than a majority of its controllers.",
 		"Ask whoever supports your Kafka. Tools that rebuild a quorum want the most complete log, and that is the one of NAME.",
 	},
 	Manual: "https://kafka.apache.org/documentation/#kraft",
 }
 
+const caughtUp = "Wait until all have caught up: `kafka-metadata-quorum.sh --bootstrap-controller HOST:PORT describe --replication`."
+
+// dynamic is the same for a quorum that keeps its voters in the log (kraft.version 1).
+var dynamic = func() *survivors.System {
+	s := *static
+	s.Restart = []string{
+		caughtUp,
+		"Only then replace each voter that is left out, one at a time: empty its folder, run `kafka-storage.sh format --no-initial-controllers`, and start it.",
+		"That makes it an observer. Run `kafka-metadata-quorum.sh remove-controller` with its id and its old directory id, and then `add-controller`.",
+	}
+	return &s
+}()
+
 // Disk summarises the folder for `tracecheck survivors`.
 func (f *Folder) Disk() (*survivors.Disk, error) {
-	d := &survivors.Disk{Path: f.Path, Name: system.Member + f.Node, Member: f.Node, Cluster: f.Cluster, System: system}
+	d := &survivors.Disk{Path: f.Path, Name: static.Member + f.Node, Member: f.Node, Directory: f.directory, Cluster: f.Cluster, System: static}
 	f.quorum(d)
+	f.snapshot(d)
 	for i, s := range f.segments {
 		if err := f.segment(d, s, i == len(f.segments)-1); err != nil {
 			return nil, err
 		}
 	}
-	for i := len(f.snapshots) - 1; i >= 0; i-- { // the newest that can be read
-		if s := f.snapshots[i]; s.offset > 0 {
-			if err := voters(d, s); err != nil {
-				d.Notes = append(d.Notes, fmt.Sprintf("%s: %v", filepath.Base(s.path), err))
-				continue
-			}
-			d.Snapshot = survivors.ID{Index: uint64(s.offset), Term: uint64(s.epoch)}
-			break
-		}
+	if replacesLog(d) {
+		d.Log = nil
+		d.Configs = slices.DeleteFunc(d.Configs, func(c survivors.Config) bool { return c.Index > d.Snapshot.Index })
 	}
-	if len(d.Log) > 0 && d.Last() == d.Snapshot && d.Log[len(d.Log)-1].Last < d.Snapshot.Index {
-		d.Log = nil // a snapshot of the leader has replaced it
+	if d.First() > d.Snapshot.Index+1 && d.CannotStart == "" {
+		d.CannotStart = fmt.Sprintf("its log begins at offset %d, and it has no snapshot of the records before", d.First()-1)
 	}
-	d.Commit = d.Snapshot.Index
 	return d, nil
+}
+
+// replacesLog reports whether the snapshot came from the leader, and is ahead of the log. Kafka then drops the log.
+func replacesLog(d *survivors.Disk) bool {
+	if len(d.Log) == 0 {
+		return false
+	}
+	last := d.Log[len(d.Log)-1]
+	return last.Last < d.Snapshot.Index || last.Term < d.Snapshot.Term
+}
+
+// snapshot reads the newest snapshot. Kafka does not fall back on an older one.
+func (f *Folder) snapshot(d *survivors.Disk) {
+	if len(f.snapshots) == 0 {
+		return
+	}
+	s := f.snapshots[len(f.snapshots)-1]
+	d.Commit = uint64(s.offset)
+	if err := readSnapshot(d, s); err != nil {
+		d.CannotStart = fmt.Sprintf("its newest snapshot %s cannot be read: %v", filepath.Base(s.path), err)
+	} else if s.offset > 0 {
+		d.Snapshot = survivors.ID{Index: uint64(s.offset), Term: uint64(s.epoch)}
+	}
 }
 
 // quorum reads quorum-state: the epoch, the vote, and in older versions the voters.
@@ -70,7 +102,7 @@ func (f *Folder) quorum(d *survivors.Disk) {
 		} `json:"currentVoters"`
 	}
 	if err := json.Unmarshal([]byte(f.state), &state); err != nil {
-		d.Notes = append(d.Notes, fmt.Sprintf("quorum-state: %v", err))
+		damaged(d, "quorum-state", err)
 		return
 	}
 	d.Term = state.LeaderEpoch
@@ -112,18 +144,33 @@ func (f *Folder) segment(d *survivors.Disk, s file, last bool) error {
 			return fmt.Errorf("%s: %w", s.path, err)
 		}
 		e := survivors.Entry{Index: uint64(b.Base) + 1, Last: uint64(b.Last) + 1, Term: uint64(b.Epoch), Sum: b.CRC}
-		if n := len(d.Log); n > 0 && len(d.Damage) == 0 && d.Log[n-1].Last+1 != e.Index {
-			damaged(d, name, fmt.Errorf("offsets %d to %d are missing", d.Log[n-1].Last, b.Base-1))
+		if err := misfit(d, e, s); err != nil && len(d.Damage) == 0 {
+			damaged(d, fmt.Sprintf("%s at byte %d", name, b.Position), err)
 		}
 		if len(d.Damage) > 0 {
 			d.Beyond = survivors.ID{Index: e.Last, Term: e.Term}
 			continue
 		}
 		d.Log = append(d.Log, e)
-		for _, c := range votersOf(&b) {
-			d.Configs = append(d.Configs, survivors.Config{Index: e.Index, Voters: c})
+		if e.Index > d.Snapshot.Index || len(d.Configs) == 0 {
+			addVoters(d, &b, e.Index)
 		}
 	}
+}
+
+// misfit says why a batch cannot be the next one. Its checksum covers neither its offset nor its epoch.
+func misfit(d *survivors.Disk, e survivors.Entry, segment file) error {
+	before := survivors.Entry{Last: uint64(segment.offset)}
+	if n := len(d.Log); n > 0 {
+		before = d.Log[n-1]
+	}
+	switch {
+	case e.Index != before.Last+1:
+		return fmt.Errorf("offset %d is due, and the batch has %d", before.Last, e.Index-1)
+	case e.Term < before.Term || d.Term > 0 && e.Term > d.Term:
+		return fmt.Errorf("the batch has the epoch %d, which cannot be", e.Term)
+	}
+	return nil
 }
 
 func damaged(d *survivors.Disk, where string, err error) {
@@ -132,58 +179,82 @@ func damaged(d *survivors.Disk, where string, err error) {
 	}
 }
 
-// voters verifies a snapshot's checksums, and reads its voters.
-func voters(d *survivors.Disk, s file) error {
+// readSnapshot verifies a snapshot's checksums, and reads its voters.
+func readSnapshot(d *survivors.Disk, s file) error {
 	r, err := os.Open(s.path)
 	if err != nil {
 		return err
 	}
 	defer r.Close()
 	in := newBatches(r)
-	for {
+	for ended := false; ; {
 		var b Batch
-		if err := in.Next(&b); err == io.EOF {
+		switch err := in.Next(&b); {
+		case err == io.EOF && !ended:
+			return errors.New("its end is missing")
+		case err == io.EOF:
 			return nil
-		} else if err != nil {
+		case err != nil:
 			return err
 		}
-		for _, c := range votersOf(&b) {
-			d.Configs = append(d.Configs, survivors.Config{Index: uint64(s.offset), Voters: c})
-		}
+		addVoters(d, &b, uint64(s.offset))
+		ended = isFooter(&b)
 	}
 }
 
-// votersOf returns the voter sets in a control batch: from LeaderChange, and from KRaftVoters records.
-func votersOf(b *Batch) (all [][]string) {
+// isFooter reports whether a batch is the one that ends a snapshot.
+func isFooter(b *Batch) bool {
+	records := b.All()
+	_, key, _, _, _ := records.Next()
+	return b.Control && len(key) >= 4 && binary.BigEndian.Uint16(key[2:]) == typeSnapshotFooter
+}
+
+// addVoters adds the voters that a control batch lists. A dynamic quorum has records for them. In a static one, each
+// leader repeats those of its configuration.
+func addVoters(d *survivors.Disk, b *Batch, index uint64) {
 	if !b.Control {
-		return nil
+		return
 	}
-	if change, ok := leaderChange(b); ok && len(change.Voters) > 0 {
-		var ids []string
+	if change, ok := leaderChange(b); ok && len(change.Voters) > 0 && d.System == static {
+		c := survivors.Config{Index: index}
 		for _, v := range change.Voters {
-			ids = append(ids, strconv.Itoa(int(v.VoterID)))
+			c.Voters = append(c.Voters, strconv.Itoa(int(v.VoterID)))
 		}
-		all = append(all, ids)
+		d.Configs = append(d.Configs, c)
 	}
 	for records := b.All(); ; {
 		_, key, value, ok, err := records.Next()
 		if !ok || err != nil {
-			return all
+			return
 		}
-		line, _ := appendVoterSet(nil, key, value)
-		var set struct {
-			Voters []struct {
-				VoterID int64 `json:"voterId"`
-			} `json:"voters"`
+		if c := voterSet(key, value); len(c.Voters) > 0 {
+			c.Index = index
+			d.Configs = append(d.Configs, c)
+			d.System = dynamic
 		}
-		at := bytes.IndexByte(line, '{')
-		if at < 0 || json.Unmarshal(line[at:], &set) != nil {
-			continue
-		}
-		var ids []string
-		for _, v := range set.Voters {
-			ids = append(ids, strconv.FormatInt(v.VoterID, 10))
-		}
-		all = append(all, ids)
 	}
+}
+
+// voterSet reads a record that lists the voters. For any other record there are none.
+func voterSet(key, value []byte) (c survivors.Config) {
+	line, _ := appendVoterSet(nil, key, value)
+	var set struct {
+		Voters []struct {
+			ID        int64  `json:"voterId"`
+			Directory string `json:"voterDirectoryId"`
+		} `json:"voters"`
+	}
+	at := bytes.IndexByte(line, '{')
+	if at < 0 || json.Unmarshal(line[at:], &set) != nil {
+		return c
+	}
+	c.Directories = map[string]string{}
+	for _, v := range set.Voters {
+		id := strconv.FormatInt(v.ID, 10)
+		c.Voters = append(c.Voters, id)
+		if v.Directory != (metadata.UUID{}).String() { // which stands for any
+			c.Directories[id] = v.Directory
+		}
+	}
+	return c
 }

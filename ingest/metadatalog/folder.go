@@ -22,6 +22,7 @@ type Folder struct {
 	Cluster string   // cluster.id; empty if it is unknown
 	Address string   // the address of the running quorum that it was copied from; empty for a disk
 
+	directory string   // directory.id; empty if it is unknown
 	segments  []file   // by their first offset
 	snapshots []file   // by their end offset
 	epochs    []listed // from leader-epoch-checkpoint
@@ -157,6 +158,7 @@ func (f *Folder) name(dir string) {
 	}
 	above := logdir.Open(filepath.Dir(dir))
 	f.Node, f.Cluster, f.Address = above.Node, above.Cluster, above.Address
+	f.directory = above.ID
 	if f.Address != "" { // without a cluster id it is compared with what diverged from it
 		f.Node, f.Cluster = "leader", ""
 	}

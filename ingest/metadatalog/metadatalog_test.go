@@ -119,7 +119,7 @@ func TestDamage(t *testing.T) {
 		{"a byte has changed", func(f map[string][]byte) { f[first][len(f[first])-1] ^= 1 }, "damaged: " + first + ": at byte 106: the checksum of the batch does not match", 2},
 		{"a segment is missing", func(f map[string][]byte) { f["00000000000000000080.log"] = made(80, 2, 1, false, nil) }, "(lost)", 4},
 		{"an offset beyond belief", func(f map[string][]byte) { f[second] = made(1<<50, 2, 1, false, nil) }, "damaged: " + second + ": at byte 0: the checksum of the batch does not match", 2},
-		{"another format", func(f map[string][]byte) { f[second][16] = 1 }, "torn: " + second + ": at byte 0: message format 1: the last batch is incomplete", 2},
+		{"another format", func(f map[string][]byte) { f[second][16] = 1 }, "damaged: " + second + ": at byte 0: the last batch is complete, but its header is wrong", 2},
 		{"a snapshot is cut", func(f map[string][]byte) {
 			const name = "00000000000000000051-0000000001.checkpoint"
 			f[name] = f[name][:len(f[name])-1]

@@ -1,5 +1,7 @@
-// Package recordbatch reads the segments in which Apache Kafka keeps a partition: record batches in message format 2, one
-// after the other. It reads the header of each batch and verifies its checksum. It decompresses only on request.
+// Package recordbatch reads the segments in which Apache Kafka keeps a partition: record batches, one after the
+// other. It reads the header of each batch and verifies its checksum. It decompresses only on request.
+//
+// A message of the formats 0 and 1, which Kafka wrote before 0.11, is delivered as a batch without epoch and producer.
 package recordbatch
 
 import (
@@ -40,6 +42,9 @@ const (
 	CRCAt     = 17
 	CheckedAt = 21
 )
+
+// formatAt is the position of the message format, in every format.
+const formatAt = 16
 
 // The bits of a batch's attributes.
 const (

@@ -3,15 +3,12 @@ package recordbatch
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"hash/crc32"
 	"io"
-
-	"github.com/tracecheck/tracecheck/ingest/sector"
 )
 
 // The ways in which a file ends, or breaks off. Behind ErrTorn nothing more is read: the process ended, or the file was
-// copied, while the batch was being written. Behind ErrCRC the next batch can be read.
+// copied, while the batch was being written. ErrCRC stands for any damage behind which the next batch can be read.
 var (
 	ErrTorn = errors.New("the last batch is incomplete")
 	ErrCRC  = errors.New("the checksum of the batch does not match")
@@ -30,6 +27,7 @@ type Reader struct {
 	begin, end int   // what is read and not delivered: buf[begin:end]
 	at         int64 // the position of buf[begin] in the file
 	ended      error // why in has no more bytes
+	next       int64 // the offset after the last sound batch; 0 before the first
 }
 
 // NewReader returns a reader of the batches in r.
@@ -37,77 +35,103 @@ func NewReader(r io.Reader) *Reader { return &Reader{in: r, buf: make([]byte, wi
 
 // Reset switches to another file.
 func (s *Reader) Reset(r io.Reader) {
-	s.in, s.begin, s.end, s.at, s.ended = r, 0, 0, 0, nil
+	*s = Reader{in: r, buf: s.buf}
 }
 
 // Next reads the next batch into b. It returns io.EOF at the end, [ErrTorn] or [ErrCRC], or the error of the reader.
 func (s *Reader) Next(b *Batch) error {
-	if !s.have(HeadSize) {
-		if s.ended != io.EOF {
-			return s.ended
-		}
-		if sector.Zero(s.buf[s.begin:s.end]) {
-			return io.EOF
-		}
-		return ErrTorn
+	b.Position = s.at
+	if !s.have(HeadSize) && s.ended != io.EOF {
+		return s.ended
 	}
-	head := s.buf[s.begin:][:HeadSize]
-	size := int64(int32(binary.BigEndian.Uint32(head[LengthAt:]))) + LengthAt + 4
-	switch {
-	case size < HeadSize && sector.Zero(head): // a file that was made longer in advance, or was when the machine stopped
+	if s.begin == s.end {
 		return io.EOF
-	case size < HeadSize:
-		return fmt.Errorf("at byte %d: a batch of %d bytes: %w", s.at, size, ErrTorn)
-	case head[16] != 2:
-		return fmt.Errorf("at byte %d: message format %d: %w", s.at, head[16], ErrTorn)
 	}
-	b.fill(head)
-	b.Position, b.Size = s.at, int(size)
-	sum, err := s.body(b)
-	if err != nil {
-		return err
+	var sound bool
+	switch size, format := s.head(); {
+	case format < 2 && size >= oldHeadSize && size <= MaxRecords:
+		sound = s.old(b, size)
+	case format != 2 || size < HeadSize || !s.have(HeadSize):
+	case size > MaxRecords:
+		return s.large(b, size)
+	default:
+		sound = s.current(b, size)
 	}
-	if sum != b.CRC || b.Base < 0 || b.Last < b.Base || b.Count < 0 {
-		return ErrCRC
+	if !sound {
+		return s.broken(b)
 	}
+	s.next = b.Last + 1
+	s.skip(b.Size)
 	return nil
 }
 
-// body reads the rest of a batch and returns its checksum.
-func (s *Reader) body(b *Batch) (sum uint32, err error) {
-	if b.Size > MaxRecords {
-		return s.pass(b)
+// head returns the size and the message format of the next batch. The size is 0 if the file ends before them.
+func (s *Reader) head() (size int, format byte) {
+	if !s.have(formatAt + 1) {
+		return 0, 0
 	}
-	if !s.have(b.Size) {
-		return 0, s.torn()
-	}
-	all := s.buf[s.begin:][:b.Size]
-	b.Records = all[HeadSize:]
-	s.skip(b.Size)
-	return crc32.Checksum(all[CheckedAt:], castagnoli), nil
+	head := s.buf[s.begin:]
+	return int(int32(binary.BigEndian.Uint32(head[LengthAt:]))) + LengthAt + 4, head[formatAt]
 }
 
-// pass computes the checksum of a batch that is too large to be kept.
-func (s *Reader) pass(b *Batch) (sum uint32, err error) {
+// current reads a batch in message format 2, and reports whether it is sound. It does not move on.
+func (s *Reader) current(b *Batch, size int) bool {
+	b.fill(s.buf[s.begin:])
+	b.Size = size
+	if !s.have(size) {
+		return false
+	}
+	all := s.buf[s.begin:][:size]
+	b.Records = all[HeadSize:]
+	return b.matches(crc32.Checksum(all[CheckedAt:], castagnoli))
+}
+
+// matches reports whether a batch has a checksum, and whether the fields that the checksum leaves out are possible.
+func (b *Batch) matches(sum uint32) bool {
+	return sum == b.CRC && b.Base >= 0 && b.Last >= b.Base && b.Count >= 0
+}
+
+// large verifies a batch that is too large to be kept.
+func (s *Reader) large(b *Batch, size int) error {
+	b.fill(s.buf[s.begin:])
+	b.Size = size
 	b.Records = nil
 	s.skip(CheckedAt)
-	for left := b.Size - CheckedAt; left > 0; {
-		if !s.have(1) {
-			return 0, s.torn()
-		}
+	var sum uint32
+	left := size - CheckedAt
+	for left > 0 && s.have(1) {
 		n := min(left, s.end-s.begin)
 		sum = crc32.Update(sum, castagnoli, s.buf[s.begin:][:n])
 		s.skip(n)
 		left -= n
 	}
-	return sum, nil
+	if left == 0 && b.matches(sum) {
+		s.next = b.Last + 1
+		return nil
+	}
+	// Most likely its length is wrong, and other batches have passed by.
+	switch {
+	case s.ended != nil && s.ended != io.EOF:
+		return s.ended
+	case s.rewind(b.Position):
+		return s.broken(b)
+	case left > 0:
+		return ErrTorn
+	}
+	return ErrCRC
 }
 
-func (s *Reader) torn() error {
-	if s.ended != io.EOF {
-		return s.ended
+// rewind goes back to a position, and reports whether the input allows that.
+func (s *Reader) rewind(to int64) bool {
+	file, ok := s.in.(io.Seeker)
+	if !ok {
+		return false
 	}
-	return ErrTorn
+	if _, err := file.Seek(to-s.at-int64(s.end-s.begin), io.SeekCurrent); err != nil {
+		return false
+	}
+	*s = Reader{in: s.in, buf: s.buf, at: to, next: s.next}
+	return true
 }
 
 func (s *Reader) skip(n int) {

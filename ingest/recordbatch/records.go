@@ -39,10 +39,18 @@ func (b *Batch) Decompressed() Records {
 }
 
 // Append adds a record to a batch that is rebuilt from text.
-func (b *Batch) Append(offset int64, key, value []byte) {
+func (b *Batch) Append(offset int64, key, value []byte) { b.appendRecord(offset, key, value, 0) }
+
+// appendRecord adds a record. A key or value that is nil gets the length null: 0, or -1 for Kafka's null.
+func (b *Batch) appendRecord(offset int64, key, value []byte, null int64) {
 	record := binary.AppendVarint([]byte{0, 0}, offset-b.Base) // after the attributes and the timestamp
-	record = append(binary.AppendVarint(record, int64(len(key))), key...)
-	record = append(binary.AppendVarint(record, int64(len(value))), value...)
+	for _, field := range [][]byte{key, value} {
+		length := int64(len(field))
+		if field == nil {
+			length = null
+		}
+		record = append(binary.AppendVarint(record, length), field...)
+	}
 	record = append(record, 0) // no headers
 	b.Records = append(binary.AppendVarint(b.Records, int64(len(record))), record...)
 }

@@ -5,6 +5,9 @@
 // is the disk of n1. It has the entries 1 to 5 of term 1 and 6 to 8 of term 2, and a snapshot up to entry 4. In term 3 it
 // voted for n2, and it knows that entry 7 was committed. Entry 1 says who votes. "changed=7" gives entry 7 another content
 // than it has elsewhere; "torn" and "damaged" say how the log ends.
+//
+// "voters=7:n1,n2+n4" says that n1 and n2 vote from entry 7 on, and that n4 is a learner. "voters=n1/x" ties a voter to
+// the disk with "directory=x". "applied", "forced", "blank" and "stuck" set the other fields of a disk.
 package disklines
 
 import (
@@ -43,7 +46,17 @@ func Parse(line string) (*Disk, error) {
 		case "commit":
 			d.Commit, err = strconv.ParseUint(value, 10, 64)
 		case "voters":
-			d.Configs = append(d.Configs, survivors.Config{Index: 1, Voters: strings.Split(value, ",")})
+			err = d.voters(value)
+		case "directory":
+			d.Directory = value
+		case "applied":
+			d.Applied, err = strconv.ParseUint(value, 10, 64)
+		case "forced":
+			d.Forced, err = strconv.ParseUint(value, 10, 64)
+		case "blank":
+			d.Blank = true
+		case "stuck":
+			d.CannotStart = "its database is not here"
 		case "changed":
 			d.Changed, err = strconv.ParseUint(value, 10, 64)
 		case "torn":
@@ -69,6 +82,25 @@ func Parse(line string) (*Disk, error) {
 		}
 	}
 	return d, nil
+}
+
+func (d *Disk) voters(text string) (err error) {
+	c := survivors.Config{Index: 1, Directories: map[string]string{}}
+	if index, rest, found := strings.Cut(text, ":"); found {
+		c.Index, err = strconv.ParseUint(index, 10, 64)
+		text = rest
+	}
+	voters, learners, found := strings.Cut(text, "+")
+	if found {
+		c.Learners = strings.Split(learners, ",")
+	}
+	for voter := range strings.SplitSeq(voters, ",") {
+		id, directory, _ := strings.Cut(voter, "/")
+		c.Voters = append(c.Voters, id)
+		c.Directories[id] = directory
+	}
+	d.Configs = append(d.Configs, c)
+	return err
 }
 
 func (d *Disk) log(text string) error {

@@ -1,0 +1,101 @@
+package survivors
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Headline says in one line what to do, and on which condition that loses nothing.
+func (r *Result) Headline() string {
+	switch {
+	case len(r.Conflicts) > 0:
+		return r.contradiction()
+	case r.Best == nil:
+		return "These disks hold no log entries."
+	}
+	switch from := r.Plan.From; r.Plan.Advice {
+	case Restart:
+		return r.restart()
+	case Keep:
+		return fmt.Sprintf("Keep the disk of %s: its log is the most complete one.", from.Name)
+	case Restore:
+		return fmt.Sprintf("Restore the database of %s%s.", from.Name, r.unless())
+	case NewCluster:
+		return fmt.Sprintf("Make the new cluster from %s%s.", from.Name, r.unless())
+	}
+	return "No cluster can be started from these disks. Copy all of them, and change nothing."
+}
+
+func (r *Result) contradiction() string {
+	switch {
+	case r.forced != nil:
+		return fmt.Sprintf("These disks contradict each other: %s was made a new cluster by force. Do not start them together.", r.forced.Name)
+	case r.Plan.Advice == Restart:
+		return fmt.Sprintf("These disks contradict each other: they cannot all be current. Do not start %s without %s.",
+			list(names(r.stale)), r.Best.Name)
+	case len(r.stale) > 0:
+		return "These disks contradict each other: they cannot all be current. Copy all of them before you start anything."
+	}
+	return "These disks contradict each other. Copy all of them before you start anything."
+}
+
+func (r *Result) restart() string {
+	all := names(slices.Concat(r.Plan.First, r.Plan.Then))
+	slices.Sort(all)
+	text := fmt.Sprintf("Start %s again, unchanged: no committed %s is lost.", list(all), r.System.Entry)
+	if conditions := r.Conditions(); len(conditions) > 0 {
+		text += " That holds only if " + list(conditions) + "."
+	}
+	if len(r.Plan.Then) > 0 {
+		text += fmt.Sprintf(" Start %s first.", list(names(r.Plan.First)))
+	}
+	return text
+}
+
+// Conditions lists what the disks cannot show, and what must be true for a restart to lose nothing.
+func (r *Result) Conditions() (all []string) {
+	if r.Plan.Advice != Restart || len(r.Conflicts) > 0 {
+		return nil
+	}
+	if r.Assumed {
+		all = append(all, "each disk is that of another voter")
+	}
+	dropsEntries := slices.ContainsFunc(r.Disks, func(d *Disk) bool { return common(d, r.Best) < d.Last().Index })
+	switch {
+	case len(r.voting()) < len(r.Voters), len(r.Voters) == 1, canOutvote(r.Plan.First, r.Best):
+		all = append(all, "none of these is an old copy")
+	case dropsEntries:
+		all = append(all, "no member has been started from an old copy")
+	}
+	return all
+}
+
+// unless offers the better way, if a majority is within reach.
+func (r *Result) unless() string {
+	if disks := r.wanted(); disks != "" {
+		return ", unless you can get back " + disks
+	}
+	return ""
+}
+
+// wanted says which disks would make a majority: "the disk of n2 or n3". It is empty if that is not known.
+func (r *Result) wanted() string {
+	var away []string
+	for _, id := range r.Missing {
+		if !slices.ContainsFunc(r.Disks, func(d *Disk) bool { return d.Member == id && !r.config.replaced(d) }) {
+			away = append(away, id)
+		}
+	}
+	names := r.Names(away...)
+	slices.Sort(names)
+	switch need := len(r.Voters)/2 + 1 - len(r.voting()); {
+	case need > len(away) || need < 1:
+		return ""
+	case need == 1:
+		return "the disk of " + or(names)
+	case need == len(away):
+		return "the disks of " + list(names)
+	default:
+		return fmt.Sprintf("%d of the disks of %s", need, list(names))
+	}
+}

@@ -1,0 +1,69 @@
+package survivors
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Raft guarantees that whoever can win an election has every committed entry, and that a term has one leader. The
+// functions here look for a winner that breaks one of these. Then some disk has less than its member once had.
+
+// accountable returns the fit disks that may be accused. One without a member id is left out if it may be a learner's.
+func (r *Result) accountable() []*Disk {
+	allVote := len(r.config.Learners) == 0 && len(r.voting()) <= len(r.Voters)
+	return filter(r.fit, func(d *Disk) bool { return d.Member != "" || allVote })
+}
+
+// forgottenCommit looks for members that can elect a leader that lacks a committed entry.
+func (r *Result) forgottenCommit() *Conflict {
+	running := r.accountable()
+	for _, witness := range r.witnesses() {
+		winner := newest(filter(winners(running), func(d *Disk) bool { return !d.hasCommitted(witness) }))
+		if winner == nil {
+			continue
+		}
+		r.stale = supporters(winner, running)
+		return &Conflict{Rule: "I04", Name: "leader-completeness", A: witness, B: winner, Text: fmt.Sprintf(
+			"%s shows that %s %s was committed, so a majority had it, but %s can elect a leader without it",
+			witness.Name, r.System.Entry, r.System.Number(witness.Commit), list(names(r.stale)))}
+	}
+	return nil
+}
+
+// forgottenTerm looks for members that can elect a leader for a term that has had one.
+func (r *Result) forgottenTerm() *Conflict {
+	for _, witness := range r.witnesses() {
+		entry := witness.Last()
+		behind := filter(r.accountable(), func(d *Disk) bool { return d.Term > 0 && max(d.Term, d.Last().Term) < entry.Term })
+		winner := newest(winners(behind))
+		if winner == nil {
+			continue
+		}
+		r.stale = supporters(winner, behind)
+		return &Conflict{Rule: "I01", Name: "election-safety", A: witness, B: winner, Text: fmt.Sprintf(
+			"%s has %s %s, so a majority reached %s %s, but %s can elect a leader without having reached it",
+			witness.Name, r.System.Entry, r.System.Show(entry), r.System.Term, thousands(entry.Term), list(names(r.stale)))}
+	}
+	return nil
+}
+
+// witnesses returns all disks, the most up-to-date first. What a damaged disk still shows is evidence too.
+func (r *Result) witnesses() []*Disk {
+	return slices.SortedStableFunc(slices.Values(r.Disks), newestFirst)
+}
+
+// twoClusters looks for two members that can lead at the same time, each with a majority of its own.
+func (r *Result) twoClusters() *Conflict {
+	running := r.accountable()
+	for _, a := range winners(running) {
+		for _, side := range majorities(a, running) {
+			rest := without(running, side...)
+			if b := newest(winners(rest)); b != nil {
+				return &Conflict{Rule: "I01", Name: "election-safety", A: a, B: b, Text: fmt.Sprintf(
+					"they list different voters, so %s can elect one leader, and %s another",
+					list(names(side)), list(names(supporters(b, rest))))}
+			}
+		}
+	}
+	return nil
+}
