@@ -96,7 +96,7 @@ lines:
     text: 'handled ${ticks} ticks of its clock at once: it had stood still or was overloaded'
   - pattern: '^(?:ignored \w+ with lower term|received \w+ with higher term|dropped \w+ from \S+ term \d+, term not matched)'
     why: a message of another term
-  - pattern: '^(?:received (?:\d+ (?:votes|preVotes)|Request(?:Pre)?VoteResp rejection|RequestPreVoteResp from)|sent Request(?:Pre)?Vote to|(?:cast|rejected) preVote|campaign skipped|will campaign)'
+  - pattern: '^(?:received (?:\d+ (?:votes|preVotes)|Request(?:Pre)?VoteResp rejection|RequestPreVoteResp from)|sent Request(?:Pre)?Vote to|(?:cast|rejected) preVote|campaign skipped|will start a campaign)'
     why: counting votes
   - pattern: '^became (?:an? )?(?:observer|witness|nonVoting)'
     why: who does not vote

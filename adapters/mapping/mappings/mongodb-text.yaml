@@ -1,18 +1,61 @@
 name: mongodb-text
 title: "text logs of mongod before 4.4: elections of a replica set"
+tested: MongoDB 4.2
 doc: |
-  Elections of protocol version 1: who votes for whom, who wins which term, and why a member does not campaign.
-  It finds two primaries of a term.
+  Elections of protocol version 1, starts and stops, lost members and rollbacks. It finds two primaries of a term,
+  and two votes of a member in a term that candidates have received.
 enable: |
   Nothing; the component REPL is at the default verbosity.
 cannot: |
-  The oplog, which is pulled and not logged. The log of a member does not name it.
+  The oplog, which is pulled and not logged. A start does not print the term, so an old copy of a disk shows only
+  if the member then votes or campaigns in an old term.
 profile: {selfVoteOnTimeout: true}
 envelope:
-  regexp: '\d{4}-\d\d-\d\dT[\d:.+Z-]+ +[DIWEF]\d? +(?:REPL|ELECTION|REPL_HB|ROLLBACK) +\[[^\]]+\] (?P<message>.*)$'
-  mark: ' REPL '
+  regexp: '\d{4}-\d\d-\d\dT[\d:.+Z-]+ +[DIWEF]\d? +(?:REPL|ELECTION|REPL_HB|ROLLBACK|CONTROL|-) +\[[^\]]+\] (?P<message>.*)$'
+  mark: ' ELECTION '
 detect: ['\d{4}-\d\d-\d\dT[\d:.+Z-]+ +[DIWEF]\d? +(?:REPL|ELECTION|REPL_HB|ROLLBACK|NETWORK|STORAGE|ASIO|CONTROL|SHARDING|COMMAND) +\[[^\]]+\] ']
+drift: ' REPL +\[[^\]]+\] (?:VoteRequester|.{0,40}\b[Ee]lection\b)'
 lines:
+  - pattern: '^MongoDB starting : pid='
+    note: process-starts
+    text: MongoDB
+  - pattern: '^(?:got signal (?:2|15) \((?P<signal>\w+)\), will terminate|terminating, shutdown command received)'
+    note: shuts-down
+    about: process
+    text: $signal
+  - pattern: '^shutting down with code:(?P<code>\d+)'
+    cases:
+      - when: {code: '0'}
+        note: stopped
+        about: process
+      - note: dies
+        text: 'exit code ${code}'
+  - pattern: '^(?P<error>(?:Fatal [Aa]ssertion|Invariant failure) .{1,100})'
+    note: dies
+    text: $error
+  - pattern: '^Did not find local replica set configuration document at startup'
+    note: finds-no-data
+  - pattern: '^New replica set config in use: \{ _id: "(?P<name>[^"]+)"'
+    why: the configuration
+    keep: {set: $name}
+  - pattern: '^This node is (?P<host>\S+) in the config'
+    why: the name of the member
+    names: {id: $host, address: $host, cluster: $set}
+  - pattern: '^transition to (?P<new>[A-Z]\w+) from (?P<old>\w+)'
+    cases:
+      - when: {new: REMOVED}
+        unless: {old: STARTUP}
+        note: removes
+      - when: {old: PRIMARY}
+        action: BecomeFollower
+        after: {role: Follower}
+      - why: a state without its term
+  - pattern: '^conducting a dry run election to see if we could be elected\. current term: (?P<term>\d+)'
+    action: BecomePreCandidate
+    after: {currentTerm: $term, role: PreCandidate}
+  - pattern: '^Sending vote response: \{ term: (?P<term>[1-9]\d*), '
+    action: Observe
+    after: {currentTerm: $term}
   - pattern: '^VoteRequester\(term (?P<term>\d+)\) received a yes vote from (?P<voter>[^\s;]+)'
     action: HandleRequestVoteResponse
     message: {from: $voter, term: $term, success: "true"}
@@ -25,12 +68,13 @@ lines:
     why: a vote that was refused
     note: cannot-reach
     peer: $voter
-  - pattern: '^(?:dry election run succeeded, running for election|running for election|[Ss]kipping dry run and running for election).* in term (?P<term>\d+)'
+  - pattern: '^(?:dry election run succeeded, running for election|[Ss]kipping dry run and running for election).* in term (?P<term>\d+)'
     action: Timeout
     after: {currentTerm: $term, role: Candidate}
   - pattern: '^election succeeded, assuming primary role in term (?P<term>\d+)'
     action: BecomeLeader
     after: {currentTerm: $term, role: Leader}
+    durable: true
   - pattern: "^Starting an election, since we've seen no PRIMARY in the past (?P<took>\\d+ms)"
     why: an election is due
     note: loses-leader
@@ -59,23 +103,29 @@ lines:
     note: says
     peer: $peer
     text: 'knew {peer} as primary'
-  - pattern: '^(?:[Ss]tepping down from primary|Relinquishing primary)(?P<why>.{0,80})'
+  - pattern: '^Member (?P<peer>\S+) is now in state'
+    why: states of others
+    note: reaches
+    peer: $peer
+  - pattern: '^stepping down from primary, because a new term has begun'
     why: a step down
-    note: trouble
-    text: 'stepped down as primary${why}'
-  - pattern: '^(?:Starting rollback|Rollback using)'
+    note: hears-newer
+  - pattern: '^Handing off election to (?P<peer>\S+)'
+    note: hands-over
+    peer: $peer
+  - pattern: '^Starting an election due to step up request'
+    why: an election is due
+    note: asked-to-lead
+  - pattern: '^Starting rollback'
     why: a rollback
-    note: trouble
+    note: says
     text: took back writes that the new primary does not have
   - pattern: '^(?:.*too stale to catch up|We are too stale)'
     why: a member that is behind
     note: trouble
     text: is too far behind to catch up by itself
-ignore:
-  a state without its term: '^transition to '
-  states of others: '^Member \S+ is now in state'
-  no election: '^(?:Canceling|Scheduling|conducting a dry run|Not starting|not running|not becoming|Starting an election)'
-  all else of replication: '^[A-Za-z]'
+  - pattern: '^(?:VoteRequester\(term \d+ dry run\) received a yes|Received vote request|Sending vote response|conducting a dry run|dry election run succeeded, running for election$|(?:Canceling|Scheduling) (?:priority|catchup|election)|Not starting an election|not (?:running for|becoming) primary|Starting an election for|Lost (?:dry run )?election)'
+    why: an election, before its result
 tests:
   - file: k1.log
     lines:
@@ -87,6 +137,6 @@ tests:
     want:
       - k1.log HandleRequestVoteResponse from=10.0.0.2:27017 to=k1.log term=3 success=true
       - 'ignored: an election is due · note k1.log loses-leader'
-      - k1.log BecomeLeader after.role=Leader after.currentTerm=3
+      - k1.log BecomeLeader after.role=Leader after.currentTerm=3 durable
       - "ignored: a vote that was refused · note k1.log trouble peer=10.0.0.3:27017: was refused the vote of {peer}: candidate's data is staler than mine"
       - 'ignored: not a Raft line'

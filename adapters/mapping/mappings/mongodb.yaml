@@ -60,6 +60,13 @@ lines:
     fields: {host: attr.hostAndPort}
     why: the name of the member
     names: {id: $host, address: $host, cluster: $set}
+  - pattern: '^Was able to quickly find new index in config'
+    fields: {force: attr.force}
+    cases:
+      - when: {force: 'true'}
+        note: forced
+        text: it was reconfigured by force
+      - why: the configuration
   - pattern: '^Replica set state transition'
     fields: {old: attr.oldState, new: attr.newState}
     cases:
