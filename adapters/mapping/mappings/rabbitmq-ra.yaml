@@ -202,7 +202,7 @@ lines:
     why: an election, before its result
   - pattern: '^(?:follower (?:did not have entry|got append_entries_rpc|receiving snapshot)|setting last index|resetting last index|leader (?:received last_index|saw \w+ (?:for|from) unknown)|(?:receive|install|begin_accept|receiving)[_ ]snapshot|recover(?:y|ing) )'
     why: replication
-  - pattern: '^(?:await_condition - Leader|Leader node \S+ is back up|(?:follower )?leader ca(?:ll|st) - |follower received leader command|transfer leadership requested|command .* NOT appended to log|terminating with |(?:\w+: )?(?:follower )?(?:applying|committing|enabling|reverting) (?:ra )?cluster change)'
+  - pattern: '^(?:await_condition - Leader|Leader node \S+ is back up|(?:follower )?leader ca(?:ll|st) - |follower received leader command|transfer leadership requested|command .* NOT appended to log|terminating (?:with|leader|follower) |updating leader record|rabbit_fifo_client |Will start up to \d+ replicas|(?:local )?Khepri-based RabbitMQ metadata store |(?:\w+: )?(?:follower )?(?:applying|committing|enabling|reverting) (?:ra )?cluster change)'
     why: requests and members
 tests:
   - file: k1.log
