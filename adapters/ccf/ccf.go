@@ -19,8 +19,9 @@ import (
 
 // Adapter reads CCF traces.
 var Adapter = adapters.Adapter{
-	Name:  "ccf",
-	Title: "CCF consensus trace (raft_trace lines), raw or preprocessed",
+	Name:   "ccf",
+	Title:  "CCF consensus trace (raft_trace lines), raw or preprocessed",
+	Tested: "traces from the scenario tests of CCF",
 	Doc: `Build CCF with -DCCF_RAFT_TRACING, or run its raft driver. Votes are shown in
 messages only, and the answer to a vote request only where it is received, so the trace does not
 show what a node persisted or why it voted.`,

@@ -20,8 +20,9 @@ import (
 
 // Adapter reads etcd-io/raft traces.
 var Adapter = adapters.Adapter{
-	Name:  "etcd-raft",
-	Title: "etcd-io/raft trace (build tag with_tla), one JSON line per event",
+	Name:   "etcd-raft",
+	Title:  "etcd-io/raft trace (build tag with_tla), one JSON line per event",
+	Tested: "etcd-io/raft 3.6",
 	Doc: `Build your program with -tags with_tla and set raft.Config.TraceLogger to a
 logger that writes each event as a zap JSON line with tag "trace", the event under
 "event" and the number of the line under "seq". etcd's own server does not set it. Entry terms are shown only as

@@ -18,8 +18,9 @@ import (
 
 // Adapter reads the streams of a wrapped hashicorp/raft.
 var Adapter = adapters.Adapter{
-	Name:  "hashicorp-wrapped",
-	Title: "hashicorp/raft, the event stream of a wrapper around its stores, transport and FSM",
+	Name:   "hashicorp-wrapped",
+	Title:  "hashicorp/raft, the event stream of a wrapper around its stores, transport and FSM",
+	Tested: "hashicorp/raft 1.8",
 	Doc: `Wrap the LogStore, StableStore, Transport, SnapshotStore and FSM that you give to
 raft.NewRaft, and print a line for each call; docs/adapters/hashicorp-wrapped.md has
 the lines. One file with all servers shows most; a file of one server shows what that

@@ -20,8 +20,9 @@ import (
 
 // Adapter reads the metadata log of Kafka and what its tools say of the quorum.
 var Adapter = adapters.Adapter{
-	Name:  "kraft-metadata",
-	Title: "Kafka's metadata log: folders __cluster_metadata-0, kafka-dump-log, kafka-metadata-quorum describe",
+	Name:   "kraft-metadata",
+	Title:  "Kafka's metadata log: folders __cluster_metadata-0, kafka-dump-log, kafka-metadata-quorum describe",
+	Tested: "Kafka 3.9 and 4.4",
 	Doc: `Give it the folders __cluster_metadata-0 of one node or of several, or single segments;
 or the output of kafka-dump-log --cluster-metadata-decoder, or of kafka-metadata-quorum
 describe --status or --replication, asked as often as you like. Folders show the structure of each log,

@@ -18,3 +18,19 @@ func TestShipped(t *testing.T) {
 		}
 	}
 }
+
+// TestShippedSayHowTheyAreKnown: a mapping that never met its system names the source of each pattern, and every mapping
+// notices lines about votes that it cannot read.
+func TestShippedSayHowTheyAreKnown(t *testing.T) {
+	for _, m := range Shipped() {
+		require.NotNil(t, m.drift, m.Name)
+		if m.Tested != "" {
+			continue
+		}
+		require.NotEmpty(t, m.Source, m.Name)
+		require.Contains(t, m.Adapter().Caveat(), "never run", m.Name)
+		for _, r := range m.rows {
+			require.True(t, r.ignores || r.Source != "", "%s: %s", m.Name, r.pattern)
+		}
+	}
+}

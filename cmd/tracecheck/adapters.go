@@ -9,6 +9,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 	"github.com/spf13/cobra"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -34,7 +35,8 @@ func newAdapters() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				parts = append(parts, a.Name, "  "+strings.ReplaceAll(strings.TrimSpace(a.Doc), "\n", "\n  "))
+				about := strings.TrimSpace(strings.TrimSpace(a.Doc) + "\n" + evidence(a.Adapter))
+				parts = append(parts, a.Name, "  "+strings.ReplaceAll(about, "\n", "\n  "))
 			}
 			_, err := fmt.Fprintln(c.OutOrStdout(), strings.Join(parts, "\n\n"))
 			return err
@@ -49,13 +51,32 @@ func adaptersTable() string {
 	t.SetStyle(table.StyleLight)
 	t.Style().Format.Header = text.FormatDefault
 	t.Style().Options.SeparateRows = true
-	t.AppendHeader(table.Row{"name", "reads", "shows completely"})
+	t.AppendHeader(table.Row{"name", "reads", "tested against", "shows completely"})
 	wrapped := func(number, width int) table.ColumnConfig {
 		return table.ColumnConfig{Number: number, WidthMax: width, WidthMaxEnforcer: text.WrapSoft}
 	}
-	t.SetColumnConfigs([]table.ColumnConfig{wrapped(2, 36), wrapped(3, 44)})
+	t.SetColumnConfigs([]table.ColumnConfig{wrapped(2, 28), wrapped(3, 20), wrapped(4, 26)})
 	for _, a := range check.Adapters() {
-		t.AppendRow(table.Row{a.Name, a.Title, cmp.Or(strings.Join(report.FactNames(a.Shows), ", "), "(single events only)")})
+		t.AppendRow(table.Row{a.Name, a.Title, testedAgainst(a), cmp.Or(strings.Join(report.FactNames(a.Shows), ", "), "(single events only)")})
 	}
 	return t.Render()
+}
+
+// testedAgainst is the short form of [evidence], for a table.
+func testedAgainst(a *adapters.Adapter) string {
+	if a.Caveat() != "" {
+		return "never run; written from the source"
+	}
+	return a.Tested
+}
+
+// evidence says in a sentence how we know what an adapter's lines mean. It is empty for a format of our own.
+func evidence(a *adapters.Adapter) string {
+	switch {
+	case a.Tested != "":
+		return "Tested against " + a.Tested + "."
+	case a.Source != "":
+		return "Written from the source of " + a.Source + ", and never run."
+	}
+	return ""
 }

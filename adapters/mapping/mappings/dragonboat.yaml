@@ -9,7 +9,8 @@ enable: |
   Nothing; level INFO is the default.
 cannot: |
   Entries and commits, and whether a process was stopped or crashed. Ids are printed modulo 100,000, so shards 7 and
-  100007 look like one shard with two leaders: do not check such logs.
+  100007 look like one shard with two leaders: do not check such logs. Reports show a replica id with one
+  address, even if it is on another host in another shard.
 profile: {selfVoteOnTimeout: true, configOnApply: true, bootstrapTerm: 1}
 envelope:
   regexp: '(?:\[f:(?P<first>\d+),l:(?P<last>\d+),t:(?:0|(?P<lastTerm>\d+)),c:(?P<commit>\d+),a:(?P<applied>\d+)\] \[0*(?P<group>\d+):0*(?P<server>\d+)\] t(?P<now>\d+) |\[0*(?P<group>\d+):0*(?P<server>\d+)\] |\bdragonboat: (?:\[0*(?P<group>\d+):0*(?P<server>\d+)\] )?)(?P<message>.*)$'
@@ -19,7 +20,7 @@ drift: '\[\d+:\d+\] .*(?:[Vv]ote|became |candidate|campaign)'
 lines:
   - pattern: '^nodehost address: (?P<address>\S+)'
     why: the address of the server
-    names: {address: $address}
+    names: {name: $address, address: $address}
   - pattern: '^logdb first entry \d+ size \d+ commit \d+ term (?P<term>\d+)'
     action: Restart
     after: {currentTerm: $term}
@@ -92,7 +93,7 @@ lines:
     why: quorum is lost
     note: quorum-lost
   - pattern: '^had (?P<ticks>\d+) LocalTick msgs in one batch'
-    note: says
+    note: overdue
     text: 'handled ${ticks} ticks of its clock at once: it had stood still or was overloaded'
   - pattern: '^(?:ignored \w+ with lower term|received \w+ with higher term|dropped \w+ from \S+ term \d+, term not matched)'
     why: a message of another term

@@ -98,6 +98,7 @@ lines:
     why: states of others
     note: cannot-reach
     peer: $peer
+    within: 4s
   - pattern: '^Member (?P<peer>\S+) is now in state PRIMARY'
     why: states of others
     note: says

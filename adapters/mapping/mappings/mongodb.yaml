@@ -93,6 +93,7 @@ lines:
     why: states of others
     note: cannot-reach
     peer: $peer
+    within: 4s
   - pattern: '^Heartbeat failed after max retries'
     fields: {peer: attr.target}
     why: heartbeats
@@ -191,7 +192,7 @@ lines:
     cases:
       - when: {reason: '.*cannot see a majority.*'}
         why: no election
-        note: no-majority
+        note: leaderless
       - why: no election
         note: says
         text: 'did not campaign: ${reason}'

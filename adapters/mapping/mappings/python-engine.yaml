@@ -1,5 +1,6 @@
 name: python-engine
 title: printed lines of a small Raft engine in Python
+tested: the output of that engine
 doc: |
   Votes, the leader of a term, and what is applied with its contents. It finds two votes of a node in a term, two
   leaders of a term, nodes that apply different things at one index.
@@ -16,6 +17,7 @@ detect:
   - '^\[Node \S+\] Voted FOR \S+ in Term \d+'
   - '^\*\*\* \S+ ELECTED LEADER for Term \d+'
   - '^\[Node \S+\] Applied .*@ Index \d+'
+drift: 'Voted|ELECTED'
 lines:
   - pattern: '^\[Node (?P<server>[^\]\s]+)\] Voted FOR (?P<candidate>\S+) in Term (?P<term>\d+)'
     action: RespondRequestVote

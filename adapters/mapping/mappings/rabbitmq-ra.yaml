@@ -8,8 +8,8 @@ doc: |
 enable: |
   Nothing; level info is the default.
 cannot: |
-  Entries and commits, and streams. A queue that is deleted and declared again, or that loses a member, continues as
-  a new group, such as "#2". Nothing is compared across that point.
+  Entries and commits, and streams. A queue that is deleted and declared again continues as a new group, such as "#2".
+  Do not filter the logs: without the lines about the deletion, such a queue may look like an old copy of a disk.
 profile: {selfVoteOnTimeout: true}
 envelope:
   regexp: '^(?:.*?\[\w+ *\] (?P<pid><[\d.]+>) )?(?:(?P<group>queue ''[^'']*'' in vhost ''[^'']*''|RabbitMQ metadata store):? )?(?P<message>.*)$'
@@ -134,12 +134,16 @@ lines:
   # certain, and the story hears only of a leader that differs from the last one.
   - pattern: "^detected a new leader \\{[^,]+,'?(?P<leader>[^}']+)'?\\} in term (?P<term>\\d+)"
     cases:
+      - when: {term: '1', pid: $follower}
+        why: repeats who leads
       - when: {term: '1'}
-        why: who leads the first term
+        action: Observe
+        lifetime: founds
+        after: {currentTerm: $term}
         note: leads
         peer: $leader
         term: $term
-        set: {followed: $leader}
+        set: {follower: $pid, followed: $leader}
       - when: {pid: $voter, term: $votedIn, leader: $voted}
         unless: {leader: $followed}
         action: Observe
