@@ -17,18 +17,20 @@ type survey struct {
 	ties       []spec.Names    // see [spec.Groups.Ties]
 	declared   string          // the cluster as the header declares it; see [adapters.Declaring]
 	first      ingest.Stamp    // of the first line that has a time; zero if none has
-	last       int64           // the time of the last line that has one, in ns
+	last       int64           // the latest time of a line, in ns
 	told       bool            // the decoder is told whose log it reads; see [adapters.Member]
 	steps      int             // how many lines were actions
 
-	lines  lines
-	groups *spec.Groups
-	action spec.Action
-	stamps ingest.Stamps
-	writer string // the server of the last action
-	wrote  int64  // the time of that action; 0 if it has none
-	listed []int  // by group: how many of its servers are in known
-	tied   int    // how many ties of the groups are in ties
+	lines    lines
+	groups   *spec.Groups
+	action   spec.Action
+	stamps   ingest.Stamps
+	previous ingest.Stamp // of the last line; zero if it has none
+	sure     bool         // first is the time of a line that another with a time follows
+	writer   string       // the server of the last action
+	wrote    int64        // the time of that action; 0 if it has none
+	listed   []int        // by group: how many of its servers are in known
+	tied     int          // how many ties of the groups are in ties
 }
 
 // newSurvey begins the survey of a log. name is the server to assume if the lines name none, and head has the first lines.
@@ -45,12 +47,7 @@ func newSurvey(adapter *Choice, name string, head [][]byte) survey {
 // see takes the next line.
 func (s *survey) see(rec *ingest.Record) {
 	stamp, dated := s.stamps.Read(rec.Data)
-	if dated {
-		if s.first.Time == 0 {
-			s.first = stamp
-		}
-		s.last = stamp.Time
-	}
+	s.date(stamp, dated)
 	a := &s.action
 	out := s.lines.decode(rec, a)
 	if a.Note.Other != "" {
@@ -68,6 +65,21 @@ func (s *survey) see(rec *ingest.Record) {
 	if d, ok := s.lines.decoder.(adapters.Declaring); ok && s.declared == "" {
 		s.declared = d.Declared()
 	}
+}
+
+// date takes the time of a line. A time among lines without one may be in a banner, and say when the program was built.
+func (s *survey) date(stamp ingest.Stamp, dated bool) {
+	if !dated {
+		s.previous = ingest.Stamp{}
+		return
+	}
+	switch {
+	case s.first.Time == 0:
+		s.first = stamp
+	case !s.sure && s.previous.Time != 0:
+		s.first, s.sure = s.previous, true
+	}
+	s.previous, s.last = stamp, max(s.last, stamp.Time)
 }
 
 // end frees the decoder, because a folder may have thousands of logs. The survey takes no more lines.

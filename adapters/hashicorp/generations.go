@@ -16,6 +16,7 @@ type generation struct {
 	group   *spec.Group
 	won     uint64      // the highest term in which a server has been given a vote
 	members int         // how many streams are certainly in it
+	wiped   int         // how many have lost their data in it, and have not shown a term since
 	next    *generation // nil until a server goes through its terms again
 }
 
@@ -36,23 +37,20 @@ func generationOf(groups *spec.Groups, group *spec.Group) *generation {
 
 // history says which cluster a stream is in.
 type history struct {
-	in    *generation // nil in a state that an earlier release has saved
-	doubt bool        // it may have left for the next generation
-	past  uint64      // while in doubt: the highest term that had been won when the doubt began
+	in       *generation // nil in a state that an earlier release has saved
+	doubt    bool        // it may have left for the next generation
+	newcomer bool        // the doubt comes from its first start, so it has lost nothing
+	past     uint64      // while in doubt: the highest term that had been won when the doubt began
+	fresh    bool        // the doubt began with the last line, and past is not yet set
 }
 
 func (st *stream) enter(g *generation) {
+	if h := &st.history; h.doubt && !h.newcomer {
+		h.in.wiped--
+	}
 	g.members++
 	st.history = history{in: g}
 	st.group, st.id = g.group, g.group.Owner(st.name)
-}
-
-// leave stops counting the stream as a member of its generation.
-func (st *stream) leave() {
-	if h := &st.history; !h.doubt {
-		st.generation().members--
-		h.doubt = true
-	}
 }
 
 // generation returns that of the stream. Nothing is known about the terms of one that was not saved.
@@ -63,34 +61,54 @@ func (st *stream) generation() *generation {
 	return st.history.in
 }
 
-// losesHistory notes that the server may have nothing to do with its earlier lines. The first start of a server casts no
-// doubt, unless the other servers seem to have left.
+// losesHistory notes that the server may have nothing to do with its earlier lines, or with those of the others.
 func (st *stream) losesHistory() {
-	g := st.generation()
-	if st.history.doubt || !st.seen && !st.stepped && g.next == nil && g.members > 1 {
-		return
+	g, h := st.generation(), &st.history
+	if !h.doubt {
+		g.members--
+		h.doubt, h.newcomer = true, true
 	}
-	st.leave()
-	st.history.past = g.won
+	if h.newcomer && st.stepped {
+		g.wiped++
+		h.newcomer = false
+	}
+	h.fresh = true
 }
 
-// reaches settles the doubt. term is the lowest that the server can still win.
-func (st *stream) reaches(term uint64) {
-	if !st.history.doubt {
-		return
+// catchUp is called for each line of raft. The logs of a cluster are each decoded one line ahead. So only the line after a
+// start finds all that the others have written before that start.
+func (st *stream) catchUp() {
+	if h := &st.history; h.fresh {
+		h.fresh, h.past = false, h.in.won
 	}
-	g := st.generation()
-	again := term <= st.history.past
-	if again && g.next == nil {
+}
+
+// reaches takes the lowest term that the server can still win, and whether it has won it. It returns false if the line
+// belongs to no cluster yet: a server without data may campaign in an early term until its old cluster finds it.
+func (st *stream) reaches(term uint64, won bool) (placed bool) {
+	g, h := st.generation(), &st.history
+	if !h.doubt {
+		return true
+	}
+	othersLeave := g.next != nil || g.wiped > 0
+	early := term <= h.past && (!h.newcomer || othersLeave)
+	switch {
+	case g.next != nil && g.members == 0: // nobody is left in the old cluster
+	case !early:
+		st.enter(g)
+		return true
+	case !won:
+		return false
+	case g.next == nil:
 		st.life++
 		g.next = generationOf(st.groups, st.groups.Get(st.nextName(), profile, shows))
 	}
-	if again || g.next != nil && g.members == 0 {
-		for g.next != nil {
-			g = g.next
-		}
+	last := g.next
+	for last.next != nil {
+		last = last.next
 	}
-	st.enter(g)
+	st.enter(last)
+	return true
 }
 
 // nextName returns a name for the group of a new generation.

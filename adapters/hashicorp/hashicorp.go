@@ -22,7 +22,9 @@ var Adapter = adapters.Adapter{
 	Doc: `Reads the log as it is. Level INFO shows elections, restarts and snapshots; DEBUG adds
 votes. The log does not show appends, commits or what other servers do, so "conforms" says
 little about replication.`,
-	Shows: shows, Printed: true, Dated: true,
+	Tested:  "Consul 1.7, Nomad 1.11 and Vault 2.0",
+	Setting: `set log_level = "debug"`,
+	Shows:   shows, Printed: true, Dated: true,
 	Sniff: sniff,
 	New:   func(groups *spec.Groups) adapters.Decoder { return newDecoder(groups) },
 }
@@ -64,6 +66,7 @@ const (
 	whyStorage = "storage error"
 	whyMixed   = "several servers that cannot be separated"
 	whyLate    = "older than the line before it"
+	whyEarly   = "an early term of a server that has lost its data"
 	whyMany    = "too many servers"
 	whyValue   = "a value is missing or not a number"
 )
@@ -95,6 +98,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if st == nil {
 		return unrecognised(whyMany)
 	}
+	st.catchUp()
 	if row.read != nil {
 		switch late := st.place(l.stamp); {
 		case late == setBack:
@@ -122,8 +126,11 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 // step decodes a line that is an action.
 func (d *decoder) step(st *stream, r *row, ref spec.Ref, a *spec.Action) adapters.Outcome {
 	l := &d.line
-	if term, shown := l.nextTerm(r); shown {
-		st.reaches(term)
+	if term, shown := l.nextTerm(r, st.campaign); shown && !st.reaches(term, r.kind == spec.BecomeLeader) {
+		if r.role == spec.Candidate {
+			st.campaign = term
+		}
+		return ignored(whyEarly)
 	}
 	var p process
 	if r.kind == spec.Restart {

@@ -20,9 +20,12 @@ type row struct {
 	in   string    // the field with a term that the server is in; without it, "term" is one that it wants to win
 }
 
-// nextTerm returns the lowest term that the server can still win, if the line shows it.
-func (l *line) nextTerm(r *row) (term uint64, shown bool) {
-	if r.in == "" {
+// nextTerm returns the lowest term that the server can still win, if the line or its campaign shows it.
+func (l *line) nextTerm(r *row, campaign uint64) (term uint64, shown bool) {
+	switch {
+	case r.kind == spec.BecomeLeader && l.get("term") == nil:
+		return campaign, campaign > 0
+	case r.in == "":
 		return l.number("term")
 	}
 	term, shown = l.number(r.in)

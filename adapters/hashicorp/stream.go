@@ -276,6 +276,6 @@ func (st *stream) becomesOther(name []byte, ref spec.Ref) {
 		return
 	}
 	st.name, st.self, st.address = string(name), "", ""
-	st.leave()
+	st.losesHistory()
 	st.enter(generationOf(st.groups, st.groups.Get(fmt.Sprintf("%s, log %d", st.key, st.life+1), profile, shows)))
 }
