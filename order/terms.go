@@ -13,7 +13,8 @@ func begins(a *spec.Action) bool {
 	case spec.Send:
 		return a.Message.Type == spec.RequestVoteRequest || a.Message.Type == spec.PreVoteRequest
 	}
-	return a.After.Has&spec.HasRole != 0 && a.After.Role != spec.Follower
+	campaigns := a.Note.Kind == spec.Campaigns && a.Note.Peer == spec.Nil // hashicorp's line does not say if it is a pre-vote
+	return campaigns || a.After.Has&spec.HasRole != 0 && a.After.Role != spec.Follower
 }
 
 // term is the highest term in which a server of a group has been.

@@ -8,10 +8,12 @@ package hashicorp
 
 import (
 	"bytes"
+	"slices"
 	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -186,6 +188,14 @@ func (l *line) readKnown(data []byte) (ok bool) {
 	return ok
 }
 
+// serverBanner matches the line of a banner which says that the process runs raft. Vault may print hundreds of lines
+// before it does.
+var serverBanner = lazy.MustCompile(`  Storage: raft \(HA available\)|  Server: true \(Bootstrap: | core: raft retry join initiated`)
+
+func isServerBanner(line []byte) bool {
+	return (bytes.Contains(line, []byte("raft ")) || bytes.Contains(line, []byte("Bootstrap"))) && serverBanner().Match(line)
+}
+
 // sniff counts the known raft messages.
 func sniff(lines [][]byte) int {
 	known := 0
@@ -198,7 +208,7 @@ func sniff(lines [][]byte) int {
 	switch {
 	case known > 1:
 		return 90
-	case known == 1:
+	case known == 1, slices.ContainsFunc(lines, isServerBanner):
 		return 70
 	}
 	return 0
