@@ -11,6 +11,7 @@ import (
 // survey is what the lines of a log say about who is who: which server wrote them, and which others they name. It takes
 // the lines one by one, and can be asked at any time.
 type survey struct {
+	name       string          // the server to assume if the lines name none
 	acting     []string        // the servers that wrote the lines; the log of one server has one at most
 	successors []string        // members that took the place of that server, one after the other
 	known      map[string]bool // every name of a server in the lines
@@ -33,14 +34,21 @@ type survey struct {
 	tied     int          // how many ties of the groups are in ties
 }
 
+// unnamed is what a decoder is told to call the server of the lines that name none. No line has that name, whereas a
+// line may well have that of the file.
+const unnamed = "\x00"
+
 // newSurvey begins the survey of a log. name is the server to assume if the lines name none, and head has the first lines.
 func newSurvey(adapter *Choice, name string, head [][]byte) survey {
-	s := survey{known: make(map[string]bool), groups: &spec.Groups{}}
+	s := survey{known: make(map[string]bool), groups: &spec.Groups{}, name: name}
 	s.lines = adapter.lines(adapter.New(s.groups))
+	_, s.told = s.lines.decoder.(adapters.Member)
+	if s.told {
+		name = unnamed
+	}
 	if d, ok := s.lines.decoder.(adapters.Introduced); ok {
 		d.Introduce(name, head)
 	}
-	_, s.told = s.lines.decoder.(adapters.Member)
 	return s
 }
 
@@ -91,6 +99,9 @@ func (s *survey) end() {
 func (s *survey) collectTies() {
 	ties := s.groups.Ties()
 	for _, tie := range ties[s.tied:] {
+		if tie.Log == unnamed {
+			tie.Log = s.name
+		}
 		s.ties = append(s.ties, tie)
 		for _, name := range namesIn(tie) {
 			s.known[name] = true
@@ -104,7 +115,9 @@ func (s *survey) collectServers(g *spec.Group) {
 		s.listed = append(s.listed, 0)
 	}
 	for id := s.listed[g.Index] + 1; id <= g.Servers(); id++ {
-		s.known[g.NameOf(spec.ID(id))] = true
+		if name := g.NameOf(spec.ID(id)); name != unnamed {
+			s.known[name] = true
+		}
 	}
 	s.listed[g.Index] = g.Servers()
 }
@@ -120,6 +133,15 @@ const maxWriters = 64
 // acts notes who wrote an action, and when. A member that is removed and added again has a new id, and goes on in the
 // same log: it begins after the old one has ended, and the old one never returns.
 func (s *survey) acts(server string, time int64) {
+	if server == unnamed {
+		if s.writer == "" {
+			s.acting = []string{s.name}
+		}
+		return
+	}
+	if s.writer == "" { // if some lines name the server of the log, that is its name
+		s.acting = nil
+	}
 	succeeds := len(s.acting) == 1 && s.wrote != 0 && time > s.wrote && len(s.successors) < maxWriters
 	returns := slices.Contains(s.acting, server) || slices.Contains(s.successors, server)
 	switch {

@@ -182,3 +182,19 @@ func (g *Group) NamesOf(id ID) Names {
 	}
 	return Names{ID: s.first(byID), Name: s.first(byName), Address: s.first(byAddress), Log: s.log, Given: s.given, File: s.file}
 }
+
+// CountServers counts the servers of some groups of a trace. A server whose names are tied counts once, in however many
+// groups it is. Any other name counts once in each group, because it may stand for another server in each.
+func CountServers(groups []*Group) (count int) {
+	counted := map[*identity]bool{}
+	for _, g := range groups {
+		for id := 1; id <= g.Servers(); id++ {
+			server := g.identity(ID(id))
+			if server == nil || !counted[server] {
+				count++
+			}
+			counted[server] = true
+		}
+	}
+	return count
+}

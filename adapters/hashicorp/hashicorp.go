@@ -196,20 +196,26 @@ func isServerBanner(line []byte) bool {
 	return (bytes.Contains(line, []byte("raft ")) || bytes.Contains(line, []byte("Bootstrap"))) && serverBanner().Match(line)
 }
 
+// serverModules are the loggers of servers. A piece of a follower's log may have no line of raft.
+var serverModules = []string{"agent.server", "agent.server.raft", "nomad", "nomad.raft", "storage.raft", "core.cluster-listener.tcp"}
+
 // sniff counts the known raft messages.
 func sniff(lines [][]byte) int {
-	known := 0
+	known, related := 0, false
 	var l line
 	for _, text := range lines {
 		if l.readKnown(text) && (!l.unnamed || l.address() != nil) { // any Raft may print "election won"
 			known++
 		}
+		related = related || slices.Contains(serverModules, string(l.module))
 	}
 	switch {
 	case known > 1:
 		return 90
 	case known == 1, slices.ContainsFunc(lines, isServerBanner):
 		return 70
+	case related:
+		return 30
 	}
 	return 0
 }
