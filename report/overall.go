@@ -14,6 +14,30 @@ func Overall(out io.Writer, rs []*Report) error {
 	return err
 }
 
+// OverallApart is [Overall] for files that were not checked as one cluster, for the reason why. If several are from one
+// system, the line says so: two leaders of one term may have gone unnoticed.
+func OverallApart(out io.Writer, rs []*Report, why string) error {
+	if why == "" || !shareAdapter(rs) {
+		return Overall(out, rs)
+	}
+	if !strings.Contains(why, "--node") {
+		why += "; to join the logs of a cluster, pass one for each server, and name it with --node NAME=FILE"
+	}
+	_, err := Fprintf(out, "%s; checked apart, because %s\n", overall(rs), why)
+	return err
+}
+
+func shareAdapter(rs []*Report) bool {
+	seen := map[string]bool{}
+	for _, r := range rs {
+		if r.Adapter != "" && seen[r.Adapter] {
+			return true
+		}
+		seen[r.Adapter] = true
+	}
+	return false
+}
+
 func overall(rs []*Report) string {
 	count := map[string]uint64{}
 	for _, r := range rs {
