@@ -50,6 +50,7 @@ var alarms = []alarm{
 	newAlarm(LogLost, "etcd-server", "is unavailable from storage", `entries\[\d+:\d+\) is unavailable from storage`, always("entries are missing from the log of this member")),
 	// hashicorp/raft
 	newAlarm(LogLost, "hashicorp", "panic: log not found", `panic: log not found`, always("an entry is missing from the log of this server")),
+	newAlarm(ImpossibleState, "etcd-server", "need non-empty snapshot", `panic: need non-empty snapshot`, always("this leader must send a snapshot, and has none")),
 	// etcd
 	newAlarm(DataDiffer, "etcd-server", "found data inconsistency", `\w+ found data inconsistency with peers`, always("the data of this member differ from those of the others")),
 	newAlarm(DataDiffer, "etcd-server", "alarm CORRUPT", `alarm CORRUPT raised by peer \w+`, always("the data of the members differ")),
@@ -63,9 +64,7 @@ var alarms = []alarm{
 	newAlarm(LogLost, "tikv", "may lose data", `entry at (?:apply index )?(\d+) doesn't exist, may lose data`, func(m []string) string {
 		return "this replica has lost entry " + commas(m[1]) + " of its log"
 	}),
-	newAlarm(DataDiffer, "tikv", "not correct, want", `\[region (\d+)\] hash (?:at \d+ )?not correct, want .*`, func(m []string) string {
-		return "the data of this replica of region " + m[1] + " differ from those of the others"
-	}),
+	newAlarm(DataDiffer, "tikv", "not correct, want", `\[region (\d+)\] hash (?:at \d+ )?not correct, want .*`, always("the data of this replica differ from those of the others")),
 	// CockroachDB
 	newAlarm(DataDiffer, "cockroachdb", "a replica inconsistency", `[Tt]his node is terminating because a replica inconsistency was detected between .*`, always("the data of this replica differ from those of the others")),
 	// dragonboat
@@ -101,6 +100,7 @@ var alarms = []alarm{
 	}),
 	// RedisRaft
 	newAlarm(CommittedChanged, "redisraft", "with committed entry", `AE (?:prev|entry) conflicts with committed entry.*`, always("the leader wants to replace an entry that is committed here")),
+	newAlarm(ImpossibleState, "redisraft", "Assertion `", "raft_(?:server|log|node)\\w*\\.c:\\d+: \\w+: Assertion `.*' failed", always("this node's Raft is in an impossible state")),
 	// SOFAJRaft, and braft, which it follows
 	newAlarm(TwoLeaders, "sofajraft", "declares that it is the leader", `Another peer[ =](\S+) declares that it is the leader at term[ =](\d+) which (?:was|is) occupied by leader[ =]?(\S*[^\s.])?`, func(m []string) string {
 		return strings.TrimSpace(m[1] + " leads term " + m[2] + ", and so does " + m[3])
@@ -109,6 +109,8 @@ var alarms = []alarm{
 	newAlarm(CommittedChanged, "zeebe", "lower than the commit index", `Expected to delete index after (\d+), but it is lower than the commit index (\d+).*`, replaced),
 	newAlarm(DataDiffer, "zeebe", "Expected to find the same entry", `Expected to find the same entry at a committed index on all nodes.*`, always("the members hold different entries at a committed index")),
 	newAlarm(LogDamaged, "zeebe", "Log segment may be corrupted", `Record doesn't match checksum\. Log segment may be corrupted`, always("the log of this server is damaged on its disk")),
+	// MongoDB
+	newAlarm(CommittedChanged, "mongodb", `"msgid":5007100`, `"msgid":5007100`, always("this member would have to roll back entries that are committed")),
 	// Redpanda
 	newAlarm(ImpossibleState, "redpanda", "Assert failure", `Assert failure: \S*raft/.*`, always("this node's Raft is in an impossible state")),
 	// openraft
@@ -217,9 +219,33 @@ func FindAlarm(line []byte) (found Alarm, ok bool) {
 				m[k] = string(line[at[2*k]:at[2*k+1]])
 			}
 		}
-		return Alarm{a.rule, a.means(m), helps[a.rule], at[0], at[1], a.adapter}, true
+		return Alarm{a.rule, a.means(m) + groupOf(line, a), helps[a.rule], at[0], at[1], a.adapter}, true
 	}
 	return found, false
+}
+
+// groupPatterns find the Raft group in an alarm of a system that has many. The operator needs it for the repair.
+var groupPatterns = []struct {
+	adapter, noun string // an alarm of etcd's raft may come from any system that is built on it
+	pattern       lazy.Regexp
+}{
+	{"tikv", "region", lazy.MustCompile(`(?:region_id[:=] ?|\[region )(\d+)`)},
+	{"", "range", lazy.MustCompile(`\[(?:T\d+,|V\w+,)*n\d+,(?:[\w-]+,)*r(\d+)/`)},
+	{"dragonboat", "shard", lazy.MustCompile(`\[0*(\d+):\d{5}\]`)},
+	{"nats-jetstream", "group", lazy.MustCompile(`RAFT \[\w+ - ([^\]\s]+)`)},
+}
+
+// groupOf names the group of an alarm, such as " (region 7304)". It is empty if the line names none.
+func groupOf(line []byte, a *alarm) string {
+	for _, g := range groupPatterns {
+		if g.adapter != "" && g.adapter != a.adapter {
+			continue
+		}
+		if m := g.pattern().FindSubmatch(line); m != nil {
+			return " (" + g.noun + " " + string(m[1]) + ")"
+		}
+	}
+	return ""
 }
 
 // Alarms returns the regular expressions of the alarms that belong to an adapter.

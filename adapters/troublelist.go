@@ -1,73 +1,80 @@
 package adapters
 
-// troubles is the one list of such sentences. The first that fits a line counts.
-var troubles = []trouble{
+import (
+	"time"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// problems are the messages of single systems about trouble.
+var problems = []trouble{
 	// etcd, also inside k3s, Kubernetes and others
-	troubleText("slow fdatasync", `"took":"(?P<took>[^"]+)"`, "waited {took} for its disk to write the log"),
-	troubleText("sync duration of", `sync duration of (?P<took>\S+), expected less than`, "waited {took} for its disk to write the log"),
-	troubleText("likely from slow disk", `"exceeded-duration":"(?P<took>[^"]+)"`, "sent heartbeats {took} too late: it is overloaded, probably by a slow disk"),
-	troubleText("send out heartbeat on time", `timeout for (?P<took>[^,) ]+)`, "sent heartbeats {took} too late: it is overloaded, probably by a slow disk"),
-	troubleText("cluster ID mismatch", `cluster ID mismatch: (?:peer|remote)\[(?P<peer>\w+)\]`, "and {peer} belong to different clusters: one of them was rebuilt, or has the data of another cluster"),
-	troubleText("luster ID mismatch", `"remote-peer-id":"(?P<peer>\w+)"`, "and {peer} belong to different clusters: one of them was rebuilt, or has the data of another cluster"),
-	troubleText("luster ID mismatch", ``, "hears from a member of another cluster: one of them was rebuilt, or has the data of another cluster"),
-	troubleText("permanently removed from the cluster", ``, "was removed from the cluster, and cannot come back with its old data folder"),
-	troubleText("has already been bootstrapped", `member (?P<id>\w+) has already been bootstrapped`, "starts without data, although member ${id} has run before: its data folder is gone"),
-	troubleText("member count is unequal", ``, "starts with a member list that differs from the cluster's"),
-	troubleText("unmatched member while checking PeerURLs", ``, "starts with a member list that differs from the cluster's"),
+	troubleKind(spec.SlowDisk, "slow fdatasync", `"took":"(?P<took>[^"]+)"`).saying("waited {took} for its disk to write the log"),
+	troubleKind(spec.SlowDisk, "sync duration of", `sync duration of (?P<took>\S+), expected less than`).saying("waited {took} for its disk to write the log"),
+	troubleKind(spec.Overdue, "likely from slow disk", `"exceeded-duration":"(?P<took>[^"]+)"`).saying("sent heartbeats {took} too late: it is overloaded, probably by a slow disk"),
+	troubleKind(spec.Overdue, "send out heartbeat on time", `timeout for (?P<took>[^,) ]+)`).saying("sent heartbeats {took} too late: it is overloaded, probably by a slow disk"),
+	setting(spec.OtherCluster, "cluster ID mismatch", `cluster ID mismatch: (?:peer|remote)\[(?P<peer>\w+)\]`, "and {peer} belong to different clusters: one of them was rebuilt, or has the data of another cluster"),
+	setting(spec.OtherCluster, "luster ID mismatch", `"remote-peer-id":"(?P<peer>\w+)"`, "and {peer} belong to different clusters: one of them was rebuilt, or has the data of another cluster"),
+	setting(spec.OtherCluster, "luster ID mismatch", ``, "hears from a member of another cluster: one of them was rebuilt, or has the data of another cluster"),
+	setting(spec.NoCause, "member count is unequal", ``, "starts with a member list that differs from the cluster's"),
+	setting(spec.NoCause, "unmatched member while checking PeerURLs", ``, "starts with a member list that differs from the cluster's"),
 	troubleText("database space exceeded", ``, "accepts no writes, because its database is full"),
 	troubleText(`"alarm":"NOSPACE"`, ``, "accepts no writes, because its database is full"),
 	troubleText("clock drift", `"remote-peer-id":"(?P<peer>\w+)","clock-drift":"(?P<took>[^"]+)"`, "and {peer} have clocks that differ by {took}"),
 	troubleText("the clock difference against peer", `against peer (?P<peer>\w+) is too high \[(?P<took>\S+)`, "and {peer} have clocks that differ by {took}"),
 	troubleKind(unreachable, "detected unhealthy status", `"remote-peer-id":"(?P<peer>\w+)"`),
 	troubleKind(unreachable, "lost TCP streaming connection", `"remote-peer-id":"(?P<peer>\w+)"`),
-	troubleKind(unreachable, "peer became inactive", `"peer-id":"(?P<peer>\w+)"`),
+	troubleKind(unreachable, "peer became inactive", `"peer-id":"(?P<peer>\w+)"`).watched(time.Second),
 	troubleKind(unreachable, "health check for peer", `health check for peer (?P<peer>\w+) could not connect`),
 	troubleKind(unreachable, "lost the TCP streaming connection with peer", `with peer (?P<peer>\w+)`),
-	troubleKind(unreachable, "became inactive", `(?:peer|connection with) (?P<peer>[0-9a-f]+) became inactive`),
+	troubleKind(unreachable, "became inactive", `(?:peer|connection with) (?P<peer>[0-9a-f]+) became inactive`).watched(time.Second),
 	troubleKind(unreachable, "error posting to", `error posting to (?P<peer>[0-9a-f]+):`),
+	troubleKind(unreachable, "failed to reach the peer URL", `"remote-member-id":"(?P<peer>\w+)"`).watched(2 * time.Second),
+	troubleKind(unreachable, "failed to reach the peerURL", `of member (?P<peer>[0-9a-f]+)`).watched(2 * time.Second),
+	troubleKind(spec.Reaches, "peer became active", `"peer-id":"(?P<peer>\w+)"`),
+	troubleKind(spec.Reaches, "became active", `(?:peer|connection with) (?P<peer>[0-9a-f]+) became active`),
+	setting(spec.BadTLS, "rejected connection on peer endpoint", `"error":"(?P<error>[^"]*(?:tls|x509): (?:[^"\\]|\\.)*)"`, "and its peers could not connect: ${error}"),
 	troubleKind(unreachable, " on stream M", `failed to (?:dial|read) (?P<peer>[0-9a-f]+) on stream`),
 	troubleText("sending buffer is full", `"remote-peer-id":"(?P<peer>\w+)"`, "dropped messages for {peer}, which is slow or unreachable"),
-	troubleText("/health false; no leader", ``, "knew no leader"),
+	troubleKind(spec.Leaderless, "/health false; no leader", ``).saying("knew no leader"),
 	troubleText("failed to publish local member", ``, "could not finish starting, because the cluster did not commit its registration"),
 	troubleText("response took too long, retrying", ``, "waited for the leader before it could answer reads"),
 	troubleText("possibly due to previous leader failure", ``, "had requests that timed out, possibly because the leader had failed"),
 	troubleText("possibly due to connection lost", ``, "had requests that timed out, possibly because of a lost connection"),
 	troubleText("etcdserver: request timed out", ``, "had requests that timed out: the cluster did not commit them in time"),
 	troubleText("Failed to test data store", ``, "could not reach its data store"),
-	troubleText("etcdserver: no leader", ``, "knew no leader"),
+	troubleKind(spec.Leaderless, "etcdserver: no leader", ``).saying("knew no leader"),
 	troubleText("etcdserver: leader changed", ``, "had requests that failed because the leader changed"),
 	troubleText("apply request took too long", `"took":"(?P<took>[^"]+)"`, "took {took} for a request"),
 	troubleText("took too long (", `took too long \((?P<took>[^)]+)\) to execute`, "took {took} for a request"),
-	troubleText("signal; shutting down", `"signal":"(?P<signal>[^"]+)"`, "was told to stop (${signal})"),
-	troubleText("signal, shutting down", `received (?P<signal>\w+) signal, shutting down`, "was told to stop (${signal})"),
 
 	troubleText("found conflict at index", `found conflict at index (?P<index>\d+)`, "replaced its log from entry ${index} on, because it differed from the leader's"),
 
 	// Consul, Nomad, Vault
 	mentions("New leader elected: ", `New leader elected: (?:payload=)?"?(?P<node>[^\s"]+)`, "heard that ${node} was elected leader"),
-	troubleText("No cluster leader", ``, "knew no leader"),
+	troubleKind(spec.Leaderless, "No cluster leader", ``).saying("knew no leader"),
 	troubleText("failed to load any existing snapshots", ``, "could not start, because none of its snapshots can be loaded"),
 	troubleText("failed to establish leadership", ``, "was elected, and could not start working as leader"),
 	troubleKind(unreachable, "EventMemberFailed", `EventMemberFailed: (?P<peer>\S+)`),
 	troubleKind(unreachable, "has failed, no acks received", `Suspect (?P<peer>\S+) has failed, no acks received`),
+	troubleKind(spec.Replicates, "pipelining replication", `peer="?\{\w+ \S+ (?P<peer>[^\s}]+)\}`),
 	troubleText("Vault is sealed", ``, "is sealed, and takes no part"),
 	troubleText("join raft cluster", `failed to (?:retry )?join raft cluster`, "could not join the cluster"),
 
 	// Apache Kafka
-	troubleText("INCONSISTENT_CLUSTER_ID", ``, "and another node belong to different clusters"),
+	setting(spec.OtherCluster, "INCONSISTENT_CLUSTER_ID", ``, "and another node belong to different clusters"),
 	mentions("Unable to send a heartbeat because", ``, "could not send its heartbeat to the controller in time"),
 	troubleText("unable to register with the controller quorum", ``, "shut down because it could not register with the controllers"),
 	troubleText("with StaleBrokerEpochException", ``, "refused a request from a broker with an outdated registration"),
-	troubleText("Encountered fatal fault", `Encountered fatal fault: (?P<fault>[^(]{1,100}?)(?: \(|$)`, "stopped after a fatal fault: ${fault}"),
 	troubleKind(unreachable, "Node may not be available", `Connection to node (?P<peer>\d+) `),
 	troubleKind(unreachable, "due to request timeout", `Disconnecting from node (?P<peer>\d+) due to request timeout`),
 
 	// NATS JetStream
 	mentions("new metadata leader", `new metadata leader: (?P<node>\S+)`, "heard that ${node} was elected meta leader"),
 	mentions("Self is new JetStream cluster metadata leader", ``, "was elected meta leader"),
-	troubleText("cluster no metadata leader", ``, "knew no meta leader"),
+	troubleKind(spec.Leaderless, "cluster no metadata leader", ``).saying("knew no meta leader"),
 	troubleText("not current with the meta leader", ``, "was behind the meta leader"),
-	troubleText("has NO quorum", `(?:stream|consumer) '(?P<what>[^']+)' has NO quorum`, "has no quorum for ${what}"),
+	troubleKind(spec.Leaderless, "has NO quorum", `(?:stream|consumer) '(?P<what>[^']+)' has NO quorum`).saying("has no quorum for ${what}"),
 	troubleText("' stalled", `Catchup for stream '(?P<stream>[^']+)' stalled`, "could not catch up with the stream ${stream}"),
 	troubleText("catchup failed, too many retries", ``, "gave up catching up with a stream"),
 	troubleText("not established contact with a meta leader", ``, "knew no meta leader"),
@@ -80,7 +87,7 @@ var troubles = []trouble{
 	troubleKind(unreachable, "Closing unresponsive connection", `connection to (?P<peer>\d+)`),
 	troubleText("has restarted, now UP", `Node (?P<node>\S+) has restarted, now UP`, "saw that ${node} restarted"),
 	troubleKind(unreachable, " is now DOWN", `(?:InetAddress|Node) (?P<peer>\S+) is now DOWN`),
-	troubleText("there is no raft quorum", `total voters count:? (?P<all>\d+), alive voters count:? (?P<alive>\d+)`, "has no quorum: ${alive} of ${all} voters are alive"),
+	troubleKind(spec.Leaderless, "there is no raft quorum", `total voters count:? (?P<all>\d+), alive voters count:? (?P<alive>\d+)`).saying("has no quorum: ${alive} of ${all} voters are alive"),
 
 	// RabbitMQ
 	troubleText("Quorum queue recovery: configured member", `member of queue '(?P<queue>[^']+)'`,
@@ -96,7 +103,7 @@ var troubles = []trouble{
 	troubleText("raftState", `"term":(?P<term>\d+).*"lead":"0","raftState"`, "has a range in which nobody leads (term ${term})"),
 	troubleText("first range unavailable", ``, "could not reach the first range, which it needs to find the others"),
 	troubleText("disk stall detected", ``, "stopped, because its disk did not answer"),
-	troubleText("disk slowness detected", `exceeded (?P<took>[\d.]+\w+)`, "waited {took} for its disk"),
+	troubleKind(spec.SlowDisk, "disk slowness detected", `exceeded (?P<took>[\d.]+\w+)`).saying("waited {took} for its disk"),
 	troubleText("slow heartbeat took", `slow heartbeat took (?P<took>[\d.]+\w+)`, "took {took} to renew its liveness"),
 	troubleText("failed node liveness heartbeat", ``, "could not renew its liveness, and so may lose its leases"),
 	troubleText("clock synchronization error", ``, "stopped, because its clock differs from those of the others"),
@@ -110,8 +117,6 @@ var troubles = []trouble{
 	troubleKind(unreachable, "Channel in TRANSIENT_FAILURE", `state: (?P<peer>\S+[^.\s])`),
 
 	// the operating system and the network
-	troubleText("certificate has expired", ``, "could not connect, because a certificate has expired"),
 	troubleText("no space left on device", ``, "could not write: its disk is full"),
 	troubleText("too many open files", ``, "had too many open files"),
-	troubleText(": no such host", `lookup (?P<host>\S+?)(?: on \S+)?: no such host`, "could not find the address of ${host}"),
 }

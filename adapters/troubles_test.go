@@ -24,8 +24,6 @@ func TestTroubles(t *testing.T) {
 		{`rafthttp: request sent was ignored (cluster ID mismatch: peer[a1]=c1, local=c2)`, "and {peer} belong to different clusters: one of them was rebuilt, or has the data of another cluster → a1"},
 		{`{"msg":"request sent was ignored by remote peer due to cluster ID mismatch","remote-peer-id":"a1"}`, "and {peer} belong to different clusters: one of them was rebuilt, or has the data of another cluster → a1"},
 		{`rafthttp: streaming request ignored (cluster ID mismatch got c1 want c2)`, "hears from a member of another cluster: one of them was rebuilt, or has the data of another cluster"},
-		{`E | etcdserver: the member has been permanently removed from the cluster`, "was removed from the cluster, and cannot come back with its old data folder"},
-		{`C | etcdmain: member a1 has already been bootstrapped`, "starts without data, although member a1 has run before: its data folder is gone"},
 		{`C | etcdmain: error validating peerURLs {ClusterID:c1}: member count is unequal`, "starts with a member list that differs from the cluster's"},
 		{`error validating peerURLs: unmatched member while checking PeerURLs`, "starts with a member list that differs from the cluster's"},
 		{`etcdserver: mvcc: database space exceeded`, "accepts no writes, because its database is full"},
@@ -49,10 +47,14 @@ func TestTroubles(t *testing.T) {
 		{`rpc error: etcdserver: leader changed`, "had requests that failed because the leader changed"},
 		{`{"msg":"apply request took too long","took":"750ms"}`, "took {took} for a request · 750ms"},
 		{`etcdserver: read-only range request "key:\"a\"" took too long (850ms) to execute`, "took {took} for a request · 850ms"},
-		{`{"msg":"received signal; shutting down","signal":"terminated"}`, "was told to stop (terminated)"},
-		{`N | pkg/osutil: received terminated signal, shutting down...`, "was told to stop (terminated)"},
 		{`raftlog: found conflict at index 90 [existing term: 7, conflicting term: 8]`, "replaced its log from entry 90 on, because it differed from the leader's"},
+		{`{"msg":"failed to reach the peer URL","remote-member-id":"a1"}`, "cannot reach → a1"},
+		{`W | etcdserver: failed to reach the peerURL(http://a:2380) of member a1 (EOF)`, "cannot reach → a1"},
+		{`{"msg":"peer became active","peer-id":"a1"}`, "reaches → a1"},
+		{`I | rafthttp: peer a1 became active`, "reaches → a1"},
+		{`{"msg":"rejected connection on peer endpoint","error":"remote error: tls: bad certificate"}`, "and its peers could not connect: remote error: tls: bad certificate"},
 		// Consul, Nomad, Vault
+		{`[INFO] raft: pipelining replication: peer="{Voter n2 10.0.0.2:8300}"`, "reaches → 10.0.0.2:8300"},
 		{`[INFO]  agent.server: New leader elected: payload=n2`, "heard that n2 was elected leader"},
 		{`[ERR] agent: failed to sync remote state: No cluster leader`, "knew no leader"},
 		{`Failed to start Raft: failed to load any existing snapshots`, "could not start, because none of its snapshots can be loaded"},
@@ -66,7 +68,6 @@ func TestTroubles(t *testing.T) {
 		{`ERROR Shutting down because we were unable to register with the controller quorum.`, "shut down because it could not register with the controllers"},
 		{`INFO Unable to send a heartbeat because the RPC got timed out`, "could not send its heartbeat to the controller in time"},
 		{`ERROR Unexpected error INCONSISTENT_CLUSTER_ID in FETCH response`, "and another node belong to different clusters"},
-		{`ERROR Encountered fatal fault: Error loading metadata (org.apache.kafka.X)`, "stopped after a fatal fault: Error loading metadata"},
 		{`WARN Connection to node 2 (c2/10.0.0.2:9093) could not be established. Node may not be available.`, "cannot reach → 2"},
 		{`INFO Disconnecting from node 2 due to request timeout.`, "cannot reach → 2"},
 		// NATS JetStream
@@ -111,16 +112,17 @@ func TestTroubles(t *testing.T) {
 		{`WARN Fail to issue RPC to 10.0.0.2:7848, consecutiveErrorTimes=1, error=x`, "cannot reach → 10.0.0.2:7848"},
 		{`WARN Channel in TRANSIENT_FAILURE state: 10.0.0.2:7848.`, "cannot reach → 10.0.0.2:7848"},
 		// whatever is under them
-		{`remote error: x509: certificate has expired or is not yet valid`, "could not connect, because a certificate has expired"},
 		{`write /d/wal: no space left on device`, "could not write: its disk is full"},
 		{`accept tcp: too many open files`, "had too many open files"},
-		{`dial tcp: lookup n2.svc on 10.0.0.10:53: no such host`, "could not find the address of n2.svc"},
 	} {
 		n, ok := FindTrouble([]byte(c[0]))
 		require.True(t, ok, c[0])
 		got := n.Text
 		if n.Kind == spec.CannotReach {
 			got = "cannot reach"
+		}
+		if n.Kind == spec.Reaches || n.Kind == spec.Replicates {
+			got = "reaches"
 		}
 		if n.Other != "" {
 			got += " → " + n.Other
@@ -131,8 +133,13 @@ func TestTroubles(t *testing.T) {
 		require.Equal(t, c[1], got, c[0])
 		shown[first([]byte(c[0]))] = true
 	}
-	for i := range troubles {
-		require.True(t, shown[&troubles[i]], "no line shows %s %s", troubles[i].key, troubles[i].pattern)
+	allShown(t, shown, len(programs), len(problems))
+}
+
+// allShown requires a line for each of n sentences from an index on.
+func allShown(t *testing.T, shown map[*trouble]bool, from, n int) {
+	for i := from; i < from+n; i++ {
+		require.True(t, shown[&troubles[i]], "no line shows %s %s", troubles[i].key, troubles[i].pattern())
 	}
 }
 
@@ -149,7 +156,10 @@ func first(line []byte) *trouble {
 // TestNoTrouble: what a healthy program says in similar words.
 func TestNoTrouble(t *testing.T) {
 	for _, line := range []string{
-		`I | rafthttp: peer a1 became active`,
+		`==> Caught signal: hangup`,
+		`http: panic serving 10.0.0.9:5100: runtime error`,
+		`[INFO] raft: initial configuration: index=0 servers="[{Suffrage:Voter ID:a Address:a:1}]"`,
+		`[ERROR] agent: request failed: error="context deadline exceeded"`,
 		`I | rafthttp: established a TCP streaming connection with peer a1 (stream Message reader)`,
 		`gossip - InetAddress 10.0.0.2 is now UP, status = NORMAL`,
 		`[INFO] serf: EventMemberJoin: n2 10.0.0.2`,

@@ -1,9 +1,112 @@
 package check
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/story"
 )
+
+// watch makes the story see the trace.
+func (d *Driver) watch(o Options) {
+	t, w := d.trace, story.New(d.clock.read)
+	w.Endless = o.Live
+	w.Printed = t.adapter.Printed
+	w.Groups = t.Groups
+	if c, ok := t.Input.(*cluster); ok && len(c.members) > 1 {
+		d.clock.merged = c
+		w.Merged = true
+		w.Log = func() string { return c.last.log.server }
+	} else {
+		w.File = filepath.Base(t.Name)
+		w.Backwards = t.backwards
+	}
+	d.story = w
+	d.Checker.Watch = w.See
+}
+
+// annotate reads what a line that is replayed says about its process.
+func (d *Driver) annotate(rec *ingest.Record, a *spec.Action) {
+	if d.story == nil || !d.story.Printed {
+		return
+	}
+	if a.Kind == spec.Restart && a.Note.Kind == spec.NoNote {
+		a.Note, _ = adapters.FindTrouble(rec.Data)
+	}
+	adapters.ReadCause(rec.Data, &a.Note)
+}
+
+// noteForStory passes a line that is not replayed to the story.
+func (d *Driver) noteForStory(rec *ingest.Record, a *spec.Action) {
+	if d.story == nil {
+		return
+	}
+	a.Ref = rec.Ref
+	n := &a.Note
+	adapters.ReadCause(rec.Data, n)
+	switch {
+	case n.Kind != spec.NoNote && n.Kind != spec.HarnessRemark && a.Server == spec.Nil: // it is about the log's own process
+		if n.Peer != spec.Nil {
+			n.Other = d.trace.Groups.List[a.Group].NameOf(n.Peer)
+			n.Peer = spec.Nil
+		}
+		d.story.Hear(a, nil)
+	case n.Kind != spec.NoNote && (d.groups == nil || d.selected(a.Group)):
+		d.story.Hear(a, d.trace.Groups.List[a.Group])
+	case d.clock.merged != nil:
+		d.story.Lives(d.clock.merged.last.self, rec.Ref)
+	default:
+		d.story.Lives(spec.Nil, rec.Ref)
+	}
+}
+
+// alarmForStory tells the story what an alarm says about the process.
+func (d *Driver) alarmForStory(rec *ingest.Record, rule *spec.Rule) {
+	if d.story == nil {
+		return
+	}
+	if rule == adapters.LogLost {
+		d.story.LostEntries(rec.Ref)
+	}
+	if n, _ := adapters.FindTrouble(rec.Data); n.Kind == spec.Dies {
+		d.story.Hear(&spec.Action{Ref: rec.Ref, Note: n}, nil)
+	}
+}
+
+// maxErrors is how many errors are quoted from a log that no adapter reads.
+const maxErrors = 3
+
+// errorsIn sums up the errors of connections in the lines of a log that no adapter reads. It is empty if there are none.
+func errorsIn(lines [][]byte) string {
+	var found []string
+	seen := make(map[spec.Note]bool)
+	for i, line := range lines {
+		n, _ := adapters.FindTrouble(line)
+		adapters.ReadCause(line, &n)
+		key := spec.Note{Cause: n.Cause, Other: n.Other}
+		if n.Cause == spec.NoCause || seen[key] {
+			continue
+		}
+		seen[key] = true
+		what := n.Text
+		switch {
+		case n.Kind != spec.Because && n.Kind != spec.CannotReach:
+		case n.Cause == spec.UnknownHost && n.Other != "":
+			what = "cannot resolve " + n.Other
+		case n.Cause != spec.PortInUse && n.Other != "":
+			what = "cannot reach " + n.Other + ": " + n.Text
+		}
+		found = append(found, fmt.Sprintf("%s (line %d)", what, i+1))
+		if len(found) == maxErrors {
+			break
+		}
+	}
+	return strings.Join(found, "; ")
+}
 
 // commonFolder returns the folder that holds all files of a trace, with its last slash. It is empty for a single file,
 // whose name is short enough.

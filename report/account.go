@@ -27,9 +27,9 @@ func (w *writer) briefAccount(r *Report) {
 	if l.Read > 0 || s.Disks.Partitions == 0 {
 		parts = append(parts, thousands(l.Checked)+" of "+plural(l.Read, "line"))
 	}
-	if len(s.Coverage) > 0 {
-		count := statuses(s)
-		parts = append(parts, plural(count["broken"]+count["verified"]+count["assumed"], "rule"))
+	count := statuses(s)
+	if n := count["broken"] + count["verified"] + count["assumed"]; n > 0 || parts == nil {
+		parts = append(parts, plural(n, "rule"))
 	}
 	w.printf("  checked %s, with adapter %s (-v says more)\n", strings.Join(parts, " against "), r.Adapter)
 }

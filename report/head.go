@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,21 +12,65 @@ import (
 	"github.com/tracecheck/tracecheck/story"
 )
 
-// Head is what happened in a trace, in a few sentences. The first one is the headline: the
-// first violation, or else the first alarm, if there is one.
-func (r *Report) Head() []story.Sentence {
+// Head is what happened in a trace, in a few sentences. The first one is the headline: an accident, or else the first
+// violation or alarm, if there is one.
+func (r *Report) Head() (head []story.Sentence) {
+	for _, e := range r.entries() {
+		head = append(head, e.Sentence)
+	}
+	return head
+}
+
+// entry is a sentence of the summary.
+type entry struct {
+	story.Sentence
+	incident *story.Incident // nil if it is none
+}
+
+// entries returns the sentences of the summary: accidents, then what is broken, then the rest in order of time.
+func (r *Report) entries() (all []entry) {
 	if r.Story == nil {
 		return nil
 	}
-	head := r.Story.Head()
-	switch f := r.worst(); {
-	case f == nil:
-		return head
-	case f.class() == alarm:
-		return append(r.quote(f), leaders(r.Story, head)...)
-	default:
-		return append(r.violationSentences(f), leaders(r.Story, head)...)
+	add := func(sentences []story.Sentence) {
+		for _, s := range sentences {
+			all = append(all, entry{Sentence: s})
+		}
 	}
+	accidents, others := r.incidents()
+	all = accidents
+	head := r.Story.Head()
+	if f := r.worst(); f != nil {
+		add(r.broken(f, len(accidents) > 0))
+		head = leaders(r.Story, head)
+	}
+	if len(others) == 0 {
+		add(head)
+		return all
+	}
+	if len(head) > 0 && !head[0].At.Known() {
+		add(head[:1])
+		head = head[1:]
+	}
+	add(r.tally())
+	from := len(all)
+	add(head)
+	all = append(all, others...)
+	slices.SortStableFunc(all[from:], func(a, b entry) int { return cmp.Compare(a.At.Time, b.At.Time) })
+	return all
+}
+
+// broken describes the first violation or alarm.
+func (r *Report) broken(f *Finding, afterAccident bool) []story.Sentence {
+	if f.class() == alarm {
+		return r.quote(f)
+	}
+	sentences := r.violationSentences(f)
+	if afterAccident && r.Summary.Violations > 1 {
+		text := fmt.Sprintf("The other %s may follow from the same accident.", plural(r.Summary.Violations-1, "violation"))
+		sentences = append(sentences, story.Sentence{Text: strings.Replace(text, "other 1 ", "other ", 1)})
+	}
+	return sentences
 }
 
 // worst is the first violation, or else the first alarm; nil if there is neither.
@@ -42,6 +87,9 @@ func (r *Report) worst() *Finding {
 
 // leaders shortens the head of a story to at most two sentences, to follow a violation.
 func leaders(s *story.Story, head []story.Sentence) []story.Sentence {
+	if len(s.Incidents) > 0 {
+		return head[:min(len(head), 1)]
+	}
 	if len(s.Reigns) == 0 {
 		return nil
 	}
@@ -57,7 +105,7 @@ func (r *Report) violationSentences(f *Finding) []story.Sentence {
 	if proof := r.proof(f); proof != "" {
 		text += ", together with " + proof
 	}
-	return []story.Sentence{{Text: asSentence(f.Message)}, {Text: text + "."}}
+	return []story.Sentence{{Text: asSentence(f.labelled(f.Message))}, {Text: text + "."}}
 }
 
 // quote explains the first alarm and quotes it.
@@ -114,22 +162,32 @@ func asSentence(message string) string {
 }
 
 // head writes the sentences, each after its time or line if it has one.
-func (w *writer) head(r *Report) {
-	head := r.Head()
-	places, width := make([]string, len(head)), 0
-	for k, s := range head {
+func (w *writer) head(r *Report, indent string) {
+	all := r.entries()
+	places, width := make([]string, len(all)), 0
+	for k, e := range all {
 		// The headline has a place only if it begins a sequence of events.
-		if k > 0 || len(head) > 1 && r.Story.Compare(s.At, head[1].At) < 0 {
-			places[k] = r.when(s.At)
-			width = max(width, len(places[k])+2)
+		if k > 0 || e.incident != nil || len(all) > 1 && r.Story.Compare(e.At, all[1].At) < 0 {
+			places[k] = r.when(e.At)
+			width = max(width, len(places[k]))
 		}
 	}
-	for k, s := range head {
-		margin := ""
+	advised := make(map[string]bool) // a next step is printed once, even if it names another server
+	for k, e := range all {
+		margin := indent
 		if places[k] != "" {
-			margin = fmt.Sprintf("%-*s", width, places[k])
+			margin = fmt.Sprintf("  %-*s  ", width, places[k])
 		}
-		w.wrapped("  "+margin, 100, s.Text)
+		w.wrapped(margin, 100, e.Text)
+		if i := e.incident; i != nil {
+			below := strings.Repeat(" ", len(margin))
+			w.joined(below+"see   ", 100, r.clues(i), " · ")
+			step := strings.ReplaceAll(i.Next, i.Server, "")
+			if !advised[step] {
+				w.wrapped(below+"next  ", 100, i.Next)
+			}
+			advised[step] = true
+		}
 	}
 }
 
@@ -153,16 +211,19 @@ func (r *Report) when(p story.Place) string {
 
 // wrapped writes a text behind a margin, with all further lines below the first one.
 func (w *writer) wrapped(margin string, width int, text string) {
-	line, used := margin, utf8.RuneCountInString(margin)
-	indent := strings.Repeat(" ", used)
-	for _, word := range strings.SplitAfter(text, " ") {
-		n := utf8.RuneCountInString(word)
-		if used+len(strings.TrimRight(word, " ")) > width && used > len(indent) {
+	w.joined(margin, width, strings.Split(text, " "), " ")
+}
+
+// joined is [writer.wrapped] for parts that each stay on one line.
+func (w *writer) joined(margin string, width int, parts []string, separator string) {
+	line := margin + parts[0]
+	for _, part := range parts[1:] {
+		if utf8.RuneCountInString(line+separator+part) > width {
 			w.printf("%s\n", strings.TrimRight(line, " "))
-			line, used = indent, len(indent)
+			line = strings.Repeat(" ", utf8.RuneCountInString(margin)) + part
+		} else {
+			line += separator + part
 		}
-		line += word
-		used += n
 	}
 	w.printf("%s\n", strings.TrimRight(line, " "))
 }

@@ -1,11 +1,15 @@
 package report
 
 import (
+	"cmp"
 	"html"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/jedib0t/go-pretty/v6/table"
+
+	"github.com/tracecheck/tracecheck/story"
 )
 
 // GitHub refuses a summary of more than 1 MiB. These limits keep a report well below it.
@@ -15,7 +19,7 @@ const (
 	maxReports = 500 << 10 // bytes of all reports in full
 )
 
-// Markdown writes a page about all traces: the overall line, the traces that did not
+// Markdown writes a page about all traces: the overall line, the incidents, the traces that did not
 // pass with their reports, and a folded list of the others.
 func Markdown(out io.Writer, rs []*Report) error {
 	w := &writer{w: out}
@@ -34,8 +38,9 @@ func Markdown(out io.Writer, rs []*Report) error {
 	}
 	if len(failed) > 0 {
 		w.traces(failed)
-		w.reports(failed)
 	}
+	w.incidents(rs)
+	w.reports(failed)
 	if len(passed) > 0 {
 		w.printf("<details><summary>%s</summary>\n\n", overall(passed))
 		w.traces(passed)
@@ -55,6 +60,64 @@ func (w *writer) traces(rs []*Report) {
 	if n := len(rs) - maxRows; n > 0 {
 		w.printf("%s not listed.\n\n", plural(uint64(n), "more trace"))
 	}
+}
+
+// incidents writes a table of what happened, for each trace that has incidents. It can be pasted into a post-mortem.
+func (w *writer) incidents(rs []*Report) {
+	room := maxRows
+	for _, r := range rs {
+		if r.Story == nil || len(r.Story.Incidents) == 0 || room <= 0 {
+			continue
+		}
+		all := r.Story.Incidents
+		t := table.NewWriter()
+		t.AppendHeader(table.Row{"from (UTC)", "to", "server", "incident", "what happened", "lines", "next step"})
+		for _, i := range all[:min(len(all), room)] {
+			t.AppendRow(table.Row{dated(i.From), dated(i.To), inline(i.Server), i.Kind, inline(i.Text), inline(strings.Join(r.clues(i), "; ")), inline(i.Next)})
+		}
+		w.printf("### What happened in %s\n\n%s\n\n", inline(r.shortName(TextOptions{Many: len(rs) > 1})), Raw(t.RenderMarkdown()))
+		if n := len(all) - room; n > 0 {
+			w.printf("%s not listed; -o json has all.\n\n", plural(uint64(n), "more incident"))
+		}
+		room -= len(all)
+		w.outages(r)
+	}
+}
+
+// outages writes a table of the times without a leader.
+func (w *writer) outages(r *Report) {
+	all := r.Story.Outages
+	if len(all) == 0 {
+		return
+	}
+	t := table.NewWriter()
+	t.AppendHeader(table.Row{"no leader is seen from", "to", "for", "because"})
+	for _, o := range all[:min(len(all), maxRows/10)] {
+		var reasons []string
+		for _, k := range o.Incidents {
+			reasons = append(reasons, r.Story.Incidents[k].Gist())
+		}
+		from, lasted := dated(o.From), ""
+		if o.Group != "" {
+			from += " in " + o.Group
+		}
+		if o.To.Known() {
+			lasted = time.Duration(o.To.Time - o.From.Time).Round(time.Millisecond).String()
+		}
+		t.AppendRow(table.Row{inline(from), dated(o.To), lasted, inline(cut(cmp.Or(strings.Join(reasons, "; "), "the lines do not say")))})
+	}
+	w.printf("%s\n\n", Raw(t.RenderMarkdown()))
+	if n := len(all) - maxRows/10; n > 0 {
+		w.printf("%s not listed; -o json has all.\n\n", plural(uint64(n), "more outage"))
+	}
+}
+
+// dated writes the date and time of a line; it is empty if the line has none.
+func dated(p story.Place) string {
+	if p.Time == 0 {
+		return ""
+	}
+	return time.Unix(0, p.Time).UTC().Format(time.DateTime)
 }
 
 // reports writes the text report of each trace, as many as there is room for.

@@ -20,7 +20,11 @@ const maxMoments = 40
 // or else the first alarm.
 func (w *timeline) chosen() (rows []row) {
 	for _, m := range w.Story.Moments {
-		if w.From.compare(w.Report, m.Place) < 0 || w.To.compare(w.Report, m.Place) > 0 {
+		if !w.wanted(m.Place) {
+			continue
+		}
+		if !w.All && w.Story.Consequence(m) {
+			w.folded++
 			continue
 		}
 		r := row{at: m.Place, moment: m, text: w.Story.Says(m)}
@@ -32,8 +36,9 @@ func (w *timeline) chosen() (rows []row) {
 	if len(rows) > maxMoments && !w.All {
 		rows = w.fold(rows)
 	}
+	rows = w.withIncidents(rows)
 	first := w.worst()
-	if first == nil {
+	if first == nil || w.Story.Group == nil {
 		return rows
 	}
 	rows = w.withBreach(rows, first, true)
@@ -43,6 +48,30 @@ func (w *timeline) chosen() (rows []row) {
 		}
 	}
 	return rows
+}
+
+// wanted reports whether a place lies between --from and --to.
+func (w *timeline) wanted(p story.Place) bool {
+	return w.From.compare(w.Report, p) >= 0 && w.To.compare(w.Report, p) <= 0
+}
+
+// withIncidents inserts a row for each incident, above what follows from it.
+func (w *timeline) withIncidents(rows []row) (all []row) {
+	for _, i := range w.Story.Incidents {
+		if !w.wanted(i.From) {
+			continue
+		}
+		for len(rows) > 0 && w.Story.Compare(rows[0].at, i.From) < 0 {
+			all = append(all, rows[0])
+			rows = rows[1:]
+		}
+		r := row{at: i.From, incident: i, mark: w.event, text: i.Gist()}
+		if k := slices.IndexFunc(w.servers, func(id spec.ID) bool { return w.Story.Group.Label(id) == i.Server }); k >= 0 {
+			r.server = w.servers[k]
+		}
+		all = append(all, r)
+	}
+	return append(all, rows...)
 }
 
 // Row is a row of a timeline, for a page that draws it in its own way.
@@ -55,16 +84,18 @@ type Row struct {
 	Finding *Finding      // the violation that the row belongs to; nil of any other row
 	Pos     Position
 	Server  spec.ID
+
+	Incident *story.Incident // the incident that begins here; nil of any other row
 }
 
 // Rows returns the rows of the timeline of a trace, and the servers that have a lane.
 func Rows(r *Report, o TimelineOptions) (servers []spec.ID, rows []Row) {
-	if r.Story == nil || r.Story.Group == nil || len(r.Story.Moments) == 0 {
+	if r.Story == nil || len(r.Story.Incidents) == 0 && (r.Story.Group == nil || len(r.Story.Moments) == 0) {
 		return nil, nil
 	}
 	w := newTimeline(io.Discard, r, o)
 	for _, x := range w.chosen() {
-		y := Row{At: x.at, Time: w.time(x), Mark: x.mark, Text: x.text, Moment: x.moment, Finding: x.finding, Server: x.server}
+		y := Row{At: x.at, Time: w.time(x), Mark: x.mark, Text: x.text, Moment: x.moment, Finding: x.finding, Server: x.server, Incident: x.incident}
 		if x.at.Known() {
 			y.Pos = r.Place(x.at.Ref)
 		}
@@ -120,6 +151,7 @@ func (w *timeline) withBreach(rows []row, f *Finding, first bool) []row {
 		if e.Change != "" {
 			text += " · " + e.Change
 		}
+		text = f.labelled(text)
 		more = append(more, row{
 			at: w.placed(e.Ref, id, f), mark: fmt.Sprint((k + 1) % 10), server: id, finding: f, unplaced: e.Ref != f.Ref,
 			text: fmt.Sprintf("%s  (%s)", text, w.Report.at(e.Pos)),
@@ -127,7 +159,7 @@ func (w *timeline) withBreach(rows []row, f *Finding, first bool) []row {
 	}
 	more = append(more, row{
 		at: w.placed(f.Ref, f.Server, f), mark: w.breach, breach: true, finding: f, unplaced: first && len(f.Why) > 0,
-		text: fmt.Sprintf("%s %s: %s", f.Rule.ID, f.Rule.Name, f.Message),
+		text: fmt.Sprintf("%s %s: %s", f.Rule.ID, f.Rule.Name, f.labelled(f.Message)),
 	})
 	at := 0 // the evidence keeps its order, since its times are only estimates
 	for _, m := range more {

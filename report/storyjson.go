@@ -10,10 +10,45 @@ import (
 // storyDocument is the story of a trace, for programs and for the page.
 type storyDocument struct {
 	Word    string             `json:"word"`
+	Group   string             `json:"group,omitempty"`
 	Head    []sentenceDocument `json:"head"`
 	Servers []serverDocument   `json:"servers"`
 	Reigns  []reignDocument    `json:"reigns"`
 	Moments []momentDocument   `json:"moments"`
+
+	Incidents []incidentDocument `json:"incidents"`
+	Outages   []outageDocument   `json:"outages"`
+
+	Groups []groupDocument `json:"groups,omitempty"` // if there are several
+}
+
+// groupDocument says who led one of several groups.
+type groupDocument struct {
+	Group   string           `json:"group"`
+	Servers []serverDocument `json:"servers"`
+	Reigns  []reignDocument  `json:"reigns"`
+}
+
+type incidentDocument struct {
+	Server   string         `json:"server"`
+	Kind     string         `json:"kind"`
+	From     string         `json:"from,omitempty"`
+	To       string         `json:"to,omitempty"`
+	Text     string         `json:"text"`
+	Next     string         `json:"next"`
+	Evidence []clueDocument `json:"evidence"`
+}
+
+type clueDocument struct {
+	Position
+	Text string `json:"text"`
+}
+
+type outageDocument struct {
+	Group     string `json:"group"`
+	From      string `json:"from"`
+	To        string `json:"to,omitempty"`
+	Incidents []int  `json:"incidents"`
 }
 
 type sentenceDocument struct {
@@ -29,6 +64,7 @@ type placeDocument struct {
 
 type serverDocument struct {
 	Name  string         `json:"name"`
+	Label string         `json:"label"` // the name that its operator uses
 	Turns []turnDocument `json:"turns"`
 }
 
@@ -81,36 +117,88 @@ var (
 // storyDocument returns the story, or nil if there is none.
 func (r *Report) storyDocument() *storyDocument {
 	s := r.Story
-	if s == nil || s.Group == nil && len(s.Head()) == 0 {
+	if s == nil || s.Group == nil && len(r.Head()) == 0 {
 		return nil
 	}
 	d := &storyDocument{Word: s.Word, Head: []sentenceDocument{}, Servers: []serverDocument{}, Reigns: []reignDocument{}, Moments: []momentDocument{}}
 	for _, h := range r.Head() {
 		d.Head = append(d.Head, sentenceDocument{h.Text, r.optionalPlace(h.At)})
 	}
-	if s.Group == nil { // several groups, or none, share only the head
+	d.Incidents = r.incidentDocuments()
+	d.Outages = r.outageDocuments()
+	for _, part := range s.Parts {
+		d.Groups = append(d.Groups, groupDocument{part.Group.Name, r.servers(part), r.reigns(part)})
+	}
+	if s.Group == nil {
 		return d
 	}
+	d.Group = s.Group.Name
+	d.Servers = r.servers(s)
+	d.Reigns = r.reigns(s)
+	for _, m := range s.Moments {
+		d.Moments = append(d.Moments, r.moment(m))
+	}
+	return d
+}
+
+func (r *Report) servers(s *story.Story) []serverDocument {
+	all := []serverDocument{}
 	for _, id := range s.Servers() {
-		server := serverDocument{Name: s.Group.NameOf(id), Turns: []turnDocument{}}
+		server := serverDocument{Name: s.Group.NameOf(id), Label: s.Group.Label(id), Turns: []turnDocument{}}
 		if int(id) < len(s.Lanes) && s.Lanes[id] != nil {
 			for _, t := range s.Lanes[id].Turns {
 				server.Turns = append(server.Turns, turnDocument{r.place(t.Place), roleNames[t.Role], t.Term})
 			}
 		}
-		d.Servers = append(d.Servers, server)
+		all = append(all, server)
 	}
+	return all
+}
+
+func (r *Report) reigns(s *story.Story) []reignDocument {
+	all := []reignDocument{}
 	for _, g := range s.Reigns {
-		from, elected := g.Seen, g.Won.Known()
-		if elected {
-			from = g.Won
+		d := reignDocument{
+			Server: s.Group.NameOf(g.Leader), Term: g.Term, Elected: g.Won.Known(), From: r.place(g.Seen),
+			End: endNames[g.End], Until: r.optionalPlace(g.Until),
 		}
-		d.Reigns = append(d.Reigns, reignDocument{s.Group.NameOf(g.Leader), g.Term, elected, r.place(from), endNames[g.End], r.optionalPlace(g.Until), r.named(g.By)})
+		if d.Elected {
+			d.From = r.place(g.Won)
+		}
+		if g.By != spec.Nil {
+			d.By = s.Group.NameOf(g.By)
+		}
+		all = append(all, d)
 	}
-	for _, m := range s.Moments {
-		d.Moments = append(d.Moments, r.moment(m))
+	return all
+}
+
+func (r *Report) incidentDocuments() []incidentDocument {
+	all := []incidentDocument{}
+	for _, i := range r.Story.Incidents {
+		d := incidentDocument{Server: i.Server, Kind: string(i.Kind), From: stamp(i.From), To: stamp(i.To), Text: i.Text, Next: i.Next, Evidence: []clueDocument{}}
+		for _, clue := range i.Evidence {
+			d.Evidence = append(d.Evidence, clueDocument{r.Place(clue.Ref), clue.Text})
+		}
+		all = append(all, d)
 	}
-	return d
+	return all
+}
+
+func (r *Report) outageDocuments() []outageDocument {
+	all := []outageDocument{}
+	for _, o := range r.Story.Outages {
+		all = append(all, outageDocument{Group: o.Group, From: stamp(o.From), To: stamp(o.To), Incidents: append([]int{}, o.Incidents...)})
+	}
+	return all
+}
+
+// stamp writes the time of a line; it is empty if the line has none.
+func stamp(p story.Place) string {
+	if p.Time == 0 {
+		return ""
+	}
+	return time.Unix(0, p.Time).UTC().Format(time.RFC3339Nano)
 }
 
 func (r *Report) moment(m *story.Moment) momentDocument {
@@ -142,11 +230,7 @@ func (r *Report) named(id spec.ID) string {
 }
 
 func (r *Report) place(p story.Place) placeDocument {
-	d := placeDocument{Order: p.Event, Position: r.Place(p.Ref)}
-	if p.Time != 0 {
-		d.Time = time.Unix(0, p.Time).UTC().Format(time.RFC3339Nano)
-	}
-	return d
+	return placeDocument{Order: p.Event, Time: stamp(p), Position: r.Place(p.Ref)}
 }
 
 func (r *Report) optionalPlace(p story.Place) *placeDocument {

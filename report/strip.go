@@ -25,14 +25,14 @@ func (w *timeline) strip() {
 	}
 	width := len("storms")
 	for _, id := range w.servers {
-		width = min(max(width, len(s.Group.NameOf(id))), stripName)
+		width = min(max(width, len(s.Group.Label(id))), stripName)
 	}
 	line := func(name string, cells []string) {
 		w.printf("%-*.*s  %s\n", width, width, name, Raw(strings.TrimRight(strings.Join(cells, ""), " ")))
 	}
 	w.printf("\n%*s  %-*s%*s\n", width, "", stripColumns/2, w.time(row{at: first}), stripColumns/2, w.time(row{at: last}))
 	for _, id := range w.servers {
-		line(s.Group.NameOf(id), w.reigns(id, last, column))
+		line(s.Group.Label(id), w.reigns(id, last, column))
 	}
 	if storms := story.Storms(s.Moments); len(storms) > 0 {
 		cells := slices.Repeat([]string{" "}, stripColumns)

@@ -24,7 +24,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		}
 		return w.err
 	}
-	w.head(r)
+	w.head(r, "  ")
 	w.data(s)
 	if f := r.spoiler(); f != nil && s.Verdict == replay.Inconclusive {
 		w.field("help", 100, f.Help)
@@ -64,8 +64,16 @@ func (r *Report) Short(o TextOptions) bool {
 	return o.Many && !o.Verbose && (r.ExitCode() == 0 && r.Summary.Verdict != replay.Loss || r.Empty())
 }
 
-// headline returns the text after the verdict and the trace's name: the first finding, or what was checked.
+// headline returns the text after the verdict and the trace's name. An accident comes first, whatever the verdict is.
 func headline(r *Report) string {
+	if accident := r.accident(); accident != "" {
+		return accident + "; " + outcome(r)
+	}
+	return outcome(r)
+}
+
+// outcome returns the first finding, or what was checked.
+func outcome(r *Report) string {
 	s := r.Summary
 	if r.Empty() {
 		return "there is nothing to check"
@@ -78,6 +86,9 @@ func headline(r *Report) string {
 	}
 	switch s.Verdict {
 	case replay.Loss:
+		if s.Account == nil || len(s.Account.Losses) == 0 {
+			return "entries may be lost; " + r.scope()
+		}
 		return lost(s.Account)
 	case replay.Violation:
 		for i := range r.Findings {
@@ -117,11 +128,17 @@ func headline(r *Report) string {
 	if s.Records() && s.Groups == 0 {
 		return plural(r.Lines.Read, "line") + ", " + plural(uint64(s.Account.Clients.Count), "client")
 	}
+	return r.scope()
+}
+
+// scope says how much was read, and of what.
+func (r *Report) scope() string {
+	s := r.Summary
 	servers := plural(uint64(s.Servers), "server")
 	if s.Groups > 1 {
 		servers = plural(uint64(s.Groups), "group") + ", " + servers
 	}
-	lines := plural(r.Lines.Read, "line")
+	lines := plural(r.Lines.Read, "line") + r.ofProgram()
 	// If few lines were checked, say how few, so that the pass does not look stronger than it is.
 	if r.Lines.Checked < r.Lines.Read/2 || r.Lines.Read < 20 {
 		lines = fmt.Sprintf("nothing wrong seen in %s of %s", thousands(r.Lines.Checked), lines)
@@ -129,7 +146,7 @@ func headline(r *Report) string {
 	if n := r.Lines.Unrecognised; n > 0 {
 		lines += fmt.Sprintf(" (%s not recognised)", thousands(n))
 	}
-	return fmt.Sprintf("%s, %s, term %d, %s", lines, servers, s.MaxTerm, plural(s.Elections, "election"))
+	return fmt.Sprintf("%s, %s, term %d, %s%s", lines, servers, s.MaxTerm, plural(s.Elections, "election"), r.period())
 }
 
 // specHeadline returns the headline for a check with --spec.
@@ -197,7 +214,7 @@ func tooLittle(r *Report) string {
 	if r.Summary.Exercised == 0 {
 		return nothingChecked(r)
 	}
-	text := fmt.Sprintf("nothing wrong seen in %s of %s", thousands(l.Checked), plural(l.Read, "line"))
+	text := fmt.Sprintf("nothing wrong seen in %s of %s", thousands(l.Checked), plural(l.Read, "line")+r.ofProgram())
 	switch {
 	case !replay.Understood(l.Checked, l.Unrecognised):
 		return fmt.Sprintf("%s, but %s were not recognised", text, thousands(l.Unrecognised))

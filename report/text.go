@@ -49,7 +49,7 @@ func Text(out io.Writer, f *Finding, o TextOptions) error {
 	} else {
 		paint.DisableColor()
 	}
-	w.printf("%s %s\n", Raw(paint.Sprintf("%s %s %s:", kind, f.Rule.ID, f.Rule.Name)), f.Message)
+	w.printf("%s %s\n", Raw(paint.Sprintf("%s %s %s:", kind, f.Rule.ID, f.Rule.Name)), f.labelled(f.Message))
 	w.printf("   --> %s\n", f.Pos)
 	if f.Line != nil {
 		excerpt(w, f, o)
@@ -62,13 +62,13 @@ func Text(out io.Writer, f *Finding, o TextOptions) error {
 		w.field("", o.Width, f.Rule.Cite)
 	}
 	if !f.Rule.Quality() {
-		w.field("before", o.Width, f.Before)
-		w.field("step", o.Width, f.Step)
-		w.why(f.Pos, f.Why, o.Width)
+		w.field("before", o.Width, f.labelled(f.Before))
+		w.field("step", o.Width, f.labelled(f.Step))
+		w.why(f.Pos, f.labelledWhy(), o.Width)
 	}
-	w.field("allowed", o.Width, f.Allowed)
+	w.field("allowed", o.Width, f.labelled(f.Allowed))
 	w.field("or", o.Width, f.Otherwise())
-	w.field("help", o.Width, f.Help)
+	w.field("help", o.Width, f.labelled(f.Help))
 	w.field("caution", o.Width, f.Caveat)
 	switch {
 	case f.After && f.Server == spec.Nil:

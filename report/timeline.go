@@ -32,13 +32,13 @@ type signs struct {
 	leads, follows, asks             string
 	won, lost, granted, refused      string
 	start, stop, over, snapshot, via string
-	remark, breach, trouble          string
+	remark, breach, trouble, event   string
 	led, storm                       string // in the strip
 }
 
 var (
-	unicodeSigns = signs{"┃", "│", "┆", "◆", "◇", "●", "✗", "┬", "┴", "╹", "▣", "─", "▾", "✗", "!", "█", "▲"}
-	asciiSigns   = signs{"#", "|", ":", "*", "o", "+", "x", "T", "_", "'", "S", "-", "v", "x", "!", "#", "^"}
+	unicodeSigns = signs{"┃", "│", "┆", "◆", "◇", "●", "✗", "┬", "┴", "╹", "▣", "─", "▾", "✗", "!", "▶", "█", "▲"}
+	asciiSigns   = signs{"#", "|", ":", "*", "o", "+", "x", "T", "_", "'", "S", "-", "v", "x", "!", ">", "#", "^"}
 	ascii        = strings.NewReplacer(" · ", "; ", "→", "->", "←", "<-", "…", "...", "≥", ">=", "≤", "<=", "µ", "u")
 )
 
@@ -50,24 +50,19 @@ type timeline struct {
 	signs
 	servers []spec.ID // with a lane, by name
 	width   int       // of the column with the time
+	folded  uint64    // how many consequences have no row
 }
 
 // Timeline writes what happened in a trace: first the head, then a row for each moment, with
 // a lane for each server.
 func Timeline(out io.Writer, r *Report, o TimelineOptions) error {
 	w := newTimeline(out, r, o)
-	for k, s := range r.Head() {
-		margin := ""
-		if at := r.when(s.At); k > 0 && at != "" {
-			margin = "  " + at + "  "
-		} else if k > 0 {
-			margin = "  "
-		}
-		w.wrapped(margin, 100, s.Text)
-	}
+	w.head(r, "")
 	switch s := r.Story; {
+	case s != nil && s.Group == nil && len(s.Parts) == 0 && len(s.Incidents) > 0: // they are all that there is to show
 	case s == nil || s.Group == nil:
 		w.printf("There is no timeline: %s.\n", whyNoTimeline(r))
+	case len(s.Moments) == 0 && len(s.Incidents) > 0:
 	case len(s.Moments) == 0:
 		w.printf("No election, start or stop was recognised in these lines.\n")
 	default:
@@ -83,7 +78,7 @@ func newTimeline(out io.Writer, r *Report, o TimelineOptions) *timeline {
 	}
 	if s := r.Story; s != nil && s.Group != nil {
 		w.servers = s.Servers()
-		slices.SortFunc(w.servers, func(a, b spec.ID) int { return natural(s.Group.NameOf(a), s.Group.NameOf(b)) })
+		slices.SortFunc(w.servers, func(a, b spec.ID) int { return natural(s.Group.Label(a), s.Group.Label(b)) })
 	}
 	return w
 }
@@ -113,14 +108,17 @@ func (w *timeline) rows() {
 	for _, row := range rows {
 		w.row(row)
 	}
+	if w.folded > 0 {
+		w.printf("\nWhat follows from the incidents is left out (%s); --all shows it.\n", plural(w.folded, "row"))
+	}
 }
 
 // legend names the lanes: by numbers, unless the names themselves are that short.
 func (w *timeline) legend() string {
 	line, names := strings.Repeat(" ", w.width+4), ""
-	short := !slices.ContainsFunc(w.servers, func(id spec.ID) bool { return len(w.Story.Group.NameOf(id)) > 1 })
+	short := !slices.ContainsFunc(w.servers, func(id spec.ID) bool { return len(w.Story.Group.Label(id)) > 1 })
 	for k, id := range w.servers {
-		name := w.Story.Group.NameOf(id)
+		name := w.Story.Group.Label(id)
 		if short {
 			line += name + " "
 			continue
@@ -143,8 +141,10 @@ type row struct {
 	moment *story.Moment
 	mark   string // in front of the lanes
 	text   string
-	server spec.ID // only for evidence
+	server spec.ID // only for evidence and incidents
 	breach bool
+
+	incident *story.Incident // the incident that begins here; server is its lane, if it has one
 
 	finding  *Finding // the violation that the row belongs to
 	unplaced bool     // its time is unknown, or shown in the row above
@@ -166,6 +166,9 @@ func (w *timeline) row(r row) {
 		if k == 0 {
 			at, mark, signs = w.time(r), cmp.Or(r.mark, " "), lanes
 		}
+		if r.incident != nil {
+			text = w.paint(color.Bold, text)
+		}
 		if r.breach {
 			text = w.paint(color.FgRed, text)
 		}
@@ -179,6 +182,8 @@ func (w *timeline) lanes(r row) string {
 	linked := false
 	if m := r.moment; m != nil {
 		linked = w.marks(m, on)
+	} else if r.incident != nil {
+		on[r.server] = w.trouble
 	} else if r.server != spec.Nil {
 		on[r.server] = w.granted
 	}
@@ -286,7 +291,7 @@ func (w *timeline) paint(hue color.Attribute, text string) string {
 // time writes the time of a row: the time of day; the time since the first moment in a run too
 // short for that; the line, if the lines have no time.
 func (w *timeline) time(r row) string {
-	first, p := w.Story.Moments[0].Place, r.at
+	first, p := w.first(), r.at
 	switch t := time.Unix(0, p.Time).UTC(); {
 	case r.unplaced:
 		return ""
@@ -294,13 +299,21 @@ func (w *timeline) time(r row) string {
 		return w.Report.Place(p.Ref).within()
 	case p.Time == 0:
 		return ""
-	case w.Story.Brief():
+	case w.Story.Brief() && w.Lines.Checked > maxMoments: // a test, and no excerpt
 		return fmt.Sprintf("%.2f ms", float64(p.Time-first.Time)/1e6)
 	case w.Story.Long():
 		return t.Format("Jan 02 15:04:05")
 	default:
 		return t.Format("15:04:05.000")
 	}
+}
+
+// first is where the story begins.
+func (w *timeline) first() story.Place {
+	if len(w.Story.Moments) == 0 {
+		return w.Story.Incidents[0].From
+	}
+	return w.Story.Moments[0].Place
 }
 
 // wrap breaks a text into lines of at most width columns.

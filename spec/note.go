@@ -47,6 +47,12 @@ const (
 	Overdue       // it did something Took too late, such as sending a heartbeat
 	Misconfigured // a setting is wrong; Text continues a sentence that starts with the server's name
 	Because       // the line continues the one before it with an error, as an exception does; Text is that error
+
+	// Replicates: Peer has accepted entries from Server, which leads. So Peer has the term on its disk.
+	Replicates
+	// LacksEntry: the leader continues from entry Of, and Server's log ends at Has. It is only for a Raft whose leader goes back
+	// to what a follower has acknowledged when their connection breaks.
+	LacksEntry
 )
 
 // Cause classifies the error of a connection.
@@ -83,7 +89,7 @@ type Note struct {
 	Leader  ID    // of HearsLeader: who led; Nil if not shown
 	Took    int64 // nanoseconds; 0: not shown
 
-	// Within is set on CannotReach and LosesLeader if Peer watches this server too: a Peer that is cut off but runs writes
+	// Within is set on CannotReach, LosesLeader and DropsLeader if Peer watches this server too: a Peer that is cut off but runs writes
 	// a complaint of its own at most this many nanoseconds after this line. A longer silence shows that it stood still.
 	// 0: it may stay silent.
 	Within int64

@@ -90,6 +90,10 @@ func followed(parts []*Story) []Sentence {
 	var words []string
 	var first Place
 	for _, p := range parts {
+		if m := p.lastLeads(); len(p.Reigns) == 0 && m != nil {
+			first = cmp.Or(first, m.Place)
+			words = append(words, p.Name(m.Server)+" in "+cmp.Or(p.Group.Name, unnamedGroup))
+		}
 		if len(p.Reigns) == 0 || slices.ContainsFunc(p.Reigns, func(r *Reign) bool { return r.Won.Known() }) {
 			continue
 		}

@@ -21,7 +21,8 @@ const maxChanges = 3
 // maxSentences is how long the head may be.
 const maxSentences = 6
 
-// Head sums up the story in a few sentences. The first one is the headline.
+// Head sums up the story in a few sentences. The first one is the headline. It leaves out the incidents, and what only
+// follows from them.
 func (s *Story) Head() []Sentence {
 	head := s.sentences()
 	if s.Since.Known() && len(head) > 0 {
@@ -32,6 +33,8 @@ func (s *Story) Head() []Sentence {
 
 func (s *Story) sentences() []Sentence {
 	switch {
+	case len(s.Incidents) > 0:
+		return s.besideIncidents()
 	case len(s.Parts) > 0:
 		return s.overview()
 	case s.Unclear:
@@ -39,8 +42,8 @@ func (s *Story) sentences() []Sentence {
 	}
 	head, last := s.leaders()
 	first := min(1, len(head))
-	head = append(head, s.rise()...)
 	head = append(head, s.reasons(head)...)
+	head = append(head, s.rise()...)
 	head = head[:min(len(head), maxSentences-len(last))]
 	room := maxSentences - len(head) - len(last)
 	if len(s.Reigns) > 1 {
@@ -63,7 +66,7 @@ func (s *Story) sentences() []Sentence {
 // leaders returns the sentences about who led. Last is about failed elections after the last leader.
 func (s *Story) leaders() (head, last []Sentence) {
 	if len(s.Reigns) == 0 {
-		return nil, s.after(0, "election")
+		return s.termlessLeader(), s.after(0, "election")
 	}
 	latest := s.Reigns[len(s.Reigns)-1]
 	last = s.after(latest.Term, "later election")
@@ -95,6 +98,25 @@ func (s *Story) leaders() (head, last []Sentence) {
 		head = head[1:] // the next sentence says the same
 	}
 	return head, last
+}
+
+// termlessLeader names the last leader of a log that shows no terms.
+func (s *Story) termlessLeader() []Sentence {
+	m := s.lastLeads()
+	if m == nil {
+		return nil
+	}
+	return []Sentence{{fmt.Sprintf("The last leader seen is %s.", s.Name(m.Server)), m.Place}}
+}
+
+// lastLeads returns the last moment that names a leader without its election, or nil.
+func (s *Story) lastLeads() *Moment {
+	for _, m := range slices.Backward(s.Moments) {
+		if m.Kind == Leads {
+			return m
+		}
+	}
+	return nil
 }
 
 // rise describes a server that went through many terms without a known leader, which means that elections
@@ -166,6 +188,11 @@ func (s *Story) measure() {
 			}
 		}
 	}
+	for _, i := range s.Incidents {
+		if t := i.From.Time; t != 0 {
+			first, last = min(cmp.Or(first, t), t), max(last, t)
+		}
+	}
 	s.length = span(last - first)
 }
 
@@ -181,10 +208,26 @@ func (r *Reign) begun() Place {
 func (s *Story) onlyLeader() string {
 	last := s.Reigns[len(s.Reigns)-1]
 	text := fmt.Sprintf("The only leader seen is %s", s.Name(last.Leader))
+	if slices.ContainsFunc(s.Moments, func(m *Moment) bool { return m.showsLeaderBeside(last.Leader) }) {
+		return fmt.Sprintf("%s led %s %d.", capital(s.Name(last.Leader)), s.Word, last.Term)
+	}
 	if len(s.Reigns) > 1 {
 		return fmt.Sprintf("%s (%ss %s).", text, s.Word, s.terms())
 	}
 	return fmt.Sprintf("%s (%s %d).", text, s.Word, last.Term)
+}
+
+// showsLeaderBeside reports whether a moment shows that another server has led, although its term is not known.
+func (m *Moment) showsLeaderBeside(leader spec.ID) bool {
+	switch {
+	case m.Kind == Over:
+		return m.Server != leader
+	case m.Kind == Refused:
+		return m.By != spec.Nil && m.By != leader
+	case m.Kind == Troubled && (m.Complaint.Kind == spec.LosesLeader || m.Complaint.Kind == spec.DropsLeader):
+		return len(m.With) > 0 && m.With[0] != leader || m.Complaint.Text != "" && m.Complaint.Kind == spec.DropsLeader && m.Server != leader
+	}
+	return false
 }
 
 // terms lists the terms that have a leader: "2, 4 and 8".

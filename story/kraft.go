@@ -21,8 +21,13 @@ func (w *Watch) kraft(l *Lane, a *kraft.Action) {
 			w.campaign(l.ID, a.To.Epoch)
 		}
 	case kraft.VoteDecided:
+		w.recordContact(l)
 		if !a.Vote.Pre {
 			w.vote(Vote{Of: l.ID, Granted: a.Vote.Granted}, a.Vote.Candidate.ID, a.Vote.Epoch)
+		}
+	case kraft.VotersChanged:
+		if a.Voters.Set.Len() == 0 {
+			w.recordNote(l, &spec.Note{Kind: spec.Misconfigured, Cause: spec.WithoutVoters, Text: "has no voters, and is not seen to find a leader"})
 		}
 	case kraft.SnapshotLoaded:
 		w.moment(&Moment{Kind: Snapshot, Server: l.ID, Index: a.Offset, Term: a.Epoch})
@@ -43,8 +48,10 @@ func (w *Watch) transition(l *Lane, a *kraft.Action) {
 		return
 	}
 	if a.From.Name == kraft.Null {
+		w.recordStart(l, to.Epoch == 0)
 		w.starts(l, to.Epoch, 0)
 	}
+	w.recordTerm(l, to.Epoch, false)
 	if from := &a.From; from.HasEpoch && from.HasLeader && from.Leader != l.ID {
 		w.leads(from.Leader, from.Epoch, false, false)
 	}

@@ -1,6 +1,10 @@
 package story
 
-import "github.com/tracecheck/tracecheck/spec"
+import (
+	"cmp"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
 
 // near is how many lines of its server a note may come before what it explains.
 const near = 3
@@ -19,6 +23,9 @@ var ends = map[spec.NoteKind]End{spec.QuorumLost: NoQuorum, spec.HandsOver: Hand
 
 // note records a note from a line of l.
 func (w *Watch) note(l *Lane, n *spec.Note) {
+	if w.recordNote(l, n) {
+		return
+	}
 	switch n.Kind {
 	case spec.Refuses, spec.LogIsOlder, spec.HearsLeader:
 		if n.Kind == spec.HearsLeader || n.Term == 0 {
@@ -31,6 +38,10 @@ func (w *Watch) note(l *Lane, n *spec.Note) {
 		w.dropsLeader(l, n.Peer)
 		return
 	case spec.LeadsTerm:
+		if n.Term == 0 {
+			w.leadsWithoutTerm(l, cmp.Or(n.Peer, l.ID))
+			return
+		}
 		if n.Peer != spec.Nil && n.Peer != l.ID {
 			w.leads(n.Peer, n.Term, false, false)
 			return
@@ -56,23 +67,48 @@ func (w *Watch) note(l *Lane, n *spec.Note) {
 		}
 		w.campaign(candidate, n.Term)
 		return
-	case spec.CannotReach, spec.LosesLeader, spec.NoMajority, spec.Lags, spec.StartsEmpty, spec.Trouble, spec.Says:
-		w.complains(l.ID, n)
-		return
 	case spec.AskedToLead:
 		if n.Peer == spec.Nil {
 			return
 		}
+		l.heard = note{*n, l.lines}
 		l, n = w.lane(n.Peer), &spec.Note{Kind: spec.HandsOver, Peer: l.ID}
+	case spec.ShutsDown, spec.HandsOver:
 	case spec.QuorumLost, spec.HearsNewer:
 		if l.heard.Kind != n.Kind || l.lines > l.heard.line+near { // it may log this once for each follower
 			w.moment(&Moment{Kind: Over, Server: l.ID, End: ends[n.Kind], By: n.Peer})
 		}
+	default:
+		if troubles[n.Kind] {
+			w.complains(l.ID, n)
+		}
+		return
 	}
 	l.heard = note{*n, l.lines}
 	if r := l.led; r != nil && r.End == SteppedDown && l.lines <= l.ended+1 { // the reason comes after the change
 		w.explains(l, r)
 	}
+}
+
+// leadsWithoutTerm records a leader that a line of l names without its term. Each server may repeat that.
+func (w *Watch) leadsWithoutTerm(l *Lane, leader spec.ID) {
+	if leader == w.termless || len(w.reigns) > 0 {
+		return
+	}
+	if w.termless != spec.Nil {
+		w.lane(w.termless).turn(w.here(), spec.Follower)
+	}
+	if l.role == spec.UnknownRole {
+		l.turn(w.here(), spec.Follower)
+	}
+	w.termless = leader
+	w.lane(leader).turn(w.here(), spec.Leader)
+	w.moment(&Moment{Kind: Leads, Server: leader})
+}
+
+func (l *Lane) turn(at Place, role spec.Role) {
+	l.role = role
+	l.Turns = append(l.Turns, Turn{at, role, l.term})
 }
 
 // dropsLeader records that a server has given up a leader. That is news only in an excerpt

@@ -5,8 +5,20 @@ import "github.com/tracecheck/tracecheck/spec"
 // raft takes a line of a Raft group. It believes only what the line itself says: what
 // follows from the lines before may be wrong if one is missing.
 func (w *Watch) raft(l *Lane, a *spec.Action) {
-	if a.Note.Kind != spec.NoNote {
+	if a.KeptDisk {
+		l.held.shown = false
+		l.started = a.Ref
+	}
+	noData := a.Kind == spec.Restart && a.Note.Kind == spec.FindsNoData
+	if a.Note.Kind != spec.NoNote && !noData {
 		w.note(l, &a.Note)
+	}
+	if a.Kind == spec.Restart {
+		noData = noData || a.After.Has&spec.HasLastIndex != 0 && a.After.LastIndex == 0
+		w.recordStart(l, noData)
+	}
+	if a.After.Has&spec.HasTerm != 0 {
+		w.recordTerm(l, a.After.CurrentTerm, a.Kind == spec.Timeout || a.Kind == spec.BecomeLeader && l.held.term != a.After.CurrentTerm)
 	}
 	if a.Flags&(spec.LinesLost|spec.OwnLinesLost) != 0 {
 		l.won = Place{}
@@ -14,9 +26,10 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 	switch a.Kind {
 	case spec.Restart:
 		start := w.starts(l, shownTerm(a), a.After.LastIndex)
-		start.Empty = a.After.Has&spec.HasLastIndex != 0 && a.After.LastIndex == 0
+		start.Empty = noData
 		return
 	case spec.Stop:
+		w.record(l, sign{kind: saidGoodbye})
 		w.stops(l)
 		return
 	case spec.Timeout:
@@ -26,7 +39,7 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 		}
 		return
 	case spec.BecomePreCandidate:
-		w.complains(l.ID, &spec.Note{Kind: spec.AsksFirst})
+		w.note(l, &spec.Note{Kind: spec.AsksFirst})
 	case spec.BecomeLeader:
 		if term := shownTerm(a); term != 0 {
 			w.leads(l.ID, term, true, true)
@@ -89,6 +102,10 @@ func (w *Watch) shows(l *Lane, s *spec.State) {
 
 // message takes what a message shows of a leader or of a vote.
 func (w *Watch) message(l *Lane, m *spec.Message, sends bool) {
+	granted := m.Success && (m.Type == spec.RequestVoteResponse || m.Type == spec.PreVoteResponse) // perhaps its own vote
+	if !sends && !granted && m.From != l.ID && m.From != spec.Nil {
+		w.recordContact(l)
+	}
 	if m.Has&spec.MsgTerm == 0 {
 		return
 	}

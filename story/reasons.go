@@ -8,21 +8,28 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// maxReasons is how many reasons the head adds to the changes of leader. It takes the latest.
+// maxReasons is how many reasons the head adds to the changes of leader.
 const maxReasons = 2
 
-// reasons says why servers stepped down or were not elected, unless the head already does.
+// reasons says why servers stepped down or were not elected, unless the head already does. The first step-down may be the
+// cause of all the rest, so it comes before the latest reasons.
 func (s *Story) reasons(head []Sentence) (more []Sentence) {
-	for k := len(s.Moments) - 1; k >= 0 && len(more) < maxReasons; k-- {
-		m := s.Moments[k]
+	moments := slices.Clone(s.Moments)
+	if k := slices.IndexFunc(moments, func(m *Moment) bool { return m.Kind == Over && m.End == NoQuorum }); k >= 0 {
+		moments = append(moments, moments[k])
+	}
+	for _, m := range slices.Backward(moments) {
 		text := s.reason(m)
 		gist, _, _ := strings.Cut(text, ". ")
 		said := func(other Sentence) bool { return strings.HasPrefix(other.Text, strings.TrimSuffix(gist, ".")) }
 		if text != "" && !slices.ContainsFunc(head, said) && !slices.ContainsFunc(more, said) {
 			more = append(more, Sentence{text, m.Place})
 		}
+		if len(more) == maxReasons {
+			break
+		}
 	}
-	slices.Reverse(more)
+	slices.SortStableFunc(more, func(a, b Sentence) int { return s.Compare(a.At, b.At) })
 	return more
 }
 
@@ -36,10 +43,8 @@ func (s *Story) reason(m *Moment) string {
 		return sentence("%s stepped down because %s was in a later %s.", x, s.Name(m.By), s.Word)
 	case m.Kind == Over && m.End == Deposed && m.Reign != nil && m.Reign == s.Reigns[len(s.Reigns)-1]:
 		return sentence("%s stopped leading %s %d and moved to a later one.", x, s.Word, m.Term)
-	case m.Kind == Refused && m.Reason == spec.HearsLeader && m.By != spec.Nil:
-		return sentence("%s asked for votes while %s still led.", x, s.Name(m.By))
 	case m.Kind == Refused && m.Reason == spec.HearsLeader:
-		return sentence("%s asked for votes while %s still had a leader.", x, s.names(m.With))
+		return capital(s.believes(m)) + "."
 	case m.Kind == Refused && m.Reason == spec.Refuses:
 		return sentence("%s was refused votes by %s.", x, s.names(m.With))
 	case m.Kind == Refused:

@@ -18,6 +18,9 @@ func (s *Story) Says(m *Moment) string {
 	case Election:
 		return s.election(m)
 	case Leads:
+		if m.Term == 0 {
+			return x + " leads"
+		}
 		return fmt.Sprintf("%s leads %s %d%s · its election is not in these lines", x, s.Word, m.Term, s.succeeds(m))
 	case Over:
 		return x + " stops leading" + s.because(m)
@@ -41,12 +44,25 @@ func (s *Story) Says(m *Moment) string {
 		return text
 	}
 	if m.Reason == spec.HearsLeader {
-		return fmt.Sprintf("%s asks for votes, but %s still %s a leader", x, s.names(m.With), plural(len(m.With), "has", "have"))
+		return s.believes(m)
 	}
 	if m.Reason == spec.Refuses {
 		return fmt.Sprintf("%s is refused votes by %s", x, s.names(m.With))
 	}
 	return fmt.Sprintf("%s is refused votes: its log is behind that of %s", x, s.names(m.With))
+}
+
+// believes describes a vote that is refused for the sake of a leader. That is only what the voter thinks, and the request may be
+// old: a server that was paused or cut off gets its mail late.
+func (s *Story) believes(m *Moment) string {
+	leader := "it had a leader"
+	if len(m.With) > 1 {
+		leader = "they had a leader"
+	}
+	if m.By != spec.Nil {
+		leader = s.Name(m.By) + " led"
+	}
+	return fmt.Sprintf("%s refused a vote request from %s, believing that %s", s.names(m.With), s.Name(m.Server), leader)
 }
 
 // Answers returns who voted for a candidate, and who refused. What comes after it has won is
@@ -71,6 +87,9 @@ func (s *Story) election(m *Moment) string {
 	text := fmt.Sprintf("%s campaigns in %s %d and is not seen to win", s.Name(m.Server), s.Word, m.Term)
 	if m.Won {
 		text = fmt.Sprintf("%s leads %s %d%s", s.Name(m.Server), s.Word, m.Term, s.succeeds(m))
+	}
+	if m.Again {
+		return fmt.Sprintf("%s is elected in %s %d a second time", s.Name(m.Server), s.Word, m.Term)
 	}
 	if m.Rival {
 		text = fmt.Sprintf("%s leads %s %d as well", s.Name(m.Server), s.Word, m.Term)

@@ -2,6 +2,7 @@ package story
 
 import (
 	"cmp"
+	"slices"
 	"sort"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -16,6 +17,16 @@ type Story struct {
 	Reigns  []*Reign    // one for each term with a leader, the earliest first
 	Moments []*Moment   // in the order in which they were replayed
 	Parts   []*Story    // one for each group, if there are several
+
+	// Incidents are in order of time, and Outages too. Of several groups, only the whole story has them.
+	Incidents []*Incident
+	Outages   []Outage
+
+	// Program is the system that wrote the logs, such as "Nomad"; empty if no line says so.
+	Program string
+
+	// First and Last are the earliest and the latest line with a time. They are known only for the logs of a cluster.
+	First, Last Place
 
 	// Since is where the story begins, if an [Watch.Endless] watch has forgotten what came before.
 	Since Place
@@ -40,6 +51,10 @@ type Story struct {
 
 	// Lineage knows which entries every log has; nil unless [Watch.Detailed].
 	Lineage *spec.Lineage
+
+	label    func(who) string // see [Watch.label]
+	headline string           // what the incidents did to the leadership; empty if nothing
+	born     int64            // when a new cluster had its first leader and all its servers; 0 if it is older than the logs
 
 	length    span // from the first moment to the last
 	fractions bool // the times are finer than whole seconds
@@ -82,10 +97,12 @@ type Lane struct {
 	resumed    int64 // when that ended
 	role       spec.Role
 	term       uint64
-	lines      uint64   // how many of its lines were replayed
-	spoke      bool     // it wrote a line with only a note
-	led        *Reign   // its last reign; nil if it has not led
-	ended      uint64   // the value of lines when that reign ended
+	lines      uint64 // how many of its lines were replayed
+	spoke      bool   // it wrote a line with only a note
+	led        *Reign // its last reign; nil if it has not led
+	ended      uint64 // the value of lines when that reign ended
+	held       heldTerm
+	started    spec.Ref // its last start
 	heard      note     // its last note, which may explain why it steps down
 	campaigned spec.Ref // the last line in which it became candidate or leader
 	won        Place    // the line in which it was elected, until a later line shows the term
@@ -149,7 +166,7 @@ type Moment struct {
 	Kind   Kind
 	Server spec.ID
 	With   []spec.ID // Start and Stop: others that did the same right after; Refused: by whom
-	Again  bool      // Start: it has run before, as earlier lines show
+	Again  bool      // Start: it has run before, as earlier lines show; Election: it has won this term before
 	Empty  bool      // Start: its log is empty, as the line says
 	Reason spec.NoteKind
 	End    End
@@ -217,5 +234,10 @@ func (s *Story) Servers() (ids []spec.ID) {
 			seen.Add(v.Of)
 		}
 	}
-	return seen.Members()
+	return slices.DeleteFunc(seen.Members(), func(id spec.ID) bool { return s.Group.Current(id) != id && !s.acted(id) })
+}
+
+// acted reports whether a server has lines of its own.
+func (s *Story) acted(id spec.ID) bool {
+	return int(id) < len(s.Lanes) && s.Lanes[id] != nil && len(s.Lanes[id].Turns) > 0
 }

@@ -160,6 +160,8 @@ var claims = []struct {
 }{
 	{`^The leader changed (at least )?(once|twice|[\d,]+ times)(?: in .*)?\.$`, changes},
 	{`^(?:[Ss]erver )?(\S+) stopped leading (?:term|epoch) (\d+) and moved to a later one\.$`, stood},
+	{`^The leader was lost (?:once|twice|[\d,]+ times)\. .*$`, func(w, p *story.Story, _ []string) string { return leadersKnown(w, p) }},
+	{`^(?:Server )?(\S+) led (?:term|epoch) (\d+)\.$`, func(w, p *story.Story, _ []string) string { return leadersKnown(w, p) }},
 	{`^There were (?:at least )?[\d,]+ elections.*\.$`, func(w, p *story.Story, _ []string) string { return campaigned(w, p) + leadersKnown(w, p) }},
 	{`^(?:[Ss]erver )?(\S+) was refused votes by (.*)\.$`, reasoned},
 	{`^The only leader seen is (?:server )?(\S+?)(?: \(.*\))\.$`, func(w, p *story.Story, m []string) string { return leadersKnown(w, p) }},
@@ -168,7 +170,7 @@ var claims = []struct {
 	{`^(?:[Ss]erver )?(\S+) handed over to (?:server )?(\S+)\.$`, func(w, p *story.Story, m []string) string { return follows(w, m[1], m[2], story.HandedOver) }},
 	{`^(?:[Ss]erver )?(\S+) stepped down because it heard from no majority.*\.$`, func(w, _ *story.Story, m []string) string {
 		for _, r := range w.Reigns {
-			if r.End == story.NoQuorum && w.Group.NameOf(r.Leader) == m[1] {
+			if r.End == story.NoQuorum && w.Group.Label(r.Leader) == m[1] {
 				return ""
 			}
 		}
@@ -181,17 +183,17 @@ var claims = []struct {
 	{`^(?:[Ss]erver )?(\S+) was in (?:term|epoch) (\d+), and no line names a leader\.$`, stood},
 	{`^(?:[Ss]erver )?(\S+) started with an empty log in (?:term|epoch) (\d+), and (?:server )?(\S+) leads (?:term|epoch) (\d+)\. If it was a member before, its data is lost\.$`, emptied},
 	{`^(?:[Ss]erver )?(\S+) stepped down because (?:server )?(\S+) was in a later (?:term|epoch)\.$`, reasoned},
-	{`^(?:[Ss]erver )?(\S+) asked for votes while (.*) still (?:had a leader|led)\.$`, reasoned},
+	{`^.* refused a vote request from (?:server )?(\S+), believing that (.*)\.$`, reasoned},
 	{`^(?:[Ss]erver )?(\S+) was refused votes because its log is behind that of (.*)\. It cannot win while a majority is ahead of it\.$`, reasoned},
 }
 
 func contradicts(t *testing.T, whole, part *story.Story, sentence string) string {
 	if part.Unnamed != spec.Nil {
-		name := part.Group.NameOf(part.Unnamed)
+		name := part.Group.Label(part.Unnamed)
 		sentence = strings.NewReplacer("This server", name, "this server", name).Replace(sentence)
 	}
 	for _, m := range part.Troubles() {
-		if sentenceOf(part, m) == sentence {
+		if gist(sentenceOf(part, m)) == gist(sentence) { // the head leaves out the lines that follow from an incident
 			return troubled(whole, part, m)
 		}
 	}
@@ -204,11 +206,16 @@ func contradicts(t *testing.T, whole, part *story.Story, sentence string) string
 	return ""
 }
 
+// howMuch matches the end of a complaint, which says how often or how long.
+var howMuch = regexp.MustCompile(`( for [\d.]+ \w+)?(: [^(]*)?( \(.*\))?\.$`)
+
+func gist(sentence string) string { return howMuch.ReplaceAllString(sentence, "") }
+
 // sentenceOf is a complaint as the head tells it.
 func sentenceOf(s *story.Story, m *story.Moment) string {
 	text := s.Says(m)
 	if s.Unnamed != spec.Nil {
-		text = strings.ReplaceAll(text, "this server", s.Group.NameOf(s.Unnamed))
+		text = strings.ReplaceAll(text, "this server", s.Group.Label(s.Unnamed))
 	}
 	if strings.HasPrefix(text, "server ") {
 		text = "S" + text[1:]
@@ -247,7 +254,7 @@ func same(whole *story.Story, a spec.ID, part *story.Story, b spec.ID) bool {
 	return name(whole, a) == name(part, b) || b == part.Unnamed && strings.HasPrefix(name(part, b), name(whole, a)+".")
 }
 
-func name(s *story.Story, id spec.ID) string { return s.Group.NameOf(id) }
+func name(s *story.Story, id spec.ID) string { return s.Group.Label(id) }
 
 // campaigned: every candidate of the part is one of the whole run.
 func campaigned(whole, part *story.Story) string {
@@ -308,7 +315,7 @@ func reasoned(whole, _ *story.Story, m []string) string {
 		}
 	}
 	for _, o := range whole.Moments {
-		if (o.Kind == story.Over || o.Kind == story.Refused) && whole.Group.NameOf(o.Server) == m[1] {
+		if (o.Kind == story.Over || o.Kind == story.Refused) && whole.Group.Label(o.Server) == m[1] {
 			return ""
 		}
 	}
@@ -326,7 +333,7 @@ func changes(whole, part *story.Story, m []string) string {
 		if r.Term < first || r.Term > last {
 			continue
 		}
-		name := whole.Group.NameOf(r.Leader)
+		name := whole.Group.Label(r.Leader)
 		if leader != "" && name != leader {
 			really++
 		}
@@ -341,10 +348,10 @@ func changes(whole, part *story.Story, m []string) string {
 // leadersKnown says which leader of the part is none in the whole run.
 func leadersKnown(whole, part *story.Story) string {
 	for _, r := range part.Reigns {
-		name := part.Group.NameOf(r.Leader)
+		name := part.Group.Label(r.Leader)
 		found := false
 		for _, o := range whole.Reigns {
-			found = found || o.Term == r.Term && (whole.Group.NameOf(o.Leader) == name || strings.Contains(name, ".log"))
+			found = found || o.Term == r.Term && (whole.Group.Label(o.Leader) == name || strings.Contains(name, ".log"))
 		}
 		if !found {
 			return fmt.Sprintf("%s never led term %d", name, r.Term)
@@ -365,13 +372,13 @@ func took(whole, part *story.Story, m []string) string {
 		kind, told = story.Stop, true
 	}
 	for _, r := range whole.Reigns {
-		if kind == story.Stop && r.End == story.Stopped && whole.Group.NameOf(r.Leader) == m[2] {
+		if kind == story.Stop && r.End == story.Stopped && whole.Group.Label(r.Leader) == m[2] {
 			return ""
 		}
 	}
 	for _, o := range whole.Moments {
 		for _, id := range append([]spec.ID{o.Server}, o.With...) {
-			if o.Kind == kind && whole.Group.NameOf(id) == m[2] {
+			if o.Kind == kind && whole.Group.Label(id) == m[2] {
 				return ""
 			}
 		}
@@ -397,7 +404,7 @@ func gap(s *story.Story, from, to string) (longest int64) {
 func follows(whole *story.Story, from, to string, how story.End) string {
 	for k, r := range whole.Reigns[1:] {
 		before := whole.Reigns[k]
-		if whole.Group.NameOf(before.Leader) == from && whole.Group.NameOf(r.Leader) == to && r.Term == before.Term+1 &&
+		if whole.Group.Label(before.Leader) == from && whole.Group.Label(r.Leader) == to && r.Term == before.Term+1 &&
 			(how == story.NotSeen || before.End == how) {
 			return ""
 		}

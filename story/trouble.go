@@ -12,17 +12,26 @@ import (
 
 // Complaint is one kind of trouble that a server reports, often in many lines.
 type Complaint struct {
-	spec.Note          // from the line with the longest Took; Has and Of come from the last line
+	spec.Note          // from the first line, except that Took is the longest of all
 	First     uint64   // the value of Has in the first line
-	Others    []string // other servers that the lines name, and that the group does not know by that name
+	Others    []string // another server that the lines name, and that the group does not know by that name
 	Lines     uint64
 	Until     Place // the last line
+
+	varied bool // the lines differ in their numbers
+}
+
+// troubles are the notes that are told as complaints.
+var troubles = map[spec.NoteKind]bool{
+	spec.CannotReach: true, spec.LosesLeader: true, spec.AsksFirst: true, spec.NoMajority: true, spec.Lags: true, spec.StartsEmpty: true,
+	spec.Trouble: true, spec.Says: true, spec.Leaderless: true, spec.SlowDisk: true, spec.Overdue: true, spec.Misconfigured: true,
+	spec.Because: true, spec.LacksEntry: true,
 }
 
 // pause is the silence after which the same trouble is a new episode. A failed connection is retried
 // within seconds. Other trouble is logged every few minutes.
 func pause(kind spec.NoteKind) span {
-	if kind == spec.CannotReach || kind == spec.LosesLeader {
+	if kind == spec.CannotReach || kind == spec.LosesLeader || kind == spec.Because {
 		return 10 * second
 	}
 	return 10 * minute
@@ -30,15 +39,18 @@ func pause(kind spec.NoteKind) span {
 
 // complaint is the key that groups lines into one [Complaint].
 type complaint struct {
-	server spec.ID
-	kind   spec.NoteKind
-	about  string // the text of the note, without its numbers
+	server, peer spec.ID
+	other        string
+	kind         spec.NoteKind
+	cause        spec.Cause
+	about        string // the text of the note, without its numbers
 }
 
-var numbers = regexp.MustCompile(`[0-9][0-9.,]*( ?(ns|µs|us|ms|s|min|h)\b)?`)
+// numbers matches numbers that are words of their own, and no part of a name or an address.
+var numbers = regexp.MustCompile(`(^|[ (])[0-9][0-9,]*(\.[0-9]+)?( ?(ns|µs|us|ms|s|min|h))?($|[ ,;)])`)
 
 func complaintOf(id spec.ID, n *spec.Note) complaint {
-	key := complaint{id, n.Kind, n.Text}
+	key := complaint{id, n.Peer, n.Other, n.Kind, n.Cause, n.Text}
 	if strings.ContainsAny(n.Text, "0123456789") {
 		key.about = numbers.ReplaceAllString(n.Text, "#")
 	}
@@ -46,24 +58,31 @@ func complaintOf(id spec.ID, n *spec.Note) complaint {
 }
 
 // complains records a line in which a server reports trouble.
-func (w *Watch) complains(id spec.ID, n *spec.Note) {
-	if n.Kind == spec.CannotReach && w.itself(id, n) {
+func (w *Watch) complains(id spec.ID, note *spec.Note) {
+	n := *note
+	if n.Other != "" && w.group != nil && n.Kind != spec.Because {
+		if peer := w.group.Find(n.Other); peer != spec.Nil {
+			n.Peer = peer
+			n.Other = ""
+		}
+	}
+	wordless := n.Text == "" && (n.Kind == spec.Trouble || n.Kind == spec.Says) || n.Kind == spec.Because && n.Cause == spec.NoCause
+	if wordless || n.Kind == spec.CannotReach && w.itself(id, &n) {
 		return
 	}
-	key := complaintOf(id, n)
+	key := complaintOf(id, &n)
 	m, now := w.complaints[key], w.here()
 	if m == nil || w.settled(m) || now.Time-m.Complaint.Until.Time > int64(pause(n.Kind)) {
-		m = w.moment(&Moment{Kind: Troubled, Server: id, Complaint: &Complaint{Note: *n, First: n.Has}})
+		m = w.moment(&Moment{Kind: Troubled, Server: id, Complaint: &Complaint{Note: n, First: n.Has}})
 		w.complaints[key] = m
+		if n.Other != "" {
+			m.Complaint.Others = []string{n.Other}
+		}
+		if n.Peer != spec.Nil {
+			m.With = []spec.ID{n.Peer}
+		}
 	}
-	c := m.Complaint
-	c.add(n, 1, now)
-	if n.Other != "" && !slices.Contains(c.Others, n.Other) {
-		c.Others = append(c.Others, n.Other)
-	}
-	if n.Peer != spec.Nil && !slices.Contains(m.With, n.Peer) {
-		m.With = append(m.With, n.Peer)
-	}
+	m.Complaint.add(&Complaint{Note: n, Lines: 1, Until: now})
 }
 
 // itself reports whether a server names itself in a line. It is never out of its own reach: one part of it was too slow to answer
@@ -72,7 +91,7 @@ func (w *Watch) itself(id spec.ID, n *spec.Note) bool {
 	if id == spec.Nil {
 		id = w.only()
 	}
-	return id != spec.Nil && w.group != nil && (n.Peer == id || n.Other != "" && n.Other == w.group.NameOf(id))
+	return id != spec.Nil && w.group != nil && n.Peer == id
 }
 
 // troubled describes a complaint, without a full stop.
@@ -81,12 +100,17 @@ func (s *Story) troubled(m *Moment) string {
 	switch c.Kind {
 	case spec.CannotReach:
 		text := fmt.Sprintf("%s could not reach %s", x, s.others(m))
-		if d := span(c.Took); d > 0 && len(m.With)+len(c.Others) == 1 {
-			return text + " for " + d.String()
+		if d := span(c.Took); d > 0 {
+			return text + " for " + d.String() + c.error()
 		}
-		return text + s.again(m)
+		return text + c.error() + s.again(m)
+	case spec.Because:
+		if len(c.Others) == 0 {
+			return x + " had a connection that failed" + c.error() + s.again(m)
+		}
+		return x + " could not connect to " + s.others(m) + c.error() + s.again(m)
 	case spec.LosesLeader:
-		text := x + " stopped hearing from its leader"
+		text := x + " heard from no leader" // it may never have had one
 		if len(m.With) == 1 {
 			text = fmt.Sprintf("%s stopped hearing from its leader %s", x, s.Name(m.With[0]))
 		}
@@ -105,8 +129,30 @@ func (s *Story) troubled(m *Moment) string {
 	case spec.StartsEmpty:
 		return x + " starts without a log, although it is a member: its data is lost, or it was never started before"
 	}
-	text := strings.NewReplacer("{peer}", s.others(m), "{took}", span(c.Took).String(), "{has}", thousands(int(c.Has)), "{of}", thousands(int(c.Of))).Replace(c.Text)
-	return x + " " + text + s.again(m)
+	n := c.Note
+	n.Text = cmp.Or(n.Text, wordings[n.Kind])
+	if c.varied {
+		n.Text = strings.Replace(n.Text, "{took}", "up to {took}", 1)
+	}
+	return x + " " + expand(&n, s.others(m)) + s.again(m)
+}
+
+// wordings are the texts of notes that need none of their own.
+var wordings = map[spec.NoteKind]string{
+	spec.Leaderless: "knew no leader", spec.SlowDisk: "waited {took} for its disk", spec.Overdue: "was {took} late",
+}
+
+// expand fills in the text of a note.
+func expand(n *spec.Note, peer string) string {
+	return strings.NewReplacer("{peer}", peer, "{took}", span(n.Took).String(), "{has}", thousands(int(n.Has)), "{of}", thousands(int(n.Of))).Replace(n.Text)
+}
+
+// error returns the words of a connection's error after a colon, or nothing.
+func (c *Complaint) error() string {
+	if c.Cause == spec.NoCause {
+		return ""
+	}
+	return ": " + c.Text
 }
 
 // others names the servers that a complaint is about.
@@ -119,9 +165,10 @@ func (s *Story) others(m *Moment) string {
 		words = append(words, s.Name(id))
 	}
 	for _, name := range m.Complaint.Others {
-		if !slices.ContainsFunc(words, func(word string) bool { return strings.TrimPrefix(word, "server ") == name }) {
-			words = append(words, name)
+		if s.label != nil && m.Complaint.Kind != spec.Because { // a later line may have said whose name it is
+			name = s.label(who{name: name})
 		}
+		words = append(words, name)
 	}
 	return listed(words)
 }
@@ -130,7 +177,7 @@ func (s *Story) others(m *Moment) string {
 func (s *Story) lags(m *Moment) string {
 	c := m.Complaint
 	text := fmt.Sprintf("%s has applied %s of %s entries", s.Name(m.Server), thousands(int(c.Has)), thousands(int(c.Of)))
-	if d := span(c.Until.Time - m.Time); c.First == c.Has && d >= 10*second && m.Time != 0 {
+	if d := span(c.Until.Time - m.Time); !c.varied && d >= 10*second && m.Time != 0 {
 		return text + ", and not one more in " + d.String()
 	}
 	return text
@@ -143,6 +190,9 @@ func (s *Story) again(m *Moment) string {
 		return ""
 	}
 	text := " (" + times(int(c.Lines))
+	if c.varied && c.Took == 0 { // the numbers are those of the first line
+		text = " (the first of " + count(int(c.Lines), "such line")
+	}
 	if d := span(c.Until.Time - m.Time); d >= second && m.Time != 0 {
 		text += " in " + d.String()
 	}
@@ -153,12 +203,13 @@ func (s *Story) again(m *Moment) string {
 // is no trouble.
 func (w *Watch) settled(m *Moment) bool {
 	later := func(line spec.Ref) bool { return compareLines(line, m.Ref, w.Backwards) > 0 }
-	return m.Kind == Troubled && m.Complaint.Kind == spec.AsksFirst && (later(w.elected) || later(w.lanes[m.Server].campaigned))
+	return m.Kind == Troubled && m.Complaint.Kind == spec.AsksFirst && (later(w.elected) || int(m.Server) < len(w.lanes) && w.lanes[m.Server] != nil && later(w.lanes[m.Server].campaigned))
 }
 
 // weights say which trouble explains most.
 var weights = map[spec.NoteKind]int{
-	spec.StartsEmpty: 6, spec.Trouble: 5, spec.Lags: 5, spec.NoMajority: 4, spec.AsksFirst: 3, spec.CannotReach: 3, spec.LosesLeader: 2,
+	spec.StartsEmpty: 6, spec.Misconfigured: 6, spec.Trouble: 5, spec.Lags: 5, spec.SlowDisk: 5, spec.Overdue: 5,
+	spec.NoMajority: 4, spec.Leaderless: 4, spec.AsksFirst: 3, spec.CannotReach: 3, spec.LosesLeader: 2, spec.Because: 1,
 }
 
 // Troubles returns one moment for each kind of trouble of each server, with all its episodes added up.
@@ -174,8 +225,9 @@ func (s *Story) Troubles() (all []*Moment) {
 		}
 		c := m.Complaint
 		key := kind{complaintOf(m.Server, &c.Note), s.others(m)}
+		key.peer, key.other = spec.Nil, "" // a server may have several names
 		if sum := sums[key]; sum != nil {
-			sum.add(&c.Note, c.Lines, c.Until)
+			sum.add(c)
 			continue
 		}
 		first := *m
@@ -185,18 +237,18 @@ func (s *Story) Troubles() (all []*Moment) {
 	return all
 }
 
-// add counts more lines, the last of which is at until.
-func (c *Complaint) add(n *spec.Note, lines uint64, until Place) {
-	if n.Took >= c.Took {
-		c.Note = *n
-	}
-	c.Has, c.Of, c.Until = n.Has, n.Of, until
-	c.Lines += lines
+// add counts later lines of the same kind.
+func (c *Complaint) add(later *Complaint) {
+	sameNumbers := later.Text == c.Text && later.Has == c.Has && (later.Of == c.Of || c.Kind == spec.Lags) && later.Took == c.Took
+	c.varied = c.varied || later.varied || !sameNumbers && c.Cause == spec.NoCause
+	c.Took = max(c.Took, later.Took)
+	c.Until = later.Until
+	c.Lines += later.Lines
 }
 
 // complaints returns sentences about the most important trouble, up to a limit.
 func (s *Story) complaints(most int) (head []Sentence) {
-	all := s.Troubles()
+	all := slices.DeleteFunc(s.Troubles(), s.teething)
 	if len(s.Reigns) > 1 { // there is enough to say without remarks
 		all = slices.DeleteFunc(all, func(m *Moment) bool { return weight(m) == 0 })
 	}

@@ -31,6 +31,20 @@ type Watch struct {
 	// File is the name of the only file. Adapters use it for a server that no line names.
 	File string
 
+	// Printed: these are ordinary logs of processes. Only those can show incidents.
+	Printed bool
+	// Log names the log of the current line, if the logs are Merged.
+	Log func() string
+	// Groups know the names of the servers. It may be nil.
+	Groups *spec.Groups
+
+	journal *journal // shared by the watches of all groups
+	told    struct { // see [Watch.NewIncidents]
+		incidents map[toldIncident]bool
+		changes   uint64
+		since     spec.Ref
+	}
+
 	book   *spec.Book
 	group  *spec.Group
 	others []*Watch // for all groups but the first, by index
@@ -40,8 +54,10 @@ type Watch struct {
 	events    uint64
 	ref       spec.Ref
 	lanes     []*Lane
+	writer    *Lane             // of the last line that named its server
 	reigns    map[uint64]*Reign // by term
 	last      *Reign            // the reign seen last; most lines repeat it
+	termless  spec.ID           // the last leader of a log that shows no terms
 	elected   spec.Ref          // the last line that showed a new reign
 	elections map[ballot]*Moment
 	moments   []*Moment
@@ -65,7 +81,10 @@ type note struct {
 
 // New returns a Watch that has seen nothing.
 func New(clock func() int64) *Watch {
-	return &Watch{Clock: clock, reigns: make(map[uint64]*Reign), elections: make(map[ballot]*Moment), complaints: make(map[complaint]*Moment)}
+	return &Watch{
+		Clock: clock, journal: &journal{},
+		reigns: make(map[uint64]*Reign), elections: make(map[ballot]*Moment), complaints: make(map[complaint]*Moment),
+	}
 }
 
 // See takes an action that was replayed.
@@ -79,6 +98,7 @@ func (w *Watch) See(a *spec.Action, b *spec.Book) {
 	w.ref, w.book = a.Ref, b
 	l := w.lane(a.Server)
 	l.lines++
+	w.lives(w.group, a.Server)
 	if w.Merged {
 		w.pauses(l)
 	}
@@ -94,10 +114,14 @@ func (w *Watch) See(a *spec.Action, b *spec.Book) {
 	w.events++
 }
 
-// Lives records a line that only shows that its server is running.
+// Lives records a line that only shows that its server is running. id is Nil if that server is not known.
 func (w *Watch) Lives(id spec.ID, ref spec.Ref) {
-	if id != spec.Nil && int(id) < len(w.lanes) && w.lanes[id] != nil && w.Clock() != 0 { // a line without a time continues the previous one
-		w.ref = ref
+	w.ref = ref
+	w.lives(nil, spec.Nil)
+	if !w.Merged || len(w.others) > 0 || id == spec.Nil || int(id) >= len(w.lanes) || w.lanes[id] == nil {
+		return
+	}
+	if w.Clock() != 0 { // a line without a time continues the previous one
 		w.pauses(w.lanes[id])
 		w.lanes[id].last = w.here()
 	}
@@ -121,12 +145,10 @@ func (w *Watch) pauses(l *Lane) {
 	}
 }
 
-// Hear records the note of a line that was not replayed. If g is nil, the note is about the server as a
-// whole.
+// Hear records the note of a line that was not replayed. If g is nil, the note is about the process that writes the log.
 func (w *Watch) Hear(a *spec.Action, g *spec.Group) {
 	if g == nil {
-		w.ref = a.Ref
-		w.complains(a.Server, &a.Note)
+		w.hearProcess(a)
 		return
 	}
 	if other := w.of(g); other != w {
@@ -134,11 +156,31 @@ func (w *Watch) Hear(a *spec.Action, g *spec.Group) {
 		return
 	}
 	w.ref = a.Ref
+	w.lives(g, a.Server)
 	if a.Note.Kind == spec.HarnessRemark {
 		w.moment(&Moment{Kind: Remark, Text: a.Note.Text})
 	} else if a.Server != spec.Nil {
 		w.lane(a.Server).spoke = true
 		w.note(w.lane(a.Server), &a.Note)
+	}
+}
+
+// hearProcess records a note that names no server. Trouble goes into the story of the group in which the log's server last
+// acted.
+func (w *Watch) hearProcess(a *spec.Action) {
+	w.ref = a.Ref
+	w.lives(nil, spec.Nil)
+	if w.recordNote(nil, &a.Note) || !troubles[a.Note.Kind] {
+		return
+	}
+	if !w.Merged {
+		w.complains(spec.Nil, &a.Note)
+		return
+	}
+	if self := w.process().self; self.id != spec.Nil {
+		part := w.of(self.group)
+		part.ref = a.Ref
+		part.complains(self.id, &a.Note)
 	}
 }
 
@@ -159,7 +201,8 @@ func (w *Watch) of(g *spec.Group) *Watch {
 	if w.others[g.Index] == nil {
 		other := New(w.Clock)
 		other.Merged, other.Backwards, other.File, other.group = w.Merged, w.Backwards, w.File, g
-		other.Endless = w.Endless
+		other.Endless, other.Printed, other.Log, other.journal = w.Endless, w.Printed, w.Log, w.journal
+		other.Groups = w.Groups
 		w.others[g.Index] = other
 	}
 	w.now = w.others[g.Index]
@@ -213,6 +256,7 @@ func (w *Watch) turns(l *Lane, role spec.Role, term uint64) (over *Reign) {
 	if l.role == role && l.term == term {
 		return nil
 	}
+	w.recordTurn(l, role, term)
 	if role != spec.Leader {
 		l.won = Place{}
 	}
@@ -249,15 +293,23 @@ func (w *Watch) leads(id spec.ID, term uint64, own, won bool) {
 		w.grow()
 		r = &Reign{Leader: id, Term: term, Seen: w.here()}
 		w.reigns[term], w.elected = r, w.ref
+		w.recordReign(id, term)
 	}
 	if r.Leader != id {
 		w.torn = true
 		w.campaign(id, term).Rival = true
+		if won {
+			w.recordReign(id, term)
+		}
 		return
 	}
 	w.last = r
 	if own && !r.Own.Known() {
 		r.Own = w.here()
+	}
+	if won && r.Won.Known() && w.lane(id).started > r.Won.Ref { // it has forgotten that it led this term
+		w.moment(&Moment{Kind: Election, Server: id, Term: term, Won: true, Again: true, Reign: r})
+		w.recordReign(id, term)
 	}
 	if won && !r.Won.Known() {
 		r.Won = w.here()
@@ -281,6 +333,10 @@ func (w *Watch) campaign(id spec.ID, term uint64) *Moment {
 	if m == nil {
 		m = w.moment(&Moment{Kind: Election, Server: id, Term: term})
 		w.elections[key] = m
+	}
+	if int(id) < len(w.lanes) && w.lanes[id] != nil {
+		l := w.lanes[id]
+		m.Transfer = m.Transfer || l.heard.Kind == spec.AskedToLead && l.lines <= l.heard.line+near
 	}
 	return m
 }
@@ -307,7 +363,7 @@ func (w *Watch) vote(v Vote, candidate spec.ID, term uint64) {
 // make one moment, and so does a server that asks again and again.
 func (w *Watch) refused(by spec.ID, n *spec.Note) {
 	for k := len(w.moments) - 1; k >= max(0, len(w.moments)-near); k-- {
-		if m := w.moments[k]; m.Kind == Refused && m.Server == n.Peer && m.Reason == n.Kind {
+		if m := w.moments[k]; m.Kind == Refused && m.Server == n.Peer && m.Reason == n.Kind && m.By == n.Leader && w.recent(m) {
 			if !slices.Contains(m.With, by) {
 				m.With = append(m.With, by)
 			}
@@ -317,8 +373,12 @@ func (w *Watch) refused(by spec.ID, n *spec.Note) {
 	w.moment(&Moment{Kind: Refused, Server: n.Peer, Reason: n.Kind, With: []spec.ID{by}, By: n.Leader, Ends: Ends{n.Has, n.Of, n.ByTerm}})
 }
 
+// recent reports whether the current line may belong to the same round of votes as a moment.
+func (w *Watch) recent(m *Moment) bool { return span(w.Clock()-m.Time) <= quiet }
+
 // starts notes that a server starts.
 func (w *Watch) starts(l *Lane, term uint64, index uint64) *Moment {
+	l.started = w.ref
 	again := l.lines > near+1 || len(l.Turns) > 1
 	if again {
 		w.wasDown(l)
@@ -357,9 +417,19 @@ func (w *Watch) stops(l *Lane) {
 // Story returns the story so far. mixed says that the trace proves nothing, and
 // skewed that the clocks of the servers disagree.
 func (w *Watch) Story(mixed, skewed bool) *Story {
+	s := w.story(mixed, skewed)
+	if w.Printed && !mixed {
+		s.explain(w.inquire(skewed))
+	}
+	return s
+}
+
+// story returns the story without its incidents.
+func (w *Watch) story(mixed, skewed bool) *Story {
 	s := &Story{Word: "term", Events: w.events, Unclear: mixed || w.torn, Skewed: skewed, Backwards: w.Backwards}
 	defer s.measure()
 	if w.group == nil {
+		s.label = w.label
 		s.Moments, s.Since = w.moments, w.chapters.previous
 		return s
 	}
@@ -369,7 +439,7 @@ func (w *Watch) Story(mixed, skewed bool) *Story {
 	}
 	s.Group, s.Lanes, s.Since = w.group, w.lanes, w.chapters.previous
 	for id := range w.group.Servers() {
-		if w.File != "" && w.group.NameOf(spec.ID(id+1)) == w.File {
+		if w.File != "" && w.group.Label(spec.ID(id+1)) == w.File {
 			s.Unnamed = spec.ID(id + 1)
 		}
 	}
@@ -385,6 +455,7 @@ func (w *Watch) Story(mixed, skewed bool) *Story {
 			m.Server = w.only()
 		}
 	}
+	s.label = w.label
 	s.Clocked = (w.Merged || w.Joined) && !skewed
 	s.Moments = slices.DeleteFunc(slices.Clone(w.moments), w.settled)
 	if w.Detailed && w.book != nil {
@@ -411,11 +482,11 @@ func (w *Watch) only() (id spec.ID) {
 func (w *Watch) parts(mixed, skewed bool) []*Story {
 	others := w.others
 	w.others = nil
-	all := []*Story{w.Story(mixed, skewed)}
+	all := []*Story{w.story(mixed, skewed)}
 	w.others = others
 	for _, other := range others {
 		if other != nil {
-			all = append(all, other.Story(mixed, skewed))
+			all = append(all, other.story(mixed, skewed))
 		}
 	}
 	return all

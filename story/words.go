@@ -16,10 +16,14 @@ func (s *Story) Name(id spec.ID) string {
 	switch {
 	case id == spec.Nil && len(s.Lanes) > 2: // the log has several servers
 		return "a server"
-	case id == spec.Nil, id == s.Unnamed:
-		return "this server"
+	case id == spec.Nil, id == s.Unnamed, s.Group == nil:
+		return unnamedServer
 	}
-	name := s.Group.NameOf(id)
+	return subject(s.Group.Label(id))
+}
+
+// subject gives a name that is a bare number its noun.
+func subject(name string) string {
 	if _, err := strconv.ParseUint(name, 10, 64); err == nil && len(name) < 6 {
 		return "server " + name
 	}

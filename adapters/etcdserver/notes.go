@@ -1,6 +1,10 @@
 package etcdserver
 
-import "github.com/tracecheck/tracecheck/spec"
+import (
+	"time"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
 
 // Notes for the story. The first group of each pattern is the member that wrote the line.
 
@@ -52,6 +56,7 @@ func refusesPreVote(d *decoder, m [][]byte, n *spec.Note) {
 
 func dropsLeader(d *decoder, m [][]byte, n *spec.Note) {
 	n.Kind, n.Peer = spec.DropsLeader, d.member(m[2])
+	n.Within = int64(2 * time.Second) // a leader checks its quorum once in each election timeout
 }
 
 func dropsRequests(_ *decoder, _ [][]byte, n *spec.Note) {

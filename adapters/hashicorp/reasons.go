@@ -40,7 +40,7 @@ var reasons = map[string]reason{
 		text: "does not campaign, because it is not a voter in its own configuration"},
 	"lost leadership because received a requestVote with a newer term": {kind: spec.Trouble,
 		text: "was pushed into a later term by a vote request"},
-	"failed to get previous log": {kind: spec.Says, has: "last-index", of: "previous-index",
+	"failed to get previous log": {kind: spec.LacksEntry, has: "last-index", of: "previous-index",
 		text: "did not have entry {of}, which the leader continues from; its log ended at {has}"},
 	"appendEntries rejected, sending older logs": {kind: spec.Says, peer: "peer", text: "had to send older entries to {peer}"},
 	"failed to install snapshot":                 {kind: spec.Trouble, text: "could not send a snapshot to a follower"},

@@ -37,6 +37,7 @@ sentences, then a row for each election, start and stop, with a lane for each se
   ◆ ◇     an election, won or not; ● a vote that was given, ✗ one that was refused
   ┃ │ ┆   leads, follows, campaigns; no line: nothing is known
   ┬ ┴ ╹   starts, stops, stops leading; ▣ installs a snapshot; ▾ a note of the test
+  ▶ !     an incident begins; a server has trouble
 
 The lines of a violation are numbered. A sentence says only what stays true if lines or
 the logs of some servers are missing.
@@ -53,7 +54,7 @@ many elections, you get a strip of who led when, and one row for each storm; --a
 	fl.StringVar(&f.reader.groupKey, "group-key", "", groupKeyUsage)
 	fl.StringVar(&f.from, "from", "", "begin at this line or time")
 	fl.StringVar(&f.to, "to", "", "end at this line or time")
-	fl.BoolVar(&f.all, "all", false, "show every row, even in an election storm")
+	fl.BoolVar(&f.all, "all", false, "show every row: also what follows from an incident, and each election of a storm")
 	fl.StringArrayVar(&f.groups, "group", nil, "show only this Raft group, by its name in reports")
 	fl.StringArrayVar(&f.nodes, "node", nil, "NAME=FILE: FILE is the log of server NAME, and all files belong to one cluster; may repeat")
 	fl.BoolVar(&f.ascii, "ascii", !unicodeTerminal(), "draw with ASCII signs (default: where the locale is not UTF-8)")

@@ -50,7 +50,7 @@ const hue = term => `var(--term-${term % 5})`;
 
 // Roles, and the signs on the lanes, as the program numbers them.
 const Role = { unknown: 0, follows: 1, asks: 2, campaigns: 3, leads: 4 };
-const Sign = { won: 1, lost: 2, granted: 3, refused: 4, starts: 5, stops: 6, over: 7, snapshot: 8, acts: 9 };
+const Sign = { won: 1, lost: 2, granted: 3, refused: 4, starts: 5, stops: 6, over: 7, snapshot: 8, acts: 9, begins: 10 };
 
 // sign draws a sign with its middle at x, y.
 function sign(kind, x, y, color) {
@@ -64,6 +64,7 @@ function sign(kind, x, y, color) {
     case Sign.starts: return draw("rect", { x: x - 6, y: y - 1.5, width: 12, height: 3, fill: "var(--ink)" });
     case Sign.stops: return draw("rect", { x: x - 4, y: y - 4, width: 8, height: 8, fill: "var(--ink)" });
     case Sign.over: return dot(4, "var(--paper)", color);
+    case Sign.begins: return draw("path", { d: `M${x} ${y - 7}l7 7l-7 7l-7 -7z`, fill: "var(--unsure)", stroke: "var(--paper)", "stroke-width": 1.5 });
     case Sign.snapshot: return draw("rect", { x: x - 4, y: y - 4, width: 8, height: 8, fill: "var(--paper)", stroke: "var(--ink)", "stroke-width": 2 });
   }
   return dot(4, "var(--bad)", "var(--paper)");
@@ -75,5 +76,8 @@ function place(row) {
   return data.sources.length > 1 ? `${data.sources[row.source]}, line ${number(row.line)}` : `line ${number(row.line)}`;
 }
 
+// named puts the names that the operator uses in the place of long ids and addresses.
+const named = text => (report.story?.servers ?? []).reduce((text, { name, label }) => name.length >= 8 ? text.replaceAll(name, () => label) : text, text);
+
 // sentence capitalises a message, unless it begins with a name.
-const sentence = message => /^(server|leader|voter|the|a|an|entry) /.test(message) ? message[0].toUpperCase() + message.slice(1) : message;
+const sentence = message => named(/^(server|leader|voter|the|a|an|entry) /.test(message) ? message[0].toUpperCase() + message.slice(1) : message);

@@ -16,9 +16,9 @@ func deed(a *spec.Action, g *spec.Group) string {
 	m, says := &a.Message, []string{a.Does()}
 	switch {
 	case a.Kind == spec.Send && m.To != spec.Nil:
-		says[0] += " → " + g.NameOf(m.To)
+		says[0] += " → " + g.Label(m.To)
 	case a.Kind == spec.Receive && m.From != spec.Nil:
-		says[0] += " ← " + g.NameOf(m.From)
+		says[0] += " ← " + g.Label(m.From)
 	}
 	if m.Has&spec.MsgTerm != 0 {
 		says = append(says, fmt.Sprintf("term %d", m.Term))

@@ -17,6 +17,7 @@ details.close = () => {
 details.show = row => {
   const finding = report.findings[row.finding];
   const where = [place(row), row.clock].filter(Boolean).join(" · ");
+  if (row.kind === "incident") return details.open(incidents.of(row).text, row.clock, ...incidents.details(row));
   details.open(row.kind === "violation" ? sentence(finding.message) : row.text, where,
     ...details.states(row), ...details.logs(row), ...(finding ? details.why(finding) : []), ...details.log(row, finding));
 };
@@ -45,7 +46,7 @@ details.why = finding => {
   }
   const parts = [make("h3", {}, `Why it is a violation of ${finding.rule.id}`), make("p", {}, `The rule: ${finding.rule.statement}.`), steps];
   for (const [label, text] of [["Before", finding.before], ["Allowed", finding.allowed], ["Hint", finding.help]]) {
-    if (text) parts.push(make("p", {}, make("strong", {}, `${label}: `), text));
+    if (text) parts.push(make("p", {}, make("strong", {}, `${label}: `), named(text)));
   }
   return parts;
 };

@@ -1,6 +1,7 @@
 package html
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
@@ -23,7 +24,7 @@ var scripts embed.FS
 
 // script joins the scripts. Each may use those before it while it loads.
 func script() (all []byte) {
-	for _, name := range []string{"data", "axis", "strip", "tracks", "list", "lines", "details", "logs", "arrows", "main"} {
+	for _, name := range []string{"data", "axis", "strip", "tracks", "incidents", "list", "lines", "details", "logs", "arrows", "main"} {
 		text, err := scripts.ReadFile(name + ".js")
 		if err != nil {
 			panic(err)
@@ -36,8 +37,13 @@ func script() (all []byte) {
 // page is the data of a trace, which the scripts read as JSON.
 type page struct {
 	Report  any      `json:"report"` // as -o json has it
+	Name    string   `json:"name"`   // of the trace, in short
 	Servers []server `json:"servers"`
 	Rows    []row    `json:"rows"`
+
+	Incidents []incident `json:"incidents"`
+	Outages   []band     `json:"outages"`
+
 	Commits series   `json:"commits"`
 	Sources []string `json:"sources"`
 	Pieces  []*piece `json:"pieces"`
@@ -57,21 +63,22 @@ type server struct {
 
 // row is a moment, a line that explains a violation, or the violation itself.
 type row struct {
-	Time    *float64     `json:"t"` // ms since Start; null if it is not known
-	Order   uint64       `json:"o"`
-	Clock   string       `json:"clock"`
-	Source  int          `json:"source"` // -1: no line
-	Line    uint64       `json:"line"`
-	Mark    string       `json:"mark"`
-	Text    string       `json:"text"`
-	Kind    string       `json:"kind"`
-	Finding int          `json:"finding"` // its number in the report; -1 if it belongs to none
-	On      [][2]int     `json:"on"`      // the signs on the lanes: [server, sign]
-	Lanes   [][2]uint64  `json:"lanes"`   // of each server: role and term
-	States  []*[6]string `json:"states"`  // of each server: role, term, vote, log, commit, applied
-	Logs    []stretches  `json:"logs"`    // of each server; empty if nothing is known of it
-	Commits []uint64     `json:"commits"` // of each server; 0 if it is not known
-	Carry   stretches    `json:"carry"`   // what the message of a violation carries
+	Time     *float64     `json:"t"` // ms since Start; null if it is not known
+	Order    uint64       `json:"o"`
+	Clock    string       `json:"clock"`
+	Source   int          `json:"source"` // -1: no line
+	Line     uint64       `json:"line"`
+	Mark     string       `json:"mark"`
+	Text     string       `json:"text"`
+	Kind     string       `json:"kind"`
+	Finding  int          `json:"finding"`  // its number in the report; -1 if it belongs to none
+	Incident int          `json:"incident"` // the number of the incident that it is or follows from; -1 if there is none
+	On       [][2]int     `json:"on"`       // the signs on the lanes: [server, sign]
+	Lanes    [][2]uint64  `json:"lanes"`    // of each server: role and term
+	States   []*[6]string `json:"states"`   // of each server: role, term, vote, log, commit, applied
+	Logs     []stretches  `json:"logs"`     // of each server; empty if nothing is known of it
+	Commits  []uint64     `json:"commits"`  // of each server; 0 if it is not known
+	Carry    stretches    `json:"carry"`    // what the message of a violation carries
 }
 
 // stretches are the entries of a log or a message: [first index, last index, term], the earliest first.
@@ -82,7 +89,7 @@ func Write(out io.Writer, r *report.Report, lines *Pieces, others []string) erro
 	if err := lines.pack(); err != nil {
 		return err
 	}
-	p := &page{Report: report.Document(r), Others: others, Sources: lines.sources, story: r.Story}
+	p := &page{Report: report.Document(r), Name: cmp.Or(r.Folder, r.Trace), Others: others, Sources: lines.sources, story: r.Story}
 	named := p.fill(r, lines)
 	lines.thin(named)
 	p.Zero = p.since(lines.zero)

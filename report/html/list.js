@@ -8,16 +8,18 @@ list.render = () => {
   const items = [];
   data.rows.forEach((row, k) => {
     const above = data.rows[k - 1], passed = above && data.sources.length === 1 ? row.line - above.line - 1 : 0;
-    if (passed > 0) items.push(list.between(passed, before, gap, row));
-    const button = make("button", { className: `row ${row.kind}` },
+    if (passed > 0 && !incidents.hidden(row)) items.push(list.between(passed, before, gap, row));
+    const button = make("button", { className: `row ${row.kind}${incidents.follows(row) ? " follows" : ""}` },
       make("span", { className: "clock" }, row.clock),
       list.lanes(row, before, gap),
       make("span", { className: "words" }, ...list.words(row)),
       make("span", { className: "line" }, row.source >= 0 && data.sources.length === 1 ? number(row.line) : ""));
     button.addEventListener("click", () => select(k));
     list.rows[k] = button;
-    items.push(make("li", {}, button));
+    items.push(make("li", { hidden: incidents.hidden(row) }, button));
     before = row.lanes;
+    const fold = row.kind === "incident" && incidents.fold(row, list.lanes({ on: [], lanes: before }, before, gap));
+    if (fold) items.push(fold);
   });
   $("story").replaceChildren(...items);
 };
@@ -36,8 +38,9 @@ list.words = row => {
   if (row.kind === "violation") {
     const finding = report.findings[row.finding];
     return [make("span", { className: "card" }, make("span", { className: "rule" }, `${finding.rule.id} ${finding.rule.name}`),
-      make("strong", {}, sentence(finding.message)), finding.allowed ? `Allowed: ${finding.allowed}` : `Rule: ${finding.rule.statement}`)];
+      make("strong", {}, sentence(finding.message)), finding.allowed ? `Allowed: ${named(finding.allowed)}` : `Rule: ${finding.rule.statement}`)];
   }
+  if (row.kind === "incident") return [incidents.card(row)];
   if (row.kind === "why") return [make("span", { className: "number" }, row.mark), row.text];
   return [row.kind === "remark" ? `▾ ${row.text}` : row.text];
 };
@@ -78,6 +81,7 @@ function select(k, focus = true) {
   list.rows[selected]?.removeAttribute("aria-current");
   selected = k;
   const row = data.rows[k], button = list.rows[k];
+  if (incidents.hidden(row)) incidents.unfold(row.incident, true);
   button.setAttribute("aria-current", "true");
   if (row.source >= 0) history.replaceState(null, "", `#${row.source}.${row.line}`);
   details.show(row);

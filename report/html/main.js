@@ -17,10 +17,11 @@ function headline() {
 }
 
 function head() {
-  const meta = [report.trace, plural(report.lines.read, "line"), plural(report.summary.servers, "server"), `${number(report.lines.checked)} checked`];
+  const meta = [data.name, plural(report.lines.read, "line"), plural(report.summary.servers, "server"), `${number(report.lines.checked)} checked`];
   if (data.others.length) meta.push(`not in this page: ${data.others.join(", ")}`);
   $("meta").append(make("span", { className: `verdict ${report.verdict}` }, report.verdict), meta.join(" · "));
-  const [first, ...more] = report.story?.head ?? [];
+  const [first, ...others] = report.story?.head ?? [];
+  const more = others.filter(({ text }) => !report.story.incidents.some(incident => incident.text === text)); // the list has those
   $("headline").textContent = first?.text ?? headline();
   $("head").append(...more.map(({ text, at }) => {
     const k = at ? data.rows.findIndex(row => row.line === at.line && data.sources[row.source] === at.source) : -1;
@@ -39,6 +40,7 @@ function legend() {
   const keys = [["j k", "next, previous"], ["n", "next violation"], ["a s", "every line, story"], ["/", "search"], ["+ − 0", "zoom"]];
   $("legend").append(make("span", {}, "Colour is the term."), entry(Sign.won, "elected"), entry(Sign.lost, "campaigned, not seen to win"), entry(Sign.granted, "voted for it"),
     entry(Sign.refused, "refused"), entry(Sign.starts, "starts"), entry(Sign.stops, "stops"), entry(Sign.snapshot, "installs a snapshot"),
+    ...(data.incidents.length ? [entry(Sign.begins, "an incident begins"), make("span", {}, make("i", { className: "outage" }), "no leader is seen")] : []),
     ...keys.map(([key, text]) => make("span", { className: "keys" }, make("kbd", {}, key), ` ${text}`)));
 }
 
@@ -54,7 +56,13 @@ const everyLine = () => {
 };
 
 // step goes to the next row, or the one before: of the story, or of the log.
-const step = by => $("story").hidden ? lines.step(by) : select(Math.max(0, Math.min(selected + by, data.rows.length - 1)));
+function step(by) {
+  if (!$("story").hidden) {
+    let k = Math.max(0, selected + by);
+    while (data.rows[k] && incidents.hidden(data.rows[k])) k += by;
+    select(k);
+  } else lines.step(by);
+}
 
 const keys = {
   j: () => step(1), k: () => step(-1),
@@ -82,7 +90,7 @@ function listen() {
   });
 }
 
-// begin opens the page at the line in the address, or at the first violation.
+// begin opens the page at the line in the address, or at the first violation or incident.
 function begin() {
   head();
   legend();
@@ -90,7 +98,7 @@ function begin() {
   strip.use(data.rows.some(row => row.t > 0));
   if (violations.length) {
     $("violation").hidden = false;
-    $("violation").textContent = violations.length > 1 ? `First of ${violations.length} violations` : "Show the violation";
+    $("violation").textContent = report.summary.violations > 1 ? `First of ${number(report.summary.violations)} violations` : "Show the violation";
   }
   lines.render();
   if (!data.rows.length) view("lines");
@@ -104,7 +112,7 @@ function begin() {
   else if (violations.length) {
     select(violations[0], false);
     if (innerWidth <= 720) details.close();
-  }
+  } else if (innerWidth > 720) select(data.rows.findIndex(row => row.kind === "incident"), false);
   document.documentElement.dataset.ready = "true";
 }
 

@@ -21,6 +21,7 @@ const (
 	over
 	snapshot
 	acts
+	begins // an incident
 )
 
 // fill copies the story into the page. It returns the lines that the page names, findings first.
@@ -37,12 +38,14 @@ func (p *page) fill(r *report.Report, lines *Pieces) (named []report.Position) {
 	for _, id := range servers {
 		p.Servers = append(p.Servers, p.server(id))
 	}
+	named = p.addIncidents(r)
 	place := make(map[spec.ID]int)
 	for k, id := range servers {
 		place[id] = k
 	}
 	for _, from := range rows {
 		to := p.row(&from, servers, place)
+		p.relate(&from, &to)
 		to.Finding = slices.Index(r.Findings, from.Finding)
 		if to.Source = -1; from.Pos.Line > 0 {
 			if source, ok := lines.number[from.Pos.Source]; ok {
@@ -57,7 +60,7 @@ func (p *page) fill(r *report.Report, lines *Pieces) (named []report.Position) {
 	}
 	for k, f := range r.Findings {
 		named = slices.Insert(named, k, f.Pos)
-		if len(rows) == 0 && !f.Open && !f.Rule.Quality() {
+		if len(servers) == 0 && !f.Open && !f.Rule.Quality() {
 			p.addFinding(f, k, lines)
 		}
 	}
@@ -67,13 +70,13 @@ func (p *page) fill(r *report.Report, lines *Pieces) (named []report.Position) {
 // maxRows is how many moments the list shows. Beyond that it folds storms, and then the middle of the run.
 const maxRows = 400
 
-// shorten replaces the middle of a long list by one row. Findings stay.
+// shorten replaces the middle of a long list by one row. Findings and incidents stay.
 func shorten(rows []report.Row) []report.Row {
 	if len(rows) <= maxRows {
 		return rows
 	}
 	from, to := maxRows/4, len(rows)-maxRows*3/4
-	findings := slices.DeleteFunc(slices.Clone(rows[from:to]), func(r report.Row) bool { return r.Finding == nil })
+	findings := slices.DeleteFunc(slices.Clone(rows[from:to]), func(r report.Row) bool { return r.Finding == nil && r.Incident == nil })
 	first := rows[from]
 	gap := report.Row{At: first.At, Time: first.Time, Pos: first.Pos}
 	gap.Text = fmt.Sprintf("%d rows are left out here; tracecheck timeline prints them all", to-from-len(findings))
@@ -84,7 +87,7 @@ func shorten(rows []report.Row) []report.Row {
 func (p *page) addFinding(f *report.Finding, number int, lines *Pieces) {
 	add := func(kind, mark, text string, at report.Position) {
 		p.Rows = append(p.Rows, row{
-			Order: uint64(len(p.Rows)), Kind: kind, Mark: mark, Text: text, Finding: number, Source: lines.number[at.Source], Line: at.Line,
+			Incident: -1, Order: uint64(len(p.Rows)), Kind: kind, Mark: mark, Text: text, Finding: number, Source: lines.number[at.Source], Line: at.Line,
 			On: [][2]int{}, Lanes: [][2]uint64{}, States: []*[6]string{}, Logs: []stretches{}, Commits: []uint64{}, Carry: stretches{},
 		})
 	}
@@ -95,7 +98,7 @@ func (p *page) addFinding(f *report.Finding, number int, lines *Pieces) {
 }
 
 func (p *page) server(id spec.ID) server {
-	s := server{ID: id, Name: p.story.Group.NameOf(id)}
+	s := server{ID: id, Name: p.story.Group.Label(id)}
 	if int(id) < len(p.story.Lanes) && p.story.Lanes[id] != nil {
 		last := p.first
 		for _, t := range p.story.Lanes[id].Turns {
@@ -257,7 +260,7 @@ func (p *page) states(all []spec.State, servers []spec.ID) []*[6]string {
 		}
 		vote, log := "none", fmt.Sprint(s.LastIndex)
 		if s.VotedFor != spec.Nil {
-			vote = p.story.Group.NameOf(s.VotedFor)
+			vote = p.story.Group.Label(s.VotedFor)
 		}
 		if s.Has&spec.HasLastTerm != 0 && s.LastIndex > 0 {
 			log += fmt.Sprintf("@%d", s.LastTerm)

@@ -28,22 +28,25 @@ strip.resize = () => {
 strip.render = () => {
   if (!data.rows.length) return;
   const width = strip.width, lanes = data.servers.length;
-  strip.left = width < 720 ? 62 : 96;
+  strip.names = strip.shortNames(width < 720 ? 6 : 22);
+  strip.left = (width < 720 ? 20 : 38) + 7 * Math.max(6, ...strip.names.map(name => name.length));
   const [from, to] = strip.view, height = 26 + lanes * strip.height + tracks.commitHeight;
   strip.scale = (width - strip.left - 24) / (to - from);
   const picture = draw("svg", { height, viewBox: `0 0 ${width} ${height}` });
   const inside = draw("g", { "clip-path": "url(#view)" });
   picture.append(draw("clipPath", { id: "view" }, draw("rect", { x: strip.left - 6, y: 0, width: width - strip.left, height })));
   if (strip.axis.byTime) strip.ticks(picture);
-  picture.append(...data.servers.map((server, k) => strip.name(server.name, k, width)));
+  picture.append(...data.servers.map((server, k) => strip.name(strip.names[k], server.name, k)));
+  incidents.outages(inside, height);
   tracks.lanes(inside);
+  incidents.bars(inside);
   if (data.commits.length) {
-    picture.appendChild(strip.name("commit", lanes, width)).classList.add("aside");
+    picture.appendChild(strip.name("commit", "commit", lanes)).classList.add("aside");
     tracks.commits(inside, height - 2);
   }
   const messages = draw("g", {});
   inside.append(messages);
-  strip.crowded = strip.axis.rows.filter(at => at >= from && at <= to).length > 60;
+  strip.crowded = strip.axis.rows.filter((at, k) => at >= from && at <= to && !incidents.hidden(data.rows[k])).length > 60;
   data.rows.forEach((row, k) => strip.moment(inside, row, k, height));
   picture.append(inside);
   $("strip").replaceChildren(picture);
@@ -53,11 +56,21 @@ strip.render = () => {
 
 strip.y = lane => 26 + strip.height * (lane + 0.5);
 
-strip.name = (name, k, width) => {
-  const room = width < 720 ? 6 : 10;
-  const text = draw("text", { x: width < 720 ? 14 : 24, y: strip.y(k) + 4, "font-weight": 600 }, name.length > room ? name.slice(0, room - 1) + "…" : name);
-  text.append(draw("title", {}, name));
-  return text;
+// shortNames cuts the names of the servers to a length. It keeps the part in which they begin to differ.
+strip.shortNames = room => {
+  const names = data.servers.map(server => server.name);
+  let shared = 0;
+  while (names.length > 1 && names.every(name => shared < name.length - 1 && name[shared] === names[0][shared])) shared++;
+  return names.map(name => {
+    if (name.length <= room) return name;
+    const from = Math.max(0, Math.min(shared - 1, name.length - room + 1)), start = from ? "…" : "";
+    const rest = name.slice(from), fits = start.length + rest.length <= room;
+    return start + (fits ? rest : `${rest.slice(0, room - start.length - 1)}…`);
+  });
+};
+
+strip.name = (short, name, k) => {
+  return draw("text", { x: strip.width < 720 ? 14 : 24, y: strip.y(k) + 4, "font-weight": 600 }, short, draw("title", {}, name));
 };
 
 // ticks writes a few times above the lanes.
@@ -88,7 +101,7 @@ strip.moment = (picture, row, k, height) => {
     const bad = row.kind === "violation" ? "var(--bad)" : "var(--link)";
     picture.append(draw("path", { d: `M${x - 5} 16h10l-5 7z`, fill: bad }), draw("line", { x1: x, x2: x, y1: 20, y2: height, stroke: bad, "stroke-width": 2 }));
   }
-  if (strip.crowded) return; // the signs would only cover each other
+  if (incidents.hidden(row) || strip.crowded && row.kind !== "incident") return; // the signs would only cover each other
   if (row.kind === "remark") picture.append(draw("path", { d: `M${x - 4} 17h8l-4 6z`, fill: "var(--soft)" }));
   const color = hue(strip.term(row)), lanes = row.on.map(([lane]) => lane);
   if (row.kind === "election" && lanes.length > 1) {
@@ -102,7 +115,7 @@ strip.moment = (picture, row, k, height) => {
 };
 
 // term is the term that a row is about: that of the server whose moment it is.
-strip.term = row => row.on.length ? row.lanes[row.on[0][0]][1] : 0;
+strip.term = row => row.lanes[row.on[0]?.[0]]?.[1] ?? 0;
 
 strip.zoom = (factor, around) => {
   const [from, to] = strip.view, middle = around ?? (from + to) / 2;
@@ -141,7 +154,7 @@ strip.listen = () => {
 strip.nearest = position => {
   let best = -1, distance = Infinity;
   strip.axis.rows.forEach((at, k) => {
-    const away = Math.abs((at ?? Infinity) - position);
+    const away = incidents.hidden(data.rows[k]) ? Infinity : Math.abs((at ?? Infinity) - position);
     if (away < distance) [best, distance] = [k, away];
   });
   return best;

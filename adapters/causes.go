@@ -1,0 +1,130 @@
+package adapters
+
+import (
+	"bytes"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/ingest/lazy"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// phrase is how some runtime words the error of a connection.
+type phrase struct {
+	cause spec.Cause
+	text  string // as it stands in a line, from its second letter on if the case of the first one varies
+	words string // for a report; empty if the error goes on, and is quoted up to its end
+	plain bool   // it is so common that it counts only in a line which is known to be about a peer
+}
+
+// phrases are those of Go, Java, Erlang, Rust and the C library. The first that a line has counts, so the vague ones come last.
+var phrases = []phrase{
+	{cause: spec.PortInUse, text: "ddress already in use", words: "address already in use"},
+	{cause: spec.PortInUse, text: "eaddrinuse", words: "address already in use"},
+
+	{cause: spec.BadTLS, text: "x509: "},
+	{cause: spec.BadTLS, text: "tls: bad certificate", words: "bad certificate"},
+	{cause: spec.BadTLS, text: "tls: unknown certificate"},
+	{cause: spec.BadTLS, text: "tls: expired certificate", words: "expired certificate"},
+	{cause: spec.BadTLS, text: "tls: certificate required", words: "certificate required"},
+	{cause: spec.BadTLS, text: "tls: first record does not look"},
+	{cause: spec.BadTLS, text: "ertificate verify failed", words: "certificate verify failed"},
+	{cause: spec.BadTLS, text: "PKIX path "},
+	{cause: spec.BadTLS, text: "SSL handshake failed", words: "SSL handshake failed"},
+	{cause: spec.BadTLS, text: "SSLHandshakeException", words: "SSL handshake failed"},
+
+	{cause: spec.UnknownHost, text: "no such host", words: "no such host"},
+	{cause: spec.UnknownHost, text: "UnknownHostException", words: "unknown host"},
+	{cause: spec.UnknownHost, text: "UnresolvedAddressException", words: "unresolved address"},
+	{cause: spec.UnknownHost, text: "ame or service not known", words: "name or service not known"},
+	{cause: spec.UnknownHost, text: "failure in name resolution", words: "failure in name resolution"},
+	{cause: spec.UnknownHost, text: "Host not found", words: "host not found"},
+	{cause: spec.UnknownHost, text: "Could not find address for", words: "could not find the address", plain: true},
+	{cause: spec.UnknownHost, text: "nxdomain", words: "nxdomain"},
+
+	{cause: spec.Refused, text: "onnection refused", words: "connection refused"},
+	{cause: spec.Refused, text: "econnrefused", words: "connection refused"},
+	{cause: spec.Refused, text: "actively refused it", words: "connection refused"},
+
+	{cause: spec.NoRoute, text: "o route to host", words: "no route to host"},
+	{cause: spec.NoRoute, text: "etwork is unreachable", words: "network is unreachable"},
+	{cause: spec.NoRoute, text: "ehostunreach", words: "no route to host"},
+	{cause: spec.NoRoute, text: "Host is down", words: "host is down"},
+
+	{cause: spec.TimedOut, text: "i/o timeout", words: "i/o timeout"},
+	{cause: spec.TimedOut, text: "onnection timed out", words: "connection timed out"},
+	{cause: spec.TimedOut, text: "onnect timed out", words: "connect timed out"},
+	{cause: spec.TimedOut, text: "deadline exceeded", words: "deadline exceeded", plain: true},
+	{cause: spec.TimedOut, text: "timed out", words: "timed out", plain: true},
+	{cause: spec.TimedOut, text: "net_tick_timeout", words: "net tick timeout", plain: true},
+	{cause: spec.TimedOut, text: "request timeout", words: "request timeout", plain: true},
+	{cause: spec.TimedOut, text: "time limit", words: "timed out", plain: true},
+	{cause: spec.TimedOut, text: "no response within", words: "no response", plain: true},
+
+	{cause: spec.Closed, text: "onnection reset", words: "connection reset", plain: true},
+	{cause: spec.Closed, text: "roken pipe", words: "broken pipe", plain: true},
+	{cause: spec.Closed, text: "connection_closed", words: "connection closed", plain: true},
+	{cause: spec.Closed, text: "EOF", words: "connection closed", plain: true},
+}
+
+// connectionErrors finds the phrases in lines that nothing else knows.
+var connectionErrors = func() (all []trouble) {
+	for _, p := range phrases {
+		if !p.plain {
+			all = append(all, troubleKind(spec.Because, p.text, ``))
+		}
+	}
+	return all
+}()
+
+// ReadCause completes a note about a failed connection or a fatal error: it adds the cause that the line names, in the
+// error's own words, and the host if the note has no peer. It leaves other notes as they are.
+func ReadCause(line []byte, n *spec.Note) {
+	if n.Cause != spec.NoCause || n.Kind != spec.CannotReach && n.Kind != spec.Because && n.Kind != spec.Dies {
+		return
+	}
+	n.Text = strings.TrimSpace(n.Text)
+	for _, p := range phrases {
+		at := bytes.Index(line, []byte(p.text))
+		if at < 0 || p.plain && n.Kind != spec.CannotReach {
+			continue
+		}
+		n.Cause = p.cause
+		quotesError := n.Text != "" && (n.Kind == spec.Dies || p.cause == spec.PortInUse)
+		if !quotesError {
+			n.Text = p.quote(line[at:])
+		}
+		if n.Kind == spec.Because {
+			n.Other = hostIn(line)
+		}
+		return
+	}
+}
+
+// quote returns the words of an error that begins a text.
+func (p *phrase) quote(text []byte) string {
+	if p.words != "" {
+		return p.words
+	}
+	if end := bytes.IndexAny(text, `"\)`); end > 0 {
+		text = text[:end]
+	}
+	return clipped(strings.TrimSpace(string(text)))
+}
+
+// hostPatterns find the other end of a connection, the most certain first.
+var hostPatterns = []lazy.Regexp{
+	lazy.MustCompile(`lookup ([\w.-]+)(?: on \S+)?: `),
+	lazy.MustCompile(`UnknownHostException: (?:[^:]*resolve '?)?([\w.-]+)`),
+	lazy.MustCompile(`(?:dial|read|write) (?:tcp|udp)\d? (?:\S+->)?(\S+?:\d+): `),
+	lazy.MustCompile(`(?i)\b(?:to|address|connect|peer|host|target|refused:)[ =:"]+(?:[\w.-]*/)?((?:[a-z][\w.-]*|\d+\.\d+\.\d+\.\d+|\[[0-9a-f:]+\]):\d{2,5})\b`),
+}
+
+// hostIn returns the host or address that an error is about, or "".
+func hostIn(line []byte) string {
+	for _, pattern := range hostPatterns {
+		if m := pattern().FindSubmatch(line); m != nil {
+			return string(m[1])
+		}
+	}
+	return ""
+}

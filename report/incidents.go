@@ -1,0 +1,115 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tracecheck/tracecheck/story"
+)
+
+// Of many incidents a summary shows the first few, which may be the cause of the rest, and the last few.
+const firstIncidents, lastIncidents = 5, 7
+
+// incidents returns the incidents that the summary shows.
+func (r *Report) incidents() (accidents, others []entry) {
+	worst := r.worst()
+	for _, i := range r.Story.Incidents {
+		e := entry{story.Sentence{Text: i.Text, At: i.From}, i}
+		switch {
+		case i.Kind.Accident():
+			accidents = append(accidents, e)
+		case worst == nil || worst.Ref != i.From.Ref: // an alarm is quoted already
+			others = append(others, e)
+		}
+	}
+	return ends(accidents), ends(others)
+}
+
+// ends leaves out the middle of a long list.
+func ends(all []entry) []entry {
+	if len(all) <= firstIncidents+lastIncidents {
+		return all
+	}
+	return slices.Delete(all, firstIncidents, len(all)-lastIncidents)
+}
+
+// tally counts the incidents by server and kind, if the summary cannot show them all.
+func (r *Report) tally() []story.Sentence {
+	accidents, others := r.incidents()
+	all := r.Story.Incidents
+	if len(all) <= firstIncidents+lastIncidents || len(accidents)+len(others) == len(all) {
+		return nil
+	}
+	var gists []string
+	count := make(map[string]uint64)
+	for _, i := range all {
+		if count[i.Gist()] == 0 {
+			gists = append(gists, i.Gist())
+		}
+		count[i.Gist()]++
+	}
+	slices.SortStableFunc(gists, func(a, b string) int { return int(count[b]) - int(count[a]) })
+	const most = 6
+	var parts []string
+	for _, gist := range gists[:min(len(gists), most)] {
+		parts = append(parts, gist+" "+times(count[gist]))
+	}
+	if len(gists) > most {
+		parts = append(parts, "more")
+	}
+	text := fmt.Sprintf("There are %s: %s. Here are the first and the last; -o markdown lists all.", plural(uint64(len(all)), "incident"), list(parts))
+	return []story.Sentence{{Text: text}}
+}
+
+func times(n uint64) string {
+	if n == 1 {
+		return "once"
+	}
+	return plural(n, "time")
+}
+
+// clues lists the lines that show an incident: "n2.log:41 connection refused", "n1.log:88 starts". There is at least one.
+func (r *Report) clues(i *story.Incident) (parts []string) {
+	for _, clue := range i.Evidence {
+		parts = append(parts, r.at(r.Place(clue.Ref))+" "+clue.Text)
+	}
+	return parts
+}
+
+// accident says in a few words what the first accident was; it is empty if there was none.
+func (r *Report) accident() string {
+	if r.Story == nil {
+		return ""
+	}
+	if k := slices.IndexFunc(r.Story.Incidents, func(i *story.Incident) bool { return i.Kind.Accident() }); k >= 0 {
+		return r.Story.Incidents[k].Gist()
+	}
+	return ""
+}
+
+// Forced reports whether an operator forced a new cluster, which may have given up entries.
+func (r *Report) Forced() bool {
+	return r.Story != nil && slices.ContainsFunc(r.Story.Incidents, func(i *story.Incident) bool { return i.Kind == story.Forced })
+}
+
+// ofProgram names the system that wrote the logs: " of Nomad". It is empty if that is not known.
+func (r *Report) ofProgram() string {
+	if r.Story == nil || r.Story.Program == "" {
+		return ""
+	}
+	return " of " + r.Story.Program
+}
+
+// period says which time the logs of a cluster cover: ", 21:33:24 to 21:34:34". It is empty for other traces.
+func (r *Report) period() string {
+	if r.Story == nil || !r.Story.First.Known() || r.Story.Skewed {
+		return ""
+	}
+	first, last := time.Unix(0, r.Story.First.Time).UTC(), time.Unix(0, r.Story.Last.Time).UTC()
+	layout := "15:04:05"
+	if first.YearDay() != last.YearDay() {
+		layout = "Jan 02 15:04"
+	}
+	return ", " + first.Format(layout) + " to " + last.Format(layout)
+}

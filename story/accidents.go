@@ -1,0 +1,153 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// accidents finds the starts of a server with less data than it had, and the forced ones.
+func (q *inquiry) accidents(s *server) {
+	all := s.split()
+	var had *event // an earlier line that shows its data
+	for k, l := range all {
+		if forced := l.find(wasForced); forced != nil {
+			q.forced(s, forced)
+		}
+		if l.start != nil {
+			had = cmp.Or(had, s.reached.between(0, l.start.Time-int64(early)).first())
+		}
+		empty, asMember := l.find(foundNoData), l.find(foundNoDataAsMember)
+		switch {
+		case asMember != nil:
+			q.wiped(s, asMember, had)
+		case empty != nil && had != nil && l.start != nil && !s.removedBefore(l.start):
+			q.wiped(s, empty, had)
+		case empty == nil && l.start != nil:
+			q.oldCopy(s, all[k-1], l)
+		}
+		if empty != nil || asMember != nil {
+			had = nil
+		}
+		had = cmp.Or(had, l.find(heldData), l.find(heardOthers))
+	}
+}
+
+// removedBefore reports whether a server was no member when it started. It is then meant to start empty.
+func (s *server) removedBefore(start *event) bool {
+	changes := s.members.between(start.proof.Time-int64(joining), start.Time)
+	return slices.ContainsFunc(changes, func(e *event) bool { return e.kind == removed })
+}
+
+func (q *inquiry) wiped(s *server, empty, had *event) {
+	if empty.kind == foundNoDataAsMember && had == nil && empty.group != nil && q.groups > 1 {
+		return // it may have been down when this one group was made
+	}
+	i := q.open(Wiped, s, empty.Place)
+	i.predicate = "came back without its data: it has forgotten its log and its votes"
+	i.Next = "do not let it vote: remove " + subject(s.name) + " from the cluster, and add it again as a new member"
+	if had != nil {
+		i.cite(had.Place, "takes part")
+	}
+	i.cite(empty.Place, "starts empty")
+}
+
+// oldCopy looks for a sign that a life began with less than the server had made durable before it.
+func (q *inquiry) oldCopy(s *server, before, l *life) {
+	what, clues := q.lowerTerm(s, before, l)
+	if what == "" {
+		what, clues = shorterLog(s, l)
+	}
+	if what == "" {
+		return
+	}
+	i := q.open(OldCopy, s, l.start.Place)
+	i.predicate = "came back with an old copy of its disk: " + what
+	i.Next = "stop writing, and copy the data folders of all servers; tracecheck survivors says which entries each one has. " +
+		"If nobody restored a backup, the disk has lost what was written to it"
+	i.Evidence = clues
+}
+
+// lowerTerm says how a life began in a lower term than the server's own log, or that of a leader, has shown for it.
+func (q *inquiry) lowerTerm(s *server, before, l *life) (what string, clues []Clue) {
+	now := l.find(termFell)
+	if n := len(before.events); now == nil && n > 0 && before.events[n-1].kind == termFell && l.start.kind == raftStarted {
+		now = before.events[n-1] // some say which term they follow in before they say that they start
+	}
+	var had Place
+	var term uint64
+	if now != nil && now.proof.Time <= l.start.Time+int64(early) && (!now.unsure || span(l.start.proof.Time-now.proof.Time) >= second) {
+		had = now.proof
+		term = now.note.Of
+	} else {
+		now = l.find(showedTerm)
+		accepted, o := s.lastAccepted(l.start.Time)
+		if now == nil || o == nil || o.group != now.group || storedTerm(now.note.Term, now.campaigns) >= o.from.note.Term {
+			return "", nil
+		}
+		had = accepted.Place
+		term = o.from.note.Term
+	}
+	does := "is in"
+	if now.campaigns {
+		does = "campaigns for"
+	}
+	what = fmt.Sprintf("it had reached %s %d, and now %s %s %d", q.word, term, does, q.word, now.note.Term)
+	return what, []Clue{{had, fmt.Sprintf("%s %d", q.word, term)}, {now.Place, fmt.Sprintf("%s %d", q.word, now.note.Term)}}
+}
+
+// lastAccepted returns the last line before an instant which shows that the server took entries from a leader, and the
+// office of that leader. Both are nil if there is none.
+func (s *server) lastAccepted(t int64) (*event, *office) {
+	for _, e := range slices.Backward(s.reached.between(0, t)) {
+		k := slices.IndexFunc(e.by.offices, func(o *office) bool { return o.heldAt(e.Time) })
+		if e.note.Kind == spec.Replicates && k >= 0 {
+			return e, e.by.offices[k]
+		}
+	}
+	return nil, nil
+}
+
+// shorterLog says how a life began without entries that the server had acknowledged.
+func shorterLog(s *server, l *life) (what string, clues []Clue) {
+	if lost := l.find(logLost); lost != nil && (l.start.kind == raftStarted || l.find(raftStarted) != nil) {
+		return "it lacks entries that it had acknowledged", []Clue{{l.start.Place, "starts"}, {lost.Place, "says so"}}
+	}
+	lacks := l.find(lackedEntry)
+	accepted, o := s.lastAccepted(l.start.Time)
+	if lacks == nil || o == nil || lacks.note.Has >= lacks.note.Of {
+		return "", nil
+	}
+	// A new leader, or one that has added the server anew, only guesses where its log ends.
+	sameLeader := o.heldAt(lacks.Time+int64(early)) && o.leader.runsAt(accepted.Time, lacks.Time)
+	if !sameLeader || len(s.members.between(accepted.Time, lacks.Time+int64(early))) > 0 {
+		return "", nil
+	}
+	what = fmt.Sprintf("its log ends at entry %s, and it had acknowledged entry %s", thousands(int(lacks.note.Has)), thousands(int(lacks.note.Of)))
+	return what, []Clue{{accepted.Place, "accepts entries"}, {lacks.Place, "lacks them"}}
+}
+
+func (q *inquiry) forced(s *server, e *event) {
+	i := q.open(Forced, s, e.Place)
+	i.predicate = "was forced into a new cluster" + aside(e.note.Text) + ". What only the others had is left behind"
+	i.Next = "keep the old members stopped, and copy their data folders: tracecheck survivors says which entries only they have"
+	i.cite(e.Place, "is forced")
+	for _, o := range q.offices {
+		if o.leader != s && o.heldAt(e.Time) && o.leader.ranAt(e.Time) {
+			i.predicate += fmt.Sprintf(", and %s still led the old cluster: both may have taken writes", subject(o.leader.name))
+			i.cite(o.from.Place, "leads the old cluster")
+			return
+		}
+	}
+}
+
+// ranAt reports whether the log of a server shows that one process ran before an instant and after it.
+func (s *server) ranAt(t int64) bool {
+	k := slices.IndexFunc(s.own, func(e *event) bool { return e.Time > t })
+	if k <= 0 || s.own[k].starts() {
+		return false
+	}
+	return s.own[k-1].kind != saidGoodbye && s.own[k-1].kind != died
+}

@@ -1,0 +1,119 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// This file has the incidents that single lines state: removed members, slow disks and wrong settings.
+
+// removals finds when a server was taken out of the cluster. Each member logs that, and again after each start.
+func (q *inquiry) removals(s *server) {
+	s.members = slices.DeleteFunc(s.members, (*event).replayed)
+	var open *Incident
+	for _, e := range s.members {
+		switch {
+		case e.kind == removed && open == nil:
+			open = q.open(Removed, s, e.Place)
+			open.predicate = "was removed from the cluster"
+			open.Next = tolerance(e.note.Of)
+			open.cite(e.Place, "removes it")
+		case e.kind == added && open != nil:
+			open.To = e.Place
+			open.predicate += ", and added again" + clockAt("at", e.Place, open.From)
+			open.cite(e.Place, "adds it")
+			open = nil
+		}
+	}
+}
+
+// tolerance says how many faults a cluster can bear. voters is 0 if their number is not known.
+func tolerance(voters uint64) string {
+	switch {
+	case voters == 0:
+		return "count the voters that are left: two survive no fault, and three or four survive one"
+	case voters < 3:
+		return fmt.Sprintf("with %s, the cluster survives no further fault: add a voter", count(int(voters), "voter"))
+	}
+	return fmt.Sprintf("with %d voters, the cluster survives %s", voters, count(int(voters-1)/2, "further fault"))
+}
+
+// episodes divides a server's events of one kind where they pause for longer than some time.
+func (s *server) episodes(kind signKind, pause span) (all []events) {
+	for _, e := range s.own {
+		if e.kind != kind {
+			continue
+		}
+		if n := len(all); n > 0 && span(e.Time-all[n-1].last().Time) <= pause {
+			all[n-1] = append(all[n-1], e)
+		} else {
+			all = append(all, events{e})
+		}
+	}
+	return all
+}
+
+// last returns the last line of events that are not empty.
+func (all events) last() Place { return all[len(all)-1].last }
+
+func (q *inquiry) slowDisks(s *server) {
+	for _, episode := range s.episodes(diskWasSlow, 10*minute) {
+		longest := slices.MaxFunc(episode, func(a, b *event) int { return cmp.Compare(a.note.Took, b.note.Took) })
+		i := q.open(SlowDisk, s, episode[0].Place)
+		i.close(episode.last())
+		took := "long"
+		if longest.note.Took > 0 {
+			took = span(longest.note.Took).String()
+		}
+		i.predicate = "waited " + took + " for its disk"
+		if i.To.Ref != i.From.Ref {
+			i.predicate = "waited for its disk again and again" + clockAt("until", i.To, i.From) + ", once for " + took
+		}
+		i.Next = "find out what else writes to the disk of " + subject(s.name) + ", and measure how long its fsync takes"
+		i.cite(longest.Place, "says so")
+	}
+}
+
+// settingAdvice is the next step for each cause that names a setting.
+var settingAdvice = map[spec.Cause]string{
+	spec.UnknownHost:   "check that name in the list of peers, and in DNS. In Kubernetes, a pod that is not running has no name",
+	spec.BadTLS:        "check the certificates of both ends: their dates, their names, and who signed them",
+	spec.PortInUse:     "find the process that listens on that port, which may be an older one of the same server",
+	spec.OtherCluster:  "compare the cluster ids: one server was set up anew, or has the data folder of another cluster",
+	spec.WithoutVoters: "check the list of voters in its configuration, and how its storage was formatted",
+}
+
+// settings finds the errors that name a setting: those of a server about itself, and those of others about it.
+func (q *inquiry) settings(s *server) {
+	told := make(map[spec.Cause]*Incident)
+	for _, e := range s.own {
+		if e.kind != settingWrong {
+			continue
+		}
+		// A new member knows no voters until it has found the leader.
+		if e.note.Cause == spec.WithoutVoters && (s.contact(e.Time) != nil || q.ledAfter(e.Time)) {
+			continue
+		}
+		if i := told[e.note.Cause]; i != nil && span(e.Time-i.settled) <= 10*minute {
+			i.settled = e.last.Time + int64(settling)
+			continue
+		}
+		i := q.open(Misconfigured, s, e.Place)
+		i.predicate = fill(&e.note, e.peer)
+		i.Next = cmp.Or(settingAdvice[e.note.Cause], "compare its configuration with that of the other servers")
+		i.cite(e.Place, "says so")
+		told[e.note.Cause] = i
+	}
+}
+
+// fill puts the other server into the text of a note.
+func fill(n *spec.Note, peer *server) string {
+	name := "another server"
+	if peer != nil {
+		name = subject(peer.name)
+	}
+	return expand(n, name)
+}

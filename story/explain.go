@@ -1,0 +1,166 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// explain adds to the story what an inquiry has found.
+func (s *Story) explain(q *inquiry) {
+	s.Incidents = q.incidents
+	s.Outages = q.outages
+	s.headline = q.headline()
+	for _, server := range q.servers {
+		for _, e := range server.own {
+			if e.kind == started {
+				s.Program = cmp.Or(s.Program, e.note.Text)
+			}
+		}
+		for _, birth := range server.births {
+			if birth.from == 0 && len(q.offices) > 0 {
+				s.born = max(s.born, birth.to, q.offices[0].from.Time+int64(preamble))
+			}
+		}
+		if p := server.log; p != nil && p.log != "" && p.first.Known() {
+			if !s.First.Known() || p.first.Time < s.First.Time {
+				s.First = p.first
+			}
+			if p.last.Time > s.Last.Time {
+				s.Last = p.last
+			}
+		}
+	}
+	for _, part := range s.Parts {
+		part.born = s.born
+	}
+	s.measure()
+}
+
+// headline says how often a leader was lost, and who led last. It is empty if none was lost.
+func (q *inquiry) headline() string {
+	lost, leaderless := 0, 0
+	shutDown := q.shutDown()
+	for _, o := range q.offices {
+		if shutDown && o.lostTo != nil && !o.lostTo.To.Known() {
+			continue
+		}
+		if o.lostTo != nil || o.outage {
+			lost++
+		}
+		if o.outage && o.next == nil {
+			leaderless++
+		}
+	}
+	if lost == 0 {
+		return ""
+	}
+	if shutDown && q.groups == 1 {
+		return "The leader was lost " + times(lost) + ". At the end, the servers were told to stop."
+	}
+	if q.groups > 1 {
+		text := fmt.Sprintf("A leader was lost %s, in %s.", times(lost), count(q.groups, "group"))
+		if leaderless > 0 {
+			text += fmt.Sprintf(" No later leader is seen in %d of them.", leaderless)
+		}
+		return text
+	}
+	text := "The leader was lost " + times(lost) + ". "
+	last := q.offices[len(q.offices)-1]
+	switch {
+	case leaderless > 0:
+		return text + "No leader is seen" + cmp.Or(clockAt("after", q.outages[len(q.outages)-1].From, Place{Time: q.end}), " after that") + "."
+	case last.from.note.Term == 0:
+		return text + fmt.Sprintf("The last leader seen is %s.", subject(last.leader.name))
+	}
+	return text + fmt.Sprintf("The last leader seen is %s (%s %d).", subject(last.leader.name), q.word, last.from.note.Term)
+}
+
+// shutDown reports whether the logs of several servers all end with a goodbye.
+func (q *inquiry) shutDown() bool {
+	stopped := 0
+	for _, s := range q.servers {
+		if len(s.own) == 0 {
+			continue
+		}
+		if !slices.ContainsFunc(s.absences, func(i *Incident) bool { return i.Kind == Shutdown && !i.To.Known() }) {
+			return false
+		}
+		stopped++
+	}
+	return stopped > 1
+}
+
+// maxRemarks is how many sentences the head has beside the headline and the incidents.
+const maxRemarks = 3
+
+// besideIncidents is the head of a story that has incidents: the headline, and what they do not explain.
+func (s *Story) besideIncidents() (head []Sentence) {
+	rest := s.unexplained(s)
+	if s.headline != "" {
+		head = []Sentence{{Text: s.headline}}
+	} else if leaders := rest.whoLed(); len(leaders) > 0 {
+		head = []Sentence{{Text: leaders[0].Text}}
+	}
+	var remarks []Sentence
+	switch {
+	case len(s.Parts) > 0:
+		remarks = alike(slices.DeleteFunc(rest.Parts, func(p *Story) bool { return p.Unclear }))
+	case !s.Unclear:
+		remarks = slices.Concat(rest.worstStorms(), s.unexplainedChanges())
+		remarks = append(remarks, rest.reasons(remarks)...)
+		remarks = append(remarks, rest.complaints(maxRemarks)...)
+	}
+	remarks = remarks[:min(len(remarks), maxRemarks)]
+	slices.SortStableFunc(remarks, func(a, b Sentence) int { return s.Compare(a.At, b.At) })
+	return append(head, remarks...)
+}
+
+// whoLed returns the sentences about the leaders of one group or of several.
+func (s *Story) whoLed() []Sentence {
+	switch {
+	case len(s.Parts) > 0:
+		clear := slices.DeleteFunc(slices.Clone(s.Parts), func(p *Story) bool { return p.Unclear })
+		return slices.Concat(elected(clear), followed(clear))
+	case s.Unclear:
+		return nil
+	}
+	head, _ := s.leaders()
+	return head
+}
+
+// unexplained returns a copy of a story, or of one of its parts, without the moments that follow from an incident.
+func (s *Story) unexplained(part *Story) *Story {
+	rest := *part
+	rest.Moments = slices.DeleteFunc(slices.Clone(part.Moments), func(m *Moment) bool {
+		harmless := m.Kind == Troubled && weight(m) == 0
+		wentOn := m.Kind == Troubled && m.Time <= s.born && s.During(m.Complaint.Until) != nil // from the first start into an incident
+		return harmless || wentOn || s.Consequence(m) || part.teething(m)
+	})
+	rest.Parts = nil
+	for _, p := range part.Parts {
+		rest.Parts = append(rest.Parts, s.unexplained(p))
+	}
+	return &rest
+}
+
+// teething reports whether a moment is a complaint of a new cluster that ended when the cluster was complete.
+func (s *Story) teething(m *Moment) bool {
+	return m.Kind == Troubled && m.Time != 0 && m.Complaint.Until.Time <= s.born
+}
+
+// unexplainedChanges describes the changes of leader during no incident.
+func (s *Story) unexplainedChanges() (changes []Sentence) {
+	for k := 1; k < len(s.Reigns); k++ {
+		at := s.Reigns[k].begun()
+		if text := s.change(s.Reigns[k-1], s.Reigns[k]); text != "" && s.During(at) == nil && !s.endsOutage(s.Reigns[k]) {
+			changes = append(changes, Sentence{text, at})
+		}
+	}
+	return changes
+}
+
+// endsOutage reports whether a reign ends an outage that incidents explain.
+func (s *Story) endsOutage(r *Reign) bool {
+	return slices.ContainsFunc(s.Outages, func(o Outage) bool { return o.To.Ref == r.Seen.Ref && len(o.Incidents) > 0 })
+}

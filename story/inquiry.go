@@ -1,0 +1,330 @@
+package story
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"sort"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// inquiry finds the incidents in a journal. It goes from the certain to the vague: what a server's own log says, then
+// pauses, then partitions. Each incident explains some complaints, and only the rest can show another one.
+type inquiry struct {
+	word    string    // "term" or "epoch"
+	servers []*server // in order of appearance
+	named   map[string]*server
+	offices []*office // by time
+	groups  int       // how many have had a leader
+	end     int64     // the time of the last line
+
+	incidents []*Incident
+	outages   []Outage
+}
+
+// server is all that the journal has on one server. Its lists are sorted by time.
+type server struct {
+	name string
+	log  *process // nil if it has none, or shares one with others
+	own  []*event // in the order of its log, which settles the order of equal times
+
+	lost, reached events // what others say of it
+	alone, heard  events // what it says of itself
+	complaints    events // what it says of others
+	errors        events // errors of connections to its host
+	members       events // when it was removed and added
+	offices       []*office
+
+	absences []*Incident
+	births   []stretch // when it was new to the cluster, so that nobody could reach it yet
+}
+
+// event is a sign with its names resolved.
+type event struct {
+	*sign
+	by, peer *server // peer is nil if there is none
+}
+
+type events []*event
+
+// starts reports whether a process or its Raft starts with the event.
+func (e *event) starts() bool { return e.kind == started || e.kind == raftStarted }
+
+// stretch is a time from one instant to another, in nanoseconds since 1970.
+type stretch struct{ from, to int64 }
+
+const forever = math.MaxInt64 / 2
+
+const (
+	// early is how long before the first line of an incident its consequences may be logged. Clocks differ a little,
+	// and some lines have only whole seconds.
+	early = 3 * second / 2
+
+	// settling is how long after the end of an incident its consequences may still be logged.
+	settling = 6 * second
+)
+
+// after returns the events that begin at an instant or later.
+func (all events) after(t int64) events {
+	return all[sort.Search(len(all), func(i int) bool { return all[i].Time >= t }):]
+}
+
+// between returns the events that begin in a stretch.
+func (all events) between(from, to int64) events {
+	all = all.after(from)
+	return all[:len(all)-len(all.after(to+1))]
+}
+
+// first returns the first event, or nil.
+func (all events) first() *event {
+	if len(all) == 0 {
+		return nil
+	}
+	return all[0]
+}
+
+// inquire finds the incidents so far. If the clocks are skewed, it compares no times of different logs.
+func (w *Watch) inquire(skewed bool) *inquiry {
+	q := &inquiry{word: "term", named: make(map[string]*server)}
+	if w.group != nil && w.group.Protocol != nil {
+		q.word = "epoch"
+	}
+	q.gather(w)
+	for _, s := range q.servers {
+		q.lives(s)
+		q.accidents(s)
+		q.removals(s)
+		q.slowDisks(s)
+	}
+	if !skewed {
+		q.successions()
+		for _, find := range []func(*server){q.pauses, q.partitions, q.unreached} {
+			for _, s := range q.servers {
+				find(s)
+			}
+		}
+	}
+	for _, s := range q.servers {
+		q.settings(s)
+	}
+	slices.SortStableFunc(q.incidents, func(a, b *Incident) int { return cmp.Compare(a.From.Time, b.From.Time) })
+	if !skewed {
+		q.findOutages()
+	}
+	for _, i := range q.incidents {
+		q.tell(i, skewed)
+	}
+	return q
+}
+
+// gather sorts the signs by server.
+func (q *inquiry) gather(w *Watch) {
+	shared := w.sharedLog()
+	for _, p := range w.journal.logs {
+		q.end = max(q.end, p.last.Time)
+		if !shared {
+			q.server(w.nameOfLog(p)).log = p
+		}
+	}
+	var terms events
+	for _, s := range w.journal.signs {
+		if s == s.log.untimed && s.Time != 0 { // only the next line will say when it was
+			continue
+		}
+		e := &event{sign: s}
+		if shared {
+			e.by = q.server(w.label(s.by))
+		} else {
+			e.by = q.server(w.nameOfLog(s.log))
+		}
+		if s.kind == namedError || w.Merged && !w.knows(s.peer) { // it may be a client, or a server under a name that no line explains
+			e.peer = q.named[w.label(s.peer)]
+		} else {
+			e.peer = q.server(w.label(s.peer))
+		}
+		if s.kind == tookOffice || s.kind == leftOffice {
+			terms = append(terms, e)
+		}
+		if e.by != nil {
+			e.file()
+		}
+	}
+	for _, s := range q.servers {
+		for _, list := range []events{s.lost, s.reached, s.alone, s.heard, s.complaints, s.errors, s.members} {
+			list.sort()
+		}
+	}
+	terms.sort()
+	q.findOffices(terms)
+}
+
+func (all events) sort() {
+	slices.SortStableFunc(all, func(a, b *event) int { return cmp.Compare(a.Time, b.Time) })
+}
+
+// file puts an event into the lists of the servers that it is about.
+func (e *event) file() {
+	by, peer := e.by, e.peer
+	by.own = append(by.own, e)
+	other := peer != nil && peer != by
+	switch {
+	case e.kind == wasAlone:
+		by.alone = append(by.alone, e)
+	case e.kind == heardOthers:
+		by.heard = append(by.heard, e)
+	case e.kind == removed || e.kind == added:
+		member := cmp.Or(peer, by)
+		member.members = append(member.members, e)
+	case e.kind == lostPeer && other:
+		peer.lost = append(peer.lost, e)
+		by.complaints = append(by.complaints, e)
+	case e.kind == reachedPeer && other:
+		peer.reached = append(peer.reached, e)
+		by.heard = append(by.heard, e)
+	case e.kind == namedError && other:
+		peer.errors = append(peer.errors, e)
+	}
+}
+
+// server returns the server of a name, or nil for an empty one.
+func (q *inquiry) server(name string) *server {
+	if name != "" && q.named[name] == nil {
+		q.named[name] = &server{name: name}
+		q.servers = append(q.servers, q.named[name])
+	}
+	return q.named[name]
+}
+
+// sharedLog reports whether several servers write the only log. Then a line that names no server says nothing.
+func (w *Watch) sharedLog() bool {
+	if w.Merged {
+		return false
+	}
+	for _, part := range append([]*Watch{w}, w.others...) {
+		if part != nil && part.writers() > 1 {
+			return true
+		}
+	}
+	return false
+}
+
+// writers counts the servers that have written lines of a group.
+func (w *Watch) writers() int {
+	names := make(map[string]bool)
+	for _, l := range w.lanes {
+		if l != nil && (l.lines > 0 || l.spoke) {
+			names[w.label(who{group: w.group, id: l.ID})] = true
+		}
+	}
+	return len(names)
+}
+
+// unnamedServer is what sentences call the writer of a log that never names it.
+const unnamedServer = "this server"
+
+// nameOfLog returns the name of the server that writes a log.
+func (w *Watch) nameOfLog(p *process) string {
+	return cmp.Or(w.label(p.self), w.label(who{name: p.log}), unnamedServer)
+}
+
+// label returns the name by which an operator knows a server. A text that no group knows is its own label.
+func (w *Watch) label(x who) string {
+	switch {
+	case x.id == spec.Nil && x.name != "" && w.Groups != nil:
+		return w.Groups.Label(x.name)
+	case x.id == spec.Nil:
+		return x.name
+	case w.File != "" && x.group.Label(x.id) == w.File:
+		return unnamedServer
+	}
+	return x.group.Label(x.id)
+}
+
+// knows reports whether a name is that of a server, as far as the lines say.
+func (w *Watch) knows(x who) bool {
+	if x.id != spec.Nil || w.Groups == nil {
+		return x.id != spec.Nil
+	}
+	const few = 4 // all groups of a trace know the same servers, and there may be thousands
+	groups := w.Groups.List[:min(len(w.Groups.List), few)]
+	return w.Groups.Label(x.name) != x.name || slices.ContainsFunc(groups, func(g *spec.Group) bool { return g.Find(x.name) != spec.Nil })
+}
+
+// open adds an incident that begins at a line and has no known end yet.
+func (q *inquiry) open(kind IncidentKind, s *server, from Place) *Incident {
+	i := &Incident{Kind: kind, Server: s.name, From: from, settled: from.Time + int64(settling)}
+	if kind.absence() {
+		i.settled = forever
+		at := sort.Search(len(s.absences), func(k int) bool { return s.absences[k].From.Time > from.Time })
+		s.absences = slices.Insert(s.absences, at, i)
+	}
+	q.incidents = append(q.incidents, i)
+	return i
+}
+
+// close gives an incident its end.
+func (i *Incident) close(to Place) {
+	i.To = to
+	i.settled = to.Time + int64(settling)
+}
+
+// absentAt returns the absence of which a line of that time may be a consequence, or nil.
+func (s *server) absentAt(t int64) *Incident {
+	n := sort.Search(len(s.absences), func(k int) bool { return s.absences[k].From.Time-int64(early) > t })
+	for _, i := range slices.Backward(s.absences[max(0, n-2):n]) { // a crash may fall into a partition
+		if i.covers(t) {
+			return i
+		}
+	}
+	return nil
+}
+
+// away reports whether it is known why a server was out of reach at some time, or up to lag before it.
+func (s *server) away(t int64, lag span) bool {
+	if i := s.absentAt(t); i != nil && (!i.To.Known() || t <= i.settled-int64(settling-lag)) {
+		return true
+	}
+	if slices.ContainsFunc(s.births, func(b stretch) bool { return b.from <= t && t <= b.to }) {
+		return true
+	}
+	changes := s.members.between(0, t+int64(early))
+	return len(changes) > 0 && changes[len(changes)-1].kind == removed
+}
+
+// prompt reports whether a complaint is about the present. Others report a timeout, and may come after the fault is over.
+func (e *event) prompt() bool {
+	return e.kind == tookOffice || e.note.Kind == spec.LosesLeader || e.note.Took > 0 && e.note.Within > 0
+}
+
+// explained reports whether an incident that is already known explains a complaint.
+func (e *event) explained() bool {
+	if !e.prompt() {
+		witnessLag := settling
+		if i := e.by.absentAt(e.Time); i != nil && (i.Kind == Down || i.Kind == Shutdown) {
+			witnessLag = preamble // a new process has no old requests
+		}
+		return e.peer.away(e.Time, settling) || e.by.away(e.Time, witnessLag)
+	}
+	if e.kind == tookOffice { // whatever the new leader has been through, a majority has elected it
+		return e.peer.away(e.Time, 0)
+	}
+	return e.peer.away(e.Time, waking/2) || e.peer.away(e.Time-e.note.Took, 0) || e.by.away(e.Time, waking/2)
+}
+
+// runsAt reports whether the server's log has lines at an instant or before it, and at another or after it.
+func (s *server) runsAt(from, to int64) bool {
+	if s.log != nil {
+		return s.log.first.Time <= from && to <= s.log.last.Time
+	}
+	return len(s.own) > 0 && s.own[0].Time <= from && to <= s.own[len(s.own)-1].last.Time
+}
+
+// contact returns the first line from an instant on which shows that the server and another one hear each other, or nil.
+func (s *server) contact(t int64) *event {
+	heard, reached := s.heard.after(t).first(), s.reached.after(t).first()
+	if heard == nil || reached != nil && reached.Time < heard.Time {
+		return reached
+	}
+	return heard
+}

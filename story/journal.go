@@ -1,0 +1,305 @@
+package story
+
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// journal keeps what the logs say about their processes, whatever groups those serve. It only records.
+// [inquiry] draws the conclusions, and can do so at any time.
+type journal struct {
+	logs    []*process // in order of appearance
+	current *process   // of the current line
+	signs   []*sign    // in the order in which they were read
+
+	runs    map[run]*sign // the signs that a repeated line extends
+	trouble int64         // when a peer was last lost or a leader elected
+	changes uint64        // counts the lines that added something
+}
+
+// process is one log, which the processes of one server write one after the other.
+type process struct {
+	log  string // empty if the trace is a single stream
+	self who    // the server, once a line names it
+
+	first, last Place     // lines with a time. Of a single stream, only those that matter are timed
+	silences    []silence // in order; see [journal.keep]
+	rested      silence   // the longest recent one, which may lie before the first lines of a new process
+
+	latest  *sign    // its last sign
+	untimed *sign    // a start or goodbye whose line has no time, until the next line gives it one
+	lonely  spec.Ref // the last line in which it was alone
+	alone   bool     // it has had trouble, or has started, since it last heard from another server
+}
+
+// silence is the time between two lines of a log.
+type silence struct{ from, to Place }
+
+// who is a server as a line calls it: by an id in a group, or by any text.
+type who struct {
+	group *spec.Group
+	id    spec.ID
+	name  string
+}
+
+// signKind classifies a [sign].
+type signKind uint8
+
+const (
+	started     signKind = iota // a process starts
+	raftStarted                 // Raft starts in it, which may happen more than once
+	saidGoodbye
+	died
+	foundNoData
+	foundNoDataAsMember // and the line itself says that it had some
+	heldData            // it shows a term or a log
+	showedTerm          // the first line after a start that shows its term
+	lackedEntry         // see [spec.LacksEntry]
+	termFell            // note.Term is below note.Of, which the line in proof shows
+	logLost             // it says that it lacks entries which it had acknowledged
+	wasForced
+	removed
+	added
+	lostPeer    // the peer does not answer
+	reachedPeer // the peer answers, or has sent something
+	wasAlone    // it campaigns, or says that it has no leader or no majority
+	heardOthers // it has won, or has learned of a leader or a later term
+	tookOffice  // the peer leads the group
+	leftOffice
+	diskWasSlow
+	wasOverdue
+	settingWrong
+	namedError // a connection failed, but the line may be about a client or any other service
+)
+
+// sign is a line that says something about a process, or a run of such lines.
+type sign struct {
+	Place
+	last  Place // the last line of the run
+	kind  signKind
+	note  spec.Note
+	group *spec.Group // nil if it is about the whole process
+	proof Place       // started: the last line of the process before it; termFell: see there
+
+	log       *process
+	by, peer  who
+	since     int64 // when the series of such lines began
+	unsure    bool  // termFell: it may have ended before it wrote the higher term
+	campaigns bool  // termFell and showedTerm: it had the term before note.Term
+	guessed   bool  // the line has no time, and got that of the line before it
+}
+
+// run identifies the lines that one sign can stand for.
+type run struct {
+	log      *process
+	by, peer who
+	group    *spec.Group
+	kind     signKind
+	note     spec.NoteKind
+	cause    spec.Cause
+	watched  bool // see [spec.Note.Within]
+}
+
+const (
+	// minSilence is the shortest silence that is kept, and minRest the shortest that may separate two processes.
+	minSilence, minRest = 3 * second / 2, second / 2
+
+	// preamble is how long a new process takes to find its peers.
+	preamble = 2 * second
+
+	// quiet is how long complaints about one fault may pause. Many systems wait 10 s for an answer.
+	quiet = 12 * second
+
+	// detailed is for how long repeated lines are kept second by second. After that they are one run.
+	detailed = 2 * minute
+
+	// maxSilences bounds the silences of one log.
+	maxSilences = 1 << 12
+)
+
+// choose makes a log the current one.
+func (j *journal) choose(log string) *process {
+	if j.current != nil && j.current.log == log {
+		return j.current
+	}
+	i := slices.IndexFunc(j.logs, func(p *process) bool { return p.log == log })
+	if i < 0 {
+		i = len(j.logs)
+		j.logs = append(j.logs, &process{log: log, alone: true})
+	}
+	j.current = j.logs[i]
+	return j.current
+}
+
+// wrote records that the current log has lines from first to last, with no silence between them that matters.
+func (j *journal) wrote(first, last Place) {
+	p := j.current
+	if first.Time == 0 {
+		return
+	}
+	if p.untimed != nil {
+		p.untimed.Time = first.Time
+		p.untimed.last = p.untimed.Place
+		p.untimed = nil
+	}
+	if !p.first.Known() {
+		p.first = first
+		p.last = first
+	}
+	gap := silence{p.last, first}
+	if gap.length() >= minRest && (gap.length() > p.rested.length() || !p.justRested(first.Time)) {
+		p.rested = gap
+	}
+	if p.log != "" && gap.length() >= minSilence {
+		j.keep(gap)
+	}
+	if last.Time >= p.last.Time { // some lines have only whole seconds
+		p.last = last
+	}
+}
+
+func (s silence) length() span { return span(s.to.Time - s.from.Time) }
+
+// keep records a silence of the current log. If there are too many, those go during which nobody had trouble, and then the
+// short ones. The latest stay, because the other logs may not have been read that far.
+func (j *journal) keep(gap silence) {
+	p := j.current
+	p.silences = append(p.silences, gap)
+	if j.trouble >= gap.from.Time {
+		j.changes++
+	}
+	if len(p.silences) < maxSilences {
+		return
+	}
+	var troubles []int64
+	for _, s := range j.signs {
+		if s.kind == lostPeer || s.kind == tookOffice {
+			troubles = append(troubles, s.Time)
+		}
+	}
+	slices.Sort(troubles)
+	latest := p.silences[maxSilences*7/8].from.Time
+	for shortest := minSilence; len(p.silences) > maxSilences/2; shortest *= 2 {
+		p.silences = slices.DeleteFunc(p.silences, func(s silence) bool {
+			k, _ := slices.BinarySearch(troubles, s.from.Time)
+			calm := k == len(troubles) || troubles[k] > s.to.Time
+			return s.from.Time < latest && (calm || s.length() < shortest)
+		})
+	}
+}
+
+// add records a sign of the current log.
+func (j *journal) add(s *sign) {
+	p := j.current
+	s.log = p
+	if s.kind == started {
+		if p.latest != nil && p.latest.kind == started && s.Time != 0 && span(s.Time-p.latest.Time) < minRest {
+			return // a program may have two lines that could be its first
+		}
+		s.proof = p.lineBefore(s)
+	}
+	if s.Time == 0 {
+		s.Time = p.last.Time
+		s.guessed = true
+	}
+	if s.guessed && (s.kind == started || s.kind == saidGoodbye) {
+		p.untimed = s
+	}
+	s.last = s.Place
+	s.since = s.Time
+	j.changes++
+
+	switch s.kind {
+	case lostPeer, wasAlone:
+		p.alone = true
+		p.lonely = s.Ref
+		j.trouble = max(j.trouble, s.Time)
+	case tookOffice:
+		j.trouble = max(j.trouble, s.Time)
+	case started, raftStarted:
+		p.alone = true
+		clear(j.runs)
+	case heardOthers:
+		p.alone = false
+		clear(j.runs)
+	}
+	if j.extends(s) {
+		return
+	}
+	p.latest = s
+	j.signs = append(j.signs, s)
+}
+
+// lineBefore returns the last line of the process before the one that starts.
+func (p *process) lineBefore(start *sign) Place {
+	if start.Time != 0 && p.justRested(start.Time) {
+		return p.rested.from
+	}
+	return p.last
+}
+
+// justRested reports whether the lines since the longest recent silence may all be the first ones of a new process.
+func (p *process) justRested(now int64) bool {
+	resumed := p.rested.to.Time
+	return span(now-resumed) <= starting && (p.latest == nil || p.latest.last.Time < resumed)
+}
+
+// extends adds a sign to a run of like ones, if it repeats them.
+func (j *journal) extends(s *sign) bool {
+	switch s.kind {
+	case lostPeer, reachedPeer, wasAlone, namedError, settingWrong, foundNoData, lackedEntry, diskWasSlow, wasOverdue:
+	default:
+		return false
+	}
+	if j.runs == nil {
+		j.runs = make(map[run]*sign)
+	}
+	key := run{s.log, s.by, s.peer, s.group, s.kind, s.note.Kind, s.note.Cause, s.note.Within > 0}
+	before := j.runs[key]
+	if before != nil && span(s.Time-before.last.Time) <= quiet {
+		s.since = before.since
+		if span(s.Time-before.Time) < second/2 || span(s.Time-s.since) > detailed {
+			before.last = s.Place
+			before.note.Took = max(before.note.Took, s.note.Took)
+			return true
+		}
+	}
+	j.runs[key] = s
+	return false
+}
+
+// explain gives the error in a line without a time to the sign that it continues, and reports whether there is one.
+// Of several errors, the first with a known cause says most, and otherwise the innermost.
+func (j *journal) explain(n *spec.Note) bool {
+	p := j.current
+	s := p.latest
+	if s == nil || s.kind != died && s.kind != lostPeer || s.last.Time < p.last.Time {
+		return false
+	}
+	if s.note.Cause == spec.NoCause && (s.kind == died || n.Cause != spec.NoCause) {
+		s.note.Cause = n.Cause
+		s.note.Text = n.Text
+		j.changes++
+	}
+	return true
+}
+
+// maxSigns bounds the journal of an endless watch.
+const maxSigns = 1 << 12
+
+// forget drops the older half of the signs if there are too many. Each log then begins where its signs do.
+func (j *journal) forget() {
+	if len(j.signs) < maxSigns {
+		return
+	}
+	j.signs = slices.Delete(j.signs, 0, maxSigns/2)
+	clear(j.runs)
+	since := j.signs[0].Place
+	for _, p := range j.logs {
+		p.silences = slices.DeleteFunc(p.silences, func(s silence) bool { return s.to.Time < since.Time })
+		if p.first.Time < since.Time {
+			p.first = since
+		}
+	}
+}

@@ -1,0 +1,262 @@
+package story
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// life is the time of one process, as far as its log shows it.
+type life struct {
+	start  *event // nil if the log begins later
+	events events // without the start
+}
+
+// find returns the first event of a kind, or nil.
+func (l *life) find(kind signKind) *event {
+	if i := slices.IndexFunc(l.events, func(e *event) bool { return e.kind == kind }); i >= 0 {
+		return l.events[i]
+	}
+	return nil
+}
+
+// split divides the events of a server into lives. A start of Raft begins one only if the log has no line for the start
+// of a process, or after a goodbye.
+func (s *server) split() []*life {
+	declared := slices.ContainsFunc(s.own, func(e *event) bool { return e.kind == started })
+	now, ended := &life{}, false
+	all := []*life{now}
+	for _, e := range s.own {
+		ended = ended || e.kind == saidGoodbye || e.kind == died
+		otherGroup := now.start != nil && now.start.group != e.group
+		if e.kind == started || e.kind == raftStarted && (ended || !declared && !otherGroup) {
+			now, ended = &life{start: e}, false
+			all = append(all, now)
+			continue
+		}
+		now.events = append(now.events, e)
+	}
+	return all
+}
+
+const (
+	// shutdown is how long a process may take from its goodbye to its last line.
+	shutdown = 30 * second
+
+	// joining is how long a new member may take until the others reach it.
+	joining = minute
+)
+
+// lives finds how each process of a server ended.
+func (q *inquiry) lives(s *server) {
+	all := s.split()
+	for k, l := range all {
+		var next *life
+		if k+1 < len(all) {
+			next = all[k+1]
+		}
+		if i := q.ending(s, l, next); i != nil && next != nil {
+			i.close(next.start.Place)
+			i.cite(next.start.Place, "starts")
+			i.settled = next.ready() + int64(settling)
+			i.predicate += ", and started again" + clockAt("at", i.To, i.From)
+		}
+	}
+	q.births(s, all)
+}
+
+// lastLine returns the last line of a life that matters, if there is one. What some servers write just before they say that
+// they start belongs to the next life.
+func (l *life) lastLine() Place {
+	for _, e := range slices.Backward(l.events) {
+		if e.kind != termFell && e.kind != leftOffice {
+			return e.last
+		}
+	}
+	if l.start != nil {
+		return l.start.Place
+	}
+	return Place{}
+}
+
+// ready is when the process could first answer its peers. Vault waits until it is unsealed.
+func (l *life) ready() int64 {
+	if raft := l.find(raftStarted); raft != nil && l.start.kind == started {
+		return max(l.start.Time, raft.Time)
+	}
+	return l.start.Time
+}
+
+// ending returns the incident with which a life ended, or nil if it has not, or if the lines do not show it.
+func (q *inquiry) ending(s *server, l, next *life) *Incident {
+	goodbye, death := q.lastWords(l, saidGoodbye), q.lastWords(l, died)
+	switch {
+	case death != nil && (goodbye == nil || death.Time <= goodbye.Time): // an error may lead to an orderly shutdown
+		return q.death(s, death, next)
+	case goodbye != nil:
+		i := q.open(Shutdown, s, goodbye.Place)
+		i.predicate = "was told to stop" + aside(goodbye.note.Text)
+		i.Next = "if nobody meant to stop it, find out who did: its supervisor, a deployment, the journal of its host"
+		i.cite(goodbye.Place, "says goodbye")
+		return i
+	case next == nil:
+		return nil
+	}
+	lastLine := next.start.proof
+	if !lastLine.Known() {
+		lastLine = l.lastLine()
+	}
+	ranRaft := l.start != nil || slices.ContainsFunc(l.events, func(e *event) bool { return e.group != nil })
+	if next.start.kind == raftStarted && (!ranRaft || !lastLine.Known() || s.missed(lastLine.Time+1, next.start.Time) == nil) {
+		return nil // Raft may start twice in one process
+	}
+	longEnough := s.log != nil && span(lastLine.Time-s.log.first.Time) >= shutdown
+	watched := next.start.kind == started && (l.start != nil && l.start.kind == started || longEnough)
+	if !watched && len(l.events) == 0 {
+		return nil // the lines before the start may be its own first ones
+	}
+	if watched {
+		i := q.vanished(Down, s, lastLine, next.start)
+		i.predicate = "went down without a goodbye"
+		if i.vague {
+			i.predicate += clockAt("at some time after", lastLine, i.From)
+		}
+		i.Next = "find out why the process ended: its exit status, the OOM killer, the journal of its host"
+		return i
+	}
+	i := q.vanished(Unreachable, s, lastLine, next.start)
+	i.predicate = "crashed or was stopped"
+	if i.vague {
+		i.predicate += clockAt("at some time after", lastLine, i.From)
+	}
+	i.Next = "an earlier part of the log of " + subject(s.name) + " would show whether it was told to stop"
+	if next.start.kind == raftStarted {
+		i.Next = "find out why " + subject(s.name) + " ended: its exit status, its supervisor, the journal of its host"
+	}
+	return i
+}
+
+// lastWords returns the first goodbye or fatal error of a life after which the process did not carry on.
+func (q *inquiry) lastWords(l *life, kind signKind) *event {
+	for _, e := range l.events {
+		ofOneGroup := e.group != nil && q.groups > 1
+		if e.kind != kind || ofOneGroup {
+			continue
+		}
+		if last := l.events[len(l.events)-1]; e.guessed || last.kind == kind || span(last.Time-e.Time) <= 2*shutdown {
+			return e
+		}
+	}
+	return nil
+}
+
+// vanished opens an incident for a process that ended at some time after its last line. That is at the latest when
+// another server lost it.
+func (q *inquiry) vanished(kind IncidentKind, s *server, lastLine Place, start *event) *Incident {
+	missed := s.missed(lastLine.Time+1, start.Time)
+	if missed == nil {
+		from := lastLine
+		if span(start.Time-from.Time) > 5*minute { // a quiet follower's last line may be days old
+			from = start.Place
+		}
+		i := q.open(kind, s, from)
+		i.vague = true
+		i.cite(lastLine, "its last line")
+		return i
+	}
+	i := q.open(kind, s, missed.Place)
+	i.cite(missed.Place, missed.says())
+	return i
+}
+
+// missed returns the first line in a stretch which shows that the others lack the server for good, or nil. Complaints after
+// which it was reached, and lost again, are about an earlier fault.
+func (s *server) missed(from, to int64) *event {
+	lost := s.lost.between(from, to)
+	if len(lost) > 0 {
+		if reached := s.reached.between(from, lost[len(lost)-1].Time); len(reached) > 0 {
+			from = reached[len(reached)-1].Time
+		}
+	}
+	first := lost.after(from).first()
+	if e := s.errors.between(from, to).first(); e != nil && e.note.Cause == spec.Refused && (first == nil || e.Time < first.Time) {
+		first = e
+	}
+	for _, o := range s.offices {
+		replaced := o.next != nil && o.next.leader != s && o.next.from.Time >= from && o.next.from.Time <= to
+		if replaced && (o.left == nil || o.left.Time >= to-int64(early)) && (first == nil || o.next.from.Time < first.Time) {
+			first = o.next.from
+		}
+	}
+	return first
+}
+
+// death opens the incident of a process that says why it ends.
+func (q *inquiry) death(s *server, e *event, next *life) *Incident {
+	from := e.Place
+	if e.guessed && from.Time != 0 { // a panic has no time, and the line before it may be old
+		until := int64(forever)
+		if next != nil {
+			until = next.start.Time
+		}
+		if missed := s.missed(from.Time, until); missed != nil {
+			from.Time = missed.Time
+		}
+	}
+	i := q.open(Down, s, from)
+	i.predicate = fmt.Sprintf(`ended with the error "%s"`, strings.TrimSuffix(e.note.Text, "."))
+	i.Next = "mend what the error names before you start it again; the lines around it may say more"
+	if advice, isSetting := settingAdvice[e.note.Cause]; isSetting {
+		i.Kind = Misconfigured
+		i.Next = advice
+	}
+	i.cite(e.Place, "the error")
+	return i
+}
+
+// births finds when a server was new. Nobody reaches it then, and that is no incident.
+func (q *inquiry) births(s *server, all []*life) {
+	for _, e := range s.members {
+		if e.kind == added && !e.replayed() {
+			until := e.Time + int64(joining)
+			if contact := s.reached.after(e.Time).first(); contact != nil {
+				until = min(until, contact.Time+int64(preamble))
+			}
+			s.births = append(s.births, stretch{e.Time - int64(early), until})
+		}
+	}
+	if len(all) < 2 || len(all[0].events) > 0 || all[1].find(foundNoData) == nil {
+		return
+	}
+	first := all[1]
+	ready := first.ready() + int64(preamble)
+	s.births = append(s.births, stretch{0, ready})
+	// The others are new too, whether their logs are here or not.
+	for _, e := range s.complaints.between(0, ready+int64(joining)) {
+		if len(e.peer.own) > 0 || len(e.peer.births) > 0 {
+			continue
+		}
+		until := ready + int64(joining)
+		if contact := e.peer.reached.first(); contact != nil {
+			until = min(until, contact.Time+int64(preamble))
+		}
+		e.peer.births = append(e.peer.births, stretch{0, until})
+	}
+}
+
+// replayed reports whether a change of members is old: a server that starts applies those in its log again.
+func (e *event) replayed() bool {
+	return slices.ContainsFunc(e.by.own, func(start *event) bool {
+		return start.kind == raftStarted && start.Time <= e.Time+int64(early) && span(e.Time-start.Time) <= preamble
+	})
+}
+
+// aside puts a text in brackets, if there is one.
+func aside(text string) string {
+	if text == "" {
+		return ""
+	}
+	return " (" + text + ")"
+}

@@ -1,0 +1,232 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// office is one server's leadership of one group. Unlike a [Reign], it needs no term.
+type office struct {
+	leader *server
+	group  *spec.Group
+	from   *event
+	left   *event  // the leader's own line that ends it; nil if there is none
+	next   *office // nil for the last one
+
+	outage bool      // an outage followed it
+	lostTo *Incident // the incident of the leader that ended it; nil if there is none
+}
+
+// findOffices follows the leaders of each group. The events are sorted by time.
+func (q *inquiry) findOffices(changes events) {
+	latest := make(map[*spec.Group]*office)
+	for _, e := range changes {
+		before := latest[e.group]
+		if e.kind == leftOffice {
+			e.by.leave(e)
+			continue
+		}
+		leader := cmp.Or(e.peer, e.by)
+		if leader == nil || before != nil && !before.endsWith(e, leader) {
+			continue
+		}
+		o := &office{leader: leader, group: e.group, from: e}
+		if before != nil {
+			before.next = o
+		}
+		latest[e.group] = o
+		leader.offices = append(leader.offices, o)
+		q.offices = append(q.offices, o)
+	}
+	q.groups = len(latest)
+}
+
+// endsWith reports whether a line that names a leader is news. Without terms, each server repeats it.
+func (o *office) endsWith(e *event, leader *server) bool {
+	own := e.by == leader
+	if e.note.Term > 0 {
+		return e.note.Term > o.from.note.Term || own
+	}
+	return leader != o.leader || own && span(e.Time-o.from.Time) > early
+}
+
+// leave ends the server's latest office in a group.
+func (s *server) leave(e *event) {
+	if s == nil {
+		return
+	}
+	for _, o := range slices.Backward(s.offices) {
+		if o.group == e.group || e.group == nil {
+			o.left = cmp.Or(o.left, e)
+			return
+		}
+	}
+}
+
+// heldAt reports whether no line up to an instant shows the office to be over.
+func (o *office) heldAt(t int64) bool {
+	return o.from.Time <= t && (o.left == nil || o.left.Time > t) && (o.next == nil || o.next.from.Time > t)
+}
+
+// ledAfter reports whether any leader is first seen after an instant.
+func (q *inquiry) ledAfter(t int64) bool {
+	return len(q.offices) > 0 && q.offices[len(q.offices)-1].from.Time >= t
+}
+
+// overlooked is how long a leader that runs and is connected may take to notice that it was replaced.
+const overlooked = 2 * second
+
+// successions counts the election of a new leader as a complaint about the old one, if that did not notice it for a while.
+// In some logs nothing else shows that the others lost it.
+func (q *inquiry) successions() {
+	for _, o := range q.offices {
+		if o.next == nil || o.next.leader == o.leader || o.next.from.by == nil {
+			continue
+		}
+		s, elected := o.leader, o.next.from
+		if !o.outlasted() {
+			continue
+		}
+		e := &event{sign: &sign{Place: elected.Place, last: elected.Place, kind: tookOffice, since: elected.Time}, by: o.next.leader, peer: s}
+		s.lost = slices.Insert(s.lost, len(s.lost)-len(s.lost.after(e.Time)), e)
+	}
+}
+
+// outlasted reports whether the leader's own log shows that it was out of touch when the next one was elected.
+func (o *office) outlasted() bool {
+	s, elected := o.leader, o.next.from.Time
+	if noticed := s.contact(elected - int64(early)); noticed != nil && span(noticed.Time-elected) < overlooked {
+		return false
+	}
+	restarted := slices.ContainsFunc(s.own, func(e *event) bool { return e.starts() && e.Time > o.from.Time && e.Time <= elected })
+	usurped := slices.ContainsFunc(o.next.leader.own, func(e *event) bool { return e.kind == wasForced && e.Time > o.from.Time && e.Time <= elected })
+	if restarted || usurped {
+		return false
+	}
+	next := s.firstAfter(elected)
+	switch {
+	case next == nil || !s.runsAt(o.from.Time+int64(early), elected):
+		return false
+	case o.left != nil && o.left.Time <= elected: // it may have handed over
+		return len(s.alone.between(o.left.Time, o.left.Time)) > 0
+	case o.from.note.Term == 0: // without terms, a leader need not say that it steps down
+		return next.kind == wasAlone && span(next.Time-elected) <= joining
+	}
+	return o.left != nil || next.starts()
+}
+
+// firstAfter returns the first event in the server's log after an instant, or nil.
+func (s *server) firstAfter(t int64) *event {
+	if k := slices.IndexFunc(s.own, func(e *event) bool { return e.Time > t }); k >= 0 {
+		return s.own[k]
+	}
+	return nil
+}
+
+// findOutages finds the stretches from the loss of a leader to the next election. The incidents are sorted by time.
+func (q *inquiry) findOutages() {
+	for _, o := range q.offices {
+		from, to := o.loss(), Place{}
+		if o.next != nil {
+			to = o.next.from.Place
+		}
+		handedOver := o.lostTo == nil || o.lostTo.Kind == Shutdown
+		if from.Time == 0 || to.Known() && (to.Time <= from.Time || handedOver && span(to.Time-from.Time) < second) {
+			continue
+		}
+		o.outage = true
+		outage := Outage{From: from, To: to}
+		if q.groups > 1 {
+			outage.Group = o.group.Name
+		}
+		for k, i := range q.incidents {
+			if i == o.lostTo || i.weakens(outage) {
+				outage.Incidents = append(outage.Incidents, k)
+			}
+		}
+		q.outages = append(q.outages, outage)
+	}
+}
+
+// loss returns the first line which shows that the leader no longer served, and notes the incident that was the reason.
+func (o *office) loss() Place {
+	end := int64(forever)
+	if o.next != nil {
+		end = o.next.from.Time
+	}
+	if o.left != nil {
+		end = min(end, o.left.Time)
+	}
+	for _, i := range o.leader.absences {
+		begins := i.From.Time
+		if i.vague { // it began after the leader's last line
+			begins = i.Evidence[0].Time
+		}
+		endsOffice := !i.To.Known() || i.Kind == Down || i.Kind == Shutdown || end <= i.settled || i.vague
+		if i.From.Time < o.from.Time || begins > end+int64(early) || !endsOffice {
+			continue
+		}
+		o.lostTo = i
+		switch {
+		case i.vague && i.To.Time <= end:
+			return i.To
+		case !i.vague && i.From.Time <= end:
+			return i.From
+		}
+		break
+	}
+	if o.left == nil {
+		return Place{}
+	}
+	return o.left.Place
+}
+
+// weakens reports whether an incident left the cluster with fewer voters during an outage.
+func (i *Incident) weakens(o Outage) bool {
+	began := !o.To.Known() || i.From.Time <= o.To.Time
+	lasted := !i.To.Known() || i.To.Time >= o.From.Time
+	return began && lasted && (i.Kind.absence() || i.Kind == Removed || i.Kind == SlowDisk || i.Kind == Misconfigured)
+}
+
+// tell writes the text of an incident, with what it meant for the leadership.
+func (q *inquiry) tell(i *Incident, skewed bool) {
+	var lost []*office
+	for _, o := range q.named[i.Server].offices {
+		if o.lostTo == i {
+			lost = append(lost, o)
+		}
+	}
+	who := subject(i.Server)
+	switch {
+	case len(lost) == 0:
+	case q.groups == 1:
+		who += ", the leader,"
+	case len(lost) == 1:
+		who += ", the leader of " + cmp.Or(lost[0].group.Name, unnamedGroup) + ","
+	default:
+		who += ", the leader of " + count(len(lost), "group") + ","
+	}
+	i.Text = sentence("%s %s.", who, i.predicate)
+	if len(lost) == 1 && !skewed {
+		i.Text += " " + lost[0].aftermath()
+	}
+	slices.SortStableFunc(i.Evidence, func(a, b Clue) int { return cmp.Compare(a.Time, b.Time) })
+}
+
+// aftermath says who led after an office that an incident ended.
+func (o *office) aftermath() string {
+	if o.next == nil {
+		return "No later leader is seen."
+	}
+	wait := ""
+	if d := span(o.next.from.Time - o.lostTo.From.Time); d >= second && !o.lostTo.vague {
+		wait = fmt.Sprintf(" %s later", d)
+	}
+	if o.next.leader == o.leader {
+		return "It led again" + wait + "."
+	}
+	return sentence("%s led%s.", subject(o.next.leader.name), cmp.Or(wait, " next"))
+}

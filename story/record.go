@@ -1,0 +1,215 @@
+package story
+
+import "github.com/tracecheck/tracecheck/spec"
+
+// This file passes to the journal what the watch of a group sees.
+
+// lives records that the current log has the current line. self is the server that wrote it, or Nil if the line does
+// not say.
+func (w *Watch) lives(g *spec.Group, self spec.ID) {
+	if !w.Printed {
+		return
+	}
+	p := w.process()
+	if self != spec.Nil {
+		w.writer = w.lane(self)
+		p.self = who{group: g, id: self}
+	}
+	if w.Merged || p.untimed != nil || !p.first.Known() { // otherwise reading the time costs more than all the rest
+		now := w.here()
+		w.journal.wrote(now, now)
+	}
+}
+
+// Wrote records that the current log has a run of lines which say nothing else. No silence is seen within the run.
+func (w *Watch) Wrote(first, last Place) {
+	if w.Printed {
+		w.process()
+		w.journal.wrote(first, last)
+	}
+}
+
+// process returns the log of the current line.
+func (w *Watch) process() *process {
+	if w.Log == nil {
+		return w.journal.choose("")
+	}
+	return w.journal.choose(w.Log())
+}
+
+// record adds the current line to the journal. l is the lane of its writer, or nil if the line is about a whole process.
+func (w *Watch) record(l *Lane, s sign) {
+	if !w.Printed {
+		return
+	}
+	s.Place = w.here()
+	if l != nil {
+		s.group = w.group
+		s.by = who{group: w.group, id: l.ID}
+	}
+	if w.Endless {
+		w.journal.forget()
+	}
+	if s.kind != started {
+		w.journal.wrote(s.Place, s.Place)
+	}
+	w.journal.add(new(s))
+}
+
+// signKinds are the notes that the journal keeps as they are.
+var signKinds = map[spec.NoteKind]signKind{
+	spec.ProcessStarts: started, spec.ShutsDown: saidGoodbye, spec.HasStopped: saidGoodbye, spec.Dies: died,
+	spec.FindsNoData: foundNoData, spec.StartsEmpty: foundNoDataAsMember, spec.Forced: wasForced,
+	spec.Removes: removed, spec.Adds: added,
+	spec.CannotReach: lostPeer, spec.Reaches: reachedPeer, spec.Replicates: reachedPeer, spec.LacksEntry: lackedEntry,
+	spec.Refuses: reachedPeer, spec.LogIsOlder: reachedPeer, spec.HearsLeader: reachedPeer,
+	spec.NoMajority: wasAlone, spec.Leaderless: wasAlone, spec.AsksFirst: wasAlone,
+	spec.HearsNewer: heardOthers, spec.HearsLater: heardOthers,
+	spec.SlowDisk: diskWasSlow, spec.Overdue: wasOverdue, spec.Misconfigured: settingWrong, spec.Because: namedError,
+}
+
+// recordNote adds a note to the journal. It reports whether the line only continues the one before it.
+func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
+	if !w.Printed {
+		return false
+	}
+	s := sign{note: *n, peer: who{name: n.Other}}
+	if n.Peer != spec.Nil {
+		s.peer = who{group: w.group, id: n.Peer}
+	}
+	add := func(kind signKind) {
+		s.kind = kind
+		w.record(l, s)
+	}
+	if n.Kind == spec.Because && w.Clock() == 0 && w.journal.explain(n) {
+		return true
+	}
+	if kind, kept := signKinds[n.Kind]; kept {
+		add(kind)
+	}
+	switch n.Kind {
+	case spec.LosesLeader:
+		add(lostPeer)
+		s.peer = who{}
+		add(wasAlone)
+	case spec.DropsLeader:
+		timedOut := l != nil && (l.role == spec.Candidate || l.role == spec.PreCandidate) && l.heard.Kind != spec.AskedToLead
+		if timedOut {
+			s.note.Kind = spec.LosesLeader
+			add(lostPeer)
+		}
+	case spec.QuorumLost:
+		add(leftOffice)
+		add(wasAlone)
+	case spec.HearsNewer:
+		add(leftOffice)
+	case spec.Campaigns:
+		if n.Peer == spec.Nil {
+			add(wasAlone)
+		}
+	case spec.Recovers:
+		if n.Term > 0 || n.Has > 0 {
+			add(heldData)
+		}
+		if l != nil && n.Term > 0 {
+			w.recordTerm(l, n.Term, false)
+		}
+	case spec.LeadsTerm:
+		w.recordContact(l)
+		if n.Term == 0 && l != nil { // with a term, it is a reign
+			add(tookOffice)
+		}
+	}
+	return false
+}
+
+// recordContact records that a server hears from others, if that is news.
+func (w *Watch) recordContact(l *Lane) {
+	if w.Printed && w.journal.current.alone {
+		w.record(l, sign{kind: heardOthers})
+	}
+}
+
+// recordTurn records what a change of role or term says about a server's contact with the others.
+func (w *Watch) recordTurn(l *Lane, role spec.Role, term uint64) {
+	if role == spec.Leader { // others have seen its term
+		l.held.durable = true
+	}
+	if l.role == spec.Leader && (role == spec.Follower || role == spec.UnknownRole) {
+		w.record(l, sign{kind: leftOffice})
+	}
+	campaigned := l.role == spec.Candidate || l.role == spec.PreCandidate
+	givesUp := campaigned && w.group.Protocol == nil // a voter of KRaft also follows again when it has waited in vain
+	switch {
+	case role == spec.Candidate || role == spec.PreCandidate:
+		w.record(l, sign{kind: wasAlone})
+	case w.Printed && w.journal.current.lonely == w.ref: // a line that shows only the term of a campaign
+	case role == spec.Leader, role == spec.Follower && (givesUp || term > l.term && l.term > 0):
+		w.record(l, sign{kind: heardOthers})
+	}
+}
+
+// recordReign records that a server leads a term.
+func (w *Watch) recordReign(leader spec.ID, term uint64) {
+	w.record(w.writer, sign{kind: tookOffice, group: w.group, peer: who{group: w.group, id: leader}, note: spec.Note{Term: term}})
+}
+
+// recordStart records that Raft starts, with what the line shows of its disk.
+func (w *Watch) recordStart(l *Lane, empty bool) {
+	w.record(l, sign{kind: raftStarted})
+	l.held.shown = false
+	if empty {
+		w.record(l, sign{kind: foundNoData})
+	}
+}
+
+// heldTerm is the highest term that a server has shown since it last fell.
+type heldTerm struct {
+	term    uint64
+	at      Place // the first line that shows it
+	durable bool  // it is on the disk for certain
+	shown   bool  // a line has shown a term since the last start
+}
+
+// recordTerm records a term that a line shows for its writer, and whether that is below one which it had on its disk.
+// A server that campaigns for a term has just left the one before it.
+func (w *Watch) recordTerm(l *Lane, term uint64, campaigns bool) {
+	if !w.Printed {
+		return
+	}
+	held := &l.held
+	if !held.shown {
+		w.record(l, sign{kind: showedTerm, note: spec.Note{Term: term}, campaigns: campaigns})
+		held.shown = true
+	}
+	if term == held.term && !campaigns {
+		// A server may log a term just before it writes it, but does not go on for long without that.
+		held.durable = held.durable || span(w.Clock()-held.at.Time) >= second
+		return
+	}
+	if has := storedTerm(term, campaigns); has < held.term {
+		unsure := has+1 == held.term && !held.durable
+		w.record(l, sign{kind: termFell, note: spec.Note{Term: term, Of: held.term}, campaigns: campaigns, unsure: unsure, proof: held.at})
+	}
+	if term > 1 && held.term <= 1 {
+		w.record(l, sign{kind: heldData})
+	}
+	if term != held.term {
+		*held = heldTerm{term: term, at: w.here(), shown: true}
+	}
+}
+
+// storedTerm is the term that a server had before a line which shows another.
+func storedTerm(shown uint64, campaigns bool) uint64 {
+	if campaigns && shown > 0 {
+		return shown - 1
+	}
+	return shown
+}
+
+// LostEntries records that the current line is an alarm by which a server says that it lacks entries which it had.
+func (w *Watch) LostEntries(ref spec.Ref) {
+	w.ref = ref
+	w.lives(nil, spec.Nil)
+	w.record(nil, sign{kind: logLost})
+}
