@@ -1,12 +1,13 @@
 package spec
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 )
 
-// A group may be deleted, and another created under its name, as RabbitMQ does with queues. The new group begins with
-// term 1, so it must not be compared with the old one. A decoder cannot tell which of the two a line belongs to: that
+// A group may be deleted, and another created under its name, as RabbitMQ does with queues, or a whole cluster may
+// be wiped and built again. The new group begins with term 1, so it must not be compared with the old one. A decoder cannot tell which of the two a line belongs to: that
 // depends on the logs of other servers, and it reads ahead of them. So it only marks the lines, and [Groups.Follow]
 // decides once they are in order.
 
@@ -19,6 +20,7 @@ const (
 	Continues                   // an ordinary step of a group whose name may be used again
 	Founds                      // a step of the first election of a group
 	Dissolves                   // a server discards the group with its term, vote and log; this line need not be a step
+	Empties                     // Server starts without data; this line is not a step
 )
 
 // life is what [Groups.Follow] knows of a group.
@@ -29,6 +31,11 @@ type life struct {
 
 	begun, led, dissolved bool
 	term                  uint64 // the highest that a step has shown
+	won                   uint64 // the highest in which a step has elected a leader
+
+	// emptied are the servers that started without data after the group had a leader, and have not yet shown a term above
+	// term. Each may be catching up with this group, or founding the next.
+	emptied Set
 }
 
 // Follow assigns a line to the group that has the name of a.Group at this point of the trace. If the line cannot belong to
@@ -43,25 +50,56 @@ func (gs *Groups) Follow(a *Action) {
 	for g.life.successor != nil {
 		g = g.life.successor
 	}
-	if a.Lifetime == Dissolves {
-		g.life.dissolved = g.life.begun
-		a.Group = g.Index
-		return
-	}
-	if g.life.isOverAt(a) {
-		g = gs.succeed(g)
-	}
 	a.Group = g.Index
-	g.life.begun = true
-	g.life.led = g.life.led || a.Kind == BecomeLeader
-	g.life.term = max(g.life.term, a.After.CurrentTerm, a.Message.Term)
+	switch {
+	case a.Lifetime == Dissolves:
+		g.life.dissolved = g.life.begun
+	case a.Lifetime == Empties && g.life.led:
+		g.life.emptied.Add(a.Server)
+	case a.Lifetime == Empties:
+	case g.life.isOverAt(a):
+		g = gs.succeed(g)
+		a.Group = g.Index
+		g.life.see(a)
+	case g.life.mayBeOfNext(a): // so it claims nothing about this group
+		*a = Action{Kind: Observe, Lifetime: a.Lifetime, Group: a.Group, Server: a.Server, Ref: a.Ref, Note: a.Note}
+	default:
+		g.life.see(a)
+	}
+}
+
+// shownTerm returns the highest term that a step shows.
+func shownTerm(a *Action) (term uint64, shown bool) {
+	shown = (a.Before.Has|a.After.Has)&HasTerm != 0 || a.Message.Has&MsgTerm != 0
+	return max(a.Before.CurrentTerm, a.After.CurrentTerm, a.Message.Term), shown
+}
+
+func (l *life) see(a *Action) {
+	term, shown := shownTerm(a)
+	if shown && l.emptied.Has(a.Server) {
+		l.emptied.Remove(a.Server)
+	}
+	l.begun = true
+	if a.Kind == BecomeLeader {
+		l.led = true
+		l.won = max(l.won, term)
+	}
+	l.term = max(l.term, term)
 }
 
 // isOverAt reports whether a step belongs to a later group. A first election shows that even if the line about the
-// deletion is missing.
+// deletion is missing. So does a server without data that wins an old term: only others like it would vote for it.
 func (l *life) isOverAt(a *Action) bool {
-	pastFirstElection := l.term > 1 || l.led && a.Kind == BecomeLeader
-	return l.dissolved || a.Lifetime == Founds && pastFirstElection
+	wins := a.Kind == BecomeLeader
+	pastFirstElection := l.term > 1 || l.led && wins
+	winsOldTerm := wins && l.emptied.Has(a.Server) && a.After.CurrentTerm <= l.won
+	return l.dissolved || a.Lifetime == Founds && pastFirstElection || winsOldTerm
+}
+
+// mayBeOfNext reports whether a server without data shows a term that this group has already had.
+func (l *life) mayBeOfNext(a *Action) bool {
+	term, shown := shownTerm(a)
+	return shown && term <= l.term && l.emptied.Has(a.Server) && a.Kind != BecomeLeader
 }
 
 // succeed creates the next group of a name. It gets the same ids, because lines that were read ahead already have them.
@@ -69,7 +107,7 @@ func (gs *Groups) succeed(g *Group) *Group {
 	next := *g
 	next.Index = uint32(len(gs.List))
 	next.life = life{first: g.original(), number: g.life.number + 1}
-	next.Name = sprintf("%s #%d", g.BaseName(), next.life.number+1)
+	next.Name = sprintf("%s #%d", cmp.Or(g.BaseName(), "cluster"), next.life.number+1)
 	next.names, next.ids = slices.Clone(g.names), maps.Clone(g.ids)
 	next.configs, next.configIDs = slices.Clone(g.configs), maps.Clone(g.configIDs)
 	gs.List = append(gs.List, &next)

@@ -36,3 +36,31 @@ func TestFollow(t *testing.T) {
 		require.Equal(t, "a", newest.NameOf(server), name)
 	}
 }
+
+func TestFollowEmptyServers(t *testing.T) {
+	groups := &Groups{}
+	groups.Get("", Profile{}, 0)
+	follow := func(server ID, kind Kind, lifetime Lifetime, term uint64) (group string, claims bool) {
+		a := Action{Kind: kind, Server: server, Lifetime: lifetime, After: State{Has: HasTerm, CurrentTerm: term}}
+		groups.Follow(&a)
+		return groups.List[a.Group].Name, a.After.Has != 0
+	}
+	follow(1, Observe, Empties, 0) // a first start
+	follow(2, BecomeLeader, Continues, 4)
+	_, claims := follow(1, Timeout, Continues, 3)
+	require.True(t, claims)
+
+	follow(1, Observe, Empties, 0)
+	_, claims = follow(1, BecomePreCandidate, Continues, 0)
+	require.False(t, claims, "it may be founding the next cluster")
+	group, _ := follow(3, BecomeLeader, Continues, 4)
+	require.Empty(t, group, "a server with its data is still of the old one")
+	group, _ = follow(1, BecomeLeader, Continues, 1)
+	require.Equal(t, "cluster #2", group)
+
+	follow(2, Observe, Empties, 0) // it joins late, and wins a term in which another has campaigned
+	follow(3, Timeout, Continues, 2)
+	group, claims = follow(2, BecomeLeader, Continues, 2)
+	require.Equal(t, "cluster #2", group)
+	require.True(t, claims)
+}

@@ -319,8 +319,10 @@ func (l *line) compileLifetime() (spec.Lifetime, error) {
 		return spec.Founds, nil
 	case l.Lifetime.Value == "dissolves" && !isStep:
 		return spec.Dissolves, nil
+	case l.Lifetime.Value == "empties" && !isStep:
+		return spec.Empties, nil
 	}
-	return 0, l.Lifetime.Errorf("lifetime is founds on a line with an action, or dissolves on a line without one")
+	return 0, l.Lifetime.Errorf("lifetime is founds on a line with an action, or dissolves or empties on a line without one")
 }
 
 func patterns(texts []text) (list []*pattern, err error) {

@@ -25,6 +25,16 @@ func Shape(line []byte) string {
 	return string(numerals().ReplaceAll(line, []byte("#")))
 }
 
+// Wording returns the part of a line whose [Shape] tells it from others. In JSON that is the message, since all else
+// would look the same.
+func (m *Mapping) Wording(line []byte) []byte {
+	r := parsedLine{line: m.own(line, false)}
+	if m.json != nil && m.unwrap(&r) && len(r.message) > 0 {
+		return r.message
+	}
+	return line
+}
+
 // Shapes counts the shapes of lines.
 type Shapes struct{ counts map[string]int }
 

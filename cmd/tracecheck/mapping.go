@@ -92,9 +92,9 @@ func unmatched(in *interrupt, stdin io.Reader, w *bytes.Buffer, m *mapping.Mappi
 		counts[out.Verdict]++
 		switch {
 		case out.Verdict == adapters.Unrecognised:
-			unknown.Add(rec.Data)
+			unknown.Add(m.Wording(rec.Data))
 		case out.Why == mapping.WhyForeign:
-			foreign.Add(rec.Data)
+			foreign.Add(m.Wording(rec.Data))
 		}
 		return nil
 	}

@@ -58,10 +58,14 @@ lines:
   - pattern: '^old_state: ?\w+ new_state: ?(?:0|UNAVAILABLE)$'
     note: shuts-down
     about: process
-  - pattern: '^current_term: ?(?P<term>\d+) voted_for: ?\d+ start_index'
+  - pattern: '^current_term: ?(?P<term>\d+) (?P<rest>voted_for:.*)'
     cases:
       - when: {term: '0'}
         note: finds-no-data
+        lifetime: empties
+      - when: {term: '1', rest: 'voted_for: ?0 start_index: ?1 n_entries: ?1'} # it has just founded a cluster
+        note: finds-no-data
+        lifetime: empties
       - action: Restart
         after: {currentTerm: $term}
   - pattern: '^self elect and convert to leader' # in the term that it has, without an election

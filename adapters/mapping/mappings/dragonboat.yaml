@@ -26,6 +26,7 @@ lines:
     after: {currentTerm: $term}
   - pattern: '^created, initial: \w+, new: true'
     note: finds-no-data
+    lifetime: empties
   - pattern: '^added bootstrap ConfigChangeAddNode, (?P<id>\d+), (?P<address>\S+)'
     why: members
     peerNames: {id: $id, address: $address}
@@ -104,7 +105,7 @@ lines:
 ignore:
   probing of logs: '^(?:rejected Replicate|conflict|paused|decreased|no remote for)'
   requests without a leader: '^(?:dropped (?:proposal|ReadIndex|read index|config change|LeaderTransfer|rate limit)|rate limit message)'
-  snapshots: '(?:sending|restore|restored) snapshot|snapshot failed|restore aborted'
+  snapshots: '(?:sending|restore|restored) snapshot|snapshot failed|restored remote progress|called handleInstallSnapshot|restore aborted'
   members: '^(?:set (?:remote|observer|witness|nonVoting)|becoming leader with pending)'
 tests:
   - lines:

@@ -35,6 +35,7 @@ lines:
     text: $error
   - pattern: '^Did not find local replica set configuration document at startup'
     note: finds-no-data
+    lifetime: empties
   - pattern: '^New replica set config in use: \{ _id: "(?P<name>[^"]+)"'
     why: the configuration
     keep: {set: $name}

@@ -49,6 +49,7 @@ lines:
     text: 'invariant failure: ${expression}'
   - pattern: '^Did not find local replica set configuration document at startup'
     note: finds-no-data
+    lifetime: empties
 
   # Members
   - pattern: '^(?:New replica set config in use|Node is a member of a replica set)' # the second begins a rotated log
@@ -209,7 +210,7 @@ lines:
     fields: {inserts: attr.insert, updates: attr.update, deletes: attr.delete}
     note: says
     text: 'rolled back what the new primary does not have: ${inserts} inserts, ${updates} updates, ${deletes} deletes'
-  - pattern: '^(?:Storing last vote document|Received vote request|Starting an election for a|Scheduling (?:priority|catchup) takeover|Canceling (?:priority|catchup) takeover|Canceling election timeout|Not (?:running for|becoming) primary|Lost (?:dry run )?election|Election failed|Waiting for in-progress election|Received replSetStepUp|Advancing committed opTime to a new term|Attempting to load local voted for|Did not find local initialized voted for)'
+  - pattern: '^(?:Storing last vote document|Received vote request|Starting an election for a|Scheduling (?:priority|catchup) takeover|Canceling (?:priority|catchup) takeover|(?:Canceling|Postponing|Scheduled|Rescheduled) election timeout|Not (?:running for|becoming) primary|Lost (?:dry run )?election|Election failed|Waiting for in-progress election|Received replSetStepUp|Advancing committed opTime to a new term|Attempting to load local voted for|Did not find local initialized voted for)'
     why: an election, before its result
 tests:
   - file: k1.log
