@@ -147,5 +147,12 @@ func (d *decoder) isHalf(line, member []byte) bool {
 			return true
 		}
 	}
-	return bytes.HasPrefix(line, member) && len(member) < shortestID && len(d.clusters.named) > 0
+	if !bytes.HasPrefix(line, member) {
+		return false
+	}
+	amongLongIDs := len(d.clusters.named) > 0 || len(d.writer) >= shortestID
+	return bytes.HasSuffix(line, []byte(`"}`)) || len(member) < shortestID && amongLongIDs
 }
+
+// endsEarly reports whether a line of JSON breaks off right after a message, whose last number may have had more digits.
+func endsEarly(line, message []byte) bool { return line[0] == '{' && bytes.HasSuffix(line, message) }

@@ -60,3 +60,11 @@ func TestHalfAnID(t *testing.T) {
 		require.Equal(t, 2, groups.List[0].Servers())
 	}
 }
+
+func TestPiecesOfJSON(t *testing.T) {
+	for _, piece := range []string{`4ce became leader at term 3"}`, `{"logger":"raft","msg":"ID1 became leader at term 1`} {
+		groups, out := readAll(piece)
+		require.Equal(t, adapters.Unrecognised, out.Verdict, piece)
+		require.Empty(t, groups.List, piece)
+	}
+}
