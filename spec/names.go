@@ -183,6 +183,15 @@ func (g *Group) NamesOf(id ID) Names {
 	return Names{ID: s.first(byID), Name: s.first(byName), Address: s.first(byAddress), Log: s.log, Given: s.given, File: s.file}
 }
 
+// StandIn interns a name for another life of a server that the protocol counts as a voter of its own, such as one with a new
+// disk. [CountServers] leaves it out.
+func (g *Group) StandIn(name string) ID {
+	before := g.Servers()
+	id := g.intern(name)
+	g.standIns += g.Servers() - before
+	return id
+}
+
 // CountServers counts the servers of some groups of a trace. A server whose names are tied counts once, in however many
 // groups it is. Any other name counts once in each group, because it may stand for another server in each.
 func CountServers(groups []*Group) (count int) {
@@ -195,6 +204,7 @@ func CountServers(groups []*Group) (count int) {
 			}
 			counted[server] = true
 		}
+		count -= g.standIns
 	}
 	return count
 }

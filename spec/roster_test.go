@@ -103,3 +103,17 @@ func TestFindByHost(t *testing.T) {
 		}
 	}
 }
+
+func TestCountServers(t *testing.T) {
+	var groups spec.Groups
+	groups.Tie(spec.Names{ID: "n1", Address: "a:1"})
+	for _, name := range []string{"meta", "orders"} {
+		g := groups.Get(name, spec.Profile{}, 0)
+		g.Server([]byte("n1"))
+		g.Server([]byte("7"))
+		g.StandIn("7 (disk 2)")
+	}
+	if got := spec.CountServers(groups.List); got != 3 {
+		t.Errorf("%d servers, want n1, and 7 in each group", got)
+	}
+}
