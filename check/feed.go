@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"time"
 
 	"github.com/tracecheck/tracecheck/ingest"
 )
@@ -12,14 +13,20 @@ import (
 // file, a pipe, or a finished file that is checked together with those.
 type feed struct {
 	*input
-	tail  *ingest.Tail // nil unless the file is followed
-	split bool         // joined logs are taken apart
-	after uint64       // lines that an earlier run has read; the tail begins behind them
+	tail    *ingest.Tail  // nil unless the file is followed
+	split   bool          // joined logs are taken apart
+	from    ingest.Spot   // where the tail begins
+	resumed bool          // an earlier run has read the older pieces, and the lines up to from
+	more    chan struct{} // lets the goroutine go on after a delivery
 
 	// These belong to the loop.
 	logs   map[string]*liveLog // by their prefix; that of an ordinary log is empty
 	order  []*liveLog          // the same, in the order of their first lines
-	passed int64               // bytes up to the end of the last line that was delivered
+	line   uint64              // the number of the last line that was delivered
+	passed int64               // bytes of the tail up to its end
+	behind bool                // more lines are already written
+	heard  time.Duration       // when it delivered last
+	paused bool                // it waits for more
 	err    error               // why the reading has ended early
 }
 
@@ -29,6 +36,7 @@ type delivery struct {
 	lines  []fedLine
 	text   []byte // holds the lines
 	passed int64
+	behind bool // more lines are already written
 	ended  bool
 	err    error
 }
@@ -42,44 +50,61 @@ type fedLine struct {
 // reading is a feed while its goroutine runs.
 type reading struct {
 	*feed
-	ctx  context.Context
-	from io.Reader
-	to   chan<- *delivery
-	next *delivery
+	ctx       context.Context
+	reader    io.Reader
+	piece     int // the index in older of the piece that is read; its length for the file itself
+	wasBehind bool
+	to        chan<- *delivery
+	next      *delivery
 }
 
-// read delivers the lines of a feed until it ends or ctx is done. The last delivery says that it has ended.
-func (f *feed) read(ctx context.Context, to chan<- *delivery) {
-	r := &reading{feed: f, ctx: ctx, to: to, next: &delivery{from: f}}
-	src, err := r.open()
-	if err == nil {
-		r.lines(src)
-		err = src.Err()
-		src.Close()
+// read delivers the lines of a feed until it ends or ctx is done. The last delivery says that it has ended. after is the
+// number of the line before the first.
+func (f *feed) read(ctx context.Context, after uint64, to chan<- *delivery) {
+	r := &reading{feed: f, ctx: ctx, to: to, next: &delivery{from: f}, wasBehind: true}
+	first := 0
+	if f.resumed {
+		first = len(f.older)
+	}
+	var err error
+	for r.piece = first; r.piece <= len(f.older) && err == nil; r.piece++ {
+		var src *ingest.Source
+		if src, err = r.open(after); err == nil {
+			r.lines(src)
+			err = src.Err()
+			src.Close()
+		}
 	}
 	r.next.ended, r.next.err = true, err
 	to <- r.next
 }
 
-func (r *reading) open() (*ingest.Source, error) {
+func (r *reading) open(after uint64) (*ingest.Source, error) {
 	switch {
+	case r.piece < len(r.older):
+		return ingest.Open(r.older[r.piece], 0)
 	case r.pipe != nil:
-		r.from = r.pipe
+		r.reader = r.pipe
 	case r.tail != nil:
-		r.from = r.tail
+		r.reader = r.tail
 	default:
 		return ingest.Open(r.Path, 0)
 	}
-	if r.after > 0 {
-		return ingest.Continue(r, r.Name, r.after), nil
+	if after > 0 {
+		return ingest.Continue(r, r.Name, after), nil
 	}
 	return ingest.NewReader(r, r.Name, 0)
 }
 
 // Read implements [io.Reader]. It first delivers the lines so far, because it may have to wait.
 func (r *reading) Read(p []byte) (int, error) {
-	r.deliver()
-	return r.from.Read(p)
+	if r.tail != nil {
+		health := r.tail.Health()
+		r.deliver(health.Behind > 0 && !health.Barred)
+	} else {
+		r.deliver(r.pipe.behind())
+	}
+	return r.reader.Read(p)
 }
 
 // Missing implements [ingest.Gapped].
@@ -125,19 +150,28 @@ const deliverySize = 64 << 10
 
 func (r *reading) add(prefix string, rec ingest.Record, passed int64) {
 	d := r.next
+	_, number := ingest.SplitRef(rec.Ref)
+	rec.Ref = ingest.MakeRef(r.piece, number)
 	start := len(d.text)
 	d.text = append(d.text, rec.Data...) // if that moves the text, earlier lines keep the old one
 	rec.Data, rec.Parsed = d.text[start:len(d.text):len(d.text)], nil
 	d.lines, d.passed = append(d.lines, fedLine{prefix, rec}), passed
 	if len(d.text) >= deliverySize {
-		r.deliver()
+		r.deliver(true)
 	}
 }
 
-func (r *reading) deliver() {
-	if len(r.next.lines) > 0 {
-		r.to <- r.next
-		r.next = &delivery{from: r.feed}
+// deliver hands over the lines so far, and waits until the loop wants more. behind says that more are already written.
+func (r *reading) deliver(behind bool) {
+	if len(r.next.lines) == 0 && behind == r.wasBehind {
+		return
+	}
+	r.next.behind, r.wasBehind = behind, behind
+	r.to <- r.next
+	r.next = &delivery{from: r.feed}
+	select {
+	case <-r.more:
+	case <-r.ctx.Done():
 	}
 }
 

@@ -27,7 +27,8 @@ type pipe struct {
 
 	replayed int64  // bytes of the copy that Read has delivered
 	rest     []byte // read, and neither delivered nor in the copy
-	idle     func() // called by Read every [tick] while it waits; may be nil
+	idle     func() // called by Read at least every [tick]; may be nil
+	idled    time.Time
 }
 
 const (
@@ -120,6 +121,7 @@ type patience struct {
 	live    bool // see [Source.Live]
 	alone   bool // there is no other input
 	twice   bool // a violation gets a second opinion
+	named   bool // the user has named the servers of its prefixes, so only the live job can read it
 	split   bool // joined logs are taken apart
 }
 
@@ -131,6 +133,10 @@ func (p *pipe) settle(how patience) error {
 }
 
 func (p *pipe) settleBy(ticks <-chan time.Time, how patience) error {
+	if how.named {
+		p.stopCopying(errStreamed)
+		return nil
+	}
 	var atLastTick int64
 	for {
 		chunk, err := p.await(ticks)
@@ -193,14 +199,15 @@ func (p *pipe) next() (err error) {
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
 	for {
+		if p.idle != nil && time.Since(p.idled) >= tick/2 {
+			p.idled = time.Now()
+			p.idle()
+		}
 		if p.rest, err = p.await(ticker.C); err != nil {
 			return err
 		}
 		if p.rest != nil {
 			break
-		}
-		if p.idle != nil {
-			p.idle()
 		}
 	}
 	if p.size > copyLimit {
@@ -214,6 +221,9 @@ func (p *pipe) next() (err error) {
 	p.replayed = p.kept
 	return nil
 }
+
+// behind reports whether Read has more to deliver at once.
+func (p *pipe) behind() bool { return p.replayed < p.kept || len(p.rest) > 0 }
 
 // stopCopying gives up the copy. It is deleted once Read has delivered it.
 func (p *pipe) stopCopying(why error) {

@@ -21,6 +21,13 @@ type State struct {
 	Report  *report.Report // with the groups of the trace
 	Bytes   uint64
 	Reasons map[reason]*report.Reason
+
+	Older  []string // the rotated pieces that were read before a followed file
+	Before uint64   // their lines
+
+	Reigns  []*reign          // see [Driver.Leaders]
+	Held    []*report.Finding // see [doubts]
+	Cluster *savedCluster     // for the logs of a cluster, in place of Decoder to Spot; otherwise nil
 }
 
 // StateOf returns the current state of a live trace, so that another process can continue it. It returns
@@ -37,10 +44,14 @@ func (d *Driver) StateOf() *State {
 func (d *Driver) stateWith(l *lines) *State {
 	checker := *d.Checker
 	checker.Watch = nil // the story covers only what one process has seen
-	return &State{
+	s := &State{
 		Adapter: d.trace.adapter.Adapter, Decoder: l.decoder, Last: l.last, Dated: l.dated,
 		Checker: &checker, Report: d.Report, Bytes: d.Bytes, Reasons: d.reasons,
 	}
+	if d.live != nil {
+		s.Reigns, s.Held = d.live.reigns, d.live.held
+	}
+	return s
 }
 
 // Refit renews what a state of an earlier release has copied from its program.

@@ -26,6 +26,8 @@ type Watcher struct {
 	Found   func(*report.Finding) error
 	After   func() // after a line is checked, and a few times a second while a live trace waits for one
 
+	Event func(Event) // news of a live trace
+
 	// Withdrawn is called if the pass ends without a result, because another one covers its lines.
 	Withdrawn func()
 }
@@ -36,6 +38,9 @@ func (d *Driver) Watch(w Watcher) {
 	d.Found = then(d.Found, w.Found)
 	if w.Decoded != nil {
 		d.decoded = append(d.decoded, w.Decoded)
+	}
+	if w.Event != nil && d.live != nil {
+		d.live.events = append(d.live.events, w.Event)
 	}
 	if w.Withdrawn != nil {
 		d.withdrawn = append(d.withdrawn, w.Withdrawn)

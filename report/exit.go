@@ -44,6 +44,9 @@ func (r *Report) ExitCode() int {
 	if a := r.Summary.Account; r.FailOn == "loss" && a.Lost() || r.FailOn == "committed-loss" && a.LostCommitted() {
 		code = Worse(code, 1)
 	}
+	if r.FailOn != "" && r.Forced() {
+		code = Worse(code, 1)
+	}
 	if r.Strict && (r.Lines.Unrecognised > 0 || r.Summary.Quality > 0) {
 		code = Worse(code, 3)
 	}

@@ -67,10 +67,6 @@ func arrives(t *testing.T, s sample) {
 		s.flags = append(s.flags, "--config", config)
 	}
 	got := followed(t, s.arguments(t, asFiles), want.lines)
-	if len(s.logs) > 1 && strings.Contains(got.said, "are not compared") {
-		return
-	}
-	got.said = ""
 	assert.Equal(t, want, got, "with --follow")
 }
 
@@ -170,7 +166,6 @@ type answer struct {
 	verdict  string
 	findings []string // "violation V01 n1.log:51", sorted
 	lines    uint64
-	said     string // standard error of a followed run
 }
 
 func answerIn(document string) (a answer) {
@@ -223,14 +218,13 @@ func followed(t *testing.T, args []string, lines uint64) answer {
 			n, _ := strconv.ParseUint(count[1], 10, 64)
 			read += n
 		}
-		return read >= lines || len(args) > 1 && strings.Contains(errs.text(), "are not compared")
+		return read >= lines
 	}, time.Minute, 20*time.Millisecond)
 	in.request()
 	<-ended
 	a := answerIn(out.text())
-	a.said = errs.text()
 	if a.verdict == "" {
-		a.verdict = a.said
+		a.verdict = errs.text()
 	}
 	return a
 }

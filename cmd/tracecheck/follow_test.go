@@ -171,6 +171,7 @@ func TestFollowSpecification(t *testing.T) {
 
 // TestFollowWhat: only files of lines are followed.
 func TestFollowWhat(t *testing.T) {
+	t.Parallel() // an empty folder is given some time
 	for args, want := range map[string]string{
 		"-":         "--follow is for files; - needs no flag: standard input is always followed, and a topic takes follow=true",
 		t.TempDir(): "the folder holds no files",

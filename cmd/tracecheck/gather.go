@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -19,11 +20,15 @@ import (
 
 // gather turns the arguments of any command into jobs. Call done when they have run.
 func gather(ctx context.Context, args []string, s source.Settings, o check.Options) (b *check.Batch, done func(), err error) {
-	if len(o.Servers) > 0 && (o.Separate || slices.Contains(args, "-")) {
-		return nil, nil, exit{2, errors.New("--node names a file of a cluster; it cannot be used with --separate or standard input")}
+	if len(o.Servers) > 0 && o.Separate {
+		return nil, nil, exit{2, errors.New("--node names a file of a cluster; it cannot be used with --separate")}
 	}
 	for _, path := range slices.Sorted(maps.Keys(o.Servers)) {
-		if !slices.ContainsFunc(args, func(arg string) bool { return within(path, arg) }) {
+		_, missing := os.Stat(path)
+		if slices.Contains(args, "-") && (missing == nil || len(args) > 1) {
+			return nil, nil, exit{2, fmt.Errorf("--node %s: with standard input, name the prefix of the server's lines, and no file", path)}
+		}
+		if !slices.Contains(args, "-") && !slices.ContainsFunc(args, func(arg string) bool { return within(path, arg) }) {
 			args = append(slices.Clip(args), path)
 		}
 	}

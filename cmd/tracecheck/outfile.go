@@ -32,7 +32,7 @@ func createOut(path string, how writeMode) (*outFile, error) {
 	info, err := os.Stat(path)
 	there := err == nil
 	if how == atomically && (!there || info.Mode().IsRegular()) {
-		file, err := os.OpenFile(fmt.Sprintf("%s.%d.part", path, os.Getpid()), os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o666)
+		file, err := os.OpenFile(partOf(path), os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o666)
 		if err == nil {
 			if there {
 				_ = file.Chmod(info.Mode().Perm()) // not every file system has modes
@@ -50,6 +50,9 @@ func createOut(path string, how writeMode) (*outFile, error) {
 	file, err := os.OpenFile(path, flags, 0o666)
 	return &outFile{file, ""}, err
 }
+
+// partOf returns the temporary name of a report.
+func partOf(path string) string { return fmt.Sprintf("%s.%d.part", path, os.Getpid()) }
 
 // finish closes the report and gives it its final name.
 func (f *outFile) finish() error {

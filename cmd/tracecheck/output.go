@@ -256,3 +256,16 @@ func (outs outputs) discard() {
 		}
 	}
 }
+
+// written lists the files and folders that the run writes.
+func (f *checkFlags) written() (paths []string) {
+	for _, o := range f.outputs {
+		if _, path, named := strings.Cut(o, "="); named {
+			paths = append(paths, path, partOf(path))
+		}
+	}
+	if f.state != "" {
+		paths = append(paths, f.state)
+	}
+	return paths
+}

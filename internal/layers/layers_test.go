@@ -54,7 +54,7 @@ var may = map[string][]string{
 	"cmd/source":  {"check", "ingest"},
 	"cmd/metrics": {"check", "report", "story", "ingest", "adapters", "spec", "former"},
 	"cmd/member":  {"cmd/source", "cmd/saved", "cmd/metrics", "check", "checkpoint", "report", "replay", "ingest"},
-	"cmd/saved":   {"cmd/upgrade", "check", "checkpoint", "report", "replay", "invariants", "adapters", "spec"},
+	"cmd/saved":   {"cmd/upgrade", "check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "spec"},
 	"cmd/upgrade": {"check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "adapters/*", "spec", "former"},
 }
 

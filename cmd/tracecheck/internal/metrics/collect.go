@@ -28,14 +28,18 @@ var (
 	termDesc       = prometheus.NewDesc("tracecheck_term", "The current term (KRaft: epoch) of a server, as last shown.", []string{"trace", "group", "server"}, nil)
 	commitDesc     = prometheus.NewDesc("tracecheck_commit_index", "The commit index (KRaft: high watermark) of a server, as last shown.", []string{"trace", "group", "server"}, nil)
 	leftDesc       = prometheus.NewDesc("tracecheck_servers_not_shown", "Servers without series of their own, because there are too many.", []string{"trace"}, nil)
+
+	lastOfServerDesc = prometheus.NewDesc("tracecheck_last_line_timestamp_seconds", "When the last line was read.", []string{"trace", "server"}, nil)
+	leaderDesc       = prometheus.NewDesc("tracecheck_leader", "1 for the server that leads, 0 for the others.", []string{"trace", "group", "server"}, nil)
+	changesDesc      = prometheus.NewDesc("tracecheck_leader_changes_total", "Elections that were won after the first one.", []string{"trace", "group"}, nil)
+	leaderlessDesc   = prometheus.NewDesc("tracecheck_leaderless_seconds", "How long a group has been without a leader; 0 while it has one.", []string{"trace", "group"}, nil)
+	outagesDesc      = prometheus.NewDesc("tracecheck_leaderless_seconds_total", "Time between the loss of a leader and the next one, by the times of the lines.", []string{"trace", "group"}, nil)
+	incidentsDesc    = prometheus.NewDesc("tracecheck_incidents_total", "Incidents that were understood, by kind.", []string{"trace", "kind"}, nil)
+	lateDesc         = prometheus.NewDesc("tracecheck_late_lines_total", "Lines that arrived after younger lines of other servers were checked.", []string{"trace"}, nil)
 )
 
-// Describe implements [prometheus.Collector].
-func (s *Server) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{linesDesc, violationsDesc, qualityDesc, openDesc, doubtfulDesc, waitingDesc, groupsDesc, lagDesc, lastDesc, lostDesc, unreadableDesc, termDesc, commitDesc, leftDesc} {
-		to <- d
-	}
-}
+// Describe implements [prometheus.Collector]. It describes nothing, because one metric comes with and without a server.
+func (s *Server) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements [prometheus.Collector].
 func (s *Server) Collect(to chan<- prometheus.Metric) {
@@ -104,13 +108,11 @@ func (m *Trace) collect(to chan<- prometheus.Metric) {
 	gauge(leftDesc, float64(now.left))
 	counter(lostDesc, lost)
 	counter(doubtfulDesc, doubtful)
-	for file, h := range now.files {
-		barred := 0.0
-		if h.Barred {
-			barred = 1
-		}
-		to <- prometheus.MustNewConstMetric(lagDesc, prometheus.GaugeValue, float64(h.Behind), report.Plain(file))
-		to <- prometheus.MustNewConstMetric(unreadableDesc, prometheus.GaugeValue, barred, report.Plain(file))
+	now.collectLogs(to)
+	now.collectLeaders(gauge, to)
+	counter(lateDesc, now.late)
+	for kind, n := range now.incidents {
+		counter(incidentsDesc, n, kind)
 	}
 	for _, s := range now.servers {
 		if s.state.Has&spec.HasTerm != 0 {
@@ -120,4 +122,49 @@ func (m *Trace) collect(to chan<- prometheus.Metric) {
 			gauge(commitDesc, float64(s.state.CommitIndex), s.group, s.server)
 		}
 	}
+}
+
+// collectLogs sends the series of single logs. Those of a followed file have its name as their trace.
+func (s *Snapshot) collectLogs(to chan<- prometheus.Metric) {
+	last := map[string]time.Time{} // a server may have several logs
+	for _, l := range s.logs {
+		if l.Server != "" && l.LastLine.After(last[l.Server]) {
+			last[l.Server] = l.LastLine
+		}
+		if l.File != "" {
+			to <- prometheus.MustNewConstMetric(lagDesc, prometheus.GaugeValue, float64(l.Health.Behind), report.Plain(l.File))
+			to <- prometheus.MustNewConstMetric(unreadableDesc, prometheus.GaugeValue, oneIf(l.Health.Barred), report.Plain(l.File))
+		}
+	}
+	for server, at := range last {
+		to <- prometheus.MustNewConstMetric(lastOfServerDesc, prometheus.GaugeValue, float64(at.UnixMilli())/1000, s.trace, report.Plain(server))
+	}
+}
+
+func (s *Snapshot) collectLeaders(gauge func(*prometheus.Desc, float64, ...string), to chan<- prometheus.Metric) {
+	leaders := map[string]string{}
+	for _, l := range s.leaders {
+		leaders[l.group] = l.leader
+		without := 0.0
+		if l.leader == "" {
+			without = time.Since(l.since).Seconds()
+		} else {
+			gauge(leaderDesc, 1, l.group, l.leader)
+		}
+		gauge(leaderlessDesc, without, l.group)
+		to <- prometheus.MustNewConstMetric(changesDesc, prometheus.CounterValue, float64(l.Changes), s.trace, l.group)
+		to <- prometheus.MustNewConstMetric(outagesDesc, prometheus.CounterValue, l.Leaderless.Seconds(), s.trace, l.group)
+	}
+	for _, server := range s.servers {
+		if leader, known := leaders[server.group]; known && leader != server.server {
+			gauge(leaderDesc, 0, server.group, server.server)
+		}
+	}
+}
+
+func oneIf(is bool) float64 {
+	if is {
+		return 1
+	}
+	return 0
 }

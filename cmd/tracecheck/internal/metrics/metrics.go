@@ -4,6 +4,7 @@ package metrics
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"slices"
@@ -76,14 +77,19 @@ func (s *Server) Close() error { return s.server.Close() }
 func (s *Server) Watcher(p check.Pass) check.Watcher {
 	t := s.Add()
 	return check.Watcher{
-		After:     func() { t.refresh(p.Driver) },
+		After: func() { t.refresh(p.Driver) },
+		Event: func(e check.Event) {
+			if e.Kind == check.Incident {
+				t.incidents[e.Incident]++
+			}
+		},
 		Withdrawn: func() { s.Remove(t) },
 	}
 }
 
 // Add adds a trace. It has no series until its first snapshot.
 func (s *Server) Add() *Trace {
-	t := &Trace{fresh: make(chan struct{}, 1)}
+	t := &Trace{fresh: make(chan struct{}, 1), incidents: map[string]uint64{}}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.traces = append(s.traces, t)
@@ -103,6 +109,8 @@ type Trace struct {
 	now   atomic.Pointer[Snapshot]
 	last  time.Time     // when now was made
 	fresh chan struct{} // signals a new snapshot
+
+	incidents map[string]uint64 // by kind
 }
 
 // measuredEvery is the interval between snapshots.
@@ -114,6 +122,7 @@ func (t *Trace) Due() bool { return t.asked.Load() || time.Since(t.last) >= meas
 // Publish replaces the snapshot.
 func (t *Trace) Publish(next *Snapshot) {
 	t.last = time.Now()
+	next.dateOutages(t.now.Load(), t.last)
 	t.asked.Store(false)
 	t.now.Store(next)
 	select {
@@ -127,7 +136,8 @@ func (t *Trace) refresh(d *check.Driver) {
 	if !t.Due() {
 		return
 	}
-	next := &Snapshot{trace: report.Plain(d.Report.Trace), read: time.Now(), files: d.Followed()}
+	next := &Snapshot{trace: report.Plain(d.Report.Trace), read: time.Now(), incidents: maps.Clone(t.incidents)}
+	next.logs, next.late = d.LiveLogs()
 	next.Add(d, "")
 	if was := t.now.Load(); was != nil && was.lines() == next.lines() {
 		next.read = was.read

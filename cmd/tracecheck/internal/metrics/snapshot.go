@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/check"
-	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -23,13 +22,23 @@ type Snapshot struct {
 	read                  time.Time // when the last line was read
 	broken                []brokenRule
 	servers               []serverNow
-	left                  int                      // servers that are not shown
-	files                 map[string]ingest.Health // those that are followed
+	left                  int // servers that are not shown
+	logs                  []check.LiveLog
+	late                  uint64
+	leaders               []leaderNow
+	incidents             map[string]uint64 // by kind
 }
 
 type brokenRule struct {
 	rule       *spec.Rule
 	sure, open uint64 // violations, and inconclusive findings
+}
+
+type leaderNow struct {
+	check.Leadership
+	group  string
+	leader string    // empty while there is none
+	since  time.Time // when it was first seen without one
 }
 
 type serverNow struct {
@@ -45,7 +54,7 @@ func (s *Snapshot) Tally(d *check.Driver, sign int) {
 	s.unrecognised += by * l.Unrecognised
 	s.damaged += by * l.Damaged
 	s.groups += sign * d.Checker.Groups()
-	d.Checker.Broken(func(r *spec.Rule, sure, open uint64) { s.broken = count(s.broken, r, by*sure, by*open) })
+	d.Broken(func(r *spec.Rule, sure, open uint64) { s.broken = count(s.broken, r, by*sure, by*open) })
 	d.Checker.Standings(func(*spec.Group, spec.ID, spec.State) { s.left += sign })
 }
 
@@ -55,16 +64,46 @@ func (s *Snapshot) lines() uint64 { return s.checked + s.ignored + s.unrecognise
 func (s *Snapshot) Add(d *check.Driver, name string) {
 	s.Tally(d, +1)
 	d.Checker.Standings(func(g *spec.Group, id spec.ID, state spec.State) {
-		group := cmp.Or(name, g.Name)
-		if name != "" && g.Name != "" {
-			group = name + "/" + g.Name
-		}
 		if len(s.servers) == shownServers {
 			return
 		}
 		s.left--
-		s.servers = append(s.servers, serverNow{report.Plain(group), report.Plain(g.NameOf(id)), state})
+		s.servers = append(s.servers, serverNow{groupName(name, g), report.Plain(g.NameOf(id)), state})
 	})
+	d.Leaders(func(g *spec.Group, l check.Leadership) {
+		now := leaderNow{Leadership: l, group: groupName(name, g)}
+		if l.Leader != spec.Nil {
+			now.leader = report.Plain(g.NameOf(l.Leader))
+		}
+		if len(s.leaders) < shownServers {
+			s.leaders = append(s.leaders, now)
+		}
+	})
+}
+
+func groupName(trace string, g *spec.Group) string {
+	if trace != "" && g.Name != "" {
+		return report.Plain(trace + "/" + g.Name)
+	}
+	return report.Plain(cmp.Or(trace, g.Name))
+}
+
+// dateOutages notes since when each group has been without a leader. was may be nil.
+func (s *Snapshot) dateOutages(was *Snapshot, now time.Time) {
+	before := map[string]leaderNow{}
+	if was != nil {
+		for _, l := range was.leaders {
+			before[l.group] = l
+		}
+	}
+	for i := range s.leaders {
+		l := &s.leaders[i]
+		if earlier, known := before[l.group]; known && earlier.leader == "" && earlier.Changes == l.Changes {
+			l.since = earlier.since
+		} else {
+			l.since = now
+		}
+	}
 }
 
 // count adds to how often a rule was broken.

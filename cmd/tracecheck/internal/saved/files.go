@@ -1,30 +1,34 @@
 package saved
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
 	"github.com/tracecheck/tracecheck/checkpoint/freeze"
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 )
 
 // Files is what --state saves for followed files: the state of each trace, the position in each file, and the findings
-// that were printed. Each file has a folder of its own.
+// that were printed. Each file has a folder of its own, and so has each cluster.
 type Files struct {
 	Folder   string
 	Settings Settings
-	Inform   func(text string) // tells where a file continues
 	Warn     func(text string) // tells what went wrong
 
 	Damaged bool // a state could not be read or saved
 
-	files map[string]*file // by absolute path
+	files    map[string]*file // by absolute path
+	clusters map[string]*file // by id
 }
 
 // file is the store of one followed file.
@@ -42,7 +46,8 @@ const fileKey = "file"
 // Store returns the hooks through which a check loads and saves its states.
 func (fs *Files) Store() *check.Store {
 	fs.files = map[string]*file{}
-	return &check.Store{Load: fs.load, Save: fs.save}
+	fs.clusters = map[string]*file{}
+	return &check.Store{Load: fs.load, Save: fs.save, Clusters: fs.listClusters, LoadCluster: fs.loadCluster, SaveCluster: fs.saveCluster}
 }
 
 // absolute returns one spelling for all paths of a file.
@@ -81,11 +86,42 @@ func (fs *Files) load(path string, given *check.Choice) (*check.State, error) {
 		return nil, err
 	}
 	fs.files[absolute(path)] = f
-	state := fs.thaw(f)
-	if state != nil {
-		fs.Inform(fmt.Sprintf("%s: continuing at line %d", path, state.Report.Lines.Read+1))
+	return fs.thaw(f), nil
+}
+
+// clusterFolder begins the name of a cluster's folder. That of a file always has a dash.
+const clusterFolder = "cluster."
+
+func (fs *Files) listClusters() (ids []string) {
+	entries, _ := os.ReadDir(fs.Folder) // the first run has no folder yet, and loading a file reports other errors
+	for _, e := range entries {
+		if id, is := strings.CutPrefix(e.Name(), clusterFolder); is && !strings.Contains(id, "-") {
+			ids = append(ids, id)
+		}
 	}
-	return state, nil
+	return ids
+}
+
+func (fs *Files) loadCluster(id string, given *check.Choice) (*check.State, error) {
+	f, err := fs.open("cluster "+id, clusterFolder+id, given)
+	if err != nil {
+		return nil, err
+	}
+	known := fs.clusters[id] != nil
+	fs.clusters[id] = f
+	if known { // it begins again, and the user knows why
+		f.store.Next = 0
+		return nil, nil
+	}
+	return fs.thaw(f), nil
+}
+
+func (fs *Files) saveCluster(id string, state *check.State) {
+	if state != nil {
+		fs.put(fs.clusters[id], state)
+	} else if err := os.RemoveAll(fs.clusters[id].folder); err != nil { // its findings are stored with their files
+		fs.Warn(fmt.Sprintf("--state: %v", err))
+	}
 }
 
 // thaw returns the saved state, or nil if the check must start at the first line.
@@ -139,7 +175,7 @@ func (fs *Files) put(f *file, state *check.State) {
 
 // ReportOnce prints a finding, unless an earlier run has.
 func (fs *Files) ReportOnce(r *report.Report, f *report.Finding, print func(*report.Report, *report.Finding) error) error {
-	in := fs.files[absolute(f.Pos.Source)]
+	in := cmp.Or(fs.files[absolute(f.Pos.Source)], fs.files[absolute(ingest.PieceOf(f.Pos.Source).Log)])
 	if in == nil {
 		return print(r, f)
 	}
@@ -155,7 +191,9 @@ func (fs *Files) Earlier(reports []*report.Report) (found bool) {
 		stored.Read(f.store)
 		all := slices.Concat(slices.Collect(maps.Values(stored))...)
 		for _, r := range reports {
-			here := slices.DeleteFunc(slices.Clone(r.Findings), func(x *report.Finding) bool { return absolute(x.Pos.Source) != path })
+			here := slices.DeleteFunc(slices.Clone(r.Findings), func(x *report.Finding) bool {
+				return absolute(x.Pos.Source) != path && absolute(ingest.PieceOf(x.Pos.Source).Log) != path
+			})
 			all = slices.DeleteFunc(all, func(v storedViolation) bool { return v.among(here) })
 			if len(here) > 0 && r.ExitCode() == 1 {
 				all = nil // the verdict says it already

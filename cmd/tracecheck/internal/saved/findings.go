@@ -19,6 +19,9 @@ func ReportOnce(p *checkpoint.Partition, detail string, r *report.Report, f *rep
 		g := r.Groups.List[f.Group]
 		detail = fmt.Sprintf("%q %q %q", detail, g.Name, g.NameOf(f.Server))
 	}
+	if f.Open && f.Unless != "" && f.Server != spec.Nil { // it may come again as a violation
+		detail += " " + f.Unless
+	}
 	return p.ReportOnce(f.Pos.Line, f.Rule.ID, detail, func() ([]byte, error) {
 		if err := print(r, f); err != nil {
 			return nil, err

@@ -9,8 +9,10 @@ import (
 	"io"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/ingest"
 )
 
 // Settings say how the arguments are read.
@@ -18,6 +20,8 @@ type Settings struct {
 	Stdin  io.Reader
 	Follow bool // files and folders are followed
 	Live   bool // a pipe may never end
+
+	Written []string // files and folders that the run writes, and so never reads
 }
 
 // List is the sources of the arguments.
@@ -52,7 +56,7 @@ func Resolve(ctx context.Context, args []string, s Settings) (*List, error) {
 		case arg == "-":
 			l.Sources = append(l.Sources, check.Source{Name: "<stdin>", Pipe: s.Stdin, Live: s.Live})
 		case kind == noAddress:
-			err = l.addPath(arg, s)
+			err = l.addPath(ctx, arg, s)
 		case kind == topicAddress:
 			err = l.addTopic(ctx, arg, len(args) == 1)
 		default:
@@ -65,7 +69,7 @@ func Resolve(ctx context.Context, args []string, s Settings) (*List, error) {
 	return l, nil
 }
 
-func (l *List) addPath(path string, s Settings) error {
+func (l *List) addPath(ctx context.Context, path string, s Settings) error {
 	live := s.Follow
 	if info, err := os.Stat(path); err == nil && !info.IsDir() && !info.Mode().IsRegular() {
 		if s.Follow && info.Mode()&os.ModeNamedPipe == 0 {
@@ -73,8 +77,28 @@ func (l *List) addPath(path string, s Settings) error {
 		}
 		live = s.Live
 	}
-	l.Sources = append(l.Sources, check.Source{Path: path, Live: live})
+	if s.Follow {
+		awaitFiles(ctx, path)
+	}
+	l.Sources = append(l.Sources, check.Source{Path: path, Live: live, Except: s.Written})
 	return nil
+}
+
+// awaitFiles gives servers that start together with the check some time to write into an empty folder. If it stays
+// empty, it is probably the wrong one.
+func awaitFiles(ctx context.Context, folder string) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	never := func(string) bool { return false }
+	for ctx.Err() == nil {
+		if _, err := ingest.Expand([]string{folder}, never, never); err == nil {
+			return
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(100 * time.Millisecond):
+		}
+	}
 }
 
 // mirror is a running cluster that is copied into a folder, and checked there.

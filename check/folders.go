@@ -1,0 +1,102 @@
+package check
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// folders finds the files that appear in followed folders.
+type folders struct {
+	sources []Source
+	known   map[string]bool // every path that was looked at
+	files   []os.FileInfo   // the followed files, whatever they are called by now
+	looked  time.Duration
+}
+
+// lookEvery is how often a followed folder is listed.
+const lookEvery = time.Second
+
+func newFolders(sources []Source, files []string) *folders {
+	fs := &folders{known: map[string]bool{}}
+	for _, s := range sources {
+		if info, err := os.Stat(s.Path); s.Live && err == nil && info.IsDir() {
+			fs.sources = append(fs.sources, s)
+		}
+	}
+	for _, path := range files {
+		fs.add(path)
+	}
+	return fs
+}
+
+// add reports whether a path is a new file, and not a known one under a new name.
+func (fs *folders) add(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	fs.known[path] = true
+	if slices.ContainsFunc(fs.files, func(known os.FileInfo) bool {
+		return os.SameFile(known, info) && known.Size() > 0 && known.Size() <= info.Size()
+	}) {
+		return false
+	}
+	fs.files = append(fs.files, info)
+	return true
+}
+
+// excepts reports whether a path is one that the run writes itself.
+func (fs *folders) excepts(path string) bool {
+	return slices.ContainsFunc(fs.sources, func(s Source) bool {
+		return slices.ContainsFunc(s.Except, func(own string) bool {
+			rel, err := filepath.Rel(absolute(own), absolute(path))
+			return err == nil && filepath.IsLocal(rel)
+		})
+	})
+}
+
+// appeared returns the new logs. A rotated piece of a followed file is none, because the file's tail reads it.
+func (fs *folders) appeared(now time.Duration) (inputs []*input) {
+	if now-fs.looked < lookEvery {
+		return nil
+	}
+	fs.looked = now
+	for _, s := range fs.sources {
+		seen := func(path string) bool { return fs.known[path] || fs.excepts(path) }
+		paths, _ := ingest.Expand([]string{s.Path}, isPartition, seen) // the next look may have more luck
+		for _, path := range paths {
+			head, err := headOf(path)
+			if piece := ingest.PieceOf(path); err != nil || len(head) == 0 || !piece.Current() && fs.known[piece.Log] {
+				continue
+			}
+			if fs.add(path) && !compressed(head) && shapeOf(head) != wholeFile && !shouldSkip(path) {
+				inputs = append(inputs, &input{Source: Source{Name: path, Path: path, Live: true}, folder: s.Path})
+			}
+		}
+	}
+	return inputs
+}
+
+// joinPieces gives each followed file its rotated pieces, which are read before it.
+func joinPieces(inputs []*input) []*input {
+	byPath := map[string]*input{}
+	var paths []string
+	for _, in := range inputs {
+		if in.pipe == nil {
+			byPath[in.Path] = in
+			paths = append(paths, in.Path)
+		}
+	}
+	for _, pieces := range ingest.Rotated(paths) {
+		last := len(pieces) - 1
+		if piece := ingest.PieceOf(pieces[last]); last > 0 && piece.Current() {
+			byPath[pieces[last]].older = pieces[:last]
+			inputs = slices.DeleteFunc(inputs, func(in *input) bool { return slices.Contains(pieces[:last], in.Path) })
+		}
+	}
+	return inputs
+}

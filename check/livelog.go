@@ -1,0 +1,171 @@
+package check
+
+import (
+	"bytes"
+	"fmt"
+	"time"
+
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// liveLog is one log: a followed file, a pipe, or the lines with one prefix. It keeps its lines for a while, so that they
+// can be checked again when its cluster shows.
+type liveLog struct {
+	feed    *feed
+	prefix  string
+	given   *Choice // the adapter that the options ask for; nil to detect one
+	adapter *Choice // nil until one recognises the lines
+	looked  int     // how many kept lines were shown to the adapters
+
+	kept    []arrival
+	size    int           // bytes of memory that they take
+	dropped uint64        // lines before them
+	began   time.Duration // when its first line was read
+	last    time.Time     // when its last line was read
+
+	preview *preview // who is who in its lines; nil unless it may belong to a cluster
+	head    [][]byte // the first lines
+	seen    int      // lines that the preview has seen
+	name    string   // of its server, if its lines name none
+	planned bool     // it has waited for the other logs once
+
+	alone   *liveTrace // checks this log by itself; may be nil
+	cluster *liveTrace // may be nil
+
+	// The lines up to these numbers are in the saved states of those traces.
+	aloneHas, clusterHas uint64
+
+	hadOwn bool // the saved cluster says that alone was set
+
+	number  int       // that of its first file among the files of the cluster
+	waiting []arrival // lines that the cluster has not taken yet
+	backlog int       // bytes of memory that they take
+	stamps  ingest.Stamps
+}
+
+// arrival is a line, and when it was read.
+type arrival struct {
+	ingest.Record
+	at time.Duration
+}
+
+// size is about how much memory a line takes.
+func (a *arrival) size() int { return len(a.Data) + 192 }
+
+// title is the name of the log in reports.
+func (g *liveLog) title() string {
+	if g.prefix == "" {
+		return g.feed.Name
+	}
+	return g.feed.Name + " of " + g.prefix
+}
+
+// whole reports whether all lines of the log are kept.
+func (g *liveLog) whole() bool { return g.dropped == 0 }
+
+// keep keeps a line, and drops the oldest ones beyond a limit in bytes.
+func (g *liveLog) keep(line arrival, limit int) {
+	g.kept = append(g.kept, line)
+	g.size += line.size()
+	for g.size > limit && (g.planned || g.adapter == nil && g.looked > 0) {
+		g.size -= g.kept[0].size()
+		g.kept[0] = arrival{}
+		g.kept = g.kept[1:]
+		g.dropped++
+		g.looked = max(0, g.looked-1)
+	}
+}
+
+// forget drops all kept lines.
+func (g *liveLog) forget() {
+	g.dropped += uint64(len(g.kept))
+	g.kept, g.size = nil, 0
+}
+
+// text returns lines as a source.
+func (g *liveLog) text(lines [][]byte) *ingest.Source {
+	var text []byte
+	for _, line := range lines {
+		text = append(append(text, line...), '\n')
+	}
+	return ingest.Continue(bytes.NewReader(text), g.feed.Name, 0)
+}
+
+func (g *liveLog) keptLines() [][]byte {
+	lines := make([][]byte, len(g.kept))
+	for i := range g.kept {
+		lines[i] = g.kept[i].Data
+	}
+	return lines
+}
+
+// detect looks for an adapter in the new lines of a log. As in a file, a weak match counts only in the first lines.
+func (g *liveLog) detect() *Choice {
+	if g.given != nil || g.looked == len(g.kept) {
+		return g.given
+	}
+	lines := g.keptLines()
+	head := lines[:min(len(lines), sniffLines)]
+	if len(head) == len(lines) && len(bytes.TrimSpace(bytes.Join(head, nil))) == 0 {
+		return nil
+	}
+	from := g.looked
+	g.looked = len(lines)
+	if from == 0 && g.whole() {
+		if a, err := Choose(head, nil); err == nil {
+			return a
+		}
+	}
+	for ; from < len(lines); from += sniffLines {
+		end := min(from+sniffLines, len(lines))
+		for _, start := range []int{max(0, end-sniffLines), from} { // the new lines alone may give a clearer match
+			if a := goodMatch(lines[start:end]); a != nil {
+				return &Choice{Adapter: a, How: fmt.Sprintf("detected from the lines after line %d; -a NAME chooses another", g.dropped+uint64(start))}
+			}
+		}
+	}
+	return nil
+}
+
+// surveyLines is how many lines of a log are surveyed at least. After them, only a log without a cluster still is.
+const surveyLines = 10 * previewLines
+
+// startSurvey surveys the kept lines from the start. A decoder learns from the first lines and from the name of the log,
+// so that is needed whenever those change.
+func (g *liveLog) startSurvey(adapter *Choice) {
+	if lines := g.keptLines(); len(g.head) < sniffLines && len(lines) > len(g.head) {
+		g.head = lines[:min(len(lines), sniffLines)]
+	}
+	p := &preview{path: g.feed.Name, adapter: adapter, whole: true}
+	if g.prefix != "" {
+		p.path = g.prefix
+		p.part = &ingest.Part{Name: g.prefix, File: g.feed.Name}
+	}
+	p.survey = newSurvey(adapter, g.name, g.head)
+	g.preview, g.seen = p, 0
+	for i := range g.kept {
+		g.survey(g.kept[i].Record)
+	}
+}
+
+// survey shows a line to the preview.
+func (g *liveLog) survey(rec ingest.Record) {
+	p := g.preview
+	if p == nil || len(p.acting) > 1 || g.cluster != nil && g.seen >= surveyLines {
+		return
+	}
+	if g.seen < previewLines && len(p.head) < headSize {
+		p.head = append(append(p.head, rec.Data...), '\n')
+	}
+	g.seen++
+	p.see(&rec)
+}
+
+// knowledge grows whenever the survey has learned something that may change the clusters.
+func (g *liveLog) knowledge() int {
+	p := g.preview
+	if p == nil {
+		return 0
+	}
+	return 1 + len(p.head) + len(p.acting) + len(p.successors) + len(p.known) + len(p.ties)
+}

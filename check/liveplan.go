@@ -1,0 +1,298 @@
+package check
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Live logs form clusters by the rules for files, which are applied again whenever a log shows a new name. While the logs
+// of a cluster still keep all their lines, the cluster simply begins again, and knows all that files would show. After
+// that it can only gain logs.
+
+// nameOf returns the name to assume for the server of a log.
+func (c *liveCheck) nameOf(g *liveLog) string {
+	if given := c.givenName(g); given != "" || g.prefix != "" {
+		return cmp.Or(given, g.prefix)
+	}
+	namesake := func(f *feed) bool { return f != g.feed && base(f.Name) == base(g.feed.Name) }
+	return nameOf(g.feed.Name, !slices.ContainsFunc(c.feeds, namesake))
+}
+
+// givenName returns the name that the user has given to the server of a log, or "".
+func (c *liveCheck) givenName(g *liveLog) string { return c.Servers[cmp.Or(g.prefix, g.feed.Name)] }
+
+// plan puts the logs into clusters. A new log first waits for the others, unless this is the last plan.
+func (c *liveCheck) plan(last bool) error {
+	var logs []*liveLog
+	knowledge, due := 0, last
+	for _, g := range c.logs {
+		if g.preview != nil {
+			logs = append(logs, g)
+			knowledge += g.knowledge()
+			due = due || !g.planned && c.now-g.began >= hold/2
+		}
+	}
+	waiting := slices.ContainsFunc(logs, func(g *liveLog) bool { return !g.planned })
+	if !due && (waiting || knowledge == c.knowledge) {
+		return nil
+	}
+	sets := c.clusters(logs)
+	c.knowledge = 0
+	for _, set := range sets {
+		if err := c.unite(set, last); err != nil {
+			return err
+		}
+	}
+	for _, g := range logs {
+		c.knowledge += g.knowledge()
+		if last || c.now-g.began >= hold/2 {
+			if err := c.leaveAlone(g); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// liveServer is the logs of one server.
+type liveServer struct {
+	*serverLog
+	logs []*liveLog
+}
+
+// clusters returns the servers of each cluster.
+func (c *liveCheck) clusters(logs []*liveLog) (sets [][]liveServer) {
+	c.christen(logs)
+	var named, others []*serverLog
+	logOf := map[*preview]*liveLog{}
+	for _, g := range logs {
+		l := newLog(g.name, []*preview{g.preview})
+		l.given, logOf[g.preview] = c.givenName(g), g
+		if l.given != "" || len(c.Servers) > 0 && g.prefix == "" {
+			named = append(named, l)
+		} else {
+			others = append(others, l)
+		}
+	}
+	found, apart := clusters(sideBySide(named), true)
+	stems := splitByStem(sideBySide(others), logOf)
+	for _, some := range stems {
+		more, why := clusters(some, false)
+		found, apart = append(found, more...), cmp.Or(apart, why)
+	}
+	if len(stems) > 1 {
+		apart = fmt.Sprintf("the prefixes %s and %s seem to be from different clusters", stems[0][0].preview.path, stems[1][0].preview.path)
+	}
+	if apart != c.apart {
+		c.apart, c.apartSince = apart, c.now
+	}
+	for _, cluster := range found {
+		var set []liveServer
+		for _, l := range cluster {
+			s := liveServer{serverLog: l}
+			for _, file := range l.files {
+				s.logs = append(s.logs, logOf[file])
+			}
+			set = append(set, s)
+		}
+		sets = append(sets, set)
+	}
+	return sets
+}
+
+// sayApart says once why the logs are not all one cluster.
+func (c *liveCheck) sayApart() {
+	why := c.apart
+	if why == c.saidApart || why == "" || c.Apart == nil {
+		return
+	}
+	c.saidApart = why
+	if slices.ContainsFunc(c.logs, func(g *liveLog) bool { return g.prefix != "" }) {
+		why = strings.ReplaceAll(why, "NAME=FILE", "NAME=PREFIX")
+	}
+	c.Apart(why)
+}
+
+// christen names the servers of a joined pipe whose lines do not. A server takes the words of its prefix by which another
+// log knows it: n2 for raft-n2-1.
+func (c *liveCheck) christen(logs []*liveLog) {
+	for _, g := range logs {
+		l := newLog(g.name, []*preview{g.preview})
+		own := l.survey.self()
+		nameless := l.namedByFile() && len(own.ids)+len(own.names) == 0
+		if g.prefix == "" || g.name != g.prefix || c.givenName(g) != "" || g.cluster != nil && !g.whole() || !nameless {
+			continue
+		}
+		for _, name := range wordsOf(g.prefix) {
+			if slices.ContainsFunc(logs, func(other *liveLog) bool { return other != g && other.preview.known[name] }) {
+				if name != g.name {
+					g.name = name
+					g.startSurvey(g.preview.adapter)
+				}
+				break
+			}
+		}
+	}
+}
+
+// wordsOf returns the runs of words in a prefix that may name a server, the longest first. If the prefix has a digit,
+// they have one too.
+func wordsOf(prefix string) (runs []string) {
+	const digits = "0123456789"
+	edge := func(i int) bool { return i < 0 || i == len(prefix) || strings.ContainsRune("-_./", rune(prefix[i])) }
+	for size := len(prefix); size > 0; size-- {
+		for i := 0; i+size <= len(prefix); i++ {
+			run := prefix[i : i+size]
+			if edge(i-1) && edge(i+size) && strings.ContainsAny(run, digits) == strings.ContainsAny(prefix, digits) {
+				runs = append(runs, run)
+			}
+		}
+	}
+	return runs
+}
+
+// splitByStem keeps christened logs apart whose prefixes differ by more than the names of their servers, as [byPrefix]
+// does for the others: east-n1 is no peer of west-n2.
+func splitByStem(logs []*serverLog, logOf map[*preview]*liveLog) [][]*serverLog {
+	stems, first := make([]string, len(logs)), ""
+	for i, l := range logs {
+		if g := logOf[l.preview]; g.prefix != "" && g.name != g.prefix {
+			stems[i] = strings.Replace(g.prefix, g.name, "*", 1)
+			first = cmp.Or(first, stems[i])
+		}
+	}
+	return splitBy(logs, func(i int) string { return cmp.Or(stems[i], first) })
+}
+
+// rosterOf describes who is who in a cluster. The lines so far must be checked again if that changes.
+func rosterOf(set []liveServer) string {
+	var servers []string
+	for _, s := range set {
+		servers = append(servers, fmt.Sprint(s.server, s.paths, len(s.survey.ties), min(len(s.logs[0].head), sniffLines)/8))
+	}
+	slices.Sort(servers)
+	return strings.Join(servers, " ")
+}
+
+// unite makes one trace of the logs of a cluster.
+func (c *liveCheck) unite(set []liveServer, last bool) error {
+	var running *liveTrace // a cluster that cannot begin again
+	var earlier []*liveTrace
+	for _, s := range set {
+		for _, g := range s.logs {
+			switch t := g.cluster; {
+			case t == nil || slices.Contains(earlier, t):
+			case slices.ContainsFunc(t.logs, func(g *liveLog) bool { return !g.whole() }):
+				running = cmp.Or(running, t)
+			default:
+				earlier = append(earlier, t)
+			}
+		}
+	}
+	if running == nil && len(earlier) == 1 {
+		was := earlier[0].merged
+		disordered := last && (was.order.Progress().Late > 0 || was.order.Progress().Undated)
+		if was.roster == rosterOf(set) && !disordered {
+			return nil
+		}
+	}
+	for _, t := range earlier {
+		c.drop(t)
+		for _, g := range t.logs {
+			g.cluster, g.waiting, g.backlog, g.planned = nil, nil, 0, false
+		}
+	}
+	if running != nil {
+		c.enlarge(running, set)
+		return nil
+	}
+	return c.beginCluster(set)
+}
+
+func (c *liveCheck) beginCluster(set []liveServer) error {
+	given, err := c.choice()
+	if err != nil {
+		return err
+	}
+	adapter := cmp.Or(given, set[0].logs[0].adapter)
+	cluster := newLiveCluster(&spec.Groups{})
+	var servers []*serverLog
+	var logs []*liveLog
+	for _, s := range set {
+		servers, logs = append(servers, s.serverLog), append(logs, s.logs...)
+	}
+	tieNames(cluster.groups, servers)
+	for _, s := range set {
+		q := cluster.addNewServer(s.serverLog, adapter, s.logs[0].head)
+		for _, g := range s.logs {
+			cluster.addLog(q, g)
+		}
+	}
+	cluster.roster = rosterOf(set)
+	cluster.id = fmt.Sprintf("%x", sha256.Sum256([]byte(absolute(logs[0].feed.Path)+cluster.roster)))[:8]
+	if c.Store != nil {
+		if _, err := c.Store.LoadCluster(cluster.id, given); err != nil {
+			return err
+		}
+	}
+	trace := &Trace{Input: cluster.cluster, Name: (&Job{logs: servers}).Title(), Groups: cluster.groups, adapter: adapter, files: cluster.describe()}
+	t := c.begin(NewDriver(trace, c.Options), nil, nil)
+	t.merged = cluster
+	for _, g := range logs {
+		c.join(t, g)
+	}
+	return nil
+}
+
+// enlarge adds the new logs of a cluster to its trace.
+func (c *liveCheck) enlarge(t *liveTrace, set []liveServer) {
+	cluster := t.merged
+	for _, s := range set {
+		var q *queue
+		for _, g := range s.logs {
+			if g.cluster == t {
+				q = cluster.queues[slices.Index(cluster.members, cluster.of[g.number])]
+			}
+		}
+		for _, g := range s.logs {
+			full := len(cluster.files)+len(g.feed.older) >= maxEndlessFiles
+			if g.cluster != nil || full || q == nil && cluster.byServer[s.server] != nil {
+				if g.cluster != t {
+					c.apart = fmt.Sprintf("%s showed too late that it belongs to %s; check the finished files", g.title(), t.Report.Trace)
+				}
+				continue
+			}
+			if q == nil {
+				s.tieOwnNames(cluster.groups, s.survey.told)
+				q = cluster.addNewServer(s.serverLog, t.trace.adapter, g.head)
+			}
+			cluster.addLog(q, g)
+			c.join(t, g)
+		}
+	}
+	var servers []*serverLog
+	for _, m := range cluster.members {
+		servers = append(servers, m.log)
+	}
+	t.Report.Trace, t.Report.Files, t.Report.Folder = (&Job{logs: servers}).Title(), cluster.describe(), commonFolder(t.trace)
+}
+
+// join gives a cluster the lines that a log has kept. If older ones are gone, the log's own trace goes on beside the
+// cluster, because it remembers them.
+func (c *liveCheck) join(t *liveTrace, g *liveLog) {
+	g.cluster, g.planned = t, true
+	t.logs = append(t.logs, g)
+	for _, line := range g.kept {
+		g.wait(line)
+	}
+	if g.whole() && g.alone != nil {
+		c.drop(g.alone)
+		g.alone, g.aloneHas = nil, 0
+	}
+	t.skip(g.dropped, "read before the log joined its cluster", t.merged.refs.of(g.number, 1))
+}
