@@ -24,7 +24,7 @@ import (
 // "== n1.log" begins the log of another server. A line of etcd may be written without what
 // stands around its message: "10:00:01 a1 became leader at term 2".
 func TestHead(t *testing.T) {
-	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+	datadriven.Walk(t, "testdata/head", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			require.Equal(t, "head", d.Cmd)
 			dir := t.TempDir()

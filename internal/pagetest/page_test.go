@@ -183,6 +183,7 @@ func shot(t testing.TB, ctx context.Context, name string) {
 
 const (
 	doubleVote = "samples/etcd-raft/mutant-double-vote/trace.ndjson"
+	faults     = "story/testdata/recordings/etcd-faults"
 	staleLog   = "samples/hashicorp-wrapped/snapshot-stale-suffix/trace.ndjson.gz"
 
 	inView = `(() => { const b = [...document.querySelectorAll("[aria-current=true]")].find(e => e.offsetParent).getBoundingClientRect();
@@ -256,11 +257,27 @@ func TestReadme(t *testing.T) {
 	}
 	for _, theme := range []string{"light", "dark"} {
 		ctx := tab(t)
-		open(t, ctx, 1240, theme == "dark", doubleVote)
-		do(t, ctx, chromedp.EmulateViewport(1240, 686))
-		appears(t, ctx, "#strip .arrow")
+		open(t, ctx, 1240, theme == "dark", faults)
+		do(t, ctx, chromedp.EmulateViewport(1240, 760))
+		click(t, ctx, ".row.incident", "stood still")
+		holds(t, ctx, "its lines are shown", `document.querySelector("aside pre").textContent.length > 1`)
+		holds(t, ctx, "the page is at its top", `scrollTo(0, 0), true`)
 		shot(t, ctx, "story-"+theme)
 	}
+}
+
+// TestIncidents: incidents and outages are in the strip, their lines are one click away, and their consequences are folded.
+func TestIncidents(t *testing.T) {
+	ctx := tab(t)
+	open(t, ctx, 1280, false, faults)
+	appears(t, ctx, "#strip .outage")
+	appears(t, ctx, "#strip .incident")
+	holds(t, ctx, "consequences are folded", `[...document.querySelectorAll(".row.follows")].every(row => !row.offsetParent)`)
+	click(t, ctx, ".fold", "consequence")
+	holds(t, ctx, "they unfold", `[...document.querySelectorAll(".row.follows")].some(row => row.offsetParent)`)
+	shot(t, ctx, "incidents")
+	click(t, ctx, "aside .clue", "starts")
+	appears(t, ctx, ".piece [aria-current=true]")
 }
 
 // TestKeys: the page can be used without a mouse, and the lines of the log open.

@@ -1,0 +1,134 @@
+package story_test
+
+import (
+	"fmt"
+	"math/rand"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/story"
+)
+
+// recordings are runs of real clusters, with the incidents that their truth.txt shows.
+var recordings = map[string]string{
+	"etcd-faults":     "n2 down, n1 stopped, n3 paused, n2 cut-off",
+	"nomad-faults":    "n1 stopped, n2 paused, n1 stopped, n2 stopped, n3 stopped, n1 stopped, n3 cut-off",
+	"consul-old-copy": "n3 down, n2 down, n3 down, n3 old-copy",
+	"nomad-wiped":     "n3 down, n2 down, n2 wiped, n2 removed",
+	"etcd-forced":     "n3 down, n3 forced, n2 removed, n1 removed",
+}
+
+func recording(t *testing.T, name string) (paths []string, whole *story.Story) {
+	paths, err := filepath.Glob("testdata/recordings/" + name + "/*.gz")
+	require.NoError(t, err)
+	reports, err := check.Files(paths, check.Options{})
+	require.NoError(t, err)
+	require.Len(t, reports, 1)
+	return paths, reports[0].Story
+}
+
+// TestIncidents: each fault of a real run is told with its server and its kind, and nothing else is.
+func TestIncidents(t *testing.T) {
+	for name, want := range recordings {
+		_, whole := recording(t, name)
+		var got []string
+		for _, i := range whole.Incidents {
+			got = append(got, fmt.Sprint(i.Server, " ", i.Kind))
+			require.NotEmpty(t, i.Evidence, i.Text)
+			require.NotEmpty(t, i.Next, i.Text)
+		}
+		require.Equal(t, want, strings.Join(got, ", "), name)
+	}
+}
+
+// TestPartsOfRecordings: without one server's log, or with only a stretch of each, an incident may become less exact, but
+// never false.
+func TestPartsOfRecordings(t *testing.T) {
+	const runs = 24
+	told := 0
+	for name := range recordings {
+		if name == "etcd-forced" { // its partition is too short to be told, so the whole run is no measure
+			continue
+		}
+		paths, whole := recording(t, name)
+		var files []file
+		for _, path := range paths {
+			files = append(files, read(t, path))
+		}
+		for k := range runs {
+			s := tell(t, stretches(rand.New(rand.NewSource(int64(k))), files, k))
+			if s == nil {
+				continue
+			}
+			for _, i := range s.Incidents {
+				told++
+				happened := func(real *story.Incident) bool { return agrees(i, real) }
+				require.True(t, slices.ContainsFunc(whole.Incidents, happened), "%s, part %d: %s", name, k, i.Text)
+			}
+		}
+	}
+	require.Greater(t, told, runs)
+}
+
+// stretches leaves out one log, or cuts each one, or does both.
+func stretches(r *rand.Rand, files []file, how int) (part []file) {
+	gone := r.Intn(len(files))
+	for k, f := range files {
+		if k == gone && how%3 != 1 {
+			continue
+		}
+		if how%3 != 0 {
+			from := r.Intn(len(f.lines)) * r.Intn(2)
+			f.lines = f.lines[from : from+1+r.Intn(len(f.lines)-from)]
+		}
+		part = append(part, f)
+	}
+	return part
+}
+
+// shortName matches the names in the recordings. A part may know a server only by its id or its address.
+var shortName = regexp.MustCompile(`^n\d$`)
+
+// agrees reports whether an incident says no more than a real one.
+func agrees(i, real *story.Incident) bool {
+	const slack = int64(5 * time.Second)
+	away := []story.IncidentKind{story.Down, story.Shutdown, story.Paused, story.CutOff}
+	sameKind := i.Kind == real.Kind || i.Kind == story.Unreachable && slices.Contains(away, real.Kind)
+	sameServer := i.Server == real.Server || !shortName.MatchString(i.Server)
+	overlap := i.From.Time <= max(real.From.Time, real.To.Time)+slack && real.From.Time <= max(i.From.Time, i.To.Time)+slack
+	return sameKind && sameServer && overlap
+}
+
+// TestNewIncidents: a live watch tells each incident once, however long it runs.
+func TestNewIncidents(t *testing.T) {
+	const restarts = 3000 // more than the journal keeps
+	now := time.Date(2026, 12, 1, 10, 0, 0, 0, time.UTC).UnixNano()
+	w := story.New(func() int64 { return now })
+	w.Printed = true
+	w.Endless = true
+	var line spec.Ref
+	hear := func(kind spec.NoteKind) {
+		line++
+		now += int64(time.Minute)
+		w.Hear(&spec.Action{Ref: line, Note: spec.Note{Kind: kind}}, nil)
+	}
+	told := 0
+	for k := range restarts {
+		hear(spec.ProcessStarts)
+		hear(spec.ShutsDown)
+		if k%100 == 99 {
+			told += len(w.NewIncidents())
+			require.Empty(t, w.NewIncidents())
+		}
+	}
+	require.Equal(t, restarts, told)
+	require.Less(t, len(w.Story(false, false).Incidents), restarts)
+}
