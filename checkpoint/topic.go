@@ -50,8 +50,11 @@ func NewTopic(ctx context.Context, log *topic.Client, partitions int) (*Topic, e
 	return &Topic{log: log, partitions: len(there), views: make(map[int]*view)}, nil
 }
 
-// create makes the topic, unless it is there.
+// create makes the topic, unless it is there. It looks first, because asking to create a topic needs the right to do so.
 func create(ctx context.Context, log *topic.Client, partitions int) error {
+	if _, err := log.Partitions(ctx); err == nil {
+		return nil
+	}
 	made, err := log.Kafka().CreateTopics(ctx, &kafka.CreateTopicsRequest{Topics: []kafka.TopicConfig{{
 		Topic: log.Topic, NumPartitions: partitions, ReplicationFactor: -1,
 		ConfigEntries: []kafka.ConfigEntry{{ConfigName: "cleanup.policy", ConfigValue: "compact"}},

@@ -32,6 +32,7 @@ func gather(ctx context.Context, args []string, s source.Settings, o check.Optio
 			args = append(slices.Clip(args), path)
 		}
 	}
+	s.Note = o.Note
 	list, err := source.Resolve(ctx, args, s)
 	if err == nil {
 		b, err = check.Gather(ctx, list.Sources, o)

@@ -21,6 +21,9 @@ type Client struct {
 	TLS     *tls.Config    // nil: none
 	SASL    sasl.Mechanism // nil: none
 
+	// Waiting is told when a partition begins to wait for a broker. It may be nil.
+	Waiting func(error)
+
 	transport *kafka.Transport
 	addr      net.Addr
 }

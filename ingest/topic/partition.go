@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"time"
 
 	"github.com/segmentio/kafka-go"
@@ -31,7 +32,8 @@ type Partition struct {
 	next   int64 // the offset to deliver next
 	end    int64 // the offset to stop at; -1 to follow until ctx ends
 	rows   []ingest.Row
-	failed int // requests in a row that brought nothing although there is something
+	failed int       // requests in a row that brought nothing although there is something
+	away   time.Time // since when its broker has been away; zero while it answers
 }
 
 // Reasons for skipping a record.
@@ -120,7 +122,7 @@ func (p *Partition) fetch() error {
 	got, err := p.ask()
 	switch {
 	case err == nil && got:
-		p.failed = 0
+		p.failed, p.away = 0, time.Time{}
 		return nil
 	case err == nil:
 		err = errors.New("the broker sends no record although there are some")
@@ -128,16 +130,40 @@ func (p *Partition) fetch() error {
 		return fmt.Errorf("offset %d of partition %d is gone: it was deleted while it was being read: %w", p.next, p.number, err)
 	}
 	var of kafka.Error
-	if p.failed++; p.failed == attempts || errors.As(err, &of) && !of.Temporary() {
+	p.failed++
+	if errors.As(err, &of) && !of.Temporary() || p.failed >= attempts && !p.awaits(err) {
 		return p.c.plain(err)
 	}
-	again := time.NewTimer(min(100*time.Millisecond<<p.failed, 2*time.Second))
+	again := time.NewTimer(min(100*time.Millisecond<<min(p.failed, attempts), 2*time.Second))
 	defer again.Stop()
 	select {
 	case <-p.ctx.Done():
 	case <-again.C:
 	}
 	return nil
+}
+
+// failover is how much longer a reader that does not follow waits for a new leader. Kafka takes 9 s to fence a broker.
+const failover = time.Minute
+
+// awaits reports whether to go on asking, because the error only says that the leader is away.
+func (p *Partition) awaits(err error) bool {
+	var network net.Error
+	var of kafka.Error
+	away := errors.As(err, &network) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, protocol.ErrNoLeader)
+	if errors.As(err, &of) { // it is a net.Error too
+		away = of != kafka.InvalidMessage && of != kafka.UnknownTopicOrPartition
+	}
+	if !away {
+		return false
+	}
+	if p.away.IsZero() {
+		p.away = time.Now()
+		if p.c.Waiting != nil {
+			p.c.Waiting(fmt.Errorf("partition %d of %s: %w", p.number, p.c.Topic, p.c.plain(err)))
+		}
+	}
+	return p.end < 0 || time.Since(p.away) < failover
 }
 
 // ask sends one request. got says whether the partition holds nothing more or brought something.

@@ -78,6 +78,7 @@ func Run(ctx context.Context, s Settings) (Outcome, error) {
 	defer store.Close()
 	g := &groupRun{Settings: s, options: s.Saved.Options, store: store, ctx: ctx, cancel: cancel, shares: make(map[int]*share)}
 	defer g.release()
+	u.Client.Waiting = func(err error) { g.logf("%v; still trying", err) }
 	if g.states, g.form, err = s.Saved.Form(g.options.Adapter); err != nil {
 		return Outcome{}, check.OptionError{Err: err}
 	}

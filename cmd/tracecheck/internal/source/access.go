@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -53,7 +54,10 @@ func accessOf(options url.Values) (a access, err error) {
 	protocol := strings.ToUpper(file["security.protocol"])
 	a.mechanism = strings.ToUpper(options.Get("sasl"))
 	if a.mechanism == "" && (protocol == "" || strings.HasPrefix(protocol, "SASL")) {
-		a.mechanism = strings.ToUpper(file["sasl.mechanism"])
+		a.mechanism = strings.ToUpper(cmp.Or(file["sasl.mechanism"], file["sasl.mechanisms"]))
+	}
+	if err := a.refuse(options, file, protocol); err != nil {
+		return a, err
 	}
 	a.readCredentials(file)
 	switch a.mechanism {
@@ -141,7 +145,7 @@ func properties(text string) map[string]string {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		if key, value, ok := strings.Cut(line, "="); ok && line[0] != '#' && line[0] != '!' {
-			values[strings.TrimSpace(key)] = strings.TrimSpace(value)
+			values[strings.TrimSpace(key)] = escaped.ReplaceAllString(strings.TrimSpace(value), "$1")
 		}
 	}
 	return values
@@ -162,4 +166,22 @@ func (a access) options() (opts []kgo.Opt) {
 		opts = append(opts, kgo.SASL(s.AsSha512Mechanism()))
 	}
 	return opts
+}
+
+// escaped finds what Java escapes when it writes a properties file: username\="alice".
+var escaped = regexp.MustCompile(`\\([=:#!])`)
+
+// refuse names a key of the properties without which the connection would fail for no visible reason.
+func (a *access) refuse(options url.Values, file map[string]string, protocol string) error {
+	if strings.HasPrefix(protocol, "SASL") && a.mechanism == "" {
+		return errors.New("sasl.mechanism is missing, and its default, GSSAPI, is not supported")
+	}
+	if !strings.HasSuffix(protocol, "SSL") {
+		return nil
+	}
+	hasAuthority := options.Get("ca") != "" || file["ssl.ca.location"] != "" || strings.EqualFold(file["ssl.truststore.type"], "PEM")
+	if file["ssl.truststore.location"] != "" && !hasAuthority {
+		return errors.New("ssl.truststore.location: only ssl.truststore.type=PEM can be read; export the store with keytool -list -rfc, and give ca=FILE")
+	}
+	return nil
 }

@@ -21,7 +21,8 @@ type Settings struct {
 	Follow bool // files and folders are followed
 	Live   bool // a pipe may never end
 
-	Written []string // files and folders that the run writes, and so never reads
+	Written []string     // files and folders that the run writes, and so never reads
+	Note    func(string) // is told when a topic waits for its broker; may be nil
 }
 
 // List is the sources of the arguments.
@@ -58,7 +59,7 @@ func Resolve(ctx context.Context, args []string, s Settings) (*List, error) {
 		case kind == noAddress:
 			err = l.addPath(ctx, arg, s)
 		case kind == topicAddress:
-			err = l.addTopic(ctx, arg, len(args) == 1)
+			err = l.addTopic(ctx, arg, len(args) == 1, s.Note)
 		default:
 			err = l.addCluster(ctx, arg, s.Follow)
 		}

@@ -141,13 +141,16 @@ func (t *Topic) Partition(partition int) string {
 }
 
 // addTopic adds a source for each partition of a topic. alone says that it is the only argument.
-func (l *List) addTopic(ctx context.Context, arg string, alone bool) error {
+func (l *List) addTopic(ctx context.Context, arg string, alone bool, note func(string)) error {
 	t, err := ParseTopic(arg)
 	if err != nil {
 		return err
 	}
 	if t.Group != "" {
 		return wrong(fmt.Errorf("%s: group= is for check, with one topic", t.Name))
+	}
+	if note != nil {
+		t.Client.Waiting = func(err error) { note(err.Error() + "; still trying") }
 	}
 	partitions := []int{t.partition}
 	if t.partition < 0 {
