@@ -212,7 +212,22 @@ func (r *rabbitmq) keys(n int) ([]string, error) {
 			keys = append(keys, string(message.Body))
 		}
 	})
-	return keys, err
+	// The queue takes them back some time after the channel is closed. Until then the next reader would find it empty.
+	return keys, errors.Join(err, r.try(r.Patience, func() error { return r.offers(n, len(keys)) }))
+}
+
+// offers returns nil if at least so many messages are ready.
+func (r *rabbitmq) offers(n, messages int) error {
+	if messages == 0 {
+		return nil
+	}
+	return r.use(n, func(ch *amqp.Channel) error {
+		queue, err := ch.QueueDeclarePassive("orders", true, false, false, false, nil)
+		if err == nil && queue.Messages < messages {
+			return fmt.Errorf("%d of %d messages are back", queue.Messages, messages)
+		}
+		return err
+	})
 }
 
 func (r *rabbitmq) admit(leader, n int) error {
