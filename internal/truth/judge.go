@@ -81,7 +81,7 @@ func (r *Run) judgeLeaders(g *Grade, s story) {
 		// A term can have a second leader, which the status API may have missed: after an accident, and in RabbitMQ's
 		// metadata store, where each node leads term 1 alone before it joins.
 		shared := r.Accident || told.Group != "" && told.Term == 1
-		onlyLeader := len(rivals) > 0 && told.Term != 0 && !shared
+		onlyLeader := len(rivals) > 0 && told.Term != 0 && r.ShowsTerms() && !shared
 		switch {
 		case told.Server == 0:
 			g.wrong("%q is said to lead term %d, and nothing shows which server that is", reign.Server, told.Term)
@@ -95,11 +95,11 @@ func (r *Run) judgeLeaders(g *Grade, s story) {
 	}
 }
 
-// leadersOf returns the servers that led a term of a group. Term 0, of a log that shows no terms, stands for any.
+// leadersOf returns the servers that led a term of a group. Term 0, of a log or an API that shows no terms, stands for any.
 func (r *Run) leadersOf(group string, term uint64) []int {
 	var servers []int
 	for _, l := range r.Leaders {
-		if l.Group == group && (term == 0 || l.Term == term) {
+		if l.Group == group && (term == 0 || l.Term == 0 || l.Term == term) {
 			servers = append(servers, l.Server)
 		}
 	}

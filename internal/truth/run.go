@@ -45,12 +45,20 @@ func Read(path string) (*Run, error) {
 	return run, nil
 }
 
-// groupOf returns the group of the truth that a report means by a name. Reports may add to the system's name, such as its account.
+// ShowsTerms reports whether the system's status API has terms.
+func (r *Run) ShowsTerms() bool {
+	return slices.ContainsFunc(r.Leaders, func(l Leadership) bool { return l.Term != 0 })
+}
+
+// groupOf returns the group of the truth that a report means by a name. It has the words of the system's name, and maybe
+// more: "RabbitMQ metadata store" is rabbitmq_metadata.
 func (r *Run) groupOf(name string) string {
 	for _, l := range r.Leaders {
-		if l.Group != "" && strings.Contains(name, l.Group) {
+		if l.Group != "" && strings.Contains(words(name), words(l.Group)) {
 			return l.Group
 		}
 	}
 	return ""
 }
+
+func words(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", " ")) }

@@ -1,0 +1,37 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/internal/truth"
+)
+
+// TestRecordings holds the samples that the lab recorded to their truth. Unlike want.txt, that cannot be rewritten to fit.
+func TestRecordings(t *testing.T) {
+	files, err := filepath.Glob("../../samples/*/*/" + truth.Name)
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	for _, file := range files {
+		dir := filepath.Dir(file)
+		t.Run(strings.TrimPrefix(filepath.ToSlash(dir), "../../samples/"), func(t *testing.T) {
+			run, err := truth.Read(file)
+			require.NoError(t, err)
+			out, _, code := tracecheck(t, "check", "-q", "-o", "json", filepath.Join(dir, "trace"))
+			grade := run.Judge([]byte(out), code)
+			require.Empty(t, grade.Wrong)
+			for _, l := range grade.Unconfirmed { // Vault elects a leader while it is initialised, before its API shows any
+				require.Less(t, l.Term, run.Leaders[0].Term, "the status API never showed that %s", l)
+			}
+			if run.Accident {
+				require.True(t, grade.Found, "the accident is not found")
+			}
+			if grade.Verdict != "inconclusive" {
+				require.Positive(t, grade.Confirmed, "no leader is told")
+			}
+		})
+	}
+}
