@@ -20,6 +20,7 @@ type Copy struct {
 	latest    *producer // whose batch came last
 	aborted   []Aborted // in the present segment, with data
 	gap       bool      // something is missing between its batches, or in one
+	cleaned   int64     // the log cleaner has come at least this far, if the gaps are its work
 
 	firstMarker, lastMarker int64 // their times
 	lastMarkerAt            int64
@@ -82,7 +83,7 @@ func (p *Partition) departures(latest int) (all []Departure) {
 		for _, own := range c.epochs {
 			// If epoch 4 ends at 100 here and the leader's next epoch starts at 90, this copy diverges at 90.
 			next, found := p.Copies[latest].after(own.Epoch)
-			if !found || next.Start >= own.end {
+			if !found || next.Start >= own.end || own.Epoch < 0 { // the old message formats have no epoch
 				continue
 			}
 			if from := max(next.Start, own.Start); from >= c.Start {

@@ -74,6 +74,7 @@ func (p *Partition) See(copy int, b *Batch) {
 	// A batch with offsets 10 to 14 and only three records has been through the log cleaner.
 	if b.Count == 0 || b.Cleaned || !p.Uncompacted && int64(b.Count) <= b.Last-b.Base {
 		p.Compacted, c.gap = true, true
+		c.cleaned = b.Last + 1
 	}
 	p.position(copy, c, b)
 	if len(p.Copies) > 1 {
@@ -103,13 +104,14 @@ func (p *Partition) position(copy int, c *Copy, b *Batch) {
 			because(p, copy, last.Base, "ends at offset %d", last.Last)
 	case b.Base > last.Last+1:
 		c.gap = true
+		c.cleaned = max(c.cleaned, b.Base)
 		p.Compacted = p.Compacted || !p.Uncompacted // the likely cause, if the settings are unknown
 		p.breach(OffsetsRise, copy, b, true, "the offsets %d to %d are missing", last.Last+1, b.Base-1).
 			because(p, copy, last.Base, "ends at offset %d", last.Last)
 	default:
 		p.tallies[offsetsRise].Verified++
 	}
-	if b.Epoch < last.Epoch {
+	if b.Epoch < last.Epoch && b.Epoch >= 0 { // the old message formats have no epoch
 		p.breach(EpochsRise, copy, b, false, "a batch with leader epoch %d follows one with epoch %d", b.Epoch, last.Epoch).
 			because(p, copy, last.Base, "has epoch %d", last.Epoch)
 	} else {

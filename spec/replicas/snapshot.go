@@ -40,11 +40,13 @@ func (p *Partition) remembered(copy int, c *Copy, at int64, r *Remembered) bool 
 	if w == nil || w.at < c.Start {
 		return true // all that it wrote is deleted
 	}
+	// A broker forgets an idle producer. If a marker is all that it has seen of it since, it knows no sequence.
+	forgotten := r.Sequence == -1 && w.at != w.last
 	wrong := ""
 	switch {
 	case r.Epoch != w.epoch:
 		wrong = fmt.Sprintf("epoch %d, and the log has epoch %d", r.Epoch, w.epoch)
-	case w.known && r.Sequence != w.sequence:
+	case w.known && r.Sequence != w.sequence && !forgotten:
 		wrong = fmt.Sprintf("sequence %d as the last, and the log has %d", r.Sequence, w.sequence)
 	case w.whole && r.Open != w.open:
 		wrong = fmt.Sprintf("%s, and the log has %s", opened(r.Open), opened(w.open))

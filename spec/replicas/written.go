@@ -66,6 +66,10 @@ func (p *Partition) written(copy int) *Written {
 	all := &Written{Copy: copy, Producers: map[int64]*Transactional{}, First: c.firstMarker, Last: c.lastMarker, LastMarker: c.lastMarkerAt,
 		Compacted: p.Compacted, Whole: c.first == 0 && c.Start == 0 && !c.gap}
 	for id, w := range c.producers {
+		// The log cleaner never passes an open transaction. So if it has passed this one, it has removed the marker.
+		if p.Compacted && w.open < c.cleaned {
+			w.open = -1
+		}
 		t := w.transactions
 		if t == nil {
 			if w.open < 0 {

@@ -260,7 +260,7 @@ func (j *Join) contradicts(c *Coordinator, k int, producer int64, x *decision, e
 func (j *Join) hangs(c *Coordinator, k int, producer int64, d *decisions) {
 	p := &j.parts[k]
 	t := p.Producers[producer]
-	if t == nil || t.Open < 0 || p.Compacted {
+	if t == nil || t.Open < 0 {
 		return
 	}
 	if d.last.State == Ongoing || d.last.State == PrepareCommit || d.last.State == PrepareAbort {
