@@ -121,8 +121,11 @@ func (r *Result) explainChoice(s *sentences) {
 		s.say("Its log ends with %s, and no other log that can be used is more up to date.", r.System.Show(from.Last()))
 	}
 	for _, d := range without(r.Disks, r.fit...) {
-		if d.Last().after(from.Last()) || d.Beyond.after(from.Last()) {
-			s.say("%s has more, but cannot be started. Keep its copy: the rest may be saved by hand.", d.Name)
+		switch {
+		case d.Last().after(from.Last()) || d.Beyond.after(from.Last()):
+			s.say("%s has more, but is not fit to be started. Keep its copy: the rest may be saved from it.", d.Name)
+		case len(d.Damage) > 0 && from.Last().after(d.Last()):
+			s.say("%s may have more behind its damage. Keep its copy: the rest may be saved from it.", d.Name)
 		}
 	}
 }

@@ -67,6 +67,9 @@ func (r *Result) Conditions() (all []string) {
 	case dropsEntries:
 		all = append(all, "no member has been started from an old copy")
 	}
+	if r.Best.Forced > 0 || r.forced != nil {
+		all = append(all, "the earlier forced recovery lost nothing")
+	}
 	return all
 }
 

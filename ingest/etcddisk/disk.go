@@ -20,7 +20,8 @@ const rejoin = "Add the other members one by one: `etcdctl member add`, then sta
 var system = &survivors.System{
 	Name: "etcd", Entry: "entry", Term: "term", CommittedOnly: true, ChangesOnCommit: true,
 	Restart: []string{
-		"Replace each voter that is left out: `etcdctl member remove ID`, `etcdctl member add`, then start it with an empty data directory and --initial-cluster-state existing.",
+		"Remove every voter that is left out with `etcdctl member remove ID`: etcd adds no member while one is down. " +
+			"Then add them again one by one with `etcdctl member add`, and start each with an empty data directory and --initial-cluster-state existing.",
 	},
 	New: []string{
 		"Start etcd on NAME once with --force-new-cluster, then again without it. Take the newest patch release of your version: older ones keep less.",
@@ -102,6 +103,7 @@ func (r *reader) checkStart(start point) {
 		d.Notes = append(d.Notes, "the database member/snap/db is not here, so etcd builds it again from the log")
 	case !r.db.found:
 		r.cannotStart("its database member/snap/db is not here")
+	case r.db.applied == 0 && len(r.db.members) > 0: // it has members and records no index, so there is nothing to compare
 	case r.db.applied < start.Index:
 		r.cannotStart(fmt.Sprintf("its database ends at entry %d, before its snapshot at %d", r.db.applied, start.Index))
 	}

@@ -20,12 +20,12 @@ import (
 var system = &survivors.System{
 	Name: "hashicorp/raft", Entry: "entry", Term: "term",
 	Restart: []string{
-		"Replace each voter that is left out: remove it with `operator raft remove-peer` of consul, nomad or vault, then start it with an empty data directory and let it join.",
+		"Remove every voter that is left out with `operator raft remove-peer` of consul, nomad or vault. Then start them one at a time with empty data directories, and let each join.",
 	},
 	New: []string{
 		`Write a file peers.json into the folder "raft" of NAME, with this line: [{"id":"MEMBER","address":"ADDRESS","non_voter":false}]`,
 		"Start NAME, and unseal it if it is Vault. All entries in its log then count as committed.",
-		"Start the other servers with empty data directories, and let them join.",
+		"Start the other servers one at a time with empty data directories, and let each join before the next starts.",
 	},
 	Manual: "https://developer.hashicorp.com/consul/tutorials/operate-consul/recovery-outage",
 }
@@ -69,6 +69,7 @@ type reader struct {
 	disk      *survivors.Disk
 	logged    []survivors.Config // the configurations in the log
 	addresses map[string]string  // of the servers, by id
+	isVault   bool               // the log has commands of Vault
 }
 
 func newReader(path string) *reader {
@@ -91,6 +92,9 @@ func Read(path string) (*survivors.Disk, error) {
 	}
 	if err = cmp.Or(err, r.store(path, raft)); err != nil {
 		return nil, err
+	}
+	if r.isVault && d.Snapshot.Index == 0 { // the keys that unseal it are in there
+		d.CannotStart = "its database vault.db is missing or empty"
 	}
 	r.joinSnapshot()
 	r.configs()

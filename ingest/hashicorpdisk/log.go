@@ -19,6 +19,7 @@ func (r *reader) add(l entry) {
 		}
 		r.logged = append(r.logged, r.config(l.index, servers))
 	}
+	r.isVault = r.isVault || isVaultCommand(l)
 	d.Log = append(d.Log, survivors.Entry{Index: l.index, Last: l.index, Term: l.term, Sum: l.sum()})
 }
 

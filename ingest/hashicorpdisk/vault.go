@@ -1,6 +1,8 @@
 package hashicorpdisk
 
 import (
+	"bytes"
+
 	"github.com/tracecheck/tracecheck/ingest/bolt"
 	"github.com/tracecheck/tracecheck/ingest/protobuf"
 	"github.com/tracecheck/tracecheck/survivors"
@@ -51,4 +53,15 @@ func vaultServer(message []byte) (s server) {
 		}
 	})
 	return s
+}
+
+// isVaultCommand reports whether an entry writes one of the keys that Vault keeps for itself. It is a list of operations
+// in protobuf, and each has its key in field 3.
+func isVaultCommand(e entry) (found bool) {
+	whole := protobuf.Fields(e.data, func(number int, _ uint64, operation []byte) {
+		protobuf.Fields(operation, func(field int, _ uint64, key []byte) {
+			found = found || number == 1 && field == 3 && bytes.HasPrefix(key, []byte("core/"))
+		})
+	})
+	return whole && found
 }

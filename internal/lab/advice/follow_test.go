@@ -1,0 +1,183 @@
+package advice
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tracecheck/tracecheck/internal/lab"
+)
+
+// An operator carries out the steps of an answer. It knows nothing but their words, and the table of the disks.
+type operator struct {
+	*bench
+	t      *testing.T
+	answer answer
+	left   disks
+}
+
+// actions has what to do for each step that survivors may print. The arguments are the groups of the pattern.
+var actions = map[string]func(o *operator, words []string){
+	`^Copy the data directories`:                          func(*operator, []string) {}, // they are on the shelf
+	`^Make sure that no other member runs`:                func(*operator, []string) {},
+	`^Start no member|^Find out which|^Look for the disk`: func(*operator, []string) {},
+	`^Start (?:only )?(.*)\. Change neither`:              (*operator).startWorstFirst,
+	`^Wait until the cluster accepts a write\. Only then start (.*)\.`: func(o *operator, words []string) {
+		o.awaitWrite()
+		o.Start(servers(words[0])...)
+	},
+	`^Remove every voter that is left out`: (*operator).replace,
+	`^Start etcd on (\S+) once with (--force-new-cluster), then again without it`: func(o *operator, words []string) {
+		n := servers(words[0])[0]
+		o.StartWith(n, words[1])
+		o.awaitWrite()
+		o.Stop(n)
+		o.Start(n)
+	},
+	"^On (\\S+), run `etcdutl snapshot restore": (*operator).restore,
+	`^Write a file peers.json into the folder "raft" of (\S+), with this line: (\S+)$`: func(o *operator, words []string) {
+		raft := filepath.Dir(find(o.t, o.Data(servers(words[0])[0]), "raft.db")[0])
+		must(o.t, os.WriteFile(filepath.Join(raft, "peers.json"), []byte(words[1]), 0o644))
+	},
+	`^Start (\S+), and unseal it`:                                func(o *operator, words []string) { o.Start(servers(words[0])...) },
+	`^Add the other members one by one|^Start the other servers`: (*operator).refill,
+}
+
+func (o *operator) follow() {
+	for _, step := range o.answer.Steps {
+		known := false
+		for pattern, act := range actions {
+			if words := regexp.MustCompile(pattern).FindStringSubmatch(step); words != nil {
+				act(o, words[1:])
+				known = true
+			}
+		}
+		if !known {
+			o.t.Fatalf("the operator does not understand %q", step)
+		}
+	}
+}
+
+var serverName = regexp.MustCompile(`\bn(\d)\b`)
+
+// servers returns the servers that a text names.
+func servers(text string) (all []int) {
+	for _, match := range serverName.FindAllStringSubmatch(text, -1) {
+		n, _ := strconv.Atoi(match[1])
+		all = append(all, n)
+	}
+	return all
+}
+
+// await waits for a condition, and fails the test if it does not come.
+func (b *bench) await(t *testing.T, what string, met func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(b.Patience); !met(); time.Sleep(250 * time.Millisecond) {
+		must(t, b.Err())
+		if time.Now().After(deadline) {
+			t.Fatalf("waited in vain for %s", what)
+		}
+	}
+}
+
+func (o *operator) awaitWrite() {
+	o.await(o.t, "the cluster to accept a write", func() bool { return o.Write(o.Leader(), 1) == 1 })
+}
+
+// startWorstFirst starts the members with the oldest logs first. As soon as they are a majority, it lets them elect a leader.
+func (o *operator) startWorstFirst(words []string) {
+	all := servers(words[0])
+	slices.SortFunc(all, func(m, n int) int {
+		x, y := o.answer.last(m), o.answer.last(n)
+		return cmp.Or(cmp.Compare(x.Term, y.Term), cmp.Compare(x.Index, y.Index))
+	})
+	majority := min(len(o.answer.Voters)/2+1, len(all))
+	o.Start(all[:majority]...)
+	o.awaitWrite()
+	o.Start(all[majority:]...)
+}
+
+// replace removes the voters that do not run, and adds them again with empty disks.
+func (o *operator) replace([]string) {
+	o.awaitWrite()
+	voters, err := o.Voters(o.Leader())
+	must(o.t, err)
+	gone := slices.DeleteFunc(voters, o.Running)
+	for _, n := range gone {
+		o.await(o.t, "the removal of "+lab.Name(n), func() bool { return o.removePeer(o.Leader(), n) == nil })
+	}
+	for _, n := range gone {
+		o.join(n)
+	}
+}
+
+func (o *operator) removePeer(leader, n int) (err error) {
+	switch o.System.Name {
+	case "consul":
+		_, err = o.API(leader, "DELETE", "/v1/operator/raft/peer?address="+lab.IP(n)+":8300", nil)
+	case "nomad":
+		list, _ := o.API(leader, "GET", "/v1/operator/raft/configuration", nil)
+		id := list.Get(`Servers.#(Address=="` + lab.IP(n) + `:4647").ID`).Str
+		_, err = o.API(leader, "DELETE", "/v1/operator/raft/peer?id="+id, nil)
+	case "vault":
+		_, err = o.API(leader, "POST", "/v1/sys/storage/raft/remove-peer", map[string]any{"server_id": lab.Name(n)})
+	default:
+		list, _ := o.API(leader, "POST", "/v3/cluster/member/list", map[string]any{})
+		id := list.Get(`members.#(peerURLs.0=="` + peerURL(n) + `").ID`).String()
+		_, err = o.API(leader, "POST", "/v3/cluster/member/remove", map[string]any{"ID": id})
+	}
+	return err
+}
+
+// refill adds two members to a new cluster.
+func (o *operator) refill([]string) {
+	o.awaitWrite()
+	for _, n := range o.Others(o.Up()...)[:2] {
+		o.join(n)
+	}
+}
+
+// join adds a member with an empty disk, and waits until it votes.
+func (o *operator) join(n int) {
+	o.Wipe(n)
+	var flags []string
+	if o.isEtcd() {
+		o.await(o.t, "the addition of "+lab.Name(n), func() bool {
+			_, err := o.addToEtcd(n, false)
+			return err == nil
+		})
+		list, err := o.API(o.Up()[0], "POST", "/v3/cluster/member/list", map[string]any{})
+		must(o.t, err)
+		peers := []string{lab.Name(n) + "=" + peerURL(n)}
+		for _, m := range o.Others(n) {
+			if strings.Contains(list.Raw, peerURL(m)) {
+				peers = append(peers, lab.Name(m)+"="+peerURL(m))
+			}
+		}
+		flags = []string{"--initial-cluster-state", "existing", "--initial-cluster", strings.Join(peers, ",")}
+	}
+	o.StartWith(n, flags...)
+	if !o.Settles(o.Patience) {
+		o.t.Fatalf("%s does not join", lab.Name(n))
+	}
+}
+
+// restore makes a cluster of one from a database. The etcdctl of 3.4 is the only such tool in the lab.
+func (o *operator) restore(words []string) {
+	n := servers(words[0])[0]
+	o.Wipe(n)
+	cmd := exec.Command(o.Tool("usr/bin/etcdctl"), "snapshot", "restore", filepath.Join(o.left[n], "member/snap/db"), "--skip-hash-check",
+		"--data-dir", o.Data(n), "--name", lab.Name(n), "--initial-advertise-peer-urls", peerURL(n),
+		"--initial-cluster", fmt.Sprintf("%s=%s", lab.Name(n), peerURL(n)))
+	_, err := o.Run(cmd)
+	must(o.t, err)
+	o.Start(n)
+}
