@@ -43,7 +43,8 @@ lines:
   - pattern: '^DB: virgin node -> run peer discovery'
     note: finds-no-data
   - pattern: "^Quorum queue recovery: configured member of (?P<group>queue '[^']*' in vhost '[^']*') was not found"
-    note: starts-empty
+    note: trouble # only this queue is affected, so the node was not wiped
+    text: 'began a new log of ${group}: the old one is lost, or the node was down when the queue was made'
 
   # Other nodes
   - pattern: "^node '?(?P<peer>[^'\\s]+)'? down: "
