@@ -20,6 +20,9 @@ func (q *inquiry) accidents(s *server) {
 			had = cmp.Or(had, s.reached.between(0, l.start.Time-int64(early)).first())
 		}
 		empty, asMember := l.find(foundNoData), l.find(foundNoDataAsMember)
+		if q.groups > 1 { // an old copy also lacks the groups that were made after it
+			asMember = nil
+		}
 		switch {
 		case asMember != nil:
 			q.wiped(s, asMember, had)
@@ -42,9 +45,6 @@ func (s *server) removedBefore(start *event) bool {
 }
 
 func (q *inquiry) wiped(s *server, empty, had *event) {
-	if empty.kind == foundNoDataAsMember && had == nil && empty.group != nil && q.groups > 1 {
-		return // it may have been down when this one group was made
-	}
 	i := q.open(Wiped, s, empty.Place)
 	i.predicate = "came back without its data: it has forgotten its log and its votes"
 	i.Next = "do not let it vote: remove " + subject(s.name) + " from the cluster, and add it again as a new member"

@@ -48,7 +48,8 @@ func (q *inquiry) findOffices(changes events) {
 func (o *office) endsWith(e *event, leader *server) bool {
 	own := e.by == leader
 	if e.note.Term > 0 {
-		return e.note.Term > o.from.note.Term || own
+		restarted := slices.ContainsFunc(leader.own, func(s *event) bool { return s.starts() && s.Time > o.from.Time && s.Time < e.Time })
+		return e.note.Term > o.from.note.Term || own && (leader != o.leader || restarted)
 	}
 	return leader != o.leader || own && span(e.Time-o.from.Time) > early
 }

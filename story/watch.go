@@ -170,6 +170,9 @@ func (w *Watch) Hear(a *spec.Action, g *spec.Group) {
 func (w *Watch) hearProcess(a *spec.Action) {
 	w.ref = a.Ref
 	w.lives(nil, spec.Nil)
+	if a.Note.Kind == spec.ShutsDown && w.Printed {
+		w.stillRan(w.process().self)
+	}
 	if w.recordNote(nil, &a.Note) || !troubles[a.Note.Kind] {
 		return
 	}
@@ -181,6 +184,15 @@ func (w *Watch) hearProcess(a *spec.Action) {
 		part := w.of(self.group)
 		part.ref = a.Ref
 		part.complains(self.id, &a.Note)
+	}
+}
+
+// stillRan records that a server was not down during its latest silence.
+func (w *Watch) stillRan(self who) {
+	if self.id != spec.Nil {
+		l := w.of(self.group).lane(self.id)
+		l.silent = Place{}
+		l.silence = second
 	}
 }
 
@@ -313,6 +325,9 @@ func (w *Watch) leads(id spec.ID, term uint64, own, won bool) {
 	}
 	if won && !r.Won.Known() {
 		r.Won = w.here()
+		if r.Seen.Ref != w.ref { // a line of another log was read first, but may be much later
+			w.recordReign(id, term)
+		}
 		if m := w.elections[ballot{id, term}]; m != nil && w.Detailed {
 			m.States = w.States()
 		}
