@@ -18,8 +18,13 @@ func (s *strand) advance() {
 	if s.more = s.Next(&s.next); !s.more {
 		return
 	}
-	if stamp, ok := s.stamps.Read(s.next.Data); ok {
+	stamp, ok := s.stamps.Read(s.next.Data)
+	if ok {
 		s.time = stamp.Time
+	}
+	// The time of a wrapper may be finer. It also has a zone, but then every line of the braid would need one.
+	if finer := s.next.Time - stamp.Time; s.next.Time != 0 && (!ok || finer > 0 && finer < stamp.Grain) {
+		s.time = s.next.Time
 	}
 }
 
@@ -31,7 +36,7 @@ func Braid(name string, paths []string, number int) (*Source, error) {
 		if err != nil {
 			return nil, errors.Join(err, b.Close())
 		}
-		b.strands = append(b.strands, &strand{Source: s})
+		b.strands = append(b.strands, &strand{Source: s.OldestFirst()})
 		b.size += max(s.size, 0)
 	}
 	return b, nil
@@ -55,8 +60,11 @@ func (s *Source) nextOfStrands(rec *Record) bool {
 	if next == nil || !next.more {
 		return false
 	}
-	s.last = next
 	*rec = next.next
+	if s.marksTies && s.last != nil && next != s.last && next.time == s.lastTime {
+		rec.Flaws |= Unplaced
+	}
+	s.last, s.lastTime = next, next.time
 	return true
 }
 

@@ -1,6 +1,16 @@
-// Package ingest turns bytes into records with positions.
+// Package ingest turns bytes into records with positions. It is the one reader in front of all adapters.
 //
-// It opens files, folders and standard input, decompresses them if needed, splits them into lines, and gives each
-// line a [spec.Ref]. A record says if its line is too long, cut off, not UTF-8 or binary. No line is dropped, and no
-// file is loaded whole. Package adapters decides what a line means.
+// The bytes go through these stages, each of which is left out if the first bytes show no need for it:
+//
+//	archive    tar and zip become files ([Unpack])
+//	charset    compressed files and UTF-16 become UTF-8, with line feeds
+//	paste      quotation marks come off, and lines that a console broke are joined
+//	document   JSON and CSV exports become one record for each line
+//	layers     frames, records and prefixes come off each line, and leave its time and origin
+//	origins    the lines of each host, pod or file become a log ([Split])
+//	order      a log with its newest line first is turned round ([Source.OldestFirst])
+//
+// A line keeps its place in the user's file through all of them, as a [spec.Ref]. A record says if its line is too long,
+// cut off, not UTF-8 or binary. No line is dropped, and no file is loaded whole. Package adapters decides what a line
+// means.
 package ingest

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/ingest/internal/wrap"
 )
 
 // TestGoTest has the output of a test converted as `go test -json` does it, and reads the
@@ -46,13 +48,15 @@ func TestGoTest(t *testing.T) {
 		aside[rec.Aside]++
 	}
 	require.Equal(t, []string{want[0], want[1], "some words", long}, lines)
-	require.Greater(t, aside[whyPart], 2)
+	require.Greater(t, aside[wrap.WhyPart], 2)
 	require.EqualValues(t, bytes.Count(events, []byte("\n")), s.Lines(), "each event is a line, so the line numbers are those of the file")
 }
 
 // TestNotGoTest: other logs have an "Action" too.
 func TestNotGoTest(t *testing.T) {
 	for _, line := range []string{"", "{", `{"Action":"output"}`, `{"Action":1,"Package":"x"}`, `{"action":"Timeout","server":"1"}`, `["Action","Package"]`} {
-		require.False(t, isGoTest([]byte(line)), line)
+		s, err := NewReader(strings.NewReader(line), "x", 0)
+		require.NoError(t, err)
+		require.False(t, s.Packed(), line)
 	}
 }

@@ -51,7 +51,7 @@ func TestParts(t *testing.T) {
 
 // TestShortNames: what all names have in common tells no servers apart.
 func TestShortNames(t *testing.T) {
-	parts := []*Part{{of: whose{name: "raft-n1-1"}}, {of: whose{name: "raft-n2-1"}}}
+	parts := []*Part{{origin: Origin{Container: "raft-n1-1"}}, {origin: Origin{Container: "raft-n2-1"}}}
 	NameParts(parts, true)
 	require.Equal(t, []string{"n1", "n2"}, []string{parts[0].Name, parts[1].Name})
 }

@@ -15,10 +15,11 @@ type Piece struct {
 	Log  string // the path of the current log, such as n1.log for n1.log.2.gz
 	age  int    // 2 for name.2; higher is older; 0 if there is no number
 	date string // 20261201 for name-20261201; empty if there is no date
+	life int    // how often the container was restarted before; -1 for the one before the current one
 }
 
 var (
-	packed   = regexp.MustCompile(`\.(gz|zst|bz2)$`)
+	packed   = regexp.MustCompile(`\.(gz|zst|bz2|xz)$`)
 	numbered = regexp.MustCompile(`^(.+)\.(\d{1,4})$`)
 	dateTail = regexp.MustCompile(`^(.+?)[-._](\d{4}-?\d\d-?\d\d(?:[-T_.]?[\d:.-]*\d)?|\d{10,19})$`)
 	dateStem = regexp.MustCompile(`^(.+?)[-._](\d{4}-?\d\d-?\d\d(?:[-T_.]?[\d:.-]*\d)?|\d{10,19})(\.[a-z]+)$`)
@@ -39,7 +40,32 @@ func PieceOf(path string) Piece {
 	} else if m := dateStem.FindStringSubmatch(name); m != nil {
 		p.Log, p.date = dir+m[1]+m[3], m[2]
 	}
+	p.readLife()
 	return p
+}
+
+var (
+	// kubeletLog is /var/log/pods/NAMESPACE_POD_UID/CONTAINER/RESTARTS.log.
+	kubeletLog = regexp.MustCompile(`^((?:.*[/\\])?[^/\\_]+_[^/\\_]+_[^/\\_]+[/\\][^/\\]+[/\\])(\d{1,9})\.log$`)
+	// previousLog is what must-gather and support bundles call the output of kubectl logs --previous.
+	previousLog = regexp.MustCompile(`^(.*?)(?:[-._]previous|previous)(\.(?:log|txt))$`)
+)
+
+// readLife recognises the logs of one container before and after a restart.
+func (p *Piece) readLife() {
+	name := filepath.Base(p.Log)
+	if !digit(name[0]) && !strings.Contains(name, "previous") {
+		return
+	}
+	if m := kubeletLog.FindStringSubmatch(p.Log); m != nil {
+		p.Log = m[1] + "0.log"
+		p.life, _ = strconv.Atoi(m[2])
+	} else if m := previousLog.FindStringSubmatch(p.Log); m != nil {
+		p.Log, p.life = m[1]+m[2], -1
+		if filepath.Base(p.Log) == m[2] {
+			p.Log = m[1] + "current" + m[2]
+		}
+	}
 }
 
 // Current reports whether the name is that of the log itself.
@@ -82,6 +108,9 @@ func Rotated(paths []string) (logs [][]string) {
 }
 
 func olderFirst(a, b Piece) int {
+	if a.life != b.life {
+		return cmp.Compare(a.life, b.life)
+	}
 	if a.Current() != b.Current() {
 		if a.Current() {
 			return 1

@@ -1,7 +1,6 @@
 package ingest
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"errors"
@@ -161,7 +160,7 @@ func (p *piece) begin() {
 	p.at = &Spot{File: inode(p.f)}
 	_, err := p.f.Seek(0, io.SeekStart)
 	if err == nil {
-		p.r, err = unpack(bufio.NewReader(p.f))
+		p.r, err = readText(p.f)
 	}
 	if err != nil {
 		p.r = unreadable{cmp.Or(p.err, err)}
@@ -177,7 +176,7 @@ func (p *piece) goOn(from *Spot) bool {
 		p.r = io.NewSectionReader(p.f, at.Offset, 1<<62)
 		return at.in(p.f)
 	}
-	r, err := unpack(bufio.NewReader(p.f))
+	r, err := readText(p.f)
 	if err != nil {
 		return false
 	}

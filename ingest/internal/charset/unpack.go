@@ -1,0 +1,66 @@
+// Package charset turns the bytes of a file into UTF-8 text, however they are compressed and encoded.
+package charset
+
+import (
+	"bufio"
+	"compress/bzip2"
+	"fmt"
+	"io"
+
+	"github.com/klauspost/compress/gzip"
+	"github.com/klauspost/compress/zstd"
+	"github.com/ulikunitz/xz"
+)
+
+// maxPacked is how often a file may have been compressed.
+const maxPacked = 4
+
+// Unpack decompresses gzip, zstd, bzip2 and xz. It returns in itself if that is not compressed.
+func Unpack(in *bufio.Reader) (*bufio.Reader, error) {
+	for range maxPacked + 1 {
+		unpacked, err := decompressor(in)
+		if err != nil {
+			return nil, err
+		}
+		if unpacked == nil {
+			return in, nil
+		}
+		in = bufio.NewReaderSize(&sticky{r: unpacked}, 64<<10)
+	}
+	return nil, fmt.Errorf("it is compressed more than %d times over", maxPacked)
+}
+
+// decompressor returns nil if the input is not compressed.
+func decompressor(in *bufio.Reader) (io.Reader, error) {
+	head, _ := in.Peek(4) // a shorter file is plain text
+	switch magic := string(head); {
+	case len(magic) < 4:
+	case magic[:2] == gzipMagic:
+		return gzip.NewReader(in)
+	case magic == "\x28\xb5\x2f\xfd":
+		return zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(128<<20))
+	case magic[:3] == "BZh":
+		return bzip2.NewReader(in), nil
+	case magic == "\xfd7zX":
+		return xz.NewReader(in)
+	}
+	return nil, nil
+}
+
+const gzipMagic = "\x1f\x8b"
+
+// sticky repeats the first error of a reader. A bufio.Reader reports an error once, and that may be to a Peek.
+type sticky struct {
+	r   io.Reader
+	err error
+}
+
+func (s *sticky) Read(p []byte) (n int, err error) {
+	if s.err == nil {
+		n, s.err = s.r.Read(p)
+	}
+	return n, s.err
+}
+
+// Buffer returns a buffered reader on which looking ahead loses no error.
+func Buffer(r io.Reader, size int) *bufio.Reader { return bufio.NewReaderSize(&sticky{r: r}, size) }

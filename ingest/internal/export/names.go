@@ -1,0 +1,119 @@
+package export
+
+import "strings"
+
+// role is what a field of a record holds.
+type role uint8
+
+const (
+	nothing role = iota
+	lineField
+	timeField
+	hostField
+	podField
+	namespaceField
+	containerField
+	pathField
+	channelField // stdout or stderr
+	partialField // says that the line continues in the next record
+	ownField     // a key of the program's own JSON, so the object around it is the line
+	labelsField  // more fields: a JSON object in a string, or a list of name:value
+	contextField // what a whole stream of records shares; see [context]
+	roles
+)
+
+// meaning is what the name of a field says.
+type meaning struct {
+	role  role
+	rank  int  // among the names of a role; the lower wins
+	maker bool // only collectors and exports use this name
+}
+
+// names lists the names of each role, the best first. They are in lower case and without punctuation, so that
+// kubernetes.pod_name and {"kubernetes":{"podName":…}} are the same. A ! marks a name that no program's own log has.
+var names = [roles]string{
+	lineField: "!textpayload !raw log line message content body logmessage !logentry !eventoriginal !shortmessage !syslogmessage text",
+	timeField: "!timeunixnano !tsns !realtimetimestamp timestamp time date datetime !timegenerated !observedtimeunixnano",
+	hostField: "hostname host hosthostname instance instancename computeinstancename computegoogleapiscomresourcename " +
+		"instanceid computer !logstreamname !logstream agenthostname beathostname nodename k8snodename kuberneteshost node",
+	podField:       "pod podname k8spodname !kubernetespodname",
+	namespaceField: "namespace namespacename podnamespace k8snamespacename kubenamespace kubernetesnamespace kubernetesnamespacename kubernetespodnamespace",
+	containerField: "containername k8scontainername kubecontainername kubernetescontainername container " +
+		"syslogidentifier systemdunit unit service servicename appname",
+	pathField:    "logfilepath filename logfilename source",
+	channelField: "stream logiostream",
+	partialField: "p logtag containerpartialmessage partialmessage",
+	ownField:     "msg",
+	labelsField:  "labels tags ddtags",
+	contextField: "context",
+	nothing:      "!insertid !cursor !ptr !ingestiontime",
+}
+
+// groupings are the objects in which exports put the fields of a record. They are no part of a field's name.
+var groupings = []string{
+	"@context.", "_source.", "result.", "attributes.", "attrs.", "content.", "fields.", "labels.", "stream.", "resource.",
+	"resources.", "tags.", "ddtags.", "jsonpayload.", "log_processed.", "json.", "data.", "record.", "properties.",
+}
+
+var meanings = func() map[string]meaning {
+	all := map[string]meaning{}
+	for r, list := range names {
+		for rank, name := range strings.Fields(list) {
+			plain, maker := strings.CutPrefix(name, "!")
+			all[plain] = meaning{role: role(r), rank: rank + 1, maker: maker}
+		}
+	}
+	return all
+}()
+
+// Fields names the fields of an export that the table of names does not know. Each is a key or a column, a path such
+// as a.b, or the end of a path. Either may be empty.
+type Fields struct{ Line, Host string }
+
+// meaningOf looks up the path of a field, such as "_source.kubernetes.pod_name".
+func (f Fields) meaningOf(path string) meaning {
+	switch named := func(name string) bool { return name != "" && (path == name || strings.HasSuffix(path, "."+name)) }; {
+	case named(f.Line):
+		return meaning{role: lineField, maker: true}
+	case named(f.Host):
+		return meaning{role: hostField}
+	}
+	m := known(path)
+	if f.Line != "" && (m.role == lineField || m.role == ownField) {
+		m.role = nothing
+	}
+	if f.Host != "" && m.role >= hostField && m.role <= pathField {
+		m.role = nothing
+	}
+	return m
+}
+
+func known(path string) meaning {
+	name := strings.ToLower(path)
+	for _, suffix := range []string{".stringvalue", ".keyword"} {
+		name = strings.TrimSuffix(name, suffix)
+	}
+	grouped := false
+	for i := 0; i < len(groupings); i++ {
+		if rest, ok := strings.CutPrefix(name, groupings[i]); ok {
+			grouped = grouped || groupings[i] == "_source." || groupings[i] == "@context."
+			name, i = rest, -1
+		}
+	}
+	switch {
+	case name == "@level", name == "@module", name == "log.msg", name == "log.@level":
+		return meaning{role: ownField, maker: grouped}
+	case name == "context":
+		return meaning{}
+	}
+	m := meanings[strings.Map(alphanumeric, name)]
+	m.maker = m.maker && name != "raw" || grouped
+	return m
+}
+
+func alphanumeric(c rune) rune {
+	if c >= 'a' && c <= 'z' || c >= '0' && c <= '9' {
+		return c
+	}
+	return -1
+}

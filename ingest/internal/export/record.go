@@ -1,0 +1,293 @@
+// Package export reads what collectors and log viewers write: JSON and CSV with the line of a program in one field,
+// and its time and origin in others.
+//
+// It works in two steps. [Open] turns a document, such as a JSON array or a table, into one JSON object for each
+// line. A [Parser] then takes such an object apart, by a table of the names that the makers use.
+package export
+
+import (
+	"bytes"
+	"strconv"
+	"time"
+
+	"github.com/tracecheck/tracecheck/ingest/internal/shape"
+)
+
+// Record is one entry of an export. Its slices last until the next one is parsed, and each may be nil.
+type Record struct {
+	Line    []byte // as the program wrote it
+	Partial bool   // it continues in the next record of the same channel
+	Time    []byte
+	Channel []byte // stdout or stderr
+
+	Host, Pod, Namespace, Container, Path []byte
+
+	Context []byte // what it shares with the records that the export has put into one stream
+}
+
+// Parser takes records apart.
+type Parser struct {
+	Fields
+	Record
+
+	meanings map[string]meaning // by path
+	path     []byte
+	values   [roles][]byte // the best value of each role, as JSON
+	ranks    [roles]int
+	maker    bool   // some name is one that only collectors use
+	hclog    bool   // the program's own JSON is that of hclog
+	payload  []byte // the object in a field for structured lines
+	guess    []byte // a string that looks like a line, under a name that says nothing
+	text     []byte // holds Line
+	clock    []byte // holds Time
+}
+
+const (
+	maxDepth    = 6    // of the fields that are looked at
+	maxMeanings = 4096 // paths that are remembered
+)
+
+// Parse reads a record. It returns false if the text is not one whole JSON object.
+func (p *Parser) Parse(text []byte) bool {
+	if len(text) == 0 || text[0] != '{' {
+		return false
+	}
+	p.values, p.path = [roles][]byte{}, p.path[:0]
+	p.maker, p.hclog, p.payload, p.guess = false, false, nil, nil
+	end := p.object(text, 0)
+	if !end.closed || len(skipSpace(end.rest)) > 0 {
+		return false
+	}
+	v := &p.values
+	p.Record = Record{
+		Time: p.time(), Channel: inside(v[channelField]), Context: v[contextField],
+		Host: inside(v[hostField]), Pod: inside(v[podField]), Namespace: inside(v[namespaceField]),
+		Container: inside(v[containerField]), Path: inside(v[pathField]),
+	}
+	partial := string(inside(v[partialField]))
+	p.Partial = partial == "P" || partial == "true"
+	p.Record.Line = p.line()
+	return true
+}
+
+// object looks at the fields of an object, and returns the cursor at its end.
+func (p *Parser) object(text []byte, depth int) cursor {
+	c := open(text)
+	for c.next() {
+		p.field(text, c.key, c.value, depth)
+	}
+	return c
+}
+
+// field looks at one field of an object.
+func (p *Parser) field(object, key, value []byte, depth int) {
+	outer := len(p.path)
+	if outer > 0 {
+		p.path = append(p.path, '.')
+	}
+	p.path = append(p.path, key...)
+	m, ok := p.meanings[string(p.path)]
+	if !ok {
+		m = p.meaningOf(string(p.path))
+		if p.meanings == nil || len(p.meanings) >= maxMeanings {
+			p.meanings = map[string]meaning{}
+		}
+		p.meanings[string(p.path)] = m
+	}
+	p.maker = p.maker || m.maker
+	switch {
+	case m.role == ownField:
+		p.hclog = p.hclog || key[0] == '@'
+		p.offer(m, object)
+	case depth >= maxDepth:
+	case value[0] == '{':
+		if m.role == contextField {
+			p.offer(m, value)
+		}
+		if string(key) == "jsonPayload" || string(key) == "_source" || m.role == lineField && m.rank == 0 {
+			p.payload = value
+		}
+		p.object(value, depth+1)
+	case value[0] == '[':
+		p.array(m, value, depth+1)
+	default:
+		p.scalar(m, value, depth)
+	}
+	p.path = p.path[:outer]
+}
+
+func (p *Parser) scalar(m meaning, value []byte, depth int) {
+	text := inside(value)
+	switch {
+	case m.role == labelsField:
+		p.labels(text, depth+1)
+	case m.role == timeField, m.role == partialField:
+		p.offer(m, value)
+	case value[0] != '"' && m.rank > 0, string(value) == "null":
+	case m.role == lineField:
+		p.offer(m, value)
+	case m.role == nothing:
+		if p.values[lineField] == nil && len(value) > len(p.guess) && p.Fields.Line == "" && likeLine(text) {
+			p.guess = value
+		}
+	case len(text) == 0, m.rank > 0 && bytes.IndexByte(text, ' ') >= 0: // no name of a host or the like
+	case m.role != pathField || bytes.IndexByte(text, '.') >= 0: // "source" may also be stdout
+		p.offer(m, value)
+	}
+}
+
+// likeLine reports whether the inside of a JSON string is a line with its own time.
+func likeLine(text []byte) bool {
+	return shape.LogLine(text) || shape.Like(text, `{\"`) && shape.HasClock(text)
+}
+
+// array reads the lists that stand for fields: [{"key":K,"value":V}], ["K:V"], [V], and the bytes of a line that
+// journald does not take for text.
+func (p *Parser) array(m meaning, list []byte, depth int) {
+	for c := open(list); c.next(); {
+		switch {
+		case c.value[0] == '{':
+			if key, value := pair(c.value); len(key) > 0 && value != nil {
+				p.field(c.value, key, value, depth)
+			}
+		case m.role == lineField && shape.Digit(c.value[0]):
+			p.offer(m, list)
+			return
+		case c.value[0] != '[':
+			p.scalar(m, c.value, depth)
+		}
+	}
+}
+
+// pair reads a field that is written as an object, as OTLP and CloudWatch Logs Insights do.
+func pair(object []byte) (key, value []byte) {
+	for c := open(object); c.next(); {
+		switch string(c.key) {
+		case "key", "field":
+			key = inside(c.value)
+		case "value":
+			value = c.value
+		}
+	}
+	return key, value
+}
+
+// labels reads fields out of a string: a JSON object, or name:value with commas between.
+func (p *Parser) labels(text []byte, depth int) {
+	if shape.Like(text, "{") {
+		p.object(appendUnescaped(nil, text), depth)
+		return
+	}
+	for tag := range bytes.SplitSeq(text, []byte(",")) {
+		if key, value, ok := bytes.Cut(tag, []byte(":")); ok && len(key) > 0 {
+			p.field(nil, key, appendQuoted(nil, value), depth)
+		}
+	}
+}
+
+// offer keeps a value unless its role has a better one.
+func (p *Parser) offer(m meaning, value []byte) {
+	if p.values[m.role] == nil || m.rank < p.ranks[m.role] {
+		p.values[m.role], p.ranks[m.role] = value, m.rank
+	}
+}
+
+// line chooses what the program wrote: a string, or else an object if the collector has parsed the program's JSON.
+func (p *Parser) line() []byte {
+	value, own := p.values[lineField], p.values[ownField]
+	switch {
+	case own != nil && (value == nil || p.hclog && !likeLine(inside(value))):
+		return own
+	case value == nil && p.guess == nil:
+		return p.payload
+	case value == nil:
+		value = p.guess
+	case value[0] == '[':
+		p.text = append(p.text[:0], ""...)
+		for c := open(value); c.next(); {
+			n, _ := strconv.Atoi(string(c.value)) // anything else becomes a zero byte, which is reported
+			p.text = append(p.text, byte(n))
+		}
+		return p.text
+	}
+	if p.text == nil {
+		p.text = []byte{} // an empty line is still a line
+	}
+	p.text = appendUnescaped(p.text[:0], inside(value))
+	return p.text
+}
+
+// time returns the time of the record in a form that can stand before a line, or nil.
+func (p *Parser) time() []byte {
+	text := inside(p.values[timeField])
+	if n := shape.ISOTime(text); n > 0 {
+		return text[:n]
+	}
+	t, ok := otherTime(text)
+	if !ok {
+		return nil
+	}
+	p.clock = t.UTC().AppendFormat(p.clock[:0], time.RFC3339Nano)
+	return p.clock
+}
+
+// otherTime reads Unix time in any unit, and Kibana's "Mar 1, 2026 @ 10:00:00.000".
+func otherTime(text []byte) (time.Time, bool) {
+	digits := shape.Digits(text)
+	if digits == 0 {
+		if bytes.IndexByte(text, '@') < 0 {
+			return time.Time{}, false
+		}
+		t, err := time.Parse("Jan 2, 2006 @ 15:04:05", string(text))
+		return t, err == nil
+	}
+	if digits < 10 || digits > 19 || digits%3 != 1 {
+		return time.Time{}, false
+	}
+	var nanos int64
+	places := 0
+	for _, c := range text {
+		if shape.Digit(c) && places < 19 {
+			nanos = nanos*10 + int64(c-'0')
+			places++
+		}
+	}
+	for ; places < 19; places++ {
+		nanos *= 10
+	}
+	return time.Unix(0, nanos), nanos > 0
+}
+
+// wraps reports whether the last record is an export's, and not a line of a program's own JSON.
+func (p *Parser) wraps(text []byte) bool {
+	line := p.Record.Line
+	switch {
+	case line == nil:
+		return false
+	case len(line) == len(text): // the record is the line. A shipper may still have added where it comes from
+		return p.Pod != nil || p.Record.Host != nil && (p.hclog || p.Fields.Host != "") && p.ranks[hostField] <= 3
+	case p.maker, shape.LogLine(line) && (p.values[lineField] != nil || p.guess != nil && p.Time != nil || p.guess != nil && !shape.Object(line)):
+		return true
+	}
+	// The line is a bare message. It is an export's if it is under a name that loggers do not use for theirs.
+	notMessage := p.values[lineField] != nil && p.ranks[lineField] != meanings["message"].rank
+	placed := p.Channel != nil || p.Pod != nil || p.Record.Host != nil && p.ranks[hostField] != meanings["node"].rank
+	return notMessage && placed && p.Time != nil
+}
+
+// Fits reports whether lines are the records of an export.
+func Fits(lines [][]byte, f Fields) bool {
+	const enough = 16
+	p := Parser{Fields: f}
+	in, out := 0, 0
+	for _, line := range lines {
+		switch {
+		case in+out == enough:
+		case p.Parse(line) && p.wraps(line):
+			in++
+		case shape.LogLine(line):
+			out++
+		}
+	}
+	return in > 0 && in >= out
+}

@@ -1,0 +1,163 @@
+package export
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/ingest/internal/lines"
+	"github.com/tracecheck/tracecheck/ingest/internal/shape"
+)
+
+// table reads CSV. Unlike encoding/csv, it bounds the memory for a field whose quotation mark is never closed.
+type table struct {
+	in        *lines.Scanner
+	separator byte
+	keys      [][]byte // the names of the columns, as JSON
+	cells     [][]byte
+	text      []byte // holds the cells
+	record    []byte
+}
+
+// tableOf recognises CSV with a row of names, and a column with log lines.
+func tableOf(head []byte, f Fields) *Document {
+	for _, separator := range Separators(head) {
+		start := func(r io.Reader) *table { return &table{in: lines.NewScanner(r), separator: separator} }
+		var records [][]byte
+		for t := start(bytes.NewReader(head)); len(records) < 16; {
+			record, _, err := t.next()
+			if err != nil {
+				break
+			}
+			records = append(records, bytes.Clone(record))
+		}
+		if Fits(records, f) {
+			return &Document{"a CSV export", func(r io.Reader) lines.Marked {
+				t := start(r)
+				return &lines.Reader{Next: t.next, Ready: t.in.Ready}
+			}}
+		}
+	}
+	return nil
+}
+
+// Separators returns the separators by which the first line of a text may be the names of columns.
+func Separators(head []byte) (found []byte) {
+	first, _, _ := bytes.Cut(skipPreamble(head), []byte("\n"))
+	if len(first) == 0 || first[0] == '{' || first[0] == '[' || shape.HasClock(first) {
+		return nil
+	}
+	for _, separator := range []byte(",;\t") {
+		if bytes.IndexByte(first, separator) > 0 {
+			found = append(found, separator)
+		}
+	}
+	if found == nil && known(string(inside(bytes.TrimSpace(first)))).role == lineField {
+		return []byte(",")
+	}
+	return found
+}
+
+// skipPreamble skips the line that Excel or PowerShell want above the names.
+func skipPreamble(text []byte) []byte {
+	if shape.Like(text, "sep=") || shape.Like(text, "#TYPE ") {
+		_, text, _ = bytes.Cut(text, []byte("\n"))
+	}
+	return text
+}
+
+// next returns the next row as a JSON object.
+func (t *table) next() ([]byte, lines.Mark, error) {
+	for {
+		number, err := t.row()
+		if err != nil {
+			return nil, lines.Mark{}, err
+		}
+		if t.keys == nil {
+			for _, name := range t.cells {
+				t.keys = append(t.keys, appendQuoted(nil, bytes.TrimSpace(name)))
+			}
+			continue
+		}
+		if !t.repeatsNames() {
+			return t.object(), lines.Mark{Number: number}, nil
+		}
+	}
+}
+
+// repeatsNames reports whether the row is the first of another page.
+func (t *table) repeatsNames() bool {
+	return slices.EqualFunc(t.keys, t.cells, func(key, cell []byte) bool { return bytes.Equal(inside(key), cell) })
+}
+
+// object returns the row as JSON. That of a row with too few or too many cells is not closed, and so counts as damaged.
+func (t *table) object() []byte {
+	r := append(t.record[:0], '{')
+	for i, cell := range t.cells[:min(len(t.cells), len(t.keys))] {
+		if len(cell) > 0 && string(cell) != "-" { // Kibana writes a dash for no value
+			r = append(appendQuoted(append(append(r, t.keys[i]...), ':'), cell), ',')
+		}
+	}
+	r = bytes.TrimSuffix(r, []byte(","))
+	if len(t.cells) == len(t.keys) {
+		r = append(r, '}')
+	}
+	t.record = r
+	return r
+}
+
+// row reads the cells of the next row, and returns the number of its first line.
+func (t *table) row() (number uint64, err error) {
+	var line []byte
+	for len(line) == 0 || len(skipPreamble(line)) == 0 {
+		if line, err = t.in.Line(); err != nil {
+			return 0, err
+		}
+	}
+	number = t.in.Number
+	t.text, t.cells = t.text[:0], t.cells[:0]
+	for more := true; more; {
+		from := len(t.text)
+		if shape.Like(line, `"`) {
+			if line, err = t.quoted(line[1:]); err != nil {
+				return 0, fmt.Errorf("the row in line %d: %w", number, err)
+			}
+		}
+		var cell []byte
+		if t.separator == '\t' && len(t.cells) == len(t.keys)-1 { // a line may have tabs of its own
+			cell, more = line, false
+		} else {
+			cell, line, more = bytes.Cut(line, []byte{t.separator})
+		}
+		t.text = append(t.text, cell...)
+		t.cells = append(t.cells, t.text[from:])
+	}
+	return number, nil
+}
+
+var errOpenQuote = errors.New("a quotation mark is never closed, so the file is cut off")
+
+// quoted reads the rest of a cell in quotation marks, which may take several lines. It returns what follows it.
+func (t *table) quoted(line []byte) ([]byte, error) {
+	for len(t.text) <= lines.Max {
+		text, rest, found := bytes.Cut(line, []byte(`"`))
+		t.text = append(t.text, text...)
+		switch {
+		case shape.Like(rest, `"`):
+			t.text, line = append(t.text, '"'), rest[1:]
+		case found:
+			return rest, nil
+		default:
+			t.text = append(t.text, '\n')
+			var err error
+			if line, err = t.in.Line(); err == io.EOF {
+				return nil, errOpenQuote
+			} else if err != nil {
+				return nil, err
+			}
+		}
+	}
+	return nil, errOpenQuote
+}

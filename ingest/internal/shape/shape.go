@@ -1,0 +1,169 @@
+// Package shape says what a piece of text looks like. It uses no regular expressions, because it runs on every line.
+package shape
+
+import "bytes"
+
+// Digit reports whether c is a decimal digit.
+func Digit(c byte) bool { return c-'0' <= 9 }
+
+// Letter reports whether c is an ASCII letter.
+func Letter(c byte) bool { return (c|0x20)-'a' < 26 }
+
+// Digits returns how many digits a text begins with.
+func Digits(text []byte) int {
+	n := 0
+	for n < len(text) && Digit(text[n]) {
+		n++
+	}
+	return n
+}
+
+// Like reports whether a text begins like an example, in which 0 stands for any digit.
+func Like(text []byte, example string) bool {
+	if len(text) < len(example) {
+		return false
+	}
+	for i := range len(example) {
+		if c := example[i]; c != text[i] && (c != '0' || !Digit(text[i])) {
+			return false
+		}
+	}
+	return true
+}
+
+// ISOTime returns the length of the time that a text begins with, such as 2026-03-01T10:00:00.5+01:00, or 0. A blank
+// may stand for the T.
+func ISOTime(text []byte) int {
+	const seconds = len("2026-03-01T10:00:00")
+	if len(text) < seconds || text[10] != 'T' && text[10] != ' ' {
+		return 0
+	}
+	if !Like(text, "0000-00-00") || !Like(text[11:], "00:00:00") {
+		return 0
+	}
+	n := seconds + fraction(text[seconds:])
+	switch zone := text[n:]; {
+	case len(zone) == 0:
+	case zone[0] == 'Z':
+		n++
+	case zone[0] != '+' && zone[0] != '-':
+	case Like(zone[1:], "00:00"):
+		n += len("+00:00")
+	case Like(zone[1:], "0000"):
+		n += len("+0000")
+	}
+	return n
+}
+
+// SyslogTime returns the length of the time that a text begins with, such as "Mar  1 10:00:00", or 0.
+func SyslogTime(text []byte) int {
+	const seconds = len("Mar  1 10:00:00")
+	if len(text) < seconds || text[0]-'A' >= 26 || !Letter(text[1]) || !Letter(text[2]) {
+		return 0
+	}
+	if !Like(text[3:], " 00 00:00:00") && !Like(text[3:], "  0 00:00:00") {
+		return 0
+	}
+	return seconds + fraction(text[seconds:])
+}
+
+func fraction(text []byte) int {
+	if Like(text, ".0") || Like(text, ",0") {
+		return 1 + Digits(text[1:])
+	}
+	return 0
+}
+
+// timeKeys are the JSON keys under which loggers write a time that may be a number.
+var timeKeys = [...]string{`"ts"`, `"time"`, `"@timestamp"`, `"timestamp"`}
+
+// HasClock reports whether a line has a time near its beginning.
+func HasClock(line []byte) bool { return clockWithin(line, 256) }
+
+func clockWithin(line []byte, n int) bool {
+	head := line[:min(len(line), n)]
+	for at := 0; ; at++ {
+		i := bytes.IndexByte(head[at:], ':')
+		if i < 0 {
+			return false
+		}
+		at += i
+		if at >= 2 && Like(line[at-2:], "00:00:00") {
+			return true
+		}
+		for _, key := range timeKeys {
+			if at >= len(key) && string(line[at-len(key):at]) == key {
+				return true
+			}
+		}
+	}
+}
+
+// Object reports whether a text begins like a JSON object.
+func Object(text []byte) bool { return Like(text, `{"`) || Like(text, `{ "`) }
+
+// LogLine reports whether a text looks like a whole line of a log: a JSON object, or words with a time near their
+// beginning. A bare message does not, nor does a bare time.
+func LogLine(text []byte) bool {
+	const shortest = len("2026-03-01T10:00:00Z up")
+	if Object(text) {
+		return true
+	}
+	if len(text) < shortest || !clockWithin(text, 64) {
+		return false
+	}
+	last := text[bytes.LastIndexByte(text[:min(len(text), 40)], ':')+1:]
+	letters := 0
+	for i := 0; i < len(last) && letters <= len("CEST"); i++ {
+		if Letter(last[i]) {
+			letters++
+		}
+	}
+	return letters > len("CEST")
+}
+
+// BeginsLine reports whether a text is a JSON object or has its time first, perhaps after a bracket or klog's level.
+func BeginsLine(text []byte) bool {
+	if Object(text) || Like(text, `time="0000`) || SyslogTime(text) > 0 {
+		return true
+	}
+	if len(text) > 0 && (text[0] == '[' || text[0]-'A' < 26) {
+		text = text[1:]
+	}
+	return Digits(text) >= 4 && clockWithin(text, len("2026-03-01T10:"))
+}
+
+// Uncoloured returns a line without the escape sequences of a terminal. It never changes the bytes of line.
+func Uncoloured(line []byte) []byte {
+	at := bytes.IndexByte(line, escape)
+	if at < 0 {
+		return line
+	}
+	plain := make([]byte, 0, len(line))
+	for at >= 0 {
+		plain = append(plain, line[:at]...)
+		line = line[at+sequence(line[at:]):]
+		at = bytes.IndexByte(line, escape)
+	}
+	return append(plain, line...)
+}
+
+const escape = 0x1b
+
+// sequence returns the length of the escape sequence that a text begins with.
+func sequence(text []byte) int {
+	if Like(text, "\x1b(B") { // tput sgr0
+		return 3
+	}
+	if !Like(text, "\x1b[") {
+		return 1
+	}
+	n := 2
+	for n < len(text) && text[n] >= '0' && text[n] <= '?' {
+		n++
+	}
+	if n < len(text) && Letter(text[n]) {
+		n++
+	}
+	return n
+}

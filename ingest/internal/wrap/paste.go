@@ -1,0 +1,155 @@
+package wrap
+
+import (
+	"bytes"
+	"io"
+	"unicode/utf8"
+
+	"github.com/tracecheck/tracecheck/ingest/internal/lines"
+	"github.com/tracecheck/tracecheck/ingest/internal/shape"
+)
+
+// Quoted reports whether a log has the quotation marks of a mail or a ticket before its lines.
+func Quoted(head [][]byte) bool {
+	for _, line := range head {
+		if shape.Like(line, ">") && (shape.LogLine(Unquote(line)) || shape.Like(bytes.TrimLeft(Unquote(line), " ["), `"`)) {
+			return true
+		}
+	}
+	return false
+}
+
+// Unquote returns a line without the quotation marks of a mail.
+func Unquote(line []byte) []byte {
+	for shape.Like(line, ">") {
+		line = bytes.TrimPrefix(line[1:], []byte(" "))
+	}
+	return line
+}
+
+// Folding is how a console or a mail program has broken long lines.
+type Folding struct {
+	width  int
+	words  bool  // it breaks between words. Otherwise it fills each row
+	blanks bool  // between words: it keeps the blank at the end of a row
+	begins start // of the first row of a line
+}
+
+// start is the shape of the first bytes of a row.
+type start [8]byte
+
+func startOf(row []byte) (s start) {
+	for i, c := range row[:min(len(row), len(s))] {
+		switch {
+		case shape.Digit(c):
+			c = '0'
+		case c-'A' < 26:
+			c = 'A'
+		}
+		s[i] = c
+	}
+	return s
+}
+
+// FoldingOf returns how lines were broken, or nil if they are whole.
+func FoldingOf(head [][]byte) *Folding {
+	const narrowest, widest, fewest = 40, 512, 3
+	f := &Folding{}
+	counts := map[start]int{}
+	for _, row := range head {
+		if f.width = max(f.width, utf8.RuneCount(row)); f.width > widest {
+			return nil
+		}
+		if s := startOf(row); shape.LogLine(row) {
+			if counts[s]++; counts[s] > counts[f.begins] {
+				f.begins = s
+			}
+		}
+	}
+	if f.width < narrowest || len(counts) == 0 {
+		return nil
+	}
+	var continued, full, crowded, blanks int
+	for i, row := range head[1:] {
+		before := head[i]
+		if !f.continues(row) || len(before) == 0 {
+			continue
+		}
+		continued++
+		if utf8.RuneCount(before) == f.width {
+			full++
+		}
+		if f.crowded(before, row) {
+			crowded++
+		}
+		if before[len(before)-1] == ' ' {
+			blanks++
+		}
+	}
+	if crowded < fewest || crowded < continued*3/4 {
+		return nil
+	}
+	f.words = full < crowded*3/4
+	f.blanks = blanks > 0
+	return f
+}
+
+// continues reports whether a row may be the rest of a line. A stack trace is indented with tabs.
+func (f *Folding) continues(row []byte) bool {
+	return len(row) > 0 && row[0] != '\t' && startOf(row) != f.begins
+}
+
+// crowded reports whether the first word of a row had no room in the row before it.
+func (f *Folding) crowded(before, row []byte) bool {
+	word, _, _ := bytes.Cut(row, []byte(" "))
+	return utf8.RuneCount(before)+1+utf8.RuneCount(word) >= f.width
+}
+
+// glue returns what stood between two rows, and whether they are one line.
+func (f *Folding) glue(before, row []byte) (blank, ok bool) {
+	if !f.continues(row) || len(before) == 0 {
+		return false, false
+	}
+	width := utf8.RuneCount(before)
+	if !f.words { // a console drops the blanks at the end of a row
+		const mostBlanks = 2
+		return width < f.width, width >= f.width-mostBlanks
+	}
+	word, _, _ := bytes.Cut(row, []byte(" "))
+	lastWord := before[bytes.LastIndexByte(before, ' ')+1:]
+	withinWord := width == f.width && len(lastWord)+len(word) > f.width
+	return !f.blanks && !withinWord, f.crowded(before, row)
+}
+
+// Unfold returns the whole lines, each with the number of its first row.
+func (f *Folding) Unfold(r io.Reader) lines.Marked {
+	in := lines.NewScanner(r)
+	var line, row []byte // row is read ahead
+	var err error
+	started := false
+	return &lines.Reader{Ready: in.Ready, Next: func() ([]byte, lines.Mark, error) {
+		if !started {
+			started = true
+			row, err = in.Line()
+		}
+		if err != nil {
+			return nil, lines.Mark{}, err
+		}
+		mark := lines.Mark{Number: in.Number}
+		line = append(line[:0], row...)
+		for last := 0; ; {
+			if row, err = in.Line(); err != nil {
+				return line, mark, nil
+			}
+			blank, ok := f.glue(line[last:], row)
+			if !ok || len(line) > lines.Max {
+				return line, mark, nil
+			}
+			if blank {
+				line = append(line, ' ')
+			}
+			last = len(line)
+			line = append(line, row...)
+		}
+	}}
+}

@@ -1,0 +1,103 @@
+package ingest
+
+import (
+	"github.com/tracecheck/tracecheck/ingest/internal/lines"
+	"github.com/tracecheck/tracecheck/ingest/internal/spool"
+)
+
+// direction counts how often time goes on and back from one line to the next.
+type direction struct {
+	stamps         Stamps
+	last           int64
+	later, earlier int
+}
+
+func (d *direction) see(line []byte, wrapper int64) {
+	time := wrapper
+	if stamp, ok := d.stamps.Read(line); ok {
+		time = stamp.Time
+	}
+	switch {
+	case time == 0:
+		return
+	case d.last == 0:
+	case time > d.last:
+		d.later++
+	case time < d.last:
+		d.earlier++
+	}
+	d.last = time
+}
+
+// backwards reports whether the newest line comes first. Threads race to write their lines, so a few may go against
+// the others. One step back alone is a clock that was set back, or two logs.
+func (d *direction) backwards() bool {
+	return d.earlier >= 2 && d.later == 0 || d.earlier >= 3 && d.earlier >= 4*d.later
+}
+
+// directionLines is how many lines decide on the direction of a log.
+const directionLines = 1000
+
+// NewestFirst reports whether lines are in reverse order, as log viewers export them: nearly every time stamp goes
+// back.
+func NewestFirst(lines [][]byte) bool {
+	var d direction
+	for _, line := range lines {
+		if d.see(line, 0); d.later > 50 && d.earlier == 0 {
+			break
+		}
+	}
+	return d.backwards()
+}
+
+// OldestFirst returns a source of the lines of a file in the order in which they were written. That is s itself,
+// unless its newest line comes first. Then s is read to its end and closed. The lines keep their numbers.
+func (s *Source) OldestFirst() *Source {
+	if s.size <= 0 || s.backwards || !NewestFirst(s.Head(directionLines)) {
+		return s
+	}
+	return s.reversed()
+}
+
+// Backwards reports whether the file has these lines in reverse order.
+func (s *Source) Backwards() bool { return s.backwards }
+
+// OpenBackwards reads a file from its last line to its first. The lines keep their numbers.
+func OpenBackwards(path string, number int) (*Source, error) {
+	s, err := Open(path, number)
+	if err != nil {
+		return nil, err
+	}
+	return s.reversed(), nil
+}
+
+func (s *Source) reversed() *Source {
+	defer s.Close()
+	log := new(spool.Spool).New()
+	for rec := (Record{}); s.Next(&rec); {
+		keep(log, &rec)
+	}
+	return fromSpool(log, true, s.Err(), s.name, s.number, s.origin)
+}
+
+// keep adds a record to a spool, unless it is only a wrapper.
+func keep(log *spool.Log, rec *Record) {
+	_, number := SplitRef(rec.Ref)
+	m := lines.Mark{Number: number, Time: rec.Time, Flaws: uint8(rec.Flaws & (TooLong | Unterminated | Lost | Unplaced))}
+	if rec.continues {
+		m.Flaws |= spool.Continues
+	}
+	if rec.Flaws&Lost != 0 {
+		log.Add([]byte(rec.Aside), m)
+	} else if rec.Aside == "" {
+		log.Add(rec.Data, m)
+	}
+}
+
+// fromSpool returns the lines of a spool, and then the error that ended their file.
+func fromSpool(log *spool.Log, backwards bool, end error, name string, number int, origin *Origin) *Source {
+	r := log.Open(backwards, end)
+	s := &Source{name: name, number: number, size: log.Size, raw: &counter{r: r}, buf: make([]byte, roomFor(log.Size)), mark: r.NextMark}
+	s.r, s.origin, s.backwards = s.raw, origin, backwards
+	return s
+}

@@ -1,0 +1,264 @@
+package ingest
+
+import (
+	"bytes"
+	"cmp"
+	"io"
+	"os"
+
+	"github.com/tracecheck/tracecheck/ingest/internal/charset"
+	"github.com/tracecheck/tracecheck/ingest/internal/export"
+	"github.com/tracecheck/tracecheck/ingest/internal/lines"
+	"github.com/tracecheck/tracecheck/ingest/internal/shape"
+	"github.com/tracecheck/tracecheck/ingest/internal/spool"
+	"github.com/tracecheck/tracecheck/ingest/internal/wrap"
+)
+
+// Fields names the fields of an export that is not recognised by itself. Each is the name of a column, a key, or a
+// path such as a.b, and may be empty.
+type Fields struct {
+	Line string // has the line of the log
+	Host string // says which server wrote it
+}
+
+// unwrapper is the part of a [Source] that takes off what was put around the lines.
+type unwrapper struct {
+	fields    Fields
+	prefixes  bool         // those that name the origin come off too
+	only      *wrap.Origin // if set, the lines of other origins keep their prefixes
+	origin    *Origin      // of all lines; nil if that is not known
+	untouched bool         // nothing was delivered yet, and stages may change the offsets of the lines
+
+	settled  bool   // the first lines have shown the form
+	document string // what kind of document the text is; empty if it has one record on each line
+	form     wrap.Form
+	stack    *wrap.Stack // nil if the lines are not wrapped
+	stamps   Stamps      // of the wrappers
+
+	rest  []byte // the further lines of the last record; nil if there are none
+	whole Record // that record
+}
+
+// bom is the byte order mark, which some editors put before the first line.
+var bom = []byte("\xef\xbb\xbf")
+
+// settle looks at the first lines, and sets up the stages that they need.
+func (s *Source) settle() {
+	if s.settled || s.feed != nil || s.strands != nil {
+		return
+	}
+	s.readHead()
+	if s.untouched {
+		s.untouched = false
+		s.restage()
+	}
+	head := s.headLines(wrap.Seen)
+	s.settled = s.eof || len(bytes.TrimSpace(s.head())) > 0 // an empty line, or the mark of a gap, shows no form
+	if s.form = wrap.Detect(head, export.Fields(s.fields), s.prefixes); !s.form.Plain() {
+		s.stack = s.form.Stack()
+	}
+}
+
+// readHead fills the buffer from a file. On a pipe it waits for the first line only, unless that cannot stand alone.
+func (s *Source) readHead() {
+	for !s.eof && s.end < len(s.buf) {
+		first, _, whole := bytes.Cut(s.head(), []byte("\n"))
+		first = bytes.TrimSpace(shape.Uncoloured(first))
+		opens := string(first) == "[" || string(first) == "{"
+		if s.size < 0 && whole && (!opens || bytes.Count(s.head(), []byte("\n")) > wrap.Seen || bytes.Contains(s.head(), []byte("\n}"))) {
+			return
+		}
+		s.fill()
+	}
+}
+
+// head returns the text that is read and not delivered.
+func (s *Source) head() []byte { return bytes.TrimPrefix(s.buf[s.start:s.end], bom) }
+
+// headLines returns the first lines of that.
+func (s *Source) headLines(n int) [][]byte { return lines.Split(s.head(), n, s.eof) }
+
+// restage puts the stages that work on more than one line between the text and its lines.
+func (s *Source) restage() {
+	if charset.OnlyCR(s.head()) {
+		s.insert(func(r io.Reader) io.Reader { return charset.CRToLF{Reader: r} })
+	}
+	if wrap.Quoted(s.headLines(wrap.Seen)) {
+		s.insert(func(r io.Reader) io.Reader { return lines.Map(r, wrap.Unquote) })
+	}
+	plain := shape.Uncoloured(s.head())
+	if d := export.DocumentOf(plain, export.Fields(s.fields)); d != nil {
+		if len(plain) < len(s.head()) {
+			s.insert(func(r io.Reader) io.Reader { return lines.Map(r, shape.Uncoloured) })
+		}
+		s.document = d.Name
+		s.insert(func(r io.Reader) io.Reader { return d.Open(r) })
+	} else if folding := wrap.FoldingOf(s.headLines(wrap.Seen)); folding != nil {
+		s.insert(func(r io.Reader) io.Reader { return folding.Unfold(r) })
+	}
+}
+
+// insert adds a stage, and starts over with what that makes of the text.
+func (s *Source) insert(stage func(io.Reader) io.Reader) {
+	rest := s.r
+	if s.eof {
+		rest = unreadable{s.ended()}
+	}
+	s.r = stage(io.MultiReader(bytes.NewReader(s.head()), rest))
+	if marked, ok := s.r.(lines.Marked); ok {
+		s.mark = marked.NextMark
+	}
+	s.buf, s.start, s.end, s.filled = make([]byte, len(s.buf)), 0, 0, 0
+	s.eof, s.err = false, nil
+	s.readHead()
+}
+
+// Form says what the text is if it is not plain lines, such as "a JSON array". Otherwise it is empty.
+func (s *Source) Form() string {
+	s.settle()
+	return cmp.Or(s.document, s.form.Name())
+}
+
+// nextLine is [Source.Next] for a text.
+func (s *Source) nextLine(rec *Record) bool {
+	if s.rest != nil {
+		*rec = s.whole
+		rec.continues = true
+		s.clean(rec, s.rest)
+		return true
+	}
+	if !s.settled {
+		s.settle()
+	}
+	at := s.Passed()
+	line, flaws, ok := s.cutLine()
+	if !ok {
+		return s.unfinished(rec)
+	}
+	s.line++
+	m := lines.Mark{Number: s.line}
+	if s.mark != nil {
+		m = s.mark()
+	}
+	rec.Ref, rec.Aside, rec.Time, rec.Origin = MakeRef(s.number, m.Number), "", m.Time, s.origin
+	rec.Flaws, rec.continues = flaws|Flaws(m.Flaws&^spool.Continues), m.Flaws&spool.Continues != 0
+	switch {
+	case rec.Flaws&Lost != 0: // a spool has the reason in place of the line
+		rec.Aside, line = string(line), nil
+	case s.gaps != nil && len(line) == 0:
+		if rec.Aside = s.gaps.Missing(at); rec.Aside != "" {
+			rec.Flaws |= Lost
+		}
+	case s.stack != nil && flaws&TooLong == 0:
+		line = s.peel(rec, bytes.TrimPrefix(line, bom))
+	}
+	if rec.Data = line; !printable(line) {
+		s.clean(rec, line)
+	}
+	return true
+}
+
+// peel takes the layers off a line.
+func (s *Source) peel(rec *Record, line []byte) []byte {
+	l := s.stack.Peel(line)
+	if rec.Aside = l.Aside; l.Broken {
+		rec.Flaws |= Lost
+	}
+	if s.only != nil && l.Framed != nil && *s.stack.Origin() != *s.only {
+		l.Text = l.Framed
+	}
+	if l.Time != nil {
+		if stamp, ok := dated(&s.stamps, l.Time, 0); ok {
+			rec.Time = stamp.Time
+		}
+	}
+	l.Text = shape.Uncoloured(l.Text)
+	return s.stack.Timed(l)
+}
+
+// clean delivers the first line of a text that may have more than printable ASCII, and keeps the others for later.
+func (s *Source) clean(rec *Record, text []byte) {
+	s.rest = nil
+	if end := bytes.IndexAny(text, "\r\n"); end >= 0 && rec.Flaws&TooLong == 0 && rec.Aside == "" {
+		s.whole, s.rest = *rec, text[end+1:]
+		if text[end] == '\r' {
+			s.rest = bytes.TrimPrefix(s.rest, []byte("\n"))
+		}
+		text = text[:end]
+	}
+	rec.Data = shape.Uncoloured(bytes.TrimPrefix(text, bom))
+	rec.Flaws |= flawsOf(rec.Data)
+}
+
+// unfinished delivers a last record if the text ends within a line that was cut into several.
+func (s *Source) unfinished(rec *Record) bool {
+	if s.stack == nil || !s.stack.Unfinished() {
+		return false
+	}
+	*rec = Record{Ref: MakeRef(s.number, s.line), Flaws: Lost, Aside: "the last line is cut off", Origin: s.origin}
+	return true
+}
+
+// Head returns up to n of the first lines without consuming them, as far as one buffer holds them. It waits for the
+// first whole line and no longer.
+func (s *Source) Head(n int) [][]byte {
+	switch {
+	case s.feed != nil:
+		return s.headRows(n)
+	case s.strands != nil:
+		return s.strands[0].Head(n)
+	}
+	s.settle()
+	if s.stack == nil {
+		head := s.headLines(n)
+		for i := range head {
+			head[i] = shape.Uncoloured(head[i])
+		}
+		return head
+	}
+	// Tests print a lot of other text, so of their output the JSON comes first.
+	var first, others [][]byte
+	stack := s.form.Stack()
+	for raw := range bytes.Lines(s.head()) {
+		if len(first) >= n || raw[len(raw)-1] != '\n' && !s.eof {
+			break
+		}
+		l := stack.Peel(bytes.TrimRight(raw, "\r\n"))
+		if l.Aside != "" || s.only != nil && *stack.Origin() != *s.only {
+			continue
+		}
+		l.Text = shape.Uncoloured(l.Text)
+		inner := bytes.Split(bytes.Clone(stack.Timed(l)), []byte("\n"))
+		if !s.form.Tests() || shape.Like(l.Text, "{") {
+			first = append(first, inner...)
+		} else if len(l.Text) > 0 {
+			others = append(others, inner...)
+		}
+	}
+	first = append(first, others...)
+	return first[:min(n, len(first))]
+}
+
+// readText returns the text of a file, which may be compressed.
+func readText(r io.Reader) (io.Reader, error) {
+	in, err := charset.Unpack(charset.Buffer(r, 4<<10))
+	if err != nil {
+		return nil, err
+	}
+	return charset.NewDecoder(in), nil
+}
+
+// ReadFile returns a text that people write, such as a mapping or a specification, in UTF-8 with line feeds and
+// without a byte order mark, whichever editor has saved it.
+func ReadFile(path string) ([]byte, error) {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	text, err := io.ReadAll(io.LimitReader(charset.NewDecoder(charset.Buffer(bytes.NewReader(raw), 4<<10)), int64(2*len(raw))+MaxLine))
+	if err != nil {
+		return nil, &os.PathError{Op: "read", Path: path, Err: err}
+	}
+	text = bytes.ReplaceAll(bytes.TrimPrefix(text, bom), []byte("\r\n"), []byte("\n"))
+	return bytes.ReplaceAll(text, []byte("\r"), []byte("\n")), nil
+}
