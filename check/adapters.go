@@ -3,7 +3,6 @@ package check
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -19,6 +18,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/kraftmetadata"
 	"github.com/tracecheck/tracecheck/adapters/mapping"
 	"github.com/tracecheck/tracecheck/adapters/native"
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -75,7 +75,7 @@ func Named(name string) *adapters.Adapter {
 
 // ReadMapping reads a mapping file, which describes a log that no adapter reads.
 func ReadMapping(path string) (*mapping.Mapping, error) {
-	text, err := os.ReadFile(path)
+	text, err := ingest.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}

@@ -18,6 +18,6 @@ func (c *clock) read() int64 {
 	case c.line == nil:
 		return 0
 	}
-	stamp, _ := c.stamps.Read(c.line.Data)
+	stamp, _ := c.stamps.Of(c.line)
 	return stamp.Time
 }

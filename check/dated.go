@@ -3,6 +3,7 @@ package check
 import (
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
 // dated detects lines that are out of order because somebody sorted, joined or trimmed the log. The time stamps of
@@ -16,6 +17,9 @@ type dated struct {
 	all    int64 // the latest time of all lines
 	joined bool  // time went back between servers, so their logs were probably concatenated
 	ties   ties
+
+	byTime bool     // only their times put the lines of several servers in order
+	back   spec.Ref // the first line whose time goes back so far that a fault may be hidden; 0 if there is none
 }
 
 // writer is a server of a group.
@@ -25,7 +29,7 @@ type writer struct {
 }
 
 // see marks an action whose line has no time, or an earlier one than a line before it.
-func (d *dated) see(line []byte, a *spec.Action) {
+func (d *dated) see(rec *ingest.Record, a *spec.Action) {
 	if w := (writer{a.Group, a.Server}); w != d.last {
 		if d.newest == nil {
 			d.newest = make(map[writer]int64)
@@ -33,10 +37,22 @@ func (d *dated) see(line []byte, a *spec.Action) {
 		d.newest[d.last] = d.at
 		d.last, d.at = w, d.newest[w]
 	}
-	stamp, ok := d.stamps.Read(line)
-	if !ok && d.always || ok && (stamp.Time < d.at || d.ties.shuffled(line, stamp, a)) {
+	stamp, ok := d.stamps.Of(rec)
+	if !ok && d.always || ok && (stamp.Time < d.at || d.ties.shuffled(rec.Data, stamp, a)) || rec.Flaws&ingest.Unplaced != 0 {
 		a.Flags |= spec.Undated
+	}
+	if ok && d.back == 0 && (stamp.Time < d.at-setBack || d.byTime && stamp.Time < d.all-setBack) {
+		d.back = rec.Ref
 	}
 	d.joined = d.joined || ok && stamp.Time < d.all && stamp.Time >= d.at
 	d.at, d.all = max(d.at, stamp.Time), max(d.all, stamp.Time)
+}
+
+// flaws keeps a log from passing if its time went back. d may be nil.
+func (d *dated) flaws() []spec.Breach {
+	if d == nil || d.back == 0 {
+		return nil
+	}
+	message := "time goes back in this line: a clock was set back, or logs were joined. A fault that shows only in the order of the lines may be missed"
+	return []spec.Breach{{Rule: quality.OldestLineFirst, Ref: d.back, Message: message}}
 }

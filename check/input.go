@@ -59,4 +59,4 @@ func (s *stream) Span(_ spec.Ref, line []byte, f spec.Field) (start, end int) {
 	return s.decoder.Span(line, f)
 }
 
-func (s *stream) Flaws() []spec.Breach { return nil }
+func (s *stream) Flaws() []spec.Breach { return s.dated.flaws() }

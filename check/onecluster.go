@@ -156,11 +156,8 @@ func byLog(found [][]*serverLog) map[*preview][]*serverLog {
 
 // unfit says why a log cannot be part of a cluster, or returns "".
 func unfit(l *serverLog) string {
-	switch acting := l.survey.acting; {
-	case len(acting) > 1:
+	if acting := l.survey.acting; len(acting) > 1 {
 		return fmt.Sprintf("%s holds the lines of several servers, such as %s and %s", l.preview.path, acting[0], acting[1])
-	case l.preview.reversed:
-		return fmt.Sprintf("%s has its newest line first, and a compressed file cannot be read backwards", l.preview.path)
 	}
 	return ""
 }

@@ -39,9 +39,9 @@ func shapeOf(head []byte) shape {
 	switch {
 	case len(lines) == 0:
 		return tooEarly
-	case ingest.Unpacker(lines) != "", ingest.NewestFirst(lines), kafka.KindOf(lines) != kafka.Other:
+	case ingest.Unpacker(lines) != "", src.Document(), ingest.NewestFirst(lines), kafka.KindOf(lines) != kafka.Other:
 		return wholeFile
-	case ingest.JointOf(lines) != nil, len(lines) == 1 && ingest.Prefixed(lines[0]):
+	case src.Joined(), ingest.JointOf(lines) != nil, len(lines) == 1 && ingest.Prefixed(lines[0]):
 		return joinedLogs
 	}
 	return oneLog

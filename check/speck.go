@@ -28,7 +28,7 @@ type Speck struct {
 
 // TestSpeck tests a .speck file against a trace. The trace may be "".
 func TestSpeck(file, trace string, given *Choice) (*Speck, error) {
-	text, err := os.ReadFile(file)
+	text, err := ingest.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}

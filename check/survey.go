@@ -22,6 +22,8 @@ type survey struct {
 	told       bool            // the decoder is told whose log it reads; see [adapters.Member]
 	steps      int             // how many lines were actions
 
+	terms termStarts // when it enters its terms
+
 	lines    lines
 	groups   *spec.Groups
 	action   spec.Action
@@ -69,6 +71,7 @@ func (s *survey) see(rec *ingest.Record) {
 		return
 	}
 	s.steps++
+	s.terms.see(a, stamp.Time)
 	s.acts(s.groups.List[a.Group].NameOf(a.Server), stamp.Time)
 	if d, ok := s.lines.decoder.(adapters.Declaring); ok && s.declared == "" {
 		s.declared = d.Declared()

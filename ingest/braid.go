@@ -30,16 +30,25 @@ func (s *strand) advance() {
 
 // Braid merges several files by time. Their refs use the file numbers number, number+1, and so on.
 func Braid(name string, paths []string, number int) (*Source, error) {
-	b := &Source{name: name, number: number, raw: &counter{}}
+	var sources []*Source
 	for i, path := range paths {
 		s, err := Open(path, number+i)
 		if err != nil {
-			return nil, errors.Join(err, b.Close())
+			return nil, errors.Join(err, BraidOf(name, sources).Close())
 		}
-		b.strands = append(b.strands, &strand{Source: s.OldestFirst()})
+		sources = append(sources, s.OldestFirst())
+	}
+	return BraidOf(name, sources), nil
+}
+
+// BraidOf merges open sources by time. Closing it closes them.
+func BraidOf(name string, sources []*Source) *Source {
+	b := &Source{name: name, raw: &counter{}}
+	for _, s := range sources {
+		b.strands = append(b.strands, &strand{Source: s})
 		b.size += max(s.size, 0)
 	}
-	return b, nil
+	return b
 }
 
 // nextOfStrands delivers the earliest of the next lines. On equal times it stays with the same file.

@@ -46,6 +46,15 @@ func (s *Stamps) Read(line []byte) (Stamp, bool) {
 	return s.search(line)
 }
 
+// Of returns the time of a record: that of its line, or else that of its wrapper.
+func (s *Stamps) Of(rec *Record) (Stamp, bool) {
+	stamp, ok := s.Read(rec.Data)
+	if !ok && rec.Time != 0 && len(rec.Data) > 0 && rec.Data[0] == '{' { // text has it in front, unless it continues a line
+		return Stamp{rec.Time, 1e6}, true
+	}
+	return stamp, ok
+}
+
 // stampKeys are the JSON keys that may hold a time.
 var stampKeys = [][]byte{[]byte(`"ts":`), []byte(`"time":`), []byte(`"@timestamp":`), []byte(`"timestamp":`)}
 
@@ -73,6 +82,11 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 	}
 	if stamp, ok := s.try(line, 0, syslogForm, klogForm); ok {
 		return stamp, true
+	}
+	if rest, ok := bytes.CutPrefix(line, []byte("LIBRAFT")); ok { // dqlite: "LIBRAFT   1798241547652036505 src/start.c"
+		if stamp, ok := s.try(line, len(line)-len(bytes.TrimLeft(rest, " ")), epochForm); ok {
+			return stamp, true
+		}
 	}
 	head := line[:min(len(line), searched)]
 	// Look for a date anywhere near the start: four digits and a separator, as in "2026-".

@@ -119,6 +119,31 @@ func (s *Source) Form() string {
 	return cmp.Or(s.document, s.form.Name())
 }
 
+// Document reports whether the records of the text are not its lines, as in a JSON array or in CSV.
+func (s *Source) Document() bool {
+	s.settle()
+	return s.document != ""
+}
+
+// Joined reports whether the records say where their lines come from, so that [Split] may find several logs.
+func (s *Source) Joined() bool {
+	s.settle()
+	return s.form.Places(s.headLines(wrap.Seen))
+}
+
+// Cause says why no log lines can be taken from a text that seems to be an export. Otherwise it is empty.
+func (s *Source) Cause() string {
+	s.settle()
+	switch {
+	case s.stack != nil:
+	case s.document != "":
+		return "this is " + s.document + " whose objects have no field with a log line"
+	case export.Table(s.head()):
+		return "this is a table without a column of log lines"
+	}
+	return ""
+}
+
 // nextLine is [Source.Next] for a text.
 func (s *Source) nextLine(rec *Record) bool {
 	if s.rest != nil {

@@ -4,8 +4,11 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/spf13/pflag"
+
 	"github.com/tracecheck/tracecheck/adapters/etcdraft"
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/ingest"
 )
 
 // readerFlags are the flags that say which adapter reads the traces.
@@ -13,6 +16,13 @@ type readerFlags struct {
 	adapter  string // its name
 	mapping  string // the path of a mapping file
 	groupKey string // etcd-raft: the key under which the lines name their group
+	fields   ingest.Fields
+}
+
+// addFieldFlags adds the flags that describe an export.
+func (f *readerFlags) addFieldFlags(fl *pflag.FlagSet) {
+	fl.StringVar(&f.fields.Line, "line-field", "", "in a JSON or CSV export: the field that has the log line, such as payload.text (default: detected)")
+	fl.StringVar(&f.fields.Host, "host-field", "", "in a JSON or CSV export: the field that says which server wrote the line (default: detected)")
 }
 
 const groupKeyUsage = "etcd-raft: the lines name their Raft group under this JSON key, such as test or labels.cluster"

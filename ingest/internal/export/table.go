@@ -23,7 +23,7 @@ type table struct {
 
 // tableOf recognises CSV with a row of names, and a column with log lines.
 func tableOf(head []byte, f Fields) *Document {
-	for _, separator := range Separators(head) {
+	for _, separator := range separators(head) {
 		start := func(r io.Reader) *table { return &table{in: lines.NewScanner(r), separator: separator} }
 		var records [][]byte
 		for t := start(bytes.NewReader(head)); len(records) < 16; {
@@ -43,8 +43,20 @@ func tableOf(head []byte, f Fields) *Document {
 	return nil
 }
 
-// Separators returns the separators by which the first line of a text may be the names of columns.
-func Separators(head []byte) (found []byte) {
+// Table reports whether a text is CSV with a row of names, whatever its columns hold.
+func Table(head []byte) bool {
+	for _, separator := range separators(head) {
+		t := &table{in: lines.NewScanner(bytes.NewReader(head)), separator: separator}
+		record, _, err := t.next()
+		if err == nil && len(t.keys) > 2 && bytes.HasSuffix(record, []byte("}")) {
+			return true
+		}
+	}
+	return false
+}
+
+// separators returns the separators by which the first line of a text may be the names of columns.
+func separators(head []byte) (found []byte) {
 	first, _, _ := bytes.Cut(skipPreamble(head), []byte("\n"))
 	if len(first) == 0 || first[0] == '{' || first[0] == '[' || shape.HasClock(first) {
 		return nil

@@ -1,0 +1,140 @@
+package check
+
+import (
+	"flag"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/klauspost/compress/gzip"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/internal/forms"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+var (
+	formClusters = flag.String("forms.clusters", "", "TestForms: a pattern for the folders of clusters, in place of the usual few")
+	formPairs    = flag.Int("forms.pairs", 12, "TestForms: how many pairs of forms to try on each cluster")
+	formSeed     = flag.Uint64("forms.seed", 1, "TestForms: chooses the pairs")
+	formMatch    = flag.String("forms.match", "", "TestForms: try only the forms and pairs whose names match")
+	formKeep     = flag.String("forms.keep", "", "TestForms: keep the inputs with a wrong verdict in this folder")
+)
+
+// usualClusters are healthy and faulty, and are read by each kind of adapter.
+var usualClusters = []string{
+	"testdata/forms/*", "../samples/kraft/4.4-wiped-disk/nodes", "../samples/nuraft/double-vote/trace", "../samples/mongodb/healthy/trace",
+}
+
+// TestForms: the logs of a cluster get the same verdict in each form, and in pairs of forms. A form that destroys
+// something may prevent a verdict, but it never turns a violation into a pass, or a healthy run into a violation.
+func TestForms(t *testing.T) {
+	patterns := usualClusters
+	if *formClusters != "" {
+		patterns = []string{*formClusters}
+	}
+	random := rand.New(rand.NewPCG(*formSeed, 0))
+	match := regexp.MustCompile(*formMatch)
+	var plainExits []int
+	for _, folder := range glob(t, patterns...) {
+		files := logsIn(t, folder)
+		plain := checkFiles(t, files)
+		plainExits = append(plainExits, plain.exit)
+		for _, form := range append(forms.All(), pairs(random, *formPairs)...) {
+			if !match.MatchString(form.Name) {
+				continue
+			}
+			written := form.Write(slices.Clone(files))
+			if got := checkFiles(t, written); !got.allowed(plain, form.Lossy) {
+				t.Errorf("%s as %s: exit %d %s, but plain %d %s", folder, form.Name, got.exit, got.says, plain.exit, plain.says)
+				if *formKeep != "" {
+					require.NoError(t, forms.Save(filepath.Join(*formKeep, filepath.Base(filepath.Dir(folder))+"-"+filepath.Base(folder), form.Name), written))
+				}
+			}
+		}
+	}
+	if *formClusters == "" {
+		require.Subset(t, plainExits, []int{0, 1}, "some clusters are healthy, and some faulty")
+	}
+}
+
+// pairs returns some forms that are one form after another.
+func pairs(random *rand.Rand, n int) (all []forms.Form) {
+	single := forms.All()
+	for len(all) < n {
+		first, second := single[random.IntN(len(single))], single[random.IntN(len(single))]
+		if first.Precedes(second) {
+			all = append(all, first.Then(second))
+		}
+	}
+	return all
+}
+
+// answer is what a user gets for some files.
+type answer struct {
+	exit  int
+	says  string // the verdict and the rules of each trace
+	cause bool   // something says why there is no verdict
+}
+
+func (a answer) allowed(plain answer, lossy bool) bool {
+	undecided := a.exit == 3 || a.exit == 4
+	return a.exit == plain.exit || lossy && undecided && a.cause
+}
+
+func checkFiles(t *testing.T, files []forms.File) (a answer) {
+	folder, err := os.MkdirTemp("", "forms")
+	require.NoError(t, err)
+	defer os.RemoveAll(folder)
+	require.NoError(t, forms.Save(folder, files))
+	reports, err := Files([]string{folder}, Options{Apart: func(string) { a.cause = true }})
+	require.NoError(t, err)
+	var says []string
+	for _, r := range reports {
+		says = append(says, fmt.Sprint(r.Summary.Verdict))
+		for _, f := range r.Findings {
+			if !slices.Contains(says, f.Rule.ID) {
+				says = append(says, f.Rule.ID)
+			}
+			a.cause = a.cause || f.Rule.Quality()
+		}
+		a.cause = a.cause || r.Incomplete != "" || r.Lines.Unrecognised > 0
+	}
+	a.exit, a.says = report.ExitCodeOf(reports), strings.Join(says, " ")
+	return a
+}
+
+func glob(t testing.TB, patterns ...string) (paths []string) {
+	for _, pattern := range patterns {
+		found, err := filepath.Glob(pattern)
+		require.NoError(t, err)
+		require.NotEmpty(t, found, pattern)
+		paths = append(paths, found...)
+	}
+	return paths
+}
+
+// logsIn reads the logs of a folder, which may be compressed.
+func logsIn(t testing.TB, folder string) (files []forms.File) {
+	for _, path := range glob(t, filepath.Join(folder, "*.log*")) {
+		f, err := os.Open(path)
+		require.NoError(t, err)
+		defer f.Close()
+		var r io.Reader = f
+		name, packed := strings.CutSuffix(filepath.Base(path), ".gz")
+		if packed {
+			r, err = gzip.NewReader(f)
+			require.NoError(t, err)
+		}
+		text, err := io.ReadAll(r)
+		require.NoError(t, err)
+		files = append(files, forms.File{Name: name, Text: text})
+	}
+	return files
+}

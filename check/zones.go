@@ -1,0 +1,127 @@
+package check
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/kraft"
+)
+
+// Many servers log their local time without a zone. But the servers of a cluster enter a term within moments of each
+// other, so the terms that two logs share show how far their clocks are apart.
+
+const (
+	zoneStep   = int64(15 * time.Minute) // all time zones are multiples of it
+	sameMoment = int64(10 * time.Second) // within which the servers that are up hear of a term
+	maxTerms   = 256                     // that are remembered of a log
+)
+
+// termStart is when a log first shows a term.
+type termStart struct {
+	term uint64
+	time int64
+}
+
+// termStarts lists the terms that a log enters, rising.
+type termStarts []termStart
+
+// see notes the term of an action. That of a start was entered at some other time.
+func (e *termStarts) see(a *spec.Action, time int64) {
+	term, starts := max(a.Before.CurrentTerm, a.After.CurrentTerm), a.Kind == spec.Restart
+	if own, ok := a.Own.(*kraft.Action); ok {
+		term, starts = own.To.Epoch, own.From.Name == kraft.Null
+	}
+	n := len(*e)
+	if term == 0 || a.Group != 0 || n == maxTerms || n > 0 && term <= (*e)[n-1].term {
+		return
+	}
+	if starts {
+		time = 0
+	}
+	*e = append(*e, termStart{term, time})
+}
+
+// differences returns by how much later than other the log enters each term that both show, sorted.
+func (e termStarts) differences(other termStarts) (all []int64) {
+	for _, own := range e {
+		i := slices.IndexFunc(other, func(o termStart) bool { return o.term == own.term })
+		if i >= 0 && own.time != 0 && other[i].time != 0 {
+			all = append(all, own.time-other[i].time)
+		}
+	}
+	slices.Sort(all)
+	return all
+}
+
+// offset returns how far the clock of a log is ahead of that of another, and whether the logs show it.
+func offset(l, from *serverLog) (ahead int64, known bool) {
+	differences := l.files[0].terms.differences(from.files[0].terms)
+	if len(differences) == 0 {
+		return 0, false
+	}
+	if slices.ContainsFunc(differences, func(d int64) bool { return abs(d) < sameMoment }) {
+		return 0, true
+	}
+	median := differences[len(differences)/2]
+	zone := int64(time.Duration(median).Round(time.Duration(zoneStep)))
+	agree := 0
+	for _, d := range differences {
+		if abs(d-median) < sameMoment {
+			agree++
+		}
+	}
+	// A server that was down enters a term late, but it does so while the others run.
+	apart := l.dated() && from.dated() && (l.survey.first.Time > from.survey.last || from.survey.first.Time > l.survey.last)
+	switch {
+	case agree < 2 && !apart:
+		return 0, false
+	case zone != 0 && abs(median-zone) < zoneStep/10 && abs(zone) <= int64(26*time.Hour):
+		return zone, true
+	case agree >= 2 && l.preview.adapter.mergedByTime():
+		return median, true
+	}
+	return 0, false
+}
+
+func abs(n int64) int64 { return max(n, -n) }
+
+// mergedByTime reports whether nothing but their times puts the lines of several servers in order.
+func (c *Choice) mergedByTime() bool { return c.Printed && c.Rules != nil }
+
+// alignClocks sets by how much the times of each log are corrected. The clock of the first one counts as right.
+func (c *cluster) alignClocks() {
+	const mostCompared = 16
+	if !c.members[0].log.preview.adapter.ordinary() {
+		return
+	}
+	var aligned []*member
+	for _, m := range c.members {
+		for _, other := range aligned[:min(len(aligned), mostCompared)] {
+			if ahead, known := offset(m.log, other.log); known {
+				m.ahead = ahead + other.ahead
+				break
+			}
+		}
+		aligned = append(aligned, m)
+	}
+}
+
+// clockFlaws reports the clocks that were corrected.
+func (c *cluster) clockFlaws() (flaws []spec.Breach) {
+	for _, m := range c.members {
+		if m.ahead == 0 {
+			continue
+		}
+		how := "ahead of"
+		if m.ahead < 0 {
+			how = "behind"
+		}
+		message := fmt.Sprintf("the clock of %s is %s %s that of %s, judging by when they enter the same terms; its times were corrected",
+			m.label(), time.Duration(abs(m.ahead)).Round(time.Second), how, c.members[0].label())
+		flaws = append(flaws, spec.Breach{Rule: adapters.ClockAgainstCausality, Ref: c.refs.of(m.number, 1), Message: message})
+	}
+	return flaws
+}
