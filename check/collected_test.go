@@ -92,7 +92,7 @@ func TestJoinedStrangers(t *testing.T) {
 	require.NoError(t, os.WriteFile(joined, []byte(text), 0o644))
 	_, note, err := Plan([]string{joined, other}, Options{})
 	require.NoError(t, err)
-	assert.Contains(t, note, "holds 2 logs")
+	assert.Contains(t, note, "do not name each other's servers")
 }
 
 // violationsIn checks a folder with the given files, and lists the broken rules of each trace.
@@ -115,7 +115,7 @@ func violationsIn(t *testing.T, files map[string]string) (result string) {
 	return result
 }
 
-// TestArchives: a tar file is nearly text, but read as one log it would hide what only several logs show.
+// TestArchives: an archive is checked as its files, and one that is cut off does not pass.
 func TestArchives(t *testing.T) {
 	logs := fstest.MapFS{"h1.log": {Data: []byte(wrap("{line}", winsTerm4("a:1", "b:1")))}}
 	var tarred, zipped bytes.Buffer
@@ -123,9 +123,14 @@ func TestArchives(t *testing.T) {
 	for _, err := range []error{tw.AddFS(logs), tw.Close(), zw.AddFS(logs), zw.Close()} {
 		require.NoError(t, err)
 	}
-	for command, file := range map[string]*bytes.Buffer{"tar xf": &tarred, "unzip": &zipped, "unxz": bytes.NewBufferString("\xfd7zXZ\x00\x00")} {
-		r := Reader(file, "bundle", Options{})
-		assert.Equal(t, replay.Inconclusive, r.Summary.Verdict)
-		assert.Contains(t, r.Incomplete, "unpack it with "+command)
+	for _, file := range map[string]*bytes.Buffer{"tar xf": &tarred, "unzip": &zipped} {
+		plain := Reader(bytes.NewReader(logs["h1.log"].Data), "h1.log", Options{})
+		whole := file.Bytes()
+		r := Reader(bytes.NewReader(whole), "bundle", Options{})
+		assert.Equal(t, filepath.Join("bundle", "h1.log"), r.Trace)
+		assert.Equal(t, plain.Lines.Checked, r.Lines.Checked)
+		r = Reader(bytes.NewReader(whole[:min(600, len(whole)-30)]), "bundle", Options{})
+		assert.Equal(t, replay.DamagedInput, r.Summary.Verdict)
+		assert.Contains(t, r.Incomplete, "the archive cannot be read to its end")
 	}
 }

@@ -13,7 +13,7 @@ type resent struct {
 	seen, older map[uint64]bool // hashes of lines
 	stamps      ingest.Stamps
 	latest      int64 // the time of the last new line
-	copying     bool  // the last line was a copy
+	copies      int   // how many lines in a row were equal to earlier ones
 }
 
 // remembered is how many lines are remembered at least.
@@ -21,22 +21,40 @@ const remembered = 1 << 14
 
 var lineSeed = maphash.MakeSeed()
 
-// copy says whether a line repeats an earlier one. maybe is set if the server may as well have written it twice.
-func (r *resent) copy(line []byte) (is, maybe bool) {
+// likeness is what it means that a line is, or is not, equal to an earlier one.
+type likeness uint8
+
+const (
+	newLine     likeness = iota
+	mayRepeat            // its time is too coarse to tell whether the server has written it twice
+	sameInstant          // a copy, or one of two equal lines within a millisecond; one of them says it all
+	sentAgain
+)
+
+func (r *resent) see(line []byte) likeness {
 	stamp, dated := r.stamps.Read(line)
 	if !dated {
-		return false, false
+		return newLine
 	}
 	hash := maphash.Bytes(lineSeed, line)
 	if r.seen[hash] || r.older[hash] {
-		r.copying = r.copying || stamp.Time < r.latest || stamp.Grain < int64(time.Second)
-		return r.copying, !r.copying
+		r.copies++
+		switch {
+		case r.copies > 2, stamp.Time+max(stamp.Grain, raceTime) <= r.latest:
+			return sentAgain
+		case stamp.Grain < int64(time.Second):
+			return sameInstant
+		}
+		return mayRepeat
 	}
 	if r.seen == nil || len(r.seen) == remembered {
 		r.older = r.seen
 		r.seen = map[uint64]bool{}
 	}
 	r.seen[hash] = true
-	r.latest, r.copying = stamp.Time, false
-	return false, false
+	r.latest, r.copies = stamp.Time, 0
+	return newLine
 }
+
+// raceTime is how late a thread may write a line whose time it has taken.
+const raceTime = int64(10 * time.Millisecond)

@@ -66,11 +66,15 @@ func findRecords(value []byte, f Fields, depth int) []string {
 	if depth > 2*maxDepth || value[0] != '{' && value[0] != '[' {
 		return nil
 	}
-	const looked = 16
 	var records [][]byte
-	for c, n := open(value), 0; c.next() && (c.object || n < looked); n++ {
+	for c, n := open(value), 0; c.next() && (c.object || n < Seen); n++ {
 		if c.object && (string(c.key) == "msg" || string(c.key) == "level") {
 			return nil // a program's own line
+		}
+		if !c.object && c.value[0] == '{' {
+			if key, _ := pair(c.value); key != nil {
+				return nil // the fields of one record
+			}
 		}
 		if path := findRecords(c.value, f, depth+1); path != nil {
 			step := element

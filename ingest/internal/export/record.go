@@ -266,7 +266,7 @@ func (p *Parser) wraps(text []byte) bool {
 		return false
 	case len(line) == len(text): // the record is the line. A shipper may still have added where it comes from
 		return p.Pod != nil || p.Record.Host != nil && (p.hclog || p.Fields.Host != "") && p.ranks[hostField] <= 3
-	case p.maker, shape.LogLine(line) && (p.values[lineField] != nil || p.guess != nil && p.Time != nil || p.guess != nil && !shape.Object(line)):
+	case p.maker, shape.LogLine(line) && (p.values[lineField] != nil || p.guess != nil):
 		return true
 	}
 	// The line is a bare message. It is an export's if it is under a name that loggers do not use for theirs.
@@ -275,19 +275,26 @@ func (p *Parser) wraps(text []byte) bool {
 	return notMessage && placed && p.Time != nil
 }
 
+// Seen is how many records decide whether a text is an export. A server may print a long banner first.
+const Seen = 200
+
 // Fits reports whether lines are the records of an export.
 func Fits(lines [][]byte, f Fields) bool {
 	const enough = 16
 	p := Parser{Fields: f}
-	in, out := 0, 0
+	var in, out, bare int
 	for _, line := range lines {
-		switch {
-		case in+out == enough:
-		case p.Parse(line) && p.wraps(line):
+		if in+out == enough {
+			break
+		}
+		switch parsed := p.Parse(line); {
+		case parsed && p.wraps(line):
 			in++
+		case parsed && p.values[ownField] == nil && (p.Record.Line != nil || p.Record.Host != nil):
+			bare++ // a line without a time, or a program's own message
 		case shape.LogLine(line):
 			out++
 		}
 	}
-	return in > 0 && in >= out
+	return in > 0 && in >= out && (in == enough || in >= bare/2)
 }

@@ -26,7 +26,7 @@ func tableOf(head []byte, f Fields) *Document {
 	for _, separator := range separators(head) {
 		start := func(r io.Reader) *table { return &table{in: lines.NewScanner(r), separator: separator} }
 		var records [][]byte
-		for t := start(bytes.NewReader(head)); len(records) < 16; {
+		for t := start(bytes.NewReader(head)); len(records) < Seen; {
 			record, _, err := t.next()
 			if err != nil {
 				break

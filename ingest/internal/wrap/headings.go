@@ -46,6 +46,9 @@ func headingOf(head [][]byte) heading {
 			}
 		}
 		if shape.LogLine(line) {
+			if bytes.HasPrefix(line, bytes.TrimSpace(above)) { // an empty line with a prefix
+				return nil
+			}
 			return ownHeading(above)
 		}
 		if len(bytes.Trim(line, "-=`~ \t")) > 0 {
