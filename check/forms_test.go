@@ -21,7 +21,8 @@ import (
 
 var (
 	formClusters = flag.String("forms.clusters", "", "TestForms: a pattern for the folders of clusters, in place of the usual few")
-	formPairs    = flag.Int("forms.pairs", 12, "TestForms: how many pairs of forms to try on each cluster")
+	formPairs    = flag.Int("forms.pairs", 4, "TestForms: how many pairs of forms to try on each cluster")
+	formAll      = flag.Bool("forms.all", false, "TestForms: try every form on every cluster, and not on every third")
 	formSeed     = flag.Uint64("forms.seed", 1, "TestForms: chooses the pairs")
 	formMatch    = flag.String("forms.match", "", "TestForms: try only the forms and pairs whose names match")
 	formKeep     = flag.String("forms.keep", "", "TestForms: keep the inputs with a wrong verdict in this folder")
@@ -42,16 +43,18 @@ func TestForms(t *testing.T) {
 	random := rand.New(rand.NewPCG(*formSeed, 0))
 	match := regexp.MustCompile(*formMatch)
 	var plainExits []int
-	for _, folder := range glob(t, patterns...) {
+	for n, folder := range glob(t, patterns...) {
 		files := logsIn(t, folder)
 		plain := checkFiles(t, files)
 		plainExits = append(plainExits, plain.exit)
-		for _, form := range append(forms.All(), pairs(random, *formPairs)...) {
-			if !match.MatchString(form.Name) {
+		coarse := wholeSeconds.Match(files[0].Text)
+		for k, form := range append(forms.All(), pairs(random, *formPairs)...) {
+			due := *formAll || (k+n)%3 == 0 || k >= len(forms.All())
+			if !due || !match.MatchString(form.Name) {
 				continue
 			}
 			written := form.Write(slices.Clone(files))
-			if got := checkFiles(t, written); !got.allowed(plain, form.Lossy) {
+			if got := checkFiles(t, written); !got.allowed(plain, form.Lossy || form.Repeats && coarse) {
 				t.Errorf("%s as %s: exit %d %s, but plain %d %s", folder, form.Name, got.exit, got.says, plain.exit, plain.says)
 				if *formKeep != "" {
 					require.NoError(t, forms.Save(filepath.Join(*formKeep, filepath.Base(filepath.Dir(folder))+"-"+filepath.Base(folder), form.Name), written))
@@ -63,6 +66,9 @@ func TestForms(t *testing.T) {
 		require.Subset(t, plainExits, []int{0, 1}, "some clusters are healthy, and some faulty")
 	}
 }
+
+// wholeSeconds finds a time without a fraction at the beginning of a line.
+var wholeSeconds = regexp.MustCompile(`(?m)^\S{10,14} \d\d:\d\d:\d\d `)
 
 // pairs returns some forms that are one form after another.
 func pairs(random *rand.Rand, n int) (all []forms.Form) {

@@ -50,6 +50,8 @@ type Form struct {
 
 	// Lossy forms may destroy what a verdict needs.
 	Lossy bool
+	// Repeats: it has lines twice. That is lossy in a log with whole seconds, where a server may write one twice itself.
+	Repeats bool
 }
 
 // All returns every form.
@@ -185,5 +187,5 @@ func (f Form) Precedes(other Form) bool {
 // Then returns the pair of two forms.
 func (f Form) Then(other Form) Form {
 	write := func(files []File) []File { return other.Write(f.Write(files)) }
-	return Form{Name: f.Name + " + " + other.Name, Stage: other.Stage, Write: write, Lossy: f.Lossy || other.Lossy}
+	return Form{Name: f.Name + " + " + other.Name, Stage: other.Stage, Write: write, Lossy: f.Lossy || other.Lossy, Repeats: f.Repeats || other.Repeats}
 }

@@ -71,7 +71,7 @@ var lineForms = []Form{
 		slices.Reverse(lines)
 		return joinLines(lines)
 	})},
-	{Name: "batches sent twice", Stage: Shipped, Write: eachFile(func(f File) []byte {
+	{Name: "batches sent twice", Stage: Shipped, Repeats: true, Write: eachFile(func(f File) []byte {
 		var lines []string
 		for i, batch := range slices.Collect(slices.Chunk(linesOf(f), 9)) {
 			if lines = append(lines, batch...); i%2 == 1 {

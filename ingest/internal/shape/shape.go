@@ -80,6 +80,9 @@ var timeKeys = [...]string{`"ts"`, `"time"`, `"@timestamp"`, `"timestamp"`}
 // HasClock reports whether a line has a time near its beginning.
 func HasClock(line []byte) bool { return clockWithin(line, 256) }
 
+// ClockFirst reports whether a text has a time in its first words.
+func ClockFirst(text []byte) bool { return clockWithin(text, 32) }
+
 func clockWithin(line []byte, n int) bool {
 	head := line[:min(len(line), n)]
 	for at := 0; ; at++ {

@@ -72,7 +72,7 @@ func FoldingOf(head [][]byte) *Folding {
 	var continued, full, crowded, blanks int
 	for i, row := range head[1:] {
 		before := head[i]
-		if !f.continues(row) || len(before) == 0 {
+		if !f.continues(row) || len(before) == 0 || shape.ClockFirst(row) { // lines may begin in several ways
 			continue
 		}
 		continued++
@@ -114,6 +114,9 @@ func (f *Folding) glue(before, row []byte) (blank, ok bool) {
 	if !f.words { // a console drops the blanks at the end of a row
 		const mostBlanks = 2
 		return width < f.width, width >= f.width-mostBlanks
+	}
+	if shape.BeginsLine(row) && !shape.Object(row) {
+		return false, false
 	}
 	word, _, _ := bytes.Cut(row, []byte(" "))
 	lastWord := before[bytes.LastIndexByte(before, ' ')+1:]

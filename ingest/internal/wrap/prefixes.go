@@ -344,11 +344,22 @@ func cutLogcli(l *Line) bool {
 func detectTagged(head [][]byte, _ export.Fields) func(*Stack) layer {
 	for _, t := range tags {
 		cut := t.cut
-		if mostHave(head, 2, func(l *Line) bool { return cut(l) && (shape.BeginsLine(l.Text) || t.sure && shape.LogLine(l.Text)) }) {
+		whole := func(l *Line) bool { return cut(l) && (shape.BeginsLine(l.Text) || t.sure && shape.LogLine(l.Text)) }
+		if mostHave(head, 2, whole) || t.timed && mostHave(head, 2, cut) && halfHave(head, whole) { // the others continue a line
 			return func(*Stack) layer { return cut }
 		}
 	}
 	return nil
+}
+
+func halfHave(head [][]byte, peel layer) bool {
+	with := 0
+	for _, text := range head {
+		if peel(&Line{Text: text}) {
+			with++
+		}
+	}
+	return 2*with >= len(head)
 }
 
 // tag is the text around the name of a host.
