@@ -8,7 +8,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/memory"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/metrics/memory"
 	"github.com/tracecheck/tracecheck/report"
 )
 
