@@ -78,6 +78,8 @@ func TestKafka(t *testing.T) {
 			run("failover", func(t *testing.T) { failover(t, r, checker, Options{}, "classic") })
 			run("failover-kip848", func(t *testing.T) { failover(t, r, checker, preview, "classic", "consumer") })
 		} else {
+			run("aged", func(t *testing.T) { aged(t, r, checker) })
+			run("survivors", func(t *testing.T) { survivors(t, r, checker) })
 			run("failover", func(t *testing.T) { failover(t, r, checker, Options{}, "classic", "consumer") })
 			run("failover-tv0", func(t *testing.T) { failover(t, r, checker, Options{Feature: "transaction.version=0"}, "classic") })
 		}
