@@ -18,6 +18,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/kraftmetadata"
 	"github.com/tracecheck/tracecheck/adapters/mapping"
 	"github.com/tracecheck/tracecheck/adapters/native"
+	"github.com/tracecheck/tracecheck/adapters/rpc"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -32,6 +33,7 @@ var BuiltIn = []*adapters.Adapter{
 	&etcdserver.Adapter,
 	&kraft.Adapter,
 	&kraftmetadata.Adapter,
+	&rpc.Adapter,
 }
 
 // mapped returns the adapters of the shipped mappings. Parsing them takes longer than most checks,

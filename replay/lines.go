@@ -24,6 +24,8 @@ type lines struct {
 	silent    bool // lost lines may have included sends
 	calm      bool // no line is missing, no server is starting, and no seam is open
 
+	namesMayMix bool // see [Options.MayMix]
+
 	signs *signs // evidence of mixed or misordered lines
 	round round  // the current round of restarts
 	fell  int    // how often a term or a commit index fell

@@ -130,7 +130,7 @@ func (l *lines) returns(w *writer, was, now *place, shown spec.StateFields, name
 		l.signs.returns++
 		l.signs.at = l.action.Ref
 		if l.signs.returns == enoughReturns {
-			b := l.mixed("its lines keep jumping back to earlier states")
+			b := l.seemsMixed("its lines keep jumping back to earlier states")
 			l.because(b, from.ref, "is at "+from.String())
 			l.because(b, was.ref, "is at "+was.String())
 			l.because(b, l.action.Ref, "is back at "+from.String())
@@ -179,7 +179,7 @@ func (l *lines) repeats(t *trail, m *spec.Message, fingerprint uint64) {
 		s.twice++
 		// Retries double some messages. Require more than three in four.
 		if s.twice >= enoughTwice && s.twice > 3*s.once && l.group.Shows&told == told {
-			l.mixed("nearly all of its messages come twice")
+			l.seemsMixed("nearly all of its messages come twice")
 		}
 	case t.message != 0:
 		s.once++
@@ -196,6 +196,22 @@ func (l *lines) foreign(end spec.ID) {
 	default:
 		l.mixed("it receives a message addressed to " + l.group.NameOf(end))
 	}
+}
+
+// searches reports whether the search for mixed clusters applies. A bug can look like each of its signs, so it does not
+// run if the author of the trace has said which cluster the lines belong to.
+func (l *lines) searches() bool {
+	g := l.group
+	named := g.Name != "" && !g.Guessed() && !l.namesMayMix
+	return !g.Complete && !named && g.VoterLists != 1
+}
+
+// seemsMixed is [lines.mixed] for a sign that the search has found.
+func (l *lines) seemsMixed(how string) *spec.Breach {
+	if !l.searches() {
+		return nil
+	}
+	return l.mixed(how)
 }
 
 // mixed reports that several servers share a name. It returns nil if the trace already has such a finding.
@@ -227,7 +243,8 @@ const oneFile = "use one file per test or cluster, or name the cluster on every 
 
 // mayMix reports whether the trace shows signs of several clusters, even if they are not enough to be certain.
 func (l *lines) mayMix() bool {
-	return l.signs.returns > 0 && !l.group.Counted || l.strange() || l.twoBegin()
+	jumpsBack := l.signs.returns > 0 && !l.group.Counted
+	return (jumpsBack || l.strange() || l.twoBegin()) && l.searches()
 }
 
 // doubted returns the flaw for clusters that may be mixed, unless one was already reported. It explains why the

@@ -157,7 +157,9 @@ func TestShortMixtures(t *testing.T) {
 			of[i] = healthy[paths[which]][:25+r.IntN(40)]
 		}
 		groups, actions := decoded(&etcdraft.Adapter, interleave(r, []int{1, 3, 10}[seed%3], of))
-		groups.DeclareComplete() // so that any finding counts
+		for _, g := range groups.List {
+			g.Counted = true // so that any finding counts; a trace that is declared complete is not searched
+		}
 		c := New(groups, Options{})
 		for i := range actions {
 			c.Step(&actions[i])

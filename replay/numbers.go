@@ -86,7 +86,7 @@ func (l *lines) late(w *writer, seq uint64) {
 	if seq >= w.late && seq < w.over && w.over < w.seq {
 		l.signs.turns++
 		if l.signs.turns == enoughTurns {
-			l.mixed("its time stamps or line numbers keep going back and forth")
+			l.seemsMixed("its time stamps or line numbers keep going back and forth")
 		}
 	}
 	w.late, w.over = seq, w.seq

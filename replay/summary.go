@@ -3,6 +3,7 @@ package replay
 import (
 	"slices"
 
+	"github.com/tracecheck/tracecheck/replay/internal/witness"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/loss"
 	"github.com/tracecheck/tracecheck/spec/own"
@@ -50,6 +51,8 @@ type Summary struct {
 
 	Account *loss.Account // the data losses; nil if the logs do not show data
 	Disks   Disks         // what was looked at on disks, beside the lines
+
+	unread bool // a key that most rules need was not found
 }
 
 // Note is a sentence for the author of a trace.
@@ -63,14 +66,16 @@ func (c *Checker) Finish() *Summary {
 	s := &Summary{Actions: c.actions, Account: c.ledger.Account(), Disks: c.disks}
 	shows, mixed := spec.Facts(0), false
 	var live []*trial
+	var groups []*spec.Group
 	for _, t := range c.trials {
 		if t == nil {
 			continue
 		}
 		live = append(live, t)
+		c.noteGroup(t, s)
 		book := t.first.Book
 		s.Groups++
-		s.Servers += t.group.Servers()
+		groups = append(groups, t.group)
 		s.Elections += book.Elections
 		s.Restarts += book.Restarts
 		s.MaxTerm = max(s.MaxTerm, book.MaxTerm)
@@ -85,6 +90,7 @@ func (c *Checker) Finish() *Summary {
 		s.Mixed = s.Mixed || t.lines.suspect() || t.lines.undated.ref != 0
 		s.Jumbled = s.Jumbled || t.lines.suspect() || t.lines.undated.ref != 0 && t.faulty.Len() > 0
 	}
+	s.Servers = spec.CountServers(groups)
 	c.Broken(func(r *spec.Rule, violations, open uint64) {
 		switch {
 		case r.Quality():
@@ -110,13 +116,29 @@ func (c *Checker) Finish() *Summary {
 		s.Verdict = Violation
 	case s.Alarms > 0:
 		s.Verdict = Alarm
-	case verified == 0, s.Open > 0, s.Doubt.Ref != 0, mixed, s.Spoilt, 10*s.PassedOver > s.Actions:
+	case verified == 0, s.Open > 0, s.Doubt.Ref != 0, mixed, s.Spoilt, s.unread, 10*s.PassedOver > s.Actions:
 		// Nothing was verified, something is in doubt, or over a tenth was skipped.
 		s.Verdict = Inconclusive
 	default:
 		s.Verdict = Conforms
 	}
 	return s
+}
+
+// noteGroup adds what the author of a trace should know about one group.
+func (c *Checker) noteGroup(t *trial, s *Summary) {
+	if t.witness != nil {
+		t.countCalls()
+	}
+	switch {
+	case t.calls:
+		t.noteCalls(s)
+	case !t.group.Recorded:
+	case t.accused == aboutTrace:
+		t.notePromise(s)
+	case len(t.history.actions) > 0 && !t.lines.suspect():
+		c.noteProfile(t, s)
+	}
 }
 
 // cover fills in how often each rule was decided, and returns how often any was.
@@ -131,6 +153,9 @@ func (c *Checker) cover(s *Summary, live []*trial, shows spec.Facts) (verified u
 		}
 		cov := Coverage{Rule: r, Broken: c.quality[r], Missing: r.Needs &^ shows}
 		for _, t := range live {
+			if t.calls {
+				cov.Missing = 0 // the witness needs no state
+			}
 			n := t.tally(r)
 			cov.Verified += n.Verified
 			cov.Assumed += n.Assumed
@@ -167,6 +192,10 @@ func (c *Checker) settle(s *Summary) {
 			open := f.strength < c.trials[f.Group].needed(f.Rule)
 			f.Withdrawn = open && !f.Open
 			f.Open = open
+			if f.Withdrawn && c.trials[f.Group].lines.suspect() {
+				f.Missing = spec.Mark{}
+				f.Unless = "the trace mixes several clusters, or its lines are out of order"
+			}
 		}
 		s.Findings = append(s.Findings, *f)
 	}
@@ -180,6 +209,10 @@ func (t *trial) ofUser() bool {
 
 // judged reports whether a rule applies to any of the groups. Without groups, Raft's rules apply.
 func judged(r *spec.Rule, live []*trial) bool {
+	ofSteps := func(t *trial) bool { return !t.calls }
+	if len(live) > 0 && !slices.ContainsFunc(live, ofSteps) {
+		return slices.Contains(witness.Rules, r)
+	}
 	if r.Invariant() { // the invariants do not apply to a user's specification
 		return len(live) == 0 || slices.ContainsFunc(live, func(t *trial) bool { return !t.ofUser() })
 	}

@@ -101,6 +101,7 @@ func (m *Machine) repliesToClient(s *server, a *Action) {
 		return
 	}
 	m.restsOnCommit(s, a.Index, AckImpliesCommitted)
+	m.reads.acknowledged.raise(a.Index, m.by)
 	if a.Term != 0 {
 		t := Tip{a.Index, m.Lineage.Find(a.Term)}
 		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: s.knownTerm(), Tip: t, Index: a.Index, Known: t.Run != 0, Final: true})
@@ -113,10 +114,23 @@ func (m *Machine) afterOwnCommit(s *server, rule *Rule, deed string) {
 	truth, first := Unknown, m.firstOwn(s)
 	if s.leads() && s.term.exact() && first != 0 {
 		truth = m.mayBeCommitted(s, first)
+		if truth == Unknown && s.commitLeftOpen() && m.mayCount(s, first) == Fails {
+			truth = Fails
+		}
 	}
 	if b := m.breaks(rule, s, truth); b != nil {
 		b.Message = sprintf("leader %s of term %d %s; no entry of that term is committed yet, and its commit index is %d", m.Name(s.id), s.term.Lo.N, deed, s.commit.Lo.N)
 		b.Allowed = "waiting until the first entry of its own term is committed"
 		m.finish(b, deed, FieldAction, FieldRole, FieldTerm, FieldCommit)
 	}
+}
+
+// commitLeftOpen reports whether the commit index of s has no limit only because an earlier leader's request had no
+// leaderCommit. That request cannot have committed an entry of the term of s.
+func (s *server) commitLeftOpen() bool {
+	by := s.commit.Hi.By
+	byRequest := by.message() == AppendEntriesRequest || by.message() == HeartbeatRequest
+	ofEarlierLeader := by.server() == s.id && by.kind() == Receive && s.mayCommitTerm < s.term.Lo.N
+	sameVoters := s.configSince.Ref < by.Ref
+	return s.commit.open() && byRequest && ofEarlierLeader && sameVoters && !s.anyRequest
 }

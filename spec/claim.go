@@ -26,10 +26,15 @@ func (m *Machine) claim(s *server, c *State) {
 	if c.Has&HasLastIndex != 0 {
 		m.claimLog(s, c)
 	}
-	if c.Has&HasCommit != 0 && s.commit.is(c.CommitIndex) {
-		m.decide(CommitMonotonic, Holds)
-	} else if c.Has&HasCommit != 0 {
-		m.claimCommit(s, c.CommitIndex)
+	if c.Has&HasCommit != 0 {
+		if s.commit.is(c.CommitIndex) {
+			m.decide(CommitMonotonic, Holds)
+		} else {
+			m.claimCommit(s, c.CommitIndex)
+		}
+		if m.Group.Profile.CommitMayFall {
+			s.fall.shows(c.CommitIndex)
+		}
 	}
 	if reconfigured && m.Group.Profile.ConfigOnApply {
 		m.configApplied(s, s.configs[1])

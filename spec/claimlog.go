@@ -17,6 +17,9 @@ func (m *Machine) claimLog(s *server, c *State) {
 		m.needsRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
 	}
 	m.logEnds(s, c.LastIndex, term, nil)
+	if term == 0 && c.Has&HasLastTerm != 0 {
+		m.endsInTermZero(s, c.LastIndex, AppendNeedsRequest)
+	}
 	s.logShown = m.ref
 	switch { // everything it appended as leader is visible now
 	case c.LastIndex == 0 && m.mayBootstrap(s.term.Lo.N):
@@ -31,6 +34,9 @@ func (m *Machine) claimLog(s *server, c *State) {
 // logEnds checks the claim that the log of s ends with index@term; term 0 is unknown. rule is set if the claim comes
 // from a vote request. If it is nil, the rules about log changes apply.
 func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
+	if s.snapshot.loading && m.stillLoading(s, index, term) {
+		return
+	}
 	s.logEndIn = s.term.Lo.N
 	l, one := s.logs.one()
 	// The common case: the log ends where it did before.

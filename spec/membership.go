@@ -14,6 +14,7 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 	if changed = s.configs[1] != c.Config; changed {
 		m.followsByStep(s, m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
 		m.leavesConfig(s)
+		m.entersJoint(s, c.Config)
 	}
 	s.configs[1], s.applies, s.configAt = c.Config, 0, m.ref
 	m.trail(c.Config).shown = m.ref
@@ -73,15 +74,6 @@ func (m *Machine) followConfig(s *server) {
 	}
 }
 
-// configApplied checks that the entry of an applied configuration is committed.
-func (m *Machine) configApplied(s *server, c ConfigID) {
-	k := m.trail(c)
-	if k.index != 0 && s.configWas != 0 && s.logs.reach(k.index) != Fails { // otherwise an older entry may have had the same voters
-		m.commitsAtLeast(s, k.index, CommitQuorum)
-	}
-	k.known = true // otherwise it was there before any entry that a line shows
-}
-
 // followsByStep checks that a configuration follows the one of s by one voter, or through a
 // joint one. sure is false if there may have been others between them.
 func (m *Machine) followsByStep(s *server, next *Config, sure bool) {
@@ -115,6 +107,7 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 	if m.Group.Profile.UncheckedConfigs || !s.roles.has(Leader) {
 		return
 	}
+	s.joint.proposedIn = s.knownTerm()
 	var next ConfigID
 	l, one := s.logs.one()
 	for i := range a.Entries {

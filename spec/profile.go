@@ -76,4 +76,57 @@ type Profile struct {
 
 	// BareHeartbeats: a heartbeat carries no commit index (hashicorp).
 	BareHeartbeats bool
+
+	// CommitMayFall: a follower takes its commit index from each request, so a late request may lower it. raft.tla does
+	// that, and so does step 5 of Figure 2 if the request ends before the commit index.
+	CommitMayFall bool
+}
+
+// ProfileKey is a field of [Profile] that is true or false.
+type ProfileKey struct {
+	Name  string // in the header of a trace
+	Field func(*Profile) *bool
+
+	// IfTrue and IfFalse say what is no longer checked with that value. They are empty if the value only makes the
+	// check stricter.
+	IfTrue, IfFalse string
+}
+
+// ProfileKeys lists all such fields.
+var ProfileKeys = []ProfileKey{
+	{Name: "selfVoteOnTimeout", Field: func(p *Profile) *bool { return &p.SelfVoteOnTimeout },
+		IfFalse: "a candidate may vote for another server"},
+	{Name: "selfAck", Field: func(p *Profile) *bool { return &p.SelfAck },
+		IfFalse: "a leader may count its own entries before it has stored them"},
+	{Name: "configOnApply", Field: func(p *Profile) *bool { return &p.ConfigOnApply },
+		IfTrue:  "M01 and M02 no longer check when a leader proposes a change",
+		IfFalse: "a server may use a configuration before its entry is committed"},
+	{Name: "uncheckedConfigs", Field: func(p *Profile) *bool { return &p.UncheckedConfigs },
+		IfTrue: "M01 to M03 no longer check changes of the configuration"},
+	{Name: "signedCommits", Field: func(p *Profile) *bool { return &p.SignedCommits },
+		IfTrue: "a follower may drop the entries after its last signature, and they do not count in elections"},
+	{Name: "appliesCommandsOnly", Field: func(p *Profile) *bool { return &p.AppliesCommandsOnly },
+		IfTrue: "a state machine may skip entries"},
+	{Name: "matchAsLastSaid", Field: func(p *Profile) *bool { return &p.MatchAsLastSaid },
+		IfTrue: "a leader may forget what a follower has acknowledged"},
+	{Name: "rolesAnnounced", Field: func(p *Profile) *bool { return &p.RolesAnnounced },
+		IfFalse: "a term or a role may change without a line"},
+	{Name: "voteAnswersUnsent", Field: func(p *Profile) *bool { return &p.VoteAnswersUnsent },
+		IfTrue: "a vote may arrive that nobody has sent"},
+	{Name: "sendsAfterStepDown", Field: func(p *Profile) *bool { return &p.SendsAfterStepDown },
+		IfTrue: "a former leader or candidate may go on sending requests of its term"},
+	{Name: "asksBeforeVoting", Field: func(p *Profile) *bool { return &p.AsksBeforeVoting },
+		IfTrue: "a restart may take a candidate's term and its own vote"},
+	{Name: "countsByFormerConfig", Field: func(p *Profile) *bool { return &p.CountsByFormerConfig },
+		IfTrue: "a leader may commit a new configuration with a majority of the old one"},
+	{Name: "wholeRequests", Field: func(p *Profile) *bool { return &p.WholeRequests },
+		IfFalse: "a follower may store only a part of a request"},
+	{Name: "commitsPastRequest", Field: func(p *Profile) *bool { return &p.CommitsPastRequest },
+		IfTrue: "a follower that commits beyond the end of a request is found only if its entries differ from the leader's"},
+	{Name: "bareHeartbeats", Field: func(p *Profile) *bool { return &p.BareHeartbeats },
+		IfFalse: "a heartbeat without leaderCommit explains any commit index"},
+	{Name: "replyInRequestTerm", Field: func(p *Profile) *bool { return &p.ReplyInRequestTerm },
+		IfTrue: "a message with an older term than its sender's is not checked, even if it grants a vote"},
+	{Name: "commitMayFall", Field: func(p *Profile) *bool { return &p.CommitMayFall },
+		IfTrue: "a late request may lower a follower's commit index"},
 }

@@ -150,6 +150,9 @@ func (m *Machine) requested(s *server, msg *Message) {
 	s.roles |= only(Follower)
 	allowed := m.commitAllowedBy(msg)
 	s.commit.upTo(allowed, m.by)
+	if m.Group.Profile.CommitMayFall && msg.Type != InstallSnapshotRequest {
+		s.fall.receives(allowed)
+	}
 	if msg.Term > s.mayCommitTerm {
 		s.mayCommitTerm, s.mayCommitOld = msg.Term, s.mayCommit.N
 	}

@@ -1,7 +1,7 @@
 package spec
 
 // Rules are the rules of this package, the guards of the machine, in the order
-// of their ids. The safety invariants are in package invariants.
+// in which they were added. The safety invariants are in package invariants.
 var Rules = Number(
 	OneVotePerTerm, VoteKept, UpToDate, GrantAnswersRequest, TermIncrements, RoleGraph, ElectionQuorum, VoteInCurrentTerm,
 	VoteRequestFromCandidate, CandidateOffersOwnLog, AppendFromLeader, StepDownOnAppend, TermHasCause, PreVoteUpToDate, MessageTerm,
@@ -19,6 +19,8 @@ var Rules = Number(
 	OneChangeAtATime, ChangeAfterOwnCommit, SingleStepOrJoint,
 
 	RestartKeepsVote, RestartKeepsTerm, RestartKeepsLog, TermPersistedFirst, VotePersistedFirst,
+
+	readIsFresh, configAppliedAfterCommit,
 )
 
 // Number gives each rule of one machine its place in [Counts].

@@ -32,4 +32,14 @@ var (
 		Causes:    "several changes put into one entry, a configuration set by an operator's command",
 		Cite:      "Raft §6 · thesis §4.1", Needs: ShowsConfig, Faults: "F83 F87",
 	}
+	configAppliedAfterCommit = &Rule{
+		ID: "M04", Name: "config-applied-after-commit",
+		Statement: "where configurations count once they are applied, a server uses one only after it has committed its entry",
+		Formula:   "config'[i] = C ≠ config[i] ∧ the entry of C is at n ⇒ n ≤ commitIndex'[i]",
+		Doc:       "With configOnApply in the profile, safety rests on every server using only committed configurations. A leader that leaves a joint configuration early commits with the new voters alone, while others still need the old ones.",
+		Breaks:    "leader 1 is in {1,2,3}+{1,4,5}; it appends 7 = {1,4,5} and uses it; its commit index is 6",
+		Allowed:   "the same, after 7 is committed",
+		Causes:    "switching when the entry is appended, configOnApply in the header of a Raft that does not wait",
+		Cite:      "thesis §4.1 · etcd raft, ConfChangeV2", Needs: ShowsConfig | ShowsCommit, Faults: "F87",
+	}
 )

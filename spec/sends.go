@@ -12,6 +12,13 @@ func (m *Machine) sends(s *server, msg *Message) {
 			m.termless(to, msg.Type)
 		}
 	}
+	if msg.Type == InstallSnapshotRequest && msg.To != Nil {
+		s.chunksFrom = msg.Term
+		m.server(msg.To).chunksTo.raise(msg.Term, m.by)
+	}
+	if m.Group.Profile.CommitMayFall && (msg.Type == AppendEntriesResponse || msg.Type == HeartbeatResponse) {
+		s.fall.answers(&m.action.After)
+	}
 	if msg.relays() {
 		m.restsOnCommit(s, msg.Commit, SendsOwnCommit)
 	}
@@ -85,6 +92,9 @@ func (m *Machine) asksForVote(s *server, msg *Message) {
 		return
 	}
 	m.logEnds(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
+	if msg.LogTerm == 0 {
+		m.endsInTermZero(s, msg.LogIndex, CandidateOffersOwnLog)
+	}
 	s.mayAppend(0) // it is no longer a leader
 	m.decide(CandidateOffersOwnLog, Holds)
 }

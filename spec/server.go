@@ -47,6 +47,13 @@ type server struct {
 	anyRequest, anyAnswer bool
 	newer                 uint64 // the index of an entry of its term that was created after those messages; 0 if none is known
 
+	// A snapshot in chunks has lines for its first chunk only. The other chunks and their answers carry terms, too.
+	chunksTo   Bound  // the highest term in which a leader has begun to send it a snapshot
+	chunksFrom uint64 // the last term in which it has begun to send one; 0 if there is none
+
+	fall  fall  // only with [Profile.CommitMayFall]
+	joint joint // only with [Profile.ConfigOnApply]
+
 	stated   commitment // the last one that it has shown
 	disk     disk
 	snapshot snapshot

@@ -13,6 +13,7 @@ type snapshot struct {
 	overBy  Mark    // the line that showed that log
 	by      Mark    // the line that installed the snapshot
 	judged  bool    // rule S09 has been checked for it
+	loading bool    // no line has shown the log since, so the server may still have the one that ends with over
 }
 
 // image is the hash of a snapshot. Two snapshots of one index may differ only in encoding; then vague is set and the
@@ -119,8 +120,19 @@ func (m *Machine) restore(s *server, t Tip) {
 		b.Allowed = "keeping the entries that follow the snapshot's last entry"
 		m.finish(b, sprintf("installs a snapshot up to %d", t.Index), FieldSnapshotIndex, FieldLastIndex, FieldCommit)
 	}
+	sn.loading = m.action.After.Has&HasLastIndex == 0 && m.action.Flags&Durable == 0 && !m.quiet
 	s.logs = kept
 	m.mayBeOnDisk(s)
+}
+
+// stillLoading reports whether a log that ends with index@term is the one that s had before it accepted a snapshot. It
+// may show that log until it has loaded the snapshot. Term 0 is unknown.
+func (m *Machine) stillLoading(s *server, index, term uint64) bool {
+	sn := &s.snapshot
+	had, _ := m.Lineage.Term(sn.over)
+	oldLog := index == sn.over.Index && (term == 0 || term == had)
+	sn.loading = sn.loading && oldLog && s.commit.Lo.N < sn.tip.Index && s.startedAt < sn.by.Ref
+	return sn.loading
 }
 
 // replaced returns the end of the log that the snapshot at t replaces, or the zero Tip if that is not certain.

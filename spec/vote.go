@@ -174,6 +174,11 @@ func (m *Machine) upToDate(s *server, r *request) Truth {
 	if r == nil || r.Has&logPlace != logPlace {
 		return Unknown
 	}
+	return m.logsUpToDate(s, r).unless(s.snapshot.loading) // it may vote by its old log
+}
+
+// logsUpToDate compares the candidate's log with each that s may have.
+func (m *Machine) logsUpToDate(s *server, r *request) Truth {
 	return s.logs.is(func(l *Log) Truth {
 		own, end, whole := l.Base, l.End, l.Base.Index == l.End // it ends there at least
 		switch {

@@ -39,6 +39,20 @@ func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip)
 	return took
 }
 
+// endsInTermZero checks a line that gives the last entry of s the term 0. Elsewhere that stands for an unknown term. It
+// is wrong if an earlier line has shown the term of that entry.
+func (m *Machine) endsInTermZero(s *server, index uint64, rule *Rule) {
+	if index == 0 || m.quiet || s.logs.is(func(l *Log) Truth { return Is(l.whole()) }) != Holds {
+		return
+	}
+	b, own := m.broken(rule, s), m.logsText(&s.logs)
+	b.Message = sprintf("server %s gives its last entry, %d, the term 0; its log ends at %s", m.Name(s.id), index, own)
+	b.Allowed = "a log that ends at " + own
+	b.Help = "after a snapshot, the last term of an empty log is the snapshot's; if the recorder does not know the term, leave the key out"
+	m.because(b, s.snapshot.by, "log "+m.TipText(s.snapshot.tip))
+	m.finish(b, sprintf("shows a log that ends at %d@0", index), FieldLastIndex, FieldLastTerm, FieldMessageLogTerm)
+}
+
 // leaderCuts records the fact that a leader changed what was in its log. The invariant
 // Leader Append-Only reports it.
 func (m *Machine) leaderCuts(s *server, old Tip, index, term uint64) {

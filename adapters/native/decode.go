@@ -14,6 +14,8 @@ type decoder struct {
 	common  header            // for every other group
 	reasons map[string]string // interned reasons of skip, damaged and unrecognised
 
+	member bool // the trace has a file for each server
+
 	// State of the current line.
 	group *group
 	values
@@ -25,6 +27,9 @@ func newDecoder(groups *spec.Groups) *decoder {
 		common: header{profile: Presets[defaultProfile], shows: lineFacts}, reasons: make(map[string]string),
 	}
 }
+
+// Member implements [adapters.Member].
+func (d *decoder) Member(string) { d.member = true }
 
 // Decode implements [adapters.Decoder]. The line is already parsed, perhaps on another core. Decode resolves what
 // depends on earlier lines: headers, groups, names and configurations.
@@ -86,7 +91,13 @@ func (d *decoder) action(l *line, a *spec.Action) {
 	d.message(&l.message, a)
 	d.position(l, a)
 	a.Hash, a.HasHash = l.stateHash.hash(), l.stateHash.given
+	if l.read.given {
+		a.ReadID = l.read.identity() | 1<<63 // a read may be called 0
+	}
 	d.count(a)
+	if d.group.promisesGrow {
+		d.group.promiseSteps(a)
+	}
 }
 
 // position reads the top-level entries and the index and term of an action. A single "entry" supplies both by

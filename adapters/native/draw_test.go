@@ -31,8 +31,8 @@ func drawProfile(t *rapid.T) spec.Profile {
 		return Presets[rapid.SampledFrom([]string{"raft", "paper", "etcd-raft", "hashicorp", "ccf"}).Draw(t, "profile")]
 	}
 	p := spec.Profile{Name: rapid.SampledFrom([]string{"", "mine", "etcd-raft"}).Draw(t, "profile")}
-	for i := range profileFlags {
-		*profileFlags[i].at(&p) = rapid.Bool().Draw(t, profileFlags[i].key)
+	for _, k := range spec.ProfileKeys {
+		*k.Field(&p) = rapid.Bool().Draw(t, k.Name)
 	}
 	p.BootstrapTerm = number(t)
 	return p

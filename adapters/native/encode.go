@@ -61,7 +61,11 @@ func (e *Encoder) Encode(a *spec.Action) error {
 	if g.Name != "" {
 		e.text("group", g.Name)
 	}
-	e.text("action", a.Name())
+	if a.Kind == spec.Observe && a.ReadID != 0 {
+		e.text("action", beginRead)
+	} else {
+		e.text("action", a.Name())
+	}
 	e.server("server", g, a.Server)
 	e.server("peer", g, a.Peer)
 	e.numberIf("seq", a.Seq)
@@ -75,6 +79,7 @@ func (e *Encoder) Encode(a *spec.Action) error {
 	if a.HasHash {
 		e.hash("stateHash", a.Hash)
 	}
+	e.numberIf("read", a.ReadID)
 	e.flags(a.Flags)
 	return e.flush()
 }

@@ -45,6 +45,7 @@ func TestExamples(t *testing.T) {
 		require.Empty(t, o.Mistakes, line)
 		if o.Verdict == adapters.Checked {
 			shown[a.Name()] = true
+			shown[beginRead] = shown[beginRead] || a.Kind == spec.Observe && a.ReadID != 0
 			continue
 		}
 		note := strings.HasPrefix(line, `{"skip"`) || strings.HasPrefix(line, `{"damaged"`) || strings.HasPrefix(line, `{"unrecognised"`)
@@ -96,8 +97,8 @@ func TestPageNames(t *testing.T) {
 	for name := range Presets {
 		all = append(all, name)
 	}
-	for _, f := range profileFlags {
-		all = append(all, f.key)
+	for _, k := range spec.ProfileKeys {
+		all = append(all, k.Name)
 	}
 	for _, f := range flagNames {
 		all = append(all, f.name)

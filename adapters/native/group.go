@@ -21,6 +21,8 @@ type group struct {
 	started      spec.Set      // servers that have acted
 
 	unnumbered bool // some line has no number, or one that may follow a gap
+
+	promisesGrow bool // the header promises every message, and leaves the rest to the lines; see [group.promiseSteps]
 }
 
 // header is what the header line of a group declares.
@@ -30,12 +32,41 @@ type header struct {
 	voters  string // as JSON; empty if there are none
 
 	complete bool // no line of the group is missing
+
+	listed       bool // shows is the header's own list, and not the default
+	everyMessage bool // every message has a line at both ends
+	voterLists   int  // how many headers have listed the voters
+}
+
+// messageFacts is what "everyMessage" promises. Without the configuration, majorities would not be checked.
+const messageFacts = spec.ShowsSends | spec.ShowsReceives | spec.ShowsPreVote | spec.ShowsConfig
+
+// promised returns the kinds of facts that a trace with this header shows completely from its first line on.
+func (h *header) promised() spec.Facts {
+	switch {
+	case !h.everyMessage:
+		return h.shows
+	case h.listed:
+		return h.shows | messageFacts
+	}
+	return messageFacts
+}
+
+// promiseSteps extends the promise of every message to the steps of the servers, once a line shows that the recorder
+// writes such steps. A trace of messages alone promises none.
+func (g *group) promiseSteps(a *spec.Action) {
+	switch a.Kind {
+	case spec.Restart:
+		g.Shows |= spec.ShowsRestart
+	case spec.Timeout:
+		g.Shows |= spec.ShowsTerm | spec.ShowsRole | spec.ShowsVote
+	}
 }
 
 // Declared implements [adapters.Declaring].
 func (d *decoder) Declared() string {
 	describe := func(h header) string {
-		return fmt.Sprintf("%+v %x %s %t", h.profile, h.shows, strings.Join(strings.Fields(h.voters), ""), h.complete)
+		return fmt.Sprintf("%+v %x %s %t", h.profile, h.promised(), strings.Join(strings.Fields(h.voters), ""), h.complete)
 	}
 	text := describe(d.common)
 	for _, name := range slices.Sorted(maps.Keys(d.own)) {
@@ -59,12 +90,17 @@ func (d *decoder) declare(m *members, name string, named bool) {
 	}
 	if v, ok := m.get(keyShows); ok {
 		h.shows = d.facts(v)
+		h.listed = true
+	}
+	if v, ok := m.get(keyEveryMessage); ok {
+		h.everyMessage = d.truth("everyMessage", v)
 	}
 	if v, ok := m.get(keyComplete); ok {
 		h.complete = d.truth("complete", v)
 	}
 	if v, ok := m.get(keyVoters); ok {
 		h.voters = strings.Clone(v.Raw)
+		h.voterLists++
 		d.group = newGroup(&spec.Groups{}, "", &h) // a throwaway group, to validate the voters
 		d.config("voters", v.Raw)
 		d.group = nil
@@ -89,9 +125,13 @@ func (d *decoder) declare(m *members, name string, named bool) {
 
 // redeclare applies a header line to a group that has begun.
 func (d *decoder) redeclare(m *members, g *group, h *header) {
-	g.Profile, g.Shows, g.Complete = h.profile, h.shows, h.complete || d.groups.Complete
+	g.Profile = h.profile
+	g.Shows = h.promised()
+	g.promisesGrow = h.everyMessage && !h.listed
+	g.Complete = h.complete || d.groups.Complete
 	g.Counted = g.Complete
 	if m.hasAny(keyVoters) {
+		g.VoterLists = max(g.VoterLists, h.voterLists)
 		was := g.voters
 		d.setVoters(g, h)
 		g.Redeclared = g.Redeclared || was != 0 && g.voters != was
@@ -126,12 +166,16 @@ func (d *decoder) choose(name string) {
 		h = d.common
 	}
 	d.group = newGroup(d.groups, name, &h)
+	d.group.Apart = d.member
 	d.byName[name] = d.group
 	d.setVoters(d.group, &h)
 }
 
 func newGroup(groups *spec.Groups, name string, h *header) *group {
-	g := &group{Group: groups.Get(name, h.profile, h.shows), texts: make(map[string]spec.ConfigID)}
+	g := &group{Group: groups.Get(name, h.profile, h.promised()), texts: make(map[string]spec.ConfigID)}
+	g.Recorded = true
+	g.VoterLists = max(g.VoterLists, h.voterLists)
+	g.promisesGrow = h.everyMessage && !h.listed
 	g.Complete = g.Complete || h.complete
 	return g
 }

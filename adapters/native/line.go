@@ -36,6 +36,8 @@ const (
 	keySkip
 	keyDamaged
 	keyUnrecognised
+	keyRead
+	keyEveryMessage
 	numKeys
 )
 
@@ -43,6 +45,7 @@ const (
 var lineKeys = [numKeys]string{
 	"action", "server", "peer", "before", "after", "message", "index", "term", "entry", "entries", "stateHash",
 	"flags", "group", "seq", "time", "src", "tracecheck", "profile", "shows", "voters", "complete", "skip", "damaged", "unrecognised",
+	"read", "everyMessage",
 }
 
 // Why a line is not an action.
@@ -82,7 +85,7 @@ type line struct {
 	before, after     state
 	message           message
 	entry, entries    string // JSON
-	stateHash         token
+	stateHash, read   token
 }
 
 var format = jsonline.Format[line]{Read: readLine}
@@ -107,6 +110,8 @@ func readLine(rec *jsonline.Recorder, object gjson.Result, l *line) {
 		l.header = new(*m) // a copy, so that m stays on the stack
 	case m.hasAny(keyProfile, keyShows, keyVoters, keyComplete):
 		r.fail("profile, shows, voters or complete", `in a header, a line with "tracecheck":1`)
+	case m.hasAny(keyEveryMessage):
+		r.fail("everyMessage", `in a header, a line with "tracecheck":1`)
 	}
 	r.classify(m, l)
 	l.problems = r.problems()
@@ -166,6 +171,9 @@ func (r *reader) classify(m *members, l *line) {
 	default:
 		l.kind, l.message.Type = step.kind, step.message
 		r.action(m, l)
+		if action.Str == beginRead && !m.hasAny(keyRead) {
+			r.fail("read", "given; a BeginRead needs the id that its Read repeats")
+		}
 	}
 }
 
@@ -222,6 +230,8 @@ func (r *reader) action(m *members, l *line) {
 			r.count(key, v, &l.seq)
 		case keyStateHash:
 			r.token(key, v, &l.stateHash)
+		case keyRead:
+			r.token(key, v, &l.read)
 		case keyFlags:
 			r.list(key, v, func(v gjson.Result) { l.flags |= r.flag(v) })
 		}

@@ -67,8 +67,8 @@ func typeNames() (names []string) {
 
 func profileKeys() []string {
 	keys := []string{"name", "bootstrapTerm"}
-	for i := range profileFlags {
-		keys = append(keys, profileFlags[i].key)
+	for _, k := range spec.ProfileKeys {
+		keys = append(keys, k.Name)
 	}
 	return keys
 }

@@ -15,9 +15,12 @@ type step struct {
 	message spec.MessageType
 }
 
+// beginRead is the name of an Observe with a [spec.Action.ReadID].
+const beginRead = "BeginRead"
+
 // steps has every action by its name.
 var steps = func() map[string]step {
-	all := make(map[string]step)
+	all := map[string]step{beginRead: {kind: spec.Observe}}
 	for k := range spec.NumKinds {
 		if k != spec.Send && k != spec.Receive {
 			all[k.String()] = step{k, spec.NoMessage}

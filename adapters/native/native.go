@@ -23,8 +23,8 @@ var Adapter = adapters.Adapter{
 		spec.ShowsTerm: "`currentTerm`", spec.ShowsRole: "`role`", spec.ShowsVote: "`votedFor`",
 		spec.ShowsLastIndex: "`lastLogIndex`", spec.ShowsLogTerms: "`lastLogTerm`", spec.ShowsContents: "the `hash` of entries",
 		spec.ShowsCommit: "`commitIndex`", spec.ShowsApply: "`Apply` for each entry", spec.ShowsConfig: "`voters` in the header (with `configuration` in `shows`)",
-		spec.ShowsSends:    "all sent messages (with `sent-messages` in `shows`)",
-		spec.ShowsReceives: "all received messages (with `received-messages` in `shows`)",
+		spec.ShowsSends:    "all sent messages (with `everyMessage` in the header)",
+		spec.ShowsReceives: "all received messages (with `everyMessage` in the header)",
 	},
 	Sniff: sniff,
 	Ahead: format.Ahead,
@@ -45,7 +45,7 @@ func sniff(lines [][]byte) int {
 			continue
 		}
 		if gjson.GetBytes(line, "tracecheck").Exists() {
-			return 100
+			return 99 // a trace of calls has the same header
 		}
 		action := gjson.GetBytes(line, "action").String()
 		if _, ok := steps[action]; ok {

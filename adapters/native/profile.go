@@ -14,7 +14,7 @@ import (
 // Presets are the profiles that a header may name.
 var Presets = map[string]spec.Profile{
 	"raft":  {Name: "raft", SelfVoteOnTimeout: true, SendsAfterStepDown: true},
-	"paper": {Name: "paper"},
+	"paper": {Name: "paper", CommitMayFall: true},
 	"etcd-raft": {Name: "etcd-raft", SelfVoteOnTimeout: true, AsksBeforeVoting: true, SelfAck: true, ConfigOnApply: true,
 		BootstrapTerm: 1, RolesAnnounced: true, WholeRequests: true},
 	"hashicorp": {Name: "hashicorp", SelfVoteOnTimeout: true, BootstrapTerm: 1, AppliesCommandsOnly: true,
@@ -25,29 +25,6 @@ var Presets = map[string]spec.Profile{
 
 // defaultProfile is the preset of a trace that names none.
 const defaultProfile = "raft"
-
-// profileFlags are the fields of [spec.Profile] that are true or false.
-var profileFlags = [...]struct {
-	key string
-	at  func(*spec.Profile) *bool
-}{
-	{"selfVoteOnTimeout", func(p *spec.Profile) *bool { return &p.SelfVoteOnTimeout }},
-	{"selfAck", func(p *spec.Profile) *bool { return &p.SelfAck }},
-	{"configOnApply", func(p *spec.Profile) *bool { return &p.ConfigOnApply }},
-	{"uncheckedConfigs", func(p *spec.Profile) *bool { return &p.UncheckedConfigs }},
-	{"signedCommits", func(p *spec.Profile) *bool { return &p.SignedCommits }},
-	{"appliesCommandsOnly", func(p *spec.Profile) *bool { return &p.AppliesCommandsOnly }},
-	{"matchAsLastSaid", func(p *spec.Profile) *bool { return &p.MatchAsLastSaid }},
-	{"rolesAnnounced", func(p *spec.Profile) *bool { return &p.RolesAnnounced }},
-	{"voteAnswersUnsent", func(p *spec.Profile) *bool { return &p.VoteAnswersUnsent }},
-	{"sendsAfterStepDown", func(p *spec.Profile) *bool { return &p.SendsAfterStepDown }},
-	{"asksBeforeVoting", func(p *spec.Profile) *bool { return &p.AsksBeforeVoting }},
-	{"countsByFormerConfig", func(p *spec.Profile) *bool { return &p.CountsByFormerConfig }},
-	{"wholeRequests", func(p *spec.Profile) *bool { return &p.WholeRequests }},
-	{"commitsPastRequest", func(p *spec.Profile) *bool { return &p.CommitsPastRequest }},
-	{"bareHeartbeats", func(p *spec.Profile) *bool { return &p.BareHeartbeats }},
-	{"replyInRequestTerm", func(p *spec.Profile) *bool { return &p.ReplyInRequestTerm }},
-}
 
 // profile reads the name of a preset, or an object that says where the
 // implementation differs from the preset that it names.
@@ -77,9 +54,9 @@ func (d *decoder) profile(v gjson.Result) spec.Profile {
 				d.truth(key, v)
 				return
 			}
-			for i := range profileFlags {
-				if f := &profileFlags[i]; f.key == key {
-					*f.at(&p) = d.truth(key, v)
+			for _, k := range spec.ProfileKeys {
+				if k.Name == key {
+					*k.Field(&p) = d.truth(key, v)
 					return
 				}
 			}
@@ -98,8 +75,8 @@ func (e *Encoder) profile(p spec.Profile) {
 	}
 	e.begin('{')
 	e.text("name", p.Name)
-	for i := range profileFlags {
-		e.truth(profileFlags[i].key, *profileFlags[i].at(&p))
+	for _, k := range spec.ProfileKeys {
+		e.truth(k.Name, *k.Field(&p))
 	}
 	e.number("bootstrapTerm", p.BootstrapTerm)
 	e.end('}')

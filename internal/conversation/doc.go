@@ -37,7 +37,7 @@
 //	2 writes 6..9@2                         entries are written to its log
 //	2 proposes 6@2={1,2,3,4}                a configuration entry
 //	2 commits 6, applies 6@2, reads, tells-client 6@2, takes-snapshot 6@2,
-//	  installs-snapshot 6@2, compacts 5, transfers-to 3
+//	  installs-snapshot 6@2, compacts 5, transfers-to 3, begins-read, answers-read 6
 //	                                        6@2:x is a snapshot that holds x, and
 //	                                        state=x what the state is after applying
 //	2 -> 3 request-vote term=2 last=5@1     2 sends to 3

@@ -126,7 +126,15 @@ func (c *conversation) line(text string) error {
 	if !known {
 		return fmt.Errorf("a server does not do %q", verb)
 	}
-	return c.one(text, who, kind, message{}, "", rest)
+	a, err := c.action(who, kind, message{}, "", rest)
+	if err != nil {
+		return err
+	}
+	if strings.HasSuffix(verb, "-read") {
+		a.ReadID = 1
+	}
+	c.step(a, text)
+	return nil
 }
 
 func (c *conversation) one(text, who string, kind spec.Kind, msg message, peer string, words []string) error {

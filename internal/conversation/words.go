@@ -17,6 +17,7 @@ var kinds = map[string]spec.Kind{
 	"appends": spec.ClientRequest, "proposes": spec.ChangeConfiguration, "takes-configuration": spec.ApplyConfiguration,
 	"commits": spec.AdvanceCommitIndex, "applies": spec.Apply, "reads": spec.Read, "tells-client": spec.Acknowledge,
 	"takes-snapshot": spec.TakeSnapshot, "installs-snapshot": spec.InstallSnapshot, "compacts": spec.CompactLog,
+	"begins-read": spec.Observe, "answers-read": spec.Read,
 	"transfers-to": spec.TransferLeadership,
 }
 

@@ -146,7 +146,7 @@ func room(dir string) string {
 	if dir == "internal/former" {
 		return "former"
 	}
-	if top == "adapters" && strings.HasSuffix(below, "/recorder") {
+	if top == "rpcrecorder" || top == "adapters" && strings.HasSuffix(below, "/recorder") {
 		return "recorders"
 	}
 	if top == "adapters" && deeper && below != "jsonline" {

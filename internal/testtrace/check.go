@@ -2,6 +2,7 @@ package testtrace
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/report"
@@ -10,12 +11,13 @@ import (
 
 // judge checks a trace. The text of the error is the report on a trace that does not
 // conform. short is true if nothing is wrong and too little has happened to be sure: a
-// server that starts and stops is no reason to fail a test.
-func judge(path string) (short bool, err error) {
+// server that starts and stops is no reason to fail a test. What was not checked goes to log.
+func judge(path string, log func(...any)) (short bool, err error) {
 	o, err := check.NewOptions("", "", false)
 	if err != nil {
 		return false, err
 	}
+	o.MayMix = true
 	reports, err := check.Files([]string{path}, o)
 	if err != nil {
 		return false, err
@@ -28,6 +30,13 @@ func judge(path string) (short bool, err error) {
 		}
 	}
 	understood := r.Incomplete == "" && r.Lines.Damaged+r.Lines.Unrecognised == 0
+	for _, note := range r.Summary.Notes {
+		keysMissing := strings.HasPrefix(note.Text, "not found")
+		understood = understood && !keysMissing
+		if keysMissing || note.Topic == "voters" {
+			log(note.Text)
+		}
+	}
 	err = report.Err(reports)
 	if err != nil && understood && len(r.Findings) == 0 {
 		return true, nil

@@ -49,6 +49,20 @@ func (ts *Tests[R]) Of(t testing.TB, group string) R {
 	return r
 }
 
+// New returns the file of one more cluster in a test, and has it checked when the test ends.
+func New(t testing.TB) *File {
+	t.Helper()
+	f, err := create(t, t.Name())
+	if err != nil {
+		t.Fatalf("the recorder has no file to write to: %v", err)
+	}
+	t.Cleanup(func() {
+		t.Helper()
+		f.finish(t)
+	})
+	return f
+}
+
 // finish checks the trace of a test that has ended. If the test fails, for this reason or
 // another one, the file stays.
 func (f *File) finish(t testing.TB) {
@@ -74,7 +88,7 @@ func (f *File) check(t testing.TB) {
 		}
 		return
 	}
-	short, err := judge(f.file.Name())
+	short, err := judge(f.file.Name(), t.Log)
 	switch {
 	case errors.Is(err, errMixed):
 		t.Error(err)

@@ -28,6 +28,10 @@ var Steps = []freeze.Step{
 	// hashicorp's names of peers are in the roster of the trace. Lines that have an id and an address tie them again.
 	freeze.Drop("adapters/hashicorp.decoder", "cluster"),
 	freeze.Drop("adapters/hashicorp.stream", "aliases"),
+	// The profile "paper" allows what raft.tla does: a commit index that falls.
+	{Type: "spec.Profile", Do: func(n *freeze.Node) {
+		n.Fields["CommitMayFall"] = freeze.Bool(n.Get("Name").Text == "paper")
+	}},
 }
 
 // NumberedStatic matches the start of the name that aa094fc gave to an adapter or its tables.

@@ -1,0 +1,193 @@
+package rpc
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+type decoder struct {
+	groups  *spec.Groups
+	common  header            // for every group without its own
+	own     map[string]header // by group
+	namings map[string]naming // by the paper's name of the key
+
+	readings   []reading
+	unreported bool          // the current group has not been told of all readings
+	group      *spec.Group   // of the last call; nil after a header
+	voters     spec.ConfigID // of that group; 0 if they are not declared
+	lost       bool          // a call was not understood, and the next one has to say so
+	member     bool          // the trace has a file for each server
+	mistakes   adapters.Mistakes
+
+	// The current line.
+	call    *spec.Call `state:"-"`
+	request structure  `state:"-"`
+	reply   structure  `state:"-"`
+	entry   structure  `state:"-"`
+}
+
+// Why a line is not checked.
+const (
+	whyNoObject  = "not a JSON object"
+	whyNoJSON    = "not valid JSON"
+	whyHeader    = "header"
+	whyBadHeader = "a header with a wrong value"
+	whyNoCall    = "no request"
+	whyNoEnds    = "a call without a sender or a receiver"
+	whyOther     = "a call that no rule is about"
+	whyUnknown   = "unknown kind of call"
+)
+
+// Member implements [adapters.Member].
+func (d *decoder) Member(string) { d.member = true }
+
+// Decode implements [adapters.Decoder].
+func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
+	d.mistakes.Reset()
+	verdict, why := d.decode(rec.Data, a)
+	return adapters.Outcome{Verdict: verdict, Why: why, Mistakes: d.mistakes.List}
+}
+
+func (d *decoder) decode(text []byte, a *spec.Action) (verdict adapters.Verdict, why string) {
+	object := gjson.Parse(jsonline.View(text))
+	switch {
+	case !object.IsObject():
+		// A call may follow other output on its line.
+		d.lost = d.lost || strings.Contains(jsonline.View(text), `"to"`)
+		return adapters.Unrecognised, whyNoObject
+	case !jsonline.IsValid(text):
+		return adapters.Damaged, whyNoJSON
+	}
+	l := split(object)
+	switch {
+	case l.header:
+		return d.declare(object, l.group)
+	case !l.request.IsObject():
+		d.lost = d.lost || l.to.Exists()
+		return adapters.Unrecognised, whyNoCall
+	}
+	d.request.read(l.request, l.name)
+	d.reply.fields = d.reply.fields[:0]
+	if l.reply.IsObject() && !l.failed {
+		d.reply.read(l.reply, "")
+	}
+	d.call = &spec.Call{Line: text}
+	if d.member {
+		d.call.Line = slices.Clone(text) // the lines of several files wait for their turn
+	}
+	if !d.classify(&l) {
+		return d.unknownCall(&l)
+	}
+	d.choose(l.group.String())
+	from, to := d.ends(&l)
+	if from == spec.Nil || to == spec.Nil {
+		d.mistakes.WrongValue("", "from and to", l.from.Raw+" "+l.to.Raw, "the names of two servers")
+		return adapters.Damaged, whyNoEnds
+	}
+	d.fill(&l, from, to, a)
+	if d.unreported {
+		d.report(d.group)
+	}
+	return adapters.Checked, ""
+}
+
+// classify sets the types of the request and the reply, and reports whether the line is a message of Raft.
+func (d *decoder) classify(l *line) bool {
+	c := d.call
+	if !l.reply.IsObject() {
+		c.Reply.Type = d.replyKind(&d.request)
+	}
+	if c.Reply.Type != unnamed {
+		return d.has(&d.request, replyTerm)
+	}
+	c.Request.Type = d.kindOf(&d.request, &d.reply)
+	return c.Request.Type != unnamed && c.Request.Type != spec.TimeoutNow && d.has(&d.request, term)
+}
+
+// unknownCall accounts for a call that is not read. Clients' calls may pass the same hook, but they have no term.
+func (d *decoder) unknownCall(l *line) (verdict adapters.Verdict, why string) {
+	c := d.call
+	hasTerm, named := d.has(&d.request, term), c.Request.Type != unnamed || c.Reply.Type != unnamed
+	if c.Request.Type == spec.TimeoutNow || onlyNames(&d.request) && !named || !hasTerm && !d.request.mentions("log", "term", "entries") {
+		return adapters.Ignored, whyOther
+	}
+	d.lost = true
+	want := `a call of Figure 2; name its kind on the line, as in "call":"RequestVote", or its keys in the header, as in "keys":{"prevLogIndex":"Before"}`
+	if !hasTerm {
+		want = `a message with a term; name that key in the header, as in "keys":{"term":"Epoch"}`
+	}
+	d.mistakes.WrongValue("", strings.Clone(l.requestKey), l.request.Raw, want)
+	return adapters.Unrecognised, whyUnknown
+}
+
+// ends returns the sender and the receiver. A hook in the handler knows the sender only from the request.
+func (d *decoder) ends(l *line) (from, to spec.ID) {
+	sender := l.from
+	for _, k := range []*key{candidateID, leaderID} {
+		if f := d.find(&d.request, k); !sender.Exists() && f.field != nil && d.call.Request.Type != unnamed {
+			sender = f.value
+		}
+	}
+	return d.server(sender), d.server(l.to)
+}
+
+func (d *decoder) server(v gjson.Result) spec.ID {
+	switch v.Type {
+	case gjson.String:
+		return d.group.Server([]byte(v.Str))
+	case gjson.Number:
+		return d.group.Server([]byte(v.Raw))
+	}
+	return spec.Nil
+}
+
+// fill reads the messages of a line into its action.
+func (d *decoder) fill(l *line, from, to spec.ID, a *spec.Action) {
+	c := d.call
+	a.Kind, a.Group, a.Server, a.Own = spec.Send, d.group.Index, from, c
+	if d.voters != 0 {
+		a.Before = spec.State{Has: spec.HasConfig, Config: d.voters}
+	}
+	if d.lost {
+		a.Flags |= spec.LinesLost
+		d.lost = false
+	}
+	if c.Request.Type == unnamed {
+		c.Reply.From, c.Reply.To = from, to
+		d.readReply(&d.request, l.requestKey, &c.Reply)
+		a.Message = c.Reply
+		return
+	}
+	c.Request.From, c.Request.To = from, to
+	d.readRequest(l.requestKey, &c.Request, a)
+	a.Message = c.Request
+	// A call that fails leaves its reply as it was made, with nothing but zeros.
+	if slices.ContainsFunc(d.reply.fields, func(f field) bool { return !isZero(f.value) }) {
+		c.Reply = spec.Message{Type: replyTo(c.Request.Type), From: to, To: from}
+		d.readReply(&d.reply, l.replyKey, &c.Reply)
+	}
+}
+
+// Span implements [adapters.Decoder].
+func (d *decoder) Span(line []byte, f spec.Field) (start, end int) {
+	if f == spec.FieldServer {
+		return adapters.JSONSpan(line, "from")
+	}
+	for _, r := range d.readings {
+		if r.field != f || r.within == "" {
+			continue
+		}
+		if start, end = adapters.JSONSpan(line, fmt.Sprintf("%s.%s", r.within, r.path)); end > start {
+			return start, end
+		}
+	}
+	return 0, 0
+}

@@ -1,0 +1,44 @@
+package rpc
+
+import "github.com/tidwall/gjson"
+
+// line holds the values at the top of a line.
+type line struct {
+	from, to, request, reply gjson.Result
+	requestKey, replyKey     string // as they are spelled
+
+	name   string // what the line calls the RPC; may be empty
+	group  gjson.Result
+	failed bool // the line says that the call returned an error
+
+	header, action bool // it has the key of a header, or that of a step in the native format
+}
+
+// split finds the values of a line. Other keys, such as a time, are the user's own.
+func split(object gjson.Result) (l line) {
+	for key, v := range object.ForEach {
+		switch plain(key.Str) {
+		case "from", "sender", "src":
+			l.from = v
+		case "to", "receiver", "dst", "dest":
+			l.to = v
+		case "request", "args", "req", "message":
+			l.request, l.requestKey = v, key.Str
+		case "reply", "response", "resp":
+			l.reply, l.replyKey = v, key.Str
+		case "call", "rpc", "method", "type":
+			l.name = plain(v.Str)
+		case "group":
+			l.group = v
+		case "ok":
+			l.failed = l.failed || v.Type == gjson.False
+		case "error", "err":
+			l.failed = l.failed || !isZero(v)
+		case "tracecheck":
+			l.header = true
+		case "action":
+			l.action = true
+		}
+	}
+	return l
+}

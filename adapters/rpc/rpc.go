@@ -1,0 +1,52 @@
+// Package rpc reads a trace of calls: one line for each RPC of a Raft, with the request and the reply as the
+// implementation's own structs serialise. See docs/recorders.md.
+package rpc
+
+import (
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Adapter reads traces of calls.
+var Adapter = adapters.Adapter{
+	Name:  "rpc",
+	Title: "the RPCs of any Raft, one JSON object per call",
+	Doc: `Write one line when a call returns: {"from":"a","to":"b","request":{…},"reply":{…}}.
+The keys of the request and the reply are those of Figure 2, in any spelling. The trace shows no
+state, so it cannot show what a server applies or tells its clients. See docs/recorders.md.`,
+	Shows: spec.ShowsSends,
+	Sniff: sniff,
+	New:   func(groups *spec.Groups) adapters.Decoder { return &decoder{groups: groups} },
+}
+
+// profile is that of a trace whose header names none.
+var profile = spec.Profile{Name: "raft", SelfVoteOnTimeout: true, SendsAfterStepDown: true}
+
+// sniff looks for a line with a receiver and a request.
+func sniff(lines [][]byte) int {
+	for _, text := range lines {
+		if !jsonline.IsValid(text) {
+			continue
+		}
+		l := split(gjson.ParseBytes(text))
+		if l.to.Exists() && l.request.IsObject() && !l.action && hasTerm(l.request) {
+			return 100
+		}
+	}
+	return 0
+}
+
+// hasTerm keeps the logs of other RPC systems out. Its key may be one that only the header names.
+func hasTerm(request gjson.Result) bool {
+	var s structure
+	s.read(request, "")
+	for _, f := range s.fields {
+		if contains(f.name, "term", "epoch", "view") {
+			return true
+		}
+	}
+	return false
+}

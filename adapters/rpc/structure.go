@@ -1,0 +1,113 @@
+package rpc
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tidwall/gjson"
+)
+
+// structure is a request, a reply or an entry, with the fields of nested objects brought to the top.
+type structure struct {
+	fields []field
+	name   string // what it says of its own kind, such as "appendentries"; may be empty
+}
+
+// field is a value of a structure.
+type field struct {
+	name  string // the keys that lead to it, joined and in plain spelling: "prevlogindex" for prev_log.index
+	path  string // the same keys as they are written: "prev_log.index"
+	value gjson.Result
+}
+
+// maxDepth is how deep objects are opened.
+const maxDepth = 4
+
+// wrappers are the keys of objects that only group other fields, so that they are no part of a field's name.
+var wrappers = []string{"header", "rpcheader", "base", "meta", "metadata", "body", "msg", "message", "args", "ok"}
+
+// read takes the fields of an object. name is what the line calls it.
+func (s *structure) read(object gjson.Result, name string) {
+	s.fields, s.name = s.fields[:0], name
+	s.open(object, "", "", 1)
+}
+
+func (s *structure) open(object gjson.Result, name, path string, depth int) {
+	for key, v := range object.ForEach {
+		own := plain(key.Str)
+		f := field{name + own, path + key.Str, v}
+		namesKind := v.Type == gjson.String && slices.Contains(kindKeys, f.name) && kindNamed(plain(v.Str)) != unnamed
+		switch {
+		case namesKind:
+			s.name = plain(v.Str)
+		case !v.IsObject() || depth == maxDepth:
+			s.fields = append(s.fields, f)
+		case slices.Contains(wrappers, own):
+			s.open(v, name, f.path+".", depth+1)
+		case name == "" && own != "vote" && own != "snapshot" && kindNamed(own) != unnamed: // a variant of an enum
+			s.name = own
+			s.open(v, name, f.path+".", depth+1)
+		default:
+			s.open(v, f.name, f.path+".", depth+1)
+		}
+	}
+}
+
+// kindKeys are the keys under which a message may name its kind.
+var kindKeys = []string{"type", "kind", "msgtype", "messagetype", "mtype", "rpc", "method"}
+
+// plain returns a name in lower case, without separators, and with common abbreviations written one way.
+func plain(name string) string {
+	lower := strings.Map(func(r rune) rune {
+		switch {
+		case 'a' <= r && r <= 'z', '0' <= r && r <= '9':
+			return r
+		case 'A' <= r && r <= 'Z':
+			return r - 'A' + 'a'
+		}
+		return -1
+	}, name)
+	return abbreviations.Replace(lower)
+}
+
+var abbreviations = strings.NewReplacer("idx", "index", "previous", "prev", "prelog", "prevlog")
+
+// spelled reports whether a field has a spelling. raft.tla and C++ put an m before each.
+func (f *field) spelled(spelling string) bool {
+	return f.name == spelling || len(f.name) == len(spelling)+1 && f.name[0] == 'm' && f.name[1:] == spelling
+}
+
+// mentions reports whether the name of any field contains one of the words.
+func (s *structure) mentions(words ...string) bool {
+	return slices.ContainsFunc(s.fields, func(f field) bool { return contains(f.name, words...) })
+}
+
+func contains(text string, words ...string) bool {
+	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) })
+}
+
+// whole reads a whole number. Protocol Buffers write those of 64 bits as strings.
+func whole(v gjson.Result) (n int64, ok bool) {
+	text := v.Raw
+	if v.Type == gjson.String {
+		text = v.Str
+	}
+	n, err := strconv.ParseInt(strings.TrimSuffix(text, ".0"), 10, 62) // so that sums do not overflow
+	return n, err == nil
+}
+
+// isZero reports whether a value is one that a serialiser may leave out.
+func isZero(v gjson.Result) bool {
+	switch v.Type {
+	case gjson.Number:
+		return v.Num == 0
+	case gjson.String:
+		return v.Str == ""
+	case gjson.True:
+		return false
+	case gjson.JSON:
+		return strings.TrimSpace(v.Raw[1:len(v.Raw)-1]) == ""
+	}
+	return true
+}

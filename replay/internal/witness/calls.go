@@ -1,0 +1,207 @@
+package witness
+
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Call takes a line that shows a whole call.
+func (w *Witness) Call(a *spec.Action, c *spec.Call) {
+	w.begin(a, c.Line)
+	request, reply := &c.Request, &c.Reply
+	if request.Type == spec.NoMessage {
+		w.reply(reply, true, true)
+		return
+	}
+	// The line was written after the call. If its sender has been deposed since, and the request shares memory with the
+	// log, the entries on the line may be the next leader's.
+	entries := a.Entries
+	if request.Term < w.elected {
+		entries = nil
+	}
+	w.request(request, entries)
+	if reply.Type == spec.NoMessage {
+		return
+	}
+	w.count(reply)
+	switch request.Type {
+	case spec.RequestVoteRequest:
+		w.answersCandidate(request, reply)
+	case spec.AppendEntriesRequest, spec.InstallSnapshotRequest:
+		w.answersLeader(request, reply)
+	}
+}
+
+// request takes a request, whether or not it arrives.
+func (w *Witness) request(m *spec.Message, entries []spec.Entry) {
+	w.count(m)
+	w.counting.see(m)
+	if m.Has&spec.MsgTerm == 0 {
+		return
+	}
+	switch m.Type {
+	case spec.RequestVoteRequest:
+		w.callers.Add(m.From)
+		w.asks(w.term(m.Term), m)
+	case spec.AppendEntriesRequest, spec.HeartbeatRequest, spec.InstallSnapshotRequest:
+		w.callers.Add(m.From)
+		if t := w.term(m.Term); w.leads(t, m.From) {
+			w.showsLog(t, m, entries)
+			w.announces(t, m)
+		}
+	}
+}
+
+// answersCandidate takes the reply to a vote request.
+func (w *Witness) answersCandidate(request, reply *spec.Message) {
+	t := w.term(request.Term)
+	w.answered(t, request.From, w.offerIn(request))
+	if !reply.Success {
+		return
+	}
+	w.mayVote(t, request.To, request.From)
+	// A lower term may be that of a pre-vote, which binds nobody.
+	mayBePreVote := reply.Term != 0 && reply.Term < request.Term
+	if w.inTermOf(request, reply, spec.VoteInCurrentTerm) && !mayBePreVote {
+		w.votes(t, request.To, request.From, w.offerIn(request))
+	}
+}
+
+// answersLeader takes the reply to entries or to a snapshot.
+func (w *Witness) answersLeader(request, reply *spec.Message) {
+	t := w.term(request.Term)
+	refused := !reply.Success && (request.Type == spec.AppendEntriesRequest || reply.Has&spec.MsgSuccess != 0)
+	if t.leader != request.From || refused {
+		return
+	}
+	end, endKnown := int64(request.LogIndex+request.Entries), request.Has&spec.MsgLogIndex != 0
+	if request.Type == spec.InstallSnapshotRequest {
+		w.mayAcknowledge(t, request.To, end, none)
+		return
+	}
+	// The leader may count what it sent, or what the reply says. The follower vouches for the lower of the two.
+	most, least := end, end
+	if !endKnown || request.Has&spec.MsgEntries == 0 {
+		most = everything
+	}
+	if reply.Has&spec.MsgLogIndex != 0 {
+		most = max(most, int64(reply.LogIndex))
+	}
+	if reply.Has&spec.MsgMatch != 0 {
+		most = max(most, int64(reply.Match))
+		least = min(least, int64(reply.Match))
+	}
+	knewCommitted := int64(none)
+	if request.Has&spec.MsgCommit != 0 {
+		knewCommitted = w.counting.committed(int64(request.Commit))
+	}
+	w.mayAcknowledge(t, request.To, most, knewCommitted)
+	if w.inTermOf(request, reply, StaleRequestRefused) && endKnown && request.Entries > 0 {
+		w.acknowledges(t, request.To, least)
+	}
+}
+
+// inTermOf checks that a server which agrees to a request is not in a later term, and reports whether it is not.
+func (w *Witness) inTermOf(request, reply *spec.Message, rule *spec.Rule) bool {
+	truth := spec.Is(reply.Term <= request.Term)
+	if reply.Term == 0 {
+		truth = spec.Unknown
+	}
+	if !w.fails(rule, truth) {
+		return true
+	}
+	deed := "accepted entries of %s"
+	if request.Type == spec.RequestVoteRequest {
+		deed = "granted %s its vote"
+	}
+	f := w.report(rule, request.To, request.Term, &w.at, spec.FieldMessageTerm, spec.FieldTerm, spec.FieldMessageResult)
+	f.Message = sprintf("server %s "+deed+" for term %d; its own term is %d", w.name(request.To), w.name(request.From), request.Term, reply.Term)
+	f.Allowed = sprintf("a refusal with term %d", reply.Term)
+	w.because(f, w.at.ref, request.To, request.From, "agrees in term %d to a request of term %d", reply.Term, request.Term)
+	return false
+}
+
+// reply takes a reply without its request. It counts towards a majority if counts is set, and binds its sender if binds
+// is.
+func (w *Witness) reply(m *spec.Message, counts, binds bool) {
+	w.count(m)
+	if m.Has&spec.MsgTerm == 0 {
+		w.lost = true // it may count in any term
+		return
+	}
+	resultShown := m.Has&spec.MsgSuccess != 0
+	mayAgree := m.Success || !resultShown
+	switch m.Type {
+	case spec.RequestVoteResponse:
+		t := w.term(m.Term)
+		if counts && mayAgree {
+			w.mayVote(t, m.From, m.To)
+		}
+		if binds && m.Success {
+			w.answered(t, m.To, t.part(m.To).offer)
+			w.votes(t, m.From, m.To, t.part(m.To).offer)
+		}
+	case spec.AppendEntriesResponse, spec.InstallSnapshotResponse:
+		t := w.term(m.Term)
+		match, matchShown := int64(m.Match), m.Has&spec.MsgMatch != 0
+		if !matchShown {
+			match = everything
+		}
+		if m.Type == spec.InstallSnapshotResponse {
+			match = t.committed // a snapshot holds only what is committed
+		}
+		if counts && mayAgree {
+			w.mayAcknowledge(t, m.From, match, none)
+		}
+		// Its leader is known only if a request shows it. A refusal of an older leader has this term, too.
+		if binds && m.Success && matchShown && t.leader == m.To && m.From != m.To {
+			w.acknowledges(t, m.From, match)
+		}
+	}
+}
+
+// Line takes a line of a trace in which a message has a line at each end, or at one. The lines of a server are in the
+// order of its steps, so what a claim needs is there already, and the claim is judged at once.
+func (w *Witness) Line(a *spec.Action) {
+	w.begin(a, nil)
+	m, g := &a.Message, w.group
+	receipts := g.Shows&spec.ShowsReceives != 0
+	switch {
+	case a.Kind == spec.Restart:
+		w.restarts(a.Server, receipts)
+	case a.Kind != spec.Send && a.Kind != spec.Receive:
+	case !isReply(m.Type):
+		w.request(m, a.Entries)
+	case a.Kind == spec.Receive:
+		w.reply(m, true, true)
+	default:
+		// If a missing receipt would be noticed, only receipts count. And where there are receipts, a reply that was only
+		// sent binds nobody: it may have waited for the disk, and been lost in a crash.
+		w.reply(m, !receipts || !g.Counted, !receipts && !g.Profile.AsksBeforeVoting)
+	}
+	// A server's own receipts are in order. All else is in order only if there is one log.
+	w.settle(func(c *claim) bool {
+		countsReceipts := receipts && (c.kind == elected || c.kind == committed && c.commit.ownTerm)
+		return c.kind != replicated && (!g.Apart || countsReceipts)
+	})
+}
+
+func isReply(t spec.MessageType) bool {
+	return slices.Contains([]spec.MessageType{
+		spec.RequestVoteResponse, spec.PreVoteResponse, spec.AppendEntriesResponse, spec.HeartbeatResponse, spec.InstallSnapshotResponse,
+	}, t)
+}
+
+// restarts takes a restart. Without receipts, nothing shows whether the server's last replies had left it.
+func (w *Witness) restarts(id spec.ID, receipts bool) {
+	if receipts {
+		return
+	}
+	for _, t := range w.terms {
+		if p := t.partOf(id); p != nil {
+			p.vote = spec.Nil
+			p.holds = none
+		}
+	}
+}

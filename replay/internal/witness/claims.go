@@ -1,0 +1,86 @@
+package witness
+
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// claim is something that a message says, and that other messages must support.
+type claim struct {
+	kind   kind
+	term   *term
+	server spec.ID // who says it
+	at     place
+	line   uint64 // how many lines there were then
+
+	candidate spec.ID // voted: for whom
+	offer     offer   // voted, campaigned: the candidate's log
+	commit    *commit // committed
+}
+
+type kind uint8
+
+const (
+	campaigned kind = iota // a candidate has this log
+	voted                  // the candidate's log is as up to date as the voter's
+	elected                // a majority has voted for the leader
+	replicated             // the leader's log agrees with those of earlier leaders
+	committed              // a majority has the entry
+)
+
+// claim adds a claim of the current line.
+func (w *Witness) claim(c claim) {
+	if len(w.claims) == maxClaims {
+		w.Settle(w.lines - w.claims[maxClaims/2].line)
+	}
+	c.at, c.line = w.at, w.lines
+	c.at.text = slices.Clone(c.at.text)
+	w.claims = append(w.claims, c)
+}
+
+// Settle judges the claims that are at least that many lines old. At the end of a trace, call it with 0.
+func (w *Witness) Settle(age uint64) {
+	n := 0
+	for n < len(w.claims) && w.lines-w.claims[n].line >= age {
+		w.judge(&w.claims[n])
+		n++
+	}
+	clear(w.claims[:n])
+	w.claims = w.claims[n:]
+}
+
+// settle judges those claims of the current line that are due.
+func (w *Witness) settle(due func(*claim) bool) {
+	first := len(w.claims)
+	for first > 0 && w.claims[first-1].line == w.lines {
+		first--
+	}
+	kept := w.claims[:first]
+	for i := first; i < len(w.claims); i++ {
+		if c := w.claims[i]; due(&c) {
+			w.judge(&c)
+		} else {
+			kept = append(kept, c)
+		}
+	}
+	w.claims = kept
+}
+
+func (w *Witness) judge(c *claim) {
+	switch c.kind {
+	case campaigned:
+		w.offersOwnLog(c)
+	case voted:
+		w.keepsOwnVote(c)
+		w.upToDate(c)
+	case elected:
+		w.hasMajority(c)
+	case replicated:
+		w.leadsWithOffer(c)
+		w.complete(c)
+		w.matches(c)
+	case committed:
+		w.committedByMajority(c)
+	}
+}

@@ -1,0 +1,170 @@
+package witness
+
+import (
+	"math"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Commits: Raft §5.3 and §5.4.2.
+
+// everything is above every index.
+const everything = math.MaxInt64
+
+// commit is an index that a leader has announced as committed, and the acknowledgements that it may rest on.
+type commit struct {
+	index   int64
+	needed  int64    // what a majority must hold: the index, and an entry of the leader's own term
+	ownTerm bool     // the entry is known to be of that term, so no earlier leader has committed it
+	holders spec.Set // the leader, and who may have acknowledged needed before the leader announced the index
+	copies  spec.Set // the same for the index alone
+}
+
+// maxUnproven is how many commits of a term wait for their majority. A leader that counts wrongly does so every time.
+const maxUnproven = 16
+
+// mayAcknowledge notes a reply that the leader may count up to an index. knewCommitted is the leaderCommit of the
+// request, or none.
+func (w *Witness) mayAcknowledge(t *term, follower spec.ID, index, knewCommitted int64) {
+	if p := t.part(follower); index > p.credit {
+		p.credit, p.creditAt = index, w.at.ref
+	}
+	// The line may be late. But a request that announces a commit was built after it, so its reply is not the reason.
+	for _, k := range t.unproven {
+		if knewCommitted >= k.index {
+			continue
+		}
+		if index >= k.needed {
+			k.holders.Add(follower)
+		}
+		if index >= k.index {
+			k.copies.Add(follower)
+		}
+	}
+}
+
+// acknowledges notes that a follower has stored its leader's log up to an index.
+func (w *Witness) acknowledges(t *term, follower spec.ID, index int64) {
+	if p := t.part(follower); index > p.holds {
+		p.holds, p.holdsAt = index, w.at.ref
+	}
+}
+
+// announces takes the commit index in a leader's request. A snapshot is committed, too.
+func (w *Witness) announces(t *term, m *spec.Message) {
+	index := int64(none)
+	if m.Has&spec.MsgCommit != 0 {
+		index = w.counting.committed(int64(m.Commit))
+	}
+	if m.Type == spec.InstallSnapshotRequest && m.Has&spec.MsgLogIndex != 0 && m.LogTerm != 0 {
+		index = max(index, int64(m.LogIndex))
+	}
+	if index <= max(t.committed, w.counting.empty()) {
+		return
+	}
+	t.committed, t.committedAt = index, w.at.ref
+	w.MaxCommit = max(w.MaxCommit, uint64(index))
+	// No earlier request has announced this index, so every acknowledgement so far may be the reason.
+	inherited := w.inherited(t)
+	needed := max(index, inherited+1)
+	k := &commit{
+		index: index, needed: needed, ownTerm: w.leadersEntry(t, index).term == t.number,
+		holders: with(t.followersWith(needed), t.leader), copies: with(t.followersWith(index), t.leader),
+	}
+	voters := w.fixedVoters()
+	switch {
+	case voters != nil && voters.Quorum(k.holders):
+		w.countCommit(spec.Holds)
+	case voters == nil || len(t.unproven) == maxUnproven:
+		w.countCommit(spec.Unknown)
+	default:
+		t.unproven = append(t.unproven, k)
+		w.claim(claim{kind: committed, term: t, server: t.leader, commit: k})
+	}
+}
+
+func (w *Witness) countCommit(truth spec.Truth) {
+	w.fails(spec.CommitQuorum, truth)
+	w.fails(spec.CommitCurrentTerm, truth)
+}
+
+// inherited returns the last index at which a leader is known to have an entry of an earlier term, or none.
+func (w *Witness) inherited(t *term) int64 {
+	index := t.log.lastBefore(t.number).index
+	if last, known := w.offerOf(t, t.leader); known {
+		index = max(index, last.index)
+	}
+	return index
+}
+
+// committedBefore reports whether an index may have been committed before the term of a leader that announces it.
+func (w *Witness) committedBefore(t *term, k *commit, voters *spec.Config) bool {
+	own := w.logOf(t, t.leader)
+	low, _ := w.around(own, k.index)
+	if low.term == t.number {
+		return false
+	}
+	if w.predates(low.term) && !w.beginsEmpty() { // the entry may be older than the trace, or a bootstrap entry
+		return true
+	}
+	if last := own.lastBefore(t.number); last.term != 0 && !w.hasLeader(last.term) { // its calls may be in another file
+		return true
+	}
+	for _, u := range slices.Backward(w.terms[:w.below(t.number)]) {
+		if u.leader == spec.Nil {
+			continue
+		}
+		holders := with(u.followersWith(max(k.index, w.inherited(u)+1)), u.leader)
+		if u.committed >= k.index || voters.Quorum(holders) || w.predates(u.number) {
+			return true
+		}
+	}
+	return false
+}
+
+// committedByMajority checks a commit that lacked a majority when it was announced.
+func (w *Witness) committedByMajority(c *claim) {
+	t, k, voters := c.term, c.commit, w.fixedVoters()
+	t.unproven = slices.DeleteFunc(t.unproven, func(other *commit) bool { return other == k })
+	switch {
+	case voters != nil && voters.Quorum(k.holders):
+		w.countCommit(spec.Holds)
+		return
+	case voters == nil, !w.hearsAcknowledgements(), w.predates(t.number), w.committedBefore(t, k, voters):
+		w.countCommit(spec.Unknown)
+		return
+	}
+	leader := w.name(t.leader)
+	rule := spec.CommitQuorum
+	if voters.Quorum(k.copies) { // a majority has the entry, so the fault must be its term: Figure 8 of the paper
+		rule = spec.CommitCurrentTerm
+	}
+	f := w.report(rule, t.leader, t.number, &c.at, spec.FieldMessageTerm, spec.FieldMessageCommit)
+	f.ByAbsence = true
+	if rule == spec.CommitQuorum {
+		f.Message = sprintf("leader %s announced in term %d that %d is committed; of the voters %s, only %s had that entry by then",
+			leader, t.number, k.index, w.names(voters.Quorums[0]), w.names(k.copies))
+		f.Allowed = sprintf("announcing %d after a majority has acknowledged it", k.index)
+		f.Help = "it may count wrongly, or take matchIndex from its log as it is now instead of from the request"
+	} else {
+		e := w.leadersEntry(t, k.index)
+		f.Message = sprintf("leader %s of term %d announced that %d is committed; that entry is of an earlier term, and no entry of its own term was held by a majority",
+			leader, t.number, k.index)
+		f.Allowed = sprintf("committing %d together with an entry of term %d (Raft Figure 8)", k.index, t.number)
+		w.because(f, e.at, e.by, spec.Nil, "shows %s", e)
+	}
+	for _, p := range t.parts {
+		if k.copies.Has(p.id) && p.id != t.leader && p.creditAt < c.at.ref || !k.copies.Has(p.id) && p.credit < k.index {
+			w.because(f, p.creditAt, p.id, t.leader, "acknowledges up to %d", p.credit)
+		}
+	}
+	w.because(f, c.at.ref, t.leader, c.at.to, "announces that %d is committed", k.index)
+}
+
+// hearsAcknowledgements is [Witness.hearsAll] for the replies to entries. A leader may commit before the first of them,
+// so it is enough if the trace has the replies to vote requests, and none to entries at all.
+func (w *Witness) hearsAcknowledgements() bool {
+	noneYet := w.messages[spec.AppendEntriesResponse] == 0 && w.hearsAll(spec.RequestVoteResponse)
+	return noneYet || w.hearsAll(spec.AppendEntriesResponse)
+}

@@ -1,0 +1,59 @@
+package witness
+
+import "github.com/tracecheck/tracecheck/spec"
+
+// counting is how an implementation counts its entries. In the paper an empty log ends at 0. Others say -1, or 1 for a
+// dummy entry, and some send the length of the log in one key and an index in another. The first messages of a cluster
+// show it: they name the end of an empty log, which has no term.
+//
+// The witness counts as prevLogIndex does.
+type counting struct {
+	emptyPrev, emptyOffer int64 // prevLogIndex and lastLogIndex of an empty log; unseen if no message has shown it
+	negativeCommit        bool  // a leaderCommit was -1
+}
+
+// unseen is above the end of every empty log.
+const unseen = 2
+
+var uncounted = counting{emptyPrev: unseen, emptyOffer: unseen}
+
+// see learns from a request.
+func (c *counting) see(m *spec.Message) {
+	c.negativeCommit = c.negativeCommit || m.Has&spec.MsgCommit != 0 && int64(m.Commit) < 0
+	if m.Has&position != position || m.LogTerm != 0 {
+		return
+	}
+	switch m.Type {
+	case spec.RequestVoteRequest:
+		c.emptyOffer = min(c.emptyOffer, int64(m.LogIndex))
+	case spec.AppendEntriesRequest:
+		c.emptyPrev = min(c.emptyPrev, int64(m.LogIndex))
+	}
+}
+
+// position marks a message that shows both an index and its term.
+const position = spec.MsgLogIndex | spec.MsgLogTerm
+
+// empty returns the index at which an empty log ends.
+func (c *counting) empty() int64 {
+	if c.emptyPrev == unseen {
+		return 0
+	}
+	return c.emptyPrev
+}
+
+// offered converts the lastLogIndex of a vote request.
+func (c *counting) offered(index int64) int64 {
+	if c.emptyPrev == unseen || c.emptyOffer == unseen {
+		return index
+	}
+	return index - c.emptyOffer + c.emptyPrev
+}
+
+// committed converts a leaderCommit. In a log that counts from 0, one that begins at 0 may be a number of entries.
+func (c *counting) committed(commit int64) int64 {
+	if min(c.emptyPrev, c.emptyOffer) < 0 && !c.negativeCommit {
+		return commit - 1
+	}
+	return commit
+}

@@ -1,0 +1,142 @@
+package witness
+
+import "github.com/tracecheck/tracecheck/spec"
+
+// Elections: Raft §5.2 and §5.4.1.
+
+// offerIn returns the end of the log in a vote request. A candidate has no entry of its own term, so such a request was
+// built after the election, and says nothing about it.
+func (w *Witness) offerIn(m *spec.Message) offer {
+	known := m.Has&position == position && m.LogTerm < m.Term && !w.group.Profile.SignedCommits
+	return offer{known, int64(m.LogIndex), m.LogTerm, w.at.ref}
+}
+
+// asks takes a vote request.
+func (w *Witness) asks(t *term, m *spec.Message) {
+	p := t.part(m.From)
+	if p.askedAt == 0 {
+		p.askedAt = w.at.ref
+	}
+	if p.answeredAt == 0 { // a killed instance may campaign in the same term with an older log, but gets no answer
+		p.offer = w.offerIn(m)
+	}
+}
+
+// answered notes that a candidate's request has reached a voter, so it comes from a server that is really running.
+func (w *Witness) answered(t *term, candidate spec.ID, o offer) {
+	if p := t.part(candidate); p.answeredAt == 0 && p.askedAt != 0 {
+		p.answeredAt = w.at.ref
+		w.claim(claim{kind: campaigned, term: t, server: candidate, offer: o})
+	}
+}
+
+// mayVote notes a reply that a candidate may count.
+func (w *Witness) mayVote(t *term, voter, candidate spec.ID) {
+	t.part(candidate).granted.Add(voter)
+	w.elected = max(w.elected, t.number)
+}
+
+// votes takes a vote, and checks that it is the voter's only one in the term.
+func (w *Witness) votes(t *term, voter, candidate spec.ID, o offer) {
+	p := t.part(voter)
+	switch {
+	case p.vote == candidate:
+	case p.vote == spec.Nil:
+		p.vote, p.voteAt = candidate, w.at.ref
+		w.claim(claim{kind: voted, term: t, server: voter, candidate: candidate, offer: o})
+	default:
+		f := w.secondVote(t, voter, candidate, &w.at, "it had already voted for "+w.name(p.vote))
+		w.because(f, p.voteAt, voter, p.vote, "grants its vote of term %d", t.number)
+		f.Help = sprintf("a restart of %s that lost its vote would look like this, and so would a pre-vote that is not marked as one", w.name(voter))
+	}
+}
+
+func (w *Witness) secondVote(t *term, voter, candidate spec.ID, at *place, first string) *Finding {
+	f := w.report(spec.OneVotePerTerm, voter, t.number, at, spec.FieldMessageTerm, spec.FieldMessageResult)
+	f.Message = sprintf("server %s granted its vote to %s in term %d; %s", w.name(voter), w.name(candidate), t.number, first)
+	f.Allowed = sprintf("%s → %s refuse (term %d)", w.name(voter), w.name(candidate), t.number)
+	w.because(f, at.ref, voter, candidate, "grants in the same term to another candidate")
+	return f
+}
+
+// keepsOwnVote checks that a voter has not given the same vote to itself.
+func (w *Witness) keepsOwnVote(c *claim) {
+	t, own := c.term, c.term.partOf(c.server)
+	profile := &w.group.Profile
+	votesForItself := profile.SelfVoteOnTimeout && c.candidate != c.server
+	switch {
+	case votesForItself && t.leader == c.server:
+		f := w.secondVote(t, c.server, c.candidate, &c.at, "it leads that term itself, with its own vote")
+		w.because(f, t.ledAt, c.server, spec.Nil, "leads term %d", t.number)
+	case votesForItself && own.granted.Len() > 0 && own.answeredAt != 0 && !profile.AsksBeforeVoting:
+		f := w.secondVote(t, c.server, c.candidate, &c.at, "it is a candidate of that term itself")
+		w.because(f, own.askedAt, c.server, spec.Nil, "asks for votes in term %d", t.number)
+		f.Unless = "it asked for votes before its own vote was stored, and then crashed"
+	default:
+		w.fails(spec.OneVotePerTerm, spec.Holds)
+	}
+}
+
+// hasMajority checks the votes of a leader.
+func (w *Witness) hasMajority(c *claim) {
+	t, voters := c.term, w.fixedVoters()
+	granted := with(t.part(c.server).granted, c.server)
+	truth := spec.Unknown
+	switch {
+	case voters == nil:
+	case voters.Quorum(granted):
+		truth = spec.Holds
+	case w.hearsAll(spec.RequestVoteResponse) && !w.predates(t.number):
+		truth = spec.Fails
+	}
+	if !w.fails(spec.ElectionQuorum, truth) {
+		return
+	}
+	all := w.names(voters.Quorums[0])
+	f := w.report(spec.ElectionQuorum, c.server, t.number, &c.at, spec.FieldMessageTerm)
+	f.ByAbsence = true
+	f.Message = sprintf("server %s acts as leader of term %d with the votes of %s; that is not a majority of %s", w.name(c.server), t.number, w.names(granted), all)
+	f.Allowed = sprintf("staying candidate until a majority of %s has voted for it in term %d", all, t.number)
+	f.Help = "it may count votes of an earlier term, or read its term for a request after it has stepped down"
+	for _, p := range t.parts {
+		if p.vote == c.server {
+			w.because(f, p.voteAt, p.id, c.server, "grants its vote of term %d", t.number)
+		}
+	}
+	w.because(f, c.at.ref, c.server, c.at.to, "acts as leader of term %d", t.number)
+}
+
+// upToDate checks that a voter did not have a better log than its candidate.
+func (w *Witness) upToDate(c *claim) {
+	offered := w.offered(c.offer, c.candidate)
+	held, truth := w.atLeast(c, offered)
+	if !w.fails(spec.UpToDate, truth) {
+		return
+	}
+	f := w.report(spec.UpToDate, c.server, c.term.number, &c.at, spec.FieldMessageIndex, spec.FieldMessageLogTerm, spec.FieldMessageResult)
+	f.Message = sprintf("server %s granted its vote to %s in term %d; the candidate's log ends at %s, but its own has %s and is more up to date",
+		w.name(c.server), w.name(c.candidate), c.term.number, offered, held.entry)
+	f.Allowed = sprintf("%s → %s refuse (term %d), or a grant to a candidate whose log ends at %s or later", w.name(c.server), w.name(c.candidate), c.term.number, held.entry)
+	f.Help = "it may compare the logs wrongly, or have lost entries in a restart or by truncating without a conflict"
+	w.becauseHeld(f, c.server, &held)
+	if offered.at != c.at.ref {
+		w.because(f, offered.at, c.candidate, spec.Nil, "asks for votes with a log that ends at %s", offered)
+	}
+	w.because(f, c.at.ref, c.server, c.candidate, "grants its vote to a log that ends at %s", offered)
+}
+
+// offersOwnLog checks that a candidate still has what it has acknowledged.
+func (w *Witness) offersOwnLog(c *claim) {
+	offered := w.offered(c.offer, c.server)
+	held, truth := w.atLeast(c, offered)
+	if !w.fails(spec.CandidateOffersOwnLog, truth) {
+		return
+	}
+	f := w.report(spec.CandidateOffersOwnLog, c.server, c.term.number, &c.at, spec.FieldMessageIndex, spec.FieldMessageLogTerm)
+	f.Message = sprintf("server %s asked for votes in term %d with a log that ends at %s; it had %s, and that entry is gone",
+		w.name(c.server), c.term.number, offered, held.entry)
+	f.Allowed = sprintf("a request with %s or later", held.entry)
+	f.Help = "it may acknowledge entries before they are stored, truncate its log without a conflict, or forget the term of its snapshot"
+	w.becauseHeld(f, c.server, &held)
+	w.because(f, offered.at, c.server, spec.Nil, "asks for votes with a log that ends at %s", offered)
+}

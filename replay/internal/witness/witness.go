@@ -1,0 +1,213 @@
+package witness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Witness holds what the messages of one Raft group have shown.
+type Witness struct {
+	group *spec.Group
+	terms []*term // ascending; at most maxTerms
+
+	voters  spec.ConfigID // 0 if they are not declared
+	changes bool          // a line shows that the voters change
+	callers spec.Set      // who has sent a request
+	named   spec.Set      // who has sent or received a message
+	lost    bool          // some lines are known to be missing
+	elected uint64        // the highest term in which a vote was granted, or a leader has spoken
+
+	counting counting
+	shown    [spec.NumMessageTypes]spec.MessageFields // the fields that each type of message has had
+	messages [spec.NumMessageTypes]uint64             // how many there were
+	contents spec.Contents
+
+	lines   uint64
+	at      place     // the current line
+	claims  []claim   // oldest first; at most maxClaims
+	found   []Finding // not handed out yet
+	tallies map[*spec.Rule]*spec.Tally
+
+	// Counted for the report.
+	Elections, MaxTerm, MaxCommit uint64
+}
+
+// Limits of memory. Beyond them the oldest terms are forgotten, and the oldest claims are judged.
+const (
+	maxTerms  = 1 << 14
+	maxClaims = 1 << 16
+)
+
+// Finding is a breach, and what it depends on.
+type Finding struct {
+	*spec.Breach
+	Term uint64
+
+	// ByAbsence: it rests on a message that is not there, so it holds only if every message is recorded.
+	ByAbsence bool
+
+	// Unless is what a correct server may have done instead. If it is set, the finding is never a violation.
+	Unless string
+}
+
+// place is a line, with what a finding needs to show it.
+type place struct {
+	ref      spec.Ref
+	text     []byte // nil unless the line is a call
+	step     string // the name of its action
+	from, to spec.ID
+}
+
+// New returns the witness of a group.
+func New(g *spec.Group) *Witness {
+	return &Witness{group: g, counting: uncounted, tallies: make(map[*spec.Rule]*spec.Tally)}
+}
+
+// Lose says that lines were lost, so that a message which is not there proves nothing.
+func (w *Witness) Lose() { w.lost = true }
+
+// begin starts a line.
+func (w *Witness) begin(a *spec.Action, text []byte) {
+	w.lines++
+	w.at = place{ref: a.Ref, text: text, step: a.Name(), from: a.Message.From, to: a.Message.To}
+	if a.Flags&(spec.LinesLost|spec.OwnLinesLost) != 0 {
+		w.lost = true
+	}
+	w.configure(a)
+}
+
+// configure takes the first configuration as the voters. The messages do not say when another one counts.
+func (w *Witness) configure(a *spec.Action) {
+	for _, config := range [...]spec.ConfigID{a.Before.Config, a.After.Config} {
+		w.voters = cmp.Or(w.voters, config)
+		w.changes = w.changes || config != 0 && config != w.voters
+	}
+	newVoters := func(e spec.Entry) bool {
+		return e.Kind == spec.Configuration && (e.Config == 0 || e.Config != w.voters)
+	}
+	if a.Kind == spec.ChangeConfiguration || a.Kind == spec.ApplyConfiguration || slices.ContainsFunc(a.Entries, newVoters) {
+		w.changes = true
+	}
+}
+
+// count notes a message.
+func (w *Witness) count(m *spec.Message) {
+	w.messages[m.Type]++
+	w.shown[m.Type] |= m.Has
+	w.named.Add(m.From)
+	w.named.Add(m.To)
+}
+
+// outsider returns a server that takes part although the configuration does not name it, or Nil.
+func (w *Witness) outsider() spec.ID {
+	c := w.group.ConfigOf(w.voters)
+	if w.named.Both(c.Learners)+w.named.Both(c.Quorums[0]) == w.named.Len() {
+		return spec.Nil
+	}
+	for _, id := range w.named.Members() {
+		if !c.IsVoter(id) && !c.Learners.Has(id) {
+			return id
+		}
+	}
+	return spec.Nil
+}
+
+// fixedVoters returns the configuration that decides everything in the trace, or nil if there is none.
+func (w *Witness) fixedVoters() *spec.Config {
+	c := w.group.ConfigOf(w.voters)
+	if c == nil || len(c.Quorums) != 1 || w.changes || w.outsider() != spec.Nil {
+		return nil
+	}
+	return c
+}
+
+// hearsAll reports whether the trace is meant to have every reply of a type, and can say which ones agree.
+func (w *Witness) hearsAll(reply spec.MessageType) bool {
+	promised := w.group.Shows&(spec.ShowsSends|spec.ShowsReceives) != 0
+	return promised && !w.lost && w.shown[reply]&spec.MsgSuccess != 0
+}
+
+// Take returns the findings that it has not returned before, in the order of their lines.
+func (w *Witness) Take() []Finding {
+	found := w.found
+	w.found = nil
+	slices.SortStableFunc(found, func(a, b Finding) int { return cmp.Compare(a.Ref, b.Ref) })
+	return found
+}
+
+// Waiting returns how many findings [Witness.Take] would return.
+func (w *Witness) Waiting() int { return len(w.found) }
+
+// Tally returns how often a rule was verified or assumed.
+func (w *Witness) Tally(r *spec.Rule) spec.Tally {
+	if t := w.tallies[r]; t != nil {
+		return *t
+	}
+	return spec.Tally{}
+}
+
+// fails counts the outcome of a rule, and reports whether it is broken.
+func (w *Witness) fails(r *spec.Rule, truth spec.Truth) bool {
+	if w.tallies[r] == nil {
+		w.tallies[r] = new(spec.Tally)
+	}
+	switch truth {
+	case spec.Holds:
+		w.tallies[r].Verified++
+	case spec.Unknown:
+		w.tallies[r].Assumed++
+	}
+	return truth == spec.Fails
+}
+
+// report adds a finding about a server at a line. The caller completes it before the next one is added.
+func (w *Witness) report(r *spec.Rule, server spec.ID, term uint64, at *place, fields ...spec.Field) *Finding {
+	b := &spec.Breach{
+		Rule: r, Group: w.group.Index, Server: server, Ref: at.ref, Line: slices.Clone(at.text), Fields: fields,
+		Step: fmt.Sprintf("%s(%s → %s, term %d)", at.step, w.name(at.from), w.name(at.to), term),
+	}
+	w.found = append(w.found, Finding{Breach: b, Term: term})
+	return &w.found[len(w.found)-1]
+}
+
+// because adds a line to the evidence: from does something towards to, which may be Nil.
+func (w *Witness) because(f *Finding, ref spec.Ref, from, to spec.ID, format string, args ...any) {
+	if ref == 0 {
+		return
+	}
+	e := spec.Evidence{Ref: ref, Server: w.name(from), Sends: true, What: fmt.Sprintf(format, args...)}
+	if to != spec.Nil {
+		e.Peer = w.name(to)
+	}
+	if slices.Contains(f.Why, e) {
+		return
+	}
+	// The line of the finding stays last, even if a line that it rests on was written later.
+	f.Why = append(f.Why, e)
+	slices.SortStableFunc(f.Why, func(a, b spec.Evidence) int {
+		if (a.Ref == f.Ref) != (b.Ref == f.Ref) {
+			if a.Ref == f.Ref {
+				return 1
+			}
+			return -1
+		}
+		return cmp.Compare(a.Ref, b.Ref)
+	})
+}
+
+func (w *Witness) name(id spec.ID) string { return w.group.NameOf(id) }
+
+// names writes a set of servers: "{a b c}".
+func (w *Witness) names(set spec.Set) string {
+	text := ""
+	for _, id := range set.Members() {
+		if text != "" {
+			text += " "
+		}
+		text += w.name(id)
+	}
+	return "{" + text + "}"
+}

@@ -1,0 +1,134 @@
+package replay
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/replay/internal/witness"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// The machine follows the state of each server. A trace of calls shows none, so a witness judges it instead. A
+// recorded trace that shows messages but too little state gets both.
+
+// steps is what a trace must promise and show for the machine to find all that a witness would.
+const steps = spec.ShowsTerm | spec.ShowsRole | spec.ShowsVote | spec.ShowsRestart
+
+// livePatience is how many lines a claim waits for late calls in a trace that does not end.
+const livePatience = 10_000
+
+// maxWaiting is how many findings are held back, so that they can be listed in the order of their lines.
+const maxWaiting = 1 << 12
+
+// call takes a line that shows a whole call.
+func (c *Checker) call(a *spec.Action, call *spec.Call) {
+	t := c.trial(a.Group)
+	if !t.calls {
+		t.calls = true
+		t.others = nil
+		t.witness = witness.New(t.group)
+	}
+	if c.gaps > 0 {
+		t.witness.Lose()
+	}
+	c.actions++
+	t.witness.Call(a, call)
+	if c.options.Live {
+		t.witness.Settle(livePatience)
+	}
+	if c.options.Live || t.witness.Waiting() > maxWaiting {
+		c.testify(t)
+	}
+	if c.Watch != nil {
+		c.Watch(a, t.first.Book)
+	}
+}
+
+// overhear passes a replayed line to the witness, for as long as the machine needs one.
+func (c *Checker) overhear(t *trial, a *spec.Action) {
+	showsSteps := t.shown.claims&spec.HasTerm != 0 || t.shown.kinds&(1<<spec.Timeout) != 0
+	if showsSteps && t.group.Shows&steps == steps {
+		t.witness = nil
+		return
+	}
+	t.witness.Line(a)
+	if c.options.Live {
+		t.witness.Settle(livePatience)
+	}
+	c.testify(t)
+}
+
+// testify lists the findings of the witness.
+func (c *Checker) testify(t *trial) {
+	for _, found := range t.witness.Take() {
+		f := &Finding{Breach: *found.Breach, Term: found.Term, Unless: found.Unless, strength: t.strengthOf(&found)}
+		if c.hidden[f.Rule] || t.accused >= f.strength {
+			continue // the machine knows more, and has reported a fault that is at least as certain
+		}
+		f.Open = f.strength < t.needed(f.Rule)
+		if f.Open && f.Unless == "" && t.calls {
+			f.Unless = `a call is missing from the trace; if every call is recorded, write "complete":true into the header`
+		}
+		f.After = t.faulty.Has(f.Server)
+		t.count(f.Rule, f.strength)
+		t.faulty.Add(f.Server)
+		c.list(f)
+		c.undecided = true
+	}
+}
+
+// strengthOf returns the condition under which a finding of the witness holds.
+func (t *trial) strengthOf(f *witness.Finding) strength {
+	switch {
+	case f.Unless != "":
+		return ifOnce
+	case !f.ByAbsence:
+		return certain
+	case t.calls || t.group.Counted:
+		return ifComplete
+	}
+	return ifMessages // the witness has counted sends as well as receipts
+}
+
+// countCalls adds what the witness has counted to the book, where the machine has not.
+func (t *trial) countCalls() {
+	book, w := t.first.Book, t.witness
+	book.Elections = max(book.Elections, w.Elections)
+	book.MaxTerm = max(book.MaxTerm, w.MaxTerm)
+	book.MaxCommit = max(book.MaxCommit, w.MaxCommit)
+}
+
+// noteCalls says how a trace of calls was read.
+func (t *trial) noteCalls(s *Summary) {
+	if len(t.group.Keys) > 0 {
+		s.note("keys", strings.Join(t.group.Keys, ", "))
+	}
+	if keys, blind := t.witness.Unfound(); keys != "" {
+		first, _, _ := strings.Cut(keys, ",")
+		s.note("keys", fmt.Sprintf(`not found: %s; the header can name a key, as in "keys":{"%s":"YourKey"}`, keys, first))
+		s.unread = s.unread || blind
+	}
+	if why := t.witness.NoMajorities(); why != "" {
+		s.note("voters", why)
+	}
+}
+
+// note adds a note, unless another group had the same.
+func (s *Summary) note(topic, text string) {
+	if n := (Note{topic, text}); !slices.Contains(s.Notes, n) && len(s.Notes) < maxNotes {
+		s.Notes = append(s.Notes, n)
+	}
+}
+
+// maxNotes keeps the summary of a trace with many groups short.
+const maxNotes = 8
+
+// notePromise names the promise that would let more be checked, if the lines seem to keep it anyway.
+func (t *trial) notePromise(s *Summary) {
+	const both = spec.ShowsSends | spec.ShowsReceives
+	if t.shown.facts()&both == both && t.group.Shows&both != both {
+		s.note("more", `if every message has a line at both ends, write "everyMessage":true into the header; majorities, `+
+			"and what a follower does with a request, are checked only then")
+	}
+}

@@ -1,0 +1,111 @@
+// Package rpcrecorder checks any Raft in a Go test from its RPCs alone. It needs one line in the place that all calls
+// pass:
+//
+//	rec := rpcrecorder.New(t, 0, 1, 2) // the voters
+//	…
+//	ok := peer.Call(method, args, reply)
+//	rec.Call(me, to, args, reply)
+//
+// When the test ends, it fails if Raft does not allow what the servers said. The requests and replies are your own
+// structs: their fields are matched with Figure 2 of the paper in any spelling. See docs/recorders.md.
+package rpcrecorder
+
+import (
+	"io"
+	"reflect"
+	"sync"
+	"testing"
+
+	"github.com/tracecheck/tracecheck/internal/testtrace"
+)
+
+// Recorder writes the calls of one cluster. Its methods may be called at the same time. A nil Recorder records nothing,
+// so the hook may stay in code that also runs outside of tests.
+type Recorder struct {
+	mu  sync.Mutex // held while a line is written
+	w   io.Writer
+	err error
+}
+
+// New begins the trace of a cluster, and has it checked when the test ends. Each call begins another cluster.
+//
+// The voters are named as in [Recorder.Call]; a single slice stands for its elements. Leave them out if they change
+// during the test. Majorities are then not checked.
+func New(t testing.TB, voters ...any) *Recorder {
+	t.Helper()
+	return NewWriter(testtrace.New(t), voters...)
+}
+
+// NewWriter begins a trace that is written to w, for `tracecheck check`. Each line is one call of w.Write.
+func NewWriter(w io.Writer, voters ...any) *Recorder {
+	var list any = voters
+	if len(voters) == 1 && reflect.ValueOf(voters[0]).Kind() == reflect.Slice {
+		list = voters[0]
+	}
+	r := &Recorder{w: w}
+	line := []byte(`{"tracecheck":1,"complete":true,"voters":[`)
+	for i, voter := range reflect.ValueOf(list).Seq2() {
+		if i.Int() > 0 {
+			line = append(line, ',')
+		}
+		line = appendName(line, voter.Interface())
+	}
+	r.write(append(line, "]}"...))
+	return r
+}
+
+// Key names a field that tracecheck has not found by itself: Key("prevLogIndex", "Before"). A result may also be
+// "!Rejected", or "Status=2". Call it before the first call is recorded.
+func (r *Recorder) Key(figure2, own string) {
+	if r == nil {
+		return
+	}
+	line := appendValue([]byte(`{"tracecheck":1,"keys":`), reflect.ValueOf(map[string]string{figure2: own}), 0)
+	r.write(append(line, '}'))
+}
+
+// Call records a call when it has returned, before the caller acts on the reply. Record every call. If it failed, reply
+// is nil or still has its zero value.
+//
+// If your replies are messages of their own, record each message when it is sent, as args with a nil reply.
+func (r *Recorder) Call(from, to, args, reply any) {
+	if r == nil {
+		return
+	}
+	line := appendName([]byte(`{"from":`), from)
+	line = appendName(append(line, `,"to":`...), to)
+	line = appendString(append(line, `,"call":`...), typeName(args))
+	line = appendValue(append(line, `,"request":`...), reflect.ValueOf(args), 0)
+	line = appendValue(append(line, `,"reply":`...), reflect.ValueOf(reply), 0)
+	r.write(append(line, '}'))
+}
+
+// Err returns the first write error. Recording stops after it.
+func (r *Recorder) Err() error {
+	if r == nil {
+		return nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.err
+}
+
+func (r *Recorder) write(line []byte) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.err == nil {
+		_, r.err = r.w.Write(append(line, '\n'))
+	}
+}
+
+// typeName returns the name of a request's struct. It tells a pre-vote from a vote with the same fields.
+func typeName(args any) string {
+	t := reflect.TypeOf(args)
+	for t != nil && t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t == nil {
+		return ""
+	}
+	return t.Name()
+}

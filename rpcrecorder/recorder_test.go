@@ -1,0 +1,138 @@
+package rpcrecorder_test
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck"
+	"github.com/tracecheck/tracecheck/internal/simulate"
+	"github.com/tracecheck/tracecheck/rpcrecorder"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+type (
+	voteArgs struct{ Term, LastLogIndex, LastLogTerm uint64 }
+	entry    struct{ Term, Command uint64 }
+
+	appendArgs struct {
+		Term, PrevLogIndex, PrevLogTerm, LeaderCommit uint64
+		Entries                                       []entry
+	}
+	snapshotArgs struct{ Term, LastIncludedIndex, LastIncludedTerm uint64 }
+
+	answer struct {
+		Term    uint64
+		Success bool
+	}
+	call struct{ from, to, args, reply any }
+)
+
+func verdict(t *testing.T, calls []call, voters ...any) error {
+	var trace bytes.Buffer
+	rec := rpcrecorder.NewWriter(&trace, voters...)
+	for _, c := range calls {
+		rec.Call(c.from, c.to, c.args, c.reply)
+	}
+	report, err := tracecheck.Check(&trace, tracecheck.Options{})
+	require.NoError(t, err)
+	return report.Err()
+}
+
+// TestFaults: each call breaks a rule after a has won term 1, and has sent its first entry to b.
+func TestFaults(t *testing.T) {
+	yes := func(term uint64) answer { return answer{term, true} }
+	start := []call{
+		{"a", "b", voteArgs{Term: 1}, yes(1)},
+		{"a", "b", appendArgs{Term: 1, Entries: []entry{{1, 7}}}, yes(1)},
+	}
+	require.NoError(t, verdict(t, start, "a", "b", "c"))
+	for rule, c := range map[string]call{
+		"V01": {"c", "b", voteArgs{Term: 1}, yes(1)},
+		"V03": {"c", "b", voteArgs{Term: 2}, yes(2)},
+		"V07": {"c", "b", appendArgs{Term: 2}, nil},
+		"V10": {"b", "c", voteArgs{Term: 2}, answer{Term: 2}},
+		"V16": {"a", "c", appendArgs{Term: 1}, yes(2)},
+		"I01": {"c", "b", appendArgs{Term: 1}, nil},
+		"I03": {"a", "c", appendArgs{Term: 1, Entries: []entry{{1, 8}}}, nil},
+		"C01": {"a", "b", appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1, LeaderCommit: 2, Entries: []entry{{1, 9}}}, yes(1)},
+	} {
+		other := call{"c", "a", voteArgs{Term: 1}, answer{Term: 1}}
+		require.ErrorContains(t, verdict(t, append(slices.Clone(start), other, c), "a", "b", "c"), "violation "+rule)
+	}
+}
+
+// TestKilledCandidate: a killed instance campaigns in the same term as its successor, with an older log.
+func TestKilledCandidate(t *testing.T) {
+	require.NoError(t, verdict(t, []call{
+		{"a", "b", voteArgs{Term: 1}, answer{1, true}},
+		{"a", "b", appendArgs{Term: 1, Entries: []entry{{1, 7}}}, answer{1, true}},
+		{"b", "c", voteArgs{Term: 2}, nil},
+		{"b", "c", voteArgs{Term: 2, LastLogIndex: 1, LastLogTerm: 1}, answer{2, true}},
+		{"b", "c", appendArgs{Term: 2, PrevLogIndex: 1, PrevLogTerm: 1}, answer{Term: 2}},
+	}, "a", "b", "c"))
+}
+
+// callsOf reduces a simulated run to its calls. One whose reply never arrives returns at the end.
+func callsOf(o simulate.Options) (calls []call) {
+	inHand := map[spec.ID]call{}
+	replies := map[spec.Message][]call{}
+	var failed []call
+	simulate.Run(&spec.Groups{}, o, func(a *spec.Action) {
+		m := a.Message
+		c := call{from: m.From, to: m.To}
+		switch m.Type {
+		case spec.RequestVoteRequest:
+			c.args = voteArgs{m.Term, m.LogIndex, m.LogTerm}
+		case spec.InstallSnapshotRequest:
+			c.args = snapshotArgs{m.Term, m.LogIndex, m.LogTerm}
+		case spec.AppendEntriesRequest:
+			args := appendArgs{Term: m.Term, PrevLogIndex: m.LogIndex, PrevLogTerm: m.LogTerm, LeaderCommit: m.Commit}
+			for _, e := range a.Entries {
+				args.Entries = append(args.Entries, entry{e.Term, e.Hash})
+			}
+			c.args = args
+		case spec.RequestVoteResponse, spec.AppendEntriesResponse, spec.InstallSnapshotResponse:
+			if a.Kind == spec.Receive {
+				calls = append(calls, replies[m]...)
+				return
+			}
+			c = inHand[a.Server]
+			c.reply = struct {
+				answer
+				MatchIndex uint64
+			}{answer{m.Term, m.Success}, m.Match}
+			replies[m] = append(replies[m], c)
+			return
+		default:
+			return
+		}
+		if a.Kind == spec.Receive {
+			inHand[a.Server] = c
+		} else if len(failed) < len(calls)/4 {
+			failed = append(failed, c)
+		}
+	})
+	return append(calls, failed...)
+}
+
+// TestHealthy: calls that are lost, repeated and late raise no violation, in whatever order they are written.
+func TestHealthy(t *testing.T) {
+	for seed := range uint64(12) {
+		o := simulate.Random(seed, 2500)
+		o.Spare, o.Changes = 0, 0
+		var voters []any
+		for id := range o.Servers {
+			voters = append(voters, id+1)
+		}
+		calls := callsOf(o)
+		for range 2 {
+			require.NotContains(t, fmt.Sprint(verdict(t, calls, voters...)), "violation", "seed %d", seed)
+			rand.New(rand.NewPCG(seed, 0)).Shuffle(len(calls), func(i, j int) { calls[i], calls[j] = calls[j], calls[i] })
+		}
+	}
+}

@@ -1,0 +1,83 @@
+package spec
+
+// Configurations that count once they are applied; see [Profile.ConfigOnApply].
+
+// joint is what a leader's own lines show of a joint configuration. It helps if no line shows the entries, as in etcd.
+type joint struct {
+	proposedIn uint64 // the last term in which it proposed a configuration; 0 if there is none
+
+	// In enteredIn it applied a joint configuration of its own, when its log ended at logEnd. It appends the entry that
+	// ends the joint configuration after that. enteredIn is 0 if this is not known.
+	enteredIn uint64
+	logEnd    Bound
+}
+
+// entersJoint notes the end of the log of a leader whose configuration changes to a joint one.
+func (m *Machine) entersJoint(s *server, next ConfigID) {
+	if !m.isJoint(next) {
+		return
+	}
+	s.joint.enteredIn = 0
+	l, one := s.logs.one()
+	ownProposal := s.leads() && s.term.is(s.joint.proposedIn)
+	if ownProposal && one && l.End != Any && m.announced() {
+		s.joint.enteredIn = s.joint.proposedIn
+		s.joint.logEnd = Bound{l.End, m.by}
+	}
+}
+
+// isJoint reports whether a configuration is known to be a joint one.
+func (m *Machine) isJoint(c ConfigID) bool { return m.Group.configs[c].Joint() }
+
+// configApplied checks that the entry of an applied configuration is committed.
+func (m *Machine) configApplied(s *server, c ConfigID) {
+	entry := m.entryOfConfig(s, c)
+	m.trail(c).known = true // if no line has shown its entry, it was there before any entry that a line shows
+	if entry.N == 0 || s.configWas == 0 {
+		return
+	}
+	b := m.breaks(configAppliedAfterCommit, s, m.mayBeCommitted(s, entry.N))
+	if b == nil {
+		m.commitsAtLeast(s, entry.N, CommitQuorum)
+		return
+	}
+	was, now := m.configText(m.Group.ConfigOf(s.configWas)), m.configText(m.Group.ConfigOf(c))
+	b.Message = sprintf("server %s went from configuration %s to %s; the entry for that is at %d or later, and its commit index is %d",
+		m.Name(s.id), was, now, entry.N, s.commit.Lo.N)
+	m.because(b, entry.By, sprintf("the entry is at %d or later", entry.N))
+	b.Allowed = sprintf("staying in %s until %d is committed", was, entry.N)
+	b.Help = "the profile has configOnApply, so a configuration counts only when its entry is committed"
+	m.finish(b, "shows configuration "+now, FieldConfig, FieldCommit)
+}
+
+// entryOfConfig returns the lowest index that the entry of the new configuration of s may have; 0 if it is not known.
+func (m *Machine) entryOfConfig(s *server, c ConfigID) (entry Bound) {
+	if first := m.trail(c).index; first != 0 && s.logs.reach(first) != Fails { // otherwise an older entry may have had the same voters
+		entry.N = first
+	}
+	if !m.isJoint(s.configWas) || m.isJoint(c) {
+		return entry
+	}
+	// It leaves a joint configuration. The voters may be those of an earlier time, so their first entry says too little.
+	if end := m.entryAfter(m.trail(s.configWas).index, c); end != nil && s.logs.reach(end.tip.Index) != Fails {
+		entry.raise(end.tip.Index, Mark{end.ref, deedOf(&Action{Server: end.by})})
+	}
+	entriesShown := len(m.changes) > 0
+	if !entriesShown && s.joint.enteredIn != 0 && s.term.is(s.joint.enteredIn) && s.leads() {
+		entry.raise(s.joint.logEnd.N+1, s.joint.logEnd.By)
+	}
+	return entry
+}
+
+// entryAfter returns the first entry with a configuration after an index, or nil if that is not known.
+func (m *Machine) entryAfter(index uint64, c ConfigID) (first *configEntry) {
+	if index == 0 || len(m.changes) == maxConfigEntries {
+		return nil
+	}
+	for i := range m.changes {
+		if e := &m.changes[i]; e.tip.Index > index && e.config == c {
+			first = e
+		}
+	}
+	return first
+}
