@@ -52,6 +52,7 @@ many elections, you get a strip of who led when, and one row for each storm; --a
 	fl.StringVarP(&f.reader.adapter, "adapter", "a", "", "the adapter that reads the traces (default: detected from the first lines)")
 	fl.StringVarP(&f.reader.mapping, "mapping", "m", "", "read the logs with this mapping file")
 	fl.StringVar(&f.reader.groupKey, "group-key", "", groupKeyUsage)
+	f.reader.addFieldFlags(fl)
 	fl.StringVar(&f.from, "from", "", "begin at this line or time")
 	fl.StringVar(&f.to, "to", "", "end at this line or time")
 	fl.BoolVar(&f.all, "all", false, "show every row: also what follows from an incident, and each election of a storm")
@@ -89,7 +90,7 @@ func (f *timelineFlags) run(in *interrupt, c *cobra.Command, args []string) erro
 	if o.To, err = report.ReadBound(f.to); err != nil {
 		return exit{2, fmt.Errorf("--to: %w", err)}
 	}
-	how := check.Options{Adapter: given, Groups: f.groups, Options: replay.Options{MaxFindings: check.MaxFindings}}
+	how := check.Options{Fields: f.reader.fields, Adapter: given, Groups: f.groups, Options: replay.Options{MaxFindings: check.MaxFindings}}
 	if how.Servers, err = serverNames(f.nodes); err != nil {
 		return err
 	}
