@@ -5,7 +5,8 @@ const checkHelp = `Check reads logs, replays what the servers did, and reports e
 specification does not allow, with the earlier lines that prove it.
 
 What you can pass:
-  files and folders   gzip and zstd are recognised; pieces of a rotated log are joined
+  files and folders   also compressed, in archives, or exported from a log collector; pieces
+                      of a rotated log are joined; see docs/inputs.md
   -                   standard input, also a log that is still being written
   kafka://HOST/TOPIC  a Kafka topic whose records are lines of a log; see docs/kafka-topics.md
   kafka://HOST        the transactions and consumer groups of a running cluster; see docs/kafka.md
@@ -19,14 +20,16 @@ whatever the clocks say. The combined output of docker compose logs, kubectl log
 server whose log does not. With --separate each file is a trace of its own, as in CI.
 See docs/ordering.md.
 
-Live logs: --follow keeps reading as files grow and are rotated. With --state DIR, it
-resumes where it stopped after a restart. See docs/metrics.md.
+Live logs: --follow keeps reading as files grow and are rotated. The logs of one cluster
+are one trace here too. With --state DIR, it resumes where it stopped after a restart.
+See docs/metrics.md.
 
-Findings go to standard output as soon as they are found. The summary of each trace
-goes to standard error. docs/report.md explains both.
+Findings go to standard output; those of a live log while it runs. The summary of each
+trace goes to standard error. docs/report.md explains both.
 
 Exit status:
-  0    conforms; or data was lost, but the system's settings allow that (--fail-on loss: 1)
+  0    conforms; or loss: data was lost as the system's settings allow, or a cluster was
+       forced (--fail-on loss: 1)
   1    violation; or alarm: the system itself says that its log or its consensus is broken
   2    wrong command line
   3    the input cannot be read or is damaged
