@@ -63,6 +63,12 @@ func (t *trial) kill(a *spec.Action) {
 	t.killed = appendLatest(t.killed, &killed{server: a.Server, restart: a.Ref, state: state, first: state.CurrentTerm}, maxKilled)
 }
 
+// forgetKilled stops excusing a server whose restart is a violation. It has lost what it knew, so it may well take the
+// steps of its old instance again itself.
+func (t *trial) forgetKilled(server spec.ID) {
+	t.killed = slices.DeleteFunc(t.killed, func(k *killed) bool { return k.server == server })
+}
+
 // appendLatest appends to a list, and drops its oldest item if it has the most.
 func appendLatest[T any](list []T, item T, most int) []T {
 	if len(list) == most {
