@@ -30,7 +30,7 @@ var (
 
 // usualClusters are healthy and faulty, and are read by each kind of adapter.
 var usualClusters = []string{
-	"testdata/forms/*", "../samples/kraft/4.4-wiped-disk/nodes", "../samples/nuraft/double-vote/trace", "../samples/mongodb/healthy/trace",
+	"testdata/forms/*", "../samples/kraft/4.4-wiped-disk/nodes", "../samples/nuraft/double-vote/trace", "../samples/mongodb/8.3-members/trace",
 }
 
 // TestForms: the logs of a cluster get the same verdict in each form, and in pairs of forms. A form that destroys
