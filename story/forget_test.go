@@ -28,7 +28,12 @@ func TestEndlessWatch(t *testing.T) {
 	require.Len(t, whole.Story.Reigns, terms)
 	require.NotContains(t, sentences(whole), "long watch")
 
-	live := check.Reader(strings.NewReader(log.String()), "pipe", check.Options{Options: replay.Options{Live: true}})
+	// check.Reader would see that the input ends, and check it as a file.
+	pipe, err := check.OpenReader(strings.NewReader(log.String()), "pipe", "", nil)
+	require.NoError(t, err)
+	driver := check.NewDriver(pipe, check.Options{Options: replay.Options{Live: true}})
+	require.NoError(t, driver.Run())
+	live := driver.Report
 	require.Less(t, len(live.Story.Reigns), terms/3)
 	require.Less(t, len(live.Story.Moments), terms/3)
 	require.Less(t, len(live.Story.Lanes[1].Turns), terms/2)

@@ -34,6 +34,8 @@ type server struct {
 	complaints    events // what it says of others
 	errors        events // errors of connections to its host
 	members       events // when it was removed and added
+	starts        events // when its process or its Raft started
+	forcings      events // when it was forced to make a cluster of its own
 	offices       []*office
 
 	absences []*Incident
@@ -74,6 +76,12 @@ func (all events) after(t int64) events {
 func (all events) between(from, to int64) events {
 	all = all.after(from)
 	return all[:len(all)-len(all.after(to+1))]
+}
+
+// anyBetween reports whether an event begins after one instant and before another.
+func (all events) anyBetween(from, to int64) bool {
+	next := all.after(from + 1).first()
+	return next != nil && next.Time < to
 }
 
 // first returns the first event, or nil.
@@ -151,7 +159,7 @@ func (q *inquiry) gather(w *Watch) {
 		}
 	}
 	for _, s := range q.servers {
-		for _, list := range []events{s.lost, s.reached, s.alone, s.heard, s.complaints, s.errors, s.members} {
+		for _, list := range []events{s.lost, s.reached, s.alone, s.heard, s.complaints, s.errors, s.members, s.starts, s.forcings} {
 			list.sort()
 		}
 	}
@@ -169,6 +177,10 @@ func (e *event) file() {
 	by.own = append(by.own, e)
 	other := peer != nil && peer != by
 	switch {
+	case e.starts():
+		by.starts = append(by.starts, e)
+	case e.kind == wasForced:
+		by.forcings = append(by.forcings, e)
 	case e.kind == wasAlone:
 		by.alone = append(by.alone, e)
 	case e.kind == heardOthers:

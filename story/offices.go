@@ -48,7 +48,7 @@ func (q *inquiry) findOffices(changes events) {
 func (o *office) endsWith(e *event, leader *server) bool {
 	own := e.by == leader
 	if e.note.Term > 0 {
-		restarted := slices.ContainsFunc(leader.own, func(s *event) bool { return s.starts() && s.Time > o.from.Time && s.Time < e.Time })
+		restarted := leader.starts.anyBetween(o.from.Time, e.Time)
 		return e.note.Term > o.from.note.Term || own && (leader != o.leader || restarted)
 	}
 	return leader != o.leader || own && span(e.Time-o.from.Time) > early
@@ -102,8 +102,8 @@ func (o *office) outlasted() bool {
 	if noticed := s.contact(elected - int64(early)); noticed != nil && span(noticed.Time-elected) < overlooked {
 		return false
 	}
-	restarted := slices.ContainsFunc(s.own, func(e *event) bool { return e.starts() && e.Time > o.from.Time && e.Time <= elected })
-	usurped := slices.ContainsFunc(o.next.leader.own, func(e *event) bool { return e.kind == wasForced && e.Time > o.from.Time && e.Time <= elected })
+	restarted := s.starts.anyBetween(o.from.Time, elected+1)
+	usurped := o.next.leader.forcings.anyBetween(o.from.Time, elected+1)
 	if restarted || usurped {
 		return false
 	}
