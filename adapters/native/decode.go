@@ -85,6 +85,7 @@ func (d *decoder) why(text string) string {
 // action fills in the action of the line.
 func (d *decoder) action(l *line, a *spec.Action) {
 	a.Kind, a.Flags, a.Seq, a.Group = l.kind, l.flags, l.seq, d.group.Index
+	a.KeptDisk = l.keptDisk
 	a.Server, a.Peer = d.server("server", l.server), d.server("peer", l.peer)
 	d.state("before", &l.before, &a.Before)
 	d.state("after", &l.after, &a.After)

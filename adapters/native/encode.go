@@ -11,6 +11,9 @@ import (
 
 // Encoder writes actions in the native format. Each call writes exactly one line, so line numbers match the input.
 type Encoder struct {
+	// Decoded makes the headers say which groups were read from another format, so that they are checked as they were there.
+	Decoded bool
+
 	w       io.Writer
 	groups  *spec.Groups
 	lines   int
@@ -81,6 +84,9 @@ func (e *Encoder) Encode(a *spec.Action) error {
 	}
 	e.numberIf("read", a.ReadID)
 	e.flags(a.Flags)
+	if a.KeptDisk {
+		e.truth("keptDisk", true)
+	}
 	return e.flush()
 }
 
@@ -102,6 +108,9 @@ func (e *Encoder) header(g *spec.Group) {
 		}
 	}
 	e.end(']')
+	if e.Decoded && !g.Recorded {
+		e.truth("decoded", true)
+	}
 	if e.complete = e.complete || now.complete; e.complete {
 		e.truth("complete", now.complete)
 	}

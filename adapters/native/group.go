@@ -32,6 +32,7 @@ type header struct {
 	voters  string // as JSON; empty if there are none
 
 	complete bool // no line of the group is missing
+	decoded  bool // the lines were converted from another format, and not written by a recorder
 
 	listed       bool // shows is the header's own list, and not the default
 	everyMessage bool // every message has a line at both ends
@@ -94,6 +95,9 @@ func (d *decoder) declare(m *members, name string, named bool) {
 	}
 	if v, ok := m.get(keyEveryMessage); ok {
 		h.everyMessage = d.truth("everyMessage", v)
+	}
+	if v, ok := m.get(keyDecoded); ok {
+		h.decoded = d.truth("decoded", v)
 	}
 	if v, ok := m.get(keyComplete); ok {
 		h.complete = d.truth("complete", v)
@@ -173,7 +177,7 @@ func (d *decoder) choose(name string) {
 
 func newGroup(groups *spec.Groups, name string, h *header) *group {
 	g := &group{Group: groups.Get(name, h.profile, h.promised()), texts: make(map[string]spec.ConfigID)}
-	g.Recorded = true
+	g.Recorded = !h.decoded
 	g.VoterLists = max(g.VoterLists, h.voterLists)
 	g.promisesGrow = h.everyMessage && !h.listed
 	g.Complete = g.Complete || h.complete

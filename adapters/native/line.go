@@ -38,6 +38,8 @@ const (
 	keyUnrecognised
 	keyRead
 	keyEveryMessage
+	keyKeptDisk
+	keyDecoded
 	numKeys
 )
 
@@ -45,7 +47,7 @@ const (
 var lineKeys = [numKeys]string{
 	"action", "server", "peer", "before", "after", "message", "index", "term", "entry", "entries", "stateHash",
 	"flags", "group", "seq", "time", "src", "tracecheck", "profile", "shows", "voters", "complete", "skip", "damaged", "unrecognised",
-	"read", "everyMessage",
+	"read", "everyMessage", "keptDisk", "decoded",
 }
 
 // Why a line is not an action.
@@ -79,6 +81,7 @@ type line struct {
 
 	kind              spec.Kind
 	flags             spec.ActionFlags
+	keptDisk          bool
 	hasIndex, hasTerm bool
 	seq, index, term  uint64
 	server, peer      string
@@ -110,6 +113,8 @@ func readLine(rec *jsonline.Recorder, object gjson.Result, l *line) {
 		l.header = new(*m) // a copy, so that m stays on the stack
 	case m.hasAny(keyProfile, keyShows, keyVoters, keyComplete):
 		r.fail("profile, shows, voters or complete", `in a header, a line with "tracecheck":1`)
+	case m.hasAny(keyDecoded):
+		r.fail("decoded", `in a header, a line with "tracecheck":1`)
 	case m.hasAny(keyEveryMessage):
 		r.fail("everyMessage", `in a header, a line with "tracecheck":1`)
 	}
@@ -232,6 +237,8 @@ func (r *reader) action(m *members, l *line) {
 			r.token(key, v, &l.stateHash)
 		case keyRead:
 			r.token(key, v, &l.read)
+		case keyKeptDisk:
+			l.keptDisk = r.truth(key, v)
 		case keyFlags:
 			r.list(key, v, func(v gjson.Result) { l.flags |= r.flag(v) })
 		}

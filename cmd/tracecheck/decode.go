@@ -48,6 +48,7 @@ That format has no KRaft steps, so they are printed as text in "skip" lines.`,
 // encoder writes one line for each line of a trace.
 func encoder(t *check.Trace, out *bufio.Writer) decoder {
 	e := native.NewEncoder(out, t.Groups)
+	e.Decoded = true
 	return func(_ *ingest.Record, a *spec.Action, o adapters.Outcome) error {
 		switch step, isKRaft := a.Own.(*kraft.Action); {
 		case o.Verdict == adapters.Checked && isKRaft:

@@ -56,19 +56,44 @@ func TestDecodedSamples(t *testing.T) {
 		if want, _ := os.ReadFile(filepath.Join(filepath.Dir(trace), "want.txt")); strings.Contains(string(want), "\nalarm: ") {
 			continue // what the implementation says of itself is not decoded
 		}
-		t.Run(strings.TrimPrefix(filepath.Dir(trace), "../../samples/"), func(t *testing.T) { sameDecoded(t, trace) })
+		t.Run(strings.TrimPrefix(filepath.Dir(trace), "../../samples/"), func(t *testing.T) {
+			logs, _ := filepath.Glob(filepath.Join(trace, "*")) // decode takes the logs of a folder one by one
+			if len(logs) == 0 {
+				sameDecoded(t, trace)
+			}
+			for _, log := range logs {
+				want, got := checkDecoded(t, log)
+				// Reports call a server by the label that its log gives it, and decode by its id.
+				require.Equal(t, rulesAndLines(want), rulesAndLines(got), log)
+			}
+		})
 	}
 }
 
 func sameDecoded(t *testing.T, trace string) {
+	want, got := checkDecoded(t, trace)
+	require.Equal(t, headlines(want), headlines(got), trace)
+}
+
+// checkDecoded returns the findings of a trace and those of what decode makes of it. Their exit status must be the same.
+func checkDecoded(t *testing.T, trace string) (want, got string) {
 	decoded, _, code := tracecheck(t, "decode", trace)
 	require.Zero(t, code)
 	path := filepath.Join(t.TempDir(), "trace.ndjson")
 	require.NoError(t, os.WriteFile(path, []byte(decoded), 0o644))
 	want, _, wantCode := tracecheck(t, "check", "-q", trace)
 	got, _, gotCode := tracecheck(t, "check", "-q", "-a", "native", path)
-	require.Equal(t, wantCode, gotCode)
-	require.Equal(t, headlines(want), headlines(got))
+	require.Equal(t, wantCode, gotCode, trace)
+	return want, got
+}
+
+// rulesAndLines is [headlines] without the messages.
+func rulesAndLines(text string) []string {
+	lines := headlines(text)
+	for i, l := range lines {
+		lines[i], _, _ = strings.Cut(l, ": ")
+	}
+	return lines
 }
 
 // headlines are the first lines and the line numbers of the violations. What is wrong
@@ -217,7 +242,7 @@ func TestSharedLogs(t *testing.T) {
 		require.NoError(t, err)
 		require.NotEmpty(t, logs, pattern)
 		for _, log := range logs {
-			out, summary, code := tracecheck(t, "check", log)
+			out, summary, code := tracecheck(t, "check", "-v", log)
 			require.Contains(t, want, code, "%s: %s%s", log, out, summary)
 			require.Contains(t, summary, "+ 0 unrecognised + 0 damaged")
 		}
