@@ -1,6 +1,7 @@
 package story_test
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand"
 	"os"
@@ -41,6 +42,9 @@ var healthy = []string{
 	"../../shared/traces/etcd-raft/small-5n-partition.ndjson",
 	"../../shared/traces/etcd-raft/small-3n-transfer.ndjson",
 }
+
+// ownLogs names the files that are the log of one server after it, so that a part which never names it can be compared.
+var ownLogs = map[string]string{"../samples/hashicorp/restarts-and-snapshots/trace.log": "n2.log"}
 
 // TestSubsets: whatever lines or files of a healthy run are missing, no sentence about the
 // rest is one that the whole run contradicts.
@@ -95,7 +99,7 @@ func read(t *testing.T, path string) file {
 	src, err := ingest.Open(path, 0)
 	require.NoError(t, err)
 	defer src.Close()
-	f := file{name: strings.TrimSuffix(filepath.Base(path), ".gz")}
+	f := file{name: cmp.Or(ownLogs[path], strings.TrimSuffix(filepath.Base(path), ".gz"))}
 	var rec ingest.Record
 	for src.Next(&rec) {
 		f.lines = append(f.lines, string(rec.Data))
@@ -199,6 +203,9 @@ func contradicts(t *testing.T, whole, part *story.Story, sentence string) string
 	}
 	for _, c := range claims {
 		if m := regexp.MustCompile(c.pattern).FindStringSubmatch(sentence); m != nil {
+			for k := range m[1:] {
+				m[k+1] = inWhole(whole, part, m[k+1])
+			}
 			return c.against(whole, part, m)
 		}
 	}
@@ -227,7 +234,7 @@ func sentenceOf(s *story.Story, m *story.Moment) string {
 // frequent, and about as many servers.
 func troubled(whole, part *story.Story, m *story.Moment) string {
 	if m.Complaint.Kind == spec.DropsLeader {
-		leader := name(part, append(m.With, m.Server)[0])
+		leader := wholeName(whole, part, append(m.With, m.Server)[0])
 		if !slices.ContainsFunc(whole.Reigns, func(r *story.Reign) bool { return name(whole, r.Leader) == leader }) {
 			return leader + " never led"
 		}
@@ -251,10 +258,34 @@ func troubled(whole, part *story.Story, m *story.Moment) string {
 
 // same compares servers. One that no line names is called by its file, such as n4.text.log.
 func same(whole *story.Story, a spec.ID, part *story.Story, b spec.ID) bool {
-	return name(whole, a) == name(part, b) || b == part.Unnamed && strings.HasPrefix(name(part, b), name(whole, a)+".")
+	return name(whole, a) == wholeName(whole, part, b) || b == part.Unnamed && strings.HasPrefix(name(part, b), name(whole, a)+".")
 }
 
 func name(s *story.Story, id spec.ID) string { return s.Group.Label(id) }
+
+// inWhole returns what the whole run calls a server of a part. The part may lack the line that gives a server its
+// name, and then has only its id, its address or its file. Any other text is returned as it is.
+func inWhole(whole, part *story.Story, text string) string {
+	for k := range part.Group.Servers() {
+		id := spec.ID(k + 1)
+		if name(part, id) != text {
+			continue
+		}
+		known := text
+		if id == part.Unnamed {
+			known, _, _ = strings.Cut(text, ".")
+		}
+		if found := whole.Group.Find(known); found != spec.Nil {
+			return name(whole, found)
+		}
+	}
+	return text
+}
+
+// wholeName is [inWhole] for an id of the part.
+func wholeName(whole, part *story.Story, id spec.ID) string {
+	return inWhole(whole, part, name(part, id))
+}
 
 // campaigned: every candidate of the part is one of the whole run.
 func campaigned(whole, part *story.Story) string {
@@ -264,7 +295,7 @@ func campaigned(whole, part *story.Story) string {
 		}
 		found := false
 		for _, o := range whole.Moments {
-			found = found || o.Kind == story.Election && o.Term == m.Term && (name(whole, o.Server) == name(part, m.Server) || strings.Contains(name(part, m.Server), ".log"))
+			found = found || o.Kind == story.Election && o.Term == m.Term && (name(whole, o.Server) == wholeName(whole, part, m.Server) || strings.Contains(name(part, m.Server), ".log"))
 		}
 		if !found {
 			return fmt.Sprintf("%s never campaigned in term %d", name(part, m.Server), m.Term)
@@ -348,7 +379,7 @@ func changes(whole, part *story.Story, m []string) string {
 // leadersKnown says which leader of the part is none in the whole run.
 func leadersKnown(whole, part *story.Story) string {
 	for _, r := range part.Reigns {
-		name := part.Group.Label(r.Leader)
+		name := wholeName(whole, part, r.Leader)
 		found := false
 		for _, o := range whole.Reigns {
 			found = found || o.Term == r.Term && (whole.Group.Label(o.Leader) == name || strings.Contains(name, ".log"))
