@@ -2,30 +2,6 @@ package spec
 
 // Configurations that count once they are applied; see [Profile.ConfigOnApply].
 
-// joint is what a leader's own lines show of a joint configuration. It helps if no line shows the entries, as in etcd.
-type joint struct {
-	proposedIn uint64 // the last term in which it proposed a configuration; 0 if there is none
-
-	// In enteredIn it applied a joint configuration of its own, when its log ended at logEnd. It appends the entry that
-	// ends the joint configuration after that. enteredIn is 0 if this is not known.
-	enteredIn uint64
-	logEnd    Bound
-}
-
-// entersJoint notes the end of the log of a leader whose configuration changes to a joint one.
-func (m *Machine) entersJoint(s *server, next ConfigID) {
-	if !m.isJoint(next) {
-		return
-	}
-	s.joint.enteredIn = 0
-	l, one := s.logs.one()
-	ownProposal := s.leads() && s.term.is(s.joint.proposedIn)
-	if ownProposal && one && l.End != Any && m.announced() {
-		s.joint.enteredIn = s.joint.proposedIn
-		s.joint.logEnd = Bound{l.End, m.by}
-	}
-}
-
 // isJoint reports whether a configuration is known to be a joint one.
 func (m *Machine) isJoint(c ConfigID) bool { return m.Group.configs[c].Joint() }
 
@@ -59,12 +35,10 @@ func (m *Machine) entryOfConfig(s *server, c ConfigID) (entry Bound) {
 		return entry
 	}
 	// It leaves a joint configuration. The voters may be those of an earlier time, so their first entry says too little.
+	// So does the end of the log when it applied the joint one: with etcd's DisableConfChangeValidation, the entry that
+	// ends it may be in the log by then, and no line tells that entry from any other.
 	if end := m.entryAfter(m.trail(s.configWas).index, c); end != nil && s.logs.reach(end.tip.Index) != Fails {
 		entry.raise(end.tip.Index, Mark{end.ref, deedOf(&Action{Server: end.by})})
-	}
-	entriesShown := len(m.changes) > 0
-	if !entriesShown && s.joint.enteredIn != 0 && s.term.is(s.joint.enteredIn) && s.leads() {
-		entry.raise(s.joint.logEnd.N+1, s.joint.logEnd.By)
 	}
 	return entry
 }

@@ -14,7 +14,6 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 	if changed = s.configs[1] != c.Config; changed {
 		m.followsByStep(s, m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
 		m.leavesConfig(s)
-		m.entersJoint(s, c.Config)
 	}
 	s.configs[1], s.applies, s.configAt = c.Config, 0, m.ref
 	m.trail(c.Config).shown = m.ref
@@ -107,7 +106,6 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 	if m.Group.Profile.UncheckedConfigs || !s.roles.has(Leader) {
 		return
 	}
-	s.joint.proposedIn = s.knownTerm()
 	var next ConfigID
 	l, one := s.logs.one()
 	for i := range a.Entries {

@@ -51,8 +51,7 @@ type server struct {
 	chunksTo   Bound  // the highest term in which a leader has begun to send it a snapshot
 	chunksFrom uint64 // the last term in which it has begun to send one; 0 if there is none
 
-	fall  fall  // only with [Profile.CommitMayFall]
-	joint joint // only with [Profile.ConfigOnApply]
+	fall fall // only with [Profile.CommitMayFall]
 
 	stated   commitment // the last one that it has shown
 	disk     disk
