@@ -60,7 +60,9 @@ type Choice struct {
 	// type that its interfaces may hold.
 	Program, Kinds []any
 
-	path func() *report.Path // returns the specification's states for -o itf and tlc; otherwise nil
+	// With a specification; otherwise nil.
+	finish func(*report.Report)    // adds what it has learned of the trace
+	clock  func(line []byte) int64 // orders the lines of a file; see [binding.VectorClock]
 }
 
 // Named returns the adapter of that name, or nil if there is none.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/adapters/binding"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
@@ -31,10 +32,14 @@ func openStates(path string) (*ingest.Source, error) {
 		trace = trace.Get("counterexample")
 	}
 	for i, s := range trace.Get("states").Array() { // ITF
-		state(&lines, i, s)
+		state(&lines, i, s, s.Get("mbt::actionTaken").Str)
+	}
+	actions := make(map[int64]string)                  // by the number of the state that they lead to
+	for _, step := range trace.Get("action").Array() { // TLC: a state, an action and the next state
+		actions[step.Get("2.0").Int()] = step.Get("1.name").Str
 	}
 	for i, s := range trace.Get("state").Array() { // TLC: pairs of number and state
-		state(&lines, i, s.Get("1"))
+		state(&lines, i, s.Get("1"), actions[s.Get("0").Int()])
 	}
 	if lines.Len() == 0 {
 		return nil, nil
@@ -42,13 +47,13 @@ func openStates(path string) (*ingest.Source, error) {
 	return ingest.NewReader(&lines, path, 0)
 }
 
-// state writes a state as a line.
-func state(to *bytes.Buffer, i int, s gjson.Result) {
-	to.WriteByte('{')
+// state writes a state as a line, with the action that led to it. That is empty if the trace does not name it.
+func state(to *bytes.Buffer, i int, s gjson.Result, action string) {
+	to.WriteString(`{"` + binding.Whole + `":`)
 	if i == 0 {
-		to.WriteString(`"event":"#first"`)
+		to.WriteString(`"","event":"` + binding.First + `"`)
 	} else {
-		to.WriteString(`"#":0`)
+		to.Write(gjson.AppendJSONString(nil, action[strings.LastIndex(action, ":")+1:]))
 	}
 	s.ForEach(func(k, v gjson.Result) bool {
 		name := k.Str[strings.LastIndex(k.Str, ":")+1:] // Quint writes bank::balances

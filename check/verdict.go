@@ -25,6 +25,8 @@ func decide(r *report.Report, readErr error) {
 		// Damage prevents a pass, but never hides a violation or an alarm.
 	case r.Lines.Damaged > 0 || readErr != nil:
 		s.Verdict = replay.DamagedInput
+	case r.FewSteps():
+		s.Verdict = replay.Inconclusive
 	case s.Verdict == replay.Conforms && r.Forced():
 		s.Verdict = replay.Loss
 	}

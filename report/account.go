@@ -68,6 +68,7 @@ func (w *writer) fullAccount(r *Report) {
 	if s.Groups > 0 && r.Against == "" {
 		w.printf("  run     term %d, %s, %s, commit %d\n", s.MaxTerm, plural(s.Elections, "election"), plural(s.Restarts, "restart"), s.MaxCommit)
 	}
+	w.actions(r.Use)
 	w.rules(s)
 	w.advice(r)
 	w.coverage(s)

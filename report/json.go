@@ -18,6 +18,7 @@ type document struct {
 	Version string          `json:"version"`
 	Verdict replay.Verdict  `json:"verdict"`
 	Traces  []traceDocument `json:"traces"`
+	Use     *Use            `json:"specification,omitempty"` // by all traces together
 }
 
 type traceDocument struct {
@@ -34,6 +35,7 @@ type traceDocument struct {
 	Findings []findingDocument  `json:"findings"`
 	Coverage []coverageDocument `json:"coverage"`
 	Notes    []replay.Note      `json:"notes,omitempty"`
+	Use      *Use               `json:"specification,omitempty"`
 	Story    *storyDocument     `json:"story,omitempty"`
 }
 
@@ -155,7 +157,7 @@ type coverageDocument struct {
 
 // JSON writes one document about all traces.
 func JSON(out io.Writer, rs []*Report) error {
-	doc := document{Schema: Schema, Tool: "tracecheck", Verdict: replay.Conforms, Traces: []traceDocument{}}
+	doc := document{Schema: Schema, Tool: "tracecheck", Verdict: replay.Conforms, Traces: []traceDocument{}, Use: useOfAll(rs)}
 	for _, r := range rs {
 		doc.Version = r.Version
 		doc.Traces = append(doc.Traces, r.document())
@@ -192,7 +194,7 @@ func (r *Report) document() traceDocument {
 		Lines:   linesDocument{r.Lines.Read, r.Lines.Checked, r.Lines.Ignored, r.Lines.Unrecognised, r.Lines.Damaged},
 		Summary: summaryDocument{s.Groups, s.Servers, s.Elections, s.Restarts, s.MaxTerm, s.MaxCommit, s.Violations, s.Open, s.Quality, s.Alarms},
 		Data:    r.data(), Findings: []findingDocument{}, Coverage: []coverageDocument{}, Story: r.storyDocument(),
-		Notes: s.Notes,
+		Notes: s.Notes, Use: r.Use,
 	}
 	for i := range r.Findings {
 		d.Findings = append(d.Findings, r.finding(r.Findings[i]))

@@ -48,7 +48,7 @@ func TLC(out io.Writer, r *Report) error {
 	for i := 1; i < len(states); i++ {
 		actions = append(actions, []any{states[i-1], object{"name": "Next"}, states[i]})
 	}
-	return write(out, object{"state": states, "action": actions})
+	return write(out, object{"counterexample": object{"state": states, "action": actions}, "vars": r.Path.Names})
 }
 
 func write(out io.Writer, v any) error {

@@ -62,7 +62,11 @@ func overall(rs []*Report) string {
 			parts = append(parts, thousands(n)+" "+kind.more)
 		}
 	}
-	return plural(uint64(len(rs)), "trace") + ": " + strings.Join(parts, ", ")
+	text := plural(uint64(len(rs)), "trace") + ": " + strings.Join(parts, ", ")
+	if all := useOfAll(rs); all != nil && len(all.Untaken) > 0 {
+		text += "; none takes " + strings.Join(all.Untaken, ", ")
+	}
+	return text
 }
 
 // verdict returns the verdict as text reports show it. It adds "empty", and "flawed" for a conforming trace that fails

@@ -18,6 +18,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w := &writer{w: out}
 	s := r.Summary
 	w.printf("%s: %s: %s\n", r.verdict(), r.shortName(o), headline(r))
+	w.skipped(r.Use)
 	if r.Short(o) {
 		if a := s.Account; a != nil && (a.Changes+a.Compared > 0 || a.Clients != nil) {
 			w.data(s) // "was anything lost?" deserves an answer even then
@@ -168,6 +169,8 @@ func specHeadline(r *Report) string {
 			text = fmt.Sprintf("the built-in machine accepts this trace, and %s does not describe %d of %d steps of it", r.Against, r.Acquitted, s.Actions)
 		} else if s.Actions == 0 {
 			text = "no line is a step of " + r.Against
+		} else if r.FewSteps() {
+			text = fmt.Sprintf("only %d of %d steps could be checked against %s", r.Lines.Checked, r.Lines.Checked+r.Lines.Unrecognised, r.Against)
 		}
 	}
 	if names := s.Doubt.Unfinished; len(names) > 0 {

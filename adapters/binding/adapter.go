@@ -63,6 +63,7 @@ type decoder struct {
 	memory   Memory
 	server   spec.ID
 	foreign  string // see [own.Step]
+	clock    int64  // of the last step
 }
 
 // Member implements [adapters.Member]. The log is from one of several processes, so lines of the
@@ -88,7 +89,8 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if d.server == spec.Nil {
 		d.server = d.group.Server([]byte("the system"))
 	}
-	if d.memory.Late && d.memory.Clock == 0 {
+	unordered := d.memory.vector && !d.memory.Late && d.memory.Clock < d.clock // only a file is sorted first
+	if d.clock = d.memory.Clock; d.memory.Late && d.memory.Clock == 0 || unordered {
 		a.Flags |= spec.Unplaced
 	}
 	a.Group, a.Server, a.Own = d.group.Index, d.server, e

@@ -33,4 +33,6 @@ type Memory struct {
 
 	// Clock is the logical clock of the line that was read last; 0 if it has none.
 	Clock int64
+
+	vector bool // Clock is the sum of a vector clock
 }

@@ -17,6 +17,7 @@ type file struct {
 	Network   string          `yaml:"network"` // the variable with messages that may be lost, repeated and reordered
 	Decoded   bool            `yaml:"decoded"` // the lines are those that tracecheck decode writes
 	Constants map[string]text `yaml:"constants"`
+	Silent    []string        `yaml:"silent"` // actions that write no line
 
 	Lines []line `yaml:"lines"` // of a text log
 

@@ -7,6 +7,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/spec/tla"
+	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
@@ -43,7 +45,7 @@ func (t texts) json(r gjson.Result) value.Value {
 		var keys, items []value.Value
 		r.ForEach(func(k, v gjson.Result) bool {
 			if r.IsObject() {
-				keys = append(keys, t.value(k.Str))
+				keys = append(keys, t.key(k.Str))
 			}
 			items = append(items, t.json(v))
 			return true
@@ -54,6 +56,20 @@ func (t texts) json(r gjson.Result) value.Value {
 		return value.Function(keys, items)
 	}
 	return value.Unknown
+}
+
+// key returns the key of an object. JSON has only strings there, so TLC writes a record, a tuple, a set or a function
+// in TLA+.
+func (t texts) key(s string) value.Value {
+	if s == "" || !strings.Contains("[<{(", s[:1]) {
+		return t.value(s)
+	}
+	if e, err := syntax.Expression("", s); err == nil {
+		if v, err := tla.Evaluate(e); err == nil && !v.Partly() {
+			return v
+		}
+	}
+	return t.value(s)
 }
 
 // typed returns a value that is written as in the Informal Trace Format: {"#set": [1, 2]}.

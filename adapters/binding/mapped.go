@@ -19,6 +19,9 @@ import (
 type Mapped struct {
 	Spec, Config, Next, Network string // as the file names them
 
+	// Silent are the actions that write no line.
+	Silent []string
+
 	// Decoded: the lines are those that `tracecheck decode` writes, whatever the log is.
 	Decoded bool
 
@@ -69,7 +72,7 @@ func Parse(name string, src []byte) (*Mapped, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Mapped{Spec: f.Spec, Config: f.Config, Next: f.Next, Network: f.Network, Decoded: f.Decoded, name: name, file: f, texts: make(texts)}
+	m := &Mapped{Spec: f.Spec, Config: f.Config, Next: f.Next, Network: f.Network, Silent: f.Silent, Decoded: f.Decoded, name: name, file: f, texts: make(texts)}
 	for _, l := range f.Lines {
 		p, err := regexp.Compile(l.Pattern.Value)
 		if err != nil {
@@ -77,10 +80,16 @@ func Parse(name string, src []byte) (*Mapped, error) {
 		}
 		m.patterns = append(m.patterns, p)
 	}
-	if (len(f.Lines) == 0) == (f.Event.Value == "") {
+	if (len(f.Lines) == 0) == (f.Event.Value == "") && !m.OwnNames() {
 		return nil, fmt.Errorf("%s:1:1: the file needs either lines (for a text log) or event and steps (for a JSON log)", name)
 	}
 	return m, nil
+}
+
+// OwnNames reports whether the file only names silent actions, for a log that uses the specification's names.
+func (m *Mapped) OwnNames() bool {
+	f := m.file
+	return len(f.Silent) > 0 && len(f.Lines)+len(f.Steps)+len(f.Constants)+len(f.Shows) == 0 && f.Event.Value == ""
 }
 
 // Bind implements [Binding].

@@ -21,6 +21,7 @@ type named struct {
 	known   map[string]meant // by event
 	actions []tla.Action
 	key     func(int, value.Value) // see watch
+	whole   bool                   // the current line has the key [Whole]
 
 	typos    map[string]string // by key: the one that was probably meant, or ""
 	mistakes adapters.Mistakes
@@ -65,11 +66,16 @@ func (o *named) read(line []byte, e *tla.Event, m *Memory) adapters.Outcome {
 		said = false
 		return false
 	})
-	m.Clock = 0
+	m.Clock, o.whole = 0, false
 	r.ForEach(func(k, v gjson.Result) bool {
 		switch k.Str {
 		case "event":
 			e.Action = v.Str
+		case Whole:
+			o.whole = true
+			if v.Str != "" && o.action(v.Str).why == "" {
+				e.Action = v.Str
+			}
 		case "event_args":
 			v.ForEach(func(_, a gjson.Result) bool {
 				arg := tla.Argument{Loose: true}
@@ -84,7 +90,7 @@ func (o *named) read(line []byte, e *tla.Event, m *Memory) adapters.Outcome {
 				said = true
 				e.After = append(e.After, o.claim(i, v))
 			} else if k.Str == "clock" {
-				m.Clock = v.Int()
+				m.setClock(o.texts.json(v))
 			} else {
 				o.unknownKey(r, k.Str, v)
 			}
@@ -107,6 +113,10 @@ func (o *named) read(line []byte, e *tla.Event, m *Memory) adapters.Outcome {
 
 // First is the event of a line that shows the state in which the system begins.
 const First = "#first"
+
+// Whole is the first key of a line that is a state of a model checker's trace, and so leaves nothing out. Its value is
+// the model checker's name for the action, which counts if the specification has it too.
+const Whole = "#state"
 
 // These begin the reasons for not checking a line that may have changed the state.
 const (
@@ -145,6 +155,9 @@ type meant struct {
 func (o *named) claim(variable int, v gjson.Result) tla.Claim {
 	if o.key != nil {
 		o.keys(variable, v)
+	}
+	if o.whole {
+		return o.checker.ShowsWhole(variable, o.texts.json(v))
 	}
 	if !isUpdates(v) {
 		return o.checker.Shows(variable, o.texts.json(v))

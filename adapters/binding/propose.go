@@ -121,7 +121,14 @@ func proposeJSON(b *bytes.Buffer, event string, actions []tla.Action, lines [][]
 // prefix is what stands before the text of a line: a time, a number, a level.
 var prefix = regexp.MustCompile(`^(?:[\d:.,TZ+\-/\[\]]+\s+|(?:DEBUG|INFO|WARN|ERROR)\s+)+`)
 
-// shape is a kind of line: its words, "" where they differ from line to line.
+// tokens are words, and all that stands between two words.
+var tokens = regexp.MustCompile(`\w+|\W+`)
+
+func isWord(token string) bool { return token == "" || wordStart.MatchString(token) }
+
+var wordStart = regexp.MustCompile(`^\w`)
+
+// shape is a kind of line: its tokens, "" where a word differs from line to line.
 type shape struct {
 	words []string
 	first string
@@ -142,13 +149,13 @@ func shapes(actions []tla.Action, lines [][]byte) (list []*shape) {
 	varying := make(map[string]bool) // words that stand where lines of one kind differ
 next:
 	for _, l := range lines {
-		words := strings.Fields(prefix.ReplaceAllString(string(l), ""))
+		words := tokens.FindAllString(strings.TrimSpace(prefix.ReplaceAllString(string(l), "")), -1)
 		if len(words) == 0 || len(list) == 60 {
 			continue
 		}
 		verb := slices.IndexFunc(words, func(w string) bool { _, ok := like(w, actions); return ok })
 		if verb < 0 {
-			verb = min(1, len(words)-1)
+			verb = min(2, len(words)-1) // the second word
 		}
 		for _, s := range list {
 			if s.takes(words, verb, varying) {
@@ -159,7 +166,7 @@ next:
 	}
 	for _, s := range list { // a line that occurs only once has a name in it, too
 		for i, w := range s.words {
-			if varying[w] && i != s.verb {
+			if (varying[w] || strings.Trim(w, "0123456789") == "") && i != s.verb {
 				s.words[i] = ""
 			}
 		}
@@ -171,13 +178,20 @@ func (s *shape) takes(words []string, verb int, varying map[string]bool) bool {
 	if len(words) != len(s.words) || verb != s.verb || words[verb] != s.words[verb] {
 		return false
 	}
-	same := 0
+	same, all := 0, 0
 	for i, w := range words {
+		if !isWord(w) || !isWord(s.words[i]) {
+			if w != s.words[i] {
+				return false
+			}
+			continue
+		}
+		all++
 		if s.words[i] == "" || s.words[i] == w || strings.ContainsAny(w, "0123456789") {
 			same++
 		}
 	}
-	if 2*same < len(words) {
+	if 2*same < all {
 		return false
 	}
 	for i, w := range words {
@@ -213,7 +227,7 @@ func (s *shape) pattern(a tla.Action) string {
 			names = names[1:]
 		}
 	}
-	return strings.Join(words, " ")
+	return strings.Join(words, "")
 }
 
 func (s *shape) step(a tla.Action, ok bool) string {

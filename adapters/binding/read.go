@@ -17,7 +17,7 @@ func (m *Mapped) Read(data []byte, e *tla.Event, memory *Memory) adapters.Outcom
 		return out
 	}
 	if m.keys.clock != nil {
-		memory.Clock, _ = m.keys.clock.Value().AsInt()
+		memory.setClock(m.keys.clock.Value())
 	}
 	if m.begins(name, memory) {
 		e.NoStep, e.Begin = true, m.set

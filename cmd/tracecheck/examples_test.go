@@ -32,6 +32,7 @@ const (
 // A row applies if the page's name or the command contains when. The first match wins.
 var standIns = []struct{ when, names, sample string }{
 	{"LockServer", "LockServer.tla", "spec/lock-server/LockServer.tla"},
+	{"LockServer", "TraceLockServer.tla", "spec/lock-server/TraceLockServer.tla"},
 	{"LockServer", "trace.ndjson", "spec/lock-server/trace.ndjson"},
 	{"LockServer", "server.log", "spec/lock-server-text/trace.log"},
 	{"LockServer", "lock.yaml", "spec/lock-server-text/lock.yaml"},

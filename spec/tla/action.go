@@ -63,6 +63,9 @@ func (c *compiler) action(e *syntax.Expr, env *scope, seek bool, then step) step
 		if x := c.assigned(e, env); x >= 0 {
 			return c.assign(e, x, env, then)
 		}
+		if e.Name == `\cdot` && len(e.Args) == 2 {
+			return c.composed(e, env, seek, then)
+		}
 		if e.Name == "=>" && len(e.Args) == 2 {
 			otherwise := &syntax.Expr{Kind: syntax.Literal, Value: value.True}
 			return c.branches(&syntax.Expr{Args: []*syntax.Expr{e.Args[0], e.Args[1], otherwise}}, env, seek, then)
@@ -125,8 +128,15 @@ func (c *compiler) both(e *syntax.Expr, env *scope, seek bool, then step) step {
 
 // either tries every disjunct.
 func (c *compiler) either(e *syntax.Expr, env *scope, seek bool, then step) step {
+	disjuncts := e.Args
+	if c.advancing != nil && c.finds(c.advancing, e, env) {
+		disjuncts = slices.DeleteFunc(slices.Clone(disjuncts), func(a *syntax.Expr) bool { return !c.finds(c.advancing, a, env) })
+	}
+	if c.nextIsKnown {
+		return c.likelyFirst(disjuncts, env, then)
+	}
 	var ways []step
-	for _, a := range e.Args {
+	for _, a := range disjuncts {
 		ways = append(ways, c.action(a, env, seek, then))
 	}
 	return anyOf(ways)

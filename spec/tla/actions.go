@@ -32,6 +32,19 @@ func Actions(m *syntax.Module, next string) []Action {
 func (c *Checker) Actions() []Action { return c.compiler.actionsOf(c.options.Next) }
 
 func (c *compiler) actionsOf(next string) (list []Action) {
+	c.eachAction(next, func(name string, m meaning) {
+		if !slices.ContainsFunc(list, func(a Action) bool { return a.Name == name }) {
+			list = append(list, Action{name, m.params})
+		}
+	})
+	if len(list) == 0 {
+		list = append(list, Action{Name: next})
+	}
+	return list
+}
+
+// eachAction calls do for every call of an action that a formula consists of.
+func (c *compiler) eachAction(next string, do func(name string, m meaning)) {
 	s := newSearch(func(e *syntax.Expr, m meaning) value.Truth {
 		if e.Name == "ENABLED" {
 			return value.No
@@ -44,16 +57,10 @@ func (c *compiler) actionsOf(next string) (list []Action) {
 		if !leaf {
 			return value.Maybe
 		}
-		if !slices.ContainsFunc(list, func(a Action) bool { return a.Name == e.Name }) {
-			list = append(list, Action{e.Name, m.params})
-		}
+		do(e.Name, m)
 		return value.No
 	})
 	_ = c.try(func() { c.finds(s, named(next), nil) }) // Prepare reports what is wrong
-	if len(list) == 0 {
-		list = append(list, Action{Name: next})
-	}
-	return list
 }
 
 // dispatches reports whether an action only chooses among others. Up(l) == Move(l, 1) does not: it

@@ -50,6 +50,10 @@ func (c *compiler) builtin(e *syntax.Expr, env *scope, primed bool) (eval, bool)
 		if one := e.Args[1]; one.Kind == syntax.Set && len(one.Args) == 1 {
 			return added(c.expr(e.Args[0], env, primed), c.expr(one.Args[0], env, primed)), true
 		}
+	case "SetToSeq":
+		if !c.exact {
+			return anyOrder(c.expr(e.Args[0], env, primed)), true
+		}
 	case "UNION":
 		return flatten(c.expr(e.Args[0], env, primed)), true
 	}

@@ -18,6 +18,8 @@ type Options struct {
 	Instead    map[string]string      // operators that stand for constants or other operators
 	Network    string                 // the variable with the messages that are under way, if they may be lost, repeated and reordered
 	Invariants []string
+	Properties []string // of these, the parts []P and [][A]_v are checked
+	Silent     []string // actions that write no line
 	Guessed    []string // constants that we took for model values, although they may be something else
 
 	Unconfirmed bool     // constants come from a configuration that nobody named for this log
@@ -27,19 +29,33 @@ type Options struct {
 	Width int // how many possible states are kept apart at most; 0 is 4096
 	Work  int // how much may be done for one line; 0 is enough for a fraction of a second
 
+	World World
+
 	Keep bool // all states on the way, for [Checker.Path]
 
 	exact bool // CHOOSE takes the first value, as TLC does when it counts states
+
+	constraints, actionConstraints, postconditions []string // only a trace specification uses these
 }
 
 // Checker holds the states that a system may be in after the lines so far.
 type Checker struct {
-	module     *syntax.Module
-	compiler   *compiler
-	options    Options
-	network    int // the variable; -1 if there is none
-	actions    map[string]*compiled
-	invariants []*invariant
+	module         *syntax.Module
+	compiler       *compiler
+	options        Options
+	network        int // the variable; -1 if there is none
+	actions        map[string]*compiled
+	invariants     []*invariant
+	falsified      []*invariant // by the last step
+	oneStep        bool         // the last line was one step from the states before, which nothing else has changed
+	uncompared     string       // says which value of the last line could not be compared; empty if all were
+	searching      bool         // a search in depth is under way
+	searched       *searched    // its result; nil if there was none
+	skipped        []string     // the properties that are not checked, or not whole
+	watchedActions []string     // see [Checker.Coverage]
+
+	// Lines returns the log once more, for a search in depth. It is nil if that cannot be done.
+	Lines func() Lines
 
 	frame frame
 	walk  walk
@@ -58,6 +74,31 @@ const (
 
 // New compiles a specification. Its constants have to be known.
 func New(m *syntax.Module, o Options) (*Checker, error) {
+	c, err := newChecker(m, o)
+	if err != nil {
+		return nil, err
+	}
+	c.watch(c.options.Next)
+	if err := c.compiler.try(func() { c.begin(); c.findHistory() }); err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(c.compiler.outside.err, c.compileInvariants(nil)); err != nil {
+		return nil, err
+	}
+	for _, name := range o.Silent {
+		if err := c.Prepare(name); err != nil {
+			return nil, err
+		}
+	}
+	c.attend()
+	c.Broken() // notes which are true at the start
+	c.first = c.Standing
+	c.Use(c.Begin())
+	return c, nil
+}
+
+// newChecker returns a checker that has compiled nothing yet, if the options fit the module.
+func newChecker(m *syntax.Module, o Options) (*Checker, error) {
 	o.Width, o.Work = cmp.Or(o.Width, defaultWidth), cmp.Or(o.Work, defaultWork)
 	c := &Checker{module: m, options: o, network: -1, actions: make(map[string]*compiled), compiler: newCompiler(m, o), Standing: &Standing{}}
 	c.walk.reach = c.reach
@@ -77,18 +118,6 @@ func New(m *syntax.Module, o Options) (*Checker, error) {
 			return nil, fmt.Errorf("%s does not define a formula %s", m.Source.Name, name)
 		}
 	}
-	if err := c.compiler.try(func() { c.begin(); c.findHistory() }); err != nil {
-		return nil, err
-	}
-	for _, name := range o.Invariants {
-		if err := c.compiler.try(func() { c.invariants = append(c.invariants, c.invariant(name)) }); err != nil {
-			return nil, err
-		}
-	}
-	c.attend()
-	c.Broken() // notes which are true at the start
-	c.first = c.Standing
-	c.Use(c.Begin())
 	return c, nil
 }
 
@@ -100,6 +129,7 @@ func newCompiler(m *syntax.Module, o Options) *compiler {
 		texts: make(map[string]value.Value), variables: make(map[string]int), domains: make(map[int]string),
 		ready: make(map[cached]ready), recursive: make(map[cached]*routine),
 		anyOrder: make(map[*syntax.Expr]bool), instances: make(map[instantiated]*home),
+		outside: &outside{World: o.World}, changing: newSearch(changes),
 	}
 	c.actions = newSearch(c.acts)
 	for i, v := range m.Variables {
@@ -112,7 +142,7 @@ func newCompiler(m *syntax.Module, o Options) *compiler {
 func (c *Checker) begin() {
 	k, f := c.compiler, &c.frame
 	var found stateSet
-	k.init = true
+	k.init, k.actions = true, newSearch(k.acts)
 	run := k.action(named(c.options.Init), nil, false, func(f *frame) {
 		f.spend(10)
 		s := c.state(f, &state{})
@@ -126,6 +156,19 @@ func (c *Checker) begin() {
 	f.next = make([]value.Value, len(c.module.Variables))
 	f.now = f.next
 	done := f.bounded(4*c.options.Work, func() { f.everyPick(func() bool { run(f); return true }) })
+	if !done && len(found.list) > 0 && f.choosing == nil {
+		// CHOOSE may have too many picks. A few of them show that a log conforms, and what they all have in common shows
+		// that it does not.
+		some := found.list[:min(len(found.list), leastWidth)]
+		found, f.choosing = stateSet{}, &choosing{}
+		f.now = f.next
+		done = f.bounded(4*c.options.Work, func() { run(f) })
+		f.choosing = nil
+		for _, s := range found.list {
+			s.assumed = true
+		}
+		found.list = append(some, found.list...)
+	}
 	init := c.module.Defs[c.options.Init].Body
 	switch c.states = found.list; {
 	case len(c.states) == 0 && done:
@@ -157,7 +200,7 @@ func (c *Checker) findHistory() {
 		}
 		return value.Is(e.Kind != syntax.Unchanged).And(value.Maybe)
 	})
-	for _, name := range append([]string{c.options.Next}, c.options.Invariants...) {
+	for _, name := range slices.Concat([]string{c.options.Next}, c.options.Invariants, c.options.Properties) {
 		k.finds(s, named(name), nil)
 	}
 	for i := range read {

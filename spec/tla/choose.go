@@ -17,12 +17,32 @@ type picked struct {
 	at   int // which one was taken
 }
 
+// choosing replaces trying every pick. With first, CHOOSE takes the first value, which is one of the things that it
+// may do. Otherwise it yields what all values have in common, which stands for all picks at once.
+type choosing struct {
+	first     bool
+	hadOthers bool // some CHOOSE had more values than the first
+}
+
+func (c *choosing) takesFirst() bool { return c != nil && c.first }
+
 // mostPicks is how many combinations are tried.
 const mostPicks = 200
 
 // take returns the value that is picked from these.
 func (f *frame) take(from []value.Value) value.Value {
+	if f.choosing.takesFirst() {
+		f.choosing.hadOthers = true
+		return from[0]
+	}
 	f.picks++
+	if f.choosing != nil {
+		common := from[0]
+		for _, v := range from[1:] {
+			common = value.Join(common, v)
+		}
+		return common
+	}
 	f.spend(len(f.picked) / 8)
 	for _, p := range f.picked {
 		if slices.EqualFunc(p.from, from, value.Identical) {
@@ -82,7 +102,7 @@ func (c *compiler) choose(e *syntax.Expr, env *scope, primed bool) eval {
 					v = value.Tuple(items...)
 				}
 				found = append(found, v)
-				return !first
+				return !first && (len(found) < 2 || !f.choosing.takesFirst())
 			}
 			return !unsure
 		}) || unsure || len(found) == 0 {
@@ -92,6 +112,30 @@ func (c *compiler) choose(e *syntax.Expr, env *scope, primed bool) eval {
 			return found[0]
 		}
 		return f.take(found)
+	}
+}
+
+// anyOrder is SetToSeq: the members of a set in any order.
+func anyOrder(set eval) eval {
+	return func(f *frame) value.Value {
+		s := f.built(set(f))
+		members, listed := value.Contents(s)
+		switch {
+		case !listed || !s.IsSet():
+			return value.Unknown
+		case len(members) < 2:
+			return value.Tuple(members...)
+		case f.choosing.takesFirst():
+			f.choosing.hadOthers = true
+			return value.Tuple(members...)
+		}
+		orders, listed := value.Contents(value.Orders(s))
+		if !listed || f.choosing != nil {
+			f.picks++
+			return value.Tuple(slices.Repeat([]value.Value{value.Unknown}, len(members))...)
+		}
+		f.spend(len(orders))
+		return f.take(orders)
 	}
 }
 

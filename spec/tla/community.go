@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
-	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
 //go:embed community.tla
@@ -31,27 +30,4 @@ func (c *compiler) common(e *syntax.Expr, env *scope, primed bool) (x eval, ok b
 	}
 	clear := c.expand(e, m, env, primed, func(inner *scope) { x = c.expr(m.body, inner, primed) })
 	return clearing(clear, x), true
-}
-
-// enabled is ENABLED A: whether there is a step A from here.
-func (c *compiler) enabled(e *syntax.Expr, env *scope) eval {
-	var found value.Truth
-	run := c.action(e.Args[0], env, false, func(f *frame) {
-		if f.assumed > 0 {
-			found = found.Or(value.Maybe)
-		} else {
-			found = value.Yes
-		}
-	})
-	c.readsAll()
-	return func(f *frame) value.Value {
-		next, assumed, held, line := f.next, f.assumed, f.held, f.line
-		f.next, f.assumed, f.line = make([]value.Value, len(next)), 0, &Event{}
-		why, force := f.why, f.force
-		f.why, f.force, found = nil, false, value.No
-		run(f)
-		f.why, f.force = why, force
-		f.next, f.assumed, f.held, f.line = next, assumed, held, line
-		return found.Value()
-	}
 }

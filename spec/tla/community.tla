@@ -98,6 +98,9 @@ choose(n, k) == factorial[n] \div (factorial[k] * factorial[n - k])
 IsReflexive(R, S) == \A x \in S : R[x, x]
 IsIrreflexive(R, S) == \A x \in S : ~R[x, x]
 IsSymmetric(R, S) == \A x, y \in S : R[x, y] <=> R[y, x]
+IsStrictlyTotallyOrderedUnder(op(_, _), S) ==
+    \A x, y \in S : /\ IF x = y THEN ~op(x, y) ELSE op(x, y) # op(y, x)
+                    /\ \A z \in S : op(x, y) /\ op(y, z) => op(x, z)
 IsTransitive(R, S) == \A x, y, z \in S : R[x, y] /\ R[y, z] => R[x, z]
 
 \* Graphs, which have nodes and edges

@@ -21,6 +21,15 @@ type compiler struct {
 
 	texts map[string]value.Value // the names of fields, each only once
 
+	outside *outside
+	watched map[*syntax.Def]int // the place of each action whose use is noted, see [Checker.Coverage]
+
+	nextIsKnown bool // an action is compiled as a condition on a given step, see [compiler.taken]
+
+	// Of a trace specification.
+	cursors   *[]cursor // collects the places where it may index its log
+	advancing *search   // if set, a disjunction keeps only the ways that this finds, if there are any
+
 	slots  int  // how many there are
 	lowest int  // the lowest slot that was read lately; -1 if a variable was
 	size   int  // how much was compiled, which is bounded
@@ -30,6 +39,7 @@ type compiler struct {
 
 	ready     map[cached]ready
 	actions   *search // see [compiler.isAction]
+	changing  *search // finds what depends on the state
 	recursive map[cached]*routine
 	instances map[instantiated]*home
 	domains   map[int]string        // by variable: the set S, as written, if Init says v = [x \in S |-> …]
@@ -67,6 +77,7 @@ func (c *compiler) try(compile func()) (err error) {
 			err = r
 			c.reset()
 			c.actions = newSearch(c.acts)
+			c.changing = newSearch(changes)
 			clear(c.recursive) // some may be half compiled
 			clear(c.ready)
 		default:
@@ -79,6 +90,7 @@ func (c *compiler) try(compile func()) (err error) {
 
 // reset forgets where the compiler was when it was interrupted.
 func (c *compiler) reset() {
+	c.nextIsKnown = false
 	c.home, c.prefixes, c.choices, c.growing, c.judging, c.typing = c.main, nil, nil, false, false, false
 }
 
@@ -170,6 +182,9 @@ func (c *compiler) name(e *syntax.Expr, env *scope, primed bool) eval {
 	case m.home.module.Unread[e.Name] != nil:
 		fail(e, "%s is used here, and its definition cannot be read: %v", e.Name, m.home.module.Unread[e.Name])
 	}
+	if x, ok := c.external(e, env, primed); ok {
+		return x
+	}
 	if x, ok := c.builtin(e, env, primed); ok {
 		return x
 	}
@@ -179,7 +194,10 @@ func (c *compiler) name(e *syntax.Expr, env *scope, primed bool) eval {
 	if x, ok := c.common(e, env, primed); ok {
 		return x
 	}
-	if slices.Contains([]string{`\cdot`, "/", "[]", "<>", "~>"}, e.Name) {
+	if e.Name == `\cdot` {
+		return c.taken(e, env)
+	}
+	if slices.Contains([]string{"/", "[]", "<>", "~>"}, e.Name) {
 		fail(e, "the operator %s is not supported", e.Name)
 	}
 	if absent := m.home.module.Absent; len(absent) > 0 {
@@ -219,6 +237,9 @@ func (c *compiler) shared(m meaning, primed bool) eval {
 		c.prefixes, c.choices = []*prefix{p}, nil
 		c.within(m.home, func() { x.run, x.fixed = c.compile(m.body, nil, primed) })
 		c.prefixes, c.choices = prefixes, choices
+		if !x.fixed && c.isConstant(m) { // it only calls a recursive operator, as one that goes through a log may
+			x.run, x.fixed, p.inputs = once(x.run), true, nil
+		}
 		for _, in := range p.inputs {
 			x.variables = append(x.variables, in.variable)
 		}
@@ -231,6 +252,17 @@ func (c *compiler) shared(m meaning, primed bool) eval {
 		c.reads(-1)
 	}
 	return paid(1, x.run)
+}
+
+// isConstant reports whether a definition uses no variable, and nothing that TLC changes as it runs.
+func (c *compiler) isConstant(m meaning) (is bool) {
+	c.within(m.home, func() { is = !c.finds(newSearch(changes), m.body, nil) }) // what a search remembers is not exact within a recursion
+	return is
+}
+
+// changes is the search of isConstant.
+func changes(e *syntax.Expr, m meaning) value.Truth {
+	return value.Is(m.variable >= 0 || strings.HasPrefix(e.Name, "TLCGet") || e.Name == "TLCSet").Or(value.Maybe)
 }
 
 // mentions reports whether a name is used in an expression.

@@ -20,6 +20,10 @@ func Configure(m *syntax.Module, c *syntax.Config) (o Options, err error) {
 	if c != nil {
 		o.Init, o.Next, o.Invariants = c.Init, c.Next, c.Invariants
 		maps.Copy(o.Instead, c.Instead)
+		o.Properties = slices.Concat(c.Others["PROPERTY"], c.Others["PROPERTIES"])
+		o.constraints = slices.Concat(c.Others["CONSTRAINT"], c.Others["CONSTRAINTS"])
+		o.actionConstraints = slices.Concat(c.Others["ACTION_CONSTRAINT"], c.Others["ACTION_CONSTRAINTS"])
+		o.postconditions = slices.Concat(c.Others["POSTCONDITION"], c.Others["POSTCONDITIONS"])
 	}
 	if o.Init == "" || o.Next == "" {
 		init, next := formula(m, c)

@@ -85,7 +85,7 @@ func TestGrowingSetsStayCheap(t *testing.T) {
 	for n := int64(1); n <= 1000; n++ {
 		finishJob(c.states[0].values, value.Int(2*n))
 		for _, i := range c.invariants {
-			require.Equal(t, value.Yes, c.truth(i), i.name)
+			require.Equal(t, value.Yes, c.truth(i, c.states), i.name)
 			if n > 2*fewMembers {
 				require.Less(t, c.frame.work, 30, "%s with %d jobs", i.name, n)
 			}

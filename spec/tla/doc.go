@@ -10,6 +10,18 @@
 // log: the state is kept, but marked as one that rests on an assumption. The same holds for an
 // expression that has no value, and for work that would take too long.
 //
-//	Parse ─▶ syntax.Module ─▶ New ─▶ Checker.Step(line) ─▶ explained, or refused ─▶ Checker.Explain
-//	                           └ compiles expressions and actions to functions
+// A trace specification reads its log itself. [Validate] searches in depth for one behaviour that
+// reads all of it.
+//
+// # The passes
+//
+//	configure  Init, Next and the constants   configure.go, constants.go
+//	resolve    what a name stands for         resolve.go, scope.go
+//	compile    an expression to a function    compile.go, expr.go, builtin.go, outside.go, routine.go
+//	           an action to one that calls    action.go, assign.go, compose.go, pick.go;
+//	           on for each next state         target.go keeps only the action that a line names
+//	           an invariant, with a memory    invariant.go, property.go, prefix.go, choices.go
+//	step       one line, from all states      step.go, state.go, shown.go, unlogged.go, resync.go
+//	search     a whole log, in depth          depth.go, tracespec.go, cursor.go
+//	explain    the step again, with notes     explain.go, why.go, trail.go, conclude.go
 package tla

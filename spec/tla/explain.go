@@ -45,8 +45,16 @@ func (c *Checker) Explain(e *Event) (r Refusal) {
 
 // Falsified says why an invariant is false; nil if that takes too long.
 func (c *Checker) Falsified(invariant string) *Reason {
+	at := closure{named(invariant), nil, c.compiler.main}
+	for _, i := range c.falsified {
+		if i.name == invariant && i.onSteps {
+			return c.stepFalsified(i)
+		} else if i.name == invariant {
+			at = i.at
+		}
+	}
 	c.compiler.judging = true // until noting resets the compiler
-	return c.noting(func(f *frame) { f.why.refuse(c.compiler, f, closure{named(invariant), nil, c.compiler.main}) }).best
+	return c.noting(func(f *frame) { f.why.refuse(c.compiler, f, at) }).best
 }
 
 // Doubt says why every state after the last step, e, rests on an assumption. It may be empty.
@@ -57,15 +65,25 @@ func (c *Checker) Doubt(e *Event) string {
 	states := c.states
 	c.states = c.before
 	defer func() { c.states = states }()
+	if c.uncompared != "" {
+		return c.uncompared
+	}
 	if len(c.states) > 0 && !e.NoStep {
 		if at := c.noting(func(*frame) { c.successors(c.matching(e), e) }).doubted; at.Source != nil {
-			return fmt.Sprintf("%.200s (%s) depends on something unknown, or has no value", at.Text(), at)
+			return unknownAt(at)
 		}
 	}
 	if c.Joined+c.GaveUp > 0 {
 		return "too many states were possible; log more arguments or variables"
 	}
+	if c.Steps == 1 {
+		return c.options.Init + " allows too many states, or depends on something unknown; show the first state in a line"
+	}
 	return ""
+}
+
+func unknownAt(at syntax.Place) string {
+	return fmt.Sprintf("%.200s (%s) depends on something unknown, or has no value", at.Text(), at)
 }
 
 // noting runs something in the first possible state, and returns the notes that it leaves.

@@ -123,6 +123,9 @@ func (c *compiler) cases(e *syntax.Expr, env *scope, primed bool) eval {
 // apply is f[x]. Of a variable it is noted which part was read.
 func (c *compiler) apply(e *syntax.Expr, env *scope, primed bool) eval {
 	x := c.expr(e.Args[1], env, primed)
+	if c.cursors != nil {
+		c.noteCursor(e, env, primed)
+	}
 	if r := c.routineOf(c.resolve(e.Args[0], env)); r != nil && r.def.Function {
 		return c.call(r, []eval{x}, primed)
 	}
@@ -139,6 +142,9 @@ func (c *compiler) apply(e *syntax.Expr, env *scope, primed bool) eval {
 	}
 	var fn eval
 	c.upTo(e.Args[0], e.Args[1], env, func() { fn = c.expr(e.Args[0], env, primed) })
+	if c.outside.hasLog() {
+		return c.outside.watching(fn, x)
+	}
 	return func(f *frame) value.Value { return value.Apply(fn(f), x(f)) }
 }
 

@@ -17,6 +17,10 @@ type frame struct {
 	taken   []value.Value
 	record  bool // the arguments of each step go to taken
 
+	entered []int // the watched actions on the way, see [entering]
+
+	choosing *choosing // nil means every pick
+
 	assumed int      // how many conditions on the way were unknown, and taken for true
 	picked  []picked // what CHOOSE has picked
 	picks   int      // how often it had several values to pick from
@@ -107,7 +111,7 @@ func (f *frame) bounded(limit int, do func()) (done bool) {
 
 // clean makes the frame ready after its work was interrupted.
 func (f *frame) clean() {
-	*f = frame{local: f.local, next: make([]value.Value, len(f.next)), work: f.work}
+	*f = frame{local: f.local, next: make([]value.Value, len(f.next)), work: f.work, choosing: f.choosing}
 }
 
 // goOn continues a step unless a condition is false. If it is unknown, the step rests on an assumption.

@@ -1,6 +1,7 @@
 package tla
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
@@ -74,6 +75,9 @@ func (c *compiler) higher(e *syntax.Expr, env *scope, primed bool) (eval, bool) 
 	case e.Name == "SelectSeq" && n == 2:
 		s, keep := c.expr(e.Args[0], env, primed), c.passed(e.Args[1], env, primed, 1)
 		return func(f *frame) value.Value { return selected(f, s(f), keep) }, true
+	case e.Name == "CausalOrder" && n == 4:
+		log, clock := c.expr(e.Args[0], env, primed), c.passed(e.Args[1], env, primed, 1)
+		return func(f *frame) value.Value { return causalOrder(f, log(f), clock) }, true
 	case e.Name == "SortSeq" && n == 2:
 		s, before := c.expr(e.Args[0], env, primed), c.passed(e.Args[1], env, primed, 2)
 		return func(f *frame) value.Value { return sortedBy(f, s(f), before) }, true
@@ -101,6 +105,10 @@ func (c *compiler) fold(e *syntax.Expr, env *scope, primed bool) eval {
 	if e.Name == "FoldBag" {
 		contents = value.InBag
 	}
+	unordered := how.unordered && !c.exact
+	if c.outside.hasLog() && e.Name == "FoldSeq" { // a trace specification is written for TLC, which goes from left to right
+		unordered = false
+	}
 	through := func(f *frame, r value.Value, items []value.Value, backwards bool) value.Value {
 		for i, x := range items {
 			if backwards {
@@ -122,10 +130,14 @@ func (c *compiler) fold(e *syntax.Expr, env *scope, primed bool) eval {
 		}
 		r := through(f, start, items, how.backwards)
 		// If the order matters, the system may have used another one than we do.
-		if how.unordered && !c.exact && !value.Identical(r, through(f, start, items, true)) {
-			return value.Unknown
+		if !unordered || value.Identical(r, through(f, start, items, true)) {
+			return r
 		}
-		return r
+		if f.choosing.takesFirst() {
+			f.choosing.hadOthers = true
+			return r
+		}
+		return value.Unknown
 	}
 }
 
@@ -166,6 +178,27 @@ func sortedBy(f *frame, s value.Value, before *passed) value.Value {
 		}
 	}
 	return value.Tuple(items...)
+}
+
+// causalOrder sorts a log by its vector clocks. The sum of a clock is greater than that of every clock before it.
+func causalOrder(f *frame, log value.Value, clock *passed) value.Value {
+	lines, ok := value.Elements(log)
+	if !ok {
+		return value.Unknown
+	}
+	sums := make(map[value.Value]int64, len(lines))
+	for _, line := range lines {
+		counters, ok := value.Contents(clock.call(f, line))
+		for i := 0; ok && i < len(counters); i++ {
+			var n int64
+			n, ok = counters[i].AsInt()
+			sums[line] += n
+		}
+		if !ok {
+			return value.Unknown
+		}
+	}
+	return value.Tuple(slices.SortedStableFunc(slices.Values(lines), func(a, b value.Value) int { return cmp.Compare(sums[a], sums[b]) })...)
 }
 
 // index returns where the first or the last element is, between two others, for which a

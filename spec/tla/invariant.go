@@ -6,11 +6,13 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// invariant is a condition that every state has to meet.
+// invariant is a condition that every state has to meet, or every step.
 type invariant struct {
-	name  string
-	run   eval
-	reads []int // the variables
+	name    string
+	at      closure
+	onSteps bool // it is the [A]_v of a property [][A]_v
+	run     eval
+	reads   []int // the variables
 	*watched
 }
 
@@ -25,29 +27,48 @@ type watched struct {
 	dropped bool // it takes too long, and is not evaluated any more
 }
 
-func (c *Checker) invariant(name string) *invariant {
+// compileInvariants compiles the invariants, and the safety parts of the properties. It leaves out those for which
+// leave, which may be nil, returns true.
+func (c *Checker) compileInvariants(leave func(closure) bool) error {
+	for _, name := range c.options.Invariants {
+		err := c.compiler.try(func() {
+			if at := (closure{named(name), nil, c.compiler.main}); leave == nil || !leave(at) {
+				c.invariants = append(c.invariants, c.invariant(name, at))
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
+	for _, name := range c.options.Properties {
+		c.compileProperty(name, leave)
+	}
+	return nil
+}
+
+func (c *Checker) invariant(name string, at closure) *invariant {
 	k := c.compiler
+	i := &invariant{name: name, at: at, reads: k.variablesOf(at)}
 	k.growing, k.judging = true, true
-	i := &invariant{name: name, run: k.expr(named(name), nil, false)}
+	k.within(at.home, func() { i.run = k.expr(at.body, at.env, false) })
 	k.growing, k.judging = false, false
 	c.frame.grow(k.slots)
-	k.uses(named(name), nil, func(m meaning) {
-		if m.variable >= 0 && !slices.Contains(i.reads, m.variable) {
-			i.reads = append(i.reads, m.variable)
-		}
-	})
 	return i
 }
 
 // Broken returns the invariants that were true before the last step, and are false in all states
-// that it may have led to.
+// that it may have led to, and the properties that this step breaks.
 func (c *Checker) Broken() (names []string) {
+	c.falsified = c.falsified[:0]
 	for _, i := range c.invariants {
-		if i.dropped || i.same(c.states) {
+		if i.onSteps && !i.dropped && c.oneStep && c.truthOfStep(i, c.before, c.states) == value.No {
+			c.falsified = append(c.falsified, i)
+		}
+		if i.onSteps || i.dropped || i.same(c.states) {
 			continue
 		}
 		i.last = i.last[:0]
-		switch c.truth(i) {
+		switch c.truth(i, c.states) {
 		case value.Yes:
 			i.held = true
 			if len(c.states) == 1 {
@@ -55,12 +76,15 @@ func (c *Checker) Broken() (names []string) {
 			}
 		case value.No:
 			if i.held {
-				names = append(names, i.name)
+				c.falsified = append(c.falsified, i)
 			}
 			i.held = false
 		}
 	}
-	return names
+	for _, i := range c.falsified {
+		names = append(names, i.name)
+	}
+	return slices.Compact(names)
 }
 
 // Dropped returns the invariants that took too long to evaluate.
@@ -70,7 +94,7 @@ func (c *Checker) Dropped() (names []string) {
 			names = append(names, i.name)
 		}
 	}
-	return names
+	return slices.Compact(names)
 }
 
 // same reports whether nothing that the invariant reads has changed since it was true.
@@ -94,11 +118,11 @@ func (i *invariant) remember(values []value.Value) {
 
 // truth says whether an invariant is true: Yes if it is in some possible state, No if it is false
 // in all of them.
-func (c *Checker) truth(i *invariant) (t value.Truth) {
+func (c *Checker) truth(i *invariant, states []*state) (t value.Truth) {
 	f := &c.frame
 	done := f.bounded(c.options.Work+c.Steps, func() {
 		t = value.No
-		for _, s := range c.states {
+		for _, s := range states {
 			f.now = s.values
 			f.everyPick(func() bool {
 				t = t.Or(i.run(f).Truth())
@@ -109,8 +133,13 @@ func (c *Checker) truth(i *invariant) (t value.Truth) {
 			}
 		}
 	})
-	i.work += f.work
-	i.dropped = !done || i.work > 10*defaultWork+2000*c.Steps
+	return c.account(i, t, done)
+}
+
+// account drops an invariant whose last evaluation did not finish, or that has taken too much in all.
+func (c *Checker) account(i *invariant, t value.Truth, done bool) value.Truth {
+	i.work += c.frame.work
+	i.dropped = !done || i.work > 10*max(defaultWork, c.options.Work)+2000*c.Steps
 	if !done {
 		return value.Maybe
 	}

@@ -55,7 +55,7 @@ func TestElectionsStayCheap(t *testing.T) {
 			v[1] = value.Set(v[1], server, value.Int(term))
 		}
 		for _, i := range c.invariants {
-			require.Equal(t, value.Yes, c.truth(i), i.name)
+			require.Equal(t, value.Yes, c.truth(i, c.states), i.name)
 			require.Less(t, c.frame.work, 400, "%s in term %d", i.name, term)
 		}
 	}

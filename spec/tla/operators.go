@@ -2,6 +2,7 @@ package tla
 
 import (
 	"math/bits"
+	"strconv"
 
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -53,17 +54,11 @@ var unary = map[string]op1{
 		return value.Tuple(items...)
 	},
 	"TLCEval": func(a value.Value) value.Value { return a },
-	"TLCGet":  func(value.Value) value.Value { return value.Unknown }, // the log says nothing of TLC
 	"Not": func(a value.Value) value.Value { // flips the bits up to the highest one
 		return integers(a, a, func(x, _ int64) (int64, bool) { return x ^ (1<<bits.Len64(uint64(x)) - 1), x >= 0 })
 	},
-	"ToString": func(a value.Value) value.Value {
-		if _, ok := a.AsInt(); !ok { // TLC has its own way to write other values
-			return value.Unknown
-		}
-		return value.String(a.String())
-	},
-	"PrintT": func(value.Value) value.Value { return value.True },
+	"ToString": toString,
+	"PrintT":   func(value.Value) value.Value { return value.True },
 }
 
 var binary = map[string]op2{
@@ -113,10 +108,24 @@ var binary = map[string]op2{
 	"shiftR": func(a, b value.Value) value.Value {
 		return integers(a, b, func(x, y int64) (int64, bool) { return x >> uint64(y), y >= 0 })
 	},
-	"shiftL": func(a, b value.Value) value.Value { return integers(a, integers(value.Int(2), b, power), times) },
-	"TLCSet": func(a, b value.Value) value.Value { return value.True },
-	"Assert": func(a, _ value.Value) value.Value { return a },
-	"Print":  func(_, b value.Value) value.Value { return b },
+	"shiftL":   func(a, b value.Value) value.Value { return integers(a, integers(value.Int(2), b, power), times) },
+	"TLCCache": func(a, _ value.Value) value.Value { return a },
+	"Assert":   func(a, _ value.Value) value.Value { return a },
+	"Print":    func(_, b value.Value) value.Value { return b },
+}
+
+// toString is TLC's ToString, for values that have no parts. TLC has an order of its own for the parts of others.
+func toString(v value.Value) value.Value {
+	text, isText := v.Text()
+	switch {
+	case isText && v.IsModel():
+		return value.String(text)
+	case isText:
+		return value.String(strconv.Quote(text))
+	case v.Kind() == value.KindInt, v.Kind() == value.KindBool:
+		return value.String(v.String())
+	}
+	return value.Unknown
 }
 
 func isKnown(v value.Value) value.Value {

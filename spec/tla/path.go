@@ -10,7 +10,7 @@ import (
 // one. It is empty unless [Options.Keep] was set. There may be other paths that explain the log.
 func (c *Checker) Path() (names []string, states [][]value.Value) {
 	s := c.refused
-	if s == nil {
+	if s == nil && len(c.states) > 0 {
 		s = c.states[0]
 	}
 	for ; s != nil && c.options.Keep; s = s.before {

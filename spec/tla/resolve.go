@@ -3,6 +3,8 @@ package tla
 import (
 	"cmp"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -60,6 +62,9 @@ func (c *compiler) resolve(e *syntax.Expr, env *scope) (m meaning) {
 		if b := env.find(name); b != nil && i == 0 {
 			of = meaning{def: b.instance, closure: b.closure}
 		}
+		if of.body != nil && len(of.params) == 0 {
+			return subexpression(of.closure, append(slices.Clone(e.Names[i+1:]), e.Name))
+		}
 		if of.def == nil || of.def.Instance == nil || len(of.def.Params) > len(args) {
 			return meaning{variable: -1}
 		}
@@ -69,7 +74,7 @@ func (c *compiler) resolve(e *syntax.Expr, env *scope) (m meaning) {
 		h = c.instance(of.def.Instance, of.home, of.env)
 	}
 	if len(e.Names) > 0 {
-		m = c.lookup(e.Name, h, nil)
+		m = c.qualified(e, h)
 	} else if b := env.find(e.Name); b != nil {
 		m = b.meaning()
 	} else {
@@ -77,6 +82,34 @@ func (c *compiler) resolve(e *syntax.Expr, env *scope) (m meaning) {
 	}
 	m.args = args
 	return m
+}
+
+// subexpression follows the numbers of Init!2!1 down from the body of a definition.
+func subexpression(of closure, path []string) meaning {
+	for _, step := range path {
+		n, err := strconv.Atoi(step)
+		if err != nil || n < 1 || n > len(of.body.Args) || len(of.body.Binds)+len(of.body.Defs) > 0 {
+			return meaning{variable: -1}
+		}
+		of.body = of.body.Args[n-1]
+	}
+	return meaning{variable: -1, closure: of}
+}
+
+// qualified finds Instance!Operator, where h is the home of the instance. As in TLC, `Add <- BoundedAdd` leaves
+// Instance!Add alone, which is how BoundedAdd calls the original.
+func (c *compiler) qualified(e *syntax.Expr, h *home) meaning {
+	whole := strings.Join(e.Names, "!") + "!" + e.Name
+	if v, ok := c.constants[whole]; ok {
+		return meaning{variable: -1, constant: v}
+	}
+	if other := c.instead[whole]; other != "" {
+		return c.defined(other, c.main.module.Defs[other], c.main)
+	}
+	if d := h.module.Defs[e.Name]; d != nil && d.Body != nil {
+		return c.defined(e.Name, d, h)
+	}
+	return c.lookup(e.Name, h, nil)
 }
 
 func (b *binding) meaning() meaning {
@@ -110,6 +143,11 @@ func (c *compiler) lookup(name string, h *home, file *syntax.Source) meaning {
 			name, d, h = other, c.main.module.Defs[other], c.main
 		}
 	}
+	return c.defined(name, d, h)
+}
+
+// defined returns the meaning of a definition of a module. d is nil if the module has none of that name.
+func (c *compiler) defined(name string, d *syntax.Def, h *home) meaning {
 	for d != nil && d.Via != nil {
 		h = c.instance(d.Via, h, nil)
 		d = h.module.Defs[name]
@@ -210,6 +248,25 @@ func (c *compiler) finds(s *search, e *syntax.Expr, env *scope) (found bool) {
 // uses calls do for every name that an expression uses, directly or through definitions.
 func (c *compiler) uses(e *syntax.Expr, env *scope, do func(meaning)) {
 	c.finds(newSearch(func(_ *syntax.Expr, m meaning) value.Truth { do(m); return value.Maybe }), e, env)
+}
+
+// calling returns the search for the use of any of these operators.
+func calling(names ...string) *search {
+	return newSearch(func(e *syntax.Expr, _ meaning) value.Truth {
+		return value.Is(e.Kind == syntax.Call && slices.Contains(names, e.Name)).Or(value.Maybe)
+	})
+}
+
+// variablesOf returns the variables that an expression uses.
+func (c *compiler) variablesOf(x closure) (list []int) {
+	c.within(x.home, func() {
+		c.uses(x.body, x.env, func(m meaning) {
+			if m.variable >= 0 && !slices.Contains(list, m.variable) {
+				list = append(list, m.variable)
+			}
+		})
+	})
+	return list
 }
 
 // named returns a call of the definition with this name.

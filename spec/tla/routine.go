@@ -31,7 +31,7 @@ func (c *compiler) routineOf(m meaning) *routine {
 	if m.bound != nil {
 		return m.bound.routine
 	}
-	if m.body == nil || !onDemand(m.def) && !m.def.Module.Recursive[m.def.Name] {
+	if m.body == nil || m.def == nil || !onDemand(m.def) && !m.def.Module.Recursive[m.def.Name] {
 		return nil
 	}
 	key := cached{def: m.def, home: m.home, init: c.init}

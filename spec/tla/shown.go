@@ -30,6 +30,38 @@ func (c *Checker) Shows(variable int, v value.Value) Claim {
 	}
 }
 
+// ShowsWhole is [Checker.Shows] for a value that leaves nothing out, as in the trace of a model checker.
+func (c *Checker) ShowsWhole(variable int, v value.Value) Claim {
+	claim := c.Shows(variable, v)
+	claim.Check = func(_, after []value.Value) value.Truth {
+		if lacksKeys(v, after[variable]) {
+			return value.No
+		}
+		return value.Shows(v, after[variable])
+	}
+	return claim
+}
+
+// lacksKeys reports whether a shown function, or one inside it, has fewer keys than the value.
+func lacksKeys(shown, have value.Value) (lacks bool) {
+	if have.Partly() || have.Kind() != value.KindFunction && have.Kind() != value.KindSequence {
+		return false
+	}
+	if shown.Kind() != value.KindFunction && shown.Kind() != value.KindSequence {
+		return false
+	}
+	if value.Equal(howMany(value.Domain(shown)), howMany(value.Domain(have))) == value.No {
+		return shown.Kind() == value.KindFunction || value.Size(shown) == 0
+	}
+	value.Each(value.Domain(shown), func(k value.Value) bool {
+		if there := value.Key(have, k); !there.IsUnknown() && shown.Kind() == have.Kind() {
+			lacks = lacksKeys(value.Apply(shown, k), value.Apply(have, there))
+		}
+		return !lacks
+	})
+	return lacks
+}
+
 // Updated returns the claim that a step changes a variable in this way.
 func (c *Checker) Updated(variable int, updates []Update) Claim {
 	updates = lasting(updates)

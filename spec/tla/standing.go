@@ -11,6 +11,7 @@ type Standing struct {
 	trail    []trail
 	watched  []*watched // by invariant
 	gaveUpAt int        // the last step that needed too much work
+	taken    []bool     // by watched action; nil if the earlier lines were checked by a release that did not note them
 	worked   int        // how much was done for lines that left many states
 
 	// Counted for the report.
@@ -27,7 +28,7 @@ func (c *Checker) Invariants() int { return len(c.invariants) }
 
 // Begin returns the standing of a new log.
 func (c *Checker) Begin() *Standing {
-	s := &Standing{trail: make([]trail, len(c.module.Variables))}
+	s := &Standing{trail: make([]trail, len(c.module.Variables)), taken: make([]bool, len(c.watchedActions))}
 	for _, first := range c.first.states {
 		s.states = append(s.states, first.copy())
 	}

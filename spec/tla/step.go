@@ -1,15 +1,24 @@
 package tla
 
-import "github.com/tracecheck/tracecheck/spec/tla/value"
+import (
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/spec/tla/value"
+)
 
 // Step takes one line. It returns false if no state that the system may be in allows it; then the
 // states stay as they were, see [Checker.Resync].
 func (c *Checker) Step(e *Event) (explained bool) {
 	c.Steps++
 	c.recycle()
+	c.uncompared, c.oneStep = "", !e.Until
 	if len(e.Begin) > 0 {
 		c.Believe(e.Begin)
 	}
+	if len(c.options.Silent) > 0 {
+		c.takeSilentSteps(e.Ref)
+	}
+	c.useSearch(e)
 	for i := range e.After {
 		if v := e.After[i].about; v > 0 {
 			c.trail[v-1].shown = true
@@ -113,11 +122,29 @@ func (c *Checker) matching(e *Event) []*state {
 			list = append(list, s)
 		case value.Maybe:
 			s = s.copy()
+			for i := range e.Before {
+				s.assumed = c.cannotCompare(&e.Before[i], s.values, s.values) || s.assumed
+			}
 			learn(e.Before, s.values, s.values)
 			list = append(list, s)
 		}
 	}
 	return list
+}
+
+// cannotCompare reports whether a line shows a value in a form that we cannot match with the variable, although
+// both are known. Then the line is no proof that the system conforms.
+func (c *Checker) cannotCompare(x *Claim, before, after []value.Value) bool {
+	if x.whole.None() || x.whole.Partly() {
+		return false
+	}
+	have := after[x.about-1]
+	known := !have.Partly() && (!have.IsSet() || !value.Card(have).IsUnknown()) // a set from the log may have more members
+	if !known || x.Check(before, after) != value.Maybe {
+		return false
+	}
+	c.uncompared = fmt.Sprintf("the line shows %s as %.100s, which cannot be compared with %.100s", c.module.Variables[x.about-1], x.whole, have)
+	return true
 }
 
 // learn puts what claims say where it is not known.
@@ -181,11 +208,15 @@ func (c *Checker) reach(f *frame) {
 			if x.about > 0 && s.values[x.about-1].IsUnknown() && c.compiler.history[x.about-1] {
 				s.assumed = true // we forgot what the line shows
 			}
+			if c.cannotCompare(x, w.from.values, s.values) {
+				s.assumed = true
+			}
 			if x.Believe != nil {
 				x.Believe(w.from.values, s.values)
 			}
 		}
 	}
+	c.noteTaken(f.entered)
 	if f.reached++; e.Until && !taken {
 		w.again.add(s)
 		return
@@ -197,13 +228,13 @@ func (c *Checker) reach(f *frame) {
 func (c *Checker) found(s *state) {
 	w := &c.walk
 	switch f := &c.frame; {
-	case f.why != nil || c.options.exact: // no line is being taken
+	case f.why != nil || c.options.exact || c.searching: // no line is being taken
 	case len(w.found.list) == 0:
 		c.follow(f.line, w.from.values, s.values)
 	default:
 		c.followOther(f.line, w.from.values, s.values)
 	}
-	if w.found.add(s); len(w.found.list) > 2*c.options.Width && !c.options.exact {
+	if w.found.add(s); len(w.found.list) > 2*c.options.Width && !c.options.exact && !c.searching {
 		w.found.shrink(c.options.Width)
 		c.Joined++
 	}

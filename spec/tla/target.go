@@ -61,6 +61,9 @@ func (c *compiler) enter(e *syntax.Expr, env *scope, seek bool, then step) (s st
 	if s != nil && hit {
 		s = c.hit(e, env, s)
 	}
+	if place, is := c.watched[m.def]; is && s != nil {
+		s = entering(place, s)
+	}
 	return clearingStep(clear, s)
 }
 

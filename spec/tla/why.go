@@ -54,6 +54,8 @@ type notes struct {
 	best    *Reason      // nil until there is one
 	doubted syntax.Place // the first condition that was unknown
 
+	line int // the first line of a trace specification's log that was read, from 1; 0 if none was
+
 	set map[int]syntax.Place // where the step says what a variable becomes
 }
 

@@ -170,5 +170,9 @@ func (p *parser) subscript(of *Expr) *Expr {
 	if t.text == "_" {
 		e.Args[1] = p.operand()
 	}
+	for name := e.Args[1]; name.Kind == Call && p.accept("!"); { // [Next]_Instance!vars
+		name.Names = append(name.Names, name.Name)
+		name.Name = p.name()
+	}
 	return e
 }

@@ -19,7 +19,7 @@ var sections = map[string]string{
 
 func init() {
 	for _, s := range strings.Fields(`PROPERTY PROPERTIES SYMMETRY CONSTRAINT CONSTRAINTS VIEW CHECK_DEADLOCK ACTION_CONSTRAINT
-		ACTION_CONSTRAINTS ALIAS POSTCONDITION TYPE TYPE_CONSTRAINT`) {
+		ACTION_CONSTRAINTS ALIAS POSTCONDITION POSTCONDITIONS TYPE TYPE_CONSTRAINT _PERIODIC _POSSIBLE _RL_REWARD`) {
 		sections[s] = s
 	}
 }
@@ -57,8 +57,12 @@ func ParseConfig(file string, text []byte) (c *Config, err error) {
 	return c, nil
 }
 
-// constant reads "X = value" or "X <- Operator".
+// constant reads "X = value" or "X <- Operator". X may belong to an instance: Instance!X.
 func (p *parser) constant(c *Config, t token) {
+	name := t.text
+	for p.accept("!") {
+		name += "!" + p.name()
+	}
 	replaced := p.accept("<-")
 	if !replaced {
 		p.want("=")
@@ -66,9 +70,12 @@ func (p *parser) constant(c *Config, t token) {
 	if p.is("[") && p.peek(2).text == "]" { // [Module]Name
 		p.at += 3
 	}
-	if replaced {
-		c.Instead[t.text] = p.take().text
-	} else {
-		c.Constants[t.text] = p.expr(5)
+	switch {
+	case !replaced:
+		c.Constants[name] = p.expr(5)
+	case p.is("TRUE") || p.is("FALSE"):
+		c.Constants[name] = p.operand()
+	default:
+		c.Instead[name] = p.take().text
 	}
 }

@@ -254,7 +254,12 @@ func (p *parser) named(t token) *Expr {
 		if !p.accept("!") {
 			break
 		}
-		e.Names, e.Name = append(e.Names, e.Name), p.name() // Instance(a)!Operator(b) has the arguments a, b
+		e.Names = append(e.Names, e.Name) // Instance(a)!Operator(b) has the arguments a, b
+		if p.peek(0).kind == number {     // Init!2 is the second conjunct of Init
+			e.Name = p.take().text
+		} else {
+			e.Name = p.name()
+		}
 	}
 	if p.accept("::") { // a label
 		return p.expr(0)
@@ -281,14 +286,15 @@ func (p *parser) arguments() (list []*Expr) {
 func (p *parser) cases() *Expr {
 	e := &Expr{Kind: Case}
 	for {
-		if p.accept("OTHER") {
+		other := p.accept("OTHER")
+		if other {
 			e.Args = append(e.Args, &Expr{Kind: Literal, Value: value.True})
 		} else {
 			e.Args = append(e.Args, p.expr(0))
 		}
 		p.want("->")
 		e.Args = append(e.Args, p.expr(0))
-		if !p.accept("[]") {
+		if other || !p.accept("[]") { // an arm after OTHER belongs to the CASE around this one
 			return e
 		}
 	}

@@ -220,7 +220,9 @@ func (u *units) read() {
 			u.extend(i.Module, i)
 		case t.kind == word && !keywords[t.text] || t.kind == symbol && t.text == "-":
 			u.definition()
-		default: // ASSUME, THEOREM with its proof, and whatever else there is
+		case t.text == "ASSUME" || t.text == "ASSUMPTION":
+			u.assumption()
+		default: // THEOREM with its proof, and whatever else there is
 			u.at++
 			u.skip(t)
 		}
@@ -252,6 +254,26 @@ func (u *units) definition() {
 		u.src.Locals[d.Name] = d
 	}
 	u.module.define(d)
+}
+
+// assumption reads an ASSUME. One that cannot be read is left out.
+func (u *units) assumption() {
+	t := u.take()
+	begin := u.at
+	read := func() (err error) {
+		defer caught(&err)
+		if u.peek(1).text == "==" { // it has a name
+			u.at += 2
+		}
+		e := u.expr(0)
+		if u.peek(0).kind != symbol {
+			u.module.Assumptions = append(u.module.Assumptions, e)
+		}
+		return nil
+	}
+	_ = read()
+	u.lists, u.depth, u.at = nil, 0, begin
+	u.skip(t)
 }
 
 func (m *Module) define(d *Def) {
@@ -330,7 +352,7 @@ func (p *parser) declared() (list []*Def) {
 	}
 }
 
-var builtIn = strings.Fields("Naturals Integers Sequences FiniteSets Bags TLC TLAPS")
+var builtIn = strings.Fields("Naturals Integers Sequences FiniteSets Bags TLC TLAPS Json IOUtils")
 
 // load reads a module that this one needs; nil if it is one of TLA+'s own.
 func (u *units) load(name string, t token) *Module {
@@ -390,6 +412,11 @@ func (u *units) extend(m *Module, instance *Instance) {
 			if !slices.Contains(*to, n) && !slices.Contains(u.module.Constants, n) && !slices.Contains(u.module.Variables, n) {
 				*to = append(*to, n)
 			}
+		}
+	}
+	for _, e := range m.Assumptions {
+		if !slices.Contains(u.module.Assumptions, e) {
+			u.module.Assumptions = append(u.module.Assumptions, e)
 		}
 	}
 	add(&u.module.Constants, m.Constants)

@@ -155,6 +155,8 @@ type Module struct {
 	Recursive map[string]bool   // operators that are declared with RECURSIVE
 	Absent    []string          // modules that it needs, which are neither built in nor in its folder
 	Source    *Source
+
+	Assumptions []*Expr // those that can be read, in their order
 }
 
 // Walk calls do for an expression and all below it, until do returns false.

@@ -78,6 +78,7 @@ BagRemove(b, x) == b (-) (x :> 1)
 
 TLCEval(x) == x
 TLCSet(n, x) == TRUE
+TLCCache(x, key) == x
 Print(x, y) == y
 PrintT(x) == TRUE
 Assert(P, why) == P

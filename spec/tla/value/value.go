@@ -124,6 +124,9 @@ func (v Value) AsInt() (n int64, ok bool) { return v.n, v.o == integer }
 // Text returns a string or the name of a model value.
 func (v Value) Text() (s string, ok bool) { return v.o.text, v.o.kind == KindString }
 
+// IsModel reports whether v is a model value, and not the string of that name.
+func (v Value) IsModel() bool { return v.o.model }
+
 // Hash is equal for identical values. Different values may share a hash too, see [Identical].
 func (v Value) Hash() uint64 {
 	if v.o.hash != 0 {

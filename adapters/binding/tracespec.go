@@ -1,0 +1,144 @@
+package binding
+
+import (
+	"bytes"
+	"fmt"
+	"strconv"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/own"
+	"github.com/tracecheck/tracecheck/spec/tla"
+	"github.com/tracecheck/tracecheck/spec/tla/syntax"
+	"github.com/tracecheck/tracecheck/spec/tla/value"
+)
+
+// Validate runs a trace specification, which reads the log itself. each calls a function for all lines of the log. The
+// adapter reads these lines once more, and says of each what the specification has made of it.
+func Validate(m *syntax.Module, o tla.Options, each func(func(line []byte)) error) (*adapters.Adapter, *tla.Checker, error) {
+	var log []value.Value
+	numbers, words, gap := make(map[string][]int), make(texts), ""
+	err := each(func(line []byte) {
+		switch {
+		case len(bytes.TrimSpace(line)) == 0:
+		case !jsonline.IsValid(line):
+			gap = "a line of the log is not JSON, and may have been a step"
+		default:
+			log = append(log, words.exactly(gjson.ParseBytes(line)))
+			numbers[string(line)] = append(numbers[string(line)], len(log))
+		}
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	result, err := tla.Validate(m, o, log)
+	if err != nil {
+		return nil, nil, err
+	}
+	name := result.Name()
+	return &adapters.Adapter{
+		Name: "tla", Title: "a log that " + name + " reads", Against: name, Rules: own.Rules,
+		Sniff: func([][]byte) int { return 0 },
+		New: func(groups *spec.Groups) adapters.Decoder {
+			d := &validated{result: result, numbers: numbers, seen: make(map[int]int), line: own.Line{Gap: gap}}
+			d.group = groups.Get("", spec.Profile{}, 0)
+			d.group.Protocol = own.Validated(result)
+			return d
+		},
+	}, result.Checker, nil
+}
+
+// validated is the decoder of a log that a trace specification has read.
+type validated struct {
+	result  *tla.Validation
+	numbers map[string][]int // by the text of a line: where the specification had it
+	seen    map[int]int      // by the first of these numbers: how often the text was decoded
+	group   *spec.Group
+	line    own.Line
+}
+
+// Decode implements [adapters.Decoder].
+func (d *validated) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
+	numbers := d.numbers[string(rec.Data)]
+	switch {
+	case !jsonline.IsValid(rec.Data):
+		return adapters.Outcome{Verdict: adapters.Damaged, Why: "not JSON"}
+	case len(numbers) == 0 || d.seen[numbers[0]] == len(numbers):
+		return adapters.Outcome{Verdict: adapters.Damaged, Why: "written after the specification had read the log"}
+	}
+	v, number := d.result, numbers[d.seen[numbers[0]]]
+	d.seen[numbers[0]]++
+
+	hasFinding := number == v.Refused || number == v.BrokenAt
+	carriesDoubt := number == 1 && v.Unsure != "" && v.Refused == 0
+	switch fate := v.Fates[number-1]; {
+	case hasFinding, carriesDoubt:
+	case fate == tla.Unread:
+		return adapters.Outcome{Verdict: adapters.Ignored, Why: "left out by the specification"}
+	case fate == tla.Unreached:
+		return adapters.Outcome{Verdict: adapters.Ignored, Why: "no behaviour comes this far"}
+	}
+	d.line.Number = number
+	a.Group, a.Server, a.Own = d.group.Index, d.group.Server([]byte("the system")), &d.line
+	return adapters.Outcome{}
+}
+
+// Span implements [adapters.Decoder]. The whole line shows the step.
+func (d *validated) Span([]byte, spec.Field) (start, end int) { return 0, 0 }
+
+// ReadJSON reads a file as the module Json does: one value, or with lines a sequence that has one for each line.
+func ReadJSON(name string, text []byte, lines bool) (value.Value, error) {
+	parts, words := [][]byte{text}, make(texts)
+	if lines {
+		parts = bytes.Split(text, []byte("\n"))
+	}
+	var values []value.Value
+	for i, part := range parts {
+		switch {
+		case lines && len(bytes.TrimSpace(part)) == 0:
+		case !gjson.ValidBytes(part):
+			return value.Unknown, fmt.Errorf("%s:%d: not JSON", name, i+1)
+		default:
+			values = append(values, words.exactly(gjson.ParseBytes(part)))
+		}
+	}
+	if lines {
+		return value.Tuple(values...), nil
+	}
+	return values[0], nil
+}
+
+// exactly converts JSON as TLC does: a list is a sequence, an object a record, and a number loses its fraction. TLC
+// refuses null, which is a model value here.
+func (t texts) exactly(r gjson.Result) value.Value {
+	switch r.Type {
+	case gjson.Null:
+		return value.Model("null")
+	case gjson.Number:
+		if n, err := strconv.ParseInt(r.Raw, 10, 62); err == nil {
+			return value.Int(n)
+		}
+		if -1<<53 < r.Num && r.Num < 1<<53 {
+			return value.Int(int64(r.Num))
+		}
+		return t.value(r.Raw) // too large to compute with, but it can be compared
+	case gjson.JSON:
+		var keys, items []value.Value
+		r.ForEach(func(k, v gjson.Result) bool {
+			if r.IsObject() {
+				keys = append(keys, t.value(k.Str))
+			}
+			items = append(items, t.exactly(v))
+			return true
+		})
+		if r.IsArray() {
+			return value.Tuple(items...)
+		}
+		return value.Function(keys, items)
+	}
+	return t.json(r)
+}

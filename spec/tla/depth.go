@@ -1,0 +1,233 @@
+package tla
+
+import (
+	"container/heap"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec/tla/value"
+)
+
+// A search in depth looks for one behaviour that explains a whole log. It always goes on from the state that has come
+// furthest, so it needs no more than one state for each line of a log that leaves little open. To refuse a log, it has
+// to try every state.
+
+// The budget of a search. With none left, the log is neither accepted nor refused.
+const (
+	searchStates  = 1_000_000 // and 10 for each line
+	nodeWork      = 20        // what it costs to keep a state
+	silentPerLine = 16        // so many steps without a line count as much against a state as one line for it
+)
+
+// node is a state that a search has reached.
+type node struct {
+	*state
+	parent  *node
+	read    int   // how many lines the behaviour explains
+	level   int   // how many states it has
+	silent  int   // how many steps it has taken since the last line
+	actions []int // the watched actions of its last step
+
+	broken   *node      // the first node of the behaviour that breaks an invariant or a property; mostly nil
+	breaks   *invariant // what this node breaks, if it is that one
+	sequence int        // later nodes have higher numbers
+}
+
+// The ranks of nodes. All nodes of one rank are tried before any of the next.
+const (
+	sound   = iota
+	faulty  // an invariant is broken on the way
+	assumed // the way rests on something unknown
+	numRanks
+)
+
+func (n *node) rank() int {
+	switch {
+	case n.assumed:
+		return assumed
+	case n.broken != nil:
+		return faulty
+	}
+	return sound
+}
+
+// path returns the nodes from the initial state to n.
+func (n *node) path() (list []*node) {
+	for ; n != nil; n = n.parent {
+		list = append(list, n)
+	}
+	slices.Reverse(list)
+	return list
+}
+
+// frontier holds the nodes that wait to be expanded, as a heap.
+type frontier []*node
+
+func (q frontier) Len() int      { return len(q) }
+func (q frontier) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
+func (q *frontier) Push(n any)   { *q = append(*q, n.(*node)) }
+
+func (q *frontier) Pop() any {
+	n := (*q)[len(*q)-1]
+	*q = (*q)[:len(*q)-1]
+	return n
+}
+
+// Less prefers progress. Endless steps without a line do not keep the search from going back.
+func (q frontier) Less(i, j int) bool {
+	a, b := q[i], q[j]
+	if a.rank() != b.rank() {
+		return a.rank() < b.rank()
+	}
+	if x, y := a.read*silentPerLine-a.silent, b.read*silentPerLine-b.silent; x != y {
+		return x > y
+	}
+	return a.sequence > b.sequence
+}
+
+// depthFirst is one search.
+type depthFirst struct {
+	checker    *Checker
+	lines      int                // how many the log has
+	work       int                // how much may be done in all
+	invariants []*invariant       // those that are checked on the way
+	expand     func(from *node)   // calls add for each successor
+	accepts    func(n *node) bool // whether a node explains the whole log
+
+	waiting  frontier
+	seen     map[[2]int]*stateSet // by rank and by the lines read
+	nodes    int
+	furthest [numRanks][]*node // for each rank, some of the nodes that have read most
+	accepted *node
+	cutShort bool // some state was not tried, or not to its end
+}
+
+// add notes a successor of a node, or an initial state if from is nil.
+func (d *depthFirst) add(from *node, s *state, read int, actions []int) {
+	n := &node{state: s, parent: from, read: read, level: 1, actions: slices.Clone(actions)}
+	if from != nil {
+		n.level, n.broken = from.level+1, from.broken
+		if read == from.read {
+			n.silent = from.silent + 1
+		}
+	}
+	key := [2]int{n.rank(), read}
+	if d.seen[key] == nil {
+		d.seen[key] = &stateSet{}
+	}
+	known := len(d.seen[key].list)
+	if d.seen[key].add(s); len(d.seen[key].list) == known {
+		return
+	}
+	d.nodes++
+	n.sequence = d.nodes
+	if from != nil && slices.EqualFunc(s.values, from.values, value.Identical) {
+		n.sequence = -n.sequence // a line more likely stands for a step that changes something
+	}
+	heap.Push(&d.waiting, n)
+}
+
+// run searches from some states, which have read so many lines.
+func (d *depthFirst) run(first []*state, read func(*state) int) {
+	c := d.checker
+	steps := c.Steps
+	c.searching = true
+	defer func() { c.searching, c.Steps = false, steps }()
+
+	d.seen = make(map[[2]int]*stateSet)
+	for _, s := range first {
+		d.add(nil, s, read(s), nil)
+	}
+	work := d.work
+	for len(d.waiting) > 0 {
+		n := heap.Pop(&d.waiting).(*node)
+		c.Steps++ // invariants may take more as the search goes on
+		if n.rank() == sound && d.judge(n) {
+			heap.Push(&d.waiting, n) // with its new rank
+			continue
+		}
+		d.reached(n)
+		if n.assumed && n.read > d.best().read {
+			return // it cannot make the result more certain
+		}
+		if d.accepts(n) {
+			d.accepted = n
+			return
+		}
+		c.compiler.outside.level = n.level
+		done := c.frame.bounded(min(work, c.options.Work), func() { d.expand(n) })
+		work -= c.frame.work + nodeWork
+		d.cutShort = d.cutShort || !done
+		if work <= 0 || d.nodes > searchStates+10*d.lines {
+			d.cutShort = true
+			return
+		}
+	}
+}
+
+// judge reports whether a node breaks an invariant or a property, and notes that in it.
+func (d *depthFirst) judge(n *node) bool {
+	c, here := d.checker, []*state{n.state}
+	c.compiler.outside.level = n.level
+	for _, i := range d.invariants {
+		t := value.Yes
+		switch {
+		case i.dropped:
+		case i.onSteps && n.parent != nil:
+			c.compiler.outside.level = n.parent.level
+			t = c.truthOfStep(i, []*state{n.parent.state}, here)
+			c.compiler.outside.level = n.level
+		case !i.onSteps && (n.parent == nil || i.readsChange(n.parent.values, n.values)):
+			t = c.truth(i, here)
+		}
+		if t == value.No {
+			n.broken, n.breaks = n, i
+			return true
+		}
+	}
+	return false
+}
+
+func (i *invariant) readsChange(before, after []value.Value) bool {
+	return len(i.reads) == 0 || slices.ContainsFunc(i.reads, func(v int) bool { return !before[v].Same(after[v]) })
+}
+
+// mostFurthest is how many of the furthest nodes are kept, to explain a refusal.
+const mostFurthest = 256
+
+func (d *depthFirst) reached(n *node) {
+	list := &d.furthest[n.rank()]
+	switch {
+	case len(*list) == 0 || n.read > (*list)[0].read:
+		*list = append((*list)[:0], n)
+	case n.read == (*list)[0].read && len(*list) < mostFurthest:
+		*list = append(*list, n)
+	}
+}
+
+// ends returns the nodes that have read most without an assumption, if possible with no invariant broken.
+func (d *depthFirst) ends() []*node {
+	clean, broken := d.furthest[sound], d.furthest[faulty]
+	if len(clean) == 0 || len(broken) > 0 && broken[0].read > clean[0].read {
+		return broken
+	}
+	return clean
+}
+
+// best is one of the ends. It has read nothing if even the initial states rest on an assumption.
+func (d *depthFirst) best() *node {
+	if ends := d.ends(); len(ends) > 0 {
+		return ends[0]
+	}
+	return &node{read: -1}
+}
+
+// doubted returns a node that comes further than the ends by an assumption; nil if none does.
+func (d *depthFirst) doubted() *node {
+	if d.accepted != nil && d.accepted.assumed {
+		return d.accepted
+	}
+	if list := d.furthest[assumed]; len(list) > 0 && list[0].read > d.best().read {
+		return list[0]
+	}
+	return nil
+}

@@ -1,0 +1,195 @@
+package tla
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/tracecheck/tracecheck/spec/tla/syntax"
+	"github.com/tracecheck/tracecheck/spec/tla/value"
+)
+
+// World is all that a specification can learn through the modules Json and IOUtils. It never runs a command, and what
+// it writes goes nowhere.
+type World struct {
+	Environment map[string]string // IOEnv
+
+	// Read returns a file of JSON: one value, or with lines a sequence that has one for each line. If Read is nil, there
+	// are no files.
+	Read func(path string, lines bool) (value.Value, error)
+}
+
+// outside is [World] with what a run adds to it.
+type outside struct {
+	World
+	err error // of the first file that could not be read
+
+	// Of a trace specification.
+	log       value.Value           // none if the specification is not one
+	logCalls  map[*syntax.Expr]bool // the calls of ndJsonDeserialize that get the log
+	lines     map[value.Value]int   // for each record of the log, and those inside it: its line, from 1
+	level     int                   // TLCGet("level"): how many states the behaviour has so far
+	diameter  int                   // the greatest level, once the search is over; 0 before
+	registers map[int64]value.Value
+}
+
+func (o *outside) hasLog() bool { return !o.log.None() }
+
+// setLog takes the lines of a trace specification's log.
+func (o *outside) setLog(lines []value.Value) {
+	o.log = value.Tuple(lines...)
+	o.lines, o.registers = make(map[value.Value]int), make(map[int64]value.Value)
+	for i, line := range lines {
+		for _, record := range records(line, 2) {
+			o.lines[record] = i + 1
+		}
+	}
+}
+
+// records returns a value if it is a record, and the records in its fields, down to a depth.
+func records(v value.Value, depth int) (list []value.Value) {
+	if v.Kind() != value.KindFunction {
+		return nil
+	}
+	list = append(list, v)
+	if fields, _ := value.Contents(v); depth > 0 {
+		for _, field := range fields {
+			list = append(list, records(field, depth-1)...)
+		}
+	}
+	return list
+}
+
+// lineOf returns the line that a value is, or that it was made from; 0 if that is not known.
+func (o *outside) lineOf(v value.Value) int {
+	for _, record := range records(v, 1) {
+		if line := o.lines[record]; line > 0 {
+			return line
+		}
+	}
+	return 0
+}
+
+// watching is fn[x]. While a refusal is explained, it notes the first line of the log that is read.
+func (o *outside) watching(fn, x eval) eval {
+	return func(f *frame) value.Value {
+		v := value.Apply(fn(f), x(f))
+		if f.why != nil {
+			if line := o.lineOf(v); line > 0 {
+				f.why.line = min(cmp.Or(f.why.line, line), line)
+			}
+		}
+		return v
+	}
+}
+
+// external compiles the operators that ask about the world outside the specification, or about TLC.
+func (c *compiler) external(e *syntax.Expr, env *scope, primed bool) (eval, bool) {
+	o, n := c.outside, len(e.Args)
+	switch {
+	case e.Name == "IOEnv" && n == 0:
+		names := slices.Sorted(maps.Keys(o.Environment))
+		var texts []value.Value
+		for _, name := range names {
+			texts = append(texts, value.String(o.Environment[name]))
+		}
+		return constant(value.Record(names, texts)), true
+	case e.Name == "atoi" && n == 1:
+		return atoi(c.expr(e.Args[0], env, primed)), true
+	case o.logCalls[e]:
+		return constant(o.log), true
+	case (e.Name == "ndJsonDeserialize" || e.Name == "JsonDeserialize") && n == 1:
+		return o.file(e, c.expr(e.Args[0], env, primed)), true
+	case slices.Contains([]string{"JsonSerialize", "ndJsonSerialize", "IOSerialize", "CSVWrite", "CSVWriteRecord"}, e.Name):
+		return constant(value.True), true
+	case slices.Contains([]string{"Serialize", "ToJson", "ToJsonArray", "ToJsonObject", "JavaTime"}, e.Name):
+		return constant(value.Unknown), true
+	case slices.Contains([]string{"IOExec", "IOEnvExec", "IOExecTemplate", "IOEnvExecTemplate"}, e.Name):
+		fail(e, "%s runs a command, which tracecheck never does", e.Name)
+	case e.Name == "TLCGet" && n == 1, e.Name == "TLCGetOrDefault" && n == 2:
+		return c.tlcGet(e, env, primed), true
+	case e.Name == "TLCSet" && n == 2:
+		return c.tlcSet(e, env, primed), true
+	}
+	return nil, false
+}
+
+// atoi reads a number from a text, such as a variable of the environment.
+func atoi(text eval) eval {
+	return func(f *frame) value.Value {
+		digits, _ := text(f).Text()
+		if n, err := strconv.ParseInt(digits, 10, 62); err == nil {
+			return value.Int(n)
+		}
+		return value.Unknown
+	}
+}
+
+// file is ndJsonDeserialize or JsonDeserialize of something other than the log.
+func (o *outside) file(call *syntax.Expr, path eval) eval {
+	read := make(map[string]value.Value)
+	return func(f *frame) value.Value {
+		name, known := path(f).Text()
+		if v, ok := read[name]; ok {
+			return v
+		}
+		v, err := value.Unknown, fmt.Errorf("%s has no value; set the environment variable that it needs", call.Args[0].Text())
+		if known && o.Read != nil {
+			v, err = o.Read(name, call.Name == "ndJsonDeserialize")
+		}
+		if err != nil {
+			v, o.err = value.Unknown, cmp.Or[error](o.err, &syntax.Error{Place: call.Place, Message: err.Error()})
+		}
+		read[name] = v
+		return v
+	}
+}
+
+// tlcGet answers as a breadth-first TLC with one worker would. A log that is checked line by line says nothing about TLC.
+func (c *compiler) tlcGet(e *syntax.Expr, env *scope, primed bool) eval {
+	o := c.outside
+	if !o.hasLog() {
+		return constant(value.Unknown)
+	}
+	args := c.all(e.Args, env, primed)
+	c.readsAll()
+	ahead := 0
+	if primed && !c.init {
+		ahead = 1
+	}
+	return func(f *frame) value.Value {
+		key := args[0](f)
+		name, _ := key.Text()
+		register, isRegister := key.AsInt()
+		switch {
+		case isRegister && !o.registers[register].None():
+			return o.registers[register]
+		case isRegister && len(args) == 2:
+			return args[1](f)
+		case name == "level":
+			return value.Int(int64(o.level + ahead))
+		case name == "config":
+			return value.Record([]string{"mode", "worker"}, []value.Value{value.String("bfs"), value.Int(1)})
+		case name == "stats" && o.diameter > 0:
+			return value.Record([]string{"diameter"}, []value.Value{value.Int(int64(o.diameter))})
+		}
+		return value.Unknown
+	}
+}
+
+func (c *compiler) tlcSet(e *syntax.Expr, env *scope, primed bool) eval {
+	o := c.outside
+	if !o.hasLog() {
+		return constant(value.True)
+	}
+	args := c.all(e.Args, env, primed)
+	c.readsAll()
+	return func(f *frame) value.Value {
+		if register, ok := args[0](f).AsInt(); ok {
+			o.registers[register] = args[1](f)
+		}
+		return value.True
+	}
+}

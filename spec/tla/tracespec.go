@@ -1,0 +1,279 @@
+package tla
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec/tla/syntax"
+	"github.com/tracecheck/tracecheck/spec/tla/value"
+)
+
+// A trace specification reads its log itself, with ndJsonDeserialize, and allows only the behaviours that fit it. No line
+// drives the check. A search in depth runs Init and Next, until a behaviour has read the whole log.
+
+// IsTraceSpecification reports whether the steps of a specification depend on a log that it reads itself.
+func IsTraceSpecification(m *syntax.Module, o Options) (is bool) {
+	k := newCompiler(m, o)
+	_ = k.try(func() { is = len(k.findLogCalls(o.stepFormulas())) > 0 }) // New reports what is wrong
+	return is
+}
+
+// stepFormulas are the names of all that decides whether a step is possible.
+func (o *Options) stepFormulas() []string {
+	return slices.Concat([]string{o.Init, o.Next}, o.constraints, o.actionConstraints)
+}
+
+// LineFate is what became of one line of the log.
+type LineFate uint8
+
+// The fates of a line.
+const (
+	Unread    LineFate = iota // the specification leaves it out
+	Explained                 // a behaviour has read it
+	Unreached                 // no behaviour comes as far
+)
+
+// Validation is the result for one log. Lines count from 1.
+type Validation struct {
+	*Checker
+	Fates []LineFate // by line, from the first
+
+	// Refused is the first line that no behaviour explains; 0 if there is none. Refusal says why.
+	Refused int
+	Refusal Refusal
+
+	// Broken is the invariant or property that every behaviour breaks; empty if there is none.
+	Broken       string
+	BrokenAt     int // the line after which
+	BrokenReason *Reason
+
+	// Unsure says why the log is neither accepted nor certainly refused; empty if it is.
+	Unsure string
+}
+
+// Validate runs a trace specification on the lines of a log.
+func Validate(m *syntax.Module, o Options, log []value.Value) (*Validation, error) {
+	// TLC's CHOOSE takes a first value too, but its order is not ours. So only a refusal needs the other values.
+	first := &choosing{first: true}
+	v, err := validate(m, o, log, first)
+	if err != nil || !first.hadOthers || v.Refused == 0 && v.Broken == "" {
+		return v, err
+	}
+	every, err := validate(m, o, log, nil)
+	if err != nil || every.Unsure != "" {
+		v.Unsure = cmp.Or(v.Unsure, "the specification may allow the line if a CHOOSE picks another value")
+		return v, nil
+	}
+	return every, nil
+}
+
+// traceRun is the search of one trace specification through one log.
+type traceRun struct {
+	*Checker
+	depthFirst
+	log    []value.Value
+	cursor *cursor      // nil if the specification has none
+	goals  []*invariant // the P of each property <>P about the log
+	next   step         // Next with the constraints
+	from   *node        // the node that is being expanded
+}
+
+// traceWork bounds one evaluation. The first ones go through the whole log.
+const traceWork = 100 * defaultWork
+
+func validate(m *syntax.Module, o Options, log []value.Value, how *choosing) (*Validation, error) {
+	o.Work = traceWork
+	c, err := newChecker(m, o)
+	if err != nil {
+		return nil, err
+	}
+	c.frame.choosing = how
+	c.compiler.outside.setLog(log)
+	r := &traceRun{Checker: c, log: log}
+	v := &Validation{Checker: c, Fates: make([]LineFate, len(log))}
+	if v.Unsure, err = r.compile(); err != nil || v.Unsure != "" {
+		return v, err
+	}
+	r.depthFirst = depthFirst{checker: c, lines: len(log), work: 3*traceWork + traceWork/1000*len(log), invariants: c.invariants, expand: r.successorsOf, accepts: r.isAtEnd}
+	r.run(c.states, func(s *state) int { return r.linesRead(s, 1, 0) })
+	r.conclude(v)
+	return v, c.compiler.outside.err
+}
+
+// compile prepares the search. If the log does not meet an ASSUME, it says so.
+func (r *traceRun) compile() (unmet string, err error) {
+	c, k := r.Checker, r.compiler
+	if err := k.try(func() { k.outside.logCalls = k.findLogCalls(c.options.stepFormulas()) }); err != nil {
+		return "", err
+	}
+	if unmet = r.unmetAssumption(); unmet != "" {
+		return unmet, k.outside.err
+	}
+	if c.module.Defs["Next"] != nil { // that of the specification which this one extends
+		c.watch("Next")
+	} else {
+		c.watch(c.options.Next)
+	}
+	c.trail, c.taken = make([]trail, len(c.module.Variables)), make([]bool, len(c.watchedActions))
+
+	var cursors []cursor
+	err = k.try(func() {
+		c.begin()
+		k.cursors = &cursors
+		r.compileNext(func(*frame) {})
+		k.cursors = nil
+	})
+	if err = cmp.Or(k.outside.err, err); err != nil {
+		return "", err
+	}
+	r.cursor = c.chooseCursor(cursors)
+	if err := k.try(func() { r.next = r.compileNext(r.reach) }); err != nil {
+		return "", err
+	}
+	if err := c.compileInvariants(r.isAboutProgress); err != nil {
+		return "", err
+	}
+	c.attend()
+	if r.findGoals(); r.cursor == nil && len(r.goals) == 0 {
+		return "", fmt.Errorf("%s: cannot tell when the whole log is read; index it by a variable, as in Log[l], or name a PROPERTY <>(…) that says so",
+			c.module.Source.Name)
+	}
+	return "", nil
+}
+
+// unmetAssumption evaluates the ASSUMEs, which may also set registers of TLC, and describes the first that is false.
+func (r *traceRun) unmetAssumption() (unmet string) {
+	k, f := r.compiler, &r.frame
+	for _, e := range r.module.Assumptions {
+		if !k.hasSafely(k.readingLog(), e) && !k.hasSafely(calling("TLCSet"), e) {
+			continue
+		}
+		r.aside(func() {
+			run := k.expr(e, nil, false)
+			if f.grow(k.slots); run(f).Truth() == value.No {
+				unmet = cmp.Or(unmet, fmt.Sprintf("the log does not meet ASSUME %.200s (%s)", e.Text(), e.Place))
+			}
+		})
+	}
+	return unmet
+}
+
+// hasSafely runs a search in the main module, outside of [compiler.try].
+func (c *compiler) hasSafely(s *search, e *syntax.Expr) (found bool) {
+	_ = c.try(func() { found = c.finds(s, e, nil) })
+	return found
+}
+
+// compileNext compiles Next, followed by the constraints. A constraint that only bounds the cursor is left out.
+func (r *traceRun) compileNext(then step) step {
+	k, o := r.compiler, &r.options
+	for _, name := range o.actionConstraints {
+		then = k.action(named(name), nil, false, then)
+	}
+	for _, name := range o.constraints {
+		if !r.readsOnlyCursor(closure{named(name), nil, k.main}) {
+			then = k.guard(&syntax.Expr{Kind: syntax.Prime, Args: []*syntax.Expr{named(name)}, Place: r.module.Defs[name].Place}, nil, then)
+		}
+	}
+	constrained := func(f *frame) {
+		f.held += 1000 // a constraint that fails says more than a condition of Next
+		then(f)
+		f.held -= 1000
+	}
+	next := k.action(named(o.Next), nil, false, constrained)
+	r.frame.grow(k.slots)
+	return next
+}
+
+func (r *traceRun) readsOnlyCursor(x closure) bool {
+	return !slices.ContainsFunc(r.compiler.variablesOf(x), func(v int) bool { return r.cursor == nil || v != r.cursor.variable })
+}
+
+// isAboutProgress reports whether a formula only makes TLC tell whether the log was read, which the search knows itself.
+// An invariant `l <= Len(Log)` is one: its violation means success.
+func (r *traceRun) isAboutProgress(x closure) bool {
+	k := r.compiler
+	if !k.has(k.readingLog(), x) {
+		return false
+	}
+	always, _ := x.operand("[]")
+	if always.body.Kind == syntax.Box || !k.has(k.changing, x) {
+		return false
+	}
+	boundsCursor := r.readsOnlyCursor(x) && !k.has(r.indexingLog(), x)
+	asksTLC := k.has(calling("ENABLED", "TLCGet"), x) && (r.cursor == nil || r.cursor.variable != byLevel)
+	return boundsCursor || asksTLC || k.has(temporal(), always) && r.mentionsCursor(x)
+}
+
+func (r *traceRun) mentionsCursor(x closure) bool {
+	return r.cursor == nil || slices.Contains(r.compiler.variablesOf(x), r.cursor.variable)
+}
+
+// indexingLog returns the search for Log[x], where x depends on the state.
+func (r *traceRun) indexingLog() *search {
+	k, readsLog := r.compiler, r.compiler.readingLog()
+	return newSearch(func(e *syntax.Expr, _ meaning) value.Truth {
+		is := e.Kind == syntax.Apply && k.finds(k.changing, e.Args[1], nil) && k.finds(readsLog, e.Args[0], nil)
+		return value.Is(is).Or(value.Maybe)
+	})
+}
+
+// findGoals compiles the properties <>P and <>[]P that are about the log. They matter where there is no cursor.
+func (r *traceRun) findGoals() {
+	k := r.compiler
+	for _, name := range r.options.Properties {
+		_ = k.try(func() { // one that cannot be compiled is no goal
+			for _, part := range k.temporalParts(closure{named(name), nil, k.main}) {
+				goal, eventually := part.operand("<>")
+				goal, _ = goal.operand("[]")
+				if r.cursor == nil && eventually && !k.has(temporal(), goal) {
+					i := r.invariant(name, goal)
+					i.watched = &watched{}
+					r.goals = append(r.goals, i)
+					r.skipped = slices.DeleteFunc(r.skipped, func(skipped string) bool { return skipped == name })
+				}
+			}
+		})
+	}
+}
+
+// linesRead returns the progress of a state. Without a cursor, every step counts as a line.
+func (r *traceRun) linesRead(s *state, level, before int) int {
+	if r.cursor == nil {
+		return level - 1
+	}
+	index, known := r.cursor.position(s.values, level)
+	if !known {
+		s.assumed = true
+		return before
+	}
+	return min(index-1, len(r.cursor.items))
+}
+
+func (r *traceRun) isAtEnd(n *node) bool {
+	if r.cursor != nil {
+		return n.read == len(r.cursor.items)
+	}
+	return !slices.ContainsFunc(r.goals, func(i *invariant) bool { return r.truth(i, []*state{n.state}) != value.Yes })
+}
+
+func (r *traceRun) successorsOf(n *node) {
+	f := &r.frame
+	r.from, f.now, f.line = n, n.values, &Event{}
+	f.everyPick(func() bool { r.next(f); return true })
+}
+
+// reach takes the state after a step.
+func (r *traceRun) reach(f *frame) {
+	f.spend(10)
+	if f.why != nil {
+		return
+	}
+	from := r.from
+	s := r.state(f, from.state)
+	if r.cursor == nil && slices.ContainsFunc(from.path(), func(n *node) bool { return slices.EqualFunc(n.values, s.values, value.Identical) }) {
+		return // a loop is no progress
+	}
+	r.add(from, s, r.linesRead(s, from.level+1, from.read), f.entered)
+}
