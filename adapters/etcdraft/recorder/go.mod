@@ -5,7 +5,7 @@ go 1.26.0
 replace github.com/tracecheck/tracecheck => ../../..
 
 require (
-	github.com/tracecheck/tracecheck v0.0.0-20261225232905-5503d32a3393
+	github.com/tracecheck/tracecheck v0.0.0-20261226012204-08cf7c94b889
 	go.etcd.io/raft/v3 v3.6.0
 )
 

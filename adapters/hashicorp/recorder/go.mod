@@ -6,7 +6,7 @@ replace github.com/tracecheck/tracecheck => ../../..
 
 require (
 	github.com/hashicorp/raft v1.8.0
-	github.com/tracecheck/tracecheck v0.0.0-20261225232905-5503d32a3393
+	github.com/tracecheck/tracecheck v0.0.0-20261226012204-08cf7c94b889
 )
 
 require (
