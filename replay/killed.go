@@ -82,6 +82,9 @@ func (k *killed) follow(a *spec.Action, unseen bool) {
 	continues := k.continues(a)
 	k.heard = continues && a.Kind == spec.Receive
 	if !continues {
+		if a.Kind == spec.BecomeLeader { // the new instance claims the election, so the campaign was its own
+			k.lines = nil
+		}
 		return
 	}
 	k.lines = appendLatest(k.lines, a.Ref, maxKilledLines)

@@ -178,6 +178,7 @@ func (d *decoder) choose(name string) {
 func newGroup(groups *spec.Groups, name string, h *header) *group {
 	g := &group{Group: groups.Get(name, h.profile, h.promised()), texts: make(map[string]spec.ConfigID)}
 	g.Recorded = !h.decoded
+	g.RunsOn = g.Recorded && !slices.Contains(driven, h.profile.Name)
 	g.VoterLists = max(g.VoterLists, h.voterLists)
 	g.promisesGrow = h.everyMessage && !h.listed
 	g.Complete = g.Complete || h.complete

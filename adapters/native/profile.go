@@ -23,6 +23,9 @@ var Presets = map[string]spec.Profile{
 		ReplyInRequestTerm: true, VoteAnswersUnsent: true, RolesAnnounced: true},
 }
 
+// driven names the presets of libraries that have no timers of their own. They take a step only when they are called.
+var driven = []string{"etcd-raft", "ccf"}
+
 // defaultProfile is the preset of a trace that names none.
 const defaultProfile = "raft"
 
