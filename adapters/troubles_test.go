@@ -146,7 +146,7 @@ func allShown(t *testing.T, shown map[*trouble]bool, from, n int) {
 // first is the sentence that a line is read as.
 func first(line []byte) *trouble {
 	for i := range troubles {
-		if t := &troubles[i]; t.in(line) {
+		if t := &troubles[i]; t.find(line) != nil {
 			return t
 		}
 	}

@@ -13,6 +13,7 @@ type resent struct {
 	seen, older map[uint64]bool // hashes of lines
 	stamps      ingest.Stamps
 	latest      int64 // the time of the last new line
+	newest      int64 // the highest time so far; a later line is no copy
 	copies      int   // how many lines in a row were equal to earlier ones
 }
 
@@ -37,7 +38,7 @@ func (r *resent) see(line []byte) likeness {
 		return newLine
 	}
 	hash := maphash.Bytes(lineSeed, line)
-	if r.seen[hash] || r.older[hash] {
+	if stamp.Time <= r.newest && (r.seen[hash] || r.older[hash]) {
 		r.copies++
 		switch {
 		case r.copies > 2, stamp.Time+max(stamp.Grain, raceTime) <= r.latest:
@@ -47,12 +48,15 @@ func (r *resent) see(line []byte) likeness {
 		}
 		return mayRepeat
 	}
-	if r.seen == nil || len(r.seen) == remembered {
-		r.older = r.seen
-		r.seen = map[uint64]bool{}
+	if r.seen == nil {
+		r.seen, r.older = map[uint64]bool{}, map[uint64]bool{}
+	}
+	if len(r.seen) == remembered {
+		r.seen, r.older = r.older, r.seen
+		clear(r.seen)
 	}
 	r.seen[hash] = true
-	r.latest, r.copies = stamp.Time, 0
+	r.latest, r.newest, r.copies = stamp.Time, max(r.newest, stamp.Time), 0
 	return newLine
 }
 
