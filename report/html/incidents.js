@@ -1,77 +1,138 @@
 // Incidents and outages: in the strip, in the list, and in the details.
-const incidents = { open: new Set() }; // the numbers of those whose consequences are unfolded
 
-// of returns all that is known of the incident that a row is or follows from.
-incidents.of = row => ({ ...report.story.incidents[row.incident], ...data.incidents[row.incident] });
+/** @typedef {{kind: string, incident: number}} Row */
+/** @typedef {{from: unknown, to: unknown}} Band */
+/** @typedef {{source: string, line: number, text: string}} Clue */
+/** @typedef {{kind: string, text: string, next: string, evidence: Clue[]}} Incident */
 
-incidents.follows = row => row.incident >= 0 && row.kind !== "incident";
+const incidents = {
+  /** @type {Set<number>} the numbers of those whose consequences are unfolded */
+  open: new Set(),
 
-// ends returns where a band begins and ends, in pixels. One that lasts reaches the right edge.
-incidents.ends = ({ from, to }, lasts) => {
-  const left = strip.x(strip.axis.position(from));
-  const right = to ? strip.x(strip.axis.position(to)) : lasts ? strip.width - 12 : left;
-  return [left, Math.max(right, left + 2)];
-};
+  /**
+   * parts are the other scripts' objects, which get their members after they are declared.
+   * @returns {{
+   *   strip: {left: number, width: number, axis: {position(moment: unknown): number},
+   *     x(position: number): number, y(lane: number): number, render(): void},
+   *   list: {rows: {parentNode: HTMLElement}[]},
+   *   lines: {show(source: number, line: number): void, text(source: number, line: number): Promise<string | undefined>},
+   * }}
+   */
+  parts: () => /** @type {any} */ ({ strip, list, lines }),
 
-incidents.outages = (picture, height) => {
-  for (const outage of data.outages) {
-    const [left, right] = incidents.ends(outage, true);
-    if (right < strip.left - 6 || left > strip.width) continue;
-    picture.append(draw("rect", { class: "outage", x: left, y: 18, width: right - left, height: height - 18 }, draw("title", {}, "No leader is seen")));
-  }
-};
+  /**
+   * of returns all that is known of the incident that a row is or follows from.
+   * @param {Row} row
+   * @returns {Incident}
+   */
+  of: row => ({ ...report.story.incidents[row.incident], ...data.incidents[row.incident] }),
 
-incidents.bars = picture => {
-  data.incidents.forEach((place, k) => {
-    const { kind, text } = report.story.incidents[k];
-    const away = ["down", "stopped", "paused", "cut-off", "unreachable"].includes(kind);
-    if (!away) return; // the sign of its row marks it
-    const [left, right] = incidents.ends(place, kind === "down" || kind === "stopped"), y = strip.y(place.lane);
-    if (right < strip.left - 6 || left > strip.width) return;
-    picture.append(draw("rect", { class: "incident", x: left, y: y - 9, width: right - left, height: 18, rx: 3 }, draw("title", {}, text)));
-    const from = Math.max(left, strip.left - 6);
-    if (7 * kind.length + 16 < right - from) picture.append(draw("text", { class: "kind", x: from + 11, y: y + 4 }, kind));
-  });
-};
+  /** @param {Row} row */
+  follows: row => row.incident >= 0 && row.kind !== "incident",
 
-// card is the text of an incident in the list.
-incidents.card = row => {
-  const { text, next } = incidents.of(row);
-  return make("span", { className: "card" }, make("strong", {}, text), `Next: ${next}.`);
-};
+  /**
+   * hidden reports whether a row is folded away.
+   * @param {Row} row
+   * @returns {boolean}
+   */
+  hidden: row => incidents.follows(row) && !incidents.open.has(row.incident),
 
-// fold is the button below an incident that shows and hides what follows from it; null if nothing does.
-incidents.fold = (row, lanes) => {
-  const count = data.rows.filter(other => other.incident === row.incident).length - 1;
-  if (!count) return null;
-  const button = make("button", { className: "row between fold", ariaExpanded: "false" }, make("span", { className: "clock" }), lanes,
-    make("span", { className: "words" }, plural(count, "consequence")), make("span"));
-  button.dataset.incident = row.incident;
-  button.addEventListener("click", () => incidents.unfold(row.incident, !incidents.open.has(row.incident)));
-  return make("li", {}, button);
-};
+  /**
+   * ends returns where a band begins and ends, in pixels. One that lasts reaches the right edge.
+   * @param {Band} band
+   * @param {boolean} lasts
+   * @returns {[number, number]}
+   */
+  ends({ from, to }, lasts) {
+    const { strip } = incidents.parts();
+    const left = strip.x(strip.axis.position(from));
+    const right = to ? strip.x(strip.axis.position(to)) : lasts ? strip.width - 12 : left;
+    return [left, Math.max(right, left + 2)];
+  },
 
-incidents.unfold = (number, open) => {
-  if (open) incidents.open.add(number); else incidents.open.delete(number);
-  document.querySelector(`.fold[data-incident="${number}"]`)?.setAttribute("aria-expanded", open);
-  data.rows.forEach((row, k) => {
-    if (row.incident === number && incidents.follows(row)) list.rows[k].parentNode.hidden = !open;
-  });
-  strip.render();
-};
+  /**
+   * @param {SVGElement} picture
+   * @param {number} height
+   */
+  outages(picture, height) {
+    const { strip } = incidents.parts();
+    for (const outage of data.outages) {
+      const [left, right] = incidents.ends(outage, true);
+      if (right < strip.left - 6 || left > strip.width) continue;
+      picture.append(draw("rect", { class: "outage", x: left, y: 18, width: right - left, height: height - 18 }, draw("title", {}, "No leader is seen")));
+    }
+  },
 
-// hidden reports whether a row is folded away.
-incidents.hidden = row => incidents.follows(row) && !incidents.open.has(row.incident);
+  /** @param {SVGElement} picture */
+  bars(picture) {
+    const { strip } = incidents.parts();
+    for (const [k, place] of data.incidents.entries()) {
+      const { kind, text } = report.story.incidents[k];
+      const away = ["down", "stopped", "paused", "cut-off", "unreachable"].includes(kind);
+      if (!away) continue; // the sign of its row marks it
+      const [left, right] = incidents.ends(place, kind === "down" || kind === "stopped"), y = strip.y(place.lane);
+      if (right < strip.left - 6 || left > strip.width) continue;
+      picture.append(draw("rect", { class: "incident", x: left, y: y - 9, width: right - left, height: 18, rx: 3 }, draw("title", {}, text)));
+      const from = Math.max(left, strip.left - 6);
+      if (7 * kind.length + 16 < right - from) picture.append(draw("text", { class: "kind", x: from + 11, y: y + 4 }, kind));
+    }
+  },
 
-// details are the next step and the lines of an incident. Each opens the log at its place.
-incidents.details = row => {
-  const { next, evidence } = incidents.of(row);
-  const clues = evidence.flatMap(({ source, line, text }) => {
-    const number = data.sources.indexOf(source), shown = make("pre", {}, "…");
-    const link = make("button", { className: "clue" }, `${source.split("/").pop()}:${line} ${text}`);
-    link.addEventListener("click", () => lines.show(number, line));
-    lines.text(number, line).then(found => { shown.textContent = found ?? "This line is not kept in the page."; });
-    return [link, shown];
-  });
-  return [make("h3", {}, "Next step"), make("p", {}, `${next[0].toUpperCase()}${next.slice(1)}.`), make("h3", {}, "The lines that show it"), ...clues];
+  /**
+   * card is the text of an incident in the list.
+   * @param {Row} row
+   * @returns {HTMLElement}
+   */
+  card(row) {
+    const { text, next } = incidents.of(row);
+    return make("span", { className: "card" }, make("strong", {}, text), `Next: ${next}.`);
+  },
+
+  /**
+   * fold is the button below an incident that shows and hides what follows from it; null if nothing does.
+   * @param {Row} row
+   * @param {Element} lanes
+   * @returns {HTMLElement | null}
+   */
+  fold(row, lanes) {
+    const count = data.rows.filter((/** @type {Row} */ other) => other.incident === row.incident).length - 1;
+    if (!count) return null;
+    const button = make("button", { className: "row between fold", ariaExpanded: "false" }, make("span", { className: "clock" }), lanes,
+      make("span", { className: "words" }, plural(count, "consequence")), make("span"));
+    button.dataset.incident = row.incident;
+    button.addEventListener("click", () => incidents.unfold(row.incident, !incidents.open.has(row.incident)));
+    return make("li", {}, button);
+  },
+
+  /**
+   * @param {number} number
+   * @param {boolean} open
+   */
+  unfold(number, open) {
+    const { strip, list } = incidents.parts();
+    if (open) incidents.open.add(number); else incidents.open.delete(number);
+    document.querySelector(`.fold[data-incident="${number}"]`)?.setAttribute("aria-expanded", String(open));
+    for (const [k, row] of data.rows.entries()) {
+      if (row.incident === number && incidents.follows(row)) list.rows[k].parentNode.hidden = !open;
+    }
+    strip.render();
+  },
+
+  /**
+   * details are the next step and the lines of an incident. Each opens the log at its place.
+   * @param {Row} row
+   * @returns {HTMLElement[]}
+   */
+  details(row) {
+    const { lines } = incidents.parts();
+    const { next, evidence } = incidents.of(row);
+    const clues = evidence.flatMap(({ source, line, text }) => {
+      const number = data.sources.indexOf(source), shown = make("pre", {}, "…");
+      const link = make("button", { className: "clue" }, `${source.split("/").pop()}:${line} ${text}`);
+      link.addEventListener("click", () => lines.show(number, line));
+      lines.text(number, line).then(found => { shown.textContent = found ?? "This line is not kept in the page."; });
+      return [link, shown];
+    });
+    return [make("h3", {}, "Next step"), make("p", {}, `${next[0].toUpperCase()}${next.slice(1)}.`), make("h3", {}, "The lines that show it"), ...clues];
+  },
 };
