@@ -80,7 +80,9 @@ func (s *State) Resume(r io.Reader, o Options) (*Trace, *Driver) {
 	return t, d
 }
 
-func (s *State) choice() *Choice { return &Choice{Adapter: s.Adapter, How: s.Report.How} }
+func (s *State) choice() *Choice {
+	return &Choice{Adapter: s.Adapter, How: s.Report.How, finish: resumedFinisher(s.Decoder)}
+}
 
 func (s *State) lines() lines {
 	l := s.choice().lines(s.Decoder)

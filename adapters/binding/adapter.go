@@ -66,6 +66,16 @@ type decoder struct {
 	clock    int64  // of the last step
 }
 
+// CoverageOf returns the coverage of the log that a decoder has read. ok is false for a decoder of another adapter.
+func CoverageOf(of adapters.Decoder) (coverage tla.Coverage, ok bool) {
+	d, ok := of.(*decoder)
+	if !ok {
+		return coverage, false
+	}
+	d.checker.Use(d.standing)
+	return d.checker.Coverage(), true
+}
+
 // Member implements [adapters.Member]. The log is from one of several processes, so lines of the
 // others may come before the line that was read last.
 func (d *decoder) Member(process string) {
