@@ -79,10 +79,12 @@ func chosenPlays() []play {
 	return plays
 }
 
+// inTurn are the systems that are known to play the scenario "mixed" in about two minutes.
+var inTurn = []*System{Etcd36, Etcd37, Consul, Nomad, Vault, NATS, Dragonboat, Dqlite}
+
 func chosenSystems() []*System {
 	if *turn >= 0 {
-		others := Systems[1:]
-		return []*System{Systems[0], others[*turn%len(others)]}
+		return []*System{Etcd34, inTurn[*turn%len(inTurn)]}
 	}
 	return slices.DeleteFunc(slices.Clone(Systems), func(s *System) bool { return !chosen(*systems, s.String()) })
 }
