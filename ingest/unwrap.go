@@ -80,7 +80,7 @@ func (s *Source) headLines(n int) [][]byte { return lines.Split(s.head(), n, s.e
 
 // restage puts the stages that work on more than one line between the text and its lines.
 func (s *Source) restage() {
-	if charset.OnlyCR(s.head()) {
+	if charset.OnlyCR(s.head(), s.size >= 0) {
 		s.insert(func(r io.Reader) io.Reader { return charset.CRToLF{Reader: r} })
 	}
 	if wrap.Quoted(s.headLines(wrap.Seen)) {

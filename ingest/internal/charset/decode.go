@@ -162,10 +162,11 @@ func (d *Decoder) wide() {
 	d.in.Discard(at)
 }
 
-// OnlyCR reports whether a text ends its lines with a carriage return alone.
-func OnlyCR(head []byte) bool {
-	first, _, _ := bytes.Cut(head, []byte("\n"))
-	return len(first) >= len(head)-1 && bytes.IndexByte(bytes.TrimRight(first, "\r"), '\r') >= 0
+// OnlyCR reports whether a text ends its lines with a carriage return alone. A file may have one line feed at its end.
+// In a pipe, that may only be the end of what has arrived.
+func OnlyCR(head []byte, file bool) bool {
+	first, rest, fed := bytes.Cut(head, []byte("\n"))
+	return (!fed || file && len(rest) == 0) && bytes.IndexByte(bytes.TrimRight(first, "\r"), '\r') >= 0
 }
 
 // CRToLF turns every carriage return into a line feed.
