@@ -123,23 +123,49 @@ func TestHeadOfAFile(t *testing.T) {
 	require.Len(t, s.Head(64), 64)
 }
 
+// FuzzReader: the lines do not depend on the pieces in which the bytes arrive. The exception is a pipe with wrapped
+// lines. It cannot wait, so it tells their form from those that have arrived.
 func FuzzReader(f *testing.F) {
 	f.Add([]byte("a\r\nb\n\nc"), uint8(1))
-	f.Fuzz(func(t *testing.T, in []byte, size uint8) {
-		whole, err := NewReader(bytes.NewReader(in), "x", 0)
+	type line struct {
+		data  string
+		flaws Flaws
+	}
+	readAll := func(r io.Reader, size int64) (all []line, wrapped bool, err error) {
+		s, err := newSource(r, "x", 0, size)
 		if err != nil {
-			return
+			return nil, false, err
 		}
-		pieces, err := NewReader(iotest.OneByteReader(bytes.NewReader(in)), "x", 0)
-		require.NoError(t, err)
-		var a, b Record
-		for whole.Next(&a) {
-			require.True(t, pieces.Next(&b))
-			require.Equal(t, a.Data, b.Data)
-			require.Equal(t, a.Flaws, b.Flaws)
+		for rec := new(Record); s.Next(rec); {
+			all = append(all, line{string(rec.Data), rec.Flaws})
 		}
-		require.False(t, pieces.Next(&b))
+		return all, s.stack != nil || s.r != io.Reader(s.text), nil
+	}
+	f.Fuzz(func(t *testing.T, in []byte, _ uint8) {
+		const pipe = -1
+		for _, size := range []int64{int64(len(in)), pipe} {
+			whole, wholeWrapped, err := readAll(bytes.NewReader(in), size)
+			if err != nil {
+				return
+			}
+			pieces, piecesWrapped, err := readAll(iotest.OneByteReader(bytes.NewReader(in)), size)
+			require.NoError(t, err)
+			if size != pipe || !wholeWrapped && !piecesWrapped {
+				require.Equal(t, whole, pieces, "size %d", size)
+			}
+		}
 	})
+}
+
+// TestCarriageReturnInTheFirstLineOfAPipe: what has arrived is not taken for the whole text.
+func TestCarriageReturnInTheFirstLineOfAPipe(t *testing.T) {
+	s, err := NewReader(iotest.OneByteReader(strings.NewReader("a\rb\r\nc\r\n")), "x", 0)
+	require.NoError(t, err)
+	var lines []string
+	for rec := new(Record); s.Next(rec); {
+		lines = append(lines, string(rec.Data))
+	}
+	require.Equal(t, []string{"a", "b", "c"}, lines)
 }
 
 // BenchmarkLines reads lines of the length of an etcd trace's; "scan" is

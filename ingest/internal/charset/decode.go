@@ -111,13 +111,18 @@ func (d *Decoder) gunzip() error {
 	return nil
 }
 
-// plain passes on whole lines, up to the next one with a zero byte, which may be in another encoding.
+// signs are bytes of UTF-16, of its byte order marks and of the beginning of gzip.
+var signs = [...]byte{0, 0xfe, gzipMagic[0]}
+
+// plain passes on whole lines, up to the next one with a sign of another encoding.
 func (d *Decoder) plain(p []byte) int {
 	text, _ := d.in.Peek(min(d.in.Buffered(), len(p)))
 	n := len(text)
 	clean := text
-	if zero := bytes.IndexByte(text, 0); zero >= 0 {
-		clean = text[:zero]
+	for _, sign := range signs {
+		if at := bytes.IndexByte(clean, sign); at >= 0 {
+			clean = clean[:at]
+		}
 	}
 	if end := bytes.LastIndexByte(clean, '\n'); end >= 0 {
 		n = end + 1
