@@ -5,7 +5,7 @@ go 1.26.0
 replace github.com/tracecheck/tracecheck => ../../..
 
 require (
-	github.com/tracecheck/tracecheck v0.0.0-20261226014037-b1403ce36b54
+	github.com/tracecheck/tracecheck v0.0.0-20261226014316-e1095dfd6383
 	go.etcd.io/raft/v3 v3.6.0
 )
 
