@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
@@ -167,13 +166,7 @@ func commas(digits string) string {
 }
 
 // alarmKeys finds lines that may hold an alarm.
-var alarmKeys = sync.OnceValue(func() *Keywords {
-	var texts []string
-	for _, a := range alarms {
-		texts = append(texts, a.key)
-	}
-	return NewKeywords(texts)
-})
+var alarmKeys = keywordsOf(alarms, func(a alarm) string { return a.key })
 
 // environmental matches failures that come from the environment and say nothing about the log.
 var environmental = lazy.MustCompile(`(?i)no space left|out of memory|bad_alloc|too many open files|permission denied`)

@@ -3,9 +3,7 @@ package adapters
 import (
 	"bytes"
 	"strings"
-	"sync"
 
-	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -78,13 +76,7 @@ var connectionErrors = func() (all []trouble) {
 }()
 
 // phraseKeys finds the first phrase that a line has.
-var phraseKeys = sync.OnceValue(func() *Keywords {
-	var texts []string
-	for _, p := range phrases {
-		texts = append(texts, p.text)
-	}
-	return NewKeywords(texts)
-})
+var phraseKeys = keywordsOf(phrases, func(p phrase) string { return p.text })
 
 // ReadCause completes a note about a failed connection or a fatal error: it adds the cause that the line names, in the
 // error's own words, and the host if the note has no peer. It leaves other notes as they are.
@@ -92,7 +84,6 @@ func ReadCause(line []byte, n *spec.Note) {
 	if n.Cause != spec.NoCause || n.Kind != spec.CannotReach && n.Kind != spec.Because && n.Kind != spec.Dies {
 		return
 	}
-	n.Text = strings.TrimSpace(n.Text)
 	for _, p := range phrases[phraseKeys().First(line):] {
 		at := bytes.Index(line, []byte(p.text))
 		if at < 0 || p.plain && n.Kind != spec.CannotReach {
@@ -104,7 +95,7 @@ func ReadCause(line []byte, n *spec.Note) {
 			n.Text = p.quote(line[at:])
 		}
 		if n.Kind == spec.Because {
-			n.Other = hostIn(line)
+			n.Other = hostIn(line, p.cause)
 		}
 		return
 	}
@@ -119,27 +110,4 @@ func (p *phrase) quote(text []byte) string {
 		text = text[:end]
 	}
 	return clipped(strings.TrimSpace(string(text)))
-}
-
-// socket is how Go names the connection after what it has tried with it.
-const socket = ` (?:tcp|udp)\d? (?:\S+->)?(\S+?:\d+): `
-
-// hostPatterns find the other end of a connection, the most certain first.
-var hostPatterns = []lazy.Regexp{
-	lazy.MustCompile(`lookup ([\w.-]+)(?: on \S+)?: `),
-	lazy.MustCompile(`UnknownHostException: (?:[^:]*resolve '?)?([\w.-]+)`),
-	lazy.MustCompile(`dial` + socket), // a pattern that begins with a fixed word is much faster
-	lazy.MustCompile(`read` + socket),
-	lazy.MustCompile(`write` + socket),
-	lazy.MustCompile(`(?i)\b(?:to|address|connect|peer|host|target|refused:)[ =:"]+(?:[\w.-]*/)?((?:[a-z][\w.-]*|\d+\.\d+\.\d+\.\d+|\[[0-9a-f:]+\]):\d{2,5})\b`),
-}
-
-// hostIn returns the host or address that an error is about, or "".
-func hostIn(line []byte) string {
-	for _, pattern := range hostPatterns {
-		if m := pattern().FindSubmatch(line); m != nil {
-			return string(m[1])
-		}
-	}
-	return ""
 }

@@ -63,6 +63,7 @@ func TestPrograms(t *testing.T) {
 		`java.lang.OutOfMemoryError: Java heap space`:      {Kind: spec.Because, Text: "OutOfMemoryError: Java heap space"},
 	} {
 		got, _ := FindTrouble([]byte(line))
+		ReadCause([]byte(line), &got)
 		require.Equal(t, want, got, line)
 		shown[first([]byte(line))] = true
 	}
@@ -79,11 +80,14 @@ func TestConnectionErrors(t *testing.T) {
 		`java.net.UnknownHostException: coord-1.svc`:                                  {Cause: spec.UnknownHost, Text: "unknown host", Other: "coord-1.svc"},
 		`java.net.ConnectException: Connection refused: zk-2/10.0.0.2:3888`:           {Cause: spec.Refused, Text: "connection refused", Other: "10.0.0.2:3888"},
 		`W0101 replicator.cpp:397] Fail to connect 10.0.0.3:8100: No route to host`:   {Cause: spec.NoRoute, Text: "no route to host", Other: "10.0.0.3:8100"},
+		`10:00:01 dial tcp6 [fd00::3]:2380: connect: no route to host`:                {Cause: spec.NoRoute, Text: "no route to host", Other: "[fd00::3]:2380"},
+		`at 10:00:01 from a:80 {"target":"db-2:27017","errmsg":"Connection refused"}`: {Cause: spec.Refused, Text: "connection refused", Other: "db-2:27017"},
 		`[error] <0.9.0> cannot connect: {error,econnrefused}`:                        {Cause: spec.Refused, Text: "connection refused"},
 		`error="x509: certificate has expired or is not yet valid" peer=x`:            {Cause: spec.BadTLS, Text: "x509: certificate has expired or is not yet valid"},
 	} {
 		want.Kind = spec.Because
 		got, _ := FindTrouble([]byte(line))
+		ReadCause([]byte(line), &got)
 		require.Equal(t, want, got, line)
 	}
 }
@@ -93,6 +97,7 @@ func FuzzFindTrouble(f *testing.F) {
 	f.Add([]byte(`command=RemoveServer server-id=c servers=`))
 	f.Fuzz(func(t *testing.T, line []byte) {
 		n, found := FindTrouble(line)
+		ReadCause(line, &n)
 		require.Equal(t, found, n.Kind != spec.NoNote)
 	})
 }

@@ -73,6 +73,7 @@ func (d *Driver) alarmForStory(rec *ingest.Record, rule *spec.Rule) {
 		d.story.LostEntries(rec.Ref)
 	}
 	if n, _ := adapters.FindTrouble(rec.Data); n.Kind == spec.Dies {
+		adapters.ReadCause(rec.Data, &n)
 		d.story.Hear(&spec.Action{Ref: rec.Ref, Note: n}, nil)
 	}
 }
