@@ -20,6 +20,10 @@ type dated struct {
 
 	byTime bool     // only their times put the lines of several servers in order
 	back   spec.Ref // the first line whose time goes back so far that a fault may be hidden; 0 if there is none
+
+	// The logs of servers in rising time zones may be joined without time going back.
+	handover spec.Ref // the first line of a server that begins well after all lines before it; 0 if there is none
+	mixed    bool     // a server has written again after another
 }
 
 // writer is a server of a group.
@@ -35,6 +39,7 @@ func (d *dated) see(rec *ingest.Record, a *spec.Action) {
 			d.newest = make(map[writer]int64)
 		}
 		d.newest[d.last] = d.at
+		d.mixed = d.mixed || d.newest[w] != 0
 		d.last, d.at = w, d.newest[w]
 	}
 	stamp, ok := d.stamps.Of(rec)
@@ -44,12 +49,19 @@ func (d *dated) see(rec *ingest.Record, a *spec.Action) {
 	if ok && d.back == 0 && (stamp.Time < d.at-setBack || d.byTime && stamp.Time < d.all-setBack) {
 		d.back = rec.Ref
 	}
+	if d.byTime && d.at == 0 && d.all != 0 && d.handover == 0 && stamp.Time > d.all+sameMoment {
+		d.handover = rec.Ref
+	}
 	d.joined = d.joined || ok && stamp.Time < d.all && stamp.Time >= d.at
 	d.at, d.all = max(d.at, stamp.Time), max(d.all, stamp.Time)
 }
 
 // flaws keeps a log from passing if its time went back. d may be nil.
 func (d *dated) flaws() []spec.Breach {
+	if d != nil && d.back == 0 && d.handover != 0 && !d.mixed {
+		message := "from this line on, the lines are of another server: logs were joined, and their clocks may be in different time zones. Check the files themselves"
+		return []spec.Breach{{Rule: quality.OldestLineFirst, Ref: d.handover, Message: message}}
+	}
 	if d == nil || d.back == 0 {
 		return nil
 	}

@@ -2,29 +2,24 @@ package check
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// file is an input with the logs that it holds.
-type file struct {
-	path  string
-	parts []*ingest.Part // those that an adapter reads; none if it is read as it is
-	err   error          // why it cannot be taken apart
-}
-
 // Joined is [Plan] for a saved copy of standard input. It returns nil unless the file holds the logs of several
 // servers. called is its name in reports. If the logs stay separate, note says so.
 func Joined(path, called string, o Options) (jobs []*Job, note string) {
-	f := o.look(path)
+	f := o.look(ingest.File{Path: path})
+	o.noteOthers(f)
 	if len(f.parts) == 0 || f.parts[0].Whole {
 		return nil, ""
 	}
@@ -35,54 +30,71 @@ func Joined(path, called string, o Options) (jobs []*Job, note string) {
 	return jobs, note
 }
 
-// look finds the logs in a file: by what the lines say about their origin, or else by where one ends and the next begins.
-func (o *Options) look(path string) file {
-	f := file{path: path}
-	info, err := os.Stat(path)
-	if isAddress(path) || err != nil || !info.Mode().IsRegular() || o.Separate && !o.mustSplit(path) {
-		return f
+// maySplit reports whether to look for several logs in a file. Even if logs are to stay separate, an export is taken
+// apart, or its lines would lose their origins.
+func (o *Options) maySplit(src *ingest.Source) bool {
+	switch {
+	case o.Fields != ingest.Fields{}:
+		return true
+	case o.Separate && (o.Spec != nil || o.DecodeOnly || src.Form() == ""):
+		return false
 	}
-	all, err := ingest.Split(path, o.Fields)
-	if err != nil {
-		return file{path: path, err: err}
-	}
-	if len(all) == 0 {
-		f.parts = o.sections(path)
-		return f
-	}
-	f.parts = slices.DeleteFunc(slices.Clone(all), func(p *ingest.Part) bool { return !o.reads(path, p) })
-	if o.Fields == (ingest.Fields{}) && o.needsPrefix(path, f.parts) || len(f.parts) > 1 && o.Servers[path] != "" {
-		return file{path: path}
-	}
-	switch others := len(all) - len(f.parts); {
-	case len(f.parts) == 0 && o.Fields != ingest.Fields{}:
-		f.parts = all[:1] // so that the refusal quotes the line, and not the record
-	case len(f.parts) == 0 || others == 0:
-	case len(f.parts) == 1 && oneHost(all):
-		f.parts[0].Whole = true // what systemd and the kernel say may be the cause
-	case others == 1:
-		o.note(fmt.Sprintf("%s: skipped 1 log that no adapter recognises", path))
-	default:
-		o.note(fmt.Sprintf("%s: skipped %s logs that no adapter recognises", path, humanize.Comma(int64(others))))
-	}
-	nameParts(f.parts, false)
-	return f
+	return src.NamesOrigins()
 }
 
-// mustSplit reports whether a file is an export. Its lines lose their origins unless it is taken apart.
-func (o *Options) mustSplit(path string) bool {
-	if o.Fields != (ingest.Fields{}) {
+// split finds the logs in a file by what the lines say about their origin. It reports whether they say anything.
+func (o *Options) split(f *file) (named bool) {
+	all, err := ingest.Split(f.File, o.Fields)
+	if f.err = err; len(all) == 0 {
+		return false
+	}
+	f.adapters = map[*ingest.Part]*Choice{}
+	for _, p := range all {
+		f.adapters[p] = o.adapterFor(f.File, p)
+	}
+	known := slices.DeleteFunc(slices.Clone(all), func(p *ingest.Part) bool { return f.adapters[p] == nil })
+	if o.Fields == (ingest.Fields{}) && o.needsPrefix(*f, known) {
 		return true
 	}
-	if o.Spec != nil || o.DecodeOnly {
-		return false
+	f.parts = withNamesakes(known, all)
+	switch {
+	case len(known) == 0 && o.Fields != ingest.Fields{}:
+		f.parts = all[:1] // so that the refusal quotes the line, and not the record
+	case len(known) == 0 || len(f.parts) == len(all):
+	case len(f.parts) == 1 && oneHost(all):
+		f.parts[0].Whole = true // what systemd and the kernel say may be the cause
+	default:
+		f.others = len(all) - len(f.parts)
 	}
-	src, err := ingest.Open(path, 0)
-	if err != nil {
-		return false
+	nameParts(f.parts, false)
+	return true
+}
+
+// withNamesakes returns the known logs, and those of the others that may be from servers of the same cluster: their
+// origins differ only by numbers, or they are from the same program on another host. Such a log is not skipped.
+func withNamesakes(known, all []*ingest.Part) []*ingest.Part {
+	kindOf := func(p *ingest.Part) ingest.Origin {
+		o := p.Origin()
+		if o.Pod != "" || o.Container != "" || o.Path != "" {
+			o.Host = ""
+		}
+		for _, name := range []*string{&o.Host, &o.Pod, &o.Container, &o.File, &o.Path} {
+			*name = unnumbered(*name)
+		}
+		return o
 	}
-	defer src.Close()
-	return src.Form() != ""
+	kinds := map[ingest.Origin]bool{}
+	for _, p := range known {
+		kinds[kindOf(p)] = true
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(p *ingest.Part) bool { return !kinds[kindOf(p)] })
+}
+
+// noteOthers says how many logs of a file are skipped.
+func (o *Options) noteOthers(f file) {
+	if f.others > 0 {
+		o.note(fmt.Sprintf("%s: skipped %s %s that no adapter recognises", f.Path, humanize.Comma(int64(f.others)), english.PluralWord(f.others, "log", "")))
+	}
 }
 
 func oneHost(parts []*ingest.Part) bool {
@@ -109,8 +121,8 @@ func nameParts(parts []*ingest.Part, short bool) {
 	}
 }
 
-// partLogs returns the logs of a file that holds several.
-func (o *Options) partLogs(f file) (logs []*serverLog) {
+// partLogs returns the logs of a file that holds several, and a job for each that cannot be read.
+func (o *Options) partLogs(f file) (logs []*serverLog, unread []*Job) {
 	type place struct {
 		ingest.Origin
 		adapter string
@@ -119,8 +131,13 @@ func (o *Options) partLogs(f file) (logs []*serverLog) {
 	at := map[place][][]*preview{} // the files of each server there
 	for _, p := range f.parts {
 		named := *p // a copy, because the parts may be renamed
-		g := previewPart(f.path, &named, p.Name, o.Adapter)
+		g := previewPart(f.File, &named, p.Name, f.adapterOf(p))
 		if g.err != nil {
+			err := g.err
+			if errors.As(err, new(Unknown)) {
+				err = Unknown{fmt.Errorf("%s: the log of %s is named like those that are checked, but %w", p.File, p.Name, errForeign)}
+			}
+			unread = append(unread, &Job{Path: p.File, err: err})
 			continue
 		}
 		where := place{serverOf(g), g.adapter.Name}
@@ -142,7 +159,7 @@ func (o *Options) partLogs(f file) (logs []*serverLog) {
 			logs = append(logs, newLog(g.name, []*preview{g}))
 		}
 	}
-	return logs
+	return logs, unread
 }
 
 // serverOf returns the origin of a part without what tells apart the files of one server: the pieces of a rotated log,
@@ -171,7 +188,7 @@ func (o *Options) merged(files []*preview) *preview {
 	for _, g := range files {
 		parts = append(parts, g.part)
 	}
-	return previewPart(first.path, ingest.Merge(parts), first.name, first.adapter)
+	return previewPart(first.file, ingest.Merge(parts), first.name, first.adapter)
 }
 
 // joinPages makes one log of the parts of several files that have one origin: the pages of an export, or the pieces of
@@ -203,25 +220,29 @@ func joinPages(logs []*serverLog) []*serverLog {
 	return slices.DeleteFunc(logs, func(l *serverLog) bool { return joined[l] })
 }
 
-// reads reports whether there is an adapter for one of the logs of a file.
-func (o *Options) reads(path string, p *ingest.Part) bool {
-	src, err := p.Open(path, 0)
+// adapterFor returns the adapter for one of the logs of a file, or nil.
+func (o *Options) adapterFor(in ingest.File, p *ingest.Part) *Choice {
+	src, err := openPart(in, p, 0)
 	if err != nil {
-		return false
+		return nil
 	}
 	defer src.Close()
-	_, err = chooseFor(src, o.Adapter)
-	return err == nil
+	a, err := chooseFor(src, o.Adapter)
+	if err != nil {
+		return chooseFromRest(src)
+	}
+	return a
 }
 
 // needsPrefix reports whether a file is understood only as it is. Then what looks like a prefix belongs to its format.
-func (o *Options) needsPrefix(path string, parts []*ingest.Part) bool {
-	return !slices.ContainsFunc(parts, func(p *ingest.Part) bool { return p.Exported() || o.understands(path, p) }) && o.understands(path, nil)
+func (o *Options) needsPrefix(f file, parts []*ingest.Part) bool {
+	understood := func(p *ingest.Part) bool { return p.Exported() || o.understands(f, p) }
+	return !slices.ContainsFunc(parts, understood) && o.understands(f, nil)
 }
 
 // understands reports whether the beginning of a log has a step or a note of some server.
-func (o *Options) understands(path string, p *ingest.Part) bool {
-	t, err := openFile(path, p, o.Adapter)
+func (o *Options) understands(f file, p *ingest.Part) bool {
+	t, err := openFile(f.File, p, cmp.Or(o.Adapter, f.adapterOf(p)))
 	if err != nil {
 		return false
 	}

@@ -1,8 +1,10 @@
 package check
 
 import (
+	"bytes"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/mapping"
@@ -42,18 +44,73 @@ func matchByAlarm(lines [][]byte) *adapters.Adapter {
 }
 
 const (
-	// maxSearchBytes is how many bytes are searched for lines that an adapter knows.
+	// maxSearchBytes is how many bytes are searched for lines that an adapter knows, without consuming them.
 	maxSearchBytes = 4 << 20
 	// goodScore is the score that an adapter needs on later lines. Any long log contains a weak match eventually.
 	goodScore = 60
 )
 
-// goodMatch returns an adapter that matches the lines well, or nil.
+// goodMatch returns an adapter that matches the lines well, or nil. Asking all adapters is slow, so they see only the
+// lines that may be about a cluster.
 func goodMatch(lines [][]byte) *adapters.Adapter {
-	if a, sure := bestMatch(lines); sure >= goodScore {
+	var some [][]byte
+	for _, line := range lines {
+		if topical(line) {
+			some = append(some, line)
+		}
+	}
+	if len(some) == 0 {
+		return matchByAlarm(lines)
+	}
+	if a, sure := bestMatch(some); sure >= goodScore {
 		return a
 	}
 	return matchByAlarm(lines)
+}
+
+// topics are words of which any log of a consensus system has some, by their first two letters without case.
+var topics = func() (byStart [32][32][][]byte) {
+	const words = "raft leader follower candidate election elected vote term epoch quorum primary " +
+		"consul dqlite etcd jetstream kafka keeper mongo nats-server nomad patroni rabbit redpanda scylla vault tracecheck"
+	for word := range bytes.FieldsSeq([]byte(words)) {
+		byStart[word[0]%32][word[1]%32] = append(byStart[word[0]%32][word[1]%32], word)
+	}
+	return byStart
+}()
+
+func topical(line []byte) bool {
+	for i := 1; i < len(line); i++ {
+		for _, word := range topics[line[i-1]%32][line[i]%32] {
+			if rest := line[i-1:]; len(rest) >= len(word) && bytes.EqualFold(rest[:len(word)], word) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func detectedAfter(line int, a *adapters.Adapter) *Choice {
+	return &Choice{Adapter: a, How: fmt.Sprintf("detected from the lines after line %d; -a NAME chooses another", line)}
+}
+
+// chooseFromRest searches a source to its end, and consumes it. It returns nil if no adapter matches.
+func chooseFromRest(src *ingest.Source) *Choice {
+	var rec ingest.Record
+	var text []byte
+	var lines [][]byte
+	for seen := 0; ; seen += len(lines) {
+		text, lines = text[:0], lines[:0]
+		for len(lines) < sniffLines && len(text) < maxSearchBytes && src.Next(&rec) {
+			text = append(text, rec.Data...)
+			lines = append(lines, text[len(text)-len(rec.Data):])
+		}
+		if len(lines) == 0 {
+			return nil
+		}
+		if a := goodMatch(lines); a != nil {
+			return detectedAfter(seen, a)
+		}
+	}
 }
 
 // chooseLater searches beyond the first seen lines, because a program may print a lot before its first consensus
@@ -63,9 +120,9 @@ func chooseLater(src *ingest.Source, seen int) *Choice {
 		lines := src.Head(math.MaxInt)
 		for looked < len(lines) {
 			end := min(seen+sniffLines, len(lines))
-			for _, from := range []int{seen, looked} { // the new lines alone may give a clearer match
+			for _, from := range slices.Compact([]int{seen, looked}) { // the new lines alone may give a clearer match
 				if a := goodMatch(lines[from:end]); a != nil {
-					return &Choice{Adapter: a, How: fmt.Sprintf("detected from the lines after line %d; -a NAME chooses another", from)}
+					return detectedAfter(from, a)
 				}
 			}
 			if looked = end; end == seen+sniffLines {

@@ -11,48 +11,35 @@ import (
 // setBack is how far time may go back between two lines of one log. Threads read the clock before they write.
 const setBack = int64(time.Second)
 
-// maxSections is the most logs that are looked for in a file without prefixes.
-const maxSections = 256
+// maxSections is the most logs that are looked for in a file without prefixes. With more, it is read as one log whose
+// time goes back.
+const maxSections = 1000
 
-// sections takes apart what `cat n1.log n2.log` has joined. Time goes back where the next log begins. It does that too
-// if a clock is set back, so each section must name a server of its own, and all must be one cluster. Otherwise it
-// returns none.
-func (o *Options) sections(path string) []*ingest.Part {
-	if o.Separate || len(o.Servers) > 0 {
+// sections takes apart what `cat n1.log n2.log` has joined. A clock that is set back looks the same, so each section
+// must name a server of its own, and all must be one cluster. Otherwise it returns none. src is the unread file.
+func (o *Options) sections(f file, src *ingest.Source) []*ingest.Part {
+	if o.Separate || len(o.Servers) > 0 || !f.adapter.ordinary() {
 		return nil
 	}
-	src, err := ingest.Open(path, 0)
-	if err != nil {
+	head := src.Head(sniffLines)
+	sample, all := newSeams(f.adapter, head), newSeams(f.adapter, head)
+	for i, line := range src.Sample() {
+		sample.see(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))})
+	}
+	if len(sample.starts()) == 0 && !src.Backwards() {
 		return nil
 	}
-	defer src.Close()
-	if !src.MayGoBack(setBack) {
+	for rec := (ingest.Record{}); len(all.back) < maxSections && src.Next(&rec); {
+		all.see(&rec)
+	}
+	starts := all.starts()
+	if len(starts) == 0 || len(starts) >= maxSections {
 		return nil
 	}
-	adapter, err := chooseFor(src, o.Adapter)
-	if err != nil || !adapter.ordinary() {
-		return nil
-	}
-	var stamps ingest.Stamps
-	var latest int64
-	name, count := "from line 1", 1
-	parts, err := ingest.SplitBy(src.OldestFirst(), func(rec *ingest.Record) string {
-		stamp, ok := stamps.Read(rec.Data)
-		if ok && stamp.Time < latest-setBack && count <= maxSections {
-			_, line := ingest.SplitRef(rec.Ref)
-			name, count = fmt.Sprintf("from line %d", line), count+1
-		}
-		if ok {
-			latest = stamp.Time
-		}
-		return name
-	})
-	if err != nil || count < 2 || count > maxSections {
-		return nil
-	}
+	parts := cutAt(f.File, starts)
 	var logs []*serverLog
 	for _, p := range parts {
-		logs = append(logs, newLog(p.Name, []*preview{previewPart(path, p, p.Name, adapter)}))
+		logs = append(logs, newLog(p.Name, []*preview{previewPart(f.File, p, p.Name, f.adapter)}))
 	}
 	nameless := func(l *serverLog) bool { return l.server == l.name && len(l.survey.own()) == 0 }
 	if slices.ContainsFunc(logs, nameless) {
@@ -62,6 +49,96 @@ func (o *Options) sections(path string) []*ingest.Part {
 		return nil
 	}
 	return parts
+}
+
+// cutAt divides a file before some of its records, which are counted from 0. It returns nil if that fails.
+func cutAt(in ingest.File, starts []int) []*ingest.Part {
+	src, err := openPart(in, nil, 0)
+	if err != nil {
+		return nil
+	}
+	defer src.Close()
+	name, seen := "from line 1", 0
+	parts, _ := ingest.SplitBy(src, func(rec *ingest.Record) string {
+		if len(starts) > 0 && seen == starts[0] {
+			_, line := ingest.SplitRef(rec.Ref)
+			name, starts = fmt.Sprintf("from line %d", line), starts[1:]
+		}
+		seen++
+		return name
+	})
+	return parts
+}
+
+// seams finds the records where one log of a file ends and the next begins. Usually time goes back there. It does not
+// if the next server is in a later time zone. That hides faults where only their times put the lines of several
+// servers in order, so there a seam is also where one server's lines end for good.
+type seams struct {
+	stamps ingest.Stamps
+	seen   int   // how many records
+	latest int64 // the time of the last line that had one
+	back   []int // the records whose time goes back
+
+	survey  *survey // nil if the servers do not matter, or if their lines are mixed
+	steps   int     // of the survey
+	writers []string
+	pause   int64 // the longest one since the last step; it ends at the record resumes
+	resumes int
+	turns   []int // the records after the longest pause between the steps of one server and those of the next
+}
+
+func newSeams(adapter *Choice, head [][]byte) *seams {
+	s := &seams{}
+	if adapter.mergedByTime() {
+		survey := newSurvey(adapter, unnamed, head)
+		s.survey = &survey
+	}
+	return s
+}
+
+func (s *seams) see(rec *ingest.Record) {
+	if rec.Flaws&(ingest.Lost|ingest.TooLong) != 0 { // [ingest.SplitBy] gives it to all logs
+		return
+	}
+	if stamp, ok := s.stamps.Read(rec.Data); ok {
+		switch pause := stamp.Time - s.latest; {
+		case s.latest == 0:
+		case pause < -setBack:
+			s.back = append(s.back, s.seen)
+			s.writers = nil // this seam is found already
+		case pause >= s.pause:
+			s.pause, s.resumes = pause, s.seen
+		}
+		s.latest = stamp.Time
+	}
+	if s.survey != nil {
+		s.seeWriter(rec)
+	}
+	s.seen++
+}
+
+func (s *seams) seeWriter(rec *ingest.Record) {
+	s.survey.see(rec)
+	if s.survey.steps == s.steps {
+		return
+	}
+	writer := s.survey.writer
+	switch i := slices.Index(s.writers, writer); {
+	case i < 0:
+		if len(s.writers) > 0 && s.pause > setBack {
+			s.turns = append(s.turns, s.resumes)
+		}
+		s.writers = append(s.writers, writer)
+	case i < len(s.writers)-1:
+		s.survey, s.turns = nil, nil
+		return
+	}
+	s.steps, s.pause = s.survey.steps, 0
+}
+
+// starts returns the first record of each log but the first.
+func (s *seams) starts() []int {
+	return slices.Sorted(slices.Values(slices.Concat(s.back, s.turns)))
 }
 
 // ordinary reports whether the adapter reads a log that a server writes for people, as opposed to a trace.

@@ -1,64 +1,42 @@
 package check
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/dustin/go-humanize"
-
-	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// unpack replaces the archives among some inputs by their files, which are unpacked into the temporary folder.
-func (b *Batch) unpack(inputs []*input) (all []*input, err error) {
-	for _, in := range inputs {
-		if info, err := os.Stat(in.Path); in.pipe != nil || in.Live || err != nil || !info.Mode().IsRegular() || !ingest.IsArchive(in.Path) {
-			all = append(all, in)
-			continue
-		}
-		root, err := b.spool.root()
-		if err != nil {
-			return nil, err
-		}
-		// A server may be named after its folder, and that may be the archive.
-		folder := filepath.Join(root, ".archive"+strconv.Itoa(len(b.aliases)), archiveName(in.Name))
-		b.aliases.add(folder, in.Name)
-		failed := ingest.Unpack(in.Path, folder)
-		paths, left, _ := Expand([]string{folder}) // it fails for an empty folder
-		paths = slices.DeleteFunc(paths, func(path string) bool { return path == folder && !isPartition(path) })
-		if failed == nil && len(paths) == 0 {
-			failed = Unknown{fmt.Errorf("the archive holds no logs")}
-		}
-		if failed != nil {
-			b.Jobs = append(b.Jobs, &Job{Path: in.Name, err: b.aliases.inError(fmt.Errorf("%s: %w", in.Name, failed))})
-		}
-		b.skipped = append(b.skipped, left...)
-		for _, path := range paths {
-			member := &input{Source: Source{Name: b.aliases.in(path), Path: path}, found: true, packed: true}
-			all = append(all, member)
-		}
-	}
-	return all, nil
+// skipped is a file of a folder or an archive that is not checked.
+type skipped struct {
+	path string
+	why  error // nil if it cannot be the log of a server
 }
 
-// archiveName returns "n1" for "bundles/n1.tar.gz".
-func archiveName(path string) string {
-	name := strings.Trim(filepath.Base(path), "<>")
-	for _, suffix := range []string{".gz", ".xz", ".zst", ".bz2", ".tar", ".tgz", ".txz", ".zip"} {
-		if short := strings.TrimSuffix(name, suffix); strings.Trim(short, ".") != "" {
-			name = short
-		}
+var (
+	errForeign    = errors.New("no adapter recognises any of its lines")
+	errFolderLink = errors.New("it is a link to a folder, which is followed only as an argument")
+)
+
+func (b *Batch) skip(path string, why error) { b.skipped = append(b.skipped, skipped{path, why}) }
+
+func isFolderLink(path string) bool {
+	link, err := os.Lstat(path)
+	if err != nil || link.Mode()&os.ModeSymlink == 0 {
+		return false
 	}
-	return name
+	target, err := os.Stat(path)
+	return err == nil && target.IsDir()
 }
 
 // skipForeign drops the jobs of the files in a folder or archive that are empty or that no adapter recognises, since a
-// bundle has hundreds. One that may be the log of another server stays, and so keeps the run from passing: it is named
-// like a recognised log, or lies in the same folder, unless that is in an archive.
+// bundle has hundreds. One that may be the log of another server keeps or gets a job, and so keeps the run from
+// passing: it is named like a recognised log, or lies in the same folder, unless that is in an archive.
 func (b *Batch) skipForeign(jobs []*Job, files []*input) []*Job {
 	inputs := map[string]*input{}
 	for _, in := range files {
@@ -67,20 +45,36 @@ func (b *Batch) skipForeign(jobs []*Job, files []*input) []*Job {
 	names, folders := map[string]bool{}, map[string]bool{}
 	for _, j := range jobs {
 		for _, path := range j.logPaths() {
-			names[withoutDigits(path)], folders[filepath.Dir(path)] = true, true
+			names[unnumbered(path)], folders[filepath.Dir(path)] = true, true
 		}
 	}
 	if len(names) == 0 {
 		return jobs
 	}
-	return slices.DeleteFunc(jobs, func(j *Job) bool {
+	for folder := range folders {
+		names[unnumbered(folder)] = true
+	}
+	jobs = slices.DeleteFunc(jobs, func(j *Job) bool {
 		in := inputs[j.Path]
-		if !j.foreign || in == nil || !in.found || names[withoutDigits(j.Path)] && !j.empty || folders[filepath.Dir(j.Path)] && !in.packed {
+		if in == nil || !in.found || !j.foreign && !j.empty {
 			return false
 		}
-		b.skipped = append(b.skipped, j.Path)
+		namesake := names[unnumbered(j.Path)] && !j.empty
+		neighbour := folders[filepath.Dir(j.Path)] && in.member.Path == ""
+		if namesake || neighbour {
+			return false
+		}
+		b.skip(j.Path, nil)
 		return true
 	})
+	b.skipped = slices.DeleteFunc(b.skipped, func(s skipped) bool {
+		if s.why == nil || !names[unnumbered(s.path)] {
+			return false
+		}
+		jobs = append(jobs, &Job{Path: s.path, err: Unknown{fmt.Errorf("%s: it is named like the logs that are checked, but %w", s.path, s.why)}})
+		return true
+	})
+	return jobs
 }
 
 // logPaths returns the files of a job that an adapter reads.
@@ -91,29 +85,30 @@ func (j *Job) logPaths() (paths []string) {
 	for _, d := range j.disks {
 		paths = append(paths, d.Path)
 	}
-	if j.Path != "" && !j.foreign {
+	if j.Path != "" && !j.foreign && !j.empty {
 		paths = append(paths, j.Path)
 	}
 	return paths
 }
 
-func withoutDigits(path string) string {
-	return strings.Map(func(c rune) rune {
-		if c >= '0' && c <= '9' {
-			return -1
-		}
-		return c
-	}, path)
-}
+// serial matches what tells apart the names of the servers of a cluster: numbers, and the ids of pods and containers.
+var serial = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{12,}|\d+`)
+
+// unnumbered returns the same for the logs of the servers of a cluster, such as n1/raft.log and n2/raft.log.
+func unnumbered(name string) string { return serial.ReplaceAllString(name, "0") }
 
 // noteSkipped says in one line which files are not checked.
 func (b *Batch) noteSkipped() {
 	const listed = 5
-	switch n := len(b.skipped); {
+	var paths []string
+	for _, s := range b.skipped {
+		paths = append(paths, s.path)
+	}
+	switch n := len(paths); {
 	case n == 0:
 	case n <= listed:
-		b.options.note(b.aliases.in("skipped, because it is not a log: " + strings.Join(b.skipped, ", ")))
+		b.options.note(b.aliases.in("skipped, because it is not a log: " + strings.Join(paths, ", ")))
 	default:
-		b.options.note(b.aliases.in(fmt.Sprintf("skipped %s files that are not logs of a known system, such as %s", humanize.Comma(int64(n)), b.skipped[0])))
+		b.options.note(b.aliases.in(fmt.Sprintf("skipped %s files that are not logs of a known system, such as %s", humanize.Comma(int64(n)), paths[0])))
 	}
 }

@@ -46,7 +46,7 @@ func (j *Job) Acquit(r *report.Report) {
 	if r.Against == "" || s.Verdict != replay.Violation || j.Path == "" || !j.Rereadable() {
 		return
 	}
-	builtIn, err := (&Job{Path: j.Path}).Run(context.Background(), Options{}, nil)
+	builtIn, err := (&Job{Path: j.Path, file: j.file}).Run(context.Background(), Options{}, nil)
 	if err != nil || builtIn[0].Report.Summary.Verdict != replay.Conforms {
 		return
 	}

@@ -3,6 +3,7 @@ package ingest
 import (
 	"bytes"
 	"fmt"
+	"path/filepath"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/archive"
 )
@@ -10,17 +11,42 @@ import (
 // archiveLimits are far above any support bundle, and stop a bomb before it fills the disk.
 var archiveLimits = archive.Limits{Bytes: 32 << 30, Files: 200_000, Depth: 4}
 
-// IsArchive reports whether a file is a tar or zip archive, which may be compressed.
-func IsArchive(path string) bool { return archive.Is(path) }
+// Archive is an open tar or zip archive. Its files have paths as if it were a folder, and so do those of an archive in it.
+type Archive struct {
+	Files []File
+	Links []string // the paths of symbolic links to files that it does not hold
 
-// Unpack writes the files of an archive into a new folder, and nowhere else. Links are left out. An archive in it
-// becomes a folder of the same name. After an error, the folder has what could be read.
-func Unpack(path, folder string) error {
-	if err := archive.Unpack(path, folder, archiveLimits); err != nil {
-		return fmt.Errorf("the archive cannot be read to its end: %w", err)
-	}
-	return nil
+	members *archive.Archive
 }
+
+// IsArchive reports whether the source is one that [OpenArchive] reads. Call it before the first line is read.
+func (s *Source) IsArchive() bool {
+	s.settle()
+	return archive.Format(s.head()) != ""
+}
+
+// OpenArchive lists an archive, which may be compressed. After an error, the archive has the files that can be read,
+// and must be closed too.
+func OpenArchive(path string) (*Archive, error) {
+	members, err := archive.Open(path, archiveLimits)
+	a := &Archive{members: members}
+	for _, m := range members.Members {
+		a.Files = append(a.Files, File{Path: filepath.Join(path, filepath.FromSlash(m.Name)), member: m})
+	}
+	for _, link := range members.Links {
+		a.Links = append(a.Links, filepath.Join(path, filepath.FromSlash(link)))
+	}
+	if err != nil {
+		err = fmt.Errorf("the archive cannot be read to its end: %w", err)
+	}
+	return a, err
+}
+
+// Extract writes the files into a folder, and nowhere else. It is for readers that need real folders.
+func (a *Archive) Extract(folder string) error { return a.members.Extract(folder) }
+
+// Close ends the reading of all files.
+func (a *Archive) Close() error { return a.members.Close() }
 
 // archives are the packed formats that a [Source] does not read, with their magic bytes.
 var archives = []struct {

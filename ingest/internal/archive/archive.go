@@ -1,10 +1,11 @@
-// Package archive unpacks tar and zip into a folder, within limits.
+// Package archive reads the members of tar and zip archives where they lie, within limits.
+//
+// Only what cannot be read twice is copied, to a temporary file without a name: a compressed tar, a sparse member,
+// and an archive that is compressed inside another.
 package archive
 
 import (
-	"archive/tar"
-	"archive/zip"
-	"bufio"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/charset"
+	"github.com/tracecheck/tracecheck/ingest/internal/spool"
 )
 
 // Limits bound what an archive may unpack to, with the archives in it.
@@ -24,174 +26,225 @@ type Limits struct {
 	Depth int // of archives in archives
 }
 
-// Format returns "tar" or "zip" if the decompressed text begins like one, and otherwise "".
+// Member is a regular file of an archive.
+type Member struct {
+	// Name has slashes, is unique, and cannot lead out of a folder. An archive in an archive counts as a folder.
+	Name string
+	Size int64
+	// Open may be called any number of times, and from any goroutine. The reader needs no closing. It is an
+	// [io.SectionReader] if the member is not compressed.
+	Open func() (io.Reader, error)
+}
+
+// Archive is an open archive.
+type Archive struct {
+	Members []*Member
+	Links   []string // the names of the symbolic links whose targets are not in the archive
+
+	limits  Limits
+	bytes   int64
+	files   int
+	names   map[string]int    // how many members have asked for each name. Folders are in it with 0
+	targets map[string]string // of the links, by their names
+
+	file    *os.File
+	streams spool.File // decompressed archives
+	sparse  spool.File // members with holes, which are copied while their archive is
+}
+
+// Open lists an archive. After an error, the archive has the members before it, and must be closed too.
+func Open(name string, limits Limits) (*Archive, error) {
+	a := &Archive{limits: limits, names: map[string]int{}, targets: map[string]string{}}
+	var err error
+	if a.file, err = os.Open(name); err != nil {
+		return a, err
+	}
+	info, err := a.file.Stat()
+	if err != nil {
+		return a, err
+	}
+	return a, a.read(io.NewSectionReader(a.file, 0, info.Size()))
+}
+
+func (a *Archive) read(whole *io.SectionReader) error {
+	err := a.add(section("", whole), 0)
+	links := a.Links
+	a.Links = nil
+	for _, link := range links {
+		if _, present := a.names[a.targets[link]]; !present {
+			a.Links = append(a.Links, link)
+		}
+	}
+	return err
+}
+
+// Close ends the reading of all members.
+func (a *Archive) Close() error {
+	err := errors.Join(a.streams.Close(), a.sparse.Close())
+	if a.file != nil {
+		err = errors.Join(err, a.file.Close())
+	}
+	return err
+}
+
+// section returns a member whose bytes lie in one piece.
+func section(name string, r *io.SectionReader) *Member {
+	return &Member{Name: name, Size: r.Size(), Open: func() (io.Reader, error) { return io.NewSectionReader(r, 0, r.Size()), nil }}
+}
+
+// Format returns "tar" or "zip" if decompressed bytes begin like one, and otherwise "".
 func Format(head []byte) string {
 	const magicAt = 257
+	has := func(at int, magic string) bool {
+		return len(head) >= at+len(magic) && string(head[at:at+len(magic)]) == magic
+	}
 	switch {
-	case strings.HasPrefix(string(head[:min(len(head), 4)]), "PK\x03\x04"):
+	case has(0, "PK\x03\x04"):
 		return "zip"
-	case len(head) > magicAt+8 && (string(head[magicAt:magicAt+6]) == "ustar\x00" || string(head[magicAt:magicAt+8]) == "ustar  \x00"):
+	case has(magicAt, "ustar\x00"), has(magicAt, "ustar  \x00"):
 		return "tar"
 	}
 	return ""
 }
 
-// open returns the decompressed bytes of a file, and the format of the archive that they are.
-func open(f *os.File) (*bufio.Reader, string) {
-	in, err := charset.Unpack(charset.Buffer(f, 4<<10))
+// openArchive returns the decompressed bytes of a member and their format, or "" if it is no archive.
+func openArchive(m *Member) (io.Reader, string) {
+	r, err := m.Open()
+	if err != nil {
+		return nil, "" // it shows when the member is read
+	}
+	raw := charset.Buffer(r, blockSize)
+	in, err := charset.Unpack(raw)
 	if err != nil {
 		return nil, ""
 	}
-	head, _ := in.Peek(512) // a shorter file is no tar
+	head, _ := in.Peek(blockSize) // a shorter file is no tar
+	if whole, ok := r.(*io.SectionReader); ok && in == raw {
+		return io.NewSectionReader(whole, 0, whole.Size()), Format(head)
+	}
 	return in, Format(head)
 }
 
-// Is reports whether a file is an archive that [Unpack] reads.
-func Is(name string) bool {
-	f, err := os.Open(name)
-	if err != nil {
-		return false
+// add adds a member, or its own members if it is an archive. depth is how many archives it lies in.
+func (a *Archive) add(m *Member, depth int) (err error) {
+	r, format := openArchive(m)
+	var members []*Member
+	switch {
+	case format == "" && depth == 0:
+		return errors.New("it is neither tar nor zip")
+	case format == "":
+		a.Members = append(a.Members, m)
+		return nil
+	case depth == a.limits.Depth:
+		return fmt.Errorf("it has archives in archives, more than %d deep", a.limits.Depth)
+	case format == "zip":
+		members, err = a.listZip(m.Name, r)
+	default:
+		members, err = a.listTar(m.Name, r)
 	}
-	defer f.Close()
-	_, format := open(f)
-	return format != ""
+	if err != nil && depth > 0 {
+		err = fmt.Errorf("%s: %w", m.Name, err)
+	}
+	if errors.As(err, new(tooLarge)) {
+		return err
+	}
+	for _, inner := range members {
+		failed := a.add(inner, depth+1)
+		if errors.As(failed, new(tooLarge)) {
+			return failed
+		}
+		if err == nil {
+			err = failed
+		}
+	}
+	return err
 }
 
-// Unpack writes the regular files of an archive into a new folder, and nowhere else. An archive in it becomes a
-// folder of its name. After an error, the folder has what could be read.
-func Unpack(name, folder string, limits Limits) error {
-	u := &unpacker{limits: limits}
-	return u.archive(name, folder, 1)
+// tooLarge is the error for an archive that is past a limit. Nothing more is listed then.
+type tooLarge string
+
+func (e tooLarge) Error() string { return string(e) + "; unpack the logs that you need" }
+
+// count adds an entry to the totals, before it is read.
+func (a *Archive) count(size int64) error {
+	a.files++
+	if a.files > a.limits.Files {
+		return tooLarge("it has more than " + humanize.Comma(int64(a.limits.Files)) + " files")
+	}
+	return a.grow(size)
 }
 
-type unpacker struct {
-	limits Limits
-	bytes  int64
-	files  int
+func (a *Archive) grow(size int64) error {
+	if size > a.limits.Bytes-a.bytes {
+		return tooLarge("it unpacks to more than " + humanize.IBytes(uint64(a.limits.Bytes)))
+	}
+	a.bytes += size
+	return nil
 }
 
-func (u *unpacker) archive(name, folder string, depth int) error {
+// within returns the path of an entry in a folder. It cannot lead out: it is cleaned as if the folder were the root.
+func within(folder, name string) string {
+	name = strings.ReplaceAll(strings.ToValidUTF8(name, "_"), `\`, "/")
+	return strings.TrimPrefix(path.Join(folder, path.Clean("/"+name)), "/")
+}
+
+// claim returns the name of a new member. A name that comes again gets a folder with its number, as in
+// "log/(2)/raft.log", because the archives of several hosts may have been joined.
+func (a *Archive) claim(folder, name string) string {
+	name = within(folder, name)
+	for a.names[name]++; a.names[name] > 1; a.names[name]++ {
+		name = path.Join(path.Dir(name), fmt.Sprintf("(%d)", a.names[name]), path.Base(name))
+	}
+	for above := path.Dir(name); above != "."; above = path.Dir(above) {
+		if _, known := a.names[above]; known {
+			break
+		}
+		a.names[above] = 0
+	}
+	return name
+}
+
+// link notes a symbolic link. It is never followed.
+func (a *Archive) link(folder, name, target string) {
+	if !path.IsAbs(target) {
+		target = path.Join(path.Dir(name), target)
+	}
+	name = within(folder, name)
+	a.Links = append(a.Links, name)
+	a.targets[name] = within(folder, target)
+}
+
+// Extract writes the members into a folder, and nowhere else.
+func (a *Archive) Extract(folder string) error {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err
 	}
-	if depth > u.limits.Depth {
-		return fmt.Errorf("it has archives in archives, more than %d deep", u.limits.Depth)
-	}
-	f, err := os.Open(name)
+	root, err := os.OpenRoot(folder)
 	if err != nil {
 		return err
 	}
-	defer f.Close()
-	write := func(member string, r io.Reader) error { return u.member(folder, member, r, depth) }
-	in, format := open(f)
-	if format == "zip" {
-		return u.zip(f, write)
-	}
-	return u.tar(in, write)
-}
-
-func (u *unpacker) tar(in io.Reader, write func(string, io.Reader) error) error {
-	r := tar.NewReader(in)
-	for {
-		h, err := r.Next()
-		if err == io.EOF {
-			return nil
-		}
-		if err != nil && err != tar.ErrInsecurePath {
-			return err
-		}
-		if err := u.count(h.Size); err != nil {
-			return err
-		}
-		if h.Typeflag != tar.TypeReg && h.Typeflag != tar.TypeGNUSparse { // a link could lead out of the folder
-			continue
-		}
-		if err := write(h.Name, r); err != nil {
-			return err
-		}
-	}
-}
-
-func (u *unpacker) zip(f *os.File, write func(string, io.Reader) error) error {
-	info, err := f.Stat()
-	if err != nil {
-		return err
-	}
-	r, err := zip.NewReader(f, info.Size())
-	if err != nil && err != zip.ErrInsecurePath {
-		return fmt.Errorf("%w; it may be cut off", err)
-	}
-	for _, member := range r.File { // the reader fails if a member is larger than it says
-		if err := u.count(int64(min(member.UncompressedSize64, 1<<62))); err != nil {
-			return err
-		}
-	}
-	for _, member := range r.File {
-		if !member.Mode().IsRegular() || strings.HasPrefix(member.Name, "__MACOSX/") {
-			continue
-		}
-		if member.Flags&1 != 0 {
-			return fmt.Errorf("%s is encrypted; unpack the archive with unzip", member.Name)
-		}
-		in, err := member.Open()
-		if err == nil {
-			err = write(member.Name, in)
-		}
-		if err != nil {
-			return err
+	defer root.Close()
+	for _, m := range a.Members {
+		if err := m.extract(root); err != nil {
+			return fmt.Errorf("%s: %w", m.Name, err)
 		}
 	}
 	return nil
 }
 
-// count adds a member to what was unpacked, before it is.
-func (u *unpacker) count(size int64) error {
-	u.files++
-	if u.files > u.limits.Files {
-		return fmt.Errorf("it has more than %s files; unpack the logs that you need", humanize.Comma(int64(u.limits.Files)))
-	}
-	if size > u.limits.Bytes-u.bytes {
-		return fmt.Errorf("it unpacks to more than %s; unpack the logs that you need", humanize.IBytes(uint64(u.limits.Bytes)))
-	}
-	u.bytes += size
-	return nil
-}
-
-// member writes one file. Its name cannot lead out of the folder: it is cleaned as if the folder were the root.
-func (u *unpacker) member(folder, name string, r io.Reader, depth int) error {
-	local, err := filepath.Localize(path.Clean("/" + strings.ReplaceAll(strings.ToValidUTF8(name, "_"), `\`, "/"))[1:])
-	if err != nil {
-		return fmt.Errorf("%q is no name for a file", name)
-	}
-	target := filepath.Join(folder, local)
-	if err := writeFile(target, r); err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	if !Is(target) {
-		return nil
-	}
-	packed := filepath.Join(filepath.Dir(target), ".packed-"+filepath.Base(target))
-	if err := os.Rename(target, packed); err != nil {
+func (m *Member) extract(root *os.Root) error {
+	name := filepath.FromSlash(m.Name)
+	if err := root.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 		return err
 	}
-	defer os.Remove(packed)
-	if err := u.archive(packed, target, depth+1); err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	return nil
-}
-
-func writeFile(name string, r io.Reader) error {
-	if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
-		return err
-	}
-	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	r, err := m.Open()
 	if err != nil {
 		return err
 	}
-	if _, err := io.Copy(f, r); err != nil {
-		f.Close()
+	f, err := root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
 		return err
 	}
-	return f.Close()
+	_, err = io.Copy(f, r)
+	return errors.Join(err, f.Close())
 }

@@ -8,8 +8,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
-	"os"
-	"runtime"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/lines"
@@ -26,8 +24,7 @@ const (
 type Spool struct {
 	logs []*Log
 	held int
-	file *os.File
-	size int64
+	file File
 	err  error
 }
 
@@ -81,7 +78,7 @@ func (l *Log) flush() {
 	if len(b.text) == 0 {
 		return
 	}
-	l.written = append(l.written, extent{s.size, len(b.text), len(b.marks)})
+	l.written = append(l.written, extent{s.file.Size(), len(b.text), len(b.marks)})
 	s.held -= len(b.text) + len(b.marks)
 	b.text = append(b.text, b.marks...)
 	s.write(b.text)
@@ -89,30 +86,18 @@ func (l *Log) flush() {
 }
 
 func (s *Spool) write(data []byte) {
-	if s.file == nil && s.err == nil {
-		s.create()
-	}
 	if s.err == nil {
 		_, s.err = s.file.Write(data)
 	}
-	s.size += int64(len(data))
-}
-
-func (s *Spool) create() {
-	s.file, s.err = os.CreateTemp("", "tracecheck-*")
-	if s.err != nil || os.Remove(s.file.Name()) == nil {
-		return
+	if s.err == nil {
+		s.err = s.file.Flush()
 	}
-	runtime.AddCleanup(s, func(f *os.File) { // Windows cannot remove an open file
-		f.Close()
-		os.Remove(f.Name())
-	}, s.file)
 }
 
 // Err says why lines could not be kept.
 func (s *Spool) Err() error {
 	if s.err != nil {
-		return fmt.Errorf("its lines cannot be sorted out: %w; set TMPDIR to a folder with free space", s.err)
+		return fmt.Errorf("its lines cannot be sorted out: %w", s.err)
 	}
 	return nil
 }

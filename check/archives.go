@@ -1,0 +1,81 @@
+package check
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/ingest/logdir"
+	"github.com/tracecheck/tracecheck/ingest/metadatalog"
+)
+
+// unpack replaces the archives among some inputs by their files.
+func (b *Batch) unpack(inputs []*input) (all []*input) {
+	b.lookAt(inputs)
+	for _, in := range inputs {
+		if !b.look(in.file()).archive {
+			all = append(all, in)
+			continue
+		}
+		members, err := b.members(in)
+		if err == nil && len(members) == 0 {
+			err = Unknown{errors.New("the archive holds no logs")}
+		}
+		if err != nil {
+			b.Jobs = append(b.Jobs, &Job{Path: in.Name, err: b.aliases.inError(fmt.Errorf("%s: %w", in.Name, err))})
+		}
+		all = append(all, members...)
+	}
+	return all
+}
+
+// members returns the files of an archive that may be logs. After an error, it returns those that can be read.
+func (b *Batch) members(in *input) (members []*input, err error) {
+	a, err := ingest.OpenArchive(in.Path)
+	b.archives = append(b.archives, a)
+	for _, link := range a.Links {
+		b.skip(link, errors.New("it is a link to a file that the archive does not hold"))
+	}
+	files := a.Files
+	if slices.ContainsFunc(files, isOfKafkaDisk) {
+		var failed error
+		files, failed = b.extract(a, in.Name)
+		err = cmp.Or(err, failed)
+	}
+	for _, f := range files {
+		if !isResourceFork(f.Path) && !metadatalog.Aside(f.Path) {
+			members = append(members, &input{Source: Source{Name: b.aliases.in(f.Path), Path: f.Path}, member: f, found: true})
+		}
+	}
+	b.lookAt(members)
+	return slices.DeleteFunc(members, func(m *input) bool { return b.leavesOut(m.member) }), err
+}
+
+func isOfKafkaDisk(f ingest.File) bool {
+	return logdir.IsSegment(f.Path) || filepath.Base(f.Path) == "meta.properties"
+}
+
+// isResourceFork reports whether a file is one that macOS adds to an archive for each real one.
+func isResourceFork(path string) bool { return strings.HasPrefix(filepath.Base(path), "._") }
+
+// extract writes an archive into the temporary folder, because the readers of Kafka's disks need real folders.
+func (b *Batch) extract(a *ingest.Archive, name string) (files []ingest.File, err error) {
+	root, err := b.spool.root()
+	if err != nil {
+		return nil, err
+	}
+	// A server may be named after its folder, and that may be the archive.
+	folder := filepath.Join(root, ".archive"+strconv.Itoa(len(b.aliases)), nameOf(strings.Trim(name, "<>"), true))
+	b.aliases.add(folder, name)
+	err = a.Extract(folder)
+	paths, _ := ingest.Expand([]string{folder}, isPartition, metadatalog.Aside) // it fails for an empty folder
+	for _, path := range paths {
+		files = append(files, ingest.File{Path: path})
+	}
+	return files, err
+}

@@ -1,0 +1,120 @@
+package check
+
+import (
+	"errors"
+
+	"github.com/tracecheck/tracecheck/check/internal/inorder"
+	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/ingest/logdir"
+	"github.com/tracecheck/tracecheck/ingest/metadatalog"
+)
+
+// file is an input, and what one look at it has shown.
+type file struct {
+	ingest.File
+	err error // why it cannot be taken apart
+
+	archive bool
+	kind    kafka.Kind
+	adapter *Choice // reads it as one log; nil if none does
+	foreign bool    // it was read to its end, and no adapter recognises a line
+
+	parts    []*ingest.Part           // the logs in it that may be those of servers; none if it is read as it is
+	adapters map[*ingest.Part]*Choice // of the parts; nil for one that no adapter recognises
+	others   int                      // how many logs in it are skipped
+}
+
+// look opens a file to learn what it is. It reads beyond the first lines only if the file may hold several logs, or if
+// no adapter recognises them.
+func (o *Options) look(in ingest.File) file {
+	f := file{File: in}
+	if _, regular := in.Size(); !regular || isAddress(in.Path) || isKafkaData(in.Path) {
+		return f
+	}
+	src, err := in.Open(0)
+	if err != nil {
+		return f // its job reports the error
+	}
+	defer src.Close()
+	if f.archive = src.IsArchive(); f.archive {
+		return f
+	}
+	if o.Adapter == nil && !o.OnlyLogs {
+		f.kind = kafka.KindOf(src.Head(sniffLines))
+	}
+	if f.kind != kafka.Other {
+		return f
+	}
+	named := o.maySplit(src) && o.split(&f)
+	if f.err != nil || len(f.parts) > 0 {
+		return f
+	}
+	src = src.OldestFirst()
+	f.adapter, err = chooseFor(src, o.Adapter)
+	switch {
+	case errors.As(err, new(Unknown)) && ingest.Unpacker(src.Head(1)) == "":
+		f.adapter = chooseFromRest(src)
+		f.foreign = f.adapter == nil && src.Err() == nil
+	case err == nil && !named:
+		f.parts = o.sections(f, src)
+	}
+	return f
+}
+
+// look is [Options.look], once for each file.
+func (b *Batch) look(in ingest.File) file {
+	f, known := b.looks[in.Path]
+	if !known {
+		f = b.options.look(in)
+		b.remember(f)
+	}
+	return f
+}
+
+// lookAt looks at some inputs ahead of [Batch.look], on all cores.
+func (b *Batch) lookAt(inputs []*input) {
+	var files []ingest.File
+	for _, in := range inputs {
+		_, known := b.looks[in.Path]
+		if !known && !(in.found && isIrrelevant(in.Path)) {
+			files = append(files, in.file())
+		}
+	}
+	if len(files) < 2 || b.options.Adapter != nil { // the user's own may not be shared between goroutines
+		return
+	}
+	for _, f := range inorder.Map(len(files), func(i int) file { return b.options.look(files[i]) }) {
+		b.remember(f)
+	}
+}
+
+func (b *Batch) remember(f file) {
+	if b.looks == nil {
+		b.looks = map[string]file{}
+	}
+	b.looks[f.Path] = f
+}
+
+// isKafkaData reports whether a file is one of Kafka's binary ones.
+func isKafkaData(path string) bool {
+	return metadatalog.Is(path) || logdir.IsSegment(path) && metadatalog.Holds(path) != ""
+}
+
+// adapterOf returns the adapter of a part, or nil.
+func (f file) adapterOf(p *ingest.Part) *Choice {
+	if a, known := f.adapters[p]; known {
+		return a
+	}
+	return f.adapter
+}
+
+// job returns the job of a file that is a trace of its own.
+func (f file) job() *Job {
+	j := &Job{Path: f.Path, file: f.File, err: f.err, foreign: f.foreign}
+	if len(f.parts) == 1 {
+		j.part = f.parts[0]
+	}
+	j.adapter = f.adapterOf(j.part)
+	return j
+}
