@@ -1,8 +1,9 @@
 // Package story describes what happened in a run: who led when, how that ended, who campaigned and was
 // refused, who started and stopped.
 //
-// A [Watch] sees every action, but records only elections, starts, stops and trouble. [Watch.Tell] turns
-// those into a [Story], and [Story.Head] into the few sentences of each summary.
+// A [Watch] sees every action, but records only elections, starts, stops and trouble. [Watch.Story] turns
+// those into a [Story], and [Story.Head] into the few sentences of each summary. For ordinary logs the watch also keeps
+// a journal of each process, from which an inquiry draws each [Incident].
 //
 // Any trace may lack lines, or the whole log of a server. So a sentence must stay true whatever the
 // missing lines say. If it depends on the absence of a line, it says "is seen" or "at least".
