@@ -68,7 +68,7 @@ func TestCollected(t *testing.T) {
 func TestCollectedTwice(t *testing.T) {
 	named := winsTerm4("10.0.0.1:1", "10.0.0.2:1")
 	unnamed := []string{named[1], named[3] + " leader=10.0.0.1:1"}
-	assert.Equal(t, "[][]", violationsIn(t, map[string]string{
+	assert.Equal(t, "[]", violationsIn(t, map[string]string{ // they are pieces of one log
 		"all": wrap("h1.log:{line}", named) + wrap("h1.log.1:{line}", unnamed),
 	}))
 	assert.Equal(t, "[][]", violationsIn(t, map[string]string{

@@ -42,11 +42,12 @@ func (o *Options) maySplit(src *ingest.Source) bool {
 	return src.NamesOrigins()
 }
 
-// split finds the logs in a file by what the lines say about their origin. It reports whether they say anything.
-func (o *Options) split(f *file) (named bool) {
-	all, err := ingest.Split(f.File, o.Fields)
-	if f.err = err; len(all) == 0 {
-		return false
+// split finds the logs in a file by what the lines say about their origin. in is the file as it must be opened.
+func (o *Options) split(f *file, in ingest.File) {
+	all, err := ingest.Split(in, o.Fields)
+	f.err = err
+	if len(all) == 0 {
+		return
 	}
 	f.adapters = map[*ingest.Part]*Choice{}
 	for _, p := range all {
@@ -54,7 +55,7 @@ func (o *Options) split(f *file) (named bool) {
 	}
 	known := slices.DeleteFunc(slices.Clone(all), func(p *ingest.Part) bool { return f.adapters[p] == nil })
 	if o.Fields == (ingest.Fields{}) && o.needsPrefix(*f, known) {
-		return true
+		return
 	}
 	f.parts = withNamesakes(known, all)
 	switch {
@@ -67,7 +68,6 @@ func (o *Options) split(f *file) (named bool) {
 		f.others = len(all) - len(f.parts)
 	}
 	nameParts(f.parts, false)
-	return true
 }
 
 // withNamesakes returns the known logs, and those of the others that may be from servers of the same cluster: their
@@ -145,7 +145,7 @@ func (o *Options) partLogs(f file) (logs []*serverLog, unread []*Job) {
 			places = append(places, where)
 		}
 		i := slices.IndexFunc(at[where], func(files []*preview) bool {
-			return where.Origin != ingest.Origin{} && !slices.ContainsFunc(files, func(other *preview) bool { return !mayBeOneServer(g.acting, other.acting) })
+			return where.Origin != ingest.Origin{} && !slices.ContainsFunc(files, func(other *preview) bool { return !mayBeOneServer(g.named(), other.named()) })
 		})
 		if i < 0 {
 			at[where] = append(at[where], []*preview{g})
@@ -191,6 +191,36 @@ func (o *Options) merged(files []*preview) *preview {
 	return previewPart(first.file, ingest.Merge(parts), first.name, first.adapter)
 }
 
+// named returns the servers that wrote the lines, without one that only has the name that was assumed.
+func (s *survey) named() []string {
+	return slices.DeleteFunc(slices.Clone(s.acting), func(server string) bool { return server == s.name })
+}
+
+func (l *serverLog) named() (servers []string) {
+	for _, g := range l.files {
+		servers = append(servers, g.named()...)
+	}
+	return slices.Compact(servers)
+}
+
+// shareAdapters gives a part that no adapter recognises the adapter of one with the same origin in another file. A page
+// of an export may have only a few quiet lines of a server.
+func shareAdapters(files []file) {
+	known := map[ingest.Origin]*Choice{}
+	for _, f := range files {
+		for p, a := range f.adapters {
+			if a != nil {
+				known[p.Origin()] = a
+			}
+		}
+	}
+	for _, f := range files {
+		for p, a := range f.adapters {
+			f.adapters[p] = cmp.Or(a, known[p.Origin()])
+		}
+	}
+}
+
 // joinPages makes one log of the parts of several files that have one origin: the pages of an export, or the pieces of
 // a rotated syslog.
 func joinPages(logs []*serverLog) []*serverLog {
@@ -210,7 +240,7 @@ func joinPages(logs []*serverLog) []*serverLog {
 			where.files = filepath.Dir(g.path)
 		}
 		before := first[where]
-		if before == nil || slices.Contains(before.paths, g.path) || !mayBeOneServer(before.survey.acting, l.survey.acting) {
+		if before == nil || slices.Contains(before.paths, g.path) || !mayBeOneServer(before.named(), l.named()) {
 			first[where] = l
 			continue
 		}
@@ -222,15 +252,15 @@ func joinPages(logs []*serverLog) []*serverLog {
 
 // adapterFor returns the adapter for one of the logs of a file, or nil.
 func (o *Options) adapterFor(in ingest.File, p *ingest.Part) *Choice {
+	if o.Adapter != nil {
+		return o.Adapter
+	}
 	src, err := openPart(in, p, 0)
 	if err != nil {
 		return nil
 	}
 	defer src.Close()
-	a, err := chooseFor(src, o.Adapter)
-	if err != nil {
-		return chooseFromRest(src)
-	}
+	a, _ := recognise(src, nil)
 	return a
 }
 

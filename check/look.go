@@ -1,8 +1,6 @@
 package check
 
 import (
-	"errors"
-
 	"github.com/tracecheck/tracecheck/check/internal/inorder"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -46,20 +44,39 @@ func (o *Options) look(in ingest.File) file {
 	if f.kind != kafka.Other {
 		return f
 	}
-	named := o.maySplit(src) && o.split(&f)
-	if f.err != nil || len(f.parts) > 0 {
-		return f
+	if o.maySplit(src) {
+		o.split(&f, in)
 	}
-	src = src.OldestFirst()
-	f.adapter, err = chooseFor(src, o.Adapter)
-	switch {
-	case errors.As(err, new(Unknown)) && ingest.Unpacker(src.Head(1)) == "":
-		f.adapter = chooseFromRest(src)
-		f.foreign = f.adapter == nil && src.Err() == nil
-	case err == nil && !named:
-		f.parts = o.sections(f, src)
+	if f.err == nil && len(f.parts) == 0 && ingest.Unpacker(src.Head(1)) == "" {
+		o.lookAtLines(&f, src.OldestFirst())
 	}
 	return f
+}
+
+// lookAtLines finds the adapter of a file whose first lines do not show several logs, and then looks for them again.
+func (o *Options) lookAtLines(f *file, src *ingest.Source) {
+	var preamble int
+	f.adapter, preamble = recognise(src, o.Adapter)
+	f.foreign = f.adapter == nil && src.Err() == nil
+	if f.adapter == nil || f.adapters != nil || o.Separate {
+		return
+	}
+	if preamble > 0 && !src.Backwards() {
+		if wrapped, ok := f.WrappedAfter(preamble); ok {
+			o.split(f, wrapped)
+		}
+	}
+	if f.err != nil || len(f.parts) > 0 {
+		return
+	}
+	if src.Lines() > 0 {
+		var err error
+		if src, err = openPart(f.File, nil, 0); err != nil {
+			return
+		}
+		defer src.Close()
+	}
+	f.parts = o.sections(*f, src)
 }
 
 // look is [Options.look], once for each file.

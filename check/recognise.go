@@ -93,24 +93,44 @@ func detectedAfter(line int, a *adapters.Adapter) *Choice {
 	return &Choice{Adapter: a, How: fmt.Sprintf("detected from the lines after line %d; -a NAME chooses another", line)}
 }
 
-// chooseFromRest searches a source to its end, and consumes it. It returns nil if no adapter matches.
-func chooseFromRest(src *ingest.Source) *Choice {
+// recognise returns the adapter of a log, or nil. It searches the whole log if it must, and then consumes lines: after is
+// how many come before the first ones that the adapter knows. A given adapter reads any log, so its search is short.
+func recognise(src *ingest.Source, given *Choice) (a *Choice, after int) {
+	head := src.Head(sniffLines)
+	a, err := Choose(head, given)
+	switch {
+	case err != nil:
+		var match *adapters.Adapter
+		after = search(src, math.MaxInt, func(lines [][]byte) bool {
+			match = goodMatch(lines)
+			return match != nil
+		})
+		if match != nil {
+			a = detectedAfter(after, match)
+		}
+	case given != nil && given.ordinary() && given.Sniff(head) == 0:
+		after = search(src, maxSearchBytes, func(lines [][]byte) bool { return given.Sniff(lines) > 0 })
+	}
+	return a, after
+}
+
+// search reads a few lines at a time, until they match or most bytes are read. It returns how many lines came before.
+func search(src *ingest.Source, most int, matches func(lines [][]byte) bool) (seen int) {
 	var rec ingest.Record
 	var text []byte
 	var lines [][]byte
-	for seen := 0; ; seen += len(lines) {
+	for ; most > 0; most -= len(text) {
 		text, lines = text[:0], lines[:0]
 		for len(lines) < sniffLines && len(text) < maxSearchBytes && src.Next(&rec) {
 			text = append(text, rec.Data...)
 			lines = append(lines, text[len(text)-len(rec.Data):])
 		}
-		if len(lines) == 0 {
-			return nil
+		if len(lines) == 0 || matches(lines) {
+			break
 		}
-		if a := goodMatch(lines); a != nil {
-			return detectedAfter(seen, a)
-		}
+		seen += len(lines)
 	}
+	return seen
 }
 
 // chooseLater searches beyond the first seen lines, because a program may print a lot before its first consensus

@@ -19,13 +19,13 @@ const (
 	maxTerms   = 256                     // that are remembered of a log
 )
 
-// termStart is when a log first shows a term.
+// termStart is when a log enters a term.
 type termStart struct {
 	term uint64
 	time int64
 }
 
-// termStarts lists the terms that a log enters, rising.
+// termStarts lists the terms that a log enters. A server that lost its disk enters some of them twice.
 type termStarts []termStart
 
 // see notes the term of an action. That of a start was entered at some other time.
@@ -35,7 +35,7 @@ func (e *termStarts) see(a *spec.Action, time int64) {
 		term, starts = own.To.Epoch, own.From.Name == kraft.Null
 	}
 	n := len(*e)
-	if term == 0 || a.Group != 0 || n == maxTerms || n > 0 && term <= (*e)[n-1].term {
+	if term == 0 || a.Group != 0 || n == maxTerms || n > 0 && term == (*e)[n-1].term {
 		return
 	}
 	if starts {
@@ -47,9 +47,10 @@ func (e *termStarts) see(a *spec.Action, time int64) {
 // differences returns by how much later than other the log enters each term that both show, sorted.
 func (e termStarts) differences(other termStarts) (all []int64) {
 	for _, own := range e {
-		i := slices.IndexFunc(other, func(o termStart) bool { return o.term == own.term })
-		if i >= 0 && own.time != 0 && other[i].time != 0 {
-			all = append(all, own.time-other[i].time)
+		for _, o := range other {
+			if o.term == own.term && own.time != 0 && o.time != 0 {
+				all = append(all, own.time-o.time)
+			}
 		}
 	}
 	slices.Sort(all)
@@ -65,25 +66,33 @@ func offset(l, from *serverLog) (ahead int64, known bool) {
 	if slices.ContainsFunc(differences, func(d int64) bool { return abs(d) < sameMoment }) {
 		return 0, true
 	}
-	median := differences[len(differences)/2]
-	zone := int64(time.Duration(median).Round(time.Duration(zoneStep)))
-	agree := 0
-	for _, d := range differences {
-		if abs(d-median) < sameMoment {
-			agree++
-		}
-	}
+	usual, agree := mostAgreed(differences)
+	zone := int64(time.Duration(usual).Round(time.Duration(zoneStep)))
 	// A server that was down enters a term late, but it does so while the others run.
 	apart := l.dated() && from.dated() && (l.survey.first.Time > from.survey.last || from.survey.first.Time > l.survey.last)
 	switch {
 	case agree < 2 && !apart:
 		return 0, false
-	case zone != 0 && abs(median-zone) < zoneStep/10 && abs(zone) <= int64(26*time.Hour):
+	case zone != 0 && abs(usual-zone) < zoneStep/10 && abs(zone) <= int64(26*time.Hour):
 		return zone, true
 	case agree >= 2 && l.preview.adapter.mergedByTime():
-		return median, true
+		return usual, true
 	}
 	return 0, false
+}
+
+// mostAgreed returns the middle of the largest set of sorted differences that are within a moment, and its size.
+func mostAgreed(differences []int64) (usual int64, agree int) {
+	from := 0
+	for i, d := range differences {
+		for d-differences[from] >= sameMoment {
+			from++
+		}
+		if n := i - from + 1; n > agree {
+			usual, agree = differences[from+n/2], n
+		}
+	}
+	return usual, agree
 }
 
 func abs(n int64) int64 { return max(n, -n) }

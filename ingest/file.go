@@ -1,17 +1,20 @@
 package ingest
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"os"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/archive"
+	"github.com/tracecheck/tracecheck/ingest/internal/wrap"
 )
 
 // File is the file at a path, or one in an [Archive].
 type File struct {
 	Path   string
 	member *archive.Member // nil outside an archive
+	form   *wrap.Form      // by which [Split] takes it apart; nil if the first lines show it
 }
 
 // Open is [Open] for any file.
@@ -45,4 +48,34 @@ func (f File) Size() (bytes int64, regular bool) {
 		return 0, false
 	}
 	return info.Size(), info.Mode().IsRegular()
+}
+
+// WrappedAfter looks at the lines that follow a preamble, such as what docker compose prints while it pulls images. If
+// they say where they come from, it returns a file that [Split] takes apart by them.
+func (f File) WrappedAfter(preamble int) (wrapped File, ok bool) {
+	s, err := f.Open(0)
+	if err != nil {
+		return f, false
+	}
+	defer s.Close()
+	s.settle()
+	s.stack = nil
+
+	// The caller knows only roughly where the preamble ends, and a heading may stand well above the first line.
+	const step = wrap.Seen / 2
+	first := max(0, preamble-step)
+	var lines [][]byte
+	for rec := (Record{}); len(lines) < 2*step+wrap.Seen && s.Next(&rec); {
+		if s.Lines() > uint64(first) {
+			lines = append(lines, bytes.Clone(rec.Data))
+		}
+	}
+	for from := 0; from < len(lines) && from <= 2*step; from += step / 2 {
+		some := lines[from:min(from+wrap.Seen, len(lines))]
+		if form := wrap.Detect(some, wrap.Fields{}, true); form.Places(some) {
+			f.form = &form
+			return f, true
+		}
+	}
+	return f, false
 }

@@ -12,6 +12,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/klauspost/compress/gzip"
+	"github.com/klauspost/compress/zstd"
 	"github.com/ulikunitz/xz"
 )
 
@@ -29,6 +30,29 @@ func gzipped(text []byte) []byte {
 	var out bytes.Buffer
 	w := must(gzip.NewWriterLevel(&out, gzip.BestSpeed))
 	must(w.Write(text))
+	finish(w)
+	return out.Bytes()
+}
+
+// Tar returns an archive of files.
+func Tar(files []File) []byte {
+	var out bytes.Buffer
+	w := tar.NewWriter(&out)
+	for _, f := range files {
+		must(0, w.WriteHeader(&tar.Header{Name: f.Name, Size: int64(len(f.Text)), Mode: 0o644}))
+		must(w.Write(f.Text))
+	}
+	finish(w)
+	return out.Bytes()
+}
+
+// Zip returns an archive of files.
+func Zip(files []File) []byte {
+	var out bytes.Buffer
+	w := zip.NewWriter(&out)
+	for _, f := range files {
+		must(must(w.Create(f.Name)).Write(f.Text))
+	}
 	finish(w)
 	return out.Bytes()
 }
@@ -113,24 +137,26 @@ var fileForms = []Form{
 		finish(w)
 		return out.Bytes()
 	})},
-	{Name: "tar.gz", Stage: Packed, Write: func(files []File) []File {
-		var out bytes.Buffer
-		w := tar.NewWriter(&out)
-		for _, f := range bundle(files) {
-			must(0, w.WriteHeader(&tar.Header{Name: f.Name, Size: int64(len(f.Text)), Mode: 0o644}))
-			must(w.Write(f.Text))
-		}
-		finish(w)
-		return []File{{"bundle.tar.gz", gzipped(out.Bytes())}}
-	}},
+	{Name: "zstd", Stage: Packed, Write: eachFile(func(f File) []byte {
+		return must(zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1))).EncodeAll(f.Text, nil)
+	})},
+	{Name: "tar.gz", Stage: Packed, Write: func(files []File) []File { return []File{{"bundle.tar.gz", gzipped(Tar(bundle(files)))}} }},
 	{Name: "zip", Stage: Packed, Write: func(files []File) []File {
-		var out bytes.Buffer
-		w := zip.NewWriter(&out)
-		for _, f := range append(files, File{"version.json", []byte(`{"version":"1"}`)}) {
-			must(must(w.CreateHeader(&zip.FileHeader{Name: f.Name})).Write(f.Text))
+		return []File{{"logs.zip", Zip(append(files, File{"version.json", []byte(`{"version":"1"}`)}))}}
+	}},
+	{Name: "joined tars", Stage: Packed, Write: func(files []File) []File {
+		var joined []byte
+		for _, f := range files {
+			joined = append(joined, Tar([]File{f})...)
 		}
-		finish(w)
-		return []File{{"logs.zip", out.Bytes()}}
+		return []File{{"logs.tar", joined}}
+	}},
+	{Name: "archives in a zip", Stage: Packed, Alone: true, Write: func(files []File) []File {
+		var hosts []File
+		for _, f := range files {
+			hosts = append(hosts, File{hostOf(f) + ".tgz", gzipped(Tar([]File{{"db.log", f.Text}}))})
+		}
+		return []File{{"hosts.zip", Zip(hosts)}}
 	}},
 	{Name: "kubelet", Stage: Shipped, Write: func(files []File) (out []File) {
 		for _, f := range files {

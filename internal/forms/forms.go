@@ -52,10 +52,12 @@ type Form struct {
 	Lossy bool
 	// Repeats: it has lines twice. That is lossy in a log with whole seconds, where a server may write one twice itself.
 	Repeats bool
+	// Alone: it is for logs as their servers wrote them, and so follows only a [Written] form.
+	Alone bool
 }
 
 // All returns every form.
-func All() []Form { return slices.Concat(lineForms, prefixes, exports, fileForms) }
+func All() []Form { return slices.Concat(lineForms, prefixes, exports, fileForms, mixtures) }
 
 // Named returns the form of that name.
 func Named(name string) Form {
@@ -174,6 +176,8 @@ func jsonf(format string, values ...any) string {
 // Precedes reports whether logs in this form may then be brought into another.
 func (f Form) Precedes(other Form) bool {
 	switch {
+	case other.Alone:
+		return f.Stage == Written
 	case f.Name == "kubelet": // its files have their place in a folder
 		return other.Stage >= Pasted && other.Name != "tar.gz"
 	case f.Name == "CRI in parts" || f.Name == "cat -n": // no tool repeats or reorders such lines

@@ -25,19 +25,23 @@ func shift(line string, by time.Duration) string {
 	return line[:at[0]] + t.Add(by).Format(layout) + line[at[1]:]
 }
 
+// zones makes a form in which each server logs its local time.
+func zones(offsets ...time.Duration) func([]File) []File {
+	return func(files []File) (out []File) {
+		for i, f := range files {
+			out = append(out, eachLine(func(e entry) string { return shift(e.line, offsets[i%len(offsets)]) })([]File{f})...)
+		}
+		return out
+	}
+}
+
 func joinLines(lines []string) []byte { return []byte(strings.Join(lines, "\n") + "\n") }
 
 var lineForms = []Form{
 	{Name: "colours", Stage: Written, Write: eachLine(func(e entry) string {
 		return level.ReplaceAllString(e.line, "\x1b[1;94m${0}\x1b[0m")
 	})},
-	{Name: "time zones", Stage: Written, Write: func(files []File) (out []File) {
-		zones := []time.Duration{time.Hour, -5 * time.Hour, 9 * time.Hour, 330 * time.Minute}
-		for i, f := range files {
-			out = append(out, eachLine(func(e entry) string { return shift(e.line, zones[i%len(zones)]) })([]File{f})...)
-		}
-		return out
-	}},
+	{Name: "time zones", Stage: Written, Write: zones(time.Hour, -5*time.Hour, 9*time.Hour, 330*time.Minute)},
 	{Name: "clock set back", Stage: Written, Lossy: true, Write: eachFile(func(f File) []byte {
 		lines := linesOf(f)
 		for i := len(lines) / 2; i < len(lines); i++ {

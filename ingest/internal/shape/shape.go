@@ -127,6 +127,9 @@ func LogLine(text []byte) bool {
 
 // BeginsLine reports whether a text is a JSON object or has its time first, perhaps after a bracket or klog's level.
 func BeginsLine(text []byte) bool {
+	if Like(text, "    0000") { // Nomad and Consul indent their lines
+		text = text[4:]
+	}
 	if Object(text) || Like(text, `time="0000`) || SyslogTime(text) > 0 {
 		return true
 	}

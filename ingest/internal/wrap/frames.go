@@ -115,17 +115,23 @@ var stamped = kind{name: "lines with a time in front", detect: func(head [][]byt
 		if !cutTime(l) {
 			return false
 		}
-		const nanos = len("2026-03-01T10:00:00.1234567Z")
-		if len(l.Time) >= nanos && l.Time[len(l.Time)-1] == 'Z' { // few programs log so finely
+		if fine(l.Time) {
 			return shape.HasClock(l.Text) || shape.Object(l.Text)
 		}
 		return shape.BeginsLine(l.Text) && shape.HasClock(l.Text)
 	}
-	if !mostHave(head, 1, timed) {
+	finelyTimed := func(l *Line) bool { return cutTime(l) && fine(l.Time) }
+	withBanner := mostHave(head, 1, finelyTimed) && someHave(head, timed)
+	if !withBanner && !mostHave(head, 1, timed) {
 		return nil
 	}
 	return func(*Stack) layer { return cutTime }
 }}
+
+// fine reports whether a time is finer than most programs log it.
+func fine(time []byte) bool {
+	return len(time) >= len("2026-03-01T10:00:00.1234567Z") && time[len(time)-1] == 'Z'
+}
 
 func cutTime(l *Line) bool {
 	const millis = "0000000000000\t" // Grafana has them first, and then perhaps the date

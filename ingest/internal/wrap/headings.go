@@ -38,7 +38,7 @@ func headingOf(head [][]byte) heading {
 	if len(head) > 1 && string(head[0]) == "{" && bytes.Contains(bytes.Join(head[:min(4, len(head))], nil), []byte(`"kind": "NodeList"`)) {
 		return dumpHeading
 	}
-	var above []byte
+	var top, above []byte
 	for _, line := range head {
 		for _, h := range []heading{tailHeading, dumpHeading, ansibleHeading, psshHeading} {
 			if _, ok := h(line); ok {
@@ -49,10 +49,16 @@ func headingOf(head [][]byte) heading {
 			if bytes.HasPrefix(line, bytes.TrimSpace(above)) { // an empty line with a prefix
 				return nil
 			}
-			return ownHeading(above)
+			if h := ownHeading(above); h != nil || !bytes.ContainsAny(top, "0123456789") {
+				return h
+			}
+			return ownHeading(top) // a banner comes between
 		}
 		if len(bytes.Trim(line, "-=`~ \t")) > 0 {
 			above = line
+		}
+		if top == nil {
+			top = above
 		}
 	}
 	return nil

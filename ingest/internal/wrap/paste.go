@@ -5,6 +5,7 @@ import (
 	"io"
 	"unicode/utf8"
 
+	"github.com/tracecheck/tracecheck/ingest/internal/export"
 	"github.com/tracecheck/tracecheck/ingest/internal/lines"
 	"github.com/tracecheck/tracecheck/ingest/internal/shape"
 )
@@ -155,4 +156,45 @@ func (f *Folding) Unfold(r io.Reader) lines.Marked {
 			line = append(line, row...)
 		}
 	}}
+}
+
+// whyPaged is why a line that a pager has cut is not read. Its last word may be half an id or half a number.
+const whyPaged = "a pager has cut off the end of the line; save the log with --no-pager, or redirect it to a file"
+
+// paged is what was copied from the screen of less or journalctl. They put a mark in place of what does not fit.
+var paged = kind{name: "a copy of a pager's screen", detect: func(head [][]byte, _ export.Fields) func(*Stack) layer {
+	const narrowest, widest, fewest = 60, 512, 3
+	width := 0
+	for _, row := range head {
+		width = max(width, utf8.RuneCount(row))
+		if width > widest {
+			return nil
+		}
+	}
+	full := func(row []byte) bool { return utf8.RuneCount(row) == width }
+	ends := map[string]bool{}
+	for _, row := range head {
+		if width >= narrowest && endsWithMark(row) && full(row) {
+			ends[string(row[len(row)-8:])] = true
+		}
+	}
+	if len(ends) < fewest {
+		return nil
+	}
+	return func(*Stack) layer {
+		return func(l *Line) bool {
+			l.Broken = full(l.Text) && (bytes.HasSuffix(l.Text, []byte(">")) || endsWithMark(l.Text))
+			if l.Broken {
+				l.Text, l.Aside = nil, whyPaged
+			}
+			return l.Broken
+		}
+	}
+}}
+
+// endsWithMark reports whether a row ends with an ellipsis, or with a > that closes nothing.
+func endsWithMark(row []byte) bool {
+	text, marked := bytes.CutSuffix(row, []byte(">"))
+	closes := marked && bytes.LastIndexByte(text, '<') > bytes.LastIndexByte(text, '>')
+	return marked && !closes || bytes.HasSuffix(row, []byte("…"))
 }

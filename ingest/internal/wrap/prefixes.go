@@ -345,21 +345,22 @@ func detectTagged(head [][]byte, _ export.Fields) func(*Stack) layer {
 	for _, t := range tags {
 		cut := t.cut
 		whole := func(l *Line) bool { return cut(l) && (shape.BeginsLine(l.Text) || t.sure && shape.LogLine(l.Text)) }
-		if mostHave(head, 2, whole) || t.timed && mostHave(head, 2, cut) && halfHave(head, whole) { // the others continue a line
+		if mostHave(head, 2, whole) || t.timed && mostHave(head, 2, cut) && someHave(head, whole) { // the others are a banner, or continue a line
 			return func(*Stack) layer { return cut }
 		}
 	}
 	return nil
 }
 
-func halfHave(head [][]byte, peel layer) bool {
+// someHave reports whether one line in ten has a wrapper.
+func someHave(head [][]byte, peel layer) bool {
 	with := 0
 	for _, text := range head {
 		if peel(&Line{Text: text}) {
 			with++
 		}
 	}
-	return 2*with >= len(head)
+	return 10*with >= len(head)
 }
 
 // tag is the text around the name of a host.

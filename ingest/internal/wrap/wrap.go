@@ -49,7 +49,7 @@ type kind struct {
 
 // kinds are tried in this order.
 var kinds = []*kind{
-	&goTest, &cri, &records, &numbered, &headings,
+	&goTest, &paged, &cri, &records, &numbered, &headings,
 	&compose, &kubectl, &grepNumbered, &grep, &stern, &syslog, &syslog5424, &logcli, &stamped, &tagged,
 }
 
