@@ -35,8 +35,10 @@ func (m *Machine) entryOfConfig(s *server, c ConfigID) (entry Bound) {
 		return entry
 	}
 	// It leaves a joint configuration. The voters may be those of an earlier time, so their first entry says too little.
-	// So does the end of the log when it applied the joint one: with etcd's DisableConfChangeValidation, the entry that
-	// ends it may be in the log by then, and no line tells that entry from any other.
+	if s.leads() {
+		end := s.leaveJoint()
+		entry.raise(end.N, end.By)
+	}
 	if end := m.entryAfter(m.trail(s.configWas).index, c); end != nil && s.logs.reach(end.tip.Index) != Fails {
 		entry.raise(end.tip.Index, Mark{end.ref, deedOf(&Action{Server: end.by})})
 	}

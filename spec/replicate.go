@@ -13,6 +13,9 @@ func (m *Machine) clientRequest(s *server, a *Action) {
 	if a.Kind == ChangeConfiguration || slices.ContainsFunc(a.Entries, func(e Entry) bool { return e.Kind == Configuration }) {
 		m.proposesConfig(s, a)
 	}
+	if m.tracksProposals() {
+		m.proposes(s, a)
+	}
 	for i := range a.Entries {
 		m.leadersEntry(s, &a.Entries[i])
 	}

@@ -51,6 +51,8 @@ type server struct {
 	chunksTo   Bound  // the highest term in which a leader has begun to send it a snapshot
 	chunksFrom uint64 // the last term in which it has begun to send one; 0 if there is none
 
+	proposals proposals // see [Machine.tracksProposals]
+
 	fall fall // only with [Profile.CommitMayFall]
 
 	stated   commitment // the last one that it has shown
@@ -79,6 +81,7 @@ func (s *server) unbound() {
 	s.disk.logs = anyLog(Mark{})
 	s.disk.written = false // a write may be among the missing lines
 	s.snapshot = snapshot{covers: unbounded}
+	s.proposals = proposals{}
 }
 
 // becomes sets the role of s to one that a line shows.

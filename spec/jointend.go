@@ -1,0 +1,69 @@
+package spec
+
+// etcd's raft writes a line for each proposal of a leader, except for the one that ends a joint configuration. So that
+// entry shows as a log that has grown by more than was proposed.
+
+// proposals compares what a leader proposes with how its log grows.
+type proposals struct {
+	logEnd  uint64 // as a line has last shown it
+	pending uint64 // proposals since that line
+
+	// The change of the configuration that is under way.
+	term   uint64 // in which it was proposed; 0 if there is none
+	change uint64 // the index that its entry has at most
+	next   Bound  // the first entry after it that may be another change; 0 if there is none yet
+	silent uint64 // how many entries after it had no proposal, and have not been applied
+}
+
+// tracksProposals reports whether the implementation may leave a joint configuration by an entry without a line.
+func (m *Machine) tracksProposals() bool {
+	return m.Group.Profile.ConfigOnApply && m.Group.Profile.RolesAnnounced
+}
+
+// proposes notes a proposal of leader s.
+func (m *Machine) proposes(s *server, a *Action) {
+	p := &s.proposals
+	p.pending += uint64(max(len(a.Entries), 1))
+	if a.Kind != ChangeConfiguration {
+		return
+	}
+	// With DisableConfChangeValidation a leader takes changes while earlier ones wait. Which of them ends which is unknown.
+	earlierOnesDone := p.term != s.term.Lo.N || p.silent == 0 && s.commit.Lo.N >= p.change
+	if earlierOnesDone && m.simple(s.configs[1]) {
+		*p = proposals{logEnd: p.logEnd, pending: p.pending, term: s.term.Lo.N, change: p.logEnd + p.pending}
+		return
+	}
+	p.change = p.logEnd + p.pending
+	p.mayChangeNext(m.by)
+}
+
+// logEndsAt notes a line that shows the end of the leader's log.
+func (p *proposals) logEndsAt(index uint64, by Mark) {
+	if p.term != 0 && index > p.logEnd+p.pending {
+		p.mayChangeNext(by)
+		p.change = index
+		p.silent += index - p.logEnd - p.pending
+	}
+	p.logEnd = index
+	p.pending = 0
+}
+
+// mayChangeNext notes that one of the entries since the log was last shown may be a change of the configuration.
+func (p *proposals) mayChangeNext(by Mark) {
+	if p.next.N == 0 {
+		p.next = Bound{p.logEnd + 1, by}
+	}
+}
+
+// leaveJoint notes that leader s leaves its joint configuration. It returns the lowest index that the entry for that may
+// have; 0 if it is not known.
+func (s *server) leaveJoint() Bound {
+	p := &s.proposals
+	if !s.term.is(p.term) {
+		return Bound{}
+	}
+	if p.silent > 0 {
+		p.silent--
+	}
+	return p.next
+}
