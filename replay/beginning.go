@@ -48,8 +48,10 @@ const near = 100
 
 // twoBegin reports whether the trace may hold a second cluster, so that nothing proves a fault.
 func (l *lines) twoBegin() bool {
-	s, b := l.signs, &l.signs.beginnings
-	historyRepeats := s.startedOver || s.lost && (s.wonAgain || l.group.Redeclared)
+	s := l.signs
+	b := &l.signs.beginnings
+	lostAndBeganAgain := s.lost && (s.wonAgain || l.group.Redeclared)
+	historyRepeats := s.startedOver || lostAndBeganAgain
 	oldOneLives := b.resumed || s.returns > 0 && b.most(0)
 	findingNearStart := b.accused || slices.ContainsFunc(b.all, func(o *beginning) bool { return o.accused })
 	return historyRepeats || oldOneLives || findingNearStart
@@ -57,10 +59,12 @@ func (l *lines) twoBegin() bool {
 
 // most reports whether a majority of the servers has begun again after a moment.
 func (b *beginnings) most(after int) bool {
-	again, names := 0, 0
+	again := 0
+	names := 0
 	for _, s := range b.all {
 		if s.active() {
-			if names++; s.again > after {
+			names++
+			if s.again > after {
 				again++
 			}
 		}
@@ -70,7 +74,8 @@ func (b *beginnings) most(after int) bool {
 
 // accuse records a finding on a line of a server.
 func (b *beginnings) accuse(of *beginning) {
-	b.finding, of.faulty = b.now, true
+	b.finding = b.now
+	of.faulty = true
 	b.weigh()
 }
 
@@ -88,12 +93,15 @@ func (b *beginnings) weigh() {
 
 // beginAgain looks for servers that begin a second time.
 func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
-	all, own := &l.signs.beginnings, &w.beginning
+	all := &l.signs.beginnings
+	own := &w.beginning
 	all.now++
 	// A server that first starts when others are already at work may belong to the next cluster as well.
 	late := !own.seen && slices.ContainsFunc(all.all, func(o *beginning) bool { return o.talks })
 	if !own.seen {
-		own.seen, own.talks, all.all = true, !starts, append(all.all, own)
+		own.seen = true
+		own.talks = !starts
+		all.all = append(all.all, own)
 	}
 	own.talks = own.talks || a.Kind == spec.Send || a.Kind == spec.Receive
 	if !own.talks {
@@ -102,7 +110,8 @@ func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 			own.term = w.at.term
 		}
 	}
-	if own.reading && a.Kind == spec.Receive && a.Before.LastIndex > w.at.log && l.ofOld(w, a) {
+	receivesWithLongerLog := a.Kind == spec.Receive && a.Before.LastIndex > w.at.log
+	if own.reading && receivesWithLongerLog && l.ofOld(w, a) {
 		all.resumed = true // the old server is at work while the new one reads its disk
 	}
 	if a.Kind == spec.Restart {
@@ -111,18 +120,22 @@ func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 	}
 	shows := own.reading && a.After.Has&spec.HasTerm != 0 // the term that it has read back
 	own.reading = own.reading && !shows
+	lostLog := starts && w.at.has != 0 && !w.hasLog(&a.After, len(all.all))
 	switch {
-	case starts && (late || w.at.has != 0 && !w.hasLog(&a.After, len(all.all))):
-		own.again, l.signs.at = all.now, a.Ref
+	case starts && late, lostLog:
+		own.again = all.now
+		l.signs.at = a.Ref
 		own.grew = w.at.has&spec.HasLastIndex != 0 && a.After.LastIndex > w.at.log
 	case own.again == 0:
 	case shows:
 		if term := a.After.CurrentTerm; !own.grew && term > l.group.Profile.BootstrapTerm && w.hasTerm(term) {
-			own.again, own.accused = 0, false
+			own.again = 0
+			own.accused = false
 		}
 		all.weigh()
 	case a.Kind == spec.Receive && l.crosses(w, a):
-		own.again, own.accused = 0, false
+		own.again = 0
+		own.accused = false
 		all.accused = all.accused && all.most(0)
 	}
 }
@@ -131,7 +144,8 @@ func (l *lines) beginAgain(w *writer, a *spec.Action, starts bool) {
 // are in one cluster, unless the line belongs to the old server of that name.
 func (l *lines) crosses(w *writer, a *spec.Action) bool {
 	from := l.writer(a.Message.From)
-	return from.acts && from.beginning.again == 0 && l.sent.has(a.Message.Fingerprint()) && !l.ofOld(w, a)
+	fromOld := from.acts && from.beginning.again == 0
+	return fromOld && l.sent.has(a.Message.Fingerprint()) && !l.ofOld(w, a)
 }
 
 // ofOld reports whether a line continues from a state that its server had before a restart.
@@ -149,7 +163,8 @@ func (t *trail) mayBegin() bool {
 // bootstrap in another way than this one did, with one entry for each server.
 func (t *trail) hasLog(now *spec.State, servers int) bool {
 	bootstrap := max(t.beginning.log, uint64(servers))
-	return now.Has&spec.HasLastIndex != 0 && now.LastIndex > bootstrap && now.LastIndex >= t.at.commit && now.LastIndex <= t.at.log
+	afterCrash := now.LastIndex >= t.at.commit && now.LastIndex <= t.at.log
+	return now.Has&spec.HasLastIndex != 0 && now.LastIndex > bootstrap && afterCrash
 }
 
 // hasTerm reports whether a restarted server still has its term, and that is not the one it began with.
@@ -159,10 +174,14 @@ func (t *trail) hasTerm(term uint64) bool { return term > t.beginning.term && te
 func (l *lines) resumes(w *writer, was *place, named bool) {
 	now := &w.at
 	leaps := !named && l.group.Profile.RolesAnnounced && now.term != was.term // the term changed without the line that announces it
-	if !l.group.Guessed() || l.group.Apart || !leaps && was.leadsTo(now) {
+	sharesFile := l.group.Guessed() && !l.group.Apart
+	if !sharesFile || !leaps && was.leadsTo(now) {
 		return
 	}
-	if w.fresh && now.log == was.log || !w.fresh && l.changes(was, now, named) < 2 {
+	if w.fresh && now.log == was.log {
+		return
+	}
+	if !w.fresh && l.changes(was, now, named) < 2 {
 		return // a server at fault may lose one thing
 	}
 	for i := range w.left {
@@ -177,9 +196,13 @@ func (l *lines) resumes(w *writer, was *place, named bool) {
 func (p *place) leadsTo(q *place) bool {
 	both := p.has & q.has
 	// Within a line or two, the term rises by at most one, and a vote stays unless the term changes.
-	if both&spec.HasTerm != 0 && (q.term < p.term || q.term > p.term+1 ||
-		q.term == p.term && both&spec.HasVote != 0 && p.vote != "" && q.vote != p.vote) {
-		return false
+	if both&spec.HasTerm != 0 {
+		termLeaps := q.term < p.term || q.term > p.term+1
+		voteChanges := both&spec.HasVote != 0 && p.vote != "" && q.vote != p.vote
+		if termLeaps || q.term == p.term && voteChanges {
+			return false
+		}
 	}
-	return both&spec.HasLastIndex != 0 && q.log == p.log && (both&spec.HasCommit == 0 || q.commit >= p.commit)
+	commitFalls := both&spec.HasCommit != 0 && q.commit < p.commit
+	return both&spec.HasLastIndex != 0 && q.log == p.log && !commitFalls
 }

@@ -34,9 +34,12 @@ func (c *Checker) Judged(about string, rules []*spec.Rule, tallies []spec.Tally,
 		if !c.hidden[b.Rule] {
 			c.judged[b.Rule].Broken++
 			f := &Finding{Breach: b, strength: proven}
-			if f.About = cmp.Or(b.About, about); b.Doubtful {
+			f.About = cmp.Or(b.About, about)
+			if b.Doubtful {
 				c.doubtful[b.Rule]++
-				f.Open, f.Unless, f.Help = true, b.Help, ""
+				f.Open = true
+				f.Unless = b.Help
+				f.Help = ""
 				f.About += "?" // a violation must not be folded into it
 			}
 			c.list(f)

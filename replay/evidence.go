@@ -21,7 +21,8 @@ func (s *Summary) Weigh(replayed, unrecognised uint64) {
 	if s.Verdict == Conforms && (few || !Understood(replayed, unrecognised)) {
 		s.Verdict = Inconclusive
 	}
-	certain := s.Verdict == Conforms || s.Verdict == Inconclusive && s.Open == 0 && !s.Mixed && !s.Spoilt
+	nothingInDoubt := s.Open == 0 && !s.Mixed && !s.Spoilt
+	certain := s.Verdict == Conforms || s.Verdict == Inconclusive && nothingInDoubt
 	if certain && s.Account.Lost() { // a loss is proven even if too little of the protocol was checked
 		s.Verdict = Loss
 	}

@@ -13,9 +13,10 @@ type instance struct {
 	lastTerm uint64     // its term at the restart, the only one that it can lead
 	state    spec.State // as far as its lines may have changed it
 
-	answered  bool // an answer that was on its way may have reached it, and no line has shown it acting on that
-	succeeded bool // the new instance has heard from a leader
-	campaign  campaign
+	commitShown bool // a line shows each change of its commit index
+	answered    bool // an answer that was on its way may have reached it, and no line has shown it acting on that
+	succeeded   bool // the new instance has heard from a leader
+	campaign    campaign
 
 	lines    []ownLine // the latest that may be its own
 	requests []uint64  // the fingerprints of a leader's requests among them, if they were never sent before
@@ -60,11 +61,15 @@ func (k *instance) follow(a *spec.Action, now spec.State, unseen bool) bool {
 
 // continues reports whether a line is a step that the instance can take while it is cut off.
 func (k *instance) continues(a *spec.Action, now *spec.State) bool {
-	s, m := &k.state, &a.Message
+	s := &k.state
+	m := &a.Message
 	term, termShown := termOf(a)
 	// A line without a term is the new instance's if that one leads a later term.
 	successorLeads := now.Role == spec.Leader && now.CurrentTerm > k.lastTerm
-	inLastTerm := termShown && term == k.lastTerm || !termShown && !successorLeads
+	inLastTerm := !successorLeads
+	if termShown {
+		inLastTerm = term == k.lastTerm
+	}
 	leads := s.Role == spec.Leader && inLastTerm
 	inReach := term >= k.lastTerm && term <= s.CurrentTerm+1
 
@@ -84,8 +89,8 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 	case spec.ClientRequest, spec.Read:
 		return leads
 	case spec.AdvanceCommitIndex:
-		// The new instance commits what its leader tells it.
-		return leads && (k.answered || !k.succeeded) && commitOf(a) > s.CommitIndex
+		mayCount := k.answered || !k.succeeded // otherwise the new instance commits what its leader tells it
+		return leads && mayCount && commitOf(a) > s.CommitIndex
 	case spec.Acknowledge:
 		return leads && a.Index <= k.mayHaveCommitted()
 	case spec.Apply:
@@ -93,8 +98,8 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 	case spec.TakeSnapshot:
 		return a.Index > s.SnapshotIndex && a.Index <= s.AppliedIndex
 	case spec.Receive:
-		refusesIt := !m.Success && !successorLeads
-		return s.Role != spec.Follower && isAnswer(m.Type) && (m.Term == k.lastTerm || refusesIt)
+		wasOnItsWay := m.Term == k.lastTerm || !m.Success && !successorLeads
+		return s.Role != spec.Follower && isAnswer(m.Type) && wasOnItsWay
 	case spec.Send:
 		if m.Type == spec.RequestVoteRequest || m.Type == spec.PreVoteRequest {
 			return s.Role == spec.Candidate && inReach
@@ -107,7 +112,7 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 // mayHaveCommitted returns the highest index that the instance may know to be committed.
 func (k *instance) mayHaveCommitted() uint64 {
 	s := &k.state
-	if s.Role == spec.Leader || s.Has&spec.HasCommit == 0 {
+	if !k.commitShown || s.Role == spec.Leader && k.answered {
 		return max(s.CommitIndex, s.LastIndex)
 	}
 	return s.CommitIndex

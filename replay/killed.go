@@ -61,7 +61,8 @@ func (t *trial) kill(a *spec.Action) {
 	if state.Has&spec.HasTerm == 0 || a.Seq == 1 {
 		return
 	}
-	t.killed = appendLatest(t.killed, &instance{server: a.Server, state: state, lastTerm: state.CurrentTerm}, maxKilled)
+	k := &instance{server: a.Server, state: state, lastTerm: state.CurrentTerm, commitShown: t.group.Shows&spec.ShowsCommit != 0}
+	t.killed = appendLatest(t.killed, k, maxKilled)
 }
 
 // runsOn reports whether a killed instance of a server has explained a finding.

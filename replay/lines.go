@@ -101,7 +101,8 @@ func newLines(g *spec.Group, kin *lines) *lines {
 // look checks a line and reports whether to replay it. Its flaws are in l.flaws until the next call. A line that is
 // not replayed always has one.
 func (l *lines) look(a *spec.Action) (replay bool) {
-	l.action, l.flaws = a, l.flaws[:0]
+	l.action = a
+	l.flaws = l.flaws[:0]
 	w := l.writer(a.Server)
 	switch {
 	case a.Seq == 0:
@@ -113,11 +114,20 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	}
 	// On nearly every line, nothing is missing, nobody is starting, and the server simply goes on.
 	const unusual = spec.LinesLost | spec.SentElsewhere | spec.Undated | spec.Restarted
-	t, before, after := w.trail, &a.Before, &a.After
-	if l.calm && t.steady == w && a.Flags&unusual == 0 && a.Kind != spec.Restart && a.Kind != spec.BecomeLeader && !l.group.Doubled &&
-		(before.Has == 0 || before.Has == spec.HasTerm&t.at.has && before.CurrentTerm == t.at.term || t.goesOn(before)) &&
-		(after.Has == 0 || t.goesOn(after)) {
-		t.at.ref, t.at.shown = a.Ref, before.Has|after.Has
+	t := w.trail
+	before := &a.Before
+	after := &a.After
+	goesOn := false
+	if l.calm && t.steady == w && !l.group.Doubled {
+		goesOn = a.Flags&unusual == 0 && a.Kind != spec.Restart && a.Kind != spec.BecomeLeader
+	}
+	if goesOn && before.Has != 0 {
+		onlySameTerm := before.Has == spec.HasTerm&t.at.has && before.CurrentTerm == t.at.term
+		goesOn = onlySameTerm || t.goesOn(before)
+	}
+	if goesOn && (after.Has == 0 || t.goesOn(after)) {
+		t.at.ref = a.Ref
+		t.at.shown = before.Has | after.Has
 		l.signs.beginnings.now++
 	} else {
 		l.lookClosely(w, a, replay)
@@ -142,8 +152,11 @@ func (l *lines) lookClosely(w *writer, a *spec.Action, replay bool) {
 	if l.seam.open {
 		l.crossed(w, a)
 	}
-	l.calm, w.steady = !l.lost && l.round.starts == 0 && !l.seam.open, nil
-	if w.settled && !w.gap && w.past.term == 0 && !(l.group.Guessed() && w.mayBegin()) {
+	l.calm = !l.lost && l.round.starts == 0 && !l.seam.open
+	w.steady = nil
+	nothingOpen := w.settled && !w.gap && w.past.term == 0
+	mayBeginAgain := l.group.Guessed() && w.mayBegin()
+	if nothingOpen && !mayBeginAgain {
 		w.steady = w
 	}
 }
@@ -164,7 +177,11 @@ func (l *lines) newWriter(id spec.ID) *writer {
 }
 
 // lose records that lines of any server may have been lost.
-func (l *lines) lose() { l.lost, l.silent, l.calm = true, true, false }
+func (l *lines) lose() {
+	l.lost = true
+	l.silent = true
+	l.calm = false
+}
 
 // flagLost notes missing and undated lines, and flags the next replayed action.
 func (l *lines) flagLost(w *writer, a *spec.Action, replay bool) {
@@ -175,7 +192,8 @@ func (l *lines) flagLost(w *writer, a *spec.Action, replay bool) {
 		l.lose()
 	}
 	if a.Flags&spec.SentElsewhere != 0 {
-		l.silent, l.unmatched = true, true
+		l.silent = true
+		l.unmatched = true
 	}
 	if !replay { // keep the flags for the next line that is replayed
 		return
@@ -186,7 +204,8 @@ func (l *lines) flagLost(w *writer, a *spec.Action, replay bool) {
 	if w.gap {
 		a.Flags |= spec.OwnLinesLost
 	}
-	l.lost, w.gap = false, false
+	l.lost = false
+	w.gap = false
 }
 
 // mixture returns the finding that the lines are certainly mixed or misordered, or nil. It applies to all lines of
@@ -197,7 +216,8 @@ func (l *lines) mixture() *spec.Breach { return l.signs.found }
 // single cluster has any. The exception is a complete trace, where a server that falls back for one line looks the
 // same. Call it before reporting a violation, and again at the end.
 func (l *lines) suspect() bool {
-	return l.signs.found != nil || l.group.Mixed != 0 || l.mayMix() || l.misnamed()
+	certain := l.signs.found != nil || l.group.Mixed != 0
+	return certain || l.mayMix() || l.misnamed()
 }
 
 // tally returns how often a rule was decided; ok is false if it is not judged here.

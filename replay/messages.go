@@ -93,7 +93,8 @@ func (t *trial) strengthOf(f *witness.Finding) strength {
 
 // countCalls adds what the witness has counted to the book, where the machine has not.
 func (t *trial) countCalls() {
-	book, w := t.first.Book, t.witness
+	book := t.first.Book
+	w := t.witness
 	book.Elections = max(book.Elections, w.Elections)
 	book.MaxTerm = max(book.MaxTerm, w.MaxTerm)
 	book.MaxCommit = max(book.MaxCommit, w.MaxCommit)

@@ -66,8 +66,8 @@ func (l *lines) follow(w *writer, a *spec.Action) {
 		l.beginAgain(w, a, starts(a))
 	}
 	t := w.trail
-	if !t.goesOn(&a.Before) || !t.goesOn(&a.After) ||
-		t.at.group != l.group.Index && (a.Before.Has|a.After.Has)&spec.HasVote != 0 { // ids differ between groups
+	otherIDs := t.at.group != l.group.Index && (a.Before.Has|a.After.Has)&spec.HasVote != 0 // ids differ between groups
+	if !t.goesOn(&a.Before) || !t.goesOn(&a.After) || otherIDs {
 		l.moves(w, a)
 	}
 	if w.past.term != 0 {
@@ -76,7 +76,8 @@ func (l *lines) follow(w *writer, a *spec.Action) {
 	if a.Kind == spec.BecomeLeader {
 		l.led = max(l.led, w.at.term)
 	}
-	t.at.ref, t.at.shown = a.Ref, a.Before.Has|a.After.Has
+	t.at.ref = a.Ref
+	t.at.shown = a.Before.Has | a.After.Has
 	if !w.settled || l.round.starts > 0 {
 		l.begins(w, starts(a))
 	}
@@ -92,7 +93,8 @@ func (l *lines) moves(w *writer, a *spec.Action) {
 	w.at = before.with(l.group, &a.After)
 	l.startedOver(w, a)
 	if l.led != 0 && w.at.hasLost(&was) {
-		w.past, l.signs.lost = past{term: l.led, lost: true}, true
+		w.past = past{term: l.led, lost: true}
+		l.signs.lost = true
 	}
 	named := a.Kind == spec.Timeout || a.Kind == spec.BecomeLeader || a.Kind == spec.BecomeFollower
 	if was.has != 0 {
@@ -109,7 +111,8 @@ func (l *lines) moves(w *writer, a *spec.Action) {
 	// Remember the old place if the move is suspicious, so that a return to it is noticed. After the first one, remember
 	// ordinary changes of term too.
 	fell := w.at.term < was.term || w.at.log < was.log || w.at.commit < was.commit
-	if fell || w.at.standsElse(&was) && (len(w.left) > 0 || !named) {
+	remembersTerms := len(w.left) > 0 || !named
+	if fell || remembersTerms && w.at.standsElse(&was) {
 		w.leave(was)
 	}
 }
@@ -144,12 +147,13 @@ func (l *lines) returns(w *writer, was, now *place, shown spec.StateFields, name
 // commit index. The standing counts twice if it changed without the line that the log promises. If the standing is
 // the same, only a leader counts, because no message can truncate its log.
 func (l *lines) changes(was, now *place, named bool) (n int) {
+	lineIsDue := !named && l.group.Profile.RolesAnnounced
 	switch {
 	case !now.standsElse(was):
 		if !was.leads {
 			return 0
 		}
-	case !named && l.group.Profile.RolesAnnounced && (now.term != was.term || now.leads != was.leads):
+	case lineIsDue && (now.term != was.term || now.leads != was.leads):
 		n = 2
 	default:
 		n = 1
@@ -184,7 +188,8 @@ func (l *lines) repeats(t *trail, m *spec.Message, fingerprint uint64) {
 	case t.message != 0:
 		s.once++
 	}
-	t.message, t.again = fingerprint, false
+	t.message = fingerprint
+	t.again = false
 }
 
 // foreign handles a message whose local end is not the server of the line. Then the names are mixed up.
@@ -244,7 +249,7 @@ const oneFile = "use one file per test or cluster, or name the cluster on every 
 // mayMix reports whether the trace shows signs of several clusters, even if they are not enough to be certain.
 func (l *lines) mayMix() bool {
 	jumpsBack := l.signs.returns > 0 && !l.group.Counted
-	return (jumpsBack || l.strange() || l.twoBegin()) && l.searches()
+	return l.searches() && (jumpsBack || l.strange() || l.twoBegin())
 }
 
 // doubted returns the flaw for clusters that may be mixed, unless one was already reported. It explains why the

@@ -12,12 +12,13 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 		l.flaw(numberRule, nil, "lines are missing before line %d (server %s); the steps of all servers in that gap are unknown",
 			a.Seq, l.name())
 	}
-	last, sparse := w.seq, a.Flags&spec.SparseSeq != 0
+	last := w.seq
+	sparse := a.Flags&spec.SparseSeq != 0
 	w.counts = !sparse
 	switch {
-	case last == 0 || a.Seq == last+1 || sparse && a.Seq > last:
+	case last == 0, a.Seq == last+1, sparse && a.Seq > last:
 		l.tallies[numberRule].Verified++
-	case a.Seq == 1 && starts(a) || a.Flags&spec.Restarted != 0 && (a.Seq < last || sparse): // it counts anew
+	case countsAnew(a, last):
 		l.tallies[numberRule].Verified++
 		w.anew = !l.group.Complete
 		w.silent = w.silent || w.anew
@@ -26,7 +27,8 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 			a.Seq, l.name(), last)
 		l.late(w, a.Seq)
 		if a.Seq < last { // the server may count anew, after a restart whose line is missing
-			w.gap, w.steady = true, nil
+			w.gap = true
+			w.steady = nil
 		}
 		return false
 	default:
@@ -35,17 +37,29 @@ func (l *lines) inSequence(w *writer, a *spec.Action) bool {
 			missing = fmt.Sprintf("line %d of server %s is", last+1, l.name())
 		}
 		l.flaw(numberRule, inServer, "%s missing; its steps in that gap are unknown", missing)
-		w.gap, w.silent, l.hole, w.steady = true, true, true, nil
+		w.gap = true
+		w.silent = true
+		l.hole = true
+		w.steady = nil
 	}
 	w.seq = a.Seq
 	return true
+}
+
+// countsAnew reports whether a restart explains why the number of a line does not follow the last one.
+func countsAnew(a *spec.Action, last uint64) bool {
+	if a.Seq == 1 && starts(a) {
+		return true
+	}
+	return a.Flags&spec.Restarted != 0 && (a.Seq < last || a.Flags&spec.SparseSeq != 0)
 }
 
 // mayLackTail reports whether a line shows what a server has read from its disk, and the server counts its lines anew. A
 // crash may then have taken the last lines before the restart, and no number shows that.
 func (l *lines) mayLackTail(a *spec.Action) bool {
 	w := l.writer(a.Server)
-	return w.anew && w.readsBack == a.Ref && (a.Kind == spec.Restart || a.Kind == spec.BecomeFollower)
+	showsDisk := a.Kind == spec.Restart || a.Kind == spec.BecomeFollower
+	return w.anew && w.readsBack == a.Ref && showsDisk
 }
 
 // misread is how many consecutive lines must go back in time before we blame the one stamp before them instead.
@@ -58,11 +72,13 @@ func (l *lines) inTime(w *writer, a *spec.Action) bool {
 		if a.Seq > w.seq {
 			w.before = w.seq
 		}
-		w.seq, w.early = a.Seq, 0
+		w.seq = a.Seq
+		w.early = 0
 		l.tallies[timeRule].Verified++
 		return true
 	}
-	w.gap, w.steady = true, nil
+	w.gap = true
+	w.steady = nil
 	// In 10, 99, 11, 12, 13, 14 the wrong stamp is 99. So count the late lines that continue in order from 10.
 	if a.Seq < w.before || w.early > 0 && a.Seq < w.late {
 		w.early = 0
@@ -71,7 +87,8 @@ func (l *lines) inTime(w *writer, a *spec.Action) bool {
 	}
 	l.late(w, a.Seq)
 	if w.early == misread {
-		w.seq, w.early = a.Seq, 0
+		w.seq = a.Seq
+		w.early = 0
 		return true
 	}
 	l.flaw(timeRule, inServer, "this line of server %s is older than the one before it and was skipped: it is repeated or late, or the clock was set back",
@@ -89,5 +106,6 @@ func (l *lines) late(w *writer, seq uint64) {
 			l.seemsMixed("its time stamps or line numbers keep going back and forth")
 		}
 	}
-	w.late, w.over = seq, w.seq
+	w.late = seq
+	w.over = w.seq
 }

@@ -93,14 +93,17 @@ const enoughHeard = 3
 
 // hears notes a message of a server that has no lines yet.
 func (l *lines) hears(from *writer, a *spec.Action) {
-	m, h := &a.Message, &from.heard
+	m := &a.Message
+	h := &from.heard
 	// Skip messages that do not prove what state the sender had reached by now.
-	if m.Has&spec.MsgTerm == 0 || a.Flags&spec.Unplaced != 0 || m.Type == spec.PreVoteRequest || m.Type == spec.PreVoteResponse {
+	preVote := m.Type == spec.PreVoteRequest || m.Type == spec.PreVoteResponse
+	if preVote || m.Has&spec.MsgTerm == 0 || a.Flags&spec.Unplaced != 0 {
 		return
 	}
 	h.messages++
 	if m.Term > h.term {
-		h.term, h.log = m.Term, 0
+		h.term = m.Term
+		h.log = 0
 	}
 	switch {
 	case m.Term < h.term:
@@ -116,7 +119,8 @@ func (l *lines) hears(from *writer, a *spec.Action) {
 func (l *lines) beginsLate(w *writer) {
 	h := w.heard
 	w.heard = heard{}
-	before := w.at.term < h.term || w.at.term == h.term && w.at.has&spec.HasLastIndex != 0 && w.at.log < h.log
+	shorterLog := w.at.has&spec.HasLastIndex != 0 && w.at.log < h.log
+	before := w.at.term < h.term || w.at.term == h.term && shorterLog
 	if h.messages < enoughHeard || !before {
 		return
 	}

@@ -26,11 +26,15 @@ const placed = spec.HasTerm | spec.HasVote | spec.HasRole | spec.HasLastIndex | 
 // with returns the place after a line that claims c. A new term resets the vote and the role.
 func (p place) with(g *spec.Group, c *spec.State) place {
 	if c.Has&spec.HasTerm != 0 && c.CurrentTerm != p.term {
-		p.term, p.vote, p.leads = c.CurrentTerm, "", false
+		p.term = c.CurrentTerm
+		p.vote = ""
+		p.leads = false
 		p.has &^= spec.HasVote | spec.HasRole
 	}
 	if c.Has&spec.HasVote != 0 {
-		p.vote, p.group, p.voteID = voteOf(g, c), g.Index, c.VotedFor
+		p.vote = voteOf(g, c)
+		p.group = g.Index
+		p.voteID = c.VotedFor
 	}
 	if c.Has&spec.HasRole != 0 {
 		p.leads = c.Role == spec.Leader
@@ -56,14 +60,18 @@ func (p *place) same(q *place, shown spec.StateFields) bool {
 
 // standsElse reports whether the server has changed its term or its vote, or stopped leading.
 func (p *place) standsElse(was *place) bool {
-	return was.has&spec.HasTerm != 0 && p.term != was.term ||
-		was.vote != "" && p.vote != was.vote || was.leads && !p.leads
+	otherTerm := was.has&spec.HasTerm != 0 && p.term != was.term
+	otherVote := was.vote != "" && p.vote != was.vote
+	steppedDown := was.leads && !p.leads
+	return otherTerm || otherVote || steppedDown
 }
 
 // hasLost reports whether a server has lost more than a crash can take: committed entries, or its whole log and with
 // it entries or a term.
 func (p *place) hasLost(was *place) bool {
-	return p.has&spec.HasLastIndex != 0 && (p.log < was.commit && p.log < was.log || p.log == 0 && (was.log > 0 || p.term < was.term))
+	lostCommitted := p.log < was.commit && p.log < was.log
+	lostAll := p.log == 0 && (was.log > 0 || p.term < was.term)
+	return p.has&spec.HasLastIndex != 0 && (lostCommitted || lostAll)
 }
 
 func (p *place) String() string {
@@ -93,12 +101,13 @@ const mostLeft = 8
 // records those. A leader whose commit index rises may have jumped to an earlier place, so it takes the slow path.
 func (t *trail) goesOn(c *spec.State) bool {
 	p := &t.at
-	if c.Has&placed&^p.has != 0 ||
-		c.Has&spec.HasTerm != 0 && c.CurrentTerm != p.term ||
-		c.Has&spec.HasVote != 0 && c.VotedFor != p.voteID ||
-		c.Has&spec.HasRole != 0 && (c.Role == spec.Leader) != p.leads ||
-		c.Has&spec.HasLastIndex != 0 && c.LastIndex < p.log ||
-		c.Has&spec.HasCommit != 0 && c.CommitIndex < p.commit {
+	switch {
+	case c.Has&placed&^p.has != 0, // it shows a field for the first time
+		c.Has&spec.HasTerm != 0 && c.CurrentTerm != p.term,
+		c.Has&spec.HasVote != 0 && c.VotedFor != p.voteID,
+		c.Has&spec.HasRole != 0 && (c.Role == spec.Leader) != p.leads,
+		c.Has&spec.HasLastIndex != 0 && c.LastIndex < p.log,
+		c.Has&spec.HasCommit != 0 && c.CommitIndex < p.commit:
 		return false
 	}
 	if c.Has&spec.HasCommit != 0 && c.CommitIndex > p.commit {

@@ -62,7 +62,8 @@ func (c *Checker) excuse(t *trial, relied spec.Mark) spec.Mark {
 	}
 	c.retries++
 	all := t.history.actions
-	before, line := all[:len(all)-1], all[len(all)-1]
+	before := all[:len(all)-1]
+	line := all[len(all)-1]
 	for _, send := range unreceived(before, line.Server, relied.Ref) {
 		receipt := spec.Action{Kind: spec.Receive, Group: line.Group, Server: line.Server, Ref: line.Ref - 1, Message: send.Message, Entries: send.Entries}
 		receipt.Message.Has &^= spec.MsgLeaderMatch

@@ -33,8 +33,11 @@ const enoughPeers = 3
 // halfSaid handles a message without a peer. Only the server's state is used, and the message counts as a missing
 // line.
 func (l *lines) halfSaid(w *writer, a *spec.Action) {
-	a.Kind, a.Message = spec.Observe, spec.Message{}
-	l.lost, w.gap, l.calm = true, true, false
+	a.Kind = spec.Observe
+	a.Message = spec.Message{}
+	l.lost = true
+	w.gap = true
+	l.calm = false
 }
 
 // isServer reports whether a name is known to be that of a server.
@@ -69,12 +72,17 @@ func (l *lines) votes(w *writer, a *spec.Action, claim *spec.State) {
 	}
 	s := l.stranger(of, claim.VotedFor, a)
 	s.votes++
-	s.blank, s.proven = blank, s.proven || declared || term == 0 || w.at.vote != "" && w.at.term == term
+	s.blank = blank
+	votedAlready := w.at.vote != "" && w.at.term == term
+	if declared || term == 0 || votedAlready {
+		s.proven = true
+	}
 	if blank && declared {
 		claim.VotedFor = spec.Nil
 		return
 	}
-	w.blank, w.blankTerm = s, term
+	w.blank = s
+	w.blankTerm = term
 	claim.Has &^= spec.HasVote
 	claim.VotedFor = spec.Nil
 }
@@ -104,15 +112,21 @@ func (l *lines) unknown(s *stranger) bool {
 	if l.isServer(l.writers[s.id], s.id) {
 		return false
 	}
-	// Either it only ever appears as an impossible vote, or it takes the place of a declared server in messages.
-	return s.proven && s.peers == 0 && (s.blank || l.group.Shows&spec.ShowsConfig != 0) || s.peers >= enoughPeers && l.group.Declared() && l.unnamed() != spec.Nil
+	if s.peers == 0 { // it only ever appears as a vote, which must be an impossible one
+		return s.proven && (s.blank || l.group.Shows&spec.ShowsConfig != 0)
+	}
+	// It must take the place of a declared server in messages.
+	return s.peers >= enoughPeers && l.group.Declared() && l.unnamed() != spec.Nil
 }
 
 // unnamed returns a declared server that acts and that no message names. Its peers must have another name for it. In the
 // file of a single server, no peer has lines that could name it.
 func (l *lines) unnamed() spec.ID {
+	if l.acting < 2 {
+		return spec.Nil
+	}
 	for id, w := range l.writers {
-		if l.acting > 1 && w.acts && !w.named && l.group.Configured(spec.ID(id)) {
+		if w.acts && !w.named && l.group.Configured(spec.ID(id)) {
 			return spec.ID(id)
 		}
 	}

@@ -64,7 +64,8 @@ type Note struct {
 // Finish returns the outcome. The Checker must not be used afterwards.
 func (c *Checker) Finish() *Summary {
 	s := &Summary{Actions: c.actions, Account: c.ledger.Account(), Disks: c.disks}
-	shows, mixed := spec.Facts(0), false
+	shows := spec.Facts(0)
+	mixed := false
 	var live []*trial
 	var groups []*spec.Group
 	for _, t := range c.trials {
@@ -87,8 +88,12 @@ func (c *Checker) Finish() *Summary {
 			s.Doubt = d
 		}
 		mixed = mixed || t.lines.mixture() != nil
-		s.Mixed = s.Mixed || t.lines.suspect() || t.lines.undated.ref != 0
-		s.Jumbled = s.Jumbled || t.lines.suspect() || t.lines.undated.ref != 0 && t.faulty.Len() > 0
+		suspect := t.lines.suspect()
+		undated := t.lines.undated.ref != 0
+		s.Mixed = s.Mixed || suspect || undated
+		if suspect || undated && t.faulty.Len() > 0 {
+			s.Jumbled = true
+		}
 	}
 	s.Servers = spec.CountServers(groups)
 	c.Broken(func(r *spec.Rule, violations, open uint64) {

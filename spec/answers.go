@@ -9,7 +9,8 @@ type answers struct {
 
 // reset empties a for another term.
 func (a *answers) reset(term uint64) {
-	a.answered, a.granted = term, Set{}
+	a.answered = term
+	a.granted = Set{}
 	clear(a.match)
 }
 

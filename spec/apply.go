@@ -6,10 +6,11 @@ package spec
 // it.
 func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 	a := m.action
-	switch commits := m.between && (a.Kind == Receive || a.Kind == InstallSnapshot); { // the step itself may have moved it
+	stepMayCommit := m.between && (a.Kind == Receive || a.Kind == InstallSnapshot)
+	switch {
 	case n <= s.commit.Lo.N:
 		return Holds
-	case a.Before.Has&HasCommit != 0 && !commits, a.After.Has&HasCommit != 0 && n > a.After.CommitIndex:
+	case a.Before.Has&HasCommit != 0 && !stepMayCommit, a.After.Has&HasCommit != 0 && n > a.After.CommitIndex:
 		return Fails // this very line shows it
 	// No line has shown n yet. But a leader's request may have allowed it, or s may have counted it as leader.
 	case n <= s.commit.Hi.N, m.exposed(s), s.roles.has(Leader) && m.mayCount(s, n) != Fails:
@@ -20,15 +21,25 @@ func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 
 // restsOnCommit checks a step that requires s to have committed everything up to n.
 func (m *Machine) restsOnCommit(s *server, n uint64, rule *Rule) {
+	ofStateMachine := rule == ApplyCommitted || rule == SnapshotCommitted
 	switch {
-	// A restart may reset the commit index to 0, while the state machine or the snapshot still has entry n.
-	case n > s.commit.Lo.N && n <= s.carried && s.carried != Any && (n <= s.applied.Lo.N || s.applied.open()) && (rule == ApplyCommitted || rule == SnapshotCommitted):
+	case ofStateMachine && s.committedBeforeRestart(n):
 		m.decide(rule, Unknown)
 	case m.mayBeCommitted(s, n) == Fails:
 		m.commitUnexplained(s, n, rule)
 	default:
 		m.commitsAtLeast(s, n, rule)
 	}
+}
+
+// committedBeforeRestart reports whether s may have committed n before its last restart, and not again since. A restart
+// may reset the commit index to 0, while the state machine or the snapshot still has entry n.
+func (s *server) committedBeforeRestart(n uint64) bool {
+	if n <= s.commit.Lo.N || s.carried == Any {
+		return false
+	}
+	mayBeApplied := n <= s.applied.Lo.N || s.applied.open()
+	return n <= s.carried && mayBeApplied
 }
 
 // apply replays the application of an entry to the state machine.
@@ -51,7 +62,8 @@ func (m *Machine) apply(s *server, a *Action) {
 	}
 	f := Fact{Kind: Applied, Server: s.id, Tip: t, Index: a.Index, Term: a.Term}
 	if len(a.Entries) > 0 && a.Entries[0].HasHash {
-		f.Known, f.Hash = true, a.Entries[0].Hash
+		f.Known = true
+		f.Hash = a.Entries[0].Hash
 	}
 	m.AddFact(&f)
 	if a.HasHash {
@@ -111,7 +123,8 @@ func (m *Machine) repliesToClient(s *server, a *Action) {
 // afterOwnCommit checks a step that a leader may take only after it has committed an entry of its own term. Until
 // then its commit index may be stale.
 func (m *Machine) afterOwnCommit(s *server, rule *Rule, deed string) {
-	truth, first := Unknown, m.firstOwn(s)
+	truth := Unknown
+	first := m.firstOwn(s)
 	if s.leads() && s.term.exact() && first != 0 {
 		truth = m.mayBeCommitted(s, first)
 		if truth == Unknown && s.commitLeftOpen() && m.mayCount(s, first) == Fails {
@@ -132,5 +145,6 @@ func (s *server) commitLeftOpen() bool {
 	byRequest := by.message() == AppendEntriesRequest || by.message() == HeartbeatRequest
 	ofEarlierLeader := by.server() == s.id && by.kind() == Receive && s.mayCommitTerm < s.term.Lo.N
 	sameVoters := s.configSince.Ref < by.Ref
-	return s.commit.open() && byRequest && ofEarlierLeader && sameVoters && !s.anyRequest
+	openedByThat := s.commit.open() && byRequest && ofEarlierLeader
+	return openedByThat && sameVoters && !s.anyRequest
 }

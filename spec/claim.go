@@ -17,7 +17,8 @@ func (m *Machine) claim(s *server, c *State) {
 		m.claimVote(s, c)
 	}
 	if c.Has&HasCommittable != 0 {
-		s.committable, s.signs = c.Committable, 0
+		s.committable = c.Committable
+		s.signs = 0
 	}
 	reconfigured := c.Has&HasConfig != 0 && m.claimConfig(s, c)
 	if c.Has&HasSnapshot != 0 {

@@ -41,11 +41,13 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 	s.logEndIn = s.term.Lo.N
 	l, one := s.logs.one()
 	// The common case: the log ends where it did before.
-	if one && l.End == index && l.Base.Index == index && (term == 0 || m.lastTerm(l) == term) {
+	sameEnd := one && l.End == index && l.Base.Index == index
+	if sameEnd && (term == 0 || m.lastTerm(l) == term) {
 		l.Least = 0
 		return // as before
 	}
-	was, choices := s.logs.of[0], s.logs.n // the log last shown; the others may have followed from it
+	was := s.logs.of[0] // the log last shown; the others may have followed from it
+	choices := s.logs.n
 	// A follower that has committed 7 must not show a log that ends at 6. For a leader, Leader Append-Only reports that.
 	if index < s.commit.Lo.N && rule == nil && !s.leads() {
 		m.cutsCommitted(s, index, term)
@@ -82,13 +84,19 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 // hasTaken is the fast path for a log that has grown. If the last request explains index@term, it narrows the logs of
 // s to that one and returns true.
 func (m *Machine) hasTaken(s *server, index, term uint64) bool {
-	l, next := &s.logs.of[0], &s.logs.of[1]
+	l := &s.logs.of[0]
+	next := &s.logs.of[1]
 	// There must be exactly two logs: one before the request, and one after it that ends with index@term.
-	if s.logs.n != 2 || l.End >= index || l.Led != 0 || next.End != index || !next.whole() || term != 0 && m.lastTerm(next) != term {
+	if s.logs.n != 2 || l.End >= index || l.Led != 0 {
+		return false
+	}
+	endsThere := next.End == index && next.whole()
+	if !endsThere || term != 0 && m.lastTerm(next) != term {
 		return false
 	}
 	*l = wholeLog(next.Base)
-	s.logs.n, s.logs.by = 1, m.by
+	s.logs.n = 1
+	s.logs.by = m.by
 	m.mayBeOnDisk(s)
 	return true
 }
@@ -102,33 +110,40 @@ func (m *Machine) keepLogs(s *server, index, term uint64) bool {
 // ends narrows l to a log that ends with index@term, and reports whether that is possible. Term 0 is unknown. A
 // leader's log may have grown; leads means that the server certainly was the leader.
 func (m *Machine) ends(l *Log, index, term uint64, leads bool) bool {
+	grewAsLeader := index > l.End && l.Led != 0
+	ledUnknownTerm := l.Led == Any || term == 0 && !leads
 	switch {
 	case l.End == Any && index >= l.Base.Index: // the end was unknown
 		l.End = index
-	case index > l.End && (l.Led == Any || l.Led != 0 && term == 0 && !leads):
+	case grewAsLeader && ledUnknownTerm:
 		// It may have appended entries as leader, but only this line can say in which term.
-		if l.End = index; term != 0 {
+		l.End = index
+		if term != 0 {
 			l.Base = m.saw(index, term)
 		}
 		return true
-	case index > l.End && l.Led != 0 && (term == 0 || term == l.Led):
+	case grewAsLeader && (term == 0 || term == l.Led):
 		// It has appended entries as leader of term Led: with Led 3, 5@2 grows to 8@3.
 		*l = Log{Base: Tip{Index: index, Run: m.Lineage.Open(l.Led)}, End: index, Led: l.Led}
 		return true
 	case index < l.End && l.Least != 0 && index+1 >= l.Least:
 		// The line shows the log halfway through a request, or after a crash. Cut l at index.
-		if l.End, l.Least = index, 0; index >= l.Base.Index {
+		l.End = index
+		l.Least = 0
+		if index >= l.Base.Index {
 			break
 		}
 		at, ok := m.Lineage.At(l.Base, index)
-		if *l = (Log{Base: at, End: index}); !ok {
+		*l = (Log{Base: at, End: index})
+		if !ok {
 			l.Base = Tip{}
 		}
 	case index != l.End:
 		return false
 	}
 	// The index fits. Now compare the term, or learn it if it was unknown.
-	if l.Least = 0; term == 0 || index == 0 {
+	l.Least = 0
+	if term == 0 || index == 0 {
 		return true
 	}
 	has := m.hasEntry(l, index, term)
@@ -145,15 +160,21 @@ func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
 		return true
 	}
 	// If this line shows the end of the log, a pending request cannot have changed that.
-	late, shown, end := m.late(s), s.logShown == m.ref, s.logs.of[0].End
+	late := m.late(s)
+	shown := s.logShown == m.ref
+	end := s.logs.of[0].End
 	return m.narrow(s, &late, func(l *Log) bool {
-		return (!shown || m.ends(l, end, m.action.After.lastTerm(), false)) && fit(l) && (!shown || l.End == end)
+		if !shown {
+			return fit(l)
+		}
+		return m.ends(l, end, m.action.After.lastTerm(), false) && fit(l) && l.End == end
 	})
 }
 
 // narrow sets the logs of s to the logs in from that fit, unless none does. fit may modify the log it is given.
 func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
-	logs, moved := from.all(), from != &s.logs || from.any
+	logs := from.all()
+	moved := from != &s.logs || from.any
 	// "Any log" is tried as one log with an unknown end, which fit can fill in.
 	if from.any {
 		m.open[0] = Log{End: Any}
@@ -162,7 +183,8 @@ func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 		}
 		logs = m.open[:]
 	}
-	n, l := 0, &m.tried
+	n := 0
+	l := &m.tried
 	for i := range logs {
 		*l = logs[i]
 		if !fit(l) {
@@ -178,7 +200,9 @@ func (m *Machine) narrow(s *server, from *Logs, fit func(*Log) bool) bool {
 	if n == 0 {
 		return false
 	}
-	if s.logs.n, s.logs.any = n, false; moved {
+	s.logs.n = n
+	s.logs.any = false
+	if moved {
 		s.logs.by = m.by
 		m.mayBeOnDisk(s)
 	}
@@ -233,8 +257,12 @@ func (m *Machine) grew(old, l *Log, sure bool) {
 func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
 	if l, one := s.logs.one(); one {
 		has := m.hasEntry(l, index, term)
-		if has == Unknown && l.Led == term && index > l.End && m.lastTerm(l) == term { // a leader that has gone on appending
-			l.Base, l.End, s.logs.by, has = m.saw(index, term), index, m.by, Holds
+		wentOnAppending := has == Unknown && l.Led == term && index > l.End
+		if wentOnAppending && m.lastTerm(l) == term {
+			l.Base = m.saw(index, term)
+			l.End = index
+			s.logs.by = m.by
+			has = Holds
 			m.mayBeOnDisk(s)
 		}
 		if has == Holds {
@@ -251,7 +279,8 @@ func (m *Machine) claimEntryTerm(s *server, index, term uint64, rule *Rule) {
 	if !m.keep(s, func(l *Log) bool {
 		t := m.hasEntry(l, index, term)
 		if t == Unknown && index > l.Base.Index {
-			l.Base, l.End = m.saw(index, term), max(l.End, index)
+			l.Base = m.saw(index, term)
+			l.End = max(l.End, index)
 		}
 		l.reaches(index)
 		return t != Fails

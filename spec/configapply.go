@@ -17,7 +17,8 @@ func (m *Machine) configApplied(s *server, c ConfigID) {
 		m.commitsAtLeast(s, entry.N, CommitQuorum)
 		return
 	}
-	was, now := m.configText(m.Group.ConfigOf(s.configWas)), m.configText(m.Group.ConfigOf(c))
+	was := m.configText(m.Group.ConfigOf(s.configWas))
+	now := m.configText(m.Group.ConfigOf(c))
 	b.Message = sprintf("server %s went from configuration %s to %s; the entry for that is at %d or later, and its commit index is %d",
 		m.Name(s.id), was, now, entry.N, s.commit.Lo.N)
 	m.because(b, entry.By, sprintf("the entry is at %d or later", entry.N))

@@ -73,7 +73,10 @@ func (m *Machine) simple(c ConfigID) bool { return len(m.Group.configs[c].Quorum
 // sameVoters reports whether two configurations are known, and have the same sets of voters, in whatever order.
 func (m *Machine) sameVoters(x, y ConfigID) bool {
 	a, b := m.Group.ConfigOf(x), m.Group.ConfigOf(y)
-	return a != nil && b != nil && a.within(b) && b.within(a)
+	if a == nil || b == nil {
+		return false
+	}
+	return a.within(b) && b.within(a)
 }
 
 // within reports whether d has every voter set of c.

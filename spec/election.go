@@ -42,10 +42,12 @@ func (m *Machine) campaigns(s *server, as Role) {
 
 // timeout replays Timeout: s becomes a candidate in a higher term. after is the state after the step.
 func (m *Machine) timeout(s *server, after *State) {
-	was, before := s.roles, s.term
+	was := s.roles
+	before := s.term
 	m.campaigns(s, Candidate)
 	// A vote request may have revealed this candidacy before its Timeout line.
-	revealed := s.stood != before.Lo.N && was.has(Candidate) && was.has(PreCandidate) && !m.Group.Profile.RolesAnnounced
+	roleUnknown := was.has(Candidate) && was.has(PreCandidate)
+	revealed := roleUnknown && s.stood != before.Lo.N && !m.Group.Profile.RolesAnnounced
 	if after.Has&HasTerm == 0 {
 		// The line does not show the new term, so both bounds move up: 4..6 becomes 5..7.
 		if !revealed {
@@ -55,7 +57,8 @@ func (m *Machine) timeout(s *server, after *State) {
 		m.mayCampaign(s)
 	} else {
 		term := after.CurrentTerm
-		if s.stood = term; revealed && term == before.Lo.N {
+		s.stood = term
+		if revealed && term == before.Lo.N {
 			s.vote = votedFor(s.id, m.by)
 			return
 		}
@@ -77,11 +80,15 @@ func (m *Machine) timeout(s *server, after *State) {
 	if !m.Group.Profile.SelfVoteOnTimeout {
 		s.vote = votedFor(Nil, m.by)
 		if !m.early() {
-			s.granted, s.answered = Set{}, s.term.Lo.N
+			s.granted = Set{}
+			s.answered = s.term.Lo.N
 		}
 	}
 	// It may not have voted yet if it is no voter, or if it asks first and a later line shows the write of its own vote.
-	if c := m.Group.ConfigOf(s.configs[1]); c != nil && !c.IsVoter(s.id) || m.Group.Profile.AsksBeforeVoting && m.Group.Shows&ShowsPersist != 0 {
+	config := m.Group.ConfigOf(s.configs[1])
+	noVoter := config != nil && !config.IsVoter(s.id)
+	votesLater := m.Group.Profile.AsksBeforeVoting && m.Group.Shows&ShowsPersist != 0
+	if noVoter || votesLater {
 		s.vote.Of.Add(Nil)
 	}
 	s.anyAnswer = !m.seesReceipts()
@@ -89,7 +96,8 @@ func (m *Machine) timeout(s *server, after *State) {
 
 // mayCampaign widens the term of s by one election.
 func (m *Machine) mayCampaign(s *server) {
-	if m.mayEnter(s); !s.term.open() {
+	m.mayEnter(s)
+	if !s.term.open() {
 		s.term.Hi.N++
 	}
 }
@@ -97,7 +105,9 @@ func (m *Machine) mayCampaign(s *server) {
 // becomeLeader replays BecomeLeader.
 func (m *Machine) becomeLeader(s *server, after *State) {
 	// The only voter campaigns and wins in one step, so its Timeout needs no line.
-	if c := m.Group.ConfigOf(s.configs[1]); c != nil && c.Quorum(SetOf(s.id)) && after.CurrentTerm > s.term.Hi.N && !m.announced() {
+	config := m.Group.ConfigOf(s.configs[1])
+	onlyVoter := config != nil && config.Quorum(SetOf(s.id))
+	if onlyVoter && after.CurrentTerm > s.term.Hi.N && !m.announced() {
 		m.timeout(s, after)
 	}
 	m.claim(s, &State{Has: after.Has & HasTerm, CurrentTerm: after.CurrentTerm})
@@ -147,15 +157,17 @@ func (m *Machine) elected(s *server) {
 		s.mayCommit = Bound{}
 	}
 	l, one := s.logs.one()
+	acknowledgesItself := m.Group.Profile.SelfAck && m.reading == NothingMissing
 	switch {
 	case !s.term.exact():
 		s.ledUnseen = s.term.Hi.N
 		return
-	case one && l.End != Any && m.Group.Profile.SelfAck && m.reading == NothingMissing:
+	case acknowledgesItself && one && l.End != Any:
 		s.match[s.id].Hi = Bound{l.End, m.by}
 	}
 	// The new term's entries follow the log at the election. If that log is not known exactly, record only who leads.
-	if !one || !l.whole() || l.Led != 0 || l.Least != 0 || m.lastTerm(l) >= term {
+	endIsCertain := l.whole() && l.Led == 0 && l.Least == 0
+	if !one || !endIsCertain || m.lastTerm(l) >= term {
 		m.leads(s.id, term)
 		return
 	}
@@ -163,7 +175,8 @@ func (m *Machine) elected(s *server) {
 	if _, agrees := m.Lineage.Lead(term, s.id, l.Base, true, m.ref); !agrees && !second {
 		m.diverged(s.id, l.End+1, term, l.Base)
 	}
-	m.leader, m.leaderTerm = s.id, term
+	m.leader = s.id
+	m.leaderTerm = term
 	m.AddFact(&Fact{Kind: Elected, Server: s.id, Term: term, Tip: l.Base, Known: true})
 }
 
@@ -210,7 +223,8 @@ func (m *Machine) leads(id ID, term uint64) {
 
 func (m *Machine) newLeader(id ID, term uint64) {
 	if id != Nil && term != 0 {
-		m.leader, m.leaderTerm = id, term
+		m.leader = id
+		m.leaderTerm = term
 		m.Lineage.Lead(term, id, Tip{}, false, m.ref)
 		m.AddFact(&Fact{Kind: Elected, Server: id, Term: term})
 	}
@@ -225,7 +239,9 @@ func (m *Machine) leaderOf(term uint64) ID {
 // another.
 func (m *Machine) showsOwnConfig() bool {
 	a := m.action
-	return m.between && a.Before.Has&HasConfig != 0 || a.Kind == BecomeLeader && a.After.Has&HasConfig != 0
+	beforeStep := m.between && a.Before.Has&HasConfig != 0
+	atElection := a.Kind == BecomeLeader && a.After.Has&HasConfig != 0
+	return beforeStep || atElection
 }
 
 // inForce tests each configuration that may be in force on s: the one before the line and the one on it. If lines may

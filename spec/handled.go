@@ -18,7 +18,8 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 	// t is the last entry of the request. Its term may have become known since the request arrived.
 	t := r.log
 	if t.Run == 0 {
-		if t = m.branch(r.Term, t.Index); t.Run == 0 && r.LastTerm != 0 {
+		t = m.branch(r.Term, t.Index)
+		if t.Run == 0 && r.LastTerm != 0 {
 			t = m.saw(t.Index, r.LastTerm)
 		}
 	}
@@ -34,7 +35,8 @@ func (m *Machine) handled(ls *Logs, l *Log, r *request) {
 	whole := m.Group.Profile.WholeRequests
 	// The consistency check: l must have prevLogIndex@prevLogTerm.
 	has := m.hasEntry(l, r.LogIndex, r.LogTerm)
-	if has != Holds && !whole && r.LogIndex <= l.End && l.End != Any { // if it refuses, it may remove the conflicting entries now
+	mayConflict := has != Holds && r.LogIndex <= l.End && l.End != Any
+	if mayConflict && !whole { // if it refuses, it may remove the conflicting entries now
 		ls.add(Log{Base: l.Base, End: l.End, Least: r.LogIndex, Led: l.Led})
 	}
 	if has == Fails {
@@ -83,8 +85,8 @@ func (m *Machine) handledInPart(ls *Logs, l *Log, r *request, whole bool) {
 	prev := m.saw(r.LogIndex, r.LogTerm)
 	// If l already ends in the leader's term, it is a prefix of the leader's log. So the new log is known up to there, not
 	// only up to prev.
-	if l.Base.Index > prev.Index && l.Base.Index == l.End && r.end() >= l.End && r.Term == m.lastTerm(l) &&
-		m.hasEntry(l, r.LogIndex, r.LogTerm) == Holds {
+	endsWithinRequest := l.Base.Index == l.End && l.End > prev.Index && l.End <= r.end()
+	if endsWithinRequest && r.Term == m.lastTerm(l) && m.hasEntry(l, r.LogIndex, r.LogTerm) == Holds {
 		prev = l.Base
 	}
 	next := Log{Base: prev, End: r.end()}

@@ -31,7 +31,8 @@ func SetOf(ids ...ID) (s Set) {
 
 // Add puts id into s.
 func (s *Set) Add(id ID) {
-	if s.low |= 1 << id; id >= 64 {
+	s.low |= 1 << id
+	if id >= 64 {
 		s.addHigh(int(id - 64))
 	}
 }

@@ -13,6 +13,22 @@ type request struct {
 // end returns the index of the last entry that r brings.
 func (r *request) end() uint64 { return r.LogIndex + r.Entries }
 
+// is reports whether r is a request of a kind from a server in a term.
+func (r *request) is(kind MessageType, from ID, term uint64) bool {
+	return r.Type == kind && r.From == from && r.Term == term
+}
+
+// hidesEntries reports whether the line of a leader's request leaves open which entries it brings.
+func (r *request) hidesEntries() bool {
+	switch {
+	case r.Has&logPlace != logPlace:
+		return true
+	case r.Type == InstallSnapshotRequest:
+		return r.LogIndex == 0
+	}
+	return r.Has&MsgEntries == 0
+}
+
 // maxRequests is how many requests an inbox keeps.
 const maxRequests = 8
 
@@ -29,8 +45,11 @@ func (b *inbox) incomplete(term uint64) bool { return b.above != 0 && b.above >=
 // add stores a request. It replaces an equivalent one, or the oldest if the inbox is full.
 func (b *inbox) add(msg *Message, by Mark) *request {
 	for i := range b.of {
-		if r := &b.of[i]; r.Type == msg.Type && r.From == msg.From && r.Term == msg.Term && r.LogIndex == msg.LogIndex && r.Entries == msg.Entries {
-			r.Message, r.by = *msg, by
+		r := &b.of[i]
+		sameEntries := r.LogIndex == msg.LogIndex && r.Entries == msg.Entries
+		if sameEntries && r.is(msg.Type, msg.From, msg.Term) {
+			r.Message = *msg
+			r.by = by
 			return r
 		}
 	}
@@ -40,19 +59,24 @@ func (b *inbox) add(msg *Message, by Mark) *request {
 	}
 	b.of = append(b.of, request{})
 	r := &b.of[len(b.of)-1]
-	r.Message, r.by = *msg, by
+	r.Message = *msg
+	r.by = by
 	return r
 }
 
 // clear empties the inbox and keeps its capacity.
-func (b *inbox) clear() { b.of, b.above = b.of[:0], 0 }
+func (b *inbox) clear() {
+	b.of = b.of[:0]
+	b.above = 0
+}
 
 // last returns the newest request of a kind from a server in a term, or nil. If from is Nil, any sender and term
 // match. A repeated request keeps its slot, so "newest" goes by line.
 func (b *inbox) last(kind MessageType, from ID, term uint64) (newest *request) {
 	for i := range b.of {
 		r := &b.of[i]
-		if r.Type == kind && (from == Nil || r.From == from && r.Term == term) && (newest == nil || r.by.Ref > newest.by.Ref) {
+		matches := r.is(kind, from, term) || from == Nil && r.Type == kind
+		if matches && (newest == nil || r.by.Ref > newest.by.Ref) {
 			newest = r
 		}
 	}

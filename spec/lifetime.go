@@ -93,13 +93,15 @@ func (l *life) isOverAt(a *Action) bool {
 	wins := a.Kind == BecomeLeader
 	pastFirstElection := l.term > 1 || l.led && wins
 	winsOldTerm := wins && l.emptied.Has(a.Server) && a.After.CurrentTerm <= l.won
-	return l.dissolved || a.Lifetime == Founds && pastFirstElection || winsOldTerm
+	foundedAgain := a.Lifetime == Founds && pastFirstElection
+	return l.dissolved || foundedAgain || winsOldTerm
 }
 
 // mayBeOfNext reports whether a server without data shows a term that this group has already had.
 func (l *life) mayBeOfNext(a *Action) bool {
 	term, shown := shownTerm(a)
-	return shown && term <= l.term && l.emptied.Has(a.Server) && a.Kind != BecomeLeader
+	showsOldTerm := shown && term <= l.term
+	return showsOldTerm && l.emptied.Has(a.Server) && a.Kind != BecomeLeader
 }
 
 // succeed creates the next group of a name. It gets the same ids, because lines that were read ahead already have them.
@@ -108,8 +110,10 @@ func (gs *Groups) succeed(g *Group) *Group {
 	next.Index = uint32(len(gs.List))
 	next.life = life{first: g.original(), number: g.life.number + 1}
 	next.Name = sprintf("%s #%d", cmp.Or(g.BaseName(), "cluster"), next.life.number+1)
-	next.names, next.ids = slices.Clone(g.names), maps.Clone(g.ids)
-	next.configs, next.configIDs = slices.Clone(g.configs), maps.Clone(g.configIDs)
+	next.names = slices.Clone(g.names)
+	next.ids = maps.Clone(g.ids)
+	next.configs = slices.Clone(g.configs)
+	next.configIDs = maps.Clone(g.configIDs)
 	gs.List = append(gs.List, &next)
 	gs.byName[g.BaseName()] = &next
 	g.life.successor = &next

@@ -61,7 +61,8 @@ func (l *Lineage) Run(id RunID) *Run { return &l.runs[id] }
 // Find returns the current run of a term; zero if none is known.
 func (l *Lineage) Find(term uint64) RunID {
 	if term != l.cachedTerm || l.cachedRun == 0 {
-		l.cachedTerm, l.cachedRun = term, l.byTerm[term]
+		l.cachedTerm = term
+		l.cachedRun = l.byTerm[term]
 	}
 	return l.cachedRun
 }
@@ -78,7 +79,8 @@ func (l *Lineage) add(r Run) RunID {
 	id := RunID(len(l.runs))
 	l.runs = append(l.runs, r)
 	l.byTerm[r.Term] = id
-	l.cachedTerm, l.cachedRun = r.Term, id
+	l.cachedTerm = r.Term
+	l.cachedRun = id
 	return id
 }
 
@@ -196,14 +198,15 @@ func (l *Lineage) Common(a, b Tip) (Tip, bool) {
 			return a, true
 		}
 		// They differ at a.Index. Step back out of the run with the higher term: it cannot be in the common prefix.
-		x, y := &l.runs[a.Run], &l.runs[at.Run]
-		if b = at; y.Term > x.Term {
-			x, b = y, a
+		b = at
+		if l.runs[b.Run].Term > l.runs[a.Run].Term {
+			a, b = b, a
 		}
-		if !x.Rooted {
+		later := &l.runs[a.Run]
+		if !later.Rooted {
 			return Tip{}, false
 		}
-		a = x.Parent
+		a = later.Parent
 	}
 	return Tip{}, false
 }
@@ -214,7 +217,8 @@ func (l *Lineage) Common(a, b Tip) (Tip, bool) {
 func (l *Lineage) Lead(term uint64, leader ID, t Tip, known bool, ref Ref) (RunID, bool) {
 	id := l.Open(term)
 	if r := &l.runs[id]; id != 0 && r.Leader == Nil {
-		r.Leader, r.Ref = leader, ref
+		r.Leader = leader
+		r.Ref = ref
 	}
 	if !known || id == 0 {
 		return id, true
@@ -228,7 +232,8 @@ func (l *Lineage) follow(id RunID, t Tip, ref Ref) (RunID, bool) {
 	// A run with an entry at 5 cannot begin after entry 7. And once its start is known, t must be the same parent.
 	agrees := r.Low == 0 || r.Low > t.Index
 	if r.Rooted {
-		agrees = r.Parent.Index == t.Index && (r.Parent.Run == t.Run || r.Parent.Run == 0 || t.Run == 0)
+		termUnknown := r.Parent.Run == 0 || t.Run == 0
+		agrees = r.Parent.Index == t.Index && (r.Parent.Run == t.Run || termUnknown)
 	}
 	if !agrees {
 		id = l.Variant(id)
@@ -242,12 +247,17 @@ func (l *Lineage) follow(id RunID, t Tip, ref Ref) (RunID, bool) {
 
 // root fixes where a run begins: right after the entry t.
 func (l *Lineage) root(r *Run, t Tip, ref Ref) {
-	r.Rooted, r.Parent, r.Low = true, t, t.Index+1
-	r.End, r.Ref = max(r.End, t.Index), cmp.Or(r.Ref, ref)
+	r.Rooted = true
+	r.Parent = t
+	r.Low = t.Index + 1
+	r.End = max(r.End, t.Index)
+	r.Ref = cmp.Or(r.Ref, ref)
 	if p := &l.runs[t.Run]; p.Rooted && p.Low <= t.Index {
-		r.far, r.skips = t.Run, 1
+		r.far = t.Run
+		r.skips = 1
 		if f := &l.runs[p.far]; p.far != 0 && f.skips == p.skips { // two equal jumps become one
-			r.far, r.skips = f.far, 2*p.skips+1
+			r.far = f.far
+			r.skips = 2*p.skips + 1
 		}
 	}
 }
@@ -256,7 +266,8 @@ func (l *Lineage) root(r *Run, t Tip, ref Ref) {
 // new tip. It reports whether the new piece agrees with what is known: the
 // breach of Log Matching appears exactly where it does not.
 func (l *Lineage) Extend(t Tip, term uint64, ref Ref) (Tip, bool) {
-	next, agrees := Tip{t.Index + 1, t.Run}, true
+	next := Tip{t.Index + 1, t.Run}
+	agrees := true
 	switch {
 	case term == 0, t.Run == 0 && t.Index > 0: // one of the two terms is unknown, so they may be equal
 		return l.Saw(next.Index, term, ref)
@@ -312,6 +323,7 @@ func (l *Lineage) Saw(index, term uint64, ref Ref) (Tip, bool) {
 	if !r.Rooted && (r.Low == 0 || index < r.Low) {
 		r.Low = index
 	}
-	r.End, r.Ref = max(r.End, index), cmp.Or(r.Ref, ref)
+	r.End = max(r.End, index)
+	r.Ref = cmp.Or(r.Ref, ref)
 	return Tip{index, id}, agrees
 }

@@ -25,7 +25,8 @@ func (l *Log) whole() bool { return l.Base.Index == l.End && (l.Base.Run != 0 ||
 // reaches notes that l holds everything up to an index.
 func (l *Log) reaches(index uint64) {
 	if l.Least != 0 && l.Least <= index {
-		if l.Least = index + 1; l.Least > l.End {
+		l.Least = index + 1
+		if l.Least > l.End {
 			l.Least = 0
 		}
 	}
@@ -54,28 +55,39 @@ func (ls *Logs) one() (l *Log, only bool) { return &ls.of[0], ls.n == 1 }
 // add adds a log to the set. If the set overflows, any log becomes possible.
 func (ls *Logs) add(l Log) {
 	for i := range ls.n {
-		if o := &ls.of[i]; o.End == l.End && o.Base == l.Base && o.Least == l.Least && o.Led == l.Led {
+		o := &ls.of[i]
+		sameEntries := o.End == l.End && o.Base == l.Base
+		if sameEntries && o.Least == l.Least && o.Led == l.Led {
 			return
 		}
 	}
 	if ls.any || ls.n == maxLogs {
-		ls.n, ls.any = 0, true
+		ls.n = 0
+		ls.any = true
 		return
 	}
 	o := &ls.of[ls.n] // field by field, which is faster than a copy of what was just written
-	o.Base, o.End, o.Least, o.Led, ls.n = l.Base, l.End, l.Least, l.Led, ls.n+1
+	o.Base = l.Base
+	o.End = l.End
+	o.Least = l.Least
+	o.Led = l.Led
+	ls.n = ls.n + 1
 }
 
 // set narrows the set to one log.
 func (ls *Logs) set(l Log, by Mark) {
 	if ls.n != 1 || ls.of[0] != l {
-		ls.of[0], ls.n, ls.any, ls.by = l, 1, false, by
+		ls.of[0] = l
+		ls.n = 1
+		ls.any = false
+		ls.by = by
 	}
 }
 
 // own reports whether the server may have appended entries of a term to l as leader.
 func (l *Log) own(term uint64) Truth {
-	if l.Led != 0 && (term == 0 || l.Led == Any || l.Led == term) {
+	mayBeThatTerm := term == 0 || l.Led == Any || l.Led == term
+	if l.Led != 0 && mayBeThatTerm {
 		return Unknown
 	}
 	return Fails
@@ -100,7 +112,9 @@ func (m *Machine) hasEntry(l *Log, index, term uint64) Truth {
 // holds reports whether l has the entry t and everything before it.
 func (m *Machine) holds(l *Log, t Tip) Truth {
 	switch {
-	case t.Index == 0 || t.Run == l.Base.Run && t.Index <= l.Base.Index && m.Lineage.Covers(t.Run, t.Index):
+	case t.Index == 0:
+		return Holds
+	case t.Run == l.Base.Run && t.Index <= l.Base.Index && m.Lineage.Covers(t.Run, t.Index):
 		// The fast path: t is in the last run of l.
 		return Holds
 	case t.Index > l.End && l.Led != Any: // past the end: only its own appends as leader can get there

@@ -9,13 +9,17 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 	// Remember the log, so that followConfig can tell which entries are newer than this configuration.
 	if l, one := s.logs.one(); !m.Group.Profile.ConfigOnApply && one && l.End != Any {
 		end, _ := m.Lineage.At(l.Base, l.End)
-		s.configIndex, s.configRun = end.Index, end.Run
+		s.configIndex = end.Index
+		s.configRun = end.Run
 	}
-	if changed = s.configs[1] != c.Config; changed {
+	changed = s.configs[1] != c.Config
+	if changed {
 		m.followsByStep(s, m.Group.ConfigOf(c.Config), m.believes(ShowsConfig) && !m.mayHavePassed(s, c))
 		m.leavesConfig(s)
 	}
-	s.configs[1], s.applies, s.configAt = c.Config, 0, m.ref
+	s.configs[1] = c.Config
+	s.applies = 0
+	s.configAt = m.ref
 	m.trail(c.Config).shown = m.ref
 	return changed
 }
@@ -24,8 +28,10 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 // implementation waits until it is applied.
 func (m *Machine) configWritten(s *server, e *Entry) {
 	k := m.trail(e.Config)
-	if k.shown = m.ref; !k.known && e.Index != 0 {
-		k.known, k.index = true, e.Index
+	k.shown = m.ref
+	if !k.known && e.Index != 0 {
+		k.known = true
+		k.index = e.Index
 	}
 	if m.Group.Profile.ConfigOnApply || e.Config == 0 {
 		return
@@ -39,11 +45,15 @@ func (m *Machine) configWritten(s *server, e *Entry) {
 			s.change = configEntry{Tip{e.Index, m.Lineage.Find(e.Term)}, e.Config, m.ref, s.id}
 		}
 		if m.Group.Profile.CountsByFormerConfig {
-			s.former, s.formerUntil = was, e.Index
+			s.former = was
+			s.formerUntil = e.Index
 		}
 		m.leavesConfig(s)
 	}
-	s.configs[1], s.configAt, s.configIndex, s.configRun = e.Config, m.ref, max(e.Index, 1), m.Lineage.Find(e.Term)
+	s.configs[1] = e.Config
+	s.configAt = m.ref
+	s.configIndex = max(e.Index, 1)
+	s.configRun = m.Lineage.Find(e.Term)
 }
 
 // leavesConfig records that this line replaces the configuration of s.
@@ -51,25 +61,30 @@ func (m *Machine) leavesConfig(s *server) {
 	if m.Group.Shows&ShowsCommit == 0 {
 		m.count(s) // it may have committed with the old majority
 	}
-	s.configSince, s.configWas = m.by, s.configs[1]
+	s.configSince = m.by
+	s.configWas = s.configs[1]
 }
 
 // followConfig updates the configuration after a log change. New entries may bring one, and removed entries undo
 // theirs.
 func (m *Machine) followConfig(s *server) {
 	// The log decides only if configurations take effect when they are written, and this line shows none itself.
-	if len(m.changes) == 0 || m.Group.Profile.ConfigOnApply || m.action.After.Has&HasConfig != 0 || m.action.Before.Has&HasConfig != 0 {
+	if len(m.changes) == 0 || m.Group.Profile.ConfigOnApply || m.action.shows(HasConfig) {
 		return
 	}
 	e, has := m.latest(s)
 	kept := m.mayHold(s, Tip{s.configIndex, s.configRun})
+	stillThere := kept == Holds || kept == Unknown && s.configRun == 0
 	switch {
-	case e.tip.Index <= s.configIndex && (kept == Holds || kept == Unknown && s.configRun == 0): // nothing newer is in the log
+	case stillThere && e.tip.Index <= s.configIndex: // nothing newer is in the log
 	case has == Holds:
-		s.configs[1], s.configIndex, s.configRun = e.config, e.tip.Index, e.tip.Run
+		s.configs[1] = e.config
+		s.configIndex = e.tip.Index
+		s.configRun = e.tip.Run
 		s.configSince = Mark{e.ref, deedOf(&Action{Server: e.by})}
 	default:
-		s.configs[1], s.configIndex = 0, 0
+		s.configs[1] = 0
+		s.configIndex = 0
 	}
 }
 
@@ -110,7 +125,8 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 	l, one := s.logs.one()
 	for i := range a.Entries {
 		if e := &a.Entries[i]; e.Kind == Configuration {
-			if next = e.Config; one && e.Index != 0 && e.Index <= l.End {
+			next = e.Config
+			if one && e.Index != 0 && e.Index <= l.End {
 				return // it is in the log already
 			}
 		}

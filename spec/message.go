@@ -73,7 +73,10 @@ type Message struct {
 // moves reports whether the receiver enters the term of m, if that is a later one. A pre-vote asks
 // about a term that nobody has entered.
 func (m *Message) moves() bool {
-	return m.Type > PreVoteResponse || m.Type != PreVoteRequest && (m.Type != PreVoteResponse || !m.Success)
+	if m.Type == PreVoteResponse {
+		return !m.Success
+	}
+	return m.Type != PreVoteRequest
 }
 
 // relays reports whether m is a vote or pre-vote message that passes on its sender's commit index, as in raft-rs.

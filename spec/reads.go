@@ -63,10 +63,12 @@ func (m *Machine) read(s *server, a *Action) {
 		m.decide(readIsFresh, Unknown)
 		return
 	}
-	missed, how := began.acknowledged, "had acknowledged %d to a client"
+	missed := began.acknowledged
+	how := "had acknowledged %d to a client"
 	stillLeads := s.role == Leader && s.term.Lo.N == began.term
 	if a.Index >= missed.N && stillLeads {
-		missed, how = began.overtaken, "had committed %d in a later term"
+		missed = began.overtaken
+		how = "had committed %d in a later term"
 	}
 	b := m.breaks(readIsFresh, s, Is(a.Index >= missed.N))
 	if b == nil {

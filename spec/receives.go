@@ -10,8 +10,8 @@ func (m *Machine) receives(s *server, a *Action) {
 	if a.Flags&Unsent != 0 {
 		m.server(msg.From).unbound() // some of the sender's lines are missing
 	}
-	if s.anyRequest && m.Group.Profile.RolesAnnounced && a.Before.Has&HasCommit != 0 && m.seesReceipts() {
-		s.anyRequest = false // it takes one message at a time, so the earlier ones have taken effect
+	if s.anyRequest && m.showsEffects(a) {
+		s.anyRequest = false
 		s.commit.Hi = s.commit.Lo
 		s.commit.upTo(s.mayCommit.N, s.mayCommit.By)
 	}
@@ -41,6 +41,12 @@ func (m *Machine) receives(s *server, a *Action) {
 	m.arrives(s, msg)
 }
 
+// showsEffects reports whether a receipt shows what all earlier messages have done to the commit index. It does if the
+// server takes one message at a time.
+func (m *Machine) showsEffects(a *Action) bool {
+	return m.Group.Profile.RolesAnnounced && a.Before.Has&HasCommit != 0 && m.seesReceipts()
+}
+
 // termless handles a message whose term is not shown.
 func (m *Machine) termless(s *server, t MessageType) {
 	switch t {
@@ -53,7 +59,9 @@ func (m *Machine) termless(s *server, t MessageType) {
 		s.mayLoad(Any, m.by)
 		m.mayHaveTaken(s)
 	}
-	s.anyAnswer, s.newer, s.heard = true, 0, Bound{Any, m.by}
+	s.anyAnswer = true
+	s.newer = 0
+	s.heard = Bound{Any, m.by}
 }
 
 // arrives widens the state of s by every effect that the message can have.
@@ -73,9 +81,11 @@ func (m *Machine) arrives(s *server, msg *Message) {
 
 // acknowledged records a follower's answer to leader s.
 func (m *Machine) acknowledged(s *server, msg *Message) {
-	letter, shown := m.Group.Profile.MatchAsLastSaid, msg.Has&MsgMatch != 0
-	// A refusal acknowledges nothing.
-	if msg.Has&MsgSuccess != 0 && !msg.Success || shown && msg.Match == 0 && !letter {
+	letter := m.Group.Profile.MatchAsLastSaid
+	shown := msg.Has&MsgMatch != 0
+	refuses := msg.Has&MsgSuccess != 0 && !msg.Success
+	acknowledgesNothing := shown && msg.Match == 0 && !letter
+	if refuses || acknowledgesNothing {
 		return
 	}
 	a := m.answersIn(s, msg.Term)
@@ -104,7 +114,7 @@ func (m *Machine) acknowledged(s *server, msg *Message) {
 
 // withinLeaderLog checks that nobody acknowledges more than its leader has.
 func (m *Machine) withinLeaderLog(s *server, msg *Message) {
-	if !s.term.is(msg.Term) || !s.leads() || msg.From == s.id || m.action.After.Role == Follower {
+	if !s.leadsTerm(msg.Term) || msg.From == s.id || m.action.After.Role == Follower {
 		return
 	}
 	if b := m.breaks(AckWithinLeaderLog, s, m.reaches(s, msg.Match)); b != nil {
@@ -117,11 +127,16 @@ func (m *Machine) withinLeaderLog(s *server, msg *Message) {
 // 0 if the peer was removed and added again.
 func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
 	// Only the leader of this term has a matchIndex to compare.
-	if !s.term.is(msg.Term) || !s.leads() || peer == s.id || s.answered != msg.Term || s.anyAnswer && m.reading != NothingMissing {
+	if !s.leadsTerm(msg.Term) || peer == s.id || s.answered != msg.Term {
 		return
 	}
+	if s.anyAnswer && m.reading != NothingMissing {
+		return // an answer without a line may have lowered it
+	}
 	k := s.matchOf(peer)
-	kept, before, truth := msg.LeaderMatch, k.Lo, Unknown
+	kept := msg.LeaderMatch
+	before := k.Lo
+	truth := Unknown
 	switch {
 	case kept == before.N:
 		truth = Holds
@@ -154,7 +169,8 @@ func (m *Machine) requested(s *server, msg *Message) {
 		s.fall.receives(allowed)
 	}
 	if msg.Term > s.mayCommitTerm {
-		s.mayCommitTerm, s.mayCommitOld = msg.Term, s.mayCommit.N
+		s.mayCommitTerm = msg.Term
+		s.mayCommitOld = s.mayCommit.N
 	}
 	s.mayCommit.raise(allowed, m.by)
 	switch msg.Type {
@@ -165,10 +181,12 @@ func (m *Machine) requested(s *server, msg *Message) {
 	}
 	// Drop the requests that are stale, or whose entries s already has. A vague snapshot goes too, because it would
 	// allow any log for the rest of the term.
-	of, n := s.requests.of, 0
+	of := s.requests.of
+	n := 0
 	for i := range of {
 		r := &of[i]
-		if r.Term < s.term.Lo.N || s.logs.n == 1 && (!r.vague || r.Type == InstallSnapshotRequest) && m.holds(&s.logs.of[0], r.log) == Holds {
+		canCompare := s.logs.n == 1 && (!r.vague || r.Type == InstallSnapshotRequest)
+		if r.Term < s.term.Lo.N || canCompare && m.holds(&s.logs.of[0], r.log) == Holds {
 			continue
 		}
 		of[n] = *r
@@ -177,7 +195,7 @@ func (m *Machine) requested(s *server, msg *Message) {
 	s.requests.of = s.requests.of[:n]
 	r := s.requests.add(msg, m.by)
 	r.log = m.branch(r.Term, r.end())
-	r.vague = r.Has&logPlace != logPlace || r.Type == AppendEntriesRequest && r.Has&MsgEntries == 0 || r.Type == InstallSnapshotRequest && r.LogIndex == 0
+	r.vague = r.hidesEntries()
 	if r.Term > s.term.Lo.N || s.roles != only(Leader) { // a leader takes no entries in its own term
 		m.mayHandle(&s.logs, r)
 	}

@@ -28,8 +28,10 @@ func (m *Machine) leadersEntry(s *server, e *Entry) {
 		s.signs = e.Index
 	}
 	l, one := s.logs.one()
-	if e.Term == 0 || !s.term.exact() || one && e.Index <= l.End || m.mayBootstrap(e.Term) {
-		return // not a new entry, or a bootstrap entry
+	termsKnown := e.Term != 0 && s.term.exact()
+	alreadyInLog := one && e.Index <= l.End
+	if !termsKnown || alreadyInLog || m.mayBootstrap(e.Term) {
+		return
 	}
 	if b := m.breaks(LeaderEntryTerm, s, Is(e.Term == s.term.Lo.N)); b != nil {
 		b.Message = sprintf("leader %s of term %d appended an entry of term %d; a leader's new entries have its own term", m.Name(s.id), s.term.Lo.N, e.Term)
@@ -55,10 +57,11 @@ func (m *Machine) writes(s *server, a *Action) {
 		m.entryAllowed(s, e, before)
 	}
 	last := &a.Entries[len(a.Entries)-1]
+	leaderStores := a.Flags&(Persisting|Durable) != 0 && s.leads()
 	switch {
 	case a.Flags&Tentative != 0:
 		return
-	case a.Flags&(Persisting|Durable) != 0 && s.leads() && last.Index != 0 && s.logs.reach(last.Index+1) == Holds:
+	case leaderStores && last.Index != 0 && s.logs.reach(last.Index+1) == Holds:
 		return // a leader writes to its disk in the background, and has appended more since
 	case last.Index == 0: // the line does not say where
 		for i := range s.logs.all() {
@@ -68,7 +71,9 @@ func (m *Machine) writes(s *server, a *Action) {
 	}
 	m.contiguous(s, &a.Entries[0])
 	l, one := s.logs.one()
-	was, led, follow := l.Base, l.Led, one && l.whole() && a.Entries[0].Index == l.End+1
+	was := l.Base
+	led := l.Led
+	follow := one && l.whole() && a.Entries[0].Index == l.End+1
 	// Unless the line shows the end of the log, the last entry written is the end.
 	if a.After.Has&HasLastIndex == 0 {
 		m.logEnds(s, last.Index, last.Term, nil)
@@ -87,7 +92,9 @@ func (m *Machine) entryAllowed(s *server, e *Entry, before uint64) {
 	if e.Term == 0 {
 		return
 	}
-	if l, one := s.logs.one(); before == 0 && one && e.Index > 0 && l.Base.Index == e.Index-1 {
+	l, one := s.logs.one()
+	followsLog := one && e.Index > 0 && l.Base.Index == e.Index-1
+	if before == 0 && followsLog {
 		before = m.lastTerm(l)
 	}
 	bootstraps := e.Term <= m.Group.Profile.BootstrapTerm

@@ -62,7 +62,8 @@ func termRule(msg *Message) *Rule {
 // speaksIn checks the term of a message when its sender s is not known to be in that term. It returns false if the rest
 // of the message should not be checked.
 func (m *Machine) speaksIn(s *server, msg *Message) bool {
-	rule, truth := termRule(msg), Holds
+	rule := termRule(msg)
+	truth := Holds
 	switch {
 	case s.term.Lo.By.Ref == 0: // no line has shown its term yet
 		truth = Unknown
@@ -123,7 +124,8 @@ func (s *server) is(r Role) Truth {
 // speaksAs infers the role of s from a message, if no line has shown its role in this term.
 func (s *server) speaksAs(r Role, by Mark) {
 	if s.role == UnknownRole && s.roles.has(r) {
-		s.role, s.rolesBy = r, by
+		s.role = r
+		s.rolesBy = by
 	}
 }
 
@@ -162,7 +164,7 @@ func (m *Machine) sendsAsLeader(s *server, msg *Message) {
 	if msg.Type == HeartbeatRequest && msg.To != s.id {
 		m.heartbeatWithinMatch(s, msg)
 	}
-	if (m.action.Before.Has|m.action.After.Has)&HasCommit != 0 {
+	if m.action.shows(HasCommit) {
 		m.restsOnCommit(s, msg.Commit, SendsOwnCommit)
 	} else { // the line shows no commit index, so infer it from leaderCommit
 		m.commitsAtLeast(s, msg.Commit, SendsOwnCommit)
@@ -184,7 +186,8 @@ func (m *Machine) reaches(s *server, index uint64) Truth {
 // heartbeatWithinMatch checks that a heartbeat commits no more than its receiver has acknowledged. A heartbeat has no
 // prevLogIndex to protect the receiver.
 func (m *Machine) heartbeatWithinMatch(s *server, msg *Message) {
-	if s.anyAnswer || msg.Commit < s.newer || m.exposed(s) || msg.Has&MsgLogIndex != 0 {
+	acknowledgedUnseen := s.anyAnswer || msg.Commit < s.newer
+	if acknowledgedUnseen || m.exposed(s) || msg.Has&MsgLogIndex != 0 {
 		return
 	}
 	k := s.matchOf(msg.To).Hi
@@ -228,7 +231,8 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 		if h == Unknown {
 			truth = Unknown
 			if t.Run != 0 {
-				l.Base, l.End = t, max(l.End, t.Index)
+				l.Base = t
+				l.End = max(l.End, t.Index)
 			}
 		}
 		l.reaches(t.Index)
@@ -255,20 +259,27 @@ func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 		// A leader of term 4 had no entry of term 5, so such a request was built after it stepped down. A snapshot is
 		// committed in any case, and may be opened only when it is sent.
 		built := max(msg.LogTerm, msg.LastTerm) <= msg.Term || msg.Type == InstallSnapshotRequest
-		return (past || s.is(Leader) != Holds) && built && m.mayHaveLed(s, msg.Term)
+		steppedDown := past || s.is(Leader) != Holds
+		return steppedDown && built && m.mayHaveLed(s, msg.Term)
 	case RequestVoteRequest:
 		if v, proven := s.disk.vote(msg.Term); past {
 			return !proven || v.candidate == s.id
 		}
 		// It may have campaigned in its current term, and the election is over.
-		return msg.Term == s.term.Lo.N && s.vote.may(s.id) && (!s.roles.has(Candidate) || m.leaderOf(msg.Term) != Nil)
+		if msg.Term != s.term.Lo.N || !s.vote.may(s.id) {
+			return false
+		}
+		return !s.roles.has(Candidate) || m.leaderOf(msg.Term) != Nil
 	}
 	return false
 }
 
 // mayHaveLed reports whether s has led a term, or may have led it without a line that shows it.
 func (m *Machine) mayHaveLed(s *server, term uint64) bool {
-	leader := m.leaderOf(term)
+	if leader := m.leaderOf(term); leader != Nil {
+		return leader == s.id
+	}
 	unseen := term <= s.ledUnseen || !m.believes(ShowsRole|ShowsTerm) && term <= s.term.Lo.N
-	return leader == s.id || leader == Nil && unseen && (term < s.term.Lo.N || s.role == Follower && s.vote.may(s.id))
+	over := term < s.term.Lo.N || s.role == Follower && s.vote.may(s.id)
+	return unseen && over
 }

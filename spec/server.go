@@ -1,7 +1,7 @@
 package spec
 
 // server holds the possible values of one server's variables. A line narrows them to what it shows. A message, or a
-// stretch where lines may be missing, widens them.
+// stretch where lines may be missing, widens them. [Machine.Validate] says how the fields relate.
 type server struct {
 	id   ID
 	gaps uint32 // [Machine.gaps] when it was last looked at
@@ -74,10 +74,18 @@ type server struct {
 
 // unbound makes every state possible for s. It is used before its first line and after missing lines.
 func (s *server) unbound() {
-	s.term, s.commit, s.applied = unbounded, unbounded, unbounded
-	s.roles, s.vote, s.logs = everyRole, Votes{Any: true}, anyLog(Mark{})
-	s.configs, s.configIndex = [2]ConfigID{}, 0
-	s.anyRequest, s.anyAnswer, s.restored, s.newer = true, true, false, 0
+	s.term = unbounded
+	s.commit = unbounded
+	s.applied = unbounded
+	s.roles = everyRole
+	s.vote = Votes{Any: true}
+	s.logs = anyLog(Mark{})
+	s.configs = [2]ConfigID{}
+	s.configIndex = 0
+	s.anyRequest = true
+	s.anyAnswer = true
+	s.restored = false
+	s.newer = 0
 	s.disk.logs = anyLog(Mark{})
 	s.disk.written = false // a write may be among the missing lines
 	s.snapshot = snapshot{covers: unbounded}
@@ -85,7 +93,11 @@ func (s *server) unbound() {
 }
 
 // becomes sets the role of s to one that a line shows.
-func (s *server) becomes(r Role, by Mark) { s.roles, s.role, s.rolesBy = only(r), r, by }
+func (s *server) becomes(r Role, by Mark) {
+	s.roles = only(r)
+	s.role = r
+	s.rolesBy = by
+}
 
 // knownTerm is the term that s is in; Any if it is not known.
 func (s *server) knownTerm() uint64 {
@@ -98,6 +110,9 @@ func (s *server) knownTerm() uint64 {
 // leads reports whether s is the leader, unless it has stepped down without a line.
 func (s *server) leads() bool { return s.roles&^only(Follower) == only(Leader) }
 
+// leadsTerm reports whether s is known to be in a term, and leads it.
+func (s *server) leadsTerm(term uint64) bool { return s.term.is(term) && s.leads() }
+
 // State implements [Protocol]. It omits changes that no line has shown.
 func (m *Machine) State(id ID) (c State) {
 	if int(id) >= len(m.servers) {
@@ -105,16 +120,23 @@ func (m *Machine) State(id ID) (c State) {
 	}
 	s := m.server(id)
 	if s.roles.has(s.role) {
-		c.Role, c.Has = s.role, HasRole
+		c.Role = s.role
+		c.Has = HasRole
 	}
-	c.CurrentTerm, c.CommitIndex, c.AppliedIndex = s.term.Lo.N, s.commit.Lo.N, s.applied.Lo.N
+	c.CurrentTerm = s.term.Lo.N
+	c.CommitIndex = s.commit.Lo.N
+	c.AppliedIndex = s.applied.Lo.N
 	vote, known := s.vote.one()
-	c.VotedFor, c.Config, c.Committable, c.SnapshotIndex = vote, s.configs[1], s.committable, s.snapshot.covers.Lo.N
+	c.VotedFor = vote
+	c.Config = s.configs[1]
+	c.Committable = s.committable
+	c.SnapshotIndex = s.snapshot.covers.Lo.N
 	c.Has |= HasTerm.when(s.term.shown()) | HasCommit.when(s.commit.shown()) | HasApplied.when(s.applied.shown())
 	c.Has |= HasConfig.when(c.Config != 0) | HasSnapshot.when(s.snapshot.covers.exact())
 	c.Has |= HasVote.when(known || !s.vote.Any && s.vote.Of.Has(Nil)) // if it may have voted but no line has shown that, report no vote
 	if l := &s.logs.of[0]; s.logs.n > 0 && l.End != Any {
-		c.LastIndex, c.LastTerm = l.End, m.lastTerm(l)
+		c.LastIndex = l.End
+		c.LastTerm = m.lastTerm(l)
 		c.Has |= HasLastIndex | HasLastTerm.when(l.whole())
 	}
 	return c

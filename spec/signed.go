@@ -5,13 +5,14 @@ package spec
 
 // showsCommittable reports whether the current line shows the last entry that may end a commit.
 func (m *Machine) showsCommittable() bool {
-	return (m.action.Before.Has|m.action.After.Has)&HasCommittable != 0
+	return m.action.shows(HasCommittable)
 }
 
 // commitsSigned checks that a leader commits up to a signature. If the line does not show the last one, only an index
 // between two known signatures can be rejected.
 func (m *Machine) commitsSigned(s *server, n uint64) {
-	if !s.leads() || !m.showsCommittable() && (n <= s.committable || n >= s.signs) {
+	betweenSignatures := n > s.committable && n < s.signs
+	if !s.leads() || !m.showsCommittable() && !betweenSignatures {
 		return
 	}
 	if b := m.breaks(SignedCommit, s, Is(n <= s.committable)); b != nil {

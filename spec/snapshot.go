@@ -59,12 +59,15 @@ func (m *Machine) claimSnapshot(s *server, c *State) {
 // snapshot's last entry.
 func (m *Machine) installSnapshot(s *server, a *Action) {
 	r := &s.snapshot.offered
-	index, term := a.Index, a.Term
+	index := a.Index
+	term := a.Term
 	if index == 0 { // not shown, so take the snapshot that was offered last
-		index, term = r.end(), r.LogTerm
+		index = r.end()
+		term = r.LogTerm
 	}
 	if index == 0 {
-		s.logs, s.applied = anyLog(m.by), unbounded
+		s.logs = anyLog(m.by)
+		s.applied = unbounded
 		return
 	}
 	m.keepsApplied(s, max(index, a.After.AppliedIndex), InstallKeepsApplied, "installs a snapshot up to")
@@ -81,7 +84,8 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 	s.commit.upTo(index, m.by)
 	s.mayLoad(index, m.by)
 	s.snapshot.covers.set(max(index, s.snapshot.covers.Lo.N), m.by)
-	s.snapshot.offered, s.configs[1] = request{}, 0 // the snapshot brings its own configuration
+	s.snapshot.offered = request{}
+	s.configs[1] = 0 // the snapshot brings its own configuration
 }
 
 // mayLoad allows the state machine of s to load a snapshot up to an index, now or later.
@@ -96,8 +100,13 @@ func (s *server) mayLoad(index uint64, by Mark) {
 // restore sets the logs of s to those that it may have with a snapshot that ends with t.
 func (m *Machine) restore(s *server, t Tip) {
 	sn := &s.snapshot
-	sn.tip, sn.over, sn.overBy, sn.by, sn.judged = t, m.replaced(&s.logs, t), s.logs.by, m.by, false
-	kept, keeps := Logs{by: m.by, any: s.logs.any}, Unknown
+	sn.tip = t
+	sn.over = m.replaced(&s.logs, t)
+	sn.overBy = s.logs.by
+	sn.by = m.by
+	sn.judged = false
+	kept := Logs{by: m.by, any: s.logs.any}
+	keeps := Unknown
 	if !kept.any {
 		keeps = Is(s.commit.Lo.N <= t.Index) // the snapshot covers all committed entries
 	}
@@ -131,7 +140,8 @@ func (m *Machine) stillLoading(s *server, index, term uint64) bool {
 	sn := &s.snapshot
 	had, _ := m.Lineage.Term(sn.over)
 	oldLog := index == sn.over.Index && (term == 0 || term == had)
-	sn.loading = sn.loading && oldLog && s.commit.Lo.N < sn.tip.Index && s.startedAt < sn.by.Ref
+	loaded := s.commit.Lo.N >= sn.tip.Index || s.startedAt >= sn.by.Ref
+	sn.loading = sn.loading && oldLog && !loaded
 	return sn.loading
 }
 
@@ -152,7 +162,8 @@ func (m *Machine) replaced(ls *Logs, t Tip) (over Tip) {
 // installsFresh checks that a snapshot does not come from an older term.
 func (m *Machine) installsFresh(s *server, r *request, index uint64) {
 	// The snapshot may have come with another request than r.
-	if r.Has&MsgTerm == 0 || r.LogIndex != 0 && r.end() != index || m.Group.Shows&ShowsReceives == 0 {
+	otherRequest := r.LogIndex != 0 && r.end() != index || m.Group.Shows&ShowsReceives == 0
+	if r.Has&MsgTerm == 0 || otherRequest {
 		return
 	}
 	if b := m.breaks(StaleSnapshotRefused, s, s.term.keeps(r.Term)); b != nil {
@@ -167,10 +178,12 @@ func (m *Machine) installsWhole(s *server, a *Action, index uint64) {
 	if !a.HasHash {
 		return
 	}
-	r, truth := &s.snapshot.offered, Unknown
+	r := &s.snapshot.offered
+	truth := Unknown
 	sent := m.server(r.From).snapshot.image
 	// The hashes are comparable only if the sender's latest snapshot is the one that it sent.
-	if r.Type != NoMessage && r.end() == index && sent.index == index && !sent.vague {
+	offered := r.Type != NoMessage && r.end() == index
+	if offered && sent.index == index && !sent.vague {
 		truth = Is(sent.hash == a.Hash)
 	}
 	if b := m.breaks(SnapshotWhole, s, truth); b != nil {

@@ -23,7 +23,8 @@ func (m *Machine) claimTerm(s *server, term uint64, rule *Rule) {
 	}
 	lo := s.term.Lo
 	if term < s.disk.term.N && lo.By.Ref == 0 && !m.mayBeRemoved(s, s.lastLine) { // some of its lines are missing, but the proof still holds
-		lo, s.restored = s.disk.term, true
+		lo = s.disk.term
+		s.restored = true
 	}
 	if s.restored && term >= lo.N {
 		m.decide(RestartKeepsTerm, Holds)
@@ -60,7 +61,8 @@ func (m *Machine) termTooLow(s *server, term uint64, lo Bound) {
 		m.quiet = true
 	default:
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: lo.N})
-		b, deed := m.broken(RestartKeepsTerm, s), "restarted"
+		b := m.broken(RestartKeepsTerm, s)
+		deed := "restarted"
 		if s.term.Lo.By.Ref == 0 {
 			deed = "is"
 		}
@@ -76,7 +78,8 @@ func (m *Machine) termTooLow(s *server, term uint64, lo Bound) {
 // wrongTerm reports a message whose term differs from its sender's.
 func (m *Machine) wrongTerm(s *server, term uint64, rule *Rule) {
 	if b := m.breaks(rule, s, Fails); b != nil {
-		msg, own := &m.action.Message, s.term.Lo.N
+		msg := &m.action.Message
+		own := s.term.Lo.N
 		b.Message = sprintf("server %s sent %s to %s in term %d; its own term is %d", m.Name(s.id), msg.Type, m.Name(msg.To), term, own)
 		if rule == VoteInCurrentTerm {
 			b.Message = sprintf("server %s granted %s its vote of term %d; its own term is %d", m.Name(s.id), m.Name(msg.To), term, own)
@@ -100,14 +103,18 @@ func (m *Machine) enter(s *server, term uint64) {
 	if !known {
 		s.ledUnseen = term
 	}
-	m.MaxTerm, m.begun = max(m.MaxTerm, term), max(m.begun, term)
+	m.MaxTerm = max(m.MaxTerm, term)
+	m.begun = max(m.begun, term)
 	s.term.set(term, m.by)
 	m.rolesIn(s, known || s.restored)
 	s.turnTo(term)
 	s.granted.Add(s.id)
-	s.signs, s.newer = 0, 0
+	s.signs = 0
+	s.newer = 0
 	m.mayDropUnsigned(s)
-	s.anyAnswer = !known && !s.restored || !m.seesReceipts() || s.heard.N == Any // answers without a term
+	enteredUnseen := !known && !s.restored
+	termlessAnswers := s.heard.N == Any
+	s.anyAnswer = enteredUnseen || termlessAnswers || !m.seesReceipts()
 	m.votesIn(s, known)
 }
 
@@ -119,10 +126,12 @@ func (m *Machine) rolesIn(s *server, known bool) {
 	}
 	// It may have entered the term by campaigning. It can already lead only if its votes may have arrived unseen.
 	if !m.announced() {
-		s.roles, s.role = everyRole&^only(Leader), UnknownRole
+		s.roles = everyRole &^ only(Leader)
+		s.role = UnknownRole
 	}
 	if !known || s.anyAnswer && !m.believes(ShowsReceives|ShowsRole|ShowsTerm) {
-		s.roles, s.role = everyRole, UnknownRole
+		s.roles = everyRole
+		s.role = UnknownRole
 	}
 }
 
@@ -135,13 +144,18 @@ func (m *Machine) votesIn(s *server, known bool) {
 		s.vote.Of.Add(s.id) // it may have campaigned
 	}
 	for i := range s.asked.of {
+		r := &s.asked.of[i]
+		if r.Type != RequestVoteRequest || r.Term != term {
+			continue
+		}
 		// If terms are not always shown, it may have entered this one long ago, with a shorter log.
-		if r := &s.asked.of[i]; r.Type == RequestVoteRequest && r.Term == term && (m.Group.Shows&ShowsTerm == 0 || m.mayGrant(s, r)) {
+		if m.Group.Shows&ShowsTerm == 0 || m.mayGrant(s, r) {
 			s.vote.Of.Add(r.From)
 		}
 	}
 	if s.restored { // it restarted in this term and may have voted before
-		s.restored, s.vote.Any = false, true
+		s.restored = false
+		s.vote.Any = true
 	}
 	s.recallVote()
 }

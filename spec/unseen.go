@@ -11,18 +11,24 @@ func (m *Machine) exposed(s *server) bool {
 // inOwnTerm reports whether s was the leader, and is still in that term after the current line. Nobody else sends
 // entries in that term.
 func (m *Machine) inOwnTerm(s *server) bool {
-	a, term := m.action, s.term.Lo.N
-	if s.role != Leader || m.leaderOf(term) != s.id || a.Kind == Restart || a.Kind == BecomeFollower ||
-		max(a.Before.CurrentTerm, a.After.CurrentTerm, a.Message.Term) > term {
+	a := m.action
+	term := s.term.Lo.N
+	if s.role != Leader || m.leaderOf(term) != s.id {
 		return false
 	}
+	stepsDown := a.Kind == Restart || a.Kind == BecomeFollower
+	if stepsDown || max(a.Before.CurrentTerm, a.After.CurrentTerm, a.Message.Term) > term {
+		return false
+	}
+	termShown := a.After.Has&HasTerm != 0 || a.After.Has == 0 && a.Before.Has&HasTerm != 0
 	// A line without a term is good enough if a new term would have a line, and nobody has begun one.
-	return a.After.Has&HasTerm != 0 || a.After.Has == 0 && a.Before.Has&HasTerm != 0 || m.believes(ShowsTerm) && m.begun == term
+	return termShown || m.believes(ShowsTerm) && m.begun == term
 }
 
 // mayHaveTaken makes the log and the commit index of s unknown, if an unseen request may have reached it.
 func (m *Machine) mayHaveTaken(s *server) {
-	if (s.anyRequest || m.electionsOnly()) && s.roles != only(Leader) && !m.inOwnTerm(s) {
+	requestsUnseen := s.anyRequest || m.electionsOnly()
+	if requestsUnseen && s.roles != only(Leader) && !m.inOwnTerm(s) {
 		s.logs = anyLog(m.by)
 		s.commit.upTo(Any, m.by)
 	}
@@ -31,8 +37,12 @@ func (m *Machine) mayHaveTaken(s *server) {
 // outdates notes that the log of a leader ends at an index now. So its next entry is newer than every message so far.
 func (m *Machine) outdates(leader *server, index uint64) {
 	for _, s := range m.servers {
+		if s == nil || !s.anyRequest && !s.anyAnswer {
+			continue
+		}
 		// A follower must have heard from this leader. Otherwise its lines may be later than their place suggests.
-		if s != nil && (s.anyRequest || s.anyAnswer) && s.newer == 0 && s.term.Lo.N == leader.knownTerm() && (s == leader || s.mayCommitTerm == s.term.Lo.N) {
+		heardLeader := s == leader || s.mayCommitTerm == s.term.Lo.N
+		if s.newer == 0 && s.term.Lo.N == leader.knownTerm() && heardLeader {
 			s.newer = index + 1
 			s.matchOf(s.id).upTo(Any, m.by)
 		}
@@ -42,8 +52,10 @@ func (m *Machine) outdates(leader *server, index uint64) {
 // catchesUp forgets the unseen messages once s has committed a newer entry. If entry 8 was created after them, they
 // bring, acknowledge and commit at most entry 7.
 func (m *Machine) catchesUp(s *server) {
-	if s.newer != 0 && s.commit.Lo.N >= s.newer && s.term.exact() && m.seesReceipts() {
-		s.anyRequest, s.anyAnswer = false, false
+	committedNewer := s.newer != 0 && s.commit.Lo.N >= s.newer
+	if committedNewer && s.term.exact() && m.seesReceipts() {
+		s.anyRequest = false
+		s.anyAnswer = false
 	}
 }
 

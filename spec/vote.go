@@ -10,7 +10,8 @@ const logPlace = MsgLogIndex | MsgLogTerm
 // polled widens the state of s by a message of an election.
 func (m *Machine) polled(s *server, msg *Message) {
 	// Even a granted pre-vote may carry the voter's own term, if somebody has begun that term.
-	if msg.moves() || msg.Type == PreVoteResponse && (msg.Term <= m.begun || !m.allShown()) {
+	mayBeOwnTerm := msg.Type == PreVoteResponse && (msg.Term <= m.begun || !m.allShown())
+	if msg.moves() || mayBeOwnTerm {
 		s.heard.raise(msg.Term, m.by)
 	}
 	if msg.relays() {
@@ -25,7 +26,8 @@ func (m *Machine) polled(s *server, msg *Message) {
 		}
 		r := s.asked.add(msg, m.by)
 		// A request for a later term waits in the inbox until s enters that term; see [Machine.votesIn].
-		if msg.Type == RequestVoteRequest && msg.Term == s.term.Lo.N && s.vote.may(Nil) && m.mayGrant(s, r) {
+		asksNow := msg.Type == RequestVoteRequest && msg.Term == s.term.Lo.N
+		if asksNow && s.vote.may(Nil) && m.mayGrant(s, r) {
 			s.vote.Of.Add(msg.From)
 		}
 	case RequestVoteResponse:
@@ -41,7 +43,8 @@ func (m *Machine) polled(s *server, msg *Message) {
 func (m *Machine) claimVote(s *server, c *State) {
 	candidate := c.VotedFor
 	if s.vote.is(candidate) {
-		if m.decide(VoteKept, Holds); s.vote.By.Ref < s.startedAt { // unchanged by the restart
+		m.decide(VoteKept, Holds)
+		if s.vote.By.Ref < s.startedAt { // unchanged by the restart
 			s.vote.By = m.by
 			if _, proven := s.disk.vote(s.term.Lo.N); proven {
 				m.decide(RestartKeepsVote, Holds)
@@ -51,13 +54,19 @@ func (m *Machine) claimVote(s *server, c *State) {
 	}
 	// Try the harmless explanations first: a restart that lost an unwritten vote, or a later term that no line has shown.
 	truth := Is(m.mayHaveVoted(s, candidate) || m.restartedInTerm(s) && m.mayHaveVoted(s, candidate))
-	if truth == Fails && m.laterTerm(s, c) || truth == Holds && s.vote.Any {
-		truth = Unknown
+	switch truth {
+	case Fails:
+		truth = truth.unless(m.laterTerm(s, c))
+	case Holds:
+		if s.vote.Any {
+			truth = Unknown
+		}
 	}
 	if truth == Fails && s.vote.may(Nil) { // it has cast a vote that was not allowed
 		m.votes(s, candidate, s.term.Lo.N, s.asked.last(RequestVoteRequest, candidate, s.term.Lo.N))
 	}
-	rule, term := VoteKept, s.term.Lo.N
+	rule := VoteKept
+	term := s.term.Lo.N
 	given, proven := s.disk.vote(term)
 	if proven && s.vote.By.Ref < s.startedAt && m.Group.Shows&ShowsRestart != 0 { // otherwise a restart is only a guess
 		rule = RestartKeepsVote
@@ -89,7 +98,12 @@ func (m *Machine) mayHaveVoted(s *server, candidate ID) bool {
 		return true // its request to itself need not have a line
 	}
 	r := s.asked.last(RequestVoteRequest, candidate, s.term.Lo.N)
-	return s.anyRequest || s.asked.incomplete(s.term.Lo.N) || r != nil && m.mayGrant(s, r)
+	return s.askedUnseen(s.term.Lo.N) || r != nil && m.mayGrant(s, r)
+}
+
+// askedUnseen reports whether s may have a vote request of a term that is not in its inbox.
+func (s *server) askedUnseen(term uint64) bool {
+	return s.anyRequest || s.asked.incomplete(term)
 }
 
 // grants checks an answer that grants a vote (HandleRequestVoteRequest).
@@ -125,13 +139,15 @@ func (m *Machine) grants(s *server, msg *Message) {
 
 // preVotes checks an answer that grants a pre-vote. It answers a request that s may grant, if there is one.
 func (m *Machine) preVotes(s *server, msg *Message) {
-	if !msg.Success || msg.Has&MsgSuccess == 0 || s.anyRequest || s.asked.incomplete(msg.Term) {
+	if !msg.Success || msg.Has&MsgSuccess == 0 || s.askedUnseen(msg.Term) {
 		return
 	}
 	var r *request
 	for i := range s.asked.of {
 		// The answer carries the term of the request, or the voter's own, which is lower.
-		if o := &s.asked.of[i]; o.Type == PreVoteRequest && o.From == msg.To && o.Term >= msg.Term && (r == nil || !m.mayGrant(s, r)) {
+		o := &s.asked.of[i]
+		answered := o.Type == PreVoteRequest && o.From == msg.To && o.Term >= msg.Term
+		if answered && (r == nil || !m.mayGrant(s, r)) {
 			r = o
 		}
 	}
@@ -146,7 +162,7 @@ func (m *Machine) votes(s *server, candidate ID, term uint64, r *request) {
 		m.votesUpToDate(s, r, UpToDate, "its vote")
 		return
 	}
-	truth := Fails.unless(s.anyRequest || s.asked.incomplete(term) || !m.seesReceipts())
+	truth := Fails.unless(s.askedUnseen(term) || !m.seesReceipts())
 	if b := m.breaks(GrantAnswersRequest, s, truth); b != nil {
 		b.Message = sprintf("server %s granted its vote to %s in term %d; it has received no vote request from that candidate in that term", m.Name(s.id), m.Name(candidate), term)
 		m.finish(b, "grants", FieldAction, FieldVote, FieldPeer, FieldMessageTerm)
@@ -180,13 +196,17 @@ func (m *Machine) upToDate(s *server, r *request) Truth {
 // logsUpToDate compares the candidate's log with each that s may have.
 func (m *Machine) logsUpToDate(s *server, r *request) Truth {
 	return s.logs.is(func(l *Log) Truth {
-		own, end, whole := l.Base, l.End, l.Base.Index == l.End // it ends there at least
+		own := l.Base
+		end := l.End // it ends there at least
+		whole := l.Base.Index == l.End
 		switch {
 		case m.Group.Profile.SignedCommits: // the last entries that may end a commit are compared
 			own, _ = m.Lineage.At(l.Base, s.committable)
-			end, whole = own.Index, true
+			end = own.Index
+			whole = true
 		case l.Least != 0: // compare with the shortest log that it may have
-			end, whole = l.Least-1, false
+			end = l.Least - 1
+			whole = false
 		case end == Any:
 			end = own.Index
 		}

@@ -9,7 +9,8 @@ func (m *Machine) wrongLog(s *server, index, term uint64, rule *Rule) (took Tip)
 	if m.quiet {
 		return shorter
 	}
-	last, l := position(index, term), &s.logs.of[0] // the log last shown; the others may have followed from it
+	last := position(index, term)
+	l := &s.logs.of[0] // the log last shown; the others may have followed from it
 	var r *request
 	if rule == nil {
 		if s.leads() && l.whole() && index <= l.End {
@@ -45,7 +46,8 @@ func (m *Machine) endsInTermZero(s *server, index uint64, rule *Rule) {
 	if index == 0 || m.quiet || s.logs.is(func(l *Log) Truth { return Is(l.whole()) }) != Holds {
 		return
 	}
-	b, own := m.broken(rule, s), m.logsText(&s.logs)
+	b := m.broken(rule, s)
+	own := m.logsText(&s.logs)
 	b.Message = sprintf("server %s gives its last entry, %d, the term 0; its log ends at %s", m.Name(s.id), index, own)
 	b.Allowed = "a log that ends at " + own
 	b.Help = "after a snapshot, the last term of an empty log is the snapshot's; if the recorder does not know the term, leave the key out"
@@ -100,7 +102,9 @@ func (m *Machine) conflicts(l *Log, t Tip) bool {
 
 // logMessage writes what is wrong with a log that ends with last.
 func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
-	name, had, may := m.Name(s.id), m.logText(&s.logs.of[0]), m.logsText(&s.logs)
+	name := m.Name(s.id)
+	had := m.logText(&s.logs.of[0])
+	may := m.logsText(&s.logs)
 	b.Allowed = "a log that ends at " + may
 	switch b.Rule {
 	case CandidateOffersOwnLog:
@@ -141,7 +145,8 @@ func (m *Machine) wrongEntry(s *server, index, term uint64, rule *Rule) {
 	if b == nil {
 		return
 	}
-	msg, own := &m.action.Message, m.hasAt(s, index)
+	msg := &m.action.Message
+	own := m.hasAt(s, index)
 	fields := []Field{FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm, FieldEntryIndex, FieldEntryTerm}
 	switch rule {
 	case SendsWithinLog:

@@ -9,7 +9,8 @@ import (
 // Call takes a line that shows a whole call.
 func (w *Witness) Call(a *spec.Action, c *spec.Call) {
 	w.begin(a, c.Line)
-	request, reply := &c.Request, &c.Reply
+	request := &c.Request
+	reply := &c.Reply
 	if request.Type == spec.NoMessage {
 		w.reply(reply, true, true)
 		return
@@ -75,13 +76,15 @@ func (w *Witness) answersLeader(request, reply *spec.Message) {
 	if t.leader != request.From || refused {
 		return
 	}
-	end, endKnown := int64(request.LogIndex+request.Entries), request.Has&spec.MsgLogIndex != 0
+	end := int64(request.LogIndex + request.Entries)
+	endKnown := request.Has&spec.MsgLogIndex != 0
 	if request.Type == spec.InstallSnapshotRequest {
 		w.mayAcknowledge(t, request.To, end, none)
 		return
 	}
 	// The leader may count what it sent, or what the reply says. The follower vouches for the lower of the two.
-	most, least := end, end
+	most := end
+	least := end
 	if !endKnown || request.Has&spec.MsgEntries == 0 {
 		most = everything
 	}
@@ -144,7 +147,8 @@ func (w *Witness) reply(m *spec.Message, counts, binds bool) {
 		}
 	case spec.AppendEntriesResponse, spec.InstallSnapshotResponse:
 		t := w.term(m.Term)
-		match, matchShown := int64(m.Match), m.Has&spec.MsgMatch != 0
+		match := int64(m.Match)
+		matchShown := m.Has&spec.MsgMatch != 0
 		if !matchShown {
 			match = everything
 		}
@@ -155,7 +159,9 @@ func (w *Witness) reply(m *spec.Message, counts, binds bool) {
 			w.mayAcknowledge(t, m.From, match, none)
 		}
 		// Its leader is known only if a request shows it. A refusal of an older leader has this term, too.
-		if binds && m.Success && matchShown && t.leader == m.To && m.From != m.To {
+		toLeader := t.leader == m.To && m.From != m.To
+		acknowledges := m.Success && matchShown
+		if binds && acknowledges && toLeader {
 			w.acknowledges(t, m.From, match)
 		}
 	}
@@ -165,7 +171,8 @@ func (w *Witness) reply(m *spec.Message, counts, binds bool) {
 // order of its steps, so what a claim needs is there already, and the claim is judged at once.
 func (w *Witness) Line(a *spec.Action) {
 	w.begin(a, nil)
-	m, g := &a.Message, w.group
+	m := &a.Message
+	g := w.group
 	receipts := g.Shows&spec.ShowsReceives != 0
 	switch {
 	case a.Kind == spec.Restart:
@@ -182,8 +189,9 @@ func (w *Witness) Line(a *spec.Action) {
 	}
 	// A server's own receipts are in order. All else is in order only if there is one log.
 	w.settle(func(c *claim) bool {
-		countsReceipts := receipts && (c.kind == elected || c.kind == committed && c.commit.ownTerm)
-		return c.kind != replicated && (!g.Apart || countsReceipts)
+		restsOnReplies := c.kind == elected || c.kind == committed && c.commit.ownTerm
+		inOrder := !g.Apart || receipts && restsOnReplies
+		return c.kind != replicated && inOrder
 	})
 }
 

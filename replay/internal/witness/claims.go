@@ -34,7 +34,8 @@ func (w *Witness) claim(c claim) {
 	if len(w.claims) == maxClaims {
 		w.Settle(w.lines - w.claims[maxClaims/2].line)
 	}
-	c.at, c.line = w.at, w.lines
+	c.at = w.at
+	c.line = w.lines
 	c.at.text = slices.Clone(c.at.text)
 	w.claims = append(w.claims, c)
 }

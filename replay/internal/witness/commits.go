@@ -28,7 +28,8 @@ const maxUnproven = 16
 // request, or none.
 func (w *Witness) mayAcknowledge(t *term, follower spec.ID, index, knewCommitted int64) {
 	if p := t.part(follower); index > p.credit {
-		p.credit, p.creditAt = index, w.at.ref
+		p.credit = index
+		p.creditAt = w.at.ref
 	}
 	// The line may be late. But a request that announces a commit was built after it, so its reply is not the reason.
 	for _, k := range t.unproven {
@@ -47,7 +48,8 @@ func (w *Witness) mayAcknowledge(t *term, follower spec.ID, index, knewCommitted
 // acknowledges notes that a follower has stored its leader's log up to an index.
 func (w *Witness) acknowledges(t *term, follower spec.ID, index int64) {
 	if p := t.part(follower); index > p.holds {
-		p.holds, p.holdsAt = index, w.at.ref
+		p.holds = index
+		p.holdsAt = w.at.ref
 	}
 }
 
@@ -63,7 +65,8 @@ func (w *Witness) announces(t *term, m *spec.Message) {
 	if index <= max(t.committed, w.counting.empty()) {
 		return
 	}
-	t.committed, t.committedAt = index, w.at.ref
+	t.committed = index
+	t.committedAt = w.at.ref
 	w.MaxCommit = max(w.MaxCommit, uint64(index))
 	// No earlier request has announced this index, so every acknowledgement so far may be the reason.
 	inherited := w.inherited(t)
@@ -125,7 +128,9 @@ func (w *Witness) committedBefore(t *term, k *commit, voters *spec.Config) bool 
 
 // committedByMajority checks a commit that lacked a majority when it was announced.
 func (w *Witness) committedByMajority(c *claim) {
-	t, k, voters := c.term, c.commit, w.fixedVoters()
+	t := c.term
+	k := c.commit
+	voters := w.fixedVoters()
 	t.unproven = slices.DeleteFunc(t.unproven, func(other *commit) bool { return other == k })
 	switch {
 	case voters != nil && voters.Quorum(k.holders):
@@ -155,7 +160,9 @@ func (w *Witness) committedByMajority(c *claim) {
 		w.because(f, e.at, e.by, spec.Nil, "shows %s", e)
 	}
 	for _, p := range t.parts {
-		if k.copies.Has(p.id) && p.id != t.leader && p.creditAt < c.at.ref || !k.copies.Has(p.id) && p.credit < k.index {
+		hadIt := k.copies.Has(p.id) && p.id != t.leader && p.creditAt < c.at.ref
+		neverHadIt := !k.copies.Has(p.id) && p.credit < k.index
+		if hadIt || neverHadIt {
 			w.because(f, p.creditAt, p.id, t.leader, "acknowledges up to %d", p.credit)
 		}
 	}

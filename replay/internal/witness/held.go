@@ -39,7 +39,8 @@ func (w *Witness) atLeast(c *claim, last entry) (h held, truth spec.Truth) {
 		} else if h, lasts := w.lasting(most, c, last); lasts {
 			return h, spec.Fails
 		}
-		if searched++; searched == pastTerms {
+		searched++
+		if searched == pastTerms {
 			break
 		}
 	}
@@ -62,7 +63,8 @@ func (w *Witness) heldIn(t *term, id spec.ID) held {
 // may send entries before it has stored them (thesis §10.2.1).
 func (w *Witness) heldByLeader(t *term) held {
 	voters := w.fixedVoters()
-	if voters == nil || t.committed == none || !w.hearsAll(spec.AppendEntriesResponse) || w.predates(t.number) {
+	allAcknowledgements := w.hearsAll(spec.AppendEntriesResponse) && !w.predates(t.number)
+	if voters == nil || t.committed == none || !allAcknowledgements {
 		return held{}
 	}
 	e := w.leadersEntry(t, t.committed)

@@ -13,7 +13,8 @@ import (
 func (w *Witness) leads(t *term, id spec.ID) bool {
 	w.elected = max(w.elected, t.number)
 	if t.leader == spec.Nil {
-		t.leader, t.ledAt = id, w.at.ref
+		t.leader = id
+		t.ledAt = w.at.ref
 		t.part(id)
 		w.Elections++
 		w.claim(claim{kind: elected, term: t, server: id})
@@ -65,7 +66,8 @@ func (w *Witness) showsEntry(t *term, index int64, term uint64) bool {
 	if term == 0 || index <= w.counting.empty() {
 		return true
 	}
-	e, leader := entry{index, term, w.at.ref, t.leader}, w.name(t.leader)
+	e := entry{index, term, w.at.ref, t.leader}
+	leader := w.name(t.leader)
 	fields := []spec.Field{spec.FieldMessageTerm, spec.FieldMessageIndex, spec.FieldMessageLogTerm, spec.FieldEntryTerm}
 	if w.fails(spec.EntryTermAtMostCurrent, spec.Is(term <= t.number)) {
 		f := w.report(spec.EntryTermAtMostCurrent, t.leader, t.number, &w.at, fields...)

@@ -121,10 +121,10 @@ func (w *Witness) around(l log, index int64) (low, high entry) {
 			}
 		}
 		// A log with an entry of term 3 is, up to there, the log of the leader of term 3. That one may be better known.
-		t := w.find(high.term)
-		if high.term == 0 || high.term >= limit || t == nil || t.leader == spec.Nil {
+		if high.term == 0 || high.term >= limit || !w.hasLeader(high.term) {
 			return low, high
 		}
+		t := w.find(high.term)
 		limit = high.term
 		l = w.logOf(t, t.leader)
 	}

@@ -42,7 +42,8 @@ func (w *Witness) votes(t *term, voter, candidate spec.ID, o offer) {
 	switch {
 	case p.vote == candidate:
 	case p.vote == spec.Nil:
-		p.vote, p.voteAt = candidate, w.at.ref
+		p.vote = candidate
+		p.voteAt = w.at.ref
 		w.claim(claim{kind: voted, term: t, server: voter, candidate: candidate, offer: o})
 	default:
 		f := w.secondVote(t, voter, candidate, &w.at, "it had already voted for "+w.name(p.vote))
@@ -61,14 +62,16 @@ func (w *Witness) secondVote(t *term, voter, candidate spec.ID, at *place, first
 
 // keepsOwnVote checks that a voter has not given the same vote to itself.
 func (w *Witness) keepsOwnVote(c *claim) {
-	t, own := c.term, c.term.partOf(c.server)
+	t := c.term
+	own := c.term.partOf(c.server)
 	profile := &w.group.Profile
 	votesForItself := profile.SelfVoteOnTimeout && c.candidate != c.server
+	campaigned := own.granted.Len() > 0 && own.answeredAt != 0
 	switch {
 	case votesForItself && t.leader == c.server:
 		f := w.secondVote(t, c.server, c.candidate, &c.at, "it leads that term itself, with its own vote")
 		w.because(f, t.ledAt, c.server, spec.Nil, "leads term %d", t.number)
-	case votesForItself && own.granted.Len() > 0 && own.answeredAt != 0 && !profile.AsksBeforeVoting:
+	case votesForItself && campaigned && !profile.AsksBeforeVoting:
 		f := w.secondVote(t, c.server, c.candidate, &c.at, "it is a candidate of that term itself")
 		w.because(f, own.askedAt, c.server, spec.Nil, "asks for votes in term %d", t.number)
 		f.Unless = "it asked for votes before its own vote was stored, and then crashed"
@@ -79,7 +82,8 @@ func (w *Witness) keepsOwnVote(c *claim) {
 
 // hasMajority checks the votes of a leader.
 func (w *Witness) hasMajority(c *claim) {
-	t, voters := c.term, w.fixedVoters()
+	t := c.term
+	voters := w.fixedVoters()
 	granted := with(t.part(c.server).granted, c.server)
 	truth := spec.Unknown
 	switch {

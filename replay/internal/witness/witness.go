@@ -118,7 +118,8 @@ func (w *Witness) outsider() spec.ID {
 // fixedVoters returns the configuration that decides everything in the trace, or nil if there is none.
 func (w *Witness) fixedVoters() *spec.Config {
 	c := w.group.ConfigOf(w.voters)
-	if c == nil || len(c.Quorums) != 1 || w.changes || w.outsider() != spec.Nil {
+	declared := c != nil && len(c.Quorums) == 1
+	if !declared || w.changes || w.outsider() != spec.Nil {
 		return nil
 	}
 	return c
