@@ -192,6 +192,32 @@ func TestUpgrade(t *testing.T) {
 	require.False(t, open(t, f, newer).Begun)
 }
 
+// TestBesideALaterBuild: a build that cannot hold one state of another goes on from its own states, and loses no key.
+func TestBesideALaterBuild(t *testing.T) {
+	f := folder(t)
+	older := Form{Layout: []byte("older"), Upgrader: func([]byte) (func([]byte) ([]byte, error), error) {
+		return func(state []byte) ([]byte, error) {
+			if bytes.Contains(state, []byte("new field")) {
+				return nil, os.ErrInvalid
+			}
+			return state, nil
+		}, nil
+	}}
+	save(t, open(t, f, formOf("later")), 20, State{"a", 19, []byte("a at 19")}, State{"b", 20, []byte("new field")})
+	p := open(t, f, older)
+	require.False(t, p.Begun)
+	require.ErrorIs(t, p.Unusable, errLayout)
+	require.Empty(t, all(t, p))
+	save(t, p, 10, State{"a", 9, []byte("a at 9")}, State{"b", 10, []byte("b at 10")})
+
+	p = open(t, f, older)
+	require.Equal(t, uint64(10), p.Next)
+	require.Equal(t, map[string]State{"a": {"a", 9, []byte("a at 9")}, "b": {"b", 10, []byte("b at 10")}}, all(t, p))
+	require.Empty(t, p.Damaged)
+	require.Zero(t, p.LostStates())
+	require.Equal(t, uint64(20), open(t, f, formOf("later")).Next)
+}
+
 func TestSpill(t *testing.T) {
 	f := folder(t)
 	rapid.Check(t, func(r *rapid.T) {
