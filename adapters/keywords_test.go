@@ -13,7 +13,7 @@ import (
 // letters, most lines hold something that resembles a keyword.
 func TestKeywords(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		texts := rapid.SliceOfN(rapid.StringMatching(`[ab]{3,24}`), 1, 8).Draw(t, "keywords")
+		texts := rapid.SliceOfN(rapid.StringMatching(`[ab]{2,24}`), 1, 8).Draw(t, "keywords")
 		k := NewKeywords(texts)
 		whole := rapid.StringMatching(`[ab]{20}`).Draw(t, "before") + texts[0] + "ab"
 		for from := range whole {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/binding"
@@ -36,12 +35,8 @@ var BuiltIn = []*adapters.Adapter{
 	&rpc.Adapter,
 }
 
-// mapped returns the adapters of the shipped mappings. Parsing them takes longer than most checks,
-// so call it only if no built-in adapter will do.
-var mapped = sync.OnceValue(mapping.Adapters)
-
-// Adapters returns all adapters in detection order. The earlier one wins a tie.
-func Adapters() []*adapters.Adapter { return slices.Concat(BuiltIn, mapped()) }
+// Adapters returns all adapters in detection order. The earlier one wins a tie. It is slow, since it parses all mappings.
+func Adapters() []*adapters.Adapter { return slices.Concat(BuiltIn, mapping.Adapters()) }
 
 // AdapterNames lists the names of all adapters.
 func AdapterNames() (names []string) {
@@ -71,10 +66,7 @@ func Named(name string) *adapters.Adapter {
 	if i := slices.IndexFunc(BuiltIn, named); i >= 0 {
 		return BuiltIn[i]
 	}
-	if i := slices.IndexFunc(mapped(), named); i >= 0 {
-		return mapped()[i]
-	}
-	return nil
+	return mapping.Named(name)
 }
 
 // ReadMapping reads a mapping file, which describes a log that no adapter reads.

@@ -13,19 +13,19 @@ import (
 
 // bestMatch returns the adapter with the highest Sniff score, and that score. It returns nil if all score 0.
 func bestMatch(lines [][]byte) (best *adapters.Adapter, sure int) {
-	ask := func(list []*adapters.Adapter) {
-		for _, a := range list {
-			if sure == 100 { // the highest score
-				return
-			}
-			if n := a.Sniff(lines); n > sure {
-				best, sure = a, n
-			}
+	const certain = 100
+	for _, a := range BuiltIn {
+		if score := a.Sniff(lines); score > sure {
+			best, sure = a, score
+		}
+		if sure == certain {
+			break
 		}
 	}
-	// Loading the mappings is slow, so skip them if they cannot win.
-	if ask(BuiltIn); sure < mapping.Score {
-		ask(mapped())
+	if sure < mapping.Score {
+		if a := mapping.Detect(lines); a != nil {
+			return a, mapping.Score
+		}
 	}
 	return best, sure
 }

@@ -18,7 +18,8 @@ type Pass struct {
 	Prompt bool
 }
 
-// Watcher follows one pass. Every field may be nil. An error ends the run.
+// Watcher follows one pass. Every field may be nil. An error ends the run. Unless a watcher has Line or Decoded, the lines
+// of a file that say nothing are only counted.
 type Watcher struct {
 	Line    func(*ingest.Record) error                                 // before a line is checked
 	Decoded func(*ingest.Record, *spec.Action, adapters.Outcome) error // the same, with what the adapter made of it
@@ -36,6 +37,7 @@ type Watcher struct {
 func (d *Driver) Watch(w Watcher) {
 	d.Seen = then(d.Seen, w.Line)
 	d.Found = then(d.Found, w.Found)
+	d.everyLine = d.everyLine || w.Line != nil || w.Decoded != nil
 	if w.Decoded != nil {
 		d.decoded = append(d.decoded, w.Decoded)
 	}

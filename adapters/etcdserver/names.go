@@ -29,7 +29,7 @@ var namings = []naming{
 	{"added member", (*decoder).readPeer},
 	{"added remote peer", (*decoder).readPeer},
 	{"updated member", (*decoder).readPeer},
-	{"failed to reach the peer", (*decoder).readPeer},
+	{"failed to reach the peer", (*decoder).readUnreached},
 }
 
 // field makes the pattern for a field of zap, in JSON or at the end of a console line.
@@ -99,11 +99,37 @@ func (d *decoder) readPublished(line []byte) {
 	}
 }
 
+// readPeer reads a change of members, which may give an address to another one.
 func (d *decoder) readPeer(line []byte) {
-	peer := spec.Names{ID: find(peerID, line), Address: find(peerURL, line)}
-	if peer.ID != "" && peer.Address != "" {
-		d.groups.Tie(peer)
+	d.unreached = nil
+	d.tiePeer(line)
+}
+
+// readUnreached reads the id and the address of a member that does not answer. That line comes again and again.
+func (d *decoder) readUnreached(line []byte) {
+	for _, known := range d.unreached {
+		if bytes.Contains(line, known.id) && bytes.Contains(line, known.url) {
+			return
+		}
 	}
+	const most = 8
+	if peer, ok := d.tiePeer(line); ok {
+		known := unreachedPeer{id: []byte(peer.ID), url: []byte("//" + peer.Address)}
+		d.unreached = append(d.unreached[max(0, len(d.unreached)-most):], known)
+	}
+}
+
+// unreachedPeer is a member's id and a piece of its URL, which are tied already.
+type unreachedPeer struct{ id, url []byte }
+
+// tiePeer ties the id of a member to its address, if a line has both.
+func (d *decoder) tiePeer(line []byte) (peer spec.Names, ok bool) {
+	peer = spec.Names{ID: find(peerID, line), Address: find(peerURL, line)}
+	if peer.ID == "" || peer.Address == "" {
+		return peer, false
+	}
+	d.groups.Tie(peer)
+	return peer, true
 }
 
 // tieOwn ties names that a member gives itself. Each id has a log of its own, because a member that is removed and added
@@ -129,9 +155,12 @@ func (d *decoder) writes(member []byte) {
 	}
 }
 
+// memberKey is in many lines of zap.
+const memberKey = `"local-member-id"`
+
 // findWriter looks for the member in any line of zap. A piece of a log may have no line of raft.
 func (d *decoder) findWriter(line []byte) {
-	if bytes.Contains(line, []byte(`"local-member-id"`)) {
+	if bytes.Contains(line, []byte(memberKey)) {
 		d.writes([]byte(find(localMember, line)))
 	}
 }

@@ -3,7 +3,6 @@ package etcdserver
 import (
 	"bytes"
 	"cmp"
-	"regexp"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -69,12 +68,36 @@ func (d *decoder) startsIn(member, cluster string) {
 // The lengths of a member's random id. Shorter ids are rare and look like terms and indexes.
 const shortestID, longestID = 13, 16
 
-// memberID matches such an id.
-var memberID = regexp.MustCompile(`\b[0-9a-f]{13,16}\b`)
+// nextID finds the first word of a text that is such an id. to is 0 if there is none.
+func nextID(text []byte) (from, to int) {
+	hex := true
+	for i := 0; i <= len(text); i++ {
+		if i < len(text) && inWord(text[i]) {
+			hex = hex && (text[i] <= '9' || 'a' <= text[i] && text[i] <= 'f')
+			continue
+		}
+		if hex && shortestID <= i-from && i-from <= longestID {
+			return from, i
+		}
+		from, hex = i+1, true
+	}
+	return 0, 0
+}
+
+func inWord(c byte) bool { return c-'0' <= 9 || c|0x20-'a' < 26 || c == '_' }
+
+// memberIDs returns all such ids of a text.
+func memberIDs(text []byte) (ids [][]byte) {
+	for from, to := nextID(text); to > 0; from, to = nextID(text) {
+		ids = append(ids, text[from:to])
+		text = text[to:]
+	}
+	return ids
+}
 
 // cluster returns the group of a line. The first member id in the text is its writer.
 func (d *decoder) cluster(text []byte) *spec.Group {
-	ids := memberID.FindAll(text, -1)
+	ids := memberIDs(text)
 	if len(ids) == 0 {
 		return d.defaultGroup()
 	}
@@ -130,8 +153,8 @@ func logrus(line []byte) (from, to int, found bool) {
 func fromRaftLibrary(text []byte) bool {
 	text = bytes.TrimPrefix(text, []byte("raft.node: "))
 	text = bytes.TrimPrefix(text, []byte("newRaft "))
-	at := memberID.FindIndex(text)
-	return at != nil && at[0] == 0
+	from, to := nextID(text)
+	return from == 0 && to > 0
 }
 
 // moduleRaft reports whether a logrus line, in text or JSON, comes from the raft module.

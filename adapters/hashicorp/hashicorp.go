@@ -9,7 +9,6 @@ package hashicorp
 import (
 	"bytes"
 	"slices"
-	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -57,9 +56,8 @@ func newDecoder(groups *spec.Groups) *decoder {
 // The reasons for which a line is not an action.
 const (
 	whyText    = "not a log line"
-	whyBanner  = "banner, stack trace or the rest of a message"
 	whyExport  = "inside a record of an export that is not read"
-	whyModule  = "line of another module"
+	whyForeign = "not a Raft line"
 	whyMessage = "unknown raft line"
 	whyNothing = "shows no value that can be checked"
 	whyNetwork = "replication and transport"
@@ -151,24 +149,13 @@ func (d *decoder) step(st *stream, r *row, ref spec.Ref, a *spec.Action) adapter
 	return adapters.Outcome{Verdict: adapters.Checked}
 }
 
-// raftWords are in the lines of raft that matter most. Text that has one and is no log line is a piece of such a line.
-var raftWords = sync.OnceValue(func() *adapters.Keywords {
-	return adapters.NewKeywords([]string{
-		"initial configuration", "entering follower", "entering candidate", "entering leader", "election won", "vote granted",
-		"Node at ", " term=", "tally=", "Election won", `"@message"`,
-	})
-})
-
 // notRaft classifies a line that raft has not written. Banners, stack traces and the rest of a long error say nothing
 // about raft.
 func notRaft(kind lineKind, data []byte) adapters.Outcome {
-	switch {
-	case kind == otherModule:
-		return ignored(whyModule)
-	case raftWords().In(data) || bytes.HasPrefix(data, []byte("term=")):
+	if kind == noLine && isPiece(data) {
 		return unrecognised(whyText)
 	}
-	return ignored(whyBanner)
+	return ignored(whyForeign)
 }
 
 // row looks up the message, in the current or the old wording.

@@ -11,16 +11,23 @@ import (
 // Brokers also log the leader of each partition (state-change.log) and each truncation (server.log). Package partitions
 // works out from these which records were lost.
 
+// Each such line has one of these.
+const (
+	brokerTag      = "[Broker id="
+	fetcherTag     = "[ReplicaFetcher replicaId="
+	uncleanSetting = "unclean.leader.election.enable"
+)
+
 // partition reads a line about a partition, or about a setting that matters to it. It returns false if the line is neither.
 func (d *decoder) partition(line []byte, a *spec.Action) bool {
 	e := &d.event
 	*e = partitions.Event{Leader: -1, Before: -1}
 	ok := false
-	if rest, found := after(line, "[Broker id="); found {
+	if rest, found := after(line, brokerTag); found {
 		ok = stateChange(rest, e)
-	} else if rest, found := after(line, "[ReplicaFetcher replicaId="); found {
+	} else if rest, found := after(line, fetcherTag); found {
 		ok = cuts(rest, e)
-	} else if before, rest, found := bytes.Cut(line, []byte("unclean.leader.election.enable")); found {
+	} else if before, rest, found := bytes.Cut(line, []byte(uncleanSetting)); found {
 		if !setting(before, rest, e) {
 			return false
 		}

@@ -36,21 +36,28 @@ func closingBracket(b []byte, open int) int {
 
 // field returns the value of a top-level key: "3" for epoch in "epoch=3, voters=[1, 2]".
 func field(b []byte, key string) (value []byte, ok bool) {
-	depth := 0
-	for i := 0; i < len(b); i++ {
-		switch b[i] {
-		case '(', '[', '{':
-			depth++
-		case ')', ']', '}':
-			depth--
+	for from := 0; ; {
+		at := bytes.Index(b[from:], []byte(key))
+		if at < 0 {
+			return nil, false
 		}
-		if depth != 0 || !startsKey(b, i, key) {
-			continue
+		at += from
+		if startsKey(b, at, key) && depthAt(b, at) == 0 {
+			return valueAt(b[at+len(key)+1:]), true
 		}
-		return valueAt(b[i+len(key)+1:]), true
+		from = at + 1
 	}
-	return nil, false
 }
+
+// depthAt returns how many brackets are open at i.
+func depthAt(b []byte, i int) (depth int) {
+	for _, c := range b[:i] {
+		depth += int(brackets[c])
+	}
+	return depth
+}
+
+var brackets = [256]int8{'(': 1, '[': 1, '{': 1, ')': -1, ']': -1, '}': -1}
 
 // startsKey reports whether a key followed by "=" begins at i.
 func startsKey(b []byte, i int, key string) bool {

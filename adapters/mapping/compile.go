@@ -33,6 +33,7 @@ type Mapping struct {
 	showsStarts bool                      // a line shows that the process starts
 	rows        []*row                    // lines, then ignore; the first match wins
 	keywords    func() *adapters.Keywords // a line without any of them fits no row
+	words       func() *adapters.Words    // a line without any of them says nothing at all
 	first       uint64                    // the index of the first entry, as the log counts: 1, or 0
 	none        []string                  // the words for "no vote", such as "-1"
 	set         map[string]bool           // the names that some line remembers
@@ -135,6 +136,7 @@ func (f *file) compile() (*Mapping, error) {
 	}
 	m := &Mapping{set: f.remembered(), Name: f.Name.Value, Title: f.Title, Doc: f.Doc, Tests: f.Tests, profile: f.Profile.spec(f.Name.Value)}
 	m.Enable, m.Cannot, m.keywords = f.Enable, f.Cannot, sync.OnceValue(m.wordsOfRows)
+	m.words = sync.OnceValue(m.wordsOfLines)
 	m.Tested, m.Source = f.Tested, f.Source
 	m.Setting = f.Setting
 	if err := f.conventions(m); err != nil {

@@ -33,9 +33,12 @@ func (m *Mapping) own(line []byte, continued bool) []byte {
 // link matches an address that a web page turned into a Markdown link: [10.0.0.1:7848](http://10.0.0.1:7848/).
 var link = regexp.MustCompile(`\[([^\[\]\s]+)\]\(https?://[^)\s]*\)`)
 
+// linkMiddle is in every link.
+const linkMiddle = "](http"
+
 // unlinked takes the links out of a line that was copied from a page.
 func unlinked(line []byte) []byte {
-	if !bytes.Contains(line, []byte("](http")) {
+	if !bytes.Contains(line, []byte(linkMiddle)) {
 		return line
 	}
 	return link.ReplaceAll(line, []byte("$1"))
