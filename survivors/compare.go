@@ -97,7 +97,11 @@ func (r *Result) voting() []*Disk { return filter(r.fit, r.config.votes) }
 
 // pick returns the disk of which a new cluster keeps most, or nil if none can become one. Committed entries count first.
 func (r *Result) pick() *Disk {
-	candidates := filter(r.fit, (*Disk).canBeForced)
+	return r.keepsMost(filter(r.fit, (*Disk).canBeForced))
+}
+
+// keepsMost returns the first of the disks of which a new cluster keeps most, or nil if there is no disk.
+func (r *Result) keepsMost(candidates []*Disk) *Disk {
 	if len(candidates) == 0 {
 		return nil
 	}

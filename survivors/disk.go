@@ -75,6 +75,7 @@ type Disk struct {
 	Blank  bool   // it has only the entries that a member writes by itself when it starts with an empty folder
 
 	CannotStart string // why the member cannot start from this disk, even if its log can be read; else empty
+	MayStart    bool   // the whole log can be read in spite of the Damage, and the member may not notice it
 
 	Torn   string   // where the last write is incomplete, as after a crash; else empty
 	Damage []Damage // what else cannot be read

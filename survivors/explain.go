@@ -105,6 +105,9 @@ func (r *Result) explainChoice(s *sentences) {
 	switch {
 	case from == nil:
 		return
+	case r.Plan.Advice == Try:
+		s.say("Its log ends with %s, and no sound disk has as much. All of it can be read in spite of the damage. Whether its server starts from it, the disk cannot tell.",
+			r.System.Show(from.Last()))
 	case r.Plan.Advice == Restore:
 		s.say("It does not vote, so %s cannot force it to be a new cluster. But its database has everything up to %s %s.",
 			r.System.Name, r.System.Entry, r.System.Number(from.Applied))
@@ -150,9 +153,10 @@ func (r *Result) explainMinority(s *sentences) {
 func (r *Result) explainLeftOut(s *sentences, d *Disk) {
 	switch why := r.unfit(d); {
 	case why != "" && r.Best == nil && len(d.Damage) == 0 && d.CannotStart == "":
+	case d == r.Plan.From:
 	case why != "":
 		s.say("Leave %s stopped: %s.", d.Name, why)
-	case len(r.Voters) == 0 || len(r.Conflicts) > 0 || r.config.votes(d) || d == r.Plan.From:
+	case len(r.Voters) == 0 || len(r.Conflicts) > 0 || r.config.votes(d):
 	case r.config.replaced(d):
 		s.say("%s does not vote: its directory id is %s, and that of the voter is %s. It was formatted again.",
 			d.Name, d.Directory, r.config.Directories[d.Member])

@@ -20,10 +20,20 @@ func (r *Result) Headline() string {
 		return fmt.Sprintf("Keep the disk of %s: its log is the most complete one.", from.Name)
 	case Restore:
 		return fmt.Sprintf("Restore the database of %s%s.", from.Name, r.unless())
+	case Try:
+		return r.attempt()
 	case NewCluster:
 		return fmt.Sprintf("Make the new cluster from %s%s.", from.Name, r.unless())
 	}
 	return "No cluster can be started from these disks. Copy all of them, and change nothing."
+}
+
+func (r *Result) attempt() string {
+	text := fmt.Sprintf("Try the damaged disk of %s first%s.", r.Plan.From.Name, r.unless())
+	if r.Pick != nil {
+		text += fmt.Sprintf(" If it does not start, make the new cluster from %s.", r.Pick.Name)
+	}
+	return text
 }
 
 func (r *Result) contradiction() string {

@@ -9,13 +9,14 @@ import (
 // Advice is the kind of a [Plan].
 type Advice string
 
-// The kinds of advice. Only NewCluster and Restore empty a disk that its member could be started from.
+// The kinds of advice. Only NewCluster, Restore and Try empty a disk that its member could be started from.
 const (
 	Restart    Advice = "restart"     // start the members as they are
 	NewCluster Advice = "new-cluster" // make a new cluster from one disk by force
 	Restore    Advice = "restore"     // make a new cluster from the database of a learner
 	Keep       Advice = "keep"        // keep one disk: the system has no way to go on from it
 	Hold       Advice = "hold"        // start nothing and empty nothing: the disks do not show a safe way
+	Try        Advice = "try"         // try a new cluster from a damaged disk that has most; if that fails, make it from [Result.Pick]
 )
 
 // A Plan is what to do with the disks.
@@ -35,6 +36,9 @@ func (r *Result) plan() Plan {
 	}
 	if learner := r.learnerAhead(); learner != nil {
 		return Plan{Advice: Restore, From: learner}
+	}
+	if damaged := r.damagedAhead(); damaged != nil {
+		return Plan{Advice: Try, From: damaged}
 	}
 	switch {
 	case r.Pick == nil:
@@ -94,6 +98,18 @@ func (r *Result) learnerAhead() (best *Disk) {
 	return best
 }
 
+// damagedAhead returns a damaged disk that may start, and would then keep more than any sound one, or nil.
+func (r *Result) damagedAhead() *Disk {
+	damaged := r.keepsMost(filter(r.Disks, func(d *Disk) bool { return d.MayStart && d.canBeForced() }))
+	if damaged == nil || r.Pick == nil {
+		return damaged
+	}
+	if r.keepsMost([]*Disk{r.Pick, damaged}) == r.Pick || damaged.Last() == r.Pick.Last() {
+		return nil
+	}
+	return damaged
+}
+
 // Steps says how to carry out the plan. The first step is always to copy the disks.
 func (r *Result) Steps() []string {
 	if r.Best == nil {
@@ -108,6 +124,8 @@ func (r *Result) Steps() []string {
 		return append(append(steps, stopOthers), r.Plan.From.fill(r.System.New)...)
 	case Restore:
 		return append(append(steps, stopOthers), r.Plan.From.fill(r.System.Restore)...)
+	case Try:
+		return append(append(steps, stopOthers), r.trySteps()...)
 	case Keep:
 		return append(steps, r.Plan.From.fill(r.System.NoNew)...)
 	}
@@ -132,6 +150,20 @@ func (r *Result) restartSteps() (steps []string) {
 		steps = append(steps, r.System.Restart...)
 	}
 	return steps
+}
+
+// trySteps puts off the last step of a new cluster, which empties the other disks, until a member has started.
+func (r *Result) trySteps() []string {
+	last := len(r.System.New) - 1
+	force, refill := r.System.New[:last], r.System.New[last]
+	damaged := r.Plan.From
+	steps := damaged.fill(force)
+	outcome := "If " + damaged.Name + " accepts a write, go to the last step. Otherwise stop it, and "
+	if r.Pick == nil {
+		return append(steps, outcome+"restore your latest backup in place of that step.", refill)
+	}
+	steps = append(steps, outcome+"leave it stopped.")
+	return append(append(steps, r.Pick.fill(force)...), refill)
 }
 
 // fill puts the name, the id and the address of d into some steps.

@@ -16,7 +16,7 @@ type System struct {
 
 	// The steps to recover, after the disks are copied. NAME, MEMBER and ADDRESS stand for those of the chosen member.
 	Restart []string // with a majority of the members, after they have started: how to replace the others
-	New     []string // with a new cluster from one member; empty if the system documents no way
+	New     []string // with a new cluster from one member, which the others join in the last step; empty if the system documents no way
 	NoNew   []string // then: what can be done instead
 	Restore []string // with the database of a learner; empty if New works for a learner too
 	Manual  string   // the address of the manual's page

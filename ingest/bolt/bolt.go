@@ -36,6 +36,10 @@ const (
 // ErrNotBolt says that a file has no valid first page.
 var ErrNotBolt = errors.New("it has no valid bbolt header")
 
+// ErrLongValue says that a value is longer than its page. It is read up to the end of the page. bbolt does not check that
+// length, so a program whose values show their own end may never notice.
+var ErrLongValue = errors.New("has a value that overruns it")
+
 // A File is a bbolt file that is being read.
 type File struct {
 	r        io.ReaderAt
@@ -169,11 +173,11 @@ type walk struct {
 	do   func(flags uint32, k, v []byte) bool
 	left int64 // pages that may still be visited: a tree has no page twice
 	done bool
-	err  error // the first
+	err  error // the first that cost something, or else ErrLongValue
 }
 
 func (w *walk) fail(page uint64, what string) {
-	if w.err == nil {
+	if w.err == nil || errors.Is(w.err, ErrLongValue) {
 		w.err = fmt.Errorf("page %d: %s", page, what)
 	}
 }
@@ -227,9 +231,13 @@ func (w *walk) page(p []byte, id uint64, depth int) {
 		begin := uint64(binary.LittleEndian.Uint32(e[4:]))
 		key := begin + uint64(binary.LittleEndian.Uint32(e[8:]))
 		end := key + uint64(binary.LittleEndian.Uint32(e[12:]))
-		if end > uint64(len(e)) {
+		if key > uint64(len(e)) {
 			w.fail(id, "has an element that overruns it")
 			return
+		}
+		if end > uint64(len(e)) {
+			end = uint64(len(e))
+			w.err = cmp.Or(w.err, fmt.Errorf("page %d: %w", id, ErrLongValue))
 		}
 		w.done = !w.do(binary.LittleEndian.Uint32(e), e[begin:key], e[key:end])
 	}

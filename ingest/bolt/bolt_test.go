@@ -75,6 +75,27 @@ func TestBuckets(t *testing.T) {
 	require.Nil(t, b)
 }
 
+// TestLongValue: a wrong length is damage, and costs no value.
+func TestLongValue(t *testing.T) {
+	all := file()
+	all[3*pageSize+headerSize+15] ^= 0x40
+	f, err := Open(bytes.NewReader(all), int64(len(all)))
+	require.NoError(t, err)
+	require.ErrorIs(t, f.Verify(), ErrLongValue)
+	a, err := f.Bucket("a")
+	require.NoError(t, err)
+	var beginnings []string
+	err = a.Each(func(_, v []byte) bool {
+		beginnings = append(beginnings, string(v[:3]))
+		return true
+	})
+	require.ErrorIs(t, err, ErrLongValue)
+	require.Equal(t, []string{"one", "two"}, beginnings)
+
+	all[3*pageSize+2*headerSize+11] ^= 0x40 // the length of the next key, which is worse
+	require.ErrorContains(t, f.Verify(), "has an element that overruns it")
+}
+
 // TestDamagedPage: what stands on other pages can still be read.
 func TestDamagedPage(t *testing.T) {
 	all := file()

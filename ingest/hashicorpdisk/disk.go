@@ -5,6 +5,7 @@ package hashicorpdisk
 import (
 	"cmp"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -70,6 +71,7 @@ type reader struct {
 	logged    []survivors.Config // the configurations in the log
 	addresses map[string]string  // of the servers, by id
 	isVault   bool               // the log has commands of Vault
+	longValue bool               // an entry of raft.db has a wrong length, and was read all the same
 }
 
 func newReader(path string) *reader {
@@ -107,6 +109,7 @@ func Read(path string) (*survivors.Disk, error) {
 	if isFile(raft, "peers.json") {
 		d.CannotStart = cmp.Or(d.CannotStart, "it has a file peers.json, so it would make a new cluster by force: remove that file, and compare again")
 	}
+	d.MayStart = r.longValue && len(d.Damage) == 1 && d.CannotStart == ""
 	return d, nil
 }
 
@@ -196,6 +199,7 @@ func (r *reader) boltLog(db *bolt.File) {
 	if err != nil {
 		damage(d, boltName, err)
 	}
+	r.longValue = errors.Is(err, bolt.ErrLongValue)
 }
 
 // bucket finds a bucket; nil if it is not there.

@@ -7,7 +7,7 @@
 // than it has elsewhere; "torn" and "damaged" say how the log ends.
 //
 // "voters=7:n1,n2+n4" says that n1 and n2 vote from entry 7 on, and that n4 is a learner. "voters=n1/x" ties a voter to
-// the disk with "directory=x". "applied", "forced", "blank" and "stuck" set the other fields of a disk.
+// the disk with "directory=x". "applied", "forced", "blank", "stuck" and "maystart" set the other fields of a disk.
 package disklines
 
 import (
@@ -63,6 +63,8 @@ func Parse(line string) (*Disk, error) {
 			d.Torn = "the last segment"
 		case "damaged":
 			d.Damage = []survivors.Damage{{Where: "the log", What: "the checksum does not match"}}
+		case "maystart":
+			d.MayStart = true
 		case "nameless":
 			d.Member = ""
 		default:

@@ -111,13 +111,16 @@ func (b *bench) try(t *testing.T, s state) {
 	if a.Advice != s.advice || a.exit != s.exit && s.exit != anyExit {
 		t.Errorf("want %s and exit %d, got %s: %s", s.advice, s.exit, row, strings.Join(a.Reasons, "\n"))
 	}
+	if s.dropped && !strings.Contains(a.Headline, "the earlier forced recovery lost nothing") {
+		t.Error("the forced recovery has lost writes, and the answer does not name that condition")
+	}
 	if !strings.HasPrefix(a.Steps[0], "Copy ") {
 		t.Errorf("the first step is %q", a.Steps[0])
 	}
 
 	b.Truth.Did("state %s", s.name)
 	b.install(t, left)
-	o := &operator{bench: b, t: t, answer: a, left: left}
+	o := &operator{bench: b, t: t, answer: a, left: left, from: a.From}
 	o.follow()
 	if a.Advice == "hold" {
 		return
@@ -129,14 +132,17 @@ func (b *bench) try(t *testing.T, s state) {
 	if a.Advice == "restart" && kept < len(s.acked) && !excused {
 		t.Errorf("%d acknowledged writes are lost", len(s.acked)-kept)
 	}
+	if o.from != a.From {
+		row += " from " + o.from
+	}
 	for n := range left {
-		if a.From == "" || a.From == lab.Name(n) {
+		if o.from == "" || o.from == lab.Name(n) {
 			continue
 		}
 		other := b.keptByForce(t, s.acked, n, left[n])
 		row += fmt.Sprintf(", %s would keep %d", lab.Name(n), other)
 		if other > kept {
-			t.Errorf("%s keeps %d writes, and %s would keep %d", a.From, kept, lab.Name(n), other)
+			t.Errorf("%s keeps %d writes, and %s would keep %d", o.from, kept, lab.Name(n), other)
 		}
 	}
 }

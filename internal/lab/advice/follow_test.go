@@ -22,6 +22,8 @@ type operator struct {
 	t      *testing.T
 	answer answer
 	left   disks
+	from   string // the disk that the new cluster is made from; empty for a restart
+	skips  bool   // it has been told to go to the last step
 }
 
 // actions has what to do for each step that survivors may print. The arguments are the groups of the pattern.
@@ -47,12 +49,19 @@ var actions = map[string]func(o *operator, words []string){
 		raft := filepath.Dir(find(o.t, o.Data(servers(words[0])[0]), "raft.db")[0])
 		must(o.t, os.WriteFile(filepath.Join(raft, "peers.json"), []byte(words[1]), 0o644))
 	},
-	`^Start (\S+), and unseal it`:                                func(o *operator, words []string) { o.Start(servers(words[0])...) },
-	`^Add the other members one by one|^Start the other servers`: (*operator).refill,
+	`^Start (\S+), and unseal it`: func(o *operator, words []string) {
+		o.from = words[0]
+		o.Start(servers(words[0])...)
+	},
+	`^If (\S+) accepts a write, go to the last step\. Otherwise stop it, and leave it stopped`: (*operator).keepIfItWorks,
+	`^Add the other members one by one|^Start the other servers`:                               (*operator).refill,
 }
 
 func (o *operator) follow() {
-	for _, step := range o.answer.Steps {
+	for i, step := range o.answer.Steps {
+		if o.skips && i < len(o.answer.Steps)-1 {
+			continue
+		}
 		known := false
 		for pattern, act := range actions {
 			if words := regexp.MustCompile(pattern).FindStringSubmatch(step); words != nil {
@@ -90,6 +99,14 @@ func (b *bench) await(t *testing.T, what string, met func() bool) {
 
 func (o *operator) awaitWrite() {
 	o.await(o.t, "the cluster to accept a write", func() bool { return o.Write(o.Leader(), 1) == 1 })
+}
+
+func (o *operator) keepIfItWorks(words []string) {
+	n := servers(words[0])[0]
+	o.skips = o.Write(o.Leader(n), 1) == 1
+	if !o.skips {
+		o.Kill(n)
+	}
 }
 
 // startWorstFirst starts the members with the oldest logs first. As soon as they are a majority, it lets them elect a leader.

@@ -13,8 +13,9 @@ import (
 
 // A moment is the disks of a cluster at some time, and the writes that were acknowledged by then.
 type moment struct {
-	folder string
-	acked  []string
+	folder  string
+	acked   []string
+	dropped bool // a forced recovery has dropped other acknowledged writes
 }
 
 // of returns the disks of some servers.
@@ -73,7 +74,7 @@ func copyFolder(t *testing.T, to, from string) {
 func (b *bench) keep(t *testing.T, name string, servers ...int) moment {
 	t.Helper()
 	must(t, b.Err())
-	m := moment{filepath.Join(b.Folder, "shelf", name), b.Acknowledged()}
+	m := moment{folder: filepath.Join(b.Folder, "shelf", name), acked: b.Acknowledged()}
 	for n, folder := range m.of(servers...) {
 		copyFolder(t, folder, b.Data(n))
 	}
@@ -155,11 +156,14 @@ func (b *bench) live(t *testing.T) {
 	b.install(t, b.current.of(b.a))
 	b.Force(b.a)
 	b.Write(b.Leader(), 10)
-	dropped, err := b.Missing(b.a) // etcd drops what it does not know to be committed, which no later advice can undo
+	// etcd drops what it does not know to be committed. That is gone before survivors is asked, so no advice can keep it.
+	// The state "forced-alone" demands that the answer says so.
+	dropped, err := b.Missing(b.a)
 	must(t, err)
 	b.Kill(b.a)
 	b.forced = b.keep(t, "forced", b.a)
 	b.forced.acked = slices.Concat(b.current.acked, b.forced.acked[before:])
+	b.forced.dropped = slices.ContainsFunc(b.forced.acked, func(key string) bool { return slices.Contains(dropped, key) })
 	b.forced.acked = slices.DeleteFunc(b.forced.acked, func(key string) bool { return slices.Contains(dropped, key) })
 }
 

@@ -18,6 +18,8 @@ type state struct {
 	exit   int
 	// allOld: every disk is an old copy, which no disk can show. The answer must state that as its condition.
 	allOld bool
+	// dropped: an earlier forced recovery has lost writes. The answer must state as its condition that it lost none.
+	dropped bool
 }
 
 func with(all ...disks) disks {
@@ -32,6 +34,10 @@ func (b *bench) states() []state {
 	A, B, C, D, E := b.a, b.b, b.c, b.d, b.e
 	now, behind := b.current, b.behind
 	lastKey := behind.acked[len(behind.acked)-2]
+	damagedAhead := "try" // bbolt may overlook a wrong length
+	if b.isEtcd() {
+		damagedAhead = "new-cluster"
+	}
 	all := []state{
 		{name: "healthy", acked: now.acked, disks: now.of(A, B, C), advice: "restart"},
 		{name: "one-behind", acked: behind.acked, disks: behind.of(A, B, C), advice: "restart"},
@@ -51,14 +57,14 @@ func (b *bench) states() []state {
 		{name: "wiped-and-one-gone", acked: behind.acked, disks: behind.of(A, B), damaged: A, damage: wipe, advice: "new-cluster", exit: 4},
 		{name: "torn-write", acked: behind.acked, disks: behind.of(B, C), damaged: B, damage: tear, advice: "restart"},
 		{name: "flipped-length", acked: behind.acked, disks: behind.of(A, B, C), damaged: A, damage: flipLength, advice: "restart"},
-		{name: "flipped-and-one-gone", acked: behind.acked, disks: behind.of(A, C), damaged: A, damage: flipLength, advice: "new-cluster", exit: 4},
+		{name: "flipped-and-one-gone", acked: behind.acked, disks: behind.of(A, C), damaged: A, damage: flipLength, advice: damagedAhead, exit: 4},
 		{name: "state-spoilt", acked: behind.acked, disks: behind.of(A, B), damaged: A, damage: spoilState, advice: "new-cluster", exit: 4},
 		{name: "log-lost", acked: behind.acked, disks: behind.of(A, B, C), damaged: A, damage: lose("wal", "raft.db"), advice: "restart"},
 		{name: "state-lost", acked: behind.acked, disks: behind.of(A, B), damaged: A, damage: lose("db", "vault.db", "state.bin"), advice: "new-cluster", exit: 4},
 
 		{name: "forced-and-the-others", acked: b.forced.acked, disks: with(b.forced.of(A), now.of(B, C)), advice: "hold", exit: 1},
 		{name: "forced-and-left-behind", acked: b.forced.acked, disks: with(b.forced.of(A), behind.of(B)), advice: "hold", exit: 1},
-		{name: "forced-alone", acked: b.forced.acked, disks: b.forced.of(A), advice: "restart"},
+		{name: "forced-alone", acked: b.forced.acked, disks: b.forced.of(A), advice: "restart", dropped: b.forced.dropped},
 	}
 	if b.isEtcd() {
 		return append(all,
