@@ -32,6 +32,8 @@ type Options struct {
 	Config string
 	// Title is the first line of the truth.
 	Title string
+	// Limit cuts the run short at the first wait after so long. The installation does not count. 0 is no limit.
+	Limit time.Duration
 }
 
 // A Cluster is a running cluster.
@@ -47,6 +49,7 @@ type Cluster struct {
 	namespace *namespace
 	client    *http.Client
 
+	began        time.Time
 	members      []int
 	cutOff       []int
 	written      int
@@ -68,6 +71,10 @@ func Start(o Options) (*Cluster, error) {
 		return nil, err
 	}
 	c.Truth.Did("%s", cmp.Or(o.Title, o.System.String()))
+	if o.Verbose && o.System.Verbose != "" {
+		c.Truth.Setting(o.System.Verbose)
+	}
+	c.began = time.Now()
 	c.markConnections()
 	if p, ok := c.driver.(preparer); ok {
 		c.fail(p.prepare())
@@ -184,11 +191,14 @@ func (c *Cluster) configure(name, text string) (string, error) {
 
 // try calls attempt until it returns nil or the limit has passed, and returns its last error.
 func (c *Cluster) try(limit time.Duration, attempt func() error) error {
-	if c.err != nil {
-		return c.err
-	}
 	deadline := time.Now().Add(limit)
 	for {
+		if c.Limit > 0 && time.Since(c.began) > c.Limit {
+			c.fail(fmt.Errorf("its %v are over", c.Limit))
+		}
+		if c.err != nil {
+			return c.err
+		}
 		err := attempt()
 		if err == nil || c.err != nil || time.Now().After(deadline) {
 			return err

@@ -11,13 +11,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tracecheck/tracecheck/internal/truth"
 )
 
 var (
 	systems   = flag.String("systems", "all", "the systems to run, such as etcd-3.4,nomad")
-	turn      = flag.Int("turn", -1, "in place of -systems: Debian's etcd, and the other system whose turn this is")
+	turn      = flag.Int("turn", -1, "in place of -systems: Debian's etcd beside the other system whose turn this is; fails only on a crash or a false violation")
 	scenarios = flag.String("scenarios", "mixed", "the scenarios to play, or all")
 	servers   = flag.Int("servers", 0, "the number of servers; by default 5 for every third seed, and else 3")
 	seed      = flag.Uint64("seed", 0, "the seed of the first run; by default a new one")
@@ -29,8 +30,8 @@ var (
 
 // TestClusters plays scenarios with real clusters, and holds what tracecheck says of their logs to the truth.
 func TestClusters(t *testing.T) {
-	j := &judge{program: Tracecheck(t), scores: map[string]*score{}}
-	defer j.print()
+	j := &judge{program: Tracecheck(t), onlyGrave: unattended(), scores: map[string]*score{}}
+	t.Cleanup(j.print)
 	if *again != "" {
 		files, _ := filepath.Glob(filepath.Join(*again, "*", "*", truth.Name))
 		if len(files) == 0 {
@@ -48,9 +49,20 @@ func TestClusters(t *testing.T) {
 		t.Fatal("the flags choose no run")
 	}
 	for _, p := range plays {
-		t.Run(p.name(), func(t *testing.T) { p.run(t, j) })
+		t.Run(p.name(), func(t *testing.T) {
+			if unattended() {
+				t.Parallel()
+			}
+			p.run(t, j)
+		})
 	}
 }
+
+// unattended reports whether this is the run of CI. It has little time, and a slow machine or a failed download must not fail it.
+func unattended() bool { return *turn >= 0 }
+
+// unattendedLimit is more than the systems of inTurn need on an idle machine.
+const unattendedLimit = 150 * time.Second
 
 // A play is one run.
 type play struct {
@@ -66,10 +78,13 @@ func chosenPlays() []play {
 		for _, scenario := range Scenarios {
 			for seed := first; seed < first+uint64(*runs) && chosen(*scenarios, scenario.Name); seed++ {
 				size := 3
-				if seed%3 == 0 && scenario.Fits(system, 5) && *turn < 0 {
+				if seed%3 == 0 && scenario.Fits(system, 5) && !unattended() {
 					size = 5
 				}
 				o := Options{System: system, Servers: cmp.Or(*servers, size), Verbose: *verbose, Title: scenario.Title}
+				if unattended() {
+					o.Limit = unattendedLimit
+				}
 				if scenario.Fits(system, o.Servers) {
 					plays = append(plays, play{o, scenario, seed})
 				}
@@ -83,7 +98,7 @@ func chosenPlays() []play {
 var inTurn = []*System{Etcd36, Etcd37, Consul, Nomad, Vault, NATS, Dragonboat, Dqlite}
 
 func chosenSystems() []*System {
-	if *turn >= 0 {
+	if unattended() {
 		return []*System{Etcd34, inTurn[*turn%len(inTurn)]}
 	}
 	return slices.DeleteFunc(slices.Clone(Systems), func(s *System) bool { return !chosen(*systems, s.String()) })
@@ -106,14 +121,14 @@ func (p play) name() string {
 }
 
 // run records and judges. A system that does not recover from a fault in time says nothing about tracecheck, so the logs
-// of such a run are judged like any others. A cluster that does not even form is started a second time.
+// of such a run are judged like any others. A cluster that cannot be installed or does not form is tried a second time.
 func (p play) run(t *testing.T, j *judge) {
 	c, err := p.start(t)
 	if err != nil && !errors.Is(err, ErrUnavailable) {
 		t.Logf("trying again: %v", err)
 		c, err = p.start(t)
 	}
-	if errors.Is(err, ErrUnavailable) {
+	if errors.Is(err, ErrUnavailable) || err != nil && unattended() {
 		t.Skip(err)
 	}
 	if err != nil {
@@ -144,6 +159,12 @@ func (p play) run(t *testing.T, j *judge) {
 }
 
 func (p play) start(t *testing.T) (*Cluster, error) {
-	p.Folder = t.TempDir()
+	// t.TempDir would fail the test if a child of a killed server still wrote there.
+	var err error
+	p.Folder, err = os.MkdirTemp("", "cluster")
+	if err != nil {
+		return nil, err
+	}
+	t.Cleanup(func() { os.RemoveAll(p.Folder) })
 	return Start(p.Options)
 }

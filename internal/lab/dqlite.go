@@ -12,7 +12,7 @@ import (
 var Dqlite = &System{
 	Name:    "dqlite",
 	Version: "1.11.1",
-	Verbose: "LIBRAFT_TRACE=1",
+	Verbose: "LIBRAFT_TRACE=1 and LIBDQLITE_TRACE=1",
 	most:    3,
 	notice:  5 * time.Second,
 	tool:    debian("go-dqlite", "usr/bin/dqlite-demo", "libuv1", "libraft2", "libsqlite3-0", "libdqlite0=1.11.1-*", "go-dqlite"),
@@ -33,7 +33,7 @@ func (d dqlite) command(n int) (*exec.Cmd, error) {
 	}
 	cmd.Env = []string{d.libraries()}
 	if d.Verbose {
-		cmd.Env = append(cmd.Env, d.System.Verbose)
+		cmd.Env = append(cmd.Env, strings.Split(d.System.Verbose, " and ")...)
 	}
 	return cmd, nil
 }

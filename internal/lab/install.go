@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"context"
 	"crypto/sha256"
 	"embed"
 	"errors"
@@ -8,7 +9,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"syscall"
+	"time"
 )
 
 // A tool is how a system is installed.
@@ -55,10 +58,8 @@ func (s *System) Install() (string, error) {
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
 		return "", err
 	}
-	if _, err := exec.LookPath("nft"); err != nil {
-		if err := apt("", "install", "-y", "--no-install-recommends", "nftables"); err != nil {
-			return "", fmt.Errorf("%w: it needs nft: %w", ErrUnavailable, err)
-		}
+	if err := installNft(); err != nil {
+		return "", fmt.Errorf("%w: it needs nft: %w", ErrUnavailable, err)
 	}
 	if found, _ := filepath.Glob(filepath.Join(folder, s.tool.proof)); len(found) > 0 {
 		return folder, nil
@@ -73,6 +74,14 @@ func (s *System) Install() (string, error) {
 	return folder, nil
 }
 
+// installNft runs once, because clusters may start side by side.
+var installNft = sync.OnceValue(func() error {
+	if _, err := exec.LookPath("nft"); err == nil {
+		return nil
+	}
+	return apt("", "install", "-y", "--no-install-recommends", "nftables")
+})
+
 func run(cmd *exec.Cmd) error {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("%s: %w\n%s", cmd, err, out)
@@ -83,17 +92,30 @@ func run(cmd *exec.Cmd) error {
 // runIn runs commands in a folder, until one fails.
 func runIn(folder string, commands ...[]string) error {
 	for _, args := range commands {
-		cmd := exec.Command(args[0], args[1:]...)
-		cmd.Dir = folder
-		if err := run(cmd); err != nil {
+		if err := runLimited(folder, args); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// runLimited gives up on a command that hangs, as a download may.
+func runLimited(folder string, args []string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
+	cmd.Dir = folder
+	cmd.WaitDelay = 10 * time.Second // its children may keep the output open
+	return run(cmd)
+}
+
+// aptLock keeps two installations from failing on apt's own lock.
+var aptLock sync.Mutex
+
 // apt runs apt-get, and once more with new lists of packages if that fails.
 func apt(folder string, args ...string) error {
+	aptLock.Lock()
+	defer aptLock.Unlock()
 	command := append([]string{"apt-get"}, args...)
 	if runIn(folder, command) == nil {
 		return nil
@@ -168,9 +190,7 @@ func goProgram(name, module, version string) tool {
 // goInstall builds the main package at the root of a module, as bin/NAME.
 func goInstall(name, module, version string) tool {
 	return tool{folder: name + "-" + version, proof: "bin/" + name, install: func(folder string) error {
-		cmd := exec.Command("go", "install", "-trimpath", module+"@v"+version)
-		cmd.Env = append(os.Environ(), "GOBIN="+filepath.Join(folder, "bin"))
-		return run(cmd)
+		return runIn("", []string{"env", "GOBIN=" + filepath.Join(folder, "bin"), "go", "install", "-trimpath", module + "@v" + version})
 	}}
 }
 

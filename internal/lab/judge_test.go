@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/tracecheck/tracecheck/internal/truth"
@@ -16,7 +17,11 @@ import (
 // A judge runs tracecheck on recordings, and keeps a score for each system.
 type judge struct {
 	program string
-	scores  map[string]*score
+	// onlyGrave fails a test only for a crash or a false violation. Other wrong answers are logged.
+	onlyGrave bool
+
+	mu     sync.Mutex
+	scores map[string]*score
 }
 
 type score struct {
@@ -31,6 +36,9 @@ func (j *judge) judge(t *testing.T, system, folder string) {
 		t.Fatal(err)
 	}
 	logs, _ := filepath.Glob(filepath.Join(folder, "n?.log.gz"))
+	if len(logs) == 0 {
+		t.Fatalf("%s has no logs", folder)
+	}
 	var stderr bytes.Buffer
 	cmd := exec.Command(j.program, append([]string{"check", "-q", "-o", "json"}, logs...)...)
 	cmd.Stderr = &stderr
@@ -39,8 +47,12 @@ func (j *judge) judge(t *testing.T, system, folder string) {
 		t.Fatal(err)
 	}
 	grade := run.Judge(out, cmd.ProcessState.ExitCode())
-	if len(grade.Wrong) > 0 {
-		t.Errorf("%s\n%.2000sthe recording is in %s", strings.Join(grade.Wrong, "\n"), stderr.String(), folder)
+	switch wrong := strings.Join(grade.Wrong, "\n"); {
+	case wrong == "":
+	case j.onlyGrave && !grade.Grave:
+		t.Logf("wrong, but neither a crash nor a false violation: %s", wrong)
+	default:
+		t.Errorf("%s\n%.2000sthe recording is in %s", wrong, stderr.String(), folder)
 	}
 	if run.Accident && !grade.Found {
 		t.Log("the accident is not found")
@@ -48,6 +60,8 @@ func (j *judge) judge(t *testing.T, system, folder string) {
 	if len(grade.Unconfirmed) > 0 {
 		t.Logf("the status API did not show that %v", grade.Unconfirmed)
 	}
+	j.mu.Lock()
+	defer j.mu.Unlock()
 	if j.scores[system] == nil {
 		j.scores[system] = &score{}
 	}

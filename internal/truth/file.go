@@ -68,8 +68,12 @@ func (f *File) Accident(format string, args ...any) { f.Did(accident+format, arg
 const (
 	accident  = "ACCIDENT: "
 	statusAPI = "status API: "
+	exited    = " has exited by itself with status "
 	end       = "end of the run"
 )
+
+// Setting says that all servers run with a setting for more lines about Raft.
+func (f *File) Setting(text string) { f.Did("setting: %s", text) }
 
 // Start says that server n is started. how is its address, and any flags that it gets only this time.
 func (f *File) Start(n int, how string) { f.Did("start n%d (%s)", n, how) }
@@ -108,7 +112,7 @@ func (f *File) Restore(n int) { f.Accident("put back the old copy of the data di
 func (f *File) Force(n int) { f.Accident("force a new cluster from n%d", n) }
 
 // Exited says that the process of server n ended although nobody told it to.
-func (f *File) Exited(n, status int) { f.Saw("n%d has exited by itself with status %d", n, status) }
+func (f *File) Exited(n, status int) { f.Saw("n%d"+exited+"%d", n, status) }
 
 // Acknowledged says that server n acknowledged so many writes.
 func (f *File) Acknowledged(n, writes int) {

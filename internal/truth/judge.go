@@ -11,6 +11,8 @@ type Grade struct {
 	Verdict string
 	// Wrong has a sentence for each wrong answer.
 	Wrong []string
+	// Grave says that a crash or a false violation is among them.
+	Grave bool
 	// Confirmed is the number of the report's leaders that the status API showed too.
 	Confirmed int
 	// Unconfirmed are those of terms in which the status API showed no leader. They may have lasted only a moment.
@@ -27,6 +29,7 @@ func (r *Run) Judge(output []byte, exit int) Grade {
 	const conforms, violation, inconclusive = 0, 1, 4
 	if err := json.Unmarshal(output, &doc); err != nil || !slices.Contains([]int{conforms, violation, inconclusive}, exit) {
 		g.Verdict = "crash"
+		g.Grave = true
 		g.wrong("there is no verdict, and the exit status is %d", exit)
 		return g
 	}
@@ -34,9 +37,11 @@ func (r *Run) Judge(output []byte, exit int) Grade {
 	if len(doc.Traces) != 1 {
 		g.wrong("the logs of one cluster are read as %d traces", len(doc.Traces))
 	}
-	for _, accusation := range accusations(doc, exit == violation) {
-		g.Found = true
-		if !r.Accident {
+	violations, accidents := r.accusations(doc, exit == violation)
+	g.Found = len(violations)+len(accidents) > 0
+	if !r.Accident {
+		g.Grave = len(violations) > 0
+		for _, accusation := range slices.Concat(violations, accidents) {
 			g.wrong("without an accident: %s", accusation)
 		}
 	}
@@ -50,25 +55,32 @@ func (g *Grade) wrong(format string, args ...any) {
 	g.Wrong = append(g.Wrong, fmt.Sprintf(format, args...))
 }
 
+// ownAlarm is the rule that repeats a system's own word that it is broken.
+const ownAlarm = "A06"
+
 // accusations returns what the report says that only an accident can make true.
-func accusations(doc report, failed bool) []string {
-	var all []string
+func (r *Run) accusations(doc report, failed bool) (violations, accidents []string) {
+	explained := false
 	for _, t := range doc.Traces {
 		for _, f := range t.Findings {
-			if f.Class == "violation" {
-				all = append(all, fmt.Sprintf("violation %s: %s", f.Rule.ID, f.Message))
+			if f.Class != "violation" {
+				continue
+			}
+			explained = true
+			if trueAlarm := f.Rule.ID == ownAlarm && r.Crashed && !r.Accident; !trueAlarm {
+				violations = append(violations, fmt.Sprintf("violation %s: %s", f.Rule.ID, f.Message))
 			}
 		}
 		for _, i := range t.Story.Incidents {
 			if slices.Contains([]string{"wiped", "old-copy", "forced"}, i.Kind) {
-				all = append(all, fmt.Sprintf("incident %s of %s", i.Kind, i.Server))
+				accidents = append(accidents, fmt.Sprintf("incident %s of %s", i.Kind, i.Server))
 			}
 		}
 	}
-	if failed && len(all) == 0 {
-		all = append(all, "exit status 1")
+	if failed && !explained {
+		violations = append(violations, "exit status 1")
 	}
-	return all
+	return violations, accidents
 }
 
 func (r *Run) judgeLeaders(g *Grade, s story) {

@@ -31,6 +31,8 @@ func written(t *testing.T, more func(*File)) *Run {
 func TestJudge(t *testing.T) {
 	healthy := written(t, func(*File) {})
 	wiped := written(t, func(f *File) { f.Wipe(2) })
+	crashed := written(t, func(f *File) { f.Exited(2, 134) })
+	const alarm = `{"findings": [{"class": "violation", "rule": {"id": "A06"}, "message": "panic"}]}`
 	const violation = `{"findings": [{"class": "violation", "rule": {"id": "I01"}, "message": "two leaders"}]}`
 	for name, c := range map[string]struct {
 		run    *Run
@@ -55,12 +57,15 @@ func TestJudge(t *testing.T) {
 		"two clusters": {run: healthy, traces: `{}, {}`, exit: 4,
 			want: Grade{Wrong: []string{"the logs of one cluster are read as 2 traces"}}},
 		"a false violation": {run: healthy, traces: violation, exit: 1,
-			want: Grade{Found: true, Wrong: []string{"without an accident: violation I01: two leaders"}}},
+			want: Grade{Found: true, Grave: true, Wrong: []string{"without an accident: violation I01: two leaders"}}},
+		"a false alarm of the system": {run: healthy, traces: alarm, exit: 1,
+			want: Grade{Found: true, Grave: true, Wrong: []string{"without an accident: violation A06: panic"}}},
+		"the alarm of a server that did crash": {run: crashed, traces: alarm, exit: 1},
 		"a false accident": {run: healthy, traces: `{"story": {"incidents": [{"server": "n1", "kind": "down"}, {"server": "n2", "kind": "wiped"}]}}`,
 			want: Grade{Found: true, Wrong: []string{"without an accident: incident wiped of n2"}}},
 		"a true violation": {run: wiped, traces: violation, exit: 1, want: Grade{Found: true}},
 		"a crash": {run: wiped, traces: `{}`, exit: 5,
-			want: Grade{Verdict: "crash", Wrong: []string{"there is no verdict, and the exit status is 5"}}},
+			want: Grade{Verdict: "crash", Grave: true, Wrong: []string{"there is no verdict, and the exit status is 5"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want, c.run.Judge([]byte(`{"traces": [`+c.traces+`]}`), c.exit))

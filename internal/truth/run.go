@@ -13,6 +13,8 @@ import (
 type Run struct {
 	// Accident says that something was done which Raft does not tolerate.
 	Accident bool
+	// Crashed says that a server failed by itself, as one with a bug does.
+	Crashed bool
 	// Leaders are all that the status API showed, each once. A leader that lasted only a moment may be missing.
 	Leaders []Leadership
 }
@@ -31,6 +33,9 @@ func Read(path string) (*Run, error) {
 	}
 	run := &Run{Accident: strings.Contains(lines, accident)}
 	for line := range strings.SplitSeq(lines, "\n") {
+		if _, status, found := strings.Cut(line, exited); found && status != "0" {
+			run.Crashed = true
+		}
 		match := leads.FindStringSubmatch(line)
 		if match == nil {
 			continue
