@@ -41,7 +41,7 @@ func TestConversations(t *testing.T) {
 }
 
 var (
-	batchLine    = regexp.MustCompile(`^(\d+)-?(\d*) in (\d+)(?: (of|commit|abort) (\d+)/(\d+))?(?: seq (\d+))?( txn)?( crc)?( empty)?$`)
+	batchLine    = regexp.MustCompile(`^(\d+)-?(\d*) in (\d+)(?: (of|commit|abort) (\d+)/(\d+))?(?: seq (\d+))?( txn)?( crc)?( empty| thinned)?$`)
 	indexLine    = regexp.MustCompile(`^index(?: (\d+):(\d+)-(\d+))?$`)
 	listLine     = regexp.MustCompile(`^lists (\d+) from (\d+)$`)
 	snapshotLine = regexp.MustCompile(`^snapshot (\d+): (\d+)/(\d+) seq (-?\d+) open (-?\d+)$`)
@@ -69,8 +69,11 @@ func say(t *testing.T, p *replicas.Partition, line string) {
 		if m[9] != "" {
 			b.CRC = 1
 		}
-		if m[10] != "" {
+		switch m[10] {
+		case " empty":
 			b.Count = 0
+		case " thinned":
+			b.Count--
 		}
 		p.See(copy, b)
 	} else if m := indexLine.FindStringSubmatch(what); m != nil {

@@ -72,7 +72,7 @@ func (p *Partition) See(copy int, b *Batch) {
 	p.batches++
 	c := p.Copies[copy]
 	// A batch with offsets 10 to 14 and only three records has been through the log cleaner.
-	if b.Count == 0 || b.Cleaned || !p.Uncompacted && int64(b.Count) <= b.Last-b.Base {
+	if b.Count == 0 || b.Cleaned || int64(b.Count) <= b.Last-b.Base {
 		p.Compacted, c.gap = true, true
 		c.cleaned = b.Last + 1
 	}
