@@ -61,6 +61,9 @@ func (q *inquiry) oldCopy(s *server, before, l *life) {
 		what, clues = shorterLog(s, l)
 	}
 	if what == "" {
+		what, clues = lostOwnEntries(s, l)
+	}
+	if what == "" {
 		return
 	}
 	i := q.open(OldCopy, s, l.start.Place)
@@ -127,6 +130,40 @@ func shorterLog(s *server, l *life) (what string, clues []Clue) {
 	}
 	what = fmt.Sprintf("its log ends at entry %s, and it had acknowledged entry %s", thousands(int(lacks.note.Has)), thousands(int(lacks.note.Of)))
 	return what, []Clue{{accepted.Place, "accepts entries"}, {lacks.Place, "lacks them"}}
+}
+
+// lostOwnEntries says how a former leader began a life without entries that it had written itself. A leader stores an
+// entry before it sends it, and its successor first asks for the last entry that it had when it was elected.
+func lostOwnEntries(s *server, l *life) (what string, clues []Clue) {
+	lacks := l.find(lackedEntry)
+	if lacks == nil || lacks.note.Has >= lacks.note.Of {
+		return "", nil
+	}
+	k := slices.IndexFunc(s.offices, func(o *office) bool {
+		return o.from.Time < l.start.Time && o.next != nil && o.next.heldAt(lacks.Time+int64(early))
+	})
+	if k < 0 {
+		return "", nil
+	}
+	own, next := s.offices[k], s.offices[k].next
+	passedOn, from := next.leader.lastAccepted(next.from.Time)
+	nobodyBetween := own.from.note.Term > 0 && next.from.note.Term == own.from.note.Term+1
+	if from != own || !nobodyBetween {
+		return "", nil
+	}
+	// The successor's first success with the server must follow soon. Then it was the one who asked, for the first time.
+	since := s.reached.after(next.from.Time)
+	k = slices.IndexFunc(since, func(e *event) bool { return e.note.Kind == spec.Replicates })
+	if k < 0 {
+		return "", nil
+	}
+	mended := since[k]
+	asked := mended.by == next.leader && next.heldAt(mended.Time) && mended.Time >= lacks.Time && span(mended.Time-lacks.Time) <= minute
+	if !asked || len(s.members.between(own.from.Time, mended.Time)) > 0 {
+		return "", nil
+	}
+	what = fmt.Sprintf("its log ends at entry %s, and as leader it had written entry %s", thousands(int(lacks.note.Has)), thousands(int(lacks.note.Of)))
+	return what, []Clue{{passedOn.Place, "sends its entries to the next leader"}, {lacks.Place, "lacks them"}}
 }
 
 func (q *inquiry) forced(s *server, e *event) {
