@@ -108,7 +108,9 @@ var silent = map[string][]string{
 		"finished setting up raft cluster", "reloaded raft config to set lower timeouts",
 		"adding server to raft", "adding server to raft via autopilot", "removing server from raft", "removing server from raft via autopilot",
 		"raft already started, not setting up cluster", "triggering raft config reload due to initial timeout",
-		"triggering raft config reload due to being candidate or leader",
+		"triggering raft config reload due to being candidate or leader", "failed to activate TLS key",
+		"error checking if this node is removed. continuing under the assumption that it's not", "updating autopilot persisted state",
+		"using upgrade version from persisted states", "using redundancy zone from persisted states", "using follower version from persisted states",
 	},
 	whyFiles: {
 		"snapshot complete up to", "no logs to truncate", "removing all old logs from log store", "opening snapshot",
