@@ -2,7 +2,9 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
+	"encoding/json"
 	"flag"
 	"io"
 	"math/rand/v2"
@@ -14,6 +16,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/adapters/mapping"
+	"github.com/tracecheck/tracecheck/check"
 )
 
 // These tests edit the samples, and take them all the way to the finished report.
@@ -28,6 +33,7 @@ type sampleLogs struct {
 	folder string
 	names  []string
 	logs   [][]string // the lines of each
+	flags  []string   // that every command needs for them
 }
 
 // textSamples reads the samples that are text logs.
@@ -37,7 +43,11 @@ func textSamples(t testing.TB) (samples []sampleLogs) {
 		folders, err = filepath.Glob(*moreRecordings + "/*/*")
 	}
 	require.NoError(t, err)
-	isLog := regexp.MustCompile(`\.(log|ndjson)(\.gz)?$`)
+	return logsIn(t, folders)
+}
+
+func logsIn(t testing.TB, folders []string) (samples []sampleLogs) {
+	isLog := regexp.MustCompile(`\.(log|ndjson|txt)(\.gz)?$`)
 	for _, folder := range folders {
 		s := sampleLogs{folder: folder}
 		for _, pattern := range []string{"trace.*", "trace/*", "n?.log*"} {
@@ -81,13 +91,15 @@ func (s sampleLogs) write(t *testing.T) (paths []string) {
 }
 
 var (
-	digits = regexp.MustCompile(`\d+`)
-	word   = regexp.MustCompile(`[\w.:@-]+`)
+	digits         = regexp.MustCompile(`\d+`)
+	aboutElections = regexp.MustCompile(`(?i)vot|elect|lead|primary|term\b|epoch|start`)
+	word           = regexp.MustCompile(`[\w.:@-]+`)
 )
 
 // shortened returns a copy with the first few lines of each shape, so that an edit is likely to hit a line that matters.
+// Past a limit it keeps only those about elections, which a talkative system prints long after its start.
 func (s sampleLogs) shortened() sampleLogs {
-	const perShape, most = 3, 300
+	const perShape, chatter, most = 3, 100, 300
 	short := sampleLogs{folder: s.folder, names: s.names}
 	for _, lines := range s.logs {
 		var kept []string
@@ -95,7 +107,7 @@ func (s sampleLogs) shortened() sampleLogs {
 		for _, line := range lines {
 			shape := strings.Map(withoutDigits, line[:min(len(line), 160)])
 			seen[shape]++
-			if seen[shape] <= perShape && len(kept) < most {
+			if seen[shape] <= perShape && len(kept) < most && (len(kept) < chatter || aboutElections.MatchString(line)) {
 				kept = append(kept, line)
 			}
 		}
@@ -165,11 +177,51 @@ var reports = [][]string{
 	{"timeline", "--all"},
 }
 
+// fuzzSeeds are the shortened samples, synthetic traces for the adapters that have no sample in text, and the lines with
+// which each mapping tests its patterns.
+func fuzzSeeds(t testing.TB) (seeds []sampleLogs) {
+	for _, s := range slices.Concat(textSamples(t), logsIn(t, []string{"testdata/seeds/rpc", "testdata/seeds/kraft-metadata"})) {
+		seeds = append(seeds, s.shortened())
+	}
+	for _, m := range mapping.Shipped() {
+		s := sampleLogs{folder: "the tests of " + m.Name, names: []string{"k1.log"}, logs: [][]string{nil}, flags: []string{"-a", m.Name}}
+		for _, test := range m.Tests {
+			s.logs[0] = append(s.logs[0], test.Lines...)
+		}
+		seeds = append(seeds, s)
+	}
+	return seeds
+}
+
+// TestSeedsReachEveryAdapter: each adapter and mapping takes steps or tells a story in some seed of FuzzReport.
+func TestSeedsReachEveryAdapter(t *testing.T) {
+	left := check.AdapterNames()
+	for _, s := range fuzzSeeds(t) {
+		if system := filepath.Base(filepath.Dir(s.folder)); s.flags != nil || system != "seeds" && !slices.Contains(left, system) {
+			continue
+		}
+		out, _, _ := tracecheck(t, append([]string{"check", "-q", "-o", "json"}, s.write(t)...)...)
+		var doc struct {
+			Traces []struct {
+				Adapter string
+				Lines   struct{ Checked int }
+				Story   struct{ Head []any }
+			}
+		}
+		require.NoError(t, json.Unmarshal([]byte(out), &doc), s.folder)
+		for _, trace := range doc.Traces {
+			if cmp.Or(trace.Lines.Checked, len(trace.Story.Head)) > 0 {
+				left = slices.DeleteFunc(left, func(name string) bool { return name == trace.Adapter })
+			}
+		}
+	}
+	require.Empty(t, left)
+}
+
 // FuzzReport edits a sample of any adapter or mapping. Whatever its lines say, no report may crash.
 func FuzzReport(f *testing.F) {
-	samples := textSamples(f)
+	samples := fuzzSeeds(f)
 	for i := range samples {
-		samples[i] = samples[i].shortened()
 		for round := range *editRounds {
 			f.Add(uint16(i), uint64(i+round*len(samples)), uint8(1+(i+round)%40), "x")
 		}
@@ -185,7 +237,7 @@ func FuzzReport(f *testing.F) {
 			s.edit(r, text)
 		}
 		command := reports[r.IntN(len(reports))]
-		_, stderr, code := tracecheck(t, slices.Concat(command, s.write(t))...)
+		_, stderr, code := tracecheck(t, slices.Concat(command, s.flags, s.write(t))...)
 		require.NotEqual(t, 5, code, "%s %v: %s", s.folder, command, stderr)
 	})
 }
