@@ -1,7 +1,8 @@
 // Package samples holds traces that real implementations wrote, with what
 // tracecheck says about each in want.txt beside it: samples/<adapter>/<case>/.
-// A case with a truth.txt is a recording of the lab. The other cases of the mappings, those of swarms and
-// the faulty one of etcd-server are synthetic, in the wording of the implementation. Where the trace
+// A case with a truth.txt is a recording of the lab. The other cases of the mappings, those of etcd-server except
+// kills-and-restarts, and hashicorp/older-log are synthetic, in the wording of the implementation. For a system that the
+// lab runs, they show only what the lab cannot cause, such as a double vote. Where the trace
 // alone does not say which server wrote what, arguments has those of the check.
 // A test of cmd/tracecheck checks them all; two are built into the program.
 package samples

@@ -26,15 +26,16 @@ func (f *file) expandCases() error {
 			lines = append(lines, l)
 			continue
 		}
-		shared := line{Pattern: l.Pattern, Fields: l.Fields, Source: l.Source, Cases: l.Cases}
+		shared := line{Pattern: l.Pattern, Begin: l.Begin, Fields: l.Fields, Source: l.Source, Cases: l.Cases}
 		if !reflect.DeepEqual(l, shared) {
-			return l.Pattern.Errorf("beside cases there can only be pattern, fields and source; move the other keys into the cases")
+			return l.Pattern.Errorf("beside cases there can only be pattern, begin, fields and source; move the other keys into the cases")
 		}
 		for _, c := range l.Cases {
 			if c.Pattern.Value != "" || c.Begin.Value != "" || len(c.Fields)+len(c.Cases) > 0 {
 				return l.Pattern.Errorf("a case has no pattern, begin, fields or cases of its own")
 			}
-			c.Pattern, c.Fields, c.Source = l.Pattern, l.Fields, l.Source
+			c.Pattern, c.Begin = l.Pattern, l.Begin
+			c.Fields, c.Source = l.Fields, l.Source
 			lines = append(lines, c)
 		}
 	}

@@ -11,11 +11,20 @@ var nameKeys = map[string]bool{"id": true, "name": true, "address": true, "clust
 
 // writer is the server that writes a log. Lines that name no server are its lines.
 type writer struct {
-	id string // the last one that the log has called its own; empty if there was none
+	id   string // the last one that the log has called its own; empty if there was none
+	name string // likewise, of the lines that show no id
 
-	// changed is the first line in which the log calls another id its own, or 0. Such a file may mix the lines of several
+	// changed is the first line in which the log calls another id or name its own, or 0. Such a file may mix the lines of several
 	// servers, so those that name none prove nothing.
 	changed spec.Ref
+}
+
+// calls notes what the log calls its id or its name in a line.
+func (w *writer) calls(last *string, now string, line spec.Ref) {
+	if *last != "" && *last != now && w.changed == 0 {
+		w.changed = line
+	}
+	*last = now
 }
 
 // tie tells the trace which names belong to one server.
@@ -29,10 +38,9 @@ func (d *decoder) tie(r *parsedLine) {
 	}
 	w := &d.writer
 	if own.ID != "" {
-		if w.id != "" && w.id != own.ID && w.changed == 0 {
-			w.changed = r.ref
-		}
-		w.id = own.ID
+		w.calls(&w.id, own.ID, r.ref)
+	} else if own.Name != "" {
+		w.calls(&w.name, own.Name, r.ref)
 	}
 	if w.changed == 0 {
 		own.Log = d.file

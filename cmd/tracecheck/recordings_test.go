@@ -2,6 +2,7 @@ package main
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,4 +35,13 @@ func TestRecordings(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestOneLogOfSeveralHosts: a line that names its server is that server's, although the log has called another its own.
+func TestOneLogOfSeveralHosts(t *testing.T) {
+	s := logsIn(t, []string{"../../samples/dragonboat/4.0-healthy"})[0]
+	s.logs = [][]string{slices.Sorted(slices.Values(slices.Concat(s.logs...)))} // each line begins with its time
+	out, summary, code := tracecheck(t, append([]string{"check"}, s.write(t)...)...)
+	require.Zero(t, code, out+summary)
+	require.Contains(t, summary, " 3 servers")
 }

@@ -61,13 +61,13 @@ lines:
     peer: $candidate
     term: $term
   # A range that is stuck: its follower knows who leads the term. What the replica is itself may be old by now.
-  - pattern: 'raft status: .{0,4}\{"id":"(?P<server>[0-9a-f]+)","term":(?P<term>\d+),"vote":"[0-9a-f]+","commit":\d+,"lead":"(?P<leader>[1-9a-f][0-9a-f]*)","raftState":"StateFollower"'
-    source: public logs of CockroachDB
+  - pattern: 'raft status: .{0,4}\{"id":"(?P<server>[0-9a-f]+)","term":(?P<term>\d+),"vote":"[0-9a-f]+","commit":\d+,"lead":"(?P<leader>[1-9a-f][0-9a-f]*)",(?:"leadEpoch":"\d+",)?"raftState":"StateFollower"'
+    source: pkg/kv/kvserver/replica_circuit_breaker.go, pkg/raft/status.go
     action: HandleHeartbeatRequest
     message: {from: $leader, term: $term}
   - begin: 'have been waiting .* for proposing'
     pattern: 'Raft status: .{0,4}\{"id":"(?P<server>[0-9a-f]+)","term":(?P<term>\d+),"vote":"[0-9a-f]+","commit":\d+,"lead":"(?P<leader>[1-9a-f][0-9a-f]*)","raftState":"StateFollower"'
-    source: public logs of CockroachDB
+    source: replica_write.go of older versions
     action: HandleHeartbeatRequest
     message: {from: $leader, term: $term}
   - pattern: '^\S+ became follower at term'
@@ -112,12 +112,14 @@ tests:
       - 'W191109 14:37:31.369802 288 storage/replica_write.go:199  [n2,s2,r27/2:/System/tsd] have been waiting 60.38s for proposing command RequestLease [/Min,/Max).'
       - 'This range is likely unavailable.'
       - 'and the following Raft status: {"id":"2","term":348,"vote":"0","commit":25448,"lead":"3","raftState":"StateFollower","applied":25448}'
+      - 'W250511 09:10:11.000001 288 kv/kvserver/replica_circuit_breaker.go:175 ⋮ [T1,n2,s2,r29/2:‹/System/tsd›] 33  replica unavailable: raft status: {"id":"2","term":12,"vote":"1","commit":90,"lead":"1","leadEpoch":"3","raftState":"StateFollower","applied":90}'
     want:
       - '[27] 2 HandleHeartbeatRequest from=1 to=2 term=347'
       - 'ignored: a range that is stuck'
       - 'ignored: part of a record'
       - 'ignored: part of a record'
       - '[27] 2 HandleHeartbeatRequest from=3 to=2 term=348'
+      - '[29] 2 HandleHeartbeatRequest from=1 to=2 term=12'
   - lines: # what stops a node
       - 'F240511 09:10:11.000001 301 raft/raftlog.go:310 ⋮ [T1,n1,s1,r42/1:‹/Table/5{0-1}›] 25  tocommit(21) is out of range [lastIndex(17)]. Was the raft log corrupted, truncated, or lost?'
       - 'F240511 09:10:11.000002 301 raft/raft.go:1900 ⋮ [T1,n1,s1,r42/1:‹/Table/5{0-1}›] 26  1 state.commit 9 is out of range [5, 7]'

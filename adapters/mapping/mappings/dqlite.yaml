@@ -3,14 +3,14 @@ title: "logs of programs on dqlite: MicroK8s, LXD and Incus"
 tested: dqlite 1.11
 source: dqlite 1.18 (src/raft)
 doc: |
-  By default: who cannot be reached, who leads or knows no leader, and a log that cannot be read at a start. With the
+  By default: who cannot be reached, who leads or knows no leader, a wiped member, and a log that cannot be read. With the
   trace of its Raft also starts, terms, votes and elections. Then it finds two leaders of a term, two votes of a
   server in a term, and a server that comes back with an older term.
 enable: |
   LIBRAFT_TRACE=1 in the environment. Newer versions, which contain their Raft, take LIBDQLITE_TRACE=1.
 setting: set LIBRAFT_TRACE=1 and LIBDQLITE_TRACE=1 in the environment of each server
 cannot: |
-  Entries and commits.
+  Entries and commits. By default no line shows an old copy of a disk.
 profile: {selfVoteOnTimeout: true, bootstrapTerm: 1}
 envelope:
   regexp: '^(?:.*?\bLIB(?:RAFT|DQLITE)\b.*? \S+\.c:\d+ +|[\d/]{10} [\d:]{8} (?P<api>\S+):\d+: [A-Z]+: )?(?P<message>.*)$'
@@ -50,6 +50,11 @@ lines:
     why: no leader
     note: trouble
     text: found no leader
+  # Only an empty folder makes a server join, with a new id. One that repeats its request is refused for its id instead.
+  - pattern: 'join cluster: server address already in use'
+    why: a member that has lost its data
+    names: {address: $api}
+    note: starts-empty
 
   # The trace of Raft
   - pattern: '^starting(?: version:\d+ .*)?$'

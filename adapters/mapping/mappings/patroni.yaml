@@ -7,6 +7,7 @@ doc: |
   incident.
 enable: |
   Nothing; level INFO is the default.
+setting: 'keep the leader lock in etcd, and check the logs of etcd: Patroni and its own Raft print no term at any level'
 cannot: |
   Terms, votes, entries and commits: PySyncObj, the raft in Patroni, prints none of them.
 envelope:

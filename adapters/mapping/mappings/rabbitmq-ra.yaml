@@ -10,6 +10,7 @@ enable: |
 cannot: |
   Entries and commits, and streams. A queue that is deleted and declared again continues as a new group, such as "#2".
   Do not filter the logs: without the lines about the deletion, such a queue may look like an old copy of a disk.
+  A second leader of term 1 is taken for that of a new queue, unless it has voted in the first election.
 profile: {selfVoteOnTimeout: true}
 envelope:
   regexp: '^(?:.*?\[\w+ *\] (?P<pid><[\d.]+>) )?(?:(?P<group>queue ''[^'']*'' in vhost ''[^'']*''|RabbitMQ metadata store):? )?(?P<message>.*)$'
@@ -82,6 +83,7 @@ lines:
         unless: {clustered: 'yes'}
         why: the metadata store of a single node
       - when: {from: candidate, to: leader, term: '1'}
+        unless: {pid: $voter} # a process that has voted for another is of the old queue
         action: BecomeLeader
         lifetime: founds
         after: {currentTerm: $term, role: Leader}
@@ -250,3 +252,10 @@ tests:
       - '[RabbitMQ metadata store] k1.log BecomeLeader after.role=Leader after.currentTerm=2 after.votedFor=k1.log durable'
       - 'ignored: process-starts · note none process-starts: RabbitMQ'
       - '[RabbitMQ metadata store] k1.log Observe after.currentTerm=3 durable restarted'
+  - file: k1.log # a second leader of term 1, in the process that has voted for the first
+    lines:
+      - "2026-12-01 10:00:00.000001+00:00 [info] <0.587.0> queue 'q' in vhost '/': granting vote for {'%2F_q','r@k2'} with last {index, term} {0,0} for term 1 previous term was 0"
+      - "2026-12-01 10:00:00.000002+00:00 [notice] <0.587.0> queue 'q' in vhost '/': candidate -> leader in term: 1 machine version: 7"
+    want:
+      - "[queue 'q' in vhost '/'] k1.log RespondRequestVote from=k1.log to=r@k2 term=1 logIndex=0 logTerm=0 success=true"
+      - "[queue 'q' in vhost '/'] k1.log BecomeLeader after.role=Leader after.currentTerm=1 after.votedFor=k1.log durable"
