@@ -27,7 +27,7 @@ type liveCheck struct {
 	told   *told
 	now    time.Duration
 
-	knowledge  int           // the sum of [liveLog.knowledge] at the last plan
+	knowledge  int           // [knowledgeOf] the logs at the last plan
 	apart      string        // why the logs are not all one cluster
 	apartSince time.Duration // since when
 	saidApart  string
@@ -174,6 +174,9 @@ func (c *liveCheck) tick(now time.Duration) error {
 
 // release checks the lines of all clusters that arrived at or before due, and the older ones.
 func (c *liveCheck) release(due time.Duration) error {
+	if due != math.MaxInt64 && slices.ContainsFunc(c.feeds, c.mayBringOlder) {
+		return nil
+	}
 	for _, t := range c.traces {
 		if t.merged != nil {
 			if err := t.release(due, c.now); err != nil {
@@ -182,6 +185,13 @@ func (c *liveCheck) release(due time.Duration) error {
 		}
 	}
 	return nil
+}
+
+// mayBringOlder reports whether the first lines of a file are still being read, and may show that it belongs to a cluster.
+func (c *liveCheck) mayBringOlder(f *feed) bool {
+	g := f.logs[""]
+	undecided := len(f.order) == 0 || g != nil && g.cluster == nil && g.whole() && c.mayJoin(g)
+	return undecided && f.busy(c.now)
 }
 
 // drain checks all lines that wait.

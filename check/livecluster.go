@@ -46,8 +46,13 @@ func (g *liveLog) crowded() bool { return len(g.waiting) > maxWaiting || g.backl
 
 // awaited reports whether the next line of a log is already written, and only has to be read.
 func (g *liveLog) awaited(now time.Duration) bool {
+	return len(g.waiting) == 0 && g.prefix == "" && g.feed.busy(now)
+}
+
+// busy reports whether a feed is reading lines that are already written.
+func (f *feed) busy(now time.Duration) bool {
 	const patience = 5 * time.Second // a file may hang
-	return len(g.waiting) == 0 && g.prefix == "" && g.feed.behind && now-g.feed.heard < patience
+	return f.behind && now-f.heard < patience
 }
 
 // oldest returns the log with the next line of the server, or nil.
@@ -132,13 +137,18 @@ func (c *liveCluster) addServer(l *serverLog, decode lines) *queue {
 // addNewServer adds a server whose lines are yet to be decoded.
 func (c *liveCluster) addNewServer(l *serverLog, adapter *Choice, head [][]byte) *queue {
 	decode := adapter.lines(adapter.New(c.groups))
-	if d, ok := decode.decoder.(adapters.Introduced); ok {
-		d.Introduce(l.name, head)
-	}
-	if d, ok := decode.decoder.(adapters.Member); ok {
-		d.Member(l.server)
-	}
+	decode.belongTo(l.server, l.name, head)
 	return c.addServer(l, decode)
+}
+
+// belongTo tells a new decoder that it reads one server of several. name is that of the log, and head its first lines.
+func (l *lines) belongTo(server, name string, head [][]byte) {
+	if d, ok := l.decoder.(adapters.Introduced); ok {
+		d.Introduce(name, head)
+	}
+	if d, ok := l.decoder.(adapters.Member); ok {
+		d.Member(server)
+	}
 }
 
 // addLog gives a server one more log.

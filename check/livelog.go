@@ -160,12 +160,3 @@ func (g *liveLog) survey(rec ingest.Record) {
 	g.seen++
 	p.see(&rec)
 }
-
-// knowledge grows whenever the survey has learned something that may change the clusters.
-func (g *liveLog) knowledge() int {
-	p := g.preview
-	if p == nil {
-		return 0
-	}
-	return 1 + len(p.head) + len(p.acting) + len(p.successors) + len(p.known) + len(p.ties)
-}

@@ -29,34 +29,79 @@ func (c *liveCheck) givenName(g *liveLog) string { return c.Servers[cmp.Or(g.pre
 // plan puts the logs into clusters. A new log first waits for the others, unless this is the last plan.
 func (c *liveCheck) plan(last bool) error {
 	var logs []*liveLog
-	knowledge, due := 0, last
+	due := last
 	for _, g := range c.logs {
 		if g.preview != nil {
 			logs = append(logs, g)
-			knowledge += g.knowledge()
 			due = due || !g.planned && c.now-g.began >= hold/2
 		}
 	}
 	waiting := slices.ContainsFunc(logs, func(g *liveLog) bool { return !g.planned })
-	if !due && (waiting || knowledge == c.knowledge) {
+	if !due && (waiting || knowledgeOf(logs) == c.knowledge) {
 		return nil
 	}
 	sets := c.clusters(logs)
-	c.knowledge = 0
+	c.dissolveMistaken(sets)
 	for _, set := range sets {
 		if err := c.unite(set, last); err != nil {
 			return err
 		}
 	}
 	for _, g := range logs {
-		c.knowledge += g.knowledge()
 		if last || c.now-g.began >= hold/2 {
 			if err := c.leaveAlone(g); err != nil {
 				return err
 			}
 		}
 	}
+	c.knowledge = knowledgeOf(logs)
 	return nil
+}
+
+// knowledgeOf changes whenever the surveys have learned something that may change the clusters. The text of the lines
+// can only link logs, so it matters no more once they are all one cluster.
+func knowledgeOf(logs []*liveLog) (sum int) {
+	apart := slices.ContainsFunc(logs, func(g *liveLog) bool { return g.cluster == nil || g.cluster != logs[0].cluster })
+	for _, g := range logs {
+		p := g.preview
+		sum += 1 + len(g.head) + len(p.acting) + len(p.successors) + len(p.known) + len(p.ties)
+		if apart {
+			sum += len(p.head)
+		}
+	}
+	return sum
+}
+
+// dissolveMistaken ends the clusters whose logs have turned out not to belong together, as long as they can begin again.
+func (c *liveCheck) dissolveMistaken(sets [][]liveServer) {
+	setOf := map[*liveLog]int{}
+	for i, set := range sets {
+		for _, s := range set {
+			for _, g := range s.logs {
+				setOf[g] = i + 1
+			}
+		}
+	}
+	for _, t := range slices.Clone(c.traces) {
+		stranger := func(g *liveLog) bool { return setOf[g] == 0 || setOf[g] != setOf[t.logs[0]] }
+		if t.merged != nil && t.canBeginAgain() && slices.ContainsFunc(t.logs, stranger) {
+			c.dissolve(t)
+		}
+	}
+}
+
+// canBeginAgain reports whether all lines of a trace are still kept.
+func (t *liveTrace) canBeginAgain() bool {
+	return !slices.ContainsFunc(t.logs, func(g *liveLog) bool { return !g.whole() })
+}
+
+// dissolve ends a cluster without a result, and frees its logs.
+func (c *liveCheck) dissolve(t *liveTrace) {
+	c.drop(t)
+	for _, g := range t.logs {
+		g.cluster, g.planned = nil, false
+		g.waiting, g.backlog = nil, 0
+	}
 }
 
 // liveServer is the logs of one server.
@@ -157,16 +202,28 @@ func wordsOf(prefix string) (runs []string) {
 }
 
 // splitByStem keeps christened logs apart whose prefixes differ by more than the names of their servers, as [byPrefix]
-// does for the others: east-n1 is no peer of west-n2.
+// does for the others: east-n1 is no peer of west-n2. A log whose prefix lacks its name goes with the first one.
 func splitByStem(logs []*serverLog, logOf map[*preview]*liveLog) [][]*serverLog {
-	stems, first := make([]string, len(logs)), ""
-	for i, l := range logs {
-		if g := logOf[l.preview]; g.prefix != "" && g.name != g.prefix {
-			stems[i] = strings.Replace(g.prefix, g.name, "*", 1)
-			first = cmp.Or(first, stems[i])
-		}
+	christened := func(l *serverLog) bool {
+		g := logOf[l.preview]
+		return g.prefix != "" && g.name != g.prefix
 	}
-	return splitBy(logs, func(i int) string { return cmp.Or(stems[i], first) })
+	stem := func(l *serverLog) string {
+		g := logOf[l.preview]
+		for _, name := range wordsOf(g.prefix) {
+			if christened(l) && name == g.name || l.hasOwnName(name) {
+				return strings.Replace(g.prefix, name, "*", 1)
+			}
+		}
+		return ""
+	}
+	first := slices.IndexFunc(logs, christened)
+	return splitBy(logs, func(i int) string {
+		if first < 0 {
+			return ""
+		}
+		return cmp.Or(stem(logs[i]), stem(logs[first]))
+	})
 }
 
 // rosterOf describes who is who in a cluster. The lines so far must be checked again if that changes.
@@ -187,7 +244,7 @@ func (c *liveCheck) unite(set []liveServer, last bool) error {
 		for _, g := range s.logs {
 			switch t := g.cluster; {
 			case t == nil || slices.Contains(earlier, t):
-			case slices.ContainsFunc(t.logs, func(g *liveLog) bool { return !g.whole() }):
+			case !t.canBeginAgain():
 				running = cmp.Or(running, t)
 			default:
 				earlier = append(earlier, t)
@@ -202,10 +259,7 @@ func (c *liveCheck) unite(set []liveServer, last bool) error {
 		}
 	}
 	for _, t := range earlier {
-		c.drop(t)
-		for _, g := range t.logs {
-			g.cluster, g.waiting, g.backlog, g.planned = nil, nil, 0, false
-		}
+		c.dissolve(t)
 	}
 	if running != nil {
 		c.enlarge(running, set)
@@ -293,6 +347,9 @@ func (c *liveCheck) join(t *liveTrace, g *liveLog) {
 	if g.whole() && g.alone != nil {
 		c.drop(g.alone)
 		g.alone, g.aloneHas = nil, 0
+	}
+	if !g.whole() {
+		c.note(fmt.Sprintf("%s: its first %d lines were not compared with the other logs; check the finished files", g.title(), g.dropped))
 	}
 	t.skip(g.dropped, "read before the log joined its cluster", t.merged.refs.of(g.number, 1))
 }

@@ -1,6 +1,10 @@
 package check
 
 import (
+	"cmp"
+	"maps"
+	"slices"
+
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
@@ -11,6 +15,9 @@ import (
 type records struct {
 	name string // of the trace
 	lines
+
+	servers map[string]*lines // in place of lines, for the records that name their server in a header
+	current *lines            // has decoded the last record
 }
 
 func (r *records) Next(*ingest.Record, *spec.Action) (out adapters.Outcome, ok bool) {
@@ -22,7 +29,7 @@ func (r *records) Place(ref spec.Ref) report.Position {
 }
 
 func (r *records) Span(_ spec.Ref, line []byte, f spec.Field) (start, end int) {
-	return r.decoder.Span(line, f)
+	return r.current.decoder.Span(line, f)
 }
 
 func (r *records) Flaws() []spec.Breach { return nil }
@@ -31,37 +38,128 @@ func (r *records) Size() int64          { return -1 }
 func (r *records) Offset() int64        { return 0 }
 func (r *records) Close() error         { return nil }
 
-// Keyed checks the records of one key of a topic.
+// linesOf returns the decoder for the records of a server. first is its record if it has had none yet.
+func (k *Keyed) linesOf(server string, first []byte) *lines {
+	r, adapter := k.records, k.trace.adapter
+	if server == "" || r.servers[server] == nil && len(r.servers) == maxWriters {
+		return &r.lines
+	}
+	if r.servers[server] == nil {
+		l := adapter.lines(adapter.New(k.trace.Groups))
+		l.belongTo(server, server, [][]byte{first})
+		r.servers[server] = &l
+	}
+	return r.servers[server]
+}
+
+// Keyed checks the records of one key of a topic, in the order of their offsets. They may come from one producer, or
+// from one for each server of a cluster.
 type Keyed struct {
 	*Driver
-	records *records
-	action  spec.Action
+	records  *records
+	arrivals *arrivals
+	action   spec.Action
+	from     *State // that it continues; may be nil
 }
 
 // NewKeyed starts the check of a new key.
 func NewKeyed(a *Choice, name string, o Options) *Keyed {
 	groups := &spec.Groups{}
-	return newKeyed(a, groups, &records{name, a.lines(a.New(groups))}, o)
+	return newKeyed(a, groups, &records{name: name, lines: a.lines(a.New(groups))}, o)
 }
 
 func newKeyed(a *Choice, groups *spec.Groups, r *records, o Options) *Keyed {
+	r.servers, r.current = map[string]*lines{}, &r.lines
 	d := NewDriver(&Trace{Input: r, Name: r.name, Groups: groups, adapter: a}, o)
 	d.story, d.Checker.Watch = nil, nil // the story is not part of a saved state
-	return &Keyed{Driver: d, records: r}
+	return &Keyed{Driver: d, records: r, arrivals: &arrivals{}}
 }
 
 // Take checks the next record.
-func (k *Keyed) Take(rec *ingest.Record) error {
-	return k.line(rec, &k.action, k.records.decode(rec, &k.action))
+func (k *Keyed) Take(rec *ingest.Record) error { return k.TakeFrom("", rec) }
+
+// TakeFrom is [Keyed.Take] for a record whose header names its server. The name is empty if there is no such header.
+func (k *Keyed) TakeFrom(server string, rec *ingest.Record) error {
+	k.begin()
+	k.clock.line = rec
+	k.records.current = k.linesOf(server, rec.Data)
+	late := k.trace.Groups.LateTies()
+	out := k.records.current.decode(rec, &k.action)
+	if server != "" && k.trace.Groups.LateTies() > late {
+		k.doubtNames(rec)
+	}
+	if out.Verdict == adapters.Checked && k.action.Server != spec.Nil && k.Report.Against == "" {
+		k.place(rec, &k.action)
+	}
+	if err := k.line(rec, &k.action, out); err != nil {
+		return err
+	}
+	k.live.reconsider()
+	return cmp.Or(k.live.failed, k.reportUnsent(patienceInLines))
+}
+
+// doubtNames takes a line which shows that two names are one server. Files are surveyed for that before they are checked,
+// but here both names have been used already, and any vote may seem to be for another server than it was.
+func (k *Keyed) doubtNames(rec *ingest.Record) {
+	for _, g := range k.trace.Groups.List {
+		for id := spec.ID(1); int(id) <= g.Servers(); id++ {
+			if g.Current(id) != id {
+				g.Mixed = cmp.Or(g.Mixed, rec.Ref)
+			}
+		}
+	}
+}
+
+// begin follows the leaders, and holds back doubtful findings from the watchers that the caller has added by now.
+func (k *Keyed) begin() {
+	if k.live == nil {
+		k.goLive(k.from, nil, func(Pass) {})
+	}
+}
+
+// Finish completes the report.
+func (k *Keyed) Finish() error {
+	k.begin()
+	if err := cmp.Or(k.reportUnsent(0), k.live.settle()); err != nil {
+		return err
+	}
+	if k.arrivals.overtaken {
+		k.Report.Files = "records of some servers came after younger ones of others, so some rules were left undecided"
+	}
+	return k.Driver.Finish()
 }
 
 // State returns the current state. It shares memory with k, so freeze it before the next record.
-func (k *Keyed) State() *State { return k.stateWith(&k.records.lines) }
+func (k *Keyed) State() *State {
+	k.begin()
+	s := k.stateWith(&k.records.lines)
+	s.Key = &savedKey{arrivals: k.arrivals}
+	for _, name := range slices.Sorted(maps.Keys(k.records.servers)) {
+		l := k.records.servers[name]
+		s.Key.servers = append(s.Key.servers, savedServer{server: name, decoder: l.decoder, last: l.last, dated: l.dated})
+	}
+	return s
+}
+
+// savedKey is the part of a [State] that only a key has.
+type savedKey struct {
+	servers  []savedServer
+	arrivals *arrivals
+}
 
 // Keyed resumes the check of a key.
 func (s *State) Keyed(o Options) *Keyed {
-	r := &records{s.Report.Trace, s.lines()}
+	r := &records{name: s.Report.Trace, lines: s.lines()}
 	k := newKeyed(s.choice(), s.Report.Groups, r, o)
 	s.restore(k.Driver, o)
+	k.from = s
+	if s.Key == nil {
+		return k
+	}
+	k.arrivals = s.Key.arrivals
+	for _, was := range s.Key.servers {
+		l := was.lines(s.choice())
+		r.servers[was.server] = &l
+	}
 	return k
 }

@@ -28,6 +28,7 @@ type State struct {
 	Reigns  []*reign          // see [Driver.Leaders]
 	Held    []*report.Finding // see [doubts]
 	Cluster *savedCluster     // for the logs of a cluster, in place of Decoder to Spot; otherwise nil
+	Key     *savedKey         // for a key of a topic; nil for other traces, and in the states of earlier releases
 }
 
 // StateOf returns the current state of a live trace, so that another process can continue it. It returns

@@ -50,6 +50,12 @@ type savedServer struct {
 	group        uint32
 }
 
+func (s *savedServer) lines(adapter *Choice) lines {
+	l := adapter.lines(s.decoder)
+	l.last, l.dated = s.last, s.dated
+	return l
+}
+
 type savedLog struct {
 	path, name string // absolute, and in reports
 	older      []string
@@ -197,9 +203,7 @@ func (c *liveCheck) restoreCluster(id string, s *State) {
 	for i, was := range saved.servers {
 		l := newLog(was.name, previews[i])
 		l.server = was.server
-		decode := adapter.lines(was.decoder)
-		decode.last, decode.dated = was.last, was.dated
-		q := cluster.addServer(l, decode)
+		q := cluster.addServer(l, was.lines(adapter))
 		q.self, q.group = was.self, was.group
 	}
 	for i, g := range logs {
