@@ -21,7 +21,7 @@ import (
 )
 
 var (
-	liveSeeds = flag.Int("live-seeds", 0, "runs of each cluster with each kind of delay; by default 1, and with -short only a third of them")
+	liveSeeds = flag.Int("live-seeds", 0, "play every cluster so often with each delay and on each route; by default only a sample is played")
 	liveMore  = flag.String("live-clusters", "", "a pattern for further folders, each with the logs of one cluster")
 )
 
@@ -43,7 +43,7 @@ type weather struct {
 
 func (w *weather) upTo(d time.Duration) time.Duration { return time.Duration(w.Int64N(int64(d) + 1)) }
 
-func jitter(w *weather, _ int, _ *recordedLine) time.Duration { return w.upTo(300 * time.Millisecond) }
+func jitter(w *weather, _ int, _ *recordedLine) time.Duration  { return w.upTo(300 * time.Millisecond) }
 func lagging(w *weather, _ int, l *recordedLine) time.Duration { return w.lag[l.log] }
 
 func bursts(w *weather, _ int, l *recordedLine) time.Duration {
@@ -258,6 +258,17 @@ func throughKey(t *testing.T, r *recording, lines []recordedLine, servers map[st
 
 var routes = []route{{"files", followed}, {"long", followedLong}, {"pipe", piped}, {"key", keyed}, {"bare-key", keyedWithoutHeaders}}
 
+// sampled chooses every n-th run, unless all are asked for.
+func sampled(i, n int) bool { return *liveSeeds > 0 || i%n == 0 }
+
+// shortly returns n with -short, and otherwise 1.
+func shortly(n int) int {
+	if testing.Short() {
+		return n
+	}
+	return 1
+}
+
 // seeded returns the random numbers of a run.
 func seeded(name string) *rand.Rand {
 	h := fnv.New64()
@@ -272,7 +283,7 @@ func TestLateLogs(t *testing.T) {
 	for i, r := range recordings(t) {
 		for j, d := range delays {
 			for k, route := range routes {
-				if testing.Short() && *liveSeeds == 0 && (i+j+2*k)%len(delays) != 0 {
+				if !sampled(i+j+2*k, len(delays)) || !sampled(i+k, shortly(3)) {
 					continue
 				}
 				for seed := range max(1, *liveSeeds) {
@@ -337,35 +348,37 @@ func TestTwoClustersInOnePipe(t *testing.T) {
 			name := fmt.Sprint(east.name, "/", seed)
 			random := seeded(name)
 			alike := slices.DeleteFunc(slices.Clone(healthy), func(r *recording) bool { return r == east || r.adapter.Name != east.adapter.Name })
-			if len(alike) == 0 || testing.Short() && *liveSeeds == 0 && i%3 != 0 {
+			if len(alike) == 0 || !sampled(i, shortly(4)) {
 				continue
 			}
 			west := alike[random.IntN(len(alike))]
-			t.Run(name, func(t *testing.T) {
-				late := delay{after: lagging}
-				lines := slices.Concat(prefixed("east", late.apply(east, random)), prefixed("west", late.apply(west, random)))
-				slices.SortStableFunc(lines, func(a, b recordedLine) int { return cmp.Compare(a.at, b.at) })
-				var text bytes.Buffer
-				for i := range lines {
-					lines[i].number = uint64(i + 1)
-					fmt.Fprintf(&text, "%s  | %s\n", lines[i].log, lines[i].text)
-				}
-				s := newSimulation(t, Options{})
-				s.deliver(lines, true)
-				live := s.interrupt()
-				require.Empty(t, live.alarms, "live, beside %s\n%s", west.name, live)
-				finished := &outcome{reports: []*report.Report{Reader(&text, "<stdin>", Options{})}}
-				require.NotEqual(t, replay.Violation, worstOf(finished.reports), "finished, beside %s\n%s", west.name, finished)
-			})
+			t.Run(name, func(t *testing.T) { inOnePipe(t, east, west, random) })
 		}
 	}
+}
+
+func inOnePipe(t *testing.T, east, west *recording, random *rand.Rand) {
+	late := delay{after: lagging}
+	lines := slices.Concat(prefixed("east", late.apply(east, random)), prefixed("west", late.apply(west, random)))
+	slices.SortStableFunc(lines, func(a, b recordedLine) int { return cmp.Compare(a.at, b.at) })
+	var text bytes.Buffer
+	for i := range lines {
+		lines[i].number = uint64(i + 1)
+		fmt.Fprintf(&text, "%s  | %s\n", lines[i].log, lines[i].text)
+	}
+	s := newSimulation(t, Options{})
+	s.deliver(lines, true)
+	live := s.interrupt()
+	require.Empty(t, live.alarms, "live, beside %s\n%s", west.name, live)
+	finished := &outcome{reports: []*report.Report{Reader(&text, "<stdin>", Options{})}}
+	require.NotEqual(t, replay.Violation, worstOf(finished.reports), "finished, beside %s\n%s", west.name, finished)
 }
 
 // TestClusterBuiltAgain: the logs of a healthy cluster go on with those of a new one whose servers have the same names.
 // Live, that raises no alarm unless the finished files do.
 func TestClusterBuiltAgain(t *testing.T) {
 	for i, r := range recordings(t) {
-		if r.verdict != replay.Conforms || testing.Short() && *liveSeeds == 0 && i%3 != 0 {
+		if r.verdict != replay.Conforms || !sampled(i, shortly(4)) {
 			continue
 		}
 		twice := r.twice()
@@ -389,7 +402,7 @@ func TestClusterBuiltAgain(t *testing.T) {
 // is read.
 func TestFinishedLogsAreNotLate(t *testing.T) {
 	for i, r := range recordings(t) {
-		if testing.Short() && *liveSeeds == 0 && i%3 != 0 {
+		if !sampled(i, shortly(3)) {
 			continue
 		}
 		t.Run(r.name, func(t *testing.T) {
@@ -421,4 +434,18 @@ func TestFinishedLogsAreNotLate(t *testing.T) {
 			require.Equal(t, r.verdict, worstOf(got.reports), got)
 		})
 	}
+}
+
+// TestConsulBesideNomad: two clusters on the same hosts, whose servers have the same names and other ports.
+func TestConsulBesideNomad(t *testing.T) {
+	consul, nomad := load(t, "../samples/hashicorp/consul-1.7-healthy-debug/trace"), load(t, "../samples/hashicorp/nomad-1.11-mixed/trace")
+	reports, err := Files([]string{write(t, consul.lines), write(t, nomad.lines)}, Options{})
+	require.NoError(t, err)
+	require.Len(t, reports, 2)
+	require.Equal(t, replay.Conforms, worstOf(reports))
+	early := delay{after: jitter}.apply(consul, seeded(""))
+	unnamed := slices.DeleteFunc(slices.Clone(nomad.lines), func(l recordedLine) bool { return l.log != "n1.log" || l.number > 19 })
+	s := newSimulation(t, Options{})
+	s.deliver(slices.Concat(prefixed("nomad", unnamed), prefixed("consul", early)), true)
+	require.Len(t, s.interrupt().reports, 2, "a server of Nomad that has not shown its name yet")
 }

@@ -123,13 +123,11 @@ func (g *grouping) addLinked(logs []*serverLog) {
 		}
 		return
 	}
+	if a, b, name := namesakes(logs); a != nil && g.addApart(byOwnLinks(logs), a, b, name) {
+		return
+	}
 	if a, b, name := twins(logs); a != nil {
-		if sets := separate(logs); sets != nil {
-			g.apart("%s and %s are both from a server %s, so they seem to be from different clusters; to join some of the files, name their servers with --node NAME=FILE",
-				a.preview.path, b.preview.path, name)
-			for _, set := range sets {
-				g.add(set)
-			}
+		if g.addApart(separate(logs), a, b, name) {
 			return
 		}
 		logs = joinLives(logs)
@@ -139,6 +137,19 @@ func (g *grouping) addLinked(logs []*serverLog) {
 		return
 	}
 	g.found = append(g.found, logs)
+}
+
+// addApart finds the clusters of sets that were divided because a and b share a name. It reports whether there are sets.
+func (g *grouping) addApart(sets [][]*serverLog, a, b *serverLog, name string) bool {
+	if sets == nil {
+		return false
+	}
+	g.apart("%s and %s are both from a server %s, so they seem to be from different clusters; to join some of the files, name their servers with --node NAME=FILE",
+		a.preview.path, b.preview.path, name)
+	for _, set := range sets {
+		g.add(set)
+	}
+	return true
 }
 
 // byLog returns the cluster of each file.

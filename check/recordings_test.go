@@ -50,12 +50,29 @@ func recordings(t *testing.T) []*recording {
 	more, err := filepath.Glob(*liveMore)
 	require.NoError(t, err)
 	for _, path := range append(samples, more...) {
+		const large = 40 << 10
+		if testing.Short() && *liveSeeds == 0 && packedSize(path) > large {
+			continue
+		}
 		if r := load(t, path); r != nil {
 			recorded = append(recorded, r)
 		}
 	}
 	require.Greater(t, len(recorded), 50)
 	return recorded
+}
+
+// packedSize estimates the size of a file or folder if it were compressed.
+func packedSize(path string) (size int64) {
+	files, _ := filepath.Glob(filepath.Join(path, "*"))
+	for _, file := range append(files, path) {
+		if info, err := os.Stat(file); err == nil && strings.HasSuffix(file, ".gz") {
+			size += info.Size()
+		} else if err == nil {
+			size += info.Size() / 10
+		}
+	}
+	return size
 }
 
 var nodeFlag = regexp.MustCompile(`--node (\S+)=\S*/(\S+)`)

@@ -2,6 +2,7 @@ package check
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -105,6 +106,8 @@ func (k *Keyed) doubtNames(rec *ingest.Record) {
 		for id := spec.ID(1); int(id) <= g.Servers(); id++ {
 			if g.Current(id) != id {
 				g.Mixed = cmp.Or(g.Mixed, rec.Ref)
+				k.Report.Files = fmt.Sprintf("%s and %s turned out to be one server, so some rules were left undecided; "+
+					"name it in the header as the other servers do", g.NameOf(id), g.NameOf(g.Current(id)))
 			}
 		}
 	}
@@ -123,7 +126,7 @@ func (k *Keyed) Finish() error {
 	if err := cmp.Or(k.reportUnsent(0), k.live.settle()); err != nil {
 		return err
 	}
-	if k.arrivals.overtaken {
+	if k.arrivals.overtaken && k.Report.Files == "" {
 		k.Report.Files = "records of some servers came after younger ones of others, so some rules were left undecided"
 	}
 	return k.Driver.Finish()

@@ -12,9 +12,13 @@ import (
 
 // twins returns two logs whose servers have the same name, and that name. a is nil if there are none.
 func twins(logs []*serverLog) (a, b *serverLog, name string) {
+	return sharing(logs, (*serverLog).identities)
+}
+
+func sharing(logs []*serverLog, names func(*serverLog) []string) (a, b *serverLog, name string) {
 	owner := map[string]*serverLog{}
 	for _, l := range logs {
-		for _, name := range l.identities() {
+		for _, name := range names(l) {
 			if other := owner[name]; other != nil && other != l {
 				return other, l, name
 			}
@@ -26,12 +30,7 @@ func twins(logs []*serverLog) (a, b *serverLog, name string) {
 
 // separate divides logs that have twins into several clusters. It returns nil if nothing tells the clusters apart.
 func separate(logs []*serverLog) [][]*serverLog {
-	hasTwins := func(set []*serverLog) bool {
-		a, _, _ := twins(set)
-		return a != nil
-	}
-	alone := func(set []*serverLog) bool { return len(set) == 1 }
-	if sets := linked(logs, false); len(sets) > 1 && !slices.ContainsFunc(sets, alone) && !slices.ContainsFunc(sets, hasTwins) {
+	if sets := byOwnLinks(logs); sets != nil {
 		return sets
 	}
 	for _, split := range []func([]*serverLog) [][]*serverLog{byCluster, byTime, byFolder} {
@@ -41,6 +40,26 @@ func separate(logs []*serverLog) [][]*serverLog {
 		}
 	}
 	return nil
+}
+
+// byOwnLinks divides logs that only shared names hold together, such as those of Consul and Nomad on the same hosts. It
+// returns nil unless each set is a cluster by itself.
+func byOwnLinks(logs []*serverLog) [][]*serverLog {
+	sets := linked(logs, false)
+	noCluster := func(set []*serverLog) bool {
+		a, _, _ := twins(set)
+		return a != nil || len(set) == 1
+	}
+	if len(sets) < 2 || slices.ContainsFunc(sets, noCluster) {
+		return nil
+	}
+	return sets
+}
+
+// namesakes returns two logs whose servers have one name, and that name, although their ids or addresses may differ. a is
+// nil if there are none.
+func namesakes(logs []*serverLog) (a, b *serverLog, name string) {
+	return sharing(logs, (*serverLog).called)
 }
 
 // byCluster divides logs by the cluster that they name first, if all name one.
@@ -149,14 +168,12 @@ func joinLives(logs []*serverLog) []*serverLog {
 // must differ by nothing but those names: east-kafka-1 goes with east-kafka-2, and not with west-kafka-2. It returns nil
 // if a prefix does not end with the name, or if the lines show that the cluster is one.
 func byPrefix(logs []*serverLog) [][]*serverLog {
-	const short = 8
+	if slices.ContainsFunc(logs, func(l *serverLog) bool { return l.preview.part == nil }) {
+		return nil
+	}
 	var stems []string
 	for _, l := range logs {
-		part := l.preview.part
-		if part == nil || len(l.server) >= short || l.server == l.name {
-			return nil
-		}
-		stem, ok := stemOf(part.Name, l.server)
+		stem, ok := l.stem(logs)
 		if !ok {
 			return nil
 		}
@@ -166,6 +183,31 @@ func byPrefix(logs []*serverLog) [][]*serverLog {
 		return nil
 	}
 	return splitBy(logs, func(i int) string { return stems[i] })
+}
+
+// shortNames returns the names of a server that a prefix may end with, and that any cluster may use.
+func (l *serverLog) shortNames() []string {
+	const short = 8
+	names := append([]string{l.server, l.name}, l.survey.self().names...)
+	return slices.DeleteFunc(names, func(name string) bool { return len(name) >= short || name == l.preview.part.Name })
+}
+
+// stem returns the prefix of a log without the short name of its server. ok is false if it does not end with one. A
+// server that has not shown its name yet may have that of another log.
+func (l *serverLog) stem(logs []*serverLog) (stem string, ok bool) {
+	names := l.shortNames()
+	if len(names) == 0 {
+		for _, other := range logs {
+			names = append(names, other.shortNames()...)
+		}
+		names = slices.DeleteFunc(names, plainNumber.MatchString)
+	}
+	for _, name := range names {
+		if stem, ok = stemOf(l.preview.part.Name, name); ok {
+			return stem, true
+		}
+	}
+	return "", false
 }
 
 // stemOf returns a prefix without the name of its server. Docker Compose puts "-1" or "_1" behind the name.

@@ -1,14 +1,9 @@
 package checkpoint
 
 import (
-	"context"
 	"encoding/binary"
-	"errors"
 	"slices"
 	"strconv"
-	"time"
-
-	"github.com/segmentio/kafka-go"
 )
 
 // pair is one record of the state topic. Without a value it is a tombstone.
@@ -74,26 +69,4 @@ func join(key string, parts map[string][]byte) (value []byte, whole bool) {
 		rest = append(rest[:len(rest):len(rest)], more...)
 	}
 	return rest, true
-}
-
-// attempts is how often a temporary error is retried.
-const attempts = 8
-
-// again calls do until it succeeds or fails for good. The pause doubles from 100 ms up to 2 s.
-func again(ctx context.Context, do func() error) error {
-	for i := 0; ; i++ {
-		err := do()
-		var of kafka.Error
-		var policy notCompacted
-		if err == nil || i == attempts || errors.As(err, &of) && !of.Temporary() || errors.As(err, &policy) {
-			return err
-		}
-		pause := time.NewTimer(min(100*time.Millisecond<<i, 2*time.Second))
-		select {
-		case <-ctx.Done():
-			pause.Stop()
-			return errors.Join(err, ctx.Err())
-		case <-pause.C:
-		}
-	}
 }

@@ -38,7 +38,7 @@ func NewTopic(ctx context.Context, log *topic.Client, partitions int) (*Topic, e
 	err := create(ctx, log, partitions)
 	if err == nil {
 		// Brokers learn of a new topic one after the other.
-		err = again(ctx, func() error { return compacted(ctx, log) })
+		err = log.Retry(ctx, false, func() error { return compacted(ctx, log) })
 	}
 	if err != nil {
 		return nil, fmt.Errorf("topic %s: %w", log.Topic, log.Plain(err))
@@ -52,8 +52,9 @@ func NewTopic(ctx context.Context, log *topic.Client, partitions int) (*Topic, e
 
 // create makes the topic, unless it is there. It looks first, because asking to create a topic needs the right to do so.
 func create(ctx context.Context, log *topic.Client, partitions int) error {
-	if _, err := log.Partitions(ctx); err == nil {
-		return nil
+	_, err := log.Partitions(ctx)
+	if !errors.Is(err, kafka.UnknownTopicOrPartition) {
+		return err
 	}
 	made, err := log.Kafka().CreateTopics(ctx, &kafka.CreateTopicsRequest{Topics: []kafka.TopicConfig{{
 		Topic: log.Topic, NumPartitions: partitions, ReplicationFactor: -1,
@@ -62,8 +63,11 @@ func create(ctx context.Context, log *topic.Client, partitions int) error {
 	if err == nil {
 		err = made.Errors[log.Topic]
 	}
-	if errors.Is(err, kafka.TopicAlreadyExists) {
+	switch {
+	case errors.Is(err, kafka.TopicAlreadyExists):
 		return nil
+	case errors.Is(err, kafka.TopicAuthorizationFailed), errors.Is(err, kafka.ClusterAuthorizationFailed):
+		return errors.New("it does not exist, and the user may not create it; create it with cleanup.policy=compact")
 	}
 	return err
 }
@@ -77,6 +81,9 @@ func compacted(ctx context.Context, log *topic.Client) error {
 		return err
 	}
 	for _, r := range configs.Resources {
+		if errors.Is(r.Error, kafka.TopicAuthorizationFailed) {
+			return errors.New("the user needs the right DescribeConfigs, to see that it is compacted")
+		}
 		if r.Error != nil {
 			return r.Error
 		}
@@ -225,7 +232,7 @@ func (t *Topic) write(ctx context.Context, partition int, list []pair) error {
 		}
 		batch := list[:n]
 		list = list[n:]
-		if err := again(ctx, func() error { return t.produce(ctx, partition, batch) }); err != nil {
+		if err := t.log.Retry(ctx, false, func() error { return t.produce(ctx, partition, batch) }); err != nil {
 			return fmt.Errorf("topic %s: %w", t.log.Topic, t.log.Plain(err))
 		}
 	}

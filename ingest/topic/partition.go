@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
+	"slices"
 	"time"
 
 	"github.com/segmentio/kafka-go"
@@ -32,8 +32,9 @@ type Partition struct {
 	next   int64 // the offset to deliver next
 	end    int64 // the offset to stop at; -1 to follow until ctx ends
 	rows   []ingest.Row
-	failed int       // requests in a row that brought nothing although there is something
-	away   time.Time // since when its broker has been away; zero while it answers
+
+	servers []string // by row: the value of [Client.ServerHeader]
+	server  string   // that of the last row
 }
 
 // Reasons for skipping a record.
@@ -48,11 +49,27 @@ var ErrOutOfRange = errors.New("out of range")
 // Open begins to read a partition. Without follow it ends at the offset that is the end
 // now; with it, when ctx ends.
 func (c *Client) Open(ctx context.Context, partition int, from Start, follow bool) (*Partition, error) {
-	first, err := c.offsetAt(ctx, partition, kafka.FirstOffset)
+	if !c.reached() {
+		partitions, err := c.Partitions(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if !slices.Contains(partitions, partition) {
+			return nil, c.plain(kafka.UnknownTopicOrPartition)
+		}
+	}
+	offsetAt := func(at int64) (offset int64, err error) {
+		err = c.Retry(ctx, follow, func() (err error) {
+			offset, err = c.offsetAt(ctx, partition, at)
+			return err
+		})
+		return offset, err
+	}
+	first, err := offsetAt(kafka.FirstOffset)
 	if err != nil {
 		return nil, err
 	}
-	end, err := c.offsetAt(ctx, partition, kafka.LastOffset)
+	end, err := offsetAt(kafka.LastOffset)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +78,7 @@ func (c *Client) Open(ctx context.Context, partition int, from Start, follow boo
 	case from.Last:
 		p.next = end
 	case !from.Time.IsZero():
-		if p.next, err = c.offsetAt(ctx, partition, from.Time.UnixMilli()); err != nil {
+		if p.next, err = offsetAt(from.Time.UnixMilli()); err != nil {
 			return nil, err
 		}
 		if p.next < 0 { // nothing is as new
@@ -106,72 +123,43 @@ func (p *Partition) Next() (*ingest.Row, error) {
 		}
 	}
 	row := &p.rows[0]
-	p.rows = p.rows[1:]
+	p.server = p.servers[0]
+	p.rows, p.servers = p.rows[1:], p.servers[1:]
 	return row, nil
 }
+
+// Server returns what the header [Client.ServerHeader] of the last record says; it is empty if there is none.
+func (p *Partition) Server() string { return p.server }
 
 // How a partition is asked.
 const (
 	maxBytes = 4 << 20 // a batch that is larger comes whole all the same
 	maxWait  = 500 * time.Millisecond
-	attempts = 8
 )
+
+var errNoRecord = errors.New("the broker sends no record although there are some")
 
 // fetch asks for what follows, and asks again after trouble that passes.
 func (p *Partition) fetch() error {
-	got, err := p.ask()
-	switch {
-	case err == nil && got:
-		p.failed, p.away = 0, time.Time{}
-		return nil
-	case err == nil:
-		err = errors.New("the broker sends no record although there are some")
-	case errors.Is(err, kafka.OffsetOutOfRange):
+	err := p.c.Retry(p.ctx, p.end < 0, func() error {
+		got, err := p.ask()
+		if err == nil && !got {
+			return errNoRecord
+		}
+		return err
+	})
+	if errors.Is(err, kafka.OffsetOutOfRange) {
 		return fmt.Errorf("offset %d of partition %d is gone: it was deleted while it was being read: %w", p.next, p.number, err)
 	}
-	var of kafka.Error
-	p.failed++
-	if errors.As(err, &of) && !of.Temporary() || p.failed >= attempts && !p.awaits(err) {
-		return p.c.plain(err)
-	}
-	again := time.NewTimer(min(100*time.Millisecond<<min(p.failed, attempts), 2*time.Second))
-	defer again.Stop()
-	select {
-	case <-p.ctx.Done():
-	case <-again.C:
-	}
-	return nil
-}
-
-// failover is how much longer a reader that does not follow waits for a new leader. Kafka takes 9 s to fence a broker.
-const failover = time.Minute
-
-// awaits reports whether to go on asking, because the error only says that the leader is away.
-func (p *Partition) awaits(err error) bool {
-	var network net.Error
-	var of kafka.Error
-	away := errors.As(err, &network) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, protocol.ErrNoLeader)
-	if errors.As(err, &of) { // it is a net.Error too
-		away = of != kafka.InvalidMessage && of != kafka.UnknownTopicOrPartition
-	}
-	if !away {
-		return false
-	}
-	if p.away.IsZero() {
-		p.away = time.Now()
-		if p.c.Waiting != nil {
-			p.c.Waiting(fmt.Errorf("partition %d of %s: %w", p.number, p.c.Topic, p.c.plain(err)))
-		}
-	}
-	return p.end < 0 || time.Since(p.away) < failover
+	return err
 }
 
 // ask sends one request. got says whether the partition holds nothing more or brought something.
 func (p *Partition) ask() (got bool, err error) {
 	ctx, cancel := context.WithTimeout(p.ctx, requestTimeout)
 	defer cancel()
-	p.c.client()
-	m, err := p.c.transport.RoundTrip(ctx, p.c.addr, &fetch.Request{
+	client := p.c.client()
+	m, err := client.Transport.RoundTrip(ctx, client.Addr, &fetch.Request{
 		ReplicaID: -1, MaxWaitTime: int32(maxWait.Milliseconds()), MinBytes: 1, MaxBytes: maxBytes,
 		IsolationLevel: int8(kafka.ReadCommitted), SessionID: -1, SessionEpoch: -1,
 		Topics: []fetch.RequestTopic{{Topic: p.c.Topic, Partitions: []fetch.RequestPartition{{
@@ -279,13 +267,27 @@ func (p *Partition) rowsOf(b protocol.RecordReader, aside string) error {
 		if aside != "" {
 			row.Value = nil
 		}
-		p.rows = append(p.rows, row)
+		p.add(row, p.serverOf(r))
 		p.next = r.Offset + 1
 	}
 }
 
+func (p *Partition) add(row ingest.Row, server string) {
+	p.rows = append(p.rows, row)
+	p.servers = append(p.servers, server)
+}
+
+func (p *Partition) serverOf(r *protocol.Record) string {
+	for _, h := range r.Headers {
+		if h.Key == p.c.ServerHeader && h.Key != "" {
+			return string(h.Value)
+		}
+	}
+	return ""
+}
+
 // lose records a gap from the next offset up to until.
 func (p *Partition) lose(until int64) {
-	p.rows = append(p.rows, ingest.Row{Offset: uint64(p.next), Lost: true})
+	p.add(ingest.Row{Offset: uint64(p.next), Lost: true}, "")
 	p.next = until
 }

@@ -12,9 +12,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
-
-	"github.com/segmentio/kafka-go"
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
@@ -22,7 +19,6 @@ import (
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/metrics"
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/saved"
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/source"
-	"github.com/tracecheck/tracecheck/ingest/topic"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -71,31 +67,29 @@ func Run(ctx context.Context, s Settings) (Outcome, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	u := s.Topic
-	store, err := openStore(ctx, u)
-	if err != nil {
+	s.Saved.ServerHeader = u.Client.ServerHeader
+	if u.Client.ServerHeader != "" && s.Saved.Options.Spec != nil {
+		return Outcome{}, check.OptionError{Err: fmt.Errorf("%s: server= cannot be used with --spec, which needs the steps of a key in their order", u.Name)}
+	}
+	g := &groupRun{Settings: s, options: s.Saved.Options, ctx: ctx, cancel: cancel, shares: make(map[int]*share)}
+	u.Client.Waiting = g.waiting
+	var err error
+	if g.store, err = g.openStore(); err != nil {
 		return Outcome{}, fmt.Errorf("%s: %w", u.Name, err)
 	}
-	defer store.Close()
-	g := &groupRun{Settings: s, options: s.Saved.Options, store: store, ctx: ctx, cancel: cancel, shares: make(map[int]*share)}
+	defer g.store.Close()
 	defer g.release()
-	u.Client.Waiting = func(err error) { g.logf("%v; still trying", err) }
 	if g.states, g.form, err = s.Saved.Form(g.options.Adapter); err != nil {
 		return Outcome{}, check.OptionError{Err: err}
 	}
 	// The code of the program takes memory too, which Go's limit does not count. A lower GOMEMLIMIT stays.
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), s.Memory-codeSize)))
-	members, err := kafka.NewConsumerGroup(kafka.ConsumerGroupConfig{
-		ID: u.Group, Brokers: u.Client.Brokers, Topics: []string{u.Client.Topic},
-		Dialer:         &kafka.Dialer{ClientID: "tracecheck", Timeout: dialTimeout, DualStack: true, TLS: u.Client.TLS, SASLMechanism: u.Client.SASL},
-		SessionTimeout: u.Session, HeartbeatInterval: u.Session / 5, RebalanceTimeout: 6 * u.Session, JoinGroupBackoff: time.Second,
-		GroupBalancers:        []kafka.GroupBalancer{kafka.RangeGroupBalancer{}},
-		WatchPartitionChanges: true, StartOffset: kafka.FirstOffset,
-	})
+	m, err := g.join()
 	if err != nil {
 		return Outcome{}, check.OptionError{Err: fmt.Errorf("%s: %w", u.Name, err)}
 	}
-	g.generations(members)
-	members.Close() // waits until every partition is saved
+	<-ctx.Done()
+	m.leave() // waits until every partition is saved
 	if g.crash != nil {
 		panic(g.crash)
 	}
@@ -106,44 +100,13 @@ func Run(ctx context.Context, s Settings) (Outcome, error) {
 }
 
 const (
-	dialTimeout = 10 * time.Second
-	codeSize    = 24 << 20
+	codeSize = 24 << 20
 	// Active keys get one part in activeShare of --memory. The rest is for garbage, fetched records and the index of idle keys.
 	activeShare = 3
 )
 
-// generations rejoins the consumer group after each rebalance, until the run ends.
-func (g *groupRun) generations(members *kafka.ConsumerGroup) {
-	failed := 0
-	for {
-		gen, err := members.Next(g.ctx)
-		switch {
-		case g.ctx.Err() != nil:
-			return
-		case err != nil:
-			var of kafka.Error
-			// An unknown member id or an old generation only means that we missed a rebalance.
-			if failed++; failed >= maxJoinAttempts || errors.As(err, &of) && !of.Temporary() && of != kafka.UnknownMemberId && of != kafka.IllegalGeneration {
-				g.fail(g.Topic.Client.Plain(err))
-				return
-			}
-			continue
-		}
-		failed = 0
-		g.generation(gen)
-	}
-}
-
-// maxJoinAttempts is how often in a row joining the group may fail.
-const maxJoinAttempts = 10
-
-// generation starts a goroutine for each assigned partition. They run until the next rebalance.
-func (g *groupRun) generation(gen *kafka.Generation) {
-	var mine []int
-	for _, a := range gen.Assignments[g.Topic.Client.Topic] {
-		mine = append(mine, a.ID)
-	}
-	slices.Sort(mine)
+// begin starts a goroutine for each assigned partition. They run until the next rebalance.
+func (g *groupRun) begin(gen *generation, mine []int) {
 	g.mu.Lock()
 	g.release()
 	g.left = make(map[int]bool)
@@ -151,12 +114,12 @@ func (g *groupRun) generation(gen *kafka.Generation) {
 		g.left[number] = true
 	}
 	g.mu.Unlock()
-	g.logf("generation %d of group %s: %s", gen.ID, g.Topic.Group, partitions(mine))
+	g.logf("generation %d of group %s: %s", gen.id, g.Topic.Group, partitions(mine))
 	if len(mine) == 0 && !g.Topic.Follow {
 		g.cancel()
 	}
 	for _, number := range mine {
-		gen.Start(func(ctx context.Context) {
+		gen.running.Go(func() {
 			defer func() {
 				if p := recover(); p != nil {
 					g.mu.Lock()
@@ -165,7 +128,7 @@ func (g *groupRun) generation(gen *kafka.Generation) {
 					g.cancel()
 				}
 			}()
-			if err := g.hold(ctx, gen, number, int(g.Memory)/activeShare/len(mine)); err != nil {
+			if err := g.hold(gen, number, int(g.Memory)/activeShare/len(mine)); err != nil {
 				g.fail(fmt.Errorf("partition %d: %w", number, err))
 			}
 		})
@@ -190,6 +153,8 @@ func (g *groupRun) logf(format string, args ...any) {
 	report.Fprintf(g.Log, "tracecheck: "+format+"\n", args...)
 }
 
+func (g *groupRun) waiting(err error) { g.logf("%v; still trying", err) }
+
 // fail records the first error and ends the run.
 func (g *groupRun) fail(err error) {
 	g.mu.Lock()
@@ -201,8 +166,8 @@ func (g *groupRun) fail(err error) {
 }
 
 // hold checks a partition for as long as this member has it.
-func (g *groupRun) hold(ctx context.Context, gen *kafka.Generation, number, budget int) error {
-	ctx, cancel := merged(ctx, g.ctx)
+func (g *groupRun) hold(gen *generation, number, budget int) error {
+	ctx, cancel := context.WithCancel(gen.ctx)
 	defer cancel()
 	s, err := g.loadShare(ctx, number, budget)
 	if err != nil {
@@ -224,18 +189,11 @@ func (g *groupRun) hold(ctx context.Context, gen *kafka.Generation, number, budg
 	if err == nil && ctx.Err() == nil { // the partition is read to its end
 		err = s.saveAndCommit(gen)
 		g.end(number)
-		<-ctx.Done() // returning would end the generation for all partitions
+		<-ctx.Done() // its metrics stay until the others are read
 	}
 	cancel()
 	err = errors.Join(err, <-clock, s.saveAndCommit(gen))
 	return err
-}
-
-// merged returns a context that is done when a or b is.
-func merged(a, b context.Context) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancel(b)
-	stop := context.AfterFunc(a, cancel)
-	return ctx, func() { stop(); cancel() }
 }
 
 // end notes that a partition has been read to its end.
@@ -299,17 +257,4 @@ func (g *groupRun) finishKey(k *keyed, t *tally) error {
 	r := k.Report
 	t.add(r)
 	return g.End(r)
-}
-
-// openStore opens the folder or topic of saved states.
-func openStore(ctx context.Context, u *source.Topic) (checkpoint.Store, error) {
-	there, err := u.Client.Partitions(ctx)
-	if err != nil {
-		return nil, err
-	}
-	name, is := strings.CutPrefix(u.State, "topic:")
-	if !is {
-		return checkpoint.NewFolder(u.State)
-	}
-	return checkpoint.NewTopic(ctx, &topic.Client{Brokers: u.Client.Brokers, Topic: name, TLS: u.Client.TLS, SASL: u.Client.SASL}, len(there))
 }

@@ -1,6 +1,7 @@
 package member
 
 import (
+	"bytes"
 	"cmp"
 	"container/list"
 	"context"
@@ -11,8 +12,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/segmentio/kafka-go"
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
@@ -31,6 +30,7 @@ type share struct {
 	states  *freeze.Plan
 	kept    *checkpoint.Partition
 	metrics *metrics.Trace // nil if none are served
+	server  string         // what the header of the current record names; usually empty
 
 	saving sync.Mutex // one save at a time
 	saved  uint64     // the floor: the states of all keys are saved up to this offset
@@ -140,6 +140,7 @@ func (s *share) read(ctx context.Context) error {
 	src := ingest.NewFeed(p, u.Partition(s.number), 0)
 	var rec ingest.Record
 	for src.Next(&rec) {
+		s.server = p.Server()
 		if err := s.take(&rec); err != nil {
 			return err
 		}
@@ -178,6 +179,10 @@ func (s *share) take(rec *ingest.Record) error {
 
 // begin starts the trace of a new key. It returns nil if no adapter recognises the record.
 func (s *share) begin(rec *ingest.Record) (*keyed, error) {
+	if s.given == nil && len(bytes.TrimSpace(rec.Data)) == 0 { // it shows no adapter, as in the banner of a log
+		s.skippedRecords.add(check.WhyBlank, s.next)
+		return nil, nil
+	}
 	a, err := check.Choose([][]byte{rec.Data}, s.given)
 	if err != nil {
 		s.skippedRecords.add(whyUnknown, s.next)
@@ -201,7 +206,7 @@ func (s *share) line(k *keyed, rec *ingest.Record) error {
 	if !k.changed {
 		k.changed, k.first = true, s.next-1
 	}
-	return k.Take(rec)
+	return k.TakeFrom(s.server, rec)
 }
 
 // measure returns the metrics of the partition. A group without a name is labelled with its key.
@@ -226,7 +231,7 @@ func (s *share) measure() *metrics.Snapshot {
 const maintainEvery = 100 * time.Millisecond
 
 // maintain updates the metrics and saves the share at intervals.
-func (s *share) maintain(ctx context.Context, gen *kafka.Generation) error {
+func (s *share) maintain(ctx context.Context, gen *generation) error {
 	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
 	saved := time.Now()
@@ -252,13 +257,13 @@ func (s *share) maintain(ctx context.Context, gen *kafka.Generation) error {
 
 // saveAndCommit saves the share. It also commits the offset, but only for tools that watch the lag: a new owner
 // starts at the floor.
-func (s *share) saveAndCommit(gen *kafka.Generation) error {
+func (s *share) saveAndCommit(gen *generation) error {
 	s.saving.Lock()
 	defer s.saving.Unlock()
 	if err := s.save(); err != nil {
 		return err
 	}
-	_ = gen.CommitOffsets(map[string]map[int]int64{s.run.Topic.Client.Topic: {s.number: int64(s.saved)}})
+	gen.commit(s.number, s.saved)
 	return nil
 }
 

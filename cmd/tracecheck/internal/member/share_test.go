@@ -232,6 +232,7 @@ func counters(t *testing.T, snapshot *metrics.Snapshot) map[string]float64 {
 	for _, family := range families {
 		for _, m := range family.Metric {
 			switch name := family.GetName(); {
+			case strings.HasPrefix(name, "tracecheck_leader"): // an idle key has no series of its own
 			case m.Counter != nil:
 				values[fmt.Sprint(name, m.Label)] = m.Counter.GetValue()
 			case name == "tracecheck_term":

@@ -29,6 +29,8 @@ type Settings struct {
 	Adapter  string // as named by -a; may be empty
 	GroupKey string
 	Options  check.Options
+
+	ServerHeader string // of the records of a consumer group; usually empty
 }
 
 // Form returns how a run saves its states. given is the adapter that the flags ask for; it may be nil.
@@ -45,6 +47,9 @@ func (s Settings) Form(given *check.Choice) (plan *freeze.Plan, form checkpoint.
 		stateVersion, mapping, s.Adapter, s.GroupKey, o.Only, o.Skip, o.Groups, o.Complete, o.MaxFindings)
 	if o.Spec != nil {
 		settings = append(settings, o.Spec.Digest()...)
+	}
+	if s.ServerHeader != "" {
+		settings = fmt.Appendf(settings, " server=%q", s.ServerHeader)
 	}
 	form = checkpoint.Form{Settings: settings, Layout: plan.Layout(), Upgrader: plan.Upgrader}
 	if o.Spec == nil {

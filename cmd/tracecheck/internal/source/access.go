@@ -3,12 +3,12 @@ package source
 import (
 	"cmp"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net/url"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/segmentio/kafka-go/sasl/plain"
@@ -43,37 +43,73 @@ type access struct {
 // accessOf reads the settings from the URL's options, the properties file that they name, and the environment. Errors
 // never contain credentials.
 func accessOf(options url.Values) (a access, err error) {
-	file := map[string]string{}
-	if path := options.Get("properties"); path != "" {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			return a, err
-		}
-		file = properties(string(text))
+	file, err := readProperties(options.Get("properties"))
+	if err != nil {
+		return a, err
 	}
 	protocol := strings.ToUpper(file["security.protocol"])
-	a.mechanism = strings.ToUpper(options.Get("sasl"))
-	if a.mechanism == "" && (protocol == "" || strings.HasPrefix(protocol, "SASL")) {
-		a.mechanism = strings.ToUpper(cmp.Or(file["sasl.mechanism"], file["sasl.mechanisms"]))
+	if !slices.Contains([]string{"", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, protocol) {
+		return a, errors.New("security.protocol must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL")
 	}
-	if err := a.refuse(options, file, protocol); err != nil {
+	if err := a.chooseMechanism(options.Get("sasl"), file, protocol); err != nil {
 		return a, err
 	}
 	a.readCredentials(file)
-	switch a.mechanism {
-	case "", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512":
-	default:
-		return a, fmt.Errorf("unknown value sasl=%s; use plain, scram-sha-256 or scram-sha-512", a.mechanism)
-	}
-	if a.mechanism != "" && a.user == "" {
-		return a, fmt.Errorf("sasl needs a user: set %s and %s, or give properties=FILE", userVariable, passwordVariable)
+	if a.mechanism != "" {
+		if err := a.checkCredentials(file); err != nil {
+			return a, err
+		}
 	}
 	a.tls, err = tlsConfig(options, file, protocol)
 	return a, err
 }
 
+// chooseMechanism takes the mechanism of SASL from the option, or else from the properties.
+func (a *access) chooseMechanism(option string, file properties, protocol string) error {
+	key, value := "sasl=", option
+	if option == "" && (protocol == "" || strings.HasPrefix(protocol, "SASL")) {
+		key = cmp.Or(file.firstOf("sasl.mechanism", "sasl.mechanisms"), "sasl.mechanism")
+		value = file[key]
+	}
+	a.mechanism = strings.ToUpper(value)
+	switch a.mechanism {
+	case "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512":
+		return nil
+	case "":
+		if strings.HasPrefix(protocol, "SASL") {
+			return errors.New("sasl.mechanism is missing, and its default, GSSAPI, is not supported")
+		}
+		return nil
+	case "GSSAPI", "OAUTHBEARER", "AWS_MSK_IAM":
+		return fmt.Errorf("%s: %s is not supported; use plain, scram-sha-256 or scram-sha-512", strings.TrimSuffix(key, "="), a.mechanism)
+	}
+	return fmt.Errorf("unknown value of %s; use plain, scram-sha-256 or scram-sha-512", key)
+}
+
+// checkCredentials refuses properties by which a login would go otherwise than the user expects.
+func (a *access) checkCredentials(file properties) error {
+	if os.Getenv(userVariable) != "" {
+		return nil
+	}
+	if key := file.firstOf("sasl.client.callback.handler.class", "sasl.login.callback.handler.class", "sasl.login.class"); key != "" {
+		return fmt.Errorf("%s is not supported; set %s and %s", key, userVariable, passwordVariable)
+	}
+	if tokenAuth.MatchString(file["sasl.jaas.config"]) {
+		return errors.New("sasl.jaas.config: delegation tokens are not supported")
+	}
+	if file["config.providers"] != "" && strings.Contains(a.user+a.password+file["sasl.jaas.config"], "${") {
+		return fmt.Errorf("config.providers is not supported; set %s and %s", userVariable, passwordVariable)
+	}
+	if a.user == "" {
+		return fmt.Errorf("sasl needs a user: set %s and %s, or give properties=FILE", userVariable, passwordVariable)
+	}
+	return nil
+}
+
+var tokenAuth = regexp.MustCompile(`(?i)\btokenauth\s*=\s*"?true`)
+
 // readCredentials takes the user and password from the environment, else from librdkafka's keys, else from Java's JAAS line.
-func (a *access) readCredentials(file map[string]string) {
+func (a *access) readCredentials(file properties) {
 	a.user, a.password = os.Getenv(userVariable), os.Getenv(passwordVariable)
 	if a.user == "" {
 		a.user, a.password = file["sasl.username"], file["sasl.password"]
@@ -89,36 +125,6 @@ func (a *access) readCredentials(file map[string]string) {
 			a.password = value
 		}
 	}
-}
-
-// tlsConfig returns the TLS configuration, or nil for plain text. Naming a CA file turns TLS on.
-func tlsConfig(options url.Values, file map[string]string, protocol string) (*tls.Config, error) {
-	ca := options.Get("ca")
-	if ca == "" {
-		ca = file["ssl.ca.location"]
-	}
-	if ca == "" && strings.EqualFold(file["ssl.truststore.type"], "PEM") {
-		ca = file["ssl.truststore.location"]
-	}
-	switch v := options.Get("tls"); {
-	case v != "" && v != "true":
-		return nil, fmt.Errorf("unknown value tls=%s; write tls=true, or leave it out", v)
-	case v == "" && ca == "" && !strings.HasSuffix(protocol, "SSL"):
-		return nil, nil
-	}
-	c := &tls.Config{MinVersion: tls.VersionTLS12}
-	if ca == "" {
-		return c, nil
-	}
-	pem, err := os.ReadFile(ca)
-	if err != nil {
-		return nil, err
-	}
-	c.RootCAs = x509.NewCertPool()
-	if !c.RootCAs.AppendCertsFromPEM(pem) {
-		return nil, fmt.Errorf("%s holds no certificate in PEM", ca)
-	}
-	return c, nil
 }
 
 // configure applies the settings to a topic client.
@@ -138,19 +144,6 @@ func (a access) configure(c *topic.Client) (err error) {
 	return nil
 }
 
-// properties parses a Java properties file: KEY=VALUE lines, comments, and lines continued with a backslash.
-func properties(text string) map[string]string {
-	values := map[string]string{}
-	text = regexp.MustCompile(`\\\r?\n[ \t]*`).ReplaceAllString(text, "")
-	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		if key, value, ok := strings.Cut(line, "="); ok && line[0] != '#' && line[0] != '!' {
-			values[strings.TrimSpace(key)] = escaped.ReplaceAllString(strings.TrimSpace(value), "$1")
-		}
-	}
-	return values
-}
-
 // options returns the settings as options for franz-go.
 func (a access) options() (opts []kgo.Opt) {
 	if a.tls != nil {
@@ -166,22 +159,4 @@ func (a access) options() (opts []kgo.Opt) {
 		opts = append(opts, kgo.SASL(s.AsSha512Mechanism()))
 	}
 	return opts
-}
-
-// escaped finds what Java escapes when it writes a properties file: username\="alice".
-var escaped = regexp.MustCompile(`\\([=:#!])`)
-
-// refuse names a key of the properties without which the connection would fail for no visible reason.
-func (a *access) refuse(options url.Values, file map[string]string, protocol string) error {
-	if strings.HasPrefix(protocol, "SASL") && a.mechanism == "" {
-		return errors.New("sasl.mechanism is missing, and its default, GSSAPI, is not supported")
-	}
-	if !strings.HasSuffix(protocol, "SSL") {
-		return nil
-	}
-	hasAuthority := options.Get("ca") != "" || file["ssl.ca.location"] != "" || strings.EqualFold(file["ssl.truststore.type"], "PEM")
-	if file["ssl.truststore.location"] != "" && !hasAuthority {
-		return errors.New("ssl.truststore.location: only ssl.truststore.type=PEM can be read; export the store with keytool -list -rfc, and give ca=FILE")
-	}
-	return nil
 }

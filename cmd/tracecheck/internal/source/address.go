@@ -31,7 +31,7 @@ var accessOptions = []string{"tls", "ca", "sasl", "properties"}
 
 // options lists the other options of each kind.
 var options = map[kind][]string{
-	topicAddress:   {"partition", "from", "follow", "group", "state", "session", "save"},
+	topicAddress:   {"partition", "from", "follow", "group", "state", "session", "save", "server"},
 	clusterAddress: {"topics", "keep"},
 	quorumAddress:  {"follow", "keep"},
 }

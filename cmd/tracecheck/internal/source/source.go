@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tracecheck/tracecheck/check"
@@ -71,6 +72,10 @@ func Resolve(ctx context.Context, args []string, s Settings) (*List, error) {
 }
 
 func (l *List) addPath(ctx context.Context, path string, s Settings) error {
+	if strings.Contains(path, "://") && !exists(path) { // a mistyped address may hold a password
+		name, _ := withoutSecrets(path)
+		return fmt.Errorf("%s: no such file; an address begins with %s or %s", name, kafkaScheme, quorumScheme)
+	}
 	live := s.Follow
 	if info, err := os.Stat(path); err == nil && !info.IsDir() && !info.Mode().IsRegular() {
 		if s.Follow && info.Mode()&os.ModeNamedPipe == 0 {
@@ -83,6 +88,11 @@ func (l *List) addPath(ctx context.Context, path string, s Settings) error {
 	}
 	l.Sources = append(l.Sources, check.Source{Path: path, Live: live, Except: s.Written})
 	return nil
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
 }
 
 // awaitFiles gives servers that start together with the check some time to write into an empty folder. If it stays

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/topic"
@@ -22,6 +24,7 @@ type Topic struct {
 	State   string        // where a consumer group saves its states: a folder, or topic:NAME
 	Session time.Duration // the consumer group's session timeout
 	Save    time.Duration // how often states are saved
+	Connect []kgo.Opt     // how franz-go reaches the same brokers
 
 	partition int // -1: all
 	from      topic.Start
@@ -34,6 +37,7 @@ func ParseTopic(arg string) (*Topic, error) {
 		return nil, wrong(err)
 	}
 	t := &Topic{Name: a.name, Client: &topic.Client{Brokers: a.hosts, Topic: a.topic}, partition: -1, from: topic.Start{Offset: -1}}
+	t.Connect = append(a.access.options(), kgo.SeedBrokers(a.hosts...))
 	for _, key := range options[topicAddress] {
 		if err == nil && a.options.Has(key) {
 			err = t.option(key, a.options.Get(key))
@@ -68,8 +72,8 @@ func ConsumerGroup(args []string) (*Topic, error) {
 // checkGroupOptions validates the options of a consumer group, and sets their defaults.
 func (t *Topic) checkGroupOptions(hasFrom bool) error {
 	switch {
-	case t.Group == "" && (t.State != "" || t.Session != 0 || t.Save != 0):
-		return errors.New("state=, session= and save= are for a consumer group; name it with group=")
+	case t.Group == "" && (t.State != "" || t.Session != 0 || t.Save != 0 || t.Client.ServerHeader != ""):
+		return errors.New("state=, session=, save= and server= are for a consumer group; name it with group=")
 	case t.Group == "":
 		return nil
 	case t.State == "":
@@ -101,6 +105,10 @@ func (t *Topic) option(key, value string) (err error) {
 	case "state":
 		if t.State = value; value == "" || value == "topic:" {
 			return errors.New("state= needs a folder, or topic:NAME")
+		}
+	case "server":
+		if t.Client.ServerHeader = value; value == "" {
+			return errors.New("server= needs the name of a header")
 		}
 	case "session":
 		if t.Session, err = time.ParseDuration(value); err != nil || t.Session < time.Second {
