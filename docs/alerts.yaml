@@ -17,7 +17,7 @@ groups:
       - alert: LinesLost               # less can be checked; see Rotation
         expr: increase(tracecheck_gaps_total[1h]) > 0 or tracecheck_quality_findings_total{rule="Q12"} > 0
       - alert: LogNotUnderstood        # another version of the program that writes it, perhaps
-        expr: rate(tracecheck_lines_total{verdict="unrecognised"}[15m]) > 0.1 * rate(tracecheck_lines_total{verdict="checked"}[15m])
+        expr: rate(tracecheck_lines_total{verdict="unrecognised"}[15m]) > ignoring(verdict) 0.1 * rate(tracecheck_lines_total{verdict="checked"}[15m])
       - alert: ConsensusInDoubt        # a server is at fault, or its log lacks a line; number the lines to know which
         expr: tracecheck_inconclusive_total > 0
       - alert: CheckFallsBehind

@@ -26,6 +26,8 @@ type Start struct {
 
 // Partition is the feed of one partition.
 type Partition struct {
+	Idle func() // called by Next before each request, so at least twice a second while it waits; may be nil
+
 	c      *Client
 	ctx    context.Context
 	number int
@@ -142,6 +144,9 @@ var errNoRecord = errors.New("the broker sends no record although there are some
 // fetch asks for what follows, and asks again after trouble that passes.
 func (p *Partition) fetch() error {
 	err := p.c.Retry(p.ctx, p.end < 0, func() error {
+		if p.Idle != nil {
+			p.Idle()
+		}
 		got, err := p.ask()
 		if err == nil && !got {
 			return errNoRecord

@@ -78,6 +78,8 @@ func TestKafka(t *testing.T) {
 			run("failover", func(t *testing.T) { failover(t, r, checker, Options{}, "classic") })
 			run("failover-kip848", func(t *testing.T) { failover(t, r, checker, preview, "classic", "consumer") })
 		} else {
+			run("broker-crashes", func(t *testing.T) { brokerCrashes(t, r, checker) })
+			run("guarded-listener", func(t *testing.T) { guardedListener(t, r, checker) })
 			run("aged", func(t *testing.T) { aged(t, r, checker) })
 			run("survivors", func(t *testing.T) { survivors(t, r, checker) })
 			run("failover", func(t *testing.T) { failover(t, r, checker, Options{}, "classic", "consumer") })

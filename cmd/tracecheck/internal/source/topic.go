@@ -172,14 +172,20 @@ func (l *List) addTopic(ctx context.Context, arg string, alone bool, note func(s
 		return wrong(fmt.Errorf("%s: one process follows one partition; choose it with partition=N, the topic has %d", t.Name, len(partitions)))
 	}
 	for _, number := range partitions {
-		name := t.Partition(number)
-		l.Sources = append(l.Sources, check.Source{Name: name, Live: t.Follow, Open: func() (*ingest.Source, error) {
-			p, err := t.Client.Open(ctx, number, t.from, t.Follow)
-			if err != nil {
-				return nil, fmt.Errorf("%s: %w", name, err)
-			}
-			return ingest.NewFeed(p, name, 0), nil
-		}})
+		l.Sources = append(l.Sources, t.source(ctx, number))
 	}
 	return nil
+}
+
+// source returns a partition as a source.
+func (t *Topic) source(ctx context.Context, number int) check.Source {
+	name := t.Partition(number)
+	var p *topic.Partition
+	open := func() (_ *ingest.Source, err error) {
+		if p, err = t.Client.Open(ctx, number, t.from, t.Follow); err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+		return ingest.NewFeed(p, name, 0), nil
+	}
+	return check.Source{Name: name, Live: t.Follow, Open: open, Waiting: func(idle func()) { p.Idle = idle }}
 }

@@ -1,0 +1,174 @@
+package lab
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/tidwall/gjson"
+)
+
+// A watcher is a tracecheck that follows a folder with the logs of a cluster.
+type watcher struct {
+	t               *testing.T
+	cluster         *Cluster
+	program, folder string
+	process         *exec.Cmd
+}
+
+func watch(t *testing.T, program string, c *Cluster) *watcher {
+	w := &watcher{t: t, cluster: c, program: program, folder: t.TempDir()}
+	if err := os.Mkdir(w.file("logs"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	w.start()
+	t.Cleanup(func() { w.end(syscall.SIGKILL) })
+	return w
+}
+
+func (w *watcher) file(name string) string { return filepath.Join(w.folder, name) }
+
+// link puts the log of each server into the folder, if it has one by now.
+func (w *watcher) link() {
+	for n := 1; n <= 9; n++ {
+		_ = os.Link(w.cluster.Log(n), w.file("logs/"+Name(n)+".log"))
+	}
+}
+
+func (w *watcher) start() {
+	w.link()
+	w.process = exec.Command(w.program, "check", "--follow", "--events", "--state", w.file("state"), "-o", "ndjson="+w.file("found"), w.file("logs"))
+	said, err := os.OpenFile(w.file("said"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err == nil {
+		defer said.Close()
+		w.process.Stderr = said
+		err = w.process.Start()
+	}
+	if err != nil {
+		w.t.Error(err)
+	}
+}
+
+// end returns the exit status, which is -1 if the signal has killed it.
+func (w *watcher) end(signal syscall.Signal) int {
+	_ = w.process.Process.Signal(signal) // it may have ended before
+	_ = w.process.Wait()
+	return w.process.ProcessState.ExitCode()
+}
+
+// harass kills the watcher and starts it again, until ctx is done. It returns how often.
+func (w *watcher) harass(ctx context.Context, chance *rand.Rand) (kills int) {
+	for {
+		select {
+		case <-ctx.Done():
+			return kills
+		case <-time.After(time.Duration(3+chance.IntN(15)) * time.Second):
+		}
+		w.link()
+		time.Sleep(2 * time.Second)
+		if code := w.end(syscall.SIGKILL); code != -1 {
+			w.t.Errorf("the watcher has ended by itself, with status %d", code)
+		}
+		kills++
+		time.Sleep(time.Duration(chance.IntN(4000)) * time.Millisecond)
+		w.start()
+	}
+}
+
+// found returns the lines of the report that match a query of gjson.
+func (w *watcher) found(query string) []gjson.Result {
+	text, _ := os.ReadFile(w.file("found"))
+	return gjson.GetBytes(text, "..#("+query+")#").Array()
+}
+
+// await waits for a line of the report.
+func (w *watcher) await(what string, found func() bool) {
+	for deadline := time.Now().Add(time.Minute); !found(); time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			w.t.Fatalf("the watcher does not report %s", what)
+		}
+	}
+}
+
+// awaitLeader waits until the watcher has told of the current leader's election.
+func (w *watcher) awaitLeader() {
+	status, err := w.cluster.Status(w.cluster.Leader())
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.await(fmt.Sprint("the leader of term ", status.Term), func() bool {
+		return slices.ContainsFunc(w.found(`event=="elected"`), func(e gjson.Result) bool { return e.Get("term").Uint() == status.Term })
+	})
+}
+
+// TestWatcher follows a real etcd through its faults, and is killed and started again meanwhile. It must raise no alarm
+// until two servers are each forced into a cluster of their own.
+func TestWatcher(t *testing.T) {
+	program, first := Tracecheck(t), cmp.Or(*seed, 1+rand.Uint64N(1_000_000))
+	for _, system := range []*System{Etcd34, Etcd36, Etcd37} {
+		if !chosen(*systems, system.String()) {
+			continue
+		}
+		t.Run(fmt.Sprint(system, "-", first), func(t *testing.T) {
+			c := ForTest(t, Options{System: system})
+			w := watch(t, program, c)
+			defer func() {
+				said, _ := os.ReadFile(w.file("said"))
+				t.Logf("the watcher said:\n%s", strings.ReplaceAll(string(said), w.folder, ""))
+			}()
+			ctx, stop := context.WithCancel(t.Context())
+			kills := make(chan int)
+			go func() { kills <- w.harass(ctx, rand.New(rand.NewPCG(first, 1))) }()
+			for _, s := range Scenarios {
+				if !s.Accident {
+					s.Play(c, first)
+				}
+			}
+			stop()
+			t.Logf("the watcher was killed %d times", <-kills)
+			w.link()
+			w.awaitLeader()
+			if alarms := w.found(`class=="violation"`); len(alarms) > 0 {
+				t.Fatalf("false alarms: %v", alarms)
+			}
+			splitBrain(t, c, w)
+		})
+	}
+}
+
+// splitBrain makes two servers leaders of the next term.
+func splitBrain(t *testing.T, c *Cluster, w *watcher) {
+	c.Settle()
+	two := c.Members()[:2]
+	c.Kill(c.Members()...)
+	elections := func() (n int) {
+		for _, server := range two {
+			log, _ := os.ReadFile(c.Log(server))
+			n += strings.Count(string(log), "became leader at term")
+		}
+		return n
+	}
+	before := elections()
+	c.Force(two[0])
+	c.Force(two[1])
+	w.await("anything, because the servers elect nobody", func() bool { return elections() >= before+2 })
+	written := time.Now()
+	var i01 []gjson.Result
+	w.await("two leaders", func() bool {
+		i01 = w.found(`rule.id=="I01"`)
+		return len(i01) > 0
+	})
+	t.Logf("%s after the line of the second leader: %s", time.Since(written).Round(10*time.Millisecond), i01[0].Get("message"))
+	if code := w.end(syscall.SIGTERM); code != 1 || i01[0].Get("class").Str != "violation" {
+		t.Errorf("exit status %d after %s", code, i01[0])
+	}
+}
