@@ -94,15 +94,15 @@ func (d delay) apply(r *recording, random *rand.Rand) (lines []recordedLine) {
 	return lines
 }
 
-// outcome is what the user of a live check gets to see.
-type outcome struct {
+// witnessed is what the user of a live check gets to see.
+type witnessed struct {
 	reports []*report.Report
 	alarms  []string // violations that were printed as such, whatever the reports say later
 	notes   []string
 	events  []Event
 }
 
-func (o *outcome) found(f *report.Finding) error {
+func (o *witnessed) found(f *report.Finding) error {
 	if !f.Open && !f.Rule.Quality() && !f.Rule.Alarm() {
 		o.alarms = append(o.alarms, fmt.Sprint(f.Rule.ID, " ", f.Pos, " ", f.Message))
 	}
@@ -110,7 +110,7 @@ func (o *outcome) found(f *report.Finding) error {
 }
 
 // explains reports whether the user is told that the finished files may show more.
-func (o *outcome) explains() bool {
+func (o *witnessed) explains() bool {
 	for _, r := range o.reports {
 		unsure := func(f *report.Finding) bool { return f.Open && f.Unless != "" }
 		if strings.Contains(r.Files, "left undecided") || slices.ContainsFunc(r.Findings, unsure) {
@@ -123,7 +123,7 @@ func (o *outcome) explains() bool {
 // simulation is a live check on a virtual clock.
 type simulation struct {
 	*liveCheck
-	outcome
+	witnessed
 	t        *testing.T
 	nextTick time.Duration
 	byName   map[string]*feed
@@ -134,7 +134,7 @@ func newSimulation(t *testing.T, o Options) *simulation {
 	o.Note = func(text string) { s.notes = append(s.notes, text) }
 	o.Apart = o.Note
 	s.liveCheck = newLiveCheck(o, func(p Pass) {
-		p.Watch(Watcher{Found: s.outcome.found, Event: func(e Event) { s.events = append(s.events, e) }})
+		p.Watch(Watcher{Found: s.witnessed.found, Event: func(e Event) { s.events = append(s.events, e) }})
 	}, true)
 	return s
 }
@@ -179,30 +179,30 @@ func (s *simulation) deliver(lines []recordedLine, pipe bool) {
 }
 
 // interrupt ends the check some seconds after its last line.
-func (s *simulation) interrupt() *outcome {
+func (s *simulation) interrupt() *witnessed {
 	s.waitUntil(s.now + time.Minute)
 	results, err := s.end(true, time.Time{})
 	require.NoError(s.t, err)
 	for _, r := range results {
 		s.reports = append(s.reports, r.Report)
 	}
-	return &s.outcome
+	return &s.witnessed
 }
 
 // A route is how lines reach a live check. It returns nil if it does not fit the recording.
 type route struct {
 	name  string
-	check func(t *testing.T, r *recording, lines []recordedLine) *outcome
+	check func(t *testing.T, r *recording, lines []recordedLine) *witnessed
 }
 
-func followed(t *testing.T, r *recording, lines []recordedLine) *outcome {
+func followed(t *testing.T, r *recording, lines []recordedLine) *witnessed {
 	s := newSimulation(t, r.options(""))
 	s.deliver(lines, false)
 	return s.interrupt()
 }
 
 // followedLong is a check that has run for so long that it cannot go back to the first lines.
-func followedLong(t *testing.T, r *recording, lines []recordedLine) *outcome {
+func followedLong(t *testing.T, r *recording, lines []recordedLine) *witnessed {
 	s := newSimulation(t, r.options(""))
 	s.keeps = 24 << 10
 	s.deliver(lines, false)
@@ -220,7 +220,7 @@ func prefixed(project string, lines []recordedLine) []recordedLine {
 
 func prefixOf(project, log string) string { return project + "-" + nameOf(log, true) + "-1" }
 
-func piped(t *testing.T, r *recording, lines []recordedLine) *outcome {
+func piped(t *testing.T, r *recording, lines []recordedLine) *witnessed {
 	o := r.options("")
 	o.Servers = map[string]string{}
 	for log, server := range r.named {
@@ -232,20 +232,20 @@ func piped(t *testing.T, r *recording, lines []recordedLine) *outcome {
 }
 
 // keyed gives the lines to one key of a topic. Each record has a header that names its server.
-func keyed(t *testing.T, r *recording, lines []recordedLine) *outcome {
+func keyed(t *testing.T, r *recording, lines []recordedLine) *witnessed {
 	return throughKey(t, r, lines, r.servers)
 }
 
 // keyedWithoutHeaders fits only lines that name their servers.
-func keyedWithoutHeaders(t *testing.T, r *recording, lines []recordedLine) *outcome {
+func keyedWithoutHeaders(t *testing.T, r *recording, lines []recordedLine) *witnessed {
 	if !r.wasOneFile {
 		return nil
 	}
 	return throughKey(t, r, lines, nil)
 }
 
-func throughKey(t *testing.T, r *recording, lines []recordedLine, servers map[string]string) *outcome {
-	o := &outcome{}
+func throughKey(t *testing.T, r *recording, lines []recordedLine, servers map[string]string) *witnessed {
+	o := &witnessed{}
 	k := NewKeyed(r.adapter, "key", Options{})
 	k.Found = o.found
 	for i, l := range lines {
@@ -304,7 +304,7 @@ func TestLateLogs(t *testing.T) {
 }
 
 // judge compares the outcome of a run with the verdict of the finished files, and says what kind of run it was.
-func (r *recording) judge(t *testing.T, arrived []recordedLine, got *outcome) string {
+func (r *recording) judge(t *testing.T, arrived []recordedLine, got *witnessed) string {
 	verdict := worstOf(got.reports)
 	if r.verdict != replay.Violation {
 		require.Empty(t, got.alarms, "false alarm")
@@ -328,7 +328,7 @@ func (r *recording) judge(t *testing.T, arrived []recordedLine, got *outcome) st
 	return "another verdict, and says why"
 }
 
-func (o *outcome) String() string {
+func (o *witnessed) String() string {
 	var text bytes.Buffer
 	for _, r := range o.reports {
 		fmt.Fprintln(&text, r.Summary.Verdict, r.Trace, r.Files)
@@ -370,7 +370,7 @@ func inOnePipe(t *testing.T, east, west *recording, random *rand.Rand) {
 	s.deliver(lines, true)
 	live := s.interrupt()
 	require.Empty(t, live.alarms, "live, beside %s\n%s", west.name, live)
-	finished := &outcome{reports: []*report.Report{Reader(&text, "<stdin>", Options{})}}
+	finished := &witnessed{reports: []*report.Report{Reader(&text, "<stdin>", Options{})}}
 	require.NotEqual(t, replay.Violation, worstOf(finished.reports), "finished, beside %s\n%s", west.name, finished)
 }
 
