@@ -55,7 +55,7 @@ func NewWords(v Vocabulary) *Words {
 
 // Matter reports whether a line is not quiet.
 func (w *Words) Matter(line []byte) bool {
-	first := w.all.First(line)
+	first := w.all.search(line, w.always)
 	return first < w.always || first < len(w.all.all) && w.frame.In(line)
 }
 

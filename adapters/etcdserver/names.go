@@ -32,24 +32,39 @@ var namings = []naming{
 	{"failed to reach the peer", (*decoder).readUnreached},
 }
 
-// field makes the pattern for a field of zap, in JSON or at the end of a console line.
-func field(key, value string) string { return `"` + key + `": ?\[?"` + value }
+// field makes the pattern for a field of zap, in JSON or at the end of a console line. key may be the end of its name.
+func field(key, value string) string { return key + `": ?\[?"` + value }
+
+// wordings are the patterns for one value, which is their only group. Each begins with fixed text, since that is fast to find.
+type wordings []lazy.Regexp
+
+func either(patterns ...string) (w wordings) {
+	for _, pattern := range patterns {
+		w = append(w, lazy.MustCompile(pattern))
+	}
+	return w
+}
+
+const urlHost = `\w+://([^\s"\])/]+)[\s"\])/]`
 
 var (
-	ownName        = lazy.MustCompile(`(?:embed|etcdserver): name = (\S+)|` + field("name", `([^"]+)"`))
-	initialCluster = lazy.MustCompile(field("initial-cluster", `([^"]+)"`))
-	localMember    = lazy.MustCompile(`member ` + id + ` in cluster|` + field("local-member-id", id+`"`))
-	localCluster   = lazy.MustCompile(`(?:in|to) cluster ([0-9a-f]{13,16})\b|` + field("cluster-id", id+`"`))
-	publishedName  = lazy.MustCompile(`\{Name:(\S+) ClientURLs`)
-	peerID         = lazy.MustCompile(`(?:added|updated|of) member ` + id + ` |` + field(`(?:[a-z-]+-peer|remote-member)-id`, id+`"`))
-	peerURL        = lazy.MustCompile(`(?:member \w+ \[|peerURL\(|` + field(`(?:[a-z-]+-peer-urls|address)`, ``) + `)\w+://([^\s"\])/]+)[\s"\])/]`)
+	ownName        = either(field(`"name`, `([^"]+)"`), `embed: name = (\S+)`, `etcdserver: name = (\S+)`)
+	initialCluster = either(field(`"initial-cluster`, `([^"]+)"`))
+	localMember    = either(field(`"local-member-id`, id+`"`), `member `+id+` in cluster`)
+	localCluster   = either(field(`"cluster-id`, id+`"`), `in cluster ([0-9a-f]{13,16})\b`, `to cluster ([0-9a-f]{13,16})\b`)
+	publishedName  = either(`\{Name:(\S+) ClientURLs`)
+	peerID         = either(
+		field(`-peer-id`, id+`"`), field(`"remote-member-id`, id+`"`),
+		`added member `+id+` `, `updated member `+id+` `, `of member `+id+` `,
+	)
+	peerURL = either(field(`-peer-urls`, urlHost), field(`"address`, urlHost), `member \w+ \[`+urlHost, `peerURL\(`+urlHost)
 )
 
-// find returns the first submatch of a pattern that is not empty, or "".
-func find(pattern lazy.Regexp, line []byte) string {
-	for i, m := range pattern().FindSubmatch(line) {
-		if i > 0 && len(m) > 0 {
-			return string(m)
+// find returns the value by the first wording that a line has, or "".
+func find(w wordings, line []byte) string {
+	for _, pattern := range w {
+		if m := pattern().FindSubmatch(line); m != nil {
+			return string(m[1])
 		}
 	}
 	return ""
