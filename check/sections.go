@@ -29,7 +29,8 @@ func (o *Options) sections(f file, src *ingest.Source) []*ingest.Part {
 	if len(sample.starts()) == 0 && !src.Backwards() {
 		return nil
 	}
-	for rec := (ingest.Record{}); len(all.back) < maxSections && src.Next(&rec); {
+	var rec ingest.Record
+	for len(all.back) < maxSections && src.Next(&rec) {
 		all.see(&rec)
 	}
 	starts := all.starts()

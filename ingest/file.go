@@ -65,7 +65,8 @@ func (f File) WrappedAfter(preamble int) (wrapped File, ok bool) {
 	const step = wrap.Seen / 2
 	first := max(0, preamble-step)
 	var lines [][]byte
-	for rec := (Record{}); len(lines) < 2*step+wrap.Seen && s.Next(&rec); {
+	var rec Record
+	for len(lines) < 2*step+wrap.Seen && s.Next(&rec) {
 		if s.Lines() > uint64(first) {
 			lines = append(lines, bytes.Clone(rec.Data))
 		}

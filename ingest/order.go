@@ -74,7 +74,8 @@ func OpenBackwards(path string, number int) (*Source, error) {
 func (s *Source) reversed() *Source {
 	defer s.Close()
 	log := new(spool.Spool).New()
-	for rec := (Record{}); s.Next(&rec); {
+	var rec Record
+	for s.Next(&rec) {
 		keep(log, &rec)
 	}
 	return fromSpool(log, true, s.Err(), s.name, s.number, s.origin)

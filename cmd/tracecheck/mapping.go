@@ -134,7 +134,8 @@ vote" is written. Read the file before you rely on it.`,
 			defer src.Close()
 			var lines [][]byte
 			const most = 100_000
-			for rec := (ingest.Record{}); len(lines) < most && src.Next(&rec); {
+			var rec ingest.Record
+			for len(lines) < most && src.Next(&rec) {
 				lines = append(lines, bytes.Clone(rec.Data))
 			}
 			if err := src.Err(); err != nil {

@@ -153,7 +153,8 @@ type Stack struct {
 	begun map[string][]byte // by channel: a line that continues in a later record
 
 	origins map[string]*Origin
-	origin  *Origin // of the last line that had one
+	first   []*Origin // a few of them
+	origin  *Origin   // of the last line that had one
 	key     []byte
 }
 
@@ -203,6 +204,12 @@ func (s *Stack) Origin() *Origin {
 	if len(f.pod) > 0 { // a pod keeps its name when it moves or restarts
 		f.host, f.path = nil, nil
 	}
+	for _, o := range s.first {
+		if f.is(o) {
+			s.origin = o
+			return o
+		}
+	}
 	s.key = s.key[:0]
 	for _, name := range [...][]byte{f.file, f.host, f.namespace, f.pod, f.container, f.path, f.stream} {
 		s.key = append(append(s.key, name...), '\n')
@@ -214,8 +221,19 @@ func (s *Stack) Origin() *Origin {
 			s.origins = map[string]*Origin{}
 		}
 		s.origins[string(s.key)] = s.origin
+		if len(s.first) < fewOrigins {
+			s.first = append(s.first, s.origin)
+		}
 	}
 	return s.origin
+}
+
+// fewOrigins is how many origins are faster to compare than to look up.
+const fewOrigins = 5
+
+func (f *from) is(o *Origin) bool {
+	return string(f.host) == o.Host && string(f.pod) == o.Pod && string(f.container) == o.Container && string(f.file) == o.File &&
+		string(f.namespace) == o.Namespace && string(f.path) == o.Path && string(f.stream) == o.Stream
 }
 
 // name sets a part of the origin, unless an outer layer has.
