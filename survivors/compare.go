@@ -2,6 +2,7 @@ package survivors
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 )
 
@@ -59,7 +60,23 @@ func Compare(disks []*Disk) *Result {
 }
 
 // unfit says why a member must not be started from its disk; empty if it may be.
-func (r *Result) unfit(d *Disk) string {
+func (r *Result) unfit(d *Disk) string { return cmp.Or(r.unsound(d), r.forgotItsOffice(d)) }
+
+// forgotItsOffice says how another disk proves that d is an old copy of a leader's disk; empty if none does. A controller
+// of Kafka exits when it is told that it leads an epoch which it does not know.
+func (r *Result) forgotItsOffice(d *Disk) string {
+	for _, other := range r.Disks {
+		followed := other.Leader != "" && other.Leader == d.Member
+		if followed && d.Term > 0 && d.Term < other.Term {
+			return fmt.Sprintf("its disk is an old copy, from %[1]s %[2]s, and %[3]s has followed it as leader of %[1]s %[4]s",
+				r.System.Term, thousands(d.Term), other.Name, thousands(other.Term))
+		}
+	}
+	return ""
+}
+
+// unsound says why a disk is damaged, incomplete or wiped; empty if it is none of these.
+func (r *Result) unsound(d *Disk) string {
 	if why := d.unfit(); why != "" {
 		return why
 	}

@@ -65,6 +65,7 @@ type Disk struct {
 	Snapshot  ID                // the newest snapshot, zero without one; everything up to it is committed
 	Term      uint64            // the latest term that the member took part in
 	Vote      string            // for whom it voted in that term; empty for nobody
+	Leader    string            // whom it followed in that term; empty if unknown
 	Commit    uint64            // the highest index that this disk shows to be committed
 	Applied   uint64            // up to where its database has applied the log; 0 if unknown
 	Configs   []Config          // by index

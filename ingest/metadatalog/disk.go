@@ -88,24 +88,28 @@ func (f *Folder) snapshot(d *survivors.Disk) {
 	}
 }
 
-// quorum reads quorum-state: the epoch, the vote, and in older versions the voters.
+// quorum reads quorum-state: the epoch, its leader, the vote, and in older versions the voters.
 func (f *Folder) quorum(d *survivors.Disk) {
 	if f.state == "" {
 		d.Notes = append(d.Notes, "quorum-state is not here, so its vote is not known")
 		return
 	}
-	var state struct {
+	state := struct {
+		LeaderID      int64  `json:"leaderId"`
 		LeaderEpoch   uint64 `json:"leaderEpoch"`
 		VotedID       int64  `json:"votedId"`
 		CurrentVoters []struct {
 			VoterID int64 `json:"voterId"`
 		} `json:"currentVoters"`
-	}
+	}{LeaderID: -1}
 	if err := json.Unmarshal([]byte(f.state), &state); err != nil {
 		damaged(d, "quorum-state", err)
 		return
 	}
 	d.Term = state.LeaderEpoch
+	if state.LeaderID >= 0 {
+		d.Leader = strconv.FormatInt(state.LeaderID, 10)
+	}
 	if state.VotedID >= 0 {
 		d.Vote = strconv.FormatInt(state.VotedID, 10)
 	}

@@ -7,7 +7,7 @@
 // than it has elsewhere; "torn" and "damaged" say how the log ends.
 //
 // "voters=7:n1,n2+n4" says that n1 and n2 vote from entry 7 on, and that n4 is a learner. "voters=n1/x" ties a voter to
-// the disk with "directory=x". "applied", "forced", "blank", "stuck" and "maystart" set the other fields of a disk.
+// the disk with "directory=x". "leader", "applied", "forced", "blank", "stuck" and "maystart" set the other fields of a disk.
 package disklines
 
 import (
@@ -43,6 +43,8 @@ func Parse(line string) (*Disk, error) {
 			d.Term, err = strconv.ParseUint(value, 10, 64)
 		case "vote":
 			d.Vote = value
+		case "leader":
+			d.Leader = value
 		case "commit":
 			d.Commit, err = strconv.ParseUint(value, 10, 64)
 		case "voters":

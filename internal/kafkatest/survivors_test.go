@@ -1,6 +1,7 @@
 package kafkatest
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,75 +15,218 @@ import (
 	"testing"
 )
 
-// survivors brings the controllers into bad states, starts them as `tracecheck survivors` says, and counts the writes that
+// A badState is what is left of the controllers' disks.
+type badState struct {
+	name   string
+	disks  [3]string           // the moment from which each controller has its disk; empty if the disk is gone
+	damage func(n *Node) error // done to controller 1
+	due    string              // the moment whose writes must be kept
+	advice string
+}
+
+// The moments are "early", "current", and "behind", in which controller 3 has missed the last writes.
+var badStates = []badState{
+	{name: "one-behind", disks: [3]string{"behind", "behind", "behind"}, due: "behind", advice: "restart"},
+	{name: "majority-left", disks: [3]string{"", "behind", "behind"}, due: "behind", advice: "restart"},
+	{name: "minority-left", disks: [3]string{"", "behind", ""}, due: "behind", advice: "keep"},
+	// Whoever led, some of these have an old copy of its disk.
+	{name: "old-copy-of-1", disks: [3]string{"early", "current", "current"}, due: "current", advice: "restart"},
+	{name: "old-copy-of-2", disks: [3]string{"current", "early", "current"}, due: "current", advice: "restart"},
+	{name: "old-copy-of-3", disks: [3]string{"current", "current", "early"}, due: "current", advice: "restart"},
+	{name: "old-copies-of-1-and-2", disks: [3]string{"early", "early", "current"}, due: "current", advice: "restart"},
+	{name: "old-copies-of-2-and-3", disks: [3]string{"current", "early", "early"}, due: "current", advice: "restart"},
+	{name: "old-copies-alone", disks: [3]string{"early", "early", ""}, due: "early", advice: "restart"},
+	{name: "wiped", disks: [3]string{"behind", "behind", "behind"}, damage: formatAgain, due: "behind", advice: "restart"},
+	{name: "wiped-and-one-gone", disks: [3]string{"behind", "", "behind"}, damage: formatAgain, due: "current", advice: "keep"},
+	{name: "torn-write", disks: [3]string{"behind", "", "behind"}, damage: editLog(tear), due: "behind", advice: "restart"},
+	{name: "flipped-length", disks: [3]string{"behind", "behind", "behind"}, damage: editLog(flipLength), due: "behind", advice: "restart"},
+	{name: "flipped-value", disks: [3]string{"behind", "behind", "behind"}, damage: editLog(flipValue), due: "behind", advice: "restart"},
+	{name: "flipped-and-one-gone", disks: [3]string{"behind", "behind", ""}, damage: editLog(flipValue), due: "behind", advice: "keep"},
+}
+
+func firstSegment(n *Node) string { return filepath.Join(n.Metadata(), "00000000000000000000.log") }
+
+func formatAgain(n *Node) error { return errors.Join(n.Wipe(), n.cluster.Format(n, true)) }
+
+func editLog(edit func(segment []byte) []byte) func(*Node) error {
+	return func(n *Node) error {
+		segment, err := os.ReadFile(firstSegment(n))
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(firstSegment(n), edit(segment), 0o644)
+	}
+}
+
+func tear(segment []byte) []byte { return append(segment, segment[:70]...) }
+
+func flipLength(segment []byte) []byte {
+	segment[8] ^= 0x40
+	return segment
+}
+
+func flipValue(segment []byte) []byte {
+	segment[bytes.Index(segment, []byte(writeKey(2)))] ^= 1
+	return segment
+}
+
+// survivors brings the controllers into bad states, does what `tracecheck survivors` says, and counts the writes that
 // are left. A write is a setting of a broker, so that no broker has to run.
 func survivors(t *testing.T, r Release, check *checker) {
 	folder := t.TempDir()
 	if *keep != "" {
 		folder = filepath.Join(*keep, filepath.Base(t.Name()))
 	}
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	c, err := NewCluster(r, folder, Options{})
-	must(err)
-	defer c.Close()
-	q := &controllers{Cluster: c}
-	must(steps(q.start(1, 2, 3), q.write(3), q.shelve("early"), q.start(1, 2, 3), q.write(3), q.shelve("current")))
-	acknowledged := q.written
-
-	for _, s := range []struct {
-		name, advice string
-		disks        []string // the moment of the disk of each controller; empty if it is gone
-		damage       func(segment []byte) []byte
-	}{
-		{"two-old-copies", "restart", []string{"early", "early", "current"}, nil},
-		{"torn-write", "restart", []string{"current", "current", ""}, func(b []byte) []byte { return append(b, b[:70]...) }},
-		{"flipped-length", "restart", []string{"current", "current", "current"}, func(b []byte) []byte { b[8] ^= 0x40; return b }},
-		{"minority-left", "keep", []string{"", "", "current"}, nil},
-	} {
-		args := []string{"survivors", "-o", "json"}
-		for i, n := range c.Controllers {
-			n.Kill()
-			must(n.Wipe())
-			if s.disks[i] != "" {
-				must(run("cp", "-a", n.file(s.disks[i]), n.file("data"))())
-				args = append(args, n.file("data"))
-			}
-		}
-		if s.damage != nil {
-			path := filepath.Join(c.Controllers[0].Metadata(), "00000000000000000000.log")
-			segment, err := os.ReadFile(path)
-			must(errors.Join(err, os.WriteFile(path, s.damage(segment), 0o644)))
-		}
-		var answer struct {
-			Advice, Headline string
-			Steps            []string
-		}
-		out, status := exec.Command(check.binary, args...).Output()
-		must(json.Unmarshal(out, &answer))
-		if answer.Advice != s.advice {
-			t.Fatalf("%s: want %s, got %s", s.name, s.advice, out)
-		}
-		kept := "nothing is started"
-		if answer.Advice == "restart" {
-			for _, step := range answer.Steps {
-				if strings.HasPrefix(step, "Start ") || strings.Contains(step, "Only then start") {
-					must(steps(q.start(nodesIn(step)...), q.write(1)))
-				}
-			}
-			left, err := q.count(acknowledged)
-			must(err)
-			if left != acknowledged {
-				t.Errorf("%s: %d of %d writes are left", s.name, left, acknowledged)
-			}
-			kept = fmt.Sprintf("kept %d of %d", left, acknowledged)
-		}
-		t.Logf("%s: exit %d, %s | %s", s.name, exitCode(status), kept, answer.Headline)
+	if err != nil {
+		t.Fatal(err)
 	}
+	defer c.Close()
+	q := &controllers{Cluster: c, writtenBy: map[string]int{}}
+	err = steps(
+		q.start(1, 2, 3), q.write(3), q.shelve("early"),
+		q.start(1, 2, 3), q.write(3), q.shelve("current"),
+		q.start(1, 2), q.write(3), q.shelve("behind"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range badStates {
+		t.Run(s.name, func(t *testing.T) {
+			if err := q.try(t, s, check.binary); err != nil {
+				t.Fatal(err)
+			}
+		})
+	}
+}
+
+// An answer is what `tracecheck survivors -o json` prints.
+type answer struct {
+	Advice, Headline, From string
+	Steps                  []string
+	Disks                  []struct {
+		Name string
+		Last struct{ Index, Term uint64 }
+	}
+}
+
+func (q *controllers) try(t *testing.T, s badState, program string) error {
+	folders, err := q.install(s)
+	if err != nil {
+		return err
+	}
+	var a answer
+	out, status := exec.Command(program, append([]string{"survivors", "-o", "json"}, folders...)...).Output()
+	if err := json.Unmarshal(out, &a); err != nil {
+		return errors.Join(status, err)
+	}
+	if a.Advice != s.advice || !strings.HasPrefix(a.Steps[0], "Copy ") {
+		return fmt.Errorf("want a copy and then %s, got %s", s.advice, out)
+	}
+	if s.due == "early" && !strings.Contains(a.Headline, "only if none of these is an old copy") {
+		return fmt.Errorf("all disks are old copies, and no condition is stated: %s", a.Headline)
+	}
+	kept, err := q.follow(a)
+	if err != nil {
+		return err
+	}
+	due := q.writtenBy[s.due]
+	left := countWrites(kept, due)
+	t.Logf("exit %d, %s, kept %d of %d | %s", exitCode(status), a.Advice, left, due, a.Headline)
+	if left < due {
+		return fmt.Errorf("%d acknowledged writes are lost", due-left)
+	}
+	return nil
+}
+
+// install kills the controllers, leaves them with the disks of a state, and returns their folders.
+func (q *controllers) install(s badState) (folders []string, err error) {
+	for i, n := range q.Controllers {
+		n.Kill()
+		err = errors.Join(err, n.Wipe())
+		if s.disks[i] != "" {
+			err = errors.Join(err, run("cp", "-a", n.file(s.disks[i]), n.file("data"))())
+			folders = append(folders, n.file("data"))
+		}
+	}
+	if err == nil && s.damage != nil {
+		err = s.damage(q.Controllers[0])
+	}
+	return folders, err
+}
+
+// follow carries out the steps of an answer, and returns a text with the key of each write that is kept. A minority cannot
+// be started, so that text is then the log which the answer says to keep.
+func (q *controllers) follow(a answer) (string, error) {
+	if a.Advice == "keep" {
+		segment, err := os.ReadFile(firstSegment(q.Controllers[nodesIn(a.From)[0]-1]))
+		return string(segment), err
+	}
+	var replaced []*Node
+	for _, step := range a.Steps[1:] {
+		var err error
+		switch {
+		case strings.HasPrefix(step, "Start "):
+			err = q.startWorstFirst(a, nodesIn(step))
+		case strings.Contains(step, "Only then start"):
+			err = steps(q.start(nodesIn(step)...), q.write(1))
+		case strings.HasPrefix(step, "Wait until all have caught up"):
+			err = q.write(1)()
+		case strings.HasPrefix(step, "Only then replace each voter that is left out"):
+			replaced, err = q.replace()
+		case strings.HasPrefix(step, "That makes it an observer"):
+			err = q.promote(replaced)
+		default:
+			err = errors.New("the operator does not understand it")
+		}
+		if err != nil {
+			return "", fmt.Errorf("%q: %w", step, err)
+		}
+	}
+	var settings string
+	err := Await("the settings", func() bool {
+		settings, _ = q.configs("--describe")
+		return strings.Contains(settings, writeKey(q.written))
+	})
+	return settings, err
+}
+
+// startWorstFirst lets the majority with the oldest logs elect a leader before it starts the third controller.
+func (q *controllers) startWorstFirst(a answer, ids []int) error {
+	end := map[int][]uint64{}
+	for _, d := range a.Disks {
+		for _, id := range nodesIn(d.Name) {
+			end[id] = []uint64{d.Last.Term, d.Last.Index}
+		}
+	}
+	slices.SortFunc(ids, func(m, n int) int { return slices.Compare(end[m], end[n]) })
+	return steps(q.start(ids[:2]...), q.write(1), q.start(ids[2:]...), q.write(1))
+}
+
+// replace starts each controller that does not run with a new disk.
+func (q *controllers) replace() (replaced []*Node, err error) {
+	for _, n := range q.Controllers {
+		if n.Running() {
+			continue
+		}
+		if err := steps(func() error { return formatAgain(n) }, n.Start, q.write(1)); err != nil {
+			return nil, err
+		}
+		replaced = append(replaced, n)
+	}
+	return replaced, nil
+}
+
+// promote makes observers voters, in place of their old disks.
+func (q *controllers) promote(observers []*Node) error {
+	for _, n := range observers {
+		if err := q.RemoveController(n.ID, n.Directory); err != nil {
+			return err
+		}
+		if err := q.AddController(n); err != nil {
+			return err
+		}
+	}
+	return q.write(1)()
 }
 
 func nodesIn(step string) (ids []int) {
@@ -96,7 +240,8 @@ func nodesIn(step string) (ids []int) {
 // controllers is a cluster whose broker does not run.
 type controllers struct {
 	*Cluster
-	written int
+	written   int
+	writtenBy map[string]int // the number of writes at each moment
 }
 
 func (q *controllers) start(ids ...int) func() error {
@@ -111,6 +256,7 @@ func (q *controllers) start(ids ...int) func() error {
 // shelve kills the controllers, and keeps a copy of their disks.
 func (q *controllers) shelve(moment string) func() error {
 	return func() (err error) {
+		q.writtenBy[moment] = q.written
 		for _, n := range q.Controllers {
 			n.Kill()
 			err = errors.Join(err, run("cp", "-a", n.file("data"), n.file(moment))())
@@ -130,7 +276,7 @@ func (q *controllers) write(n int) func() error {
 		var key string
 		for range n {
 			q.written++
-			key = fmt.Sprintf("write.%03d", q.written)
+			key = writeKey(q.written)
 			var last error
 			if err := Await("a write", func() bool { _, last = q.configs("--alter", "--add-config", key+"=1"); return last == nil }); err != nil {
 				return errors.Join(err, last)
@@ -138,20 +284,21 @@ func (q *controllers) write(n int) func() error {
 		}
 		return Await("all to have "+key, func() bool {
 			return !slices.ContainsFunc(q.Followers(nil), func(n *Node) bool {
-				segment, _ := os.ReadFile(filepath.Join(n.Metadata(), "00000000000000000000.log"))
+				segment, _ := os.ReadFile(firstSegment(n))
 				return !strings.Contains(string(segment), key)
 			})
 		})
 	}
 }
 
-// count returns how many of the first writes the quorum has.
-func (q *controllers) count(first int) (left int, err error) {
-	out, err := q.configs("--describe")
+func writeKey(number int) string { return fmt.Sprintf("write.%03d", number) }
+
+// countWrites returns how many of the first writes have their key in a text.
+func countWrites(text string, first int) (count int) {
 	for i := 1; i <= first; i++ {
-		if strings.Contains(out, fmt.Sprintf("write.%03d", i)) {
-			left++
+		if strings.Contains(text, writeKey(i)) {
+			count++
 		}
 	}
-	return left, err
+	return count
 }
