@@ -64,7 +64,7 @@ func (m *Merge) sendsSoon(sender int, key uint64, t spec.MessageType) bool {
 	s := &m.streams[sender]
 	for k := 1; k < window; k++ {
 		l := s.lines.Ahead(k)
-		if l == nil {
+		if l == nil || l.Afresh {
 			break
 		}
 		if a := l.Action; a != nil && a.Kind == spec.Send {

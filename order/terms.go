@@ -36,7 +36,8 @@ func (m *Merge) begun(group uint32, term uint64) {
 	}
 }
 
-// beginsSoon reports whether another stream begins a term. It returns Unknown if the window ends first.
+// beginsSoon reports whether another stream begins a term. It returns Unknown if the window ends first, or
+// reaches a server that starts afresh.
 func (m *Merge) beginsSoon(self int, group uint32, term uint64) spec.Truth {
 	truth := spec.Fails
 	for i := range m.streams {
@@ -51,6 +52,10 @@ func (m *Merge) beginsSoon(self int, group uint32, term uint64) spec.Truth {
 			}
 			l := s.lines.Ahead(k)
 			if l == nil {
+				break
+			}
+			if l.Afresh {
+				truth = spec.Unknown
 				break
 			}
 			a := l.Action

@@ -37,6 +37,22 @@ func TestRecordings(t *testing.T) {
 	}
 }
 
+// TestRebuiltClusters appends to a recording the same run three days later, with two servers swapped, as if the cluster had been
+// wiped and built again. Its terms then have other leaders, and that is no violation.
+func TestRebuiltClusters(t *testing.T) {
+	later := strings.NewReplacer("2026-12-25", "2026-12-28", "127.0.0.11", "127.0.0.13", "127.0.0.13", "127.0.0.11")
+	for _, s := range logsIn(t, []string{"../../samples/sofajraft/1.4-members", "../../samples/mongodb/8.3-members"}) {
+		again := slices.Clone(s.logs)
+		again[0], again[2] = again[2], again[0]
+		for i, lines := range again {
+			s.logs[i] = slices.Concat(s.logs[i], strings.Split(later.Replace(strings.Join(lines, "\n")), "\n"))
+		}
+		out, summary, code := tracecheck(t, append([]string{"check"}, s.write(t)...)...)
+		require.Zero(t, code, "%s\n%s%s", s.folder, out, summary)
+		require.Contains(t, summary, " 2 groups", s.folder)
+	}
+}
+
 // TestOneLogOfSeveralHosts: a line that names its server is that server's, although the log has called another its own.
 func TestOneLogOfSeveralHosts(t *testing.T) {
 	s := logsIn(t, []string{"../../samples/dragonboat/4.0-healthy"})[0]
