@@ -36,6 +36,7 @@ var phrases = []phrase{
 	{cause: spec.UnknownHost, text: "UnresolvedAddressException", words: "unresolved address"},
 	{cause: spec.UnknownHost, text: "ame or service not known", words: "name or service not known"},
 	{cause: spec.UnknownHost, text: "failure in name resolution", words: "failure in name resolution"},
+	{cause: spec.UnknownHost, text: "server misbehaving", words: "DNS server misbehaving"},
 	{cause: spec.UnknownHost, text: "Host not found", words: "host not found"},
 	{cause: spec.UnknownHost, text: "Could not find address for", words: "could not find the address", plain: true},
 	{cause: spec.UnknownHost, text: "nxdomain", words: "nxdomain"},

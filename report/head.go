@@ -189,6 +189,17 @@ func (w *writer) head(r *Report, indent string) {
 			advised[step] = true
 		}
 	}
+	if next := r.nextStep(); next != "" {
+		w.field("next", 100, next)
+	}
+}
+
+// nextStep says what to do about trouble that is no incident. A violation or an alarm has better advice of its own.
+func (r *Report) nextStep() string {
+	if r.Story == nil || r.worst() != nil {
+		return ""
+	}
+	return r.Story.Next
 }
 
 // when says when a line was written: "05:38:36". In a run that is too short for that it says
@@ -211,8 +222,19 @@ func (r *Report) when(p story.Place) string {
 
 // wrapped writes a text behind a margin, with all further lines below the first one.
 func (w *writer) wrapped(margin string, width int, text string) {
-	w.joined(margin, width, strings.Split(text, " "), " ")
+	var words []string
+	for word := range strings.SplitSeq(text, " ") {
+		if n := len(words); n > 0 && slices.Contains(units, strings.TrimRight(word, ".,;:)")) {
+			words[n-1] += " " + word
+		} else {
+			words = append(words, word)
+		}
+	}
+	w.joined(margin, width, words, " ")
 }
+
+// units stay on the line of their number.
+var units = []string{"µs", "ms", "s", "min", "h"}
 
 // joined is [writer.wrapped] for parts that each stay on one line.
 func (w *writer) joined(margin string, width int, parts []string, separator string) {

@@ -91,7 +91,7 @@ func (w *writer) outages(r *Report) {
 		return
 	}
 	t := table.NewWriter()
-	t.AppendHeader(table.Row{"no leader is seen from", "to", "for", "because"})
+	t.AppendHeader(table.Row{"no leader is seen from", "to", "for at least", "because"})
 	for _, o := range all[:min(len(all), maxRows/10)] {
 		var reasons []string
 		for _, k := range o.Incidents {

@@ -18,6 +18,7 @@ type storyDocument struct {
 
 	Incidents []incidentDocument `json:"incidents"`
 	Outages   []outageDocument   `json:"outages"`
+	Next      string             `json:"next,omitempty"` // what to do, if no incident says so
 
 	Groups []groupDocument `json:"groups,omitempty"` // if there are several
 }
@@ -126,6 +127,7 @@ func (r *Report) storyDocument() *storyDocument {
 	}
 	d.Incidents = r.incidentDocuments()
 	d.Outages = r.outageDocuments()
+	d.Next = r.nextStep()
 	for _, part := range s.Parts {
 		d.Groups = append(d.Groups, groupDocument{part.Group.Name, r.servers(part), r.reigns(part)})
 	}

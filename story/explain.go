@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // explain adds to the story what an inquiry has found.
@@ -111,6 +113,7 @@ func (s *Story) besideIncidents() (head []Sentence) {
 		remarks = append(remarks, rest.reasons(remarks)...)
 		remarks = append(remarks, rest.complaints(maxRemarks)...)
 	}
+	remarks = slices.DeleteFunc(remarks, func(r Sentence) bool { return len(head) > 0 && r.Text == head[0].Text })
 	remarks = remarks[:min(len(remarks), maxRemarks)]
 	slices.SortStableFunc(remarks, func(a, b Sentence) int { return s.Compare(a.At, b.At) })
 	return append(head, remarks...)
@@ -132,10 +135,13 @@ func (s *Story) whoLed() []Sentence {
 // unexplained returns a copy of a story, or of one of its parts, without the moments that follow from an incident.
 func (s *Story) unexplained(part *Story) *Story {
 	rest := *part
+	noLeaderSeen := len(part.Reigns) == 0 && len(s.Outages) == 0 // then only the moments say what became of the elections
 	rest.Moments = slices.DeleteFunc(slices.Clone(part.Moments), func(m *Moment) bool {
 		harmless := m.Kind == Troubled && weight(m) == 0
 		wentOn := m.Kind == Troubled && m.Time <= s.born && s.During(m.Complaint.Until) != nil // from the first start into an incident
-		return harmless || wentOn || s.Consequence(m) || part.teething(m)
+		aboutElection := m.Kind != Troubled || m.Complaint.Kind == spec.NoMajority
+		follows := s.Consequence(m) && !(noLeaderSeen && aboutElection)
+		return harmless || wentOn || follows || part.teething(m)
 	})
 	rest.Parts = nil
 	for _, p := range part.Parts {

@@ -67,6 +67,9 @@ func sentences(r *report.Report) string {
 	for _, s := range r.Head() {
 		text.WriteString(s.Text + "\n")
 	}
+	if r.Story != nil && r.Story.Next != "" {
+		text.WriteString("next: " + r.Story.Next + "\n")
+	}
 	if text.Len() == 0 {
 		return "(nothing is said)\n"
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story"
 )
@@ -47,6 +48,17 @@ func TestIncidents(t *testing.T) {
 		}
 		require.Equal(t, want, strings.Join(got, ", "), name)
 	}
+}
+
+// TestMarkdown: the tables for a post-mortem have a row for each incident and each outage.
+func TestMarkdown(t *testing.T) {
+	paths, _ := recording(t, "etcd-faults")
+	reports, err := check.Files(paths, check.Options{})
+	require.NoError(t, err)
+	var page strings.Builder
+	require.NoError(t, report.Markdown(&page, reports))
+	require.Regexp(t, `(?m)^\| \S+ 23:24:02 \| \S+ 23:24:07 \| n3 \| paused \| n3, the leader, stood still .* \| n2.log.gz:214 .* \| look for .* on n3 \|$`, page.String())
+	require.Regexp(t, `(?m)^\| \S+ 23:24:02 \| \S+ \S+ \| [\d.]+m?s \| n3 stood still \|$`, page.String())
 }
 
 // TestPartsOfRecordings: without one server's log, or with only a stretch of each, an incident may become less exact, but

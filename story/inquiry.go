@@ -18,6 +18,7 @@ type inquiry struct {
 	offices []*office // by time
 	groups  int       // how many have had a leader
 	end     int64     // the time of the last line
+	excerpt bool      // there is one log, and it does not go on
 
 	incidents []*Incident
 	outages   []Outage
@@ -29,6 +30,7 @@ type server struct {
 	log  *process // nil if it has none, or shares one with others
 	own  []*event // in the order of its log, which settles the order of equal times
 
+	timed         events // own, sorted by time
 	lost, reached events // what others say of it
 	alone, heard  events // what it says of itself
 	complaints    events // what it says of others
@@ -94,7 +96,7 @@ func (all events) first() *event {
 
 // inquire finds the incidents so far. If the clocks are skewed, it compares no times of different logs.
 func (w *Watch) inquire(skewed bool) *inquiry {
-	q := &inquiry{word: "term", named: make(map[string]*server)}
+	q := &inquiry{word: "term", named: make(map[string]*server), excerpt: !w.Merged && !w.Endless}
 	if w.group != nil && w.group.Protocol != nil {
 		q.word = "epoch"
 	}
@@ -159,7 +161,8 @@ func (q *inquiry) gather(w *Watch) {
 		}
 	}
 	for _, s := range q.servers {
-		for _, list := range []events{s.lost, s.reached, s.alone, s.heard, s.complaints, s.errors, s.members, s.starts, s.forcings} {
+		s.timed = slices.Clone(s.own)
+		for _, list := range []events{s.timed, s.lost, s.reached, s.alone, s.heard, s.complaints, s.errors, s.members, s.starts, s.forcings} {
 			list.sort()
 		}
 	}
@@ -279,64 +282,4 @@ func (q *inquiry) open(kind IncidentKind, s *server, from Place) *Incident {
 func (i *Incident) close(to Place) {
 	i.To = to
 	i.settled = to.Time + int64(settling)
-}
-
-// absentAt returns the absence of which a line of that time may be a consequence, or nil.
-func (s *server) absentAt(t int64) *Incident {
-	n := sort.Search(len(s.absences), func(k int) bool { return s.absences[k].From.Time-int64(early) > t })
-	for _, i := range slices.Backward(s.absences[max(0, n-2):n]) { // a crash may fall into a partition
-		if i.covers(t) {
-			return i
-		}
-	}
-	return nil
-}
-
-// away reports whether it is known why a server was out of reach at some time, or up to lag before it.
-func (s *server) away(t int64, lag span) bool {
-	if i := s.absentAt(t); i != nil && (!i.To.Known() || t <= i.settled-int64(settling-lag)) {
-		return true
-	}
-	if slices.ContainsFunc(s.births, func(b stretch) bool { return b.from <= t && t <= b.to }) {
-		return true
-	}
-	changes := s.members.between(0, t+int64(early))
-	return len(changes) > 0 && changes[len(changes)-1].kind == removed
-}
-
-// prompt reports whether a complaint is about the present. Others report a timeout, and may come after the fault is over.
-func (e *event) prompt() bool {
-	return e.kind == tookOffice || e.note.Kind == spec.LosesLeader || e.note.Took > 0 && e.note.Within > 0
-}
-
-// explained reports whether an incident that is already known explains a complaint.
-func (e *event) explained() bool {
-	if !e.prompt() {
-		witnessLag := settling
-		if i := e.by.absentAt(e.Time); i != nil && (i.Kind == Down || i.Kind == Shutdown) {
-			witnessLag = preamble // a new process has no old requests
-		}
-		return e.peer.away(e.Time, settling) || e.by.away(e.Time, witnessLag)
-	}
-	if e.kind == tookOffice { // whatever the new leader has been through, a majority has elected it
-		return e.peer.away(e.Time, 0)
-	}
-	return e.peer.away(e.Time, waking/2) || e.peer.away(e.Time-e.note.Took, 0) || e.by.away(e.Time, waking/2)
-}
-
-// runsAt reports whether the server's log has lines at an instant or before it, and at another or after it.
-func (s *server) runsAt(from, to int64) bool {
-	if s.log != nil {
-		return s.log.first.Time <= from && to <= s.log.last.Time
-	}
-	return len(s.own) > 0 && s.own[0].Time <= from && to <= s.own[len(s.own)-1].last.Time
-}
-
-// contact returns the first line from an instant on which shows that the server and another one hear each other, or nil.
-func (s *server) contact(t int64) *event {
-	heard, reached := s.heard.after(t).first(), s.reached.after(t).first()
-	if heard == nil || reached != nil && reached.Time < heard.Time {
-		return reached
-	}
-	return heard
 }

@@ -219,7 +219,7 @@ func (q *inquiry) death(s *server, e *event, next *life) *Incident {
 // births finds when a server was new. Nobody reaches it then, and that is no incident.
 func (q *inquiry) births(s *server, all []*life) {
 	for _, e := range s.members {
-		if e.kind == added && !e.replayed() {
+		if e.kind == added && !e.replayed() && !s.promoted(e) {
 			until := e.Time + int64(joining)
 			if contact := s.reached.after(e.Time).first(); contact != nil {
 				until = min(until, contact.Time+int64(preamble))
@@ -232,6 +232,9 @@ func (q *inquiry) births(s *server, all []*life) {
 	}
 	first := all[1]
 	ready := first.ready() + int64(preamble)
+	if contact := s.contact(0); contact != nil && span(contact.Time-ready) <= joining { // a program may be slow to listen
+		ready = max(ready, contact.Time)
+	}
 	s.births = append(s.births, stretch{0, ready})
 	// The others are new too, whether their logs are here or not.
 	for _, e := range s.complaints.between(0, ready+int64(joining)) {
@@ -246,11 +249,21 @@ func (q *inquiry) births(s *server, all []*life) {
 	}
 }
 
+// promoted reports whether a server that is added has joined before, and now only gets a vote.
+func (s *server) promoted(add *event) bool {
+	var since int64
+	for _, e := range s.members.between(0, add.Time) {
+		if e.kind == removed {
+			since = e.Time + int64(settling)
+		}
+	}
+	return s.reached.anyBetween(since, add.Time-int64(early))
+}
+
 // replayed reports whether a change of members is old: a server that starts applies those in its log again.
 func (e *event) replayed() bool {
-	return slices.ContainsFunc(e.by.own, func(start *event) bool {
-		return start.kind == raftStarted && start.Time <= e.Time+int64(early) && span(e.Time-start.Time) <= preamble
-	})
+	starts := e.by.starts.between(e.Time-int64(preamble), e.Time+int64(early))
+	return slices.ContainsFunc(starts, func(start *event) bool { return start.kind == raftStarted })
 }
 
 // aside puts a text in brackets, if there is one.

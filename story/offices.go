@@ -72,6 +72,19 @@ func (o *office) heldAt(t int64) bool {
 	return o.from.Time <= t && (o.left == nil || o.left.Time > t) && (o.next == nil || o.next.from.Time > t)
 }
 
+// officesBetween returns the offices that are held at some time in a stretch.
+func (q *inquiry) officesBetween(from, to int64) (held []*office) {
+	for _, o := range q.offices {
+		if o.from.Time > to {
+			break
+		}
+		if o.heldAt(max(from, o.from.Time)) {
+			held = append(held, o)
+		}
+	}
+	return held
+}
+
 // ledAfter reports whether any leader is first seen after an instant.
 func (q *inquiry) ledAfter(t int64) bool {
 	return len(q.offices) > 0 && q.offices[len(q.offices)-1].from.Time >= t
@@ -98,8 +111,12 @@ func (q *inquiry) successions() {
 
 // outlasted reports whether the leader's own log shows that it was out of touch when the next one was elected.
 func (o *office) outlasted() bool {
+	if o.next == nil {
+		return false
+	}
 	s, elected := o.leader, o.next.from.Time
-	if noticed := s.contact(elected - int64(early)); noticed != nil && span(noticed.Time-elected) < overlooked {
+	since := max(elected-int64(early), min(elected, o.from.Time+int64(waking/2))) // its own election does not count
+	if s.contactBetween(since, elected+int64(overlooked)) || o.yielded(elected) {
 		return false
 	}
 	restarted := s.starts.anyBetween(o.from.Time, elected+1)
@@ -109,7 +126,7 @@ func (o *office) outlasted() bool {
 	}
 	next := s.firstAfter(elected)
 	switch {
-	case next == nil || !s.runsAt(o.from.Time+int64(early), elected):
+	case next == nil || !s.runsAt(min(o.from.Time+int64(early), elected), elected):
 		return false
 	case o.left != nil && o.left.Time <= elected: // it may have handed over
 		return len(s.alone.between(o.left.Time, o.left.Time)) > 0
@@ -119,13 +136,14 @@ func (o *office) outlasted() bool {
 	return o.left != nil || next.starts()
 }
 
-// firstAfter returns the first event in the server's log after an instant, or nil.
-func (s *server) firstAfter(t int64) *event {
-	if k := slices.IndexFunc(s.own, func(e *event) bool { return e.Time > t }); k >= 0 {
-		return s.own[k]
-	}
-	return nil
+// yielded reports whether the leader stepped down soon after an election, without having missed its majority.
+func (o *office) yielded(elected int64) bool {
+	left := o.left
+	return left != nil && left.Time > elected && span(left.Time-elected) < overlooked && len(o.leader.alone.between(left.Time, left.Time)) == 0
 }
+
+// firstAfter returns the first event in the server's log after an instant, or nil.
+func (s *server) firstAfter(t int64) *event { return s.timed.after(t + 1).first() }
 
 // findOutages finds the stretches from the loss of a leader to the next election. The incidents are sorted by time.
 func (q *inquiry) findOutages() {

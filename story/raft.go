@@ -92,7 +92,12 @@ func (w *Watch) shows(l *Lane, s *spec.State) {
 		}
 		w.turns(l, s.Role, s.CurrentTerm)
 	case spec.HasTerm:
-		if s.CurrentTerm > l.term {
+		ownVote := s.Has&spec.HasVote != 0 && s.VotedFor == l.ID // so it has not learned the term from another server
+		switch {
+		case s.CurrentTerm <= l.term:
+		case ownVote:
+			w.turns(l, spec.Candidate, s.CurrentTerm)
+		default:
 			w.turns(l, spec.Follower, s.CurrentTerm)
 		}
 	case spec.HasRole:

@@ -22,6 +22,9 @@ type Story struct {
 	Incidents []*Incident
 	Outages   []Outage
 
+	// Next says what to do about trouble that no incident explains. It is empty if there are incidents, which have their own.
+	Next string
+
 	// Program is the system that wrote the logs, such as "Nomad"; empty if no line says so.
 	Program string
 

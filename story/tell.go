@@ -13,6 +13,7 @@ func (w *Watch) Story(mixed, skewed bool) *Story {
 	s := w.story(mixed, skewed)
 	if w.Printed && !mixed {
 		s.explain(w.inquire(skewed))
+		s.Next = s.nextStep()
 	}
 	return s
 }

@@ -399,7 +399,7 @@ func (w *Watch) starts(l *Lane, term uint64, index uint64) *Moment {
 	}
 	if over := w.turns(l, spec.Follower, max(term, l.term)); over != nil {
 		over.End = Started
-	} else if r := l.led; r != nil && r.End != Stopped && l.ended > 0 && l.lines <= l.ended+near {
+	} else if r := l.led; r != nil && r.End != Stopped && l.ended > 0 && l.lines <= l.ended+near && span(w.Clock()-r.Until.Time) <= early {
 		r.End, r.Until = Started, w.here() // some say that they follow before they say that they start
 	}
 	if l.Turns[len(l.Turns)-1].Role == spec.UnknownRole { // it comes back in the same role and term

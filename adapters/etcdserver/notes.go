@@ -56,7 +56,7 @@ func refusesPreVote(d *decoder, m [][]byte, n *spec.Note) {
 
 func dropsLeader(d *decoder, m [][]byte, n *spec.Note) {
 	n.Kind, n.Peer = spec.DropsLeader, d.member(m[2])
-	n.Within = int64(2 * time.Second) // a leader checks its quorum once in each election timeout
+	n.Within = int64(1500 * time.Millisecond) // a leader checks its quorum once in each election timeout, which is 1 s
 }
 
 func dropsRequests(_ *decoder, _ [][]byte, n *spec.Note) {

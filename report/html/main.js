@@ -30,6 +30,7 @@ function head() {
     link.addEventListener("click", () => { view("story"); select(k); });
     return make("li", {}, link, make("span", {}, text));
   }));
+  if (report.story?.next) $("head").append(make("li", {}, make("span", { className: "timeless" }, `Next: ${report.story.next}.`)));
   const reigns = report.story?.reigns ?? [];
   $("strip").ariaLabel = "Who led when: " + (reigns.map(reign => `${reign.server} ${report.story.word} ${reign.term}`).join(", ") || "nobody is seen to lead");
   if (data.commits.length) $("strip").ariaLabel += `. ${tracks.rise()}`;

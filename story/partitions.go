@@ -1,0 +1,253 @@
+package story
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// isolation is the proof that a server ran without a leader or a majority, while the others had both.
+type isolation struct {
+	first, proof *event  // two of its own lines. One is not enough: it is also what a server writes when it wakes up
+	leader       *server // nil if it is known to have lost more than the leader
+	spell        *spell  // the complaints of the others; nil if they have none
+}
+
+// round is the shortest time between two campaigns of a server.
+const round = second * 9 / 10
+
+// partitions finds when a server was cut off. Either a leader misses it, or it misses a leader.
+func (q *inquiry) partitions(s *server) {
+	for _, sp := range s.spells() {
+		if sp.events[0].explained() { // by the one before it
+			continue
+		}
+		if found := s.accused(sp); found != nil {
+			q.cutOff(s, found)
+		}
+	}
+	for _, alone := range s.solitudes() {
+		if found := q.leftBehind(s, alone); found != nil {
+			q.cutOff(s, found)
+		}
+	}
+}
+
+// cutOff opens the incident of an isolated server.
+func (q *inquiry) cutOff(s *server, found *isolation) {
+	from, until := found.first, found.proof.Time
+	onlyLeader := found.leader != nil && found.first.note.Kind != spec.QuorumLost
+	if sp := found.spell; sp != nil {
+		if sp.from() <= from.Time {
+			from = sp.events[0]
+		}
+		until = sp.until
+		onlyLeader = onlyLeader && !slices.ContainsFunc(sp.witnesses(), func(w *server) bool { return w != found.leader })
+	}
+	i := q.open(CutOff, s, from.Place)
+	i.predicate = "was cut off from the others"
+	if onlyLeader && len(s.complaints.between(found.first.Time, until).peers()) < 2 {
+		i.predicate = "was cut off from " + subject(found.leader.name)
+	}
+	contact := s.contact(found.proof.Time)
+	if contact != nil && span(contact.Time-max(until, s.aloneUntil(found.proof, contact.Time))) <= quiet {
+		i.close(contact.Place)
+		i.predicate += clockAt("until", i.To, i.From)
+	} else {
+		i.settled = max(until, s.aloneUntil(found.proof, forever)) + int64(settling)
+	}
+	i.predicate += ", and kept running"
+	i.Next = "look at the network of " + subject(s.name) + ": its links, its routes and its firewall"
+	if sp := found.spell; sp != nil {
+		witness := cmp.Or(s.telling(sp), sp.events[0])
+		i.cite(witness.Place, witness.says())
+	} else if found.first.note.Kind == spec.QuorumLost {
+		i.cite(found.first.Place, "loses its majority")
+	} else {
+		i.cite(found.first.Place, "has no leader")
+	}
+	i.cite(found.proof.Place, "still runs, alone")
+	i.cite(i.To, "in contact again")
+}
+
+// troubles returns the lines in a stretch in which the server is alone or complains of another one.
+func (s *server) troubles(from, to int64) events {
+	own := slices.Concat(s.alone.between(from, to), s.complaints.between(from, to))
+	own.sort()
+	return own
+}
+
+// aloneUntil returns the time of the last line in a series of the server's own trouble, which begins with an event.
+func (s *server) aloneUntil(first *event, limit int64) int64 {
+	until := first.last.Time
+	for _, e := range s.troubles(first.Time, limit) {
+		if span(e.Time-until) <= quiet {
+			until = max(until, e.last.Time)
+		}
+	}
+	return until
+}
+
+// accused returns the isolation of a server that stayed alone while a leader complained of it, or nil.
+func (s *server) accused(sp *spell) *isolation {
+	var first *event
+	for _, e := range s.troubles(sp.from()-int64(quiet), sp.until+int64(quiet)) {
+		o := officeOf(sp.witnesses(), e.last.Time)
+		aboutOther := e.kind == lostPeer && (o == nil || e.peer != o.leader || e.note.Cause == spec.Refused)
+		if aboutOther || e.kind == lostPeer && e.explained() || s.recovering(e.Time) {
+			continue
+		}
+		if first == nil || s.contactBetween(first.Time, e.Time) {
+			first = e
+		}
+		if o == nil || !o.accuses(sp) || s.contactBetween(min(first.Time, sp.from()), max(first.Time, sp.from())) {
+			continue
+		}
+		// After a pause, a server would be in contact at once, and the others would stop complaining.
+		stillLost := slices.ContainsFunc(sp.after(e.Time+int64(overlooked)), func(c *event) bool {
+			return c.note.Within > 0 && c.note.Cause != spec.Refused && s.runsAt(e.Time, c.Time) && !s.contactBetween(e.Time, c.Time)
+		})
+		if span(e.last.Time-first.Time) >= round || stillLost {
+			return &isolation{first, e, o.leader, sp}
+		}
+	}
+	return nil
+}
+
+// accuses reports whether a leader complains in a spell while it has its majority. One that wakes up complains of everybody.
+func (o *office) accuses(sp *spell) bool {
+	return slices.ContainsFunc(sp.events, func(e *event) bool { return e.by == o.leader && o.heldAt(e.Time) && o.sound(e.Time) })
+}
+
+// recovering reports whether a server is in a known incident at some time, or has not been in contact since one.
+func (s *server) recovering(t int64) bool {
+	if i := s.absentAt(t); i != nil && i.To.Known() && !s.contactBetween(i.To.Time-int64(waking), t) {
+		return true
+	}
+	return s.away(t, waking/2)
+}
+
+// solitudes divides the lines in which a server is alone into series without any contact. Each begins with a step of Raft:
+// that a request found no leader may be old news.
+func (s *server) solitudes() (all []events) {
+	open := false
+	for _, e := range s.alone {
+		if open {
+			now := &all[len(all)-1]
+			until := now.last().Time
+			if span(e.Time-until) <= 2*quiet && !s.contactBetween((*now)[0].Time, e.Time) && !s.starts.anyBetween(until, e.Time+1) {
+				*now = append(*now, e)
+				continue
+			}
+		}
+		open = e.note.Kind != spec.Leaderless
+		if open {
+			all = append(all, events{e})
+		}
+	}
+	return all
+}
+
+// leftBehind returns the isolation of a server that stayed alone while the others went on without it, or nil. A leader need
+// not complain of one follower, and a short partition is over before any connection times out.
+func (q *inquiry) leftBehind(s *server, alone events) *isolation {
+	first, last := alone[0], alone[len(alone)-1]
+	if span(last.Time-first.Time) < round || !s.hadCompany(first) || s.absentBetween(first.Time, last.Time) || s.removedAt(last.Time) {
+		return nil
+	}
+	// Such an error shows that the network works, or names a better reason.
+	answered := slices.ContainsFunc(s.complaints.between(first.Time, last.Time), func(e *event) bool {
+		return (e.note.Cause == spec.Refused || settingAdvice[e.note.Cause] != "") && !e.explained()
+	})
+	if answered {
+		return nil
+	}
+	for _, o := range q.officesBetween(first.Time, last.Time) {
+		if o.leader == s {
+			continue
+		}
+		proof := q.wentOn(o, s, alone)
+		if proof == nil {
+			continue
+		}
+		found := &isolation{first: first, proof: proof, spell: s.spellBetween(first.Time-int64(quiet), last.Time+int64(quiet), first)}
+		if o.from.Time <= first.Time { // otherwise it has also missed an election
+			found.leader = o.leader
+		}
+		return found
+	}
+	if first.note.Kind == spec.QuorumLost && q.deserted(s, first.Time, last.Time-int64(round)) {
+		return &isolation{first: first, proof: last}
+	}
+	return nil
+}
+
+// hadCompany reports whether a server was in contact with others before it was alone. One that has just come back may
+// have to wait until they try it again.
+func (s *server) hadCompany(alone *event) bool {
+	if alone.note.Kind == spec.QuorumLost {
+		return true
+	}
+	hadLeader := slices.ContainsFunc(s.complaints.between(alone.Time, alone.Time+int64(round)), (*event).losesLeader)
+	if hadLeader {
+		return true
+	}
+	var back int64
+	if starts := s.starts.between(0, alone.Time); len(starts) > 0 {
+		back = starts.last().Time
+	}
+	return s.contactBetween(back, alone.Time) && !s.recovering(alone.Time)
+}
+
+// wentOn returns a line in which a server is still alone, although a leader has had a majority for a while; or nil.
+func (q *inquiry) wentOn(o *office, s *server, alone events) *event {
+	alone = slices.DeleteFunc(slices.Clone(alone), func(e *event) bool { return e.group != o.group && (e.group != nil || q.groups > 1) })
+	if len(alone) == 0 || o.leader.forcings.anyBetween(0, o.from.Time) {
+		return nil
+	}
+	first := alone[0]
+	elected := o.from.Time > first.Time
+	for _, e := range alone.after(max(first.Time, o.from.Time) + int64(round)) {
+		if !o.heldAt(e.Time) || !o.sound(e.Time) || !o.leader.runsAt(o.from.Time, e.Time) || o.leader.absentBetween(max(first.Time, o.from.Time), e.Time) {
+			return nil
+		}
+		if elected || e.note.Kind != spec.Leaderless && q.undisturbed(o, first.Time, e.Time) {
+			return e
+		}
+	}
+	return nil
+}
+
+// undisturbed reports whether a leader and a majority had no trouble in a stretch. A leader that stands still is silent too,
+// but it finds itself replaced or alone when it goes on.
+func (q *inquiry) undisturbed(o *office, from, to int64) bool {
+	if wakes, silent := o.leader.silentBetween(from, to); silent {
+		replaced := !o.heldAt(to+int64(settling)) && o.outlasted()
+		if replaced || o.leader.alone.anyBetween(to, wakes+int64(overlooked)) {
+			return false
+		}
+	}
+	return q.majority(to, func(w *server) bool {
+		alone := w.aloneAt(from) || w.alone.anyBetween(from, to)
+		missesLeader := slices.Contains(w.complaints.between(from, to).peers(), o.leader)
+		return w.runsAt(from, to) && !w.absentBetween(from, to) && !alone && !missesLeader
+	})
+}
+
+// deserted reports whether a majority heard each other in a stretch in which their former leader heard nobody.
+func (q *inquiry) deserted(leader *server, from, to int64) bool {
+	return q.groups == 1 && q.majority(to, func(w *server) bool {
+		return w != leader && !w.absentBetween(from-int64(overlooked), to) && w.contactBetween(from, to)
+	})
+}
+
+// spellBetween returns the first spell that begins in a stretch, with no contact between it and a line; or nil.
+func (s *server) spellBetween(from, to int64, line *event) *spell {
+	for _, sp := range s.spellsOf(s.lost.between(from, to)) {
+		if !s.contactBetween(min(sp.from(), line.Time), max(sp.from(), line.Time)) {
+			return sp
+		}
+	}
+	return nil
+}

@@ -1,0 +1,98 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// pauses finds when a server stood still. Silence alone does not show that, because a healthy follower is silent too.
+func (q *inquiry) pauses(s *server) {
+	if s.log == nil {
+		return
+	}
+	for _, gap := range s.log.silences {
+		during := slices.DeleteFunc(slices.Clone(s.lost.between(gap.from.Time+1, gap.to.Time)), (*event).explained)
+		if reached := s.reached.between(gap.from.Time, gap.to.Time-int64(waking)); len(reached) > 0 {
+			during = during.after(reached.last().Time)
+		}
+		if len(during) == 0 || !q.stoodStill(s, during, gap) {
+			continue
+		}
+		first := during[0]
+		i := q.open(Paused, s, first.Place)
+		i.close(gap.to)
+		i.predicate = fmt.Sprintf("stood still for at least %s,%s: it wrote nothing and did not restart",
+			span(gap.to.Time-max(first.Time-first.note.Took, gap.from.Time)), clockAt("until", gap.to, i.From))
+		i.Next = "look for a long garbage collection, swapping, a frozen VM or a blocked disk on " + subject(s.name)
+		i.cite(first.Place, first.says())
+		i.cite(gap.to, "goes on")
+	}
+}
+
+// waking is how long a server takes to do what is overdue after a pause.
+const waking = second
+
+// wakingUp returns the events with which a server ends a silence.
+func (s *server) wakingUp(gap silence) events {
+	return s.timed.between(gap.from.Time+1, gap.to.Time+int64(waking))
+}
+
+// overdue reports whether a server says at the end of a silence that it is very late.
+func (s *server) overdue(gap silence) bool {
+	return slices.ContainsFunc(s.wakingUp(gap), func(e *event) bool {
+		return e.kind == wasOverdue && cmp.Or(span(e.note.Took), gap.length()) >= overlooked
+	})
+}
+
+// stoodStill reports whether a silence was a pause, given the complaints during it.
+func (q *inquiry) stoodStill(s *server, during events, gap silence) bool {
+	wakes := gap.to.Time
+	if next := s.firstAfter(gap.from.Time); next != nil && next.starts() {
+		return false
+	}
+	if s.overdue(gap) {
+		return true // it says itself that it did nothing
+	}
+	if s.aloneAt(gap.from.Time) {
+		return false // it has complained already, and only waits
+	}
+	// The kernel accepts connections for a process that stands still.
+	if slices.ContainsFunc(during, func(e *event) bool { return e.note.Cause == spec.Refused || e.note.Cause == spec.NoRoute }) {
+		return false
+	}
+	// Had it run, it would have complained by now. A timeout that began before its last line is about something older.
+	missed := slices.ContainsFunc(during, func(e *event) bool {
+		return e.note.Within > 0 && e.Time+e.note.Within < wakes && (e.prompt() || span(e.Time-gap.from.Time) > overlooked)
+	})
+	// The silence ends when the trouble does. A server that is cut off, and has long timeouts, also complains late; but it
+	// stays alone.
+	soon := waking
+	if len(s.wakingUp(gap)) > 0 {
+		soon = overlooked
+	}
+	woke := s.contactBetween(wakes-int64(waking), wakes+int64(soon))
+	recent := span(wakes-during.last().Time) <= quiet || len(s.reached.between(wakes-int64(waking), wakes+int64(waking))) > 0
+	return missed && woke && recent && q.credible(s, during, wakes)
+}
+
+// credible reports whether those who complain speak for a majority, up to an instant. Otherwise the fault may be with them:
+// two of five can be cut off together.
+func (q *inquiry) credible(s *server, complaints events, until int64) bool {
+	from := complaints[0].Time
+	witnesses := complaints.witnesses()
+	// The lines may not name all members. So those who stay without a leader count only if the server then misses them too,
+	// or if it would have noticed even a single lost follower by now.
+	lostAll := len(s.alone.between(until, until+int64(overlooked))) > 0 || span(until-from) > quiet
+	counts := func(w *server) bool {
+		return slices.Contains(witnesses, w) && (lostAll || !w.aloneAt(until-int64(waking)))
+	}
+	if q.majority(from, counts) {
+		return true
+	}
+	elected := func(o *office) bool { return o.from.Time >= from && slices.Contains(witnesses, o.leader) }
+	byLeader := func(e *event) bool { return officeOf(witnesses, e.Time) != nil }
+	return slices.ContainsFunc(q.officesBetween(from, until), elected) || slices.ContainsFunc(complaints, byLeader)
+}
