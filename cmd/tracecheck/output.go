@@ -209,6 +209,22 @@ func (outs outputs) finish(rs []*report.Report) error {
 	return nil
 }
 
+// keep returns what is needed of a report at the end of the run. A folder may have thousands of traces that conform.
+func (outs outputs) keep(r *report.Report) *report.Report {
+	for _, o := range outs {
+		if o.format != "text" && o.format != "ndjson" {
+			return r
+		}
+	}
+	if r.Summary.Verdict != replay.Conforms || r.ExitCode() != 0 || len(r.Findings) > 0 {
+		return r
+	}
+	return &report.Report{
+		Adapter: r.Adapter, Lines: r.Lines, Use: r.Use, Strict: r.Strict,
+		Summary: &replay.Summary{Verdict: r.Summary.Verdict, Disks: r.Summary.Disks},
+	}
+}
+
 // writeStates writes the specification's states for the first trace with a violation, or else for the first trace.
 func writeStates(w io.Writer, format string, rs []*report.Report) error {
 	i := slices.IndexFunc(rs, func(r *report.Report) bool { return r.Path != nil && r.Summary.Verdict == replay.Violation })
