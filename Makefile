@@ -53,7 +53,7 @@ test-disks: ## write disks with the stores of etcd and hashicorp/raft, and compa
 race: export GORACE = halt_on_error=1
 race: ## run the tests of everything that starts goroutines under the race detector
 	go test -race ./ingest ./ingest/metadatalog ./checkpoint
-	go test -race ./check ./cmd/tracecheck -run '^Test(Follow|Pipe|Ended|StartedAgain|Interrupt|Signals|LiveFindings|NewestBatch|SegmentsAre|SameReport)'
+	go test -race ./check/internal/kafka ./cmd/tracecheck -run '^Test(Follow|Pipe|Ended|StartedAgain|Interrupt|Signals|LiveFindings|NewestBatch|SegmentsAre|SameReport)'
 	cd ingest/topic/topictest && GOFLAGS=-race go test -race=false -count=1 -run 'TestGroup(GoesOn|Metrics)' .
 	cd adapters/hashicorp/recorder && go test -race -count=1 -run 'TestTrace' .
 
@@ -96,7 +96,7 @@ soak: build ## follow three rotated logs for SOAKTIME (1h), then stream SOAK sim
 	go build -o bin/soak ./internal/soak
 	bin/soak -events $(SOAK) | internal/soak/watch.sh bin/tracecheck check -
 
-bench: build ## measure speed and memory against the targets: the tables of docs/performance.md
+bench: build ## measure speed and memory: the tables of docs/performance.md
 	@go run ./internal/bench
 
 release-check: ## build a release without publishing it: archives, checksums, SBOMs, and the image where Docker runs
