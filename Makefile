@@ -91,10 +91,13 @@ fidelity: ## count the states of every model that TLC has explored, also those o
 
 SOAK ?= 100000000
 SOAKTIME ?= 1h
-soak: build ## follow three rotated logs for SOAKTIME (1h), then stream SOAK simulated events through stdin (up to an hour)
+soak: SHELL := bash
+soak: .SHELLFLAGS := -o pipefail -c
+soak: build ## follow rotated logs for SOAKTIME (1h), then stream SOAK simulated events through stdin, and a tenth of that as joined logs
 	go run ./internal/soak/live -for $(SOAKTIME)
 	go build -o bin/soak ./internal/soak
 	bin/soak -events $(SOAK) | internal/soak/watch.sh bin/tracecheck check -
+	bin/soak -events $$(($(SOAK) / 10)) -joined | internal/soak/watch.sh bin/tracecheck check -
 
 bench: build ## measure speed and memory: the tables of docs/performance.md
 	@go run ./internal/bench

@@ -449,3 +449,39 @@ func TestConsulBesideNomad(t *testing.T) {
 	s.deliver(slices.Concat(prefixed("nomad", unnamed), prefixed("consul", early)), true)
 	require.Len(t, s.interrupt().reports, 2, "a server of Nomad that has not shown its name yet")
 }
+
+// etcdLine is a synthetic line of the server whose id repeats a letter.
+func etcdLine(server string, number uint64, second int, text string) recordedLine {
+	const form = `{"level":"info","ts":"2026-01-01T00:00:%02d.000Z","logger":"raft","caller":"raft/raft.go:1","msg":"%s %s"}`
+	return recordedLine{log: server + ".log", number: number, text: fmt.Appendf(nil, form, second, strings.Repeat(server, 16), text)}
+}
+
+// TestTwoLeadersAtOnce: the alarm does not wait for the log of the third server, which has gone silent.
+func TestTwoLeadersAtOnce(t *testing.T) {
+	const asks = "[logterm: 1, index: 3] sent MsgVote request to cccccccccccccccc at term 2"
+	s := newSimulation(t, Options{})
+	s.deliver([]recordedLine{
+		etcdLine("c", 1, 0, "became follower at term 1"),
+		etcdLine("a", 1, 1, "became candidate at term 2"), etcdLine("a", 2, 1, asks), etcdLine("a", 3, 1, "became leader at term 2"),
+		etcdLine("b", 1, 1, "became candidate at term 2"), etcdLine("b", 2, 1, asks),
+	}, false)
+	second := etcdLine("b", 3, 2, "became leader at term 2")
+	second.at = time.Minute
+	s.deliver([]recordedLine{second}, false)
+	require.Empty(t, s.alarms)
+	s.waitUntil(second.at + hold + tick)
+	require.Len(t, s.alarms, 1)
+	require.Contains(t, s.alarms[0], "I01 b.log:3")
+}
+
+// TestLateElection: a leader whose election is read after the others have left its term does not count as leading.
+func TestLateElection(t *testing.T) {
+	s := newSimulation(t, Options{})
+	s.deliver([]recordedLine{
+		etcdLine("a", 1, 1, "became candidate at term 2"), etcdLine("a", 2, 1, "received MsgVoteResp from bbbbbbbbbbbbbbbb at term 2"),
+		etcdLine("a", 3, 1, "became leader at term 2"), etcdLine("b", 1, 10, "became candidate at term 3"),
+	}, false)
+	events := s.interrupt().events
+	require.Len(t, events, 2)
+	require.Equal(t, "b has lost its leader a of term 2", events[1].Text)
+}

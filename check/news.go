@@ -74,7 +74,7 @@ func (t *liveTrace) followLeaders() {
 		}
 		for i := range b.Facts {
 			if f := &b.Facts[i]; f.Kind == spec.Elected {
-				t.seeLeader(a, f)
+				t.seeLeader(a, b, f)
 			}
 		}
 	}
@@ -87,7 +87,10 @@ func (n *news) reign(group uint32) *reign {
 	return nil
 }
 
-func (t *liveTrace) seeLeader(a *spec.Action, f *spec.Fact) {
+// rememberedTerms is of how many terms a live trace knows the entries, at least.
+const rememberedTerms = 1 << 12
+
+func (t *liveTrace) seeLeader(a *spec.Action, b *spec.Book, f *spec.Fact) {
 	was := t.reign(a.Group)
 	if was != nil && f.Term <= was.term {
 		return
@@ -101,7 +104,18 @@ func (t *liveTrace) seeLeader(a *spec.Action, f *spec.Fact) {
 		t.reigns = append(t.reigns, nil)
 	}
 	t.reigns[a.Group] = r
+	if t.story == nil || !t.story.Detailed { // the page draws all logs
+		t.Checker.Forget(a.Group, rememberedTerms)
+	}
 	t.tell(Elected, a, r, "%[1]s is elected leader of %[2]s")
+	if b.MaxTerm <= r.term {
+		return
+	}
+	for id := spec.ID(1); int(id) <= b.Group.Servers(); id++ { // the news is late, and the others may never write again
+		if id != r.leader {
+			t.seeStep(r, &spec.Action{Group: a.Group, Server: id, Ref: a.Ref}, b)
+		}
+	}
 }
 
 // seeStep looks for the end of a reign in a step.

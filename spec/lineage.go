@@ -2,6 +2,7 @@ package spec
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 )
 
@@ -18,6 +19,8 @@ type Lineage struct {
 	byTerm map[uint64]RunID
 
 	varied []uint64 // terms that have more than one run
+	free   []RunID  // the places of runs that were forgotten; see [Lineage.Forget]
+	kept   int      // how many terms were left then
 
 	cachedTerm uint64 // the last term looked up; most lines repeat it
 	cachedRun  RunID
@@ -77,11 +80,49 @@ func (l *Lineage) Open(term uint64) RunID {
 
 func (l *Lineage) add(r Run) RunID {
 	id := RunID(len(l.runs))
-	l.runs = append(l.runs, r)
+	if n := len(l.free); n > 0 {
+		id, l.free = l.free[n-1], l.free[:n-1]
+		l.runs[id] = r
+	} else {
+		l.runs = append(l.runs, r)
+	}
 	l.byTerm[r.Term] = id
 	l.cachedTerm = r.Term
 	l.cachedRun = id
 	return id
+}
+
+// Forget bounds the memory of an endless trace. Whenever as many have been added, it keeps the runs of the latest terms,
+// and those that held returns. That must be every run which a [Tip] outside the lineage names. What preceded them is then
+// unknown, as in a trace that begins in the middle.
+func (l *Lineage) Forget(latest int, held func() map[RunID]bool) {
+	if len(l.byTerm) <= max(l.kept, latest)+latest {
+		return
+	}
+	terms := slices.Sorted(maps.Keys(l.byTerm))
+	floor, kept := terms[len(terms)-latest], held()
+	for i := range l.runs {
+		id, r := RunID(i), &l.runs[i]
+		if r.Term == 0 || r.Term >= floor || kept[id] { // a free place has term 0
+			continue
+		}
+		if l.byTerm[r.Term] == id {
+			delete(l.byTerm, r.Term)
+		}
+		*r = Run{}
+		l.free = append(l.free, id)
+	}
+	for i := range l.runs {
+		r := &l.runs[i]
+		if l.runs[r.Parent.Run].Term == 0 {
+			r.Parent.Run = 0
+		}
+		if l.runs[r.far].Term == 0 {
+			r.far, r.skips = 0, 0
+		}
+	}
+	l.cachedRun = 0
+	l.kept = len(l.byTerm)
 }
 
 // Variant makes a second run of the term of r, for a trace that contradicts the

@@ -14,6 +14,17 @@ func (c *Cluster) votes(s *server) bool {
 	return c.Group.ConfigOf(id).IsVoter(s.id)
 }
 
+// mayBeNeeded says whether a server campaigns although it is no voter. Until the entry that removes it is committed, it
+// may be the only one that can win (Ongaro's thesis, §4.2.2).
+func (c *Cluster) mayBeNeeded(s *server) bool {
+	_, at := s.config()
+	if !c.o.KeepsUp || at <= s.commit {
+		return false
+	}
+	before := server{log: s.log[:at-s.snapshot.Index-1], snapshot: s.snapshot, id: s.id}
+	return c.votes(&before)
+}
+
 // others are the servers of a configuration without s.
 func (c *Cluster) others(s *server) (ids []spec.ID) {
 	id, _ := s.config()
@@ -28,7 +39,7 @@ func (c *Cluster) others(s *server) (ids []spec.ID) {
 
 // timeout begins an election, or a pre-vote.
 func (c *Cluster) timeout(s *server) {
-	if s.role == spec.Leader || !c.votes(s) {
+	if s.role == spec.Leader || !c.votes(s) && !c.mayBeNeeded(s) {
 		return
 	}
 	if !c.o.PreVote {

@@ -20,7 +20,11 @@ type Options struct {
 	Joint           bool // membership changes by joint configurations
 	Batch           int  // entries in one request, at most
 	Bootstrap       bool // every log begins with the first configuration, 1@1, in term 1
-	Calm            bool // the network and the state machines keep up, every request is answered, and nobody times out while there is a leader
+
+	// KeepsUp makes a cluster commit however long it runs. Without it, a backlog can outlast every term, and then only
+	// grows. The network has the capacity for its messages, every request is answered, and a leader at once sends a
+	// follower what it lacks. No trouble becomes rarer.
+	KeepsUp bool
 
 	// Watch, if set, is called after every action. Tests compare the true state of
 	// each server with what the lines have shown of it.
@@ -43,4 +47,13 @@ func Random(seed uint64, steps int) Options {
 		Snapshots: some(0.03), Changes: some(0.02), Transfers: some(0.01),
 		PreVote: draw.IntN(2) == 0, Joint: draw.IntN(2) == 0, Batch: 1 + draw.IntN(4),
 	}
+}
+
+// Endless is [Random] for a cluster that runs until emit panics. Its servers restart, hand over and change places every few
+// hundred steps, and it goes on committing.
+func Endless(seed uint64) Options {
+	o := Random(seed, 1<<62)
+	o.Batch, o.KeepsUp = 8, true
+	o.Snapshots, o.Restarts, o.Changes, o.Transfers = 0.03, 0.001, 0.005, 0.001
+	return o
 }

@@ -1,6 +1,10 @@
 package simulate
 
-import "github.com/tracecheck/tracecheck/spec"
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
 
 // append lets a leader append one entry, durably.
 func (c *Cluster) append(s *server, e spec.Entry) {
@@ -29,21 +33,34 @@ func (c *Cluster) replicate(s *server) {
 		return
 	}
 	for _, id := range c.others(s) {
-		next := s.next[id]
-		if next <= s.snapshot.Index {
-			c.send(s, packet{config: s.snapshot.Config, message: spec.Message{
-				Type: spec.InstallSnapshotRequest, To: id, Term: s.term, LogIndex: s.snapshot.Index, LogTerm: s.snapshot.Term,
-				Has: spec.MsgTerm | spec.MsgLogIndex | spec.MsgLogTerm,
-			}})
-			continue
-		}
-		entries := s.from(next, c.draw.IntN(c.o.Batch+1))
-		c.send(s, packet{entries: entries, message: spec.Message{
-			Type: spec.AppendEntriesRequest, To: id, Term: s.term, LogIndex: next - 1, LogTerm: s.termAt(next - 1),
-			Entries: uint64(len(entries)), Commit: s.commit,
-			Has: spec.MsgTerm | spec.MsgLogIndex | spec.MsgLogTerm | spec.MsgEntries | spec.MsgCommit,
-		}})
+		c.replicateTo(s, id)
 	}
+}
+
+func (c *Cluster) replicateTo(s *server, id spec.ID) {
+	next := s.next[id]
+	if next <= s.snapshot.Index {
+		c.send(s, packet{config: s.snapshot.Config, message: spec.Message{
+			Type: spec.InstallSnapshotRequest, To: id, Term: s.term, LogIndex: s.snapshot.Index, LogTerm: s.snapshot.Term,
+			Has: spec.MsgTerm | spec.MsgLogIndex | spec.MsgLogTerm,
+		}})
+		return
+	}
+	batch := c.draw.IntN(c.o.Batch + 1)
+	if c.o.KeepsUp && c.lags(s, next) {
+		batch = len(s.log)
+	}
+	entries := s.from(next, batch)
+	c.send(s, packet{entries: entries, message: spec.Message{
+		Type: spec.AppendEntriesRequest, To: id, Term: s.term, LogIndex: next - 1, LogTerm: s.termAt(next - 1),
+		Entries: uint64(len(entries)), Commit: s.commit,
+		Has: spec.MsgTerm | spec.MsgLogIndex | spec.MsgLogTerm | spec.MsgEntries | spec.MsgCommit,
+	}})
+}
+
+// lags says whether a follower that needs the entries from next on lacks more than a batch.
+func (c *Cluster) lags(leader *server, next uint64) bool {
+	return next+uint64(c.o.Batch) <= leader.last().Index
 }
 
 // handle is what a server makes of a message that arrives.
@@ -70,7 +87,7 @@ func (c *Cluster) handle(s *server, p *packet) {
 	case spec.AppendEntriesRequest:
 		c.appendRequested(s, p)
 	case spec.AppendEntriesResponse:
-		c.answered(s, m)
+		c.answered(s, p)
 	case spec.InstallSnapshotRequest:
 		c.snapshotRequested(s, p)
 	case spec.InstallSnapshotResponse:
@@ -97,11 +114,11 @@ func (c *Cluster) appendRequested(s *server, p *packet) {
 	c.follow(s, m.Term)
 	end := m.LogIndex + m.Entries
 	if m.LogIndex < s.snapshot.Index {
-		if end <= s.snapshot.Index && !c.o.Calm {
+		if end <= s.snapshot.Index && !c.o.KeepsUp {
 			return // an old request, all of which the snapshot covers
 		}
 	} else if e, ok := s.at(m.LogIndex); !ok || e.Term != m.LogTerm {
-		c.send(s, packet{message: answer})
+		c.send(s, packet{message: answer, commit: s.commit})
 		return
 	}
 	var written []spec.Entry
@@ -131,8 +148,14 @@ func (c *Cluster) appendRequested(s *server, p *packet) {
 }
 
 // answered is HandleAppendEntriesResponse.
-func (c *Cluster) answered(s *server, m *spec.Message) {
+func (c *Cluster) answered(s *server, p *packet) {
+	m := &p.message
 	if s.role != spec.Leader || m.Term != s.term {
+		return
+	}
+	if !m.Success && c.o.KeepsUp {
+		s.next[m.From] = min(max(p.commit, s.match[m.From]), s.last().Index) + 1
+		c.replicateTo(s, m.From)
 		return
 	}
 	if !m.Success {
@@ -143,6 +166,9 @@ func (c *Cluster) answered(s *server, m *spec.Message) {
 	s.match[m.From] = max(s.match[m.From], m.Match)
 	s.next[m.From] = s.match[m.From] + 1
 	c.advance(s)
+	if c.o.KeepsUp && s.role == spec.Leader && c.lags(s, s.next[m.From]) && slices.Contains(c.others(s), m.From) {
+		c.replicateTo(s, m.From)
+	}
 }
 
 // advance is AdvanceCommitIndex.
@@ -178,7 +204,7 @@ func (c *Cluster) apply(s *server) {
 		}
 		s.applied++
 		c.act(spec.Action{Kind: spec.Apply, Server: s.id, Index: e.Index, Term: e.Term, Entries: []spec.Entry{e}})
-		if c.chance(0.5) {
+		if !c.o.KeepsUp && c.chance(0.5) {
 			return
 		}
 	}

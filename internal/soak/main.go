@@ -1,16 +1,16 @@
-// Command soak writes the trace of one simulated cluster that runs for a very
-// long time, in the native format, to standard output: what `make soak` pipes
-// into tracecheck to see that its memory stays flat.
-//
-// With -storm it does not stay flat, because tracecheck remembers each term that had a leader.
+// Command soak writes the trace of one simulated cluster that runs for a very long time, in the native format, to standard
+// output. `make soak` pipes it into tracecheck, to see that its memory stays flat. The run fails if the cluster stops
+// committing or electing, because that would prove little.
 package main
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
+	"time"
 
 	"github.com/tracecheck/tracecheck/adapters/native"
 	"github.com/tracecheck/tracecheck/internal/simulate"
@@ -20,9 +20,9 @@ import (
 func main() {
 	events := flag.Uint64("events", 100_000_000, "how many events to write")
 	seed := flag.Uint64("seed", 1, "what decides everything")
-	storm := flag.Bool("storm", false, "overload the network, so that a new term begins every hundred events or so")
+	joined := flag.Bool("joined", false, "write a log for each server, and join them as docker compose logs does")
 	flag.Parse()
-	if err := run(*events, *seed, *storm); err != nil {
+	if err := run(*events, *seed, *joined); err != nil {
 		fmt.Fprintln(os.Stderr, "soak:", err)
 		os.Exit(1)
 	}
@@ -31,30 +31,73 @@ func main() {
 // errEnough ends a run that would go on.
 var errEnough = errors.New("enough events")
 
-func run(events, seed uint64, storm bool) (err error) {
+// stalledAfter is how many events may pass without a commit, or without an election.
+const stalledAfter = 200_000
+
+// progress counts the commits and elections of a run.
+type progress struct {
+	events                   uint64
+	commits, elections       uint64
+	lastCommit, lastElection uint64 // the number of that event
+}
+
+func (p *progress) see(a *spec.Action) error {
+	p.events++
+	switch a.Kind {
+	case spec.Acknowledge:
+		p.commits++
+		p.lastCommit = p.events
+	case spec.BecomeLeader:
+		p.elections++
+		p.lastElection = p.events
+	}
+	if p.events-min(p.lastCommit, p.lastElection) > stalledAfter {
+		return fmt.Errorf("the cluster has stalled: its last commit was event %d, and its last election event %d", p.lastCommit, p.lastElection)
+	}
+	return nil
+}
+
+func run(events, seed uint64, joined bool) (err error) {
 	out := bufio.NewWriterSize(os.Stdout, 1<<20)
 	groups := &spec.Groups{}
-	encoder := native.NewEncoder(out, groups)
-	o := simulate.Random(seed, 1<<62)
-	o.Batch = 8
-	o.Snapshots, o.Restarts, o.Changes, o.Transfers = 0.03, 0.001, 0.005, 0.001
-	if !storm {
-		o.Calm, o.Partitions, o.Restarts, o.Changes, o.Transfers = true, 0, 0.00005, 0.0001, 0.00005
+	encode := native.NewEncoder(out, groups).Encode
+	if joined {
+		encode = joinedEncoder(out, groups)
 	}
+	var p progress
 	defer func() {
 		if r := recover(); r != nil && r != errEnough {
 			panic(r)
 		}
-		if flushed := out.Flush(); err == nil {
-			err = flushed
-		}
+		err = errors.Join(err, out.Flush())
+		fmt.Fprintf(os.Stderr, "soak: %d events, %d commits, %d elections\n", p.events, p.commits, p.elections)
 	}()
-	written := uint64(0)
-	simulate.Run(groups, o, func(a *spec.Action) {
-		if err = encoder.Encode(a); err != nil || written == events {
+	simulate.Run(groups, simulate.Endless(seed), func(a *spec.Action) {
+		err = errors.Join(encode(a), p.see(a))
+		if joined && p.events == 100 { // a pipe that never pauses is taken for a finished log, and copied
+			err = errors.Join(err, out.Flush())
+			time.Sleep(2 * time.Second)
+		}
+		if err != nil || p.events == events {
 			panic(errEnough)
 		}
-		written++
 	})
 	return err
+}
+
+// joinedEncoder writes each line behind the name of its server's container.
+func joinedEncoder(out *bufio.Writer, groups *spec.Groups) func(*spec.Action) error {
+	var text bytes.Buffer
+	encoders := map[spec.ID]*native.Encoder{}
+	return func(a *spec.Action) error {
+		if encoders[a.Server] == nil {
+			encoders[a.Server] = native.NewEncoder(&text, groups)
+		}
+		text.Reset()
+		err := encoders[a.Server].Encode(a)
+		for line := range bytes.Lines(text.Bytes()) {
+			_, err = fmt.Fprintf(out, "raft-%s-1  | %s", groups.List[a.Group].NameOf(a.Server), line)
+		}
+		return err
+	}
 }

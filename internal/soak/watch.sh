@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a command and prints its memory now and then. A live check has to run for ever, so it is an error if the peak
-# grows by more than a quarter in the second half of the run. In the first half, the tables of recent entries fill up.
+# reaches 128 MB, or grows by more than a quarter in the second half of the run. In the first half, the tables of recent entries fill up.
 set -uo pipefail
 every=${EVERY:-15}
 
@@ -15,7 +15,7 @@ wait "$pid"
 status=$?
 half=${peaks[${#peaks[@]} / 2]} last=${peaks[${#peaks[@]} - 1]}
 echo "soak: exit $status, at most $half MB in the first half, $last MB in all" >&2
-if [ "$last" -gt $((half + half / 4)) ]; then
+if [ "$last" -ge 128 ] || [ "$last" -gt $((half + half / 4)) ]; then
   echo "soak: the memory has grown" >&2
   exit 1
 fi

@@ -50,7 +50,7 @@ func (s *seen) read(dir string) {
 }
 
 // compare holds what was reported against what was written.
-func compare(dir string, logs []*log, w *watcher) error {
+func compare(dir string, clusters []*cluster, w *watcher) error {
 	w.seen.read(dir)
 	text, err := os.ReadFile(filepath.Join(dir, "report.json"))
 	if err != nil {
@@ -68,24 +68,33 @@ func compare(dir string, logs []*log, w *watcher) error {
 	var errs []error
 	var late []time.Duration
 	wrong := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
-	for i, l := range logs {
+	if len(whole.Traces) != len(clusters) {
+		return fmt.Errorf("%d clusters are reported as %+v", len(clusters), whole.Traces)
+	}
+	for i, c := range clusters {
 		read, gaps := whole.Traces[i].Lines.Read-whole.Traces[i].Lines.Damaged, whole.Traces[i].Lines.Damaged
-		fmt.Printf("soak: %s: %d rotations, %d lines written, %d read, %d gaps, %d violations planted\n", l.name, l.rotations, l.lines, read, gaps, len(l.planted))
-		switch {
-		case read > l.lines:
-			wrong("%s: more lines were read than written", l.name)
-		case read < l.lines && (gaps == 0 || l.name != "deleted"):
-			wrong("%s: lines are lost without a need or without a mark", l.name)
-		case gaps > 0 && l.name == "renamed":
-			wrong("%s: a gap where nothing can be lost", l.name)
+		var lines, rotations int
+		for _, l := range c.logs {
+			lines += l.lines
+			rotations += l.rotations
 		}
-		for _, p := range l.planted {
-			key := fmt.Sprint(l.path, " leads term ", p.term)
+		fmt.Printf("soak: %s: %d commits, %d rotations, %d lines written, %d read, %d gaps, %d violations planted\n",
+			c.name, c.commits, rotations, lines, read, gaps, len(c.planted))
+		switch {
+		case read > lines:
+			wrong("%s: more lines were read than written", c.name)
+		case read < lines && (gaps == 0 || c.name != "deleted"):
+			wrong("%s: lines are lost without a need or without a mark", c.name)
+		case gaps > 0 && c.name != "deleted" && c.name != "emptied":
+			wrong("%s: a gap where nothing can be lost", c.name)
+		}
+		for _, p := range c.planted {
+			key := fmt.Sprint(c.trace(), " leads term ", p.term)
 			switch n := w.seen.times[key]; {
 			case n > 1:
-				wrong("%s: the violation in term %d was reported %d times", l.name, p.term, n)
-			case n == 0 && read == l.lines:
-				wrong("%s: the violation in term %d was not reported", l.name, p.term)
+				wrong("%s: the violation in term %d was reported %d times", c.name, p.term, n)
+			case n == 0 && read == lines:
+				wrong("%s: the violation in term %d was not reported", c.name, p.term)
 			case n == 1 && !w.disturbedBetween(p.at, w.seen.when[key]):
 				late = append(late, w.seen.when[key].Sub(p.at))
 			}
@@ -108,7 +117,7 @@ func compare(dir string, logs []*log, w *watcher) error {
 			sixths = append(sixths, slices.Max(part))
 		}
 		fmt.Printf("soak: peak memory over time, in MB: %v\n", sixths)
-		if after > early+early/2+20 {
+		if after > early+early/2+20 || after >= 128 {
 			wrong("the memory has grown")
 		}
 	}

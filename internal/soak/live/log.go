@@ -5,9 +5,11 @@ package main
 import (
 	"bytes"
 	"errors"
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/tracecheck/tracecheck/adapters/native"
@@ -15,16 +17,26 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// log is a log that a simulated cluster writes, and that is rotated.
+// log is a file that a simulated cluster writes, and that is rotated.
 type log struct {
-	name, path string
-	rotate     func(*log) error
-	random     *rand.Rand
-	file       *os.File
+	path      string
+	rotate    func(*log) error
+	random    *rand.Rand
+	file      *os.File
+	unwritten bytes.Buffer
+	encoder   *native.Encoder
+	rotateAt  time.Time
 
 	lines     int
 	rotations int
-	planted   []planted
+}
+
+// cluster is a simulated cluster, with one log for all its servers or one for each.
+type cluster struct {
+	name    string
+	logs    []*log
+	planted []planted
+	commits int
 }
 
 // planted is a violation that the cluster would never commit: two leaders of one term, in a group of their own.
@@ -33,8 +45,9 @@ type planted struct {
 	at   time.Time
 }
 
+var perSecond = flag.Int("rate", 200, "lines of each log in a second")
+
 const (
-	perSecond   = 200 // lines
 	plantEvery  = 15 * time.Second
 	keptPieces  = 20
 	rotateEvery = 4 * time.Second // about
@@ -47,36 +60,40 @@ func (l *log) open() (err error) {
 
 var errOver = errors.New("the time is over")
 
+// logOf returns the log of the n-th server, counting from 0.
+func (c *cluster) logOf(n int) *log { return c.logs[n%len(c.logs)] }
+
 // write writes lines until the end.
-func (l *log) write(seed uint64, end time.Time) (err error) {
+func (c *cluster) write(seed uint64, end time.Time) (err error) {
 	defer func() {
 		if r := recover(); r != nil && r != any(errOver) {
 			panic(r)
 		}
 	}()
-	groups := &spec.Groups{}
-	var line bytes.Buffer
-	encoder := native.NewEncoder(&line, groups)
-	o := simulate.Random(seed, 1<<62)
-	o.Batch, o.Snapshots, o.Restarts, o.Changes, o.Transfers = 8, 0.03, 0.001, 0.005, 0.001
-	rotate, plant, written := time.Now().Add(rotateEvery), time.Now().Add(plantEvery), 0
+	groups, o := &spec.Groups{}, simulate.Endless(seed)
+	if len(c.logs) > 1 {
+		o.Servers, o.Spare = len(c.logs), 0
+	}
+	for _, l := range c.logs {
+		l.encoder, l.rotateAt = native.NewEncoder(&l.unwritten, groups), time.Now().Add(rotateEvery)
+	}
+	plant, written := time.Now().Add(plantEvery), 0
 	simulate.Run(groups, o, func(a *spec.Action) {
-		if err = encoder.Encode(a); err != nil {
+		if err = c.logOf(int(a.Server) - 1).encoder.Encode(a); err != nil {
 			panic(errOver)
 		}
-		if written++; written%(perSecond/10) != 0 {
+		if a.Kind == spec.Acknowledge {
+			c.commits++
+		}
+		if written++; written%(len(c.logs)*max(1, *perSecond/10)) != 0 {
 			return
 		}
 		if time.Now().After(plant) {
-			l.plant(&line)
+			c.plant()
 			plant = time.Now().Add(plantEvery)
 		}
-		l.lines += bytes.Count(line.Bytes(), []byte("\n"))
-		_, err = line.WriteTo(l.file)
-		if now := time.Now(); err == nil && now.After(rotate) && now.Before(end.Add(-5*time.Second)) {
-			l.rotations++
-			err = l.rotate(l)
-			rotate = now.Add(rotateEvery/2 + time.Duration(l.random.Int64N(int64(rotateEvery))))
+		for _, l := range c.logs {
+			err = errors.Join(err, l.flush(end))
 		}
 		if err != nil || time.Now().After(end) {
 			panic(errOver)
@@ -86,17 +103,40 @@ func (l *log) write(seed uint64, end time.Time) (err error) {
 	return err
 }
 
+// flush writes the lines so far, and now and then rotates the log.
+func (l *log) flush(end time.Time) error {
+	l.lines += bytes.Count(l.unwritten.Bytes(), []byte("\n"))
+	_, err := l.unwritten.WriteTo(l.file)
+	now := time.Now()
+	if err != nil || now.Before(l.rotateAt) || now.After(end.Add(-5*time.Second)) {
+		return err
+	}
+	l.rotations++
+	l.rotateAt = now.Add(rotateEvery/2 + time.Duration(l.random.Int64N(int64(rotateEvery))))
+	return l.rotate(l)
+}
+
 // plant adds a violation to what is written next. All are in one group, each in a new term: the watcher must not fold
 // them into the first, and has no reason to need more memory.
-func (l *log) plant(to *bytes.Buffer) {
-	const line = `{"action":%q,"group":"planted","server":"%d","after":{"role":%q,"currentTerm":%d}}` + "\n"
-	term := len(l.planted) + 1
-	for server := range 2 {
-		fmt.Fprintf(to, line, "BecomeFollower", server, "Follower", term-1)
-		fmt.Fprintf(to, line, "Timeout", server, "Candidate", term)
-		fmt.Fprintf(to, line, "BecomeLeader", server, "Leader", term)
+func (c *cluster) plant() {
+	const line = `{"action":%q,"group":"planted","server":"n%d","after":{"role":%q,"currentTerm":%d}}` + "\n"
+	term := len(c.planted) + 1
+	for n := range 2 {
+		to := &c.logOf(n).unwritten
+		fmt.Fprintf(to, line, "BecomeFollower", n+1, "Follower", term-1)
+		fmt.Fprintf(to, line, "Timeout", n+1, "Candidate", term)
+		fmt.Fprintf(to, line, "BecomeLeader", n+1, "Leader", term)
 	}
-	l.planted = append(l.planted, planted{term, time.Now()})
+	c.planted = append(c.planted, planted{term, time.Now()})
+}
+
+// trace returns the name under which tracecheck reports the cluster.
+func (c *cluster) trace() string {
+	var paths []string
+	for _, l := range c.logs {
+		paths = append(paths, l.path)
+	}
+	return strings.Join(paths, ", ")
 }
 
 // rename is what logrotate does by default.

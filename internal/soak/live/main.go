@@ -1,7 +1,8 @@
 //go:build unix
 
-// Command live leaves tracecheck running on three logs that grow and are rotated every few seconds: one is renamed, one is
-// copied and emptied, one is deleted. Meanwhile tracecheck is paused, and ended and started again, at random. Then it
+// Command live leaves tracecheck running on logs that grow and are rotated every few seconds. Three hold a cluster each: one
+// is renamed, one is copied and emptied, one is deleted. A fourth cluster has a log for each server, which are renamed.
+// Meanwhile tracecheck is paused, and ended and started again, at random. Then it
 // compares what was reported with what was written.
 package main
 
@@ -24,11 +25,22 @@ func main() {
 	long := flag.Duration("for", time.Hour, "how long")
 	seed := flag.Uint64("seed", uint64(time.Now().UnixNano()), "what decides when things happen")
 	flag.Parse()
-	fmt.Printf("soak: %s on three rotated logs, seed %d\n", *long, *seed)
+	fmt.Printf("soak: %s on rotated logs, seed %d\n", *long, *seed)
 	if err := run(*program, *long, *seed); err != nil {
 		fmt.Fprintln(os.Stderr, "soak:", err)
 		os.Exit(1)
 	}
+}
+
+var kinds = []struct {
+	name   string
+	files  []string
+	rotate func(*log) error
+}{
+	{"renamed", []string{"renamed.log"}, (*log).rename},
+	{"emptied", []string{"emptied.log"}, (*log).copyTruncate},
+	{"deleted", []string{"deleted.log"}, (*log).remove},
+	{"a log for each server", []string{"n1.log", "n2.log", "n3.log"}, (*log).rename},
 }
 
 func run(program string, long time.Duration, seed uint64) error {
@@ -38,25 +50,25 @@ func run(program string, long time.Duration, seed uint64) error {
 	}
 	defer os.RemoveAll(dir)
 	end := time.Now().Add(long)
-	var logs []*log
-	written := make(chan error, 3)
-	for i, rotate := range []func(*log) error{(*log).rename, (*log).copyTruncate, (*log).remove} {
-		name := []string{"renamed", "emptied", "deleted"}[i]
-		l := &log{name: name, path: filepath.Join(dir, name+".log"), rotate: rotate, random: rand.New(rand.NewPCG(seed, uint64(i)))}
-		if err := l.open(); err != nil {
-			return err
-		}
-		logs = append(logs, l)
-		go func() { written <- l.write(seed+uint64(i), end) }()
-	}
 	w := &watcher{program: program, dir: dir, random: rand.New(rand.NewPCG(seed, 9)), seen: seen{when: make(map[string]time.Time)}}
-	for _, l := range logs {
-		w.logs = append(w.logs, l.path)
+	var clusters []*cluster
+	written := make(chan error, len(kinds))
+	for i, kind := range kinds {
+		c := &cluster{name: kind.name}
+		for _, file := range kind.files {
+			l := &log{path: filepath.Join(dir, file), rotate: kind.rotate, random: rand.New(rand.NewPCG(seed, uint64(len(w.logs))))}
+			if err := l.open(); err != nil {
+				return err
+			}
+			c.logs, w.logs = append(c.logs, l), append(w.logs, l.path)
+		}
+		clusters = append(clusters, c)
+		go func() { written <- c.write(seed+uint64(i), end) }()
 	}
 	done := make(chan struct{})
 	go w.look(done)
 	failed := w.disturb(end)
-	for range logs {
+	for range clusters {
 		failed = errors.Join(failed, <-written)
 	}
 	if failed != nil {
@@ -67,7 +79,7 @@ func run(program string, long time.Duration, seed uint64) error {
 	if err != nil {
 		return err
 	}
-	return compare(dir, logs, w)
+	return compare(dir, clusters, w)
 }
 
 // watcher is the tracecheck that is tried.
