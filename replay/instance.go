@@ -3,6 +3,7 @@ package replay
 import (
 	"slices"
 
+	"github.com/tracecheck/tracecheck/invariants"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -11,8 +12,11 @@ import (
 type instance struct {
 	server   spec.ID
 	lastTerm uint64     // its term at the restart, the only one that it can lead
-	state    spec.State // as far as its lines may have changed it
+	state    spec.State // as far as its lines may have changed it, except for the role
+	killedAs roles      // those that it may have had at the restart
+	roles    roles      // those that it may have now. They only grow, because a line that fits may still be the new instance's
 
+	crowded     bool // instances are known to run on, so its elections may have been taken for another's
 	commitShown bool // a line shows each change of its commit index
 	answered    bool // an answer that was on its way may have reached it, and no line has shown it acting on that
 	succeeded   bool // the new instance has heard from a leader
@@ -22,9 +26,11 @@ type instance struct {
 	requests []uint64  // the fingerprints of a leader's requests among them, if they were never sent before
 	excused  []excused
 
-	disowned  bool // some of its lines have just turned out to be the new instance's
-	disproved bool // all of them have
+	disproved bool // all its lines have turned out to be the new instance's
 }
+
+// roles is a set of roles.
+type roles struct{ follower, candidate, leader bool }
 
 // ownLine is a line that a killed instance may have written.
 type ownLine struct {
@@ -34,8 +40,9 @@ type ownLine struct {
 
 // campaign is the latest election that a killed instance may have begun. The new one begins elections in the same words.
 type campaign struct {
-	timeouts int        // how many lines have begun it; with two, one is the killed instance's
-	before   spec.State // the state before the first of them
+	timeouts  int    // how many lines have begun it; with two, one is the killed instance's
+	term      uint64 // the instance's before the first of them
+	candidate bool   // it may have been a candidate then
 }
 
 // maxKilledLines limits the lines, requests and findings that are remembered for an instance.
@@ -43,8 +50,8 @@ const maxKilledLines = 64
 
 // follow reports whether the instance may have written a line of its server, and takes that step. now is the state of
 // the server in the machine. unseen is set if the line sends a message that no line has sent before.
-func (k *instance) follow(a *spec.Action, now spec.State, unseen bool) bool {
-	if !k.continues(a, &now) {
+func (k *instance) follow(a *spec.Action, now *spec.State, unseen bool) bool {
+	if !k.continues(a, now) {
 		k.succeeded = k.succeeded || a.Kind == spec.Receive && isFromLeader(a.Message.Type)
 		if a.Kind == spec.BecomeLeader {
 			k.disownCampaign(max(a.After.CurrentTerm, now.CurrentTerm))
@@ -70,22 +77,26 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 	if termShown {
 		inLastTerm = term == k.lastTerm
 	}
-	leads := s.Role == spec.Leader && inLastTerm
-	inReach := term >= k.lastTerm && term <= s.CurrentTerm+1
+	leads := k.roles.leader && inLastTerm
+	mayCampaign := k.roles.follower || k.roles.candidate
+	sentRequests := k.killedAs.candidate || k.killedAs.leader // that may still be answered
+	inReach := term >= k.lastTerm && (term <= s.CurrentTerm+1 || k.crowded)
 
 	switch a.Kind {
 	case spec.Timeout:
-		return s.Role != spec.Leader && inReach && term > k.lastTerm
+		return mayCampaign && inReach && term > k.lastTerm
 	case spec.BecomePreCandidate:
-		return s.Role != spec.Leader && inReach
+		return mayCampaign && inReach
 	case spec.BecomeLeader:
-		return s.Role == spec.Candidate && inLastTerm && k.answered
+		return k.killedAs.candidate && inLastTerm && k.answered
 	case spec.BecomeFollower:
 		byAnswer := k.answered && term == s.CurrentTerm
-		return s.Role != spec.Follower && (byAnswer || inLastTerm)
+		return sentRequests && (byAnswer || inLastTerm)
 	case spec.Observe:
-		sameRole := a.After.Has&spec.HasRole != 0 && a.After.Role == s.Role
-		return s.Role != spec.Follower && sameRole && term == s.CurrentTerm
+		if a.After.Role == spec.Leader {
+			return leads
+		}
+		return a.After.Role == spec.Candidate && k.roles.candidate && term == s.CurrentTerm
 	case spec.ClientRequest, spec.Read:
 		return leads
 	case spec.AdvanceCommitIndex:
@@ -99,10 +110,10 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 		return a.Index > s.SnapshotIndex && a.Index <= s.AppliedIndex
 	case spec.Receive:
 		wasOnItsWay := m.Term == k.lastTerm || !m.Success && !successorLeads
-		return s.Role != spec.Follower && isAnswer(m.Type) && wasOnItsWay
+		return sentRequests && isAnswer(m.Type) && wasOnItsWay
 	case spec.Send:
 		if m.Type == spec.RequestVoteRequest || m.Type == spec.PreVoteRequest {
-			return s.Role == spec.Candidate && inReach
+			return k.roles.candidate && inReach
 		}
 		return leads && !isAnswer(m.Type)
 	}
@@ -112,7 +123,7 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 // mayHaveCommitted returns the highest index that the instance may know to be committed.
 func (k *instance) mayHaveCommitted() uint64 {
 	s := &k.state
-	if !k.commitShown || s.Role == spec.Leader && k.answered {
+	if !k.commitShown || k.roles.leader && k.answered {
 		return max(s.CommitIndex, s.LastIndex)
 	}
 	return s.CommitIndex
@@ -127,17 +138,17 @@ func (k *instance) step(a *spec.Action) {
 		s.CurrentTerm = max(s.CurrentTerm, a.Message.Term)
 	case spec.Timeout:
 		if term, _ := termOf(a); term > s.CurrentTerm {
-			k.campaign = campaign{before: *s}
+			k.campaign = campaign{term: s.CurrentTerm, candidate: k.roles.candidate}
 			s.CurrentTerm = term
 		}
 		k.campaign.timeouts++
-		s.Role = spec.Candidate
+		k.roles.candidate = true
 	case spec.BecomeLeader:
 		k.answered = false
-		s.Role = spec.Leader
+		k.roles.leader = true
 	case spec.BecomeFollower:
 		k.answered = false
-		s.Role = spec.Follower
+		k.roles.follower = true
 	case spec.AdvanceCommitIndex:
 		k.answered = false
 		s.CommitIndex = commitOf(a)
@@ -152,8 +163,7 @@ func (k *instance) arrives(m *spec.Message) {
 	case m.Type == spec.RequestVoteRequest:
 		k.disownCampaign(m.Term)
 	case slices.Contains(k.requests, m.Fingerprint()): // it leads a real cluster, so it is the server itself
-		k.lines = nil
-		k.disowned = true
+		k.disown(func(ownLine) bool { return true })
 		k.disproved = true
 	}
 }
@@ -164,19 +174,40 @@ func (k *instance) disownCampaign(term uint64) {
 	if k.campaign.timeouts != 1 || term != k.state.CurrentTerm {
 		return
 	}
-	k.state.Role = k.campaign.before.Role
-	k.state.CurrentTerm = k.campaign.before.CurrentTerm
+	k.roles.candidate = k.campaign.candidate
+	k.state.CurrentTerm = k.campaign.term
 	k.campaign = campaign{}
-	k.lines = slices.DeleteFunc(k.lines, func(l ownLine) bool { return l.term == term })
-	k.disowned = true
+	k.disown(func(l ownLine) bool { return l.term == term })
 }
 
-// explains reports whether a breach rests on a line that the instance may have written.
-func (k *instance) explains(b *spec.Breach) bool {
-	mayBeOwn := func(e spec.Evidence) bool {
-		return slices.ContainsFunc(k.lines, func(l ownLine) bool { return l.ref == e.Ref })
+// disown drops the lines that have turned out to be the new instance's.
+func (k *instance) disown(successors func(ownLine) bool) {
+	k.lines = slices.DeleteFunc(k.lines, successors)
+	for i := range k.excused {
+		e := &k.excused[i]
+		e.lines = slices.DeleteFunc(e.lines, successors)
 	}
-	return b.Server == k.server && slices.ContainsFunc(b.Why, mayBeOwn)
+}
+
+// ofAllInstances are the rules that a correct instance keeps although it was killed.
+var ofAllInstances = []*spec.Rule{
+	&invariants.ElectionSafety.Rule, &invariants.LogMatching.Rule, &invariants.StateMachineSafety.Rule, &invariants.StateEqual.Rule,
+}
+
+// linesIn returns the lines that a breach rests on, and that the instance may have written. term is that of its server
+// after the breach.
+func (k *instance) linesIn(b *spec.Breach, term uint64) (lines []ownLine) {
+	if b.Server != k.server || slices.Contains(ofAllInstances, b.Rule) {
+		return nil
+	}
+	for _, l := range k.lines {
+		// The evidence for a term may be the message that proves it, and not the line that showed it last.
+		raisedTerm := b.Rule == &invariants.TermMonotonicity.Rule && k.crowded && l.term > max(k.lastTerm, term)
+		if raisedTerm || slices.ContainsFunc(b.Why, func(e spec.Evidence) bool { return e.Ref == l.ref }) {
+			lines = append(lines, l)
+		}
+	}
+	return lines
 }
 
 // termOf returns the term in which a line says that its server acts.

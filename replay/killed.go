@@ -16,12 +16,13 @@ import (
 // excused is a finding that a killed instance explains.
 type excused struct {
 	finding  *Finding
-	strength strength // what it has otherwise
-	unless   string   // the same for [Finding.Unless]
+	lines    []ownLine // those of its evidence that may be the instance's
+	strength strength  // what it has otherwise
+	unless   string    // the same for [Finding.Unless]
 }
 
 // maxKilled is how many killed instances of a group are followed.
-const maxKilled = 16
+const maxKilled = 32
 
 // watchKilled looks at a line of a recorded trace before it is replayed. It reports whether the machine must forget the
 // state of the line's server, because it has mixed up two instances.
@@ -33,13 +34,18 @@ func (c *Checker) watchKilled(t *trial, a *spec.Action) (mixedUp bool) {
 		return false
 	}
 	unseen := a.Kind == spec.Send && !t.lines.sent.has(a.Message.Fingerprint())
+	now := t.first.State(a.Server)
+	crowded := slices.ContainsFunc(t.killed, (*instance).hasExcused)
 	mayBeKilled := false
 	for _, k := range t.killed {
+		k.crowded = crowded
 		switch {
 		case k.server == a.Server:
-			mayBeKilled = k.follow(a, t.first.State(a.Server), unseen) || mayBeKilled
+			mayBeKilled = k.follow(a, &now, unseen) || mayBeKilled
 		case a.Kind == spec.Receive && a.Message.From == k.server:
 			k.arrives(&a.Message)
+		default:
+			continue
 		}
 		c.reinstate(t, k)
 	}
@@ -58,23 +64,29 @@ func (c *Checker) watchKilled(t *trial, a *spec.Action) (mixedUp bool) {
 // kill remembers the state that a restart ends. A server that counts its lines anew is another process.
 func (t *trial) kill(a *spec.Action) {
 	state := t.first.State(a.Server)
-	if state.Has&spec.HasTerm == 0 || a.Seq == 1 {
+	// If an earlier instance is still running, the state may be that one's. What was stored is certain.
+	stored := t.runsOn(a.Server) && a.After.Has&spec.HasTerm != 0
+	if a.Seq == 1 || state.Has&spec.HasTerm == 0 && !stored {
 		return
 	}
 	k := &instance{server: a.Server, state: state, lastTerm: state.CurrentTerm, commitShown: t.group.Shows&spec.ShowsCommit != 0}
+	k.roles = roles{follower: state.Role != spec.Leader, candidate: state.Role == spec.Candidate, leader: state.Role == spec.Leader}
+	if stored {
+		lineage := &t.first.Lineage
+		k.lastTerm = a.After.CurrentTerm
+		k.state.CurrentTerm = max(state.CurrentTerm, k.lastTerm)
+		k.roles = roles{follower: true, candidate: true, leader: lineage.Run(lineage.Find(k.lastTerm)).Leader == a.Server}
+	}
+	k.killedAs = k.roles
 	t.killed = appendLatest(t.killed, k, maxKilled)
 }
 
 // runsOn reports whether a killed instance of a server has explained a finding.
 func (t *trial) runsOn(server spec.ID) bool {
-	return slices.ContainsFunc(t.killed, func(k *instance) bool { return k.server == server && len(k.excused) > 0 })
+	return slices.ContainsFunc(t.killed, func(k *instance) bool { return k.server == server && k.hasExcused() })
 }
 
-// forgetKilled stops excusing a server whose restart is a violation. It has lost what it knew, so it may well take the
-// steps of its old instance again itself.
-func (t *trial) forgetKilled(server spec.ID) {
-	t.killed = slices.DeleteFunc(t.killed, func(k *instance) bool { return k.server == server })
-}
+func (k *instance) hasExcused() bool { return len(k.excused) > 0 }
 
 // appendLatest appends to a list, and drops its oldest item if it has the most.
 func appendLatest[T any](list []T, item T, most int) []T {
@@ -87,11 +99,12 @@ func appendLatest[T any](list []T, item T, most int) []T {
 // blameKilled weakens a finding that a killed instance explains.
 func (t *trial) blameKilled(f *Finding) {
 	for _, k := range t.killed {
-		if !k.explains(&f.Breach) {
+		lines := k.linesIn(&f.Breach, f.Term)
+		if len(lines) == 0 {
 			continue
 		}
 		if len(k.excused) < maxKilledLines {
-			k.excused = append(k.excused, excused{f, f.strength, f.Unless})
+			k.excused = append(k.excused, excused{f, lines, f.strength, f.Unless})
 		}
 		t.mixedUp.Add(k.server)
 		f.strength = ifOnce
@@ -103,13 +116,9 @@ func (t *trial) blameKilled(f *Finding) {
 
 // reinstate gives their strength back to the findings that a killed instance no longer explains.
 func (c *Checker) reinstate(t *trial, k *instance) {
-	if !k.disowned {
-		return
-	}
-	k.disowned = false
 	kept := k.excused[:0]
 	for _, e := range k.excused {
-		if k.explains(&e.finding.Breach) {
+		if len(e.lines) > 0 {
 			kept = append(kept, e)
 		} else {
 			c.strengthen(t, e)
