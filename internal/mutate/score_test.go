@@ -25,9 +25,8 @@ type score struct {
 	planted, caught, byRule, atLine int
 	certain                         int // whatever lines may be missing
 	inView                          [len(views)]int
-	delays                          []int
-	rules                           map[string]int // that named it first
-	missed                          []string       // seeds of those that were not caught by the right rule
+	fromCalls                       string   // in how many runs with such a bug the calls alone prove a violation
+	missed                          []string // seeds of those that were not caught by the right rule
 }
 
 // play plants a fault in a run and notes the first violation.
@@ -48,6 +47,7 @@ func (s *score) play(f *Fault, seed uint64) {
 			s.inView[v]++
 		}
 	}
+	t.Group.RunsOn = true // as in a recorded trace
 	c := replay.New(t.Groups, replay.Options{})
 	for i := range t.Actions {
 		c.Step(&t.Actions[i])
@@ -62,8 +62,6 @@ func (s *score) play(f *Fault, seed uint64) {
 		}
 		line := int(found.Ref) - 1
 		s.caught++
-		s.rules[found.Rule.ID]++
-		s.delays = append(s.delays, line-at)
 		if line == at {
 			s.atLine++
 		}
@@ -87,7 +85,7 @@ func TestFaults(t *testing.T) {
 	scores := make([]*score, len(Faults))
 	t.Run("plants", func(t *testing.T) {
 		for k, f := range Faults {
-			s := &score{rules: make(map[string]int)}
+			s := &score{fromCalls: "-"}
 			scores[k] = s
 			t.Run(f.ID, func(t *testing.T) {
 				t.Parallel()
@@ -96,32 +94,35 @@ func TestFaults(t *testing.T) {
 				}
 				require.GreaterOrEqual(t, s.planted, 20, "runs that have a place for it")
 				require.GreaterOrEqual(t, 100*s.byRule, 80*s.planted, "%v", s.missed)
+				require.Equal(t, s.planted, s.caught, "%v", s.missed)
+				if bug := simulate.Bug(f.ID); slices.Contains(simulate.Bugs, bug) {
+					s.fromCalls = fmt.Sprint(fromCalls(t, bug))
+				}
 			})
 		}
 	})
-	planted, byRule := 0, 0
+	planted, byRule, bugsFound := 0, 0, 0
 	for _, s := range scores {
+		if s.fromCalls != "-" && s.fromCalls != "0" {
+			bugsFound++
+		}
 		planted += s.planted
 		byRule += s.byRule
 	}
 	require.GreaterOrEqual(t, 100*byRule, 95*planted)
+	require.GreaterOrEqual(t, 3*bugsFound, 2*len(simulate.Bugs), "bugs that the calls alone show")
 	compare(t, "<!-- score -->", table(scores))
 	compare(t, "<!-- views -->", viewTable(scores))
 }
 
 func table(scores []*score) string {
 	var b strings.Builder
-	b.WriteString("| fault | what goes wrong | rules | plants | caught | by its rule | at its line | median delay | certain |\n" +
-		"| --- | --- | --- | --- | --- | --- | --- | --- | --- |\n")
+	b.WriteString("| fault | what goes wrong | rules | plants | by its rule | at its line | certain | RPCs alone |\n" +
+		"| --- | --- | --- | --- | --- | --- | --- | --- |\n")
 	for k, f := range Faults {
 		s := scores[k]
-		slices.Sort(s.delays)
-		median := "-"
-		if n := len(s.delays); n > 0 {
-			median = fmt.Sprint(s.delays[n/2])
-		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %d | %d | %d | %d | %s | %d |\n",
-			f.ID, f.What, strings.Join(f.Rules, " "), s.planted, s.caught, s.byRule, s.atLine, median, s.certain)
+		fmt.Fprintf(&b, "| %s | %s | %s | %d | %d | %d | %d | %s |\n",
+			f.ID, f.What, strings.Join(f.Rules, " "), s.planted, s.byRule, s.atLine, s.certain, s.fromCalls)
 	}
 	return b.String()
 }

@@ -61,8 +61,11 @@ func (c *Cluster) timeout(s *server) {
 }
 
 func (c *Cluster) campaign(s *server, transfer bool) {
+	if s.role != spec.Candidate || !c.has(KeepsTerm) {
+		s.term++
+	}
 	s.role, s.transfer = spec.Candidate, transfer
-	s.term++
+	s.grants = 0
 	s.vote, s.votes = s.id, spec.SetOf(s.id)
 	c.act(spec.Action{Kind: spec.Timeout, Server: s.id, After: s.state()})
 	c.persists(s)
@@ -81,7 +84,19 @@ func (c *Cluster) campaign(s *server, transfer bool) {
 // wins says whether a candidate or pre-candidate has a quorum.
 func (c *Cluster) wins(s *server) bool {
 	id, _ := s.config()
-	return c.Group.ConfigOf(id).Quorum(s.votes)
+	config := c.Group.ConfigOf(id)
+	voters := config.Quorums[0].Len()
+	switch c.o.Bug {
+	case OneVoteTooFew:
+		return 2*(s.votes.Len()+1) > voters
+	case HalfIsQuorum:
+		return 2*s.votes.Len() >= voters
+	case CountsVoteTwice:
+		return 2*max(s.grants+1, s.votes.Len()) > voters
+	case CountsLearnersVote:
+		return 2*s.votes.Len() > voters
+	}
+	return config.Quorum(s.votes)
 }
 
 // lead makes a candidate leader; its first entry is a no-op.
@@ -92,6 +107,9 @@ func (c *Cluster) lead(s *server) {
 		s.next[t.id] = s.last().Index + 1
 	}
 	c.act(spec.Action{Kind: spec.BecomeLeader, Server: s.id, After: s.state()})
+	if c.has(ReadsEarly) && s.commit > 0 {
+		c.act(spec.Action{Kind: spec.Read, Server: s.id, Index: s.commit})
+	}
 	c.append(s, spec.Entry{Kind: spec.NoOp})
 	c.replicate(s)
 }
@@ -105,6 +123,12 @@ func (c *Cluster) follow(s *server, term uint64) {
 		c.persists(s)
 		return
 	}
+	if c.has(ErasesVote) {
+		s.vote = spec.Nil
+	}
+	if s.role == spec.Candidate && c.has(StaysCandidate) {
+		return
+	}
 	if s.role != spec.Follower {
 		s.role = spec.Follower
 		c.act(spec.Action{Kind: spec.BecomeFollower, Server: s.id, After: s.state()})
@@ -112,13 +136,22 @@ func (c *Cluster) follow(s *server, term uint64) {
 }
 
 // upToDate is Raft §5.4.1.
-func (s *server) upToDate(m *spec.Message) bool {
+func (c *Cluster) upToDate(s *server, m *spec.Message) bool {
 	last := s.last()
+	switch {
+	case c.has(AnyLogWins), c.has(AnyLogPreVotes) && m.Type == spec.PreVoteRequest:
+		return true
+	case c.has(LongerLogWins):
+		return m.LogIndex >= last.Index
+	}
 	return m.LogTerm > last.Term || m.LogTerm == last.Term && m.LogIndex >= last.Index
 }
 
 func (c *Cluster) voteRequested(s *server, m *spec.Message) {
-	grant := m.Term == s.term && (s.vote == spec.Nil || s.vote == m.From) && s.upToDate(m) && s.role == spec.Follower
+	inTerm := m.Term == s.term || c.has(VotesInOldTerm)
+	free := s.role == spec.Follower && (s.vote == spec.Nil || s.vote == m.From || c.has(VotesTwice))
+	free = free || s.role == spec.Candidate && c.has(CandidateVotes)
+	grant := inTerm && free && c.upToDate(s, m)
 	if grant && s.vote == spec.Nil {
 		s.vote = m.From
 		c.persists(s)
@@ -129,7 +162,7 @@ func (c *Cluster) voteRequested(s *server, m *spec.Message) {
 }
 
 func (c *Cluster) preVoteRequested(s *server, m *spec.Message) {
-	grant := m.Term > s.term && s.upToDate(m) && s.role != spec.Leader
+	grant := m.Term > s.term && c.upToDate(s, m) && s.role != spec.Leader
 	term := s.term
 	if grant {
 		term = m.Term
@@ -144,12 +177,15 @@ func (c *Cluster) voted(s *server, m *spec.Message) {
 	if !m.Success {
 		return
 	}
+	isVote := m.Type == spec.RequestVoteResponse || c.has(CountsPreVotes)
+	inTerm := m.Term == s.term || c.has(CountsOldVotes)
 	switch {
 	case m.Type == spec.PreVoteResponse && s.role == spec.PreCandidate && m.Term == s.term+1:
 		if s.votes.Add(m.From); c.wins(s) {
 			c.campaign(s, false)
 		}
-	case m.Type == spec.RequestVoteResponse && s.role == spec.Candidate && m.Term == s.term:
+	case isVote && inTerm && s.role == spec.Candidate:
+		s.grants++
 		if s.votes.Add(m.From); c.wins(s) {
 			c.lead(s)
 		}

@@ -26,6 +26,9 @@ type Options struct {
 	// follower what it lacks. No trouble becomes rarer.
 	KeepsUp bool
 
+	Learners bool // the spare servers are learners from the start
+	Bug      Bug
+
 	// Watch, if set, is called after every action. Tests compare the true state of
 	// each server with what the lines have shown of it.
 	Watch func(*Cluster)

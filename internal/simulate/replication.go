@@ -10,6 +10,9 @@ import (
 func (c *Cluster) append(s *server, e spec.Entry) {
 	c.value++
 	e.Index, e.Term, e.Hash, e.HasHash = s.last().Index+1, s.term, c.value*0x9e3779b97f4a7c15, true
+	if e.Kind == spec.NoOp && c.has(NoOpOfOldTerm) {
+		e.Term = max(s.last().Term, 1)
+	}
 	s.log = append(s.log, e)
 	kind := spec.ClientRequest
 	if e.Kind == spec.Configuration {
@@ -107,7 +110,7 @@ func (c *Cluster) appendRequested(s *server, p *packet) {
 	answer := spec.Message{
 		Type: spec.AppendEntriesResponse, To: m.From, Term: s.term, Has: spec.MsgTerm | spec.MsgSuccess,
 	}
-	if m.Term < s.term {
+	if m.Term < s.term && (!c.has(AcceptsOldLeader) || s.role != spec.Follower) {
 		c.send(s, packet{message: answer})
 		return
 	}
@@ -117,16 +120,19 @@ func (c *Cluster) appendRequested(s *server, p *packet) {
 		if end <= s.snapshot.Index && !c.o.KeepsUp {
 			return // an old request, all of which the snapshot covers
 		}
-	} else if e, ok := s.at(m.LogIndex); !ok || e.Term != m.LogTerm {
+	} else if e, ok := s.at(m.LogIndex); !ok || e.Term != m.LogTerm && !c.has(IgnoresPrevLogTerm) {
 		c.send(s, packet{message: answer, commit: s.commit})
 		return
+	}
+	if c.has(AlwaysTruncates) && m.LogIndex >= s.snapshot.Index {
+		s.log = s.log[:m.LogIndex-s.snapshot.Index]
 	}
 	var written []spec.Entry
 	for i, e := range p.entries {
 		if e.Index <= s.snapshot.Index {
 			continue
 		}
-		if mine, ok := s.at(e.Index); ok && mine.Term == e.Term {
+		if mine, ok := s.at(e.Index); ok && (mine.Term == e.Term || c.has(KeepsConflict)) {
 			continue
 		}
 		s.log = append(s.log[:e.Index-s.snapshot.Index-1:e.Index-s.snapshot.Index-1], p.entries[i:]...)
@@ -137,7 +143,11 @@ func (c *Cluster) appendRequested(s *server, p *packet) {
 		after := s.state()
 		c.act(spec.Action{Kind: spec.Observe, Server: s.id, Flags: spec.Durable, Entries: written, After: after})
 	}
-	if commit := min(m.Commit, end); commit > s.commit {
+	commit := min(m.Commit, end)
+	if c.has(CommitsPastRequest) {
+		commit = min(m.Commit, s.last().Index)
+	}
+	if commit > s.commit {
 		s.commit = commit
 		c.act(spec.Action{Kind: spec.AdvanceCommitIndex, Server: s.id,
 			After: spec.State{Has: spec.HasCommit, CommitIndex: commit}})
@@ -163,7 +173,14 @@ func (c *Cluster) answered(s *server, p *packet) {
 		s.next[m.From] = match + 1 + (max(s.next[m.From], match+1)-match-1)/2 // where they agree is found by halves
 		return
 	}
-	s.match[m.From] = max(s.match[m.From], m.Match)
+	switch c.o.Bug {
+	case MatchFalls:
+		s.match[m.From] = m.Match
+	case MatchFromOwnLog:
+		s.match[m.From] = s.last().Index
+	default:
+		s.match[m.From] = max(s.match[m.From], m.Match)
+	}
 	s.next[m.From] = s.match[m.From] + 1
 	c.advance(s)
 	if c.o.KeepsUp && s.role == spec.Leader && c.lags(s, s.next[m.From]) && slices.Contains(c.others(s), m.From) {
@@ -175,14 +192,15 @@ func (c *Cluster) answered(s *server, p *packet) {
 func (c *Cluster) advance(s *server) {
 	id, _ := s.config()
 	config := c.Group.ConfigOf(id)
-	for n := s.last().Index; n > s.commit && s.termAt(n) == s.term; n-- {
+	for n := s.last().Index; n > s.commit && (s.termAt(n) == s.term || c.has(CommitsOldTerm)); n-- {
 		held := spec.SetOf(s.id)
 		for peer, match := range s.match {
 			if match >= n {
 				held.Add(peer)
 			}
 		}
-		if !config.Quorum(held) {
+		withLearners := c.has(CountsLearnersAck) && 2*held.Len() > config.Quorums[0].Len()
+		if !config.Quorum(held) && !withLearners {
 			continue
 		}
 		s.commit = n
@@ -197,7 +215,7 @@ func (c *Cluster) advance(s *server) {
 
 // apply applies the next entry.
 func (c *Cluster) apply(s *server) {
-	for s.applied < s.commit {
+	for s.applied < s.commit || c.has(AppliesUncommitted) {
 		e, ok := s.at(s.applied + 1)
 		if !ok {
 			return

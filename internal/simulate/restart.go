@@ -17,9 +17,25 @@ func (c *Cluster) starts(s *server) {
 
 // restart kills a server and starts it again: what is not on disk is gone.
 func (c *Cluster) restart(s *server) {
+	c.losesData(s)
 	*s = server{id: s.id, term: s.term, vote: s.vote, log: s.log, snapshot: s.snapshot, role: spec.Follower,
 		commit: s.snapshot.Index, applied: s.snapshot.Index}
 	c.starts(s)
+}
+
+// losesData drops what a bug has kept from the disk.
+func (c *Cluster) losesData(s *server) {
+	switch c.o.Bug {
+	case StoresNoVote:
+		s.vote = spec.Nil
+	case StoresNoTerm:
+		s.term = s.last().Term
+		s.vote = spec.Nil
+	case StoresNoLog:
+		s.log = nil
+	case StoresNothing:
+		*s = server{id: s.id, snapshot: spec.Entry{Config: s.snapshot.Config}}
+	}
 }
 
 // compact takes a snapshot of what is applied and discards the log up to it.
@@ -33,6 +49,9 @@ func (c *Cluster) compact(s *server) {
 		if x.Kind == spec.Configuration {
 			config = x.Config
 		}
+	}
+	if c.has(SnapshotOfOwnTerm) {
+		e.Term = s.term
 	}
 	c.act(spec.Action{Kind: spec.TakeSnapshot, Server: s.id, Index: e.Index, Term: e.Term})
 	s.log = slices.Clone(s.log[e.Index-s.snapshot.Index:])

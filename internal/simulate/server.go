@@ -20,6 +20,7 @@ type server struct {
 	commit   uint64
 	applied  uint64
 	votes    spec.Set
+	grants   int // how many answers have brought them
 	next     map[spec.ID]uint64
 	match    map[spec.ID]uint64
 	transfer bool // its candidacy was begun by a leadership transfer
