@@ -13,6 +13,36 @@ import (
 	"github.com/tracecheck/tracecheck"
 )
 
+// filesIn returns the blocks of code in a language: the name of each, and its text.
+func filesIn(page, language string) [][]string {
+	return regexp.MustCompile("(?s)```"+language+"\n(?://|#) (\\S+)\n(.*?)```").FindAllStringSubmatch(page, -1)
+}
+
+// TestCallsInPython runs the recorder of RPCs on that page, with dataclasses as they are. Those in Rust and Java need
+// libraries.
+func TestCallsInPython(t *testing.T) {
+	if _, err := exec.LookPath("python3"); err != nil {
+		t.Skip("there is no python3 here")
+	}
+	page, err := os.ReadFile(filepath.Join("docs", "recorders.md"))
+	require.NoError(t, err)
+	run := exec.Command("python3", "-c", filesIn(string(page), "python")[0][2]+`
+from dataclasses import make_dataclass
+Ask = make_dataclass("Ask", ["term", "last_log_index", "last_log_term"])
+Vote = make_dataclass("Vote", ["term", "vote_granted"])
+calls = Calls("trace.ndjson", ["a", "b", "c"])
+calls.call("a", "c", Ask(1, 0, 0), None)
+calls.call("a", "b", Ask(1, 0, 0), Vote(1, True))
+calls.call("c", "b", Ask(1, 0, 0), Vote(1, True))
+`)
+	run.Dir = t.TempDir()
+	out, err := run.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	report, err := tracecheck.CheckFiles([]string{filepath.Join(run.Dir, "trace.ndjson")}, tracecheck.Options{})
+	require.NoError(t, err)
+	require.ErrorContains(t, report.Err(), "violation V01")
+}
+
 // TestRecordersPage runs the recorders of docs/recorders.md as a reader would: each block of
 // code is a file, whose name is in its first line. The election that they record conforms.
 // The one in Rust needs a crate, which the test may not download.
@@ -27,7 +57,8 @@ func TestRecordersPage(t *testing.T) {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
-			blocks := regexp.MustCompile("(?s)```"+language+"\n(?://|#) (\\S+)\n(.*?)```").FindAllStringSubmatch(string(page), -1)
+			_, ofStates, _ := strings.Cut(string(page), "## The second step")
+			blocks := filesIn(ofStates, language)
 			require.Len(t, blocks, 2, "a recorder and an election")
 			for _, b := range blocks {
 				require.NoError(t, os.WriteFile(filepath.Join(dir, b[1]), []byte(b[2]), 0o644))

@@ -62,12 +62,12 @@ func (c *Checker) overhear(t *trial, a *spec.Action) {
 // testify lists the findings of the witness.
 func (c *Checker) testify(t *trial) {
 	for _, found := range t.witness.Take() {
-		f := &Finding{Breach: *found.Breach, Term: found.Term, Unless: found.Unless, strength: t.strengthOf(&found)}
+		f := &Finding{Breach: *found.Breach, Term: found.Term, strength: t.strengthOf(&found)}
 		if c.hidden[f.Rule] || t.accused >= f.strength {
 			continue // the machine knows more, and has reported a fault that is at least as certain
 		}
 		f.Open = f.strength < t.needed(f.Rule)
-		if f.Open && f.Unless == "" && t.calls {
+		if f.Open && t.calls {
 			f.Unless = `a call is missing from the trace; if every call is recorded, write "complete":true into the header`
 		}
 		f.After = t.faulty.Has(f.Server)
@@ -81,8 +81,6 @@ func (c *Checker) testify(t *trial) {
 // strengthOf returns the condition under which a finding of the witness holds.
 func (t *trial) strengthOf(f *witness.Finding) strength {
 	switch {
-	case f.Unless != "":
-		return ifOnce
 	case !f.ByAbsence:
 		return certain
 	case t.calls || t.group.Counted:
@@ -107,7 +105,11 @@ func (t *trial) noteCalls(s *Summary) {
 	}
 	if keys, blind := t.witness.Unfound(); keys != "" {
 		first, _, _ := strings.Cut(keys, ",")
-		s.note("keys", fmt.Sprintf(`not found: %s; the header can name a key, as in "keys":{"%s":"YourKey"}`, keys, first))
+		text := fmt.Sprintf(`not found: %s; the header can name a key, as in "keys":{"%s":"YourKey"}, and so can rpcrecorder's Key`, keys, first)
+		if blind {
+			text += `. A result may also be "!Rejected", "Status=2", or "true" if every reply agrees`
+		}
+		s.note("keys", text)
 		s.unread = s.unread || blind
 	}
 	if why := t.witness.NoMajorities(); why != "" {

@@ -55,9 +55,9 @@ func (c *Checker) retry(g *spec.Group, before, then []spec.Action) bool {
 }
 
 // excuse returns the send of a message whose arrival makes the current line legal, or the zero Mark. It tries first the
-// one that the second reading relied on.
+// one that the second reading relied on, if there is one.
 func (c *Checker) excuse(t *trial, relied spec.Mark) spec.Mark {
-	if !t.history.whole || c.retries == maxRetries || relied.Ref == 0 {
+	if !t.history.whole || c.retries == maxRetries {
 		return spec.Mark{}
 	}
 	c.retries++
@@ -68,8 +68,7 @@ func (c *Checker) excuse(t *trial, relied spec.Mark) spec.Mark {
 		receipt := spec.Action{Kind: spec.Receive, Group: line.Group, Server: line.Server, Ref: line.Ref - 1, Message: send.Message, Entries: send.Entries}
 		receipt.Message.Has &^= spec.MsgLeaderMatch
 		if c.retry(t.group, before, []spec.Action{receipt, line}) {
-			relied.Ref = send.Ref
-			return relied
+			return spec.Mark{Ref: send.Ref}
 		}
 	}
 	return spec.Mark{}

@@ -55,7 +55,7 @@ func NewWriter(w io.Writer, voters ...any) *Recorder {
 }
 
 // Key names a field that tracecheck has not found by itself: Key("prevLogIndex", "Before"). A result may also be
-// "!Rejected", or "Status=2". Call it before the first call is recorded.
+// "!Rejected", "Status=2", or "true" if every reply agrees. Call it before the first call is recorded.
 func (r *Recorder) Key(figure2, own string) {
 	if r == nil {
 		return

@@ -2,17 +2,13 @@ package rpcrecorder_test
 
 import (
 	"bytes"
-	"fmt"
-	"math/rand/v2"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck"
-	"github.com/tracecheck/tracecheck/internal/simulate"
 	"github.com/tracecheck/tracecheck/rpcrecorder"
-	"github.com/tracecheck/tracecheck/spec"
 )
 
 type (
@@ -23,7 +19,6 @@ type (
 		Term, PrevLogIndex, PrevLogTerm, LeaderCommit uint64
 		Entries                                       []entry
 	}
-	snapshotArgs struct{ Term, LastIncludedIndex, LastIncludedTerm uint64 }
 
 	answer struct {
 		Term    uint64
@@ -72,67 +67,8 @@ func TestKilledCandidate(t *testing.T) {
 		{"a", "b", voteArgs{Term: 1}, answer{1, true}},
 		{"a", "b", appendArgs{Term: 1, Entries: []entry{{1, 7}}}, answer{1, true}},
 		{"b", "c", voteArgs{Term: 2}, nil},
+		{"b", "a", voteArgs{Term: 2}, struct{ Err string }{"timeout"}},
 		{"b", "c", voteArgs{Term: 2, LastLogIndex: 1, LastLogTerm: 1}, answer{2, true}},
 		{"b", "c", appendArgs{Term: 2, PrevLogIndex: 1, PrevLogTerm: 1}, answer{Term: 2}},
 	}, "a", "b", "c"))
-}
-
-// callsOf reduces a simulated run to its calls. One whose reply never arrives returns at the end.
-func callsOf(o simulate.Options) (calls []call) {
-	inHand := map[spec.ID]call{}
-	replies := map[spec.Message][]call{}
-	var failed []call
-	simulate.Run(&spec.Groups{}, o, func(a *spec.Action) {
-		m := a.Message
-		c := call{from: m.From, to: m.To}
-		switch m.Type {
-		case spec.RequestVoteRequest:
-			c.args = voteArgs{m.Term, m.LogIndex, m.LogTerm}
-		case spec.InstallSnapshotRequest:
-			c.args = snapshotArgs{m.Term, m.LogIndex, m.LogTerm}
-		case spec.AppendEntriesRequest:
-			args := appendArgs{Term: m.Term, PrevLogIndex: m.LogIndex, PrevLogTerm: m.LogTerm, LeaderCommit: m.Commit}
-			for _, e := range a.Entries {
-				args.Entries = append(args.Entries, entry{e.Term, e.Hash})
-			}
-			c.args = args
-		case spec.RequestVoteResponse, spec.AppendEntriesResponse, spec.InstallSnapshotResponse:
-			if a.Kind == spec.Receive {
-				calls = append(calls, replies[m]...)
-				return
-			}
-			c = inHand[a.Server]
-			c.reply = struct {
-				answer
-				MatchIndex uint64
-			}{answer{m.Term, m.Success}, m.Match}
-			replies[m] = append(replies[m], c)
-			return
-		default:
-			return
-		}
-		if a.Kind == spec.Receive {
-			inHand[a.Server] = c
-		} else if len(failed) < len(calls)/4 {
-			failed = append(failed, c)
-		}
-	})
-	return append(calls, failed...)
-}
-
-// TestHealthy: calls that are lost, repeated and late raise no violation, in whatever order they are written.
-func TestHealthy(t *testing.T) {
-	for seed := range uint64(12) {
-		o := simulate.Random(seed, 2500)
-		o.Spare, o.Changes = 0, 0
-		var voters []any
-		for id := range o.Servers {
-			voters = append(voters, id+1)
-		}
-		calls := callsOf(o)
-		for range 2 {
-			require.NotContains(t, fmt.Sprint(verdict(t, calls, voters...)), "violation", "seed %d", seed)
-			rand.New(rand.NewPCG(seed, 0)).Shuffle(len(calls), func(i, j int) { calls[i], calls[j] = calls[j], calls[i] })
-		}
-	}
 }

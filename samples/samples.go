@@ -1,5 +1,6 @@
 // Package samples holds traces that real implementations wrote, with what
 // tracecheck says about each in want.txt beside it: samples/<adapter>/<case>/.
+// Those of rpc are recordings of a Raft in Python and of a solution of MIT 6.5840.
 // A case with a truth.txt is a recording of the lab. The other cases of the mappings, those of etcd-server except
 // kills-and-restarts, and hashicorp/older-log are synthetic, in the wording of the implementation. For a system that the
 // lab runs, they show only what the lab cannot cause, such as a double vote. Where the trace

@@ -19,13 +19,14 @@ type decoder struct {
 	own     map[string]header // by group
 	namings map[string]naming // by the paper's name of the key
 
-	readings   []reading
-	unreported bool          // the current group has not been told of all readings
-	group      *spec.Group   // of the last call; nil after a header
-	voters     spec.ConfigID // of that group; 0 if they are not declared
-	lost       bool          // a call was not understood, and the next one has to say so
-	member     bool          // the trace has a file for each server
-	mistakes   adapters.Mistakes
+	readings    []reading
+	unreported  bool          // the current group has not been told of all readings
+	group       *spec.Group   // of the last call; nil after a header
+	voters      spec.ConfigID // of that group; 0 if they are not declared
+	lost        bool          // a call was not understood, and the next one has to say so
+	writesZeros bool          // a line has had a term or an index of 0
+	member      bool          // the trace has a file for each server
+	mistakes    adapters.Mistakes
 
 	// The current line.
 	call    *spec.Call `state:"-"`
@@ -106,7 +107,7 @@ func (d *decoder) classify(l *line) bool {
 		c.Reply.Type = d.replyKind(&d.request)
 	}
 	if c.Reply.Type != unnamed {
-		return d.has(&d.request, replyTerm)
+		return true
 	}
 	c.Request.Type = d.kindOf(&d.request, &d.reply)
 	return c.Request.Type != unnamed && c.Request.Type != spec.TimeoutNow && d.has(&d.request, term)
@@ -115,8 +116,10 @@ func (d *decoder) classify(l *line) bool {
 // unknownCall accounts for a call that is not read. Clients' calls may pass the same hook, but they have no term.
 func (d *decoder) unknownCall(l *line) (verdict adapters.Verdict, why string) {
 	c := d.call
-	hasTerm, named := d.has(&d.request, term), c.Request.Type != unnamed || c.Reply.Type != unnamed
-	if c.Request.Type == spec.TimeoutNow || onlyNames(&d.request) && !named || !hasTerm && !d.request.mentions("log", "term", "entries") {
+	hasTerm := d.has(&d.request, term)
+	saysNothing := c.Request.Type == unnamed && onlyNames(&d.request)
+	ofClient := !hasTerm && !d.request.mentions("log", "term", "entries")
+	if c.Request.Type == spec.TimeoutNow || saysNothing || ofClient {
 		return adapters.Ignored, whyOther
 	}
 	d.lost = true

@@ -14,11 +14,12 @@ import (
 // header is what a header line declares about a group.
 type header struct {
 	voters   []string
+	learners []string
 	complete bool            // every call is recorded
 	profile  map[string]bool // the keys that differ from the default
 }
 
-var headerKeys = []string{"tracecheck", "voters", "complete", "keys", "profile", "group"}
+var headerKeys = []string{"tracecheck", "voters", "learners", "complete", "keys", "profile", "group"}
 
 // Declared implements [adapters.Declaring].
 func (d *decoder) Declared() string { return fmt.Sprint(d.common, d.own) }
@@ -54,7 +55,9 @@ func (d *decoder) declareKey(h *header, key string, v gjson.Result) (want string
 			return "1, the version of the format that this program reads"
 		}
 	case "voters":
-		return h.readVoters(v)
+		h.voters, want = readServers(v)
+	case "learners":
+		h.learners, want = readServers(v)
 	case "complete":
 		if !v.IsBool() {
 			return "true or false"
@@ -70,29 +73,28 @@ func (d *decoder) declareKey(h *header, key string, v gjson.Result) (want string
 			d.mistakes.UnknownKey("", key, "", headerKeys)
 		}
 	}
-	return ""
+	return want
 }
 
-func (h *header) readVoters(v gjson.Result) (want string) {
-	const names = "a list of different servers, each a string or a number"
-	h.voters = nil
+func readServers(v gjson.Result) (names []string, want string) {
+	const servers = "a list of different servers, each a string or a number"
 	if v.Type == gjson.Null {
-		return ""
+		return nil, ""
 	}
 	if !v.IsArray() {
-		return names
+		return nil, servers
 	}
-	for _, voter := range v.ForEach {
-		name := voter.Str
-		if voter.Type == gjson.Number {
-			name = voter.Raw
+	for _, server := range v.ForEach {
+		name := server.Str
+		if server.Type == gjson.Number {
+			name = server.Raw
 		}
-		if name == "" || slices.Contains(h.voters, name) {
-			return names
+		if name == "" || slices.Contains(names, name) {
+			return nil, servers
 		}
-		h.voters = append(h.voters, strings.Clone(name))
+		names = append(names, strings.Clone(name))
 	}
-	return ""
+	return names, ""
 }
 
 func (d *decoder) readNamings(v gjson.Result) (want string) {
@@ -155,12 +157,17 @@ func (d *decoder) choose(name string) {
 	}
 	g.Complete = g.Complete || h.complete
 	g.Counted = g.Complete
-	var voters spec.Set
-	for _, voter := range h.voters {
-		voters.Add(g.Server([]byte(voter)))
+	d.group = g
+	d.unreported = true
+	d.voters = 0
+	if len(h.voters) > 0 {
+		d.voters = g.Config(spec.Config{Quorums: []spec.Set{setOf(g, h.voters)}, Learners: setOf(g, h.learners)})
 	}
-	d.group, d.voters, d.unreported = g, 0, true
-	if voters.Len() > 0 {
-		d.voters = g.Config(spec.Config{Quorums: []spec.Set{voters}})
+}
+
+func setOf(g *spec.Group, names []string) (set spec.Set) {
+	for _, name := range names {
+		set.Add(g.Server([]byte(name)))
 	}
+	return set
 }

@@ -177,7 +177,10 @@ type reading struct {
 // maxReadings bounds the list, in case the keys never repeat.
 const maxReadings = 64
 
-// seen reports whether an earlier line had a key. A line without it then has the value 0, which many serialisers leave out.
+// leavesOut reports whether a line without a key has the value 0 there. Many serialisers leave that out.
+func (d *decoder) leavesOut(k *key) bool { return !d.writesZeros && d.seen(k) }
+
+// seen reports whether an earlier line had a key.
 func (d *decoder) seen(k *key) bool {
 	return slices.ContainsFunc(d.readings, func(r reading) bool { return r.key == k.name })
 }

@@ -17,6 +17,7 @@ func (d *decoder) number(s *structure, k *key, within string, m *spec.Message, t
 		return
 	}
 	n, _ := whole(f.value)
+	d.writesZeros = d.writesZeros || n == 0
 	lowest := int64(-1)
 	if has == spec.MsgTerm || has == spec.MsgLogTerm {
 		lowest = 0 // the term of no entry
@@ -29,8 +30,10 @@ func (d *decoder) number(s *structure, k *key, within string, m *spec.Message, t
 func (d *decoder) position(s *structure, index, term *key, within string, m *spec.Message) {
 	d.number(s, index, within, m, &m.LogIndex, spec.MsgLogIndex)
 	d.number(s, term, within, m, &m.LogTerm, spec.MsgLogTerm)
-	if m.Has&(spec.MsgLogIndex|spec.MsgLogTerm) == 0 && d.seen(index) && d.seen(term) && m.Type != spec.InstallSnapshotRequest {
-		m.Has |= spec.MsgLogIndex | spec.MsgLogTerm
+	const both = spec.MsgLogIndex | spec.MsgLogTerm
+	bothAreZero := m.Has&both == 0 && d.leavesOut(index) && d.leavesOut(term)
+	if bothAreZero && m.Type != spec.InstallSnapshotRequest {
+		m.Has |= both
 	}
 }
 
@@ -149,6 +152,9 @@ func (d *decoder) readReply(s *structure, within string, m *spec.Message) {
 	}
 	if f := d.take(s, result, within); f.field != nil {
 		m.Success = f.isTrue()
+		m.Has |= spec.MsgSuccess
+	} else if d.namings[result.name].spelling == "true" { // the server answers only if it agrees
+		m.Success = true
 		m.Has |= spec.MsgSuccess
 	}
 	if result == voteGranted {

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 
 	"github.com/tidwall/gjson"
 )
@@ -59,6 +61,29 @@ var kindKeys = []string{"type", "kind", "msgtype", "messagetype", "mtype", "rpc"
 
 // plain returns a name in lower case, without separators, and with common abbreviations written one way.
 func plain(name string) string {
+	if known, ok := plainNames.Load(name); ok {
+		return known.(string)
+	}
+	simple := simplify(name)
+	if len(name) <= maxName && plainCount.Add(1) <= maxNames {
+		plainNames.Store(strings.Clone(name), strings.Clone(simple))
+	}
+	return simple
+}
+
+// plainNames caches [plain], because every line has the same keys.
+var (
+	plainNames sync.Map
+	plainCount atomic.Int64
+)
+
+// Limits of that cache, for traces whose keys never repeat.
+const (
+	maxName  = 64
+	maxNames = 4096
+)
+
+func simplify(name string) string {
 	lower := strings.Map(func(r rune) rune {
 		switch {
 		case 'a' <= r && r <= 'z', '0' <= r && r <= '9':

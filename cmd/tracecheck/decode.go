@@ -8,6 +8,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/native"
+	"github.com/tracecheck/tracecheck/adapters/rpc"
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
@@ -22,7 +23,7 @@ func newDecode(in *interrupt) *cobra.Command {
 		Long: `Decode converts a log to tracecheck's own format (see docs/trace-format.md), line for
 line. Checking the output gives the same verdict, rule and line as checking the log.
 
-That format has no KRaft steps, so they are printed as text in "skip" lines.`,
+That format has no KRaft steps and no whole RPCs, so they are printed as text in "skip" lines.`,
 		Example: `  tracecheck decode trace.ndjson
   tracecheck decode trace.ndjson | tracecheck check -a native -`,
 		Args: oneArgument("a file, or - for standard input"),
@@ -50,7 +51,11 @@ func encoder(t *check.Trace, out *bufio.Writer) decoder {
 	e := native.NewEncoder(out, t.Groups)
 	e.Decoded = true
 	return func(_ *ingest.Record, a *spec.Action, o adapters.Outcome) error {
-		switch step, isKRaft := a.Own.(*kraft.Action); {
+		step, isKRaft := a.Own.(*kraft.Action)
+		call, isCall := a.Own.(*spec.Call)
+		switch {
+		case o.Verdict == adapters.Checked && isCall:
+			return e.Skip(rpc.Describe(t.Groups.List[a.Group], call))
 		case o.Verdict == adapters.Checked && isKRaft:
 			return e.Skip("KRaft: " + step.Summary(t.Groups.List[a.Group], a.Server))
 		case o.Verdict == adapters.Checked && a.Own != nil:

@@ -47,8 +47,8 @@ func TestDecodedSamples(t *testing.T) {
 	traces, err := filepath.Glob("../../samples/*/*/trace*")
 	require.NoError(t, err)
 	for _, trace := range traces {
-		if strings.Contains(trace, "/kraft") || strings.Contains(trace, "/kafka-") {
-			continue // the native format is Raft's
+		if strings.Contains(trace, "/kraft") || strings.Contains(trace, "/kafka-") || strings.Contains(trace, "/rpc/") {
+			continue // the native format is for the steps of Raft
 		}
 		if len(arguments(filepath.Dir(trace), trace)) > 1 {
 			continue // several files, which decode takes one by one

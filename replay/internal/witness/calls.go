@@ -47,7 +47,10 @@ func (w *Witness) request(m *spec.Message, entries []spec.Entry) {
 		w.asks(w.term(m.Term), m)
 	case spec.AppendEntriesRequest, spec.HeartbeatRequest, spec.InstallSnapshotRequest:
 		w.callers.Add(m.From)
-		if t := w.term(m.Term); w.leads(t, m.From) {
+		// A deposed leader may open its snapshot only when it sends it, and that may be a later leader's.
+		deposed := m.Term < w.elected || m.LogTerm > m.Term
+		laterSnapshot := m.Type == spec.InstallSnapshotRequest && deposed
+		if t := w.term(m.Term); w.leads(t, m.From) && !laterSnapshot {
 			w.showsLog(t, m, entries)
 			w.announces(t, m)
 		}
@@ -57,7 +60,10 @@ func (w *Witness) request(m *spec.Message, entries []spec.Entry) {
 // answersCandidate takes the reply to a vote request.
 func (w *Witness) answersCandidate(request, reply *spec.Message) {
 	t := w.term(request.Term)
-	w.answered(t, request.From, w.offerIn(request))
+	// Any other reply may be an error, or what the caller had put there.
+	if reply.Success || reply.Term >= request.Term {
+		w.answered(t, request.From, w.offerIn(request))
+	}
 	if !reply.Success {
 		return
 	}
@@ -130,7 +136,7 @@ func (w *Witness) inTermOf(request, reply *spec.Message, rule *spec.Rule) bool {
 func (w *Witness) reply(m *spec.Message, counts, binds bool) {
 	w.count(m)
 	if m.Has&spec.MsgTerm == 0 {
-		w.lost = true // it may count in any term
+		w.termless = w.termless || m.Success || m.Has&spec.MsgSuccess == 0
 		return
 	}
 	resultShown := m.Has&spec.MsgSuccess != 0

@@ -9,6 +9,7 @@ import "github.com/tracecheck/tracecheck/spec"
 // The witness counts as prevLogIndex does.
 type counting struct {
 	emptyPrev, emptyOffer int64 // prevLogIndex and lastLogIndex of an empty log; unseen if no message has shown it
+	sure                  bool  // emptyPrev is from a request with entries. A heartbeat may just have left its fields at 0
 	negativeCommit        bool  // a leaderCommit was -1
 }
 
@@ -27,8 +28,19 @@ func (c *counting) see(m *spec.Message) {
 	case spec.RequestVoteRequest:
 		c.emptyOffer = min(c.emptyOffer, int64(m.LogIndex))
 	case spec.AppendEntriesRequest:
-		c.emptyPrev = min(c.emptyPrev, int64(m.LogIndex))
+		c.seePrev(int64(m.LogIndex), m.Entries > 0)
 	}
+}
+
+func (c *counting) seePrev(index int64, sure bool) {
+	if index >= unseen || c.sure && !sure {
+		return
+	}
+	if sure && !c.sure {
+		c.emptyPrev = index
+		c.sure = true
+	}
+	c.emptyPrev = min(c.emptyPrev, index)
 }
 
 // position marks a message that shows both an index and its term.
@@ -36,7 +48,12 @@ const position = spec.MsgLogIndex | spec.MsgLogTerm
 
 // empty returns the index at which an empty log ends.
 func (c *counting) empty() int64 {
-	if c.emptyPrev == unseen {
+	switch {
+	case c.sure:
+		return c.emptyPrev
+	case c.emptyPrev == 1 || c.emptyOffer == 1:
+		return 1
+	case c.emptyPrev == unseen:
 		return 0
 	}
 	return c.emptyPrev
@@ -44,7 +61,7 @@ func (c *counting) empty() int64 {
 
 // offered converts the lastLogIndex of a vote request.
 func (c *counting) offered(index int64) int64 {
-	if c.emptyPrev == unseen || c.emptyOffer == unseen {
+	if !c.sure || c.emptyOffer == unseen {
 		return index
 	}
 	return index - c.emptyOffer + c.emptyPrev

@@ -40,6 +40,8 @@ func (w *Witness) NoMajorities() string {
 		return sprintf("server %s is not one of the declared voters %s", w.name(w.outsider()), w.names(c.Quorums[0])) + so
 	case w.lost:
 		return "some lines could not be read" + so
+	case w.termless:
+		return "some replies have neither a term nor their request" + so
 	case w.messages[spec.RequestVoteResponse]+w.messages[spec.AppendEntriesResponse] == 0:
 		return "no call has a reply" + so
 	}

@@ -66,15 +66,15 @@ func (w *Witness) keepsOwnVote(c *claim) {
 	own := c.term.partOf(c.server)
 	profile := &w.group.Profile
 	votesForItself := profile.SelfVoteOnTimeout && c.candidate != c.server
-	campaigned := own.granted.Len() > 0 && own.answeredAt != 0
+	campaigned := own.answeredAt != 0 // otherwise it may have been a killed instance
 	switch {
 	case votesForItself && t.leader == c.server:
 		f := w.secondVote(t, c.server, c.candidate, &c.at, "it leads that term itself, with its own vote")
 		w.because(f, t.ledAt, c.server, spec.Nil, "leads term %d", t.number)
 	case votesForItself && campaigned && !profile.AsksBeforeVoting:
 		f := w.secondVote(t, c.server, c.candidate, &c.at, "it is a candidate of that term itself")
-		w.because(f, own.askedAt, c.server, spec.Nil, "asks for votes in term %d", t.number)
-		f.Unless = "it asked for votes before its own vote was stored, and then crashed"
+		w.because(f, own.answeredAt, c.server, spec.Nil, "asks for votes in term %d", t.number)
+		f.Help = `a restart that lost its own vote would look like this; if it stores that vote only after it has asked, write "profile":{"asksBeforeVoting":true} into the header`
 	default:
 		w.fails(spec.OneVotePerTerm, spec.Holds)
 	}

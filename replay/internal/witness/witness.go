@@ -13,12 +13,13 @@ type Witness struct {
 	group *spec.Group
 	terms []*term // ascending; at most maxTerms
 
-	voters  spec.ConfigID // 0 if they are not declared
-	changes bool          // a line shows that the voters change
-	callers spec.Set      // who has sent a request
-	named   spec.Set      // who has sent or received a message
-	lost    bool          // some lines are known to be missing
-	elected uint64        // the highest term in which a vote was granted, or a leader has spoken
+	voters   spec.ConfigID // 0 if they are not declared
+	changes  bool          // a line shows that the voters change
+	callers  spec.Set      // who has sent a request
+	named    spec.Set      // who has sent or received a message
+	lost     bool          // some lines are known to be missing
+	termless bool          // a reply without its request has no term, so it may count in any
+	elected  uint64        // the highest term in which a vote was granted, or a leader has spoken
 
 	counting counting
 	shown    [spec.NumMessageTypes]spec.MessageFields // the fields that each type of message has had
@@ -48,9 +49,6 @@ type Finding struct {
 
 	// ByAbsence: it rests on a message that is not there, so it holds only if every message is recorded.
 	ByAbsence bool
-
-	// Unless is what a correct server may have done instead. If it is set, the finding is never a violation.
-	Unless string
 }
 
 // place is a line, with what a finding needs to show it.
@@ -128,7 +126,8 @@ func (w *Witness) fixedVoters() *spec.Config {
 // hearsAll reports whether the trace is meant to have every reply of a type, and can say which ones agree.
 func (w *Witness) hearsAll(reply spec.MessageType) bool {
 	promised := w.group.Shows&(spec.ShowsSends|spec.ShowsReceives) != 0
-	return promised && !w.lost && w.shown[reply]&spec.MsgSuccess != 0
+	complete := promised && !w.lost && !w.termless
+	return complete && w.shown[reply]&spec.MsgSuccess != 0
 }
 
 // Take returns the findings that it has not returned before, in the order of their lines.
