@@ -1,6 +1,7 @@
 package check
 
 import (
+	"bytes"
 	"flag"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/klauspost/compress/gzip"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/internal/forms"
@@ -54,7 +56,11 @@ func TestForms(t *testing.T) {
 				continue
 			}
 			written := form.Write(slices.Clone(files))
-			if got := checkFiles(t, written); !got.allowed(plain, form.Lossy || form.Repeats && coarse) {
+			got := checkFiles(t, written)
+			if form.Stage <= forms.Joined && !strings.Contains(form.Name, "CRI in parts") {
+				assert.Empty(t, got.misplaced(written), "%s as %s", folder, form.Name)
+			}
+			if !got.allowed(plain, form.Lossy || form.Repeats && coarse) {
 				t.Errorf("%s as %s: exit %d %s, but plain %d %s", folder, form.Name, got.exit, got.says, plain.exit, plain.says)
 				if *formKeep != "" {
 					require.NoError(t, forms.Save(filepath.Join(*formKeep, filepath.Base(filepath.Dir(folder))+"-"+filepath.Base(folder), form.Name), written))
@@ -87,6 +93,29 @@ type answer struct {
 	exit  int
 	says  string // the verdict and the rules of each trace
 	cause bool   // something says why there is no verdict
+
+	quotes map[report.Position][]byte // the lines of the violations; the files are named as in their folder
+}
+
+var (
+	colours   = regexp.MustCompile("\x1b[^m]*m")
+	firstTime = regexp.MustCompile(`^(\w{3} [ \d]\d |\S{10}T)[\d:.Z+-]+ `) // a line without a time gets that of its wrapper
+	phrases   = regexp.MustCompile(`[\w .:-]+`)                            // no form escapes them
+)
+
+// misplaced returns the positions of the violations whose lines are not there in the user's files.
+func (a answer) misplaced(files []forms.File) (wrong []report.Position) {
+	for at, quote := range a.quotes {
+		f := files[slices.IndexFunc(files, func(f forms.File) bool { return f.Name == at.Source })]
+		line := colours.ReplaceAll(bytes.Split(f.Text, []byte("\n"))[at.Line-1], nil)
+		quote = firstTime.ReplaceAll(quote, nil)
+		phrase := slices.MaxFunc(phrases.FindAll(quote, -1), func(a, b []byte) int { return len(a) - len(b) })
+		beginsRecord := string(bytes.TrimSpace(line)) == "{" // of indented JSON
+		if !bytes.Contains(line, phrase) && !beginsRecord {
+			wrong = append(wrong, at)
+		}
+	}
+	return wrong
 }
 
 func (a answer) allowed(plain answer, lossy bool) bool {
@@ -102,6 +131,7 @@ func checkFiles(t *testing.T, files []forms.File) (a answer) {
 	reports, err := Files([]string{folder}, Options{Apart: func(string) { a.cause = true }})
 	require.NoError(t, err)
 	var says []string
+	a.quotes = map[report.Position][]byte{}
 	for _, r := range reports {
 		says = append(says, fmt.Sprint(r.Summary.Verdict))
 		for _, f := range r.Findings {
@@ -109,6 +139,9 @@ func checkFiles(t *testing.T, files []forms.File) (a answer) {
 				says = append(says, f.Rule.ID)
 			}
 			a.cause = a.cause || f.Rule.Quality()
+			if name, err := filepath.Rel(folder, f.Pos.Source); err == nil && !f.Rule.Quality() && len(f.Line) > 0 {
+				a.quotes[report.Position{Source: filepath.ToSlash(name), Line: f.Pos.Line}] = f.Line
+			}
 		}
 		a.cause = a.cause || r.Incomplete != "" || r.Lines.Unrecognised > 0
 	}

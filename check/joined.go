@@ -90,6 +90,30 @@ func withNamesakes(known, all []*ingest.Part) []*ingest.Part {
 	return slices.DeleteFunc(slices.Clone(all), func(p *ingest.Part) bool { return !kinds[kindOf(p)] })
 }
 
+// checkFields fails if the user has named a field that no file has. The lines of all servers would be read as one log.
+// It also says when a field should be named.
+func (o *Options) checkFields(files []file) error {
+	var line, host bool
+	for _, f := range files {
+		for p := range f.adapters {
+			line = line || p.Exported()
+			host = host || p.Origin().Host != ""
+		}
+		if f.err != nil && !f.foreign { // that comes first
+			return nil
+		}
+	}
+	switch only := files[0]; {
+	case o.Fields.Line != "" && !line:
+		return fmt.Errorf("--line-field: no record has a field %q", o.Fields.Line)
+	case o.Fields.Host != "" && !host:
+		return fmt.Errorf("--host-field: no record has a field %q", o.Fields.Host)
+	case len(files) == 1 && only.document && only.adapters == nil && only.adapter != nil && only.adapter.ordinary():
+		o.note(only.Path + ": no known field says which server wrote a line; if there are several, name the fields with --line-field and --host-field")
+	}
+	return nil
+}
+
 // noteOthers says how many logs of a file are skipped.
 func (o *Options) noteOthers(f file) {
 	if f.others > 0 {

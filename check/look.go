@@ -1,6 +1,10 @@
 package check
 
 import (
+	"fmt"
+
+	"github.com/dustin/go-humanize"
+
 	"github.com/tracecheck/tracecheck/check/internal/inorder"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -13,10 +17,11 @@ type file struct {
 	ingest.File
 	err error // why it cannot be taken apart
 
-	archive bool
-	kind    kafka.Kind
-	adapter *Choice // reads it as one log; nil if none does
-	foreign bool    // it was read to its end, and no adapter recognises a line
+	archive  bool
+	document bool // a JSON array, a table or the like
+	kind     kafka.Kind
+	adapter  *Choice // reads it as one log; nil if none does
+	foreign  bool    // it was read to its end, and no adapter recognises a line
 
 	parts    []*ingest.Part           // the logs in it that may be those of servers; none if it is read as it is
 	adapters map[*ingest.Part]*Choice // of the parts; nil for one that no adapter recognises
@@ -44,6 +49,7 @@ func (o *Options) look(in ingest.File) file {
 	if f.kind != kafka.Other {
 		return f
 	}
+	f.document = src.Document()
 	if o.maySplit(src) {
 		o.split(&f, in)
 	}
@@ -55,14 +61,17 @@ func (o *Options) look(in ingest.File) file {
 
 // lookAtLines finds the adapter of a file whose first lines do not show several logs, and then looks for them again.
 func (o *Options) lookAtLines(f *file, src *ingest.Source) {
-	var preamble int
+	var preamble passed
 	f.adapter, preamble = recognise(src, o.Adapter)
 	f.foreign = f.adapter == nil && src.Err() == nil
+	if f.foreign && preamble.tooLong != 0 {
+		f.err = fmt.Errorf("%s:%d: the line is longer than %s, which is the limit", f.Path, preamble.tooLong, humanize.IBytes(ingest.MaxLine))
+	}
 	if f.adapter == nil || f.adapters != nil || o.Separate {
 		return
 	}
-	if preamble > 0 && !src.Backwards() {
-		if wrapped, ok := f.WrappedAfter(preamble); ok {
+	if preamble.lines > 0 && !src.Backwards() {
+		if wrapped, ok := f.WrappedAfter(preamble.lines); ok {
 			o.split(f, wrapped)
 		}
 	}

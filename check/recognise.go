@@ -93,9 +93,9 @@ func detectedAfter(line int, a *adapters.Adapter) *Choice {
 	return &Choice{Adapter: a, How: fmt.Sprintf("detected from the lines after line %d; -a NAME chooses another", line)}
 }
 
-// recognise returns the adapter of a log, or nil. It searches the whole log if it must, and then consumes lines: after is
-// how many come before the first ones that the adapter knows. A given adapter reads any log, so its search is short.
-func recognise(src *ingest.Source, given *Choice) (a *Choice, after int) {
+// recognise returns the adapter of a log, or nil. It searches the whole log if it must, and then consumes lines: after
+// is what comes before the first ones that the adapter knows. A given adapter reads any log, so its search is short.
+func recognise(src *ingest.Source, given *Choice) (a *Choice, after passed) {
 	head := src.Head(sniffLines)
 	a, err := Choose(head, given)
 	switch {
@@ -106,7 +106,7 @@ func recognise(src *ingest.Source, given *Choice) (a *Choice, after int) {
 			return match != nil
 		})
 		if match != nil {
-			a = detectedAfter(after, match)
+			a = detectedAfter(after.lines, match)
 		}
 	case given != nil && given.ordinary() && given.Sniff(head) == 0:
 		after = search(src, maxSearchBytes, func(lines [][]byte) bool { return given.Sniff(lines) > 0 })
@@ -114,21 +114,30 @@ func recognise(src *ingest.Source, given *Choice) (a *Choice, after int) {
 	return a, after
 }
 
-// search reads a few lines at a time, until they match or most bytes are read. It returns how many lines came before.
-func search(src *ingest.Source, most int, matches func(lines [][]byte) bool) (seen int) {
+// passed is the lines that a search has gone past.
+type passed struct {
+	lines   int
+	tooLong uint64 // the number of the first that could not be searched for its length; 0 if there is none
+}
+
+// search reads a few lines at a time, until they match or most bytes are read. It returns what came before.
+func search(src *ingest.Source, most int, matches func(lines [][]byte) bool) (seen passed) {
 	var rec ingest.Record
 	var text []byte
 	var lines [][]byte
 	for ; most > 0; most -= len(text) {
 		text, lines = text[:0], lines[:0]
 		for len(lines) < sniffLines && len(text) < maxSearchBytes && src.Next(&rec) {
+			if rec.Flaws&ingest.TooLong != 0 && seen.tooLong == 0 {
+				_, seen.tooLong = ingest.SplitRef(rec.Ref)
+			}
 			text = append(text, rec.Data...)
 			lines = append(lines, text[len(text)-len(rec.Data):])
 		}
 		if len(lines) == 0 || matches(lines) {
 			break
 		}
-		seen += len(lines)
+		seen.lines += len(lines)
 	}
 	return seen
 }

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -44,6 +45,11 @@ func (e *termStarts) see(a *spec.Action, time int64) {
 	*e = append(*e, termStart{term, time})
 }
 
+// repeat reports whether the terms go back.
+func (e termStarts) repeat() bool {
+	return !slices.IsSortedFunc(e, func(a, b termStart) int { return cmp.Compare(a.term, b.term) })
+}
+
 // differences returns by how much later than other the log enters each term that both show, sorted.
 func (e termStarts) differences(other termStarts) (all []int64) {
 	for _, own := range e {
@@ -70,8 +76,10 @@ func offset(l, from *serverLog) (ahead int64, known bool) {
 	zone := int64(time.Duration(usual).Round(time.Duration(zoneStep)))
 	// A server that was down enters a term late, but it does so while the others run.
 	apart := l.dated() && from.dated() && (l.survey.first.Time > from.survey.last || from.survey.first.Time > l.survey.last)
+	// A cluster that is built again goes through the same terms at the same pace, and perhaps with new servers.
+	weak := agree < 3 || l.files[0].terms.repeat() || from.files[0].terms.repeat()
 	switch {
-	case agree < 2 && !apart:
+	case !apart && (agree < 2 || weak && !l.preview.adapter.mergedByTime()):
 		return 0, false
 	case zone != 0 && abs(usual-zone) < zoneStep/10 && abs(zone) <= int64(26*time.Hour):
 		return zone, true

@@ -98,6 +98,18 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if st == nil {
 		return unrecognised(whyMany)
 	}
+	shuffled := st.instant.shuffled(l)
+	out := d.decodeRaft(st, row, rec, a)
+	if shuffled {
+		out.Mistakes = shuffledLines
+		a.Flags |= spec.Undated
+	}
+	return out
+}
+
+// decodeRaft decodes a known line of raft.
+func (d *decoder) decodeRaft(st *stream, row row, rec *ingest.Record, a *spec.Action) adapters.Outcome {
+	l := &d.line
 	st.catchUp()
 	if row.read != nil {
 		switch late := st.place(l.stamp); {

@@ -33,7 +33,8 @@ type stream struct {
 	role      spec.Role
 	mixed     bool // the lines seem to come from several servers, so checking has stopped
 
-	stamp []byte // of the last step
+	stamp   []byte // of the last step
+	instant instant
 
 	campaign  uint64    // the term of the current campaign; 0 if there is none
 	restoring [2]uint64 // index and term of the snapshot being restored

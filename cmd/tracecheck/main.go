@@ -127,6 +127,7 @@ func flagError(c *cobra.Command, err error) error {
 // flagTypes says what a value of each type of flag looks like.
 var flagTypes = map[string]string{
 	"bool": "true or false", "int": "a whole number", "stringSlice": "names separated by commas",
+	"size": "a size of at least 64MB, such as 512MiB or 2GB",
 }
 
 // noArguments refuses arguments.

@@ -16,6 +16,7 @@ import (
 type memoryGuard struct {
 	exceeded atomic.Int64 // the limit, once it is reached
 	stop     func()
+	cleanUp  atomic.Pointer[func()] // removes the temporary files, if the process must end at once
 }
 
 // start begins to watch. limit is in bytes; 0 means what the machine allows.
@@ -26,6 +27,9 @@ func (g *memoryGuard) start(in *interrupt, limit int64, stderr io.Writer) {
 	}
 	g.stop = memory.Guard(limit, full, func(int64) {
 		report.Fprintf(stderr, "tracecheck: %v\n", g.err())
+		if cleanUp := g.cleanUp.Load(); cleanUp != nil {
+			(*cleanUp)()
+		}
 		os.Exit(3)
 	})
 }

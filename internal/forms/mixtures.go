@@ -2,6 +2,7 @@ package forms
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,6 +25,13 @@ func afterOthers(files []File) (all []entry) {
 		all = append(all, chatter(fmt.Sprint("web-", i), 1, own[0].at)...)
 	}
 	return append(all, own...)
+}
+
+// shuffledTies returns the lines by their milliseconds. Those of one millisecond are in reverse order.
+func shuffledTies(files []File) []entry {
+	all := newestFirst(files)
+	slices.SortStableFunc(all, func(a, b entry) int { return cmp.Compare(a.at.UnixMilli(), b.at.UnixMilli()) })
+	return all
 }
 
 // after puts some lines before each file of a form.
@@ -102,6 +110,9 @@ var mixtures = []Form{
 		return jsonf(`{"@timestamp":%s,"message":%s,"kubernetes":{"pod_name":%s}}`, e.iso(), e.line, e.host)
 	}),
 	lossy(records("export without hosts", byTime, func(e entry) string { return jsonf(`{"@timestamp":%s,"message":%s}`, e.iso(), e.line) })),
+	lossy(records("export by milliseconds", shuffledTies, func(e entry) string {
+		return jsonf(`{"@timestamp":%s,"message":%s,"host":{"name":%s}}`, e.iso(), e.line, e.host)
+	})),
 	{Name: "pages", Stage: Joined, Write: pages},
 	{Name: "joined pages", Stage: Joined, Lossy: true, Write: func(files []File) []File { return headed("")(pages(files)) }},
 

@@ -5,6 +5,7 @@
 package archive
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -44,7 +45,7 @@ type Archive struct {
 	limits  Limits
 	bytes   int64
 	files   int
-	names   map[string]int    // how many members have asked for each name. Folders are in it with 0
+	names   map[string]int    // how many members came with each name; 0 for a folder
 	targets map[string]string // of the links, by their names
 
 	file    *os.File
@@ -52,9 +53,13 @@ type Archive struct {
 	sparse  spool.File // members with holes, which are copied while their archive is
 }
 
+func newArchive(limits Limits) *Archive {
+	return &Archive{limits: limits, names: map[string]int{}, targets: map[string]string{}}
+}
+
 // Open lists an archive. After an error, the archive has the members before it, and must be closed too.
 func Open(name string, limits Limits) (*Archive, error) {
-	a := &Archive{limits: limits, names: map[string]int{}, targets: map[string]string{}}
+	a := newArchive(limits)
 	var err error
 	if a.file, err = os.Open(name); err != nil {
 		return a, err
@@ -191,10 +196,12 @@ func within(folder, name string) string {
 // claim returns the name of a new member. A name that comes again gets a folder with its number, as in
 // "log/(2)/raft.log", because the archives of several hosts may have been joined.
 func (a *Archive) claim(folder, name string) string {
-	name = within(folder, name)
-	for a.names[name]++; a.names[name] > 1; a.names[name]++ {
+	name = cmp.Or(within(folder, name), "unnamed")
+	for a.names[name] > 0 {
+		a.names[name]++
 		name = path.Join(path.Dir(name), fmt.Sprintf("(%d)", a.names[name]), path.Base(name))
 	}
+	a.names[name] = 1
 	for above := path.Dir(name); above != "."; above = path.Dir(above) {
 		if _, known := a.names[above]; known {
 			break

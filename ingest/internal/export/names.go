@@ -67,12 +67,15 @@ var meanings = func() map[string]meaning {
 }()
 
 // Fields names the fields of an export that the table of names does not know. Each is a key or a column, a path such
-// as a.b, or the end of a path. Either may be empty.
+// as a.b, or the end of a path, in any case. Either may be empty.
 type Fields struct{ Line, Host string }
 
 // meaningOf looks up the path of a field, such as "_source.kubernetes.pod_name".
 func (f Fields) meaningOf(path string) meaning {
-	switch named := func(name string) bool { return name != "" && (path == name || strings.HasSuffix(path, "."+name)) }; {
+	named := func(name string) bool {
+		return name != "" && strings.HasSuffix("."+strings.ToLower(path), "."+strings.ToLower(name))
+	}
+	switch {
 	case named(f.Line):
 		return meaning{role: lineField, maker: true}
 	case named(f.Host):

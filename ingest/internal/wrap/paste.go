@@ -2,6 +2,7 @@ package wrap
 
 import (
 	"bytes"
+	"encoding/json"
 	"io"
 	"unicode/utf8"
 
@@ -97,7 +98,10 @@ func FoldingOf(head [][]byte) *Folding {
 
 // continues reports whether a row may be the rest of a line. A stack trace is indented with tabs.
 func (f *Folding) continues(row []byte) bool {
-	return len(row) > 0 && row[0] != '\t' && startOf(row) != f.begins
+	if len(row) == 0 || row[0] == '\t' || startOf(row) == f.begins {
+		return false
+	}
+	return !shape.Object(row) || !json.Valid(row) // a line of JSON may begin with any key
 }
 
 // crowded reports whether the first word of a row had no room in the row before it.
