@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -13,6 +14,10 @@ import (
 
 // hurt damages the log of a disk that is said to be torn or damaged: the last entry, or the one in the middle.
 func hurt(t testing.TB, dir string, d *disklines.Disk) {
+	if d.MayStart {
+		lengthen(t, dir)
+		return
+	}
 	entry := d.Log[len(d.Log)-1]
 	if d.Torn == "" {
 		entry = d.Log[len(d.Log)/2]
@@ -40,4 +45,19 @@ func hurt(t testing.TB, dir string, d *disklines.Disk) {
 		return os.WriteFile(path, all, info.Mode())
 	}))
 	require.True(t, found, "the entry is nowhere")
+}
+
+// lengthen changes a high bit in the length of the first entry on each page of raft.db. The file keeps old copies of its
+// pages, so a single one may not be in use.
+func lengthen(t testing.TB, dir string) {
+	const leaf, flagsAt, highByteOfLength = 2, 8, 16 + 15
+	path := filepath.Join(dir, "raft", "raft.db")
+	all, err := os.ReadFile(path)
+	require.NoError(t, err)
+	for page := range slices.Chunk(all, os.Getpagesize()) {
+		if page[flagsAt] == leaf && bytes.Contains(page, []byte("Index")) {
+			page[highByteOfLength] ^= 0x40
+		}
+	}
+	require.NoError(t, os.WriteFile(path, all, 0o600))
 }

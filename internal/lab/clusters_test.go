@@ -24,6 +24,7 @@ var (
 	seed      = flag.Uint64("seed", 0, "the seed of the first run; by default a new one")
 	runs      = flag.Int("runs", 1, "how often to play each scenario with each system")
 	verbose   = flag.Bool("verbose", false, "turn on the system's setting for more lines about Raft")
+	limit     = flag.Duration("limit", 0, "cut each run short after so long; by default never, and with -turn after 150 s")
 	keep      = flag.String("keep", "", "keep the recordings below this folder")
 	again     = flag.String("again", "", "play nothing, and judge the recordings below this folder")
 )
@@ -81,9 +82,9 @@ func chosenPlays() []play {
 				if seed%3 == 0 && scenario.Fits(system, 5) && !unattended() {
 					size = 5
 				}
-				o := Options{System: system, Servers: cmp.Or(*servers, size), Verbose: *verbose, Title: scenario.Title}
+				o := Options{System: system, Servers: cmp.Or(*servers, size), Verbose: *verbose, Title: scenario.Title, Limit: *limit}
 				if unattended() {
-					o.Limit = unattendedLimit
+					o.Limit = cmp.Or(o.Limit, unattendedLimit)
 				}
 				if scenario.Fits(system, o.Servers) {
 					plays = append(plays, play{o, scenario, seed})
