@@ -31,6 +31,9 @@ type Options struct {
 
 	World World
 
+	// Stop ends a search in depth once it returns true, as if the budget were spent. It may be nil.
+	Stop func() bool `state:"-"`
+
 	Keep bool // all states on the way, for [Checker.Path]
 
 	exact bool // CHOOSE takes the first value, as TLC does when it counts states

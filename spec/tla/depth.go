@@ -157,7 +157,8 @@ func (d *depthFirst) run(first []*state, read func(*state) int) {
 		done := c.frame.bounded(min(work, c.options.Work), func() { d.expand(n) })
 		work -= c.frame.work + nodeWork
 		d.cutShort = d.cutShort || !done
-		if work <= 0 || d.nodes > searchStates+10*d.lines {
+		spent := work <= 0 || d.nodes > searchStates+10*d.lines
+		if spent || c.options.Stop != nil && c.options.Stop() {
 			d.cutShort = true
 			return
 		}
