@@ -98,7 +98,7 @@ type answer struct {
 }
 
 var (
-	colours   = regexp.MustCompile("\x1b[^m]*m")
+	colours   = regexp.MustCompile(`(\x1b|\\+u001b|#033)[^m]*m`)
 	firstTime = regexp.MustCompile(`^(\w{3} [ \d]\d |\S{10}T)[\d:.Z+-]+ `) // a line without a time gets that of its wrapper
 	phrases   = regexp.MustCompile(`[\w .:-]+`)                            // no form escapes them
 )
@@ -110,8 +110,9 @@ func (a answer) misplaced(files []forms.File) (wrong []report.Position) {
 		line := colours.ReplaceAll(bytes.Split(f.Text, []byte("\n"))[at.Line-1], nil)
 		quote = firstTime.ReplaceAll(quote, nil)
 		phrase := slices.MaxFunc(phrases.FindAll(quote, -1), func(a, b []byte) int { return len(a) - len(b) })
-		beginsRecord := string(bytes.TrimSpace(line)) == "{" // of indented JSON
-		if !bytes.Contains(line, phrase) && !beginsRecord {
+		spread := bytes.HasPrefix(f.Text, []byte("[\n")) && bytes.HasPrefix(quote, []byte("{")) // over many lines of indented JSON
+		beginsRecord := string(bytes.TrimSpace(line)) == "["
+		if !bytes.Contains(line, phrase) && !spread && !beginsRecord {
 			wrong = append(wrong, at)
 		}
 	}

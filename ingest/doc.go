@@ -2,7 +2,7 @@
 //
 // The bytes go through these stages, each of which is left out if the first bytes show no need for it:
 //
-//	archive    the members of tar and zip become files ([OpenArchive])
+//	archive    the members of tar and zip are read as files ([OpenArchive])
 //	charset    compressed files and UTF-16 become UTF-8, with line feeds
 //	paste      quotation marks come off, and lines that a console broke are joined
 //	document   JSON and CSV exports become one record for each line

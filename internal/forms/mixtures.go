@@ -113,6 +113,9 @@ var mixtures = []Form{
 	lossy(records("export by milliseconds", shuffledTies, func(e entry) string {
 		return jsonf(`{"@timestamp":%s,"message":%s,"host":{"name":%s}}`, e.iso(), e.line, e.host)
 	})),
+	after("spreadsheet", 1, "Logs of the outage,,", table("", ',', "Date, Host, Content", byTime, func(e entry) []string {
+		return []string{e.iso(), e.host, e.line}
+	})),
 	{Name: "pages", Stage: Joined, Write: pages},
 	{Name: "joined pages", Stage: Joined, Lossy: true, Write: func(files []File) []File { return headed("")(pages(files)) }},
 

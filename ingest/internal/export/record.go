@@ -138,7 +138,10 @@ func (p *Parser) scalar(m meaning, value []byte, depth int) {
 
 // likeLine reports whether the inside of a JSON string is a line with its own time.
 func likeLine(text []byte) bool {
-	return shape.LogLine(text) || shape.Like(text, `{\"`) && shape.HasClock(text)
+	if shape.Like(text, `{\"`) {
+		return shape.HasClock(text) || bytes.Contains(text, []byte(`\"ts\":`))
+	}
+	return shape.LogLine(text)
 }
 
 // array reads the lists that stand for fields: [{"key":K,"value":V}], ["K:V"], [V], and the bytes of a line that

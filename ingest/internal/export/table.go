@@ -16,6 +16,8 @@ type table struct {
 	in        *lines.Scanner
 	separator byte
 	keys      [][]byte // the names of the columns, as JSON
+	named     bool     // one of them is a known name for the line, so they are no title
+	spaced    bool     // a blank follows each separator
 	cells     [][]byte
 	text      []byte // holds the cells
 	record    []byte
@@ -87,15 +89,29 @@ func (t *table) next() ([]byte, lines.Mark, error) {
 		if err != nil {
 			return nil, lines.Mark{}, err
 		}
-		if t.keys == nil {
-			for _, name := range t.cells {
-				t.keys = append(t.keys, appendQuoted(nil, bytes.TrimSpace(name)))
-			}
+		const mostTitles = 5 // rows that a spreadsheet may have above the names
+		if t.keys == nil || !t.named && number <= mostTitles && t.namesLine() {
+			t.takeNames()
 			continue
 		}
 		if !t.repeatsNames() {
 			return t.object(), lines.Mark{Number: number}, nil
 		}
+	}
+}
+
+// namesLine reports whether a cell of the row is a known name for the column of the lines.
+func (t *table) namesLine() bool {
+	const longest = 32
+	return slices.ContainsFunc(t.cells, func(cell []byte) bool { return len(cell) <= longest && known(string(cell)).role == lineField })
+}
+
+// takeNames makes the row that of the names.
+func (t *table) takeNames() {
+	t.keys, t.named = nil, t.namesLine()
+	t.spaced = len(t.cells) > 1 && shape.Like(t.cells[1], " ")
+	for _, name := range t.cells {
+		t.keys = append(t.keys, appendQuoted(nil, bytes.TrimSpace(name)))
 	}
 }
 
@@ -132,6 +148,9 @@ func (t *table) row() (number uint64, err error) {
 	t.text, t.cells = t.text[:0], t.cells[:0]
 	for more := true; more; {
 		from := len(t.text)
+		if t.spaced && len(t.cells) > 0 {
+			line = bytes.TrimPrefix(line, []byte(" "))
+		}
 		if shape.Like(line, `"`) {
 			if line, err = t.quoted(line[1:]); err != nil {
 				return 0, fmt.Errorf("the row in line %d: %w", number, err)
