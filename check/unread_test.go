@@ -205,6 +205,11 @@ func TestArchivesInPlace(t *testing.T) {
 	}
 }
 
+// TestArchiveOfTables: a tar is no table, even if the text of its first file makes it look like one.
+func TestArchiveOfTables(t *testing.T) {
+	assert.Equal(t, "violation I01", checkFiles(t, written(logsIn(t, twoLeaders), "spreadsheet", "tar.gz")).says)
+}
+
 // TestJSONIsNotFolded: short lines of JSON that begin with different keys are not taken for the rows of a console.
 func TestJSONIsNotFolded(t *testing.T) {
 	text := `{"tracecheck":1,"voters":[1,2,3]}` + "\n"

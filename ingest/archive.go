@@ -19,9 +19,10 @@ type Archive struct {
 	members *archive.Archive
 }
 
-// IsArchive reports whether the source is one that [OpenArchive] reads. Call it before the first line is read.
+// IsArchive reports whether the source is one that [OpenArchive] reads. Call it before any other method: they
+// may take the first file of a tar for the whole text.
 func (s *Source) IsArchive() bool {
-	s.settle()
+	s.readHead()
 	return archive.Format(s.head()) != ""
 }
 
