@@ -44,11 +44,13 @@ var phrases = []phrase{
 	{cause: spec.Refused, text: "onnection refused", words: "connection refused"},
 	{cause: spec.Refused, text: "econnrefused", words: "connection refused"},
 	{cause: spec.Refused, text: "actively refused it", words: "connection refused"},
+	{cause: spec.Refused, text: ", error 111", words: "connection refused", plain: true}, // NuRaft prints only Linux's number
 
 	{cause: spec.NoRoute, text: "o route to host", words: "no route to host"},
 	{cause: spec.NoRoute, text: "etwork is unreachable", words: "network is unreachable"},
 	{cause: spec.NoRoute, text: "ehostunreach", words: "no route to host"},
 	{cause: spec.NoRoute, text: "Host is down", words: "host is down"},
+	{cause: spec.NoRoute, text: ", error 113", words: "no route to host", plain: true},
 
 	{cause: spec.TimedOut, text: "i/o timeout", words: "i/o timeout"},
 	{cause: spec.TimedOut, text: "onnection timed out", words: "connection timed out"},

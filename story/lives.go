@@ -119,18 +119,12 @@ func (q *inquiry) ending(s *server, l, next *life) *Incident {
 	}
 	if watched {
 		i := q.vanished(Down, s, lastLine, next.start)
-		i.predicate = "went down without a goodbye"
-		if i.vague {
-			i.predicate += clockAt("at some time after", lastLine, i.From)
-		}
+		i.predicate = "went down without a goodbye" + i.someTime()
 		i.Next = "find out why the process ended: its exit status, the OOM killer, the journal of its host"
 		return i
 	}
 	i := q.vanished(Unreachable, s, lastLine, next.start)
-	i.predicate = "crashed or was stopped"
-	if i.vague {
-		i.predicate += clockAt("at some time after", lastLine, i.From)
-	}
+	i.predicate = "crashed or was stopped" + i.someTime()
 	i.Next = "an earlier part of the log of " + subject(s.name) + " would show whether it was told to stop"
 	if next.start.kind == raftStarted {
 		i.Next = "find out why " + subject(s.name) + " ended: its exit status, its supervisor, the journal of its host"
@@ -163,12 +157,22 @@ func (q *inquiry) vanished(kind IncidentKind, s *server, lastLine Place, start *
 		}
 		i := q.open(kind, s, from)
 		i.vague = true
-		i.cite(lastLine, "its last line")
+		if span(start.Time-lastLine.Time) >= minRest || start.Time == 0 { // otherwise the line may be of the new process
+			i.cite(lastLine, "its last line")
+		}
 		return i
 	}
 	i := q.open(kind, s, missed.Place)
 	i.cite(missed.Place, missed.says())
 	return i
+}
+
+// someTime says after which line a process has [inquiry.vanished], if no other server shows when.
+func (i *Incident) someTime() string {
+	if !i.vague || len(i.Evidence) == 0 {
+		return ""
+	}
+	return clockAt("at some time after", i.Evidence[0].Place, i.From)
 }
 
 // missed returns the first line in a stretch which shows that the others lack the server for good, or nil. Complaints after

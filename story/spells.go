@@ -133,7 +133,7 @@ func (q *inquiry) unreached(s *server) {
 		}
 		advice, isSetting := settingAdvice[cause]
 		replaced := slices.ContainsFunc(sp.events, func(e *event) bool { return e.kind == tookOffice })
-		stillLost := q.excerpt && s.contact(sp.from()) == nil // the lines may end before it has lasted
+		stillLost := q.excerpt && s.contact(sp.from()) == nil && !first.by.beganEmpty(first.Time) // the lines may end before it has lasted
 		lasts := span(sp.until-first.Time) >= overlooked || stillLost && (cause == spec.Refused || isSetting)
 		certain := cause == spec.Refused || slices.ContainsFunc(sp.witnesses(), func(w *server) bool { return w.trusted(sp) })
 		if !replaced && !(lasts && (certain || isSetting)) {
@@ -156,6 +156,11 @@ func (q *inquiry) unreached(s *server) {
 			i.Next = advice
 		}
 	}
+}
+
+// beganEmpty reports whether a server started without data shortly before an instant. The whole cluster may be new.
+func (s *server) beganEmpty(t int64) bool {
+	return slices.ContainsFunc(s.timed.between(t-int64(joining), t), func(e *event) bool { return e.kind == foundNoData })
 }
 
 // trusted reports whether a witness was in contact with a majority during a spell, as far as its log shows.

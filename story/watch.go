@@ -186,10 +186,12 @@ func (w *Watch) hearProcess(a *spec.Action) {
 	}
 }
 
-// stillRan records that a server was not down during its latest silence.
+// stillRan records that a server has run up to the current line, also during its latest silence.
 func (w *Watch) stillRan(self who) {
 	if self.id != spec.Nil {
-		l := w.of(self.group).lane(self.id)
+		part := w.of(self.group)
+		l := part.lane(self.id)
+		l.last = Place{Event: part.events, Ref: w.ref, Time: w.Clock()}
 		l.silent = Place{}
 		l.silence = second
 	}
