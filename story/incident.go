@@ -3,6 +3,7 @@ package story
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -135,6 +136,7 @@ func (w *Watch) NewIncidents() (news []*Incident) {
 			continue
 		}
 		if !w.told.incidents[key] && i.From.Ref >= w.told.since {
+			i.Text = strings.TrimSuffix(i.Text, " "+noSuccessor) // the election may be in the next line, and news is told once
 			news = append(news, i)
 		}
 		told[key] = true

@@ -119,6 +119,22 @@ func agrees(i, real *story.Incident) bool {
 	return sameKind && sameServer && overlap
 }
 
+// TestNewsOfLeader: a live watch does not say that nobody follows a leader which has only just begun to stop.
+func TestNewsOfLeader(t *testing.T) {
+	now := time.Date(2026, 12, 1, 10, 0, 0, 0, time.UTC).UnixNano()
+	w := story.New(func() int64 { return now })
+	w.Printed = true
+	g := new(spec.Groups).Get("", spec.Profile{}, 0)
+	leader := g.Server([]byte("n1"))
+	w.Hear(&spec.Action{Ref: 1, Server: leader, Note: spec.Note{Kind: spec.LeadsTerm, Term: 2}}, g)
+	now += int64(time.Minute)
+	w.Hear(&spec.Action{Ref: 2, Note: spec.Note{Kind: spec.ShutsDown}}, nil)
+	news := w.NewIncidents()
+	require.Len(t, news, 1)
+	require.Equal(t, "n1, the leader, was told to stop.", news[0].Text)
+	require.Contains(t, w.Story(false, false).Incidents[0].Text, "No later leader")
+}
+
 // TestNewIncidents: a live watch tells each incident once, however long it runs.
 func TestNewIncidents(t *testing.T) {
 	const restarts = 3000 // more than the journal keeps

@@ -235,10 +235,13 @@ func (q *inquiry) tell(i *Incident, skewed bool) {
 	slices.SortStableFunc(i.Evidence, func(a, b Clue) int { return cmp.Compare(a.Time, b.Time) })
 }
 
+// noSuccessor ends the text of an incident after which nobody leads.
+const noSuccessor = "No later leader is seen."
+
 // aftermath says who led after an office that an incident ended.
 func (o *office) aftermath() string {
 	if o.next == nil {
-		return "No later leader is seen."
+		return noSuccessor
 	}
 	wait := ""
 	if d := span(o.next.from.Time - o.lostTo.From.Time); d >= second && !o.lostTo.vague {

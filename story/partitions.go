@@ -91,6 +91,9 @@ func (s *server) aloneUntil(first *event, limit int64) int64 {
 
 // accused returns the isolation of a server that stayed alone while a leader complained of it, or nil.
 func (s *server) accused(sp *spell) *isolation {
+	if e := s.telling(sp); e != nil && e.note.Cause == spec.Refused && !s.runsAt(e.Time, e.Time) {
+		return nil // it may not have started yet
+	}
 	var first *event
 	for _, e := range s.troubles(sp.from()-int64(quiet), sp.until+int64(quiet)) {
 		o := officeOf(sp.witnesses(), e.last.Time)

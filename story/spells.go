@@ -136,7 +136,7 @@ func (q *inquiry) unreached(s *server) {
 		stillLost := q.excerpt && s.contact(sp.from()) == nil && !first.by.beganEmpty(first.Time) // the lines may end before it has lasted
 		lasts := span(sp.until-first.Time) >= overlooked || stillLost && (cause == spec.Refused || isSetting)
 		certain := cause == spec.Refused || slices.ContainsFunc(sp.witnesses(), func(w *server) bool { return w.trusted(sp) })
-		if !replaced && !(lasts && (certain || isSetting)) {
+		if !replaced && !s.succeededBy(sp) && !(lasts && (certain || isSetting)) {
 			continue
 		}
 		i := q.open(Unreachable, s, first.Place)
@@ -156,6 +156,20 @@ func (q *inquiry) unreached(s *server) {
 			i.Next = advice
 		}
 	}
+}
+
+// succeededBy reports whether one who complains of a leader took its place at once, and the leader's log shows that it did
+// not notice. Some systems complain only once.
+func (s *server) succeededBy(sp *spell) bool {
+	return slices.ContainsFunc(s.offices, func(o *office) bool {
+		if o.next == nil || !slices.Contains(sp.witnesses(), o.next.leader) || o.from.Time > sp.from() {
+			return false
+		}
+		elected := o.next.from.Time
+		atOnce := elected >= sp.from() && span(elected-sp.from()) <= overlooked
+		noticed := o.left != nil && o.left.Time <= elected+int64(overlooked) || s.contactBetween(sp.from()-int64(early), elected+int64(overlooked))
+		return atOnce && !noticed && s.runsAt(o.from.Time, elected+int64(overlooked))
+	})
 }
 
 // beganEmpty reports whether a server started without data shortly before an instant. The whole cluster may be new.
@@ -208,6 +222,8 @@ func (s *server) unreachedAdvice(sp *spell, cause spec.Cause, restarted bool) st
 		return "nothing listened on the port of " + name + ": find out whether its process ran, and why it ended"
 	case cause == spec.NoRoute:
 		return "the host of " + name + " was down, or a route or a firewall was in the way"
+	case cause == spec.Closed && s.runsAt(sp.from(), sp.until):
+		return "the connection to " + name + " was closed: find out whether its process ended, and why"
 	case !s.runsAt(sp.from(), sp.until):
 		return "the log of " + name + " from that time would show whether it was down, stood still or was cut off"
 	}
