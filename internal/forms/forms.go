@@ -178,7 +178,7 @@ func (f Form) Precedes(other Form) bool {
 	switch {
 	case other.Alone:
 		return f.Stage == Written
-	case f.Name == "kubelet": // its files have their place in a folder
+	case f.Name == "kubelet", f.Name == "pages": // their files have their place in a folder
 		return other.Stage >= Pasted && other.Name != "tar.gz"
 	case f.Name == "CRI in parts" || f.Name == "cat -n": // no tool repeats or reorders such lines
 		return other.Stage >= Pasted

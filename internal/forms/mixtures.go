@@ -90,6 +90,7 @@ var mixtures = []Form{
 	}},
 	{Name: "rising time zones", Stage: Written, Write: zones(-5*time.Hour, time.Hour, 330*time.Minute, 9*time.Hour, 12*time.Hour)},
 	{Name: "key in front", Stage: Written, Write: jsonLines(func(e entry) string { return `{"env":"prod",` + e.line[1:] })},
+	{Name: "NaN", Stage: Written, Write: jsonLines(func(e entry) string { return strings.TrimSuffix(e.line, "}") + `,"rate":NaN}` }), Lossy: true},
 	{Name: "jq -C", Stage: Framed, Write: jsonLines(func(e entry) string {
 		return "\x1b[1;39m{\x1b[0m\x1b[34;1m" + strings.ReplaceAll(e.line[1:], `":`, "\"\x1b[0m\x1b[1;39m:\x1b[0m")
 	})},
