@@ -167,8 +167,9 @@ func (r *reading) deliver(behind bool) {
 		return
 	}
 	r.next.behind, r.wasBehind = behind, behind
+	lines, text := len(r.next.lines), len(r.next.text) // the next one is probably as large
 	r.to <- r.next
-	r.next = &delivery{from: r.feed}
+	r.next = &delivery{from: r.feed, lines: make([]fedLine, 0, lines+lines/8), text: make([]byte, 0, text+text/8)}
 	select {
 	case <-r.more:
 	case <-r.ctx.Done():

@@ -44,7 +44,7 @@ const (
 )
 
 func newLiveCheck(o Options, watch func(Pass), several bool) *liveCheck {
-	o.Live = true
+	o.Live, o.Lean = true, true
 	return &liveCheck{Options: o, watch: watch, several: several && !o.Separate, keeps: keptBytes, told: &told{}}
 }
 

@@ -97,6 +97,9 @@ func (q *queue) Next() (*ingest.Row, error) {
 	line := g.waiting[0]
 	g.waiting[0] = arrival{}
 	g.waiting = g.waiting[1:]
+	if len(g.waiting) == 0 {
+		g.waiting = nil // even an empty slice would keep the array of a long backlog
+	}
 	g.backlog -= line.size()
 	piece, number := ingest.SplitRef(line.Ref)
 	q.row = ingest.Row{Value: line.Data, Offset: uint64(ingest.MakeRef(g.number+piece, number)) - 1, Aside: line.Aside}

@@ -93,6 +93,15 @@ func (p *Partition) Spill(key string) error {
 	return p.spill.write(p.keys[key])
 }
 
+// Release frees the state of a key that is saved. Get no longer returns it.
+func (p *Partition) Release(key string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.unsaved[key] {
+		delete(p.keys, key)
+	}
+}
+
 // Close removes the temporary file. It does not save.
 func (p *Partition) Close() {
 	p.mu.Lock()
@@ -230,9 +239,8 @@ var (
 
 // pack compresses a state together with its key.
 func pack(s State) []byte {
-	text := binary.AppendUvarint(nil, uint64(len(s.Key)))
-	text = append(append(text, s.Key...), s.Frozen...)
-	return bytes.Clone(packer.EncodeAll(text, nil)) // the encoder's buffer is as large as its input
+	head := append(binary.AppendUvarint(nil, uint64(len(s.Key))), s.Key...)
+	return bytes.Clone(packer.EncodeAll(s.Frozen, packer.EncodeAll(head, nil))) // two frames, so that the state is not copied
 }
 
 func unpack(packed []byte) (key string, frozen []byte, err error) {

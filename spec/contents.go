@@ -17,15 +17,30 @@ type content struct {
 // maxContents bounds the ring: that many of the newest entries are remembered.
 const maxContents = 1 << 16
 
+// leanContents is the bound for a book that is [Book.Lean].
+const leanContents = 1 << 13
+
+// Remember is [Contents.Put] for a ring that belongs to this book.
+func (m *Book) Remember(c *Contents, t Tip, hash uint64, ref Ref, by ID) (earlier Ref, shownBy ID, agrees bool) {
+	if m.Lean {
+		return c.put(leanContents, t, hash, ref, by)
+	}
+	return c.Put(t, hash, ref, by)
+}
+
 // Put records the hash that a server shows for the entry at t. If the entry already has a different hash, Put keeps
 // that one and returns its line and server, with agrees false.
 func (c *Contents) Put(t Tip, hash uint64, ref Ref, by ID) (earlier Ref, shownBy ID, agrees bool) {
+	return c.put(maxContents, t, hash, ref, by)
+}
+
+func (c *Contents) put(most int, t Tip, hash uint64, ref Ref, by ID) (earlier Ref, shownBy ID, agrees bool) {
 	if c.slots == nil {
 		c.slots = make([]content, 8)
 	}
 	slot := c.slot(t.Index)
 	// The ring starts small and doubles on a collision, so a quiet group needs little memory.
-	for slot.index != 0 && slot.index != t.Index && len(c.slots) < maxContents {
+	for slot.index != 0 && slot.index != t.Index && len(c.slots) < most {
 		old := c.slots
 		c.slots = make([]content, 2*len(old))
 		for _, s := range old {

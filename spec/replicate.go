@@ -165,7 +165,7 @@ func (m *Machine) holdsContents(s *server, e *Entry) {
 		return
 	}
 	if e.HasHash {
-		if earlier, by, agrees := m.contents.Put(t, e.Hash, m.ref, s.id); !agrees {
+		if earlier, by, agrees := m.Remember(&m.contents, t, e.Hash, m.ref, s.id); !agrees {
 			m.AddFact(&Fact{Kind: Content, Server: s.id, Peer: by, Tip: t, Index: e.Index, Hash: e.Hash, Earlier: earlier})
 		}
 	}

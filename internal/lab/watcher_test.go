@@ -31,7 +31,11 @@ func watch(t *testing.T, program string, c *Cluster) *watcher {
 		t.Fatal(err)
 	}
 	w.start()
-	t.Cleanup(func() { w.end(syscall.SIGKILL) })
+	t.Cleanup(func() {
+		w.end(syscall.SIGKILL)
+		said, _ := os.ReadFile(w.file("said"))
+		t.Logf("the watcher said:\n%s", strings.ReplaceAll(string(said), w.folder, ""))
+	})
 	return w
 }
 
@@ -110,45 +114,45 @@ func (w *watcher) awaitLeader() {
 	})
 }
 
-// TestWatcher follows a real etcd through its faults, and is killed and started again meanwhile. It must raise no alarm
-// until two servers are each forced into a cluster of their own.
+// TestWatcher lets tracecheck follow a real etcd.
 func TestWatcher(t *testing.T) {
 	program, first := Tracecheck(t), cmp.Or(*seed, 1+rand.Uint64N(1_000_000))
 	for _, system := range []*System{Etcd34, Etcd36, Etcd37} {
 		if !chosen(*systems, system.String()) {
 			continue
 		}
-		t.Run(fmt.Sprint(system, "-", first), func(t *testing.T) {
-			c := ForTest(t, Options{System: system})
-			w := watch(t, program, c)
-			defer func() {
-				said, _ := os.ReadFile(w.file("said"))
-				t.Logf("the watcher said:\n%s", strings.ReplaceAll(string(said), w.folder, ""))
-			}()
-			ctx, stop := context.WithCancel(t.Context())
-			kills := make(chan int)
-			go func() { kills <- w.harass(ctx, rand.New(rand.NewPCG(first, 1))) }()
-			for _, s := range Scenarios {
-				if !s.Accident {
-					s.Play(c, first)
-				}
-			}
-			stop()
-			t.Logf("the watcher was killed %d times", <-kills)
-			w.link()
-			w.awaitLeader()
-			if alarms := w.found(`class=="violation"`); len(alarms) > 0 {
-				t.Fatalf("false alarms: %v", alarms)
-			}
-			splitBrain(t, c, w)
-		})
+		t.Run(fmt.Sprint(system, "/faults-", first), func(t *testing.T) { throughFaults(t, watch(t, program, ForTest(t, Options{System: system})), first) })
+		t.Run(fmt.Sprint(system, "/split-brain"), func(t *testing.T) { splitBrain(t, watch(t, program, ForTest(t, Options{System: system}))) })
 	}
 }
 
-// splitBrain makes two servers leaders of the next term.
-func splitBrain(t *testing.T, c *Cluster, w *watcher) {
-	c.Settle()
-	two := c.Members()[:2]
+// throughFaults plays the scenarios without an accident. Meanwhile the watcher is killed and started again.
+func throughFaults(t *testing.T, w *watcher, seed uint64) {
+	ctx, stop := context.WithCancel(t.Context())
+	kills := make(chan int)
+	go func() { kills <- w.harass(ctx, rand.New(rand.NewPCG(seed, 1))) }()
+	for _, s := range Scenarios {
+		if !s.Accident {
+			s.Play(w.cluster, seed)
+		}
+	}
+	stop()
+	t.Logf("the watcher was killed %d times", <-kills)
+	w.link()
+	w.awaitLeader()
+	code := w.end(syscall.SIGTERM)
+	if alarms := w.found(`class=="violation"`); len(alarms) > 0 || code == 1 {
+		t.Errorf("exit status %d, and false alarms: %v", code, alarms)
+	}
+}
+
+// splitBrain makes two servers leaders of the next term, by forcing each into a cluster of its own.
+func splitBrain(t *testing.T, w *watcher) {
+	c := w.cluster
+	w.awaitLeader()
+	w.end(syscall.SIGTERM)
+	w.start()
+	two := c.Others(c.Leader()) // a former leader that was forced has been seen to exit
 	c.Kill(c.Members()...)
 	elections := func() (n int) {
 		for _, server := range two {

@@ -29,6 +29,7 @@ type Files struct {
 
 	files    map[string]*file // by absolute path
 	clusters map[string]*file // by id
+	buffer   []byte           // the last frozen state, whose memory the next one reuses
 }
 
 // file is the store of one followed file.
@@ -37,7 +38,6 @@ type file struct {
 	folder string
 	store  *checkpoint.Partition
 	states *freeze.Plan
-	buffer []byte // the last frozen state, whose memory the next one reuses
 }
 
 // fileKey is the only key of the partition as which a file is stored.
@@ -140,6 +140,7 @@ func (fs *Files) thaw(f *file) (state *check.State) {
 	}
 	switch {
 	case state != nil:
+		f.store.Release(fileKey)
 		return state
 	case f.store.Begun:
 		fs.Warn(f.name + ": the saved state is damaged; starting again at line 1 of the current file")
@@ -159,11 +160,11 @@ func (fs *Files) put(f *file, state *check.State) {
 	if lines == f.store.Next { // nothing new since the last save
 		return
 	}
-	frozen, err := f.states.Freeze(f.buffer[:0], state)
+	frozen, err := f.states.Freeze(fs.buffer[:0], state)
 	if err != nil {
 		return
 	}
-	f.buffer = frozen
+	fs.buffer = frozen
 	f.store.Put(checkpoint.State{Key: fileKey, Next: lines, Frozen: frozen})
 	if err := f.store.Save(lines, nil); err != nil {
 		fs.Warn(fmt.Sprintf("--state: %v", err))
@@ -171,6 +172,7 @@ func (fs *Files) put(f *file, state *check.State) {
 		return
 	}
 	f.store.Next = lines
+	f.store.Release(fileKey)
 }
 
 // ReportOnce prints a finding, unless an earlier run has.
