@@ -193,7 +193,7 @@ func (t *liveTrace) release(due, now time.Duration) error {
 		if step, ok := t.action.Own.(*own.Step); ok {
 			c.doubt(step, s.line.Time)
 		}
-		if err := t.take(&t.rec, &t.action, s.out); err != nil {
+		if err := t.take(&t.rec, &t.action, t.passOver(&t.action, s.out)); err != nil {
 			return err
 		}
 		if s.out.Verdict != adapters.Checked {

@@ -381,18 +381,20 @@ func TestClusterBuiltAgain(t *testing.T) {
 		if r.verdict != replay.Conforms || !sampled(i, shortly(4)) {
 			continue
 		}
-		twice := r.twice()
-		if twice.verdictOf(t, twice.lines) == replay.Violation {
+		alike := slices.DeleteFunc(slices.Clone(recordings(t)), func(o *recording) bool {
+			return o.verdict != replay.Conforms || o.adapter.Name != r.adapter.Name || !maps.Equal(o.servers, r.servers)
+		})
+		both := r.then(alike[seeded(r.name).IntN(len(alike))])
+		if both.verdictOf(t, both.lines) == replay.Violation {
 			continue // its servers number their lines, or do not show that they start empty
 		}
+		atOnce := delay{"finished", func(_ *weather, _ int, l *recordedLine) time.Duration { return 24*time.Hour - l.at }}
 		for seed := range max(1, *liveSeeds) {
 			for _, route := range []route{{"files", followed}, {"key", keyed}} {
 				name := fmt.Sprint(r.name, "/", route.name, "/", seed)
-				t.Run(name, func(t *testing.T) {
-					random := seeded(name)
-					got := route.check(t, twice, delays[random.IntN(3)].apply(twice, random))
-					require.Empty(t, got.alarms)
-				})
+				random := seeded(name)
+				d := append([]delay{atOnce}, delays[:3]...)[(i+seed)%4]
+				t.Run(name+"/"+d.name, func(t *testing.T) { require.Empty(t, route.check(t, both, d.apply(both, random)).alarms) })
 			}
 		}
 	}

@@ -34,6 +34,7 @@ func (d *Driver) goLive(from *State, told *told, watch func(Pass)) *liveTrace {
 	d.live = t
 	if from != nil {
 		t.reigns, t.held = from.Reigns, from.Held
+		t.wipes = from.Wipes
 	}
 	t.told = told
 	t.followLeaders()
@@ -118,7 +119,11 @@ func (r rotated) Place(ref spec.Ref) report.Position {
 func (t *liveTrace) push(rec *ingest.Record) error {
 	defer t.locateCrash()
 	t.rec = *rec
-	return t.take(&t.rec, &t.action, t.single.decode(&t.rec, &t.action))
+	out := t.single.decode(&t.rec, &t.action)
+	if p := t.logs[0].preview; p != nil && len(p.acting) <= 1 && t.trace.adapter.Printed {
+		t.action.Flags |= spec.Ahead // the logs of its cluster may be yet to come
+	}
+	return t.take(&t.rec, &t.action, out)
 }
 
 // locateCrash adds the position of the current line to a panic.

@@ -224,15 +224,15 @@ func worstOf(reports []*report.Report) replay.Verdict {
 
 var year = regexp.MustCompile(`20[23]\d([-/]\d\d[-/]\d\d)`)
 
-// twice returns the recording, and after it the same again years later.
-func (r *recording) twice() *recording {
+// then returns the recording, and after it another one years later. Both must have the same logs.
+func (r *recording) then(next *recording) *recording {
 	both := *r
 	both.lines = slices.Clone(r.lines)
 	written := map[string]uint64{}
 	for _, l := range r.lines {
 		written[l.log] = max(written[l.log], l.number)
 	}
-	for _, l := range r.lines {
+	for _, l := range next.lines {
 		l.number += written[l.log]
 		l.text = year.ReplaceAll(l.text, []byte("2044$1"))
 		both.lines = append(both.lines, l)

@@ -27,6 +27,7 @@ type State struct {
 
 	Reigns  []*reign          // see [Driver.Leaders]
 	Held    []*report.Finding // see [doubts]
+	Wipes   map[string]*wipes // see [liveTrace.passOver]
 	Cluster *savedCluster     // for the logs of a cluster, in place of Decoder to Spot; otherwise nil
 	Key     *savedKey         // for a key of a topic; nil for other traces, and in the states of earlier releases
 }
@@ -51,6 +52,7 @@ func (d *Driver) stateWith(l *lines) *State {
 	}
 	if d.live != nil {
 		s.Reigns, s.Held = d.live.reigns, d.live.held
+		s.Wipes = d.live.wipes
 	}
 	return s
 }

@@ -32,6 +32,7 @@ type life struct {
 	begun, led, dissolved bool
 	term                  uint64 // the highest that a step has shown
 	won                   uint64 // the highest in which a step has elected a leader
+	mayBeWon              uint64 // the highest that a step has shown while the log of its winner may have been late
 
 	// emptied are the servers that started without data after the group had a leader, and have not yet shown a term above
 	// term. Each may be catching up with this group, or founding the next.
@@ -54,7 +55,7 @@ func (gs *Groups) Follow(a *Action) {
 	switch {
 	case a.Lifetime == Dissolves:
 		g.life.dissolved = g.life.begun
-	case a.Lifetime == Empties && g.life.led:
+	case a.Lifetime == Empties && (g.life.led || g.life.mayBeWon > 0):
 		g.life.emptied.Add(a.Server)
 	case a.Lifetime == Empties:
 	case g.life.isOverAt(a):
@@ -84,6 +85,9 @@ func (l *life) see(a *Action) {
 		l.led = true
 		l.won = max(l.won, term)
 	}
+	if a.Flags&Ahead != 0 {
+		l.mayBeWon = max(l.mayBeWon, term)
+	}
 	l.term = max(l.term, term)
 }
 
@@ -92,7 +96,7 @@ func (l *life) see(a *Action) {
 func (l *life) isOverAt(a *Action) bool {
 	wins := a.Kind == BecomeLeader
 	pastFirstElection := l.term > 1 || l.led && wins
-	winsOldTerm := wins && l.emptied.Has(a.Server) && a.After.CurrentTerm <= l.won
+	winsOldTerm := wins && l.emptied.Has(a.Server) && a.After.CurrentTerm <= max(l.won, l.mayBeWon)
 	foundedAgain := a.Lifetime == Founds && pastFirstElection
 	return l.dissolved || foundedAgain || winsOldTerm
 }
