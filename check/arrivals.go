@@ -19,6 +19,7 @@ import (
 // arrivals is what the order of the records of a key has shown.
 type arrivals struct {
 	overtaken bool      // a record has come after a younger one of another server
+	trusted   bool      // an earlier release began the key, and its state has relied on the order; that lasts until overtaken
 	early     []receipt // those that still wait for their sends, oldest first
 	front     int64     // the latest time of a line that was looked at
 }
@@ -48,7 +49,7 @@ func (k *Keyed) place(rec *ingest.Record, a *spec.Action) {
 	if showsOrder && a.Kind == spec.Receive {
 		k.awaitSend(rec, a, g)
 	}
-	inDoubt := !showsOrder || k.arrivals.overtaken || len(k.arrivals.early) > 0
+	inDoubt := !showsOrder && !k.arrivals.trusted || k.arrivals.overtaken || len(k.arrivals.early) > 0
 	if inDoubt {
 		a.Flags |= spec.Ahead
 	}

@@ -157,6 +157,7 @@ func (s *State) Keyed(o Options) *Keyed {
 	s.restore(k.Driver, o)
 	k.from = s
 	if s.Key == nil {
+		k.arrivals.trusted = s.Dated == nil || !s.Dated.joined
 		return k
 	}
 	k.arrivals = s.Key.arrivals
