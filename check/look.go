@@ -1,7 +1,9 @@
 package check
 
 import (
+	"bytes"
 	"fmt"
+	"slices"
 
 	"github.com/dustin/go-humanize"
 
@@ -61,8 +63,13 @@ func (o *Options) look(in ingest.File) file {
 
 // lookAtLines finds the adapter of a file whose first lines do not show several logs, and then looks for them again.
 func (o *Options) lookAtLines(f *file, src *ingest.Source) {
+	batched := src.Form() == "" && inBatches(src.Head(sniffLines))
 	var preamble passed
 	f.adapter, preamble = recognise(src, o.Adapter)
+	if batched && f.adapter != nil && o.Adapter == nil && f.adapter.ordinary() { // it would read one record of each line
+		f.err = Unknown{fmt.Errorf("%s:1: this is JSON with many records on a line, and no known field has a log line; name the fields with --line-field and --host-field", f.Path)}
+		return
+	}
 	f.foreign = f.adapter == nil && src.Err() == nil
 	if f.foreign && preamble.tooLong != 0 {
 		f.err = fmt.Errorf("%s:%d: the line is longer than %s, which is the limit", f.Path, preamble.tooLong, humanize.IBytes(ingest.MaxLine))
@@ -86,6 +93,16 @@ func (o *Options) lookAtLines(f *file, src *ingest.Source) {
 		defer src.Close()
 	}
 	f.parts = o.sections(*f, src)
+}
+
+// inBatches reports whether each of some lines is JSON with a list of many objects.
+func inBatches(lines [][]byte) bool {
+	const many = 8
+	single := func(line []byte) bool {
+		objects := bytes.Count(line, []byte("},{")) + bytes.Count(line, []byte("}, {"))
+		return len(line) > 0 && (line[0] != '{' || objects < many)
+	}
+	return len(lines) > 0 && len(lines[0]) > 0 && !slices.ContainsFunc(lines, single)
 }
 
 // look is [Options.look], once for each file.

@@ -188,7 +188,8 @@ func TestNamedFields(t *testing.T) {
 // TestRefusals: a refusal says what the file is.
 func TestRefusals(t *testing.T) {
 	for text, want := range map[string]string{
-		`[{"a":1},{"a":2}]`:          "this is a JSON array whose objects have no field with a log line",
+		`[{"a":1},{"a":2}]`: "this is a JSON array whose objects have no field with a log line",
+		`{"rows":[` + strings.Repeat(`{"x":"aaaaaaaaaaaaaaa1 became leader at term 2"},`, 9) + "{}]}": "this is JSON with many records on a line",
 		"a,b,c\n1,2,3\n":             "this is a table without a column of log lines",
 		"7z\xbc\xaf\x27\x1c\x00\x04": "this is an archive; unpack it with 7z x",
 		string(forms.Zip([]forms.File{{Name: "README.md", Text: []byte("hello\n")}})): "the archive holds no logs",
@@ -213,6 +214,12 @@ func TestArchivesInPlace(t *testing.T) {
 		_, err = Files([]string{path}, Options{Servers: map[string]string{filepath.Join(path, "n9.log"): "ninth"}})
 		assert.ErrorContains(t, err, "--node: there is no log")
 	}
+}
+
+// TestColouredExport: an export is known by its lines even if they have colour codes.
+func TestColouredExport(t *testing.T) {
+	files := logsIn(t, "testdata/forms/etcd-3.7.4-restored-majority-2")
+	assert.Equal(t, 1, checkFiles(t, written(files, "jq -C", "Datadog API")).exit)
 }
 
 // TestArchiveOfTables: a tar is no table, even if the text of its first file makes it look like one.

@@ -72,6 +72,9 @@ func replaced(old, new string) func([]File) []File {
 func halves(first, second func([]byte) []byte) func([]File) []File {
 	return eachFile(func(f File) []byte {
 		half := bytes.LastIndexByte(f.Text[:len(f.Text)/2], '\n') + 1
+		if half == 0 { // it has one line
+			return second(f.Text)
+		}
 		return slices.Concat(first(f.Text[:half]), second(f.Text[half:]))
 	})
 }

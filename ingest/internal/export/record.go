@@ -269,7 +269,7 @@ func (p *Parser) wraps(text []byte) bool {
 		return false
 	case len(line) == len(text): // the record is the line. A shipper may still have added where it comes from
 		return p.Pod != nil || p.Record.Host != nil && (p.hclog || p.Fields.Host != "") && p.ranks[hostField] <= 3
-	case p.maker, shape.LogLine(line) && (p.values[lineField] != nil || p.guess != nil):
+	case p.maker, shape.LogLine(shape.Uncoloured(line)) && (p.values[lineField] != nil || p.guess != nil):
 		return true
 	}
 	// The line is a bare message. It is an export's if it is under a name that loggers do not use for theirs.
