@@ -66,9 +66,9 @@ func (s *contextPrinter) line(file string, line []byte) error {
 	return nil
 }
 
-// finding receives a finding. One about an earlier line has no text.
+// finding receives a finding. One about an earlier line gets no context, because the lines around it are gone.
 func (s *contextPrinter) finding(f *report.Finding) {
-	if f.Line == nil {
+	if f.Line == nil || f.Breach.Line != nil && !s.isPresent(f.Line) {
 		s.waiting = append(s.waiting, &pendingFinding{finding: f})
 		return
 	}
@@ -77,6 +77,11 @@ func (s *contextPrinter) finding(f *report.Finding) {
 	s.waiting = append(s.waiting, &pendingFinding{
 		finding: f, file: r, lines: lines, first: f.Pos.Line - uint64(len(r.before)), missing: s.n,
 	})
+}
+
+// isPresent reports whether a text is that of the line that was read last.
+func (s *contextPrinter) isPresent(text []byte) bool {
+	return s.now != nil && bytes.Equal(text, s.now.present)
 }
 
 // flush prints the findings that are still waiting at the end of a trace.
