@@ -21,7 +21,7 @@ func (r *request) is(kind MessageType, from ID, term uint64) bool {
 // hidesEntries reports whether the line of a leader's request leaves open which entries it brings.
 func (r *request) hidesEntries() bool {
 	switch {
-	case r.Has&logPlace != logPlace:
+	case r.Has&logPlace != logPlace, r.end() < r.LogIndex: // or its end is beyond any index
 		return true
 	case r.Type == InstallSnapshotRequest:
 		return r.LogIndex == 0

@@ -228,11 +228,33 @@ func TestSpan(t *testing.T) {
 	}
 }
 
+// requireConsistentMachine replays lines, and checks after each one how the fields of the machine relate.
+func requireConsistentMachine(t *testing.T, text []byte) {
+	groups := &spec.Groups{}
+	d := Adapter.New(groups)
+	books := map[uint32]*spec.Book{}
+	for i, line := range bytes.Split(text, []byte("\n")) {
+		var a spec.Action
+		if d.Decode(&ingest.Record{Data: line}, &a).Verdict != adapters.Checked || a.Server == spec.Nil {
+			continue
+		}
+		if books[a.Group] == nil {
+			books[a.Group] = spec.Open(groups.List[a.Group], spec.NothingMissing)
+		}
+		a.Ref = spec.Ref(i + 1)
+		books[a.Group].Step(&a)
+		require.NoError(t, books[a.Group].Protocol.(*spec.Machine).Validate())
+	}
+}
+
 func FuzzDecode(f *testing.F) {
 	for _, line := range examples(f) {
 		f.Add([]byte(line))
 	}
-	f.Fuzz(func(t *testing.T, line []byte) {
+	f.Add([]byte(strings.Join(examples(f), "\n")))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		requireConsistentMachine(t, text)
+		line, _, _ := bytes.Cut(text, []byte("\n"))
 		groups := &spec.Groups{}
 		d := Adapter.New(groups)
 		var out bytes.Buffer
