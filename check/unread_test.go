@@ -216,6 +216,12 @@ func TestArchivesInPlace(t *testing.T) {
 	}
 }
 
+// TestFoldedAfterBanner: the short rows of a banner do not hide that the lines after it were broken.
+func TestFoldedAfterBanner(t *testing.T) {
+	files := logsIn(t, "testdata/forms/consul-1.7.3-restored-majority-2")
+	assert.Equal(t, 1, checkFiles(t, written(files, "batches sent twice", "word wrap")).exit)
+}
+
 // TestColouredExport: an export is known by its lines even if they have colour codes.
 func TestColouredExport(t *testing.T) {
 	files := logsIn(t, "testdata/forms/etcd-3.7.4-restored-majority-2")

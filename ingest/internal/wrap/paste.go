@@ -72,9 +72,11 @@ func FoldingOf(head [][]byte) *Folding {
 		return nil
 	}
 	var continued, full, crowded, blanks int
+	inLog := false // the rows of a banner continue nothing
 	for i, row := range head[1:] {
 		before := head[i]
-		if !f.continues(row) || len(before) == 0 || shape.ClockFirst(row) { // lines may begin in several ways
+		inLog = startOf(before) == f.begins || inLog && len(before) > 0 && !shape.Like(before, "==>")
+		if !inLog || !f.continues(row) || shape.ClockFirst(row) { // lines may begin in several ways
 			continue
 		}
 		continued++
