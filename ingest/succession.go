@@ -221,8 +221,9 @@ func (t *Tail) pieces(next *os.File) (all []*piece) {
 	})
 	is, err := next.Stat()
 	var before *piece
+	justRotated := false // next is read after the others, and newer pieces after it
 	return slices.DeleteFunc(all, func(p *piece) bool {
-		justRotated := err == nil && os.SameFile(p.info, is)                   // it is read as the next one
+		justRotated = justRotated || err == nil && os.SameFile(p.info, is)
 		beingPacked := before != nil && olderFirst(before.Piece, p.Piece) == 0 // it is still incomplete
 		if before = p; justRotated || beingPacked {
 			p.f.Close()
