@@ -152,7 +152,7 @@ func splitBrain(t *testing.T, w *watcher) {
 	w.awaitLeader()
 	w.end(syscall.SIGTERM)
 	w.start()
-	two := c.Others(c.Leader()) // a former leader that was forced has been seen to exit
+	two := c.Others(c.Leader())
 	c.Kill(c.Members()...)
 	elections := func() (n int) {
 		for _, server := range two {
@@ -162,6 +162,7 @@ func splitBrain(t *testing.T, w *watcher) {
 		return n
 	}
 	before := elections()
+	c.Cut(two[0]) // otherwise one may hear from the other that it was removed, and exit
 	c.Force(two[0])
 	c.Force(two[1])
 	w.await("anything, because the servers elect nobody", func() bool { return elections() >= before+2 })
