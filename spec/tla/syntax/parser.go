@@ -128,19 +128,35 @@ func init() {
 // Parse reads a module. open returns the text of a module of that name that this one extends
 // or instantiates; it returns nil for TLA+'s own modules, and may be nil itself.
 func Parse(file string, text []byte, open func(module string) (file string, text []byte)) (m *Module, err error) {
-	return parse(file, text, open, make(map[string]*Module))
+	return parseFile(file, text, open, make(map[string]*Module))
 }
 
-var header = regexp.MustCompile(`----\s*MODULE\b`)
+var header = regexp.MustCompile(`----\s*MODULE\b\s*(\w*)`)
 
-// parse is Parse with the modules that were read so far.
-func parse(file string, text []byte, open func(string) (string, []byte), loaded map[string]*Module) (m *Module, err error) {
+// parseFile is Parse with the modules that were read so far.
+func parseFile(file string, text []byte, open func(string) (string, []byte), loaded map[string]*Module) (m *Module, err error) {
 	if len(text) > largestFile {
 		return nil, &Error{Place{Source: source(file, ""), Line: 1, Column: 1}, "the file is larger than 4 MB; is it a specification?"}
 	}
 	src := source(file, string(text))
-	// Any text may stand before the header.
-	p := &parser{src: src, tokens: lex(src, max(0, slices.IndexFunc(src.Lines, header.MatchString)))}
+	first := max(0, slices.IndexFunc(src.Lines, header.MatchString)) // any text may stand before the header
+	return parse(src, first, open, loaded)
+}
+
+// headerOf returns the index of the line where a module begins, or -1. A file may have further modules after its first.
+func (s *Source) headerOf(name string) int {
+	return slices.IndexFunc(s.Lines, func(line string) bool {
+		if !strings.Contains(line, "MODULE") {
+			return false
+		}
+		m := header.FindStringSubmatch(line)
+		return m != nil && m[1] == name
+	})
+}
+
+// parse reads the module that begins at the line with the index first.
+func parse(src *Source, first int, open func(string) (string, []byte), loaded map[string]*Module) (m *Module, err error) {
+	p := &parser{src: src, tokens: lex(src, first)}
 	defer caught(&err)
 	for !p.is("MODULE") {
 		if p.tokens[p.at].kind == end {
@@ -362,6 +378,10 @@ func (u *units) load(name string, t token) *Module {
 		}
 		return m
 	}
+	if first := u.src.headerOf(name); first >= 0 && name != u.module.Name {
+		own := &Source{Name: u.src.Name, Lines: u.src.Lines, Locals: make(map[string]*Def)}
+		return u.remember(name, func() (*Module, error) { return parse(own, first, u.open, u.loaded) })
+	}
 	if u.open == nil {
 		return nil
 	}
@@ -372,8 +392,13 @@ func (u *units) load(name string, t token) *Module {
 		}
 		return nil
 	}
+	return u.remember(name, func() (*Module, error) { return parseFile(file, text, u.open, u.loaded) })
+}
+
+// remember reads a module, and notes meanwhile that it is being read.
+func (u *units) remember(name string, read func() (*Module, error)) *Module {
 	u.loaded[name] = nil
-	m, err := parse(file, text, u.open, u.loaded)
+	m, err := read()
 	if err != nil {
 		panic(err)
 	}
