@@ -2,6 +2,7 @@ package check
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"strings"
 
@@ -67,4 +68,28 @@ func state(to *bytes.Buffer, i int, s gjson.Result, action string) {
 		return true
 	})
 	to.WriteString("}\n")
+}
+
+// refuseAlias fails for a trace in which TLC has written the configuration's ALIAS in place of the variables. Its values
+// are made for people, and would differ from every state. each may be nil.
+func (s *Specification) refuseAlias(each func(line func([]byte)) error) error {
+	if each == nil || s.config == nil || len(s.config.Others["ALIAS"]) == 0 {
+		return nil
+	}
+	var first map[string]gjson.Result
+	err := each(func(line []byte) {
+		if first == nil {
+			first = gjson.ParseBytes(line).Map()
+		}
+	})
+	if err != nil || !first[binding.Whole].Exists() {
+		return err
+	}
+	for _, variable := range s.module.Variables {
+		if !first[variable].Exists() {
+			return fmt.Errorf("%s: TLC has written ALIAS %s in place of the states, so the trace lacks the variable %s; "+
+				"write it again without the ALIAS", s.options.ConfigFile, s.config.Others["ALIAS"][0], variable)
+		}
+	}
+	return nil
 }
