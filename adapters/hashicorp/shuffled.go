@@ -14,18 +14,14 @@ import (
 type sequence uint8
 
 const (
-	starting sequence = 1 << iota
-	campaigning
+	campaigning sequence = 1 << iota
 	winning
 )
 
-// sequenceOf returns the run that a message begins or continues, if any.
+// sequenceOf returns the run that a message begins or continues, if any. A start is none: in a test, a server may become
+// follower and start again within one millisecond.
 func sequenceOf(message []byte) (begins, continues sequence) {
 	switch string(message) {
-	case "initial configuration":
-		return starting, 0
-	case "entering follower state":
-		return 0, starting
 	case "heartbeat timeout reached, starting election", "Election timeout reached, restarting election":
 		return campaigning, 0
 	case "entering candidate state":
