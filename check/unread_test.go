@@ -242,3 +242,22 @@ func TestJSONIsNotFolded(t *testing.T) {
 	}
 	assert.EqualValues(t, 18, Reader(strings.NewReader(text), "input", Options{}).Lines.Checked)
 }
+
+// TestNamedLikePieces: files that are named like the pieces of one log are two servers if the user says so.
+func TestNamedLikePieces(t *testing.T) {
+	folder := filepath.Join(t.TempDir(), "run_of_today", "cluster") // as kubelet names the folders of a container
+	require.NoError(t, os.MkdirAll(folder, 0o755))
+	o := Options{Servers: map[string]string{}}
+	var paths []string
+	for _, server := range []string{"7", "9"} {
+		path := filepath.Join(folder, server+".log")
+		line := `[2024/05/06 10:00:00.036 +00:00] [INFO] [raft.rs:1221] ["became leader at term 6"] [term=6] [raft_id=` + server + "] [region_id=4]\n"
+		require.NoError(t, os.WriteFile(path, []byte(line), 0o644))
+		o.Servers[path] = server
+		paths = append(paths, path)
+	}
+	jobs, _, err := Plan(paths, o)
+	require.NoError(t, err)
+	require.Len(t, jobs, 1)
+	require.Len(t, jobs[0].logs, 2)
+}
