@@ -101,10 +101,14 @@ func mutated(r *rand.Rand, line string) string {
 }
 
 func TestMutatedLines(t *testing.T) {
+	rounds := 17 // 102,000 mutated lines for all adapters together
+	if testing.Short() {
+		rounds = 4
+	}
 	for _, adapter := range jsonAdapters {
 		t.Run(adapter, func(t *testing.T) {
 			r, lines := rand.New(rand.NewPCG(1, 2)), examples(t, adapter)
-			for range 17 { // 102,000 mutated lines for all adapters together
+			for range rounds {
 				var text []string
 				for range 100 {
 					line := lines[r.IntN(len(lines))]

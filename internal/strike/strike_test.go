@@ -48,10 +48,20 @@ func alarm(t *trace, s *strike) string {
 	return ""
 }
 
+// searched returns all traces, or with -short every third.
+func searched[T any](traces []T) (some []T) {
+	for i, trace := range traces {
+		if !testing.Short() || i%3 == 0 {
+			some = append(some, trace)
+		}
+	}
+	return some
+}
+
 // TestStrikeOneThing: a healthy trace without one thing raises no alarm.
 func TestStrikeOneThing(t *testing.T) {
 	tried := 0
-	for _, trace := range append(recorded(t), simulated()...) {
+	for _, trace := range searched(append(recorded(t), simulated()...)) {
 		t.Run(trace.name, func(t *testing.T) {
 			for _, s := range append(lessShown(&trace), lostLines(&trace, *draws)...) {
 				tried++
@@ -90,7 +100,7 @@ func TestStrikeSeveralThings(t *testing.T) {
 // TestOtherStyles: nor does the same trace in another style of instrumentation, whole or without
 // some of its lines.
 func TestOtherStyles(t *testing.T) {
-	for _, trace := range append(recorded(t, &etcdraft.Adapter, &ccf.Adapter), simulated()...) {
+	for _, trace := range searched(append(recorded(t, &etcdraft.Adapter, &ccf.Adapter), simulated()...)) {
 		t.Run(trace.name, func(t *testing.T) {
 			for _, style := range styles {
 				other := style.in(&trace)
