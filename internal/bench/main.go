@@ -55,7 +55,7 @@ type sink interface {
 	end() (ok bool)
 }
 
-// tables makes the tables of the page. The last column of each is the one that is guarded.
+// tables makes the tables of the page. The guard reads their last columns.
 type tables struct{ workloads, recordings table.Writer }
 
 func newTables() tables {
