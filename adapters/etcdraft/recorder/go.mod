@@ -5,7 +5,7 @@ go 1.26.0
 replace github.com/tracecheck/tracecheck => ../../..
 
 require (
-	github.com/tracecheck/tracecheck v0.0.0-20261226014316-e1095dfd6383
+	github.com/tracecheck/tracecheck v0.0.0-20261226042905-826ee720f6bf
 	go.etcd.io/raft/v3 v3.6.0
 )
 

@@ -6,7 +6,7 @@ replace github.com/tracecheck/tracecheck => ../../..
 
 require (
 	github.com/hashicorp/raft v1.8.0
-	github.com/tracecheck/tracecheck v0.0.0-20261226014316-e1095dfd6383
+	github.com/tracecheck/tracecheck v0.0.0-20261226042905-826ee720f6bf
 )
 
 require (
