@@ -170,7 +170,9 @@ func FuzzBatches(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		in := newBatches(bytes.NewReader(data))
 		var b Batch
+		var end int64 // of the last sound batch
 		for read := 0; ; read++ {
+			require.LessOrEqual(t, read, len(data), "even damage takes a byte")
 			err := in.Next(&b)
 			if errors.Is(err, recordbatch.ErrCRC) {
 				continue
@@ -179,7 +181,10 @@ func FuzzBatches(f *testing.F) {
 				require.True(t, err == io.EOF || errors.Is(err, recordbatch.ErrTorn), "%v", err)
 				return
 			}
-			require.LessOrEqual(t, (read+1)*recordbatch.HeadSize, len(data))
+			require.GreaterOrEqual(t, b.Position, end)
+			end = b.Position + int64(b.Size)
+			require.Greater(t, end, b.Position)
+			require.LessOrEqual(t, end, int64(len(data)))
 			require.GreaterOrEqual(t, b.Last, b.Base)
 			appendBatch(nil, &b)
 		}
