@@ -21,14 +21,6 @@ func (w *Watch) lives(g *spec.Group, self spec.ID) {
 	}
 }
 
-// Wrote records that the current log has a run of lines which say nothing else. No silence is seen within the run.
-func (w *Watch) Wrote(first, last Place) {
-	if w.Printed {
-		w.process()
-		w.journal.wrote(first, last)
-	}
-}
-
 // process returns the log of the current line.
 func (w *Watch) process() *process {
 	if w.Log == nil {
