@@ -44,9 +44,13 @@ func PieceOf(path string) Piece {
 	return p
 }
 
+// podFolder is pods/NAMESPACE_POD_UID. Without "pods", only a whole UID tells it from any other name with two underscores:
+// a UUID, or the digest of a static pod.
+const podFolder = `(?:pods[/\\][^/\\_]+_[^/\\_]+_[0-9a-f-]+|[^/\\_]+_[^/\\_]+_[0-9a-f-]{32,36})`
+
 var (
 	// kubeletLog is /var/log/pods/NAMESPACE_POD_UID/CONTAINER/RESTARTS.log.
-	kubeletLog = regexp.MustCompile(`^((?:.*[/\\])?[^/\\_]+_[^/\\_]+_[^/\\_]+[/\\][^/\\]+[/\\])(\d{1,9})\.log$`)
+	kubeletLog = regexp.MustCompile(`^((?:.*[/\\])?` + podFolder + `[/\\][^/\\]+[/\\])(\d{1,9})\.log$`)
 	// previousLog is what must-gather and support bundles call the output of kubectl logs --previous.
 	previousLog = regexp.MustCompile(`^(.*?)(?:[-._]previous|previous)(\.(?:log|txt))$`)
 )

@@ -36,3 +36,44 @@ func TestRotatedTwiceWhileOpened(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []string{"a", "b", "c", "d"}, strings.Fields(string(text)))
 }
+
+// TestEmptiedTwiceWhileListed: the reader is paused while it lists the copies, and the log is copied and emptied twice.
+func TestEmptiedTwiceWhileListed(t *testing.T) {
+	r := newRotation(t)
+	rotate := func(to, then string) {
+		r.copyTruncate(to)
+		require.NoError(t, os.WriteFile(r.path, []byte(then+"\n"), 0o600))
+	}
+	r.write("a\n")
+	tail, err := NewTail(r.path, Spot{}, nil)
+	require.NoError(t, err)
+	defer tail.Close()
+	tail.wait = func() bool { return false }
+	first, err := io.ReadAll(tail)
+	require.NoError(t, err)
+	rotate("-20260101", "b")
+	tail.open = func(path string) (*os.File, error) {
+		if path != r.path {
+			tail.open = os.Open
+			rotate("-20260102", "c")
+			rotate("-20260103", "d")
+		}
+		return os.Open(path)
+	}
+	rest, err := io.ReadAll(tail)
+	require.NoError(t, err)
+	require.Equal(t, []string{"a", "b", "c", "d"}, strings.Fields(string(first)+string(rest)))
+}
+
+func TestOnlyAPodHasLives(t *testing.T) {
+	for folder, logs := range map[string]int{
+		"/var/log/pods/db_etcd-0_5f1c/etcd":                             1,
+		"db_etcd-0_5f1c0b7e-3a42-4d19-9c55-0e6b1f2a7d83/etcd":           1,
+		"copy/kube-system_etcd-a_5f1c0b7e3a424d199c550e6b1f2a7d83/etcd": 1,
+		"a_b_c/x":               2,
+		"run_2026_1226/logs":    2,
+		"pods/raft_test_run/go": 2,
+	} {
+		require.Len(t, Rotated([]string{folder + "/1.log", folder + "/2.log"}), logs, folder)
+	}
+}

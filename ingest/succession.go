@@ -26,12 +26,12 @@ type piece struct {
 // overtaken switches to the file that is now at the path, after a rotation or, if cut is set, a truncation. Files in
 // between are read first. It returns false if there is nothing new yet.
 func (t *Tail) overtaken(cut bool) bool {
+	opened := t.now()
 	next, err := t.open(t.path)
 	if err != nil {
 		return errors.Is(err, fs.ErrPermission) && t.bar(err)
 	}
-	start := startOf(next)
-	between, found := t.between(next, start, cut)
+	between, start, found := t.between(next, cut)
 	switch {
 	case found:
 	case cut:
@@ -40,7 +40,7 @@ func (t *Tail) overtaken(cut bool) bool {
 		t.gap("lines may be missing: %s was replaced, and the old file is gone", t.path)
 	}
 	t.f.Close()
-	t.f, t.hole, t.looked = next, false, t.now()
+	t.f, t.hole, t.looked = next, false, opened
 	t.goThrough(between, start)
 	t.mu.Lock()
 	t.barred = false
@@ -68,9 +68,8 @@ func (t *Tail) goThrough(between []*piece, start *Spot) {
 // firstBytes is called when a log that was empty has content. It may have been filled, copied and
 // truncated since, and only copies that are newer than the file before it can show that.
 func (t *Tail) firstBytes() {
-	start := startOf(t.f)
 	t.at = t.before
-	between, found := t.between(t.f, start, true)
+	between, start, found := t.between(t.f, true)
 	if found { // the first one has been read
 		between[0].f.Close()
 		between = between[1:]
@@ -115,10 +114,11 @@ func (t *Tail) older(p []byte) int {
 	return 0
 }
 
-// between returns the rotated files to read before next. After a truncation, they begin with the unread
-// part of the copy. Found says whether the file that was read last is among the rotated ones.
-func (t *Tail) between(next *os.File, start *Spot, cut bool) (rest []*piece, found bool) {
-	all := t.pieces(next)
+// between returns the rotated files to read before next, and the start of next. After a truncation, they begin with the
+// unread part of the copy. Found says whether the file that was read last is among the rotated ones.
+func (t *Tail) between(next *os.File, cut bool) (rest []*piece, start *Spot, found bool) {
+	all, start := t.snapshot(next)
+	all = olderThan(next, all)
 	first := len(all)
 	// After a rename, the open file is one of the rotated ones. After a copy or compression, only its bytes can identify
 	// it.
@@ -135,7 +135,7 @@ func (t *Tail) between(next *os.File, start *Spot, cut bool) (rest []*piece, fou
 		}
 	}
 	// The newest copy may be of the bytes that next still holds. They must not be read twice.
-	if last := len(all) - 1; cut && last > first && start.recognises(all[last].f) {
+	if last := len(all) - 1; cut && last > first && start.isCopiedTo(all[last].f) {
 		all[last].f.Close()
 		all = all[:last]
 	}
@@ -148,12 +148,24 @@ func (t *Tail) between(next *os.File, start *Spot, cut bool) (rest []*piece, fou
 			p.begin()
 		}
 	}
-	return all[first:], found
+	return all[first:], start, found
 }
 
-// recognises reports whether a file begins like that of s. Zeros say nothing: any log whose writer
-// keeps its offset begins with them.
-func (s *Spot) recognises(f *os.File) bool { return len(s.Head) > 0 && s.Head[0] != 0 && s.in(f) }
+// isCopiedTo reports whether a file begins like that of s, as far as it is written: a copy is empty at first. Zeros say
+// nothing, because any log whose writer keeps its offset begins with them.
+func (s *Spot) isCopiedTo(f *os.File) bool {
+	if len(s.Head) == 0 || s.Head[0] == 0 {
+		return false
+	}
+	copied := startOf(f).Head
+	return bytes.HasPrefix(copied, s.Head) || bytes.HasPrefix(s.Head, copied)
+}
+
+// stillBegins reports whether a file begins as it did when s was its start. An empty one must still be empty.
+func (s *Spot) stillBegins(f *os.File) bool {
+	now := startOf(f).Head
+	return bytes.HasPrefix(now, s.Head) && (len(s.Head) > 0 || len(now) == 0)
+}
 
 // begin prepares to read p from its start.
 func (p *piece) begin() {
@@ -197,25 +209,31 @@ func (p *piece) goOn(from *Spot) bool {
 	return err == nil && bytes.Equal(last, at.Last)
 }
 
-// pieces opens the rotated files, oldest first. It retries while a rotation is renaming them.
-func (t *Tail) pieces(next *os.File) (all []*piece) {
-	for range 10 {
-		all = nil
+// snapshot opens the rotated files, and notes the start of the log, as they are at one moment. It tries again while a
+// rotation is at work: a file might slip through under a new name, or the log be emptied into a copy that is listed.
+func (t *Tail) snapshot(log *os.File) (all []*piece, start *Spot) {
+	const tries = 10
+	for try := 1; ; try++ {
+		all, start = nil, startOf(log)
 		paths := t.rotated()
 		for _, path := range paths {
 			if info, err := os.Stat(path); err == nil {
-				f, err := os.Open(path) // an error is reported when the file's turn comes
+				f, err := t.open(path) // an error is reported when the file's turn comes
 				all = append(all, &piece{Piece: PieceOf(path), f: f, info: info, err: err})
 			}
 		}
-		if stay(all) && slices.Equal(paths, t.rotated()) { // else a file may have slipped through under a new name
-			break
+		if try == tries || stay(all) && slices.Equal(paths, t.rotated()) && start.stillBegins(log) {
+			return all, start
 		}
 		for _, p := range all {
 			p.f.Close()
 		}
-		time.Sleep(tailEvery / 10)
+		time.Sleep(tailEvery / tries)
 	}
+}
+
+// olderThan returns the complete pieces that were written before next, oldest first. It closes the others.
+func olderThan(next *os.File, all []*piece) []*piece {
 	slices.SortStableFunc(all, func(a, b *piece) int {
 		return cmp.Or(olderFirst(a.Piece, b.Piece), cmp.Compare(len(a.Path), len(b.Path)))
 	})

@@ -36,6 +36,12 @@ func TestRotationAtBadMoments(t *testing.T) {
 			readAll()
 			rotate(r, "-20260102", "4\n")
 		},
+		"while its copy is still empty": func(r *rotation, readOnce, _ func()) {
+			rotate(r, "-20260101", "3\n")
+			require.NoError(r.t, os.WriteFile(r.path+"-20260102", nil, 0o644))
+			readOnce()
+			rotate(r, "-20260102", "4\n")
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRotation(t)

@@ -189,8 +189,9 @@ func (t *Tail) same() bool {
 	if err != nil || info.Size() < t.at.Offset || !t.at.in(t.f) {
 		return false
 	}
+	looking := t.now() // the process may be paused right after the look
 	if now, err := os.Stat(t.path); err == nil && os.SameFile(now, info) {
-		t.looked = t.now()
+		t.looked = looking
 	}
 	return true
 }
