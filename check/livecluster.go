@@ -35,14 +35,18 @@ type queue struct {
 }
 
 // A log holds back its feed when so many lines or bytes wait.
-const maxWaiting, maxBacklog = 1 << 14, 4 << 20
+// A file that is far behind needs less: its lines are old, so they only have to be read in step with the others.
+const maxWaiting, maxBacklog, maxBehind = 1 << 14, 4 << 20, 1 << 20
 
 func (g *liveLog) wait(line arrival) {
 	g.waiting = append(g.waiting, line)
 	g.backlog += line.size()
 }
 
-func (g *liveLog) crowded() bool { return len(g.waiting) > maxWaiting || g.backlog > maxBacklog }
+func (g *liveLog) crowded() bool {
+	catchesUp := g.feed.behind && g.prefix == ""
+	return len(g.waiting) > maxWaiting || g.backlog > maxBacklog || catchesUp && g.backlog > maxBehind
+}
 
 // awaited reports whether the next line of a log is already written, and only has to be read.
 func (g *liveLog) awaited(now time.Duration) bool {

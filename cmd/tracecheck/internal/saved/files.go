@@ -131,6 +131,9 @@ func (fs *Files) thaw(f *file) (state *check.State) {
 		var thawed any
 		thawed, err = f.states.Thaw(was.Frozen)
 		state, _ = thawed.(*check.State)
+		if cap(was.Frozen) > cap(fs.buffer) { // growing a new one for the first save would be the peak of the run
+			fs.buffer = was.Frozen
+		}
 	}
 	if err != nil {
 		f.store.Lose(fileKey, err)
