@@ -1,6 +1,6 @@
 # `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-long test-install api test-clusters test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak demo fidelity release-check ci
+.PHONY: help build test test-long test-install api test-clusters test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak soak-follow soak-pipes demo fidelity release-check ci
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
@@ -91,11 +91,18 @@ fidelity: ## count the states of every model that TLC has explored, also those o
 
 SOAK ?= 100000000
 SOAKTIME ?= 1h
-soak: SHELL := bash
-soak: .SHELLFLAGS := -o pipefail -c
-soak: build ## follow rotated logs for SOAKTIME (1h), then stream SOAK simulated events through stdin, and a tenth of that as joined logs
-	go run ./internal/soak/live -for $(SOAKTIME)
+soak: build ## follow rotated logs for SOAKTIME (1h); meanwhile stream SOAK simulated events through stdin, and a tenth of that as joined logs
 	go build -o bin/soak ./internal/soak
+	go build -o bin/soak-live ./internal/soak/live
+	$(MAKE) -k -j2 soak-follow soak-pipes
+	@echo "soak: all passed"
+
+soak-follow:
+	bin/soak-live -for $(SOAKTIME)
+
+soak-pipes: SHELL := bash
+soak-pipes: .SHELLFLAGS := -o pipefail -c
+soak-pipes:
 	bin/soak -events $(SOAK) | internal/soak/watch.sh bin/tracecheck check -
 	bin/soak -events $$(($(SOAK) / 10)) -joined | internal/soak/watch.sh bin/tracecheck check -
 

@@ -31,32 +31,6 @@ func main() {
 // errEnough ends a run that would go on.
 var errEnough = errors.New("enough events")
 
-// stalledAfter is how many events may pass without a commit, or without an election.
-const stalledAfter = 200_000
-
-// progress counts the commits and elections of a run.
-type progress struct {
-	events                   uint64
-	commits, elections       uint64
-	lastCommit, lastElection uint64 // the number of that event
-}
-
-func (p *progress) see(a *spec.Action) error {
-	p.events++
-	switch a.Kind {
-	case spec.Acknowledge:
-		p.commits++
-		p.lastCommit = p.events
-	case spec.BecomeLeader:
-		p.elections++
-		p.lastElection = p.events
-	}
-	if p.events-min(p.lastCommit, p.lastElection) > stalledAfter {
-		return fmt.Errorf("the cluster has stalled: its last commit was event %d, and its last election event %d", p.lastCommit, p.lastElection)
-	}
-	return nil
-}
-
 func run(events, seed uint64, joined bool) (err error) {
 	out := bufio.NewWriterSize(os.Stdout, 1<<20)
 	groups := &spec.Groups{}
@@ -64,21 +38,21 @@ func run(events, seed uint64, joined bool) (err error) {
 	if joined {
 		encode = joinedEncoder(out, groups)
 	}
-	var p progress
+	var p simulate.Progress
 	defer func() {
 		if r := recover(); r != nil && r != errEnough {
 			panic(r)
 		}
 		err = errors.Join(err, out.Flush())
-		fmt.Fprintf(os.Stderr, "soak: %d events, %d commits, %d elections\n", p.events, p.commits, p.elections)
+		fmt.Fprintf(os.Stderr, "soak: %d events, %d commits, %d elections\n", p.Events, p.Commits, p.Elections)
 	}()
 	simulate.Run(groups, simulate.Endless(seed), func(a *spec.Action) {
-		err = errors.Join(encode(a), p.see(a))
-		if joined && p.events == 100 { // a pipe that never pauses is taken for a finished log, and copied
+		err = errors.Join(encode(a), p.See(a))
+		if joined && p.Events == 100 { // a pipe that never pauses is taken for a finished log, and copied
 			err = errors.Join(err, out.Flush())
 			time.Sleep(2 * time.Second)
 		}
-		if err != nil || p.events == events {
+		if err != nil || p.Events == events {
 			panic(errEnough)
 		}
 	})

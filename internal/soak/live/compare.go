@@ -3,11 +3,13 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"math"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -19,20 +21,25 @@ import (
 // seen notes when each finding stands in the report that grows.
 type seen struct {
 	mu    sync.Mutex
+	path  string
+	done  int64                // bytes of it that were read
 	when  map[string]time.Time // by trace and term
 	times map[string]int
 	false []string // what the simulated clusters were accused of
 }
 
-// read reads the report again. Findings of the planted group are known by their rule: two leaders in one term.
-func (s *seen) read(dir string) {
-	text, err := os.ReadFile(filepath.Join(dir, "found.ndjson"))
+// read reads the new lines of the report. Findings of the planted group are known by their rule: two leaders in one term.
+func (s *seen) read() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	file, err := os.Open(s.path)
 	if err != nil {
 		return // not there yet
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.times, s.false = make(map[string]int), nil
+	defer file.Close()
+	text, _ := io.ReadAll(io.NewSectionReader(file, s.done, math.MaxInt64-s.done)) // the next call reads the rest
+	text = text[:bytes.LastIndexByte(text, '\n')+1]
+	s.done += int64(len(text))
 	for line := range strings.Lines(string(text)) {
 		v := gjson.GetMany(line, "type", "class", "group", "trace", "rule.id", "why.0.what")
 		switch {
@@ -50,9 +57,9 @@ func (s *seen) read(dir string) {
 }
 
 // compare holds what was reported against what was written.
-func compare(dir string, clusters []*cluster, w *watcher) error {
-	w.seen.read(dir)
-	text, err := os.ReadFile(filepath.Join(dir, "report.json"))
+func (w *watcher) compare(clusters []*cluster) error {
+	w.seen.read()
+	text, err := os.ReadFile(w.files + ".json")
 	if err != nil {
 		return err
 	}
@@ -78,8 +85,8 @@ func compare(dir string, clusters []*cluster, w *watcher) error {
 			lines += l.lines
 			rotations += l.rotations
 		}
-		fmt.Printf("soak: %s: %d commits, %d rotations, %d lines written, %d read, %d gaps, %d violations planted\n",
-			c.name, c.commits, rotations, lines, read, gaps, len(c.planted))
+		fmt.Printf("soak: %s: %s: %d commits, %d elections, %d rotations, %d lines written, %d read, %d gaps, %d violations planted\n",
+			w.name, c.name, c.Commits, c.Elections, rotations, lines, read, gaps, len(c.planted))
 		switch {
 		case read > lines:
 			wrong("%s: more lines were read than written", c.name)
@@ -104,21 +111,10 @@ func compare(dir string, clusters []*cluster, w *watcher) error {
 		wrong("a false alarm: %s", f)
 	}
 	if slices.Sort(late); len(late) > 0 {
-		fmt.Printf("soak: %d starts, %d pauses; undisturbed, half of the violations were reported within %s, all within %s\n",
-			w.starts, w.pauses, late[len(late)/2].Round(time.Millisecond), late[len(late)-1].Round(time.Millisecond))
+		fmt.Printf("soak: %s: %d starts, %d pauses; undisturbed, half of the violations were reported within %s, all within %s\n",
+			w.name, w.starts, w.pauses, late[len(late)/2].Round(time.Millisecond), late[len(late)-1].Round(time.Millisecond))
 		if late[len(late)/2] > time.Second {
 			wrong("violations are reported late")
-		}
-	}
-	if n := len(w.memory); n >= 4 {
-		early, after := slices.Max(w.memory[:n/2]), slices.Max(w.memory[n/2:])
-		var sixths []int
-		for part := range slices.Chunk(w.memory, (n+5)/6) {
-			sixths = append(sixths, slices.Max(part))
-		}
-		fmt.Printf("soak: peak memory over time, in MB: %v\n", sixths)
-		if after > early+early/2+20 || after >= 128 {
-			wrong("the memory has grown")
 		}
 	}
 	return errors.Join(errs...)

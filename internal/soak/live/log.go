@@ -36,7 +36,7 @@ type cluster struct {
 	name    string
 	logs    []*log
 	planted []planted
-	commits int
+	simulate.Progress
 }
 
 // planted is a violation that the cluster would never commit: two leaders of one term, in a group of their own.
@@ -78,12 +78,10 @@ func (c *cluster) write(seed uint64, end time.Time) (err error) {
 		l.encoder, l.rotateAt = native.NewEncoder(&l.unwritten, groups), time.Now().Add(rotateEvery)
 	}
 	plant, written := time.Now().Add(plantEvery), 0
+	due := time.Now()
 	simulate.Run(groups, o, func(a *spec.Action) {
-		if err = c.logOf(int(a.Server) - 1).encoder.Encode(a); err != nil {
+		if err = errors.Join(c.logOf(int(a.Server)-1).encoder.Encode(a), c.See(a)); err != nil {
 			panic(errOver)
-		}
-		if a.Kind == spec.Acknowledge {
-			c.commits++
 		}
 		if written++; written%(len(c.logs)*max(1, *perSecond/10)) != 0 {
 			return
@@ -98,7 +96,8 @@ func (c *cluster) write(seed uint64, end time.Time) (err error) {
 		if err != nil || time.Now().After(end) {
 			panic(errOver)
 		}
-		time.Sleep(100 * time.Millisecond)
+		due = due.Add(100 * time.Millisecond) // so the rate does not depend on the load of the machine
+		time.Sleep(time.Until(due))
 	})
 	return err
 }
@@ -139,12 +138,17 @@ func (c *cluster) trace() string {
 	return strings.Join(paths, ", ")
 }
 
-// rename is what logrotate does by default.
-func (l *log) rename() error {
+// agePieces makes room for a new piece, and deletes the oldest.
+func (l *log) agePieces() {
 	for i := keptPieces; i > 0; i-- {
 		_ = os.Rename(fmt.Sprintf("%s.%d", l.path, i), fmt.Sprintf("%s.%d", l.path, i+1)) // if there is one
 	}
 	_ = os.Remove(fmt.Sprintf("%s.%d", l.path, keptPieces+1))
+}
+
+// rename is what logrotate does by default.
+func (l *log) rename() error {
+	l.agePieces()
 	if err := os.Rename(l.path, l.path+".1"); err != nil {
 		return err
 	}
@@ -154,10 +158,7 @@ func (l *log) rename() error {
 
 // copyTruncate is what it does for a program that never opens its log again.
 func (l *log) copyTruncate() error {
-	for i := keptPieces; i > 0; i-- {
-		_ = os.Rename(fmt.Sprintf("%s.%d", l.path, i), fmt.Sprintf("%s.%d", l.path, i+1)) // if there is one
-	}
-	_ = os.Remove(fmt.Sprintf("%s.%d", l.path, keptPieces+1))
+	l.agePieces()
 	text, err := os.ReadFile(l.path)
 	if err != nil {
 		return err
