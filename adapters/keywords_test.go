@@ -25,3 +25,34 @@ func TestKeywords(t *testing.T) {
 		}
 	})
 }
+
+// TestSuitedKeywords: each stride and each choice of pieces finds the same, in a line and among many.
+func TestSuitedKeywords(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		least := rapid.IntRange(2, 20).Draw(t, "shortest")
+		texts := rapid.SliceOfN(rapid.StringOfN(rapid.RuneFrom([]rune("abc")), least, least+10, -1), 1, 6).Draw(t, "keywords")
+		lines := rapid.SliceOfN(rapid.StringMatching(`[abc.]{0,90}`), 1, 12).Draw(t, "lines")
+		at := rapid.IntRange(0, len(lines)-1).Draw(t, "planted in")
+		lines[at] += texts[0] + rapid.StringMatching(`[.]{0,3}`).Draw(t, "after")
+		text := []byte(strings.Join(lines, "\n") + "\n")
+
+		plain := NewKeywords(texts)
+		searches := []*Keywords{plain.suited(text)}
+		for stride := minStride; stride < shortest(plain.all); stride++ {
+			searches = append(searches, newKeywords(plain.all, stride, guessCommonness))
+		}
+		for _, k := range searches {
+			quiet, found := 0, false // the bytes of the lines before the first with a keyword
+			for _, line := range lines {
+				want := slices.IndexFunc(append(texts, ""), func(text string) bool { return strings.Contains(line, text) })
+				require.Equal(t, want, k.First([]byte(line)), line)
+				if want < len(texts) && !found {
+					require.Less(t, k.without(text), quiet+len(line)+1)
+					require.GreaterOrEqual(t, k.without(text), quiet-1)
+					found = true
+				}
+				quiet += len(line) + 1
+			}
+		}
+	})
+}

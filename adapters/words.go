@@ -1,8 +1,11 @@
 package adapters
 
 import (
+	"bytes"
 	"slices"
 	"strings"
+
+	"github.com/tracecheck/tracecheck/ingest"
 )
 
 // Skimmed is a [Decoder] for a log in which most lines say nothing about consensus. Such lines are counted, and not decoded.
@@ -26,37 +29,69 @@ type Vocabulary struct {
 type Words struct {
 	Following int // see [Vocabulary]
 
-	all    *Keywords
-	always int       // how many of all need no frame; they come first
-	frame  *Keywords // nil if none does
+	// A line matters if it has one of always, or one of each of the two lists in pair.
+	always []string
+	pair   [2][]string
+
+	signs  *Keywords // always, and then pair[0]; every line that matters has one
+	second *Keywords // pair[1]
 }
 
 // NewWords prepares the search for a decoder's own words, and for those of all alarms and troubles.
 func NewWords(v Vocabulary) *Words {
-	always, framed := slices.Clone(v.Always), v.Framed
+	always := slices.Clone(v.Always)
 	for _, a := range alarms {
 		always = append(always, a.key)
 	}
 	for _, t := range troubles {
 		always = append(always, t.key)
 	}
-	always = append(always, `\u`) // in a quoted line, any character may be written as a number
 	w := &Words{Following: v.Following}
 	if len(v.Frame) > 0 {
-		w.frame = NewKeywords(withEscapes(v.Frame))
+		w.pair = [2][]string{withEscapes(v.Framed), withEscapes(v.Frame)}
 	} else {
-		always, framed = append(always, framed...), nil
+		always = append(always, v.Framed...)
 	}
-	always = withEscapes(always)
-	w.always = len(always)
-	w.all = NewKeywords(append(always, withEscapes(framed)...))
+	w.always = append(withEscapes(always), `\u`) // in a quoted line, any character may be written as a number
+	w.prepare()
 	return w
+}
+
+func (w *Words) prepare() {
+	w.signs = NewKeywords(slices.Concat(w.always, w.pair[0]))
+	if len(w.pair[0]) > 0 {
+		w.second = NewKeywords(w.pair[1])
+	}
 }
 
 // Matter reports whether a line is not quiet.
 func (w *Words) Matter(line []byte) bool {
-	first := w.all.search(line, w.always)
-	return first < w.always || first < len(w.all.all) && w.frame.In(line)
+	first := w.signs.search(line, len(w.always))
+	return first < len(w.always) || first < len(w.signs.all) && w.second.In(line)
+}
+
+// Quiet takes whole lines, and returns a number of bytes within which every line is quiet. The line that crosses that
+// place may matter.
+func (w *Words) Quiet(lines []byte) int { return w.signs.without(lines) }
+
+// Suited returns the same words, prepared for a log with lines like these.
+func (w *Words) Suited(lines []byte) ingest.Words {
+	suited := *w
+	if w.second != nil && linesWith(w.second, lines) < linesWith(NewKeywords(w.pair[0]), lines) {
+		suited.pair = [2][]string{w.pair[1], w.pair[0]} // the rarer list is searched first
+		suited.prepare()
+	}
+	suited.signs = suited.signs.suited(lines)
+	return &suited
+}
+
+func linesWith(k *Keywords, lines []byte) (n int) {
+	for line := range bytes.Lines(lines) {
+		if k.In(line) {
+			n++
+		}
+	}
+	return n
 }
 
 // escapers are the ways in which a logger may write a text that it quotes.

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/ingest"
 )
 
 func TestWords(t *testing.T) {
@@ -18,6 +20,11 @@ func TestWords(t *testing.T) {
 		`[raft.rs:12] something else`:           false,
 		`{"role":"admin"}`:                      false,
 	} {
-		require.Equal(t, matters, w.Matter([]byte(line)), line)
+		for _, words := range []ingest.Words{w, w.Suited([]byte("a snapshot\n")), w.Suited([]byte("[raft.rs:1]\n"))} {
+			require.Equal(t, matters, words.Matter([]byte(line)), line)
+			if matters {
+				require.Less(t, words.Quiet([]byte(line+"\n")), len(line), line)
+			}
+		}
 	}
 }

@@ -42,6 +42,6 @@ func (m *member) skim() {
 func (s *stream) skimEvery(every time.Duration) {
 	if d, ok := s.decoder.(adapters.Skimmed); ok {
 		words := d.Words()
-		s.Skim(ingest.Skim{Matters: words.Matter, Following: words.Following, Every: every})
+		s.Skim(ingest.Skim{Words: words, Following: words.Following, Every: every})
 	}
 }

@@ -5,11 +5,26 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 )
+
+// votes are words for which a line with "vote" matters.
+type votes struct{ byLine bool }
+
+func (votes) Matter(line []byte) bool { return bytes.Contains(line, []byte("vote")) }
+func (v votes) Suited([]byte) Words   { return v }
+
+func (v votes) Quiet(lines []byte) int {
+	if v.byLine {
+		return 0
+	}
+	before, _, _ := bytes.Cut(lines, []byte("vote"))
+	return len(before)
+}
 
 // TestSkim: every line is delivered or counted. Those that matter are delivered with the lines that follow them, and two
 // delivered lines are far apart in time only if the log was silent.
@@ -29,10 +44,9 @@ func TestSkim(t *testing.T) {
 		lines, times = append(lines, line), append(times, at)
 		text = append(append(text, line...), '\n')
 	}
-	matters := func(line []byte) bool { return bytes.HasSuffix(line, []byte("vote")) }
 
 	s := openText(t, filepath.Join(t.TempDir(), "n1.log"), text)
-	s.Skim(Skim{Matters: matters, Following: following, Every: every})
+	s.Skim(Skim{Words: votes{}, Following: following, Every: every})
 	s.ReadAhead(nil)
 	var rec Record
 	var read, size, skipped uint64
@@ -43,7 +57,7 @@ func TestSkim(t *testing.T) {
 		if rec.Skipped > 0 {
 			require.Less(t, times[now].Sub(times[before]), every)
 			for _, line := range lines[max(0, before+1-following) : now+1] {
-				require.False(t, matters([]byte(line)), now)
+				require.False(t, votes{}.Matter([]byte(line)), now)
 			}
 		}
 		read += 1 + rec.Skipped
@@ -52,4 +66,60 @@ func TestSkim(t *testing.T) {
 	}
 	require.Equal(t, []uint64{uint64(len(lines)), uint64(len(lines)), uint64(len(text))}, []uint64{read, s.Lines(), size})
 	require.Greater(t, skipped, read/4)
+}
+
+// TestSweep: a search of whole buffers delivers the same records as one of single lines, from a file and from a spool.
+func TestSweep(t *testing.T) {
+	ends := []string{
+		"a vote\n", "vo\x1b[0mte\n", "nothing\r\n", "nothing\r\r\n", "nothing\rmore\n", "a\ttab\n", "12\u00b5s\n", "\xff\n", "\x00\x00\n",
+		"nothing\n\n", "nothing\n\r\n", "nothing\n \t \n", "nothing\n\u00a0\n", "nothing\n\ufeff\n", "nothing\n\tat no.Time\n",
+		strings.Repeat("long ", searchedAtOnce/4) + "\n",
+	}
+	random := rand.New(rand.NewPCG(2, 2))
+	var text []byte
+	at := time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
+	for range 20_000 {
+		at = at.Add([]time.Duration{0, 1, 20, 10, -5, 10, 10, 10, 10, 700}[random.IntN(10)] * time.Millisecond)
+		end := "nothing that is worth a look\n"
+		if random.IntN(10) == 0 {
+			end = ends[random.IntN(len(ends))]
+		}
+		text = fmt.Appendf(text, "%s %s", at.Format(time.RFC3339Nano), end)
+	}
+	text = append(text, "no end"...)
+	path := filepath.Join(t.TempDir(), "n1.log")
+	read := func(how Skim, spooled bool) (records []Record) {
+		s := openText(t, path, text)
+		if spooled {
+			s = s.reversed().reversed()
+		}
+		s.Skim(how)
+		var rec Record
+		for s.Next(&rec) {
+			kept := rec
+			kept.Data = bytes.Clone(rec.Data)
+			records = append(records, kept)
+		}
+		return records
+	}
+	for _, spooled := range []bool{false, true} {
+		for _, every := range []time.Duration{0, time.Second} {
+			want := read(Skim{Words: votes{byLine: true}, Following: 1, Every: every}, spooled)
+			got := read(Skim{Words: votes{}, Following: 1, Every: every}, spooled)
+			require.Len(t, got, len(want))
+			for i := range want {
+				require.Equal(t, want[i], got[i])
+			}
+		}
+	}
+}
+
+func TestHasControls(t *testing.T) {
+	for c := range 256 {
+		for at := range 19 {
+			line := []byte("a\tline of \xc2\xb5s\ttext.")
+			line[at] = byte(c)
+			require.Equal(t, c < ' ' && c != '\t', hasControls(line), "%q", line)
+		}
+	}
 }

@@ -67,7 +67,7 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 	}
 	if line[0] == '{' {
 		for _, key := range stampKeys {
-			at := bytes.Index(line, key)
+			at := indexEarly(line, key)
 			if at < 0 {
 				continue
 			}
@@ -106,6 +106,14 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 		}
 	}
 	return Stamp{}, false
+}
+
+// indexEarly is [bytes.Index] for a key that is mostly near the front. That is several times faster in a short text.
+func indexEarly(line, key []byte) int {
+	if at := bytes.Index(line[:min(len(line), 64)], key); at >= 0 {
+		return at
+	}
+	return bytes.Index(line, key)
 }
 
 // longestPrefix is how much may come before a stamp without a year, such as the name of a container.

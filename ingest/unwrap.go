@@ -160,11 +160,7 @@ func (s *Source) nextLine(rec *Record) bool {
 	if !ok {
 		return s.unfinished(rec)
 	}
-	s.line++
-	m := lines.Mark{Number: s.line}
-	if s.mark != nil {
-		m = s.mark()
-	}
+	m := s.countLine()
 	rec.Ref, rec.Aside, rec.Time, rec.Origin = MakeRef(s.number, m.Number), "", m.Time, s.origin
 	rec.Flaws, rec.continues = flaws|Flaws(m.Flaws&^spool.Continues), m.Flaws&spool.Continues != 0
 	switch {
@@ -177,10 +173,34 @@ func (s *Source) nextLine(rec *Record) bool {
 	case s.stack != nil && flaws&TooLong == 0:
 		line = s.peel(rec, bytes.TrimPrefix(line, bom))
 	}
-	if rec.Data = line; !printable(line) {
+	if rec.Data = line; !tidy(line) {
 		s.clean(rec, line)
 	}
 	return true
+}
+
+// countLine counts a line that was cut off, and returns its mark.
+func (s *Source) countLine() lines.Mark {
+	s.line++
+	switch {
+	case s.mark == nil:
+		return lines.Mark{Number: s.line}
+	case s.markedAhead:
+		s.markedAhead = false
+		return s.markAhead
+	}
+	return s.mark()
+}
+
+// flawedNext reports whether the mark of the next line has a flaw. That line must be in the buffer.
+func (s *Source) flawedNext() bool {
+	if s.mark == nil {
+		return false
+	}
+	if !s.markedAhead {
+		s.markAhead, s.markedAhead = s.mark(), true
+	}
+	return s.markAhead.Flaws != 0
 }
 
 // peel takes the layers off a line.

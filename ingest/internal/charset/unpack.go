@@ -56,6 +56,11 @@ type sticky struct {
 }
 
 func (s *sticky) Read(p []byte) (n int, err error) {
+	// Whole pages keep a file in step with the buffer. A few bytes out of step, some AMD processors copy five times as slowly.
+	const page = 4 << 10
+	if len(p) > page {
+		p = p[:len(p)-len(p)%page]
+	}
 	if s.err == nil {
 		n, s.err = s.r.Read(p)
 	}

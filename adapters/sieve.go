@@ -1,0 +1,73 @@
+package adapters
+
+import (
+	"encoding/binary"
+	"unsafe"
+)
+
+// sieve knows some samples of four bytes, and rules out nearly all others. It has two meshes. The coarse one needs no
+// branch. The few samples that pass it meet the fine one.
+type sieve struct {
+	coarse [1 << coarseBits]uint8   // 1 for the hash of each sample
+	fine   [1 << fineBits / 8]uint8 // a bit for another hash of each, with the next four bytes if they are known
+}
+
+const (
+	coarseBits = 16
+	fineBits   = 16
+)
+
+func fineHash(x uint64) uint64 { return x * 0x9e3779b97f4a7c15 >> (64 - fineBits) }
+
+// add lets a sample pass if the given text follows it.
+func (s *sieve) add(sample uint32, follows []byte) {
+	s.coarse[hash(sample, coarseBits)] = 1
+	known := uint64(sample)
+	if len(follows) >= pieceSize {
+		known |= uint64(binary.LittleEndian.Uint32(follows)) << 32
+	}
+	h := fineHash(known)
+	s.fine[h/8] |= 1 << (h % 8)
+}
+
+// siftedAtOnce is how many samples one call of sift takes.
+const siftedAtOnce = 64
+
+// sift puts the samples at from, from+stride and so on through the coarse mesh, as far as the text has them. It returns a
+// bit for each, the lowest for the first.
+func (s *sieve) sift(text []byte, from, stride int) (passed uint64) {
+	i, last := from+(siftedAtOnce-1)*stride, len(text)-pieceSize
+	if i > last {
+		i = last - int(uint32(last-from)%uint32(stride))
+	}
+	for ; i-3*stride >= from; i -= 4 * stride {
+		a, b := s.passes(text, i), s.passes(text, i-stride)
+		c, d := s.passes(text, i-2*stride), s.passes(text, i-3*stride)
+		passed = passed<<4 + (a*2+b)*4 + c*2 + d
+	}
+	for ; i >= from; i -= stride {
+		passed = passed*2 + s.passes(text, i)
+	}
+	return passed
+}
+
+// passes is 1 if the sample at i passes the coarse mesh. The caller must know that the text is long enough: checking that
+// here takes as long as all the rest.
+func (s *sieve) passes(text []byte, i int) uint64 {
+	sample := (*[pieceSize]byte)(unsafe.Add(unsafe.Pointer(unsafe.SliceData(text)), i))
+	return uint64(s.coarse[hash(binary.LittleEndian.Uint32(sample[:]), coarseBits)])
+}
+
+// confirms reports whether the sample at i passes the fine mesh, alone or with the bytes that follow it.
+func (s *sieve) confirms(text []byte, i int) bool {
+	if i+2*pieceSize > len(text) {
+		return s.has(uint64(binary.LittleEndian.Uint32(text[i:]))) != 0
+	}
+	both := binary.LittleEndian.Uint64(text[i:])
+	return s.has(both)|s.has(uint64(uint32(both))) != 0
+}
+
+func (s *sieve) has(x uint64) uint8 {
+	h := fineHash(x)
+	return s.fine[h/8] >> (h % 8) & 1
+}
