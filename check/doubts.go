@@ -1,9 +1,6 @@
 package check
 
 import (
-	"time"
-
-	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -21,54 +18,6 @@ type doubts struct {
 	failed   error                 // of a watcher; returned with the next finding, or at the end
 	wipes    map[string]*wipes     // by the name of the group, which its successors keep
 }
-
-// wipes is what the lines of a group show of servers that are back without their data.
-type wipes struct {
-	acted  spec.Set
-	latest int64   // the time of the latest such start, or of the first of several at once; 0 if there is none
-	server spec.ID // whose it was
-}
-
-const whyOvertaken = "arrived after another server had started without its data"
-
-// passOver ignores a line of a server's log that is older than another server's start without data, and has arrived after
-// it. If the cluster was built again, the line would be replayed in the new one.
-func (t *liveTrace) passOver(a *spec.Action, out adapters.Outcome) adapters.Outcome {
-	afresh := startsAfresh(a)
-	if out.Verdict != adapters.Checked && !afresh || a.Server == spec.Nil || !t.trace.adapter.Printed {
-		return out
-	}
-	w := t.wipesOf(t.trace.Groups.List[a.Group].BaseName())
-	wiped := afresh && w.acted.Has(a.Server)
-	w.acted.Add(a.Server)
-	if !wiped && w.latest == 0 {
-		return out
-	}
-	at := t.clock.read()
-	sameRebuild := afresh && time.Duration(at-w.latest).Abs() <= oneRebuild
-	switch {
-	case at == 0:
-	case sameRebuild && at < w.latest, wiped && !sameRebuild && at > w.latest:
-		w.latest, w.server = at, a.Server
-	case at < w.latest && a.Server != w.server:
-		a.Reset()
-		return adapters.Outcome{Verdict: adapters.Ignored, Why: whyOvertaken}
-	}
-	return out
-}
-
-func (d *doubts) wipesOf(group string) *wipes {
-	if d.wipes == nil {
-		d.wipes = map[string]*wipes{}
-	}
-	if d.wipes[group] == nil {
-		d.wipes[group] = &wipes{}
-	}
-	return d.wipes[group]
-}
-
-// oneRebuild is how far apart the servers of a new cluster may start.
-const oneRebuild = time.Minute
 
 const builtAgain = "the cluster was built again; later lines will tell"
 

@@ -197,7 +197,11 @@ func (t *liveTrace) release(due, now time.Duration) error {
 		if step, ok := t.action.Own.(*own.Step); ok {
 			c.doubt(step, s.line.Time)
 		}
-		if err := t.take(&t.rec, &t.action, t.passOver(&t.action, s.out)); err != nil {
+		out, err := t.passOver(&t.rec, &t.action, s.out)
+		if err != nil {
+			return err
+		}
+		if err := t.take(&t.rec, &t.action, out); err != nil {
 			return err
 		}
 		if s.out.Verdict != adapters.Checked {

@@ -394,7 +394,15 @@ func TestClusterBuiltAgain(t *testing.T) {
 				name := fmt.Sprint(r.name, "/", route.name, "/", seed)
 				random := seeded(name)
 				d := append([]delay{atOnce}, delays[:3]...)[(i+seed)%4]
-				t.Run(name+"/"+d.name, func(t *testing.T) { require.Empty(t, route.check(t, both, d.apply(both, random)).alarms) })
+				t.Run(name+"/"+d.name, func(t *testing.T) {
+					got := route.check(t, both, d.apply(both, random))
+					require.Empty(t, got.alarms)
+					for _, r := range got.reports {
+						if slices.ContainsFunc(r.Lines.Reasons, func(why report.Reason) bool { return why.Name == whyOvertaken }) {
+							require.NotEqual(t, replay.Conforms, r.Summary.Verdict, "unread is never a pass")
+						}
+					}
+				})
 			}
 		}
 	}

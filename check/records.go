@@ -92,7 +92,11 @@ func (k *Keyed) TakeFrom(server string, rec *ingest.Record) error {
 	if out.Verdict == adapters.Checked && k.action.Server != spec.Nil && k.Report.Against == "" {
 		k.place(rec, &k.action)
 	}
-	if err := k.line(rec, &k.action, k.live.passOver(&k.action, out)); err != nil {
+	out, err := k.live.passOver(rec, &k.action, out)
+	if err != nil {
+		return err
+	}
+	if err := k.line(rec, &k.action, out); err != nil {
 		return err
 	}
 	k.live.reconsider()

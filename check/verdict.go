@@ -3,7 +3,9 @@ package check
 import (
 	"context"
 	"errors"
+	"slices"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -29,8 +31,13 @@ func decide(r *report.Report, readErr error) {
 		s.Verdict = replay.Inconclusive
 	case s.Verdict == replay.Conforms && r.Forced():
 		s.Verdict = replay.Loss
+	case s.Verdict == replay.Conforms && slices.ContainsFunc(r.Findings, passedOver):
+		s.Verdict = replay.Inconclusive
 	}
 }
+
+// passedOver reports whether a finding says that lines were not checked; see [liveTrace.passOver].
+func passedOver(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing }
 
 // Unreadable returns the report for a trace that cannot be opened, or that no adapter reads.
 func Unreadable(name string, err error) *report.Report {
