@@ -70,7 +70,7 @@ func (w *Words) Matter(line []byte) bool {
 	return first < len(w.always) || first < len(w.signs.all) && w.second.In(line)
 }
 
-// Quiet takes whole lines, and returns a number of bytes within which every line is quiet. The line that crosses that
+// Quiet takes lines, and returns a number of bytes within which every whole line is quiet. The line that crosses that
 // place may matter.
 func (w *Words) Quiet(lines []byte) int { return w.signs.without(lines) }
 

@@ -20,6 +20,9 @@ type Stamps struct {
 
 	day  [10]byte // the last date that was read, and its midnight
 	days int64
+
+	second  [19]byte `state:"-"` // the last date and time that were read, without the fraction
+	seconds int64    `state:"-"` // the same since 1970; 0 if there was none
 }
 
 // form is a way to write a time. It is a number and not a function, so that it can be saved with a state.
@@ -157,6 +160,9 @@ func dated(s *Stamps, line []byte, at int) (Stamp, bool) {
 	if at+19 > len(line) {
 		return Stamp{}, false
 	}
+	if s.seconds != 0 && [19]byte(line[at:]) == s.second {
+		return withFraction(s.seconds, line, at+19), true
+	}
 	if text := line[at : at+10]; !bytes.Equal(text, s.day[:]) {
 		if text[4] != text[7] || !dateMark(text[4]) {
 			return Stamp{}, false
@@ -173,15 +179,28 @@ func dated(s *Stamps, line []byte, at int) (Stamp, bool) {
 	if c := line[at+10]; c != 'T' && c != ' ' && c != 't' && c != '_' && c != '|' {
 		return Stamp{}, false
 	}
-	if line[at+11] == '@' { // Kibana: 2026-12-01 @ 05:17:20
+	kibana := line[at+11] == '@' // 2026-12-01 @ 05:17:20
+	if kibana {
 		at += 2
 	}
 	seconds, ok := clock(line, at+11)
 	if !ok {
 		return Stamp{}, false
 	}
-	nanos, grain, end := fraction(line, at+19)
-	return Stamp{((s.days*86400)+seconds-zone(line, end))*1e9 + nanos, grain}, true
+	seconds += s.days * 86400
+	if !kibana {
+		s.second, s.seconds = [19]byte(line[at:]), seconds
+	}
+	return withFraction(seconds, line, at+19), true
+}
+
+// withFraction adds to seconds the fraction and the zone that follow them.
+func withFraction(seconds int64, line []byte, at int) Stamp {
+	nanos, grain, end := fraction(line, at)
+	if end < len(line) && line[end] != 'Z' {
+		seconds -= zone(line, end)
+	}
+	return Stamp{seconds*1e9 + nanos, grain}
 }
 
 // clock reads 05:17:20 as seconds.
@@ -209,15 +228,18 @@ func fraction(line []byte, at int) (nanos, grain int64, end int) {
 	if at+1 >= len(line) || line[at] != '.' && line[at] != ',' || !digit(line[at+1]) {
 		return 0, grain, at
 	}
-	at++
-	from := at
-	for ; at < len(line) && digit(line[at]); at++ {
-		if at-from < 9 {
-			nanos = nanos*10 + int64(line[at]-'0')
+	digits, places := line[at+1:], 0
+	for _, c := range digits[:min(len(digits), 9)] {
+		if !digit(c) {
+			break
 		}
+		nanos = nanos*10 + int64(c-'0')
+		places++
 	}
-	grain = grains[min(at-from, 9)]
-	return nanos * grain, grain, at
+	for end = at + 1 + places; places == 9 && end < len(line) && digit(line[end]); {
+		end++
+	}
+	return nanos * grains[places], grains[places], end
 }
 
 // grains is the resolution in nanoseconds, by number of decimal places.

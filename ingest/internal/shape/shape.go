@@ -1,7 +1,10 @@
 // Package shape says what a piece of text looks like. It uses no regular expressions, because it runs on every line.
 package shape
 
-import "bytes"
+import (
+	"bytes"
+	"encoding/binary"
+)
 
 // Digit reports whether c is a decimal digit.
 func Digit(c byte) bool { return c-'0' <= 9 }
@@ -38,7 +41,8 @@ func ISOTime(text []byte) int {
 	if len(text) < seconds || text[10] != 'T' && text[10] != ' ' {
 		return 0
 	}
-	if !Like(text, "0000-00-00") || !Like(text[11:], "00:00:00") {
+	century := Digit(text[0]) && Digit(text[1])
+	if !century || !threePairs(text[2:], '-') || !threePairs(text[11:], ':') {
 		return 0
 	}
 	n := seconds + fraction(text[seconds:])
@@ -53,6 +57,17 @@ func ISOTime(text []byte) int {
 		n += len("+0000")
 	}
 	return n
+}
+
+// threePairs is [Like] for 00:00:00 with any separator. Every wrapped line comes here, so it takes the eight bytes at once.
+func threePairs(text []byte, separator byte) bool {
+	if len(text) < 8 || text[2] != separator || text[5] != separator {
+		return false
+	}
+	// A digit has 3 in its upper half, also after adding 6.
+	const halves, threes, sixes = 0xf0f000f0f000f0f0, 0x3030003030003030, 0x0606000606000606
+	x := binary.LittleEndian.Uint64(text)
+	return x&halves == threes && (x+sixes)&halves == threes
 }
 
 // SyslogTime returns the length of the time that a text begins with, such as "Mar  1 10:00:00", or 0.
@@ -91,7 +106,7 @@ func clockWithin(line []byte, n int) bool {
 			return false
 		}
 		at += i
-		if at >= 2 && Like(line[at-2:], "00:00:00") {
+		if at >= 2 && threePairs(line[at-2:], ':') {
 			return true
 		}
 		for _, key := range timeKeys {

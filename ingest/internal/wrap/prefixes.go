@@ -3,6 +3,7 @@ package wrap
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/export"
 	"github.com/tracecheck/tracecheck/ingest/internal/shape"
@@ -29,13 +30,14 @@ var nameBytes = func() (is [256]bool) {
 	return is
 }()
 
-// cutName splits a text after the name that it begins with. That may also have the bytes in also.
+// cutName splits a text after the name that it begins with. That may also have the bytes in also, but no blank.
 func cutName(text []byte, also string) (name, rest []byte) {
-	n := 0
-	for n < len(text) && (nameBytes[text[n]] || also != "" && slices.Contains([]byte(also), text[n])) {
-		n++
+	for n, c := range text {
+		if !nameBytes[c] && (c == ' ' || strings.IndexByte(also, c) < 0) {
+			return text[:n], text[n:]
+		}
 	}
-	return text[:n], text[n:]
+	return text, text[len(text):]
 }
 
 // levels are log levels. "INFO | " must not be mistaken for the name of a container.
@@ -240,13 +242,18 @@ func cutSyslog(l *Line) bool {
 	}
 	rest = rest[min(2, len(rest)):]
 	// A program's own lines may begin with a time in UTC and two words.
-	if utc := len(time) > 0 && shape.Digit(time[0]) && !bytes.ContainsAny(time[len("2026-03-01T"):], "+-"); utc && !process && !shape.BeginsLine(rest) {
+	if !process && inUTC(time) && !shape.BeginsLine(rest) {
 		return false
 	}
 	l.name(&l.from.host, host)
 	l.name(&l.from.container, program)
 	l.Time, l.Text = time, unescapeSyslog(rest)
 	return true
+}
+
+// inUTC reports whether a time has a year, and no offset.
+func inUTC(time []byte) bool {
+	return len(time) > 0 && shape.Digit(time[0]) && !bytes.ContainsAny(time[len("2026-03-01T"):], "+-")
 }
 
 // unescapeSyslog restores the control bytes that rsyslog has written in octal.
