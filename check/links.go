@@ -110,7 +110,7 @@ func (d *directory) mentions(l *serverLog) map[string]bool {
 			found[name] = true
 		}
 	}
-	text := l.preview.head
+	text := l.preview.wholeHead()
 	for at, c := range text {
 		if !d.begins[c] || at > 0 && wordByte(text[at-1]) {
 			continue
@@ -147,10 +147,12 @@ func (d *directory) means(log int, name string, other int) bool {
 	return !differ(addresses, target.addresses) || len(name) >= unique && slices.Contains(target.ids, name)
 }
 
+// tellingLines is how many equal first lines show that one log may be a copy of another. Fewer may be the same by chance.
+const tellingLines = 3
+
 // copies yields the indexes of each pair of logs that begin with the same lines. Two servers never write the same lines
 // at the same times.
 func copies(logs []*serverLog) func(yield func(original, copy int) bool) {
-	const lines = 3 // fewer may be the same by chance
 	type beginning struct {
 		time int64
 		text string
@@ -159,18 +161,18 @@ func copies(logs []*serverLog) func(yield func(original, copy int) bool) {
 		seen := map[beginning]int{}
 		for i, l := range logs {
 			g := l.preview
-			first := bytes.SplitN(g.head, []byte("\n"), lines+1)
-			if g.first.Time == 0 || len(first) < lines {
+			first := bytes.SplitN(g.head, []byte("\n"), tellingLines+1)
+			if g.first.Time == 0 || len(first) < tellingLines {
 				continue
 			}
-			key := beginning{g.first.Time, string(bytes.Join(first[:lines], nil))}
+			key := beginning{g.first.Time, string(bytes.Join(first[:tellingLines], nil))}
 			earlier, ok := seen[key]
 			if !ok {
 				seen[key] = i
 				continue
 			}
-			other := logs[earlier].preview
-			if (bytes.HasPrefix(g.head, other.head) || bytes.HasPrefix(other.head, g.head)) && !yield(earlier, i) {
+			head, other := g.wholeHead(), logs[earlier].preview.wholeHead()
+			if (bytes.HasPrefix(head, other) || bytes.HasPrefix(other, head)) && !yield(earlier, i) {
 				return
 			}
 		}

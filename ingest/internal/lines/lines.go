@@ -113,6 +113,9 @@ func Map(r io.Reader, change func([]byte) []byte) io.Reader {
 // Split returns up to n whole lines of the beginning of a text. The last line needs no end if it is the only one, or
 // if whole says that the text ends there.
 func Split(text []byte, n int, whole bool) (lines [][]byte) {
+	if len(text) > 0 {
+		lines = make([][]byte, 0, min(n, bytes.Count(text, []byte("\n"))+1))
+	}
 	for len(lines) < n && len(text) > 0 {
 		line, rest, ended := bytes.Cut(text, []byte("\n"))
 		if !ended && len(lines) > 0 && !whole {
