@@ -204,10 +204,14 @@ func (t *liveTrace) release(due, now time.Duration) error {
 		if err := t.take(&t.rec, &t.action, out); err != nil {
 			return err
 		}
-		if s.out.Verdict != adapters.Checked {
-			t.seeNote(&t.action, c.last.group, c.last.self)
-		}
 	}
+}
+
+// holdsOlder reports whether a line from before a time is waiting. One that waits for a send lets younger ones go first.
+func (c *liveCluster) holdsOlder(than int64) bool {
+	return slices.ContainsFunc(c.queues, func(q *queue) bool {
+		return q.count > 0 && q.slot(0).line.Time != 0 && q.slot(0).line.Time < than
+	})
 }
 
 // doubt marks a step of a specification if an earlier one may be missing. Unlike the rules of Raft, any step may depend

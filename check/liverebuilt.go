@@ -52,7 +52,7 @@ func (t *liveTrace) passOver(rec *ingest.Record, a *spec.Action, out adapters.Ou
 	if at == 0 {
 		return out, nil
 	}
-	newest := t.trace.Groups.Get(g.BaseName(), g.Profile, g.Shows)
+	newest := t.newest(g)
 	if afresh {
 		w.see(wipe{at, a.Server, newest.Index, a.Lifetime == spec.Dissolves}, wiped)
 	}
@@ -71,6 +71,11 @@ func (t *liveTrace) passOver(rec *ingest.Record, a *spec.Action, out adapters.Ou
 	}
 	a.Reset()
 	return adapters.Outcome{Verdict: adapters.Ignored, Why: whyOvertaken}, err
+}
+
+// newest returns the group that has the name of g by now.
+func (d *Driver) newest(g *spec.Group) *spec.Group {
+	return d.trace.Groups.Get(g.BaseName(), g.Profile, g.Shows)
 }
 
 // see takes a start without data. wiped says that its server has had some.

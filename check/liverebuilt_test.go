@@ -56,25 +56,26 @@ func jraftLines(lines ...string) (made []recordedLine) {
 	return made
 }
 
-func afterThreeTerms(t *testing.T, lines ...string) *witnessed {
+// jraftCluster follows a cluster through three terms, and then through more lines.
+func jraftCluster(t *testing.T, lines ...string) *simulation {
 	s := newSimulation(t, Options{Servers: map[string]string{"n1.log": "10.0.0.1:7848", "n2.log": "10.0.0.2:7848", "n3.log": "10.0.0.3:7848"}})
 	s.keeps = 1 << 10 // it has run for so long that it cannot begin again
 	s.deliver(jraftLines(append([]string{
 		"1 10:00:00 starts empty", "2 10:00:00 starts empty", "3 10:00:00 starts empty",
 		"1 10:00:05 wins 1", "2 10:01:00 wins 2", "3 10:02:00 wins 3",
 	}, lines...)...), false)
-	return s.interrupt()
+	return s
 }
 
 // TestFaultAfterALostDisk: the clock of the server that has lost its disk is ahead, so all lines of the others seem older.
 func TestFaultAfterALostDisk(t *testing.T) {
-	got := afterThreeTerms(t, "3 11:10:00 starts empty", "1 10:10:05 wins 4", "2 10:10:06 wins 4")
+	got := jraftCluster(t, "3 11:10:00 starts empty", "1 10:10:05 wins 4", "2 10:10:06 wins 4").interrupt()
 	require.Equal(t, replay.Violation, worstOf(got.reports), got)
 }
 
 // TestLinesOfAReplacedCluster: lines that cannot be checked any more raise no alarm, but a finding says so.
 func TestLinesOfAReplacedCluster(t *testing.T) {
-	got := afterThreeTerms(t, "3 10:10:00 starts empty", "1 10:10:01 starts empty", "3 10:10:05 wins 1", "3 10:12:00 wins 4", "2 10:03:00 wins 4")
+	got := jraftCluster(t, "3 10:10:00 starts empty", "1 10:10:01 starts empty", "3 10:10:05 wins 1", "3 10:12:00 wins 4", "2 10:03:00 wins 4").interrupt()
 	require.Empty(t, got.alarms)
 	require.Contains(t, got.String(), "Q16 n2.log:3 lines of 10.0.0.2:7848 are not checked")
 }

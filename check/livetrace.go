@@ -18,6 +18,7 @@ type liveTrace struct {
 	*Driver
 	news
 	doubts
+	reigns []*reign // by group; nil until a line shows a leader or a campaign
 
 	// These are set if the lines are pushed by a [liveCheck].
 	logs   []*liveLog

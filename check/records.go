@@ -96,6 +96,7 @@ func (k *Keyed) TakeFrom(server string, rec *ingest.Record) error {
 	if err != nil {
 		return err
 	}
+	k.live.seeNote(rec, &k.action)
 	if err := k.line(rec, &k.action, out); err != nil {
 		return err
 	}
