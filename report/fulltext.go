@@ -9,19 +9,16 @@ import (
 // fullText returns the full text report of a trace. Formats with room for free text include it, so that CI
 // shows the same as the terminal.
 func (r *Report) fullText() string {
-	if r.unreadable() {
+	if r.unreadable() && r.Story == nil {
 		return clean("cannot be read: " + r.Incomplete + "\n")
 	}
 	var b strings.Builder // writing to it never fails
-	for _, f := range r.Findings {
-		_ = Text(&b, f, TextOptions{})
-	}
+	all := TextOptions{Verbose: true}
+	_ = FindingsText(&b, r, r.Findings, all)
 	for _, f := range r.Findings {
 		_ = Repeats(&b, f)
 	}
-	for _, l := range r.Losses() {
-		_ = LossText(&b, l, TextOptions{})
-	}
+	_ = LossesText(&b, r, all)
 	_ = Summary(&b, r, TextOptions{})
 	return clean(b.String())
 }

@@ -41,7 +41,7 @@ func (r *Report) entries() (all []entry) {
 	all = accidents
 	head := r.Story.Head()
 	if f := r.worst(); f != nil {
-		add(r.broken(f, len(accidents) > 0))
+		add(r.broken(f))
 		head = leaders(r.Story, head)
 	}
 	if len(others) == 0 {
@@ -61,16 +61,18 @@ func (r *Report) entries() (all []entry) {
 }
 
 // broken describes the first violation or alarm.
-func (r *Report) broken(f *Finding, afterAccident bool) []story.Sentence {
+func (r *Report) broken(f *Finding) []story.Sentence {
 	if f.class() == alarm {
 		return r.quote(f)
 	}
-	sentences := r.violationSentences(f)
-	if afterAccident && r.Summary.Violations > 1 {
-		text := fmt.Sprintf("The other %s may follow from the same accident.", plural(r.Summary.Violations-1, "violation"))
-		sentences = append(sentences, story.Sentence{Text: strings.Replace(text, "other 1 ", "other ", 1)})
+	if !r.followsAccident(f) {
+		return r.violationSentences(f)
 	}
-	return sentences
+	text := fmt.Sprintf("That breaks the rule %s %s: %s (%s).", f.Rule.ID, f.Rule.Name, f.labelled(f.Message), r.at(f.Pos))
+	if others := r.laterConsequences(f); others > 0 {
+		text += fmt.Sprintf(" %s may follow from it.", plural(others, "more finding"))
+	}
+	return []story.Sentence{{Text: text}}
 }
 
 // worst is the first violation, or else the first alarm; nil if there is neither.
@@ -189,9 +191,8 @@ func (w *writer) head(r *Report, indent string) {
 			advised[step] = true
 		}
 	}
-	if next := r.nextStep(); next != "" {
-		w.field("next", 100, next)
-	}
+	w.notes(r.Summary, func(topic string) bool { return topic == errorTopic })
+	w.field("next", 100, r.nextStep())
 }
 
 // nextStep says what to do about trouble that is no incident. A violation or an alarm has better advice of its own.

@@ -77,15 +77,39 @@ func (r *Report) clues(i *story.Incident) (parts []string) {
 	return parts
 }
 
-// accident says in a few words what the first accident was; it is empty if there was none.
-func (r *Report) accident() string {
+// accidents returns the incidents after which data may be gone.
+func (r *Report) accidents() (all []*story.Incident) {
 	if r.Story == nil {
+		return nil
+	}
+	for _, i := range r.Story.Incidents {
+		if i.Kind.Accident() {
+			all = append(all, i)
+		}
+	}
+	return all
+}
+
+// accident says in a few words what the first accident was, and who else had the same. It is empty if there was none.
+func (r *Report) accident() string {
+	all := r.accidents()
+	if len(all) == 0 {
 		return ""
 	}
-	if k := slices.IndexFunc(r.Story.Incidents, func(i *story.Incident) bool { return i.Kind.Accident() }); k >= 0 {
-		return r.Story.Incidents[k].Gist()
+	first := all[0]
+	var others []string
+	for _, i := range all {
+		if i.Kind == first.Kind && i.Server != first.Server && !slices.Contains(others, i.Server) {
+			others = append(others, i.Server)
+		}
 	}
-	return ""
+	switch {
+	case len(others) == 0:
+		return first.Gist()
+	case len(others) > 2:
+		return first.Gist() + ", like " + plural(uint64(len(others)), "other server")
+	}
+	return first.Gist() + ", like " + list(others)
 }
 
 // Forced reports whether an operator forced a new cluster, which may have given up entries.

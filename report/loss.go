@@ -3,6 +3,8 @@ package report
 import (
 	"fmt"
 	"io"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/fatih/color"
@@ -40,20 +42,29 @@ func LossText(out io.Writer, l *Loss, o TextOptions) error {
 		o.Width = 100
 	}
 	w := &writer{w: out}
-	paint := color.New(color.FgYellow, color.Bold)
-	if o.Color {
-		paint.EnableColor()
-	} else {
-		paint.DisableColor()
-	}
-	w.printf("%s %s\n", Raw(paint.Sprint("loss:")), l.Message)
+	w.lossTitle(l, o)
 	w.printf("   --> %s\n", l.Pos)
 	w.field("when", o.Width, l.Time)
-	w.why(l.Pos, l.Why, o.Width)
+	w.why(l.Pos, withBrokers(l.Why), o.Width)
 	w.field("clients", o.Width, missed(l.Missed))
 	w.field("allowed", o.Width, l.Allowed)
 	w.printf("\n")
 	return w.err
+}
+
+func (w *writer) lossTitle(l *Loss, o TextOptions) {
+	w.printf("%s %s\n", o.paint(color.FgYellow, "loss:"), l.Message)
+}
+
+// withBrokers says that the servers in the evidence are brokers. A bare number would stand beside that of its row.
+func withBrokers(why []Evidence) []Evidence {
+	why = slices.Clone(why)
+	for i := range why {
+		if _, err := strconv.Atoi(why[i].Server); err == nil {
+			why[i].Server = "broker " + why[i].Server
+		}
+	}
+	return why
 }
 
 // text is the text report of one loss.
@@ -113,6 +124,7 @@ func (w *writer) data(s *replay.Summary) {
 		text = "no loss seen"
 	}
 	w.field("data", 100, a.Scope+": "+text)
+	w.lossCauses(a.Losses)
 	for _, u := range a.Unknown[:min(len(a.Unknown), listedUnknown)] {
 		w.field("", 100, "not known: "+u)
 	}
@@ -122,6 +134,7 @@ func (w *writer) data(s *replay.Summary) {
 	if a.Clients != nil {
 		w.clients(a.Clients)
 	}
+	w.field("next", 100, afterLoss(a))
 }
 
 // clients writes what became of the records that the histories name.

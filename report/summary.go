@@ -37,15 +37,24 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if mayLackLines && !s.Records() && !s.Spoilt && r.Against == "" {
 		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), and the answer is certain")
 	}
-	for _, note := range s.Notes {
-		w.field(note.Topic, 100, note.Text)
-	}
+	w.notes(s, func(topic string) bool { return topic != errorTopic })
 	if o.Verbose {
 		w.fullAccount(r)
 	} else {
 		w.briefAccount(r)
 	}
 	return w.err
+}
+
+// errorTopic is the topic of the notes that quote an error of the log. They are part of what happened.
+const errorTopic = "error"
+
+func (w *writer) notes(s *replay.Summary, wanted func(topic string) bool) {
+	for _, note := range s.Notes {
+		if wanted(note.Topic) {
+			w.field(note.Topic, 100, note.Text)
+		}
+	}
 }
 
 // shortName names the trace by the folder of its files. Other traces may share that folder, so among many the files
@@ -78,6 +87,9 @@ func outcome(r *Report) string {
 	s := r.Summary
 	if r.Empty() {
 		return "there is nothing to check"
+	}
+	if r.unreadable() && r.Story != nil {
+		return "these lines show trouble, but no adapter recognises them, so no rule could check them"
 	}
 	if r.unreadable() {
 		return r.Incomplete
@@ -118,10 +130,14 @@ func outcome(r *Report) string {
 		}
 		return tooLittle(r)
 	case replay.DamagedInput:
-		if r.Incomplete != "" {
-			return "no violation in what could be read; " + r.Incomplete
+		parts := []string{"no violation in what could be read"}
+		if r.Lines.Damaged > 0 && (r.Incomplete == "" || r.Incomplete == "interrupted") { // an error of reading says more
+			parts = append(parts, plural(r.Lines.Damaged, "line")+" could not")
 		}
-		return fmt.Sprintf("no violation in what could be read; %s could not", plural(r.Lines.Damaged, "line"))
+		if r.Incomplete != "" {
+			parts = append(parts, r.Incomplete)
+		}
+		return strings.Join(parts, "; ")
 	}
 	if d := s.Disks; d.Partitions > 0 && s.Groups == 0 {
 		return fmt.Sprintf("%s, %s, %s", plural(uint64(d.Partitions), "partition"), counted(uint64(d.Copies), "copy", "copies"), counted(d.Batches, "batch", "batches"))
@@ -235,7 +251,7 @@ func tooLittle(r *Report) string {
 // nothingChecked says why no rule had anything to look at.
 func nothingChecked(r *Report) string {
 	switch {
-	case len(r.Head()) > 0:
+	case len(r.Head()) > 0 || r.nextStep() != "":
 		return "these lines show what happened, but no rule could check them"
 	case r.foreign():
 		return fmt.Sprintf("no line is about consensus (%s read)", plural(r.Lines.Read, "line"))

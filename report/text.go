@@ -39,18 +39,7 @@ func Text(out io.Writer, f *Finding, o TextOptions) error {
 		o.Width = 100
 	}
 	w := &writer{w: out}
-	kind := f.class()
-	paint := color.New(color.FgRed, color.Bold)
-	if kind != violation && kind != alarm {
-		paint = color.New(color.FgYellow, color.Bold)
-	}
-	if o.Color {
-		paint.EnableColor()
-	} else {
-		paint.DisableColor()
-	}
-	w.printf("%s %s\n", Raw(paint.Sprintf("%s %s %s:", kind, f.Rule.ID, f.Rule.Name)), f.labelled(f.Message))
-	w.printf("   --> %s\n", f.Pos)
+	w.title(f, o)
 	if f.Line != nil {
 		excerpt(w, f, o)
 	}
@@ -78,6 +67,27 @@ func Text(out io.Writer, f *Finding, o TextOptions) error {
 	}
 	w.printf("\n")
 	return w.err
+}
+
+// title writes what is wrong, and where.
+func (w *writer) title(f *Finding, o TextOptions) {
+	kind, shade := f.class(), color.FgYellow
+	if kind == violation || kind == alarm {
+		shade = color.FgRed
+	}
+	w.printf("%s %s\n", o.paint(shade, kind+" "+f.Rule.ID+" "+f.Rule.Name+":"), f.labelled(f.Message))
+	w.printf("   --> %s\n", f.Pos)
+}
+
+// paint makes words bold and gives them a colour, if the options allow that.
+func (o TextOptions) paint(shade color.Attribute, words string) Raw {
+	pen := color.New(shade, color.Bold)
+	if o.Color {
+		pen.EnableColor()
+	} else {
+		pen.DisableColor()
+	}
+	return Raw(pen.Sprint(Plain(words)))
 }
 
 // The classes of findings, as reports name them.

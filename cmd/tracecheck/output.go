@@ -143,6 +143,24 @@ func (outs outputs) found(r *report.Report, f *report.Finding) error {
 	return nil
 }
 
+// foundAtEnd writes the findings that have waited for the end of their trace. Their causes are known by then.
+func (outs outputs) foundAtEnd(r *report.Report, findings []*report.Finding) error {
+	for _, o := range outs {
+		if o.format == "text" && o.around == nil {
+			if err := report.FindingsText(o.w, r, findings, o.text); err != nil {
+				return err
+			}
+			continue
+		}
+		for _, f := range findings {
+			if err := (outputs{o}).found(r, f); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // end writes what is known only at the end of a trace. A text that goes to a
 // file ends with the summary, which otherwise is on standard error.
 func (outs outputs) end(r *report.Report, many bool) error {
@@ -157,9 +175,7 @@ func (outs outputs) end(r *report.Report, many bool) error {
 			for i := range r.Findings {
 				err = errors.Join(err, report.Withdrawn(o.w, r.Findings[i]), report.Repeats(o.w, r.Findings[i]))
 			}
-			for _, l := range r.Losses() {
-				err = errors.Join(err, report.LossText(o.w, l, o.text))
-			}
+			err = errors.Join(err, report.LossesText(o.w, r, o.text))
 			if o.file != nil {
 				err = errors.Join(err, report.Summary(o.w, r, o.text))
 			}

@@ -28,6 +28,7 @@ type Loss struct {
 	Why []spec.Evidence
 
 	Allowed string // which setting allows it, or what else may have led to it
+	Cause   string // the same in a few words: "an unclean election"
 
 	Missed []Missed // the lost records that the histories of clients name, by offset
 }

@@ -185,6 +185,7 @@ func (l *Ledger) loss(p *partition, g *gone) loss.Loss {
 	}
 	lost.Why = g.why()
 	lost.Allowed, lost.Unacknowledged = l.allowed(p, g, sync)
+	lost.Cause = l.cause(p, g, sync)
 	return lost
 }
 

@@ -72,6 +72,28 @@ func (l *Ledger) allowed(p *partition, g *gone, how sync) (text string, untold b
 	return fmt.Sprintf("unclean.leader.election.enable is false for %s. So somebody has forced the election, or a disk has lost the end of a log", topic), false
 }
 
+// The causes of losses, in a few words.
+const (
+	failover        = "a change of leader before replication"
+	uncleanElection = "an unclean election"
+	eitherCause     = failover + ", or " + uncleanElection
+	unknownCause    = uncleanElection + ", a disk that lost the end of its log, or a topic that was created again"
+)
+
+// cause is the short form of [Ledger.allowed].
+func (l *Ledger) cause(p *partition, g *gone, how sync) string {
+	switch how {
+	case inSync, asSet:
+		return failover
+	case unknownSync:
+		return eitherCause
+	}
+	if set := l.setting(topicOf(p.name), g); set != nil && !set.on {
+		return "a forced election, or a disk that lost the end of its log"
+	}
+	return uncleanElection
+}
+
 // setting returns how unclean.leader.election.enable was set for a topic when it lost records; nil if no line shows it.
 func (l *Ledger) setting(topic string, g *gone) *setting {
 	// The topic's setting overrides the cluster's. Use the last value before the loss, or else the first one shown.

@@ -74,10 +74,13 @@ func fromClients(l *loss.Loss) {
 	switch first.Committed {
 	case spec.Holds:
 		what, l.Committed, l.Allowed = "committed record", l.Records, byUnknownCause
+		l.Cause = unknownCause
 	case spec.Fails:
 		l.Allowed = "acks=1: the leader answers before a second broker has the record"
+		l.Cause = failover
 	default:
 		l.Doubtful, l.Allowed = l.Records, "acks=1, or an unclean election. The history does not show acks; set it with --assume acks=all or acks=1"
+		l.Cause = eitherCause
 	}
 	l.Message = fmt.Sprintf("%s has lost %s, %s", l.Of, plural(len(l.Missed), what), between(l.First, l.Last))
 }
@@ -89,6 +92,7 @@ func (g *gone) withClients(l *loss.Loss) {
 		if n := m.Offset - l.First + 1; m.Committed == spec.Holds && n > l.Committed {
 			if l.Committed+l.Doubtful == 0 {
 				l.Allowed = byUnknownCause
+				l.Cause = unknownCause
 			}
 			l.Committed, l.Doubtful = n, l.Records-n
 		}
