@@ -33,7 +33,7 @@ const (
 	// note needs no group and no Server: with Server Nil it is about the process that writes the log.
 
 	// ProcessStarts is a line that a process writes once, as it starts. Text is the name of the program, such as "Nomad".
-	// Whoever declares it must also declare the program's goodbye (ShutsDown): a start without one before it is a crash.
+	// A start without a goodbye (ShutsDown) before it is a crash, unless the note has NoGoodbye.
 	ProcessStarts
 	Dies          // the process ends because of an error; Text is the error
 	FindsNoData   // the process starts without data. The story decides whether it is new or was wiped
@@ -53,6 +53,9 @@ const (
 	// LacksEntry: the leader continues from entry Of, and Server's log ends at Has. It is only for a Raft whose leader goes back
 	// to what a follower has acknowledged when their connection breaks.
 	LacksEntry
+
+	FindsCleanStop // a process that starts sees on its disk that the one before it shut down in order; Text may say how
+	FindsCrash     // it sees that the one before it did not
 )
 
 // Cause classifies the error of a connection.
@@ -70,6 +73,7 @@ const (
 	PortInUse           // another process listens on the port
 	OtherCluster        // the peer has another cluster id
 	WithoutVoters       // the server knows no voters
+	Unanswered          // the host accepted a new connection, and the process did not answer on it
 )
 
 // Note is information that explains what happened but that no rule checks. A line with only a note counts as ignored.
@@ -79,18 +83,21 @@ type Note struct {
 	Peer  ID
 	Term  uint64 // 0: not shown
 	Text  string // of a HarnessRemark or Trouble: "waited {took} for its disk"; {peer} is the other server, {has} and {of} are the numbers
+	Next  string // what to do about a problem; empty if the kind or the cause says that
 
 	Other string // the other server, if the group does not know that name; otherwise see Peer
 
 	// Has and Of are two numbers that the line compares; 0 if it does not. For LogIsOlder they are the last terms of
 	// Peer and of Server, or, if those are equal or not shown, the last indexes.
-	Has, Of uint64
-	ByTerm  bool  // Has and Of are terms
-	Leader  ID    // of HearsLeader: who led; Nil if not shown
-	Took    int64 // nanoseconds; 0: not shown
+	Has, Of   uint64
+	ByTerm    bool  // Has and Of are terms
+	NoGoodbye bool  // of ProcessStarts: the program writes nothing when it is told to stop
+	Leader    ID    // of HearsLeader: who led; Nil if not shown
+	Took      int64 // nanoseconds; 0: not shown
 
 	// Within is set on CannotReach, LosesLeader and DropsLeader if Peer watches this server too: a Peer that is cut off but runs writes
 	// a complaint of its own at most this many nanoseconds after this line. A longer silence shows that it stood still.
-	// 0: it may stay silent.
+	// 0: it may stay silent. On Because, it says that the line continues an earlier one even if a collector has given it a
+	// time, which is then at most that much later.
 	Within int64
 }

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -98,12 +99,23 @@ func (q *inquiry) ending(s *server, l, next *life) *Incident {
 	case goodbye != nil:
 		i := q.open(Shutdown, s, goodbye.Place)
 		i.predicate = "was told to stop" + aside(goodbye.note.Text)
-		i.Next = "if nobody meant to stop it, find out who did: its supervisor, a deployment, the journal of its host"
+		i.Next = afterStop
 		i.cite(goodbye.Place, "says goodbye")
 		return i
 	case next == nil:
 		return nil
 	}
+	return q.silentEnding(s, l, next)
+}
+
+// The next steps after a process has ended.
+const (
+	afterStop  = "if nobody meant to stop it, find out who did: its supervisor, a deployment, the journal of its host"
+	afterCrash = "find out why the process ended: its exit status, the OOM killer, the journal of its host"
+)
+
+// silentEnding is [inquiry.ending] for a life without last words.
+func (q *inquiry) silentEnding(s *server, l, next *life) *Incident {
 	lastLine := next.start.proof
 	if !lastLine.Known() {
 		lastLine = l.lastLine()
@@ -114,21 +126,38 @@ func (q *inquiry) ending(s *server, l, next *life) *Incident {
 	}
 	longEnough := s.log != nil && span(lastLine.Time-s.log.first.Time) >= shutdown
 	watched := next.start.kind == started && (l.start != nil && l.start.kind == started || longEnough)
-	if !watched && len(l.events) == 0 {
-		return nil // the lines before the start may be its own first ones
+	crash, cleanStop := next.find(foundCrash), next.find(foundCleanStop)
+	if !watched && len(l.events) == 0 { // the lines before the start may be its own first ones
+		if crash == nil {
+			return nil
+		}
+		lastLine = Place{}
 	}
-	if watched {
-		i := q.vanished(Down, s, lastLine, next.start)
-		i.predicate = "went down without a goodbye" + i.someTime()
-		i.Next = "find out why the process ended: its exit status, the OOM killer, the journal of its host"
-		return i
+	var i *Incident
+	switch {
+	case watched && !next.start.note.NoGoodbye && cleanStop == nil:
+		i = q.vanished(Down, s, lastLine, next.start)
+		i.predicate = "went down without a goodbye"
+		i.Next = afterCrash
+	case crash != nil:
+		i = q.vanished(Down, s, lastLine, next.start)
+		i.predicate = "went down without a clean shutdown"
+		i.Next = afterCrash
+		i.cite(crash.Place, "its disk shows that")
+	case cleanStop != nil:
+		i = q.vanished(Shutdown, s, lastLine, next.start)
+		i.predicate = "was shut down in order"
+		i.Next = afterStop
+		i.cite(cleanStop.Place, "its disk shows that")
+	default:
+		i = q.vanished(Unreachable, s, lastLine, next.start)
+		i.predicate = "crashed or was stopped"
+		i.Next = "an earlier part of the log of " + subject(s.name) + " would show whether it was told to stop"
+		if next.start.kind == raftStarted || next.start.note.NoGoodbye {
+			i.Next = "find out why " + subject(s.name) + " ended: its exit status, its supervisor, the journal of its host"
+		}
 	}
-	i := q.vanished(Unreachable, s, lastLine, next.start)
-	i.predicate = "crashed or was stopped" + i.someTime()
-	i.Next = "an earlier part of the log of " + subject(s.name) + " would show whether it was told to stop"
-	if next.start.kind == raftStarted {
-		i.Next = "find out why " + subject(s.name) + " ended: its exit status, its supervisor, the journal of its host"
-	}
+	i.predicate += i.someTime(lastLine)
 	return i
 }
 
@@ -149,10 +178,13 @@ func (q *inquiry) lastWords(l *life, kind signKind) *event {
 // vanished opens an incident for a process that ended at some time after its last line. That is at the latest when
 // another server lost it.
 func (q *inquiry) vanished(kind IncidentKind, s *server, lastLine Place, start *event) *Incident {
-	missed := s.missed(lastLine.Time+1, start.Time)
+	var missed *event
+	if lastLine.Known() {
+		missed = s.missed(lastLine.Time+1, start.Time)
+	}
 	if missed == nil {
 		from := lastLine
-		if span(start.Time-from.Time) > 5*minute { // a quiet follower's last line may be days old
+		if !from.Known() || span(start.Time-from.Time) > 5*minute { // a quiet follower's last line may be days old
 			from = start.Place
 		}
 		i := q.open(kind, s, from)
@@ -168,8 +200,11 @@ func (q *inquiry) vanished(kind IncidentKind, s *server, lastLine Place, start *
 }
 
 // someTime says after which line a process has [inquiry.vanished], if no other server shows when.
-func (i *Incident) someTime() string {
-	if !i.vague || len(i.Evidence) == 0 {
+func (i *Incident) someTime(lastLine Place) string {
+	if !lastLine.Known() && i.Kind == Down {
+		return " before these lines"
+	}
+	if !i.vague || len(i.Evidence) == 0 || i.Evidence[0].Ref != lastLine.Ref {
 		return ""
 	}
 	return clockAt("at some time after", i.Evidence[0].Place, i.From)
@@ -211,7 +246,7 @@ func (q *inquiry) death(s *server, e *event, next *life) *Incident {
 	}
 	i := q.open(Down, s, from)
 	i.predicate = fmt.Sprintf(`ended with the error "%s"`, strings.TrimSuffix(e.note.Text, "."))
-	i.Next = "mend what the error names before you start it again; the lines around it may say more"
+	i.Next = cmp.Or(e.note.Next, "mend what the error names before you start it again; the lines around it may say more")
 	if advice, isSetting := settingAdvice[e.note.Cause]; isSetting {
 		i.Kind = Misconfigured
 		i.Next = advice

@@ -23,7 +23,7 @@ func (q *inquiry) partitions(s *server) {
 		if sp.events[0].explained() { // by the one before it
 			continue
 		}
-		if found := s.accused(sp); found != nil {
+		if found := cmp.Or(s.accused(sp), s.supplanted(sp)); found != nil {
 			q.cutOff(s, found)
 		}
 	}
@@ -116,6 +116,32 @@ func (s *server) accused(sp *spell) *isolation {
 		}
 	}
 	return nil
+}
+
+// supplanted returns the isolation of a leader that was alone until its successor failed to reach it, and came back without
+// a start; or nil. Where a lease must run out first, nobody complains before that.
+func (s *server) supplanted(sp *spell) *isolation {
+	telling, back := s.telling(sp), s.contact(sp.from())
+	if telling == nil || back == nil || !s.succeededBy(sp) {
+		return nil
+	}
+	var alone events
+	for _, e := range s.alone.between(sp.from()-int64(2*quiet), back.Time) {
+		if !s.contactBetween(e.Time, sp.from()) {
+			alone = append(alone, e)
+		}
+	}
+	if len(alone) == 0 || s.starts.anyBetween(alone[0].Time, back.Time+1) {
+		return nil
+	}
+	first, last := alone[0], alone[len(alone)-1]
+	noAnswer := telling.note.Cause == spec.TimedOut || telling.note.Cause == spec.NoRoute
+	fromBefore := span(sp.from()-first.Time) >= overlooked
+	untilThen := span(sp.from()-last.Time) <= quiet && span(last.Time-first.Time) >= round
+	if !noAnswer || !fromBefore || !untilThen {
+		return nil
+	}
+	return &isolation{first: first, proof: last, spell: sp}
 }
 
 // accuses reports whether a leader complains in a spell while it has its majority. One that wakes up complains of everybody.

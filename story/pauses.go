@@ -26,10 +26,15 @@ func (q *inquiry) pauses(s *server) {
 		i.close(gap.to)
 		i.predicate = fmt.Sprintf("stood still for at least %s,%s: it wrote nothing and did not restart",
 			span(gap.to.Time-max(first.Time-first.note.Took, gap.from.Time)), clockAt("until", gap.to, i.From))
-		i.Next = "look for a long garbage collection, swapping, a frozen VM or a blocked disk on " + subject(s.name)
+		i.Next = afterPause(subject(s.name))
 		i.cite(first.Place, first.says())
 		i.cite(gap.to, "goes on")
 	}
+}
+
+// afterPause is the next step for a server that has stood still.
+func afterPause(name string) string {
+	return "look for a long garbage collection, swapping, a frozen VM or a blocked disk on " + name
 }
 
 // waking is how long a server takes to do what is overdue after a pause.
@@ -62,6 +67,9 @@ func (q *inquiry) stoodStill(s *server, during events, gap silence) bool {
 	// The kernel accepts connections for a process that stands still.
 	if slices.ContainsFunc(during, func(e *event) bool { return e.note.Cause == spec.Refused || e.note.Cause == spec.NoRoute }) {
 		return false
+	}
+	if slices.ContainsFunc(during, func(e *event) bool { return e.note.Cause == spec.Unanswered }) {
+		return true // so the network worked
 	}
 	// Had it run, it would have complained by now. A timeout that began before its last line is about something older.
 	missed := slices.ContainsFunc(during, func(e *event) bool {

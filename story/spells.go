@@ -80,7 +80,7 @@ func (s *server) telling(sp *spell) *event {
 		if _, isSetting := settingAdvice[e.note.Cause]; isSetting {
 			return 4
 		}
-		return map[spec.Cause]int{spec.NoRoute: 3, spec.Refused: 3, spec.TimedOut: 2, spec.Closed: 1}[e.note.Cause]
+		return map[spec.Cause]int{spec.NoRoute: 3, spec.Refused: 3, spec.Unanswered: 3, spec.TimedOut: 2, spec.Closed: 1}[e.note.Cause]
 	}
 	best := slices.MaxFunc(slices.Concat(sp.events, s.errors.between(sp.from(), sp.until)), func(a, b *event) int {
 		return cmp.Compare(rank(a), rank(b))
@@ -222,6 +222,8 @@ func (s *server) unreachedAdvice(sp *spell, cause spec.Cause, restarted bool) st
 		return "nothing listened on the port of " + name + ": find out whether its process ran, and why it ended"
 	case cause == spec.NoRoute:
 		return "the host of " + name + " was down, or a route or a firewall was in the way"
+	case cause == spec.Unanswered:
+		return afterPause(name)
 	case cause == spec.Closed && s.runsAt(sp.from(), sp.until):
 		return "the connection to " + name + " was closed: find out whether its process ended, and why"
 	case !s.runsAt(sp.from(), sp.until):

@@ -20,23 +20,24 @@ type Mapping struct {
 	Setting          string // likewise
 	Tests            []Test
 
-	profile     spec.Profile
-	shows       spec.Facts
-	envelope    *pattern        // nil without an envelope, and for JSON
-	toTheEnd    bool            // the message is all that follows the envelope
-	json        map[string]text // gjson paths by name, such as "message": "msg"; nil for text logs
-	mark        words           // identifies the implementation's lines; if empty, all lines match
-	detect      []*pattern
-	sentinels   []*pattern
-	drift       *pattern                  // lines that only an item of lines may account for; may be nil
-	mortal      bool                      // a group may be deleted, and its name used again
-	showsStarts bool                      // a line shows that the process starts
-	rows        []*row                    // lines, then ignore; the first match wins
-	keywords    func() *adapters.Keywords // a line without any of them fits no row
-	words       func() *adapters.Words    // a line without any of them says nothing at all
-	first       uint64                    // the index of the first entry, as the log counts: 1, or 0
-	none        []string                  // the words for "no vote", such as "-1"
-	set         map[string]bool           // the names that some line remembers
+	profile       spec.Profile
+	shows         spec.Facts
+	envelope      *pattern        // nil without an envelope, and for JSON
+	toTheEnd      bool            // the message is all that follows the envelope
+	json          map[string]text // gjson paths by name, such as "message": "msg"; nil for text logs
+	mark          words           // identifies the implementation's lines; if empty, all lines match
+	detect        []*pattern
+	sentinels     []*pattern
+	drift         *pattern                  // lines that only an item of lines may account for; may be nil
+	mortal        bool                      // a group may be deleted, and its name used again
+	showsStarts   bool                      // a line shows that the process starts
+	showsGoodbyes bool                      // and one that it is told to stop
+	rows          []*row                    // lines, then ignore; the first match wins
+	keywords      func() *adapters.Keywords // a line without any of them fits no row
+	words         func() *adapters.Words    // a line without any of them says nothing at all
+	first         uint64                    // the index of the first entry, as the log counts: 1, or 0
+	none          []string                  // the words for "no vote", such as "-1"
+	set           map[string]bool           // the names that some line remembers
 }
 
 // row is one kind of line. Without an action it has nothing to check, but it may still set remembered values.
@@ -169,6 +170,7 @@ func (f *file) compile() (*Mapping, error) {
 		}
 		m.rows = append(m.rows, r)
 		m.showsStarts = m.showsStarts || r.note.kind == spec.ProcessStarts
+		m.showsGoodbyes = m.showsGoodbyes || r.note.kind == spec.ShutsDown || r.note.kind == spec.HasStopped
 		m.mortal = m.mortal || r.lifetime != spec.Everlasting
 	}
 	for _, why := range slices.Sorted(maps.Keys(f.Ignore)) {

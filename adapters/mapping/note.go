@@ -19,6 +19,7 @@ var notes = map[string]spec.NoteKind{
 	"process-starts": spec.ProcessStarts, "dies": spec.Dies, "finds-no-data": spec.FindsNoData, "recovers": spec.Recovers,
 	"forced": spec.Forced, "removes": spec.Removes, "adds": spec.Adds, "reaches": spec.Reaches, "leaderless": spec.Leaderless,
 	"asks-first": spec.AsksFirst, "slow-disk": spec.SlowDisk, "overdue": spec.Overdue, "misconfigured": spec.Misconfigured,
+	"finds-clean-stop": spec.FindsCleanStop, "finds-crash": spec.FindsCrash,
 }
 
 // note is the compiled note of a row.
@@ -63,6 +64,7 @@ func (d *decoder) fillNote(r *parsedLine, a *spec.Action) {
 	}
 	n := &a.Note
 	*n = spec.Note{Kind: says.kind, Text: string(d.value(r, says.text)), Within: says.within.Nanoseconds()}
+	n.NoGoodbye = says.kind == spec.ProcessStarts && !d.mapping.showsGoodbyes
 	if peer := d.value(r, r.row.peer); says.ofProcess && r.unnamed && len(r.group) == 0 && !r.row.acts {
 		n.Other = string(peer)
 	} else {

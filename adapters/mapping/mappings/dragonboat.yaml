@@ -8,7 +8,7 @@ doc: |
 enable: |
   Nothing; level INFO is the default.
 cannot: |
-  Entries and commits, and whether a process was stopped or crashed. Ids are printed modulo 100,000, so shards 7 and
+  Entries and commits. Only the logger "dragonboat" at DEBUG tells a stop from a crash. Ids are printed modulo 100,000, so shards 7 and
   100007 look like one shard with two leaders: do not check such logs. Reports show a replica id with one
   address, even if it is on another host in another shard.
 profile: {selfVoteOnTimeout: true, configOnApply: true, bootstrapTerm: 1}
@@ -21,6 +21,9 @@ lines:
   - pattern: '^nodehost address: (?P<address>\S+)'
     why: the address of the server
     names: {name: $address, address: $address}
+  - pattern: '^\S+ is stopping the nh stopper' # at level DEBUG
+    note: shuts-down
+    about: process
   - pattern: '^logdb first entry \d+ size \d+ commit \d+ term (?P<term>\d+)'
     action: Restart
     after: {currentTerm: $term}

@@ -11,40 +11,90 @@ setting: 'keep the leader lock in etcd, and check the logs of etcd: Patroni and 
 cannot: |
   Terms, votes, entries and commits: PySyncObj, the raft in Patroni, prints none of them.
 envelope:
-  regexp: '\d{4}-\d\d-\d\d (?:@ )?\d\d:\d\d:\d\d(?:[,.]\d+)?(?:\t| (?:\w+ )?(?:\[\d+\]: )?(?:DEBUG|INFO|WARNING|ERROR|CRITICAL): )(?P<message>.*)$'
+  regexp: '\d{4}-\d\d-\d\d (?:@ )?\d\d:\d\d:\d\d(?:[,.]\d+)?(?:\t| (?:\w+ )?(?:\[\d+\]: )?(?:DEBUG|INFO|WARNING|ERROR|CRITICAL): )(?P<message>.*)$|  (?P<message>Database cluster state: .*)$'
 detect: ['(?:INFO|ERROR|WARNING): (?:Lock owner: |no action\. I am \(|[Dd]emot(?:ed|ing) self|failed to update leader lock|promoted self to leader|[Ee]rror communicating with DCS)', 'Lock owner: \S+; I am \S']
 drift: '(?:INFO|WARNING|ERROR): (?:no action\. |(?:promot|[Dd]emot)(?:ed|ing) self)'
 lines:
+  # Patroni writes no goodbye. But if it finds PostgreSQL stopped, it prints in which state that was left.
+  - pattern: '^Patroni global thread_pool_size = '
+    note: process-starts
+    text: Patroni
+    set: {cycle: first}
+  - pattern: '^Database cluster state: (?P<state>.*\S)'
+    cases:
+      - when: {stopped: before, state: 'shut down(?: in recovery)?'}
+        note: finds-clean-stop
+        forget: [stopped]
+      - when: {stopped: before, state: 'in (?:production|archive recovery|crash recovery)'}
+        note: finds-crash
+        forget: [stopped]
+      - why: the state of PostgreSQL
+        forget: [stopped]
+  - pattern: '^Postgresql is not running'
+    cases:
+      - when: {cycle: first}
+        why: the state of PostgreSQL
+        set: {stopped: before}
+        forget: [cycle]
+      - why: the state of PostgreSQL
+        note: trouble
+        text: found that PostgreSQL was not running
+
+  # These come in each cycle, so only a change is news.
   - pattern: '^no action\. +I am \((?P<self>[^)]+)\), the (?:standby )?leader with the lock'
-    names: {id: $self}
-    why: who leads
-    note: says
-    text: held the leader lock
+    cases:
+      - when: {leader: itself}
+        why: who leads
+        names: {id: $self}
+      - why: who leads
+        names: {id: $self}
+        note: leads
+        set: {leader: itself}
+        forget: [cycle]
   - pattern: '^no action\. +I am \((?P<self>[^)]+)\), a secondary,? and following a (?:standby )?leader \((?P<peer>[^)]+)\)'
-    names: {id: $self}
-    why: who leads
-    note: says
-    peer: $peer
-    text: 'followed {peer}'
+    cases:
+      - when: {peer: $leader}
+        why: who leads
+        names: {id: $self}
+      - why: who leads
+        names: {id: $self}
+        note: leads
+        peer: $peer
+        set: {leader: $peer}
+        forget: [cycle]
   - pattern: '^Lock owner: None; I am (?P<self>\S+)'
     names: {id: $self}
     why: who leads
     note: says
     text: saw that nobody held the leader lock
+    forget: [cycle]
   - pattern: '^Lock owner: (?P<peer>[^;]+); I am (?P<self>\S+)'
-    names: {id: $self}
-    why: who leads
-    note: says
-    peer: $peer
-    text: 'saw {peer} hold the leader lock'
+    cases:
+      - when: {peer: $self} # one that has stood still may only believe that
+        why: who leads
+        names: {id: $self}
+        note: says
+        text: saw itself hold the leader lock
+        forget: [cycle]
+      - when: {peer: $leader}
+        why: who leads
+        names: {id: $self}
+      - why: who leads
+        names: {id: $self}
+        note: leads
+        peer: $peer
+        set: {leader: $peer}
+        forget: [cycle]
   - pattern: '^failed to update leader lock'
     why: the lock is lost
-    note: trouble
+    note: leaderless
     text: could not renew the leader lock
+    forget: [leader]
   - pattern: '^[Dd]emot(?:ed|ing) self because (?P<why>.{1,80})'
     why: a step down
-    note: trouble
+    note: leaderless
     text: 'gave up the leadership: "${why}"'
+    forget: [leader]
   - pattern: '^Demoting self'
     why: a step down
     note: trouble
@@ -52,10 +102,12 @@ lines:
   - pattern: '^promoted self to (?:a standby )?leader|^initialized a new cluster'
     why: who leads
     note: leads
+    set: {leader: itself}
   - pattern: '^[Ee]rror communicating with DCS|DCS is not accessible'
     why: the lock is lost
-    note: trouble
+    note: leaderless
     text: could not reach the store that holds the leader lock
+    forget: [leader]
   - pattern: '^not promoting because (?P<why>.{1,80})'
     why: no election
     note: trouble
@@ -83,7 +135,20 @@ tests:
       - '2024-07-25 10:00:58,833 INFO: demoted self because failed to update leader lock in DCS'
       - '2024-07-25 10:00:58,834 WARNING: Loop time exceeded, rescheduling immediately.'
     want:
-      - 'ignored: who leads · note k1.log says peer=pg2: saw {peer} hold the leader lock'
-      - 'ignored: the lock is lost · note k1.log trouble: could not renew the leader lock'
-      - 'ignored: a step down · note k1.log trouble: gave up the leadership: "failed to update leader lock in DCS"'
+      - 'ignored: who leads · note k1.log leads peer=pg2'
+      - 'ignored: the lock is lost · note none leaderless: could not renew the leader lock'
+      - 'ignored: a step down · note none leaderless: gave up the leadership: "failed to update leader lock in DCS"'
       - 'ignored: not a Raft line'
+  - file: k1.log # only the first state after a start is about the former process
+    lines:
+      - '2024-07-25 10:00:46,788 INFO: Patroni global thread_pool_size = 5'
+      - '2024-07-25 10:00:46,900 WARNING: Postgresql is not running.'
+      - '  Database cluster state: in production'
+      - '2024-07-25 10:00:49,900 WARNING: Postgresql is not running.'
+      - '  Database cluster state: shut down'
+    want:
+      - 'ignored: process-starts · note none process-starts: Patroni'
+      - 'ignored: the state of PostgreSQL'
+      - 'ignored: finds-crash · note none finds-crash'
+      - 'ignored: the state of PostgreSQL · note k1.log trouble: found that PostgreSQL was not running'
+      - 'ignored: the state of PostgreSQL'
