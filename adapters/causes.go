@@ -52,19 +52,25 @@ var phrases = []phrase{
 	{cause: spec.NoRoute, text: "Host is down", words: "host is down"},
 	{cause: spec.NoRoute, text: ", error 113", words: "no route to host", plain: true},
 
+	{cause: spec.Unanswered, text: "Caused by ReadTimeoutError", words: "connected, but no answer", plain: true}, // Patroni connects anew each time
+
 	{cause: spec.TimedOut, text: "i/o timeout", words: "i/o timeout"},
 	{cause: spec.TimedOut, text: "onnection timed out", words: "connection timed out"},
 	{cause: spec.TimedOut, text: "onnect timed out", words: "connect timed out"},
 	{cause: spec.TimedOut, text: "deadline exceeded", words: "deadline exceeded", plain: true},
 	{cause: spec.TimedOut, text: "timed out", words: "timed out", plain: true},
 	{cause: spec.TimedOut, text: "net_tick_timeout", words: "net tick timeout", plain: true},
+	{cause: spec.TimedOut, text: "not responding", words: "not responding", plain: true},
 	{cause: spec.TimedOut, text: "request timeout", words: "request timeout", plain: true},
 	{cause: spec.TimedOut, text: "time limit", words: "timed out", plain: true},
+	{cause: spec.TimedOut, text: "Reached timeout", words: "timed out", plain: true},
+	{cause: spec.TimedOut, text: "Invoke timeout", words: "timed out", plain: true},
 	{cause: spec.TimedOut, text: "no response within", words: "no response", plain: true},
 
 	{cause: spec.Closed, text: "onnection reset", words: "connection reset", plain: true},
 	{cause: spec.Closed, text: "roken pipe", words: "broken pipe", plain: true},
 	{cause: spec.Closed, text: "connection_closed", words: "connection closed", plain: true},
+	{cause: spec.Closed, text: "Not connected to", words: "not connected", plain: true},
 	{cause: spec.Closed, text: "EOF", words: "connection closed", plain: true},
 }
 
@@ -82,7 +88,7 @@ var connectionErrors = func() (all []trouble) {
 var phraseKeys = keywordsOf(phrases, func(p phrase) string { return p.text })
 
 // ReadCause completes a note about a failed connection or a fatal error: it adds the cause that the line names, in the
-// error's own words, and the host if the note has no peer. It leaves other notes as they are.
+// error's own words, and the host if the note has no peer. Any other error gets a next step, if one is known. It leaves other notes as they are.
 func ReadCause(line []byte, n *spec.Note) {
 	if n.Cause != spec.NoCause || n.Kind != spec.CannotReach && n.Kind != spec.Because && n.Kind != spec.Dies {
 		return
@@ -101,6 +107,9 @@ func ReadCause(line []byte, n *spec.Note) {
 			n.Other = hostIn(line, p.cause)
 		}
 		return
+	}
+	if n.Kind != spec.CannotReach && n.Next == "" {
+		n.Next = remedyFor(line)
 	}
 }
 

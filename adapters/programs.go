@@ -1,6 +1,10 @@
 package adapters
 
-import "github.com/tracecheck/tracecheck/spec"
+import (
+	"time"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
 
 // programs declares the life of the programs around the Raft libraries that have an adapter in Go: the first line of a
 // process, its goodbye, and what an operator does to it. One adapter reads the library in all of them, and knows none of
@@ -39,10 +43,17 @@ var programs = []trouble{
 	troubleKind(spec.FindsNoData, "security barrier not initialized", ``),
 	troubleKind(spec.Forced, "raft recovery initiated", ``).saying("peers.json"),
 
+	// rqlite
+	troubleKind(spec.ShutsDown, "received signal \"", `\[rqlited\] .*received signal "(?P<signal>terminated|interrupt)"`).saying("${signal}"),
+	troubleKind(spec.ShutsDown, "rqlite server stopped", ``),
+
 	// hashicorp/raft in any of them
 	troubleKind(spec.FindsNoData, "nitial configuration", `index=0\)?:? (?:servers=)?"?\[\]`),
 	troubleKind(spec.Removes, "command=RemoveServer", `server-id=(?P<peer>\S+).* servers=(?P<voters>.*)`),
 	troubleKind(spec.Adds, "command=Add", `command=Add\w+ server-id=(?P<peer>\S+)`),
+
+	// MongoDB, whose mappings have the rest
+	troubleKind(spec.FindsCrash, "Detected unclean shutdown", ``),
 
 	// Apache Kafka
 	troubleKind(spec.ProcessStarts, "Registered signal handlers for TERM", ``).saying("Kafka"),
@@ -52,18 +63,34 @@ var programs = []trouble{
 // fatalErrors are the ways in which runtimes and loggers say that a process ends.
 var fatalErrors = []trouble{
 	fatal("Encountered fatal fault", `Encountered fatal fault: (?P<error>[^(]{1,100}?)(?: \(|$)`),
-	fatal("Exiting Kafka due to fatal exception", `(?P<error>fatal exception[ a-z]*[a-z])`),
+	fatal("Exiting Kafka due to fatal exception", `(?P<error>fatal exception(?: [a-z]+)*)`),
 	fatal(`"level":"fatal"`, `"msg":"(?P<error>[^"]*)"(?:.*?"error":"(?P<detail>[^"]*)")?`).saying("${error} ${detail}"),
 	fatal(`"level":"panic"`, `"msg":"(?P<error>[^"]*)"(?:.*?"error":"(?P<detail>[^"]*)")?`).saying("${error} ${detail}"),
+	fatal(`"s":"F",`, `"msg":"(?P<error>[^"]*)"(?:.*?"(?:reason|error|errmsg)":"(?P<detail>(?:[^"\\]|\\.)*)")?`).saying("${error} ${detail}"),
 	fatal(" C | etcd", `\d C \| [\w/]+: (?P<error>.*)`),
 	fatal("panic: ", `(?:^|\]: |\| |\dZ (?:stderr F )?)(?P<error>panic: .*)`),
 	fatal("fatal error: ", `(?:^|\]: |\| |\dZ (?:stderr F )?)(?P<error>fatal error: .*)`),
 	fatal("Error starting agent", `(?P<error>Error starting agent.*)`),
 	fatal("Error initializing listener", `^(?P<error>Error initializing listener.*)`),
+	fatal("Error initializing core", `(?P<error>Error initializing core.*)`),
+	fatal("Error initializing storage", `(?P<error>Error initializing storage.*)`),
+	fatal("level=fatal", `level=fatal msg="(?P<error>(?:[^"\\]|\\.)*)"`),
+	fatal("[FTL] ", `\[FTL\] (?P<error>.*)`),
+	fatal("Fatal error during ", `(?P<error>Fatal error during \w+ startup)`),
+	fatal(", exiting abnormally", `(?P<error>[A-Z][a-z ]+), exiting abnormally`),
+	fatal("Severe unrecoverable error", `(?P<error>Severe unrecoverable error)`),
+	fatal("xception in initAndListen", `xception in initAndListen(?:: |.*"error":")(?P<error>(?:[^"\\]|\\.)*)`),
+	fatal("Error during startup: ", `(?P<error>Error during startup: .*)`),
 
 	// Java puts the error on the lines below its message.
-	troubleKind(spec.Because, "Exception: ", `^(?:Caused by: )?(?:\w+\.)+\w*Exception: (?P<error>.*)`).saying("${error}"),
-	troubleKind(spec.Because, "MemoryError: ", `^(?:Caused by: )?java\.lang\.(?P<error>OutOfMemoryError: .*)`).saying("${error}"),
+	exception("Exception: ", `(?:\w+\.)+(?P<error>[\w$]*Exception: .*)`),
+	exception("MemoryError: ", `java\.lang\.(?P<error>OutOfMemoryError: .*)`),
+}
+
+// exception describes a line of a stack trace that has an error. A collector may have put its time or its prefix before it.
+func exception(key, sentence string) trouble {
+	const start = `^(?:(?:\d{4}-\S+|\w{3} +\d+ [\d:.]+) (?:\S+ \S+: )?)?(?:Caused by: )?`
+	return troubleKind(spec.Because, key, start+sentence).saying("${error}").watched(time.Second)
 }
 
 // fatal describes a message after which a process ends. The group called error says why.

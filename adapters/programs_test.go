@@ -1,6 +1,7 @@
 package adapters
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -54,13 +55,30 @@ func TestPrograms(t *testing.T) {
 		`{"level":"panic","msg":"failed to save"}`:                             {Kind: spec.Dies, Text: "failed to save"},
 		`10:00:00.1 C | etcdmain: cannot access data directory`:                {Kind: spec.Dies, Text: "cannot access data directory"},
 		`Aug 12 04:18:55 cp2 rke2[51]: panic: nil map`:                         {Kind: spec.Dies, Text: "panic: nil map"},
-		`fatal error: runtime: out of memory`:                                  {Kind: spec.Dies, Text: "fatal error: runtime: out of memory"},
+		`fatal error: runtime: out of memory`:                                  {Kind: spec.Dies, Text: "fatal error: runtime: out of memory", Next: moreMemory},
 		`==> Error starting agent: bind: address already in use`: {
 			Kind: spec.Dies, Cause: spec.PortInUse, Text: "Error starting agent: bind: address already in use",
 		},
 		`Error initializing listener of type tcp`:          {Kind: spec.Dies, Text: "Error initializing listener of type tcp"},
-		`Caused by: java.io.IOException: Invalid argument`: {Kind: spec.Because, Text: "Invalid argument"},
-		`java.lang.OutOfMemoryError: Java heap space`:      {Kind: spec.Because, Text: "OutOfMemoryError: Java heap space"},
+		`Caused by: java.io.IOException: Invalid argument`: {Kind: spec.Because, Text: "IOException: Invalid argument", Within: 1e9},
+		`java.lang.OutOfMemoryError: Java heap space`:      {Kind: spec.Because, Text: "OutOfMemoryError: Java heap space", Next: moreMemory, Within: 1e9},
+
+		`[rqlited] 2026/01/02 10:00:00 received signal "terminated", shutting down`: {Kind: spec.ShutsDown, Text: "terminated"},
+		`[rqlited] 2026/01/02 10:00:00 rqlite server stopped`:                       {Kind: spec.ShutsDown},
+		`{"s":"W","msg":"Detected unclean shutdown - Lock file is not empty"}`:      {Kind: spec.FindsCrash},
+
+		`ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)`:                             {Kind: spec.Dies, Text: "fatal exception"},
+		`ERROR Fatal error during KafkaServer startup. Prepare to shutdown`:                     {Kind: spec.Dies, Text: "Fatal error during KafkaServer startup"},
+		`{"s":"F",  "msg":"Terminating.","attr":{"reason":"2: bad"}}`:                           {Kind: spec.Dies, Text: "Terminating. 2: bad"},
+		`{"msg":"DBException in initAndListen, terminating","attr":{"error":"DBPathInUse: x"}}`: {Kind: spec.Dies, Text: "DBPathInUse: x", Next: otherProcess},
+		`Error initializing core: permission denied`:                                            {Kind: spec.Dies, Text: "Error initializing core: permission denied", Next: checkOwner},
+		`Error initializing storage of type raft: timeout`:                                      {Kind: spec.Dies, Text: "Error initializing storage of type raft: timeout"},
+		`time="x" level=fatal msg="no \"token\""`:                                               {Kind: spec.Dies, Text: `no \"token\"`},
+		`[7] 2026/01/02 10:00:00.1 [FTL] Can't start JetStream`:                                 {Kind: spec.Dies, Text: "Can't start JetStream"},
+		`ERROR [main:QuorumPeerMain@101] - Invalid config, exiting abnormally`:                  {Kind: spec.Dies, Text: "Invalid config"},
+		`ERROR Severe unrecoverable error, from thread : SyncThread:1`:                          {Kind: spec.Dies, Text: "Severe unrecoverable error"},
+		`[error] <0.2.0> Error during startup: {error,timeout_waiting_for_tables}`:              {Kind: spec.Dies, Text: "Error during startup: {error,timeout_waiting_for_tables}", Next: startOthers},
+		`panic: write /d/wal: no space left on device`:                                          {Kind: spec.Dies, Text: "panic: write /d/wal: no space left on device", Next: freeDisk},
 	} {
 		got, _ := FindTrouble([]byte(line))
 		ReadCause([]byte(line), &got)
@@ -86,6 +104,9 @@ func TestConnectionErrors(t *testing.T) {
 		`error="x509: certificate has expired or is not yet valid" peer=x`:            {Cause: spec.BadTLS, Text: "x509: certificate has expired or is not yet valid"},
 	} {
 		want.Kind = spec.Because
+		if strings.HasPrefix(line, "java.") {
+			want.Within = 1e9
+		}
 		got, _ := FindTrouble([]byte(line))
 		ReadCause([]byte(line), &got)
 		require.Equal(t, want, got, line)

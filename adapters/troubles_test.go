@@ -63,6 +63,27 @@ func TestTroubles(t *testing.T) {
 		{`[INFO] memberlist: Suspect n2 has failed, no acks received`, "cannot reach → n2"},
 		{`[ERROR] core: Vault is sealed`, "is sealed, and takes no part"},
 		{`[ERROR] core: failed to retry join raft cluster: retry=2s`, "could not join the cluster"},
+		{`[ERR] memberlist: failed to receive: No installed keys could decrypt the message`, "could not decrypt the gossip of another node"},
+		{`Member 'n2' has conflicting node ID 'a' with this agent's ID`, "has met two nodes with the same id"},
+		{`[ERR] memberlist: Conflicting address for n2.dc1. Mine: 10.0.0.2:8301 Theirs: 10.0.0.3:8301`, "has met the name n2.dc1 at two addresses"},
+		{`[ERR] consul: 'n1' and 'n2' are both in bootstrap mode.`, "is in bootstrap mode, and so is another server"},
+		{`[ERROR] raft: failed to send snapshot to: peer=n2`, "could not send its snapshot to a follower"},
+		{`raft apply failed: timed out enqueuing operation`, "could not take writes as fast as they came"},
+		// MongoDB
+		{`InvalidReplicaSetConfig: replica set IDs do not match, ours: 1`, "and another member belong to different replica sets: one of them was initiated by itself"},
+		{`Locally stored replica set configuration does not have a valid entry for the current node`, "is not in the configuration that it has stored"},
+		{`We are too stale to catch up`, "is too far behind to catch up from the oplog"},
+		// ZooKeeper and braft
+		{`WARN Cannot open channel to 2 at election address zk-2/10.0.0.2:3888`, "cannot reach → zk-2"},
+		{`WARN Unexpected exception, tries=0, connecting to /10.0.0.2:2888`, "cannot reach → 10.0.0.2:2888"},
+		{`WARN fsync-ing the write ahead log in SyncThread:1 took 2500ms which`, "waited {took} for its disk to write the log · 2.5s"},
+		{`Detected pause in JVM or host machine (eg GC): pause of approximately 4000ms`, "stood still for {took} · 4s"},
+		{`INFO Notification time out: 400`, "looked for a leader, and got no answer"},
+		{`WARN Exception when following the leader`, "lost the connection to its leader"},
+		{`reason: Not sufficient followers synced, only synced with sids: [ [1] ]`, "stepped down because it heard from no majority"},
+		{`Group g fail to issue RPC to 10.0.0.2:8100:0 _consecutive_error_times=1, [E112]`, "cannot reach → 10.0.0.2:8100:0"},
+		{`node g:a received PreVoteResponse from 10.0.0.2:8100:0 error: [E112]`, "cannot reach → 10.0.0.2:8100:0"},
+		{`node g:a term 3 steps down when alive nodes don't satisfy quorum`, "stepped down because it heard from no majority"},
 		// Apache Kafka
 		{`INFO event failed with StaleBrokerEpochException in 9 microseconds`, "refused a request from a broker with an outdated registration"},
 		{`ERROR Shutting down because we were unable to register with the controller quorum.`, "shut down because it could not register with the controllers"},
@@ -78,6 +99,7 @@ func TestTroubles(t *testing.T) {
 		{`[WRN] Healthcheck failed: "JetStream has not established contact with a meta leader"`, "knew no meta leader"},
 		{`[ERR] JetStream out of File resources, will be DISABLED`, "switched JetStream off: it is out of File resources"},
 		{`[WRN] 10.0.0.1:6222 - rid:3 - Readloop processing time: 2.5s`, "took {took} for one read: it is overloaded · 2.5s"},
+		{`[WRN] Resetting stream cluster state for '$G > orders'`, "dropped its copy of the stream $G > orders, to fetch it again"},
 		// Redpanda and ScyllaDB
 		{`Reactor stalled for 45 ms on shard 2.`, "stalled for {took} · 45ms"},
 		{`raft - heartbeat_manager.cc:1 - Received error when sending heartbeats to node 2 - timeout`, "cannot reach → 2"},
@@ -91,6 +113,12 @@ func TestTroubles(t *testing.T) {
 		{`node rabbit@b down: net_tick_timeout`, "cannot reach → rabbit@b"},
 		{`node rabbit@b down: connection_closed`, "cannot reach → rabbit@b"},
 		{`Waiting for Mnesia tables for 30000 ms, 9 retries left`, "waits for the nodes that were stopped after it"},
+		{`** Node 'rabbit@b' not responding **`, "cannot reach → rabbit@b"},
+		{`Partial partition detected:`, "found a partition in which only some nodes have lost each other"},
+		{`Cluster minority/secondary status detected - awaiting recovery`, "paused, because it reached no majority of the nodes"},
+		{`disk resource limit alarm set on node rabbit@a.`, "blocked its publishers, because it is short of disk"},
+		{`Connection attempt from node rabbit@b rejected. Invalid challenge reply.`, "refused a node or a tool with another Erlang cookie"},
+		{`Node rabbit@a thinks it's clustered with node rabbit@b, but rabbit@b disagrees`, "and another node disagree on whether they are one cluster: one of them was reset or removed"},
 		// CockroachDB
 		{`replica unavailable: (n1,s1):1 unable to serve request to r26:/Min [(n1,s1):1]: lost quorum (down: (n5,s5):2,(n4,s4):4); closed`, "has no quorum for range 26 (down: (n5,s5):2,(n4,s4):4)"},
 		{`E range requires a replication change, but lacks a quorum of live replicas (0/2)`, "has ranges without a quorum: 0 of 2 replicas are alive"},
@@ -113,6 +141,8 @@ func TestTroubles(t *testing.T) {
 		{`WARN Channel in TRANSIENT_FAILURE state: 10.0.0.2:7848.`, "cannot reach → 10.0.0.2:7848"},
 		// whatever is under them
 		{`write /d/wal: no space left on device`, "could not write: its disk is full"},
+		{`open /d/wal: read-only file system`, "could not write: its file system is read-only"},
+		{`sync /d/wal: input/output error`, "got an I/O error from a device"},
 		{`accept tcp: too many open files`, "had too many open files"},
 	} {
 		n, ok := FindTrouble([]byte(c[0]))
@@ -134,6 +164,7 @@ func TestTroubles(t *testing.T) {
 		shown[first([]byte(c[0]))] = true
 	}
 	allShown(t, shown, len(programs), len(problems))
+	allShown(t, shown, len(programs)+len(problems)+len(fatalErrors), len(systemErrors))
 }
 
 // allShown requires a line for each of n sentences from an index on.

@@ -1,7 +1,6 @@
 package check
 
 import (
-	"fmt"
 	"path/filepath"
 	"strings"
 
@@ -76,37 +75,6 @@ func (d *Driver) alarmForStory(rec *ingest.Record, rule *spec.Rule) {
 		adapters.ReadCause(rec.Data, &n)
 		d.story.Hear(&spec.Action{Ref: rec.Ref, Note: n}, nil)
 	}
-}
-
-// maxErrors is how many errors are quoted from a log that no adapter reads.
-const maxErrors = 3
-
-// errorsIn sums up the errors of connections in the lines of a log that no adapter reads. It is empty if there are none.
-func errorsIn(lines [][]byte) string {
-	var found []string
-	seen := make(map[spec.Note]bool)
-	for i, line := range lines {
-		n, _ := adapters.FindTrouble(line)
-		adapters.ReadCause(line, &n)
-		key := spec.Note{Cause: n.Cause, Other: n.Other}
-		if n.Cause == spec.NoCause || seen[key] {
-			continue
-		}
-		seen[key] = true
-		what := n.Text
-		switch {
-		case n.Kind != spec.Because && n.Kind != spec.CannotReach:
-		case n.Cause == spec.UnknownHost && n.Other != "":
-			what = "cannot resolve " + n.Other
-		case n.Cause != spec.PortInUse && n.Other != "":
-			what = "cannot reach " + n.Other + ": " + n.Text
-		}
-		found = append(found, fmt.Sprintf("%s (line %d)", what, i+1))
-		if len(found) == maxErrors {
-			break
-		}
-	}
-	return strings.Join(found, "; ")
 }
 
 // commonFolder returns the folder that holds all files of a trace, with its last slash. It is empty for a single file,

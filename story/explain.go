@@ -12,6 +12,7 @@ import (
 func (s *Story) explain(q *inquiry) {
 	s.Incidents = q.incidents
 	s.Outages = q.outages
+	s.excerpt = q.excerpt
 	s.headline = q.headline()
 	for _, server := range q.servers {
 		for _, e := range server.own {
@@ -140,7 +141,7 @@ func (s *Story) unexplained(part *Story) *Story {
 		harmless := m.Kind == Troubled && weight(m) == 0
 		wentOn := m.Kind == Troubled && m.Time <= s.born && s.During(m.Complaint.Until) != nil // from the first start into an incident
 		aboutElection := m.Kind != Troubled || m.Complaint.Kind == spec.NoMajority
-		follows := s.Consequence(m) && !(noLeaderSeen && aboutElection)
+		follows := s.Consequence(m) && !(noLeaderSeen && aboutElection) && !s.separate(part, m)
 		return harmless || wentOn || follows || part.teething(m)
 	})
 	rest.Parts = nil
@@ -148,6 +149,21 @@ func (s *Story) unexplained(part *Story) *Story {
 		rest.Parts = append(rest.Parts, s.unexplained(p))
 	}
 	return &rest
+}
+
+// separate reports whether a moment in an excerpt is trouble of its own, although it falls into an incident: it has its own
+// next step, or the server fails to reach another one than that of the incident.
+func (s *Story) separate(part *Story, m *Moment) bool {
+	if !s.excerpt || m.Kind != Troubled {
+		return false
+	}
+	if m.Complaint.Kind != spec.CannotReach || m.Complaint.Cause == spec.NoCause {
+		return m.Complaint.Next != "" && s.During(m.Place).Kind != SlowDisk
+	}
+	return !slices.ContainsFunc(s.Incidents, func(i *Incident) bool {
+		who := subject(i.Server)
+		return i.covers(m.Time) && (who == part.others(m) || who == part.Name(m.Server))
+	})
 }
 
 // teething reports whether a moment is a complaint of a new cluster that ended when the cluster was complete.

@@ -67,6 +67,11 @@ func sentences(r *report.Report) string {
 	for _, s := range r.Head() {
 		text.WriteString(s.Text + "\n")
 	}
+	for _, note := range r.Summary.Notes {
+		if note.Topic == "error" {
+			text.WriteString("error: " + note.Text + "\n")
+		}
+	}
 	if r.Story != nil && r.Story.Next != "" {
 		text.WriteString("next: " + r.Story.Next + "\n")
 	}

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -12,6 +13,8 @@ type journal struct {
 	logs    []*process // in order of appearance
 	current *process   // of the current line
 	signs   []*sign    // in the order in which they were read
+
+	complained *complained // the last complaint, in whatever group
 
 	runs    map[run]*sign // the signs that a repeated line extends
 	trouble int64         // when a peer was last lost or a leader elected
@@ -51,6 +54,8 @@ const (
 	raftStarted                 // Raft starts in it, which may happen more than once
 	saidGoodbye
 	died
+	foundCleanStop // the process before it was shut down in order
+	foundCrash
 	foundNoData
 	foundNoDataAsMember // and the line itself says that it had some
 	heldData            // it shows a term or a log
@@ -269,21 +274,42 @@ func (j *journal) extends(s *sign) bool {
 	return false
 }
 
-// explain gives the error in a line without a time to the sign that it continues, and reports whether there is one.
+// explain gives the error in a line to the sign that it continues, and reports whether there is one.
 // Of several errors, the first with a known cause says most, and otherwise the innermost.
-func (j *journal) explain(n *spec.Note) bool {
+func (j *journal) explain(n *spec.Note, at Place) bool {
 	p := j.current
 	s := p.latest
-	if s == nil || s.kind != died && s.kind != lostPeer || s.last.Time < p.last.Time {
+	if s == nil || s.kind != died && s.kind != lostPeer {
+		return false
+	}
+	if !s.continuedBy(n, at) {
 		return false
 	}
 	if s.note.Cause == spec.NoCause && (s.kind == died || n.Cause != spec.NoCause) {
 		s.note.Cause = n.Cause
 		s.note.Text = n.Text
+		s.note.Next = cmp.Or(n.Next, s.note.Next)
 		j.changes++
 	}
 	return true
 }
+
+// continuedBy reports whether the line of an error belongs to the message of a sign.
+func (s *sign) continuedBy(n *spec.Note, at Place) bool {
+	if at.Time == 0 {
+		return s.last.Time >= s.log.last.Time
+	}
+	// A collector's clock may be in another zone than that of the message, so the distance in lines counts too.
+	reach := spec.Ref(1)
+	if s.kind == died {
+		reach = maxStackTrace
+	}
+	soon := at.Time >= s.last.Time && at.Time-s.last.Time <= n.Within
+	return n.Within > 0 && (at.Ref-s.last.Ref <= reach || soon && s.kind == died)
+}
+
+// maxStackTrace is how many lines below a fatal error its reason may stand.
+const maxStackTrace = 200
 
 // maxSigns bounds the journal of an endless watch.
 const maxSigns = 1 << 12

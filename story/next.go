@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -16,7 +17,9 @@ func (s *Story) nextStep() string {
 		parts = []*Story{s}
 	}
 	// What names a cause comes before what may follow from it.
-	for _, advise := range []func(*Story) string{(*Story).aboutConnections, (*Story).aboutMoments, (*Story).aboutStorms} {
+	for _, advise := range []func(*Story) string{
+		(*Story).aboutCauses, (*Story).aboutConnections, (*Story).aboutMoments, (*Story).aboutErrors, (*Story).aboutStorms,
+	} {
 		for _, part := range parts {
 			if part.Unclear {
 				continue
@@ -29,43 +32,83 @@ func (s *Story) nextStep() string {
 	return ""
 }
 
-// aboutConnections is the next step for the server that fails to reach the most others.
-func (s *Story) aboutConnections() string {
-	var worst []*Moment
-	failures := make(map[spec.ID][]*Moment)
+// aboutCauses is the next step for the first error that names a setting, or else for the first problem that brings its own.
+func (s *Story) aboutCauses() (next string) {
 	for _, m := range slices.DeleteFunc(s.Troubles(), s.teething) {
-		c := m.Complaint
-		if c.Kind != spec.CannotReach && c.Kind != spec.Because {
-			continue
-		}
-		if advice := settingAdvice[c.Cause]; advice != "" {
+		if advice := settingAdvice[m.Complaint.Cause]; advice != "" {
 			return advice
 		}
-		if c.Kind == spec.CannotReach { // other connections may be those of clients
-			failures[m.Server] = append(failures[m.Server], m)
-			if len(failures[m.Server]) > len(worst) {
-				worst = failures[m.Server]
-			}
+		if m.Complaint.Kind != spec.Because {
+			next = cmp.Or(next, m.Complaint.Next)
 		}
 	}
-	if len(worst) == 0 {
+	return next
+}
+
+// aboutConnections is the next step for the server that fails to reach the most others.
+func (s *Story) aboutConnections() string {
+	failures := s.troublesOf(spec.CannotReach)
+	var worst []*Moment
+	byServer := make(map[spec.ID][]*Moment)
+	for _, m := range failures {
+		byServer[m.Server] = append(byServer[m.Server], m)
+		if len(byServer[m.Server]) > len(worst) {
+			worst = byServer[m.Server]
+		}
+	}
+	for _, m := range failures {
+		if len(m.With) == 0 || len(byServer[m.Server]) > 1 {
+			continue
+		}
+		lostAnother := func(own *Moment) bool { return len(own.With) > 0 && own.With[0] != m.Server }
+		if slices.ContainsFunc(byServer[m.With[0]], lostAnother) {
+			return "look at the network and the load of " + s.others(m) + ": it lost others, and another lost it"
+		}
+	}
+	return s.aboutFailures(worst)
+}
+
+// aboutErrors is the next step for errors that need not be about the cluster. A connection may be that of a client.
+func (s *Story) aboutErrors() string {
+	errors := s.troublesOf(spec.Because)
+	if k := slices.IndexFunc(errors, func(m *Moment) bool { return m.Complaint.Next != "" }); k >= 0 {
+		return errors[k].Complaint.Next
+	}
+	return s.aboutFailures(errors)
+}
+
+// troublesOf returns the troubles of one kind, except those of the first start.
+func (s *Story) troublesOf(kind spec.NoteKind) []*Moment {
+	return slices.DeleteFunc(s.Troubles(), func(m *Moment) bool { return m.Complaint.Kind != kind || s.teething(m) })
+}
+
+// aboutFailures is the next step for the failed connections of one server.
+func (s *Story) aboutFailures(failures []*Moment) string {
+	if len(failures) == 0 {
 		return ""
 	}
 	var peers []string
-	for _, m := range worst {
+	causes := make(map[spec.Cause]bool)
+	for _, m := range failures {
 		if peer := s.others(m); !slices.Contains(peers, peer) {
 			peers = append(peers, peer)
 		}
+		if cause := m.Complaint.Cause; cause != spec.NoCause && cause != spec.Closed { // those fit any of the others
+			causes[cause] = true
+		}
 	}
-	x, y := s.Name(worst[0].Server), listed(peers)
-	refused := !slices.ContainsFunc(worst, func(m *Moment) bool { return m.Complaint.Cause != spec.Refused })
+	x, y := s.Name(failures[0].Server), listed(peers)
 	switch {
-	case refused:
-		return "nothing listened on the port of " + y + ": find out whether a process ran there, and why it ended"
+	case len(causes) == 1 && causes[spec.Refused]:
+		return "nothing listened on the port of " + y + ": find out whether a process ran there, why it ended, and on which address it listens"
+	case len(causes) == 1 && causes[spec.NoRoute]:
+		return "no host answered for " + y + ": find out whether it was down or has another address by now, and look at routes and firewalls"
+	case len(causes) == 1 && causes[spec.Unanswered]:
+		return afterPause(y)
 	case len(peers) > 1:
-		return "find out whether " + y + " ran and reached each other. If they did, look at the network of " + x
+		return "find out whether " + y + " ran at these addresses, and reached each other. If they did, look at the network and the load of " + x
 	}
-	return "find out whether " + y + " ran, and whether other servers reached it. If they did, look at the network of " + x
+	return "find out whether " + y + " ran at that address, and whether other servers reached it. If they did, look at the network of " + x
 }
 
 // aboutMoments is the next step for the moment that says most.
@@ -101,7 +144,9 @@ func (s *Story) about(m *Moment) (advice string, weight int) {
 		return "find out why " + x + " does not catch up: its disk, its link to the leader, a snapshot that fails", 3
 	case aboutElections[kind]:
 		return "find out whether a majority of the voters ran, and whether " + x + " reached them. " +
-			"The logs of all servers from that time would show it", 1
+			"The logs of all servers from that time would show it", 2
+	case kind == spec.Trouble:
+		return "read what came before the first of these lines. The logs of the other servers would show whether they ran and had a leader", 1
 	}
 	return "", 0
 }

@@ -232,7 +232,7 @@ func (q *inquiry) tell(i *Incident, skewed bool) {
 	if len(lost) == 1 && !skewed {
 		i.Text += " " + lost[0].aftermath()
 	}
-	slices.SortStableFunc(i.Evidence, func(a, b Clue) int { return cmp.Compare(a.Time, b.Time) })
+	slices.SortStableFunc(i.Evidence, func(a, b Clue) int { return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Ref, b.Ref)) })
 }
 
 // noSuccessor ends the text of an incident after which nobody leads.

@@ -49,7 +49,7 @@ func (s *Story) reason(m *Moment) string {
 		return sentence("%s was refused votes by %s.", x, s.names(m.With))
 	case m.Kind == Refused:
 		return s.older(m.Server, m.With, m.Ends)
-	case m.Kind == Start && m.Empty:
+	case m.Kind == Start && m.Empty && !s.newCluster(m):
 		if r := s.farAhead(m); r != nil {
 			return sentence("%s started with an empty log in %s %d, and %s leads %s %d. If it was a member before, its data is lost.",
 				x, s.Word, m.Term, s.Name(r.Leader), s.Word, r.Term)
@@ -67,6 +67,13 @@ func (s *Story) reason(m *Moment) string {
 		}
 	}
 	return ""
+}
+
+// newCluster reports whether another server has started empty before a start. Then the later one may only be late.
+func (s *Story) newCluster(start *Moment) bool {
+	return slices.ContainsFunc(s.Moments, func(m *Moment) bool {
+		return m.Kind == Start && m.Empty && m.Server != start.Server && s.Compare(m.Place, start.Place) < 0
+	})
 }
 
 // farAhead is the first leader that is seen after a start, if its term is much later than that of

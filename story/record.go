@@ -51,6 +51,7 @@ func (w *Watch) record(l *Lane, s sign) {
 // signKinds are the notes that the journal keeps as they are.
 var signKinds = map[spec.NoteKind]signKind{
 	spec.ProcessStarts: started, spec.ShutsDown: saidGoodbye, spec.HasStopped: saidGoodbye, spec.Dies: died,
+	spec.FindsCleanStop: foundCleanStop, spec.FindsCrash: foundCrash,
 	spec.FindsNoData: foundNoData, spec.StartsEmpty: foundNoDataAsMember, spec.Forced: wasForced,
 	spec.Removes: removed, spec.Adds: added,
 	spec.CannotReach: lostPeer, spec.Reaches: reachedPeer, spec.Replicates: reachedPeer, spec.LacksEntry: lackedEntry,
@@ -73,7 +74,8 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 		s.kind = kind
 		w.record(l, s)
 	}
-	if n.Kind == spec.Because && w.Clock() == 0 && w.journal.explain(n) {
+	if n.Kind == spec.Because && w.journal.explain(n, w.here()) {
+		w.journal.complained.explain(w.journal.current.latest)
 		return true
 	}
 	if kind, kept := signKinds[n.Kind]; kept {

@@ -59,7 +59,9 @@ func (s *Story) believes(m *Moment) string {
 	if len(m.With) > 1 {
 		leader = "they had a leader"
 	}
-	if m.By != spec.Nil {
+	if slices.Equal(m.With, []spec.ID{m.By}) {
+		leader = "it still led"
+	} else if m.By != spec.Nil {
 		leader = s.Name(m.By) + " led"
 	}
 	return fmt.Sprintf("%s refused a vote request from %s, believing that %s", s.names(m.With), s.Name(m.Server), leader)

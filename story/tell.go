@@ -24,7 +24,8 @@ func (w *Watch) story(mixed, skewed bool) *Story {
 	defer s.measure()
 	if w.group == nil {
 		s.label = w.label
-		s.Moments, s.Since = w.moments, w.chapters.previous
+		s.Moments = slices.DeleteFunc(slices.Clone(w.moments), w.settled)
+		s.Since = w.chapters.previous
 		return s
 	}
 	if len(w.others) > 0 {

@@ -58,7 +58,9 @@ func complaintOf(id spec.ID, n *spec.Note) complaint {
 }
 
 // complains records a line in which a server reports trouble.
-func (w *Watch) complains(id spec.ID, note *spec.Note) {
+func (w *Watch) complains(id spec.ID, note *spec.Note) { w.complainsAt(w.here(), id, note) }
+
+func (w *Watch) complainsAt(now Place, id spec.ID, note *spec.Note) {
 	n := *note
 	if n.Other != "" && w.group != nil && n.Kind != spec.Because {
 		if peer := w.group.Find(n.Other); peer != spec.Nil {
@@ -66,14 +68,15 @@ func (w *Watch) complains(id spec.ID, note *spec.Note) {
 			n.Other = ""
 		}
 	}
-	wordless := n.Text == "" && (n.Kind == spec.Trouble || n.Kind == spec.Says) || n.Kind == spec.Because && n.Cause == spec.NoCause
+	wordless := n.Text == "" && (n.Kind == spec.Trouble || n.Kind == spec.Says) || n.Kind == spec.Because && n.Cause == spec.NoCause && n.Next == ""
 	if wordless || n.Kind == spec.CannotReach && w.itself(id, &n) {
 		return
 	}
 	key := complaintOf(id, &n)
-	m, now := w.complaints[key], w.here()
+	m := w.complaints[key]
 	if m == nil || w.settled(m) || now.Time-m.Complaint.Until.Time > int64(pause(n.Kind)) {
 		m = w.moment(&Moment{Kind: Troubled, Server: id, Complaint: &Complaint{Note: n, First: n.Has}})
+		m.Place = now
 		w.complaints[key] = m
 		if n.Other != "" {
 			m.Complaint.Others = []string{n.Other}
@@ -82,7 +85,29 @@ func (w *Watch) complains(id spec.ID, note *spec.Note) {
 			m.With = []spec.ID{n.Peer}
 		}
 	}
+	if n.Kind == spec.CannotReach && n.Cause == spec.NoCause {
+		w.journal.complained = &complained{w, m, *m.Complaint, n}
+	}
 	m.Complaint.add(&Complaint{Note: n, Lines: 1, Until: now})
+}
+
+// complained is a line about a failed connection whose error may follow on the next line.
+type complained struct {
+	watch  *Watch
+	moment *Moment
+	before Complaint // of the moment, without the line
+	note   spec.Note
+}
+
+// explain counts the line anew, if it is that of a sign which has got its error by now.
+func (c *complained) explain(s *sign) {
+	if c == nil || c.moment.Complaint.Until.Ref != s.last.Ref || s.note.Cause == spec.NoCause {
+		return
+	}
+	*c.moment.Complaint = c.before
+	c.note.Cause = s.note.Cause
+	c.note.Text = s.note.Text
+	c.watch.complainsAt(s.last, c.moment.Server, &c.note)
 }
 
 // itself reports whether a server names itself in a line. It is never out of its own reach: one part of it was too slow to answer
@@ -105,6 +130,9 @@ func (s *Story) troubled(m *Moment) string {
 		}
 		return text + c.error() + s.again(m)
 	case spec.Because:
+		if c.Cause == spec.NoCause {
+			return fmt.Sprintf(`%s logged the error "%s"%s`, x, strings.TrimSuffix(c.Text, "."), s.again(m))
+		}
 		if len(c.Others) == 0 {
 			return x + " had a connection that failed" + c.error() + s.again(m)
 		}
@@ -199,11 +227,18 @@ func (s *Story) again(m *Moment) string {
 	return text + ")"
 }
 
-// settled reports whether m is a pre-vote that was followed by a campaign or a new leader. Such a pre-vote
-// is no trouble.
+// settled reports whether m is a complaint of which nothing is left: its line counts for another one, or it is a pre-vote
+// that was followed by a campaign or a new leader.
 func (w *Watch) settled(m *Moment) bool {
+	if m.Kind != Troubled {
+		return false
+	}
+	if m.Complaint.Kind != spec.AsksFirst {
+		return m.Complaint.Lines == 0
+	}
 	later := func(line spec.Ref) bool { return compareLines(line, m.Ref, w.Backwards) > 0 }
-	return m.Kind == Troubled && m.Complaint.Kind == spec.AsksFirst && (later(w.elected) || int(m.Server) < len(w.lanes) && w.lanes[m.Server] != nil && later(w.lanes[m.Server].campaigned))
+	hasLane := int(m.Server) < len(w.lanes) && w.lanes[m.Server] != nil
+	return later(w.elected) || hasLane && later(w.lanes[m.Server].campaigned)
 }
 
 // weights say which trouble explains most.
