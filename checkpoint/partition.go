@@ -240,7 +240,9 @@ var (
 // pack compresses a state together with its key.
 func pack(s State) []byte {
 	head := append(binary.AppendUvarint(nil, uint64(len(s.Key))), s.Key...)
-	return bytes.Clone(packer.EncodeAll(s.Frozen, packer.EncodeAll(head, nil))) // two frames, so that the state is not copied
+	// Growing this would leave five times its size as garbage.
+	room := make([]byte, 0, len(head)+len(s.Frozen)/2)
+	return bytes.Clone(packer.EncodeAll(s.Frozen, packer.EncodeAll(head, room))) // two frames, so that the state is not copied
 }
 
 func unpack(packed []byte) (key string, frozen []byte, err error) {
