@@ -40,6 +40,8 @@ func (c *liveCheck) plan(last bool) error {
 	if !due && (waiting || knowledgeOf(logs) == c.knowledge) {
 		return nil
 	}
+	// The name of a trace is a label of its metrics, so it must not depend on which file was read first.
+	slices.SortStableFunc(logs, func(a, b *liveLog) int { return slices.Index(c.feeds, a.feed) - slices.Index(c.feeds, b.feed) })
 	sets := c.clusters(logs)
 	c.dissolveMistaken(sets)
 	for _, set := range sets {

@@ -280,11 +280,7 @@ const outlasts = 3 * time.Second
 
 // lives takes a line that the leader wrote as the leader. One follower that is cut off does not end a reign.
 func (t *liveTrace) lives(r *reign, a *spec.Action) {
-	if !r.lost() {
-		return
-	}
-	at := t.clock.read()
-	if at-r.lostAt < int64(outlasts) || t.merged != nil && t.merged.holdsOlder(at-int64(outlasts)) {
+	if !r.lost() || t.clock.read()-r.lostAt < int64(outlasts) || t.runsAhead() {
 		return
 	}
 	for id := spec.ID(1); int(id) <= t.trace.Groups.List[a.Group].Servers(); id++ {
@@ -297,10 +293,18 @@ func (t *liveTrace) lives(r *reign, a *spec.Action) {
 }
 
 func (t *liveTrace) tellIfBack(r *reign, a *spec.Action) {
-	if !r.lost() {
-		r.scares++
+	if r.lost() {
+		return
+	}
+	r.scares++
+	if !t.runsAhead() {
 		t.tell(LeaderStays, a, r, "%[1]s is still leader%[2]s")
 	}
+}
+
+// runsAhead reports whether much older lines are waiting, which may show the next leader.
+func (t *liveTrace) runsAhead() bool {
+	return t.merged != nil && t.merged.holdsOlder(t.clock.read()-int64(hold))
 }
 
 // Leaders calls each for every group of a live trace that has had a leader, or is known to have none, and that no other

@@ -4,9 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"io"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -277,34 +275,36 @@ func (c *liveCheck) resume(f *feed) error {
 // maxRewind is how many bytes of a file are read again.
 const maxRewind = 64 << 20
 
-// rewind goes back to the start of the current file. The state of a single log cannot be added to a cluster, but its
-// lines can.
+// rewind goes back to the start of the file that was read last, even if that has been rotated since. The state of a single
+// log cannot be added to a cluster, but its lines can.
 func (f *feed) rewind() {
-	file, err := os.Open(f.Path)
+	if len(f.from.Head) == 0 || f.from.Head[0] == 0 { // a tail skips the zeros of a file that was emptied under its writer
+		return
+	}
+	back := f.from
+	back.Offset, back.Last = max(0, f.from.Offset-maxRewind), nil
+	noWaiting := make(chan struct{})
+	close(noWaiting)
+	tail, err := ingest.NewTail(f.Path, back, noWaiting)
 	if err != nil {
 		return
 	}
-	defer file.Close()
-	head := make([]byte, len(f.from.Head))
-	if _, err := io.ReadFull(file, head); err != nil || !bytes.Equal(head, f.from.Head) {
-		return // it was rotated
-	}
-	start, lines := max(0, f.from.Offset-maxRewind), uint64(0)
-	text := bufio.NewReader(io.NewSectionReader(file, start, f.from.Offset-start))
-	for at, aligned := start, start == 0; at < f.from.Offset; {
+	defer tail.Close()
+	text, lines := bufio.NewReader(tail), uint64(0)
+	for at, aligned := back.Offset, back.Offset == 0; at < f.from.Offset; {
 		part, err := text.ReadSlice('\n')
-		if err != nil && err != bufio.ErrBufferFull {
+		if err != nil && err != bufio.ErrBufferFull || tail.Missing(0) != "" {
 			return
 		}
 		at += int64(len(part))
 		if err == nil && aligned {
 			lines++
 		} else if err == nil {
-			start, aligned = at, true
+			back.Offset, aligned = at, true
 		}
 	}
 	if lines <= f.line {
-		f.from.Offset, f.from.Last = start, nil
+		f.from = back
 		f.line -= lines
 	}
 }
