@@ -23,6 +23,7 @@ type compiler struct {
 
 	outside *outside
 	watched map[*syntax.Def]int // the place of each action whose use is noted, see [Checker.Coverage]
+	entries []int               // the watched actions that were compiled, in that order
 
 	nextIsKnown bool // an action is compiled as a condition on a given step, see [compiler.taken]
 
@@ -70,6 +71,7 @@ func (c *compiler) grow(e *syntax.Expr) {
 // try compiles something, and returns why that failed. The compiler stays usable.
 func (c *compiler) try(compile func()) (err error) {
 	c.size, c.depth = 0, 0
+	c.entries = nil
 	defer func() {
 		switch r := recover().(type) {
 		case nil:

@@ -62,18 +62,44 @@ func (c *compiler) taken(e *syntax.Expr, env *scope) eval {
 	return c.possible(e, env, slices.Clone[[]value.Value])
 }
 
-// likelyFirst is a disjunction of which one way is enough. It begins with the disjuncts that do not keep a variable
-// which the step has changed.
+// disjunct is one way of [compiler.likelyFirst].
+type disjunct struct {
+	run     step
+	keeps   []int // the variables that it leaves unchanged
+	actions []int // the watched actions in it
+}
+
+// How likely a disjunct is to allow a given step.
+const (
+	sameAction = iota // the step was made by one of its actions
+	plausible
+	unlikely // it keeps a variable that the step has changed
+)
+
+func (d *disjunct) likelihood(f *frame) int {
+	changed := func(x int) bool { return !f.next[x].None() && !value.Identical(f.next[x], f.now[x]) }
+	switch {
+	case slices.ContainsFunc(f.madeBy, func(a int) bool { return slices.Contains(d.actions, a) }):
+		return sameAction
+	case slices.ContainsFunc(d.keeps, changed):
+		return unlikely
+	}
+	return plausible
+}
+
+// likelyFirst is a disjunction of which one way is enough.
 func (c *compiler) likelyFirst(disjuncts []*syntax.Expr, env *scope, then step) step {
-	ways, keeps := make([]step, len(disjuncts)), make([][]int, len(disjuncts))
+	ways := make([]disjunct, len(disjuncts))
 	outer := c.effects
 	defer func() { c.effects = outer }()
 	for i, a := range disjuncts {
 		c.effects = make([]effect, len(c.variables))
-		ways[i] = c.action(a, env, false, then)
+		first := len(c.entries)
+		ways[i].run = c.action(a, env, false, then)
+		ways[i].actions = slices.Clone(c.entries[first:])
 		for x, effect := range c.effects {
 			if effect == kept {
-				keeps[i] = append(keeps[i], x)
+				ways[i].keeps = append(ways[i].keeps, x)
 			}
 			if outer != nil {
 				outer[x] = max(outer[x], effect)
@@ -82,17 +108,12 @@ func (c *compiler) likelyFirst(disjuncts []*syntax.Expr, env *scope, then step) 
 	}
 	return func(f *frame) {
 		f.spend(1)
-		changed := func(x int) bool { return !f.next[x].None() && !value.Identical(f.next[x], f.now[x]) }
-		var unlikely []step
-		for i, way := range ways {
-			if slices.ContainsFunc(keeps[i], changed) {
-				unlikely = append(unlikely, way)
-			} else {
-				way(f)
+		for likelihood := sameAction; likelihood <= unlikely; likelihood++ {
+			for i := range ways {
+				if ways[i].likelihood(f) == likelihood {
+					ways[i].run(f)
+				}
 			}
-		}
-		for _, way := range unlikely {
-			way(f)
 		}
 	}
 }
@@ -125,6 +146,7 @@ func (c *compiler) possible(e *syntax.Expr, env *scope, known func(next []value.
 			*f = was
 		}()
 		f.next, f.assumed, f.line, f.why, f.force = known(f.next), 0, noLine, nil, false
+		f.probe = nil
 		found = value.No
 		run(f)
 		return found.Value()

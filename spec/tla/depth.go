@@ -175,6 +175,7 @@ func (d *depthFirst) judge(n *node) bool {
 		case i.dropped:
 		case i.onSteps && n.parent != nil:
 			c.compiler.outside.level = n.parent.level
+			c.frame.madeBy = n.actions
 			t = c.truthOfStep(i, []*state{n.parent.state}, here)
 			c.compiler.outside.level = n.level
 		case !i.onSteps && (n.parent == nil || i.readsChange(n.parent.values, n.values)):

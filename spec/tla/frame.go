@@ -18,8 +18,10 @@ type frame struct {
 	record  bool // the arguments of each step go to taken
 
 	entered []int // the watched actions on the way, see [entering]
+	madeBy  []int // those of the step that a property is asked about; may be nil
 
 	choosing *choosing // nil means every pick
+	probe    *probe    // the one that is under way; mostly nil
 
 	assumed int      // how many conditions on the way were unknown, and taken for true
 	picked  []picked // what CHOOSE has picked

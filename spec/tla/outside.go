@@ -48,6 +48,20 @@ func (o *outside) setLog(lines []value.Value) {
 	}
 }
 
+// adopt makes the compiler use the strings of a value for its own, so that comparing them takes one look.
+func (c *compiler) adopt(v value.Value) {
+	if text, ok := v.Text(); ok && !v.IsModel() {
+		c.texts[text] = v
+	}
+	if v.Kind() == value.KindFunction {
+		value.Each(value.Domain(v), func(key value.Value) bool { c.adopt(key); return true })
+	}
+	parts, _ := value.Contents(v)
+	for _, part := range parts {
+		c.adopt(part)
+	}
+}
+
 // records returns a value if it is a record, and the records in its fields, down to a depth.
 func records(v value.Value, depth int) (list []value.Value) {
 	if v.Kind() != value.KindFunction {
@@ -187,7 +201,7 @@ func (c *compiler) tlcSet(e *syntax.Expr, env *scope, primed bool) eval {
 	args := c.all(e.Args, env, primed)
 	c.readsAll()
 	return func(f *frame) value.Value {
-		if register, ok := args[0](f).AsInt(); ok {
+		if register, ok := args[0](f).AsInt(); ok && f.probe == nil {
 			o.registers[register] = args[1](f)
 		}
 		return value.True

@@ -14,6 +14,7 @@ type pick struct {
 	slot  int
 	parts []int // the slots of the names of a tuple
 	next  step
+	probe *probe // nil where lines give the arguments
 
 	argument, part int // the argument that shows the value, counted from 1; 0 if there is none
 	fields         []field
@@ -32,6 +33,12 @@ type field struct {
 }
 
 func (p *pick) run(f *frame) {
+	if f.probe != nil { // that of an \E around this one
+		if !f.probe.passed {
+			p.bind(f, value.Unknown, value.Yes)
+		}
+		return
+	}
 	if f.why != nil {
 		f.why.begin()
 	}
@@ -46,7 +53,9 @@ func (p *pick) run(f *frame) {
 			return
 		}
 	}
-	p.search(f, set, arg)
+	if !p.rulesOut(f, set) {
+		p.search(f, set, arg)
+	}
 }
 
 // search binds each member that has the fields which the line shows. arg may be nil.

@@ -63,6 +63,7 @@ func (c *compiler) enter(e *syntax.Expr, env *scope, seek bool, then step) (s st
 	}
 	if place, is := c.watched[m.def]; is && s != nil {
 		s = entering(place, s)
+		c.entries = append(c.entries, place)
 	}
 	return clearingStep(clear, s)
 }
@@ -165,12 +166,17 @@ func (c *compiler) choice(binds []syntax.Bind, i int, e *syntax.Expr, env *scope
 			inner = &scope{inner, n, &binding{slot: parts[len(parts)-1]}}
 		}
 	}
+	var trial *probe
+	if c.nextIsKnown || c.outside.hasLog() && !c.init {
+		trial = &probe{}
+		then = trial.end(then)
+	}
 	before := c.sites
 	next := c.choice(binds, i+1, e, inner, seek, then)
 	if next == nil {
 		return nil
 	}
-	p := &pick{set: set, slot: slot, parts: parts, next: next, at: b.Set, name: b.Names[i], fixed: fixed}
+	p := &pick{set: set, slot: slot, parts: parts, next: next, probe: trial, at: b.Set, name: b.Names[i], fixed: fixed}
 	if b.Tuple {
 		p.name = "<<" + strings.Join(b.Names, ", ") + ">>"
 	}

@@ -90,6 +90,7 @@ func validate(m *syntax.Module, o Options, log []value.Value, how *choosing) (*V
 	}
 	c.frame.choosing = how
 	c.compiler.outside.setLog(log)
+	c.compiler.adopt(c.compiler.outside.log)
 	r := &traceRun{Checker: c, log: log}
 	v := &Validation{Checker: c, Fates: make([]LineFate, len(log))}
 	if v.Unsure, err = r.compile(); err != nil || v.Unsure != "" {
