@@ -10,6 +10,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters/binding"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec/tla"
 )
 
 // maxModelTrace is how many bytes of a model checker's trace are read.
@@ -70,11 +71,12 @@ func state(to *bytes.Buffer, i int, s gjson.Result, action string) {
 	to.WriteString("}\n")
 }
 
-// refuseAlias fails for a trace in which TLC has written the configuration's ALIAS in place of the variables. Its values
-// are made for people, and would differ from every state. each may be nil.
-func (s *Specification) refuseAlias(each func(line func([]byte)) error) error {
+// checkAlias looks at a trace in which TLC may have written the configuration's ALIAS in place of the variables. Its
+// values are made for people. A trace that lacks a variable is an error, and one that may show other values gets a
+// caveat. each may be nil.
+func (s *Specification) checkAlias(each func(line func([]byte)) error) (caveat string, _ error) {
 	if each == nil || s.config == nil || len(s.config.Others["ALIAS"]) == 0 {
-		return nil
+		return "", nil
 	}
 	var first map[string]gjson.Result
 	err := each(func(line []byte) {
@@ -83,13 +85,18 @@ func (s *Specification) refuseAlias(each func(line func([]byte)) error) error {
 		}
 	})
 	if err != nil || !first[binding.Whole].Exists() {
-		return err
+		return "", err
 	}
+	alias := s.config.Others["ALIAS"][0]
 	for _, variable := range s.module.Variables {
 		if !first[variable].Exists() {
-			return fmt.Errorf("%s: TLC has written ALIAS %s in place of the states, so the trace lacks the variable %s; "+
-				"write it again without the ALIAS", s.options.ConfigFile, s.config.Others["ALIAS"][0], variable)
+			return "", fmt.Errorf("%s: TLC has written ALIAS %s in place of the states, so the trace lacks the variable %s; "+
+				"write it again without the ALIAS", s.options.ConfigFile, alias, variable)
 		}
 	}
-	return nil
+	if variable := tla.ChangedByAlias(s.module, alias); variable != "" {
+		return fmt.Sprintf("ALIAS %s in %s may have changed what the trace shows of %s; remove the ALIAS, and write the trace again",
+			alias, s.options.ConfigFile, variable), nil
+	}
+	return "", nil
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/binding"
+	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec/tla"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -18,6 +19,24 @@ import (
 
 // ownModules are built in, whatever the folder of a specification has. Their files only declare what TLC does in Java.
 var ownModules = []string{"Json", "IOUtils", "TLC", "TLCExt", "VectorClocks", "CSV"}
+
+// readsLog reports whether the specification is a trace specification. If it reads the log as one JSON value, that goes
+// into the options. each may be nil.
+func (s *Specification) readsLog(o *tla.Options, each func(line func([]byte)) error) bool {
+	if s.mapping != "" {
+		return false
+	}
+	if tla.IsTraceSpecification(s.module, *o) {
+		return true
+	}
+	asDocument := *o
+	asDocument.Document = &tla.Document{}
+	if each == nil || !tla.IsTraceSpecification(s.module, asDocument) {
+		return false
+	}
+	o.Document = binding.ReadDocument(each)
+	return o.Document != nil
+}
 
 // validation returns the choice for a trace specification, which has then read the whole log.
 func (s *Specification) validation(o tla.Options, each func(line func([]byte)) error) (*Choice, error) {
@@ -28,7 +47,11 @@ func (s *Specification) validation(o tla.Options, each func(line func([]byte)) e
 	if err != nil {
 		return nil, err
 	}
-	return &Choice{Adapter: adapter, How: "with --spec", finish: s.finisher(c)}, nil
+	finish := func(r *report.Report) {
+		s.finisher(c)(r)
+		r.Use.ReadsLog = true
+	}
+	return &Choice{Adapter: adapter, How: "with --spec", finish: finish}, nil
 }
 
 var word = regexp.MustCompile(`\w+`)
@@ -48,30 +71,42 @@ func environment(texts []byte) map[string]string {
 	return variables
 }
 
-// dataIn returns the reader of the JSON files in a folder and below it. No path or link leads out of it.
-func dataIn(folder string) func(path string, lines bool) (value.Value, error) {
-	return func(path string, lines bool) (value.Value, error) {
-		whole, err := filepath.Abs(folder)
+// world returns what a specification in a folder may read.
+func (s *Specification) world(folder string) tla.World {
+	read := filesIn(folder)
+	return tla.World{Environment: environment(s.texts), ReadText: read, Read: func(path string, lines bool) (value.Value, error) {
+		text, err := read(path)
 		if err != nil {
 			return value.Unknown, err
+		}
+		return binding.ReadJSON(path, text, lines)
+	}}
+}
+
+// filesIn returns the reader of the files in a folder and below it. No path or link leads out of it.
+func filesIn(folder string) func(path string) ([]byte, error) {
+	return func(path string) ([]byte, error) {
+		whole, err := filepath.Abs(folder)
+		if err != nil {
+			return nil, err
 		}
 		inside := path
 		if filepath.IsAbs(path) {
 			inside, _ = filepath.Rel(whole, path)
 		}
 		if !filepath.IsLocal(inside) {
-			return value.Unknown, fmt.Errorf("%s is outside the folder of the specification, which is all that it may read", path)
+			return nil, fmt.Errorf("%s is outside the folder of the specification, which is all that it may read", path)
 		}
 		root, err := os.OpenRoot(whole)
 		if err != nil {
-			return value.Unknown, err
+			return nil, err
 		}
 		defer root.Close()
 		text, err := root.ReadFile(inside)
 		if err != nil {
-			return value.Unknown, fmt.Errorf("cannot read %s in the folder of the specification: %w", path, errors.Unwrap(err))
+			return nil, fmt.Errorf("cannot read %s in the folder of the specification: %w", path, errors.Unwrap(err))
 		}
-		return binding.ReadJSON(path, text, lines)
+		return text, nil
 	}
 }
 

@@ -15,6 +15,9 @@ type Use struct {
 
 	// Selects: the mapping picks among events that an adapter has decoded, so those without a step are no flaw.
 	Selects bool `json:"-"`
+
+	// ReadsLog: the specification reads the log itself, and so has the last word on it.
+	ReadsLog bool `json:"-"`
 }
 
 // FewSteps reports whether most lines of a check with a specification could not be read as steps.

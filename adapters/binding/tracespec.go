@@ -3,6 +3,7 @@ package binding
 import (
 	"bytes"
 	"fmt"
+	"sort"
 	"strconv"
 
 	"github.com/tidwall/gjson"
@@ -25,6 +26,9 @@ func Validate(m *syntax.Module, o tla.Options, each func(func(line []byte)) erro
 	err := each(func(line []byte) {
 		switch {
 		case len(bytes.TrimSpace(line)) == 0:
+		case o.Document != nil:
+			log = append(log, value.Unknown) // it only has to be counted
+			numbers[string(line)] = append(numbers[string(line)], len(log))
 		case !jsonline.IsValid(line):
 			gap = "a line of the log is not JSON, and may have been a step"
 		default:
@@ -65,7 +69,7 @@ type validated struct {
 func (d *validated) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	numbers := d.numbers[string(rec.Data)]
 	switch {
-	case !jsonline.IsValid(rec.Data):
+	case len(numbers) == 0 && !jsonline.IsValid(rec.Data):
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: "not JSON"}
 	case len(numbers) == 0 || d.seen[numbers[0]] == len(numbers):
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: "written after the specification had read the log"}
@@ -110,6 +114,41 @@ func ReadJSON(name string, text []byte, lines bool) (value.Value, error) {
 		return value.Tuple(values...), nil
 	}
 	return values[0], nil
+}
+
+// ReadDocument reads a log that is one JSON value. It returns nil for any other, and for one that cannot be read.
+func ReadDocument(each func(func(line []byte)) error) *tla.Document {
+	var text []byte
+	var starts []int // of the lines that are not blank
+	err := each(func(line []byte) {
+		if len(bytes.TrimSpace(line)) > 0 {
+			starts = append(starts, len(text))
+			text = append(append(text, line...), '\n')
+		}
+	})
+	if err != nil || !gjson.ValidBytes(text) {
+		return nil
+	}
+	root := gjson.ParseBytes(text)
+	d := &tla.Document{Value: make(texts).exactly(root), Lines: make(map[value.Value]int)}
+	var visit func(r gjson.Result, v value.Value)
+	visit = func(r gjson.Result, v value.Value) {
+		count := int64(0)
+		r.ForEach(func(key, part gjson.Result) bool {
+			count++
+			switch {
+			case r.IsObject() && part.Type == gjson.JSON:
+				visit(part, value.Apply(v, value.String(key.Str)))
+			case part.IsArray():
+				visit(part, value.Apply(v, value.Int(count)))
+			case part.IsObject():
+				d.Lines[value.Apply(v, value.Int(count))] = sort.SearchInts(starts, part.Index+1)
+			}
+			return true
+		})
+	}
+	visit(root, d.Value)
+	return d
 }
 
 // exactly converts JSON as TLC does: a list is a sequence, an object a record, and a number loses its fraction. TLC

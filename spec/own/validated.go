@@ -53,6 +53,7 @@ func (m *validated) Replay(a *spec.Action) {
 	if v.Refusal.States > 1 {
 		b.Help = "several states explain the earlier lines, and none allows this one; the values are from the closest"
 	}
+	b.Help = cmp.Or(v.Hint, b.Help)
 	m.report(b, v.Refusal.Reason)
 }
 

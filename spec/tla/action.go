@@ -43,7 +43,12 @@ func (c *compiler) action(e *syntax.Expr, env *scope, seek bool, then step) step
 		return nil
 	}
 	if !seek && !c.isAction(e, env) {
-		return c.guard(e, env, then)
+		switch {
+		case c.explaining == nil:
+			return c.guard(e, env, then)
+		case !c.explaining.inCondition:
+			return c.inParts(e, env, then)
+		}
 	}
 	switch e.Kind {
 	case syntax.And:
@@ -94,6 +99,9 @@ func clearingStep(slots []int, then step) step {
 // guard is a condition. Where it is unknown the step goes on, and rests on an assumption.
 func (c *compiler) guard(e *syntax.Expr, env *scope, then step) step {
 	x, at := c.expr(e, env, c.init), closure{e, env, c.home}
+	if c.explaining != nil {
+		return c.weighed(x, at, then)
+	}
 	return func(f *frame) { c.test(f, x(f).Truth(), at, then) }
 }
 
@@ -129,8 +137,8 @@ func (c *compiler) both(e *syntax.Expr, env *scope, seek bool, then step) step {
 // either tries every disjunct.
 func (c *compiler) either(e *syntax.Expr, env *scope, seek bool, then step) step {
 	disjuncts := e.Args
-	if c.advancing != nil && c.finds(c.advancing, e, env) {
-		disjuncts = slices.DeleteFunc(slices.Clone(disjuncts), func(a *syntax.Expr) bool { return !c.finds(c.advancing, a, env) })
+	if c.explaining != nil {
+		disjuncts = c.withoutSilent(disjuncts, env)
 	}
 	if c.nextIsKnown {
 		return c.likelyFirst(disjuncts, env, then)

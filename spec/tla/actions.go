@@ -32,7 +32,7 @@ func Actions(m *syntax.Module, next string) []Action {
 func (c *Checker) Actions() []Action { return c.compiler.actionsOf(c.options.Next) }
 
 func (c *compiler) actionsOf(next string) (list []Action) {
-	c.eachAction(next, func(name string, m meaning) {
+	c.eachAction(named(next), func(name string, m meaning) {
 		if !slices.ContainsFunc(list, func(a Action) bool { return a.Name == name }) {
 			list = append(list, Action{name, m.params})
 		}
@@ -44,12 +44,12 @@ func (c *compiler) actionsOf(next string) (list []Action) {
 }
 
 // eachAction calls do for every call of an action that a formula consists of.
-func (c *compiler) eachAction(next string, do func(name string, m meaning)) {
+func (c *compiler) eachAction(next *syntax.Expr, do func(name string, m meaning)) {
 	s := newSearch(func(e *syntax.Expr, m meaning) value.Truth {
 		if e.Name == "ENABLED" {
 			return value.No
 		}
-		if m.def == nil || m.body == nil || e.Name == next {
+		if m.def == nil || m.body == nil || e.Name == next.Name {
 			return value.Maybe
 		}
 		var leaf bool
@@ -60,7 +60,7 @@ func (c *compiler) eachAction(next string, do func(name string, m meaning)) {
 		do(e.Name, m)
 		return value.No
 	})
-	_ = c.try(func() { c.finds(s, named(next), nil) }) // Prepare reports what is wrong
+	_ = c.try(func() { c.finds(s, next, nil) }) // Prepare reports what is wrong
 }
 
 // dispatches reports whether an action only chooses among others. Up(l) == Move(l, 1) does not: it

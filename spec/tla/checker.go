@@ -26,10 +26,14 @@ type Options struct {
 	Borrowed    []string // those of them that are numbers
 	ConfigFile  string   // the name of that configuration
 
+	// Caveat says why a line that is refused may be no fault of the system; mostly empty.
+	Caveat string
+
 	Width int // how many possible states are kept apart at most; 0 is 4096
 	Work  int // how much may be done for one line; 0 is enough for a fraction of a second
 
-	World World
+	World    World
+	Document *Document `state:"-"` // the log of a trace specification, if it is not a sequence of lines
 
 	// Stop ends a search in depth once it returns true, as if the budget were spent. It may be nil.
 	Stop func() bool `state:"-"`
@@ -81,7 +85,7 @@ func New(m *syntax.Module, o Options) (*Checker, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.watch(c.options.Next)
+	c.watch(named(c.options.Next), nil)
 	if err := c.compiler.try(func() { c.begin(); c.findHistory() }); err != nil {
 		return nil, err
 	}
@@ -132,7 +136,7 @@ func newCompiler(m *syntax.Module, o Options) *compiler {
 		texts: make(map[string]value.Value), variables: make(map[string]int), domains: make(map[int]string),
 		ready: make(map[cached]ready), recursive: make(map[cached]*routine),
 		anyOrder: make(map[*syntax.Expr]bool), instances: make(map[instantiated]*home),
-		outside: &outside{World: o.World}, changing: newSearch(changes),
+		outside: &outside{World: o.World, document: o.Document}, changing: newSearch(changes),
 	}
 	c.actions = newSearch(c.acts)
 	for i, v := range m.Variables {
@@ -286,6 +290,9 @@ func (c *Checker) Initial(variable int) value.Value { return c.first.states[0].v
 func (c *Checker) Sure() bool {
 	return slices.ContainsFunc(c.states, func(s *state) bool { return !s.assumed })
 }
+
+// Caveat returns [Options.Caveat].
+func (c *Checker) Caveat() string { return c.options.Caveat }
 
 // Init is the name of the formula for the first state.
 func (c *Checker) Init() string { return c.options.Init }

@@ -15,6 +15,7 @@ RECURSIVE MapThenFoldSet(_, _, _, _, _)
 MapThenFoldSet(op(_, _), base, f(_), pick(_), S) ==
     IF S = {} THEN base ELSE LET x == pick(S) IN op(f(x), MapThenFoldSet(op, base, f, pick, S \ {x}))
 MapThenSumSet(f(_), S) == FoldSet(LAMBDA x, y : f(x) + y, 0, S)
+Choices(Sets) == {Range(f) : f \in {g \in [Sets -> UNION Sets] : \A S \in Sets : g[S] \in S}}
 
 \* Functions
 Restrict(f, S) == [x \in S |-> f[x]]
@@ -32,6 +33,8 @@ ExistsInjection(S, T) == Cardinality(S) <= Cardinality(T)
 ExistsSurjection(S, T) == Cardinality(S) >= Cardinality(T)
 ExistsBijection(S, T) == Cardinality(S) = Cardinality(T)
 FoldFunctionOnSet(op(_, _), base, f, S) == FoldSet(LAMBDA x, y : op(f[x], y), base, S)
+SumFunctionOnSet(f, S) == FoldSet(LAMBDA x, sum : f[x] + sum, 0, S)
+SumFunction(f) == FoldFunction(+, 0, f)
 
 \* SequencesExt
 SetToSeq(S) == CHOOSE s \in SetToSeqs(S) : TRUE
@@ -64,6 +67,12 @@ SeqOf(S, n) == UNION {[1..m -> S] : m \in 0..n}
 BoundedSeq(S, n) == SeqOf(S, n)
 FoldLeftDomain(op(_, _), base, s) == FoldLeft(op, base, [i \in 1..Len(s) |-> i])
 FoldRightDomain(op(_, _), s, base) == FoldRight(op, [i \in 1..Len(s) |-> i], base)
+IsSorted(s, op(_, _)) == \A j \in 2..Len(s) : \A i \in 1..j - 1 : op(s[i], s[j])
+SetToAllKPermutations(S) == UNION {SetToSeqs(T) : T \in SUBSET S}
+PlacesOfSubSeq(s, t) == {i \in 1..Len(t) - Len(s) + 1 : SubSeq(t, i, i + Len(s) - 1) = s}
+IndexFirstSubSeq(s, t) == Min(PlacesOfSubSeq(s, t))
+ReplaceSubSeqAt(i, new, s, t) == SubSeq(t, 1, i - 1) \o new \o SubSeq(t, i + Len(s), Len(t))
+ReplaceFirstSubSeq(new, s, t) == IF PlacesOfSubSeq(s, t) = {} THEN t ELSE ReplaceSubSeqAt(IndexFirstSubSeq(s, t), new, s, t)
 
 \* Bags and BagsExt
 BagUnion(S) == FoldSet(LAMBDA a, b : a (+) b, EmptyBag, S)
@@ -79,6 +88,21 @@ ProductBag(b) == FoldBag( *, 1, b)
 
 \* TLC
 RandomElement(S) == CHOOSE x \in S : TRUE
+
+\* TLCExt and Randomization
+AssertEq(a, b) == a = b
+TLCNoOp(x) == x
+TLCDefer(x) == TRUE
+TLCModelValue(name) == name
+TLCGetAndSet(key, op(_, _), x, first) ==
+    LET old == TLCGetOrDefault(key, first) IN IF old = old /\ TLCSet(key, op(old, x)) THEN old ELSE old
+RandomSubset(k, S) == CHOOSE T \in kSubset(k, S) : TRUE
+
+\* VectorClocks
+IsCausalOrder(log, clock(_)) ==
+    LET At(c, n) == IF n \in DOMAIN c THEN c[n] ELSE 0
+        NotAfter(c, d) == \A n \in DOMAIN c : c[n] <= At(d, n)
+    IN \A j \in 2..Len(log) : \A i \in 1..j - 1 : NotAfter(clock(log[j]), clock(log[i])) => NotAfter(clock(log[i]), clock(log[j]))
 
 \* Apalache and Variants
 ApaFoldSet(op(_, _), base, S) == FoldSet(LAMBDA x, sum : op(sum, x), base, S)
@@ -102,6 +126,19 @@ IsStrictlyTotallyOrderedUnder(op(_, _), S) ==
     \A x, y \in S : /\ IF x = y THEN ~op(x, y) ELSE op(x, y) # op(y, x)
                     /\ \A z \in S : op(x, y) /\ op(y, z) => op(x, z)
 IsTransitive(R, S) == \A x, y, z \in S : R[x, y] /\ R[y, z] => R[x, z]
+IsAntiSymmetric(R, S) == \A x, y \in S : x = y \/ ~R[x, y] \/ ~R[y, x]
+IsAsymmetric(R, S) == IsIrreflexive(R, S) /\ IsAntiSymmetric(R, S)
+IsPartiallyOrdered(R, S) == IsReflexive(R, S) /\ IsTransitive(R, S) /\ IsAntiSymmetric(R, S)
+IsStrictlyPartiallyOrdered(R, S) == IsIrreflexive(R, S) /\ IsTransitive(R, S)
+ComparesAll(R, S) == \A x, y \in S : x = y \/ R[x, y] \/ R[y, x]
+IsTotallyOrdered(R, S) == IsPartiallyOrdered(R, S) /\ ComparesAll(R, S)
+IsStrictlyTotallyOrdered(R, S) == IsStrictlyPartiallyOrdered(R, S) /\ ComparesAll(R, S)
+IsPartiallyOrderedUnder(op(_, _), S) == IsPartiallyOrdered([x, y \in S |-> op(x, y)], S)
+IsStrictlyPartiallyOrderedUnder(op(_, _), S) == IsStrictlyPartiallyOrdered([x, y \in S |-> op(x, y)], S)
+IsTotallyOrderedUnder(op(_, _), S) == IsTotallyOrdered([x, y \in S |-> op(x, y)], S)
+TransitiveClosure(R, S) ==
+    LET G == [node |-> S, edge |-> {e \in S \X S : R[e]}] IN [x, y \in S |-> y \in Descendants(G, x)]
+ReflexiveTransitiveClosure(R, S) == LET T == TransitiveClosure(R, S) IN [x, y \in S |-> x = y \/ T[x, y]]
 
 \* Graphs, which have nodes and edges
 Successors(G, n) == {m \in G.node : <<n, m>> \in G.edge \/ {n, m} \in G.edge}
@@ -114,4 +151,13 @@ IsUndirectedGraph(G) == \/ G.edge \subseteq {{m, n} : m, n \in G.node}
                         \/ IsDirectedGraph(G) /\ \A e \in G.edge : <<e[2], e[1]>> \in G.edge
 DirectedSubgraph(G) == {H \in [node : SUBSET G.node, edge : SUBSET G.edge] : IsDirectedGraph(H)}
 Transpose(G) == [node |-> G.node, edge |-> {<<e[2], e[1]>> : e \in G.edge}]
+Predecessors(G, n) == Successors(Transpose(G), n)
+Descendants(G, n) == ReachedFrom(G, Successors(G, n))
+Ancestors(G, n) == Descendants(Transpose(G), n)
+InDegree(G, n) == Cardinality(Predecessors(G, n))
+OutDegree(G, n) == Cardinality(Successors(G, n))
+Roots(G) == {n \in G.node : Predecessors(G, n) = {}}
+Leaves(G) == {n \in G.node : Successors(G, n) = {}}
+HasCycle(G) == \E n \in G.node : n \in Descendants(G, n)
+IsDag(G) == IsDirectedGraph(G) /\ ~HasCycle(G)
 ====

@@ -28,8 +28,8 @@ type compiler struct {
 	nextIsKnown bool // an action is compiled as a condition on a given step, see [compiler.taken]
 
 	// Of a trace specification.
-	cursors   *[]cursor // collects the places where it may index its log
-	advancing *search   // if set, a disjunction keeps only the ways that this finds, if there are any
+	indexings  *[]indexing // collects the places where it may index its log
+	explaining *explaining // set while Next is compiled to explain a refusal
 
 	slots  int  // how many there are
 	lowest int  // the lowest slot that was read lately; -1 if a variable was
@@ -93,6 +93,9 @@ func (c *compiler) try(compile func()) (err error) {
 // reset forgets where the compiler was when it was interrupted.
 func (c *compiler) reset() {
 	c.nextIsKnown = false
+	if c.explaining != nil {
+		c.explaining.inCondition = false
+	}
 	c.home, c.prefixes, c.choices, c.growing, c.judging, c.typing = c.main, nil, nil, false, false, false
 }
 
@@ -221,6 +224,9 @@ func (c *compiler) variable(i int, primed bool) eval {
 		}
 	}
 	c.affects(i, replaced)
+	if c.explaining != nil {
+		return nextAt(i, nil)
+	}
 	return func(f *frame) value.Value {
 		if v := f.next[i]; !v.None() {
 			return v
@@ -286,34 +292,45 @@ func (c *compiler) text(name string) value.Value {
 	return v
 }
 
-// cacheable reports whether a call builds a set from its only argument and from constants, as
-// Quorum(members) does.
+// cacheable reports whether a call filters something by its only argument and by constants, as Quorum(members) does,
+// or LinesOf(node) in a trace specification.
 func (c *compiler) cacheable(m meaning, env *scope) bool {
-	if m.def == nil || m.body == nil || m.body.Kind != syntax.Filter || len(m.args) != 1 || len(m.params) != 1 || m.home.with != nil {
+	if m.def == nil || m.body == nil || len(m.args) != 1 || len(m.params) != 1 || m.home.with != nil {
+		return false
+	}
+	if m.body.Kind != syntax.Filter && (m.body.Name != "SelectSeq" || !c.outside.hasLog()) {
 		return false
 	}
 	pure := c.operator(m.args[0], env) == nil
 	c.within(m.home, func() { c.uses(m.body, nil, func(m meaning) { pure = pure && m.variable < 0 }) })
-	return pure && !c.isAction(m.body, nil)
+	return pure && !c.isAction(m.body, nil) && (!c.outside.hasLog() || c.isConstant(m))
 }
 
-// cachedCall evaluates such a call only when its argument has changed.
+// cachedCall evaluates such a call only once for each argument.
 func (c *compiler) cachedCall(m meaning, env *scope, primed bool) eval {
 	argument, slot := c.expr(m.args[0], env, primed), c.slot()
 	var body eval
 	c.within(m.home, func() { body = c.expr(m.body, &scope{nil, m.params[0], &binding{slot: slot}}, primed) })
-	var of, result value.Value
+	var last [mostCached]struct{ of, result value.Value }
+	used := 0
 	return func(f *frame) value.Value {
 		x := argument(f)
-		if !of.None() && value.Identical(x, of) {
-			return result
+		for i := range min(used, mostCached) {
+			if value.Identical(x, last[i].of) {
+				return last[i].result
+			}
 		}
 		picks := f.picks
 		f.local[slot] = x
-		v := body(f)
+		v := f.unnoted(body)
 		if picks == f.picks && !x.Partly() && !v.Partly() {
-			of, result = x, v
+			last[used%mostCached].of = x
+			last[used%mostCached].result = v
+			used++
 		}
 		return v
 	}
 }
+
+// mostCached is how many results of one call are kept.
+const mostCached = 16

@@ -124,6 +124,9 @@ type enough struct{}
 // possible says whether there is a way to take an action, given what is known of the next state.
 func (c *compiler) possible(e *syntax.Expr, env *scope, known func(next []value.Value) []value.Value) eval {
 	var found value.Truth
+	explaining := c.explaining
+	c.explaining = nil // it leaves no notes
+	defer func() { c.explaining = explaining }()
 	run := c.action(e, env, false, func(f *frame) {
 		if f.assumed == 0 {
 			panic(enough{})

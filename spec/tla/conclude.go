@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
@@ -18,7 +19,7 @@ func (r *traceRun) conclude(v *Validation) {
 	}
 	if end == nil && len(r.ends()) == 0 {
 		v.Unsure = r.options.Init + " depends on something unknown, or has no value"
-		r.setFates(v, 0, false)
+		r.setFates(v, nil, false)
 		return
 	}
 	accepted := end != nil
@@ -27,28 +28,33 @@ func (r *traceRun) conclude(v *Validation) {
 		end, notes = r.closestEnd()
 		accepted = r.stopsAtLastLine(end, notes.best) || r.postconditionsHold(end)
 	}
-	r.setFates(v, end.read, accepted)
+	r.setFates(v, end, accepted)
 
 	if broken := end.broken; broken != nil {
 		r.standAt(broken)
 		r.falsified = []*invariant{broken.breaks}
 		v.Broken, v.BrokenReason = broken.breaks.name, r.Falsified(broken.breaks.name)
-		v.BrokenAt = r.line(broken.read - 1)
+		v.BrokenAt = r.lastLine(broken)
 	}
 	r.standAt(end)
 	if accepted {
+		if r.isIdle(end) {
+			v.Unsure = "every line is passed over: no step takes an action, or changes more than the position in the log"
+		}
 		return
 	}
 
-	v.Refused = r.line(end.read)
-	if r.cursor == nil && notes.line > 0 {
-		v.Refused = notes.line
-		r.setFates(v, notes.line-1, false)
+	v.Refused = r.nextLine(end, notes.best)
+	if r.cursor == nil {
+		for i := range v.Fates[:max(0, v.Refused-1)] {
+			v.Fates[i] = Explained
+		}
 	}
 	v.Refusal = Refusal{Reason: notes.best, States: len(r.ends())}
 	for i := 0; notes.best != nil && i < len(notes.best.Reads); i++ {
 		notes.best.Reads[i].By = r.last(&notes.best.Reads[i])
 	}
+	v.Hint = r.unknownWord(notes.best)
 	switch {
 	case r.cutShort:
 		v.Unsure = fmt.Sprintf("the search ended after %d states, before it had tried them all", r.nodes)
@@ -57,27 +63,96 @@ func (r *traceRun) conclude(v *Validation) {
 	}
 }
 
-// line returns the line of the log that the cursor points to after it has read so many.
-func (r *traceRun) line(read int) int {
-	read = max(read, 0)
-	if r.cursor != nil && read < len(r.cursor.items) {
-		if line := r.compiler.outside.lineOf(r.cursor.items[read]); line > 0 {
-			return line
-		}
-		read += len(r.log) - len(r.cursor.items) // the specification made its own records, perhaps without a header
+// isIdle reports whether the behaviour that ends in a node does nothing but read lines, although it has more to do.
+func (r *traceRun) isIdle(end *node) bool {
+	hasState := false
+	for v := range r.module.Variables {
+		hasState = hasState || !r.cursor.uses(v)
 	}
-	return max(1, min(read+1, len(r.log)))
+	for n := end; n.parent != nil; n = n.parent {
+		if len(n.actions) > 0 || r.changes(n.parent, n) {
+			return false
+		}
+	}
+	return hasState && end.parent != nil
 }
 
-func (r *traceRun) setFates(v *Validation, read int, accepted bool) {
-	count := len(r.log)
-	if r.cursor != nil {
-		count = len(r.cursor.items)
+// line returns the line of the log that is item i of a track, from 0.
+func (r *traceRun) line(t *track, i int) int {
+	i = max(i, 0)
+	if i < len(t.items) {
+		if line := r.compiler.outside.lineOf(t.items[i]); line > 0 {
+			return line
+		}
+		i += len(r.log) - len(t.items) // the specification made its own records, perhaps without a header
 	}
-	for i := 0; i < count && len(r.log) > 0; i++ {
-		v.Fates[r.line(i)-1] = Unreached
-		if accepted || i < read {
-			v.Fates[r.line(i)-1] = Explained
+	return max(1, min(i+1, len(r.log)))
+}
+
+// nextLine returns the line that is next in a node. Of several tracks it takes the one that a reason is about, which may
+// be nil, or else the first line.
+func (r *traceRun) nextLine(n *node, why *Reason) int {
+	var pending []int
+	for i := range r.cursor {
+		t := &r.cursor[i]
+		if read, _ := t.read(n.values, n.level); read < len(t.items) {
+			pending = append(pending, r.line(t, read))
+		}
+	}
+	switch {
+	case why != nil && why.line > 0 && (r.cursor == nil || slices.Contains(pending, why.line)):
+		return why.line
+	case len(pending) > 0:
+		return slices.Min(pending)
+	case r.cursor != nil:
+		return len(r.log)
+	}
+	return r.line(&track{}, n.read)
+}
+
+// lineInto returns the line that the step into a node has read; 0 if it has read none.
+func (r *traceRun) lineInto(n *node) int {
+	if r.cursor == nil {
+		return r.line(&track{}, n.read-1)
+	}
+	for i := range r.cursor {
+		t := &r.cursor[i]
+		before, _ := t.read(n.parent.values, n.parent.level)
+		if after, _ := t.read(n.values, n.level); after != before {
+			return r.line(t, before)
+		}
+	}
+	return 0
+}
+
+// lastLine returns the last line that was read on the way to a node, or else the first that will be.
+func (r *traceRun) lastLine(n *node) int {
+	for ; n.parent != nil; n = n.parent {
+		if line := r.lineInto(n); line > 0 {
+			return line
+		}
+	}
+	return r.nextLine(n, nil)
+}
+
+// setFates notes which lines a behaviour has read. end is nil if there is none.
+func (r *traceRun) setFates(v *Validation, end *node, accepted bool) {
+	tracks := r.cursor
+	if tracks == nil {
+		tracks = cursor{{items: r.log}}
+	}
+	for i := 0; i < len(tracks) && len(r.log) > 0; i++ {
+		t, read := &tracks[i], 0
+		if end != nil && r.cursor != nil {
+			read, _ = t.read(end.values, end.level)
+		}
+		for k := range t.items {
+			fate := &v.Fates[r.line(t, k)-1]
+			if accepted || k < read {
+				*fate = Explained
+			} else if *fate == Unread {
+				*fate = Unreached
+			}
 		}
 	}
 }
@@ -85,23 +160,53 @@ func (r *traceRun) setFates(v *Validation, read int, accepted bool) {
 // closestEnd returns the one of the furthest nodes that comes closest to the next line, with the reasons.
 func (r *traceRun) closestEnd() (end *node, best *notes) {
 	k := r.compiler
-	if r.cursor != nil && r.cursor.variable != byLevel { // why a step without a line is impossible says nothing
-		_ = k.try(func() {
-			k.advancing = k.advancingSearch(r.cursor)
-			r.next = r.compileNext(r.reach)
-		})
-		k.advancing = nil
-	}
+	k.explaining = k.explainingFor(r.cursor)
+	clear(k.ready)
+	_ = k.try(func() { r.next = r.compileNext(r.reach) }) // or else the plain one leaves coarser notes
+	work := 0
 	for _, n := range r.ends() {
 		notes := r.notesAt(n)
 		if best == nil || notes.best != nil && (best.best == nil || notes.best.Held > best.best.Held) {
 			end, best = n, notes
 		}
+		work += r.frame.work
+		if work > traceWork {
+			break
+		}
 	}
-	if best.best != nil && r.cursor != nil {
-		best.best.Reads = slices.DeleteFunc(best.best.Reads, func(read Read) bool { return read.variable == r.cursor.variable })
+	k.explaining = nil
+	if best.best != nil {
+		best.best.Reads = slices.DeleteFunc(best.best.Reads, func(read Read) bool { return r.cursor.uses(read.variable) })
 	}
 	return end, best
+}
+
+// unknownWord explains a reason that compares a string of the log with one of the specification, if the specification
+// has no use for the first. That is how a line with an unknown event fails.
+func (r *traceRun) unknownWord(why *Reason) string {
+	if why == nil || len(why.Reads) > 0 || why.Left.None() {
+		return ""
+	}
+	word, isText := why.Left.Text()
+	expected := why.Right
+	if expected.IsSet() {
+		expected = value.Example(expected)
+	}
+	if isText && !r.spells(why.Left) && r.spells(expected) {
+		return fmt.Sprintf("no step of the specification has the string %q; it may lack an action for this kind of line", word)
+	}
+	return ""
+}
+
+// spells reports whether the steps of the specification have a string, as a literal or as a constant.
+func (r *traceRun) spells(word value.Value) bool {
+	spelling := newSearch(func(e *syntax.Expr, m meaning) value.Truth {
+		v := cmp.Or(m.constant, e.Value)
+		is := !v.None() && (value.Identical(v, word) || v.IsSet() && value.In(word, v) == value.Yes)
+		return value.Is(is).Or(value.Maybe)
+	})
+	inFormula := func(name string) bool { return r.compiler.hasSafely(spelling, named(name)) }
+	return !word.None() && word.Kind() == value.KindString && slices.ContainsFunc(r.options.stepFormulas(), inFormula)
 }
 
 // notesAt tries the steps from a node once more, and returns what was in their way.
@@ -113,20 +218,20 @@ func (r *traceRun) notesAt(n *node) *notes {
 // stopsAtLastLine reports whether a specification has ended by its own rule. One that compares each state with its line
 // says `l < Len(Log)`, and never moves its cursor past the end.
 func (r *traceRun) stopsAtLastLine(end *node, why *Reason) (stops bool) {
-	if r.cursor == nil || end.read != len(r.cursor.items)-1 || why == nil || why.condition.body == nil {
+	if len(r.cursor) != 1 || end.read != r.cursor.size()-1 || why == nil || why.condition.body == nil {
 		return false
 	}
 	k, condition := r.compiler, why.condition
 	condition.home = cmp.Or(condition.home, k.main)
 	r.aside(func() {
-		stops = r.readsOnlyCursor(condition) && k.has(calling("Len"), condition) && !k.has(r.indexingLog(), condition) && why.Held == 0
+		stops = r.boundsCursor(condition) && k.has(calling("Len"), condition) && why.Held < lineWeight
 	})
 	return stops
 }
 
 // postconditionsHold reports whether the specification itself says that a behaviour which ends one line early is whole.
 func (r *traceRun) postconditionsHold(end *node) bool {
-	if r.cursor == nil || r.cursor.variable != byLevel || end.read != len(r.cursor.items)-1 || len(r.options.postconditions) == 0 {
+	if !r.cursor.uses(byLevel) || end.read != r.cursor.size()-1 || len(r.options.postconditions) == 0 {
 		return false
 	}
 	k, f := r.compiler, &r.frame
@@ -163,11 +268,12 @@ func (r *traceRun) standAt(end *node) {
 	clear(r.trail)
 	r.before = nil
 	for _, n := range end.path()[1:] {
-		e := &Event{Ref: uint64(r.line(n.parent.read))}
+		e := &Event{Ref: uint64(r.lineInto(n))}
 		if len(n.actions) > 0 {
 			e.Action = r.watchedActions[n.actions[0]]
 		}
-		if n.read == n.parent.read {
+		if e.Ref == 0 {
+			e.Ref = uint64(r.nextLine(n, nil))
 			e.Action = cmp.Or(e.Action, "a step") + ", without a line, before this one"
 		}
 		r.follow(e, n.parent.values, n.values)

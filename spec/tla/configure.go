@@ -67,6 +67,38 @@ func Evaluate(e *syntax.Expr) (value.Value, error) {
 	return run(), nil
 }
 
+// ChangedByAlias returns a variable that an ALIAS may show with another value than it has; "" if it shows each as it is.
+func ChangedByAlias(m *syntax.Module, alias string) string {
+	k, plain := newCompiler(m, Options{}), make(map[string]bool)
+	var read func(e *syntax.Expr) bool // reports whether all fields of e are known
+	read = func(e *syntax.Expr) bool {
+		k.grow(e)
+		x, _ := k.unfold(e, nil)
+		switch e = x.body; {
+		case x.home != k.main:
+			return false
+		case isOperator(e, "@@"): // the first one that has a field counts
+			return read(e.Args[0]) && read(e.Args[1])
+		case e.Kind != syntax.Record:
+			return false
+		}
+		for i, name := range e.Names {
+			if _, seen := plain[name]; !seen {
+				v, isVariable := k.isVariable(e.Args[i], nil)
+				plain[name] = isVariable && m.Variables[v] == name
+			}
+		}
+		return true
+	}
+	_ = k.try(func() { read(named(alias)) }) // what was not read counts as changed
+	for _, variable := range m.Variables {
+		if !plain[variable] {
+			return variable
+		}
+	}
+	return ""
+}
+
 // formula finds Init and Next in Spec == Init /\ [][Next]_vars.
 func formula(m *syntax.Module, c *syntax.Config) (init, next string) {
 	name := "Spec"

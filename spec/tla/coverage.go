@@ -28,11 +28,16 @@ func (c *Checker) Coverage() Coverage {
 	return coverage
 }
 
-// watch makes compiled code note when it enters one of the actions that a formula consists of.
-func (c *Checker) watch(next string) {
+// watch makes compiled code note when it enters one of the actions that a formula consists of. It leaves out those for
+// which leave, which may be nil, returns true.
+func (c *Checker) watch(next *syntax.Expr, leave func(meaning) bool) {
 	k := c.compiler
 	k.watched = make(map[*syntax.Def]int)
+	c.watchedActions = nil
 	k.eachAction(next, func(name string, m meaning) {
+		if leave != nil && leave(m) {
+			return
+		}
 		place := slices.Index(c.watchedActions, name)
 		if place < 0 {
 			place = len(c.watchedActions)

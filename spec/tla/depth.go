@@ -88,6 +88,7 @@ func (q frontier) Less(i, j int) bool {
 type depthFirst struct {
 	checker    *Checker
 	lines      int                // how many the log has
+	cursor     cursor             // of a trace specification
 	work       int                // how much may be done in all
 	invariants []*invariant       // those that are checked on the way
 	expand     func(from *node)   // calls add for each successor
@@ -120,10 +121,20 @@ func (d *depthFirst) add(from *node, s *state, read int, actions []int) {
 	}
 	d.nodes++
 	n.sequence = d.nodes
-	if from != nil && slices.EqualFunc(s.values, from.values, value.Identical) {
+	if from != nil && !d.changes(from, n) {
 		n.sequence = -n.sequence // a line more likely stands for a step that changes something
 	}
 	heap.Push(&d.waiting, n)
+}
+
+// changes reports whether a step changes more than the position in the log.
+func (d *depthFirst) changes(from, to *node) bool {
+	for i, v := range to.values {
+		if !value.Identical(v, from.values[i]) && !d.cursor.uses(i) {
+			return true
+		}
+	}
+	return false
 }
 
 // run searches from some states, which have read so many lines.

@@ -123,8 +123,8 @@ func (c *compiler) cases(e *syntax.Expr, env *scope, primed bool) eval {
 // apply is f[x]. Of a variable it is noted which part was read.
 func (c *compiler) apply(e *syntax.Expr, env *scope, primed bool) eval {
 	x := c.expr(e.Args[1], env, primed)
-	if c.cursors != nil {
-		c.noteCursor(e, env, primed)
+	if c.indexings != nil {
+		c.noteIndexing(e, env, primed)
 	}
 	if r := c.routineOf(c.resolve(e.Args[0], env)); r != nil && r.def.Function {
 		return c.call(r, []eval{x}, primed)
@@ -140,12 +140,13 @@ func (c *compiler) apply(e *syntax.Expr, env *scope, primed bool) eval {
 			return value.Apply(f.now[i], k)
 		}
 	}
+	if i, ok := c.primedVariable(e.Args[0], env, primed); ok && c.explaining != nil {
+		c.reads(-1)
+		return nextAt(i, x)
+	}
 	var fn eval
 	c.upTo(e.Args[0], e.Args[1], env, func() { fn = c.expr(e.Args[0], env, primed) })
-	if c.outside.hasLog() {
-		return c.outside.watching(fn, x)
-	}
-	return func(f *frame) value.Value { return value.Apply(fn(f), x(f)) }
+	return c.watching(func(f *frame) value.Value { return value.Apply(fn(f), x(f)) })
 }
 
 func (c *compiler) field(e *syntax.Expr, env *scope, primed bool) eval {
@@ -161,7 +162,7 @@ func (c *compiler) field(e *syntax.Expr, env *scope, primed bool) eval {
 			return v
 		}
 	}
-	r := c.expr(e.Args[0], env, primed)
+	r := c.watching(c.expr(e.Args[0], env, primed))
 	return func(f *frame) (v value.Value) {
 		record := r(f)
 		v, ok := value.At(record, name, at)

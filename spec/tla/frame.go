@@ -70,12 +70,21 @@ func once(run eval) eval {
 			return known
 		}
 		picks := f.picks
-		v := run(f)
+		v := f.unnoted(run)
 		if picks == f.picks && f.blind == 0 {
 			known = v
 		}
 		return v
 	}
+}
+
+// unnoted evaluates something that is no part of any reason.
+func (f *frame) unnoted(run eval) value.Value {
+	why := f.why
+	f.why = nil
+	v := run(f)
+	f.why = why
+	return v
 }
 
 // paid counts some work for each evaluation.

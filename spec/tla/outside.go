@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -19,6 +20,16 @@ type World struct {
 	// Read returns a file of JSON: one value, or with lines a sequence that has one for each line. If Read is nil, there
 	// are no files.
 	Read func(path string, lines bool) (value.Value, error)
+
+	// ReadText returns any other file. It may be nil too.
+	ReadText func(path string) ([]byte, error)
+}
+
+// Document is a log that is one JSON value, such as an object with a list of events for each thread. A trace
+// specification reads it with JsonDeserialize.
+type Document struct {
+	Value value.Value
+	Lines map[value.Value]int // for each record in a list: the line where it begins, from 1
 }
 
 // outside is [World] with what a run adds to it.
@@ -27,6 +38,7 @@ type outside struct {
 	err error // of the first file that could not be read
 
 	// Of a trace specification.
+	document  *Document             // nil if the log has a value in each line
 	log       value.Value           // none if the specification is not one
 	logCalls  map[*syntax.Expr]bool // the calls of ndJsonDeserialize that get the log
 	lines     map[value.Value]int   // for each record of the log, and those inside it: its line, from 1
@@ -41,6 +53,10 @@ func (o *outside) hasLog() bool { return !o.log.None() }
 func (o *outside) setLog(lines []value.Value) {
 	o.log = value.Tuple(lines...)
 	o.lines, o.registers = make(map[value.Value]int), make(map[int64]value.Value)
+	if o.document != nil {
+		o.log, o.lines = o.document.Value, o.document.Lines
+		return
+	}
 	for i, line := range lines {
 		for _, record := range records(line, 2) {
 			o.lines[record] = i + 1
@@ -76,28 +92,21 @@ func records(v value.Value, depth int) (list []value.Value) {
 	return list
 }
 
-// lineOf returns the line that a value is, or that it was made from; 0 if that is not known.
-func (o *outside) lineOf(v value.Value) int {
+// recordOf returns the record of the log that a value is, or that it was made from; none if that is not known.
+func (o *outside) recordOf(v value.Value) value.Value {
 	for _, record := range records(v, 1) {
-		if line := o.lines[record]; line > 0 {
-			return line
+		if o.lines[record] > 0 {
+			return record
 		}
 	}
-	return 0
+	return value.Value{}
 }
 
-// watching is fn[x]. While a refusal is explained, it notes the first line of the log that is read.
-func (o *outside) watching(fn, x eval) eval {
-	return func(f *frame) value.Value {
-		v := value.Apply(fn(f), x(f))
-		if f.why != nil {
-			if line := o.lineOf(v); line > 0 {
-				f.why.line = min(cmp.Or(f.why.line, line), line)
-			}
-		}
-		return v
-	}
-}
+// lineOf returns the line of that record; 0 if there is none.
+func (o *outside) lineOf(v value.Value) int { return o.lines[o.recordOf(v)] }
+
+// isLog reports whether a sequence has lines of the log.
+func (o *outside) isLog(items []value.Value) bool { return len(items) > 0 && o.lineOf(items[0]) > 0 }
 
 // external compiles the operators that ask about the world outside the specification, or about TLC.
 func (c *compiler) external(e *syntax.Expr, env *scope, primed bool) (eval, bool) {
@@ -116,12 +125,16 @@ func (c *compiler) external(e *syntax.Expr, env *scope, primed bool) (eval, bool
 		return constant(o.log), true
 	case (e.Name == "ndJsonDeserialize" || e.Name == "JsonDeserialize") && n == 1:
 		return o.file(e, c.expr(e.Args[0], env, primed)), true
+	case e.Name == "Deserialize" && n == 2:
+		return o.file(e, c.expr(e.Args[0], env, primed)), true
 	case slices.Contains([]string{"JsonSerialize", "ndJsonSerialize", "IOSerialize", "CSVWrite", "CSVWriteRecord"}, e.Name):
 		return constant(value.True), true
 	case slices.Contains([]string{"Serialize", "ToJson", "ToJsonArray", "ToJsonObject", "JavaTime"}, e.Name):
 		return constant(value.Unknown), true
 	case slices.Contains([]string{"IOExec", "IOEnvExec", "IOExecTemplate", "IOEnvExecTemplate"}, e.Name):
 		fail(e, "%s runs a command, which tracecheck never does", e.Name)
+	case e.Name == "IODeserialize":
+		fail(e, "IODeserialize reads TLC's own binary format; write the file as JSON, and read it with JsonDeserialize")
 	case e.Name == "TLCGet" && n == 1, e.Name == "TLCGetOrDefault" && n == 2:
 		return c.tlcGet(e, env, primed), true
 	case e.Name == "TLCSet" && n == 2:
@@ -134,14 +147,14 @@ func (c *compiler) external(e *syntax.Expr, env *scope, primed bool) (eval, bool
 func atoi(text eval) eval {
 	return func(f *frame) value.Value {
 		digits, _ := text(f).Text()
-		if n, err := strconv.ParseInt(digits, 10, 62); err == nil {
+		if n, err := strconv.ParseInt(strings.TrimSpace(digits), 10, 62); err == nil {
 			return value.Int(n)
 		}
 		return value.Unknown
 	}
 }
 
-// file is ndJsonDeserialize or JsonDeserialize of something other than the log.
+// file is ndJsonDeserialize, JsonDeserialize or Deserialize of something other than the log.
 func (o *outside) file(call *syntax.Expr, path eval) eval {
 	read := make(map[string]value.Value)
 	return func(f *frame) value.Value {
@@ -150,7 +163,13 @@ func (o *outside) file(call *syntax.Expr, path eval) eval {
 			return v
 		}
 		v, err := value.Unknown, fmt.Errorf("%s has no value; set the environment variable that it needs", call.Args[0].Text())
-		if known && o.Read != nil {
+		switch {
+		case !known:
+		case call.Name == "Deserialize" && o.ReadText != nil:
+			var text []byte
+			text, err = o.ReadText(name)
+			v = value.Record([]string{"exitValue", "stdout", "stderr"}, []value.Value{value.Int(0), value.String(string(text)), value.String("")})
+		case o.Read != nil:
 			v, err = o.Read(name, call.Name == "ndJsonDeserialize")
 		}
 		if err != nil {

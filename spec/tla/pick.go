@@ -53,7 +53,10 @@ func (p *pick) run(f *frame) {
 			return
 		}
 	}
-	if !p.rulesOut(f, set) {
+	ruledOut := p.rulesOut(f, set)
+	if ruledOut && f.why != nil && value.Size(set) > mostBlamed {
+		value.Each(set, func(v value.Value) bool { p.bind(f, v, value.Yes); return false })
+	} else if !ruledOut || f.why != nil {
 		p.search(f, set, arg)
 	}
 }

@@ -19,6 +19,7 @@ const (
 	probeWork   = 10_000 // for one trial. With an unknown argument, a recursion may never end
 	mostWasted  = 32     // after so many useless trials, an \E only has one now and then
 	probeRest   = 16
+	mostBlamed  = 16 // of a larger set that is ruled out, one member is enough to say why
 )
 
 // end returns the step after the body of the \E. A trial stops there.
@@ -35,11 +36,10 @@ func (p *probe) end(then step) step {
 // rulesOut reports whether no member of a set can lead to a step.
 func (p *pick) rulesOut(f *frame, set value.Value) bool {
 	t := p.probe
-	explaining := f.why != nil || f.force
-	if t == nil || explaining || f.deep > 0 || value.Size(set) < leastProbed {
+	if t == nil || f.force || f.deep > 0 || value.Size(set) < leastProbed {
 		return false
 	}
-	if t.rest > 0 {
+	if t.rest > 0 && f.why == nil {
 		t.rest--
 		return false
 	}
@@ -73,9 +73,11 @@ func (p *probe) try(f *frame, name *pick) {
 	p.passed = false
 	p.next = append(p.next[:0], f.next...)
 	f.probe = p
+	f.why = nil
 	f.limit = min(f.limit, f.work+probeWork)
 	name.bind(f, value.Unknown, value.Yes)
 	f.probe = nil
+	f.why = was.why
 	f.limit = was.limit
 	done = true
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -42,6 +43,7 @@ type Validation struct {
 	// Refused is the first line that no behaviour explains; 0 if there is none. Refusal says why.
 	Refused int
 	Refusal Refusal
+	Hint    string // what else is worth knowing about that line; may be empty
 
 	// Broken is the invariant or property that every behaviour breaks; empty if there is none.
 	Broken       string
@@ -72,11 +74,10 @@ func Validate(m *syntax.Module, o Options, log []value.Value) (*Validation, erro
 type traceRun struct {
 	*Checker
 	depthFirst
-	log    []value.Value
-	cursor *cursor      // nil if the specification has none
-	goals  []*invariant // the P of each property <>P about the log
-	next   step         // Next with the constraints
-	from   *node        // the node that is being expanded
+	log   []value.Value
+	goals []*invariant // the P of each property <>P about the log
+	next  step         // Next with the constraints
+	from  *node        // the node that is being expanded
 }
 
 // traceWork bounds one evaluation. The first ones go through the whole log.
@@ -96,7 +97,11 @@ func validate(m *syntax.Module, o Options, log []value.Value, how *choosing) (*V
 	if v.Unsure, err = r.compile(); err != nil || v.Unsure != "" {
 		return v, err
 	}
-	r.depthFirst = depthFirst{checker: c, lines: len(log), work: 3*traceWork + traceWork/1000*len(log), invariants: c.invariants, expand: r.successorsOf, accepts: r.isAtEnd}
+	lines := max(len(log), r.cursor.size())
+	r.depthFirst = depthFirst{
+		checker: c, cursor: r.cursor, lines: lines, work: 3*traceWork + traceWork/1000*lines,
+		invariants: c.invariants, expand: r.successorsOf, accepts: r.isAtEnd,
+	}
 	r.run(c.states, func(s *state) int { return r.linesRead(s, 1, 0) })
 	r.conclude(v)
 	return v, c.compiler.outside.err
@@ -111,24 +116,20 @@ func (r *traceRun) compile() (unmet string, err error) {
 	if unmet = r.unmetAssumption(); unmet != "" {
 		return unmet, k.outside.err
 	}
-	if c.module.Defs["Next"] != nil { // that of the specification which this one extends
-		c.watch("Next")
-	} else {
-		c.watch(c.options.Next)
-	}
-	c.trail, c.taken = make([]trail, len(c.module.Variables)), make([]bool, len(c.watchedActions))
 
-	var cursors []cursor
+	var indexings []indexing
 	err = k.try(func() {
 		c.begin()
-		k.cursors = &cursors
+		k.indexings = &indexings
 		r.compileNext(func(*frame) {})
-		k.cursors = nil
 	})
+	k.indexings = nil
 	if err = cmp.Or(k.outside.err, err); err != nil {
 		return "", err
 	}
-	r.cursor = c.chooseCursor(cursors)
+	r.cursor = c.chooseCursor(indexings)
+	r.watchActions()
+	c.trail, c.taken = make([]trail, len(c.module.Variables)), make([]bool, len(c.watchedActions))
 	if err := k.try(func() { r.next = r.compileNext(r.reach) }); err != nil {
 		return "", err
 	}
@@ -141,6 +142,37 @@ func (r *traceRun) compile() (unmet string, err error) {
 			c.module.Source.Name)
 	}
 	return "", nil
+}
+
+// watchActions watches the actions of the specification that this one extends or instantiates. If its steps call none
+// of these, it watches its own.
+func (r *traceRun) watchActions() {
+	k, m := r.compiler, r.module
+	candidates := []*syntax.Expr{named("Next")}
+	for _, name := range m.Order {
+		if d := m.Defs[name]; d.Instance != nil && len(d.Params) == 0 {
+			candidates = append(candidates, &syntax.Expr{Kind: syntax.Call, Names: []string{name}, Name: "Next"})
+		} else if strings.HasSuffix(name, "Next") && len(d.Params) == 0 {
+			candidates = append(candidates, named(name))
+		}
+	}
+	for _, next := range candidates {
+		usesCursor := newSearch(func(_ *syntax.Expr, m meaning) value.Truth {
+			return value.Is(m.variable >= 0 && r.cursor.uses(m.variable)).Or(value.Maybe)
+		})
+		if k.hasSafely(usesCursor, next) || k.hasSafely(r.indexingLog(), next) {
+			continue
+		}
+		r.watch(next, nil)
+		isWatched := newSearch(func(_ *syntax.Expr, m meaning) value.Truth {
+			_, is := k.watched[m.def]
+			return value.Is(is).Or(value.Maybe)
+		})
+		if k.hasSafely(isWatched, named(r.options.Next)) {
+			return
+		}
+	}
+	r.watch(named(r.options.Next), func(m meaning) bool { return r.readsOnlyCursor(m.closure) })
 }
 
 // unmetAssumption evaluates the ASSUMEs, which may also set registers of TLC, and describes the first that is false.
@@ -173,14 +205,14 @@ func (r *traceRun) compileNext(then step) step {
 		then = k.action(named(name), nil, false, then)
 	}
 	for _, name := range o.constraints {
-		if !r.readsOnlyCursor(closure{named(name), nil, k.main}) {
+		if !r.boundsCursor(closure{named(name), nil, k.main}) {
 			then = k.guard(&syntax.Expr{Kind: syntax.Prime, Args: []*syntax.Expr{named(name)}, Place: r.module.Defs[name].Place}, nil, then)
 		}
 	}
 	constrained := func(f *frame) {
-		f.held += 1000 // a constraint that fails says more than a condition of Next
+		f.held += constraintWeight // a constraint that fails says more than a condition of Next
 		then(f)
-		f.held -= 1000
+		f.held -= constraintWeight
 	}
 	next := k.action(named(o.Next), nil, false, constrained)
 	r.frame.grow(k.slots)
@@ -188,27 +220,30 @@ func (r *traceRun) compileNext(then step) step {
 }
 
 func (r *traceRun) readsOnlyCursor(x closure) bool {
-	return !slices.ContainsFunc(r.compiler.variablesOf(x), func(v int) bool { return r.cursor == nil || v != r.cursor.variable })
+	return !slices.ContainsFunc(r.compiler.variablesOf(x), func(v int) bool { return !r.cursor.uses(v) })
+}
+
+// boundsCursor reports whether a formula is only about how much of the log was read, and not about what the lines say.
+func (r *traceRun) boundsCursor(x closure) bool {
+	k := r.compiler
+	return r.readsOnlyCursor(x) && !k.has(r.indexingLog(), x) && !k.has(calling("Head"), x)
 }
 
 // isAboutProgress reports whether a formula only makes TLC tell whether the log was read, which the search knows itself.
 // An invariant `l <= Len(Log)` is one: its violation means success.
 func (r *traceRun) isAboutProgress(x closure) bool {
 	k := r.compiler
-	if !k.has(k.readingLog(), x) {
-		return false
-	}
 	always, _ := x.operand("[]")
-	if always.body.Kind == syntax.Box || !k.has(k.changing, x) {
+	holdsLog := r.mentionsCursor(x) && slices.ContainsFunc(r.cursor, func(t track) bool { return t.shrinks })
+	if !holdsLog && !k.has(k.readingLog(), x) || always.body.Kind == syntax.Box || !k.has(k.changing, x) {
 		return false
 	}
-	boundsCursor := r.readsOnlyCursor(x) && !k.has(r.indexingLog(), x)
-	asksTLC := k.has(calling("ENABLED", "TLCGet"), x) && (r.cursor == nil || r.cursor.variable != byLevel)
-	return boundsCursor || asksTLC || k.has(temporal(), always) && r.mentionsCursor(x)
+	asksTLC := k.has(calling("ENABLED", "TLCGet"), x) && !r.cursor.uses(byLevel)
+	return r.boundsCursor(x) || asksTLC || k.has(temporal(), always) && r.mentionsCursor(x)
 }
 
 func (r *traceRun) mentionsCursor(x closure) bool {
-	return r.cursor == nil || slices.Contains(r.compiler.variablesOf(x), r.cursor.variable)
+	return r.cursor == nil || slices.ContainsFunc(r.compiler.variablesOf(x), r.cursor.uses)
 }
 
 // indexingLog returns the search for Log[x], where x depends on the state.
@@ -228,7 +263,7 @@ func (r *traceRun) findGoals() {
 			for _, part := range k.temporalParts(closure{named(name), nil, k.main}) {
 				goal, eventually := part.operand("<>")
 				goal, _ = goal.operand("[]")
-				if r.cursor == nil && eventually && !k.has(temporal(), goal) {
+				if r.cursor == nil && eventually && !k.has(temporal(), goal) && k.has(k.readingLog(), goal) {
 					i := r.invariant(name, goal)
 					i.watched = &watched{}
 					r.goals = append(r.goals, i)
@@ -244,17 +279,17 @@ func (r *traceRun) linesRead(s *state, level, before int) int {
 	if r.cursor == nil {
 		return level - 1
 	}
-	index, known := r.cursor.position(s.values, level)
+	read, known := r.cursor.read(s.values, level)
 	if !known {
 		s.assumed = true
 		return before
 	}
-	return min(index-1, len(r.cursor.items))
+	return read
 }
 
 func (r *traceRun) isAtEnd(n *node) bool {
 	if r.cursor != nil {
-		return n.read == len(r.cursor.items)
+		return n.read == r.cursor.size()
 	}
 	return !slices.ContainsFunc(r.goals, func(i *invariant) bool { return r.truth(i, []*state{n.state}) != value.Yes })
 }

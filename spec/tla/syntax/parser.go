@@ -406,6 +406,22 @@ func (u *units) remember(name string, read func() (*Module, error)) *Module {
 	return m
 }
 
+// hasAnother reports whether a module has taken over a different definition of the same name.
+func (m *Module) hasAnother(d *Def) bool {
+	first := m.Defs[d.Name]
+	return first != nil && first.Body != nil && d.Body != nil && first.Body != d.Body && first.Source.Locals[d.Name] != first
+}
+
+// keepToItself hides a definition from all files but those of this module that can see it. As in TLC, a module that
+// extends two others with the same name in them gets the first.
+func (m *Module) keepToItself(d *Def) {
+	for _, user := range m.Defs {
+		if user.Module.Defs[d.Name] == d && user.Source.Locals[d.Name] == nil {
+			user.Source.Locals[d.Name] = d
+		}
+	}
+}
+
 // extend takes over all that another module has. With instance, its constants and variables are
 // those of this module, which have the same names.
 func (u *units) extend(m *Module, instance *Instance) {
@@ -416,6 +432,10 @@ func (u *units) extend(m *Module, instance *Instance) {
 		d := m.Defs[n]
 		if u.module.Defs[n] != nil && (d.Source.Locals[n] == d || d.Body == nil && d.Instance == nil) {
 			continue // a LOCAL definition, or a declared operator that this module defines
+		}
+		if instance == nil && u.module.hasAnother(d) {
+			m.keepToItself(d)
+			continue
 		}
 		if instance != nil && len(instance.With) > 0 {
 			imported := *d
