@@ -87,6 +87,7 @@ func (d *validated) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome 
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: "no behaviour comes this far"}
 	}
 	d.line.Number = number
+	d.line.Text = rec.Data
 	a.Group, a.Server, a.Own = d.group.Index, d.group.Server([]byte("the system")), &d.line
 	return adapters.Outcome{}
 }

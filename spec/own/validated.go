@@ -3,6 +3,7 @@ package own
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/tla"
@@ -10,7 +11,8 @@ import (
 
 // Line is the [spec.Action.Own] of a line that a trace specification reads.
 type Line struct {
-	Number int // among the lines that the specification was given, from 1
+	Number int    // among the lines that the specification was given, from 1
+	Text   []byte // valid until the next line
 
 	// Gap says that another line could not be given to it; empty if all were.
 	Gap string
@@ -20,8 +22,9 @@ type Line struct {
 // reports the result at the lines where that belongs.
 type validated struct {
 	*Machine
-	result *tla.Validation
-	refs   map[int]spec.Ref // by [Line.Number]
+	result  *tla.Validation
+	refs    map[int]spec.Ref // by [Line.Number]
+	waiting []waiting
 }
 
 // Validated returns what makes the machine for the result of a trace specification, see [spec.Group.Protocol].
@@ -39,8 +42,9 @@ func (m *validated) Replay(a *spec.Action) {
 	if v.Unsure != "" && v.Refused == 0 && m.doubt.Ref == 0 {
 		m.doubt = spec.Doubt{Ref: a.Ref, Why: v.Unsure}
 	}
+	defer m.reportDue(line.Number)
 	if v.Broken != "" && line.Number == v.BrokenAt {
-		m.report(&spec.Breach{Rule: notTrue, Message: v.Broken + " is not true after this line", About: v.Broken}, v.BrokenReason)
+		m.note(line, &spec.Breach{Rule: notTrue, Message: v.Broken + " is not true after this line", About: v.Broken}, v.BrokenReason)
 	}
 	if line.Number != v.Refused {
 		m.decided[notAStep].Verified++
@@ -54,7 +58,36 @@ func (m *validated) Replay(a *spec.Action) {
 		b.Help = "several states explain the earlier lines, and none allows this one; the values are from the closest"
 	}
 	b.Help = cmp.Or(v.Hint, b.Help)
-	m.report(b, v.Refusal.Reason)
+	m.note(line, b, v.Refusal.Reason)
+}
+
+// waiting is a breach whose evidence may stand later in the file, since a specification may sort its log.
+type waiting struct {
+	breach *spec.Breach
+	why    *tla.Reason // may be nil
+	until  int         // the number of the last line that it needs
+}
+
+func (m *validated) note(line *Line, b *spec.Breach, why *tla.Reason) {
+	w := waiting{breach: b, why: why, until: line.Number}
+	for i := 0; why != nil && i < len(why.Reads); i++ {
+		by := int(why.Reads[i].By.Ref)
+		if by > w.until && m.result.Fates[by-1] == tla.Explained { // no other line is replayed
+			w.until = by
+			b.Line = slices.Clone(line.Text)
+		}
+	}
+	b.Ref = m.refs[line.Number]
+	m.waiting = append(m.waiting, w)
+}
+
+// reportDue reports the breaches whose lines have all been seen.
+func (m *validated) reportDue(number int) {
+	for _, w := range m.waiting {
+		if w.until == number {
+			m.report(w.breach, w.why)
+		}
+	}
 }
 
 func (m *validated) report(b *spec.Breach, why *tla.Reason) {
@@ -71,7 +104,9 @@ func (m *validated) report(b *spec.Breach, why *tla.Reason) {
 		m.reads(b, &r)
 	}
 	m.decided[b.Rule].Broken++
+	at := b.Ref
 	m.breach(b)
+	b.Ref = at
 }
 
 // Doubt implements [spec.Protocol].

@@ -16,6 +16,12 @@ const (
 	searchStates  = 1_000_000 // and 10 for each line
 	nodeWork      = 20        // what it costs to keep a state
 	silentPerLine = 16        // so many steps without a line count as much against a state as one line for it
+
+	trialStates  = 2000 // for the trial of one order
+	trialPerLine = 20
+
+	firstWidth = 16 // new successors of a node that read a line
+	widening   = 32 // so many times more when the search comes back to it
 )
 
 // node is a state that a search has reached.
@@ -30,6 +36,7 @@ type node struct {
 	broken   *node      // the first node of the behaviour that breaks an invariant or a property; mostly nil
 	breaks   *invariant // what this node breaks, if it is that one
 	sequence int        // later nodes have higher numbers
+	width    int        // how many successors were wanted when it was last expanded; 0 before
 }
 
 // The ranks of nodes. All nodes of one rank are tried before any of the next.
@@ -94,6 +101,10 @@ type depthFirst struct {
 	expand     func(from *node)   // calls add for each successor
 	accepts    func(n *node) bool // whether a node explains the whole log
 
+	idleFirst bool // it prefers the steps that change nothing, and else those that do
+	isTrial   bool
+
+	wanted   int // how many more successors the present expansion looks for
 	waiting  frontier
 	seen     map[[2]int]*stateSet // by rank and by the lines read
 	nodes    int
@@ -121,8 +132,13 @@ func (d *depthFirst) add(from *node, s *state, read int, actions []int) {
 	}
 	d.nodes++
 	n.sequence = d.nodes
-	if from != nil && !d.changes(from, n) {
-		n.sequence = -n.sequence // a line more likely stands for a step that changes something
+	if from != nil && d.changes(from, n) == d.idleFirst {
+		n.sequence = -n.sequence
+	} else if from != nil && read > from.read {
+		d.wanted--
+		if d.isTrial && d.wanted == 0 {
+			d.checker.frame.limit = 0 // which ends the expansion
+		}
 	}
 	heap.Push(&d.waiting, n)
 }
@@ -144,35 +160,85 @@ func (d *depthFirst) run(first []*state, read func(*state) int) {
 	c.searching = true
 	defer func() { c.searching, c.Steps = false, steps }()
 
+	// A wrong guess early in a log may only show at its end. Which order avoids it depends on the log, so both get a
+	// short trial. The whole search takes the one that came further.
+	fresh, idleFirst, furthest := *d, false, -1
+	for _, idle := range []bool{false, true} {
+		*d = fresh
+		d.idleFirst = idle
+		d.isTrial = true
+		d.begin(first, read)
+		if d.search(trialStates + trialPerLine*d.lines) {
+			return
+		}
+		if d.best().read > furthest {
+			idleFirst = idle
+			furthest = d.best().read
+		}
+	}
+	*d = fresh
+	d.idleFirst = idleFirst
+	d.begin(first, read)
+	if !d.search(searchStates + 10*d.lines) {
+		d.cutShort = true
+	}
+}
+
+func (d *depthFirst) begin(first []*state, read func(*state) int) {
 	d.seen = make(map[[2]int]*stateSet)
 	for _, s := range first {
 		d.add(nil, s, read(s), nil)
 	}
-	work := d.work
+}
+
+// search goes on until the search is over, or has so many nodes. It reports whether it is over.
+func (d *depthFirst) search(nodes int) (isOver bool) {
+	c := d.checker
 	for len(d.waiting) > 0 {
+		if d.nodes > nodes {
+			return false
+		}
 		n := heap.Pop(&d.waiting).(*node)
 		c.Steps++ // invariants may take more as the search goes on
-		if n.rank() == sound && d.judge(n) {
+		isNew := n.width == 0
+		if isNew && n.rank() == sound && d.judge(n) {
 			heap.Push(&d.waiting, n) // with its new rank
 			continue
 		}
-		d.reached(n)
+		if isNew {
+			d.reached(n)
+		}
 		if n.assumed && n.read > d.best().read {
-			return // it cannot make the result more certain
+			return true // it cannot make the result more certain
 		}
 		if d.accepts(n) {
 			d.accepted = n
-			return
+			return true
 		}
-		c.compiler.outside.level = n.level
-		done := c.frame.bounded(min(work, c.options.Work), func() { d.expand(n) })
-		work -= c.frame.work + nodeWork
-		d.cutShort = d.cutShort || !done
-		spent := work <= 0 || d.nodes > searchStates+10*d.lines
-		if spent || c.options.Stop != nil && c.options.Stop() {
+		d.widen(n)
+		if d.work <= 0 || c.options.Stop != nil && c.options.Stop() {
 			d.cutShort = true
-			return
+			return true
 		}
+	}
+	return true
+}
+
+// widen adds successors of a node. A line that leaves much open has thousands, and mostly the first will do. So a trial
+// stops after some, and the node waits to be expanded further.
+func (d *depthFirst) widen(n *node) {
+	c := d.checker
+	n.width = max(firstWidth, n.width*widening)
+	d.wanted = n.width
+	c.compiler.outside.level = n.level
+	done := c.frame.bounded(min(d.work, c.options.Work), func() { d.expand(n) })
+	d.work -= c.frame.work + nodeWork
+	switch {
+	case done:
+	case d.isTrial && d.wanted <= 0:
+		heap.Push(&d.waiting, n)
+	default:
+		d.cutShort = true
 	}
 }
 

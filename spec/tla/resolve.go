@@ -228,6 +228,12 @@ func (c *compiler) finds(s *search, e *syntax.Expr, env *scope) (found bool) {
 		if found {
 			return false
 		}
+		if x.Kind == syntax.Lambda {
+			env = c.hiding(x.Names, env)
+		}
+		for _, b := range x.Binds {
+			env = c.hiding(b.Names, env)
+		}
 		m := c.resolve(x, env)
 		if t := s.look(x, m); t != value.Maybe {
 			found = t == value.Yes
@@ -243,6 +249,17 @@ func (c *compiler) finds(s *search, e *syntax.Expr, env *scope) (found bool) {
 	})
 	s.known[key] = found
 	return found
+}
+
+// hiding binds those names that are also variables. A definition may use such a name if it stands before the variable
+// is declared, as LAMBDA l : … often does before VARIABLE l.
+func (c *compiler) hiding(names []string, env *scope) *scope {
+	for _, name := range names {
+		if _, isVariable := c.variables[name]; isVariable {
+			env = &scope{env, name, &binding{slot: -1}}
+		}
+	}
+	return env
 }
 
 // uses calls do for every name that an expression uses, directly or through definitions.

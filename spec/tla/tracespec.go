@@ -206,7 +206,7 @@ func (r *traceRun) compileNext(then step) step {
 	}
 	for _, name := range o.constraints {
 		if !r.boundsCursor(closure{named(name), nil, k.main}) {
-			then = k.guard(&syntax.Expr{Kind: syntax.Prime, Args: []*syntax.Expr{named(name)}, Place: r.module.Defs[name].Place}, nil, then)
+			then = r.constraint(name, then)
 		}
 	}
 	constrained := func(f *frame) {
@@ -217,6 +217,33 @@ func (r *traceRun) compileNext(then step) step {
 	next := k.action(named(o.Next), nil, false, constrained)
 	r.frame.grow(k.slots)
 	return next
+}
+
+// constraint compiles a condition on the state after a step. It may be all invariants in one, so it gets their memory.
+func (r *traceRun) constraint(name string, then step) step {
+	k, call := r.compiler, named(name)
+	if d := r.module.Defs[name]; d != nil {
+		call.Place = d.Place
+	}
+	if k.explaining != nil {
+		return k.guard(&syntax.Expr{Kind: syntax.Prime, Args: []*syntax.Expr{call}, Place: call.Place}, nil, then)
+	}
+	k.growing = true
+	holds := k.expr(call, nil, false)
+	k.growing = false
+	after := make([]value.Value, len(r.module.Variables))
+	return func(f *frame) {
+		for i, v := range f.next {
+			after[i] = cmp.Or(v, value.Unknown)
+		}
+		before := f.now
+		f.now = after
+		k.outside.level++
+		t := holds(f).Truth()
+		k.outside.level--
+		f.now = before
+		f.goOn(t, call, then)
+	}
 }
 
 func (r *traceRun) readsOnlyCursor(x closure) bool {
