@@ -53,6 +53,9 @@ func (j *Job) Acquit(r *report.Report) {
 	if r.Against == "" || s.Verdict != replay.Violation || j.Path == "" || !j.Rereadable() {
 		return
 	}
+	if r.Use != nil && r.Use.ReadsLog { // it may compare more of a line than the built-in machine does
+		return
+	}
 	builtIn, err := (&Job{Path: j.Path, file: j.file}).Run(context.Background(), Options{}, nil)
 	if err != nil || builtIn[0].Report.Summary.Verdict != replay.Conforms {
 		return
@@ -63,7 +66,7 @@ func (j *Job) Acquit(r *report.Report) {
 	for _, f := range r.Findings {
 		if !f.Rule.Quality() {
 			f.Open, f.Doubtful = true, true
-			f.Help = "the built-in machine accepts this trace, so the specification is wrong here, and not the system"
+			f.Help = "the built-in machine accepts this trace, so look for the fault in the specification, its constants or the mapping"
 		}
 	}
 	decide(r, nil)

@@ -13,8 +13,8 @@ import (
 
 // What counts for a way, besides 1 for each condition that holds.
 const (
-	lineWeight       = 1_000     // a condition that looks at the line holds
-	constraintWeight = 1_000_000 // all of Next holds
+	lineWeight    = 1_000     // a condition that looks at the line holds
+	formulaWeight = 1_000_000 // all of Next holds, or of an action constraint
 )
 
 // explaining is the state of that compilation.
@@ -67,6 +67,15 @@ func (c *compiler) inParts(e *syntax.Expr, env *scope, then step) step {
 		f.held = held
 		f.goOn(truth, e, then)
 		f.held = before
+	}
+}
+
+// passing goes on after Next, or after an action constraint. What fails from here on says more than all before it.
+func passing(then step) step {
+	return func(f *frame) {
+		f.held += formulaWeight
+		then(f)
+		f.held -= formulaWeight
 	}
 }
 

@@ -174,11 +174,36 @@ func (r *traceRun) closestEnd() (end *node, best *notes) {
 			break
 		}
 	}
+	if notes := r.notesByConstraints(end); notes != nil {
+		best = notes
+	}
 	k.explaining = nil
 	if best.best != nil {
 		best.best.Reads = slices.DeleteFunc(best.best.Reads, func(read Read) bool { return r.cursor.uses(read.variable) })
 	}
 	return end, best
+}
+
+// notesByConstraints tries the action constraints without Next; nil if that gives no certain reason. Where they name the
+// action of a line, why it is impossible says more than how another step differs from it.
+func (r *traceRun) notesByConstraints(n *node) *notes {
+	k, next := r.compiler, r.next
+	defer func() { r.next = next }()
+	passes := false
+	r.next = func(*frame) { passes = true }
+	err := k.try(func() {
+		for _, name := range r.options.actionConstraints {
+			r.next = k.action(named(name), nil, false, r.next)
+		}
+	})
+	if err != nil || len(r.options.actionConstraints) == 0 {
+		return nil
+	}
+	r.frame.grow(k.slots)
+	if notes := r.notesAt(n); !passes && notes.best != nil && notes.doubted.Source == nil {
+		return notes
+	}
+	return nil
 }
 
 // unknownWord explains a reason that compares a string of the log with one of the specification, if the specification

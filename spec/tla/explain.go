@@ -68,6 +68,9 @@ func (c *Checker) Doubt(e *Event) string {
 	if c.uncompared != "" {
 		return c.uncompared
 	}
+	if len(c.options.Silent) > 0 && c.Joined > 0 {
+		return "the steps that write no line allow too many states; name fewer as silent, or let the lines show more"
+	}
 	if len(c.states) > 0 && !e.NoStep {
 		if at := c.noting(func(*frame) { c.successors(c.matching(e), e) }).doubted; at.Source != nil {
 			return unknownAt(at)

@@ -83,6 +83,9 @@ type traceRun struct {
 // traceWork bounds one evaluation. The first ones go through the whole log.
 const traceWork = 100 * defaultWork
 
+// searchWork bounds the search through a log.
+func searchWork(lines int) int { return 3*traceWork + traceWork/1000*lines }
+
 func validate(m *syntax.Module, o Options, log []value.Value, how *choosing) (*Validation, error) {
 	o.Work = traceWork
 	c, err := newChecker(m, o)
@@ -99,7 +102,7 @@ func validate(m *syntax.Module, o Options, log []value.Value, how *choosing) (*V
 	}
 	lines := max(len(log), r.cursor.size())
 	r.depthFirst = depthFirst{
-		checker: c, cursor: r.cursor, lines: lines, work: 3*traceWork + traceWork/1000*lines,
+		checker: c, cursor: r.cursor, lines: lines, work: searchWork(lines),
 		invariants: c.invariants, expand: r.successorsOf, accepts: r.isAtEnd,
 	}
 	r.run(c.states, func(s *state) int { return r.linesRead(s, 1, 0) })
@@ -201,20 +204,15 @@ func (c *compiler) hasSafely(s *search, e *syntax.Expr) (found bool) {
 // compileNext compiles Next, followed by the constraints. A constraint that only bounds the cursor is left out.
 func (r *traceRun) compileNext(then step) step {
 	k, o := r.compiler, &r.options
-	for _, name := range o.actionConstraints {
-		then = k.action(named(name), nil, false, then)
-	}
 	for _, name := range o.constraints {
 		if !r.boundsCursor(closure{named(name), nil, k.main}) {
 			then = r.constraint(name, then)
 		}
 	}
-	constrained := func(f *frame) {
-		f.held += constraintWeight // a constraint that fails says more than a condition of Next
-		then(f)
-		f.held -= constraintWeight
+	for _, name := range o.actionConstraints {
+		then = k.action(named(name), nil, false, passing(then))
 	}
-	next := k.action(named(o.Next), nil, false, constrained)
+	next := k.action(named(o.Next), nil, false, passing(then))
 	r.frame.grow(k.slots)
 	return next
 }
@@ -225,10 +223,7 @@ func (r *traceRun) constraint(name string, then step) step {
 	if d := r.module.Defs[name]; d != nil {
 		call.Place = d.Place
 	}
-	if k.explaining != nil {
-		return k.guard(&syntax.Expr{Kind: syntax.Prime, Args: []*syntax.Expr{call}, Place: call.Place}, nil, then)
-	}
-	k.growing = true
+	k.growing = k.explaining == nil
 	holds := k.expr(call, nil, false)
 	k.growing = false
 	after := make([]value.Value, len(r.module.Variables))
@@ -240,6 +235,10 @@ func (r *traceRun) constraint(name string, then step) step {
 		f.now = after
 		k.outside.level++
 		t := holds(f).Truth()
+		if t == value.No && f.why != nil && f.why.wants(f) {
+			f.why.refuse(k, f, closure{call, nil, k.main})
+			f.why.best.Reads = nil // their values are not those before the step
+		}
 		k.outside.level--
 		f.now = before
 		f.goOn(t, call, then)

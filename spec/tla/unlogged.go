@@ -77,6 +77,9 @@ func (c *Checker) searchLines(lines Lines) *searched {
 
 	// The check goes on whatever this finds, so it gets no more than twenty hard lines would, and a little for each line.
 	d := &depthFirst{checker: c, lines: lines.Count, work: 20*c.options.Work + 200*lines.Count, accepts: func(n *node) bool { return n.read == lines.Count }}
+	if len(c.options.Silent) > 0 { // then the search is the usual way to a verdict
+		d.work = max(d.work, searchWork(lines.Count))
+	}
 	for _, i := range c.invariants {
 		if i.held || i.onSteps {
 			d.invariants = append(d.invariants, i)
