@@ -2,10 +2,7 @@ package story_test
 
 import (
 	"fmt"
-	"math/rand"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -59,64 +56,6 @@ func TestMarkdown(t *testing.T) {
 	require.NoError(t, report.Markdown(&page, reports))
 	require.Regexp(t, `(?m)^\| \S+ 23:24:02 \| \S+ 23:24:07 \| n3 \| paused \| n3, the leader, stood still .* \| n2.log.gz:214 .* \| look for .* on n3 \|$`, page.String())
 	require.Regexp(t, `(?m)^\| \S+ 23:24:02 \| \S+ \S+ \| [\d.]+m?s \| n3 stood still \|$`, page.String())
-}
-
-// TestPartsOfRecordings: without one server's log, or with only a stretch of each, an incident may become less exact, but
-// never false.
-func TestPartsOfRecordings(t *testing.T) {
-	const runs = 24
-	told := 0
-	for name := range recordings {
-		if name == "etcd-forced" { // its partition is too short to be told, so the whole run is no measure
-			continue
-		}
-		paths, whole := recording(t, name)
-		var files []file
-		for _, path := range paths {
-			files = append(files, read(t, path))
-		}
-		for k := range runs {
-			s := tell(t, stretches(rand.New(rand.NewSource(int64(k))), files, k))
-			if s == nil {
-				continue
-			}
-			for _, i := range s.Incidents {
-				told++
-				happened := func(real *story.Incident) bool { return agrees(i, real) }
-				require.True(t, slices.ContainsFunc(whole.Incidents, happened), "%s, part %d: %s", name, k, i.Text)
-			}
-		}
-	}
-	require.Greater(t, told, runs)
-}
-
-// stretches leaves out one log, or cuts each one, or does both.
-func stretches(r *rand.Rand, files []file, how int) (part []file) {
-	gone := r.Intn(len(files))
-	for k, f := range files {
-		if k == gone && how%3 != 1 {
-			continue
-		}
-		if how%3 != 0 {
-			from := r.Intn(len(f.lines)) * r.Intn(2)
-			f.lines = f.lines[from : from+1+r.Intn(len(f.lines)-from)]
-		}
-		part = append(part, f)
-	}
-	return part
-}
-
-// shortName matches the names in the recordings. A part may know a server only by its id or its address.
-var shortName = regexp.MustCompile(`^n\d$`)
-
-// agrees reports whether an incident says no more than a real one.
-func agrees(i, real *story.Incident) bool {
-	const slack = int64(5 * time.Second)
-	away := []story.IncidentKind{story.Down, story.Shutdown, story.Paused, story.CutOff}
-	sameKind := i.Kind == real.Kind || i.Kind == story.Unreachable && slices.Contains(away, real.Kind)
-	sameServer := i.Server == real.Server || !shortName.MatchString(i.Server)
-	overlap := i.From.Time <= max(real.From.Time, real.To.Time)+slack && real.From.Time <= max(i.From.Time, i.To.Time)+slack
-	return sameKind && sameServer && overlap
 }
 
 // TestNewsOfLeader: a live watch does not say that nobody follows a leader which has only just begun to stop.

@@ -140,8 +140,7 @@ func thinned(r *rand.Rand, files []file, how int) (part []file) {
 	return part
 }
 
-// tell returns the story of some logs; nil if they are not read as one trace.
-func tell(t *testing.T, files []file) *story.Story {
+func reportsOn(t *testing.T, files []file) []*report.Report {
 	dir := t.TempDir()
 	var paths []string
 	for _, f := range files {
@@ -151,6 +150,12 @@ func tell(t *testing.T, files []file) *story.Story {
 	}
 	reports, err := check.Files(paths, check.Options{Options: replay.Options{MaxFindings: 1}})
 	require.NoError(t, err)
+	return reports
+}
+
+// tell returns the story of some logs; nil if they are not read as one trace, or show a violation.
+func tell(t *testing.T, files []file) *story.Story {
+	reports := reportsOn(t, files)
 	if len(reports) != 1 || report.ExitCode(reports[0].Summary.Verdict) == 1 {
 		return nil
 	}

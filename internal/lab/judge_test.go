@@ -28,6 +28,8 @@ type score struct {
 	runs, conform, wrong   int // of the runs without an accident
 	confirmed, unconfirmed int // leaders that those reports tell
 	accidents, found       int
+
+	leaders, followers truth.Share // their faults, in all runs
 }
 
 func (j *judge) judge(t *testing.T, system, folder string) {
@@ -47,6 +49,8 @@ func (j *judge) judge(t *testing.T, system, folder string) {
 		t.Fatal(err)
 	}
 	grade := run.Judge(out, cmd.ProcessState.ExitCode())
+	leaders, followers, falseIncidents := run.JudgeIncidents(out)
+	grade.Wrong = append(grade.Wrong, falseIncidents...)
 	switch wrong := strings.Join(grade.Wrong, "\n"); {
 	case wrong == "":
 	case j.onlyGrave && !grade.Grave:
@@ -66,6 +70,8 @@ func (j *judge) judge(t *testing.T, system, folder string) {
 		j.scores[system] = &score{}
 	}
 	j.scores[system].add(run, grade)
+	j.scores[system].leaders.Add(leaders)
+	j.scores[system].followers.Add(followers)
 }
 
 func (s *score) add(run *truth.Run, grade truth.Grade) {
@@ -92,10 +98,13 @@ func (j *judge) print() {
 	if len(j.scores) == 0 {
 		return
 	}
-	fmt.Println("| system | runs without an accident | wrong | conform | leaders confirmed | unconfirmed | accidents found |")
-	fmt.Println("| --- | --- | --- | --- | --- | --- | --- |")
+	fmt.Println("| system | runs without an accident | wrong | conform | leaders confirmed | unconfirmed | accidents found | leaders' faults told, vaguely, of | followers' |")
+	fmt.Println("| --- | --- | --- | --- | --- | --- | --- | --- | --- |")
 	for _, system := range slices.Sorted(maps.Keys(j.scores)) {
 		s := j.scores[system]
-		fmt.Printf("| %s | %d | %d | %d | %d | %d | %d of %d |\n", system, s.runs, s.wrong, s.conform, s.confirmed, s.unconfirmed, s.found, s.accidents)
+		fmt.Printf("| %s | %d | %d | %d | %d | %d | %d of %d | %s | %s |\n",
+			system, s.runs, s.wrong, s.conform, s.confirmed, s.unconfirmed, s.found, s.accidents, counts(s.leaders), counts(s.followers))
 	}
 }
+
+func counts(s truth.Share) string { return fmt.Sprintf("%d, %d, %d", s.Told, s.Vague, s.Done) }

@@ -72,7 +72,7 @@ func (r *Run) accusations(doc report, failed bool) (violations, accidents []stri
 			}
 		}
 		for _, i := range t.Story.Incidents {
-			if slices.Contains([]string{"wiped", "old-copy", "forced"}, i.Kind) {
+			if slices.Contains(accidentKinds, i.Kind) {
 				accidents = append(accidents, fmt.Sprintf("incident %s of %s", i.Kind, i.Server))
 			}
 		}

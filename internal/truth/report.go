@@ -29,7 +29,7 @@ type story struct {
 	Groups    []story
 	Reigns    []reign
 	Servers   []server
-	Incidents []struct{ Server, Kind string }
+	Incidents []Incident
 }
 
 type reign struct {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // A Run is what a report is held to.
@@ -17,6 +18,10 @@ type Run struct {
 	Crashed bool
 	// Leaders are all that the status API showed, each once. A leader that lasted only a moment may be missing.
 	Leaders []Leadership
+	// Faults are all that was done to single servers, in order.
+	Faults []Fault
+
+	began time.Duration // the time of day
 }
 
 var leads = regexp.MustCompile(statusAPI + `(?:in group (\S+), )?n(\d+) leads(?: term (\d+))?$`)
@@ -32,6 +37,7 @@ func Read(path string) (*Run, error) {
 		return nil, fmt.Errorf("%s lacks the line %q", path, end)
 	}
 	run := &Run{Accident: strings.Contains(lines, accident)}
+	run.readFaults(strings.Split(lines+end, "\n"))
 	for line := range strings.SplitSeq(lines, "\n") {
 		if _, status, found := strings.Cut(line, exited); found && status != "0" {
 			run.Crashed = true
