@@ -56,8 +56,6 @@ func (d *Driver) noteForStory(rec *ingest.Record, a *spec.Action) {
 		d.story.Hear(a, nil)
 	case n.Kind != spec.NoNote && (d.groups == nil || d.selected(a.Group)):
 		d.story.Hear(a, d.trace.Groups.List[a.Group])
-	case d.clock.merged != nil:
-		d.story.Lives(d.clock.merged.last.taken.self, rec.Ref)
 	default:
 		d.story.Lives(spec.Nil, rec.Ref)
 	}

@@ -186,6 +186,10 @@ func alike(parts []*Story) (head []Sentence) {
 		if text == "" {
 			text = capital(g.part.troubled(g.m)) + "."
 		}
+		if g.m.Kind == Troubled && g.m.Complaint.ofProcess {
+			head = append(head, Sentence{text, g.m.Place})
+			continue
+		}
 		if g.n > 0 {
 			text += fmt.Sprintf(" The same in %s.", count(g.n, "other group"))
 		}

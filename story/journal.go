@@ -30,6 +30,8 @@ type process struct {
 	silences    []silence // in order; see [journal.keep]
 	rested      silence   // the longest recent one, which may lie before the first lines of a new process
 
+	start, goodbye *sign // the last of each; nil if there is none
+
 	latest  *sign    // its last sign
 	untimed *sign    // a start or goodbye whose line has no time, until the next line gives it one
 	lonely  spec.Ref // the last line in which it was alone
@@ -107,8 +109,15 @@ type run struct {
 }
 
 const (
-	// minSilence is the shortest silence that is kept, and minRest the shortest that may separate two processes.
-	minSilence, minRest = 3 * second / 2, second / 2
+	// minRest is the shortest silence that matters: it may separate two processes. Whoever passes over the lines of a
+	// log must deliver them closer together than this.
+	minRest = second / 2
+
+	// minSilence is the shortest silence that is kept, because it may be a pause.
+	minSilence = 3 * second / 2
+
+	// starting is how long a process may take from its first line until Raft says that it starts.
+	starting = 30 * second
 
 	// preamble is how long a new process takes to find its peers.
 	preamble = 2 * second
@@ -137,30 +146,30 @@ func (j *journal) choose(log string) *process {
 	return j.current
 }
 
-// wrote records that the current log has lines from first to last, with no silence between them that matters.
-func (j *journal) wrote(first, last Place) {
+// wrote records that the current log has a line.
+func (j *journal) wrote(line Place) {
 	p := j.current
-	if first.Time == 0 {
+	if line.Time == 0 {
 		return
 	}
 	if p.untimed != nil {
-		p.untimed.Time = first.Time
+		p.untimed.Time = line.Time
 		p.untimed.last = p.untimed.Place
 		p.untimed = nil
 	}
 	if !p.first.Known() {
-		p.first = first
-		p.last = first
+		p.first = line
+		p.last = line
 	}
-	gap := silence{p.last, first}
-	if gap.length() >= minRest && (gap.length() > p.rested.length() || !p.justRested(first.Time)) {
+	gap := silence{p.last, line}
+	if gap.length() >= minRest && (gap.length() > p.rested.length() || !p.justRested(line.Time)) {
 		p.rested = gap
 	}
 	if p.log != "" && gap.length() >= minSilence {
 		j.keep(gap)
 	}
-	if last.Time >= p.last.Time { // some lines have only whole seconds
-		p.last = last
+	if line.Time >= p.last.Time { // some lines have only whole seconds
+		p.last = line
 	}
 }
 
@@ -203,6 +212,10 @@ func (j *journal) add(s *sign) {
 			return // a program may have two lines that could be its first
 		}
 		s.proof = p.lineBefore(s)
+		p.start = s
+	}
+	if s.kind == saidGoodbye {
+		p.goodbye = s
 	}
 	if s.Time == 0 {
 		s.Time = p.last.Time
@@ -242,6 +255,22 @@ func (p *process) lineBefore(start *sign) Place {
 		return p.rested.from
 	}
 	return p.last
+}
+
+// ranUntil returns the last line of the process before the one in which Raft starts now. Raft last started in the line
+// since. The result is not known if the log shows no break.
+func (p *process) ranUntil(since spec.Ref, now int64) (last Place) {
+	merged := p.log != "" // only then is every line timed
+	switch {
+	case merged && p.start != nil && p.start.Ref > since:
+		return p.start.proof
+	case merged && span(now-p.rested.to.Time) <= starting && p.rested.from.Ref > since:
+		last = p.rested.from
+	}
+	if p.goodbye != nil && p.goodbye.Ref > max(since, last.Ref) {
+		return p.goodbye.Place
+	}
+	return last
 }
 
 // justRested reports whether the lines since the longest recent silence may all be the first ones of a new process.

@@ -131,7 +131,7 @@ func (o *office) outlasted() bool {
 	case o.left != nil && o.left.Time <= elected: // it may have handed over
 		return len(s.alone.between(o.left.Time, o.left.Time)) > 0
 	case o.from.note.Term == 0: // without terms, a leader need not say that it steps down
-		return next.kind == wasAlone && span(next.Time-elected) <= joining
+		return (next.kind == wasAlone || next.losesLeader()) && span(next.Time-elected) <= joining
 	}
 	return o.left != nil || next.starts()
 }

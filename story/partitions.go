@@ -91,8 +91,11 @@ func (s *server) aloneUntil(first *event, limit int64) int64 {
 
 // accused returns the isolation of a server that stayed alone while a leader complained of it, or nil.
 func (s *server) accused(sp *spell) *isolation {
-	if e := s.telling(sp); e != nil && e.note.Cause == spec.Refused && !s.runsAt(e.Time, e.Time) {
-		return nil // it may not have started yet
+	if e := s.telling(sp); e != nil {
+		mayNotHaveStarted := e.note.Cause == spec.Refused && !s.runsAt(e.Time, e.Time)
+		if mayNotHaveStarted || e.note.Cause == spec.Unanswered {
+			return nil
+		}
 	}
 	var first *event
 	for _, e := range s.troubles(sp.from()-int64(quiet), sp.until+int64(quiet)) {
@@ -146,7 +149,15 @@ func (s *server) supplanted(sp *spell) *isolation {
 
 // accuses reports whether a leader complains in a spell while it has its majority. One that wakes up complains of everybody.
 func (o *office) accuses(sp *spell) bool {
-	return slices.ContainsFunc(sp.events, func(e *event) bool { return e.by == o.leader && o.heldAt(e.Time) && o.sound(e.Time) })
+	return slices.ContainsFunc(sp.events, func(e *event) bool {
+		return e.by == o.leader && o.heldAt(e.Time) && o.sound(e.Time) && !o.wakesDeposed(e.Time)
+	})
+}
+
+// wakesDeposed reports whether a leader has just ended a silence at some time, and is about to leave its office.
+func (o *office) wakesDeposed(t int64) bool {
+	_, silent := o.leader.silentBetween(t-int64(waking+overlooked), t-int64(waking))
+	return silent && !o.heldAt(t+int64(waking))
 }
 
 // recovering reports whether a server is in a known incident at some time, or has not been in contact since one.

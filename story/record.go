@@ -16,8 +16,7 @@ func (w *Watch) lives(g *spec.Group, self spec.ID) {
 		p.self = who{group: g, id: self}
 	}
 	if w.Merged || p.untimed != nil || !p.first.Known() { // otherwise reading the time costs more than all the rest
-		now := w.here()
-		w.journal.wrote(now, now)
+		w.journal.wrote(w.here())
 	}
 }
 
@@ -43,7 +42,7 @@ func (w *Watch) record(l *Lane, s sign) {
 		w.journal.forget()
 	}
 	if s.kind != started {
-		w.journal.wrote(s.Place, s.Place)
+		w.journal.wrote(s.Place)
 	}
 	w.journal.add(new(s))
 }

@@ -95,10 +95,7 @@ type Lane struct {
 	ID    spec.ID
 	Turns []Turn // changes only
 
-	last       Place // its last line
-	silent     Place // the line after which it was silent for a while
-	silence    span  // how long
-	resumed    int64 // when that ended
+	last       Place // its last line that was replayed
 	role       spec.Role
 	term       uint64
 	lines      uint64 // how many of its lines were replayed

@@ -18,7 +18,8 @@ type Complaint struct {
 	Lines     uint64
 	Until     Place // the last line
 
-	varied bool // the lines differ in their numbers
+	varied    bool // the lines differ in their numbers
+	ofProcess bool // they name no group, and stand in this one only because the server last acted in it
 }
 
 // troubles are the notes that are told as complaints.
@@ -57,10 +58,12 @@ func complaintOf(id spec.ID, n *spec.Note) complaint {
 	return key
 }
 
-// complains records a line in which a server reports trouble.
-func (w *Watch) complains(id spec.ID, note *spec.Note) { w.complainsAt(w.here(), id, note) }
+// complains records a line in which a server reports trouble. It returns its moment, or nil if the line says nothing.
+func (w *Watch) complains(id spec.ID, note *spec.Note) *Moment {
+	return w.complainsAt(w.here(), id, note)
+}
 
-func (w *Watch) complainsAt(now Place, id spec.ID, note *spec.Note) {
+func (w *Watch) complainsAt(now Place, id spec.ID, note *spec.Note) *Moment {
 	n := *note
 	if n.Other != "" && w.group != nil && n.Kind != spec.Because {
 		if peer := w.group.Find(n.Other); peer != spec.Nil {
@@ -70,7 +73,7 @@ func (w *Watch) complainsAt(now Place, id spec.ID, note *spec.Note) {
 	}
 	wordless := n.Text == "" && (n.Kind == spec.Trouble || n.Kind == spec.Says) || n.Kind == spec.Because && n.Cause == spec.NoCause && n.Next == ""
 	if wordless || n.Kind == spec.CannotReach && w.itself(id, &n) {
-		return
+		return nil
 	}
 	key := complaintOf(id, &n)
 	m := w.complaints[key]
@@ -89,6 +92,7 @@ func (w *Watch) complainsAt(now Place, id spec.ID, note *spec.Note) {
 		w.journal.complained = &complained{w, m, *m.Complaint, n}
 	}
 	m.Complaint.add(&Complaint{Note: n, Lines: 1, Until: now})
+	return m
 }
 
 // complained is a line about a failed connection whose error may follow on the next line.

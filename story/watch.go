@@ -98,9 +98,6 @@ func (w *Watch) See(a *spec.Action, b *spec.Book) {
 	l := w.lane(a.Server)
 	l.lines++
 	w.lives(w.group, a.Server)
-	if w.Merged {
-		w.pauses(l)
-	}
 	if own, ok := a.Own.(*kraft.Action); ok {
 		w.kraft(l, own)
 	} else {
@@ -113,35 +110,10 @@ func (w *Watch) See(a *spec.Action, b *spec.Book) {
 	w.events++
 }
 
-// Lives records a line that only shows that its server is running. id is Nil if that server is not known.
-func (w *Watch) Lives(id spec.ID, ref spec.Ref) {
+// Lives records a line that only shows that the writer of the current log is running. The id is not needed.
+func (w *Watch) Lives(_ spec.ID, ref spec.Ref) {
 	w.ref = ref
 	w.lives(nil, spec.Nil)
-	if !w.Merged || len(w.others) > 0 || id == spec.Nil || int(id) >= len(w.lanes) || w.lanes[id] == nil {
-		return
-	}
-	if w.Clock() != 0 { // a line without a time continues the previous one
-		w.pauses(w.lanes[id])
-		w.lanes[id].last = w.here()
-	}
-}
-
-// starting is how long a process may take from its first line until Raft says that it starts.
-const starting = 30 * second
-
-// pauses records a server's longest recent silence. If a start follows soon, the server was down during that
-// silence. It also pauses while it starts, but not for as long.
-func (w *Watch) pauses(l *Lane) {
-	now := w.Clock()
-	if now == 0 || l.last.Time == 0 {
-		return
-	}
-	if span(now-l.resumed) > starting {
-		l.silence = second // ignore shorter pauses
-	}
-	if d := span(now - l.last.Time); d > l.silence {
-		l.silence, l.silent, l.resumed = d, l.last, now
-	}
 }
 
 // Hear records the note of a line that was not replayed. If g is nil, the note is about the process that writes the log.
@@ -169,9 +141,6 @@ func (w *Watch) Hear(a *spec.Action, g *spec.Group) {
 func (w *Watch) hearProcess(a *spec.Action) {
 	w.ref = a.Ref
 	w.lives(nil, spec.Nil)
-	if a.Note.Kind == spec.ShutsDown && w.Printed {
-		w.stillRan(w.process().self)
-	}
 	if w.recordNote(nil, &a.Note) || !troubles[a.Note.Kind] {
 		return
 	}
@@ -182,18 +151,9 @@ func (w *Watch) hearProcess(a *spec.Action) {
 	if self := w.process().self; self.id != spec.Nil {
 		part := w.of(self.group)
 		part.ref = a.Ref
-		part.complains(self.id, &a.Note)
-	}
-}
-
-// stillRan records that a server has run up to the current line, also during its latest silence.
-func (w *Watch) stillRan(self who) {
-	if self.id != spec.Nil {
-		part := w.of(self.group)
-		l := part.lane(self.id)
-		l.last = Place{Event: part.events, Ref: w.ref, Time: w.Clock()}
-		l.silent = Place{}
-		l.silence = second
+		if m := part.complains(self.id, &a.Note); m != nil {
+			m.Complaint.ofProcess = true
+		}
 	}
 }
 
@@ -394,11 +354,11 @@ func (w *Watch) recent(m *Moment) bool { return span(w.Clock()-m.Time) <= quiet 
 
 // starts notes that a server starts.
 func (w *Watch) starts(l *Lane, term uint64, index uint64) *Moment {
-	l.started = w.ref
 	again := l.lines > near+1 || len(l.Turns) > 1
 	if again {
 		w.wasDown(l)
 	}
+	l.started = w.ref
 	if over := w.turns(l, spec.Follower, max(term, l.term)); over != nil {
 		over.End = Started
 	} else if r := l.led; r != nil && r.End != Stopped && l.ended > 0 && l.lines <= l.ended+near && span(w.Clock()-r.Until.Time) <= early {
@@ -410,12 +370,14 @@ func (w *Watch) starts(l *Lane, term uint64, index uint64) *Moment {
 	return w.moment(&Moment{Kind: Start, Server: l.ID, Term: term, Index: index, Again: again})
 }
 
-// wasDown marks a starting server as unknown since its last line. If the new process has already logged
-// lines, the mark goes before the longest recent silence.
+// wasDown marks a starting server as unknown since the last line of its former process.
 func (w *Watch) wasDown(l *Lane) {
 	last := l.last
-	if l.silent.Known() && span(w.Clock()-l.resumed) <= starting {
-		last = l.silent
+	if w.Printed && !w.sharedLog() {
+		if ran := w.journal.current.ranUntil(l.started, w.Clock()); ran.Known() {
+			last = ran
+			last.Event = min(last.Event, w.events) // it may be counted in another group
+		}
 	}
 	if last.Known() {
 		l.Turns = append(l.Turns, Turn{last, spec.UnknownRole, l.term})
