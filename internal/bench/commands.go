@@ -38,6 +38,14 @@ var workloads = []workload{
 	{"--spec", 10, lockServer},
 }
 
+// allWorkloads adds the long trace, where it is at hand.
+func allWorkloads() []workload {
+	if _, err := os.Stat(filepath.Join(longTraces, longEtcd)); err != nil {
+		return workloads
+	}
+	return append(slices.Clone(workloads), workload{"a trace of etcd's raft", 364, longTrace})
+}
+
 // grepWords is what an operator might look for instead.
 var grepWords = []string{"-e", "leader", "-e", "election", "-e", "vote", "-e", "term=", "-e", "panic", "-e", "timeout"}
 

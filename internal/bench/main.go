@@ -33,7 +33,7 @@ func run(guarding bool, rows *regexp.Regexp) (ok bool) {
 		to = &guard{text: string(must(os.ReadFile(page)))}
 	}
 	// A child's peak memory starts at that of its parent. So run the commands while we are small.
-	for _, w := range workloads {
+	for _, w := range allWorkloads() {
 		if rows.MatchString(w.name) {
 			p := w.prepare(dir)
 			to.workload(w, p)

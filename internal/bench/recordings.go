@@ -15,15 +15,16 @@ import (
 // recording is one row of the second table: a trace or log in which most lines matter.
 type recording struct {
 	name, adapter string
-	long          string // a long trace in ../shared/traces
+	long          string // a long trace in longTraces
 	sample        string // in samples; it stands in where the long one is missing
 
 	file string // the unpacked input
 }
 
 const (
-	longEtcd  = "etcd-raft/large-3n-mixed.ndjson.gz"
-	shortEtcd = "etcd-raft/membership/trace.ndjson"
+	longTraces = "../shared/traces"
+	longEtcd   = "etcd-raft/large-3n-mixed.ndjson.gz"
+	shortEtcd  = "etcd-raft/membership/trace.ndjson"
 )
 
 // recordings writes the inputs into a folder.
@@ -38,7 +39,7 @@ func recordings(dir string) []*recording {
 	}
 	for _, in := range inputs {
 		in.name, in.file = in.adapter, filepath.Join(dir, in.adapter+".log")
-		from := filepath.Join("../shared/traces", in.long)
+		from := filepath.Join(longTraces, in.long)
 		if _, err := os.Stat(from); err != nil {
 			in.name, from = in.name+" (sample)", filepath.Join("samples", in.sample)
 		}

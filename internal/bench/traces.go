@@ -25,6 +25,13 @@ func smallTraces(folder string, size int) []string {
 	return nil
 }
 
+// longTrace unpacks the long trace of etcd's raft, whatever size is asked for.
+func longTrace(folder string, _ int) []string {
+	in := recording{file: filepath.Join(folder, "trace.ndjson")}
+	must(0, in.write(filepath.Join(longTraces, longEtcd)))
+	return nil
+}
+
 // lockServer makes a long trace for a specification in TLA+.
 func lockServer(folder string, size int) []string {
 	clients, locks := []string{"alice", "bob", "carol", "dave"}, []string{"disk", "printer"}
