@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/internal/book"
 )
 
 // TestBook runs every command that the README and the pages of docs/ show.
@@ -17,16 +19,12 @@ import (
 // or in the folder that a comment in front of the block names: <!-- in samples/x -->.
 //
 // A line "tracecheck …" without the dollar is an example for the reader's own files.
-// It runs on samples instead, see [example].
+// It runs on samples instead, see [example]. One that needs Kafka runs where that is, see [book.Need].
 func TestBook(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
-	pages, err := filepath.Glob(filepath.Join(root, "docs/*.md"))
-	require.NoError(t, err)
-	more, err := filepath.Glob(filepath.Join(root, "docs/adapters/*.md"))
-	require.NoError(t, err)
 	ran := 0
-	for _, page := range append(append(pages, more...), filepath.Join(root, "README.md")) {
+	for _, page := range book.Pages(root) {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)
 		name, _ := filepath.Rel(root, page)
@@ -81,7 +79,7 @@ func (b block) run(t *testing.T, reader example) (n int) {
 	for i := 0; i < len(b.lines); i++ {
 		line := b.lines[i]
 		command, shown := strings.CutPrefix(line, "$ ")
-		args := documented(command)
+		args := book.Args(command)
 		if args == nil {
 			continue
 		}
@@ -100,24 +98,6 @@ func (b block) run(t *testing.T, reader example) (n int) {
 		contains(t, line, stdout+stderr, want)
 	}
 	return n
-}
-
-// documented returns what a shell would pass to tracecheck; nil if the line runs something else.
-func documented(command string) []string {
-	command, _, _ = strings.Cut(command, " #")
-	_, command, found := strings.Cut(" "+command, " tracecheck ")
-	if !found {
-		return nil
-	}
-	command, _, _ = strings.Cut(command, "   ") // an explanation beside the command
-	for _, end := range []string{" |", " >", " 2>", " &&", " ||"} {
-		command, _, _ = strings.Cut(command, end)
-	}
-	args := strings.Fields(command)
-	for i := range args {
-		args[i] = strings.Trim(args[i], `'"`)
-	}
-	return args
 }
 
 // contains demands that the output has the wanted lines, in their order. Between two of

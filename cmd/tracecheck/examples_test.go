@@ -2,15 +2,22 @@ package main
 
 import (
 	"bytes"
+	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/internal/book"
 )
 
 // example runs the commands of one page that name the reader's own files.
@@ -36,6 +43,9 @@ var standIns = []struct{ when, names, sample string }{
 	{"LockServer", "trace.ndjson", "spec/lock-server/trace.ndjson"},
 	{"LockServer", "server.log", "spec/lock-server-text/trace.log"},
 	{"LockServer", "lock.yaml", "spec/lock-server-text/lock.yaml"},
+	{"LockServer", "a.ndjson", "../cmd/tracecheck/testdata/book/a.ndjson"},
+	{"LockServer", "b.ndjson", "../cmd/tracecheck/testdata/book/b.ndjson"},
+	{"--follow", "/var/log/raft/*.log /var/log/etcd.log", bookEtcd},
 	{"--from", "logs/", bookEtcd},
 	{"etcd-server.md", "-", bookEtcd},
 	{"hashicorp.md", "- vault.log", bookConsul},
@@ -64,15 +74,6 @@ var standIns = []struct{ when, names, sample string }{
 	{"", "history.edn", "../cmd/tracecheck/testdata/book/history.edn"},
 }
 
-// cannotRun matches the examples of which only the command and the flags are checked.
-var cannotRun = regexp.MustCompile(strings.Join([]string{
-	`kafka://|kraft://|kafka-[a-z-]+\.sh`, // they need a broker, or Kafka's tools
-	`--metrics|--open`,                    // they listen on a fixed port, or start a browser
-	`raft\.tla|KafkaKRaft\.speck`,         // these specifications are not in the repository
-	`a=a\.ndjson`,                         // no sample of a specification has a log for each process
-	`completion`,                          // cobra prints the script to the real standard output
-}, "|"))
-
 // exitOf returns the exit status that a command must have with its samples.
 func exitOf(command string) int {
 	switch {
@@ -88,18 +89,23 @@ var redirection = regexp.MustCompile(` > ([\w.]+)`)
 
 // run runs one line. Each tracecheck in its pipeline must end as expected; other programs are left out.
 func (e example) run(t *testing.T, line string) {
-	if cannotRun.MatchString(line) {
-		t.Log("flags only:", line)
-		_, stderr, code := tracecheck(t, append(documented(line), "--help")...)
-		require.Zero(t, code, "%s\n%s", line, stderr)
+	if book.NeedOf(line) != book.Nothing {
 		return
+	}
+	if strings.Contains(line, "--open") {
+		if runtime.GOOS != "linux" {
+			return // only there is the browser a program in the PATH
+		}
+		t.Setenv("PATH", e.folder)
+		t.Setenv("TMPDIR", e.folder)
+		require.NoError(t, os.WriteFile(filepath.Join(e.folder, "xdg-open"), []byte("#!/bin/sh\n"), 0o755))
 	}
 	t.Log("runs:", line)
 	t.Chdir(e.folder)
 	piped, err := os.ReadFile(e.standIn(line, "-"))
 	require.NoError(t, err)
 	for command := range strings.SplitSeq(line, " | ") {
-		args := documented(command)
+		args := book.Args(command)
 		if args == nil {
 			continue
 		}
@@ -108,9 +114,10 @@ func (e example) run(t *testing.T, line string) {
 				args[i] = arg[:at] + e.standIn(line, arg[at:])
 			}
 		}
-		var stdout, stderr bytes.Buffer
-		code := run(newInterrupt(), args, bytes.NewReader(piped), &stdout, &stderr)
-		assert.Equal(t, exitOf(command), code, "%s\n%s", line, &stderr)
+		var stdout bytes.Buffer
+		stderr := &follower{interrupt: newInterrupt(), follows: slices.Contains(args, "--follow")}
+		code := run(stderr.interrupt, args, bytes.NewReader(piped), &stdout, stderr)
+		assert.Equal(t, exitOf(command), code, "%s\n%s", line, &stderr.said)
 		piped = stdout.Bytes()
 	}
 	if m := redirection.FindStringSubmatch(line); m != nil {
@@ -118,8 +125,49 @@ func (e example) run(t *testing.T, line string) {
 	}
 }
 
+// follower is the standard error of a command. It interrupts one that follows files, once its metrics show a leader.
+type follower struct {
+	interrupt *interrupt
+	follows   bool
+
+	mu   sync.Mutex
+	said bytes.Buffer
+}
+
+var hasLeader = regexp.MustCompile(`(?m)^tracecheck_leader\{.* 1$`)
+
+func (f *follower) Write(text []byte) (int, error) {
+	if m := metricsAt.FindSubmatch(text); m != nil && f.follows {
+		go f.awaitLeader(string(m[1]))
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.said.Write(text)
+}
+
+func (f *follower) awaitLeader(url string) {
+	defer f.interrupt.request()
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+		answer, err := http.Get(url)
+		if err != nil {
+			return
+		}
+		text, _ := io.ReadAll(answer.Body) // what is cut off has no leader
+		answer.Body.Close()
+		if hasLeader.Match(text) {
+			return
+		}
+	}
+}
+
 // standIn returns the path of the sample for a name, or else the name.
 func (e example) standIn(line, name string) string {
+	switch name {
+	case ":9464":
+		return "127.0.0.1:0"
+	case "/var/lib/tracecheck":
+		return filepath.Join(e.folder, "state")
+	}
 	for _, s := range standIns {
 		if strings.Contains(e.page+" "+line, s.when) && slices.Contains(strings.Fields(s.names), name) {
 			return filepath.Join(e.root, "samples", s.sample)

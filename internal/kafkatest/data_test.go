@@ -43,6 +43,7 @@ func failover(t *testing.T, r Release, c *checker, o Options, protocols ...strin
 				if out, err := exec.Command(c.binary, "check", url).CombinedOutput(); err != nil {
 					t.Errorf("%s: %v\n%s", url, err, out)
 				}
+				c.documentedBrokers(t, p)
 				return nil
 			})
 		})

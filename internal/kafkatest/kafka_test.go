@@ -103,11 +103,25 @@ func chosen(name string, i int) bool {
 
 // quorum plays a scenario of the controllers and checks its recording.
 func quorum(t *testing.T, p Play, checker *checker) {
-	checker.check(t, play(t, func(folder string) error {
+	documented := p.Scenario.Name == "tour"
+	folder := play(t, func(folder string) error {
 		p.Folder = folder
-		p.Watch = func(c *Cluster) (func() error, error) { return checker.watch(c, filepath.Join(folder, "live")) }
+		p.Watch = func(c *Cluster) (func() error, error) {
+			seen, err := checker.watch(c, filepath.Join(folder, "live"))
+			return func() error {
+				err := seen()
+				if err == nil && documented {
+					checker.documentedQuorum(t, c)
+				}
+				return err
+			}, err
+		}
 		return p.Run()
-	}), p.Scenario)
+	})
+	checker.check(t, folder, p.Scenario)
+	if documented {
+		checker.documentedTools(t, folder)
+	}
 }
 
 // play records a scenario and returns its folder. On a busy machine Kafka may miss a deadline, which says nothing about
