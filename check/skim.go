@@ -28,7 +28,8 @@ func (c *cluster) skim() {
 	}
 }
 
-// signOfLife is how often a log of a cluster delivers a quiet line. The story takes no shorter pause for a silence.
+// signOfLife is how often a log of a cluster delivers a quiet line. It stays below minRest in package story, the
+// shortest pause that counts.
 const signOfLife = 450 * time.Millisecond
 
 func (m *member) skim() {
