@@ -87,6 +87,16 @@ func TestSweep(t *testing.T) {
 		text = fmt.Appendf(text, "%s %s", at.Format(time.RFC3339Nano), end)
 	}
 	text = append(text, "no end"...)
+	sweepsAlike(t, text)
+}
+
+func FuzzSweep(f *testing.F) {
+	f.Add([]byte("2026-03-01T10:00:00.1Z a\n2026-03-01T10:00:00.2Z b\r\n2026-03-01T10:00:00.3Z\tc\n2026-03-01T10:00:02Z d\n\n e\n vote\n f\n g\n"))
+	f.Fuzz(func(t *testing.T, text []byte) { sweepsAlike(t, text) })
+}
+
+func sweepsAlike(t *testing.T, text []byte) {
+	text = append([]byte("2026-03-01T10:00:00Z it is text\n"), text...)
 	path := filepath.Join(t.TempDir(), "n1.log")
 	read := func(how Skim, spooled bool) (records []Record) {
 		s := openText(t, path, text)
