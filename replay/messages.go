@@ -70,6 +70,9 @@ func (c *Checker) testify(t *trial) {
 		if f.Open && t.calls {
 			f.Unless = `a call is missing from the trace; if every call is recorded, write "complete":true into the header`
 		}
+		if found.Unless != "" {
+			f.Unless = found.Unless
+		}
 		f.After = t.faulty.Has(f.Server)
 		t.count(f.Rule, f.strength)
 		t.faulty.Add(f.Server)
@@ -81,6 +84,8 @@ func (c *Checker) testify(t *trial) {
 // strengthOf returns the condition under which a finding of the witness holds.
 func (t *trial) strengthOf(f *witness.Finding) strength {
 	switch {
+	case f.Unless != "":
+		return ifOnce
 	case !f.ByAbsence:
 		return certain
 	case t.calls || t.group.Counted:

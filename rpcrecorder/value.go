@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 )
 
 // Package json will not do for the messages of a Raft. It leaves out fields that are private or zero, fails on a
@@ -67,7 +69,8 @@ func appendInt(b []byte, v reflect.Value) []byte {
 
 // appendText appends a short, printable text as it is, and any other as its hash.
 func appendText(b []byte, text string) []byte {
-	if len(text) < maxText && !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) {
+	unprintable := func(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }
+	if len(text) < maxText && !strings.ContainsFunc(text, unprintable) {
 		return appendString(b, text)
 	}
 	h := fnv.New64a()
@@ -122,10 +125,11 @@ func isSent(of reflect.Type, f reflect.StructField) bool {
 	return of.PkgPath() != "time" && of.PkgPath() != "sync" // their fields differ from copy to copy
 }
 
-// appendField appends the value of a field. The type of a message or an entry is written by its name, if it has one.
+// appendField appends the value of a field. The type of a message or an entry, and the result of a reply, are written
+// by their names, if they have any.
 func appendField(b []byte, f reflect.StructField, v reflect.Value, depth int) []byte {
-	namesKind := strings.HasSuffix(f.Name, "Type") || f.Name == "Kind"
-	if namesKind && (v.CanInt() || v.CanUint()) && v.CanInterface() {
+	isEnum := strings.HasSuffix(f.Name, "Type") || slices.Contains([]string{"Kind", "Err", "Status", "Result"}, f.Name)
+	if isEnum && (v.CanInt() || v.CanUint()) && v.CanInterface() {
 		if named, is := v.Interface().(fmt.Stringer); is {
 			return appendString(b, named.String())
 		}

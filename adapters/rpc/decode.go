@@ -24,7 +24,8 @@ type decoder struct {
 	group       *spec.Group   // of the last call; nil after a header
 	voters      spec.ConfigID // of that group; 0 if they are not declared
 	lost        bool          // a call was not understood, and the next one has to say so
-	writesZeros bool          // a line has had a term or an index of 0
+	writesZeros bool          // a line has had a term or an index of 0, or a result of false
+	saysYes     bool          // a reply has had a result that is true if it agrees
 	member      bool          // the trace has a file for each server
 	mistakes    adapters.Mistakes
 
@@ -76,9 +77,16 @@ func (d *decoder) decode(text []byte, a *spec.Action) (verdict adapters.Verdict,
 		return adapters.Unrecognised, whyNoCall
 	}
 	d.request.read(l.request, l.name)
-	d.reply.fields = d.reply.fields[:0]
-	if l.reply.IsObject() && !l.failed {
+	if d.request.isRaftpb() {
+		d.request.translateRaftpb()
+	}
+	switch {
+	case l.failed:
+		d.reply.reset("")
+	case l.reply.IsObject():
 		d.reply.read(l.reply, "")
+	default:
+		d.reply.readBare(l.reply)
 	}
 	d.call = &spec.Call{Line: text}
 	if d.member {
@@ -110,7 +118,16 @@ func (d *decoder) classify(l *line) bool {
 		return true
 	}
 	c.Request.Type = d.kindOf(&d.request, &d.reply)
-	return c.Request.Type != unnamed && c.Request.Type != spec.TimeoutNow && d.has(&d.request, term)
+	return c.Request.Type != unnamed && c.Request.Type != other && d.has(&d.request, term)
+}
+
+// answered reports whether a line has a reply. A call that fails leaves its reply as it was made, with nothing but zeros.
+func (d *decoder) answered(l *line) bool {
+	if l.failed || isZero(l.reply) {
+		return false
+	}
+	filledIn := slices.ContainsFunc(d.reply.fields, func(f field) bool { return !isZero(f.value) })
+	return filledIn || !l.reply.IsObject() || d.reply.name != ""
 }
 
 // unknownCall accounts for a call that is not read. Clients' calls may pass the same hook, but they have no term.
@@ -119,7 +136,7 @@ func (d *decoder) unknownCall(l *line) (verdict adapters.Verdict, why string) {
 	hasTerm := d.has(&d.request, term)
 	saysNothing := c.Request.Type == unnamed && onlyNames(&d.request)
 	ofClient := !hasTerm && !d.request.mentions("log", "term", "entries")
-	if c.Request.Type == spec.TimeoutNow || saysNothing || ofClient {
+	if c.Request.Type == other || saysNothing || ofClient {
 		return adapters.Ignored, whyOther
 	}
 	d.lost = true
@@ -143,13 +160,31 @@ func (d *decoder) ends(l *line) (from, to spec.ID) {
 }
 
 func (d *decoder) server(v gjson.Result) spec.ID {
+	name := serverName(v)
+	if name == "" {
+		return spec.Nil
+	}
+	return d.group.Server([]byte(name))
+}
+
+// serverName reads the name of a server: "a", 1, or an address such as ["host",7000], which becomes host:7000. It is
+// empty for any other value.
+func serverName(v gjson.Result) string {
 	switch v.Type {
 	case gjson.String:
-		return d.group.Server([]byte(v.Str))
+		return v.Str
 	case gjson.Number:
-		return d.group.Server([]byte(v.Raw))
+		return v.Raw
+	case gjson.JSON:
+		var parts []string
+		for _, part := range v.ForEach {
+			if part.Type != gjson.JSON {
+				parts = append(parts, serverName(part))
+			}
+		}
+		return strings.Join(parts, ":")
 	}
-	return spec.Nil
+	return ""
 }
 
 // fill reads the messages of a line into its action.
@@ -172,8 +207,7 @@ func (d *decoder) fill(l *line, from, to spec.ID, a *spec.Action) {
 	c.Request.From, c.Request.To = from, to
 	d.readRequest(l.requestKey, &c.Request, a)
 	a.Message = c.Request
-	// A call that fails leaves its reply as it was made, with nothing but zeros.
-	if slices.ContainsFunc(d.reply.fields, func(f field) bool { return !isZero(f.value) }) {
+	if d.answered(l) {
 		c.Reply = spec.Message{Type: replyTo(c.Request.Type), From: to, To: from}
 		d.readReply(&d.reply, l.replyKey, &c.Reply)
 	}

@@ -85,10 +85,7 @@ func readServers(v gjson.Result) (names []string, want string) {
 		return nil, servers
 	}
 	for _, server := range v.ForEach {
-		name := server.Str
-		if server.Type == gjson.Number {
-			name = server.Raw
-		}
+		name := serverName(server)
 		if name == "" || slices.Contains(names, name) {
 			return nil, servers
 		}

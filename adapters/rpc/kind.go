@@ -7,26 +7,35 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// unnamed is the kind of a call whose name says nothing.
-const unnamed = spec.NoMessage
+const (
+	unnamed = spec.NoMessage  // the kind of a call whose name says nothing
+	other   = spec.TimeoutNow // the kind of every call that no rule is about
+)
 
 // kindNamed returns the request that a name in plain spelling stands for.
 func kindNamed(name string) spec.MessageType {
 	switch {
 	case contains(name, "prevote", "precampaign", "preelect"):
 		return spec.PreVoteRequest
-	case contains(name, "timeoutnow", "transfer"):
-		return spec.TimeoutNow
+	case contains(name, "timeoutnow", "transfer", "triggerleader", "msgstorage", "snapstatus"):
+		return other
 	case contains(name, "vote", "campaign"):
 		return spec.RequestVoteRequest
-	case contains(name, "snapshot"):
+	case contains(name, "snapshot", "msgsnap"):
 		return spec.InstallSnapshotRequest
 	case contains(name, "heartbeat"):
 		return spec.HeartbeatRequest
-	case contains(name, "append") && !contains(name, "put"): // PutAppend is a client's
+	case contains(name, "append", "msgapp", "replicate") && !contains(name, "put", "client"): // PutAppend is a client's
 		return spec.AppendEntriesRequest
+	case strings.HasPrefix(name, "read"), contains(name, "readindex", "client", "propos", "msgprop", "forward", "query"):
+		return other
 	}
 	return unnamed
+}
+
+// saysReply reports whether a name is that of a reply.
+func saysReply(name string) bool {
+	return contains(name, "resp", "reply", "result") || strings.HasSuffix(name, "ack") || agreement(name) != spec.Unknown
 }
 
 // kindOf returns the kind of a request by its name, or else by its keys and those of its reply; unnamed if neither says.
@@ -35,10 +44,16 @@ func (d *decoder) kindOf(request, reply *structure) spec.MessageType {
 	if kind == unnamed {
 		kind = d.kindByKeys(request, reply)
 	}
-	if f := d.find(request, preVote); kind == spec.RequestVoteRequest && f.field != nil && f.isTrue() {
+	if kind == spec.RequestVoteRequest && (d.marksPreVote(request) || d.marksPreVote(reply)) {
 		return spec.PreVoteRequest
 	}
 	return kind
+}
+
+// marksPreVote reports whether a field says that a message belongs to a pre-vote.
+func (d *decoder) marksPreVote(s *structure) bool {
+	f := d.find(s, preVote)
+	return f.field != nil && f.isTrue() || s.named("nextterm") != nil
 }
 
 func (d *decoder) kindByKeys(request, reply *structure) spec.MessageType {
@@ -46,8 +61,9 @@ func (d *decoder) kindByKeys(request, reply *structure) spec.MessageType {
 	offers := d.has(request, lastLogIndex, lastLogTerm)
 	fromLeader := d.has(request, leaderID)
 	campaigns := d.has(request, candidateID) || d.grants(reply) || offers && !fromLeader && !appends && !d.has(request, leaderCommit)
+	answers := d.has(request, voteGranted, success)
 	switch {
-	case appends && campaigns: // one struct for all messages, and a number says which it is
+	case appends && (campaigns || answers): // one struct for all messages, and a number says which it is
 		return unnamed
 	case appends:
 		return spec.AppendEntriesRequest
@@ -57,7 +73,7 @@ func (d *decoder) kindByKeys(request, reply *structure) spec.MessageType {
 		return spec.RequestVoteRequest
 	case fromLeader && offers && request.mentions("data", "offset", "size", "done"):
 		return spec.InstallSnapshotRequest
-	case d.has(request, leaderCommit), fromLeader && request.name == "" && onlyNames(request):
+	case d.has(request, leaderCommit), fromLeader && onlyNames(request):
 		return spec.HeartbeatRequest
 	}
 	return unnamed
@@ -82,21 +98,37 @@ var harmless = words("leaderid leader leadername from to id sender receiver addr
 // replyKind returns the kind of a message that is a reply, although it has a line of its own; unnamed if it is a request.
 func (d *decoder) replyKind(message *structure) spec.MessageType {
 	request := kindNamed(message.name)
-	saysReply := contains(message.name, "resp", "reply", "result") || strings.HasSuffix(message.name, "ack")
-	isRequest := d.has(message, prevLogIndex, entries, leaderCommit, candidateID, leaderID) && !saysReply
 	switch {
-	case isRequest, contains(message.name, "args") || request != unnamed && d.has(message, lastLogTerm) && !saysReply:
+	case request == other, !d.isReply(message):
 		return unnamed
-	case request == spec.TimeoutNow:
+	case request == unnamed && d.grants(message):
+		request = spec.RequestVoteRequest
+	case request == unnamed && d.has(message, success, matchIndex):
+		request = spec.AppendEntriesRequest
+	case request == unnamed:
 		return unnamed
-	case request != unnamed && (saysReply || d.has(message, voteGranted, success)):
-		return replyTo(request)
-	case d.grants(message):
-		return spec.RequestVoteResponse
-	case d.has(message, success, matchIndex):
-		return spec.AppendEntriesResponse
 	}
-	return unnamed
+	if request == spec.RequestVoteRequest && d.marksPreVote(message) {
+		return spec.PreVoteResponse
+	}
+	return replyTo(request)
+}
+
+// isReply tells a reply from a request. A reply may repeat keys of its request, and where both are one struct, a request
+// has a result that is false.
+func (d *decoder) isReply(message *structure) bool {
+	switch {
+	case saysReply(message.name):
+		return true
+	case contains(message.name, "args"), d.has(message, entries):
+		return false
+	}
+	for _, k := range []*key{voteGranted, success} {
+		if f := d.find(message, k); f.field != nil {
+			return f.value.Bool() && !f.guessed || !d.has(message, lastLogTerm, lastIncludedTerm)
+		}
+	}
+	return d.has(message, matchIndex) && !d.has(message, prevLogTerm, leaderID)
 }
 
 // replyTo returns the kind of the reply to a request.

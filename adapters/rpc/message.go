@@ -57,7 +57,12 @@ func (d *decoder) readRequest(within string, m *spec.Message, a *spec.Action) {
 // readEntries reads the entries of a request. Their number stays unknown if a key that was not understood may hold them.
 func (d *decoder) readEntries(within string, m *spec.Message, a *spec.Action) {
 	f := d.take(&d.request, entries, within)
+	single := d.singleEntry()
 	switch {
+	case single != nil:
+		d.note(entries, within, single)
+		a.Entries = append(a.Entries, d.readEntry(single.value))
+		m.Entries = 1
 	case f.field == nil:
 		if m.Type == spec.HeartbeatRequest || d.seen(entries) {
 			m.Has |= spec.MsgEntries
@@ -89,6 +94,18 @@ func (d *decoder) readEntries(within string, m *spec.Message, a *spec.Action) {
 			a.Entries[i] = spec.Entry{Kind: spec.Configuration}
 		}
 	}
+}
+
+// singleEntry returns the entry of a request that has one in place of a list, or nil.
+func (d *decoder) singleEntry() *field {
+	for i := range d.request.objects {
+		f := &d.request.objects[i]
+		isEntries := isOneOf(f.name, entries.spellings) || f.name == d.namings[entries.name].spelling
+		if isEntries && d.request.named(f.name+"term") != nil {
+			return f
+		}
+	}
+	return nil
 }
 
 // contents are the keys of an entry that hold its command. Others may differ from server to server, such as a time.
@@ -150,11 +167,8 @@ func (d *decoder) readReply(s *structure, within string, m *spec.Message) {
 	if m.Type == spec.RequestVoteResponse || m.Type == spec.PreVoteResponse {
 		result = voteGranted
 	}
-	if f := d.take(s, result, within); f.field != nil {
-		m.Success = f.isTrue()
-		m.Has |= spec.MsgSuccess
-	} else if d.namings[result.name].spelling == "true" { // the server answers only if it agrees
-		m.Success = true
+	if truth := d.agrees(s, result, within); truth != spec.Unknown {
+		m.Success = truth == spec.Holds
 		m.Has |= spec.MsgSuccess
 	}
 	if result == voteGranted {

@@ -12,49 +12,97 @@ import (
 
 // structure is a request, a reply or an entry, with the fields of nested objects brought to the top.
 type structure struct {
-	fields []field
-	name   string // what it says of its own kind, such as "appendentries"; may be empty
+	fields  []field // the outer ones first
+	objects []field // the nested objects themselves
+	name    string  // what it says of its own kind, such as "appendentries"; may be empty
 }
 
 // field is a value of a structure.
 type field struct {
 	name  string // the keys that lead to it, joined and in plain spelling: "prevlogindex" for prev_log.index
-	path  string // the same keys as they are written: "prev_log.index"
+	path  string // the same keys as they are written: "prev_log.index". Empty if the field was left out
 	value gjson.Result
 }
 
 // maxDepth is how deep objects are opened.
 const maxDepth = 4
 
-// wrappers are the keys of objects that only group other fields, so that they are no part of a field's name.
-var wrappers = []string{"header", "rpcheader", "base", "meta", "metadata", "body", "msg", "message", "args", "ok"}
+// The keys of objects that only group other fields, so that they are no part of a field's name. A payload does so
+// only in an envelope without a term. In a message, it is the application's data.
+var (
+	wrappers = words("header rpcheader base meta metadata body msg message args ok request response reply result results")
+	payloads = words("data payload params content")
+)
+
+func (s *structure) reset(name string) {
+	s.fields = s.fields[:0]
+	s.objects = s.objects[:0]
+	s.name = name
+}
 
 // read takes the fields of an object. name is what the line calls it.
 func (s *structure) read(object gjson.Result, name string) {
-	s.fields, s.name = s.fields[:0], name
+	s.reset(name)
 	s.open(object, "", "", 1)
+	if direction := s.named("direction"); direction != nil && saysReply(plain(direction.value.Str)) {
+		s.name += "reply"
+	}
 }
 
 func (s *structure) open(object gjson.Result, name, path string, depth int) {
+	var nested []field
+	keys := 0
 	for key, v := range object.ForEach {
-		own := plain(key.Str)
-		f := field{name + own, path + key.Str, v}
-		namesKind := v.Type == gjson.String && slices.Contains(kindKeys, f.name) && kindNamed(plain(v.Str)) != unnamed
+		keys++
+		f := field{name + plain(key.Str), path + key.Str, v}
+		namesKind := v.Type == gjson.String && isOneOf(f.name, kindKeys) && kindNamed(plain(v.Str)) != unnamed
 		switch {
 		case namesKind:
 			s.name = plain(v.Str)
-		case !v.IsObject() || depth == maxDepth:
-			s.fields = append(s.fields, f)
-		case slices.Contains(wrappers, own):
-			s.open(v, name, f.path+".", depth+1)
-		case name == "" && own != "vote" && own != "snapshot" && kindNamed(own) != unnamed: // a variant of an enum
-			s.name = own
-			s.open(v, name, f.path+".", depth+1)
+		case v.IsObject() && depth < maxDepth:
+			nested = append(nested, f)
 		default:
-			s.open(v, f.name, f.path+".", depth+1)
+			s.fields = append(s.fields, f)
+		}
+	}
+	isEnvelope := len(nested) > 0 && s.named("term") == nil
+	for _, f := range nested {
+		own := f.name[len(name):]
+		switch {
+		case isOneOf(own, wrappers), isEnvelope && isOneOf(own, payloads):
+			s.open(f.value, name, f.path+".", depth+1)
+		case name == "" && isVariant(own, keys == 1):
+			if kindNamed(own) != kindNamed(s.name) || saysReply(own) {
+				s.name = own
+			}
+			s.open(f.value, name, f.path+".", depth+1)
+		default:
+			s.objects = append(s.objects, f)
+			s.open(f.value, f.name, f.path+".", depth+1)
 		}
 	}
 }
+
+// isVariant reports whether the key of an object names the kind of the message, as a variant of an enum does.
+func isVariant(key string, alone bool) bool {
+	kind := kindNamed(key)
+	if kind == other {
+		return alone
+	}
+	return kind != unnamed && key != "vote" && key != "snapshot"
+}
+
+// named returns the first field that has one of the names, or nil.
+func (s *structure) named(names ...string) *field {
+	for i := range s.fields {
+		if isOneOf(s.fields[i].name, names) {
+			return &s.fields[i]
+		}
+	}
+	return nil
+}
+
+func isOneOf(name string, names []string) bool { return slices.Contains(names, name) }
 
 // kindKeys are the keys under which a message may name its kind.
 var kindKeys = []string{"type", "kind", "msgtype", "messagetype", "mtype", "rpc", "method"}
@@ -96,7 +144,7 @@ func simplify(name string) string {
 	return abbreviations.Replace(lower)
 }
 
-var abbreviations = strings.NewReplacer("idx", "index", "previous", "prev", "prelog", "prevlog")
+var abbreviations = strings.NewReplacer("idx", "index", "previous", "prev", "prelog", "prevlog", "curterm", "currentterm")
 
 // spelled reports whether a field has a spelling. raft.tla and C++ put an m before each.
 func (f *field) spelled(spelling string) bool {

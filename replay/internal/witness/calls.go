@@ -12,6 +12,9 @@ func (w *Witness) Call(a *spec.Action, c *spec.Call) {
 	request := &c.Request
 	reply := &c.Reply
 	if request.Type == spec.NoMessage {
+		if reply.Type == spec.RequestVoteResponse && reply.Success && reply.Term != 0 {
+			w.term(reply.Term).countGrant(reply.From, reply.To)
+		}
 		w.reply(reply, true, true)
 		return
 	}
@@ -45,16 +48,29 @@ func (w *Witness) request(m *spec.Message, entries []spec.Entry) {
 	case spec.RequestVoteRequest:
 		w.callers.Add(m.From)
 		w.asks(w.term(m.Term), m)
-	case spec.AppendEntriesRequest, spec.HeartbeatRequest, spec.InstallSnapshotRequest:
+	case spec.AppendEntriesRequest, spec.HeartbeatRequest:
 		w.callers.Add(m.From)
-		// A deposed leader may open its snapshot only when it sends it, and that may be a later leader's.
-		deposed := m.Term < w.elected || m.LogTerm > m.Term
-		laterSnapshot := m.Type == spec.InstallSnapshotRequest && deposed
-		if t := w.term(m.Term); w.leads(t, m.From) && !laterSnapshot {
+		if t := w.term(m.Term); w.leads(t, m.From) {
 			w.showsLog(t, m, entries)
 			w.announces(t, m)
 		}
+	case spec.InstallSnapshotRequest:
+		// A follower may send a snapshot on behalf of its leader. And a deposed leader may open its snapshot only when
+		// it sends it, and that may be a later leader's.
+		deposed := m.Term < w.elected || m.LogTerm > m.Term
+		if t := w.term(m.Term); t.leader == m.From && !deposed {
+			w.showsLog(t, m, nil)
+			w.announces(t, m)
+		}
 	}
+}
+
+// mayAgree reports whether a reply agrees, or does not say.
+func mayAgree(reply *spec.Message) bool { return reply.Success || reply.Has&spec.MsgSuccess == 0 }
+
+// refuses reports whether a reply certainly gives its caller nothing to count.
+func refuses(request, reply *spec.Message) bool {
+	return !mayAgree(reply) || !reply.Success && reply.Term > request.Term
 }
 
 // answersCandidate takes the reply to a vote request.
@@ -64,9 +80,14 @@ func (w *Witness) answersCandidate(request, reply *spec.Message) {
 	if reply.Success || reply.Term >= request.Term {
 		w.answered(t, request.From, w.offerIn(request))
 	}
-	if !reply.Success {
+	if refuses(request, reply) {
 		return
 	}
+	if !reply.Success {
+		t.part(request.From).granted.Add(request.To)
+		return
+	}
+	t.countGrant(request.To, request.From)
 	w.mayVote(t, request.To, request.From)
 	// A lower term may be that of a pre-vote, which binds nobody.
 	mayBePreVote := reply.Term != 0 && reply.Term < request.Term
@@ -78,8 +99,7 @@ func (w *Witness) answersCandidate(request, reply *spec.Message) {
 // answersLeader takes the reply to entries or to a snapshot.
 func (w *Witness) answersLeader(request, reply *spec.Message) {
 	t := w.term(request.Term)
-	refused := !reply.Success && (request.Type == spec.AppendEntriesRequest || reply.Has&spec.MsgSuccess != 0)
-	if t.leader != request.From || refused {
+	if t.leader != request.From || refuses(request, reply) {
 		return
 	}
 	end := int64(request.LogIndex + request.Entries)
@@ -106,7 +126,8 @@ func (w *Witness) answersLeader(request, reply *spec.Message) {
 		knewCommitted = w.counting.committed(int64(request.Commit))
 	}
 	w.mayAcknowledge(t, request.To, most, knewCommitted)
-	if w.inTermOf(request, reply, StaleRequestRefused) && endKnown && request.Entries > 0 {
+	accepted := reply.Success && w.inTermOf(request, reply, StaleRequestRefused)
+	if accepted && endKnown && request.Entries > 0 {
 		w.acknowledges(t, request.To, least)
 	}
 }
@@ -136,15 +157,13 @@ func (w *Witness) inTermOf(request, reply *spec.Message, rule *spec.Rule) bool {
 func (w *Witness) reply(m *spec.Message, counts, binds bool) {
 	w.count(m)
 	if m.Has&spec.MsgTerm == 0 {
-		w.termless = w.termless || m.Success || m.Has&spec.MsgSuccess == 0
+		w.termless = w.termless || mayAgree(m)
 		return
 	}
-	resultShown := m.Has&spec.MsgSuccess != 0
-	mayAgree := m.Success || !resultShown
 	switch m.Type {
 	case spec.RequestVoteResponse:
 		t := w.term(m.Term)
-		if counts && mayAgree {
+		if counts && mayAgree(m) {
 			w.mayVote(t, m.From, m.To)
 		}
 		if binds && m.Success {
@@ -161,7 +180,7 @@ func (w *Witness) reply(m *spec.Message, counts, binds bool) {
 		if m.Type == spec.InstallSnapshotResponse {
 			match = t.committed // a snapshot holds only what is committed
 		}
-		if counts && mayAgree {
+		if counts && mayAgree(m) {
 			w.mayAcknowledge(t, m.From, match, none)
 		}
 		// Its leader is known only if a request shows it. A refusal of an older leader has this term, too.

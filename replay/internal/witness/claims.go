@@ -72,6 +72,7 @@ func (w *Witness) judge(c *claim) {
 	switch c.kind {
 	case campaigned:
 		w.offersOwnLog(c)
+		w.offersLeadersEntry(c)
 	case voted:
 		w.keepsOwnVote(c)
 		w.upToDate(c)

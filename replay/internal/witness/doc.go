@@ -8,9 +8,10 @@
 // earlier messages must support: a leader needs votes, a commit needs acknowledgements, and a vote needs a log that
 // is good enough. A claim is judged as late as possible, because the line that supports it may still come.
 //
-// Three things are never taken as proof, because correct implementations do them:
+// Four things are never taken as proof, because correct implementations do them:
 //
 //   - A call without a reply may come from an instance that a test has killed, and whose state was never stored.
 //   - A refusal may have any reason.
 //   - A request without entries may be accepted without a look at the log.
+//   - A snapshot may come from a server that does not lead.
 package witness

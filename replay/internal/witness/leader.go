@@ -175,7 +175,13 @@ func (w *Witness) matches(c *claim) {
 	own := w.logOf(t, t.leader)
 	for i, s := range own {
 		author := w.find(s.term)
-		if s.term == t.number || author == nil || author.leader == spec.Nil {
+		if s.term == t.number {
+			continue
+		}
+		if !w.hasLeader(s.term) {
+			if !w.hasAuthor(c, s.last) {
+				return
+			}
 			continue
 		}
 		shared := []entry{s.first}

@@ -23,7 +23,7 @@ var StaleRequestRefused = &spec.Rule{
 var Rules = []*spec.Rule{
 	spec.OneVotePerTerm, spec.UpToDate, spec.ElectionQuorum, spec.VoteInCurrentTerm, spec.CandidateOffersOwnLog, StaleRequestRefused,
 	spec.LeaderEntryTerm, spec.EntryTermAtMostCurrent, spec.SendsOwnLog, spec.CommitQuorum, spec.CommitCurrentTerm,
-	electionSafety, logMatching, leaderCompleteness,
+	electionSafety, logMatching, leaderCompleteness, spec.EntryOrigin,
 }
 
 var sprintf = fmt.Sprintf
@@ -56,12 +56,12 @@ var figure2 = []struct {
 }{
 	{spec.RequestVoteRequest, spec.MsgLogIndex, "lastLogIndex"},
 	{spec.RequestVoteRequest, spec.MsgLogTerm, "lastLogTerm"},
-	{spec.RequestVoteResponse, spec.MsgSuccess, "voteGranted"},
+	{spec.RequestVoteResponse, result, "voteGranted"},
 	{spec.AppendEntriesRequest, spec.MsgLogIndex, "prevLogIndex"},
 	{spec.AppendEntriesRequest, spec.MsgLogTerm, "prevLogTerm"},
 	{spec.AppendEntriesRequest, spec.MsgEntries, "entries"},
 	{spec.AppendEntriesRequest, spec.MsgCommit, "leaderCommit"},
-	{spec.AppendEntriesResponse, spec.MsgSuccess, "success"},
+	{spec.AppendEntriesResponse, result, "success"},
 }
 
 // Unfound lists the keys of Figure 2 that no message had, although there were messages of their type. blind is set if
@@ -71,7 +71,7 @@ func (w *Witness) Unfound() (keys string, blind bool) {
 	for _, k := range figure2 {
 		if w.messages[k.message] > 0 && w.shown[k.message]&k.field == 0 {
 			list = append(list, k.key)
-			blind = blind || k.field == spec.MsgSuccess
+			blind = blind || k.field == result
 		}
 	}
 	return strings.Join(list, ", "), blind

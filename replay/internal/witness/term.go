@@ -29,10 +29,11 @@ type part struct {
 	id spec.ID
 
 	// As a candidate.
-	askedAt    spec.Ref // its first vote request; 0 if there is none
-	answeredAt spec.Ref // the first one that was answered; 0 if none was
-	offer      offer
-	granted    spec.Set // who may have voted for it
+	askedAt      spec.Ref // its first vote request; 0 if there is none
+	answeredAt   spec.Ref // the first one that was answered; 0 if none was
+	offer        offer
+	granted      spec.Set // who may have voted for it
+	grantedAgain spec.Set // who has done so on more than one line
 
 	usurps bool // it was reported as the term's second leader
 

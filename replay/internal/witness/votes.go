@@ -36,6 +36,13 @@ func (w *Witness) mayVote(t *term, voter, candidate spec.ID) {
 	w.elected = max(w.elected, t.number)
 }
 
+// countGrant notes a reply that grants a vote, before [Witness.mayVote] does.
+func (t *term) countGrant(voter, candidate spec.ID) {
+	if p := t.part(candidate); p.granted.Has(voter) {
+		p.grantedAgain.Add(voter)
+	}
+}
+
 // votes takes a vote, and checks that it is the voter's only one in the term.
 func (w *Witness) votes(t *term, voter, candidate spec.ID, o offer) {
 	p := t.part(voter)

@@ -49,6 +49,9 @@ type Finding struct {
 
 	// ByAbsence: it rests on a message that is not there, so it holds only if every message is recorded.
 	ByAbsence bool
+
+	// Unless is a mistake of the recording that would explain it, or empty.
+	Unless string
 }
 
 // place is a line, with what a finding needs to show it.
@@ -127,13 +130,17 @@ func (w *Witness) fixedVoters() *spec.Config {
 func (w *Witness) hearsAll(reply spec.MessageType) bool {
 	promised := w.group.Shows&(spec.ShowsSends|spec.ShowsReceives) != 0
 	complete := promised && !w.lost && !w.termless
-	return complete && w.shown[reply]&spec.MsgSuccess != 0
+	return complete && w.shown[reply]&result != 0
 }
+
+// result marks a reply that says whether it agrees, or how much it acknowledges.
+const result = spec.MsgSuccess | spec.MsgMatch
 
 // Take returns the findings that it has not returned before, in the order of their lines.
 func (w *Witness) Take() []Finding {
 	found := w.found
 	w.found = nil
+	w.doubtVotes(found)
 	slices.SortStableFunc(found, func(a, b Finding) int { return cmp.Compare(a.Ref, b.Ref) })
 	return found
 }

@@ -1,0 +1,90 @@
+package rpc
+
+import (
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// etcd's raft has one struct for all messages, and so have its descendants: raft-rs, TinyKV, dragonboat. The type of a
+// message says which fields count, and what Index and LogTerm mean.
+
+// raftpbTypes are the names of the types by their numbers, which etcd's raft and raft-rs share.
+var raftpbTypes = map[int64]string{
+	3: "msgapp", 4: "msgappresp", 5: "msgvote", 6: "msgvoteresp", 7: "msgsnap", 8: "msgheartbeat", 9: "msgheartbeatresp",
+	17: "msgprevote", 18: "msgprevoteresp",
+}
+
+// raftpbField is a field that counts in one type of message.
+type raftpbField struct {
+	own, figure2 string // in plain spelling
+	zero         string // its value in JSON if it is left out
+}
+
+var (
+	raftpbOffer  = []raftpbField{{"index", "lastlogindex", "0"}, {"logterm", "lastlogterm", "0"}}
+	raftpbReject = raftpbField{"reject", "reject", "false"}
+	raftpbCommit = raftpbField{"commit", "commit", "0"}
+
+	raftpbFields = map[spec.MessageType][]raftpbField{
+		spec.RequestVoteRequest:     raftpbOffer,
+		spec.PreVoteRequest:         raftpbOffer,
+		spec.RequestVoteResponse:    {raftpbReject},
+		spec.PreVoteResponse:        {raftpbReject},
+		spec.AppendEntriesRequest:   {{"index", "prevlogindex", "0"}, {"logterm", "prevlogterm", "0"}, {"entries", "entries", "[]"}, raftpbCommit},
+		spec.AppendEntriesResponse:  {{"index", "matchindex", "0"}, raftpbReject},
+		spec.HeartbeatRequest:       {raftpbCommit},
+		spec.InstallSnapshotRequest: {{"snapshotindex", "snapshotindex", "0"}, {"snapshotterm", "snapshotterm", "0"}},
+	}
+)
+
+// raftpbNames are the fields of such a message, except those of its snapshot.
+var raftpbNames = words(`type msgtype to from term logterm index logindex entries commit committerm vote reject rejecthint context
+	responses requestsnapshot priority deprecatedpriority shardid clusterid hint hinthigh`)
+
+// isRaftpb reports whether a message is such a struct. A number for its type is not enough, since others count in
+// another way.
+func (s *structure) isRaftpb() bool {
+	for i := range s.fields {
+		f := &s.fields[i]
+		if !isOneOf(f.name, raftpbNames) && !strings.HasPrefix(f.name, "snapshot") {
+			return false
+		}
+	}
+	byName := strings.Contains(s.name, "msg") && s.named("to") != nil
+	hasAllFields := s.named("logterm") != nil && s.named("reject") != nil
+	return kindNamed(s.name) != unnamed && (byName || hasAllFields) || hasAllFields && s.named("rejecthint") != nil
+}
+
+// translateRaftpb leaves a message the fields that count, under the names of Figure 2.
+func (s *structure) translateRaftpb() {
+	if number := s.named("type", "msgtype"); number != nil && number.value.Type == gjson.Number {
+		name, known := raftpbTypes[number.value.Int()]
+		if !known {
+			name = "msgprop" // or another one that no rule is about
+		}
+		s.name = name
+	}
+	kind := kindNamed(s.name)
+	if saysReply(s.name) && kind != other {
+		kind = replyTo(kind)
+	}
+	if f := s.named("logindex"); f != nil {
+		f.name = "index"
+	}
+	var counting []field
+	if f := s.named("term"); f != nil {
+		counting = append(counting, *f)
+	}
+	for _, known := range raftpbFields[kind] {
+		f := field{value: gjson.Parse(known.zero)}
+		if written := s.named(known.own); written != nil {
+			f = *written
+		}
+		f.name = known.figure2
+		counting = append(counting, f)
+	}
+	s.fields = append(s.fields[:0], counting...)
+}

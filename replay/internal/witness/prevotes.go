@@ -1,0 +1,50 @@
+package witness
+
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A pre-vote has the fields of a vote, and a hook may not say which of the two it saw. But a server may grant several
+// pre-votes for one term, and a log may grow after one.
+
+// restOnVotes are the rules that a pre-vote breaks if it is taken for a vote.
+var restOnVotes = []*spec.Rule{
+	spec.OneVotePerTerm, spec.UpToDate, spec.VoteInCurrentTerm, spec.CandidateOffersOwnLog, spec.LeaderEntryTerm,
+	spec.CommitCurrentTerm, spec.EntryOrigin, logMatching, leaderCompleteness,
+}
+
+// asksTwice reports whether pre-votes seem to be recorded as votes: none is marked, and in most elections the winner got
+// a vote twice from the same server. A repeated call does that only now and then.
+func (w *Witness) asksTwice() bool {
+	if w.messages[spec.PreVoteRequest] > 0 && w.messages[spec.PreVoteResponse] > 0 {
+		return false
+	}
+	elections := 0
+	twoRounds := 0
+	for _, t := range w.terms {
+		winner := t.partOf(t.leader)
+		if winner == nil || winner.granted.Len() == 0 {
+			continue
+		}
+		elections++
+		if 2*winner.grantedAgain.Len() >= winner.granted.Len() {
+			twoRounds++
+		}
+	}
+	return 3*twoRounds > 2*elections
+}
+
+// doubtVotes makes the findings inconclusive that unmarked pre-votes would explain.
+func (w *Witness) doubtVotes(found []Finding) {
+	restsOnVotes := func(f Finding) bool { return slices.Contains(restOnVotes, f.Rule) }
+	if !slices.ContainsFunc(found, restsOnVotes) || !w.asksTwice() {
+		return
+	}
+	for i := range found {
+		if restsOnVotes(found[i]) {
+			found[i].Unless = `pre-votes are recorded as votes, for most leaders got their votes twice; mark them with "call":"PreVote"`
+		}
+	}
+}
