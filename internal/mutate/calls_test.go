@@ -167,16 +167,27 @@ func hasEveryMessage(g *spec.Group, actions []spec.Action) bool {
 // bugRuns is how many runs with each bug are scored. In each of them, the whole trace has a violation.
 const bugRuns = 10
 
-// fromCalls runs a turbulent cluster with a bug, and returns in how many runs its calls alone prove a violation.
-func fromCalls(t *testing.T, bug simulate.Bug) (found int) {
+// withBug returns a turbulent run. It is the same for every bug, except that only bugs of membership get changes of it.
+func withBug(f *Fault, seed uint64) *Trace {
+	o := simulate.Options{
+		Seed: seed, Bug: simulate.Bug(f.ID), Servers: 3 + int(seed%3), Spare: 1, Learners: true, Steps: 2500, Batch: 1 + int(seed%4),
+		Loss: 0.1, Duplicate: 0.1, Restarts: 0.01, Partitions: 0.01, Snapshots: 0.003, Transfers: 0.002, PreVote: seed%2 == 1,
+	}
+	if strings.HasPrefix(f.ID, "F8") {
+		o.Learners = false
+		o.Changes = 0.02
+		o.Joint = seed%4 < 2
+	}
+	return Simulated(o)
+}
+
+// fromCalls returns in how many runs with a bug the calls alone prove a violation.
+func fromCalls(t *testing.T, f *Fault) (found int) {
 	shown := 0
 	for seed := uint64(0); shown < bugRuns; seed++ {
-		require.Less(t, seed, uint64(tries), "%s takes effect in too few runs", bug)
-		run := Simulated(simulate.Options{
-			Seed: seed, Bug: bug, Servers: 3 + int(seed%3), Spare: 1, Learners: true, Steps: 2500, Batch: 1 + int(seed%4),
-			Loss: 0.1, Duplicate: 0.1, Restarts: 0.01, Partitions: 0.01, Snapshots: 0.003, PreVote: seed%2 == 1,
-		})
-		if !hasViolation(run) {
+		require.Less(t, seed, uint64(tries), "%s takes effect in too few runs", f.ID)
+		run := withBug(f, seed)
+		if firstViolation(run) == nil {
 			continue
 		}
 		shown++
@@ -187,13 +198,13 @@ func fromCalls(t *testing.T, bug simulate.Bug) (found int) {
 	return found
 }
 
-// hasViolation reports whether a whole trace, declared complete, has a violation.
-func hasViolation(run *Trace) bool {
+// firstViolation returns the first rule that a whole trace breaks if it is declared complete, or nil.
+func firstViolation(run *Trace) *spec.Rule {
 	c := replay.New(run.Groups, replay.Options{Once: true})
 	for _, a := range run.Actions {
 		if c.Step(&a); c.Undecided() {
-			return true
+			return c.Finish().Findings[0].Rule
 		}
 	}
-	return false
+	return nil
 }

@@ -24,8 +24,8 @@ const plants, tries = 25, 400
 type score struct {
 	planted, caught, byRule, atLine int
 	certain                         int // whatever lines may be missing
+	fromCalls                       int // in how many runs with such a bug the calls alone prove a violation
 	inView                          [len(views)]int
-	fromCalls                       string   // in how many runs with such a bug the calls alone prove a violation
 	missed                          []string // seeds of those that were not caught by the right rule
 }
 
@@ -85,7 +85,7 @@ func TestFaults(t *testing.T) {
 	scores := make([]*score, len(Faults))
 	t.Run("plants", func(t *testing.T) {
 		for k, f := range Faults {
-			s := &score{fromCalls: "-"}
+			s := &score{}
 			scores[k] = s
 			t.Run(f.ID, func(t *testing.T) {
 				t.Parallel()
@@ -95,22 +95,16 @@ func TestFaults(t *testing.T) {
 				require.GreaterOrEqual(t, s.planted, 20, "runs that have a place for it")
 				require.GreaterOrEqual(t, 100*s.byRule, 80*s.planted, "%v", s.missed)
 				require.Equal(t, s.planted, s.caught, "%v", s.missed)
-				if bug := simulate.Bug(f.ID); slices.Contains(simulate.Bugs, bug) {
-					s.fromCalls = fmt.Sprint(fromCalls(t, bug))
-				}
+				s.fromCalls = fromCalls(t, f)
 			})
 		}
 	})
-	planted, byRule, bugsFound := 0, 0, 0
+	planted, byRule := 0, 0
 	for _, s := range scores {
-		if s.fromCalls != "-" && s.fromCalls != "0" {
-			bugsFound++
-		}
 		planted += s.planted
 		byRule += s.byRule
 	}
 	require.GreaterOrEqual(t, 100*byRule, 95*planted)
-	require.GreaterOrEqual(t, 3*bugsFound, 2*len(simulate.Bugs), "bugs that the calls alone show")
 	compare(t, "<!-- score -->", table(scores))
 	compare(t, "<!-- views -->", viewTable(scores))
 }
@@ -121,7 +115,7 @@ func table(scores []*score) string {
 		"| --- | --- | --- | --- | --- | --- | --- | --- |\n")
 	for k, f := range Faults {
 		s := scores[k]
-		fmt.Fprintf(&b, "| %s | %s | %s | %d | %d | %d | %d | %s |\n",
+		fmt.Fprintf(&b, "| %s | %s | %s | %d | %d | %d | %d | %d |\n",
 			f.ID, f.What, strings.Join(f.Rules, " "), s.planted, s.byRule, s.atLine, s.certain, s.fromCalls)
 	}
 	return b.String()

@@ -8,6 +8,17 @@ func (c *Cluster) persists(s *server) {
 		After: spec.State{Has: spec.HasTerm | spec.HasVote, CurrentTerm: s.term, VotedFor: s.vote}})
 }
 
+// persistsTerm writes a new term. The server had the given term and vote before.
+func (c *Cluster) persistsTerm(s *server, term uint64, vote spec.ID) {
+	c.writes(s, SendsBeforeStored, lateWrite{
+		write: func() { c.persists(s) },
+		undo: func() {
+			s.term = term
+			s.vote = vote
+		},
+	})
+}
+
 // votes says whether a server is a voter by its own configuration.
 func (c *Cluster) votes(s *server) bool {
 	id, _ := s.config()
@@ -21,8 +32,7 @@ func (c *Cluster) mayBeNeeded(s *server) bool {
 	if !c.o.KeepsUp || at <= s.commit {
 		return false
 	}
-	before := server{log: s.log[:at-s.snapshot.Index-1], snapshot: s.snapshot, id: s.id}
-	return c.votes(&before)
+	return c.Group.ConfigOf(s.configBefore(at)).IsVoter(s.id)
 }
 
 // others are the servers of a configuration without s.
@@ -61,6 +71,8 @@ func (c *Cluster) timeout(s *server) {
 }
 
 func (c *Cluster) campaign(s *server, transfer bool) {
+	s.flush()
+	before := s.state()
 	if s.role != spec.Candidate || !c.has(KeepsTerm) {
 		s.term++
 	}
@@ -68,7 +80,8 @@ func (c *Cluster) campaign(s *server, transfer bool) {
 	s.grants = 0
 	s.vote, s.votes = s.id, spec.SetOf(s.id)
 	c.act(spec.Action{Kind: spec.Timeout, Server: s.id, After: s.state()})
-	c.persists(s)
+	c.persistsTerm(s, before.CurrentTerm, before.VotedFor)
+	c.writes(s, StoresOwnVoteApart, lateWrite{write: func() {}, undo: func() { s.vote = spec.Nil }})
 	if c.wins(s) {
 		c.lead(s)
 		return
@@ -110,17 +123,24 @@ func (c *Cluster) lead(s *server) {
 	if c.has(ReadsEarly) && s.commit > 0 {
 		c.act(spec.Action{Kind: spec.Read, Server: s.id, Index: s.commit})
 	}
+	if c.has(LeadsFromCommit) {
+		c.cut(s, s.commit)
+	}
 	c.append(s, spec.Entry{Kind: spec.NoOp})
 	c.replicate(s)
 }
 
 // follow makes a server follower, in a term at least its own.
 func (c *Cluster) follow(s *server, term uint64) {
-	if term > s.term {
+	if term > s.term || c.has(TermFalls) && term < s.term {
+		before := s.state()
 		s.term, s.vote = term, spec.Nil
 		s.role = spec.Follower
 		c.act(spec.Action{Kind: spec.BecomeFollower, Server: s.id, After: s.state()})
-		c.persists(s)
+		c.persistsTerm(s, before.CurrentTerm, before.VotedFor)
+		if before.Role == spec.Leader {
+			c.deposed(s)
+		}
 		return
 	}
 	if c.has(ErasesVote) {
@@ -152,9 +172,10 @@ func (c *Cluster) voteRequested(s *server, m *spec.Message) {
 	free := s.role == spec.Follower && (s.vote == spec.Nil || s.vote == m.From || c.has(VotesTwice))
 	free = free || s.role == spec.Candidate && c.has(CandidateVotes)
 	grant := inTerm && free && c.upToDate(s, m)
+	grant = grant || inTerm && s.role == spec.Leader && c.has(LeaderVotes)
 	if grant && s.vote == spec.Nil {
 		s.vote = m.From
-		c.persists(s)
+		c.writes(s, VotesBeforeStored, lateWrite{write: func() { c.persists(s) }, undo: func() { s.vote = spec.Nil }})
 	}
 	c.send(s, packet{message: spec.Message{
 		Type: spec.RequestVoteResponse, To: m.From, Term: s.term, Success: grant, Has: spec.MsgTerm | spec.MsgSuccess,
@@ -167,6 +188,9 @@ func (c *Cluster) preVoteRequested(s *server, m *spec.Message) {
 	if grant {
 		term = m.Term
 	}
+	if grant && c.has(EntersPreVoteTerm) {
+		c.follow(s, m.Term)
+	}
 	c.send(s, packet{message: spec.Message{
 		Type: spec.PreVoteResponse, To: m.From, Term: term, Success: grant, Has: spec.MsgTerm | spec.MsgSuccess,
 	}})
@@ -174,17 +198,18 @@ func (c *Cluster) preVoteRequested(s *server, m *spec.Message) {
 
 // voted counts an answer, of a vote or of a pre-vote.
 func (c *Cluster) voted(s *server, m *spec.Message) {
-	if !m.Success {
+	if !m.Success && !c.has(CountsRefusals) {
 		return
 	}
 	isVote := m.Type == spec.RequestVoteResponse || c.has(CountsPreVotes)
 	inTerm := m.Term == s.term || c.has(CountsOldVotes)
+	steppedDown := s.role == spec.Follower && m.Term < s.term
 	switch {
 	case m.Type == spec.PreVoteResponse && s.role == spec.PreCandidate && m.Term == s.term+1:
 		if s.votes.Add(m.From); c.wins(s) {
 			c.campaign(s, false)
 		}
-	case isVote && inTerm && s.role == spec.Candidate:
+	case isVote && inTerm && s.role == spec.Candidate, isVote && steppedDown && c.has(CountsAsFollower):
 		s.grants++
 		if s.votes.Add(m.From); c.wins(s) {
 			c.lead(s)

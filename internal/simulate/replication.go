@@ -19,7 +19,12 @@ func (c *Cluster) append(s *server, e spec.Entry) {
 		kind = spec.ChangeConfiguration
 	}
 	c.act(spec.Action{Kind: kind, Server: s.id, Flags: spec.Durable, Entries: []spec.Entry{e}, After: s.state()})
-	c.advance(s)
+	if c.has(AcknowledgesOnAppend) {
+		c.act(spec.Action{Kind: spec.Acknowledge, Server: s.id, Index: e.Index, Term: e.Term})
+	}
+	if s.role == spec.Leader {
+		c.advance(s)
+	}
 }
 
 // request is a client's. Clients wait when too much of what they sent before is
@@ -54,6 +59,11 @@ func (c *Cluster) replicateTo(s *server, id spec.ID) {
 		batch = len(s.log)
 	}
 	entries := s.from(next, batch)
+	if c.has(SendsWithOwnTerm) {
+		for i := range entries {
+			entries[i].Term = s.term
+		}
+	}
 	c.send(s, packet{entries: entries, message: spec.Message{
 		Type: spec.AppendEntriesRequest, To: id, Term: s.term, LogIndex: next - 1, LogTerm: s.termAt(next - 1),
 		Entries: uint64(len(entries)), Commit: s.commit,
@@ -98,7 +108,11 @@ func (c *Cluster) handle(s *server, p *packet) {
 			s.next[m.From] = max(s.next[m.From], s.snapshot.Index+1) // the next answer tells how far it really is
 		}
 	case spec.TimeoutNow:
-		if m.Term == s.term && s.role == spec.Follower && c.votes(s) {
+		switch {
+		case m.Term != s.term || s.role != spec.Follower || !c.votes(s):
+		case c.has(TakesOverUnelected):
+			c.lead(s)
+		default:
 			c.campaign(s, true)
 		}
 	}
@@ -110,44 +124,35 @@ func (c *Cluster) appendRequested(s *server, p *packet) {
 	answer := spec.Message{
 		Type: spec.AppendEntriesResponse, To: m.From, Term: s.term, Has: spec.MsgTerm | spec.MsgSuccess,
 	}
-	if m.Term < s.term && (!c.has(AcceptsOldLeader) || s.role != spec.Follower) {
+	heedsOldLeader := s.role == spec.Follower && (c.has(AcceptsOldLeader) || c.has(TermFalls))
+	if m.Term < s.term && !heedsOldLeader {
 		c.send(s, packet{message: answer})
 		return
 	}
 	c.follow(s, m.Term)
+	answer.Term = s.term
 	end := m.LogIndex + m.Entries
 	if m.LogIndex < s.snapshot.Index {
 		if end <= s.snapshot.Index && !c.o.KeepsUp {
 			return // an old request, all of which the snapshot covers
 		}
-	} else if e, ok := s.at(m.LogIndex); !ok || e.Term != m.LogTerm && !c.has(IgnoresPrevLogTerm) {
+	} else if !c.fits(s, m) {
+		c.refuses(s)
 		c.send(s, packet{message: answer, commit: s.commit})
 		return
 	}
 	if c.has(AlwaysTruncates) && m.LogIndex >= s.snapshot.Index {
 		s.log = s.log[:m.LogIndex-s.snapshot.Index]
 	}
-	var written []spec.Entry
-	for i, e := range p.entries {
-		if e.Index <= s.snapshot.Index {
-			continue
-		}
-		if mine, ok := s.at(e.Index); ok && (mine.Term == e.Term || c.has(KeepsConflict)) {
-			continue
-		}
-		s.log = append(s.log[:e.Index-s.snapshot.Index-1:e.Index-s.snapshot.Index-1], p.entries[i:]...)
-		written = p.entries[i:]
-		break
-	}
-	if len(written) > 0 {
-		after := s.state()
-		c.act(spec.Action{Kind: spec.Observe, Server: s.id, Flags: spec.Durable, Entries: written, After: after})
-	}
+	c.store(s, p.entries)
 	commit := min(m.Commit, end)
-	if c.has(CommitsPastRequest) {
+	switch c.o.Bug {
+	case CommitsPastRequest:
 		commit = min(m.Commit, s.last().Index)
+	case CommitsPastLog:
+		commit = m.Commit
 	}
-	if commit > s.commit {
+	if commit > s.commit || commit < s.commit && c.has(CommitFalls) {
 		s.commit = commit
 		c.act(spec.Action{Kind: spec.AdvanceCommitIndex, Server: s.id,
 			After: spec.State{Has: spec.HasCommit, CommitIndex: commit}})
@@ -155,6 +160,39 @@ func (c *Cluster) appendRequested(s *server, p *packet) {
 	answer.Success, answer.Match = true, max(end, s.snapshot.Index)
 	answer.Has |= spec.MsgMatch
 	c.send(s, packet{message: answer})
+}
+
+// fits reports whether a follower has the entry that comes before those of a request.
+func (c *Cluster) fits(s *server, m *spec.Message) bool {
+	e, ok := s.at(m.LogIndex)
+	return ok && (e.Term == m.LogTerm || c.has(IgnoresPrevLogTerm)) || c.leavesGap(s, m)
+}
+
+// store writes the entries of a request, from the first one on that the log lacks.
+func (c *Cluster) store(s *server, entries []spec.Entry) {
+	first := slices.IndexFunc(entries, func(e spec.Entry) bool {
+		mine, ok := s.at(e.Index)
+		return e.Index > s.snapshot.Index && (!ok || mine.Term != e.Term && !c.has(KeepsConflict))
+	})
+	var last uint64
+	var written []spec.Entry
+	switch {
+	case first >= 0:
+		last, written = c.misplaces(s, entries[first:])
+	case len(entries) > 0 && c.slips(AppendsAgain):
+		last = s.last().Index
+		written = numbered(slices.Clone(entries), last)
+	default:
+		return
+	}
+	before := s.log
+	s.log = append(slices.Clip(s.log[:last-s.snapshot.Index]), written...)
+	c.writes(s, AnswersBeforeStored, lateWrite{
+		write: func() {
+			c.act(spec.Action{Kind: spec.Observe, Server: s.id, Flags: spec.Durable, Entries: written, After: s.state()})
+		},
+		undo: func() { s.log = before },
+	})
 }
 
 // answered is HandleAppendEntriesResponse.
@@ -167,6 +205,9 @@ func (c *Cluster) answered(s *server, p *packet) {
 		s.next[m.From] = min(max(p.commit, s.match[m.From]), s.last().Index) + 1
 		c.replicateTo(s, m.From)
 		return
+	}
+	if !m.Success && s.last().Index > s.commit && c.slips(LeaderCuts) {
+		c.cut(s, s.last().Index-1)
 	}
 	if !m.Success {
 		match := s.match[m.From]
@@ -199,8 +240,7 @@ func (c *Cluster) advance(s *server) {
 				held.Add(peer)
 			}
 		}
-		withLearners := c.has(CountsLearnersAck) && 2*held.Len() > config.Quorums[0].Len()
-		if !config.Quorum(held) && !withLearners {
+		if !config.Quorum(held) && !c.miscounts(s, held) {
 			continue
 		}
 		s.commit = n
@@ -220,7 +260,10 @@ func (c *Cluster) apply(s *server) {
 		if !ok {
 			return
 		}
-		s.applied++
+		if !c.slips(AppliesTwice) {
+			s.applied++
+		}
+		e = c.misapplies(s, e)
 		c.act(spec.Action{Kind: spec.Apply, Server: s.id, Index: e.Index, Term: e.Term, Entries: []spec.Entry{e}})
 		if !c.o.KeepsUp && c.chance(0.5) {
 			return

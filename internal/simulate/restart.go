@@ -11,7 +11,7 @@ func (c *Cluster) starts(s *server) {
 	after := s.state()
 	after.Has |= spec.HasSnapshot | spec.HasFirstIndex
 	after.SnapshotIndex, after.SnapshotTerm = s.snapshot.Index, s.snapshot.Term
-	after.FirstIndex = s.snapshot.Index + 1
+	after.FirstIndex = s.firstIndex()
 	c.act(spec.Action{Kind: spec.Restart, Server: s.id, Flags: spec.Durable, After: after})
 }
 
@@ -20,28 +20,20 @@ func (c *Cluster) restart(s *server) {
 	c.losesData(s)
 	*s = server{id: s.id, term: s.term, vote: s.vote, log: s.log, snapshot: s.snapshot, role: spec.Follower,
 		commit: s.snapshot.Index, applied: s.snapshot.Index}
-	c.starts(s)
-}
-
-// losesData drops what a bug has kept from the disk.
-func (c *Cluster) losesData(s *server) {
-	switch c.o.Bug {
-	case StoresNoVote:
-		s.vote = spec.Nil
-	case StoresNoTerm:
-		s.term = s.last().Term
-		s.vote = spec.Nil
-	case StoresNoLog:
-		s.log = nil
-	case StoresNothing:
-		*s = server{id: s.id, snapshot: spec.Entry{Config: s.snapshot.Config}}
+	if c.has(LoadsHigherCommit) {
+		s.commit = s.last().Index + 1
 	}
+	c.starts(s)
 }
 
 // compact takes a snapshot of what is applied and discards the log up to it.
 func (c *Cluster) compact(s *server) {
+	s.flush()
 	e, ok := s.at(s.applied)
-	if !ok || s.applied <= s.snapshot.Index {
+	if c.has(SnapshotOfWholeLog) {
+		e = s.last()
+	}
+	if !ok || e.Index <= s.snapshot.Index {
 		return
 	}
 	config := s.snapshot.Config
@@ -56,22 +48,31 @@ func (c *Cluster) compact(s *server) {
 	c.act(spec.Action{Kind: spec.TakeSnapshot, Server: s.id, Index: e.Index, Term: e.Term})
 	s.log = slices.Clone(s.log[e.Index-s.snapshot.Index:])
 	s.snapshot = spec.Entry{Index: e.Index, Term: e.Term, Config: config}
-	c.act(spec.Action{Kind: spec.CompactLog, Server: s.id, Index: e.Index,
-		After: spec.State{Has: spec.HasFirstIndex, FirstIndex: e.Index + 1}})
+	s.applied = max(s.applied, e.Index)
+	if c.has(CompactsOneTooMany) {
+		s.losesFirstEntry()
+	}
+	c.act(spec.Action{Kind: spec.CompactLog, Server: s.id, Index: s.firstIndex() - 1,
+		After: spec.State{Has: spec.HasFirstIndex, FirstIndex: s.firstIndex()}})
 }
 
 // snapshotRequested is HandleInstallSnapshotRequest: Raft Figure 13.
 func (c *Cluster) snapshotRequested(s *server, p *packet) {
 	m := &p.message
 	answer := spec.Message{Type: spec.InstallSnapshotResponse, To: m.From, Term: s.term, Has: spec.MsgTerm}
-	if m.Term < s.term {
+	if m.Term < s.term && (!c.has(InstallsOfOldLeader) || s.role != spec.Follower) {
 		c.send(s, packet{message: answer})
 		return
 	}
 	c.follow(s, m.Term)
-	if m.LogIndex > s.commit {
+	if m.LogIndex < s.applied && c.has(RestoresOldSnapshot) {
+		s.applied = max(m.LogIndex, s.snapshot.Index)
+	}
+	if m.LogIndex > s.commit || c.has(InstallsOldSnapshot) {
 		rest := []spec.Entry(nil)
-		if e, ok := s.at(m.LogIndex); ok && e.Term == m.LogTerm {
+		e, ok := s.at(m.LogIndex)
+		keepsRest := ok && (e.Term == m.LogTerm || c.has(KeepsLogOnInstall))
+		if keepsRest && m.LogIndex > s.commit {
 			rest = slices.Clone(s.log[m.LogIndex-s.snapshot.Index:])
 		}
 		s.log, s.snapshot = rest, spec.Entry{Index: m.LogIndex, Term: m.LogTerm, Config: p.config}
@@ -90,12 +91,14 @@ func (c *Cluster) change(s *server) {
 	}
 	id, at := s.config()
 	old := c.Group.ConfigOf(id)
-	if at > s.commit || s.termAt(s.commit) != s.term || old.Joint() {
+	pending := at > s.commit && !c.has(ChangesOverlap)
+	early := s.termAt(s.commit) != s.term && !c.has(ChangesEarly)
+	if pending || early || old.Joint() {
 		return
 	}
 	voters := spec.SetOf(old.Quorums[0].Members()...)
 	moved := 1
-	if c.o.Joint {
+	if c.o.Joint || c.has(ChangesTwoVoters) {
 		moved = 1 + c.draw.IntN(2)
 	}
 	for range moved {
@@ -114,6 +117,9 @@ func (c *Cluster) change(s *server) {
 		next.Quorums = append(next.Quorums, old.Quorums[0])
 	}
 	c.append(s, spec.Entry{Kind: spec.Configuration, Config: c.Group.Config(next)})
+	if c.o.Joint && c.has(LeavesJointAtOnce) {
+		c.append(s, spec.Entry{Kind: spec.Configuration, Config: c.Group.Config(spec.Config{Quorums: next.Quorums[:1]})})
+	}
 }
 
 // changed continues a configuration change after a commit: it leaves joint consensus, and a removed leader steps down.

@@ -24,6 +24,10 @@ type server struct {
 	next     map[spec.ID]uint64
 	match    map[spec.ID]uint64
 	transfer bool // its candidacy was begun by a leadership transfer
+
+	// Only with a bug.
+	late     *lateWrite
+	replaced []spec.Entry // the entries that were overwritten last
 }
 
 // last is the last entry of the log, or of the snapshot if the log is empty.
@@ -68,6 +72,13 @@ func (s *server) config() (id spec.ConfigID, index uint64) {
 		}
 	}
 	return s.snapshot.Config, 0
+}
+
+// configBefore returns the configuration that was in force before the entry at an index was appended.
+func (s *server) configBefore(index uint64) spec.ConfigID {
+	before := server{log: s.log[:index-s.snapshot.Index-1], snapshot: s.snapshot}
+	id, _ := before.config()
+	return id
 }
 
 // state is what the server would show of itself.
