@@ -107,7 +107,10 @@ func TestRecordedCalls(t *testing.T) {
 		require.NoError(t, err)
 		for _, path := range paths {
 			t.Run(strings.TrimLeft(path, "./"), func(t *testing.T) {
-				groups, actions := healthyActions(path)
+				groups, actions, healthy := actionsOf(path)
+				if !healthy {
+					return
+				}
 				before := calls
 				for _, g := range groups {
 					calls += requireHealthy(t, g, actions, hasEveryMessage(g, actions))
@@ -120,11 +123,11 @@ func TestRecordedCalls(t *testing.T) {
 	require.GreaterOrEqual(t, traces, 50)
 }
 
-// healthyActions decodes a trace of Raft. It returns nothing for any other input, or if the trace has a finding.
-func healthyActions(path string) (groups []*spec.Group, actions []spec.Action) {
+// actionsOf decodes a trace of Raft, and reports whether it has no finding. It returns nothing for any other input.
+func actionsOf(path string) (groups []*spec.Group, actions []spec.Action, healthy bool) {
 	trace, err := check.Open(path, nil, nil)
 	if err != nil {
-		return nil, nil
+		return nil, nil, false
 	}
 	defer trace.Close()
 	c := replay.New(trace.Groups, replay.Options{Once: true})
@@ -140,16 +143,13 @@ func healthyActions(path string) (groups []*spec.Group, actions []spec.Action) {
 			continue
 		}
 		if a.Own != nil {
-			return nil, nil
+			return nil, nil, false
 		}
 		a.Ref = rec.Ref
 		c.Step(&a)
 		actions = append(actions, a)
 	}
-	if c.Undecided() || c.Finish().Mixed {
-		return nil, nil
-	}
-	return trace.Groups.List, actions
+	return trace.Groups.List, actions, !c.Undecided() && !c.Finish().Mixed
 }
 
 // hasEveryMessage reports whether a trace promises both ends of each message, and each of its servers has lines.
@@ -164,47 +164,3 @@ func hasEveryMessage(g *spec.Group, actions []spec.Action) bool {
 	return g.Shows&both == both && acting.Len() == g.Servers()
 }
 
-// bugRuns is how many runs with each bug are scored. In each of them, the whole trace has a violation.
-const bugRuns = 10
-
-// withBug returns a turbulent run. It is the same for every bug, except that only bugs of membership get changes of it.
-func withBug(f *Fault, seed uint64) *Trace {
-	o := simulate.Options{
-		Seed: seed, Bug: simulate.Bug(f.ID), Servers: 3 + int(seed%3), Spare: 1, Learners: true, Steps: 2500, Batch: 1 + int(seed%4),
-		Loss: 0.1, Duplicate: 0.1, Restarts: 0.01, Partitions: 0.01, Snapshots: 0.003, Transfers: 0.002, PreVote: seed%2 == 1,
-	}
-	if strings.HasPrefix(f.ID, "F8") {
-		o.Learners = false
-		o.Changes = 0.02
-		o.Joint = seed%4 < 2
-	}
-	return Simulated(o)
-}
-
-// fromCalls returns in how many runs with a bug the calls alone prove a violation.
-func fromCalls(t *testing.T, f *Fault) (found int) {
-	shown := 0
-	for seed := uint64(0); shown < bugRuns; seed++ {
-		require.Less(t, seed, uint64(tries), "%s takes effect in too few runs", f.ID)
-		run := withBug(f, seed)
-		if firstViolation(run) == nil {
-			continue
-		}
-		shown++
-		if violationIn(t, headerOf(run.Group, run.Actions, true), callsOf(run.Group, run.Actions)) != "" {
-			found++
-		}
-	}
-	return found
-}
-
-// firstViolation returns the first rule that a whole trace breaks if it is declared complete, or nil.
-func firstViolation(run *Trace) *spec.Rule {
-	c := replay.New(run.Groups, replay.Options{Once: true})
-	for _, a := range run.Actions {
-		if c.Step(&a); c.Undecided() {
-			return c.Finish().Findings[0].Rule
-		}
-	}
-	return nil
-}

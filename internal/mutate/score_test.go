@@ -16,6 +16,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite docs/faults.md")
 
+const page = "../../docs/faults.md"
+
 // plants is how many plants of each fault are scored, and tries how many runs are
 // looked through for places.
 const plants, tries = 25, 400
@@ -95,16 +97,18 @@ func TestFaults(t *testing.T) {
 				require.GreaterOrEqual(t, s.planted, 20, "runs that have a place for it")
 				require.GreaterOrEqual(t, 100*s.byRule, 80*s.planted, "%v", s.missed)
 				require.Equal(t, s.planted, s.caught, "%v", s.missed)
-				s.fromCalls = fromCalls(t, f)
+				s.fromCalls = scoreCalls(t, k)
 			})
 		}
 	})
-	planted, byRule := 0, 0
+	planted, byRule, bugsFound := 0, 0, 0
 	for _, s := range scores {
+		bugsFound += min(s.fromCalls, 1)
 		planted += s.planted
 		byRule += s.byRule
 	}
 	require.GreaterOrEqual(t, 100*byRule, 95*planted)
+	require.GreaterOrEqual(t, 3*bugsFound, 2*len(Faults), "bugs that the calls alone show")
 	compare(t, "<!-- score -->", table(scores))
 	compare(t, "<!-- views -->", viewTable(scores))
 }
@@ -124,15 +128,14 @@ func table(scores []*score) string {
 // compare holds a generated part of docs/faults.md against the file, or writes it.
 func compare(t *testing.T, mark, want string) {
 	t.Helper()
-	const path = "../../docs/faults.md"
-	file, err := os.ReadFile(path)
+	file, err := os.ReadFile(page)
 	require.NoError(t, err)
 	before, rest, ok := strings.Cut(string(file), mark+"\n")
-	require.True(t, ok, "%s has no %s", path, mark)
+	require.True(t, ok, "%s has no %s", page, mark)
 	was, after, ok := strings.Cut(rest, mark+"\n")
-	require.True(t, ok, "%s has no second %s", path, mark)
+	require.True(t, ok, "%s has no second %s", page, mark)
 	if *update {
-		require.NoError(t, os.WriteFile(path, []byte(before+mark+"\n"+want+mark+"\n"+after), 0o644))
+		require.NoError(t, os.WriteFile(page, []byte(before+mark+"\n"+want+mark+"\n"+after), 0o644))
 		return
 	}
 	require.Equal(t, want, was, "run `make faults` and read the difference")

@@ -22,6 +22,7 @@ type Trace struct {
 // Simulated returns the whole trace of a simulated run.
 func Simulated(o simulate.Options) *Trace {
 	t := &Trace{Groups: &spec.Groups{}, draw: rand.New(rand.NewPCG(o.Seed, 3))}
+	t.Actions = make([]spec.Action, 0, 3*o.Steps)
 	simulate.Run(t.Groups, o, func(a *spec.Action) {
 		kept := *a
 		kept.Entries = slices.Clone(a.Entries)

@@ -43,7 +43,7 @@ func (c *Cluster) losesData(s *server) {
 		s.term = s.last().Term
 		s.vote = spec.Nil
 	case StoresVoteOldTerm:
-		if s.vote != spec.Nil && s.vote != s.id {
+		if s.vote != spec.Nil && s.vote != s.id && s.term > s.last().Term {
 			s.term--
 		}
 	case StoresNoLog:

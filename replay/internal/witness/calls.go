@@ -108,6 +108,10 @@ func (w *Witness) answersLeader(request, reply *spec.Message) {
 		w.mayAcknowledge(t, request.To, end, none)
 		return
 	}
+	bareHeartbeat := !endKnown && request.Has&spec.MsgEntries != 0 && request.Entries == 0
+	if bareHeartbeat && reply.Has&result == 0 {
+		return
+	}
 	// The leader may count what it sent, or what the reply says. The follower vouches for the lower of the two.
 	most := end
 	least := end

@@ -1,6 +1,7 @@
 package witness
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -15,12 +16,16 @@ type held struct {
 	in    *term    // the term in which it showed that
 	at    spec.Ref // where it did
 
+	offered   bool // it showed that in a vote request
 	committed bool // the leader of that term has announced the entry as committed
 	byAbsence bool // it rests on a message that is not there
 }
 
-// pastTerms is how many of the terms in which a server had entries are searched, the latest first.
-const pastTerms = 8
+// How far from a claim the search for an entry goes: in entries of earlier terms, and in later terms.
+const (
+	searchedEntries = 12
+	searchedTerms   = 32
+)
 
 // atLeast reports whether a log that ends with last may be as up to date as the one that c.server has in the term of
 // the claim. If it is not, h is an entry that proves it.
@@ -28,23 +33,76 @@ func (w *Witness) atLeast(c *claim, last entry) (h held, truth spec.Truth) {
 	if !c.offer.known {
 		return h, spec.Unknown
 	}
-	searched := 0
-	for _, t := range slices.Backward(w.terms[:w.below(c.term.number)]) {
-		most := w.heldIn(t, c.server)
-		if most.entry.term == 0 {
-			continue
-		}
+	for most := range w.heldBefore(c) {
 		if !last.behind(most.entry) {
 			truth = spec.Holds
 		} else if h, lasts := w.lasting(most, c, last); lasts {
 			return h, spec.Fails
 		}
-		searched++
-		if searched == pastTerms {
-			break
-		}
+	}
+	if h, had := w.heldAlready(c, last); had {
+		return h, spec.Fails
 	}
 	return h, truth
+}
+
+// heldBefore yields the last entries that c.server had in earlier terms, the latest first.
+func (w *Witness) heldBefore(c *claim) iter.Seq[held] {
+	return func(yield func(held) bool) {
+		searched := 0
+		for _, t := range slices.Backward(w.terms[:w.below(c.term.number)]) {
+			for _, h := range [...]held{w.heldIn(t, c.server), w.offeredIn(t, c.server)} {
+				if h.entry.term == 0 {
+					continue
+				}
+				searched++
+				if !yield(h) || searched == searchedEntries {
+					return
+				}
+			}
+		}
+	}
+}
+
+// offeredIn returns the last entry with which a server campaigned in a term. Its term is 0 if that is not known.
+func (w *Witness) offeredIn(t *term, id spec.ID) held {
+	last, known := w.offerOf(t, id)
+	// A killed instance gets no answer. And who asks before it has stored its vote may not have stored its log.
+	if !known || t.partOf(id).answeredAt == 0 || w.group.Profile.AsksBeforeVoting {
+		return held{}
+	}
+	return held{entry: last, in: t, at: last.at, offered: true}
+}
+
+// heldAlready returns an entry ahead of last that a voter offers in a later term, and that no leader since its vote can
+// have given it.
+func (w *Witness) heldAlready(c *claim, last entry) (h held, had bool) {
+	if c.kind != voted || !w.knowsLeaders() {
+		return h, false
+	}
+	since := w.terms[w.below(c.term.number):]
+	since = since[:min(len(since), searchedTerms)]
+	for i, t := range since {
+		h = w.offeredIn(t, c.server)
+		if h.entry.term == 0 || t == c.term {
+			continue
+		}
+		mayHaveIt := func(u *term, p *part) bool {
+			has, _ := w.has(w.logOf(u, p.id), h.entry)
+			return p.id != c.server && w.mayLead(u, p) && has != spec.Fails
+		}
+		h.byAbsence = true
+		older := h.entry.term < c.term.number
+		return h, older && last.behind(h.entry) && !anyPart(since[:i+1], mayHaveIt)
+	}
+	return h, false
+}
+
+// anyPart reports whether a condition holds for any server in any of the terms.
+func anyPart(terms []*term, holds func(*term, *part) bool) bool {
+	return slices.ContainsFunc(terms, func(t *term) bool {
+		return slices.ContainsFunc(t.parts, func(p *part) bool { return holds(t, p) })
+	})
 }
 
 // heldIn returns the last entry that a server is known to have stored in a term. Its term is 0 if there is none.
@@ -76,7 +134,7 @@ func (w *Witness) heldByLeader(t *term) held {
 
 // lasting returns an entry up to most that is ahead of last, and that the server still has in the term of the claim.
 func (w *Witness) lasting(most held, c *claim, last entry) (h held, lasts bool) {
-	if most.in.committed != none {
+	if most.in.committed != none && !most.offered {
 		h = most
 		h.entry = w.leadersEntry(most.in, min(most.entry.index, most.in.committed))
 		h.committed = true
@@ -90,42 +148,48 @@ func (w *Witness) lasting(most held, c *claim, last entry) (h held, lasts bool) 
 
 // mayBeReplaced reports whether a leader may have taken an entry from c.server before its claim.
 func (w *Witness) mayBeReplaced(h *held, c *claim) bool {
-	if !w.hearsAll(spec.RequestVoteResponse) || !w.hearsOthers() {
-		return true
+	first := h.in.number + 1
+	if h.offered {
+		first = h.in.number // the leader of that term came after the request
 	}
-	for _, t := range w.terms[w.below(h.in.number+1):w.below(c.term.number+1)] {
-		for _, p := range t.parts {
-			if !w.mayLeadBefore(t, p, c) {
-				continue
-			}
-			if has, _ := w.has(w.logOf(t, p.id), h.entry); has != spec.Holds {
-				return true
-			}
+	mayLackIt := func(t *term, p *part) bool {
+		if !w.mayLeadBefore(t, p, c) {
+			return false
 		}
+		has, _ := w.has(w.logOf(t, p.id), h.entry)
+		return has != spec.Holds
 	}
-	return false
+	return !w.knowsLeaders() || anyPart(w.terms[w.below(first):w.below(c.term.number+1)], mayLackIt)
 }
 
-// hearsOthers reports whether the trace has the requests of more than one server. Otherwise it may be one of several
-// files, and other leaders are not in it.
-func (w *Witness) hearsOthers() bool { return w.callers.Len() > 1 }
+// knowsLeaders reports whether the trace shows everyone who may have won an election. If it has the requests of only one
+// server, it may be one of several files.
+func (w *Witness) knowsLeaders() bool {
+	return w.hearsAll(spec.RequestVoteResponse) && w.callers.Len() > 1
+}
 
 // mayLeadBefore reports whether p may have led a term before a claim was made.
 func (w *Witness) mayLeadBefore(t *term, p *part, c *claim) bool {
-	granted := p.granted
 	switch {
-	case t != c.term && t.leader == p.id:
-		return true
 	case t != c.term:
 	case p.id == c.server:
 		return false // a server takes no entries from itself
 	case p.id == c.candidate:
-		granted.Remove(c.server) // that vote is the claim, so it had to win without it
-	case t.leader == p.id:
-		return true
+		others := p.granted
+		others.Remove(c.server) // that vote is the claim, so it had to win without it
+		return w.mayWin(p.id, others)
 	}
+	return w.mayLead(t, p)
+}
+
+// mayLead reports whether p led a term, or had the votes to.
+func (w *Witness) mayLead(t *term, p *part) bool {
+	return t.leader == p.id || w.mayWin(p.id, p.granted)
+}
+
+func (w *Witness) mayWin(candidate spec.ID, granted spec.Set) bool {
 	if voters := w.fixedVoters(); voters != nil {
-		return voters.Quorum(with(granted, p.id))
+		return voters.Quorum(with(granted, candidate))
 	}
 	return granted.Len() > 0
 }
@@ -134,6 +198,10 @@ func (w *Witness) mayLeadBefore(t *term, p *part, c *claim) bool {
 func (w *Witness) becauseHeld(f *Finding, id spec.ID, h *held) {
 	f.ByAbsence = h.byAbsence
 	t := h.in
+	if h.offered {
+		w.because(f, h.at, id, spec.Nil, "asks for votes in term %d with %s; no leader in between can have changed that", t.number, h.entry)
+		return
+	}
 	if h.entry.at != h.at {
 		w.because(f, h.entry.at, h.entry.by, spec.Nil, "shows that entry %d has term %d", h.entry.index, h.entry.term)
 	}

@@ -61,12 +61,6 @@ func (w *Witness) nobodyWon(number uint64) bool {
 	if !hearsEveryone || mayBeBootstrap {
 		return false
 	}
-	if t := w.find(number); t != nil {
-		for _, p := range t.parts {
-			if voters.Quorum(with(p.granted, p.id)) {
-				return false
-			}
-		}
-	}
-	return true
+	t := w.find(number)
+	return t == nil || !anyPart([]*term{t}, w.mayLead)
 }
