@@ -30,8 +30,8 @@ func (m *Machine) beginRead(s *server, id uint64) {
 		m.reads.waiting = make(map[readKey]beganRead)
 	}
 	key := readKey{s.id, id}
-	if _, again := m.reads.waiting[key]; again {
-		return // the answer may be to the first one
+	if first, again := m.reads.waiting[key]; again && first.by.Ref > s.startedAt {
+		return // the answer may be to the first one, unless a restart has ended that
 	}
 	began := beganRead{by: m.by, acknowledged: m.reads.acknowledged, term: s.term.Lo.N}
 	if s.role == Leader {
@@ -59,27 +59,43 @@ func (m *Machine) read(s *server, a *Action) {
 	key := readKey{s.id, a.ReadID}
 	began, known := m.reads.waiting[key]
 	delete(m.reads.waiting, key)
-	if !known || a.Index == 0 {
+	if !known {
 		m.decide(readIsFresh, Unknown)
 		return
 	}
 	missed := began.acknowledged
 	how := "had acknowledged %d to a client"
 	stillLeads := s.role == Leader && s.term.Lo.N == began.term
-	if a.Index >= missed.N && stillLeads {
+	if stillLeads && reflects(s, a, missed.N) != Fails && began.overtaken.N > missed.N {
 		missed = began.overtaken
 		how = "had committed %d in a later term"
 	}
-	b := m.breaks(readIsFresh, s, Is(a.Index >= missed.N))
+	b := m.breaks(readIsFresh, s, reflects(s, a, missed.N))
 	if b == nil {
 		return
 	}
-	b.Message = sprintf("server %s answered a read from index %d; before that read began, %s "+how, m.Name(s.id), a.Index, m.Name(missed.By.server()), missed.N)
+	from := sprintf("from index %d", a.Index)
+	if a.Index == 0 {
+		from = sprintf("without having committed %d", missed.N)
+	}
+	b.Message = sprintf("server %s answered a read %s; before that read began, %s "+how, m.Name(s.id), from, m.Name(missed.By.server()), missed.N)
 	m.because(b, missed.By, sprintf("index %d", missed.N))
 	m.Because(b, began.by.Ref, s.id, "receives the read")
 	b.Allowed = sprintf("an answer from index %d or later, or none", missed.N)
 	b.Help = "a leader must hear from a majority after the read has begun, or hold a lease (thesis §6.4)"
 	// Only clocks order the lines of different logs, and they may be wrong.
 	b.Doubtful = m.Group.Apart && missed.By.server() != s.id
-	m.finish(b, sprintf("answers it from index %d", a.Index), FieldEntryIndex, FieldRole)
+	m.finish(b, "answers it "+from, FieldEntryIndex, FieldRole)
+}
+
+// reflects reports whether the answer to a read includes the entry at an index. If the line does not say, a leader's
+// answer can only include what it holds and has committed. A follower may have asked its leader.
+func reflects(s *server, read *Action, index uint64) Truth {
+	switch {
+	case read.Index != 0:
+		return Is(read.Index >= index)
+	case s.role == Leader && s.commit.reaches(index).And(s.logs.reach(index)) == Fails:
+		return Fails
+	}
+	return Unknown
 }

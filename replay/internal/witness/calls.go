@@ -170,6 +170,9 @@ func (w *Witness) reply(m *spec.Message, counts, binds bool) {
 		if counts && mayAgree(m) {
 			w.mayVote(t, m.From, m.To)
 		}
+		if !mayAgree(m) {
+			w.refused(t, m.To)
+		}
 		if binds && m.Success {
 			w.answered(t, m.To, t.part(m.To).offer)
 			w.votes(t, m.From, m.To, t.part(m.To).offer)
@@ -203,10 +206,13 @@ func (w *Witness) Line(a *spec.Action) {
 	m := &a.Message
 	g := w.group
 	receipts := g.Shows&spec.ShowsReceives != 0
+	isMessage := a.Kind == spec.Send || a.Kind == spec.Receive
+	showsState := (a.Before.Has|a.After.Has)&^spec.HasConfig != 0
+	w.onlyMessages = (w.onlyMessages || w.lines == 1) && (a.Kind == spec.Restart || isMessage && !showsState)
 	switch {
 	case a.Kind == spec.Restart:
 		w.restarts(a.Server, receipts)
-	case a.Kind != spec.Send && a.Kind != spec.Receive:
+	case !isMessage:
 	case !isReply(m.Type):
 		w.request(m, a.Entries)
 	case a.Kind == spec.Receive:

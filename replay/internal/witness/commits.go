@@ -111,7 +111,7 @@ func (w *Witness) committedBefore(t *term, k *commit, voters *spec.Config) bool 
 	if w.predates(low.term) && !w.beginsEmpty() { // the entry may be older than the trace, or a bootstrap entry
 		return true
 	}
-	if last := own.lastBefore(t.number); last.term != 0 && !w.hasLeader(last.term) { // its calls may be in another file
+	if last := own.lastBefore(t.number); last.term != 0 && !w.hasWinner(last.term) { // its calls may be in another file
 		return true
 	}
 	for _, u := range slices.Backward(w.terms[:w.below(t.number)]) {

@@ -137,6 +137,13 @@ func (w *Witness) hasLeader(number uint64) bool {
 	return t != nil && t.leader != spec.Nil
 }
 
+// hasWinner reports whether the trace has the calls of a server that has won a term, even if it sent nothing as leader.
+func (w *Witness) hasWinner(number uint64) bool {
+	t := w.find(number)
+	won := func(p *part) bool { return t.leader == p.id || p.askedAt != 0 && w.mayWin(p.id, p.granted) }
+	return t != nil && slices.ContainsFunc(t.parts, won)
+}
+
 // with returns a set with one more server.
 func with(set spec.Set, id spec.ID) spec.Set {
 	set.Add(id)

@@ -1,6 +1,10 @@
 package witness
 
-import "github.com/tracecheck/tracecheck/spec"
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
 
 // Elections: Raft §5.2 and §5.4.1.
 
@@ -28,6 +32,16 @@ func (w *Witness) answered(t *term, candidate spec.ID, o offer) {
 		p.answeredAt = w.at.ref
 		w.claim(claim{kind: campaigned, term: t, server: candidate, offer: o})
 	}
+}
+
+// refused takes a refusal without its request. If the candidate has asked in the term before too, it may be the late reply
+// to that, and the request of this term may be a killed instance's.
+func (w *Witness) refused(t *term, candidate spec.ID) {
+	asked := func(p *part) bool { return p.id == candidate && p.askedAt != 0 }
+	if before := w.find(t.number - 1); before != nil && slices.ContainsFunc(before.parts, asked) {
+		return
+	}
+	w.answered(t, candidate, t.part(candidate).offer)
 }
 
 // mayVote notes a reply that a candidate may count.

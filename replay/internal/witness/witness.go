@@ -13,13 +13,14 @@ type Witness struct {
 	group *spec.Group
 	terms []*term // ascending; at most maxTerms
 
-	voters   spec.ConfigID // 0 if they are not declared
-	changes  bool          // a line shows that the voters change
-	callers  spec.Set      // who has sent a request
-	named    spec.Set      // who has sent or received a message
-	lost     bool          // some lines are known to be missing
-	termless bool          // a reply without its request has no term, so it may count in any
-	elected  uint64        // the highest term in which a vote was granted, or a leader has spoken
+	voters       spec.ConfigID // 0 if they are not declared
+	changes      bool          // a line shows that the voters change
+	callers      spec.Set      // who has sent a request
+	named        spec.Set      // who has sent or received a message
+	lost         bool          // some lines are known to be missing
+	termless     bool          // a reply without its request has no term, so it may count in any
+	onlyMessages bool          // the lines have shown messages and restarts, and nothing else
+	elected      uint64        // the highest term in which a vote was granted, or a leader has spoken
 
 	counting counting
 	shown    [spec.NumMessageTypes]spec.MessageFields // the fields that each type of message has had
@@ -128,10 +129,13 @@ func (w *Witness) fixedVoters() *spec.Config {
 
 // hearsAll reports whether the trace is meant to have every reply of a type, and can say which ones agree.
 func (w *Witness) hearsAll(reply spec.MessageType) bool {
-	promised := w.group.Shows&(spec.ShowsSends|spec.ShowsReceives) != 0
-	complete := promised && !w.lost && !w.termless
+	complete := (w.promised() || w.onlyMessages) && !w.lost && !w.termless
 	return complete && w.shown[reply]&result != 0
 }
+
+// promised reports whether the trace promises its messages. If it has nothing else, it is judged without that promise too,
+// or it would pass with any majority.
+func (w *Witness) promised() bool { return w.group.Shows&(spec.ShowsSends|spec.ShowsReceives) != 0 }
 
 // result marks a reply that says whether it agrees, or how much it acknowledges.
 const result = spec.MsgSuccess | spec.MsgMatch
@@ -141,6 +145,12 @@ func (w *Witness) Take() []Finding {
 	found := w.found
 	w.found = nil
 	w.doubtVotes(found)
+	for i := range found {
+		if found[i].ByAbsence && !w.promised() {
+			found[i].Unless = `a message is missing from the trace; if each has a line at both ends, write "everyMessage":true into the header, ` +
+				`or "shows":["sent-messages"] if it has one at its sender`
+		}
+	}
 	slices.SortStableFunc(found, func(a, b Finding) int { return cmp.Compare(a.Ref, b.Ref) })
 	return found
 }

@@ -18,7 +18,7 @@ import (
 //	a b vote 2 last=5@1 yes                        a asks b for its vote in term 2, and gets it
 //	a b append 2 prev=5@1 entries=2,2x commit=4 no the terms of the entries; a letter makes the contents differ
 //	a b snapshot 2 last=9@2
-//	b a acknowledge 2 match=7                      a reply that is a message of its own; so is "grant"
+//	b a acknowledge 2 match=7                      a reply that is a message of its own; so are "grant" and "refuse"
 //
 // The reply is "yes", "no", or "maybe" if it has no result. "in=3" gives it another term than the request's.
 func TestCalls(t *testing.T) {
@@ -70,7 +70,8 @@ func judge(t *testing.T, voters []string, calls string) []Finding {
 
 var messageTypes = map[string]spec.MessageType{
 	"vote": spec.RequestVoteRequest, "prevote": spec.PreVoteRequest, "append": spec.AppendEntriesRequest,
-	"snapshot": spec.InstallSnapshotRequest, "grant": spec.RequestVoteResponse, "acknowledge": spec.AppendEntriesResponse,
+	"snapshot": spec.InstallSnapshotRequest, "grant": spec.RequestVoteResponse, "refuse": spec.RequestVoteResponse,
+	"acknowledge": spec.AppendEntriesResponse,
 }
 
 func parseCall(t *testing.T, g *spec.Group, words []string, a *spec.Action) *spec.Call {
@@ -117,7 +118,7 @@ func parseCall(t *testing.T, g *spec.Group, words []string, a *spec.Action) *spe
 		}
 	}
 	if isReply(m.Type) {
-		m.Success = true
+		m.Success = words[2] != "refuse"
 		m.Has |= spec.MsgSuccess
 		return &spec.Call{Reply: *m}
 	}
