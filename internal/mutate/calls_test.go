@@ -163,4 +163,3 @@ func hasEveryMessage(g *spec.Group, actions []spec.Action) bool {
 	}
 	return g.Shows&both == both && acting.Len() == g.Servers()
 }
-
