@@ -2,6 +2,7 @@ package tla
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
@@ -67,6 +68,21 @@ func (c *compiler) inParts(e *syntax.Expr, env *scope, then step) step {
 		f.held = held
 		f.goOn(truth, e, then)
 		f.held = before
+	}
+}
+
+// naming adds to a reason inside of \E for which member it holds. The others fail too, and no later.
+func naming(name string, slot int, body step) step {
+	return func(f *frame) {
+		if f.why == nil {
+			body(f)
+			return
+		}
+		before := f.why.best
+		body(f)
+		if r := f.why.best; r != before && r != nil {
+			r.For += fmt.Sprintf("  the closest %s is %.60s", name, f.local[slot])
+		}
 	}
 }
 

@@ -298,7 +298,7 @@ func (c *compiler) findLogCalls(formulas []string) map[*syntax.Expr]bool {
 	}
 	collecting := func(calls map[*syntax.Expr]bool) *search {
 		return newSearch(func(e *syntax.Expr, _ meaning) value.Truth {
-			if e.Kind == syntax.Call && e.Name == reader {
+			if e.Kind == syntax.Call && e.Name == reader && len(e.Args) == 1 {
 				calls[e] = true
 			}
 			return value.Maybe
@@ -323,9 +323,32 @@ func (c *compiler) findLogCalls(formulas []string) map[*syntax.Expr]bool {
 	}
 	switch {
 	case len(byVariable) > 0:
-		return byVariable
+		return c.withSamePath(byVariable, all)
 	case len(byPart) > 0 || c.outside.document != nil: // a plain specification may read its constants from a document
-		return byPart
+		return c.withSamePath(byPart, all)
 	}
-	return all
+	return c.withSamePath(all, all)
+}
+
+// withSamePath returns some calls, and the others that name the same file: those among all, and in the main module.
+func (c *compiler) withSamePath(calls, all map[*syntax.Expr]bool) map[*syntax.Expr]bool {
+	same := make(map[*syntax.Expr]bool)
+	add := func(e *syntax.Expr) bool {
+		for call := range calls {
+			if e.Kind == syntax.Call && e.Name == call.Name && len(e.Args) == 1 && e.Args[0].Text() == call.Args[0].Text() {
+				same[e] = true
+			}
+		}
+		return true
+	}
+	for e := range all {
+		add(e)
+	}
+	for _, d := range c.main.module.Defs {
+		syntax.Walk(d.Body, add)
+	}
+	for _, e := range c.main.module.Assumptions {
+		syntax.Walk(e, add)
+	}
+	return same
 }

@@ -1,7 +1,6 @@
 package tla
 
 import (
-	"container/heap"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -13,9 +12,8 @@ import (
 
 // The budget of a search. With none left, the log is neither accepted nor refused.
 const (
-	searchStates  = 1_000_000 // and 10 for each line
-	nodeWork      = 20        // what it costs to keep a state
-	silentPerLine = 16        // so many steps without a line count as much against a state as one line for it
+	searchStates = 1_000_000 // and 10 for each line
+	nodeWork     = 20        // what it costs to keep a state
 
 	trialStates  = 2000 // for the trial of one order
 	trialPerLine = 20
@@ -66,31 +64,6 @@ func (n *node) path() (list []*node) {
 	return list
 }
 
-// frontier holds the nodes that wait to be expanded, as a heap.
-type frontier []*node
-
-func (q frontier) Len() int      { return len(q) }
-func (q frontier) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
-func (q *frontier) Push(n any)   { *q = append(*q, n.(*node)) }
-
-func (q *frontier) Pop() any {
-	n := (*q)[len(*q)-1]
-	*q = (*q)[:len(*q)-1]
-	return n
-}
-
-// Less prefers progress. Endless steps without a line do not keep the search from going back.
-func (q frontier) Less(i, j int) bool {
-	a, b := q[i], q[j]
-	if a.rank() != b.rank() {
-		return a.rank() < b.rank()
-	}
-	if x, y := a.read*silentPerLine-a.silent, b.read*silentPerLine-b.silent; x != y {
-		return x > y
-	}
-	return a.sequence > b.sequence
-}
-
 // depthFirst is one search.
 type depthFirst struct {
 	checker    *Checker
@@ -105,7 +78,7 @@ type depthFirst struct {
 	isTrial   bool
 
 	wanted   int // how many more successors the present expansion looks for
-	waiting  frontier
+	waiting  [numRanks]frontier
 	seen     map[[2]int]*stateSet // by rank and by the lines read
 	nodes    int
 	furthest [numRanks][]*node // for each rank, some of the nodes that have read most
@@ -140,7 +113,7 @@ func (d *depthFirst) add(from *node, s *state, read int, actions []int) {
 			d.checker.frame.limit = 0 // which ends the expansion
 		}
 	}
-	heap.Push(&d.waiting, n)
+	d.waiting[n.rank()].push(n)
 }
 
 // changes reports whether a step changes more than the position in the log.
@@ -194,15 +167,15 @@ func (d *depthFirst) begin(first []*state, read func(*state) int) {
 // search goes on until the search is over, or has so many nodes. It reports whether it is over.
 func (d *depthFirst) search(nodes int) (isOver bool) {
 	c := d.checker
-	for len(d.waiting) > 0 {
-		if d.nodes > nodes {
-			return false
+	for d.nodes <= nodes {
+		n := d.take()
+		if n == nil {
+			return true
 		}
-		n := heap.Pop(&d.waiting).(*node)
 		c.Steps++ // invariants may take more as the search goes on
 		isNew := n.width == 0
 		if isNew && n.rank() == sound && d.judge(n) {
-			heap.Push(&d.waiting, n) // with its new rank
+			d.waiting[n.rank()].push(n) // with its new rank
 			continue
 		}
 		if isNew {
@@ -221,7 +194,17 @@ func (d *depthFirst) search(nodes int) (isOver bool) {
 			return true
 		}
 	}
-	return true
+	return false
+}
+
+// take returns the next node to expand; nil if there is none.
+func (d *depthFirst) take() *node {
+	for rank := range d.waiting {
+		if n := d.waiting[rank].pop(); n != nil {
+			return n
+		}
+	}
+	return nil
 }
 
 // widen adds successors of a node. A line that leaves much open has thousands, and mostly the first will do. So a trial
@@ -236,7 +219,7 @@ func (d *depthFirst) widen(n *node) {
 	switch {
 	case done:
 	case d.isTrial && d.wanted <= 0:
-		heap.Push(&d.waiting, n)
+		d.waiting[n.rank()].push(n)
 	default:
 		d.cutShort = true
 	}

@@ -3,6 +3,7 @@ package tla
 import (
 	"math/bits"
 	"strconv"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -114,7 +115,7 @@ var binary = map[string]op2{
 	"Print":    func(_, b value.Value) value.Value { return b },
 }
 
-// toString is TLC's ToString, for values that have no parts. TLC has an order of its own for the parts of others.
+// toString is TLC's ToString, for simple values and sequences of them. TLC has an order of its own for the parts of others.
 func toString(v value.Value) value.Value {
 	text, isText := v.Text()
 	switch {
@@ -125,7 +126,18 @@ func toString(v value.Value) value.Value {
 	case v.Kind() == value.KindInt, v.Kind() == value.KindBool:
 		return value.String(v.String())
 	}
-	return value.Unknown
+	parts, isSequence := value.Elements(v)
+	if !isSequence {
+		return value.Unknown
+	}
+	texts := make([]string, len(parts))
+	for i, part := range parts {
+		texts[i], isText = toString(part).Text()
+		if !isText {
+			return value.Unknown
+		}
+	}
+	return value.String("<<" + strings.Join(texts, ", ") + ">>")
 }
 
 func isKnown(v value.Value) value.Value {

@@ -38,13 +38,13 @@ type outside struct {
 	err error // of the first file that could not be read
 
 	// Of a trace specification.
-	document  *Document             // nil if the log has a value in each line
-	log       value.Value           // none if the specification is not one
-	logCalls  map[*syntax.Expr]bool // the calls of ndJsonDeserialize that get the log
-	lines     map[value.Value]int   // for each record of the log, and those inside it: its line, from 1
-	level     int                   // TLCGet("level"): how many states the behaviour has so far
-	diameter  int                   // the greatest level, once the search is over; 0 before
-	registers map[int64]value.Value
+	document  *Document              // nil if the log has a value in each line
+	log       value.Value            // none if the specification is not one
+	logCalls  map[*syntax.Expr]bool  // the calls of ndJsonDeserialize that get the log
+	lines     map[value.Value]int    // for each record of the log, and those inside it: its line, from 1
+	level     int                    // TLCGet("level"): how many states the behaviour has so far
+	diameter  int                    // the greatest level, once the search is over; 0 before
+	registers map[string]value.Value // by their number or name, as it is printed
 }
 
 func (o *outside) hasLog() bool { return !o.log.None() }
@@ -52,7 +52,7 @@ func (o *outside) hasLog() bool { return !o.log.None() }
 // setLog takes the lines of a trace specification's log.
 func (o *outside) setLog(lines []value.Value) {
 	o.log = value.Tuple(lines...)
-	o.lines, o.registers = make(map[value.Value]int), make(map[int64]value.Value)
+	o.lines, o.registers = make(map[value.Value]int), make(map[string]value.Value)
 	if o.document != nil {
 		o.log, o.lines = o.document.Value, o.document.Lines
 		return
@@ -195,12 +195,15 @@ func (c *compiler) tlcGet(e *syntax.Expr, env *scope, primed bool) eval {
 	return func(f *frame) value.Value {
 		key := args[0](f)
 		name, _ := key.Text()
-		register, isRegister := key.AsInt()
+		_, isNumber := key.AsInt()
+		isRegister := isNumber || strings.HasPrefix(name, "s:")
 		switch {
-		case isRegister && !o.registers[register].None():
-			return o.registers[register]
+		case isRegister && !o.registers[key.String()].None():
+			return o.registers[key.String()]
 		case isRegister && len(args) == 2:
 			return args[1](f)
+		case name == "duration": // a limit on TLC's time is none on ours
+			return value.Int(0)
 		case name == "level":
 			return value.Int(int64(o.level + ahead))
 		case name == "config":
@@ -220,8 +223,8 @@ func (c *compiler) tlcSet(e *syntax.Expr, env *scope, primed bool) eval {
 	args := c.all(e.Args, env, primed)
 	c.readsAll()
 	return func(f *frame) value.Value {
-		if register, ok := args[0](f).AsInt(); ok && f.probe == nil {
-			o.registers[register] = args[1](f)
+		if f.probe == nil {
+			o.registers[args[0](f).String()] = args[1](f)
 		}
 		return value.True
 	}

@@ -176,6 +176,9 @@ func (c *compiler) choice(binds []syntax.Bind, i int, e *syntax.Expr, env *scope
 	if next == nil {
 		return nil
 	}
+	if c.explaining != nil && c.explaining.inCondition {
+		next = naming(b.Names[i], slot, next)
+	}
 	p := &pick{set: set, slot: slot, parts: parts, next: next, probe: trial, at: b.Set, name: b.Names[i], fixed: fixed}
 	if b.Tuple {
 		p.name = "<<" + strings.Join(b.Names, ", ") + ">>"

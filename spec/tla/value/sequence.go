@@ -1,6 +1,9 @@
 package value
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 var empty = Value{&object{kind: KindSequence, hash: mix(99)}, 0}
 
@@ -98,6 +101,8 @@ func Concat(s, t Value) Value {
 func SubSeq(s Value, from, to int64) Value {
 	o := s.o
 	switch n := int64(o.size()); {
+	case s.isText():
+		return substring(o.text, from, to)
 	case o.kind != KindSequence:
 		return Unknown
 	case to < from:
@@ -118,9 +123,22 @@ func SubSeq(s Value, from, to int64) Value {
 	return Tuple(o.allItems()[from-1 : to : to]...)
 }
 
+// isText reports whether v is a string, which some operators take for a sequence, and no model value.
+func (v Value) isText() bool { return v.o.kind == KindString && !v.o.model }
+
+func substring(text string, from, to int64) Value {
+	switch {
+	case to < from:
+		return String("")
+	case from < 1 || to > int64(len(text)):
+		return Unknown
+	}
+	return String(text[from-1 : to])
+}
+
 // Len returns the length of a sequence.
 func Len(s Value) Value {
-	if s.o.kind == KindString && !s.o.model {
+	if s.isText() {
 		return Int(int64(len(s.o.text)))
 	}
 	if s.o.kind != KindSequence {
@@ -188,6 +206,9 @@ func CommonPrefix(f, g Value) int64 {
 
 // IsPrefix says whether t begins with s.
 func IsPrefix(s, t Value) Truth {
+	if s.isText() && t.isText() {
+		return Is(strings.HasPrefix(t.o.text, s.o.text))
+	}
 	if s.o.kind != KindSequence || t.o.kind != KindSequence {
 		return Maybe
 	}
