@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"os"
 	"time"
 
 	"github.com/tracecheck/tracecheck/ingest"
@@ -17,6 +18,8 @@ type feed struct {
 	split   bool          // joined logs are taken apart
 	from    ingest.Spot   // where the tail begins
 	resumed bool          // an earlier run has read the older pieces, and the lines up to from
+	pieces  []*os.File    // the older ones, opened with the tail: a rotation may rename them before their turn
+	stop    func()        // ends the tail once it has nothing to read; nil without one
 	more    chan struct{} // lets the goroutine go on after a delivery
 
 	// These belong to the loop.
@@ -26,8 +29,9 @@ type feed struct {
 	passed int64               // bytes of the tail up to its end
 	behind bool                // more lines are already written
 	heard  time.Duration       // when it delivered last
-	paused bool                // it waits for more
-	err    error               // why the reading has ended early
+	ended  bool
+	paused bool  // it waits for more
+	err    error // why the reading has ended early
 }
 
 // delivery is the lines that a feed has read at once.
@@ -58,6 +62,28 @@ type reading struct {
 	next      *delivery
 }
 
+// openPieces opens the rotated files that are read before the feed's own.
+func (f *feed) openPieces() error {
+	for _, path := range f.older {
+		piece, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		f.pieces = append(f.pieces, piece)
+	}
+	return nil
+}
+
+// close closes the files of a feed.
+func (f *feed) close() {
+	if f.tail != nil {
+		f.tail.Close()
+	}
+	for _, piece := range f.pieces {
+		piece.Close()
+	}
+}
+
 // read delivers the lines of a feed until it ends or ctx is done. The last delivery says that it has ended. after is the
 // number of the line before the first.
 func (f *feed) read(ctx context.Context, after uint64, to chan<- *delivery) {
@@ -74,6 +100,9 @@ func (f *feed) read(ctx context.Context, after uint64, to chan<- *delivery) {
 			err = src.Err()
 			src.Close()
 		}
+		if r.piece < len(f.pieces) {
+			f.pieces[r.piece].Close()
+		}
 	}
 	r.next.ended, r.next.err = true, err
 	to <- r.next
@@ -82,7 +111,7 @@ func (f *feed) read(ctx context.Context, after uint64, to chan<- *delivery) {
 func (r *reading) open(after uint64) (*ingest.Source, error) {
 	switch {
 	case r.piece < len(r.older):
-		return ingest.Open(r.older[r.piece], 0)
+		return ingest.NewReader(r.pieces[r.piece], r.older[r.piece], 0)
 	case r.pipe != nil:
 		r.reader = r.pipe
 	case r.tail != nil:

@@ -39,7 +39,7 @@ func (fs *folders) add(path string) bool {
 	if err != nil || !info.Mode().IsRegular() {
 		return false
 	}
-	fs.known[path] = true
+	fs.known[filepath.Clean(path)] = true
 	if slices.ContainsFunc(fs.files, func(known os.FileInfo) bool {
 		return os.SameFile(known, info) && known.Size() > 0 && known.Size() <= info.Size()
 	}) {
@@ -66,11 +66,11 @@ func (fs *folders) appeared(now time.Duration) (inputs []*input) {
 	}
 	fs.looked = now
 	for _, s := range fs.sources {
-		seen := func(path string) bool { return fs.known[path] || fs.excepts(path) }
+		seen := func(path string) bool { return fs.known[filepath.Clean(path)] || fs.excepts(path) }
 		paths, _ := ingest.Expand([]string{s.Path}, isPartition, seen) // the next look may have more luck
 		for _, path := range paths {
 			head, err := headOf(path)
-			if piece := ingest.PieceOf(path); err != nil || len(head) == 0 || !piece.Current() && fs.known[piece.Log] {
+			if err != nil || len(head) == 0 || fs.known[renamedFrom(path)] {
 				continue
 			}
 			if fs.add(path) && !compressed(head) && shapeOf(head) != wholeFile && !shouldSkip(path) {
@@ -81,21 +81,23 @@ func (fs *folders) appeared(now time.Duration) (inputs []*input) {
 	return inputs
 }
 
-// joinPieces gives each followed file its rotated pieces, which are read before it.
+// joinPieces gives each followed file the pieces that were rotated from it, which are read before it.
 func joinPieces(inputs []*input) []*input {
 	byPath := map[string]*input{}
-	var paths []string
+	byLog := map[string][]string{}
 	for _, in := range inputs {
-		if in.pipe == nil {
+		if log := renamedFrom(in.Path); in.pipe == nil {
 			byPath[in.Path] = in
-			paths = append(paths, in.Path)
+			byLog[log] = append(byLog[log], in.Path)
 		}
 	}
-	for _, pieces := range ingest.Rotated(paths) {
-		last := len(pieces) - 1
-		if piece := ingest.PieceOf(pieces[last]); last > 0 && piece.Current() {
-			byPath[pieces[last]].older = pieces[:last]
-			inputs = slices.DeleteFunc(inputs, func(in *input) bool { return slices.Contains(pieces[:last], in.Path) })
+	for _, paths := range byLog {
+		for _, pieces := range ingest.Rotated(paths) {
+			last := len(pieces) - 1
+			if piece := ingest.PieceOf(pieces[last]); last > 0 && piece.Current() {
+				byPath[pieces[last]].older = pieces[:last]
+				inputs = slices.DeleteFunc(inputs, func(in *input) bool { return slices.Contains(pieces[:last], in.Path) })
+			}
 		}
 	}
 	return inputs

@@ -57,6 +57,10 @@ func (c *liveCheck) log(f *feed, prefix string) (g *liveLog, err error) {
 	if g.given, err = c.choice(); err != nil {
 		return nil, err
 	}
+	if prefix == "" {
+		g.series = seriesOf(f.input)
+	}
+	g.before = c.predecessor(g)
 	g.name = c.nameOf(g)
 	c.several = c.several || prefix != ""
 	f.logs[prefix] = g
@@ -129,6 +133,9 @@ func (c *liveCheck) recognise(g *liveLog) error {
 	if g.adapter == nil && len(g.kept) > 0 {
 		g.adapter = g.detect()
 	}
+	if before := g.surveyedBefore(); g.adapter == nil && len(g.kept) > 0 && before != nil { // it may write nothing of note for days
+		g.adapter = cmp.Or(g.given, before.adapter)
+	}
 	if g.adapter == nil {
 		return nil
 	}
@@ -138,6 +145,10 @@ func (c *liveCheck) recognise(g *liveLog) error {
 	}
 	if !c.mayJoin(g) && !g.planned {
 		return c.leaveAlone(g)
+	}
+	if !g.planned && g.surveyedBefore() != nil { // its server is known, so it need not wait for others
+		g.began = c.now - hold
+		return c.plan(false)
 	}
 	return nil
 }
@@ -166,6 +177,7 @@ func (c *liveCheck) tick(now time.Duration) error {
 	for _, t := range c.traces {
 		t.idle()
 	}
+	c.retire()
 	if now-c.apartSince >= 3*hold { // until then a link may be on its way
 		c.sayApart()
 	}

@@ -62,9 +62,9 @@ func (f *feed) busy(now time.Duration) bool {
 // oldest returns the log with the next line of the server, or nil.
 func (q *queue) oldest() (oldest *liveLog) {
 	var at int64
-	quiet := slices.ContainsFunc(q.logs, func(g *liveLog) bool { return len(g.waiting) == 0 })
+	quiet := slices.ContainsFunc(q.logs, func(g *liveLog) bool { return len(g.waiting) == 0 && !g.feed.ended })
 	for _, g := range q.logs {
-		if len(g.waiting) == 0 {
+		if len(g.waiting) == 0 || q.awaitsPredecessor(g) {
 			continue
 		}
 		if len(q.logs) == 1 {
@@ -79,6 +79,12 @@ func (q *queue) oldest() (oldest *liveLog) {
 		return nil
 	}
 	return oldest
+}
+
+// awaitsPredecessor reports whether lines of the file before a log are waiting.
+func (q *queue) awaitsPredecessor(g *liveLog) bool {
+	before := g.surveyedBefore()
+	return before != nil && len(before.waiting) > 0 && slices.Contains(q.logs, before)
 }
 
 // Ahead implements [order.Lines].

@@ -13,9 +13,11 @@ import (
 type liveLog struct {
 	feed    *feed
 	prefix  string
-	given   *Choice // the adapter that the options ask for; nil to detect one
-	adapter *Choice // nil until one recognises the lines
-	looked  int     // how many kept lines were shown to the adapters
+	series  string   // see [seriesOf]; empty with a prefix
+	before  *liveLog // the file before it in its series; usually nil
+	given   *Choice  // the adapter that the options ask for; nil to detect one
+	adapter *Choice  // nil until one recognises the lines
+	looked  int      // how many kept lines were shown to the adapters
 
 	kept    []arrival
 	size    int           // bytes of memory that they take

@@ -19,6 +19,9 @@ func (c *liveCheck) nameOf(g *liveLog) string {
 	if given := c.givenName(g); given != "" || g.prefix != "" {
 		return cmp.Or(given, g.prefix)
 	}
+	if g.before != nil {
+		return g.before.name
+	}
 	namesake := func(f *feed) bool { return f != g.feed && base(f.Name) == base(g.feed.Name) }
 	return nameOf(g.feed.Name, !slices.ContainsFunc(c.feeds, namesake))
 }
@@ -117,10 +120,20 @@ func (c *liveCheck) clusters(logs []*liveLog) (sets [][]liveServer) {
 	c.christen(logs)
 	var named, others []*serverLog
 	logOf := map[*preview]*liveLog{}
-	for _, g := range logs {
-		l := newLog(g.name, []*preview{g.preview})
-		l.given, logOf[g.preview] = c.givenName(g), g
-		if l.given != "" || len(c.Servers) > 0 && g.prefix == "" {
+	var series []*serverLog
+	for _, files := range inSeries(logs) {
+		var previews []*preview
+		given := ""
+		for _, g := range files {
+			previews, logOf[g.preview] = append(previews, g.preview), g
+			given = cmp.Or(given, c.givenName(g))
+		}
+		l := newLog(files[0].name, previews)
+		l.given = given
+		if len(files) > 1 {
+			series = append(series, l)
+		}
+		if given != "" || len(c.Servers) > 0 && files[0].prefix == "" {
 			named = append(named, l)
 		} else {
 			others = append(others, l)
@@ -134,6 +147,12 @@ func (c *liveCheck) clusters(logs []*liveLog) (sets [][]liveServer) {
 	}
 	if len(stems) > 1 {
 		apart = fmt.Sprintf("the prefixes %s and %s seem to be from different clusters", stems[0][0].preview.path, stems[1][0].preview.path)
+	}
+	clusterOf := byLog(found)
+	for _, l := range series { // one server's files are one trace even without the others
+		if clusterOf[l.preview] == nil && unfit(l) == "" {
+			found = append(found, []*serverLog{l})
+		}
 	}
 	if apart != c.apart {
 		c.apart, c.apartSince = apart, c.now

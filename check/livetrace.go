@@ -206,7 +206,7 @@ func (d *Driver) LiveLogs() (logs []LiveLog, late uint64) {
 			continue
 		}
 		l := LiveLog{LastLine: g.last}
-		if g.feed.tail != nil {
+		if g.feed.tail != nil && !g.feed.ended {
 			l.File, l.Health = g.feed.Name, g.feed.tail.Health()
 		}
 		if t.merged != nil {

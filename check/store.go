@@ -219,12 +219,16 @@ func (c *liveCheck) restoreCluster(id string, s *State) {
 	}
 	c.several = true
 	c.logs = append(c.logs, logs...)
+	for _, g := range logs {
+		g.before = c.predecessor(g)
+	}
 }
 
 // restore returns the log, with a feed that reads nothing yet.
 func (l *savedLog) restore(adapter *Choice) *liveLog {
 	f := &feed{input: &input{Source: Source{Name: l.name, Path: l.path}, older: l.older}, from: l.spot, line: l.line}
 	g := &liveLog{feed: f, name: l.assumed, head: l.head, planned: true, dropped: max(1, l.line), clusterHas: l.line, hadOwn: l.alone}
+	g.series = seriesOf(f.input)
 	f.logs, f.order = map[string]*liveLog{"": g}, []*liveLog{g}
 	g.startSurvey(adapter)
 	p := g.preview

@@ -255,9 +255,9 @@ func olderThan(next *os.File, all []*piece) []*piece {
 func (t *Tail) rotated() (paths []string) {
 	entries, _ := os.ReadDir(filepath.Dir(t.path)) // no folder, no pieces
 	for _, e := range entries {
-		path := filepath.Join(filepath.Dir(t.path), e.Name())
-		if p := PieceOf(path); p.Log == filepath.Clean(t.path) && !p.Current() {
-			paths = append(paths, path)
+		// Without its folder, a name says nothing about the other lives of a container.
+		if p := PieceOf(e.Name()); p.Log == filepath.Base(t.path) && !p.Current() {
+			paths = append(paths, filepath.Join(filepath.Dir(t.path), e.Name()))
 		}
 	}
 	return paths
