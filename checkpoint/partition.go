@@ -8,6 +8,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"sync"
@@ -42,6 +43,8 @@ type Partition struct {
 	names  map[string]string // our newest record of each key, by digest; "" is the floor
 	stale  []string          // records to remove after the next floor
 
+	streamed int // the size of the last state of [Partition.PutFrom], which guards it
+
 	mu      sync.Mutex
 	keys    map[string]*entry
 	unsaved map[string]bool // by key
@@ -73,17 +76,35 @@ func (p *Partition) Get(key string) (*State, error) {
 }
 
 // Put replaces the state of a key. The next Save writes it to the store.
-func (p *Partition) Put(s State) {
-	packed := pack(s)
+func (p *Partition) Put(s State) { p.putPacked(s.Key, s.Next, pack(s)) }
+
+// PutFrom is [Partition.Put] for a large state, which is compressed while freeze writes it. After an error, the key keeps
+// the state that it had.
+func (p *Partition) PutFrom(key string, next uint64, freeze func(io.Writer) error) error {
+	streamer.Lock()
+	defer streamer.Unlock()
+	room := make([]byte, 0, p.streamed+p.streamed/8)
+	packed := bytes.NewBuffer(packer.EncodeAll(headOf(key), room))
+	streamer.Reset(packed)
+	defer streamer.Reset(nil) // or it would keep the bytes
+	if err := errors.Join(freeze(streamer.Encoder), streamer.Close()); err != nil {
+		return err
+	}
+	p.streamed = packed.Len()
+	p.putPacked(key, next, packed.Bytes())
+	return nil
+}
+
+func (p *Partition) putPacked(key string, next uint64, packed []byte) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	e := p.keys[s.Key]
+	e := p.keys[key]
 	if e == nil {
 		e = &entry{}
-		p.keys[s.Key] = e
-		delete(p.lost, digest(s.Key))
+		p.keys[key] = e
+		delete(p.lost, digest(key))
 	}
-	e.next, e.packed, p.unsaved[s.Key] = s.Next, packed, true
+	e.next, e.packed, p.unsaved[key] = next, packed, true
 }
 
 // Spill moves the state of a key from memory to a temporary file. The key must have a state.
@@ -231,18 +252,28 @@ func digest(text string) string {
 	return hex.EncodeToString(sum[:digestLength/2])
 }
 
-// The encoder keeps twice its window in memory, 8 MB by default.
 var (
-	packer, _   = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(256<<10))
+	packer      = newPacker()
 	unpacker, _ = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1))
+
+	// streamer is for [Partition.PutFrom]. Unlike EncodeAll, a stream cannot be shared.
+	streamer = struct {
+		sync.Mutex
+		*zstd.Encoder
+	}{Encoder: newPacker()}
 )
+
+// newPacker returns an encoder. It keeps twice its window in memory, 8 MB by default.
+func newPacker() *zstd.Encoder {
+	e, _ := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(256<<10))
+	return e
+}
+
+func headOf(key string) []byte { return append(binary.AppendUvarint(nil, uint64(len(key))), key...) }
 
 // pack compresses a state together with its key.
 func pack(s State) []byte {
-	head := append(binary.AppendUvarint(nil, uint64(len(s.Key))), s.Key...)
-	// Growing this would leave five times its size as garbage.
-	room := make([]byte, 0, len(head)+len(s.Frozen)/2)
-	return bytes.Clone(packer.EncodeAll(s.Frozen, packer.EncodeAll(head, room))) // two frames, so that the state is not copied
+	return bytes.Clone(packer.EncodeAll(s.Frozen, packer.EncodeAll(headOf(s.Key), nil))) // two frames, so that the state is not copied
 }
 
 func unpack(packed []byte) (key string, frozen []byte, err error) {

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"reflect"
 	"slices"
 	"time"
@@ -30,6 +31,10 @@ type freezer struct {
 	mapped  []reflect.Value        // the maps, by number
 	inside  []reflect.Value        // copies of what maps and interfaces hold; kept alive
 	out     []byte
+
+	to    io.Writer // takes out whenever it is large; nil if it keeps growing
+	sum   uint32    // of what it has taken
+	toErr error
 }
 
 // met is one view of an object.
@@ -48,12 +53,54 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // Freeze appends the state that v points to. V must have the plan's type, and must not change during the
 // call. An error names a value that is neither state nor a static.
-func (p *Plan) Freeze(out []byte, v any) (_ []byte, err error) {
-	root := reflect.ValueOf(v)
-	if root.Type().Elem() != p.root.typ {
-		panic(fmt.Sprintf("freeze: %s is not a pointer to %s", root.Type(), p.root.typ))
+func (p *Plan) Freeze(out []byte, v any) ([]byte, error) {
+	f := &freezer{Plan: p, out: out}
+	if err := f.freeze(v); err != nil {
+		return nil, err
 	}
-	f := &freezer{Plan: p, met: make(map[met]*object), maps: make(map[unsafe.Pointer]int), out: out}
+	return binary.LittleEndian.AppendUint32(f.out, crc32.Checksum(f.out[len(out):], castagnoli)), nil
+}
+
+// FreezeTo is [Plan.Freeze] for a state that is too large to be in memory twice.
+func (p *Plan) FreezeTo(w io.Writer, v any) error {
+	f := &freezer{Plan: p, to: w}
+	if err := f.freeze(v); err != nil {
+		return err
+	}
+	f.pass(f.out)
+	f.pass(binary.LittleEndian.AppendUint32(nil, f.sum))
+	return f.toErr
+}
+
+// passEvery is how many bytes [Plan.FreezeTo] collects.
+const passEvery = 32 << 10
+
+// pass hands bytes to the writer.
+func (f *freezer) pass(part []byte) {
+	f.sum = crc32.Update(f.sum, castagnoli, part)
+	if f.toErr == nil {
+		_, f.toErr = f.to.Write(part)
+	}
+}
+
+// bytes writes memory as it is.
+func (f *freezer) bytes(memory []byte) {
+	if f.to == nil || len(f.out)+len(memory) < passEvery {
+		f.out = append(f.out, memory...)
+		return
+	}
+	f.pass(f.out)
+	f.pass(memory)
+	f.out = f.out[:0]
+}
+
+// freeze writes all of a state but its checksum.
+func (f *freezer) freeze(v any) (err error) {
+	root := reflect.ValueOf(v)
+	if root.Type().Elem() != f.root.typ {
+		panic(fmt.Sprintf("freeze: %s is not a pointer to %s", root.Type(), f.root.typ))
+	}
+	f.met, f.maps = make(map[met]*object), make(map[unsafe.Pointer]int)
 	defer func() {
 		if r := recover(); r != nil {
 			bad, is := r.(notState)
@@ -63,13 +110,12 @@ func (p *Plan) Freeze(out []byte, v any) (_ []byte, err error) {
 			err = bad
 		}
 	}()
-	f.pointer(p.root, root.UnsafePointer())
+	f.pointer(f.root, root.UnsafePointer())
 	// Merging can add elements that were not walked, and those can point to more objects. Repeat until nothing is new.
 	for f.merge(); f.widen(); f.merge() {
 	}
-	begin := len(f.out)
 	f.write(root.UnsafePointer())
-	return binary.LittleEndian.AppendUint32(f.out, crc32.Checksum(f.out[begin:], castagnoli)), nil
+	return nil
 }
 
 // notState is a value that cannot be frozen.
@@ -261,9 +307,12 @@ func (f *freezer) write(root unsafe.Pointer) {
 	}
 	for _, m := range f.mapped {
 		s := f.byType[m.Type()]
+		key, elem := reflect.New(s.key.typ), reflect.New(s.elem.typ)
 		for it := m.MapRange(); it.Next(); {
-			f.value(s.key, f.copied(s.key, it.Key()))
-			f.value(s.elem, f.copied(s.elem, it.Value()))
+			key.Elem().SetIterKey(it)
+			elem.Elem().SetIterValue(it)
+			f.value(s.key, key.UnsafePointer())
+			f.value(s.elem, elem.UnsafePointer())
 		}
 	}
 }
@@ -271,7 +320,7 @@ func (f *freezer) write(root unsafe.Pointer) {
 // contents writes n elements.
 func (f *freezer) contents(s *shape, at unsafe.Pointer, n int) {
 	if s.plain {
-		f.out = append(f.out, unsafe.Slice((*byte)(at), uintptr(n)*s.size)...)
+		f.bytes(unsafe.Slice((*byte)(at), uintptr(n)*s.size))
 		return
 	}
 	for i := range n {

@@ -1,6 +1,7 @@
 package freeze
 
 import (
+	"bytes"
 	"encoding/binary"
 	"hash/crc32"
 	"testing"
@@ -188,4 +189,17 @@ func TestDamaged(t *testing.T) {
 		require.ErrorIs(t, err, errDamaged)
 		frozen[i] ^= 1
 	}
+}
+
+// TestFreezeTo: a state that is written in parts has the same bytes.
+func TestFreezeTo(t *testing.T) {
+	w := &world{name: "large", numbers: make([]uint32, passEvery), nodes: make([]node, passEvery)}
+	for i := range w.nodes {
+		w.numbers[i], w.nodes[i] = uint32(i), node{&w.nodes[i/2], i}
+	}
+	whole, err := plan(t).Freeze(nil, w)
+	require.NoError(t, err)
+	var parts bytes.Buffer
+	require.NoError(t, plan(t).FreezeTo(&parts, w))
+	require.True(t, bytes.Equal(whole, parts.Bytes()))
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -29,7 +30,6 @@ type Files struct {
 
 	files    map[string]*file // by absolute path
 	clusters map[string]*file // by id
-	buffer   []byte           // the last frozen state, whose memory the next one reuses
 }
 
 // file is the store of one followed file.
@@ -131,9 +131,6 @@ func (fs *Files) thaw(f *file) (state *check.State) {
 		var thawed any
 		thawed, err = f.states.Thaw(was.Frozen)
 		state, _ = thawed.(*check.State)
-		if cap(was.Frozen) > cap(fs.buffer) { // growing a new one for the first save would be the peak of the run
-			fs.buffer = was.Frozen
-		}
 	}
 	if err != nil {
 		f.store.Lose(fileKey, err)
@@ -163,12 +160,9 @@ func (fs *Files) put(f *file, state *check.State) {
 	if lines == f.store.Next { // nothing new since the last save
 		return
 	}
-	frozen, err := f.states.Freeze(fs.buffer[:0], state)
-	if err != nil {
+	if err := f.store.PutFrom(fileKey, lines, func(w io.Writer) error { return f.states.FreezeTo(w, state) }); err != nil {
 		return
 	}
-	fs.buffer = frozen
-	f.store.Put(checkpoint.State{Key: fileKey, Next: lines, Frozen: frozen})
 	if err := f.store.Save(lines, nil); err != nil {
 		fs.Warn(fmt.Sprintf("--state: %v", err))
 		fs.Damaged = true
