@@ -176,6 +176,11 @@ func (c *liveCheck) tick(now time.Duration) error {
 	}
 	for _, t := range c.traces {
 		t.idle()
+		if t.merged != nil {
+			for _, q := range t.merged.queues {
+				q.shrink()
+			}
+		}
 	}
 	c.retire()
 	if now-c.apartSince >= 3*hold { // until then a link may be on its way

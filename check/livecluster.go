@@ -98,6 +98,22 @@ func (q *queue) Ahead(k int) *order.Line {
 	return q.member.Ahead(k)
 }
 
+// shrink frees the slots of a long look ahead, and the entries that each of them has held.
+func (q *queue) shrink() {
+	const few = 8
+	if len(q.ring) <= few || q.count >= few/2 {
+		return
+	}
+	ring := make([]*slot, few)
+	for k := range ring {
+		ring[k] = &slot{}
+		if k < q.count {
+			ring[k] = q.slot(k)
+		}
+	}
+	q.ring, q.from = ring, 0
+}
+
 // Ready implements [ingest.Feed].
 func (q *queue) Ready() bool { return q.oldest() != nil }
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// chapterSize is how many moments, turns and reigns make a chapter: about 2,000 elections, or 2 MB.
-const chapterSize = 1 << 14
+// chapterSize is how many moments, turns and reigns make a chapter: about 500 elections, or 1 MB.
+const chapterSize = 1 << 12
 
 // chapters bounds the memory of an endless watch, which keeps only the current chapter and the one before it.
 type chapters struct {
