@@ -1,6 +1,6 @@
 # `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-long test-install api test-clusters test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak soak-follow soak-pipes demo fidelity release-check ci
+.PHONY: help build test test-long test-install api test-clusters test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak soak-follow soak-pipe soak-joined demo fidelity release-check ci
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
@@ -94,17 +94,19 @@ SOAKTIME ?= 1h
 soak: build ## follow rotated logs for SOAKTIME (1h); meanwhile stream SOAK simulated events through stdin, and a tenth of that as joined logs
 	go build -o bin/soak ./internal/soak
 	go build -o bin/soak-live ./internal/soak/live
-	$(MAKE) -k -j2 soak-follow soak-pipes
+	$(MAKE) -k -j3 soak-follow soak-pipe soak-joined
 	@echo "soak: all passed"
 
 soak-follow:
 	bin/soak-live -for $(SOAKTIME)
 
-soak-pipes: SHELL := bash
-soak-pipes: .SHELLFLAGS := -o pipefail -c
-soak-pipes:
-	bin/soak -events $(SOAK) | internal/soak/watch.sh bin/tracecheck check -
-	bin/soak -events $$(($(SOAK) / 10)) -joined | internal/soak/watch.sh bin/tracecheck check -
+soak-pipe soak-joined: SHELL := bash
+soak-pipe soak-joined: .SHELLFLAGS := -o pipefail -c
+soak-pipe:
+	bin/soak -events $(SOAK) | NAME=pipe internal/soak/watch.sh bin/tracecheck check -
+
+soak-joined:
+	bin/soak -events $$(($(SOAK) / 10)) -joined | NAME=joined internal/soak/watch.sh bin/tracecheck check -
 
 bench: build ## measure speed and memory: the tables of docs/performance.md
 	@go run ./internal/bench
