@@ -106,9 +106,16 @@ func (b *Batch) noteSkipped() {
 	}
 	switch n := len(paths); {
 	case n == 0:
-	case n <= listed:
-		b.options.note(b.aliases.in("skipped, because it is not a log: " + strings.Join(paths, ", ")))
+	case n <= listed || b.options.ListSkipped:
+		b.options.note(b.aliases.in(skippedBecause(n) + strings.Join(paths, ", ")))
 	default:
-		b.options.note(b.aliases.in(fmt.Sprintf("skipped %s files that are not logs of a known system, such as %s", humanize.Comma(int64(n)), paths[0])))
+		b.options.note(b.aliases.in(fmt.Sprintf("skipped %s files that are not logs of a known system, such as %s (-v lists them)", humanize.Comma(int64(n)), paths[0])))
 	}
+}
+
+func skippedBecause(files int) string {
+	if files == 1 {
+		return "skipped, because it is not a log: "
+	}
+	return "skipped, because they are not logs: "
 }

@@ -3,7 +3,9 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
@@ -20,7 +22,7 @@ func newAdapters() *cobra.Command {
 		Use:   "adapters [NAME…]",
 		Short: "List the systems whose logs can be read, and what each log shows",
 		Example: `  tracecheck adapters
-  tracecheck adapters tikv
+  tracecheck adapters vault
   tracecheck adapters -v`,
 		RunE: func(c *cobra.Command, names []string) error {
 			var parts []string
@@ -30,7 +32,7 @@ func newAdapters() *cobra.Command {
 					names = check.AdapterNames()
 				}
 			}
-			for _, name := range names {
+			for _, name := range withSystems(names) {
 				a, err := adapterNamed(name)
 				if err != nil {
 					return err
@@ -44,6 +46,29 @@ func newAdapters() *cobra.Command {
 	}
 	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "also show how to switch each one on, and what it cannot show")
 	return c
+}
+
+// adaptersFor returns the names of the adapters whose titles name a system, such as Vault.
+func adaptersFor(system string) (names []string) {
+	for _, a := range check.Adapters() {
+		words := strings.FieldsFunc(a.Title, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+		if slices.ContainsFunc(words, func(word string) bool { return strings.EqualFold(word, system) }) {
+			names = append(names, a.Name)
+		}
+	}
+	return names
+}
+
+// withSystems replaces each name of a system by those of its adapters.
+func withSystems(names []string) (replaced []string) {
+	for _, name := range names {
+		if found := adaptersFor(name); check.Named(name) == nil && len(found) > 0 {
+			replaced = append(replaced, found...)
+		} else {
+			replaced = append(replaced, name)
+		}
+	}
+	return replaced
 }
 
 func adaptersTable() string {

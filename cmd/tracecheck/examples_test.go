@@ -43,6 +43,7 @@ var standIns = []struct{ when, names, sample string }{
 	{"LockServer", "trace.ndjson", "spec/lock-server/trace.ndjson"},
 	{"LockServer", "server.log", "spec/lock-server-text/trace.log"},
 	{"LockServer", "lock.yaml", "spec/lock-server-text/lock.yaml"},
+	{"", "Votes.speck", "spec/speck/Votes.speck"},
 	{"LockServer", "a.ndjson", "../cmd/tracecheck/testdata/book/a.ndjson"},
 	{"LockServer", "b.ndjson", "../cmd/tracecheck/testdata/book/b.ndjson"},
 	{"--follow", "/var/log/raft/*.log /var/log/etcd.log", bookEtcd},
@@ -77,7 +78,7 @@ var standIns = []struct{ when, names, sample string }{
 // exitOf returns the exit status that a command must have with its samples.
 func exitOf(command string) int {
 	switch {
-	case strings.Contains(command, "test.json"), strings.Contains(command, "-m lock.yaml"):
+	case strings.Contains(command, "test.json"), strings.Contains(command, "-m lock.yaml"), strings.Contains(command, "Votes.speck"):
 		return 1 // these samples have a planted bug
 	case strings.Contains(command, "survivors"), strings.Contains(command, "-m mapping.yaml"):
 		return 4 // two disks of five; a guessed mapping that nobody has corrected

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -52,8 +53,12 @@ func (f *readerFlags) choice() (*check.Choice, error) {
 // adapterNamed finds an adapter, or suggests a similar name.
 func adapterNamed(name string) (*check.Choice, error) {
 	a := check.Named(name)
-	if a == nil {
-		return nil, exit{2, fmt.Errorf("unknown adapter %q%s", name, suggest(name, check.AdapterNames()))}
+	if a != nil {
+		return &check.Choice{Adapter: a, How: "given with -a"}, nil
 	}
-	return &check.Choice{Adapter: a, How: "given with -a"}, nil
+	hint := suggest(name, check.AdapterNames())
+	if names := adaptersFor(name); len(names) > 0 {
+		hint = "; that system is read by " + strings.Join(names, " or ")
+	}
+	return nil, exit{2, fmt.Errorf("unknown adapter %q%s", name, hint)}
 }

@@ -53,12 +53,18 @@ func ruleNamed(name string) (*spec.Rule, error) {
 	if r, ok := former.RuleNamed(name); ok {
 		return &spec.Rule{ID: r.ID, Name: r.Name, Statement: r.Statement, Doc: r.Today}, nil
 	}
-	var known []string
+	var known, finders []string
 	for _, r := range allRules() {
 		if strings.EqualFold(r.ID, name) || strings.EqualFold(r.Name, name) {
 			return r, nil
 		}
 		known = append(known, r.ID, r.Name)
+		if slices.Contains(strings.Fields(r.Faults), strings.ToUpper(name)) {
+			finders = append(finders, r.ID)
+		}
+	}
+	if len(finders) > 0 {
+		return nil, exit{2, fmt.Errorf("%s is not a rule, but a fault that the tests plant; it is found by %s", name, strings.Join(finders, ", "))}
 	}
 	return nil, exit{2, fmt.Errorf("unknown rule %q%s", name, suggest(name, known))}
 }
@@ -107,13 +113,22 @@ func aboutRule(r *spec.Rule) (parts []part) {
 	for _, p := range []part{
 		{"rule", r.Statement}, {"formula", r.Formula}, {"source", r.Cite}, {"why", r.Doc}, {"breaks", r.Breaks},
 		{"allowed", r.Allowed}, {"causes", r.Causes}, {"faults", r.Faults}, {"needs", strings.Join(report.FactNames(r.Needs), ", ")},
-		{"shown by", strings.Join(showing(r), ", ")},
+		{"shown by", shownBy(r)},
 	} {
 		if p.text != "" {
 			parts = append(parts, p)
 		}
 	}
 	return parts
+}
+
+// shownBy says which logs a rule can judge. An invariant also holds single lines against each other.
+func shownBy(r *spec.Rule) string {
+	text := strings.Join(showing(r), ", ")
+	if text != "" && r.Invariant() {
+		text += "; in part by other logs"
+	}
+	return text
 }
 
 // showing names the adapters whose logs show everything that a rule needs.
