@@ -72,6 +72,7 @@ var problems = []trouble{
 	mentions("Unable to send a heartbeat because", ``, "could not send its heartbeat to the controller in time"),
 	troubleText("unable to register with the controller quorum", ``, "shut down because it could not register with the controllers").then("check the controllers in its configuration, and whether they had a leader"),
 	troubleText("with StaleBrokerEpochException", ``, "refused a request from a broker with an outdated registration").then("find out whether that broker restarted, or two brokers have one id"),
+	troubleText("Insufficient remaining votes", `rejected by \[(?P<ids>[\d, ]+)\]`, "was refused votes by these voters: ${ids}"),
 	troubleKind(unreachable, "Node may not be available", `Connection to node (?P<peer>\d+) `),
 	troubleKind(unreachable, "due to request timeout", `Disconnecting from node (?P<peer>\d+) due to request timeout`),
 

@@ -91,6 +91,7 @@ func TestTroubles(t *testing.T) {
 		{`ERROR Unexpected error INCONSISTENT_CLUSTER_ID in FETCH response`, "and another node belong to different clusters"},
 		{`WARN Connection to node 2 (c2/10.0.0.2:9093) could not be established. Node may not be available.`, "cannot reach → 2"},
 		{`INFO Disconnecting from node 2 due to request timeout.`, "cannot reach → 2"},
+		{`INFO Insufficient remaining votes to become leader (rejected by [1, 2]). We will backoff`, "was refused votes by these voters: 1, 2"},
 		// NATS JetStream
 		{`[INF] JetStream cluster new metadata leader: n2/c1`, "heard that n2/c1 was elected meta leader"},
 		{`[WRN] JetStream cluster stream '$G > orders' has NO quorum, stalled.`, "has no quorum for $G > orders"},

@@ -188,7 +188,7 @@ func wording(message string) string {
 
 // errorLevel matches the level of an error as the usual loggers write it, and otherLevel any other one.
 var (
-	errorLevel = lazy.MustCompile(`\[(?i:err|error|ftl|fatal|crit|critical)\]|<(?:Error|Fatal)>|\b(?:ERROR|FATAL|CRITICAL)\b:?|level=(?:error|fatal)|\d [EF] \|?|^[EF]\d{4} [\d:.]+|^thread '[^']*'`)
+	errorLevel = lazy.MustCompile(`\[(?i:err|error|ftl|fatal|crit|critical)\]|<(?:Error|Fatal)>|\b(?:ERROR|FATAL|CRITICAL)\b:?|level=(?:error|fatal)|\d [EF] \|?|^[EF]\d{4,8} [\d:.]+ +\d*|^thread '[^']*'`)
 	otherLevel = lazy.MustCompile(`(?i)\b(?:trace|debug|dbg|info|inf|information|notice|warn|wrn|warning)\b`)
 )
 

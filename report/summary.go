@@ -38,7 +38,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), and the answer is certain")
 	}
 	w.notes(s, func(topic string) bool { return topic != errorTopic })
-	if o.Verbose {
+	if o.Verbose && r.Adapter != "" {
 		w.fullAccount(r)
 	} else {
 		w.briefAccount(r)

@@ -36,6 +36,7 @@ func (s *Story) explain(q *inquiry) {
 	}
 	for _, part := range s.Parts {
 		part.born = s.born
+		part.excerpt = s.excerpt
 	}
 	s.measure()
 }

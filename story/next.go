@@ -116,7 +116,8 @@ func (s *Story) aboutMoments() (next string) {
 	best := 0
 	led := s.lastLed()
 	for _, m := range s.Moments {
-		solved := m.Kind == Troubled && aboutElections[m.Complaint.Kind] && led.Known() && s.Compare(led, m.Complaint.Until) >= 0
+		until, aboutElection := m.election()
+		solved := aboutElection && led.Known() && s.Compare(led, until) >= 0
 		if solved || s.teething(m) {
 			continue
 		}
@@ -128,13 +129,30 @@ func (s *Story) aboutMoments() (next string) {
 	return next
 }
 
+// election reports whether a moment is about an election, which a later leader settles. until is its last line.
+func (m *Moment) election() (until Place, is bool) {
+	if m.Kind == Troubled {
+		return m.Complaint.Until, aboutElections[m.Complaint.Kind]
+	}
+	return m.Place, m.Kind == Election || m.Kind == Refused
+}
+
 // about returns the next step for a moment, and how much that moment says. Both are zero for one that calls for nothing.
 func (s *Story) about(m *Moment) (advice string, weight int) {
 	x := s.Name(m.Server)
 	if m.Kind == Over && m.End == NoQuorum {
 		return "look at the network, the disk and the garbage collection of " + x + ", and at whether the others ran", 4
 	}
-	if m.Kind != Troubled {
+	noMajority := "find out whether a majority of the voters ran, and whether " + x + " reached them. " +
+		"The logs of all servers from that time would show it"
+	switch {
+	case m.Kind == Refused && m.Reason == spec.HearsLeader:
+		return "find out why " + x + " did not hear the leader: look at its network and its load, and at whether it is still a member", 3
+	case m.Kind == Refused && m.Reason == spec.LogIsOlder:
+		return "find out why no server with a longer log was elected, and why " + x + " has fallen behind", 3
+	case m.Kind == Refused, m.Kind == Election && !m.Won && !m.Rival && s.excerpt:
+		return noMajority, 2
+	case m.Kind != Troubled:
 		return "", 0
 	}
 	switch kind := m.Complaint.Kind; {
@@ -143,8 +161,7 @@ func (s *Story) about(m *Moment) (advice string, weight int) {
 	case kind == spec.Lags:
 		return "find out why " + x + " does not catch up: its disk, its link to the leader, a snapshot that fails", 3
 	case aboutElections[kind]:
-		return "find out whether a majority of the voters ran, and whether " + x + " reached them. " +
-			"The logs of all servers from that time would show it", 2
+		return noMajority, 2
 	case kind == spec.Trouble:
 		return "read what came before the first of these lines. The logs of the other servers would show whether they ran and had a leader", 1
 	}

@@ -140,6 +140,9 @@ func (s *Story) troubled(m *Moment) string {
 		if len(c.Others) == 0 {
 			return x + " had a connection that failed" + c.error() + s.again(m)
 		}
+		if c.Cause == spec.TimedOut || c.Cause == spec.BadTLS { // the other end may have opened it
+			return x + " had a connection with " + s.others(m) + " that failed" + c.error() + s.again(m)
+		}
 		return x + " could not connect to " + s.others(m) + c.error() + s.again(m)
 	case spec.LosesLeader:
 		text := x + " heard from no leader" // it may never have had one

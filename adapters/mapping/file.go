@@ -60,6 +60,7 @@ type line struct {
 	Why     string          `yaml:"why"`
 	Note    text            `yaml:"note"`
 	Text    text            `yaml:"text"` // the note's sentence, without the server's name at its start
+	Next    text            `yaml:"next"` // what to do about the note
 	Has     text            `yaml:"has"`
 	Of      text            `yaml:"of"`
 	Took    text            `yaml:"took"`

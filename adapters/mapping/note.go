@@ -26,6 +26,7 @@ var notes = map[string]spec.NoteKind{
 type note struct {
 	kind                spec.NoteKind
 	text, has, of, took value
+	next                string
 	within              time.Duration
 	ofProcess           bool // on a line without a group, it is about the process that writes the log
 }
@@ -43,7 +44,7 @@ func (l *line) compileNote() (n note, err error) {
 		return n, l.About.Errorf("about can only be process")
 	}
 	n = note{
-		kind: kind, ofProcess: kind >= spec.ProcessStarts || l.About.Value != "",
+		kind: kind, ofProcess: kind >= spec.ProcessStarts || l.About.Value != "", next: l.Next.Value,
 		text: bind("text", l.Text), has: bind("has", l.Has), of: bind("of", l.Of), took: bind("took", l.Took),
 	}
 	if l.Within.Value == "" {
@@ -63,7 +64,7 @@ func (d *decoder) fillNote(r *parsedLine, a *spec.Action) {
 		return
 	}
 	n := &a.Note
-	*n = spec.Note{Kind: says.kind, Text: string(d.value(r, says.text)), Within: says.within.Nanoseconds()}
+	*n = spec.Note{Kind: says.kind, Text: string(d.value(r, says.text)), Next: says.next, Within: says.within.Nanoseconds()}
 	n.NoGoodbye = says.kind == spec.ProcessStarts && !d.mapping.showsGoodbyes
 	if peer := d.value(r, r.row.peer); says.ofProcess && r.unnamed && len(r.group) == 0 && !r.row.acts {
 		n.Other = string(peer)

@@ -107,7 +107,13 @@ lines:
     why: the lock is lost
     note: leaderless
     text: could not reach the store that holds the leader lock
+    next: look at that store (etcd, Consul, Kubernetes), at the network to it, and at retry_timeout
     forget: [leader]
+  - pattern: '^Request to server (?P<store>\S+) failed'
+    why: a store that does not answer
+    note: trouble
+    text: 'got no answer from ${store}'
+    next: look at that store and at the network to it
   - pattern: '^not promoting because (?P<why>.{1,80})'
     why: no election
     note: trouble
@@ -118,7 +124,7 @@ lines:
     text: did not become leader, because another member was healthier
   - pattern: '^no action\. +I am \([^)]+\)$'
     why: who leads
-  - pattern: '^Request failed to (?P<peer>[^\s:]+): GET '
+  - pattern: '^Request failed to (?P<peer>[^\s:]+): (?:GET|POST) '
     why: a member that does not answer
     note: cannot-reach
     peer: $peer
