@@ -52,6 +52,9 @@ var programs = []trouble{
 	troubleKind(spec.Removes, "command=RemoveServer", `server-id=(?P<peer>\S+).* servers=(?P<voters>.*)`),
 	troubleKind(spec.Adds, "command=Add", `command=Add\w+ server-id=(?P<peer>\S+)`),
 
+	// dragonboat says this only at level DEBUG, so its mapping must not promise a goodbye
+	troubleKind(spec.ShutsDown, " is stopping the nh stopper", ``),
+
 	// MongoDB, whose mappings have the rest
 	troubleKind(spec.FindsCrash, "Detected unclean shutdown", ``),
 

@@ -64,6 +64,7 @@ func TestPrograms(t *testing.T) {
 		`java.lang.OutOfMemoryError: Java heap space`:      {Kind: spec.Because, Text: "OutOfMemoryError: Java heap space", Next: moreMemory, Within: 1e9},
 
 		`[rqlited] 2026/01/02 10:00:00 received signal "terminated", shutting down`: {Kind: spec.ShutsDown, Text: "terminated"},
+		`D | dragonboat: 10.0.0.1:63000 is stopping the nh stopper`:                 {Kind: spec.ShutsDown},
 		`[rqlited] 2026/01/02 10:00:00 rqlite server stopped`:                       {Kind: spec.ShutsDown},
 		`{"s":"W","msg":"Detected unclean shutdown - Lock file is not empty"}`:      {Kind: spec.FindsCrash},
 

@@ -131,9 +131,21 @@ func (o *office) outlasted() bool {
 	case o.left != nil && o.left.Time <= elected: // it may have handed over
 		return len(s.alone.between(o.left.Time, o.left.Time)) > 0
 	case o.from.note.Term == 0: // without terms, a leader need not say that it steps down
-		return (next.kind == wasAlone || next.losesLeader()) && span(next.Time-elected) <= joining
+		lostItBefore := s.alone.anyBetween(o.from.Time, elected) && !s.aloneAt(elected)
+		return !lostItBefore && s.missesMajority(elected)
 	}
 	return o.left != nil || next.starts()
+}
+
+// missesMajority reports whether the next thing that a server says after an instant is that it has no majority. That it has
+// lost the leader of another group may come first, but is not enough.
+func (s *server) missesMajority(t int64) bool {
+	for _, e := range s.timed.between(t+1, t+int64(joining)) {
+		if !e.losesLeader() {
+			return e.kind == wasAlone
+		}
+	}
+	return false
 }
 
 // yielded reports whether the leader stepped down soon after an election, without having missed its majority.

@@ -21,9 +21,9 @@ lines:
   - pattern: '^nodehost address: (?P<address>\S+)'
     why: the address of the server
     names: {name: $address, address: $address}
-  - pattern: '^\S+ is stopping the nh stopper' # at level DEBUG
-    note: shuts-down
-    about: process
+  - pattern: '^go version: '
+    note: process-starts
+    text: dragonboat
   - pattern: '^logdb first entry \d+ size \d+ commit \d+ term (?P<term>\d+)'
     action: Restart
     after: {currentTerm: $term}
