@@ -67,9 +67,9 @@ var programs = []trouble{
 var fatalErrors = []trouble{
 	fatal("Encountered fatal fault", `Encountered fatal fault: (?P<error>[^(]{1,100}?)(?: \(|$)`),
 	fatal("Exiting Kafka due to fatal exception", `(?P<error>fatal exception(?: [a-z]+)*)`),
-	fatal(`"level":"fatal"`, `"msg":"(?P<error>[^"]*)"(?:.*?"error":"(?P<detail>[^"]*)")?`).saying("${error} ${detail}"),
-	fatal(`"level":"panic"`, `"msg":"(?P<error>[^"]*)"(?:.*?"error":"(?P<detail>[^"]*)")?`).saying("${error} ${detail}"),
-	fatal(`"s":"F",`, `"msg":"(?P<error>[^"]*)"(?:.*?"(?:reason|error|errmsg)":"(?P<detail>(?:[^"\\]|\\.)*)")?`).saying("${error} ${detail}"),
+	fatal(`"level":"fatal"`, `"msg":"(?P<error>[^"]*)"(?:.*?"error":"(?P<detail>[^"]*)")?`).saying("${error}: ${detail}"),
+	fatal(`"level":"panic"`, `"msg":"(?P<error>[^"]*)"(?:.*?"error":"(?P<detail>[^"]*)")?`).saying("${error}: ${detail}"),
+	fatal(`"s":"F",`, `"msg":"(?P<error>[^"]*?)\.?"(?:.*?"(?:reason|error|errmsg)":"(?P<detail>(?:[^"\\]|\\.)*)")?`).saying("${error}: ${detail}"),
 	fatal(" C | etcd", `\d C \| [\w/]+: (?P<error>.*)`),
 	fatal("panic: ", `(?:^|\]: |\| |\dZ (?:stderr F )?)(?P<error>panic: .*)`),
 	fatal("fatal error: ", `(?:^|\]: |\| |\dZ (?:stderr F )?)(?P<error>fatal error: .*)`),

@@ -51,7 +51,7 @@ func TestPrograms(t *testing.T) {
 
 		`ERROR Encountered fatal fault: caught exception (org.apache.kafka.X)`: {Kind: spec.Dies, Text: "caught exception"},
 		`ERROR Exiting Kafka due to fatal exception during startup.`:           {Kind: spec.Dies, Text: "fatal exception during startup"},
-		`{"level":"fatal","msg":"discovery failed","error":"no peers"}`:        {Kind: spec.Dies, Text: "discovery failed no peers"},
+		`{"level":"fatal","msg":"discovery failed","error":"no peers"}`:        {Kind: spec.Dies, Text: "discovery failed: no peers"},
 		`{"level":"panic","msg":"failed to save"}`:                             {Kind: spec.Dies, Text: "failed to save"},
 		`10:00:00.1 C | etcdmain: cannot access data directory`:                {Kind: spec.Dies, Text: "cannot access data directory"},
 		`Aug 12 04:18:55 cp2 rke2[51]: panic: nil map`:                         {Kind: spec.Dies, Text: "panic: nil map"},
@@ -70,7 +70,7 @@ func TestPrograms(t *testing.T) {
 
 		`ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)`:                             {Kind: spec.Dies, Text: "fatal exception"},
 		`ERROR Fatal error during KafkaServer startup. Prepare to shutdown`:                     {Kind: spec.Dies, Text: "Fatal error during KafkaServer startup"},
-		`{"s":"F",  "msg":"Terminating.","attr":{"reason":"2: bad"}}`:                           {Kind: spec.Dies, Text: "Terminating. 2: bad"},
+		`{"s":"F",  "msg":"Terminating.","attr":{"reason":"2: bad"}}`:                           {Kind: spec.Dies, Text: "Terminating: 2: bad"},
 		`{"msg":"DBException in initAndListen, terminating","attr":{"error":"DBPathInUse: x"}}`: {Kind: spec.Dies, Text: "DBPathInUse: x", Next: otherProcess},
 		`Error initializing core: permission denied`:                                            {Kind: spec.Dies, Text: "Error initializing core: permission denied", Next: checkOwner},
 		`Error initializing storage of type raft: timeout`:                                      {Kind: spec.Dies, Text: "Error initializing storage of type raft: timeout"},

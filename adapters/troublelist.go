@@ -58,7 +58,8 @@ var problems = []trouble{
 	troubleKind(unreachable, "EventMemberFailed", `EventMemberFailed: (?P<peer>\S+)`),
 	troubleKind(unreachable, "has failed, no acks received", `Suspect (?P<peer>\S+) has failed, no acks received`),
 	troubleKind(spec.Replicates, "pipelining replication", `peer="?\{\w+ \S+ (?P<peer>[^\s}]+)\}`),
-	troubleText("Vault is sealed", ``, "is sealed, and takes no part").then("unseal it; with auto-unseal, check that it reaches its key service"),
+	// After a star, it is the answer of another server.
+	troubleText("Vault is sealed", `(?:[^* ]|[^*] )Vault is sealed`, "is sealed, and takes no part").then("unseal it; with auto-unseal, check that it reaches its key service"),
 	troubleText("join raft cluster", `failed to (?:retry )?join raft cluster`, "could not join the cluster").then("check the addresses and certificates under retry_join, and whether the leader is initialised and unsealed"),
 	troubleText("No installed keys could decrypt", ``, "could not decrypt the gossip of another node").then("give all nodes the same gossip key; a keyring in the data folder overrides the setting"),
 	troubleText("conflicting node ID", ``, "has met two nodes with the same id").then("give each node an id of its own: a copied data folder or machine image has the old one"),

@@ -189,6 +189,7 @@ func first(line []byte) *trouble {
 func TestNoTrouble(t *testing.T) {
 	for _, line := range []string{
 		`==> Caught signal: hangup`,
+		`  | * Vault is sealed`,
 		`http: panic serving 10.0.0.9:5100: runtime error`,
 		`[INFO] raft: initial configuration: index=0 servers="[{Suffrage:Voter ID:a Address:a:1}]"`,
 		`[ERROR] agent: request failed: error="context deadline exceeded"`,

@@ -90,6 +90,10 @@ func (r *Report) worst() *Finding {
 // leaders shortens the head of a story to at most two sentences, to follow a violation.
 func leaders(s *story.Story, head []story.Sentence) []story.Sentence {
 	if len(s.Incidents) > 0 {
+		// What came after the last incident may still go on.
+		if n := len(head); n > 1 && head[n-1].At.Time > s.Incidents[len(s.Incidents)-1].From.Time {
+			return []story.Sentence{head[0], head[n-1]}
+		}
 		return head[:min(len(head), 1)]
 	}
 	if len(s.Reigns) == 0 {
@@ -103,11 +107,11 @@ func leaders(s *story.Story, head []story.Sentence) []story.Sentence {
 
 // violationSentences describes the first violation.
 func (r *Report) violationSentences(f *Finding) []story.Sentence {
-	text := "It shows in " + r.at(f.Pos)
+	sentences := []story.Sentence{{Text: asSentence(f.labelled(f.Message))}}
 	if proof := r.proof(f); proof != "" {
-		text += ", together with " + proof
+		sentences = append(sentences, story.Sentence{Text: "It shows in " + r.at(f.Pos) + ", together with " + proof + "."})
 	}
-	return []story.Sentence{{Text: asSentence(f.labelled(f.Message))}, {Text: text + "."}}
+	return sentences
 }
 
 // quote explains the first alarm and quotes it.
@@ -164,8 +168,7 @@ func asSentence(message string) string {
 }
 
 // head writes the sentences, each after its time or line if it has one.
-func (w *writer) head(r *Report, indent string) {
-	all := r.entries()
+func (w *writer) head(r *Report, all []entry, indent string) {
 	places, width := make([]string, len(all)), 0
 	for k, e := range all {
 		// The headline has a place only if it begins a sequence of events.

@@ -103,13 +103,17 @@ func (r *Report) accident() string {
 			others = append(others, i.Server)
 		}
 	}
+	too := ", and so did "
+	if first.Kind == story.Forced {
+		too = ", along with "
+	}
 	switch {
 	case len(others) == 0:
 		return first.Gist()
 	case len(others) > 2:
-		return first.Gist() + ", like " + plural(uint64(len(others)), "other server")
+		return first.Gist() + too + plural(uint64(len(others)), "other server")
 	}
-	return first.Gist() + ", like " + list(others)
+	return first.Gist() + too + list(others)
 }
 
 // Forced reports whether an operator forced a new cluster, which may have given up entries.

@@ -55,6 +55,18 @@ func (w *timeline) wanted(p story.Place) bool {
 	return w.From.compare(w.Report, p) >= 0 && w.To.compare(w.Report, p) <= 0
 }
 
+// outside reports whether a sentence of the head is about another time than the part that is written.
+func (w *timeline) outside(e entry) bool {
+	if !e.At.Known() || w.wanted(e.At) {
+		return false
+	}
+	i := e.incident
+	if i == nil || w.To.compare(w.Report, i.From) > 0 {
+		return true
+	}
+	return i.To.Known() && w.From.compare(w.Report, i.To) < 0 // otherwise it lasts into the part
+}
+
 // withIncidents inserts a row for each incident, above what follows from it.
 func (w *timeline) withIncidents(rows []row) (all []row) {
 	for _, i := range w.Story.Incidents {

@@ -25,7 +25,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		}
 		return w.err
 	}
-	w.head(r, "  ")
+	w.head(r, r.entries(), "  ")
 	w.data(s)
 	if f := r.spoiler(); f != nil && s.Verdict == replay.Inconclusive {
 		w.field("help", 100, f.Help)
@@ -77,7 +77,7 @@ func (r *Report) Short(o TextOptions) bool {
 // headline returns the text after the verdict and the trace's name. An accident comes first, whatever the verdict is.
 func headline(r *Report) string {
 	if accident := r.accident(); accident != "" {
-		return accident + "; " + outcome(r)
+		return accident + "; " + strings.Replace(outcome(r), "nothing wrong seen", "no rule broken", 1)
 	}
 	return outcome(r)
 }

@@ -57,7 +57,7 @@ type timeline struct {
 // a lane for each server.
 func Timeline(out io.Writer, r *Report, o TimelineOptions) error {
 	w := newTimeline(out, r, o)
-	w.head(r, "")
+	w.head(r, slices.DeleteFunc(r.entries(), w.outside), "")
 	switch s := r.Story; {
 	case s != nil && s.Group == nil && len(s.Parts) == 0 && len(s.Incidents) > 0: // they are all that there is to show
 	case s == nil || s.Group == nil:

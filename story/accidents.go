@@ -47,11 +47,26 @@ func (s *server) removedBefore(start *event) bool {
 func (q *inquiry) wiped(s *server, empty, had *event) {
 	i := q.open(Wiped, s, empty.Place)
 	i.predicate = "came back without its data: it has forgotten its log and its votes"
-	i.Next = "do not let it vote: remove " + subject(s.name) + " from the cluster, and add it again as a new member"
+	i.Next = afterWipe(s)
+	if s.replacedAfter(empty.Time) {
+		i.Next = "find out why its data was gone. It has been removed and added again since, which is the cure"
+	}
 	if had != nil {
 		i.cite(had.Place, "takes part")
 	}
 	i.cite(empty.Place, "starts empty")
+}
+
+// afterWipe is the next step for a member without its data.
+func afterWipe(s *server) string {
+	return "do not let it vote: remove " + subject(s.name) + " from the cluster, and add it again as a new member"
+}
+
+// replacedAfter reports whether a server was removed after an instant, and then added again.
+func (s *server) replacedAfter(t int64) bool {
+	changes := slices.DeleteFunc(slices.Clone(s.members.after(t)), (*event).replayed)
+	k := slices.IndexFunc(changes, func(e *event) bool { return e.kind == removed })
+	return k >= 0 && slices.ContainsFunc(changes[k:], func(e *event) bool { return e.kind == added })
 }
 
 // oldCopy looks for a sign that a life began with less than the server had made durable before it.

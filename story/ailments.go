@@ -24,6 +24,7 @@ func (q *inquiry) removals(s *server) {
 		case e.kind == added && open != nil:
 			open.To = e.Place
 			open.predicate += ", and added again" + clockAt("at", e.Place, open.From)
+			open.Next = "check that it has caught up and has a vote again. If nobody meant to remove it, read why the leader did"
 			open.cite(e.Place, "adds it")
 			open = nil
 		}

@@ -13,7 +13,7 @@ type IncidentKind string
 
 // The kinds of incidents.
 const (
-	Down          IncidentKind = "down"          // its process ended without a goodbye, or with an error
+	Down          IncidentKind = "down"          // its process ended without a shutdown message, or with an error
 	Shutdown      IncidentKind = "stopped"       // it was told to stop
 	Paused        IncidentKind = "paused"        // it stood still, and went on without a start
 	CutOff        IncidentKind = "cut-off"       // it kept running, and lost the others as they lost it

@@ -1,6 +1,7 @@
 package story_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -56,6 +57,16 @@ func TestMarkdown(t *testing.T) {
 	require.NoError(t, report.Markdown(&page, reports))
 	require.Regexp(t, `(?m)^\| \S+ 23:24:02 \| \S+ 23:24:07 \| n3 \| paused \| n3, the leader, stood still .* \| n2.log.gz:214 .* \| look for .* on n3 \|$`, page.String())
 	require.Regexp(t, `(?m)^\| \S+ 23:24:02 \| \S+ \S+ \| [\d.]+m?s \| n3 stood still \|$`, page.String())
+}
+
+// TestNamesOnPage: the page gets the operator's name for each id, so that its findings can use it.
+func TestNamesOnPage(t *testing.T) {
+	paths, _ := recording(t, "etcd-faults")
+	reports, err := check.Files(paths, check.Options{})
+	require.NoError(t, err)
+	data, err := json.Marshal(report.Document(reports[0]))
+	require.NoError(t, err)
+	require.Contains(t, string(data), `"name":"1abae318bc589329","label":"n2"`)
 }
 
 // TestNewsOfLeader: a live watch does not say that nobody follows a leader which has only just begun to stop.

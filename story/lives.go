@@ -93,19 +93,32 @@ func (l *life) ready() int64 {
 // ending returns the incident with which a life ended, or nil if it has not, or if the lines do not show it.
 func (q *inquiry) ending(s *server, l, next *life) *Incident {
 	goodbye, death := q.lastWords(l, saidGoodbye), q.lastWords(l, died)
+	empty := l.find(foundNoDataAsMember)
 	switch {
-	case death != nil && (goodbye == nil || death.Time <= goodbye.Time): // an error may lead to an orderly shutdown
+	case death != nil && (goodbye == nil || goodbye.resultsFrom(death)):
 		return q.death(s, death, next)
+	case empty != nil && goodbye != nil && goodbye.resultsFrom(empty) && span(goodbye.Time-empty.Time) <= waking:
+		i := q.open(Down, s, goodbye.Place)
+		i.predicate = "refused to run without its data, and ended"
+		i.Next = afterWipe(s)
+		i.cite(empty.Place, "the error")
+		return i
 	case goodbye != nil:
 		i := q.open(Shutdown, s, goodbye.Place)
 		i.predicate = "was told to stop" + aside(goodbye.note.Text)
 		i.Next = afterStop
-		i.cite(goodbye.Place, "says goodbye")
+		i.cite(goodbye.Place, "shuts down")
 		return i
 	case next == nil:
 		return nil
 	}
 	return q.silentEnding(s, l, next)
+}
+
+// resultsFrom reports whether an error may have led to an orderly shutdown. Some programs print it only when that is done.
+func (goodbye *event) resultsFrom(failure *event) bool {
+	bySignal := goodbye.note.Text != ""
+	return failure.Time <= goodbye.Time || !bySignal && span(failure.Time-goodbye.Time) <= waking
 }
 
 // The next steps after a process has ended.
@@ -137,7 +150,7 @@ func (q *inquiry) silentEnding(s *server, l, next *life) *Incident {
 	switch {
 	case watched && !next.start.note.NoGoodbye && cleanStop == nil:
 		i = q.vanished(Down, s, lastLine, next.start)
-		i.predicate = "went down without a goodbye"
+		i.predicate = "went down without a shutdown message"
 		i.Next = afterCrash
 	case crash != nil:
 		i = q.vanished(Down, s, lastLine, next.start)

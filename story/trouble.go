@@ -60,7 +60,11 @@ func complaintOf(id spec.ID, n *spec.Note) complaint {
 
 // complains records a line in which a server reports trouble. It returns its moment, or nil if the line says nothing.
 func (w *Watch) complains(id spec.ID, note *spec.Note) *Moment {
-	return w.complainsAt(w.here(), id, note)
+	now := w.here()
+	if now.Time == 0 && w.Merged && w.Printed { // it continues the line before it
+		now.Time = w.journal.current.last.Time
+	}
+	return w.complainsAt(now, id, note)
 }
 
 func (w *Watch) complainsAt(now Place, id spec.ID, note *spec.Note) *Moment {
