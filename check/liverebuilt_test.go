@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
 )
 
@@ -78,4 +80,25 @@ func TestLinesOfAReplacedCluster(t *testing.T) {
 	got := jraftCluster(t, "3 10:10:00 starts empty", "1 10:10:01 starts empty", "3 10:10:05 wins 1", "3 10:12:00 wins 4", "2 10:03:00 wins 4").interrupt()
 	require.Empty(t, got.alarms)
 	require.Contains(t, got.String(), "Q16 n2.log:3 lines of 10.0.0.2:7848 are not checked")
+}
+
+// TestRestoredMajorityInTime: two etcd servers come back with old disks. That is no second cluster, and no log in the wrong
+// order, even if the lines are checked in the order of their times.
+func TestRestoredMajorityInTime(t *testing.T) {
+	r := load(t, "../samples/etcd-server/3.4-old-copies/trace")
+	require.Equal(t, replay.Violation, r.verdict)
+	lines := slices.Clone(r.lines)
+	latest := map[string]int64{}
+	for i := range lines {
+		l := &lines[i]
+		stamp, _ := new(ingest.Stamps).Read(l.text)
+		latest[l.log] = max(latest[l.log], stamp.Time)
+		l.at = time.Duration(latest[l.log])
+	}
+	slices.SortStableFunc(lines, func(a, b recordedLine) int { return cmp.Compare(a.at, b.at) })
+	for i := range lines {
+		lines[i].at = time.Duration(i) * 2 * hold
+	}
+	got := followed(t, r, lines)
+	require.Equal(t, replay.Violation, worstOf(got.reports), got)
 }

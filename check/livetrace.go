@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -33,9 +34,11 @@ type liveTrace struct {
 func (d *Driver) goLive(from *State, told *told, watch func(Pass)) *liveTrace {
 	t := &liveTrace{Driver: d}
 	d.live = t
+	t.incidents, t.lastEnd = map[string]uint64{}, map[[2]string]spec.Ref{}
 	if from != nil {
 		t.reigns, t.held = from.Reigns, from.Held
 		t.wipes = from.Wipes
+		maps.Copy(t.incidents, from.Incidents)
 	}
 	t.told = told
 	t.followLeaders()

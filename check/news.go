@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/tracecheck/tracecheck/report"
@@ -13,7 +14,8 @@ type Event struct {
 	Kind     EventKind
 	Incident string // the kind of an incident, such as "paused"; otherwise empty
 	Group    string // empty for the only group of a trace
-	Server   string // the leader, or the server of the incident
+	Server   string // the leader, or the server of the incident, as the lines and the metrics call it
+	Name     string // what Text calls it
 	Term     uint64 // of that leader
 	Text     string // a sentence for people
 	At       report.Position
@@ -35,6 +37,9 @@ const (
 type news struct {
 	events []func(Event)
 	told   *told
+
+	incidents map[string]uint64      // how many there were of each kind
+	lastEnd   map[[2]string]spec.Ref // where the latest of each kind and server has ended
 }
 
 // tell gives the watchers news of a reign. The sentence may use the leader, " of term 5", and the server of the line.
@@ -51,7 +56,7 @@ func (t *liveTrace) tell(kind EventKind, a *spec.Action, r *reign, sentence stri
 		term = fmt.Sprint(" of epoch ", r.term)
 	}
 	e := Event{
-		Kind: kind, Group: g.Name, Server: g.NameOf(r.leader), Term: r.term, At: t.trace.Place(a.Ref), Time: timeOf(t.clock.read()),
+		Kind: kind, Group: g.Name, Server: g.NameOf(r.leader), Name: g.Label(r.leader), Term: r.term, At: t.trace.Place(a.Ref), Time: timeOf(t.clock.read()),
 		Text: fmt.Sprintf(sentence, g.Label(r.leader), term, g.Label(a.Server)),
 	}
 	what := fmt.Sprint(kind, e.Group, which)
@@ -84,18 +89,48 @@ func (t *liveTrace) publish(e Event, keys ...toldKey) {
 	}
 }
 
-// tellIncidents passes on what the story has understood.
+// tellIncidents counts what the story has understood, and passes it on.
 func (t *liveTrace) tellIncidents() {
 	if t.story == nil || t.events == nil {
 		return
 	}
 	for _, i := range t.story.NewIncidents() {
-		e := Event{Kind: Incident, Incident: string(i.Kind), Server: i.Server, Text: i.Text, Time: timeOf(i.From.Time)}
+		e := Event{Kind: Incident, Incident: string(i.Kind), Server: t.serverCalled(i.Server), Name: i.Server, Text: i.Text, Time: timeOf(i.From.Time)}
+		var keys []toldKey
 		if i.From.Known() {
 			e.At = t.trace.Place(i.From.Ref)
 		}
-		t.publish(e, toldKey{what: e.Incident, at: e.At})
+		// Later lines may show better when it began, but its end stays.
+		if of := [2]string{e.Incident, e.Name}; i.To.Known() {
+			if t.lastEnd[of] == i.To.Ref {
+				continue
+			}
+			t.lastEnd[of] = i.To.Ref
+			keys = append(keys, toldKey{what: "end of " + e.Incident + e.Name, at: t.trace.Place(i.To.Ref)})
+		}
+		t.incidents[e.Incident]++
+		t.publish(e, append(keys, toldKey{what: e.Incident + e.Name, at: e.At})...)
 	}
+}
+
+// serverCalled returns what the lines call the server that has a label.
+func (t *liveTrace) serverCalled(label string) string {
+	for _, g := range t.trace.Groups.List {
+		for id := spec.ID(1); int(id) <= g.Servers(); id++ {
+			if g.Label(id) == label {
+				return g.NameOf(g.Current(id))
+			}
+		}
+	}
+	return label
+}
+
+// Incidents returns how many incidents of each kind a live trace has had.
+func (d *Driver) Incidents() map[string]uint64 {
+	if d.live == nil {
+		return nil
+	}
+	return maps.Clone(d.live.incidents)
 }
 
 // timeOf converts the time of a line.

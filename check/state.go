@@ -25,11 +25,12 @@ type State struct {
 	Older  []string // the rotated pieces that were read before a followed file
 	Before uint64   // their lines
 
-	Reigns  []*reign          // see [Driver.Leaders]
-	Held    []*report.Finding // see [doubts]
-	Wipes   map[string]*wipes // see [liveTrace.passOver]
-	Cluster *savedCluster     // for the logs of a cluster, in place of Decoder to Spot; otherwise nil
-	Key     *savedKey         // for a key of a topic; nil for other traces, and in the states of earlier releases
+	Reigns    []*reign          // see [Driver.Leaders]
+	Incidents map[string]uint64 // see [Driver.Incidents]
+	Held      []*report.Finding // see [doubts]
+	Wipes     map[string]*wipes // see [liveTrace.passOver]
+	Cluster   *savedCluster     // for the logs of a cluster, in place of Decoder to Spot; otherwise nil
+	Key       *savedKey         // for a key of a topic; nil for other traces, and in the states of earlier releases
 }
 
 // StateOf returns the current state of a live trace, so that another process can continue it. It returns
@@ -53,6 +54,7 @@ func (d *Driver) stateWith(l *lines) *State {
 	if d.live != nil {
 		s.Reigns, s.Held = d.live.reigns, d.live.held
 		s.Wipes = d.live.wipes
+		s.Incidents = d.live.incidents
 	}
 	return s
 }

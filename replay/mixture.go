@@ -92,7 +92,9 @@ func (l *lines) moves(w *writer, a *spec.Action) {
 	before := was.with(l.group, &a.Before)
 	w.at = before.with(l.group, &a.After)
 	l.startedOver(w, a)
-	if l.led != 0 && w.at.hasLost(&was) {
+	// A server of the next cluster would not start with entries, and in the very term of the line before.
+	restored := starts(a) && w.at.log > 0 && w.at.term == was.term && was.term > l.group.Profile.BootstrapTerm
+	if l.led != 0 && w.at.hasLost(&was) && !restored {
 		w.past = past{term: l.led, lost: true}
 		l.signs.lost = true
 	}

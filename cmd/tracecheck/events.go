@@ -17,6 +17,7 @@ type eventLine struct {
 	Incident string          `json:"incident,omitempty"`
 	Group    string          `json:"group,omitempty"`
 	Server   string          `json:"server"`
+	Name     string          `json:"name"`
 	Term     uint64          `json:"term,omitempty"`
 	Time     time.Time       `json:"time,omitzero"`
 	Position report.Position `json:"position"`
@@ -95,7 +96,7 @@ func (r *checkRun) writeEvent(trace *report.Report, e check.Event) {
 		if r.events && o.format == "ndjson" {
 			line := json.NewEncoder(o.w)
 			line.SetEscapeHTML(false)
-			_ = line.Encode(eventLine{"event", trace.Trace, e.Kind, e.Incident, e.Group, e.Server, e.Term, e.Time, e.At, e.Text})
+			_ = line.Encode(eventLine{"event", trace.Trace, e.Kind, e.Incident, e.Group, e.Server, e.Name, e.Term, e.Time, e.At, e.Text})
 		}
 	}
 }

@@ -30,6 +30,7 @@ var (
 	leftDesc       = prometheus.NewDesc("tracecheck_servers_not_shown", "Servers without series of their own, because there are too many.", []string{"trace"}, nil)
 
 	lastOfServerDesc = prometheus.NewDesc("tracecheck_last_line_timestamp_seconds", "When the last line was read.", []string{"trace", "server"}, nil)
+	nameDesc         = prometheus.NewDesc("tracecheck_server_info", "Always 1. It has the name by which reports call a server.", []string{"trace", "group", "server", "name"}, nil)
 	leaderDesc       = prometheus.NewDesc("tracecheck_leader", "1 for the server that leads, 0 for the others.", []string{"trace", "group", "server"}, nil)
 	changesDesc      = prometheus.NewDesc("tracecheck_leader_changes_total", "Elections that were won after the first one.", []string{"trace", "group"}, nil)
 	leaderlessDesc   = prometheus.NewDesc("tracecheck_leaderless_seconds", "How long a group has been without a leader; 0 while it has one.", []string{"trace", "group"}, nil)
@@ -115,6 +116,7 @@ func (m *Trace) collect(to chan<- prometheus.Metric) {
 		counter(incidentsDesc, n, kind)
 	}
 	for _, s := range now.servers {
+		gauge(nameDesc, 1, s.group, s.server, s.name)
 		if s.state.Has&spec.HasTerm != 0 {
 			gauge(termDesc, float64(s.state.CurrentTerm), s.group, s.server)
 		}

@@ -4,7 +4,6 @@ package metrics
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"net"
 	"net/http"
 	"slices"
@@ -77,19 +76,14 @@ func (s *Server) Close() error { return s.server.Close() }
 func (s *Server) Watcher(p check.Pass) check.Watcher {
 	t := s.Add()
 	return check.Watcher{
-		After: func() { t.refresh(p.Driver) },
-		Event: func(e check.Event) {
-			if e.Kind == check.Incident {
-				t.incidents[e.Incident]++
-			}
-		},
+		After:     func() { t.refresh(p.Driver) },
 		Withdrawn: func() { s.Remove(t) },
 	}
 }
 
 // Add adds a trace. It has no series until its first snapshot.
 func (s *Server) Add() *Trace {
-	t := &Trace{fresh: make(chan struct{}, 1), incidents: map[string]uint64{}}
+	t := &Trace{fresh: make(chan struct{}, 1)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.traces = append(s.traces, t)
@@ -109,8 +103,6 @@ type Trace struct {
 	now   atomic.Pointer[Snapshot]
 	last  time.Time     // when now was made
 	fresh chan struct{} // signals a new snapshot
-
-	incidents map[string]uint64 // by kind
 }
 
 // measuredEvery is the interval between snapshots.
@@ -136,7 +128,7 @@ func (t *Trace) refresh(d *check.Driver) {
 	if !t.Due() {
 		return
 	}
-	next := &Snapshot{trace: report.Plain(d.Report.Trace), read: time.Now(), incidents: maps.Clone(t.incidents)}
+	next := &Snapshot{trace: report.Plain(d.Report.Trace), read: time.Now(), incidents: d.Incidents()}
 	next.logs, next.late = d.LiveLogs()
 	next.Add(d, "")
 	if was := t.now.Load(); was != nil && was.lines() == next.lines() {

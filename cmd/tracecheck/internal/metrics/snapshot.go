@@ -43,6 +43,7 @@ type leaderNow struct {
 
 type serverNow struct {
 	group, server string
+	name          string // by which people know it
 	state         spec.State
 }
 
@@ -68,7 +69,7 @@ func (s *Snapshot) Add(d *check.Driver, name string) {
 			return
 		}
 		s.left--
-		s.servers = append(s.servers, serverNow{groupName(name, g), report.Plain(g.NameOf(id)), state})
+		s.servers = append(s.servers, serverNow{groupName(name, g), report.Plain(g.NameOf(id)), report.Plain(g.Label(id)), state})
 	})
 	d.Leaders(func(g *spec.Group, l check.Leadership) {
 		now := leaderNow{Leadership: l, group: groupName(name, g)}
