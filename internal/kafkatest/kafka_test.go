@@ -80,6 +80,8 @@ func TestKafka(t *testing.T) {
 		} else {
 			run("broker-crashes", func(t *testing.T) { brokerCrashes(t, r, checker) })
 			run("guarded-listener", func(t *testing.T) { guardedListener(t, r, checker) })
+			run("client-certificates", func(t *testing.T) { clientCertificates(t, r, checker) })
+			run("rolling-upgrade", func(t *testing.T) { rollingUpgrade(t, r, checker) })
 			run("aged", func(t *testing.T) { aged(t, r, checker) })
 			run("survivors", func(t *testing.T) { survivors(t, r, checker) })
 			run("failover", func(t *testing.T) { failover(t, r, checker, Options{}, "classic", "consumer") })
