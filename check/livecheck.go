@@ -140,7 +140,7 @@ func (c *liveCheck) recognise(g *liveLog) error {
 		return nil
 	}
 	headGrew := len(g.head) < min(sniffLines, len(g.kept)) && g.whole()
-	if c.several && (g.preview == nil || headGrew) {
+	if c.several && !g.several && (g.preview == nil || headGrew) {
 		g.startSurvey(cmp.Or(c.Adapter, g.adapter))
 	}
 	if !c.mayJoin(g) && !g.planned {
@@ -155,7 +155,7 @@ func (c *liveCheck) recognise(g *liveLog) error {
 
 // mayJoin reports whether a log may belong to a cluster. One that has the lines of several servers is a cluster by itself.
 func (c *liveCheck) mayJoin(g *liveLog) bool {
-	return g.cluster != nil || c.several && (g.preview == nil || len(g.preview.acting) <= 1)
+	return g.cluster != nil || c.several && !g.isCluster()
 }
 
 // wants reports whether a feed may deliver more. It must wait while its lines are far ahead of those of other files.

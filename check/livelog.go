@@ -29,6 +29,7 @@ type liveLog struct {
 	head    [][]byte // the first lines
 	seen    int      // lines that the preview has seen
 	name    string   // of its server, if its lines name none
+	several bool     // an earlier run has seen the lines of several servers in it
 	planned bool     // it has waited for the other logs once
 
 	alone   *liveTrace // checks this log by itself; may be nil
@@ -64,6 +65,9 @@ func (g *liveLog) title() string {
 
 // whole reports whether all lines of the log are kept.
 func (g *liveLog) whole() bool { return g.dropped == 0 }
+
+// isCluster reports whether a log has the lines of several servers.
+func (g *liveLog) isCluster() bool { return g.several || g.preview != nil && len(g.preview.acting) > 1 }
 
 // keep keeps a line, and drops the oldest ones beyond a limit in bytes.
 func (g *liveLog) keep(line arrival, limit int) {

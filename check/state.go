@@ -25,6 +25,8 @@ type State struct {
 	Older  []string // the rotated pieces that were read before a followed file
 	Before uint64   // their lines
 
+	Several bool // the file has had the lines of several servers, so it is a cluster by itself
+
 	Reigns    []*reign          // see [Driver.Leaders]
 	Incidents map[string]uint64 // see [Driver.Incidents]
 	Held      []*report.Finding // see [doubts]

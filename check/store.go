@@ -118,6 +118,7 @@ func (c *liveCheck) save() {
 		case f.tail != nil:
 			state := t.stateWith(&t.single.lines)
 			state.Spot, state.Older, state.Before = f.spot(), f.older, t.Report.Lines.Read-f.line
+			state.Several = t.logs[0].isCluster()
 			c.Store.Save(f.Path, state)
 		}
 	}
@@ -268,7 +269,8 @@ func (c *liveCheck) resume(f *feed) error {
 		c.note(f.Name + ": continuing at line " + strconv.FormatUint(f.line+1, 10))
 	}
 	if g.cluster == nil && g.alone != nil {
-		if c.several {
+		g.several = state.Several // its next lines may all be from one server, whose namesake has a cluster
+		if c.mayJoin(g) {
 			f.rewind()
 		}
 		g.dropped = state.Before + f.line

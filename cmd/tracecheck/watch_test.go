@@ -158,3 +158,30 @@ func TestSpecificationOfSeveralLogs(t *testing.T) {
 	require.Equal(t, 1, w.end(), "%s", w.errs)
 	require.Contains(t, w.out.text(), "violation T01 not-a-step: Play(2) ")
 }
+
+// TestClusterInOneFileStaysApart: after a restart, the new lines of a file with a whole cluster are all from one server. It
+// must not join another cluster that knows that name.
+func TestClusterInOneFileStaysApart(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	a, b, other := filepath.Join(dir, "a.log"), filepath.Join(dir, "b.log"), filepath.Join(dir, "other.log")
+	const asks = "[logterm: 1, index: 3] sent MsgVote request to %s at term 2"
+	addLines(t, a, append(campaign("a", 1), etcdSays("a", 1, fmt.Sprintf(asks, strings.Repeat("c", 16))), etcdSays("a", 2, "became leader at term 2"))...)
+	addLines(t, b, campaign("b", 3)...)
+	addLines(t, other, etcdSays("a", 1, "became follower at term 1"), etcdSays("c", 1, "became follower at term 1"))
+	args := []string{"--state", filepath.Join(dir, "state"), a, b, other}
+	w := watchFiles(t, args...)
+	w.untilChecked(6)
+	w.untilChecked(2)
+	require.NotEqual(t, 1, w.end())
+
+	require.NoError(t, os.Rename(other, other+".1"))
+	addLines(t, other, etcdSays("c", 4, "became candidate at term 2"))
+	for i, line := range []string{fmt.Sprintf(asks, strings.Repeat("a", 16)), "became leader at term 2"} {
+		w = watchFiles(t, args...)
+		addLines(t, other, etcdSays("c", 5, line))
+		w.untilChecked(6)
+		w.untilChecked(4 + i)
+		require.NotEqual(t, 1, w.end(), "%s", &w.out)
+	}
+}
