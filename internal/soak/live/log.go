@@ -49,7 +49,7 @@ var perSecond = flag.Int("rate", 200, "lines of each log in a second")
 
 const (
 	plantEvery  = 15 * time.Second
-	keptPieces  = 20
+	keptPieces  = 50
 	rotateEvery = 4 * time.Second // about
 )
 

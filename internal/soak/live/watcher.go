@@ -25,6 +25,7 @@ type watcher struct {
 	memory        []int // the peak of the process so far, in MB, now and then
 	seen          seen
 	disturbed     [][2]time.Time // when it was paused, or not there
+	kept          time.Time      // when it last saved its state unasked, which it puts off while it is behind
 	closed        chan struct{}
 }
 
@@ -83,6 +84,7 @@ func (w *watcher) stop() error {
 
 // disturb pauses the watcher, or ends it and starts it again.
 func (w *watcher) disturb(random *rand.Rand) error {
+	w.awaitProgress()
 	began := time.Now()
 	defer func() { w.disturbed = append(w.disturbed, [2]time.Time{began, time.Now()}) }()
 	if random.IntN(2) == 0 {
@@ -100,10 +102,26 @@ func (w *watcher) disturb(random *rand.Rand) error {
 	return w.start()
 }
 
+// awaitProgress holds the next disturbance back if the watcher has not caught up for a long time. On a busy machine it might
+// otherwise never get to read the pieces before they are deleted.
+func (w *watcher) awaitProgress() {
+	const behind, stuck = 30 * time.Second, 5 * time.Minute
+	for len(w.disturbed) > 0 {
+		back := w.disturbed[len(w.disturbed)-1][1]
+		if saved := w.lastSave(); saved.After(back) {
+			w.kept = saved
+		}
+		if time.Since(w.kept) < behind || time.Since(back) > stuck {
+			return
+		}
+		time.Sleep(time.Second)
+	}
+}
+
 // catchUp lets the watcher read the last lines that were written, and ends it. How long that takes depends on the load of
 // the machine, so it waits until the saved state has not changed for longer than the watcher takes between two saves.
 func (w *watcher) catchUp(written time.Time) error {
-	const quiet = 15 * time.Second
+	const quiet = 20 * time.Second
 	for time.Since(written) < quiet || time.Since(w.lastSave()) < quiet {
 		time.Sleep(time.Second)
 	}
@@ -111,14 +129,14 @@ func (w *watcher) catchUp(written time.Time) error {
 	return w.stop()
 }
 
-// lastSave returns when a file of the state was last written.
+// lastSave returns when a state was last saved.
 func (w *watcher) lastSave() (last time.Time) {
-	_ = filepath.Walk(w.files+".state", func(_ string, info os.FileInfo, err error) error { // the function never fails
-		if err == nil && info.ModTime().After(last) {
+	floors, _ := filepath.Glob(filepath.Join(w.files+".state", "*/partition-0/floor/*/*")) // the pattern is valid
+	for _, path := range floors {
+		if info, err := os.Stat(path); err == nil && info.ModTime().After(last) {
 			last = info.ModTime()
 		}
-		return nil
-	})
+	}
 	return last
 }
 
