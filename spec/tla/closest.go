@@ -119,8 +119,8 @@ func (c *compiler) watching(run eval) eval {
 	}
 	return func(f *frame) value.Value {
 		v := run(f)
-		if line := c.outside.lineOf(v); f.why != nil && line > 0 {
-			f.why.line = line
+		if record := c.outside.recordOf(v); f.why != nil && !record.None() {
+			f.why.record = record
 			f.why.looked = true
 		}
 		return v

@@ -54,7 +54,7 @@ func (r *traceRun) conclude(v *Validation) {
 	for i := 0; notes.best != nil && i < len(notes.best.Reads); i++ {
 		notes.best.Reads[i].By = r.last(&notes.best.Reads[i])
 	}
-	v.Hint = r.unknownWord(notes.best)
+	v.Hint = cmp.Or(r.unknownWord(notes.best), r.eventOf(notes.best))
 	switch {
 	case r.cutShort:
 		v.Unsure = fmt.Sprintf("the search ended after %d states, before it had tried them all", r.nodes)
@@ -99,9 +99,13 @@ func (r *traceRun) nextLine(n *node, why *Reason) int {
 			pending = append(pending, r.line(t, read))
 		}
 	}
+	looked := 0
+	if why != nil {
+		looked = r.compiler.outside.lines[why.record]
+	}
 	switch {
-	case why != nil && why.line > 0 && (r.cursor == nil || slices.Contains(pending, why.line)):
-		return why.line
+	case looked > 0 && (r.cursor == nil || slices.Contains(pending, looked)):
+		return looked
 	case len(pending) > 0:
 		return slices.Min(pending)
 	case r.cursor != nil:
@@ -221,6 +225,14 @@ func (r *traceRun) unknownWord(why *Reason) string {
 		return fmt.Sprintf("no step of the specification has the string %q; it may lack an action for this kind of line", word)
 	}
 	return ""
+}
+
+// eventOf shows the event that a reason is about, if the log is a document. That may have all events in one line.
+func (r *traceRun) eventOf(why *Reason) string {
+	if r.options.Document == nil || why == nil || why.record.None() {
+		return ""
+	}
+	return "the event is " + why.record.String()
 }
 
 // spells reports whether the steps of the specification have a string, as a literal or as a constant.

@@ -164,6 +164,8 @@ func (o *outside) file(call *syntax.Expr, path eval) eval {
 		}
 		v, err := value.Unknown, fmt.Errorf("%s has no value; set the environment variable that it needs", call.Args[0].Text())
 		switch {
+		case !known && call.Name == "JsonDeserialize":
+			err = fmt.Errorf("%w; if that is the log, it must be one valid JSON value", err)
 		case !known:
 		case call.Name == "Deserialize" && o.ReadText != nil:
 			var text []byte

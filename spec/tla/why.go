@@ -22,9 +22,9 @@ type Reason struct {
 	Held  int    // how many conditions held before this one
 	Reads []Read // what the condition depends on
 
-	condition closure // or the set of a bound name; its body is nil for what a line shows
-	slot      int     // of the bound name that gave an argument another value than the line has, plus 1
-	line      int     // of a trace specification's log: the last one that was looked at; 0 if none was
+	condition closure     // or the set of a bound name; its body is nil for what a line shows
+	slot      int         // of the bound name that gave an argument another value than the line has, plus 1
+	record    value.Value // of a trace specification's log: the last one that was looked at; none if none was
 }
 
 // ReasonKind is what kept a step from being possible.
@@ -56,8 +56,8 @@ type notes struct {
 	doubted syntax.Place // the first condition that was unknown
 
 	// Of a trace specification.
-	line   int  // the last line of its log that was looked at, from 1; 0 if none was
-	looked bool // the present condition has looked at a line
+	record value.Value // the last one of its log that was looked at; none if none was
+	looked bool        // the present condition has looked at a line
 
 	set map[int]syntax.Place // where the step says what a variable becomes
 }
@@ -116,7 +116,7 @@ func (n *notes) wants(f *frame) bool { return n.best == nil || f.held > n.best.H
 func (n *notes) note(f *frame, r Reason) {
 	if n.wants(f) {
 		r.Held, r.Reads = f.held, n.parts(f.now)
-		r.line = n.line
+		r.record = n.record
 		n.best = &r
 	}
 }
