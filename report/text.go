@@ -51,7 +51,11 @@ func Text(out io.Writer, f *Finding, o TextOptions) error {
 		w.field("", o.Width, f.Rule.Cite)
 	}
 	if !f.Rule.Quality() {
-		w.field("before", o.Width, f.labelled(f.Before))
+		label := "before"
+		if f.Rule.ID == "T04" { // an invariant of the user's specification shows the state that breaks it
+			label = "state"
+		}
+		w.field(label, o.Width, f.labelled(f.Before))
 		w.field("step", o.Width, f.labelled(f.Step))
 		w.why(f.Pos, f.labelledWhy(), o.Width)
 	}

@@ -103,9 +103,10 @@ func condition(r *tla.Reason) *spec.Condition {
 	if r.LastLine != r.Line {
 		c.To = len(c.Text)
 	}
-	for i, v := range []value.Value{r.Left, r.Right} {
+	sides := []value.Value{r.Left, r.Right}
+	for i, v := range sides {
 		// A side may be a bound name, which r.For already has.
-		if s := side(r.Sides[i], v); !v.None() && !strings.Contains(c.Values+r.For+"  ", s+"  ") {
+		if s := side(r.Sides[i], v, sides[1-i]); !v.None() && !strings.Contains(c.Values+r.For+"  ", s+"  ") {
 			c.Values += s
 		}
 	}
@@ -114,11 +115,23 @@ func condition(r *tla.Reason) *spec.Condition {
 }
 
 // side is one side of a comparison with its value, unless it is written as the value itself.
-func side(text string, v value.Value) string {
+func side(text string, v, other value.Value) string {
 	if text == v.String() || text == `"`+v.String()+`"` {
 		return ""
 	}
+	if isStringForNumber(v, other) {
+		word, _ := v.Text()
+		return fmt.Sprintf("  %s is the string %q", text, word)
+	}
 	return "  " + text + " is " + v.String()
+}
+
+// isStringForNumber reports whether a string is compared with a number or a Boolean, which may be printed alike.
+func isStringForNumber(v, other value.Value) bool {
+	if v.None() || other.None() || v.Kind() != value.KindString || v.IsModel() {
+		return false
+	}
+	return other.Kind() == value.KindInt || other.Kind() == value.KindBool
 }
 
 // reads lists what the condition has read, and the lines that made that so, the oldest first.

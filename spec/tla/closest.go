@@ -25,7 +25,7 @@ type explaining struct {
 }
 
 func (c *compiler) explainingFor(r cursor) *explaining {
-	if slices.ContainsFunc(r, func(t track) bool { return t.variable != r[0].variable }) {
+	if r.hasSeveralVariables() {
 		r = nil // a step that reads a line keeps the other variables
 	}
 	return &explaining{keeps: c.keepingCursor(r), moves: c.movingCursor(r)}
@@ -63,8 +63,8 @@ func (c *compiler) inParts(e *syntax.Expr, env *scope, then step) step {
 		}
 		if truth == value.Yes {
 			f.why.doubted = doubted
+			f.why.best = best
 		}
-		f.why.best = best
 		f.held = held
 		f.goOn(truth, e, then)
 		f.held = before
@@ -101,6 +101,7 @@ func (c *compiler) weighed(condition eval, at closure, then step) step {
 		weight := 0
 		if f.why != nil {
 			f.why.looked = false
+			f.why.lacked = ""
 		}
 		t := condition(f).Truth()
 		if f.why != nil && f.why.looked && t == value.Yes {
@@ -122,6 +123,19 @@ func (c *compiler) watching(run eval) eval {
 		if record := c.outside.recordOf(v); f.why != nil && !record.None() {
 			f.why.record = record
 			f.why.looked = true
+		}
+		return v
+	}
+}
+
+// watchedField is record.name. It notes a field that a line of the log lacks.
+func (c *compiler) watchedField(record eval, name value.Value) eval {
+	record = c.watching(record)
+	return func(f *frame) value.Value {
+		r := record(f)
+		v, _ := value.Field(r, name, 0)
+		if f.why != nil && v.IsUnknown() && c.outside.lines[r] > 0 {
+			f.why.lacked = name.String()
 		}
 		return v
 	}

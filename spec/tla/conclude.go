@@ -266,9 +266,15 @@ func (r *traceRun) stopsAtLastLine(end *node, why *Reason) (stops bool) {
 	return stops
 }
 
-// postconditionsHold reports whether the specification itself says that a behaviour which ends one line early is whole.
+// postconditionsHold reports whether the specification itself says that a behaviour is whole, where our cursor leaves
+// room for doubt: the level may end one line early, and a second variable may index a table.
 func (r *traceRun) postconditionsHold(end *node) bool {
-	if !r.cursor.uses(byLevel) || end.read != r.cursor.size()-1 || len(r.options.postconditions) == 0 {
+	mayBeWhole := r.cursor.uses(byLevel) && end.read == r.cursor.size()-1
+	if r.cursor.hasSeveralVariables() {
+		read, _ := r.cursor[0].read(end.values, end.level)
+		mayBeWhole = read == len(r.cursor[0].items)
+	}
+	if !mayBeWhole || len(r.options.postconditions) == 0 {
 		return false
 	}
 	k, f := r.compiler, &r.frame

@@ -71,6 +71,11 @@ func (c cursor) uses(variable int) bool {
 	return slices.ContainsFunc(c, func(t track) bool { return t.variable == variable })
 }
 
+// hasSeveralVariables reports whether the tracks belong to different variables.
+func (c cursor) hasSeveralVariables() bool {
+	return slices.ContainsFunc(c, func(t track) bool { return t.variable != c[0].variable })
+}
+
 // indexing is a place where Next has Sequence[variable + offset], or Sequence[variable[key] + offset].
 type indexing struct {
 	variable, offset int
@@ -232,7 +237,12 @@ func (c *Checker) chooseCursor(all []indexing) (chosen cursor) {
 	}
 	distance := func(r cursor) int { return max(2*r[0].offset, -2*r[0].offset+1) } // 0, then 1, then -1
 	slices.SortStableFunc(candidates, func(a, b cursor) int { return cmp.Or(b.size()-a.size(), distance(a)-distance(b)) })
+	awaited := c.awaitedVariables()
 	for _, tracks := range candidates {
+		isTable := len(chosen) > 0 && slices.Contains(awaited, chosen[0].variable) && !slices.Contains(awaited, tracks[0].variable)
+		if isTable {
+			continue
+		}
 		isTaken := slices.ContainsFunc(chosen, func(t track) bool {
 			return t.variable == tracks[0].variable && (t.key.None() || value.Identical(t.key, cmp.Or(tracks[0].key, t.key)))
 		})
@@ -241,6 +251,19 @@ func (c *Checker) chooseCursor(all []indexing) (chosen cursor) {
 		}
 	}
 	return chosen
+}
+
+// awaitedVariables returns the variables of the properties that wait for something, such as the end of the log.
+func (c *Checker) awaitedVariables() (variables []int) {
+	k := c.compiler
+	for _, name := range c.options.Properties {
+		_ = k.try(func() { // what cannot be read waits for nothing
+			if x := (closure{named(name), nil, k.main}); k.has(calling("<>", "TLCGet"), x) {
+				variables = append(variables, k.variablesOf(x)...)
+			}
+		})
+	}
+	return variables
 }
 
 // areDisjoint reports whether each item of several tracks is a line of the log that no other track has.

@@ -75,7 +75,7 @@ type depthFirst struct {
 	accepts    func(n *node) bool // whether a node explains the whole log
 
 	idleFirst bool // it prefers the steps that change nothing, and else those that do
-	isTrial   bool
+	isTrial   bool // it is short, and takes few successors at a time
 
 	wanted   int // how many more successors the present expansion looks for
 	waiting  [numRanks]frontier

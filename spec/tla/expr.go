@@ -162,7 +162,10 @@ func (c *compiler) field(e *syntax.Expr, env *scope, primed bool) eval {
 			return v
 		}
 	}
-	r := c.watching(c.expr(e.Args[0], env, primed))
+	r := c.expr(e.Args[0], env, primed)
+	if c.explaining != nil {
+		return c.watchedField(r, name)
+	}
 	return func(f *frame) (v value.Value) {
 		record := r(f)
 		v, ok := value.At(record, name, at)

@@ -58,6 +58,7 @@ type notes struct {
 	// Of a trace specification.
 	record value.Value // the last one of its log that was looked at; none if none was
 	looked bool        // the present condition has looked at a line
+	lacked string      // a field that it did not find there; mostly empty
 
 	set map[int]syntax.Place // where the step says what a variable becomes
 }
@@ -87,6 +88,11 @@ func (n *notes) doubt(f *frame, e *syntax.Expr) {
 	if f.assumed == 0 && n.doubted.Source == nil {
 		n.doubted = e.Place
 	}
+	if n.lacked != "" && f.assumed == 0 {
+		n.begin()
+		n.note(f, Reason{Place: e.Place, For: "  has no value, since the line has no field " + n.lacked})
+	}
+	n.lacked = ""
 }
 
 // refuse notes a condition that is false, as the smallest part of it that is.
