@@ -1,6 +1,8 @@
 package check
 
 import (
+	"bytes"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,8 +15,14 @@ import (
 type folders struct {
 	sources []Source
 	known   map[string]bool // every path that was looked at
-	files   []os.FileInfo   // the followed files, whatever they are called by now
+	files   []knownFile     // the followed files, whatever they are called by now
 	looked  time.Duration
+}
+
+// knownFile identifies a file. Its inode alone does not, because a new file may get that of a deleted one.
+type knownFile struct {
+	info os.FileInfo
+	head []byte
 }
 
 // lookEvery is how often a followed folder is listed.
@@ -40,13 +48,26 @@ func (fs *folders) add(path string) bool {
 		return false
 	}
 	fs.known[filepath.Clean(path)] = true
-	if slices.ContainsFunc(fs.files, func(known os.FileInfo) bool {
-		return os.SameFile(known, info) && known.Size() > 0 && known.Size() <= info.Size()
+	head := firstBytes(path)
+	if slices.ContainsFunc(fs.files, func(known knownFile) bool {
+		return os.SameFile(known.info, info) && len(known.head) > 0 && bytes.HasPrefix(head, known.head)
 	}) {
 		return false
 	}
-	fs.files = append(fs.files, info)
+	fs.files = append(fs.files, knownFile{info, head})
 	return true
+}
+
+// firstBytes returns enough of a file to tell it from others, or what can be read.
+func firstBytes(path string) []byte {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+	head := make([]byte, 1<<10)
+	n, _ := io.ReadFull(file, head) // it may be shorter
+	return head[:n]
 }
 
 // excepts reports whether a path is one that the run writes itself.

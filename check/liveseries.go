@@ -91,6 +91,9 @@ func (c *liveCheck) predecessor(g *liveLog) (before *liveLog) {
 			before = other
 		}
 	}
+	if before != nil && c.givenName(g) != "" && c.givenName(g) != before.name { // the user knows better
+		return nil
+	}
 	return before
 }
 
