@@ -176,6 +176,9 @@ func specHeadline(r *Report) string {
 		text = cmp.Or(r.Incomplete, "some lines could not be read")
 	case replay.Conforms:
 		text = fmt.Sprintf("all %d steps are allowed by %s", s.Actions, r.Against)
+		if s.Actions == 1 {
+			text = "its only step is allowed by " + r.Against
+		}
 		if n := r.Lines.Unrecognised; n > 0 {
 			text += fmt.Sprintf(" (%s not recognised)", plural(n, "more line"))
 		}

@@ -114,11 +114,23 @@ func (s *server) accused(sp *spell) *isolation {
 		stillLost := slices.ContainsFunc(sp.after(e.Time+int64(overlooked)), func(c *event) bool {
 			return c.note.Within > 0 && c.note.Cause != spec.Refused && s.runsAt(e.Time, c.Time) && !s.contactBetween(e.Time, c.Time)
 		})
-		if span(e.last.Time-first.Time) >= round || stillLost {
+		enough := round
+		if s.mayWakeReplaced(sp, first) {
+			enough = settling // it may take a while to step down
+		}
+		if span(e.last.Time-first.Time) >= enough || stillLost {
 			return &isolation{first, e, o.leader, sp}
 		}
 	}
 	return nil
+}
+
+// mayWakeReplaced reports whether only an election shows that a leader was missed, it was silent at that time, and
+// a line comes later.
+func (s *server) mayWakeReplaced(sp *spell, line *event) bool {
+	_, silent := s.silentBetween(sp.from(), sp.from())
+	complained := slices.ContainsFunc(sp.events, func(e *event) bool { return e.kind != tookOffice })
+	return (silent || !s.runsAt(sp.from(), sp.from())) && !complained && line.Time > sp.from()
 }
 
 // supplanted returns the isolation of a leader that was alone until its successor failed to reach it, and came back without
