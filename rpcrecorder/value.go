@@ -125,11 +125,10 @@ func isSent(of reflect.Type, f reflect.StructField) bool {
 	return of.PkgPath() != "time" && of.PkgPath() != "sync" // their fields differ from copy to copy
 }
 
-// appendField appends the value of a field. The type of a message or an entry, and the result of a reply, are written
-// by their names, if they have any.
+// appendField appends the value of a field. The type of a message or an entry is written by its name, if it has one.
 func appendField(b []byte, f reflect.StructField, v reflect.Value, depth int) []byte {
-	isEnum := strings.HasSuffix(f.Name, "Type") || slices.Contains([]string{"Kind", "Err", "Status", "Result"}, f.Name)
-	if isEnum && (v.CanInt() || v.CanUint()) && v.CanInterface() {
+	namesKind := strings.HasSuffix(f.Name, "Type") || f.Name == "Kind"
+	if namesKind && (v.CanInt() || v.CanUint()) && v.CanInterface() {
 		if named, is := v.Interface().(fmt.Stringer); is {
 			return appendString(b, named.String())
 		}

@@ -29,6 +29,9 @@ type decoder struct {
 	member      bool          // the trace has a file for each server
 	mistakes    adapters.Mistakes
 
+	voteCode, appendCode code
+	ballots              map[candidate]ballot
+
 	// The current line.
 	call    *spec.Call `state:"-"`
 	request structure  `state:"-"`
@@ -123,7 +126,7 @@ func (d *decoder) classify(l *line) bool {
 
 // answered reports whether a line has a reply. A call that fails leaves its reply as it was made, with nothing but zeros.
 func (d *decoder) answered(l *line) bool {
-	if l.failed || isZero(l.reply) {
+	if l.failed || isZero(l.reply) || d.isError(&d.reply) {
 		return false
 	}
 	filledIn := slices.ContainsFunc(d.reply.fields, func(f field) bool { return !isZero(f.value) })
@@ -211,6 +214,7 @@ func (d *decoder) fill(l *line, from, to spec.ID, a *spec.Action) {
 		c.Reply = spec.Message{Type: replyTo(c.Request.Type), From: to, To: from}
 		d.readReply(&d.reply, l.replyKey, &c.Reply)
 	}
+	d.learn(l.replyKey, c)
 }
 
 // Span implements [adapters.Decoder].

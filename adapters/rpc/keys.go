@@ -222,7 +222,7 @@ func (d *decoder) note(k *key, within string, f *field) {
 		return r.key == k.name && r.field == k.field && r.within == within && r.path == f.path
 	}
 	if f.path != "" && !slices.ContainsFunc(d.readings, known) && len(d.readings) < maxReadings {
-		d.readings = append(d.readings, reading{k.name, k.field, strings.Clone(within), strings.Clone(f.path)})
+		d.readings = append(d.readings, reading{key: k.name, field: k.field, within: strings.Clone(within), path: strings.Clone(f.path)})
 		d.unreported = true
 	}
 }
@@ -232,6 +232,7 @@ type reading struct {
 	key          string
 	field        spec.Field
 	within, path string
+	code         string // of a result that was learned: the value that agrees
 }
 
 // maxReadings bounds the list, in case the keys never repeat.
@@ -242,14 +243,17 @@ func (d *decoder) leavesOut(k *key) bool { return !d.writesZeros && d.seen(k) }
 
 // seen reports whether an earlier line had a key.
 func (d *decoder) seen(k *key) bool {
-	return slices.ContainsFunc(d.readings, func(r reading) bool { return r.key == k.name })
+	return slices.ContainsFunc(d.readings, func(r reading) bool { return r.key == k.name && r.code == "" })
 }
 
 // report tells a group how the keys were read.
 func (d *decoder) report(g *spec.Group) {
 	for _, r := range d.readings {
 		text := r.key
-		if r.path != r.key {
+		switch {
+		case r.code != "":
+			text += " = " + r.path + "=" + r.code + " (guessed)"
+		case r.path != r.key:
 			text += " = " + r.path
 		}
 		if !slices.Contains(g.Keys, text) {

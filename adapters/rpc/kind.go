@@ -41,7 +41,8 @@ func saysReply(name string) bool {
 // kindOf returns the kind of a request by its name, or else by its keys and those of its reply; unnamed if neither says.
 func (d *decoder) kindOf(request, reply *structure) spec.MessageType {
 	kind := kindNamed(request.name)
-	if kind == unnamed {
+	misnamed := kind == other && d.has(request, prevLogIndex, candidateID) && d.has(request, prevLogTerm, lastLogTerm)
+	if kind == unnamed || misnamed {
 		kind = d.kindByKeys(request, reply)
 	}
 	if kind == spec.RequestVoteRequest && (d.marksPreVote(request) || d.marksPreVote(reply)) {

@@ -1,6 +1,10 @@
 package rpc
 
-import "github.com/tidwall/gjson"
+import (
+	"strings"
+
+	"github.com/tidwall/gjson"
+)
 
 // line holds the values at the top of a line.
 type line struct {
@@ -27,7 +31,7 @@ func split(object gjson.Result) (l line) {
 		case "reply", "response", "resp":
 			l.reply, l.replyKey = v, key.Str
 		case "call", "rpc", "method", "type":
-			l.name = plain(v.Str)
+			l.name = plain(v.Str[strings.LastIndexByte(v.Str, ':')+1:]) // without the path of a Rust type
 		case "group":
 			l.group = v
 		case "ok":

@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -34,6 +35,14 @@ func (d *decoder) agrees(s *structure, result *key, within string) spec.Truth {
 		d.note(result, within, status)
 	}
 	return truth
+}
+
+// isError reports whether a reply is only the error of a call, such as {"Err":"timeout"}.
+func (d *decoder) isError(s *structure) bool {
+	says := func(f field) bool {
+		return strings.HasPrefix(f.name, "err") && !isZero(f.value) && agreement(plain(f.value.Str)) != spec.Holds
+	}
+	return slices.ContainsFunc(s.fields, says) && !d.has(s, replyTerm, voteGranted, success, matchIndex)
 }
 
 // statusKeys are the keys under which a reply may have its result as a word.

@@ -84,7 +84,7 @@ func (w *Witness) answersCandidate(request, reply *spec.Message) {
 		return
 	}
 	if !reply.Success {
-		t.part(request.From).granted.Add(request.To)
+		w.mayVote(t, request.To, request.From)
 		return
 	}
 	t.countGrant(request.To, request.From)

@@ -15,10 +15,39 @@ const everything = math.MaxInt64
 // commit is an index that a leader has announced as committed, and the acknowledgements that it may rest on.
 type commit struct {
 	index   int64
-	needed  int64    // what a majority must hold: the index, and an entry of the leader's own term
-	ownTerm bool     // the entry is known to be of that term, so no earlier leader has committed it
-	holders spec.Set // the leader, and who may have acknowledged needed before the leader announced the index
-	copies  spec.Set // the same for the index alone
+	needed  int64 // what a majority must hold: the index, and an entry of the leader's own term
+	ownTerm bool  // the entry is known to be of that term, so no earlier leader has committed it
+
+	leader           spec.ID
+	acknowledgements []acknowledgement // of each follower, the highest that may have come before the announcement
+}
+
+type acknowledgement struct {
+	follower spec.ID
+	index    int64
+	at       spec.Ref
+}
+
+// add notes an acknowledgement that the commit may rest on.
+func (k *commit) add(a acknowledgement) {
+	i := slices.IndexFunc(k.acknowledgements, func(known acknowledgement) bool { return known.follower == a.follower })
+	switch {
+	case i < 0:
+		k.acknowledgements = append(k.acknowledgements, a)
+	case a.index > k.acknowledgements[i].index:
+		k.acknowledgements[i] = a
+	}
+}
+
+// holders returns the leader, and who may have acknowledged an index in time.
+func (k *commit) holders(index int64) spec.Set {
+	set := spec.SetOf(k.leader)
+	for _, a := range k.acknowledgements {
+		if a.index >= index {
+			set.Add(a.follower)
+		}
+	}
+	return set
 }
 
 // maxUnproven is how many commits of a term wait for their majority. A leader that counts wrongly does so every time.
@@ -33,14 +62,8 @@ func (w *Witness) mayAcknowledge(t *term, follower spec.ID, index, knewCommitted
 	}
 	// The line may be late. But a request that announces a commit was built after it, so its reply is not the reason.
 	for _, k := range t.unproven {
-		if knewCommitted >= k.index {
-			continue
-		}
-		if index >= k.needed {
-			k.holders.Add(follower)
-		}
-		if index >= k.index {
-			k.copies.Add(follower)
+		if knewCommitted < k.index {
+			k.add(acknowledgement{follower, index, w.at.ref})
 		}
 	}
 }
@@ -69,19 +92,20 @@ func (w *Witness) announces(t *term, m *spec.Message) {
 	t.committedAt = w.at.ref
 	w.MaxCommit = max(w.MaxCommit, uint64(index))
 	// No earlier request has announced this index, so every acknowledgement so far may be the reason.
-	inherited := w.inherited(t)
-	needed := max(index, inherited+1)
-	k := &commit{
-		index: index, needed: needed, ownTerm: w.leadersEntry(t, index).term == t.number,
-		holders: with(t.followersWith(needed), t.leader), copies: with(t.followersWith(index), t.leader),
-	}
+	needed := max(index, w.inherited(t)+1)
 	voters := w.fixedVoters()
 	switch {
-	case voters != nil && voters.Quorum(k.holders):
+	case voters != nil && voters.Quorum(with(t.followersWith(needed), t.leader)):
 		w.countCommit(spec.Holds)
 	case voters == nil || len(t.unproven) == maxUnproven:
 		w.countCommit(spec.Unknown)
 	default:
+		k := &commit{index: index, needed: needed, ownTerm: w.leadersEntry(t, index).term == t.number, leader: t.leader}
+		for _, p := range t.parts {
+			if p.credit != none && p.id != t.leader {
+				k.add(acknowledgement{p.id, p.credit, p.creditAt})
+			}
+		}
 		t.unproven = append(t.unproven, k)
 		w.claim(claim{kind: committed, term: t, server: t.leader, commit: k})
 	}
@@ -133,7 +157,7 @@ func (w *Witness) committedByMajority(c *claim) {
 	voters := w.fixedVoters()
 	t.unproven = slices.DeleteFunc(t.unproven, func(other *commit) bool { return other == k })
 	switch {
-	case voters != nil && voters.Quorum(k.holders):
+	case voters != nil && voters.Quorum(k.holders(k.needed)):
 		w.countCommit(spec.Holds)
 		return
 	case voters == nil, !w.hearsAcknowledgements(), w.predates(t.number), w.committedBefore(t, k, voters):
@@ -142,14 +166,15 @@ func (w *Witness) committedByMajority(c *claim) {
 	}
 	leader := w.name(t.leader)
 	rule := spec.CommitQuorum
-	if voters.Quorum(k.copies) { // a majority has the entry, so the fault must be its term: Figure 8 of the paper
+	copies := k.holders(k.index)
+	if voters.Quorum(copies) { // a majority has the entry, so the fault must be its term: Figure 8 of the paper
 		rule = spec.CommitCurrentTerm
 	}
 	f := w.report(rule, t.leader, t.number, &c.at, spec.FieldMessageTerm, spec.FieldMessageCommit)
 	f.ByAbsence = true
 	if rule == spec.CommitQuorum {
 		f.Message = sprintf("leader %s announced in term %d that %d is committed; of the voters %s, only %s had that entry by then",
-			leader, t.number, k.index, w.names(voters.Quorums[0]), w.names(k.copies))
+			leader, t.number, k.index, w.names(voters.Quorums[0]), w.names(copies))
 		f.Allowed = sprintf("announcing %d after a majority has acknowledged it", k.index)
 		f.Help = "it may count wrongly, or take matchIndex from its log as it is now instead of from the request"
 	} else {
@@ -158,12 +183,15 @@ func (w *Witness) committedByMajority(c *claim) {
 			leader, t.number, k.index)
 		f.Allowed = sprintf("committing %d together with an entry of term %d (Raft Figure 8)", k.index, t.number)
 		w.because(f, e.at, e.by, spec.Nil, "shows %s", e)
+		if last, known := w.offerOf(t, t.leader); known && last.index+1 == k.needed {
+			w.because(f, last.at, t.leader, spec.Nil, "asks for votes with a log that ends at %s, so its own entries begin at %d", last, k.needed)
+		}
 	}
-	for _, p := range t.parts {
-		hadIt := k.copies.Has(p.id) && p.id != t.leader && p.creditAt < c.at.ref
-		neverHadIt := !k.copies.Has(p.id) && p.credit < k.index
-		if hadIt || neverHadIt {
-			w.because(f, p.creditAt, p.id, t.leader, "acknowledges up to %d", p.credit)
+	for _, a := range k.acknowledgements {
+		if a.index == everything {
+			w.because(f, a.at, a.follower, t.leader, "acknowledges, and does not say how much")
+		} else {
+			w.because(f, a.at, a.follower, t.leader, "acknowledges up to %d", a.index)
 		}
 	}
 	w.because(f, c.at.ref, t.leader, c.at.to, "announces that %d is committed", k.index)

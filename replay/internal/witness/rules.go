@@ -2,6 +2,7 @@ package witness
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -69,7 +70,9 @@ var figure2 = []struct {
 func (w *Witness) Unfound() (keys string, blind bool) {
 	var list []string
 	for _, k := range figure2 {
-		if w.messages[k.message] > 0 && w.shown[k.message]&k.field == 0 {
+		read := func(reading string) bool { return strings.HasPrefix(reading, k.key+" ") } // from later lines on
+		needed := w.messages[k.message] > 0 && (k.message != spec.AppendEntriesResponse || w.mayHaveEntries)
+		if needed && w.shown[k.message]&k.field == 0 && !slices.ContainsFunc(w.group.Keys, read) {
 			list = append(list, k.key)
 			blind = blind || k.field == result
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -22,10 +23,11 @@ type Witness struct {
 	onlyMessages bool          // the lines have shown messages and restarts, and nothing else
 	elected      uint64        // the highest term in which a vote was granted, or a leader has spoken
 
-	counting counting
-	shown    [spec.NumMessageTypes]spec.MessageFields // the fields that each type of message has had
-	messages [spec.NumMessageTypes]uint64             // how many there were
-	contents spec.Contents
+	counting       counting
+	shown          [spec.NumMessageTypes]spec.MessageFields // the fields that each type of message has had
+	messages       [spec.NumMessageTypes]uint64             // how many there were
+	mayHaveEntries bool                                     // not every request of a leader was a heartbeat
+	contents       spec.Contents
 
 	lines   uint64
 	at      place     // the current line
@@ -99,6 +101,9 @@ func (w *Witness) configure(a *spec.Action) {
 func (w *Witness) count(m *spec.Message) {
 	w.messages[m.Type]++
 	w.shown[m.Type] |= m.Has
+	if m.Type == spec.AppendEntriesRequest && (m.Entries > 0 || m.Has&spec.MsgEntries == 0) {
+		w.mayHaveEntries = true
+	}
 	w.named.Add(m.From)
 	w.named.Add(m.To)
 }
@@ -219,12 +224,10 @@ func (w *Witness) name(id spec.ID) string { return w.group.NameOf(id) }
 
 // names writes a set of servers: "{a b c}".
 func (w *Witness) names(set spec.Set) string {
-	text := ""
+	var names []string
 	for _, id := range set.Members() {
-		if text != "" {
-			text += " "
-		}
-		text += w.name(id)
+		names = append(names, w.name(id))
 	}
-	return "{" + text + "}"
+	slices.Sort(names)
+	return "{" + strings.Join(names, " ") + "}"
 }
