@@ -106,7 +106,7 @@ func (t *trial) countCalls() {
 // noteCalls says how a trace of calls was read.
 func (t *trial) noteCalls(s *Summary) {
 	if len(t.group.Keys) > 0 {
-		s.note("keys", strings.Join(t.group.Keys, ", "))
+		s.note("keys", "these keys of Figure 2 were read: "+strings.Join(t.group.Keys, ", "))
 	}
 	if keys, blind := t.witness.Unfound(); keys != "" {
 		first, _, _ := strings.Cut(keys, ",")

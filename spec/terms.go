@@ -59,6 +59,8 @@ func (m *Machine) termTooLow(s *server, term uint64, lo Bound) {
 	case !s.restored: // the invariant Term Monotonicity reports it
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: lo.N})
 		m.quiet = true
+		m.fellFrom = lo
+		m.fellAt = m.ref
 	default:
 		m.AddFact(&Fact{Kind: TermMoved, Server: s.id, Term: term, Old: lo.N})
 		b := m.broken(RestartKeepsTerm, s)

@@ -194,6 +194,10 @@ func (m *Machine) becauseSent(b *Breach, r *request) {
 	case r.Type == InstallSnapshotRequest:
 		m.because(b, r.by, sprintf("term %d, a snapshot up to %s", r.Term, position(r.LogIndex, r.LogTerm)))
 	default:
-		m.because(b, r.by, sprintf("term %d, prev %s, %d entries", r.Term, position(r.LogIndex, r.LogTerm), r.end()-r.LogIndex))
+		entries := sprintf("%d entries", r.end()-r.LogIndex)
+		if r.end()-r.LogIndex == 1 {
+			entries = "1 entry"
+		}
+		m.because(b, r.by, sprintf("term %d, prev %s, %s", r.Term, position(r.LogIndex, r.LogTerm), entries))
 	}
 }

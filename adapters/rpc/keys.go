@@ -252,9 +252,9 @@ func (d *decoder) report(g *spec.Group) {
 		text := r.key
 		switch {
 		case r.code != "":
-			text += " = " + r.path + "=" + r.code + " (guessed)"
+			text += " from " + r.path + "=" + r.code + " (guessed)"
 		case r.path != r.key:
-			text += " = " + r.path
+			text += " from " + r.path
 		}
 		if !slices.Contains(g.Keys, text) {
 			g.Keys = append(g.Keys, text)

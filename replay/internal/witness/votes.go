@@ -96,6 +96,8 @@ func (w *Witness) keepsOwnVote(c *claim) {
 		f := w.secondVote(t, c.server, c.candidate, &c.at, "it is a candidate of that term itself")
 		w.because(f, own.answeredAt, c.server, spec.Nil, "asks for votes in term %d", t.number)
 		f.Help = `a restart that lost its own vote would look like this; if it stores that vote only after it has asked, write "profile":{"asksBeforeVoting":true} into the header`
+	case votesForItself && own.askedAt != 0:
+		w.fails(spec.OneVotePerTerm, spec.Unknown)
 	default:
 		w.fails(spec.OneVotePerTerm, spec.Holds)
 	}
