@@ -9,7 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/check"
 )
 
-// TestOneLimitForViolations: in a complete trace all violations share the limit, however certain each would be otherwise.
+// TestOneLimitForViolations: all violations share the limit, however certain each would be otherwise.
 func TestOneLimitForViolations(t *testing.T) {
 	paths, err := filepath.Glob("../samples/etcd-raft/mutant-*/trace.ndjson")
 	require.NoError(t, err)
@@ -21,7 +21,7 @@ func TestOneLimitForViolations(t *testing.T) {
 		reports, err := check.Files([]string{path}, o)
 		require.NoError(t, err)
 		violations := 0
-		for _, f := range reports[0].Summary.Findings {
+		for _, f := range reports[0].Findings {
 			if !f.Open && !f.Rule.Quality() {
 				violations++
 			}

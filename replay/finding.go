@@ -31,7 +31,7 @@ type Finding struct {
 	// Term is the current term of the server whose line shows it; 0 if that is not known.
 	Term uint64
 
-	// Unlisted: it is a repeat, or beyond the limit. See [Options.Live].
+	// Unlisted: it is a repeat, or beyond the limit. See [Options.Live]. [Checker.Finish] may set it, too.
 	Unlisted bool
 
 	strength strength

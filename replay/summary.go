@@ -191,7 +191,10 @@ func (c *Checker) covered(s *Summary, cov Coverage) (verified uint64) {
 }
 
 // settle decides at the end which findings are violations, and adds all findings to the summary.
+//
+// Until now each strength had its own limit, because a later line might have withdrawn the weaker violations.
 func (c *Checker) settle(s *Summary) {
+	violations := 0
 	for _, f := range c.findings {
 		if f.strength != aboutTrace && f.strength != proven {
 			open := f.strength < c.trials[f.Group].needed(f.Rule)
@@ -202,7 +205,13 @@ func (c *Checker) settle(s *Summary) {
 				f.Unless = "the trace mixes several clusters, or its lines are out of order"
 			}
 		}
-		s.Findings = append(s.Findings, *f)
+		if f.strength != aboutTrace && !f.Open {
+			violations++
+			f.Unlisted = !c.options.Live && c.options.MaxFindings > 0 && violations > c.options.MaxFindings
+		}
+		if !f.Unlisted {
+			s.Findings = append(s.Findings, *f)
+		}
 	}
 }
 
