@@ -26,6 +26,7 @@ type decoder struct {
 	lost        bool          // a call was not understood, and the next one has to say so
 	writesZeros bool          // a line has had a term or an index of 0, or a result of false
 	saysYes     bool          // a reply has had a result that is true if it agrees
+	raftpb      bool          // a line has had a message of etcd's raft or a descendant
 	member      bool          // the trace has a file for each server
 	mistakes    adapters.Mistakes
 
@@ -82,6 +83,7 @@ func (d *decoder) decode(text []byte, a *spec.Action) (verdict adapters.Verdict,
 	d.request.read(l.request, l.name)
 	if d.request.isRaftpb() {
 		d.request.translateRaftpb()
+		d.expectRaftpb()
 	}
 	switch {
 	case l.failed:

@@ -147,6 +147,7 @@ func (d *decoder) choose(name string) {
 		h = d.common
 	}
 	g := d.groups.Get(strings.Clone(name), profile, spec.ShowsSends)
+	g.Profile.AsksBeforeVoting = g.Profile.AsksBeforeVoting || d.raftpb
 	for _, k := range spec.ProfileKeys {
 		if is, set := h.profile[k.Name]; set {
 			*k.Field(&g.Profile) = is

@@ -58,6 +58,14 @@ func (s *structure) isRaftpb() bool {
 	return kindNamed(s.name) != unnamed && (byName || hasAllFields) || hasAllFields && s.named("rejecthint") != nil
 }
 
+// expectRaftpb changes the default profile: with AsyncStorageWrites, a candidate asks for votes while it stores its own.
+func (d *decoder) expectRaftpb() {
+	if !d.raftpb {
+		d.raftpb = true
+		d.group = nil
+	}
+}
+
 // translateRaftpb leaves a message the fields that count, under the names of Figure 2.
 func (s *structure) translateRaftpb() {
 	if number := s.named("type", "msgtype"); number != nil && number.value.Type == gjson.Number {
