@@ -77,3 +77,21 @@ func TestOnlyAPodHasLives(t *testing.T) {
 		require.Len(t, Rotated([]string{folder + "/1.log", folder + "/2.log"}), logs, folder)
 	}
 }
+
+// TestEmptiedInTheMiddleOfALine: the rest of a line that was read in part is in the copy.
+func TestEmptiedInTheMiddleOfALine(t *testing.T) {
+	r := newRotation(t)
+	r.write("first\nsecond\n")
+	tail, err := NewTail(r.path, Spot{}, nil)
+	require.NoError(t, err)
+	defer tail.Close()
+	tail.wait = func() bool { return false }
+	var got strings.Builder
+	_, err = io.CopyN(&got, tail, int64(len("first\nsec")))
+	require.NoError(t, err)
+	r.copyTruncate(".1")
+	require.NoError(t, os.WriteFile(r.path, []byte("third\n"), 0o600))
+	_, err = io.Copy(&got, tail)
+	require.NoError(t, err)
+	require.Equal(t, []string{"first", "second", "third"}, strings.Fields(got.String()))
+}

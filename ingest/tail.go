@@ -219,7 +219,9 @@ func (t *Tail) turn() bool {
 
 // begin records that the next bytes come from another file.
 func (t *Tail) begin(file *Spot) {
-	t.endLine()
+	if file.Offset == 0 { // otherwise it is a copy of the one before, and may go on in the middle of a line
+		t.endLine()
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.files = append(t.files, begun{t.out + int64(len(t.due)), file.Offset, file})
