@@ -40,7 +40,18 @@ func TestSamples(t *testing.T) {
 				return
 			}
 			text, _, _ := strings.Cut(string(want), "\n\nwith -v:")
-			require.EqualError(t, report.Err(), text)
+			const folded = "-v shows each in full"
+			if !strings.Contains(text, folded) {
+				require.EqualError(t, report.Err(), text)
+				return
+			}
+			// A test has no -v, so Err has those findings in full of which the command shows the first line.
+			require.NotContains(t, report.Err().Error(), folded)
+			for line := range strings.SplitSeq(text, "\n") {
+				if !strings.Contains(line, folded) {
+					require.ErrorContains(t, report.Err(), line)
+				}
+			}
 		})
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -39,7 +40,11 @@ func TestLessSaid(t *testing.T) {
 		require.NoError(t, err)
 		text, err := os.ReadFile(log)
 		require.NoError(t, err)
-		for seed := range int64(12) {
+		seeds := []int64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11} // each is also the percentage that is left out
+		if !slices.Contains(shared, log) {
+			seeds = append(seeds, 20, 25, 30, 35, 40, 45, 50) // so much that the search gives up
+		}
+		for _, seed := range seeds {
 			less := strike(t, text, rand.New(rand.NewSource(seed)), int(seed))
 			r, err := s.hold(less)
 			if err != nil {
