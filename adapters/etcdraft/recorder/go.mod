@@ -5,7 +5,7 @@ go 1.26.0
 replace github.com/tracecheck/tracecheck => ../../..
 
 require (
-	github.com/tracecheck/tracecheck v0.0.0-20261226042905-826ee720f6bf
+	github.com/tracecheck/tracecheck v0.0.0-20261226073210-2371167de9f5
 	go.etcd.io/raft/v3 v3.6.0
 )
 

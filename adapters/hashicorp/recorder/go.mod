@@ -6,7 +6,7 @@ replace github.com/tracecheck/tracecheck => ../../..
 
 require (
 	github.com/hashicorp/raft v1.8.0
-	github.com/tracecheck/tracecheck v0.0.0-20261226042905-826ee720f6bf
+	github.com/tracecheck/tracecheck v0.0.0-20261226073210-2371167de9f5
 )
 
 require (
