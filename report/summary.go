@@ -172,6 +172,9 @@ func specHeadline(r *Report) string {
 	switch s.Verdict {
 	case replay.Violation:
 		text = fmt.Sprintf("%d of %d steps are not allowed by %s", s.Violations, s.Actions, r.Against)
+		if s.Violations == 1 {
+			text = fmt.Sprintf("1 of %s is not allowed by %s", plural(s.Actions, "step"), r.Against)
+		}
 	case replay.DamagedInput:
 		text = cmp.Or(r.Incomplete, "some lines could not be read")
 	case replay.Conforms:

@@ -162,7 +162,7 @@ func TestFollowSpecification(t *testing.T) {
 		return errs.text()
 	}
 	summary := follow(strings.Repeat(`{"event":"Play","event_args":[2]}`+"\n", 2), "violation T01 not-a-step: Play(2) ")
-	require.Contains(t, summary, "1 of 3 steps are not allowed by Turn.tla")
+	require.Contains(t, summary, "1 of 3 steps is not allowed by Turn.tla")
 
 	summary = follow(`{"event":"Play","event_args":[1],"last":2}`+"\n", "violation T02 ")
 	require.Contains(t, summary, "continuing at line 4")
