@@ -74,8 +74,9 @@ type depthFirst struct {
 	expand     func(from *node)   // calls add for each successor
 	accepts    func(n *node) bool // whether a node explains the whole log
 
-	idleFirst bool // it prefers the steps that change nothing, and else those that do
-	isTrial   bool // it is short, and takes few successors at a time
+	idleFirst   bool // it prefers the steps that change nothing, and else those that do
+	isTrial     bool // it is short, and takes few successors at a time
+	judgesLater bool // invariants are left to [depthFirst.resultIsSound]
 
 	wanted   int // how many more successors the present expansion looks for
 	waiting  [numRanks]frontier
@@ -149,12 +150,37 @@ func (d *depthFirst) run(first []*state, read func(*state) int) {
 			furthest = d.best().read
 		}
 	}
-	*d = fresh
-	d.idleFirst = idleFirst
-	d.begin(first, read)
-	if !d.search(searchStates + 10*d.lines) {
-		d.cutShort = true
+	// Nearly all states of a long search lead nowhere. So they are judged only if a behaviour that the result rests on is faulty.
+	for _, judgesAll := range []bool{false, true} {
+		*d = fresh
+		d.idleFirst = idleFirst
+		d.judgesLater = !judgesAll
+		d.begin(first, read)
+		if !d.search(searchStates + 10*d.lines) {
+			d.cutShort = true
+		}
+		if judgesAll || d.resultIsSound() {
+			return
+		}
 	}
+}
+
+// resultIsSound judges the behaviours that lead to the accepted node and to the furthest ones.
+func (d *depthFirst) resultIsSound() bool {
+	judged := map[*node]bool{}
+	for _, end := range slices.Concat([]*node{d.accepted}, d.furthest[sound], d.furthest[assumed]) {
+		for _, n := range end.path() {
+			if judged[n] || n.assumed {
+				continue
+			}
+			judged[n] = true
+			d.checker.Steps++
+			if d.judge(n) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 func (d *depthFirst) begin(first []*state, read func(*state) int) {
@@ -174,7 +200,7 @@ func (d *depthFirst) search(nodes int) (isOver bool) {
 		}
 		c.Steps++ // invariants may take more as the search goes on
 		isNew := n.width == 0
-		if isNew && n.rank() == sound && d.judge(n) {
+		if isNew && n.rank() == sound && !d.judgesLater && d.judge(n) {
 			d.waiting[n.rank()].push(n) // with its new rank
 			continue
 		}
