@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// fullText returns the full text report of a trace. Formats with room for free text include it, so that CI
-// shows the same as the terminal.
+// fullText returns the full text report of a trace. Formats with room for free text include it. Nobody can
+// add -v there, so every finding and loss is written in full.
 func (r *Report) fullText() string {
 	if r.unreadable() && r.Story == nil {
 		return clean("cannot be read: " + r.Incomplete + "\n")

@@ -24,8 +24,10 @@ func (m *Mapping) wordsOfLines() *adapters.Words {
 	if m.envelope != nil && (len(m.mark) > 0 || m.drift != nil) {
 		v.Frame = m.envelope.words.texts()
 	}
-	if m.envelope != nil && len(m.mark) == 1 && needs(m.envelope.String(), string(m.mark[0])) {
-		v.Framed, v.Frame = nil, nil // every line that a row can match has the mark
+	everyMatchHasMark := m.envelope != nil && len(m.mark) == 1 && needs(m.envelope.String(), string(m.mark[0]))
+	if everyMatchHasMark { // then the words of the rows add nothing
+		v.Framed = nil
+		v.Frame = nil
 	}
 	if slices.ContainsFunc(m.rows, func(r *row) bool { return r.begin != nil }) {
 		v.Following = maxRecordLines
