@@ -311,26 +311,11 @@ func (c *compiler) cachedCall(m meaning, env *scope, primed bool) eval {
 	argument, slot := c.expr(m.args[0], env, primed), c.slot()
 	var body eval
 	c.within(m.home, func() { body = c.expr(m.body, &scope{nil, m.params[0], &binding{slot: slot}}, primed) })
-	var last [mostCached]struct{ of, result value.Value }
-	used := 0
+	var known results
+	unnoted := func(f *frame) value.Value { return f.unnoted(body) }
 	return func(f *frame) value.Value {
-		x := argument(f)
-		for i := range min(used, mostCached) {
-			if value.Identical(x, last[i].of) {
-				return last[i].result
-			}
-		}
-		picks := f.picks
-		f.local[slot] = x
-		v := f.unnoted(body)
-		if picks == f.picks && !x.Partly() && !v.Partly() {
-			last[used%mostCached].of = x
-			last[used%mostCached].result = v
-			used++
-		}
-		return v
+		x := [1]value.Value{argument(f)}
+		f.local[slot] = x[0]
+		return known.evaluate(f, x[:], unnoted)
 	}
 }
-
-// mostCached is how many results of one call are kept.
-const mostCached = 16

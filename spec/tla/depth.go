@@ -80,30 +80,33 @@ type depthFirst struct {
 
 	wanted   int // how many more successors the present expansion looks for
 	waiting  [numRanks]frontier
-	seen     map[[2]int]*stateSet // by rank and by the lines read
+	seen     map[int]*stateSet // see [depthFirst.seenAt]
+	pool     *pool             // nil in a trial
 	nodes    int
 	furthest [numRanks][]*node // for each rank, some of the nodes that have read most
 	accepted *node
 	cutShort bool // some state was not tried, or not to its end
 }
 
-// add notes a successor of a node, or an initial state if from is nil.
-func (d *depthFirst) add(from *node, s *state, read int, actions []int) {
-	n := &node{state: s, parent: from, read: read, level: 1, actions: slices.Clone(actions)}
+// add notes a successor of a node, or an initial state if from is nil. It reports whether the search keeps the state.
+func (d *depthFirst) add(from *node, s *state, read int, actions []int) (isKept bool) {
+	reached := node{state: s, parent: from, read: read, level: 1}
 	if from != nil {
-		n.level, n.broken = from.level+1, from.broken
+		reached.level = from.level + 1
+		reached.broken = from.broken
 		if read == from.read {
-			n.silent = from.silent + 1
+			reached.silent = from.silent + 1
 		}
 	}
-	key := [2]int{n.rank(), read}
-	if d.seen[key] == nil {
-		d.seen[key] = &stateSet{}
+	if from != nil && d.pool != nil {
+		d.pool.share(s.values, from.values)
 	}
-	known := len(d.seen[key].list)
-	if d.seen[key].add(s); len(d.seen[key].list) == known {
-		return
+	if !d.seenAt(reached.rank(), read).add(s) {
+		return false
 	}
+	n := new(node) // most states of a long search were seen before, and need none
+	*n = reached
+	n.actions = slices.Clone(actions)
 	d.nodes++
 	n.sequence = d.nodes
 	if from != nil && d.changes(from, n) == d.idleFirst {
@@ -115,6 +118,18 @@ func (d *depthFirst) add(from *node, s *state, read int, actions []int) {
 		}
 	}
 	d.waiting[n.rank()].push(n)
+	return true
+}
+
+// seenAt returns the states of one rank that have read so many lines.
+func (d *depthFirst) seenAt(rank, read int) *stateSet {
+	key := read*numRanks + rank
+	set := d.seen[key]
+	if set == nil {
+		set = &stateSet{}
+		d.seen[key] = set
+	}
+	return set
 }
 
 // changes reports whether a step changes more than the position in the log.
@@ -155,6 +170,7 @@ func (d *depthFirst) run(first []*state, read func(*state) int) {
 		*d = fresh
 		d.idleFirst = idleFirst
 		d.judgesLater = !judgesAll
+		d.pool = new(pool)
 		d.begin(first, read)
 		if !d.search(searchStates + 10*d.lines) {
 			d.cutShort = true
@@ -184,7 +200,7 @@ func (d *depthFirst) resultIsSound() bool {
 }
 
 func (d *depthFirst) begin(first []*state, read func(*state) int) {
-	d.seen = make(map[[2]int]*stateSet)
+	d.seen = make(map[int]*stateSet)
 	for _, s := range first {
 		d.add(nil, s, read(s), nil)
 	}

@@ -201,24 +201,26 @@ func (c *compiler) record(e *syntax.Expr, env *scope, primed bool) eval {
 	for _, n := range slices.Sorted(maps.Keys(fields)) {
 		keys, runs = append(keys, c.text(n)), append(runs, c.expr(fields[n], env, primed))
 	}
-	var last value.Value // equal records in a row, such as the entries of one term, share their memory
+	var known results // equal records, such as the entries of one term, share their memory
 	return func(f *frame) value.Value {
-		items := make([]value.Value, len(runs))
-		for i, run := range runs {
-			if items[i] = run(f); e.Kind == syntax.Record {
-				items[i] = f.built(items[i])
+		var few [12]value.Value
+		items := few[:0]
+		for _, run := range runs {
+			v := run(f)
+			if e.Kind == syntax.Record {
+				v = f.built(v)
 			}
+			items = append(items, v)
 		}
 		if e.Kind == syntax.Records {
-			return value.Product(keys, items)
+			return value.Product(keys, slices.Clone(items))
 		}
-		if !last.None() && !last.Partly() {
-			if before, _ := value.Contents(last); slices.Equal(before, items) {
-				return last
-			}
+		v := known.find(items)
+		if v.None() {
+			v = value.Sorted(keys, slices.Clone(items))
+			known.keep(items, v)
 		}
-		last = value.Sorted(keys, items)
-		return last
+		return v
 	}
 }
 
@@ -272,7 +274,21 @@ func build(f *frame, domain value.Value, slot int, body eval) value.Value {
 	if !value.Listable(domain, 100_000) || domain.Kind() == value.KindSet && domain.Partly() {
 		return value.Unknown
 	}
+	if domain.Kind() == value.KindSet {
+		keys, _ := value.Contents(domain) // sorted, and all functions on this set share them
+		items := make([]value.Value, len(keys))
+		for i, k := range keys {
+			f.spend(1)
+			f.local[slot] = k
+			items[i] = f.built(body(f))
+		}
+		return value.Sorted(keys, items)
+	}
 	var keys, items []value.Value
+	if domain.Kind() == value.KindInterval {
+		keys = make([]value.Value, 0, value.Size(domain))
+		items = make([]value.Value, 0, value.Size(domain))
+	}
 	value.Each(domain, func(k value.Value) bool {
 		f.spend(1)
 		f.local[slot] = k

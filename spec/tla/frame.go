@@ -10,6 +10,7 @@ type frame struct {
 	now   []value.Value // the variables before the step
 	next  []value.Value // and after it; none where the action has not said yet
 	local []value.Value // parameters, LETs and bound names, each in its own slot
+	saved []value.Value // a stack: the slots of the recursive operators that are under way
 
 	line    *Event       // the one that is being explained
 	reach   func(*frame) // called for every state that a step leads to

@@ -16,12 +16,23 @@ type routine struct {
 	params   []int
 	from, to int // its slots
 	run      [2]eval
-	state    [2]uint8 // 0 not compiled, 1 under way, 2 done
+	state    [2]progress
+
+	known results // of the calls from outside, if it depends on its arguments only
 
 	// Operators among the parameters are put in, so there is a routine for each choice of them.
 	operators []*binding // nil where a parameter is a value
 	others    []*routine
 }
+
+// progress says how far a routine is compiled.
+type progress uint8
+
+const (
+	notBegun progress = iota
+	underWay
+	finished
+)
 
 // deepest is how deep recursion may go.
 const deepest = 2000
@@ -106,6 +117,7 @@ func (c *compiler) call(r *routine, args []eval, primed bool) eval {
 	for _, r := range c.choices {
 		r.bad = true
 	}
+	remembers := r.state[way] == finished && c.outside.hasLog() && c.isPure(r)
 	return func(f *frame) value.Value {
 		if f.blind > 3 { // nobody knows when this ends
 			return value.Unknown
@@ -115,31 +127,47 @@ func (c *compiler) call(r *routine, args []eval, primed bool) eval {
 		for _, a := range args {
 			given = append(given, a(f))
 		}
-		if f.deep++; f.deep > deepest {
-			panic(tooMuch{})
+		if remembers && f.why == nil {
+			return r.known.evaluate(f, given, func(f *frame) value.Value { return r.enter(f, way, given) })
 		}
-		f.spend(1 + (r.to-r.from)/8)
-		saved := append([]value.Value(nil), f.local[r.from:r.to]...)
-		for i, slot := range r.params {
-			if len(given) < len(r.params) { // f[a, b] is f[<<a, b>>]
-				f.local[slot] = value.Apply(given[0], value.Int(int64(i+1)))
-			} else {
-				f.local[slot] = given[i]
-			}
-		}
-		v := r.run[way](f)
-		copy(f.local[r.from:r.to], saved)
-		f.deep--
-		return v
+		return r.enter(f, way, given)
 	}
+}
+
+// isPure reports whether the value of a routine depends on nothing but its arguments.
+func (c *compiler) isPure(r *routine) bool {
+	isClosed := r.env == nil && r.home.with == nil
+	return isClosed && c.isConstant(meaning{closure: closure{body: r.def.Body, home: r.home}})
+}
+
+// enter evaluates the body of a routine.
+func (r *routine) enter(f *frame, way int, given []value.Value) value.Value {
+	if f.deep++; f.deep > deepest {
+		panic(tooMuch{})
+	}
+	f.spend(1 + (r.to-r.from)/8)
+	top := len(f.saved)
+	f.saved = append(f.saved, f.local[r.from:r.to]...)
+	for i, slot := range r.params {
+		if len(given) < len(r.params) { // f[a, b] is f[<<a, b>>]
+			f.local[slot] = value.Apply(given[0], value.Int(int64(i+1)))
+		} else {
+			f.local[slot] = given[i]
+		}
+	}
+	v := r.run[way](f)
+	copy(f.local[r.from:r.to], f.saved[top:])
+	f.saved = f.saved[:top]
+	f.deep--
+	return v
 }
 
 // routine compiles the body of a routine, unless that has begun already.
 func (c *compiler) routine(r *routine, way int, primed bool) {
-	if r.state[way] > 0 {
+	if r.state[way] != notBegun {
 		return
 	}
-	r.state[way] = 1
+	r.state[way] = underWay
 	first := c.slots
 	names := r.def.Params
 	body := r.def.Body
@@ -173,7 +201,7 @@ func (c *compiler) routine(r *routine, way int, primed bool) {
 	c.commutes(r)
 	r.run[way] = c.expr(body, inner, primed)
 	r.to = c.slots
-	r.state[way] = 2
+	r.state[way] = finished
 }
 
 // whole is a recursive function as a value.

@@ -58,11 +58,11 @@ type stateSet struct {
 	places map[uint64]int // by hash; a state whose hash is taken uses the next free number
 }
 
-// add keeps a state. Of two equal ones it keeps the one without an assumption.
-func (t *stateSet) add(s *state) {
+// add keeps a state, and reports whether it is new. Of two equal ones it keeps the one without an assumption.
+func (t *stateSet) add(s *state) (isNew bool) {
 	if t.list == nil {
 		t.list = []*state{s}
-		return
+		return true
 	}
 	if t.places == nil {
 		t.places = map[uint64]int{t.list[0].hash(): 0}
@@ -71,13 +71,13 @@ func (t *stateSet) add(s *state) {
 		i, taken := t.places[key]
 		if !taken {
 			t.places[key], t.list = len(t.list), append(t.list, s)
-			return
+			return true
 		}
 		if slices.EqualFunc(t.list[i].values, s.values, value.Identical) {
 			if t.list[i].assumed && !s.assumed {
 				t.list[i] = s
 			}
-			return
+			return false
 		}
 	}
 }
@@ -88,5 +88,23 @@ func (t *stateSet) shrink(most int) {
 	*t = stateSet{}
 	for _, s := range list {
 		t.add(s)
+	}
+}
+
+// pool makes equal values of different states one value. The states of a long search are mostly new combinations of
+// few values. Shared, these take little memory, and only one look to compare. It forgets a value if its place is needed.
+type pool [1 << 16]value.Value
+
+// share replaces those values of a state that differ from the values before by equal ones that the pool has.
+func (p *pool) share(values, before []value.Value) {
+	for i, v := range values {
+		if v == before[i] || v.Kind() <= value.KindString || v.Partly() {
+			continue
+		}
+		if known := &p[v.Hash()%uint64(len(p))]; !known.None() && value.Identical(*known, v) {
+			values[i] = *known
+		} else {
+			*known = v
+		}
 	}
 }

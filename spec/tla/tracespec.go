@@ -337,5 +337,7 @@ func (r *traceRun) reach(f *frame) {
 	if r.cursor == nil && slices.ContainsFunc(from.path(), func(n *node) bool { return slices.EqualFunc(n.values, s.values, value.Identical) }) {
 		return // a loop is no progress
 	}
-	r.add(from, s, r.linesRead(s, from.level+1, from.read), f.entered)
+	if !r.add(from, s, r.linesRead(s, from.level+1, from.read), f.entered) {
+		r.spare = s
+	}
 }

@@ -264,11 +264,34 @@ func Add(s, v Value) Value {
 	if s.o.kind == KindNetwork {
 		return s.o.net.add(s, v)
 	}
+	if s.o.kind == KindSet && !s.isLargeSet() && !InTree(s) && !s.vague() && !v.vague() {
+		return withMember(s, v)
+	}
 	u := Union(s, SetOf(v))
 	if u.o.kind == KindInterval && !InTree(u) && !small(u) && small(s) {
 		u.o = &object{kind: KindInterval, n: u.o.n, grown: true}
 	}
 	return u
+}
+
+// withMember is [Add] for a known member and a known set without a tree.
+func withMember(s, v Value) Value {
+	old := s.o.items
+	if slices.Contains(old, v) {
+		return s
+	}
+	i, isMember := slices.BinarySearchFunc(old, v, compare)
+	if isMember {
+		return s
+	}
+	items := make([]Value, len(old)+1)
+	copy(items, old[:i])
+	items[i] = v
+	copy(items[i+1:], old[i:])
+	if consecutive(items) {
+		return set(items)
+	}
+	return Value{&object{kind: KindSet, items: items, hash: plus(s.o.hash, asMember(v))}, 0}
 }
 
 // vagueUnion is [Union] where members are unknown, or may be missing.
