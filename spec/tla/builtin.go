@@ -59,9 +59,9 @@ func (c *compiler) builtin(e *syntax.Expr, env *scope, primed bool) (eval, bool)
 	}
 	switch n := len(e.Args); {
 	case n == 1 && unary[e.Name] != nil:
-		return applied1(e.Name, c.expr(e.Args[0], env, primed)), true
+		return applied1(e.Name, c.operand(e, 0, env, primed)), true
 	case n == 2 && binary[e.Name] != nil:
-		return applied2(e.Name, c.expr(e.Args[0], env, primed), c.expr(e.Args[1], env, primed)), true
+		return applied2(e.Name, c.operand(e, 0, env, primed), c.operand(e, 1, env, primed)), true
 	case n == 3 && e.Name == "SubSeq":
 		return c.subSeq(e, env, primed), true
 	}
@@ -183,7 +183,7 @@ func (c *compiler) subSeq(e *syntax.Expr, env *scope, primed bool) eval {
 	}
 	ends := c.all(e.Args[1:], env, primed)
 	var of eval
-	compile := func() { of = c.expr(e.Args[0], env, primed) }
+	compile := func() { of = c.operand(e, 0, env, primed) }
 	if e.Args[1].Kind == syntax.Literal && e.Args[1].Value == value.Int(1) {
 		c.upTo(e.Args[0], e.Args[2], env, compile)
 	} else {

@@ -76,19 +76,25 @@ func (c cursor) hasSeveralVariables() bool {
 	return slices.ContainsFunc(c, func(t track) bool { return t.variable != c[0].variable })
 }
 
-// indexing is a place where Next has Sequence[variable + offset], or Sequence[variable[key] + offset].
+// indexing is a place where Next applies a function.
 type indexing struct {
+	at       *syntax.Expr
+	sequence closure
+
+	// The rest is set if that is Sequence[variable + offset], or Sequence[variable[key] + offset].
+	isByVariable     bool
 	variable, offset int
 	key              closure // its body is nil if there is none
-	sequence         closure
+	isPrimed         bool    // it is the variable after the step, which the offset takes to be one more
 }
 
 // noteIndexing looks at an application while Next is compiled.
 func (c *compiler) noteIndexing(e *syntax.Expr, env *scope, primed bool) {
-	if x, ok := c.index(closure{e.Args[1], env, c.home}, primed); ok {
-		x.sequence = closure{e.Args[0], env, c.home}
-		*c.indexings = append(*c.indexings, x)
-	}
+	x, ok := c.index(closure{e.Args[1], env, c.home}, primed)
+	x.at = e
+	x.sequence = closure{e.Args[0], env, c.home}
+	x.isByVariable = ok
+	*c.indexings = append(*c.indexings, x)
 }
 
 // readingLog returns the search for the call that reads the log.
@@ -141,6 +147,7 @@ func (c *compiler) index(at closure, primed bool) (r indexing, ok bool) {
 	}
 	if primed {
 		r.offset++
+		r.isPrimed = true
 	}
 	return r, true
 }
@@ -226,6 +233,9 @@ func (c *Checker) shrinkingTracks() (candidates []cursor) {
 func (c *Checker) chooseCursor(all []indexing) (chosen cursor) {
 	var candidates []cursor
 	for _, x := range all {
+		if !x.isByVariable {
+			continue
+		}
 		c.aside(func() {
 			if tracks := c.tracksOf(x); len(tracks) > 0 {
 				candidates = append(candidates, tracks)

@@ -10,13 +10,8 @@ import (
 // furthest, so it needs no more than one state for each line of a log that leaves little open. To refuse a log, it has
 // to try every state.
 
-// The budget of a search. With none left, the log is neither accepted nor refused.
 const (
-	searchStates = 1_000_000 // and 10 for each line
-	nodeWork     = 20        // what it costs to keep a state
-
-	trialStates  = 2000 // for the trial of one order
-	trialPerLine = 20
+	nodeWork = 20 // what it costs to keep a state
 
 	firstWidth = 16 // new successors of a node that read a line
 	widening   = 32 // so many times more when the search comes back to it
@@ -35,6 +30,7 @@ type node struct {
 	breaks   *invariant // what this node breaks, if it is that one
 	sequence int        // later nodes have higher numbers
 	width    int        // how many successors were wanted when it was last expanded; 0 before
+	wasTaken bool       // it has been judged and noted, although it may wait again
 }
 
 // The ranks of nodes. All nodes of one rank are tried before any of the next.
@@ -64,28 +60,51 @@ func (n *node) path() (list []*node) {
 	return list
 }
 
-// depthFirst is one search.
+// depthFirst searches through one log.
 type depthFirst struct {
-	checker    *Checker
-	lines      int                // how many the log has
-	cursor     cursor             // of a trace specification
-	work       int                // how much may be done in all
-	invariants []*invariant       // those that are checked on the way
-	expand     func(from *node)   // calls add for each successor
-	accepts    func(n *node) bool // whether a node explains the whole log
+	checker      *Checker
+	lines        int                // how many the log has
+	cursor       cursor             // of a trace specification
+	budget       int                // how much work one attempt may do
+	invariants   []*invariant       // those that are checked on the way
+	expand       func(from *node)   // calls add for each successor
+	accepts      func(n *node) bool // whether a node explains the whole log
+	findSymmetry func() *symmetry   // may be nil, and may return nil
 
-	idleFirst   bool // it prefers the steps that change nothing, and else those that do
-	isTrial     bool // it is short, and takes few successors at a time
-	judgesLater bool // invariants are left to [depthFirst.resultIsSound]
+	first     []*state
+	firstRead func(*state) int // how many lines one of them has read
 
+	attempt // the present one, see [depthFirst.run]
+}
+
+// attempt is one search from the first states.
+type attempt struct {
+	strategy
+
+	work     int // how much more may be done
 	wanted   int // how many more successors the present expansion looks for
 	waiting  [numRanks]frontier
-	seen     map[int]*stateSet // see [depthFirst.seenAt]
-	pool     *pool             // nil in a trial
+	seen     statesByLine
+	pool     *pool // nil in a trial
 	nodes    int
 	furthest [numRanks][]*node // for each rank, some of the nodes that have read most
 	accepted *node
-	cutShort bool // some state was not tried, or not to its end
+	cutShort bool     // some state was not tried, or not to its end
+	merging  *merging // nil if every state stands only for itself
+}
+
+// statesByLine keeps the states of each rank and of each number of lines read apart.
+type statesByLine map[int]*stateSet
+
+// add notes a state in the place of a node, and reports whether it is new there.
+func (m statesByLine) add(n *node, s *state) (isNew bool) {
+	key := n.read*numRanks + n.rank()
+	set := m[key]
+	if set == nil {
+		set = &stateSet{}
+		m[key] = set
+	}
+	return set.add(s)
 }
 
 // add notes a successor of a node, or an initial state if from is nil. It reports whether the search keeps the state.
@@ -101,8 +120,11 @@ func (d *depthFirst) add(from *node, s *state, read int, actions []int) (isKept 
 	if from != nil && d.pool != nil {
 		d.pool.share(s.values, from.values)
 	}
-	if !d.seenAt(reached.rank(), read).add(s) {
+	if !d.seen.add(&reached, s) {
 		return false
+	}
+	if d.merging != nil && from != nil && read < from.read {
+		d.stopMerging() // the lines behind the cursor matter again
 	}
 	n := new(node) // most states of a long search were seen before, and need none
 	*n = reached
@@ -121,17 +143,6 @@ func (d *depthFirst) add(from *node, s *state, read int, actions []int) (isKept 
 	return true
 }
 
-// seenAt returns the states of one rank that have read so many lines.
-func (d *depthFirst) seenAt(rank, read int) *stateSet {
-	key := read*numRanks + rank
-	set := d.seen[key]
-	if set == nil {
-		set = &stateSet{}
-		d.seen[key] = set
-	}
-	return set
-}
-
 // changes reports whether a step changes more than the position in the log.
 func (d *depthFirst) changes(from, to *node) bool {
 	for i, v := range to.values {
@@ -142,71 +153,7 @@ func (d *depthFirst) changes(from, to *node) bool {
 	return false
 }
 
-// run searches from some states, which have read so many lines.
-func (d *depthFirst) run(first []*state, read func(*state) int) {
-	c := d.checker
-	steps := c.Steps
-	c.searching = true
-	defer func() { c.searching, c.Steps = false, steps }()
-
-	// A wrong guess early in a log may only show at its end. Which order avoids it depends on the log, so both get a
-	// short trial. The whole search takes the one that came further.
-	fresh, idleFirst, furthest := *d, false, -1
-	for _, idle := range []bool{false, true} {
-		*d = fresh
-		d.idleFirst = idle
-		d.isTrial = true
-		d.begin(first, read)
-		if d.search(trialStates + trialPerLine*d.lines) {
-			return
-		}
-		if d.best().read > furthest {
-			idleFirst = idle
-			furthest = d.best().read
-		}
-	}
-	// Nearly all states of a long search lead nowhere. So they are judged only if a behaviour that the result rests on is faulty.
-	for _, judgesAll := range []bool{false, true} {
-		*d = fresh
-		d.idleFirst = idleFirst
-		d.judgesLater = !judgesAll
-		d.pool = new(pool)
-		d.begin(first, read)
-		if !d.search(searchStates + 10*d.lines) {
-			d.cutShort = true
-		}
-		if judgesAll || d.resultIsSound() {
-			return
-		}
-	}
-}
-
-// resultIsSound judges the behaviours that lead to the accepted node and to the furthest ones.
-func (d *depthFirst) resultIsSound() bool {
-	judged := map[*node]bool{}
-	for _, end := range slices.Concat([]*node{d.accepted}, d.furthest[sound], d.furthest[assumed]) {
-		for _, n := range end.path() {
-			if judged[n] || n.assumed {
-				continue
-			}
-			judged[n] = true
-			d.checker.Steps++
-			if d.judge(n) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-func (d *depthFirst) begin(first []*state, read func(*state) int) {
-	d.seen = make(map[int]*stateSet)
-	for _, s := range first {
-		d.add(nil, s, read(s), nil)
-	}
-}
-
-// search goes on until the search is over, or has so many nodes. It reports whether it is over.
+// search goes on until the attempt is over, or has so many nodes. It reports whether it is over.
 func (d *depthFirst) search(nodes int) (isOver bool) {
 	c := d.checker
 	for d.nodes <= nodes {
@@ -215,12 +162,12 @@ func (d *depthFirst) search(nodes int) (isOver bool) {
 			return true
 		}
 		c.Steps++ // invariants may take more as the search goes on
-		isNew := n.width == 0
-		if isNew && n.rank() == sound && !d.judgesLater && d.judge(n) {
+		if !n.wasTaken && n.rank() == sound && !d.judgesLater && d.judge(n) {
 			d.waiting[n.rank()].push(n) // with its new rank
 			continue
 		}
-		if isNew {
+		if !n.wasTaken {
+			n.wasTaken = true
 			d.reached(n)
 		}
 		if n.assumed && n.read > d.best().read {
@@ -230,7 +177,12 @@ func (d *depthFirst) search(nodes int) (isOver bool) {
 			d.accepted = n
 			return true
 		}
-		d.widen(n)
+		if !d.merge(n) {
+			d.widen(n)
+		}
+		if d.merging != nil && c.compiler.outside.toldNamesApart {
+			d.stopMerging()
+		}
 		if d.work <= 0 || c.options.Stop != nil && c.options.Stop() {
 			d.cutShort = true
 			return true

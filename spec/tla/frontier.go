@@ -50,6 +50,9 @@ func (f *frontier) pop() *node {
 	return n
 }
 
+// skip notes that the last node was not expanded, so that its line keeps its turn.
+func (f *frontier) skip(n *node) { f.turns[n.read]-- }
+
 // queue is a heap of nodes that have read the same lines.
 type queue []*node
 

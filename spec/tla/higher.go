@@ -100,7 +100,7 @@ func (c *compiler) higher(e *syntax.Expr, env *scope, primed bool) (eval, bool) 
 func (c *compiler) fold(e *syntax.Expr, env *scope, primed bool) eval {
 	how := folds[e.Name]
 	op := c.passed(e.Args[0], env, primed, 2)
-	base, over := c.expr(e.Args[how.base], env, primed), c.expr(e.Args[how.over], env, primed)
+	base, over := c.expr(e.Args[how.base], env, primed), c.operand(e, how.over, env, primed)
 	contents := value.Contents
 	if e.Name == "FoldBag" {
 		contents = value.InBag

@@ -45,6 +45,8 @@ type outside struct {
 	level     int                    // TLCGet("level"): how many states the behaviour has so far
 	diameter  int                    // the greatest level, once the search is over; 0 before
 	registers map[string]value.Value // by their number or name, as it is printed
+
+	toldNamesApart bool // an operator has looked at the letters or the order of names, see [compiler.operand]
 }
 
 func (o *outside) hasLog() bool { return !o.log.None() }

@@ -78,6 +78,8 @@ type traceRun struct {
 	goals []*invariant // the P of each property <>P about the log
 	next  step         // Next with the constraints
 	from  *node        // the node that is being expanded
+
+	indexings map[*syntax.Expr][]indexing // for each f[x] in the steps, one for each time that it was compiled
 }
 
 // traceWork bounds one evaluation. The first ones go through the whole log.
@@ -87,6 +89,20 @@ const traceWork = 100 * defaultWork
 func searchWork(lines int) int { return 3*traceWork + traceWork/1000*lines }
 
 func validate(m *syntax.Module, o Options, log []value.Value, how *choosing) (*Validation, error) {
+	r, err := newTraceRun(m, o, log, how)
+	if err != nil {
+		return nil, err
+	}
+	v := &Validation{Checker: r.Checker, Fates: make([]LineFate, len(log))}
+	if v.Unsure, err = r.compile(); err != nil || v.Unsure != "" {
+		return v, err
+	}
+	r.run()
+	r.conclude(v)
+	return v, r.compiler.outside.err
+}
+
+func newTraceRun(m *syntax.Module, o Options, log []value.Value, how *choosing) (*traceRun, error) {
 	o.Work = traceWork
 	c, err := newChecker(m, o)
 	if err != nil {
@@ -95,19 +111,7 @@ func validate(m *syntax.Module, o Options, log []value.Value, how *choosing) (*V
 	c.frame.choosing = how
 	c.compiler.outside.setLog(log)
 	c.compiler.adopt(c.compiler.outside.log)
-	r := &traceRun{Checker: c, log: log}
-	v := &Validation{Checker: c, Fates: make([]LineFate, len(log))}
-	if v.Unsure, err = r.compile(); err != nil || v.Unsure != "" {
-		return v, err
-	}
-	lines := max(len(log), r.cursor.size())
-	r.depthFirst = depthFirst{
-		checker: c, cursor: r.cursor, lines: lines, work: searchWork(lines),
-		invariants: c.invariants, expand: r.successorsOf, accepts: r.isAtEnd,
-	}
-	r.run(c.states, func(s *state) int { return r.linesRead(s, 1, 0) })
-	r.conclude(v)
-	return v, c.compiler.outside.err
+	return &traceRun{Checker: c, log: log}, nil
 }
 
 // compile prepares the search. If the log does not meet an ASSUME, it says so.
@@ -131,6 +135,10 @@ func (r *traceRun) compile() (unmet string, err error) {
 		return "", err
 	}
 	r.cursor = c.chooseCursor(indexings)
+	r.indexings = make(map[*syntax.Expr][]indexing)
+	for _, x := range indexings {
+		r.indexings[x.at] = append(r.indexings[x.at], x)
+	}
 	r.watchActions()
 	c.trail, c.taken = make([]trail, len(c.module.Variables)), make([]bool, len(c.watchedActions))
 	if err := k.try(func() { r.next = r.compileNext(r.reach) }); err != nil {
@@ -143,6 +151,12 @@ func (r *traceRun) compile() (unmet string, err error) {
 	if r.findGoals(); r.cursor == nil && len(r.goals) == 0 {
 		return "", fmt.Errorf("%s: cannot tell when the whole log is read; index it by a variable, as in Log[l], or name a PROPERTY <>(…) that says so",
 			c.module.Source.Name)
+	}
+	lines := max(len(r.log), r.cursor.size())
+	r.depthFirst = depthFirst{
+		checker: c, cursor: r.cursor, lines: lines, budget: searchWork(lines),
+		invariants: c.invariants, expand: r.successorsOf, accepts: r.isAtEnd, findSymmetry: r.findSymmetry,
+		first: c.states, firstRead: func(s *state) int { return r.linesRead(s, 1, 0) },
 	}
 	return "", nil
 }

@@ -76,9 +76,9 @@ func (c *Checker) searchLines(lines Lines) *searched {
 	defer c.Use(own)
 
 	// The check goes on whatever this finds, so it gets no more than twenty hard lines would, and a little for each line.
-	d := &depthFirst{checker: c, lines: lines.Count, work: 20*c.options.Work + 200*lines.Count, accepts: func(n *node) bool { return n.read == lines.Count }}
+	d := &depthFirst{checker: c, lines: lines.Count, budget: 20*c.options.Work + 200*lines.Count, accepts: func(n *node) bool { return n.read == lines.Count }}
 	if len(c.options.Silent) > 0 { // then the search is the usual way to a verdict
-		d.work = max(d.work, searchWork(lines.Count))
+		d.budget = max(d.budget, searchWork(lines.Count))
 	}
 	for _, i := range c.invariants {
 		if i.held || i.onSteps {
@@ -102,7 +102,9 @@ func (c *Checker) searchLines(lines Lines) *searched {
 			d.add(n, s, n.read+1, nil)
 		}
 	}
-	d.run(c.states, func(*state) int { return 0 })
+	d.first = c.states
+	d.firstRead = func(*state) int { return 0 }
+	d.run()
 
 	result := &searched{standing: own, conforms: lines.Count > 0 && d.accepted != nil && d.accepted.rank() == sound}
 	if best := d.best(); d.accepted == nil && !d.cutShort && d.doubted() == nil && best.state != nil {

@@ -206,6 +206,15 @@ func domain(f Value) []Value {
 	return keys
 }
 
+// Keys returns the keys of a [KindFunction] in the order of its [Contents]; nil for any other value. The caller must not
+// change them.
+func Keys(f Value) []Value {
+	if f.o.kind != KindFunction {
+		return nil
+	}
+	return f.o.allKeys()
+}
+
 // Domain returns DOMAIN f.
 func Domain(f Value) Value {
 	if InTree(f) && f.isFunction() {
