@@ -28,7 +28,7 @@ func (r *Report) FewSteps() bool {
 // skipped names the properties that a verdict does not cover.
 func (w *writer) skipped(u *Use) {
 	if u != nil && len(u.Skipped) > 0 {
-		w.field("skipped", 100, strings.Join(u.Skipped, ", ")+": of a property, only []P and [][A]_v are checked")
+		w.field("skipped", 100, strings.Join(u.Skipped, ", ")+": not checked, or only in part, such as the []P and [][A]_v of a property")
 	}
 }
 

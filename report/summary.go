@@ -189,6 +189,8 @@ func specHeadline(r *Report) string {
 		text = fmt.Sprintf("nothing that %s forbids was seen, but the lines do not show enough to be sure, %s", r.Against, r.doubt())
 		if r.Acquitted > 0 {
 			text = fmt.Sprintf("the built-in machine accepts this trace, and %s does not describe %d of %d steps of it", r.Against, r.Acquitted, s.Actions)
+		} else if s.Actions == 0 && r.Incomplete == "interrupted" {
+			text = "interrupted before a line was checked against " + r.Against
 		} else if s.Actions == 0 {
 			text = "no line is a step of " + r.Against
 		} else if r.FewSteps() {

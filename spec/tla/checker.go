@@ -43,6 +43,7 @@ type Options struct {
 	exact bool // CHOOSE takes the first value, as TLC does when it counts states
 
 	constraints, actionConstraints, postconditions []string // only a trace specification uses these
+	checksDeadlock                                 bool     // and this
 }
 
 // Checker holds the states that a system may be in after the lines so far.

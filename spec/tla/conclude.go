@@ -13,54 +13,91 @@ import (
 
 // conclude fills in the result.
 func (r *traceRun) conclude(v *Validation) {
-	end, doubted := r.accepted, r.doubted()
-	if end != nil && end.assumed {
-		end = nil
-	}
-	if end == nil && len(r.ends()) == 0 {
+	switch {
+	case r.accepted != nil && !r.accepted.assumed:
+		r.accept(v, r.accepted)
+		return
+	case len(r.ends()) == 0:
 		v.Unsure = r.options.Init + " depends on something unknown, or has no value"
 		r.setFates(v, nil, false)
 		return
+	case r.cursor != nil && r.best().read == r.cursor.size():
+		r.refuseEnd(v, cmp.Or(r.stuck, r.best()))
+	default:
+		end, notes := r.closestEnd(r.ends(), r.cursor)
+		if r.stopsAtLastLine(end, notes.best) || r.postconditionsHold(end) {
+			r.accept(v, end)
+			return
+		}
+		r.refuse(v, end, notes.best)
 	}
-	accepted := end != nil
-	var notes *notes
-	if !accepted {
-		end, notes = r.closestEnd()
-		accepted = r.stopsAtLastLine(end, notes.best) || r.postconditionsHold(end)
+	switch doubted := r.doubted(); {
+	case r.cutShort:
+		v.Unsure = fmt.Sprintf("the search ended after %d states, before it had tried them all", r.nodes)
+	case doubted != nil:
+		v.Unsure = r.whyAssumed(doubted)
+	case r.leftLastLine:
+		v.Unsure = "no step moves the position in the log past the last line, so it is not known whether one has read it"
 	}
-	r.setFates(v, end, accepted)
+}
 
-	if broken := end.broken; broken != nil {
-		r.standAt(broken)
-		r.falsified = []*invariant{broken.breaks}
-		v.Broken, v.BrokenReason = broken.breaks.name, r.Falsified(broken.breaks.name)
-		v.BrokenAt = r.lastLine(broken)
+// accept notes a behaviour that has read the whole log.
+func (r *traceRun) accept(v *Validation, end *node) {
+	r.setFates(v, end, true)
+	switch broken := end.broken; {
+	case broken != nil:
+		r.noteBroken(v, broken, broken.breaks)
+		if r.maySignalSuccess(broken) {
+			v.Unsure = "every line is read, and breaking " + v.Broken + " may be how the specification says so; if it is, leave it out of the configuration"
+		}
+	case r.isIdle(end):
+		v.Unsure = "every line is passed over: no step takes an action, or changes more than the position in the log"
+	default:
+		r.checkPostconditions(v, end)
 	}
 	r.standAt(end)
-	if accepted {
-		if r.isIdle(end) {
-			v.Unsure = "every line is passed over: no step takes an action, or changes more than the position in the log"
-		}
-		return
-	}
+}
 
-	v.Refused = r.nextLine(end, notes.best)
+// refuse notes the line that is next in a node, which no step explains. why may be nil.
+func (r *traceRun) refuse(v *Validation, end *node, why *Reason) {
+	r.setFates(v, end, false)
+	if broken := end.broken; broken != nil {
+		r.noteBroken(v, broken, broken.breaks)
+	}
+	r.standAt(end)
+	v.Refused = r.nextLine(end, why)
 	if r.cursor == nil {
 		for i := range v.Fates[:max(0, v.Refused-1)] {
 			v.Fates[i] = Explained
 		}
 	}
-	v.Refusal = Refusal{Reason: notes.best, States: len(r.ends())}
-	for i := 0; notes.best != nil && i < len(notes.best.Reads); i++ {
-		notes.best.Reads[i].By = r.last(&notes.best.Reads[i])
+	v.Refusal = Refusal{Reason: why, States: len(r.ends())}
+	for i := 0; why != nil && i < len(why.Reads); i++ {
+		why.Reads[i].By = r.last(&why.Reads[i])
 	}
-	v.Hint = cmp.Or(r.unknownWord(notes.best), r.eventOf(notes.best))
-	switch {
-	case r.cutShort:
-		v.Unsure = fmt.Sprintf("the search ended after %d states, before it had tried them all", r.nodes)
-	case doubted != nil:
-		v.Unsure = r.whyAssumed(doubted)
+	v.Hint = cmp.Or(r.unknownWord(why), r.eventOf(why))
+}
+
+// refuseEnd notes a behaviour that has read the whole log, but may not end there.
+func (r *traceRun) refuseEnd(v *Validation, end *node) {
+	if goal := r.unmetGoal(end); goal != nil {
+		r.setFates(v, end, true)
+		r.noteBroken(v, end, goal)
+		return
 	}
+	_, notes := r.closestEnd([]*node{end}, nil) // the steps that read no line count too
+	r.refuse(v, end, notes.best)
+	v.Refused = r.lastLine(end)
+	v.Hint = "the specification has read this last line, but cannot take the step that ends it, so TLC reports an error"
+}
+
+// noteBroken notes a formula that is false in a node.
+func (r *traceRun) noteBroken(v *Validation, n *node, broken *invariant) {
+	r.standAt(n)
+	r.falsified = []*invariant{broken}
+	v.Broken = broken.name
+	v.BrokenReason = r.Falsified(broken.name)
+	v.BrokenAt = r.lastLine(n)
 }
 
 // isIdle reports whether the behaviour that ends in a node does nothing but read lines, although it has more to do.
@@ -136,6 +173,9 @@ func (r *traceRun) lastLine(n *node) int {
 			return line
 		}
 	}
+	if len(r.cursor) == 1 && n.read > 0 { // Init has read it
+		return r.line(&r.cursor[0], n.read-1)
+	}
 	return r.nextLine(n, nil)
 }
 
@@ -161,14 +201,19 @@ func (r *traceRun) setFates(v *Validation, end *node, accepted bool) {
 	}
 }
 
-// closestEnd returns the one of the furthest nodes that comes closest to the next line, with the reasons.
-func (r *traceRun) closestEnd() (end *node, best *notes) {
+// closestEnd returns the one of some nodes that comes closest to a step, with the reasons. Only the steps that move a
+// cursor count, unless that is nil.
+func (r *traceRun) closestEnd(ends []*node, moved cursor) (end *node, best *notes) {
 	k := r.compiler
-	k.explaining = k.explainingFor(r.cursor)
+	k.explaining = k.explainingFor(moved)
 	clear(k.ready)
-	_ = k.try(func() { r.next = r.compileNext(r.reach) }) // or else the plain one leaves coarser notes
+	_ = k.try(func() {
+		if next := r.compileNext(r.reach); next != nil { // or else the plain one leaves coarser notes
+			r.next = next
+		}
+	})
 	work := 0
-	for _, n := range r.ends() {
+	for _, n := range ends {
 		notes := r.notesAt(n)
 		if best == nil || notes.best != nil && (best.best == nil || notes.best.Held > best.best.Held) {
 			end, best = n, notes
@@ -200,7 +245,7 @@ func (r *traceRun) notesByConstraints(n *node) *notes {
 			r.next = k.action(named(name), nil, false, r.next)
 		}
 	})
-	if err != nil || len(r.options.actionConstraints) == 0 {
+	if err != nil || r.next == nil || len(r.options.actionConstraints) == 0 {
 		return nil
 	}
 	r.frame.grow(k.slots)
@@ -264,31 +309,6 @@ func (r *traceRun) stopsAtLastLine(end *node, why *Reason) (stops bool) {
 		stops = r.boundsCursor(condition) && k.has(calling("Len"), condition) && why.Held < lineWeight
 	})
 	return stops
-}
-
-// postconditionsHold reports whether the specification itself says that a behaviour is whole, where our cursor leaves
-// room for doubt: the level may end one line early, and a second variable may index a table.
-func (r *traceRun) postconditionsHold(end *node) bool {
-	mayBeWhole := r.cursor.uses(byLevel) && end.read == r.cursor.size()-1
-	if r.cursor.hasSeveralVariables() {
-		read, _ := r.cursor[0].read(end.values, end.level)
-		mayBeWhole = read == len(r.cursor[0].items)
-	}
-	if !mayBeWhole || len(r.options.postconditions) == 0 {
-		return false
-	}
-	k, f := r.compiler, &r.frame
-	k.outside.diameter = end.level
-	return !slices.ContainsFunc(r.options.postconditions, func(name string) bool {
-		t := value.Maybe
-		r.aside(func() {
-			run := k.expr(named(name), nil, false)
-			f.grow(k.slots)
-			f.now = end.values
-			t = run(f).Truth()
-		})
-		return t != value.Yes
-	})
 }
 
 // whyAssumed names the unknown condition on the way to a node.

@@ -24,6 +24,7 @@ func Configure(m *syntax.Module, c *syntax.Config) (o Options, err error) {
 		o.constraints = slices.Concat(c.Others["CONSTRAINT"], c.Others["CONSTRAINTS"])
 		o.actionConstraints = slices.Concat(c.Others["ACTION_CONSTRAINT"], c.Others["ACTION_CONSTRAINTS"])
 		o.postconditions = slices.Concat(c.Others["POSTCONDITION"], c.Others["POSTCONDITIONS"])
+		o.checksDeadlock = !slices.Contains(c.Others["CHECK_DEADLOCK"], "FALSE")
 	}
 	if o.Init == "" || o.Next == "" {
 		init, next := formula(m, c)

@@ -226,7 +226,7 @@ func (d *depthFirst) judge(n *node) bool {
 	for _, i := range d.invariants {
 		t := value.Yes
 		switch {
-		case i.dropped:
+		case i.dropped, i.atFirst && n.parent != nil:
 		case i.onSteps && n.parent != nil:
 			c.compiler.outside.level = n.parent.level
 			c.frame.madeBy = n.actions

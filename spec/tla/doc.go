@@ -23,6 +23,7 @@
 //	           an invariant, with a memory    invariant.go, property.go, prefix.go, choices.go
 //	step       one line, from all states      step.go, state.go, shown.go, unlogged.go, resync.go
 //	search     a whole log, in depth          depth.go, strategy.go, frontier.go, tracespec.go, cursor.go
+//	           where a behaviour may end      ending.go, acceptance.go
 //	           one state for many alike       merging.go, symmetry.go, sources.go, rename.go
 //	explain    the step again, with notes     explain.go, why.go, trail.go, conclude.go, closest.go
 package tla

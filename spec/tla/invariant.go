@@ -11,6 +11,7 @@ type invariant struct {
 	name    string
 	at      closure
 	onSteps bool // it is the [A]_v of a property [][A]_v
+	atFirst bool // it is the part of a property that is about the first state
 	run     eval
 	reads   []int // the variables
 	*watched
@@ -29,10 +30,10 @@ type watched struct {
 
 // compileInvariants compiles the invariants, and the safety parts of the properties. It leaves out those for which
 // leave, which may be nil, returns true.
-func (c *Checker) compileInvariants(leave func(closure) bool) error {
+func (c *Checker) compileInvariants(leave func(name string, part closure) bool) error {
 	for _, name := range c.options.Invariants {
 		err := c.compiler.try(func() {
-			if at := (closure{named(name), nil, c.compiler.main}); leave == nil || !leave(at) {
+			if at := (closure{named(name), nil, c.compiler.main}); leave == nil || !leave(name, at) {
 				c.invariants = append(c.invariants, c.invariant(name, at))
 			}
 		})
@@ -53,6 +54,13 @@ func (c *Checker) invariant(name string, at closure) *invariant {
 	k.within(at.home, func() { i.run = k.expr(at.body, at.env, false) })
 	k.growing, k.judging = false, false
 	c.frame.grow(k.slots)
+	return i
+}
+
+// condition compiles a formula that is evaluated as an invariant is, but is none of those of the log.
+func (c *Checker) condition(name string, at closure) *invariant {
+	i := c.invariant(name, at)
+	i.watched = &watched{}
 	return i
 }
 

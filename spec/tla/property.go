@@ -53,7 +53,7 @@ func (x closure) operand(operator string) (_ closure, ok bool) {
 }
 
 // compileProperty adds the safety parts of a property to the invariants. For leave, see [Checker.compileInvariants].
-func (c *Checker) compileProperty(name string, leave func(closure) bool) {
+func (c *Checker) compileProperty(name string, leave func(name string, part closure) bool) {
 	k, whole := c.compiler, true
 	var parts []closure
 	if k.try(func() { parts = k.temporalParts(closure{named(name), nil, k.main}) }) != nil || c.module.Defs[name] == nil {
@@ -63,7 +63,11 @@ func (c *Checker) compileProperty(name string, leave func(closure) bool) {
 		err := k.try(func() {
 			always, isAlways := part.operand("[]")
 			switch {
-			case leave != nil && leave(part):
+			case leave != nil && leave(name, part):
+			case !k.has(temporal(), part) && k.outside.hasLog(): // a trace specification says where its log begins
+				first := c.invariant(name, part)
+				first.atFirst = true
+				c.invariants = append(c.invariants, first)
 			case !k.has(temporal(), part): // about the first state, which a log need not begin with
 				whole = whole && c.holdsAtFirst(part)
 			case !isAlways || k.has(temporal(), always):
@@ -77,14 +81,20 @@ func (c *Checker) compileProperty(name string, leave func(closure) bool) {
 		whole = whole && err == nil
 	}
 	if !whole {
+		c.skip(name)
+	}
+}
+
+// skip notes a formula that is not checked, or not whole.
+func (c *Checker) skip(name string) {
+	if !slices.Contains(c.skipped, name) {
 		c.skipped = append(c.skipped, name)
 	}
 }
 
 // holdsAtFirst reports whether a condition is true in every initial state.
 func (c *Checker) holdsAtFirst(at closure) bool {
-	i := c.invariant("", at)
-	i.watched = &watched{}
+	i := c.condition("", at)
 	return !slices.ContainsFunc(c.states, func(s *state) bool { return c.truth(i, []*state{s}) != value.Yes })
 }
 

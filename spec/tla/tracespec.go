@@ -74,10 +74,12 @@ func Validate(m *syntax.Module, o Options, log []value.Value) (*Validation, erro
 type traceRun struct {
 	*Checker
 	depthFirst
-	log   []value.Value
-	goals []*invariant // the P of each property <>P about the log
-	next  step         // Next with the constraints
-	from  *node        // the node that is being expanded
+	ending
+	acceptance
+	log  []value.Value
+	next step         // Next with the constraints
+	from *node        // the node that is being expanded
+	take func(*state) // gets its successors in the place of the search; mostly nil
 
 	indexings map[*syntax.Expr][]indexing // for each f[x] in the steps, one for each time that it was compiled
 }
@@ -111,7 +113,7 @@ func newTraceRun(m *syntax.Module, o Options, log []value.Value, how *choosing) 
 	c.frame.choosing = how
 	c.compiler.outside.setLog(log)
 	c.compiler.adopt(c.compiler.outside.log)
-	return &traceRun{Checker: c, log: log}, nil
+	return &traceRun{Checker: c, log: log, ending: ending{hasLastStep: value.Maybe, stopsShort: value.Maybe}}, nil
 }
 
 // compile prepares the search. If the log does not meet an ASSUME, it says so.
@@ -124,32 +126,21 @@ func (r *traceRun) compile() (unmet string, err error) {
 		return unmet, k.outside.err
 	}
 
-	var indexings []indexing
-	err = k.try(func() {
-		c.begin()
-		k.indexings = &indexings
-		r.compileNext(func(*frame) {})
-	})
-	k.indexings = nil
-	if err = cmp.Or(k.outside.err, err); err != nil {
+	if err := r.findCursor(); err != nil {
 		return "", err
 	}
-	r.cursor = c.chooseCursor(indexings)
-	r.indexings = make(map[*syntax.Expr][]indexing)
-	for _, x := range indexings {
-		r.indexings[x.at] = append(r.indexings[x.at], x)
-	}
+	r.exits = r.mayExit()
 	r.watchActions()
 	c.trail, c.taken = make([]trail, len(c.module.Variables)), make([]bool, len(c.watchedActions))
 	if err := k.try(func() { r.next = r.compileNext(r.reach) }); err != nil {
 		return "", err
 	}
-	if err := c.compileInvariants(r.isAboutProgress); err != nil {
+	if err := c.compileInvariants(r.leavesOut); err != nil {
 		return "", err
 	}
 	c.attend()
 	if r.findGoals(); r.cursor == nil && len(r.goals) == 0 {
-		return "", fmt.Errorf("%s: cannot tell when the whole log is read; index it by a variable, as in Log[l], or name a PROPERTY <>(…) that says so",
+		return "", fmt.Errorf("%s: cannot tell when the whole log is read; index it by a variable, as in Log[l], or name a PROPERTY <>(…) or a POSTCONDITION that says so",
 			c.module.Source.Name)
 	}
 	lines := max(len(r.log), r.cursor.size())
@@ -159,6 +150,60 @@ func (r *traceRun) compile() (unmet string, err error) {
 		first: c.states, firstRead: func(s *state) int { return r.linesRead(s, 1, 0) },
 	}
 	return "", nil
+}
+
+// findCursor computes the initial states, and finds where the steps index the log. If they never do, the invariants and
+// properties may: the steps then only count the lines.
+func (r *traceRun) findCursor() error {
+	c, k := r.Checker, r.compiler
+	var indexings []indexing
+	err := k.try(func() {
+		c.begin()
+		k.indexings = &indexings
+		r.compileNext(func(*frame) {})
+	})
+	k.indexings = nil
+	if err = cmp.Or(k.outside.err, err); err != nil {
+		return err
+	}
+	r.cursor = c.chooseCursor(indexings)
+	r.indexings = make(map[*syntax.Expr][]indexing)
+	for _, x := range indexings {
+		r.indexings[x.at] = append(r.indexings[x.at], x)
+	}
+	if r.cursor == nil {
+		r.cursor = c.chooseCursor(r.indexingsOfInvariants())
+	}
+	if r.startsAnywhere() {
+		return fmt.Errorf("%s: %s may begin at several places of the log; if it holds several traces, check each in a file of its own",
+			c.module.Source.Name, c.options.Init)
+	}
+	return nil
+}
+
+// indexingsOfInvariants returns where the invariants and properties apply a function. A state has read the line that
+// they look at.
+func (r *traceRun) indexingsOfInvariants() (indexings []indexing) {
+	r.compiler.indexings = &indexings
+	_ = r.compileInvariants(nil) // they are compiled again, which reports what is wrong
+	r.compiler.indexings = nil
+	r.Checker.invariants = nil
+	r.skipped = nil
+	for i := range indexings {
+		if !indexings[i].isPrimed {
+			indexings[i].offset++
+		}
+	}
+	return indexings
+}
+
+// startsAnywhere reports whether the initial states differ in how much they have read. TLC then wants a behaviour from each.
+func (r *traceRun) startsAnywhere() bool {
+	first, _ := r.cursor.read(r.states[0].values, 1)
+	return slices.ContainsFunc(r.states, func(s *state) bool {
+		read, known := r.cursor.read(s.values, 1)
+		return known && read != first
+	})
 }
 
 // watchActions watches the actions of the specification that this one extends or instantiates. If its steps call none
@@ -269,19 +314,6 @@ func (r *traceRun) boundsCursor(x closure) bool {
 	return r.readsOnlyCursor(x) && !k.has(r.indexingLog(), x) && !k.has(calling("Head"), x)
 }
 
-// isAboutProgress reports whether a formula only makes TLC tell whether the log was read, which the search knows itself.
-// An invariant `l <= Len(Log)` is one: its violation means success.
-func (r *traceRun) isAboutProgress(x closure) bool {
-	k := r.compiler
-	always, _ := x.operand("[]")
-	holdsLog := r.mentionsCursor(x) && slices.ContainsFunc(r.cursor, func(t track) bool { return t.shrinks })
-	if !holdsLog && !k.has(k.readingLog(), x) || always.body.Kind == syntax.Box || !k.has(k.changing, x) {
-		return false
-	}
-	asksTLC := k.has(calling("ENABLED", "TLCGet"), x) && !r.cursor.uses(byLevel)
-	return r.boundsCursor(x) || asksTLC || k.has(temporal(), always) && r.mentionsCursor(x)
-}
-
 func (r *traceRun) mentionsCursor(x closure) bool {
 	return r.cursor == nil || slices.ContainsFunc(r.compiler.variablesOf(x), r.cursor.uses)
 }
@@ -295,25 +327,6 @@ func (r *traceRun) indexingLog() *search {
 	})
 }
 
-// findGoals compiles the properties <>P and <>[]P that are about the log. They matter where there is no cursor.
-func (r *traceRun) findGoals() {
-	k := r.compiler
-	for _, name := range r.options.Properties {
-		_ = k.try(func() { // one that cannot be compiled is no goal
-			for _, part := range k.temporalParts(closure{named(name), nil, k.main}) {
-				goal, eventually := part.operand("<>")
-				goal, _ = goal.operand("[]")
-				if r.cursor == nil && eventually && !k.has(temporal(), goal) && k.has(k.readingLog(), goal) {
-					i := r.invariant(name, goal)
-					i.watched = &watched{}
-					r.goals = append(r.goals, i)
-					r.skipped = slices.DeleteFunc(r.skipped, func(skipped string) bool { return skipped == name })
-				}
-			}
-		})
-	}
-}
-
 // linesRead returns the progress of a state. Without a cursor, every step counts as a line.
 func (r *traceRun) linesRead(s *state, level, before int) int {
 	if r.cursor == nil {
@@ -325,13 +338,6 @@ func (r *traceRun) linesRead(s *state, level, before int) int {
 		return before
 	}
 	return read
-}
-
-func (r *traceRun) isAtEnd(n *node) bool {
-	if r.cursor != nil {
-		return n.read == r.cursor.size()
-	}
-	return !slices.ContainsFunc(r.goals, func(i *invariant) bool { return r.truth(i, []*state{n.state}) != value.Yes })
 }
 
 func (r *traceRun) successorsOf(n *node) {
@@ -348,6 +354,10 @@ func (r *traceRun) reach(f *frame) {
 	}
 	from := r.from
 	s := r.state(f, from.state)
+	if r.take != nil {
+		r.take(s)
+		return
+	}
 	if r.cursor == nil && slices.ContainsFunc(from.path(), func(n *node) bool { return slices.EqualFunc(n.values, s.values, value.Identical) }) {
 		return // a loop is no progress
 	}
