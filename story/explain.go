@@ -14,6 +14,7 @@ func (s *Story) explain(q *inquiry) {
 	s.Outages = q.outages
 	s.excerpt = q.excerpt
 	s.headline = q.headline()
+	s.unended = q.unended()
 	for _, server := range q.servers {
 		for _, e := range server.own {
 			if e.kind == started {
@@ -73,11 +74,25 @@ func (q *inquiry) headline() string {
 	last := q.offices[len(q.offices)-1]
 	switch {
 	case leaderless > 0:
-		return text + "No leader is seen" + cmp.Or(clockAt("after", q.outages[len(q.outages)-1].From, Place{Time: q.end}), " after that") + "."
+		return text + q.noLeader()
 	case last.from.note.Term == 0:
 		return text + fmt.Sprintf("The last leader seen is %s.", subject(last.leader.name))
 	}
 	return text + fmt.Sprintf("The last leader seen is %s (%s %d).", subject(last.leader.name), q.word, last.from.note.Term)
+}
+
+// noLeader says since when no leader is seen. The last outage must last to the end of the logs.
+func (q *inquiry) noLeader() string {
+	return "No leader is seen" + cmp.Or(clockAt("after", q.outages[len(q.outages)-1].From, Place{Time: q.end}), " after that") + "."
+}
+
+// unended returns [inquiry.noLeader] if the logs of a group end in an outage. One server's log does not show that: the
+// next leader may be in another.
+func (q *inquiry) unended() string {
+	if q.excerpt || q.groups != 1 || !q.offices[len(q.offices)-1].outage || q.shutDown() {
+		return ""
+	}
+	return q.noLeader()
 }
 
 // shutDown reports whether the logs of several servers all end with a goodbye.

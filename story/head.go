@@ -41,6 +41,9 @@ func (s *Story) sentences() []Sentence {
 		return nil
 	}
 	head, last := s.leaders()
+	if len(head) > 0 && s.unended != "" {
+		head[0].Text += " " + s.unended
+	}
 	first := min(1, len(head))
 	head = append(head, s.reasons(head)...)
 	head = append(head, s.rise()...)

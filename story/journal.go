@@ -36,6 +36,8 @@ type process struct {
 	untimed *sign    // a start or goodbye whose line has no time, until the next line gives it one
 	lonely  spec.Ref // the last line in which it was alone
 	alone   bool     // it has had trouble, or has started, since it last heard from another server
+
+	campaigning *spec.Group // the group in which its last known role is a candidate's; nil if it is another role
 }
 
 // silence is the time between two lines of a log.

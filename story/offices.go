@@ -163,6 +163,8 @@ func (q *inquiry) findOutages() {
 		from, to := o.loss(), Place{}
 		if o.next != nil {
 			to = o.next.from.Place
+		} else if !from.Known() {
+			from = q.abandoned(o)
 		}
 		handedOver := o.lostTo == nil || o.lostTo.Kind == Shutdown
 		if from.Time == 0 || to.Known() && (to.Time <= from.Time || handedOver && span(to.Time-from.Time) < second) {
@@ -213,6 +215,30 @@ func (o *office) loss() Place {
 		return Place{}
 	}
 	return o.left.Place
+}
+
+// abandoned returns the line by which a majority had given up on a leader, if none of them may have heard it since.
+// Logs that end soon after a fault show nothing else of it; see testdata/head/outages.txt.
+func (q *inquiry) abandoned(o *office) Place {
+	gaveUp := make(map[*server]bool)
+	for _, e := range o.leader.lost.after(o.from.Time + 1) {
+		if !e.losesLeader() || e.group != o.group || e.by.mayHear(o, e.Time) {
+			continue
+		}
+		gaveUp[e.by] = true
+		if q.majority(e.Time, func(s *server) bool { return gaveUp[s] }) {
+			return e.Place
+		}
+	}
+	return Place{}
+}
+
+// mayHear reports whether a line from an instant on suggests that the server hears the leader again. A candidate
+// may hear only other candidates.
+func (s *server) mayHear(o *office, t int64) bool {
+	campaigns := s.log != nil && s.log.campaigning == o.group
+	follows := !campaigns && s.contact(t) != nil
+	return follows || o.leader.contact(t) != nil
 }
 
 // weakens reports whether an incident left the cluster with fewer voters during an outage.

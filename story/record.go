@@ -131,6 +131,7 @@ func (w *Watch) recordTurn(l *Lane, role spec.Role, term uint64) {
 	if l.role == spec.Leader && (role == spec.Follower || role == spec.UnknownRole) {
 		w.record(l, sign{kind: leftOffice})
 	}
+	w.recordCandidacy(role)
 	campaigned := l.role == spec.Candidate || l.role == spec.PreCandidate
 	givesUp := campaigned && w.group.Protocol == nil // a voter of KRaft also follows again when it has waited in vain
 	switch {
@@ -139,6 +140,17 @@ func (w *Watch) recordTurn(l *Lane, role spec.Role, term uint64) {
 	case w.Printed && w.journal.current.lonely == w.ref: // a line that shows only the term of a campaign
 	case role == spec.Leader, role == spec.Follower && (givesUp || term > l.term && l.term > 0):
 		w.record(l, sign{kind: heardOthers})
+	}
+}
+
+// recordCandidacy notes whether the current log's last known role is that of a candidate.
+func (w *Watch) recordCandidacy(role spec.Role) {
+	if !w.Printed || role == spec.UnknownRole {
+		return
+	}
+	w.journal.current.campaigning = nil
+	if role == spec.Candidate || role == spec.PreCandidate {
+		w.journal.current.campaigning = w.group
 	}
 }
 

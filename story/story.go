@@ -57,6 +57,7 @@ type Story struct {
 
 	label    func(who) string // see [Watch.label]
 	headline string           // what the incidents did to the leadership; empty if nothing
+	unended  string           // the sentence about an outage that lasts to the end of the logs; empty if none does
 	excerpt  bool             // see [inquiry.excerpt]
 	born     int64            // when a new cluster had its first leader and all its servers; 0 if it is older than the logs
 
