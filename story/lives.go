@@ -220,6 +220,9 @@ func (i *Incident) someTime(lastLine Place) string {
 	if !i.vague || len(i.Evidence) == 0 || i.Evidence[0].Ref != lastLine.Ref {
 		return ""
 	}
+	if i.From.Ref == lastLine.Ref && i.From.Time != 0 { // reports print that time in front of the sentence
+		return " at this time or later"
+	}
 	return clockAt("at some time after", i.Evidence[0].Place, i.From)
 }
 
