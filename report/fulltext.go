@@ -19,7 +19,7 @@ func (r *Report) fullText() string {
 		_ = Repeats(&b, f)
 	}
 	_ = LossesText(&b, r, all)
-	_ = Summary(&b, r, TextOptions{})
+	_ = Summary(&b, r, TextOptions{AfterFindings: true})
 	return clean(b.String())
 }
 

@@ -25,6 +25,7 @@ func (r *Report) Head() (head []story.Sentence) {
 type entry struct {
 	story.Sentence
 	incident *story.Incident // nil if it is none
+	repeats  bool            // it says nothing that the text of the first violation does not
 }
 
 // entries returns the sentences of the summary: accidents, then what is broken, then the rest in order of time.
@@ -41,7 +42,10 @@ func (r *Report) entries() (all []entry) {
 	all = accidents
 	head := r.Story.Head()
 	if f := r.worst(); f != nil {
-		add(r.broken(f))
+		repeats := f.class() == violation && !r.followsAccident(f)
+		for _, s := range r.broken(f) {
+			all = append(all, entry{Sentence: s, repeats: repeats})
+		}
 		head = leaders(r.Story, head)
 	}
 	if len(others) == 0 {

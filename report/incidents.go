@@ -15,7 +15,7 @@ const firstIncidents, lastIncidents = 5, 7
 func (r *Report) incidents() (accidents, others []entry) {
 	worst := r.worst()
 	for _, i := range r.Story.Incidents {
-		e := entry{story.Sentence{Text: i.Text, At: i.From}, i}
+		e := entry{Sentence: story.Sentence{Text: i.Text, At: i.From}, incident: i}
 		switch {
 		case i.Kind.Accident():
 			accidents = append(accidents, e)

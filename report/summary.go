@@ -25,7 +25,11 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		}
 		return w.err
 	}
-	w.head(r, r.entries(), "  ")
+	entries := r.entries()
+	if o.AfterFindings && len(r.Findings) == 1 {
+		entries = slices.DeleteFunc(entries, func(e entry) bool { return e.repeats })
+	}
+	w.head(r, entries, "  ")
 	w.data(s)
 	if f := r.spoiler(); f != nil && s.Verdict == replay.Inconclusive {
 		w.field("help", 100, f.Help)

@@ -19,6 +19,9 @@ type TextOptions struct {
 	Width   int // columns; 0 is 100
 	Verbose bool
 	Many    bool // there are several traces, so one that passes gets a single line
+
+	// AfterFindings: the text of the findings stands right above the summary, which need not repeat a single one.
+	AfterFindings bool
 }
 
 // writer remembers its first error and skips later writes, so callers check once at the end.

@@ -47,7 +47,7 @@ planted bug. It exits 0 if both get the expected verdict.`,
 }
 
 func demo(w io.Writer) error {
-	text := report.TextOptions{Color: colored("auto", w)}
+	text := report.TextOptions{Color: colored("auto", w), AfterFindings: true}
 	for _, demo := range demos {
 		if _, err := fmt.Fprintf(w, "# %s\n$ tracecheck check --max-violations 1 %s\n", demo.about, demo.path); err != nil {
 			return exit{3, err}

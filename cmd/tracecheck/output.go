@@ -97,7 +97,7 @@ func (f *checkFlags) open(stdout io.Writer, endless bool) (outs outputs, err err
 			}
 			out.w = out.file.File
 		}
-		out.text = report.TextOptions{Color: colored(f.color, out.w), Verbose: f.verbose}
+		out.text = report.TextOptions{Color: colored(f.color, out.w), Verbose: f.verbose, AfterFindings: !endless}
 		if f.context > 0 && format == "text" {
 			out.around = &contextPrinter{n: f.context, w: out.w, text: out.text}
 		}
@@ -189,6 +189,11 @@ func (outs outputs) end(r *report.Report, many bool) error {
 		}
 	}
 	return nil
+}
+
+// printsText reports whether the text of the findings goes to standard output.
+func (outs outputs) printsText() bool {
+	return slices.ContainsFunc(outs, func(o *output) bool { return o.format == "text" && o.file == nil })
 }
 
 // streamed reports whether no output needs the reports of all traces at the end.
