@@ -311,6 +311,9 @@ func Filter(s Value, keep func(Value) Truth) Value {
 	if s.o.kind == KindNetwork || !s.IsSet() {
 		return Unknown
 	}
+	if s.o.kind == KindInterval && bound(s) <= most {
+		return filterInterval(s, keep)
+	}
 	items := make([]Value, 0, min(bound(s), 4))
 	sure := true
 	all := Each(s, func(v Value) bool {
@@ -331,6 +334,39 @@ func Filter(s Value, keep func(Value) Truth) Value {
 		return SetOf(items...)
 	case int64(len(items)) == bound(s):
 		return s
+	}
+	return set(items)
+}
+
+// filterInterval is [Filter] for an interval. It lists the members only if the result has a gap.
+func filterInterval(s Value, keep func(Value) Truth) Value {
+	type run struct{ first, last int64 }
+	runs, count := make([]run, 0, 8), int64(0)
+	for n := s.o.n; n <= s.n; n++ {
+		switch keep(Int(n)) {
+		case Maybe:
+			return Unknown
+		case No:
+			continue
+		}
+		count++
+		if len(runs) > 0 && runs[len(runs)-1].last == n-1 {
+			runs[len(runs)-1].last = n
+		} else {
+			runs = append(runs, run{n, n})
+		}
+	}
+	switch {
+	case count == bound(s):
+		return s
+	case len(runs) == 1:
+		return Interval(runs[0].first, runs[0].last)
+	}
+	items := make([]Value, 0, count)
+	for _, r := range runs {
+		for n := r.first; n <= r.last; n++ {
+			items = append(items, Int(n))
+		}
 	}
 	return set(items)
 }
