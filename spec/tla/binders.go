@@ -11,6 +11,7 @@ type ranged struct {
 	slots []int // several for a tuple
 	tuple bool
 	next  *ranged
+	loop  loop // only that of the last name has hoisted parts
 }
 
 // ranges compiles the sets of a quantifier, and binds its names.
@@ -26,9 +27,18 @@ func (c *compiler) ranges(binds []syntax.Bind, env *scope, primed bool) (first *
 			}
 			env = &scope{env, n, &binding{slot: c.slot()}}
 			r.slots = append(r.slots, env.slot)
+			r.loop.slot = r.slots[0]
 		}
 	}
 	return first, env
+}
+
+// innermost returns the loop over the last name.
+func (r *ranged) innermost() *loop {
+	if r.next != nil {
+		return r.next.innermost()
+	}
+	return &r.loop
 }
 
 // each calls do for every choice of the names until it returns false. It returns false itself if
@@ -44,6 +54,7 @@ func (r *ranged) from(f *frame, do func() bool) (all, on bool) {
 	}
 	all, on = true, true
 	set := r.set(f)
+	r.loop.begin(f)
 	known := value.Each(set, func(v value.Value) bool {
 		f.visit(set, v)
 		f.local[r.slots[0]] = v
@@ -73,7 +84,7 @@ func (c *compiler) quantifier(e *syntax.Expr, env *scope, primed bool) eval {
 		}
 	}
 	run, names := c.ranges(e.Binds, env, primed)
-	compile := func() eval { return c.expr(e.Args[0], names, primed) }
+	compile := func() eval { return c.body(run.innermost(), e.Args[0], names, primed) }
 	var body eval
 	if e.Kind == syntax.All && !primed {
 		body = c.changed(boundSlots(names, env), compile)
@@ -124,12 +135,14 @@ func (c *compiler) filter(e *syntax.Expr, env *scope, primed bool) eval {
 		slots[i] = c.slot()
 		names = &scope{names, n, &binding{slot: slots[i], sweep: swept}}
 	}
-	body := c.expr(e.Args[0], names, primed)
-	if swept != nil && !swept.spoiled {
-		return func(f *frame) value.Value { return swept.filter(f, set(f), slots[0], body) }
-	}
+	l := &loop{slot: slots[0]}
+	body := c.body(l, e.Args[0], names, primed)
 	return func(f *frame) value.Value {
 		s := set(f)
+		l.begin(f)
+		if swept != nil && !swept.spoiled {
+			return swept.filter(f, s, slots[0], body)
+		}
 		return value.Filter(s, func(v value.Value) value.Truth {
 			f.visit(s, v)
 			f.local[slots[0]] = v
@@ -146,7 +159,7 @@ func (c *compiler) filter(e *syntax.Expr, env *scope, primed bool) eval {
 // mapping is {e : x \in S}.
 func (c *compiler) mapping(e *syntax.Expr, env *scope, primed bool) eval {
 	run, names := c.ranges(e.Binds, env, primed)
-	body := c.expr(e.Args[0], names, primed)
+	body := c.body(run.innermost(), e.Args[0], names, primed)
 	return func(f *frame) value.Value {
 		var items []value.Value
 		if !run.each(f, func() bool { items = append(items, f.built(body(f))); return true }) {

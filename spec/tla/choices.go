@@ -38,14 +38,8 @@ func (e element) in(f *frame) value.Value { return value.Apply(f.now[e.variable]
 
 // sawElement notes that v[x] is read.
 func (c *compiler) sawElement(variable int, x *syntax.Expr, env *scope) {
-	slot := -1
-	if x.Kind == syntax.Call && len(x.Args) == 0 && len(x.Names) == 0 {
-		if b := env.find(x.Name); b != nil {
-			slot = b.slot
-		}
-	}
 	all := c.choices
-	if slot >= 0 {
+	if slot, ok := c.slotOf(x, env); ok {
 		c.choices = nil
 		for _, r := range all {
 			if e := (element{variable, slot}); !slices.Contains(r.elements, e) {

@@ -55,6 +55,7 @@ type compiler struct {
 	prefixes []*prefix  // those around the current expression
 	choices  []*choices // and these
 
+	hoisting
 	target // while an action is compiled by its name
 }
 
@@ -93,6 +94,8 @@ func (c *compiler) try(compile func()) (err error) {
 // reset forgets where the compiler was when it was interrupted.
 func (c *compiler) reset() {
 	c.nextIsKnown = false
+	c.loop = nil
+	c.slotsRead = nil
 	if c.explaining != nil {
 		c.explaining.inCondition = false
 	}
@@ -137,20 +140,29 @@ func (c *compiler) compile(e *syntax.Expr, env *scope, primed bool) (run eval, f
 	c.grow(e)
 	first, outside := c.slots, c.lowest
 	c.lowest = first
+	index, opaque := len(c.slotsRead), c.opaque
 	run = c.kind(e, env, primed)
 	if c.unpaid++; c.unpaid%64 == 0 { // a huge expression is work, even without a loop
 		run = paid(8, run)
 	}
 	fixed = c.lowest >= first
 	c.lowest = min(c.lowest, outside)
-	if fixed && e.Kind != syntax.Literal && c.resolve(e, env).constant.None() {
+	newest := c.newestRead(index, first)
+	isSameEachRound := c.loop != nil && newest < c.loop.slot && opaque == c.opaque
+	switch {
+	case fixed && e.Kind != syntax.Literal && c.resolve(e, env).constant.None():
 		run = once(run)
+	case !fixed && isSameEachRound && !c.isPlain(e, env):
+		run = c.hoist(run)
 	}
 	return run, fixed
 }
 
 // reads notes that the current expression reads a slot; -1 is a variable.
-func (c *compiler) reads(slot int) { c.lowest = min(c.lowest, slot) }
+func (c *compiler) reads(slot int) {
+	c.lowest = min(c.lowest, slot)
+	c.slotsRead = append(c.slotsRead, slot)
+}
 
 // all compiles several expressions.
 func (c *compiler) all(list []*syntax.Expr, env *scope, primed bool) (runs []eval) {
@@ -169,7 +181,7 @@ func (c *compiler) name(e *syntax.Expr, env *scope, primed bool) eval {
 	case !m.constant.None():
 		return constant(m.constant)
 	case r != nil:
-		return c.calls(e, m.args, r, env, primed)
+		return c.routineCall(r, m.args, env, func() eval { return c.calls(e, m.args, r, env, primed) })
 	case m.body != nil && m.def != nil && len(m.params)+len(m.args) == 0 && m.home.with == nil:
 		return c.shared(m, primed)
 	case c.cacheable(m, env):
@@ -188,7 +200,11 @@ func (c *compiler) name(e *syntax.Expr, env *scope, primed bool) eval {
 		fail(e, "%s is used here, and its definition cannot be read: %v", e.Name, m.home.module.Unread[e.Name])
 	}
 	if x, ok := c.external(e, env, primed); ok {
-		return x
+		return c.countingRegisters(e, x)
+	}
+	if e.Name == "ENABLED" || e.Name == `\cdot` { // the variables change inside of these
+		defer func(outer *loop) { c.loop = outer }(c.loop)
+		c.loop = nil
 	}
 	if x, ok := c.builtin(e, env, primed); ok {
 		return x
@@ -240,11 +256,13 @@ func (c *compiler) shared(m meaning, primed bool) eval {
 	key := cached{m.def, m.home, primed, c.init, c.growing, c.judging, c.typing}
 	x, ok := c.ready[key]
 	if !ok {
-		prefixes, choices := c.prefixes, c.choices
+		prefixes, choices, loop := c.prefixes, c.choices, c.loop
+		c.loop = nil
 		p := &prefix{} // for what it reads
 		c.prefixes, c.choices = []*prefix{p}, nil
 		c.within(m.home, func() { x.run, x.fixed = c.compile(m.body, nil, primed) })
 		c.prefixes, c.choices = prefixes, choices
+		c.loop = loop
 		if !x.fixed && c.isConstant(m) { // it only calls a recursive operator, as one that goes through a log may
 			x.run, x.fixed, p.inputs = once(x.run), true, nil
 		}
@@ -258,6 +276,9 @@ func (c *compiler) shared(m meaning, primed bool) eval {
 	}
 	if !x.fixed {
 		c.reads(-1)
+	}
+	if !x.fixed && m.home.substitutes() {
+		c.opaque++
 	}
 	return paid(1, x.run)
 }

@@ -127,7 +127,7 @@ func (c *compiler) apply(e *syntax.Expr, env *scope, primed bool) eval {
 		c.noteIndexing(e, env, primed)
 	}
 	if r := c.routineOf(c.resolve(e.Args[0], env)); r != nil && r.def.Function {
-		return c.call(r, []eval{x}, primed)
+		return c.routineCall(r, nil, env, func() eval { return c.call(r, []eval{x}, primed) })
 	}
 	if i, ok := c.isVariable(e.Args[0], env); ok && !primed && !c.init {
 		c.reads(-1)
@@ -146,6 +146,9 @@ func (c *compiler) apply(e *syntax.Expr, env *scope, primed bool) eval {
 	}
 	var fn eval
 	c.upTo(e.Args[0], e.Args[1], env, func() { fn = c.expr(e.Args[0], env, primed) })
+	if slot, ok := c.slotOf(e.Args[1], env); ok {
+		return c.watching(func(f *frame) value.Value { return value.Apply(fn(f), f.local[slot]) })
+	}
 	return c.watching(func(f *frame) value.Value { return value.Apply(fn(f), x(f)) })
 }
 
@@ -228,9 +231,13 @@ func (c *compiler) record(e *syntax.Expr, env *scope, primed bool) eval {
 func (c *compiler) function(e *syntax.Expr, env *scope, primed bool) eval {
 	if len(e.Binds) == 1 && len(e.Binds[0].Names) == 1 && !e.Binds[0].Tuple {
 		set := c.expr(e.Binds[0].Set, env, primed)
-		slot := c.slot()
-		body := c.expr(e.Args[0], &scope{env, e.Binds[0].Names[0], &binding{slot: slot}}, primed)
-		return func(f *frame) value.Value { return build(f, set(f), slot, body) }
+		l := &loop{slot: c.slot()}
+		body := c.body(l, e.Args[0], &scope{env, e.Binds[0].Names[0], &binding{slot: l.slot}}, primed)
+		return func(f *frame) value.Value {
+			domain := set(f)
+			l.begin(f)
+			return build(f, domain, l.slot, body)
+		}
 	}
 	// Each name is a part of the key: [<<a, b>> \in S, c \in T |-> …] has the keys <<<<a, b>>, c>>.
 	set, key := c.expr(domainOf(e), env, primed), c.slot()
@@ -251,7 +258,8 @@ func (c *compiler) function(e *syntax.Expr, env *scope, primed bool) eval {
 			paths, env = append(paths, path), &scope{env, name, &binding{slot: c.slot()}}
 		}
 	}
-	body := c.expr(e.Args[0], env, primed)
+	l := &loop{slot: key}
+	body := c.body(l, e.Args[0], env, primed)
 	bound := func(f *frame) value.Value {
 		for i, path := range paths {
 			v := f.local[key]
@@ -262,7 +270,11 @@ func (c *compiler) function(e *syntax.Expr, env *scope, primed bool) eval {
 		}
 		return body(f)
 	}
-	return func(f *frame) value.Value { return build(f, set(f), key, bound) }
+	return func(f *frame) value.Value {
+		domain := set(f)
+		l.begin(f)
+		return build(f, domain, key, bound)
+	}
 }
 
 // build evaluates the body of a function for all of its domain. A network is a function from its

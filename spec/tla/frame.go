@@ -64,6 +64,10 @@ type (
 func constant(v value.Value) eval { return func(*frame) value.Value { return v } }
 
 // once evaluates only once what always has the same value, unless CHOOSE may pick another one.
+//
+// This and the other functions that wrap code are not inlined, because Go would then inline nothing into the wrapper.
+//
+//go:noinline
 func once(run eval) eval {
 	var known value.Value
 	return func(f *frame) value.Value {
@@ -89,6 +93,8 @@ func (f *frame) unnoted(run eval) value.Value {
 }
 
 // paid counts some work for each evaluation.
+//
+//go:noinline
 func paid(work int, run eval) eval {
 	return func(f *frame) value.Value {
 		f.spend(work)

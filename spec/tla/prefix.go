@@ -181,7 +181,8 @@ func (c *compiler) remembered(e *syntax.Expr, env *scope) eval {
 	}
 	p := &prefix{name: e.Binds[0].Names[0], slot: c.slot()}
 	c.prefixes = append(c.prefixes, p)
-	body := c.expr(e.Args[0], &scope{env, p.name, &binding{slot: p.slot}}, false)
+	l := &loop{slot: p.slot}
+	body := c.body(l, e.Args[0], &scope{env, p.name, &binding{slot: p.slot}}, false)
 	c.prefixes = c.prefixes[:len(c.prefixes)-1]
 	all := e.Kind == syntax.All
 	partial := slices.ContainsFunc(p.inputs, func(in input) bool { return in.extent != anything && (all || in.extent != oneMember) })
@@ -192,6 +193,7 @@ func (c *compiler) remembered(e *syntax.Expr, env *scope) eval {
 	byMember := all && slices.ContainsFunc(p.inputs, func(in input) bool { return in.extent == oneMember })
 	return func(f *frame) value.Value {
 		s := set(f)
+		l.begin(f)
 		first, _, ok := value.Ends(s)
 		switch p.current = nil; {
 		case ok && first >= 1 && partial && !byMember && !(all && p.readsTable(f)):

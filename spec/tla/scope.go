@@ -70,6 +70,14 @@ func (c *compiler) bound(b *binding, primed bool) eval {
 	return func(f *frame) value.Value { return f.local[slot] }
 }
 
+// slotOf returns the slot of an expression that is only a bound name.
+func (c *compiler) slotOf(e *syntax.Expr, env *scope) (slot int, ok bool) {
+	if b := c.resolve(e, env).bound; b != nil && b.slot >= 0 {
+		return b.slot, true
+	}
+	return -1, false
+}
+
 // expand binds the parameters of an operator and calls compile in the operator's module. The
 // returned slots must be cleared whenever the operator is entered.
 func (c *compiler) expand(e *syntax.Expr, m meaning, env *scope, primed bool, compile func(inner *scope)) (clear []int) {

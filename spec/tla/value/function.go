@@ -83,6 +83,9 @@ func Apply(f, x Value) Value {
 	}
 	switch o.kind {
 	case KindSequence:
+		if x.o == integer && x.n >= 1 && x.n <= int64(len(o.items)) { // it finds nothing in a tree
+			return o.items[x.n-1]
+		}
 		if x.o == integer && x.n >= 1 && x.n <= int64(o.size()) {
 			return o.item(int(x.n - 1))
 		}
