@@ -51,6 +51,10 @@ func (c *compiler) sawElement(variable int, x *syntax.Expr, env *scope) {
 	c.choices = all
 }
 
+// choicesRest is how many choices go without a memory that was of no use. It costs more than a simple body, and forgets
+// each choice before it comes again if there are too many.
+const choicesRest = 64 * leastChoices
+
 // changed compiles the body of \A so that it is only evaluated for choices for which something has
 // changed since it was true.
 func (c *compiler) changed(slots []int, compile func() eval) eval {
@@ -73,7 +77,16 @@ func (c *compiler) changed(slots []int, compile func() eval) eval {
 		return body
 	}
 	seen := memo[inputs]{slots: slices.Concat(slots, r.outside)}
+	rest := 0 // how many more choices go without the memory
 	return func(f *frame) value.Value {
+		if seen.wasted {
+			seen.wasted = false
+			rest = choicesRest
+		}
+		if rest > 0 {
+			rest--
+			return body(f)
+		}
 		last := seen.of(f)
 		if r.refresh(f, last); !last.result.None() {
 			return last.result
