@@ -91,10 +91,19 @@ func (c *compiler) quantifier(e *syntax.Expr, env *scope, primed bool) eval {
 	} else {
 		body = compile()
 	}
-	decides := value.No // what one case decides for all
-	if e.Kind == syntax.Exists {
-		decides = value.Yes
+	switch {
+	case e.Kind == syntax.Exists:
+		return quantified(run, body, value.Yes)
+	case primed:
+		return quantified(run, body, value.No)
 	}
+	return c.pairwise(e, env, quantified(run, body, value.No))
+}
+
+// quantified evaluates a body for all choices of the names, until one gives the answer that decides for all.
+//
+//go:noinline
+func quantified(run *ranged, body eval, decides value.Truth) eval {
 	return func(f *frame) value.Value {
 		answer := decides.Not()
 		if !run.each(f, func() bool {

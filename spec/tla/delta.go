@@ -14,6 +14,25 @@ import (
 type delta struct {
 	set       value.Value   // none until there is such a state
 	variables []value.Value // by input
+	heights   []value.Value // by bar
+}
+
+// change is where two values differ. The inner quantifier of a pair asks for the same one many times in a row.
+type change struct {
+	old, now value.Value
+	keys     []value.Value
+	isKnown  bool // see [value.Changes]
+}
+
+// compare finds where two values differ, unless they are the present ones.
+func (d *change) compare(f *frame, old, now value.Value) {
+	if old == d.old && now == d.now {
+		return
+	}
+	*d = change{old: old, now: now, keys: d.keys[:0]}
+	var steps int
+	steps, d.isKnown = value.Changes(old, now, func(key value.Value) { d.keys = append(d.keys, key) })
+	f.spend(steps / 8)
 }
 
 // fewMembers is the size up to which it is cheaper to evaluate the condition for a whole set.
@@ -38,7 +57,7 @@ func (p *prefix) readsTable(f *frame) (does bool) {
 
 // forAll evaluates \A for the members of s that may have a new answer.
 func (p *prefix) forAll(f *frame, s value.Value, body eval) value.Value {
-	if !hasMany(s) || p.sliced || len(p.bars) > 0 {
+	if !hasMany(s) || p.sliced {
 		return p.afresh(f, s, body, true)
 	}
 	d, picks := p.deltas.of(f), f.picks
@@ -48,6 +67,10 @@ func (p *prefix) forAll(f *frame, s value.Value, body eval) value.Value {
 		for _, in := range p.inputs {
 			d.variables = append(d.variables, f.now[in.variable])
 		}
+		d.heights = d.heights[:0]
+		for _, height := range p.bars {
+			d.heights = append(d.heights, height.in(f))
+		}
 	}
 	return answer
 }
@@ -56,20 +79,23 @@ func (p *prefix) forAll(f *frame, s value.Value, body eval) value.Value {
 // it returns s.
 func (p *prefix) suspects(f *frame, d *delta, s value.Value) value.Value {
 	var changed []value.Value
-	compare := func(old, now value.Value) bool {
-		steps, ok := value.Changes(old, now, func(key value.Value) { changed = append(changed, key) })
-		f.spend(steps / 8)
-		return ok
+	compare := func(last *change, old, now value.Value) bool {
+		last.compare(f, old, now)
+		changed = append(changed, last.keys...)
+		return last.isKnown
 	}
-	if d.set.None() || s.Partly() || !compare(d.set, s) {
+	if d.set.None() || s.Partly() || !compare(&p.setChange, d.set, s) {
 		return s
 	}
-	for i, in := range p.inputs {
-		old, now := d.variables[i], f.now[in.variable]
-		if in.extent == oneLog {
-			old, now = value.Apply(old, f.local[in.key]), value.Apply(now, f.local[in.key])
+	for i, height := range p.bars {
+		if height.in(f) != d.heights[i] {
+			return s
 		}
-		if old != now && (in.extent == anything || in.extent == anyLog || in.shift != 0 || !compare(old, now)) {
+	}
+	for i, in := range p.inputs {
+		old, now := in.part(f, d.variables[i]), in.part(f, f.now[in.variable])
+		isOnlyAtName := in.dependsOnName() && in.extent != anyLog && in.shift == 0
+		if old != now && (!isOnlyAtName || !compare(&p.inputChanges[i], old, now)) {
 			return s
 		}
 	}

@@ -131,7 +131,7 @@ func (c *compiler) apply(e *syntax.Expr, env *scope, primed bool) eval {
 	}
 	if i, ok := c.isVariable(e.Args[0], env); ok && !primed && !c.init {
 		c.reads(-1)
-		c.upTo(e.Args[0], e.Args[1], env, func() { c.sawElement(i, e.Args[1], env) })
+		c.indexed(e, env, func() { c.sawElement(i, e.Args[1], env) })
 		return func(f *frame) value.Value {
 			k := x(f)
 			if f.why != nil {
@@ -145,7 +145,7 @@ func (c *compiler) apply(e *syntax.Expr, env *scope, primed bool) eval {
 		return nextAt(i, x)
 	}
 	var fn eval
-	c.upTo(e.Args[0], e.Args[1], env, func() { fn = c.expr(e.Args[0], env, primed) })
+	c.indexed(e, env, func() { fn = c.expr(e.Args[0], env, primed) })
 	if slot, ok := c.slotOf(e.Args[1], env); ok {
 		return c.watching(func(f *frame) value.Value { return value.Apply(fn(f), f.local[slot]) })
 	}

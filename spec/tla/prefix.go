@@ -1,6 +1,7 @@
 package tla
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -26,13 +27,17 @@ type prefix struct {
 	deltas   memo[delta]
 	memories memo[memory]
 	current  *memory // the one that is being extended; nil for a set that is no interval
+
+	setChange    change   // the latest one of the set
+	inputChanges []change // and of each input
 }
 
 // input is a variable that a condition about n reads, and how much of it.
 type input struct {
 	variable int
 	extent   extent
-	key      int   // the slot of x, for oneLog
+	key      int   // the slot of x, for oneLog and onePart
+	innerKey int   // the slot of y, for onePart; -1 if all of v[x] is read
 	shift    int64 // 1 for v[n + 1], -1 for v[n - 1]
 }
 
@@ -44,17 +49,32 @@ const (
 	oneLog           // v[x][n], where x is bound outside
 	anyLog           // v[e][n], for any other e
 	oneMember        // n \in v, or n \in DOMAIN v
+	onePart          // v[x] or v[x][y], where x and y are bound outside
 )
+
+// dependsOnName reports whether it depends on n which part of the variable is read.
+func (in input) dependsOnName() bool { return in.extent != anything && in.extent != onePart }
+
+// part returns what is read of a value of the variable, for any n.
+func (in input) part(f *frame, v value.Value) value.Value {
+	if in.extent == oneLog || in.extent == onePart {
+		v = value.Apply(v, f.local[in.key])
+	}
+	if in.extent == onePart && in.innerKey >= 0 {
+		v = value.Apply(v, f.local[in.innerKey])
+	}
+	return v
+}
 
 // unchanged returns up to which n the condition reads the same in two values of the variable.
 func (in input) unchanged(f *frame, old, now value.Value) int64 {
-	if in.extent == oneLog && old != now {
-		old, now = value.Apply(old, f.local[in.key]), value.Apply(now, f.local[in.key])
+	if old != now {
+		old, now = in.part(f, old), in.part(f, now)
 	}
 	switch {
 	case old == now || in.extent == anything && value.Identical(old, now):
 		return math.MaxInt64
-	case in.extent == anything || in.extent == oneMember || old.Kind() != now.Kind():
+	case !in.dependsOnName() || in.extent == oneMember || old.Kind() != now.Kind():
 		return math.MinInt64
 	case in.extent == anyLog:
 		return value.CommonPrefix(old, now) - max(0, in.shift)
@@ -65,6 +85,7 @@ func (in input) unchanged(f *frame, old, now value.Value) int64 {
 // memory is what was found for one choice of the names that are bound outside.
 type memory struct {
 	first, good int64 // for these the condition was evaluated
+	unsure      int64 // the first of them for which it was unknown; 0 if there is none
 	found       value.Value
 	variables   []value.Value // by input; empty if nothing is remembered
 	bars        []bar
@@ -110,6 +131,12 @@ func (c *compiler) sawSlot(slot int, argument bool) {
 	}
 }
 
+// indexed compiles s in s[x], and notes how little of a variable that reads.
+func (c *compiler) indexed(e *syntax.Expr, env *scope, compile func()) {
+	s, x := e.Args[0], e.Args[1]
+	c.upTo(s, x, env, func() { c.atOutside(s, x, env, compile) })
+}
+
 // upTo compiles s in s[n] or SubSeq(s, 1, n). If n is the name of a prefix and s is v or v[x], only
 // the first n elements count as read.
 func (c *compiler) upTo(s, n *syntax.Expr, env *scope, compile func()) {
@@ -125,6 +152,29 @@ func (c *compiler) upTo(s, n *syntax.Expr, env *scope, compile func()) {
 			s = s.Args[0]
 		}
 		p.within.variable, _ = c.isVariable(s, env)
+	}
+	compile()
+}
+
+// atOutside compiles the s in s[y], which is v or v[x]. For each prefix around which these keys are bound, only that part
+// of v counts as read.
+func (c *compiler) atOutside(s, y *syntax.Expr, env *scope, compile func()) {
+	key, innerKey := c.resolve(y, env).bound, (*binding)(nil)
+	if s.Kind == syntax.Apply && len(c.prefixes) > 0 {
+		key, innerKey = c.resolve(s.Args[1], env).bound, key
+		s = s.Args[0]
+	}
+	v, isVariable := c.isVariable(s, env)
+	for _, p := range c.prefixes {
+		isNoted := p.within != nil && p.within.variable == v
+		if !isVariable || isNoted || !p.isOutside(key) {
+			continue
+		}
+		defer func(within *input) { p.within = within }(p.within)
+		p.within = &input{variable: v, extent: onePart, key: key.slot, innerKey: -1}
+		if p.isOutside(innerKey) {
+			p.within.innerKey = innerKey.slot
+		}
 	}
 	compile()
 }
@@ -179,17 +229,28 @@ func (c *compiler) remembered(e *syntax.Expr, env *scope) eval {
 	if fixed { // it does not grow
 		return nil
 	}
-	p := &prefix{name: e.Binds[0].Names[0], slot: c.slot()}
+	if x := c.withoutDifference(e, env); x != nil {
+		return c.expr(x, env, false)
+	}
+	return c.withMemory(set, e.Binds[0].Names[0], e, env)
+}
+
+// withMemory compiles the condition of \A or of a filter for one name. It returns nil if a memory would not help.
+func (c *compiler) withMemory(set eval, name string, e *syntax.Expr, env *scope) eval {
+	p := &prefix{name: name, slot: c.slot()}
 	c.prefixes = append(c.prefixes, p)
 	l := &loop{slot: p.slot}
 	body := c.body(l, e.Args[0], &scope{env, p.name, &binding{slot: p.slot}}, false)
 	c.prefixes = c.prefixes[:len(c.prefixes)-1]
 	all := e.Kind == syntax.All
-	partial := slices.ContainsFunc(p.inputs, func(in input) bool { return in.extent != anything && (all || in.extent != oneMember) })
-	if p.bad || !partial && !(all && len(p.inputs)+len(p.bars) == 0) {
+	partial := slices.ContainsFunc(p.inputs, func(in input) bool { return in.dependsOnName() && (all || in.extent != oneMember) })
+	readsWhole := slices.ContainsFunc(p.inputs, func(in input) bool { return in.extent == anything })
+	onlyNewMatter := all && !readsWhole
+	if p.bad || !partial && !onlyNewMatter {
 		return nil
 	}
 	p.memories.slots, p.deltas.slots = p.outside, p.outside
+	p.inputChanges = make([]change, len(p.inputs))
 	byMember := all && slices.ContainsFunc(p.inputs, func(in input) bool { return in.extent == oneMember })
 	return func(f *frame) value.Value {
 		s := set(f)
@@ -219,8 +280,10 @@ func (p *prefix) extend(f *frame, s value.Value, body eval, all bool) value.Valu
 			m.variables = nil
 		}
 		switch {
-		case t == value.Maybe:
+		case t == value.Maybe && !all:
 			return value.Unknown
+		case t == value.Maybe: // a later n may still make it false
+			m.unsure = cmp.Or(m.unsure, n)
 		case t == value.No && all:
 			return value.False
 		case t == value.Yes && !all:
@@ -229,6 +292,9 @@ func (p *prefix) extend(f *frame, s value.Value, body eval, all bool) value.Valu
 			m.found = found
 		}
 		m.good = n
+	}
+	if m.unsure != 0 && m.unsure <= last {
+		return value.Unknown
 	}
 	if all {
 		return value.True
@@ -275,6 +341,9 @@ func (p *prefix) recall(f *frame, first int64) *memory {
 		good = min(good, m.bars[i].move(height.in(f)))
 	}
 	m.first, m.good = first, max(first-1, good)
+	if m.unsure > m.good || m.good < first {
+		m.unsure = 0
+	}
 	if m.found.None() || m.good < first {
 		m.found = value.SetOf()
 	} else if last, _ := value.Extreme(m.found, true).AsInt(); last > m.good {
