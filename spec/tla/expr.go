@@ -233,9 +233,13 @@ func (c *compiler) function(e *syntax.Expr, env *scope, primed bool) eval {
 		set := c.expr(e.Binds[0].Set, env, primed)
 		l := &loop{slot: c.slot()}
 		body := c.body(l, e.Args[0], &scope{env, e.Binds[0].Names[0], &binding{slot: l.slot}}, primed)
+		patch := c.patchOf(e, env, primed)
 		return func(f *frame) value.Value {
 			domain := set(f)
 			l.begin(f)
+			if v := patch.build(f, domain, l.slot, body); !v.None() {
+				return v
+			}
 			return build(f, domain, l.slot, body)
 		}
 	}
