@@ -81,9 +81,18 @@ func (r *Report) Short(o TextOptions) bool {
 // headline returns the text after the verdict and the trace's name. An accident comes first, whatever the verdict is.
 func headline(r *Report) string {
 	if accident := r.accident(); accident != "" {
-		return accident + "; " + strings.Replace(outcome(r), "nothing wrong seen", "no rule broken", 1)
+		return accident + "; " + outcome(r)
 	}
 	return outcome(r)
+}
+
+// noFinding says in how many lines nothing was found. After an accident something is wrong, although no rule may be broken.
+func (r *Report) noFinding() string {
+	result := "nothing wrong seen"
+	if len(r.accidents()) > 0 {
+		result = "no rule broken"
+	}
+	return fmt.Sprintf("%s in %s of %s%s", result, thousands(r.Lines.Checked), plural(r.Lines.Read, "line"), r.ofProgram())
 }
 
 // outcome returns the first finding, or what was checked.
@@ -162,7 +171,7 @@ func (r *Report) scope() string {
 	lines := plural(r.Lines.Read, "line") + r.ofProgram()
 	// If few lines were checked, say how few, so that the pass does not look stronger than it is.
 	if r.Lines.Checked < r.Lines.Read/2 || r.Lines.Read < 20 {
-		lines = fmt.Sprintf("nothing wrong seen in %s of %s", thousands(r.Lines.Checked), lines)
+		lines = r.noFinding()
 	}
 	if n := r.Lines.Unrecognised; n > 0 {
 		lines += fmt.Sprintf(" (%s not recognised)", thousands(n))
@@ -245,7 +254,7 @@ func tooLittle(r *Report) string {
 	if r.Summary.Exercised == 0 {
 		return nothingChecked(r)
 	}
-	text := fmt.Sprintf("nothing wrong seen in %s of %s", thousands(l.Checked), plural(l.Read, "line")+r.ofProgram())
+	text := r.noFinding()
 	switch {
 	case !replay.Understood(l.Checked, l.Unrecognised):
 		return fmt.Sprintf("%s, but %s were not recognised", text, thousands(l.Unrecognised))
