@@ -86,6 +86,10 @@ over, and why.`,
 			if _, err := os.Stat(args[0]); err == nil {
 				return exit{2, fmt.Errorf("unknown command %q; to check it, run: tracecheck check %s", args[0], strings.Join(args, " "))}
 			}
+			if meansFollow(args[0]) {
+				command := strings.Join(append([]string{"tracecheck check --follow"}, args[1:]...), " ")
+				return exit{2, fmt.Errorf("unknown command %q; to watch a cluster, run: %s", args[0], command)}
+			}
 			var known []string
 			for _, sub := range c.Commands() {
 				known = append(known, sub.Name())
@@ -116,12 +120,23 @@ func flagError(c *cobra.Command, err error) error {
 		return exit{2, fmt.Errorf("--%s %s: it takes %s", f.Name, value.GetValue(), flagTypes[f.Value.Type()])}
 	}
 	var unknown *pflag.NotExistError
-	if errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() == "" {
+	if !errors.As(err, &unknown) {
+		return exit{2, err}
+	}
+	if meansFollow(unknown.GetSpecifiedName()) && c.Flags().Lookup("follow") != nil {
+		return exit{2, fmt.Errorf(`%w (did you mean "--follow"?)`, err)}
+	}
+	if unknown.GetSpecifiedShortnames() == "" {
 		var known []string
 		c.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, "--"+f.Name) })
 		err = fmt.Errorf("%w%s", err, suggest("--"+unknown.GetSpecifiedName(), known))
 	}
 	return exit{2, err}
+}
+
+// meansFollow reports whether a command or flag is what other programs call --follow.
+func meansFollow(name string) bool {
+	return name == "watch" || name == "follow" || name == "tail" || name == "f"
 }
 
 // flagTypes says what a value of each type of flag looks like.

@@ -40,6 +40,9 @@ const (
 // Serve starts the server. Port 0 picks a free port. Without a host it listens on
 // loopback, because the metrics reveal the names of servers and groups.
 func Serve(address string) (*Server, error) {
+	if !strings.Contains(address, ":") {
+		return nil, fmt.Errorf("--metrics %s: it takes :PORT or HOST:PORT, such as :9464", address)
+	}
 	if strings.HasPrefix(address, ":") {
 		address = "127.0.0.1" + address
 	}
