@@ -1,7 +1,9 @@
 package check
 
 import (
+	"bytes"
 	"fmt"
+	"path/filepath"
 	"strconv"
 	"strings"
 
@@ -23,6 +25,13 @@ func (lines unknownLog) Error() string {
 		}
 	}
 	return text
+}
+
+// isDataFile reports whether a file is binary, and named like those in which etcd and hashicorp/raft keep their data.
+func isDataFile(name string, head [][]byte) bool {
+	base := filepath.Base(name)
+	named := base == "db" || base == "raft.db" || base == "vault.db" || filepath.Ext(base) == ".wal"
+	return named && len(head) > 0 && bytes.IndexByte(head[0], 0) >= 0
 }
 
 // closest returns the adapter that understands the most lines, their number, and the first mistake. A line counts if

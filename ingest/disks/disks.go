@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -70,6 +71,9 @@ func Read(paths []string) (all []*survivors.Disk, err error) {
 }
 
 func nothingIn(path string) error {
+	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+		return fmt.Errorf("%s: this is a file; name the data directories, and unpack an archive of them first", path)
+	}
 	return fmt.Errorf("%s: no data directory of etcd, hashicorp/raft or a Kafka controller found here", path)
 }
 
