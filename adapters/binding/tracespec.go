@@ -3,8 +3,10 @@ package binding
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"sort"
 	"strconv"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -167,18 +169,39 @@ func (t texts) exactly(r gjson.Result) value.Value {
 		}
 		return t.value(r.Raw) // too large to compute with, but it can be compared
 	case gjson.JSON:
-		var keys, items []value.Value
-		r.ForEach(func(k, v gjson.Result) bool {
-			if r.IsObject() {
-				keys = append(keys, t.value(k.Str))
-			}
+		if r.IsObject() {
+			return t.exactRecord(r)
+		}
+		var items []value.Value
+		r.ForEach(func(_, v gjson.Result) bool {
 			items = append(items, t.exactly(v))
 			return true
 		})
-		if r.IsArray() {
-			return value.Tuple(items...)
-		}
-		return value.Function(keys, items)
+		return value.Tuple(items...)
 	}
 	return t.json(r)
+}
+
+// exactRecord is [texts.exactly] for an object. Of two fields with the same key, the last one counts.
+func (t texts) exactRecord(object gjson.Result) value.Value {
+	type field struct {
+		key  string
+		item value.Value
+	}
+	fields := make([]field, 0, 16)
+	object.ForEach(func(k, v gjson.Result) bool {
+		fields = append(fields, field{k.Str, t.exactly(v)})
+		return true
+	})
+	slices.Reverse(fields)
+	slices.SortStableFunc(fields, func(a, b field) int { return strings.Compare(a.key, b.key) })
+	fields = slices.CompactFunc(fields, func(a, b field) bool { return a.key == b.key })
+
+	keys := make([]value.Value, len(fields))
+	items := make([]value.Value, len(fields))
+	for i, f := range fields {
+		keys[i] = t.value(f.key)
+		items[i] = f.item
+	}
+	return value.Function(keys, items)
 }
