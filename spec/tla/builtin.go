@@ -72,8 +72,14 @@ func (c *compiler) builtin(e *syntax.Expr, env *scope, primed bool) (eval, bool)
 func applied1(name string, a eval) eval {
 	op := unary[name]
 	switch name {
-	case "~", "-.", "Len", "Head", "Last", "Seq", "SUBSET", "Known":
+	case "~", "-.", "Head", "Last", "Seq", "SUBSET", "Known":
 		return func(f *frame) value.Value { return op(a(f)) }
+	case "Len":
+		return func(f *frame) value.Value {
+			x := a(f)
+			f.spend(scanning(x))
+			return value.Len(x)
+		}
 	case "Tail", "DOMAIN", "Cardinality":
 		return func(f *frame) value.Value {
 			x := a(f)
@@ -161,6 +167,12 @@ func listing(v value.Value) int {
 	return value.Size(v) / 8
 }
 
+// scanning is the work of counting the characters of a string; 0 for any other value.
+func scanning(v value.Value) int {
+	text, _ := v.Text()
+	return len(text) / 512
+}
+
 // flatten is UNION.
 func flatten(sets eval) eval {
 	return func(f *frame) value.Value {
@@ -197,7 +209,7 @@ func (c *compiler) subSeq(e *syntax.Expr, env *scope, primed bool) eval {
 		}
 		s := of(f)
 		v := value.SubSeq(s, from, to)
-		f.spend(value.Copied(s, v) / 16)
+		f.spend(value.Copied(s, v)/16 + scanning(s))
 		return v
 	}
 }

@@ -123,23 +123,10 @@ func SubSeq(s Value, from, to int64) Value {
 	return Tuple(o.allItems()[from-1 : to : to]...)
 }
 
-// isText reports whether v is a string, which some operators take for a sequence, and no model value.
-func (v Value) isText() bool { return v.o.kind == KindString && !v.o.model }
-
-func substring(text string, from, to int64) Value {
-	switch {
-	case to < from:
-		return String("")
-	case from < 1 || to > int64(len(text)):
-		return Unknown
-	}
-	return String(text[from-1 : to])
-}
-
 // Len returns the length of a sequence.
 func Len(s Value) Value {
 	if s.isText() {
-		return Int(int64(len(s.o.text)))
+		return textLen(s.o.text)
 	}
 	if s.o.kind != KindSequence {
 		return Unknown
