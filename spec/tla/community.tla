@@ -57,7 +57,11 @@ IsStrictSuffix(s, t) == IsSuffix(s, t) /\ s # t
 CommonPrefixes(S) == {p \in UNION {Prefixes(s) : s \in S} : \A s \in S : IsPrefix(p, s)}
 LongestCommonPrefix(S) == LET P == CommonPrefixes(S) IN CHOOSE p \in P : \A q \in P : Len(q) <= Len(p)
 SubSeqs(s) == {SubSeq(s, i, j) : i \in 1..Len(s) + 1, j \in 0..Len(s)}
-FlattenSeq(s) == FoldLeft(\o, <<>>, s)
+FlattenSeq(s) == IF Len(s) = 0 THEN s ELSE FoldLeft(\o, Head(s), Tail(s))
+\* Each element is wrapped in a sequence, and two empty sequences give a pair of them.
+Interleave(s, t) ==
+    CASE Len(s) = 0 /\ Len(t) = 0 -> <<s, t>>
+      [] Len(s) = Len(t) -> [i \in 1..2 * Len(s) |-> IF i % 2 = 1 THEN <<s[(i + 1) \div 2]>> ELSE <<t[i \div 2]>>]
 Zip(s, t) == [i \in 1..Min({Len(s), Len(t)}) |-> <<s[i], t[i]>>]
 AllSubSeqs(s) == {[i \in 1..Cardinality(I) |-> s[SetToSortSeq(I, <)[i]]] : I \in SUBSET DOMAIN s}
 ToBag(s) == [x \in Range(s) |-> Cardinality({i \in DOMAIN s : s[i] = x})]
@@ -73,6 +77,18 @@ PlacesOfSubSeq(s, t) == {i \in 1..Len(t) - Len(s) + 1 : SubSeq(t, i, i + Len(s) 
 IndexFirstSubSeq(s, t) == Min(PlacesOfSubSeq(s, t))
 ReplaceSubSeqAt(i, new, s, t) == SubSeq(t, 1, i - 1) \o new \o SubSeq(t, i + Len(s), Len(t))
 ReplaceFirstSubSeq(new, s, t) == IF PlacesOfSubSeq(s, t) = {} THEN t ELSE ReplaceSubSeqAt(IndexFirstSubSeq(s, t), new, s, t)
+ReplaceAllSubSeqs(new, s, t) ==
+    LET Before(i) == new \o SubSeq(t, i, i)
+        \* The first so many elements of t are used up, and have become done.
+        Replace(sofar, i) == IF i <= sofar.used THEN sofar
+                             ELSE [used |-> i + Len(s) - 1, done |-> sofar.done \o SubSeq(t, sofar.used + 1, i - 1) \o new]
+        all == FoldLeft(Replace, [used |-> 0, done |-> SubSeq(t, 1, 0)], SetToSortSeq(PlacesOfSubSeq(s, t), <))
+    IN CASE s = t -> new
+         [] Len(s) = 0 -> FlattenSeq([i \in 1..Len(t) |-> Before(i)])
+         [] OTHER -> all.done \o SubSeq(t, all.used + 1, Len(t))
+
+\* IOUtils
+zeroPadN(n, width) == FoldLeft(LAMBDA text, i : "0" \o text, ToString(n), [i \in 1..width - Len(ToString(n)) |-> i])
 
 \* Bags and BagsExt
 BagUnion(S) == FoldSet(LAMBDA a, b : a (+) b, EmptyBag, S)
@@ -91,6 +107,8 @@ RandomElement(S) == CHOOSE x \in S : TRUE
 
 \* TLCExt and Randomization
 AssertEq(a, b) == a = b
+\* TRUE needs the words of one of TLC's errors. Any value but TRUE may be one that TLC fails to compute.
+AssertError(message, x) == CASE x = TRUE -> FALSE
 TLCNoOp(x) == x
 TLCDefer(x) == TRUE
 TLCModelValue(name) == name

@@ -2,8 +2,6 @@ package tla
 
 import (
 	"math/bits"
-	"strconv"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -113,31 +111,6 @@ var binary = map[string]op2{
 	"TLCCache": func(a, _ value.Value) value.Value { return a },
 	"Assert":   func(a, _ value.Value) value.Value { return a },
 	"Print":    func(_, b value.Value) value.Value { return b },
-}
-
-// toString is TLC's ToString, for simple values and sequences of them. TLC has an order of its own for the parts of others.
-func toString(v value.Value) value.Value {
-	text, isText := v.Text()
-	switch {
-	case isText && v.IsModel():
-		return value.String(text)
-	case isText:
-		return value.String(strconv.Quote(text))
-	case v.Kind() == value.KindInt, v.Kind() == value.KindBool:
-		return value.String(v.String())
-	}
-	parts, isSequence := value.Elements(v)
-	if !isSequence {
-		return value.Unknown
-	}
-	texts := make([]string, len(parts))
-	for i, part := range parts {
-		texts[i], isText = toString(part).Text()
-		if !isText {
-			return value.Unknown
-		}
-	}
-	return value.String("<<" + strings.Join(texts, ", ") + ">>")
 }
 
 func isKnown(v value.Value) value.Value {

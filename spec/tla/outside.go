@@ -131,7 +131,11 @@ func (c *compiler) external(e *syntax.Expr, env *scope, primed bool) (eval, bool
 		return o.file(e, c.expr(e.Args[0], env, primed)), true
 	case slices.Contains([]string{"JsonSerialize", "ndJsonSerialize", "IOSerialize", "CSVWrite", "CSVWriteRecord"}, e.Name):
 		return constant(value.True), true
-	case slices.Contains([]string{"Serialize", "ToJson", "ToJsonArray", "ToJsonObject", "JavaTime"}, e.Name):
+	case e.Name == "CSVRead" && n == 3:
+		return o.csvRead(e, c.all(e.Args, env, primed)), true
+	case slices.Contains([]string{"ToJson", "ToJsonArray", "ToJsonObject"}, e.Name) && n == 1:
+		return toJSON(e.Name, c.operand(e, 0, env, primed)), true
+	case e.Name == "Serialize", e.Name == "JavaTime":
 		return constant(value.Unknown), true
 	case slices.Contains([]string{"IOExec", "IOEnvExec", "IOExecTemplate", "IOEnvExecTemplate"}, e.Name):
 		fail(e, "%s runs a command, which tracecheck never does", e.Name)

@@ -26,7 +26,7 @@ type sources struct {
 }
 
 // opaque are the operators that may read or return any string.
-var opaque = []string{"atoi", "ndJsonDeserialize", "JsonDeserialize", "Deserialize", "TLCGet", "TLCGetOrDefault"}
+var opaque = []string{"atoi", "ndJsonDeserialize", "JsonDeserialize", "Deserialize", "CSVRead", "TLCGet", "TLCGetOrDefault"}
 
 // findSymmetry returns which names the steps cannot tell apart; nil if there are none.
 func (r *traceRun) findSymmetry() *symmetry {
@@ -210,8 +210,11 @@ func (in *sources) noteBuiltIn(e *syntax.Expr) {
 
 // Operators that tell names apart although no constant does. TestOperatorsIgnoreNames holds all others to the opposite.
 var (
-	readLetters = []string{"Len", "Tail", `\o`, "SubSeq", "IsPrefix"} // if they get a string for a sequence
-	readAll     = []string{"ToString", "SetToAnySeq", "FoldBag"}      // the letters or the order of any names in a value
+	// These read letters if they get a string for a sequence.
+	readLetters = []string{"Len", "Tail", `\o`, "SubSeq", "IsPrefix"}
+
+	// These read the letters or the order of any names in a value.
+	readAll = []string{"ToString", "ToJson", "ToJsonArray", "ToJsonObject", "SetToAnySeq", "FoldBag"}
 )
 
 // operand compiles an operand of a built-in operator. It notes when that operator tells names apart.
