@@ -9,28 +9,36 @@ import (
 
 // Actions as parts of other things: composed with each other, or used as conditions.
 
-// composed is A \cdot B: a step A to a state in between, and from there a step B. A variable that A says nothing about
-// keeps its value there.
-func (c *compiler) composed(e *syntax.Expr, env *scope, seek bool, then step) step {
-	type around struct{ now, next []value.Value }
-	var outer []around // a stack, because what follows may be the same composition again
+// composition is A \cdot B while it is under way.
+type composition struct {
+	outer     *composition  // the same one, if a recursion has come back to it; mostly nil
+	now, next []value.Value // the states around it
+	start     []value.Value // [notes.start] around it
+	assumed   int           // the frame's, before A
+}
 
+// composed is A \cdot B: a step A to a state in between, and from there a step B.
+func (c *compiler) composed(e *syntax.Expr, env *scope, seek bool, then step) step {
+	var current *composition
 	second := c.action(e.Args[1], env, seek && c.leadsTo(e.Args[1], env), func(f *frame) {
-		between := f.now
-		f.now = outer[len(outer)-1].now
+		this, between := current, f.now
+		current = this.outer
+		f.now = this.now
+		start := f.why.startAt(this.start)
 		then(f)
+		f.why.startAt(start)
 		f.now = between
+		current = this
 	})
 	first := c.action(e.Args[0], env, seek && !c.leadsTo(e.Args[1], env), func(f *frame) {
 		now, next := f.now, f.next
-		between := slices.Clone(next)
-		for i, v := range between {
-			if v.None() {
-				between[i] = now[i]
-			}
+		f.now, f.next = current.between(f), current.next
+		start := f.why.startAt(current.start)
+		if current.start == nil {
+			f.why.startAt(now)
 		}
-		f.now, f.next = between, outer[len(outer)-1].next
 		second(f)
+		f.why.startAt(start)
 		f.now, f.next = now, next
 	})
 	if first == nil || second == nil {
@@ -40,13 +48,32 @@ func (c *compiler) composed(e *syntax.Expr, env *scope, seek bool, then step) st
 		c.affects(i, replaced)
 	}
 	return func(f *frame) {
-		depth, next := len(outer), f.next
-		outer = append(outer, around{f.now, next})
-		defer func() { outer = outer[:depth] }() // also when the work runs out
-		f.next = make([]value.Value, len(next))
+		this := &composition{outer: current, now: f.now, next: f.next, assumed: f.assumed}
+		if f.why != nil {
+			this.start = f.why.start
+		}
+		current = this
+		defer func() { current = this.outer }() // also when the work runs out
+		f.next = make([]value.Value, len(this.next))
 		first(f)
-		f.next = next
+		f.next = this.next
 	}
+}
+
+// between returns the state after A. A variable that A says nothing about keeps its value. If a part of A was unknown,
+// that part may have assigned it.
+func (c *composition) between(f *frame) []value.Value {
+	state := slices.Clone(f.next)
+	for i, v := range state {
+		switch {
+		case !v.None():
+		case f.assumed > c.assumed:
+			state[i] = value.Unknown
+		default:
+			state[i] = f.now[i]
+		}
+	}
+	return state
 }
 
 // enabled is ENABLED A: whether there is a step A from here.
@@ -136,7 +163,7 @@ func (c *compiler) possible(e *syntax.Expr, env *scope, known func(next []value.
 	c.readsAll()
 	noLine := &Event{}
 	return func(f *frame) (v value.Value) {
-		was := *f
+		was, outer := *f, found // a recursion may come back here
 		defer func() {
 			switch r := recover(); r {
 			case nil:
@@ -147,6 +174,7 @@ func (c *compiler) possible(e *syntax.Expr, env *scope, known func(next []value.
 			}
 			was.work, was.picked, was.picks = f.work, f.picked, f.picks
 			*f = was
+			found = outer
 		}()
 		f.next, f.assumed, f.line, f.why, f.force = known(f.next), 0, noLine, nil, false
 		f.probe = nil

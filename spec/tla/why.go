@@ -61,6 +61,16 @@ type notes struct {
 	lacked string      // a field that it did not find there; mostly empty
 
 	set map[int]syntax.Place // where the step says what a variable becomes
+
+	start []value.Value // in the B of A \cdot B: the state before the whole step; nil elsewhere
+}
+
+// bestReason returns the best reason so far; nil if there is none, or if no line is being explained.
+func (f *frame) bestReason() *Reason {
+	if f.why == nil {
+		return nil
+	}
+	return f.why.best
 }
 
 func (n *notes) begin() { n.reads = n.reads[:0] }
@@ -120,11 +130,27 @@ func (n *notes) wants(f *frame) bool { return n.best == nil || f.held > n.best.H
 
 // note keeps a reason, with what was read since begin, if it is the best so far.
 func (n *notes) note(f *frame, r Reason) {
-	if n.wants(f) {
-		r.Held, r.Reads = f.held, n.parts(f.now)
-		r.record = n.record
-		n.best = &r
+	if !n.wants(f) {
+		return
 	}
+	r.Held, r.Reads = f.held, n.parts(f.now)
+	if n.start != nil { // the earlier lines have led to the start, not to the state in between
+		r.Reads = n.parts(n.start)
+		if slices.ContainsFunc(r.Reads, func(read Read) bool { return !value.Identical(read.Value, read.of(f.now)) }) {
+			r.For += "  in the middle of a composed step"
+		}
+	}
+	r.record = n.record
+	n.best = &r
+}
+
+// startAt sets [notes.start], and returns what it was. n may be nil.
+func (n *notes) startAt(state []value.Value) (was []value.Value) {
+	if n != nil {
+		was = n.start
+		n.start = state
+	}
+	return was
 }
 
 // parts returns what was read, with its values.
