@@ -64,6 +64,8 @@ func (c *compiler) action(e *syntax.Expr, env *scope, seek bool, then step) step
 		return clearingStep(clear, c.action(e.Args[0], inner, seek, then))
 	case syntax.Exists:
 		return c.exists(e, env, seek, then)
+	case syntax.All:
+		return c.forAll(e, env, seek, then)
 	case syntax.Call:
 		if x := c.assigned(e, env); x >= 0 {
 			return c.assign(e, x, env, then)
@@ -98,7 +100,11 @@ func clearingStep(slots []int, then step) step {
 
 // guard is a condition. Where it is unknown the step goes on, and rests on an assumption.
 func (c *compiler) guard(e *syntax.Expr, env *scope, then step) step {
-	x, at := c.expr(e, env, c.init), closure{e, env, c.home}
+	return c.guardBy(c.expr(e, env, c.init), closure{e, env, c.home}, then)
+}
+
+// guardBy is guard for a condition that is compiled already. A reason points to at.
+func (c *compiler) guardBy(x eval, at closure, then step) step {
 	if c.explaining != nil {
 		return c.weighed(x, at, then)
 	}

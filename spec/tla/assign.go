@@ -24,6 +24,35 @@ func (c *compiler) affects(variable int, e effect) {
 	}
 }
 
+// assignedIn compiles an action, and returns the variables that it may assign. Within a recursion that may be any.
+func (c *compiler) assignedIn(compile func()) (variables []int) {
+	first := len(c.assigns)
+	compile()
+	for x := range len(c.variables) {
+		if len(c.recursions) > 0 || slices.Contains(c.assigns[first:], x) {
+			variables = append(variables, x)
+		}
+	}
+	return variables
+}
+
+// unlessAssigned takes an action only while it has something to assign. After that the same formula is a condition, which
+// goes on once even if it is true in many ways.
+func unlessAssigned(variables []int, action, condition step) step {
+	return func(f *frame) {
+		if f.hasAssigned(variables) {
+			condition(f)
+		} else {
+			action(f)
+		}
+	}
+}
+
+// hasAssigned reports whether all of these variables have their next values.
+func (f *frame) hasAssigned(variables []int) bool {
+	return !slices.ContainsFunc(variables, func(x int) bool { return f.next[x].None() })
+}
+
 // effectOf returns the effect of x' = e.
 func (c *compiler) effectOf(x int, e *syntax.Expr, env *scope) effect {
 	switch e.Kind {
@@ -70,6 +99,7 @@ const mostValues = 50_000
 // assign gives x its next value. If x has one already, the expression is a condition.
 func (c *compiler) assign(e *syntax.Expr, x int, env *scope, then step) step {
 	right, at := c.expr(e.Args[1], env, c.init), closure{e, env, c.home}
+	c.assigns = append(c.assigns, x)
 	set := func(f *frame, v value.Value) {
 		// A new unknown part comes from an expression that failed, such as Head(<<>>).
 		failed := v.Partly() && v.Kind() != value.KindLazy && (f.now[x].None() || !f.now[x].Partly())
@@ -123,6 +153,7 @@ func (c *compiler) unchanged(e *syntax.Expr, env *scope, then step) step {
 	for _, x := range list {
 		c.affects(x, kept)
 	}
+	c.assigns = append(c.assigns, list...)
 	for part := range slices.Chunk(list, 64) {
 		then = c.keep(part, closure{e, env, c.home}, then)
 	}

@@ -25,6 +25,9 @@ type compiler struct {
 	watched map[*syntax.Def]int // the place of each action whose use is noted, see [Checker.Coverage]
 	entries []int               // the watched actions that were compiled, in that order
 
+	assigns    []int        // the variables of the assignments that were compiled, see [compiler.assignedIn]
+	recursions []*recursion // the recursive actions around the current expression
+
 	nextIsKnown bool // an action is compiled as a condition on a given step, see [compiler.taken]
 
 	// Of a trace specification.
@@ -73,6 +76,7 @@ func (c *compiler) grow(e *syntax.Expr) {
 func (c *compiler) try(compile func()) (err error) {
 	c.size, c.depth = 0, 0
 	c.entries = nil
+	c.assigns = nil
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
@@ -96,6 +100,7 @@ func (c *compiler) reset() {
 	c.nextIsKnown = false
 	c.loop = nil
 	c.slotsRead = nil
+	c.recursions = nil
 	if c.explaining != nil {
 		c.explaining.inCondition = false
 	}

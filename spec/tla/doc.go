@@ -19,7 +19,8 @@
 //	resolve    what a name stands for         resolve.go, scope.go
 //	compile    an expression to a function    compile.go, expr.go, builtin.go, outside.go, routine.go
 //	           an action to one that calls    action.go, assign.go, compose.go, pick.go;
-//	           on for each next state         probe.go; target.go keeps only the action that a line names
+//	           on for each next state         forall.go, recursion.go, probe.go;
+//	                                          target.go keeps only the action that a line names
 //	           an invariant, with a memory    invariant.go, property.go, prefix.go, choices.go
 //	step       one line, from all states      step.go, state.go, shown.go, unlogged.go, resync.go
 //	search     a whole log, in depth          depth.go, strategy.go, frontier.go, tracespec.go, cursor.go

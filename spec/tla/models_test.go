@@ -14,7 +14,7 @@ import (
 )
 
 // models are the specifications in testdata that have a Next of their own.
-var models = strings.Fields("alias bags bits clock folds functions loops modules outer queue recursion sequences sets steps unicode")
+var models = strings.Fields("alias bags bits clock folds forall functions loops modules outer queue recursion repeat sequences sets steps unicode")
 
 // TestModels: the engine and the naive evaluator reach the same states.
 func TestModels(t *testing.T) {

@@ -28,6 +28,15 @@ func (s naive) steps(e *syntax.Expr, in *naiveName) (list []naiveState) {
 		}
 	case syntax.Exists:
 		s.choices(e.Binds, in, nil, func(in *naiveName, _ any) { list = append(list, s.steps(e.Args[0], in)...) })
+	case syntax.All:
+		list = []naiveState{s.next}
+		s.choices(e.Binds, in, nil, func(in *naiveName, _ any) {
+			var longer []naiveState
+			for _, next := range list {
+				longer = append(longer, naive{s.now, next}.steps(e.Args[0], in)...)
+			}
+			list = longer
+		})
 	case syntax.If, syntax.Case:
 		return s.steps(s.arm(e, in), in)
 	case syntax.Box, syntax.Angle:

@@ -209,21 +209,48 @@ func (c *compiler) isVariable(e *syntax.Expr, env *scope) (i int, ok bool) {
 type search struct {
 	// look says Yes if the expression is what we look for, No to skip its parts, and Maybe to go on.
 	look  func(*syntax.Expr, meaning) value.Truth
-	known map[closure]bool
+	known map[closure]value.Truth // Maybe while the search is in there
+
+	// A recursion comes back to a definition before its answer is known. A No on the way there is only tentative.
+	cycles    int // how often that has happened
+	tentative []closure
+	depth     int // how many answers are not known yet
 }
 
 func newSearch(look func(*syntax.Expr, meaning) value.Truth) *search {
-	return &search{look, make(map[closure]bool)}
+	return &search{look: look, known: make(map[closure]value.Truth)}
+}
+
+// settle remembers an answer. metCycle says that it rests on one that was not known yet.
+func (s *search) settle(key closure, found, metCycle bool) {
+	s.known[key] = value.Is(found)
+	s.depth--
+	switch {
+	case found:
+		for _, other := range s.tentative {
+			delete(s.known, other)
+		}
+		s.tentative = nil
+	case s.depth == 0:
+		s.tentative = nil
+	case metCycle:
+		s.tentative = append(s.tentative, key)
+	}
 }
 
 // finds runs a search.
 func (c *compiler) finds(s *search, e *syntax.Expr, env *scope) (found bool) {
 	key := closure{e, env, c.home}
-	if found, ok := s.known[key]; ok {
-		return found
+	if answer, ok := s.known[key]; ok {
+		if answer == value.Maybe || slices.Contains(s.tentative, key) {
+			s.cycles++
+		}
+		return answer == value.Yes
 	}
 	c.grow(e)
-	s.known[key] = false // a recursive definition comes back here
+	s.known[key] = value.Maybe
+	s.depth++
+	cycles := s.cycles
 	syntax.Walk(e, func(x *syntax.Expr) bool {
 		if found {
 			return false
@@ -242,12 +269,16 @@ func (c *compiler) finds(s *search, e *syntax.Expr, env *scope) (found bool) {
 		if m.bound != nil && m.bound.from != nil {
 			m.closure = m.bound.from.closure
 		}
+		if m.bound != nil && m.bound.routine != nil {
+			r := m.bound.routine
+			m.closure = closure{r.def.Body, r.env, r.home}
+		}
 		if m.body != nil {
 			c.within(m.home, func() { found = c.finds(s, m.body, m.env) })
 		}
 		return !found
 	})
-	s.known[key] = found
+	s.settle(key, found, s.cycles > cycles)
 	return found
 }
 

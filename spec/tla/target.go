@@ -53,11 +53,16 @@ func (c *compiler) isTarget(e *syntax.Expr, m meaning) value.Truth {
 // enter compiles the call of an action.
 func (c *compiler) enter(e *syntax.Expr, env *scope, seek bool, then step) (s step) {
 	m := c.resolve(e, env)
-	if c.routineOf(m) != nil || m.body == nil {
-		return c.guard(e, env, then)
-	}
 	hit := seek && c.isTarget(e, m) == value.Yes
-	clear := c.expand(e, m, env, c.init, func(inner *scope) { s = c.action(m.body, inner, seek && !hit, then) })
+	var clear []int
+	switch r := c.routineOf(m); {
+	case r != nil:
+		s = c.recursiveAction(e, env, r, seek && !hit, then)
+	case m.body == nil:
+		return c.guard(e, env, then)
+	default:
+		clear = c.expand(e, m, env, c.init, func(inner *scope) { s = c.action(m.body, inner, seek && !hit, then) })
+	}
 	if s != nil && hit {
 		s = c.hit(e, env, s)
 	}
