@@ -201,6 +201,12 @@ func contradicts(t *testing.T, whole, part *story.Story, sentence string) string
 		name := part.Group.Label(part.Unnamed)
 		sentence = strings.NewReplacer("This server", name, "this server", name).Replace(sentence)
 	}
+	if m := endsInOutage.FindStringSubmatch(sentence); m != nil && len(part.Incidents) == 0 {
+		if why := noLaterLeader(part); why != "" {
+			return why
+		}
+		sentence = m[1]
+	}
 	for _, m := range part.Troubles() {
 		if gist(sentenceOf(part, m)) == gist(sentence) { // the head leaves out the lines that follow from an incident
 			return troubled(whole, part, m)
@@ -215,6 +221,19 @@ func contradicts(t *testing.T, whole, part *story.Story, sentence string) string
 		}
 	}
 	require.Fail(t, "no claim is made of this sentence", sentence)
+	return ""
+}
+
+// endsInOutage matches a headline that is followed by the sentence about an outage at the end of the logs.
+var endsInOutage = regexp.MustCompile(`^(.*\.) No leader is seen after .*\.$`)
+
+// noLaterLeader checks that no leader is first seen after the last outage began. That is only about these lines.
+func noLaterLeader(part *story.Story) string {
+	outage := part.Outages[len(part.Outages)-1]
+	later := func(r *story.Reign) bool { return r.Seen.Time > outage.From.Time }
+	if outage.To.Known() || slices.ContainsFunc(part.Reigns, later) {
+		return "a later leader is seen"
+	}
 	return ""
 }
 
