@@ -207,6 +207,9 @@ func (c *compiler) name(e *syntax.Expr, env *scope, primed bool) eval {
 	if x, ok := c.external(e, env, primed); ok {
 		return c.countingRegisters(e, x)
 	}
+	if c.growing && !primed && isOperator(e, "~") && e.Args[0].Kind == syntax.Exists {
+		return c.expr(forNone(e.Args[0]), env, false)
+	}
 	if e.Name == "ENABLED" || e.Name == `\cdot` { // the variables change inside of these
 		defer func(outer *loop) { c.loop = outer }(c.loop)
 		c.loop = nil

@@ -68,3 +68,11 @@ func (c *compiler) withoutDifference(e *syntax.Expr, env *scope) *syntax.Expr {
 	x.Args = []*syntax.Expr{call("=>", call("#", named(b.Names[0]), removed.Args[0]), e.Args[0])}
 	return &x
 }
+
+// forNone returns \A x \in S : ~P for the \E in ~\E x \in S : P, because only \A has a memory.
+func forNone(exists *syntax.Expr) *syntax.Expr {
+	all := *exists
+	all.Kind = syntax.All
+	all.Args = []*syntax.Expr{{Kind: syntax.Call, Place: exists.Place, Name: "~", Args: exists.Args}}
+	return &all
+}

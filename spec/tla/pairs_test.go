@@ -61,7 +61,7 @@ func damageEntry(r *rand.Rand, v []value.Value, n int64) {
 
 // TestPairs: an invariant that looks only at the new pairs says the same as one that looks at all.
 func TestPairs(t *testing.T) {
-	names := strings.Fields("Unique Nested Later Others Shifted Sorted Across Messages Owners Triples")
+	names := strings.Fields("Unique Nested Later Others Shifted Sorted Across Messages Owners NoTwins NoOlder Triples")
 	c, r := open(t, "testdata/pairs.tla", Options{Invariants: names}), rand.New(rand.NewSource(1))
 	var plain []func([]value.Value) value.Value
 	for _, name := range names {
@@ -89,7 +89,7 @@ func TestPairs(t *testing.T) {
 
 // TestPairsStayCheap: a new entry does not send an invariant through all pairs again.
 func TestPairsStayCheap(t *testing.T) {
-	names := strings.Fields("Unique Nested Later Others Shifted Sorted Messages Owners")
+	names := strings.Fields("Unique Nested Later Others Shifted Sorted Messages Owners NoTwins NoOlder")
 	c := open(t, "testdata/pairs.tla", Options{Invariants: names})
 	for n := 1; n <= 300; n++ {
 		addEntry(c.states[0].values, int64(n))

@@ -14,5 +14,7 @@ Sorted == \A s \in {"a", "b"} : \A i, j \in DOMAIN logs[s] : i < j => logs[s][i]
 Across == \A i \in DOMAIN logs["a"], j \in DOMAIN history : logs["a"][i] = history[j] => i = j
 Messages == \A m, n \in sent : m.key = n.key => m = n
 Owners == \A k, l \in DOMAIN owner : k # l => owner[k] # owner[l]
+NoTwins == ~\E i, j \in DOMAIN history : i # j /\ history[i].key = history[j].key
+NoOlder == ~\E m \in sent : \E n \in sent : m.key = n.key /\ m.copy < n.copy
 Triples == \A i \in {1, 2}, j, k \in DOMAIN history : j < k => history[j].key + i < history[k].key
 ====
