@@ -300,6 +300,15 @@ func build(f *frame, domain value.Value, slot int, body eval) value.Value {
 		}
 		return value.Sorted(keys, items)
 	}
+	if first, last, ok := value.Ends(domain); ok && first == 1 { // a sequence needs no keys
+		items := make([]value.Value, last)
+		for i := range items {
+			f.spend(1)
+			f.local[slot] = value.Int(int64(i + 1))
+			items[i] = f.built(body(f))
+		}
+		return value.Tuple(items...)
+	}
 	var keys, items []value.Value
 	if domain.Kind() == value.KindInterval {
 		keys = make([]value.Value, 0, value.Size(domain))

@@ -1,6 +1,8 @@
 package tla
 
 import (
+	"slices"
+
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
@@ -71,6 +73,9 @@ func (c *compiler) tested(slot int, set *syntax.Expr, env *scope, primed bool) e
 			return value.InDomain(x, g).Value()
 		}
 	}
+	if members := c.listed(set, env, primed); members != nil {
+		return isOneOf(slot, members)
+	}
 	s := c.expr(set, env, primed)
 	return func(f *frame) value.Value {
 		of, x := s(f), f.local[slot]
@@ -80,5 +85,32 @@ func (c *compiler) tested(slot int, set *syntax.Expr, env *scope, primed bool) e
 			f.spend(value.Size(x) / 8)
 		}
 		return value.In(x, of).Value()
+	}
+}
+
+// listed compiles the members of {a, b, …} if one of them is a bound name, so that the set would be built for each
+// test. It returns nil for any other set.
+func (c *compiler) listed(set *syntax.Expr, env *scope, primed bool) []eval {
+	isBound := func(member *syntax.Expr) bool {
+		_, is := c.slotOf(member, env)
+		return is
+	}
+	if set.Kind != syntax.Set || !slices.ContainsFunc(set.Args, isBound) {
+		return nil
+	}
+	return c.all(set.Args, env, primed)
+}
+
+// isOneOf is the condition that the value in a slot equals one of some others.
+//
+//go:noinline
+func isOneOf(slot int, members []eval) eval {
+	return func(f *frame) value.Value {
+		t := value.No
+		for _, member := range members {
+			v := f.built(member(f))
+			t = t.Or(value.Equal(v, f.local[slot]))
+		}
+		return t.Value()
 	}
 }

@@ -14,6 +14,7 @@ Next == /\ x' = (x + 1) % 7
                    pairs |-> {(i * x) + j : i, j \in 1..3},
                    nested |-> [i \in 1..3 |-> {j \in 1..9 : j % (i + 1) = x % 2}],
                    grid |-> [i \in 1..2, j \in 1..2 |-> i * 2 + j + x * x],
+                   listed |-> {<<i, j>> \in (1..3) \X (1..3) : i + 1 \notin {j, x}},
                    shadow |-> {\E i \in {i + x} : i + 1 > 4 : i \in 1..3},
                    let |-> {LET a == i * x IN {a + 1 + j : j \in 1..2} : i \in 1..3},
                    argument |-> {Near(i + 1) : i \in 1..3},

@@ -51,8 +51,11 @@ func tangled(o *object, paths int) bool {
 			vague++
 		}
 	}
+	if vague == 0 {
+		return false
+	}
 	paths *= 1 + vague
-	return paths > 1024 || slices.ContainsFunc(items, func(v Value) bool { return tangled(v.o, paths) })
+	return paths > 1024 || slices.ContainsFunc(items, func(v Value) bool { return v.o.unknown && tangled(v.o, paths) })
 }
 
 // fewer reports whether a set surely has fewer members than another one.

@@ -176,16 +176,22 @@ func withItems(items []Value) *object {
 
 // anywhere is [f EXCEPT ![x] = v] where x is not known: every value may be v.
 func anywhere(f, x, v Value) Value {
-	items := slices.Clone(f.o.allItems())
-	for i, k := range domain(f) {
-		if Equal(k, x) != No {
-			items[i] = Join(items[i], v)
+	items := make([]Value, f.o.size())
+	keys := f.o.allKeys() // a sequence has none
+	for i, old := range f.o.allItems() {
+		key := Int(int64(i + 1))
+		if f.o.kind != KindSequence {
+			key = keys[i]
+		}
+		items[i] = old
+		if x.IsUnknown() || Equal(key, x) != No {
+			items[i] = Join(old, v)
 		}
 	}
 	if f.o.kind == KindSequence {
 		return Tuple(items...)
 	}
-	return function(f.o.allKeys(), items)
+	return function(keys, items)
 }
 
 func partly(items []Value) bool {
