@@ -159,9 +159,15 @@ func (c *compiler) upTo(s, n *syntax.Expr, env *scope, compile func()) {
 // atOutside compiles the s in s[y], which is v or v[x]. For each prefix around which these keys are bound, only that part
 // of v counts as read.
 func (c *compiler) atOutside(s, y *syntax.Expr, env *scope, compile func()) {
-	key, innerKey := c.resolve(y, env).bound, (*binding)(nil)
-	if s.Kind == syntax.Apply && len(c.prefixes) > 0 {
-		key, innerKey = c.resolve(s.Args[1], env).bound, key
+	if len(c.prefixes) == 0 {
+		compile()
+		return
+	}
+	var innerKey *binding
+	key := c.resolve(y, env).bound
+	if s.Kind == syntax.Apply {
+		innerKey = key
+		key = c.resolve(s.Args[1], env).bound
 		s = s.Args[0]
 	}
 	v, isVariable := c.isVariable(s, env)
