@@ -173,8 +173,8 @@ func (w *Witness) committedByMajority(c *claim) {
 	f := w.report(rule, t.leader, t.number, &c.at, spec.FieldMessageTerm, spec.FieldMessageCommit)
 	f.ByAbsence = true
 	if rule == spec.CommitQuorum {
-		f.Message = sprintf("leader %s announced in term %d that %d is committed; of the voters %s, only %s had that entry by then",
-			leader, t.number, k.index, w.names(voters.Quorums[0]), w.names(copies))
+		f.Message = sprintf("leader %s announced in term %d that %d is committed; only %s had that entry by then, which is not a majority of %s",
+			leader, t.number, k.index, w.names(copies), w.names(voters.Quorums[0]))
 		f.Allowed = sprintf("announcing %d after a majority has acknowledged it", k.index)
 		f.Help = "it may count wrongly, or take matchIndex from its log as it is now instead of from the request"
 	} else {
