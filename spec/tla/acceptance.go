@@ -111,23 +111,29 @@ func (r *traceRun) meetsAllGoals(n *node) bool {
 // unmetGoal returns a goal that the behaviour up to a node does not meet; nil if there is none.
 func (r *traceRun) unmetGoal(end *node) *invariant {
 	for _, g := range r.goals {
-		if r.isUnmet(g, end) {
+		if r.isMet(g, end) == value.No {
 			return g.invariant
 		}
 	}
 	return nil
 }
 
-func (r *traceRun) isUnmet(g goal, end *node) bool {
-	for n := end; n != nil; n = n.parent {
-		if r.truthAt(g.invariant, n) != value.No {
-			return false
-		}
-		if g.stays {
-			break
+// isMet says whether the behaviour up to a node meets a goal.
+func (r *traceRun) isMet(g goal, end *node) value.Truth {
+	met := r.truthAt(g.invariant, end)
+	for n := end.parent; n != nil && met != value.Yes && !g.stays; n = n.parent {
+		met = met.Or(r.truthAt(g.invariant, n))
+	}
+	return met
+}
+
+// skipOpenGoals names the goals that an accepted behaviour is not known to meet.
+func (r *traceRun) skipOpenGoals(end *node) {
+	for _, g := range r.goals {
+		if r.isMet(g, end) != value.Yes {
+			r.skip(g.name)
 		}
 	}
-	return true
 }
 
 // maySignalSuccess reports whether the invariant that a node breaks may be one like ~done, which is meant to be broken.

@@ -53,6 +53,7 @@ func (r *traceRun) accept(v *Validation, end *node) {
 	case r.isIdle(end):
 		v.Unsure = "every line is passed over: no step takes an action, or changes more than the position in the log"
 	default:
+		r.skipOpenGoals(end)
 		r.checkPostconditions(v, end)
 	}
 	r.standAt(end)

@@ -18,10 +18,11 @@
 //	configure  Init, Next and the constants   configure.go, constants.go
 //	resolve    what a name stands for         resolve.go, scope.go
 //	compile    an expression to a function    compile.go, expr.go, builtin.go, outside.go, routine.go
+//	           and what need not be repeated  loop.go, patch.go, results.go
 //	           an action to one that calls    action.go, assign.go, compose.go, pick.go;
 //	           on for each next state         forall.go, recursion.go, probe.go;
 //	                                          target.go keeps only the action that a line names
-//	           an invariant, with a memory    invariant.go, property.go, prefix.go, choices.go
+//	           an invariant, with a memory    invariant.go, property.go, prefix.go, choices.go, pairs.go
 //	step       one line, from all states      step.go, state.go, shown.go, unlogged.go, resync.go
 //	search     a whole log, in depth          depth.go, strategy.go, frontier.go, tracespec.go, cursor.go
 //	           where a behaviour may end      ending.go, acceptance.go
