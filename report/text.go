@@ -55,7 +55,7 @@ func Text(out io.Writer, f *Finding, o TextOptions) error {
 	}
 	if !f.Rule.Quality() {
 		label := "before"
-		if f.Rule.AboutState() {
+		if f.Rule.AboutState {
 			label = "state"
 		}
 		w.field(label, o.Width, f.labelled(f.Before))

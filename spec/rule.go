@@ -1,7 +1,5 @@
 package spec
 
-import "strings"
-
 // Facts is a set of kinds of facts. An adapter declares which ones its logs show, and a rule declares which ones it
 // needs. If one is missing, the rule is "not checkable".
 type Facts uint32
@@ -60,16 +58,15 @@ type Rule struct {
 	// Timeless: a breach counts regardless of the order of lines.
 	Timeless bool
 
+	// AboutState: the Before of a breach is the state that breaks the rule, and not the one before the step.
+	AboutState bool
+
 	slot uint8 // index of its counters in [Counts]: numTruths times its position among its machine's rules
 }
 
 // Invariant reports whether the rule is one of the safety invariants rather
 // than the guard of a transition.
 func (r *Rule) Invariant() bool { return r.ID[0] == 'I' }
-
-// AboutState reports whether the rule's formula is one that every state must meet, as in `[]Inv`. The Before of its
-// breach is then the state that breaks it, and not the one before the step.
-func (r *Rule) AboutState() bool { return strings.HasPrefix(r.Formula, "[]") }
 
 // Quality reports whether the rule speaks of the trace itself rather than of
 // the protocol. Such a finding is never a protocol violation.

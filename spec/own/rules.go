@@ -32,7 +32,7 @@ var (
 	}
 	notTrue = &spec.Rule{
 		ID: "T04", Name: "invariant", Statement: "every state meets the invariants of the specification",
-		Formula: `[]Inv`,
+		Formula: `[]Inv`, AboutState: true,
 		Doc:     "With check --spec. All steps were allowed, and an invariant of the configuration that was true before the line is false after it.",
 		Breaks:  "Two clients have one lock.",
 		Allowed: "Whether the invariant is true depends on something that no line shows.",
