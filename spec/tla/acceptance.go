@@ -2,6 +2,7 @@ package tla
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -32,6 +33,10 @@ func (r *traceRun) leavesOut(name string, x closure) bool {
 		return false
 	}
 	r.hasProgress = true
+	if always, _ := x.operand("[]"); r.isBrokenAtEnd(always) {
+		r.exits = true
+		return true
+	}
 	readsState := newSearch(func(e *syntax.Expr, m meaning) value.Truth {
 		if e.Name == "ENABLED" || strings.HasPrefix(e.Name, "WF_") || strings.HasPrefix(e.Name, "SF_") {
 			return value.No
@@ -54,7 +59,30 @@ func (r *traceRun) isAboutProgress(x closure) bool {
 		return false
 	}
 	asksTLC := k.has(calling("ENABLED", "TLCGet"), x) && !r.cursor.uses(byLevel)
-	return r.boundsCursor(x) || asksTLC || k.has(temporal(), always) && r.mentionsCursor(x)
+	return r.boundsCursor(x) || r.isBrokenAtEnd(always) || asksTLC || k.has(temporal(), always) && r.mentionsCursor(x)
+}
+
+// isBrokenAtEnd reports whether an invariant only bounds the cursor, as `l <= Len(Log)` and `l > Len(Log) => FALSE` do.
+func (r *traceRun) isBrokenAtEnd(x closure) bool {
+	k := r.compiler
+	k.within(x.home, func() { x, _ = k.unfold(x.body, x.env) })
+	if isOperator(x.body, "=>") && isFalse(x.body.Args[1]) {
+		x.body = x.body.Args[0]
+	}
+	return r.boundsCursor(x) && !k.has(temporal(), x) && !k.has(calling("TLCSet"), x)
+}
+
+// isFalse reports whether an expression is FALSE, perhaps with a message.
+func isFalse(e *syntax.Expr) bool {
+	switch {
+	case e.Name == "Print" && len(e.Args) == 2:
+		return isFalse(e.Args[1])
+	case e.Name == "Assert" && len(e.Args) == 2:
+		return isFalse(e.Args[0])
+	case e.Kind == syntax.And:
+		return slices.ContainsFunc(e.Args, isFalse)
+	}
+	return e.Value == value.False
 }
 
 // findGoals compiles the properties <>P and <>[]P that are about the log.
@@ -136,11 +164,21 @@ func (r *traceRun) skipOpenGoals(end *node) {
 	}
 }
 
+// hasOtherSignal reports whether the configuration has another way than a deadlock to tell that a log is refused.
+func (r *traceRun) hasOtherSignal() bool { return r.hasProgress || len(r.options.postconditions) > 0 }
+
+// notYet matches the name of an invariant that says that the log is not read yet, such as TraceNotDone.
+var notYet = regexp.MustCompile(`(?i)(not|never|un|in)_?(yet|fully)?_?(done|accept|finish|complet|match|consum|atend|end(ed)?$)`)
+
 // maySignalSuccess reports whether the invariant that a node breaks may be one like ~done, which is meant to be broken.
 // It looks like any other that forbids something, so only its author knows.
 func (r *traceRun) maySignalSuccess(broken *node) (may bool) {
-	hasOtherSignal := r.hasProgress || len(r.options.postconditions) > 0
-	if r.cursor == nil || broken.read < r.cursor.size() || hasOtherSignal || r.needsLastStep(broken) {
+	switch {
+	case r.cursor == nil || broken.read < r.cursor.size():
+		return false
+	case notYet.MatchString(broken.breaks.name):
+		return true
+	case r.hasOtherSignal() || r.needsLastStep(broken):
 		return false
 	}
 	k, at := r.compiler, broken.breaks.at
@@ -203,11 +241,11 @@ func (r *traceRun) checkPostconditions(v *Validation, end *node) {
 
 // hasRunLikeTLC reports whether the search has taken the same steps as TLC would, and each only once.
 func (r *traceRun) hasRunLikeTLC(end *node) bool {
-	isStraight := r.isTrial && !r.idleFirst && r.accepted == end && r.nodes == end.level
-	hasFinalSteps := end.parent != nil && end.parent.read == end.read
+	isStraight := r.isTrial && !r.idleFirst && r.final == end && r.nodes == r.accepted.level
+	hasFinalSteps := end != r.accepted
 	setsRegister := func(name string) bool { return r.compiler.hasSafely(calling("TLCSet"), named(name)) }
 	others := slices.Concat(r.options.constraints, r.options.Invariants, r.options.Properties)
-	return isStraight && !r.exits && !slices.ContainsFunc(others, setsRegister) && !(hasFinalSteps && setsRegister(r.options.Next))
+	return isStraight && !slices.ContainsFunc(others, setsRegister) && !(hasFinalSteps && setsRegister(r.options.Next))
 }
 
 // askingRegister returns the search for a TLCGet that is not about TLC's statistics.

@@ -15,14 +15,14 @@ import (
 func (r *traceRun) conclude(v *Validation) {
 	switch {
 	case r.accepted != nil && !r.accepted.assumed:
-		r.accept(v, r.accepted)
+		r.accept(v, r.acceptedEnd())
 		return
 	case len(r.ends()) == 0:
 		v.Unsure = r.options.Init + " depends on something unknown, or has no value"
 		r.setFates(v, nil, false)
 		return
-	case r.cursor != nil && r.best().read == r.cursor.size():
-		r.refuseEnd(v, cmp.Or(r.stuck, r.best()))
+	case r.failed != nil:
+		r.refuseEnd(v, r.failed)
 	default:
 		end, notes := r.closestEnd(r.ends(), r.cursor)
 		if r.stopsAtLastLine(end, notes.best) || r.postconditionsHold(end) {
@@ -39,6 +39,14 @@ func (r *traceRun) conclude(v *Validation) {
 	case r.leftLastLine:
 		v.Unsure = "no step moves the position in the log past the last line, so it is not known whether one has read it"
 	}
+}
+
+// acceptedEnd returns the last node of the accepted behaviour, after its final steps.
+func (r *traceRun) acceptedEnd() *node {
+	if slices.Contains(r.final.path(), r.accepted) { // or else it is from an earlier attempt
+		return r.final
+	}
+	return r.accepted
 }
 
 // accept notes a behaviour that has read the whole log.
@@ -81,6 +89,10 @@ func (r *traceRun) refuse(v *Validation, end *node, why *Reason) {
 
 // refuseEnd notes a behaviour that has read the whole log, but may not end there.
 func (r *traceRun) refuseEnd(v *Validation, end *node) {
+	if end.broken != nil {
+		r.accept(v, end)
+		return
+	}
 	if goal := r.unmetGoal(end); goal != nil {
 		r.setFates(v, end, true)
 		r.noteBroken(v, end, goal)
@@ -90,6 +102,9 @@ func (r *traceRun) refuseEnd(v *Validation, end *node) {
 	r.refuse(v, end, notes.best)
 	v.Refused = r.lastLine(end)
 	v.Hint = "the specification has read this last line, but cannot take the step that ends it, so TLC reports an error"
+	if r.hasOtherSignal() {
+		v.Unsure = "every line is read, and then the specification has a deadlock; if TLC runs with -deadlock, add CHECK_DEADLOCK FALSE to the configuration"
+	}
 }
 
 // noteBroken notes a formula that is false in a node.
@@ -337,8 +352,12 @@ func (r *traceRun) standAt(end *node) {
 			e.Action = r.watchedActions[n.actions[0]]
 		}
 		if e.Ref == 0 {
+			side := "before"
+			if r.cursor != nil && n.read == r.cursor.size() {
+				side = "after"
+			}
 			e.Ref = uint64(r.nextLine(n, nil))
-			e.Action = cmp.Or(e.Action, "a step") + ", without a line, before this one"
+			e.Action = cmp.Or(e.Action, "a step") + ", without a line, " + side + " this one"
 		}
 		r.follow(e, n.parent.values, n.values)
 		r.noteTaken(n.actions)

@@ -51,6 +51,19 @@ func (n *node) rank() int {
 	return sound
 }
 
+// successor returns the node of a state that a step from n leads to. For an initial state n is nil.
+func (n *node) successor(s *state, read int) node {
+	to := node{state: s, parent: n, read: read, level: 1}
+	if n != nil {
+		to.level = n.level + 1
+		to.broken = n.broken
+		if read == n.read {
+			to.silent = n.silent + 1
+		}
+	}
+	return to
+}
+
 // path returns the nodes from the initial state to n.
 func (n *node) path() (list []*node) {
 	for ; n != nil; n = n.parent {
@@ -109,21 +122,14 @@ func (m statesByLine) add(n *node, s *state) (isNew bool) {
 
 // add notes a successor of a node, or an initial state if from is nil. It reports whether the search keeps the state.
 func (d *depthFirst) add(from *node, s *state, read int, actions []int) (isKept bool) {
-	reached := node{state: s, parent: from, read: read, level: 1}
-	if from != nil {
-		reached.level = from.level + 1
-		reached.broken = from.broken
-		if read == from.read {
-			reached.silent = from.silent + 1
-		}
-	}
+	reached := from.successor(s, read)
 	if from != nil && d.pool != nil {
 		d.pool.share(s.values, from.values)
 	}
 	if !d.seen.add(&reached, s) {
 		return false
 	}
-	if d.merging != nil && from != nil && read < from.read {
+	if from != nil && read < from.read {
 		d.stopMerging() // the lines behind the cursor matter again
 	}
 	n := new(node) // most states of a long search were seen before, and need none
@@ -180,7 +186,7 @@ func (d *depthFirst) search(nodes int) (isOver bool) {
 		if !d.merge(n) {
 			d.widen(n)
 		}
-		if d.merging != nil && c.compiler.outside.toldNamesApart {
+		if c.hasToldNamesApart() {
 			d.stopMerging()
 		}
 		if d.work <= 0 || c.options.Stop != nil && c.options.Stop() {

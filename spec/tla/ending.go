@@ -1,6 +1,7 @@
 package tla
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
@@ -12,24 +13,28 @@ import (
 
 // ending is what a search knows about the end of the log.
 type ending struct {
-	exits bool // see [traceRun.mayExit]
+	exits bool // TLC takes no step after the last line, see [traceRun.mayExit]
 
 	// Each is Maybe until it is first needed.
 	hasLastStep value.Truth // see [traceRun.needsLastStep]
 	stopsShort  value.Truth // see [traceRun.cursorStopsShort]
 
-	stuck        *node // the first that has read everything, may not end, and has no step left; mostly nil
+	final        *node // where the accepted behaviour ends after its final steps; nil if they were not followed
+	failed       *node // the first end of final steps that was not accepted; mostly nil
 	leftLastLine bool  // a step from before the last line has not moved a cursor that stops short
 }
 
-// mostFinalSteps bounds the steps that are followed after the last line. A clock may tick for ever.
-const mostFinalSteps = 100
+// mostFinalStates bounds the states that are tried after the last line.
+const mostFinalStates = 1000
 
-// onward is what the steps from one state lead to.
-type onward struct {
-	others   []*state // distinct, and none rests on an assumption
-	stutters bool     // some step changes nothing
-	isVague  bool     // some step rests on an assumption, or there was no time to try all
+// finalSteps is the search through the steps after the last line of one behaviour. They count against the log only if they
+// all come to an end, and none to a good one. Steps that go on for ever, as those of a clock do, say nothing about the log.
+type finalSteps struct {
+	*traceRun
+	visited statesByLine
+	count   int
+	end     *node        // the first good end, or else the first bad one; nil while there is none
+	unmet   []*invariant // the goals <>P that no state has met so far
 }
 
 // isAtEnd reports whether the behaviour that leads to a node explains the whole log.
@@ -39,56 +44,92 @@ func (r *traceRun) isAtEnd(n *node) bool {
 		return r.meetsAllGoals(n)
 	case n.read < r.cursor.size():
 		return r.endsOnLastLine(n)
-	case n.assumed:
+	case n.rank() != sound || r.exits:
 		return true
 	}
-	next := onward{isVague: true}
-	if !r.exits {
-		next = r.onwardFrom(n)
+	steps := &finalSteps{traceRun: r, visited: statesByLine{}}
+	for _, g := range r.goals {
+		if !g.stays && r.isMet(g, n) == value.No {
+			steps.unmet = append(steps.unmet, g.invariant)
+		}
 	}
-	if len(next.others) == 1 && !next.isVague && r.isNewAfterLog(n, next.others[0]) {
-		return false // the specification has no choice but to go on
+	switch steps.mayEnd(n) {
+	case value.No:
+		r.failed = cmp.Or(r.failed, steps.end)
+		r.stopMerging() // invariants and goals may tell names apart
+		return false
+	case value.Yes:
+		r.final = steps.end
 	}
-	isDeadlock := len(next.others) == 0 && !next.stutters && !next.isVague
-	if r.unmetGoal(n) == nil && !(isDeadlock && r.needsLastStep(n)) {
-		return true
+	return true
+}
+
+// mayEnd says whether the steps from a node lead to a good end. It is Maybe if some have no end, or that is not known.
+func (s *finalSteps) mayEnd(n *node) value.Truth {
+	s.count++
+	s.unmet = slices.DeleteFunc(s.unmet, func(goal *invariant) bool { return s.truthAt(goal, n) != value.No })
+	next, stutters, isKnown := s.stepsFrom(n)
+	if !isKnown || s.count+len(next) > mostFinalStates {
+		return value.Maybe
 	}
-	if r.stuck == nil && len(next.others) == 0 {
-		r.stuck = n
+	if len(next) == 0 {
+		isGood := s.isGoodEnd(n, stutters)
+		if isGood || s.end == nil {
+			s.end = n
+		}
+		return value.Is(isGood)
+	}
+	for _, to := range next {
+		if to.read != n.read || to.repeats() {
+			return value.Maybe
+		}
+		if to.broken == nil {
+			s.judge(to)
+		}
+		if !s.visited.add(to, to.state) {
+			continue
+		}
+		if t := s.mayEnd(to); t != value.No {
+			return t
+		}
+	}
+	return value.No
+}
+
+// isGoodEnd judges a node that no step changes.
+func (s *finalSteps) isGoodEnd(n *node, stutters bool) bool {
+	isUnmet := func(g goal) bool { return g.stays && s.isMet(g, n) == value.No }
+	if n.broken != nil || len(s.unmet) > 0 || slices.ContainsFunc(s.goals, isUnmet) {
+		return false
+	}
+	return stutters || !s.needsLastStep(n)
+}
+
+// repeats reports whether the behaviour of a node has had its state before, since it read its last line.
+func (n *node) repeats() bool {
+	for before := n.parent; before != nil && before.read == n.read; before = before.parent {
+		if slices.EqualFunc(before.values, n.values, value.Identical) {
+			return true
+		}
 	}
 	return false
 }
 
-// isNewAfterLog reports whether a successor of a node is none of the few states that its behaviour has had since the log
-// was read.
-func (r *traceRun) isNewAfterLog(n *node, s *state) bool {
-	for steps := 0; n != nil && n.read == r.cursor.size(); steps++ {
-		if steps == mostFinalSteps || slices.EqualFunc(n.values, s.values, value.Identical) {
-			return false
+// stepsFrom returns the other nodes that the steps from one lead to, without adding them to the search, and whether
+// some step changes nothing. isKnown is false if a step rests on an assumption, or if there are too many.
+func (r *traceRun) stepsFrom(n *node) (next []*node, stutters, isKnown bool) {
+	isKnown = r.trySteps(n, false, func(s *state) bool {
+		if slices.EqualFunc(n.values, s.values, value.Identical) {
+			stutters = true
+			return !s.assumed
 		}
-		n = n.parent
-	}
-	read, known := r.cursor.read(s.values, r.compiler.outside.level+1)
-	return known && read == r.cursor.size() // or else it begins the log again
-}
-
-// onwardFrom tries the steps from a node, without adding them to the search.
-func (r *traceRun) onwardFrom(n *node) (next onward) {
-	var others stateSet
-	done := r.trySteps(n, false, func(s *state) bool {
-		switch {
-		case s.assumed:
-			next.isVague = true
-		case slices.EqualFunc(n.values, s.values, value.Identical):
-			next.stutters = true
-		default:
-			others.add(s)
-		}
-		return len(others.list) < 2
+		read := r.linesRead(s, n.level+1, n.read)
+		to := n.successor(s, read)
+		to.actions = slices.Clone(r.frame.entered)
+		next = append(next, &to)
+		return !s.assumed && len(next) < mostFinalStates
 	})
-	next.others = others.list
-	next.isVague = next.isVague || !done
-	return next
+	return next, stutters, isKnown
 }
 
 // trySteps calls take for the state after each step from a node, until that returns false. With force, conditions that
@@ -132,11 +173,15 @@ func (r *traceRun) mayStutter(n *node) (may bool) {
 	return may
 }
 
-// needsLastStep reports whether a deadlock after the last line means that the log is refused. That is so if TLC looks
-// for deadlocks, and the specification has a step that avoids one there and nowhere else.
+// needsLastStep reports whether a deadlock after the last line is an error. That is so if TLC looks for deadlocks, and
+// the specification has a step that avoids one there, but not before the last line.
 func (r *traceRun) needsLastStep(end *node) bool {
 	if r.hasLastStep == value.Maybe {
-		r.hasLastStep = value.Is(r.options.checksDeadlock && r.mayStutter(end) && !r.mayStutter(end.path()[0]))
+		before := end
+		for before.parent != nil && before.read == end.read {
+			before = before.parent
+		}
+		r.hasLastStep = value.Is(r.options.checksDeadlock && r.mayStutter(end) && !r.mayStutter(before))
 	}
 	return r.hasLastStep == value.Yes
 }
@@ -148,8 +193,8 @@ func (r *traceRun) endsOnLastLine(n *node) bool {
 		return false
 	}
 	r.leftLastLine = true
-	next := r.onwardFrom(n)
-	isFinal := next.stutters && len(next.others) == 0 && !next.isVague
+	next, stutters, isKnown := r.stepsFrom(n)
+	isFinal := stutters && len(next) == 0 && isKnown
 	return isFinal && r.options.checksDeadlock && r.unmetGoal(n) == nil
 }
 
@@ -164,17 +209,17 @@ func (r *traceRun) cursorStopsShort(beforeLast *node) bool {
 	return r.stopsShort == value.Yes
 }
 
-// mayExit reports whether something keeps TLC from going on after the last line. A constraint that notes the furthest
-// line in a register does not.
+// mayExit reports whether a bound on the cursor or TLCSet("exit", …) keeps TLC from going on after the last line. A
+// constraint that notes the furthest line in a register does not.
 func (r *traceRun) mayExit() (may bool) {
-	k := r.compiler
-	boundsCursor := func(name string) bool {
-		x := closure{named(name), nil, k.main}
-		return r.boundsCursor(x) && !k.has(calling("TLCSet"), x)
+	k, o := r.compiler, &r.options
+	boundsCursor := func(e *syntax.Expr) bool {
+		x := closure{e, nil, k.main}
+		return r.boundsCursor(x) && k.has(k.changing, x) && !k.has(calling("TLCSet"), x)
 	}
 	exits := func(name string) bool { return k.finds(exiting(), named(name), nil) }
 	_ = k.try(func() {
-		may = slices.ContainsFunc(r.options.constraints, boundsCursor) || slices.ContainsFunc(r.options.stepFormulas(), exits)
+		may = slices.ContainsFunc(r.constraints(), boundsCursor) || slices.ContainsFunc(slices.Concat(o.stepFormulas(), o.Invariants), exits)
 	})
 	return may
 }

@@ -55,7 +55,16 @@ func (d *depthFirst) unmerge() {
 	m.expanded = statesByLine{}
 }
 
+// stopMerging returns to a search in which every state stands only for itself, if it is not one already.
 func (d *depthFirst) stopMerging() {
-	d.unmerge()
-	d.merging = nil
+	if d.merging != nil {
+		d.unmerge()
+		d.merging = nil
+	}
+}
+
+// hasToldNamesApart reports whether a step has depended on the letters of a name, or on our order of the names.
+func (c *Checker) hasToldNamesApart() bool {
+	how := c.frame.choosing
+	return c.compiler.outside.toldNamesApart || how.takesFirst() && how.hadOthers
 }

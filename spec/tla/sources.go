@@ -72,9 +72,6 @@ func (in *sources) collect() {
 	for _, name := range r.options.constraints {
 		r.compiler.finds(after, named(name), nil)
 	}
-	for _, goal := range r.goals {
-		r.compiler.has(after, goal.at)
-	}
 }
 
 // looking returns the search that notes the sources of an expression.

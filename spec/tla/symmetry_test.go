@@ -41,6 +41,7 @@ Fits == %s
 func TestSymmetryLosesNoBehaviour(t *testing.T) {
 	for name, c := range map[string]struct {
 		check, step, constraint string
+		how                     *choosing // nil means every pick
 		merges                  bool
 	}{
 		"nothing":          {check: `Cardinality(in) = 2`, merges: true},
@@ -62,6 +63,7 @@ func TestSymmetryLosesNoBehaviour(t *testing.T) {
 		"a composition":    {check: `FALSE`, step: `(l + 2 <= Len(Log) /\ l' = l + 2 /\ UNCHANGED <<in, last>>) \cdot (Log[l].who \in in /\ UNCHANGED <<l, in, last>>)`},
 		"a constraint":     {check: `TRUE`, constraint: `l <= Len(Log) /\ Log[l].op = "check" => Log[l].who \in in`},
 		"a step back":      {check: `FALSE`, step: `UNCHANGED <<in, last>> /\ l' = IF l = 2 /\ Cardinality(in) = 1 THEN 1 ELSE IF l = 1 /\ in = {Log[l].who} THEN Len(Log) + 1 ELSE l`},
+		"the first pick":   {check: `(CHOOSE n \in in \cup Name : TRUE) \in in`, how: &choosing{first: true}},
 		"a length":         {check: `\E n \in in : Len(n) = 2`},
 		"a longer name":    {check: `\E n \in in : n \o "!" = "d!"`},
 		"a part of a name": {check: `\E n \in in : SubSeq(n, 1, 1) = "b"`},
@@ -76,7 +78,7 @@ func TestSymmetryLosesNoBehaviour(t *testing.T) {
 			merged, refused := 0, 0
 			for seed := range uint64(40) {
 				log := joiningLog(rand.New(rand.NewPCG(seed, 1)))
-				plain, symmetric := searchOf(t, m, log), searchOf(t, m, log)
+				plain, symmetric := searchOf(t, m, log, c.how), searchOf(t, m, log, c.how)
 				plain.searchWhole(strategy{})
 				symmetric.searchWhole(strategy{merges: true, judgesLater: true})
 				require.Equal(t, plain.accepted != nil, symmetric.accepted != nil, "seed %d: %v", seed, log)
@@ -121,9 +123,12 @@ func joiningLog(random *rand.Rand) (log []value.Value) {
 	return log
 }
 
-func searchOf(t *testing.T, m *syntax.Module, log []value.Value) *traceRun {
+func searchOf(t *testing.T, m *syntax.Module, log []value.Value, how *choosing) *traceRun {
+	if how != nil {
+		how = &choosing{first: how.first} // a search leaves notes in it
+	}
 	o := Options{Init: "Init", Next: "Next", constraints: []string{"Fits"}, World: World{Environment: map[string]string{"WHO": "d"}}}
-	r, err := newTraceRun(m, o, log, nil)
+	r, err := newTraceRun(m, o, log, how)
 	require.NoError(t, err)
 	unmet, err := r.compile()
 	require.NoError(t, err)

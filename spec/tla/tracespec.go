@@ -146,7 +146,7 @@ func (r *traceRun) compile() (unmet string, err error) {
 	lines := max(len(r.log), r.cursor.size())
 	r.depthFirst = depthFirst{
 		checker: c, cursor: r.cursor, lines: lines, budget: searchWork(lines),
-		invariants: c.invariants, expand: r.successorsOf, accepts: r.isAtEnd, findSymmetry: r.findSymmetry,
+		invariants: c.invariants, expand: r.expand, accepts: r.isAtEnd, findSymmetry: r.findSymmetry,
 		first: c.states, firstRead: func(s *state) int { return r.linesRead(s, 1, 0) },
 	}
 	return "", nil
@@ -263,9 +263,9 @@ func (c *compiler) hasSafely(s *search, e *syntax.Expr) (found bool) {
 // compileNext compiles Next, followed by the constraints. A constraint that only bounds the cursor is left out.
 func (r *traceRun) compileNext(then step) step {
 	k, o := r.compiler, &r.options
-	for _, name := range o.constraints {
-		if !r.boundsCursor(closure{named(name), nil, k.main}) {
-			then = r.constraint(name, then)
+	for _, e := range r.constraints() {
+		if !r.boundsCursor(closure{e, nil, k.main}) {
+			then = r.constraint(e, then)
 		}
 	}
 	for _, name := range o.actionConstraints {
@@ -276,12 +276,31 @@ func (r *traceRun) compileNext(then step) step {
 	return next
 }
 
-// constraint compiles a condition on the state after a step. It may be all invariants in one, so it gets their memory.
-func (r *traceRun) constraint(name string, then step) step {
-	k, call := r.compiler, named(name)
-	if d := r.module.Defs[name]; d != nil {
-		call.Place = d.Place
+// constraints returns the conditions on the state after a step. One that bounds the cursor and something else is split.
+func (r *traceRun) constraints() (list []*syntax.Expr) {
+	k := r.compiler
+	boundsCursor := func(e *syntax.Expr) bool {
+		x := closure{e, nil, k.main}
+		return r.boundsCursor(x) && k.has(k.readingLog(), x)
 	}
+	for _, name := range r.options.constraints {
+		call := named(name)
+		x, _ := k.unfold(call, nil)
+		if parts := conjuncts(x.body); x.home == k.main && x.env == nil && slices.ContainsFunc(parts, boundsCursor) {
+			list = append(list, parts...)
+			continue
+		}
+		if d := r.module.Defs[name]; d != nil {
+			call.Place = d.Place
+		}
+		list = append(list, call)
+	}
+	return list
+}
+
+// constraint compiles a condition on the state after a step. It may be all invariants in one, so it gets their memory.
+func (r *traceRun) constraint(call *syntax.Expr, then step) step {
+	k := r.compiler
 	k.growing = k.explaining == nil
 	holds := k.expr(call, nil, false)
 	k.growing = false
@@ -338,6 +357,13 @@ func (r *traceRun) linesRead(s *state, level, before int) int {
 		return before
 	}
 	return read
+}
+
+// expand adds the successors of a node. What follows the last line is left to [traceRun.isAtEnd].
+func (r *traceRun) expand(n *node) {
+	if r.cursor == nil || n.read < r.cursor.size() {
+		r.successorsOf(n)
+	}
 }
 
 func (r *traceRun) successorsOf(n *node) {
