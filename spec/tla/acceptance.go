@@ -2,7 +2,6 @@ package tla
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -17,6 +16,7 @@ import (
 // acceptance is what the configuration asks of a whole behaviour.
 type acceptance struct {
 	goals       []goal // the P of each property <>P about the log; without a cursor, also a POSTCONDITION
+	brokenAtEnd *node  // it has read everything, and breaks an invariant whose form does not say what that means; mostly nil
 	hasProgress bool   // an invariant or a property is only about how much of the log was read
 }
 
@@ -33,8 +33,8 @@ func (r *traceRun) leavesOut(name string, x closure) bool {
 		return false
 	}
 	r.hasProgress = true
-	if always, _ := x.operand("[]"); r.isBrokenAtEnd(always) {
-		r.exits = true
+	if always, _ := x.operand("[]"); r.isBound(always) {
+		r.bounds = append(r.bounds, r.condition(name, always))
 		return true
 	}
 	readsState := newSearch(func(e *syntax.Expr, m meaning) value.Truth {
@@ -59,11 +59,11 @@ func (r *traceRun) isAboutProgress(x closure) bool {
 		return false
 	}
 	asksTLC := k.has(calling("ENABLED", "TLCGet"), x) && !r.cursor.uses(byLevel)
-	return r.boundsCursor(x) || r.isBrokenAtEnd(always) || asksTLC || k.has(temporal(), always) && r.mentionsCursor(x)
+	return r.boundsCursor(x) || r.isBound(always) || asksTLC || k.has(temporal(), always) && r.mentionsCursor(x)
 }
 
-// isBrokenAtEnd reports whether an invariant only bounds the cursor, as `l <= Len(Log)` and `l > Len(Log) => FALSE` do.
-func (r *traceRun) isBrokenAtEnd(x closure) bool {
+// isBound reports whether an invariant only bounds the cursor, as `l <= Len(Log)` and `l > Len(Log) => FALSE` do.
+func (r *traceRun) isBound(x closure) bool {
 	k := r.compiler
 	k.within(x.home, func() { x, _ = k.unfold(x.body, x.env) })
 	if isOperator(x.body, "=>") && isFalse(x.body.Args[1]) {
@@ -85,7 +85,8 @@ func isFalse(e *syntax.Expr) bool {
 	return e.Value == value.False
 }
 
-// findGoals compiles the properties <>P and <>[]P that are about the log.
+// findGoals compiles the properties <>P and <>[]P that read the log, or that stand in the trace specification's own file.
+// Others may be about runs that go on for ever.
 func (r *traceRun) findGoals() {
 	k := r.compiler
 	for _, name := range r.options.Properties {
@@ -94,7 +95,8 @@ func (r *traceRun) findGoals() {
 			for _, part := range parts {
 				x, eventually := part.operand("<>")
 				x, stays := x.operand("[]")
-				if eventually && !k.has(temporal(), x) && k.has(k.readingLog(), x) {
+				isOwn := r.cursor != nil && part.body.Source == r.module.Source
+				if eventually && !k.has(temporal(), x) && (isOwn || k.has(k.readingLog(), x)) {
 					r.goals = append(r.goals, goal{r.condition(name, x), stays})
 					goals++
 				}
@@ -166,30 +168,6 @@ func (r *traceRun) skipOpenGoals(end *node) {
 
 // hasOtherSignal reports whether the configuration has another way than a deadlock to tell that a log is refused.
 func (r *traceRun) hasOtherSignal() bool { return r.hasProgress || len(r.options.postconditions) > 0 }
-
-// notYet matches the name of an invariant that says that the log is not read yet, such as TraceNotDone.
-var notYet = regexp.MustCompile(`(?i)(not|never|un|in)_?(yet|fully)?_?(done|accept|finish|complet|match|consum|atend|end(ed)?$)`)
-
-// maySignalSuccess reports whether the invariant that a node breaks may be one like ~done, which is meant to be broken.
-// It looks like any other that forbids something, so only its author knows.
-func (r *traceRun) maySignalSuccess(broken *node) (may bool) {
-	switch {
-	case r.cursor == nil || broken.read < r.cursor.size():
-		return false
-	case notYet.MatchString(broken.breaks.name):
-		return true
-	case r.hasOtherSignal() || r.needsLastStep(broken):
-		return false
-	}
-	k, at := r.compiler, broken.breaks.at
-	_ = k.try(func() {
-		k.within(at.home, func() {
-			x, _ := k.unfold(at.body, at.env)
-			may = isOperator(x.body, "~") || isOperator(x.body, "#") || isOperator(x.body, "=") && x.body.Args[1].Value == value.False
-		})
-	})
-	return may
-}
 
 // postcondition compiles a POSTCONDITION; nil if that cannot be done.
 func (r *traceRun) postcondition(name string) (i *invariant) {

@@ -4,12 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-
-	"github.com/tracecheck/tracecheck/spec/tla/syntax"
-	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// What a search through the log of a trace specification has found, and why.
+// What a search through the log of a trace specification has found.
 
 // conclude fills in the result.
 func (r *traceRun) conclude(v *Validation) {
@@ -25,11 +22,18 @@ func (r *traceRun) conclude(v *Validation) {
 		r.refuseEnd(v, r.failed)
 	default:
 		end, notes := r.closestEnd(r.ends(), r.cursor)
-		if r.stopsAtLastLine(end, notes.best) || r.postconditionsHold(end) {
+		switch {
+		case r.postconditionsHold(end):
 			r.accept(v, end)
 			return
+		case !r.stopsAtLastLine(end, notes.best):
+			r.refuse(v, end, notes.best)
+		case r.acceptsEarlyEnd(end):
+			r.accept(v, r.acceptedEnd())
+			return
+		default:
+			r.refuseEarlyEnd(v)
 		}
-		r.refuse(v, end, notes.best)
 	}
 	switch doubted := r.doubted(); {
 	case r.cutShort:
@@ -37,9 +41,42 @@ func (r *traceRun) conclude(v *Validation) {
 	case doubted != nil:
 		v.Unsure = r.whyAssumed(doubted)
 	case r.leftLastLine:
-		v.Unsure = "no step moves the position in the log past the last line, so it is not known whether one has read it"
+		v.Unsure = stopsShort
 	}
 }
+
+// acceptsEarlyEnd looks for an end of a specification that stops before the last line by its own rule. If a step looks at
+// that line all the same, some step must be possible there.
+func (r *traceRun) acceptsEarlyEnd(closest *node) bool {
+	r.compileExplaining(nil)
+	r.compiler.explaining = nil
+	looksAtLine := !r.notesAt(closest).record.None()
+	for _, end := range r.ends() {
+		next, stutters, isKnown := r.stepsFrom(end)
+		hasJustArrived := end.parent != nil && end.parent.read < end.read
+		isStuck := hasJustArrived && isKnown && !stutters && len(next) == 0
+		if r.mayEndAfter(end) && !(looksAtLine && isStuck) {
+			r.accepted = end
+			return true
+		}
+	}
+	return false
+}
+
+// refuseEarlyEnd says why [traceRun.acceptsEarlyEnd] has found no end.
+func (r *traceRun) refuseEarlyEnd(v *Validation) {
+	if r.failed != nil && (r.failed.broken != nil || r.unmetGoal(r.failed) != nil) {
+		r.refuseEnd(v, r.failed)
+		return
+	}
+	end, notes := r.closestEnd(r.ends(), nil)
+	r.refuse(v, end, notes.best)
+	if r.failed == nil || r.hasOtherSignal() {
+		v.Unsure = stopsShort
+	}
+}
+
+const stopsShort = "no step moves the position in the log past the last line, so it is not known whether that line is explained"
 
 // acceptedEnd returns the last node of the accepted behaviour, after its final steps.
 func (r *traceRun) acceptedEnd() *node {
@@ -52,12 +89,14 @@ func (r *traceRun) acceptedEnd() *node {
 // accept notes a behaviour that has read the whole log.
 func (r *traceRun) accept(v *Validation, end *node) {
 	r.setFates(v, end, true)
-	switch broken := end.broken; {
+	switch broken, sign := end.broken, r.unbrokenSign(); {
 	case broken != nil:
 		r.noteBroken(v, broken, broken.breaks)
-		if r.maySignalSuccess(broken) {
-			v.Unsure = "every line is read, and breaking " + v.Broken + " may be how the specification says so; if it is, leave it out of the configuration"
+		if r.cursor != nil && broken.read == end.read && !r.isPlain(broken.breaks) {
+			r.brokenAtEnd = broken
 		}
+	case sign != nil:
+		v.Unsure = "every line is read and " + sign.name + " holds, but it may be meant to be broken; " + sayItPlainly
 	case r.isIdle(end):
 		v.Unsure = "every line is passed over: no step takes an action, or changes more than the position in the log"
 	default:
@@ -130,189 +169,6 @@ func (r *traceRun) isIdle(end *node) bool {
 	return hasState && end.parent != nil
 }
 
-// line returns the line of the log that is item i of a track, from 0.
-func (r *traceRun) line(t *track, i int) int {
-	i = max(i, 0)
-	if i < len(t.items) {
-		if line := r.compiler.outside.lineOf(t.items[i]); line > 0 {
-			return line
-		}
-		i += len(r.log) - len(t.items) // the specification made its own records, perhaps without a header
-	}
-	return max(1, min(i+1, len(r.log)))
-}
-
-// nextLine returns the line that is next in a node. Of several tracks it takes the one that a reason is about, which may
-// be nil, or else the first line.
-func (r *traceRun) nextLine(n *node, why *Reason) int {
-	var pending []int
-	for i := range r.cursor {
-		t := &r.cursor[i]
-		if read, _ := t.read(n.values, n.level); read < len(t.items) {
-			pending = append(pending, r.line(t, read))
-		}
-	}
-	looked := 0
-	if why != nil {
-		looked = r.compiler.outside.lines[why.record]
-	}
-	switch {
-	case looked > 0 && (r.cursor == nil || slices.Contains(pending, looked)):
-		return looked
-	case len(pending) > 0:
-		return slices.Min(pending)
-	case r.cursor != nil:
-		return len(r.log)
-	}
-	return r.line(&track{}, n.read)
-}
-
-// lineInto returns the line that the step into a node has read; 0 if it has read none.
-func (r *traceRun) lineInto(n *node) int {
-	if r.cursor == nil {
-		return r.line(&track{}, n.read-1)
-	}
-	for i := range r.cursor {
-		t := &r.cursor[i]
-		before, _ := t.read(n.parent.values, n.parent.level)
-		if after, _ := t.read(n.values, n.level); after != before {
-			return r.line(t, before)
-		}
-	}
-	return 0
-}
-
-// lastLine returns the last line that was read on the way to a node, or else the first that will be.
-func (r *traceRun) lastLine(n *node) int {
-	for ; n.parent != nil; n = n.parent {
-		if line := r.lineInto(n); line > 0 {
-			return line
-		}
-	}
-	if len(r.cursor) == 1 && n.read > 0 { // Init has read it
-		return r.line(&r.cursor[0], n.read-1)
-	}
-	return r.nextLine(n, nil)
-}
-
-// setFates notes which lines a behaviour has read. end is nil if there is none.
-func (r *traceRun) setFates(v *Validation, end *node, accepted bool) {
-	tracks := r.cursor
-	if tracks == nil {
-		tracks = cursor{{items: r.log}}
-	}
-	for i := 0; i < len(tracks) && len(r.log) > 0; i++ {
-		t, read := &tracks[i], 0
-		if end != nil && r.cursor != nil {
-			read, _ = t.read(end.values, end.level)
-		}
-		for k := range t.items {
-			fate := &v.Fates[r.line(t, k)-1]
-			if accepted || k < read {
-				*fate = Explained
-			} else if *fate == Unread {
-				*fate = Unreached
-			}
-		}
-	}
-}
-
-// closestEnd returns the one of some nodes that comes closest to a step, with the reasons. Only the steps that move a
-// cursor count, unless that is nil.
-func (r *traceRun) closestEnd(ends []*node, moved cursor) (end *node, best *notes) {
-	k := r.compiler
-	k.explaining = k.explainingFor(moved)
-	clear(k.ready)
-	_ = k.try(func() {
-		if next := r.compileNext(r.reach); next != nil { // or else the plain one leaves coarser notes
-			r.next = next
-		}
-	})
-	work := 0
-	for _, n := range ends {
-		notes := r.notesAt(n)
-		if best == nil || notes.best != nil && (best.best == nil || notes.best.Held > best.best.Held) {
-			end, best = n, notes
-		}
-		work += r.frame.work
-		if work > traceWork {
-			break
-		}
-	}
-	if notes := r.notesByConstraints(end); notes != nil {
-		best = notes
-	}
-	k.explaining = nil
-	if best.best != nil {
-		best.best.Reads = slices.DeleteFunc(best.best.Reads, func(read Read) bool { return r.cursor.uses(read.variable) })
-	}
-	return end, best
-}
-
-// notesByConstraints tries the action constraints without Next; nil if that gives no certain reason. Where they name the
-// action of a line, why it is impossible says more than how another step differs from it.
-func (r *traceRun) notesByConstraints(n *node) *notes {
-	k, next := r.compiler, r.next
-	defer func() { r.next = next }()
-	passes := false
-	r.next = func(*frame) { passes = true }
-	err := k.try(func() {
-		for _, name := range r.options.actionConstraints {
-			r.next = k.action(named(name), nil, false, r.next)
-		}
-	})
-	if err != nil || r.next == nil || len(r.options.actionConstraints) == 0 {
-		return nil
-	}
-	r.frame.grow(k.slots)
-	if notes := r.notesAt(n); !passes && notes.best != nil && notes.doubted.Source == nil {
-		return notes
-	}
-	return nil
-}
-
-// unknownWord explains a reason that compares a string of the log with one of the specification, if the specification
-// has no use for the first. That is how a line with an unknown event fails.
-func (r *traceRun) unknownWord(why *Reason) string {
-	if why == nil || len(why.Reads) > 0 || why.Left.None() {
-		return ""
-	}
-	word, isText := why.Left.Text()
-	expected := why.Right
-	if expected.IsSet() {
-		expected = value.Example(expected)
-	}
-	if isText && !r.spells(why.Left) && r.spells(expected) {
-		return fmt.Sprintf("no step of the specification has the string %q; it may lack an action for this kind of line", word)
-	}
-	return ""
-}
-
-// eventOf shows the event that a reason is about, if the log is a document. That may have all events in one line.
-func (r *traceRun) eventOf(why *Reason) string {
-	if r.options.Document == nil || why == nil || why.record.None() {
-		return ""
-	}
-	return "the event is " + why.record.String()
-}
-
-// spells reports whether the steps of the specification have a string, as a literal or as a constant.
-func (r *traceRun) spells(word value.Value) bool {
-	spelling := newSearch(func(e *syntax.Expr, m meaning) value.Truth {
-		v := cmp.Or(m.constant, e.Value)
-		is := !v.None() && (value.Identical(v, word) || v.IsSet() && value.In(word, v) == value.Yes)
-		return value.Is(is).Or(value.Maybe)
-	})
-	inFormula := func(name string) bool { return r.compiler.hasSafely(spelling, named(name)) }
-	return !word.None() && word.Kind() == value.KindString && slices.ContainsFunc(r.options.stepFormulas(), inFormula)
-}
-
-// notesAt tries the steps from a node once more, and returns what was in their way.
-func (r *traceRun) notesAt(n *node) *notes {
-	r.states, r.compiler.outside.level = []*state{n.state}, n.level
-	return r.noting(func(*frame) { r.successorsOf(n) })
-}
-
 // stopsAtLastLine reports whether a specification has ended by its own rule. One that compares each state with its line
 // says `l < Len(Log)`, and never moves its cursor past the end.
 func (r *traceRun) stopsAtLastLine(end *node, why *Reason) (stops bool) {
@@ -325,21 +181,6 @@ func (r *traceRun) stopsAtLastLine(end *node, why *Reason) (stops bool) {
 		stops = r.boundsCursor(condition) && k.has(calling("Len"), condition) && why.Held < lineWeight
 	})
 	return stops
-}
-
-// whyAssumed names the unknown condition on the way to a node.
-func (r *traceRun) whyAssumed(n *node) string {
-	for n.parent != nil && n.parent.assumed {
-		n = n.parent
-	}
-	states := r.states
-	defer func() { r.states = states }()
-	if n.parent != nil {
-		if at := r.notesAt(n.parent).doubted; at.Source != nil {
-			return unknownAt(at)
-		}
-	}
-	return "a step depends on something unknown, or has no value"
 }
 
 // standAt makes the checker stand where it would after the behaviour that ends in a node.

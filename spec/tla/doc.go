@@ -25,7 +25,8 @@
 //	           an invariant, with a memory    invariant.go, property.go, prefix.go, choices.go, pairs.go
 //	step       one line, from all states      step.go, state.go, shown.go, unlogged.go, resync.go
 //	search     a whole log, in depth          depth.go, strategy.go, frontier.go, tracespec.go, cursor.go
-//	           where a behaviour may end      ending.go, acceptance.go
+//	           where a behaviour may end      ending.go, acceptance.go, signs.go
 //	           one state for many alike       merging.go, symmetry.go, sources.go, rename.go
-//	explain    the step again, with notes     explain.go, why.go, trail.go, conclude.go, closest.go
+//	explain    the step again, with notes     explain.go, why.go, trail.go
+//	           the result of a search         conclude.go, fates.go, blame.go, closest.go
 package tla

@@ -13,7 +13,11 @@ import (
 
 // ending is what a search knows about the end of the log.
 type ending struct {
-	exits bool // TLC takes no step after the last line, see [traceRun.mayExit]
+	// What keeps TLC from taking steps after the last line.
+	exits  bool         // a constraint or an invariant says TLCSet("exit", …)
+	bounds []*invariant // the constraints and invariants that only bound the cursor
+
+	hasIdled bool // a step has changed nothing, although more than one line was left
 
 	// Each is Maybe until it is first needed.
 	hasLastStep value.Truth // see [traceRun.needsLastStep]
@@ -44,7 +48,13 @@ func (r *traceRun) isAtEnd(n *node) bool {
 		return r.meetsAllGoals(n)
 	case n.read < r.cursor.size():
 		return r.endsOnLastLine(n)
-	case n.rank() != sound || r.exits:
+	}
+	return r.mayEndAfter(n)
+}
+
+// mayEndAfter reports whether the final steps from a node allow its behaviour to end.
+func (r *traceRun) mayEndAfter(n *node) bool {
+	if n.rank() != sound || r.exits {
 		return true
 	}
 	steps := &finalSteps{traceRun: r, visited: statesByLine{}}
@@ -68,8 +78,13 @@ func (r *traceRun) isAtEnd(n *node) bool {
 func (s *finalSteps) mayEnd(n *node) value.Truth {
 	s.count++
 	s.unmet = slices.DeleteFunc(s.unmet, func(goal *invariant) bool { return s.truthAt(goal, n) != value.No })
+	if slices.ContainsFunc(s.bounds, func(bound *invariant) bool { return s.truthAt(bound, n) != value.Yes }) {
+		return value.Maybe
+	}
+	registers := s.compiler.outside.registers
+	delete(registers, "exit")
 	next, stutters, isKnown := s.stepsFrom(n)
-	if !isKnown || s.count+len(next) > mostFinalStates {
+	if _, exits := registers["exit"]; exits || !isKnown || s.count+len(next) > mostFinalStates {
 		return value.Maybe
 	}
 	if len(next) == 0 {
@@ -156,32 +171,46 @@ func (r *traceRun) trySteps(n *node, force bool, take func(*state) bool) (done b
 func (r *traceRun) blind(n *node) *node {
 	s := n.copy()
 	for i := range s.values {
-		if !r.cursor.uses(i) { // each is a value of its own, so a step that keeps it can be told from one that does not
-			s.values[i] = value.Partial([]value.Value{value.String("")}, []value.Value{value.True})
+		if !r.cursor.uses(i) {
+			s.values[i] = newUnknown()
 		}
 	}
 	return &node{state: s, read: n.read, level: n.level}
 }
 
-// mayStutter reports whether some state with the cursor of a node has a step that changes nothing.
-func (r *traceRun) mayStutter(n *node) (may bool) {
-	n = r.blind(n)
-	r.trySteps(n, false, func(s *state) bool {
-		may = slices.Equal(n.values, s.values)
-		return !may
-	})
+// newUnknown returns an unknown value of its own, so a step that keeps it can be told from one that computes with it.
+func newUnknown() value.Value {
+	return value.Partial([]value.Value{value.String("")}, []value.Value{value.True})
+}
+
+// mayStutter reports whether some state with the cursor of a node has a step that changes nothing, at once or after one
+// other step. A step such as done' = TRUE does so from its second time on.
+func (r *traceRun) mayStutter(end *node) (may bool) {
+	first := r.blind(end)
+	from := []*node{first}
+	for i := 0; i < len(from) && !may; i++ {
+		n := from[i]
+		r.trySteps(n, false, func(s *state) bool {
+			may = slices.Equal(n.values, s.values)
+			if n == first && len(from) < mostFinalStates {
+				for i, v := range s.values {
+					if v.IsUnknown() {
+						s.values[i] = newUnknown()
+					}
+				}
+				from = append(from, &node{state: s, read: n.read, level: n.level + 1})
+			}
+			return !may
+		})
+	}
 	return may
 }
 
 // needsLastStep reports whether a deadlock after the last line is an error. That is so if TLC looks for deadlocks, and
-// the specification has a step that avoids one there, but not before the last line.
+// the specification has a step that avoids one there, which it was not seen to take earlier.
 func (r *traceRun) needsLastStep(end *node) bool {
 	if r.hasLastStep == value.Maybe {
-		before := end
-		for before.parent != nil && before.read == end.read {
-			before = before.parent
-		}
-		r.hasLastStep = value.Is(r.options.checksDeadlock && r.mayStutter(end) && !r.mayStutter(before))
+		r.hasLastStep = value.Is(r.options.checksDeadlock && !r.hasIdled && r.mayStutter(end))
 	}
 	return r.hasLastStep == value.Yes
 }
@@ -209,19 +238,18 @@ func (r *traceRun) cursorStopsShort(beforeLast *node) bool {
 	return r.stopsShort == value.Yes
 }
 
-// mayExit reports whether a bound on the cursor or TLCSet("exit", …) keeps TLC from going on after the last line. A
-// constraint that notes the furthest line in a register does not.
-func (r *traceRun) mayExit() (may bool) {
+// findStops finds what may keep TLC from going on after the last line, apart from the invariants that are left out.
+func (r *traceRun) findStops() {
 	k, o := r.compiler, &r.options
-	boundsCursor := func(e *syntax.Expr) bool {
-		x := closure{e, nil, k.main}
-		return r.boundsCursor(x) && k.has(k.changing, x) && !k.has(calling("TLCSet"), x)
+	exits := func(name string) bool { return k.hasSafely(exiting(), named(name)) }
+	r.exits = slices.ContainsFunc(slices.Concat(o.constraints, o.actionConstraints, o.Invariants), exits)
+	for _, e := range r.constraints() {
+		_ = k.try(func() {
+			if x := (closure{e, nil, k.main}); r.boundsCursor(x) && !k.has(calling("TLCSet"), x) {
+				r.bounds = append(r.bounds, r.condition("", x))
+			}
+		})
 	}
-	exits := func(name string) bool { return k.finds(exiting(), named(name), nil) }
-	_ = k.try(func() {
-		may = slices.ContainsFunc(r.constraints(), boundsCursor) || slices.ContainsFunc(slices.Concat(o.stepFormulas(), o.Invariants), exits)
-	})
-	return may
 }
 
 // exiting returns the search for TLCSet("exit", …).

@@ -101,6 +101,9 @@ func validate(m *syntax.Module, o Options, log []value.Value, how *choosing) (*V
 	}
 	r.run()
 	r.conclude(v)
+	if v.Unsure == "" && r.brokenAtEnd != nil && !r.isBrokenIfLonger(v, how) {
+		v.Unsure = "every line is read, and breaking " + v.Broken + " may be how the specification says so; " + sayItPlainly
+	}
 	return v, r.compiler.outside.err
 }
 
@@ -129,7 +132,7 @@ func (r *traceRun) compile() (unmet string, err error) {
 	if err := r.findCursor(); err != nil {
 		return "", err
 	}
-	r.exits = r.mayExit()
+	r.findStops()
 	r.watchActions()
 	c.trail, c.taken = make([]trail, len(c.module.Variables)), make([]bool, len(c.watchedActions))
 	if err := k.try(func() { r.next = r.compileNext(r.reach) }); err != nil {
@@ -388,6 +391,7 @@ func (r *traceRun) reach(f *frame) {
 		return // a loop is no progress
 	}
 	if !r.add(from, s, r.linesRead(s, from.level+1, from.read), f.entered) {
+		r.hasIdled = r.hasIdled || from.read < r.cursor.size()-1 && slices.EqualFunc(from.values, s.values, value.Identical)
 		r.spare = s
 	}
 }
