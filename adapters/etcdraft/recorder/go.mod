@@ -5,7 +5,7 @@ go 1.26.0
 replace github.com/tracecheck/tracecheck => ../../..
 
 require (
-	github.com/tracecheck/tracecheck v0.0.0-20261226103451-d00cefd73abe
+	github.com/tracecheck/tracecheck v0.0.0-20261226112801-e073d3173aca
 	go.etcd.io/raft/v3 v3.6.0
 )
 
