@@ -167,7 +167,9 @@ func (r *traceRun) skipOpenGoals(end *node) {
 }
 
 // hasOtherSignal reports whether the configuration has another way than a deadlock to tell that a log is refused.
-func (r *traceRun) hasOtherSignal() bool { return r.hasProgress || len(r.options.postconditions) > 0 }
+func (r *traceRun) hasOtherSignal() bool {
+	return r.hasProgress || len(r.goals) > 0 || len(r.options.postconditions) > 0
+}
 
 // postcondition compiles a POSTCONDITION; nil if that cannot be done.
 func (r *traceRun) postcondition(name string) (i *invariant) {
