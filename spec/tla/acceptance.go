@@ -3,7 +3,6 @@ package tla
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -15,7 +14,7 @@ import (
 
 // acceptance is what the configuration asks of a whole behaviour.
 type acceptance struct {
-	goals       []goal // the P of each property <>P about the log; without a cursor, also a POSTCONDITION
+	goals       []goal // see [traceRun.findGoals]
 	brokenAtEnd *node  // it has read everything, and breaks an invariant whose form does not say what that means; mostly nil
 	hasProgress bool   // an invariant or a property is only about how much of the log was read
 }
@@ -38,7 +37,7 @@ func (r *traceRun) leavesOut(name string, x closure) bool {
 		return true
 	}
 	readsState := newSearch(func(e *syntax.Expr, m meaning) value.Truth {
-		if e.Name == "ENABLED" || strings.HasPrefix(e.Name, "WF_") || strings.HasPrefix(e.Name, "SF_") {
+		if e.Name == "ENABLED" || isFairness(e) {
 			return value.No
 		}
 		return value.Is(m.variable >= 0 && !r.cursor.uses(m.variable)).Or(value.Maybe)
@@ -65,7 +64,7 @@ func (r *traceRun) isAboutProgress(x closure) bool {
 // isBound reports whether an invariant only bounds the cursor, as `l <= Len(Log)` and `l > Len(Log) => FALSE` do.
 func (r *traceRun) isBound(x closure) bool {
 	k := r.compiler
-	k.within(x.home, func() { x, _ = k.unfold(x.body, x.env) })
+	x = k.unfolded(x)
 	if isOperator(x.body, "=>") && isFalse(x.body.Args[1]) {
 		x.body = x.body.Args[0]
 	}
@@ -86,7 +85,7 @@ func isFalse(e *syntax.Expr) bool {
 }
 
 // findGoals compiles the properties <>P and <>[]P that read the log, or that stand in the trace specification's own file.
-// Others may be about runs that go on for ever.
+// Others may be about runs that go on for ever. Without a cursor, a POSTCONDITION about the diameter is a goal too.
 func (r *traceRun) findGoals() {
 	k := r.compiler
 	for _, name := range r.options.Properties {
@@ -225,7 +224,8 @@ func (r *traceRun) hasRunLikeTLC(end *node) bool {
 	hasFinalSteps := end != r.accepted
 	setsRegister := func(name string) bool { return r.compiler.hasSafely(calling("TLCSet"), named(name)) }
 	others := slices.Concat(r.options.constraints, r.options.Invariants, r.options.Properties)
-	return isStraight && !slices.ContainsFunc(others, setsRegister) && !(hasFinalSteps && setsRegister(r.options.Next))
+	registersDiffer := slices.ContainsFunc(others, setsRegister) || hasFinalSteps && setsRegister(r.options.Next)
+	return isStraight && !registersDiffer
 }
 
 // askingRegister returns the search for a TLCGet that is not about TLC's statistics.

@@ -43,7 +43,7 @@ type Options struct {
 	exact bool // CHOOSE takes the first value, as TLC does when it counts states
 
 	constraints, actionConstraints, postconditions []string // only a trace specification uses these
-	checksDeadlock                                 bool     // and this
+	checksDeadlock                                 bool     // CHECK_DEADLOCK is not FALSE; only a trace specification uses it
 }
 
 // Checker holds the states that a system may be in after the lines so far.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
@@ -140,7 +139,7 @@ func inFormula(m *syntax.Module, name string) (init, next string) {
 	}
 	k, first := newCompiler(m, Options{}), &syntax.Expr{Kind: syntax.And}
 	temporal := newSearch(func(e *syntax.Expr, _ meaning) value.Truth {
-		fairness := strings.HasPrefix(e.Name, "WF_") || strings.HasPrefix(e.Name, "SF_") || m.Unread[e.Name] != nil && len(first.Args) > 0
+		fairness := isFairness(e) || m.Unread[e.Name] != nil && len(first.Args) > 0
 		return value.Is(fairness || e.Name == "[]" || e.Name == "<>" || e.Name == "~>").Or(value.Maybe)
 	})
 	var split func(*syntax.Expr)

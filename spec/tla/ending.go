@@ -123,7 +123,7 @@ func (s *finalSteps) isGoodEnd(n *node, stutters bool) bool {
 // repeats reports whether the behaviour of a node has had its state before, since it read its last line.
 func (n *node) repeats() bool {
 	for before := n.parent; before != nil && before.read == n.read; before = before.parent {
-		if slices.EqualFunc(before.values, n.values, value.Identical) {
+		if before.equals(n.state) {
 			return true
 		}
 	}
@@ -134,7 +134,7 @@ func (n *node) repeats() bool {
 // some step changes nothing. isKnown is false if a step rests on an assumption, or if there are too many.
 func (r *traceRun) stepsFrom(n *node) (next []*node, stutters, isKnown bool) {
 	isKnown = r.trySteps(n, false, func(s *state) bool {
-		if slices.EqualFunc(n.values, s.values, value.Identical) {
+		if n.equals(s) {
 			stutters = true
 			return !s.assumed
 		}

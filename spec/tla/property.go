@@ -14,9 +14,12 @@ import (
 // temporal returns the search for an operator that is about whole behaviours.
 func temporal() *search {
 	return newSearch(func(e *syntax.Expr, _ meaning) value.Truth {
-		fairness := strings.HasPrefix(e.Name, "WF_") || strings.HasPrefix(e.Name, "SF_")
-		return value.Is(fairness || slices.Contains([]string{"[]", "<>", "~>", "-+->"}, e.Name)).Or(value.Maybe)
+		return value.Is(isFairness(e) || slices.Contains([]string{"[]", "<>", "~>", "-+->"}, e.Name)).Or(value.Maybe)
 	})
+}
+
+func isFairness(e *syntax.Expr) bool {
+	return strings.HasPrefix(e.Name, "WF_") || strings.HasPrefix(e.Name, "SF_")
 }
 
 // has runs a search in an expression of any module.

@@ -199,6 +199,12 @@ func (c *compiler) unfold(e *syntax.Expr, env *scope) (x closure, m meaning) {
 	return x, m
 }
 
+// unfolded is unfold for an expression of any module.
+func (c *compiler) unfolded(x closure) closure {
+	c.within(x.home, func() { x, _ = c.unfold(x.body, x.env) })
+	return x
+}
+
 // isVariable reports which variable an expression is, perhaps under another name.
 func (c *compiler) isVariable(e *syntax.Expr, env *scope) (i int, ok bool) {
 	_, m := c.unfold(e, env)

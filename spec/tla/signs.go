@@ -13,18 +13,9 @@ import (
 
 const sayItPlainly = "write a condition for the end as A => B, and the sign of success as a PROPERTY <>(…)"
 
-// topOf returns the outermost operator of an invariant.
-func (r *traceRun) topOf(i *invariant) (e *syntax.Expr) {
-	r.compiler.within(i.at.home, func() {
-		x, _ := r.compiler.unfold(i.at.body, i.at.env)
-		e = x.body
-	})
-	return e
-}
-
 // isPlain reports whether an invariant cannot be the sign of success by its form.
 func (r *traceRun) isPlain(i *invariant) bool {
-	e := r.topOf(i)
+	e := r.compiler.unfolded(i.at).body
 	return i.onSteps || i.atFirst || isOperator(e, "=>") && !isFalse(e.Args[1])
 }
 
@@ -59,7 +50,7 @@ func (r *traceRun) unbrokenSign() (sign *invariant) {
 	k := r.compiler
 	_ = k.try(func() {
 		for _, i := range r.Checker.invariants {
-			e := r.topOf(i)
+			e := r.compiler.unfolded(i.at).body
 			isAboutEnd := r.mentionsCursor(i.at) && k.has(k.readingLog(), i.at) && !k.has(r.indexingLog(), i.at)
 			if isAboutEnd && !r.isPlain(i) && (isOperator(e, "~") || e.Kind == syntax.Or) {
 				sign = i

@@ -22,6 +22,11 @@ func (s *state) hash() uint64 {
 	return s.key
 }
 
+// equals reports whether two states have identical values.
+func (s *state) equals(other *state) bool {
+	return slices.EqualFunc(s.values, other.values, value.Identical)
+}
+
 func (s *state) copy() *state {
 	return &state{values: slices.Clone(s.values), assumed: s.assumed, before: s.before}
 }
@@ -73,7 +78,7 @@ func (t *stateSet) add(s *state) (isNew bool) {
 			t.places[key], t.list = len(t.list), append(t.list, s)
 			return true
 		}
-		if slices.EqualFunc(t.list[i].values, s.values, value.Identical) {
+		if t.list[i].equals(s) {
 			if t.list[i].assumed && !s.assumed {
 				t.list[i] = s
 			}

@@ -387,11 +387,14 @@ func (r *traceRun) reach(f *frame) {
 		r.take(s)
 		return
 	}
-	if r.cursor == nil && slices.ContainsFunc(from.path(), func(n *node) bool { return slices.EqualFunc(n.values, s.values, value.Identical) }) {
+	if r.cursor == nil && slices.ContainsFunc(from.path(), func(n *node) bool { return n.equals(s) }) {
 		return // a loop is no progress
 	}
 	if !r.add(from, s, r.linesRead(s, from.level+1, from.read), f.entered) {
-		r.hasIdled = r.hasIdled || from.read < r.cursor.size()-1 && slices.EqualFunc(from.values, s.values, value.Identical)
+		isBeforeLastLine := from.read < r.cursor.size()-1
+		if !r.hasIdled && isBeforeLastLine {
+			r.hasIdled = from.equals(s)
+		}
 		r.spare = s
 	}
 }
