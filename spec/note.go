@@ -56,6 +56,26 @@ const (
 
 	FindsCleanStop // a process that starts sees on its disk that the one before it shut down in order; Text may say how
 	FindsCrash     // it sees that the one before it did not
+
+	Restored     // the data of the cluster is put back from a snapshot or a backup; Text may say how
+	RollsBack    // the server undoes writes of clients; Has is how many, if shown. Entries without such a write do not count
+	Suspends     // the process runs, and its Raft does not; Text is that state in one word, such as "sealed"
+	Resumes      // that state has ended
+	LinesDropped // a collector says that it dropped lines of this log; Has is how many, if shown
+)
+
+// Repair names a fault of a server's own data that only a change can mend. It is the key to the table of such advice,
+// which words it for each system. Only a whole message of a known system may set one.
+type Repair uint8
+
+// The repairs.
+const (
+	NoRepair       Repair = iota
+	RepairMember          // the server's own log or database is lost or damaged
+	RepairGroup           // the same for one of the many groups that the server is in
+	RepairDiverged        // the data of the replicas differ
+	RepairQuota           // the database has reached its quota
+	RepairStale           // the server is too far behind to catch up from the log of the others
 )
 
 // Cause classifies the error of a connection.
@@ -83,7 +103,9 @@ type Note struct {
 	Peer  ID
 	Term  uint64 // 0: not shown
 	Text  string // of a HarnessRemark or Trouble: "waited {took} for its disk"; {peer} is the other server, {has} and {of} are the numbers
-	Next  string // what to do about a problem; empty if the kind or the cause says that
+	Next  string // where to look for a problem, never what to change; empty if the kind or the cause says that
+
+	Repair Repair // what would mend the problem; NoRepair if the line does not prove that anything must change
 
 	Other string // the other server, if the group does not know that name; otherwise see Peer
 
