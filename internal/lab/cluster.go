@@ -64,8 +64,8 @@ type Cluster struct {
 	lastVoters map[int][]int    // what each leader said last
 }
 
-// Start installs the system if need be, starts its servers, and waits until all are voters and have the first write.
-func Start(o Options) (*Cluster, error) {
+// Prepare installs the system if need be, and makes the cluster's network and folder. It starts no server.
+func Prepare(o Options) (*Cluster, error) {
 	c, err := newCluster(o)
 	if err != nil {
 		return nil, err
@@ -76,6 +76,15 @@ func Start(o Options) (*Cluster, error) {
 	}
 	c.began = time.Now()
 	c.markConnections()
+	return c, nil
+}
+
+// Start installs the system if need be, starts its servers, and waits until all are voters and have the first write.
+func Start(o Options) (*Cluster, error) {
+	c, err := Prepare(o)
+	if err != nil {
+		return nil, err
+	}
 	if p, ok := c.driver.(preparer); ok {
 		c.fail(p.prepare())
 	}
