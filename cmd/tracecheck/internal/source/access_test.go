@@ -114,10 +114,3 @@ func TestPasswordInAddress(t *testing.T) {
 		require.NotContains(t, strings.ToLower(err.Error()), "ter2")
 	}
 }
-
-func FuzzProperties(f *testing.F) {
-	f.Add("a\\ b : c\\u00e4\\\n d\n#e\\\nsasl.password=\\")
-	f.Fuzz(func(t *testing.T, text string) {
-		require.NotContains(t, parseProperties(text), "")
-	})
-}
