@@ -13,30 +13,41 @@ import (
 type Piece struct {
 	Path string
 	Log  string // the path of the current log, such as n1.log for n1.log.2.gz
-	age  int    // 2 for name.2; higher is older; 0 if there is no number
+	age  int    // 1 for name.0, 3 for name.2; higher is older; 0 if there is no number
 	date string // 20261201 for name-20261201; empty if there is no date
 	life int    // how often the container was restarted before; -1 for the one before the current one
 }
 
+// date is a day with any time after it, or the seconds or nanoseconds since 1970.
+const date = `\d{4}(?:-?\d\d-?\d\d|\.\d\d\.\d\d|_\d\d_\d\d)(?:[-T_.]?[\d:._-]*\d)?Z?|\d{10,19}`
+
+// misspelt are logs whose pieces get another name. The log4j2.yaml of Kafka 4.0.0 has this typing error.
+var misspelt = map[string]string{"stage-change.log": "state-change.log"}
+
 var (
 	packed   = regexp.MustCompile(`\.(gz|zst|bz2|xz)$`)
 	numbered = regexp.MustCompile(`^(.+)\.(\d{1,4})$`)
-	dateTail = regexp.MustCompile(`^(.+?)[-._](\d{4}-?\d\d-?\d\d(?:[-T_.]?[\d:.-]*\d)?|\d{10,19})$`)
-	dateStem = regexp.MustCompile(`^(.+?)[-._](\d{4}-?\d\d-?\d\d(?:[-T_.]?[\d:.-]*\d)?|\d{10,19})(\.[a-z]+)$`)
+	dateTail = regexp.MustCompile(`^(.+?)[-._](` + date + `)$`)
+	dateStem = regexp.MustCompile(`^(.+?)[-._](` + date + `)(\.[a-z]+)$`)
+	// dottedTail is how NATS names a piece. It is tried first, because its last part looks like a number.
+	dottedTail = regexp.MustCompile(`^(.+?)[-._](\d{4}(?:\.\d\d){2,5}(?:\.\d{1,9})?)$`)
 )
 
 // PieceOf reads the name of a file as logrotate, lumberjack, hclog and container
 // runtimes write the names of rotated logs: node.log.1, node.log.2.gz,
-// node.log-20261201.gz, node-2026-12-01T05-17-20.503.log.
+// node.log-20261201.gz, node-2026-12-01T05-17-20.503.log. RabbitMQ begins with node.log.0, and
+// NATS writes node.log.2026.12.01.05.17.20.503000000.
 func PieceOf(path string) Piece {
 	dir, name := filepath.Split(path)
 	name = packed.ReplaceAllString(name, "")
 	p := Piece{Path: path, Log: dir + name}
-	if m := numbered.FindStringSubmatch(name); m != nil {
-		p.age, _ = strconv.Atoi(m[2])
-		p.Log = dir + m[1]
-	} else if m := dateTail.FindStringSubmatch(name); m != nil {
+	if m := dottedTail.FindStringSubmatch(name); m != nil {
 		p.Log, p.date = dir+m[1], m[2]
+	} else if m := numbered.FindStringSubmatch(name); m != nil {
+		number, _ := strconv.Atoi(m[2])
+		p.Log, p.age = dir+m[1], number+1
+	} else if m := dateTail.FindStringSubmatch(name); m != nil {
+		p.Log, p.date = dir+cmp.Or(misspelt[m[1]], m[1]), m[2]
 	} else if m := dateStem.FindStringSubmatch(name); m != nil {
 		p.Log, p.date = dir+m[1]+m[3], m[2]
 	}
