@@ -34,6 +34,9 @@ func gather(ctx context.Context, args []string, s source.Settings, o check.Optio
 	}
 	s.Note = o.Note
 	list, err := source.Resolve(ctx, args, s)
+	if list.Stopped {
+		ctx = context.WithoutCancel(ctx)
+	}
 	if err == nil {
 		b, err = check.Gather(ctx, list.Sources, o)
 	}

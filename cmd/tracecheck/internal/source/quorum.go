@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -54,4 +55,10 @@ func (q quorum) read(ctx context.Context, folder string) error {
 	ctx, cancel := context.WithTimeout(ctx, q.follow)
 	defer cancel()
 	return m.Run(ctx, true)
+}
+
+// hasRecords reports whether the copy of a quorum has a segment or a snapshot.
+func hasRecords(folder string) bool {
+	files, _ := fs.Glob(os.DirFS(folder), "__cluster_metadata-0/0*")
+	return len(files) > 0
 }

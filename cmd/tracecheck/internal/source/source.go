@@ -24,11 +24,16 @@ type Settings struct {
 
 	Written []string     // files and folders that the run writes, and so never reads
 	Note    func(string) // is told when a topic waits for its broker; may be nil
+
+	// Stopped is called if the context has ended the copy of a running quorum, which is checked all the same. whole says
+	// that the copy had caught up. It may be nil.
+	Stopped func(whole bool)
 }
 
 // List is the sources of the arguments.
 type List struct {
 	Sources []check.Source
+	Stopped bool     // see [Settings.Stopped]
 	folders []string // temporary, with the copies of running clusters
 }
 
@@ -62,7 +67,7 @@ func Resolve(ctx context.Context, args []string, s Settings) (*List, error) {
 		case kind == topicAddress:
 			err = l.addTopic(ctx, arg, len(args) == 1, s.Note)
 		default:
-			err = l.addCluster(ctx, arg, s.Follow)
+			err = l.addCluster(ctx, arg, s)
 		}
 		if err != nil {
 			return l, err
@@ -118,12 +123,12 @@ type mirror interface {
 }
 
 // addCluster copies a running quorum or cluster.
-func (l *List) addCluster(ctx context.Context, arg string, follow bool) error {
+func (l *List) addCluster(ctx context.Context, arg string, s Settings) error {
 	a, err := parse(arg)
 	if err != nil {
 		return wrong(err)
 	}
-	if follow {
+	if s.Follow {
 		return wrong(fmt.Errorf("--follow: %s is not a log of lines", a.name))
 	}
 	var m mirror
@@ -142,7 +147,12 @@ func (l *List) addCluster(ctx context.Context, arg string, follow bool) error {
 		}
 		l.folders = append(l.folders, folder)
 	}
-	if err := m.read(ctx, folder); err != nil {
+	err = m.read(ctx, folder)
+	l.Stopped = a.kind == quorumAddress && ctx.Err() != nil && hasRecords(folder)
+	switch {
+	case l.Stopped && s.Stopped != nil:
+		s.Stopped(err == nil)
+	case !l.Stopped && err != nil:
 		return fmt.Errorf("%s: %w", a.name, err)
 	}
 	l.Sources = append(l.Sources, check.Source{Path: folder})
