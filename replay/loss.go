@@ -2,6 +2,7 @@ package replay
 
 import (
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/kraft"
 	"github.com/tracecheck/tracecheck/spec/partitions"
 )
 
@@ -10,6 +11,16 @@ import (
 
 // Loss is the verdict on a trace that breaks no rule, and in which data was lost.
 const Loss Verdict = "loss"
+
+// elections passes the unclean elections to the ledger that the machine has found in a record of Kafka's metadata log.
+func (c *Checker) elections(a *spec.Action) {
+	if own, ok := a.Own.(*kraft.Action); ok && own.Kind == kraft.RecordHeld {
+		c.ledger.Record(own.Record, a.Ref)
+	}
+}
+
+// Ledger returns what the lines so far show of Kafka's partitions.
+func (c *Checker) Ledger() *partitions.Ledger { return &c.ledger }
 
 // account passes an action about data to the ledger, and reports whether a was one.
 func (c *Checker) account(a *spec.Action) bool {

@@ -33,6 +33,11 @@ func GitHub(out io.Writer, rs []*Report) error {
 		for _, l := range r.Losses() {
 			w.command("warning", l.Pos, "loss of "+l.Of, l.text())
 		}
+		if a := r.Summary.Account; a != nil {
+			for _, e := range a.Elections {
+				w.command("warning", r.Place(e.Ref), "unclean election of "+e.Of, e.Message)
+			}
+		}
 		for _, f := range r.Findings {
 			if f != first {
 				rest = append(rest, f)

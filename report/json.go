@@ -66,6 +66,18 @@ type dataDocument struct {
 	Losses  []lossDocument   `json:"losses"`
 	Unknown []string         `json:"unknown"`
 	Clients *clientsDocument `json:"clients,omitempty"`
+
+	Elections []electionDocument `json:"uncleanElections,omitempty"`
+}
+
+type electionDocument struct {
+	Of       string   `json:"of"`
+	Epoch    uint64   `json:"epoch,omitempty"`
+	Leader   int      `json:"leader"`
+	Holders  []int    `json:"holders"`
+	Position Position `json:"position"`
+	Time     string   `json:"time,omitempty"`
+	Message  string   `json:"message"`
 }
 
 type clientsDocument struct {
@@ -218,6 +230,9 @@ func (r *Report) data() *dataDocument {
 	d := &dataDocument{Scope: a.Scope, Losses: []lossDocument{}, Unknown: append([]string{}, a.Unknown...)}
 	if c := a.Clients; c != nil {
 		d.Clients = &clientsDocument{c.Acknowledged, c.Read, c.Stored, c.Deleted, c.Compacted, c.Notes}
+	}
+	for _, e := range a.Elections {
+		d.Elections = append(d.Elections, electionDocument{e.Of, e.Epoch, e.Leader, append([]int{}, e.Holders...), r.Place(e.Ref), e.Time, e.Message})
 	}
 	for _, l := range r.Losses() {
 		var missed []missedDocument

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -101,29 +102,46 @@ func lost(a *loss.Account) string {
 	return fmt.Sprintf("%s of %s %s gone, %s", plural(records, "record"), plural(uint64(len(of)), "partition"), are, how)
 }
 
+// uncleanElections counts them for the headline: "3 unclean elections". It is empty if there are none, or if a loss is proved.
+func (r *Report) uncleanElections() string {
+	a := r.Summary.Account
+	if a == nil || len(a.Elections) == 0 || a.Lost() {
+		return ""
+	}
+	return plural(uint64(len(a.Elections)), "unclean election") + " may have lost records"
+}
+
+// dataOutcome says what became of the data. It says "nothing was lost" only if the input could have shown a loss.
+func dataOutcome(s *replay.Summary) string {
+	switch a := s.Account; {
+	case len(a.Losses) > 0:
+		return "lost " + amounts(a.Losses)
+	case len(a.Elections) > 0:
+		return "no loss is proved, but records may be gone after " + plural(uint64(len(a.Elections)), "unclean election")
+	case s.Violations > 0:
+		return "see the violations; nothing else is seen to be lost"
+	case a.Changes > 0 && len(a.Unknown) == 0:
+		return "nothing was lost in them"
+	case a.Changes > 0, a.Clients != nil:
+		return "no loss seen"
+	case a.Compared > 0:
+		return "no loss seen; records that a broker has already dropped show only in its server.log and state-change.log"
+	case a.Disks:
+		return "one disk alone shows no loss; those of other brokers, or their state-change.log, would"
+	case a.Leaders:
+		return "no loss seen; only a change of leader can show one"
+	}
+	return "no loss shows in these lines; state-change.log would show every change of leader"
+}
+
 // data writes the "data" and "clients" rows of the summary.
-func (w *writer) data(s *replay.Summary) {
-	a := s.Account
+func (w *writer) data(r *Report) {
+	a := r.Summary.Account
 	if a == nil {
 		return
 	}
-	text := "nothing was lost in them"
-	// Say "nothing was lost" only if there was something to compare and nothing is unknown.
-	switch {
-	case len(a.Losses) > 0:
-		text = "lost " + amounts(a.Losses)
-	case s.Violations > 0:
-		text = "see the violations; nothing else is seen to be lost"
-	case a.Clients != nil && a.Changes+a.Compared == 0:
-		text = "no loss seen"
-	case a.Changes+a.Compared == 0 && a.Disks:
-		text = "one disk alone shows no loss; those of other brokers, or their state-change.log, would"
-	case a.Changes+a.Compared == 0:
-		text = "no loss shows in these lines; state-change.log would show every change of leader"
-	case len(a.Unknown) > 0:
-		text = "no loss seen"
-	}
-	w.field("data", 100, a.Scope+": "+text)
+	w.field("data", 100, a.Scope+": "+dataOutcome(r.Summary))
+	w.elections(r, a.Elections)
 	w.lossCauses(a.Losses)
 	for _, u := range a.Unknown[:min(len(a.Unknown), listedUnknown)] {
 		w.field("", 100, "not known: "+u)
@@ -134,7 +152,26 @@ func (w *writer) data(s *replay.Summary) {
 	if a.Clients != nil {
 		w.clients(a.Clients)
 	}
-	w.field("next", 100, afterLoss(a))
+	w.field("next", 100, cmp.Or(loss.Rescue(a.Elections...), afterLoss(a)))
+}
+
+// elections names the unclean elections, the first few in full.
+func (w *writer) elections(r *Report, all []loss.Election) {
+	label, full := "unclean", min(len(all), listedUnknown)
+	for _, e := range all[:full] {
+		w.field(label, 100, strings.TrimSpace(fmt.Sprintf("%s %s (%s)", e.Time, e.Message, r.at(r.Place(e.Ref)))))
+		label = ""
+	}
+	var names []string
+	for _, e := range all[full:min(len(all), full+listedLosses)] {
+		names = append(names, e.Of)
+	}
+	if len(all) > full+listedLosses {
+		names = append(names, "and others")
+	}
+	if names != nil {
+		w.field("", 100, fmt.Sprintf("and %d more, in %s; -o json lists each", len(all)-full, strings.Join(names, ", ")))
+	}
 }
 
 // clients writes what became of the records that the histories name.

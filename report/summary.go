@@ -20,8 +20,8 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w.printf("%s: %s: %s\n", r.verdict(), r.shortName(o), headline(r))
 	w.skipped(r.Use)
 	if r.Short(o) {
-		if a := s.Account; a != nil && (a.Changes+a.Compared > 0 || a.Clients != nil) {
-			w.data(s) // "was anything lost?" deserves an answer even then
+		if a := s.Account; a != nil && (a.Changes+a.Compared > 0 || a.Clients != nil || a.Elections != nil) {
+			w.data(r) // "was anything lost?" deserves an answer even then
 		}
 		return w.err
 	}
@@ -30,7 +30,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		entries = slices.DeleteFunc(entries, func(e entry) bool { return e.repeats })
 	}
 	w.head(r, entries, "  ")
-	w.data(s)
+	w.data(r)
 	if f := r.spoiler(); f != nil && s.Verdict == replay.Inconclusive {
 		w.field("help", 100, f.Help)
 	}
@@ -80,7 +80,7 @@ func (r *Report) Short(o TextOptions) bool {
 
 // headline returns the text after the verdict and the trace's name. An accident comes first, whatever the verdict is.
 func headline(r *Report) string {
-	if accident := r.accident(); accident != "" {
+	if accident := cmp.Or(r.accident(), r.uncleanElections()); accident != "" {
 		return accident + "; " + outcome(r)
 	}
 	return outcome(r)
@@ -89,7 +89,7 @@ func headline(r *Report) string {
 // noFinding says in how many lines nothing was found. After an accident something is wrong, although no rule may be broken.
 func (r *Report) noFinding() string {
 	result := "nothing wrong seen"
-	if len(r.accidents()) > 0 {
+	if len(r.accidents()) > 0 || r.uncleanElections() != "" {
 		result = "no rule broken"
 	}
 	return fmt.Sprintf("%s in %s of %s%s", result, thousands(r.Lines.Checked), plural(r.Lines.Read, "line"), r.ofProgram())

@@ -27,23 +27,24 @@ func (d *decoder) partition(line []byte, a *spec.Action) bool {
 		ok = stateChange(rest, e)
 	} else if rest, found := after(line, fetcherTag); found {
 		ok = cuts(rest, e)
+	} else if rest, found := after(line, uncleanTag); found {
+		ok = uncleanChange(rest, e)
 	} else if before, rest, found := bytes.Cut(line, []byte(uncleanSetting)); found {
-		if !setting(before, rest, e) {
-			return false
-		}
-		e.Time, a.Own = string(stamp(line)), e // the line names no broker
-		return true
+		ok = setting(before, rest, e)
 	}
 	if !ok {
 		return false
 	}
 	e.Time, a.Own = string(stamp(line)), e
+	if e.Kind == partitions.Unclean || e.Kind == partitions.ElectedUnclean { // the line does not say which broker wrote it
+		return true
+	}
 	a.Server = d.broker(e.Broker)
 	d.broker(e.Leader)
 	return a.Server != spec.Nil
 }
 
-// stateChange decodes a broker starting a leader epoch as leader or follower, or staying its leader.
+// stateChange decodes a broker starting a leader epoch as leader or follower, staying its leader, or recovering.
 func stateChange(b []byte, e *partitions.Event) bool {
 	var ok bool
 	if e.Broker, b, ok = id(b); !ok {
@@ -55,6 +56,10 @@ func stateChange(b []byte, e *partitions.Event) bool {
 		e.Partition = string(valueAt(rest))
 		e.Topic, e.InSync = topicID(rest), inSync(rest)
 		return value(rest, "the leader with leader epoch ", &e.Epoch) && value(rest, "high watermark ", &e.High)
+	}
+	if rest, found := bytes.CutPrefix(b, []byte("The topic partition ")); found {
+		e.Kind, e.Partition = partitions.Recovers, string(valueAt(rest))
+		return bytes.Contains(rest, []byte(" was marked as RECOVERING"))
 	}
 	leader, leads := bytes.CutPrefix(b, []byte("Leader "))
 	follower, follows := bytes.CutPrefix(b, []byte("Follower "))

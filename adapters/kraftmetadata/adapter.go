@@ -92,7 +92,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 		d.group.Protocol = kraft.New
 	}
 	if e, ok := rec.Decoded.(*metadatalog.Entry); ok {
-		a.Server, a.Own = d.group.Server(e.Node), d.entry(e)
+		a.Server, a.Own = d.holder(e.Node), d.entry(e)
 		return adapters.Outcome{}
 	}
 	d.own.Reset()
@@ -106,7 +106,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	case d.own.Kind == kraft.QuorumDescribed, d.own.Kind == kraft.ReplicaDescribed:
 		a.Server = d.leader
 	case len(server) > 0:
-		a.Server = d.group.Server(server)
+		a.Server = d.holder(server)
 	default:
 		if d.name == "" {
 			d.name = "log"
@@ -119,6 +119,14 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	}
 	a.Own = &d.own
 	return out
+}
+
+// holder returns the server that has a log. The copy of a running quorum has what its leaders sent, and is no further server.
+func (d *decoder) holder(node []byte) spec.ID {
+	if string(node) == metadatalog.Mirrored {
+		return d.group.StandIn(metadatalog.Mirrored)
+	}
+	return d.group.Server(node)
 }
 
 // entry reads a batch or a record straight from a disk.

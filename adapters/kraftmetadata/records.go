@@ -116,6 +116,8 @@ func fields(r *metadata.Record, data gjson.Result) (ok bool) {
 			r.Leader = int32(v.Int())
 		case "leaderEpoch":
 			r.LeaderEpoch = int32(v.Int())
+		case "leaderRecoveryState":
+			r.Recovering = v.Int() == 1
 		case "partitionEpoch":
 			r.PartitionEpoch = int32(v.Int())
 		case "replicas":

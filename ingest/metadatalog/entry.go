@@ -81,6 +81,8 @@ func (e *Entry) field(name string, b []byte) {
 		r.Partition = int32Of(b)
 	case "Leader":
 		r.Leader = int32Of(b)
+	case "LeaderRecoveryState":
+		r.Recovering = b[0] == 1
 	case "LeaderEpoch":
 		r.LeaderEpoch = int32Of(b)
 	case "PartitionEpoch":

@@ -40,6 +40,9 @@ type file struct {
 	offset, epoch int64
 }
 
+// Mirrored is the Node of a folder that was copied from a running quorum.
+const Mirrored = "leader"
+
 // listed is a line of leader-epoch-checkpoint.
 type listed struct{ epoch, start int64 }
 
@@ -160,7 +163,7 @@ func (f *Folder) name(dir string) {
 	f.Node, f.Cluster, f.Address = above.Node, above.Cluster, above.Address
 	f.directory = above.ID
 	if f.Address != "" { // without a cluster id it is compared with what diverged from it
-		f.Node, f.Cluster = "leader", ""
+		f.Node, f.Cluster = Mirrored, ""
 	}
 	f.Node = strings.Map(func(r rune) rune {
 		if r == ' ' || r == ':' {

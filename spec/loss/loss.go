@@ -4,6 +4,8 @@ package loss
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -35,13 +37,47 @@ type Loss struct {
 
 // Account says what happened to a system's data, as far as the input shows.
 type Account struct {
-	Scope    string // what was checked: "54 changes of leader in 18 partitions"
-	Changes  int    // leader changes; without any, the lines cannot show a loss
-	Disks    bool   // partitions on disks were checked
-	Compared int    // how many partitions have copies on several brokers
-	Losses   []Loss
-	Clients  *Clients // nil without histories
-	Unknown  []string // open questions, and which files would answer them
+	Scope     string // what was checked: "54 changes of leader in 18 partitions"
+	Changes   int    // leader changes; without any, the lines cannot show a loss
+	Disks     bool   // partitions on disks were checked
+	Compared  int    // how many partitions have copies on several brokers
+	Leaders   bool   // the lines show who leads partitions, so they would show a change
+	Losses    []Loss
+	Elections []Election // the unclean ones; those with Holders come first
+	Clients   *Clients   // nil without histories
+	Unknown   []string   // open questions, and which files would answer them
+}
+
+// Election is an unclean election: a broker became leader of a partition although it was not in sync. It proves no loss.
+type Election struct {
+	Of     string // the partition
+	Epoch  uint64 // 0 if unknown
+	Leader int
+
+	// Holders are the brokers that were in sync before, and have not come back. When they do, they drop the records that the
+	// leader lacks.
+	Holders []int
+
+	Message string   // whole sentences, without position
+	Ref     spec.Ref // the first line that shows it
+	Time    string   // as that line prints it; empty if it has none
+}
+
+// Rescue says how to save the records that unclean elections have put at risk. It is empty if it is too late for all.
+func Rescue(elections ...Election) string {
+	var brokers []int
+	for _, e := range elections {
+		brokers = append(brokers, e.Holders...)
+	}
+	slices.Sort(brokers)
+	var names []string
+	for _, id := range slices.Compact(brokers) {
+		names = append(names, "broker "+strconv.Itoa(id))
+	}
+	if names == nil {
+		return ""
+	}
+	return "copy the data folder of " + strings.Join(names, " and of ") + " before it starts or reconnects: then it drops the records that the new leader lacks"
 }
 
 // Lost reports whether anybody misses anything.

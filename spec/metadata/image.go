@@ -44,7 +44,8 @@ type partition struct {
 	leaderEpoch           int32
 	partitionEpoch        int32
 	ref                   spec.Ref
-	saved                 spec.Ref // the transaction whose undo log already has it
+	saved                 spec.Ref    // the transaction whose undo log already has it
+	unclean               []*Election // those with a holder that has not rejoined
 }
 
 type broker struct {
@@ -92,7 +93,7 @@ type Verdict struct {
 // Apply applies the record at ref and returns the results of its rules. The next call reuses the slice. A record that
 // does not fit is skipped.
 func (m *Image) Apply(r *Record, ref spec.Ref) []Verdict {
-	m.verdicts = m.verdicts[:0]
+	m.verdicts, r.Unclean = m.verdicts[:0], nil
 	if r.Type == Unreadable || r.Type == NotKnown {
 		m.Forget()
 		// An unreadable record fails the rule. A record of a newer type leaves it unknown.

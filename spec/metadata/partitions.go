@@ -59,6 +59,7 @@ func (m *Image) changePartition(r *Record, ref spec.Ref) {
 		return
 	}
 	m.save(p)
+	p.watchElections(r, t.name)
 	before := p.ref
 	set := func(to, ids *Ids) {
 		switch {

@@ -74,6 +74,10 @@ type Record struct {
 	Adding         Ids
 	Elr            Ids // eligible leader replicas, and the last that there were (KIP-966)
 	LastKnownElr   Ids
+	Recovering     bool // PartitionChange: it sets the leader's recovery state to RECOVERING
+
+	// Unclean is set by [Image.Apply]: the unclean election that the record holds, or those after which a broker rejoins.
+	Unclean []*Election
 
 	Level int16 // FeatureLevel, of the feature in Name
 

@@ -18,6 +18,7 @@ type gone struct {
 	by       *leadership // the leader; nil if no line of it is here
 	before   *leadership // the one before it; nil if none is known
 	shown    *leadership // an earlier leader whose high watermark was above from; nil if none is known
+	unclean  *election   // that of by; nil unless it is known to be unclean
 	cuts     []*cut      // of the brokers that had them
 }
 
@@ -33,14 +34,23 @@ func (l *Ledger) Account() *loss.Account {
 	var causes []*gone
 	changes, count := 0, 0
 	disks := map[int]bool{}
-	missing := map[int]int{} // by silent broker: how many partitions others took over from it
+	absent := l.absences()
 	for _, name := range l.names {
-		for _, p := range l.partitions[name] {
+		for i, p := range l.partitions[name] {
 			count++
-			for _, g := range p.gone() {
+			losses := p.gone()
+			for _, g := range losses {
 				a.Losses, causes = append(a.Losses, l.loss(p, g)), append(causes, g)
 			}
-			changes += p.changes(missing)
+			for k := range p.unclean {
+				a.Elections = append(a.Elections, p.describe(&p.unclean[k], losses))
+			}
+			if deleted := i+1 < len(l.partitions[name]); deleted {
+				changes += p.forgotten + p.changes(nil)
+			} else {
+				changes += p.forgotten + p.changes(absent.add)
+			}
+			a.Leaders = a.Leaders || len(p.followers) > 0
 			if len(p.disks) > 1 {
 				a.Compared++
 			}
@@ -56,6 +66,9 @@ func (l *Ledger) Account() *loss.Account {
 	if changes == 0 && a.Disks {
 		a.Scope = plural(count, "partition") + " on " + plural(len(disks), "disk")
 	}
+	if changes == 0 && !a.Disks && !a.Leaders && a.Elections != nil {
+		a.Scope = plural(count, "partition")
+	}
 	if count == 0 {
 		a.Scope = "the partitions"
 	}
@@ -67,10 +80,8 @@ func (l *Ledger) Account() *loss.Account {
 	slices.SortStableFunc(a.Losses, func(a, b loss.Loss) int {
 		return cmp.Or(cmp.Compare(b.Committed, a.Committed), cmp.Compare(b.Records, a.Records))
 	})
-	for _, broker := range sorted(missing) {
-		a.Unknown = append(a.Unknown, fmt.Sprintf("broker %d has no line since others took over %s from it; its logs would show whether it had records that they lack",
-			broker, plural(missing[broker], "partition")))
-	}
+	slices.SortStableFunc(a.Elections, urgentFirst)
+	a.Unknown = append(a.Unknown, absent.questions()...)
 	return a
 }
 
@@ -108,7 +119,7 @@ func (p *partition) gone() (all []*gone) {
 	}
 	all = p.once(all)
 	for _, g := range all {
-		g.before = p.previous(g.by)
+		g.before, g.unclean = p.previous(g.by), p.election(g.by)
 	}
 	return all
 }
@@ -123,51 +134,122 @@ func (p *partition) previous(l *leadership) (before *leadership) {
 	return before
 }
 
-// without returns the leader that began where a follower has cut its log; nil if it has no line.
-func (p *partition) without(c *cut) *leadership {
-	for i := range p.leaders {
-		if l := &p.leaders[i]; l.epoch > c.kept && l.epoch <= c.of.epoch && l.start == c.from {
-			return l
-		}
+// predecessor returns the broker that led before a leadership, or -1.
+func (p *partition) predecessor(l *leadership) int {
+	if l.before >= 0 {
+		return l.before
 	}
-	return nil
+	if before := p.previous(l); before != nil {
+		return before.broker
+	}
+	return -1
 }
 
-// changes counts how often another broker began to lead. Brokers that led before and have no line since are missing.
-func (p *partition) changes(missing map[int]int) (n int) {
+// without returns the first leader that lacked the records which a follower has cut; nil if it has no line.
+//
+// Several leaders may begin at that offset. With epochs 1, 2 and 4 all from offset 20, a log that grew from 20 to 70 in
+// epoch 2 lost its records to epoch 4. They did not exist yet in epoch 1.
+func (p *partition) without(c *cut) (found *leadership) {
+	for i := range p.leaders {
+		l := &p.leaders[i]
+		if l.epoch <= c.kept || l.epoch > c.of.epoch || l.start != c.from {
+			continue
+		}
+		grew := c.of.grew
+		switch {
+		case l.broker == c.of.broker, l.epoch <= grew.epoch && grew.from <= c.from: // the records came later
+			found = nil
+		case grew == growth{} && p.election(l) != nil: // no line dates the records, so this is the one that can have lacked them
+			return l
+		case found == nil:
+			found = l
+		}
+	}
+	return found
+}
+
+// changes counts how often another broker began to lead. If not nil, each is called for a leader that has no line about
+// the partition since it was replaced.
+func (p *partition) changes(each func(broker int, replaced spec.Ref)) (n int) {
 	silent := map[int]bool{}
 	for i := range p.leaders {
 		l := &p.leaders[i]
-		before := l.before
-		if before < 0 && i > 0 {
-			before = p.leaders[i-1].broker
-		}
+		before := p.predecessor(l)
 		if before < 0 || before == l.broker || l.ref == l.elected.ref {
 			continue
 		}
 		n++
-		if r := p.replica(before); (r == nil || r.epoch < l.epoch) && !slices.Contains(p.disks, before) {
+		if r := p.replica(before); each != nil && !silent[before] && (r == nil || r.epoch < l.epoch) && !slices.Contains(p.disks, before) {
 			silent[before] = true
+			each(before, l.ref)
 		}
 	}
-	for broker := range silent {
-		missing[broker]++
-	}
 	return n
+}
+
+// absences are the brokers that others took partitions over from, and that have no line about those since.
+type absences struct {
+	last            map[int]spec.Ref // each broker's last line about any partition
+	silent, without map[int]int      // how many partitions: of a broker that has no line since, and of one that came back
+}
+
+func (l *Ledger) absences() *absences {
+	a := &absences{map[int]spec.Ref{}, map[int]int{}, map[int]int{}}
+	for _, same := range l.partitions {
+		for _, p := range same {
+			for _, r := range p.followers {
+				a.last[r.broker] = max(a.last[r.broker], r.ref)
+			}
+		}
+	}
+	return a
+}
+
+func (a *absences) add(broker int, replaced spec.Ref) {
+	if a.last[broker] > replaced {
+		a.without[broker]++
+	} else {
+		a.silent[broker]++
+	}
+}
+
+func (a *absences) questions() (all []string) {
+	for _, broker := range sorted(a.silent) {
+		all = append(all, fmt.Sprintf("broker %d has no line since others took over %s from it; its logs would show whether it had records that they lack",
+			broker, plural(a.silent[broker], "partition")))
+	}
+	for _, broker := range sorted(a.without) {
+		all = append(all, fmt.Sprintf("broker %d has later lines, but none about %s that others took over from it, as after a topic is deleted or moved; "+
+			"no line shows whether it had records that they lack", broker, plural(a.without[broker], "partition")))
+	}
+	return all
 }
 
 // ahead lists the brokers that had more records than their new leader, if no line shows what happened to those.
 func (p *partition) ahead() (unknown []string) {
 	for _, r := range slices.Concat(p.past, p.followers) {
-		l := p.leadership(r.epoch)
-		// Skip it if a truncation already accounts for the records, or if they may have come from this leader.
-		if l == nil || l.broker == r.broker || r.cut > 0 || r.again || !r.known || r.end <= l.start {
-			continue
+		if l := p.outran(r); l != nil {
+			unknown = append(unknown, fmt.Sprintf("broker %d had %s of %s more than leader %d of epoch %d began with; its server.log would show whether it has dropped them",
+				r.broker, plural(int(r.end-l.start), "record"), p.name, l.broker, l.epoch))
 		}
-		unknown = append(unknown, fmt.Sprintf("broker %d had %s of %s more than leader %d of epoch %d began with; its server.log would show whether it has dropped them",
-			r.broker, plural(int(r.end-l.start), "record"), p.name, l.broker, l.epoch))
 	}
 	return unknown
+}
+
+// outran returns the leader that began with fewer records than a replica had; nil if there is none, if a truncation
+// accounts for the records, or if they may have come from that leader.
+func (p *partition) outran(r *replica) *leadership {
+	l := p.leadership(r.epoch)
+	if next := p.firstFrom(r.was + 1); r.known && next != nil && next.epoch < r.epoch && next.start < r.end && p.predecessor(next) == r.broker {
+		l = next // it has been away for several epochs
+	}
+	if l == nil || l.broker == r.broker || r.cut > 0 || r.again || r.end <= l.start {
+		return nil
+	}
+	if !r.known && p.predecessor(l) != r.broker {
+		return nil
+	}
+	return l
 }
 
 // loss puts a loss into words.
@@ -267,7 +349,9 @@ func (g *gone) why() (why []spec.Evidence) {
 	}
 	if l := g.by; l != nil && l.eligible != nil {
 		add(l.elected.ref, l.broker, "is elected leader of epoch %d; %s had all that was committed", l.epoch, brokers(l.eligible))
-	} else if l := g.before; g.leftOut() {
+	} else if e := g.unclean; e != nil && e.ref != l.ref {
+		add(e.ref, e.leader, "is made leader of epoch %d by an unclean election", e.epoch)
+	} else if l := g.before; g.leftBehind() {
 		add(l.inSyncAt.ref, l.broker, "leads epoch %d: in sync %s", l.epoch, are(l.inSync))
 	}
 	if l := g.by; l != nil && l.ref != l.elected.ref {

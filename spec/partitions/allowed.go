@@ -19,7 +19,7 @@ const (
 // sync decides whether the leader that lacked the records of g was in sync when it was elected.
 func (l *Ledger) sync(p *partition, g *gone) sync {
 	switch {
-	case g.committed() > 0:
+	case g.committed() > 0, g.unclean != nil:
 		return outOfSync
 	case g.by != nil && slices.Contains(g.by.eligible, g.by.broker):
 		return inSync
@@ -34,11 +34,19 @@ func (l *Ledger) sync(p *partition, g *gone) sync {
 	return unknownSync
 }
 
-// leftOut reports whether the leader before has said that the new one was not in sync.
+// leftOut reports whether the controllers or the leader before have said that the new one was not in sync.
 func (g *gone) leftOut() bool {
+	if g.unclean != nil {
+		return true
+	}
 	if g.by != nil && g.by.eligible != nil {
 		return !slices.Contains(g.by.eligible, g.by.broker)
 	}
+	return g.leftBehind()
+}
+
+// leftBehind reports whether the last ISR that the leader before has shown lacks the new one.
+func (g *gone) leftBehind() bool {
 	return g.before != nil && g.before.inSync != nil && !slices.Contains(g.before.inSync, g.by.broker)
 }
 
@@ -68,6 +76,9 @@ func (l *Ledger) allowed(p *partition, g *gone, how sync) (text string, untold b
 		return byElection + ". These logs do not show how it is set", false
 	case set.on:
 		return byElection, false
+	case g.unclean != nil:
+		return fmt.Sprintf("unclean.leader.election.enable is false for %s. So somebody has asked for this unclean election, "+
+			"or every replica that was in sync had crashed", topic), false
 	}
 	return fmt.Sprintf("unclean.leader.election.enable is false for %s. So somebody has forced the election, or a disk has lost the end of a log", topic), false
 }
@@ -88,7 +99,7 @@ func (l *Ledger) cause(p *partition, g *gone, how sync) string {
 	case unknownSync:
 		return eitherCause
 	}
-	if set := l.setting(topicOf(p.name), g); set != nil && !set.on {
+	if set := l.setting(topicOf(p.name), g); set != nil && !set.on && g.unclean == nil {
 		return "a forced election, or a disk that lost the end of its log"
 	}
 	return uncleanElection

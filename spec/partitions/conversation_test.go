@@ -48,6 +48,10 @@ var sentences = []struct{ short, line string }{
 		"[ReplicaFetcher replicaId=$1, leaderId=$4, fetcherId=0] Truncating partition $2 with TruncationState(offset=$3, completed=true) due to leader epoch and offset EpochEndOffset(errorCode=0, partition=0, leaderEpoch=-1, endOffset=-1) (kafka.server.ReplicaFetcherThread)"},
 	{`(\d+) goes back to its high watermark (\d+) of (\S+)`,
 		"[ReplicaFetcher replicaId=$1, leaderId=2, fetcherId=0] Truncating partition $3 with TruncationState(offset=$2, completed=true) due to local high watermark $2 (kafka.server.ReplicaFetcherThread)"},
+	{`(\S+) changes uncleanly: (.*)`,
+		"[QuorumController id=2] UNCLEAN partition change for $1 with topic ID id: $2, partitionEpoch: 6 -> 7 (org.apache.kafka.controller.ReplicationControlManager)"},
+	{`(\d+) recovers (\S+)`,
+		"[Broker id=$1] The topic partition $2 was marked as RECOVERING. Marking the topic partition as RECOVERED. (state.change.logger)"},
 	{`settings: (\w+)`, "\tunclean.leader.election.enable = $1"},
 	{`topic (\w+): (\w+)`,
 		"[DynamicConfigPublisher broker id=1] Updating topic $1 with new configuration : min.insync.replicas -> 1,unclean.leader.election.enable -> $2 (kafka.server.metadata.DynamicConfigPublisher)"},
@@ -77,6 +81,9 @@ func account(t *testing.T, lines []string) string {
 		require.Empty(t, c.Step(&a))
 	}
 	s := c.Finish()
+	if s.Account == nil {
+		return "nothing about data"
+	}
 	var b strings.Builder
 	fmt.Fprintln(&b, s.Account.Scope)
 	for _, l := range s.Account.Losses {
@@ -86,6 +93,9 @@ func account(t *testing.T, lines []string) string {
 			fmt.Fprintf(&b, "  line %d: %s %s\n", n, e.Server, e.What)
 		}
 		fmt.Fprintf(&b, "  allowed: %s\n", l.Allowed)
+	}
+	for _, e := range s.Account.Elections {
+		fmt.Fprintf(&b, "%s\n  %s; holders %v\n", e.Message, e.Time, e.Holders)
 	}
 	for _, u := range s.Account.Unknown {
 		fmt.Fprintf(&b, "not known: %s\n", u)

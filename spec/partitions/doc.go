@@ -11,6 +11,8 @@
 //   - a follower cuts records off its log, because the leader's log has fewer of that epoch;
 //   - a leader begins below the high watermark that a leader of an earlier epoch has shown.
 //
+// An unclean election proves none, but it is the last moment at which records can be saved. So each one is named.
+//
 // Everything else that looks like a loss may be none. A follower also cuts its log to its own high watermark, and fetches the
 // same records again. A broker that was restarted shows a high watermark that is some seconds old. And a broker may have
 // copied more records in lines that are not here.

@@ -27,6 +27,13 @@ const (
 	// Unclean: unclean.leader.election.enable is Enabled, for the topic of Partition or, if that is empty, for all that do not
 	// have a value of their own.
 	Unclean
+
+	// ElectedUnclean: the controllers make Broker the leader of Epoch, though it is not among InSync, the brokers that were in
+	// sync last.
+	ElectedUnclean
+
+	// Recovers: Broker is about to lead an epoch that began with an unclean election.
+	Recovers
 )
 
 // Event is what one line says about a partition. It is reused for each line. End offsets and high watermarks are

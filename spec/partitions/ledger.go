@@ -15,6 +15,7 @@ type Ledger struct {
 	unclean    map[string][]setting // by topic, in the order of the lines; "" is the cluster
 	clients    *loss.Clients        // nil without histories
 	unknown    []string
+	seen       uint64 // events
 }
 
 // partition is one partition of one topic. A topic that is created again gets a new id, and its epochs restart at 0.
@@ -25,6 +26,12 @@ type partition struct {
 	past        []*replica // replicas from earlier epochs whose last records are not accounted for
 	cuts        []cut
 	disks       []int // the brokers whose disks are here
+	unclean     []election
+	recovering  []int // the brokers whose next leadership began with an unclean election
+
+	// See [Ledger.Forget].
+	forgotten int // changes of leader that are no longer among leaders
+	retained  int // old leaders that had to stay
 }
 
 // leadership is the first line that a leader of an epoch has written about it.
@@ -50,6 +57,13 @@ type replica struct {
 	known     bool   // was is valid
 	again     bool   // it was restarted within its epoch, so that its log may hold records of that
 	cut       int    // 1 more than the number of its cut in this epoch; 0 if there is none
+	grew      growth
+}
+
+// growth is the last epoch in which a replica's log is known to have grown. It is zero if none is known.
+type growth struct {
+	epoch    uint64
+	from, to uint64 // where the log ended before, and after
 }
 
 // cut says that a follower has cut its log.
@@ -76,6 +90,7 @@ type setting struct {
 
 // See records an event.
 func (l *Ledger) See(e *Event, ref spec.Ref) {
+	l.seen++
 	at := mark{ref, e.Time}
 	if e.Kind == Unclean {
 		l.set(e.Partition, setting{at, e.Enabled})
@@ -87,6 +102,7 @@ func (l *Ledger) See(e *Event, ref spec.Ref) {
 		if e.Leads() {
 			p.leads(e, at)
 		}
+		p.recovering = slices.DeleteFunc(p.recovering, func(broker int) bool { return broker == e.Broker })
 		p.starts(e, at)
 	case StaysLeader:
 		p.shows(e, at)
@@ -96,6 +112,12 @@ func (l *Ledger) See(e *Event, ref spec.Ref) {
 		p.holds(e, at)
 	case Elected:
 		p.elected(e, at)
+	case ElectedUnclean:
+		p.elect(election{mark: at, epoch: e.Epoch, leader: e.Broker, holders: e.InSync})
+	case Recovers:
+		if !slices.Contains(p.recovering, e.Broker) {
+			p.recovering = append(p.recovering, e.Broker)
+		}
 	}
 }
 
@@ -158,6 +180,9 @@ func (l *Ledger) partition(e *Event) *partition {
 func (p *partition) leads(e *Event, at mark) {
 	if p.leadership(e.Epoch) == nil {
 		p.insert(leadership{mark: at, broker: e.Broker, before: e.Before, epoch: e.Epoch, start: e.End, first: e.InSync})
+		if slices.Contains(p.recovering, e.Broker) && len(e.InSync) == 1 {
+			p.elect(election{mark: at, epoch: e.Epoch, leader: e.Broker})
+		}
 	}
 	p.shows(e, at)
 }
@@ -195,6 +220,14 @@ func (p *partition) leadership(epoch uint64) *leadership {
 	return nil
 }
 
+// firstFrom returns the leadership of an epoch, or else the next one that is known; nil if there is none.
+func (p *partition) firstFrom(epoch uint64) *leadership {
+	if i := slices.IndexFunc(p.leaders, func(l leadership) bool { return l.epoch >= epoch }); i >= 0 {
+		return &p.leaders[i]
+	}
+	return nil
+}
+
 func (p *partition) replica(broker int) *replica {
 	for _, r := range p.followers {
 		if r.broker == broker {
@@ -210,16 +243,24 @@ func (p *partition) starts(e *Event, at mark) {
 	if r == nil {
 		r = &replica{broker: e.Broker}
 		p.followers = append(p.followers, r)
-	} else if r.epoch < e.Epoch {
-		if r.cut == 0 && r.known && !r.again && r.end > 0 {
-			before := *r
-			p.past = append(p.past, &before)
-		}
-		r.known, r.was, r.again = true, r.epoch, false
 	} else {
-		r.again = true
+		p.leaves(r, e)
 	}
 	r.mark, r.epoch, r.end, r.high, r.cut = at, e.Epoch, e.End, e.High, 0
+}
+
+// leaves closes the time since a replica last entered an epoch, because it enters one now.
+func (p *partition) leaves(r *replica, e *Event) {
+	if r.cut == 0 && !r.again && r.end > 0 {
+		before := *r
+		p.past = append(p.past, &before)
+	}
+	if e.End > r.end {
+		r.grew = growth{r.epoch, r.end, e.End}
+	}
+	if r.again = r.epoch >= e.Epoch; !r.again {
+		r.known, r.was = true, r.epoch
+	}
 }
 
 // cut records that a follower has truncated its log. It ignores the event if the old end of the log is unknown. That

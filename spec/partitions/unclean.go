@@ -1,0 +1,114 @@
+package partitions
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/loss"
+	"github.com/tracecheck/tracecheck/spec/metadata"
+)
+
+// election is an unclean election. Every controller logs it, and every copy of the metadata log has it.
+type election struct {
+	mark
+	epoch    uint64 // 0 if unknown
+	offset   uint64 // in the metadata log, which tells elections apart whose epoch is unknown
+	leader   int
+	holders  []int // the brokers that were in sync last; nil if only the new leader's log shows the election
+	rejoined []int // those that the metadata log shows in sync again
+}
+
+// Record takes the unclean elections that a record of the metadata log holds, or that it says more about.
+func (l *Ledger) Record(r *metadata.Record, ref spec.Ref) {
+	ids := func(brokers []int32) (all []int) {
+		for _, id := range brokers {
+			all = append(all, int(id))
+		}
+		return all
+	}
+	for _, e := range r.Unclean {
+		l.seen++
+		p := l.partition(&Event{Partition: e.Partition, Topic: e.Topic.String()})
+		p.elect(election{mark: mark{ref: ref}, epoch: uint64(e.Epoch), offset: e.Offset, leader: int(e.Leader), holders: ids(e.Holders), rejoined: ids(e.Rejoined)})
+	}
+}
+
+// elect adds an election, or what is new about a known one.
+func (p *partition) elect(e election) {
+	for i := range p.unclean {
+		known := &p.unclean[i]
+		if e.epoch != 0 && e.epoch == known.epoch || e.offset != 0 && e.offset == known.offset {
+			if known.holders == nil {
+				known.holders = e.holders
+			}
+			if len(e.rejoined) > len(known.rejoined) {
+				known.rejoined = e.rejoined
+			}
+			return
+		}
+	}
+	p.unclean = append(p.unclean, e)
+}
+
+// election returns the unclean election that began a leadership, or nil.
+func (p *partition) election(l *leadership) *election {
+	for i := range p.unclean {
+		if e := &p.unclean[i]; l != nil && e.epoch == l.epoch && e.epoch != 0 {
+			return e
+		}
+	}
+	return nil
+}
+
+// holders returns the brokers that may have had records which the leader of an election lacks.
+func (p *partition) holders(e *election) []int {
+	all := slices.Clone(e.holders)
+	if before := p.previous(&leadership{epoch: e.epoch}); all == nil && before != nil {
+		all = append(slices.Clone(before.inSync), before.broker)
+	}
+	slices.Sort(all)
+	return slices.DeleteFunc(slices.Compact(all), func(broker int) bool { return broker == e.leader })
+}
+
+// describe puts an unclean election into words. losses are those of its partition.
+func (p *partition) describe(e *election, losses []*gone) loss.Election {
+	said := loss.Election{Of: p.name, Epoch: e.epoch, Leader: e.leader, Ref: e.ref, Time: e.time}
+	holders := p.holders(e)
+	for _, broker := range holders {
+		r := p.replica(broker)
+		follows := r != nil && e.epoch != 0 && r.epoch >= e.epoch
+		if !follows && !slices.Contains(e.rejoined, broker) {
+			said.Holders = append(said.Holders, broker)
+		}
+	}
+	said.Message = fmt.Sprintf("%s had an unclean election: broker %d became leader", p.name, e.leader)
+	if e.epoch != 0 {
+		said.Message += fmt.Sprintf(" of epoch %d", e.epoch)
+	}
+	if slices.Equal(e.holders, []int{e.leader}) {
+		said.Message += ". It was the last one in sync, but has crashed since, and so may lack the end of its log"
+		return said
+	}
+	said.Message += ", though it was not in sync. "
+	switch {
+	case said.Holders != nil:
+		said.Message += fmt.Sprintf("%s may hold the only copy of committed records", capital(brokers(said.Holders)))
+	case slices.ContainsFunc(losses, func(g *gone) bool { return p.election(g.by) == e }):
+		said.Message += "That caused a loss"
+	case len(holders) == 0:
+		said.Message += "Any other replica may hold records that it lacks"
+	default:
+		said.Message += fmt.Sprintf("Since then %s came back, and any records that the leader lacked are gone", brokers(holders))
+	}
+	return said
+}
+
+// urgentFirst sorts elections: those whose records can still be saved come first, and otherwise the earlier ones.
+func urgentFirst(a, b loss.Election) int {
+	return cmp.Or(cmp.Compare(min(len(b.Holders), 1), min(len(a.Holders), 1)), cmp.Compare(a.Ref, b.Ref))
+}
+
+// capital begins "broker 2" with a capital.
+func capital(brokers string) string { return "B" + brokers[1:] }
