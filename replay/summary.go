@@ -49,6 +49,9 @@ type Summary struct {
 
 	Coverage []Coverage // one for each rule, in the order of the rules
 
+	// Aspects say in the user's terms what was checked and what was not; see [Summary.Cover].
+	Aspects []Aspect
+
 	Account *loss.Account // the data losses; nil if the logs do not show data
 	Disks   Disks         // what was looked at on disks, beside the lines
 
@@ -114,6 +117,9 @@ func (c *Checker) Finish() *Summary {
 	verified := uint64(0)
 	if len(live) > 0 || s.Account == nil || c.judged != nil { // otherwise no line is about a protocol
 		verified = c.cover(s, live, shows)
+	}
+	if slices.ContainsFunc(live, func(t *trial) bool { return !t.ofUser() }) {
+		s.coverTopics()
 	}
 	c.settle(s)
 	switch {

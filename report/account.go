@@ -9,7 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/replay"
 )
 
-// briefAccount says in one line how much was checked. It adds the details that decide the verdict.
+// briefAccount says what was checked, and how much. It adds the details that decide the verdict.
 func (w *writer) briefAccount(r *Report) {
 	if r.Adapter == "" {
 		return
@@ -31,7 +31,7 @@ func (w *writer) briefAccount(r *Report) {
 	if n := count["broken"] + count["verified"] + count["assumed"]; n > 0 || parts == nil {
 		parts = append(parts, plural(n, "rule"))
 	}
-	w.printf("  checked %s, with adapter %s (-v says more)\n", strings.Join(parts, " against "), r.Adapter)
+	w.aspects(r, fmt.Sprintf("%s, with adapter %s (-v says more)", strings.Join(parts, " against "), r.Adapter))
 }
 
 // decides reports whether lines that were not checked are why the trace does not pass.
@@ -54,6 +54,7 @@ func (r *Report) describe(reason Reason) string {
 // fullAccount says what became of every file, line and rule.
 func (w *writer) fullAccount(r *Report) {
 	l, s := &r.Lines, r.Summary
+	w.aspects(r, "")
 	w.field("files", 100, r.Files)
 	if r.Adapter != "" {
 		w.printf("  adapter %s (%s)\n", r.Adapter, r.How)

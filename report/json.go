@@ -34,6 +34,7 @@ type traceDocument struct {
 	Data     *dataDocument      `json:"data,omitempty"`
 	Findings []findingDocument  `json:"findings"`
 	Coverage []coverageDocument `json:"coverage"`
+	Aspects  []replay.Aspect    `json:"aspects,omitempty"`
 	Notes    []replay.Note      `json:"notes,omitempty"`
 	Use      *Use               `json:"specification,omitempty"`
 	Story    *storyDocument     `json:"story,omitempty"`
@@ -210,7 +211,7 @@ func (r *Report) document() traceDocument {
 		Lines:   linesDocument{r.Lines.Read, r.Lines.Checked, r.Lines.Ignored, r.Lines.Unrecognised, r.Lines.Damaged},
 		Summary: summaryDocument{s.Groups, s.Servers, s.Elections, s.Restarts, s.MaxTerm, s.MaxCommit, s.Violations, s.Open, s.Quality, s.Alarms},
 		Data:    r.data(), Findings: []findingDocument{}, Coverage: []coverageDocument{}, Story: r.storyDocument(),
-		Notes: s.Notes, Use: r.Use,
+		Aspects: r.aspects(), Notes: s.Notes, Use: r.Use,
 	}
 	for i := range r.Findings {
 		d.Findings = append(d.Findings, r.finding(r.Findings[i]))
@@ -302,7 +303,8 @@ func StreamEnd(out io.Writer, r *Report) error {
 		Lines   linesDocument   `json:"lines"`
 		Summary summaryDocument `json:"summary"`
 		Data    *dataDocument   `json:"data,omitempty"`
-	}{"end", Schema, r.Trace, r.Adapter, d.Verdict, d.Empty, d.Partial, d.Lines, d.Summary, d.Data})
+		Aspects []replay.Aspect `json:"aspects,omitempty"`
+	}{"end", Schema, r.Trace, r.Adapter, d.Verdict, d.Empty, d.Partial, d.Lines, d.Summary, d.Data, d.Aspects})
 }
 
 func line(out io.Writer, v any) error {

@@ -7,11 +7,13 @@ import (
 	"github.com/tracecheck/tracecheck/replay"
 )
 
-// Overall writes one line about several traces, such as
+// Overall says what the passes among several traces do not cover, and ends with one line such as
 // "118 traces: 116 conform, 1 violation, 1 empty".
 func Overall(out io.Writer, rs []*Report) error {
-	_, err := Fprintf(out, "%s\n", overall(rs))
-	return err
+	w := &writer{w: out}
+	w.uncheckedOfPasses(rs)
+	w.printf("%s\n", overall(rs))
+	return w.err
 }
 
 // OverallApart is [Overall] for files that were not checked as one cluster, for the reason why. If several are from one
@@ -23,8 +25,10 @@ func OverallApart(out io.Writer, rs []*Report, why string) error {
 	if !strings.Contains(why, "--node") {
 		why += "; to join the logs of a cluster, pass one for each server, and name it with --node NAME=FILE"
 	}
-	_, err := Fprintf(out, "%s; checked apart, because %s\n", overall(rs), why)
-	return err
+	w := &writer{w: out}
+	w.uncheckedOfPasses(rs)
+	w.printf("%s; checked apart, because %s\n", overall(rs), why)
+	return w.err
 }
 
 func shareAdapter(rs []*Report) bool {

@@ -16,6 +16,14 @@ function headline() {
   return "No leader was recognised in these lines.";
 }
 
+// covered says what a verdict without a violation covers.
+function covered() {
+  return [["Checked", true], ["Not checked", false]].flatMap(([label, checked]) => {
+    const texts = (report.aspects ?? []).filter(aspect => aspect.checked === checked).map(({ text, needs }) => needs ? `${text} (that needs ${needs})` : text);
+    return texts.length ? [make("li", {}, make("span", { className: "timeless" }, `${label}: ${texts.join("; ")}.`))] : [];
+  });
+}
+
 function head() {
   const meta = [data.name, plural(report.lines.read, "line"), plural(report.summary.servers, "server"), `${number(report.lines.checked)} checked`];
   if (data.others.length) meta.push(`not in this page: ${data.others.join(", ")}`);
@@ -31,6 +39,7 @@ function head() {
     return make("li", {}, link, make("span", {}, text));
   }));
   if (report.story?.next) $("head").append(make("li", {}, make("span", { className: "timeless" }, `Next: ${report.story.next}.`)));
+  if (!violations.length && report.verdict !== "alarm") $("head").append(...covered());
   const reigns = report.story?.reigns ?? [];
   $("strip").ariaLabel = "Who led when: " + (reigns.map(reign => `${reign.server} ${report.story.word} ${reign.term}`).join(", ") || "nobody is seen to lead");
   if (data.commits.length) $("strip").ariaLabel += `. ${tracks.rise()}`;

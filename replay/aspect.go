@@ -1,0 +1,105 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// Aspect is one thing that a reader may take a pass to promise, and whether the input allowed us to check it.
+type Aspect struct {
+	Topic   string `json:"topic"` // one word, such as [TopicData]
+	Checked bool   `json:"checked"`
+
+	// Text follows the words "checked" or "not checked": "elections of 3 servers", "what clients were told".
+	Text string `json:"text"`
+
+	// Needs is the input that would allow the check: "a history of their operations". It is empty if the aspect was
+	// checked, or if no input would help.
+	Needs string `json:"needs,omitempty"`
+}
+
+// The topics of every replicated system. A check of another kind may name its own.
+const (
+	TopicElections = "elections"
+	TopicEntries   = "entries" // the replicated log
+	TopicData      = "data"    // what the servers made of the entries
+	TopicClients   = "clients"
+)
+
+// Cover records what was checked of a topic. It replaces what was recorded for that topic before, except that a topic
+// which some input has covered stays checked. Two inputs that cover one topic are both named.
+func (s *Summary) Cover(a Aspect) {
+	i := slices.IndexFunc(s.Aspects, func(known Aspect) bool { return known.Topic == a.Topic })
+	switch {
+	case i < 0:
+		s.Aspects = append(s.Aspects, a)
+	case !s.Aspects[i].Checked:
+		s.Aspects[i] = a
+	case a.Checked && a.Text != s.Aspects[i].Text:
+		s.Aspects[i].Text += "; " + a.Text
+	}
+}
+
+// coverTopics derives the aspects of a built-in protocol from the rules that were decided. A topic that has been covered
+// already is left alone, since whoever did that knows more.
+func (s *Summary) coverTopics() {
+	for _, a := range []Aspect{s.elections(), s.entries(), s.data(), s.clients()} {
+		if !slices.ContainsFunc(s.Aspects, func(known Aspect) bool { return known.Topic == a.Topic }) {
+			s.Aspects = append(s.Aspects, a)
+		}
+	}
+	order := []string{TopicElections, TopicEntries, TopicData, TopicClients}
+	rank := func(a Aspect) uint { return uint(slices.Index(order, a.Topic)) } // other topics go last
+	slices.SortStableFunc(s.Aspects, func(a, b Aspect) int { return cmp.Compare(rank(a), rank(b)) })
+}
+
+// decided reports whether any of the rules had all its values in the input at least once.
+func (s *Summary) decided(ids ...string) bool {
+	return slices.ContainsFunc(s.Coverage, func(c Coverage) bool {
+		return c.Verified+c.Broken > 0 && slices.Contains(ids, c.Rule.ID)
+	})
+}
+
+func (s *Summary) elections() Aspect {
+	if !s.decided("I01", "I08", "V01") {
+		return Aspect{Topic: TopicElections, Text: "elections"}
+	}
+	what := "elections"
+	if s.Restarts > 0 && s.decided("P01", "P02", "P03", "K02") {
+		what += " and restarts"
+	}
+	servers := fmt.Sprintf("%d servers", s.Servers)
+	if s.Servers == 1 {
+		servers = "1 server"
+	}
+	return Aspect{Topic: TopicElections, Checked: true, Text: what + " of " + servers}
+}
+
+// entries does not count the ends of logs that a production log shows at an election or a start.
+func (s *Summary) entries() Aspect {
+	switch {
+	case s.decided("C01", "C03", "K15"):
+		return Aspect{Topic: TopicEntries, Checked: true, Text: "replication and commits"}
+	case s.decided("K23"):
+		return Aspect{Topic: TopicEntries, Checked: true, Text: "the logs of entries agree"}
+	}
+	return Aspect{Topic: TopicEntries, Text: "the replication of entries"}
+}
+
+func (s *Summary) data() Aspect {
+	if s.decided("I09") {
+		return Aspect{Topic: TopicData, Checked: true, Text: "the hashes of their state machines"}
+	}
+	return Aspect{Topic: TopicData, Text: "whether the servers hold the same data"}
+}
+
+func (s *Summary) clients() Aspect {
+	switch {
+	case s.Account != nil && s.Account.Clients != nil:
+		return Aspect{Topic: TopicClients, Checked: true, Text: "what clients were told"}
+	case s.decided("C10") && s.decided("C14"):
+		return Aspect{Topic: TopicClients, Checked: true, Text: "acknowledgements and reads"}
+	}
+	return Aspect{Topic: TopicClients, Text: "what clients were told"}
+}

@@ -1,0 +1,100 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/replay"
+)
+
+// aspects returns what was checked and what was not, with the input that would allow the rest.
+func (r *Report) aspects() []replay.Aspect {
+	all := slices.Clone(r.Summary.Aspects)
+	for i := range all {
+		if a := &all[i]; !a.Checked {
+			a.Needs = cmp.Or(a.Needs, r.Needs[a.Topic])
+		}
+	}
+	return all
+}
+
+// covered returns what was checked and what was not, each as a list of phrases.
+func (r *Report) covered() (checked, unchecked []string) {
+	for _, a := range r.aspects() {
+		switch {
+		case a.Checked:
+			checked = append(checked, a.Text)
+		case a.Needs != "":
+			unchecked = append(unchecked, a.Text+" (that needs "+a.Needs+")")
+		default:
+			unchecked = append(unchecked, a.Text)
+		}
+	}
+	return checked, unchecked
+}
+
+// mayReassure reports whether a reader may take the verdict to mean that the rest is fine.
+func (r *Report) mayReassure() bool {
+	s := r.Summary
+	return s.Violations+s.Alarms == 0 && s.Verdict != replay.Violation && s.Verdict != replay.Alarm && !r.Empty()
+}
+
+// aspects says what a verdict without a violation covers. amount says how many lines and rules that took; it may be empty.
+func (w *writer) aspects(r *Report, amount string) {
+	checked, unchecked := r.covered()
+	if !r.mayReassure() {
+		checked, unchecked = nil, nil
+	}
+	if len(checked)+len(unchecked) == 0 {
+		if amount != "" {
+			w.printf("  checked %s\n", amount)
+		}
+		return
+	}
+	w.aspect("checked", strings.Join(checked, "; "), amount)
+	w.aspect("not checked", strings.Join(unchecked, "; "))
+}
+
+// aspect writes texts beside a label that is wider than those of [writer.field]. Each text begins a line.
+func (w *writer) aspect(label string, texts ...string) {
+	const labelWidth = len("not checked  ")
+	for _, text := range texts {
+		if text != "" {
+			w.wrapped("  "+label+strings.Repeat(" ", labelWidth-len(label)), 100, text)
+			label = ""
+		}
+	}
+}
+
+// maxUnchecked is how many different things the last lines about many traces list as not checked.
+const maxUnchecked = 8
+
+// uncheckedOfPasses says once what was not checked in the traces that got a single line.
+func (w *writer) uncheckedOfPasses(rs []*Report) {
+	var texts []string
+	traces, passes := map[string]uint64{}, uint64(0)
+	for _, r := range rs {
+		if r.Summary.Verdict != replay.Conforms || r.ExitCode() != 0 {
+			continue
+		}
+		passes++
+		_, unchecked := r.covered()
+		for _, text := range unchecked {
+			if traces[text]++; traces[text] == 1 {
+				texts = append(texts, text)
+			}
+		}
+	}
+	left := max(0, len(texts)-maxUnchecked)
+	texts = texts[:len(texts)-left]
+	for i, text := range texts {
+		if traces[text] < passes {
+			texts[i] += ", in " + plural(traces[text], "trace")
+		}
+	}
+	if left > 0 {
+		texts = append(texts, thousands(uint64(left))+" more, which -v lists for each trace")
+	}
+	w.aspect("not checked", strings.Join(texts, "; "))
+}
