@@ -9,6 +9,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/find"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
@@ -18,16 +21,16 @@ import (
 func (b *Batch) unpack(inputs []*input) (all []*input) {
 	b.lookAt(inputs)
 	for _, in := range inputs {
-		if !b.look(in.file()).archive {
+		if !b.look(in.file()).Archive {
 			all = append(all, in)
 			continue
 		}
 		members, err := b.members(in)
 		if err == nil && len(members) == 0 {
-			err = Unknown{errors.New("the archive holds no logs")}
+			err = decode.AsUnknown(errors.New("the archive holds no logs"))
 		}
 		if err != nil {
-			b.Jobs = append(b.Jobs, &Job{Path: in.Name, err: b.aliases.inError(fmt.Errorf("%s: %w", in.Name, err))})
+			b.Jobs = append(b.Jobs, &Job{Path: in.Name, planned: find.Trace{Err: b.aliases.InError(fmt.Errorf("%s: %w", in.Name, err))}})
 		}
 		all = append(all, members...)
 	}
@@ -49,7 +52,7 @@ func (b *Batch) members(in *input) (members []*input, err error) {
 	}
 	for _, f := range files {
 		if !isResourceFork(f.Path) && !metadatalog.Aside(f.Path) {
-			members = append(members, &input{Source: Source{Name: b.aliases.in(f.Path), Path: f.Path}, member: f, found: true})
+			members = append(members, &input{Source: Source{Name: b.aliases.In(f.Path), Path: f.Path}, member: f, found: true})
 		}
 	}
 	b.lookAt(members)
@@ -70,10 +73,10 @@ func (b *Batch) extract(a *ingest.Archive, name string) (files []ingest.File, er
 		return nil, err
 	}
 	// A server may be named after its folder, and that may be the archive.
-	folder := filepath.Join(root, ".archive"+strconv.Itoa(len(b.aliases)), nameOf(strings.Trim(name, "<>"), true))
-	b.aliases.add(folder, name)
+	folder := filepath.Join(root, ".archive"+strconv.Itoa(len(b.aliases)), roster.NameOf(strings.Trim(name, "<>"), true))
+	b.aliases.Add(folder, name)
 	err = a.Extract(folder)
-	paths, _ := ingest.Expand([]string{folder}, isPartition, metadatalog.Aside) // it fails for an empty folder
+	paths, _ := ingest.Expand([]string{folder}, find.IsPartition, metadatalog.Aside) // it fails for an empty folder
 	for _, path := range paths {
 		files = append(files, ingest.File{Path: path})
 	}

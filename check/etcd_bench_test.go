@@ -37,7 +37,7 @@ func BenchmarkEtcdraft(b *testing.B) {
 			s, err := ReadSpecification(filepath.Join(path, "tla", "etcdraft.tla"), "../samples/spec/etcd-raft/etcdraft.yaml", config)
 			require.NoError(b, err)
 			for b.Loop() {
-				r, err := s.hold(log)
+				r, err := hold(s, log)
 				require.NoError(b, err)
 				require.NotEqual(b, replay.DamagedInput, r.Summary.Verdict)
 			}

@@ -14,6 +14,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/replay"
@@ -48,7 +50,7 @@ func (j *Job) explain(ctx context.Context, o Options, result Result) Result {
 	if r.Summary.Verdict != replay.Inconclusive || o.DecodeOnly || o.Spec != nil || !j.Rereadable() {
 		return result
 	}
-	var head unknownLog
+	var head decode.UnknownLog
 	if errors.As(result.Err, &head) {
 		j.explainUnknown(ctx, r, head)
 	} else if r.Story != nil && r.Files == "" && len(r.Findings) == 0 {
@@ -58,7 +60,7 @@ func (j *Job) explain(ctx context.Context, o Options, result Result) Result {
 }
 
 // explainUnknown gives a log that no adapter recognises a story, if its lines show any trouble.
-func (j *Job) explainUnknown(ctx context.Context, r *report.Report, head unknownLog) {
+func (j *Job) explainUnknown(ctx context.Context, r *report.Report, head decode.UnknownLog) {
 	t, err := j.Open(nil, anyLog)
 	if err != nil {
 		return
@@ -66,7 +68,7 @@ func (j *Job) explainUnknown(ctx context.Context, r *report.Report, head unknown
 	defer t.Close()
 	d := NewDriver(t, Options{})
 	d.Stop = func() bool { return ctx.Err() != nil }
-	d.skim()
+	drive.Skim(d)
 	if d.Run() != nil || d.Report.Story == nil {
 		return
 	}
@@ -78,7 +80,7 @@ func (j *Job) explainUnknown(ctx context.Context, r *report.Report, head unknown
 		return
 	}
 	help := "to check it against the rules, begin a mapping: tracecheck mapping new " + r.Trace
-	if a, _, _ := closest(head); a != nil {
+	if a, _, _ := decode.Closest(head); a != nil {
 		help += "; or try -a " + a.Name
 	}
 	r.Summary.Notes = append(r.Summary.Notes, replay.Note{Topic: "help", Text: help})
@@ -103,14 +105,14 @@ func (j *Job) quoteErrors(r *report.Report, given *Choice, lines uint64) {
 		return
 	}
 	defer t.Close()
-	if !t.adapter.Printed {
+	if !drive.AdapterOf(t).Printed {
 		return
 	}
 	var remedy string
 	found := untoldErrors(t)
 	incidents := r.Story.Incidents
 	if len(incidents) > 0 { // later errors may only follow from it
-		found = slices.DeleteFunc(found, func(e loggedError) bool { return (e.ref < incidents[0].From.Ref) == t.backwards })
+		found = slices.DeleteFunc(found, func(e loggedError) bool { return (e.ref < incidents[0].From.Ref) == drive.ReadsBackwards(t) })
 	}
 	for _, e := range found[:min(len(found), maxErrors)] {
 		text := fmt.Sprintf("line %d: %s", t.Place(e.ref).Line, e.text)

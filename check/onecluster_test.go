@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check/internal/roster"
 )
 
 // at returns a time so many seconds after ten o'clock.
@@ -60,7 +62,7 @@ func TestOneCluster(t *testing.T) {
 	leads := func(c consul, k, second, term int) string {
 		return c.starts(k, second, 0) + c.wins(k, second+term, term) + c.idles(second+20)
 	}
-	quiet := strings.Repeat(`{"level":"info","ts":"`+at(0)+`","caller":"mvcc/index.go:1","msg":"compact tree index"}`+"\n", previewLines+100)
+	quiet := strings.Repeat(`{"level":"info","ts":"`+at(0)+`","caller":"mvcc/index.go:1","msg":"compact tree index"}`+"\n", roster.HeadLines+100)
 	for name, test := range map[string]struct {
 		files map[string]string
 		want  []string // for each trace: its files, groups and broken rules

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"os"
 	"strings"
 	"testing"
@@ -55,10 +56,8 @@ func planned(paths []string, o Options) string {
 		switch {
 		case err != nil:
 			out.WriteString(j.Title() + " cannot be read")
-		case trace.files != "":
-			out.WriteString(trace.files)
 		default:
-			out.WriteString(trace.Name)
+			out.WriteString(cmp.Or(NewDriver(trace, Options{}).Report.Files, trace.Name))
 		}
 		if err == nil {
 			trace.Close()

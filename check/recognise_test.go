@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check/internal/drive"
 )
 
 // TestChooseLater: a program may print much before its consensus says a word. A single word that
@@ -22,6 +24,6 @@ func TestChooseLater(t *testing.T) {
 			continue
 		}
 		require.NoError(t, err, last)
-		require.Equal(t, want, trace.adapter.Name)
+		require.Equal(t, want, drive.AdapterOf(trace).Name)
 	}
 }

@@ -46,6 +46,7 @@ func TestLongLog(t *testing.T) {
 func conforming(t testing.TB, log string, choice *Choice) (lines uint64) {
 	trace, err := Open(log, nil, choice)
 	require.NoError(t, err)
+	defer trace.Close()
 	r := run(NewDriver(trace, Options{})).Report
 	require.Equal(t, replay.Conforms, r.Summary.Verdict)
 	return r.Lines.Read

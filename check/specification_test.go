@@ -46,7 +46,7 @@ func TestLessSaid(t *testing.T) {
 		}
 		for _, seed := range seeds {
 			less := strike(t, text, rand.New(rand.NewSource(seed)), int(seed))
-			r, err := s.hold(less)
+			r, err := hold(s, less)
 			if err != nil {
 				require.ErrorContains(t, err, "say what the constant") // which no line shows any more
 				continue
@@ -64,7 +64,7 @@ func TestLessSaid(t *testing.T) {
 }
 
 // hold checks a log.
-func (s *Specification) hold(log []byte) (*report.Report, error) {
+func hold(s *Specification, log []byte) (*report.Report, error) {
 	open := func() (*ingest.Source, error) { return ingest.NewReader(bytes.NewReader(log), "log", 0) }
 	choice, err := s.Choice(func(line func([]byte)) error {
 		src, err := open()
@@ -84,6 +84,7 @@ func (s *Specification) hold(log []byte) (*report.Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	defer t.Close()
 	return run(NewDriver(t, Options{})).Report, nil
 }
 
@@ -128,7 +129,7 @@ func TestSmallerModel(t *testing.T) {
 	require.NoError(t, err)
 	log, err := os.ReadFile("../samples/spec/two-phase-commit/trace.ndjson")
 	require.NoError(t, err)
-	r, err := s.hold(log)
+	r, err := hold(s, log)
 	require.NoError(t, err)
 	require.Equal(t, replay.Inconclusive, r.Summary.Verdict)
 }
@@ -164,7 +165,7 @@ func verdictOn(paths map[string]string, log string) string {
 	if err != nil {
 		return err.Error()
 	}
-	r, err := s.hold([]byte(log))
+	r, err := hold(s, []byte(log))
 	if err != nil {
 		return err.Error()
 	}

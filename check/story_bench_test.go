@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/cpu"
 )
@@ -38,7 +39,7 @@ func checked(b *testing.B, data []byte, told bool) float64 {
 	require.NoError(b, err)
 	d := NewDriver(t, Options{})
 	if !told {
-		d.story, d.Checker.Watch = nil, nil
+		drive.DropStory(d)
 	}
 	before := cpu.Time()
 	require.NoError(b, d.Run())

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tracecheck/tracecheck/check/internal/userspec"
 	"github.com/tracecheck/tracecheck/replay"
 )
 
@@ -16,7 +17,7 @@ func TestSearchEndsWhenInterrupted(t *testing.T) {
 	require.NoError(t, err)
 	verdict := func(ctx context.Context) replay.Verdict {
 		j := &Job{Path: folder + "trace.ndjson"}
-		choice, err := s.choice(ctx, j.Lines)
+		choice, err := userspec.Bind(ctx, s, j.Lines)
 		require.NoError(t, err)
 		d, err := j.Check(choice, func(t *Trace, _ bool) *Driver { return NewDriver(t, Options{}) })
 		require.NoError(t, err)

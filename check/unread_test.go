@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/forms"
 	"github.com/tracecheck/tracecheck/report"
@@ -53,27 +54,9 @@ var containers = map[string]func([]forms.File) []forms.File{
 // TestLongQuietBeginning: a log is searched to its end before it is skipped.
 func TestLongQuietBeginning(t *testing.T) {
 	files := logsIn(t, twoLeaders)
-	files[1].Text = append(foreignLines(maxSearchBytes+1<<19), files[1].Text...)
+	files[1].Text = append(foreignLines(decode.MaxSearchBytes+1<<19), files[1].Text...)
 	for name, contain := range containers {
 		assert.Equal(t, "violation I01", checkFiles(t, contain(files)).says, name)
-	}
-}
-
-// TestEachSystemHasTopics: the search past the first lines asks the adapters only about some lines, and still finds each.
-func TestEachSystemHasTopics(t *testing.T) {
-	for _, path := range glob(t, "../samples/*/*/trace.log", "../samples/*/*/trace/n1.log*") {
-		src, err := ingest.Open(path, 0)
-		require.NoError(t, err)
-		if first, sure := bestMatch(src.Head(sniffLines)); first != nil && sure >= goodScore {
-			search(src, maxSearchBytes, func(lines [][]byte) bool {
-				if goodMatch(lines) != nil {
-					first = nil
-				}
-				return first == nil
-			})
-			assert.Nil(t, first, path)
-		}
-		require.NoError(t, src.Close())
 	}
 }
 
@@ -259,5 +242,5 @@ func TestNamedLikePieces(t *testing.T) {
 	jobs, _, err := Plan(paths, o)
 	require.NoError(t, err)
 	require.Len(t, jobs, 1)
-	require.Len(t, jobs[0].logs, 2)
+	require.Len(t, jobs[0].planned.Logs, 2)
 }

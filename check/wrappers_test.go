@@ -55,9 +55,9 @@ func TestWrappers(t *testing.T) {
 	}
 	path := filepath.Join(t.TempDir(), "trace.log")
 	for name, lines := range logs {
-		want := resultOf(t, path, wrap("{line}", lines))
+		want := outcomeOf(t, path, wrap("{line}", lines))
 		for wrapper, form := range wrappers {
-			assert.Equal(t, want, resultOf(t, path, wrap(form, lines)), "%s in %s", name, wrapper)
+			assert.Equal(t, want, outcomeOf(t, path, wrap(form, lines)), "%s in %s", name, wrapper)
 		}
 	}
 }
@@ -84,8 +84,8 @@ func wrap(form string, lines []string) string {
 	return out.String()
 }
 
-// resultOf checks a log, and sums up what must not depend on the wrapper.
-func resultOf(t *testing.T, path, log string) (result string) {
+// outcomeOf checks a log, and sums up what must not depend on the wrapper.
+func outcomeOf(t *testing.T, path, log string) (result string) {
 	require.NoError(t, os.WriteFile(path, []byte(log), 0o644))
 	reports, err := Files([]string{path}, Options{})
 	if err != nil {
@@ -111,6 +111,6 @@ func TestSorted(t *testing.T) {
 		require.NoError(t, err)
 		lines := strings.Split(regexp.MustCompile(`(:\d\d:\d\d)[.,]\d+`).ReplaceAllString(string(text), "$1"), "\n")
 		slices.Sort(lines)
-		assert.Contains(t, resultOf(t, filepath.Join(t.TempDir(), "trace.log"), wrap("{line}", lines)), "inconclusive", sample)
+		assert.Contains(t, outcomeOf(t, filepath.Join(t.TempDir(), "trace.log"), wrap("{line}", lines)), "inconclusive", sample)
 	}
 }

@@ -4,6 +4,7 @@ package upgrade
 import (
 	"reflect"
 	"regexp"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/checkpoint/freeze"
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/upgrade/format1"
@@ -32,7 +33,21 @@ var Steps = []freeze.Step{
 	{Type: "spec.Profile", Do: func(n *freeze.Node) {
 		n.Fields["CommitMayFall"] = freeze.Bool(n.Get("Name").Text == "paper")
 	}},
+	// Package check was divided. A type in an interface is stored with its path, and some fields had to be exported.
+	{Type: "*check.translated", Do: func(n *freeze.Node) { n.Type = "*check/internal/userspec.translated" }},
+	exported("check.savedCluster", "servers", "logs"),
+	exported("check.savedServer", "server", "name"),
+	exported("check.savedLog", "path", "name", "older", "server", "spot", "line", "alone", "assumed", "head", "acting", "known", "ties", "first"),
 }
 
 // NumberedStatic matches the start of the name that aa094fc gave to an adapter or its tables.
 var NumberedStatic = regexp.MustCompile(`^(adapter|tables) \d+ `)
+
+// exported is the step for fields whose names have got a capital letter.
+func exported(typ string, fields ...string) freeze.Step {
+	return freeze.Step{Type: typ, Do: func(n *freeze.Node) {
+		for _, name := range fields {
+			freeze.Rename(typ, name, strings.ToUpper(name[:1])+name[1:]).Do(n)
+		}
+	}}
+}

@@ -1,0 +1,81 @@
+package decode
+
+import (
+	"time"
+
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/quality"
+)
+
+// Dated detects lines that are out of order because somebody sorted, joined or trimmed the log. The time stamps of
+// each server must never go back.
+type Dated struct {
+	always bool // the log writes a time on every line
+	stamps ingest.Stamps
+	newest map[writer]int64 // the latest time of its lines
+	last   writer           // the writer of the last line; at is its latest time
+	at     int64
+	all    int64 // the latest time of all lines
+	joined bool  // time went back between servers, so their logs were probably concatenated
+	ties   ties
+
+	byTime bool     // only their times put the lines of several servers in order
+	back   spec.Ref // the first line whose time goes back so far that a fault may be hidden; 0 if there is none
+
+	// The logs of servers in rising time zones may be joined without time going back.
+	handover spec.Ref // the first line of a server that begins well after all lines before it; 0 if there is none
+	mixed    bool     // a server has written again after another
+}
+
+// writer is a server of a group.
+type writer struct {
+	group  uint32
+	server spec.ID
+}
+
+// see marks an action whose line has no time, or an earlier one than a line before it.
+func (d *Dated) see(rec *ingest.Record, a *spec.Action) {
+	if w := (writer{a.Group, a.Server}); w != d.last {
+		if d.newest == nil {
+			d.newest = make(map[writer]int64)
+		}
+		d.newest[d.last] = d.at
+		d.mixed = d.mixed || d.newest[w] != 0
+		d.last, d.at = w, d.newest[w]
+	}
+	stamp, ok := d.stamps.Of(rec)
+	if !ok && d.always || ok && (stamp.Time < d.at || d.ties.shuffled(rec.Data, stamp, a)) || rec.Flaws&ingest.Unplaced != 0 {
+		a.Flags |= spec.Undated
+	}
+	if ok && d.back == 0 && (stamp.Time < d.at-SetBack || d.byTime && stamp.Time < d.all-SetBack) {
+		d.back = rec.Ref
+	}
+	if d.byTime && d.at == 0 && d.all != 0 && d.handover == 0 && stamp.Time > d.all+SameMoment {
+		d.handover = rec.Ref
+	}
+	d.joined = d.joined || ok && stamp.Time < d.all && stamp.Time >= d.at
+	d.at, d.all = max(d.at, stamp.Time), max(d.all, stamp.Time)
+}
+
+// flaws keeps a log from passing if its time went back. d may be nil.
+func (d *Dated) flaws() []spec.Breach {
+	if d != nil && d.back == 0 && d.handover != 0 && !d.mixed {
+		message := "from this line on, the lines are of another server: logs were joined, and their clocks may be in different time zones. Check the files themselves"
+		return []spec.Breach{{Rule: quality.OldestLineFirst, Ref: d.handover, Message: message}}
+	}
+	if d == nil || d.back == 0 {
+		return nil
+	}
+	message := "time goes back in this line: a clock was set back, or logs were joined. A fault that shows only in the order of the lines may be missed"
+	return []spec.Breach{{Rule: quality.OldestLineFirst, Ref: d.back, Message: message}}
+}
+
+// SetBack is how far time may go back between two lines of one log. Threads read the clock before they write.
+const SetBack = int64(time.Second)
+
+// SameMoment is the time within which the servers that are up hear of a term.
+const SameMoment = int64(10 * time.Second)
+
+// Concatenated reports whether the lines so far seem to be those of several logs, one after the other. d may be nil.
+func (d *Dated) Concatenated() bool { return d != nil && d.joined }

@@ -1,0 +1,2 @@
+// Package decode chooses the adapter of one log, and turns its lines into actions.
+package decode

@@ -1,0 +1,192 @@
+package decode
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"unicode/utf8"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/quality"
+)
+
+// Why a line is not checked, whichever adapter reads it.
+const (
+	WhyLong     = "line too long"
+	WhyBlank    = "blank line"
+	whyGarbled  = "not text"
+	whyRepeated = "repeated line"
+	whyLost     = "records are missing from this offset on"
+)
+
+// Decoder turns the lines of one log into actions. It filters out blank, overlong and repeated lines before the adapter
+// sees them.
+type Decoder struct {
+	Inner  adapters.Decoder
+	Last   []byte  // the previous line, to detect repeats
+	aside  bool    // that line was ignored; servers do print such lines twice, once for each of two connections
+	Dated  *Dated  // checks their order; nil unless [adapters.Adapter.Printed]
+	resent *resent // nil for a trace, whose lines have numbers or fine times
+	Joined bool    // logs may have been concatenated, so the order across servers is unknown
+	steps  bool    // each line is a step, see [adapters.Adapter.Against]
+
+	skipped *adapters.Outcome `state:"-"` // of the lines that skimming has skipped; nil before the first
+}
+
+// New wraps an adapter's decoder for a new log.
+func New(c *Choice, d adapters.Decoder) Decoder {
+	l := Decoder{Inner: d, steps: c.Against != ""}
+	if c.Printed {
+		l.Dated = &Dated{always: c.Dated, byTime: MergedByTime(c)}
+	}
+	if Ordinary(c) {
+		l.resent = &resent{}
+	}
+	return l
+}
+
+// Decode classifies a line, and fills a if it is [adapters.Checked]. A damaged line always breaks a Q rule.
+func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outcome) {
+	a.Reset()
+	switch {
+	case rec.Flaws&ingest.Lost != 0:
+		return adapters.Outcome{Verdict: adapters.Damaged, Why: cmp.Or(rec.Aside, whyLost), Warn: adapters.RecordsMissing}
+	case rec.Decoded != nil: // already decoded, so there is no text to filter
+		return l.Inner.Decode(rec, a)
+	case rec.Aside != "":
+		return adapters.Outcome{Verdict: adapters.Ignored, Why: rec.Aside}
+	case rec.Flaws&ingest.TooLong != 0:
+		return adapters.Outcome{Verdict: adapters.Damaged, Why: WhyLong, Warn: adapters.LineTooLong}
+	case len(rec.Data) == 0, rec.Data[0] != '{' && len(bytes.TrimSpace(rec.Data)) == 0:
+		return adapters.Outcome{Verdict: adapters.Ignored, Why: WhyBlank}
+	}
+	if l.isQuiet(rec) {
+		l.Last = l.Last[:0]
+		return l.judge(rec, a, l.decodeQuiet(rec, a))
+	}
+	same := !l.steps && l.same(rec.Data)
+	copied := same && unique(rec.Data)
+	if l.resent != nil && !same {
+		switch l.resent.see(rec.Data) {
+		case sentAgain:
+			copied = true
+		case sameInstant:
+			return adapters.Outcome{Verdict: adapters.Ignored, Why: whyRepeated}
+		case mayRepeat:
+			same = true
+		}
+	}
+	if copied {
+		out = adapters.Outcome{Verdict: adapters.Ignored, Why: whyRepeated}
+		if !l.aside {
+			out.Warn = quality.RepeatedLine
+		}
+		return out
+	}
+	out = l.Inner.Decode(rec, a)
+	l.aside = out.Verdict == adapters.Ignored
+	if same {
+		a.Flags |= spec.SameLine
+	}
+	// A line without a step may still be an alarm, or matter to the story.
+	if out.Verdict != adapters.Checked {
+		if alarm, ok := adapters.FindAlarm(rec.Data); ok {
+			a.Reset()
+			return adapters.Outcome{Verdict: adapters.Ignored, Why: adapters.WhyAlarm, Warn: alarm.Rule}
+		}
+		if a.Note.Kind == spec.NoNote {
+			if note, ok := adapters.FindTrouble(rec.Data); ok {
+				a.Note = note
+			}
+		}
+	}
+	return l.judge(rec, a, out)
+}
+
+// isQuiet reports whether a line has no word that matters. It is then no alarm or trouble, and it may repeat at will.
+func (l *Decoder) isQuiet(rec *ingest.Record) bool {
+	if rec.Searched {
+		return rec.Quiet
+	}
+	d, skimmed := l.Inner.(adapters.Skimmed)
+	return skimmed && !d.Words().Matter(rec.Data)
+}
+
+// decodeQuiet asks the decoder about one line of all that stand for skipped ones, since it gives the same for each.
+func (l *Decoder) decodeQuiet(rec *ingest.Record, a *spec.Action) adapters.Outcome {
+	if rec.Skipped == 0 {
+		return l.Inner.Decode(rec, a)
+	}
+	if l.skipped == nil {
+		l.skipped = new(l.Inner.Decode(rec, a))
+	}
+	return *l.skipped
+}
+
+// judge adds to the decoder's outcome what the order and the bytes of the line show.
+func (l *Decoder) judge(rec *ingest.Record, a *spec.Action, out adapters.Outcome) adapters.Outcome {
+	if out.Verdict == adapters.Checked && l.Dated != nil && a.Server != spec.Nil {
+		l.Dated.see(rec, a)
+		if l.Joined && a.Kind == spec.Receive && a.Message.From != a.Server {
+			a.Flags |= spec.Unplaced
+		}
+	}
+	if out.Verdict != adapters.Checked && rec.Flaws&(ingest.Binary|ingest.InvalidUTF8) != 0 && garbled(rec.Data) {
+		return adapters.Outcome{Verdict: adapters.Damaged, Why: whyGarbled}
+	}
+	if out.Verdict == adapters.Damaged && out.Warn == nil && len(out.Mistakes) == 0 {
+		out.Warn = adapters.CutLine
+		if tooDeep(rec.Data) {
+			out.Why = whyDeep
+		}
+	}
+	return out
+}
+
+// garbled reports whether much of a line is not text, so that it may have said anything. The zeros that a crash or a
+// truncation leaves before a line do not count.
+func garbled(line []byte) bool {
+	line = bytes.TrimLeft(line, "\x00")
+	bad := 0
+	for _, c := range string(line) {
+		if c == utf8.RuneError || c < ' ' && c != '\t' {
+			bad++
+		}
+	}
+	return bad > 4 && bad > len(line)/5
+}
+
+// stamps are the JSON keys of timestamps and sequence numbers.
+var stamps = [][]byte{[]byte(`"ts"`), []byte(`"time"`), []byte(`"h_ts"`), []byte(`"@timestamp"`), []byte(`"seq"`)}
+
+// unique reports whether a line has a timestamp or a sequence number. Without one, two equal lines may be two events,
+// such as heartbeats.
+func unique(line []byte) bool {
+	return line[0] == '{' && slices.ContainsFunc(stamps, func(k []byte) bool { return bytes.Contains(line, k) })
+}
+
+// same reports whether a line is equal to the one before it.
+func (l *Decoder) same(line []byte) bool {
+	if bytes.Equal(line, l.Last) {
+		return true
+	}
+	l.Last = append(l.Last[:0], line...)
+	return false
+}
+
+// BelongTo tells a new decoder that it reads one server of several. name is that of the log, and head its first lines.
+func (l *Decoder) BelongTo(server, name string, head [][]byte) {
+	if d, ok := l.Inner.(adapters.Introduced); ok {
+		d.Introduce(name, head)
+	}
+	if d, ok := l.Inner.(adapters.Member); ok {
+		d.Member(server)
+	}
+}
+
+// StartsAfresh reports whether a line shows that its server has no data, or discards those of a group.
+func StartsAfresh(a *spec.Action) bool {
+	return a.Lifetime == spec.Empties || a.Lifetime == spec.Dissolves || a.Note.Kind == spec.FindsNoData
+}

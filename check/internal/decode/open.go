@@ -1,0 +1,73 @@
+package decode
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// OpenPart opens a file, or only one of the logs that were joined into it. The oldest line comes first.
+func OpenPart(in ingest.File, part *ingest.Part, number int) (*ingest.Source, error) {
+	if part != nil {
+		return part.Open(in.Path, number)
+	}
+	src, err := in.Open(number)
+	if err != nil {
+		return nil, err
+	}
+	return src.OldestFirst(), nil
+}
+
+// SniffLines is how many lines are used to detect the adapter.
+const SniffLines = 64
+
+// ChooseFor is [Choose] for a source. It looks past the first lines if needed, and its errors say what to try next.
+func ChooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
+	head := src.Head(SniffLines)
+	if command := ingest.Unpacker(head); command != "" {
+		return nil, AsUnknown(fmt.Errorf("%s: this is an archive; unpack it with %s, and check the files in it", src.Name(), command))
+	}
+	a, err := Choose(head, given)
+	if errors.As(err, new(Unknown)) {
+		if later := chooseLater(src, len(head)); later != nil {
+			return later, nil
+		}
+	}
+	switch {
+	case err != nil && kafka.KindOf(head) != kafka.Other:
+		err = AsUnknown(fmt.Errorf("%s:1: a history of Kafka's clients or a dump of partitions cannot be read as a stream; save it, and run tracecheck check FILE", src.Name()))
+	case errors.As(err, new(UnknownLog)) && isDataFile(src.Name(), head):
+		err = AsUnknown(fmt.Errorf("%s: this is part of a data directory, not a log; tracecheck survivors compares those", src.Name()))
+	case errors.As(err, new(UnknownLog)) && src.Cause() != "":
+		err = AsUnknown(fmt.Errorf("%s:1: %s; name the fields with --line-field and --host-field", src.Name(), src.Cause()))
+	case errors.As(err, new(UnknownLog)) && src.Form() != "":
+		err = fmt.Errorf("%s:1: this is %s, but %w", src.Name(), src.Form(), err)
+	case errors.As(err, new(UnknownLog)):
+		err = fmt.Errorf("%s:1: %w; for a log of your own, begin a mapping: tracecheck mapping new %s", src.Name(), err, src.Name())
+	case err != nil:
+		err = fmt.Errorf("%s:1: %w", src.Name(), err)
+	}
+	return a, err
+}
+
+// Introduce tells a decoder which server wrote the lines, in case they do not say it.
+func Introduce(d adapters.Decoder, name string, src *ingest.Source) {
+	if d, ok := d.(adapters.Introduced); ok {
+		d.Introduce(name, src.Head(SniffLines))
+	}
+}
+
+// NewStream decodes a source with an adapter. file is the path that the adapter may guess the server from, or empty.
+func NewStream(src *ingest.Source, file string, a *Choice, groups *spec.Groups) Input {
+	l := New(a, a.New(groups))
+	l.Joined = a.Printed
+	if file != "" {
+		Introduce(l.Inner, file, src)
+	}
+	src.ReadAhead(a.Ahead)
+	return inClockOrder(&Stream{Source: src, Decoder: l}, a.clock)
+}

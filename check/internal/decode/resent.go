@@ -1,0 +1,64 @@
+package decode
+
+import (
+	"hash/maphash"
+	"time"
+
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// resent finds the lines that a log shipper has sent again after an error, and those that two pages of an export
+// share. They are equal to earlier ones, time stamp and all.
+type resent struct {
+	seen, older map[uint64]bool // hashes of lines
+	stamps      ingest.Stamps
+	latest      int64 // the time of the last new line
+	newest      int64 // the highest time so far; a later line is no copy
+	copies      int   // how many lines in a row were equal to earlier ones
+}
+
+// remembered is how many lines are remembered at least.
+const remembered = 1 << 14
+
+var lineSeed = maphash.MakeSeed()
+
+// likeness is what it means that a line is, or is not, equal to an earlier one.
+type likeness uint8
+
+const (
+	newLine     likeness = iota
+	mayRepeat            // its time is too coarse to tell whether the server has written it twice
+	sameInstant          // a copy, or one of two equal lines within a millisecond; one of them says it all
+	sentAgain
+)
+
+func (r *resent) see(line []byte) likeness {
+	stamp, dated := r.stamps.Read(line)
+	if !dated {
+		return newLine
+	}
+	hash := maphash.Bytes(lineSeed, line)
+	if stamp.Time <= r.newest && (r.seen[hash] || r.older[hash]) {
+		r.copies++
+		switch {
+		case r.copies > 2, stamp.Time+max(stamp.Grain, raceTime) <= r.latest:
+			return sentAgain
+		case stamp.Grain < int64(time.Second):
+			return sameInstant
+		}
+		return mayRepeat
+	}
+	if r.seen == nil {
+		r.seen, r.older = map[uint64]bool{}, map[uint64]bool{}
+	}
+	if len(r.seen) == remembered {
+		r.seen, r.older = r.older, r.seen
+		clear(r.seen)
+	}
+	r.seen[hash] = true
+	r.latest, r.newest, r.copies = stamp.Time, max(r.newest, stamp.Time), 0
+	return newLine
+}
+
+// raceTime is how late a thread may write a line whose time it has taken.
+const raceTime = int64(10 * time.Millisecond)

@@ -1,0 +1,76 @@
+package decode
+
+import (
+	"bytes"
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// UnknownLog is the error for a log that no adapter recognises. It quotes the first line, so that the user notices a
+// wrong file.
+type UnknownLog [][]byte
+
+func (lines UnknownLog) Error() string {
+	text := "no adapter recognises the first lines; the log begins with " + quoted(lines)
+	if a, n, mistake := Closest(lines); a != nil {
+		text += fmt.Sprintf("; %s comes closest, with %d of %d lines (-a %s reads it anyway)", a.Name, n, len(lines), a.Name)
+		if mistake != "" {
+			text += ", but: " + mistake
+		}
+	}
+	return text
+}
+
+// isDataFile reports whether a file is binary, and named like those in which etcd and hashicorp/raft keep their data.
+func isDataFile(name string, head [][]byte) bool {
+	base := filepath.Base(name)
+	named := base == "db" || base == "raft.db" || base == "vault.db" || filepath.Ext(base) == ".wal"
+	return named && len(head) > 0 && bytes.IndexByte(head[0], 0) >= 0
+}
+
+// Closest returns the adapter that understands the most lines, their number, and the first mistake. A line counts if
+// the adapter reads it or can name a mistake in it.
+func Closest(lines [][]byte) (best *adapters.Adapter, most int, mistake string) {
+	for _, a := range Adapters() {
+		d, n, first := a.New(&spec.Groups{}), 0, ""
+		for i, line := range lines {
+			var action spec.Action
+			out := d.Decode(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))}, &action)
+			if out.Verdict == adapters.Checked || len(out.Mistakes) > 0 {
+				n++
+			}
+			if first == "" && len(out.Mistakes) > 0 {
+				first = out.Mistakes[0].Text
+			}
+		}
+		if n > most {
+			best, most, mistake = a, n, first
+		}
+	}
+	return best, most, mistake
+}
+
+// quoted returns the beginning of the first line that is not blank.
+func quoted(lines [][]byte) string {
+	const most = 80
+	for _, line := range lines {
+		text := strings.TrimSpace(strings.ToValidUTF8(string(line), "?"))
+		if text == "" {
+			continue
+		}
+		if runes := []rune(text); len(runes) > most {
+			text = string(runes[:most]) + "…"
+		}
+		if strconv.CanBackquote(text) {
+			return "`" + text + "`"
+		}
+		return strconv.Quote(text)
+	}
+	return "blank lines"
+}

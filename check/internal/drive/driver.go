@@ -1,0 +1,415 @@
+package drive
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"runtime/debug"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/check/internal/merge"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/quality"
+	"github.com/tracecheck/tracecheck/story"
+)
+
+// Driver takes one trace from its lines to a report.
+type Driver struct {
+	trace   *Trace
+	Checker *replay.Checker
+	Report  *report.Report
+	Bytes   uint64 // bytes read, after decompression
+
+	Seen  func(*ingest.Record) error             // called for each line before it is checked
+	Acts  func(*spec.Action, *spec.Group, int64) // called before each action is replayed, with its time in ns; may be nil
+	Found func(*report.Finding) error            // called for each finding, when its line is checked
+	Stop  func() bool                            // called after each line is read; true ends the reading
+	After func()                                 // called after each line is checked; may be nil
+
+	decoded    []func(*ingest.Record, *spec.Action, adapters.Outcome) error // see [Watcher]
+	withdrawn  []func()
+	everyLine  bool // a watcher wants to see the quiet lines too
+	decodeOnly bool
+	live       *Monitor // nil unless the lines are pushed
+
+	groups map[uint32]bool // caches whether each group is checked; nil if all are
+	names  []string        // of the groups that are checked
+
+	reasons map[reason]*report.Reason
+	story   *story.Watch // nil if there is no story
+	action  *spec.Action // the last one that was replayed
+	clock   clock
+}
+
+// reason is why a line was not checked.
+type reason struct{ kind, name string }
+
+// NewDriver returns a driver that has read nothing yet.
+func NewDriver(t *Trace, o Options) *Driver {
+	d := &Driver{
+		trace: t, Checker: replay.New(t.Groups, o.Options),
+		Report: &report.Report{
+			Tool: "tracecheck", Trace: t.Name,
+			Adapter: t.adapter.Name, How: t.adapter.How, Log: t.adapter.Log, Setting: t.adapter.Setting, Groups: t.Groups, Files: t.files,
+			Against: t.adapter.Against, Version: o.Version, Strict: o.Strict, FailOn: o.FailOn,
+		},
+		decodeOnly: o.DecodeOnly,
+		reasons:    make(map[reason]*report.Reason),
+		Seen:       func(*ingest.Record) error { return nil },
+		Found:      func(*report.Finding) error { return nil },
+		Stop:       func() bool { return false },
+	}
+	if c, ok := t.Input.(*merge.Merge); ok {
+		d.Report.Folder = c.Folder()
+	}
+	d.limit(o)
+	if t.adapter.Against != "" {
+		return d // there is no story for a user's specification
+	}
+	d.watch(o)
+	return d
+}
+
+// Detail makes the story record every server's state at each moment. Call it before Run.
+func (d *Driver) Detail() {
+	if d.story != nil {
+		d.story.Detailed = true
+	}
+}
+
+// Moments is how many moments the story has so far.
+func (d *Driver) Moments() int {
+	if d.story == nil {
+		return len(d.Report.Findings)
+	}
+	return d.story.Moments() + len(d.Report.Findings)
+}
+
+// limit applies --group and --complete.
+func (d *Driver) limit(o Options) {
+	if len(o.Groups) > 0 {
+		d.names, d.groups = o.Groups, make(map[uint32]bool)
+	}
+	if o.Complete {
+		d.trace.Groups.DeclareComplete()
+	}
+}
+
+// selected reports whether a group is checked.
+func (d *Driver) selected(group uint32) bool {
+	is, known := d.groups[group]
+	if !known {
+		is = slices.Contains(d.names, d.trace.Groups.List[group].BaseName())
+		d.groups[group] = is
+	}
+	return is
+}
+
+// Err returns the read error that cut the trace short, or nil.
+func (d *Driver) Err() error { return d.trace.Err() }
+
+// Crash wraps a panic with the position of the line that caused it.
+type Crash struct {
+	Value any
+	At    report.Position
+	Stack []byte
+}
+
+// Run reads the trace until it ends, Stop returns true, or a second pass is needed (see [replay.Options.Once]). The
+// report covers the lines that were read. Errors come only from Seen and Found; bad input goes into the report.
+func (d *Driver) Run() error {
+	var rec ingest.Record
+	d.clock.line = &rec
+	defer func() {
+		if p := recover(); p != nil {
+			panic(Crash{p, d.trace.Place(rec.Ref), debug.Stack()})
+		}
+	}()
+	var a spec.Action
+	for {
+		out, ok := d.trace.Next(&rec, &a)
+		if !ok || d.Checker.Undecided() || d.Stop() { // an interrupt may have cut this line
+			break
+		}
+		if err := d.take(&rec, &a, out); err != nil {
+			return err
+		}
+	}
+	return d.end()
+}
+
+// take shows a line to the watchers and checks it.
+func (d *Driver) take(rec *ingest.Record, a *spec.Action, out adapters.Outcome) error {
+	if err := d.Seen(rec); err != nil {
+		return err
+	}
+	for _, decoded := range d.decoded {
+		if err := decoded(rec, a, out); err != nil {
+			return err
+		}
+	}
+	if err := d.line(rec, a, out); err != nil {
+		return err
+	}
+	if d.After != nil {
+		d.After()
+	}
+	return nil
+}
+
+// end checks what is known only after the last line, and completes the report.
+func (d *Driver) end() error {
+	if d.After != nil {
+		d.After()
+	}
+	if d.trace.data != nil && !d.Checker.Undecided() && !d.Stop() {
+		if err := d.trace.data.Check(d.sink()); err != nil {
+			return err
+		}
+	}
+	for _, flaw := range d.trace.Flaws() {
+		d.clock.skewed = d.clock.skewed || flaw.Rule == adapters.ClockAgainstCausality
+		if err := d.quality(&ingest.Record{Ref: flaw.Ref}, flaw.Rule, flaw.Message); err != nil {
+			return err
+		}
+	}
+	if err := d.atEnd(); err != nil {
+		return err
+	}
+	return d.Finish()
+}
+
+// line accounts for one line and replays it if it is an action.
+func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) error {
+	d.trace.Groups.Follow(a)
+	if d.groups != nil && out.Verdict == adapters.Checked && !d.selected(a.Group) {
+		out = adapters.Outcome{Verdict: adapters.Ignored, Why: "group not selected"}
+	}
+	l := &d.Report.Lines
+	lines := 1 + rec.Skipped // those that were skipped are ignored or unrecognised, like this one
+	l.Read += lines
+	d.Bytes += uint64(rec.Size()) + rec.SkippedBytes
+	if rec.Flaws&(ingest.Binary|ingest.InvalidUTF8) != 0 {
+		if err := d.quality(rec, adapters.InvalidText, "the line holds bytes that are not text"); err != nil {
+			return err
+		}
+	}
+	if err := d.mistakes(rec, &out); err != nil {
+		return err
+	}
+	switch out.Verdict {
+	case adapters.Checked:
+		l.Checked++
+		if d.decodeOnly {
+			return nil
+		}
+		a.Ref = rec.Ref
+		d.action = a
+		d.annotate(rec, a)
+		if d.Acts != nil {
+			d.Acts(a, d.trace.Groups.List[a.Group], d.clock.read())
+		}
+		for _, f := range d.Checker.Step(a) {
+			if err := d.list(rec, f); err != nil {
+				return err
+			}
+		}
+	case adapters.Ignored:
+		l.Ignored += lines
+		if out.Why == decode.WhyBlank {
+			l.Blank++
+		}
+		d.count("ignored", out.Why, rec)
+		d.noteForStory(rec, a)
+	case adapters.Unrecognised:
+		l.Unrecognised += lines
+		d.count("unrecognised", out.Why, rec)
+		d.noteForStory(rec, a)
+	case adapters.Damaged:
+		// The line may have changed any server, so all states are unknown until they are shown again.
+		l.Damaged++
+		d.count("damaged", out.Why, rec)
+		d.Checker.Gap()
+		if out.Warn == nil {
+			return nil
+		}
+		if rec.Flaws&ingest.Lost != 0 {
+			return d.quality(rec, out.Warn, out.Why)
+		}
+		return d.quality(rec, out.Warn, "the line cannot be read: "+out.Why)
+	}
+	if out.Warn == nil {
+		return nil
+	}
+	if out.Warn.Alarm() {
+		return d.alarm(rec, out.Warn)
+	}
+	message := "the line was read, but breaks the rule that " + out.Warn.Statement
+	if out.Warn == quality.RepeatedLine {
+		message = "the line repeats the one before it and was not replayed again"
+	}
+	return d.quality(rec, out.Warn, message)
+}
+
+// quality reports a problem with the trace itself, under a Q rule.
+func (d *Driver) quality(rec *ingest.Record, rule *spec.Rule, message string) error {
+	if f := d.Checker.Quality(rule, rec.Ref, message); f != nil {
+		return d.list(rec, f)
+	}
+	return nil
+}
+
+// alarm reports an alarm and quotes it. Sentinels from a user's mapping get a generic message.
+func (d *Driver) alarm(rec *ingest.Record, rule *spec.Rule) error {
+	message := "the implementation says in this line that its consensus is broken"
+	said, ok := adapters.FindAlarm(rec.Data)
+	if ok {
+		message = fmt.Sprintf(`%s: "%s"`, said.Means, rec.Data[said.From:said.To])
+	}
+	d.alarmForStory(rec, rule)
+	f := d.Checker.Quality(rule, rec.Ref, message)
+	if f == nil {
+		return nil
+	}
+	if !ok {
+		return d.list(rec, f)
+	}
+	f.Help = said.Help
+	return d.list(rec, f, [2]int{said.From, said.To})
+}
+
+// count counts an unchecked line under its reason, and remembers the first such line.
+func (d *Driver) count(kind, why string, rec *ingest.Record) {
+	key := reason{kind, why}
+	r := d.reasons[key]
+	if r == nil {
+		r = &report.Reason{Kind: kind, Name: why, First: d.trace.Place(rec.Ref)}
+		d.reasons[key] = r
+	}
+	r.Count += 1 + rec.Skipped
+}
+
+// list adds a finding to the report. It highlights the finding's fields and the given spans.
+func (d *Driver) list(rec *ingest.Record, f *replay.Finding, spans ...[2]int) error {
+	r := &report.Finding{Finding: f, Pos: d.trace.Place(f.Ref)}
+	if !f.Rule.Quality() && !f.Rule.Alarm() {
+		r.Caveat = d.trace.adapter.Caveat()
+	}
+	r.Line = f.Line // of an earlier line, if the finding has kept it
+	if f.Ref == rec.Ref {
+		r.Line = bytes.Clone(rec.Text())
+	}
+	if a := d.action; a != nil && a.Ref == f.Ref {
+		r.Label(d.trace.Groups.List[a.Group])
+	}
+	for _, e := range f.Why {
+		r.Why = append(r.Why, report.Evidence{Evidence: e, Pos: d.trace.Place(e.Ref)})
+	}
+	if f.Missing.Ref != 0 {
+		r.Sent = d.trace.Place(f.Missing.Ref)
+	}
+	for _, field := range f.Fields {
+		if start, end := d.trace.Span(f.Ref, r.Line, field); end > start {
+			r.Spans = append(r.Spans, [2]int{start, end})
+		}
+	}
+	r.Spans = disjoint(append(r.Spans, spans...))
+	if d.story != nil && d.story.Detailed {
+		r.States, r.Event = d.story.States(), d.story.Event()
+		if d.action != nil && f.Ref == d.action.Ref && (d.action.Kind == spec.Send || d.action.Kind == spec.Receive) {
+			r.Carry = slices.Clone(d.action.Entries)
+		}
+	}
+	if !f.Unlisted {
+		d.Report.Findings = append(d.Report.Findings, r)
+	}
+	return d.Found(r)
+}
+
+// disjoint sorts spans and drops those that overlap one before them.
+func disjoint(spans [][2]int) [][2]int {
+	slices.SortFunc(spans, func(a, b [2]int) int { return cmp.Compare(a[0], b[0]) })
+	kept := spans[:0]
+	for _, s := range spans {
+		if n := len(kept); n == 0 || s[0] >= kept[n-1][1] {
+			kept = append(kept, s)
+		}
+	}
+	return kept
+}
+
+// Finish completes the report.
+func (d *Driver) Finish() error {
+	r := d.Report
+	l := &r.Lines
+	if l.Read != l.Checked+l.Ignored+l.Unrecognised+l.Damaged {
+		panic(fmt.Sprintf("lines do not add up: %+v", *l))
+	}
+	r.Summary = d.Checker.Finish()
+	r.Findings = slices.DeleteFunc(r.Findings, func(f *report.Finding) bool { return f.Unlisted })
+	decode.FinishReport(d.trace.adapter, r)
+	decide(r, d.trace.Err())
+	if r.Against != "" && l.Checked == 0 { // without a step the checker assumes Raft, whose rules do not apply
+		r.Summary.Coverage = nil
+	}
+	r.Place = d.trace.Place
+	if d.story != nil {
+		if s, ok := d.trace.Input.(*decode.Stream); ok {
+			d.story.Joined = s.Dated.Concatenated()
+		}
+		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed || r.Summary.Mixed)
+	}
+	if err := d.trace.Err(); err != nil {
+		r.Incomplete = err.Error()
+	} else if d.Stop() {
+		r.Incomplete = "interrupted"
+	}
+	for i := range r.Findings {
+		if f := r.Findings[i]; f.Folded > 0 {
+			f.Last = d.trace.Place(f.LastRef)
+		}
+	}
+	for _, reason := range d.reasons {
+		l.Reasons = append(l.Reasons, *reason)
+	}
+	slices.SortFunc(l.Reasons, func(a, b report.Reason) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
+	})
+	return nil
+}
+
+// sink takes the results of Kafka's data.
+func (d *Driver) sink() *kafka.Sink {
+	var none spec.Action
+	return &kafka.Sink{
+		Checker: d.Checker, Stop: d.Stop,
+		Found: func(f *replay.Finding) error { return d.list(&ingest.Record{}, f) },
+		Line: func(rec *ingest.Record, out adapters.Outcome) error {
+			if out.Verdict != adapters.Checked {
+				return d.line(rec, &none, out)
+			}
+			d.Report.Lines.Read++
+			d.Report.Lines.Checked++
+			d.Bytes += uint64(rec.Size())
+			return nil
+		},
+	}
+}
+
+// skimmable is an [decode.Input] that can pass over the quiet lines of its files. The report is the same either way.
+type skimmable interface {
+	SkipQuiet()
+}
+
+// Skim lets the input pass over quiet lines, unless a watcher wants them. Call it before the first line.
+func Skim(d *Driver) {
+	if in, ok := d.trace.Input.(skimmable); ok && !d.everyLine {
+		in.SkipQuiet()
+	}
+}

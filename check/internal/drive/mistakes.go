@@ -1,0 +1,40 @@
+package drive
+
+import (
+	"bytes"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// mistakes reports the mistakes in a line. An unknown action counts as a missing line.
+func (d *Driver) mistakes(rec *ingest.Record, out *adapters.Outcome) error {
+	if len(out.Mistakes) > 0 && out.Verdict == adapters.Unrecognised {
+		d.Checker.Gap()
+	}
+	for i := range out.Mistakes {
+		m := &out.Mistakes[i]
+		f := d.Checker.Mistake(m.Rule, rec.Ref, m.About, m.Text)
+		if f == nil {
+			continue
+		}
+		var word [2]int // where the mistake is in the line
+		if at := bytes.Index(rec.Data, []byte(m.Word)); at >= 0 {
+			word = [2]int{at, at + len(m.Word)}
+		}
+		if err := d.list(rec, f, word); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// atEnd reports the findings that can only be decided at the end of the trace.
+func (d *Driver) atEnd() error {
+	for _, f := range d.Checker.AtEnd() {
+		if err := d.list(&ingest.Record{}, f); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,79 @@
+package drive
+
+import (
+	"path/filepath"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/merge"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/story"
+)
+
+// watch makes the story see the trace.
+func (d *Driver) watch(o Options) {
+	t, w := d.trace, story.New(d.clock.read)
+	w.Endless = o.Live
+	w.Printed = t.adapter.Printed
+	w.Groups = t.Groups
+	if c, ok := t.Input.(*merge.Merge); ok && len(c.Logs()) > 1 {
+		d.clock.merged = c
+		w.Merged = true
+		w.Log = c.Server
+	} else {
+		w.File = filepath.Base(t.Name)
+		w.Backwards = t.backwards
+	}
+	d.story = w
+	d.Checker.Watch = w.See
+}
+
+// annotate reads what a line that is replayed says about its process.
+func (d *Driver) annotate(rec *ingest.Record, a *spec.Action) {
+	if d.story == nil || !d.story.Printed {
+		return
+	}
+	if a.Kind == spec.Restart && a.Note.Kind == spec.NoNote {
+		a.Note, _ = adapters.FindTrouble(rec.Data)
+	}
+	adapters.ReadCause(rec.Data, &a.Note)
+}
+
+// noteForStory passes a line that is not replayed to the story.
+func (d *Driver) noteForStory(rec *ingest.Record, a *spec.Action) {
+	if d.story == nil {
+		return
+	}
+	a.Ref = rec.Ref
+	n := &a.Note
+	adapters.ReadCause(rec.Data, n)
+	switch {
+	case n.Kind != spec.NoNote && n.Kind != spec.HarnessRemark && a.Server == spec.Nil: // it is about the log's own process
+		if n.Peer != spec.Nil {
+			n.Other = d.trace.Groups.List[a.Group].NameOf(n.Peer)
+			n.Peer = spec.Nil
+		}
+		d.story.Hear(a, nil)
+	case n.Kind != spec.NoNote && (d.groups == nil || d.selected(a.Group)):
+		d.story.Hear(a, d.trace.Groups.List[a.Group])
+	default:
+		d.story.Lives(spec.Nil, rec.Ref)
+	}
+}
+
+// alarmForStory tells the story what an alarm says about the process.
+func (d *Driver) alarmForStory(rec *ingest.Record, rule *spec.Rule) {
+	if d.story == nil {
+		return
+	}
+	if rule == adapters.LogLost {
+		d.story.LostEntries(rec.Ref)
+	}
+	if n, _ := adapters.FindTrouble(rec.Data); n.Kind == spec.Dies {
+		adapters.ReadCause(rec.Data, &n)
+		d.story.Hear(&spec.Action{Ref: rec.Ref, Note: n}, nil)
+	}
+}
+
+// DropStory makes a new driver tell no story.
+func DropStory(d *Driver) { d.story, d.Checker.Watch = nil, nil }

@@ -1,0 +1,153 @@
+package drive
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/check/internal/merge"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/check/internal/userspec"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Trace is an open input with its name and adapter. All commands read through it, so they classify lines alike.
+type Trace struct {
+	decode.Input
+	Name    string       // for reports
+	Groups  *spec.Groups // the Raft groups that the lines name; the decoder fills them
+	adapter *decode.Choice
+	files   string      // for reports: "one cluster of 3 servers: …"; empty if there is nothing to say
+	data    *kafka.Data // checked after the lines; may be nil
+
+	backwards bool // the file is read from its end
+
+	aliases *Aliases // nil if no job opened it; a pointer keeps Trace comparable
+	err     error    // what ended the lines of a live trace, which its Input does not read
+}
+
+// userNames returns the aliases of the trace's files.
+func (t *Trace) userNames() Aliases {
+	if t.aliases == nil {
+		return nil
+	}
+	return *t.aliases
+}
+
+// Place says where a line is, or an offset of a partition.
+func (t *Trace) Place(ref spec.Ref) (at report.Position) {
+	if kafka.Holds(ref) && t.data != nil {
+		at = t.data.Place(ref)
+	} else {
+		at = t.Input.Place(ref)
+	}
+	at.Source = t.userNames().In(at.Source)
+	return at
+}
+
+// Err returns the read error that ended the input early, or nil.
+func (t *Trace) Err() error { return t.userNames().InError(errors.Join(t.Input.Err(), t.err)) }
+
+// Open opens a file, or stdin for "-", and chooses its adapter.
+func Open(path string, stdin io.Reader, given *decode.Choice) (*Trace, error) {
+	if path == "-" {
+		return OpenReader(stdin, "<stdin>", "", given)
+	}
+	return OpenFile(ingest.File{Path: path}, nil, given)
+}
+
+// OpenFile opens a file as a trace, or only one of the logs that were joined into it.
+func OpenFile(in ingest.File, part *ingest.Part, given *decode.Choice) (*Trace, error) {
+	path := in.Path
+	if part == nil && given != nil && given.Against != "" {
+		if src, err := userspec.OpenStates(path); src != nil || err != nil {
+			if err != nil {
+				return nil, err
+			}
+			return NewTraceOf(src, path, given)
+		}
+	}
+	src, err := decode.OpenPart(in, part, 0)
+	if err != nil {
+		return nil, err
+	}
+	if part != nil && part.Name != "" {
+		path = part.Name
+	}
+	t, err := NewTraceOf(src, path, given)
+	if err == nil && src.Backwards() {
+		t.backwards, t.files = true, "read backwards, because its newest line comes first"
+	}
+	return t, err
+}
+
+// OpenReader opens a trace that is read while it is written. File is the path that the
+// adapter may guess the server from; it is empty if there is none, as for standard input.
+func OpenReader(r io.Reader, name, file string, given *decode.Choice) (*Trace, error) {
+	src, err := ingest.NewReader(r, name, 0)
+	if err != nil {
+		return nil, err
+	}
+	return NewTraceOf(src, file, given)
+}
+
+// NewTraceOf chooses the adapter, and tells it the path of the file, if there is one.
+func NewTraceOf(src *ingest.Source, file string, given *decode.Choice) (*Trace, error) {
+	a, err := decode.ChooseFor(src, given)
+	if err != nil {
+		src.Close()
+		return nil, err
+	}
+	groups := &spec.Groups{}
+	return &Trace{Input: decode.NewStream(src, file, a, groups), Name: src.Name(), Groups: groups, adapter: a}, nil
+}
+
+// NewTrace chooses the adapter for an open source. On failure it closes the source.
+func NewTrace(src *ingest.Source, given *decode.Choice) (*Trace, error) {
+	return NewTraceOf(src, "", given)
+}
+
+// What only this module may do with a trace is a function, since package check offers all its methods to other programs.
+
+// Over returns the trace of an input whose adapter is chosen.
+func Over(in decode.Input, name string, groups *spec.Groups, adapter *decode.Choice) *Trace {
+	t := &Trace{Input: in, Name: name, Groups: groups, adapter: adapter}
+	if c, ok := in.(*merge.Merge); ok {
+		t.files = c.Describe()
+	}
+	return t
+}
+
+// OpenMerged opens the finished logs of several servers as one trace.
+func OpenMerged(logs []*roster.Log, name string, given *decode.Choice) (*Trace, error) {
+	adapter, groups := cmp.Or(given, logs[0].Oldest.Adapter), &spec.Groups{}
+	c, err := merge.Open(logs, adapter, groups)
+	if err != nil {
+		return nil, err
+	}
+	return Over(c, name, groups, adapter), nil
+}
+
+// Complete gives a trace the data of Kafka's that belongs to it, if any, and the names by which the user knows its files.
+func Complete(t *Trace, data *kafka.Data, names Aliases) {
+	if data != nil {
+		t.data = data
+		t.files = strings.TrimPrefix(strings.Join(append([]string{t.files}, data.Describe()...), "; "), "; ")
+	}
+	if c, ok := t.Input.(*merge.Merge); ok { // it names its files in messages
+		c.Rename(names.In)
+	}
+	t.aliases = &names
+	t.Name, t.files = names.In(t.Name), names.In(t.files)
+}
+
+// AdapterOf returns the adapter that reads a trace.
+func AdapterOf(t *Trace) *decode.Choice { return t.adapter }
+
+// ReadsBackwards reports whether the file of a trace is read from its end.
+func ReadsBackwards(t *Trace) bool { return t.backwards }

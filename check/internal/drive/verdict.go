@@ -1,0 +1,62 @@
+package drive
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// decide is the one place that gives a trace its verdict. The replay has said what the rules found, but it does not know
+// how much of the input it saw. readErr is why the input was not read to its end; nil if it was.
+func decide(r *report.Report, readErr error) {
+	s := r.Summary
+	if r.Adapter != "" && r.Against == "" {
+		s.Weigh(r.Lines.Checked, r.Lines.Unrecognised)
+	}
+	switch {
+	case r.Adapter == "" && errors.As(readErr, new(decode.Unknown)):
+		s.Verdict = replay.Inconclusive
+	case r.Acquitted > 0:
+		s.Verdict = replay.Inconclusive
+	case s.Verdict == replay.Violation || s.Verdict == replay.Alarm:
+		// Damage prevents a pass, but never hides a violation or an alarm.
+	case r.Lines.Damaged > 0 || readErr != nil:
+		s.Verdict = replay.DamagedInput
+	case r.FewSteps():
+		s.Verdict = replay.Inconclusive
+	case s.Verdict == replay.Conforms && r.Forced():
+		s.Verdict = replay.Loss
+	case s.Verdict == replay.Conforms && slices.ContainsFunc(r.Findings, passedOver):
+		s.Verdict = replay.Inconclusive
+	}
+}
+
+// passedOver reports whether a finding says that lines were not checked; see [Monitor.passOver].
+func passedOver(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing }
+
+// Unreadable returns the report for a trace that cannot be opened, or that no adapter reads.
+func Unreadable(name string, err error) *report.Report {
+	r := &report.Report{Tool: "tracecheck", Trace: name, Incomplete: err.Error(), Summary: &replay.Summary{}, Groups: &spec.Groups{}}
+	decide(r, err)
+	return r
+}
+
+// Acquit makes the violations of a specification inconclusive, because the built-in machine accepts the trace.
+func Acquit(r *report.Report) {
+	s := r.Summary
+	r.Acquitted = s.Violations
+	s.Open += s.Violations
+	s.Violations = 0
+	for _, f := range r.Findings {
+		if !f.Rule.Quality() {
+			f.Open, f.Doubtful = true, true
+			f.Help = "the built-in machine accepts this trace, so look for the fault in the specification, its constants or the mapping"
+		}
+	}
+	decide(r, nil)
+}

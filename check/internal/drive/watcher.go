@@ -1,0 +1,89 @@
+package drive
+
+import (
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Pass is one reading of a trace from its start.
+type Pass struct {
+	*Driver
+	Trace *Trace
+	Job   int // its place in [check.Batch.Jobs]
+
+	// Prompt means that findings should be printed as they arise, because the trace is live or [Options.Prompt] asks for
+	// it. They are then not in [Result.Pending].
+	Prompt bool
+}
+
+// Watcher follows one pass. Every field may be nil. An error ends the run. Unless a watcher has Line or Decoded, the lines
+// of a file that say nothing are only counted.
+type Watcher struct {
+	Line    func(*ingest.Record) error                                 // before a line is checked
+	Decoded func(*ingest.Record, *spec.Action, adapters.Outcome) error // the same, with what the adapter made of it
+	Action  func(*spec.Action, *spec.Group, int64)                     // before an action is replayed, with its time in ns
+	Found   func(*report.Finding) error
+	After   func() // after a line is checked, and a few times a second while a live trace waits for one
+
+	Event func(Event) // news of a live trace
+
+	// Withdrawn is called if the pass ends without a result, because another one covers its lines.
+	Withdrawn func()
+}
+
+// Watch adds a watcher. Watchers are called in the order in which they were added.
+func (d *Driver) Watch(w Watcher) {
+	d.Seen = then(d.Seen, w.Line)
+	d.Found = then(d.Found, w.Found)
+	d.everyLine = d.everyLine || w.Line != nil || w.Decoded != nil
+	if w.Decoded != nil {
+		d.decoded = append(d.decoded, w.Decoded)
+	}
+	if w.Event != nil && d.live != nil {
+		d.live.events = append(d.live.events, w.Event)
+	}
+	if w.Withdrawn != nil {
+		d.withdrawn = append(d.withdrawn, w.Withdrawn)
+	}
+	if before := d.Acts; w.Action != nil && before != nil {
+		d.Acts = func(a *spec.Action, g *spec.Group, at int64) {
+			before(a, g, at)
+			w.Action(a, g, at)
+		}
+	} else if w.Action != nil {
+		d.Acts = w.Action
+	}
+	if before := d.After; w.After != nil && before != nil {
+		d.After = func() {
+			before()
+			w.After()
+		}
+	} else if w.After != nil {
+		d.After = w.After
+	}
+}
+
+// then returns a hook that calls first, and second unless first fails. Either may be nil.
+func then[T any](first, second func(T) error) func(T) error {
+	switch {
+	case second == nil:
+		return first
+	case first == nil:
+		return second
+	}
+	return func(v T) error {
+		if err := first(v); err != nil {
+			return err
+		}
+		return second(v)
+	}
+}
+
+// Withdraw tells the watchers that there will be no result.
+func Withdraw(d *Driver) {
+	for _, withdrawn := range d.withdrawn {
+		withdrawn()
+	}
+}

@@ -1,0 +1,166 @@
+package find
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/ingest/logdir"
+	"github.com/tracecheck/tracecheck/ingest/metadatalog"
+)
+
+// partitions takes Kafka's partition folders and segment files out of paths. It leaves the metadata log in rest.
+func (o *Options) partitions(paths []string) (found []*logdir.Partition, rest []string) {
+	dirs := map[string]*logdir.Dir{}
+	segments := map[string][]string{} // by their folder
+	var folders []string
+	for _, p := range paths {
+		info, err := os.Stat(p)
+		switch {
+		case p == "-" || isAddress(p) || err != nil || metadatalog.Is(p):
+			rest = append(rest, p)
+		case info.IsDir() && logdir.Is(p):
+			above := filepath.Join(p, "..")
+			if dirs[above] == nil {
+				dirs[above] = logdir.Open(above)
+			}
+			part, err := logdir.Look(p, dirs[above])
+			if err != nil {
+				rest = append(rest, p) // opening it reports the error
+				continue
+			}
+			found = append(found, part)
+		case info.Mode().IsRegular() && logdir.IsSegment(p) && metadatalog.Holds(p) != "":
+			folder := filepath.Dir(p)
+			if segments[folder] == nil {
+				folders = append(folders, folder)
+			}
+			segments[folder] = append(segments[folder], p)
+		default:
+			rest = append(rest, p)
+		}
+	}
+	for _, folder := range folders {
+		found = append(found, logdir.Some(segments[folder]...))
+	}
+	return found, rest
+}
+
+// attach adds the partitions of each cluster to a job. It prefers the job of the brokers' logs, so that a loss that
+// both show is reported once. Next best is the job of the metadata logs, and then a new job.
+func (o *Options) attach(found []*logdir.Partition, jobs []*Trace) []*Trace {
+	clusters := map[string][]*logdir.Partition{}
+	var order []string
+	for _, p := range found {
+		id := p.Dir.Cluster
+		if o.Separate {
+			id = p.Path
+		}
+		if clusters[id] == nil {
+			order = append(order, id)
+		}
+		clusters[id] = append(clusters[id], p)
+	}
+	for _, id := range order {
+		var folders []*metadatalog.Folder
+		var to *Trace
+		for _, j := range jobs {
+			for _, f := range j.Disks {
+				if f.Cluster == id && id != "" {
+					folders = append(folders, f)
+					if to == nil && j.Data == nil {
+						to = j
+					}
+				}
+			}
+		}
+		// Text logs are not matched by cluster id, so use them only if there is a single cluster.
+		if logs := o.brokerLogs(jobs); len(order) == 1 && logs != nil && !o.Separate {
+			to = logs
+		}
+		if to == nil {
+			to = &Trace{}
+			jobs = append(jobs, to)
+		}
+		to.Data = kafka.New(clusters[id], folders)
+	}
+	return jobs
+}
+
+// attachTexts makes one job of all dumps, and adds each history to the job of its cluster.
+func (o *Options) attachTexts(texts []kafka.Text, jobs []*Trace) []*Trace {
+	if len(texts) == 0 {
+		return jobs
+	}
+	var clusters []*Trace
+	for _, j := range jobs {
+		if j.Data != nil {
+			clusters = append(clusters, j)
+		}
+	}
+	if logs := o.brokerLogs(jobs); clusters == nil && logs != nil {
+		clusters = []*Trace{logs}
+	}
+	shared := map[kafka.Kind]*Trace{} // of the files that belong to no cluster
+	for _, t := range texts {
+		to := shared[t.Kind]
+		if t.Kind != kafka.Dump {
+			to = cmp.Or(nearest(clusters, t.Path), to)
+		}
+		// Two tests use the same partitions and offsets for different records.
+		another := t.Kind == kafka.TestHistory && to != nil && slices.ContainsFunc(texts, func(other kafka.Text) bool {
+			return other != t && other.Kind == kafka.TestHistory && (to == shared[t.Kind] || nearest(clusters, other.Path) == to)
+		})
+		if to == nil || another || o.Separate {
+			to = &Trace{}
+			jobs, shared[t.Kind] = append(jobs, to), to
+		}
+		if to.Data == nil {
+			to.Data = kafka.New(nil, nil)
+		}
+		to.Data.Add(t, o.Assumed)
+	}
+	return jobs
+}
+
+// nearest returns the cluster whose disks are closest to a file in the tree of folders; nil if several are as close.
+func nearest(clusters []*Trace, path string) *Trace {
+	if len(clusters) == 1 {
+		return clusters[0]
+	}
+	for folder := filepath.Dir(path); folder != filepath.Dir(folder); folder = filepath.Dir(folder) {
+		below := slices.DeleteFunc(slices.Clone(clusters), func(j *Trace) bool {
+			return !j.Data.Below(folder)
+		})
+		if len(below) == 1 {
+			return below[0]
+		}
+	}
+	return nil
+}
+
+// brokerLogs returns the only job that reads the logs of brokers; nil if there is none, or several.
+func (o *Options) brokerLogs(jobs []*Trace) (only *Trace) {
+	for _, j := range jobs {
+		var g *roster.FileSurvey
+		switch {
+		case j.Err != nil || j.Disks != nil || j.OnlyData() || j.Path == "-" || isAddress(j.Path):
+			continue
+		case j.Logs != nil:
+			g = j.Logs[0].Oldest
+		default:
+			g = j.preview("", o.Adapter)
+		}
+		if g.Err != nil || !g.Adapter.Partitions {
+			continue
+		}
+		if only != nil {
+			return nil
+		}
+		only = j
+	}
+	return only
+}

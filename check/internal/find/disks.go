@@ -1,0 +1,107 @@
+package find
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest/logdir"
+	"github.com/tracecheck/tracecheck/ingest/metadatalog"
+)
+
+// maxDisks is how many nodes' metadata logs are read side by side.
+const maxDisks = 255
+
+// disks makes one job per cluster from the Kafka metadata logs in paths, and returns the other paths. meta.properties
+// names the cluster. Segments in one folder count as one log.
+func (o *Options) disks(paths []string) (jobs []*Trace, rest []string, note string) {
+	var folders []*Trace
+	segments := map[string]*Trace{} // by their folder
+	for _, p := range paths {
+		switch info, err := os.Stat(p); {
+		case p == "-" || isAddress(p) || err != nil:
+			rest = append(rest, p)
+		case !metadatalog.Is(p):
+			held := metadatalog.Holds(p)
+			switch {
+			case held != "":
+				err = fmt.Errorf("%s: this is %s; of Kafka's disks only the metadata log is checked, the folder __cluster_metadata-0", p, held)
+			case info.IsDir(): // everything in it was left out
+				err = fmt.Errorf("%s: the folder holds no log", p)
+			default:
+				rest = append(rest, p)
+				continue
+			}
+			jobs = append(jobs, &Trace{Path: p, Err: decode.AsUnknown(err)})
+		case info.IsDir() || o.Separate:
+			folders = append(folders, diskJob(o.Servers[p], p))
+		case segments[filepath.Dir(p)] != nil:
+			j := segments[filepath.Dir(p)]
+			*j = *diskJob(o.Servers[p], j.Path, append(j.more(), p)...)
+		default:
+			j := diskJob(o.Servers[p], p)
+			segments[filepath.Dir(p)] = j
+			folders = append(folders, j)
+		}
+	}
+	if o.Separate {
+		return append(jobs, folders...), rest, ""
+	}
+	clusters := map[string]*Trace{}
+	for _, j := range folders {
+		if j.Err != nil {
+			jobs = append(jobs, j)
+			continue
+		}
+		d := j.Disks[0]
+		c := clusters[d.Cluster]
+		if c == nil {
+			clusters[d.Cluster] = j
+			jobs = append(jobs, j)
+			continue
+		}
+		// A second disk of the same node is checked separately.
+		if other := c.disk(d.Node); other != nil || len(c.Disks) == maxDisks {
+			jobs = append(jobs, j)
+			if other != nil {
+				note = cmp.Or(note, fmt.Sprintf("%s and %s both belong to node %s", other.Path, d.Path, d.Node))
+			}
+			continue
+		}
+		c.Disks = append(c.Disks, d)
+	}
+	return jobs, rest, note
+}
+
+// diskJob makes a job from a node's folder or from some of its segments. A non-empty name overrides the node id.
+func diskJob(name, path string, more ...string) *Trace {
+	d, err := metadatalog.Look(path, more...)
+	if err != nil {
+		return &Trace{Path: path, Err: err}
+	}
+	d.Node = cmp.Or(name, d.Node)
+	return &Trace{Path: path, Disks: []*metadatalog.Folder{d}}
+}
+
+// more returns the segments of a job after the first.
+func (j *Trace) more() []string {
+	if j.Err != nil {
+		return nil
+	}
+	return j.Disks[0].More
+}
+
+// disk returns the folder of a node, or nil.
+func (j *Trace) disk(node string) *metadatalog.Folder {
+	for _, d := range j.Disks {
+		if d.Node == node {
+			return d
+		}
+	}
+	return nil
+}
+
+// IsPartition reports whether a folder is read as one unit: a Kafka metadata log or a partition.
+func IsPartition(path string) bool { return metadatalog.Is(path) || logdir.Is(path) }

@@ -1,0 +1,312 @@
+package find
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// maySplit reports whether to look for several logs in a file. Even if logs are to stay separate, an export is taken
+// apart, or its lines would lose their origins.
+func (o *Options) maySplit(src *ingest.Source) bool {
+	switch {
+	case o.Fields != ingest.Fields{}:
+		return true
+	case o.Separate && (o.Verbatim || src.Form() == ""):
+		return false
+	}
+	return src.NamesOrigins()
+}
+
+// split finds the logs in a file by what the lines say about their origin. in is the file as it must be opened.
+func (o *Options) split(f *File, in ingest.File) {
+	all, err := ingest.Split(in, o.Fields)
+	f.err = err
+	if len(all) == 0 {
+		return
+	}
+	f.adapters = map[*ingest.Part]*decode.Choice{}
+	for _, p := range all {
+		f.adapters[p] = o.adapterFor(f.File, p)
+	}
+	known := slices.DeleteFunc(slices.Clone(all), func(p *ingest.Part) bool { return f.adapters[p] == nil })
+	if o.Fields == (ingest.Fields{}) && o.needsPrefix(*f, known) {
+		return
+	}
+	f.parts = withNamesakes(known, all)
+	switch {
+	case len(known) == 0 && o.Fields != ingest.Fields{}:
+		f.parts = all[:1] // so that the refusal quotes the line, and not the record
+	case len(known) == 0 || len(f.parts) == len(all):
+	case len(f.parts) == 1 && oneHost(all):
+		f.parts[0].Whole = true // what systemd and the kernel say may be the cause
+	default:
+		f.others = len(all) - len(f.parts)
+	}
+	nameParts(f.parts, false)
+}
+
+// withNamesakes returns the known logs, and those of the others that may be from servers of the same cluster: their
+// origins differ only by numbers, or they are from the same program on another host. Such a log is not skipped.
+func withNamesakes(known, all []*ingest.Part) []*ingest.Part {
+	kindOf := func(p *ingest.Part) ingest.Origin {
+		o := p.Origin()
+		if o.Pod != "" || o.Container != "" || o.Path != "" {
+			o.Host = ""
+		}
+		for _, name := range []*string{&o.Host, &o.Pod, &o.Container, &o.File, &o.Path} {
+			*name = Unnumbered(*name)
+		}
+		return o
+	}
+	kinds := map[ingest.Origin]bool{}
+	for _, p := range known {
+		kinds[kindOf(p)] = true
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(p *ingest.Part) bool { return !kinds[kindOf(p)] })
+}
+
+// CheckFields fails if the user has named a field that no file has. The lines of all servers would be read as one log.
+// It also says when a field should be named.
+func (o *Options) CheckFields(files []File) error {
+	var line, host bool
+	for _, f := range files {
+		for p := range f.adapters {
+			line = line || p.Exported()
+			host = host || p.Origin().Host != ""
+		}
+		if f.err != nil && !f.Foreign { // that comes first
+			return nil
+		}
+	}
+	switch only := files[0]; {
+	case o.Fields.Line != "" && !line:
+		return fmt.Errorf("--line-field: no record has a field %q", o.Fields.Line)
+	case o.Fields.Host != "" && !host:
+		return fmt.Errorf("--host-field: no record has a field %q", o.Fields.Host)
+	case len(files) == 1 && only.document && only.adapters == nil && only.adapter != nil && decode.Ordinary(only.adapter):
+		o.note(only.Path + ": no known field says which server wrote a line; if there are several, name the fields with --line-field and --host-field")
+	}
+	return nil
+}
+
+// noteOthers says how many logs of a file are skipped.
+func (o *Options) noteOthers(f File) {
+	if f.others > 0 {
+		o.note(fmt.Sprintf("%s: skipped %s %s that no adapter recognises", f.Path, humanize.Comma(int64(f.others)), english.PluralWord(f.others, "log", "")))
+	}
+}
+
+func oneHost(parts []*ingest.Part) bool {
+	host := parts[0].Origin().Host
+	return host != "" && !slices.ContainsFunc(parts, func(p *ingest.Part) bool { return p.Origin().Host != host })
+}
+
+// nameParts is [ingest.NameParts], but a part that came from a file gets the name that the file would give it.
+func nameParts(parts []*ingest.Part, short bool) {
+	ingest.NameParts(parts, short)
+	folders := map[string]string{} // by the name of a log; empty if it is in several
+	for _, p := range parts {
+		name, folder := roster.Base(p.Path()), filepath.Dir(p.Path())
+		if other, seen := folders[name]; seen && other != folder {
+			folder = ""
+		}
+		folders[name] = folder
+	}
+	for _, p := range parts {
+		if p.Path() != "" {
+			p.Name = roster.NameOf(p.Path(), folders[roster.Base(p.Path())] != "")
+		}
+		p.Name = cmp.Or(p.Name, roster.NameOf(p.File, true))
+	}
+}
+
+// partLogs returns the logs of a file that holds several, and a job for each that cannot be read.
+func (o *Options) partLogs(f File) (logs []*roster.Log, unread []*Trace) {
+	type place struct {
+		ingest.Origin
+		adapter string
+	}
+	var places []place
+	at := map[place][][]*roster.FileSurvey{} // the files of each server there
+	for _, p := range f.parts {
+		named := *p // a copy, because the parts may be renamed
+		g := roster.SurveyFile(f.File, &named, p.Name, f.adapterOf(p))
+		if g.Err != nil {
+			err := g.Err
+			if errors.As(err, new(decode.Unknown)) {
+				err = decode.AsUnknown(fmt.Errorf("%s: the log of %s is named like those that are checked, but %w", p.File, p.Name, ErrForeign))
+			}
+			unread = append(unread, &Trace{Path: p.File, Err: err})
+			continue
+		}
+		where := place{serverOf(g), g.Adapter.Name}
+		if at[where] == nil {
+			places = append(places, where)
+		}
+		i := slices.IndexFunc(at[where], func(files []*roster.FileSurvey) bool {
+			return where.Origin != ingest.Origin{} && !slices.ContainsFunc(files, func(other *roster.FileSurvey) bool { return !roster.MayBeOneServer(g.Named(), other.Named()) })
+		})
+		if i < 0 {
+			at[where] = append(at[where], []*roster.FileSurvey{g})
+		} else {
+			at[where][i] = append(at[where][i], g)
+		}
+	}
+	for _, where := range places {
+		for _, files := range at[where] {
+			g := o.merged(files)
+			logs = append(logs, roster.NewLog(g.Name, []*roster.FileSurvey{g}))
+		}
+	}
+	return logs, unread
+}
+
+// serverOf returns the origin of a part without what tells apart the files of one server: the pieces of a rotated log,
+// and the logs that it writes side by side.
+func serverOf(g *roster.FileSurvey) ingest.Origin {
+	origin := g.Part.Origin()
+	for _, path := range []*string{&origin.File, &origin.Path} {
+		if *path == "" {
+			continue
+		}
+		*path = ingest.PieceOf(*path).Log
+		if slices.Contains(g.Adapter.Beside, roster.Base(*path)) {
+			*path = filepath.Dir(*path)
+		}
+	}
+	return origin
+}
+
+// merged makes one part of those of one server.
+func (o *Options) merged(files []*roster.FileSurvey) *roster.FileSurvey {
+	first := files[0]
+	if len(files) == 1 {
+		return first
+	}
+	var parts []*ingest.Part
+	for _, g := range files {
+		parts = append(parts, g.Part)
+	}
+	return roster.SurveyFile(first.File, ingest.Merge(parts), first.Name, first.Adapter)
+}
+
+// shareAdapters gives a part that no adapter recognises the adapter of one with the same origin in another file. A page
+// of an export may have only a few quiet lines of a server.
+func shareAdapters(files []File) {
+	known := map[ingest.Origin]*decode.Choice{}
+	for _, f := range files {
+		for p, a := range f.adapters {
+			if a != nil {
+				known[p.Origin()] = a
+			}
+		}
+	}
+	for _, f := range files {
+		for p, a := range f.adapters {
+			f.adapters[p] = cmp.Or(a, known[p.Origin()])
+		}
+	}
+}
+
+// joinPages makes one log of the parts of several files that have one origin: the pages of an export, or the pieces of
+// a rotated syslog.
+func joinPages(logs []*roster.Log) []*roster.Log {
+	type place struct {
+		ingest.Origin
+		adapter, files string
+	}
+	first := map[place]*roster.Log{}
+	joined := map[*roster.Log]bool{}
+	for _, l := range slices.SortedStableFunc(slices.Values(logs), roster.OlderFirst) {
+		g := l.Oldest
+		if g.Part == nil || g.Err != nil || l.Beside || l.Given != "" || g.First.Time == 0 || g.Part.Origin() == (ingest.Origin{}) {
+			continue
+		}
+		where := place{g.Part.Origin(), g.Adapter.Name, ingest.PieceOf(g.Path).Log}
+		if g.Part.Exported() {
+			where.files = filepath.Dir(g.Path)
+		}
+		before := first[where]
+		if before == nil || slices.Contains(before.Paths, g.Path) || !roster.MayBeOneServer(before.Named(), l.Named()) {
+			first[where] = l
+			continue
+		}
+		before.Add(l.Files)
+		joined[l] = true
+	}
+	return slices.DeleteFunc(logs, func(l *roster.Log) bool { return joined[l] })
+}
+
+// adapterFor returns the adapter for one of the logs of a file, or nil.
+func (o *Options) adapterFor(in ingest.File, p *ingest.Part) *decode.Choice {
+	if o.Adapter != nil {
+		return o.Adapter
+	}
+	src, err := decode.OpenPart(in, p, 0)
+	if err != nil {
+		return nil
+	}
+	defer src.Close()
+	a, _ := decode.Recognise(src, nil)
+	return a
+}
+
+// needsPrefix reports whether a file is understood only as it is. Then what looks like a prefix belongs to its format.
+func (o *Options) needsPrefix(f File, parts []*ingest.Part) bool {
+	understood := func(p *ingest.Part) bool { return p.Exported() || o.Understands(f, p) }
+	return !slices.ContainsFunc(parts, understood) && o.Understands(f, nil)
+}
+
+// Understands reports whether the beginning of a log has a step or a note of some server.
+func (o *Options) Understands(f File, p *ingest.Part) bool {
+	src, err := decode.OpenPart(f.File, p, 0)
+	if err != nil {
+		return false
+	}
+	defer src.Close()
+	adapter, err := decode.ChooseFor(src, cmp.Or(o.Adapter, f.adapterOf(p)))
+	if err != nil {
+		return false
+	}
+	name := f.Path
+	if p != nil {
+		name = cmp.Or(p.Name, name)
+	}
+	t := decode.NewStream(src, name, adapter, &spec.Groups{})
+	var rec ingest.Record
+	var a spec.Action
+	for read := 0; read < decode.MaxSearchBytes; read += rec.Size() {
+		out, ok := t.Next(&rec, &a)
+		if !ok || out.Verdict == adapters.Checked || a.Note.Kind != spec.NoNote && a.Server != spec.Nil {
+			return ok
+		}
+	}
+	return false
+}
+
+// Joined is [Paths] for a file that holds the logs of several servers, and that reports call by another name. It
+// returns nil for any other file.
+func Joined(path, called string, o *Options) (jobs []*Trace, note string) {
+	f := o.Look(ingest.File{Path: path})
+	o.noteOthers(f)
+	if len(f.parts) == 0 || f.parts[0].Whole {
+		return nil, ""
+	}
+	for _, p := range f.parts {
+		p.File = called
+	}
+	jobs, note, _ = o.planTogether([]File{f}) // it fails only for named servers
+	return jobs, note
+}

@@ -1,0 +1,132 @@
+package find
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/dustin/go-humanize"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/ingest/logdir"
+	"github.com/tracecheck/tracecheck/ingest/metadatalog"
+)
+
+// File is an input, and what one look at it has shown.
+type File struct {
+	ingest.File
+	err error // why it cannot be taken apart
+
+	Archive  bool
+	document bool // a JSON array, a table or the like
+	Kind     kafka.Kind
+	adapter  *decode.Choice // reads it as one log; nil if none does
+	Foreign  bool           // it was read to its end, and no adapter recognises a line
+
+	parts    []*ingest.Part                  // the logs in it that may be those of servers; none if it is read as it is
+	adapters map[*ingest.Part]*decode.Choice // of the parts; nil for one that no adapter recognises
+	others   int                             // how many logs in it are skipped
+}
+
+// Look opens a file to learn what it is. It reads beyond the first lines only if the file may hold several logs, or if
+// no adapter recognises them.
+func (o *Options) Look(in ingest.File) File {
+	f := File{File: in}
+	if _, regular := in.Size(); !regular || isAddress(in.Path) || isKafkaData(in.Path) {
+		return f
+	}
+	src, err := in.Open(0)
+	if err != nil {
+		return f // its job reports the error
+	}
+	defer src.Close()
+	if f.Archive = src.IsArchive(); f.Archive {
+		return f
+	}
+	if o.Adapter == nil && !o.OnlyLogs {
+		f.Kind = kafka.KindOf(src.Head(decode.SniffLines))
+	}
+	if f.Kind != kafka.Other {
+		return f
+	}
+	f.document = src.Document()
+	if o.maySplit(src) {
+		o.split(&f, in)
+	}
+	if f.err == nil && len(f.parts) == 0 && ingest.Unpacker(src.Head(1)) == "" {
+		o.lookAtLines(&f, src.OldestFirst())
+	}
+	return f
+}
+
+// lookAtLines finds the adapter of a file whose first lines do not show several logs, and then looks for them again.
+func (o *Options) lookAtLines(f *File, src *ingest.Source) {
+	batched := src.Form() == "" && inBatches(src.Head(decode.SniffLines))
+	var preamble decode.Passed
+	f.adapter, preamble = decode.Recognise(src, o.Adapter)
+	if batched && f.adapter != nil && o.Adapter == nil && decode.Ordinary(f.adapter) { // it would read one record of each line
+		f.err = decode.AsUnknown(fmt.Errorf("%s:1: this is JSON with many records on a line, and no known field has a log line; name the fields with --line-field and --host-field", f.Path))
+		return
+	}
+	f.Foreign = f.adapter == nil && src.Err() == nil
+	if f.Foreign && preamble.TooLong != 0 {
+		f.err = fmt.Errorf("%s:%d: the line is longer than %s, which is the limit", f.Path, preamble.TooLong, humanize.IBytes(ingest.MaxLine))
+	}
+	if f.adapter == nil || f.adapters != nil || o.Separate {
+		return
+	}
+	if preamble.Lines > 0 && !src.Backwards() {
+		if wrapped, ok := f.WrappedAfter(preamble.Lines); ok {
+			o.split(f, wrapped)
+		}
+	}
+	if f.err != nil || len(f.parts) > 0 {
+		return
+	}
+	if src.Lines() > 0 {
+		var err error
+		if src, err = decode.OpenPart(f.File, nil, 0); err != nil {
+			return
+		}
+		defer src.Close()
+	}
+	f.parts = o.sections(*f, src)
+}
+
+// inBatches reports whether each of some lines is JSON with a list of many objects.
+func inBatches(lines [][]byte) bool {
+	const many = 8
+	single := func(line []byte) bool {
+		objects := bytes.Count(line, []byte("},{")) + bytes.Count(line, []byte("}, {"))
+		return len(line) > 0 && (line[0] != '{' || objects < many)
+	}
+	return len(lines) > 0 && len(lines[0]) > 0 && !slices.ContainsFunc(lines, single)
+}
+
+// isKafkaData reports whether a file is one of Kafka's binary ones.
+func isKafkaData(path string) bool {
+	return metadatalog.Is(path) || logdir.IsSegment(path) && metadatalog.Holds(path) != ""
+}
+
+// adapterOf returns the adapter of a part, or nil.
+func (f File) adapterOf(p *ingest.Part) *decode.Choice {
+	if a, known := f.adapters[p]; known {
+		return a
+	}
+	return f.adapter
+}
+
+// Job returns the job of a file that is a trace of its own.
+func (f File) Job() *Trace {
+	j := &Trace{Path: f.Path, File: f.File, Err: f.err, Foreign: f.Foreign}
+	if len(f.parts) == 1 {
+		j.Part = f.parts[0]
+	}
+	j.Adapter = f.adapterOf(j.Part)
+	return j
+}
+
+var ErrForeign = errors.New("no adapter recognises any of its lines")

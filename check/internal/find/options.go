@@ -1,0 +1,25 @@
+package find
+
+import (
+	"github.com/tracecheck/tracecheck/adapters/kafkahistory"
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// Options are the settings that decide which files are one trace. Package check explains those of the same names.
+type Options struct {
+	Adapter  *decode.Choice
+	Servers  map[string]string
+	Fields   ingest.Fields
+	Separate bool
+	OnlyLogs bool
+	Verbatim bool // with Separate, even an export is read as it is
+	Assumed  kafkahistory.Assumptions
+	Note     func(text string) // may be nil
+}
+
+func (o *Options) note(text string) {
+	if o.Note != nil {
+		o.Note(text)
+	}
+}

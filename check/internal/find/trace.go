@@ -1,0 +1,87 @@
+package find
+
+import (
+	"cmp"
+	"path/filepath"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/ingest/metadatalog"
+)
+
+// Trace is the input of one report: a single file, the logs of one cluster, or Kafka's metadata logs. At most one of
+// logs and disks is set.
+type Trace struct {
+	Path  string                // of a single file; "-" is standard input
+	Logs  []*roster.Log         // one for each server
+	Disks []*metadatalog.Folder // one for each node
+	Data  *kafka.Data           // partitions that belong to the same cluster; nil if there are none
+	Err   error                 // set if Path was found unreadable
+	Part  *ingest.Part          // the only log in Path, if its lines say where they come from; otherwise nil
+
+	// What the search has learned of Path.
+	File    ingest.File
+	Adapter *decode.Choice // nil if that is left to the first lines
+	Foreign bool           // no adapter recognises any line
+	Empty   bool
+}
+
+// preview previews the job of a single file.
+func (j *Trace) preview(name string, given *decode.Choice) *roster.FileSurvey {
+	return roster.SurveyFile(j.Input(), j.Part, name, cmp.Or(given, j.Adapter))
+}
+
+func (j *Trace) Title() string {
+	names := roster.Titles(j.Logs)
+	for _, d := range j.Disks {
+		if j.Data != nil {
+			names = append(names, filepath.Dir(d.Path)) // with the partitions beside it
+			continue
+		}
+		names = append(names, cmp.Or(d.Address, d.Path))
+	}
+	if names == nil && j.Path == "" {
+		names = j.Data.Paths()
+	}
+	if names == nil {
+		return j.Path
+	}
+	return roster.TitleOf(names)
+}
+
+// Input returns the file at Path.
+func (j *Trace) Input() ingest.File {
+	if j.File.Path == j.Path {
+		return j.File
+	}
+	return ingest.File{Path: j.Path}
+}
+
+// Inputs returns the files with the job's lines, each once.
+func (j *Trace) Inputs() (files []ingest.File) {
+	if j.Path != "" {
+		files = append(files, j.Input())
+	}
+	return append(files, roster.FilesOf(j.Logs)...)
+}
+
+// OnlyData reports whether the job has Kafka data but no logs.
+func (j *Trace) OnlyData() bool {
+	return j.Data != nil && j.Path == "" && j.Logs == nil && j.Disks == nil
+}
+
+// LogPaths returns the files of a job that an adapter reads.
+func (j *Trace) LogPaths() (paths []string) {
+	for _, l := range j.Logs {
+		paths = append(paths, l.Paths...)
+	}
+	for _, d := range j.Disks {
+		paths = append(paths, d.Path)
+	}
+	if j.Path != "" && !j.Foreign && !j.Empty {
+		paths = append(paths, j.Path)
+	}
+	return paths
+}

@@ -1,0 +1,297 @@
+package live
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+// liveCheck checks logs that are still being written, and those of one cluster as one trace. It has no clock and no
+// goroutine: its caller passes the lines and the time, so a test can play hours of late logs at once.
+//
+// A log is first kept and surveyed (livelog.go). Then it is checked alone (livetrace.go), until its lines or those of
+// another log show its cluster (liveplan.go). There each line waits a second for older ones (livecluster.go).
+type liveCheck struct {
+	drive.Options
+	watch   func(drive.Pass)
+	acquit  func(path string, r *report.Report) // see [Finished]
+	several bool                                // there may be several logs, which are compared
+	keeps   int                                 // bytes of lines that all logs together may keep
+
+	feeds    []*feed
+	logs     []*liveLog
+	traces   []*liveTrace
+	reported *drive.Reported
+	now      time.Duration
+
+	knowledge  int           // [knowledgeOf] the logs at the last plan
+	apart      string        // why the logs are not all one cluster
+	apartSince time.Duration // since when
+	saidApart  string
+
+	restored map[string]*liveLog // the logs of saved clusters, by absolute path
+	saved    time.Duration       // when the states were saved last
+}
+
+const (
+	// hold is how long a line waits for older lines of other servers.
+	hold = time.Second
+	// keptBytes is how much is kept of all logs together, and keptOfOne of one at most.
+	keptBytes, keptOfOne = 16 << 20, 4 << 20
+)
+
+func newLiveCheck(o drive.Options, watch func(drive.Pass), several bool) *liveCheck {
+	o.Live, o.Lean = true, true
+	return &liveCheck{Options: o, watch: watch, acquit: func(string, *report.Report) {}, several: several && !o.Separate, keeps: keptBytes, reported: &drive.Reported{}}
+}
+
+// log returns the log of a feed that has a prefix.
+func (c *liveCheck) log(f *feed, prefix string) (g *liveLog, err error) {
+	if g = f.logs[prefix]; g != nil {
+		return g, nil
+	}
+	g = &liveLog{feed: f, prefix: prefix}
+	if g.given, err = c.choice(); err != nil {
+		return nil, err
+	}
+	if prefix == "" {
+		g.series = seriesOf(f.Input)
+	}
+	g.before = c.predecessor(g)
+	g.name = c.nameOf(g)
+	c.several = c.several || prefix != ""
+	f.logs[prefix] = g
+	f.order = append(f.order, g)
+	c.logs = append(c.logs, g)
+	return g, nil
+}
+
+// choice returns the adapter that the options ask for, or nil. Each trace needs its own compiled specification.
+func (c *liveCheck) choice() (*decode.Choice, error) {
+	if c.Spec == nil {
+		return c.Adapter, nil
+	}
+	given, err := c.Spec.Choice(nil)
+	if err != nil {
+		return nil, drive.OptionError{Err: err}
+	}
+	return given, nil
+}
+
+// take takes the lines of a delivery.
+func (c *liveCheck) take(d *delivery, now time.Duration) error {
+	c.now = now
+	f, wall := d.from, time.Now()
+	f.err, f.behind, f.heard = d.err, d.behind, now
+	for i := range d.lines {
+		line := arrival{d.lines[i].Record, now}
+		g, err := c.log(f, d.lines[i].prefix)
+		if err != nil {
+			return err
+		}
+		g.last = wall
+		if err := c.add(g, line); err != nil {
+			return err
+		}
+		if piece, number := ingest.SplitRef(line.Ref); piece == len(f.older) {
+			f.line, f.passed = number, d.passed
+		}
+	}
+	for _, g := range f.order {
+		if err := c.recognise(g); err != nil {
+			return err
+		}
+	}
+	return c.release(now - hold)
+}
+
+// add gives a line to the traces of its log.
+func (c *liveCheck) add(g *liveLog, line arrival) error {
+	if len(g.kept) == 0 && !g.planned {
+		g.began = line.at
+	}
+	g.keep(line, min(keptOfOne, c.keeps/len(c.logs)))
+	g.survey(line.Record)
+	if settled := g.cluster != nil && !g.whole() || g.planned && !c.mayJoin(g); settled {
+		g.forget()
+	}
+	_, number := ingest.SplitRef(line.Ref)
+	if g.cluster != nil && (g.clusterHas == 0 || number > g.clusterHas) {
+		g.wait(line)
+	}
+	if g.alone != nil && (g.aloneHas == 0 || number > g.aloneHas) {
+		return g.alone.push(&line.Record)
+	}
+	return nil
+}
+
+// recognise finds the adapter of a log. A log that cannot have a cluster is checked at once.
+func (c *liveCheck) recognise(g *liveLog) error {
+	if g.adapter == nil && len(g.kept) > 0 {
+		g.adapter = g.detect()
+	}
+	if before := g.surveyedBefore(); g.adapter == nil && len(g.kept) > 0 && before != nil { // it may write nothing of note for days
+		g.adapter = cmp.Or(g.given, before.adapter)
+	}
+	if g.adapter == nil {
+		return nil
+	}
+	headGrew := len(g.head) < min(decode.SniffLines, len(g.kept)) && g.whole()
+	if c.several && !g.several && (g.preview == nil || headGrew) {
+		g.startSurvey(cmp.Or(c.Adapter, g.adapter))
+	}
+	if !c.mayJoin(g) && !g.planned {
+		return c.leaveAlone(g)
+	}
+	if !g.planned && g.surveyedBefore() != nil { // its server is known, so it need not wait for others
+		g.began = c.now - hold
+		return c.plan(false)
+	}
+	return nil
+}
+
+// mayJoin reports whether a log may belong to a cluster. One that has the lines of several servers is a cluster by itself.
+func (c *liveCheck) mayJoin(g *liveLog) bool {
+	return g.cluster != nil || c.several && !g.isCluster()
+}
+
+// wants reports whether a feed may deliver more. It must wait while its lines are far ahead of those of other files.
+func (c *liveCheck) wants(f *feed) bool {
+	return !slices.ContainsFunc(f.order, func(g *liveLog) bool {
+		return g.crowded() || g.adapter != nil && !g.planned && g.size > min(keptOfOne, c.keeps/len(c.logs))/2
+	})
+}
+
+// tick checks the lines that have waited long enough, and lets watchers and the store catch up.
+func (c *liveCheck) tick(now time.Duration) error {
+	c.now = now
+	if err := c.plan(false); err != nil {
+		return err
+	}
+	if err := c.release(now - hold); err != nil {
+		return err
+	}
+	for _, t := range c.traces {
+		t.Idle()
+		if t.merged != nil {
+			t.merged.Shrink()
+		}
+	}
+	c.retire()
+	if now-c.apartSince >= 3*hold { // until then a link may be on its way
+		c.sayApart()
+	}
+	return c.saveIfDue()
+}
+
+// release checks the lines of all clusters that arrived at or before due, and the older ones.
+func (c *liveCheck) release(due time.Duration) error {
+	if due != math.MaxInt64 && slices.ContainsFunc(c.feeds, c.mayBringOlder) {
+		return nil
+	}
+	for _, t := range c.traces {
+		if t.merged != nil {
+			if err := t.release(due, c.now); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// mayBringOlder reports whether the first lines of a file are still being read, and may show that it belongs to a cluster.
+func (c *liveCheck) mayBringOlder(f *feed) bool {
+	g := f.logs[""]
+	undecided := len(f.order) == 0 || g != nil && g.cluster == nil && g.whole() && c.mayJoin(g)
+	return undecided && f.busy(c.now)
+}
+
+// drain checks all lines that wait.
+func (c *liveCheck) drain() error { return c.release(math.MaxInt64) }
+
+// abandon ends the traces without a result, because their lines are checked again.
+func (c *liveCheck) abandon() {
+	for _, t := range c.traces {
+		drive.Withdraw(t.Driver)
+	}
+}
+
+// end finishes the traces, in the order of their inputs.
+func (c *liveCheck) end(interrupted bool, began time.Time) (results []drive.Result, err error) {
+	if err := c.plan(true); err != nil {
+		return nil, err
+	}
+	if err := c.drain(); err != nil {
+		return nil, err
+	}
+	c.save()
+	c.sayApart()
+	ended := map[*liveTrace]bool{nil: true}
+	for _, f := range c.feeds {
+		for _, g := range f.order {
+			for _, t := range []*liveTrace{g.cluster, g.alone} {
+				if ended[t] {
+					continue
+				}
+				ended[t] = true
+				if err := c.finish(t, interrupted); err != nil {
+					return nil, err
+				}
+				if t == g.cluster || g.cluster == nil || t.knowsMoreThan(g.cluster) {
+					results = append(results, drive.ResultOf(t.Driver, began))
+				}
+			}
+		}
+		unread, err := c.unread(f)
+		if err != nil {
+			return nil, err
+		}
+		results = append(results, unread...)
+	}
+	return results, nil
+}
+
+// unread accounts for the logs of a feed that no adapter has recognised. If there are no others, the result is that of
+// the same lines in a file.
+func (c *liveCheck) unread(f *feed) ([]drive.Result, error) {
+	unknown := map[string]bool{}
+	for _, g := range f.order {
+		if g.alone == nil && g.cluster == nil {
+			unknown[cmp.Or(g.prefix, f.Name)] = true
+		}
+	}
+	skipped := len(unknown) < len(f.order) || f.Folder != "" && f.err == nil && len(c.traces) > 0
+	if skipped {
+		for _, name := range slices.Sorted(maps.Keys(unknown)) {
+			c.note("skipped, because no adapter recognises it: " + name)
+		}
+		return nil, nil
+	}
+	if f.err != nil {
+		return []drive.Result{drive.Unopened(&c.Options, f.Name, f.err)}, nil
+	}
+	if _, err := c.log(f, ""); err != nil {
+		return nil, err
+	}
+	g := f.order[0]
+	t, err := drive.NewTraceOf(g.text(g.keptLines()), f.Path, g.given)
+	if err != nil {
+		return []drive.Result{drive.Unopened(&c.Options, f.Name, err)}, nil
+	}
+	d := drive.NewDriver(t, c.Options)
+	err = d.Run()
+	return []drive.Result{drive.ResultOf(d, time.Now())}, err
+}
+
+func (c *liveCheck) note(text string) {
+	if c.Note != nil {
+		c.Note(text)
+	}
+}

@@ -1,0 +1,156 @@
+package live
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/merge"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// liveCluster is the logs of a cluster whose lines wait in queues.
+type liveCluster struct {
+	*merge.Merge
+	queues []*queue // by server
+	id     string   // names its saved state
+	roster string   // who was who when it began; see [rosterOf]
+}
+
+// addServer adds a server whose lines are yet to be decoded. head is the first of them.
+func (c *liveCluster) addServer(l *roster.Log, adapter *decode.Choice, groups *spec.Groups, head [][]byte) *queue {
+	decoder := decode.New(adapter, adapter.New(groups))
+	decoder.BelongTo(l.Server, l.Name, head)
+	q := &queue{}
+	q.server = c.AddServer(l, decoder, q)
+	c.queues = append(c.queues, q)
+	return q
+}
+
+// queue is the lines of one server that have arrived. It implements [merge.Arrivals].
+type queue struct {
+	server int           // its number in the merge
+	logs   []*liveLog    // more than one if the server writes several side by side, or one after the other
+	ripe   time.Duration // lines that arrived later still wait for older ones in the other logs
+	row    ingest.Row
+	taken  time.Duration // when the line in row arrived
+}
+
+// A log holds back its feed when so many lines or bytes wait.
+// A file that is far behind needs less: its lines are old, so they only have to be read in step with the others.
+const maxWaiting, maxBacklog, maxBehind = 1 << 14, 4 << 20, 1 << 20
+
+func (g *liveLog) wait(line arrival) {
+	g.waiting = append(g.waiting, line)
+	g.backlog += line.size()
+}
+
+func (g *liveLog) crowded() bool {
+	catchesUp := g.feed.behind && g.prefix == ""
+	return len(g.waiting) > maxWaiting || g.backlog > maxBacklog || catchesUp && g.backlog > maxBehind
+}
+
+// awaited reports whether the next line of a log is already written, and only has to be read.
+func (g *liveLog) awaited(now time.Duration) bool {
+	return len(g.waiting) == 0 && g.prefix == "" && g.feed.busy(now)
+}
+
+// busy reports whether a feed is reading lines that are already written.
+func (f *feed) busy(now time.Duration) bool {
+	const patience = 5 * time.Second // a file may hang
+	return f.behind && now-f.heard < patience
+}
+
+// oldest returns the log with the next line of the server, or nil.
+func (q *queue) oldest() (oldest *liveLog) {
+	var at int64
+	quiet := slices.ContainsFunc(q.logs, func(g *liveLog) bool { return len(g.waiting) == 0 && !g.feed.ended })
+	for _, g := range q.logs {
+		if len(g.waiting) == 0 || q.awaitsPredecessor(g) {
+			continue
+		}
+		if len(q.logs) == 1 {
+			return g
+		}
+		stamp, _ := g.stamps.Read(g.waiting[0].Data) // a line without a time continues the one before it
+		if oldest == nil || stamp.Time < at {
+			oldest, at = g, stamp.Time
+		}
+	}
+	if oldest != nil && quiet && oldest.waiting[0].at > q.ripe {
+		return nil
+	}
+	return oldest
+}
+
+// awaitsPredecessor reports whether lines of the file before a log are waiting.
+func (q *queue) awaitsPredecessor(g *liveLog) bool {
+	before := g.surveyedBefore()
+	return before != nil && len(before.waiting) > 0 && slices.Contains(q.logs, before)
+}
+
+// Ready implements [ingest.Feed].
+func (q *queue) Ready() bool { return q.oldest() != nil }
+
+// Next implements [ingest.Feed]. The offset of a row holds the file and the line.
+func (q *queue) Next() (*ingest.Row, error) {
+	g := q.oldest()
+	line := g.waiting[0]
+	g.waiting[0] = arrival{}
+	g.waiting = g.waiting[1:]
+	if len(g.waiting) == 0 {
+		g.waiting = nil // even an empty slice would keep the array of a long backlog
+	}
+	g.backlog -= line.size()
+	piece, number := ingest.SplitRef(line.Ref)
+	q.row = ingest.Row{Value: line.Data, Offset: uint64(ingest.MakeRef(g.number+piece, number)) - 1, Aside: line.Aside}
+	q.row.Lost = line.Flaws&(ingest.Lost|ingest.TooLong) != 0
+	if line.Flaws&ingest.TooLong != 0 {
+		q.row.Aside = decode.WhyLong
+	}
+	q.taken = line.at
+	return &q.row, nil
+}
+
+// Arrived implements [merge.Arrivals].
+func (q *queue) Arrived() time.Duration { return q.taken }
+
+// Close implements [ingest.Feed].
+func (q *queue) Close() error { return nil }
+
+// addLog gives a server one more log.
+func (c *liveCluster) addLog(q *queue, g *liveLog) {
+	g.queue, g.number = q, c.AddFiles(q.server, append(slices.Clone(g.feed.older), g.feed.Name))
+	q.logs = append(q.logs, g)
+}
+
+// release checks the lines that arrived at or before due, and the older ones. It reads files in step: no line goes ahead
+// of one that only has to be read.
+func (t *liveTrace) release(due, now time.Duration) error {
+	defer t.locateCrash()
+	c := t.merged
+	for {
+		until := due
+		for _, g := range t.logs {
+			if due != math.MaxInt64 && g.awaited(now) && !c.Holds(g.queue.server) {
+				return nil
+			}
+			if g.crowded() {
+				until = max(until, g.waiting[0].at)
+			}
+		}
+		for _, q := range c.queues {
+			q.ripe = max(until, now-hold/2)
+		}
+		out, ok := c.Release(until, &t.rec, &t.action)
+		if !ok {
+			return nil
+		}
+		if err := t.TakeMerged(&t.rec, &t.action, out); err != nil {
+			return err
+		}
+	}
+}

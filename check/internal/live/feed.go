@@ -1,0 +1,226 @@
+package live
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"os"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/pipe"
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// feed reads one live input on a goroutine of its own, and hands its lines to the loop in live.go. It is a followed
+// file, a pipe, or a finished file that is checked together with those.
+type feed struct {
+	*Input
+	tail    *ingest.Tail  // nil unless the file is followed
+	split   bool          // joined logs are taken apart
+	from    ingest.Spot   // where the tail begins
+	resumed bool          // an earlier run has read the older pieces, and the lines up to from
+	pieces  []*os.File    // the older ones, opened with the tail: a rotation may rename them before their turn
+	stop    func()        // ends the tail once it has nothing to read; nil without one
+	more    chan struct{} // lets the goroutine go on after a delivery
+
+	// These belong to the loop.
+	logs   map[string]*liveLog // by their prefix; that of an ordinary log is empty
+	order  []*liveLog          // the same, in the order of their first lines
+	line   uint64              // the number of the last line that was delivered
+	passed int64               // bytes of the tail up to its end
+	behind bool                // more lines are already written
+	heard  time.Duration       // when it delivered last
+	ended  bool
+	paused bool  // it waits for more
+	err    error // why the reading has ended early
+}
+
+// delivery is the lines that a feed has read at once.
+type delivery struct {
+	from   *feed
+	lines  []fedLine
+	text   []byte // holds the lines
+	passed int64
+	behind bool // more lines are already written
+	ended  bool
+	err    error
+}
+
+// fedLine is a line, without the prefix that names its log.
+type fedLine struct {
+	prefix string
+	ingest.Record
+}
+
+// reading is a feed while its goroutine runs.
+type reading struct {
+	*feed
+	ctx       context.Context
+	reader    io.Reader
+	piece     int // the index in older of the piece that is read; its length for the file itself
+	wasBehind bool
+	to        chan<- *delivery
+	next      *delivery
+}
+
+// openPieces opens the rotated files that are read before the feed's own.
+func (f *feed) openPieces() error {
+	for _, path := range f.older {
+		piece, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		f.pieces = append(f.pieces, piece)
+	}
+	return nil
+}
+
+// close closes the files of a feed.
+func (f *feed) close() {
+	if f.tail != nil {
+		f.tail.Close()
+	}
+	for _, piece := range f.pieces {
+		piece.Close()
+	}
+}
+
+// read delivers the lines of a feed until it ends or ctx is done. The last delivery says that it has ended. after is the
+// number of the line before the first.
+func (f *feed) read(ctx context.Context, after uint64, to chan<- *delivery) {
+	r := &reading{feed: f, ctx: ctx, to: to, next: &delivery{from: f}, wasBehind: true}
+	first := 0
+	if f.resumed {
+		first = len(f.older)
+	}
+	var err error
+	for r.piece = first; r.piece <= len(f.older) && err == nil; r.piece++ {
+		var src *ingest.Source
+		if src, err = r.open(after); err == nil {
+			r.lines(src)
+			err = src.Err()
+			src.Close()
+		}
+		if r.piece < len(f.pieces) {
+			f.pieces[r.piece].Close()
+		}
+	}
+	r.next.ended, r.next.err = true, err
+	to <- r.next
+}
+
+func (r *reading) open(after uint64) (*ingest.Source, error) {
+	switch {
+	case r.piece < len(r.older):
+		return ingest.NewReader(r.pieces[r.piece], r.older[r.piece], 0)
+	case r.Pipe != nil:
+		r.reader = r.Pipe
+	case r.tail != nil:
+		r.reader = r.tail
+	default:
+		return ingest.Open(r.Path, 0)
+	}
+	if after > 0 {
+		return ingest.Continue(r, r.Name, after), nil
+	}
+	return ingest.NewReader(r, r.Name, 0)
+}
+
+// Read implements [io.Reader]. It first delivers the lines so far, because it may have to wait.
+func (r *reading) Read(p []byte) (int, error) {
+	if r.tail != nil {
+		health := r.tail.Health()
+		r.deliver(health.Behind > 0 && !health.Barred)
+	} else {
+		r.deliver(r.Pipe.Behind())
+	}
+	return r.reader.Read(p)
+}
+
+// Missing implements [ingest.Gapped].
+func (r *reading) Missing(at int64) string {
+	if r.tail == nil {
+		return ""
+	}
+	return r.tail.Missing(at)
+}
+
+func (r *reading) lines(src *ingest.Source) {
+	var rec ingest.Record
+	next := func() bool { return src.Next(&rec) && r.ctx.Err() == nil } // an interrupt may have cut the line
+	joint := r.joint(src)
+	if joint == nil {
+		for next() {
+			r.add("", rec, src.Passed())
+		}
+		return
+	}
+	// The errors of Deal are those of its reader and of the function, and neither has any.
+	_ = joint.Deal(&lineByLine{next: next, rec: &rec}, func(l ingest.Dealt) error {
+		rec.Data = bytes.TrimSuffix(l.Text, []byte("\n"))
+		r.add(l.Server, rec, src.Passed())
+		return nil
+	})
+}
+
+// joint returns how the lines name their logs, or nil. It waits for a second line only if the first has a prefix.
+func (r *reading) joint(src *ingest.Source) *ingest.Joint {
+	if !r.split {
+		return nil
+	}
+	head := src.Head(decode.SniffLines)
+	for len(head) == 1 && ingest.Prefixed(head[0]) && src.More(pipe.HeadSize) {
+		head = src.Head(decode.SniffLines)
+	}
+	return ingest.JointOf(head)
+}
+
+// deliverySize is the most bytes of lines that wait for a delivery.
+const deliverySize = 64 << 10
+
+func (r *reading) add(prefix string, rec ingest.Record, passed int64) {
+	d := r.next
+	_, number := ingest.SplitRef(rec.Ref)
+	rec.Ref = ingest.MakeRef(r.piece, number)
+	start := len(d.text)
+	d.text = append(d.text, rec.Data...) // if that moves the text, earlier lines keep the old one
+	rec.Data, rec.Parsed = d.text[start:len(d.text):len(d.text)], nil
+	d.lines, d.passed = append(d.lines, fedLine{prefix, rec}), passed
+	if len(d.text) >= deliverySize {
+		r.deliver(true)
+	}
+}
+
+// deliver hands over the lines so far, and waits until the loop wants more. behind says that more are already written.
+func (r *reading) deliver(behind bool) {
+	if len(r.next.lines) == 0 && behind == r.wasBehind {
+		return
+	}
+	r.next.behind, r.wasBehind = behind, behind
+	lines, text := len(r.next.lines), len(r.next.text) // the next one is probably as large
+	r.to <- r.next
+	r.next = &delivery{from: r.feed, lines: make([]fedLine, 0, lines+lines/8), text: make([]byte, 0, text+text/8)}
+	select {
+	case <-r.more:
+	case <-r.ctx.Done():
+	}
+}
+
+// lineByLine is a reader that never brings more than the rest of one line, so rec is the line that was read last.
+type lineByLine struct {
+	next func() bool
+	rec  *ingest.Record
+	line bytes.Buffer
+}
+
+func (l *lineByLine) Read(p []byte) (int, error) {
+	if l.line.Len() == 0 {
+		if !l.next() {
+			return 0, io.EOF
+		}
+		l.line.Write(l.rec.Data)
+		l.line.WriteByte('\n')
+	}
+	return l.line.Read(p)
+}

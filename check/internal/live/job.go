@@ -1,0 +1,215 @@
+package live
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/pipe"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+// Job is the inputs whose lines are checked as they arrive. One loop takes the lines of all of them, so watchers need
+// no locks.
+type Job struct {
+	inputs   []*Input
+	folders  *Folders
+	finished Finished
+}
+
+// Input is a followed file, a pipe, or a finished file that is checked together with those.
+type Input struct {
+	Name   string     // in reports
+	Path   string     // empty for a pipe without a name
+	Live   bool       // it may never end
+	Pipe   *pipe.Pipe // nil for a file
+	Folder string     // the followed folder that it was found in; usually empty
+
+	older []string // the rotated pieces of a followed file, oldest first
+}
+
+// Finished is what a live check asks of the code for finished files.
+type Finished struct {
+	// Skips reports whether a file that appears in a folder is no log.
+	Skips func(path string) bool
+
+	// Acquit asks for a second opinion on a file that violates the user's specification.
+	Acquit func(path string, r *report.Report)
+
+	// Again checks the inputs as files, once all pipes have ended and were copied.
+	Again func(ctx context.Context, o drive.Options, watch func(drive.Pass)) ([]drive.Result, error)
+}
+
+// New returns the job of some inputs, and of the files that appear in folders.
+func New(inputs []*Input, in *Folders, finished Finished) *Job {
+	in.skips = finished.Skips
+	return &Job{inputs: joinPieces(inputs), folders: in, finished: finished}
+}
+
+// again checks pipes that have ended once more, as the files that they were copied to. Their order is known now, so
+// that decides what had to be left open. Only new findings are pending.
+func (j *Job) again(ctx context.Context, o drive.Options, watch func(drive.Pass), known *drive.Reported) ([]drive.Result, error) {
+	results, err := j.finished.Again(ctx, o, watch)
+	for i := range results {
+		results[i].Pending = slices.DeleteFunc(slices.Clone(results[i].Pending), known.Has)
+	}
+	return results, err
+}
+
+func (j *Job) Title() string {
+	var names []string
+	for _, in := range j.inputs {
+		names = append(names, in.Name)
+	}
+	return strings.Join(names, ", ")
+}
+
+// Run checks the lines until all inputs have ended, or ctx is done.
+func (j *Job) Run(ctx context.Context, o drive.Options, watch func(drive.Pass)) ([]drive.Result, error) {
+	if o.Spec != nil {
+		if _, err := o.Spec.Choice(nil); err != nil {
+			return nil, drive.OptionError{Err: err}
+		}
+	}
+	began := time.Now()
+	c := newLiveCheck(o, watch, len(j.inputs) > 1 || j.folders.sources != nil)
+	c.acquit = j.finished.Acquit
+	defer c.close()
+	if err := j.loop(ctx, c, began); err != nil {
+		return nil, err
+	}
+	interrupted := ctx.Err() != nil
+	if !interrupted && j.copied() {
+		c.abandon()
+		return j.again(ctx, o, watch, c.reported)
+	}
+	return c.end(interrupted, began)
+}
+
+// loop passes the lines and the time to c.
+func (j *Job) loop(ctx context.Context, c *liveCheck, began time.Time) error {
+	ctx, cancel := context.WithCancel(ctx)
+	deliveries := make(chan *delivery)
+	running := 0
+	defer func() { // after an error the feeds still run
+		cancel()
+		go drain(deliveries, running)
+	}()
+	var later backlog
+	start := func(inputs []*Input) error {
+		later.add(inputs)
+		for due := later.due(c.feeds); due != nil; due = later.due(c.feeds) {
+			feeds, err := c.open(ctx, due)
+			for _, f := range feeds {
+				running++
+				go f.read(ctx, f.line, deliveries)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	err := c.restoreClusters(j.inputs)
+	if err == nil {
+		err = start(j.inputs)
+	}
+	ticker := time.NewTicker(pipe.Tick)
+	defer ticker.Stop()
+	for err == nil && (running > 0 || j.folders.sources != nil && ctx.Err() == nil) {
+		select {
+		case d := <-deliveries:
+			f := d.from
+			f.ended, f.paused, f.behind = d.ended, !d.ended, d.behind
+			if d.ended {
+				running--
+				f.close()
+			}
+			if !d.behind && ctx.Err() == nil { // the other logs must wait for the next file of its series
+				err = start(nil)
+			}
+			if err == nil {
+				err = c.take(d, time.Since(began))
+			}
+		case <-ticker.C:
+			err = c.tick(time.Since(began))
+			if err == nil && ctx.Err() == nil {
+				err = start(j.folders.appeared(time.Since(began)))
+			}
+		}
+		for _, f := range c.feeds {
+			if f.paused && c.wants(f) {
+				f.paused, f.heard = false, c.now
+				select {
+				case f.more <- struct{}{}:
+				default: // it has gone on because of an interrupt
+				}
+			}
+		}
+	}
+	return err
+}
+
+// open prepares the feeds of inputs, and returns those that can be read.
+func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed, err error) {
+	first := len(c.feeds)
+	for _, in := range inputs {
+		f := &feed{Input: in, logs: map[string]*liveLog{}}
+		if g := c.restored[absolute(in.Path)]; g != nil {
+			in.older = g.feed.older
+			f = g.feed
+			f.Input = in
+		}
+		f.split = c.Store == nil && !c.Separate
+		f.more = make(chan struct{}, 1)
+		f.behind, f.heard = in.Pipe == nil, c.now
+		c.feeds = append(c.feeds, f)
+	}
+	for _, f := range c.feeds[first:] {
+		followed := f.Pipe == nil && f.Live
+		if followed && c.Store != nil {
+			if err := c.resume(f); err != nil {
+				return readable, err
+			}
+		}
+		if f.err == nil && !f.resumed {
+			f.err = f.openPieces()
+		}
+		if followed && f.err == nil {
+			following, stop := context.WithCancel(ctx)
+			f.stop = stop
+			f.tail, f.err = ingest.NewTail(f.Path, f.from, following.Done())
+		}
+		finishedBefore := !followed && f.line > 0
+		if f.err != nil || finishedBefore {
+			f.behind = false
+			continue
+		}
+		readable = append(readable, f)
+	}
+	return readable, nil
+}
+
+// drain lets feeds end whose lines nobody wants any more.
+func drain(deliveries <-chan *delivery, running int) {
+	for running > 0 {
+		if d := <-deliveries; d.ended {
+			running--
+		}
+	}
+}
+
+// copied reports whether all inputs are finished files by now.
+func (j *Job) copied() bool {
+	return !slices.ContainsFunc(j.inputs, func(in *Input) bool { return in.Pipe != nil && !in.Pipe.Copied() || in.Pipe == nil && in.Live })
+}
+
+// close closes the followed files.
+func (c *liveCheck) close() {
+	for _, f := range c.feeds {
+		f.close()
+	}
+}

@@ -1,0 +1,172 @@
+package live
+
+import (
+	"bytes"
+	"fmt"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/pipe"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// liveLog is one log: a followed file, a pipe, or the lines with one prefix. It keeps its lines for a while, so that they
+// can be checked again when its cluster shows.
+type liveLog struct {
+	feed    *feed
+	prefix  string
+	series  string         // see [seriesOf]; empty with a prefix
+	before  *liveLog       // the file before it in its series; usually nil
+	given   *decode.Choice // the adapter that the options ask for; nil to detect one
+	adapter *decode.Choice // nil until one recognises the lines
+	looked  int            // how many kept lines were shown to the adapters
+
+	kept    []arrival
+	size    int           // bytes of memory that they take
+	dropped uint64        // lines before them
+	began   time.Duration // when its first line was read
+	last    time.Time     // when its last line was read
+
+	preview *roster.FileSurvey // who is who in its lines; nil unless it may belong to a cluster
+	head    [][]byte           // the first lines
+	seen    int                // lines that the preview has seen
+	name    string             // of its server, if its lines name none
+	several bool               // an earlier run has seen the lines of several servers in it
+	planned bool               // it has waited for the other logs once
+
+	alone   *liveTrace // checks this log by itself; may be nil
+	cluster *liveTrace // may be nil
+
+	// The lines up to these numbers are in the saved states of those traces.
+	aloneHas, clusterHas uint64
+
+	hadOwn bool // the saved cluster says that alone was set
+
+	queue   *queue    // of its server in the cluster
+	number  int       // that of its first file among the files of the cluster
+	waiting []arrival // lines that the cluster has not taken yet
+	backlog int       // bytes of memory that they take
+	stamps  ingest.Stamps
+}
+
+// arrival is a line, and when it was read.
+type arrival struct {
+	ingest.Record
+	at time.Duration
+}
+
+// size is about how much memory a line takes.
+func (a *arrival) size() int { return len(a.Data) + 192 }
+
+// title is the name of the log in reports.
+func (g *liveLog) title() string {
+	if g.prefix == "" {
+		return g.feed.Name
+	}
+	return g.feed.Name + " of " + g.prefix
+}
+
+// whole reports whether all lines of the log are kept.
+func (g *liveLog) whole() bool { return g.dropped == 0 }
+
+// isCluster reports whether a log has the lines of several servers.
+func (g *liveLog) isCluster() bool { return g.several || g.preview != nil && len(g.preview.Acting) > 1 }
+
+// keep keeps a line, and drops the oldest ones beyond a limit in bytes.
+func (g *liveLog) keep(line arrival, limit int) {
+	g.kept = append(g.kept, line)
+	g.size += line.size()
+	for g.size > limit && (g.planned || g.adapter == nil && g.looked > 0) {
+		g.size -= g.kept[0].size()
+		g.kept[0] = arrival{}
+		g.kept = g.kept[1:]
+		g.dropped++
+		g.looked = max(0, g.looked-1)
+	}
+}
+
+// forget drops all kept lines.
+func (g *liveLog) forget() {
+	g.dropped += uint64(len(g.kept))
+	g.kept, g.size = nil, 0
+}
+
+// text returns lines as a source.
+func (g *liveLog) text(lines [][]byte) *ingest.Source {
+	var text []byte
+	for _, line := range lines {
+		text = append(append(text, line...), '\n')
+	}
+	return ingest.Continue(bytes.NewReader(text), g.feed.Name, 0)
+}
+
+func (g *liveLog) keptLines() [][]byte {
+	lines := make([][]byte, len(g.kept))
+	for i := range g.kept {
+		lines[i] = g.kept[i].Data
+	}
+	return lines
+}
+
+// detect looks for an adapter in the new lines of a log. As in a file, a weak match counts only in the first lines.
+func (g *liveLog) detect() *decode.Choice {
+	if g.given != nil || g.looked == len(g.kept) {
+		return g.given
+	}
+	lines := g.keptLines()
+	head := lines[:min(len(lines), decode.SniffLines)]
+	if len(head) == len(lines) && len(bytes.TrimSpace(bytes.Join(head, nil))) == 0 {
+		return nil
+	}
+	from := g.looked
+	g.looked = len(lines)
+	if from == 0 && g.whole() {
+		if a, err := decode.Choose(head, nil); err == nil {
+			return a
+		}
+	}
+	for ; from < len(lines); from += decode.SniffLines {
+		end := min(from+decode.SniffLines, len(lines))
+		for _, start := range []int{max(0, end-decode.SniffLines), from} { // the new lines alone may give a clearer match
+			if a := decode.GoodMatch(lines[start:end]); a != nil {
+				return &decode.Choice{Adapter: a, How: fmt.Sprintf("detected from the lines after line %d; -a NAME chooses another", g.dropped+uint64(start))}
+			}
+		}
+	}
+	return nil
+}
+
+// surveyLines is how many lines of a log are surveyed at least. After them, only a log without a cluster still is.
+const surveyLines = 10 * roster.HeadLines
+
+// startSurvey surveys the kept lines from the start. A decoder learns from the first lines and from the name of the log,
+// so that is needed whenever those change.
+func (g *liveLog) startSurvey(adapter *decode.Choice) {
+	if lines := g.keptLines(); len(g.head) < decode.SniffLines && len(lines) > len(g.head) {
+		g.head = lines[:min(len(lines), decode.SniffLines)]
+	}
+	p := &roster.FileSurvey{Path: g.feed.Name, Adapter: adapter, Whole: true}
+	if g.prefix != "" {
+		p.Path = g.prefix
+		p.Part = &ingest.Part{Name: g.prefix, File: g.feed.Name}
+	}
+	p.Survey = roster.NewSurvey(adapter, g.name, g.head)
+	g.preview, g.seen = p, 0
+	for i := range g.kept {
+		g.survey(g.kept[i].Record)
+	}
+}
+
+// survey shows a line to the preview.
+func (g *liveLog) survey(rec ingest.Record) {
+	p := g.preview
+	if p == nil || len(p.Acting) > 1 || g.cluster != nil && g.seen >= surveyLines {
+		return
+	}
+	if g.seen < roster.HeadLines && len(p.Head) < pipe.HeadSize {
+		p.Head = append(append(p.Head, rec.Data...), '\n')
+	}
+	g.seen++
+	p.See(&rec)
+}

@@ -1,0 +1,258 @@
+package live
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/merge"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// saveEvery is how often the states are saved.
+const saveEvery = 5 * time.Second
+
+// saveIfDue saves the states. That needs all lines to be checked, so it waits for a moment at which none is waiting. If
+// there is none, it cuts their wait short, but not while files are still being read in step.
+func (c *liveCheck) saveIfDue() error {
+	since := c.now - c.saved
+	if c.Store == nil || since < saveEvery {
+		return nil
+	}
+	for _, t := range c.traces {
+		if t.merged == nil || !t.merged.waits() {
+			continue
+		}
+		if since < 2*saveEvery || slices.ContainsFunc(t.logs, func(g *liveLog) bool { return g.feed.behind }) && since < 12*saveEvery {
+			return nil
+		}
+	}
+	c.saved = c.now
+	err := c.drain()
+	c.save()
+	return err
+}
+
+// waits reports whether any line is waiting.
+func (c *liveCluster) waits() bool {
+	return slices.ContainsFunc(c.queues, func(q *queue) bool {
+		return c.Holds(q.server) || slices.ContainsFunc(q.logs, func(g *liveLog) bool { return len(g.waiting) > 0 })
+	})
+}
+
+// save saves the states of all traces. No line may be waiting.
+func (c *liveCheck) save() {
+	if c.Store == nil {
+		return
+	}
+	for _, t := range c.traces {
+		unfit := func(g *liveLog) bool { // a pipe has no position, and a log that is read again is behind its state
+			f := g.feed
+			return f.Pipe != nil || f.line < max(g.aloneHas, g.clusterHas) || f.line == 0 && f.behind
+		}
+		switch f := t.logs[0].feed; {
+		case slices.ContainsFunc(t.logs, unfit):
+		case t.merged != nil:
+			c.Store.SaveCluster(t.merged.id, t.clusterState())
+		case f.tail != nil:
+			state := t.State(&t.single.Decoder)
+			state.Spot, state.Older, state.Before = f.spot(), f.older, t.Report.Lines.Read-f.line
+			state.Several = t.logs[0].isCluster()
+			c.Store.Save(f.Path, state)
+		}
+	}
+}
+
+// spot returns the position behind the last line that was delivered.
+func (f *feed) spot() ingest.Spot {
+	if f.tail == nil {
+		return f.from
+	}
+	return f.tail.Where(f.passed)
+}
+
+func (t *liveTrace) clusterState() *drive.State {
+	saved := t.merged.Save()
+	for _, g := range t.logs {
+		f, p := g.feed, g.preview
+		saved.Logs = append(saved.Logs, merge.SavedLog{
+			Path: absolute(f.Path), Name: f.Name, Older: f.older, Server: g.queue.server,
+			Spot: f.spot(), Line: f.line, Alone: g.alone != nil,
+			Assumed: g.name, Head: g.head, Acting: p.Acting, Known: slices.Sorted(maps.Keys(p.Known)), Ties: p.Ties, First: p.First.Time,
+		})
+	}
+	state := t.State(&decode.Decoder{})
+	state.Cluster = saved
+	return state
+}
+
+func absolute(path string) string {
+	if full, err := filepath.Abs(path); err == nil {
+		return full
+	}
+	return path
+}
+
+// restoreClusters continues the saved clusters that have one of the inputs. A log that is no input any more stays in its
+// cluster, as a quiet one.
+func (c *liveCheck) restoreClusters(inputs []*Input) error {
+	if c.Store == nil || c.Separate {
+		return nil
+	}
+	c.restored = map[string]*liveLog{}
+	for _, id := range c.Store.Clusters() {
+		given, err := c.choice()
+		if err != nil {
+			return err
+		}
+		state, err := c.Store.LoadCluster(id, given)
+		if err != nil {
+			return err
+		}
+		if state == nil {
+			continue
+		}
+		followed := func(l merge.SavedLog) bool {
+			return slices.ContainsFunc(inputs, func(in *Input) bool { return absolute(in.Path) == l.Path })
+		}
+		taken := func(l merge.SavedLog) bool { return c.restored[l.Path] != nil }
+		if logs := state.Cluster.Logs; slices.ContainsFunc(logs, followed) && !slices.ContainsFunc(logs, taken) {
+			c.restoreCluster(id, state)
+		}
+	}
+	return nil
+}
+
+func (c *liveCheck) restoreCluster(id string, s *drive.State) {
+	saved, adapter := s.Cluster, drive.ChoiceOf(s)
+	cluster := &liveCluster{Merge: merge.NewGrowing(s.Report.Groups), id: id}
+	var logs []*liveLog
+	previews := make([][]*roster.FileSurvey, len(saved.Servers))
+	for _, l := range saved.Logs {
+		g := restoreLog(&l, cmp.Or(c.Adapter, adapter))
+		g.adapter = adapter
+		logs, previews[l.Server] = append(logs, g), append(previews[l.Server], g.preview)
+		c.restored[l.Path] = g
+	}
+	for i, was := range saved.Servers {
+		l := roster.NewLog(was.Name, previews[i])
+		l.Server = was.Server
+		q := &queue{}
+		q.server = cluster.AddServer(l, was.Lines(adapter), q)
+		cluster.queues = append(cluster.queues, q)
+	}
+	for i, g := range logs {
+		cluster.addLog(cluster.queues[saved.Logs[i].Server], g)
+	}
+	cluster.Restore(saved)
+	d := drive.NewDriver(drive.Over(cluster.Merge, s.Report.Trace, s.Report.Groups, adapter), c.Options)
+	drive.Restore(s, d, c.Options)
+	t := c.begin(d, s, logs)
+	t.merged = cluster
+	for _, g := range logs {
+		g.cluster = t
+	}
+	c.several = true
+	c.logs = append(c.logs, logs...)
+	for _, g := range logs {
+		g.before = c.predecessor(g)
+	}
+}
+
+// restoreLog returns the log, with a feed that reads nothing yet.
+func restoreLog(l *merge.SavedLog, adapter *decode.Choice) *liveLog {
+	f := &feed{Input: &Input{Name: l.Name, Path: l.Path, older: l.Older}, from: l.Spot, line: l.Line}
+	g := &liveLog{feed: f, name: l.Assumed, head: l.Head, planned: true, dropped: max(1, l.Line), clusterHas: l.Line, hadOwn: l.Alone}
+	g.series = seriesOf(f.Input)
+	f.logs, f.order = map[string]*liveLog{"": g}, []*liveLog{g}
+	g.startSurvey(adapter)
+	p := g.preview
+	p.Head, p.Acting, p.Ties, p.First.Time = bytes.Join(l.Head, []byte("\n")), l.Acting, l.Ties, l.First
+	for _, name := range l.Known {
+		p.Known[name] = true
+	}
+	return g
+}
+
+// resume continues a followed file from its own state, or from that of its cluster.
+func (c *liveCheck) resume(f *feed) error {
+	g, err := c.log(f, "")
+	if err != nil {
+		return err
+	}
+	if g.given == nil { // a log of a saved cluster has none yet
+		if g.given, err = c.choice(); err != nil {
+			return err
+		}
+	}
+	state, err := c.Store.Load(f.Path, g.given)
+	if err != nil {
+		f.err = err
+		return nil
+	}
+	f.resumed = g.cluster != nil || state != nil
+	if state != nil && (g.cluster == nil || g.hadOwn) {
+		g.aloneHas, g.adapter = state.Report.Lines.Read-state.Before, drive.ChoiceOf(state)
+		if g.cluster == nil || g.aloneHas < f.line {
+			f.from, f.line, f.older = state.Spot, g.aloneHas, state.Older
+		}
+		trace, d := state.Resume(bytes.NewReader(nil), c.Options)
+		c.beginAlone(g, trace, d, state)
+	}
+	if f.resumed {
+		c.note(f.Name + ": continuing at line " + strconv.FormatUint(f.line+1, 10))
+	}
+	if g.cluster == nil && g.alone != nil {
+		g.several = state.Several // its next lines may all be from one server, whose namesake has a cluster
+		if c.mayJoin(g) {
+			f.rewind()
+		}
+		g.dropped = state.Before + f.line
+	}
+	return nil
+}
+
+// maxRewind is how many bytes of a file are read again.
+const maxRewind = 64 << 20
+
+// rewind goes back to the start of the file that was read last, even if that has been rotated since. The state of a single
+// log cannot be added to a cluster, but its lines can.
+func (f *feed) rewind() {
+	if len(f.from.Head) == 0 || f.from.Head[0] == 0 { // a tail skips the zeros of a file that was emptied under its writer
+		return
+	}
+	back := f.from
+	back.Offset, back.Last = max(0, f.from.Offset-maxRewind), nil
+	noWaiting := make(chan struct{})
+	close(noWaiting)
+	tail, err := ingest.NewTail(f.Path, back, noWaiting)
+	if err != nil {
+		return
+	}
+	defer tail.Close()
+	text, lines := bufio.NewReader(tail), uint64(0)
+	for at, aligned := back.Offset, back.Offset == 0; at < f.from.Offset; {
+		part, err := text.ReadSlice('\n')
+		if err != nil && err != bufio.ErrBufferFull || tail.Missing(0) != "" {
+			return
+		}
+		at += int64(len(part))
+		if err == nil && aligned {
+			lines++
+		} else if err == nil {
+			back.Offset, aligned = at, true
+		}
+	}
+	if lines <= f.line {
+		f.from = back
+		f.line -= lines
+	}
+}

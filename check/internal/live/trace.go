@@ -1,0 +1,171 @@
+package live
+
+import (
+	"cmp"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// liveTrace is a trace whose lines a [liveCheck] pushes. It implements [drive.Pushed].
+type liveTrace struct {
+	*drive.Monitor
+	logs   []*liveLog
+	single *decode.Stream // decodes the lines of a log that is checked alone; otherwise nil
+	merged *liveCluster   // nil for a log that is checked alone
+	rec    ingest.Record
+	action spec.Action
+}
+
+func (t *liveTrace) Titles() (titles []string) {
+	for _, g := range t.logs {
+		titles = append(titles, g.title())
+	}
+	return titles
+}
+
+func (t *liveTrace) Covered() bool { return t.single != nil && t.logs[0].cluster != nil }
+
+// begin adds a trace.
+func (c *liveCheck) begin(d *drive.Driver, from *drive.State, logs []*liveLog) *liveTrace {
+	t := &liveTrace{Monitor: drive.NewMonitor(d, from, c.reported, c.watch), logs: logs}
+	t.Logs = t
+	c.traces = append(c.traces, t)
+	return t
+}
+
+// drop ends a trace without a result, because another one has all its lines.
+func (c *liveCheck) drop(t *liveTrace) {
+	c.traces = slices.DeleteFunc(c.traces, func(other *liveTrace) bool { return other == t })
+	drive.Withdraw(t.Driver)
+	if t.merged != nil && c.Store != nil {
+		c.Store.SaveCluster(t.merged.id, nil)
+	}
+}
+
+// leaveAlone makes a log a trace of its own, unless it has one, and checks the lines that it has kept.
+func (c *liveCheck) leaveAlone(g *liveLog) error {
+	g.planned = true
+	if g.alone != nil || g.cluster != nil {
+		return nil
+	}
+	lines := g.keptLines()
+	trace, err := drive.NewTraceOf(g.text(lines[:min(len(lines), decode.SniffLines)]), cmp.Or(g.prefix, g.feed.Path), g.adapter)
+	if err != nil {
+		g.feed.err = err
+		return nil
+	}
+	trace.Name = g.title()
+	c.beginAlone(g, trace, drive.NewDriver(trace, c.Options), nil)
+	g.alone.Skip(g.dropped, "long before the first line that the adapter knows", ingest.MakeRef(0, 1))
+	for i := range g.kept {
+		if err := g.alone.push(&g.kept[i].Record); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *liveCheck) beginAlone(g *liveLog, trace *drive.Trace, d *drive.Driver, from *drive.State) {
+	single := trace.Input.(*decode.Stream)
+	if len(g.feed.older) > 0 {
+		trace.Input = rotated{single, g.feed.older}
+	}
+	g.alone = c.begin(d, from, []*liveLog{g})
+	g.alone.single = single
+}
+
+// rotated is a followed file whose older pieces were read before it.
+type rotated struct {
+	*decode.Stream
+	older []string
+}
+
+func (r rotated) Place(ref spec.Ref) report.Position {
+	at := r.Stream.Place(ref)
+	if piece, _ := ingest.SplitRef(ref); piece < len(r.older) {
+		at.Source = r.older[piece]
+	}
+	return at
+}
+
+// push checks the next line of a log that is checked alone.
+func (t *liveTrace) push(rec *ingest.Record) error {
+	defer t.locateCrash()
+	t.rec = *rec
+	out := t.single.Decode(&t.rec, &t.action)
+	if p := t.logs[0].preview; p != nil && len(p.Acting) <= 1 && drive.AdapterOf(t.Trace()).Printed {
+		t.action.Flags |= spec.Ahead // the logs of its cluster may be yet to come
+	}
+	return t.Take(&t.rec, &t.action, out)
+}
+
+// locateCrash adds the position of the current line to a panic.
+func (t *liveTrace) locateCrash() {
+	if p := recover(); p != nil {
+		panic(drive.Crash{Value: p, At: t.Trace().Place(t.rec.Ref), Stack: debug.Stack()})
+	}
+}
+
+// finish completes the report of a trace.
+func (c *liveCheck) finish(t *liveTrace, interrupted bool) error {
+	for _, g := range t.logs {
+		t.Fail(g.feed.err)
+	}
+	if err := t.End(interrupted); err != nil {
+		return err
+	}
+	if t.merged == nil {
+		c.acquit(t.logs[0].feed.Path, t.Report)
+		return nil
+	}
+	const undecided = "so some rules were left undecided; check the finished files"
+	why := ""
+	if p := t.merged.Progress(); p.Late > 0 {
+		why = fmt.Sprintf("%d lines arrived up to %s late, %s", p.Late, time.Duration(p.Lateness).Round(time.Millisecond), undecided)
+	} else if p.Undated {
+		why = "lines without a time may have arrived late, " + undecided
+	}
+	if why != "" {
+		t.Report.Files += "; " + why
+		c.note(t.Report.Trace + ": " + why)
+	}
+	return nil
+}
+
+// knowsMoreThan reports whether the trace of a log has a finding that its cluster lacks. It remembers the lines from before
+// the log joined.
+func (t *liveTrace) knowsMoreThan(cluster *liveTrace) bool {
+	return slices.ContainsFunc(t.Report.Findings, func(f *report.Finding) bool {
+		same := func(other *report.Finding) bool { return other.Rule == f.Rule && other.Pos == f.Pos && !other.Open }
+		matters := !f.Open && (!f.Rule.Quality() || t.Report.Lines.Damaged > 0)
+		return matters && !slices.ContainsFunc(cluster.Report.Findings, same)
+	})
+}
+
+func (t *liveTrace) Condition() (logs []drive.LiveLog, late uint64) {
+	for _, g := range t.logs {
+		if g.cluster != nil && g.cluster != t {
+			continue
+		}
+		l := drive.LiveLog{LastLine: g.last}
+		if g.feed.tail != nil && !g.feed.ended {
+			l.File, l.Health = g.feed.Name, g.feed.tail.Health()
+		}
+		if t.merged != nil {
+			l.Server = t.merged.Logs()[g.queue.server].Server
+		}
+		logs = append(logs, l)
+	}
+	if t.merged != nil {
+		late = t.merged.Progress().Late
+	}
+	return logs, late
+}

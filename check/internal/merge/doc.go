@@ -1,0 +1,2 @@
+// Package merge reads the logs of a cluster as one ordered input.
+package merge

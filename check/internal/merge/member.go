@@ -1,0 +1,221 @@
+package merge
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/order"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// whyOther is why a line of another server is ignored if that server has a log of its own.
+// Nothing says where in that log the line belongs.
+const whyOther = "line of a server that has a file of its own"
+
+// member is the log of one server of a cluster while it is read. It implements
+// [order.Lines].
+type member struct {
+	*decode.Stream // the piece that is being read
+
+	log    *roster.Log
+	parse  ingest.Parser  // the adapter's; may be nil
+	next   int            // index of the next file in log.paths
+	number int            // the number of the first piece among the files of the cluster
+	stamps *ingest.Stamps // reads the times of the lines; nil if the cluster has one log only
+
+	ahead int64 // how far its clock is ahead of that of the first log, in nanoseconds
+
+	cluster *Merge
+	self    spec.ID // the server, in the group below
+	group   uint32
+	errs    []error
+	passed  int64 // bytes in the files already read
+
+	// ring holds the current line and the lookahead, which is nearly always one line. Its length is a power of two.
+	ring  []*slot
+	from  int   // where in the ring the next line is
+	count int   // lines of lookahead
+	taken *slot // the current line
+}
+
+// slot is a line that was read.
+type slot struct {
+	rec    ingest.Record
+	data   []byte // a copy of rec.Data, made when the line after it is read
+	action spec.Action
+	out    adapters.Outcome
+	line   order.Line
+}
+
+// Ahead implements [order.Lines].
+func (m *member) Ahead(k int) *order.Line {
+	for m.count <= k {
+		if !m.read() {
+			return nil
+		}
+	}
+	return &m.slot(k).line
+}
+
+// Take implements [order.Lines].
+func (m *member) Take() {
+	m.taken = m.slot(0)
+	m.from = (m.from + 1) & (len(m.ring) - 1)
+	m.count--
+}
+
+func (m *member) slot(k int) *slot { return m.ring[(m.from+k)&(len(m.ring)-1)] }
+
+// read reads one more line into the ring.
+func (m *member) read() bool {
+	if m.count+1 >= len(m.ring) { // the one that was taken last keeps its place
+		m.grow()
+	}
+	if m.count > 0 { // reading on overwrites what rec.Data points to
+		last := m.slot(m.count - 1)
+		last.data = append(last.data[:0], last.rec.Data...)
+		last.rec.Data = last.data
+	}
+	s := m.slot(m.count)
+	for {
+		var ok bool
+		if s.out, ok = m.Stream.Next(&s.rec, &s.action); ok {
+			break
+		}
+		if !m.nextFile() {
+			return false
+		}
+	}
+	m.count++
+	s.line = order.Line{Skipped: s.rec.Skipped, Afresh: decode.StartsAfresh(&s.action)}
+	if s.out.Verdict == adapters.Checked && s.action.Server != spec.Nil {
+		s.action.Ref = s.rec.Ref
+		s.line.Action = &s.action
+		if (s.action.Server != m.self || s.action.Group != m.group) && !m.own(&s.action) {
+			s.out = adapters.Outcome{Verdict: adapters.Ignored, Why: whyOther}
+			s.line.Action = nil
+		}
+	}
+	// A logical clock is better than a timestamp.
+	if d, ok := m.Inner.(adapters.Clocked); ok {
+		if n, ok := d.Clock(); ok {
+			s.line.Time, s.line.Grain = n, 1
+			return true
+		}
+	}
+	if m.stamps != nil {
+		if stamp, ok := m.stamps.Of(&s.rec); ok {
+			if m.cluster.year != 0 && !stamp.HasYear() {
+				stamp = stamp.InYear(m.cluster.year)
+			}
+			s.line.Time, s.line.Grain = stamp.Time-m.ahead, stamp.Grain
+		}
+	}
+	return true
+}
+
+// grow doubles the ring, and moves the next line to its front.
+func (m *member) grow() {
+	was := m.ring
+	m.ring = make([]*slot, max(4, 2*len(was)))
+	for k := range was {
+		m.ring[k] = was[(m.from+k)&(len(was)-1)]
+	}
+	for k := len(was); k < len(m.ring); k++ {
+		m.ring[k] = &slot{}
+	}
+	m.from = 0
+}
+
+// label returns the name by which an operator knows the server.
+func (m *member) label() string { return m.cluster.groups.Label(m.log.Server) }
+
+// legend is the label, and the name in the lines if that is another: "n1 (5783384be9eeae8f)".
+func (m *member) legend() string {
+	label := m.label()
+	if m.log.Server == m.log.Name || strings.Contains(label, m.log.Server) {
+		return label
+	}
+	return label + " (" + m.log.Server + ")"
+}
+
+// own reports whether a line belongs in this log. It does not if its server has another log.
+func (m *member) own(a *spec.Action) bool {
+	owner := m.cluster.byServer[m.cluster.groups.List[a.Group].NameOf(a.Server)]
+	if owner != nil && owner != m {
+		return false
+	}
+	m.self, m.group = a.Server, a.Group
+	return true
+}
+
+// nextFile continues with the next piece of a rotated log.
+func (m *member) nextFile() bool {
+	if m.Err() != nil {
+		m.errs = append(m.errs, m.Err())
+	}
+	if m.next == len(m.log.Paths) {
+		return false
+	}
+	src, err := m.log.Open(m.next, m.number+m.next)
+	if err != nil {
+		m.errs = append(m.errs, err)
+		m.next = len(m.log.Paths)
+		return false
+	}
+	m.passed += m.Offset()
+	m.Close()
+	m.Source = src
+	if m.cluster.skims {
+		m.skim()
+	}
+	m.readAhead()
+	m.next++
+	return true
+}
+
+// open opens the first piece.
+func (m *member) open(a *decode.Choice, groups *spec.Groups) error {
+	src, first, err := m.first()
+	if err != nil {
+		return err
+	}
+	l := decode.New(a, a.New(groups))
+	decode.Introduce(l.Inner, m.log.Name, src)
+	if d, ok := l.Inner.(adapters.Member); ok && len(m.cluster.members) > 1 {
+		d.Member(m.log.Server)
+	}
+	m.Stream, m.next = &decode.Stream{Source: src, Decoder: l}, first
+	m.parse = a.Ahead
+	m.readAhead()
+	return nil
+}
+
+// maxReadAhead is the largest cluster whose logs are read ahead. Each log needs a few MB for that.
+const maxReadAhead = 7
+
+func (m *member) readAhead() {
+	if len(m.cluster.members) <= maxReadAhead {
+		m.ReadAhead(m.parse)
+	}
+}
+
+// first opens the first piece, or all logs that the server wrote side by side. It returns the number of files opened.
+func (m *member) first() (src *ingest.Source, files int, err error) {
+	if !m.log.Beside {
+		src, err = m.log.Open(0, m.number)
+		return src, 1, err
+	}
+	var sources []*ingest.Source
+	for i := range m.log.Files {
+		if src, err = m.log.Open(i, m.number+i); err != nil {
+			return nil, 0, errors.Join(err, ingest.BraidOf("", sources).Close())
+		}
+		sources = append(sources, src)
+	}
+	return ingest.BraidOf(m.log.Server, sources), len(sources), nil
+}

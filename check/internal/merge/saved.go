@@ -1,0 +1,79 @@
+package merge
+
+import (
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/order"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Saved is the part of a saved state that only a live cluster has.
+type Saved struct {
+	Servers []SavedServer
+	Logs    []SavedLog
+	refs    *refs
+	order   order.Progress
+	year    int
+	front   int64
+	gapped  bool
+}
+
+// SavedServer is how far the lines of one server have been decoded.
+type SavedServer struct {
+	Server, Name string
+	decoder      adapters.Decoder
+	last         []byte
+	dated        *decode.Dated
+	self         spec.ID
+	group        uint32
+}
+
+// Lines returns the decoder that goes on from there.
+func (s *SavedServer) Lines(adapter *decode.Choice) decode.Decoder {
+	l := decode.New(adapter, s.decoder)
+	l.Last, l.Dated = s.last, s.dated
+	return l
+}
+
+// SavedLog is how far one followed file has been read.
+type SavedLog struct {
+	Path, Name string // absolute, and in reports
+	Older      []string
+	Server     int // its index in servers
+	Spot       ingest.Spot
+	Line       uint64 // the number of the last line before spot
+	Alone      bool   // its own trace goes on beside the cluster
+
+	// What its survey has learned.
+	Assumed       string
+	Head          [][]byte
+	Acting, Known []string
+	Ties          []spec.Names
+	First         int64
+}
+
+// Save returns the state of a merge of live logs. The caller adds the logs.
+func (c *Merge) Save() *Saved {
+	saved := &Saved{refs: c.refs, order: c.order.Progress(), year: c.year, front: c.front, gapped: c.gapped}
+	for _, m := range c.members {
+		s := SaveServer(m.log.Server, &m.Decoder)
+		s.Name, s.self, s.group = m.log.Name, m.self, m.group
+		saved.Servers = append(saved.Servers, s)
+	}
+	return saved
+}
+
+// Restore continues a saved merge. Its servers must have been added again, in their order.
+func (c *Merge) Restore(saved *Saved) {
+	for i, was := range saved.Servers {
+		c.members[i].self, c.members[i].group = was.self, was.group
+	}
+	c.order.Continue(saved.order)
+	c.refs, c.year, c.front, c.gapped = saved.refs, saved.year, saved.front, saved.gapped
+}
+
+// SaveServer returns the state of the decoder of one server.
+func SaveServer(server string, l *decode.Decoder) SavedServer {
+	return SavedServer{Server: server, decoder: l.Inner, last: l.Last, dated: l.Dated}
+}

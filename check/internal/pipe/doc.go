@@ -1,0 +1,2 @@
+// Package pipe copies and replays input that can be read only once.
+package pipe

@@ -1,0 +1,72 @@
+package pipe
+
+import (
+	"bytes"
+	"io"
+	"os"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// shape is what the first bytes of a pipe or a followed file say about how it can be read.
+type shape uint8
+
+const (
+	tooEarly   shape = iota // there is no whole line yet
+	oneLog                  // each line can be checked when it arrives
+	joinedLogs              // so can these, but their prefixes name several logs
+	wholeFile               // it can only be read as a finished file: an archive, Kafka's data, or newest line first
+)
+
+// canStream reports whether the lines can be checked as they arrive. A source that is silent so far must not hold up
+// others.
+func (s shape) canStream(alone bool) bool {
+	return s == oneLog || s == joinedLogs || s == tooEarly && !alone
+}
+
+// shapeOf looks at the first bytes.
+func shapeOf(head []byte) shape {
+	src, err := ingest.NewReader(bytes.NewReader(head), "", 0)
+	if err == nil && !src.Packed() && len(head) < HeadSize {
+		src, err = ingest.NewReader(bytes.NewReader(wholeLines(head)), "", 0)
+	}
+	if err != nil {
+		return tooEarly // the header of a compressed file is cut
+	}
+	defer src.Close()
+	lines := src.Head(decode.SniffLines)
+	switch {
+	case len(lines) == 0:
+		return tooEarly
+	case ingest.Unpacker(lines) != "", src.Document(), ingest.NewestFirst(lines), kafka.KindOf(lines) != kafka.Other:
+		return wholeFile
+	case src.Joined(), ingest.JointOf(lines) != nil, len(lines) == 1 && ingest.Prefixed(lines[0]):
+		return joinedLogs
+	}
+	return oneLog
+}
+
+// HeadOf returns the first bytes of a file.
+func HeadOf(path string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return io.ReadAll(io.LimitReader(file, HeadSize))
+}
+
+// Compressed reports whether a file begins as gzip, zstd, bzip2 and xz do. Such a file does not grow by lines.
+func Compressed(head []byte) bool {
+	for _, magic := range []string{"\x1f\x8b", "\x28\xb5\x2f\xfd", "BZh", "\xfd7zXZ"} {
+		if bytes.HasPrefix(head, []byte(magic)) {
+			return true
+		}
+	}
+	return false
+}
+
+// HasLines reports whether a file with these first bytes can be checked line by line while it is written.
+func HasLines(head []byte) bool { return shapeOf(head) != wholeFile }

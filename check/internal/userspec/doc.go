@@ -1,0 +1,2 @@
+// Package userspec makes an adapter from a user's TLA+ specification.
+package userspec

@@ -1,0 +1,264 @@
+package userspec
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/binding"
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/own"
+	"github.com/tracecheck/tracecheck/spec/tla"
+	"github.com/tracecheck/tracecheck/spec/tla/syntax"
+)
+
+// Specification is a user's TLA+ specification, with the binding from lines to its steps.
+type Specification struct {
+	module   *syntax.Module
+	config   *syntax.Config // nil if there is none
+	options  tla.Options
+	found    bool     // the configuration was not named by the user, so the log may override it
+	mapping  string   // the path of the mapping file; empty if the log uses the specification's names
+	text     []byte   // the contents of that file
+	digest   [32]byte // of all files that were read
+	texts    []byte   // the modules and the configuration, one after another
+	ownNames bool     // the log uses the specification's names
+	decoded  bool     // the mapping has `decoded: true`, and sees an adapter's events
+
+	// Adapter reads the log in that case; nil if its first lines decide.
+	Adapter *adapters.Adapter
+
+	// Keep the states that explain a trace, for reports that show them.
+	Keep bool
+}
+
+// ReadSpecification reads a specification, and perhaps a mapping file and a configuration of TLC.
+// Without a configuration, it takes the one beside the specification, if there is one. The path of
+// the specification may be empty if the mapping file names one.
+func ReadSpecification(path, mapping, config string) (*Specification, error) {
+	s := &Specification{mapping: mapping}
+	m := &binding.Mapped{}
+	if mapping != "" {
+		var err error
+		if s.text, err = ingest.ReadFile(mapping); err != nil {
+			return nil, err
+		}
+		if m, err = binding.Parse(mapping, s.text); err != nil {
+			return nil, err
+		}
+		beside := func(name string) string { return filepath.Join(filepath.Dir(mapping), name) }
+		if path == "" {
+			path = beside(m.Spec)
+		}
+		if config == "" && m.Config != "" {
+			config = beside(m.Config)
+		}
+	}
+	text, err := s.read(path)
+	if err != nil {
+		return nil, err
+	}
+	if s.module, err = syntax.Parse(filepath.Base(path), text, s.moduleLoader(path)); err != nil {
+		return nil, err
+	}
+	s.found = config == ""
+	if s.found {
+		config = strings.TrimSuffix(path, filepath.Ext(path)) + ".cfg"
+	}
+	if s.config, err = s.readConfig(config); err != nil {
+		return nil, err
+	}
+	if s.options, err = tla.Configure(s.module, s.config); err != nil {
+		return nil, err
+	}
+	s.options.ConfigFile = filepath.Base(config)
+	s.options.Next = cmp.Or(m.Next, s.options.Next)
+	s.options.Network, s.decoded = m.Network, m.Decoded
+	s.options.Silent = m.Silent
+	s.ownNames = mapping == "" || m.OwnNames()
+	s.options.World = s.world(filepath.Dir(path))
+	if variables := s.options.World.Environment; len(variables) > 0 {
+		s.digest = sha256.Sum256(fmt.Append(s.digest[:], variables))
+	}
+	return s, nil
+}
+
+// Settled reports whether all constants are final without reading the log.
+func (s *Specification) Settled() bool {
+	_, err := s.Choice(nil)
+	return err == nil && !s.found
+}
+
+// Choice returns the adapter that reads one trace as steps of the specification. each iterates over the trace's lines,
+// to learn the constants. It is nil for a live trace.
+func (s *Specification) Choice(each func(line func([]byte)) error) (*decode.Choice, error) {
+	return Bind(context.Background(), s, each)
+}
+
+// Bind is [Specification.Choice]. Its searches end early when ctx is done.
+func Bind(ctx context.Context, s *Specification, each func(line func([]byte)) error) (*decode.Choice, error) {
+	first, err := s.binding()
+	if err != nil {
+		return nil, err
+	}
+	var source *adapters.Adapter
+	if s.decoded {
+		if source, each, err = s.reader(each); err != nil {
+			return nil, err
+		}
+	}
+	o := s.options
+	o.Keep = s.Keep
+	o.Stop = func() bool { return ctx.Err() != nil }
+	if o.Constants, err = tla.Constants(s.config); err != nil {
+		return nil, err
+	}
+	if s.readsLog(&o, each) {
+		return s.validation(o, each)
+	}
+	if o.Caveat, err = s.checkAlias(each); err != nil {
+		return nil, err
+	}
+	o.Unconfirmed = s.found && len(o.Constants) > 0
+	if err := binding.Complete(s.module, &o, first, s.found, each); err != nil {
+		return nil, err
+	}
+	c, err := tla.New(s.module, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := first.Bind(c); err != nil {
+		return nil, err
+	}
+	fresh := func() binding.Binding {
+		b := first
+		if first = nil; b == nil {
+			if b, err = s.binding(); err == nil {
+				err = b.Bind(c)
+			}
+			if err != nil {
+				panic(err) // the same binding compiled above
+			}
+		}
+		return b
+	}
+	choice := &decode.Choice{How: "with --spec"}
+	choice.Adapter, choice.Program = binding.Adapter(c, fresh)
+	choice.Kinds = []any{&own.Machine{}, &own.Step{}, choice.New(&spec.Groups{}), &bytes.Buffer{}}
+	if source != nil {
+		choice.Adapter, choice.How = translate(source, choice.Adapter), choice.How+", after "+source.Name
+	}
+	var clock func(line []byte) int64
+	if each != nil && source == nil { // the whole log is there
+		clock = binding.VectorClock(fresh())
+		c.Lines = binding.Again(fresh, each)
+	}
+	return decode.WithHooks(choice, s.finisher(c), clock), nil
+}
+
+// finisher returns what adds the coverage to a report, and the states if they are kept.
+func (s *Specification) finisher(c *tla.Checker) func(*report.Report) {
+	return func(r *report.Report) {
+		r.Use = useOf(c.Coverage(), s.decoded)
+		if s.Keep {
+			names, states := c.Path()
+			r.Path = &report.Path{Names: names, States: states}
+		}
+	}
+}
+
+// ResumedFinisher is the finisher of a saved check. It adds nothing unless the decoder reads steps of a specification.
+func ResumedFinisher(d adapters.Decoder) func(*report.Report) {
+	t, selects := d.(*translated)
+	if selects {
+		d = t.Decoder
+	}
+	return func(r *report.Report) {
+		if coverage, ok := binding.CoverageOf(d); ok {
+			r.Use = useOf(coverage, selects)
+		}
+	}
+}
+
+func useOf(c tla.Coverage, selects bool) *report.Use {
+	return &report.Use{Actions: c.Actions, Untaken: append([]string{}, c.Untaken...), Skipped: c.Skipped, Selects: selects}
+}
+
+// binding returns a new binding. Each log needs its own.
+func (s *Specification) binding() (binding.Binding, error) {
+	if s.ownNames {
+		return binding.Own(), nil
+	}
+	return binding.Parse(s.mapping, s.text)
+}
+
+// Plain returns an adapter that ignores every line. It serves to plan a check before the
+// constants are known.
+func (s *Specification) Plain() *decode.Choice {
+	return &decode.Choice{Adapter: &adapters.Adapter{
+		Name: "tla", Against: s.module.Source.Name, Sniff: func([][]byte) int { return 0 },
+		New: func(*spec.Groups) adapters.Decoder { return stepless{} },
+	}, How: "with --spec"}
+}
+
+// stepless is a decoder that ignores every line.
+type stepless struct{}
+
+func (stepless) Decode(*ingest.Record, *spec.Action) adapters.Outcome {
+	return adapters.Outcome{Verdict: adapters.Ignored}
+}
+
+func (stepless) Span([]byte, spec.Field) (start, end int) { return 0, 0 }
+
+// Decoded reports whether the mapping has `decoded: true`.
+func (s *Specification) Decoded() bool { return s.decoded }
+
+// Propose returns a starter mapping file for a log.
+func (s *Specification) Propose(lines [][]byte) []byte {
+	return binding.Propose(s.module.Source.Name, tla.Actions(s.module, s.options.Next), lines)
+}
+
+// read reads one of the specification's files.
+func (s *Specification) read(path string) ([]byte, error) {
+	text, err := ingest.ReadFile(path)
+	s.digest = sha256.Sum256(append(s.digest[:], text...))
+	s.texts = append(s.texts, text...)
+	return text, err
+}
+
+// Digest changes when a module or the configuration changes. A saved state is of no use after that.
+func (s *Specification) Digest() []byte { return s.digest[:] }
+
+// moduleLoader returns a loader for the modules in the specification's folder.
+func (s *Specification) moduleLoader(path string) func(string) (string, []byte) {
+	return func(module string) (string, []byte) {
+		name := module + ".tla"
+		text, err := s.read(filepath.Join(filepath.Dir(path), name))
+		if err != nil || isOwnModule(module) {
+			return "", nil // a standard module, or a missing one that is reported where it is used
+		}
+		return name, text
+	}
+}
+
+// readConfig reads the named configuration, or else the optional one beside the specification.
+func (s *Specification) readConfig(config string) (*syntax.Config, error) {
+	text, err := s.read(config)
+	if errors.Is(err, os.ErrNotExist) && s.found {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return syntax.ParseConfig(config, text)
+}
