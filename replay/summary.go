@@ -3,6 +3,7 @@ package replay
 import (
 	"slices"
 
+	"github.com/tracecheck/tracecheck/replay/internal/holdings"
 	"github.com/tracecheck/tracecheck/replay/internal/witness"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/loss"
@@ -119,6 +120,7 @@ func (c *Checker) Finish() *Summary {
 		verified = c.cover(s, live, shows)
 	}
 	if slices.ContainsFunc(live, func(t *trial) bool { return !t.ofUser() }) {
+		c.coverHoldings(s)
 		s.coverTopics()
 	}
 	c.settle(s)
@@ -168,6 +170,9 @@ func (c *Checker) cover(s *Summary, live []*trial, shows spec.Facts) (verified u
 				cov.Missing = 0 // the witness needs no state
 			}
 			n := t.tally(r)
+			if held := c.held(t.index); held != nil && r == holdings.Rule {
+				n.Verified += held.Tally().Verified
+			}
 			cov.Verified += n.Verified
 			cov.Assumed += n.Assumed
 			if by := t.broken[r]; by != nil {

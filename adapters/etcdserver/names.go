@@ -155,6 +155,9 @@ func (d *decoder) tieOwn(own spec.Names) {
 	if d.writers == nil {
 		d.writers = make(map[string]bool)
 	}
+	if d.writers[own.ID] && d.writer != own.ID {
+		d.store.shared = true
+	}
 	if len(d.writers) < maxWriters {
 		d.writers[own.ID] = true
 	}

@@ -130,6 +130,7 @@ func (d *decoder) member(b []byte) spec.ID {
 // newRaft decodes a start, with the state read from disk.
 func newRaft(d *decoder, m [][]byte, a *spec.Action) {
 	a.Kind, a.Server, a.Flags = spec.Restart, d.member(m[1]), spec.Durable
+	d.store.settled = number(m[5]) == 0 // an empty member has no compaction to resume
 	a.After = spec.State{
 		Has:         spec.HasTerm | spec.HasCommit | spec.HasLastIndex | spec.HasLastTerm,
 		CurrentTerm: number(m[2]), CommitIndex: number(m[3]), LastIndex: number(m[5]), LastTerm: number(m[6]),

@@ -23,9 +23,11 @@ var Adapter = adapters.Adapter{
 	Doc: `Reads the log as it is. Level INFO shows elections, restarts and snapshots; DEBUG adds
 votes. The log does not show appends, commits or what other servers do, so "conforms" says
 little about replication.`,
-	Tested:  "Consul 1.7, Nomad 1.11 and Vault 2.0",
-	Setting: `set log_level = "debug"`,
-	Shows:   shows, Printed: true, Dated: true,
+	Tested:      "Consul 1.7, Nomad 1.11 and Vault 2.0",
+	EntriesNeed: "their data folders",
+	DataNeeds:   "their data folders, and works only for Vault",
+	Setting:     `set log_level = "debug"`,
+	Shows:       shows, Printed: true, Dated: true,
 	Sniff: sniff,
 	New:   func(groups *spec.Groups) adapters.Decoder { return newDecoder(groups) },
 }

@@ -226,6 +226,9 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) 
 			l.Blank++
 		}
 		d.count("ignored", out.Why, rec)
+		if err := d.compareMembers(rec, a); err != nil {
+			return err
+		}
 		d.noteForStory(rec, a)
 	case adapters.Unrecognised:
 		l.Unrecognised += lines
@@ -352,6 +355,7 @@ func (d *Driver) Finish() error {
 		panic(fmt.Sprintf("lines do not add up: %+v", *l))
 	}
 	r.Summary = d.Checker.Finish()
+	r.Needs = needs(d.trace.adapter.Adapter)
 	r.Findings = slices.DeleteFunc(r.Findings, func(f *report.Finding) bool { return f.Unlisted })
 	decode.FinishReport(d.trace.adapter, r)
 	decide(r, d.trace.Err())

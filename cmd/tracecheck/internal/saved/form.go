@@ -65,7 +65,7 @@ func (s Settings) Form(given *check.Choice) (plan *freeze.Plan, form checkpoint.
 // Plan returns the plan for freezing the states of traces that a built-in adapter reads, or the given one.
 func Plan(given *check.Choice) *freeze.Plan {
 	statics := freeze.Statics{"kraft.New": kraft.New}
-	kinds := []any{&spec.Machine{}, &kraft.Action{}, &ledger.Event{}, kraft.New(&spec.Book{})}
+	kinds := []any{&spec.Machine{}, &kraft.Action{}, &ledger.Event{}, kraft.New(&spec.Book{}), &spec.Holding{}}
 	for _, inv := range invariants.All {
 		kinds = append(kinds, inv.New())
 	}

@@ -1,0 +1,66 @@
+package replay
+
+import (
+	"strings"
+
+	"github.com/tracecheck/tracecheck/replay/internal/holdings"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// hold compares what a line says that its server holds with what the others have said.
+func (c *Checker) hold(a *spec.Action, h *spec.Holding) {
+	for int(a.Group) >= len(c.holdings) {
+		c.holdings = append(c.holdings, nil)
+	}
+	if c.holdings[a.Group] == nil {
+		c.holdings[a.Group] = holdings.New(c.groups.List[a.Group], c.options.Live)
+	}
+	if h.Data != nil {
+		c.trial(a.Group) // the log of a quiet member may have no other line
+	}
+	c.listDifferences(c.holdings[a.Group].See(a, h))
+}
+
+// restartHoldings tells the comparison of a group, if it has one, that a server starts.
+func (c *Checker) restartHoldings(a *spec.Action) {
+	if held := c.held(a.Group); held != nil {
+		c.listDifferences(held.Restart(a))
+	}
+}
+
+// held returns the comparison of a group, or nil if no line has said what a server holds.
+func (c *Checker) held(group uint32) *holdings.Comparison {
+	if int(group) < len(c.holdings) {
+		return c.holdings[group]
+	}
+	return nil
+}
+
+// listDifferences lists the breaches of a comparison. They need no other line, but they do need one cluster.
+func (c *Checker) listDifferences(breaches []*spec.Breach) {
+	if c.hidden[holdings.Rule] {
+		return
+	}
+	for _, b := range breaches {
+		t := c.trial(b.Group)
+		f := &Finding{Breach: *b, strength: certain}
+		if b.Server == spec.Nil { // findings are folded by their server
+			f.About += strings.Fields(b.Message)[0]
+		}
+		if b.Doubtful {
+			f.strength, f.Unless, f.Help = ifOnce, b.Help, ""
+		}
+		f.Open = f.strength < t.needed(f.Rule)
+		t.count(f.Rule, f.strength)
+		c.list(f)
+	}
+}
+
+// coverHoldings says whether the logs allowed the data of the servers to be compared.
+func (c *Checker) coverHoldings(s *Summary) {
+	for _, held := range c.holdings {
+		if held != nil && held.Agreed() != "" {
+			s.Cover(Aspect{Topic: TopicData, Checked: true, Text: held.Agreed()})
+		}
+	}
+}
