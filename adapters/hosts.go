@@ -50,6 +50,9 @@ func nextAddress(line []byte, at int) (from, to int) {
 		if digits := at - colon - 1; digits < 2 || digits > 5 {
 			continue
 		}
+		if beginsAddress := at+1 < len(line) && line[at] == '.' && isDigit(line[at+1]); beginsAddress { // as in ipv4:192.0.2.1:80
+			continue
+		}
 		if from = hostStart(line[:colon]); from < colon {
 			return from, at
 		}
@@ -93,8 +96,9 @@ func isSocket(before, after []byte) bool {
 // targetWords stand before the address that a server tries to reach.
 var targetWords = []string{"to", "address", "connect", "peer", "host", "target", "refused"}
 
-// namesTarget reports whether a text announces such an address. Java puts the host's name and a slash before it.
+// namesTarget reports whether a text announces such an address. Java puts the host's name and a slash before it, and gRPC a scheme.
 func namesTarget(before []byte) bool {
+	before = bytes.TrimSuffix(bytes.TrimSuffix(before, []byte("ipv4:")), []byte("ipv6:"))
 	if name, java := bytes.CutSuffix(before, []byte("/")); java {
 		before = name[:hostStart(name)]
 	}

@@ -39,13 +39,7 @@ type Words struct {
 
 // NewWords prepares the search for a decoder's own words, and for those of all alarms and troubles.
 func NewWords(v Vocabulary) *Words {
-	always := slices.Clone(v.Always)
-	for _, a := range alarms {
-		always = append(always, a.key)
-	}
-	for _, t := range troubles {
-		always = append(always, t.key)
-	}
+	always := slices.Concat(v.Always, alarms.texts(), notes.texts())
 	w := &Words{Following: v.Following}
 	if len(v.Frame) > 0 {
 		w.pair = [2][]string{withEscapes(v.Framed), withEscapes(v.Frame)}

@@ -47,3 +47,6 @@ func Named(name string) *adapters.Adapter { return decode.Named(name) }
 
 // Choose returns the given adapter, or if that is nil the best match for the first lines of a trace.
 func Choose(lines [][]byte, given *Choice) (*Choice, error) { return decode.Choose(lines, given) }
+
+// AnyLog reads a log that no adapter recognises. It finds the alarms and troubles of the known systems, and checks no rule.
+var AnyLog = decode.AnyLog

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"unicode"
 
 	"github.com/tidwall/gjson"
@@ -26,23 +25,7 @@ import (
 // This file reads a log a second time if no rule could judge it. People paste a few lines and ask why, and the answer is
 // often an error that no adapter knows.
 
-// anyLog reads a log of which nothing is known. Its story comes from the messages that all adapters share.
-var anyLog = &Choice{Adapter: &adapters.Adapter{
-	Name: "any log", Printed: true,
-	New: func(*spec.Groups) adapters.Decoder { return anyLine{} },
-}}
-
-type anyLine struct{}
-
-func (anyLine) Decode(*ingest.Record, *spec.Action) adapters.Outcome {
-	return adapters.Outcome{Verdict: adapters.Ignored, Why: "not a Raft line"}
-}
-
-func (anyLine) Span([]byte, spec.Field) (start, end int) { return 0, 0 }
-
-func (anyLine) Words() *adapters.Words { return sharedWords() }
-
-var sharedWords = sync.OnceValue(func() *adapters.Words { return adapters.NewWords(adapters.Vocabulary{}) })
+var anyLog = &Choice{Adapter: AnyLog}
 
 // explain adds to an inconclusive result what the errors in its log say.
 func (j *Job) explain(ctx context.Context, o Options, result Result) Result {

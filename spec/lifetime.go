@@ -28,6 +28,7 @@ type life struct {
 	successor *Group // the next group of that name; nil for the newest
 	first     *Group // the first group of that name; nil if it is this one
 	number    int    // how many groups had the name before
+	shared    string // the name that it shares with a group of another id; usually empty
 
 	begun, led, dissolved bool
 	term                  uint64 // the highest that a step has shown
@@ -113,13 +114,13 @@ func (gs *Groups) succeed(g *Group) *Group {
 	next := *g
 	next.Index = uint32(len(gs.List))
 	next.life = life{first: g.original(), number: g.life.number + 1}
-	next.Name = sprintf("%s #%d", cmp.Or(g.BaseName(), "cluster"), next.life.number+1)
+	next.Name = sprintf("%s #%d", cmp.Or(g.original().Name, "cluster"), next.life.number+1)
 	next.names = slices.Clone(g.names)
 	next.ids = maps.Clone(g.ids)
 	next.configs = slices.Clone(g.configs)
 	next.configIDs = maps.Clone(g.configIDs)
 	gs.List = append(gs.List, &next)
-	gs.byName[g.BaseName()] = &next
+	gs.byName[g.original().Name] = &next
 	g.life.successor = &next
 	return &next
 }
@@ -132,4 +133,19 @@ func (g *Group) original() *Group {
 }
 
 // BaseName returns the name that the lines give to a group, without the number of a successor.
-func (g *Group) BaseName() string { return g.original().Name }
+func (g *Group) BaseName() string { return cmp.Or(g.original().life.shared, g.original().Name) }
+
+// Instance is [Groups.Get] for a system that gives a group a new id when it is created again. The first id of a name gets
+// that name, and each other one a group of its own, such as "orders (id 31)".
+func (gs *Groups) Instance(name, id string, profile Profile, shows Facts) *Group {
+	if gs.instances == nil {
+		gs.instances = make(map[string]string)
+	}
+	if first, known := gs.instances[name]; !known || first == id {
+		gs.instances[name] = id
+		return gs.Get(name, profile, shows)
+	}
+	g := gs.Get(name+" (id "+id+")", profile, shows)
+	g.original().life.shared = name
+	return g
+}

@@ -9,13 +9,14 @@ import (
 	"strings"
 )
 
-// condition is one key of when or unless. A row whose conditions do not hold leaves the line to later rows.
+// condition is one key of when, unless or below. A row whose conditions do not hold leaves the line to later rows.
 type condition struct {
 	name    string
 	text    text     // as it is written
 	pattern *pattern // must match the whole value; nil if the value must equal other
 	other   value
 	negated bool
+	below   bool // the value must be a smaller number than other
 }
 
 // expandCases replaces each line that has cases by one line for each of them.
@@ -46,10 +47,10 @@ func (f *file) expandCases() error {
 // compileConditions returns the conditions in the order in which they are written, because a later one may use what an
 // earlier one captures.
 func (l *line) compileConditions() (list []condition, err error) {
-	for i, values := range []map[string]text{l.When, l.Unless} {
+	for i, values := range []map[string]text{l.When, l.Unless, l.Below} {
 		for _, name := range slices.Sorted(maps.Keys(values)) {
-			c := condition{name: name, text: values[name], negated: i == 1}
-			if strings.HasPrefix(c.text.Value, "$") {
+			c := condition{name: name, text: values[name], negated: i == 1, below: i == 2}
+			if c.below || strings.HasPrefix(c.text.Value, "$") {
 				c.other = bind(name, c.text)
 			} else if c.pattern, err = compileWhole(c.text); err != nil {
 				return nil, err
@@ -98,6 +99,11 @@ func (d *decoder) matches(r *parsedLine, c *condition) bool {
 	got := d.lookup(r, c.name)
 	if got == nil {
 		return false
+	}
+	if c.below {
+		n, known := number(got)
+		limit, limitKnown := number(d.value(r, c.other))
+		return known && limitKnown && n < limit
 	}
 	if c.pattern == nil {
 		want := d.value(r, c.other)

@@ -56,6 +56,7 @@ type line struct {
 	Cases   []line          `yaml:"cases"`
 	When    map[string]text `yaml:"when"`
 	Unless  map[string]text `yaml:"unless"`
+	Below   map[string]text `yaml:"below"`
 	Action  text            `yaml:"action"`
 	Why     string          `yaml:"why"`
 	Note    text            `yaml:"note"`

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -20,6 +21,7 @@ var notes = map[string]spec.NoteKind{
 	"forced": spec.Forced, "removes": spec.Removes, "adds": spec.Adds, "reaches": spec.Reaches, "leaderless": spec.Leaderless,
 	"asks-first": spec.AsksFirst, "slow-disk": spec.SlowDisk, "overdue": spec.Overdue, "misconfigured": spec.Misconfigured,
 	"finds-clean-stop": spec.FindsCleanStop, "finds-crash": spec.FindsCrash,
+	"restored": spec.Restored, "rolls-back": spec.RollsBack, "suspends": spec.Suspends, "resumes": spec.Resumes,
 }
 
 // note is the compiled note of a row.
@@ -65,6 +67,9 @@ func (d *decoder) fillNote(r *parsedLine, a *spec.Action) {
 	}
 	n := &a.Note
 	*n = spec.Note{Kind: says.kind, Text: string(d.value(r, says.text)), Next: says.next, Within: says.within.Nanoseconds()}
+	if says.text.variable || says.text.template != nil { // it quotes the line
+		n.Text = adapters.Clipped(n.Text)
+	}
 	n.NoGoodbye = says.kind == spec.ProcessStarts && !d.mapping.showsGoodbyes
 	if peer := d.value(r, r.row.peer); says.ofProcess && r.unnamed && len(r.group) == 0 && !r.row.acts {
 		n.Other = string(peer)

@@ -7,7 +7,7 @@ doc: |
   a replica in a term, a vote for an older log. A range is a group and a replica is a server, so one
   file holds thousands of groups. Formats crdb-v1 and crdb-v2.
 enable: |
-  cockroach start --vmodule=raft=1 (or raft=2). At the default verbosity only a range that is stuck
+  cockroach start --vmodule=raft=2. At the default verbosity only a range that is stuck
   prints the state of its raft, with who leads which term.
 cannot: |
   Entries and commits. "became follower" is not used, because a start prints it too.

@@ -30,7 +30,7 @@ lines:
         about: process
       - note: dies
         text: 'exit code ${code}'
-  - pattern: '^(?P<error>(?:Fatal [Aa]ssertion|Invariant failure) .{1,100})'
+  - pattern: '^(?P<error>(?:Fatal [Aa]ssertion|Invariant failure) .+)'
     note: dies
     text: $error
   - pattern: '^Did not find local replica set configuration document at startup'
@@ -83,7 +83,7 @@ lines:
   - pattern: '^(?:Not starting an election|not running for primary|not becoming primary),? .*(?:cannot see a majority|insufficient votes|lost dry run)'
     why: no election
     note: no-majority
-  - pattern: '^VoteRequester\(term (?P<term>\d+)(?: dry run)?\) received an invalid response from (?P<voter>[^\s:]+:\d+): (?P<reason>[^;]{1,80})'
+  - pattern: '^VoteRequester\(term (?P<term>\d+)(?: dry run)?\) received an invalid response from (?P<voter>[^\s:]+:\d+): (?P<reason>[^;]+)'
     why: a vote that was refused
     note: trouble
     peer: $voter
@@ -121,8 +121,8 @@ lines:
   - pattern: '^Starting rollback'
     why: a rollback
     note: says
-    text: took back writes that the new primary does not have
-  - pattern: '^(?:.*too stale to catch up|We are too stale)'
+    text: began to roll back what the new primary does not have
+  - pattern: '^We are too stale'
     why: a member that is behind
     note: trouble
     text: is too far behind to catch up by itself

@@ -157,7 +157,7 @@ lines:
       - when: {response: '.*term: (?P<term>\d+), voteGranted: true.*'}
         action: Observe
         after: {currentTerm: $term}
-      - when: {response: '.*voteGranted: false, reason: "(?P<reason>[^".]{1,100}).*'}
+      - when: {response: '.*voteGranted: false, reason: "(?P<reason>[^".]+).*'}
         why: a vote that was refused
         note: says
         text: 'refused a vote: ${reason}'
@@ -206,10 +206,6 @@ lines:
   - pattern: '^Stepping down from primary, because a new term has begun'
     why: a step down
     note: hears-newer
-  - pattern: '^Operations reverted by rollback'
-    fields: {inserts: attr.insert, updates: attr.update, deletes: attr.delete}
-    note: says
-    text: 'rolled back what the new primary does not have: ${inserts} inserts, ${updates} updates, ${deletes} deletes'
   - pattern: '^(?:Storing last vote document|Received vote request|Starting an election for a|Scheduling (?:priority|catchup) takeover|Canceling (?:priority|catchup) takeover|(?:Canceling|Postponing|Scheduled|Rescheduled) election timeout|Not (?:running for|becoming) primary|Lost (?:dry run )?election|Election failed|Waiting for in-progress election|Received replSetStepUp|Advancing committed opTime to a new term|Attempting to load local voted for|Did not find local initialized voted for)'
     why: an election, before its result
 tests:

@@ -11,9 +11,9 @@ cannot: |
   only at a start or an election; give other files their number with --node.
 profile: {selfVoteOnTimeout: true}
 envelope:
-  regexp: '(?:\d{4}\.\d\d\.\d\d [\d:.]+ \[ \d+ \] \{[^}]*\} <\w+> (?:RaftInstance|NuRaft): |\d{4}-\d\d-\d\d\|[\d:.]+\|(?:TRACE|DEBUG|INFO |INFO|WARN |WARN|ERROR|FATAL)\|)(?P<message>.*)$'
-detect: ['RaftInstance: ', '<\w+> NuRaft: ', '<\w+> Keeper(?:Dispatcher|Server|StateManager|StateMachine|LogStore|SnapshotManager|SnapshotManagerS3|Context): ', '\|(TRACE|DEBUG|INFO|WARN|ERROR) ?\|(\[(VOTE|LOG|BECOME|PRE-VOTE|PRIORITY)|Receive a |Response back a |deny, req term)']
-drift: '(?:RaftInstance: |NuRaft: |\|[A-Z ]{4,5}\|).*(?:VOTE|decision: |elected|BECOME|=== LEADER)'
+  regexp: '(?:\d{4}\.\d\d\.\d\d [\d:.]+ \[ \d+ \] \{[^}]*\} <\w+> (?:RaftInstance|NuRaft): |\d{4}-\d\d-\d\d\|[\d:.]+\|(?:TRACE|DEBUG|INFO |INFO|WARN |WARN|ERROR|FATAL)\||\d{4}-\d\d-\d\dT[\d:.]+_\d{3}[+-][\d:]+ \[[ \w]+\] \[[A-Z=]{4}\] )(?P<message>.*)$'
+detect: ['RaftInstance: ', '\t\[(?:handle_\w+|raft_server|asio_service)\.cxx:\d+, \w+\(\)\]', '<\w+> NuRaft: ', '<\w+> Keeper(?:Dispatcher|Server|StateManager|StateMachine|LogStore|SnapshotManager|SnapshotManagerS3|Context): ', '\|(TRACE|DEBUG|INFO|WARN|ERROR) ?\|(\[(VOTE|LOG|BECOME|PRE-VOTE|PRIORITY)|Receive a |Response back a |deny, req term)']
+drift: '(?:RaftInstance: |NuRaft: |\|[A-Z ]{4,5}\||_\d{3}[+-][\d:]+ \[).*(?:VOTE|decision: |elected|BECOME|=== LEADER)'
 lines:
   - pattern: '^ *=== INIT RAFT SERVER ==='
     source: src/raft_server.cxx
@@ -142,6 +142,11 @@ ignore:
   a commit that a snapshot has overtaken: '^sm_commit_index_ has been changed'
   snapshots: 'snapshot'
 tests:
+  - file: k1.log # the logger that comes with NuRaft
+    lines:
+      - "2026-03-02T10:00:01.100_001+00:00 [7f3a] [INFO] Server is elected as leader for term 4\t[handle_vote.cxx:420, handle_vote_resp()]"
+    want:
+      - k1.log BecomeLeader after.role=Leader after.currentTerm=4
   - file: k1.log
     lines:
       - '2024.05.06 10:00:00.000001 [ 9 ] {} <Information> RaftInstance: Server is elected as leader for term 12'

@@ -90,7 +90,7 @@ lines:
     note: leaderless
     text: could not renew the leader lock
     forget: [leader]
-  - pattern: '^[Dd]emot(?:ed|ing) self because (?P<why>.{1,80})'
+  - pattern: '^[Dd]emot(?:ed|ing) self because (?P<why>.+)'
     why: a step down
     note: leaderless
     text: 'gave up the leadership: "${why}"'
@@ -114,7 +114,7 @@ lines:
     note: trouble
     text: 'got no answer from ${store}'
     next: look at that store and at the network to it
-  - pattern: '^not promoting because (?P<why>.{1,80})'
+  - pattern: '^not promoting because (?P<why>.+)'
     why: no election
     note: trouble
     text: 'did not become leader: "${why}"'

@@ -7,10 +7,10 @@ enable: |
   Nothing; level info of the logger raft is the default.
 cannot: |
   Votes, commits and entries. Threads write concurrently, so lines may be out of order. A topic that is deleted and
-  created again gets a new Raft group, which continues as "#2".
+  created again gets a new Raft group, which is told apart by its group_id.
 profile: {selfVoteOnTimeout: true}
 envelope:
-  regexp: '\b(?:TRACE|DEBUG|INFO|WARN|ERROR) +\S+ \S+ \[shard +\d+(?::\w+)?\] (?:main - |raft - (?:\[follower: (?:\{id: )?\{?(?P<follower>\d+)[^\]]*\] )?\[group_id:\d+, \{(?P<group>[^}\]]+)\}[^\]]*\] (?:- )?)(?P<source>\w+\.cc):\d+ - (?P<message>.*)$'
+  regexp: '\b(?:TRACE|DEBUG|INFO|WARN|ERROR) +\S+ \S+ \[shard +\d+(?::\w+ *)?\] (?:main - |raft - (?:\[follower: (?:\{id: )?\{?(?P<follower>\d+)[^\]]*\] )?\[group_id:(?P<instance>\d+), \{(?P<group>[^}\]]+)\}[^\]]*\] (?:- )?)(?P<source>\w+\.cc):\d+ - (?P<message>.*)$'
   mark: 'raft - ['
 detect: ['raft - \[group_id:\d+, \{[^}]*\}\] ']
 drift: '\] raft - .*(?:the leader term|vote reply from|vote request with|[Ss]tepping down as)'
@@ -93,6 +93,13 @@ ignore:
   logs and snapshots: '^(?:Truncating log|Installing)|snapshot'
   a step down: 'stepping down - |^[Tt]ransfer leadership'
 tests:
+  - file: k1.log # a topic that was created again, and a short name of the scheduling group
+    lines:
+      - 'INFO  2026-03-02 10:00:00,001 [shard 0:rs  ] raft - [group_id:7, {kafka/t/0}] vote_stm.cc:428 - becoming the leader term:2'
+      - 'INFO  2026-03-02 11:00:00,001 [shard 0:rs  ] raft - [group_id:31, {kafka/t/0}] vote_stm.cc:428 - becoming the leader term:2'
+    want:
+      - '[kafka/t/0] k1.log BecomeLeader after.role=Leader after.currentTerm=2'
+      - '[kafka/t/0 (id 31)] k1.log BecomeLeader after.role=Leader after.currentTerm=2'
   - file: k1.log
     lines:
       - 'INFO  2024-09-01 10:00:00,001 [shard 1] raft - [group_id:7, {kafka/t/0}] vote_stm.cc:255 - becoming the leader term:3'

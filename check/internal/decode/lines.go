@@ -32,12 +32,13 @@ type Decoder struct {
 	Joined bool    // logs may have been concatenated, so the order across servers is unknown
 	steps  bool    // each line is a step, see [adapters.Adapter.Against]
 
-	skipped *adapters.Outcome `state:"-"` // of the lines that skimming has skipped; nil before the first
+	listener adapters.Listener `state:"-"`
+	skipped  *adapters.Outcome `state:"-"` // of the lines that skimming has skipped; nil before the first
 }
 
 // New wraps an adapter's decoder for a new log.
 func New(c *Choice, d adapters.Decoder) Decoder {
-	l := Decoder{Inner: d, steps: c.Against != ""}
+	l := Decoder{Inner: d, steps: c.Against != "", listener: adapters.Listener{Adapter: c.Name}}
 	if c.Printed {
 		l.Dated = &Dated{always: c.Dated, byTime: MergedByTime(c)}
 	}
@@ -90,19 +91,23 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	if same {
 		a.Flags |= spec.SameLine
 	}
-	// A line without a step may still be an alarm, or matter to the story.
-	if out.Verdict != adapters.Checked {
-		if alarm, ok := adapters.FindAlarm(rec.Data); ok {
-			a.Reset()
-			return adapters.Outcome{Verdict: adapters.Ignored, Why: adapters.WhyAlarm, Warn: alarm.Rule}
-		}
-		if a.Note.Kind == spec.NoNote {
-			if note, ok := adapters.FindTrouble(rec.Data); ok {
-				a.Note = note
-			}
-		}
+	return l.judge(rec, a, l.listen(rec, a, out))
+}
+
+// listen looks for the messages of the known systems. A line without a step may still be an alarm, or matter to the story.
+func (l *Decoder) listen(rec *ingest.Record, a *spec.Action, out adapters.Outcome) adapters.Outcome {
+	if out.Verdict == adapters.Checked {
+		l.listener.Step(rec.Data)
+		return out
 	}
-	return l.judge(rec, a, out)
+	if rule := l.listener.Alarm(rec.Data); rule != nil {
+		a.Reset()
+		return adapters.Outcome{Verdict: adapters.Ignored, Why: adapters.WhyAlarm, Warn: rule}
+	}
+	if a.Note.Kind == spec.NoNote {
+		a.Note = l.listener.Trouble(rec.Data)
+	}
+	return out
 }
 
 // isQuiet reports whether a line has no word that matters. It is then no alarm or trouble, and it may repeat at will.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/mapping"
@@ -37,6 +38,8 @@ func matchByAlarm(lines [][]byte) *adapters.Adapter {
 		if alarm, ok := adapters.FindAlarm(line); ok {
 			if a := Named(alarm.Adapter); a != nil {
 				return a
+			} else if alarm.System != "" {
+				return AnyLog
 			}
 		}
 	}
@@ -70,8 +73,7 @@ func GoodMatch(lines [][]byte) *adapters.Adapter {
 
 // topics are words of which any log of a consensus system has some, by their first two letters without case.
 var topics = func() (byStart [32][32][][]byte) {
-	const words = "raft leader follower candidate election elected vote term epoch quorum primary " +
-		"consul dqlite etcd jetstream kafka keeper mongo nats-server nomad patroni rabbit redpanda scylla vault tracecheck"
+	words := "raft leader follower candidate election elected vote term epoch quorum primary tracecheck " + strings.Join(adapters.Topics(), " ")
 	for word := range bytes.FieldsSeq([]byte(words)) {
 		byStart[word[0]%32][word[1]%32] = append(byStart[word[0]%32][word[1]%32], word)
 	}

@@ -72,7 +72,7 @@ func Plan(given *check.Choice) *freeze.Plan {
 	for _, r := range slices.Concat(replay.Rules(), adapters.QualityRules, adapters.AlarmRules) {
 		statics["rule "+r.ID] = r
 	}
-	list := check.Adapters()
+	list := append(check.Adapters(), check.AnyLog)
 	if given != nil {
 		list, kinds = append(list, given.Adapter), append(kinds, given.Kinds...)
 		for i, p := range given.Program {

@@ -1,0 +1,99 @@
+package adapters
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Listener finds the alarms and troubles of one server. Its log may hold lines of other programs too: a host's journal has
+// those of containerd, and Kafka's scripts let ZooKeeper write into the broker's file. Their deaths are not the server's.
+type Listener struct {
+	Adapter string // the one that reads the log; empty if that is not known
+
+	programs []string // the journal's names for the programs that wrote the steps of the protocol
+	untagged bool     // the first step had no such name, so the log is no journal
+}
+
+// maxPrograms bounds the names that a [Listener] remembers.
+const maxPrograms = 16
+
+// Step tells the listener about a line that the adapter has decoded.
+func (l *Listener) Step(line []byte) {
+	if l.untagged {
+		return
+	}
+	name := programOf(line)
+	l.untagged = name == nil && len(l.programs) == 0
+	if name != nil && !l.wroteSteps(name) && len(l.programs) < maxPrograms {
+		l.programs = append(l.programs, string(name))
+	}
+}
+
+func (l *Listener) wroteSteps(program []byte) bool {
+	return slices.ContainsFunc(l.programs, func(name string) bool { return name == string(program) })
+}
+
+// Alarm returns the rule that a line says is broken, or nil. [FindAlarm] has the details.
+func (l *Listener) Alarm(line []byte) *spec.Rule {
+	m := alarmIn(line)
+	if m.row == nil || m.system.inAnyProgram() && l.ofStranger(line) {
+		return nil
+	}
+	return m.rule
+}
+
+// Trouble is [FindTrouble], but returns no note for a line of another program.
+func (l *Listener) Trouble(line []byte) spec.Note {
+	m := troubleIn(line)
+	switch {
+	case m.row == nil:
+		return spec.Note{}
+	case m.system.inAnyProgram():
+		if m.kind != spec.LinesDropped && len(l.programs) > 0 && l.ofStranger(line) {
+			return spec.Note{}
+		}
+	case !m.system.library && l.readsOther(m.system):
+		if m.kind == spec.ProcessStarts || m.kind == spec.ShutsDown || m.kind == spec.Dies {
+			return spec.Note{}
+		}
+	}
+	return m.note()
+}
+
+// inAnyProgram reports whether programs without consensus print the system's messages too.
+func (s *system) inAnyProgram() bool { return s.library && len(s.adapters) == 0 }
+
+// ofStranger reports whether the journal credits a line to a program that is not known to run consensus.
+func (l *Listener) ofStranger(line []byte) bool {
+	name := programOf(line)
+	if name == nil || l.wroteSteps(name) {
+		return false
+	}
+	lower := strings.ToLower(string(name))
+	return !slices.ContainsFunc(Topics(), func(word string) bool { return strings.Contains(lower, word) })
+}
+
+// readsOther reports whether the log is that of a known system other than s.
+func (l *Listener) readsOther(s *system) bool {
+	reads := func(s *system) bool { return slices.Contains(s.adapters, l.Adapter) }
+	return !reads(s) && slices.ContainsFunc(systems, reads)
+}
+
+// programOf returns the name in a line of the journal or of syslog, such as etcd in "Mar 02 10:00:00 h1 etcd[70]: ". It is
+// nil for any other line.
+func programOf(line []byte) []byte {
+	const longestPrefix = 160
+	prefix, _, found := bytes.Cut(line[:min(len(line), longestPrefix)], []byte("]: "))
+	if !found {
+		return nil
+	}
+	prefix, found = bytes.CutSuffix(bytes.TrimRight(prefix, "0123456789"), []byte("["))
+	name := prefix[bytes.LastIndexByte(prefix, ' ')+1:]
+	if !found || len(name) == 0 || bytes.ContainsAny(prefix, `[{"`) {
+		return nil
+	}
+	return name
+}

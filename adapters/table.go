@@ -1,0 +1,179 @@
+package adapters
+
+import (
+	"bytes"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"unicode"
+
+	"github.com/tracecheck/tracecheck/ingest/lazy"
+)
+
+// table searches lines for one kind of message of all systems.
+type table struct {
+	rows []row
+	keys func() *Keywords // the texts of the rows
+}
+
+// row is one wording of a message.
+type row struct {
+	*message
+	system          *system
+	wording         []byte
+	matches, except lazy.Regexp // nil if the message has no such pattern
+}
+
+// rowsOf returns the wordings of one list of each system.
+func rowsOf(list func(*system) []message) (rows []row) {
+	for _, s := range systems {
+		rows = append(rows, s.rows(list(s))...)
+	}
+	return rows
+}
+
+func (s *system) rows(messages []message) (rows []row) {
+	for i := range messages {
+		m := &messages[i]
+		r := row{message: m, system: s, matches: optional(m.pattern), except: optional(m.unless)}
+		for _, text := range m.wordings() {
+			r.wording = []byte(text)
+			rows = append(rows, r)
+		}
+	}
+	return rows
+}
+
+func optional(pattern string) lazy.Regexp {
+	if pattern == "" {
+		return nil
+	}
+	return lazy.MustCompile(pattern)
+}
+
+func (m *message) wordings() (texts []string) {
+	for _, text := range slices.Concat([]string{m.text}, m.or) {
+		texts = append(texts, text)
+		if m.anyCase {
+			texts = append(texts, capitalised(text))
+		}
+	}
+	return texts
+}
+
+func capitalised(text string) string { return string(unicode.ToUpper(rune(text[0]))) + text[1:] }
+
+func newTable(rows ...[]row) *table {
+	t := &table{rows: slices.Concat(rows...)}
+	t.keys = sync.OnceValue(func() *Keywords { return NewKeywords(t.texts()) })
+	return t
+}
+
+func (t *table) texts() (texts []string) {
+	for _, r := range t.rows {
+		texts = append(texts, string(r.wording))
+	}
+	return texts
+}
+
+// find returns the first message that fits a line. worded reports whether the line has the text of any message.
+func (t *table) find(line []byte) (m match, worded bool) {
+	first := t.keys().First(line)
+	for i := first; i < len(t.rows); i++ {
+		if at := t.rows[i].locate(line); at != nil {
+			return match{&t.rows[i], line, at}, true
+		}
+	}
+	return m, first < len(t.rows)
+}
+
+// locate returns where the message and the groups of its pattern are in a line, or nil.
+func (r *row) locate(line []byte) []int {
+	from := bytes.Index(line, r.wording)
+	switch {
+	case from < 0, r.except != nil && r.except().Match(line):
+		return nil
+	case r.matches == nil:
+		return []int{from, from + len(r.wording)}
+	}
+	return r.matches().FindSubmatchIndex(line)
+}
+
+// match is a message in a line. Its row is nil if there is none.
+type match struct {
+	*row
+	line []byte
+	at   []int
+}
+
+// groups returns the texts of the groups with a name that have matched.
+func (m match) groups(name string) (texts []string) {
+	if m.matches == nil {
+		return nil
+	}
+	for k, has := range m.matches().SubexpNames() {
+		if has == name && m.at[2*k] >= 0 {
+			texts = append(texts, string(m.line[m.at[2*k]:m.at[2*k+1]]))
+		}
+	}
+	return texts
+}
+
+// value returns the text of a group, or "".
+func (m match) value(name string) string {
+	if texts := m.groups(name); len(texts) > 0 {
+		return texts[0]
+	}
+	return ""
+}
+
+// expand fills in what a message means. The numbers called index and committed get commas. Two names are worked out:
+// entries counts those between the groups has and should, and following is the entry that comes after the group after.
+func (m match) expand() string {
+	var text strings.Builder
+	for rest := m.means; rest != ""; {
+		before, after, _ := strings.Cut(rest, "${")
+		text.WriteString(before)
+		var name string
+		name, rest, _ = strings.Cut(after, "}")
+		switch name {
+		case "":
+		case "index", "committed":
+			text.WriteString(commas(number(m.value(name))))
+		case "following":
+			text.WriteString(commas(number(m.value("after")) + 1))
+		case "entries":
+			text.WriteString(entries(number(m.value("should")), number(m.value("has"))))
+		default:
+			text.WriteString(m.value(name))
+		}
+	}
+	return strings.Trim(text.String(), ": \t") // the last group may be empty
+}
+
+// number reads digits. It is 0 if there are none.
+func number(digits string) uint64 {
+	n, _ := strconv.ParseUint(digits, 10, 64)
+	return n
+}
+
+// entries describes the entries between the actual and the expected end of a log: "entry 8", "5 entries".
+func entries(should, has uint64) string {
+	switch {
+	case should <= has:
+		return "entries"
+	case should == has+1:
+		return "entry " + commas(should)
+	}
+	return commas(should-has) + " entries"
+}
+
+// commas writes a number in groups of three digits.
+func commas(n uint64) string {
+	digits := strconv.FormatUint(n, 10)
+	for i := len(digits) - 3; i > 0; i -= 3 {
+		digits = digits[:i] + "," + digits[i:]
+	}
+	return digits
+}
