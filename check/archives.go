@@ -13,6 +13,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/find"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/ingest/disks"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 )
@@ -25,8 +26,9 @@ func (b *Batch) unpack(inputs []*input) (all []*input) {
 			all = append(all, in)
 			continue
 		}
+		before := b.evidence.Inputs()
 		members, err := b.members(in)
-		if err == nil && len(members) == 0 {
+		if err == nil && len(members) == 0 && b.evidence.Inputs() == before {
 			err = decode.AsUnknown(errors.New("the archive holds no logs"))
 		}
 		if err != nil {
@@ -45,7 +47,7 @@ func (b *Batch) members(in *input) (members []*input, err error) {
 		b.skip(link, errors.New("it is a link to a file that the archive does not hold"))
 	}
 	files := a.Files
-	if slices.ContainsFunc(files, isOfKafkaDisk) {
+	if slices.ContainsFunc(files, isOfDisk) {
 		var failed error
 		files, failed = b.extract(a, in.Name)
 		err = cmp.Or(err, failed)
@@ -55,18 +57,19 @@ func (b *Batch) members(in *input) (members []*input, err error) {
 			members = append(members, &input{Source: Source{Name: b.aliases.In(f.Path), Path: f.Path}, member: f, found: true})
 		}
 	}
+	members = b.takeDisks(members)
 	b.lookAt(members)
 	return slices.DeleteFunc(members, func(m *input) bool { return b.leavesOut(m.member) }), err
 }
 
-func isOfKafkaDisk(f ingest.File) bool {
-	return logdir.IsSegment(f.Path) || filepath.Base(f.Path) == "meta.properties"
+func isOfDisk(f ingest.File) bool {
+	return logdir.IsSegment(f.Path) || filepath.Base(f.Path) == "meta.properties" || disks.MayOwn(f.Path)
 }
 
 // isResourceFork reports whether a file is one that macOS adds to an archive for each real one.
 func isResourceFork(path string) bool { return strings.HasPrefix(filepath.Base(path), "._") }
 
-// extract writes an archive into the temporary folder, because the readers of Kafka's disks need real folders.
+// extract writes an archive into the temporary folder, because the readers of disks need real folders.
 func (b *Batch) extract(a *ingest.Archive, name string) (files []ingest.File, err error) {
 	root, err := b.spool.root()
 	if err != nil {

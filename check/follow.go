@@ -110,6 +110,7 @@ func (b *Batch) runCopies(ctx context.Context, inputs []*input, watch func(Pass)
 	if err := b.planFiles(inputs); err != nil {
 		return nil, err
 	}
+	b.attachEvidence()
 	for results, err := range b.Run(ctx, watch) {
 		if err != nil {
 			return nil, err

@@ -20,6 +20,10 @@ func (w *writer) briefAccount(r *Report) {
 			w.field("unread", 100, r.describe(reason))
 		}
 	}
+	if r.withoutLogs() {
+		w.aspects(r, "")
+		return
+	}
 	if s.Verdict == replay.Inconclusive && s.Exercised < replay.MinRules {
 		w.advice(r)
 	}
@@ -59,7 +63,7 @@ func (w *writer) fullAccount(r *Report) {
 	if r.Adapter != "" {
 		w.printf("  adapter %s (%s)\n", r.Adapter, r.How)
 	}
-	if l.Read > 0 || s.Disks.Partitions == 0 {
+	if l.Read > 0 || s.Disks.Partitions == 0 && !r.withoutLogs() {
 		w.printf("  lines   %s read = %s checked + %s ignored + %s unrecognised + %s damaged\n",
 			thousands(l.Read), thousands(l.Checked), thousands(l.Ignored), thousands(l.Unrecognised), thousands(l.Damaged))
 	}

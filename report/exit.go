@@ -31,7 +31,7 @@ func Worse(a, b int) int {
 
 // Empty reports whether there was nothing in the trace: no lines, or only blank ones.
 func (r *Report) Empty() bool {
-	return r.Incomplete == "" && r.Lines.Read == r.Lines.Blank && r.Summary.Disks.Partitions == 0
+	return r.Incomplete == "" && r.Lines.Read == r.Lines.Blank && r.Summary.Disks.Partitions == 0 && r.Held == nil
 }
 
 // unreadable reports whether the trace could not be opened, or no adapter reads it.

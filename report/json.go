@@ -38,6 +38,8 @@ type traceDocument struct {
 	Notes    []replay.Note      `json:"notes,omitempty"`
 	Use      *Use               `json:"specification,omitempty"`
 	Story    *storyDocument     `json:"story,omitempty"`
+
+	Differences []differenceDocument `json:"differences,omitempty"`
 }
 
 type linesDocument struct {
@@ -207,11 +209,11 @@ func Document(r *Report) any {
 func (r *Report) document() traceDocument {
 	s := r.Summary
 	d := traceDocument{
-		Trace: r.Trace, Adapter: r.Adapter, How: r.How, Files: r.Files, Verdict: s.Verdict, Empty: r.Empty(), Partial: r.Incomplete,
+		Trace: r.Trace, Adapter: r.Adapter, How: r.How, Files: r.Files, Verdict: s.Verdict, Empty: r.Empty(), Partial: r.incomplete(),
 		Lines:   linesDocument{r.Lines.Read, r.Lines.Checked, r.Lines.Ignored, r.Lines.Unrecognised, r.Lines.Damaged},
 		Summary: summaryDocument{s.Groups, s.Servers, s.Elections, s.Restarts, s.MaxTerm, s.MaxCommit, s.Violations, s.Open, s.Quality, s.Alarms},
 		Data:    r.data(), Findings: []findingDocument{}, Coverage: []coverageDocument{}, Story: r.storyDocument(),
-		Aspects: r.aspects(), Notes: s.Notes, Use: r.Use,
+		Aspects: r.aspects(), Differences: r.differences(), Notes: s.Notes, Use: r.Use,
 	}
 	for i := range r.Findings {
 		d.Findings = append(d.Findings, r.finding(r.Findings[i]))

@@ -31,6 +31,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	}
 	w.head(r, entries, "  ")
 	w.data(r)
+	w.unreadHeld(r)
 	if f := r.spoiler(); f != nil && s.Verdict == replay.Inconclusive {
 		w.field("help", 100, f.Help)
 	}
@@ -109,6 +110,9 @@ func outcome(r *Report) string {
 	}
 	if r.Against != "" {
 		return specHeadline(r)
+	}
+	if text := r.heldOutcome(); text != "" {
+		return text
 	}
 	switch s.Verdict {
 	case replay.Loss:
@@ -288,7 +292,7 @@ func (r *Report) foreign() bool {
 
 // at formats a position. It includes the file only if the trace has several, and leaves out their common folder.
 func (r *Report) at(p Position) string {
-	if r.Files != "" {
+	if r.Files != "" || r.Held != nil {
 		p.Source = strings.TrimPrefix(p.Source, r.Folder)
 		return p.String()
 	}

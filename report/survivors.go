@@ -3,6 +3,7 @@ package report
 import (
 	"encoding/json"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/fatih/color"
@@ -31,7 +32,7 @@ func Survivors(out io.Writer, r *survivors.Result, o TextOptions) error {
 		w.printf("%s is %s %s of %s %s. More may have been committed than a disk shows.\n", r.System.Show(r.Best.Last()),
 			r.System.Entry, strings.Split(r.System.Show(r.Best.Last()), "@")[0], r.System.Term, thousands(r.Best.Last().Term))
 	}
-	for _, d := range r.Disks {
+	for _, d := range everyDisk(r) {
 		if d.Torn != "" {
 			w.wrapped("", 100, d.Name+": the last write is incomplete, as is normal after a crash ("+d.Torn+").")
 		}
@@ -54,17 +55,29 @@ func Survivors(out io.Writer, r *survivors.Result, o TextOptions) error {
 	return w.err
 }
 
+// everyDisk returns all that was read: the members, the backups and the disks of other clusters.
+func everyDisk(r *survivors.Result) []*survivors.Disk {
+	all := slices.Concat(r.Disks, r.Backups)
+	for _, o := range r.Outsiders {
+		all = append(all, o.Disk)
+	}
+	return all
+}
+
 func disksTable(r *survivors.Result) string {
 	t := table.NewWriter()
 	t.SetStyle(table.StyleLight)
 	t.Style().Format.Header = text.FormatDefault
 	t.AppendHeader(table.Row{"member", "log ends with", "committed", "snapshot", r.System.Term, "voted for"})
-	for _, d := range r.Disks {
+	for _, d := range everyDisk(r) {
 		row := table.Row{Plain(d.Name), r.System.Show(d.Last()), "", "", "", ""}
+		if d.Backup {
+			row[1] = "(a backup)"
+		}
 		if d.Commit > 0 {
 			row[2] = r.System.Number(d.Commit)
 		}
-		if d.Snapshot.Index > 0 {
+		if d.Snapshot.Term > 0 {
 			row[3] = r.System.Show(d.Snapshot)
 		}
 		if d.Term > 0 {
@@ -102,6 +115,9 @@ type survivorsDocument struct {
 	StartFirst []string         `json:"startFirst"`
 	StartThen  []string         `json:"startThen"`
 	Conditions []string         `json:"conditions"`
+
+	Differences []differenceDocument `json:"differences"`
+	Outsiders   []string             `json:"otherHistory"`
 }
 
 type diskDocument struct {
@@ -119,6 +135,8 @@ type diskDocument struct {
 	Notes    []string           `json:"notes"`
 
 	CannotStart string `json:"cannotStart,omitempty"`
+	Applied     uint64 `json:"applied,omitempty"`
+	Backup      bool   `json:"backup,omitempty"`
 }
 
 type onlyDocument struct {
@@ -151,18 +169,18 @@ func SurvivorsJSON(out io.Writer, r *survivors.Result) error {
 	if r.Best != nil {
 		doc.Best = r.Best.Name
 	}
-	if r.Pick != nil {
-		doc.New = r.Pick.Name
+	if from := r.NewClusterFrom(); from != nil {
+		doc.New = from.Name
 	}
 	id := func(x survivors.ID) survivors.ID { return survivors.ID{Index: r.System.Index(x.Index), Term: x.Term} }
-	for _, d := range r.Disks {
+	for _, d := range everyDisk(r) {
 		if doc.Cluster == "" {
 			doc.Cluster = d.Cluster
 		}
 		doc.Disks = append(doc.Disks, diskDocument{
 			Name: d.Name, Path: d.Path, Member: d.Member, First: r.System.Index(d.First()), Last: id(d.Last()), Snapshot: id(d.Snapshot),
 			Commit: r.System.Index(d.Commit), Term: d.Term, Vote: d.Vote, Torn: d.Torn, Damage: nonNil(d.Damage), Notes: nonNil(d.Notes),
-			CannotStart: d.CannotStart,
+			CannotStart: d.CannotStart, Applied: d.Applied, Backup: d.Backup,
 		})
 	}
 	for _, o := range r.Only {
@@ -170,6 +188,15 @@ func SurvivorsJSON(out io.Writer, r *survivors.Result) error {
 	}
 	for _, c := range r.Conflicts {
 		doc.Conflicts = append(doc.Conflicts, conflictDocument{c.Rule, c.Name, []string{c.A.Name, c.B.Name}, c.Text})
+	}
+	doc.Differences, doc.Outsiders = differenceDocuments(r.Data.Differences), []string{}
+	for _, d := range doc.Differences {
+		if d.Proved && r.Diverged() {
+			doc.Conflicts = append(doc.Conflicts, conflictDocument{"I09", "state-equal", slices.Concat(d.Odd, d.Others), d.Message})
+		}
+	}
+	for _, o := range r.Outsiders {
+		doc.Outsiders = append(doc.Outsiders, o.Disk.Name)
 	}
 	e := json.NewEncoder(out)
 	e.SetIndent("", "  ")

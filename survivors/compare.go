@@ -4,12 +4,18 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/states"
 )
 
 // A Result is what the disks of a cluster say together.
 type Result struct {
 	System *System
-	Disks  []*Disk // by name
+	Disks  []*Disk // of members, by name
+
+	Backups   []*Disk
+	Outsiders []Outsider     // they are in neither Disks nor Backups
+	Data      *states.Result // of the databases of Disks and Backups; never nil
 
 	Voters    []string // the ids of the latest voters; empty if unknown
 	Missing   []string // those of them without a disk from which they can be started
@@ -18,7 +24,7 @@ type Result struct {
 	Committed uint64   // the highest index that any disk shows to be committed
 
 	Best *Disk // its log would win an election; nil if no disk holds anything
-	Pick *Disk // the disk for a new cluster; nil if none is fit for that, and if disks contradict each other
+	Pick *Disk // the disk for a new cluster; nil if none is fit for that, and if it is not known which is right
 
 	Only      []Only
 	Conflicts []Conflict
@@ -28,28 +34,45 @@ type Result struct {
 	config Config  // the list of Voters
 	stale  []*Disk // a majority that has less than a majority once had, so some of them are old copies
 	forced *Disk   // a disk that was made a new cluster by force, if another one is of the cluster before
+
+	unsettled [][]*Disk // the disks of each history, if there are several and none is chosen
 }
 
 // Certain reports whether it is known that Best holds every committed entry, and will be elected.
 func (r *Result) Certain() bool {
-	return r.Majority && !r.Assumed && len(r.Conflicts) == 0 && !canOutvote(r.Plan.First, r.Best)
+	plain := len(r.Conflicts) == 0 && len(r.Data.Differences) == 0 && r.Data.Err == nil && len(r.Outsiders) == 0
+	return r.Plan.Advice == Restart && plain && !r.Assumed && !canOutvote(r.Plan.First, r.Best)
 }
 
-// Compare compares the disks of the members of one cluster, each of another member.
-func Compare(disks []*Disk) *Result {
-	r := &Result{Disks: slices.Clone(disks)}
-	slices.SortFunc(r.Disks, func(a, b *Disk) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Path, b.Path)) })
-	if len(r.Disks) == 0 {
+// Compare compares the disks of the members of one cluster, each of another member, and backups of that cluster.
+func Compare(disks []*Disk) *Result { return CompareWithProgress(disks, nil) }
+
+// CompareWithProgress is [Compare] for databases that may be large. It calls progress now and then with the bytes that
+// it has read of them, until that returns false.
+func CompareWithProgress(disks []*Disk, progress func(read, total int64) bool) *Result {
+	disks = slices.Clone(disks)
+	slices.SortFunc(disks, func(a, b *Disk) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Path, b.Path)) })
+	r := &Result{Data: compareData(disks, progress)}
+	if len(disks) == 0 {
 		return r
 	}
-	r.System = newest(r.Disks).System
-	for _, d := range r.Disks {
+	r.System = newest(disks).System
+	if groups := r.histories(disks); len(groups) > 1 {
+		disks = r.narrow(disks, groups, progress)
+	}
+	r.Backups = filter(disks, func(d *Disk) bool { return d.Backup })
+	r.Disks = without(disks, r.Backups...)
+	if r.unsettled != nil {
+		r.Plan = Plan{Advice: Hold}
+		return r
+	}
+	for _, d := range disks {
 		r.Committed = max(r.Committed, d.Commit)
 	}
 	r.fit = filter(r.Disks, func(d *Disk) bool { return r.unfit(d) == "" })
 	r.elect()
 	r.findConflicts()
-	if len(r.Conflicts) == 0 {
+	if (len(r.Conflicts) == 0 || r.onlyOldCopies()) && !r.undecided() {
 		r.Pick = r.pick()
 	}
 	r.Plan = r.plan()
@@ -59,8 +82,42 @@ func Compare(disks []*Disk) *Result {
 	return r
 }
 
+// narrow returns the disks of the history that is to go on. If that is not known, it returns all.
+func (r *Result) narrow(disks []*Disk, groups [][]*Disk, progress func(read, total int64) bool) []*Disk {
+	chosen := r.chooseHistory(groups)
+	if chosen == nil {
+		r.unsettled = groups
+		return disks
+	}
+	others := without(slices.Concat(groups...), chosen...)
+	for _, d := range others {
+		r.Outsiders = append(r.Outsiders, Outsider{d, cmp.Or(r.apartFrom(d, chosen), d.Name+" is of another cluster")})
+	}
+	disks = without(disks, others...)
+	r.Data = compareData(disks, progress)
+	return disks
+}
+
+// Unsettled says why the disks are not of one history, if the operator must choose one. Otherwise it is empty.
+func (r *Result) Unsettled() string {
+	if r.unsettled == nil {
+		return ""
+	}
+	return r.apartFrom(r.unsettled[1][0], r.unsettled[0])
+}
+
+// all returns the disks and the backups.
+func (r *Result) all() []*Disk { return slices.Concat(r.Disks, r.Backups) }
+
+// holdsAnything reports whether there is anything to advise on.
+func (r *Result) holdsAnything() bool {
+	return r.Best != nil || slices.ContainsFunc(r.all(), (*Disk).holdsAnything)
+}
+
 // unfit says why a member must not be started from its disk; empty if it may be.
-func (r *Result) unfit(d *Disk) string { return cmp.Or(r.unsound(d), r.forgotItsOffice(d)) }
+func (r *Result) unfit(d *Disk) string {
+	return cmp.Or(r.unsound(d), r.forgotItsOffice(d), r.wentWrong(d))
+}
 
 // forgotItsOffice says how another disk proves that d is an old copy of a leader's disk; empty if none does. A controller
 // of Kafka exits when it is told that it leads an epoch which it does not know.
@@ -111,42 +168,6 @@ func (r *Result) elect() {
 
 // voting returns the disks from which voters can be started.
 func (r *Result) voting() []*Disk { return filter(r.fit, r.config.votes) }
-
-// pick returns the disk of which a new cluster keeps most, or nil if none can become one. Committed entries count first.
-func (r *Result) pick() *Disk {
-	return r.keepsMost(filter(r.fit, (*Disk).canBeForced))
-}
-
-// keepsMost returns the first of the disks of which a new cluster keeps most, or nil if there is no disk.
-func (r *Result) keepsMost(candidates []*Disk) *Disk {
-	if len(candidates) == 0 {
-		return nil
-	}
-	outsider := func(d *Disk) int {
-		if r.config.votes(d) {
-			return 0
-		}
-		return 1
-	}
-	return slices.MinFunc(candidates, func(a, b *Disk) int {
-		return cmp.Or(cmp.Compare(r.settled(b), r.settled(a)), newestFirst(a, b), cmp.Compare(outsider(a), outsider(b)))
-	})
-}
-
-// canBeForced reports whether a new cluster can be made from d. etcd does that by removing all other members, which leaves
-// no voter if d is a learner or was removed itself.
-func (d *Disk) canBeForced() bool {
-	configs := d.electorate()
-	return len(d.System.Restore) == 0 || len(configs) == 0 || configs[0].votes(d)
-}
-
-// settled is the highest index, known to be committed, that a new cluster made from d would keep.
-func (r *Result) settled(d *Disk) uint64 {
-	if r.System.CommittedOnly {
-		return min(d.Commit, d.Last().Index)
-	}
-	return r.committedOn(d)
-}
 
 // committedOn is the index up to which the log of d is known to be committed. Another disk can vouch for the entries
 // that it shares with d: if they agree up to 9 and it has committed 7, the first 7 entries of d are committed.

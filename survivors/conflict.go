@@ -10,6 +10,13 @@ type Conflict struct {
 	Rule, Name string // the invariant that does not hold
 	A, B       *Disk
 	Text       string
+
+	Index uint64 // of the entry in which they differ; 0 if there is no single one
+
+	// Stale: the disks would not contradict each other if some were copied earlier than others. Lag: even within one term.
+	Stale, Lag bool
+
+	otherKinds bool // the two have entries of different kinds at one place
 }
 
 // findConflicts reports the first contradiction of each pair of disks. If there is none, it holds the elections that the
@@ -27,6 +34,7 @@ func (r *Result) findConflicts() {
 		return
 	}
 	if c := cmp.Or(r.forgottenCommit(), r.forgottenTerm(), r.twoClusters()); c != nil {
+		c.Stale = true
 		r.Conflicts = append(r.Conflicts, *c)
 	}
 }
@@ -50,7 +58,7 @@ func matching(a, b *Disk) *Conflict {
 			return nil
 		}
 		other, ok := b.entry(e.Index)
-		text := ""
+		text, otherKinds := "", ok && e.Kind != other.Kind
 		switch {
 		case !ok:
 		case other.Term != e.Term:
@@ -58,9 +66,14 @@ func matching(a, b *Disk) *Conflict {
 				a.Name, a.System.Show(ID{e.Index, e.Term}), b.Name, a.System.Show(ID{e.Index, other.Term}), a.System.Show(ID{end, a.term(end)}))
 		case other.Index == e.Index && other.Last == e.Last && other.Sum != e.Sum:
 			text = fmt.Sprintf("%s and %s both have entry %s, with different content", a.Name, b.Name, a.System.Show(ID{e.Index, e.Term}))
+			if otherKinds {
+				text += fmt.Sprintf(": on %s it is %s, and on %s %s", a.Name, e.Kind, b.Name, other.Kind)
+			} else if e.Kind != 0 {
+				text += fmt.Sprintf(": on both it is %s", e.Kind)
+			}
 		}
 		if text != "" {
-			return &Conflict{Rule: "I03", Name: "log-matching", A: a, B: b, Text: text}
+			return &Conflict{Rule: "I03", Name: "log-matching", A: a, B: b, Index: e.Index, Text: text, otherKinds: otherKinds}
 		}
 	}
 	return nil
@@ -87,7 +100,7 @@ func safety(a, b *Disk) *Conflict {
 	if x == 0 || y == 0 || index > min(a.Commit, b.Commit) {
 		return nil
 	}
-	return &Conflict{Rule: "I05", Name: "state-machine-safety", A: a, B: b, Text: fmt.Sprintf(
+	return &Conflict{Rule: "I05", Name: "state-machine-safety", A: a, B: b, Index: index, Text: fmt.Sprintf(
 		"%s shows that %s was committed, and %s that %s was", a.Name, a.System.Show(ID{index, x}), b.Name, a.System.Show(ID{index, y}))}
 }
 

@@ -1,7 +1,8 @@
 // Package survivors compares the disks of a stopped cluster: who holds which entries, what was committed,
 // and which disk to recover from.
 //
-// It knows nothing of files. [Compare] takes one [Disk] for each member and returns a [Result].
+// It knows nothing of files. [Compare] takes one [Disk] for each member or backup, and returns a [Result]. It first
+// groups them by their history, and compares their databases.
 //
 // The argument is Raft's own. A committed entry is on the disks of a majority. Any two majorities share a
 // member, so the disks of any majority have every committed entry. The most up-to-date log among them
@@ -14,6 +15,8 @@ package survivors
 import (
 	"fmt"
 	"sort"
+
+	"github.com/tracecheck/tracecheck/internal/states"
 )
 
 // An ID names an entry of the log: its index, and the term in which a leader wrote it.
@@ -32,6 +35,22 @@ type Entry struct {
 	Index, Last uint64 // its first and its last index; the same, except for Kafka's batches
 	Term        uint64
 	Sum         uint32 // a checksum of what it holds
+	Kind        Kind
+}
+
+// A Kind says what an entry is for. The zero Kind is unknown.
+type Kind uint8
+
+// The kinds of entries.
+const (
+	Command Kind = iota + 1
+	Empty
+	Membership
+	Barrier
+)
+
+func (k Kind) String() string {
+	return [...]string{"an entry", "a client's command", "the empty entry of a new leader", "a change of members", "a leader's barrier"}[k]
 }
 
 // A Config lists the voters from an index on.
@@ -67,10 +86,21 @@ type Disk struct {
 	Vote      string            // for whom it voted in that term; empty for nobody
 	Leader    string            // whom it followed in that term; empty if unknown
 	Commit    uint64            // the highest index that this disk shows to be committed
-	Applied   uint64            // up to where its database has applied the log; 0 if unknown
+	Applied   uint64            // up to where its database or backup has applied the log; 0 if unknown or damaged
 	Configs   []Config          // by index
 	Names     map[string]string // the known names of members, by id
 	Addresses map[string]string // and their known addresses
+
+	Data     *states.Database // its database, if it has a sound one that can be compared; else nil
+	DataPath string           // the file of that
+	Restored bool             // its cluster was made from a backup
+	Origin   uint32           // a checksum of something that is written once, when a cluster is set up; 0 if there is none
+	Salvage  *Salvage         // how it can become a new cluster although it is unfit; nil if it cannot
+	Backup   bool             // it is a file with a state and no log, and belongs to no member
+
+	// Listed has the members that its database lists, or is nil. UsesListed says that the server goes by them.
+	Listed     *Config
+	UsesListed bool
 
 	Forced uint64 // the first entry that was written to make a new cluster by force; 0 if the log shows none
 	Blank  bool   // it has only the entries that a member writes by itself when it starts with an empty folder
@@ -82,6 +112,14 @@ type Disk struct {
 	Damage []Damage // what else cannot be read
 	Beyond ID       // the last readable entry after the damage
 	Notes  []string // what was not read, and why
+
+	whole *Disk // the disk of which this is what can be salvaged; usually nil
+}
+
+// A Salvage is a way to make a new cluster from the sound part of a disk.
+type Salvage struct {
+	Step     string // what to do first, with the words of [System]; may be empty
+	DropsLog bool   // only its snapshot is kept
 }
 
 // First is the index of the first entry in the log; 0 if there is none.

@@ -1,6 +1,7 @@
 package survivors
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -14,15 +15,25 @@ func (s *sentences) say(format string, args ...any) { *s = append(*s, fmt.Sprint
 func (r *Result) Reasons() []string {
 	var s sentences
 	switch {
-	case r.Best == nil:
+	case r.unsettled != nil:
+		r.explainHistories(&s)
+		return s
+	case !r.holdsAnything():
 	case len(r.Conflicts) > 0:
 		r.explainConflicts(&s)
-	case r.Majority:
+		r.explainDifferences(&s)
+		r.explainChoice(&s)
+	case r.undecided():
+		r.explainDifferences(&s)
+	case r.Plan.Advice == Restart:
+		r.explainDifferences(&s)
 		r.explainRestart(&s)
 	default:
+		r.explainDifferences(&s)
 		r.explainChoice(&s)
 		r.explainMinority(&s)
 	}
+	r.explainAgreement(&s)
 	if r.Assumed {
 		s.say("Some disks have no member id. This assumes that each belongs to a different voter. To be sure, name each folder after its member's id.")
 	}
@@ -33,6 +44,12 @@ func (r *Result) Reasons() []string {
 	}
 	for _, d := range r.Disks {
 		r.explainLeftOut(&s, d)
+		if misfit := d.Misfit(); misfit != "" {
+			s.say("Check `etcdctl member list` after the start: %s.", misfit)
+		}
+	}
+	for _, o := range r.Outsiders {
+		s.say("Leave %s out: %s. What only its cluster had is not kept.", o.Disk.Name, o.Why)
 	}
 	return s
 }
@@ -49,13 +66,42 @@ func (r *Result) explainConflicts(s *sentences) {
 	case len(r.stale) > 0:
 		s.say("So the disk of %s is an old copy, or has lost what was written to it. If you have newer disks, compare those.", or(names(r.stale)))
 	default:
-		s.say("Either a disk has lost or changed what was written to it, or somebody has already made a new cluster from one of them.")
-		if odd := r.oddOneOut(); odd != nil {
-			s.say("The other disks agree, and %s differs from them in a single %s. So it is probably damaged: compare them without it.", odd.Name, r.System.Entry)
-		}
+		r.explainContradiction(s)
 	}
 	if r.Plan.Advice == Restart {
 		s.say("The steps below keep all that %s has. Whether more was committed, these disks cannot tell.", r.Best.Name)
+	}
+}
+
+// explainContradiction names the possible causes. It blames a disk only if that shows damage.
+func (r *Result) explainContradiction(s *sentences) {
+	odd := r.oddOneOut()
+	if odd == nil {
+		s.say("Either a server has stored what Raft does not allow, a disk has lost or changed what was written to it, " +
+			"or somebody has already made a new cluster from one of them.")
+		return
+	}
+	s.say("The other disks agree, and %s differs from them in a single %s. Compare them without it.", odd.Name, r.System.Entry)
+	switch {
+	case len(odd.Damage) > 0:
+		s.say("Its disk is damaged elsewhere too, which may be the cause.")
+	case r.Conflicts[0].otherKinds:
+		s.say("Its disk shows no damage, and the %s is a whole one of another kind. That points to a bug of the server: keep the copy, and report it.", r.System.Entry)
+	default:
+		s.say("Its disk shows no damage. Either the server stored another %s, or bytes have changed where there is no checksum.", r.System.Entry)
+	}
+}
+
+// explainAgreement says how far the databases were compared, if they do not differ.
+func (r *Result) explainAgreement(s *sentences) {
+	switch a := r.Data.Agreement(); {
+	case len(r.Data.Differences) > 0 || len(r.Data.Databases) < 2:
+	case a.Text != "" && a.Open != "":
+		s.say("In the databases, %s. Not compared: %s.", a.Text, a.Open)
+	case a.Text != "":
+		s.say("In the databases, %s.", a.Text)
+	default:
+		s.say("The databases are of moments that are too far apart to be compared.")
 	}
 }
 
@@ -109,11 +155,10 @@ func (r *Result) explainChoice(s *sentences) {
 		s.say("Its log ends with %s, and no sound disk has as much. All of it can be read in spite of the damage. Whether its server starts from it, the disk cannot tell.",
 			r.System.Show(from.Last()))
 	case r.Plan.Advice == Restore:
-		s.say("It does not vote, so %s cannot force it to be a new cluster. But its database has everything up to %s %s.",
-			r.System.Name, r.System.Entry, r.System.Number(from.Applied))
-		if r.Pick != nil {
-			s.say("A new cluster from %s, the best voter, would keep only up to %s.", r.Pick.Name, r.System.Number(r.settled(r.Pick)))
-		}
+		r.explainRestore(s)
+	case from.whole != nil:
+		s.say("It must not vote in the old cluster again: %s. But a new cluster from %s keeps everything up to %s %s, and no other disk has as much.",
+			r.unfit(from.whole), from.source(), r.System.Entry, r.System.Number(r.kept(from)))
 	case r.System.CommittedOnly && from.Commit > 0:
 		s.say("It knows that everything up to %s %s was committed, and no other voter that can be started knows of more. %s keeps that much, and drops what comes after it in the log.",
 			r.System.Entry, r.System.Number(from.Commit), r.System.Name)
@@ -123,8 +168,21 @@ func (r *Result) explainChoice(s *sentences) {
 	default:
 		s.say("Its log ends with %s, and no other log that can be used is more up to date.", r.System.Show(from.Last()))
 	}
+	if unproven := r.unproven(cmp.Or(from.whole, from), r.all()); len(unproven) > 0 {
+		s.say("They share no %s, so this choice is right only if %s.", r.System.Entry, oneHistory(from, unproven))
+	}
+	kept := r.kept(from)
+	if r.Plan.Advice == Restore {
+		kept = from.Applied
+	}
 	for _, d := range without(r.Disks, r.fit...) {
 		switch {
+		case r.wentWrong(d) != "":
+		case from.is(d):
+			if max(d.Last().Index, d.Beyond.Index) > kept && r.Plan.Advice != Try {
+				s.say("The log of %s has later %s, which this does not keep. Keep its copy.", d.Name, entries(r.System.Entry))
+			}
+		case r.Plan.Advice == Restore && max(d.Last().Index, d.Beyond.Index) <= kept:
 		case d.Last().after(from.Last()) || d.Beyond.after(from.Last()):
 			s.say("%s has more, but is not fit to be started. Keep its copy: the rest may be saved from it.", d.Name)
 		case len(d.Damage) > 0 && from.Last().after(d.Last()):
@@ -133,9 +191,29 @@ func (r *Result) explainChoice(s *sentences) {
 	}
 }
 
+// explainRestore says why a database is restored, and what the best log would keep.
+func (r *Result) explainRestore(s *sentences) {
+	from := r.Plan.From
+	has := fmt.Sprintf("has everything up to %s %s", r.System.Entry, r.System.Number(from.Applied))
+	switch why := r.unfit(from); {
+	case from.Backup:
+		s.say("It %s.", has)
+	case why != "":
+		s.say("Its member cannot be started: %s. But its database is sound, and %s.", why, has)
+	default:
+		s.say("It does not vote, so %s cannot force it to be a new cluster. But its database %s.", r.System.Name, has)
+	}
+	if r.Pick != nil {
+		s.say("A new cluster from %s, the best voter, would keep only up to %s.", r.Pick.Name, r.System.Number(r.kept(r.Pick)))
+	}
+}
+
 // explainMinority says what other disks could add.
 func (r *Result) explainMinority(s *sentences) {
 	switch here := len(r.voting()); {
+	case r.Majority:
+		s.say("The disks of a majority lack that, so they are old copies. More may have been committed than any of these shows.")
+		return
 	case len(r.Voters) == 0:
 		s.say("The disks do not list the voters. So more may have been committed than they show.")
 	case 2*here > len(r.Voters):
@@ -153,7 +231,7 @@ func (r *Result) explainMinority(s *sentences) {
 func (r *Result) explainLeftOut(s *sentences, d *Disk) {
 	switch why := r.unfit(d); {
 	case why != "" && r.Best == nil && len(d.Damage) == 0 && d.CannotStart == "":
-	case d == r.Plan.From:
+	case r.Plan.From.is(d):
 	case why != "":
 		s.say("Leave %s stopped: %s.", d.Name, why)
 	case len(r.Voters) == 0 || len(r.Conflicts) > 0 || r.config.votes(d):
@@ -195,18 +273,31 @@ func (r *Result) describeOnly(o Only) string {
 	return fmt.Sprintf("Only %s has %s of %s %s. %s %s.", o.Disk.Name, what, r.System.Term, list(terms), it, fate)
 }
 
-// Names returns the names of members, or their ids if no disk has a name.
-func (r *Result) Names(ids ...string) (names []string) {
+// Names returns the names of members, which may be given by id or by address.
+func (r *Result) Names(ids ...string) []string { return namesIn(r.all(), r.System, ids) }
+
+// namesIn calls each member after its disk, or else as the disks call it. An address says more than a generated id.
+func namesIn(disks []*Disk, system *System, ids []string) (names []string) {
+	const uuidLength = 36
 	for _, id := range ids {
-		name := r.System.Member + id
-		for _, d := range r.Disks {
-			if n := d.Names[id]; n != "" {
-				name = n
-			} else if d.Member == id {
-				name = d.Name
+		var own, given, address string
+		for _, d := range disks {
+			for _, member := range d.members() {
+				if d.Addresses[member] == id {
+					id = member
+				}
 			}
 		}
-		names = append(names, name)
+		for _, d := range disks {
+			if d.Member == id {
+				own = d.Name
+			}
+			given = cmp.Or(given, d.Names[id])
+			if len(id) == uuidLength {
+				address = cmp.Or(address, d.Addresses[id])
+			}
+		}
+		names = append(names, cmp.Or(own, given, address, system.Member+id))
 	}
 	return names
 }

@@ -8,30 +8,54 @@ import (
 // Headline says in one line what to do, and on which condition that loses nothing.
 func (r *Result) Headline() string {
 	switch {
+	case r.unsettled != nil:
+		return "These disks do not show one history: " + r.Unsettled() + ". Which cluster did your clients write to last?"
+	case !r.holdsAnything():
+		return "These disks hold no log entries."
 	case len(r.Conflicts) > 0:
 		return r.contradiction()
-	case r.Best == nil:
-		return "These disks hold no log entries."
+	case r.undecided():
+		return r.dataHeadline() + " The disks do not show which side is right."
+	case len(r.Data.Differences) > 0:
+		return r.dataHeadline() + " " + r.advice()
 	}
+	return r.advice()
+}
+
+func (r *Result) advice() string {
 	switch from := r.Plan.From; r.Plan.Advice {
 	case Restart:
 		return r.restart()
 	case Keep:
 		return fmt.Sprintf("Keep the disk of %s: its log is the most complete one.", from.Name)
 	case Restore:
+		if from.Backup {
+			return fmt.Sprintf("Restore the backup %s%s.", from.Name, r.unless())
+		}
 		return fmt.Sprintf("Restore the database of %s%s.", from.Name, r.unless())
 	case Try:
 		return r.attempt()
 	case NewCluster:
-		return fmt.Sprintf("Make the new cluster from %s%s.", from.Name, r.unless())
+		return fmt.Sprintf("Make the new cluster from %s%s.", from.source(), r.unless())
 	}
 	return "No cluster can be started from these disks. Copy all of them, and change nothing."
+}
+
+// source names what a new cluster is made from.
+func (d *Disk) source() string {
+	switch {
+	case d.whole == nil:
+		return d.Name
+	case d.Salvage.DropsLog:
+		return "the snapshot of " + d.Name
+	}
+	return "the log of " + d.Name
 }
 
 func (r *Result) attempt() string {
 	text := fmt.Sprintf("Try the damaged disk of %s first%s.", r.Plan.From.Name, r.unless())
 	if r.Pick != nil {
-		text += fmt.Sprintf(" If it does not start, make the new cluster from %s.", r.Pick.Name)
+		text += fmt.Sprintf(" If it does not start, make the new cluster from %s.", r.Pick.source())
 	}
 	return text
 }
@@ -43,6 +67,8 @@ func (r *Result) contradiction() string {
 	case r.Plan.Advice == Restart:
 		return fmt.Sprintf("These disks contradict each other: they cannot all be current. Do not start %s without %s.",
 			list(names(r.stale)), r.Best.Name)
+	case r.Plan.Advice != Hold:
+		return "These disks contradict each other: they cannot all be current. " + r.advice()
 	case len(r.stale) > 0:
 		return "These disks contradict each other: they cannot all be current. Copy all of them before you start anything."
 	}
@@ -53,7 +79,12 @@ func (r *Result) restart() string {
 	all := names(slices.Concat(r.Plan.First, r.Plan.Then))
 	slices.Sort(all)
 	text := fmt.Sprintf("Start %s again, unchanged: no committed %s is lost.", list(all), r.System.Entry)
-	if conditions := r.Conditions(); len(conditions) > 0 {
+	switch conditions := r.Conditions(); {
+	case len(r.Data.Differences) > 0:
+		text = fmt.Sprintf("Start only %s.", list(all))
+	case len(r.Outsiders) > 0:
+		text = fmt.Sprintf("Start only %s, if theirs is the cluster that your clients wrote to last: %s.", list(all), r.Outsiders[0].Why)
+	case len(conditions) > 0:
 		text += " That holds only if " + list(conditions) + "."
 	}
 	if len(r.Plan.Then) > 0 {
@@ -80,12 +111,20 @@ func (r *Result) Conditions() (all []string) {
 	if r.Best.Forced > 0 || r.forced != nil {
 		all = append(all, "the earlier forced recovery lost nothing")
 	}
+	if unproven := r.unproven(r.Best, slices.Concat(r.Plan.First, r.Plan.Then)); len(unproven) > 0 {
+		all = append(all, oneHistory(r.Best, unproven))
+	}
 	return all
+}
+
+// oneHistory is the fact that the operator must settle for disks that share no entry with d.
+func oneHistory(d *Disk, unproven []*Disk) string {
+	return fmt.Sprintf("no cluster was restored or forced between the disks of %s and %s", or(names(unproven)), d.Name)
 }
 
 // unless offers the better way, if a majority is within reach.
 func (r *Result) unless() string {
-	if disks := r.wanted(); disks != "" {
+	if disks := r.wanted(); disks != "" && !r.Majority {
 		return ", unless you can get back " + disks
 	}
 	return ""
@@ -95,7 +134,8 @@ func (r *Result) unless() string {
 func (r *Result) wanted() string {
 	var away []string
 	for _, id := range r.Missing {
-		if !slices.ContainsFunc(r.Disks, func(d *Disk) bool { return d.Member == id && !r.config.replaced(d) }) {
+		here := slices.ContainsFunc(r.Disks, func(d *Disk) bool { return d.Member == id && !r.config.replaced(d) })
+		if !here && !slices.ContainsFunc(r.Outsiders, func(o Outsider) bool { return o.Disk.Member == id }) {
 			away = append(away, id)
 		}
 	}

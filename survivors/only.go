@@ -21,8 +21,8 @@ type Only struct {
 // only finds the entries that only d holds, and whether they were committed.
 func (r *Result) only(d *Disk) {
 	from := uint64(1) // the first index that d shares with nobody
-	for _, other := range without(r.Disks, d) {
-		from = max(from, common(d, other)+1)
+	for _, other := range without(r.all(), d) {
+		from = max(from, common(d, other)+1, min(other.Applied, r.committedOn(d))+1)
 	}
 	last := d.Last().Index
 	if len(r.Disks) < 2 || from > last {

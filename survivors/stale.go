@@ -23,7 +23,8 @@ func (r *Result) forgottenCommit() *Conflict {
 			continue
 		}
 		r.stale = supporters(winner, running)
-		return &Conflict{Rule: "I04", Name: "leader-completeness", A: witness, B: winner, Text: fmt.Sprintf(
+		lag := winner.Last().Term == witness.Last().Term
+		return &Conflict{Rule: "I04", Name: "leader-completeness", A: witness, B: winner, Lag: lag, Text: fmt.Sprintf(
 			"%s shows that %s %s was committed, so a majority had it, but %s can elect a leader without it",
 			witness.Name, r.System.Entry, r.System.Number(witness.Commit), list(names(r.stale)))}
 	}

@@ -14,12 +14,15 @@ type System struct {
 	// ChangesOnCommit: a new list of voters counts once it is committed. Otherwise it counts once it is in the log.
 	ChangesOnCommit bool
 
-	// The steps to recover, after the disks are copied. NAME, MEMBER and ADDRESS stand for those of the chosen member.
+	// The steps to recover, after the disks are copied. NAME, MEMBER, ADDRESS, PEER-URL and CLUSTER stand for those of the
+	// chosen disk, OWN-NAME for what its member calls itself, and DATABASE for the path of its database.
 	Restart []string // with a majority of the members, after they have started: how to replace the others
 	New     []string // with a new cluster from one member, which the others join in the last step; empty if the system documents no way
 	NoNew   []string // then: what can be done instead
-	Restore []string // with the database of a learner; empty if New works for a learner too
+	Restore []string // with the database of a member; empty if there is no tool for that, and New works for a learner too
 	Manual  string   // the address of the manual's page
+
+	RestoreBackup []string // with a backup file
 }
 
 // Index is an index as the system counts it.

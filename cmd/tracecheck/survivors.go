@@ -23,13 +23,15 @@ cluster from one of them. Follow the steps in their order.
 
 It reads etcd, servers that are built on hashicorp/raft (Consul, Nomad, Vault), and the
 metadata of Kafka's controllers. Name the data directory of every member that you can
-still reach, or a folder with all of them. Copies work too.
+still reach, or a folder with all of them. Copies work too, and a backup file
+is a candidate beside them. It also compares the databases of etcd and Vault.
 
 It writes nothing, takes no lock and opens files for reading only. Stop the members
 first: the disk of a running one changes while it is read.
 
 Exit status: 0 if every committed entry is known to be there, 4 if that cannot be known,
-1 if the disks contradict each other, as old copies do beside a current disk.`,
+1 if the disks contradict each other, as old copies do beside a current disk, or if
+the members hold different data.`,
 		Example: `  tracecheck survivors /backup/n1 /backup/n2
   tracecheck survivors -o json /backup`,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -43,7 +45,13 @@ Exit status: 0 if every committed entry is known to be there, 4 if that cannot b
 			if err != nil {
 				return exit{3, err}
 			}
-			r := survivors.Compare(found)
+			var bar progress
+			show := bar.ofDatabases(c.ErrOrStderr())
+			r := survivors.CompareWithProgress(found, func(read, total int64) bool { show(read, total); return true })
+			bar.clear()
+			if r.Data.Err != nil {
+				return exit{3, r.Data.Err}
+			}
 			if format == "json" {
 				err = report.SurvivorsJSON(c.OutOrStdout(), r)
 			} else {
@@ -52,7 +60,7 @@ Exit status: 0 if every committed entry is known to be there, 4 if that cannot b
 			switch {
 			case err != nil:
 				return exit{3, err}
-			case len(r.Conflicts) > 0:
+			case len(r.Conflicts) > 0 || r.Diverged():
 				return exit{code: 1}
 			case !r.Certain():
 				return exit{code: 4}

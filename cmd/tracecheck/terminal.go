@@ -48,11 +48,35 @@ func (p *progress) draw(t *check.Trace, began time.Time) {
 	defer p.mu.Unlock()
 	if p.trace != t {
 		p.trace = t
-		p.bar = progressbar.NewOptions64(t.Size(),
-			progressbar.OptionSetWriter(p.w), progressbar.OptionShowBytes(true), progressbar.OptionClearOnFinish(),
-			progressbar.OptionSetDescription(t.Name), progressbar.OptionThrottle(100*time.Millisecond))
+		p.bar = p.newBar(t.Name, t.Size())
 	}
 	_ = p.bar.Set64(t.Offset()) // a bar that cannot be drawn is no reason to stop
+}
+
+// ofDatabases returns the function that shows how far a comparison of databases has come.
+func (p *progress) ofDatabases(w io.Writer) func(read, total int64) {
+	began, shows := time.Now(), terminal(w)
+	p.w = w
+	var bar *progressbar.ProgressBar
+	return func(read, total int64) {
+		if !shows || time.Since(began) < time.Second {
+			return
+		}
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if bar == nil {
+			bar = p.newBar("comparing the databases", total)
+			p.trace, p.bar = nil, bar
+		}
+		bar.ChangeMax64(total + 1) // a difference takes more passes, so the bar must not finish by itself
+		_ = bar.Set64(read)
+	}
+}
+
+func (p *progress) newBar(name string, size int64) *progressbar.ProgressBar {
+	return progressbar.NewOptions64(size,
+		progressbar.OptionSetWriter(p.w), progressbar.OptionShowBytes(true), progressbar.OptionClearOnFinish(),
+		progressbar.OptionSetDescription(name), progressbar.OptionThrottle(100*time.Millisecond))
 }
 
 // clear removes the bar before anything else is written.

@@ -46,6 +46,7 @@ type File struct {
 	size     int64
 	pageSize int64
 	root     uint64
+	txid     uint64
 }
 
 // A Bucket is a bucket on the top level.
@@ -58,7 +59,6 @@ type Bucket struct {
 // Open finds the valid beginning of a file.
 func Open(r io.ReaderAt, size int64) (*File, error) {
 	f := &File{r: r, size: size}
-	var newest uint64
 	consider := func(at int64) {
 		b := make([]byte, headerSize+metaSize)
 		if _, err := r.ReadAt(b, at); err != nil {
@@ -69,10 +69,10 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 		sum := fnv.New64a()
 		sum.Write(b[:56])
 		if binary.LittleEndian.Uint32(b) != magic || sum.Sum64() != binary.LittleEndian.Uint64(b[56:]) ||
-			pageSize < minPageSize || pageSize > maxPageSize || at != 0 && at != pageSize || f.pageSize != 0 && txid < newest {
+			pageSize < minPageSize || pageSize > maxPageSize || at != 0 && at != pageSize || f.pageSize != 0 && txid < f.txid {
 			return
 		}
-		f.pageSize, f.root, newest = pageSize, binary.LittleEndian.Uint64(b[16:]), txid
+		f.pageSize, f.root, f.txid = pageSize, binary.LittleEndian.Uint64(b[16:]), txid
 	}
 	consider(0)
 	for size := int64(minPageSize); size <= maxPageSize; size *= 2 { // the page size is unknown, so try each one
@@ -83,6 +83,9 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 	}
 	return f, nil
 }
+
+// Transaction is the number of the last transaction that had changed the file when it was opened.
+func (f *File) Transaction() uint64 { return f.txid }
 
 // Bucket finds a bucket by its name. It returns nil if there is none.
 func (f *File) Bucket(name string) (b *Bucket, err error) {
@@ -106,25 +109,13 @@ func (f *File) Verify() (damage error) {
 	top := &Bucket{f: f, root: f.root}
 	err := top.walk(func(flags uint32, name, v []byte) bool {
 		if flags&isBucket != 0 && len(v) >= bucketSize {
-			if err := f.bucket(v).verify(); err != nil {
+			if err := f.bucket(v).walk(func(uint32, []byte, []byte) bool { return true }); err != nil {
 				damage = fmt.Errorf("bucket %q: %w", name, err)
 			}
 		}
 		return damage == nil
 	})
 	return cmp.Or(damage, err)
-}
-
-func (b *Bucket) verify() (disorder error) {
-	var before []byte
-	err := b.walk(func(_ uint32, k, _ []byte) bool {
-		if before != nil && bytes.Compare(before, k) >= 0 {
-			disorder = errors.New("its keys are out of order")
-		}
-		before = append(before[:0], k...)
-		return disorder == nil
-	})
-	return cmp.Or(err, disorder)
 }
 
 // bucket opens the bucket that a value describes.
@@ -140,6 +131,14 @@ func (f *File) bucket(value []byte) *Bucket {
 // returns. Damaged pages are left out, and the error names the first of them.
 func (b *Bucket) Each(do func(k, v []byte) bool) error {
 	return b.walk(func(flags uint32, k, v []byte) bool { return flags&isBucket != 0 || do(k, v) })
+}
+
+// Last returns the greatest key, or nil if the bucket is empty. It reads only the pages that lead to it.
+func (b *Bucket) Last() (key []byte, err error) {
+	c := b.Cursor()
+	c.onlyLast = true
+	_, key, _, _ = c.element()
+	return key, c.Err()
 }
 
 // Get returns the value of a key, or nil.
@@ -158,87 +157,11 @@ func (b *Bucket) Get(key string) (value []byte, err error) {
 
 // walk visits the elements of a bucket.
 func (b *Bucket) walk(do func(flags uint32, k, v []byte) bool) error {
-	w := walk{f: b.f, do: do, left: b.f.size/b.f.pageSize + 1}
-	if b.inline != nil {
-		w.page(b.inline, 0, 0)
-	} else {
-		w.visit(b.root, 0)
-	}
-	return w.err
-}
-
-// A walk visits a tree of pages.
-type walk struct {
-	f    *File
-	do   func(flags uint32, k, v []byte) bool
-	left int64 // pages that may still be visited: a tree has no page twice
-	done bool
-	err  error // the first that cost something, or else ErrLongValue
-}
-
-func (w *walk) fail(page uint64, what string) {
-	if w.err == nil || errors.Is(w.err, ErrLongValue) {
-		w.err = fmt.Errorf("page %d: %s", page, what)
-	}
-}
-
-func (w *walk) visit(id uint64, depth int) {
-	if w.left--; w.left < 0 || depth > maxDepth {
-		w.fail(id, "the tree has a cycle")
-		w.done = true
-		return
-	}
-	at := int64(id) * w.f.pageSize
-	if id > uint64(w.f.size/w.f.pageSize) || at >= w.f.size {
-		w.fail(id, "is beyond the end of the file")
-		return
-	}
-	head := make([]byte, headerSize)
-	if _, err := w.f.r.ReadAt(head, at); err != nil {
-		w.fail(id, err.Error())
-		return
-	}
-	size := (int64(binary.LittleEndian.Uint32(head[12:])) + 1) * w.f.pageSize
-	if binary.LittleEndian.Uint64(head) != id || at+size > w.f.size {
-		w.fail(id, "is not the page that belongs there")
-		return
-	}
-	page := make([]byte, size)
-	if _, err := w.f.r.ReadAt(page, at); err != nil {
-		w.fail(id, err.Error())
-		return
-	}
-	w.page(page, id, depth)
-}
-
-// page visits the elements of a page.
-func (w *walk) page(p []byte, id uint64, depth int) {
-	if len(p) < headerSize {
-		w.fail(id, "is too short")
-		return
-	}
-	flags, count := binary.LittleEndian.Uint16(p[8:]), int(binary.LittleEndian.Uint16(p[10:]))
-	if flags != branchPage && flags != leafPage || headerSize*(count+1) > len(p) {
-		w.fail(id, "is neither a branch nor a leaf")
-		return
-	}
-	for i := 0; i < count && !w.done; i++ {
-		e := p[headerSize*(i+1):]
-		if flags == branchPage {
-			w.visit(binary.LittleEndian.Uint64(e[8:]), depth+1)
-			continue
+	c := b.Cursor()
+	for {
+		flags, k, v, ok := c.element()
+		if !ok || !do(flags, k, v) {
+			return c.Err()
 		}
-		begin := uint64(binary.LittleEndian.Uint32(e[4:]))
-		key := begin + uint64(binary.LittleEndian.Uint32(e[8:]))
-		end := key + uint64(binary.LittleEndian.Uint32(e[12:]))
-		if key > uint64(len(e)) {
-			w.fail(id, "has an element that overruns it")
-			return
-		}
-		if end > uint64(len(e)) {
-			end = uint64(len(e))
-			w.err = cmp.Or(w.err, fmt.Errorf("page %d: %w", id, ErrLongValue))
-		}
-		w.done = !w.do(binary.LittleEndian.Uint32(e), e[begin:key], e[key:end])
 	}
 }

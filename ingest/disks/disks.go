@@ -22,11 +22,18 @@ type format struct {
 	read func(path string) (*survivors.Disk, error)
 }
 
-// formats are tried in order on every folder.
+// formats are tried in order on every folder and file.
 var formats = []format{
 	{etcddisk.Is, etcddisk.Read},
-	{metadatalog.Is, readKafka},
+	{isKafka, readKafka},
 	{hashicorpdisk.Is, hashicorpdisk.Read},
+	{etcddisk.IsBackup, etcddisk.ReadBackup},
+	{hashicorpdisk.IsBackup, hashicorpdisk.ReadBackup},
+}
+
+func isKafka(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir() && metadatalog.Is(path)
 }
 
 func readKafka(path string) (*survivors.Disk, error) {
@@ -43,8 +50,8 @@ func readKafka(path string) (*survivors.Disk, error) {
 // maxDepth limits the search. /backup/n1/var/lib/etcd is at depth 4 below /backup.
 const maxDepth = 6
 
-// Read reads the disks in or below the folders. They must all belong to one cluster. A folder that was wiped counts as
-// an empty disk, if another one has data.
+// Read reads the disks and backups in or below some paths. They must all belong to one cluster. A folder that was wiped
+// counts as an empty disk, if another one has data.
 func Read(paths []string) (all []*survivors.Disk, err error) {
 	for _, path := range paths {
 		found, err := below(path)
@@ -65,14 +72,30 @@ func Read(paths []string) (all []*survivors.Disk, err error) {
 	}
 	for _, d := range all {
 		d.System = cmp.Or(d.System, all[at].System)
+		if d.Data != nil && d.Data.Checksum != nil { // advice must not rest on a backup that cannot be restored
+			if err := d.Data.Checksum(); err != nil {
+				d.Damage = append(d.Damage, survivors.Damage{Where: filepath.Base(d.Path), What: err.Error()})
+				d.Data, d.Applied = nil, 0
+			}
+		}
 	}
-	name(all)
+	Name(all)
 	return all, oneCluster(all)
+}
+
+// One reads the disk or the backup at a path that [Owner] has returned.
+func One(path string) (*survivors.Disk, error) {
+	for _, f := range formats {
+		if f.is(path) {
+			return f.read(path)
+		}
+	}
+	return nil, nothingIn(path)
 }
 
 func nothingIn(path string) error {
 	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
-		return fmt.Errorf("%s: this is a file; name the data directories, and unpack an archive of them first", path)
+		return fmt.Errorf("%s: this file is no backup; name the data directories, and unpack an archive of them first", path)
 	}
 	return fmt.Errorf("%s: no data directory of etcd, hashicorp/raft or a Kafka controller found here", path)
 }
@@ -90,7 +113,7 @@ func isWiped(path string) bool {
 	}) == nil
 }
 
-// below reads the disks in or below a folder.
+// below reads the disks and backups in or below a path.
 func below(top string) (found []*survivors.Disk, err error) {
 	if top, err = filepath.EvalSymlinks(top); err != nil {
 		return nil, err
@@ -98,9 +121,6 @@ func below(top string) (found []*survivors.Disk, err error) {
 	err = filepath.WalkDir(top, func(path string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return err
-		}
-		if !e.IsDir() {
-			return nil
 		}
 		for _, f := range formats {
 			if !f.is(path) {
@@ -111,9 +131,12 @@ func below(top string) (found []*survivors.Disk, err error) {
 				return err
 			}
 			found = append(found, d)
+			if !e.IsDir() {
+				return nil
+			}
 			return fs.SkipDir
 		}
-		if strings.Count(strings.TrimPrefix(path, top), string(filepath.Separator)) == maxDepth {
+		if e.IsDir() && strings.Count(strings.TrimPrefix(path, top), string(filepath.Separator)) == maxDepth {
 			return fs.SkipDir
 		}
 		return nil
@@ -136,7 +159,7 @@ func oneCluster(all []*survivors.Disk) error {
 			}
 		}
 		if other := member[d.Member]; other != nil && d.Member != "" {
-			return fmt.Errorf("%s and %s are both disks of %s: name only the latest", other.Path, d.Path, d.Name)
+			return fmt.Errorf("%s and %s are both disks of %s: name only the latest", other.Path, d.Path, cmp.Or(d.Names[d.Member], d.Member))
 		}
 		member[d.Member] = d
 	}

@@ -8,9 +8,33 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// name names each unnamed disk after the distinctive part of its path. If that has a member's id, the disk counts as
+// Name names each unnamed disk after the distinctive part of its path. If that has a member's id, the disk counts as
 // that member's.
-func name(all []*survivors.Disk) {
+func Name(all []*survivors.Disk) {
+	var folders, backups []*survivors.Disk
+	for _, d := range all {
+		if d.Backup {
+			backups = append(backups, d)
+		} else {
+			folders = append(folders, d)
+		}
+	}
+	nameFolders(folders)
+	for i, own := range labels(backups) {
+		backups[i].Name = own
+	}
+	taken := map[string]int{}
+	for _, d := range all {
+		taken[d.Name]++
+	}
+	for i, own := range labels(all) { // two copies of one member, or two members with one name
+		if taken[all[i].Name] > 1 {
+			all[i].Name = own
+		}
+	}
+}
+
+func nameFolders(all []*survivors.Disk) {
 	members := map[string]bool{}
 	for _, d := range all {
 		for _, c := range d.Configs {
@@ -40,10 +64,13 @@ func onlyMember(folders []string, members map[string]bool) string {
 }
 
 // usualFolders are what the systems call the folders within a data directory. They name no member.
-var usualFolders = []string{"server", "raft", "wal", "member", "data"}
+var usualFolders = []string{"server", "raft", "wal", "member", "data", "snap"}
 
 // labels cuts from each path the folders that all paths begin or end with: /backup/n1/raft and /backup/n2/raft are n1 and n2.
 func labels(all []*survivors.Disk) (own []string) {
+	if len(all) == 0 {
+		return nil
+	}
 	var parts [][]string
 	for _, d := range all {
 		path := d.Path

@@ -10,11 +10,19 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
 // rejoin is the step that fills a new cluster.
 const rejoin = "Add the other members one by one: `etcdctl member add`, then start each with an empty data directory and --initial-cluster-state existing."
+
+// restoreFlags make a cluster of one. The new token gives it new ids, so that no old member can join it.
+const restoreFlags = " --data-dir NEW-DIR --name OWN-NAME --initial-cluster OWN-NAME=PEER-URL --initial-advertise-peer-urls PEER-URL" +
+	" --initial-cluster-token NEW-TOKEN --bump-revision 1000000000 --mark-compacted"
+
+const afterRestore = " The last two flags keep the revision from going back, which would break clients that watch, such as Kubernetes. " +
+	"Before 3.5 the tool is etcdctl, and older releases lack those flags: then restart all such clients. Start it from NEW-DIR."
 
 // system holds etcd's vocabulary and recovery steps.
 var system = &survivors.System{
@@ -25,14 +33,13 @@ var system = &survivors.System{
 	},
 	New: []string{
 		"Start etcd on NAME once with --force-new-cluster, then again without it. Take the newest patch release of your version: older ones keep less.",
+		"If clients watch or cache keys, as Kubernetes does, the revision must not go back. Keep them away until you have done this: " +
+			"run `etcdctl snapshot save forced.db`, stop NAME, run `etcdutl snapshot restore forced.db" + restoreFlags + "`, and start it from NEW-DIR.",
 		rejoin,
 	},
-	Restore: []string{
-		"On NAME, run `etcdutl snapshot restore COPY/member/snap/db --skip-hash-check` (etcdctl before 3.5) with a new --data-dir, " +
-			"its own --name and --initial-advertise-peer-urls, and an --initial-cluster of only itself. Start it from that directory.",
-		rejoin,
-	},
-	Manual: "https://etcd.io/docs/latest/op-guide/recovery/",
+	Restore:       []string{"On NAME, run `etcdutl snapshot restore DATABASE --skip-hash-check" + restoreFlags + "`." + afterRestore, rejoin},
+	RestoreBackup: []string{"On one member, run `etcdutl snapshot restore DATABASE" + restoreFlags + "`." + afterRestore, rejoin},
+	Manual:        "https://etcd.io/docs/latest/op-guide/recovery/",
 }
 
 // Is reports whether a folder is a data directory of etcd, or what is left of one.
@@ -65,9 +72,14 @@ type reader struct {
 	files   []point   // the snapshots in member/snap
 	logged  []point   // the snapshots that the log records
 	db      database
+	writes  states.Log
 	damaged bool   // damage was found, so later entries do not count
 	old     bool   // the segment lies before the newest snapshot
 	crc     uint32 // the running checksum, carried from segment to segment
+}
+
+func newReader(path string) *reader {
+	return &reader{disk: &survivors.Disk{Path: path, System: system, Names: map[string]string{}, Addresses: map[string]string{}}}
 }
 
 // Read reads the disk of a member.
@@ -76,20 +88,30 @@ func Read(path string) (*survivors.Disk, error) {
 	if !found {
 		return nil, fmt.Errorf("%s: holds no write-ahead log of etcd", path)
 	}
-	r := &reader{disk: &survivors.Disk{Path: path, System: system, Names: map[string]string{}}}
+	r := newReader(path)
 	snap := filepath.Join(dir, "snap")
 	r.snapshots(snap)
 	if err := r.wal(filepath.Join(dir, "wal")); err != nil {
 		return nil, err
 	}
-	r.database(filepath.Join(snap, "db"))
+	logSound := len(r.disk.Damage) == 0
+	if err := r.database(filepath.Join(snap, "db"), "member/snap/"); err != nil {
+		return nil, err
+	}
 	start := r.startingPoint()
 	// A database that came with the leader's snapshot waits beside the old one until etcd has put it in place.
 	if received := filepath.Join(snap, fmt.Sprintf("%016x.snap.db", start.Index)); r.db.applied < start.Index && exists(received) {
-		r.database(received)
+		if err := r.database(received, "member/snap/"); err != nil {
+			return nil, err
+		}
 	}
 	r.checkStart(start)
-	return r.done(), nil
+	d := r.done()
+	// A release that writes snapshot files can start without any, and then builds its database from the first entry on.
+	if d.First() == 1 && logSound && !d.Restored && len(r.files) > 0 && d.Commit <= d.Last().Index {
+		d.Salvage = &survivors.Salvage{Step: "Move the folder member/snap of NAME aside, and make an empty one in its place. etcd builds the database again from the log."}
+	}
+	return d, nil
 }
 
 // checkStart finds out whether etcd can start from a snapshot: the database must reach it, and the log go on from it.
@@ -119,6 +141,9 @@ func (r *reader) done() *survivors.Disk {
 		if m.Name != "" {
 			d.Names[id] = m.Name
 		}
+		if len(m.PeerURLs) > 0 {
+			d.Addresses[id] = m.PeerURLs[0]
+		}
 	}
 	if r.node != 0 {
 		d.Member = memberID(r.node)
@@ -128,10 +153,19 @@ func (r *reader) done() *survivors.Disk {
 	if r.state.vote != 0 {
 		d.Vote = memberID(r.state.vote)
 	}
-	d.Applied = r.db.applied
-	d.Commit = max(r.state.commit, d.Snapshot.Index, d.Applied)
+	d.Commit = max(r.state.commit, d.Snapshot.Index, r.db.applied)
 	d.Configs = r.configs()
 	d.Forced = r.forced()
 	d.Blank = r.blank()
+	d.Listed, d.UsesListed = r.db.listed(), atLeast(r.db.version, 3, 6)
+	d.Restored = r.restored()
+	if d.Data = r.db.contents; d.Data != nil {
+		d.Applied, d.DataPath = r.db.applied, r.db.path
+		d.Restored = d.Restored || d.Data.Restored
+		if r.writes.Last > 0 && len(d.Log) > 0 {
+			writes := r.writes // a copy, so that the reader can go
+			d.Data.Log = &writes
+		}
+	}
 	return d
 }

@@ -46,7 +46,7 @@ func record1(kind byte, data []byte) []byte { return append([]byte{kind, byte(le
 
 // read reads a segment that is the only one.
 func read(file []byte) *survivors.Disk {
-	r := &reader{disk: &survivors.Disk{System: system, Names: map[string]string{}}}
+	r := newReader("")
 	r.records(&segment{data: file, last: true}, "segment")
 	return r.done()
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/tracecheck/tracecheck/ingest/protobuf"
+	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
@@ -80,11 +81,13 @@ func (r *reader) damage(where, what string) {
 		r.disk.Damage = append(r.disk.Damage, survivors.Damage{Where: where, What: what})
 	}
 	if r.old {
-		r.disk.Log, r.changes = nil, nil
+		r.dropLog()
 		return
 	}
 	r.damaged = true
 }
+
+func (r *reader) dropLog() { r.disk.Log, r.changes, r.writes = nil, nil, states.Log{} }
 
 // maxTerm is more than any cluster reaches, and less than nearly every member id.
 const maxTerm = 1 << 48
@@ -159,8 +162,9 @@ func (r *reader) entry(e entry) bool {
 	}
 	d.Log = append(d.Log, survivors.Entry{
 		Index: e.Index, Last: e.Index, Term: e.Term,
-		Sum: crc32.Update(uint32(e.kind), castagnoli, e.data),
+		Sum: crc32.Update(uint32(e.kind), castagnoli, e.data), Kind: e.class(),
 	})
+	r.writes.Add(e.Index, writesOf(e)...)
 	if e.kind != 0 {
 		c, ok := parseChange(e)
 		r.changes = append(r.changes, c)
@@ -179,7 +183,7 @@ func (r *reader) snapshot(p point) {
 	first := d.First()
 	overwrites := first > 0 && p.Index >= first && (p.Index-first >= uint64(len(d.Log)) || d.Log[p.Index-first].Term != p.Term)
 	if overwrites && !r.damaged {
-		d.Log, r.changes = nil, nil
+		r.dropLog()
 	}
 	d.Snapshot = p.ID
 }

@@ -134,5 +134,11 @@ func (r *reader) forced() (first uint64) {
 // blank reports whether the log has only the entries with which a member sets up a new cluster.
 func (r *reader) blank() bool {
 	d := r.disk
-	return d.First() == 1 && d.Last().Term == 1 && len(r.changes) == len(d.Log)
+	return d.First() == 1 && d.Last().Term == 1 && len(r.changes) == len(d.Log) && r.db.lastChange == 0
+}
+
+// restored reports whether the log shows that its cluster was made from a backup. Only a restore takes a snapshot in term
+// 1, which has no leader.
+func (r *reader) restored() bool {
+	return slices.ContainsFunc(slices.Concat(r.files, r.logged), func(p point) bool { return p.Index > 0 && p.Term == 1 })
 }

@@ -17,6 +17,16 @@ type entry struct {
 	data []byte
 }
 
+func (e entry) class() survivors.Kind {
+	switch {
+	case e.kind != 0:
+		return survivors.Membership
+	case len(e.data) == 0:
+		return survivors.Empty
+	}
+	return survivors.Command
+}
+
 func parseEntry(b []byte) (e entry, ok bool) {
 	ok = protobuf.Fields(b, func(number int, v uint64, b []byte) {
 		switch number {

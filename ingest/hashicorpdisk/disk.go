@@ -17,20 +17,6 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// system holds the vocabulary and the recovery steps for these servers.
-var system = &survivors.System{
-	Name: "hashicorp/raft", Entry: "entry", Term: "term",
-	Restart: []string{
-		"Remove every voter that is left out with `operator raft remove-peer` of consul, nomad or vault. Then start them one at a time with empty data directories, and let each join.",
-	},
-	New: []string{
-		`Write a file peers.json into the folder "raft" of NAME, with this line: [{"id":"MEMBER","address":"ADDRESS","non_voter":false}]`,
-		"Start NAME, and unseal it if it is Vault. All entries in its log then count as committed.",
-		"Start the other servers one at a time with empty data directories, and let each join before the next starts.",
-	},
-	Manual: "https://developer.hashicorp.com/consul/tutorials/operate-consul/recovery-outage",
-}
-
 // The main files of raft-boltdb and raft-wal.
 const (
 	boltName = "raft.db"
@@ -49,9 +35,12 @@ func raftFolder(path string) (dir string, found bool) {
 		}
 	}
 	dir = filepath.Join(path, "raft")
-	snapshots, _ := os.ReadDir(filepath.Join(dir, "snapshots"))
-	hasSnapshot := slices.ContainsFunc(snapshots, func(e os.DirEntry) bool { return isFile(dir, "snapshots", e.Name(), "meta.json") })
-	return dir, hasSnapshot || isFile(path, vaultName)
+	return dir, hasSnapshot(filepath.Join(dir, "snapshots")) || isFile(path, vaultName)
+}
+
+func hasSnapshot(dir string) bool {
+	snapshots, _ := os.ReadDir(dir) // a folder that cannot be listed has none
+	return slices.ContainsFunc(snapshots, func(e os.DirEntry) bool { return isFile(dir, e.Name(), "meta.json") })
 }
 
 func isFile(path ...string) bool {
@@ -75,7 +64,7 @@ type reader struct {
 }
 
 func newReader(path string) *reader {
-	return &reader{disk: &survivors.Disk{Path: path, System: system}, addresses: map[string]string{}}
+	return &reader{disk: &survivors.Disk{Path: path, System: system, Names: map[string]string{}}, addresses: map[string]string{}}
 }
 
 // Read reads the disk of a server.
@@ -84,14 +73,18 @@ func Read(path string) (*survivors.Disk, error) {
 	if !found {
 		return nil, fmt.Errorf("%s: holds neither %s nor %s", path, boltName, walName)
 	}
+	if err := knownLayout(raft); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
 	r := newReader(path)
 	d := r.disk
 	var err error
 	if data := filepath.Join(raft, "..", vaultName); isFile(data) {
-		err = r.open(data, r.vault)
+		err = r.vaultDatabase(data)
 	} else {
 		r.snapshots(filepath.Join(raft, "snapshots"))
 	}
+	stateSound := len(d.Damage) == 0 && d.CannotStart == ""
 	if err = cmp.Or(err, r.store(path, raft)); err != nil {
 		return nil, err
 	}
@@ -100,17 +93,36 @@ func Read(path string) (*survivors.Disk, error) {
 	}
 	r.joinSnapshot()
 	r.configs()
+	r.trimWrites()
 	if d.Term == 0 && d.Last().Index > 0 { // it would vote a second time, and for a log that lacks what it has lost
 		d.CannotStart = cmp.Or(d.CannotStart, "it has lost its log store, with its term and its vote")
 	}
 	d.Blank = d.Last() == survivors.ID{Index: 1, Term: 1}
 	d.Member = name(raft)
 	d.Addresses = r.addresses
+	d.System = r.product(raft)
+	d.Salvage = r.salvage(raft, stateSound)
 	if isFile(raft, "peers.json") {
 		d.CannotStart = cmp.Or(d.CannotStart, "it has a file peers.json, so it would make a new cluster by force: remove that file, and compare again")
 	}
 	d.MayStart = r.longValue && len(d.Damage) == 1 && d.CannotStart == ""
 	return d, nil
+}
+
+// salvage finds the way to a new cluster from a server that has only its log or only its state.
+func (r *reader) salvage(raft string, stateSound bool) *survivors.Salvage {
+	d := r.disk
+	switch {
+	case isFile(raft, "peers.json"):
+		return nil
+	case stateSound && d.Snapshot.Index > 0 && (isFile(raft, boltName) || isFile(raft, "wal", walName)):
+		return &survivors.Salvage{DropsLog: true, Step: `Move the log of NAME out of its folder "raft": the file raft.db, and the folder wal if there is one.`}
+	case stateSound && d.Snapshot.Index > 0:
+		return &survivors.Salvage{DropsLog: true}
+	case !stateSound && d.First() == 1 && len(d.Damage) == 0 && d.System != vaultSystem: // Vault needs its database to be unsealed
+		return &survivors.Salvage{Step: `Move the folder snapshots of NAME out of its folder "raft". Its log has every entry.`}
+	}
+	return nil
 }
 
 // store reads the log, the term and the vote. If both stores are there, Consul and Vault use raft.db.

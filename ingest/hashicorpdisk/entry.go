@@ -10,8 +10,17 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// configuration is the type of the entries that list the servers.
-const configuration = 5
+// The types of entries.
+const (
+	command       = 0
+	noop          = 1
+	barrier       = 4
+	configuration = 5 // it lists the servers
+)
+
+var kinds = map[uint64]survivors.Kind{
+	command: survivors.Command, noop: survivors.Empty, barrier: survivors.Barrier, configuration: survivors.Membership,
+}
 
 var errEntry = errors.New("the entry cannot be read")
 

@@ -19,8 +19,12 @@ func (r *reader) add(l entry) {
 		}
 		r.logged = append(r.logged, r.config(l.index, servers))
 	}
+	r.noteRegistration(l)
 	r.isVault = r.isVault || isVaultCommand(l)
-	d.Log = append(d.Log, survivors.Entry{Index: l.index, Last: l.index, Term: l.term, Sum: l.sum()})
+	d.Log = append(d.Log, survivors.Entry{Index: l.index, Last: l.index, Term: l.term, Sum: l.sum(), Kind: kinds[l.kind]})
+	if d.Data != nil {
+		d.Data.Log.Add(l.index, vaultWrites(l)...)
+	}
 }
 
 // joinSnapshot keeps the entries that go on from the snapshot, and those that lead up to it. A server that gets a snapshot

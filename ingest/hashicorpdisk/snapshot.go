@@ -52,6 +52,7 @@ func (r *reader) snapshots(dir string) {
 			continue
 		}
 		r.load(survivors.ID{Index: m.Index, Term: m.Term}, r.config(m.ConfigurationIndex, m.Configuration.Servers))
+		r.noteRegistrations(filepath.Join(m.folder, "state.bin"))
 		return
 	}
 	if len(listed) > 0 {

@@ -22,7 +22,7 @@ var static = &survivors.System{
 	Name: "Kafka", Entry: "record", Term: "epoch", Member: "node ", FromZero: true,
 	Restart: []string{
 		caughtUp,
-		"Only then replace each voter that is left out, one at a time: empty its folder, run `kafka-storage.sh format`, and start it.",
+		"Only then replace each voter that is left out, one at a time. " + moveAside + " Run `" + format + "`, and start it.",
 	},
 	NoNew: []string{
 		"Copy the folder __cluster_metadata-0 of every broker too.",
@@ -32,6 +32,12 @@ var static = &survivors.System{
 	Manual: "https://kafka.apache.org/documentation/#kraft",
 }
 
+// The format command skips a folder that still has its meta.properties.
+const (
+	moveAside = "Move its folder __cluster_metadata-0 out of the log directory, and nothing else: a node that is also a broker keeps the partitions of its topics there."
+	format    = "kafka-storage.sh format --cluster-id CLUSTER --config ITS.properties --ignore-formatted"
+)
+
 const caughtUp = "Wait until all have caught up: `kafka-metadata-quorum.sh --bootstrap-controller HOST:PORT describe --replication`."
 
 // dynamic is the same for a quorum that keeps its voters in the log (kraft.version 1).
@@ -39,8 +45,10 @@ var dynamic = func() *survivors.System {
 	s := *static
 	s.Restart = []string{
 		caughtUp,
-		"Only then replace each voter that is left out, one at a time: empty its folder, run `kafka-storage.sh format --no-initial-controllers`, and start it.",
-		"That makes it an observer. Run `kafka-metadata-quorum.sh remove-controller` with its id and its old directory id, and then `add-controller`.",
+		"Only then replace each voter that is left out, one at a time. First run `kafka-metadata-quorum.sh --bootstrap-controller HOST:PORT " +
+			"remove-controller --controller-id ITS-ID --controller-directory-id ITS-OLD-DIRECTORY-ID`.",
+		moveAside + " Run `" + format + " --no-initial-controllers`, and start it. That makes it an observer.",
+		"When it has caught up, run `kafka-metadata-quorum.sh --command-config ITS.properties --bootstrap-controller HOST:PORT add-controller` on it.",
 	}
 	return &s
 }()

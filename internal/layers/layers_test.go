@@ -34,14 +34,15 @@ var may = map[string][]string{
 	"invariants": {"spec"},
 	"replay":     {"invariants", "spec"},
 	"order":      {"spec"},
-	"ingest":     {"survivors", "spec"},
-	"survivors":  {},
+	"ingest":     {"survivors", "states", "spec"},
+	"survivors":  {"states"},
+	"states":     {}, // internal/states
 	"adapters":   {"ingest", "spec"},
 	"adapters/*": {"adapters", "ingest", "spec", "former"},
 	"former":     {}, // internal/former
 	"story":      {"spec"},
-	"report":     {"story", "survivors", "replay", "ingest", "spec"},
-	"check":      {"report", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec"},
+	"report":     {"story", "survivors", "states", "replay", "ingest", "spec"},
+	"check":      {"report", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec"},
 	"checkpoint": {"ingest"},
 	"samples":    {},
 	"internal":   {"check", "report", "survivors", "ingest", "spec", "adapters/*"}, // what tests of several rooms share
@@ -60,7 +61,7 @@ var may = map[string][]string{
 
 // standardOnly are the rooms that import nothing but the standard library and
 // what may says.
-var standardOnly = []string{"spec", "invariants", "order", "replay", "story", "survivors"}
+var standardOnly = []string{"spec", "invariants", "order", "replay", "story", "survivors", "states"}
 
 // never are packages of the standard library that the reference machine and what
 // stands on it do without: they neither read nor write, know no time and start
@@ -142,6 +143,9 @@ func room(dir string) string {
 	if inner, is := strings.CutPrefix(dir, "cmd/tracecheck/internal/"); is {
 		name, _, _ := strings.Cut(inner, "/")
 		return "cmd/" + name
+	}
+	if dir == "internal/states" {
+		return "states"
 	}
 	if dir == "internal/former" {
 		return "former"

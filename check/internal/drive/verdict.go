@@ -36,6 +36,25 @@ func decide(r *report.Report, readErr error) {
 	}
 }
 
+// DecideHeld decides again, after data folders, backups or status output have been added to a report. Beside logs they
+// can only make the verdict worse.
+func DecideHeld(r *report.Report) {
+	s, held := r.Summary, r.Held
+	switch {
+	case s.Violations > 0:
+		s.Verdict = replay.Violation
+	case s.Alarms > 0:
+		s.Verdict = replay.Alarm
+	case held.Unread != "" && r.Incomplete != "interrupted":
+		s.Verdict = replay.DamagedInput
+	case s.Verdict == replay.DamagedInput:
+	case s.Open > 0, r.Incomplete == "interrupted", held.Alone && !held.Settled:
+		s.Verdict = replay.Inconclusive
+	case held.Alone:
+		s.Verdict = replay.Conforms
+	}
+}
+
 // passedOver reports whether a finding says that lines were not checked; see [Monitor.passOver].
 func passedOver(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing }
 

@@ -3,8 +3,10 @@ package find
 import (
 	"cmp"
 	"path/filepath"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/held"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -18,6 +20,7 @@ type Trace struct {
 	Logs  []*roster.Log         // one for each server
 	Disks []*metadatalog.Folder // one for each node
 	Data  *kafka.Data           // partitions that belong to the same cluster; nil if there are none
+	Held  *held.Evidence        // data folders, backups and status output of the same cluster; nil if there are none
 	Err   error                 // set if Path was found unreadable
 	Part  *ingest.Part          // the only log in Path, if its lines say where they come from; otherwise nil
 
@@ -41,6 +44,9 @@ func (j *Trace) Title() string {
 			continue
 		}
 		names = append(names, cmp.Or(d.Address, d.Path))
+	}
+	if j.OnlyHeld() {
+		names = j.Held.Paths()
 	}
 	if names == nil && j.Path == "" {
 		names = j.Data.Paths()
@@ -70,6 +76,26 @@ func (j *Trace) Inputs() (files []ingest.File) {
 // OnlyData reports whether the job has Kafka data but no logs.
 func (j *Trace) OnlyData() bool {
 	return j.Data != nil && j.Path == "" && j.Logs == nil && j.Disks == nil
+}
+
+// OnlyHeld reports whether the job has data folders, backups or status output, but no logs.
+func (j *Trace) OnlyHeld() bool { return j.Held != nil && j.Path == "" && j.Logs == nil }
+
+// AdapterName names the adapter that has recognised the job's logs; it is empty if none has.
+func (j *Trace) AdapterName() string {
+	a := j.Adapter
+	if j.Logs != nil {
+		a = j.Logs[0].Oldest.Adapter
+	}
+	if a == nil || j.Err != nil {
+		return ""
+	}
+	return a.Name
+}
+
+// Recognised reports whether an adapter reads the file, or some log in it.
+func (f File) Recognised() bool {
+	return f.Kind != kafka.Other || f.adapter != nil || slices.ContainsFunc(f.parts, func(p *ingest.Part) bool { return f.adapterOf(p) != nil })
 }
 
 // LogPaths returns the files of a job that an adapter reads.

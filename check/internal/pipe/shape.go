@@ -7,6 +7,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/check/internal/status"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
@@ -17,7 +18,7 @@ const (
 	tooEarly   shape = iota // there is no whole line yet
 	oneLog                  // each line can be checked when it arrives
 	joinedLogs              // so can these, but their prefixes name several logs
-	wholeFile               // it can only be read as a finished file: an archive, Kafka's data, or newest line first
+	wholeFile               // it can only be read as a finished file: an archive, Kafka's data, status output, or newest line first
 )
 
 // canStream reports whether the lines can be checked as they arrive. A source that is silent so far must not hold up
@@ -40,7 +41,7 @@ func shapeOf(head []byte) shape {
 	switch {
 	case len(lines) == 0:
 		return tooEarly
-	case ingest.Unpacker(lines) != "", src.Document(), ingest.NewestFirst(lines), kafka.KindOf(lines) != kafka.Other:
+	case ingest.Unpacker(lines) != "", src.Document(), ingest.NewestFirst(lines), kafka.KindOf(lines) != kafka.Other, status.Begins(lines):
 		return wholeFile
 	case src.Joined(), ingest.JointOf(lines) != nil, len(lines) == 1 && ingest.Prefixed(lines[0]):
 		return joinedLogs

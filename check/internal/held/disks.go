@@ -1,0 +1,224 @@
+package held
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/check/internal/status"
+	"github.com/tracecheck/tracecheck/ingest/disks"
+	"github.com/tracecheck/tracecheck/ingest/hashicorpdisk"
+	"github.com/tracecheck/tracecheck/internal/states"
+	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/survivors"
+)
+
+const (
+	askSurvivors = "copy the data folders before you change anything; `tracecheck survivors` then says which to keep"
+)
+
+// checkDisks reads the disks, and compares those of each cluster.
+func (e *Evidence) checkDisks(out *outcome, o Options) {
+	var all []*survivors.Disk
+	for _, in := range e.disks {
+		d, err := disks.One(in.path)
+		if errors.Is(err, hashicorpdisk.ErrLayout) {
+			out.short = err.Error()
+			continue
+		} else if err != nil {
+			out.unread = append(out.unread, err.Error())
+			continue
+		}
+		d.Name = cmp.Or(in.name, d.Name)
+		all = append(all, d)
+		for _, damage := range d.Damage[:min(len(d.Damage), 1)] {
+			out.unread = append(out.unread, fmt.Sprintf("%s is damaged: %s: %s", in.path, damage.Where, damage.What))
+		}
+	}
+	disks.Name(all)
+	for _, cluster := range clusters(all) {
+		r := survivors.CompareWithProgress(cluster, o.Progress)
+		if err := r.Data.Err; err != nil {
+			out.unread = append(out.unread, err.Error())
+			out.interrupted = errors.Is(err, states.ErrStopped)
+			continue
+		}
+		out.addCluster(r, cluster)
+	}
+}
+
+// clusters groups disks by the id of their cluster. A disk without one goes with the first that knows one of its members.
+// Of several copies of one member's disk, the older ones count as backups.
+func clusters(all []*survivors.Disk) (groups [][]*survivors.Disk) {
+	slices.SortStableFunc(all, func(a, b *survivors.Disk) int {
+		return cmp.Or(cmp.Compare(b.Cluster, a.Cluster), cmp.Compare(b.Commit, a.Commit))
+	})
+	for _, d := range all {
+		at := slices.IndexFunc(groups, func(group []*survivors.Disk) bool {
+			if d.Cluster != "" || group[0].Cluster == "" {
+				return d.Cluster == group[0].Cluster
+			}
+			return len(groups) == 1 || d.Names[group[0].Member] != ""
+		})
+		if at < 0 {
+			at, groups = len(groups), append(groups, nil)
+		}
+		sameMember := func(other *survivors.Disk) bool { return other.Member == d.Member && d.Member != "" }
+		d.Backup = d.Backup || slices.ContainsFunc(groups[at], sameMember)
+		groups[at] = append(groups[at], d)
+	}
+	if len(groups) > 1 && !slices.ContainsFunc(groups, func(group []*survivors.Disk) bool { return len(group) > 1 }) {
+		return [][]*survivors.Disk{all} // nothing could be compared, so say that they are of different clusters
+	}
+	return groups
+}
+
+// addCluster adds what the disks of one cluster show.
+func (out *outcome) addCluster(r *survivors.Result, cluster []*survivors.Disk) {
+	if why := r.Unsettled(); why != "" {
+		out.otherHistory(cluster[0], why)
+		return
+	}
+	for _, o := range r.Outsiders {
+		out.otherHistory(o.Disk, o.Why)
+	}
+	for _, c := range r.Conflicts {
+		if !c.Lag {
+			out.findings = append(out.findings, conflictFinding(c, r.Conflicts))
+		}
+	}
+	for _, d := range r.Data.Differences {
+		out.findings = append(out.findings, differenceFinding(d, cluster))
+	}
+	out.differences = append(out.differences, r.Data.Differences...)
+	for _, d := range r.Disks {
+		if f := misfitFinding(d); f != nil {
+			out.findings = append(out.findings, *f)
+			break // the other members have applied the same changes
+		}
+	}
+	entries := out.coverEntries(r)
+	a := r.Data.Agreement()
+	if a.Text != "" && len(r.Data.Differences) == 0 {
+		out.cover(replay.TopicData, a.Text, "I09")
+	}
+	if a.Open != "" {
+		out.aspects = append(out.aspects, replay.Aspect{Topic: "tables", Text: a.Open, Needs: "copies that were taken closer together"})
+	}
+	lacksData := slices.ContainsFunc(r.Disks, func(d *survivors.Disk) bool { return d.Data == nil })
+	switch {
+	case len(r.Data.Databases) == 0 && entries, a.Whole && !lacksData:
+		out.settled = true
+	case len(cluster) == 1:
+		out.short = "there is only " + cluster[0].Name + ", and nothing to compare it with"
+	case a.Text != "":
+		out.short = a.Text + ", but not every disk has data that can be compared with theirs"
+	default:
+		out.short = "the copies are of moments that are too far apart to be compared"
+	}
+}
+
+// coverEntries says whose logs of entries were compared, and reports whether that is all of them.
+func (out *outcome) coverEntries(r *survivors.Result) (all bool) {
+	var names []string
+	for _, d := range r.Disks {
+		overlaps := func(other *survivors.Disk) bool {
+			return other != d && len(other.Log) > 0 && max(d.First(), other.First()) <= min(d.Last().Index, other.Last().Index)
+		}
+		if len(d.Log) > 0 && slices.ContainsFunc(r.Disks, overlaps) {
+			names = append(names, d.Name)
+		}
+	}
+	if len(names) == 0 {
+		return false
+	}
+	out.cover(replay.TopicEntries, "the logs of entries of "+list(names)+" agree", "I03", "I04", "I05")
+	if slices.ContainsFunc(r.Conflicts, func(c survivors.Conflict) bool { return c.Lag }) {
+		out.aspects = append(out.aspects, replay.Aspect{
+			Topic: "majority", Text: "whether a majority has every committed entry, since some disks are of an earlier moment",
+			Needs: "copies of stopped members",
+		})
+	}
+	return len(names) == len(r.Disks)
+}
+
+func (out *outcome) otherHistory(d *survivors.Disk, why string) {
+	out.findings = append(out.findings, status.Finding{
+		Rule: "I09", Message: "these disks do not show one history: " + why, Unless: "they were not meant to be of one cluster",
+		Help: "check only the disks of one cluster, and do not start these together", Why: []status.Clue{logClue(d)},
+	})
+}
+
+func logClue(d *survivors.Disk) status.Clue {
+	last := d.Last()
+	return status.Clue{At: report.Position{Source: d.Path, Line: last.Index, Unit: "entry"}, Server: d.Name, Text: "ends with " + d.System.Show(last)}
+}
+
+// conflictFinding points at the disk that contradicts more of the others.
+func conflictFinding(c survivors.Conflict, all []survivors.Conflict) status.Finding {
+	involved := map[*survivors.Disk]int{}
+	for _, other := range all {
+		involved[other.A]++
+		involved[other.B]++
+	}
+	if involved[c.A] > involved[c.B] {
+		c.A, c.B = c.B, c.A
+	}
+	f := status.Finding{Rule: c.Rule, Message: c.Text, Help: askSurvivors, Why: []status.Clue{logClue(c.A), logClue(c.B)}}
+	if c.Index > 0 {
+		for i := range f.Why {
+			f.Why[i].At.Line, f.Why[i].Text = c.Index, "has the entry"
+		}
+	}
+	if c.Stale {
+		f.Unless = "some of the folders were copied earlier than the others"
+	}
+	return f
+}
+
+func differenceFinding(d states.Difference, cluster []*survivors.Disk) status.Finding {
+	owner := func(db *states.Database) *survivors.Disk {
+		return cluster[slices.IndexFunc(cluster, func(d *survivors.Disk) bool { return d.Data == db })]
+	}
+	f := status.Finding{Rule: "I09", Message: d.Message, Unless: d.Unless, Help: d.Blame() + "; " + askSurvivors}
+	place := func(c states.Clue) report.Position {
+		if c.Revision > 0 {
+			return report.Position{Source: owner(c.Database).Path, Line: c.Revision, Unit: "revision"}
+		}
+		return report.Position{Source: owner(c.Database).Path, Line: cmp.Or(c.Entry, c.Database.Applied), Unit: "entry"}
+	}
+	for _, c := range d.Why {
+		f.Why = append(f.Why, status.Clue{At: place(c), Server: c.Database.Name, Text: c.Text})
+	}
+	f.At = place(states.Clue{Database: d.Odd[0], Entry: d.Entry})
+	if d.Entry == 0 {
+		f.At = place(states.Clue{Database: d.Odd[0], Revision: d.Revision})
+	}
+	return f
+}
+
+// misfitFinding reports a database whose members are not those of its log.
+func misfitFinding(d *survivors.Disk) *status.Finding {
+	misfit := d.Misfit()
+	if misfit == "" {
+		return nil
+	}
+	at := report.Position{Source: d.Path, Line: d.Applied, Unit: "entry"}
+	f := &status.Finding{Rule: "I09", Message: misfit, Why: []status.Clue{{At: at, Server: d.Name, Text: "has applied the change, and its database does not show it"}}}
+	f.Help = "compare with `etcdctl member list`"
+	if !d.UsesListed {
+		f.Unless = "no harm is done yet: etcd goes by the list in its database only from 3.6 on"
+		f.Help = "before you upgrade to 3.6, upgrade to the newest release of 3.5, which repairs the list"
+	}
+	return f
+}
+
+func list(words []string) string {
+	if len(words) < 2 {
+		return strings.Join(words, "")
+	}
+	return strings.Join(words[:len(words)-1], ", ") + " and " + words[len(words)-1]
+}

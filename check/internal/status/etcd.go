@@ -1,0 +1,174 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+const (
+	hashCommand   = "`etcdctl endpoint hashkv --cluster -w json%s`"
+	bySnapshots   = "to see which keys differ, run `etcdctl snapshot save` against each member, and check those files"
+	checkTogether = ", and check all outputs together"
+)
+
+func (o *Output) compareEtcd() (r Result) {
+	r.Findings = slices.Concat(o.alarms(), o.twoClusters(), o.twoLeaders(), o.revisions())
+	differing, agreed := o.compareHashes()
+	r.Findings = slices.Concat(r.Findings, differing, o.memberLists())
+	r.Agreed = agreed
+	r.Seen = "these answers do not show whether the members hold the same data"
+	r.Needs = o.hashCommand()
+	return r
+}
+
+// hashCommand asks for the hashes at a revision that all members have reached.
+func (o *Output) hashCommand() string {
+	var reached []uint64
+	for _, e := range o.statuses {
+		reached = append(reached, e.revision)
+	}
+	for _, h := range o.hashes {
+		reached = append(reached, h.current)
+	}
+	if reached = slices.DeleteFunc(reached, func(r uint64) bool { return r == 0 }); len(reached) == 0 {
+		return fmt.Sprintf(hashCommand, "")
+	}
+	return fmt.Sprintf(hashCommand, fmt.Sprintf(" --rev %d", slices.Min(reached)))
+}
+
+// who identifies a member across samples.
+func (a answer) who() string { return cmp.Or(a.id, a.url) }
+
+// name calls a member by its endpoint, and by its name if a list of members has that.
+func (o *Output) name(a answer) string {
+	for _, l := range o.lists {
+		for _, m := range l.members {
+			switch is := m.id == a.id || slices.Contains(m.clients, a.url) && a.url != ""; {
+			case !is || m.name == "":
+			case a.url == "":
+				return m.name
+			default:
+				return m.name + " (" + a.url + ")"
+			}
+		}
+	}
+	return cmp.Or(a.url, a.id, "the member that answered at "+a.at.String())
+}
+
+func (o *Output) clue(a answer, format string, args ...any) Clue {
+	return Clue{a.at, o.name(a), fmt.Sprintf(format, args...)}
+}
+
+// alarms reports the alarm that etcd raises when its own comparison of hashes fails. Every member repeats it.
+func (o *Output) alarms() []Finding {
+	for _, e := range o.statuses {
+		if strings.Contains(e.errors, "CORRUPT") {
+			said := strings.Join(strings.Fields(e.errors), " ")
+			return []Finding{{
+				Rule: "A04", Message: fmt.Sprintf("etcd has found that its members hold different data: %q", said),
+				Help: bySnapshots, Why: []Clue{o.clue(e.answer, "reports the alarm")},
+			}}
+		}
+	}
+	return nil
+}
+
+// twoClusters reports endpoints that one command has asked, and that are of different clusters.
+func (o *Output) twoClusters() []Finding {
+	for i, e := range o.statuses {
+		for _, other := range o.statuses[:i] {
+			if e.call == other.call && e.cluster != other.cluster {
+				return []Finding{{
+					Rule: "I01", Message: fmt.Sprintf("%s and %s are in different clusters, each of which may take writes", o.name(other.answer), o.name(e.answer)),
+					Unless: "they are meant to be separate", Help: "run `etcdctl member list -w json` against each of them",
+					Why: []Clue{o.clue(other.answer, "is in cluster %s", other.cluster), o.clue(e.answer, "is in cluster %s", e.cluster)},
+				}}
+			}
+		}
+	}
+	return nil
+}
+
+// twoLeaders reports two leaders of one term. A member shows the term of the last entry that it has applied.
+func (o *Output) twoLeaders() []Finding {
+	for i, e := range o.statuses {
+		for _, other := range o.statuses[:i] {
+			if e.leads && other.leads && e.term == other.term && e.cluster == other.cluster && e.who() != other.who() {
+				return []Finding{{
+					Rule: "I01", Message: fmt.Sprintf("%s and %s both answer as leader, with term %d", o.name(other.answer), o.name(e.answer), e.term),
+					Unless: "one has just been elected and still shows the term before, or they are in different clusters",
+					Help:   "run `etcdctl endpoint status --cluster -w json` again, and check the logs of both",
+					Why:    []Clue{o.clue(other.answer, "leads"), o.clue(e.answer, "leads")},
+				}}
+			}
+		}
+	}
+	return nil
+}
+
+// revisions looks for a member that has applied as much as another, and is at a lower revision. It reports each once.
+func (o *Output) revisions() (all []Finding) {
+	shown := slices.DeleteFunc(slices.Clone(o.statuses), func(e endpoint) bool { return e.revision == 0 || e.applied == 0 })
+	members := groupBy(shown, endpoint.who)
+	for _, low := range members {
+		var found *Finding
+		for _, high := range members {
+			if low[0].who() == high[0].who() || low[0].cluster != high[0].cluster {
+				continue
+			}
+			if f := o.behind(low, high); f != nil && (found == nil || found.Unless != "" && f.Unless == "") {
+				found = f
+			}
+		}
+		if found != nil {
+			all = append(all, *found)
+		}
+	}
+	return all
+}
+
+// behind compares the samples of two members, and reports if the first lacks revisions that lag cannot explain.
+//
+// A member reads its revision and its applied index at different moments. Two samples bound them: at the lower index,
+// it had no more than the higher revision. And an entry makes at most one revision.
+func (o *Output) behind(low, high []endpoint) *Finding {
+	for i := 1; i < min(len(low), len(high)); i++ {
+		lowApplied, lowRevision := min(low[i-1].applied, low[i].applied), max(low[i-1].revision, low[i].revision)
+		highApplied, highRevision := max(high[i-1].applied, high[i].applied), min(high[i-1].revision, high[i].revision)
+		if high[i-1].applied != high[i].applied {
+			highApplied++ // it may be in the middle of the next entry
+		}
+		if unexplained(lowApplied, lowRevision, highApplied, highRevision) {
+			f := o.revisionFinding(high[i-1], high[i], low[i-1], low[i])
+			f.Help = bySnapshots
+			return f
+		}
+	}
+	// A later sample in which the gap has closed settles an earlier one.
+	l, h := low[len(low)-1], high[len(high)-1]
+	if !unexplained(l.applied, l.revision, h.applied, h.revision) {
+		return nil
+	}
+	f := o.revisionFinding(h, l)
+	f.Unless = "a member has applied entries between reading its revision and its index, which one sample cannot rule out"
+	f.Help = "run `etcdctl endpoint status --cluster -w json` again" + checkTogether
+	return f
+}
+
+func unexplained(lowApplied, lowRevision, highApplied, highRevision uint64) bool {
+	lag := highApplied - min(highApplied, lowApplied)
+	return lowRevision+lag < highRevision
+}
+
+// revisionFinding words a gap. The first sample is of the member that is ahead, and the last of the one that is behind.
+func (o *Output) revisionFinding(samples ...endpoint) *Finding {
+	high, low := samples[len(samples)/2-1], samples[len(samples)-1]
+	f := &Finding{Rule: "I09", Message: fmt.Sprintf("%s is %s revisions behind %s, which the entries that they have applied do not explain",
+		o.name(low.answer), number(high.revision-low.revision), o.name(high.answer))}
+	for _, e := range samples {
+		f.Why = append(f.Why, o.clue(e.answer, "has applied entry %s, and is at revision %s", number(e.applied), number(e.revision)))
+	}
+	return f
+}

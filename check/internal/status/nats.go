@@ -1,0 +1,223 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/report"
+)
+
+const (
+	jszCommand = "`curl 'http://SERVER:8222/jsz?streams=true'`"
+
+	// settleTime is longer than a replica takes to notice that it has no leader, and to apply what it has been sent.
+	settleTime = 20 * time.Second
+)
+
+// A natsServer is one answer of /jsz.
+type natsServer struct {
+	at       report.Position
+	id, name string
+	now      time.Time
+	replicas []replica
+}
+
+// A replica is what one server holds of a stream.
+type replica struct {
+	server *natsServer
+	stream stream
+	leader string
+	peers  map[string]bool // the other replicas by name, and whether this one takes each to be current
+	holding
+}
+
+// A stream is told from an earlier one of its name by its Raft group.
+type stream struct{ account, name, group string }
+
+type holding struct {
+	messages, first, last uint64
+	lastTime              string // the leader stamps each message
+}
+
+// gapless reports whether the last message is there. A sequence that was skipped has the time of each server's own clock.
+func (h holding) gapless() bool { return h.messages > 0 && h.messages == h.last-h.first+1 }
+
+func (h holding) counts() holding { return holding{h.messages, h.first, h.last, ""} }
+
+func isJsz(value gjson.Result) bool {
+	return value.Get("server_id").Exists() && value.Get("streams").Exists() && value.Get("now").Exists()
+}
+
+func (p *parser) jsz(value gjson.Result) {
+	s := natsServer{at: p.at, id: value.Get("server_id").Str, now: value.Get("now").Time()}
+	for _, account := range value.Get("account_details").Array() {
+		for _, detail := range account.Get("stream_detail").Array() {
+			state, cluster := detail.Get("state"), detail.Get("cluster")
+			r := replica{
+				stream: stream{account.Get("name").Str, detail.Get("name").Str, cmp.Or(cluster.Get("raft_group").Str, detail.Get("stream_raft_group").Str)},
+				leader: cluster.Get("leader").Str, peers: map[string]bool{},
+				holding: holding{state.Get("messages").Uint(), state.Get("first_seq").Uint(), state.Get("last_seq").Uint(), state.Get("last_ts").Time().UTC().Format(time.RFC3339Nano)},
+			}
+			for _, peer := range cluster.Get("replicas").Array() {
+				r.peers[peer.Get("name").Str] = peer.Get("current").Bool()
+			}
+			if len(r.peers) > 0 { // a stream with one replica has nothing to agree with
+				s.replicas = append(s.replicas, r)
+			}
+		}
+	}
+	p.servers = append(p.servers, s)
+}
+
+// nameServers finds each server's name, which /jsz leaves out: it is the one replica of a stream that it does not list.
+func (o *Output) nameServers() (all []replica) {
+	for i := range o.servers {
+		for _, r := range o.servers[i].replicas {
+			r.server = &o.servers[i]
+			all = append(all, r)
+		}
+	}
+	for _, replicas := range groupBy(all, func(r replica) stream { return r.stream }) {
+		names := map[string]bool{}
+		for _, r := range replicas {
+			for name := range r.peers {
+				names[name] = true
+			}
+		}
+		for _, r := range replicas {
+			for name := range names {
+				if _, listed := r.peers[name]; !listed && len(names) == len(r.peers)+1 {
+					r.server.name = cmp.Or(r.server.name, name)
+				}
+			}
+		}
+	}
+	return all
+}
+
+func (s *natsServer) title() string {
+	return cmp.Or(s.name, fmt.Sprintf("server %.8s (%s)", s.id, filepath.Base(s.at.Source)))
+}
+
+func (o *Output) compareStreams() (r Result) {
+	compared, lagging := 0, 0
+	for _, replicas := range groupBy(o.nameServers(), func(r replica) stream { return r.stream }) {
+		slices.SortStableFunc(replicas, func(a, b replica) int { return a.server.now.Compare(b.server.now) })
+		byServer := groupBy(replicas, func(r replica) string { return cmp.Or(r.server.name, r.server.id) })
+		f := cmp.Or(otherMessage(replicas), otherCounts(byServer))
+		switch {
+		case f != nil:
+			r.Findings = append(r.Findings, *f)
+		case len(byServer) > 1 && len(groupBy(byServer, func(own []replica) holding { return latest(own).counts() })) == 1:
+			compared++
+		default:
+			lagging++
+		}
+	}
+	r.Seen = "these answers do not show whether the replicas of each stream hold the same messages"
+	r.Needs = jszCommand + " of every server, while nothing is published"
+	if compared > 0 && lagging == 0 {
+		r.Agreed = fmt.Sprintf("the replicas of %s agree in their first and last sequence and in their number of messages", plural(compared, "stream"))
+	}
+	return r
+}
+
+func plural(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return number(uint64(n)) + " " + noun + "s"
+}
+
+func latest(own []replica) replica { return own[len(own)-1] }
+
+func (r replica) clue() Clue {
+	text := fmt.Sprintf("has %s, sequences %s to %s", plural(int(r.messages), "message"), number(r.first), number(r.last))
+	if r.gapless() {
+		text += ", the last of " + r.lastTime
+	}
+	return Clue{r.server.at, r.server.title(), text}
+}
+
+// otherMessage reports two replicas that have different messages under their last sequence.
+func otherMessage(replicas []replica) *Finding {
+	whole := slices.DeleteFunc(slices.Clone(replicas), func(r replica) bool { return !r.gapless() })
+	for _, same := range groupBy(whole, func(r replica) uint64 { return r.last }) {
+		camps := smallestLast(groupBy(same, func(r replica) string { return r.lastTime }))
+		odd, other := camps[len(camps)-1][0], camps[0][0]
+		if len(camps) == 1 || odd.server.id == other.server.id {
+			continue
+		}
+		f := &Finding{Rule: "I09", Why: []Clue{other.clue(), odd.clue()}, Message: fmt.Sprintf(
+			"in stream %s, %s has another message at sequence %s than %s: their times differ", odd.stream.name, odd.server.title(), number(odd.last), other.server.title())}
+		if odd.stream.group == "" {
+			f.Unless = "the stream was deleted and made again between the two answers"
+		}
+		return f
+	}
+	return nil
+}
+
+// otherCounts reports replicas that hold different numbers of messages, although neither seems to lag.
+func otherCounts(byServer [][]replica) *Finding {
+	camps := smallestLast(groupBy(byServer, func(own []replica) holding { return latest(own).counts() }))
+	for _, camp := range slices.Backward(camps[1:]) {
+		odds, others := camp[0], camps[0][0]
+		odd, other := latest(odds), latest(others)
+		if odd.messages+other.messages == 0 && odd.last == other.last {
+			continue // versions differ in the first sequence of an empty stream
+		}
+		current := isCurrent(odd, byServer) && isCurrent(other, byServer)
+		if odd.last != other.last && !(current && rests(odds) && rests(others)) {
+			continue
+		}
+		f := &Finding{Rule: "I09", Message: fmt.Sprintf("in stream %s, %s differs from %s: it has %s up to sequence %s, not %s up to %s",
+			odd.stream.name, odd.server.title(), titles(camps[0]), plural(int(odd.messages), "message"), number(odd.last), number(other.messages), number(other.last))}
+		for _, r := range slices.Concat(others, odds) {
+			f.Why = append(f.Why, r.clue())
+		}
+		if !current || !rests(odds) || !rests(others) {
+			f.Unless = "one of them has not yet removed messages that were acknowledged or have expired"
+			f.Help = fmt.Sprintf("run %s against every server again after %v%s", jszCommand, settleTime+10*time.Second, checkTogether)
+		}
+		return f
+	}
+	return nil
+}
+
+func titles(camp [][]replica) string {
+	var all []string
+	for _, own := range camp {
+		all = append(all, latest(own).server.title())
+	}
+	slices.SortFunc(all, strings.Compare)
+	return list(all)
+}
+
+// isCurrent reports whether a replica leads, or its leader says that it has all entries.
+func isCurrent(r replica, byServer [][]replica) bool {
+	return slices.ContainsFunc(byServer, func(own []replica) bool {
+		leader := latest(own)
+		return leader.server.name == r.leader && r.leader != "" && (leader.server == r.server || leader.peers[r.server.name])
+	})
+}
+
+// rests reports whether a replica has held the same, under one leader, for long enough to have caught up.
+func rests(own []replica) bool {
+	last := latest(own)
+	for _, r := range slices.Backward(own) {
+		if r.holding != last.holding || r.leader != last.leader || r.server.id != last.server.id {
+			break
+		}
+		if last.server.now.Sub(r.server.now) >= settleTime {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,53 @@
+package disks
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/ingest/etcddisk"
+	"github.com/tracecheck/tracecheck/ingest/hashicorpdisk"
+)
+
+// Owner returns the data directory of etcd or hashicorp/raft to which a file belongs, or the path itself if that is such
+// a directory or a backup of etcd. Otherwise it returns "". The log of a server belongs to none, wherever it lies.
+func Owner(path string) (disk string, ofEtcd bool) {
+	dir := filepath.Dir(path)
+	above := filepath.Dir(dir)
+	info, err := os.Stat(path)
+	switch name := filepath.Base(path); {
+	case err != nil:
+		return "", false
+	case info.IsDir() && (etcddisk.Is(path) || hashicorpdisk.Is(path)):
+		return filepath.Clean(path), etcddisk.Is(path)
+	case slices.Contains([]string{"wal", "snap"}, filepath.Base(dir)) && etcddisk.Is(above):
+		return outOf(above, "member"), true
+	case name == "vault.db":
+		return dir, false
+	case name == "raft.db":
+		return outOf(dir, "raft"), false
+	case filepath.Base(dir) == "wal" && hashicorpdisk.Is(dir):
+		return outOf(above, "raft"), false
+	case strings.HasSuffix(filepath.Base(above), "snapshots") && hashicorpdisk.Is(outOf(filepath.Dir(above), "raft")):
+		return outOf(filepath.Dir(above), "raft"), false
+	case etcddisk.IsBackup(path):
+		return path, true
+	}
+	return "", false
+}
+
+// outOf returns the folder above, if a folder has a certain name.
+func outOf(dir, name string) string {
+	if filepath.Base(dir) == name {
+		return filepath.Dir(dir)
+	}
+	return dir
+}
+
+// MayOwn reports whether a file is named as those are for which [Owner] returns a path. It is for files in archives.
+func MayOwn(path string) bool {
+	name := filepath.Base(path)
+	ext := filepath.Ext(name)
+	return name == "db" || ext == ".db" || ext == ".wal" || ext == ".snap" || ext == ".snapshot" || name == "state.bin"
+}

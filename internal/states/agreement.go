@@ -1,0 +1,80 @@
+package states
+
+import (
+	"fmt"
+	"slices"
+)
+
+// An Agreement says what was compared, for databases without a difference.
+type Agreement struct {
+	Text string // "the keys and leases of n1 and n2 agree up to revision 6,402"; empty if no keys were compared
+
+	// Open lists what could not be compared, because the copies are of moments that are too far apart.
+	Open string
+	// Whole: the keys of every database were compared with those of another.
+	Whole bool
+}
+
+// Agreement says how far the comparison went.
+func (r *Result) Agreement() (a Agreement) {
+	var compared, alone []*Database
+	for _, d := range r.Databases {
+		if r.covers(d, Keys) {
+			compared = append(compared, d)
+		} else {
+			alone = append(alone, d)
+		}
+	}
+	a.Whole = len(alone) == 0 && len(compared) > 0
+	if len(compared) == 0 {
+		return a
+	}
+	var done, open []string
+	for _, part := range parts {
+		switch {
+		case part != Keys && compared[0].Tables[part] == nil:
+		case slices.ContainsFunc(compared, func(d *Database) bool { return !r.covers(d, part) }):
+			open = append(open, string(part))
+		default:
+			done = append(done, string(part))
+		}
+	}
+	a.Text = fmt.Sprintf("the %s of %s agree %s", list(done), Names(compared), extent(compared))
+	switch {
+	case len(alone) > 0:
+		a.Open = "the data of " + Names(alone)
+	case len(open) > 0:
+		a.Open = "their " + list(open)
+	}
+	return a
+}
+
+// covers reports whether a part of d was compared with that of another database.
+func (r *Result) covers(d *Database, part Part) bool {
+	return slices.ContainsFunc(r.pairs, func(p *pair) bool {
+		if !slices.Contains(p.sides[:], d) {
+			return false
+		}
+		if a, b := p.sides[0].History, p.sides[1].History; part == Keys && a != nil {
+			return max(a.Compacted, b.Compacted) <= min(a.Revision, b.Revision)
+		}
+		return slices.Contains(p.compared, part)
+	})
+}
+
+// extent says up to where all of some databases were compared.
+func extent(databases []*Database) string {
+	unit := "entry"
+	var ends []uint64
+	for _, d := range databases {
+		end := d.Applied
+		if d.History != nil {
+			unit, end = "revision", d.History.Revision
+		}
+		ends = append(ends, end)
+	}
+	if low := slices.Min(ends); low < slices.Max(ends) {
+		return fmt.Sprintf("up to %s %s, where %s ends", unit, number(low), databases[slices.Index(ends, low)].Name)
+	}
+	return fmt.Sprintf("at %s %s", unit, number(ends[0]))
+}

@@ -1,0 +1,237 @@
+package states
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A Difference says how some databases differ from others in one part.
+type Difference struct {
+	Part Part
+
+	// Odd lack the effect of an entry that Others show, if Entry is set. Otherwise they are only the smaller group.
+	Odd, Others []*Database
+	Entry       uint64
+
+	Revision                uint64 // from which on they differ; 0 if the part has no revisions
+	Missing, Extra, Changed Rows   // of Odd
+
+	Message string // one sentence, without a full stop
+	Why     []Clue
+	Unless  string // what else would explain it; empty if it is proved
+}
+
+// Rows counts some rows, and names the first few.
+type Rows struct {
+	Count uint64   `json:"count"`
+	First []string `json:"first"`
+}
+
+// A Clue is one thing that a database, or the log beside it, shows.
+type Clue struct {
+	Database *Database
+	Entry    uint64 // in its log; 0 if the clue is in the database
+	Revision uint64 // in the database; 0 if the clue is about all of it
+	Text     string
+}
+
+// difference describes the gap of a pair, whose sides are in two camps.
+func (c *comparison) difference(part Part, p *pair, odd, others []*Database) Difference {
+	g := p.gaps[part]
+	side := 0 // the odd one
+	if slices.Contains(odd, p.sides[1]) {
+		side = 1
+	}
+	rulings := c.rulings(part, p, g)
+	unanimous := len(rulings) > 0 && !slices.ContainsFunc(rulings, func(r *ruling) bool { return r.side != rulings[0].side })
+	if unanimous && rulings[0].side == side {
+		odd, others, side = others, odd, 1-side
+	}
+	d := Difference{Part: part, Odd: byName(odd), Others: byName(others), Revision: g.revision, Unless: c.doubt(p, g)}
+	if unanimous {
+		d.Entry = rulings[0].write.Index
+	}
+	if part == Permissions && p.gaps[Keys] == nil { // a member with other permissions refuses writes, and seems to lag
+		g = c.liveKeys(p, max(p.sides[0].History.Revision, p.sides[1].History.Revision))
+	}
+	d.Missing, d.Extra, d.Changed = g.class(1-side), g.class(side), g.class(changed)
+	d.Message = d.message(p.sides[side], p.sides[1-side], g)
+	d.Why = d.clues(p, side, rulings)
+	return d
+}
+
+func byName(databases []*Database) []*Database {
+	return slices.SortedStableFunc(slices.Values(databases), func(a, b *Database) int { return strings.Compare(a.Name, b.Name) })
+}
+
+func (g *gap) class(class int) Rows {
+	rows := Rows{Count: g.counts[class], First: []string{}}
+	for _, r := range g.rows[class] {
+		rows.First = append(rows.First, printable(r.key))
+	}
+	return rows
+}
+
+// rulings returns what the logs say of the rows that are named, the earliest entry first.
+func (c *comparison) rulings(part Part, p *pair, g *gap) (all []*ruling) {
+	if part != Keys && part != Leases { // the writes of the other parts name no rows
+		return nil
+	}
+	for _, r := range slices.Concat(g.rows[:]...) {
+		if found := rule(part, r, p.sides, c.databases); found != nil {
+			all = append(all, found)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *ruling) int { return int(a.write.Index) - int(b.write.Index) })
+	return all
+}
+
+// doubt returns the innocent explanation of a gap, if there is one.
+func (c *comparison) doubt(p *pair, g *gap) string {
+	a, b := p.sides[0], p.sides[1]
+	if b.Restored {
+		a, b = b, a
+	}
+	switch {
+	case a.Restored && !b.Restored && (c.OneHistory == nil || !c.OneHistory(a, b)):
+		return fmt.Sprintf("%s was restored from a backup, and %s is of the cluster before that", a.Name, b.Name)
+	case g.fragile:
+		return "a folder was copied while its member was writing; compare copies of stopped members, or snapshots"
+	}
+	return ""
+}
+
+// message says who differs from whom, and in what. odd and other are the two databases that were counted.
+func (d *Difference) message(odd, other *Database, g *gap) string {
+	who, whom := Names(d.Odd), Names(d.Others)
+	text := fmt.Sprintf("%s %s from %s", who, verb(len(d.Odd), "differs", "differ"), whom)
+	it := verb(len(d.Odd), "it", odd.Name)
+	if d.Part == Permissions {
+		text += fmt.Sprintf(" in users and roles: %s is at auth revision %s, not %s", it, number(odd.AuthRevision), number(other.AuthRevision))
+		if g.differs() {
+			text += "; " + it + " also " + d.counts()
+		}
+		return text
+	}
+	switch {
+	case d.Entry > 0 && (g.earlier || d.Revision == 0):
+		text += " since entry " + number(d.Entry)
+	case g.earlier:
+		text += fmt.Sprintf(" since revision %s or earlier", number(d.Revision))
+	case d.Revision > 0:
+		text += " since revision " + number(d.Revision)
+	}
+	if !g.differs() {
+		return text + ": the keys and values are the same now, but their history is not"
+	}
+	return text + ": " + it + " " + d.counts()
+}
+
+// counts says what the odd side lacks and has: "lacks 20 keys (/a, /b, /c, …)". It is empty if no row differs.
+func (d *Difference) counts() string {
+	var parts []string
+	for _, class := range []struct {
+		Rows
+		form string
+	}{{d.Missing, "lacks %s"}, {d.Extra, "has %s more"}, {d.Changed, "has other contents in %s"}} {
+		if class.Count > 0 {
+			parts = append(parts, fmt.Sprintf(class.form, d.count(class.Rows))+" "+class.examples())
+		}
+	}
+	return list(parts)
+}
+
+// Choices says what is lost by going on from each side, in a sentence each. It is empty if no row differs.
+func (d *Difference) Choices() (all []string) {
+	if d.Missing.Count+d.Extra.Count+d.Changed.Count == 0 {
+		return nil
+	}
+	choice := func(side []*Database, lacks Rows) string {
+		var lost []string
+		if lacks.Count > 0 {
+			lost = append(lost, d.count(lacks)+" "+lacks.examples())
+		}
+		if d.Changed.Count > 0 {
+			lost = append(lost, "the other contents of "+d.count(d.Changed)+" "+d.Changed.examples())
+		}
+		if lost == nil {
+			return fmt.Sprintf("To go on from %s keeps all that the other side has", Names(side))
+		}
+		return fmt.Sprintf("To go on from %s gives up %s", Names(side), list(lost))
+	}
+	return []string{choice(d.Others, d.Extra), choice(d.Odd, d.Missing)}
+}
+
+func (d *Difference) count(rows Rows) string {
+	noun := string(d.Part)
+	if d.Part == Permissions {
+		noun = string(Keys)
+	}
+	if rows.Count == 1 {
+		noun = strings.TrimSuffix(noun, "s")
+	}
+	return number(rows.Count) + " " + noun
+}
+
+func (r Rows) examples() string {
+	text := strings.Join(r.First, ", ")
+	if r.Count > uint64(len(r.First)) {
+		text += ", …"
+	}
+	return "(" + text + ")"
+}
+
+// clues lists how far each side has come, where their histories part, and what the log says.
+func (d *Difference) clues(p *pair, odd int, rulings []*ruling) (all []Clue) {
+	for _, db := range slices.Concat(d.Others, d.Odd) {
+		text := "has applied entry " + number(db.Applied)
+		if db.History != nil {
+			text += ", and is at revision " + number(db.History.Revision)
+		}
+		if d.Part == Permissions {
+			text += " and auth revision " + number(db.AuthRevision)
+		}
+		all = append(all, Clue{Database: db, Text: text})
+	}
+	if f := p.fork; d.Part == Keys && f.revision != 0 {
+		for _, side := range []int{1 - odd, odd} {
+			text := fmt.Sprintf("changes %s at revision %s", printable(f.keys[side]), number(f.revision))
+			switch {
+			case f.keys[side] == "":
+				text = "has no such change at revision " + number(f.revision)
+			case side == odd && f.keys[0] == f.keys[1]:
+				text += ", in another way"
+			}
+			all = append(all, Clue{Database: p.sides[side], Revision: f.revision, Text: text})
+		}
+	}
+	var told [2]bool
+	for _, r := range rulings {
+		if told[r.side] {
+			continue
+		}
+		told[r.side] = true
+		asks, shows, lacks := "puts", d.Others, d.Odd
+		if r.side == odd {
+			shows, lacks = lacks, shows
+		}
+		if r.write.Sum == 0 {
+			asks = "deletes"
+		}
+		all = append(all, Clue{Database: r.log, Entry: r.write.Index, Text: fmt.Sprintf("has entry %s in its log, which %s %s; that took effect on %s, and not on %s",
+			number(r.write.Index), asks, printable(r.key), Names(shows), Names(lacks))})
+	}
+	return all
+}
+
+// Blame says how far the evidence shows which side is right.
+func (d *Difference) Blame() string {
+	switch {
+	case d.Entry > 0:
+		return fmt.Sprintf("the log of entries agrees with %s", Names(d.Others))
+	case len(d.Others) > len(d.Odd):
+		return "no log of entries shows which side is right, and the majority need not be"
+	}
+	return "no log of entries shows which side is right"
+}
