@@ -7,6 +7,8 @@ specification does not allow, with the earlier lines that prove it.
 What you can pass:
   files and folders   also compressed, in archives, or exported from a log collector; pieces
                       of a rotated log are joined; see docs/inputs.md
+  data and status     data folders of etcd and Vault, snapshots of etcd, what etcdctl prints
+                      and NATS's /jsz, alone or beside the logs; see docs/data.md
   -                   standard input, also a log that is still being written
   kafka://HOST/TOPIC  a Kafka topic whose records are lines of a log; see docs/kafka-topics.md
   kafka://HOST        the transactions and consumer groups of a running cluster; see docs/kafka.md
