@@ -73,6 +73,7 @@ func TestKafka(t *testing.T) {
 		run("consumer-group", func(t *testing.T) { consumerGroup(t, r, checker) })
 		run("hanging", func(t *testing.T) { hanging(t, r, checker) })
 		run("unclean", func(t *testing.T) { unclean(t, r, checker) })
+		run("alerts", func(t *testing.T) { alerts(t, r, checker) })
 		if r.reload4j() { // Kafka 3 has only transaction.version 0, and KIP-848 as a preview
 			preview := Options{Settings: map[string]string{"group.coordinator.rebalance.protocols": "classic,consumer"}}
 			run("failover", func(t *testing.T) { failover(t, r, checker, Options{}, "classic") })
