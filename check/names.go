@@ -46,6 +46,10 @@ type (
 	EventKind = drive.EventKind
 	// Leadership is what is known about the leaders of a group.
 	Leadership = drive.Leadership
+	// Condition is how a live trace stands, besides its findings and leaders.
+	Condition = drive.Condition
+	// DataCondition is what the lines so far show of Kafka's records.
+	DataCondition = drive.DataCondition
 	// LiveLog is the condition of one log of a live trace.
 	LiveLog = drive.LiveLog
 
@@ -61,6 +65,16 @@ const (
 	LeaderLost  = drive.LeaderLost
 	LeaderStays = drive.LeaderStays // a leader that seemed lost still leads
 	Incident    = drive.Incident
+
+	Loss            = drive.Loss // Kafka has lost records
+	UncleanElection = drive.UncleanElection
+
+	Following   = drive.Following  // the check has begun
+	Checked     = drive.Checked    // a log or a trace is checked
+	NotChecked  = drive.NotChecked // it cannot be read, or too little of it is understood
+	Damaged     = drive.Damaged    // the first line of a trace that cannot be read
+	Silent      = drive.Silent     // no log of a trace has had a line for unusually long
+	SilenceEnds = drive.SilenceEnds
 )
 
 // WhyBlank is why a line without text is ignored.

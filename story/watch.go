@@ -12,7 +12,7 @@ import (
 type Watch struct {
 	// Clock returns the time of the current line in nanoseconds since 1970, or 0. It is called only for lines
 	// that matter.
-	Clock func() int64
+	Clock func() int64 `state:"-"`
 
 	// Merged: the lines come from the logs of several servers.
 	Merged bool
@@ -33,7 +33,7 @@ type Watch struct {
 	// Printed: these are ordinary logs of processes. Only those can show incidents.
 	Printed bool
 	// Log names the log of the current line, if the logs are Merged.
-	Log func() string
+	Log func() string `state:"-"`
 	// ClockError says by how many nanoseconds the times of a log may be off, after they were corrected. measured is false
 	// if the log shares no events with the others. A nil ClockError has measured nothing.
 	ClockError func(log string) (err int64, measured bool) `state:"-"`

@@ -68,6 +68,8 @@ func (b *binder) fit(n *Node, s *shape, name string) {
 	for saved, part := range n.Fields {
 		i := slices.IndexFunc(s.fields, func(f field) bool { return f.name == saved })
 		switch {
+		case slices.Contains(s.private, saved):
+			delete(n.Fields, saved)
 		case i < 0 && !slices.Contains(s.unsaved, saved):
 			panic(misfitf("%s has lost the field %s", n.Type, saved))
 		case i >= 0 && part != nil:

@@ -22,27 +22,61 @@ type eventLine struct {
 	Time     time.Time       `json:"time,omitzero"`
 	Position report.Position `json:"position"`
 	Message  string          `json:"message"`
+	Next     string          `json:"next,omitempty"`
 }
 
 // newsWatcher prints the news of a live trace on standard error, and with --events into -o ndjson.
 func (r *checkRun) newsWatcher(trace *report.Report) check.Watcher {
-	leaders, incidents := &throttle{print: r.inform}, &throttle{print: r.inform}
+	var throttles [topics]throttle
+	for i := range throttles {
+		throttles[i].print = r.inform
+	}
 	return check.Watcher{
 		Event: func(e check.Event) {
-			if e.Kind == check.Incident {
-				incidents.offer(sentenceOf(e), time.Now())
-			} else {
-				leaders.offer(sentenceOf(e), time.Now())
-			}
-			r.writeEvent(trace, e)
+			throttles[topicOf(e)].offer(sentenceOf(e), time.Now())
+			r.writeEvent(trace.Trace, e)
 		},
 		After: func() {
-			if leaders.waiting != "" || incidents.waiting != "" {
-				leaders.flush(time.Now())
-				incidents.flush(time.Now())
+			for i := range throttles {
+				if throttles[i].waiting != "" {
+					throttles[i].flush(time.Now())
+				}
 			}
 		},
 	}
+}
+
+// inputEvent takes news of a log that has no trace.
+func (r *checkRun) inputEvent(log string, e check.Event) {
+	r.inform(sentenceOf(e))
+	r.writeEvent(log, e)
+	if r.metrics != nil {
+		r.metrics.Event(log, e)
+	}
+}
+
+// The topics of news. Each has a throttle of its own, so that a storm of one hides no other.
+const (
+	leaderNews = iota
+	incidentNews
+	lossNews
+	rescueNews // what somebody must act on
+	otherNews
+	topics
+)
+
+func topicOf(e check.Event) int {
+	switch {
+	case e.Next != "":
+		return rescueNews
+	case e.Kind == check.Elected, e.Kind == check.LeaderLost, e.Kind == check.LeaderStays:
+		return leaderNews
+	case e.Kind == check.Incident:
+		return incidentNews
+	case e.Kind == check.Loss, e.Kind == check.UncleanElection:
+		return lossNews
+	}
+	return otherNews
 }
 
 // throttle keeps a storm of elections, or the past of a long log, from burying the findings. The newest line is never
@@ -87,16 +121,22 @@ func sentenceOf(e check.Event) string {
 	if !e.Time.IsZero() {
 		text = e.Time.Format("15:04:05.000 ") + text
 	}
-	return text + " (" + e.At.String() + ")"
+	if e.At.Line != 0 {
+		text += " (" + e.At.String() + ")"
+	}
+	if e.Next != "" {
+		text += "; next: " + e.Next
+	}
+	return text
 }
 
 // writeEvent adds an event to -o ndjson. An output that cannot be written fails at the end of the trace.
-func (r *checkRun) writeEvent(trace *report.Report, e check.Event) {
+func (r *checkRun) writeEvent(trace string, e check.Event) {
 	for _, o := range r.outs {
 		if r.events && o.format == "ndjson" {
 			line := json.NewEncoder(o.w)
 			line.SetEscapeHTML(false)
-			_ = line.Encode(eventLine{"event", trace.Trace, e.Kind, e.Incident, e.Group, e.Server, e.Name, e.Term, e.Time, e.At, e.Text})
+			_ = line.Encode(eventLine{"event", trace, e.Kind, e.Incident, e.Group, e.Server, e.Name, e.Term, e.Time, e.At, e.Text, e.Next})
 		}
 	}
 }

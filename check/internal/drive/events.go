@@ -18,6 +18,7 @@ type Event struct {
 	Name     string // what Text calls it
 	Term     uint64 // of that leader
 	Text     string // a sentence for people
+	Next     string // what to do at once; usually empty
 	At       report.Position
 	Time     time.Time // of that line; zero if it has none
 }
@@ -31,15 +32,43 @@ const (
 	LeaderLost  EventKind = "leader-lost"
 	LeaderStays EventKind = "leader-stays" // a leader that seemed lost still leads
 	Incident    EventKind = "incident"
+
+	Loss            EventKind = "loss"             // Kafka has lost records
+	UncleanElection EventKind = "unclean-election" // of a partition of Kafka's
+
+	Following   EventKind = "following"   // the check has begun
+	Checked     EventKind = "checked"     // a log or a trace is checked
+	NotChecked  EventKind = "not-checked" // it cannot be read, or too little of it is understood
+	Damaged     EventKind = "damaged"     // the first line of a trace that cannot be read
+	Silent      EventKind = "silent"      // no log of a trace has had a line for unusually long
+	SilenceEnds EventKind = "silence-ends"
 )
 
 // news passes the events of a live trace to its watchers.
 type news struct {
 	events   []func(Event)
 	reported *Reported
+	number   int // of this trace in reported
 
-	incidents map[string]uint64      // how many there were of each kind
-	lastEnd   map[[2]string]spec.Ref // where the latest of each kind and server has ended
+	incidents map[string]uint64 // how many there were of each kind
+	carried   *carried
+
+	data      *DataCondition // nil until a line is about Kafka's partitions
+	accounted uint64         // how many events of the ledger data covers
+	heard     uint64         // how many lines had been read at carried.LastLine
+	silent    bool           // the watchers know of the current silence
+}
+
+// carried is the part of the news that a saved state carries over a restart, so that nothing is told twice and no clock
+// begins again.
+type carried struct {
+	LastEnd map[[2]string]spec.Ref // where the latest incident of each kind and server has ended
+	Losses  map[string]uint64      // see [Monitor.tellData]
+
+	LastLine       time.Time // when it was read
+	LongestSilence time.Duration
+
+	Damaged, NotUnderstood bool // see [Monitor.tellUnread]
 }
 
 // tell gives the watchers news of a reign. The sentence may use the leader, " of term 5", and the server of the line.
@@ -63,14 +92,17 @@ func (t *Monitor) tell(kind EventKind, a *spec.Action, r *leaderTerm, sentence s
 	if kind != Elected && !r.over { // that may happen more than once in a term
 		what += fmt.Sprint(" ", r.scares)
 	}
-	// Another trace of the same logs may see it in another line.
-	var keys []reportedKey
+	t.publish(e, t.keysOfLogs(what)...)
+}
+
+// keysOfLogs identifies news that another trace of the same logs may see in another line.
+func (t *Monitor) keysOfLogs(what string) (keys []reportedKey) {
 	if t.Logs != nil {
 		for _, title := range t.Logs.Titles() {
 			keys = append(keys, reportedKey{what: what, at: report.Position{Source: title}})
 		}
 	}
-	t.publish(e, keys...)
+	return keys
 }
 
 // publish gives the watchers an event, unless another trace has told one of its keys.
@@ -80,7 +112,7 @@ func (t *Monitor) publish(e Event, keys ...reportedKey) {
 	}
 	isNews := true
 	for _, key := range keys {
-		isNews = t.reported.add(key, t) && isNews
+		isNews = t.reported.add(key.digest(), t.number) && isNews
 	}
 	if !isNews {
 		return
@@ -97,16 +129,19 @@ func (t *Monitor) tellIncidents() {
 	}
 	for _, i := range t.story.NewIncidents() {
 		e := Event{Kind: Incident, Incident: string(i.Kind), Server: t.serverCalled(i.Server), Name: i.Server, Text: i.Text, Time: timeOf(i.From.Time)}
+		if i.Kind.Accident() {
+			e.Next = i.Next
+		}
 		var keys []reportedKey
 		if i.From.Known() {
 			e.At = t.trace.Place(i.From.Ref)
 		}
 		// Later lines may show better when it began, but its end stays.
 		if of := [2]string{e.Incident, e.Name}; i.To.Known() {
-			if t.lastEnd[of] == i.To.Ref {
+			if t.carried.LastEnd[of] == i.To.Ref {
 				continue
 			}
-			t.lastEnd[of] = i.To.Ref
+			t.carried.LastEnd[of] = i.To.Ref
 			keys = append(keys, reportedKey{what: "end of " + e.Incident + e.Name, at: t.trace.Place(i.To.Ref)})
 		}
 		t.incidents[e.Incident]++

@@ -38,6 +38,9 @@ func (t *Monitor) found(f *report.Finding) error {
 	if t.failed != nil {
 		return t.failed
 	}
+	if t.pausing && (f.Open || f.Rule.Quality()) { // it is about the end of the trace, and the next run goes on
+		return nil
+	}
 	if f.Open || f.Rule.Quality() || f.Rule.Alarm() || !t.Checker.StartedEmpty(f.Group) {
 		return t.show(f)
 	}
@@ -53,7 +56,7 @@ func (t *Monitor) found(f *report.Finding) error {
 
 // show gives a finding to the watchers, unless another trace of the same lines has.
 func (t *Monitor) show(f *report.Finding) error {
-	if !t.reported.add(findingKey(f), t) {
+	if !t.reported.add(findingKey(f).digest(), t.number) {
 		return nil
 	}
 	return t.watchers(f)
@@ -101,44 +104,3 @@ func (d *Driver) Broken(each func(r *spec.Rule, certain, open uint64)) {
 		each(r, certain-n, open+n)
 	})
 }
-
-// Reported is what watchers have been given, and by which trace. Lines that are checked a second time do not repeat it. Nil
-// remembers nothing.
-type Reported struct{ young, old map[reportedKey]*Monitor }
-
-// reportedKey identifies a finding or an event.
-type reportedKey struct {
-	what string
-	at   report.Position
-	open bool
-}
-
-func findingKey(f *report.Finding) reportedKey { return reportedKey{f.Rule.ID, f.Pos, f.Open} }
-
-// maxReported bounds the memory of an endless run.
-const maxReported = 1 << 13
-
-func (t *Reported) by(key reportedKey) *Monitor {
-	if by := t.young[key]; by != nil {
-		return by
-	}
-	return t.old[key]
-}
-
-// add reports whether something is news. One line may break a rule twice, so a trace may repeat itself.
-func (t *Reported) add(key reportedKey, by *Monitor) bool {
-	if t == nil {
-		return true
-	}
-	if first := t.by(key); first != nil {
-		return first == by
-	}
-	if t.young == nil || len(t.young) == maxReported {
-		t.old, t.young = t.young, map[reportedKey]*Monitor{}
-	}
-	t.young[key] = by
-	return true
-}
-
-// Has reports whether watchers have been given a finding.
-func (t *Reported) Has(f *report.Finding) bool { return t.by(findingKey(f)) != nil }

@@ -18,6 +18,7 @@ type Leadership struct {
 	Leader     spec.ID // Nil while there is none
 	Changes    uint64  // elections that were won after the first one
 	Leaderless time.Duration
+	Since      time.Time // when the loss of the leader was read; zero while there is one
 }
 
 // leaderTerm is the latest term of a group that had a leader. Lines of older terms are no news.
@@ -28,10 +29,11 @@ type leaderTerm struct {
 	shown  bool    // the leader's own log has reached it
 	over   bool    // the leader has stepped down
 
-	lostAt     int64    // the time of the line at which it was lost; 0 if it has none
-	doubters   spec.Set // servers that have given up on the leader
-	dissidents spec.Set // those whose word counts no more, because the leader went on
-	scares     uint64   // how often a loss was taken back
+	lostAt     int64     // the time of the line at which it was lost; 0 if it has none
+	noticed    time.Time // when that line was read
+	doubters   spec.Set  // servers that have given up on the leader
+	dissidents spec.Set  // those whose word counts no more, because the leader went on
+	scares     uint64    // how often a loss was taken back
 
 	changes    uint64
 	leaderless int64 // ns between each loss and the next leader, by the times of the lines
@@ -254,14 +256,14 @@ func (t *Monitor) givesUp(a *spec.Action) {
 		r.doubters.Add(a.Server)
 	default:
 		r.doubters.Add(a.Server)
-		r.lostAt = t.clock.read()
+		r.lostAt, r.noticed = t.clock.read(), time.Now()
 		t.tell(LeaderLost, a, r, "%[3]s has lost its leader %[1]s%[2]s")
 	}
 }
 
 func (t *Monitor) stepsDown(r *leaderTerm, a *spec.Action) {
 	if !r.lost() {
-		r.lostAt = t.clock.read()
+		r.lostAt, r.noticed = t.clock.read(), time.Now()
 		t.tell(LeaderLost, a, r, "%[1]s is no longer leader%[2]s")
 	}
 	r.over = true
@@ -324,7 +326,10 @@ func (d *Driver) Leaders(each func(*spec.Group, Leadership)) {
 		}
 		l := Leadership{Leader: r.leader, Changes: r.changes, Leaderless: time.Duration(r.leaderless)}
 		if r.lost() {
-			l.Leader = spec.Nil
+			if r.noticed.IsZero() { // an earlier release has saved it
+				r.noticed = time.Now()
+			}
+			l.Leader, l.Since = spec.Nil, r.noticed
 		}
 		each(g, l)
 	}

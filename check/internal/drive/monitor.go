@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"time"
@@ -20,7 +21,13 @@ type Monitor struct {
 	heldFindings
 	reigns []*leaderTerm // by group; nil until a line shows a leader or a campaign
 
+	pausing bool // the trace ends only for this process
+
 	Logs Pushed // nil unless the lines are pushed
+
+	// Whoever pushes the lines keeps these current. See [Condition].
+	Resuming, Unreadable bool
+	MoreToCome           bool // lines are waiting that may show an incident to be of another kind
 }
 
 // Pushed is the live logs whose lines are pushed to a [Monitor].
@@ -42,22 +49,34 @@ const lookAhead = time.Second
 func NewMonitor(d *Driver, from *State, told *Reported, watch func(Pass)) *Monitor {
 	t := &Monitor{Driver: d}
 	d.live = t
-	t.incidents, t.lastEnd = map[string]uint64{}, map[[2]string]spec.Ref{}
+	t.incidents, t.heard = map[string]uint64{}, d.Report.Lines.Read
+	t.carried = &carried{LastEnd: map[[2]string]spec.Ref{}, Losses: map[string]uint64{}}
+	var digests []uint64
 	if from != nil {
+		digests = from.Reported
 		t.reigns, t.held = from.Reigns, from.Held
 		t.wipes = from.Wipes
 		maps.Copy(t.incidents, from.Incidents)
+		t.carried, t.Resuming = cmp.Or(from.Carried, t.carried), true
 	}
-	t.reported = told
+	t.reported, t.number = told, told.enrol(digests)
 	t.followLeaders()
 	watch(Pass{Driver: d, Trace: d.trace, Prompt: true})
 	t.holdBack()
+	if from != nil && from.Story != nil && d.story != nil && !d.story.Detailed { // a page needs the lines of its moments
+		d.story.Resume(from.Story)
+	}
 	return t
 }
 
 // Idle is called a few times a second.
 func (t *Monitor) Idle() {
-	t.tellIncidents()
+	t.listen()
+	if !t.Resuming && !t.MoreToCome {
+		t.tellIncidents()
+	}
+	t.tellLosses()
+	t.tellUnread()
 	if t.After != nil {
 		t.After()
 	}
@@ -111,8 +130,9 @@ func (t *Monitor) Fail(err error) {
 	}
 }
 
-// End completes the report of pushed lines.
-func (t *Monitor) End(interrupted bool) error {
+// End completes the report of pushed lines. saved says that another run will go on from here.
+func (t *Monitor) End(interrupted, saved bool) error {
+	t.pausing = saved
 	t.Stop = func() bool { return interrupted }
 	if err := t.end(); err != nil {
 		return err
@@ -121,7 +141,14 @@ func (t *Monitor) End(interrupted bool) error {
 }
 
 // State returns the state of the trace, whose lines pass through l.
-func (t *Monitor) State(l *decode.Decoder) *State { return t.stateWith(l) }
+func (t *Monitor) State(l *decode.Decoder) *State {
+	s := t.stateWith(l)
+	s.Carried = t.carried
+	if t.story != nil && !t.story.Detailed {
+		s.Story = t.story
+	}
+	return s
+}
 
 // merged returns the logs that are read together; nil for a single one.
 func (t *Monitor) merged() *merge.Merge {

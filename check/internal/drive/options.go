@@ -27,6 +27,9 @@ type Options struct {
 	Apart func(why string)
 	Note  func(text string)
 
+	// InputEvent gets the news of a live check that is about its input: what it follows, and what it cannot check. It may be nil.
+	InputEvent func(name string, e Event)
+
 	ListSkipped bool // the note names every file that was skipped
 
 	Store *Store // keeps the states of followed files; may be nil

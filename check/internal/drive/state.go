@@ -10,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/story"
 )
 
 // State is everything that another process needs to continue a check and reach the same verdict.
@@ -35,7 +36,13 @@ type State struct {
 	Held      []*report.Finding // see [heldFindings]
 	Wipes     map[string]*wipes // see [Monitor.passOver]
 	Cluster   *merge.Saved      // for the logs of a cluster, in place of Decoder to Spot; otherwise nil
+	Carried   *carried          // of followed files; nil for other traces, and in the states of earlier releases
 	Key       *savedKey         // for a key of a topic; nil for other traces, and in the states of earlier releases
+
+	Reported []uint64 // see [Reported.Digests]; nil once the first lines cannot be checked again
+
+	// Story is saved as it is in memory, so only the release that wrote it goes on from it. It is nil except for followed files.
+	Story *story.Watch `state:"build"`
 }
 
 // StateOf returns the current state of a live trace, so that another process can continue it. It returns
@@ -51,7 +58,7 @@ func (d *Driver) StateOf() *State {
 // stateWith returns the state of a trace whose lines pass through l.
 func (d *Driver) stateWith(l *decode.Decoder) *State {
 	checker := *d.Checker
-	checker.Watch = nil // the story covers only what one process has seen
+	checker.Watch = nil // a function cannot be saved
 	s := &State{
 		Adapter: d.trace.adapter.Adapter, Decoder: l.Inner, Last: l.Last, Dated: l.Dated,
 		Checker: &checker, Report: d.Report, Bytes: d.Bytes, Reasons: d.reasons,
@@ -103,6 +110,9 @@ func (s *State) lines() decode.Decoder {
 
 // Restore puts what was saved into a new driver.
 func Restore(s *State, d *Driver, o Options) {
+	if s.Report.Version != o.Version { // even with the same types, its numbers may mean something else
+		s.Story = nil
+	}
 	s.Checker.Watch = d.Checker.Watch
 	d.Checker, d.Report, d.Bytes, d.reasons = s.Checker, s.Report, s.Bytes, s.Reasons
 	if o.Version != "" {

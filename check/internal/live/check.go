@@ -2,7 +2,6 @@ package live
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 	"time"
@@ -16,8 +15,8 @@ import (
 // liveCheck checks logs that are still being written, and those of one cluster as one trace. It has no clock and no
 // goroutine: its caller passes the lines and the time, so a test can play hours of late logs at once.
 //
-// A log is first kept and surveyed (livelog.go). Then it is checked alone (livetrace.go), until its lines or those of
-// another log show its cluster (liveplan.go). There each line waits a second for older ones (livecluster.go).
+// A log is first kept and surveyed (log.go). Then it is checked alone (trace.go), until its lines or those of
+// another log show its cluster (plan.go). There each line waits a second for older ones (cluster.go).
 type liveCheck struct {
 	drive.Options
 	watch   func(drive.Pass)
@@ -96,7 +95,9 @@ func (c *liveCheck) take(d *delivery, now time.Duration) error {
 		if err != nil {
 			return err
 		}
-		g.last = wall
+		if !g.rereads() {
+			g.last = wall
+		}
 		if err := c.add(g, line); err != nil {
 			return err
 		}
@@ -152,9 +153,17 @@ func (c *liveCheck) recognise(g *liveLog) error {
 	}
 	if !g.planned && g.surveyedBefore() != nil { // its server is known, so it need not wait for others
 		g.began = c.now - hold
-		return c.plan(false)
+		return c.replan(false)
 	}
 	return nil
+}
+
+// replan is [liveCheck.plan], except while the surveys of a saved cluster have seen only some of their lines again.
+func (c *liveCheck) replan(last bool) error {
+	if slices.ContainsFunc(c.logs, func(g *liveLog) bool { return g.rereads() && (g.feed.behind || g.feed.ended || last) }) {
+		return nil
+	}
+	return c.plan(last)
 }
 
 // mayJoin reports whether a log may belong to a cluster. One that has the lines of several servers is a cluster by itself.
@@ -172,23 +181,37 @@ func (c *liveCheck) wants(f *feed) bool {
 // tick checks the lines that have waited long enough, and lets watchers and the store catch up.
 func (c *liveCheck) tick(now time.Duration) error {
 	c.now = now
-	if err := c.plan(false); err != nil {
+	if err := c.replan(false); err != nil {
 		return err
 	}
 	if err := c.release(now - hold); err != nil {
 		return err
 	}
+	c.endResuming()
+	c.tellInputs()
+	c.idle()
+	c.retire()
+	if now-c.apartSince >= settling { // until then a link may be on its way
+		c.sayApart()
+	}
+	return c.saveIfDue()
+}
+
+// incidentDelay is how long an incident waits at most for a moment at which all lines are checked.
+const incidentDelay = 4 * hold
+
+// idle lets the traces tell their news, and free what they no longer need.
+func (c *liveCheck) idle() {
 	for _, t := range c.traces {
+		waits := t.isBehind() || t.merged != nil && t.merged.waits()
+		if t.MoreToCome = waits && c.now-t.caughtUp < incidentDelay; !t.MoreToCome {
+			t.caughtUp = c.now
+		}
 		t.Idle()
 		if t.merged != nil {
 			t.merged.Shrink()
 		}
 	}
-	c.retire()
-	if now-c.apartSince >= 3*hold { // until then a link may be on its way
-		c.sayApart()
-	}
-	return c.saveIfDue()
 }
 
 // release checks the lines of all clusters that arrived at or before due, and the older ones.
@@ -225,13 +248,21 @@ func (c *liveCheck) abandon() {
 
 // end finishes the traces, in the order of their inputs.
 func (c *liveCheck) end(interrupted bool, began time.Time) (results []drive.Result, err error) {
-	if err := c.plan(true); err != nil {
+	saved := c.Store != nil
+	if saved {
+		if err := c.saveLast(); err != nil {
+			return nil, err
+		}
+	}
+	if err := c.replan(true); err != nil {
 		return nil, err
 	}
 	if err := c.drain(); err != nil {
 		return nil, err
 	}
-	c.save()
+	if !saved {
+		c.idle()
+	}
 	c.sayApart()
 	ended := map[*liveTrace]bool{nil: true}
 	for _, f := range c.feeds {
@@ -241,7 +272,7 @@ func (c *liveCheck) end(interrupted bool, began time.Time) (results []drive.Resu
 					continue
 				}
 				ended[t] = true
-				if err := c.finish(t, interrupted); err != nil {
+				if err := c.finish(t, interrupted, interrupted && saved); err != nil {
 					return nil, err
 				}
 				if t == g.cluster || g.cluster == nil || t.knowsMoreThan(g.cluster) {
@@ -261,16 +292,11 @@ func (c *liveCheck) end(interrupted bool, began time.Time) (results []drive.Resu
 // unread accounts for the logs of a feed that no adapter has recognised. If there are no others, the result is that of
 // the same lines in a file.
 func (c *liveCheck) unread(f *feed) ([]drive.Result, error) {
-	unknown := map[string]bool{}
-	for _, g := range f.order {
-		if g.alone == nil && g.cluster == nil {
-			unknown[cmp.Or(g.prefix, f.Name)] = true
-		}
-	}
-	skipped := len(unknown) < len(f.order) || f.Folder != "" && f.err == nil && len(c.traces) > 0
-	if skipped {
-		for _, name := range slices.Sorted(maps.Keys(unknown)) {
-			c.note("skipped, because no adapter recognises it: " + name)
+	if c.skips(f) {
+		for _, g := range f.order {
+			if g.alone == nil && g.cluster == nil && !g.toldUnknown {
+				c.note(skipped + g.label())
+			}
 		}
 		return nil, nil
 	}

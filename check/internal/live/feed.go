@@ -25,15 +25,16 @@ type feed struct {
 	more    chan struct{} // lets the goroutine go on after a delivery
 
 	// These belong to the loop.
-	logs   map[string]*liveLog // by their prefix; that of an ordinary log is empty
-	order  []*liveLog          // the same, in the order of their first lines
-	line   uint64              // the number of the last line that was delivered
-	passed int64               // bytes of the tail up to its end
-	behind bool                // more lines are already written
-	heard  time.Duration       // when it delivered last
-	ended  bool
-	paused bool  // it waits for more
-	err    error // why the reading has ended early
+	logs    map[string]*liveLog // by their prefix; that of an ordinary log is empty
+	order   []*liveLog          // the same, in the order of their first lines
+	line    uint64              // the number of the last line that was delivered
+	passed  int64               // bytes of the tail up to its end
+	behind  bool                // more lines are already written
+	heard   time.Duration       // when it delivered last
+	ended   bool
+	paused  bool  // it waits for more
+	err     error // why the reading has ended early
+	toldErr bool  // the user knows of it
 }
 
 // delivery is the lines that a feed has read at once.

@@ -78,6 +78,7 @@ func (j *Job) Run(ctx context.Context, o drive.Options, watch func(drive.Pass)) 
 	c := newLiveCheck(o, watch, len(j.inputs) > 1 || j.folders.sources != nil)
 	c.acquit = j.finished.Acquit
 	defer c.close()
+	j.announce(c)
 	if err := j.loop(ctx, c, began); err != nil {
 		return nil, err
 	}

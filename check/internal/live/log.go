@@ -41,6 +41,9 @@ type liveLog struct {
 	// The lines up to these numbers are in the saved states of those traces.
 	aloneHas, clusterHas uint64
 
+	toldUnknown bool // the user knows that no adapter recognises it
+	unchecked   bool // and was told so by an event that is yet to be withdrawn
+
 	hadOwn bool // the saved cluster says that alone was set
 
 	queue   *queue    // of its server in the cluster

@@ -31,13 +31,30 @@ func (c *liveCheck) saveIfDue() error {
 		if t.merged == nil || !t.merged.waits() {
 			continue
 		}
-		if since < 2*saveEvery || slices.ContainsFunc(t.logs, func(g *liveLog) bool { return g.feed.behind }) && since < 12*saveEvery {
+		if since < 2*saveEvery || t.isBehind() && since < 12*saveEvery {
 			return nil
 		}
 	}
+	return c.catchUpAndSave()
+}
+
+func (c *liveCheck) catchUpAndSave() error {
 	c.saved = c.now
 	err := c.drain()
+	c.idle()
 	c.save()
+	return err
+}
+
+// saveLast saves the states as they would be if the check went on. For its report, a cluster may then begin again in a
+// better order, and that must not change what the next run does.
+func (c *liveCheck) saveLast() error {
+	c.now += hold // no new log waits for others any longer
+	if err := c.replan(false); err != nil {
+		return err
+	}
+	err := c.catchUpAndSave()
+	c.Store = nil
 	return err
 }
 
@@ -48,7 +65,7 @@ func (c *liveCluster) waits() bool {
 	})
 }
 
-// save saves the states of all traces. No line may be waiting.
+// save saves the states of all traces. No line may be waiting, and the news of all must have been told.
 func (c *liveCheck) save() {
 	if c.Store == nil {
 		return
@@ -61,11 +78,18 @@ func (c *liveCheck) save() {
 		switch f := t.logs[0].feed; {
 		case slices.ContainsFunc(t.logs, unfit):
 		case t.merged != nil:
-			c.Store.SaveCluster(t.merged.id, t.clusterState())
+			state := t.clusterState()
+			if t.canBeginAgain() {
+				state.Cluster.Roster, state.Reported = t.merged.roster, c.reported.Digests()
+			}
+			c.Store.SaveCluster(t.merged.id, state)
 		case f.tail != nil:
 			state := t.State(&t.single.Decoder)
 			state.Spot, state.Older, state.Before = f.spot(), f.older, t.Report.Lines.Read-f.line
 			state.Several = t.logs[0].isCluster()
+			if c.mayJoin(t.logs[0]) && t.canBeginAgain() {
+				state.Reported = c.reported.Digests()
+			}
 			c.Store.Save(f.Path, state)
 		}
 	}
@@ -85,7 +109,7 @@ func (t *liveTrace) clusterState() *drive.State {
 		f, p := g.feed, g.preview
 		saved.Logs = append(saved.Logs, merge.SavedLog{
 			Path: absolute(f.Path), Name: f.Name, Older: f.older, Server: g.queue.server,
-			Spot: f.spot(), Line: f.line, Alone: g.alone != nil,
+			Spot: f.spot(), Line: f.line, LastLine: g.last, Alone: g.alone != nil,
 			Assumed: g.name, Head: g.head, Acting: p.Acting, Known: slices.Sorted(maps.Keys(p.Known)), Ties: p.Ties, First: p.First.Time,
 		})
 	}
@@ -133,7 +157,7 @@ func (c *liveCheck) restoreClusters(inputs []*Input) error {
 
 func (c *liveCheck) restoreCluster(id string, s *drive.State) {
 	saved, adapter := s.Cluster, drive.ChoiceOf(s)
-	cluster := &liveCluster{Merge: merge.NewGrowing(s.Report.Groups), id: id}
+	cluster := &liveCluster{Merge: merge.NewGrowing(s.Report.Groups), id: id, roster: saved.Roster}
 	var logs []*liveLog
 	previews := make([][]*roster.FileSurvey, len(saved.Servers))
 	for _, l := range saved.Logs {
@@ -170,7 +194,7 @@ func (c *liveCheck) restoreCluster(id string, s *drive.State) {
 // restoreLog returns the log, with a feed that reads nothing yet.
 func restoreLog(l *merge.SavedLog, adapter *decode.Choice) *liveLog {
 	f := &feed{Input: &Input{Name: l.Name, Path: l.Path, older: l.Older}, from: l.Spot, line: l.Line}
-	g := &liveLog{feed: f, name: l.Assumed, head: l.Head, planned: true, dropped: max(1, l.Line), clusterHas: l.Line, hadOwn: l.Alone}
+	g := &liveLog{feed: f, name: l.Assumed, head: l.Head, planned: true, dropped: max(1, l.Line), clusterHas: l.Line, hadOwn: l.Alone, last: l.LastLine}
 	g.series = seriesOf(f.Input)
 	f.logs, f.order = map[string]*liveLog{"": g}, []*liveLog{g}
 	g.startSurvey(adapter)
@@ -210,6 +234,9 @@ func (c *liveCheck) resume(f *feed) error {
 	if f.resumed {
 		c.note(f.Name + ": continuing at line " + strconv.FormatUint(f.line+1, 10))
 	}
+	if g.cluster != nil && g.cluster.merged.roster != "" && g.alone == nil {
+		c.reread(g)
+	}
 	if g.cluster == nil && g.alone != nil {
 		g.several = state.Several // its next lines may all be from one server, whose namesake has a cluster
 		if c.mayJoin(g) {
@@ -219,6 +246,22 @@ func (c *liveCheck) resume(f *feed) error {
 	}
 	return nil
 }
+
+// reread makes a log of a young cluster keep and survey its lines again, if they are all still there. Later lines may yet
+// show who is who, and then the cluster must begin again, as it would have without the restart.
+func (c *liveCheck) reread(g *liveLog) {
+	f := g.feed
+	from, line := f.from, f.line
+	if f.rewind(); f.line > 0 || len(f.older) > 0 {
+		f.from, f.line = from, line
+		return
+	}
+	g.dropped, g.head = 0, nil
+	g.startSurvey(cmp.Or(c.Adapter, g.adapter))
+}
+
+// rereads reports whether the next line of a log is one that its saved cluster has checked.
+func (g *liveLog) rereads() bool { return g.feed.line < g.clusterHas }
 
 // maxRewind is how many bytes of a file are read again.
 const maxRewind = 64 << 20

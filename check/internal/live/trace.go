@@ -22,6 +22,11 @@ type liveTrace struct {
 	merged *liveCluster   // nil for a log that is checked alone
 	rec    ingest.Record
 	action spec.Action
+
+	began     time.Duration
+	behind    time.Duration // while it is resuming: when a log last had unread lines
+	caughtUp  time.Duration // when its incidents were last told
+	announced string        // the name under which it was announced; empty before
 }
 
 func (t *liveTrace) Titles() (titles []string) {
@@ -33,9 +38,14 @@ func (t *liveTrace) Titles() (titles []string) {
 
 func (t *liveTrace) Covered() bool { return t.single != nil && t.logs[0].cluster != nil }
 
+// isBehind reports whether one of its logs has lines that are yet to be read.
+func (t *liveTrace) isBehind() bool {
+	return slices.ContainsFunc(t.logs, func(g *liveLog) bool { return g.feed.behind })
+}
+
 // begin adds a trace.
 func (c *liveCheck) begin(d *drive.Driver, from *drive.State, logs []*liveLog) *liveTrace {
-	t := &liveTrace{Monitor: drive.NewMonitor(d, from, c.reported, c.watch), logs: logs}
+	t := &liveTrace{Monitor: drive.NewMonitor(d, from, c.reported, c.watch), logs: logs, began: c.now, behind: c.now, caughtUp: c.now}
 	t.Logs = t
 	c.traces = append(c.traces, t)
 	return t
@@ -115,11 +125,11 @@ func (t *liveTrace) locateCrash() {
 }
 
 // finish completes the report of a trace.
-func (c *liveCheck) finish(t *liveTrace, interrupted bool) error {
+func (c *liveCheck) finish(t *liveTrace, interrupted, saved bool) error {
 	for _, g := range t.logs {
 		t.Fail(g.feed.err)
 	}
-	if err := t.End(interrupted); err != nil {
+	if err := t.End(interrupted, saved); err != nil {
 		return err
 	}
 	if t.merged == nil {

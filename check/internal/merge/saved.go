@@ -1,6 +1,8 @@
 package merge
 
 import (
+	"time"
+
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -12,6 +14,7 @@ import (
 type Saved struct {
 	Servers []SavedServer
 	Logs    []SavedLog
+	Roster  string // who was who, if the cluster can still begin again; otherwise empty
 	refs    *refs
 	order   order.Progress
 	year    int
@@ -42,8 +45,9 @@ type SavedLog struct {
 	Older      []string
 	Server     int // its index in servers
 	Spot       ingest.Spot
-	Line       uint64 // the number of the last line before spot
-	Alone      bool   // its own trace goes on beside the cluster
+	Line       uint64    // the number of the last line before spot
+	LastLine   time.Time // when that was read; zero if unknown
+	Alone      bool      // its own trace goes on beside the cluster
 
 	// What its survey has learned.
 	Assumed       string

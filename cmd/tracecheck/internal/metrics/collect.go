@@ -2,12 +2,14 @@ package metrics
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/internal/former"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -36,6 +38,14 @@ var (
 	leaderlessDesc   = prometheus.NewDesc("tracecheck_leaderless_seconds", "How long a group has been without a leader; 0 while it has one.", []string{"trace", "group"}, nil)
 	outagesDesc      = prometheus.NewDesc("tracecheck_leaderless_seconds_total", "Time between the loss of a leader and the next one, by the times of the lines.", []string{"trace", "group"}, nil)
 	incidentsDesc    = prometheus.NewDesc("tracecheck_incidents_total", "Incidents that were understood, by kind.", []string{"trace", "kind"}, nil)
+	accidentsDesc    = prometheus.NewDesc("tracecheck_accidents_total", "Incidents after which data may be gone, by kind.", []string{"trace", "kind"}, nil)
+	silentDesc       = prometheus.NewDesc("tracecheck_silent_seconds", "How long no log of a trace has had a line.", []string{"trace"}, nil)
+	silenceDesc      = prometheus.NewDesc("tracecheck_silence_limit_seconds", "After how long a silence is unusual for a trace.", []string{"trace"}, nil)
+	uncheckedDesc    = prometheus.NewDesc("tracecheck_not_checked", "1 while a log cannot be read, or too few of its lines are understood.", []string{"trace"}, nil)
+	tracesDesc       = prometheus.NewDesc("tracecheck_traces", "Traces that are being checked.", nil, nil)
+	recordsDesc      = prometheus.NewDesc("tracecheck_lost_records", "Records that Kafka has lost, by whether they were committed: yes, maybe or no.", []string{"trace", "committed"}, nil)
+	uncleanDesc      = prometheus.NewDesc("tracecheck_unclean_elections_total", "Unclean elections of Kafka's partitions.", []string{"trace"}, nil)
+	atRiskDesc       = prometheus.NewDesc("tracecheck_partitions_at_risk", "Unclean elections after which a broker that is away may hold the only copy of committed records.", []string{"trace"}, nil)
 	lateDesc         = prometheus.NewDesc("tracecheck_late_lines_total", "Lines that arrived after younger lines of other servers were checked.", []string{"trace"}, nil)
 )
 
@@ -46,8 +56,9 @@ func (s *Server) Describe(chan<- *prometheus.Desc) {}
 func (s *Server) Collect(to chan<- prometheus.Metric) {
 	seen := map[string]bool{} // a file that is given twice appears once
 	s.mu.Lock()
-	traces := slices.Clone(s.traces)
+	traces, unchecked := slices.Clone(s.traces), maps.Clone(s.unchecked)
 	s.mu.Unlock()
+	to <- prometheus.MustNewConstMetric(tracesDesc, prometheus.GaugeValue, float64(len(traces)))
 	for _, m := range traces {
 		m.asked.Store(true) // so that all answer at the same time
 	}
@@ -64,6 +75,11 @@ func (s *Server) Collect(to chan<- prometheus.Metric) {
 			seen[now.trace] = true
 		}
 		m.collect(to)
+	}
+	for log, is := range unchecked {
+		if !seen[log] {
+			to <- prometheus.MustNewConstMetric(uncheckedDesc, prometheus.GaugeValue, oneIf(is), log)
+		}
 	}
 }
 
@@ -115,6 +131,9 @@ func (m *Trace) collect(to chan<- prometheus.Metric) {
 	for kind, n := range now.incidents {
 		counter(incidentsDesc, n, kind)
 	}
+	if c := now.condition; c != nil {
+		collectCondition(c, gauge, counter)
+	}
 	for _, s := range now.servers {
 		gauge(nameDesc, 1, s.group, s.server, s.name)
 		if s.state.Has&spec.HasTerm != 0 {
@@ -123,6 +142,22 @@ func (m *Trace) collect(to chan<- prometheus.Metric) {
 		if s.state.Has&spec.HasCommit != 0 {
 			gauge(commitDesc, float64(s.state.CommitIndex), s.group, s.server)
 		}
+	}
+}
+
+func collectCondition(c *check.Condition, gauge func(*prometheus.Desc, float64, ...string), counter func(*prometheus.Desc, uint64, ...string)) {
+	gauge(uncheckedDesc, oneIf(c.NotChecked))
+	gauge(silentDesc, time.Since(c.LastLine).Seconds())
+	gauge(silenceDesc, c.SilenceLimit.Seconds())
+	for kind, n := range c.Accidents {
+		counter(accidentsDesc, n, kind)
+	}
+	if d := c.Data; d != nil {
+		gauge(recordsDesc, float64(d.Committed), "yes")
+		gauge(recordsDesc, float64(d.Doubtful), "maybe")
+		gauge(recordsDesc, float64(d.Uncommitted), "no")
+		counter(uncleanDesc, d.Unclean)
+		gauge(atRiskDesc, float64(d.AtRisk))
 	}
 }
 
@@ -149,7 +184,7 @@ func (s *Snapshot) collectLeaders(gauge func(*prometheus.Desc, float64, ...strin
 		leaders[l.group] = l.leader
 		without := 0.0
 		if l.leader == "" {
-			without = time.Since(l.since).Seconds()
+			without = time.Since(l.Since).Seconds()
 		} else {
 			gauge(leaderDesc, 1, l.group, l.leader)
 		}

@@ -28,6 +28,8 @@ type Server struct {
 	server *http.Server
 	mu     sync.Mutex
 	traces []*Trace
+
+	unchecked map[string]bool // by log, for those that have had no trace; false once they have one
 }
 
 // Limits for clients. A scrape is one request on one connection.
@@ -50,7 +52,7 @@ func Serve(address string) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--metrics: %w", err)
 	}
-	s := &Server{Address: listener.Addr().String()}
+	s := &Server{Address: listener.Addr().String(), unchecked: map[string]bool{}}
 	listener = netutil.LimitListener(listener, maxConnections)
 	registry := prometheus.NewRegistry()
 	if err := registry.Register(s); err != nil {
@@ -81,6 +83,16 @@ func (s *Server) Watcher(p check.Pass) check.Watcher {
 	return check.Watcher{
 		After:     func() { t.refresh(p.Driver) },
 		Withdrawn: func() { s.Remove(t) },
+	}
+}
+
+// Event takes news of a log that has no trace, and so no other series.
+func (s *Server) Event(log string, e check.Event) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	log = report.Plain(log)
+	if e.Kind == check.NotChecked || e.Kind == check.Checked && s.unchecked[log] {
+		s.unchecked[log] = e.Kind == check.NotChecked
 	}
 }
 
@@ -117,7 +129,6 @@ func (t *Trace) Due() bool { return t.asked.Load() || time.Since(t.last) >= meas
 // Publish replaces the snapshot.
 func (t *Trace) Publish(next *Snapshot) {
 	t.last = time.Now()
-	next.dateOutages(t.now.Load(), t.last)
 	t.asked.Store(false)
 	t.now.Store(next)
 	select {
@@ -131,10 +142,16 @@ func (t *Trace) refresh(d *check.Driver) {
 	if !t.Due() {
 		return
 	}
-	next := &Snapshot{trace: report.Plain(d.Report.Trace), read: time.Now(), incidents: d.Incidents()}
+	condition := d.Condition()
+	if condition != nil && condition.Resuming {
+		return
+	}
+	next := &Snapshot{trace: report.Plain(d.Report.Trace), read: time.Now(), incidents: d.Incidents(), condition: condition}
 	next.logs, next.late = d.LiveLogs()
 	next.Add(d, "")
-	if was := t.now.Load(); was != nil && was.lines() == next.lines() {
+	if next.condition != nil {
+		next.read = next.condition.LastLine
+	} else if was := t.now.Load(); was != nil && was.lines() == next.lines() {
 		next.read = was.read
 	}
 	t.Publish(next)

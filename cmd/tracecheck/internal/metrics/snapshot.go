@@ -27,6 +27,7 @@ type Snapshot struct {
 	late                  uint64
 	leaders               []leaderNow
 	incidents             map[string]uint64 // by kind
+	condition             *check.Condition  // nil unless the trace is live
 }
 
 type brokenRule struct {
@@ -37,8 +38,7 @@ type brokenRule struct {
 type leaderNow struct {
 	check.Leadership
 	group  string
-	leader string    // empty while there is none
-	since  time.Time // when it was first seen without one
+	leader string // empty while there is none
 }
 
 type serverNow struct {
@@ -87,24 +87,6 @@ func groupName(trace string, g *spec.Group) string {
 		return report.Plain(trace + "/" + g.Name)
 	}
 	return report.Plain(cmp.Or(trace, g.Name))
-}
-
-// dateOutages notes since when each group has been without a leader. was may be nil.
-func (s *Snapshot) dateOutages(was *Snapshot, now time.Time) {
-	before := map[string]leaderNow{}
-	if was != nil {
-		for _, l := range was.leaders {
-			before[l.group] = l
-		}
-	}
-	for i := range s.leaders {
-		l := &s.leaders[i]
-		if earlier, known := before[l.group]; known && earlier.leader == "" && earlier.Changes == l.Changes {
-			l.since = earlier.since
-		} else {
-			l.since = now
-		}
-	}
 }
 
 // count adds to how often a rule was broken.

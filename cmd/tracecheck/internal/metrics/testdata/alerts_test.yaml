@@ -62,3 +62,54 @@ tests:
       - {eval_time: 2m, alertname: LinesLost, exp_alerts: [{exp_labels: {trace: a}}]}
       - {eval_time: 65m, alertname: LinesLost}
       - {eval_time: 20m, alertname: LogNotUnderstood, exp_alerts: [{exp_labels: {trace: b}}]}
+
+  - name: an alert lasts while tracecheck restarts
+    interval: 1m
+    input_series:
+      - {series: 'tracecheck_leaderless_seconds{trace="a",group="g"}', values: 65 stale _ 245}
+      - {series: 'tracecheck_accidents_total{trace="a",kind="forced"}', values: 1 stale _ 1}
+      - {series: 'tracecheck_incidents_total{trace="b",kind="stopped"}', values: 1 2 3 3}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: NoLeader, exp_alerts: [{exp_labels: {severity: page, trace: a, group: g}}]}
+      - {eval_time: 2m, alertname: Accident, exp_alerts: [{exp_labels: {severity: page, trace: a, kind: forced}}]}
+
+  - name: an unclean election, and the return of the broker that had the only copy
+    interval: 1m
+    input_series:
+      - {series: 'tracecheck_unclean_elections_total{trace="a"}', values: 0 1 1}
+      - {series: 'tracecheck_partitions_at_risk{trace="a"}', values: 0 1 0}
+      - {series: 'tracecheck_lost_records{trace="a",committed="yes"}', values: 0 0 30}
+      - {series: 'tracecheck_lost_records{trace="b",committed="no"}', values: 0 0 7}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: UncleanElection}
+      - {eval_time: 1m, alertname: UncleanElection, exp_alerts: [{exp_labels: {trace: a}}]}
+      - {eval_time: 1m, alertname: OnlyCopyAtRisk, exp_alerts: [{exp_labels: {severity: page, trace: a}}]}
+      - {eval_time: 1m, alertname: CommittedRecordsLost}
+      - {eval_time: 2m, alertname: OnlyCopyAtRisk}
+      - {eval_time: 2m, alertname: CommittedRecordsLost, exp_alerts: [{exp_labels: {severity: page, trace: a, committed: "yes"}}]}
+      - {eval_time: 2m, alertname: RecordsLost, exp_alerts: [{exp_labels: {trace: b, committed: "no"}}]}
+
+  - name: a silence counts if it is unusual for its cluster
+    interval: 1m
+    input_series:
+      - {series: 'tracecheck_silent_seconds{trace="busy"}', values: 1 61 121}
+      - {series: 'tracecheck_silence_limit_seconds{trace="busy"}', values: 60x2}
+      - {series: 'tracecheck_silent_seconds{trace="idle"}', values: 1 61 121}
+      - {series: 'tracecheck_silence_limit_seconds{trace="idle"}', values: 600x2}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: ClusterSilent}
+      - {eval_time: 2m, alertname: ClusterSilent, exp_alerts: [{exp_labels: {trace: busy}}]}
+
+  - name: input that is not checked
+    interval: 1m
+    input_series:
+      - {series: 'tracecheck_traces', values: 0x6 1}
+      - {series: 'tracecheck_not_checked{trace="access.log"}', values: _ 1 0}
+      - {series: 'tracecheck_lines_total{trace="a",verdict="damaged"}', values: 0 0 1}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: NothingChecked}
+      - {eval_time: 5m, alertname: NothingChecked, exp_alerts: [{exp_labels: {}}]}
+      - {eval_time: 1m, alertname: LogNotChecked, exp_alerts: [{exp_labels: {trace: access.log}}]}
+      - {eval_time: 2m, alertname: LogNotChecked}
+      - {eval_time: 1m, alertname: LinesDamaged}
+      - {eval_time: 2m, alertname: LinesDamaged, exp_alerts: [{exp_labels: {trace: a, verdict: damaged}}]}

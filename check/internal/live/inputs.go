@@ -1,0 +1,125 @@
+package live
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/drive"
+)
+
+// This file says what is followed, and which of it is not checked. Nobody stops a watcher to read its report.
+
+// settling is how long a new log gets to show its adapter and its cluster, before anything is said about it.
+const settling = 3 * hold
+
+// namedFiles is how many files the first line names.
+const namedFiles = 12
+
+// announce says which files and folders are followed.
+func (j *Job) announce(c *liveCheck) {
+	var names []string
+	for _, folder := range j.folders.sources {
+		names = append(names, "the folder "+folder.Path)
+	}
+	for _, in := range j.inputs {
+		if in.Live && in.Pipe == nil && in.Folder == "" {
+			names = append(names, in.Name)
+		}
+	}
+	if len(names) > namedFiles {
+		names = append(names[:namedFiles], "and more")
+	}
+	if names != nil {
+		c.tell(j.Title(), drive.Event{Kind: drive.Following, Text: "following " + strings.Join(names, ", ")})
+	}
+}
+
+// tell passes on news of an input.
+func (c *liveCheck) tell(name string, e drive.Event) {
+	if c.InputEvent != nil {
+		c.InputEvent(name, e)
+	}
+}
+
+// tellInputs says once what each trace consists of, and why a log is in none.
+func (c *liveCheck) tellInputs() {
+	for _, t := range c.traces {
+		t.Unreadable = slices.ContainsFunc(t.logs, func(g *liveLog) bool { return g.feed.err != nil })
+		if t.announced != t.Report.Trace && c.now-t.began >= settling && !t.Covered() {
+			t.announced = t.Report.Trace
+			c.tell(t.announced, drive.Event{Kind: drive.Checked, Text: "checking " + t.announced + " with adapter " + t.Report.Adapter})
+			for _, g := range t.logs {
+				c.withdrawUnknown(g, t)
+			}
+		}
+	}
+	for _, f := range c.feeds {
+		if f.err != nil && !f.toldErr {
+			f.toldErr = true
+			c.tell(f.Name, drive.Event{Kind: drive.NotChecked, Text: f.Name + " is not checked: " + f.err.Error()})
+		}
+		for _, g := range f.order {
+			c.tellUnknown(g)
+		}
+	}
+}
+
+// tellUnknown says that no adapter recognises a log. Beside known ones, in a folder or a pipe, that is normal.
+func (c *liveCheck) tellUnknown(g *liveLog) {
+	if g.adapter != nil || g.toldUnknown || c.now-g.began < settling {
+		return
+	}
+	head := g.keptLines()
+	head = head[:min(len(head), decode.SniffLines)]
+	if len(bytes.TrimSpace(bytes.Join(head, nil))) == 0 {
+		return
+	}
+	g.toldUnknown = true
+	if c.skips(g.feed) {
+		c.note(skipped + g.label())
+		return
+	}
+	if _, err := decode.Choose(head, nil); err != nil {
+		g.unchecked = true
+		c.tell(g.title(), drive.Event{Kind: drive.NotChecked, Text: g.title() + " is not checked: " + err.Error()})
+	}
+}
+
+// withdrawUnknown says that a log which nobody recognised is checked after all.
+func (c *liveCheck) withdrawUnknown(g *liveLog, t *liveTrace) {
+	if g.unchecked && g.title() != t.Report.Trace {
+		c.tell(g.title(), drive.Event{Kind: drive.Checked, Text: g.title() + " is recognised now"})
+	}
+	g.unchecked = false
+}
+
+const skipped = "skipped, because no adapter recognises it: "
+
+// skips reports whether the unknown logs of a feed are only neighbours of known ones.
+func (c *liveCheck) skips(f *feed) bool {
+	known := slices.ContainsFunc(f.order, func(g *liveLog) bool { return g.alone != nil || g.cluster != nil })
+	return known || f.Folder != "" && f.err == nil && len(c.traces) > 0
+}
+
+// label is the prefix of a log, or else its file.
+func (g *liveLog) label() string {
+	if g.prefix != "" {
+		return g.prefix
+	}
+	return g.feed.Name
+}
+
+// maxResuming is how long a saved trace may take to catch up before its metrics are shown all the same.
+const maxResuming = 30 * hold
+
+// endResuming notes which saved traces have caught up.
+func (c *liveCheck) endResuming() {
+	for _, t := range c.traces {
+		if t.Resuming && t.isBehind() {
+			t.behind = c.now
+		}
+		t.Resuming = t.Resuming && c.now-t.behind <= hold+hold/2 && c.now-t.began < maxResuming
+	}
+}

@@ -1,0 +1,265 @@
+package saved
+
+import (
+	"bytes"
+	"context"
+	"flag"
+	"fmt"
+	"hash/crc32"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+var (
+	restartSeeds = flag.Int("restart-seeds", 1, "how often TestRestartChangesNothing plays each recording")
+	restartMore  = flag.String("restart-clusters", "", "a pattern for further folders, each with the logs of one cluster")
+)
+
+// writtenLine is a line of a recording, and the number of its log.
+type writtenLine struct {
+	log  int
+	text []byte
+}
+
+// recording is the logs of one trace, with their lines in the order in which finished files are merged.
+type recording struct {
+	logs  []string // relative to its folder
+	lines []writtenLine
+}
+
+// readRecording returns nil unless a file or folder is one trace of text logs, with so many lines at most.
+func readRecording(t *testing.T, path string, most int) *recording {
+	if _, err := os.Stat(filepath.Join(filepath.Dir(path), "arguments")); err == nil {
+		return nil
+	}
+	batch, err := check.Gather(t.Context(), []check.Source{{Path: path}}, check.Options{Serial: true})
+	require.NoError(t, err)
+	defer batch.Close()
+	if len(batch.Jobs) != 1 {
+		return nil
+	}
+	var r *recording
+	ctx, enough := context.WithCancel(t.Context())
+	defer enough()
+	for results, err := range batch.Run(ctx, func(p check.Pass) {
+		r = &recording{}
+		p.Watch(check.Watcher{Line: func(rec *ingest.Record) error {
+			at := p.Trace.Place(rec.Ref)
+			if at.Unit != "" || len(r.lines) == most {
+				enough()
+			}
+			name := strings.TrimSuffix(strings.TrimPrefix(at.Source, filepath.Dir(path)), ".gz")
+			if !slices.Contains(r.logs, name) {
+				r.logs = append(r.logs, name)
+			}
+			r.lines = append(r.lines, writtenLine{slices.Index(r.logs, name), bytes.Clone(rec.Text())})
+			return nil
+		}})
+	}) {
+		require.NoError(t, err)
+		if ctx.Err() != nil || results[0].Report.Adapter == "" || len(r.lines) < 10 {
+			return nil
+		}
+	}
+	return r
+}
+
+// watcher is check --follow --state on a virtual clock.
+type watcher struct {
+	t      *testing.T
+	folder string
+	logs   []string
+	stop   func()
+
+	told    []string // findings and events, over all its runs
+	drivers []*check.Driver
+	ended   []string // what the last run counted and reported
+}
+
+func newWatcher(t *testing.T, r *recording) *watcher {
+	w := &watcher{t: t, folder: t.TempDir()}
+	for _, name := range r.logs {
+		path := filepath.Join(w.folder, name)
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+		require.NoError(t, os.WriteFile(path, nil, 0o644))
+		w.logs = append(w.logs, path)
+	}
+	return w
+}
+
+func (w *watcher) write(lines []writtenLine) {
+	texts := make([][]byte, len(w.logs))
+	for _, l := range lines {
+		texts[l.log] = append(append(texts[l.log], l.text...), '\n')
+	}
+	for i, text := range texts {
+		file, err := os.OpenFile(w.logs[i], os.O_WRONLY|os.O_APPEND, 0)
+		require.NoError(w.t, err)
+		_, err = file.Write(text)
+		require.NoError(w.t, err)
+		require.NoError(w.t, file.Close())
+	}
+}
+
+func (w *watcher) note(list *[]string, values ...any) {
+	*list = append(*list, strings.ReplaceAll(fmt.Sprintln(values...), w.folder, ""))
+}
+
+func (w *watcher) start() {
+	files := &Files{Folder: filepath.Join(w.folder, "state"), Warn: func(text string) { w.t.Error(text) }}
+	var sources []check.Source
+	for _, path := range w.logs {
+		sources = append(sources, check.Source{Path: path, Live: true})
+	}
+	ctx, cancel := context.WithCancel(w.t.Context())
+	batch, err := check.Gather(ctx, sources, check.Options{Store: files.Store()})
+	require.NoError(w.t, err)
+	done := make(chan struct{})
+	w.drivers, w.ended = nil, nil
+	w.stop = func() {
+		cancel()
+		<-done
+		batch.Close()
+	}
+	go func() {
+		defer close(done)
+		for results, err := range batch.Run(ctx, func(p check.Pass) { w.watch(p, files) }) {
+			if err != nil {
+				w.t.Error(err)
+			}
+			for _, result := range results {
+				w.conclude(result.Report)
+			}
+		}
+	}()
+}
+
+func (w *watcher) watch(p check.Pass, files *Files) {
+	w.drivers = append(w.drivers, p.Driver)
+	p.Watch(check.Watcher{
+		Found: func(f *report.Finding) error {
+			return files.ReportOnce(p.Report, f, func(_ *report.Report, f *report.Finding) error {
+				w.note(&w.told, f.Rule.ID, f.Pos, f.Open)
+				return nil
+			})
+		},
+		Withdrawn: func() { w.drivers = slices.DeleteFunc(w.drivers, func(d *check.Driver) bool { return d == p.Driver }) },
+		Event:     func(e check.Event) { w.note(&w.told, e.Kind, e.Incident, e.Server, e.Term, e.At) },
+	})
+}
+
+func (w *watcher) conclude(r *report.Report) {
+	l := r.Lines
+	w.note(&w.ended, r.Trace, r.Summary.Verdict, l.Read, l.Checked, l.Ignored, l.Unrecognised, l.Damaged)
+	if r.Story != nil {
+		for _, i := range r.Story.Incidents {
+			w.note(&w.ended, i.Text)
+		}
+	}
+}
+
+// count notes what the metrics of a trace would show.
+func (w *watcher) count(d *check.Driver) {
+	w.note(&w.ended, d.Report.Trace, d.Incidents(), d.Condition().Data, part(d.Condition().LastLine))
+	d.Broken(func(r *spec.Rule, certain, open uint64) { w.note(&w.ended, r.ID, certain, open) })
+	d.Leaders(func(g *spec.Group, l check.Leadership) {
+		w.note(&w.ended, g.Name, g.NameOf(l.Leader), l.Changes, l.Leaderless, part(l.Since))
+	})
+}
+
+// partTime is how long the watcher gets for each part of a recording. No line waits that long for others.
+const partTime = 20 * time.Second
+
+// part returns in which part a line was read. A watcher that starts takes a little longer over it than one that runs.
+func part(read time.Time) int64 { return read.Truncate(partTime).Unix() }
+
+// play writes a recording in parts. With restart, the watcher is stopped while each part is written.
+func play(t *testing.T, r *recording, cuts []int, restart bool) (w *watcher) {
+	synctest.Test(t, func(t *testing.T) {
+		w = newWatcher(t, r)
+		from := 0
+		for _, to := range append(cuts, len(r.lines)) {
+			if restart && from > 0 {
+				w.stop()
+			}
+			w.write(r.lines[from:to])
+			if restart || from == 0 {
+				w.start()
+			}
+			time.Sleep(partTime)
+			synctest.Wait()
+			from = to
+		}
+		for _, d := range w.drivers {
+			w.count(d)
+		}
+		w.stop()
+	})
+	slices.Sort(w.told)
+	slices.Sort(w.ended)
+	return w
+}
+
+// warmUp saves and loads a state. The compressors make their channels when they are first used, and those must not belong
+// to one virtual clock.
+func warmUp(t *testing.T) {
+	files := &Files{Folder: t.TempDir(), Warn: func(text string) { t.Error(text) }}
+	for range 2 {
+		store := files.Store()
+		_, err := store.Load("log", nil)
+		require.NoError(t, err)
+		store.Save("log", &check.State{Report: &report.Report{Lines: report.Lines{Read: 1}}})
+	}
+}
+
+// TestRestartChangesNothing stops the watcher at random lines of each recording, and starts it again. Its findings, events,
+// incidents and counters must be those of one that ran throughout.
+func TestRestartChangesNothing(t *testing.T) {
+	paths, err := filepath.Glob("../../../../samples/*/*/trace*")
+	require.NoError(t, err)
+	more, err := filepath.Glob(*restartMore)
+	require.NoError(t, err)
+	warmUp(t)
+	most, every := 100_000, 1
+	if testing.Short() {
+		most, every = 2000, 8
+	}
+	for i, path := range append(paths, more...) {
+		name := strings.TrimPrefix(filepath.Dir(path), "../../../../samples/")
+		if i >= len(paths) {
+			name = path
+		} else if i%every != 0 {
+			continue
+		}
+		t.Run(strings.ReplaceAll(name, "/", "_"), func(t *testing.T) {
+			r := readRecording(t, path, most)
+			if r == nil {
+				t.Skip("it is not one trace of text logs, or is too long")
+			}
+			for seed := range *restartSeeds {
+				random := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE([]byte(name))), uint64(seed)))
+				cuts := random.Perm(len(r.lines) - 1)[:4]
+				for k := range cuts {
+					cuts[k]++
+				}
+				slices.Sort(cuts)
+				want, got := play(t, r, cuts, false), play(t, r, cuts, true)
+				require.Equal(t, want.told, got.told, "stopped after the lines %v", cuts)
+				require.Equal(t, want.ended, got.ended, "stopped after the lines %v", cuts)
+			}
+		})
+	}
+}
