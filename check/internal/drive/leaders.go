@@ -89,7 +89,7 @@ func (t *Monitor) setReign(group uint32, r *leaderTerm) {
 }
 
 // rememberedTerms is of how many terms a live trace knows the entries, at least.
-const rememberedTerms = 1 << 12
+const rememberedTerms = 1 << 9
 
 func (t *Monitor) seeElection(a *spec.Action, b *spec.Book, f *spec.Fact) {
 	if t.story == nil || !t.story.Detailed { // the page draws all logs
