@@ -16,39 +16,13 @@ import (
 // It returns the time of the last batch, in milliseconds since 1970. Controllers write two batches a second, so the node
 // was running until then.
 func (f *Folder) Walk(each func(*metadata.Record), config func(record []byte)) (last int64) {
-	const configRecord = 4
-	var e Entry
 	read := func(path string) {
 		in, err := os.Open(path)
 		if err != nil {
 			return
 		}
 		defer in.Close()
-		all := newBatches(in)
-		var b Batch
-		for err = all.Next(&b); err != io.EOF; err = all.Next(&b) {
-			if errors.Is(err, recordbatch.ErrCRC) {
-				continue
-			}
-			if err != nil {
-				return
-			}
-			last = max(last, b.MaxTime)
-			if b.Control {
-				continue
-			}
-			for records := b.All(); ; {
-				offset, _, value, ok, err := records.Next()
-				if !ok || err != nil {
-					break
-				}
-				if known, err := e.read(offset, value); known && err == nil {
-					each(&e.Record)
-				} else if text, known, err := appendPayload(nil, value, func(key uint64) bool { return key == configRecord }); known && err == nil {
-					config(text)
-				}
-			}
-		}
+		last = max(last, Records(in, each, config))
 	}
 	if len(f.segments) == 0 || f.segments[0].offset > 0 {
 		for _, s := range f.snapshots {
@@ -66,3 +40,35 @@ func (f *Folder) Walk(each func(*metadata.Record), config func(record []byte)) (
 
 // FromStart reports whether the log begins with the first record of the cluster.
 func (f *Folder) FromStart() bool { return len(f.segments) > 0 && f.segments[0].offset == 0 }
+
+// Records is [Folder.Walk] for the batches of one segment or snapshot.
+func Records(in io.Reader, each func(*metadata.Record), config func(record []byte)) (last int64) {
+	const configRecord = 4
+	var e Entry
+	all := newBatches(in)
+	var b Batch
+	for err := all.Next(&b); err != io.EOF; err = all.Next(&b) {
+		if errors.Is(err, recordbatch.ErrCRC) {
+			continue
+		}
+		if err != nil {
+			break
+		}
+		last = max(last, b.MaxTime)
+		if b.Control {
+			continue
+		}
+		for records := b.All(); ; {
+			offset, _, value, ok, err := records.Next()
+			if !ok || err != nil {
+				break
+			}
+			if known, err := e.read(offset, value); known && err == nil {
+				each(&e.Record)
+			} else if text, known, err := appendPayload(nil, value, func(key uint64) bool { return key == configRecord }); known && err == nil {
+				config(text)
+			}
+		}
+	}
+	return last
+}

@@ -14,6 +14,11 @@ import (
 // A Mirror copies a quorum into a folder. Its __cluster_metadata-0 has the snapshots and segments, and the answers of the
 // controllers in describe.txt. If a new leader's log contradicts the copy, the rest goes to diverged-1/__cluster_metadata-0.
 type Mirror struct {
+	// Note is told of each unclean election of a partition while the mirror follows. It may be nil.
+	Note func(text string)
+
+	elections elections
+
 	quorum *Quorum
 	folder string
 	at     Position
@@ -38,7 +43,10 @@ func (m *Mirror) Run(ctx context.Context, follow bool) error {
 	goal := int64(-1)
 	var polled time.Time
 	heard := time.Now()
-	for ctx.Err() == nil {
+	for past := true; ctx.Err() == nil; past = false {
+		if follow && m.Note != nil {
+			m.elections.tell(m.Note, past)
+		}
 		if m.quorum.leader < 0 || time.Since(polled) >= interval {
 			polled = time.Now()
 			if err := m.poll(ctx); err != nil && !follow && time.Since(heard) > patience {
@@ -114,6 +122,9 @@ func (m *Mirror) Append(first int64, batches []byte) error {
 			return err
 		}
 	}
+	if m.Note != nil {
+		m.elections.read(batches)
+	}
 	_, err := m.log.Write(batches)
 	return err
 }
@@ -126,12 +137,16 @@ func (m *Mirror) Snapshot(at Position, content []byte) error {
 	if err := os.MkdirAll(m.metadata(), 0o755); err != nil {
 		return err
 	}
+	if m.elections.image = nil; m.Note != nil {
+		m.elections.read(content)
+	}
 	return os.WriteFile(filepath.Join(m.metadata(), fmt.Sprintf("%020d-%010d.checkpoint", at.Offset, at.Epoch)), content, 0o644)
 }
 
 // Diverged implements [Sink].
 func (m *Mirror) Diverged(Position) error {
 	m.other++
+	m.elections.image = nil
 	return m.close()
 }
 

@@ -17,10 +17,11 @@ import (
 type quorum struct {
 	*address
 	follow time.Duration // how long to keep reading after the end of the log; 0 stops there
+	note   func(string)  // is told of unclean elections meanwhile; may be nil
 }
 
-func newQuorum(a *address) (q quorum, err error) {
-	q.address = a
+func newQuorum(a *address, note func(string)) (q quorum, err error) {
+	q.address, q.note = a, note
 	for _, host := range a.hosts {
 		if _, port, ok := strings.Cut(host, ":"); !ok || port == "" || a.topic != "" {
 			return q, fmt.Errorf("%q is not host:port", strings.TrimSuffix(host+"/"+a.topic, "/"))
@@ -49,6 +50,9 @@ func (q quorum) read(ctx context.Context, folder string) error {
 	}
 	defer controllers.Close()
 	m := observer.NewMirror(controllers, folder)
+	if q.follow > 0 {
+		m.Note = q.note
+	}
 	if err := m.Run(ctx, false); err != nil || q.follow == 0 {
 		return err
 	}

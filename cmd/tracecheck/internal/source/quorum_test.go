@@ -12,7 +12,7 @@ func parseQuorumURL(arg string) (quorum, error) {
 	if err != nil {
 		return quorum{}, err
 	}
-	return newQuorum(a)
+	return newQuorum(a, nil)
 }
 
 func TestQuorumURL(t *testing.T) {

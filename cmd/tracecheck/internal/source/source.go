@@ -23,7 +23,7 @@ type Settings struct {
 	Live   bool // a pipe may never end
 
 	Written []string     // files and folders that the run writes, and so never reads
-	Note    func(string) // is told when a topic waits for its broker; may be nil
+	Note    func(string) // is told when a topic waits for its broker, and of unclean elections in a followed quorum; may be nil
 
 	// Stopped is called if the context has ended the copy of a running quorum, which is checked all the same. whole says
 	// that the copy had caught up. It may be nil.
@@ -133,7 +133,7 @@ func (l *List) addCluster(ctx context.Context, arg string, s Settings) error {
 	}
 	var m mirror
 	if a.kind == quorumAddress {
-		m, err = newQuorum(a)
+		m, err = newQuorum(a, s.Note)
 	} else {
 		m, err = newCluster(a)
 	}
