@@ -53,6 +53,14 @@ type Summary struct {
 	// Aspects say in the user's terms what was checked and what was not; see [Summary.Cover].
 	Aspects []Aspect
 
+	// Situations says how often each has occurred; nil unless the trace shows the messages of a Raft. OwnRecorder is set if
+	// the user has recorded them, so that the trace is probably that of a test.
+	Situations  []Situation
+	OwnRecorder bool
+
+	// Gaps are the keys of Figure 2 that were not read in a trace of calls.
+	Gaps []Gap
+
 	Account *loss.Account // the data losses; nil if the logs do not show data
 	Disks   Disks         // what was looked at on disks, beside the lines
 
@@ -143,6 +151,7 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 	if t.witness != nil {
 		t.countCalls()
 	}
+	t.countSituations(s)
 	switch {
 	case t.calls:
 		t.noteCalls(s)

@@ -29,16 +29,22 @@ func Worse(a, b int) int {
 	return 0
 }
 
-// Empty reports whether there was nothing in the trace: no lines, or only blank ones.
+// Empty reports whether there was nothing in the trace: no lines, or only blank ones and headers.
 func (r *Report) Empty() bool {
-	return r.Incomplete == "" && r.Lines.Read == r.Lines.Blank && r.Summary.Disks.Partitions == 0 && r.Held == nil
+	idle := r.Lines.Blank
+	for _, reason := range r.Lines.Reasons {
+		if reason.Kind == "ignored" && reason.Name == "header" && r.Summary.Quality == 0 {
+			idle += reason.Count
+		}
+	}
+	return r.Incomplete == "" && r.Lines.Read == idle && r.Summary.Disks.Partitions == 0 && r.Held == nil
 }
 
 // unreadable reports whether the trace could not be opened, or no adapter reads it.
 func (r *Report) unreadable() bool { return r.Incomplete != "" && r.Adapter == "" }
 
 // ExitCode is the exit status for the trace by itself. A strict check also fails if a
-// line was not recognised, or if the trace itself is flawed.
+// line was not recognised, if the trace itself is flawed, or if rules checked nothing for lack of a key.
 func (r *Report) ExitCode() int {
 	code := ExitCode(r.Summary.Verdict)
 	if a := r.Summary.Account; r.FailOn == "loss" && a.Lost() || r.FailOn == "committed-loss" && a.LostCommitted() {
@@ -47,7 +53,8 @@ func (r *Report) ExitCode() int {
 	if r.FailOn != "" && r.Forced() {
 		code = Worse(code, 1)
 	}
-	if r.Strict && (r.Lines.Unrecognised > 0 || r.Summary.Quality > 0) {
+	lacksKey := slices.ContainsFunc(r.Summary.Gaps, func(g replay.Gap) bool { return !g.Partly })
+	if r.Strict && (r.Lines.Unrecognised > 0 || r.Summary.Quality > 0 || lacksKey) {
 		code = Worse(code, 3)
 	}
 	return code

@@ -19,6 +19,8 @@ type document struct {
 	Verdict replay.Verdict  `json:"verdict"`
 	Traces  []traceDocument `json:"traces"`
 	Use     *Use            `json:"specification,omitempty"` // by all traces together
+
+	Situations []replay.Situation `json:"situations,omitempty"` // summed over all traces
 }
 
 type traceDocument struct {
@@ -40,6 +42,7 @@ type traceDocument struct {
 	Story    *storyDocument     `json:"story,omitempty"`
 
 	Differences []differenceDocument `json:"differences,omitempty"`
+	Situations  map[string]uint64    `json:"situations,omitempty"` // the counts, by name
 }
 
 type linesDocument struct {
@@ -173,6 +176,7 @@ type coverageDocument struct {
 // JSON writes one document about all traces.
 func JSON(out io.Writer, rs []*Report) error {
 	doc := document{Schema: Schema, Tool: "tracecheck", Verdict: replay.Conforms, Traces: []traceDocument{}, Use: useOfAll(rs)}
+	doc.Situations = SituationsOf(rs)
 	for _, r := range rs {
 		doc.Version = r.Version
 		doc.Traces = append(doc.Traces, r.document())
@@ -214,6 +218,12 @@ func (r *Report) document() traceDocument {
 		Summary: summaryDocument{s.Groups, s.Servers, s.Elections, s.Restarts, s.MaxTerm, s.MaxCommit, s.Violations, s.Open, s.Quality, s.Alarms},
 		Data:    r.data(), Findings: []findingDocument{}, Coverage: []coverageDocument{}, Story: r.storyDocument(),
 		Aspects: r.aspects(), Differences: r.differences(), Notes: s.Notes, Use: r.Use,
+	}
+	if s.Situations != nil {
+		d.Situations = make(map[string]uint64)
+	}
+	for _, situation := range s.Situations {
+		d.Situations[situation.Name] = situation.Count
 	}
 	for i := range r.Findings {
 		d.Findings = append(d.Findings, r.finding(r.Findings[i]))

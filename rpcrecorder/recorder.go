@@ -11,7 +11,9 @@
 package rpcrecorder
 
 import (
+	"fmt"
 	"io"
+	"os"
 	"reflect"
 	"sync"
 	"testing"
@@ -78,6 +80,30 @@ func (r *Recorder) Call(from, to, args, reply any) {
 	line = appendValue(append(line, `,"request":`...), reflect.ValueOf(args), 0)
 	line = appendValue(append(line, `,"reply":`...), reflect.ValueOf(reply), 0)
 	r.write(append(line, '}'))
+}
+
+// Restart records that a server has started again from its disk. Call it before the new instance takes part. No rule
+// needs it, but the situations about restarts are counted only with it.
+func (r *Recorder) Restart(server any) {
+	if r != nil {
+		r.write(append(appendName([]byte(`{"restart":`), server), '}'))
+	}
+}
+
+// Run runs the tests of a package, and then prints what their traces have left unchecked, and which situations never
+// occurred in any of them. It returns the exit status, which is 1 if one of the required situations is among those.
+// They are named as for `tracecheck check --require-situations`.
+//
+//	func TestMain(m *testing.M) { os.Exit(rpcrecorder.Run(m, "figure-8")) }
+//
+// It also covers the recorders for etcd's and hashicorp's raft.
+func Run(m *testing.M, required ...string) int {
+	status := m.Run()
+	if err := testtrace.SumUp(os.Stdout, required); err != nil {
+		fmt.Println("tracecheck:", err)
+		return max(status, 1)
+	}
+	return status
 }
 
 // Err returns the first write error. Recording stops after it.

@@ -33,6 +33,14 @@ type decoder struct {
 	voteCode, appendCode code
 	ballots              map[candidate]ballot
 
+	numbersEntries spec.Truth // entries have an index of their own, and not just a field for it
+	pastStart      bool       // a request has had a previous entry
+	sentEntries    bool
+	links          map[link]*progress // until a line settles what the index in a reply means
+	firstConfig    uint64             // the hash of the entry that repeats the declared voters; 0 if there was none
+	shapes         map[shape]bool
+	spares         []spare
+
 	// The current line.
 	call    *spec.Call `state:"-"`
 	request structure  `state:"-"`
@@ -76,6 +84,8 @@ func (d *decoder) decode(text []byte, a *spec.Action) (verdict adapters.Verdict,
 	switch {
 	case l.header:
 		return d.declare(object, l.group)
+	case l.restart.Exists() && !l.request.Exists():
+		return d.restart(&l, a)
 	case !l.request.IsObject():
 		d.lost = d.lost || l.to.Exists()
 		return adapters.Unrecognised, whyNoCall
@@ -107,9 +117,22 @@ func (d *decoder) decode(text []byte, a *spec.Action) (verdict adapters.Verdict,
 		return adapters.Damaged, whyNoEnds
 	}
 	d.fill(&l, from, to, a)
+	d.call.OmitsZeros = !d.writesZeros
 	if d.unreported {
 		d.report(d.group)
 	}
+	return adapters.Checked, ""
+}
+
+// restart reads a line that says that a server has started again.
+func (d *decoder) restart(l *line, a *spec.Action) (verdict adapters.Verdict, why string) {
+	d.choose(l.group.String())
+	id := d.server(l.restart)
+	if id == spec.Nil {
+		d.mistakes.WrongValue("", "restart", l.restart.Raw, "the name of a server")
+		return adapters.Damaged, whyNoEnds
+	}
+	a.Kind, a.Group, a.Server, a.Own = spec.Observe, d.group.Index, id, &spec.Call{Restart: true}
 	return adapters.Checked, ""
 }
 
@@ -123,7 +146,8 @@ func (d *decoder) classify(l *line) bool {
 		return true
 	}
 	c.Request.Type = d.kindOf(&d.request, &d.reply)
-	return c.Request.Type != unnamed && c.Request.Type != other && d.has(&d.request, term)
+	hasTerm := d.has(&d.request, term) || c.Request.Type == spec.PreVoteRequest // that may be of term 0, which is left out
+	return c.Request.Type != unnamed && c.Request.Type != other && hasTerm
 }
 
 // answered reports whether a line has a reply. A call that fails leaves its reply as it was made, with nothing but zeros.
@@ -187,6 +211,9 @@ func serverName(v gjson.Result) string {
 				parts = append(parts, serverName(part))
 			}
 		}
+		if inner := v.Get("id"); parts == nil && inner.IsObject() && len(inner.Raw) < maxName*4 {
+			return serverName(inner)
+		}
 		return strings.Join(parts, ":")
 	}
 	return ""
@@ -206,17 +233,25 @@ func (d *decoder) fill(l *line, from, to spec.ID, a *spec.Action) {
 	if c.Request.Type == unnamed {
 		c.Reply.From, c.Reply.To = from, to
 		d.readReply(&d.request, l.requestKey, &c.Reply)
+		d.readLoneReply(l.requestKey, &c.Reply)
+		d.learn(&d.request, l.requestKey, c)
+		d.survey(&d.request, c.Reply.Type)
 		a.Message = c.Reply
 		return
 	}
 	c.Request.From, c.Request.To = from, to
 	d.readRequest(l.requestKey, &c.Request, a)
-	a.Message = c.Request
-	if d.answered(l) {
+	d.survey(&d.request, c.Request.Type)
+	if !d.answered(l) {
+		d.readID(requestID, d.find(&d.request, requestID), &c.Request)
+		d.sends(&c.Request)
+	} else {
 		c.Reply = spec.Message{Type: replyTo(c.Request.Type), From: to, To: from}
 		d.readReply(&d.reply, l.replyKey, &c.Reply)
+		d.survey(&d.reply, c.Reply.Type)
 	}
-	d.learn(l.replyKey, c)
+	a.Message = c.Request
+	d.learn(&d.reply, l.replyKey, c)
 }
 
 // Span implements [adapters.Decoder].

@@ -10,6 +10,9 @@ import (
 // Describe writes a call as it was read: "RequestVoteRequest a → b term=2 at=5@1; RequestVoteResponse term=2 success=true".
 // A field that was not found is left out.
 func Describe(g *spec.Group, c *spec.Call) string {
+	if c.Restart {
+		return "Restart"
+	}
 	var parts []string
 	for _, m := range []*spec.Message{&c.Request, &c.Reply} {
 		if m.Type == spec.NoMessage {
@@ -19,7 +22,14 @@ func Describe(g *spec.Group, c *spec.Call) string {
 		if len(parts) == 0 {
 			words = append(words, g.NameOf(m.From), "→", g.NameOf(m.To))
 		}
-		parts = append(parts, strings.Join(append(words, fieldsOf(m)...), " "))
+		words = append(words, fieldsOf(m)...)
+		if m == &c.Request && c.FromStart {
+			words = append(words, "from-start")
+		}
+		if m == &c.Reply && c.LogEnd > 0 {
+			words = append(words, fmt.Sprintf("log-ends=%d", c.LogEnd))
+		}
+		parts = append(parts, strings.Join(words, " "))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -40,6 +50,7 @@ func fieldsOf(m *spec.Message) (fields []string) {
 		{spec.MsgCommit, "commit", int64(m.Commit)},
 		{spec.MsgSuccess, "success", m.Success},
 		{spec.MsgMatch, "match", int64(m.Match)},
+		{spec.MsgID, "id", m.ID},
 	} {
 		if m.Has&f.has != 0 {
 			fields = append(fields, fmt.Sprintf("%s=%v", f.name, f.value))

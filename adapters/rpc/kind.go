@@ -15,19 +15,19 @@ const (
 // kindNamed returns the request that a name in plain spelling stands for.
 func kindNamed(name string) spec.MessageType {
 	switch {
-	case contains(name, "prevote", "precampaign", "preelect"):
+	case contains(name, "prevote", "precampaign", "preelect"), strings.HasPrefix(name, "poll"):
 		return spec.PreVoteRequest
 	case contains(name, "timeoutnow", "transfer", "triggerleader", "msgstorage", "snapstatus"):
 		return other
 	case contains(name, "vote", "campaign"):
 		return spec.RequestVoteRequest
-	case contains(name, "snapshot", "msgsnap"):
+	case contains(name, "snapshot", "msgsnap"), strings.HasPrefix(name, "install"):
 		return spec.InstallSnapshotRequest
 	case contains(name, "heartbeat"):
 		return spec.HeartbeatRequest
 	case contains(name, "append", "msgapp", "replicate") && !contains(name, "put", "client"): // PutAppend is a client's
 		return spec.AppendEntriesRequest
-	case strings.HasPrefix(name, "read"), contains(name, "readindex", "client", "propos", "msgprop", "forward", "query"):
+	case strings.HasPrefix(name, "read"), contains(name, "readindex", "configurere", "startleaderelection", "client", "propos", "msgprop", "forward", "query"):
 		return other
 	}
 	return unnamed
@@ -35,7 +35,8 @@ func kindNamed(name string) spec.MessageType {
 
 // saysReply reports whether a name is that of a reply.
 func saysReply(name string) bool {
-	return contains(name, "resp", "reply", "result") || strings.HasSuffix(name, "ack") || agreement(name) != spec.Unknown
+	return contains(name, "resp", "reply", "result") || strings.HasSuffix(name, "ack") || strings.HasSuffix(name, "voteres") ||
+		strings.HasSuffix(name, "entriesres") || strings.HasSuffix(name, "rsp") || agreement(name) != spec.Unknown
 }
 
 // kindOf returns the kind of a request by its name, or else by its keys and those of its reply; unnamed if neither says.
@@ -126,7 +127,7 @@ func (d *decoder) isReply(message *structure) bool {
 	}
 	for _, k := range []*key{voteGranted, success} {
 		if f := d.find(message, k); f.field != nil {
-			return f.value.Bool() && !f.guessed || !d.has(message, lastLogTerm, lastIncludedTerm)
+			return f.value.Bool() && f.ground < resembles || !d.has(message, lastLogTerm, lastIncludedTerm)
 		}
 	}
 	return d.has(message, matchIndex) && !d.has(message, prevLogTerm, leaderID)

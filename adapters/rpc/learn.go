@@ -1,19 +1,48 @@
 package rpc
 
 import (
+	"slices"
 	"strings"
+
+	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
 
 // A result may be a code of the implementation's own, such as Err=1. Two replies show which code agrees: that to the first
-// entries of an empty log, and those to a candidate that goes on to lead. Any other code stays unknown, for there may be
-// more than one way to agree.
+// entries of an empty log, and those to a candidate that goes on to lead. A reply in a later term shows one that refuses.
+// Any other code stays unknown, for there may be more than one way to agree, unless all codes are 0 or 1.
 
 // code is what has been learned about the result of one kind of reply.
 type code struct {
-	agrees string // as it is written; empty until it is known
-	varies bool   // a reply has had another one
+	agrees  string   // as it is written; empty until it is known
+	varies  bool     // a reply has had another one
+	seen    []string // all codes so far; at most maxCodes
+	refuses []string
+}
+
+const maxCodes = 8
+
+// says returns what a code means.
+func (c *code) says(value gjson.Result) spec.Truth {
+	isFlag := !slices.ContainsFunc(c.seen, func(code string) bool { return code != "0" && code != "1" })
+	switch {
+	case c.agrees == "":
+		return spec.Unknown
+	case value.Raw == c.agrees && (c.varies || !isZero(value)): // a zero that never varies may only say that the call had no error
+		return spec.Holds
+	case value.Raw != c.agrees && (isFlag || slices.Contains(c.refuses, value.Raw)):
+		return spec.Fails
+	}
+	return spec.Unknown
+}
+
+// withCode adds a code to a list, unless it is there or the list is full.
+func withCode(codes []string, code string) []string {
+	if len(codes) == maxCodes || slices.Contains(codes, code) {
+		return codes
+	}
+	return append(codes, strings.Clone(code))
 }
 
 // ballot is what the replies to a candidate have had, until the code of a vote is known.
@@ -31,44 +60,56 @@ type candidate struct {
 // codeKeys are the keys under which a reply may have such a code.
 var codeKeys = append(words("info reason"), statusKeys...)
 
-// learn takes a call whose keys have been read, and fills in the result of its reply if its code is known to agree.
-func (d *decoder) learn(within string, c *spec.Call) {
-	sender := candidate{d.group.Index, c.Request.From}
-	if c.Request.Type == spec.AppendEntriesRequest {
-		d.learnVote(sender, c.Request.Term)
+// learn takes a call whose keys have been read, and fills in the result of its reply if its code is known.
+func (d *decoder) learn(s *structure, within string, c *spec.Call) {
+	request, reply := &c.Request, &c.Reply
+	if request.Type == spec.AppendEntriesRequest {
+		d.learnVote(candidate{d.group.Index, request.From}, request.Term)
+		d.pastStart = d.pastStart || !atStart(c)
+		d.sentEntries = d.sentEntries || request.Entries > 0
 	}
-	f := d.reply.named(codeKeys...)
-	unread := c.Reply.Type != spec.NoMessage && c.Reply.Has&spec.MsgSuccess == 0
-	if f == nil || !unread || d.reply.hasTruthValue() || !d.has(&d.reply, replyTerm) {
+	if reply.Type == spec.NoMessage || reply.Has&spec.MsgSuccess != 0 {
 		return
 	}
-	inTerm := c.Reply.Term <= c.Request.Term
+	f := s.named(codeKeys...)
+	if f == nil || s.hasTruthValue() || !d.has(s, replyTerm) {
+		return
+	}
+	asked, fitsEveryLog := request.Term, atStart(c) && request.Entries > 0
+	if request.Type == spec.NoMessage {
+		asked, fitsEveryLog = reply.Term, d.sentEntries && !d.pastStart
+	}
 	var known *code
-	switch c.Request.Type {
-	case spec.RequestVoteRequest:
+	switch reply.Type {
+	case spec.RequestVoteResponse:
 		known = &d.voteCode
-		d.noteBallot(sender, ballot{c.Request.Term, f.value.Raw, within, f.path})
-	case spec.AppendEntriesRequest:
+		d.noteBallot(candidate{d.group.Index, reply.To}, ballot{asked, f.value.Raw, within, f.path})
+	case spec.AppendEntriesResponse:
 		known = &d.appendCode
-		if known.agrees == "" && c.Reply.Term == c.Request.Term && beginsLog(&c.Request) && !d.seen(success) {
+		if known.agrees == "" && reply.Term == asked && fitsEveryLog && !d.seen(success) {
 			known.agrees = strings.Clone(f.value.Raw)
 			d.noteCode(success, within, f.path, known.agrees)
 		}
 	default:
 		return
 	}
-	// A zero that never varies may only say that the call had no error.
+	if !slices.Contains(known.seen, f.value.Raw) {
+		known.seen = withCode(known.seen, f.value.Raw)
+		d.unreported = true
+	}
 	known.varies = known.varies || known.agrees != "" && f.value.Raw != known.agrees
-	if f.value.Raw == known.agrees && inTerm && (known.varies || !isZero(f.value)) {
-		c.Reply.Success = true
-		c.Reply.Has |= spec.MsgSuccess
+	if reply.Term > asked {
+		known.refuses = withCode(known.refuses, f.value.Raw)
+	} else if truth := known.says(f.value); truth != spec.Unknown {
+		reply.Success = truth == spec.Holds
+		reply.Has |= spec.MsgSuccess
 	}
 }
 
-// beginsLog reports whether a request has the first entries of a log, which fit every follower.
-func beginsLog(m *spec.Message) bool {
-	const position = spec.MsgLogIndex | spec.MsgLogTerm
-	return m.Has&position == position && int64(m.LogIndex) <= 0 && m.LogTerm == 0 && m.Entries > 0
+// atStart reports whether a request begins at the start of the log, so that it fits every follower.
+func atStart(c *spec.Call) bool {
+	m := &c.Request
+	return c.FromStart || m.Has&position == position && int64(m.LogIndex) <= 0 && m.LogTerm == 0
 }
 
 func (d *decoder) noteBallot(sender candidate, b ballot) {
@@ -101,6 +142,7 @@ func (d *decoder) learnVote(leader candidate, term uint64) {
 func (d *decoder) noteCode(result *key, within, path, code string) {
 	d.readings = append(d.readings, reading{
 		key: result.name, field: result.field, within: strings.Clone(within), path: strings.Clone(path), code: strings.Trim(code, `"`),
+		ground: resembles,
 	})
 	d.unreported = true
 }

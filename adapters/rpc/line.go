@@ -11,9 +11,10 @@ type line struct {
 	from, to, request, reply gjson.Result
 	requestKey, replyKey     string // as they are spelled
 
-	name   string // what the line calls the RPC; may be empty
-	group  gjson.Result
-	failed bool // the line says that the call returned an error
+	name    string // what the line calls the RPC; may be empty
+	group   gjson.Result
+	restart gjson.Result // the server that has started again, on a line without a call
+	failed  bool         // the line says that the call returned an error
 
 	header, action bool // it has the key of a header, or that of a step in the native format
 }
@@ -34,6 +35,8 @@ func split(object gjson.Result) (l line) {
 			l.name = plain(v.Str[strings.LastIndexByte(v.Str, ':')+1:]) // without the path of a Rust type
 		case "group":
 			l.group = v
+		case "restart":
+			l.restart = v
 		case "ok":
 			l.failed = l.failed || v.Type == gjson.False
 		case "error", "err":

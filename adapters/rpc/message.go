@@ -2,17 +2,19 @@ package rpc
 
 import (
 	"slices"
-	"strconv"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
-	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
 // number reads a key into a field of a message. An index may be -1; see [spec.Call].
 func (d *decoder) number(s *structure, k *key, within string, m *spec.Message, to *uint64, has spec.MessageFields) {
-	f := d.take(s, k, within)
+	d.setNumber(d.take(s, k, within), m, to, has)
+}
+
+func (d *decoder) setNumber(f found, m *spec.Message, to *uint64, has spec.MessageFields) {
 	if f.field == nil {
 		return
 	}
@@ -22,20 +24,72 @@ func (d *decoder) number(s *structure, k *key, within string, m *spec.Message, t
 	if has == spec.MsgTerm || has == spec.MsgLogTerm {
 		lowest = 0 // the term of no entry
 	}
-	*to = uint64(max(n, lowest))
+	*to = uint64(max(n+f.offset, lowest))
 	m.Has |= has
 }
 
-// position reads an index and its term.
-func (d *decoder) position(s *structure, index, term *key, within string, m *spec.Message) {
+// position marks a message that has both an index and its term.
+const position = spec.MsgLogIndex | spec.MsgLogTerm
+
+// position reads an index and its term. The keys that stand for them begin with prefix.
+func (d *decoder) position(s *structure, index, term *key, prefix, within string, m *spec.Message) {
 	d.number(s, index, within, m, &m.LogIndex, spec.MsgLogIndex)
 	d.number(s, term, within, m, &m.LogTerm, spec.MsgLogTerm)
-	const both = spec.MsgLogIndex | spec.MsgLogTerm
-	bothAreZero := m.Has&both == 0 && d.leavesOut(index) && d.leavesOut(term)
-	if bothAreZero && m.Type != spec.InstallSnapshotRequest {
-		m.Has |= both
+	if m.Has&spec.MsgLogIndex == 0 && m.Type != spec.HeartbeatRequest {
+		d.borrowPosition(s, index, term, within, m)
+	}
+	switch missing := position &^ m.Has; {
+	case missing == spec.MsgLogIndex && d.leavesOut(index), missing == spec.MsgLogTerm && d.leavesOut(term):
+		m.Has |= position
+	case missing != position, m.Type == spec.InstallSnapshotRequest:
+	case s.hasNull(prefix), d.isNested(index):
+		d.call.FromStart = true
+	case d.leavesOut(index) && d.leavesOut(term):
+		m.Has |= position
+	case m.Type == spec.AppendEntriesRequest && !d.seen(index) && !d.seen(term):
+		d.call.FromStart = !d.mayHavePosition(s)
 	}
 }
+
+// mayHavePosition reports whether a request has a field that was not understood, and that may hold prevLogIndex.
+func (d *decoder) mayHavePosition(s *structure) bool {
+	known := [...]*field{d.find(s, term).field, d.find(s, leaderCommit).field, d.find(s, entries).field}
+	for i := range s.fields {
+		f := &s.fields[i]
+		_, isWhole := whole(f.value)
+		mayBeIndex := isWhole && !namesServer(f.name) || contains(f.name, "pre", "last", "base", "index", "snap", "serial")
+		if mayBeIndex && !isZero(f.value) && !slices.Contains(known[:], f) {
+			return true
+		}
+	}
+	return false
+}
+
+// borrowPosition reads a position under the names of another: NuRaft has one struct for all requests, so its
+// prevLogIndex is called last_log_idx.
+func (d *decoder) borrowPosition(s *structure, index, term *key, within string, m *spec.Message) {
+	i, t := d.borrow(s, index), d.borrow(s, term)
+	if i.field == nil || t.field == nil && m.Has&spec.MsgLogTerm == 0 {
+		return
+	}
+	d.note(index, within, i)
+	d.setNumber(i, m, &m.LogIndex, spec.MsgLogIndex)
+	if m.Has&spec.MsgLogTerm == 0 {
+		d.note(term, within, t)
+		d.setNumber(t, m, &m.LogTerm, spec.MsgLogTerm)
+	}
+}
+
+// hasNull reports whether a position is null: an Option in Rust, None in Python.
+func (s *structure) hasNull(prefix string) bool {
+	return slices.ContainsFunc(s.fields, func(f field) bool {
+		rest, has := strings.CutPrefix(f.name, prefix)
+		return has && f.value.Type == gjson.Null && isOneOf(rest, positionNames)
+	})
+}
+
+// positionNames are what may follow "prev" or "last" in the name of a position.
+var positionNames = append(words("log logid logindex index entry entryid logentry"), "")
 
 // readRequest fills in a request whose type is set.
 func (d *decoder) readRequest(within string, m *spec.Message, a *spec.Action) {
@@ -43,119 +97,23 @@ func (d *decoder) readRequest(within string, m *spec.Message, a *spec.Action) {
 	d.number(s, term, within, m, &m.Term, spec.MsgTerm)
 	switch m.Type {
 	case spec.RequestVoteRequest, spec.PreVoteRequest:
-		d.position(s, lastLogIndex, lastLogTerm, within, m)
+		d.position(s, lastLogIndex, lastLogTerm, "last", within, m)
 	case spec.InstallSnapshotRequest:
-		d.position(s, lastIncludedIndex, lastIncludedTerm, within, m)
+		d.position(s, lastIncludedIndex, lastIncludedTerm, "last", within, m)
 	case spec.HeartbeatRequest, spec.AppendEntriesRequest:
-		d.position(s, prevLogIndex, prevLogTerm, within, m)
+		d.position(s, prevLogIndex, prevLogTerm, "prev", within, m)
 		d.number(s, leaderCommit, within, m, &m.Commit, spec.MsgCommit)
+		if f := s.named(leaderCommit.spellings...); m.Has&spec.MsgCommit == 0 && f != nil && f.value.Type == gjson.Null {
+			m.Commit = minusOne
+			m.Has |= spec.MsgCommit
+		}
 		d.readEntries(within, m, a)
 		m.Type = spec.AppendEntriesRequest // the reply to a heartbeat may acknowledge entries, too
 	}
 }
 
-// readEntries reads the entries of a request. Their number stays unknown if a key that was not understood may hold them.
-func (d *decoder) readEntries(within string, m *spec.Message, a *spec.Action) {
-	f := d.take(&d.request, entries, within)
-	single := d.singleEntry()
-	switch {
-	case single != nil:
-		d.note(entries, within, single)
-		a.Entries = append(a.Entries, d.readEntry(single.value))
-		m.Entries = 1
-	case f.field == nil:
-		if m.Type == spec.HeartbeatRequest || d.seen(entries) {
-			m.Has |= spec.MsgEntries
-		}
-		return
-	case f.value.IsArray():
-		for _, v := range f.value.ForEach {
-			a.Entries = append(a.Entries, d.readEntry(v))
-		}
-		m.Entries = uint64(len(a.Entries))
-	default:
-		n, _ := whole(f.value)
-		m.Entries = uint64(n)
-	}
-	m.Has |= spec.MsgEntries
-	if len(a.Entries) == 0 || a.Entries[0].Index == 0 {
-		return
-	}
-	switch before := a.Entries[0].Index - 1; {
-	case m.Has&spec.MsgLogIndex == 0:
-		m.LogIndex = before
-		m.Has |= spec.MsgLogIndex
-	case before != m.LogIndex:
-		// The entries count in another way than prevLogIndex, or their memory was reused before the line was written.
-		m.Has &^= spec.MsgEntries
-		m.Entries = 0
-		a.Entries = slices.DeleteFunc(a.Entries, func(e spec.Entry) bool { return e.Kind != spec.Configuration })
-		for i := range a.Entries {
-			a.Entries[i] = spec.Entry{Kind: spec.Configuration}
-		}
-	}
-}
-
-// singleEntry returns the entry of a request that has one in place of a list, or nil.
-func (d *decoder) singleEntry() *field {
-	for i := range d.request.objects {
-		f := &d.request.objects[i]
-		isEntries := isOneOf(f.name, entries.spellings) || f.name == d.namings[entries.name].spelling
-		if isEntries && d.request.named(f.name+"term") != nil {
-			return f
-		}
-	}
-	return nil
-}
-
-// contents are the keys of an entry that hold its command. Others may differ from server to server, such as a time.
-var contents = words("command cmd data payload op operation key value hash")
-
-func (d *decoder) readEntry(v gjson.Result) (e spec.Entry) {
-	if !v.IsObject() {
-		return e
-	}
-	s := &d.entry
-	s.read(v, "")
-	if f := d.take(s, entryTerm, ""); f.field != nil {
-		e.Term = uint64(max(f.value.Int(), 0))
-	}
-	if f := d.take(s, entryIndex, ""); f.field != nil {
-		e.Index = uint64(max(f.value.Int(), 0))
-	}
-	for key, v := range v.ForEach {
-		name := plain(key.Str)
-		switch {
-		case slices.Contains(contents, name):
-			e.Hash += hashOf(name, v, 1)
-		case contains(name, "config", "member") && !isZero(v),
-			contains(name, "type", "kind") && contains(plain(v.Str), "conf", "member"):
-			e.Kind = spec.Configuration
-		}
-	}
-	e.HasHash = e.Hash != 0
-	return e
-}
-
-// maxHashDepth is how deep the contents of an entry are compared.
-const maxHashDepth = 16
-
-// hashOf hashes a value so that it survives a trip over the network: the order of keys does not count, and neither do
-// values that are zero or empty.
-func hashOf(path string, v gjson.Result, depth int) (sum uint64) {
-	switch {
-	case isZero(v), depth == maxHashDepth:
-		return 0
-	case v.Type == gjson.Number:
-		return adapters.Hash(path + "=" + strconv.FormatFloat(v.Num, 'g', -1, 64))
-	case v.Type != gjson.JSON:
-		return adapters.Hash(path + "=" + v.String())
-	}
-	for key, v := range v.ForEach {
-		sum += hashOf(path+"."+key.String(), v, depth+1)
-	}
-	return sum
-}
+// minusOne is the index before the first entry of a log that begins at 0.
+const minusOne = ^uint64(0)
 
 // readReply fills in a reply whose type is set.
 func (d *decoder) readReply(s *structure, within string, m *spec.Message) {
@@ -178,18 +136,54 @@ func (d *decoder) readReply(s *structure, within string, m *spec.Message) {
 	if m.Type == spec.HeartbeatResponse && m.Has&spec.MsgMatch != 0 {
 		m.Type = spec.AppendEntriesResponse
 	}
-	for i := range s.fields {
-		f := &s.fields[i]
-		n, isWhole := whole(f.value)
-		if f.name == "nextindex" {
-			n--
-		}
-		if isWhole && n > int64(m.LogIndex) && slices.Contains(logEnds, f.name) {
-			m.LogIndex = uint64(n)
-			m.Has |= spec.MsgLogIndex
-		}
+	if end, f := logEnd(s); f != nil && end > 0 {
+		m.LogIndex = uint64(end)
+		m.Has |= spec.MsgLogIndex
+	}
+	if m.Has&spec.MsgSuccess != 0 && !m.Success {
+		d.call.LogEnd = uint64(max(shortLog(s), 0))
 	}
 }
 
-// logEnds are the keys with which a follower says where its log ends.
-var logEnds = words("lastlogindex lastindex lastlog index nextindex")
+// The keys with which a follower says where its log ends, and those that name the index after that.
+var (
+	logEnds     = words("lastlogindex lastindex lastlog lastlogidindex currentindex index")
+	nextIndexes = words("nextindex nextnodeindex nextlogindex")
+)
+
+// logEnd returns the highest index that a reply gives as the end of a log, and its field; nil if there is none.
+func logEnd(s *structure) (end int64, in *field) {
+	for i := range s.fields {
+		f := &s.fields[i]
+		isNext := isOneOf(f.name, nextIndexes)
+		if !isNext && !isOneOf(f.name, logEnds) {
+			continue
+		}
+		n, isWhole := whole(f.value)
+		if isNext {
+			n--
+		}
+		if isWhole && (in == nil || n > end) {
+			end, in = n, f
+		}
+	}
+	return end, in
+}
+
+// shortLog returns where a refusal says that the log ends, or 0. If it names a term that conflicts, its index is the
+// first of that term, and says nothing about the end.
+func shortLog(s *structure) (end int64) {
+	if f := s.named("conflictterm", "conflictingterm", "xterm"); f != nil && f.value.Int() > 0 {
+		return 0
+	}
+	for _, name := range [...]string{"xlen", "loglen", "loglength", "conflictlen", "conflictindex", "conflictingindex"} {
+		if f := s.named(name); f != nil && f.value.Int() > 0 {
+			return f.value.Int() - 1
+		}
+	}
+	end, f := logEnd(s)
+	if f == nil || f.name == "index" { // that may be the index that was refused
+		return 0
+	}
+	return end
+}

@@ -20,19 +20,26 @@ func (d *decoder) agrees(s *structure, result *key, within string) spec.Truth {
 	if d.namings[result.name].spelling == "true" { // the server answers only if it agrees
 		return spec.Holds
 	}
+	if d.namings[result.name].equals == "=0" && !d.writesZeros { // that code is left out
+		return spec.Holds
+	}
+	status := s.named(statusKeys...)
+	if status != nil && agreement(plain(status.value.Str)) == spec.Fails {
+		d.note(result, within, found{field: status})
+		return spec.Fails
+	}
 	if s.hasTruthValue() { // that may be the result, and a status only that of the transport
 		return spec.Unknown
 	}
 	if d.saysYes && d.leavesOut(result) && !d.has(s, matchIndex) {
 		return spec.Fails
 	}
-	status := s.named(statusKeys...)
 	if status == nil || status.value.Type != gjson.String {
 		return agreement(s.name)
 	}
 	truth := agreement(plain(status.value.Str))
 	if truth != spec.Unknown {
-		d.note(result, within, status)
+		d.note(result, within, found{field: status})
 	}
 	return truth
 }
@@ -62,9 +69,10 @@ func agreement(word string) spec.Truth {
 	return spec.Unknown
 }
 
+// hasTruthValue reports whether a reply has a flag that may be its result.
 func (s *structure) hasTruthValue() bool {
 	for i := range s.fields {
-		if s.fields[i].value.IsBool() {
+		if f := &s.fields[i]; f.value.IsBool() && !contains(f.name, "beat", "prevote", "shutdown") {
 			return true
 		}
 	}
@@ -77,6 +85,7 @@ func (s *structure) readBare(reply gjson.Result) {
 	s.reset("")
 	switch {
 	case reply.IsArray():
+		s.raw = reply.Raw
 		var results []field
 		for i, v := range reply.ForEach {
 			if v.IsBool() {

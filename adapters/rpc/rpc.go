@@ -3,6 +3,8 @@
 package rpc
 
 import (
+	"strings"
+
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -22,17 +24,33 @@ state, so it cannot show what a server applies or tells its clients. See docs/re
 	New:   func(groups *spec.Groups) adapters.Decoder { return &decoder{groups: groups} },
 }
 
+// Assuming returns the adapter for another reading of a trace. Each of the keys is one of [spec.Guess.Others].
+func Assuming(keys ...string) *adapters.Adapter {
+	a := Adapter
+	a.New = func(groups *spec.Groups) adapters.Decoder {
+		d := &decoder{groups: groups}
+		d.readNamings(gjson.Parse("{" + strings.Join(keys, ",") + "}"))
+		return d
+	}
+	return &a
+}
+
 // profile is that of a trace whose header names none.
 var profile = spec.Profile{Name: "raft", SelfVoteOnTimeout: true, SendsAfterStepDown: true}
 
-// sniff looks for a line with a receiver and a request.
+// sniff looks for a line with a receiver and a request, or for a header that names keys.
 func sniff(lines [][]byte) int {
+	afterHeader := false
 	for _, text := range lines {
 		if !jsonline.IsValid(text) {
 			continue
 		}
-		l := split(gjson.ParseBytes(text))
-		if l.to.Exists() && l.request.IsObject() && !l.action && hasTerm(l.request) {
+		object := gjson.ParseBytes(text)
+		l := split(object)
+		afterHeader = afterHeader || l.header
+		isCall := l.to.Exists() && l.request.IsObject() && !l.action
+		ofRaft := afterHeader || kindNamed(l.name) == spec.PreVoteRequest // its term may be 0, and left out
+		if isCall && (ofRaft || hasTerm(l.request)) || l.header && object.Get("keys").IsObject() {
 			return 100
 		}
 	}

@@ -15,6 +15,7 @@ type structure struct {
 	fields  []field // the outer ones first
 	objects []field // the nested objects themselves
 	name    string  // what it says of its own kind, such as "appendentries"; may be empty
+	raw     string  // its JSON
 }
 
 // field is a value of a structure.
@@ -30,7 +31,7 @@ const maxDepth = 4
 // The keys of objects that only group other fields, so that they are no part of a field's name. A payload does so
 // only in an envelope without a term. In a message, it is the application's data.
 var (
-	wrappers = words("header rpcheader base meta metadata body msg message args ok request response reply result results")
+	wrappers = words("header rpcheader hdr common base meta metadata body msg message args ok request response reply result results")
 	payloads = words("data payload params content")
 )
 
@@ -38,11 +39,13 @@ func (s *structure) reset(name string) {
 	s.fields = s.fields[:0]
 	s.objects = s.objects[:0]
 	s.name = name
+	s.raw = ""
 }
 
 // read takes the fields of an object. name is what the line calls it.
 func (s *structure) read(object gjson.Result, name string) {
 	s.reset(name)
+	s.raw = object.Raw
 	s.open(object, "", "", 1)
 	if direction := s.named("direction"); direction != nil && saysReply(plain(direction.value.Str)) {
 		s.name += "reply"
@@ -57,6 +60,7 @@ func (s *structure) open(object gjson.Result, name, path string, depth int) {
 		f := field{name + plain(key.Str), path + key.Str, v}
 		namesKind := v.Type == gjson.String && isOneOf(f.name, kindKeys) && kindNamed(plain(v.Str)) != unnamed
 		switch {
+		case isBookkeeping(f.name[len(name):]):
 		case namesKind:
 			s.name = plain(v.Str)
 		case v.IsObject() && depth < maxDepth:
@@ -81,6 +85,12 @@ func (s *structure) open(object gjson.Result, name, path string, depth int) {
 			s.open(f.value, f.name, f.path+".", depth+1)
 		}
 	}
+}
+
+// isBookkeeping reports whether a key is one that the code of Protocol Buffers adds to a struct. Gson writes those, and
+// they change while a message is sent.
+func isBookkeeping(key string) bool {
+	return strings.Contains(key, "memoized") || strings.HasPrefix(key, "bitfield") || key == "unknownfields" || key == "cachedsize"
 }
 
 // isVariant reports whether the key of an object names the kind of the message, as a variant of an enum does.
@@ -144,7 +154,7 @@ func simplify(name string) string {
 	return abbreviations.Replace(lower)
 }
 
-var abbreviations = strings.NewReplacer("idx", "index", "previous", "prev", "prelog", "prevlog", "curterm", "currentterm")
+var abbreviations = strings.NewReplacer("idx", "index", "previous", "prev", "prelog", "prevlog", "curterm", "currentterm", "currterm", "currentterm")
 
 // spelled reports whether a field has a spelling. raft.tla and C++ put an m before each.
 func (f *field) spelled(spelling string) bool {
@@ -160,11 +170,14 @@ func contains(text string, words ...string) bool {
 	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) })
 }
 
-// whole reads a whole number. Protocol Buffers write those of 64 bits as strings.
+// whole reads a whole number. Protocol Buffers write those of 64 bits as strings, and -1 as the largest of them.
 func whole(v gjson.Result) (n int64, ok bool) {
 	text := v.Raw
 	if v.Type == gjson.String {
 		text = v.Str
+	}
+	if text == "18446744073709551615" {
+		return -1, true
 	}
 	n, err := strconv.ParseInt(strings.TrimSuffix(text, ".0"), 10, 62) // so that sums do not overflow
 	return n, err == nil

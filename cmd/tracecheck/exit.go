@@ -37,9 +37,10 @@ func failure(err error) error {
 
 // status holds all that decides the exit status of check.
 type status struct {
-	worst   []*report.Report // the reports that decide so far
-	earlier bool             // an earlier run has found a violation that no report covers
-	damaged bool             // something besides the traces could not be read or saved
+	worst    []*report.Report // the reports that decide so far
+	earlier  bool             // an earlier run has found a violation that no report covers
+	damaged  bool             // something besides the traces could not be read or saved
+	untested bool             // a required situation never occurred
 }
 
 // add counts a finished trace. It keeps only one report for each exit status, because a topic may have millions of keys.
@@ -59,6 +60,9 @@ func (s *status) exit(in *interrupt, endless bool) error {
 	code := report.ExitCodeOf(s.worst)
 	if len(s.worst) == 0 {
 		code = inconclusive
+	}
+	if s.untested {
+		code = report.Worse(code, inconclusive)
 	}
 	if s.damaged {
 		code = report.Worse(code, report.ExitCode(replay.DamagedInput))

@@ -242,7 +242,10 @@ func (outs outputs) keep(r *report.Report) *report.Report {
 	}
 	return &report.Report{
 		Adapter: r.Adapter, Lines: r.Lines, Use: r.Use, Strict: r.Strict,
-		Summary: &replay.Summary{Verdict: r.Summary.Verdict, Disks: r.Summary.Disks},
+		Summary: &replay.Summary{
+			Verdict: r.Summary.Verdict, Disks: r.Summary.Disks,
+			Notes: r.Limits(), Situations: r.Summary.Situations, OwnRecorder: r.Summary.OwnRecorder,
+		},
 	}
 }
 

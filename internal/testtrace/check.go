@@ -2,7 +2,6 @@ package testtrace
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/report"
@@ -30,13 +29,11 @@ func judge(path string, log func(...any)) (short bool, err error) {
 		}
 	}
 	understood := r.Incomplete == "" && r.Lines.Damaged+r.Lines.Unrecognised == 0
-	for _, note := range r.Summary.Notes {
-		keysMissing := strings.HasPrefix(note.Text, "not found")
-		understood = understood && !keysMissing
-		if keysMissing || note.Topic == "voters" {
-			log(note.Text)
-		}
+	for _, note := range r.Limits() {
+		understood = understood && note.Topic != "keys"
+		log(note.Text)
 	}
+	run.add(r)
 	err = report.Err(reports)
 	if err != nil && understood && len(r.Findings) == 0 {
 		return true, nil

@@ -26,7 +26,7 @@ type File struct {
 // `go test -artifacts` among the test's artifacts.
 func create(t testing.TB, cluster string) (*File, error) {
 	dir := os.TempDir()
-	if keep := flag.Lookup("test.artifacts"); keep != nil && keep.Value.String() == "true" {
+	if keepsArtifacts() {
 		dir = t.ArtifactDir()
 	}
 	file, err := os.CreateTemp(dir, "tracecheck-"+fileName(cluster)+"-*.ndjson")
@@ -34,6 +34,11 @@ func create(t testing.TB, cluster string) (*File, error) {
 		return nil, err
 	}
 	return &File{file: file, w: bufio.NewWriterSize(file, 1<<16)}, nil
+}
+
+func keepsArtifacts() bool {
+	keep := flag.Lookup("test.artifacts")
+	return keep != nil && keep.Value.String() == "true"
 }
 
 // fileName replaces what a file name cannot have: "TestElection/3_nodes" becomes

@@ -64,7 +64,7 @@ func New(t testing.TB) *File {
 }
 
 // finish checks the trace of a test that has ended. If the test fails, for this reason or
-// another one, the file stays.
+// another one, the file stays. So it does with `go test -artifacts`.
 func (f *File) finish(t testing.TB) {
 	t.Helper()
 	if err := f.close(); err != nil {
@@ -73,7 +73,7 @@ func (f *File) finish(t testing.TB) {
 	if !t.Skipped() {
 		f.check(t)
 	}
-	if t.Failed() && f.lines > 0 {
+	if (t.Failed() || keepsArtifacts()) && f.lines > 0 {
 		t.Logf("the trace of this test is in %s", f.file.Name())
 		return
 	}

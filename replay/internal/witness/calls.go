@@ -9,31 +9,61 @@ import (
 // Call takes a line that shows a whole call.
 func (w *Witness) Call(a *spec.Action, c *spec.Call) {
 	w.begin(a, c.Line)
-	request := &c.Request
-	reply := &c.Reply
-	if request.Type == spec.NoMessage {
-		if reply.Type == spec.RequestVoteResponse && reply.Success && reply.Term != 0 {
-			w.term(reply.Term).countGrant(reply.From, reply.To)
-		}
-		w.reply(reply, true, true)
+	if c.Request.Type == spec.NoMessage {
+		w.pairReply(&c.Reply, int64(c.LogEnd))
 		return
 	}
+	request := sent{Message: c.Request, at: a.Ref}
+	if c.FromStart {
+		w.counting.unwritten = true
+		request.fromStart()
+	}
+	w.unread.see(c, a.Entries)
 	// The line was written after the call. If its sender has been deposed since, and the request shares memory with the
 	// log, the entries on the line may be the next leader's.
 	entries := a.Entries
 	if request.Term < w.elected {
 		entries = nil
 	}
-	w.request(request, entries)
-	if reply.Type == spec.NoMessage {
+	shown := w.shown[request.Type]
+	w.request(&request.Message, entries)
+	if c.FromStart { // that does not show that the keys of a position can be read
+		w.shown[request.Type] = shown | request.Has&^position
+	}
+	if c.Reply.Type == spec.NoMessage {
+		w.awaitReply(&request)
 		return
 	}
+	w.answers(&request, &c.Reply, int64(c.LogEnd))
+}
+
+// sent is a request, with what was known when its line was read.
+type sent struct {
+	spec.Message
+	at spec.Ref
+
+	// held is what its receiver had acknowledged before it was sent; 0 if the order of the lines does not show that.
+	held int64
+}
+
+// fromStart gives a request that begins at the start of the log a position, if that needs no index of an entry.
+func (s *sent) fromStart() {
+	if s.Has&spec.MsgLogIndex == 0 {
+		start := int64(none)
+		s.LogIndex = uint64(start)
+		s.Has |= position
+	}
+}
+
+// answers takes a reply whose request is known. logEnd is [spec.Call.LogEnd].
+func (w *Witness) answers(request *sent, reply *spec.Message, logEnd int64) {
 	w.count(reply)
 	switch request.Type {
 	case spec.RequestVoteRequest:
 		w.answersCandidate(request, reply)
 	case spec.AppendEntriesRequest, spec.InstallSnapshotRequest:
-		w.answersLeader(request, reply)
+		w.answersLeader(&request.Message, reply)
+		w.keepsAcknowledged(request, reply, logEnd)
 	}
 }
 
@@ -74,25 +104,27 @@ func refuses(request, reply *spec.Message) bool {
 }
 
 // answersCandidate takes the reply to a vote request.
-func (w *Witness) answersCandidate(request, reply *spec.Message) {
+func (w *Witness) answersCandidate(asked *sent, reply *spec.Message) {
+	request := &asked.Message
+	offer := w.offerIn(request, asked.at)
 	t := w.term(request.Term)
 	// Any other reply may be an error, or what the caller had put there.
 	if reply.Success || reply.Term >= request.Term {
-		w.answered(t, request.From, w.offerIn(request))
+		w.answered(t, request.From, offer)
 	}
 	if refuses(request, reply) {
 		return
 	}
 	if !reply.Success {
-		w.mayVote(t, request.To, request.From)
+		w.mayVote(t, request.To, request.From, false)
 		return
 	}
 	t.countGrant(request.To, request.From)
-	w.mayVote(t, request.To, request.From)
+	w.mayVote(t, request.To, request.From, true)
 	// A lower term may be that of a pre-vote, which binds nobody.
 	mayBePreVote := reply.Term != 0 && reply.Term < request.Term
 	if w.inTermOf(request, reply, spec.VoteInCurrentTerm) && !mayBePreVote {
-		w.votes(t, request.To, request.From, w.offerIn(request))
+		w.votes(t, request.To, request.From, offer)
 	}
 }
 
@@ -105,7 +137,7 @@ func (w *Witness) answersLeader(request, reply *spec.Message) {
 	end := int64(request.LogIndex + request.Entries)
 	endKnown := request.Has&spec.MsgLogIndex != 0
 	if request.Type == spec.InstallSnapshotRequest {
-		w.mayAcknowledge(t, request.To, end, none)
+		w.mayAcknowledge(t, request.To, end, none, endKnown)
 		return
 	}
 	bareHeartbeat := !endKnown && request.Has&spec.MsgEntries != 0 && request.Entries == 0
@@ -115,6 +147,11 @@ func (w *Witness) answersLeader(request, reply *spec.Message) {
 	// The leader may count what it sent, or what the reply says. The follower vouches for the lower of the two.
 	most := end
 	least := end
+	if int64(request.LogIndex) == none && request.Entries > 0 { // the log may begin at 0 or at 1
+		most = int64(request.Entries)
+		least = most - 1
+	}
+	read := reply.Has&result != 0
 	if !endKnown || request.Has&spec.MsgEntries == 0 {
 		most = everything
 	}
@@ -129,8 +166,14 @@ func (w *Witness) answersLeader(request, reply *spec.Message) {
 	if request.Has&spec.MsgCommit != 0 {
 		knewCommitted = w.counting.committed(int64(request.Commit))
 	}
-	w.mayAcknowledge(t, request.To, most, knewCommitted)
+	if most == everything && reply.Has&spec.MsgMatch != 0 { // the leader may count more, but this much is certain
+		w.mayAcknowledge(t, request.To, int64(reply.Match), knewCommitted, true)
+	}
+	w.mayAcknowledge(t, request.To, most, knewCommitted, read)
 	accepted := reply.Success && w.inTermOf(request, reply, StaleRequestRefused)
+	if accepted && endKnown && request.Has&spec.MsgEntries != 0 {
+		w.acceptsLate(t, request.To, least)
+	}
 	if accepted && endKnown && request.Entries > 0 {
 		w.acknowledges(t, request.To, least)
 	}
@@ -168,7 +211,7 @@ func (w *Witness) reply(m *spec.Message, counts, binds bool) {
 	case spec.RequestVoteResponse:
 		t := w.term(m.Term)
 		if counts && mayAgree(m) {
-			w.mayVote(t, m.From, m.To)
+			w.mayVote(t, m.From, m.To, m.Success)
 		}
 		if !mayAgree(m) {
 			w.refused(t, m.To)
@@ -181,19 +224,28 @@ func (w *Witness) reply(m *spec.Message, counts, binds bool) {
 		t := w.term(m.Term)
 		match := int64(m.Match)
 		matchShown := m.Has&spec.MsgMatch != 0
-		if !matchShown {
+		switch {
+		case matchShown:
+		case m.Has&spec.MsgLogIndex != 0 && w.at.text != nil: // a follower acknowledges no more than it has
+			match = int64(m.LogIndex)
+		default:
 			match = everything
+		}
+		if m.Type == spec.AppendEntriesResponse && m.Success && !matchShown {
+			w.unread.unmeasured = w.unread.unmeasured || match == everything
+			w.unread.unbound = true
 		}
 		if m.Type == spec.InstallSnapshotResponse {
 			match = t.committed // a snapshot holds only what is committed
 		}
 		if counts && mayAgree(m) {
-			w.mayAcknowledge(t, m.From, match, none)
+			w.mayAcknowledge(t, m.From, match, none, m.Has&result != 0 || m.Type == spec.InstallSnapshotResponse)
 		}
 		// Its leader is known only if a request shows it. A refusal of an older leader has this term, too.
 		toLeader := t.leader == m.To && m.From != m.To
 		acknowledges := m.Success && matchShown
 		if binds && acknowledges && toLeader {
+			w.acceptsLate(t, m.From, match)
 			w.acknowledges(t, m.From, match)
 		}
 	}

@@ -32,7 +32,7 @@ const (
 // claim adds a claim of the current line.
 func (w *Witness) claim(c claim) {
 	if len(w.claims) == maxClaims {
-		w.Settle(w.lines - w.claims[maxClaims/2].line)
+		w.judgeClaims(w.lines - w.claims[maxClaims/2].line)
 	}
 	c.at = w.at
 	c.line = w.lines
@@ -42,6 +42,11 @@ func (w *Witness) claim(c claim) {
 
 // Settle judges the claims that are at least that many lines old. At the end of a trace, call it with 0.
 func (w *Witness) Settle(age uint64) {
+	w.flushReplies(age)
+	w.judgeClaims(age)
+}
+
+func (w *Witness) judgeClaims(age uint64) {
 	n := 0
 	for n < len(w.claims) && w.lines-w.claims[n].line >= age {
 		w.judge(&w.claims[n])

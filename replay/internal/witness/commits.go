@@ -18,6 +18,7 @@ type commit struct {
 	needed  int64 // what a majority must hold: the index, and an entry of the leader's own term
 	ownTerm bool  // the entry is known to be of that term, so no earlier leader has committed it
 
+	read             spec.Set // the followers whose acknowledgement of needed was read in full
 	leader           spec.ID
 	acknowledgements []acknowledgement // of each follower, the highest that may have come before the announcement
 }
@@ -54,16 +55,24 @@ func (k *commit) holders(index int64) spec.Set {
 const maxUnproven = 16
 
 // mayAcknowledge notes a reply that the leader may count up to an index. knewCommitted is the leaderCommit of the
-// request, or none.
-func (w *Witness) mayAcknowledge(t *term, follower spec.ID, index, knewCommitted int64) {
-	if p := t.part(follower); index > p.credit {
+// request, or none. read says that the reply is known to agree.
+func (w *Witness) mayAcknowledge(t *term, follower spec.ID, index, knewCommitted int64, read bool) {
+	read = read && index != everything
+	p := t.part(follower)
+	if index > p.credit {
 		p.credit = index
 		p.creditAt = w.at.ref
+	}
+	if read {
+		p.creditRead = max(p.creditRead, index)
 	}
 	// The line may be late. But a request that announces a commit was built after it, so its reply is not the reason.
 	for _, k := range t.unproven {
 		if knewCommitted < k.index {
 			k.add(acknowledgement{follower, index, w.at.ref})
+			if read && index >= k.needed {
+				k.read.Add(follower)
+			}
 		}
 	}
 }
@@ -96,11 +105,12 @@ func (w *Witness) announces(t *term, m *spec.Message) {
 	voters := w.fixedVoters()
 	switch {
 	case voters != nil && voters.Quorum(with(t.followersWith(needed), t.leader)):
-		w.countCommit(spec.Holds)
+		w.countMajority(voters, with(t.followersRead(needed), t.leader))
 	case voters == nil || len(t.unproven) == maxUnproven:
 		w.countCommit(spec.Unknown)
 	default:
 		k := &commit{index: index, needed: needed, ownTerm: w.leadersEntry(t, index).term == t.number, leader: t.leader}
+		k.read = with(t.followersRead(needed), t.leader)
 		for _, p := range t.parts {
 			if p.credit != none && p.id != t.leader {
 				k.add(acknowledgement{p.id, p.credit, p.creditAt})
@@ -109,6 +119,16 @@ func (w *Witness) announces(t *term, m *spec.Message) {
 		t.unproven = append(t.unproven, k)
 		w.claim(claim{kind: committed, term: t, server: t.leader, commit: k})
 	}
+}
+
+// countMajority counts a commit that may have a majority. It is verified only if those whose replies were read are one.
+func (w *Witness) countMajority(voters *spec.Config, read spec.Set) {
+	if voters.Quorum(read) {
+		w.countCommit(spec.Holds)
+		return
+	}
+	w.unread.commits++
+	w.countCommit(spec.Unknown)
 }
 
 func (w *Witness) countCommit(truth spec.Truth) {
@@ -158,7 +178,7 @@ func (w *Witness) committedByMajority(c *claim) {
 	t.unproven = slices.DeleteFunc(t.unproven, func(other *commit) bool { return other == k })
 	switch {
 	case voters != nil && voters.Quorum(k.holders(k.needed)):
-		w.countCommit(spec.Holds)
+		w.countMajority(voters, k.read)
 		return
 	case voters == nil, !w.hearsAcknowledgements(), w.predates(t.number), w.committedBefore(t, k, voters):
 		w.countCommit(spec.Unknown)

@@ -11,6 +11,7 @@ type counting struct {
 	emptyPrev, emptyOffer int64 // prevLogIndex and lastLogIndex of an empty log; unseen if no message has shown it
 	sure                  bool  // emptyPrev is from a request with entries. A heartbeat may just have left its fields at 0
 	negativeCommit        bool  // a leaderCommit was -1
+	unwritten             bool  // the start of the log is null or left out, so it does not show how indexes are counted
 }
 
 // unseen is above the end of every empty log.
@@ -21,7 +22,7 @@ var uncounted = counting{emptyPrev: unseen, emptyOffer: unseen}
 // see learns from a request.
 func (c *counting) see(m *spec.Message) {
 	c.negativeCommit = c.negativeCommit || m.Has&spec.MsgCommit != 0 && int64(m.Commit) < 0
-	if m.Has&position != position || m.LogTerm != 0 {
+	if m.Has&position != position || m.LogTerm != 0 || int64(m.LogIndex) == none {
 		return
 	}
 	switch m.Type {
@@ -61,7 +62,10 @@ func (c *counting) empty() int64 {
 
 // offered converts the lastLogIndex of a vote request.
 func (c *counting) offered(index int64) int64 {
-	if !c.sure || c.emptyOffer == unseen {
+	if index == none {
+		return c.empty()
+	}
+	if !c.sure || c.emptyOffer == unseen || c.unwritten {
 		return index
 	}
 	return index - c.emptyOffer + c.emptyPrev

@@ -11,7 +11,7 @@
 // Four things are never taken as proof, because correct implementations do them:
 //
 //   - A call without a reply may come from an instance that a test has killed, and whose state was never stored.
-//   - A refusal may have any reason.
+//   - A refusal may have any reason, unless it says that a log is too short.
 //   - A request without entries may be accepted without a look at the log.
 //   - A snapshot may come from a server that does not lead.
 package witness

@@ -43,7 +43,7 @@ var (
 
 // showsLog takes the entries that a leader's request names.
 func (w *Witness) showsLog(t *term, m *spec.Message, entries []spec.Entry) {
-	if m.Has&spec.MsgLogIndex == 0 {
+	if m.Has&spec.MsgLogIndex == 0 || int64(m.LogIndex) == none {
 		return
 	}
 	prev := int64(m.LogIndex)
@@ -100,6 +100,9 @@ func (w *Witness) showsContents(t *term, index int64, e *spec.Entry) bool {
 	shown := entry{index: index, term: e.Term}
 	f := w.report(logMatching, t.leader, t.number, &w.at, spec.FieldMessageIndex, spec.FieldMessageEntries)
 	f.Message = sprintf("entry %s of leader %s differs in contents from an earlier entry with the same index and term", shown, w.name(t.leader))
+	if w.at.text != nil {
+		f.Help = `if an entry has a field that may change after it is written, name the one to compare in the header, as in "keys":{"entryCommand":"data"}`
+	}
 	w.because(f, earlier, by, spec.Nil, "sends %s with other contents", shown)
 	w.because(f, w.at.ref, t.leader, w.at.to, "sends %s", shown)
 	return false

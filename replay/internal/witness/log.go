@@ -25,12 +25,7 @@ type entry struct {
 	by    spec.ID // who sent that line
 }
 
-func (e entry) String() string {
-	if e.term == 0 {
-		return fmt.Sprint(e.index)
-	}
-	return fmt.Sprintf("%d@%d", e.index, e.term)
-}
+func (e entry) String() string { return fmt.Sprintf("%d@%d", e.index, e.term) }
 
 // behind reports whether a log that ends with e is less up to date than one that ends with other (Raft §5.4.1).
 func (e entry) behind(other entry) bool {
@@ -100,6 +95,9 @@ func (w *Witness) offerOf(t *term, id spec.ID) (last entry, known bool) {
 }
 
 func (w *Witness) offered(o offer, by spec.ID) entry {
+	if w.counting.unwritten && o.term == 0 && o.index <= 0 {
+		o.index = none
+	}
 	return entry{w.counting.offered(o.index), o.term, o.at, by}
 }
 

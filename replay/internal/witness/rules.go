@@ -2,8 +2,6 @@ package witness
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -23,7 +21,7 @@ var StaleRequestRefused = &spec.Rule{
 // Rules are the rules that messages alone can break.
 var Rules = []*spec.Rule{
 	spec.OneVotePerTerm, spec.UpToDate, spec.ElectionQuorum, spec.VoteInCurrentTerm, spec.CandidateOffersOwnLog, StaleRequestRefused,
-	spec.LeaderEntryTerm, spec.EntryTermAtMostCurrent, spec.SendsOwnLog, spec.CommitQuorum, spec.CommitCurrentTerm,
+	spec.LeaderEntryTerm, spec.EntryTermAtMostCurrent, spec.SendsOwnLog, spec.TruncateNeedsConflict, spec.CommitQuorum, spec.CommitCurrentTerm,
 	electionSafety, logMatching, leaderCompleteness, spec.EntryOrigin,
 }
 
@@ -47,35 +45,4 @@ func (w *Witness) NoMajorities() string {
 		return "no call has a reply" + so
 	}
 	return ""
-}
-
-// figure2 lists the keys that the rules need of each message.
-var figure2 = []struct {
-	message spec.MessageType
-	field   spec.MessageFields
-	key     string
-}{
-	{spec.RequestVoteRequest, spec.MsgLogIndex, "lastLogIndex"},
-	{spec.RequestVoteRequest, spec.MsgLogTerm, "lastLogTerm"},
-	{spec.RequestVoteResponse, result, "voteGranted"},
-	{spec.AppendEntriesRequest, spec.MsgLogIndex, "prevLogIndex"},
-	{spec.AppendEntriesRequest, spec.MsgLogTerm, "prevLogTerm"},
-	{spec.AppendEntriesRequest, spec.MsgEntries, "entries"},
-	{spec.AppendEntriesRequest, spec.MsgCommit, "leaderCommit"},
-	{spec.AppendEntriesResponse, result, "success"},
-}
-
-// Unfound lists the keys of Figure 2 that no message had, although there were messages of their type. blind is set if
-// one of them is the result of a reply, without which hardly anything is checked.
-func (w *Witness) Unfound() (keys string, blind bool) {
-	var list []string
-	for _, k := range figure2 {
-		read := func(reading string) bool { return strings.HasPrefix(reading, k.key+" ") } // from later lines on
-		needed := w.messages[k.message] > 0 && (k.message != spec.AppendEntriesResponse || w.mayHaveEntries)
-		if needed && w.shown[k.message]&k.field == 0 && !slices.ContainsFunc(w.group.Keys, read) {
-			list = append(list, k.key)
-			blind = blind || k.field == result
-		}
-	}
-	return strings.Join(list, ", "), blind
 }

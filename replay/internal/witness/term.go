@@ -34,6 +34,8 @@ type part struct {
 	offer        offer
 	granted      spec.Set // who may have voted for it
 	grantedAgain spec.Set // who has done so on more than one line
+	grantsRead   spec.Set // who certainly has
+	asked        place    // the request with that offer, until it is answered
 
 	usurps bool // it was reported as the term's second leader
 
@@ -44,6 +46,8 @@ type part struct {
 	// As a follower: it may have acknowledged the leader's log up to credit, and certainly did up to holds.
 	credit, holds     int64
 	creditAt, holdsAt spec.Ref
+	creditRead        int64         // the part of credit that rests only on values that were read
+	late              []lateRequest // the last few that it has accepted
 }
 
 // offer is the end of a candidate's log, with the index as the vote request counts it.
@@ -76,7 +80,7 @@ func (w *Witness) term(number uint64) *term {
 		return t
 	}
 	if len(w.terms) == maxTerms {
-		w.Settle(0)
+		w.judgeClaims(0)
 		w.terms = slices.Delete(w.terms, 0, maxTerms/2)
 		w.lost = true // a late message of a forgotten term would lack all support
 	}
@@ -100,7 +104,7 @@ func (t *term) partOf(id spec.ID) *part {
 func (t *term) part(id spec.ID) *part {
 	p := t.partOf(id)
 	if p == nil {
-		p = &part{id: id, credit: none, holds: none}
+		p = &part{id: id, credit: none, holds: none, creditRead: none}
 		t.parts = append(t.parts, p)
 	}
 	return p
@@ -110,6 +114,16 @@ func (t *term) part(id spec.ID) *part {
 func (t *term) followersWith(index int64) (set spec.Set) {
 	for _, p := range t.parts {
 		if p.credit >= index && p.id != t.leader {
+			set.Add(p.id)
+		}
+	}
+	return set
+}
+
+// followersRead is [term.followersWith] without those whose replies were not read in full.
+func (t *term) followersRead(index int64) (set spec.Set) {
+	for _, p := range t.parts {
+		if p.creditRead >= index && p.id != t.leader {
 			set.Add(p.id)
 		}
 	}

@@ -10,9 +10,9 @@ import (
 
 // offerIn returns the end of the log in a vote request. A candidate has no entry of its own term, so such a request was
 // built after the election, and says nothing about it.
-func (w *Witness) offerIn(m *spec.Message) offer {
+func (w *Witness) offerIn(m *spec.Message, at spec.Ref) offer {
 	known := m.Has&position == position && m.LogTerm < m.Term && !w.group.Profile.SignedCommits
-	return offer{known, int64(m.LogIndex), m.LogTerm, w.at.ref}
+	return offer{known, int64(m.LogIndex), m.LogTerm, at}
 }
 
 // asks takes a vote request.
@@ -22,7 +22,9 @@ func (w *Witness) asks(t *term, m *spec.Message) {
 		p.askedAt = w.at.ref
 	}
 	if p.answeredAt == 0 { // a killed instance may campaign in the same term with an older log, but gets no answer
-		p.offer = w.offerIn(m)
+		p.offer = w.offerIn(m, w.at.ref)
+		p.asked = w.at
+		p.asked.text = slices.Clone(w.at.text)
 	}
 }
 
@@ -31,6 +33,10 @@ func (w *Witness) answered(t *term, candidate spec.ID, o offer) {
 	if p := t.part(candidate); p.answeredAt == 0 && p.askedAt != 0 {
 		p.answeredAt = w.at.ref
 		w.claim(claim{kind: campaigned, term: t, server: candidate, offer: o})
+		if p.asked.ref == o.at && p.asked.text != nil { // the wrong value is in the request, also if the reply has a line of its own
+			w.claims[len(w.claims)-1].at = p.asked
+		}
+		p.asked = place{}
 	}
 }
 
@@ -44,9 +50,13 @@ func (w *Witness) refused(t *term, candidate spec.ID) {
 	w.answered(t, candidate, t.part(candidate).offer)
 }
 
-// mayVote notes a reply that a candidate may count.
-func (w *Witness) mayVote(t *term, voter, candidate spec.ID) {
-	t.part(candidate).granted.Add(voter)
+// mayVote notes a reply that a candidate may count. read says that it is known to grant the vote.
+func (w *Witness) mayVote(t *term, voter, candidate spec.ID, read bool) {
+	p := t.part(candidate)
+	p.granted.Add(voter)
+	if read {
+		p.grantsRead.Add(voter)
+	}
 	w.elected = max(w.elected, t.number)
 }
 
@@ -111,8 +121,10 @@ func (w *Witness) hasMajority(c *claim) {
 	truth := spec.Unknown
 	switch {
 	case voters == nil:
-	case voters.Quorum(granted):
+	case voters.Quorum(with(t.part(c.server).grantsRead, c.server)):
 		truth = spec.Holds
+	case voters.Quorum(granted):
+		w.unread.elections++
 	case w.hearsAll(spec.RequestVoteResponse) && !w.predates(t.number):
 		truth = spec.Fails
 	}
@@ -164,6 +176,12 @@ func (w *Witness) offersOwnLog(c *claim) {
 		w.name(c.server), c.term.number, offered, held.entry)
 	f.Allowed = sprintf("a request with %s or later", held.entry)
 	f.Help = "it may acknowledge entries before they are stored, truncate its log without a conflict, or forget the term of its snapshot"
+	if offered.term == 0 && offered.index > w.counting.empty() {
+		f.Message = sprintf("server %s asked for votes in term %d with a log that ends at %s; its lastLogTerm is 0, although it had %s",
+			w.name(c.server), c.term.number, offered, held.entry)
+		f.Help = "it may take the term of its last entry from a log that a snapshot has emptied"
+	}
+	w.becauseCut(f, held.in, c.server, offered.index)
 	w.becauseHeld(f, c.server, &held)
 	w.because(f, offered.at, c.server, spec.Nil, "asks for votes with a log that ends at %s", offered)
 }

@@ -28,6 +28,8 @@ type Witness struct {
 	messages       [spec.NumMessageTypes]uint64             // how many there were
 	mayHaveEntries bool                                     // not every request of a leader was a heartbeat
 	contents       spec.Contents
+	unread         unread
+	pairs          pairs
 
 	lines   uint64
 	at      place     // the current line

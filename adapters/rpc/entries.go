@@ -1,0 +1,171 @@
+package rpc
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// readEntries reads the entries of a request. Their number stays unknown if a key that was not understood may hold them.
+func (d *decoder) readEntries(within string, m *spec.Message, a *spec.Action) {
+	f := d.take(&d.request, entries, within)
+	single := d.singleEntry()
+	switch {
+	case single != nil:
+		d.note(entries, within, found{field: single})
+		a.Entries = append(a.Entries, d.readEntry(single.value))
+		m.Entries = 1
+	case f.field == nil:
+		if m.Type == spec.HeartbeatRequest || d.seen(entries) {
+			m.Has |= spec.MsgEntries
+		}
+		return
+	case f.value.IsArray():
+		for _, v := range f.value.ForEach {
+			a.Entries = append(a.Entries, d.readEntry(v))
+		}
+		m.Entries = uint64(len(a.Entries))
+	default:
+		n, _ := whole(f.value)
+		m.Entries = uint64(n)
+	}
+	m.Has |= spec.MsgEntries
+	if len(a.Entries) > 0 && d.seen(entryIndex) {
+		d.placeEntries(m, a)
+	}
+}
+
+// placeEntries compares the indexes of the entries with the position of their request.
+func (d *decoder) placeEntries(m *spec.Message, a *spec.Action) {
+	first, last := a.Entries[0], a.Entries[len(a.Entries)-1]
+	hasPrev := m.Has&spec.MsgLogIndex != 0
+	switch {
+	case last.Index > 0:
+		d.numbersEntries = spec.Holds
+	case len(a.Entries) > 1, hasPrev && int64(m.LogIndex) > 0:
+		d.numbersEntries = spec.Fails
+	}
+	if first.Index == 0 {
+		if d.numbersEntries != spec.Fails && int64(m.LogIndex) == 0 && m.LogTerm == 0 {
+			d.placeAtZero(m, a)
+		}
+		return
+	}
+	switch before := first.Index - 1; {
+	case !hasPrev:
+		m.LogIndex = before
+		m.Has |= spec.MsgLogIndex
+		d.call.FromStart = d.call.FromStart && before == 0
+		if d.call.FromStart {
+			m.Has |= spec.MsgLogTerm
+		}
+	case before == m.LogIndex:
+		d.settle(prevLogIndex)
+	default:
+		// The entries count in another way than prevLogIndex, or their memory was reused before the line was written.
+		m.Has &^= spec.MsgEntries
+		m.Entries = 0
+		a.Entries = slices.DeleteFunc(a.Entries, func(e spec.Entry) bool { return e.Kind != spec.Configuration })
+		for i, e := range a.Entries {
+			a.Entries[i] = spec.Entry{Kind: spec.Configuration, Config: e.Config}
+		}
+	}
+}
+
+// placeAtZero places entries that begin at index 0. Their request has no previous entry, or says 0 because its
+// numbers have no sign.
+func (d *decoder) placeAtZero(m *spec.Message, a *spec.Action) {
+	d.call.FromStart = true
+	switch {
+	case m.Has&spec.MsgLogIndex != 0 && d.numbersEntries == spec.Unknown: // the field may just be unused
+		m.Has &^= position
+	case a.Entries[0].Term == 0: // no leader has written it: it is the entry with which every log begins
+		a.Entries = slices.Delete(a.Entries, 0, 1)
+		m.Entries--
+		m.Has |= position
+	default:
+		m.LogIndex = minusOne
+		m.Has |= position
+	}
+}
+
+// singleEntry returns the entry of a request that has one in place of a list, or nil.
+func (d *decoder) singleEntry() *field {
+	for i := range d.request.objects {
+		f := &d.request.objects[i]
+		isEntries := isOneOf(f.name, entries.spellings) || f.name == d.namings[entries.name].spelling
+		if isEntries && d.request.named(f.name+"term") != nil {
+			return f
+		}
+	}
+	return nil
+}
+
+// contents are the keys of an entry that hold its command. Others may differ from server to server, such as a time.
+var contents = words("command cmd data payload op operation key value hash statemachinelogentry")
+
+func (d *decoder) readEntry(v gjson.Result) (e spec.Entry) {
+	s := &d.entry
+	switch {
+	case v.IsObject():
+		s.read(v, "")
+	case v.IsArray(): // a tuple, whose places only a header can name
+		s.reset("")
+		s.raw = v.Raw
+	default:
+		return e
+	}
+	if f := d.take(s, entryTerm, ""); f.field != nil {
+		e.Term = uint64(max(f.value.Int(), 0))
+	}
+	if f := d.take(s, entryIndex, ""); f.field != nil {
+		e.Index = uint64(max(f.value.Int()+f.offset, 0))
+	}
+	for key, v := range v.ForEach {
+		name := plain(key.Str)
+		if slices.Contains(contents, name) {
+			e.Hash += hashOf(name, v, 1)
+		}
+		if isConfiguration(name, v) {
+			e.Kind = spec.Configuration
+		}
+	}
+	if _, named := d.namings[entryCommand.name]; named {
+		e.Hash = 0
+		if f := d.take(s, entryCommand, ""); f.field != nil {
+			e.Hash = hashOf("", f.value, 1)
+		}
+	}
+	e.HasHash = e.Hash != 0
+	if e.Kind == spec.Configuration && d.repeatsVoters(&e, v) {
+		e.Config = d.voters
+	}
+	return e
+}
+
+// maxHashDepth is how deep the contents of an entry are compared.
+const maxHashDepth = 16
+
+// hashOf hashes a value so that it survives a trip over the network: the order of keys does not count, and neither do
+// values that are zero or empty.
+func hashOf(path string, v gjson.Result, depth int) (sum uint64) {
+	switch {
+	case isZero(v), depth == maxHashDepth:
+		return 0
+	case v.Type == gjson.Number:
+		return adapters.Hash(path + "=" + strconv.FormatFloat(v.Num, 'g', -1, 64))
+	case v.Type != gjson.JSON:
+		return adapters.Hash(path + "=" + v.String())
+	}
+	for key, member := range v.ForEach {
+		isCache := key.Str == "hash" && v.Get("bytes").Exists() // of Java's ByteString
+		if !isCache && !(key.Type == gjson.String && isBookkeeping(plain(key.Str))) {
+			sum += hashOf(path+"."+key.String(), member, depth+1)
+		}
+	}
+	return sum
+}

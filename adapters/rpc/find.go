@@ -1,0 +1,217 @@
+package rpc
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+)
+
+// naming is what a header says about a key: "PrevIdx", "!Rejected", "Err=0", "NextIndex-1" or "none".
+type naming struct {
+	spelling string
+	written  string // the path; it may lead into a tuple, as "prev.0" does
+	opposite bool
+	equals   string // the value that means true; empty if the field is true or false itself
+	offset   int64  // what is added to a number
+}
+
+// absent is the spelling of a key that the messages do not have.
+const absent = "none"
+
+func parseNaming(text string) (n naming) {
+	text, n.opposite = strings.CutPrefix(text, "!")
+	text, equals, compares := strings.Cut(text, "=")
+	if before, has := strings.CutSuffix(text, "-1"); has {
+		text, n.offset = before, -1
+	} else if before, has := strings.CutSuffix(text, "+1"); has {
+		text, n.offset = before, 1
+	}
+	n.spelling, n.written = plain(text), text
+	if compares {
+		n.equals = "=" + strings.Clone(equals)
+	}
+	return n
+}
+
+// ground is why a field is taken for a key, from the best reason to the worst.
+type ground uint8
+
+const (
+	settled   ground = iota // by the header, by a name of Figure 2, or by a line
+	loose                   // its name mostly means that key
+	resembles               // its name has the words of the key, or its code was learned
+	borrowed                // its name is that of another key
+)
+
+// found is a field that stands for a key.
+type found struct {
+	*field
+	naming
+	ground ground
+}
+
+// find returns the field of a structure that stands for a key. Its field is nil if there is none.
+func (d *decoder) find(s *structure, k *key) found {
+	if n, named := d.namings[k.name]; named {
+		if f := s.namedBy(n); f != nil && (n.equals != "" || k.fits(f.value) || k.kind == truth && isBit(f.value)) {
+			return found{field: f, naming: n}
+		}
+		if n.spelling == absent {
+			return found{}
+		}
+	}
+	if f := s.first(k.spellings, k.fits); f != nil {
+		return found{field: f}
+	}
+	if f := s.first(k.loose, k.fits); f != nil {
+		return found{field: f, ground: loose}
+	}
+	if f := s.first(k.opposites, k.fits); f != nil {
+		return found{field: f, naming: naming{opposite: true}}
+	}
+	if k.kind == truth {
+		if f := s.bit(k); f.field != nil {
+			return f
+		}
+	}
+	return found{field: s.resembling(k), ground: resembles}
+}
+
+// borrow returns a field with the name of another key. It finds none if the trace has a better name for the key.
+func (d *decoder) borrow(s *structure, k *key) found {
+	_, named := d.namings[k.name]
+	f := s.first(k.borrowed, k.fits)
+	if named || f == nil || slices.ContainsFunc(d.readings, func(r reading) bool { return r.key == k.name && r.path != f.path }) {
+		return found{}
+	}
+	return found{field: f, ground: borrowed}
+}
+
+// namedBy returns the field that a header names, or nil.
+func (s *structure) namedBy(n naming) *field {
+	for i := range s.fields {
+		if f := &s.fields[i]; f.name == n.spelling || plain(f.path) == n.spelling {
+			return f
+		}
+	}
+	if v := gjson.Get(s.raw, n.written); v.Exists() {
+		return &field{name: n.spelling, path: n.written, value: v}
+	}
+	return nil
+}
+
+// bit finds a truth value that is written as a number, as in C. Not every name will do: a vote may be for server 1, and a
+// result of 0 may mean that all is well.
+func (s *structure) bit(k *key) found {
+	if f := s.first(k.spellings, isBit); f != nil {
+		return found{field: f}
+	}
+	if f := s.first(k.loose, isBit); f != nil && !isOneOf(f.name, ambiguousBits) {
+		return found{field: f, ground: loose}
+	}
+	opposite := s.first(k.opposites, isBit)
+	if opposite == nil && k == success {
+		opposite = s.named(rejectedIndex...)
+	}
+	if opposite != nil && opposite.value.Type == gjson.Number && opposite.value.Num >= 0 {
+		return found{field: opposite, naming: naming{opposite: true}}
+	}
+	return found{}
+}
+
+var ambiguousBits = words("vote voted result")
+
+// isBit reports whether a value is 0 or 1, or the -1 with which C reports an error.
+func isBit(v gjson.Result) bool {
+	n, isWhole := whole(v)
+	return isWhole && -1 <= n && n <= 1
+}
+
+// misleading are words that give a name with the right parts another meaning: lastAppliedIndex, alreadyVoted.
+var misleading = words("appl includ snap conflict voter already has not pre next commit term reject den refus fail un dis mis")
+
+// resembling returns the only field whose name has the parts of a key, or nil.
+func (s *structure) resembling(k *key) (only *field) {
+	if k.parts == nil {
+		return nil
+	}
+	for i := range s.fields {
+		f := &s.fields[i]
+		rest, hasParts := withoutParts(f.name, k.parts)
+		if !hasParts {
+			continue
+		}
+		if k == lastIncludedIndex || k == lastIncludedTerm {
+			rest = strings.Replace(rest, "snap", "", 1)
+		}
+		switch fits := k.kind != list && k.fits(f.value) || k.kind == list && f.value.IsArray(); {
+		case !fits, contains(rest, misleading...):
+		case only != nil:
+			return nil
+		default:
+			only = f
+		}
+	}
+	return only
+}
+
+// withoutParts returns what is left of a name without one word of each part, and whether it has them all.
+func withoutParts(name string, parts []string) (rest string, hasParts bool) {
+	for _, part := range parts {
+		length := len(name)
+		for word := range strings.SplitSeq(part, "|") {
+			name = strings.Replace(name, word, "", 1)
+		}
+		if len(name) == length {
+			return "", false
+		}
+	}
+	return name, true
+}
+
+// first returns the field with the first of the spellings whose value fits, or nil.
+func (s *structure) first(spellings []string, fits func(gjson.Result) bool) *field {
+	for _, spelling := range spellings {
+		for i := range s.fields {
+			if f := &s.fields[i]; f.spelled(spelling) && fits(f.value) {
+				return f
+			}
+		}
+	}
+	return nil
+}
+
+// fits reports whether a key can have a value.
+func (k *key) fits(v gjson.Result) bool {
+	switch k.kind {
+	case number:
+		_, isWhole := whole(v)
+		return isWhole
+	case truth:
+		return v.IsBool() || strings.EqualFold(v.Str, "true") || strings.EqualFold(v.Str, "false")
+	case list:
+		if v.IsArray() || v.Type == gjson.Null {
+			return true
+		}
+		n, isWhole := whole(v)
+		return isWhole && n >= 0
+	case server:
+		return v.Type == gjson.String || v.Type == gjson.Number
+	}
+	return true
+}
+
+// isTrue reads a truth value.
+func (f found) isTrue() bool {
+	is := f.value.Bool() && f.value.Num >= 0
+	if f.equals != "" {
+		is = "="+f.value.String() == f.equals
+	}
+	return is != f.opposite
+}
+
+// has reports whether a structure has one of the keys.
+func (d *decoder) has(s *structure, keys ...*key) bool {
+	return slices.ContainsFunc(keys, func(k *key) bool { return d.find(s, k).field != nil })
+}

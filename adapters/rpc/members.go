@@ -1,0 +1,81 @@
+package rpc
+
+import (
+	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Many Rafts begin the log, or each term, with an entry that lists the voters. That is no change of members.
+
+// isConfiguration reports whether a field of an entry says that the entry is a configuration.
+func isConfiguration(name string, v gjson.Result) bool {
+	switch {
+	case name == "payload" && v.IsObject(): // an enum of serde
+		return v.Get("Membership").Exists() || v.Get("ConfigChange").Exists()
+	case contains(name, "type", "kind"):
+		return contains(plain(v.Str), "conf", "member")
+	}
+	return contains(name, "config", "member") && !isZero(v)
+}
+
+// repeatsVoters reports whether a configuration is the one that the header declares.
+//
+// Its names need not be those of the trace: they may be addresses, or bytes in base64. So it is enough that it lists as
+// many voters, and that all such entries list the same. A voter that the header lacks would get requests, and be noticed
+// there. If the members cannot be read, only the first entry of the log counts as the declared one.
+func (d *decoder) repeatsVoters(e *spec.Entry, entry gjson.Result) bool {
+	declared := d.group.ConfigOf(d.voters)
+	if declared == nil {
+		return false
+	}
+	var l memberLists
+	l.collect("", entry, 1)
+	hash := l.hash
+	switch {
+	case l.joint, l.longest > 0 && l.longest != declared.Quorums[0].Len():
+		return false
+	case l.longest == 0:
+		hash = e.Hash
+		beginsLog := e.Index == 1 && e.Term == 1
+		if d.firstConfig == 0 && !beginsLog {
+			return false
+		}
+	}
+	if d.firstConfig == 0 {
+		d.firstConfig = hash
+	}
+	return hash != 0 && hash == d.firstConfig
+}
+
+// memberLists is what the lists of voters in an entry have.
+type memberLists struct {
+	longest int
+	hash    uint64 // of their members, in any order
+	joint   bool   // there is a second set of voters, or a member that is said not to vote
+}
+
+var voterLists = words("peers voters members servers configs configuration config membership nodes replicas")
+
+func (l *memberLists) collect(name string, v gjson.Result, depth int) {
+	switch {
+	case isZero(v), depth > maxDepth+1:
+	case v.IsObject():
+		for key, member := range v.ForEach {
+			l.collect(plain(key.Str), member, depth+1)
+		}
+	case !v.IsArray():
+	case contains(name, "old", "outgoing", "after", "next"):
+		l.joint = true
+	case isOneOf(name, voterLists) && v.Get("0").IsArray() && name == "configs":
+		l.joint = l.joint || v.Get("1").Exists()
+		l.collect(name, v.Get("0"), depth+1)
+	case isOneOf(name, voterLists):
+		members := v.Array()
+		l.longest = max(l.longest, len(members))
+		for _, member := range members {
+			l.hash += hashOf("", member, 1)
+			l.joint = l.joint || contains(simplify(member.Raw), "nonvot", "learnertrue", "standby", "spare", "passive", "observer")
+		}
+	}
+}

@@ -1,0 +1,278 @@
+package situations
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Counter counts the situations of one Raft group.
+type Counter struct {
+	Counts   [NumKinds]uint64
+	Restarts bool // a line has shown a restart
+
+	group     *spec.Group
+	voters    spec.ConfigID // the latest that a line has shown
+	first     spec.ConfigID // the first one
+	changedAt int64         // the index of the last change of voters
+	servers   []*server     // by ID
+	reigns    []*reign      // ascending by their first line; at most maxReigns
+	committed int64         // the highest index that a leader has announced
+}
+
+// server is what the messages suggest about one server.
+type server struct {
+	term uint64
+	log  log
+
+	// In that term.
+	vote         spec.ID
+	forgetful    bool // it has restarted since its vote
+	campaigns    bool
+	heardBack    bool // a reply to its vote request has come
+	knowsLeader  bool
+	acknowledged int64
+
+	hasAcknowledged bool  // in any term
+	returns         bool  // it has restarted with entries, and not taken part since
+	snapshot        int64 // the index of the last one that it has received
+
+	inbox []spec.Message // the last requests that were sent to it or have reached it; at most maxInbox
+}
+
+// reign is the term of a leader.
+type reign struct {
+	term      uint64
+	leader    spec.ID
+	log       log
+	inherited int64   // where its log ended when it was elected
+	uncertain int64   // the first index that was not known to be committed then
+	matches   []int64 // by follower
+	figure8   bool    // it is decided whether that situation occurs in this term
+}
+
+const (
+	maxReigns = 16
+	maxInbox  = 32
+)
+
+// New returns the counter of a group.
+func New(g *spec.Group) *Counter { return &Counter{group: g} }
+
+// Call takes a line of a trace of calls.
+func (c *Counter) Call(a *spec.Action, call *spec.Call) {
+	c.configure(a)
+	request, reply := call.Request, call.Reply
+	switch {
+	case call.Restart:
+		c.restarts(a.Server)
+	case request.Type == spec.NoMessage:
+		c.loneReply(&reply, true)
+	case reply.Type == spec.NoMessage:
+		c.sends(&request, a.Entries)
+		c.server(request.To).remember(&request)
+	default:
+		c.sends(&request, a.Entries)
+		if reply.Has&spec.MsgTerm == 0 {
+			reply.Term = request.Term
+		}
+		c.arrives(&request, reply.Term)
+		c.answers(&request, &reply)
+		c.returns(&request, &reply)
+	}
+}
+
+// Line takes a line of a trace of steps.
+func (c *Counter) Line(a *spec.Action) {
+	m := &a.Message
+	receipts := c.group.Shows&spec.ShowsReceives != 0
+	c.configure(a)
+	switch a.Kind {
+	case spec.Restart:
+		c.restarts(a.Server)
+	case spec.Timeout, spec.BecomeFollower:
+		c.enters(c.server(a.Server), a.After.CurrentTerm)
+	case spec.ClientRequest, spec.ChangeConfiguration:
+		c.appends(a)
+	case spec.Send:
+		if isReply(m.Type) {
+			c.loneReply(m, !receipts)
+			return
+		}
+		c.sends(m, a.Entries)
+		if !receipts {
+			c.server(m.To).remember(m)
+		}
+	case spec.Receive:
+		if isReply(m.Type) {
+			c.returns(nil, m)
+			return
+		}
+		c.arrives(m, 0)
+		c.server(m.To).remember(m)
+	}
+}
+
+func (c *Counter) configure(a *spec.Action) {
+	c.voters = cmp.Or(a.After.Config, a.Before.Config, c.voters)
+	c.first = cmp.Or(c.first, c.voters)
+}
+
+func isReply(t spec.MessageType) bool { return t != spec.NoMessage && t%2 == 0 }
+
+// loneReply takes a reply that is sent. If the trace has no receipts, it also stands for the arrival of its request, and
+// for its own.
+func (c *Counter) loneReply(reply *spec.Message, onlySends bool) {
+	request := c.server(reply.From).requestOf(reply)
+	if request == nil {
+		return
+	}
+	if onlySends {
+		c.arrives(request, reply.Term)
+	}
+	c.answers(request, reply)
+	if onlySends {
+		c.returns(request, reply)
+	}
+}
+
+func (s *server) remember(request *spec.Message) {
+	if len(s.inbox) == maxInbox {
+		s.inbox = slices.Delete(s.inbox, 0, maxInbox/2)
+	}
+	s.inbox = append(s.inbox, *request)
+}
+
+// requestOf returns the request that a reply names, or that fits it, or else the last one; nil if there is none.
+func (s *server) requestOf(reply *spec.Message) (last *spec.Message) {
+	for i := len(s.inbox) - 1; i >= 0; i-- {
+		m := &s.inbox[i]
+		snapshotAcknowledged := m.Type == spec.InstallSnapshotRequest && reply.Type == spec.AppendEntriesResponse
+		if m.From != reply.To || m.Type+1 != reply.Type && !snapshotAcknowledged {
+			continue
+		}
+		fits := true
+		if m.Has&reply.Has&spec.MsgID != 0 {
+			fits = m.ID == reply.ID
+		} else if reply.Success && reply.Has&spec.MsgMatch != 0 {
+			fits = end(m) == int64(reply.Match)
+		}
+		if fits {
+			return m
+		}
+		if last == nil {
+			last = m
+		}
+	}
+	return last
+}
+
+// end returns the last index of a leader's request.
+func end(request *spec.Message) int64 { return int64(request.LogIndex + request.Entries) }
+
+func (c *Counter) server(id spec.ID) *server {
+	for int(id) >= len(c.servers) {
+		c.servers = append(c.servers, new(server))
+	}
+	return c.servers[id]
+}
+
+// count counts a situation if it has occurred.
+func (c *Counter) count(k Kind, occurred bool) {
+	if occurred {
+		c.Counts[k]++
+	}
+}
+
+// enters moves a server to a term, if that is a later one.
+func (c *Counter) enters(s *server, term uint64) {
+	if term <= s.term {
+		return
+	}
+	c.losesElection(s)
+	s.term, s.vote, s.forgetful, s.knowsLeader, s.acknowledged = term, spec.Nil, false, false, 0
+}
+
+func (c *Counter) losesElection(s *server) {
+	c.count(LostElection, s.campaigns && s.heardBack)
+	s.campaigns, s.heardBack = false, false
+}
+
+func (c *Counter) restarts(id spec.ID) {
+	s := c.server(id)
+	c.Restarts = c.Restarts || s.term > 0 // its first start is none
+	s.forgetful = s.vote != spec.Nil
+	s.returns = s.hasAcknowledged
+	s.campaigns, s.knowsLeader = false, false
+}
+
+// takesPart notes that a server sends a request or a reply.
+func (c *Counter) takesPart(s *server) {
+	c.count(RestartWithEntries, s.returns)
+	s.returns = false
+}
+
+// sends takes a request, whether or not it arrives.
+func (c *Counter) sends(m *spec.Message, entries []spec.Entry) {
+	switch m.Type {
+	case spec.RequestVoteRequest:
+		c.campaigns(m)
+	case spec.AppendEntriesRequest, spec.InstallSnapshotRequest:
+		c.replicates(m, entries)
+	}
+}
+
+// arrives takes a request before it is handled. replyTerm is the term of its reply, or 0 if that is not known yet.
+func (c *Counter) arrives(m *spec.Message, replyTerm uint64) {
+	s := c.server(m.To)
+	stale := replyTerm > m.Term || replyTerm == 0 && s.term > m.Term
+	if m.Type == spec.PreVoteRequest || m.Type == spec.TimeoutNow {
+		return
+	}
+	c.enters(s, max(m.Term, replyTerm))
+	switch {
+	case !stale && s.term > m.Term: // the line is late, so the server was not as it is now
+	case m.Type == spec.RequestVoteRequest:
+		c.isAsked(s, m, stale)
+	case m.Type == spec.InstallSnapshotRequest:
+		has := s.log.termAt(int64(m.LogIndex)) == m.LogTerm && m.LogTerm != 0
+		c.count(StaleSnapshot, stale || has)
+		c.count(SnapshotOvertakesLog, !stale && s.log.last().index < int64(m.LogIndex))
+	case stale:
+		c.Counts[StaleLeader]++
+	default:
+		c.losesElection(s)
+		s.knowsLeader = true
+	}
+}
+
+// answers takes the reply to a request when it is sent.
+func (c *Counter) answers(request, reply *spec.Message) {
+	s := c.server(reply.From)
+	c.takesPart(s)
+	switch {
+	case reply.Term > request.Term:
+	case request.Type == spec.RequestVoteRequest:
+		if reply.Success && s.term == request.Term && s.vote == spec.Nil {
+			s.vote = request.From
+		}
+	case request.Type == spec.AppendEntriesRequest, request.Type == spec.InstallSnapshotRequest:
+		c.follows(s, request, reply)
+	}
+}
+
+// returns takes a reply that reaches its caller. The request may be nil.
+func (c *Counter) returns(request, reply *spec.Message) {
+	s := c.server(reply.To)
+	switch reply.Type {
+	case spec.RequestVoteResponse:
+		c.count(LateVote, reply.Success && reply.Term < s.term)
+		s.heardBack = s.heardBack || s.campaigns && reply.Term >= s.term
+	case spec.AppendEntriesResponse:
+		c.isAcknowledged(request, reply)
+	default:
+		return
+	}
+	c.enters(s, reply.Term)
+}

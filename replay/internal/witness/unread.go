@@ -1,0 +1,103 @@
+package witness
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// unread is what the calls have left open, beside the keys that no message had.
+type unread struct {
+	entries, entryTerms bool // a request has listed entries; one of those had a term
+
+	// A request of each type would have had a position: it is not at the start of the log, where that may be left out.
+	placed [spec.NumMessageTypes]bool
+
+	unbound    bool // a reply on a line of its own has agreed without a matchIndex or its request
+	unmeasured bool // nor did it say where its sender's log ends
+
+	elections, commits uint64 // how many have a majority only with replies that were not read in full
+}
+
+// see takes a request.
+func (u *unread) see(c *spec.Call, entries []spec.Entry) {
+	mayBeEmpty := c.Request.Type == spec.RequestVoteRequest && c.OmitsZeros && !u.entries
+	u.placed[c.Request.Type] = u.placed[c.Request.Type] || !c.FromStart && !mayBeEmpty
+	u.entries = u.entries || len(entries) > 0
+	u.entryTerms = u.entryTerms || slices.ContainsFunc(entries, func(e spec.Entry) bool { return e.Term != 0 })
+}
+
+// Gap is a key of Figure 2 that was not read.
+type Gap struct {
+	Key  string
+	Cost string // what was not checked without it
+
+	Partly bool // the rules had something to check all the same
+	Blind  bool // it is the result of a reply, without which hardly anything is checked
+}
+
+// What is not checked without a key.
+const (
+	votesForLogs = "whether votes go to logs that are up to date"
+	logsMatch    = "whether the logs match"
+	majorities   = "whether commits have a majority"
+)
+
+// figure2 lists the keys that the rules need of each message.
+var figure2 = []struct {
+	message   spec.MessageType
+	field     spec.MessageFields
+	key, cost string
+}{
+	{spec.RequestVoteRequest, spec.MsgLogIndex, "lastLogIndex", votesForLogs},
+	{spec.RequestVoteRequest, spec.MsgLogTerm, "lastLogTerm", votesForLogs},
+	{spec.RequestVoteResponse, result, "voteGranted", "votes"},
+	{spec.AppendEntriesRequest, spec.MsgLogIndex, "prevLogIndex", logsMatch},
+	{spec.AppendEntriesRequest, spec.MsgLogTerm, "prevLogTerm", logsMatch},
+	{spec.AppendEntriesRequest, spec.MsgEntries, "entries", majorities},
+	{spec.AppendEntriesRequest, spec.MsgCommit, "leaderCommit", majorities},
+	{spec.AppendEntriesResponse, result, "success", majorities},
+	{spec.InstallSnapshotRequest, spec.MsgLogIndex, "lastIncludedIndex", "snapshots"},
+	{spec.InstallSnapshotRequest, spec.MsgLogTerm, "lastIncludedTerm", "snapshots"},
+}
+
+// Gaps lists the keys that no message had although there were messages of their type, and those that were read too seldom.
+func (w *Witness) Gaps() (gaps []Gap) {
+	for _, k := range figure2 {
+		read := func(reading string) bool { return strings.HasPrefix(reading, k.key+" ") } // from later lines on
+		if w.needs(k.message, k.field) && w.shown[k.message]&k.field == 0 && !slices.ContainsFunc(w.group.Keys, read) {
+			gaps = append(gaps, Gap{Key: k.key, Cost: k.cost, Blind: k.field == result, Partly: k.message == spec.InstallSnapshotRequest})
+		}
+	}
+	u := &w.unread
+	if u.entries && !u.entryTerms {
+		gaps = append(gaps, Gap{Key: "entryTerm", Cost: logsMatch})
+	}
+	switch {
+	case u.unmeasured && w.mayHaveEntries:
+		gaps = append(gaps, Gap{Key: "matchIndex", Cost: majorities})
+	case u.unbound && w.mayHaveEntries:
+		gaps = append(gaps, Gap{Key: "matchIndex", Cost: "whether followers keep what they have acknowledged", Partly: true})
+	}
+	missing := func(cost string) bool { return slices.ContainsFunc(gaps, func(g Gap) bool { return g.Cost == cost }) }
+	if u.elections > 0 && !missing("votes") {
+		gaps = append(gaps, Gap{Key: "voteGranted", Cost: sprintf("the majority in %d of the elections", u.elections), Partly: true})
+	}
+	if u.commits > 0 && !missing(majorities) && !missing(logsMatch) {
+		verified := w.Tally(spec.CommitQuorum).Verified > 0
+		gaps = append(gaps, Gap{Key: "success", Cost: sprintf("the majority for %d of the commits", u.commits), Partly: verified})
+	}
+	return gaps
+}
+
+// needs reports whether the rules have needed a field of a type of message.
+func (w *Witness) needs(message spec.MessageType, field spec.MessageFields) bool {
+	switch {
+	case field&position != 0:
+		return w.unread.placed[message]
+	case message == spec.AppendEntriesResponse:
+		return w.messages[message] > 0 && w.mayHaveEntries
+	}
+	return w.messages[message] > 0
+}

@@ -1,0 +1,153 @@
+package report
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/replay"
+)
+
+// SituationsOf sums the situations of several traces. It is nil if none of them shows the messages of a Raft.
+func SituationsOf(rs []*Report) (sum []replay.Situation) {
+	for _, r := range rs {
+		sum = replay.AddSituations(sum, r.Summary.Situations)
+	}
+	return sum
+}
+
+// Demanded returns the situations that a list of names stands for. "all" stands for all of them, and a name after a
+// minus sign takes one out again.
+func Demanded(list []string) (names []string, err error) {
+	var all []string
+	for _, s := range replay.Situations() {
+		all = append(all, s.Name)
+	}
+	for i, item := range list {
+		name, excluded := strings.CutPrefix(item, "-")
+		if item == "all" || excluded && i == 0 {
+			names = slices.Clone(all)
+		}
+		switch {
+		case item == "all":
+		case !slices.Contains(all, name):
+			return nil, fmt.Errorf("unknown situation %q; there are %s", name, strings.Join(all, ", "))
+		case excluded:
+			names = slices.DeleteFunc(names, func(n string) bool { return n == name })
+		case !slices.Contains(names, name):
+			names = append(names, name)
+		}
+	}
+	return names, nil
+}
+
+// Unmet returns an error that names the demanded situations which never occurred, or nil if there are none.
+func Unmet(sum []replay.Situation, demanded []string) error {
+	if sum == nil {
+		sum = replay.Situations()
+	}
+	absent := slices.DeleteFunc(absentOf(sum), func(s replay.Situation) bool { return !slices.Contains(demanded, s.Name) })
+	if len(absent) == 0 {
+		return nil
+	}
+	var text strings.Builder
+	(&writer{w: &text}).absent(absent)
+	return fmt.Errorf("%d of the required situations never occurred:\n%s", len(absent), strings.TrimSuffix(text.String(), "\n"))
+}
+
+func absentOf(sum []replay.Situation) []replay.Situation {
+	return slices.DeleteFunc(slices.Clone(sum), func(s replay.Situation) bool { return s.Count > 0 })
+}
+
+// Situations writes how often each situation has occurred, and how to cause those that never did.
+func Situations(out io.Writer, sum []replay.Situation) error {
+	w := &writer{w: out}
+	if sum == nil {
+		w.printf("situations: none can be counted, because no trace shows the messages of a Raft\n")
+		return w.err
+	}
+	var counts []string
+	for _, s := range sum {
+		if s.Count > 0 {
+			counts = append(counts, fmt.Sprintf("%s (%s)", s.Name, thousands(s.Count)))
+		}
+	}
+	w.printf("situations: %d of %d occurred\n", len(counts), len(sum))
+	w.field("seen", 100, strings.Join(counts, ", "))
+	w.absent(absentOf(sum))
+	return w.err
+}
+
+func (w *writer) absent(situations []replay.Situation) {
+	for _, s := range situations {
+		text := fmt.Sprintf("%s: %s. To find %s, %s.", s.Name, s.What, s.Finds, s.How)
+		if s.NeedsRestarts {
+			text += ` The trace must show the restart: in a trace of RPCs, with a line such as {"restart":"a"}.`
+		}
+		w.field("never", 100, text)
+	}
+}
+
+// Untested says in one sentence which situations never occurred. It is empty if all did, or if none can be counted.
+func Untested(sum []replay.Situation) string {
+	const listed = 6
+	var names []string
+	for _, s := range absentOf(sum) {
+		names = append(names, s.Name)
+	}
+	absent := len(names)
+	if absent == 0 {
+		return ""
+	}
+	if absent > listed {
+		names = append(names[:listed-1], fmt.Sprintf("and %d more", absent-listed+1))
+	}
+	return fmt.Sprintf("%d of %d situations in which Rafts go wrong never occurred: %s", absent, len(sum), strings.Join(names, ", "))
+}
+
+// Thoroughness writes what the passes of a run leave open, below its last verdict: the notes that the short summaries
+// have left out, each once, and the situations that never occurred. all lists every situation.
+//
+// Unless all is set, the situations are mentioned only if a trace is from the user's own recorder.
+func Thoroughness(out io.Writer, rs []*Report, o TextOptions, all bool) error {
+	w := &writer{w: out}
+	w.sharedNotes(rs, o)
+	sum := SituationsOf(rs)
+	ofTests := slices.ContainsFunc(rs, func(r *Report) bool { return r.Summary.OwnRecorder })
+	passed := slices.ContainsFunc(rs, func(r *Report) bool { return r.Summary.Verdict == replay.Conforms })
+	switch text := Untested(sum); {
+	case w.err != nil:
+	case all, o.Verbose && ofTests:
+		return Situations(out, sum)
+	case ofTests && passed && text != "":
+		w.field("never", 100, text+" (--situations says how to cause them)")
+	}
+	return w.err
+}
+
+// Limits returns the notes that say what was not checked in a trace of calls, and why.
+func (r *Report) Limits() []replay.Note {
+	return slices.DeleteFunc(slices.Clone(r.Summary.Notes), func(n replay.Note) bool {
+		return n.Topic != "voters" && !strings.HasPrefix(n.Text, "not found")
+	})
+}
+
+func (w *writer) sharedNotes(rs []*Report, o TextOptions) {
+	const most = 8
+	var notes []replay.Note
+	traces := map[replay.Note]uint64{}
+	for _, r := range rs {
+		if !r.Short(o) {
+			continue
+		}
+		for _, note := range r.Limits() {
+			if traces[note]++; traces[note] == 1 {
+				notes = append(notes, note)
+			}
+		}
+	}
+	for _, note := range notes[:min(len(notes), most)] {
+		w.field(note.Topic, 100, fmt.Sprintf("in %s, %s", plural(traces[note], "trace"), note.Text))
+	}
+}
