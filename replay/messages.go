@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -115,42 +114,6 @@ func (t *trial) noteCalls(s *Summary) {
 	if why := t.witness.NoMajorities(); why != "" {
 		s.note("voters", why)
 	}
-}
-
-// Gap is a key of Figure 2 that was not read.
-type Gap struct {
-	Key  string // such as "prevLogTerm"
-	Cost string // what was not checked without it, such as "whether the logs match"
-
-	// Partly: the rules had something to check all the same.
-	Partly bool
-}
-
-// noteGaps names the keys that were not read, and how the header can supply them.
-func (t *trial) noteGaps(s *Summary) {
-	var missing []string
-	for _, g := range t.witness.Gaps() {
-		if gap := (Gap{g.Key, g.Cost, g.Partly}); !slices.Contains(s.Gaps, gap) && len(s.Gaps) < 2*maxNotes {
-			s.Gaps = append(s.Gaps, gap)
-		}
-		s.unread = s.unread || g.Blind
-		missing = append(missing, g.Key)
-	}
-	if missing == nil {
-		return
-	}
-	text := fmt.Sprintf(`not found: %s; the header can name a key, as in "keys":{"%s":"YourKey"}, and so can rpcrecorder's Key`,
-		strings.Join(missing, ", "), missing[0])
-	if slices.Contains(missing, "voteGranted") || slices.Contains(missing, "success") {
-		text += `. A result may also be "!Rejected", "Status=2", or "true" if every reply agrees`
-	}
-	if slices.Contains(missing, "matchIndex") {
-		text += `. If a reply names its request instead, name "requestId" and "inReplyTo"`
-	}
-	if unread := t.group.Unread; len(unread) > 0 {
-		text += ". These fields were not read: " + strings.Join(unread[:min(len(unread), 12)], ", ")
-	}
-	s.note("keys", text)
 }
 
 // note adds a note, unless another group had the same.

@@ -131,6 +131,9 @@ func (c *Checker) Finish() *Summary {
 		c.coverHoldings(s)
 		s.coverTopics()
 	}
+	if slices.ContainsFunc(live, func(t *trial) bool { return t.calls }) {
+		s.coverCalls()
+	}
 	c.settle(s)
 	switch {
 	case s.Violations > 0:

@@ -126,6 +126,13 @@ func Thoroughness(out io.Writer, rs []*Report, o TextOptions, all bool) error {
 	return w.err
 }
 
+// Covered writes what was checked in a trace and what was not.
+func Covered(out io.Writer, r *Report) error {
+	w := &writer{w: out}
+	w.aspects(r, "")
+	return w.err
+}
+
 // Limits returns the notes that say what was not checked in a trace of calls, and why.
 func (r *Report) Limits() []replay.Note {
 	return slices.DeleteFunc(slices.Clone(r.Summary.Notes), func(n replay.Note) bool {

@@ -2,7 +2,9 @@ package testtrace
 
 import (
 	"errors"
+	"strings"
 
+	"github.com/tracecheck/tracecheck/adapters/rpc"
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec/quality"
@@ -32,6 +34,11 @@ func judge(path string, log func(...any)) (short bool, err error) {
 	for _, note := range r.Limits() {
 		understood = understood && note.Topic != "keys"
 		log(note.Text)
+	}
+	if r.Adapter == rpc.Adapter.Name && r.ExitCode() == 0 {
+		var covered strings.Builder
+		_ = report.Covered(&covered, r) // a Builder has no errors
+		log("the calls of this test conform to Raft\n" + strings.TrimSuffix(covered.String(), "\n"))
 	}
 	run.add(r)
 	err = report.Err(reports)

@@ -1,6 +1,7 @@
 package testtrace
 
 import (
+	"errors"
 	"io"
 	"sync"
 
@@ -17,10 +18,12 @@ type coverage struct {
 }
 
 func (c *coverage) add(r *report.Report) {
+	s := r.Summary
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.reports = append(c.reports, &report.Report{
-		Lines: r.Lines, Summary: &replay.Summary{Verdict: replay.Conforms, Notes: r.Limits(), Situations: r.Summary.Situations},
+		Lines: r.Lines, Needs: r.Needs,
+		Summary: &replay.Summary{Verdict: s.Verdict, Aspects: s.Aspects, Notes: r.Limits(), Situations: s.Situations},
 	})
 }
 
@@ -34,9 +37,7 @@ func SumUp(w io.Writer, required []string) error {
 	run.mu.Lock()
 	defer run.mu.Unlock()
 	if len(run.reports) > 0 {
-		if err := report.Thoroughness(w, run.reports, report.TextOptions{Many: true}, true); err != nil {
-			return err
-		}
+		err = errors.Join(report.Overall(w, run.reports), report.Thoroughness(w, run.reports, report.TextOptions{Many: true}, true))
 	}
-	return report.Unmet(report.SituationsOf(run.reports), demanded)
+	return errors.Join(err, report.Unmet(report.SituationsOf(run.reports), demanded))
 }

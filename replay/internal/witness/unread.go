@@ -30,36 +30,42 @@ func (u *unread) see(c *spec.Call, entries []spec.Entry) {
 
 // Gap is a key of Figure 2 that was not read.
 type Gap struct {
-	Key  string
-	Cost string // what was not checked without it
+	Key string
+	unchecked
 
 	Partly bool // the rules had something to check all the same
 	Blind  bool // it is the result of a reply, without which hardly anything is checked
 }
 
-// What is not checked without a key.
-const (
-	votesForLogs = "whether votes go to logs that are up to date"
-	logsMatch    = "whether the logs match"
-	majorities   = "whether commits have a majority"
+// unchecked is what is not checked without a key: in one word, and in a phrase.
+type unchecked struct{ Topic, Cost string }
+
+var (
+	votes        = unchecked{"votes", "votes"}
+	votesForLogs = unchecked{"candidates", "whether votes go to logs that are up to date"}
+	logsMatch    = unchecked{"logs", "whether the logs match"}
+	majorities   = unchecked{"commits", "whether commits have a majority"}
+	snapshots    = unchecked{"snapshots", "snapshots"}
+	keptEntries  = unchecked{"acknowledgements", "whether followers keep what they have acknowledged"}
 )
 
 // figure2 lists the keys that the rules need of each message.
 var figure2 = []struct {
-	message   spec.MessageType
-	field     spec.MessageFields
-	key, cost string
+	message spec.MessageType
+	field   spec.MessageFields
+	key     string
+	cost    unchecked
 }{
 	{spec.RequestVoteRequest, spec.MsgLogIndex, "lastLogIndex", votesForLogs},
 	{spec.RequestVoteRequest, spec.MsgLogTerm, "lastLogTerm", votesForLogs},
-	{spec.RequestVoteResponse, result, "voteGranted", "votes"},
+	{spec.RequestVoteResponse, result, "voteGranted", votes},
 	{spec.AppendEntriesRequest, spec.MsgLogIndex, "prevLogIndex", logsMatch},
 	{spec.AppendEntriesRequest, spec.MsgLogTerm, "prevLogTerm", logsMatch},
 	{spec.AppendEntriesRequest, spec.MsgEntries, "entries", majorities},
 	{spec.AppendEntriesRequest, spec.MsgCommit, "leaderCommit", majorities},
 	{spec.AppendEntriesResponse, result, "success", majorities},
-	{spec.InstallSnapshotRequest, spec.MsgLogIndex, "lastIncludedIndex", "snapshots"},
-	{spec.InstallSnapshotRequest, spec.MsgLogTerm, "lastIncludedTerm", "snapshots"},
+	{spec.InstallSnapshotRequest, spec.MsgLogIndex, "lastIncludedIndex", snapshots},
+	{spec.InstallSnapshotRequest, spec.MsgLogTerm, "lastIncludedTerm", snapshots},
 }
 
 // Gaps lists the keys that no message had although there were messages of their type, and those that were read too seldom.
@@ -67,26 +73,28 @@ func (w *Witness) Gaps() (gaps []Gap) {
 	for _, k := range figure2 {
 		read := func(reading string) bool { return strings.HasPrefix(reading, k.key+" ") } // from later lines on
 		if w.needs(k.message, k.field) && w.shown[k.message]&k.field == 0 && !slices.ContainsFunc(w.group.Keys, read) {
-			gaps = append(gaps, Gap{Key: k.key, Cost: k.cost, Blind: k.field == result, Partly: k.message == spec.InstallSnapshotRequest})
+			gaps = append(gaps, Gap{Key: k.key, unchecked: k.cost, Blind: k.field == result, Partly: k.message == spec.InstallSnapshotRequest})
 		}
 	}
 	u := &w.unread
 	if u.entries && !u.entryTerms {
-		gaps = append(gaps, Gap{Key: "entryTerm", Cost: logsMatch})
+		gaps = append(gaps, Gap{Key: "entryTerm", unchecked: logsMatch})
 	}
 	switch {
 	case u.unmeasured && w.mayHaveEntries:
-		gaps = append(gaps, Gap{Key: "matchIndex", Cost: majorities})
+		gaps = append(gaps, Gap{Key: "matchIndex", unchecked: majorities})
 	case u.unbound && w.mayHaveEntries:
-		gaps = append(gaps, Gap{Key: "matchIndex", Cost: "whether followers keep what they have acknowledged", Partly: true})
+		gaps = append(gaps, Gap{Key: "matchIndex", unchecked: keptEntries, Partly: true})
 	}
-	missing := func(cost string) bool { return slices.ContainsFunc(gaps, func(g Gap) bool { return g.Cost == cost }) }
-	if u.elections > 0 && !missing("votes") {
-		gaps = append(gaps, Gap{Key: "voteGranted", Cost: sprintf("the majority in %d of the elections", u.elections), Partly: true})
+	missing := func(cost unchecked) bool {
+		return slices.ContainsFunc(gaps, func(g Gap) bool { return g.unchecked == cost })
+	}
+	if u.elections > 0 && !missing(votes) {
+		gaps = append(gaps, Gap{Key: "voteGranted", unchecked: unchecked{votes.Topic, "the majority in some elections"}, Partly: true})
 	}
 	if u.commits > 0 && !missing(majorities) && !missing(logsMatch) {
 		verified := w.Tally(spec.CommitQuorum).Verified > 0
-		gaps = append(gaps, Gap{Key: "success", Cost: sprintf("the majority for %d of the commits", u.commits), Partly: verified})
+		gaps = append(gaps, Gap{Key: "success", unchecked: unchecked{majorities.Topic, "the majority for some commits"}, Partly: verified})
 	}
 	return gaps
 }

@@ -1,0 +1,75 @@
+package replay
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Gap is a key of Figure 2 that was not read.
+type Gap struct {
+	Key   string // such as "prevLogTerm"
+	Topic string // that of its [Aspect], such as "logs"
+	Cost  string // what was not checked without it, such as "whether the logs match"
+
+	// Partly: the rules had something to check all the same.
+	Partly bool
+}
+
+// noteGaps names the keys that were not read, and how the header can supply them.
+func (t *trial) noteGaps(s *Summary) {
+	var missing []string
+	for _, g := range t.witness.Gaps() {
+		if gap := (Gap{g.Key, g.Topic, g.Cost, g.Partly}); !slices.Contains(s.Gaps, gap) && len(s.Gaps) < 2*maxNotes {
+			s.Gaps = append(s.Gaps, gap)
+		}
+		s.unread = s.unread || g.Blind
+		missing = append(missing, g.Key)
+	}
+	if missing == nil {
+		return
+	}
+	text := fmt.Sprintf(`not found: %s; the header can name a key, as in "keys":{"%s":"YourKey"}, and so can rpcrecorder's Key`,
+		strings.Join(missing, ", "), missing[0])
+	if slices.Contains(missing, "voteGranted") || slices.Contains(missing, "success") {
+		text += `. A result may also be "!Rejected", "Status=2", or "true" if every reply agrees`
+	}
+	if slices.Contains(missing, "matchIndex") {
+		text += `. If a reply names its request instead, name "requestId" and "inReplyTo"`
+	}
+	if unread := t.group.Unread; len(unread) > 0 {
+		text += ". These fields were not read: " + strings.Join(unread[:min(len(unread), 12)], ", ")
+	}
+	s.note("keys", text)
+}
+
+// coverCalls says what was checked in a trace of calls, where that is not what the rules alone suggest.
+func (s *Summary) coverCalls() {
+	lacks := func(topic string) bool {
+		return slices.ContainsFunc(s.Gaps, func(g Gap) bool { return g.Topic == topic && !g.Partly })
+	}
+	logs, commits := s.decided("I03", "L12") && !lacks("logs"), s.decided("C01") && !lacks("commits")
+	switch {
+	case logs && commits:
+	case logs:
+		s.Cover(Aspect{Topic: TopicEntries, Checked: true, Text: "the logs of the leaders"})
+	case commits:
+		s.Cover(Aspect{Topic: TopicEntries, Checked: true, Text: "the majorities of commits"})
+	default:
+		s.Cover(Aspect{Topic: TopicEntries, Text: "the replication of entries"})
+	}
+	for i, g := range s.Gaps {
+		var keys []string
+		for _, other := range s.Gaps {
+			if other.Topic == g.Topic && !slices.Contains(keys, other.Key) {
+				keys = append(keys, other.Key)
+			}
+		}
+		if slices.IndexFunc(s.Gaps, func(other Gap) bool { return other.Topic == g.Topic }) == i {
+			s.Cover(Aspect{Topic: g.Topic, Text: g.Cost, Needs: strings.Join(keys, " and ")})
+		}
+	}
+	if slices.ContainsFunc(s.Notes, func(n Note) bool { return n.Topic == "voters" }) {
+		s.Cover(Aspect{Topic: "majorities", Text: "the majorities of elections and commits", Needs: "every call among fixed voters"})
+	}
+}
