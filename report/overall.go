@@ -31,6 +31,17 @@ func OverallApart(out io.Writer, rs []*Report, why string) error {
 	return w.err
 }
 
+// Slim returns a report with only what [Overall] and [Thoroughness] need, for callers that keep those of many traces.
+func (r *Report) Slim() *Report {
+	s := r.Summary
+	return &Report{
+		Adapter: r.Adapter, Lines: r.Lines, Use: r.Use, Strict: r.Strict, Needs: r.Needs,
+		Summary: &replay.Summary{
+			Verdict: s.Verdict, Disks: s.Disks, Aspects: s.Aspects, Notes: r.Limits(), Situations: s.Situations, OwnRecorder: s.OwnRecorder,
+		},
+	}
+}
+
 func shareAdapter(rs []*Report) bool {
 	seen := map[string]bool{}
 	for _, r := range rs {

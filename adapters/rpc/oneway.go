@@ -53,7 +53,7 @@ func (d *decoder) sends(m *spec.Message) {
 }
 
 // followerLog is the end of a follower's log. It limits what a reply acknowledges, and stands in for a matchIndex.
-var followerLog = &key{name: matchIndex.name, field: matchIndex.field}
+var followerLog = &key{name: matchIndex.name, field: spec.FieldMessageIndex}
 
 // readLoneReply adds what a reply on a line of its own says about its request.
 func (d *decoder) readLoneReply(within string, m *spec.Message) {

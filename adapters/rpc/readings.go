@@ -135,6 +135,8 @@ func (d *decoder) report(g *spec.Group) {
 	for _, r := range d.readings {
 		text := r.key
 		switch {
+		case r.field == followerLog.field && r.key == followerLog.name:
+			text = "the end of a follower's log from " + r.own()
 		case r.code != "":
 			text += " from " + r.own() + " (guessed)"
 		case r.path != r.key:

@@ -240,13 +240,7 @@ func (outs outputs) keep(r *report.Report) *report.Report {
 	if r.Summary.Verdict != replay.Conforms || r.ExitCode() != 0 || len(r.Findings) > 0 {
 		return r
 	}
-	return &report.Report{
-		Adapter: r.Adapter, Lines: r.Lines, Use: r.Use, Strict: r.Strict,
-		Summary: &replay.Summary{
-			Verdict: r.Summary.Verdict, Disks: r.Summary.Disks,
-			Notes: r.Limits(), Situations: r.Summary.Situations, OwnRecorder: r.Summary.OwnRecorder,
-		},
-	}
+	return r.Slim()
 }
 
 // writeStates writes the specification's states for the first trace with a violation, or else for the first trace.

@@ -17,6 +17,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/simulate"
 	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -27,16 +28,25 @@ var (
 
 // violationIn checks calls as a user would, and returns the first violation, or "".
 func violationIn(t *testing.T, header map[string]any, calls []*call) string {
+	r := checkCalls(t, header, calls)
+	require.Zero(t, r.Lines.Damaged+r.Lines.Unrecognised)
+	return violationOf(r)
+}
+
+func checkCalls(t *testing.T, header map[string]any, calls []*call) *report.Report {
 	path := filepath.Join(t.TempDir(), "calls.ndjson")
 	require.NoError(t, os.WriteFile(path, writeCalls(header, calls).Bytes(), 0o644))
 	o, err := check.NewOptions("rpc", "", false)
 	require.NoError(t, err)
 	reports, err := check.Files([]string{path}, o)
 	require.NoError(t, err)
-	require.Zero(t, reports[0].Lines.Damaged+reports[0].Lines.Unrecognised)
-	for _, f := range reports[0].Summary.Findings {
+	return reports[0]
+}
+
+func violationOf(r *report.Report) string {
+	for _, f := range r.Findings {
 		if !f.Open && !f.Rule.Quality() {
-			return fmt.Sprintf("%s: %s", f.Rule.ID, f.Message)
+			return fmt.Sprintf("%s at line %d: %s", f.Rule.ID, f.Pos.Line, f.Message)
 		}
 	}
 	return ""

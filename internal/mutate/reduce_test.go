@@ -11,14 +11,20 @@ import (
 // call is a line of a trace of RPCs.
 type call struct {
 	Group   string         `json:"group,omitempty"`
-	From    string         `json:"from"`
-	To      string         `json:"to"`
-	Call    string         `json:"call"`
-	Request map[string]any `json:"request"`
+	From    string         `json:"from,omitempty"`
+	To      string         `json:"to,omitempty"`
+	Call    string         `json:"call,omitempty"`
+	Request map[string]any `json:"request,omitempty"`
 	Reply   map[string]any `json:"reply,omitempty"`
+	Restart string         `json:"restart,omitempty"` // the line has no call, but says that this server has restarted
 
 	request  spec.Message
 	answered bool // a copy of it with a reply is in the trace
+}
+
+type entry struct {
+	Term    uint64 `json:"term"`
+	Command uint32 `json:"command"`
 }
 
 // network pairs the requests of a trace with their replies.
@@ -43,6 +49,8 @@ func callsOf(g *spec.Group, actions []spec.Action) []*call {
 		isMessage := (a.Kind == spec.Send || a.Kind == spec.Receive) && m.Has&spec.MsgTerm != 0
 		twoEnds := m.From != m.To && m.From != spec.Nil && m.To != spec.Nil
 		switch {
+		case a.Group == g.Index && a.Kind == spec.Restart && len(n.calls) > 0:
+			n.calls = append(n.calls, &call{Group: g.Name, Restart: g.NameOf(a.Server)})
 		case a.Group != g.Index || !isMessage || !twoEnds:
 		case isReply(m.Type):
 			n.reply(a)
@@ -147,10 +155,6 @@ func fieldsOf(a *spec.Action) map[string]any {
 func entriesOf(a *spec.Action) any {
 	if uint64(len(a.Entries)) != a.Message.Entries {
 		return a.Message.Entries
-	}
-	type entry struct {
-		Term    uint64 `json:"term"`
-		Command uint32 `json:"command"`
 	}
 	entries := make([]entry, len(a.Entries))
 	for i, e := range a.Entries {

@@ -5,7 +5,6 @@ import (
 	"io"
 	"sync"
 
-	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -18,13 +17,9 @@ type coverage struct {
 }
 
 func (c *coverage) add(r *report.Report) {
-	s := r.Summary
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.reports = append(c.reports, &report.Report{
-		Lines: r.Lines, Needs: r.Needs,
-		Summary: &replay.Summary{Verdict: s.Verdict, Aspects: s.Aspects, Notes: r.Limits(), Situations: s.Situations},
-	})
+	c.reports = append(c.reports, r.Slim())
 }
 
 // SumUp writes what the traces of all tests so far have left unchecked, and how often each situation has occurred. It

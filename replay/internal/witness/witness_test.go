@@ -18,9 +18,11 @@ import (
 //	a b vote 2 last=5@1 yes                        a asks b for its vote in term 2, and gets it
 //	a b append 2 prev=5@1 entries=2,2x commit=4 no the terms of the entries; a letter makes the contents differ
 //	a b snapshot 2 last=9@2
-//	b a acknowledge 2 match=7                      a reply that is a message of its own; so are "grant" and "refuse"
+//	b a acknowledge 2 match=7                      a reply that is a message of its own; so are "reject", "grant" and "refuse"
 //
-// The reply is "yes", "no", or "maybe" if it has no result. "in=3" gives it another term than the request's.
+// The reply is "yes", "no", or "maybe" if it has no result. "in=3" gives it another term than the request's, and
+// "ends=4" says where the log of its sender ends. "id=7" ties a reply of its own to its request. "start" stands for a
+// position that is null.
 func TestCalls(t *testing.T) {
 	broken := make(map[*spec.Rule]bool)
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
@@ -71,7 +73,7 @@ func judge(t *testing.T, voters []string, calls string) []Finding {
 var messageTypes = map[string]spec.MessageType{
 	"vote": spec.RequestVoteRequest, "prevote": spec.PreVoteRequest, "append": spec.AppendEntriesRequest,
 	"snapshot": spec.InstallSnapshotRequest, "grant": spec.RequestVoteResponse, "refuse": spec.RequestVoteResponse,
-	"acknowledge": spec.AppendEntriesResponse,
+	"acknowledge": spec.AppendEntriesResponse, "reject": spec.AppendEntriesResponse,
 }
 
 func parseCall(t *testing.T, g *spec.Group, words []string, a *spec.Action) *spec.Call {
@@ -86,6 +88,7 @@ func parseCall(t *testing.T, g *spec.Group, words []string, a *spec.Action) *spe
 		m.Has |= spec.MsgEntries
 	}
 	reply := spec.Message{From: m.To, To: m.From, Term: m.Term, Has: spec.MsgTerm}
+	var c spec.Call
 	for _, word := range words[4:] {
 		switch key, value, _ := strings.Cut(word, "="); key {
 		case "last", "prev":
@@ -105,6 +108,13 @@ func parseCall(t *testing.T, g *spec.Group, words []string, a *spec.Action) *spe
 		case "match":
 			m.Match = number(value)
 			m.Has |= spec.MsgMatch
+		case "id":
+			m.ID = number(value)
+			m.Has |= spec.MsgID
+		case "ends":
+			c.LogEnd = number(value)
+		case "start":
+			c.FromStart = true
 		case "in":
 			reply.Term = number(value)
 		case "yes", "no":
@@ -118,11 +128,13 @@ func parseCall(t *testing.T, g *spec.Group, words []string, a *spec.Action) *spe
 		}
 	}
 	if isReply(m.Type) {
-		m.Success = words[2] != "refuse"
+		m.Success = words[2] != "refuse" && words[2] != "reject"
 		m.Has |= spec.MsgSuccess
-		return &spec.Call{Reply: *m}
+		c.Reply = *m
+		return &c
 	}
-	return &spec.Call{Request: *m, Reply: reply}
+	c.Request, c.Reply = *m, reply
+	return &c
 }
 
 func writeFinding(out *strings.Builder, f *Finding) {
