@@ -27,6 +27,9 @@ type Call struct {
 	// OmitsZeros: no line so far has written a zero, so a key that is missing may just be 0.
 	OmitsZeros bool
 
+	// RanksLeaders: a leader is named by its term and its id together, as in openraft. One term may then have several.
+	RanksLeaders bool
+
 	// Restart: the line shows no message. It says that the server of its action has started again.
 	Restart bool
 

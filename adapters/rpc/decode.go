@@ -32,11 +32,10 @@ type decoder struct {
 
 	voteCode, appendCode code
 	ballots              map[candidate]ballot
+	codePath             string // where the last code was that is a number
 
-	numbersEntries spec.Truth // entries have an index of their own, and not just a field for it
-	pastStart      bool       // a request has had a previous entry
-	sentEntries    bool
-	links          map[link]*progress // until a line settles what the index in a reply means
+	numbersEntries spec.Truth         // entries have an index of their own, and not just a field for it
+	links          map[link]*progress // of the requests whose lines have no reply
 	firstConfig    uint64             // the hash of the entry that repeats the declared voters; 0 if there was none
 	shapes         map[shape]bool
 	spares         []spare
@@ -118,6 +117,7 @@ func (d *decoder) decode(text []byte, a *spec.Action) (verdict adapters.Verdict,
 	}
 	d.fill(&l, from, to, a)
 	d.call.OmitsZeros = !d.writesZeros
+	d.call.RanksLeaders = d.request.named("voteleaderidnodeid") != nil
 	if d.unreported {
 		d.report(d.group)
 	}
@@ -244,7 +244,7 @@ func (d *decoder) fill(l *line, from, to spec.ID, a *spec.Action) {
 	d.survey(&d.request, c.Request.Type)
 	if !d.answered(l) {
 		d.readID(requestID, d.find(&d.request, requestID), &c.Request)
-		d.sends(&c.Request)
+		d.sends(c)
 	} else {
 		c.Reply = spec.Message{Type: replyTo(c.Request.Type), From: to, To: from}
 		d.readReply(&d.reply, l.replyKey, &c.Reply)

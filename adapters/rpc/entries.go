@@ -24,6 +24,8 @@ func (d *decoder) readEntries(within string, m *spec.Message, a *spec.Action) {
 			m.Has |= spec.MsgEntries
 		}
 		return
+	case isBytes(f.value):
+		return
 	case f.value.IsArray():
 		for _, v := range f.value.ForEach {
 			a.Entries = append(a.Entries, d.readEntry(v))
@@ -37,6 +39,19 @@ func (d *decoder) readEntries(within string, m *spec.Message, a *spec.Action) {
 	if len(a.Entries) > 0 && d.seen(entryIndex) {
 		d.placeEntries(m, a)
 	}
+}
+
+// isBytes reports whether a list may be the bytes of serialised entries, so that its length is not their number.
+func isBytes(list gjson.Result) bool {
+	const shortestEntry = 8
+	length := 0
+	for _, v := range list.ForEach {
+		if v.Type != gjson.Number || v.Num < -128 || v.Num > 255 {
+			return false
+		}
+		length++
+	}
+	return length >= shortestEntry
 }
 
 // placeEntries compares the indexes of the entries with the position of their request.

@@ -145,8 +145,10 @@ func (s *structure) resembling(k *key) (only *field) {
 		if k == lastIncludedIndex || k == lastIncludedTerm {
 			rest = strings.Replace(rest, "snap", "", 1)
 		}
-		switch fits := k.kind != list && k.fits(f.value) || k.kind == list && f.value.IsArray(); {
-		case !fits, contains(rest, misleading...):
+		fits := k.fits(f.value) && (k.kind != list || f.value.IsArray())
+		saysYes := k.kind == truth && isBit(f.value) && contains(f.name, "grant", "agree", "accept", "succe") && !contains(f.name, "index", "count")
+		switch {
+		case !fits && !saysYes, contains(rest, misleading...):
 		case only != nil:
 			return nil
 		default:

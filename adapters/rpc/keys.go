@@ -100,9 +100,11 @@ var (
 	// A reply that is a message of its own may name its request.
 	requestID = &key{name: "requestId", kind: server,
 		spellings: words("requestid reqid rpcid callid correlationid msgid messageid"),
-		loose:     words("id seq seqno sequence sequencenumber nonce uuid xid")}
+		loose:     words("id seq seqno sequence sequencenumber nonce uuid xid"),
+		parts:     words("callid|correlationid")}
 	inReplyTo = &key{name: "inReplyTo", kind: server,
-		spellings: words("inreplyto inresponseto responseto replyto requestid reqid rpcid callid correlationid"),
+		spellings: words("inreplyto inresponseto responseto replyto requestid reqid rpcid callid correlationid rpcmessageid"),
+		parts:     words("callid|correlationid"),
 		borrowed:  words("msgid messageid id seq seqno sequence sequencenumber nonce uuid xid")}
 )
 

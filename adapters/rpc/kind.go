@@ -83,8 +83,11 @@ func (d *decoder) kindByKeys(request, reply *structure) spec.MessageType {
 
 // grants reports whether a structure has a key that only the answer to a vote request has.
 func (d *decoder) grants(s *structure) bool {
-	f := d.find(s, voteGranted)
-	return f.field != nil && f.field != d.find(s, success).field
+	f, other := d.find(s, voteGranted), d.find(s, success)
+	if f.field == nil || f.ground == loose && !strings.HasPrefix(f.name, "vote") {
+		return false
+	}
+	return other.field == nil || other.path != f.path || other.name != f.name
 }
 
 // onlyNames reports whether a request has nothing but its term and the names of servers.

@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -65,19 +66,18 @@ func (d *decoder) learn(s *structure, within string, c *spec.Call) {
 	request, reply := &c.Request, &c.Reply
 	if request.Type == spec.AppendEntriesRequest {
 		d.learnVote(candidate{d.group.Index, request.From}, request.Term)
-		d.pastStart = d.pastStart || !atStart(c)
-		d.sentEntries = d.sentEntries || request.Entries > 0
 	}
 	if reply.Type == spec.NoMessage || reply.Has&spec.MsgSuccess != 0 {
 		return
 	}
-	f := s.named(codeKeys...)
-	if f == nil || s.hasTruthValue() || !d.has(s, replyTerm) {
+	f := d.codeOf(s)
+	if f == nil {
 		return
 	}
 	asked, fitsEveryLog := request.Term, atStart(c) && request.Entries > 0
 	if request.Type == spec.NoMessage {
-		asked, fitsEveryLog = reply.Term, d.sentEntries && !d.pastStart
+		p := d.links[link{d.group.Index, reply.To, reply.From}]
+		asked, fitsEveryLog = reply.Term, p != nil && p.term == reply.Term && p.hasEntries && !p.refusable
 	}
 	var known *code
 	switch reply.Type {
@@ -86,7 +86,7 @@ func (d *decoder) learn(s *structure, within string, c *spec.Call) {
 		d.noteBallot(candidate{d.group.Index, reply.To}, ballot{asked, f.value.Raw, within, f.path})
 	case spec.AppendEntriesResponse:
 		known = &d.appendCode
-		if known.agrees == "" && reply.Term == asked && fitsEveryLog && !d.seen(success) {
+		if known.agrees == "" && reply.Term == asked && fitsEveryLog && !d.seen(success) && f.path != "" {
 			known.agrees = strings.Clone(f.value.Raw)
 			d.noteCode(success, within, f.path, known.agrees)
 		}
@@ -104,6 +104,24 @@ func (d *decoder) learn(s *structure, within string, c *spec.Call) {
 		reply.Success = truth == spec.Holds
 		reply.Has |= spec.MsgSuccess
 	}
+}
+
+// codeOf returns the field of a reply that may be its result, or nil. If zeros are left out, a reply without one has the
+// code 0.
+func (d *decoder) codeOf(s *structure) *field {
+	f := s.named(codeKeys...)
+	switch {
+	case s.hasTruthValue() || !d.has(s, replyTerm):
+		return nil
+	case f != nil && f.value.Type == gjson.Number:
+		d.writesZeros = d.writesZeros || f.value.Num == 0
+		if d.codePath != f.path {
+			d.codePath = strings.Clone(f.path)
+		}
+	case f == nil && !d.writesZeros:
+		return &field{path: d.codePath, value: gjson.Parse("0")}
+	}
+	return f
 }
 
 // atStart reports whether a request begins at the start of the log, so that it fits every follower.
@@ -131,10 +149,10 @@ func (d *decoder) noteBallot(sender candidate, b ballot) {
 
 // learnVote takes the request of a leader. If all replies to its vote requests had one code, that grants a vote.
 func (d *decoder) learnVote(leader candidate, term uint64) {
-	if b := d.ballots[leader]; b.term == term && b.code != "" && !d.seen(voteGranted) {
+	if b := d.ballots[leader]; b.term == term && b.code != "" && b.key+d.codePath != "" && !d.seen(voteGranted) {
 		d.voteCode.agrees = b.code
 		d.ballots = nil
-		d.noteCode(voteGranted, b.within, b.key, b.code)
+		d.noteCode(voteGranted, b.within, cmp.Or(b.key, d.codePath), b.code)
 	}
 }
 

@@ -32,7 +32,8 @@ func split(object gjson.Result) (l line) {
 		case "reply", "response", "resp":
 			l.reply, l.replyKey = v, key.Str
 		case "call", "rpc", "method", "type":
-			l.name = plain(v.Str[strings.LastIndexByte(v.Str, ':')+1:]) // without the path of a Rust type
+			name, _, _ := strings.Cut(v.Str, "<") // a Rust type has a path, and may have parameters
+			l.name = plain(name[strings.LastIndexByte(name, ':')+1:])
 		case "group":
 			l.group = v
 		case "restart":

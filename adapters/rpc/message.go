@@ -69,12 +69,16 @@ func (d *decoder) mayHavePosition(s *structure) bool {
 // prevLogIndex is called last_log_idx.
 func (d *decoder) borrowPosition(s *structure, index, term *key, within string, m *spec.Message) {
 	i, t := d.borrow(s, index), d.borrow(s, term)
-	if i.field == nil || t.field == nil && m.Has&spec.MsgLogTerm == 0 {
+	hasIndex := i.field != nil || !d.writesZeros
+	hasTerm := t.field != nil || m.Has&spec.MsgLogTerm != 0 || d.leavesOut(term)
+	if !hasIndex || !hasTerm {
 		return
 	}
-	d.note(index, within, i)
-	d.setNumber(i, m, &m.LogIndex, spec.MsgLogIndex)
-	if m.Has&spec.MsgLogTerm == 0 {
+	if i.field != nil {
+		d.note(index, within, i)
+		d.setNumber(i, m, &m.LogIndex, spec.MsgLogIndex)
+	}
+	if t.field != nil && m.Has&spec.MsgLogTerm == 0 {
 		d.note(term, within, t)
 		d.setNumber(t, m, &m.LogTerm, spec.MsgLogTerm)
 	}

@@ -18,6 +18,10 @@ type link struct {
 type progress struct {
 	before int64 // the highest index that a request has had besides its entries
 	end    int64 // the highest index of an entry
+
+	term       uint64 // of the first request
+	hasEntries bool
+	refusable  bool // a request has had a previous entry, or another term
 }
 
 // readID reads the field that ties a reply to its request.
@@ -36,7 +40,8 @@ func (d *decoder) readID(k *key, f found, m *spec.Message) {
 }
 
 // sends notes a request whose reply may follow on a line of its own.
-func (d *decoder) sends(m *spec.Message) {
+func (d *decoder) sends(c *spec.Call) {
+	m := &c.Request
 	if m.Type != spec.AppendEntriesRequest {
 		return
 	}
@@ -45,9 +50,11 @@ func (d *decoder) sends(m *spec.Message) {
 		if d.links == nil {
 			d.links = make(map[link]*progress)
 		}
-		d.links[l] = new(progress)
+		d.links[l] = &progress{term: m.Term}
 	}
 	p := d.links[l]
+	p.hasEntries = p.hasEntries || m.Entries > 0
+	p.refusable = p.refusable || m.Term != p.term || !atStart(c)
 	p.before = max(p.before, int64(m.LogIndex), int64(m.Commit))
 	p.end = max(p.end, int64(m.LogIndex+m.Entries))
 }

@@ -20,8 +20,8 @@ func (d *decoder) agrees(s *structure, result *key, within string) spec.Truth {
 	if d.namings[result.name].spelling == "true" { // the server answers only if it agrees
 		return spec.Holds
 	}
-	if d.namings[result.name].equals == "=0" && !d.writesZeros { // that code is left out
-		return spec.Holds
+	if n := d.namings[result.name]; (n.opposite || n.equals != "") && !d.writesZeros && d.has(s, replyTerm) {
+		return spec.Is(found{field: &field{value: gjson.Parse("0")}, naming: n}.isTrue()) // the named field is 0, and left out
 	}
 	status := s.named(statusKeys...)
 	if status != nil && agreement(plain(status.value.Str)) == spec.Fails {

@@ -31,7 +31,7 @@ const maxDepth = 4
 // The keys of objects that only group other fields, so that they are no part of a field's name. A payload does so
 // only in an envelope without a term. In a message, it is the application's data.
 var (
-	wrappers = words("header rpcheader hdr common base meta metadata body msg message args ok request response reply result results")
+	wrappers = words("header rpcheader hdr common base meta metadata body msg message args ok some request response reply result results")
 	payloads = words("data payload params content")
 )
 
@@ -57,7 +57,8 @@ func (s *structure) open(object gjson.Result, name, path string, depth int) {
 	keys := 0
 	for key, v := range object.ForEach {
 		keys++
-		f := field{name + plain(key.Str), path + key.Str, v}
+		f := field{name + plain(key.Str), path + key.Str, unwrapped(v)}
+		v = f.value
 		namesKind := v.Type == gjson.String && isOneOf(f.name, kindKeys) && kindNamed(plain(v.Str)) != unnamed
 		switch {
 		case isBookkeeping(f.name[len(name):]):
@@ -86,6 +87,29 @@ func (s *structure) open(object gjson.Result, name, path string, depth int) {
 		}
 	}
 }
+
+// unwrapped returns the number in an object that only gives it a type, such as {"value":3}. Any other value stays as it is.
+func unwrapped(v gjson.Result) gjson.Result {
+	const longest = len(`{"low": 2147483647, "high": 0, "unsigned": false}`)
+	if !v.IsObject() || len(v.Raw) > longest {
+		return v
+	}
+	var inner gjson.Result
+	for key, member := range v.ForEach {
+		switch name := plain(key.Str); {
+		case member.Type == gjson.Number && isOneOf(name, wrappedNumbers):
+			inner = member
+		case name != "high" && name != "unsigned": // the rest of a Long in JavaScript
+			return v
+		}
+	}
+	if !inner.Exists() {
+		return v
+	}
+	return inner
+}
+
+var wrappedNumbers = words("value val 0 inner some low")
 
 // isBookkeeping reports whether a key is one that the code of Protocol Buffers adds to a struct. Gson writes those, and
 // they change while a message is sent.

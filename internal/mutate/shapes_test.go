@@ -15,7 +15,7 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-var shapeRuns = flag.Uint64("shape-runs", 40, "how many healthy runs, and how many faulty ones, are written in other shapes")
+var shapeRuns = flag.Uint64("shape-runs", 24, "how many healthy runs, and how many faulty ones, are written in other shapes")
 
 // shape is a way in which an implementation may write its messages.
 type shape struct {

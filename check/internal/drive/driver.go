@@ -45,6 +45,7 @@ type Driver struct {
 	story   *story.Watch // nil if there is no story
 	action  *spec.Action // the last one that was replayed
 	clock   clock
+	numbers eventNumbers `state:"-"` // only for a page
 }
 
 // reason is why a line was not checked.
@@ -215,7 +216,11 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) 
 		if d.Acts != nil {
 			d.Acts(a, d.trace.Groups.List[a.Group], d.clock.read())
 		}
-		for _, f := range d.Checker.Step(a) {
+		found := d.Checker.Step(a)
+		if d.story != nil && d.story.Detailed {
+			d.numbers.add(a.Ref, d.story.Event())
+		}
+		for _, f := range found {
 			if err := d.list(rec, f); err != nil {
 				return err
 			}
@@ -325,6 +330,9 @@ func (d *Driver) list(rec *ingest.Record, f *replay.Finding, spans ...[2]int) er
 	r.Spans = disjoint(append(r.Spans, spans...))
 	if d.story != nil && d.story.Detailed {
 		r.States, r.Event = d.story.States(), d.story.Event()
+		if f.Ref != rec.Ref {
+			r.Event = d.numbers.of(f.Ref, r.Event)
+		}
 		if d.action != nil && f.Ref == d.action.Ref && (d.action.Kind == spec.Send || d.action.Kind == spec.Receive) {
 			r.Carry = slices.Clone(d.action.Entries)
 		}

@@ -30,12 +30,15 @@ type server struct {
 	vote         spec.ID
 	forgetful    bool // it has restarted since its vote
 	campaigns    bool
-	heardBack    bool // a reply to its vote request has come
+	refused      bool     // a reply has refused its vote request
+	votes        spec.Set // who has granted it
 	knowsLeader  bool
 	acknowledged int64
 
 	hasAcknowledged bool  // in any term
 	returns         bool  // it has restarted with entries, and not taken part since
+	unfilled        bool  // it has restarted with entries, and accepted none since
+	overtaken       bool  // it has accepted a late request, and none since that reaches as far as it had
 	snapshot        int64 // the index of the last one that it has received
 
 	inbox []spec.Message // the last requests that were sent to it or have reached it; at most maxInbox
@@ -195,15 +198,24 @@ func (c *Counter) enters(s *server, term uint64) {
 }
 
 func (c *Counter) losesElection(s *server) {
-	c.count(LostElection, s.campaigns && s.heardBack)
-	s.campaigns, s.heardBack = false, false
+	missing := c.voterCount()/2 + 1 - s.votes.Len()
+	c.count(OneVoteShort, s.campaigns && s.refused && missing == 1)
+	s.campaigns, s.refused = false, false
+}
+
+// voterCount returns how many servers vote; all of them, if no line has shown a configuration.
+func (c *Counter) voterCount() int {
+	if config := c.group.ConfigOf(c.voters); config != nil && len(config.Quorums) > 0 {
+		return config.Quorums[0].Len()
+	}
+	return c.group.Servers()
 }
 
 func (c *Counter) restarts(id spec.ID) {
 	s := c.server(id)
 	c.Restarts = c.Restarts || s.term > 0 // its first start is none
 	s.forgetful = s.vote != spec.Nil
-	s.returns = s.hasAcknowledged
+	s.returns, s.unfilled = s.hasAcknowledged, s.hasAcknowledged
 	s.campaigns, s.knowsLeader = false, false
 }
 
@@ -268,7 +280,10 @@ func (c *Counter) returns(request, reply *spec.Message) {
 	switch reply.Type {
 	case spec.RequestVoteResponse:
 		c.count(LateVote, reply.Success && reply.Term < s.term)
-		s.heardBack = s.heardBack || s.campaigns && reply.Term >= s.term
+		if s.campaigns && reply.Term == s.term && reply.Success {
+			s.votes.Add(reply.From)
+		}
+		s.refused = s.refused || s.campaigns && reply.Term == s.term && !reply.Success
 	case spec.AppendEntriesResponse:
 		c.isAcknowledged(request, reply)
 	default:

@@ -13,7 +13,10 @@ func (c *Counter) campaigns(m *spec.Message) {
 		return
 	}
 	c.takesPart(s)
-	s.vote, s.campaigns = m.From, true
+	s.vote, s.campaigns, s.refused, s.votes = m.From, true, false, spec.SetOf(m.From)
+	c.count(CampaignAfterRestart, s.unfilled)
+	c.count(CampaignAfterLateRequest, s.overtaken)
+	s.unfilled, s.overtaken = false, false
 	if m.Has&spec.MsgLogIndex == 0 {
 		return
 	}

@@ -124,7 +124,8 @@ func (c *Counter) follows(s *server, request, reply *spec.Message) {
 		s.log.follow(r.log, last)
 		return
 	}
-	c.count(LateRequest, last < s.acknowledged)
+	s.overtaken, s.unfilled = last < s.acknowledged, false
+	c.count(LateRequest, s.overtaken)
 	if request.Entries > 0 || last > s.log.last().index {
 		c.count(ConflictOverwritten, s.log.follow(r.log, last) && request.Entries > 0)
 	}

@@ -18,9 +18,10 @@ const (
 	LongerOlderLog
 	StaleVoteRequest
 	LateVote
-	LostElection
+	OneVoteShort
 	StaleLeader
 	LateRequest
+	CampaignAfterLateRequest
 	LateAcknowledgement
 	LogGap
 	PrevConflict
@@ -30,6 +31,7 @@ const (
 	Figure8
 	DeposedWithUncommitted
 	RestartWithEntries
+	CampaignAfterRestart
 	SnapshotOvertakesLog
 	StaleSnapshot
 	CampaignFromSnapshot
@@ -85,9 +87,9 @@ var All = [NumKinds]Situation{
 		Finds: "votes that are counted in the wrong term", How: "delay the replies to vote requests for longer than an election timeout",
 		Faults: "F13 F18",
 	},
-	LostElection: {
-		Name: "lost-election", What: "a candidate gets a reply, and still does not win its term",
-		Finds: "a majority that is counted wrongly", How: "let a server campaign that reaches only a minority", Faults: "F12 F16 F17",
+	OneVoteShort: {
+		Name: "one-vote-short", What: "a candidate is refused, and its election ends one vote short of a majority",
+		Finds: "a majority that is counted wrongly", How: "let two servers campaign at once, or one with an outdated log", Faults: "F12 F16 F17",
 	},
 	StaleLeader: {
 		Name: "stale-leader", What: "a request of a deposed leader reaches a server that is in a later term",
@@ -96,6 +98,10 @@ var All = [NumKinds]Situation{
 	LateRequest: {
 		Name: "late-request", What: "a follower accepts a request that ends before what it has already acknowledged",
 		Finds: "a log that is cut after each request", How: "reorder or repeat AppendEntries while clients write", Faults: "F35",
+	},
+	CampaignAfterLateRequest: {
+		Name: "campaign-after-late-request", What: "a server campaigns right after a late request, and so shows its log",
+		Finds: "a log that a late request has cut, from RPCs alone", How: "deliver an old AppendEntries again, and stop the leader at once", Faults: "F35",
 	},
 	LateAcknowledgement: {
 		Name: "late-acknowledgement", What: "an acknowledgement reaches a leader whose log has grown since the request",
@@ -136,6 +142,11 @@ var All = [NumKinds]Situation{
 	RestartWithEntries: {
 		Name: "restart-with-entries", What: "a server takes part again after a restart, and had acknowledged entries before it",
 		Finds: "entries that are not stored", How: "kill a follower right after it has acknowledged entries", Faults: "F95 F30 F96", NeedsRestarts: true,
+	},
+	CampaignAfterRestart: {
+		Name: "campaign-after-restart", What: "a server campaigns after a restart, before a leader could refill its log",
+		Finds: "entries that are not stored, from RPCs alone", How: "restart all servers at once after entries were written", Faults: "F95 F30 F96",
+		NeedsRestarts: true,
 	},
 	SnapshotOvertakesLog: {
 		Name: "snapshot-overtakes-log", What: "a snapshot reaches a follower whose log ends before it",

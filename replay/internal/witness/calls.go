@@ -19,6 +19,7 @@ func (w *Witness) Call(a *spec.Action, c *spec.Call) {
 		request.fromStart()
 	}
 	w.unread.see(c, a.Entries)
+	w.ranksLeaders = w.ranksLeaders || c.RanksLeaders
 	// The line was written after the call. If its sender has been deposed since, and the request shares memory with the
 	// log, the entries on the line may be the next leader's.
 	entries := a.Entries

@@ -98,7 +98,7 @@ func (w *Witness) pairReply(m *spec.Message, logEnd int64) {
 	switch {
 	case request != nil && w.mayAnswer(request, m):
 		w.pair(request, *m, logEnd)
-	case known && request == nil:
+	case known && request == nil, p.recent == nil && !w.group.Apart: // several requests have that id, or none has any
 		w.replyAlone(m)
 	default:
 		r := &loneReply{Message: *m, logEnd: logEnd, at: w.at, line: w.lines}

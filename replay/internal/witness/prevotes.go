@@ -48,3 +48,15 @@ func (w *Witness) doubtVotes(found []Finding) {
 		}
 	}
 }
+
+// doubtSharedTerms makes the findings inconclusive if the implementation lets a candidate with a higher id take over in the
+// same term, and one has.
+func (w *Witness) doubtSharedTerms(found []Finding) {
+	sharesTerm := func(f Finding) bool { return f.Rule == spec.OneVotePerTerm || f.Rule == electionSafety }
+	if !w.ranksLeaders || !slices.ContainsFunc(found, sharesTerm) {
+		return
+	}
+	for i := range found {
+		found[i].Unless = "this Raft allows several leaders in one term, and orders them by their ids, as openraft does unless it is built with single-term-leader"
+	}
+}

@@ -21,6 +21,7 @@ type Witness struct {
 	lost         bool          // some lines are known to be missing
 	termless     bool          // a reply without its request has no term, so it may count in any
 	onlyMessages bool          // the lines have shown messages and restarts, and nothing else
+	ranksLeaders bool          // see [spec.Call.RanksLeaders]
 	elected      uint64        // the highest term in which a vote was granted, or a leader has spoken
 
 	counting       counting
@@ -152,6 +153,7 @@ func (w *Witness) Take() []Finding {
 	found := w.found
 	w.found = nil
 	w.doubtVotes(found)
+	w.doubtSharedTerms(found)
 	for i := range found {
 		if found[i].ByAbsence && !w.promised() {
 			found[i].Unless = `a message is missing from the trace; if each has a line at both ends, write "everyMessage":true into the header, ` +

@@ -1,0 +1,91 @@
+package check_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+// checkCalls checks the calls of a, b and c. keys is what the header names.
+func checkCalls(t *testing.T, keys string, strict bool, lines ...string) *report.Report {
+	path := filepath.Join(t.TempDir(), "calls.ndjson")
+	header := `{"tracecheck":1,"voters":["a","b","c"],"complete":true,"keys":{` + keys + "}}\n"
+	require.NoError(t, os.WriteFile(path, []byte(header+strings.Join(lines, "\n")), 0o644))
+	reports, err := check.Files([]string{path}, check.Options{Strict: strict})
+	require.NoError(t, err)
+	return reports[0]
+}
+
+const elects = `{"from":"a","to":"b","request":{"term":1,"lastLogIndex":0,"lastLogTerm":0},"reply":{"term":1,"voteGranted":true}}`
+
+// TestGuessIsTested: "ok" looks like the result, but only says that the follower has no error to report.
+func TestGuessIsTested(t *testing.T) {
+	lines := []string{
+		elects,
+		`{"from":"a","to":"b","request":{"term":1,"prevLogIndex":0,"prevLogTerm":0,"entries":[{"term":1}],"commit":0},"reply":{"term":1,"ok":true,"stored":true}}`,
+		`{"from":"a","to":"c","request":{"term":1,"prevLogIndex":1,"prevLogTerm":1,"entries":[],"commit":1},"reply":{"term":2,"ok":true,"stored":false}}`,
+	}
+	r := checkCalls(t, "", false, lines...)
+	require.Equal(t, replay.Inconclusive, r.Summary.Verdict)
+	require.Contains(t, r.Findings[0].Unless, `guessed "keys":{"success":"ok"}, but with "keys":{"success":"stored"}`)
+	require.Equal(t, replay.Conforms, checkCalls(t, `"success":"stored"`, false, lines...).Summary.Verdict)
+	require.Equal(t, replay.Violation, checkCalls(t, `"success":"ok"`, false, lines...).Summary.Verdict)
+
+	lines = append(lines, `{"from":"c","to":"b","request":{"term":1,"lastLogIndex":0,"lastLogTerm":0},"reply":{"term":1,"voteGranted":true}}`)
+	require.Equal(t, replay.Violation, checkCalls(t, "", false, lines...).Summary.Verdict, "no reading explains a second vote")
+}
+
+// TestUnreadIsNoPass: a commit is not verified by a reply that does not say how much it acknowledges.
+func TestUnreadIsNoPass(t *testing.T) {
+	lines := []string{
+		elects,
+		`{"from":"a","to":"b","request":{"term":1,"prevLogIndex":0,"prevLogTerm":0,"entries":[{"term":1}],"commit":0}}`,
+		`{"from":"b","to":"a","request":{"term":1,"success":true,"upto":1}}`,
+		`{"from":"a","to":"b","request":{"term":1,"prevLogIndex":1,"prevLogTerm":1,"entries":[],"commit":1}}`,
+	}
+	commits := func(r *report.Report) string {
+		for _, c := range r.Summary.Coverage {
+			if c.Rule.ID == "C01" {
+				return c.Status()
+			}
+		}
+		return ""
+	}
+	r := checkCalls(t, "", true, lines...)
+	require.Equal(t, "assumed", commits(r))
+	require.Equal(t, 3, r.ExitCode())
+	require.Contains(t, r.Summary.Aspects, replay.Aspect{Topic: "commits", Text: "whether commits have a majority", Needs: "matchIndex"})
+	require.Contains(t, r.Limits()[0].Text, "These fields were not read: upto")
+
+	r = checkCalls(t, `"matchIndex":"upto"`, true, lines...)
+	require.Equal(t, "verified", commits(r))
+	require.Zero(t, r.ExitCode())
+}
+
+func TestOnlyHeaderIsEmpty(t *testing.T) {
+	require.True(t, checkCalls(t, `"term":"epoch"`, false).Empty())
+}
+
+// TestConfigurations: an entry that repeats the voters keeps the majorities on, and any other turns them off.
+func TestConfigurations(t *testing.T) {
+	for entry, want := range map[string]replay.Verdict{
+		`"configurationEntry":{"peers":[{"id":"YQ=="},{"id":"Yg=="},{"id":"Yw=="}]}`: replay.Violation,
+		`"type":"ENTRY_TYPE_CONFIGURATION","peers":["h:1","h:2","h:3"]`:              replay.Violation,
+		`"payload":{"Membership":{"configs":[["a","b","c"]]}}`:                       replay.Violation,
+		`"type":"ENTRY_TYPE_CONFIGURATION","peers":["h:1"]`:                          replay.Conforms,
+		`"type":"ENTRY_TYPE_CONFIGURATION","peers":["a","b","c"],"oldPeers":["a"]`:   replay.Conforms,
+		`"payload":{"Membership":{"configs":[["a"],["a","b","c"]]}}`:                 replay.Conforms,
+		`"type":"ConfChange","data":"AAEC"`:                                          replay.Conforms,
+	} {
+		r := checkCalls(t, "", false, elects,
+			`{"from":"a","to":"b","request":{"term":1,"prevLogIndex":0,"prevLogTerm":0,"entries":[{"term":1,`+entry+`}],"commit":1}}`)
+		require.Equal(t, want, r.Summary.Verdict, entry)
+	}
+}
