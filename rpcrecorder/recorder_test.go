@@ -8,6 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck"
+	"github.com/tracecheck/tracecheck/internal/testtrace"
+	"github.com/tracecheck/tracecheck/internal/testtrace/probe"
 	"github.com/tracecheck/tracecheck/rpcrecorder"
 )
 
@@ -71,4 +73,22 @@ func TestKilledCandidate(t *testing.T) {
 		{"b", "c", voteArgs{Term: 2, LastLogIndex: 1, LastLogTerm: 1}, answer{2, true}},
 		{"b", "c", appendArgs{Term: 2, PrevLogIndex: 1, PrevLogTerm: 1}, answer{Term: 2}},
 	}, "a", "b", "c"))
+}
+
+// TestSumOfTests: a pass says what it covers, and the situations are summed over the tests.
+func TestSumOfTests(t *testing.T) {
+	test := probe.Run(t, t.Name(), func(t testing.TB) {
+		rec := rpcrecorder.New(t, "a", "b", "c")
+		rec.Call("a", "b", voteArgs{Term: 1}, answer{1, true})
+		rec.Restart("b")
+		rec.Call("c", "b", voteArgs{Term: 1}, answer{Term: 1})
+		rec.Call("a", "b", appendArgs{Term: 1, Entries: []entry{{1, 7}}}, answer{1, true})
+	})
+	require.False(t, test.Failed(), test.Said())
+	require.Contains(t, test.Said(), "not checked")
+
+	var out bytes.Buffer
+	require.NoError(t, testtrace.SumUp(&out, []string{"second-candidate-after-restart"}))
+	require.Contains(t, out.String(), "never   figure-8")
+	require.ErrorContains(t, testtrace.SumUp(&out, []string{"figure-8"}), "1 of the required situations never occurred")
 }

@@ -1,1 +1,70 @@
 package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/replay"
+)
+
+// writeTraces writes traces of calls among a, b and c into a new folder.
+func writeTraces(t *testing.T, traces map[string][]string) (folder string) {
+	folder = t.TempDir()
+	for name, calls := range traces {
+		text := `{"tracecheck":1,"voters":["a","b","c"],"complete":true}` + "\n" + strings.Join(calls, "\n")
+		require.NoError(t, os.WriteFile(filepath.Join(folder, name+".ndjson"), []byte(text), 0o644))
+	}
+	return folder
+}
+
+// TestSituationsOfSuite: the situations are summed over a folder, and what a pass leaves out is said once.
+func TestSituationsOfSuite(t *testing.T) {
+	const (
+		votes   = `{"from":"a","to":"b","request":{"term":1,"lastLogIndex":0,"lastLogTerm":0},"reply":{"term":1,"voteGranted":true}}`
+		refuses = `{"from":"c","to":"b","request":{"term":1,"lastLogIndex":0,"lastLogTerm":0},"reply":{"term":1,"voteGranted":false}}`
+		appends = `{"from":"a","to":"b","request":{"term":1,"prevLogIndex":0,"prevLogTerm":0,"entries":[{"era":1}],"commit":0},"reply":{"term":1,"success":true}}`
+		commits = `{"from":"a","to":"b","request":{"term":1,"prevLogIndex":1,"prevLogTerm":1,"entries":[],"commit":1},"reply":{"term":1,"success":true}}`
+	)
+	folder := writeTraces(t, map[string][]string{
+		"calm": {votes, appends, commits}, "restart": {votes, `{"restart":"b"}`, refuses, appends, commits}, "single": nil,
+	})
+	_, stderr, code := tracecheck(t, "check", "--separate", "--require-situations", "second-candidate-after-restart", folder)
+	require.Zero(t, code, stderr)
+	require.Contains(t, stderr, "3 traces: 2 conform, 1 empty")
+	require.Equal(t, 1, strings.Count(stderr, "in 2 traces, not found: entryTerm"), stderr)
+	require.Contains(t, stderr, "whether the logs match")
+
+	stdout, stderr, code := tracecheck(t, "check", "--separate", "--require-situations", "all,-members-change", "-o", "json", folder)
+	require.Equal(t, 4, code)
+	require.Contains(t, stderr, "never   figure-8: ")
+	require.NotContains(t, stderr, "never   members-change")
+	var report struct {
+		Situations []struct {
+			Name  string
+			Count int
+		}
+		Traces []struct{ Situations map[string]int }
+	}
+	require.NoError(t, json.Unmarshal([]byte(stdout), &report))
+	require.Equal(t, "second-candidate-after-restart", report.Situations[1].Name)
+	require.Equal(t, 1, report.Situations[1].Count)
+	require.Equal(t, 1, report.Traces[1].Situations["second-candidate-after-restart"])
+
+	_, stderr, code = tracecheck(t, "check", "--require-situations", "figure8", folder)
+	require.Equal(t, 2, code)
+	require.Contains(t, stderr, `unknown situation "figure8"`)
+}
+
+// TestSituationsPage: docs/situations.md describes each situation as the program does.
+func TestSituationsPage(t *testing.T) {
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "situations.md"))
+	require.NoError(t, err)
+	for _, s := range replay.Situations() {
+		require.Contains(t, string(page), "| `"+s.Name+"` | "+s.What+" | "+s.Finds+" | "+s.How+" |")
+	}
+}
