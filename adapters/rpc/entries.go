@@ -136,6 +136,8 @@ func (d *decoder) readEntry(v gjson.Result) (e spec.Entry) {
 	}
 	if f := d.take(s, entryTerm, ""); f.field != nil {
 		e.Term = uint64(max(f.value.Int(), 0))
+	} else if !d.seen(entryTerm) {
+		d.survey(s, spec.NoMessage)
 	}
 	if f := d.take(s, entryIndex, ""); f.field != nil {
 		e.Index = uint64(max(f.value.Int()+f.offset, 0))

@@ -126,7 +126,7 @@ func (d *decoder) unread() []spare {
 }
 
 func (d *decoder) isRead(path string) bool {
-	return slices.ContainsFunc(d.readings, func(r reading) bool { return r.path == path && r.within != "" })
+	return slices.ContainsFunc(d.readings, func(r reading) bool { return r.path == path })
 }
 
 // report tells a group how the keys were read.

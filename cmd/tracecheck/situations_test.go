@@ -37,7 +37,7 @@ func TestSituationsOfSuite(t *testing.T) {
 	require.Zero(t, code, stderr)
 	require.Contains(t, stderr, "3 traces: 2 conform, 1 empty")
 	require.Equal(t, 1, strings.Count(stderr, "in 2 traces, not found: entryTerm"), stderr)
-	require.Contains(t, stderr, "whether the logs match")
+	require.Contains(t, stderr, "(that needs entryTerm)")
 
 	stdout, stderr, code := tracecheck(t, "check", "--separate", "--require-situations", "all,-members-change", "-o", "json", folder)
 	require.Equal(t, 4, code)

@@ -3,29 +3,8 @@ package drive
 import (
 	"slices"
 
-	"github.com/tracecheck/tracecheck/replay"
-	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
-
-// Doubt makes the violations of a finished trace inconclusive. unless says what else would explain them.
-func Doubt(r *report.Report, unless string) {
-	s := r.Summary
-	s.Open += s.Violations
-	s.Violations = 0
-	s.Verdict = replay.Inconclusive
-	doubt := func(f *replay.Finding) {
-		if !f.Rule.Quality() {
-			f.Open, f.Unless = true, unless
-		}
-	}
-	for _, f := range r.Findings {
-		doubt(f.Finding)
-	}
-	for i := range s.Findings {
-		doubt(&s.Findings[i])
-	}
-}
 
 // eventNumbers remembers which event of the story each line is, for a finding that is made long after its line. It has
 // one stretch for each run of lines that are consecutive events.

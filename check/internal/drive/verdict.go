@@ -79,3 +79,22 @@ func Acquit(r *report.Report) {
 	}
 	decide(r, nil)
 }
+
+// Doubt makes the violations of a finished trace inconclusive. unless says what else would explain them.
+func Doubt(r *report.Report, unless string) {
+	s := r.Summary
+	s.Open += s.Violations
+	s.Violations = 0
+	s.Verdict = replay.Inconclusive
+	doubt := func(f *replay.Finding) {
+		if !f.Rule.Quality() {
+			f.Open, f.Unless = true, unless
+		}
+	}
+	for _, f := range r.Findings {
+		doubt(f.Finding)
+	}
+	for i := range s.Findings {
+		doubt(&s.Findings[i])
+	}
+}
