@@ -74,7 +74,7 @@ type Profile struct {
 	// (hashicorp). The entries must still be the leader's.
 	CommitsPastRequest bool
 
-	// BareHeartbeats: a heartbeat carries no commit index (hashicorp).
+	// BareHeartbeats: a heartbeat carries no commit index, and may be answered beside the main loop (hashicorp).
 	BareHeartbeats bool
 
 	// CommitMayFall: a follower takes its commit index from each request, so a late request may lower it. raft.tla does

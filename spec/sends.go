@@ -31,6 +31,8 @@ func (m *Machine) sends(s *server, msg *Message) {
 		return
 	case s.term.is(msg.Term):
 		m.decide(termRule(msg), Holds)
+	case m.answeredAside(s, msg):
+		return
 	case !m.speaksIn(s, msg):
 		return
 	}
@@ -272,6 +274,12 @@ func (m *Machine) sentAfterStepDown(s *server, msg *Message) bool {
 		return !s.roles.has(Candidate) || m.leaderOf(msg.Term) != Nil
 	}
 	return false
+}
+
+// answeredAside reports whether a message may be the answer to a heartbeat that was handled beside the main loop; see
+// [Profile.BareHeartbeats]. Its term may be one that s has left meanwhile, or a leader's that no line of s shows yet.
+func (m *Machine) answeredAside(s *server, msg *Message) bool {
+	return m.Group.Profile.BareHeartbeats && msg.Type == HeartbeatResponse && msg.Term <= max(s.term.Lo.N, s.heard.N)
 }
 
 // mayHaveLed reports whether s has led a term, or may have led it without a line that shows it.

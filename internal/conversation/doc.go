@@ -25,7 +25,7 @@
 //	profile=(raft-tla)   raft.tla to the letter; otherwise a candidate votes for itself at
 //	                     once. Also self-ack, config-on-apply, unchecked-configs, signed,
 //	                     bootstrap, commands-only, asks-first, former-config, announced,
-//	                     votes-unsent, request-term, whole-requests, sends-late
+//	                     votes-unsent, request-term, whole-requests, sends-late, bare-heartbeats
 //	hides=(receives) shows=(persist)   what the log shows: by default all but persist
 //
 // A line is one step of one server:

@@ -28,6 +28,7 @@ var profiles = map[string]func(p *spec.Profile){
 	"bootstrap":         func(p *spec.Profile) { p.BootstrapTerm = 1 },
 	"commands-only":     func(p *spec.Profile) { p.AppliesCommandsOnly = true },
 	"asks-first":        func(p *spec.Profile) { p.AsksBeforeVoting = true },
+	"bare-heartbeats":   func(p *spec.Profile) { p.BareHeartbeats = true },
 	"former-config":     func(p *spec.Profile) { p.CountsByFormerConfig = true },
 	"announced":         func(p *spec.Profile) { p.RolesAnnounced = true },
 	"votes-unsent":      func(p *spec.Profile) { p.VoteAnswersUnsent = true },

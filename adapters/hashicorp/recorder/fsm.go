@@ -102,6 +102,7 @@ func (m stateMachine) Restore(data io.ReadCloser) error {
 
 // installs is a snapshot up to an index that was received.
 func (s *server) installs(index uint64) {
+	s.actsOnRequest()
 	s.installed, s.snapshot, s.commit = 0, max(s.snapshot, index), max(s.commit, index)
 	s.write("InstallSnapshot", func(l *line) {
 		l.number("index", index)

@@ -50,6 +50,7 @@ func (t *transport) handle(rpc *raft.RPC) bool {
 	}
 	s.step(func() {
 		if k != nil && k.answers != "" && answer.Error == nil {
+			s.actsIn(termOf(answer.Response))
 			s.message(k.answers, "to", from, rpc.Command, answer.Response)
 		}
 		s.request.Store(nil)

@@ -40,6 +40,21 @@ func heartbeat(r *raft.AppendEntriesRequest) bool {
 	return r.PrevLogEntry == 0 && len(r.Entries) == 0 && r.LeaderCommitIndex == 0
 }
 
+// termOf returns the term of an answer.
+func termOf(response any) uint64 {
+	switch a := response.(type) {
+	case *raft.AppendEntriesResponse:
+		return a.Term
+	case *raft.RequestVoteResponse:
+		return a.Term
+	case *raft.RequestPreVoteResponse:
+		return a.Term
+	case *raft.InstallSnapshotResponse:
+		return a.Term
+	}
+	return 0
+}
+
 // request adds what a line shows of a request, the same at both ends.
 func (l *line) request(request any) {
 	switch r := request.(type) {

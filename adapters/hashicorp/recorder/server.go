@@ -24,6 +24,9 @@ type server struct {
 	opened    uint64 // last index of the snapshot opened last, while NewRaft reads it
 	installed uint64 // last index of the snapshot that the request in hand has brought and that is stored
 
+	beats     []uint64 // the terms of the heartbeats that raft is handling beside its main loop
+	unwritten change   // what such heartbeats have done
+
 	from raft.ServerID  // who sent the last request
 	last raft.RPCHeader // of that request
 
@@ -49,7 +52,7 @@ func (t *Trace) NewRaft(conf *raft.Config, fsm raft.FSM, logs raft.LogStore, sta
 	// The filter runs in raft's own goroutine, and it wants nothing delivered.
 	r.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
 		if role, ok := o.Data.(raft.RaftState); ok {
-			s.inTurn(func() { s.becomes(role) })
+			s.inTurn(func() { s.takesRole(role) })
 		}
 		return false
 	}))
@@ -57,7 +60,7 @@ func (t *Trace) NewRaft(conf *raft.Config, fsm raft.FSM, logs raft.LogStore, sta
 	s.step(func() {
 		s.raft = r
 		if role := r.State(); role.String() != s.role {
-			s.becomes(role)
+			s.takesRole(role)
 		}
 	})
 	return r, nil
@@ -159,6 +162,7 @@ func (s *server) step(f func()) {
 	if s.raft != nil {
 		if commit := s.raft.CommitIndex(); commit > s.commit {
 			s.commit = commit
+			s.actsOnRequest()
 			s.write("AdvanceCommitIndex", func(l *line) { l.number("index", commit) })
 		}
 	}

@@ -23,10 +23,16 @@ func (w *stableStore) Set(key, value []byte) error {
 	err := w.StableStore.Set(key, value)
 	if err == nil && string(key) == keyVote {
 		w.s.inTurn(func() {
+			candidate := w.s.named(value)
+			if candidate == w.s.id {
+				w.s.campaigns(w.s.voteTerm)
+			} else {
+				w.s.actsIn(w.s.voteTerm)
+			}
 			w.s.write("Observe", func(l *line) {
 				l.open("after")
 				l.number("currentTerm", w.s.voteTerm)
-				l.server("votedFor", w.s.named(value))
+				l.server("votedFor", candidate)
 				l.close()
 				l.durable()
 			})
@@ -42,7 +48,7 @@ func (w *stableStore) SetUint64(key []byte, n uint64) error {
 	}
 	switch string(key) {
 	case keyTerm:
-		w.s.inTurn(func() { w.s.entersTerm(n) })
+		w.s.inTurn(func() { w.s.storesTerm(n) })
 	case keyVoteTerm:
 		w.s.inTurn(func() { w.s.voteTerm = n })
 	}
@@ -77,25 +83,40 @@ func (w *logStore) IsMonotonic() bool {
 	return ok && m.IsMonotonic()
 }
 
-func (w *logStore) StoreLog(l *raft.Log) error { return w.StoreLogs([]*raft.Log{l}) }
+func (w *logStore) StoreLog(l *raft.Log) error {
+	return w.stored([]*raft.Log{l}, w.LogStore.StoreLog(l))
+}
 
 func (w *logStore) StoreLogs(logs []*raft.Log) error {
-	err := w.LogStore.StoreLogs(logs)
+	return w.stored(logs, w.LogStore.StoreLogs(logs))
+}
+
+// stored writes the line for entries, unless the store has returned an error.
+func (w *logStore) stored(logs []*raft.Log, err error) error {
 	if err != nil || len(logs) == 0 {
 		return err
 	}
-	if !w.s.appending(logs) {
+	received := w.s.appending(logs)
+	if !received {
 		w.s.waitForAnswer()
 	}
 	w.s.step(func() {
+		switch {
+		case received:
+			w.s.actsOnRequest()
+		case logs[0].Term > w.s.term:
+			w.s.actsIn(logs[0].Term)
+		}
 		for _, l := range logs {
 			if l.Type == raft.LogConfiguration {
 				w.s.trace.learn(raft.DecodeConfiguration(l.Data))
 			}
 		}
-		action := "Observe"
-		if w.s.role == "Leader" {
-			action = "ClientRequest"
+		// An entry that no leader has sent is the server's own, whatever its role.
+		action := "ClientRequest"
+		bootstraps := logs[0].Index == 1 && logs[0].Type == raft.LogConfiguration
+		if received || bootstraps || w.s.role == "Shutdown" {
+			action = "Observe"
 		}
 		w.s.write(action, func(l *line) {
 			l.entries(logs, false)
@@ -116,6 +137,7 @@ func (w *logStore) DeleteRange(min, max uint64) error {
 			w.s.write("CompactLog", func(l *line) { l.number("index", max) })
 			return
 		}
+		w.s.actsOnRequest()
 		w.s.write("Observe", func(l *line) {
 			l.open("after")
 			l.number("lastLogIndex", min-1)

@@ -8,10 +8,9 @@
 // When the test ends, it fails if Raft does not allow what the servers did. Outside of a
 // test, [NewWriter] writes the trace wherever you like, and `tracecheck check` reads it.
 //
-// What differs from raft without it: heartbeats of a NetworkTransport take the way
-// of all other requests, so that a slow disk may hold them up, and a server has
-// one request at a time. User restores (Raft.Restore) and raft.RecoverCluster are
-// not part of Raft, and make a trace that does not conform.
+// raft runs as it does without the recorder. In particular, it still handles the
+// heartbeats of a NetworkTransport beside its main loop. User restores (Raft.Restore)
+// and raft.RecoverCluster are not part of Raft, and make a trace that does not conform.
 package recorder
 
 import (

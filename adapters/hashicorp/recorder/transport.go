@@ -36,10 +36,6 @@ func (s *server) wrapTransport(trans raft.Transport) (raft.Transport, *transport
 
 func (t *transport) Consumer() <-chan raft.RPC { return t.requests }
 
-// SetHeartbeatHandler leaves heartbeats with the other requests: a handler would
-// answer them outside of raft's own goroutine, in no order with its other steps.
-func (t *transport) SetHeartbeatHandler(func(raft.RPC)) {}
-
 // Close ends the hand-over of requests, and the transport within if it can be closed.
 // Raft calls it when it has stopped.
 func (t *transport) Close() error {
@@ -95,6 +91,7 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, r
 
 func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, r *raft.RequestVoteRequest,
 	a *raft.RequestVoteResponse) error {
+	t.s.step(func() { t.s.campaigns(r.Term) })
 	return t.exchange(id, r, a, func() error { return t.Transport.RequestVote(id, target, r, a) })
 }
 
@@ -118,7 +115,7 @@ type pipeline struct {
 	raft.AppendPipeline
 	s       *server
 	id      raft.ServerID
-	answers chan raft.AppendFuture
+	answers chan raft.AppendFuture // has no room, so that a slow leader still holds up its own pipeline
 	closed  chan struct{}
 	once    sync.Once
 }
@@ -128,7 +125,7 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 	if err != nil {
 		return nil, err
 	}
-	p := &pipeline{AppendPipeline: inner, s: t.s, id: id, answers: make(chan raft.AppendFuture, 128), closed: make(chan struct{})}
+	p := &pipeline{AppendPipeline: inner, s: t.s, id: id, answers: make(chan raft.AppendFuture), closed: make(chan struct{})}
 	go p.receive()
 	return p, nil
 }
@@ -152,11 +149,6 @@ func (p *pipeline) receive() {
 		case f := <-p.AppendPipeline.Consumer():
 			if f.Error() == nil {
 				p.s.step(func() { p.s.message(kindOf(f.Request()).hears, "from", p.id, f.Request(), f.Response()) })
-			}
-			select {
-			case p.answers <- f:
-				continue
-			default: // it is full, which is rare
 			}
 			select {
 			case p.answers <- f:
