@@ -1,6 +1,6 @@
 # `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-long test-install api test-clusters test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak soak-follow soak-pipe soak-joined demo fidelity release-check ci
+.PHONY: help build test test-long test-install api test-clusters test-bugs test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak soak-follow soak-pipe soak-joined demo fidelity release-check ci
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
@@ -30,6 +30,10 @@ test-install: ## fetch the command, the library and both recorders from this rep
 CLUSTERS ?=
 test-clusters: ## install real systems, play faults with them, and hold the reports to the truth (needs Linux and root); CLUSTERS='-systems etcd,nomad -scenarios all'
 	cd internal/lab && go test -count=1 -v -timeout 0 -run TestClusters . $(CLUSTERS)
+
+BUGS ?=
+test-bugs: ## play published bugs with real releases, and healthy clusters beside them (needs Linux and root); BUGS='-run TestBugs/nats -keep /tmp/runs'
+	cd internal/lab && go test -count=1 -v -timeout 0 ./bugs $(BUGS)
 
 KAFKA ?=
 test-kafka: ## play scenarios with real Apache Kafka (needs Java 17 and Maven); KAFKA='-scenarios all -keep DIR'

@@ -30,6 +30,8 @@ type Options struct {
 	Flags []string
 	// Config is added to the HCL configuration of every Consul, Nomad or Vault server.
 	Config string
+	// Storage is added to the storage block of every Vault server. It ends with a newline.
+	Storage string
 	// Title is the first line of the truth.
 	Title string
 	// Limit cuts the run short at the first wait after so long. The installation does not count. 0 is no limit.

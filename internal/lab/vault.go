@@ -46,7 +46,7 @@ func (v *vault) command(n int) (*exec.Cmd, error) {
 	joins := each(v.Others(n), func(m int) string {
 		return fmt.Sprintf("  retry_join { leader_api_addr = \"http://%s:8200\" }\n", IP(m))
 	})
-	config, err := v.hcl(n, vaultConfig, IP(n), v.Data(n), Name(n), strings.Join(joins, ""))
+	config, err := v.hcl(n, vaultConfig, IP(n), v.Data(n), Name(n), strings.Join(joins, "")+v.Storage)
 	return exec.Command(v.Tool("bin/vault"), "server", "-config", config), err
 }
 

@@ -21,7 +21,11 @@ elements, barrier = batteries.ReplSet(), batteries.ReplCounter()
 node = pysyncobj.SyncObj(
     f"127.0.0.1{me}:7000",
     [f"127.0.0.1{n}:7000" for n in range(1, servers + 1) if n != me],
-    pysyncobj.SyncObjConf(journalFile=f"{folder}/journal", connectionRetryTime=0.5),
+    pysyncobj.SyncObjConf(
+        bindAddress=f"127.0.0.1{me}:7000",
+        journalFile=f"{folder}/journal",
+        connectionRetryTime=0.5,
+    ),
     consumers=[elements, barrier],
 )
 

@@ -1,0 +1,83 @@
+package bugs
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// together stands for the logs, disks, snapshots and status output in one call: all that the servers themselves give.
+const together = "together"
+
+// An answer is what tracecheck said of one kind of evidence.
+type answer struct {
+	kind, text string
+	exit       int
+}
+
+// reported reports whether the verdict is a violation, an alarm or a loss.
+func (a answer) reported() bool { return a.exit == 1 }
+
+var verdictLine = regexp.MustCompile(`(?m)^(conforms|violation|alarm|loss|inconclusive|damaged): .*`)
+
+func (a answer) String() string {
+	line, _, _ := strings.Cut(a.text, "\n")
+	if verdict := verdictLine.FindString(a.text); verdict != "" {
+		line = verdict
+	}
+	return fmt.Sprintf("%-9s exit %d  %.200s", a.kind, a.exit, line)
+}
+
+// judge gives each kind of evidence in a folder to tracecheck, and then those of the servers together. The whole answers go
+// into answers.txt. A crash fails the test.
+func judge(t *testing.T, program, folder string) []answer {
+	var answers []answer
+	var ofServers []string
+	for _, kind := range kinds {
+		if _, err := os.Stat(filepath.Join(folder, kind)); err != nil {
+			continue
+		}
+		answers = append(answers, check(t, program, folder, kind, kind))
+		if kind != history && kind != copies {
+			ofServers = append(ofServers, kind)
+		}
+	}
+	answers = append(answers, check(t, program, folder, together, ofServers...))
+	var all strings.Builder
+	for _, a := range answers {
+		t.Log(a)
+		fmt.Fprintf(&all, "== %s: exit %d\n%s\n", a.kind, a.exit, a.text)
+	}
+	if err := os.WriteFile(filepath.Join(folder, "answers.txt"), []byte(all.String()), 0o644); err != nil {
+		t.Error(err)
+	}
+	return answers
+}
+
+func check(t *testing.T, program, folder, kind string, paths ...string) answer {
+	cmd := exec.Command(program, append([]string{"check", "--fail-on", "loss"}, paths...)...)
+	cmd.Dir = folder
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
+		t.Fatal(err)
+	}
+	a := answer{kind: kind, text: string(out), exit: cmd.ProcessState.ExitCode()}
+	if !slices.Contains([]int{0, 1, 3, 4}, a.exit) {
+		t.Errorf("tracecheck fails on the %s: %v\n%s", kind, err, out)
+	}
+	return a
+}
+
+// wantNothingReported fails the test for each false alarm.
+func wantNothingReported(t *testing.T, answers []answer) {
+	for _, a := range answers {
+		if a.reported() {
+			t.Errorf("false alarm for the %s:\n%s", a.kind, a.text)
+		}
+	}
+}

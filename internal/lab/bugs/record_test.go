@@ -1,0 +1,57 @@
+package bugs
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"flag"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+var record = flag.Bool("record", false, "replace the samples of the bugs that are played")
+
+// sample returns the path of a file in the bug's folder of samples.
+func (b bug) sample(name string) string { return filepath.Join("../../../samples/bugs", b.name, name) }
+
+// foundIn returns the kinds of evidence in which tracecheck must find the bug. There are none for a miss.
+func (b bug) foundIn(t *testing.T) []string {
+	text, err := os.ReadFile(b.sample("found-in.txt"))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		t.Fatal(err)
+	}
+	return strings.Fields(string(text))
+}
+
+// pack writes the evidence in a folder as a small archive. Of the disks it takes only those of etcd and hashicorp/raft.
+func (b bug) pack(folder, archive string) error {
+	withDisks := b.affected.Name == "etcd" || b.affected.Name == "hashicorp-raft"
+	wanted := func(path string) bool {
+		if strings.HasPrefix(path, disks) {
+			return withDisks && filepath.Ext(path) != ".tmp" // that is etcd's next, empty file of entries
+		}
+		return !strings.HasPrefix(path, "answers")
+	}
+	var packed bytes.Buffer
+	zipper, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression) // the level is valid
+	w := tar.NewWriter(zipper)
+	err := fs.WalkDir(os.DirFS(folder), ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || !wanted(path) {
+			return err
+		}
+		data, err := os.ReadFile(filepath.Join(folder, path))
+		if err != nil {
+			return err
+		}
+		if filepath.Ext(path) == ".wal" { // etcd allocates 64 MB in advance
+			const page = 4096
+			data = data[:min(len(data), len(bytes.TrimRight(data, "\x00"))/page*page+2*page)]
+		}
+		return errors.Join(w.WriteHeader(&tar.Header{Name: path, Mode: 0o644, Size: int64(len(data))}), errorOf(w.Write(data)))
+	})
+	return errors.Join(err, w.Close(), zipper.Close(), os.MkdirAll(filepath.Dir(archive), 0o755), os.WriteFile(archive, packed.Bytes(), 0o644))
+}
