@@ -32,7 +32,8 @@ var (
 		Statement: "each epoch in the metadata log begins with its one LeaderChange record",
 		Formula:   "b follows a ⇒ (b.epoch > a.epoch ⇔ b begins with LeaderChange)",
 		Doc: "A new leader writes this record first. Committing it also commits the records of earlier epochs. If the log starts in the " +
-			"middle of an epoch, the record was deleted after a snapshot.",
+			"middle of an epoch, the record was deleted after a snapshot. Old controllers may write before it, so under a " +
+			"metadata.version before 3.9 only a second LeaderChange of an epoch breaks the rule.",
 		Breaks:  "a batch of epoch 5; then one of epoch 6 that holds a TopicRecord",
 		Allowed: "a batch of epoch 5; then a control batch of epoch 6 with LeaderChange",
 		Causes:  "a leader that writes before it knows that it leads",

@@ -9,12 +9,13 @@ import (
 
 // diskLog is the part of a server's log on disk that has been read.
 type diskLog struct {
-	end    uint64 // exclusive
-	base   uint64 // of the last batch
-	epoch  uint64 // of the last record
-	ref    spec.Ref
-	known  bool
-	starts []epochStart // of the epochs that were read, ascending
+	end     uint64 // exclusive
+	base    uint64 // of the last batch
+	epoch   uint64 // of the last record
+	ref     spec.Ref
+	known   bool
+	changed uint64       // the epoch of the last LeaderChange; 0 if none was read
+	starts  []epochStart // of the epochs that were read, ascending
 
 	voters    KeySet // as the last record lists them; unknown before the first
 	votersRef spec.Ref
@@ -141,6 +142,14 @@ func (m *Machine) epochBegins(n *node, a *Action) {
 	truth := spec.Unknown
 	if d.known && a.Base == d.end && a.Epoch >= d.epoch {
 		truth = spec.Is((a.Epoch > d.epoch) == (a.Kind == LeaderChangeHeld))
+	}
+	// The controller of Kafka 3.4 hears that it leads a moment before the LeaderChange is appended, and may write first.
+	repeated := a.Kind == LeaderChangeHeld && d.changed == a.Epoch
+	if truth == spec.Fails && !repeated && n.image != nil && n.image.Before39() {
+		truth = spec.Unknown
+	}
+	if a.Kind == LeaderChangeHeld {
+		d.changed = a.Epoch
 	}
 	if m.check(EpochBegins, truth) {
 		b := m.breach(EpochBegins, n, spec.FieldEntryTerm)

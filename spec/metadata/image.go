@@ -69,6 +69,9 @@ const latest3 = 21
 // Since40 reports whether the records show that all servers run Kafka 4.0 or later.
 func (m *Image) Since40() bool { return m.version > latest3 }
 
+// Before39 reports whether the records show a metadata.version that servers older than Kafka 3.9 can run.
+func (m *Image) Before39() bool { return m.version != 0 && m.version < latest3 }
+
 // setLevel records metadata.version, and ignores other features.
 func (m *Image) setLevel(r *Record) {
 	if r.Name != "metadata.version" {
