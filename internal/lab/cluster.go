@@ -32,6 +32,8 @@ type Options struct {
 	Config string
 	// Storage is added to the storage block of every Vault server. It ends with a newline.
 	Storage string
+	// Poll is how often each server is asked who leads. By default that is several times in each election timeout.
+	Poll time.Duration
 	// Title is the first line of the truth.
 	Title string
 	// Limit cuts the run short at the first wait after so long. The installation does not count. 0 is no limit.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -81,6 +82,9 @@ func (g guest) status(n int) ([]Status, error) {
 func (c *Cluster) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	return c.namespace.DialContext(ctx, network, address)
 }
+
+// HTTP returns a client inside the cluster's network.
+func (c *Cluster) HTTP() *http.Client { return c.client }
 
 // Refuse resets the connections that the servers from have opened to the servers to, and refuses new ones, until heal is
 // called. Unlike with [Cluster.Cut], the sender gets an error at once.

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,7 +17,7 @@ func (c *Cluster) watch(n int, p *process) {
 		select {
 		case <-p.done:
 			return
-		case <-time.After(c.System.notice / 8):
+		case <-time.After(cmp.Or(c.Poll, c.System.notice/8)):
 		}
 		s, err := c.Status(n)
 		if err == nil && s.Leader && round%4 == 0 {

@@ -61,7 +61,7 @@ func TestHealthy(t *testing.T) {
 
 // playHealthy returns the folder with the evidence.
 func playHealthy(t *testing.T, name string, releases []*lab.System, dice *rand.Rand) string {
-	o := lab.Options{System: releases[0], Title: name}
+	o := lab.Options{System: releases[0], Title: name, Poll: 5 * time.Second}
 	play := func(r *run) { healthyEtcd(r, releases[1:], dice) }
 	if o.System == lab.Vault {
 		play = func(r *run) { healthyVault(r, dice) }
@@ -78,18 +78,18 @@ func playHealthy(t *testing.T, name string, releases []*lab.System, dice *rand.R
 	return r.evidence
 }
 
-// busy repeats a write while something else is done. Whether the writes succeed does not matter.
+// busy repeats a write, up to 200 times, while something else is done. Whether the writes succeed does not matter.
 func busy(write func(i int), meanwhile func()) {
 	done := make(chan struct{})
 	var writer sync.WaitGroup
 	defer writer.Wait()
 	defer close(done)
 	writer.Go(func() {
-		for i := 0; ; i++ {
+		for i := range 200 {
 			select {
 			case <-done:
 				return
-			case <-time.After(10 * time.Millisecond):
+			case <-time.After(30 * time.Millisecond):
 				write(i)
 			}
 		}
@@ -127,7 +127,7 @@ const others = "/registry/others/"
 func otherKey(i int) []byte { return fmt.Append(nil, others, i) }
 
 func healthyEtcd(r *run, upgrades []*lab.System, dice *rand.Rand) {
-	flags := []string{"--snapshot-count=40"}
+	flags := []string{"--snapshot-count=20", "--heartbeat-interval=250", "--election-timeout=1500"}
 	if strings.HasPrefix(r.System.Version, "3.5.") {
 		flags = append(flags, "--experimental-compaction-batch-limit=4") // so that a kill can interrupt a compaction
 	}
@@ -219,7 +219,7 @@ func (e etcd) interruptCompaction(n int, dice *rand.Rand) {
 func (e etcd) fallBehind(n int, dice *rand.Rand) {
 	e.Stop(n)
 	via := e.leader()
-	e.run.add(e, via, 45)
+	e.run.add(e, via, 22)
 	e.compact(via, 3)
 	if dice.IntN(2) == 0 {
 		e.Stop(e.Others(n)...)
@@ -262,14 +262,15 @@ var vaultSteps = []func(v vault, dice *rand.Rand){
 	},
 	func(v vault, _ *rand.Rand) { v.do("POST", "sys/rotate", nil) },
 	func(v vault, _ *rand.Rand) {
-		v.do("POST", "sys/auth/userpass", object{"type": "userpass"})
-		v.do("POST", "auth/userpass/users/app", object{"password": password})
-		v.do("DELETE", "auth/userpass/users/app", nil)
+		v.do("POST", "sys/auth/approle", object{"type": "approle"})
+		v.do("POST", "auth/approle/role/app", object{"token_ttl": "1h"})
+		v.do("POST", "identity/entity/name/app", object{})
+		v.do("DELETE", "auth/approle/role/app", nil)
 	},
 	func(v vault, dice *rand.Rand) { // the member needs a snapshot if it is away for long
 		n := anyOf(dice, v.Others(v.leader()))
 		v.Kill(n)
-		v.run.add(v, v.leader(), 40)
+		v.run.add(v, v.leader(), 32)
 		time.Sleep(time.Duration(dice.IntN(4)) * time.Second)
 		v.Start(n)
 	},

@@ -31,25 +31,14 @@ func (b bug) foundIn(t *testing.T) []string {
 func (b bug) pack(folder, archive string) error {
 	withDisks := b.affected.Name == "etcd" || b.affected.Name == "hashicorp-raft"
 	wanted := func(path string) bool {
-		if strings.HasPrefix(path, disks) {
-			return withDisks && filepath.Ext(path) != ".tmp" // that is etcd's next, empty file of entries
-		}
-		return !strings.HasPrefix(path, "answers")
+		return !strings.HasPrefix(path, "answers") && (withDisks || !strings.HasPrefix(path, disks))
 	}
 	var packed bytes.Buffer
 	zipper, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression) // the level is valid
 	w := tar.NewWriter(zipper)
-	err := fs.WalkDir(os.DirFS(folder), ".", func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() || !wanted(path) {
-			return err
-		}
-		data, err := os.ReadFile(filepath.Join(folder, path))
-		if err != nil {
-			return err
-		}
-		if filepath.Ext(path) == ".wal" { // etcd allocates 64 MB in advance
-			const page = 4096
-			data = data[:min(len(data), len(bytes.TrimRight(data, "\x00"))/page*page+2*page)]
+	err := walkData(folder, func(path string, data []byte) error {
+		if !wanted(path) {
+			return nil
 		}
 		return errors.Join(w.WriteHeader(&tar.Header{Name: path, Mode: 0o644, Size: int64(len(data))}), errorOf(w.Write(data)))
 	})

@@ -7,9 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -128,14 +128,44 @@ func (r *run) save(kind, name, text string) {
 	r.must(os.WriteFile(r.file(kind, name), []byte(text), 0o644))
 }
 
-// copyData copies the data folder of each member. Files that are allocated in advance become sparse.
+// copyData copies the data folder of each member, file by file.
 func (r *run) copyData(kind string) {
 	for _, n := range r.Members() {
 		to := r.file(kind, lab.Name(n))
 		r.until("copying the data of "+lab.Name(n), func() error { // a running server may delete a file meanwhile
-			return errors.Join(os.RemoveAll(to), exec.Command("cp", "-a", "--sparse=always", r.Data(n), to).Run())
+			return errors.Join(os.RemoveAll(to), walkData(r.Data(n), func(path string, data []byte) error {
+				path = filepath.Join(to, path)
+				return errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, data, 0o644))
+			}))
 		})
 	}
+}
+
+// walkData reads each file below a folder. It leaves out most of the zeros that etcd allocates in advance, 128 MB for each member.
+func walkData(folder string, visit func(path string, data []byte) error) error {
+	files := os.DirFS(folder)
+	return fs.WalkDir(files, ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		file, err := files.Open(path)
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		const block = 16 << 10
+		var data bytes.Buffer
+		for err == nil {
+			_, err = io.CopyN(&data, file, block)
+			if strings.Contains(path, "member/wal/") && bytes.HasSuffix(data.Bytes(), make([]byte, block)) {
+				err = io.EOF
+			}
+		}
+		if err != io.EOF {
+			return err
+		}
+		return visit(path, data.Bytes())
+	})
 }
 
 // end kills the servers, and keeps their logs, their disks and the client's history.
@@ -203,7 +233,7 @@ func (q request) send(c *lab.Cluster) (gjson.Result, error) {
 	if q.authorization != "" {
 		call.Header.Set("Authorization", q.authorization)
 	}
-	response, err := (&http.Transport{DialContext: c.DialContext, DisableKeepAlives: true}).RoundTrip(call)
+	response, err := c.HTTP().Do(call)
 	if err != nil {
 		return gjson.Result{}, err
 	}
