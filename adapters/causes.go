@@ -113,6 +113,9 @@ var phraseKeys = sync.OnceValue(func() *Keywords {
 // ReadCause completes a note about a failed connection or a fatal error: it adds the cause that the line names, in the
 // error's own words, and the host if the note has no peer. Any other error gets a next step, if one is known. It leaves other notes as they are.
 func ReadCause(line []byte, n *spec.Note) {
+	if n.Kind == spec.Trouble && n.Next == "" { // an adapter has read the message, and not its error
+		n.Next = remedyFor(line)
+	}
 	if n.Cause != spec.NoCause || n.Kind != spec.CannotReach && n.Kind != spec.Because && n.Kind != spec.Dies {
 		return
 	}

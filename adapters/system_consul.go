@@ -108,5 +108,7 @@ var consul = system{
 		"multiplex conn accept failed",
 		"Coordinate update error",
 		"Batch update failed",
+		"rpc error making call: EOF",
+		"rpc error making call: stream closed",
 	},
 }

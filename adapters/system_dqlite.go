@@ -25,4 +25,9 @@ var dqlite = system{
 			built:    `LIBRAFT   1772445600000000001 src/replication.c:1012 new index conflicts with committed entry -> shutdown`,
 		},
 	},
+
+	ordinary: []string{
+		"a configuration change is already in progress",
+		"no known leader",
+	},
 }

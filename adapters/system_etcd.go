@@ -151,7 +151,7 @@ var etcd = system{
 		},
 		{
 			text:    "walpb: crc mismatch",
-			pattern: `(?:C \| etcdmain: |discovery failed"?\s*[,{]"error": ?")walpb: crc mismatch[^"]*`,
+			pattern: `(?:C \| etcdmain: |(?:discovery|bootstrap) failed"?\s*[,{]"error": ?")walpb: crc mismatch[^"]*`,
 			rule:    LogDamaged, repair: spec.RepairMember,
 			means:    "the log of this member cannot be read from its disk",
 			versions: "2.3 to 3.7",
@@ -621,6 +621,7 @@ var etcd = system{
 	ordinary: []string{
 		"simple token is not cryptographically signed",
 		"check file permission",
+		"Deprecated '--",
 		"Running http and grpc server on single port",
 		"TCP streaming connection",
 		"failed to find remote peer in cluster",

@@ -24,5 +24,6 @@ var nomad = system{
 		"failed retrieving server health",
 		"multiplex_v2 conn accept failed",
 		"joiner: join failed",
+		"mTLS is not configured",
 	},
 }

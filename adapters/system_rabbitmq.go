@@ -148,6 +148,8 @@ var rabbitmq = system{
 
 	ordinary: []string{
 		"rebuilding indices from scratch",
+		"closing AMQP connection",
+		"client unexpectedly closed TCP connection",
 		"might be down. Re-entering follower state",
 		"command {'$ra_leave'",
 	},

@@ -75,6 +75,7 @@ const (
 	Damaged     = drive.Damaged    // the first line of a trace that cannot be read
 	Silent      = drive.Silent     // no log of a trace has had a line for unusually long
 	SilenceEnds = drive.SilenceEnds
+	Unexplained = drive.Unexplained
 )
 
 // WhyBlank is why a line without text is ignored.

@@ -9,7 +9,7 @@ import (
 // fullText returns the full text report of a trace. Formats with room for free text include it. Nobody can
 // add -v there, so every finding and loss is written in full.
 func (r *Report) fullText() string {
-	if r.unreadable() && r.Story == nil {
+	if r.unreadable() && r.Story == nil && len(r.Notable()) == 0 {
 		return clean("cannot be read: " + r.Incomplete + "\n")
 	}
 	var b strings.Builder // writing to it never fails

@@ -30,6 +30,9 @@ func GitHub(out io.Writer, rs []*Report) error {
 			}
 			w.command(level, Position{Source: r.Trace}, r.verdict(), headline(r))
 		}
+		for _, u := range r.Notable() {
+			w.command("notice", u.First, "unexplained "+u.Level, u.Sentence())
+		}
 		for _, l := range r.Losses() {
 			w.command("warning", l.Pos, "loss of "+l.Of, l.text())
 		}

@@ -198,7 +198,7 @@ func (w *writer) head(r *Report, all []entry, indent string) {
 			advised[step] = true
 		}
 	}
-	w.notes(r.Summary, func(topic string) bool { return topic == errorTopic })
+	w.unexplained(r, r.Notable())
 	w.field("next", 100, r.nextStep())
 }
 

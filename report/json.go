@@ -24,22 +24,23 @@ type document struct {
 }
 
 type traceDocument struct {
-	Trace    string             `json:"trace"`
-	Adapter  string             `json:"adapter"`
-	How      string             `json:"how"`
-	Files    string             `json:"files,omitempty"`
-	Verdict  replay.Verdict     `json:"verdict"`
-	Empty    bool               `json:"empty,omitempty"`
-	Partial  string             `json:"incomplete,omitempty"`
-	Lines    linesDocument      `json:"lines"`
-	Summary  summaryDocument    `json:"summary"`
-	Data     *dataDocument      `json:"data,omitempty"`
-	Findings []findingDocument  `json:"findings"`
-	Coverage []coverageDocument `json:"coverage"`
-	Aspects  []replay.Aspect    `json:"aspects,omitempty"`
-	Notes    []replay.Note      `json:"notes,omitempty"`
-	Use      *Use               `json:"specification,omitempty"`
-	Story    *storyDocument     `json:"story,omitempty"`
+	Trace       string                `json:"trace"`
+	Adapter     string                `json:"adapter"`
+	How         string                `json:"how"`
+	Files       string                `json:"files,omitempty"`
+	Verdict     replay.Verdict        `json:"verdict"`
+	Empty       bool                  `json:"empty,omitempty"`
+	Partial     string                `json:"incomplete,omitempty"`
+	Lines       linesDocument         `json:"lines"`
+	Summary     summaryDocument       `json:"summary"`
+	Data        *dataDocument         `json:"data,omitempty"`
+	Findings    []findingDocument     `json:"findings"`
+	Coverage    []coverageDocument    `json:"coverage"`
+	Aspects     []replay.Aspect       `json:"aspects,omitempty"`
+	Notes       []replay.Note         `json:"notes,omitempty"`
+	Use         *Use                  `json:"specification,omitempty"`
+	Unexplained []unexplainedDocument `json:"unexplained,omitempty"`
+	Story       *storyDocument        `json:"story,omitempty"`
 
 	Differences []differenceDocument `json:"differences,omitempty"`
 	Situations  map[string]uint64    `json:"situations,omitempty"` // the counts, by name
@@ -217,7 +218,7 @@ func (r *Report) document() traceDocument {
 		Lines:   linesDocument{r.Lines.Read, r.Lines.Checked, r.Lines.Ignored, r.Lines.Unrecognised, r.Lines.Damaged},
 		Summary: summaryDocument{s.Groups, s.Servers, s.Elections, s.Restarts, s.MaxTerm, s.MaxCommit, s.Violations, s.Open, s.Quality, s.Alarms},
 		Data:    r.data(), Findings: []findingDocument{}, Coverage: []coverageDocument{}, Story: r.storyDocument(),
-		Aspects: r.aspects(), Differences: r.differences(), Notes: s.Notes, Use: r.Use,
+		Aspects: r.aspects(), Differences: r.differences(), Notes: s.Notes, Use: r.Use, Unexplained: r.unexplainedDocuments(),
 	}
 	if s.Situations != nil {
 		d.Situations = make(map[string]uint64)
@@ -316,7 +317,9 @@ func StreamEnd(out io.Writer, r *Report) error {
 		Summary summaryDocument `json:"summary"`
 		Data    *dataDocument   `json:"data,omitempty"`
 		Aspects []replay.Aspect `json:"aspects,omitempty"`
-	}{"end", Schema, r.Trace, r.Adapter, d.Verdict, d.Empty, d.Partial, d.Lines, d.Summary, d.Data, d.Aspects})
+
+		Unexplained []unexplainedDocument `json:"unexplained,omitempty"`
+	}{"end", Schema, r.Trace, r.Adapter, d.Verdict, d.Empty, d.Partial, d.Lines, d.Summary, d.Data, d.Aspects, d.Unexplained})
 }
 
 func line(out io.Writer, v any) error {

@@ -40,6 +40,7 @@ func Markdown(out io.Writer, rs []*Report) error {
 		w.traces(failed)
 	}
 	w.incidents(rs)
+	w.unexplainedTables(rs)
 	w.reports(failed)
 	if len(passed) > 0 {
 		w.printf("<details><summary>%s</summary>\n\n", overall(passed))

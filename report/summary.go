@@ -23,6 +23,8 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 		if a := s.Account; a != nil && (a.Changes+a.Compared > 0 || a.Clients != nil || a.Elections != nil) {
 			w.data(r) // "was anything lost?" deserves an answer even then
 		}
+		notable := r.Notable()
+		w.unexplained(r, notable[:min(len(notable), 1)])
 		return w.err
 	}
 	entries := r.entries()
@@ -42,7 +44,10 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if mayLackLines && !s.Records() && !s.Spoilt && r.Against == "" {
 		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), and the answer is certain")
 	}
-	w.notes(s, func(topic string) bool { return topic != errorTopic })
+	w.notes(s)
+	if o.Verbose {
+		w.otherUnexplained(r)
+	}
 	if o.Verbose && r.Adapter != "" {
 		w.fullAccount(r)
 	} else {
@@ -51,14 +56,9 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	return w.err
 }
 
-// errorTopic is the topic of the notes that quote an error of the log. They are part of what happened.
-const errorTopic = "error"
-
-func (w *writer) notes(s *replay.Summary, wanted func(topic string) bool) {
+func (w *writer) notes(s *replay.Summary) {
 	for _, note := range s.Notes {
-		if wanted(note.Topic) {
-			w.field(note.Topic, 100, note.Text)
-		}
+		w.field(note.Topic, 100, note.Text)
 	}
 }
 

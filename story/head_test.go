@@ -3,6 +3,7 @@ package story_test
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -67,10 +68,8 @@ func sentences(r *report.Report) string {
 	for _, s := range r.Head() {
 		text.WriteString(s.Text + "\n")
 	}
-	for _, note := range r.Summary.Notes {
-		if note.Topic == "error" {
-			text.WriteString("error: " + note.Text + "\n")
-		}
+	for _, u := range r.Notable() {
+		text.WriteString(u.Level + ": line " + strconv.FormatUint(u.First.Line, 10) + ": " + u.Text + "\n")
 	}
 	if r.Story != nil && r.Story.Next != "" {
 		text.WriteString("next: " + r.Story.Next + "\n")

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -70,6 +71,9 @@ func (st *stream) fillNote(l *line, a *spec.Action) {
 	}
 	n := &a.Note
 	a.Group, a.Server, n.Kind, n.Text = st.group.Index, st.id, r.kind, r.text
+	if cause := l.get("error"); r.kind == spec.Trouble && len(cause) > 0 {
+		n.Text += ": " + adapters.Clipped(strings.ReplaceAll(string(cause), `\"`, `"`))
+	}
 	n.Has, _ = l.number(r.has)
 	n.Of, _ = l.number(r.of)
 	n.ByTerm = r.has == "last-candidate-term"

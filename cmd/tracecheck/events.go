@@ -33,7 +33,9 @@ func (r *checkRun) newsWatcher(trace *report.Report) check.Watcher {
 	}
 	return check.Watcher{
 		Event: func(e check.Event) {
-			throttles[topicOf(e)].offer(sentenceOf(e), time.Now())
+			if r.prints(e) {
+				throttles[topicOf(e)].offer(sentenceOf(e), time.Now())
+			}
 			r.writeEvent(trace.Trace, e)
 		},
 		After: func() {
@@ -48,11 +50,32 @@ func (r *checkRun) newsWatcher(trace *report.Report) check.Watcher {
 
 // inputEvent takes news of a log that has no trace.
 func (r *checkRun) inputEvent(log string, e check.Event) {
-	r.inform(sentenceOf(e))
+	if r.prints(e) {
+		r.inform(sentenceOf(e))
+	}
 	r.writeEvent(log, e)
 	if r.metrics != nil {
 		r.metrics.Event(log, e)
 	}
+}
+
+// Without -v, three unexplained messages are printed at once, and then one in ten minutes. --events has all.
+const warningBurst, perWarning = 3, 10 * time.Minute
+
+// prints reports whether an event goes to standard error.
+func (r *checkRun) prints(e check.Event) bool {
+	if e.Kind != check.Unexplained || r.verbose {
+		return true
+	}
+	now := time.Now()
+	if r.warningsPaid.Before(now) {
+		r.warningsPaid = now
+	}
+	if r.warningsPaid.Sub(now) > (warningBurst-1)*perWarning {
+		return false
+	}
+	r.warningsPaid = r.warningsPaid.Add(perWarning)
+	return true
 }
 
 // The topics of news. Each has a throttle of its own, so that a storm of one hides no other.

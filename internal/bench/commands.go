@@ -29,6 +29,7 @@ var workloads = []workload{
 	{"MongoDB", 300, logs(mongodb, 1, plain)},
 	{"etcd, three files", 300, logs(etcd, 3, plain)},
 	{"Consul, three files", 300, logs(consul, 3, plain)},
+	{"etcd, every third line a warning", 300, logs(etcdWithWarnings, 1, plain)},
 	{"etcd, CRI", 300, logs(etcd, 1, cri)},
 	{"etcd, Docker's json-file", 300, logs(etcd, 1, docker)},
 	{"etcd, three in compose", 300, logs(etcd, 3, compose)},

@@ -103,6 +103,19 @@ func etcd() *system {
 	return s
 }
 
+// etcdWithWarnings is a member in trouble. A third of its lines are warnings, nearly all of which no system lists.
+func etcdWithWarnings() *system {
+	s := etcd()
+	const warn = `{"level":"warn","ts":"@TZ","caller":`
+	s.others[0].share -= 12
+	s.others[1].share -= 21
+	s.others = append(s.others,
+		weighted{20, warn + `"txn/util.go:46","msg":"failed to apply request","took":"142.@Rµs","request":"header:<ID:@N > put:<key:\"/registry/pods/default/web-@R\" value_size:@R >","response":"","error":"auth: permission denied"}`},
+		weighted{13, warn + `"auth/store.go:1084","msg":"invalid auth token","token":"uXnzMkLpQwErTyUi.@N"}`},
+	)
+	return s
+}
+
 func consul() *system {
 	names := [3]string{"n2", "n3", "n1"} // n2 has written the sample
 	as := func(server int) []string { return turned(names, server+2) }

@@ -38,6 +38,8 @@ function head() {
     link.addEventListener("click", () => { view("story"); select(k); });
     return make("li", {}, link, make("span", {}, text));
   }));
+  const notable = (report.unexplained ?? []).filter(({ ordinary }) => !ordinary).slice(0, 3);
+  $("head").append(...notable.map(({ text }) => make("li", {}, make("span", { className: "timeless" }, `Unexplained: ${text}.`))));
   if (report.story?.next) $("head").append(make("li", {}, make("span", { className: "timeless" }, `Next: ${report.story.next}.`)));
   if (!violations.length && report.verdict !== "alarm") $("head").append(...covered());
   const reigns = report.story?.reigns ?? [];

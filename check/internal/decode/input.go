@@ -68,6 +68,6 @@ func (s *Stream) SkipQuiet() { s.SkimEvery(0) }
 func (s *Stream) SkimEvery(every time.Duration) {
 	if d, ok := s.Inner.(adapters.Skimmed); ok {
 		words := d.Words()
-		s.Skim(ingest.Skim{Words: words, Following: words.Following, Every: every})
+		s.Skim(ingest.Skim{Words: words, Following: words.Following, Every: every, Skips: s.warnings.See})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/unexplained"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/quality"
@@ -32,8 +33,9 @@ type Decoder struct {
 	Joined bool    // logs may have been concatenated, so the order across servers is unknown
 	steps  bool    // each line is a step, see [adapters.Adapter.Against]
 
-	listener adapters.Listener `state:"-"`
-	skipped  *adapters.Outcome `state:"-"` // of the lines that skimming has skipped; nil before the first
+	warnings *unexplained.Tally `state:"-"` // nil for a trace
+	listener adapters.Listener  `state:"-"`
+	skipped  *adapters.Outcome  `state:"-"` // of the lines that skimming has skipped; nil before the first
 }
 
 // New wraps an adapter's decoder for a new log.
@@ -44,6 +46,7 @@ func New(c *Choice, d adapters.Decoder) Decoder {
 	}
 	if Ordinary(c) {
 		l.resent = &resent{}
+		l.warnings = &unexplained.Tally{}
 	}
 	return l
 }
@@ -65,6 +68,7 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	}
 	if l.isQuiet(rec) {
 		l.Last = l.Last[:0]
+		l.warnings.See(rec.Data, rec.Ref)
 		return l.judge(rec, a, l.decodeQuiet(rec, a))
 	}
 	same := !l.steps && l.same(rec.Data)
@@ -91,8 +95,17 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	if same {
 		a.Flags |= spec.SameLine
 	}
-	return l.judge(rec, a, l.listen(rec, a, out))
+	out = l.listen(rec, a, out)
+	if out.Verdict == adapters.Checked || out.Why == adapters.WhyAlarm || a.Note.Kind != spec.NoNote {
+		l.warnings.Explained(rec.Data, a.Note.Kind == spec.ProcessStarts)
+	} else {
+		l.warnings.See(rec.Data, rec.Ref)
+	}
+	return l.judge(rec, a, out)
 }
+
+// Warnings returns the warnings and errors of the log that were no step, alarm or trouble.
+func (l *Decoder) Warnings() []unexplained.Log { return []unexplained.Log{{Tally: l.warnings}} }
 
 // listen looks for the messages of the known systems. A line without a step may still be an alarm, or matter to the story.
 func (l *Decoder) listen(rec *ingest.Record, a *spec.Action, out adapters.Outcome) adapters.Outcome {

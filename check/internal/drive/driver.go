@@ -377,6 +377,7 @@ func (d *Driver) Finish() error {
 		}
 		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed || r.Summary.Mixed)
 	}
+	r.Unexplained = d.unexplained(r.Story)
 	if err := d.trace.Err(); err != nil {
 		r.Incomplete = err.Error()
 	} else if d.Stop() {

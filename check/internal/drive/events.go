@@ -32,6 +32,7 @@ const (
 	LeaderLost  EventKind = "leader-lost"
 	LeaderStays EventKind = "leader-stays" // a leader that seemed lost still leads
 	Incident    EventKind = "incident"
+	Unexplained EventKind = "unexplained" // a warning or an error that nothing accounts for
 
 	Loss            EventKind = "loss"             // Kafka has lost records
 	UncleanElection EventKind = "unclean-election" // of a partition of Kafka's
@@ -46,9 +47,10 @@ const (
 
 // news passes the events of a live trace to its watchers.
 type news struct {
-	events   []func(Event)
-	reported *Reported
-	number   int // of this trace in reported
+	events      []func(Event)
+	reported    *Reported
+	warningNews WarningNews
+	number      int // of this trace in reported
 
 	incidents map[string]uint64 // how many there were of each kind
 	carried   *carried

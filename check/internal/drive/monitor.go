@@ -74,6 +74,7 @@ func (t *Monitor) Idle() {
 	t.listen()
 	if !t.Resuming && !t.MoreToCome {
 		t.tellIncidents()
+		t.tellWarnings()
 	}
 	t.tellLosses()
 	t.tellUnread()

@@ -120,6 +120,7 @@ func (c *liveCheck) add(g *liveLog, line arrival) error {
 	}
 	g.keep(line, min(keptOfOne, c.keeps/len(c.logs)))
 	g.survey(line.Record)
+	g.countWarning(&line.Record)
 	if settled := g.cluster != nil && !g.whole() || g.planned && !c.mayJoin(g); settled {
 		g.forget()
 	}
@@ -309,7 +310,7 @@ func (c *liveCheck) unread(f *feed) ([]drive.Result, error) {
 	g := f.order[0]
 	t, err := drive.NewTraceOf(g.text(g.keptLines()), f.Path, g.given)
 	if err != nil {
-		return []drive.Result{drive.Unopened(&c.Options, f.Name, err)}, nil
+		return []drive.Result{c.unrecognised(g, err)}, nil
 	}
 	d := drive.NewDriver(t, c.Options)
 	err = d.Run()

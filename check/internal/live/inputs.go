@@ -62,6 +62,7 @@ func (c *liveCheck) tellInputs() {
 		}
 		for _, g := range f.order {
 			c.tellUnknown(g)
+			c.tellWarnings(g)
 		}
 	}
 }

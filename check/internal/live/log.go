@@ -20,6 +20,7 @@ type liveLog struct {
 	before  *liveLog       // the file before it in its series; usually nil
 	given   *decode.Choice // the adapter that the options ask for; nil to detect one
 	adapter *decode.Choice // nil until one recognises the lines
+	unknown *unknownLog    // nil once it has an adapter
 	looked  int            // how many kept lines were shown to the adapters
 
 	kept    []arrival
