@@ -43,10 +43,7 @@ func (b *Batch) takeDisks(inputs []*input) []*input {
 	})
 	// A server keeps more in its data folder, such as its id and its gossip. It may keep its log there too.
 	return slices.DeleteFunc(inputs, func(in *input) bool {
-		inFolder := slices.ContainsFunc(folders, func(folder string) bool {
-			rel, err := filepath.Rel(folder, in.Path)
-			return err == nil && filepath.IsLocal(rel)
-		})
+		inFolder := slices.ContainsFunc(folders, func(folder string) bool { return isBelow(in.Path, folder) })
 		if !in.found || !inFolder || strings.Contains(filepath.Base(in.Path), ".log") || !b.look(in.file()).Foreign || held.IsStatus(in.file()) {
 			return false
 		}

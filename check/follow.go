@@ -111,6 +111,7 @@ func (b *Batch) runCopies(ctx context.Context, inputs []*input, watch func(Pass)
 		return nil, err
 	}
 	b.attachEvidence()
+	b.attachHistories()
 	for results, err := range b.Run(ctx, watch) {
 		if err != nil {
 			return nil, err

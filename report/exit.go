@@ -37,7 +37,7 @@ func (r *Report) Empty() bool {
 			idle += reason.Count
 		}
 	}
-	return r.Incomplete == "" && r.Lines.Read == idle && r.Summary.Disks.Partitions == 0 && r.Held == nil
+	return r.Incomplete == "" && r.Lines.Read == idle && r.Summary.Disks.Partitions == 0 && r.Held == nil && r.History == nil
 }
 
 // unreadable reports whether the trace could not be opened, or no adapter reads it.

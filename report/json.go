@@ -44,6 +44,7 @@ type traceDocument struct {
 
 	Differences []differenceDocument `json:"differences,omitempty"`
 	Situations  map[string]uint64    `json:"situations,omitempty"` // the counts, by name
+	History     *History             `json:"history,omitempty"`
 }
 
 type linesDocument struct {
@@ -140,6 +141,8 @@ type findingDocument struct {
 	Last     *Position          `json:"last,omitempty"`
 	Text     string             `json:"text,omitempty"`
 	Spans    [][2]int           `json:"spans"`
+
+	Operations []Operation `json:"operations,omitempty"`
 }
 
 // conditionDocument is the condition of a user's specification that was false.
@@ -218,7 +221,7 @@ func (r *Report) document() traceDocument {
 		Lines:   linesDocument{r.Lines.Read, r.Lines.Checked, r.Lines.Ignored, r.Lines.Unrecognised, r.Lines.Damaged},
 		Summary: summaryDocument{s.Groups, s.Servers, s.Elections, s.Restarts, s.MaxTerm, s.MaxCommit, s.Violations, s.Open, s.Quality, s.Alarms},
 		Data:    r.data(), Findings: []findingDocument{}, Coverage: []coverageDocument{}, Story: r.storyDocument(),
-		Aspects: r.aspects(), Differences: r.differences(), Notes: s.Notes, Use: r.Use, Unexplained: r.unexplainedDocuments(),
+		Aspects: r.aspects(), Differences: r.differences(), History: r.History, Notes: s.Notes, Use: r.Use, Unexplained: r.unexplainedDocuments(),
 	}
 	if s.Situations != nil {
 		d.Situations = make(map[string]uint64)
@@ -273,7 +276,7 @@ func (r *Report) finding(f *Finding) findingDocument {
 		Rule:  ruleDocument{f.Rule.ID, f.Rule.Name, f.Rule.Statement, f.Rule.Cite},
 		Class: f.class(), Position: f.Pos, Message: f.Message, Step: f.Step, Before: f.Before,
 		Allowed: f.Allowed, Or: f.Otherwise(), Help: f.Help, Caveat: f.Caveat, After: f.After, Folded: f.Folded,
-		Why: evidence(f.Why), Spans: [][2]int{},
+		Why: evidence(f.Why), Spans: [][2]int{}, Operations: f.Operations,
 	}
 	if c := f.Condition; c != nil {
 		d.False = &conditionDocument{c.Place, c.Text[min(c.From, len(c.Text)):min(c.To, len(c.Text))], strings.TrimSpace(c.Values)}

@@ -35,7 +35,7 @@ func OverallApart(out io.Writer, rs []*Report, why string) error {
 func (r *Report) Slim() *Report {
 	s := r.Summary
 	return &Report{
-		Adapter: r.Adapter, Lines: r.Lines, Use: r.Use, Strict: r.Strict, Needs: r.Needs,
+		Adapter: r.Adapter, Lines: r.Lines, Use: r.Use, Strict: r.Strict, Needs: r.Needs, Held: r.Held, History: r.History,
 		Summary: &replay.Summary{
 			Verdict: s.Verdict, Disks: s.Disks, Aspects: s.Aspects, Notes: r.Limits(), Situations: s.Situations, OwnRecorder: s.OwnRecorder,
 		},

@@ -158,6 +158,12 @@ func (w *timeline) withBreach(rows []row, f *Finding, first bool) []row {
 		if !first {
 			break
 		}
+		if f.Operations != nil {
+			o := f.Operations[k]
+			text := fmt.Sprintf("%s %s  (%s)", e.who(), e.What, w.Report.at(e.Pos))
+			more = append(more, row{at: story.Place{Time: cmp.Or(o.End, o.Call)}, mark: fmt.Sprint((k + 1) % 10), finding: f, text: text})
+			continue
+		}
 		id := w.Story.Group.Server([]byte(e.Server))
 		text := w.Story.Name(id) + " " + e.What
 		if e.Change != "" {
@@ -188,6 +194,11 @@ func (w *timeline) withBreach(rows []row, f *Finding, first bool) []row {
 // earlier line gets the time of its server's last change, which is enough to sort it.
 func (w *timeline) placed(ref spec.Ref, server spec.ID, f *Finding) story.Place {
 	p := story.Place{Ref: ref}
+	for _, o := range f.Operations {
+		if o.Culprit {
+			return story.Place{Time: o.End}
+		}
+	}
 	if ref == f.Ref && f.Line != nil {
 		var stamps ingest.Stamps
 		stamp, _ := stamps.Read(f.Line)

@@ -34,6 +34,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w.head(r, entries, "  ")
 	w.data(r)
 	w.unreadHeld(r)
+	w.history(r)
 	if f := r.spoiler(); f != nil && s.Verdict == replay.Inconclusive {
 		w.field("help", 100, f.Help)
 	}
@@ -111,7 +112,7 @@ func outcome(r *Report) string {
 	if r.Against != "" {
 		return specHeadline(r)
 	}
-	if text := r.heldOutcome(); text != "" {
+	if text := cmp.Or(r.historyOutcome(), r.heldOutcome()); text != "" {
 		return text
 	}
 	switch s.Verdict {
@@ -292,7 +293,7 @@ func (r *Report) foreign() bool {
 
 // at formats a position. It includes the file only if the trace has several, and leaves out their common folder.
 func (r *Report) at(p Position) string {
-	if r.Files != "" || r.Held != nil {
+	if r.Files != "" || r.Held != nil || r.History != nil && !r.History.Alone {
 		p.Source = strings.TrimPrefix(p.Source, r.Folder)
 		return p.String()
 	}

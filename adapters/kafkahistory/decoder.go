@@ -11,6 +11,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
+	"github.com/tracecheck/tracecheck/internal/jepsen"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/clients"
 )
@@ -18,7 +19,8 @@ import (
 // Assumptions are the settings from --assume, such as "acks": "all". A value in the history overrides them.
 type Assumptions map[string]string
 
-// assumable are the allowed values of each setting. Besides them, key.N names the partition of Jepsen's key N.
+// assumable are the allowed values of each setting. Besides them, key.N names the partition of Jepsen's key N, and
+// initial is the first value of a register.
 var assumable = map[string]string{
 	"acks": "0 1 all -1", "isolation.level": "read_committed read_uncommitted", "transactional": "true false",
 	"cleanup.policy": "delete compact", "durable": "true false",
@@ -30,9 +32,9 @@ func Assume(settings []string) (Assumptions, error) {
 	for _, s := range settings {
 		key, value, _ := strings.Cut(s, "=")
 		switch allowed := assumable[key]; {
-		case strings.HasPrefix(key, "key.") && value != "":
+		case (key == "initial" || strings.HasPrefix(key, "key.")) && value != "":
 		case allowed == "":
-			return nil, fmt.Errorf("%s: unknown setting; use acks, isolation.level, transactional, cleanup.policy, durable or key.N=TOPIC-PARTITION", s)
+			return nil, fmt.Errorf("%s: unknown setting; use acks, isolation.level, transactional, cleanup.policy, durable, initial or key.N=TOPIC-PARTITION", s)
 		case !strings.Contains(" "+allowed+" ", " "+value+" "):
 			return nil, fmt.Errorf("%s: unknown value; use one of: %s", s, allowed)
 		}
@@ -56,10 +58,7 @@ type Decoder struct {
 // Decode reads a line into op, if the outcome is [adapters.Checked].
 func (d *Decoder) Decode(line []byte, op *clients.Op) adapters.Outcome {
 	d.Gap = false
-	line = bytes.TrimSpace(line)
-	if isEDN(line) {
-		line = fromEDN(line)
-	}
+	line = jepsen.JSON(line)
 	if !bytes.HasPrefix(line, []byte("{")) {
 		return ignored("not an operation of a client") // Kafka's tools also print their log
 	}

@@ -47,6 +47,7 @@ var standIns = []struct{ when, names, sample string }{
 	{"LockServer", "a.ndjson", "../cmd/tracecheck/testdata/book/a.ndjson"},
 	{"LockServer", "b.ndjson", "../cmd/tracecheck/testdata/book/b.ndjson"},
 	{"--follow", "/var/log/raft/*.log /var/log/etcd.log", bookEtcd},
+	{"histories.md", "history.edn", "history/register/trace.json"},
 	{"--from", "logs/", bookEtcd},
 	{"etcd-server.md", "-", bookEtcd},
 	{"hashicorp.md", "- vault.log", bookConsul},

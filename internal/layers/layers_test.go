@@ -38,14 +38,16 @@ var may = map[string][]string{
 	"survivors":  {"states"},
 	"states":     {}, // internal/states
 	"adapters":   {"ingest", "spec"},
-	"adapters/*": {"adapters", "ingest", "spec", "former"},
+	"adapters/*": {"adapters", "ingest", "jepsen", "spec", "former"},
+	"jepsen":     {}, // internal/jepsen
+	"linear":     {}, // internal/linear
 	"former":     {}, // internal/former
 	"story":      {"spec"},
 	"report":     {"story", "survivors", "states", "replay", "ingest", "spec"},
-	"check":      {"report", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec"},
+	"check":      {"report", "jepsen", "linear", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec"},
 	"checkpoint": {"ingest"},
 	"samples":    {},
-	"internal":   {"check", "report", "survivors", "ingest", "spec", "adapters/*"}, // what tests of several rooms share
+	"internal":   {"check", "jepsen", "report", "survivors", "ingest", "spec", "adapters/*"}, // what tests of several rooms share
 	"recorders":  {"internal"},                                                     // modules of their own, which the program never imports
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {
@@ -144,11 +146,8 @@ func room(dir string) string {
 		name, _, _ := strings.Cut(inner, "/")
 		return "cmd/" + name
 	}
-	if dir == "internal/states" {
-		return "states"
-	}
-	if dir == "internal/former" {
-		return "former"
+	if name, is := strings.CutPrefix(dir, "internal/"); is && slices.Contains([]string{"states", "former", "jepsen", "linear"}, name) {
+		return name
 	}
 	if top == "rpcrecorder" || top == "adapters" && strings.HasSuffix(below, "/recorder") {
 		return "recorders"

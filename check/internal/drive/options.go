@@ -39,7 +39,8 @@ type Options struct {
 	Groups   []string // the Raft groups to check, by name; empty is all
 
 	OnlyLogs bool                     // every text file is a log to replay, even if it looks like a dump or a history of Kafka's
-	Assumed  kafkahistory.Assumptions // settings of Kafka's clients that their histories do not show
+	Assumed  kafkahistory.Assumptions // settings of clients that their histories do not show
+	Model    string                   // of a history, as --model names it; empty to tell it from the operations
 
 	// What the watchers need.
 	Prompt     bool // findings as they arise, so a file with findings gets a pass after which none can follow

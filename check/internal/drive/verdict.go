@@ -55,6 +55,23 @@ func DecideHeld(r *report.Report) {
 	}
 }
 
+// DecideHistory decides again, after the history of some clients has been added to a report. Beside logs it can only make
+// the verdict worse.
+func DecideHistory(r *report.Report) {
+	s := r.Summary
+	switch {
+	case s.Violations > 0:
+		s.Verdict = replay.Violation
+	case s.Verdict == replay.Alarm, s.Verdict == replay.DamagedInput:
+	case r.Lines.Damaged > 0, r.Incomplete != "" && r.Incomplete != "interrupted":
+		s.Verdict = replay.DamagedInput
+	case s.Open > 0, len(r.History.Undecided) > 0, r.Incomplete == "interrupted":
+		s.Verdict = replay.Inconclusive
+	case r.History.Alone:
+		s.Verdict = replay.Conforms
+	}
+}
+
 // passedOver reports whether a finding says that lines were not checked; see [Monitor.passOver].
 func passedOver(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
+	"github.com/tracecheck/tracecheck/internal/jepsen"
 )
 
 // File is an input, and what one look at it has shown.
@@ -23,6 +24,7 @@ type File struct {
 	Archive  bool
 	document bool // a JSON array, a table or the like
 	Kind     kafka.Kind
+	History  bool           // of the clients of a register, a key-value store or a set
 	adapter  *decode.Choice // reads it as one log; nil if none does
 	Foreign  bool           // it was read to its end, and no adapter recognises a line
 
@@ -48,8 +50,9 @@ func (o *Options) Look(in ingest.File) File {
 	}
 	if o.Adapter == nil && !o.OnlyLogs {
 		f.Kind = kafka.KindOf(src.Head(decode.SniffLines))
+		f.History = f.Kind == kafka.Other && jepsen.Begins(src.Head(decode.SniffLines))
 	}
-	if f.Kind != kafka.Other {
+	if f.Kind != kafka.Other || f.History {
 		return f
 	}
 	f.document = src.Document()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/held"
+	"github.com/tracecheck/tracecheck/check/internal/history"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -16,13 +17,14 @@ import (
 // Trace is the input of one report: a single file, the logs of one cluster, or Kafka's metadata logs. At most one of
 // logs and disks is set.
 type Trace struct {
-	Path  string                // of a single file; "-" is standard input
-	Logs  []*roster.Log         // one for each server
-	Disks []*metadatalog.Folder // one for each node
-	Data  *kafka.Data           // partitions that belong to the same cluster; nil if there are none
-	Held  *held.Evidence        // data folders, backups and status output of the same cluster; nil if there are none
-	Err   error                 // set if Path was found unreadable
-	Part  *ingest.Part          // the only log in Path, if its lines say where they come from; otherwise nil
+	Path    string                // of a single file; "-" is standard input
+	Logs    []*roster.Log         // one for each server
+	Disks   []*metadatalog.Folder // one for each node
+	Data    *kafka.Data           // partitions that belong to the same cluster; nil if there are none
+	Held    *held.Evidence        // data folders, backups and status output of the same cluster; nil if there are none
+	History *history.History      // of the cluster's clients; nil if there is none
+	Err     error                 // set if Path was found unreadable
+	Part    *ingest.Part          // the only log in Path, if its lines say where they come from; otherwise nil
 
 	// What the search has learned of Path.
 	File    ingest.File
@@ -44,6 +46,9 @@ func (j *Trace) Title() string {
 			continue
 		}
 		names = append(names, cmp.Or(d.Address, d.Path))
+	}
+	if j.OnlyHistory() {
+		return j.History.File.Path
 	}
 	if j.OnlyHeld() {
 		names = j.Held.Paths()
@@ -81,6 +86,11 @@ func (j *Trace) OnlyData() bool {
 // OnlyHeld reports whether the job has data folders, backups or status output, but no logs.
 func (j *Trace) OnlyHeld() bool { return j.Held != nil && j.Path == "" && j.Logs == nil }
 
+// OnlyHistory reports whether the job has the history of some clients, and nothing of their servers.
+func (j *Trace) OnlyHistory() bool {
+	return j.History != nil && j.Path == "" && j.Logs == nil && j.Held == nil
+}
+
 // AdapterName names the adapter that has recognised the job's logs; it is empty if none has.
 func (j *Trace) AdapterName() string {
 	a := j.Adapter
@@ -95,7 +105,7 @@ func (j *Trace) AdapterName() string {
 
 // Recognised reports whether an adapter reads the file, or some log in it.
 func (f File) Recognised() bool {
-	return f.Kind != kafka.Other || f.adapter != nil || slices.ContainsFunc(f.parts, func(p *ingest.Part) bool { return f.adapterOf(p) != nil })
+	return f.Kind != kafka.Other || f.History || f.adapter != nil || slices.ContainsFunc(f.parts, func(p *ingest.Part) bool { return f.adapterOf(p) != nil })
 }
 
 // LogPaths returns the files of a job that an adapter reads.

@@ -9,6 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/check/internal/status"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/jepsen"
 )
 
 // shape is what the first bytes of a pipe or a followed file say about how it can be read.
@@ -18,7 +19,7 @@ const (
 	tooEarly   shape = iota // there is no whole line yet
 	oneLog                  // each line can be checked when it arrives
 	joinedLogs              // so can these, but their prefixes name several logs
-	wholeFile               // it can only be read as a finished file: an archive, Kafka's data, status output, or newest line first
+	wholeFile               // it can only be read as a finished file: an archive, Kafka's data, status output, a history, or newest line first
 )
 
 // canStream reports whether the lines can be checked as they arrive. A source that is silent so far must not hold up
@@ -41,7 +42,7 @@ func shapeOf(head []byte) shape {
 	switch {
 	case len(lines) == 0:
 		return tooEarly
-	case ingest.Unpacker(lines) != "", src.Document(), ingest.NewestFirst(lines), kafka.KindOf(lines) != kafka.Other, status.Begins(lines):
+	case ingest.Unpacker(lines) != "", src.Document(), ingest.NewestFirst(lines), kafka.KindOf(lines) != kafka.Other, status.Begins(lines), jepsen.Begins(lines):
 		return wholeFile
 	case src.Joined(), ingest.JointOf(lines) != nil, len(lines) == 1 && ingest.Prefixed(lines[0]):
 		return joinedLogs

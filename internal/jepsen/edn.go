@@ -1,4 +1,4 @@
-package kafkahistory
+package jepsen
 
 import (
 	"bytes"
@@ -6,9 +6,20 @@ import (
 	"strings"
 )
 
-// isEDN reports whether a line is an operation as Jepsen writes it to history.edn.
+// JSON returns a line of a history as JSON, without the space around it. A line that is not EDN stays as it is.
+func JSON(line []byte) []byte {
+	if line = bytes.TrimSpace(line); isEDN(line) {
+		return fromEDN(line)
+	}
+	return line
+}
+
+// isEDN reports whether a line is an operation as Jepsen writes it to history.edn: a map, or a record such as
+// #jepsen.history.Op{…}.
 func isEDN(line []byte) bool {
-	return bytes.HasPrefix(line, []byte("{:")) || bytes.HasPrefix(line, []byte("#jepsen.history.Op"))
+	before, after, found := bytes.Cut(line, []byte("{"))
+	isRecord := bytes.HasPrefix(before, []byte("#")) && bytes.HasSuffix(before, []byte(".Op"))
+	return found && (isRecord || len(before) == 0 && bytes.HasPrefix(bytes.TrimLeft(after, " "), []byte(":")))
 }
 
 // collection is a map, vector, list or set that is still open.
@@ -21,7 +32,8 @@ type collection struct {
 // fromEDN rewrites a line of EDN as JSON. Keywords, symbols and all keys become strings, sets and lists become arrays, and
 // tags are dropped. Broken EDN gives broken JSON.
 func fromEDN(line []byte) (out []byte) {
-	open := []collection{{}}
+	out = make([]byte, 0, len(line)+len(line)/4)
+	open := append(make([]collection, 0, 8), collection{})
 	for {
 		if line = bytes.TrimLeft(line, " \t,"); len(line) == 0 {
 			return out
@@ -93,7 +105,11 @@ func appendAtom(out, word []byte) []byte {
 		return append(out, "null"...)
 	case word[0] != ':' && json.Valid(word):
 		return append(out, word...)
+	case word[0] == ':' && !bytes.ContainsFunc(word, needsEscape):
+		return append(append(append(out, '"'), word[1:]...), '"')
 	}
 	quoted, _ := json.Marshal(strings.TrimPrefix(string(word), ":")) // cannot fail for a string
 	return append(out, quoted...)
 }
+
+func needsEscape(r rune) bool { return r < ' ' || r > '~' || r == '"' || r == '\\' }

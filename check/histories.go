@@ -1,0 +1,118 @@
+package check
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/history"
+	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec/clients"
+)
+
+// The history of a test's clients is taken out of the inputs before the logs are grouped, and is checked after them.
+
+// historyNames are the files in which Jepsen keeps one history, the best first.
+var historyNames = []string{"history.edn", "history.json", "history.txt", "jepsen.log"}
+
+// rankOfCopy returns the place of a file among [historyNames], or -1. It may be compressed.
+func rankOfCopy(path string) int {
+	return slices.IndexFunc(historyNames, func(name string) bool { return strings.HasPrefix(filepath.Base(path), name) })
+}
+
+// isBelow reports whether a path leads into a folder.
+func isBelow(path, folder string) bool {
+	rel, err := filepath.Rel(folder, path)
+	return err == nil && filepath.IsLocal(rel)
+}
+
+// takeHistories moves histories from some inputs to the batch, and drops the other files of their tests.
+func (b *Batch) takeHistories(inputs []*input) []*input {
+	var all []*input // with Kafka's, which have a check of their own
+	for _, in := range inputs {
+		if f := b.look(in.file()); f.History || f.Kind == kafka.TestHistory {
+			all = append(all, in)
+		}
+	}
+	before := len(b.histories)
+	inputs = slices.DeleteFunc(inputs, func(in *input) bool {
+		if !b.look(in.file()).History {
+			return false
+		}
+		if !slices.ContainsFunc(all, in.repeats) {
+			b.histories = append(b.histories, newHistory(in, all))
+		}
+		return true
+	})
+	taken := b.histories[before:]
+	hasLogs := slices.ContainsFunc(inputs, func(in *input) bool { return b.look(in.file()).Recognised() })
+	return slices.DeleteFunc(inputs, func(in *input) bool {
+		ofTest := slices.ContainsFunc(taken, func(h *history.History) bool {
+			folder := filepath.Dir(h.File.Path)
+			ofJepsen := filepath.Dir(in.Path) == folder && !strings.Contains(filepath.Base(in.Path), ".log")
+			return ofJepsen || isBelow(in.Path, filepath.Join(folder, "independent")) || !hasLogs && isBelow(in.Path, folder)
+		})
+		if !in.found || !ofTest || !b.look(in.file()).Foreign {
+			return false
+		}
+		b.skip(in.Path, nil)
+		return true
+	})
+}
+
+// repeats reports whether the input has only operations that another one has too: it is a worse copy, or the history of
+// one key.
+func (in *input) repeats(other *input) bool {
+	folder, rank := filepath.Dir(other.Path), rankOfCopy(other.Path)
+	worseCopy := filepath.Dir(in.Path) == folder && rankOfCopy(in.Path) > rank
+	return rank >= 0 && (worseCopy || isBelow(in.Path, filepath.Join(folder, "independent")))
+}
+
+func newHistory(in *input, all []*input) *history.History {
+	h := &history.History{File: in.file()}
+	for _, other := range all {
+		if filepath.Dir(other.Path) == filepath.Dir(in.Path) && rankOfCopy(other.Path) == len(historyNames)-1 {
+			h.Log = other.file()
+		}
+	}
+	return h
+}
+
+// attachHistories gives each history to the job of its cluster, if exactly one fits. Otherwise it gets a job of its own.
+func (b *Batch) attachHistories() {
+	for _, h := range b.histories {
+		jobs := slices.DeleteFunc(slices.Clone(b.Jobs), func(j *Job) bool {
+			t := j.found()
+			elsewhere := func(path string) bool { return !isBelow(path, filepath.Dir(h.File.Path)) }
+			ofAnother := len(b.histories) > 1 && (t.OnlyHeld() || slices.ContainsFunc(t.LogPaths(), elsewhere))
+			return t.History != nil || t.AdapterName() == "" && t.Held == nil || ofAnother
+		})
+		if len(jobs) != 1 || b.options.Separate {
+			jobs = []*Job{{aliases: b.aliases}}
+			b.Jobs = append(b.Jobs, jobs[0])
+		}
+		jobs[0].planned.History = h
+	}
+	b.histories = nil
+}
+
+// checkHistory adds what the clients were told to the report of the servers' logs, and returns the new findings.
+func (j *Job) checkHistory(ctx context.Context, o Options, r *report.Report) []*report.Finding {
+	if j.planned.History == nil {
+		return nil
+	}
+	added := j.planned.History.AddTo(r, history.Options{
+		Model: o.Model, Initial: o.Assumed["initial"], Complete: o.Complete, MaxFindings: o.MaxFindings,
+		Hidden: replay.Hides(o.Options, clients.Linearizable), Alone: j.found().OnlyHistory(),
+		Stop: func() bool { return ctx.Err() != nil }, UserName: j.aliases.In,
+	})
+	drive.DecideHistory(r)
+	return added
+}
+
+// Models returns the values of [Options.Model].
+func Models() []string { return slices.Clone(history.Models) }

@@ -1,0 +1,109 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/dustin/go-humanize/english"
+
+	"github.com/tracecheck/tracecheck/internal/linear"
+)
+
+// teller puts a proof into words.
+type teller struct {
+	*reading
+	proof *linear.Proof
+	key   string // " of key 3"; empty if there is only one object
+	set   bool
+}
+
+// message says in one sentence what cannot be.
+func (t *teller) message() string {
+	p := t.proof
+	culprit := t.result(p.Culprit)
+	switch {
+	case p.Whole:
+		return fmt.Sprintf("no order explains the operations%s up to this one; the search for a shorter proof has reached its budget", t.key)
+	case p.Anomaly == linear.Unwritten && t.set:
+		return fmt.Sprintf("%s: the read%s has %s, although no add of it had begun, or all that had have failed", p.Anomaly, t.key, show(p.Element))
+	case p.Anomaly == linear.Unwritten:
+		return fmt.Sprintf("%s: %s, although no write of it had begun, or all that had have failed", p.Anomaly, culprit)
+	case p.Missed != nil:
+		return fmt.Sprintf("%s: %s, although %s had returned before it began", p.Anomaly, culprit, t.noun(p.Missed))
+	}
+	return fmt.Sprintf("%s, and no order of these %s explains that", culprit, english.Plural(len(p.Ops), "operation", ""))
+}
+
+// result says what an operation has found: "the read of key 3 returned 1".
+func (t *teller) result(o *linear.Op) string {
+	switch {
+	case t.set:
+		return fmt.Sprintf("the read%s lacks %s", t.key, show(t.proof.Element))
+	case o.Kind == linear.Swap:
+		return fmt.Sprintf("the cas%s found %s", t.key, show(o.Expected))
+	}
+	return fmt.Sprintf("the read%s returned %s", t.key, show(o.Value))
+}
+
+// noun names an operation: "the write of 2".
+func (t *teller) noun(o *linear.Op) string {
+	switch {
+	case o.Kind == linear.Read && t.set:
+		return "a read with " + show(t.proof.Element)
+	case o.Kind == linear.Read:
+		return "a read of " + show(o.Value)
+	case o.Kind == linear.Swap:
+		return fmt.Sprintf("the cas from %s to %s", show(o.Expected), show(o.Value))
+	}
+	return fmt.Sprintf("the %s of %s", t.ops[o.Source].f, show(o.Value))
+}
+
+// deed says what a client did: "writes 2".
+func (t *teller) deed(o *linear.Op) string {
+	switch o.Kind {
+	case linear.Write:
+		return "writes " + show(o.Value)
+	case linear.Swap:
+		return fmt.Sprintf("replaces %s by %s", show(o.Expected), show(o.Value))
+	case linear.Append:
+		return "appends " + show(o.Value)
+	case linear.Add:
+		return "adds " + show(o.Value)
+	}
+	if !t.set {
+		return "reads " + show(o.Value)
+	}
+	with := "without"
+	if slices.Contains(o.Elements, t.proof.Element) {
+		with = "with"
+	}
+	return fmt.Sprintf("reads %s, %s %s", english.Plural(len(o.Elements), "element", ""), with, show(t.proof.Element))
+}
+
+// span says between which lines an operation may have taken effect.
+func (o *operation) span() string {
+	switch {
+	case o.uncalled:
+		return fmt.Sprintf("returned in line %d; its call is missing", o.end.line)
+	case o.outcome != "ok":
+		return fmt.Sprintf("called in line %d, outcome unknown", o.call.line)
+	}
+	return fmt.Sprintf("called in line %d, returned in line %d", o.call.line, o.end.line)
+}
+
+// show writes a value for a sentence. Of a long one it keeps both ends, since appends differ at the end.
+func show(value string) string {
+	const most = 48
+	if value == "" {
+		return "nil"
+	}
+	if runes := []rune(value); len(runes) > most {
+		value = string(runes[:most/4]) + "…" + string(runes[len(runes)-most*3/4:])
+	}
+	if strings.ContainsAny(value, " ,") && !strings.ContainsAny(value[:1], "[{") {
+		return strconv.Quote(value)
+	}
+	return value
+}

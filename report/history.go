@@ -1,0 +1,76 @@
+package report
+
+import (
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/replay"
+)
+
+// History is what the clients of a register, a key-value store or a set were told.
+type History struct {
+	Alone  bool   `json:"-"` // there are no logs beside it
+	Source string `json:"source"`
+	Model  string `json:"model"` // such as "independent registers"
+
+	Operations uint64 `json:"operations"`
+	Keys       uint64 `json:"keys"`
+
+	// Undecided says which keys could not be judged, and why: "key 3: no model knows the operation incr (line 7)".
+	Undecided []string `json:"undecided,omitempty"`
+}
+
+// Operation is one of the operations that prove a finding about a history.
+type Operation struct {
+	Client  string `json:"client"`
+	Server  string `json:"server,omitempty"` // that it went to, as the history says or the number of the client suggests
+	Text    string `json:"text"`             // "writes 2"
+	Culprit bool   `json:"culprit"`          // its result is the one that cannot be
+	Unknown bool   `json:"outcomeUnknown"`
+
+	CallLine uint64 `json:"callLine"`
+	EndLine  uint64 `json:"endLine,omitempty"` // 0 if it never ended
+
+	// Call and End are in nanoseconds since 1970; 0 if that is not known.
+	Call int64 `json:"call,omitempty"`
+	End  int64 `json:"end,omitempty"`
+}
+
+// String says what was checked: "120 operations on 4 keys, as independent registers".
+func (h *History) String() string {
+	text := plural(h.Operations, "operation")
+	if h.Keys > 1 {
+		text += " on " + plural(h.Keys, "key")
+	}
+	return text + ", as " + h.Model
+}
+
+// onlyHistory reports whether the trace is a history without logs.
+func (r *Report) onlyHistory() bool { return r.History != nil && r.History.Alone }
+
+// historyOutcome returns the headline if the history decides it and no finding does; otherwise "".
+func (r *Report) historyOutcome() string {
+	h, s := r.History, r.Summary
+	switch {
+	case h == nil:
+	case s.Verdict == replay.Inconclusive && s.Open == 0 && len(h.Undecided) > 0:
+		return "the history cannot be judged: " + h.Undecided[0]
+	case s.Verdict == replay.Conforms && h.Alone:
+		return "linearizable: " + h.String()
+	}
+	return ""
+}
+
+// history names the model and the keys that were not judged, as far as the headline has not.
+func (w *writer) history(r *Report) {
+	h := r.History
+	if h == nil || h.Alone && r.Summary.Verdict == replay.Conforms {
+		return
+	}
+	w.field("history", 100, h.String()+" (--model chooses another)")
+	for _, why := range h.Undecided[:min(len(h.Undecided), listedUnknown)] {
+		w.field("", 100, "not judged: "+why)
+	}
+	if n := len(h.Undecided) - listedUnknown; n > 0 {
+		w.field("", 100, fmt.Sprintf("and %d more keys that were not judged", n))
+	}
+}
