@@ -1,6 +1,6 @@
 # `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-long test-install api test-clusters test-bugs test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak soak-follow soak-pipe soak-joined demo fidelity release-check ci
+.PHONY: help build test test-long test-install api test-clusters test-bugs test-histories test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak soak-follow soak-pipe soak-joined demo fidelity release-check ci
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
@@ -18,11 +18,14 @@ bin/gotestsum: internal/ci/tools/go.mod
 test: bin/gotestsum ## run the tests, with the short form of each search
 	bin/gotestsum --format-hide-empty-pkg -- -short -timeout 30m ./...
 
+# With a number, test-long runs a fifth of its packages, and fuzz a seventh of its targets.
+TURN ?= all
+
 # The packages that have a longer form of a test.
 searches = $(sort $(dir $(shell grep -rl --include='*_test.go' 'testing.Short()' $(filter-out $(CURDIR),$(shell go list -f '{{.Dir}}' ./...)))))
 
 test-long: bin/gotestsum ## run the searches with all their seeds and the largest traces
-	bin/gotestsum --format-hide-empty-pkg -- -timeout 60m $(searches)
+	bin/gotestsum --format-hide-empty-pkg -- -timeout 60m $$(printf '%s\n' $(searches) | internal/ci/turn.sh $(TURN) 5)
 
 test-install: ## fetch the command, the library and both recorders from this repository into an empty module, and run them
 	go test -count=1 -timeout 30m ./internal/ci -run TestInstall -install
@@ -34,6 +37,10 @@ test-clusters: ## install real systems, play faults with them, and hold the repo
 BUGS ?=
 test-bugs: ## play published bugs with real releases, and healthy clusters beside them (needs Linux and root); BUGS='-run TestBugs/nats -keep /tmp/runs'
 	cd internal/lab && go test -count=1 -v -timeout 0 ./bugs $(BUGS)
+
+HISTORIES ?=
+test-histories: ## run clients against etcd and Consul under faults, and check their histories (needs Linux and root); HISTORIES='-runs 15'
+	cd internal/lab && go test -count=1 -v -timeout 0 ./histories $(HISTORIES)
 
 KAFKA ?=
 test-kafka: ## play scenarios with real Apache Kafka (needs Java 17 and Maven); KAFKA='-scenarios all -keep DIR'
@@ -89,7 +96,7 @@ faults: ## plant every known fault again and rewrite docs/faults.md and docs/kra
 FUZZTIME ?= 10s
 FUZZJOBS ?= 2
 fuzz: ## run every fuzz target for FUZZTIME (10s), FUZZJOBS (2) at a time
-	@internal/ci/fuzz.sh $(FUZZTIME) $(FUZZJOBS)
+	@internal/ci/fuzz.sh $(FUZZTIME) $(FUZZJOBS) $(TURN)
 
 fidelity: ## count the states of every model that TLC has explored, also those of millions, and try every line
 	go test ./spec -run 'TestFidelity|TestStepsAsLines|TestClaims' -large -v -timeout 60m
@@ -115,6 +122,7 @@ soak-joined:
 
 bench: build ## measure speed and memory: the tables of docs/performance.md
 	@go run ./internal/bench
+	@go run ./internal/bench/histories
 
 release-check: ## build a release without publishing it: archives, checksums, SBOMs, and the image where Docker runs
 	internal/release/check.sh

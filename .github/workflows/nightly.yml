@@ -1,0 +1,27 @@
+name: Nightly
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the API and the linters compare with earlier releases
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: mamba-org/setup-micromamba@v2 # the lab installs some systems from conda-forge
+      - name: Run every check, as root, which the lab needs for its network namespaces
+        run: |
+          sudo git config --system --add safe.directory "$PWD"
+          sudo --preserve-env env "PATH=$PATH" .ci/run all
