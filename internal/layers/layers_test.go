@@ -48,7 +48,7 @@ var may = map[string][]string{
 	"checkpoint": {"ingest"},
 	"samples":    {},
 	"internal":   {"check", "jepsen", "report", "survivors", "ingest", "spec", "adapters/*"}, // what tests of several rooms share
-	"recorders":  {"internal"},                                                     // modules of their own, which the program never imports
+	"recorders":  {"internal"},                                                               // modules of their own, which the program never imports
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {
 		"cmd/source", "cmd/member", "cmd/saved", "cmd/metrics",
