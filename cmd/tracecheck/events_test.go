@@ -66,3 +66,22 @@ func TestClusterNews(t *testing.T) {
 	require.Regexp(t, `(?s)"event":"elected".*"term":2.*"event":"leader-lost".*"event":"elected".*"term":3`, out.text())
 	require.Equal(t, 1, strings.Count(errs.text(), "is elected leader of term 2"))
 }
+
+// TestToldWhileFollowing: nobody stops a watcher, so a loss and a log that no adapter reads must not wait for its report.
+func TestToldWhileFollowing(t *testing.T) {
+	t.Parallel()
+	unknown := filepath.Join(t.TempDir(), "access.log")
+	addLines(t, unknown, `192.0.2.1 - - [01/Dec/2026:05:17:20 +0000] "GET / HTTP/1.1" 200 612`)
+	w := watchFiles(t, "--events", "-o", "ndjson", "../../samples/kraft/lost-records/trace", unknown)
+	defer w.end()
+	metrics := w.until(fmt.Sprintf("tracecheck_not_checked{trace=%q} 1", unknown))
+	require.Contains(t, w.errs.text(), "tracecheck: following the folder ../../samples/kraft/lost-records/trace, "+unknown)
+	require.Contains(t, w.errs.text(), "access.log is not checked: no adapter recognises")
+	require.NotContains(t, metrics, "tracecheck_traces 0")
+
+	w.until(`tracecheck_lost_records{committed="no"`)
+	require.Eventually(t, func() bool { return strings.Contains(w.errs.text(), "orders-0 has lost 73 records") }, time.Minute, 10*time.Millisecond)
+	addLines(t, unknown, campaign("a", 1)...)
+	w.until(fmt.Sprintf("tracecheck_not_checked{trace=%q} 0", unknown))
+	require.Regexp(t, `(?s)"event":"following".*"event":"loss".*has lost 73 records`, w.out.text())
+}

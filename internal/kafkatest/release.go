@@ -128,7 +128,7 @@ func run(program string, args ...string) func() error {
 
 // dumpTool is the class behind kafka-dump-log.
 func (r Release) dumpTool() string {
-	if r.reload4j() {
+	if r.reload4j() || strings.HasPrefix(r.Version, "4.0.") || strings.HasPrefix(r.Version, "4.1.") {
 		return "kafka.tools.DumpLogSegments"
 	}
 	return "org.apache.kafka.tools.DumpLogSegments"
