@@ -37,6 +37,8 @@ groups:
         expr: time() - last_over_time(tracecheck_last_line_timestamp_seconds[5m]) > 3600
       - alert: LinesLost               # less can be checked; see Rotation
         expr: increase(tracecheck_gaps_total[1h]) > 0 or last_over_time(tracecheck_quality_findings_total{rule="Q12"}[5m]) > 0
+      - alert: UnexplainedWarning      # a log has a warning or an error that it has not had before; tracecheck prints it
+        expr: increase(tracecheck_unexplained_total[1h]) > 0
       - alert: LinesDamaged
         expr: increase(tracecheck_lines_total{verdict="damaged"}[1h]) > 0
       - alert: LogNotUnderstood        # another version of the program that writes it, perhaps

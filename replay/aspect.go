@@ -91,6 +91,9 @@ func (s *Summary) data() Aspect {
 	if s.decided("I09") {
 		return Aspect{Topic: TopicData, Checked: true, Text: "the hashes of their state machines"}
 	}
+	if s.Account != nil && s.Account.Compared > 0 {
+		return Aspect{Topic: TopicData, Checked: true, Text: "the copies of partitions on several brokers"}
+	}
 	return Aspect{Topic: TopicData, Text: "whether the servers hold the same data"}
 }
 

@@ -18,6 +18,7 @@ type Condition struct {
 	LastLine     time.Time         // when that was read
 	SilenceLimit time.Duration     // a longer silence is unusual for it
 	Accidents    map[string]uint64 // the incidents after which data may be gone, by kind
+	Warnings     uint64            // different warnings and errors that nothing accounts for
 	Data         *DataCondition    // nil unless the lines are about Kafka's partitions
 }
 
@@ -30,7 +31,7 @@ func (d *Driver) Condition() *Condition {
 	t.listen()
 	c := &Condition{
 		Resuming: t.Resuming, NotChecked: t.carried.NotUnderstood || t.Unreadable, LastLine: t.carried.LastLine, SilenceLimit: t.silenceLimit(),
-		Accidents: map[string]uint64{}, Data: t.data,
+		Accidents: map[string]uint64{}, Warnings: t.carried.Warnings, Data: t.data,
 	}
 	for kind, n := range t.incidents {
 		if story.IncidentKind(kind).Accident() {

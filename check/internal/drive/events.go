@@ -5,6 +5,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/tracecheck/tracecheck/check/internal/unexplained"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -47,10 +48,9 @@ const (
 
 // news passes the events of a live trace to its watchers.
 type news struct {
-	events      []func(Event)
-	reported    *Reported
-	warningNews WarningNews
-	number      int // of this trace in reported
+	events   []func(Event)
+	reported *Reported
+	number   int // of this trace in reported
 
 	incidents map[string]uint64 // how many there were of each kind
 	carried   *carried
@@ -69,6 +69,10 @@ type carried struct {
 
 	LastLine       time.Time // when it was read
 	LongestSilence time.Duration
+
+	WarningNews WarningNews
+	Warnings    uint64               // how many it has told
+	Tallies     []*unexplained.Tally `state:"build"` // by log
 
 	Damaged, NotUnderstood bool // see [Monitor.tellUnread]
 }

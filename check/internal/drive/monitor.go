@@ -58,6 +58,7 @@ func NewMonitor(d *Driver, from *State, told *Reported, watch func(Pass)) *Monit
 		t.wipes = from.Wipes
 		maps.Copy(t.incidents, from.Incidents)
 		t.carried, t.Resuming = cmp.Or(from.Carried, t.carried), true
+		t.resumeWarnings()
 	}
 	t.reported, t.number = told, told.enrol(digests)
 	t.followLeaders()
@@ -144,6 +145,7 @@ func (t *Monitor) End(interrupted, saved bool) error {
 // State returns the state of the trace, whose lines pass through l.
 func (t *Monitor) State(l *decode.Decoder) *State {
 	s := t.stateWith(l)
+	t.carryWarnings()
 	s.Carried = t.carried
 	if t.story != nil && !t.story.Detailed {
 		s.Story = t.story

@@ -64,8 +64,26 @@ func (t *Monitor) tellWarnings() {
 	if t.events == nil {
 		return
 	}
-	t.warningNews.Tell(t.warnings(), t.trace.Place, func(key uint64, e Event) {
+	t.carried.WarningNews.Tell(t.warnings(), t.trace.Place, func(key uint64, e Event) {
+		t.carried.Warnings++
 		e.Server = t.serverCalled(e.Name)
 		t.publish(e, t.keysOfLogs(fmt.Sprint(e.Kind, key))...)
 	})
+}
+
+// carryWarnings puts the tallies of the logs into what is saved.
+func (t *Monitor) carryWarnings() {
+	t.carried.Tallies = nil
+	for _, l := range t.warnings() {
+		t.carried.Tallies = append(t.carried.Tallies, l.Tally)
+	}
+}
+
+// resumeWarnings makes the tallies of the logs go on from the saved ones.
+func (t *Monitor) resumeWarnings() {
+	for i, l := range t.warnings() {
+		if saved := t.carried.Tallies; i < len(saved) && saved[i] != nil && l.Tally != nil {
+			*l.Tally = *saved[i]
+		}
+	}
 }

@@ -46,6 +46,7 @@ var (
 	recordsDesc      = prometheus.NewDesc("tracecheck_lost_records", "Records that Kafka has lost, by whether they were committed: yes, maybe or no.", []string{"trace", "committed"}, nil)
 	uncleanDesc      = prometheus.NewDesc("tracecheck_unclean_elections_total", "Unclean elections of Kafka's partitions.", []string{"trace"}, nil)
 	atRiskDesc       = prometheus.NewDesc("tracecheck_partitions_at_risk", "Unclean elections after which a broker that is away may hold the only copy of committed records.", []string{"trace"}, nil)
+	warningsDesc     = prometheus.NewDesc("tracecheck_unexplained_total", "Different warnings and errors that nothing accounts for.", []string{"trace"}, nil)
 	lateDesc         = prometheus.NewDesc("tracecheck_late_lines_total", "Lines that arrived after younger lines of other servers were checked.", []string{"trace"}, nil)
 )
 
@@ -149,6 +150,7 @@ func collectCondition(c *check.Condition, gauge func(*prometheus.Desc, float64, 
 	gauge(uncheckedDesc, oneIf(c.NotChecked))
 	gauge(silentDesc, time.Since(c.LastLine).Seconds())
 	gauge(silenceDesc, c.SilenceLimit.Seconds())
+	counter(warningsDesc, c.Warnings)
 	for kind, n := range c.Accidents {
 		counter(accidentsDesc, n, kind)
 	}

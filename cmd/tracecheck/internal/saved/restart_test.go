@@ -164,6 +164,9 @@ func (w *watcher) watch(p check.Pass, files *Files) {
 func (w *watcher) conclude(r *report.Report) {
 	l := r.Lines
 	w.note(&w.ended, r.Trace, r.Summary.Verdict, l.Read, l.Checked, l.Ignored, l.Unrecognised, l.Damaged)
+	for _, u := range r.Unexplained {
+		w.note(&w.ended, u.Text, u.Count)
+	}
 	if r.Story != nil {
 		for _, i := range r.Story.Incidents {
 			w.note(&w.ended, i.Text)
@@ -173,7 +176,7 @@ func (w *watcher) conclude(r *report.Report) {
 
 // count notes what the metrics of a trace would show.
 func (w *watcher) count(d *check.Driver) {
-	w.note(&w.ended, d.Report.Trace, d.Incidents(), d.Condition().Data, part(d.Condition().LastLine))
+	w.note(&w.ended, d.Report.Trace, d.Incidents(), d.Condition().Data, d.Condition().Warnings, part(d.Condition().LastLine))
 	d.Broken(func(r *spec.Rule, certain, open uint64) { w.note(&w.ended, r.ID, certain, open) })
 	d.Leaders(func(g *spec.Group, l check.Leadership) {
 		w.note(&w.ended, g.Name, g.NameOf(l.Leader), l.Changes, l.Leaderless, part(l.Since))

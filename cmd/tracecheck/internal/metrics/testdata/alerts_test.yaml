@@ -106,10 +106,13 @@ tests:
       - {series: 'tracecheck_traces', values: 0x6 1}
       - {series: 'tracecheck_not_checked{trace="access.log"}', values: _ 1 0}
       - {series: 'tracecheck_lines_total{trace="a",verdict="damaged"}', values: 0 0 1}
+      - {series: 'tracecheck_unexplained_total{trace="a"}', values: 2 2 3}
     alert_rule_test:
       - {eval_time: 4m, alertname: NothingChecked}
       - {eval_time: 5m, alertname: NothingChecked, exp_alerts: [{exp_labels: {}}]}
       - {eval_time: 1m, alertname: LogNotChecked, exp_alerts: [{exp_labels: {trace: access.log}}]}
       - {eval_time: 2m, alertname: LogNotChecked}
+      - {eval_time: 1m, alertname: UnexplainedWarning}
+      - {eval_time: 2m, alertname: UnexplainedWarning, exp_alerts: [{exp_labels: {trace: a}}]}
       - {eval_time: 1m, alertname: LinesDamaged}
       - {eval_time: 2m, alertname: LinesDamaged, exp_alerts: [{exp_labels: {trace: a, verdict: damaged}}]}
