@@ -17,7 +17,7 @@ func TestSearchEndsWhenInterrupted(t *testing.T) {
 	require.NoError(t, err)
 	verdict := func(ctx context.Context) replay.Verdict {
 		j := &Job{Path: folder + "trace.ndjson"}
-		choice, err := userspec.Bind(ctx, s, j.Lines)
+		choice, err := userspec.Bind(ctx, s, userspec.Log{Each: j.Lines})
 		require.NoError(t, err)
 		d, err := j.Check(choice, func(t *Trace, _ bool) *Driver { return NewDriver(t, Options{}) })
 		require.NoError(t, err)

@@ -18,6 +18,9 @@ type Use struct {
 
 	// ReadsLog: the specification reads the log itself, and so has the last word on it.
 	ReadsLog bool `json:"-"`
+
+	// Partial: a trace specification conforms, but TLC would have checked more. That is no pass for a strict check.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // FewSteps reports whether most lines of a check with a specification could not be read as steps.
@@ -27,7 +30,7 @@ func (r *Report) FewSteps() bool {
 
 // skipped names the properties that a verdict does not cover.
 func (w *writer) skipped(u *Use) {
-	if u != nil && len(u.Skipped) > 0 {
+	if u != nil && len(u.Skipped) > 0 && !u.ReadsLog {
 		w.field("skipped", 100, strings.Join(u.Skipped, ", ")+": not checked, or only in part, such as the []P and [][A]_v of a property")
 	}
 }

@@ -57,6 +57,9 @@ func (r *Report) ExitCode() int {
 	if r.Strict && (r.Lines.Unrecognised > 0 || r.Summary.Quality > 0 || lacksKey) {
 		code = Worse(code, 3)
 	}
+	if r.Strict && r.Use != nil && r.Use.Partial {
+		code = Worse(code, 4)
+	}
 	return code
 }
 

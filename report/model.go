@@ -48,7 +48,10 @@ func TLC(out io.Writer, r *Report) error {
 	for i := 1; i < len(states); i++ {
 		actions = append(actions, []any{states[i-1], object{"name": "Next"}, states[i]})
 	}
-	return write(out, object{"counterexample": object{"state": states, "action": actions}, "vars": r.Path.Names})
+	return write(out, object{
+		"counterexample": object{"state": states, "action": actions}, "vars": r.Path.Names,
+		"state": states, "action": actions, // where older versions of TLC have them
+	})
 }
 
 func write(out io.Writer, v any) error {

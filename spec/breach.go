@@ -26,6 +26,9 @@ type Breach struct {
 	Allowed string  // what would have been allowed here
 	Help    string  // a likely cause; the only field that may guess
 
+	// In replaces the place of Ref if the specification has read that line by itself, from another file; otherwise nil.
+	In *Location
+
 	Condition *Condition // the false condition of a user's specification; otherwise nil
 	About     string     // keeps it from being folded with breaches of the same rule and server; usually empty
 
@@ -45,14 +48,21 @@ type Condition struct {
 	Values   string // the values of its parts, "holder[l] is bob"
 }
 
+// Location is a line outside of the trace. The zero Location says that the line is not known.
+type Location struct {
+	File string
+	Line uint64
+}
+
 // Evidence is one of the lines that prove a breach.
 type Evidence struct {
 	Ref    Ref
-	Server string // who acted, by its name in the trace
-	Peer   string // the other end of the message; empty if there is none
-	Sends  bool   // Server → Peer; otherwise Server ← Peer
-	What   string // "grants", "becomes candidate", "RequestVote term 2, last 5@1"
-	Change string // the variables that it changed, "votedFor none→2"
+	In     *Location // see [Breach.In]
+	Server string    // who acted, by its name in the trace
+	Peer   string    // the other end of the message; empty if there is none
+	Sends  bool      // Server → Peer; otherwise Server ← Peer
+	What   string    // "grants", "becomes candidate", "RequestVote term 2, last 5@1"
+	Change string    // the variables that it changed, "votedFor none→2"
 }
 
 // Field names a piece of a trace line, so that a report can point at it.

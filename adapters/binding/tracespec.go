@@ -23,12 +23,22 @@ import (
 // Validate runs a trace specification, which reads the log itself. each calls a function for all lines of the log. The
 // adapter reads these lines once more, and says of each what the specification has made of it.
 func Validate(m *syntax.Module, o tla.Options, each func(func(line []byte)) error) (*adapters.Adapter, *tla.Checker, error) {
+	adapter, result, err := Validation(m, o, each)
+	if err != nil {
+		return nil, nil, err
+	}
+	return adapter, result.Checker, nil
+}
+
+// Validation is [Validate] with the whole result.
+func Validation(m *syntax.Module, o tla.Options, each func(func(line []byte)) error) (*adapters.Adapter, *tla.Validation, error) {
 	var log []value.Value
 	numbers, words, gap := make(map[string][]int), make(texts), ""
+	isWhole := o.Document != nil || o.Pasted && strings.HasSuffix(o.LogName, ".tla") // its lines are no values
 	err := each(func(line []byte) {
 		switch {
 		case len(bytes.TrimSpace(line)) == 0:
-		case o.Document != nil:
+		case isWhole:
 			log = append(log, value.Unknown) // it only has to be counted
 			numbers[string(line)] = append(numbers[string(line)], len(log))
 		case !jsonline.IsValid(line):
@@ -55,7 +65,7 @@ func Validate(m *syntax.Module, o tla.Options, each func(func(line []byte)) erro
 			d.group.Protocol = own.Validated(result)
 			return d
 		},
-	}, result.Checker, nil
+	}, result, nil
 }
 
 // validated is the decoder of a log that a trace specification has read.
@@ -79,10 +89,9 @@ func (d *validated) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome 
 	v, number := d.result, numbers[d.seen[numbers[0]]]
 	d.seen[numbers[0]]++
 
-	hasFinding := number == v.Refused || number == v.BrokenAt
-	carriesDoubt := number == 1 && v.Unsure != "" && v.Refused == 0
+	hasFinding := number == own.Anchor(v, v.Refused) || number == own.Anchor(v, v.BrokenAt)
 	switch fate := v.Fates[number-1]; {
-	case hasFinding, carriesDoubt:
+	case hasFinding, number == own.DoubtLine(v):
 	case fate == tla.Unread:
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: "left out by the specification"}
 	case fate == tla.Unreached:
@@ -119,6 +128,32 @@ func ReadJSON(name string, text []byte, lines bool) (value.Value, error) {
 	return values[0], nil
 }
 
+// ReadLog is [ReadJSON] for a log: it also notes the line of each record.
+func ReadLog(name string, text []byte, lines bool) (*tla.Document, error) {
+	var starts []int
+	var numbers []int // of the lines that are not blank
+	at := 0
+	for line := range bytes.Lines(text) {
+		if starts = append(starts, at); len(bytes.TrimSpace(line)) > 0 {
+			numbers = append(numbers, len(starts))
+		}
+		at += len(line)
+	}
+	if !lines && gjson.ValidBytes(text) {
+		return document(name, text, starts), nil
+	}
+	log, err := ReadJSON(name, text, lines)
+	if err != nil {
+		return nil, err
+	}
+	d := &tla.Document{Name: name, Value: log, Lines: make(map[value.Value]int)}
+	records, _ := value.Elements(log)
+	for i, record := range records {
+		d.Lines[record] = numbers[i]
+	}
+	return d, nil
+}
+
 // ReadDocument reads a log that is one JSON value. It returns nil for any other, and for one that cannot be read.
 func ReadDocument(each func(func(line []byte)) error) *tla.Document {
 	var text []byte
@@ -132,8 +167,13 @@ func ReadDocument(each func(func(line []byte)) error) *tla.Document {
 	if err != nil || !gjson.ValidBytes(text) {
 		return nil
 	}
+	return document("", text, starts)
+}
+
+// document converts valid JSON. starts has the offset of each line.
+func document(name string, text []byte, starts []int) *tla.Document {
 	root := gjson.ParseBytes(text)
-	d := &tla.Document{Value: make(texts).exactly(root), Lines: make(map[value.Value]int)}
+	d := &tla.Document{Name: name, Value: make(texts).exactly(root), Lines: make(map[value.Value]int)}
 	var visit func(r gjson.Result, v value.Value)
 	visit = func(r gjson.Result, v value.Value) {
 		count := int64(0)

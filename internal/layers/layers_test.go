@@ -51,9 +51,10 @@ var may = map[string][]string{
 	"recorders":  {"internal"},                                                               // modules of their own, which the program never imports
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {
-		"cmd/source", "cmd/member", "cmd/saved", "cmd/metrics",
+		"cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc",
 		"check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "former",
 	},
+	"cmd/tlc":     {"check", "report", "replay", "spec"},
 	"cmd/source":  {"check", "ingest"},
 	"cmd/metrics": {"check", "report", "story", "ingest", "adapters", "spec", "former"},
 	"cmd/member":  {"cmd/source", "cmd/saved", "cmd/metrics", "check", "checkpoint", "report", "replay", "ingest"},

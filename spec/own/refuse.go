@@ -81,7 +81,7 @@ func (m *Machine) reason(b *spec.Breach, r *tla.Reason, e *tla.Event) {
 		b.Doubtful, b.Help = true, m.foreign
 	}
 	if r.Source != nil {
-		b.Condition = condition(r)
+		b.Condition = condition(r, value.Value.String)
 		b.About += " " + b.Condition.Place
 	}
 	m.reads(b, r)
@@ -98,7 +98,8 @@ func (m *Machine) shown(r *tla.Reason, e *tla.Event) string {
 	return text
 }
 
-func condition(r *tla.Reason) *spec.Condition {
+// condition shows a false condition with its values, which show writes.
+func condition(r *tla.Reason, show func(value.Value) string) *spec.Condition {
 	c := &spec.Condition{Place: r.Place.String(), Line: r.Line, Text: r.Source.Lines[r.Line-1], From: r.Column - 1, To: r.End - 1}
 	if r.LastLine != r.Line {
 		c.To = len(c.Text)
@@ -106,7 +107,7 @@ func condition(r *tla.Reason) *spec.Condition {
 	sides := []value.Value{r.Left, r.Right}
 	for i, v := range sides {
 		// A side may be a bound name, which r.For already has.
-		if s := side(r.Sides[i], v, sides[1-i]); !v.None() && !strings.Contains(c.Values+r.For+"  ", s+"  ") {
+		if s := side(r.Sides[i], v, sides[1-i], show); !v.None() && !strings.Contains(c.Values+r.For+"  ", s+"  ") {
 			c.Values += s
 		}
 	}
@@ -115,15 +116,15 @@ func condition(r *tla.Reason) *spec.Condition {
 }
 
 // side is one side of a comparison with its value, unless it is written as the value itself.
-func side(text string, v, other value.Value) string {
-	if text == v.String() || text == `"`+v.String()+`"` {
+func side(text string, v, other value.Value, show func(value.Value) string) string {
+	if text == show(v) || text == `"`+v.String()+`"` {
 		return ""
 	}
 	if isStringForNumber(v, other) {
 		word, _ := v.Text()
 		return fmt.Sprintf("  %s is the string %q", text, word)
 	}
-	return "  " + text + " is " + v.String()
+	return "  " + text + " is " + show(v)
 }
 
 // isStringForNumber reports whether a string is compared with a number or a Boolean, which may be printed alike.

@@ -1,74 +1,173 @@
 package tla
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// TLC does not know that a log has an end. A configuration makes it tell whether the log was accepted in one of four
-// ways: a deadlock, an invariant whose violation means success, a PROPERTY <>P, or a POSTCONDITION. The search knows
-// how much was read by itself, but the last two may ask for more.
-
-// acceptance is what the configuration asks of a whole behaviour.
+// acceptance is what the configuration of a trace specification asks for, besides [Checker.invariants].
 type acceptance struct {
-	goals       []goal // see [traceRun.findGoals]
-	brokenAtEnd *node  // it has read everything, and breaks an invariant whose form does not say what that means; mostly nil
-	hasProgress bool   // an invariant or a property is only about how much of the log was read
+	signs          []*invariant // the invariants whose violation means success
+	properties     []property   // the temporal parts of the properties
+	postconditions []*invariant
+	limits         []*invariant // the constraints, then the action constraints
+	view           *invariant   // nil if there is none
+
+	// What the SPECIFICATION says besides Init and Next.
+	fair    []*fairness
+	assumed []*temporalFormula
+
+	postconditionsReadRegisters bool
 }
 
-// goal is a formula that must become true.
-type goal struct {
-	*invariant
-	stays bool // it is <>[]P, so only the last state counts
+// property is a conjunct of the PROPERTY of that name.
+type property struct {
+	name string
+	*temporalFormula
 }
 
-// leavesOut reports whether a part of a formula is no invariant to check, see [traceRun.isAboutProgress]. If it says
-// more than how much was read, the report names the formula as skipped.
-func (r *traceRun) leavesOut(name string, x closure) bool {
-	if !r.isAboutProgress(x) {
-		return false
-	}
-	r.hasProgress = true
-	if always, _ := x.operand("[]"); r.isBound(always) {
-		r.bounds = append(r.bounds, r.condition(name, always))
-		return true
-	}
-	readsState := newSearch(func(e *syntax.Expr, m meaning) value.Truth {
-		if e.Name == "ENABLED" || isFairness(e) {
-			return value.No
+// checkNames returns an error if the configuration names a formula that the module lacks. TLC would not start.
+func (r *traceRun) checkNames() error {
+	o, m := &r.options, r.module
+	for _, section := range []struct {
+		title string
+		names []string
+	}{
+		{"PROPERTY", o.Properties}, {"POSTCONDITION", o.postconditions}, {"CONSTRAINT", o.constraints},
+		{"ACTION_CONSTRAINT", o.actionConstraints}, {"VIEW", o.view}, {"ALIAS", o.alias}, {"SYMMETRY", o.symmetry},
+		{"the replacement", slices.Sorted(maps.Values(o.Instead))},
+	} {
+		for _, name := range section.names {
+			isReplacement := section.title == "the replacement"
+			_, isConstant := o.Constants[name]
+			switch d := m.Defs[name]; {
+			case d == nil && m.Unread[name] != nil && !isReplacement:
+				return m.Unread[name]
+			case d == nil && m.Unread[name] == nil && !isConstant && !(isReplacement && r.compiler.isBuiltIn(name)):
+				return fmt.Errorf("%s names %s %s, which %s does not define", cmp.Or(o.ConfigFile, "the configuration"), section.title, name, m.Source.Name)
+			case d != nil && len(d.Params) > 0 && !isReplacement:
+				return fmt.Errorf("%s: %s %s must have no parameters", d.Place, section.title, name)
+			}
 		}
-		return value.Is(m.variable >= 0 && !r.cursor.uses(m.variable)).Or(value.Maybe)
+	}
+	for _, name := range o.SuccessIfBroken {
+		if !slices.Contains(o.Invariants, name) && !slices.Contains(o.Properties, name) {
+			return fmt.Errorf("%s is to be broken, but the configuration has no such INVARIANT", name)
+		}
+	}
+	return nil
+}
+
+func (c *compiler) isBuiltIn(name string) bool {
+	return !values[name].None() || c.arity(name) > 0 || c.community.module.Defs[name] != nil
+}
+
+// compileAcceptance compiles all formulas of the configuration but Init and Next.
+func (r *traceRun) compileAcceptance() error {
+	c, k, o := r.Checker, r.compiler, &r.options
+	var jobs []func()
+	each := func(names []string, compile func(name string, at closure)) {
+		for _, name := range names {
+			jobs = append(jobs, func() { compile(name, closure{named(name), nil, k.main}) })
+		}
+	}
+	each(o.Invariants, func(name string, at closure) { r.addInvariant(c.condition(name, at)) })
+	each(o.Properties, func(name string, _ closure) { r.addProperty(name) })
+	each(o.constraints, func(name string, at closure) { r.limits = append(r.limits, c.condition(name, at)) })
+	each(o.actionConstraints, func(name string, at closure) {
+		r.limits = append(r.limits, &invariant{name: name, at: at, onSteps: true, run: k.taken(at.body, nil), watched: &watched{}})
 	})
-	if r.compiler.has(readsState, x) {
-		r.skip(name)
+	each(o.view, func(name string, at closure) {
+		r.view = &invariant{name: name, at: at, run: k.expr(at.body, nil, false)}
+	})
+	each(o.postconditions, func(name string, at closure) {
+		r.postconditions = append(r.postconditions, c.condition(name, at))
+		r.postconditionsReadRegisters = r.postconditionsReadRegisters || k.has(askingRegister(), at)
+	})
+	jobs = append(jobs, r.addFairness)
+	for _, job := range jobs {
+		if err := k.try(job); err != nil {
+			return err
+		}
 	}
-	return true
+	r.frame.grow(k.slots)
+	return nil
 }
 
-// isAboutProgress reports whether a formula makes TLC tell whether the log was read. An invariant `l <= Len(Log)` is
-// one: its violation means success.
-func (r *traceRun) isAboutProgress(x closure) bool {
-	k := r.compiler
-	always, _ := x.operand("[]")
-	holdsLog := r.mentionsCursor(x) && slices.ContainsFunc(r.cursor, func(t track) bool { return t.shrinks })
-	if !holdsLog && !k.has(k.readingLog(), x) || always.body.Kind == syntax.Box || !k.has(k.changing, x) {
-		return false
+func (r *traceRun) addInvariant(i *invariant) {
+	i.asksTLC = r.compiler.has(calling("TLCGet", "TLCGetOrDefault", "TLCGetAndSet", "TLCSet"), i.at)
+	isSign := slices.Contains(r.options.SuccessIfBroken, i.name) || len(r.options.SuccessIfBroken) == 0 && r.isBareBound(i)
+	if isSign && !i.onSteps && !i.atFirst {
+		r.signs = append(r.signs, i)
+	} else {
+		r.Checker.invariants = append(r.Checker.invariants, i)
 	}
-	asksTLC := k.has(calling("ENABLED", "TLCGet"), x) && !r.cursor.uses(byLevel)
-	return r.boundsCursor(x) || r.isBound(always) || asksTLC || k.has(temporal(), always) && r.mentionsCursor(x)
 }
 
-// isBound reports whether an invariant only bounds the cursor, as `l <= Len(Log)` and `l > Len(Log) => FALSE` do.
-func (r *traceRun) isBound(x closure) bool {
+// addProperty takes a PROPERTY apart as TLC does.
+func (r *traceRun) addProperty(name string) {
+	for _, part := range r.readTemporal(name).conjuncts() {
+		r.compiler.size = 0 // the limit is for each part
+		switch a := part.safety(); {
+		case part.connective == isAtom && !part.negated && part.atom.onSteps:
+			fail(part.atom.body, "PROPERTY %s is an action; write it as [][A]_v", name)
+		case part.connective == isAtom && !part.negated:
+			first := r.condition(name, part.atom.closure)
+			first.atFirst = true
+			r.addInvariant(first)
+		case a != nil && a.onSteps:
+			step := r.stepInvariant(name, a.closure)
+			step.watched = &watched{}
+			r.addInvariant(step)
+		case a != nil:
+			r.addInvariant(r.condition(name, a.closure))
+		default:
+			r.compileAtoms(name, part)
+			r.properties = append(r.properties, property{name, part})
+		}
+	}
+}
+
+// addFairness reads the temporal conjuncts of the SPECIFICATION. They matter only to temporal properties.
+func (r *traceRun) addFairness() {
+	name := r.options.specification
+	if name == "" || len(r.properties) == 0 {
+		return
+	}
+	for _, part := range r.readTemporal(name).conjuncts() {
+		if a := part.safety(); part.connective == isAtom || a != nil && a.onSteps { // Init and Next
+			continue
+		}
+		r.compileAtoms(name, part)
+		if part.fair != nil {
+			r.fair = append(r.fair, part.fair)
+		} else {
+			r.assumed = append(r.assumed, part)
+		}
+	}
+}
+
+// isBareBound reports whether an invariant says no more than that the log has not been read yet, as `l <= Len(Log)`
+// does. By convention, its violation means success.
+func (r *traceRun) isBareBound(i *invariant) bool {
 	k := r.compiler
-	x = k.unfolded(x)
+	x := k.unfolded(i.at)
 	if isOperator(x.body, "=>") && isFalse(x.body.Args[1]) {
 		x.body = x.body.Args[0]
 	}
-	return r.boundsCursor(x) && !k.has(temporal(), x) && !k.has(calling("TLCSet"), x)
+	holdsLog := slices.ContainsFunc(r.cursor, func(t track) bool { return t.shrinks })
+	if r.cursor == nil || i.onSteps || !r.boundsCursor(x) || !holdsLog && !k.has(k.readingLog(), x) || k.has(calling("TLCSet", "Assert"), x) {
+		return false
+	}
+	first := &node{state: r.firstStates[0], level: 1}
+	end := &node{state: first.copy()}
+	end.level = r.cursor.moveToEnd(end.values)
+	return r.truthAt(i, end) == value.No
 }
 
 // isFalse reports whether an expression is FALSE, perhaps with a message.
@@ -76,156 +175,35 @@ func isFalse(e *syntax.Expr) bool {
 	switch {
 	case e.Name == "Print" && len(e.Args) == 2:
 		return isFalse(e.Args[1])
-	case e.Name == "Assert" && len(e.Args) == 2:
-		return isFalse(e.Args[0])
 	case e.Kind == syntax.And:
 		return slices.ContainsFunc(e.Args, isFalse)
 	}
 	return e.Value == value.False
 }
 
-// findGoals compiles the properties <>P and <>[]P that read the log, or that stand in the trace specification's own file.
-// Others may be about runs that go on for ever. Without a cursor, a POSTCONDITION about the diameter is a goal too.
-func (r *traceRun) findGoals() {
-	k := r.compiler
-	for _, name := range r.options.Properties {
-		_ = k.try(func() { // one that cannot be compiled is no goal
-			parts, goals := k.temporalParts(closure{named(name), nil, k.main}), 0
-			for _, part := range parts {
-				x, eventually := part.operand("<>")
-				x, stays := x.operand("[]")
-				isOwn := r.cursor != nil && part.body.Source == r.module.Source
-				if eventually && !k.has(temporal(), x) && (isOwn || k.has(k.readingLog(), x)) {
-					r.goals = append(r.goals, goal{r.condition(name, x), stays})
-					goals++
-				}
-			}
-			if goals == len(parts) {
-				r.skipped = slices.DeleteFunc(r.skipped, func(skipped string) bool { return skipped == name })
-			}
-		})
-	}
-	if r.cursor != nil || len(r.goals) > 0 {
-		return
-	}
-	for _, name := range r.options.postconditions {
-		_ = k.try(func() {
-			x := closure{named(name), nil, k.main}
-			if k.has(askingDiameter(), x) && k.has(k.readingLog(), x) {
-				r.goals = append(r.goals, goal{invariant: r.condition(name, x)})
-			}
-		})
-	}
-}
-
-func askingDiameter() *search {
-	return newSearch(func(e *syntax.Expr, _ meaning) value.Truth {
-		return value.Is(e.Kind == syntax.Field && e.Name == "diameter").Or(value.Maybe)
-	})
-}
-
-// truthAt evaluates a formula in a node, as if its behaviour were the longest.
+// truthAt evaluates a condition in a node.
 func (r *traceRun) truthAt(i *invariant, n *node) value.Truth {
-	o := r.compiler.outside
-	o.level = n.level
-	o.diameter = n.level
-	defer func() { o.diameter = 0 }()
+	r.compiler.outside.level = n.level
 	return r.truth(i, []*state{n.state})
 }
 
-func (r *traceRun) meetsAllGoals(n *node) bool {
-	return !slices.ContainsFunc(r.goals, func(g goal) bool { return r.truthAt(g.invariant, n) != value.Yes })
+// breaksSign reports whether the specification says in a node that it has succeeded.
+func (r *traceRun) breaksSign(n *node) bool {
+	return slices.ContainsFunc(r.signs, func(i *invariant) bool { return r.truthAt(i, n) == value.No })
 }
 
-// unmetGoal returns a goal that the behaviour up to a node does not meet; nil if there is none.
-func (r *traceRun) unmetGoal(end *node) *invariant {
-	for _, g := range r.goals {
-		if r.isMet(g, end) == value.No {
-			return g.invariant
+// checkPostconditions returns the first POSTCONDITION that is false after a search, or has no value; nil if there is
+// none. A finding about it belongs to the node end.
+func (r *traceRun) checkPostconditions(end *node, after statistics) *failure {
+	o := r.compiler.outside
+	o.search = &after
+	defer func() { o.search = nil }()
+	for _, i := range r.postconditions {
+		if holds, f := r.evaluate(i, end, nil); !holds {
+			return cmp.Or(f, &failure{kind: FalsePostcondition, at: end, name: i.name, formula: i, place: r.module.Defs[i.name].Body.Place, after: after})
 		}
 	}
 	return nil
-}
-
-// isMet says whether the behaviour up to a node meets a goal.
-func (r *traceRun) isMet(g goal, end *node) value.Truth {
-	met := r.truthAt(g.invariant, end)
-	for n := end.parent; n != nil && met != value.Yes && !g.stays; n = n.parent {
-		met = met.Or(r.truthAt(g.invariant, n))
-	}
-	return met
-}
-
-// skipOpenGoals names the goals that an accepted behaviour is not known to meet.
-func (r *traceRun) skipOpenGoals(end *node) {
-	for _, g := range r.goals {
-		if r.isMet(g, end) != value.Yes {
-			r.skip(g.name)
-		}
-	}
-}
-
-// hasOtherSignal reports whether the configuration has another way than a deadlock to tell that a log is refused.
-func (r *traceRun) hasOtherSignal() bool {
-	return r.hasProgress || len(r.goals) > 0 || len(r.options.postconditions) > 0
-}
-
-// postcondition compiles a POSTCONDITION; nil if that cannot be done.
-func (r *traceRun) postcondition(name string) (i *invariant) {
-	_ = r.compiler.try(func() { i = r.condition(name, closure{named(name), nil, r.compiler.main}) })
-	return i
-}
-
-// postconditionsHold reports whether the specification itself says that a behaviour is whole, where our cursor leaves
-// room for doubt: the level may end one line early, and a second variable may index a table.
-func (r *traceRun) postconditionsHold(end *node) bool {
-	mayBeWhole := r.cursor.uses(byLevel) && end.read == r.cursor.size()-1
-	if r.cursor.hasSeveralVariables() {
-		read, _ := r.cursor[0].read(end.values, end.level)
-		mayBeWhole = read == len(r.cursor[0].items)
-	}
-	if !mayBeWhole || len(r.options.postconditions) == 0 {
-		return false
-	}
-	return !slices.ContainsFunc(r.options.postconditions, func(name string) bool {
-		i := r.postcondition(name)
-		return i == nil || r.truthAt(i, end) != value.Yes
-	})
-}
-
-// checkPostconditions judges a behaviour that has read the whole log. A POSTCONDITION may ask TLC for its registers and
-// for the length of its longest behaviour. Ours are the same only if there was nothing to search.
-func (r *traceRun) checkPostconditions(v *Validation, end *node) {
-	k := r.compiler
-	likeTLC := r.hasRunLikeTLC(end)
-	for _, name := range r.options.postconditions {
-		i := r.postcondition(name)
-		if i == nil || !likeTLC && k.hasSafely(askingRegister(), named(name)) {
-			r.skip(name)
-			continue
-		}
-		switch withOurLength := r.truthAt(i, end); {
-		case withOurLength == value.Yes:
-		case r.truth(i, []*state{end.state}) == value.No: // whatever the length
-			r.noteBroken(v, end, i)
-			return
-		case withOurLength == value.No && likeTLC:
-			v.Unsure = fmt.Sprintf("every line is read, but POSTCONDITION %s is false after %d states", name, end.level)
-			return
-		default:
-			r.skip(name)
-		}
-	}
-}
-
-// hasRunLikeTLC reports whether the search has taken the same steps as TLC would, and each only once.
-func (r *traceRun) hasRunLikeTLC(end *node) bool {
-	isStraight := r.isTrial && !r.idleFirst && r.final == end && r.nodes == r.accepted.level
-	hasFinalSteps := end != r.accepted
-	setsRegister := func(name string) bool { return r.compiler.hasSafely(calling("TLCSet"), named(name)) }
-	others := slices.Concat(r.options.constraints, r.options.Invariants, r.options.Properties)
-	registersDiffer := slices.ContainsFunc(others, setsRegister) || hasFinalSteps && setsRegister(r.options.Next)
-	return isStraight && !registersDiffer
 }
 
 // askingRegister returns the search for a TLCGet that is not about TLC's statistics.
@@ -234,4 +212,30 @@ func askingRegister() *search {
 		isGet := slices.Contains([]string{"TLCGet", "TLCGetOrDefault", "TLCGetAndSet"}, e.Name) && len(e.Args) > 0
 		return value.Is(isGet && e.Args[0].Text() != `"stats"`).Or(value.Maybe)
 	})
+}
+
+// checkAssumptions evaluates the ASSUMEs, which may also set registers, and returns the first that fails. One that
+// cannot be evaluated fails only if it is about the log. The others say nothing about it, and are named as skipped.
+func (r *traceRun) checkAssumptions() *failure {
+	k, f := r.compiler, &r.frame
+	for _, e := range r.module.Assumptions {
+		t := value.Maybe
+		r.aside(func() {
+			run := k.expr(e, nil, false)
+			f.grow(k.slots)
+			t = run(f).Truth()
+		})
+		isAboutLog := k.hasSafely(k.readingLog(), e)
+		switch what := fmt.Sprintf("ASSUME %.200s (%s)", e.Text(), e.Place); {
+		case t == value.No && isAboutLog:
+			return &failure{kind: FalseAssumption, place: e.Place, text: "the log does not meet " + what}
+		case t == value.No:
+			return &failure{kind: FalseAssumption, place: e.Place, text: what + " is false"}
+		case t == value.Maybe && isAboutLog:
+			return &failure{kind: NoValue, place: e.Place, text: what + " cannot be evaluated"}
+		case t == value.Maybe:
+			r.skip("the ASSUME at " + e.Place.String())
+		}
+	}
+	return nil
 }

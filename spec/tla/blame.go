@@ -89,12 +89,13 @@ func (r *traceRun) unknownWord(why *Reason) string {
 	return ""
 }
 
-// eventOf shows the event that a reason is about, if the log is a document. That may have all events in one line.
-func (r *traceRun) eventOf(why *Reason) string {
-	if r.options.Document == nil || why == nil || why.record.None() {
+// eventOf shows the event that a reason is about, if the line does not: it is not known, or the log is a document,
+// which may have all events in one line.
+func (r *traceRun) eventOf(why *Reason, line int) string {
+	if r.options.Document == nil && line != NoLine || why == nil || why.record.None() {
 		return ""
 	}
-	return "the event is " + why.record.String()
+	return "the event is " + why.record.Quoted()
 }
 
 // spells reports whether the steps of the specification have a string, as a literal or as a constant.
@@ -122,6 +123,9 @@ func (r *traceRun) whyAssumed(n *node) string {
 	states := r.states
 	defer func() { r.states = states }()
 	if n.parent != nil {
+		if _, f := r.allSteps(n.parent); f != nil && f.place.Source == nil {
+			return f.text
+		}
 		if at := r.notesAt(n.parent).doubted; at.Source != nil {
 			return unknownAt(at)
 		}

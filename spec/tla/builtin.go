@@ -38,6 +38,13 @@ func (c *compiler) builtin(e *syntax.Expr, env *scope, primed bool) (eval, bool)
 		if x, ok := c.barred(e, env, primed); ok {
 			return x, true
 		}
+		if c.outside.hasLog() && (e.Name == "=" || e.Name == "#") {
+			return comparing(e, c.expr(e.Args[0], env, primed), c.expr(e.Args[1], env, primed)), true
+		}
+	case "Assert":
+		if c.outside.hasLog() && len(e.Args) == 2 {
+			return c.assertion(e, env, primed), true
+		}
 	case `\X`:
 		return c.product(e, env, primed), true
 	case "ENABLED":
@@ -239,6 +246,9 @@ func (c *compiler) implies(e *syntax.Expr, env *scope, primed bool) eval {
 		t := a(f).Truth().Not()
 		if t == value.Yes {
 			return value.True
+		}
+		if t == value.Maybe {
+			f.noValue(e.Args[0])
 		}
 		return t.Or(b(f).Truth()).Value()
 	}

@@ -35,15 +35,26 @@ type Options struct {
 	World    World
 	Document *Document `state:"-"` // the log of a trace specification, if it is not a sequence of lines
 
-	// Stop ends a search in depth once it returns true, as if the budget were spent. It may be nil.
+	// Stop ends a search or a long evaluation once it returns true, as if the budget were spent. It may be nil.
 	Stop func() bool `state:"-"`
 
 	Keep bool // all states on the way, for [Checker.Path]
 
 	exact bool // CHOOSE takes the first value, as TLC does when it counts states
 
-	constraints, actionConstraints, postconditions []string // only a trace specification uses these
-	checksDeadlock                                 bool     // CHECK_DEADLOCK is not FALSE; only a trace specification uses it
+	// The rest is only for a trace specification.
+	LogName         string   `state:"-"` // the path of the log, which tells it from other logs that are read
+	Pasted          bool     `state:"-"` // the log is written out in a module, see [Pasted]
+	AnyBehaviour    bool     `state:"-"` // one good behaviour is enough, whatever the others do
+	SuccessIfBroken []string `state:"-"` // the invariants whose violation means that the log is accepted
+	DepthFirst      bool     `state:"-"` // TLC takes the newest state first, as it does with a StateDeque
+
+	constraints, actionConstraints, postconditions []string
+	view, alias, symmetry                          []string `state:"-"` // each has at most one name
+	specification                                  string   `state:"-"` // the SPECIFICATION; empty with INIT and NEXT
+	checksDeadlock                                 bool     // CHECK_DEADLOCK is not FALSE
+	isConfigured                                   bool     `state:"-"` // there is a configuration, so TLC has an answer
+	asTLC                                          bool     `state:"-"` // see [ModelCheck]
 }
 
 // Checker holds the states that a system may be in after the lines so far.
@@ -90,7 +101,7 @@ func New(m *syntax.Module, o Options) (*Checker, error) {
 	if err := c.compiler.try(func() { c.begin(); c.findHistory() }); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(c.compiler.outside.err, c.compileInvariants(nil)); err != nil {
+	if err := cmp.Or(c.compiler.outside.err, c.compileInvariants()); err != nil {
 		return nil, err
 	}
 	for _, name := range o.Silent {
@@ -109,7 +120,7 @@ func New(m *syntax.Module, o Options) (*Checker, error) {
 func newChecker(m *syntax.Module, o Options) (*Checker, error) {
 	o.Width, o.Work = cmp.Or(o.Width, defaultWidth), cmp.Or(o.Work, defaultWork)
 	c := &Checker{module: m, options: o, network: -1, actions: make(map[string]*compiled), compiler: newCompiler(m, o), Standing: &Standing{}}
-	c.walk.reach = c.reach
+	c.walk.reach, c.frame.stop = c.reach, o.Stop
 	if missing := o.Missing(m); len(missing) > 0 {
 		return nil, fmt.Errorf("%s: the constant %s has no value", m.Source.Name, missing[0])
 	}
@@ -179,6 +190,7 @@ func (c *Checker) begin() {
 	}
 	init := c.module.Defs[c.options.Init].Body
 	switch c.states = found.list; {
+	case len(c.states) == 0 && done && c.options.asTLC:
 	case len(c.states) == 0 && done:
 		fail(init, "%s allows no state at all; check the constants", c.options.Init)
 	case len(c.states) == 0:

@@ -1,6 +1,7 @@
 package tla
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
@@ -22,9 +23,21 @@ type picked struct {
 type choosing struct {
 	first     bool
 	hadOthers bool // some CHOOSE had more values than the first
+	mayDiffer bool // and TLC's first may be another one: it has our order only for numbers and sets of numbers
 }
 
 func (c *choosing) takesFirst() bool { return c != nil && c.first }
+
+// skipOthers notes that a first value was taken, although there may be more.
+func (c *choosing) skipOthers(first value.Value) {
+	if first.IsSet() {
+		first = cmp.Or(value.Example(first), value.Int(0))
+	}
+	c.hadOthers, c.mayDiffer = true, c.mayDiffer || first.Kind() != value.KindInt
+}
+
+// mostCandidates is how many values CHOOSE looks at to learn whether its first is the only one.
+const mostCandidates = 50_000
 
 // mostPicks is how many combinations are tried.
 const mostPicks = 200
@@ -32,7 +45,7 @@ const mostPicks = 200
 // take returns the value that is picked from these.
 func (f *frame) take(from []value.Value) value.Value {
 	if f.choosing.takesFirst() {
-		f.choosing.hadOthers = true
+		f.choosing.skipOthers(from[0])
 		return from[0]
 	}
 	f.picks++
@@ -84,11 +97,23 @@ func (c *compiler) choose(e *syntax.Expr, env *scope, primed bool) eval {
 	body := c.expr(e.Args[0], names, primed)
 	slots := boundSlots(names, env)
 	first := c.exact || c.anyOrder[e]
+	isLazy, set := false, run.set // a lazy set may be too large to go through
+	run.set = func(f *frame) value.Value {
+		s := set(f)
+		isLazy = s.Kind() == value.KindLazy && !value.Listable(s, mostCandidates)
+		return s
+	}
 	return func(f *frame) value.Value {
 		var few [8]value.Value
 		found := few[:0]
-		unsure := false
+		unsure, isCut, further := false, false, 0
 		if !run.each(f, func() bool {
+			if len(found) > 0 && isLazy {
+				if further++; further > mostCandidates || f.choosing.takesFirst() && further > mostPicks {
+					isCut = true
+					return false
+				}
+			}
 			switch body(f).Truth() {
 			case value.Maybe:
 				unsure = true
@@ -108,7 +133,10 @@ func (c *compiler) choose(e *syntax.Expr, env *scope, primed bool) eval {
 		}) || unsure || len(found) == 0 {
 			return value.Unknown
 		}
-		if len(found) == 1 {
+		switch {
+		case isCut && !f.choosing.takesFirst():
+			panic(tooMuch{})
+		case len(found) == 1 && !isCut:
 			return found[0]
 		}
 		return f.take(found)
@@ -126,7 +154,7 @@ func anyOrder(set eval) eval {
 		case len(members) < 2:
 			return value.Tuple(members...)
 		case f.choosing.takesFirst():
-			f.choosing.hadOthers = true
+			f.choosing.skipOthers(members[0])
 			return value.Tuple(members...)
 		}
 		orders, listed := value.Contents(value.Orders(s))

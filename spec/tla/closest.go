@@ -14,8 +14,9 @@ import (
 
 // What counts for a way, besides 1 for each condition that holds.
 const (
-	lineWeight    = 1_000     // a condition that looks at the line holds
-	formulaWeight = 1_000_000 // all of Next holds, or of an action constraint
+	lineWeight    = 1_000               // a condition that looks at the line holds
+	formulaWeight = 1_000_000           // all of Next holds, or of an action constraint
+	assertWeight  = 100 * formulaWeight // an Assert fails, which ends TLC's run
 )
 
 // explaining is the state of that compilation.
@@ -81,7 +82,7 @@ func naming(name string, slot int, body step) step {
 		before := f.why.best
 		body(f)
 		if r := f.why.best; r != before && r != nil {
-			r.For += fmt.Sprintf("  the closest %s is %.60s", name, f.local[slot])
+			r.For += fmt.Sprintf("  the closest %s is %.60s", name, f.why.show(f.local[slot]))
 		}
 	}
 }
@@ -115,9 +116,6 @@ func (c *compiler) weighed(condition eval, at closure, then step) step {
 
 // watching notes it if the value of an expression is a line of the log. That is only needed to explain a refusal.
 func (c *compiler) watching(run eval) eval {
-	if c.explaining == nil {
-		return run
-	}
 	return func(f *frame) value.Value {
 		v := run(f)
 		if record := c.outside.recordOf(v); f.why != nil && !record.None() {
@@ -128,12 +126,49 @@ func (c *compiler) watching(run eval) eval {
 	}
 }
 
+// watchedApply is function[key].
+func (c *compiler) watchedApply(function, key eval) eval {
+	return c.watching(func(f *frame) value.Value {
+		whole, k := function(f), key(f)
+		f.why.narrow(f, whole, k, false)
+		return value.Apply(whole, k)
+	})
+}
+
+// calling notes that the conditions in the body of an action belong to it, and those after it do not.
+func (x *explaining) calling(name string, then step, compile func(then step) step) step {
+	body := compile(func(f *frame) {
+		if f.why == nil {
+			then(f)
+			return
+		}
+		inside := f.why.calls
+		f.why.calls = slices.Clip(inside[:max(0, len(inside)-1)])
+		then(f)
+		f.why.calls = inside
+	})
+	if body == nil {
+		return nil
+	}
+	return func(f *frame) {
+		if f.why == nil {
+			body(f)
+			return
+		}
+		outside := f.why.calls
+		f.why.calls = append(slices.Clip(outside), name)
+		body(f)
+		f.why.calls = outside
+	}
+}
+
 // watchedField is record.name. It notes a field that a line of the log lacks.
 func (c *compiler) watchedField(record eval, name value.Value) eval {
 	record = c.watching(record)
 	return func(f *frame) value.Value {
 		r := record(f)
 		v, _ := value.Field(r, name, 0)
+		f.why.narrow(f, r, name, true)
 		if f.why != nil && v.IsUnknown() && c.outside.lines[r] > 0 {
 			f.why.lacked = name.String()
 		}

@@ -177,7 +177,10 @@ func (c *compiler) possible(e *syntax.Expr, env *scope, known func(next []value.
 			found = outer
 		}()
 		f.next, f.assumed, f.line, f.why, f.force = known(f.next), 0, noLine, nil, false
-		f.probe = nil
+		if f.probe != nil { // an Assert in here does not fail for a real member
+			f.fault = nil
+		}
+		f.probe, f.isStrict = nil, false // TLC may take the disjuncts in another order
 		found = value.No
 		run(f)
 		return found.Value()

@@ -4,9 +4,19 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// What a search through the log of a trace specification has found.
+// What the search for one good behaviour has found. judgement.go compares that with what TLC would find.
+
+// conclusion is the part of that result which a [Validation] does not show.
+type conclusion struct {
+	good                  *node    // where the good behaviour ends; nil if there is none
+	unfinished            *failure // a property that is false there, although the behaviour may go on; mostly nil
+	hasReadAll            bool     // a behaviour has read the whole log, good or not
+	hasFalsePostcondition bool     // that is all which is wrong with it
+}
 
 // conclude fills in the result.
 func (r *traceRun) conclude(v *Validation) {
@@ -20,6 +30,8 @@ func (r *traceRun) conclude(v *Validation) {
 		return
 	case r.failed != nil:
 		r.refuseEnd(v, r.failed)
+	case r.cursor != nil && r.best().read >= r.cursor.size():
+		r.refuseEnd(v, r.best())
 	default:
 		end, notes := r.closestEnd(r.ends(), r.cursor)
 		switch {
@@ -45,6 +57,17 @@ func (r *traceRun) conclude(v *Validation) {
 	}
 }
 
+// postconditionsHold reports whether the specification itself says that a behaviour is whole, where our cursor leaves
+// room for doubt: the level may end one line early, and a second variable may index a table.
+func (r *traceRun) postconditionsHold(end *node) bool {
+	mayBeWhole := r.cursor.uses(byLevel) && end.read == r.cursor.size()-1
+	if r.cursor.hasSeveralVariables() {
+		read, _ := r.cursor[0].read(end.values, end.level)
+		mayBeWhole = read == len(r.cursor[0].items)
+	}
+	return mayBeWhole && len(r.postconditions) > 0 && r.falsePostcondition(end) == nil
+}
+
 // acceptsEarlyEnd looks for an end of a specification that stops before the last line by its own rule. If a step looks at
 // that line all the same, some step must be possible there.
 func (r *traceRun) acceptsEarlyEnd(closest *node) bool {
@@ -65,13 +88,13 @@ func (r *traceRun) acceptsEarlyEnd(closest *node) bool {
 
 // refuseEarlyEnd says why [traceRun.acceptsEarlyEnd] has found no end.
 func (r *traceRun) refuseEarlyEnd(v *Validation) {
-	if r.failed != nil && (r.failed.broken != nil || r.unmetGoal(r.failed) != nil) {
+	if r.failed != nil && (r.failed.broken != nil || r.falseProperty(r.failed) != nil) {
 		r.refuseEnd(v, r.failed)
 		return
 	}
 	end, notes := r.closestEnd(r.ends(), nil)
 	r.refuse(v, end, notes.best)
-	if r.failed == nil || r.hasOtherSignal() {
+	if r.failed == nil && len(r.signs) == 0 {
 		v.Unsure = stopsShort
 	}
 }
@@ -86,73 +109,207 @@ func (r *traceRun) acceptedEnd() *node {
 	return r.accepted
 }
 
-// accept notes a behaviour that has read the whole log.
+// accept judges a behaviour that has come to the end.
 func (r *traceRun) accept(v *Validation, end *node) {
 	r.setFates(v, end, true)
-	switch broken, sign := end.broken, r.unbrokenSign(); {
-	case broken != nil:
-		r.noteBroken(v, broken, broken.breaks)
-		if r.cursor != nil && broken.read == end.read && !r.isPlain(broken.breaks) {
-			r.brokenAtEnd = broken
+	r.hasReadAll = true
+	if end.broken != nil {
+		r.noteFalse(v, broken(end.broken.breaks, end.broken))
+		r.standAt(end)
+		if i := end.broken.breaks; end.broken.read == end.read && len(r.signs) == 0 && slices.Contains(r.options.Invariants, i.name) {
+			v.Hint = "the whole log is read by then; if breaking " + i.name + " is how the specification reports success, pass --success-if-broken " + i.name
 		}
-	case sign != nil:
-		v.Unsure = "every line is read and " + sign.name + " holds, but it may be meant to be broken; " + sayItPlainly
-	case r.isIdle(end):
-		v.Unsure = "every line is passed over: no step takes an action, or changes more than the position in the log"
-	default:
-		r.skipOpenGoals(end)
-		r.checkPostconditions(v, end)
+		return
 	}
+	if len(r.options.SuccessIfBroken) > 0 && r.leavesLines(end) {
+		r.setFates(v, end, false)
+		v.Unsure, v.UnsureAt = r.signs[0].name+" is broken before this line is read", r.nextLine(end, nil)
+		return
+	}
+	r.unevaluated = nil
+	r.unfinished = r.falseProperty(end)
+	switch f := cmp.Or(r.unevaluatedOnWay(end), r.unevaluated, r.falsePostcondition(end)); {
+	case f == nil:
+		r.pass(v, end)
+	case f.kind == FalsePostcondition, f.kind == FailedAssert:
+		r.hasFalsePostcondition = true
+		r.noteFalse(v, f)
+	default:
+		v.Unsure, v.UnsureAt = f.text, r.lineOfFailure(f)
+		r.standAt(end)
+	}
+}
+
+// leavesLines reports whether a behaviour ends before lines that the specification could read.
+func (r *traceRun) leavesLines(end *node) bool {
+	if left := r.cursor.size() - end.read; left != 1 {
+		return left > 1
+	}
+	_, notes := r.closestEnd([]*node{end}, r.cursor)
+	return !r.stopsAtLastLine(end, notes.best) && !r.cursorStopsShort(end)
+}
+
+// unevaluatedOnWay returns the first invariant that is neither true nor false on the way to a node; nil if there is none.
+func (r *traceRun) unevaluatedOnWay(end *node) *failure {
+	for _, n := range end.path() {
+		if i := n.undecided; i != nil && i.dropped {
+			return &failure{kind: OutOfBudget, at: n, formula: i, text: i.name + " takes too long to evaluate"}
+		} else if i != nil {
+			return r.lacksValue(i, n)
+		}
+	}
+	return nil
+}
+
+// pass notes a behaviour with which nothing is wrong.
+func (r *traceRun) pass(v *Validation, end *node) {
+	r.setFates(v, end, true)
 	r.standAt(end)
+	if r.isIdle(end) {
+		v.Unsure = "every line is passed over: no step takes an action, or changes more than the position in the log"
+		return
+	}
+	r.good = end
+}
+
+// refuseClosest refuses the next line in the one of some nodes that comes closest to a step.
+func (r *traceRun) refuseClosest(v *Validation, ends []*node) {
+	end, notes := r.closestEnd(ends, r.cursor)
+	r.refuse(v, end, notes.best)
+	v.Refusal.States = len(ends)
 }
 
 // refuse notes the line that is next in a node, which no step explains. why may be nil.
 func (r *traceRun) refuse(v *Validation, end *node, why *Reason) {
 	r.setFates(v, end, false)
-	if broken := end.broken; broken != nil {
-		r.noteBroken(v, broken, broken.breaks)
+	if n := end.broken; n != nil && (n != end || !r.asksForStep(n.breaks)) {
+		r.noteFalse(v, broken(n.breaks, n))
 	}
 	r.standAt(end)
 	v.Refused = r.nextLine(end, why)
-	if r.cursor == nil {
+	if r.cursor == nil && v.Refused <= len(v.Fates) {
 		for i := range v.Fates[:max(0, v.Refused-1)] {
 			v.Fates[i] = Explained
 		}
 	}
-	v.Refusal = Refusal{Reason: why, States: len(r.ends())}
-	for i := 0; why != nil && i < len(why.Reads); i++ {
-		why.Reads[i].By = r.last(&why.Reads[i])
+	v.Refusal = Refusal{Reason: r.withChanges(why, end), States: len(r.ends())}
+	if v.Hint = r.unknownWord(why); v.Hint != "" {
+		v.Refusal.Reason = nil // it is about some other kind of line
+	} else {
+		v.Hint = r.eventOf(why, v.Refused)
 	}
-	v.Hint = cmp.Or(r.unknownWord(why), r.eventOf(why))
+}
+
+// asksForStep reports whether an invariant uses ENABLED. If it is false where a line is refused, it says the same.
+func (r *traceRun) asksForStep(i *invariant) (asks bool) {
+	_ = r.compiler.try(func() { asks = r.compiler.has(calling("ENABLED"), i.at) })
+	return asks
 }
 
 // refuseEnd notes a behaviour that has read the whole log, but may not end there.
 func (r *traceRun) refuseEnd(v *Validation, end *node) {
+	r.hasReadAll = true
+	r.setFates(v, end, true)
 	if end.broken != nil {
 		r.accept(v, end)
 		return
 	}
-	if goal := r.unmetGoal(end); goal != nil {
-		r.setFates(v, end, true)
-		r.noteBroken(v, end, goal)
+	if len(r.signs) > 0 {
+		r.standAt(end)
+		v.Broken, v.BrokenAt = r.signs[0].name, r.lastLine(end)
+		v.How = "is still true after this line, and only breaking it means success"
 		return
 	}
-	_, notes := r.closestEnd([]*node{end}, nil) // the steps that read no line count too
-	r.refuse(v, end, notes.best)
-	v.Refused = r.lastLine(end)
-	v.Hint = "the specification has read this last line, but cannot take the step that ends it, so TLC reports an error"
-	if r.hasOtherSignal() {
-		v.Unsure = "every line is read, and then the specification has a deadlock; if TLC runs with -deadlock, add CHECK_DEADLOCK FALSE to the configuration"
+	r.stepsFrom(end)
+	if r.frame.fault.at != nil {
+		r.refuseAssert(v, end)
+	} else if f := r.falseProperty(end); f != nil {
+		r.noteFalse(v, f)
+	} else {
+		r.refuseLastStep(v, end)
 	}
 }
 
-// noteBroken notes a formula that is false in a node.
-func (r *traceRun) noteBroken(v *Validation, n *node, broken *invariant) {
+// refuseLastStep notes a deadlock after the last line.
+func (r *traceRun) refuseLastStep(v *Validation, end *node) {
+	_, notes := r.closestEnd([]*node{end}, nil) // the steps that read no line count too
+	r.refuse(v, end, notes.best)
+	v.Refused, v.Refusal.States = r.lastLine(end), 1
+	v.Hint = "the specification has read this last line, but cannot take the step that ends it, so TLC reports a deadlock"
+}
+
+// refuseAssert notes a node from which a step runs into a false Assert.
+func (r *traceRun) refuseAssert(v *Validation, n *node) {
+	_, notes := r.closestEnd([]*node{n}, nil)
+	if r.cursor == nil || n.read < r.cursor.size() {
+		r.refuse(v, n, notes.best)
+		return
+	}
 	r.standAt(n)
-	r.falsified = []*invariant{broken}
-	v.Broken = broken.name
-	v.BrokenReason = r.Falsified(broken.name)
-	v.BrokenAt = r.lastLine(n)
+	v.Broken, v.BrokenAt, v.BrokenReason = "an Assert", r.lastLine(n), r.withChanges(notes.best, n)
+	v.How = "fails after this line"
+}
+
+// noteFalse notes a formula that is false.
+func (r *traceRun) noteFalse(v *Validation, f *failure) {
+	r.standAt(f.at)
+	v.Broken, v.BrokenAt = f.name, r.lastLine(f.at)
+	formula, bound := f.formula, ""
+	switch f.kind {
+	case TemporalViolated:
+		v.How = "is not true of a behaviour that comes to this line"
+		if f.culprit == nil || f.culprit.negated {
+			return
+		}
+		formula, bound = f.culprit.atom.test, f.culprit.atom.bound
+	case FalsePostcondition:
+		r.compiler.outside.search = &f.after
+		defer func() { r.compiler.outside.search = nil }()
+	}
+	k := r.compiler
+	k.explaining, r.falsified = k.explainingFor(nil), []*invariant{formula}
+	clear(k.ready)
+	why := r.Falsified(formula.name)
+	k.explaining = nil
+	at := f.at
+	if formula.onSteps {
+		at = cmp.Or(at.parent, at)
+	}
+	if v.BrokenReason = r.withChanges(why, at); why != nil {
+		why.For += bound
+	}
+}
+
+// withChanges adds to a reason, which may be nil, the steps that last changed what it has read in a node.
+func (r *traceRun) withChanges(why *Reason, end *node) *Reason {
+	for i := 0; why != nil && i < len(why.Reads); i++ {
+		read, n := &why.Reads[i], end
+		for n.parent != nil && value.Identical(read.of(n.values), read.of(n.parent.values)) {
+			n = n.parent
+		}
+		if read.By = (Change{}); n.parent != nil {
+			read.By = r.changeInto(n)
+		}
+	}
+	return why
+}
+
+// changeInto describes the step into a node. Its Ref is the number of a line; 0 if that is not known.
+func (r *traceRun) changeInto(n *node) (change Change) {
+	if len(n.actions) > 0 {
+		change.Action = r.watchedActions[n.actions[0]]
+	}
+	line := r.lineInto(n)
+	if line == 0 {
+		side := "before"
+		if r.cursor != nil && n.read == r.cursor.size() {
+			side = "after"
+		}
+		line = r.nextLine(n, nil)
+		change.Action = cmp.Or(change.Action, "a step") + ", without a line, " + side + " this one"
+	}
+	change.Ref = uint64(max(line, 0))
+	return change
 }
 
 // isIdle reports whether the behaviour that ends in a node does nothing but read lines, although it has more to do.
@@ -185,22 +342,8 @@ func (r *traceRun) stopsAtLastLine(end *node, why *Reason) (stops bool) {
 
 // standAt makes the checker stand where it would after the behaviour that ends in a node.
 func (r *traceRun) standAt(end *node) {
-	clear(r.trail)
 	r.before = nil
 	for _, n := range end.path()[1:] {
-		e := &Event{Ref: uint64(r.lineInto(n))}
-		if len(n.actions) > 0 {
-			e.Action = r.watchedActions[n.actions[0]]
-		}
-		if e.Ref == 0 {
-			side := "before"
-			if r.cursor != nil && n.read == r.cursor.size() {
-				side = "after"
-			}
-			e.Ref = uint64(r.nextLine(n, nil))
-			e.Action = cmp.Or(e.Action, "a step") + ", without a line, " + side + " this one"
-		}
-		r.follow(e, n.parent.values, n.values)
 		r.noteTaken(n.actions)
 		r.link(n.state, n.parent.state)
 		r.before = []*state{n.parent.state}

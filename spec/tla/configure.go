@@ -24,6 +24,11 @@ func Configure(m *syntax.Module, c *syntax.Config) (o Options, err error) {
 		o.actionConstraints = slices.Concat(c.Others["ACTION_CONSTRAINT"], c.Others["ACTION_CONSTRAINTS"])
 		o.postconditions = slices.Concat(c.Others["POSTCONDITION"], c.Others["POSTCONDITIONS"])
 		o.checksDeadlock = !slices.Contains(c.Others["CHECK_DEADLOCK"], "FALSE")
+		o.view, o.alias, o.symmetry = c.Others["VIEW"], c.Others["ALIAS"], c.Others["SYMMETRY"]
+		o.specification, o.isConfigured = c.Spec, true
+	}
+	if o.specification != "" && m.Defs[c.Spec] == nil && m.Unread[c.Spec] == nil {
+		return o, fmt.Errorf("%s does not define the SPECIFICATION %s", m.Source.Name, c.Spec)
 	}
 	if o.Init == "" || o.Next == "" {
 		init, next := formula(m, c)

@@ -67,6 +67,26 @@ func (c cursor) size() (sum int) {
 	return sum
 }
 
+// moveToEnd sets the variables as they are once all lines are read, and returns the level of such a state.
+func (c cursor) moveToEnd(values []value.Value) (level int) {
+	level = c.size() + 1
+	for _, t := range c {
+		end := value.Int(int64(len(t.items) + 1 - t.offset))
+		if t.shrinks {
+			end = value.Tuple()
+		}
+		switch {
+		case t.variable == byLevel:
+			level -= t.offset
+		case t.key.None():
+			values[t.variable] = end
+		default:
+			values[t.variable] = value.Merge(value.Function([]value.Value{t.key}, []value.Value{end}), values[t.variable])
+		}
+	}
+	return level
+}
+
 func (c cursor) uses(variable int) bool {
 	return slices.ContainsFunc(c, func(t track) bool { return t.variable == variable })
 }
@@ -320,68 +340,4 @@ func (c *compiler) movingCursor(r cursor) *search {
 		same, _ := c.isVariable(e.Args[1], nil)
 		return value.Is(same != x)
 	})
-}
-
-// findLogCalls returns the calls that read the log, among all that some formulas use. A specification may read its
-// settings in the same way, but it indexes only the log by a variable.
-func (c *compiler) findLogCalls(formulas []string) map[*syntax.Expr]bool {
-	reader := "ndJsonDeserialize"
-	if c.outside.document != nil {
-		reader = "JsonDeserialize"
-	}
-	collecting := func(calls map[*syntax.Expr]bool) *search {
-		return newSearch(func(e *syntax.Expr, _ meaning) value.Truth {
-			if e.Kind == syntax.Call && e.Name == reader && len(e.Args) == 1 {
-				calls[e] = true
-			}
-			return value.Maybe
-		})
-	}
-	all, byVariable, byPart := make(map[*syntax.Expr]bool), make(map[*syntax.Expr]bool), make(map[*syntax.Expr]bool)
-	indexed := newSearch(func(e *syntax.Expr, _ meaning) value.Truth {
-		if e.Kind != syntax.Apply || c.finds(c.changing, e.Args[0], nil) {
-			return value.Maybe
-		}
-		switch x, isIndex := c.index(closure{e.Args[1], nil, c.home}, false); {
-		case isIndex && x.key.body == nil:
-			c.finds(collecting(byVariable), e.Args[0], nil)
-		case isIndex:
-			c.finds(collecting(byPart), e.Args[0], nil)
-		}
-		return value.Maybe
-	})
-	for _, name := range formulas {
-		c.finds(collecting(all), named(name), nil)
-		c.finds(indexed, named(name), nil)
-	}
-	switch {
-	case len(byVariable) > 0:
-		return c.withSamePath(byVariable, all)
-	case len(byPart) > 0 || c.outside.document != nil: // a plain specification may read its constants from a document
-		return c.withSamePath(byPart, all)
-	}
-	return c.withSamePath(all, all)
-}
-
-// withSamePath returns some calls, and the others that name the same file: those among all, and in the main module.
-func (c *compiler) withSamePath(calls, all map[*syntax.Expr]bool) map[*syntax.Expr]bool {
-	same := make(map[*syntax.Expr]bool)
-	add := func(e *syntax.Expr) bool {
-		for call := range calls {
-			if e.Kind == syntax.Call && e.Name == call.Name && len(e.Args) == 1 && e.Args[0].Text() == call.Args[0].Text() {
-				same[e] = true
-			}
-		}
-		return true
-	}
-	for e := range all {
-		add(e)
-	}
-	for _, d := range c.main.module.Defs {
-		syntax.Walk(d.Body, add)
-	}
-	for _, e := range c.main.module.Assumptions {
-		syntax.Walk(e, add)
-	}
-	return same
 }

@@ -26,11 +26,12 @@ type node struct {
 	silent  int   // how many steps it has taken since the last line
 	actions []int // the watched actions of its last step
 
-	broken   *node      // the first node of the behaviour that breaks an invariant or a property; mostly nil
-	breaks   *invariant // what this node breaks, if it is that one
-	sequence int        // later nodes have higher numbers
-	width    int        // how many successors were wanted when it was last expanded; 0 before
-	wasTaken bool       // it has been judged and noted, although it may wait again
+	broken    *node      // the first node of the behaviour that breaks an invariant or a property; mostly nil
+	breaks    *invariant // what this node breaks, if it is that one
+	undecided *invariant // one that is neither true nor false here; mostly nil
+	sequence  int        // later nodes have higher numbers
+	width     int        // how many successors were wanted when it was last expanded; 0 before
+	wasTaken  bool       // it has been judged and noted, although it may wait again
 }
 
 // The ranks of nodes. All nodes of one rank are tried before any of the next.
@@ -230,23 +231,36 @@ func (d *depthFirst) judge(n *node) bool {
 	c, here := d.checker, []*state{n.state}
 	c.compiler.outside.level = n.level
 	for _, i := range d.invariants {
-		t := value.Yes
+		t := value.Maybe
 		switch {
-		case i.dropped, i.atFirst && n.parent != nil:
-		case i.onSteps && n.parent != nil:
+		case i.dropped:
+		case !i.appliesTo(n):
+			continue
+		case i.onSteps:
 			c.compiler.outside.level = n.parent.level
 			c.frame.madeBy = n.actions
 			t = c.truthOfStep(i, []*state{n.parent.state}, here)
 			c.compiler.outside.level = n.level
-		case !i.onSteps && (n.parent == nil || i.readsChange(n.parent.values, n.values)):
+		default:
 			t = c.truth(i, here)
 		}
 		if t == value.No {
 			n.broken, n.breaks = n, i
 			return true
 		}
+		if t == value.Maybe && n.undecided == nil {
+			n.undecided = i
+		}
 	}
 	return false
+}
+
+// appliesTo reports whether an invariant must be evaluated for a node, given that it was for the one before.
+func (i *invariant) appliesTo(n *node) bool {
+	if n.parent == nil {
+		return !i.onSteps
+	}
+	return !i.atFirst && (i.onSteps || i.asksTLC || i.readsChange(n.parent.values, n.values))
 }
 
 func (i *invariant) readsChange(before, after []value.Value) bool {
@@ -256,14 +270,17 @@ func (i *invariant) readsChange(before, after []value.Value) bool {
 // mostFurthest is how many of the furthest nodes are kept, to explain a refusal.
 const mostFurthest = 256
 
-func (d *depthFirst) reached(n *node) {
-	list := &d.furthest[n.rank()]
+func (d *depthFirst) reached(n *node) { d.furthest[n.rank()] = withFurthest(d.furthest[n.rank()], n) }
+
+// withFurthest adds a node to some of those that have read most, if it is one of them.
+func withFurthest(list []*node, n *node) []*node {
 	switch {
-	case len(*list) == 0 || n.read > (*list)[0].read:
-		*list = append((*list)[:0], n)
-	case n.read == (*list)[0].read && len(*list) < mostFurthest:
-		*list = append(*list, n)
+	case len(list) == 0 || n.read > list[0].read:
+		return append(list[:0], n)
+	case n.read == list[0].read && len(list) < mostFurthest:
+		return append(list, n)
 	}
+	return list
 }
 
 // ends returns the nodes that have read most without an assumption, if possible with no invariant broken.

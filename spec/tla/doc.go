@@ -10,8 +10,8 @@
 // log: the state is kept, but marked as one that rests on an assumption. The same holds for an
 // expression that has no value, and for work that would take too long.
 //
-// A trace specification reads its log itself. [Validate] searches in depth for one behaviour that
-// reads all of it.
+// A trace specification reads its log itself. [ModelCheck] says what TLC would find, and [Validate]
+// what that means for the log.
 //
 // # The passes
 //
@@ -24,9 +24,11 @@
 //	                                          target.go keeps only the action that a line names
 //	           an invariant, with a memory    invariant.go, property.go, prefix.go, choices.go, pairs.go
 //	step       one line, from all states      step.go, state.go, shown.go, unlogged.go, resync.go
-//	search     a whole log, in depth          depth.go, strategy.go, frontier.go, tracespec.go, cursor.go
-//	           where a behaviour may end      ending.go, acceptance.go, signs.go
+//	search     a trace specification          tracespec.go, logs.go, cursor.go, acceptance.go, temporal.go
+//	           one good behaviour, in depth   depth.go, strategy.go, frontier.go, ending.go, behaviour.go
+//	           all behaviours, as TLC does    graph.go, liveness.go, failure.go, modelcheck.go
+//	           the verdict from both          judgement.go
 //	           one state for many alike       merging.go, symmetry.go, sources.go, rename.go
-//	explain    the step again, with notes     explain.go, why.go, trail.go
+//	explain    the step again, with notes     explain.go, why.go, differ.go, trail.go
 //	           the result of a search         conclude.go, fates.go, blame.go, closest.go
 package tla

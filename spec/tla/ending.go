@@ -9,14 +9,10 @@ import (
 )
 
 // A trace specification need not be done when its cursor passes the last line. It may check that line in a further step,
-// or draw a balance. This file decides where a behaviour may end; acceptance.go has what the configuration asks of it.
+// or draw a balance. This file decides where one behaviour may end.
 
 // ending is what a search knows about the end of the log.
 type ending struct {
-	// What keeps TLC from taking steps after the last line.
-	exits  bool         // a constraint or an invariant says TLCSet("exit", …)
-	bounds []*invariant // the constraints and invariants that only bound the cursor
-
 	hasIdled bool // a step has changed nothing, although more than one line was left
 
 	// Each is Maybe until it is first needed.
@@ -37,36 +33,51 @@ type finalSteps struct {
 	*traceRun
 	visited statesByLine
 	count   int
-	end     *node        // the first good end, or else the first bad one; nil while there is none
-	unmet   []*invariant // the goals <>P that no state has met so far
+	end     *node // the first good end, or else the first bad one; nil while there is none
 }
 
 // isAtEnd reports whether the behaviour that leads to a node explains the whole log.
 func (r *traceRun) isAtEnd(n *node) bool {
 	switch {
+	case len(r.options.SuccessIfBroken) > 0 && len(r.signs) > 0:
+		return r.breaksSign(n)
 	case r.cursor == nil:
-		return r.meetsAllGoals(n)
+		return r.couldStop(n)
 	case n.read < r.cursor.size():
 		return r.endsOnLastLine(n)
 	}
 	return r.mayEndAfter(n)
 }
 
-// mayEndAfter reports whether the final steps from a node allow its behaviour to end.
-func (r *traceRun) mayEndAfter(n *node) bool {
-	if n.rank() != sound || r.exits {
+// couldStop reports whether the properties and postconditions would hold if TLC's search ended in a node.
+func (r *traceRun) couldStop(n *node) bool {
+	return r.falseProperty(n) == nil && r.checkPostconditions(n, statistics{generated: n.level, distinct: n.level, diameter: n.level}) == nil
+}
+
+// waitsForLog reports whether the configuration says when the log is read: by a sign of success, or by a formula about
+// the log that is not true from the start.
+func (r *traceRun) waitsForLog() bool {
+	readsLog := func(name string) bool { return r.compiler.hasSafely(r.compiler.readingLog(), named(name)) }
+	if len(r.signs) > 0 {
 		return true
 	}
-	steps := &finalSteps{traceRun: r, visited: statesByLine{}}
-	for _, g := range r.goals {
-		if !g.stays && r.isMet(g, n) == value.No {
-			steps.unmet = append(steps.unmet, g.invariant)
-		}
+	return slices.ContainsFunc(slices.Concat(r.options.Properties, r.options.postconditions), readsLog) &&
+		!r.couldStop(&node{state: r.firstStates[0], level: 1})
+}
+
+// mayEndAfter reports whether the final steps from a node allow its behaviour to end.
+func (r *traceRun) mayEndAfter(n *node) bool {
+	switch {
+	case n.rank() != sound:
+		return true
+	case len(r.signs) > 0: // TLC goes no further
+		return r.breaksSign(n)
 	}
+	steps := &finalSteps{traceRun: r, visited: statesByLine{}}
 	switch steps.mayEnd(n) {
 	case value.No:
 		r.failed = cmp.Or(r.failed, steps.end)
-		r.stopMerging() // invariants and goals may tell names apart
+		r.stopMerging() // invariants and properties may tell names apart
 		return false
 	case value.Yes:
 		r.final = steps.end
@@ -77,14 +88,12 @@ func (r *traceRun) mayEndAfter(n *node) bool {
 // mayEnd says whether the steps from a node lead to a good end. It is Maybe if some have no end, or that is not known.
 func (s *finalSteps) mayEnd(n *node) value.Truth {
 	s.count++
-	s.unmet = slices.DeleteFunc(s.unmet, func(goal *invariant) bool { return s.truthAt(goal, n) != value.No })
-	if slices.ContainsFunc(s.bounds, func(bound *invariant) bool { return s.truthAt(bound, n) != value.Yes }) {
-		return value.Maybe
-	}
-	registers := s.compiler.outside.registers
-	delete(registers, "exit")
 	next, stutters, isKnown := s.stepsFrom(n)
-	if _, exits := registers["exit"]; exits || !isKnown || s.count+len(next) > mostFinalStates {
+	if s.frame.fault.at != nil { // an Assert has failed
+		s.end = cmp.Or(s.end, n)
+		return value.No
+	}
+	if !isKnown || s.count+len(next) > mostFinalStates {
 		return value.Maybe
 	}
 	if len(next) == 0 {
@@ -113,8 +122,7 @@ func (s *finalSteps) mayEnd(n *node) value.Truth {
 
 // isGoodEnd judges a node that no step changes.
 func (s *finalSteps) isGoodEnd(n *node, stutters bool) bool {
-	isUnmet := func(g goal) bool { return g.stays && s.isMet(g, n) == value.No }
-	if n.broken != nil || len(s.unmet) > 0 || slices.ContainsFunc(s.goals, isUnmet) {
+	if n.broken != nil || s.falseProperty(n) != nil {
 		return false
 	}
 	return stutters || !s.needsLastStep(n)
@@ -156,7 +164,7 @@ func (r *traceRun) trySteps(n *node, force bool, take func(*state) bool) (done b
 			panic(tooMuch{})
 		}
 	}
-	r.compiler.outside.level = n.level
+	r.compiler.outside.level, *f.fault = n.level, fault{}
 	done = f.bounded(10*defaultWork, func() {
 		f.force = force
 		r.successorsOf(n)
@@ -224,7 +232,7 @@ func (r *traceRun) endsOnLastLine(n *node) bool {
 	r.leftLastLine = true
 	next, stutters, isKnown := r.stepsFrom(n)
 	isFinal := stutters && len(next) == 0 && isKnown
-	return isFinal && r.options.checksDeadlock && r.unmetGoal(n) == nil
+	return isFinal && (r.options.checksDeadlock || len(r.properties) > 0) && r.falseProperty(n) == nil
 }
 
 // cursorStopsShort reports whether no step moves the cursor past the last line, even if all its conditions hold.
@@ -236,20 +244,6 @@ func (r *traceRun) cursorStopsShort(beforeLast *node) bool {
 		}))
 	}
 	return r.stopsShort == value.Yes
-}
-
-// findStops finds what may keep TLC from going on after the last line, apart from the invariants that are left out.
-func (r *traceRun) findStops() {
-	k, o := r.compiler, &r.options
-	exits := func(name string) bool { return k.hasSafely(exiting(), named(name)) }
-	r.exits = slices.ContainsFunc(slices.Concat(o.constraints, o.actionConstraints, o.Invariants), exits)
-	for _, e := range r.constraints() {
-		_ = k.try(func() {
-			if x := (closure{e, nil, k.main}); r.boundsCursor(x) && !k.has(calling("TLCSet"), x) {
-				r.bounds = append(r.bounds, r.condition("", x))
-			}
-		})
-	}
 }
 
 // exiting returns the search for TLCSet("exit", …).

@@ -91,7 +91,7 @@ func unknownAt(at syntax.Place) string {
 
 // noting runs something in the first possible state, and returns the notes that it leaves.
 func (c *Checker) noting(do func(*frame)) *notes {
-	n := &notes{names: c.module.Variables, set: make(map[int]syntax.Place)}
+	n := &notes{names: c.module.Variables, set: make(map[int]syntax.Place), quotes: c.compiler.outside.hasLog()}
 	c.aside(func() {
 		c.frame.why, c.frame.now = n, c.states[0].values
 		do(&c.frame)

@@ -12,7 +12,7 @@ import (
 func (c *compiler) kind(e *syntax.Expr, env *scope, primed bool) eval {
 	switch e.Kind {
 	case syntax.Literal:
-		if s, ok := e.Value.Text(); ok {
+		if s, ok := e.Value.Text(); ok && !e.Value.IsModel() {
 			return constant(c.text(s))
 		}
 		return constant(e.Value)
@@ -34,11 +34,14 @@ func (c *compiler) kind(e *syntax.Expr, env *scope, primed bool) eval {
 	case syntax.Field:
 		return c.field(e, env, primed)
 	case syntax.Tuple, syntax.Set:
+		if c.outside.logCalls[e] {
+			return c.outside.pasted(e, c.elements(e, env, primed))
+		}
 		return c.elements(e, env, primed)
 	case syntax.Record, syntax.Records:
 		return c.record(e, env, primed)
 	case syntax.Function:
-		return c.function(e, env, primed)
+		return c.derived(e, env, c.function(e, env, primed))
 	case syntax.Functions:
 		runs := c.all(e.Args, env, primed)
 		return func(f *frame) value.Value {
@@ -76,12 +79,13 @@ func (c *compiler) junction(e *syntax.Expr, env *scope, primed bool) eval {
 	}
 	return func(f *frame) value.Value {
 		all := answer
-		for _, run := range runs {
+		for i, run := range runs {
 			v := run(f)
 			switch v.Truth() {
 			case decides:
 				return v
 			case value.Maybe:
+				f.noValue(e.Args[i])
 				all = value.Maybe
 			}
 		}
@@ -98,6 +102,7 @@ func (c *compiler) branch(e *syntax.Expr, env *scope, primed bool) eval {
 		case value.No:
 			return runs[2](f)
 		}
+		f.noValue(e.Args[0])
 		f.blind++
 		v := value.Join(runs[1](f), runs[2](f))
 		f.blind--
@@ -146,10 +151,13 @@ func (c *compiler) apply(e *syntax.Expr, env *scope, primed bool) eval {
 	}
 	var fn eval
 	c.indexed(e, env, func() { fn = c.expr(e.Args[0], env, primed) })
-	if slot, ok := c.slotOf(e.Args[1], env); ok {
-		return c.watching(func(f *frame) value.Value { return value.Apply(fn(f), f.local[slot]) })
+	if c.explaining != nil {
+		return c.watchedApply(fn, x)
 	}
-	return c.watching(func(f *frame) value.Value { return value.Apply(fn(f), x(f)) })
+	if slot, ok := c.slotOf(e.Args[1], env); ok {
+		return func(f *frame) value.Value { return value.Apply(fn(f), f.local[slot]) }
+	}
+	return func(f *frame) value.Value { return value.Apply(fn(f), x(f)) }
 }
 
 func (c *compiler) field(e *syntax.Expr, env *scope, primed bool) eval {

@@ -1,19 +1,26 @@
 package tla
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec/tla/value"
+)
 
 // Which lines of the log a behaviour of a trace specification has read, and which is next.
 
-// line returns the line of the log that is item i of a track, from 0.
+// line returns the line that is item i of a track, from 0, or [NoLine].
 func (r *traceRun) line(t *track, i int) int {
-	i = max(i, 0)
-	if i < len(t.items) {
-		if line := r.compiler.outside.lineOf(t.items[i]); line > 0 {
-			return line
-		}
-		i += len(r.log) - len(t.items) // the specification made its own records, perhaps without a header
+	if len(t.items) == 0 {
+		return NoLine
 	}
-	return max(1, min(i+1, len(r.log)))
+	i = max(0, min(i, len(t.items)-1))
+	if line := r.compiler.outside.lineOf(t.items[i]); line > 0 {
+		return line
+	}
+	if len(t.items) == len(r.log) && value.Identical(t.items[i], r.log[i]) { // a line need not be a record
+		return i + 1
+	}
+	return NoLine
 }
 
 // nextLine returns the line that is next in a node. Of several tracks it takes the one that a reason is about, which may
@@ -35,21 +42,24 @@ func (r *traceRun) nextLine(n *node, why *Reason) int {
 		return looked
 	case len(pending) > 0:
 		return slices.Min(pending)
-	case r.cursor != nil:
-		return len(r.log)
+	case r.cursor != nil && n.parent != nil:
+		return r.lastLine(n)
 	}
-	return r.line(&track{}, n.read)
+	return NoLine
 }
 
 // lineInto returns the line that the step into a node has read; 0 if it has read none.
 func (r *traceRun) lineInto(n *node) int {
 	if r.cursor == nil {
-		return r.line(&track{}, n.read-1)
+		return NoLine
 	}
 	for i := range r.cursor {
 		t := &r.cursor[i]
 		before, _ := t.read(n.parent.values, n.parent.level)
-		if after, _ := t.read(n.values, n.level); after != before {
+		switch after, _ := t.read(n.values, n.level); {
+		case after != before && r.invariantsIndex: // they look at the line where the step has arrived
+			return r.line(t, after-1)
+		case after != before:
 			return r.line(t, before)
 		}
 	}
@@ -59,7 +69,7 @@ func (r *traceRun) lineInto(n *node) int {
 // lastLine returns the last line that was read on the way to a node, or else the first that will be.
 func (r *traceRun) lastLine(n *node) int {
 	for ; n.parent != nil; n = n.parent {
-		if line := r.lineInto(n); line > 0 {
+		if line := r.lineInto(n); line != 0 {
 			return line
 		}
 	}
@@ -69,24 +79,31 @@ func (r *traceRun) lastLine(n *node) int {
 	return r.nextLine(n, nil)
 }
 
-// setFates notes which lines a behaviour has read. end is nil if there is none.
+// setFates notes which lines a behaviour has read. end is nil if there is none. If the lines of some items are not
+// known, all lines share one fate.
 func (r *traceRun) setFates(v *Validation, end *node, accepted bool) {
-	tracks := r.cursor
-	if tracks == nil {
-		tracks = cursor{{items: r.log}}
+	set := func(line int, isRead bool) {
+		if fate := &v.Fates[line-1]; isRead {
+			*fate = Explained
+		} else if *fate == Unread {
+			*fate = Unreached
+		}
 	}
-	for i := 0; i < len(tracks) && len(r.log) > 0; i++ {
-		t, read := &tracks[i], 0
-		if end != nil && r.cursor != nil {
+	areKnown := r.cursor != nil
+	for i := range r.cursor {
+		t, read := &r.cursor[i], 0
+		if end != nil {
 			read, _ = t.read(end.values, end.level)
 		}
 		for k := range t.items {
-			fate := &v.Fates[r.line(t, k)-1]
-			if accepted || k < read {
-				*fate = Explained
-			} else if *fate == Unread {
-				*fate = Unreached
+			if line := r.line(t, k); line == NoLine {
+				areKnown = false
+			} else if line <= len(v.Fates) {
+				set(line, accepted || k < read)
 			}
 		}
+	}
+	for i := 0; !areKnown && i < len(v.Fates); i++ {
+		set(i+1, accepted)
 	}
 }

@@ -35,6 +35,13 @@ type frame struct {
 	why     *notes
 	force   bool // conditions that are false are passed over, and counted
 	forced  int
+
+	stop     func() bool `state:"-"` // see [Options.Stop]; may be nil
+	nextPoll int         // the work at which to ask it again
+
+	// Of a trace specification.
+	fault    *fault // nil for a plain one
+	isStrict bool   // an expression without a value is a fault too
 }
 
 // tooMuch is thrown when a line needs more work than is allowed.
@@ -42,15 +49,26 @@ type tooMuch struct{}
 
 // spend counts work.
 func (f *frame) spend(n int) {
-	if f.work += n; f.work > f.limit {
+	if f.work += n; f.work > f.limit || f.work > f.nextPoll {
+		f.poll()
+	}
+}
+
+// pollWork is how much is done between two calls of stop: a few milliseconds.
+const pollWork = 1 << 16
+
+// poll ends an evaluation that has done too much, or that is no longer wanted.
+func (f *frame) poll() {
+	if f.work > f.limit || f.stop != nil && f.stop() {
 		panic(tooMuch{})
 	}
+	f.nextPoll = f.work + pollWork
 }
 
 // visit counts the work for one member of a set. A lazy set has just built it.
 func (f *frame) visit(set, member value.Value) {
 	if set.Kind() == value.KindLazy {
-		f.work += value.Size(member) / 2
+		f.work += value.Size(member)
 	}
 	f.spend(1)
 }
@@ -122,14 +140,14 @@ func (f *frame) bounded(limit int, do func()) (done bool) {
 		}
 		f.clean()
 	}()
-	f.work, f.limit = 0, limit
+	f.work, f.limit, f.nextPoll = 0, limit, pollWork
 	do()
 	return true
 }
 
 // clean makes the frame ready after its work was interrupted.
 func (f *frame) clean() {
-	*f = frame{local: f.local, next: make([]value.Value, len(f.next)), work: f.work, choosing: f.choosing}
+	*f = frame{local: f.local, next: make([]value.Value, len(f.next)), work: f.work, choosing: f.choosing, stop: f.stop, fault: f.fault}
 }
 
 // goOn continues a step unless a condition is false. If it is unknown, the step rests on an assumption.
@@ -140,6 +158,7 @@ func (f *frame) goOn(t value.Truth, at *syntax.Expr, then step) {
 		then(f)
 		f.held--
 	case value.Maybe:
+		f.noValue(at)
 		if f.why != nil {
 			f.why.doubt(f, at)
 		}

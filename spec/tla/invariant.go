@@ -12,6 +12,7 @@ type invariant struct {
 	at      closure
 	onSteps bool // it is the [A]_v of a property [][A]_v
 	atFirst bool // it is the part of a property that is about the first state
+	asksTLC bool // it uses TLCGet or TLCSet, so it does not only depend on the variables
 	run     eval
 	reads   []int // the variables
 	*watched
@@ -28,21 +29,18 @@ type watched struct {
 	dropped bool // it takes too long, and is not evaluated any more
 }
 
-// compileInvariants compiles the invariants, and the safety parts of the properties. It leaves out those for which
-// leave, which may be nil, returns true.
-func (c *Checker) compileInvariants(leave func(name string, part closure) bool) error {
+// compileInvariants compiles the invariants, and the safety parts of the properties.
+func (c *Checker) compileInvariants() error {
 	for _, name := range c.options.Invariants {
 		err := c.compiler.try(func() {
-			if at := (closure{named(name), nil, c.compiler.main}); leave == nil || !leave(name, at) {
-				c.invariants = append(c.invariants, c.invariant(name, at))
-			}
+			c.invariants = append(c.invariants, c.invariant(name, closure{named(name), nil, c.compiler.main}))
 		})
 		if err != nil {
 			return err
 		}
 	}
 	for _, name := range c.options.Properties {
-		c.compileProperty(name, leave)
+		c.compileProperty(name)
 	}
 	return nil
 }

@@ -21,6 +21,12 @@ type World struct {
 	// are no files.
 	Read func(path string, lines bool) (value.Value, error)
 
+	// ReadLog is Read for a log that is not the one which the user has named. It may be nil too.
+	ReadLog func(path string, lines bool) (*Document, error) `state:"-"`
+
+	// Print gets what Print and PrintT write. It may be nil.
+	Print func(text string) `state:"-"`
+
 	// ReadText returns any other file. It may be nil too.
 	ReadText func(path string) ([]byte, error)
 }
@@ -28,6 +34,7 @@ type World struct {
 // Document is a log that is one JSON value, such as an object with a list of events for each thread. A trace
 // specification reads it with JsonDeserialize.
 type Document struct {
+	Name  string // of its file; may be empty
 	Value value.Value
 	Lines map[value.Value]int // for each record in a list: the line where it begins, from 1
 }
@@ -40,11 +47,21 @@ type outside struct {
 	// Of a trace specification.
 	document  *Document              // nil if the log has a value in each line
 	log       value.Value            // none if the specification is not one
-	logCalls  map[*syntax.Expr]bool  // the calls of ndJsonDeserialize that get the log
-	lines     map[value.Value]int    // for each record of the log, and those inside it: its line, from 1
+	logCalls  map[*syntax.Expr]bool  // the expressions that are logs, see logs.go
+	lines     map[value.Value]int    // for each record of a log, and those inside it: its line, from 1
 	level     int                    // TLCGet("level"): how many states the behaviour has so far
-	diameter  int                    // the greatest level, once the search is over; 0 before
+	queue     int                    // TLCGet("queue") outside of TLC's own search
+	search    *statistics            // of that search; nil while one behaviour is followed
 	registers map[string]value.Value // by their number or name, as it is printed
+
+	checksDeadlock bool // for TLCGet("config")
+
+	logName        string                 // the path of the named log; may be empty
+	logs           map[string]value.Value // those that were read, by their paths
+	hasSeveralLogs bool                   // a path says which log is meant
+	gaveNamedLog   bool                   // the named one is among them
+	elsewhere      map[int]Record         // see [Validation.Elsewhere]
+	lastNumber     int                    // the highest number of a line so far
 
 	toldNamesApart bool // an operator has looked at the letters or the order of names, see [compiler.operand]
 }
@@ -55,14 +72,14 @@ func (o *outside) hasLog() bool { return !o.log.None() }
 func (o *outside) setLog(lines []value.Value) {
 	o.log = value.Tuple(lines...)
 	o.lines, o.registers = make(map[value.Value]int), make(map[string]value.Value)
+	o.logs, o.elsewhere = make(map[string]value.Value), make(map[int]Record)
+	o.lastNumber, o.queue = len(lines), 1
 	if o.document != nil {
 		o.log, o.lines = o.document.Value, o.document.Lines
 		return
 	}
 	for i, line := range lines {
-		for _, record := range records(line, 2) {
-			o.lines[record] = i + 1
-		}
+		o.noteRecord(line, i+1)
 	}
 }
 
@@ -121,10 +138,14 @@ func (c *compiler) external(e *syntax.Expr, env *scope, primed bool) (eval, bool
 			texts = append(texts, value.String(o.Environment[name]))
 		}
 		return constant(value.Record(names, texts)), true
+	case o.Print != nil && (e.Name == "PrintT" && n == 1 || e.Name == "Print" && n == 2):
+		return o.printing(c.all(e.Args, env, primed)), true
 	case e.Name == "atoi" && n == 1:
 		return atoi(c.expr(e.Args[0], env, primed)), true
 	case o.logCalls[e]:
-		return constant(o.log), true
+		return c.logFile(e, env, primed), true
+	case e.Name == "CounterExample" && n == 0: // a POSTCONDITION is evaluated only if there is none
+		return constant(value.Record([]string{"action", "state"}, []value.Value{value.SetOf(), value.SetOf()})), true
 	case (e.Name == "ndJsonDeserialize" || e.Name == "JsonDeserialize") && n == 1:
 		return o.file(e, c.expr(e.Args[0], env, primed)), true
 	case e.Name == "Deserialize" && n == 2:
@@ -147,6 +168,22 @@ func (c *compiler) external(e *syntax.Expr, env *scope, primed bool) (eval, bool
 		return c.tlcSet(e, env, primed), true
 	}
 	return nil, false
+}
+
+// printing is PrintT(text), or Print(text, result).
+func (o *outside) printing(args []eval) eval {
+	return func(f *frame) value.Value {
+		text, result := f.built(args[0](f)).Whole(), value.True
+		if len(args) == 2 {
+			result = args[1](f)
+			text += "  " + result.Whole()
+		}
+		f.picks++ // so that it is evaluated again the next time
+		if o.Print != nil && f.probe == nil {
+			o.Print(text)
+		}
+		return result
+	}
 }
 
 // atoi reads a number from a text, such as a variable of the environment.
@@ -215,13 +252,27 @@ func (c *compiler) tlcGet(e *syntax.Expr, env *scope, primed bool) eval {
 		case name == "level":
 			return value.Int(int64(o.level + ahead))
 		case name == "config":
-			return value.Record([]string{"mode", "worker"}, []value.Value{value.String("bfs"), value.Int(1)})
-		case name == "stats" && o.diameter > 0:
-			return value.Record([]string{"diameter"}, []value.Value{value.Int(int64(o.diameter))})
+			return value.Record([]string{"deadlock", "mode", "worker"}, []value.Value{value.Is(o.checksDeadlock).Value(), value.String("bfs"), value.Int(1)})
+		case name == "stats":
+			return o.statistics()
+		case name == "diameter", name == "distinct", name == "generated", name == "queue":
+			return value.Apply(o.statistics(), key)
 		}
 		return value.Unknown
 	}
 }
+
+// statistics is TLCGet("stats"). Outside of TLC's own search, the present behaviour counts as the only one.
+func (o *outside) statistics() value.Value {
+	s := cmp.Or(o.search, &statistics{generated: o.level, distinct: o.level, diameter: o.level, queue: o.queue})
+	number := func(n int) value.Value { return value.Int(int64(n)) }
+	return value.Record(
+		[]string{"diameter", "distinct", "duration", "generated", "queue", "worker"},
+		[]value.Value{number(s.diameter), number(s.distinct), number(0), number(s.generated), number(s.queue), number(0)})
+}
+
+// exitRegister is where TLCSet("exit", TRUE) asks TLC to stop.
+const exitRegister = "exit"
 
 func (c *compiler) tlcSet(e *syntax.Expr, env *scope, primed bool) eval {
 	o := c.outside

@@ -118,7 +118,7 @@ func (p *pick) blame(f *frame, tried bool) {
 		return
 	}
 	f.why.begin()
-	f.why.note(f, Reason{Place: p.at.Place, condition: closure{body: p.at}, For: "  is " + p.set(f).String() + ", which has no " + p.name + " for this step"})
+	f.why.note(f, Reason{Place: p.at.Place, condition: closure{body: p.at}, For: "  is " + f.why.show(p.set(f)) + ", which has no " + p.name + " for this step"})
 	f.held = held
 }
 

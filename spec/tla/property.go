@@ -8,7 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// A PROPERTY is a conjunction. Its parts []P and [][A]_v can be false of a finite log, and are checked as invariants
+// A PROPERTY of a plain specification is a conjunction. Its parts []P and [][A]_v can be false of a finite log, and are checked as invariants
 // are. Every other part, such as <>P or fairness, makes the property one that the report names as skipped.
 
 // temporal returns the search for an operator that is about whole behaviours.
@@ -19,7 +19,11 @@ func temporal() *search {
 }
 
 func isFairness(e *syntax.Expr) bool {
-	return strings.HasPrefix(e.Name, "WF_") || strings.HasPrefix(e.Name, "SF_")
+	name := e.Name
+	if e.Kind == syntax.Call && len(e.Names) > 0 { // WF_Instance!vars(A)
+		name = e.Names[0]
+	}
+	return strings.HasPrefix(name, "WF_") || strings.HasPrefix(name, "SF_")
 }
 
 // has runs a search in an expression of any module.
@@ -55,8 +59,8 @@ func (x closure) operand(operator string) (_ closure, ok bool) {
 	return closure{x.body.Args[0], x.env, x.home}, true
 }
 
-// compileProperty adds the safety parts of a property to the invariants. For leave, see [Checker.compileInvariants].
-func (c *Checker) compileProperty(name string, leave func(name string, part closure) bool) {
+// compileProperty adds the safety parts of a property to the invariants.
+func (c *Checker) compileProperty(name string) {
 	k, whole := c.compiler, true
 	var parts []closure
 	if k.try(func() { parts = k.temporalParts(closure{named(name), nil, k.main}) }) != nil || c.module.Defs[name] == nil {
@@ -66,11 +70,8 @@ func (c *Checker) compileProperty(name string, leave func(name string, part clos
 		err := k.try(func() {
 			always, isAlways := part.operand("[]")
 			switch {
-			case leave != nil && leave(name, part):
-			case !k.has(temporal(), part) && k.outside.hasLog(): // a trace specification says where its log begins
-				first := c.invariant(name, part)
-				first.atFirst = true
-				c.invariants = append(c.invariants, first)
+			case !k.has(temporal(), part) && k.outside.hasLog(): // only for where it indexes the log
+				c.invariant(name, part)
 			case !k.has(temporal(), part): // about the first state, which a log need not begin with
 				whole = whole && c.holdsAtFirst(part)
 			case !isAlways || k.has(temporal(), always):

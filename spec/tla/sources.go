@@ -1,6 +1,7 @@
 package tla
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
@@ -198,7 +199,7 @@ func (in *sources) noteTexts(e *syntax.Expr) {
 func (in *sources) noteBuiltIn(e *syntax.Expr) {
 	switch {
 	case in.run.compiler.outside.logCalls[e]:
-		in.constants = append(in.constants, in.run.compiler.outside.log)
+		in.constants = slices.AppendSeq(append(in.constants, in.run.compiler.outside.log), maps.Values(in.run.compiler.outside.logs))
 	case e.Name == "TLCGet" && len(e.Args) == 1 && e.Args[0].Text() == `"level"`:
 	case e.Name == "IOEnv", slices.Contains(opaque, e.Name):
 		in.isOpaque = true

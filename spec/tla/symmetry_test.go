@@ -132,7 +132,7 @@ func searchOf(t *testing.T, m *syntax.Module, log []value.Value, how *choosing) 
 	require.NoError(t, err)
 	unmet, err := r.compile()
 	require.NoError(t, err)
-	require.Empty(t, unmet)
+	require.Nil(t, unmet)
 	return r
 }
 

@@ -61,7 +61,15 @@ func (c *compiler) enter(e *syntax.Expr, env *scope, seek bool, then step) (s st
 	case m.body == nil:
 		return c.guard(e, env, then)
 	default:
-		clear = c.expand(e, m, env, c.init, func(inner *scope) { s = c.action(m.body, inner, seek && !hit, then) })
+		body := func(then step) (s step) {
+			clear = c.expand(e, m, env, c.init, func(inner *scope) { s = c.action(m.body, inner, seek && !hit, then) })
+			return s
+		}
+		if c.explaining != nil && m.def != nil && c.isAction(e, env) {
+			s = c.explaining.calling(e.Name, then, body)
+		} else {
+			s = body(then)
+		}
 	}
 	if s != nil && hit {
 		s = c.hit(e, env, s)

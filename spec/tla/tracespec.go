@@ -3,6 +3,7 @@ package tla
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -11,12 +12,12 @@ import (
 )
 
 // A trace specification reads its log itself, with ndJsonDeserialize, and allows only the behaviours that fit it. No line
-// drives the check. A search in depth runs Init and Next, until a behaviour has read the whole log.
+// drives the check. judgement.go says how two searches through Init and Next give the verdict.
 
 // IsTraceSpecification reports whether the steps of a specification depend on a log that it reads itself.
 func IsTraceSpecification(m *syntax.Module, o Options) (is bool) {
 	k := newCompiler(m, o)
-	_ = k.try(func() { is = len(k.findLogCalls(o.stepFormulas())) > 0 }) // New reports what is wrong
+	_ = k.try(func() { is = len(k.findLogs(&o)) > 0 }) // New reports what is wrong
 	return is
 }
 
@@ -35,7 +36,11 @@ const (
 	Unreached                 // no behaviour comes as far
 )
 
-// Validation is the result for one log. Lines count from 1.
+// NoLine stands for the number of a line if it is not known from which line a record of the specification was made.
+const NoLine = -1
+
+// Validation is the result for one log. Lines count from 1. A number may also be [NoLine], or lie beyond the last
+// line if the record is in another file.
 type Validation struct {
 	*Checker
 	Fates []LineFate // by line, from the first
@@ -45,27 +50,42 @@ type Validation struct {
 	Refusal Refusal
 	Hint    string // what else is worth knowing about that line; may be empty
 
-	// Broken is the invariant or property that every behaviour breaks; empty if there is none.
+	// Broken is the invariant or property that is false; empty if there is none.
 	Broken       string
-	BrokenAt     int // the line after which
+	BrokenAt     int    // the line after which
+	How          string // what to say of it in place of "is not true after this line"; mostly empty
 	BrokenReason *Reason
 
 	// Unsure says why the log is neither accepted nor certainly refused; empty if it is.
-	Unsure string
+	Unsure   string
+	UnsureAt int // the line that it is about; 0 if it is about the finding, or the whole log
+
+	// Unsearched says why not all behaviours were searched, although the log conforms; empty if they were, or need not be.
+	Unsearched     string
+	IsOneBehaviour bool // only one had to be
+
+	Elsewhere map[int]Record // by the number of a line: where a module or another file has it
 }
 
 // Validate runs a trace specification on the lines of a log.
 func Validate(m *syntax.Module, o Options, log []value.Value) (*Validation, error) {
-	// TLC's CHOOSE takes a first value too, but its order is not ours. So only a refusal needs the other values.
+	// TLC's CHOOSE takes a first value too, but its order is ours only for numbers. So a refusal needs the other values.
 	first := &choosing{first: true}
 	v, err := validate(m, o, log, first)
-	if err != nil || !first.hadOthers || v.Refused == 0 && v.Broken == "" {
+	if err != nil || !first.hadOthers || v.Refused == 0 && v.Broken == "" || v.Unsure != "" {
 		return v, err
 	}
+	needsAll := o.isConfigured && !o.AnyBehaviour
+	isTLCsOrder := needsAll && !first.mayDiffer
+	o.isConfigured = false // TLC makes only one of these picks
 	every, err := validate(m, o, log, nil)
-	if err != nil || every.Unsure != "" {
-		v.Unsure = cmp.Or(v.Unsure, "the specification may allow the line if a CHOOSE picks another value")
+	isAllowed := err == nil && every.Refused == 0 && every.Broken == ""
+	switch {
+	case err != nil, every.Unsure != "", isAllowed && isTLCsOrder:
+		v.Unsure = "the specification may allow the line if a CHOOSE picks another value"
 		return v, nil
+	case isAllowed && needsAll:
+		every.Unsearched = "the log fits only some of the values that a CHOOSE may pick, and TLC may pick another"
 	}
 	return every, nil
 }
@@ -76,12 +96,23 @@ type traceRun struct {
 	depthFirst
 	ending
 	acceptance
-	log  []value.Value
-	next step         // Next with the constraints
-	from *node        // the node that is being expanded
-	take func(*state) // gets its successors in the place of the search; mostly nil
+	conclusion
+	log      []value.Value
+	next     step         // Next with the constraints
+	bareNext step         // and without them
+	from     *node        // the node that is being expanded
+	take     func(*state) // gets its successors in the place of the search; mostly nil
 
-	indexings map[*syntax.Expr][]indexing // for each f[x] in the steps, one for each time that it was compiled
+	indexings       map[*syntax.Expr][]indexing // for each f[x] in the steps, one for each time that it was compiled
+	invariantsIndex bool                        // the steps only count the lines, and the cursor was found in the invariants
+	tellsEnd        bool                        // there is no cursor, but the configuration says when the log is read
+
+	// How a search begins.
+	firstStates    []*state
+	firstRegisters map[string]value.Value
+	initFailure    *failure // nil if TLC could compute the initial states
+
+	unevaluated *failure // the first atom of a temporal formula that had no value; mostly nil
 }
 
 // traceWork bounds one evaluation. The first ones go through the whole log.
@@ -91,20 +122,43 @@ const traceWork = 100 * defaultWork
 func searchWork(lines int) int { return 3*traceWork + traceWork/1000*lines }
 
 func validate(m *syntax.Module, o Options, log []value.Value, how *choosing) (*Validation, error) {
-	r, err := newTraceRun(m, o, log, how)
+	v, world, err := validateAs(m, o, log, how, false)
+	if world != nil && !o.Pasted && len(world.logs) > 1 {
+		if v, world, err = validateAs(m, o, log, how, true); !world.gaveNamedLog {
+			return nil, fmt.Errorf("%s reads several logs, and none is called %s; name one of %s",
+				m.Source.Name, baseName(o.LogName), strings.Join(slices.Sorted(maps.Keys(world.logs)), ", "))
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
+	if o.Pasted && !world.gaveNamedLog {
+		v.Unsure = cmp.Or(v.Unsure, "the log that is pasted into the specification was checked, and it differs from this one; paste it again, or name that module as the log")
+	}
+	v.Elsewhere = world.elsewhere
+	return v, nil
+}
+
+// validateAs is validate for a specification that reads one log, or several. It also returns what was read.
+func validateAs(m *syntax.Module, o Options, log []value.Value, how *choosing, hasSeveralLogs bool) (*Validation, *outside, error) {
+	r, err := newTraceRun(m, o, log, how)
+	if err != nil {
+		return nil, nil, err
+	}
+	world := r.compiler.outside
+	world.hasSeveralLogs = hasSeveralLogs
 	v := &Validation{Checker: r.Checker, Fates: make([]LineFate, len(log))}
-	if v.Unsure, err = r.compile(); err != nil || v.Unsure != "" {
-		return v, err
+	switch f, err := r.compile(); {
+	case err != nil || !hasSeveralLogs && !o.Pasted && len(world.logs) > 1:
+		return nil, world, err
+	case f != nil:
+		v.Unsure = f.String()
+	case r.cursor == nil && !r.tellsEnd && !o.isConfigured:
+		return nil, world, r.noPosition()
+	default:
+		r.decide(v)
 	}
-	r.run()
-	r.conclude(v)
-	if v.Unsure == "" && r.brokenAtEnd != nil && !r.isBrokenIfLonger(v, how) {
-		v.Unsure = "every line is read, and breaking " + v.Broken + " may be how the specification says so; " + sayItPlainly
-	}
-	return v, r.compiler.outside.err
+	return v, world, world.err
 }
 
 func newTraceRun(m *syntax.Module, o Options, log []value.Value, how *choosing) (*traceRun, error) {
@@ -113,60 +167,86 @@ func newTraceRun(m *syntax.Module, o Options, log []value.Value, how *choosing) 
 	if err != nil {
 		return nil, err
 	}
-	c.frame.choosing = how
+	c.frame.choosing, c.frame.fault = how, &fault{}
 	c.compiler.outside.setLog(log)
+	c.compiler.outside.logName, c.compiler.outside.checksDeadlock = o.LogName, o.checksDeadlock
 	c.compiler.adopt(c.compiler.outside.log)
+	c.trail = make([]trail, len(m.Variables))
 	return &traceRun{Checker: c, log: log, ending: ending{hasLastStep: value.Maybe, stopsShort: value.Maybe}}, nil
 }
 
-// compile prepares the search. If the log does not meet an ASSUME, it says so.
-func (r *traceRun) compile() (unmet string, err error) {
+// compile prepares the searches. It returns a failure if TLC would stop before it searches.
+func (r *traceRun) compile() (*failure, error) {
 	c, k := r.Checker, r.compiler
-	if err := k.try(func() { k.outside.logCalls = k.findLogCalls(c.options.stepFormulas()) }); err != nil {
-		return "", err
+	if err := r.checkNames(); err != nil {
+		return nil, err
 	}
-	if unmet = r.unmetAssumption(); unmet != "" {
-		return unmet, k.outside.err
+	if err := k.try(func() { k.outside.logCalls = k.findLogs(&c.options) }); err != nil {
+		return nil, err
 	}
-
+	if f := r.checkAssumptions(); f != nil {
+		return f, k.outside.err
+	}
+	if err := r.computeInit(); err != nil {
+		return nil, err
+	}
 	if err := r.findCursor(); err != nil {
-		return "", err
+		return nil, err
 	}
-	r.findStops()
 	r.watchActions()
-	c.trail, c.taken = make([]trail, len(c.module.Variables)), make([]bool, len(c.watchedActions))
+	c.taken = make([]bool, len(c.watchedActions))
 	if err := k.try(func() { r.next = r.compileNext(r.reach) }); err != nil {
-		return "", err
+		return nil, err
 	}
-	if err := c.compileInvariants(r.leavesOut); err != nil {
-		return "", err
+	r.bareNext = r.next
+	if len(c.options.constraints)+len(c.options.actionConstraints) > 0 {
+		if err := k.try(func() { r.bareNext = k.action(named(c.options.Next), nil, false, r.reach) }); err != nil {
+			return nil, err
+		}
 	}
-	c.attend()
-	if r.findGoals(); r.cursor == nil && len(r.goals) == 0 {
-		return "", fmt.Errorf("%s: cannot tell when the whole log is read; index it by a variable, as in Log[l], or name a PROPERTY <>(…) or a POSTCONDITION that says so",
-			c.module.Source.Name)
+	if err := r.compileAcceptance(); err != nil {
+		return nil, err
 	}
 	lines := max(len(r.log), r.cursor.size())
 	r.depthFirst = depthFirst{
 		checker: c, cursor: r.cursor, lines: lines, budget: searchWork(lines),
 		invariants: c.invariants, expand: r.expand, accepts: r.isAtEnd, findSymmetry: r.findSymmetry,
-		first: c.states, firstRead: func(s *state) int { return r.linesRead(s, 1, 0) },
+		first: r.firstStates, firstRead: func(s *state) int { return r.linesRead(s, 1, 0) },
 	}
-	return "", nil
+	r.tellsEnd = r.cursor == nil && len(r.firstStates) > 0 && r.waitsForLog()
+	return nil, nil
 }
 
-// findCursor computes the initial states, and finds where the steps index the log. If they never do, the invariants and
-// properties may: the steps then only count the lines.
+// computeInit computes the initial states.
+func (r *traceRun) computeInit() (err error) {
+	k := r.compiler
+	r.initFailure = r.strictly(nil, func() { err = k.try(r.Checker.begin) })
+	if err = cmp.Or(k.outside.err, err); err != nil {
+		return err
+	}
+	r.firstStates, r.firstRegisters = r.states, maps.Clone(k.outside.registers)
+	for _, s := range r.firstStates {
+		if unset := slices.IndexFunc(s.values, value.Value.IsUnknown); r.initFailure == nil && s.assumed {
+			r.initFailure = &failure{kind: OutOfBudget, text: r.options.Init + " allows too many states"}
+		} else if r.initFailure == nil && unset >= 0 {
+			r.initFailure = &failure{kind: NoValue, text: r.options.Init + " does not give " + r.module.Variables[unset] + " a value"}
+		}
+	}
+	return nil
+}
+
+// isSpent reports whether the present search must end.
+func (r *traceRun) isSpent() bool { return r.work <= 0 || r.options.Stop != nil && r.options.Stop() }
+
+// findCursor finds where the steps index the log. If they never do, the invariants and properties may: the steps then
+// only count the lines.
 func (r *traceRun) findCursor() error {
 	c, k := r.Checker, r.compiler
 	var indexings []indexing
-	err := k.try(func() {
-		c.begin()
-		k.indexings = &indexings
-		r.compileNext(func(*frame) {})
-	})
+	k.indexings = &indexings
+	err := k.try(func() { r.compileNext(func(*frame) {}) })
 	k.indexings = nil
-	if err = cmp.Or(k.outside.err, err); err != nil {
+	if err != nil || len(r.firstStates) == 0 {
 		return err
 	}
 	r.cursor = c.chooseCursor(indexings)
@@ -176,22 +256,23 @@ func (r *traceRun) findCursor() error {
 	}
 	if r.cursor == nil {
 		r.cursor = c.chooseCursor(r.indexingsOfInvariants())
+		r.invariantsIndex = r.cursor != nil
 	}
-	if r.startsAnywhere() {
-		return fmt.Errorf("%s: %s may begin at several places of the log; if it holds several traces, check each in a file of its own",
-			c.module.Source.Name, c.options.Init)
+	if r.startsAnywhere() { // the index picks one of several traces, and is no position
+		r.cursor = nil
 	}
-	return nil
+	return k.outside.err
 }
 
 // indexingsOfInvariants returns where the invariants and properties apply a function. A state has read the line that
 // they look at.
 func (r *traceRun) indexingsOfInvariants() (indexings []indexing) {
+	skipped := r.skipped
 	r.compiler.indexings = &indexings
-	_ = r.compileInvariants(nil) // they are compiled again, which reports what is wrong
+	_ = r.compileInvariants() // they are compiled again, which reports what is wrong
 	r.compiler.indexings = nil
 	r.Checker.invariants = nil
-	r.skipped = nil
+	r.skipped = skipped
 	for i := range indexings {
 		if !indexings[i].isPrimed {
 			indexings[i].offset++
@@ -200,10 +281,10 @@ func (r *traceRun) indexingsOfInvariants() (indexings []indexing) {
 	return indexings
 }
 
-// startsAnywhere reports whether the initial states differ in how much they have read. TLC then wants a behaviour from each.
+// startsAnywhere reports whether the initial states differ in how much they have read.
 func (r *traceRun) startsAnywhere() bool {
-	first, _ := r.cursor.read(r.states[0].values, 1)
-	return slices.ContainsFunc(r.states, func(s *state) bool {
+	first, _ := r.cursor.read(r.firstStates[0].values, 1)
+	return slices.ContainsFunc(r.firstStates, func(s *state) bool {
 		read, known := r.cursor.read(s.values, 1)
 		return known && read != first
 	})
@@ -238,23 +319,6 @@ func (r *traceRun) watchActions() {
 		}
 	}
 	r.watch(named(r.options.Next), func(m meaning) bool { return r.readsOnlyCursor(m.closure) })
-}
-
-// unmetAssumption evaluates the ASSUMEs, which may also set registers of TLC, and describes the first that is false.
-func (r *traceRun) unmetAssumption() (unmet string) {
-	k, f := r.compiler, &r.frame
-	for _, e := range r.module.Assumptions {
-		if !k.hasSafely(k.readingLog(), e) && !k.hasSafely(calling("TLCSet"), e) {
-			continue
-		}
-		r.aside(func() {
-			run := k.expr(e, nil, false)
-			if f.grow(k.slots); run(f).Truth() == value.No {
-				unmet = cmp.Or(unmet, fmt.Sprintf("the log does not meet ASSUME %.200s (%s)", e.Text(), e.Place))
-			}
-		})
-	}
-	return unmet
 }
 
 // hasSafely runs a search in the main module, outside of [compiler.try].
@@ -336,10 +400,6 @@ func (r *traceRun) boundsCursor(x closure) bool {
 	return r.readsOnlyCursor(x) && !k.has(r.indexingLog(), x) && !k.has(calling("Head"), x)
 }
 
-func (r *traceRun) mentionsCursor(x closure) bool {
-	return r.cursor == nil || slices.ContainsFunc(r.compiler.variablesOf(x), r.cursor.uses)
-}
-
 // indexingLog returns the search for Log[x], where x depends on the state.
 func (r *traceRun) indexingLog() *search {
 	k, readsLog := r.compiler, r.compiler.readingLog()
@@ -362,9 +422,10 @@ func (r *traceRun) linesRead(s *state, level, before int) int {
 	return read
 }
 
-// expand adds the successors of a node. What follows the last line is left to [traceRun.isAtEnd].
+// expand adds the successors of a node. What follows the last line is left to [traceRun.isAtEnd], unless a sign of
+// success is still to come.
 func (r *traceRun) expand(n *node) {
-	if r.cursor == nil || n.read < r.cursor.size() {
+	if r.cursor == nil || len(r.signs) > 0 || n.read < r.cursor.size() {
 		r.successorsOf(n)
 	}
 }
@@ -383,6 +444,7 @@ func (r *traceRun) reach(f *frame) {
 	}
 	from := r.from
 	s := r.state(f, from.state)
+	s.assumed = s.assumed || slices.ContainsFunc(f.next, value.Value.None)
 	if r.take != nil {
 		r.take(s)
 		return

@@ -19,6 +19,8 @@ type Reason struct {
 	Sides       [2]string // how the two sides are written
 	For         string    // for which member of a set it is false, "p is bank"
 
+	Tried []string // of a trace specification: the actions that the condition stands in, the outermost first
+
 	Held  int    // how many conditions held before this one
 	Reads []Read // what the condition depends on
 
@@ -45,7 +47,8 @@ type Read struct {
 	By    Change // the last line that changed it; its Ref is 0 if none did
 
 	variable int
-	key      value.Value // none if it is all of the variable
+	key      value.Value   // none if it is all of the variable
+	deeper   []value.Value // the keys that lead on from there; only for a trace specification
 }
 
 // notes collects reasons while a line is explained once more, after it was refused.
@@ -59,6 +62,8 @@ type notes struct {
 	record value.Value // the last one of its log that was looked at; none if none was
 	looked bool        // the present condition has looked at a line
 	lacked string      // a field that it did not find there; mostly empty
+	calls  []string    // see [Reason.Tried]
+	quotes bool        // strings keep their quotation marks
 
 	set map[int]syntax.Place // where the step says what a variable becomes
 
@@ -78,7 +83,7 @@ func (n *notes) begin() { n.reads = n.reads[:0] }
 func (n *notes) read(variable int) { n.add(Read{Name: n.names[variable], variable: variable}) }
 
 func (n *notes) readAt(variable int, key value.Value) {
-	n.add(Read{Name: n.names[variable] + part(key), variable: variable, key: key})
+	n.add(Read{Name: n.names[variable] + "[" + n.show(key) + "]", variable: variable, key: key})
 }
 
 func (n *notes) readField(variable int, name value.Value) {
@@ -86,6 +91,46 @@ func (n *notes) readField(variable int, name value.Value) {
 }
 
 func part(key value.Value) string { return "[" + key.String() + "]" }
+
+// show writes a value. The log of a plain specification does not tell strings from other values, so it has no quotation marks.
+func (n *notes) show(v value.Value) string {
+	if n.quotes {
+		return v.Quoted()
+	}
+	return v.String()
+}
+
+// narrow notes that of a value which was read, only one part matters. n may be nil.
+func (n *notes) narrow(f *frame, whole, key value.Value, isField bool) {
+	if n == nil || key.Partly() {
+		return
+	}
+	at := slices.IndexFunc(n.reads, func(r Read) bool { return r.of(f.now).Same(whole) })
+	if at < 0 {
+		return
+	}
+	r := n.reads[at]
+	n.reads = slices.Delete(n.reads, at, at+1)
+	n.add(r.part(key, n.selector(key, isField)))
+}
+
+// selector is ".key" or "[key]".
+func (n *notes) selector(key value.Value, isField bool) string {
+	if isField {
+		return "." + key.String()
+	}
+	return "[" + n.show(key) + "]"
+}
+
+func (r Read) part(key value.Value, selector string) Read {
+	r.Name += selector
+	if r.key.None() {
+		r.key = key
+	} else {
+		r.deeper = append(slices.Clip(r.deeper), key)
+	}
+	return r
+}
 
 func (n *notes) add(r Read) {
 	if len(n.reads) < 24 && !slices.ContainsFunc(n.reads, func(s Read) bool { return s.Name == r.Name }) {
@@ -115,10 +160,16 @@ func (n *notes) refuse(c *compiler, f *frame, at closure) {
 		part, env := n.smallest(c, f, at.body, at.env, &r.For)
 		r.Place, r.Text, r.condition = part.Place, part.Text(), closure{part, env, c.home}
 		n.begin()
-		if part.Kind == syntax.Call && len(part.Args) == 2 && (binary[part.Name] != nil || part.Name == `\in` || part.Name == `\notin`) {
+		switch {
+		case part.Kind == syntax.Unchanged && n.changed(c, f, part.Args[0], env, &r):
+			n.whereDifferent(f, &r)
+		case part.Kind == syntax.Call && len(part.Args) == 2 && (binary[part.Name] != nil || part.Name == `\in` || part.Name == `\notin`):
 			r.Left, r.Right = n.value(c, f, part.Args[0], env), n.value(c, f, part.Args[1], env)
 			r.Sides = [2]string{part.Args[0].Text(), part.Args[1].Text()}
-		} else {
+			if part.Name == "=" {
+				n.whereDifferent(f, &r)
+			}
+		default:
 			n.value(c, f, part, env)
 		}
 		n.note(f, r)
@@ -140,7 +191,7 @@ func (n *notes) note(f *frame, r Reason) {
 			r.For += "  in the middle of a composed step"
 		}
 	}
-	r.record = n.record
+	r.record, r.Tried = n.record, n.calls
 	n.best = &r
 }
 
@@ -167,6 +218,9 @@ func (r *Read) of(variables []value.Value) value.Value {
 	v := variables[r.variable]
 	if !r.key.None() {
 		v = value.Apply(v, r.key)
+	}
+	for _, key := range r.deeper {
+		v = value.Apply(v, key)
 	}
 	return v
 }
@@ -196,6 +250,9 @@ func (n *notes) smallest(c *compiler, f *frame, e *syntax.Expr, env *scope, of *
 			e = next
 		case e.Kind == syntax.Call && e.Name == "=>" && len(e.Args) == 2:
 			e = e.Args[1]
+		case e.Kind == syntax.Call && e.Name == "Assert" && len(e.Args) == 2:
+			*of += "  the Assert says " + n.value(c, f, e.Args[1], env).Quoted()
+			e = e.Args[0]
 		case e.Kind == syntax.If:
 			next := e.Args[2]
 			if n.value(c, f, e.Args[0], env).Truth() == value.Yes {
@@ -267,7 +324,7 @@ func (n *notes) example(c *compiler, f *frame, e *syntax.Expr, env *scope, is va
 		f.local[s] = found[i]
 		for name := inner; name != env; name = name.up {
 			if name.slot == s {
-				*of += "  " + name.name + " is " + found[i].String()
+				*of += "  " + name.name + " is " + n.show(found[i])
 			}
 		}
 	}

@@ -305,19 +305,19 @@ func (d *Driver) count(kind, why string, rec *ingest.Record) {
 
 // list adds a finding to the report. It highlights the finding's fields and the given spans.
 func (d *Driver) list(rec *ingest.Record, f *replay.Finding, spans ...[2]int) error {
-	r := &report.Finding{Finding: f, Pos: d.trace.Place(f.Ref)}
+	r := &report.Finding{Finding: f, Pos: d.trace.Place(f.Ref).Or(f.In)}
 	if !f.Rule.Quality() && !f.Rule.Alarm() {
 		r.Caveat = d.trace.adapter.Caveat()
 	}
 	r.Line = f.Line // of an earlier line, if the finding has kept it
-	if f.Ref == rec.Ref {
+	if f.Ref == rec.Ref && f.In == nil {
 		r.Line = bytes.Clone(rec.Text())
 	}
 	if a := d.action; a != nil && a.Ref == f.Ref {
 		r.Label(d.trace.Groups.List[a.Group])
 	}
 	for _, e := range f.Why {
-		r.Why = append(r.Why, report.Evidence{Evidence: e, Pos: d.trace.Place(e.Ref)})
+		r.Why = append(r.Why, report.Evidence{Evidence: e, Pos: d.trace.Place(e.Ref).Or(e.In)})
 	}
 	if f.Missing.Ref != 0 {
 		r.Sent = d.trace.Place(f.Missing.Ref)

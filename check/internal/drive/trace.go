@@ -65,7 +65,7 @@ func Open(path string, stdin io.Reader, given *decode.Choice) (*Trace, error) {
 func OpenFile(in ingest.File, part *ingest.Part, given *decode.Choice) (*Trace, error) {
 	path := in.Path
 	if part == nil && given != nil && given.Against != "" {
-		if src, err := userspec.OpenStates(path); src != nil || err != nil {
+		if src, err := userspec.Open(path, given); src != nil || err != nil {
 			if err != nil {
 				return nil, err
 			}

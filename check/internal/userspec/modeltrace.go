@@ -16,10 +16,10 @@ import (
 // maxModelTrace is how many bytes of a model checker's trace are read.
 const maxModelTrace = 256 << 20
 
-// OpenStates opens a trace that a model checker has written: in the Informal Trace Format of
+// openStates opens a trace that a model checker has written: in the Informal Trace Format of
 // Apalache and Quint, or as TLC does with -dumpTrace json. Each of its states is a line that
 // shows all variables. It returns nil if the file is something else.
-func OpenStates(path string) (*ingest.Source, error) {
+func openStates(path string) (*ingest.Source, error) {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() || info.Size() > maxModelTrace || !strings.HasSuffix(path, ".json") {
 		return nil, nil // the caller opens it as a log, and reports any error

@@ -35,11 +35,19 @@ type Specification struct {
 	ownNames bool     // the log uses the specification's names
 	decoded  bool     // the mapping has `decoded: true`, and sees an adapter's events
 
-	// Adapter reads the log in that case; nil if its first lines decide.
+	folder    string   // of the main module
+	libraries []string // other folders with modules
+
+	// Adapter reads the log if the mapping has `decoded: true`; nil if its first lines decide.
 	Adapter *adapters.Adapter
 
 	// Keep the states that explain a trace, for reports that show them.
 	Keep bool
+
+	// What the configuration of a trace specification cannot say: that one good behaviour is enough, and the invariants
+	// whose violation means success.
+	AnyBehaviour    bool
+	SuccessIfBroken []string
 }
 
 // ReadSpecification reads a specification, and perhaps a mapping file and a configuration of TLC.
@@ -64,11 +72,9 @@ func ReadSpecification(path, mapping, config string) (*Specification, error) {
 			config = beside(m.Config)
 		}
 	}
-	text, err := s.read(path)
+	s.folder = filepath.Dir(path)
+	err := s.readModule(path)
 	if err != nil {
-		return nil, err
-	}
-	if s.module, err = syntax.Parse(filepath.Base(path), text, s.moduleLoader(path)); err != nil {
 		return nil, err
 	}
 	s.found = config == ""
@@ -86,7 +92,7 @@ func ReadSpecification(path, mapping, config string) (*Specification, error) {
 	s.options.Network, s.decoded = m.Network, m.Decoded
 	s.options.Silent = m.Silent
 	s.ownNames = mapping == "" || m.OwnNames()
-	s.options.World = s.world(filepath.Dir(path))
+	s.options.World = s.world(filesIn(s.folder))
 	if variables := s.options.World.Environment; len(variables) > 0 {
 		s.digest = sha256.Sum256(fmt.Append(s.digest[:], variables))
 	}
@@ -102,11 +108,12 @@ func (s *Specification) Settled() bool {
 // Choice returns the adapter that reads one trace as steps of the specification. each iterates over the trace's lines,
 // to learn the constants. It is nil for a live trace.
 func (s *Specification) Choice(each func(line func([]byte)) error) (*decode.Choice, error) {
-	return Bind(context.Background(), s, each)
+	return Bind(context.Background(), s, Log{Each: each})
 }
 
 // Bind is [Specification.Choice]. Its searches end early when ctx is done.
-func Bind(ctx context.Context, s *Specification, each func(line func([]byte)) error) (*decode.Choice, error) {
+func Bind(ctx context.Context, s *Specification, log Log) (*decode.Choice, error) {
+	each := log.Each
 	first, err := s.binding()
 	if err != nil {
 		return nil, err
@@ -123,8 +130,14 @@ func Bind(ctx context.Context, s *Specification, each func(line func([]byte)) er
 	if o.Constants, err = tla.Constants(s.config); err != nil {
 		return nil, err
 	}
-	if s.readsLog(&o, each) {
-		return s.validation(o, each)
+	if s.readsLog(&o, &log) {
+		return s.validation(o, log)
+	}
+	if strings.HasSuffix(log.Path, ".tla") {
+		return nil, fmt.Errorf("%s is a module, and %s reads no log that is pasted there", log.Path, s.module.Source.Name)
+	}
+	if len(s.SuccessIfBroken) > 0 {
+		return nil, fmt.Errorf("--success-if-broken is for a trace specification, and %s does not read its log", s.module.Source.Name)
 	}
 	if o.Caveat, err = s.checkAlias(each); err != nil {
 		return nil, err
@@ -152,7 +165,7 @@ func Bind(ctx context.Context, s *Specification, each func(line func([]byte)) er
 		}
 		return b
 	}
-	choice := &decode.Choice{How: "with --spec"}
+	choice := &decode.Choice{How: howSpecified}
 	choice.Adapter, choice.Program = binding.Adapter(c, fresh)
 	choice.Kinds = []any{&own.Machine{}, &own.Step{}, choice.New(&spec.Groups{}), &bytes.Buffer{}}
 	if source != nil {
@@ -208,7 +221,7 @@ func (s *Specification) Plain() *decode.Choice {
 	return &decode.Choice{Adapter: &adapters.Adapter{
 		Name: "tla", Against: s.module.Source.Name, Sniff: func([][]byte) int { return 0 },
 		New: func(*spec.Groups) adapters.Decoder { return stepless{} },
-	}, How: "with --spec"}
+	}, How: howSpecified}
 }
 
 // stepless is a decoder that ignores every line.
@@ -239,16 +252,25 @@ func (s *Specification) read(path string) ([]byte, error) {
 // Digest changes when a module or the configuration changes. A saved state is of no use after that.
 func (s *Specification) Digest() []byte { return s.digest[:] }
 
-// moduleLoader returns a loader for the modules in the specification's folder.
-func (s *Specification) moduleLoader(path string) func(string) (string, []byte) {
-	return func(module string) (string, []byte) {
-		name := module + ".tla"
-		text, err := s.read(filepath.Join(filepath.Dir(path), name))
-		if err != nil || isOwnModule(module) {
-			return "", nil // a standard module, or a missing one that is reported where it is used
-		}
-		return name, text
+// readModule reads the main module, and those that it needs.
+func (s *Specification) readModule(path string) error {
+	text, err := s.read(path)
+	if err == nil {
+		s.module, err = syntax.Parse(filepath.Base(path), text, s.findModule)
 	}
+	return err
+}
+
+// findModule returns the name and the text of a module's file. It returns nothing for a standard module, or for a
+// missing one, which is reported where it is used.
+func (s *Specification) findModule(module string) (name string, text []byte) {
+	name = module + ".tla"
+	for _, folder := range append([]string{s.folder}, s.libraries...) {
+		if text, err := s.read(filepath.Join(folder, name)); err == nil && !isOwnModule(module) {
+			return name, text
+		}
+	}
+	return "", nil
 }
 
 // readConfig reads the named configuration, or else the optional one beside the specification.

@@ -1,114 +1,162 @@
 package userspec
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/tidwall/gjson"
+
 	"github.com/tracecheck/tracecheck/adapters/binding"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec/tla"
-	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// What a specification reads by itself: its log, if it is a trace specification, other files, and the environment.
+// A trace specification reads its log by itself: as lines of JSON, as one JSON value, or pasted into a module.
 
-// ownModules are built in, whatever the folder of a specification has. Their files only declare what TLC does in Java.
-var ownModules = []string{"Json", "IOUtils", "TLC", "TLCExt", "VectorClocks", "CSV"}
+// Log is the trace that the user has named.
+type Log struct {
+	Path string                        // empty unless it is one file
+	Each func(line func([]byte)) error // calls line for all its lines; nil if it is still being written
 
-// readsLog reports whether the specification is a trace specification. If it reads the log as one JSON value, that goes
-// into the options. each may be nil.
-func (s *Specification) readsLog(o *tla.Options, each func(line func([]byte)) error) bool {
-	if s.mapping != "" {
-		return false
-	}
-	if tla.IsTraceSpecification(s.module, *o) {
-		return true
-	}
-	asDocument := *o
-	asDocument.Document = &tla.Document{}
-	if each == nil || !tla.IsTraceSpecification(s.module, asDocument) {
-		return false
-	}
-	o.Document = binding.ReadDocument(each)
-	return o.Document != nil
+	isVerbatim bool // Each gives the lines as the file has them, without unpacking a document into records
 }
 
+// readsLog reports whether the specification is a trace specification. The form of its log goes into the options.
+func (s *Specification) readsLog(o *tla.Options, log *Log) bool {
+	switch {
+	case s.mapping != "":
+		return false
+	case tla.IsTraceSpecification(s.module, *o):
+		return true
+	case log.Each == nil:
+		return false
+	}
+	asDocument := *o
+	if asDocument.Document = new(tla.Document); tla.IsTraceSpecification(s.module, asDocument) {
+		verbatim := log.verbatim()
+		if o.Document = binding.ReadDocument(verbatim.Each); o.Document != nil {
+			*log = verbatim
+		} else {
+			o.Document = binding.ReadDocument(log.Each)
+		}
+		return o.Document != nil
+	}
+	pasted := tla.Pasted(s.module, *o)
+	o.Pasted = pasted != nil && (filepath.Base(log.Path) == pasted.File || log.hasMostOf(pasted.Fields))
+	return o.Pasted
+}
+
+// hasMostOf reports whether the lines of the log have at least half of some keys. If not, the records with these fields
+// are a table of a plain specification, and were not made from the log.
+func (l *Log) hasMostOf(fields []string) bool {
+	missing := slices.Clone(fields)
+	err := l.Each(func(line []byte) {
+		missing = slices.DeleteFunc(missing, func(field string) bool { return gjson.GetBytes(line, field).Exists() })
+	})
+	return err == nil && 2*len(missing) <= len(fields)
+}
+
+func (l *Log) verbatim() Log {
+	return Log{Path: l.Path, isVerbatim: true, Each: func(line func([]byte)) error {
+		src, err := openVerbatim(l.Path)
+		if err != nil {
+			return err
+		}
+		var rec ingest.Record
+		for src.Next(&rec) {
+			line(rec.Data)
+		}
+		return errors.Join(src.Err(), src.Close())
+	}}
+}
+
+func openVerbatim(path string) (*ingest.Source, error) {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > maxModelTrace {
+		return nil, fmt.Errorf("%s cannot be read as one JSON value", path)
+	}
+	text, err := ingest.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	return ingest.Continue(bytes.NewReader(text), path, 0), nil
+}
+
+// Open opens a file that a specification reads in a way of its own: a JSON document line by line, or the trace of a model
+// checker state by state. It returns nil for any other.
+func Open(path string, given *decode.Choice) (*ingest.Source, error) {
+	if given != nil && given.How == howVerbatim {
+		return openVerbatim(path)
+	}
+	return openStates(path)
+}
+
+// How the adapter of a specification was chosen.
+const (
+	howSpecified = "with --spec"
+	howVerbatim  = "with --spec, as one JSON value"
+)
+
 // validation returns the choice for a trace specification, which has then read the whole log.
-func (s *Specification) validation(o tla.Options, each func(line func([]byte)) error) (*decode.Choice, error) {
-	if each == nil {
+func (s *Specification) validation(o tla.Options, log Log) (*decode.Choice, error) {
+	if log.Each == nil {
 		return nil, errors.New(s.module.Source.Name + " reads its whole log at once, so it cannot check one that is still being written")
 	}
-	adapter, c, err := binding.Validate(s.module, o, each)
+	o.LogName, o.AnyBehaviour, o.SuccessIfBroken = log.Path, s.AnyBehaviour, s.SuccessIfBroken
+	o.World.ReadLog = s.otherLogs(filepath.Dir(log.Path))
+	adapter, v, err := binding.Validation(s.module, o, log.Each)
 	if err != nil {
 		return nil, err
 	}
 	finish := func(r *report.Report) {
-		s.finisher(c)(r)
+		s.finisher(v.Checker)(r)
 		r.Use.ReadsLog = true
+		s.cover(r, v)
 	}
-	return decode.WithHooks(&decode.Choice{Adapter: adapter, How: "with --spec"}, finish, nil), nil
+	choice := &decode.Choice{Adapter: adapter, How: howSpecified}
+	if log.isVerbatim {
+		choice.How = howVerbatim
+	}
+	return decode.WithHooks(choice, finish, nil), nil
 }
 
-var word = regexp.MustCompile(`\w+`)
-
-// environment returns the variables of the environment whose names are in some text of the specification. It cannot ask
-// for the others, and so no report can show them.
-func environment(texts []byte) map[string]string {
-	if !strings.Contains(string(texts), "IOEnv") {
-		return nil
-	}
-	variables := make(map[string]string)
-	for _, name := range word.FindAllString(string(texts), -1) {
-		if text, set := os.LookupEnv(name); set {
-			variables[name] = text
-		}
-	}
-	return variables
-}
-
-// world returns what a specification in a folder may read.
-func (s *Specification) world(folder string) tla.World {
-	read := filesIn(folder)
-	return tla.World{Environment: environment(s.texts), ReadText: read, Read: func(path string, lines bool) (value.Value, error) {
-		text, err := read(path)
+// otherLogs returns the reader of the logs that the user has not named. They lie beside the named one, in a folder, or
+// else where the specification says.
+func (s *Specification) otherLogs(folder string) func(path string, lines bool) (*tla.Document, error) {
+	return func(path string, lines bool) (*tla.Document, error) {
+		name := filepath.Join(folder, filepath.Base(path))
+		text, err := filesIn(folder)(filepath.Base(path))
 		if err != nil {
-			return value.Unknown, err
+			name = path
+			text, err = filesIn(s.folder)(path)
 		}
-		return binding.ReadJSON(path, text, lines)
-	}}
-}
-
-// filesIn returns the reader of the files in a folder and below it. No path or link leads out of it.
-func filesIn(folder string) func(path string) ([]byte, error) {
-	return func(path string) ([]byte, error) {
-		whole, err := filepath.Abs(folder)
 		if err != nil {
 			return nil, err
 		}
-		inside := path
-		if filepath.IsAbs(path) {
-			inside, _ = filepath.Rel(whole, path)
-		}
-		if !filepath.IsLocal(inside) {
-			return nil, fmt.Errorf("%s is outside the folder of the specification, which is all that it may read", path)
-		}
-		root, err := os.OpenRoot(whole)
-		if err != nil {
-			return nil, err
-		}
-		defer root.Close()
-		text, err := root.ReadFile(inside)
-		if err != nil {
-			return nil, fmt.Errorf("cannot read %s in the folder of the specification: %w", path, errors.Unwrap(err))
-		}
-		return text, nil
+		return binding.ReadLog(name, text, lines)
 	}
 }
 
-func isOwnModule(name string) bool { return slices.Contains(ownModules, name) }
+// cover says in a report what TLC would have checked, and we have not.
+func (s *Specification) cover(r *report.Report, v *tla.Validation) {
+	if skipped := r.Use.Skipped; len(skipped) > 0 {
+		r.Use.Partial = true
+		r.Summary.Cover(replay.Aspect{Topic: "formulas", Text: strings.Join(skipped, ", ")})
+	}
+	switch {
+	case v.Unsearched != "":
+		r.Use.Partial = true
+		r.Summary.Cover(replay.Aspect{Topic: "behaviours", Text: "the other behaviours: " + v.Unsearched})
+	case v.IsOneBehaviour && s.config != nil:
+		r.Summary.Cover(replay.Aspect{Topic: "behaviours", Text: "the other behaviours, as --any-behaviour asks"})
+	case v.IsOneBehaviour:
+		r.Summary.Cover(replay.Aspect{Topic: "behaviours", Text: "the other behaviours", Needs: "a configuration"})
+	}
+}

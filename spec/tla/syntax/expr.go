@@ -243,8 +243,8 @@ func (p *parser) named(t token) *Expr {
 		p.fail(t, "unexpected %s", t.text)
 	}
 	e := &Expr{Kind: Call, Name: t.text}
-	if t.text == "WF_" || t.text == "SF_" { // WF_<<x, y>>(A)
-		p.operand()
+	if t.text == "WF_" || t.text == "SF_" { // WF_<<x, y>>(A) has the arguments <<x, y>> and A
+		e.Args = []*Expr{p.operand()}
 	}
 	for {
 		if p.accept("(") {

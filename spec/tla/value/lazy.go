@@ -248,3 +248,29 @@ func equalLazy(a, b Value) Truth {
 	}
 	return Subset(a, b).And(Subset(b, a))
 }
+
+// eachSubset calls do for the subsets of some members as TLC does, the smallest first. It reports whether do has
+// returned true for all.
+func eachSubset(all []Value, do func(Value) bool) bool {
+	var chosen []Value
+	var extend func(from, missing int) bool
+	extend = func(from, missing int) bool {
+		if missing == 0 {
+			return do(SetOf(slices.Clone(chosen)...))
+		}
+		for i := from; i+missing <= len(all); i++ {
+			chosen = append(chosen, all[i])
+			if !extend(i+1, missing-1) {
+				return false
+			}
+			chosen = chosen[:len(chosen)-1]
+		}
+		return true
+	}
+	for size := range len(all) + 1 {
+		if !extend(0, size) {
+			return false
+		}
+	}
+	return true
+}

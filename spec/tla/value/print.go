@@ -13,18 +13,35 @@ const (
 	printRoom = 1000 // bytes, after which all lists are cut short
 )
 
+// style is how a value is written.
+type style struct {
+	quotes  bool // every string has quotation marks
+	isWhole bool // nothing is cut, and TLC could read it
+}
+
 // String writes a value as TLA+ does, but strings have no quotation marks and long values are cut.
 func (v Value) String() string {
 	if !v.None() && v.o.kind == KindString {
-		if v.o.text == "" || strings.ContainsAny(v.o.text, " ,\n") {
-			return strconv.Quote(v.o.text)
-		}
-		return v.o.text
+		return style{}.text(v)
 	}
-	return string(v.print(nil))
+	return string(style{}.print(nil, v))
 }
 
-func (v Value) print(b []byte) []byte {
+// Quoted is String with quotation marks around each string that is not a model value.
+func (v Value) Quoted() string { return string(style{quotes: true}.print(nil, v)) }
+
+// Whole writes all of a value, as TLC does.
+func (v Value) Whole() string { return string(style{quotes: true, isWhole: true}.print(nil, v)) }
+
+func (s style) text(v Value) string {
+	isBare := v.o.model || v.o.keys != nil // see [Fresh]
+	if s.quotes && !isBare || v.o.text == "" || strings.ContainsAny(v.o.text, " ,\n") {
+		return strconv.Quote(v.o.text)
+	}
+	return v.o.text
+}
+
+func (s style) print(b []byte, v Value) []byte {
 	if v.None() {
 		return append(b, '_')
 	}
@@ -34,10 +51,10 @@ func (v Value) print(b []byte) []byte {
 	case KindBool:
 		return append(b, [...]string{"FALSE", "TRUE"}[v.n]...)
 	case KindString:
-		return append(b, v.String()...)
+		return append(b, s.text(v)...)
 	case KindInterval:
 		if v.n-o.n < 3 {
-			return printList(b, "{", nil, members(v), "}")
+			return s.list(b, "{", nil, members(v), "}")
 		}
 		return fmt.Appendf(b, "%d..%d", o.n, v.n)
 	case KindNetwork:
@@ -45,33 +62,40 @@ func (v Value) print(b []byte) []byte {
 	case KindLazy:
 		return append(b, formNames[o.form]...)
 	case KindSet:
-		return printList(b, "{", nil, o.allItems(), "}")
+		return s.list(b, "{", nil, o.allItems(), "}")
 	case KindSequence:
-		return printList(b, "<<", nil, o.allItems(), ">>")
+		return s.list(b, "<<", nil, o.allItems(), ">>")
 	case KindFunction:
-		if o.key(0).o.kind == KindString && o.key(o.size()-1).o.kind == KindString {
-			return printList(b, "[", o.allKeys(), o.allItems(), "]")
+		isRecord := o.key(0).o.kind == KindString && o.key(o.size()-1).o.kind == KindString
+		if isRecord && !(s.isWhole && o.key(0).o.model) {
+			return s.list(b, "[", o.allKeys(), o.allItems(), "]")
 		}
-		return printList(b, "(", o.allKeys(), o.allItems(), ")")
+		return s.list(b, "(", o.allKeys(), o.allItems(), ")")
 	}
 	return append(b, '?')
 }
 
-// printList appends items, each after its key if there are keys.
-func printList(b []byte, open string, keys, items []Value, end string) []byte {
+// list appends items, each after its key if there are keys.
+func (s style) list(b []byte, open string, keys, items []Value, end string) []byte {
+	between, arrow, keyStyle := ", ", " |-> ", s
+	if open == "[" {
+		keyStyle = style{}
+	} else if open == "(" && s.isWhole {
+		between, arrow = " @@ ", " :> "
+	}
 	b = append(b, open...)
 	for i, x := range items {
 		if i > 0 {
-			b = append(b, ", "...)
+			b = append(b, between...)
 		}
-		if i == longest || len(b) > printRoom {
+		if !s.isWhole && (i == longest || len(b) > printRoom) {
 			b = fmt.Appendf(b, "… %d in all", len(items))
 			break
 		}
 		if keys != nil {
-			b = append(keys[i].print(b), " |-> "...)
+			b = append(keyStyle.print(b, keys[i]), arrow...)
 		}
-		b = x.print(b)
+		b = s.print(b, x)
 	}
 	return append(b, end...)
 }

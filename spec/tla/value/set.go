@@ -131,6 +131,9 @@ func Each(s Value, do func(Value) bool) (all bool) {
 		}
 		return !s.o.open
 	}
+	if s.o.kind == KindLazy && s.o.form == powerset && bound(s) != endless && complete(s.o.items[0]) {
+		return !eachSubset(members(finite(s.o.items[0])), do) || complete(s)
+	}
 	for i, n := int64(0), bound(s); i < n && n != endless; i++ {
 		if v := nth(s, i); !v.None() && !do(v) {
 			return true
