@@ -96,7 +96,7 @@ func TestOneCluster(t *testing.T) {
 			files: map[string]string{
 				"now": east.starts(1, 30, 7) + east.campaigns(1, 31, 2), "previous": leads(east, 1, 0, 4), "other": east.starts(2, 0, 0) + east.idles(40),
 			},
-			want: []string{"n2 n1: 1 P02 I06"},
+			want: []string{"n1 n2: 1 P02 I06"},
 		},
 		"a wiped server campaigns before its cluster finds it": {
 			files: map[string]string{

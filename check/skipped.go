@@ -12,6 +12,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/find"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
 )
 
 // skipped is a file of a folder or an archive that is not checked.
@@ -46,21 +47,21 @@ func (b *Batch) skipForeign(jobs []*find.Trace, files []*input) []*find.Trace {
 	names, folders := map[string]bool{}, map[string]bool{}
 	for _, j := range jobs {
 		for _, path := range j.LogPaths() {
-			names[find.Unnumbered(path)], folders[filepath.Dir(path)] = true, true
+			names[roster.Unnumbered(path)], folders[filepath.Dir(path)] = true, true
 		}
 	}
 	if len(names) == 0 {
 		return jobs
 	}
 	for folder := range folders {
-		names[find.Unnumbered(folder)] = true
+		names[roster.Unnumbered(folder)] = true
 	}
 	jobs = slices.DeleteFunc(jobs, func(j *find.Trace) bool {
 		in := inputs[j.Path]
 		if in == nil || !in.found || !j.Foreign && !j.Empty {
 			return false
 		}
-		namesake := names[find.Unnumbered(j.Path)] && !j.Empty
+		namesake := names[roster.Unnumbered(j.Path)] && !j.Empty
 		neighbour := folders[filepath.Dir(j.Path)] && in.member.Path == ""
 		if namesake || neighbour {
 			return false
@@ -69,7 +70,7 @@ func (b *Batch) skipForeign(jobs []*find.Trace, files []*input) []*find.Trace {
 		return true
 	})
 	b.skipped = slices.DeleteFunc(b.skipped, func(s skipped) bool {
-		if s.why == nil || !names[find.Unnumbered(s.path)] {
+		if s.why == nil || !names[roster.Unnumbered(s.path)] {
 			return false
 		}
 		jobs = append(jobs, &find.Trace{Path: s.path, Err: decode.AsUnknown(fmt.Errorf("%s: it is named like the logs that are checked, but %w", s.path, s.why))})

@@ -242,5 +242,5 @@ func TestNamedLikePieces(t *testing.T) {
 	jobs, _, err := Plan(paths, o)
 	require.NoError(t, err)
 	require.Len(t, jobs, 1)
-	require.Len(t, jobs[0].planned.Logs, 2)
+	require.Len(t, jobs[0].planned.Servers, 2)
 }

@@ -1,6 +1,10 @@
 package ingest
 
-import "errors"
+import (
+	"errors"
+	"hash/maphash"
+	"time"
+)
 
 // A server may write several logs at once, as Kafka does. A braid merges their lines by time. A line without a time,
 // such as part of a stack trace, stays with the line before it.
@@ -18,7 +22,7 @@ func (s *strand) advance() {
 	if s.more = s.Next(&s.next); !s.more {
 		return
 	}
-	stamp, ok := s.stamps.Read(s.next.Data)
+	stamp, ok := s.stamps.Logged(&s.next)
 	if ok {
 		s.time = stamp.Time
 	}
@@ -51,8 +55,53 @@ func BraidOf(name string, sources []*Source) *Source {
 	return b
 }
 
-// nextOfStrands delivers the earliest of the next lines. On equal times it stays with the same file.
+// nextOfStrands is [Source.Next] for a braid.
 func (s *Source) nextOfStrands(rec *Record) bool {
+	for s.earliest(rec) {
+		if s.shared == nil || !s.shared.repeats(s.last, rec.Data) {
+			return true
+		}
+	}
+	return false
+}
+
+// DropShared makes a braid deliver a line once if several of its files have it, as two downloads of one log do. On equal
+// times the first file then goes first, so that should be the fullest.
+func (s *Source) DropShared() { s.shared = &shared{} }
+
+// shared remembers the recent lines of a braid.
+type shared struct {
+	young, old map[uint64]map[*strand]int // by the hash of a line: how often each file has had it
+	since      int64                      // the time at which young began
+}
+
+var lineSeed = maphash.MakeSeed()
+
+// repeats reports whether another file has had a line as often as this one has now.
+func (s *shared) repeats(from *strand, line []byte) bool {
+	const remembered = int64(2 * time.Second) // threads race for less
+	if s.young == nil || from.time > s.since+remembered {
+		s.young, s.old, s.since = map[uint64]map[*strand]int{}, s.young, from.time
+	}
+	hash := maphash.Bytes(lineSeed, line)
+	counts := s.young[hash]
+	if counts == nil {
+		if counts = s.old[hash]; counts == nil {
+			counts = map[*strand]int{}
+		}
+		s.young[hash] = counts
+	}
+	counts[from]++
+	for other, n := range counts {
+		if other != from && n >= counts[from] {
+			return true
+		}
+	}
+	return false
+}
+
+// earliest takes the earliest of the next lines. On equal times it stays with the same file.
+func (s *Source) earliest(rec *Record) bool {
 	if s.last == nil {
 		for _, t := range s.strands {
 			t.advance()
@@ -61,6 +110,9 @@ func (s *Source) nextOfStrands(rec *Record) bool {
 		s.last.advance() // not before now, since its line was still in use
 	}
 	next := s.last
+	if s.shared != nil {
+		next = nil
+	}
 	for _, t := range s.strands {
 		if t.more && (next == nil || !next.more || t.time < next.time) {
 			next = t

@@ -3,6 +3,9 @@ package ingest
 import (
 	"bytes"
 	"time"
+	"unicode"
+
+	"github.com/tracecheck/tracecheck/ingest/internal/shape"
 )
 
 // Stamp is the time that a line says it was written.
@@ -58,8 +61,8 @@ func (s *Stamps) Of(rec *Record) (Stamp, bool) {
 	return stamp, ok
 }
 
-// stampKeys are the JSON keys that may hold a time.
-var stampKeys = [][]byte{[]byte(`"ts":`), []byte(`"time":`), []byte(`"@timestamp":`), []byte(`"timestamp":`)}
+// stampKeys are the JSON keys that may hold a time. "time" comes last, because it may also be a duration.
+var stampKeys = [][]byte{[]byte(`"ts":`), []byte(`"@timestamp":`), []byte(`"timestamp":`), []byte(`"time":`)}
 
 // searched is how much of the beginning of a line is searched for a date.
 const searched = 256
@@ -355,4 +358,28 @@ func (s Stamp) InYear(year int) Stamp {
 	t := time.Unix(0, s.Time).UTC()
 	s.Time += time.Date(year, t.Month(), t.Day(), 0, 0, 0, 0, time.UTC).Sub(time.Date(1970, t.Month(), t.Day(), 0, 0, 0, 0, time.UTC)).Nanoseconds()
 	return s
+}
+
+// Logged is [Stamps.Of] for a line that may be no line of the log, but a heading or a remark that says when the log was
+// collected. Such a line has its time in a new place, and either words before it or none behind it.
+func (s *Stamps) Logged(rec *Record) (Stamp, bool) {
+	at, known := s.at, s.form != noForm
+	stamp, ok := s.Of(rec)
+	line := rec.Data
+	if !ok || line[0] == '{' || s.at >= len(line) {
+		return stamp, ok
+	}
+	const bare = len("2026-03-01T10:00:00.000000000+00:00")
+	if len(line)-s.at <= bare && !shape.LogLine(line[s.at:]) {
+		return Stamp{}, false
+	}
+	if lead := line[:s.at]; (!known || s.at != at) && hasWords(lead) {
+		return Stamp{}, false
+	}
+	return stamp, true
+}
+
+// hasWords reports whether the text before a time has a word in lower case and a blank, as prose has and a logger has not.
+func hasWords(lead []byte) bool {
+	return bytes.ContainsRune(lead, ' ') && bytes.ContainsFunc(lead, unicode.IsLower)
 }

@@ -208,3 +208,18 @@ func (l *Decoder) BelongTo(server, name string, head [][]byte) {
 func StartsAfresh(a *spec.Action) bool {
 	return a.Lifetime == spec.Empties || a.Lifetime == spec.Dissolves || a.Note.Kind == spec.FindsNoData
 }
+
+// Binary reports whether the first lines of a file are no text.
+func Binary(head [][]byte) bool {
+	text := bytes.Join(head, nil)
+	return garbled(text[:min(len(text), 4<<10)])
+}
+
+// TimeOf returns the time of a decoded line. A line that the adapter makes nothing of has one only if it looks like a line
+// of the log; see [ingest.Stamps.Logged].
+func TimeOf(stamps *ingest.Stamps, rec *ingest.Record, a *spec.Action, out adapters.Outcome) (ingest.Stamp, bool) {
+	if out.Verdict == adapters.Checked || out.Warn != nil || a.Note.Kind != spec.NoNote {
+		return stamps.Of(rec)
+	}
+	return stamps.Logged(rec)
+}

@@ -10,7 +10,6 @@ type clock struct {
 	line   *ingest.Record
 	merged *merge.Merge // the logs that are read together, which know the times of their lines; nil for one log
 	stamps ingest.Stamps
-	skewed bool // the clocks of the servers are known to disagree
 }
 
 // read returns nanoseconds since 1970, or 0 if the line has no time.
@@ -24,3 +23,6 @@ func (c *clock) read() int64 {
 	stamp, _ := c.stamps.Of(c.line)
 	return stamp.Time
 }
+
+// skewed reports whether the clocks of the servers are known to disagree, even after they were corrected.
+func (c *clock) skewed() bool { return c.merged != nil && c.merged.Skewed() }

@@ -175,7 +175,6 @@ func (d *Driver) end() error {
 		}
 	}
 	for _, flaw := range d.trace.Flaws() {
-		d.clock.skewed = d.clock.skewed || flaw.Rule == adapters.ClockAgainstCausality
 		if err := d.quality(&ingest.Record{Ref: flaw.Ref}, flaw.Rule, flaw.Message); err != nil {
 			return err
 		}
@@ -375,7 +374,7 @@ func (d *Driver) Finish() error {
 		if s, ok := d.trace.Input.(*decode.Stream); ok {
 			d.story.Joined = s.Dated.Concatenated()
 		}
-		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed || r.Summary.Mixed)
+		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed() || r.Summary.Mixed)
 	}
 	r.Unexplained = d.unexplained(r.Story)
 	if err := d.trace.Err(); err != nil {

@@ -16,10 +16,10 @@ func (d *Driver) watch(o Options) {
 	w.Endless = o.Live
 	w.Printed = t.adapter.Printed
 	w.Groups = t.Groups
-	if c, ok := t.Input.(*merge.Merge); ok && len(c.Logs()) > 1 {
+	if c, ok := t.Input.(*merge.Merge); ok && len(c.Servers()) > 1 {
 		d.clock.merged = c
 		w.Merged = true
-		w.Log = c.Server
+		w.Log, w.ClockError = c.Server, c.ClockError
 	} else {
 		w.File = filepath.Base(t.Name)
 		w.Backwards = t.backwards

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
@@ -24,6 +25,8 @@ type Trace struct {
 	adapter *decode.Choice
 	files   string      // for reports: "one cluster of 3 servers: …"; empty if there is nothing to say
 	data    *kafka.Data // checked after the lines; may be nil
+
+	doubt string // why it must not pass; see [roster.Cluster]
 
 	backwards bool // the file is read from its end
 
@@ -124,9 +127,9 @@ func Over(in decode.Input, name string, groups *spec.Groups, adapter *decode.Cho
 }
 
 // OpenMerged opens the finished logs of several servers as one trace.
-func OpenMerged(logs []*roster.Log, name string, given *decode.Choice) (*Trace, error) {
-	adapter, groups := cmp.Or(given, logs[0].Oldest.Adapter), &spec.Groups{}
-	c, err := merge.Open(logs, adapter, groups)
+func OpenMerged(servers []*roster.Server, name string, given *decode.Choice) (*Trace, error) {
+	adapter, groups := cmp.Or(given, servers[0].Adapter()), &spec.Groups{}
+	c, err := merge.Open(servers, adapter, groups)
 	if err != nil {
 		return nil, err
 	}
@@ -151,3 +154,15 @@ func AdapterOf(t *Trace) *decode.Choice { return t.adapter }
 
 // ReadsBackwards reports whether the file of a trace is read from its end.
 func ReadsBackwards(t *Trace) bool { return t.backwards }
+
+// Withhold keeps a trace from passing, unless why is empty.
+func Withhold(t *Trace, why string) { t.doubt = why }
+
+// Flaws returns problems of the input as a whole, such as clock skew. Call it at the end.
+func (t *Trace) Flaws() []spec.Breach {
+	flaws := t.Input.Flaws()
+	if t.doubt != "" {
+		flaws = append(flaws, spec.Breach{Rule: adapters.LogsCompared, Ref: ingest.MakeRef(0, 1), Message: t.userNames().In(t.doubt)})
+	}
+	return flaws
+}

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
-	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
 )
@@ -145,16 +144,11 @@ func nearest(clusters []*Trace, path string) *Trace {
 // brokerLogs returns the only job that reads the logs of brokers; nil if there is none, or several.
 func (o *Options) brokerLogs(jobs []*Trace) (only *Trace) {
 	for _, j := range jobs {
-		var g *roster.FileSurvey
-		switch {
-		case j.Err != nil || j.Disks != nil || j.OnlyData() || j.Path == "-" || isAddress(j.Path):
-			continue
-		case j.Logs != nil:
-			g = j.Logs[0].Oldest
-		default:
-			g = j.preview("", o.Adapter)
+		adapter := cmp.Or(o.Adapter, j.Adapter)
+		if j.Servers != nil {
+			adapter = j.Servers[0].Adapter()
 		}
-		if g.Err != nil || !g.Adapter.Partitions {
+		if j.Err != nil || adapter == nil || !adapter.Partitions {
 			continue
 		}
 		if only != nil {

@@ -2,7 +2,6 @@ package find
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -54,7 +53,7 @@ func (o *Options) split(f *File, in ingest.File) {
 	default:
 		f.others = len(all) - len(f.parts)
 	}
-	nameParts(f.parts, false)
+	nameParts(f.parts)
 }
 
 // withNamesakes returns the known logs, and those of the others that may be from servers of the same cluster: their
@@ -66,7 +65,7 @@ func withNamesakes(known, all []*ingest.Part) []*ingest.Part {
 			o.Host = ""
 		}
 		for _, name := range []*string{&o.Host, &o.Pod, &o.Container, &o.File, &o.Path} {
-			*name = Unnumbered(*name)
+			*name = roster.Unnumbered(*name)
 		}
 		return o
 	}
@@ -114,8 +113,8 @@ func oneHost(parts []*ingest.Part) bool {
 }
 
 // nameParts is [ingest.NameParts], but a part that came from a file gets the name that the file would give it.
-func nameParts(parts []*ingest.Part, short bool) {
-	ingest.NameParts(parts, short)
+func nameParts(parts []*ingest.Part) {
+	ingest.NameParts(parts, false)
 	folders := map[string]string{} // by the name of a log; empty if it is in several
 	for _, p := range parts {
 		name, folder := roster.Base(p.Path()), filepath.Dir(p.Path())
@@ -130,76 +129,6 @@ func nameParts(parts []*ingest.Part, short bool) {
 		}
 		p.Name = cmp.Or(p.Name, roster.NameOf(p.File, true))
 	}
-}
-
-// partLogs returns the logs of a file that holds several, and a job for each that cannot be read.
-func (o *Options) partLogs(f File) (logs []*roster.Log, unread []*Trace) {
-	type place struct {
-		ingest.Origin
-		adapter string
-	}
-	var places []place
-	at := map[place][][]*roster.FileSurvey{} // the files of each server there
-	for _, p := range f.parts {
-		named := *p // a copy, because the parts may be renamed
-		g := roster.SurveyFile(f.File, &named, p.Name, f.adapterOf(p))
-		if g.Err != nil {
-			err := g.Err
-			if errors.As(err, new(decode.Unknown)) {
-				err = decode.AsUnknown(fmt.Errorf("%s: the log of %s is named like those that are checked, but %w", p.File, p.Name, ErrForeign))
-			}
-			unread = append(unread, &Trace{Path: p.File, Err: err})
-			continue
-		}
-		where := place{serverOf(g), g.Adapter.Name}
-		if at[where] == nil {
-			places = append(places, where)
-		}
-		i := slices.IndexFunc(at[where], func(files []*roster.FileSurvey) bool {
-			return where.Origin != ingest.Origin{} && !slices.ContainsFunc(files, func(other *roster.FileSurvey) bool { return !roster.MayBeOneServer(g.Named(), other.Named()) })
-		})
-		if i < 0 {
-			at[where] = append(at[where], []*roster.FileSurvey{g})
-		} else {
-			at[where][i] = append(at[where][i], g)
-		}
-	}
-	for _, where := range places {
-		for _, files := range at[where] {
-			g := o.merged(files)
-			logs = append(logs, roster.NewLog(g.Name, []*roster.FileSurvey{g}))
-		}
-	}
-	return logs, unread
-}
-
-// serverOf returns the origin of a part without what tells apart the files of one server: the pieces of a rotated log,
-// and the logs that it writes side by side.
-func serverOf(g *roster.FileSurvey) ingest.Origin {
-	origin := g.Part.Origin()
-	for _, path := range []*string{&origin.File, &origin.Path} {
-		if *path == "" {
-			continue
-		}
-		*path = ingest.PieceOf(*path).Log
-		if slices.Contains(g.Adapter.Beside, roster.Base(*path)) {
-			*path = filepath.Dir(*path)
-		}
-	}
-	return origin
-}
-
-// merged makes one part of those of one server.
-func (o *Options) merged(files []*roster.FileSurvey) *roster.FileSurvey {
-	first := files[0]
-	if len(files) == 1 {
-		return first
-	}
-	var parts []*ingest.Part
-	for _, g := range files {
-		parts = append(parts, g.Part)
-	}
-	return roster.SurveyFile(first.File, ingest.Merge(parts), first.Name, first.Adapter)
 }
 
 // shareAdapters gives a part that no adapter recognises the adapter of one with the same origin in another file. A page
@@ -218,35 +147,6 @@ func shareAdapters(files []File) {
 			f.adapters[p] = cmp.Or(a, known[p.Origin()])
 		}
 	}
-}
-
-// joinPages makes one log of the parts of several files that have one origin: the pages of an export, or the pieces of
-// a rotated syslog.
-func joinPages(logs []*roster.Log) []*roster.Log {
-	type place struct {
-		ingest.Origin
-		adapter, files string
-	}
-	first := map[place]*roster.Log{}
-	joined := map[*roster.Log]bool{}
-	for _, l := range slices.SortedStableFunc(slices.Values(logs), roster.OlderFirst) {
-		g := l.Oldest
-		if g.Part == nil || g.Err != nil || l.Beside || l.Given != "" || g.First.Time == 0 || g.Part.Origin() == (ingest.Origin{}) {
-			continue
-		}
-		where := place{g.Part.Origin(), g.Adapter.Name, ingest.PieceOf(g.Path).Log}
-		if g.Part.Exported() {
-			where.files = filepath.Dir(g.Path)
-		}
-		before := first[where]
-		if before == nil || slices.Contains(before.Paths, g.Path) || !roster.MayBeOneServer(before.Named(), l.Named()) {
-			first[where] = l
-			continue
-		}
-		before.Add(l.Files)
-		joined[l] = true
-	}
-	return slices.DeleteFunc(logs, func(l *roster.Log) bool { return joined[l] })
 }
 
 // adapterFor returns the adapter for one of the logs of a file, or nil.

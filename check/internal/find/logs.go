@@ -2,93 +2,131 @@ package find
 
 import (
 	"cmp"
-	"regexp"
+	"errors"
+	"fmt"
+	"path/filepath"
 	"slices"
+	"strings"
 
+	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// logs looks at the first lines of the files, and joins the pieces of rotated logs.
-func (o *Options) logs(files []File) (logs []*roster.Log) {
-	var paths []string
-	alone := map[string]*Trace{}
+// mostHeads is how many bytes the first lines of all logs may take in memory.
+const mostHeads = 4 << 20
+
+// group asks the roster which logs of some files belong together. It returns a trace for each cluster, and for each file
+// that cannot be read, in the order of the files.
+func (o *Options) group(files []File) (traces []*Trace, apart string) {
+	logs, fileOf := o.logsOf(files)
+	r := roster.Group(logs, len(o.Servers) > 0)
+	o.noteCopies(r.Copies)
+
+	traceOf := map[*roster.Log]*Trace{}
+	for _, c := range r.Clusters {
+		first := c.Servers[0].Logs[0]
+		t := &Trace{Servers: c.Servers}
+		if len(c.Servers) == 1 && len(c.Servers[0].Logs) == 1 && len(fileOf[first].parts) <= 1 {
+			t = fileOf[first].Trace()
+		}
+		t.Doubt = c.Doubt
+		for _, l := range c.Servers[0].Logs {
+			traceOf[l] = t
+		}
+	}
+	for _, l := range r.Unread {
+		traceOf[l] = unread(l, fileOf[l])
+	}
+	listed := map[*Trace]bool{nil: true}
+	for _, l := range logs {
+		if t := traceOf[l]; !listed[t] {
+			traces, listed[t] = append(traces, t), true
+		}
+	}
+	return traces, r.Apart
+}
+
+// logsOf surveys the logs in some files.
+func (o *Options) logsOf(files []File) (logs []*roster.Log, fileOf map[*roster.Log]*File) {
+	fileOf = map[*roster.Log]*File{}
+	room := mostHeads
+	lent := o.lentAdapters(files)
+	for i := range files {
+		f := &files[i]
+		add := func(l *roster.Log) {
+			room = l.Free(room)
+			logs, fileOf[l] = append(logs, l), f
+		}
+		switch t := f.Trace(); {
+		case f.err != nil, f.Foreign && lent[f.Path] == nil:
+			add(&roster.Log{Path: f.Path, Err: cmp.Or(f.err, ErrForeign)})
+		case len(f.parts) > 1:
+			for _, p := range f.parts {
+				add(roster.Read(f.File, p, f.adapterOf(p)))
+			}
+		default:
+			l := roster.Read(f.File, t.Part, cmp.Or(o.Adapter, lent[f.Path], t.Adapter))
+			l.Given, l.Alone, l.Quiet = o.Servers[f.Path], true, f.Foreign
+			add(l)
+		}
+		o.progress("reading the first lines of", i+1, len(files))
+	}
+	return logs, fileOf
+}
+
+// lentAdapters returns, by path, an adapter for each empty or unrecognised file that may be a piece of a recognised log: it
+// lies in the same folder, or has the same name. A server may have written nothing of note between two rotations.
+func (o *Options) lentAdapters(files []File) map[string]*decode.Choice {
+	needsOne := func(f File) bool { return f.Foreign && !f.binary || f.empty }
+	if !slices.ContainsFunc(files, needsOne) {
+		return nil
+	}
+	nameOf := func(path string) string { return filepath.Base(roster.Timeless(path)) }
+	byLog, byName, byFolder := map[string]*decode.Choice{}, map[string]*decode.Choice{}, map[string]*decode.Choice{}
 	for _, f := range files {
-		paths = append(paths, f.Path)
-		alone[f.Path] = f.Job()
-	}
-	bases := map[string]int{}
-	sets := o.rotated(paths)
-	for _, set := range sets {
-		bases[roster.Base(set[0])]++
-	}
-	heads := 0 // bytes
-	for _, set := range sets {
-		name := roster.NameOf(set[0], bases[roster.Base(set[0])] == 1)
-		given := ""
-		for _, p := range set {
-			given = cmp.Or(o.Servers[p], given)
-		}
-		name = cmp.Or(given, name)
-		var previews []*roster.FileSurvey
-		for _, p := range set {
-			g := alone[p].preview(name, o.Adapter)
-			if heads += len(g.Head); heads > roster.MostHeads {
-				g.CutHead()
-			}
-			previews = append(previews, g)
-		}
-		if ordered := roster.Pieces(withQuietPieces(previews, alone)); ordered != nil {
-			l := roster.NewLog(name, ordered)
-			l.Given = given
-			logs = append(logs, l)
-			continue
-		}
-		for _, g := range previews {
-			l := roster.NewLog(cmp.Or(o.Servers[g.Path], roster.NameOf(g.Path, true)), []*roster.FileSurvey{g})
-			l.Given = o.Servers[g.Path]
-			logs = append(logs, l)
+		if a := f.Trace().Adapter; a != nil && !f.empty {
+			byLog[ingest.PieceOf(f.Path).Log], byName[nameOf(f.Path)], byFolder[filepath.Dir(f.Path)] = a, a, a
 		}
 	}
-	return roster.SideBySide(logs)
+	lent := map[string]*decode.Choice{}
+	for _, f := range files {
+		if needsOne(f) {
+			lent[f.Path] = cmp.Or(byLog[ingest.PieceOf(f.Path).Log], byName[nameOf(f.Path)], byFolder[filepath.Dir(f.Path)])
+		}
+	}
+	return lent
 }
 
-// withQuietPieces previews the pieces that no adapter recognises with the adapter of the others. A server may have
-// written nothing of note between two rotations.
-func withQuietPieces(previews []*roster.FileSurvey, alone map[string]*Trace) []*roster.FileSurvey {
-	known := slices.IndexFunc(previews, func(g *roster.FileSurvey) bool { return g.Err == nil && len(g.Head) > 0 })
-	if known < 0 || roster.IsNumbered(previews[len(previews)-1].Path) {
-		return previews
+// unread returns the trace of a log that is empty or cannot be read. Opening it says why.
+func unread(l *roster.Log, f *File) *Trace {
+	if l.Part == nil || len(f.parts) <= 1 {
+		t := f.Trace()
+		t.Empty = l.Empty()
+		return t
 	}
-	all := slices.Clone(previews)
-	for i, g := range all {
-		if j := alone[g.Path]; j.Foreign || g.Err == nil && len(g.Head) == 0 {
-			all[i] = j.preview(g.Name, previews[known].Adapter)
-		}
+	err := l.Err
+	if err == nil || errors.As(err, new(decode.Unknown)) {
+		err = decode.AsUnknown(fmt.Errorf("%s: the log of %s is named like those that are checked, but %w", l.Source(), l.Part.Name, ErrForeign))
 	}
-	return all
+	return &Trace{Path: l.Source(), Err: err}
 }
 
-// rotated sorts files into sets that may be the pieces of one log. Those that the user gives to different servers are not.
-func (o *Options) rotated(paths []string) (sets [][]string) {
-	for _, set := range ingest.Rotated(paths) {
-		servers := map[string]bool{}
-		for _, path := range set {
-			if server := o.Servers[path]; server != "" {
-				servers[server] = true
-			}
+// noteCopies says which logs are not read, because they add nothing.
+func (o *Options) noteCopies(copies []*roster.Log) {
+	const listed = 5
+	var files []string
+	for _, l := range copies {
+		name := l.Source()
+		if l.Part != nil && !l.Alone {
+			name = l.Part.Name + " in " + name
 		}
-		if len(servers) > 1 {
-			sets = slices.AppendSeq(sets, slices.Chunk(set, 1))
-		} else {
-			sets = append(sets, set)
-		}
+		files = append(files, name)
 	}
-	return sets
+	if n := len(files); n > listed {
+		files = append(files[:listed-1], fmt.Sprintf("%d more", n-listed+1))
+	}
+	if len(files) > 0 {
+		o.note("skipped, because other logs have the same lines: " + strings.Join(files, ", "))
+	}
 }
-
-// serial matches what tells apart the names of the servers of a cluster: numbers, and the ids of pods and containers.
-var serial = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{12,}|\d+`)
-
-// Unnumbered returns the same for the logs of the servers of a cluster, such as n1/raft.log and n2/raft.log.
-func Unnumbered(name string) string { return serial.ReplaceAllString(name, "0") }

@@ -22,6 +22,8 @@ type File struct {
 	err error // why it cannot be taken apart
 
 	Archive  bool
+	empty    bool
+	binary   bool // its first lines are no text
 	document bool // a JSON array, a table or the like
 	Kind     kafka.Kind
 	History  bool           // of the clients of a register, a key-value store or a set
@@ -56,6 +58,7 @@ func (o *Options) Look(in ingest.File) File {
 		return f
 	}
 	f.document = src.Document()
+	f.empty, f.binary = len(src.Head(1)) == 0, decode.Binary(src.Head(decode.SniffLines))
 	if o.maySplit(src) {
 		o.split(&f, in)
 	}
@@ -122,8 +125,8 @@ func (f File) adapterOf(p *ingest.Part) *decode.Choice {
 	return f.adapter
 }
 
-// Job returns the job of a file that is a trace of its own.
-func (f File) Job() *Trace {
+// Trace returns the trace of a file that is checked by itself.
+func (f File) Trace() *Trace {
 	j := &Trace{Path: f.Path, File: f.File, Err: f.err, Foreign: f.Foreign}
 	if len(f.parts) == 1 {
 		j.Part = f.parts[0]

@@ -16,10 +16,19 @@ type Options struct {
 	Verbatim bool // with Separate, even an export is read as it is
 	Assumed  kafkahistory.Assumptions
 	Note     func(text string) // may be nil
+
+	// Progress is told how many of some files a stage has dealt with. It may be nil.
+	Progress func(stage string, done, all int)
 }
 
 func (o *Options) note(text string) {
 	if o.Note != nil {
 		o.Note(text)
+	}
+}
+
+func (o *Options) progress(stage string, done, all int) {
+	if o.Progress != nil {
+		o.Progress(stage, done, all)
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
-	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
@@ -84,62 +83,15 @@ func (o *Options) planFiles(files []File) (jobs []*Trace, note string, err error
 
 // planTogether finds the clusters among the logs of some files.
 func (o *Options) planTogether(files []File) (jobs []*Trace, note string, err error) {
-	joined := func(f File) bool { return len(f.parts) > 1 }
-	if len(files) == 1 && !joined(files[0]) && len(o.Servers) == 0 {
-		return []*Trace{files[0].Job()}, "", nil
+	if len(files) == 1 && len(files[0].parts) <= 1 && len(o.Servers) == 0 {
+		return []*Trace{files[0].Trace()}, "", nil
 	}
 	shareAdapters(files)
 	jobs, note = o.group(files)
 	if note != "" && len(o.Servers) > 0 {
 		return nil, "", fmt.Errorf("the files do not belong to one cluster: %s", note)
 	}
-	if len(jobs) == 1 || !slices.ContainsFunc(files, joined) {
-		return jobs, note, nil
-	}
-	for _, f := range files { // the lines may use a shorter name than the prefix does
-		nameParts(f.parts, joined(f))
-	}
-	if short, why := o.group(files); len(short) < len(jobs) {
-		return short, why, nil
-	}
 	return jobs, note, nil
-}
-
-// group makes a job of each cluster, in the place of its first log, and of each other log.
-func (o *Options) group(files []File) (jobs []*Trace, reason string) {
-	var logs []*roster.Log
-	var single []File
-	byPath := map[string]File{}
-	for _, f := range files {
-		byPath[f.Path] = f
-		switch {
-		case f.err != nil:
-			jobs = append(jobs, f.Job())
-		case len(f.parts) > 1:
-			read, unread := o.partLogs(f)
-			logs, jobs = append(logs, read...), append(jobs, unread...)
-		default:
-			single = append(single, f)
-		}
-	}
-	logs = joinPages(append(logs, o.logs(single)...))
-	found, reason := roster.Clusters(logs, len(o.Servers) > 0)
-	clusterOf := roster.ByLog(found)
-	for _, l := range logs {
-		f := byPath[l.Paths[0]]
-		switch cluster, in := clusterOf[l.Oldest]; {
-		case in && cluster[0] == l:
-			jobs = append(jobs, &Trace{Logs: cluster})
-		case in:
-		case len(l.Paths) > 1 || len(f.parts) > 1:
-			jobs = append(jobs, &Trace{Logs: []*roster.Log{l}})
-		default:
-			j := f.Job()
-			j.Empty = l.Oldest.Err == nil && roster.Empty(l)
-			jobs = append(jobs, j)
-		}
-	}
-	return jobs, reason
 }
 
 // Paths looks at files, and at those that only [Options.Servers] names, and groups them into traces.

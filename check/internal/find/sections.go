@@ -2,7 +2,6 @@ package find
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
@@ -20,31 +19,31 @@ func (o *Options) sections(f File, src *ingest.Source) []*ingest.Part {
 		return nil
 	}
 	head := src.Head(decode.SniffLines)
-	sample, all := newSeams(f.adapter, head), newSeams(f.adapter, head)
+	sample, all := roster.NewBoundaries(f.adapter, head), roster.NewBoundaries(f.adapter, head)
 	for i, line := range src.Sample() {
-		sample.see(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))})
+		sample.See(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))})
 	}
-	if len(sample.starts()) == 0 && !src.Backwards() {
+	if len(sample.Starts()) == 0 && !src.Backwards() {
 		return nil
 	}
 	var rec ingest.Record
-	for len(all.back) < maxSections && src.Next(&rec) {
-		all.see(&rec)
+	for all.Count() < maxSections && src.Next(&rec) {
+		all.See(&rec)
 	}
-	starts := all.starts()
+	starts := all.Starts()
 	if len(starts) == 0 || len(starts) >= maxSections {
 		return nil
 	}
 	parts := cutAt(f.File, starts)
 	var logs []*roster.Log
 	for _, p := range parts {
-		logs = append(logs, roster.NewLog(p.Name, []*roster.FileSurvey{roster.SurveyFile(f.File, p, p.Name, f.adapter)}))
+		l := roster.Read(f.File, p, f.adapter)
+		if !l.NamesItself() {
+			return nil
+		}
+		logs = append(logs, l)
 	}
-	nameless := func(l *roster.Log) bool { return l.Server == l.Name && len(l.Survey.Own()) == 0 }
-	if slices.ContainsFunc(logs, nameless) {
-		return nil
-	}
-	if found, _ := roster.Clusters(logs, false); len(found) != 1 || len(found[0]) != len(parts) {
+	if r := roster.Group(logs, false); len(r.Clusters) != 1 || len(r.Clusters[0].Servers) != len(parts) {
 		return nil
 	}
 	return parts
@@ -67,75 +66,4 @@ func cutAt(in ingest.File, starts []int) []*ingest.Part {
 		return name
 	})
 	return parts
-}
-
-// seams finds the records where one log of a file ends and the next begins. Usually time goes back there. It does not
-// if the next server is in a later time zone. That hides faults where only their times put the lines of several
-// servers in order, so there a seam is also where one server's lines end for good.
-type seams struct {
-	stamps ingest.Stamps
-	seen   int   // how many records
-	latest int64 // the time of the last line that had one
-	back   []int // the records whose time goes back
-
-	survey  *roster.Survey // nil if the servers do not matter, or if their lines are mixed
-	steps   int            // of the survey
-	writers []string
-	pause   int64 // the longest one since the last step; it ends at the record resumes
-	resumes int
-	turns   []int // the records after the longest pause between the steps of one server and those of the next
-}
-
-func newSeams(adapter *decode.Choice, head [][]byte) *seams {
-	s := &seams{}
-	if decode.MergedByTime(adapter) {
-		survey := roster.NewSurvey(adapter, roster.Unnamed, head)
-		s.survey = &survey
-	}
-	return s
-}
-
-func (s *seams) see(rec *ingest.Record) {
-	if rec.Flaws&(ingest.Lost|ingest.TooLong) != 0 { // [ingest.SplitBy] gives it to all logs
-		return
-	}
-	if stamp, ok := s.stamps.Read(rec.Data); ok {
-		switch pause := stamp.Time - s.latest; {
-		case s.latest == 0:
-		case pause < -decode.SetBack:
-			s.back = append(s.back, s.seen)
-			s.writers = nil // this seam is found already
-		case pause >= s.pause:
-			s.pause, s.resumes = pause, s.seen
-		}
-		s.latest = stamp.Time
-	}
-	if s.survey != nil {
-		s.seeWriter(rec)
-	}
-	s.seen++
-}
-
-func (s *seams) seeWriter(rec *ingest.Record) {
-	s.survey.See(rec)
-	if s.survey.Steps == s.steps {
-		return
-	}
-	writer := s.survey.Writer
-	switch i := slices.Index(s.writers, writer); {
-	case i < 0:
-		if len(s.writers) > 0 && s.pause > decode.SetBack {
-			s.turns = append(s.turns, s.resumes)
-		}
-		s.writers = append(s.writers, writer)
-	case i < len(s.writers)-1:
-		s.survey, s.turns = nil, nil
-		return
-	}
-	s.steps, s.pause = s.survey.Steps, 0
-}
-
-// starts returns the first record of each log but the first.
-func (s *seams) starts() []int {
-	return slices.Sorted(slices.Values(slices.Concat(s.back, s.turns)))
 }

@@ -15,16 +15,18 @@ import (
 )
 
 // Trace is the input of one report: a single file, the logs of one cluster, or Kafka's metadata logs. At most one of
-// logs and disks is set.
+// Servers and Disks is set.
 type Trace struct {
-	Path    string                // of a single file; "-" is standard input
-	Logs    []*roster.Log         // one for each server
+	Path    string // of a single file; "-" is standard input
+	Servers []*roster.Server
 	Disks   []*metadatalog.Folder // one for each node
 	Data    *kafka.Data           // partitions that belong to the same cluster; nil if there are none
 	Held    *held.Evidence        // data folders, backups and status output of the same cluster; nil if there are none
 	History *history.History      // of the cluster's clients; nil if there is none
 	Err     error                 // set if Path was found unreadable
 	Part    *ingest.Part          // the only log in Path, if its lines say where they come from; otherwise nil
+
+	Doubt string // why it must not pass; see [roster.Cluster]
 
 	// What the search has learned of Path.
 	File    ingest.File
@@ -33,13 +35,8 @@ type Trace struct {
 	Empty   bool
 }
 
-// preview previews the job of a single file.
-func (j *Trace) preview(name string, given *decode.Choice) *roster.FileSurvey {
-	return roster.SurveyFile(j.Input(), j.Part, name, cmp.Or(given, j.Adapter))
-}
-
 func (j *Trace) Title() string {
-	names := roster.Titles(j.Logs)
+	var names []string
 	for _, d := range j.Disks {
 		if j.Data != nil {
 			names = append(names, filepath.Dir(d.Path)) // with the partitions beside it
@@ -53,13 +50,13 @@ func (j *Trace) Title() string {
 	if j.OnlyHeld() {
 		names = j.Held.Paths()
 	}
-	if names == nil && j.Path == "" {
+	if names == nil && j.Servers == nil && j.Path == "" {
 		names = j.Data.Paths()
 	}
-	if names == nil {
+	if names == nil && j.Servers == nil {
 		return j.Path
 	}
-	return roster.TitleOf(names)
+	return roster.Title(j.Servers, names...)
 }
 
 // Input returns the file at Path.
@@ -75,27 +72,27 @@ func (j *Trace) Inputs() (files []ingest.File) {
 	if j.Path != "" {
 		files = append(files, j.Input())
 	}
-	return append(files, roster.FilesOf(j.Logs)...)
+	return append(files, roster.Files(j.Servers)...)
 }
 
 // OnlyData reports whether the job has Kafka data but no logs.
 func (j *Trace) OnlyData() bool {
-	return j.Data != nil && j.Path == "" && j.Logs == nil && j.Disks == nil
+	return j.Data != nil && j.Path == "" && j.Servers == nil && j.Disks == nil
 }
 
 // OnlyHeld reports whether the job has data folders, backups or status output, but no logs.
-func (j *Trace) OnlyHeld() bool { return j.Held != nil && j.Path == "" && j.Logs == nil }
+func (j *Trace) OnlyHeld() bool { return j.Held != nil && j.Path == "" && j.Servers == nil }
 
 // OnlyHistory reports whether the job has the history of some clients, and nothing of their servers.
 func (j *Trace) OnlyHistory() bool {
-	return j.History != nil && j.Path == "" && j.Logs == nil && j.Held == nil
+	return j.History != nil && j.Path == "" && j.Servers == nil && j.Held == nil
 }
 
 // AdapterName names the adapter that has recognised the job's logs; it is empty if none has.
 func (j *Trace) AdapterName() string {
 	a := j.Adapter
-	if j.Logs != nil {
-		a = j.Logs[0].Oldest.Adapter
+	if j.Servers != nil {
+		a = j.Servers[0].Adapter()
 	}
 	if a == nil || j.Err != nil {
 		return ""
@@ -110,8 +107,8 @@ func (f File) Recognised() bool {
 
 // LogPaths returns the files of a job that an adapter reads.
 func (j *Trace) LogPaths() (paths []string) {
-	for _, l := range j.Logs {
-		paths = append(paths, l.Paths...)
+	for _, in := range roster.Files(j.Servers) {
+		paths = append(paths, in.Path)
 	}
 	for _, d := range j.Disks {
 		paths = append(paths, d.Path)

@@ -64,7 +64,6 @@ func (c *liveCheck) log(f *feed, prefix string) (g *liveLog, err error) {
 		g.series = seriesOf(f.Input)
 	}
 	g.before = c.predecessor(g)
-	g.name = c.nameOf(g)
 	c.several = c.several || prefix != ""
 	f.logs[prefix] = g
 	f.order = append(f.order, g)
@@ -119,7 +118,7 @@ func (c *liveCheck) add(g *liveLog, line arrival) error {
 		g.began = line.at
 	}
 	g.keep(line, min(keptOfOne, c.keeps/len(c.logs)))
-	g.survey(line.Record)
+	g.show(line.Record)
 	g.countWarning(&line.Record)
 	if settled := g.cluster != nil && !g.whole() || g.planned && !c.mayJoin(g); settled {
 		g.forget()
@@ -146,7 +145,7 @@ func (c *liveCheck) recognise(g *liveLog) error {
 		return nil
 	}
 	headGrew := len(g.head) < min(decode.SniffLines, len(g.kept)) && g.whole()
-	if c.several && !g.several && (g.preview == nil || headGrew) {
+	if c.several && !g.several && (g.survey == nil || headGrew) {
 		g.startSurvey(cmp.Or(c.Adapter, g.adapter))
 	}
 	if !c.mayJoin(g) && !g.planned {
@@ -169,7 +168,7 @@ func (c *liveCheck) replan(last bool) error {
 
 // mayJoin reports whether a log may belong to a cluster. One that has the lines of several servers is a cluster by itself.
 func (c *liveCheck) mayJoin(g *liveLog) bool {
-	return g.cluster != nil || c.several && !g.isCluster()
+	return g.cluster != nil || g.isCopy || c.several && !g.isCluster()
 }
 
 // wants reports whether a feed may deliver more. It must wait while its lines are far ahead of those of other files.
@@ -293,9 +292,11 @@ func (c *liveCheck) end(interrupted bool, began time.Time) (results []drive.Resu
 // unread accounts for the logs of a feed that no adapter has recognised. If there are no others, the result is that of
 // the same lines in a file.
 func (c *liveCheck) unread(f *feed) ([]drive.Result, error) {
-	if c.skips(f) {
+	if c.skips(f) || slices.ContainsFunc(f.order, func(g *liveLog) bool { return g.isCopy }) {
 		for _, g := range f.order {
-			if g.alone == nil && g.cluster == nil && !g.toldUnknown {
+			if g.isCopy && g.cluster == nil {
+				c.note("skipped, because other logs have the same lines: " + g.title())
+			} else if g.alone == nil && g.cluster == nil && !g.toldUnknown {
 				c.note(skipped + g.label())
 			}
 		}

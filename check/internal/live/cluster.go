@@ -21,11 +21,11 @@ type liveCluster struct {
 }
 
 // addServer adds a server whose lines are yet to be decoded. head is the first of them.
-func (c *liveCluster) addServer(l *roster.Log, adapter *decode.Choice, groups *spec.Groups, head [][]byte) *queue {
+func (c *liveCluster) addServer(s *roster.Server, adapter *decode.Choice, groups *spec.Groups, head [][]byte) *queue {
 	decoder := decode.New(adapter, adapter.New(groups))
-	decoder.BelongTo(l.Server, l.Name, head)
+	decoder.BelongTo(s.Name, s.Assumed, head)
 	q := &queue{}
-	q.server = c.AddServer(l, decoder, q)
+	q.server = c.AddServer(s, decoder, q)
 	c.queues = append(c.queues, q)
 	return q
 }
@@ -122,8 +122,8 @@ func (q *queue) Arrived() time.Duration { return q.taken }
 func (q *queue) Close() error { return nil }
 
 // addLog gives a server one more log.
-func (c *liveCluster) addLog(q *queue, g *liveLog) {
-	g.queue, g.number = q, c.AddFiles(q.server, append(slices.Clone(g.feed.older), g.feed.Name))
+func (c *liveCluster) addLog(q *queue, g *liveLog, heading uint64) {
+	g.queue, g.number = q, c.AddFiles(q.server, append(slices.Clone(g.feed.older), g.feed.Name), heading)
 	q.logs = append(q.logs, g)
 }
 

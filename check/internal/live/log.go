@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
-	"github.com/tracecheck/tracecheck/check/internal/pipe"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 )
@@ -29,12 +28,13 @@ type liveLog struct {
 	began   time.Duration // when its first line was read
 	last    time.Time     // when its last line was read
 
-	preview *roster.FileSurvey // who is who in its lines; nil unless it may belong to a cluster
-	head    [][]byte           // the first lines
-	seen    int                // lines that the preview has seen
-	name    string             // of its server, if its lines name none
-	several bool               // an earlier run has seen the lines of several servers in it
-	planned bool               // it has waited for the other logs once
+	survey  *roster.Log // who is who in its lines; nil unless it may belong to a cluster
+	head    [][]byte    // the first lines
+	seen    int         // lines that the survey has seen
+	isCopy  bool        // other logs have all its lines so far
+	doubt   string      // why its trace must not pass; see [roster.Cluster]
+	several bool        // an earlier run has seen the lines of several servers in it
+	planned bool        // it has waited for the other logs once
 
 	alone   *liveTrace // checks this log by itself; may be nil
 	cluster *liveTrace // may be nil
@@ -75,7 +75,7 @@ func (g *liveLog) title() string {
 func (g *liveLog) whole() bool { return g.dropped == 0 }
 
 // isCluster reports whether a log has the lines of several servers.
-func (g *liveLog) isCluster() bool { return g.several || g.preview != nil && len(g.preview.Acting) > 1 }
+func (g *liveLog) isCluster() bool { return g.several || g.survey != nil && g.survey.Mixed() }
 
 // keep keeps a line, and drops the oldest ones beyond a limit in bytes.
 func (g *liveLog) keep(line arrival, limit int) {
@@ -144,33 +144,29 @@ func (g *liveLog) detect() *decode.Choice {
 // surveyLines is how many lines of a log are surveyed at least. After them, only a log without a cluster still is.
 const surveyLines = 10 * roster.HeadLines
 
-// startSurvey surveys the kept lines from the start. A decoder learns from the first lines and from the name of the log,
-// so that is needed whenever those change.
+// startSurvey surveys the kept lines from the start. A decoder learns from the first lines, so that is needed
+// whenever those change.
 func (g *liveLog) startSurvey(adapter *decode.Choice) {
 	if lines := g.keptLines(); len(g.head) < decode.SniffLines && len(lines) > len(g.head) {
 		g.head = lines[:min(len(lines), decode.SniffLines)]
 	}
-	p := &roster.FileSurvey{Path: g.feed.Name, Adapter: adapter, Whole: true}
-	if g.prefix != "" {
-		p.Path = g.prefix
-		p.Part = &ingest.Part{Name: g.prefix, File: g.feed.Name}
+	all := func() [][]byte {
+		if !g.whole() {
+			return nil
+		}
+		return g.keptLines()
 	}
-	p.Survey = roster.NewSurvey(adapter, g.name, g.head)
-	g.preview, g.seen = p, 0
+	g.survey, g.seen = roster.Follow(g.feed.Name, g.prefix, adapter, g.head, all), 0
 	for i := range g.kept {
-		g.survey(g.kept[i].Record)
+		g.show(g.kept[i].Record)
 	}
 }
 
-// survey shows a line to the preview.
-func (g *liveLog) survey(rec ingest.Record) {
-	p := g.preview
-	if p == nil || len(p.Acting) > 1 || g.cluster != nil && g.seen >= surveyLines {
+// show shows a line to the survey.
+func (g *liveLog) show(rec ingest.Record) {
+	if g.survey == nil || g.survey.Mixed() && !g.isCopy || g.cluster != nil && g.seen >= surveyLines {
 		return
 	}
-	if g.seen < roster.HeadLines && len(p.Head) < pipe.HeadSize {
-		p.Head = append(append(p.Head, rec.Data...), '\n')
-	}
 	g.seen++
-	p.See(&rec)
+	g.survey.See(&rec)
 }

@@ -18,18 +18,6 @@ import (
 // of a cluster still keep all their lines, the cluster simply begins again, and knows all that files would show. After
 // that it can only gain logs.
 
-// nameOf returns the name to assume for the server of a log.
-func (c *liveCheck) nameOf(g *liveLog) string {
-	if given := c.givenName(g); given != "" || g.prefix != "" {
-		return cmp.Or(given, g.prefix)
-	}
-	if g.before != nil {
-		return g.before.name
-	}
-	namesake := func(f *feed) bool { return f != g.feed && roster.Base(f.Name) == roster.Base(g.feed.Name) }
-	return roster.NameOf(g.feed.Name, !slices.ContainsFunc(c.feeds, namesake))
-}
-
 // givenName returns the name that the user has given to the server of a log, or "".
 func (c *liveCheck) givenName(g *liveLog) string { return c.Servers[cmp.Or(g.prefix, g.feed.Name)] }
 
@@ -38,7 +26,7 @@ func (c *liveCheck) plan(last bool) error {
 	var logs []*liveLog
 	due := last
 	for _, g := range c.logs {
-		if g.preview != nil {
+		if g.survey != nil {
 			logs = append(logs, g)
 			due = due || !g.planned && c.now-g.began >= hold/2
 		}
@@ -55,9 +43,13 @@ func (c *liveCheck) plan(last bool) error {
 		if err := c.unite(set, last); err != nil {
 			return err
 		}
+		updateClocks(set)
 	}
 	for _, g := range logs {
-		if last || c.now-g.began >= hold/2 {
+		if g.isCopy && g.whole() && g.cluster == nil { // it is looked at again when it grows
+			g.planned = true
+			c.dropAlone(g)
+		} else if last || c.now-g.began >= hold/2 {
 			if err := c.leaveAlone(g); err != nil {
 				return err
 			}
@@ -72,10 +64,9 @@ func (c *liveCheck) plan(last bool) error {
 func knowledgeOf(logs []*liveLog) (sum int) {
 	apart := slices.ContainsFunc(logs, func(g *liveLog) bool { return g.cluster == nil || g.cluster != logs[0].cluster })
 	for _, g := range logs {
-		p := g.preview
-		sum += 1 + len(g.head) + len(p.Acting) + len(p.Successors) + len(p.Known) + len(p.Ties)
-		if apart {
-			sum += len(p.Head)
+		sum += 1 + len(g.head) + g.survey.Knowledge(apart)
+		if g.isCopy {
+			sum += g.seen
 		}
 	}
 	return sum
@@ -115,62 +106,41 @@ func (c *liveCheck) dissolve(t *liveTrace) {
 
 // liveServer is the logs of one server.
 type liveServer struct {
-	*roster.Log
+	*roster.Server
 	logs []*liveLog
 }
 
-// clusters returns the servers of each cluster.
+// clusters returns the servers of each cluster. A single log is none, but one server's files are even without the others.
 func (c *liveCheck) clusters(logs []*liveLog) (sets [][]liveServer) {
-	c.christen(logs)
 	var named, others []*roster.Log
-	logOf := map[*roster.FileSurvey]*liveLog{}
-	var series []*roster.Log
-	for _, files := range inSeries(logs) {
-		var previews []*roster.FileSurvey
-		given := ""
-		for _, g := range files {
-			previews, logOf[g.preview] = append(previews, g.preview), g
-			given = cmp.Or(given, c.givenName(g))
-		}
-		l := roster.NewLog(files[0].name, previews)
-		l.Given = given
-		if len(files) > 1 {
-			series = append(series, l)
-		}
-		if given != "" || len(c.Servers) > 0 && files[0].prefix == "" {
-			named = append(named, l)
+	logOf := map[*roster.Log]*liveLog{}
+	for _, g := range logs {
+		logOf[g.survey], g.survey.Given = g, c.givenName(g)
+		if g.survey.Given != "" || len(c.Servers) > 0 && g.prefix == "" {
+			named = append(named, g.survey)
 		} else {
-			others = append(others, l)
+			others = append(others, g.survey)
 		}
 	}
-	found, apart := roster.Clusters(roster.SideBySide(named), true)
-	stems := splitByStem(roster.SideBySide(others), logOf)
-	for _, some := range stems {
-		more, why := roster.Clusters(some, false)
-		found, apart = append(found, more...), cmp.Or(apart, why)
-	}
-	if len(stems) > 1 {
-		apart = fmt.Sprintf("the prefixes %s and %s seem to be from different clusters", stems[0][0].Oldest.Path, stems[1][0].Oldest.Path)
-	}
-	clusterOf := roster.ByLog(found)
-	for _, l := range series { // one server's files are one trace even without the others
-		if clusterOf[l.Oldest] == nil && roster.Unfit(l) == "" {
-			found = append(found, []*roster.Log{l})
-		}
-	}
-	if apart != c.apart {
+	given, found := roster.Group(named, true), roster.Group(others, false)
+	if apart := cmp.Or(given.Apart, found.Apart); apart != c.apart {
 		c.apart, c.apartSince = apart, c.now
 	}
-	for _, cluster := range found {
+	for _, g := range logs {
+		g.isCopy = slices.Contains(given.Copies, g.survey) || slices.Contains(found.Copies, g.survey)
+	}
+	for _, cluster := range slices.Concat(given.Clusters, found.Clusters) {
 		var set []liveServer
-		for _, l := range cluster {
-			s := liveServer{Log: l}
-			for _, file := range l.Files {
-				s.logs = append(s.logs, logOf[file])
+		for _, s := range cluster.Servers {
+			server := liveServer{Server: s}
+			for _, l := range s.Logs {
+				server.logs, logOf[l].doubt = append(server.logs, logOf[l]), cluster.Doubt
 			}
-			set = append(set, s)
+			set = append(set, server)
 		}
-		sets = append(sets, set)
+		if len(set) > 1 || len(set[0].logs) > 1 {
+			sets = append(sets, set)
+		}
 	}
 	return sets
 }
@@ -188,74 +158,11 @@ func (c *liveCheck) sayApart() {
 	c.Apart(why)
 }
 
-// christen names the servers of a joined pipe whose lines do not. A server takes the words of its prefix by which another
-// log knows it: n2 for raft-n2-1.
-func (c *liveCheck) christen(logs []*liveLog) {
-	for _, g := range logs {
-		l := roster.NewLog(g.name, []*roster.FileSurvey{g.preview})
-		own := l.Survey.Self()
-		nameless := l.NamedByFile() && len(own.Ids)+len(own.Names) == 0
-		if g.prefix == "" || g.name != g.prefix || c.givenName(g) != "" || g.cluster != nil && !g.whole() || !nameless {
-			continue
-		}
-		for _, name := range wordsOf(g.prefix) {
-			if slices.ContainsFunc(logs, func(other *liveLog) bool { return other != g && other.preview.Known[name] }) {
-				if name != g.name {
-					g.name = name
-					g.startSurvey(g.preview.Adapter)
-				}
-				break
-			}
-		}
-	}
-}
-
-// wordsOf returns the runs of words in a prefix that may name a server, the longest first. If the prefix has a digit,
-// they have one too.
-func wordsOf(prefix string) (runs []string) {
-	const digits = "0123456789"
-	edge := func(i int) bool { return i < 0 || i == len(prefix) || strings.ContainsRune("-_./", rune(prefix[i])) }
-	for size := len(prefix); size > 0; size-- {
-		for i := 0; i+size <= len(prefix); i++ {
-			run := prefix[i : i+size]
-			if edge(i-1) && edge(i+size) && strings.ContainsAny(run, digits) == strings.ContainsAny(prefix, digits) {
-				runs = append(runs, run)
-			}
-		}
-	}
-	return runs
-}
-
-// splitByStem keeps christened logs apart whose prefixes differ by more than the names of their servers, as [roster.byPrefix]
-// does for the others: east-n1 is no peer of west-n2. A log whose prefix lacks its name goes with the first one.
-func splitByStem(logs []*roster.Log, logOf map[*roster.FileSurvey]*liveLog) [][]*roster.Log {
-	christened := func(l *roster.Log) bool {
-		g := logOf[l.Oldest]
-		return g.prefix != "" && g.name != g.prefix
-	}
-	stem := func(l *roster.Log) string {
-		g := logOf[l.Oldest]
-		for _, name := range wordsOf(g.prefix) {
-			if christened(l) && name == g.name || l.HasOwnName(name) {
-				return strings.Replace(g.prefix, name, "*", 1)
-			}
-		}
-		return ""
-	}
-	first := slices.IndexFunc(logs, christened)
-	return roster.SplitBy(logs, func(i int) string {
-		if first < 0 {
-			return ""
-		}
-		return cmp.Or(stem(logs[i]), stem(logs[first]))
-	})
-}
-
 // rosterOf describes who is who in a cluster. The lines so far must be checked again if that changes.
 func rosterOf(set []liveServer) string {
 	var servers []string
 	for _, s := range set {
-		servers = append(servers, fmt.Sprint(s.Server, s.Paths, len(s.Survey.Ties), min(len(s.logs[0].head), decode.SniffLines)/8))
+		servers = append(servers, fmt.Sprint(s.Signature(), min(len(s.logs[0].head), decode.SniffLines)/8))
 	}
 	slices.Sort(servers)
 	return strings.Join(servers, " ")
@@ -301,16 +208,16 @@ func (c *liveCheck) beginCluster(set []liveServer) error {
 	adapter := cmp.Or(given, set[0].logs[0].adapter)
 	groups := &spec.Groups{}
 	cluster := &liveCluster{Merge: merge.NewGrowing(groups)}
-	var servers []*roster.Log
+	var servers []*roster.Server
 	var logs []*liveLog
 	for _, s := range set {
-		servers, logs = append(servers, s.Log), append(logs, s.logs...)
+		servers, logs = append(servers, s.Server), append(logs, s.logs...)
 	}
-	roster.TieNames(groups, servers)
+	roster.TieNames(groups, servers, true)
 	for _, s := range set {
-		q := cluster.addServer(s.Log, adapter, groups, s.logs[0].head)
-		for _, g := range s.logs {
-			cluster.addLog(q, g)
+		q := cluster.addServer(s.Server, adapter, groups, s.logs[0].head)
+		for i, g := range s.logs {
+			cluster.addLog(q, g, s.Heading(i))
 		}
 	}
 	cluster.roster = rosterOf(set)
@@ -320,7 +227,7 @@ func (c *liveCheck) beginCluster(set []liveServer) error {
 			return err
 		}
 	}
-	trace := drive.Over(cluster.Merge, roster.TitleOf(roster.Titles(servers)), groups, adapter)
+	trace := drive.Over(cluster.Merge, roster.Title(servers), groups, adapter)
 	t := c.begin(drive.NewDriver(trace, c.Options), nil, nil)
 	t.merged = cluster
 	for _, g := range logs {
@@ -339,23 +246,24 @@ func (c *liveCheck) enlarge(t *liveTrace, set []liveServer) {
 				q = g.queue
 			}
 		}
-		for _, g := range s.logs {
+		for i, g := range s.logs {
 			full := !cluster.HasRoom(len(g.feed.older) + 1)
-			if g.cluster != nil || full || q == nil && cluster.Has(s.Server) {
+			if g.cluster != nil || full || q == nil && cluster.Has(s.Name) {
 				if g.cluster != t {
 					c.apart = fmt.Sprintf("%s showed too late that it belongs to %s; check the finished files", g.title(), t.Report.Trace)
+					g.doubt = c.apart
 				}
 				continue
 			}
 			if q == nil {
-				s.TieOwnNames(t.Report.Groups, s.Survey.Told)
-				q = cluster.addServer(s.Log, drive.AdapterOf(t.Trace()), t.Report.Groups, g.head)
+				roster.TieNames(t.Report.Groups, []*roster.Server{s.Server}, true)
+				q = cluster.addServer(s.Server, drive.AdapterOf(t.Trace()), t.Report.Groups, g.head)
 			}
-			cluster.addLog(q, g)
+			cluster.addLog(q, g, s.Heading(i))
 			c.join(t, g)
 		}
 	}
-	t.Report.Trace, t.Report.Files, t.Report.Folder = roster.TitleOf(roster.Titles(cluster.Logs())), cluster.Describe(), cluster.Folder()
+	t.Report.Trace, t.Report.Files, t.Report.Folder = roster.Title(cluster.Servers()), cluster.Describe(), cluster.Folder()
 }
 
 // join gives a cluster the lines that a log has kept. If older ones are gone, the log's own trace goes on beside the
@@ -366,12 +274,28 @@ func (c *liveCheck) join(t *liveTrace, g *liveLog) {
 	for _, line := range g.kept {
 		g.wait(line)
 	}
-	if g.whole() && g.alone != nil {
-		c.drop(g.alone)
-		g.alone, g.aloneHas = nil, 0
+	if g.whole() {
+		c.dropAlone(g)
 	}
 	if !g.whole() {
 		c.note(fmt.Sprintf("%s: its first %d lines were not compared with the other logs; check the finished files", g.title(), g.dropped))
 	}
 	t.Skip(g.dropped, "read before the log joined its cluster", t.merged.FirstLine(g.number))
+}
+
+// dropAlone ends the trace that checks a log by itself, if there is one.
+func (c *liveCheck) dropAlone(g *liveLog) {
+	if g.alone != nil {
+		c.drop(g.alone)
+		g.alone, g.aloneHas = nil, 0
+	}
+}
+
+// updateClocks tells a cluster that cannot begin again what is known of its clocks by now.
+func updateClocks(set []liveServer) {
+	for _, s := range set {
+		if g := s.logs[0]; g.cluster != nil {
+			g.cluster.merged.Update(g.queue.server, s.Clock)
+		}
+	}
 }

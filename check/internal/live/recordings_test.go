@@ -123,12 +123,12 @@ func load(t *testing.T, path string) *recording {
 
 // read takes the lines and the verdict from the finished files.
 func (r *recording) read(t *testing.T, j *find.Trace) {
-	trace, err := drive.OpenMerged(j.Logs, r.name, nil)
+	trace, err := drive.OpenMerged(j.Servers, r.name, nil)
 	require.NoError(t, err)
 	defer trace.Close()
 	logOf := func(path string) string { return strings.TrimSuffix(filepath.Base(path), ".gz") }
-	for _, l := range j.Logs {
-		r.servers[logOf(l.Paths[0])] = l.Name
+	for _, l := range j.Servers {
+		r.servers[logOf(l.Logs[0].Path)] = l.Assumed
 	}
 	d := drive.NewDriver(trace, drive.Options{})
 	d.Seen = func(rec *ingest.Record) error {

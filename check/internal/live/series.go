@@ -92,51 +92,19 @@ func (c *liveCheck) predecessor(g *liveLog) (before *liveLog) {
 			before = other
 		}
 	}
-	if before != nil && c.givenName(g) != "" && c.givenName(g) != before.name { // the user knows better
+	if before != nil && c.givenName(g) != "" && c.givenName(g) != c.givenName(before) { // the user knows better
 		return nil
 	}
 	return before
 }
 
-// inSeries divides logs into those of one server each, oldest first. A file whose lines name another server than the
-// files before it begins a series of its own.
-func inSeries(logs []*liveLog) (all [][]*liveLog) {
-	place := map[*liveLog]int{}
-	var add func(g *liveLog) int
-	add = func(g *liveLog) int {
-		if i, placed := place[g]; placed {
-			return i
-		}
-		i := len(all)
-		if before := g.surveyedBefore(); before != nil {
-			i = add(before)
-		}
-		if i == len(all) || slices.ContainsFunc(all[i], func(other *liveLog) bool { return areStrangers(other.preview, g.preview) }) {
-			i = len(all)
-			all = append(all, nil)
-		}
-		all[i], place[g] = append(all[i], g), i
-		return i
-	}
-	for _, g := range logs {
-		add(g)
-	}
-	return all
-}
-
 // surveyedBefore returns the latest earlier file of the series that an adapter has recognised, or nil.
 func (g *liveLog) surveyedBefore() *liveLog {
 	before := g.before
-	for before != nil && before.preview == nil {
+	for before != nil && before.survey == nil {
 		before = before.before
 	}
 	return before
-}
-
-// areStrangers reports whether two files cannot be from one server.
-func areStrangers(a, b *roster.FileSurvey) bool {
-	bothNamed := len(a.Named()) > 0 && len(b.Named()) > 0
-	return a.Adapter.Name != b.Adapter.Name || len(a.Acting) > 1 || len(b.Acting) > 1 || bothNamed && !roster.SameServer(&a.Survey, &b.Survey)
 }
 
 // continues reports whether a log goes on from an earlier file of the same server in its cluster.

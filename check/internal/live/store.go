@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -106,11 +105,11 @@ func (f *feed) spot() ingest.Spot {
 func (t *liveTrace) clusterState() *drive.State {
 	saved := t.merged.Save()
 	for _, g := range t.logs {
-		f, p := g.feed, g.preview
+		f, m := g.feed, g.survey.Memory()
 		saved.Logs = append(saved.Logs, merge.SavedLog{
 			Path: absolute(f.Path), Name: f.Name, Older: f.older, Server: g.queue.server,
 			Spot: f.spot(), Line: f.line, LastLine: g.last, Alone: g.alone != nil,
-			Assumed: g.name, Head: g.head, Acting: p.Acting, Known: slices.Sorted(maps.Keys(p.Known)), Ties: p.Ties, First: p.First.Time,
+			Head: g.head, Acting: m.Writers, Known: m.Known, Ties: m.Ties, First: m.First,
 		})
 	}
 	state := t.State(&decode.Decoder{})
@@ -159,22 +158,20 @@ func (c *liveCheck) restoreCluster(id string, s *drive.State) {
 	saved, adapter := s.Cluster, drive.ChoiceOf(s)
 	cluster := &liveCluster{Merge: merge.NewGrowing(s.Report.Groups), id: id, roster: saved.Roster}
 	var logs []*liveLog
-	previews := make([][]*roster.FileSurvey, len(saved.Servers))
+	surveys := make([][]*roster.Log, len(saved.Servers))
 	for _, l := range saved.Logs {
 		g := restoreLog(&l, cmp.Or(c.Adapter, adapter))
 		g.adapter = adapter
-		logs, previews[l.Server] = append(logs, g), append(previews[l.Server], g.preview)
+		logs, surveys[l.Server] = append(logs, g), append(surveys[l.Server], g.survey)
 		c.restored[l.Path] = g
 	}
 	for i, was := range saved.Servers {
-		l := roster.NewLog(was.Name, previews[i])
-		l.Server = was.Server
 		q := &queue{}
-		q.server = cluster.AddServer(l, was.Lines(adapter), q)
+		q.server = cluster.AddServer(roster.Recalled(was.Server, was.Name, surveys[i]), was.Lines(adapter), q)
 		cluster.queues = append(cluster.queues, q)
 	}
 	for i, g := range logs {
-		cluster.addLog(cluster.queues[saved.Logs[i].Server], g)
+		cluster.addLog(cluster.queues[saved.Logs[i].Server], g, 0)
 	}
 	cluster.Restore(saved)
 	d := drive.NewDriver(drive.Over(cluster.Merge, s.Report.Trace, s.Report.Groups, adapter), c.Options)
@@ -194,15 +191,11 @@ func (c *liveCheck) restoreCluster(id string, s *drive.State) {
 // restoreLog returns the log, with a feed that reads nothing yet.
 func restoreLog(l *merge.SavedLog, adapter *decode.Choice) *liveLog {
 	f := &feed{Input: &Input{Name: l.Name, Path: l.Path, older: l.Older}, from: l.Spot, line: l.Line}
-	g := &liveLog{feed: f, name: l.Assumed, head: l.Head, planned: true, dropped: max(1, l.Line), clusterHas: l.Line, hadOwn: l.Alone, last: l.LastLine}
+	g := &liveLog{feed: f, head: l.Head, planned: true, dropped: max(1, l.Line), clusterHas: l.Line, hadOwn: l.Alone, last: l.LastLine}
 	g.series = seriesOf(f.Input)
 	f.logs, f.order = map[string]*liveLog{"": g}, []*liveLog{g}
 	g.startSurvey(adapter)
-	p := g.preview
-	p.Head, p.Acting, p.Ties, p.First.Time = bytes.Join(l.Head, []byte("\n")), l.Acting, l.Ties, l.First
-	for _, name := range l.Known {
-		p.Known[name] = true
-	}
+	g.survey.Recall(roster.Memory{Assumed: l.Assumed, Writers: l.Acting, Known: l.Known, Ties: l.Ties, First: l.First}, l.Head)
 	return g
 }
 

@@ -111,7 +111,7 @@ func (t *liveTrace) push(rec *ingest.Record) error {
 	defer t.locateCrash()
 	t.rec = *rec
 	out := t.single.Decode(&t.rec, &t.action)
-	if p := t.logs[0].preview; p != nil && len(p.Acting) <= 1 && drive.AdapterOf(t.Trace()).Printed {
+	if p := t.logs[0].survey; p != nil && !p.Mixed() && drive.AdapterOf(t.Trace()).Printed {
 		t.action.Flags |= spec.Ahead // the logs of its cluster may be yet to come
 	}
 	return t.Take(&t.rec, &t.action, out)
@@ -128,6 +128,9 @@ func (t *liveTrace) locateCrash() {
 func (c *liveCheck) finish(t *liveTrace, interrupted, saved bool) error {
 	for _, g := range t.logs {
 		t.Fail(g.feed.err)
+		if g.doubt != "" {
+			drive.Withhold(t.Trace(), g.doubt)
+		}
 	}
 	if err := t.End(interrupted, saved); err != nil {
 		return err
@@ -170,7 +173,7 @@ func (t *liveTrace) Condition() (logs []drive.LiveLog, late uint64) {
 			l.File, l.Health = g.feed.Name, g.feed.tail.Health()
 		}
 		if t.merged != nil {
-			l.Server = t.merged.Logs()[g.queue.server].Server
+			l.Server = t.merged.Servers()[g.queue.server].Name
 		}
 		logs = append(logs, l)
 	}

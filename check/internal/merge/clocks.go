@@ -2,45 +2,91 @@ package merge
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// alignClocks sets by how much the times of each log are corrected. The clock of the first one counts as right.
-func (c *Merge) alignClocks() {
-	const mostCompared = 16
-	if !decode.Ordinary(c.members[0].log.Oldest.Adapter) {
-		return
+// tolerated is by how much the correction of a live server may differ from what is known of its clock by now.
+const tolerated = time.Second
+
+// uncorrected reports whether the times of a server are wrong, as far as its events show.
+func (m *member) uncorrected() bool {
+	return m.clock.Disputed || m.clock.Measured && time.Duration(m.clock.Ahead-m.ahead).Abs() > tolerated+time.Duration(m.clock.Error)
+}
+
+// ClockError says by how many nanoseconds the corrected times of a server may be off, if shared events have shown that.
+func (c *Merge) ClockError(server string) (err int64, measured bool) {
+	m := c.byServer[server]
+	if m == nil || m.uncorrected() {
+		return 0, false
 	}
-	var aligned []*member
-	for _, m := range c.members {
-		for _, other := range aligned[:min(len(aligned), mostCompared)] {
-			if ahead, known := roster.Offset(m.log, other.log); known {
-				m.ahead = ahead + other.ahead
-				break
-			}
-		}
-		aligned = append(aligned, m)
+	return m.clock.Error, m.clock.Measured
+}
+
+// Skewed reports whether the clocks are known to disagree, even after they were corrected.
+func (c *Merge) Skewed() bool {
+	return slices.ContainsFunc(c.members, (*member).uncorrected) || len(c.contradictions()) > 0
+}
+
+// Update takes what the later lines of a live server have shown of its clock. The others' clocks must be updated too.
+func (c *Merge) Update(server int, clock roster.Clock) {
+	if m := c.members[server]; clock.Measured || clock.Disputed {
+		m.clock = clock
 	}
 }
 
-// clockFlaws reports the clocks that were corrected.
+// clockFlaws reports the clocks that were corrected, and those that could not be. Where only their times put the lines in
+// order, the latter may hide a fault.
 func (c *Merge) clockFlaws() (flaws []spec.Breach) {
+	right := c.members[0]
+	if i := slices.IndexFunc(c.members, func(m *member) bool { return m.clock.Ahead == 0 && !m.clock.Disputed }); i >= 0 {
+		right = c.members[i]
+	}
 	for _, m := range c.members {
-		if m.ahead == 0 {
-			continue
-		}
 		how := "ahead of"
-		if m.ahead < 0 {
+		if m.clock.Ahead < 0 {
 			how = "behind"
 		}
-		message := fmt.Sprintf("the clock of %s is %s %s that of %s, judging by when they enter the same terms; its times were corrected",
-			m.label(), time.Duration(roster.Abs(m.ahead)).Round(time.Second), how, c.members[0].label())
-		flaws = append(flaws, spec.Breach{Rule: adapters.ClockAgainstCausality, Ref: c.refs.of(m.number, 1), Message: message})
+		measured := fmt.Sprintf("the clock of %s is %s %s that of %s, judging by the events that both logs show",
+			m.label(), time.Duration(m.clock.Ahead).Abs().Round(time.Second), how, right.label())
+		flaw := spec.Breach{Rule: adapters.ClockAgainstCausality, Ref: c.refs.of(m.number, 1)}
+		switch {
+		case m.clock.Disputed:
+			flaw.Message = fmt.Sprintf("%s shows the same events as %s at other times, and too few of them to measure its clock", m.label(), right.label())
+		case m.uncorrected():
+			flaw.Message = measured + "; that showed too late to correct its times, so check the finished files"
+		case m.ahead != 0:
+			flaw.Message = measured + "; its times were corrected"
+		default:
+			continue
+		}
+		if m.uncorrected() && decode.MergedByTime(m.server.Adapter()) {
+			flaw.Rule = adapters.LogsCompared
+		}
+		flaws = append(flaws, flaw)
+	}
+	return flaws
+}
+
+// contradictions reports the messages that were received before they were sent, by more than a correction may be off.
+func (c *Merge) contradictions() (flaws []spec.Breach) {
+	for _, k := range c.order.Clocks() {
+		if r, s := c.members[k.Receiver], c.members[k.Sender]; r.ahead != s.ahead && k.Size <= r.clock.Error+s.clock.Error {
+			continue
+		}
+		receiver, sender := c.members[k.Receiver].label(), c.members[k.Sender].label()
+		message := fmt.Sprintf("the clock of %s is at least %s behind that of %s: the message it receives here was sent at %s",
+			receiver, time.Duration(k.Size).Round(time.Millisecond), sender, c.Place(c.refs.of(ingest.SplitRef(k.Sent))))
+		if k.Count > 1 {
+			message += fmt.Sprintf("; this is the largest difference among %d messages", k.Count)
+		}
+		flaws = append(flaws, spec.Breach{Rule: adapters.ClockAgainstCausality, Ref: c.refs.of(ingest.SplitRef(k.Received)), Message: message})
 	}
 	return flaws
 }

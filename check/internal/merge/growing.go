@@ -1,7 +1,6 @@
 package merge
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -43,26 +42,24 @@ func NewGrowing(groups *spec.Groups) *Merge {
 }
 
 // AddServer adds a server without any file, and returns its number.
-func (c *Merge) AddServer(l *roster.Log, decoder decode.Decoder, from Arrivals) (server int) {
-	m := &member{log: l, cluster: c, stamps: &ingest.Stamps{}}
-	m.Stream = &decode.Stream{Source: ingest.NewFeed(from, l.Server, 0), Decoder: decoder}
-	c.members = append(c.members, m)
-	c.byServer[l.Server] = m
-	for _, successor := range l.Survey.Successors {
-		c.byServer[successor] = cmp.Or(c.byServer[successor], m)
-	}
-	if first := l.Oldest.First; c.year == 0 && first.HasYear() {
-		c.year = time.Unix(0, first.Time).UTC().Year()
-	}
-	c.order.Add(l.Server, growing{m, from})
+func (c *Merge) AddServer(s *roster.Server, decoder decode.Decoder, from Arrivals) (server int) {
+	m := c.add(s)
+	m.Stream = &decode.Stream{Source: ingest.NewFeed(from, s.Name, 0), Decoder: decoder}
+	c.order.Add(s.Name, growing{m, from})
 	return len(c.members) - 1
 }
 
-// AddFiles gives a server more files, and returns the number of the first.
-func (c *Merge) AddFiles(server int, files []string) (first int) {
+// AddFiles gives a server more files, and returns the number of the first. heading is that of the first; see
+// [roster.Server.Heading].
+func (c *Merge) AddFiles(server int, files []string, heading uint64) (first int) {
 	first = len(c.files)
+	m := c.members[server]
+	if !slices.Contains(c.of, m) {
+		m.number = first
+	}
 	for _, file := range files {
-		c.files, c.of = append(c.files, file), append(c.of, c.members[server])
+		c.addFile(m, file, heading)
+		heading = 0
 	}
 	return first
 }

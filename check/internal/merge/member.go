@@ -1,7 +1,6 @@
 package merge
 
 import (
-	"errors"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -21,19 +20,20 @@ const whyOther = "line of a server that has a file of its own"
 type member struct {
 	*decode.Stream // the piece that is being read
 
-	log    *roster.Log
+	server *roster.Server
 	parse  ingest.Parser  // the adapter's; may be nil
-	next   int            // index of the next file in log.paths
+	next   int            // index of the next file in server.Logs
 	number int            // the number of the first piece among the files of the cluster
 	stamps *ingest.Stamps // reads the times of the lines; nil if the cluster has one log only
 
-	ahead int64 // how far its clock is ahead of that of the first log, in nanoseconds
+	ahead int64        // nanoseconds that are subtracted from its times
+	clock roster.Clock // as it is known by now; for a live log that may be too late to correct it
 
-	cluster *Merge
-	self    spec.ID // the server, in the group below
-	group   uint32
-	errs    []error
-	passed  int64 // bytes in the files already read
+	merge  *Merge
+	self   spec.ID // the server, in the group below
+	group  uint32
+	errs   []error
+	passed int64 // bytes in the files already read
 
 	// ring holds the current line and the lookahead, which is nearly always one line. Its length is a power of two.
 	ring  []*slot
@@ -107,10 +107,10 @@ func (m *member) read() bool {
 			return true
 		}
 	}
-	if m.stamps != nil {
-		if stamp, ok := m.stamps.Of(&s.rec); ok {
-			if m.cluster.year != 0 && !stamp.HasYear() {
-				stamp = stamp.InYear(m.cluster.year)
+	if file, line := ingest.SplitRef(s.rec.Ref); m.stamps != nil && line > m.merge.headings[file] {
+		if stamp, ok := decode.TimeOf(m.stamps, &s.rec, &s.action, s.out); ok {
+			if m.merge.year != 0 && !stamp.HasYear() {
+				stamp = stamp.InYear(m.merge.year)
 			}
 			s.line.Time, s.line.Grain = stamp.Time-m.ahead, stamp.Grain
 		}
@@ -132,20 +132,20 @@ func (m *member) grow() {
 }
 
 // label returns the name by which an operator knows the server.
-func (m *member) label() string { return m.cluster.groups.Label(m.log.Server) }
+func (m *member) label() string { return m.merge.groups.Label(m.server.Name) }
 
 // legend is the label, and the name in the lines if that is another: "n1 (5783384be9eeae8f)".
 func (m *member) legend() string {
 	label := m.label()
-	if m.log.Server == m.log.Name || strings.Contains(label, m.log.Server) {
+	if m.server.Name == m.server.Assumed || strings.Contains(label, m.server.Name) {
 		return label
 	}
-	return label + " (" + m.log.Server + ")"
+	return label + " (" + m.server.Name + ")"
 }
 
 // own reports whether a line belongs in this log. It does not if its server has another log.
 func (m *member) own(a *spec.Action) bool {
-	owner := m.cluster.byServer[m.cluster.groups.List[a.Group].NameOf(a.Server)]
+	owner := m.merge.byServer[m.merge.groups.List[a.Group].NameOf(a.Server)]
 	if owner != nil && owner != m {
 		return false
 	}
@@ -158,19 +158,19 @@ func (m *member) nextFile() bool {
 	if m.Err() != nil {
 		m.errs = append(m.errs, m.Err())
 	}
-	if m.next == len(m.log.Paths) {
+	if m.next == len(m.server.Logs) {
 		return false
 	}
-	src, err := m.log.Open(m.next, m.number+m.next)
+	src, _, err := m.server.Open(m.next, m.number+m.next)
 	if err != nil {
 		m.errs = append(m.errs, err)
-		m.next = len(m.log.Paths)
+		m.next = len(m.server.Logs)
 		return false
 	}
 	m.passed += m.Offset()
 	m.Close()
 	m.Source = src
-	if m.cluster.skims {
+	if m.merge.skims {
 		m.skim()
 	}
 	m.readAhead()
@@ -180,14 +180,14 @@ func (m *member) nextFile() bool {
 
 // open opens the first piece.
 func (m *member) open(a *decode.Choice, groups *spec.Groups) error {
-	src, first, err := m.first()
+	src, first, err := m.server.Open(0, m.number)
 	if err != nil {
 		return err
 	}
 	l := decode.New(a, a.New(groups))
-	decode.Introduce(l.Inner, m.log.Name, src)
-	if d, ok := l.Inner.(adapters.Member); ok && len(m.cluster.members) > 1 {
-		d.Member(m.log.Server)
+	decode.Introduce(l.Inner, m.server.Assumed, src)
+	if d, ok := l.Inner.(adapters.Member); ok && len(m.merge.members) > 1 {
+		d.Member(m.server.Name)
 	}
 	m.Stream, m.next = &decode.Stream{Source: src, Decoder: l}, first
 	m.parse = a.Ahead
@@ -199,23 +199,7 @@ func (m *member) open(a *decode.Choice, groups *spec.Groups) error {
 const maxReadAhead = 7
 
 func (m *member) readAhead() {
-	if len(m.cluster.members) <= maxReadAhead {
+	if len(m.merge.members) <= maxReadAhead {
 		m.ReadAhead(m.parse)
 	}
-}
-
-// first opens the first piece, or all logs that the server wrote side by side. It returns the number of files opened.
-func (m *member) first() (src *ingest.Source, files int, err error) {
-	if !m.log.Beside {
-		src, err = m.log.Open(0, m.number)
-		return src, 1, err
-	}
-	var sources []*ingest.Source
-	for i := range m.log.Files {
-		if src, err = m.log.Open(i, m.number+i); err != nil {
-			return nil, 0, errors.Join(err, ingest.BraidOf("", sources).Close())
-		}
-		sources = append(sources, src)
-	}
-	return ingest.BraidOf(m.log.Server, sources), len(sources), nil
 }

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
@@ -27,9 +26,10 @@ type Merge struct {
 	last     *member   // the log of the current line
 	files    []string  // every file of every log, by file number
 	of       []*member // by file number: the log it belongs to
+	headings []uint64  // by file number: see [roster.Server.Heading]
 	size     int64     // of all files, in bytes
 	refs     *refs
-	skims    bool // see [drive.skimmable]
+	skims    bool // quiet lines are skipped
 	year     int  // for times without a year: the first year that any file shows; 0 if none does
 
 	// For live logs with a specification.
@@ -38,43 +38,50 @@ type Merge struct {
 }
 
 // Open opens the finished logs of several servers.
-func Open(logs []*roster.Log, given *decode.Choice, groups *spec.Groups) (*Merge, error) {
+func Open(servers []*roster.Server, given *decode.Choice, groups *spec.Groups) (*Merge, error) {
 	c := &Merge{groups: groups, byServer: make(map[string]*member)}
 	var names []string
 	var lines []order.Lines
-	for _, l := range logs {
-		if first := l.Oldest.First; c.year == 0 && first.HasYear() {
-			c.year = time.Unix(0, first.Time).UTC().Year()
+	for _, s := range servers {
+		m := c.add(s)
+		if len(servers) == 1 {
+			m.stamps = nil
 		}
-		m := &member{log: l, number: len(c.files), cluster: c}
-		if len(logs) > 1 {
-			m.stamps = &ingest.Stamps{}
+		for i, l := range s.Logs {
+			c.addFile(m, l.Source(), s.Heading(i))
 		}
-		for _, path := range l.Paths {
-			c.files = append(c.files, l.DisplayName(path))
-			c.of = append(c.of, m)
-		}
-		c.members = append(c.members, m)
-		c.byServer[l.Server] = m
-		for _, successor := range l.Survey.Successors {
-			c.byServer[successor] = cmp.Or(c.byServer[successor], m)
-		}
-		names, lines = append(names, l.Server), append(lines, m)
+		names, lines = append(names, s.Name), append(lines, m)
 	}
-	for _, in := range roster.FilesOf(logs) {
+	for _, in := range roster.Files(servers) {
 		size, _ := in.Size()
 		c.size += size
 	}
-	roster.TieNames(c.groups, logs)
+	roster.TieNames(c.groups, servers, len(servers) > 1)
 	for _, m := range c.members {
 		if err := m.open(given, c.groups); err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
 	}
-	c.alignClocks()
 	c.refs = newRefs(len(c.files))
 	c.order = order.NewMerge(c.groups, names, lines)
 	return c, nil
+}
+
+// add adds a server, whose files come next.
+func (c *Merge) add(s *roster.Server) *member {
+	m := &member{server: s, merge: c, number: len(c.files), stamps: &ingest.Stamps{}, ahead: s.Clock.Ahead, clock: s.Clock}
+	c.members = append(c.members, m)
+	c.byServer[s.Name] = m
+	for _, successor := range s.Successors() {
+		c.byServer[successor] = cmp.Or(c.byServer[successor], m)
+	}
+	c.year = cmp.Or(c.year, s.Year())
+	return m
+}
+
+// addFile gives a member one more file. heading is how many of its first lines have no time.
+func (c *Merge) addFile(m *member, name string, heading uint64) {
+	c.files, c.of, c.headings = append(c.files, name), append(c.of, m), append(c.headings, heading)
 }
 
 // Next returns the next line in the order that [order.Merge] chooses.
@@ -100,17 +107,17 @@ func (c *Merge) deliver(member int, rec *ingest.Record, a *spec.Action) adapters
 func (c *Merge) Time() int64 { return c.last.taken.line.Time }
 
 // Server returns the server whose log has the current line.
-func (c *Merge) Server() string { return c.last.log.Server }
+func (c *Merge) Server() string { return c.last.server.Name }
 
 // Wrote reports whether the current line is from the log of a server.
 func (c *Merge) Wrote(server string) bool { return c.byServer[server] == c.last }
 
-// Logs returns the log of each server.
-func (c *Merge) Logs() (logs []*roster.Log) {
+// Servers returns the servers.
+func (c *Merge) Servers() (servers []*roster.Server) {
 	for _, m := range c.members {
-		logs = append(logs, m.log)
+		servers = append(servers, m.server)
 	}
-	return logs
+	return servers
 }
 
 // Rename gives each file the name by which the user knows it.
@@ -170,27 +177,14 @@ func (c *Merge) Flaws() []spec.Breach {
 			flaws = append(flaws, flaw)
 		}
 	}
-	for _, k := range c.order.Clocks() {
-		receiver, sender := c.members[k.Receiver].label(), c.members[k.Sender].label()
-		message := fmt.Sprintf("the clock of %s is at least %s behind that of %s: the message it receives here was sent at %s",
-			receiver, time.Duration(k.Size).Round(time.Millisecond), sender, c.Place(c.refs.of(ingest.SplitRef(k.Sent))))
-		if k.Count > 1 {
-			message += fmt.Sprintf("; this is the largest difference among %d messages", k.Count)
-		}
-		flaws = append(flaws, spec.Breach{Rule: adapters.ClockAgainstCausality, Ref: c.refs.of(ingest.SplitRef(k.Received)), Message: message})
-	}
-	return flaws
+	return append(flaws, c.contradictions()...)
 }
 
 // Describe says in one line which files are the log of which server.
 func (c *Merge) Describe() string {
 	var parts []string
 	for _, m := range c.members {
-		where := m.log.Describe()
-		if part := m.log.Oldest.Part; part != nil && !part.Whole {
-			where = fmt.Sprintf("(%s in %s)", part.Name, part.File)
-		}
-		parts = append(parts, m.legend()+" "+where)
+		parts = append(parts, m.legend()+" "+m.server.Describe())
 	}
 	if len(parts) == 1 {
 		return "one log of server " + parts[0]

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/order"
 	"github.com/tracecheck/tracecheck/spec"
@@ -30,6 +31,8 @@ type SavedServer struct {
 	dated        *decode.Dated
 	self         spec.ID
 	group        uint32
+	ahead        int64
+	clock        roster.Clock
 }
 
 // Lines returns the decoder that goes on from there.
@@ -61,8 +64,9 @@ type SavedLog struct {
 func (c *Merge) Save() *Saved {
 	saved := &Saved{refs: c.refs, order: c.order.Progress(), year: c.year, front: c.front, gapped: c.gapped}
 	for _, m := range c.members {
-		s := SaveServer(m.log.Server, &m.Decoder)
-		s.Name, s.self, s.group = m.log.Name, m.self, m.group
+		s := SaveServer(m.server.Name, &m.Decoder)
+		s.Name, s.self, s.group = m.server.Assumed, m.self, m.group
+		s.ahead, s.clock = m.ahead, m.clock
 		saved.Servers = append(saved.Servers, s)
 	}
 	return saved
@@ -72,6 +76,7 @@ func (c *Merge) Save() *Saved {
 func (c *Merge) Restore(saved *Saved) {
 	for i, was := range saved.Servers {
 		c.members[i].self, c.members[i].group = was.self, was.group
+		c.members[i].ahead, c.members[i].clock = was.ahead, was.clock
 	}
 	c.order.Continue(saved.order)
 	c.refs, c.year, c.front, c.gapped = saved.refs, saved.year, saved.front, saved.gapped

@@ -22,12 +22,12 @@ func (c *Merge) Warnings() (logs []unexplained.Log) {
 
 // locate returns the ref and the corrected time that a line of this log has in the trace.
 func (m *member) locate(ref spec.Ref, stamp ingest.Stamp) (spec.Ref, int64) {
-	ref = m.cluster.refs.of(ingest.SplitRef(ref))
+	ref = m.merge.refs.of(ingest.SplitRef(ref))
 	if stamp.Time == 0 {
 		return ref, 0
 	}
-	if m.cluster.year != 0 && !stamp.HasYear() && m.stamps != nil {
-		stamp = stamp.InYear(m.cluster.year)
+	if m.merge.year != 0 && !stamp.HasYear() && m.stamps != nil {
+		stamp = stamp.InYear(m.merge.year)
 	}
 	return ref, stamp.Time - m.ahead
 }

@@ -1,2 +1,10 @@
 // Package roster says which logs are one server, which servers are one cluster, and how their clocks differ.
+//
+// A [Log] is what the lines of one file say about who is who. [Read] makes it from a finished file, and [Follow] from
+// lines that are still arriving. [Group] then answers for both, in four steps:
+//
+//	signs.go       joins the logs of each server, and drops copies
+//	names.go       names the servers whose lines do not
+//	clusters.go    links the servers that name each other, and divisions.go separates those that cannot be one cluster
+//	clock.go       measures the clocks of each cluster against each other
 package roster

@@ -4,14 +4,15 @@ import (
 	"bytes"
 	"regexp"
 	"slices"
+	"time"
 )
 
 // partition divides logs into sets, by joining two sets at a time. Each element is the index of another log of the same
 // set, or its own.
 type partition []int
 
-func newPartition(logs int) partition {
-	p := make(partition, logs)
+func newPartition(servers int) partition {
+	p := make(partition, servers)
 	for i := range p {
 		p[i] = i
 	}
@@ -29,52 +30,40 @@ func (p partition) root(i int) int {
 func (p partition) join(i, j int) { p[p.root(i)] = p.root(j) }
 
 // sets returns the sets in the order of their first logs.
-func (p partition) sets(logs []*Log) [][]*Log {
-	return SplitBy(logs, p.root)
-}
-
-// SplitBy divides logs into those with equal keys, in the order of their first logs. key gets the index of a log.
-func SplitBy[K comparable](logs []*Log, key func(i int) K) (sets [][]*Log) {
-	index := map[K]int{}
-	for i, l := range logs {
-		k := key(i)
-		if _, ok := index[k]; !ok {
-			index[k] = len(sets)
-			sets = append(sets, nil)
-		}
-		sets[index[k]] = append(sets[index[k]], l)
+func (p partition) sets(servers []*Server) [][]*Server {
+	root := map[*Server]int{}
+	for i, s := range servers {
+		root[s] = p.root(i)
 	}
-	return sets
+	return splitBy(servers, func(s *Server) int { return root[s] })
 }
 
 // linked divides logs into sets in which each log names the server of another, or is named by one. A name that several
 // logs have links all of them if shared is set, and otherwise none.
-func linked(logs []*Log, shared bool) [][]*Log {
-	p, d := newPartition(len(logs)), newDirectory(logs)
+func linked(servers []*Server, shared bool) [][]*Server {
+	p, d := newPartition(len(servers)), newDirectory(servers)
 	if shared {
 		for _, owners := range d.owners {
 			for _, other := range owners {
 				p.join(other, owners[0])
 			}
 		}
-		for original, copy := range copies(logs) {
-			p.join(original, copy)
-		}
 	}
-	for i, l := range logs {
-		for name := range d.mentions(l) {
+	for i, s := range servers {
+		for name := range d.mentions(s) {
 			owners := d.owners[name]
 			if len(owners) > 1 && shared || len(owners) == 1 && d.means(i, name, owners[0]) {
 				p.join(i, owners[0])
 			}
 		}
 	}
-	return p.sets(logs)
+	linkByHashes(d, p)
+	return p.sets(servers)
 }
 
 // directory finds the logs whose servers have a name.
 type directory struct {
-	logs    []*Log
+	servers []*Server
 	selves  []self
 	owners  map[string][]int // indexes of logs
 	lengths []int            // of the names that are looked for in text
@@ -84,11 +73,11 @@ type directory struct {
 // plainNumber matches the names that are too short to be looked for in text, such as "1".
 var plainNumber = regexp.MustCompile(`^(.|[0-9a-f]{1,3})$`)
 
-func newDirectory(logs []*Log) *directory {
-	d := &directory{logs: logs, owners: map[string][]int{}}
-	for i, l := range logs {
-		d.selves = append(d.selves, l.Survey.Self())
-		for _, name := range l.called() {
+func newDirectory(servers []*Server) *directory {
+	d := &directory{servers: servers, owners: map[string][]int{}}
+	for i, s := range servers {
+		d.selves = append(d.selves, s.sum.self())
+		for _, name := range s.called() {
 			d.owners[name] = append(d.owners[name], i)
 			if name == "" || plainNumber.MatchString(name) {
 				continue
@@ -103,14 +92,14 @@ func newDirectory(logs []*Log) *directory {
 }
 
 // mentions returns the names in the directory that a log has: as servers, or as whole words in its first lines.
-func (d *directory) mentions(l *Log) map[string]bool {
+func (d *directory) mentions(s *Server) map[string]bool {
 	found := map[string]bool{}
-	for name := range l.Survey.Known {
+	for name := range s.sum.known {
 		if d.owners[name] != nil {
 			found[name] = true
 		}
 	}
-	text := l.Oldest.wholeHead()
+	text := s.Logs[0].firstLines()
 	for at, c := range text {
 		if !d.begins[c] || at > 0 && wordByte(text[at-1]) {
 			continue
@@ -134,46 +123,56 @@ func wordByte(c byte) bool {
 // or if it knows that name at another address: every cluster may have an n1.
 func (d *directory) means(log int, name string, other int) bool {
 	target := d.selves[other]
-	if differ(d.selves[log].clusters, target.clusters) {
+	if differ(d.selves[log].clusters, target.clusters) || isOtherProgram(d.servers[log], d.servers[other]) {
 		return false
 	}
 	var addresses []string
-	for _, tie := range d.logs[log].Survey.Ties {
+	for _, tie := range d.servers[log].sum.ties {
 		if tie.Address != "" && (tie.Name == name || tie.ID == name) {
 			addresses = append(addresses, tie.Address)
 		}
 	}
 	const unique = 12 // a longer id is drawn at random
-	return !differ(addresses, target.addresses) || len(name) >= unique && slices.Contains(target.Ids, name)
+	return !differ(addresses, target.addresses) || len(name) >= unique && slices.Contains(target.ids, name)
 }
 
-// tellingLines is how many equal first lines show that one log may be a copy of another. Fewer may be the same by chance.
-const tellingLines = 3
-
-// copies yields the indexes of each pair of logs that begin with the same lines. Two servers never write the same lines
-// at the same times.
-func copies(logs []*Log) func(yield func(original, copy int) bool) {
-	type beginning struct {
-		time int64
-		text string
+// hasWord reports whether a text has a name as a whole word.
+func hasWord(text []byte, name string) bool {
+	for from := 0; ; from++ {
+		i := bytes.Index(text[from:], []byte(name))
+		if i < 0 {
+			return false
+		}
+		from += i
+		end := from + len(name)
+		if (from == 0 || !wordByte(text[from-1])) && (end == len(text) || !wordByte(text[end])) {
+			return true
+		}
 	}
-	return func(yield func(int, int) bool) {
-		seen := map[beginning]int{}
-		for i, l := range logs {
-			g := l.Oldest
-			first := bytes.SplitN(g.Head, []byte("\n"), tellingLines+1)
-			if g.First.Time == 0 || len(first) < tellingLines {
+}
+
+// linkByHashes links the servers that hash the same revisions at about the same time. A quiet member of etcd logs nothing
+// else, and so names nobody.
+func linkByHashes(d *directory, p partition) {
+	const soon = int64(10 * time.Minute)
+	type hashed struct {
+		server int
+		time   int64
+	}
+	first := map[topic]hashed{}
+	for i, s := range d.servers {
+		for _, e := range s.sum.events.list {
+			if e.what.kind != hashesData {
 				continue
 			}
-			key := beginning{g.First.Time, string(bytes.Join(first[:tellingLines], nil))}
-			earlier, ok := seen[key]
+			other, ok := first[e.what]
 			if !ok {
-				seen[key] = i
+				first[e.what] = hashed{i, e.time.Time}
 				continue
 			}
-			head, other := g.wholeHead(), logs[earlier].Oldest.wholeHead()
-			if (bytes.HasPrefix(head, other) || bytes.HasPrefix(other, head)) && !yield(earlier, i) {
-				return
+			nameless := !s.sum.NamesItself() || !d.servers[other.server].sum.NamesItself()
+			if nameless && abs(e.time.Time-other.time) < soon && !differ(d.selves[i].clusters, d.selves[other.server].clusters) {
+				p.join(i, other.server)
 			}
 		}
 	}

@@ -1,232 +1,213 @@
 package roster
 
 import (
-	"fmt"
-	"path/filepath"
+	"bytes"
+	"maps"
+	"math"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Log is the log of one server: a single file, or its rotated files, oldest first.
+// Log is a file, or one of the logs that were joined into a file, with what its lines say about who is who.
 type Log struct {
-	Paths  []string
-	Beside bool          // the files cover the same time, such as server.log and state-change.log
-	Server string        // the name of the server, from the lines if they have it, otherwise from the file
-	Name   string        // the name from the file or the user, ignoring the lines
-	Given  string        // the name from the user, or empty
-	Oldest *FileSurvey   // of the first file
-	Files  []*FileSurvey // of each file
-	Survey Survey        // of all files
+	Path    string
+	Part    *ingest.Part // which log of a joined file; nil for an ordinary file
+	Adapter *decode.Choice
+	Err     error // why it cannot be read
+
+	// The caller may set these before [Group].
+	Given string // the name that the user has given to its server
+	Alone bool   // the part is the only log in its file
+	Quiet bool   // the adapter is that of other logs and recognises no line, so it counts only as a piece of those
+
+	survey
+	file  ingest.File
+	kept  func() [][]byte // the lines of a live log, or nil if it has dropped some; nil for a finished one
+	head  []byte          // the text of the first lines; see [Log.firstLines]
+	freed bool            // head is gone
+	whole bool            // the survey has seen every line so far
 }
 
-// DisplayName returns the name of a file in reports.
-func (l *Log) DisplayName(path string) string {
-	for _, g := range l.Files {
-		if g.Path == path && g.Part != nil {
-			return g.Part.File
-		}
-	}
-	return path
-}
+const (
+	// HeadLines is how many lines of a log are surveyed at least.
+	HeadLines = 2000
+	// headBytes bounds the text that a live log keeps of them.
+	headBytes = 256 << 10
+)
 
-// Open opens one of the files.
-func (l *Log) Open(i, number int) (*ingest.Source, error) {
-	return decode.OpenPart(l.Files[i].File, l.Files[i].Part, number)
-}
-
-// IsNumbered reports whether a file is called like "node.1". Without "node", that may just as well be a server beside
-// "node.2".
-func IsNumbered(path string) bool {
-	suffix, has := strings.CutPrefix(path, ingest.PieceOf(path).Log+".")
-	number, _, _ := strings.Cut(suffix, ".")
-	_, err := strconv.ParseUint(number, 10, 16)
-	return has && err == nil
-}
-
-// SideBySide joins the logs that one server wrote side by side.
-func SideBySide(logs []*Log) (joined []*Log) {
-	inFolder := map[string][]*Log{}
-	for _, l := range logs {
-		if l.Oldest.Err != nil || len(l.Oldest.Adapter.Beside) == 0 {
-			joined = append(joined, l)
-			continue
-		}
-		folder := filepath.Dir(l.Oldest.Path)
-		i := slices.IndexFunc(inFolder[folder], func(other *Log) bool { return other.goesWith(l) })
-		if i < 0 {
-			joined, inFolder[folder] = append(joined, l), append(inFolder[folder], l)
-			continue
-		}
-		inFolder[folder][i].Beside = true
-		inFolder[folder][i].Add(l.Files)
-	}
-	return joined
-}
-
-// title returns the path that names the log in reports: the newest piece, or the most informative of several logs.
-func (l *Log) title() string {
-	title, best := l.Paths[len(l.Paths)-1], len(l.Oldest.Adapter.Beside)
-	for _, path := range l.Paths {
-		if i := slices.Index(l.Oldest.Adapter.Beside, Base(path)); l.Beside && i >= 0 && i <= best {
-			title, best = path, i
-		}
-	}
-	return title
-}
-
-// Describe lists the files of the log. A log that was rotated every hour is named once.
-func (l *Log) Describe() string {
-	const listed = 3
-	var parts []string
-	for i := 0; i < len(l.Paths); {
-		log, pieces := ingest.PieceOf(l.Paths[i]).Log, 1
-		for i+pieces < len(l.Paths) && ingest.PieceOf(l.Paths[i+pieces]).Log == log {
-			pieces++
-		}
-		if pieces > listed {
-			parts = append(parts, fmt.Sprintf("%s (%d pieces)", log, pieces))
-		} else {
-			parts = append(parts, l.Paths[i:i+pieces]...)
-		}
-		i += pieces
-	}
-	return strings.Join(parts, " + ")
-}
-
-// goesWith reports whether one server wrote both logs at the same time. The adapter must know both file names, and
-// the lines must not name different servers.
-func (l *Log) goesWith(other *Log) bool {
-	a, b := l.Oldest, other.Oldest
-	return a.Err == nil && b.Err == nil && a.Adapter.Name == b.Adapter.Name && a.First.Time != 0 && b.First.Time != 0 &&
-		slices.Contains(a.Adapter.Beside, Base(a.Path)) && slices.Contains(a.Adapter.Beside, Base(b.Path)) &&
-		filepath.Dir(a.Path) == filepath.Dir(b.Path) && Base(a.Path) != Base(b.Path) &&
-		MayBeOneServer(l.Survey.Acting, other.Survey.Acting)
-}
-
-func MayBeOneServer(a, b []string) bool {
-	return len(a) <= 1 && len(b) <= 1 && (len(a) == 0 || len(b) == 0 || a[0] == b[0])
-}
-
-// Base returns the name of a log without its folder: "n1.log" for "logs/n1.log.2.gz".
-func Base(path string) string { return filepath.Base(ingest.PieceOf(path).Log) }
-
-// NewLog makes a log from the previews of its files. A server name in the lines overrides name.
-func NewLog(name string, previews []*FileSurvey) *Log {
-	l := &Log{Name: name, Server: name, Oldest: previews[0]}
-	l.Add(previews)
+// Read surveys the beginning of a finished log: one part of a file, or all of it if part is nil. adapter may be nil.
+func Read(in ingest.File, part *ingest.Part, adapter *decode.Choice) *Log {
+	l := &Log{Path: in.Path, file: in, Part: part, Adapter: adapter}
+	l.read(l.showsEnough, false)
 	return l
 }
 
-// Add adds files at the end of the log.
-func (l *Log) Add(files []*FileSurvey) {
-	for _, g := range files {
-		l.Paths = append(l.Paths, g.Path)
+// Follow begins the survey of a live log, which has a prefix if it comes through a pipe with others. head has its first
+// lines, and kept returns all so far, or nil if some are gone. Show it each line with [Log.See].
+func Follow(name, prefix string, adapter *decode.Choice, head [][]byte, kept func() [][]byte) *Log {
+	l := &Log{Path: name, Adapter: adapter, survey: newSurvey(adapter, head), kept: kept, whole: true}
+	if prefix != "" {
+		l.Path, l.Part = prefix, &ingest.Part{Name: prefix, File: name}
 	}
-	l.Files = append(l.Files, files...)
-	l.sumUp()
+	return l
 }
 
-// sumUp makes one survey of those of the files, and takes the server from it.
-func (l *Log) sumUp() {
-	l.Survey = Survey{Known: map[string]bool{}, First: l.Oldest.First, declared: l.Oldest.declared, Told: l.Oldest.Told}
-	for _, g := range l.Files {
-		l.Survey.absorb(&g.Survey)
+// See takes the next line of a live log.
+func (l *Log) See(rec *ingest.Record) {
+	if l.lines < HeadLines && len(l.head) < headBytes {
+		l.head = append(append(l.head, rec.Data...), '\n')
 	}
-	switch acting, own := l.Survey.Acting, l.Survey.Own(); {
-	case len(acting) == 1 && !l.calledByFile(acting[0]):
-		l.Server = acting[0]
-	case len(acting) == 0 && len(own) > 0 && !l.Survey.Told:
-		l.Server = own[0].Log
-	default:
-		l.Server = l.Name
-	}
+	l.see(rec)
 }
 
-// calledByFile reports whether a name is only the one that was assumed for the server of a file.
-func (l *Log) calledByFile(name string) bool {
-	assumed := slices.ContainsFunc(l.Files, func(g *FileSurvey) bool { return g.Name == name && g.Name != l.Name })
-	return assumed && !l.HasOwnName(name)
+// Knowledge grows whenever the lines have shown something that may change the roster. The text of the first lines counts
+// only if withText is set, since it can do no more than link logs.
+func (l *Log) Knowledge(withText bool) int {
+	n := len(l.writers) + len(l.successors) + len(l.known) + len(l.ties) + len(l.events.list)
+	if withText {
+		n += len(l.head)
+	}
+	return n
 }
 
-// Pieces returns the pieces of a rotated log, the oldest first. It returns nil if the
-// files are separate logs: "node.1" and "node.2" may just as well be two servers.
-func Pieces(previews []*FileSurvey) []*FileSurvey {
-	if len(previews) == 1 {
-		return previews
+// Empty reports whether the log has no line.
+func (l *Log) Empty() bool { return l.Err == nil && len(l.head) == 0 && !l.freed }
+
+// Source returns the name of the file in reports.
+func (l *Log) Source() string {
+	if l.Part != nil {
+		return l.Part.File
 	}
-	current := ingest.PieceOf(previews[len(previews)-1].Path)
-	same := current.Current()
-	first := previews[0] // that has a step, if any has
-	if i := slices.IndexFunc(previews, func(g *FileSurvey) bool { return len(g.Acting) > 0 }); i > 0 && !IsNumbered(current.Path) {
-		first = previews[i]
+	return l.Path
+}
+
+// Open opens a finished log. number goes into the refs of its lines.
+func (l *Log) Open(number int) (*ingest.Source, error) {
+	return decode.OpenPart(l.file, l.Part, number)
+}
+
+// showsEnough reports whether the lines so far show who wrote the log, and another server.
+func (l *Log) showsEnough() bool {
+	if len(l.writers) != 1 {
+		return len(l.writers) > 1
 	}
-	for _, g := range previews {
-		if g.Err != nil || g.Adapter.Name != previews[0].Adapter.Name || len(g.Acting) > 1 {
-			return nil
+	return l.steps >= HeadLines || l.NamesItself() && l.groups.List[0].Servers() > 1
+}
+
+// readAll surveys the log to its end, and reports whether there was more to read.
+func (l *Log) readAll() bool { return l.readUpTo(math.MaxInt) }
+
+// readUpTo surveys the log until so many lines that matter are read, and reports whether there was more to read.
+func (l *Log) readUpTo(lines int) bool {
+	if l.Err != nil || l.whole || l.lines >= lines {
+		return false
+	}
+	l.read(func() bool { return l.lines >= lines }, true)
+	return true
+}
+
+// read surveys the log from its start, until the first lines are read and enough returns true.
+func (l *Log) read(enough func() bool, skim bool) {
+	src, err := l.Open(0)
+	if err != nil {
+		l.Err = err
+		return
+	}
+	defer src.Close()
+
+	if l.Adapter, l.Err = decode.ChooseFor(src, l.Adapter); l.Err != nil {
+		return
+	}
+	head := src.Head(HeadLines)
+	if !l.freed {
+		l.head = bytes.Join(head, []byte("\n"))
+	}
+	l.survey = newSurvey(l.Adapter, head[:min(len(head), decode.SniffLines)])
+	defer l.end()
+	if skim {
+		(&decode.Stream{Source: src, Decoder: l.decoder}).SkipQuiet()
+	}
+	var rec ingest.Record
+	for src.Next(&rec) {
+		l.see(&rec)
+		if l.lines%HeadLines == 0 && enough() {
+			return
 		}
-		switch {
-		case len(g.Acting) == 0 || len(first.Acting) == 0:
-		case SameServer(&g.Survey, &first.Survey):
-			same = true
-		case len(g.Named()) > 0 && len(first.Named()) > 0: // otherwise the lines of one do not name their server
-			return nil
+	}
+	l.whole = true
+}
+
+// Free frees the text of the first lines if it is longer than some room, and returns the room that is left. A folder may
+// have thousands of files.
+func (l *Log) Free(room int) (left int) {
+	if len(l.head) <= room {
+		return room - len(l.head)
+	}
+	l.head, l.freed = nil, true
+	return room
+}
+
+// firstLines returns the text of the first lines. It reads them again if they were freed.
+func (l *Log) firstLines() []byte {
+	if !l.freed {
+		return l.head
+	}
+	src, err := l.Open(0)
+	if err != nil {
+		return nil // the check reports it
+	}
+	defer src.Close()
+	return bytes.Join(src.Head(HeadLines), []byte("\n"))
+}
+
+// records yields the lines of the log, as far as they are at hand.
+func (l *Log) records(yield func(*ingest.Record) bool) {
+	if l.kept != nil {
+		lines := l.kept()
+		if lines == nil {
+			lines = bytes.Split(l.head, []byte("\n"))
 		}
-	}
-	if !same {
-		return nil
-	}
-	byTime := func(a, b *FileSurvey) int {
-		if a.First.Time == 0 || b.First.Time == 0 {
-			return 0
-		}
-		return int(min(1, max(-1, a.First.Time-b.First.Time)))
-	}
-	if slices.IsSortedFunc(previews, byTime) {
-		return previews
-	}
-	// Some loggers, such as log4j2, give the newest piece the highest number. n1.log is still newer than n1.log.1.
-	previews = slices.Clone(previews)
-	if current.Current() {
-		slices.Reverse(previews[:len(previews)-1])
-	} else {
-		slices.Reverse(previews)
-	}
-	if slices.IsSortedFunc(previews, byTime) {
-		return previews
-	}
-	return nil
-}
-
-// Titles returns the files that stand for some logs in the name of their trace.
-func Titles(logs []*Log) (names []string) {
-	for _, l := range logs {
-		names = append(names, l.DisplayName(l.title()))
-	}
-	return slices.Compact(names) // joined logs share a file name
-}
-
-// TitleOf names a trace after its files: "n1.log, n2.log, n3.log".
-func TitleOf(files []string) string {
-	if n := len(files); n > 5 {
-		files = append(files[:4:4], fmt.Sprintf("%d more", n-4))
-	}
-	return strings.Join(files, ", ")
-}
-
-// FilesOf returns the files with the lines of some logs, each once.
-func FilesOf(logs []*Log) (files []ingest.File) {
-	seen := map[string]bool{}
-	for _, l := range logs {
-		for _, g := range l.Files {
-			if !seen[g.Path] {
-				files = append(files, g.File)
+		for _, line := range lines {
+			if !yield(&ingest.Record{Data: line}) {
+				return
 			}
-			seen[g.Path] = true
 		}
+		return
 	}
-	return files
+	src, err := l.Open(0)
+	if err != nil {
+		return // the check reports it
+	}
+	defer src.Close()
+	var rec ingest.Record
+	for src.Next(&rec) && yield(&rec) {
+	}
+}
+
+// Memory is what a saved state keeps of a live log.
+type Memory struct {
+	Assumed        string // what earlier releases wrote for a server that the lines do not name
+	Writers, Known []string
+	Ties           []spec.Names
+	First          int64
+}
+
+// Memory returns what the lines have shown so far.
+func (l *Log) Memory() Memory {
+	return Memory{Writers: l.writers, Known: slices.Sorted(maps.Keys(l.known)), Ties: l.ties, First: l.first.Time}
+}
+
+// Recall gives a log from [Follow] what an earlier run has seen. head is its first lines.
+func (l *Log) Recall(m Memory, head [][]byte) {
+	l.head, l.writers, l.ties = bytes.Join(head, []byte("\n")), slices.Clone(m.Writers), m.Ties
+	l.first.Time, l.last, l.sure = m.First, m.First, true
+	if len(l.writers) == 1 && l.writers[0] == m.Assumed {
+		l.writers[0] = unnamed
+	}
+	for _, name := range m.Known {
+		l.known[name] = true
+	}
 }

@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -9,178 +10,211 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Survey is what the lines of a log say about who is who: which server wrote them, and which others they name. It takes
+// survey is what the lines of a log say about who is who: which server wrote them, and which others they name. It takes
 // the lines one by one, and can be asked at any time.
-type Survey struct {
-	Name       string          // the server to assume if the lines name none
-	Acting     []string        // the servers that wrote the lines; the log of one server has one at most
-	Successors []string        // members that took the place of that server, one after the other
-	Known      map[string]bool // every name of a server in the lines
-	Ties       []spec.Names    // see [spec.Groups.Ties]
+type survey struct {
+	writers    []string        // the servers that wrote the lines, or [unnamed]; the log of one server has one at most
+	successors []string        // members that took the place of that server, one after the other
+	known      map[string]bool // every name of a server in the lines
+	ties       []spec.Names    // see [spec.Groups.Ties]
 	declared   string          // the cluster as the header declares it; see [adapters.Declaring]
-	First      ingest.Stamp    // of the first line that has a time; zero if none has
-	last       int64           // the latest time of a line, in ns
-	Told       bool            // the decoder is told whose log it reads; see [adapters.Member]
-	Steps      int             // how many lines were actions
+	program    string          // see [adapters.Shared]; empty if the lines do not show it
+	first      ingest.Stamp    // of the first log line that has a time; zero if none has
+	last       int64           // the latest time of a log line, in ns
+	heading    uint64          // the number of the last line of a heading with a time; 0 if there is none
+	isMember   bool            // the decoder is told whose log it reads; see [adapters.Member]
+	lines      int             // how many were seen
+	steps      int             // how many of them were actions
 
-	terms termStarts // when it enters its terms
+	events events  // that other logs may show too
+	probes []probe // a few of the first lines, by which a copy is found
 
-	lines    decode.Decoder
+	decoder  decode.Decoder
 	groups   *spec.Groups
 	action   spec.Action
 	stamps   ingest.Stamps
 	previous ingest.Stamp // of the last line; zero if it has none
-	sure     bool         // first is the time of a line that another with a time follows
-	Writer   string       // the server of the last action
+	dated    uint64       // the number of the last line that had one
+	sure     bool         // first is the time of a step, or of a line that another with a time follows
+	writer   string       // the server of the last action
 	wrote    int64        // the time of that action; 0 if it has none
 	listed   []int        // by group: how many of its servers are in known
 	tied     int          // how many ties of the groups are in ties
 }
 
-// Unnamed is what a decoder is told to call the server of the lines that name none. No line has that name, whereas a
+// unnamed is what a decoder is told to call the server of the lines that name none. No line has that name, whereas a
 // line may well have that of the file.
-const Unnamed = "\x00"
+const unnamed = "\x00"
 
-// NewSurvey begins the survey of a log. name is the server to assume if the lines name none, and head has the first lines.
-func NewSurvey(adapter *decode.Choice, name string, head [][]byte) Survey {
-	s := Survey{Known: make(map[string]bool), groups: &spec.Groups{}, Name: name}
-	s.lines = decode.New(adapter, adapter.New(s.groups))
-	_, s.Told = s.lines.Inner.(adapters.Member)
-	if s.Told {
-		name = Unnamed
-	}
-	if d, ok := s.lines.Inner.(adapters.Introduced); ok {
-		d.Introduce(name, head)
+// newSurvey begins the survey of a log. head has the first lines.
+func newSurvey(adapter *decode.Choice, head [][]byte) survey {
+	s := survey{known: make(map[string]bool), groups: &spec.Groups{}}
+	s.decoder = decode.New(adapter, adapter.New(s.groups))
+	_, s.isMember = s.decoder.Inner.(adapters.Member)
+	if d, ok := s.decoder.Inner.(adapters.Introduced); ok {
+		d.Introduce(unnamed, head)
 	}
 	return s
 }
 
-// See takes the next line.
-func (s *Survey) See(rec *ingest.Record) {
-	stamp, dated := s.stamps.Read(rec.Data)
-	s.date(stamp, dated)
+// see takes the next line.
+func (s *survey) see(rec *ingest.Record) {
+	s.lines++
 	a := &s.action
-	out := s.lines.Decode(rec, a)
+	out := s.decoder.Decode(rec, a)
+	isStep := out.Verdict == adapters.Checked && a.Server != spec.Nil
+	stamp, _ := decode.TimeOf(&s.stamps, rec, a, out)
+	s.date(rec, stamp, isStep)
 	if a.Note.Other != "" {
-		s.Known[a.Note.Other] = true
+		s.known[a.Note.Other] = true
 	}
 	s.collectTies()
+	var group *spec.Group
 	if int(a.Group) < len(s.groups.List) {
-		s.collectServers(s.groups.List[a.Group])
+		group = s.groups.List[a.Group]
+		s.collectServers(group)
 	}
-	if out.Verdict != adapters.Checked || a.Server == spec.Nil {
+	s.events.see(rec.Data, a, group, isStep, stamp)
+	if isStep && s.steps < mostProbes || len(s.probes) == 0 && stamp.Time != 0 {
+		s.probes = append(s.probes, probe{hashOf(rec.Data), stamp.Time})
+	}
+	if !isStep {
 		return
 	}
-	s.Steps++
-	s.terms.see(a, stamp.Time)
-	s.acts(s.groups.List[a.Group].NameOf(a.Server), stamp.Time)
-	if d, ok := s.lines.Inner.(adapters.Declaring); ok && s.declared == "" {
+	s.steps++
+	s.acts(group.NameOf(a.Server), stamp.Time)
+	if d, ok := s.decoder.Inner.(adapters.Declaring); ok && s.declared == "" {
 		s.declared = d.Declared()
+	}
+	if d, ok := s.decoder.Inner.(adapters.Shared); ok && s.program == "" {
+		s.program = d.Program()
 	}
 }
 
-// date takes the time of a line. A time among lines without one may be in a banner, and say when the program was built.
-func (s *Survey) date(stamp ingest.Stamp, dated bool) {
-	if !dated {
-		s.previous = ingest.Stamp{}
+// longestHeading is how many lines somebody may have put before a log.
+const longestHeading = 20
+
+// date takes the time of a line, which is zero if it has none. A time among lines without one may be in a banner, and say
+// when the program was built. One that is later than the lines below it may say when the log was collected.
+func (s *survey) date(rec *ingest.Record, stamp ingest.Stamp, isStep bool) {
+	previous := s.previous
+	if s.previous = stamp; stamp.Time == 0 {
 		return
 	}
 	switch {
-	case s.First.Time == 0:
-		s.First = stamp
-	case !s.sure && s.previous.Time != 0:
-		s.First, s.sure = s.previous, true
+	case s.steps == 0 && s.lines <= longestHeading && stamp.Time < s.last-decode.SetBack:
+		s.first, s.last, s.heading, s.sure, s.probes = stamp, 0, s.dated, false, nil
+	case s.first.Time == 0:
+		s.first = stamp
+	case !s.sure && previous.Time != 0:
+		s.first, s.sure = previous, true
 	}
-	s.previous, s.last = stamp, max(s.last, stamp.Time)
+	s.sure = s.sure || isStep
+	s.last = max(s.last, stamp.Time)
+	_, s.dated = ingest.SplitRef(rec.Ref)
 }
 
 // end frees the decoder, because a folder may have thousands of logs. The survey takes no more lines.
-func (s *Survey) end() {
-	s.lines = decode.Decoder{}
+func (s *survey) end() {
+	s.decoder = decode.Decoder{}
 	s.groups = nil
 }
 
-func (s *Survey) collectTies() {
+func (s *survey) collectTies() {
 	ties := s.groups.Ties()
 	for _, tie := range ties[s.tied:] {
-		if tie.Log == Unnamed {
-			tie.Log = s.Name
-		}
-		s.Ties = append(s.Ties, tie)
-		for _, name := range namesIn(tie) {
-			s.Known[name] = true
+		s.ties = append(s.ties, tie)
+		for _, name := range []string{tie.ID, tie.Name, tie.Address} {
+			if name != "" {
+				s.known[name] = true
+			}
 		}
 	}
 	s.tied = len(ties)
 }
 
-func (s *Survey) collectServers(g *spec.Group) {
+func (s *survey) collectServers(g *spec.Group) {
 	for int(g.Index) >= len(s.listed) {
 		s.listed = append(s.listed, 0)
 	}
 	for id := s.listed[g.Index] + 1; id <= g.Servers(); id++ {
-		if name := g.NameOf(spec.ID(id)); name != Unnamed {
-			s.Known[name] = true
+		if name := g.NameOf(spec.ID(id)); name != unnamed {
+			s.known[name] = true
 		}
 	}
 	s.listed[g.Index] = g.Servers()
 }
 
-// namesIn returns the names of a tie by which other servers may call its server.
-func namesIn(tie spec.Names) []string {
-	return slices.DeleteFunc([]string{tie.ID, tie.Name, tie.Address}, func(name string) bool { return name == "" })
-}
+// maxWriters is how many servers of one log are listed. Two are enough to tell that it mixes several.
+const maxWriters = 64
 
 // acts notes who wrote an action, and when. A member that is removed and added again has a new id, and goes on in the
 // same log: it begins after the old one has ended, and the old one never returns.
-func (s *Survey) acts(server string, time int64) {
-	if server == Unnamed {
-		if s.Writer == "" {
-			s.Acting = []string{s.Name}
+func (s *survey) acts(server string, time int64) {
+	if server == unnamed {
+		if s.writer == "" {
+			s.writers = []string{unnamed}
 		}
 		return
 	}
-	if s.Writer == "" { // if some lines name the server of the log, that is its name
-		s.Acting = nil
+	if s.writer == "" { // if some lines name the server of the log, that is its name
+		s.writers = nil
 	}
-	succeeds := len(s.Acting) == 1 && s.wrote != 0 && time > s.wrote && len(s.Successors) < maxWriters
-	returns := slices.Contains(s.Acting, server) || slices.Contains(s.Successors, server)
+	succeeds := len(s.writers) == 1 && s.wrote != 0 && time > s.wrote && len(s.successors) < maxWriters
+	returns := slices.Contains(s.writers, server) || slices.Contains(s.successors, server)
 	switch {
-	case server == s.Writer:
+	case server == s.writer:
 	case returns:
-		s.Acting, s.Successors = append(s.Acting, s.Successors...), nil
+		s.writers, s.successors = append(s.writers, s.successors...), nil
 	case succeeds:
-		s.Successors = append(s.Successors, server)
-	case len(s.Acting) < maxWriters:
-		s.Acting = append(s.Acting, server)
+		s.successors = append(s.successors, server)
+	case len(s.writers) < maxWriters:
+		s.writers = append(s.writers, server)
 	}
-	s.Writer, s.wrote = server, time
+	s.writer, s.wrote = server, time
 }
 
-// Own returns the ties in which the server of the log speaks of itself.
-func (s *Survey) Own() []spec.Names {
-	return slices.DeleteFunc(slices.Clone(s.Ties), func(tie spec.Names) bool { return tie.Log == "" })
+// Mixed reports whether several servers wrote the lines.
+func (s *survey) Mixed() bool { return len(s.writers) > 1 }
+
+// NamesItself reports whether the lines say which server wrote them.
+func (s *survey) NamesItself() bool { return len(s.named()) > 0 || len(s.own()) > 0 }
+
+// named returns the writers that the lines name.
+func (s *survey) named() []string {
+	if len(s.writers) == 1 && s.writers[0] == unnamed {
+		return nil
+	}
+	return s.writers
+}
+
+// own returns the ties in which the server of the log speaks of itself.
+func (s *survey) own() []spec.Names {
+	return slices.DeleteFunc(slices.Clone(s.ties), func(tie spec.Names) bool { return tie.Log == "" })
 }
 
 // silent reports whether the log names no server, for example because its server never joined.
-func (s *Survey) silent() bool { return len(s.Acting) == 0 && len(s.Known) == 0 }
+func (s *survey) silent() bool { return len(s.writers) == 0 && len(s.known) == 0 }
 
-// absorb adds the survey of another file of the same server.
-func (s *Survey) absorb(other *Survey) {
-	if len(s.Acting) == 0 {
-		s.Acting = other.Acting
+// absorb adds the survey of a further log of the same server.
+func (s *survey) absorb(other *survey) {
+	if len(s.named()) == 0 && len(other.writers) > 0 {
+		s.writers = other.writers
 	}
-	for _, server := range slices.Concat(other.Acting, other.Successors) {
-		if !slices.Contains(s.Acting, server) && !slices.Contains(s.Successors, server) {
-			s.Successors = append(s.Successors, server)
+	for _, server := range slices.Concat(other.named(), other.successors) {
+		if !slices.Contains(s.writers, server) && !slices.Contains(s.successors, server) {
+			s.successors = append(s.successors, server)
 		}
 	}
-	for name := range other.Known {
-		s.Known[name] = true
+	for name := range other.known {
+		s.known[name] = true
 	}
-	s.Ties = append(s.Ties, other.Ties...)
+	s.ties = append(s.ties, other.ties...)
+	s.program = cmp.Or(s.program, other.program)
+	s.steps += other.steps
+	if s.first.Time == 0 || other.first.Time != 0 && other.first.Time < s.first.Time {
+		s.first = other.first
+	}
 	s.last = max(s.last, other.last)
+	s.events.absorb(&other.events)
 }
-
-// maxWriters is how many servers of one log are listed. Two are enough to tell that it mixes several.
-const maxWriters = 64

@@ -1,0 +1,188 @@
+package roster
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+)
+
+// The servers of a cluster hear of a term or a leader within moments of each other. So each event that two logs share
+// gives a difference of their clocks, and the difference on which most events agree is the offset:
+//
+//	            n1          n2          n2 - n1
+//	term 2      10:00:01    10:03:01    3 min
+//	term 3      10:00:20    10:03:50    3 min 30 s    n2 was cut off, and heard of it late
+//	term 4      10:01:00    10:04:00    3 min
+//
+// Here the clock of n2 is 3 minutes ahead.
+
+// Clock says how the times of a server compare with those of the others.
+type Clock struct {
+	Ahead int64 // of the clocks that count as right, in nanoseconds; subtract it from the times of the lines
+
+	// Measured says that events show the offset. Error is then by how much a corrected time may still be off.
+	Measured bool
+	Error    int64
+
+	// Disputed says that the events contradict the times, and do not show by how much.
+	Disputed bool
+}
+
+const (
+	zoneStep    = 15 * time.Minute // all time zones are multiples of it
+	widestZones = 26 * time.Hour
+
+	// usualDelay is for how long a test may cut a server off again and again. Such a server seems to be ahead.
+	usualDelay = time.Minute
+
+	sameClock = int64(time.Second) // a smaller offset is not corrected
+
+	mostCompared = 16      // servers that each is compared with
+	furtherLines = 100_000 // how far a log is read in search of shared events
+)
+
+// measureClocks sets the clock of each server. Those that most servers agree with count as right.
+func measureClocks(servers []*Server) {
+	if len(servers) < 2 {
+		return
+	}
+	if measure(servers) || !decode.Ordinary(servers[0].Adapter()) {
+		return
+	}
+	more := false
+	for _, s := range servers[:min(len(servers), mostCompared)] {
+		for _, l := range s.Logs {
+			if l.readUpTo(furtherLines) {
+				more = true
+				name := s.Name
+				s.sumUp()
+				s.Name = name
+			}
+		}
+	}
+	if more {
+		measure(servers)
+	}
+}
+
+// link is what the events say about the clocks of two servers.
+type link struct {
+	a, b int
+	estimate
+}
+
+// measure sets the clocks by the events so far, and reports whether all could be measured.
+func measure(servers []*Server) (all bool) {
+	links := linksOf(servers)
+	slices.SortStableFunc(links, func(x, y link) int {
+		return cmp.Or(cmp.Compare(x.error/int64(time.Second), y.error/int64(time.Second)), y.moments-x.moments)
+	})
+
+	// The best links tie the servers together, so that each has an offset from the others of its set.
+	clocks, sets := make([]Clock, len(servers)), newPartition(len(servers))
+	for _, l := range links {
+		if l.moments == 0 || sets.root(l.a) == sets.root(l.b) {
+			continue
+		}
+		moved, by := sets.root(l.a), clocks[l.b].Ahead+l.ahead-clocks[l.a].Ahead
+		for i := range clocks {
+			if sets.root(i) == moved {
+				clocks[i].Ahead += by
+			}
+		}
+		sets.join(l.a, l.b)
+		for _, i := range []int{l.a, l.b} {
+			if !clocks[i].Measured || l.ahead != 0 {
+				clocks[i].Error = max(clocks[i].Error, l.error)
+			}
+			clocks[i].Measured = true
+		}
+	}
+
+	indexes := make([]int, len(servers))
+	for i := range indexes {
+		indexes[i] = i
+	}
+	larger := func(a, b []int) int { return len(a) - len(b) }
+	main := slices.MaxFunc(splitBy(indexes, sets.root), larger)
+	right := mostUsual(main, clocks)
+	for i, s := range servers {
+		s.Clock = Clock{}
+		if sets.root(i) == sets.root(right) {
+			s.Clock = clocks[i]
+			s.Clock.Ahead -= clocks[right].Ahead
+			if abs(s.Clock.Ahead) < sameClock {
+				s.Clock.Ahead, s.Clock.Error = 0, s.Clock.Error+abs(s.Clock.Ahead)
+			}
+		}
+	}
+	for _, l := range links {
+		for _, i := range []int{l.a, l.b} {
+			if sets.root(i) != sets.root(right) && (l.disputed || l.ahead != 0) {
+				servers[i].Clock.Disputed = true
+			}
+		}
+	}
+	return len(main) == len(servers)
+}
+
+// mostUsual returns the first of some clocks that most of them agree with.
+func mostUsual(some []int, clocks []Clock) (usual int) {
+	most := 0
+	for _, i := range some[:min(len(some), mostCompared)] {
+		agree := 0
+		for _, k := range some {
+			if abs(clocks[i].Ahead-clocks[k].Ahead) < sameClock {
+				agree++
+			}
+		}
+		if agree > most {
+			usual, most = i, agree
+		}
+	}
+	return usual
+}
+
+// linksOf compares each server with the first ones.
+func linksOf(servers []*Server) (links []link) {
+	year := 0
+	for _, s := range servers {
+		year = cmp.Or(year, s.Year())
+	}
+	d := newDirectory(servers)
+	var lists []map[topic][]event
+	for i, s := range servers {
+		list := map[topic][]event{}
+		for _, e := range s.sum.events.list {
+			if e.what.kind == goesDown || e.what.kind == comesUp { // servers call each other by different names
+				owners := d.owners[e.what.server]
+				if e.what.server == "" {
+					owners = []int{i}
+				}
+				if len(owners) != 1 {
+					continue
+				}
+				e.what.server, e.what.number = "", uint64(owners[0])
+			}
+			if year != 0 && !e.time.HasYear() {
+				e.time = e.time.InYear(year)
+			}
+			list[e.what] = append(list[e.what], e)
+		}
+		lists = append(lists, list)
+		for k, other := range servers[:min(i, mostCompared)] {
+			e := pair{
+				differences: differences(list, lists[k]),
+				repeats:     s.sum.events.repeats || other.sum.events.repeats,
+				disjoint:    len(periods([]*Server{s, other})) > 1 && s.sum.first.HasYear() == other.sum.first.HasYear(),
+			}.estimate()
+			if !decode.Ordinary(s.Adapter()) && (e.ahead != 0 || e.disputed) { // the messages of a trace show more
+				continue
+			}
+			links = append(links, link{i, k, e})
+		}
+	}
+	return links
+}

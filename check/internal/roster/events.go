@@ -1,0 +1,225 @@
+package roster
+
+import (
+	"bytes"
+	"cmp"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/kraft"
+)
+
+// event is something that a line shows, and that the log of another server may show at the same moment.
+type event struct {
+	what topic
+	time ingest.Stamp
+	role role
+
+	mayBeLate bool // its server has just started, and may only have caught up
+}
+
+// topic is what an event is about. Two logs share an event if both have its topic.
+type topic struct {
+	kind   topicKind
+	group  string
+	number uint64 // a term, or the hash of a message
+	server string // who goes down or comes up; empty for the writer itself
+}
+
+type topicKind uint8
+
+// Servers hear of the first three within a message. The others take work or a time-out.
+const (
+	entersTerm topicKind = iota
+	termHasLeader
+	announcesLeader // a message without a term that all servers print alike: "New leader elected: n1"
+	hashesData      // all members do that at the same entry
+	goesDown
+	comesUp
+)
+
+// role says whether a server has caused an event, or has learned of it.
+type role uint8
+
+const (
+	learns role = iota
+	causes
+)
+
+// events is what a log has shown of its terms and its peers.
+type events struct {
+	list []event
+
+	terms    []termState       // by the index of a group
+	first    map[string]uint64 // the first and the latest term of some groups, by their names
+	last     map[string]uint64
+	down     map[string]bool // the peers that it does not reach
+	stepped  bool            // the log has had a step
+	afresh   bool            // before any term, the server starts without data
+	restarts bool            // its first step is a start
+	repeats  bool            // its terms go back
+}
+
+type termState struct {
+	term, led uint64 // the latest term, and the latest that had a leader
+	started   bool   // the server has not entered a term since its start
+}
+
+const (
+	maxEvents = 512 // that are remembered of a log
+	maxGroups = 64  // whose terms are followed
+)
+
+func (e *events) add(what topic, at ingest.Stamp, r role, mayBeLate bool) {
+	if at.Time != 0 && len(e.list) < maxEvents {
+		e.list = append(e.list, event{what, at, r, mayBeLate})
+	}
+}
+
+// see takes a line. g is nil if the trace has no group yet.
+func (e *events) see(line []byte, a *spec.Action, g *spec.Group, isStep bool, at ingest.Stamp) {
+	e.afresh = e.afresh || len(e.first) == 0 && decode.StartsAfresh(a)
+	e.restarts = e.restarts || isStep && !e.stepped && a.Kind == spec.Restart
+	e.stepped = e.stepped || isStep
+	if g != nil && a.Server != spec.Nil && g.Index < maxGroups {
+		e.seeTerm(a, g, isStep, at)
+	}
+	if len(e.list) == maxEvents {
+		return
+	}
+	e.seePeer(a, g, isStep, at)
+	if h, ok := a.Own.(*spec.Holding); ok && h.Data != nil && h.Data.Since != 0 {
+		e.add(topic{kind: hashesData, number: h.Data.Revision<<32 ^ h.Data.Since}, at, learns, false)
+	}
+	if i := bytes.Index(line, []byte("leader elected")); i >= 0 && !isStep {
+		const longest = 80
+		e.add(topic{kind: announcesLeader, number: hashOf(line[i:min(len(line), i+longest)])}, at, learns, false)
+	}
+}
+
+// termOf returns the term that a line shows, or 0. moves says that the line is the one in which its server enters that
+// term, and hasLeader that it shows the term's leader.
+func termOf(a *spec.Action, isStep bool) (term uint64, r role, moves, hasLeader bool) {
+	if own, ok := a.Own.(*kraft.Action); ok && isStep {
+		if own.To.Name == kraft.Candidate || own.To.Name == kraft.Leader {
+			r = causes
+		}
+		return own.To.Epoch, r, true, own.To.Name == kraft.Leader || own.To.Name == kraft.Follower
+	}
+	if term = max(a.Before.CurrentTerm, a.After.CurrentTerm); isStep && term != 0 {
+		if a.Kind == spec.Timeout || a.Kind == spec.BecomeLeader {
+			r = causes
+		}
+		return term, r, r == causes || a.Kind == spec.BecomeFollower, a.Kind == spec.BecomeLeader
+	}
+	switch n := &a.Note; {
+	case n.Kind == spec.Campaigns && n.Peer == spec.Nil:
+		return n.Term, causes, true, false
+	case n.Kind == spec.LeadsTerm:
+		return n.Term, learns, true, true
+	}
+	return 0, learns, false, false
+}
+
+func (e *events) seeTerm(a *spec.Action, g *spec.Group, isStep bool, at ingest.Stamp) {
+	for int(g.Index) >= len(e.terms) {
+		e.terms = append(e.terms, termState{})
+	}
+	s := &e.terms[g.Index]
+	term, r, moves, hasLeader := termOf(a, isStep)
+	own, isKRaft := a.Own.(*kraft.Action)
+	starts := isStep && (a.Kind == spec.Restart || isKRaft && own.From.Name == kraft.Null)
+	s.started = s.started || starts
+	if term == 0 {
+		return
+	}
+	name := g.BaseName()
+	if term != s.term {
+		if !starts && (moves || s.term != 0) {
+			e.add(topic{kind: entersTerm, group: name, number: term}, at, r, s.started && r == learns)
+		}
+		e.repeats = e.repeats || term+1 < s.term // a pre-vote may name the next term
+		s.started = starts || s.started && s.led < s.term && term != s.term+1 && r == learns && !hasLeader
+		s.term = term
+		if e.first == nil {
+			e.first, e.last = map[string]uint64{}, map[string]uint64{}
+		}
+		e.first[name] = cmp.Or(e.first[name], term)
+	}
+	if e.last[name] = term; a.Note.Kind == spec.Campaigns && max(a.Before.CurrentTerm, a.After.CurrentTerm) == 0 {
+		e.last[name] = term - 1 // it may be a pre-vote
+	}
+	if hasLeader && term != s.led && !starts {
+		caughtUp := len(e.list) > 0 && e.list[len(e.list)-1].mayBeLate && e.list[len(e.list)-1].what.number == term
+		e.add(topic{kind: termHasLeader, group: name, number: term}, at, r, (s.started || caughtUp) && r == learns)
+		s.led = term
+	}
+}
+
+// seePeer notes when the server stops and starts, and when it loses a peer and reaches it again.
+func (e *events) seePeer(a *spec.Action, g *spec.Group, isStep bool, at ingest.Stamp) {
+	n := &a.Note
+	if isStep && a.Kind == spec.Restart && a.Group == 0 {
+		e.add(topic{kind: comesUp}, at, causes, false)
+		clear(e.down)
+	}
+	if n.Kind == spec.NoNote {
+		return
+	}
+	peer := n.Other
+	if n.Peer != spec.Nil && g != nil {
+		peer = g.NameOf(n.Peer)
+	}
+	switch n.Kind {
+	case spec.ShutsDown, spec.Dies:
+		e.add(topic{kind: goesDown}, at, causes, false)
+	case spec.CannotReach, spec.LosesLeader:
+		if peer != "" && !e.down[peer] {
+			e.add(topic{kind: goesDown, server: peer}, at, learns, false)
+			if e.down == nil {
+				e.down = map[string]bool{}
+			}
+			e.down[peer] = true
+		}
+	case spec.Reaches, spec.Replicates:
+		if e.down[peer] {
+			e.add(topic{kind: comesUp, server: peer}, at, learns, false)
+			delete(e.down, peer)
+		}
+	}
+}
+
+// absorb adds the events of a later log of the same server.
+func (e *events) absorb(later *events) {
+	e.repeats = e.repeats || later.repeats || e.stepped && later.beginAnew(e)
+	if len(e.first) == 0 {
+		e.afresh = e.afresh || later.afresh
+	}
+	if !e.stepped {
+		e.restarts, e.stepped = later.restarts, later.stepped
+	}
+	e.list = append(e.list, later.list[:min(len(later.list), max(0, maxEvents-len(e.list)))]...)
+	for group, term := range later.first {
+		if e.first == nil {
+			e.first, e.last = map[string]uint64{}, map[string]uint64{}
+		}
+		e.first[group], e.last[group] = cmp.Or(e.first[group], term), later.last[group]
+	}
+}
+
+// beginAnew reports whether a log may be the beginning of a new cluster, and no continuation of an earlier log: its server
+// starts without data, in one of the first terms, or in a lower term than the earlier log has reached.
+func (e *events) beginAnew(earlier *events) bool {
+	const founding = 2 // the highest term that the first election may have
+	if e.afresh && earlier.stepped {
+		return true
+	}
+	for group, term := range e.first {
+		reached := earlier.last[group]
+		if term < reached || reached > 0 && term <= founding && e.restarts {
+			return true
+		}
+	}
+	return false
+}

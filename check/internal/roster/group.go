@@ -1,0 +1,116 @@
+package roster
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// Roster is who is who in some logs. Each log is in exactly one of its three lists.
+type Roster struct {
+	Clusters []Cluster // in the order of their first logs. A server that is checked alone is a cluster of one
+	Copies   []*Log    // other logs have all their lines
+	Unread   []*Log    // empty, unreadable, or quiet and no piece of another log
+
+	Apart string // why the logs are not all one cluster; empty if they are
+}
+
+// Cluster is the servers whose logs are checked together.
+type Cluster struct {
+	Servers []*Server
+
+	// Doubt says why they must not pass: they name a server whose log is checked apart from them. It is mostly empty.
+	Doubt string
+}
+
+// Group sorts logs into servers and clusters. If oneCluster is set, the user says that they all belong together, and
+// Apart is why they cannot. It may read more of a finished log than [Read] has.
+func Group(logs []*Log, oneCluster bool) (r Roster) {
+	place := map[*Log]int{}
+	var servers []*Server
+	for i, l := range logs {
+		place[l] = i
+		if l.Err != nil {
+			r.Unread = append(r.Unread, l)
+			continue
+		}
+		servers = append(servers, newServer(l))
+	}
+
+	var joined []*Server
+	for _, system := range splitBy(servers, (*Server).system) {
+		for _, join := range signs {
+			system = join(system)
+		}
+		joined = append(joined, system...)
+	}
+	servers = nil
+	for _, s := range joined {
+		s.place = len(logs)
+		for _, l := range s.Logs {
+			s.place = min(s.place, place[l])
+		}
+		switch {
+		case s.isCopy:
+			r.Copies = append(r.Copies, s.Logs...)
+		case s.unread():
+			r.Unread = append(r.Unread, s.Logs...)
+		default:
+			servers = append(servers, s)
+		}
+	}
+	slices.SortFunc(servers, inPlace)
+
+	assumeNames(servers)
+	r.Clusters, r.Apart = clustersOf(servers, oneCluster)
+	for _, c := range r.Clusters {
+		measureClocks(c.Servers)
+	}
+	return r
+}
+
+// inPlace orders servers as their logs were given.
+func inPlace(a, b *Server) int { return a.place - b.place }
+
+// splitBy divides a list into those with equal keys, in the order of their first elements.
+func splitBy[T any, K comparable](list []T, key func(T) K) (sets [][]T) {
+	index := map[K]int{}
+	for _, element := range list {
+		k := key(element)
+		if _, ok := index[k]; !ok {
+			index[k] = len(sets)
+			sets = append(sets, nil)
+		}
+		sets[index[k]] = append(sets[index[k]], element)
+	}
+	return sets
+}
+
+// Title names the trace of some servers after their files, and after any further ones: "n1.log, n2.log, n3.log".
+func Title(servers []*Server, more ...string) string {
+	var files []string
+	for _, s := range servers {
+		files = append(files, s.main().Source())
+	}
+	files = append(slices.Compact(files), more...) // joined logs share a file name
+	if n := len(files); n > 5 {
+		files = append(files[:4], fmt.Sprintf("%d more", n-4))
+	}
+	return strings.Join(files, ", ")
+}
+
+// Files returns the files with the lines of some servers, each once.
+func Files(servers []*Server) (files []ingest.File) {
+	seen := map[string]bool{}
+	for _, s := range servers {
+		for _, l := range s.Logs {
+			if !seen[l.Path] {
+				files = append(files, l.file)
+			}
+			seen[l.Path] = true
+		}
+	}
+	return files
+}

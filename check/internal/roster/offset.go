@@ -1,0 +1,203 @@
+package roster
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// difference is by how much later one log shows an event than another.
+type difference struct {
+	size  int64
+	at    int64 // the time in the other log
+	grain int64
+	sharp bool // the two lines are a message apart
+	late  bool // one of the servers had just started
+
+	// explicable says that the later line is that of a server that has only learned of the event, so it may have been cut off.
+	explicable bool
+}
+
+// differences compares the events of one log with those of another, and returns the results sorted by size.
+func differences(own, other map[topic][]event) (all []difference) {
+	const mostRepeats = 24 // of one topic; more match anything
+	for what, events := range own {
+		others := other[what]
+		for _, e := range events[:min(len(events), mostRepeats)] {
+			for _, o := range others[:min(len(others), mostRepeats)] {
+				bothCause := e.role == causes && o.role == causes
+				if bothCause && what.kind != entersTerm { // two leaders of a term have not heard of each other
+					continue
+				}
+				d := difference{size: e.time.Time - o.time.Time, at: o.time.Time, grain: max(e.time.Grain, o.time.Grain), late: e.mayBeLate || o.mayBeLate}
+				d.sharp = !bothCause && what.kind <= announcesLeader
+				d.explicable = what.kind == announcesLeader || d.size > 0 && e.role == learns || d.size < 0 && o.role == learns
+				all = append(all, d)
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b difference) int { return cmp.Or(cmp.Compare(a.size, b.size), cmp.Compare(a.at, b.at)) })
+	return all
+}
+
+// estimate is the offset of one clock from another.
+type estimate struct {
+	ahead, error int64
+	moments      int  // how many separate events agree on it; 0 if it is not known
+	disputed     bool // it is not known, but it does not seem to be 0
+}
+
+// pair is what the logs of two servers show of their clocks.
+type pair struct {
+	differences []difference
+	repeats     bool // the terms of one go back, so a term may be matched with its namesake in another life of the cluster
+	disjoint    bool // by their times, one ends before the other begins
+}
+
+// estimate finds the offset on which the differences agree.
+func (l pair) estimate() estimate {
+	for _, p := range precisions {
+		some := slices.DeleteFunc(slices.Clone(l.differences), func(d difference) bool { return p.sharp && !d.sharp })
+		zero, best, second := p.candidates(some)
+		needed := p.moments
+		if l.repeats || best.couldBeDelay() {
+			needed = max(needed, 3)
+		}
+		zeroHolds := zero.moments > best.moments || p.sharp && zero.moments > 0 && 2*zero.moments >= best.moments
+		switch {
+		case zeroHolds:
+			return estimate{error: zero.error(0, p), moments: zero.moments}
+		case best.moments >= needed && best.moments > second && best.moments > 2*zero.moments:
+			return best.estimate(p)
+		case p.sharp && zero.moments == 0 && l.zone(best) != 0:
+			return estimate{ahead: l.zone(best), error: best.error(l.zone(best), p), moments: best.moments}
+		}
+	}
+	return estimate{disputed: l.disputed()}
+}
+
+// zone returns the difference of two time zones if even a single event shows it, or 0. One that a server has heard of
+// as it started does so only if the logs do not meet at all: it may just have been down for a quarter of an hour.
+func (l pair) zone(a agreement) int64 {
+	switch {
+	case l.disjoint:
+		return a.zone(90 * time.Second)
+	case l.repeats || !slices.ContainsFunc(a.list, func(d difference) bool { return !d.late }):
+		return 0
+	}
+	return a.zone(3 * time.Second)
+}
+
+// disputed reports whether some event speaks against equal clocks, and none for them.
+func (l pair) disputed() bool {
+	contradicts := func(d difference) bool {
+		caughtUp := d.late && d.explicable && !l.disjoint
+		return d.sharp && !caughtUp && abs(d.size) > int64(precisions[0].apart)+d.grain
+	}
+	agrees := func(d difference) bool { return abs(d.size) < int64(precisions[1].spread) && !contradicts(d) }
+	return !l.repeats && slices.ContainsFunc(l.differences, contradicts) && !slices.ContainsFunc(l.differences, agrees)
+}
+
+// agreement is differences of about one size.
+type agreement struct {
+	list    []difference // sorted by size
+	moments int
+}
+
+// candidates returns the differences that agree on no offset, those that agree best on another one, and how many moments
+// the best of the rest has.
+func (p precision) candidates(sorted []difference) (zero, best agreement, second int) {
+	var near, far []difference
+	for _, d := range sorted {
+		if abs(d.size) <= max(int64(p.spread), sameClock)+d.grain {
+			near = append(near, d)
+		} else {
+			far = append(far, d)
+		}
+	}
+	var all []agreement
+	for from, to := 0, 0; from < len(far); from++ {
+		was := to
+		for to < len(far) && far[to].size-far[from].size <= int64(p.spread)+far[to].grain {
+			to++
+		}
+		if to > was {
+			all = append(all, p.agreement(far[from:to]))
+		}
+	}
+	for _, a := range all {
+		if a.moments > best.moments || a.moments == best.moments && len(a.list) > len(best.list) {
+			best = a
+		}
+	}
+	for _, a := range all {
+		if abs(a.middle()-best.middle()) > 2*int64(p.spread)+a.list[0].grain {
+			second = max(second, a.moments)
+		}
+	}
+	return p.agreement(near), best, second
+}
+
+func (p precision) agreement(list []difference) agreement {
+	var times []int64
+	for _, d := range list {
+		times = append(times, d.at)
+	}
+	slices.Sort(times)
+	a, last := agreement{list: list}, int64(0)
+	for i, at := range times {
+		if i == 0 || at-last >= int64(p.apart) {
+			a.moments, last = a.moments+1, at
+		}
+	}
+	return a
+}
+
+func (a agreement) middle() int64 { return a.list[len(a.list)/2].size }
+
+// couldBeDelay reports whether one server may just have been away for that long each time.
+func (a agreement) couldBeDelay() bool {
+	return a.moments > 0 && abs(a.middle()) < int64(usualDelay) && !slices.ContainsFunc(a.list, func(d difference) bool { return !d.explicable })
+}
+
+// zone returns the difference of two time zones that they are near to, or 0.
+func (a agreement) zone(near time.Duration) int64 {
+	if a.moments == 0 {
+		return 0
+	}
+	zone := time.Duration(a.middle()).Round(zoneStep)
+	if abs(a.middle()-int64(zone)) > int64(near)+a.list[0].grain || zone.Abs() > widestZones {
+		return 0
+	}
+	return int64(zone)
+}
+
+func (a agreement) estimate(p precision) estimate {
+	ahead := cmp.Or(a.zone(time.Second), a.middle())
+	return estimate{ahead: ahead, error: a.error(ahead, p), moments: a.moments}
+}
+
+// error is by how much an offset may be wrong.
+func (a agreement) error(ahead int64, p precision) int64 {
+	if !p.sharp {
+		return int64(p.spread)
+	}
+	const latency = int64(50 * time.Millisecond)
+	return abs(a.middle()-ahead) + (a.list[len(a.list)*3/4].size - a.list[len(a.list)/4].size) + a.list[0].grain + latency
+}
+
+func abs(n int64) int64 { return max(n, -n) }
+
+// precision is how closely the events of one kind coincide.
+type precision struct {
+	spread  time.Duration // of the differences that agree
+	apart   time.Duration // events that are closer count as one, since they have one cause
+	moments int           // so many must agree before a clock is corrected
+	sharp   bool          // only events count that are a message apart, and not a time-out
+}
+
+// precisions are tried in this order.
+var precisions = []precision{
+	{spread: 500 * time.Millisecond, apart: 3 * time.Second, moments: 2, sharp: true},
+	{spread: 8 * time.Second, apart: 10 * time.Second, moments: 3},
+}

@@ -1,0 +1,94 @@
+package roster
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// slack is by how much two pieces of one log may overlap. Threads race, and a rotation may copy a line twice.
+const slack = int64(2 * time.Second)
+
+func olderFirst(a, b *Server) int { return cmp.Compare(a.sum.first.Time, b.sum.first.Time) }
+
+// inOrderOfTime returns the servers whose logs have times and are no copies, the oldest first.
+func inOrderOfTime(servers []*Server) []*Server {
+	dated := slices.DeleteFunc(slices.Clone(servers), func(s *Server) bool { return s.sum.first.Time == 0 || s.isCopy })
+	slices.SortStableFunc(dated, olderFirst)
+	return dated
+}
+
+// overlap reports whether the lines that were read of a go on after b has begun.
+func overlap(a, b *Server) bool { return b.sum.first.Time != 0 && a.sum.last > b.sum.first.Time+slack }
+
+// continues reports whether b may be the next piece of the log of a. It is not if its server begins anew: that may be the
+// next run of a test, and only a third log can tell; see [joinLives].
+func continues(a, b *Server) bool {
+	if overlap(a, b) || isNamedOlder(b, a) || !decode.Ordinary(a.Adapter()) {
+		return false
+	}
+	a.readAll()
+	ofA, ofB := a.sum.self(), b.sum.self()
+	sameID := shares(ofA.ids, ofB.ids)
+	switch {
+	case a.sum.last > b.sum.first.Time+b.sum.first.Grain, !mayBeOne(a, b):
+		return false
+	case differ(ofA.clusters, ofB.clusters), differ(ofA.ids, ofB.ids), differ(ofA.addresses, ofB.addresses) && !sameID:
+		return false
+	}
+	return a.sum.steps == 0 || !b.sum.events.beginAnew(&a.sum.events)
+}
+
+// isNamedOlder reports whether a is a rotated piece of the file of b. If its times are later, the clock was set back.
+func isNamedOlder(a, b *Server) bool {
+	piece := ingest.PieceOf(a.path())
+	return !piece.Current() && slices.ContainsFunc(b.Logs, func(l *Log) bool { return l.Path == piece.Log })
+}
+
+// dated reports whether it is known when the logs begin and end.
+func (s *Server) dated() bool {
+	return s.sum.first.Time != 0 && !slices.ContainsFunc(s.Logs, func(l *Log) bool { return !l.whole })
+}
+
+// joinLives makes one server of those with the same id that follow each other in time, even if the later one begins anew.
+// A third log must span the gap between them: that shows that the cluster is the same. It returns nil unless that holds
+// for all of them.
+func joinLives(servers []*Server) []*Server {
+	if slices.ContainsFunc(servers, func(s *Server) bool { return !s.dated() }) {
+		return nil
+	}
+	inOrder := inOrderOfTime(servers)
+	latest := map[string]*Server{}
+	earlier := map[*Server]*Server{}
+	for _, s := range inOrder {
+		names := s.identities()
+		if i := slices.IndexFunc(names, func(name string) bool { return latest[name] != nil }); i >= 0 {
+			earlier[s] = latest[names[i]]
+		}
+		for _, name := range names {
+			latest[name] = s
+		}
+	}
+	for s, before := range earlier {
+		spans := func(third *Server) bool {
+			return third != s && third != before && third.sum.first.Time <= before.sum.last && third.sum.last >= s.sum.first.Time
+		}
+		if before.sum.last > s.sum.first.Time || isNamedOlder(s, before) || !slices.ContainsFunc(servers, spans) {
+			return nil
+		}
+	}
+	for _, s := range inOrder {
+		first := s
+		for earlier[first] != nil {
+			first = earlier[first]
+		}
+		if first != s {
+			first.place = min(first.place, s.place)
+			first.take(s)
+		}
+	}
+	return remaining(slices.Clone(servers))
+}

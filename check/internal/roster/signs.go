@@ -1,0 +1,326 @@
+package roster
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// signs show that logs are from one server. Each gets the servers of one system, and joins some. No sign joins logs that
+// the user or their own lines give to different servers; see [mayBeOne].
+//
+// The first three need only the first lines of each log, so the usual layouts cost no second reading.
+var signs = []func([]*Server) []*Server{
+	sameOrigin,    // a collector or a prefix gives them the same host or pod
+	rotatedNames,  // n1.log.1 and n1.log, if their times agree
+	usualNames,    // server.log and controller.log in one folder, as the adapter lists them
+	sharedLines,   // one has lines of the other: a copy, an excerpt, or a later download
+	sameOwnName,   // their lines name the same server, and one goes on where the other ends
+	sameWord,      // only they have some word in their paths, and one goes on where the other ends
+	sameOwnFolder, // one has no step, and lies in the folder of one server
+}
+
+// mayBeOne reports whether nothing shows that the logs of a and b are from different servers.
+func mayBeOne(a, b *Server) bool {
+	switch {
+	case a.given != "" && b.given != "" && a.given != b.given:
+		return false
+	case a.sum.Mixed() || b.sum.Mixed(), isOtherProgram(a, b):
+		return false
+	}
+	bothNamed := len(a.sum.named()) > 0 && len(b.sum.named()) > 0
+	return !bothNamed || shares(a.ownNames(), b.ownNames())
+}
+
+func isOtherProgram(a, b *Server) bool {
+	return a.sum.program != "" && b.sum.program != "" && a.sum.program != b.sum.program
+}
+
+// sameOrigin joins the parts of joined files that come from one place. Within a file they are the pieces of a rotated
+// log, or logs that were written side by side. In several files they are the pages of an export, or a rotated syslog.
+func sameOrigin(servers []*Server) []*Server {
+	type place struct {
+		origin ingest.Origin
+		files  string
+	}
+	join := func(placeOf func(*Log) place, take func(first, next *Server) bool) {
+		first := map[place][]*Server{}
+		for _, s := range slices.SortedStableFunc(slices.Values(servers), olderFirst) {
+			if s.Logs == nil || s.part() == nil || s.part().Origin() == (ingest.Origin{}) {
+				continue
+			}
+			where := placeOf(s.Logs[0])
+			if !slices.ContainsFunc(first[where], func(other *Server) bool { return mayBeOne(other, s) && take(other, s) }) {
+				first[where] = append(first[where], s)
+			}
+		}
+	}
+	join(func(l *Log) place { return place{serverOf(l), l.Path} }, func(first, next *Server) bool {
+		first.takeBeside(next)
+		return true
+	})
+	join(func(l *Log) place {
+		if l.Part.Exported() {
+			return place{l.Part.Origin(), filepath.Dir(l.Path)}
+		}
+		return place{l.Part.Origin(), ingest.PieceOf(l.Path).Log}
+	}, func(first, next *Server) bool {
+		again := slices.ContainsFunc(first.Logs, func(l *Log) bool { return l.Path == next.path() })
+		if again || first.sum.first.Time == 0 {
+			return false
+		}
+		pagesOverlap := overlap(first, next)
+		first.take(next)
+		first.sideBySide, first.overlap = first.sideBySide || pagesOverlap, first.overlap || pagesOverlap
+		return true
+	})
+	return remaining(servers)
+}
+
+// serverOf returns the origin of a part without what tells apart the files of one server.
+func serverOf(l *Log) ingest.Origin {
+	origin := l.Part.Origin()
+	for _, path := range []*string{&origin.File, &origin.Path} {
+		if *path == "" {
+			continue
+		}
+		*path = ingest.PieceOf(*path).Log
+		if slices.Contains(l.Adapter.Beside, Base(*path)) {
+			*path = filepath.Dir(*path)
+		}
+	}
+	return origin
+}
+
+// isFile reports whether the server has whole files, and not their lines with one of several prefixes.
+func (s *Server) isFile() bool {
+	return s.part() == nil || s.part().Whole || s.Logs[0].Alone
+}
+
+// rotatedNames joins the files that are named like the pieces of one log.
+func rotatedNames(servers []*Server) []*Server {
+	byPath := map[string]*Server{}
+	var paths []string
+	for _, s := range servers {
+		if len(s.Logs) == 1 && s.isFile() && byPath[s.path()] == nil {
+			byPath[s.path()], paths = s, append(paths, s.path())
+		}
+	}
+	for _, set := range ingest.Rotated(paths) {
+		var pieces []*Server
+		for _, path := range set {
+			pieces = append(pieces, byPath[path])
+		}
+		if len(pieces) == 1 || !inTimeOrder(pieces) {
+			continue
+		}
+		mayBeServers := IsNumbered(set[len(set)-1]) // node.1 and node.2
+		log := pieces[0]
+		for _, next := range pieces[1:] {
+			unproved := mayBeServers && (log.unread() || next.unread() || next.sum.first.Time == 0 && !shares(log.ownNames(), next.ownNames()))
+			if unproved || !mayBeOne(log, next) || overlap(log, next) {
+				log = next
+				continue
+			}
+			log.take(next)
+		}
+	}
+	return remaining(servers)
+}
+
+// inTimeOrder turns round the pieces of a rotated log if it must, and reports whether their first times rise then. Some
+// loggers, such as log4j2, give the newest piece the highest number. n1.log is still newer than n1.log.1.
+func inTimeOrder(pieces []*Server) bool {
+	rising := func() bool {
+		dated := slices.DeleteFunc(slices.Clone(pieces), func(s *Server) bool { return s.sum.first.Time == 0 })
+		return slices.IsSortedFunc(dated, olderFirst)
+	}
+	if rising() {
+		return true
+	}
+	older := pieces
+	if newest := ingest.PieceOf(pieces[len(pieces)-1].path()); newest.Current() {
+		older = pieces[:len(pieces)-1]
+	}
+	slices.Reverse(older)
+	return rising()
+}
+
+// usualNames joins the logs that one server wrote side by side. The adapter must know the names of both files.
+func usualNames(servers []*Server) []*Server {
+	inFolder := map[string][]*Server{}
+	for _, s := range servers {
+		name, folder := Base(s.path()), filepath.Dir(s.path())
+		if !slices.Contains(s.Adapter().Beside, name) || s.sum.first.Time == 0 || s.unread() || !s.isFile() {
+			continue
+		}
+		i := slices.IndexFunc(inFolder[folder], func(other *Server) bool { return Base(other.path()) != name && mayBeOne(other, s) })
+		if i < 0 {
+			inFolder[folder] = append(inFolder[folder], s)
+			continue
+		}
+		inFolder[folder][i].takeBeside(s)
+	}
+	return remaining(servers)
+}
+
+// sameOwnName joins the logs whose lines name one server, if one continues the other. Two clusters may use the same
+// names, so of several earlier logs the one in the nearest folder is taken.
+func sameOwnName(servers []*Server) []*Server {
+	const recent = 4 // logs of one name that a later one is compared with
+	earlier := map[string][]*Server{}
+	for _, s := range inOrderOfTime(servers) {
+		names := s.ownNames()
+		if s.given != "" {
+			names = append(names, s.given)
+		}
+		var before *Server
+		for _, name := range names {
+			for _, other := range slices.Backward(earlier[name]) {
+				nearer := before == nil || commonFolders(other, s) > commonFolders(before, s)
+				if nearer && other != before && continues(other, s) {
+					before = other
+				}
+			}
+		}
+		if before != nil {
+			before.take(s)
+			s = before
+		}
+		for _, name := range names {
+			if list := earlier[name]; !slices.Contains(list, s) {
+				earlier[name] = append(list[max(0, len(list)-recent+1):], s)
+			}
+		}
+	}
+	return remaining(servers)
+}
+
+// commonFolders counts the folders that the newest log of a and the first of b are both in.
+func commonFolders(a, b *Server) (n int) {
+	ofA, ofB := foldersOf(a.Logs[len(a.Logs)-1].Path), foldersOf(b.path())
+	for n < min(len(ofA), len(ofB)) && ofA[len(ofA)-1-n] == ofB[len(ofB)-1-n] {
+		n++
+	}
+	return n
+}
+
+// sameWord joins pieces whose lines do not name their server. A word of a path names one server if all logs that have it
+// continue each other. In
+//
+//	monday/n1.log  monday/n2.log  tuesday/n1.log  tuesday/n2.log
+//
+// that holds for "n1" and for "n2". It fails for "monday" and for "log", whose logs were written at the same time.
+func sameWord(servers []*Server) []*Server {
+	isNameless := func(s *Server) bool { return !s.isCopy && !s.sum.NamesItself() && s.given == "" }
+	if !slices.ContainsFunc(servers, isNameless) {
+		return servers
+	}
+	var words []string
+	having := map[string][]*Server{}
+	for _, s := range inOrderOfTime(servers) {
+		for _, word := range s.pathWords() {
+			if having[word] == nil {
+				words = append(words, word)
+			}
+			having[word] = append(having[word], s)
+		}
+	}
+	takenBy := map[*Server]*Server{}
+	for _, word := range words {
+		var pieces []*Server
+		for _, s := range having[word] {
+			for takenBy[s] != nil {
+				s = takenBy[s]
+			}
+			pieces = append(pieces, s)
+		}
+		slices.SortStableFunc(pieces, olderFirst)
+		pieces = withoutStrays(slices.Compact(pieces))
+		if len(pieces) < 2 || !slices.ContainsFunc(pieces, isNameless) || !areOneLog(pieces) {
+			continue
+		}
+		for _, next := range pieces[1:] {
+			pieces[0].take(next)
+			takenBy[next] = pieces[0]
+		}
+	}
+	return remaining(servers)
+}
+
+// pathWords returns the words in the paths of a server's files, each once.
+func (s *Server) pathWords() (words []string) {
+	if !s.isFile() {
+		return nil
+	}
+	for _, l := range s.Logs {
+		for _, name := range strings.Split(Timeless(l.Path), string(filepath.Separator)) {
+			words = append(words, wordsOf(name)...)
+		}
+	}
+	slices.Sort(words)
+	return slices.Compact(words)
+}
+
+// withoutStrays drops the unrecognised files that cannot be pieces of a log, because they overlap another file. It returns
+// nil if no recognised one is among them. The list is in the order of time.
+func withoutStrays(pieces []*Server) (kept []*Server) {
+	if !slices.ContainsFunc(pieces, func(s *Server) bool { return !s.unread() }) {
+		return nil
+	}
+	var end int64 // of those before
+	for i, s := range pieces {
+		overlaps := s.sum.first.Time < end-slack || i+1 < len(pieces) && overlap(s, pieces[i+1])
+		if !s.unread() || !overlaps {
+			kept, end = append(kept, s), max(end, s.sum.last)
+		}
+	}
+	return kept
+}
+
+// areOneLog reports whether each of some logs continues those before it, and none is named like their peer.
+func areOneLog(pieces []*Server) bool {
+	for i, next := range pieces[1:] {
+		if overlap(pieces[i], next) { // this needs no reading
+			return false
+		}
+	}
+	sum := &Server{Logs: slices.Clone(pieces[0].Logs)}
+	sum.sumUp()
+	for i, next := range pieces[1:] {
+		before := pieces[i].main().Path
+		if Base(before) != Base(next.path()) && namedAsPeers(before, next.path()) || !continues(sum, next) {
+			return false
+		}
+		sum.take(&Server{Logs: next.Logs})
+	}
+	return true
+}
+
+// sameOwnFolder joins logs without a step, such as that of a storage engine, to the only other log of their folder. Each
+// server must have such a folder, or they might be the logs of quiet servers.
+func sameOwnFolder(servers []*Server) []*Server {
+	files := slices.DeleteFunc(slices.Clone(servers), func(s *Server) bool { return s.isCopy || s.unread() || !s.isFile() })
+	folders := splitBy(files, func(s *Server) string { return filepath.Dir(s.main().Path) })
+	isAside := func(s *Server) bool { return s.sum.steps == 0 && s.sum.first.Time != 0 && s.given == "" }
+	var owners []*Server
+	for _, folder := range folders {
+		others := slices.DeleteFunc(slices.Clone(folder), isAside)
+		if len(others) != 1 || len(folders) == 1 {
+			return servers
+		}
+		owners = append(owners, others[0])
+	}
+	for i, folder := range folders {
+		for _, s := range folder {
+			owner := owners[i]
+			other := s.sum.NamesItself() && !shares(s.ownNames(), owner.ownNames())
+			if s != owner && !other && mayBeOne(owner, s) && !namedAsPeers(owner.main().Path, s.path()) {
+				owner.takeBeside(s)
+			}
+		}
+	}
+	return remaining(servers)
+}
