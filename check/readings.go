@@ -66,16 +66,22 @@ func otherReadings(guesses []spec.Guess) []otherReading {
 			single = append(single, otherReading{[]string{guess.Ours}, []string{other}})
 		}
 	}
-	alike := func(r otherReading) int {
-		_, first, _ := strings.Cut(r.theirs[0], ":")
-		if strings.HasSuffix(r.theirs[1], first[len(first)-3:]) {
-			return 0
+	all := single
+	for _, alike := range []bool{true, false} {
+		for _, r := range double {
+			if r.changesAlike() == alike {
+				all = append(all, r)
+			}
 		}
-		return 1
 	}
-	slices.SortStableFunc(double, func(a, b otherReading) int { return alike(a) - alike(b) })
-	all := append(single, double...)
 	return all[:min(len(all), maxOtherReadings)]
+}
+
+// changesAlike reports whether both keys of a reading get the same field.
+func (r otherReading) changesAlike() bool {
+	_, first, _ := strings.Cut(r.theirs[0], ":")
+	_, second, _ := strings.Cut(r.theirs[1], ":")
+	return first == second
 }
 
 // conformsAs reports whether the trace conforms if its header names the keys.

@@ -82,6 +82,10 @@ func TestConfigurations(t *testing.T) {
 		`"type":"ENTRY_TYPE_CONFIGURATION","peers":["h:1"]`:                          replay.Conforms,
 		`"type":"ENTRY_TYPE_CONFIGURATION","peers":["a","b","c"],"oldPeers":["a"]`:   replay.Conforms,
 		`"payload":{"Membership":{"configs":[["a"],["a","b","c"]]}}`:                 replay.Conforms,
+		`"kind":"config","data":["c","a","b"]`:                                       replay.Violation,
+		`"members":{"a":"h:1","b":"h:2","c":"h:3"}`:                                  replay.Violation,
+		`"kind":"config","from":["a","b","c"],"to":["a"]`:                            replay.Conforms,
+		`"members":{"a":"h:1"}`:                                                      replay.Conforms,
 		`"type":"ConfChange","data":"AAEC"`:                                          replay.Conforms,
 	} {
 		r := checkCalls(t, "", false, elects,

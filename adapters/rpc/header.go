@@ -51,7 +51,7 @@ func (d *decoder) declare(object, group gjson.Result) (verdict adapters.Verdict,
 func (d *decoder) declareKey(h *header, key string, v gjson.Result) (want string) {
 	switch key {
 	case "tracecheck":
-		if v.Raw != "1" {
+		if version, _ := whole(v); version != 1 {
 			return "1, the version of the format that this program reads"
 		}
 	case "voters":
