@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/unexplained"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -68,6 +69,6 @@ func (s *Stream) SkipQuiet() { s.SkimEvery(0) }
 func (s *Stream) SkimEvery(every time.Duration) {
 	if d, ok := s.Inner.(adapters.Skimmed); ok {
 		words := d.Words()
-		s.Skim(ingest.Skim{Words: words, Following: words.Following, Every: every, Skips: s.warnings.See})
+		s.Skim(ingest.Skim{Words: words, Following: words.Following, Every: every, Keeper: &unexplained.Keeper{}})
 	}
 }

@@ -68,6 +68,7 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	}
 	if l.isQuiet(rec) {
 		l.Last = l.Last[:0]
+		l.warnings.Skipped(rec.Skimmed)
 		l.warnings.See(rec.Data, rec.Ref)
 		return l.judge(rec, a, l.decodeQuiet(rec, a))
 	}

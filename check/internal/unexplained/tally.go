@@ -74,6 +74,42 @@ func (t *Tally) See(line []byte, ref spec.Ref) {
 	}
 }
 
+// Keeper picks the lines that a tally needs from those that skimming skips: warnings and errors, and what may continue them.
+type Keeper struct {
+	levels       levels
+	afterWarning bool
+}
+
+// Keep implements [ingest.Keeper].
+func (k *Keeper) Keep(line []byte, first bool) bool {
+	level, _ := k.levels.of(line)
+	mayContinue := level == noLevel && (first || k.afterWarning)
+	k.afterWarning = level > calm
+	return k.afterWarning || mayContinue
+}
+
+// Skipped counts the lines that were skipped before a record, with a [Keeper].
+func (t *Tally) Skipped(run ingest.Skimmed) {
+	if t == nil || run.Skipped == 0 {
+		return
+	}
+	before := t.lines
+	if run.Kept != nil {
+		for _, kept := range run.Kept.Lines {
+			t.passTo(before + kept.Before)
+			t.See(kept.Text, kept.Ref)
+		}
+	}
+	t.passTo(before + run.Skipped)
+}
+
+// passTo counts lines that continue no message and are no warning, up to a total.
+func (t *Tally) passTo(lines uint64) {
+	if lines > t.lines {
+		t.lines, t.newest = lines, nil
+	}
+}
+
 func (t *Tally) count(line []byte, ref spec.Ref, level level, m message) {
 	key := m.key() + uint64(level)
 	g := t.groups[key]
