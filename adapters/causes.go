@@ -125,6 +125,7 @@ func ReadCause(line []byte, n *spec.Note) {
 			continue
 		}
 		n.Cause = p.cause
+		n.Unaccepted = p.cause == spec.TimedOut && bytes.Contains(line[:at], []byte("dial tcp"))
 		quotesError := n.Text != "" && (n.Kind == spec.Dies || p.cause == spec.PortInUse)
 		if !quotesError {
 			n.Text = p.quote(line[at:])

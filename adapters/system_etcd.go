@@ -349,7 +349,6 @@ var etcd = system{
 			text:     "Detected member only in v3store but missing in v2store",
 			kind:     spec.Trouble,
 			means:    "has a member in its database that its other list of members lacks",
-			next:     "compare etcdctl member list with the members that should exist: one from before a restore counts for the majority",
 			versions: "3.6",
 			recorded: "2026-12-26T12:47:45.194327Z\tinfo\tmembership/cluster.go:605\tDetected member only in v3store but missing in v2store\t{\"member\": \"{ID:1abae318bc589329 RaftAttributes:{PeerURLs:[http://127.0.0.12:2380] IsLearner:false} Attributes:{Name:n2 ClientURLs:[http://127.0.0.12:2379]}}\"}",
 		},

@@ -50,7 +50,7 @@ func (r *Report) ExitCode() int {
 	if a := r.Summary.Account; r.FailOn == "loss" && a.Lost() || r.FailOn == "committed-loss" && a.LostCommitted() {
 		code = Worse(code, 1)
 	}
-	if r.FailOn != "" && r.Forced() {
+	if r.FailOn != "" && r.gaveUpData() {
 		code = Worse(code, 1)
 	}
 	lacksKey := slices.ContainsFunc(r.Summary.Gaps, func(g replay.Gap) bool { return !g.Partly })

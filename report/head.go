@@ -28,7 +28,7 @@ type entry struct {
 	repeats  bool            // it says nothing that the text of the first violation does not
 }
 
-// entries returns the sentences of the summary: accidents, then what is broken, then the rest in order of time.
+// entries returns the sentences of the summary: accidents, what is broken, stated causes, then the rest in order of time.
 func (r *Report) entries() (all []entry) {
 	if r.Story == nil {
 		return nil
@@ -41,14 +41,18 @@ func (r *Report) entries() (all []entry) {
 	accidents, others := r.incidents()
 	all = accidents
 	head := r.Story.Head()
+	isCause := func(s story.Sentence) bool { return s.Next != "" }
+	causes := slices.DeleteFunc(slices.Clone(head), func(s story.Sentence) bool { return !isCause(s) })
+	head = slices.DeleteFunc(head, isCause)
 	if f := r.worst(); f != nil {
 		repeats := f.class() == violation && !r.followsAccident(f)
 		for _, s := range r.broken(f) {
+			s.Ground = f.ground()
 			all = append(all, entry{Sentence: s, repeats: repeats})
 		}
 		head = leaders(r.Story, head)
 	}
-	if len(others) == 0 {
+	if len(others)+len(causes) == 0 {
 		add(head)
 		return all
 	}
@@ -56,12 +60,21 @@ func (r *Report) entries() (all []entry) {
 		add(head[:1])
 		head = head[1:]
 	}
+	add(causes)
 	add(r.tally())
 	from := len(all)
 	add(head)
 	all = append(all, others...)
 	slices.SortStableFunc(all[from:], func(a, b entry) int { return cmp.Compare(a.At.Time, b.At.Time) })
 	return all
+}
+
+// ground says how a violation or an alarm is known.
+func (f *Finding) ground() story.Ground {
+	if f.class() == alarm {
+		return story.Stated
+	}
+	return story.Proved
 }
 
 // broken describes the first violation or alarm.
@@ -176,7 +189,7 @@ func (w *writer) head(r *Report, all []entry, indent string) {
 	places, width := make([]string, len(all)), 0
 	for k, e := range all {
 		// The headline has a place only if it begins a sequence of events.
-		if k > 0 || e.incident != nil || len(all) > 1 && r.Story.Compare(e.At, all[1].At) < 0 {
+		if k > 0 || e.Next != "" || len(all) > 1 && r.Story.Compare(e.At, all[1].At) < 0 {
 			places[k] = r.when(e.At)
 			width = max(width, len(places[k]))
 		}
@@ -188,15 +201,15 @@ func (w *writer) head(r *Report, all []entry, indent string) {
 			margin = fmt.Sprintf("  %-*s  ", width, places[k])
 		}
 		w.wrapped(margin, 100, e.Text)
+		below, step := strings.Repeat(" ", len(margin)), e.Next
 		if i := e.incident; i != nil {
-			below := strings.Repeat(" ", len(margin))
 			w.joined(below+"see   ", 100, r.clues(i), " · ")
-			step := strings.ReplaceAll(i.Next, i.Server, "")
-			if !advised[step] {
-				w.wrapped(below+"next  ", 100, i.Next)
-			}
-			advised[step] = true
+			step = strings.ReplaceAll(step, i.Server, "")
 		}
+		if step != "" && !advised[step] {
+			w.wrapped(below+"next  ", 100, e.Next)
+		}
+		advised[step] = true
 	}
 	w.unexplained(r, r.Notable())
 	w.field("next", 100, r.nextStep())

@@ -15,7 +15,7 @@ const firstIncidents, lastIncidents = 5, 7
 func (r *Report) incidents() (accidents, others []entry) {
 	worst := r.worst()
 	for _, i := range r.Story.Incidents {
-		e := entry{Sentence: story.Sentence{Text: i.Text, At: i.From}, incident: i}
+		e := entry{Sentence: story.Sentence{Text: i.Text, At: i.From, Ground: i.Ground, Next: i.Next, NextChanges: i.NextChanges}, incident: i}
 		switch {
 		case i.Kind.Accident():
 			accidents = append(accidents, e)
@@ -59,7 +59,7 @@ func (r *Report) tally() []story.Sentence {
 		parts = append(parts, "more")
 	}
 	text := fmt.Sprintf("There are %s: %s. Here are the first and the last; -o markdown lists all.", plural(uint64(len(all)), "incident"), list(parts))
-	return []story.Sentence{{Text: text}}
+	return []story.Sentence{{Text: text, Ground: story.Inferred}}
 }
 
 func times(n uint64) string {
@@ -119,6 +119,11 @@ func (r *Report) accident() string {
 // Forced reports whether an operator forced a new cluster, which may have given up entries.
 func (r *Report) Forced() bool {
 	return r.Story != nil && slices.ContainsFunc(r.Story.Incidents, func(i *story.Incident) bool { return i.Kind == story.Forced })
+}
+
+// gaveUpData reports whether the lines state or prove that the cluster went on without some of what it had.
+func (r *Report) gaveUpData() bool {
+	return r.Story != nil && slices.ContainsFunc(r.Story.Incidents, (*story.Incident).Loss)
 }
 
 // ofProgram names the system that wrote the logs: " of Nomad". It is empty if that is not known.

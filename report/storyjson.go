@@ -16,11 +16,25 @@ type storyDocument struct {
 	Reigns  []reignDocument    `json:"reigns"`
 	Moments []momentDocument   `json:"moments"`
 
-	Incidents []incidentDocument `json:"incidents"`
-	Outages   []outageDocument   `json:"outages"`
-	Next      string             `json:"next,omitempty"` // what to do, if no incident says so
+	Incidents    []incidentDocument `json:"incidents"`
+	Outages      []outageDocument   `json:"outages"`
+	stepDocument                    // what to do, if no incident says so
 
 	Groups []groupDocument `json:"groups,omitempty"` // if there are several
+}
+
+// stepDocument is a next step.
+type stepDocument struct {
+	Next        string       `json:"next,omitempty"`
+	NextGround  story.Ground `json:"nextGround,omitempty"`
+	NextChanges bool         `json:"nextChanges,omitempty"` // otherwise it only looks
+}
+
+func step(next string, ground story.Ground, changes bool) stepDocument {
+	if next == "" {
+		return stepDocument{}
+	}
+	return stepDocument{next, ground, changes}
 }
 
 // groupDocument says who led one of several groups.
@@ -31,12 +45,14 @@ type groupDocument struct {
 }
 
 type incidentDocument struct {
-	Server   string         `json:"server"`
-	Kind     string         `json:"kind"`
-	From     string         `json:"from,omitempty"`
-	To       string         `json:"to,omitempty"`
-	Text     string         `json:"text"`
-	Next     string         `json:"next"`
+	Server string       `json:"server"`
+	Kind   string       `json:"kind"`
+	From   string       `json:"from,omitempty"`
+	To     string       `json:"to,omitempty"`
+	Text   string       `json:"text"`
+	With   []string     `json:"with,omitempty"`
+	Ground story.Ground `json:"ground"`
+	stepDocument
 	Evidence []clueDocument `json:"evidence"`
 }
 
@@ -53,8 +69,10 @@ type outageDocument struct {
 }
 
 type sentenceDocument struct {
-	Text string         `json:"text"`
-	At   *placeDocument `json:"at,omitempty"`
+	Text   string         `json:"text"`
+	At     *placeDocument `json:"at,omitempty"`
+	Ground story.Ground   `json:"ground"`
+	stepDocument
 }
 
 type placeDocument struct {
@@ -123,11 +141,11 @@ func (r *Report) storyDocument() *storyDocument {
 	}
 	d := &storyDocument{Word: s.Word, Head: []sentenceDocument{}, Servers: []serverDocument{}, Reigns: []reignDocument{}, Moments: []momentDocument{}}
 	for _, h := range r.Head() {
-		d.Head = append(d.Head, sentenceDocument{h.Text, r.optionalPlace(h.At)})
+		d.Head = append(d.Head, sentenceDocument{h.Text, r.optionalPlace(h.At), h.Ground, step(h.Next, h.Ground, h.NextChanges)})
 	}
 	d.Incidents = r.incidentDocuments()
 	d.Outages = r.outageDocuments()
-	d.Next = r.nextStep()
+	d.stepDocument = step(r.nextStep(), s.NextGround, s.NextChanges)
 	for _, part := range s.Parts {
 		d.Groups = append(d.Groups, groupDocument{part.Group.Name, r.servers(part), r.reigns(part)})
 	}
@@ -178,7 +196,8 @@ func (r *Report) reigns(s *story.Story) []reignDocument {
 func (r *Report) incidentDocuments() []incidentDocument {
 	all := []incidentDocument{}
 	for _, i := range r.Story.Incidents {
-		d := incidentDocument{Server: i.Server, Kind: string(i.Kind), From: stamp(i.From), To: stamp(i.To), Text: i.Text, Next: i.Next, Evidence: []clueDocument{}}
+		d := incidentDocument{Server: i.Server, Kind: string(i.Kind), From: stamp(i.From), To: stamp(i.To), Text: i.Text, Evidence: []clueDocument{}}
+		d.With, d.Ground, d.stepDocument = i.With, i.Ground, step(i.Next, i.Ground, i.NextChanges)
 		for _, clue := range i.Evidence {
 			d.Evidence = append(d.Evidence, clueDocument{r.Place(clue.Ref), clue.Text})
 		}

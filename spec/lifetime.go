@@ -21,6 +21,7 @@ const (
 	Founds                      // a step of the first election of a group
 	Dissolves                   // a server discards the group with its term, vote and log; this line need not be a step
 	Empties                     // Server starts without data; this line is not a step
+	Renews                      // Server starts with the disk of a new generation, such as a restored snapshot
 )
 
 // life is what [Groups.Follow] knows of a group.
@@ -38,6 +39,8 @@ type life struct {
 	// emptied are the servers that started without data after the group had a leader, and have not yet shown a term above
 	// term. Each may be catching up with this group, or founding the next.
 	emptied Set
+
+	renewal renewal
 }
 
 // Follow assigns a line to the group that has the name of a.Group at this point of the trace. If the line cannot belong to
@@ -59,12 +62,14 @@ func (gs *Groups) Follow(a *Action) {
 	case a.Lifetime == Empties && (g.life.led || g.life.mayBeWon > 0):
 		g.life.emptied.Add(a.Server)
 	case a.Lifetime == Empties:
+	case g.life.renews(a):
+		a.Group = gs.renew(g, a).Index
 	case g.life.isOverAt(a):
 		g = gs.succeed(g)
 		a.Group = g.Index
 		g.life.see(a)
 	case g.life.mayBeOfNext(a): // so it claims nothing about this group
-		*a = Action{Kind: Observe, Lifetime: a.Lifetime, Group: a.Group, Server: a.Server, Ref: a.Ref, Note: a.Note}
+		a.claimNothing()
 	default:
 		g.life.see(a)
 	}
@@ -82,6 +87,7 @@ func (l *life) see(a *Action) {
 		l.emptied.Remove(a.Server)
 	}
 	l.begun = true
+	l.renewal.see(a)
 	if a.Kind == BecomeLeader {
 		l.led = true
 		l.won = max(l.won, term)

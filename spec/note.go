@@ -57,7 +57,7 @@ const (
 	FindsCleanStop // a process that starts sees on its disk that the one before it shut down in order; Text may say how
 	FindsCrash     // it sees that the one before it did not
 
-	Restored     // the data of the cluster is put back from a snapshot or a backup; Text may say how
+	Restored     // the data of the cluster is put back from a snapshot or a backup; Text may say how. With a Term, only this server's disk is
 	RollsBack    // the server undoes writes of clients; Has is how many, if shown. Entries without such a write do not count
 	Suspends     // the process runs, and its Raft does not; Text is that state in one word, such as "sealed"
 	Resumes      // that state has ended
@@ -111,11 +111,12 @@ type Note struct {
 
 	// Has and Of are two numbers that the line compares; 0 if it does not. For LogIsOlder they are the last terms of
 	// Peer and of Server, or, if those are equal or not shown, the last indexes.
-	Has, Of   uint64
-	ByTerm    bool  // Has and Of are terms
-	NoGoodbye bool  // of ProcessStarts: the program writes nothing when it is told to stop
-	Leader    ID    // of HearsLeader: who led; Nil if not shown
-	Took      int64 // nanoseconds; 0: not shown
+	Has, Of    uint64
+	ByTerm     bool  // Has and Of are terms
+	NoGoodbye  bool  // of ProcessStarts: the program writes nothing when it is told to stop
+	Unaccepted bool  // of CannotReach: a new connection timed out. The kernel would have accepted it for a paused process
+	Leader     ID    // of HearsLeader: who led; Nil if not shown
+	Took       int64 // nanoseconds; 0: not shown
 
 	// Within is set on CannotReach, LosesLeader and DropsLeader if Peer watches this server too: a Peer that is cut off but runs writes
 	// a complaint of its own at most this many nanoseconds after this line. A longer silence shows that it stood still.

@@ -8,16 +8,15 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// accidents finds the starts of a server with less data than it had, and the forced ones.
-func (q *inquiry) accidents(s *server) {
+// accidents finds the starts of a server with less data than it had.
+func (q *analysis) accidents(s *server) {
 	all := s.split()
-	var had *event // an earlier line that shows its data
+	var own *event  // an earlier line of its own log that shows its data
+	var since int64 // when it last started without data
 	for k, l := range all {
-		if forced := l.find(wasForced); forced != nil {
-			q.forced(s, forced)
-		}
+		had := own
 		if l.start != nil {
-			had = cmp.Or(had, s.reached.between(0, l.start.Time-int64(early)).first())
+			had = cmp.Or(own, s.reached.between(since, l.start.Time-int64(clockSlack)).first())
 		}
 		empty, asMember := l.find(foundNoData), l.find(foundNoDataAsMember)
 		if q.groups > 1 { // an old copy also lacks the groups that were made after it
@@ -25,16 +24,16 @@ func (q *inquiry) accidents(s *server) {
 		}
 		switch {
 		case asMember != nil:
-			q.wiped(s, asMember, had)
-		case empty != nil && had != nil && l.start != nil && !s.removedBefore(l.start):
-			q.wiped(s, empty, had)
-		case empty == nil && l.start != nil:
+			q.wiped(s, asMember, had, Stated)
+		case empty != nil && had != nil && l.start != nil && !s.removedBefore(l.start) && !q.newMember(s, had, empty):
+			q.wiped(s, empty, had, q.order(had, l.start))
+		case empty == nil && l.start != nil && l.find(wasRestored) == nil:
 			q.oldCopy(s, all[k-1], l)
 		}
-		if empty != nil || asMember != nil {
-			had = nil
+		if lost := cmp.Or(empty, asMember); lost != nil {
+			own, since = nil, lost.Time
 		}
-		had = cmp.Or(had, l.find(heldData), l.find(heardOthers))
+		own = cmp.Or(own, l.find(heldData), l.find(heardOthers))
 	}
 }
 
@@ -44,22 +43,23 @@ func (s *server) removedBefore(start *event) bool {
 	return slices.ContainsFunc(changes, func(e *event) bool { return e.kind == removed })
 }
 
-func (q *inquiry) wiped(s *server, empty, had *event) {
-	i := q.open(Wiped, s, empty.Place)
-	i.predicate = "came back without its data: it has forgotten its log and its votes"
-	i.Next = afterWipe(s)
-	if s.replacedAfter(empty.Time) {
-		i.Next = "find out why its data was gone. It has been removed and added again since, which is the cure"
+func (q *analysis) wiped(s *server, empty, had *event, ground Ground) {
+	var i *Incident
+	if q.onlyServer(s, empty) {
+		i = q.lostOnlyServer(empty, ground)
+	} else {
+		i = q.open(Wiped, s, empty.Place, ground)
+		i.predicate = "came back without its data: it has forgotten its log and its votes"
+		if s.replacedAfter(empty.Time) {
+			i.Next = "find out why its data was gone. It has been removed and added again since, which is the cure"
+		} else {
+			i.repair = spec.RepairMember
+		}
 	}
 	if had != nil {
 		i.cite(had.Place, "takes part")
 	}
 	i.cite(empty.Place, "starts empty")
-}
-
-// afterWipe is the next step for a member without its data.
-func afterWipe(s *server) string {
-	return "do not let it vote: remove " + subject(s.name) + " from the cluster, and add it again as a new member"
 }
 
 // replacedAfter reports whether a server was removed after an instant, and then added again.
@@ -70,129 +70,120 @@ func (s *server) replacedAfter(t int64) bool {
 }
 
 // oldCopy looks for a sign that a life began with less than the server had made durable before it.
-func (q *inquiry) oldCopy(s *server, before, l *life) {
-	what, clues := q.lowerTerm(s, before, l)
-	if what == "" {
-		what, clues = shorterLog(s, l)
-	}
-	if what == "" {
-		what, clues = lostOwnEntries(s, l)
-	}
-	if what == "" {
+func (q *analysis) oldCopy(s *server, before, l *life) {
+	found := cmp.Or(q.lowerTerm(s, before, l), q.shorterLog(s, l), q.lostOwnEntries(s, l))
+	if found == nil {
 		return
 	}
-	i := q.open(OldCopy, s, l.start.Place)
-	i.predicate = "came back with an old copy of its disk: " + what
-	i.Next = "stop writing, and copy the data folders of all servers; tracecheck survivors says which entries each one has. " +
-		"If nobody restored a backup, the disk has lost what was written to it"
-	i.Evidence = clues
+	i := q.open(OldCopy, s, l.start.Place, found.ground)
+	i.predicate = "came back with an old copy of its disk: " + found.what
+	i.Next = "copy the data folders of all servers now, since further writes may replace entries" + q.system.Survivors() +
+		". If nobody restored a backup, the disk has lost what was written to it"
+	i.Evidence = found.clues
+}
+
+// regression is a sign that a server has less than it had.
+type regression struct {
+	what   string
+	clues  []Clue
+	ground Ground
 }
 
 // lowerTerm says how a life began in a lower term than the server's own log, or that of a leader, has shown for it.
-func (q *inquiry) lowerTerm(s *server, before, l *life) (what string, clues []Clue) {
+func (q *analysis) lowerTerm(s *server, before, l *life) *regression {
 	now := l.find(termFell)
 	if n := len(before.events); now == nil && n > 0 && before.events[n-1].kind == termFell && l.start.kind == raftStarted {
 		now = before.events[n-1] // some say which term they follow in before they say that they start
 	}
 	var had Place
 	var term uint64
-	if now != nil && now.proof.Time <= l.start.Time+int64(early) && (!now.unsure || span(l.start.proof.Time-now.proof.Time) >= second) {
+	ground := Proved
+	if now != nil && now.proof.Time <= l.start.Time+int64(clockSlack) && (!now.unsure || span(l.start.proof.Time-now.proof.Time) >= second) {
 		had = now.proof
 		term = now.note.Of
 	} else {
 		now = l.find(showedTerm)
 		accepted, o := s.lastAccepted(l.start.Time)
 		if now == nil || o == nil || o.group != now.group || storedTerm(now.note.Term, now.campaigns) >= o.from.note.Term {
-			return "", nil
+			return nil
 		}
 		had = accepted.Place
 		term = o.from.note.Term
+		ground = q.order(accepted, l.start)
 	}
 	does := "is in"
 	if now.campaigns {
 		does = "campaigns for"
 	}
-	what = fmt.Sprintf("it had reached %s %d, and now %s %s %d", q.word, term, does, q.word, now.note.Term)
-	return what, []Clue{{had, fmt.Sprintf("%s %d", q.word, term)}, {now.Place, fmt.Sprintf("%s %d", q.word, now.note.Term)}}
+	what := fmt.Sprintf("it had reached %s %d, and now %s %s %d", q.word, term, does, q.word, now.note.Term)
+	clues := []Clue{{had, fmt.Sprintf("%s %d", q.word, term)}, {now.Place, fmt.Sprintf("%s %d", q.word, now.note.Term)}}
+	return &regression{what, clues, ground}
 }
 
 // lastAccepted returns the last line before an instant which shows that the server took entries from a leader, and the
-// office of that leader. Both are nil if there is none.
-func (s *server) lastAccepted(t int64) (*event, *office) {
+// leadership of that leader. Both are nil if there is none.
+func (s *server) lastAccepted(t int64) (*event, *leadership) {
 	for _, e := range slices.Backward(s.reached.between(0, t)) {
-		k := slices.IndexFunc(e.by.offices, func(o *office) bool { return o.heldAt(e.Time) })
+		k := slices.IndexFunc(e.by.leaderships, func(o *leadership) bool { return o.heldAt(e.Time) })
 		if e.note.Kind == spec.Replicates && k >= 0 {
-			return e, e.by.offices[k]
+			return e, e.by.leaderships[k]
 		}
 	}
 	return nil, nil
 }
 
 // shorterLog says how a life began without entries that the server had acknowledged.
-func shorterLog(s *server, l *life) (what string, clues []Clue) {
+func (q *analysis) shorterLog(s *server, l *life) *regression {
 	if lost := l.find(logLost); lost != nil && (l.start.kind == raftStarted || l.find(raftStarted) != nil) {
-		return "it lacks entries that it had acknowledged", []Clue{{l.start.Place, "starts"}, {lost.Place, "says so"}}
+		return &regression{"it lacks entries that it had acknowledged", []Clue{{l.start.Place, "starts"}, {lost.Place, "says so"}}, Stated}
 	}
 	lacks := l.find(lackedEntry)
 	accepted, o := s.lastAccepted(l.start.Time)
 	if lacks == nil || o == nil || lacks.note.Has >= lacks.note.Of {
-		return "", nil
+		return nil
 	}
 	// A new leader, or one that has added the server anew, only guesses where its log ends.
-	sameLeader := o.heldAt(lacks.Time+int64(early)) && o.leader.runsAt(accepted.Time, lacks.Time)
-	if !sameLeader || len(s.members.between(accepted.Time, lacks.Time+int64(early))) > 0 {
-		return "", nil
+	sameLeader := o.heldAt(lacks.Time+int64(clockSlack)) && o.leader.runsAt(accepted.Time, lacks.Time)
+	if !sameLeader || len(s.members.between(accepted.Time, lacks.Time+int64(clockSlack))) > 0 {
+		return nil
 	}
-	what = fmt.Sprintf("its log ends at entry %s, and it had acknowledged entry %s", thousands(int(lacks.note.Has)), thousands(int(lacks.note.Of)))
-	return what, []Clue{{accepted.Place, "accepts entries"}, {lacks.Place, "lacks them"}}
+	what := fmt.Sprintf("its log ends at entry %s, and it had acknowledged entry %s", thousands(int(lacks.note.Has)), thousands(int(lacks.note.Of)))
+	return &regression{what, []Clue{{accepted.Place, "accepts entries"}, {lacks.Place, "lacks them"}}, q.order(accepted, l.start)}
 }
 
 // lostOwnEntries says how a former leader began a life without entries that it had written itself. A leader stores an
 // entry before it sends it, and its successor first asks for the last entry that it had when it was elected.
-func lostOwnEntries(s *server, l *life) (what string, clues []Clue) {
+func (q *analysis) lostOwnEntries(s *server, l *life) *regression {
 	lacks := l.find(lackedEntry)
 	if lacks == nil || lacks.note.Has >= lacks.note.Of {
-		return "", nil
+		return nil
 	}
-	k := slices.IndexFunc(s.offices, func(o *office) bool {
-		return o.from.Time < l.start.Time && o.next != nil && o.next.heldAt(lacks.Time+int64(early))
+	k := slices.IndexFunc(s.leaderships, func(o *leadership) bool {
+		return o.from.Time < l.start.Time && o.next != nil && o.next.heldAt(lacks.Time+int64(clockSlack))
 	})
 	if k < 0 {
-		return "", nil
+		return nil
 	}
-	own, next := s.offices[k], s.offices[k].next
+	own, next := s.leaderships[k], s.leaderships[k].next
 	passedOn, from := next.leader.lastAccepted(next.from.Time)
 	nobodyBetween := own.from.note.Term > 0 && next.from.note.Term == own.from.note.Term+1
 	if from != own || !nobodyBetween {
-		return "", nil
+		return nil
 	}
 	// The successor's first success with the server must follow soon. Then it was the one who asked, for the first time.
 	since := s.reached.after(next.from.Time)
 	k = slices.IndexFunc(since, func(e *event) bool { return e.note.Kind == spec.Replicates })
 	if k < 0 {
-		return "", nil
+		return nil
 	}
 	mended := since[k]
-	asked := mended.by == next.leader && next.heldAt(mended.Time) && mended.Time >= lacks.Time && span(mended.Time-lacks.Time) <= minute
+	asked := mended.by == next.leader && next.heldAt(mended.Time) && mended.Time >= lacks.Time && span(mended.Time-lacks.Time) <= catchingUp
 	if !asked || len(s.members.between(own.from.Time, mended.Time)) > 0 {
-		return "", nil
+		return nil
 	}
-	what = fmt.Sprintf("its log ends at entry %s, and as leader it had written entry %s", thousands(int(lacks.note.Has)), thousands(int(lacks.note.Of)))
-	return what, []Clue{{passedOn.Place, "sends its entries to the next leader"}, {lacks.Place, "lacks them"}}
-}
-
-func (q *inquiry) forced(s *server, e *event) {
-	i := q.open(Forced, s, e.Place)
-	i.predicate = "was forced into a new cluster" + aside(e.note.Text) + ". What only the others had is left behind"
-	i.Next = "keep the old members stopped, and copy their data folders: tracecheck survivors says which entries only they have"
-	i.cite(e.Place, "is forced")
-	for _, o := range q.offices {
-		if o.leader != s && o.heldAt(e.Time) && o.leader.ranAt(e.Time) {
-			i.predicate += fmt.Sprintf(", and %s still led the old cluster: both may have taken writes", subject(o.leader.name))
-			i.cite(o.from.Place, "leads the old cluster")
-			return
-		}
-	}
+	what := fmt.Sprintf("its log ends at entry %s, and as leader it had written entry %s", thousands(int(lacks.note.Has)), thousands(int(lacks.note.Of)))
+	clues := []Clue{{passedOn.Place, "sends its entries to the next leader"}, {lacks.Place, "lacks them"}}
+	return &regression{what, clues, q.order(passedOn, lacks)}
 }
 
 // ranAt reports whether the log of a server shows that one process ran before an instant and after it.
@@ -201,5 +192,5 @@ func (s *server) ranAt(t int64) bool {
 	if k <= 0 || s.own[k].starts() {
 		return false
 	}
-	return s.own[k-1].kind != saidGoodbye && s.own[k-1].kind != died
+	return s.own[k-1].kind != shutDown && s.own[k-1].kind != died
 }

@@ -8,22 +8,18 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// explain adds to the story what an inquiry has found.
-func (s *Story) explain(q *inquiry) {
+// explain adds to the story what an analysis has found.
+func (s *Story) explain(q *analysis) {
 	s.Incidents = q.incidents
 	s.Outages = q.outages
 	s.excerpt = q.excerpt
+	s.Program = q.system.Program
 	s.headline = q.headline()
 	s.unended = q.unended()
 	for _, server := range q.servers {
-		for _, e := range server.own {
-			if e.kind == started {
-				s.Program = cmp.Or(s.Program, e.note.Text)
-			}
-		}
-		for _, birth := range server.births {
-			if birth.from == 0 && len(q.offices) > 0 {
-				s.born = max(s.born, birth.to, q.offices[0].from.Time+int64(preamble))
+		for _, join := range server.joins {
+			if join.from == 0 && len(q.leaderships) > 0 {
+				s.bootstrapped = max(s.bootstrapped, join.to, q.leaderships[0].from.Time+int64(preamble))
 			}
 		}
 		if p := server.log; p != nil && p.log != "" && p.first.Known() {
@@ -36,18 +32,18 @@ func (s *Story) explain(q *inquiry) {
 		}
 	}
 	for _, part := range s.Parts {
-		part.born = s.born
+		part.bootstrapped = s.bootstrapped
 		part.excerpt = s.excerpt
 	}
 	s.measure()
 }
 
 // headline says how often a leader was lost, and who led last. It is empty if none was lost.
-func (q *inquiry) headline() string {
+func (q *analysis) headline() string {
 	lost, leaderless := 0, 0
-	shutDown := q.shutDown()
-	for _, o := range q.offices {
-		if shutDown && o.lostTo != nil && !o.lostTo.To.Known() {
+	allStopped := q.allStopped()
+	for _, o := range q.leaderships {
+		if allStopped && o.lostTo != nil && !o.lostTo.To.Known() {
 			continue
 		}
 		if o.lostTo != nil || o.outage {
@@ -60,7 +56,7 @@ func (q *inquiry) headline() string {
 	if lost == 0 {
 		return ""
 	}
-	if shutDown && q.groups == 1 {
+	if allStopped && q.groups == 1 {
 		return "The leader was lost " + times(lost) + ". At the end, the servers were told to stop."
 	}
 	if q.groups > 1 {
@@ -71,7 +67,7 @@ func (q *inquiry) headline() string {
 		return text
 	}
 	text := "The leader was lost " + times(lost) + ". "
-	last := q.offices[len(q.offices)-1]
+	last := q.leaderships[len(q.leaderships)-1]
 	switch {
 	case leaderless > 0:
 		return text + q.noLeader()
@@ -82,21 +78,21 @@ func (q *inquiry) headline() string {
 }
 
 // noLeader says since when no leader is seen. The last outage must last to the end of the logs.
-func (q *inquiry) noLeader() string {
+func (q *analysis) noLeader() string {
 	return "No leader is seen" + cmp.Or(clockAt("after", q.outages[len(q.outages)-1].From, Place{Time: q.end}), " after that") + "."
 }
 
-// unended returns [inquiry.noLeader] if the logs of a group end in an outage. One server's log does not show that: the
+// unended returns [analysis.noLeader] if the logs of a group end in an outage. One server's log does not show that: the
 // next leader may be in another.
-func (q *inquiry) unended() string {
-	if q.excerpt || q.groups != 1 || !q.offices[len(q.offices)-1].outage || q.shutDown() {
+func (q *analysis) unended() string {
+	if q.excerpt || q.groups != 1 || !q.leaderships[len(q.leaderships)-1].outage || q.allStopped() {
 		return ""
 	}
 	return q.noLeader()
 }
 
-// shutDown reports whether the logs of several servers all end with a goodbye.
-func (q *inquiry) shutDown() bool {
+// allStopped reports whether the logs of several servers all end with a goodbye.
+func (q *analysis) allStopped() bool {
 	stopped := 0
 	for _, s := range q.servers {
 		if len(s.own) == 0 {
@@ -121,6 +117,7 @@ func (s *Story) besideIncidents() (head []Sentence) {
 	} else if leaders := rest.whoLed(); len(leaders) > 0 {
 		head = []Sentence{{Text: leaders[0].Text}}
 	}
+	head = append(head, s.causes(rest)...)
 	var remarks []Sentence
 	switch {
 	case len(s.Parts) > 0:
@@ -134,6 +131,23 @@ func (s *Story) besideIncidents() (head []Sentence) {
 	remarks = remarks[:min(len(remarks), maxRemarks)]
 	slices.SortStableFunc(remarks, func(a, b Sentence) int { return s.Compare(a.At, b.At) })
 	return append(head, remarks...)
+}
+
+// causes takes the moments that state a cause out of the rest of a story, and returns their sentences, each with its next step.
+func (s *Story) causes(rest *Story) (head []Sentence) {
+	for _, part := range append([]*Story{rest}, rest.Parts...) {
+		for _, m := range part.Troubles() {
+			step := part.stepFor(m)
+			said := slices.ContainsFunc(head, func(other Sentence) bool { return other.Next == step.Text })
+			if s.statesCause(m) && !said {
+				cause := stated(capital(part.troubled(m))+".", m.Place)
+				cause.Next, cause.NextChanges = step.Text, step.Changes
+				head = append(head, cause)
+			}
+		}
+		part.Moments = slices.DeleteFunc(part.Moments, s.statesCause)
+	}
+	return head
 }
 
 // whoLed returns the sentences about the leaders of one group or of several.
@@ -155,10 +169,10 @@ func (s *Story) unexplained(part *Story) *Story {
 	noLeaderSeen := len(part.Reigns) == 0 && len(s.Outages) == 0 // then only the moments say what became of the elections
 	rest.Moments = slices.DeleteFunc(slices.Clone(part.Moments), func(m *Moment) bool {
 		harmless := m.Kind == Troubled && weight(m) == 0
-		wentOn := m.Kind == Troubled && m.Time <= s.born && s.During(m.Complaint.Until) != nil // from the first start into an incident
+		wentOn := m.Kind == Troubled && m.Time <= s.bootstrapped && s.During(m.Complaint.Until) != nil // from the first start into an incident
 		aboutElection := m.Kind != Troubled || m.Complaint.Kind == spec.NoMajority
 		follows := s.Consequence(m) && !(noLeaderSeen && aboutElection) && !s.separate(part, m)
-		return harmless || wentOn || follows || part.teething(m)
+		return harmless || wentOn || follows || part.duringBootstrap(m)
 	})
 	rest.Parts = nil
 	for _, p := range part.Parts {
@@ -182,9 +196,9 @@ func (s *Story) separate(part *Story, m *Moment) bool {
 	})
 }
 
-// teething reports whether a moment is a complaint of a new cluster that ended when the cluster was complete.
-func (s *Story) teething(m *Moment) bool {
-	return m.Kind == Troubled && m.Time != 0 && m.Complaint.Until.Time <= s.born
+// duringBootstrap reports whether a moment is a complaint of a new cluster that ended when the cluster was complete.
+func (s *Story) duringBootstrap(m *Moment) bool {
+	return m.Kind == Troubled && m.Time != 0 && m.Complaint.Until.Time <= s.bootstrapped
 }
 
 // unexplainedChanges describes the changes of leader during no incident.
@@ -192,7 +206,7 @@ func (s *Story) unexplainedChanges() (changes []Sentence) {
 	for k := 1; k < len(s.Reigns); k++ {
 		at := s.Reigns[k].begun()
 		if text := s.change(s.Reigns[k-1], s.Reigns[k]); text != "" && s.During(at) == nil && !s.endsOutage(s.Reigns[k]) {
-			changes = append(changes, Sentence{text, at})
+			changes = append(changes, stated(text, at))
 		}
 	}
 	return changes

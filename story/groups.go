@@ -80,9 +80,9 @@ func elected(parts []*Story) []Sentence {
 		if strings.HasPrefix(words[0], kind) || strings.HasPrefix(words[0], unnamedGroup) {
 			kind = ""
 		}
-		return []Sentence{{"A leader was elected in " + kind + words[0] + ".", first}}
+		return []Sentence{stated("A leader was elected in "+kind+words[0]+".", first)}
 	}
-	return []Sentence{{text + ": " + list(words) + ".", first}}
+	return []Sentence{stated(text+": "+list(words)+".", first)}
 }
 
 // followed names the last leaders of groups whose elections are not in the lines, as in the log of a follower.
@@ -105,11 +105,11 @@ func followed(parts []*Story) []Sentence {
 	case n == 0:
 		return nil
 	case n == 1:
-		return []Sentence{{"The last leader seen is " + words[0] + ".", first}}
+		return []Sentence{inferred("The last leader seen is "+words[0]+".", first)}
 	case n > maxNamed:
 		words = append(words[:maxNamed], thousands(n-maxNamed)+" more")
 	}
-	return []Sentence{{"The last leaders seen are " + list(words) + ".", first}}
+	return []Sentence{inferred("The last leaders seen are "+list(words)+".", first)}
 }
 
 // campaigning names the candidates of groups whose last election has no known winner.
@@ -127,7 +127,7 @@ func campaigning(parts []*Story) []Sentence {
 			continue
 		}
 		if first == nil {
-			first = []Sentence{{p.in(open[0].Text), open[0].At}}
+			first = []Sentence{inferred(p.in(open[0].Text), open[0].At)}
 		}
 		n++
 		for _, m := range p.Moments {
@@ -140,7 +140,7 @@ func campaigning(parts []*Story) []Sentence {
 		return first
 	}
 	slices.Sort(names)
-	return []Sentence{{capital(fmt.Sprintf("%s campaigned in %s and %s not seen to win.", listed(names), count(n, "group"), plural(len(names), "is", "are"))), first[0].At}}
+	return []Sentence{inferred(capital(fmt.Sprintf("%s campaigned in %s and %s not seen to win.", listed(names), count(n, "group"), plural(len(names), "is", "are"))), first[0].At)}
 }
 
 // alike has a sentence for each kind of reason or trouble. It names one group and counts the others.
@@ -187,13 +187,13 @@ func alike(parts []*Story) (head []Sentence) {
 			text = capital(g.part.troubled(g.m)) + "."
 		}
 		if g.m.Kind == Troubled && g.m.Complaint.ofProcess {
-			head = append(head, Sentence{text, g.m.Place})
+			head = append(head, stated(text, g.m.Place))
 			continue
 		}
 		if g.n > 0 {
 			text += fmt.Sprintf(" The same in %s.", count(g.n, "other group"))
 		}
-		head = append(head, Sentence{g.part.in(text), g.m.Place})
+		head = append(head, stated(g.part.in(text), g.m.Place))
 	}
 	return head
 }

@@ -13,6 +13,13 @@ import (
 type Sentence struct {
 	Text string
 	At   Place // not known for a sentence about the whole run
+
+	Ground Ground
+
+	// Next is set for a line that names a cause beside incidents, which do not explain it. NextChanges says that this step
+	// changes something.
+	Next        string
+	NextChanges bool
 }
 
 // maxChanges is how many changes of the leader the head explains: the latest.
@@ -25,8 +32,11 @@ const maxSentences = 6
 // follows from them.
 func (s *Story) Head() []Sentence {
 	head := s.sentences()
+	for k := range head {
+		head[k].Ground = cmp.Or(head[k].Ground, Inferred)
+	}
 	if s.Since.Known() && len(head) > 0 {
-		head = append(head, Sentence{"The story of this long watch begins here. Earlier lines were checked, but are not part of it.", s.Since})
+		head = append(head, inferred("The story of this long watch begins here. Earlier lines were checked, but are not part of it.", s.Since))
 	}
 	return head
 }
@@ -91,11 +101,11 @@ func (s *Story) leaders() (head, last []Sentence) {
 	for k := max(1, len(s.Reigns)-maxChanges+len(storms)); k < len(s.Reigns); k++ {
 		text := s.change(s.Reigns[k-1], s.Reigns[k])
 		if explained = text != ""; explained {
-			head = append(head, Sentence{text, s.Reigns[k].begun()})
+			head = append(head, stated(text, s.Reigns[k].begun()))
 		}
 	}
 	if !explained {
-		head = append(head, Sentence{fmt.Sprintf("The last leader seen is %s (%s %d).", s.Name(latest.Leader), s.Word, latest.Term), latest.begun()})
+		head = append(head, inferred(fmt.Sprintf("The last leader seen is %s (%s %d).", s.Name(latest.Leader), s.Word, latest.Term), latest.begun()))
 	}
 	if n == 1 && all && explained && len(storms) == 0 {
 		head = head[1:] // the next sentence says the same
@@ -109,7 +119,7 @@ func (s *Story) termlessLeader() []Sentence {
 	if m == nil {
 		return nil
 	}
-	return []Sentence{{fmt.Sprintf("The last leader seen is %s.", s.Name(m.Server)), m.Place}}
+	return []Sentence{inferred(fmt.Sprintf("The last leader seen is %s.", s.Name(m.Server)), m.Place)}
 }
 
 // lastLeads returns the last moment that names a leader without its election, or nil.
@@ -153,23 +163,23 @@ func (s *Story) rise() []Sentence {
 		text += " in " + d.String()
 	}
 	if len(s.Reigns) == 0 {
-		return []Sentence{{text + ".", last.Place}} // a line may name its leader, and not the term
+		return []Sentence{stated(text+".", last.Place)} // a line may name its leader, and not the term
 	}
-	return []Sentence{{text + ", and only one of these is seen to have a leader.", last.Place}}
+	return []Sentence{inferred(text+", and only one of these is seen to have a leader.", last.Place)}
 }
 
 // standing gives the last state of each server. It is used if there is nothing else to say.
 func (s *Story) standing() (head []Sentence) {
 	for _, l := range s.Lanes {
 		if l != nil && l.heard.Kind == spec.ShutsDown && len(head) < maxNamed {
-			head = append(head, Sentence{sentence("%s was told to stop.", s.Name(l.ID)), Place{}})
+			head = append(head, stated(sentence("%s was told to stop.", s.Name(l.ID)), Place{}))
 			continue
 		}
 		if l == nil || l.role == spec.UnknownRole || l.term == 0 || len(head) == maxNamed {
 			continue
 		}
 		last := l.Turns[len(l.Turns)-1]
-		head = append(head, Sentence{sentence("%s was in %s %d, and no line names a leader.", s.Name(l.ID), s.Word, l.term), last.Place})
+		head = append(head, inferred(sentence("%s was in %s %d, and no line names a leader.", s.Name(l.ID), s.Word, l.term), last.Place))
 	}
 	return head
 }
@@ -342,11 +352,11 @@ func (s *Story) after(term uint64, noun string) []Sentence {
 	case n == 0:
 		return nil
 	case n == 1 && len(who) == 1:
-		return []Sentence{{capital(strings.NewReplacer(" campaigns in", " campaigned in", " · ", "; ").Replace(s.election(last))) + ".", first}}
+		return []Sentence{inferred(capital(strings.NewReplacer(" campaigns in", " campaigned in", " · ", "; ").Replace(s.election(last)))+".", first)}
 	case n == 1:
-		return []Sentence{{capital(fmt.Sprintf("%s campaigned in %s %d, and none of them is seen to win.", s.names(who), s.Word, last.Term)), first}}
+		return []Sentence{inferred(capital(fmt.Sprintf("%s campaigned in %s %d, and none of them is seen to win.", s.names(who), s.Word, last.Term)), first)}
 	}
-	return []Sentence{{fmt.Sprintf("%s have no winner in these lines; %s campaigned.", count(n, noun), s.names(who)), first}}
+	return []Sentence{inferred(fmt.Sprintf("%s have no winner in these lines; %s campaigned.", count(n, noun), s.names(who)), first)}
 }
 
 // unwon counts the later terms that have a candidate but no known winner. First is the first such

@@ -24,17 +24,30 @@ const (
 	Wiped         IncidentKind = "wiped"         // it came back without its data
 	OldCopy       IncidentKind = "old-copy"      // it came back with less than it had made durable
 	Forced        IncidentKind = "forced"        // an operator forced a new cluster or configuration on it
+
+	Restored    IncidentKind = "restored"      // the data was put back from a snapshot
+	RolledBack  IncidentKind = "rolled-back"   // it undid writes of clients
+	Suspected   IncidentKind = "suspected"     // it may have been wiped or put back, but the lines do not prove it
+	Suspended   IncidentKind = "suspended"     // its process ran, and its Raft did not
+	LinkCut     IncidentKind = "link-cut"      // it and one other server lost each other, and nobody else
+	OneWay      IncidentKind = "one-way"       // it reached another server, which did not reach it
+	AllLinksCut IncidentKind = "all-links-cut" // all servers ran, and none reached another
 )
 
 // Accident reports whether data may be gone because of such an incident.
-func (k IncidentKind) Accident() bool { return k == Wiped || k == OldCopy || k == Forced }
+func (k IncidentKind) Accident() bool {
+	return k == Wiped || k == OldCopy || k == Forced || k == Restored || k == RolledBack
+}
 
 // absence reports whether the others have to do without the server during such an incident.
 func (k IncidentKind) absence() bool {
-	return k == Down || k == Shutdown || k == Paused || k == CutOff || k == Unreachable
+	return k == Down || k == Shutdown || k == Paused || k == CutOff || k == Unreachable || k == Suspended
 }
 
-// Incident is one thing that happened to one server.
+// ofLinks reports whether such an incident is about links between servers, and not about one server.
+func (k IncidentKind) ofLinks() bool { return k == LinkCut || k == OneWay || k == AllLinksCut }
+
+// Incident is one thing that happened to one server, or to its links.
 type Incident struct {
 	Kind     IncidentKind
 	Server   string // the name that its operator uses
@@ -42,6 +55,13 @@ type Incident struct {
 	Text     string // whole sentences
 	Next     string // what to do
 	Evidence []Clue
+
+	With        []string // the other end of a link, or the other servers that had the same
+	Ground      Ground   // of the incident, and so of its next step
+	NextChanges bool     // the next step changes something; otherwise it only looks
+
+	repair        spec.Repair // if set, it decides Next
+	newGeneration bool
 
 	predicate string // Text without the server at its start, and without who took over
 	settled   int64  // until when its consequences may be logged
@@ -62,12 +82,27 @@ type Outage struct {
 }
 
 // Gist says in a few words what happened: "n1 came back with an old copy of its disk".
-func (i *Incident) Gist() string { return subject(i.Server) + " " + gists[i.Kind] }
+func (i *Incident) Gist() string { return i.who() + " " + gists[i.Kind] }
+
+// who names the servers that an incident happened to.
+func (i *Incident) who() string {
+	if i.Kind != AllLinksCut && i.Kind != Restored {
+		return subject(i.Server)
+	}
+	all := append([]string{i.Server}, i.With...)
+	slices.Sort(all)
+	return listed(all)
+}
+
+// untilMark stands in a predicate for the end of the incident, which may turn out not to be known.
+const untilMark = "{until}"
 
 var gists = map[IncidentKind]string{
 	Down: "went down", Shutdown: "was told to stop", Paused: "stood still", CutOff: "was cut off", Unreachable: "could not be reached",
 	Misconfigured: "had a wrong setting", Removed: "was removed", SlowDisk: "waited for its disk",
 	Wiped: "came back without its data", OldCopy: "came back with an old copy of its disk", Forced: "was forced into a new cluster",
+	Restored: "restored a snapshot", RolledBack: "rolled back writes", Suspected: "may have lost data", Suspended: "ran without its Raft",
+	LinkCut: "lost one link", OneWay: "had a link that worked one way", AllLinksCut: "lost each other",
 }
 
 // cite adds a line to the evidence, unless it is there already.
@@ -78,7 +113,7 @@ func (i *Incident) cite(p Place, text string) {
 }
 
 // covers reports whether a line of that time may be a consequence of the incident.
-func (i *Incident) covers(t int64) bool { return t >= i.From.Time-int64(early) && t <= i.settled }
+func (i *Incident) covers(t int64) bool { return t >= i.From.Time-int64(clockSlack) && t <= i.settled }
 
 // During returns the latest incident of which a line may be a consequence, or nil.
 func (s *Story) During(p Place) *Incident {
@@ -91,17 +126,6 @@ func (s *Story) During(p Place) *Incident {
 		}
 	}
 	return nil
-}
-
-// Consequence reports whether a moment only follows from an incident, such as a complaint or a lost election.
-func (s *Story) Consequence(m *Moment) bool {
-	switch m.Kind {
-	case Troubled, Refused, Over, Snapshot:
-		return s.During(m.Place) != nil
-	case Election:
-		return !m.Won && !m.Rival && s.During(m.Place) != nil
-	}
-	return false
 }
 
 // clockAt writes the time of day of a line, in UTC: " at 21:33:35". If another line is of an earlier day, it adds how much
@@ -123,34 +147,33 @@ func clockAt(preposition string, p, from Place) string {
 // kind may still change is held back until it ends, or has lasted for a while. A call costs nothing if no line has mattered
 // since the last one.
 func (w *Watch) NewIncidents() (news []*Incident) {
-	const patience = 30 * second
-	if !w.Printed || w.journal.changes == w.told.changes {
+	if !w.Printed || w.journal.changes == w.reported.changes {
 		return nil
 	}
-	q := w.inquire(false)
-	told := make(map[toldIncident]bool)
+	q := w.analyse(false)
+	reported := make(map[reportedIncident]bool)
 	for _, i := range q.incidents {
-		key := toldIncident{i.Kind, i.From.Ref}
+		key := reportedIncident{i.Kind, i.From.Ref}
 		mayChange := i.Kind == Unreachable && !i.To.Known() && span(q.end-i.From.Time) < patience
-		if !w.told.incidents[key] && mayChange {
+		if !w.reported.incidents[key] && mayChange {
 			continue
 		}
-		if !w.told.incidents[key] && i.From.Ref >= w.told.since {
-			i.Text = strings.TrimSuffix(i.Text, " "+noSuccessor) // the election may be in the next line, and news is told once
+		if !w.reported.incidents[key] && i.From.Ref >= w.reported.since {
+			i.Text = strings.TrimSuffix(i.Text, " "+noSuccessor) // the election may be in the next line, and news is reported only once
 			news = append(news, i)
 		}
-		told[key] = true
+		reported[key] = true
 	}
-	w.told.changes = w.journal.changes
-	w.told.incidents = told
+	w.reported.changes = w.journal.changes
+	w.reported.incidents = reported
 	if len(w.journal.signs) > maxSigns/2 { // what is older will soon be forgotten in part, and may then look new
-		w.told.since = w.journal.signs[len(w.journal.signs)-maxSigns/2].Ref
+		w.reported.since = w.journal.signs[len(w.journal.signs)-maxSigns/2].Ref
 	}
 	return news
 }
 
-// toldIncident identifies an incident from one inquiry to the next.
-type toldIncident struct {
+// reportedIncident identifies an incident from one analysis to the next.
+type reportedIncident struct {
 	kind IncidentKind
 	from spec.Ref
 }

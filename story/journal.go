@@ -8,12 +8,13 @@ import (
 )
 
 // journal keeps what the logs say about their processes, whatever groups those serve. It only records.
-// [inquiry] draws the conclusions, and can do so at any time.
+// [analysis] draws the conclusions, and can do so at any time.
 type journal struct {
 	logs    []*process // in order of appearance
 	current *process   // of the current line
 	signs   []*sign    // in the order in which they were read
 
+	program    string      // as the first line of a process names it
 	complained *complained // the last complaint, in whatever group
 
 	runs    map[run]*sign // the signs that a repeated line extends
@@ -56,7 +57,7 @@ type signKind uint8
 const (
 	started     signKind = iota // a process starts
 	raftStarted                 // Raft starts in it, which may happen more than once
-	saidGoodbye
+	shutDown
 	died
 	foundCleanStop // the process before it was shut down in order
 	foundCrash
@@ -70,16 +71,21 @@ const (
 	wasForced
 	removed
 	added
-	lostPeer    // the peer does not answer
-	reachedPeer // the peer answers, or has sent something
-	wasAlone    // it campaigns, or says that it has no leader or no majority
-	heardOthers // it has won, or has learned of a leader or a later term
-	tookOffice  // the peer leads the group
-	leftOffice
+	lostPeer     // the peer does not answer
+	reachedPeer  // the peer answers, or has sent something
+	hadNoLeader  // it campaigns, or says that it has no leader or no majority
+	heardOthers  // it has won, or has learned of a leader or a later term
+	becameLeader // the peer leads the group
+	stoppedLeading
 	diskWasSlow
 	wasOverdue
 	settingWrong
 	namedError // a connection failed, but the line may be about a client or any other service
+	wasRestored
+	rolledBack
+	suspended
+	resumed
+	droppedLines
 )
 
 // sign is a line that says something about a process, or a run of such lines.
@@ -110,29 +116,8 @@ type run struct {
 	watched  bool // see [spec.Note.Within]
 }
 
-const (
-	// minRest is the shortest silence that matters: it may separate two processes. Whoever passes over the lines of a
-	// log must deliver them closer together than this.
-	minRest = second / 2
-
-	// minSilence is the shortest silence that is kept, because it may be a pause.
-	minSilence = 3 * second / 2
-
-	// starting is how long a process may take from its first line until Raft says that it starts.
-	starting = 30 * second
-
-	// preamble is how long a new process takes to find its peers.
-	preamble = 2 * second
-
-	// quiet is how long complaints about one fault may pause. Many systems wait 10 s for an answer.
-	quiet = 12 * second
-
-	// detailed is for how long repeated lines are kept second by second. After that they are one run.
-	detailed = 2 * minute
-
-	// maxSilences bounds the silences of one log.
-	maxSilences = 1 << 12
-)
+// maxSilences bounds the silences of one log.
+const maxSilences = 1 << 12
 
 // choose makes a log the current one.
 func (j *journal) choose(log string) *process {
@@ -190,7 +175,7 @@ func (j *journal) keep(gap silence) {
 	}
 	var troubles []int64
 	for _, s := range j.signs {
-		if s.kind == lostPeer || s.kind == tookOffice {
+		if s.kind == lostPeer || s.kind == becameLeader {
 			troubles = append(troubles, s.Time)
 		}
 	}
@@ -215,15 +200,16 @@ func (j *journal) add(s *sign) {
 		}
 		s.proof = p.lineBefore(s)
 		p.start = s
+		j.program = cmp.Or(j.program, s.note.Text)
 	}
-	if s.kind == saidGoodbye {
+	if s.kind == shutDown {
 		p.goodbye = s
 	}
 	if s.Time == 0 {
 		s.Time = p.last.Time
 		s.guessed = true
 	}
-	if s.guessed && (s.kind == started || s.kind == saidGoodbye) {
+	if s.guessed && (s.kind == started || s.kind == shutDown) {
 		p.untimed = s
 	}
 	s.last = s.Place
@@ -231,14 +217,16 @@ func (j *journal) add(s *sign) {
 	j.changes++
 
 	switch s.kind {
-	case lostPeer, wasAlone:
+	case lostPeer, hadNoLeader:
 		p.alone = true
 		p.lonely = s.Ref
 		j.trouble = max(j.trouble, s.Time)
-	case tookOffice:
+	case becameLeader:
 		j.trouble = max(j.trouble, s.Time)
 	case started, raftStarted:
 		p.alone = true
+		clear(j.runs)
+	case resumed:
 		clear(j.runs)
 	case heardOthers:
 		p.alone = false
@@ -284,7 +272,7 @@ func (p *process) justRested(now int64) bool {
 // extends adds a sign to a run of like ones, if it repeats them.
 func (j *journal) extends(s *sign) bool {
 	switch s.kind {
-	case lostPeer, reachedPeer, wasAlone, namedError, settingWrong, foundNoData, lackedEntry, diskWasSlow, wasOverdue:
+	case lostPeer, reachedPeer, hadNoLeader, namedError, settingWrong, foundNoData, lackedEntry, diskWasSlow, wasOverdue, suspended:
 	default:
 		return false
 	}
@@ -297,6 +285,7 @@ func (j *journal) extends(s *sign) bool {
 		s.since = before.since
 		if span(s.Time-before.Time) < second/2 || span(s.Time-s.since) > detailed {
 			before.last = s.Place
+			before.note.Unaccepted = before.note.Unaccepted || s.note.Unaccepted
 			before.note.Took = max(before.note.Took, s.note.Took)
 			return true
 		}
@@ -320,6 +309,7 @@ func (j *journal) explain(n *spec.Note, at Place) bool {
 		s.note.Cause = n.Cause
 		s.note.Text = n.Text
 		s.note.Next = cmp.Or(n.Next, s.note.Next)
+		s.note.Repair = cmp.Or(n.Repair, s.note.Repair)
 		j.changes++
 	}
 	return true

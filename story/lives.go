@@ -30,7 +30,7 @@ func (s *server) split() []*life {
 	now, ended := &life{}, false
 	all := []*life{now}
 	for _, e := range s.own {
-		ended = ended || e.kind == saidGoodbye || e.kind == died
+		ended = ended || e.kind == shutDown || e.kind == died
 		otherGroup := now.start != nil && now.start.group != e.group
 		if e.kind == started || e.kind == raftStarted && (ended || !declared && !otherGroup) {
 			now, ended = &life{start: e}, false
@@ -42,16 +42,8 @@ func (s *server) split() []*life {
 	return all
 }
 
-const (
-	// shutdown is how long a process may take from its goodbye to its last line.
-	shutdown = 30 * second
-
-	// joining is how long a new member may take until the others reach it.
-	joining = minute
-)
-
 // lives finds how each process of a server ended.
-func (q *inquiry) lives(s *server) {
+func (q *analysis) lives(s *server) {
 	all := s.split()
 	for k, l := range all {
 		var next *life
@@ -65,14 +57,14 @@ func (q *inquiry) lives(s *server) {
 			i.predicate += ", and started again" + clockAt("at", i.To, i.From)
 		}
 	}
-	q.births(s, all)
+	q.joins(s, all)
 }
 
 // lastLine returns the last line of a life that matters, if there is one. What some servers write just before they say that
 // they start belongs to the next life.
 func (l *life) lastLine() Place {
 	for _, e := range slices.Backward(l.events) {
-		if e.kind != termFell && e.kind != leftOffice {
+		if e.kind != termFell && e.kind != stoppedLeading {
 			return e.last
 		}
 	}
@@ -91,20 +83,20 @@ func (l *life) ready() int64 {
 }
 
 // ending returns the incident with which a life ended, or nil if it has not, or if the lines do not show it.
-func (q *inquiry) ending(s *server, l, next *life) *Incident {
-	goodbye, death := q.lastWords(l, saidGoodbye), q.lastWords(l, died)
+func (q *analysis) ending(s *server, l, next *life) *Incident {
+	goodbye, death := q.lastWords(l, shutDown), q.lastWords(l, died)
 	empty := l.find(foundNoDataAsMember)
 	switch {
 	case death != nil && (goodbye == nil || goodbye.resultsFrom(death)):
 		return q.death(s, death, next)
 	case empty != nil && goodbye != nil && goodbye.resultsFrom(empty) && span(goodbye.Time-empty.Time) <= waking:
-		i := q.open(Down, s, goodbye.Place)
+		i := q.open(Down, s, goodbye.Place, Stated)
 		i.predicate = "refused to run without its data, and ended"
-		i.Next = afterWipe(s)
+		i.repair = spec.RepairMember
 		i.cite(empty.Place, "the error")
 		return i
 	case goodbye != nil:
-		i := q.open(Shutdown, s, goodbye.Place)
+		i := q.open(Shutdown, s, goodbye.Place, Stated)
 		i.predicate = "was told to stop" + aside(goodbye.note.Text)
 		i.Next = afterStop
 		i.cite(goodbye.Place, "shuts down")
@@ -127,8 +119,8 @@ const (
 	afterCrash = "find out why the process ended: its exit status, the OOM killer, the journal of its host"
 )
 
-// silentEnding is [inquiry.ending] for a life without last words.
-func (q *inquiry) silentEnding(s *server, l, next *life) *Incident {
+// silentEnding is [analysis.ending] for a life without last words.
+func (q *analysis) silentEnding(s *server, l, next *life) *Incident {
 	lastLine := next.start.proof
 	if !lastLine.Known() {
 		lastLine = l.lastLine()
@@ -146,8 +138,14 @@ func (q *inquiry) silentEnding(s *server, l, next *life) *Incident {
 		}
 		lastLine = Place{}
 	}
+	dropped := l.find(droppedLines)
 	var i *Incident
 	switch {
+	case dropped != nil && crash == nil && cleanStop == nil:
+		i = q.vanished(Unreachable, s, lastLine, next.start)
+		i.predicate = "crashed or was stopped"
+		i.Next = "the collector dropped lines of this log, and a shutdown message may be among them: ask the supervisor of " + subject(s.name)
+		i.cite(dropped.Place, "lines are missing")
 	case watched && !next.start.note.NoGoodbye && cleanStop == nil:
 		i = q.vanished(Down, s, lastLine, next.start)
 		i.predicate = "went down without a shutdown message"
@@ -156,11 +154,13 @@ func (q *inquiry) silentEnding(s *server, l, next *life) *Incident {
 		i = q.vanished(Down, s, lastLine, next.start)
 		i.predicate = "went down without a clean shutdown"
 		i.Next = afterCrash
+		i.Ground = Stated
 		i.cite(crash.Place, "its disk shows that")
 	case cleanStop != nil:
 		i = q.vanished(Shutdown, s, lastLine, next.start)
 		i.predicate = "was shut down in order"
 		i.Next = afterStop
+		i.Ground = Stated
 		i.cite(cleanStop.Place, "its disk shows that")
 	default:
 		i = q.vanished(Unreachable, s, lastLine, next.start)
@@ -175,7 +175,7 @@ func (q *inquiry) silentEnding(s *server, l, next *life) *Incident {
 }
 
 // lastWords returns the first goodbye or fatal error of a life after which the process did not carry on.
-func (q *inquiry) lastWords(l *life, kind signKind) *event {
+func (q *analysis) lastWords(l *life, kind signKind) *event {
 	for _, e := range l.events {
 		ofOneGroup := e.group != nil && q.groups > 1
 		if e.kind != kind || ofOneGroup {
@@ -190,29 +190,29 @@ func (q *inquiry) lastWords(l *life, kind signKind) *event {
 
 // vanished opens an incident for a process that ended at some time after its last line. That is at the latest when
 // another server lost it.
-func (q *inquiry) vanished(kind IncidentKind, s *server, lastLine Place, start *event) *Incident {
+func (q *analysis) vanished(kind IncidentKind, s *server, lastLine Place, start *event) *Incident {
 	var missed *event
 	if lastLine.Known() {
 		missed = s.missed(lastLine.Time+1, start.Time)
 	}
 	if missed == nil {
 		from := lastLine
-		if !from.Known() || span(start.Time-from.Time) > 5*minute { // a quiet follower's last line may be days old
+		if !from.Known() || span(start.Time-from.Time) > staleLine { // a quiet follower's last line may be days old
 			from = start.Place
 		}
-		i := q.open(kind, s, from)
+		i := q.open(kind, s, from, Inferred)
 		i.vague = true
 		if span(start.Time-lastLine.Time) >= minRest || start.Time == 0 { // otherwise the line may be of the new process
 			i.cite(lastLine, "its last line")
 		}
 		return i
 	}
-	i := q.open(kind, s, missed.Place)
+	i := q.open(kind, s, missed.Place, Inferred)
 	i.cite(missed.Place, missed.says())
 	return i
 }
 
-// someTime says after which line a process has [inquiry.vanished], if no other server shows when.
+// someTime says after which line a process has [analysis.vanished], if no other server shows when.
 func (i *Incident) someTime(lastLine Place) string {
 	if !lastLine.Known() && i.Kind == Down {
 		return " before these lines"
@@ -239,9 +239,9 @@ func (s *server) missed(from, to int64) *event {
 	if e := s.errors.between(from, to).first(); e != nil && e.note.Cause == spec.Refused && (first == nil || e.Time < first.Time) {
 		first = e
 	}
-	for _, o := range s.offices {
+	for _, o := range s.leaderships {
 		replaced := o.next != nil && o.next.leader != s && o.next.from.Time >= from && o.next.from.Time <= to
-		if replaced && (o.left == nil || o.left.Time >= to-int64(early)) && (first == nil || o.next.from.Time < first.Time) {
+		if replaced && (o.left == nil || o.left.Time >= to-int64(clockSlack)) && (first == nil || o.next.from.Time < first.Time) {
 			first = o.next.from
 		}
 	}
@@ -249,7 +249,7 @@ func (s *server) missed(from, to int64) *event {
 }
 
 // death opens the incident of a process that says why it ends.
-func (q *inquiry) death(s *server, e *event, next *life) *Incident {
+func (q *analysis) death(s *server, e *event, next *life) *Incident {
 	from := e.Place
 	if e.guessed && from.Time != 0 { // a panic has no time, and the line before it may be old
 		until := int64(forever)
@@ -260,26 +260,27 @@ func (q *inquiry) death(s *server, e *event, next *life) *Incident {
 			from.Time = missed.Time
 		}
 	}
-	i := q.open(Down, s, from)
+	i := q.open(Down, s, from, Stated)
 	i.predicate = fmt.Sprintf(`ended with the error "%s"`, strings.TrimSuffix(e.note.Text, "."))
 	i.Next = cmp.Or(e.note.Next, "mend what the error names before you start it again; the lines around it may say more")
+	i.repair = e.note.Repair
 	if advice, isSetting := settingAdvice[e.note.Cause]; isSetting {
 		i.Kind = Misconfigured
-		i.Next = advice
+		i.Next, i.repair = advice, spec.NoRepair
 	}
 	i.cite(e.Place, "the error")
 	return i
 }
 
-// births finds when a server was new. Nobody reaches it then, and that is no incident.
-func (q *inquiry) births(s *server, all []*life) {
+// joins finds when a server was new. Nobody reaches it then, and that is no incident.
+func (q *analysis) joins(s *server, all []*life) {
 	for _, e := range s.members {
 		if e.kind == added && !e.replayed() && !s.promoted(e) {
 			until := e.Time + int64(joining)
 			if contact := s.reached.after(e.Time).first(); contact != nil {
 				until = min(until, contact.Time+int64(preamble))
 			}
-			s.births = append(s.births, stretch{e.Time - int64(early), until})
+			s.joins = append(s.joins, stretch{e.Time - int64(clockSlack), until})
 		}
 	}
 	if len(all) < 2 || len(all[0].events) > 0 || all[1].find(foundNoData) == nil {
@@ -290,17 +291,17 @@ func (q *inquiry) births(s *server, all []*life) {
 	if contact := s.contact(0); contact != nil && span(contact.Time-ready) <= joining { // a program may be slow to listen
 		ready = max(ready, contact.Time)
 	}
-	s.births = append(s.births, stretch{0, ready})
+	s.joins = append(s.joins, stretch{0, ready})
 	// The others are new too, whether their logs are here or not.
 	for _, e := range s.complaints.between(0, ready+int64(joining)) {
-		if len(e.peer.own) > 0 || len(e.peer.births) > 0 {
+		if len(e.peer.own) > 0 || len(e.peer.joins) > 0 {
 			continue
 		}
 		until := ready + int64(joining)
 		if contact := e.peer.reached.first(); contact != nil {
 			until = min(until, contact.Time+int64(preamble))
 		}
-		e.peer.births = append(e.peer.births, stretch{0, until})
+		e.peer.joins = append(e.peer.joins, stretch{0, until})
 	}
 }
 
@@ -312,12 +313,12 @@ func (s *server) promoted(add *event) bool {
 			since = e.Time + int64(settling)
 		}
 	}
-	return s.reached.anyBetween(since, add.Time-int64(early))
+	return s.reached.anyBetween(since, add.Time-int64(clockSlack))
 }
 
 // replayed reports whether a change of members is old: a server that starts applies those in its log again.
 func (e *event) replayed() bool {
-	starts := e.by.starts.between(e.Time-int64(preamble), e.Time+int64(early))
+	starts := e.by.starts.between(e.Time-int64(preamble), e.Time+int64(clockSlack))
 	return slices.ContainsFunc(starts, func(start *event) bool { return start.kind == raftStarted })
 }
 

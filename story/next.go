@@ -4,45 +4,52 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// nextStep returns what to do if the lines show trouble, but not whose fault it is. A few lines of one server seldom do.
-func (s *Story) nextStep() string {
+// chooseNextStep says what to do if the lines show trouble, but not whose fault it is. A few lines of one server seldom do.
+func (s *Story) chooseNextStep() {
 	if len(s.Incidents) > 0 {
-		return ""
+		return
 	}
 	parts := s.Parts
 	if len(parts) == 0 {
 		parts = []*Story{s}
 	}
+	parts = slices.DeleteFunc(slices.Clone(parts), func(part *Story) bool { return part.Unclear })
 	// What names a cause comes before what may follow from it.
-	for _, advise := range []func(*Story) string{
-		(*Story).aboutCauses, (*Story).aboutConnections, (*Story).aboutMoments, (*Story).aboutErrors, (*Story).aboutStorms,
-	} {
+	for _, part := range parts {
+		if step := part.aboutCauses(); step.Text != "" {
+			s.Next, s.NextGround, s.NextChanges = step.Text, Stated, step.Changes
+			return
+		}
+	}
+	for _, advise := range []func(*Story) string{(*Story).aboutConnections, (*Story).aboutMoments, (*Story).aboutErrors, (*Story).aboutStorms} {
 		for _, part := range parts {
-			if part.Unclear {
-				continue
-			}
 			if next := advise(part); next != "" {
-				return next
+				s.Next, s.NextGround = next, Inferred
+				return
 			}
 		}
 	}
-	return ""
 }
 
-// aboutCauses is the next step for the first error that names a setting, or else for the first problem that brings its own.
-func (s *Story) aboutCauses() (next string) {
-	for _, m := range slices.DeleteFunc(s.Troubles(), s.teething) {
-		if advice := settingAdvice[m.Complaint.Cause]; advice != "" {
-			return advice
+// aboutCauses is the next step for the first error that names a setting or needs a repair, or else for the first problem that
+// brings its own.
+func (s *Story) aboutCauses() (step advice.Step) {
+	for _, m := range slices.DeleteFunc(s.Troubles(), s.duringBootstrap) {
+		if text := settingAdvice[m.Complaint.Cause]; text != "" {
+			return advice.Step{Text: text}
+		}
+		if m.Complaint.Repair != spec.NoRepair {
+			return s.stepFor(m)
 		}
 		if m.Complaint.Kind != spec.Because {
-			next = cmp.Or(next, m.Complaint.Next)
+			step = cmp.Or(step, s.stepFor(m))
 		}
 	}
-	return next
+	return step
 }
 
 // aboutConnections is the next step for the server that fails to reach the most others.
@@ -79,7 +86,7 @@ func (s *Story) aboutErrors() string {
 
 // troublesOf returns the troubles of one kind, except those of the first start.
 func (s *Story) troublesOf(kind spec.NoteKind) []*Moment {
-	return slices.DeleteFunc(s.Troubles(), func(m *Moment) bool { return m.Complaint.Kind != kind || s.teething(m) })
+	return slices.DeleteFunc(s.Troubles(), func(m *Moment) bool { return m.Complaint.Kind != kind || s.duringBootstrap(m) })
 }
 
 // aboutFailures is the next step for the failed connections of one server.
@@ -118,11 +125,11 @@ func (s *Story) aboutMoments() (next string) {
 	for _, m := range s.Moments {
 		until, aboutElection := m.election()
 		solved := aboutElection && led.Known() && s.Compare(led, until) >= 0
-		if solved || s.teething(m) {
+		if solved || s.duringBootstrap(m) {
 			continue
 		}
-		if advice, weight := s.about(m); weight > best {
-			next = advice
+		if step, weight := s.about(m); weight > best {
+			next = step
 			best = weight
 		}
 	}
@@ -138,7 +145,7 @@ func (m *Moment) election() (until Place, is bool) {
 }
 
 // about returns the next step for a moment, and how much that moment says. Both are zero for one that calls for nothing.
-func (s *Story) about(m *Moment) (advice string, weight int) {
+func (s *Story) about(m *Moment) (step string, weight int) {
 	x := s.Name(m.Server)
 	if m.Kind == Over && m.End == NoQuorum {
 		return "look at the network, the disk and the garbage collection of " + x + ", and at whether the others ran", 4

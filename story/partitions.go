@@ -9,25 +9,22 @@ import (
 
 // isolation is the proof that a server ran without a leader or a majority, while the others had both.
 type isolation struct {
-	first, proof *event  // two of its own lines. One is not enough: it is also what a server writes when it wakes up
-	leader       *server // nil if it is known to have lost more than the leader
-	spell        *spell  // the complaints of the others; nil if they have none
+	first, proof *event   // two of its own lines. One is not enough: it is also what a server writes when it wakes up
+	leader       *server  // nil if it is known to have lost more than the leader
+	episode      *episode // the complaints of the others; nil if they have none
 }
 
-// round is the shortest time between two campaigns of a server.
-const round = second * 9 / 10
-
 // partitions finds when a server was cut off. Either a leader misses it, or it misses a leader.
-func (q *inquiry) partitions(s *server) {
-	for _, sp := range s.spells() {
-		if sp.events[0].explained() { // by the one before it
+func (q *analysis) partitions(s *server) {
+	for _, ep := range s.episodes() {
+		if ep.events[0].explained() { // by the one before it
 			continue
 		}
-		if found := cmp.Or(s.accused(sp), s.supplanted(sp)); found != nil {
+		if found := cmp.Or(s.accused(ep), s.supplanted(ep)); found != nil {
 			q.cutOff(s, found)
 		}
 	}
-	for _, alone := range s.solitudes() {
+	for _, alone := range s.leaderlessRuns() {
 		if found := q.leftBehind(s, alone); found != nil {
 			q.cutOff(s, found)
 		}
@@ -35,33 +32,41 @@ func (q *inquiry) partitions(s *server) {
 }
 
 // cutOff opens the incident of an isolated server.
-func (q *inquiry) cutOff(s *server, found *isolation) {
+func (q *analysis) cutOff(s *server, found *isolation) {
 	from, until := found.first, found.proof.Time
 	onlyLeader := found.leader != nil && found.first.note.Kind != spec.QuorumLost
-	if sp := found.spell; sp != nil {
-		if sp.from() <= from.Time {
-			from = sp.events[0]
+	if ep := found.episode; ep != nil {
+		if ep.from() <= from.Time {
+			from = ep.events[0]
 		}
-		until = sp.until
-		onlyLeader = onlyLeader && !slices.ContainsFunc(sp.witnesses(), func(w *server) bool { return w != found.leader })
+		until = ep.until
+		onlyLeader = onlyLeader && !slices.ContainsFunc(ep.witnesses(), func(w *server) bool { return w != found.leader })
 	}
-	i := q.open(CutOff, s, from.Place)
-	i.predicate = "was cut off from the others"
-	if onlyLeader && len(s.complaints.between(found.first.Time, until).peers()) < 2 {
+	i := q.open(CutOff, s, from.Place, Inferred)
+	lost := s.complaints.between(found.first.Time, until).peers()
+	switch {
+	case onlyLeader && len(lost) < 2:
 		i.predicate = "was cut off from " + subject(found.leader.name)
+	case found.episode == nil && len(lost) < 2 && found.first.note.Kind != spec.QuorumLost: // no line says whom else it lost
+		i.predicate = "was cut off"
+	default:
+		i.predicate = "was cut off from the others"
 	}
 	contact := s.contact(found.proof.Time)
 	if contact != nil && span(contact.Time-max(until, s.aloneUntil(found.proof, contact.Time))) <= quiet {
 		i.close(contact.Place)
-		i.predicate += clockAt("until", i.To, i.From)
 	} else {
 		i.settled = max(until, s.aloneUntil(found.proof, forever)) + int64(settling)
 	}
-	i.predicate += ", and kept running"
+	i.predicate += untilMark + ", and kept running"
 	i.Next = "look at the network of " + subject(s.name) + ": its links, its routes and its firewall"
-	if sp := found.spell; sp != nil {
-		witness := cmp.Or(s.telling(sp), sp.events[0])
+	if ep := found.episode; ep != nil {
+		witness := cmp.Or(s.bestError(ep), ep.events[0])
 		i.cite(witness.Place, witness.says())
+		if advice, isSetting := settingAdvice[witness.note.Cause]; isSetting { // the line says more than our guess
+			i.Kind, i.Next = Misconfigured, advice
+			i.predicate += ": " + witness.note.Text
+		}
 	} else if found.first.note.Kind == spec.QuorumLost {
 		i.cite(found.first.Place, "loses its majority")
 	} else {
@@ -90,16 +95,16 @@ func (s *server) aloneUntil(first *event, limit int64) int64 {
 }
 
 // accused returns the isolation of a server that stayed alone while a leader complained of it, or nil.
-func (s *server) accused(sp *spell) *isolation {
-	if e := s.telling(sp); e != nil {
+func (s *server) accused(ep *episode) *isolation {
+	if e := s.bestError(ep); e != nil {
 		mayNotHaveStarted := e.note.Cause == spec.Refused && !s.runsAt(e.Time, e.Time)
 		if mayNotHaveStarted || e.note.Cause == spec.Unanswered {
 			return nil
 		}
 	}
 	var first *event
-	for _, e := range s.troubles(sp.from()-int64(quiet), sp.until+int64(quiet)) {
-		o := officeOf(sp.witnesses(), e.last.Time)
+	for _, e := range s.troubles(ep.from()-int64(quiet), ep.until+int64(quiet)) {
+		o := leadershipOf(ep.witnesses(), e.last.Time)
 		aboutOther := e.kind == lostPeer && (o == nil || e.peer != o.leader || e.note.Cause == spec.Refused)
 		if aboutOther || e.kind == lostPeer && e.explained() || s.recovering(e.Time) {
 			continue
@@ -107,19 +112,19 @@ func (s *server) accused(sp *spell) *isolation {
 		if first == nil || s.contactBetween(first.Time, e.Time) {
 			first = e
 		}
-		if o == nil || !o.accuses(sp) || s.contactBetween(min(first.Time, sp.from()), max(first.Time, sp.from())) {
+		if o == nil || !o.accuses(ep) || s.contactBetween(min(first.Time, ep.from()), max(first.Time, ep.from())) {
 			continue
 		}
 		// After a pause, a server would be in contact at once, and the others would stop complaining.
-		stillLost := slices.ContainsFunc(sp.after(e.Time+int64(overlooked)), func(c *event) bool {
+		stillLost := slices.ContainsFunc(ep.after(e.Time+int64(overlooked)), func(c *event) bool {
 			return c.note.Within > 0 && c.note.Cause != spec.Refused && s.runsAt(e.Time, c.Time) && !s.contactBetween(e.Time, c.Time)
 		})
 		enough := round
-		if s.mayWakeReplaced(sp, first) {
+		if s.mayWakeReplaced(ep, first) {
 			enough = settling // it may take a while to step down
 		}
 		if span(e.last.Time-first.Time) >= enough || stillLost {
-			return &isolation{first, e, o.leader, sp}
+			return &isolation{first, e, o.leader, ep}
 		}
 	}
 	return nil
@@ -127,22 +132,22 @@ func (s *server) accused(sp *spell) *isolation {
 
 // mayWakeReplaced reports whether only an election shows that a leader was missed, it was silent at that time, and
 // a line comes later.
-func (s *server) mayWakeReplaced(sp *spell, line *event) bool {
-	_, silent := s.silentBetween(sp.from(), sp.from())
-	complained := slices.ContainsFunc(sp.events, func(e *event) bool { return e.kind != tookOffice })
-	return (silent || !s.runsAt(sp.from(), sp.from())) && !complained && line.Time > sp.from()
+func (s *server) mayWakeReplaced(ep *episode, line *event) bool {
+	_, silent := s.silentBetween(ep.from(), ep.from())
+	complained := slices.ContainsFunc(ep.events, func(e *event) bool { return e.kind != becameLeader })
+	return (silent || !s.runsAt(ep.from(), ep.from())) && !complained && line.Time > ep.from()
 }
 
 // supplanted returns the isolation of a leader that was alone until its successor failed to reach it, and came back without
 // a start; or nil. Where a lease must run out first, nobody complains before that.
-func (s *server) supplanted(sp *spell) *isolation {
-	telling, back := s.telling(sp), s.contact(sp.from())
-	if telling == nil || back == nil || !s.succeededBy(sp) {
+func (s *server) supplanted(ep *episode) *isolation {
+	bestError, back := s.bestError(ep), s.contact(ep.from())
+	if bestError == nil || back == nil || !s.succeededBy(ep) {
 		return nil
 	}
 	var alone events
-	for _, e := range s.alone.between(sp.from()-int64(2*quiet), back.Time) {
-		if !s.contactBetween(e.Time, sp.from()) {
+	for _, e := range s.alone.between(ep.from()-int64(2*quiet), back.Time) {
+		if !s.contactBetween(e.Time, ep.from()) {
 			alone = append(alone, e)
 		}
 	}
@@ -150,24 +155,24 @@ func (s *server) supplanted(sp *spell) *isolation {
 		return nil
 	}
 	first, last := alone[0], alone[len(alone)-1]
-	noAnswer := telling.note.Cause == spec.TimedOut || telling.note.Cause == spec.NoRoute
-	fromBefore := span(sp.from()-first.Time) >= overlooked
-	untilThen := span(sp.from()-last.Time) <= quiet && span(last.Time-first.Time) >= round
+	noAnswer := bestError.note.Cause == spec.TimedOut || bestError.note.Cause == spec.NoRoute
+	fromBefore := span(ep.from()-first.Time) >= overlooked
+	untilThen := span(ep.from()-last.Time) <= quiet && span(last.Time-first.Time) >= round
 	if !noAnswer || !fromBefore || !untilThen {
 		return nil
 	}
-	return &isolation{first: first, proof: last, spell: sp}
+	return &isolation{first: first, proof: last, episode: ep}
 }
 
-// accuses reports whether a leader complains in a spell while it has its majority. One that wakes up complains of everybody.
-func (o *office) accuses(sp *spell) bool {
-	return slices.ContainsFunc(sp.events, func(e *event) bool {
+// accuses reports whether a leader complains in an episode while it has its majority. One that wakes up complains of everybody.
+func (o *leadership) accuses(ep *episode) bool {
+	return slices.ContainsFunc(ep.events, func(e *event) bool {
 		return e.by == o.leader && o.heldAt(e.Time) && o.sound(e.Time) && !o.wakesDeposed(e.Time)
 	})
 }
 
-// wakesDeposed reports whether a leader has just ended a silence at some time, and is about to leave its office.
-func (o *office) wakesDeposed(t int64) bool {
+// wakesDeposed reports whether a leader has just ended a silence at some time, and is about to leave its leadership.
+func (o *leadership) wakesDeposed(t int64) bool {
 	_, silent := o.leader.silentBetween(t-int64(waking+overlooked), t-int64(waking))
 	return silent && !o.heldAt(t+int64(waking))
 }
@@ -180,9 +185,9 @@ func (s *server) recovering(t int64) bool {
 	return s.away(t, waking/2)
 }
 
-// solitudes divides the lines in which a server is alone into series without any contact. Each begins with a step of Raft:
+// leaderlessRuns divides the lines in which a server is alone into series without any contact. Each begins with a step of Raft:
 // that a request found no leader may be old news.
-func (s *server) solitudes() (all []events) {
+func (s *server) leaderlessRuns() (all []events) {
 	open := false
 	for _, e := range s.alone {
 		if open {
@@ -203,9 +208,12 @@ func (s *server) solitudes() (all []events) {
 
 // leftBehind returns the isolation of a server that stayed alone while the others went on without it, or nil. A leader need
 // not complain of one follower, and a short partition is over before any connection times out.
-func (q *inquiry) leftBehind(s *server, alone events) *isolation {
+func (q *analysis) leftBehind(s *server, alone events) *isolation {
 	first, last := alone[0], alone[len(alone)-1]
 	if span(last.Time-first.Time) < round || !s.hadCompany(first) || s.absentBetween(first.Time, last.Time) || s.removedAt(last.Time) {
+		return nil
+	}
+	if s.cutFrom(nil, first.Time) {
 		return nil
 	}
 	// Such an error shows that the network works, or names a better reason.
@@ -215,7 +223,7 @@ func (q *inquiry) leftBehind(s *server, alone events) *isolation {
 	if answered {
 		return nil
 	}
-	for _, o := range q.officesBetween(first.Time, last.Time) {
+	for _, o := range q.leadershipsBetween(first.Time, last.Time) {
 		if o.leader == s {
 			continue
 		}
@@ -223,7 +231,7 @@ func (q *inquiry) leftBehind(s *server, alone events) *isolation {
 		if proof == nil {
 			continue
 		}
-		found := &isolation{first: first, proof: proof, spell: s.spellBetween(first.Time-int64(quiet), last.Time+int64(quiet), first)}
+		found := &isolation{first: first, proof: proof, episode: s.episodeBetween(first.Time-int64(quiet), last.Time+int64(quiet), first)}
 		if o.from.Time <= first.Time { // otherwise it has also missed an election
 			found.leader = o.leader
 		}
@@ -253,7 +261,7 @@ func (s *server) hadCompany(alone *event) bool {
 }
 
 // wentOn returns a line in which a server is still alone, although a leader has had a majority for a while; or nil.
-func (q *inquiry) wentOn(o *office, s *server, alone events) *event {
+func (q *analysis) wentOn(o *leadership, s *server, alone events) *event {
 	alone = slices.DeleteFunc(slices.Clone(alone), func(e *event) bool { return e.group != o.group && (e.group != nil || q.groups > 1) })
 	if len(alone) == 0 || o.leader.forcings.anyBetween(0, o.from.Time) {
 		return nil
@@ -273,7 +281,7 @@ func (q *inquiry) wentOn(o *office, s *server, alone events) *event {
 
 // undisturbed reports whether a leader and a majority had no trouble in a stretch. A leader that stands still is silent too,
 // but it finds itself replaced or alone when it goes on.
-func (q *inquiry) undisturbed(o *office, from, to int64) bool {
+func (q *analysis) undisturbed(o *leadership, from, to int64) bool {
 	if wakes, silent := o.leader.silentBetween(from, to); silent {
 		replaced := !o.heldAt(to+int64(settling)) && o.outlasted()
 		if replaced || o.leader.alone.anyBetween(to, wakes+int64(overlooked)) {
@@ -288,17 +296,17 @@ func (q *inquiry) undisturbed(o *office, from, to int64) bool {
 }
 
 // deserted reports whether a majority heard each other in a stretch in which their former leader heard nobody.
-func (q *inquiry) deserted(leader *server, from, to int64) bool {
+func (q *analysis) deserted(leader *server, from, to int64) bool {
 	return q.groups == 1 && q.majority(to, func(w *server) bool {
 		return w != leader && !w.absentBetween(from-int64(overlooked), to) && w.contactBetween(from, to)
 	})
 }
 
-// spellBetween returns the first spell that begins in a stretch, with no contact between it and a line; or nil.
-func (s *server) spellBetween(from, to int64, line *event) *spell {
-	for _, sp := range s.spellsOf(s.lost.between(from, to)) {
-		if !s.contactBetween(min(sp.from(), line.Time), max(sp.from(), line.Time)) {
-			return sp
+// episodeBetween returns the first episode that begins in a stretch, with no contact between it and a line; or nil.
+func (s *server) episodeBetween(from, to int64, line *event) *episode {
+	for _, ep := range s.episodesOf(s.lost.between(from, to)) {
+		if !s.contactBetween(min(ep.from(), line.Time), max(ep.from(), line.Time)) {
+			return ep
 		}
 	}
 	return nil

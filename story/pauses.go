@@ -9,7 +9,7 @@ import (
 )
 
 // pauses finds when a server stood still. Silence alone does not show that, because a healthy follower is silent too.
-func (q *inquiry) pauses(s *server) {
+func (q *analysis) pauses(s *server) {
 	if s.log == nil {
 		return
 	}
@@ -22,7 +22,7 @@ func (q *inquiry) pauses(s *server) {
 			continue
 		}
 		first := during[0]
-		i := q.open(Paused, s, first.Place)
+		i := q.open(Paused, s, first.Place, Inferred)
 		i.close(gap.to)
 		i.predicate = fmt.Sprintf("stood still for at least %s,%s: it wrote nothing and did not restart",
 			span(gap.to.Time-max(first.Time-first.note.Took, gap.from.Time)), clockAt("until", gap.to, i.From))
@@ -37,9 +37,6 @@ func afterPause(name string) string {
 	return "look for a long garbage collection, swapping, a frozen VM or a blocked disk on " + name
 }
 
-// waking is how long a server takes to do what is overdue after a pause.
-const waking = second
-
 // wakingUp returns the events with which a server ends a silence.
 func (s *server) wakingUp(gap silence) events {
 	return s.timed.between(gap.from.Time+1, gap.to.Time+int64(waking))
@@ -53,10 +50,13 @@ func (s *server) overdue(gap silence) bool {
 }
 
 // stoodStill reports whether a silence was a pause, given the complaints during it.
-func (q *inquiry) stoodStill(s *server, during events, gap silence) bool {
+func (q *analysis) stoodStill(s *server, during events, gap silence) bool {
 	wakes := gap.to.Time
 	if next := s.firstAfter(gap.from.Time); next != nil && next.starts() {
 		return false
+	}
+	if slices.ContainsFunc(s.wakingUp(gap), func(e *event) bool { return e.kind == droppedLines }) {
+		return false // it may not have been silent at all
 	}
 	if s.overdue(gap) {
 		return true // it says itself that it did nothing
@@ -65,7 +65,9 @@ func (q *inquiry) stoodStill(s *server, during events, gap silence) bool {
 		return false // it has complained already, and only waits
 	}
 	// The kernel accepts connections for a process that stands still.
-	if slices.ContainsFunc(during, func(e *event) bool { return e.note.Cause == spec.Refused || e.note.Cause == spec.NoRoute }) {
+	if slices.ContainsFunc(during, func(e *event) bool {
+		return e.note.Cause == spec.Refused || e.note.Cause == spec.NoRoute || e.note.Unaccepted
+	}) {
 		return false
 	}
 	if slices.ContainsFunc(during, func(e *event) bool { return e.note.Cause == spec.Unanswered }) {
@@ -88,7 +90,7 @@ func (q *inquiry) stoodStill(s *server, during events, gap silence) bool {
 
 // credible reports whether those who complain speak for a majority, up to an instant. Otherwise the fault may be with them:
 // two of five can be cut off together.
-func (q *inquiry) credible(s *server, complaints events, until int64) bool {
+func (q *analysis) credible(s *server, complaints events, until int64) bool {
 	from := complaints[0].Time
 	witnesses := complaints.witnesses()
 	// The lines may not name all members. So those who stay without a leader count only if the server then misses them too,
@@ -100,7 +102,7 @@ func (q *inquiry) credible(s *server, complaints events, until int64) bool {
 	if q.majority(from, counts) {
 		return true
 	}
-	elected := func(o *office) bool { return o.from.Time >= from && slices.Contains(witnesses, o.leader) }
-	byLeader := func(e *event) bool { return officeOf(witnesses, e.Time) != nil }
-	return slices.ContainsFunc(q.officesBetween(from, until), elected) || slices.ContainsFunc(complaints, byLeader)
+	elected := func(o *leadership) bool { return o.from.Time >= from && slices.Contains(witnesses, o.leader) }
+	byLeader := func(e *event) bool { return leadershipOf(witnesses, e.Time) != nil }
+	return slices.ContainsFunc(q.leadershipsBetween(from, until), elected) || slices.ContainsFunc(complaints, byLeader)
 }

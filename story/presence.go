@@ -7,11 +7,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// This file says what an inquiry knows so far about a server at some time.
+// This file says what an analysis knows so far about a server at some time.
 
 // absentAt returns the absence of which a line of that time may be a consequence, or nil.
 func (s *server) absentAt(t int64) *Incident {
-	n := sort.Search(len(s.absences), func(k int) bool { return s.absences[k].From.Time-int64(early) > t })
+	n := sort.Search(len(s.absences), func(k int) bool { return s.absences[k].From.Time-int64(clockSlack) > t })
 	for _, i := range slices.Backward(s.absences[max(0, n-2):n]) { // a crash may fall into a partition
 		if i.covers(t) {
 			return i
@@ -33,12 +33,12 @@ func (s *server) gone(t int64, lag span) bool {
 
 // newAt reports whether a server had yet to join at some time.
 func (s *server) newAt(t int64) bool {
-	return slices.ContainsFunc(s.births, func(b stretch) bool { return b.from <= t && t <= b.to })
+	return slices.ContainsFunc(s.joins, func(b stretch) bool { return b.from <= t && t <= b.to })
 }
 
 // removedAt reports whether a server was no longer a member at some time.
 func (s *server) removedAt(t int64) bool {
-	changes := s.members.between(0, t+int64(early))
+	changes := s.members.between(0, t+int64(clockSlack))
 	return len(changes) > 0 && changes[len(changes)-1].kind == removed
 }
 
@@ -47,14 +47,16 @@ func (e *event) losesLeader() bool { return e.note.Kind == spec.LosesLeader }
 
 // prompt reports whether a complaint is about the present. Others report a timeout, and may come after the fault is over.
 func (e *event) prompt() bool {
-	return e.kind == tookOffice || e.losesLeader() || e.note.Took > 0 && e.note.Within > 0
+	return e.kind == becameLeader || e.losesLeader() || e.note.Took > 0 && e.note.Within > 0
 }
 
 // explained reports whether an incident that is already known explains a complaint.
 func (e *event) explained() bool {
 	switch {
-	case e.kind == tookOffice: // whatever the new leader has been through, a majority has elected it
+	case e.kind == becameLeader: // whatever the new leader has been through, a majority has elected it
 		return e.peer.gone(e.Time, 0)
+	case e.by.cutFrom(e.peer, e.Time):
+		return true
 	case e.losesLeader(): // one has led the other, so both have joined
 		return e.peer.gone(e.Time, waking/2) || e.peer.gone(e.Time-e.note.Took, 0) || e.by.gone(e.Time, waking/2)
 	case e.prompt():
@@ -125,7 +127,7 @@ func (s *server) silentBetween(from, to int64) (wakes int64, silent bool) {
 
 // majority reports whether more than half of the members at some time meet a condition. A cluster has at least three,
 // whether the lines name them or not.
-func (q *inquiry) majority(t int64, meets func(*server) bool) bool {
+func (q *analysis) majority(t int64, meets func(*server) bool) bool {
 	members, n := 0, 0
 	for _, s := range q.servers {
 		comesLater := s.newAt(t) && !s.runsAt(t, t) && len(s.own) > 0

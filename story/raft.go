@@ -29,7 +29,7 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 		start.Empty = noData
 		return
 	case spec.Stop:
-		w.record(l, sign{kind: saidGoodbye})
+		w.record(l, sign{kind: shutDown})
 		w.stops(l)
 		return
 	case spec.Timeout:

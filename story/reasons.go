@@ -23,7 +23,7 @@ func (s *Story) reasons(head []Sentence) (more []Sentence) {
 		gist, _, _ := strings.Cut(text, ". ")
 		said := func(other Sentence) bool { return strings.HasPrefix(other.Text, strings.TrimSuffix(gist, ".")) }
 		if text != "" && !slices.ContainsFunc(head, said) && !slices.ContainsFunc(more, said) {
-			more = append(more, Sentence{text, m.Place})
+			more = append(more, stated(text, m.Place))
 		}
 		if len(more) == maxReasons {
 			break
@@ -47,6 +47,7 @@ func (s *Story) reason(m *Moment) string {
 		return capital(s.believes(m)) + "."
 	case m.Kind == Refused && m.Reason == spec.Refuses:
 		return sentence("%s was refused votes by %s.", x, s.names(m.With))
+	case m.Kind == Refused && s.winsAround(m):
 	case m.Kind == Refused:
 		return s.older(m.Server, m.With, m.Ends)
 	case m.Kind == Start && m.Empty && !s.newCluster(m):
@@ -67,6 +68,15 @@ func (s *Story) reason(m *Moment) string {
 		}
 	}
 	return ""
+}
+
+// winsAround reports whether a server that is refused a vote is elected at about that time. A voter that already has the
+// winner's first entry finds its request out of date.
+func (s *Story) winsAround(m *Moment) bool {
+	return s.At(m.Server, m.Place).Role == spec.Leader || slices.ContainsFunc(s.Reigns, func(r *Reign) bool {
+		gap := span(r.begun().Time - m.Time)
+		return r.Leader == m.Server && m.Time != 0 && max(gap, -gap) <= clockSlack
+	})
 }
 
 // newCluster reports whether another server has started empty before a start. Then the later one may only be late.

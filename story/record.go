@@ -49,15 +49,16 @@ func (w *Watch) record(l *Lane, s sign) {
 
 // signKinds are the notes that the journal keeps as they are.
 var signKinds = map[spec.NoteKind]signKind{
-	spec.ProcessStarts: started, spec.ShutsDown: saidGoodbye, spec.HasStopped: saidGoodbye, spec.Dies: died,
+	spec.ProcessStarts: started, spec.ShutsDown: shutDown, spec.HasStopped: shutDown, spec.Dies: died,
 	spec.FindsCleanStop: foundCleanStop, spec.FindsCrash: foundCrash,
 	spec.FindsNoData: foundNoData, spec.StartsEmpty: foundNoDataAsMember, spec.Forced: wasForced,
 	spec.Removes: removed, spec.Adds: added,
 	spec.CannotReach: lostPeer, spec.Reaches: reachedPeer, spec.Replicates: reachedPeer, spec.LacksEntry: lackedEntry,
 	spec.Refuses: reachedPeer, spec.LogIsOlder: reachedPeer, spec.HearsLeader: reachedPeer,
-	spec.NoMajority: wasAlone, spec.Leaderless: wasAlone, spec.AsksFirst: wasAlone,
+	spec.NoMajority: hadNoLeader, spec.Leaderless: hadNoLeader, spec.AsksFirst: hadNoLeader,
 	spec.HearsNewer: heardOthers, spec.HearsLater: heardOthers,
 	spec.SlowDisk: diskWasSlow, spec.Overdue: wasOverdue, spec.Misconfigured: settingWrong, spec.Because: namedError,
+	spec.Restored: wasRestored, spec.RollsBack: rolledBack, spec.Suspends: suspended, spec.Resumes: resumed, spec.LinesDropped: droppedLines,
 }
 
 // recordNote adds a note to the journal. It reports whether the line only continues the one before it.
@@ -84,7 +85,7 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 	case spec.LosesLeader:
 		add(lostPeer)
 		s.peer = who{}
-		add(wasAlone)
+		add(hadNoLeader)
 	case spec.DropsLeader:
 		timedOut := l != nil && (l.role == spec.Candidate || l.role == spec.PreCandidate) && l.heard.Kind != spec.AskedToLead
 		if timedOut {
@@ -92,13 +93,13 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 			add(lostPeer)
 		}
 	case spec.QuorumLost:
-		add(leftOffice)
-		add(wasAlone)
+		add(stoppedLeading)
+		add(hadNoLeader)
 	case spec.HearsNewer:
-		add(leftOffice)
+		add(stoppedLeading)
 	case spec.Campaigns:
 		if n.Peer == spec.Nil {
-			add(wasAlone)
+			add(hadNoLeader)
 		}
 	case spec.Recovers:
 		if n.Term > 0 || n.Has > 0 {
@@ -110,7 +111,7 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 	case spec.LeadsTerm:
 		w.recordContact(l)
 		if n.Term == 0 && l != nil { // with a term, it is a reign
-			add(tookOffice)
+			add(becameLeader)
 		}
 	}
 	return false
@@ -129,14 +130,14 @@ func (w *Watch) recordTurn(l *Lane, role spec.Role, term uint64) {
 		l.held.durable = true
 	}
 	if l.role == spec.Leader && (role == spec.Follower || role == spec.UnknownRole) {
-		w.record(l, sign{kind: leftOffice})
+		w.record(l, sign{kind: stoppedLeading})
 	}
 	w.recordCandidacy(role)
 	campaigned := l.role == spec.Candidate || l.role == spec.PreCandidate
 	givesUp := campaigned && w.group.Protocol == nil // a voter of KRaft also follows again when it has waited in vain
 	switch {
 	case role == spec.Candidate || role == spec.PreCandidate:
-		w.record(l, sign{kind: wasAlone})
+		w.record(l, sign{kind: hadNoLeader})
 	case w.Printed && w.journal.current.lonely == w.ref: // a line that shows only the term of a campaign
 	case role == spec.Leader, role == spec.Follower && (givesUp || term > l.term && l.term > 0):
 		w.record(l, sign{kind: heardOthers})
@@ -156,7 +157,7 @@ func (w *Watch) recordCandidacy(role spec.Role) {
 
 // recordReign records that a server leads a term.
 func (w *Watch) recordReign(leader spec.ID, term uint64) {
-	w.record(w.writer, sign{kind: tookOffice, group: w.group, peer: who{group: w.group, id: leader}, note: spec.Note{Term: term}})
+	w.record(w.writer, sign{kind: becameLeader, group: w.group, peer: who{group: w.group, id: leader}, note: spec.Note{Term: term}})
 }
 
 // recordStart records that Raft starts, with what the line shows of its disk.

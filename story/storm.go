@@ -13,10 +13,7 @@ type Storm struct {
 }
 
 // A storm has at least stormTerms elections, each within stormPause of the one before.
-const (
-	stormTerms = 12
-	stormPause = minute
-)
+const stormTerms = 12
 
 // Storms finds the storms among moments that are in order.
 func Storms(moments []*Moment) (all []Storm) {
@@ -60,7 +57,7 @@ func (s *Story) worstStorms() (head []Sentence) {
 	all := slices.DeleteFunc(Storms(s.Moments), func(storm Storm) bool { return storm.First.Time == 0 })
 	slices.SortStableFunc(all, func(a, b Storm) int { return cmp.Compare(b.Terms, a.Terms) })
 	for _, storm := range all[:min(len(all), 2)] {
-		head = append(head, Sentence{"There were " + s.Describe(storm) + ".", storm.First.Place})
+		head = append(head, inferred("There were "+s.Describe(storm)+".", storm.First.Place))
 	}
 	return head
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -24,6 +25,9 @@ type Story struct {
 
 	// Next says what to do about trouble that no incident explains. It is empty if there are incidents, which have their own.
 	Next string
+	// NextGround is that of the lines on which Next rests. NextChanges says that the step changes something.
+	NextGround  Ground
+	NextChanges bool
 
 	// Program is the system that wrote the logs, such as "Nomad"; empty if no line says so.
 	Program string
@@ -55,11 +59,12 @@ type Story struct {
 	// Lineage knows which entries every log has; nil unless [Watch.Detailed].
 	Lineage *spec.Lineage
 
-	label    func(who) string // see [Watch.label]
-	headline string           // what the incidents did to the leadership; empty if nothing
-	unended  string           // the sentence about an outage that lasts to the end of the logs; empty if none does
-	excerpt  bool             // see [inquiry.excerpt]
-	born     int64            // when a new cluster had its first leader and all its servers; 0 if it is older than the logs
+	system       advice.System
+	label        func(who) string // see [Watch.label]
+	headline     string           // what the incidents did to the leadership; empty if nothing
+	unended      string           // the sentence about an outage that lasts to the end of the logs; empty if none does
+	excerpt      bool             // see [analysis.excerpt]
+	bootstrapped int64            // when a new cluster had its first leader and all its servers; 0 if it is older than the logs
 
 	length    span // from the first moment to the last
 	fractions bool // the times are finer than whole seconds

@@ -12,15 +12,15 @@ import (
 func (w *Watch) Story(mixed, skewed bool) *Story {
 	s := w.story(mixed, skewed)
 	if w.Printed && !mixed {
-		s.explain(w.inquire(skewed))
-		s.Next = s.nextStep()
+		s.explain(w.analyse(skewed))
+		s.chooseNextStep()
 	}
 	return s
 }
 
 // story returns the story without its incidents.
 func (w *Watch) story(mixed, skewed bool) *Story {
-	s := &Story{Word: "term", Events: w.events, Unclear: mixed || w.torn, Skewed: skewed, Backwards: w.Backwards}
+	s := &Story{Word: "term", Events: w.events, Unclear: mixed || w.torn, Skewed: skewed, Backwards: w.Backwards, system: w.system()}
 	defer s.measure()
 	if w.group == nil {
 		s.label = w.label

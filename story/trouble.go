@@ -33,9 +33,9 @@ var troubles = map[spec.NoteKind]bool{
 // within seconds. Other trouble is logged every few minutes.
 func pause(kind spec.NoteKind) span {
 	if kind == spec.CannotReach || kind == spec.LosesLeader || kind == spec.Because {
-		return 10 * second
+		return retrying
 	}
-	return 10 * minute
+	return recurring
 }
 
 // complaint is the key that groups lines into one [Complaint].
@@ -75,7 +75,7 @@ func (w *Watch) complainsAt(now Place, id spec.ID, note *spec.Note) *Moment {
 			n.Other = ""
 		}
 	}
-	wordless := n.Text == "" && (n.Kind == spec.Trouble || n.Kind == spec.Says) || n.Kind == spec.Because && n.Cause == spec.NoCause && n.Next == ""
+	wordless := n.Text == "" && (n.Kind == spec.Trouble || n.Kind == spec.Says) || n.Kind == spec.Because && n.Cause == spec.NoCause && n.Next == "" && n.Repair == spec.NoRepair
 	if wordless || n.Kind == spec.CannotReach && w.itself(id, &n) {
 		return nil
 	}
@@ -216,7 +216,7 @@ func (s *Story) others(m *Moment) string {
 func (s *Story) lags(m *Moment) string {
 	c := m.Complaint
 	text := fmt.Sprintf("%s has applied %s of %s entries", s.Name(m.Server), thousands(int(c.Has)), thousands(int(c.Of)))
-	if d := span(c.Until.Time - m.Time); !c.varied && d >= 10*second && m.Time != 0 {
+	if d := span(c.Until.Time - m.Time); !c.varied && d >= stuck && m.Time != 0 {
 		return text + ", and not one more in " + d.String()
 	}
 	return text
@@ -294,7 +294,7 @@ func (c *Complaint) add(later *Complaint) {
 
 // complaints returns sentences about the most important trouble, up to a limit.
 func (s *Story) complaints(most int) (head []Sentence) {
-	all := slices.DeleteFunc(s.Troubles(), s.teething)
+	all := slices.DeleteFunc(s.Troubles(), s.duringBootstrap)
 	if len(s.Reigns) > 1 { // there is enough to say without remarks
 		all = slices.DeleteFunc(all, func(m *Moment) bool { return weight(m) == 0 })
 	}
@@ -302,7 +302,7 @@ func (s *Story) complaints(most int) (head []Sentence) {
 		return cmp.Or(cmp.Compare(weights[b.Complaint.Kind], weights[a.Complaint.Kind]), cmp.Compare(b.Complaint.Lines, a.Complaint.Lines))
 	})
 	for _, m := range all[:min(len(all), max(most, 0))] {
-		head = append(head, Sentence{capital(s.troubled(m)) + ".", m.Place})
+		head = append(head, stated(capital(s.troubled(m))+".", m.Place))
 	}
 	return head
 }

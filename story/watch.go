@@ -30,19 +30,22 @@ type Watch struct {
 	// File is the name of the only file. Adapters use it for a server that no line names.
 	File string
 
+	// Adapter is the name of the adapter that reads the lines. The advice depends on it.
+	Adapter string
+
 	// Printed: these are ordinary logs of processes. Only those can show incidents.
 	Printed bool
 	// Log names the log of the current line, if the logs are Merged.
 	Log func() string `state:"-"`
 	// ClockError says by how many nanoseconds the times of a log may be off, after they were corrected. measured is false
-	// if the log shares no events with the others. A nil ClockError has measured nothing.
+	// if the log shares no events with the others. If ClockError is nil, all times are from one clock.
 	ClockError func(log string) (err int64, measured bool) `state:"-"`
 	// Groups know the names of the servers. It may be nil.
 	Groups *spec.Groups
 
-	journal *journal // shared by the watches of all groups
-	told    struct { // see [Watch.NewIncidents]
-		incidents map[toldIncident]bool
+	journal  *journal // shared by the watches of all groups
+	reported struct { // see [Watch.NewIncidents]
+		incidents map[reportedIncident]bool
 		changes   uint64
 		since     spec.Ref
 	}
@@ -178,7 +181,7 @@ func (w *Watch) of(g *spec.Group) *Watch {
 		other := New(w.Clock)
 		other.Merged, other.Backwards, other.File, other.group = w.Merged, w.Backwards, w.File, g
 		other.Endless, other.Printed, other.Log, other.journal = w.Endless, w.Printed, w.Log, w.journal
-		other.Groups = w.Groups
+		other.Groups, other.Adapter = w.Groups, w.Adapter
 		w.others[g.Index] = other
 	}
 	w.now = w.others[g.Index]
@@ -364,7 +367,7 @@ func (w *Watch) starts(l *Lane, term uint64, index uint64) *Moment {
 	l.started = w.ref
 	if over := w.turns(l, spec.Follower, max(term, l.term)); over != nil {
 		over.End = Started
-	} else if r := l.led; r != nil && r.End != Stopped && l.ended > 0 && l.lines <= l.ended+near && span(w.Clock()-r.Until.Time) <= early {
+	} else if r := l.led; r != nil && r.End != Stopped && l.ended > 0 && l.lines <= l.ended+near && span(w.Clock()-r.Until.Time) <= clockSlack {
 		r.End, r.Until = Started, w.here() // some say that they follow before they say that they start
 	}
 	if l.Turns[len(l.Turns)-1].Role == spec.UnknownRole { // it comes back in the same role and term

@@ -72,6 +72,7 @@ func TestSentences(t *testing.T) {
 			var a spec.Action
 			out := Adapter.New(groups).Decode(&ingest.Record{Data: []byte(front(text))}, &a)
 			require.Equal(t, adapters.Outcome{}, out, front(text))
+			want.Lifetime = spec.Continues
 			require.Equal(t, want, a, front(text))
 		}
 	}

@@ -77,7 +77,9 @@ func (d *decoder) readName(line []byte) {
 		return
 	}
 	d.starting = append(d.starting[:min(len(d.starting), maxStarting)], name)
-	for member := range strings.SplitSeq(find(initialCluster, line), ",") {
+	members := find(initialCluster, line)
+	d.alone = members != "" && !strings.Contains(members, ",")
+	for member := range strings.SplitSeq(members, ",") {
 		peer, url, _ := strings.Cut(member, "=")
 		if _, address, ok := strings.Cut(url, "://"); ok {
 			d.groups.Tie(spec.Names{Name: peer, Address: address})
@@ -99,6 +101,7 @@ func (d *decoder) readStart(line []byte) {
 		own.Name = names[0]
 	}
 	d.starting = nil
+	d.restarting = bytes.Contains(line, []byte("restarting "))
 	d.tieOwn(own)
 	d.startsIn(own.ID, own.Cluster)
 }

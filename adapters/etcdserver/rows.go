@@ -135,6 +135,15 @@ func newRaft(d *decoder, m [][]byte, a *spec.Action) {
 		Has:         spec.HasTerm | spec.HasCommit | spec.HasLastIndex | spec.HasLastTerm,
 		CurrentTerm: number(m[2]), CommitIndex: number(m[3]), LastIndex: number(m[5]), LastTerm: number(m[6]),
 	}
+	// A restore writes a log with one entry for each member, all of term 1, and a snapshot of that. A member that has only been
+	// bootstrapped has no snapshot, and so has applied nothing.
+	applied := number(m[4])
+	switch s := &a.After; {
+	case s.CurrentTerm == 1 && s.LastTerm == 1 && applied > 0 && applied == s.LastIndex:
+		a.Lifetime, a.Note = spec.Renews, spec.Note{Kind: spec.Restored, Term: 1}
+	case s.LastIndex == 0 && d.alone:
+		a.Lifetime = spec.Renews
+	}
 }
 
 // becomes decodes "ID became ROLE at term N".

@@ -42,7 +42,8 @@ var may = map[string][]string{
 	"jepsen":     {}, // internal/jepsen
 	"linear":     {}, // internal/linear
 	"former":     {}, // internal/former
-	"story":      {"spec"},
+	"story":      {"spec", "advice"},
+	"advice":     {"spec"}, // internal/advice
 	"report":     {"story", "survivors", "states", "replay", "ingest", "spec"},
 	"check":      {"report", "jepsen", "linear", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec"},
 	"checkpoint": {"ingest"},
@@ -147,7 +148,7 @@ func room(dir string) string {
 		name, _, _ := strings.Cut(inner, "/")
 		return "cmd/" + name
 	}
-	if name, is := strings.CutPrefix(dir, "internal/"); is && slices.Contains([]string{"states", "former", "jepsen", "linear"}, name) {
+	if name, is := strings.CutPrefix(dir, "internal/"); is && slices.Contains([]string{"states", "former", "jepsen", "linear", "advice"}, name) {
 		return name
 	}
 	if top == "rpcrecorder" || top == "adapters" && strings.HasSuffix(below, "/recorder") {

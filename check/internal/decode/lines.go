@@ -207,7 +207,7 @@ func (l *Decoder) BelongTo(server, name string, head [][]byte) {
 
 // StartsAfresh reports whether a line shows that its server has no data, or discards those of a group.
 func StartsAfresh(a *spec.Action) bool {
-	return a.Lifetime == spec.Empties || a.Lifetime == spec.Dissolves || a.Note.Kind == spec.FindsNoData
+	return a.Lifetime == spec.Empties || a.Lifetime == spec.Renews || a.Lifetime == spec.Dissolves || a.Note.Kind == spec.FindsNoData
 }
 
 // Binary reports whether the first lines of a file are no text.

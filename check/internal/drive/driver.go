@@ -288,6 +288,9 @@ func (d *Driver) alarm(rec *ingest.Record, rule *spec.Rule) error {
 		return d.list(rec, f)
 	}
 	f.Help = said.Help
+	if said.Repair != spec.NoRepair && d.story != nil {
+		f.Help = d.story.Repair(said.Repair, said.System)
+	}
 	return d.list(rec, f, [2]int{said.From, said.To})
 }
 
@@ -365,7 +368,6 @@ func (d *Driver) Finish() error {
 	r.Needs = needs(d.trace.adapter.Adapter)
 	r.Findings = slices.DeleteFunc(r.Findings, func(f *report.Finding) bool { return f.Unlisted })
 	decode.FinishReport(d.trace.adapter, r)
-	decide(r, d.trace.Err())
 	if r.Against != "" && l.Checked == 0 { // without a step the checker assumes Raft, whose rules do not apply
 		r.Summary.Coverage = nil
 	}
@@ -377,6 +379,7 @@ func (d *Driver) Finish() error {
 		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed() || r.Summary.Mixed)
 	}
 	r.Unexplained = d.unexplained(r.Story)
+	decide(r, d.trace.Err())
 	if err := d.trace.Err(); err != nil {
 		r.Incomplete = err.Error()
 	} else if d.Stop() {

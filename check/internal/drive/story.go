@@ -16,6 +16,7 @@ func (d *Driver) watch(o Options) {
 	w.Endless = o.Live
 	w.Printed = t.adapter.Printed
 	w.Groups = t.Groups
+	w.Adapter = t.adapter.Name
 	if c, ok := t.Input.(*merge.Merge); ok && len(c.Servers()) > 1 {
 		d.clock.merged = c
 		w.Merged = true

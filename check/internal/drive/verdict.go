@@ -9,6 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/story"
 )
 
 // decide is the one place that gives a trace its verdict. The replay has said what the rules found, but it does not know
@@ -29,7 +30,7 @@ func decide(r *report.Report, readErr error) {
 		s.Verdict = replay.DamagedInput
 	case r.FewSteps():
 		s.Verdict = replay.Inconclusive
-	case s.Verdict == replay.Conforms && r.Forced():
+	case statesLoss(r):
 		s.Verdict = replay.Loss
 	case s.Verdict == replay.Conforms && slices.ContainsFunc(r.Findings, passedOver):
 		s.Verdict = replay.Inconclusive
@@ -70,6 +71,13 @@ func DecideHistory(r *report.Report) {
 	case r.History.Alone:
 		s.Verdict = replay.Conforms
 	}
+}
+
+// statesLoss reports whether the lines state a loss, and nothing is in doubt. That holds however few rules had anything to check.
+func statesLoss(r *report.Report) bool {
+	s := r.Summary
+	inDoubt := s.Open > 0 || s.Mixed || s.Spoilt || slices.ContainsFunc(r.Findings, passedOver)
+	return !inDoubt && r.Story != nil && slices.ContainsFunc(r.Story.Incidents, (*story.Incident).Loss)
 }
 
 // passedOver reports whether a finding says that lines were not checked; see [Monitor.passOver].

@@ -11,13 +11,13 @@ import (
 // This file has the incidents that single lines state: removed members, slow disks and wrong settings.
 
 // removals finds when a server was taken out of the cluster. Each member logs that, and again after each start.
-func (q *inquiry) removals(s *server) {
+func (q *analysis) removals(s *server) {
 	s.members = slices.DeleteFunc(s.members, (*event).replayed)
 	var open *Incident
 	for _, e := range s.members {
 		switch {
 		case e.kind == removed && open == nil:
-			open = q.open(Removed, s, e.Place)
+			open = q.open(Removed, s, e.Place, Stated)
 			open.predicate = "was removed from the cluster"
 			open.Next = tolerance(e.note.Of)
 			open.cite(e.Place, "removes it")
@@ -37,13 +37,13 @@ func tolerance(voters uint64) string {
 	case voters == 0:
 		return "count the voters that are left: two survive no fault, and three or four survive one"
 	case voters < 3:
-		return fmt.Sprintf("with %s, the cluster survives no further fault: add a voter", count(int(voters), "voter"))
+		return fmt.Sprintf("with %s, the cluster survives no further fault. Find out why it was removed", count(int(voters), "voter"))
 	}
 	return fmt.Sprintf("with %d voters, the cluster survives %s", voters, count(int(voters-1)/2, "further fault"))
 }
 
-// episodes divides a server's events of one kind where they pause for longer than some time.
-func (s *server) episodes(kind signKind, pause span) (all []events) {
+// bursts divides a server's events of one kind where they pause for longer than some time.
+func (s *server) bursts(kind signKind, pause span) (all []events) {
 	for _, e := range s.own {
 		if e.kind != kind {
 			continue
@@ -60,11 +60,11 @@ func (s *server) episodes(kind signKind, pause span) (all []events) {
 // last returns the last line of events that are not empty.
 func (all events) last() Place { return all[len(all)-1].last }
 
-func (q *inquiry) slowDisks(s *server) {
-	for _, episode := range s.episodes(diskWasSlow, 10*minute) {
-		longest := slices.MaxFunc(episode, func(a, b *event) int { return cmp.Compare(a.note.Took, b.note.Took) })
-		i := q.open(SlowDisk, s, episode[0].Place)
-		i.close(episode.last())
+func (q *analysis) slowDisks(s *server) {
+	for _, burst := range s.bursts(diskWasSlow, recurring) {
+		longest := slices.MaxFunc(burst, func(a, b *event) int { return cmp.Compare(a.note.Took, b.note.Took) })
+		i := q.open(SlowDisk, s, burst[0].Place, Stated)
+		i.close(burst.last())
 		took := "long"
 		if longest.note.Took > 0 {
 			took = span(longest.note.Took).String()
@@ -88,8 +88,8 @@ var settingAdvice = map[spec.Cause]string{
 }
 
 // settings finds the errors that name a setting: those of a server about itself, and those of others about it.
-func (q *inquiry) settings(s *server) {
-	told := make(map[spec.Cause]*Incident)
+func (q *analysis) settings(s *server) {
+	reported := make(map[spec.Cause]*Incident)
 	for _, e := range s.own {
 		if e.kind != settingWrong {
 			continue
@@ -98,15 +98,15 @@ func (q *inquiry) settings(s *server) {
 		if e.note.Cause == spec.WithoutVoters && (s.contact(e.Time) != nil || q.ledAfter(e.Time)) {
 			continue
 		}
-		if i := told[e.note.Cause]; i != nil && span(e.Time-i.settled) <= 10*minute {
+		if i := reported[e.note.Cause]; i != nil && span(e.Time-i.settled) <= recurring {
 			i.settled = e.last.Time + int64(settling)
 			continue
 		}
-		i := q.open(Misconfigured, s, e.Place)
+		i := q.open(Misconfigured, s, e.Place, Stated)
 		i.predicate = fill(&e.note, e.peer)
 		i.Next = cmp.Or(settingAdvice[e.note.Cause], "compare its configuration with that of the other servers")
 		i.cite(e.Place, "says so")
-		told[e.note.Cause] = i
+		reported[e.note.Cause] = i
 	}
 }
 

@@ -6,19 +6,23 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// inquiry finds the incidents in a journal. It goes from the certain to the vague: what a server's own log says, then
-// pauses, then partitions. Each incident explains some complaints, and only the rest can show another one.
-type inquiry struct {
-	word    string    // "term" or "epoch"
-	servers []*server // in order of appearance
-	named   map[string]*server
-	offices []*office // by time
-	groups  int       // how many have had a leader
-	end     int64     // the time of the last line
-	excerpt bool      // there is one log, and it does not go on
+// analysis finds the incidents in a journal. It goes from the certain to the vague: what a server's own log says, then
+// links, pauses and partitions. Each incident explains some complaints, and only the rest can show another one.
+type analysis struct {
+	word        string    // "term" or "epoch"
+	servers     []*server // in order of appearance
+	named       map[string]*server
+	leaderships []*leadership // by time
+	groups      int           // how many have had a leader
+	end         int64         // the time of the last line
+	excerpt     bool          // there is one log, and it does not go on
+
+	system     advice.System
+	clockError func(log string) (int64, bool) // see [Watch.ClockError]
 
 	incidents []*Incident
 	outages   []Outage
@@ -38,10 +42,12 @@ type server struct {
 	members       events // when it was removed and added
 	starts        events // when its process or its Raft started
 	forcings      events // when it was forced to make a cluster of its own
-	offices       []*office
+	leaderships   []*leadership
 
+	breaches []*breach // of others to it
+	cuts     []cut
 	absences []*Incident
-	births   []stretch // when it was new to the cluster, so that nobody could reach it yet
+	joins    []stretch // when it was new to the cluster, so that nobody could reach it yet
 }
 
 // event is a sign with its names resolved.
@@ -59,15 +65,6 @@ func (e *event) starts() bool { return e.kind == started || e.kind == raftStarte
 type stretch struct{ from, to int64 }
 
 const forever = math.MaxInt64 / 2
-
-const (
-	// early is how long before the first line of an incident its consequences may be logged. Clocks differ a little,
-	// and some lines have only whole seconds.
-	early = 3 * second / 2
-
-	// settling is how long after the end of an incident its consequences may still be logged.
-	settling = 6 * second
-)
 
 // after returns the events that begin at an instant or later.
 func (all events) after(t int64) events {
@@ -94,20 +91,25 @@ func (all events) first() *event {
 	return all[0]
 }
 
-// inquire finds the incidents so far. If the clocks are skewed, it compares no times of different logs.
-func (w *Watch) inquire(skewed bool) *inquiry {
-	q := &inquiry{word: "term", named: make(map[string]*server), excerpt: !w.Merged && !w.Endless}
+// analyse finds the incidents so far. If the clocks are skewed, it compares no times of different logs.
+func (w *Watch) analyse(skewed bool) *analysis {
+	q := &analysis{word: "term", named: make(map[string]*server), excerpt: !w.Merged && !w.Endless}
+	q.system, q.clockError = w.system(), w.ClockError
 	if w.group != nil && w.group.Protocol != nil {
 		q.word = "epoch"
 	}
 	q.gather(w)
+	q.generations()
 	for _, s := range q.servers {
 		q.lives(s)
+		q.suspensions(s)
 		q.accidents(s)
+		q.rollbacks(s)
 		q.removals(s)
 		q.slowDisks(s)
 	}
 	if !skewed {
+		q.links()
 		q.successions()
 		for _, find := range []func(*server){q.pauses, q.partitions, q.unreached} {
 			for _, s := range q.servers {
@@ -117,6 +119,9 @@ func (w *Watch) inquire(skewed bool) *inquiry {
 	}
 	for _, s := range q.servers {
 		q.settings(s)
+	}
+	for _, i := range q.incidents {
+		i.limit(q.system)
 	}
 	slices.SortStableFunc(q.incidents, func(a, b *Incident) int { return cmp.Compare(a.From.Time, b.From.Time) })
 	if !skewed {
@@ -129,7 +134,7 @@ func (w *Watch) inquire(skewed bool) *inquiry {
 }
 
 // gather sorts the signs by server.
-func (q *inquiry) gather(w *Watch) {
+func (q *analysis) gather(w *Watch) {
 	shared := w.sharedLog()
 	for _, p := range w.journal.logs {
 		q.end = max(q.end, p.last.Time)
@@ -153,7 +158,7 @@ func (q *inquiry) gather(w *Watch) {
 		} else {
 			e.peer = q.server(w.label(s.peer))
 		}
-		if s.kind == tookOffice || s.kind == leftOffice {
+		if s.kind == becameLeader || s.kind == stoppedLeading {
 			terms = append(terms, e)
 		}
 		if e.by != nil {
@@ -161,18 +166,19 @@ func (q *inquiry) gather(w *Watch) {
 		}
 	}
 	for _, s := range q.servers {
+		s.suspendsToStop()
 		s.timed = slices.Clone(s.own)
 		for _, list := range []events{s.timed, s.lost, s.reached, s.alone, s.heard, s.complaints, s.errors, s.members, s.starts, s.forcings} {
 			list.sort()
 		}
 	}
 	terms.sort()
-	q.findOffices(terms)
+	q.findLeaderships(terms)
 }
 
-func (all events) sort() {
-	slices.SortStableFunc(all, func(a, b *event) int { return cmp.Compare(a.Time, b.Time) })
-}
+func (all events) sort() { slices.SortStableFunc(all, byTime) }
+
+func byTime(a, b *event) int { return cmp.Compare(a.Time, b.Time) }
 
 // file puts an event into the lists of the servers that it is about.
 func (e *event) file() {
@@ -184,7 +190,7 @@ func (e *event) file() {
 		by.starts = append(by.starts, e)
 	case e.kind == wasForced:
 		by.forcings = append(by.forcings, e)
-	case e.kind == wasAlone:
+	case e.kind == hadNoLeader:
 		by.alone = append(by.alone, e)
 	case e.kind == heardOthers:
 		by.heard = append(by.heard, e)
@@ -203,7 +209,7 @@ func (e *event) file() {
 }
 
 // server returns the server of a name, or nil for an empty one.
-func (q *inquiry) server(name string) *server {
+func (q *analysis) server(name string) *server {
 	if name != "" && q.named[name] == nil {
 		q.named[name] = &server{name: name}
 		q.servers = append(q.servers, q.named[name])
@@ -267,8 +273,8 @@ func (w *Watch) knows(x who) bool {
 }
 
 // open adds an incident that begins at a line and has no known end yet.
-func (q *inquiry) open(kind IncidentKind, s *server, from Place) *Incident {
-	i := &Incident{Kind: kind, Server: s.name, From: from, settled: from.Time + int64(settling)}
+func (q *analysis) open(kind IncidentKind, s *server, from Place, ground Ground) *Incident {
+	i := &Incident{Kind: kind, Server: s.name, Ground: ground, From: from, settled: from.Time + int64(settling)}
 	if kind.absence() {
 		i.settled = forever
 		at := sort.Search(len(s.absences), func(k int) bool { return s.absences[k].From.Time > from.Time })

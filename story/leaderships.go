@@ -4,28 +4,29 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// office is one server's leadership of one group. Unlike a [Reign], it needs no term.
-type office struct {
+// leadership is one server's leadership of one group. Unlike a [Reign], it needs no term.
+type leadership struct {
 	leader *server
 	group  *spec.Group
 	from   *event
-	left   *event  // the leader's own line that ends it; nil if there is none
-	next   *office // nil for the last one
+	left   *event      // the leader's own line that ends it; nil if there is none
+	next   *leadership // nil for the last one
 
 	outage bool      // an outage followed it
 	lostTo *Incident // the incident of the leader that ended it; nil if there is none
 }
 
-// findOffices follows the leaders of each group. The events are sorted by time.
-func (q *inquiry) findOffices(changes events) {
-	latest := make(map[*spec.Group]*office)
+// findLeaderships follows the leaders of each group. The events are sorted by time.
+func (q *analysis) findLeaderships(changes events) {
+	latest := make(map[*spec.Group]*leadership)
 	for _, e := range changes {
 		before := latest[e.group]
-		if e.kind == leftOffice {
+		if e.kind == stoppedLeading {
 			e.by.leave(e)
 			continue
 		}
@@ -33,33 +34,37 @@ func (q *inquiry) findOffices(changes events) {
 		if leader == nil || before != nil && !before.endsWith(e, leader) {
 			continue
 		}
-		o := &office{leader: leader, group: e.group, from: e}
+		if before == nil && len(latest) == 1 && q.newGenerationBetween(q.leaderships[len(q.leaderships)-1].from, e) {
+			before = q.leaderships[len(q.leaderships)-1]
+			clear(latest)
+		}
+		o := &leadership{leader: leader, group: e.group, from: e}
 		if before != nil {
 			before.next = o
 		}
 		latest[e.group] = o
-		leader.offices = append(leader.offices, o)
-		q.offices = append(q.offices, o)
+		leader.leaderships = append(leader.leaderships, o)
+		q.leaderships = append(q.leaderships, o)
 	}
 	q.groups = len(latest)
 }
 
 // endsWith reports whether a line that names a leader is news. Without terms, each server repeats it.
-func (o *office) endsWith(e *event, leader *server) bool {
+func (o *leadership) endsWith(e *event, leader *server) bool {
 	own := e.by == leader
 	if e.note.Term > 0 {
 		restarted := leader.starts.anyBetween(o.from.Time, e.Time)
 		return e.note.Term > o.from.note.Term || own && (leader != o.leader || restarted)
 	}
-	return leader != o.leader || own && span(e.Time-o.from.Time) > early
+	return leader != o.leader || own && span(e.Time-o.from.Time) > clockSlack
 }
 
-// leave ends the server's latest office in a group.
+// leave ends the server's latest leadership in a group.
 func (s *server) leave(e *event) {
 	if s == nil {
 		return
 	}
-	for _, o := range slices.Backward(s.offices) {
+	for _, o := range slices.Backward(s.leaderships) {
 		if o.group == e.group || e.group == nil {
 			o.left = cmp.Or(o.left, e)
 			return
@@ -67,14 +72,14 @@ func (s *server) leave(e *event) {
 	}
 }
 
-// heldAt reports whether no line up to an instant shows the office to be over.
-func (o *office) heldAt(t int64) bool {
+// heldAt reports whether no line up to an instant shows the leadership to be over.
+func (o *leadership) heldAt(t int64) bool {
 	return o.from.Time <= t && (o.left == nil || o.left.Time > t) && (o.next == nil || o.next.from.Time > t)
 }
 
-// officesBetween returns the offices that are held at some time in a stretch.
-func (q *inquiry) officesBetween(from, to int64) (held []*office) {
-	for _, o := range q.offices {
+// leadershipsBetween returns the leaderships that are held at some time in a stretch.
+func (q *analysis) leadershipsBetween(from, to int64) (held []*leadership) {
+	for _, o := range q.leaderships {
 		if o.from.Time > to {
 			break
 		}
@@ -86,17 +91,14 @@ func (q *inquiry) officesBetween(from, to int64) (held []*office) {
 }
 
 // ledAfter reports whether any leader is first seen after an instant.
-func (q *inquiry) ledAfter(t int64) bool {
-	return len(q.offices) > 0 && q.offices[len(q.offices)-1].from.Time >= t
+func (q *analysis) ledAfter(t int64) bool {
+	return len(q.leaderships) > 0 && q.leaderships[len(q.leaderships)-1].from.Time >= t
 }
-
-// overlooked is how long a leader that runs and is connected may take to notice that it was replaced.
-const overlooked = 2 * second
 
 // successions counts the election of a new leader as a complaint about the old one, if that did not notice it for a while.
 // In some logs nothing else shows that the others lost it.
-func (q *inquiry) successions() {
-	for _, o := range q.offices {
+func (q *analysis) successions() {
+	for _, o := range q.leaderships {
 		if o.next == nil || o.next.leader == o.leader || o.next.from.by == nil {
 			continue
 		}
@@ -104,18 +106,18 @@ func (q *inquiry) successions() {
 		if !o.outlasted() {
 			continue
 		}
-		e := &event{sign: &sign{Place: elected.Place, last: elected.Place, kind: tookOffice, since: elected.Time}, by: o.next.leader, peer: s}
+		e := &event{sign: &sign{Place: elected.Place, last: elected.Place, kind: becameLeader, since: elected.Time}, by: o.next.leader, peer: s}
 		s.lost = slices.Insert(s.lost, len(s.lost)-len(s.lost.after(e.Time)), e)
 	}
 }
 
 // outlasted reports whether the leader's own log shows that it was out of touch when the next one was elected.
-func (o *office) outlasted() bool {
+func (o *leadership) outlasted() bool {
 	if o.next == nil {
 		return false
 	}
 	s, elected := o.leader, o.next.from.Time
-	since := max(elected-int64(early), min(elected, o.from.Time+int64(waking/2))) // its own election does not count
+	since := max(elected-int64(clockSlack), min(elected, o.from.Time+int64(waking/2))) // its own election does not count
 	if s.contactBetween(since, elected+int64(overlooked)) || o.yielded(elected) {
 		return false
 	}
@@ -126,7 +128,7 @@ func (o *office) outlasted() bool {
 	}
 	next := s.firstAfter(elected)
 	switch {
-	case next == nil || !s.runsAt(min(o.from.Time+int64(early), elected), elected):
+	case next == nil || !s.runsAt(min(o.from.Time+int64(clockSlack), elected), elected):
 		return false
 	case o.left != nil && o.left.Time <= elected: // it may have handed over
 		return len(s.alone.between(o.left.Time, o.left.Time)) > 0
@@ -142,14 +144,14 @@ func (o *office) outlasted() bool {
 func (s *server) missesMajority(t int64) bool {
 	for _, e := range s.timed.between(t+1, t+int64(joining)) {
 		if !e.losesLeader() {
-			return e.kind == wasAlone
+			return e.kind == hadNoLeader
 		}
 	}
 	return false
 }
 
 // yielded reports whether the leader stepped down soon after an election, without having missed its majority.
-func (o *office) yielded(elected int64) bool {
+func (o *leadership) yielded(elected int64) bool {
 	left := o.left
 	return left != nil && left.Time > elected && span(left.Time-elected) < overlooked && len(o.leader.alone.between(left.Time, left.Time)) == 0
 }
@@ -158,8 +160,8 @@ func (o *office) yielded(elected int64) bool {
 func (s *server) firstAfter(t int64) *event { return s.timed.after(t + 1).first() }
 
 // findOutages finds the stretches from the loss of a leader to the next election. The incidents are sorted by time.
-func (q *inquiry) findOutages() {
-	for _, o := range q.offices {
+func (q *analysis) findOutages() {
+	for _, o := range q.leaderships {
 		from, to := o.loss(), Place{}
 		if o.next != nil {
 			to = o.next.from.Place
@@ -185,7 +187,7 @@ func (q *inquiry) findOutages() {
 }
 
 // loss returns the first line which shows that the leader no longer served, and notes the incident that was the reason.
-func (o *office) loss() Place {
+func (o *leadership) loss() Place {
 	end := int64(forever)
 	if o.next != nil {
 		end = o.next.from.Time
@@ -198,8 +200,8 @@ func (o *office) loss() Place {
 		if i.vague { // it began after the leader's last line
 			begins = i.Evidence[0].Time
 		}
-		endsOffice := !i.To.Known() || i.Kind == Down || i.Kind == Shutdown || end <= i.settled || i.vague
-		if i.From.Time < o.from.Time || begins > end+int64(early) || !endsOffice {
+		endsLeadership := !i.To.Known() || i.Kind == Down || i.Kind == Shutdown || end <= i.settled || i.vague
+		if i.From.Time < o.from.Time || begins > end+int64(clockSlack) || !endsLeadership || o.keptMajority(i) {
 			continue
 		}
 		o.lostTo = i
@@ -217,9 +219,18 @@ func (o *office) loss() Place {
 	return o.left.Place
 }
 
+// keptMajority reports whether the leader's own log shows that it led on while somebody could not reach it. A leader
+// without a majority would have said so by then.
+func (o *leadership) keptMajority(i *Incident) bool {
+	from, by := i.From.Time, i.From.Time+int64(quiet)
+	_, silent := o.leader.silentBetween(from+int64(overlooked), by)
+	ran := o.leader.runsAt(from, by) && !silent && !o.leader.starts.anyBetween(from, by)
+	return i.Kind == Unreachable && !i.vague && ran && o.heldAt(by) && !o.leader.alone.anyBetween(from-int64(overlooked), by)
+}
+
 // abandoned returns the line by which a majority had given up on a leader, if none of them may have heard it since.
 // Logs that end soon after a fault show nothing else of it; see testdata/head/outages.txt.
-func (q *inquiry) abandoned(o *office) Place {
+func (q *analysis) abandoned(o *leadership) Place {
 	gaveUp := make(map[*server]bool)
 	for _, e := range o.leader.lost.after(o.from.Time + 1) {
 		if !e.losesLeader() || e.group != o.group || e.by.mayHear(o, e.Time) {
@@ -235,7 +246,7 @@ func (q *inquiry) abandoned(o *office) Place {
 
 // mayHear reports whether a line from an instant on suggests that the server hears the leader again. A candidate
 // may hear only other candidates.
-func (s *server) mayHear(o *office, t int64) bool {
+func (s *server) mayHear(o *leadership, t int64) bool {
 	campaigns := s.log != nil && s.log.campaigning == o.group
 	follows := !campaigns && s.contact(t) != nil
 	return follows || o.leader.contact(t) != nil
@@ -245,18 +256,18 @@ func (s *server) mayHear(o *office, t int64) bool {
 func (i *Incident) weakens(o Outage) bool {
 	began := !o.To.Known() || i.From.Time <= o.To.Time
 	lasted := !i.To.Known() || i.To.Time >= o.From.Time
-	return began && lasted && (i.Kind.absence() || i.Kind == Removed || i.Kind == SlowDisk || i.Kind == Misconfigured)
+	return began && lasted && (i.Kind.absence() || i.Kind.ofLinks() || i.Kind == Removed || i.Kind == SlowDisk || i.Kind == Misconfigured)
 }
 
 // tell writes the text of an incident, with what it meant for the leadership.
-func (q *inquiry) tell(i *Incident, skewed bool) {
-	var lost []*office
-	for _, o := range q.named[i.Server].offices {
+func (q *analysis) tell(i *Incident, skewed bool) {
+	var lost []*leadership
+	for _, o := range q.named[i.Server].leaderships {
 		if o.lostTo == i {
 			lost = append(lost, o)
 		}
 	}
-	who := subject(i.Server)
+	who := i.who()
 	switch {
 	case len(lost) == 0:
 	case q.groups == 1:
@@ -266,7 +277,7 @@ func (q *inquiry) tell(i *Incident, skewed bool) {
 	default:
 		who += ", the leader of " + count(len(lost), "group") + ","
 	}
-	i.Text = sentence("%s %s.", who, i.predicate)
+	i.Text = sentence("%s %s.", who, strings.Replace(i.predicate, untilMark, clockAt("until", i.To, i.From), 1))
 	if len(lost) == 1 && !skewed {
 		i.Text += " " + lost[0].aftermath()
 	}
@@ -276,8 +287,8 @@ func (q *inquiry) tell(i *Incident, skewed bool) {
 // noSuccessor ends the text of an incident after which nobody leads.
 const noSuccessor = "No later leader is seen."
 
-// aftermath says who led after an office that an incident ended.
-func (o *office) aftermath() string {
+// aftermath says who led after a leadership that an incident ended.
+func (o *leadership) aftermath() string {
 	if o.next == nil {
 		return noSuccessor
 	}

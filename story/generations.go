@@ -1,0 +1,160 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A forced cluster, a restore from a snapshot and the loss of the only server all begin a new generation. Terms and indexes
+// may start again, members may be replaced, and what came after the point that was kept is gone. An old copy of one disk
+// begins none.
+
+// generations finds the lines that state a new generation.
+func (q *analysis) generations() {
+	var starts events
+	for _, s := range q.servers {
+		for _, l := range s.split() {
+			if forced := l.find(wasForced); forced != nil {
+				starts = append(starts, forced)
+			}
+			for _, e := range l.events {
+				if e.kind == wasRestored {
+					starts = append(starts, e)
+				}
+			}
+		}
+	}
+	starts.sort()
+	var restore *Incident // the latest
+	for _, e := range starts {
+		switch {
+		case e.kind == wasForced:
+			q.forced(e)
+		case restore != nil && q.joinsRestore(restore, e):
+			restore.With = append(restore.With, e.by.name)
+			restore.cite(e.Place, "is restored")
+		default:
+			restore = q.restored(e, starts)
+		}
+	}
+}
+
+// newGeneration opens the incident with which a generation begins.
+func (q *analysis) newGeneration(kind IncidentKind, e *event, ground Ground) *Incident {
+	i := q.open(kind, e.by, e.Place, ground)
+	i.newGeneration = true
+	return i
+}
+
+func (q *analysis) forced(e *event) {
+	i := q.newGeneration(Forced, e, Stated)
+	i.predicate = "was forced into a new cluster" + aside(e.note.Text) + ". What only the others had is left behind"
+	i.Next = "copy the data folders of the old members before anybody starts or empties them" + q.system.Survivors()
+	i.cite(e.Place, "is forced")
+	for _, o := range q.leaderships {
+		if o.leader != e.by && o.heldAt(e.Time) && o.leader.ranAt(e.Time) {
+			i.predicate += fmt.Sprintf(", and %s still led the old cluster: both may have taken writes", subject(o.leader.name))
+			i.Next = "find out which of the two clusters the clients use, and copy the data folders of all servers" + q.system.Survivors()
+			i.cite(o.from.Place, "leads the old cluster")
+			return
+		}
+	}
+}
+
+// restored opens the incident of a restore. all are the starts of generations.
+func (q *analysis) restored(e *event, all events) *Incident {
+	i := q.newGeneration(Restored, e, Stated)
+	i.predicate = "restored a snapshot. What was written after that snapshot is gone"
+	i.Next = "find out when the snapshot was taken, and which clients wrote after that. Keep any copy of the old data folders"
+	i.cite(e.Place, "is restored")
+	if !e.restoresDisk() {
+		return i
+	}
+	for _, s := range q.servers {
+		restoredToo := slices.Contains(all.between(e.Time-int64(recurring), e.Time+int64(recurring)).witnesses(), s)
+		if !restoredToo && s.ranAt(e.Time) {
+			i.predicate = fmt.Sprintf("restored a snapshot while %s ran on in the old cluster: their data may differ", subject(s.name))
+			i.Next = "find out which servers the clients use, and copy the data folders of all servers" + q.system.Survivors()
+			break
+		}
+	}
+	return i
+}
+
+// restoresDisk reports whether a restore is that of one server's disk. In other systems the leader restores for all.
+func (e *event) restoresDisk() bool { return e.note.Term > 0 }
+
+// joinsRestore reports whether a server starts from a snapshot as part of the restore that another one has begun.
+func (q *analysis) joinsRestore(restore *Incident, e *event) bool {
+	again := e.by.name == restore.Server || slices.Contains(restore.With, e.by.name)
+	return e.restoresDisk() && !again && span(e.Time-restore.From.Time) <= recurring
+}
+
+// onlyServer reports whether a server was a cluster by itself, before a life that it began empty and during it.
+func (q *analysis) onlyServer(s *server, empty *event) bool {
+	ledBefore := slices.ContainsFunc(s.leaderships, func(o *leadership) bool { return o.from.Time < empty.Time })
+	ledAfter := slices.ContainsFunc(s.leaderships, func(o *leadership) bool { return o.from.Time >= empty.Time && hasOneServer(o.group) })
+	return len(q.servers) == 1 && ledBefore && ledAfter
+}
+
+// hasOneServer reports whether the lines of a group name a single server. KRaft gives it an id for each of its disks,
+// with labels such as "7 (disk 2)".
+func hasOneServer(g *spec.Group) bool {
+	if g == nil {
+		return false
+	}
+	for id := range spec.ID(g.Servers()) {
+		if name, _, _ := strings.Cut(g.Label(id+1), " ("); name != g.Label(1) {
+			return false
+		}
+	}
+	return true
+}
+
+// lostOnlyServer opens the incident of a cluster whose only server came back empty.
+func (q *analysis) lostOnlyServer(empty *event, ground Ground) *Incident {
+	i := q.newGeneration(Wiped, empty, ground)
+	i.predicate = "came back without its data. It was the only server, so a new cluster began, and all that the old one held is gone"
+	i.Next = "find out whether the old data folder still exists, for example on a volume that is not mounted, and whether there is a backup"
+	return i
+}
+
+// newMember reports whether a server that starts empty is added to a generation which began after it last took part.
+func (q *analysis) newMember(s *server, had, empty *event) bool {
+	return slices.ContainsFunc(q.incidents, func(i *Incident) bool {
+		if !i.newGeneration || i.Server == s.name || i.From.Time > empty.Time+int64(clockSlack) || had != nil && had.Time > i.From.Time {
+			return false
+		}
+		return slices.ContainsFunc(s.members.after(i.From.Time), func(e *event) bool { return e.kind == added && !e.replayed() })
+	})
+}
+
+// newGenerationBetween reports whether a generation begins between the elections of two leaders. To the rules, it is
+// another group.
+func (q *analysis) newGenerationBetween(before, after *event) bool {
+	onlyServer := len(q.servers) == 1 && hasOneServer(after.group)
+	return slices.ContainsFunc(q.servers, func(s *server) bool {
+		return slices.ContainsFunc(s.timed.between(before.Time, after.Time), func(e *event) bool {
+			return e.kind == wasRestored || e.kind == foundNoData && onlyServer
+		})
+	})
+}
+
+// rollbacks finds when a server says that it undid writes of clients.
+func (q *analysis) rollbacks(s *server) {
+	for _, burst := range s.bursts(rolledBack, settling) {
+		e := slices.MaxFunc(burst, func(a, b *event) int { return cmp.Compare(a.note.Has, b.note.Has) })
+		writes := "writes"
+		if e.note.Has > 0 {
+			writes = count(int(e.note.Has), "write")
+		}
+		i := q.open(RolledBack, s, e.Place, Stated)
+		i.predicate = "rolled back " + writes + " of clients. The log does not show whether they had been acknowledged"
+		i.Next = cmp.Or(e.note.Next, "find out whether clients wrote without waiting for a majority, and keep what the server saved of these writes")
+		i.cite(e.Place, "says so")
+	}
+}

@@ -1,0 +1,118 @@
+package story
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/internal/advice"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Ground says how something is known. Its value is the word in JSON reports.
+type Ground string
+
+// The grounds.
+const (
+	Proved   Ground = "proved"   // it follows from terms, indexes or the order of lines
+	Stated   Ground = "stated"   // a server's own line says it
+	Inferred Ground = "inferred" // it rests on a silence, on what several logs suggest, or on clocks that could not be compared
+)
+
+// This file says what each ground may claim. Those who find an incident only record its ground, and what would repair it.
+//
+//  1. Only what is proved or stated is an accident, or makes a verdict bad: [Incident.limit] and [Incident.Loss].
+//  2. Nothing in a story makes a verdict good.
+//  3. What a line states is never folded under an incident that did not cause it: [Story.Consequence].
+//  4. What is inferred has an end only if a line shows it, and its next step only looks: [Incident.limit].
+
+// limit takes from an incident what its ground does not support, and words its repair.
+func (i *Incident) limit(system advice.System) {
+	inferred := i.Ground == Inferred
+	if inferred && i.Kind.Accident() {
+		i.predicate = "may have lost data. If the clocks of the servers agree, it " + i.predicate
+		i.Kind = Suspected
+	}
+	showsEnd := slices.ContainsFunc(i.Evidence, func(c Clue) bool { return c.Ref == i.To.Ref })
+	if inferred && !showsEnd {
+		i.To = Place{}
+	}
+	if i.repair == spec.NoRepair {
+		return
+	}
+	step := advice.For(i.repair, system, subject(i.Server))
+	if inferred {
+		step = advice.Look(i.repair, system, subject(i.Server))
+	}
+	i.Next, i.NextChanges = step.Text, step.Changes
+}
+
+// Loss reports whether the incident makes the verdict a loss: the cluster went on without some of what it had.
+func (i *Incident) Loss() bool {
+	return i.Ground != Inferred && (i.newGeneration || i.Kind == Forced || i.Kind == Restored || i.Kind == RolledBack)
+}
+
+// Consequence reports whether a moment only follows from an incident, such as a complaint or a lost election.
+func (s *Story) Consequence(m *Moment) bool {
+	switch m.Kind {
+	case Troubled:
+		return s.During(m.Place) != nil && !s.statesCause(m)
+	case Refused, Over, Snapshot:
+		return s.During(m.Place) != nil
+	case Election:
+		return !m.Won && !m.Rival && s.During(m.Place) != nil
+	}
+	return false
+}
+
+// statesCause reports whether a moment names a cause of trouble that no incident reports already. A complaint that may
+// merely follow from the fault of another server has no next step of its own.
+func (s *Story) statesCause(m *Moment) bool {
+	if m.Kind != Troubled || m.Complaint.Kind != spec.Trouble || m.Complaint.Next == "" && m.Complaint.Repair == spec.NoRepair {
+		return false
+	}
+	return !slices.ContainsFunc(s.Incidents, func(i *Incident) bool {
+		sameStep := i.Next == m.Complaint.Next && i.Next != ""
+		return i.covers(m.Time) && (sameStep || i.Kind == SlowDisk)
+	})
+}
+
+// stepFor returns the next step for a complaint that brings its own.
+func (s *Story) stepFor(m *Moment) advice.Step {
+	if m.Complaint.Repair != spec.NoRepair {
+		return advice.For(m.Complaint.Repair, s.system, s.Name(m.Server))
+	}
+	return advice.Step{Text: m.Complaint.Next}
+}
+
+// system returns what is known so far about the program that writes the logs.
+func (w *Watch) system() advice.System {
+	return advice.System{Program: w.journal.program, Adapter: w.Adapter}
+}
+
+// Repair returns the next step for an alarm in which a server says that its own data needs a repair. program is the one
+// whose message that is, or empty; a line that names the program itself counts for more.
+func (w *Watch) Repair(repair spec.Repair, program string) string {
+	system := w.system()
+	system.Program = cmp.Or(system.Program, program)
+	return advice.For(repair, system, subject(w.nameOfLog(w.process()))).Text
+}
+
+// order returns the ground for saying that one line was written before another. Within one log, that is a proof. For two
+// logs, their clocks must have been compared, and the gap must be well above the error of that.
+func (q *analysis) order(earlier, later *event) Ground {
+	if earlier.log == later.log || q.clockError == nil {
+		return Proved
+	}
+	a, measuredA := q.clockError(earlier.log.log)
+	b, measuredB := q.clockError(later.log.log)
+	if measuredA && measuredB && later.Time-earlier.Time > errorMargin*(a+b) {
+		return Proved
+	}
+	return Inferred
+}
+
+// stated returns a sentence that repeats what a line says.
+func stated(text string, at Place) Sentence { return Sentence{Text: text, At: at, Ground: Stated} }
+
+// inferred returns a sentence that also depends on what no line says.
+func inferred(text string, at Place) Sentence { return Sentence{Text: text, At: at, Ground: Inferred} }

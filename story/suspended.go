@@ -1,0 +1,118 @@
+package story
+
+import (
+	"cmp"
+	"slices"
+)
+
+// suspensions finds when a process ran while its Raft did not, as a sealed Vault does.
+func (q *analysis) suspensions(s *server) {
+	all := s.split()
+	showsRaft := false // an earlier life has a line for the start of Raft
+	for k, l := range all {
+		var next *life
+		if k+1 < len(all) {
+			next = all[k+1]
+		}
+		late := q.lateRaft(s, l, next, showsRaft)
+		q.statedSuspensions(s, l, next, late)
+		showsRaft = showsRaft || l.find(raftStarted) != nil
+	}
+}
+
+// resumes reports whether an event ends a suspension.
+func (e *event) resumes() bool { return e.kind == resumed || e.kind == raftStarted }
+
+// The next steps for a server that takes no part.
+const (
+	whileSealed = "Vault takes no part while it is sealed, and it is sealed after each start: ask vault status. " +
+		"With auto-unseal, check that it reaches its key service"
+	withoutRaft = "read the lines after its start: they may say what it waited for"
+)
+
+// lateRaft opens an incident if the Raft of a life started long after its process, or never.
+func (q *analysis) lateRaft(s *server, l, next *life, showsRaft bool) *Incident {
+	if l.start == nil || l.start.kind != started || l.find(foundNoData) != nil {
+		return nil
+	}
+	raft, until := l.find(raftStarted), q.end
+	switch {
+	case raft != nil:
+		until = raft.Time
+	case !showsRaft || l.find(died) != nil || l.find(resumed) != nil:
+		return nil
+	case l.find(shutDown) != nil:
+		until = l.find(shutDown).Time
+	case next != nil:
+		until = next.start.proof.Time
+	}
+	tookPart := slices.ContainsFunc(l.events, func(e *event) bool { return e.group != nil && e.Time < until-int64(preamble) })
+	missed := len(s.lost.between(l.start.Time+int64(settling), until)) > 0
+	if span(until-l.start.Time) < lateRaft || tookPart || s.contactBetween(l.start.Time, until-int64(preamble)) || !missed && !q.system.StartsSealed() {
+		return nil
+	}
+	i := q.open(Suspended, s, l.start.Place, Inferred)
+	i.predicate = "started, but its Raft is not seen to start: it took no part"
+	i.Next = withoutRaft
+	if q.system.StartsSealed() {
+		i.Next = whileSealed
+	}
+	i.cite(l.start.Place, "starts")
+	i.settled = until + int64(settling)
+	if raft != nil {
+		i.Ground = Proved
+		i.predicate = "ran, but its Raft did not start" + untilMark + ": it took no part"
+		i.close(raft.Place)
+		i.cite(raft.Place, "its Raft starts")
+	}
+	return i
+}
+
+// statedSuspensions opens an incident for each time that a server says that it takes no part. late is the incident with
+// which its life began, or nil.
+func (q *analysis) statedSuspensions(s *server, l, next *life, late *Incident) {
+	open := late
+	inStartup := l.start != nil && l.start.kind == started && slices.ContainsFunc(l.events, (*event).resumes) // see lateRaft
+	for _, e := range l.events {
+		switch {
+		case e.resumes():
+			if open != nil && open != late {
+				open.close(e.Place)
+				open.cite(e.Place, "takes part again")
+			}
+			open, inStartup = nil, false
+		case e.kind == shutDown:
+			return
+		case e.kind != suspended:
+			inStartup = inStartup && e.group == nil
+		case open == nil && !inStartup:
+			open = q.open(Suspended, s, e.Place, Stated)
+			fallthrough
+		case open != nil && (open == late && late.Ground != Stated):
+			open.Ground = Stated
+			open.predicate = "was " + cmp.Or(e.note.Text, "suspended") + untilMark + ": its process ran, and took no part"
+			open.Next = cmp.Or(e.note.Next, "find out who or what put it into that state; the lines before may say")
+			open.cite(e.Place, "says so")
+		}
+	}
+	if open != nil && open != late && next != nil {
+		open.settled = next.start.Time
+	}
+}
+
+// suspendsToStop turns a suspension into a shutdown message if the process ends right after it. Vault seals itself when it is
+// told to stop, and may say the rest on another stream.
+func (s *server) suspendsToStop() {
+	for k, e := range s.own {
+		if e.kind != suspended {
+			continue
+		}
+		rest := s.own[k:]
+		n := slices.IndexFunc(rest, func(later *event) bool { return later.kind == started || later.resumes() })
+		if n >= 0 && rest[n].kind == started && span(rest[n].proof.Time-e.Time) <= settling {
+			stop := *e.sign
+			stop.kind = shutDown
+			e.sign = &stop
+		}
+	}
+}
