@@ -17,7 +17,7 @@ func (r *Result) Steps() []string {
 	case Restart:
 		return append(steps, r.restartSteps()...)
 	case NewCluster:
-		return append(append(steps, stopOthers), from.fill(from.forceSteps(r.System.New))...)
+		return append(append(steps, stopOthers), from.fill(from.forceSteps(from.System.New))...)
 	case Restore:
 		return append(append(steps, stopOthers), from.fill(from.restoreSteps())...)
 	case Try:

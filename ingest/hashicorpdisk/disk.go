@@ -100,7 +100,7 @@ func Read(path string) (*survivors.Disk, error) {
 	d.Blank = d.Last() == survivors.ID{Index: 1, Term: 1}
 	d.Member = name(raft)
 	d.Addresses = r.addresses
-	d.System = r.product(raft)
+	d.System = withPeersInfo(r.product(raft), raft)
 	d.Salvage = r.salvage(raft, stateSound)
 	if isFile(raft, "peers.json") {
 		d.CannotStart = cmp.Or(d.CannotStart, "it has a file peers.json, so it would make a new cluster by force: remove that file, and compare again")

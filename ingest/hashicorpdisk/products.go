@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/survivors"
@@ -69,6 +70,16 @@ func (r *reader) product(raft string) *survivors.System {
 		return vaultSystem
 	}
 	return system
+}
+
+// withPeersInfo adds a step for a server of Consul or Nomad that has lost that file.
+func withPeersInfo(s *survivors.System, raft string) *survivors.System {
+	if s != consulSystem && s != nomadSystem || isFile(raft, "peers.info") {
+		return s
+	}
+	more := *s
+	more.New = slices.Concat([]string{`Make an empty file peers.info in the folder "raft" of NAME. Without it, the server deletes peers.json unread.`}, s.New)
+	return &more
 }
 
 // ErrLayout says that a folder is of a program that arranges its files in a way of its own.

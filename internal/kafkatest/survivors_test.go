@@ -171,9 +171,11 @@ func (q *controllers) follow(a answer) (string, error) {
 			err = steps(q.start(nodesIn(step)...), q.write(1))
 		case strings.HasPrefix(step, "Wait until all have caught up"):
 			err = q.write(1)()
-		case strings.HasPrefix(step, "Only then replace each voter that is left out"):
-			replaced, err = q.replace()
-		case strings.HasPrefix(step, "That makes it an observer"):
+		case strings.Contains(step, "remove-controller --controller-id"):
+			err = q.removeStopped()
+		case strings.Contains(step, "Move its folder __cluster_metadata-0 out"):
+			replaced, err = q.replace(formatCommand.FindStringSubmatch(step)[1])
+		case strings.Contains(step, "add-controller"):
 			err = q.promote(replaced)
 		default:
 			err = errors.New("the operator does not understand it")
@@ -202,13 +204,30 @@ func (q *controllers) startWorstFirst(a answer, ids []int) error {
 	return steps(q.start(ids[:2]...), q.write(1), q.start(ids[2:]...), q.write(1))
 }
 
-// replace starts each controller that does not run with a new disk.
-func (q *controllers) replace() (replaced []*Node, err error) {
+var formatCommand = regexp.MustCompile("`kafka-storage.sh ([^`]*)`")
+
+// removeStopped takes each controller that does not run out of the voters.
+func (q *controllers) removeStopped() (err error) {
+	for _, n := range q.Controllers {
+		if !n.Running() {
+			err = errors.Join(err, q.RemoveController(n.ID, n.Directory))
+		}
+	}
+	return err
+}
+
+// replace starts each controller that does not run without its metadata log, after a format with some arguments.
+func (q *controllers) replace(arguments string) (replaced []*Node, err error) {
 	for _, n := range q.Controllers {
 		if n.Running() {
 			continue
 		}
-		if err := steps(func() error { return formatAgain(n) }, n.Start, q.write(1)); err != nil {
+		format := func() error {
+			words := strings.Fields(strings.ReplaceAll(arguments, "ITS.properties", n.file("server.properties")))
+			_, err := q.commands.Run("kafka.tools.StorageTool", words...)
+			return err
+		}
+		if err := steps(func() error { return os.RemoveAll(n.Metadata()) }, format, n.Start, q.write(1)); err != nil {
 			return nil, err
 		}
 		replaced = append(replaced, n)
@@ -216,12 +235,9 @@ func (q *controllers) replace() (replaced []*Node, err error) {
 	return replaced, nil
 }
 
-// promote makes observers voters, in place of their old disks.
+// promote makes observers voters.
 func (q *controllers) promote(observers []*Node) error {
 	for _, n := range observers {
-		if err := q.RemoveController(n.ID, n.Directory); err != nil {
-			return err
-		}
 		if err := q.AddController(n); err != nil {
 			return err
 		}

@@ -101,6 +101,9 @@ func statusIn(f ingest.File) (text []byte, system *System) {
 	}
 	var output status.Output
 	output.Read(f.Path, text)
+	if !output.Pasted() {
+		return nil, nil
+	}
 	return text, map[string]*System{"etcd": Etcd, "NATS": NATS}[output.System()]
 }
 

@@ -104,7 +104,7 @@ func (p *parser) membersJSON(value gjson.Result) {
 var (
 	revisionFlag = regexp.MustCompile(`--rev[= ]+(\d+)`)
 	memberID     = regexp.MustCompile(`^[0-9a-f]{1,16}$`)
-	address      = regexp.MustCompile(`^\S+:\d+$`)
+	address      = regexp.MustCompile(`^(\w+://)?([\w-]*[a-z.][\w.-]*|\[[0-9a-f:]+\]):\d{3,5}$`)
 	version      = regexp.MustCompile(`^3\.\d+\.\d+`)
 	digits       = regexp.MustCompile(`^\d+$`)
 )
@@ -136,6 +136,8 @@ func (p *parser) line(line string) {
 			}
 			p.inRows = true
 			p.row(columns, cells)
+		} else if line != "" && line[0] != '+' {
+			p.otherLines++
 		}
 	}
 }

@@ -24,6 +24,8 @@ type Output struct {
 	lists    []memberList
 	servers  []natsServer
 	calls    int // how many runs of a command were read
+
+	otherLines int // that are no part of a sample
 }
 
 // A Finding is something in which the members disagree, or that one of them reports.
@@ -60,6 +62,12 @@ func (o *Output) System() string {
 		return "etcd"
 	}
 	return ""
+}
+
+// Pasted reports whether the text had little else than samples. Otherwise it may be a log that quotes one.
+func (o *Output) Pasted() bool {
+	const prompts = 100
+	return o.otherLines <= prompts+2*o.calls
 }
 
 // Compare compares the samples.

@@ -2,9 +2,7 @@ package advice
 
 import (
 	"cmp"
-	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -19,19 +17,19 @@ import (
 // An operator carries out the steps of an answer. It knows nothing but their words, and the table of the disks.
 type operator struct {
 	*bench
-	t      *testing.T
-	answer answer
-	left   disks
-	from   string // the disk that the new cluster is made from; empty for a restart
-	skips  bool   // it has been told to go to the last step
+	t       *testing.T
+	answer  answer
+	folder  string // in which survivors was run
+	skips   bool   // it has been told to go to the last step
+	givesUp bool   // it has been told to restore a backup that it lacks
 }
 
 // actions has what to do for each step that survivors may print. The arguments are the groups of the pattern.
 var actions = map[string]func(o *operator, words []string){
-	`^Copy the data directories`:                          func(*operator, []string) {}, // they are on the shelf
-	`^Make sure that no other member runs`:                func(*operator, []string) {},
-	`^Start no member|^Find out which|^Look for the disk`: func(*operator, []string) {},
-	`^Start (?:only )?(.*)\. Change neither`:              (*operator).startWorstFirst,
+	`^Copy the data directories`:                                         func(*operator, []string) {}, // they are on the shelf
+	`^Make sure that no other member runs`:                               func(*operator, []string) {},
+	`^Start no member|^Find out which|^Look for the disk|^Find out from`: func(*operator, []string) {},
+	`^Start (?:only )?(.*)\. Change neither`:                             (*operator).startWorstFirst,
 	`^Wait until the cluster accepts a write\. Only then start (.*)\.`: func(o *operator, words []string) {
 		o.awaitWrite()
 		o.Start(servers(words[0])...)
@@ -44,22 +42,28 @@ var actions = map[string]func(o *operator, words []string){
 		o.Stop(n)
 		o.Start(n)
 	},
-	"^On (\\S+), run `etcdutl snapshot restore": (*operator).restore,
+	"^On (.*), run `etcdutl snapshot restore ([^`]*)`": (*operator).restore,
+	`^If clients watch or cache keys(.*)`:              (*operator).raiseRevision,
+	"^Start one server with an empty data directory as a cluster of its own, and run `consul snapshot restore ([^`]*)`": func(o *operator, words []string) {
+		must(o.t, o.restoreConsul(o.t, 1, filepath.Join(o.folder, words[0])))
+	},
+	`^Move the folder member/snap of (\S+) aside, and make an empty one`: func(o *operator, words []string) {
+		wipe(o.t, filepath.Join(o.Data(servers(words[0])[0]), "member", "snap"))
+	},
+	`^Move the log of (\S+) out of its folder`: func(o *operator, words []string) { lose("raft.db")(o.t, o.Data(servers(words[0])[0])) },
+	`^Move the folder snapshots of (\S+) out`:  func(o *operator, words []string) { lose("snapshots")(o.t, o.Data(servers(words[0])[0])) },
 	`^Write a file peers.json into the folder "raft" of (\S+), with this line: (\S+)$`: func(o *operator, words []string) {
-		raft := filepath.Dir(find(o.t, o.Data(servers(words[0])[0]), "raft.db")[0])
+		raft := find(o.t, o.Data(servers(words[0])[0]), "raft")[0]
 		must(o.t, os.WriteFile(filepath.Join(raft, "peers.json"), []byte(words[1]), 0o644))
 	},
-	`^Start (\S+), and unseal it`: func(o *operator, words []string) {
-		o.from = words[0]
-		o.Start(servers(words[0])...)
-	},
-	`^If (\S+) accepts a write, go to the last step\. Otherwise stop it, and leave it stopped`: (*operator).keepIfItWorks,
-	`^Add the other members one by one|^Start the other servers`:                               (*operator).refill,
+	`^Start (n\d)(?:, and unseal it)?\. All entries`:                                 func(o *operator, words []string) { o.Start(servers(words[0])...) },
+	`^If (\S+) accepts a write, go to the last step\. Otherwise stop it, and (.*)\.`: (*operator).keepIfItWorks,
+	`^Add the other members one by one|^Start the other servers`:                     (*operator).refill,
 }
 
 func (o *operator) follow() {
 	for i, step := range o.answer.Steps {
-		if o.skips && i < len(o.answer.Steps)-1 {
+		if o.givesUp || o.skips && i < len(o.answer.Steps)-1 {
 			continue
 		}
 		known := false
@@ -107,6 +111,10 @@ func (o *operator) keepIfItWorks(words []string) {
 	if !o.skips {
 		o.Kill(n)
 	}
+	if !o.skips && strings.HasPrefix(words[1], "put the copy") {
+		copyFolder(o.t, o.Data(n), filepath.Join(o.folder, lab.Name(n)))
+	}
+	o.givesUp = !o.skips && strings.HasPrefix(words[1], "restore your latest backup")
 }
 
 // startWorstFirst starts the members with the oldest logs first. As soon as they are a majority, it lets them elect a leader.
@@ -185,16 +193,4 @@ func (o *operator) join(n int) {
 	if !o.Settles(o.Patience) {
 		o.t.Fatalf("%s does not join", lab.Name(n))
 	}
-}
-
-// restore makes a cluster of one from a database. The etcdctl of 3.4 is the only such tool in the lab.
-func (o *operator) restore(words []string) {
-	n := servers(words[0])[0]
-	o.Wipe(n)
-	cmd := exec.Command(o.Tool("usr/bin/etcdctl"), "snapshot", "restore", filepath.Join(o.left[n], "member/snap/db"), "--skip-hash-check",
-		"--data-dir", o.Data(n), "--name", lab.Name(n), "--initial-advertise-peer-urls", peerURL(n),
-		"--initial-cluster", fmt.Sprintf("%s=%s", lab.Name(n), peerURL(n)))
-	_, err := o.Run(cmd)
-	must(o.t, err)
-	o.Start(n)
 }

@@ -15,7 +15,8 @@ import (
 type moment struct {
 	folder  string
 	acked   []string
-	dropped bool // a forced recovery has dropped other acknowledged writes
+	backup  string // the path of one that was taken just before; usually empty
+	dropped bool   // a forced recovery has dropped other acknowledged writes
 }
 
 // of returns the disks of some servers.
@@ -43,6 +44,8 @@ type shelf struct {
 	grown    moment // five voters, of which c has missed the last writes
 	shrunk   moment // e was removed
 	forced   moment // a was made a cluster of one from its disk of current, and took writes
+	restored moment // etcd was restored from the backup of current, and c has missed its last writes
+	foreign  moment // another cluster
 }
 
 // A bench is a cluster with its shelf.
@@ -124,8 +127,10 @@ func (b *bench) live(t *testing.T) {
 	b.Write(b.Leader(), 30)
 	b.Settle()
 	b.awaitSnapshots(t)
+	backup := b.save(t, "current", b.Leader())
 	b.Pause(b.Members()...)
 	b.current = b.keep(t, "current", b.Members()...)
+	b.current.backup = backup
 	b.Resume(b.Members()...)
 	b.Settle()
 	b.Kill(b.c)
@@ -165,6 +170,11 @@ func (b *bench) live(t *testing.T) {
 	b.forced.acked = slices.Concat(b.current.acked, b.forced.acked[before:])
 	b.forced.dropped = slices.ContainsFunc(b.forced.acked, func(key string) bool { return slices.Contains(dropped, key) })
 	b.forced.acked = slices.DeleteFunc(b.forced.acked, func(key string) bool { return slices.Contains(dropped, key) })
+
+	if b.isEtcd() {
+		b.liveRestored(t)
+	}
+	b.liveForeign(t)
 }
 
 // awaitSnapshots waits until each server of Consul or Nomad has a snapshot. etcd and Vault have theirs at once.

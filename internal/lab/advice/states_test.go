@@ -14,9 +14,15 @@ type state struct {
 	damaged int // the server whose disk is damaged
 	damage  damage
 
-	advice string // that survivors must give
+	// Only states from a seed have these.
+	story   string
+	harms   map[int]damage
+	foreign int    // the server whose disk is of another cluster
+	backup  string // the path of a backup that is at hand
+
+	advice string // that survivors must give; empty if any will do
 	exit   int
-	// allOld: every disk is an old copy, which no disk can show. The answer must state that as its condition.
+	// allOld: the disks may be old copies, which they cannot show. The answer must state that as its condition.
 	allOld bool
 	// dropped: an earlier forced recovery has lost writes. The answer must state as its condition that it lost none.
 	dropped bool
@@ -36,7 +42,7 @@ func (b *bench) states() []state {
 	lastKey := behind.acked[len(behind.acked)-2]
 	damagedAhead := "try" // bbolt may overlook a wrong length
 	if b.isEtcd() {
-		damagedAhead = "new-cluster"
+		damagedAhead = "restore"
 	}
 	all := []state{
 		{name: "healthy", acked: now.acked, disks: now.of(A, B, C), advice: "restart"},

@@ -1,0 +1,55 @@
+package status
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+	"github.com/stretchr/testify/require"
+)
+
+// TestConversations compares what somebody has pasted. The samples are synthetic, in the formats of the real tools.
+func TestConversations(t *testing.T) {
+	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+		datadriven.RunTest(t, path, func(_ *testing.T, d *datadriven.TestData) string { return answerTo([]byte(d.Input)) })
+	})
+}
+
+func answerTo(text []byte) string {
+	var o Output
+	o.Read("pasted", text)
+	if o.System() == "" {
+		return "no status output\n"
+	}
+	r := o.Compare()
+	var out strings.Builder
+	for _, f := range r.Findings {
+		fmt.Fprintf(&out, "%s at line %d: %s\n", f.Rule, f.Why[len(f.Why)-1].At.Line, f.Message)
+		if f.Unless != "" {
+			fmt.Fprintf(&out, "  unless %s\n  %s\n", f.Unless, f.Help)
+		}
+	}
+	switch {
+	case r.Agreed != "":
+		fmt.Fprintln(&out, r.Agreed)
+	case len(r.Findings) == 0:
+		fmt.Fprintln(&out, "needs", r.Needs)
+	}
+	return out.String()
+}
+
+func FuzzRead(f *testing.F) {
+	paths, err := filepath.Glob("testdata/*.txt")
+	require.NoError(f, err)
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		require.NoError(f, err)
+		for sample := range strings.SplitSeq(string(text), "\n\n") {
+			f.Add([]byte(sample))
+		}
+	}
+	f.Fuzz(func(t *testing.T, text []byte) { require.NotEmpty(t, answerTo(text)) })
+}

@@ -1,0 +1,21 @@
+//go:build ignore
+
+// Etcdutl has the commands of etcd's tool that the tests use. The tool's own main package cannot be installed with go
+// install, because its go.mod has replace lines.
+package main
+
+import (
+	"os"
+
+	"github.com/spf13/cobra"
+	"go.etcd.io/etcd/etcdutl/v3/etcdutl"
+)
+
+func main() {
+	etcdutl.OutputFormat = "simple"
+	root := &cobra.Command{Use: "etcdutl"}
+	root.AddCommand(etcdutl.NewSnapshotCommand(), etcdutl.NewHashKVCommand())
+	if root.Execute() != nil {
+		os.Exit(1)
+	}
+}
