@@ -123,6 +123,7 @@ soak-joined:
 bench: build ## measure speed and memory: the tables of docs/performance.md
 	@go run ./internal/bench
 	@go run ./internal/bench/histories
+	@go run -C internal/lab ./databases
 
 release-check: ## build a release without publishing it: archives, checksums, SBOMs, and the image where Docker runs
 	internal/release/check.sh

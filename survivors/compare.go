@@ -40,7 +40,7 @@ type Result struct {
 
 // Certain reports whether it is known that Best holds every committed entry, and will be elected.
 func (r *Result) Certain() bool {
-	plain := len(r.Conflicts) == 0 && len(r.Data.Differences) == 0 && r.Data.Err == nil && len(r.Outsiders) == 0
+	plain := len(r.Conflicts) == 0 && len(r.Data.Differences) == 0 && r.Data.Err == nil && r.whichCluster() == ""
 	return r.Plan.Advice == Restart && plain && !r.Assumed && !canOutvote(r.Plan.First, r.Best)
 }
 

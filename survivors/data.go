@@ -84,14 +84,14 @@ func (r *Result) explainDifferences(s *sentences) {
 }
 
 // Misfit says how the members in the database of d differ from those that its own log has agreed on. It is empty if
-// they do not, or if that is not known.
-func (d *Disk) Misfit() string {
+// they do not, or if that is not known. leftovers: the database only has more, as a restore by etcd 3.4 leaves them.
+func (d *Disk) Misfit() (text string, leftovers bool) {
 	from := slices.IndexFunc(d.Configs, func(c Config) bool { return c.Index > d.Applied })
 	if from < 0 {
 		from = len(d.Configs)
 	}
 	if d.Listed == nil || from == 0 || len(d.Damage) > 0 {
-		return ""
+		return "", false
 	}
 	agreed := d.Configs[from-1]
 	fits := func(c Config) bool {
@@ -99,11 +99,13 @@ func (d *Disk) Misfit() string {
 	}
 	// A member that is joining has its list from the others, and a database of etcd 3.4 may be ahead of its index.
 	if !slices.Contains(slices.Concat(agreed.Voters, agreed.Learners), d.Member) || slices.ContainsFunc(d.Configs[from-1:], fits) {
-		return ""
+		return "", false
 	}
 	var wrong []string
+	leftovers = true
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(agreed.Voters, agreed.Learners, d.Listed.Voters, d.Listed.Learners)))) {
 		if has, due := d.Listed.role(id), agreed.role(id); has != due {
+			leftovers = leftovers && due == noMember
 			name := id
 			if d.Names[id] != "" {
 				name = d.Names[id] + " (" + id + ")"
@@ -111,8 +113,10 @@ func (d *Disk) Misfit() string {
 			wrong = append(wrong, fmt.Sprintf("%s is %s there but %s by the log", name, has, due))
 		}
 	}
-	return fmt.Sprintf("the members in the database of %s differ from those that its log has agreed on: %s", d.Name, strings.Join(wrong, "; "))
+	return fmt.Sprintf("the members in the database of %s differ from those that its log has agreed on: %s", d.Name, strings.Join(wrong, "; ")), leftovers
 }
+
+const noMember = "no member"
 
 func (c Config) role(id string) string {
 	switch {
@@ -121,5 +125,5 @@ func (c Config) role(id string) string {
 	case slices.Contains(c.Learners, id):
 		return "a learner"
 	}
-	return "no member"
+	return noMember
 }

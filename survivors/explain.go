@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // sentences collects the reasons of a result.
@@ -44,7 +45,7 @@ func (r *Result) Reasons() []string {
 	}
 	for _, d := range r.Disks {
 		r.explainLeftOut(&s, d)
-		if misfit := d.Misfit(); misfit != "" {
+		if misfit, _ := d.Misfit(); misfit != "" {
 			s.say("Check `etcdctl member list` after the start: %s.", misfit)
 		}
 	}
@@ -278,12 +279,12 @@ func (r *Result) Names(ids ...string) []string { return namesIn(r.all(), r.Syste
 
 // namesIn calls each member after its disk, or else as the disks call it. An address says more than a generated id.
 func namesIn(disks []*Disk, system *System, ids []string) (names []string) {
-	const uuidLength = 36
+	const generated = 12 // characters, at least
 	for _, id := range ids {
 		var own, given, address string
 		for _, d := range disks {
 			for _, member := range d.members() {
-				if d.Addresses[member] == id {
+				if d.Addresses[member] == id && id != "" {
 					id = member
 				}
 			}
@@ -293,7 +294,7 @@ func namesIn(disks []*Disk, system *System, ids []string) (names []string) {
 				own = d.Name
 			}
 			given = cmp.Or(given, d.Names[id])
-			if len(id) == uuidLength {
+			if len(id) >= generated && strings.Trim(id, "0123456789abcdef-") == "" {
 				address = cmp.Or(address, d.Addresses[id])
 			}
 		}

@@ -17,9 +17,19 @@ func (r *Result) Headline() string {
 	case r.undecided():
 		return r.dataHeadline() + " The disks do not show which side is right."
 	case len(r.Data.Differences) > 0:
-		return r.dataHeadline() + " " + r.advice()
+		return r.dataHeadline() + " " + r.advice() + r.whichCluster()
 	}
-	return r.advice()
+	return r.advice() + r.whichCluster()
+}
+
+// whichCluster names the fact on which the advice rests, if the disk of a member has been set aside.
+func (r *Result) whichCluster() string {
+	for _, o := range r.Outsiders {
+		if !o.Disk.Backup && r.Plan.Advice != Hold {
+			return fmt.Sprintf(" That is right only if your clients did not write to the cluster of %s last: %s.", o.Disk.Name, o.Why)
+		}
+	}
+	return ""
 }
 
 func (r *Result) advice() string {
@@ -80,10 +90,8 @@ func (r *Result) restart() string {
 	slices.Sort(all)
 	text := fmt.Sprintf("Start %s again, unchanged: no committed %s is lost.", list(all), r.System.Entry)
 	switch conditions := r.Conditions(); {
-	case len(r.Data.Differences) > 0:
+	case len(r.Data.Differences) > 0, r.whichCluster() != "":
 		text = fmt.Sprintf("Start only %s.", list(all))
-	case len(r.Outsiders) > 0:
-		text = fmt.Sprintf("Start only %s, if theirs is the cluster that your clients wrote to last: %s.", list(all), r.Outsiders[0].Why)
 	case len(conditions) > 0:
 		text += " That holds only if " + list(conditions) + "."
 	}

@@ -48,6 +48,8 @@ func (d *Disk) members() (all []string) {
 func foreign(a, b *Disk) string {
 	ours, theirs := a.members(), b.members()
 	switch {
+	case a.Cluster != "" && b.Cluster != "" && a.Cluster != b.Cluster:
+		return fmt.Sprintf("%s belongs to cluster %s, but %s to cluster %s", a.Name, a.Cluster, b.Name, b.Cluster)
 	case a.Cluster != "" && a.Cluster == b.Cluster, shareEntry(a, b):
 		return ""
 	case a.Origin != 0 && b.Origin != 0 && a.Origin != b.Origin:
@@ -86,8 +88,17 @@ func (r *Result) apart(a, b *Disk) string {
 
 // histories groups disks so that none is apart from another of its group. Those that hold nothing are in no group.
 func (r *Result) histories(disks []*Disk) (groups [][]*Disk) {
-	for _, d := range filter(disks, (*Disk).holdsAnything) {
-		at := slices.IndexFunc(groups, func(group []*Disk) bool { return r.apartFrom(d, group) == "" })
+	disks = filter(disks, (*Disk).holdsAnything)
+	// Sound members show most, so they found the groups.
+	sound := filter(disks, func(d *Disk) bool { return !d.Backup && d.unfit() == "" })
+	for _, d := range slices.Concat(sound, without(disks, sound...)) {
+		fits := func(group []*Disk) bool { return r.apartFrom(d, group) == "" }
+		at := slices.IndexFunc(groups, func(group []*Disk) bool {
+			return fits(group) && slices.ContainsFunc(group, func(other *Disk) bool { return shareEntry(d, other) })
+		})
+		if at < 0 {
+			at = slices.IndexFunc(groups, fits)
+		}
 		if at < 0 {
 			at, groups = len(groups), append(groups, nil)
 		}
@@ -106,36 +117,35 @@ func (r *Result) apartFrom(d *Disk, group []*Disk) (why string) {
 }
 
 // chooseHistory returns the one of several groups that is to go on, or nil if only the operator can know that.
-//
-// Somebody has chosen a restored cluster already, so it goes on if it can do so by itself, or if it has all that the
-// others have. Of unrelated clusters, the only one with a majority goes on.
 func (r *Result) chooseHistory(groups [][]*Disk) []*Disk {
-	restored := func(d *Disk) bool { return d.Restored }
-	var chosen [][]*Disk
-	for _, group := range groups {
-		others := without(slices.Concat(groups...), group...)
-		related := filter(others, func(d *Disk) bool { return foreign(d, group[0]) == "" })
-		members := filter(group, func(d *Disk) bool { return !d.Backup })
-		onlyMembers := len(members) > 0 && !slices.ContainsFunc(others, func(d *Disk) bool { return !d.Backup })
-		canGoOn := len(members) > 1 && len(winners(filter(members, func(d *Disk) bool { return d.unfit() == "" }))) > 0
-		switch {
-		case slices.ContainsFunc(related, restored):
-		case len(related) > 0 && !slices.ContainsFunc(group, restored):
-		case canGoOn, onlyMembers, len(related) == len(others) && r.hasAllOf(group, related):
-			chosen = append(chosen, group)
+	for _, prefers := range []func(group, others []*Disk) bool{r.hasAllOf, inUse} {
+		var chosen [][]*Disk
+		for _, group := range groups {
+			if prefers(group, without(slices.Concat(groups...), group...)) {
+				chosen = append(chosen, group)
+			}
+		}
+		if len(chosen) == 1 {
+			return chosen[0]
 		}
 	}
-	if len(chosen) != 1 {
-		return nil
-	}
-	return chosen[0]
+	return nil
+}
+
+// inUse reports whether a group seems to be the cluster that its operator means, beside some stray disks: it has several
+// disks or the only ones of members, and none of the others was restored from it.
+func inUse(group, others []*Disk) bool {
+	isMember := func(d *Disk) bool { return !d.Backup }
+	successor := func(d *Disk) bool { return d.Restored && foreign(d, group[0]) == "" }
+	several := len(group) > 1 || !slices.ContainsFunc(others, isMember)
+	return several && slices.ContainsFunc(group, isMember) && !slices.ContainsFunc(others, successor)
 }
 
 // hasAllOf reports whether the database of some disk of a group goes on from all that the other disks have committed.
 func (r *Result) hasAllOf(group, others []*Disk) bool {
 	return !slices.ContainsFunc(others, func(old *Disk) bool {
 		continues := func(d *Disk) bool { return r.Data.Continues(d.Data, old.Data) }
-		return old.Data == nil || old.Data.Unapplied() || !slices.ContainsFunc(group, continues)
+		return old.Data == nil || !old.Backup && old.Data.Unapplied() || !slices.ContainsFunc(group, continues)
 	})
 }
 

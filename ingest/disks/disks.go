@@ -144,24 +144,27 @@ func below(top string) (found []*survivors.Disk, err error) {
 	return found, err
 }
 
-// oneCluster refuses disks that cannot be compared: of several clusters, or two of one member.
+// oneCluster refuses disks that cannot be compared: of several systems, each of another cluster, or two of one member.
 func oneCluster(all []*survivors.Disk) error {
-	member := map[string]*survivors.Disk{}
-	var named *survivors.Disk // the first that has a cluster id
+	type identity struct{ cluster, member string }
+	seen := map[identity]*survivors.Disk{}
+	var named []*survivors.Disk // those that have a cluster id
+	clusters := map[string]bool{}
 	for _, d := range all {
 		if first := all[0]; d.System.Name != first.System.Name {
 			return fmt.Errorf("%s is a disk of %s, and %s one of %s: name the disks of one cluster", first.Path, first.System.Name, d.Path, d.System.Name)
 		}
-		if d.Cluster != "" {
-			named = cmp.Or(named, d)
-			if d.Cluster != named.Cluster {
-				return fmt.Errorf("%s belongs to cluster %s, but %s to cluster %s: name the disks of one cluster", named.Path, named.Cluster, d.Path, d.Cluster)
-			}
-		}
-		if other := member[d.Member]; other != nil && d.Member != "" {
+		if other := seen[identity{d.Cluster, d.Member}]; other != nil && d.Member != "" {
 			return fmt.Errorf("%s and %s are both disks of %s: name only the latest", other.Path, d.Path, cmp.Or(d.Names[d.Member], d.Member))
 		}
-		member[d.Member] = d
+		seen[identity{d.Cluster, d.Member}] = d
+		if d.Cluster != "" {
+			named, clusters[d.Cluster] = append(named, d), true
+		}
+	}
+	if len(named) > 1 && len(clusters) == len(named) && !slices.ContainsFunc(all, func(d *survivors.Disk) bool { return d.Backup }) {
+		a, b := named[0], named[1]
+		return fmt.Errorf("%s belongs to cluster %s, but %s to cluster %s: name the disks of one cluster", a.Path, a.Cluster, b.Path, b.Cluster)
 	}
 	return nil
 }

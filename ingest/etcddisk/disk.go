@@ -137,13 +137,21 @@ func (r *reader) cannotStart(why string) { r.disk.CannotStart = cmp.Or(r.disk.Ca
 // done completes the disk.
 func (r *reader) done() *survivors.Disk {
 	d := r.disk
-	for id, m := range r.db.members {
+	note := func(id string, m member) {
 		if m.Name != "" {
 			d.Names[id] = m.Name
 		}
 		if len(m.PeerURLs) > 0 {
 			d.Addresses[id] = m.PeerURLs[0]
 		}
+	}
+	for _, c := range r.changes { // in case the database is lost
+		if len(c.steps) == 1 {
+			note(c.steps[0].id, c.member)
+		}
+	}
+	for id, m := range r.db.members {
+		note(id, m)
 	}
 	if r.node != 0 {
 		d.Member = memberID(r.node)
@@ -157,7 +165,7 @@ func (r *reader) done() *survivors.Disk {
 	d.Configs = r.configs()
 	d.Forced = r.forced()
 	d.Blank = r.blank()
-	d.Listed, d.UsesListed = r.db.listed(), atLeast(r.db.version, 3, 6)
+	d.Listed, d.UsesListed = r.db.listed(), atLeast(cmp.Or(r.db.version, r.db.clusterVersion), 3, 6)
 	d.Restored = r.restored()
 	if d.Data = r.db.contents; d.Data != nil {
 		d.Applied, d.DataPath = r.db.applied, r.db.path

@@ -7,7 +7,8 @@
 // than it has elsewhere; "torn" and "damaged" say how the log ends.
 //
 // "voters=7:n1,n2+n4" says that n1 and n2 vote from entry 7 on, and that n4 is a learner. "voters=n1/x" ties a voter to
-// the disk with "directory=x". "leader", "applied", "forced", "blank", "stuck" and "maystart" set the other fields of a disk.
+// the disk with "directory=x". "leader", "applied", "forced", "blank", "stuck", "maystart", "restored" and "backup" set the
+// other fields of a disk. "salvage=log" and "salvage=snapshot" say which part of an unfit one is sound.
 package disklines
 
 import (
@@ -67,6 +68,12 @@ func Parse(line string) (*Disk, error) {
 			d.Damage = []survivors.Damage{{Where: "the log", What: "the checksum does not match"}}
 		case "maystart":
 			d.MayStart = true
+		case "restored":
+			d.Restored = true
+		case "backup":
+			d.Backup, d.Member = true, ""
+		case "salvage":
+			d.Salvage = &survivors.Salvage{DropsLog: value == "snapshot"}
 		case "nameless":
 			d.Member = ""
 		default:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -38,8 +39,12 @@ func (e *Evidence) checkDisks(out *outcome, o Options) {
 			out.unread = append(out.unread, fmt.Sprintf("%s is damaged: %s: %s", in.path, damage.Where, damage.What))
 		}
 	}
-	disks.Name(all)
-	for _, cluster := range clusters(all) {
+	var groups [][]*survivors.Disk
+	for _, run := range runs(all) {
+		disks.Name(run)
+		groups = append(groups, clusters(run)...)
+	}
+	for _, cluster := range groups {
 		r := survivors.CompareWithProgress(cluster, o.Progress)
 		if err := r.Data.Err; err != nil {
 			out.unread = append(out.unread, err.Error())
@@ -48,6 +53,35 @@ func (e *Evidence) checkDisks(out *outcome, o Options) {
 		}
 		out.addCluster(r, cluster)
 	}
+}
+
+// runs keeps the disks in several folders apart, if these have the same members. The runs of a test often have the same ids.
+func runs(all []*survivors.Disk) [][]*survivors.Disk {
+	folders := func(d *survivors.Disk) []string { return strings.Split(filepath.ToSlash(d.Path), "/") }
+	for i, a := range all {
+		for _, b := range all[:i] {
+			x, y := folders(a), folders(b)
+			depth := 0
+			for depth < min(len(x), len(y)) && x[depth] == y[depth] {
+				depth++
+			}
+			if a.Member == "" || a.Member != b.Member || depth >= min(len(x), len(y))-1 {
+				continue
+			}
+			var inside, outside []*survivors.Disk
+			for _, d := range all {
+				if own := folders(d); len(own) > depth && slices.Equal(own[:depth+1], x[:depth+1]) {
+					inside = append(inside, d)
+				} else {
+					outside = append(outside, d)
+				}
+			}
+			if len(inside) > 1 {
+				return slices.Concat(runs(outside), runs(inside))
+			}
+		}
+	}
+	return [][]*survivors.Disk{all}
 }
 
 // clusters groups disks by the id of their cluster. A disk without one goes with the first that knows one of its members.
@@ -202,16 +236,18 @@ func differenceFinding(d states.Difference, cluster []*survivors.Disk) status.Fi
 
 // misfitFinding reports a database whose members are not those of its log.
 func misfitFinding(d *survivors.Disk) *status.Finding {
-	misfit := d.Misfit()
+	misfit, leftovers := d.Misfit()
 	if misfit == "" {
 		return nil
 	}
 	at := report.Position{Source: d.Path, Line: d.Applied, Unit: "entry"}
-	f := &status.Finding{Rule: "I09", Message: misfit, Why: []status.Clue{{At: at, Server: d.Name, Text: "has applied the change, and its database does not show it"}}}
+	f := &status.Finding{Rule: "I09", Message: misfit, Why: []status.Clue{{At: at, Server: d.Name, Text: "has applied all changes of members up to here"}}}
 	f.Help = "compare with `etcdctl member list`"
 	if !d.UsesListed {
-		f.Unless = "no harm is done yet: etcd goes by the list in its database only from 3.6 on"
-		f.Help = "before you upgrade to 3.6, upgrade to the newest release of 3.5, which repairs the list"
+		f.Help = "etcd goes by this list from 3.6 on; before you upgrade to that, upgrade to the newest release of 3.5, which repairs it"
+	}
+	if !d.UsesListed && leftovers {
+		f.Unless = "they are left over from a restored backup, which does no harm before 3.6"
 	}
 	return f
 }
