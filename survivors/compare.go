@@ -40,7 +40,7 @@ type Result struct {
 
 // Certain reports whether it is known that Best holds every committed entry, and will be elected.
 func (r *Result) Certain() bool {
-	plain := len(r.Conflicts) == 0 && len(r.Data.Differences) == 0 && r.Data.Err == nil && r.whichCluster() == ""
+	plain := len(r.Conflicts) == 0 && len(r.Data.Differences) == 0 && r.Data.Err == nil && r.whichCluster() == "" && r.unprovenStart() == ""
 	return r.Plan.Advice == Restart && plain && !r.Assumed && !canOutvote(r.Plan.First, r.Best)
 }
 
@@ -111,7 +111,8 @@ func (r *Result) all() []*Disk { return slices.Concat(r.Disks, r.Backups) }
 
 // holdsAnything reports whether there is anything to advise on.
 func (r *Result) holdsAnything() bool {
-	return r.Best != nil || slices.ContainsFunc(r.all(), (*Disk).holdsAnything)
+	hasHeld := func(d *Disk) bool { return d.holdsAnything() || d.Commit+d.Beyond.Index > 0 || len(d.Damage) > 0 }
+	return r.Best != nil || slices.ContainsFunc(r.all(), hasHeld)
 }
 
 // unfit says why a member must not be started from its disk; empty if it may be.

@@ -102,6 +102,8 @@ type Disk struct {
 	Listed     *Config
 	UsesListed bool
 
+	SnapshotTime int64 // when its snapshot was written, in ms since 1970 by its own clock; 0 if unknown
+
 	Forced uint64 // the first entry that was written to make a new cluster by force; 0 if the log shows none
 	Blank  bool   // it has only the entries that a member writes by itself when it starts with an empty folder
 

@@ -92,6 +92,8 @@ func (r *Result) restart() string {
 	switch conditions := r.Conditions(); {
 	case len(r.Data.Differences) > 0, r.whichCluster() != "":
 		text = fmt.Sprintf("Start only %s.", list(all))
+	case r.unprovenStart() != "":
+		text = fmt.Sprintf("These disks cannot tell whether they share a history. If %s, start %s again, unchanged.", r.unprovenStart(), list(all))
 	case len(conditions) > 0:
 		text += " That holds only if " + list(conditions) + "."
 	}
@@ -119,10 +121,21 @@ func (r *Result) Conditions() (all []string) {
 	if r.Best.Forced > 0 || r.forced != nil {
 		all = append(all, "the earlier forced recovery lost nothing")
 	}
-	if unproven := r.unproven(r.Best, slices.Concat(r.Plan.First, r.Plan.Then)); len(unproven) > 0 {
-		all = append(all, oneHistory(r.Best, unproven))
+	if fact := r.unprovenStart(); fact != "" {
+		all = append(all, fact)
 	}
 	return all
+}
+
+// unprovenStart names the fact to settle, if a restart combines disks that do not show one history. It is usually empty.
+func (r *Result) unprovenStart() string {
+	if r.Plan.Advice != Restart {
+		return ""
+	}
+	if unproven := r.unproven(r.Best, slices.Concat(r.Plan.First, r.Plan.Then)); len(unproven) > 0 {
+		return oneHistory(r.Best, unproven)
+	}
+	return ""
 }
 
 // oneHistory is the fact that the operator must settle for disks that share no entry with d.

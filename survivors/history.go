@@ -161,7 +161,13 @@ func (r *Result) showsHistoryOf(a, b *Disk) bool {
 	case len(a.System.Restore) > 0: // a restore may keep the voters
 		return false
 	}
-	// A new generation rewrites the list of voters.
+	// A new generation rewrites the list of voters. If it is set up with the same ones, its indexes begin again.
+	if a.Snapshot.Index > b.Snapshot.Index {
+		a, b = b, a
+	}
+	if b.SnapshotTime > 0 && a.SnapshotTime > b.SnapshotTime && a.Last().Index < b.Snapshot.Index {
+		return false
+	}
 	return slices.ContainsFunc(a.Configs, func(x Config) bool {
 		return slices.ContainsFunc(b.Configs, func(y Config) bool { return x.Index == y.Index && sameMembers(x.Voters, y.Voters) })
 	})
@@ -191,9 +197,9 @@ func (r *Result) explainHistories(s *sentences) {
 		if c := most.Configs; len(c) > 0 {
 			voters := namesIn(group, r.System, c[len(c)-1].Voters)
 			slices.Sort(voters)
-			text += ", whose voters are " + list(voters)
+			text += ". Its voters are " + list(voters)
 		}
-		if most.Member != "" {
+		if most.Member != "" && most.Member != most.Name {
 			text += ". The id of " + most.Name + " is " + most.Member
 		}
 		s.say("%s.", text)

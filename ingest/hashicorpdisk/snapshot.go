@@ -52,6 +52,8 @@ func (r *reader) snapshots(dir string) {
 			continue
 		}
 		r.load(survivors.ID{Index: m.Index, Term: m.Term}, r.config(m.ConfigurationIndex, m.Configuration.Servers))
+		var term, index uint64
+		_, _ = fmt.Sscanf(filepath.Base(m.folder), "%d-%d-%d", &term, &index, &d.SnapshotTime) // otherwise it stays unknown
 		r.noteRegistrations(filepath.Join(m.folder, "state.bin"))
 		return
 	}
