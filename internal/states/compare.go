@@ -46,7 +46,10 @@ type pair struct {
 	gaps     map[Part]*gap
 }
 
-func (p *pair) busy() bool { return p.sides[0].busy() || p.sides[1].busy() }
+func (p *pair) blur() uint64 { return max(p.sides[0].blur(), p.sides[1].blur()) }
+
+// lag is how many more entries one side has applied.
+func (p *pair) lag() uint64 { return distance(p.sides[0].Applied, p.sides[1].Applied) }
 
 // named is how many rows of each class are named.
 const named = 3
@@ -203,9 +206,6 @@ func (c *comparison) differences(part Part) (all []Difference) {
 
 // nearest returns the pair that shows best how two camps differ: a proof, with as little lag as possible.
 func (c *comparison) nearest(part Part, some, others []*Database) (best *pair) {
-	lag := func(p *pair) uint64 {
-		return max(p.sides[0].Applied, p.sides[1].Applied) - min(p.sides[0].Applied, p.sides[1].Applied)
-	}
 	for _, a := range some {
 		for _, b := range others {
 			p := find(c.pairs, a, b)
@@ -213,7 +213,7 @@ func (c *comparison) nearest(part Part, some, others []*Database) (best *pair) {
 			case p == nil || p.gaps[part] == nil:
 			case best == nil, best.gaps[part].fragile && !p.gaps[part].fragile:
 				best = p
-			case best.gaps[part].fragile == p.gaps[part].fragile && lag(p) < lag(best):
+			case best.gaps[part].fragile == p.gaps[part].fragile && p.lag() < best.lag():
 				best = p
 			}
 		}

@@ -101,7 +101,8 @@ func (c *comparison) historyGap(p *pair) *gap {
 		g.revision = min(a.Revision, b.Revision) + 1
 		g.earlier = g.revision <= compacted
 	}
-	g.fragile = !p.fork.contradicts && p.busy()
+	recent := max(a.Revision, b.Revision) < g.revision+p.lag()+p.blur()
+	g.fragile = !p.fork.contradicts && p.blur() > 0 && recent
 	return g
 }
 

@@ -42,11 +42,18 @@ func (d *Database) Unapplied() bool {
 	return d.Log == nil || slices.ContainsFunc(d.Log.after(d.Applied), func(w Write) bool { return w.Part == Keys || w.Part == "" })
 }
 
-// busy reports whether d and its log are of different moments, so that it may have been copied while it was written.
-func (d *Database) busy() bool {
-	writesKeys := func(w Write) bool { return w.Part == Keys || !d.Loose }
-	return d.Log != nil && (d.Log.Last < d.Applied || slices.ContainsFunc(d.Log.after(d.Applied), writesKeys))
+// blur is over how many entries the pages of d may be spread, if it was copied while it was written. That is 0 if d and
+// its log are of one moment. Otherwise the distance between them shows how fast entries came, and a large file takes longer.
+func (d *Database) blur() uint64 {
+	movesIndex := func(w Write) bool { return w.Part == Keys || !d.Loose }
+	if d.Log == nil || d.Log.Last >= d.Applied && !slices.ContainsFunc(d.Log.after(d.Applied), movesIndex) {
+		return 0
+	}
+	const least, margin, bytesPerEntry = 16, 4, 1 << 20
+	return least + margin*distance(d.Log.Last, d.Applied) + uint64(d.Size/bytesPerEntry)
 }
+
+func distance(a, b uint64) uint64 { return max(a, b) - min(a, b) }
 
 // A rowSet is some rows of a table.
 type rowSet struct {

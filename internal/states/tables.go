@@ -5,9 +5,6 @@ import (
 	"slices"
 )
 
-// tornEntries is how many entries a server is taken to apply, at most, while its database is being copied.
-const tornEntries = 1000
-
 // compareTable compares the rows of one part for each pair, in one pass over each database.
 func (c *comparison) compareTable(part Part) {
 	type tally struct {
@@ -66,9 +63,10 @@ func (p *pair) excused(part Part) rowSet {
 // recent returns the rows that may be from another moment than the rest, if a side was copied while it was written.
 func (p *pair) recent(part Part) rowSet {
 	var writes []Write
+	blur, behind := p.blur(), min(p.sides[0].Applied, p.sides[1].Applied)
 	for _, d := range p.sides {
-		if d.Log != nil && p.busy() {
-			writes = slices.Concat(writes, d.Log.after(d.Applied-min(d.Applied, tornEntries)))
+		if d.Log != nil && blur > 0 {
+			writes = slices.Concat(writes, d.Log.after(behind-min(behind, blur)))
 		}
 	}
 	return written(part, writes)
