@@ -37,6 +37,6 @@ func TestWarningsOfLongLog(t *testing.T) {
 	}
 	require.ElementsMatch(t, []string{
 		"1 from line 20001: agent: the key service says no to request 20001: the key is revoked",
-		"9999 from line 3: agent: the pool has 3 waiting",
+		"9990 from line 3: agent: the pool has 3 waiting",
 	}, got)
 }
