@@ -146,6 +146,14 @@ func TestLongHistory(t *testing.T) {
 	require.Equal(t, &Proof{Anomaly: Unwritten, Ops: []*Op{last}, Culprit: last}, got)
 }
 
+// TestCulprit: of two reads that overlap, the one that returns the new value is right.
+func TestCulprit(t *testing.T) {
+	write := &Op{Kind: Write, Value: "a", Call: 1, Return: 2}
+	stale, right := &Op{Kind: Read, Call: 3, Return: 5}, &Op{Kind: Read, Value: "a", Call: 4, Return: 6}
+	want := &Proof{Anomaly: StaleRead, Ops: []*Op{write, stale}, Culprit: stale, Missed: write}
+	require.Equal(t, want, Register([]*Op{write, stale, right}, "", ample).Proof)
+}
+
 func TestBudget(t *testing.T) {
 	var ops []*Op
 	for i := range 24 { // all overlap, and each value is read

@@ -27,7 +27,7 @@ func prove(ops []*Op, initial string, reached int64, budget Budget) *Proof {
 	for n := 2; ; n *= 2 {
 		kept := suspects[:min(n, len(suspects))]
 		if p.proves(kept) {
-			return p.explain(p.shrink(slices.Clone(kept)))
+			return p.explain(p.preferWrites(p.shrink(slices.Clone(kept))))
 		}
 		if n >= len(suspects) {
 			stuck := slices.DeleteFunc(suspects, func(o *Op) bool { return o.Return < reached })
@@ -50,6 +50,23 @@ func (p *prover) shrink(kept []*Op) []*Op {
 				kept = rest
 			} else {
 				i += size
+			}
+		}
+	}
+	return kept
+}
+
+// preferWrites puts a write in the place of a read of its value, where the proof allows it. Such a read is right, and only
+// shows that the write took effect. Left in the proof, it might be taken for the culprit.
+func (p *prover) preferWrites(kept []*Op) []*Op {
+	for i, o := range kept {
+		if o.Kind != Read {
+			continue
+		}
+		for _, source := range p.sources(o) {
+			other := slices.Concat(kept[:i], []*Op{source}, kept[i+1:])
+			if source.definite() && !slices.Contains(kept, source) && p.proves(other) {
+				return p.preferWrites(p.shrink(other))
 			}
 		}
 	}
