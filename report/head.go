@@ -195,8 +195,13 @@ func (w *writer) head(r *Report, all []entry, indent string) {
 		}
 	}
 	advised := make(map[string]bool) // a next step is printed once, even if it names another server
+	dated := r.Dates() == ""
 	for k, e := range all {
 		margin := indent
+		if isTime := strings.Contains(places[k], ":"); isTime && !dated {
+			w.printf("  %s:\n", r.Dates())
+			dated = true
+		}
 		if places[k] != "" {
 			margin = fmt.Sprintf("  %-*s  ", width, places[k])
 		}

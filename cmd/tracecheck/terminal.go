@@ -10,6 +10,7 @@ import (
 	"github.com/schollz/progressbar/v3"
 
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 // colored says whether to colour what goes to w.
@@ -76,7 +77,7 @@ func (p *progress) ofDatabases(w io.Writer) func(read, total int64) {
 func (p *progress) newBar(name string, size int64) *progressbar.ProgressBar {
 	return progressbar.NewOptions64(size,
 		progressbar.OptionSetWriter(p.w), progressbar.OptionShowBytes(true), progressbar.OptionClearOnFinish(),
-		progressbar.OptionSetDescription(name), progressbar.OptionThrottle(100*time.Millisecond))
+		progressbar.OptionSetDescription(report.Plain(name)), progressbar.OptionThrottle(100*time.Millisecond))
 }
 
 // clear removes the bar before anything else is written.

@@ -58,6 +58,56 @@ func TestManyElections(t *testing.T) {
 	shot(t, ctx, "many-elections")
 }
 
+// restarts writes the logs of three members of etcd, whose followers crash and start again 10,000 times.
+func restarts(t testing.TB) (folder string) {
+	var logs [3]bytes.Buffer
+	ids := [3]string{"1d4a77c09e35b821", "6b90f2e4a1c7d553", "a83c15d7f0926e4b"}
+	random, now := rand.New(rand.NewPCG(1, 1)), time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	write := func(n int, format string, args ...any) {
+		now = now.Add(time.Millisecond)
+		fmt.Fprintf(&logs[n], `{"level":"info","ts":%q,"logger":"raft","msg":%q}`+"\n", now.Format(time.RFC3339Nano), fmt.Sprintf(format, args...))
+	}
+	write(0, "%s became leader at term 2", ids[0])
+	for k := range 10_002 {
+		n := 1 + k%2
+		now = now.Add(time.Duration(20+random.IntN(1+k/50)) * time.Second)
+		write(n, "%s became follower at term 2", ids[n])
+		write(n, "newRaft %s [peers: [], term: 2, commit: 9, applied: 0, lastindex: 9, lastterm: 2]", ids[n])
+		write(n, "raft.node: %s elected leader %s at term 2", ids[n], ids[0])
+	}
+	folder = t.TempDir()
+	for n := range logs {
+		if err := os.WriteFile(filepath.Join(folder, fmt.Sprintf("n%d.log", n+1)), logs[n].Bytes(), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return folder
+}
+
+// TestManyIncidents: the strip has a histogram until few enough are in view, and the list stays short.
+func TestManyIncidents(t *testing.T) {
+	ctx := tab(t)
+	open(t, ctx, 1280, false, restarts(t))
+	holds(t, ctx, "there are many", `data.incidents.length >= 1000`)
+	appears(t, ctx, "#strip .bin")
+	holds(t, ctx, "the strip and the list are small", `document.querySelectorAll("#strip svg *").length < 3000 && data.rows.length < 1000`)
+	shot(t, ctx, "many-incidents")
+	holds(t, ctx, "single incidents appear", `strip.zoom(0.002), !document.querySelector("#strip .bin")`)
+}
+
+// BenchmarkOpen reports the CPU time of the page's main thread until a page with 10,000 incidents is ready.
+func BenchmarkOpen(b *testing.B) {
+	folder := restarts(b)
+	for b.Loop() {
+		ctx := tab(b)
+		if _, err := chromedp.Call(ctx, performance.Enable, performance.EnableParams{}); err != nil {
+			b.Fatal(err)
+		}
+		open(b, ctx, 1280, false, folder)
+		b.ReportMetric(threadTime(b, ctx), "ms/open")
+	}
+}
+
 // BenchmarkZoom zooms from the whole run down to single lines and back. It reports the CPU time of the page's main
 // thread, which includes layout and paint. A frame lasts 16.7 ms.
 func BenchmarkZoom(b *testing.B) {

@@ -206,11 +206,13 @@ func TestOpens(t *testing.T) {
 			ctx := tab(t)
 			open(t, ctx, c.width, c.dark, c.trace)
 			holds(t, ctx, "a violation is selected", `document.querySelector("[aria-current=true]").classList.contains("violation")`)
-			holds(t, ctx, "it is in view", inView)
+			holds(t, ctx, "the verdict is in view", `scrollY === 0`)
 			holds(t, ctx, "nothing is wider than the window", fits)
 			holds(t, ctx, "text has a contrast of 4.5 to 1", contrast)
 			accessible(t, ctx)
 			shot(t, ctx, c.name)
+			click(t, ctx, "#violation", "violation")
+			holds(t, ctx, "the button brings the violation into view", inView)
 		})
 	}
 }
@@ -278,6 +280,26 @@ func TestIncidents(t *testing.T) {
 	shot(t, ctx, "incidents")
 	click(t, ctx, "aside .clue", "starts")
 	appears(t, ctx, ".piece [aria-current=true]")
+}
+
+// TestAccident: the page names the day, chooses the accident and not the restart before it, and shows only known states.
+func TestAccident(t *testing.T) {
+	ctx := tab(t)
+	open(t, ctx, 1280, false, "--skip", "I01,I08,V01,V02", "samples/hashicorp/vault-2.0-forced/trace")
+	holds(t, ctx, "the day and the zone are named", `document.getElementById("meta").textContent.includes("25 December 2026, times in UTC")`)
+	holds(t, ctx, "the accident is chosen", `document.querySelector(".accident[aria-current=true]").textContent.includes("forced") && scrollY === 0`)
+	holds(t, ctx, "it looks graver than a restart", `new Set([...document.querySelectorAll(".incident .card")].map(card => getComputedStyle(card).backgroundColor)).size === 2`)
+	holds(t, ctx, "no commit index is invented", `data.rows.every(row => row.states.every(state => state?.[4] !== "0"))`)
+	holds(t, ctx, "the states agree with the lanes", `data.rows.every(row => row.states.every((state, k) => !state?.[1] || +state[1] === row.lanes[k][1]))`)
+	shot(t, ctx, "accident")
+}
+
+// TestOperations: the operations that prove a stale read stand under the lanes.
+func TestOperations(t *testing.T) {
+	ctx := tab(t)
+	open(t, ctx, 1280, false, "samples/history/etcd-3.4-serializable/trace")
+	holds(t, ctx, "they are drawn", `document.querySelectorAll("#strip .operation").length >= 2`)
+	shot(t, ctx, "operations")
 }
 
 // TestKeys: the page can be used without a mouse, and the lines of the log open.

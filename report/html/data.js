@@ -64,7 +64,7 @@ function sign(kind, x, y, color) {
     case Sign.starts: return draw("rect", { x: x - 6, y: y - 1.5, width: 12, height: 3, fill: "var(--ink)" });
     case Sign.stops: return draw("rect", { x: x - 4, y: y - 4, width: 8, height: 8, fill: "var(--ink)" });
     case Sign.over: return dot(4, "var(--paper)", color);
-    case Sign.begins: return draw("path", { d: `M${x} ${y - 7}l7 7l-7 7l-7 -7z`, fill: "var(--unsure)", stroke: "var(--paper)", "stroke-width": 1.5 });
+    case Sign.begins: return draw("path", { d: `M${x} ${y - 7}l7 7l-7 7l-7 -7z`, fill: color, stroke: "var(--paper)", "stroke-width": 1.5 });
     case Sign.snapshot: return draw("rect", { x: x - 4, y: y - 4, width: 8, height: 8, fill: "var(--paper)", stroke: "var(--ink)", "stroke-width": 2 });
   }
   return dot(4, "var(--bad)", "var(--paper)");

@@ -38,6 +38,7 @@ func script() (all []byte) {
 type page struct {
 	Report  any      `json:"report"` // as -o json has it
 	Name    string   `json:"name"`   // of the trace, in short
+	Dates   string   `json:"dates"`  // the day and the zone of its times; empty if it has none
 	Servers []server `json:"servers"`
 	Rows    []row    `json:"rows"`
 
@@ -89,7 +90,7 @@ func Write(out io.Writer, r *report.Report, lines *Pieces, others []string) erro
 	if err := lines.pack(); err != nil {
 		return err
 	}
-	p := &page{Report: report.Document(r), Name: cmp.Or(r.Folder, r.Trace), Others: others, Sources: lines.sources, story: r.Story}
+	p := &page{Report: report.Document(r), Name: cmp.Or(r.Folder, r.Trace), Dates: r.Dates(), Others: others, Sources: lines.sources, story: r.Story}
 	named := p.fill(r, lines)
 	lines.thin(named)
 	p.Zero = p.since(lines.zero)

@@ -24,6 +24,8 @@ type incident struct {
 	band
 	Lane int    `json:"lane"`
 	Gist string `json:"gist"`
+
+	Accident bool `json:"accident,omitempty"` // data may be gone because of it
 }
 
 func (p *page) band(from, to story.Place) band {
@@ -34,12 +36,12 @@ func (p *page) band(from, to story.Place) band {
 	return b
 }
 
-// addIncidents places the incidents and outages, and returns their lines. A server that has no lane yet gets an empty one, as
+// addIncidents places the incidents and outages. A server that has no lane yet gets an empty one, as
 // all do in a trace of several groups.
-func (p *page) addIncidents(r *report.Report) (named []report.Position) {
+func (p *page) addIncidents(r *report.Report) {
 	p.Incidents, p.Outages = []incident{}, []band{}
 	if r.Story == nil {
-		return nil
+		return
 	}
 	var missing []string
 	for _, i := range r.Story.Incidents {
@@ -52,15 +54,11 @@ func (p *page) addIncidents(r *report.Report) (named []report.Position) {
 		p.Servers = append(p.Servers, server{Name: name})
 	}
 	for _, i := range r.Story.Incidents {
-		p.Incidents = append(p.Incidents, incident{p.band(i.From, i.To), p.lane(i.Server), i.Gist()})
-		for _, clue := range i.Evidence {
-			named = append(named, r.Place(clue.Ref))
-		}
+		p.Incidents = append(p.Incidents, incident{p.band(i.From, i.To), p.lane(i.Server), i.Gist(), i.Kind.Accident()})
 	}
 	for _, o := range r.Story.Outages {
 		p.Outages = append(p.Outages, p.band(o.From, o.To))
 	}
-	return named
 }
 
 // lane returns the number of a server's lane, or -1.

@@ -27,6 +27,24 @@ const incidents = {
    */
   of: row => ({ ...report.story.incidents[row.incident], ...data.incidents[row.incident] }),
 
+  /** crowded is set while the strip shows so many that they are drawn as a histogram. */
+  crowded: false,
+
+  /**
+   * @param {Row} row
+   * @returns {boolean}
+   */
+  isAccident: row => row.kind === "incident" && Boolean(data.incidents[row.incident].accident),
+
+  /**
+   * gravest returns the number of the row of the first accident, or else of the first incident; -1 if there is none.
+   * @returns {number}
+   */
+  gravest() {
+    const accident = data.rows.findIndex(incidents.isAccident);
+    return accident >= 0 ? accident : data.rows.findIndex((/** @type {Row} */ row) => row.kind === "incident");
+  },
+
   /** @param {Row} row */
   follows: row => row.incident >= 0 && row.kind !== "incident",
 
@@ -56,16 +74,49 @@ const incidents = {
    */
   outages(picture, height) {
     const { strip } = incidents.parts();
+    /** @type {[number, number][]} those that touch each other are one */
+    const stretches = [];
     for (const outage of data.outages) {
-      const [left, right] = incidents.ends(outage, true);
+      const [left, right] = incidents.ends(outage, true), last = stretches.at(-1);
       if (right < strip.left - 6 || left > strip.width) continue;
+      if (last && left >= last[0] && left <= last[1]) last[1] = Math.max(last[1], right); else stretches.push([left, right]);
+    }
+    for (const [left, right] of stretches) {
       picture.append(draw("rect", { class: "outage", x: left, y: 18, width: right - left, height: height - 18 }, draw("title", {}, "No leader is seen")));
     }
+  },
+
+  /**
+   * histogram draws how many incidents begin in each few pixels of each lane, if there are too many to draw each.
+   * @param {SVGElement} picture
+   * @returns {boolean} whether there are
+   */
+  histogram(picture) {
+    const { strip } = incidents.parts(), most = 100, binWidth = 8, tallest = 24;
+    /** @type {Map<string, {x: number, lane: number, count: number}>} */
+    const bins = new Map();
+    let shown = 0, highest = 0;
+    for (const { from, lane } of data.incidents) {
+      const x = binWidth * Math.floor(strip.x(strip.axis.position(from)) / binWidth);
+      if (x < strip.left - binWidth || x > strip.width) continue;
+      const bin = bins.get(`${lane} ${x}`) ?? { x, lane, count: 0 };
+      bins.set(`${lane} ${x}`, bin);
+      highest = Math.max(highest, ++bin.count);
+      shown++;
+    }
+    if (shown <= most) return false;
+    for (const { x, lane, count } of bins.values()) {
+      const height = Math.max(3, tallest * count / highest), y = strip.y(lane) + tallest / 2 - height;
+      picture.append(draw("rect", { class: "bin", x, y, width: binWidth - 2, height }, draw("title", {}, plural(count, "incident"))));
+    }
+    return true;
   },
 
   /** @param {SVGElement} picture */
   bars(picture) {
     const { strip } = incidents.parts();
+    incidents.crowded = incidents.histogram(picture);
+    if (incidents.crowded) return;
     for (const [k, place] of data.incidents.entries()) {
       const { kind, text } = report.story.incidents[k];
       const away = ["down", "stopped", "paused", "cut-off", "unreachable"].includes(kind);

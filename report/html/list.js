@@ -9,7 +9,7 @@ list.render = () => {
   data.rows.forEach((row, k) => {
     const above = data.rows[k - 1], passed = above && data.sources.length === 1 ? row.line - above.line - 1 : 0;
     if (passed > 0 && !incidents.hidden(row)) items.push(list.between(passed, before, gap, row));
-    const button = make("button", { className: `row ${row.kind}${incidents.follows(row) ? " follows" : ""}` },
+    const button = make("button", { className: `row ${row.kind}${incidents.follows(row) ? " follows" : ""}${incidents.isAccident(row) ? " accident" : ""}` },
       make("span", { className: "clock" }, row.clock),
       list.lanes(row, before, gap),
       make("span", { className: "words" }, ...list.words(row)),
@@ -65,8 +65,8 @@ list.lanes = (row, before, gap) => {
 };
 
 list.signs = (row, gap) => {
-  const middle = parseInt(getComputedStyle(document.documentElement).getPropertyValue("--middle"));
-  const x = lane => gap * (lane + 0.5), lanes = row.on.map(([lane]) => lane), color = hue(strip.term(row));
+  const middle = list.middle ??= parseInt(getComputedStyle(document.documentElement).getPropertyValue("--middle"));
+  const x = lane => gap * (lane + 0.5), lanes = row.on.map(([lane]) => lane), color = strip.color(row);
   const picture = draw("svg", { width: gap * data.servers.length, height: 2 * middle });
   if (row.kind === "election" || row.kind === "refused") {
     picture.append(draw("line", { x1: x(Math.min(...lanes)), x2: x(Math.max(...lanes)), y1: middle, y2: middle, stroke: color, "stroke-width": 1.5 }));
@@ -75,17 +75,24 @@ list.signs = (row, gap) => {
   return picture;
 };
 
-// select chooses a row, shows its details, and puts its line into the address.
-function select(k, focus = true) {
+// choose marks a row and shows its details. It does not scroll, and leaves the address alone.
+function choose(k) {
   if (!data.rows[k]) return;
   list.rows[selected]?.removeAttribute("aria-current");
   selected = k;
   const row = data.rows[k], button = list.rows[k];
   if (incidents.hidden(row)) incidents.unfold(row.incident, true);
   button.setAttribute("aria-current", "true");
-  if (row.source >= 0) history.replaceState(null, "", `#${row.source}.${row.line}`);
   details.show(row);
   strip.render();
+}
+
+// select chooses a row, scrolls to it, and puts its line into the address.
+function select(k, focus = true) {
+  const row = data.rows[k], button = list.rows[k];
+  if (!row) return;
+  choose(k);
+  if (row.source >= 0) history.replaceState(null, "", `#${row.source}.${row.line}`);
   if (!$("story").hidden) {
     button.scrollIntoView({ block: "nearest" });
     if (focus) button.focus({ preventScroll: true });

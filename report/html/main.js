@@ -26,6 +26,7 @@ function covered() {
 
 function head() {
   const meta = [data.name, plural(report.lines.read, "line"), plural(report.summary.servers, "server"), `${number(report.lines.checked)} checked`];
+  if (data.dates) meta.splice(1, 0, data.dates);
   if (data.others.length) meta.push(`not in this page: ${data.others.join(", ")}`);
   $("meta").append(make("span", { className: `verdict ${report.verdict}` }, report.verdict), meta.join(" · "));
   const [first, ...others] = report.story?.head ?? [];
@@ -48,11 +49,11 @@ function head() {
 }
 
 function legend() {
-  const entry = (kind, text) => make("span", {}, draw("svg", { width: 18, height: 14 }, sign(kind, 8, 7, "var(--soft)")), text);
+  const entry = (kind, text, color = "var(--soft)") => make("span", {}, draw("svg", { width: 18, height: 14 }, sign(kind, 8, 7, color)), text);
   const keys = [["j k", "next, previous"], ["n", "next violation"], ["a s", "every line, story"], ["/", "search"], ["+ − 0", "zoom"]];
   $("legend").append(make("span", {}, "Colour is the term."), entry(Sign.won, "elected"), entry(Sign.lost, "campaigned, not seen to win"), entry(Sign.granted, "voted for it"),
     entry(Sign.refused, "refused"), entry(Sign.starts, "starts"), entry(Sign.stops, "stops"), entry(Sign.snapshot, "installs a snapshot"),
-    ...(data.incidents.length ? [entry(Sign.begins, "an incident begins"), make("span", {}, make("i", { className: "outage" }), "no leader is seen")] : []),
+    ...(data.incidents.length ? [entry(Sign.begins, "an incident begins", "var(--unsure)"), entry(Sign.begins, "data may be gone", "var(--bad)"), make("span", {}, make("i", { className: "outage" }), "no leader is seen")] : []),
     ...keys.map(([key, text]) => make("span", { className: "keys" }, make("kbd", {}, key), ` ${text}`)));
 }
 
@@ -102,7 +103,8 @@ function listen() {
   });
 }
 
-// begin opens the page at the line in the address, or at the first violation or incident.
+// begin opens the page at the line in the address. Otherwise it stays at the verdict, and shows the details of the first
+// violation, accident or incident beside it.
 function begin() {
   head();
   legend();
@@ -122,9 +124,9 @@ function begin() {
   const asked = data.rows.findIndex(row => `#${row.source}.${row.line}` === location.hash);
   if (asked >= 0) select(asked, false);
   else if (violations.length) {
-    select(violations[0], false);
+    choose(violations[0]);
     if (innerWidth <= 720) details.close();
-  } else if (innerWidth > 720) select(data.rows.findIndex(row => row.kind === "incident"), false);
+  } else if (innerWidth > 720) choose(incidents.gravest());
   document.documentElement.dataset.ready = "true";
 }
 

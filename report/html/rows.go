@@ -38,7 +38,7 @@ func (p *page) fill(r *report.Report, lines *Pieces) (named []report.Position) {
 	for _, id := range servers {
 		p.Servers = append(p.Servers, p.server(id))
 	}
-	named = p.addIncidents(r)
+	p.addIncidents(r)
 	place := make(map[spec.ID]int)
 	for k, id := range servers {
 		place[id] = k
@@ -46,6 +46,11 @@ func (p *page) fill(r *report.Report, lines *Pieces) (named []report.Position) {
 	for _, from := range rows {
 		to := p.row(&from, servers, place)
 		p.relate(&from, &to)
+		if from.Incident != nil {
+			for _, clue := range from.Incident.Evidence {
+				named = append(named, r.Place(clue.Ref))
+			}
+		}
 		to.Finding = slices.Index(r.Findings, from.Finding)
 		if to.Source = -1; from.Pos.Line > 0 {
 			if source, ok := lines.number[from.Pos.Source]; ok {
@@ -70,13 +75,22 @@ func (p *page) fill(r *report.Report, lines *Pieces) (named []report.Position) {
 // maxRows is how many moments the list shows. Beyond that it folds storms, and then the middle of the run.
 const maxRows = 400
 
-// shorten replaces the middle of a long list by one row. Findings and incidents stay.
+// shorten replaces the middle of a long list by one row. Findings stay, and so do accidents and other incidents, up to
+// [maxRows] of each.
 func shorten(rows []report.Row) []report.Row {
 	if len(rows) <= maxRows {
 		return rows
 	}
 	from, to := maxRows/4, len(rows)-maxRows*3/4
-	findings := slices.DeleteFunc(slices.Clone(rows[from:to]), func(r report.Row) bool { return r.Finding == nil && r.Incident == nil })
+	kept := map[bool]int{} // incidents, by whether they are accidents
+	findings := slices.DeleteFunc(slices.Clone(rows[from:to]), func(r report.Row) bool {
+		if r.Incident == nil {
+			return r.Finding == nil
+		}
+		accident := r.Incident.Kind.Accident()
+		kept[accident]++
+		return kept[accident] > maxRows
+	})
 	first := rows[from]
 	gap := report.Row{At: first.At, Time: first.Time, Pos: first.Pos}
 	gap.Text = fmt.Sprintf("%d rows are left out here; tracecheck timeline prints them all", to-from-len(findings))
@@ -143,13 +157,13 @@ func (p *page) row(from *report.Row, servers []spec.ID, place map[spec.ID]int) r
 	case m != nil:
 		to.Kind = kinds[m.Kind]
 		p.signs(m, on)
-		p.addStates(&to, m.States, servers)
+		p.addStates(&to, p.known(m.States, at), servers)
 	case from.Finding != nil && from.Server != spec.Nil:
 		to.Kind = "why"
 		on(acts, from.Server)
 	case from.Finding != nil:
 		to.Kind = "violation"
-		p.addStates(&to, from.Finding.States, servers)
+		p.addStates(&to, p.known(from.Finding.States, story.Place{}), servers)
 		to.Carry = carried(from.Finding.Carry)
 	}
 	return to
@@ -241,37 +255,4 @@ func carried(entries []spec.Entry) stretches {
 		}
 	}
 	return all
-}
-
-// states formats the state of each server; nil if it is unknown.
-func (p *page) states(all []spec.State, servers []spec.ID) []*[6]string {
-	rows := []*[6]string{}
-	for _, id := range servers {
-		if int(id) >= len(all) || all[id].Has == 0 {
-			rows = append(rows, nil)
-			continue
-		}
-		s := &all[id]
-		cells := [6]string{}
-		set := func(k int, has spec.StateFields, value string) {
-			if s.Has&has != 0 {
-				cells[k] = value
-			}
-		}
-		vote, log := "none", fmt.Sprint(s.LastIndex)
-		if s.VotedFor != spec.Nil {
-			vote = p.story.Group.Label(s.VotedFor)
-		}
-		if s.Has&spec.HasLastTerm != 0 && s.LastIndex > 0 {
-			log += fmt.Sprintf("@%d", s.LastTerm)
-		}
-		set(0, spec.HasRole, s.Role.String())
-		set(1, spec.HasTerm, fmt.Sprint(s.CurrentTerm))
-		set(2, spec.HasVote, vote)
-		set(3, spec.HasLastIndex, log)
-		set(4, spec.HasCommit, fmt.Sprint(s.CommitIndex))
-		set(5, spec.HasApplied, fmt.Sprint(s.AppliedIndex))
-		rows = append(rows, &cells)
-	}
-	return rows
 }

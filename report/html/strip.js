@@ -102,9 +102,9 @@ strip.moment = (picture, row, k, height) => {
     const bad = row.kind === "violation" ? "var(--bad)" : "var(--link)";
     picture.append(draw("path", { d: `M${x - 5} 16h10l-5 7z`, fill: bad }), draw("line", { x1: x, x2: x, y1: 20, y2: height, stroke: bad, "stroke-width": 2 }));
   }
-  if (incidents.hidden(row) || strip.crowded && row.kind !== "incident") return; // the signs would only cover each other
+  if (incidents.hidden(row) || (row.kind === "incident" ? incidents.crowded && !incidents.isAccident(row) : strip.crowded)) return; // the signs would only cover each other
   if (row.kind === "remark") picture.append(draw("path", { d: `M${x - 4} 17h8l-4 6z`, fill: "var(--soft)" }));
-  const color = hue(strip.term(row)), lanes = row.on.map(([lane]) => lane);
+  const color = strip.color(row), lanes = row.on.map(([lane]) => lane);
   if (row.kind === "election" && lanes.length > 1) {
     picture.append(draw("line", { x1: x, x2: x, y1: strip.y(Math.min(...lanes)), y2: strip.y(Math.max(...lanes)), stroke: color }));
   }
@@ -114,6 +114,9 @@ strip.moment = (picture, row, k, height) => {
     if (kind === Sign.starts) mark.setAttribute("transform", `rotate(90 ${x} ${strip.y(lane)})`); // across the lane
   }
 };
+
+// color is that of the signs of a row.
+strip.color = row => row.kind !== "incident" ? hue(strip.term(row)) : incidents.isAccident(row) ? "var(--bad)" : "var(--unsure)";
 
 // term is the term that a row is about: that of the server whose moment it is.
 strip.term = row => row.lanes[row.on[0]?.[0]]?.[1] ?? 0;
