@@ -45,6 +45,7 @@ type Options struct {
 	// The rest is only for a trace specification.
 	LogName         string   `state:"-"` // the path of the log, which tells it from other logs that are read
 	Pasted          bool     `state:"-"` // the log is written out in a module, see [Pasted]
+	Converted       bool     `state:"-"` // and has other fields than the lines of the named log, so the two cannot be compared
 	AnyBehaviour    bool     `state:"-"` // one good behaviour is enough, whatever the others do
 	SuccessIfBroken []string `state:"-"` // the invariants whose violation means that the log is accepted
 	DepthFirst      bool     `state:"-"` // TLC takes the newest state first, as it does with a StateDeque

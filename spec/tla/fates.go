@@ -96,7 +96,7 @@ func (r *traceRun) setFates(v *Validation, end *node, accepted bool) {
 			read, _ = t.read(end.values, end.level)
 		}
 		for k := range t.items {
-			if line := r.line(t, k); line == NoLine {
+			if line := r.line(t, k); line == NoLine || r.options.Pasted && line > len(v.Fates) {
 				areKnown = false
 			} else if line <= len(v.Fates) {
 				set(line, accepted || k < read)

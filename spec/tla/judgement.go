@@ -145,7 +145,7 @@ func (r *traceRun) mixed(f *failure) string {
 func (r *traceRun) decideWithoutPosition(v *Validation) {
 	g := r.newGraph(searchStates)
 	r.work = r.budget
-	stepsIndexLog := r.compiler.hasSafely(r.indexingLog(), named(r.options.Next))
+	stepsIndexLog := r.compiler.hasSafely(r.compiler.indexingLog(), named(r.options.Next))
 	switch f := g.check(); {
 	case f != nil:
 		r.setFates(v, nil, true)

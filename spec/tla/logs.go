@@ -199,6 +199,8 @@ func ownCopy(record value.Value) value.Value {
 type PastedLog struct {
 	File   string
 	Fields []string // of its first record
+
+	IsIndexed bool // a step picks one of its records by a variable
 }
 
 // Pasted returns such a sequence; nil if there is none. It may also be a table of a plain specification, which only the
@@ -210,6 +212,8 @@ func Pasted(m *syntax.Module, o Options) (log *PastedLog) {
 		for e := range k.findLogs(&o) {
 			if len(e.Args) > longest {
 				log, longest = &PastedLog{File: e.Source.Name, Fields: e.Args[0].Names}, len(e.Args)
+				k.outside.logCalls = map[*syntax.Expr]bool{e: true}
+				log.IsIndexed = k.finds(k.indexingLog(), named(o.Next), nil)
 			}
 		}
 	})
@@ -233,7 +237,7 @@ func (o *outside) pasted(e *syntax.Expr, written eval) eval {
 func (o *outside) placePasted(e *syntax.Expr, items []value.Value) value.Value {
 	lines, _ := value.Elements(o.log)
 	isNamed := o.logName != "" && baseName(o.logName) == e.Source.Name
-	isCopy := !isNamed && slices.EqualFunc(items, lines, agree)
+	isCopy := !isNamed && !o.isConverted && slices.EqualFunc(items, lines, agree)
 	o.gaveNamedLog = o.gaveNamedLog || isNamed || isCopy
 	for i, item := range items {
 		if item.Kind() != value.KindFunction {
@@ -272,7 +276,7 @@ func agree(record, line value.Value) bool {
 	}
 	return !slices.ContainsFunc(value.Keys(record), func(field value.Value) bool {
 		a, b := value.Apply(record, field), value.Apply(line, field)
-		return a.Kind() == b.Kind() && a.Kind() <= value.KindString && !value.Identical(a, b)
+		return a.Kind() == b.Kind() && a.Kind() <= value.KindString && !b.IsModel() && !value.Identical(a, b) // null is a model value
 	})
 }
 

@@ -70,7 +70,11 @@ func ModelCheck(m *syntax.Module, o Options) (*Outcome, error) {
 		f = g.check()
 	}
 	if world.Print = nil; world.err != nil {
-		return &Outcome{Kind: NoValue, Text: world.err.Error()}, nil
+		unreadable := &Outcome{Kind: NoValue, Text: world.err.Error()}
+		if f != nil {
+			unreadable.In = r.sectionOf(f)
+		}
+		return unreadable, nil
 	}
 	v := &Validation{Checker: r.Checker}
 	out := &Outcome{Generated: g.generated, Distinct: g.distinct, Queue: len(g.pending), Depth: g.diameter, Explanation: v}

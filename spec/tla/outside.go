@@ -59,6 +59,7 @@ type outside struct {
 	logName        string                 // the path of the named log; may be empty
 	logs           map[string]value.Value // those that were read, by their paths
 	hasSeveralLogs bool                   // a path says which log is meant
+	isConverted    bool                   // see [Options.Converted]
 	gaveNamedLog   bool                   // the named one is among them
 	elsewhere      map[int]Record         // see [Validation.Elsewhere]
 	lastNumber     int                    // the highest number of a line so far

@@ -132,7 +132,7 @@ func validate(m *syntax.Module, o Options, log []value.Value, how *choosing) (*V
 	if err != nil {
 		return nil, err
 	}
-	if o.Pasted && !world.gaveNamedLog {
+	if o.Pasted && !o.Converted && !world.gaveNamedLog {
 		v.Unsure = cmp.Or(v.Unsure, "the log that is pasted into the specification was checked, and it differs from this one; paste it again, or name that module as the log")
 	}
 	v.Elsewhere = world.elsewhere
@@ -146,7 +146,7 @@ func validateAs(m *syntax.Module, o Options, log []value.Value, how *choosing, h
 		return nil, nil, err
 	}
 	world := r.compiler.outside
-	world.hasSeveralLogs = hasSeveralLogs
+	world.hasSeveralLogs, world.isConverted = hasSeveralLogs, o.Converted
 	v := &Validation{Checker: r.Checker, Fates: make([]LineFate, len(log))}
 	switch f, err := r.compile(); {
 	case err != nil || !hasSeveralLogs && !o.Pasted && len(world.logs) > 1:
@@ -306,7 +306,7 @@ func (r *traceRun) watchActions() {
 		usesCursor := newSearch(func(_ *syntax.Expr, m meaning) value.Truth {
 			return value.Is(m.variable >= 0 && r.cursor.uses(m.variable)).Or(value.Maybe)
 		})
-		if k.hasSafely(usesCursor, next) || k.hasSafely(r.indexingLog(), next) {
+		if k.hasSafely(usesCursor, next) || k.hasSafely(k.indexingLog(), next) {
 			continue
 		}
 		r.watch(next, nil)
@@ -397,14 +397,14 @@ func (r *traceRun) readsOnlyCursor(x closure) bool {
 // boundsCursor reports whether a formula is only about how much of the log was read, and not about what the lines say.
 func (r *traceRun) boundsCursor(x closure) bool {
 	k := r.compiler
-	return r.readsOnlyCursor(x) && !k.has(r.indexingLog(), x) && !k.has(calling("Head"), x)
+	return r.readsOnlyCursor(x) && !k.has(k.indexingLog(), x) && !k.has(calling("Head"), x)
 }
 
 // indexingLog returns the search for Log[x], where x depends on the state.
-func (r *traceRun) indexingLog() *search {
-	k, readsLog := r.compiler, r.compiler.readingLog()
+func (c *compiler) indexingLog() *search {
+	readsLog := c.readingLog()
 	return newSearch(func(e *syntax.Expr, _ meaning) value.Truth {
-		is := e.Kind == syntax.Apply && k.finds(k.changing, e.Args[1], nil) && k.finds(readsLog, e.Args[0], nil)
+		is := e.Kind == syntax.Apply && c.finds(c.changing, e.Args[1], nil) && c.finds(readsLog, e.Args[0], nil)
 		return value.Is(is).Or(value.Maybe)
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -50,18 +51,33 @@ func (s *Specification) readsLog(o *tla.Options, log *Log) bool {
 		return o.Document != nil
 	}
 	pasted := tla.Pasted(s.module, *o)
-	o.Pasted = pasted != nil && (filepath.Base(log.Path) == pasted.File || log.hasMostOf(pasted.Fields))
+	if pasted == nil || filepath.Base(log.Path) == pasted.File {
+		o.Pasted = pasted != nil
+		return o.Pasted
+	}
+	// The records may also be a table of a plain specification. Its log would name actions, or show only variables.
+	keys := log.keys()
+	isCopy := 2*len(slices.DeleteFunc(slices.Clone(pasted.Fields), func(field string) bool { return !keys[field] })) >= len(pasted.Fields)
+	isForeign := func(key string) bool {
+		return !slices.Contains(s.module.Variables, key) && key != "clock" && !strings.HasPrefix(key, "_")
+	}
+	o.Converted = !isCopy && pasted.IsIndexed && !keys["event"] && slices.ContainsFunc(slices.Collect(maps.Keys(keys)), isForeign)
+	o.Pasted = isCopy || o.Converted
 	return o.Pasted
 }
 
-// hasMostOf reports whether the lines of the log have at least half of some keys. If not, the records with these fields
-// are a table of a plain specification, and were not made from the log.
-func (l *Log) hasMostOf(fields []string) bool {
-	missing := slices.Clone(fields)
-	err := l.Each(func(line []byte) {
-		missing = slices.DeleteFunc(missing, func(field string) bool { return gjson.GetBytes(line, field).Exists() })
+// mostKeys bounds [Log.keys].
+const mostKeys = 1000
+
+// keys returns the keys of the lines that are JSON objects.
+func (l *Log) keys() map[string]bool {
+	keys := make(map[string]bool)
+	_ = l.Each(func(line []byte) { // the check itself reports a log that cannot be read
+		if object := gjson.ParseBytes(line); object.IsObject() && len(keys) < mostKeys {
+			object.ForEach(func(key, _ gjson.Result) bool { keys[key.Str] = true; return true })
+		}
 	})
-	return err == nil && 2*len(missing) <= len(fields)
+	return keys
 }
 
 func (l *Log) verbatim() Log {
@@ -119,6 +135,10 @@ func (s *Specification) validation(o tla.Options, log Log) (*decode.Choice, erro
 		s.finisher(v.Checker)(r)
 		r.Use.ReadsLog = true
 		s.cover(r, v)
+		if o.Converted {
+			r.Use.Partial = true
+			r.Summary.Cover(replay.Aspect{Topic: "pasted", Text: "whether the log that is pasted into the specification was made from this file"})
+		}
 	}
 	choice := &decode.Choice{Adapter: adapter, How: howSpecified}
 	if log.isVerbatim {
