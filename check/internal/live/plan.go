@@ -239,6 +239,7 @@ func (c *liveCheck) beginCluster(set []liveServer) error {
 // enlarge adds the new logs of a cluster to its trace.
 func (c *liveCheck) enlarge(t *liveTrace, set []liveServer) {
 	cluster := t.merged
+	servers := len(cluster.Servers())
 	for _, s := range set {
 		var q *queue
 		for _, g := range s.logs {
@@ -263,7 +264,10 @@ func (c *liveCheck) enlarge(t *liveTrace, set []liveServer) {
 			c.join(t, g)
 		}
 	}
-	t.Report.Trace, t.Report.Files, t.Report.Folder = roster.Title(cluster.Servers()), cluster.Describe(), cluster.Folder()
+	if len(cluster.Servers()) > servers { // otherwise it keeps its name, which is a label of its metrics and alerts
+		t.Report.Trace = roster.Title(cluster.Servers())
+	}
+	t.Report.Files, t.Report.Folder = cluster.Describe(), cluster.Folder()
 }
 
 // join gives a cluster the lines that a log has kept. If older ones are gone, the log's own trace goes on beside the

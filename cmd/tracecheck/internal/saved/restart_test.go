@@ -228,6 +228,18 @@ func warmUp(t *testing.T) {
 	}
 }
 
+// TestNameOfOldCluster: the name of a trace is a label of its alerts. It stays the same when a cluster goes on whose first
+// lines are gone, although each of its brokers has several logs.
+func TestNameOfOldCluster(t *testing.T) {
+	warmUp(t)
+	r := readRecording(t, "../../../../samples/kraft/lost-records/trace", 100)
+	noise := writtenLine{text: fmt.Appendf(nil, "INFO %0100000d (kafka.log.UnifiedLog)", 0)}
+	cut := len(r.lines)
+	r.lines = append(r.lines, slices.Repeat([]writtenLine{noise}, 50)...) // more than a log keeps
+	cuts := []int{cut, len(r.lines) - 1}
+	require.Equal(t, play(t, r, cuts, false).ended, play(t, r, cuts, true).ended)
+}
+
 // TestRestartChangesNothing stops the watcher at random lines of each recording, and starts it again. Its findings, events,
 // incidents and counters must be those of one that ran throughout.
 func TestRestartChangesNothing(t *testing.T) {
