@@ -36,6 +36,9 @@ func (a answer) String() string {
 // judge gives each kind of evidence in a folder to tracecheck, and then those of the servers together. The whole answers go
 // into answers.txt. A crash fails the test.
 func judge(t *testing.T, program, folder string) []answer {
+	if _, err := os.Stat(folder); err != nil {
+		t.Skip(err) // -again has no such run
+	}
 	var answers []answer
 	var ofServers []string
 	for _, kind := range kinds {

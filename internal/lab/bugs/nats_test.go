@@ -119,7 +119,7 @@ func (s nats) examine() {
 		for _, n := range s.Members() {
 			answer, err := request{method: "GET", address: address(n, 8222), path: "/jsz?streams=true&consumers=true&config=true&raft=true"}.send(s.Cluster)
 			s.must(err)
-			s.save(status, fmt.Sprintf("jsz-%s-%d.json", lab.Name(n), sample+1), answer.Raw)
+			s.save(status, fmt.Sprintf("jsz-%s-%d.json", lab.Name(n), sample+1), strings.ReplaceAll(answer.Raw, s.Folder, ""))
 		}
 	}
 	s.compare(s, s.Members()...)
