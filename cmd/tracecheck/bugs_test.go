@@ -29,13 +29,20 @@ func TestPublishedBugs(t *testing.T) {
 				want = strings.Fields(string(text))
 			}
 			t.Chdir(unpackRecording(t, archive))
+			// A run that restores a backup is a loss with any release, which says nothing of the bug.
+			args := []string{"check", "--fail-on", "loss"}
+			truth, err := os.ReadFile("truth.txt")
+			require.NoError(t, err)
+			if strings.Contains(string(truth), "restore a backup") {
+				args = args[:1]
+			}
 			kinds, err := os.ReadDir(".")
 			require.NoError(t, err)
 			for _, kind := range kinds {
 				if !kind.IsDir() {
 					continue
 				}
-				out, summary, code := tracecheck(t, "check", "--fail-on", "loss", kind.Name())
+				out, summary, code := tracecheck(t, append(args, kind.Name())...)
 				require.Contains(t, []int{0, 1, 4}, code, summary)
 				if code == 1 {
 					found = append(found, kind.Name())

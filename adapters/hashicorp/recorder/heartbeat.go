@@ -42,7 +42,9 @@ func (s *server) heartbeat(rpc raft.RPC, handle func(raft.RPC)) {
 	s.step(func() {
 		from = s.sender(request.RPCHeader)
 		s.beats = append(s.beats, request.Term)
-		s.message(heartbeats.isAsked, "from", from, request, nil)
+		if s.role != "Shutdown" { // its transport may still be open
+			s.message(heartbeats.isAsked, "from", from, request, nil)
+		}
 	})
 	answers := make(chan raft.RPCResponse, 1)
 	handle(raft.RPC{Command: request, RespChan: answers})

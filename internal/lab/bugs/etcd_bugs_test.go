@@ -100,7 +100,7 @@ func etcd20967(r *run) {
 	backup := r.Folder + "/backup.db"
 	e.etcdctl([]int{r.leader()}, "snapshot", "save", backup)
 	r.Kill(r.Members()...)
-	r.Truth.Did("restore a backup as a new cluster, whose logs begin here")
+	r.Truth.Did(restoresBackup + " as a new cluster, whose logs begin here")
 	var peers []string
 	for _, n := range r.Members() {
 		peers = append(peers, lab.Name(n)+"=http://"+address(n, 2380))
@@ -116,6 +116,7 @@ func etcd20967(r *run) {
 	e.awaitVersion("3.5.0")
 	r.Use(lab.Etcd36)
 	e.restart(r.Members()...)
+	e.awaitVersion("3.6.0")
 	for _, n := range r.Members() {
 		if listed := e.do(n, "cluster/member/list", object{}).Get("members.#").Int(); listed != int64(r.Servers) {
 			r.damaged("n%d lists %d members", n, listed)
