@@ -63,7 +63,8 @@ func (b *Batch) members(in *input) (members []*input, err error) {
 }
 
 func isOfDisk(f ingest.File) bool {
-	return logdir.IsSegment(f.Path) || filepath.Base(f.Path) == "meta.properties" || disks.MayOwn(f.Path)
+	size, _ := f.Size()
+	return logdir.IsSegment(f.Path) || filepath.Base(f.Path) == "meta.properties" || disks.MayOwn(f.Path, size)
 }
 
 // isResourceFork reports whether a file is one that macOS adds to an archive for each real one.

@@ -35,7 +35,9 @@ func (b *Batch) takeDisks(inputs []*input) []*input {
 			return false
 		}
 		disk, ofEtcd := disks.Owner(in.Path)
-		if disk != "" {
+		if disk != "" && in.folder != "" { // its server runs
+			b.skip(in.Path, nil)
+		} else if disk != "" {
 			b.evidence.AddDisk(disk, ofEtcd, b.takeName(disk))
 			folders = append(folders, disk)
 		}

@@ -277,9 +277,11 @@ func (r *Result) describeOnly(o Only) string {
 // Names returns the names of members, which may be given by id or by address.
 func (r *Result) Names(ids ...string) []string { return namesIn(r.all(), r.System, ids) }
 
+// generatedID is the least length of an id that a system has made up, and no operator.
+const generatedID = 12
+
 // namesIn calls each member after its disk, or else as the disks call it. An address says more than a generated id.
 func namesIn(disks []*Disk, system *System, ids []string) (names []string) {
-	const generated = 12 // characters, at least
 	for _, id := range ids {
 		var own, given, address string
 		for _, d := range disks {
@@ -294,7 +296,7 @@ func namesIn(disks []*Disk, system *System, ids []string) (names []string) {
 				own = d.Name
 			}
 			given = cmp.Or(given, d.Names[id])
-			if len(id) >= generated && strings.Trim(id, "0123456789abcdef-") == "" {
+			if len(id) >= generatedID && strings.Trim(id, "0123456789abcdef-") == "" {
 				address = cmp.Or(address, d.Addresses[id])
 			}
 		}

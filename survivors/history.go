@@ -86,9 +86,11 @@ func (r *Result) apart(a, b *Disk) string {
 	return ""
 }
 
-// histories groups disks so that none is apart from another of its group. Those that hold nothing are in no group.
+// histories groups disks so that none is apart from another of its group. One that holds nothing is in a group only if
+// that alone knows its member.
 func (r *Result) histories(disks []*Disk) (groups [][]*Disk) {
-	disks = filter(disks, (*Disk).holdsAnything)
+	empty := filter(disks, func(d *Disk) bool { return !d.holdsAnything() })
+	disks = without(disks, empty...)
 	// Sound members show most, so they found the groups.
 	sound := filter(disks, func(d *Disk) bool { return !d.Backup && d.unfit() == "" })
 	for _, d := range slices.Concat(sound, without(disks, sound...)) {
@@ -103,6 +105,17 @@ func (r *Result) histories(disks []*Disk) (groups [][]*Disk) {
 			at, groups = len(groups), append(groups, nil)
 		}
 		groups[at] = append(groups[at], d)
+	}
+	for _, d := range empty {
+		var knowing []int
+		for i, group := range groups {
+			if slices.ContainsFunc(group, func(other *Disk) bool { return slices.Contains(other.members(), d.Member) }) {
+				knowing = append(knowing, i)
+			}
+		}
+		if len(knowing) == 1 && len(d.Member) >= generatedID { // any cluster may have an n1
+			groups[knowing[0]] = append(groups[knowing[0]], d)
+		}
 	}
 	return groups
 }
@@ -133,11 +146,12 @@ func (r *Result) chooseHistory(groups [][]*Disk) []*Disk {
 }
 
 // inUse reports whether a group seems to be the cluster that its operator means, beside some stray disks: it has several
-// disks or the only ones of members, and none of the others was restored from it.
+// disks or the others are only its own earlier backups, and none of the others was restored from it.
 func inUse(group, others []*Disk) bool {
 	isMember := func(d *Disk) bool { return !d.Backup }
 	successor := func(d *Disk) bool { return d.Restored && foreign(d, group[0]) == "" }
-	several := len(group) > 1 || !slices.ContainsFunc(others, isMember)
+	noOwnBackup := func(d *Disk) bool { return isMember(d) || foreign(d, group[0]) != "" }
+	several := len(group) > 1 || !slices.ContainsFunc(others, noOwnBackup)
 	return several && slices.ContainsFunc(group, isMember) && !slices.ContainsFunc(others, successor)
 }
 

@@ -14,7 +14,7 @@ import (
 
 var systems = map[string]*survivors.System{
 	"etcd-like": {Name: "etcd", Entry: "entry", Term: "term", CommittedOnly: true, ChangesOnCommit: true, Restore: []string{"restore NAME"}, RestoreBackup: []string{"restore DATABASE"}, Restart: []string{"replace the others"}, New: []string{"force NAME"}, Manual: "manual"},
-	"compare":   {Name: "raft", Entry: "entry", Term: "term", Restart: []string{"replace the others"}, New: []string{"recover NAME"}, Manual: "manual"},
+	"compare":   {Name: "raft", Entry: "entry", Term: "term", Restart: []string{"replace the others"}, New: []string{"recover NAME"}, RestoreBackup: []string{"restore DATABASE"}, Manual: "manual"},
 	"no-way":    {Name: "kafka", Entry: "record", Term: "epoch", FromZero: true, Restart: []string{"replace the others"}, NoNew: []string{"keep NAME"}, Manual: "manual"},
 }
 

@@ -41,12 +41,13 @@ the members hold different data.`,
 			if format != "text" && format != "json" {
 				return exit{2, fmt.Errorf("unknown format %q for -o, which takes text, json", format)}
 			}
-			found, err := disks.Read(args)
-			if err != nil {
-				return exit{3, err}
-			}
 			var bar progress
 			show := bar.ofDatabases(c.ErrOrStderr())
+			found, err := disks.ReadWithProgress(args, show)
+			if err != nil {
+				bar.clear()
+				return exit{3, err}
+			}
 			r := survivors.CompareWithProgress(found, func(read, total int64) bool { show(read, total); return true })
 			bar.clear()
 			if r.Data.Err != nil {

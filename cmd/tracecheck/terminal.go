@@ -66,10 +66,10 @@ func (p *progress) ofDatabases(w io.Writer) func(read, total int64) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if bar == nil {
-			bar = p.newBar("comparing the databases", total)
+			bar = p.newBar("reading the databases", total)
 			p.trace, p.bar = nil, bar
 		}
-		bar.ChangeMax64(total + 1) // a difference takes more passes, so the bar must not finish by itself
+		bar.ChangeMax64(total + 1) // there are several files and passes, so the bar must not finish by itself
 		_ = bar.Set64(read)
 	}
 }

@@ -19,16 +19,19 @@ import (
 // A format is a kind of disk that can be read.
 type format struct {
 	is   func(path string) bool
-	read func(path string) (*survivors.Disk, error)
+	read func(path string, progress Progress) (*survivors.Disk, error)
 }
+
+// Progress is told now and then how many bytes of a large file are read, of how many. It may be nil.
+type Progress = func(read, total int64)
 
 // formats are tried in order on every folder and file.
 var formats = []format{
-	{etcddisk.Is, etcddisk.Read},
+	{etcddisk.Is, etcddisk.ReadWithProgress},
 	{isKafka, readKafka},
-	{hashicorpdisk.Is, hashicorpdisk.Read},
+	{hashicorpdisk.Is, hashicorpdisk.ReadWithProgress},
 	{etcddisk.IsBackup, etcddisk.ReadBackup},
-	{hashicorpdisk.IsBackup, hashicorpdisk.ReadBackup},
+	{hashicorpdisk.IsBackup, func(path string, _ Progress) (*survivors.Disk, error) { return hashicorpdisk.ReadBackup(path) }},
 }
 
 func isKafka(path string) bool {
@@ -36,7 +39,7 @@ func isKafka(path string) bool {
 	return err == nil && info.IsDir() && metadatalog.Is(path)
 }
 
-func readKafka(path string) (*survivors.Disk, error) {
+func readKafka(path string, _ Progress) (*survivors.Disk, error) {
 	if isWiped(path) {
 		return &survivors.Disk{Path: filepath.Dir(path)}, nil
 	}
@@ -52,9 +55,12 @@ const maxDepth = 6
 
 // Read reads the disks and backups in or below some paths. They must all belong to one cluster. A folder that was wiped
 // counts as an empty disk, if another one has data.
-func Read(paths []string) (all []*survivors.Disk, err error) {
+func Read(paths []string) ([]*survivors.Disk, error) { return ReadWithProgress(paths, nil) }
+
+// ReadWithProgress is [Read] for disks that may be large.
+func ReadWithProgress(paths []string, progress Progress) (all []*survivors.Disk, err error) {
 	for _, path := range paths {
-		found, err := below(path)
+		found, err := below(path, progress)
 		if err != nil {
 			return nil, err
 		}
@@ -84,10 +90,10 @@ func Read(paths []string) (all []*survivors.Disk, err error) {
 }
 
 // One reads the disk or the backup at a path that [Owner] has returned.
-func One(path string) (*survivors.Disk, error) {
+func One(path string, progress Progress) (*survivors.Disk, error) {
 	for _, f := range formats {
 		if f.is(path) {
-			return f.read(path)
+			return f.read(path, progress)
 		}
 	}
 	return nil, nothingIn(path)
@@ -114,7 +120,7 @@ func isWiped(path string) bool {
 }
 
 // below reads the disks and backups in or below a path.
-func below(top string) (found []*survivors.Disk, err error) {
+func below(top string, progress Progress) (found []*survivors.Disk, err error) {
 	if top, err = filepath.EvalSymlinks(top); err != nil {
 		return nil, err
 	}
@@ -126,7 +132,7 @@ func below(top string) (found []*survivors.Disk, err error) {
 			if !f.is(path) {
 				continue
 			}
-			d, err := f.read(path)
+			d, err := f.read(path, progress)
 			if err != nil {
 				return err
 			}

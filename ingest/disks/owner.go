@@ -45,9 +45,11 @@ func outOf(dir, name string) string {
 	return dir
 }
 
-// MayOwn reports whether a file is named as those are for which [Owner] returns a path. It is for files in archives.
-func MayOwn(path string) bool {
+// MayOwn reports whether a file in an archive may be one for which [Owner] returns a path. A snapshot may have any name,
+// but it consists of whole pages and a SHA-256.
+func MayOwn(path string, size int64) bool {
+	const page, hash = 4096, 32
 	name := filepath.Base(path)
-	ext := filepath.Ext(name)
-	return name == "db" || ext == ".db" || ext == ".wal" || ext == ".snap" || ext == ".snapshot" || name == "state.bin"
+	isDatabase := name == "db" || filepath.Ext(name) == ".db" || size%page == hash
+	return isDatabase && size >= 2*page || filepath.Ext(name) == ".wal" || name == "state.bin"
 }

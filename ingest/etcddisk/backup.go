@@ -37,9 +37,10 @@ func IsBackup(path string) bool {
 // sectorSize divides the size of every database.
 const sectorSize = 512
 
-// ReadBackup reads a database without a log.
-func ReadBackup(path string) (*survivors.Disk, error) {
+// ReadBackup reads a database without a log. See [ReadWithProgress] for progress.
+func ReadBackup(path string, progress func(read, total int64)) (*survivors.Disk, error) {
 	r := newReader(path)
+	r.progress = progress
 	if err := r.database(path, ""); err != nil {
 		return nil, err
 	}

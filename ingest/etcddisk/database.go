@@ -61,7 +61,7 @@ func (r *reader) database(path, where string) error {
 	}
 	if err == nil {
 		defer f.Close()
-		err = r.db.read(f)
+		err = r.db.read(f, r.progress)
 	}
 	if errors.Is(err, boltrows.ErrChanging) {
 		return fmt.Errorf("%s: %w", r.disk.Path, err)
@@ -73,12 +73,12 @@ func (r *reader) database(path, where string) error {
 	return nil
 }
 
-func (db *database) read(f *os.File) error {
+func (db *database) read(f *os.File, progress func(read, total int64)) error {
 	info, err := f.Stat()
 	if err != nil || info.Size() == 0 { // bbolt takes an empty file for a new database
 		return err
 	}
-	file, err := bolt.Open(f, info.Size())
+	file, err := bolt.Open(boltrows.Counted(f, info.Size(), progress), info.Size())
 	if err != nil {
 		return err
 	}

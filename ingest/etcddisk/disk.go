@@ -76,6 +76,8 @@ type reader struct {
 	damaged bool   // damage was found, so later entries do not count
 	old     bool   // the segment lies before the newest snapshot
 	crc     uint32 // the running checksum, carried from segment to segment
+
+	progress func(read, total int64) // may be nil
 }
 
 func newReader(path string) *reader {
@@ -83,12 +85,16 @@ func newReader(path string) *reader {
 }
 
 // Read reads the disk of a member.
-func Read(path string) (*survivors.Disk, error) {
+func Read(path string) (*survivors.Disk, error) { return ReadWithProgress(path, nil) }
+
+// ReadWithProgress is [Read]. It calls progress, which may be nil, with how much of the database it has verified.
+func ReadWithProgress(path string, progress func(read, total int64)) (*survivors.Disk, error) {
 	dir, found := memberFolder(path)
 	if !found {
 		return nil, fmt.Errorf("%s: holds no write-ahead log of etcd", path)
 	}
 	r := newReader(path)
+	r.progress = progress
 	snap := filepath.Join(dir, "snap")
 	r.snapshots(snap)
 	if err := r.wal(filepath.Join(dir, "wal")); err != nil {

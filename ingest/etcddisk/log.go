@@ -1,6 +1,7 @@
 package etcddisk
 
 import (
+	"bytes"
 	"fmt"
 	"hash/crc32"
 	"io"
@@ -23,19 +24,34 @@ func (r *reader) wal(dir string) error {
 	if len(names) == 0 {
 		r.cannotStart("its write-ahead log is not in member/wal (if it runs with --wal-dir, copy that folder there)")
 	}
+	var buffer bytes.Buffer // etcd cuts them at 64 MB
 	for i, name := range names {
 		r.old = i+1 < len(names) && part(names[i+1], 2) <= r.newestFile()
 		if i > 0 && part(name, 1) != part(names[i-1], 1)+1 {
 			r.damage(name, "the segment before it is missing")
 			r.crc = 0
 		}
-		data, err := os.ReadFile(filepath.Join(dir, name)) // etcd cuts them at 64 MB
-		if err != nil {
+		if err := readInto(&buffer, filepath.Join(dir, name)); err != nil {
 			return err
 		}
-		r.records(&segment{data: data, last: i == len(names)-1, crc: r.crc}, name)
+		r.records(&segment{data: buffer.Bytes(), last: i == len(names)-1, crc: r.crc}, name)
 	}
 	return nil
+}
+
+func readInto(buffer *bytes.Buffer, path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	buffer.Reset()
+	if info, err := f.Stat(); err == nil && int(info.Size())+bytes.MinRead > buffer.Cap() {
+		const overshoot = 2 << 20 // a segment ends with a whole record, so the next may be a little longer
+		*buffer = *bytes.NewBuffer(make([]byte, 0, info.Size()+min(info.Size(), overshoot)+bytes.MinRead))
+	}
+	_, err = buffer.ReadFrom(f)
+	return err
 }
 
 // segmentNames lists the segments in a folder, in their order.

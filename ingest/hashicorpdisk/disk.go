@@ -14,6 +14,7 @@ import (
 	"unicode"
 
 	"github.com/tracecheck/tracecheck/ingest/bolt"
+	"github.com/tracecheck/tracecheck/ingest/internal/boltrows"
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
@@ -61,6 +62,8 @@ type reader struct {
 	addresses map[string]string  // of the servers, by id
 	isVault   bool               // the log has commands of Vault
 	longValue bool               // an entry of raft.db has a wrong length, and was read all the same
+
+	progress func(read, total int64) // may be nil
 }
 
 func newReader(path string) *reader {
@@ -68,7 +71,10 @@ func newReader(path string) *reader {
 }
 
 // Read reads the disk of a server.
-func Read(path string) (*survivors.Disk, error) {
+func Read(path string) (*survivors.Disk, error) { return ReadWithProgress(path, nil) }
+
+// ReadWithProgress is [Read]. It calls progress, which may be nil, with how much of a database it has read.
+func ReadWithProgress(path string, progress func(read, total int64)) (*survivors.Disk, error) {
 	raft, found := raftFolder(path)
 	if !found {
 		return nil, fmt.Errorf("%s: holds neither %s nor %s", path, boltName, walName)
@@ -77,6 +83,7 @@ func Read(path string) (*survivors.Disk, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	r := newReader(path)
+	r.progress = progress
 	d := r.disk
 	var err error
 	if data := filepath.Join(raft, "..", vaultName); isFile(data) {
@@ -161,7 +168,7 @@ func (r *reader) open(path string, read func(*bolt.File)) error {
 	if err != nil || info.Size() == 0 { // bbolt takes an empty file for a new database
 		return err
 	}
-	db, err := bolt.Open(f, info.Size())
+	db, err := bolt.Open(boltrows.Counted(f, info.Size(), r.progress), info.Size())
 	if err != nil {
 		damage(r.disk, path, err)
 		return nil

@@ -25,7 +25,7 @@ const (
 func (e *Evidence) checkDisks(out *outcome, o Options) {
 	var all []*survivors.Disk
 	for _, in := range e.disks {
-		d, err := disks.One(in.path)
+		d, err := disks.One(in.path, func(read, total int64) { o.Progress(read, total) })
 		if errors.Is(err, hashicorpdisk.ErrLayout) {
 			out.short = err.Error()
 			continue

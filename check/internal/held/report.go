@@ -16,7 +16,7 @@ import (
 // Options say how evidence is checked.
 type Options struct {
 	Rules    []*spec.Rule                 // those that may be reported
-	Progress func(read, total int64) bool // see [states.Options]; may be nil
+	Progress func(read, total int64) bool // see [states.Options]
 	UserName func(text string) string     // replaces temporary paths by what the user knows
 	Alone    bool                         // there are no logs beside it
 }

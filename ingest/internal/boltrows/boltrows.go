@@ -4,6 +4,7 @@ package boltrows
 import (
 	"cmp"
 	"errors"
+	"io"
 	"os"
 
 	"github.com/tracecheck/tracecheck/ingest/bolt"
@@ -17,6 +18,29 @@ var ErrChanging = errors.New("its database changes while it is read: stop the me
 type File struct {
 	Path        string
 	Transaction uint64
+}
+
+// Counted returns a file that tells progress, which may be nil, how much of it has been read.
+func Counted(file io.ReaderAt, size int64, progress func(read, total int64)) io.ReaderAt {
+	if progress == nil {
+		return file
+	}
+	return &counted{ReaderAt: file, size: size, progress: progress}
+}
+
+type counted struct {
+	io.ReaderAt
+	read, size int64
+	progress   func(read, total int64)
+}
+
+func (c *counted) ReadAt(p []byte, at int64) (int, error) {
+	const every = 8 << 20
+	before := c.read
+	if c.read += int64(len(p)); c.read/every != before/every {
+		c.progress(min(c.read, c.size), c.size)
+	}
+	return c.ReaderAt.ReadAt(p, at)
 }
 
 // A Convert rewrites a row. It returns a nil key to leave the row out, and must keep the order of the keys.
