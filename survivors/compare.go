@@ -121,14 +121,21 @@ func (r *Result) unfit(d *Disk) string {
 }
 
 // forgotItsOffice says how another disk proves that d is an old copy of a leader's disk; empty if none does. A controller
-// of Kafka exits when it is told that it leads an epoch which it does not know.
+// of Kafka exits when it is told that it leads an epoch which it does not know. A server of hashicorp/raft would win
+// that term a second time, with its old log.
 func (r *Result) forgotItsOffice(d *Disk) string {
 	for _, other := range r.Disks {
 		followed := other.Leader != "" && other.Leader == d.Member
-		if followed && d.Term > 0 && d.Term < other.Term {
-			return fmt.Sprintf("its disk is an old copy, from %[1]s %[2]s, and %[3]s has followed it as leader of %[1]s %[4]s",
-				r.System.Term, thousands(d.Term), other.Name, thousands(other.Term))
+		voted := r.System.RepeatsVote && other.Vote != "" && (other.Vote == d.Member || other.Vote == other.Addresses[d.Member])
+		if !followed && !voted || d.Term == 0 || d.Term >= other.Term {
+			continue
 		}
+		deed := "has followed it as leader of"
+		if voted {
+			deed = "has voted for it in"
+		}
+		return fmt.Sprintf("its disk is an old copy, from %[1]s %[2]s, and %[3]s %[5]s %[1]s %[4]s",
+			r.System.Term, thousands(d.Term), other.Name, thousands(other.Term), deed)
 	}
 	return ""
 }

@@ -13,9 +13,10 @@ import (
 )
 
 var systems = map[string]*survivors.System{
-	"etcd-like": {Name: "etcd", Entry: "entry", Term: "term", CommittedOnly: true, ChangesOnCommit: true, Restore: []string{"restore NAME"}, RestoreBackup: []string{"restore DATABASE"}, Restart: []string{"replace the others"}, New: []string{"force NAME"}, Manual: "manual"},
-	"compare":   {Name: "raft", Entry: "entry", Term: "term", Restart: []string{"replace the others"}, New: []string{"recover NAME"}, RestoreBackup: []string{"restore DATABASE"}, Manual: "manual"},
-	"no-way":    {Name: "kafka", Entry: "record", Term: "epoch", FromZero: true, Restart: []string{"replace the others"}, NoNew: []string{"keep NAME"}, Manual: "manual"},
+	"etcd-like":    {Name: "etcd", Entry: "entry", Term: "term", CommittedOnly: true, ChangesOnCommit: true, Restore: []string{"restore NAME"}, RestoreBackup: []string{"restore DATABASE"}, Restart: []string{"replace the others"}, New: []string{"force NAME"}, Manual: "manual"},
+	"compare":      {Name: "raft", Entry: "entry", Term: "term", Restart: []string{"replace the others"}, New: []string{"recover NAME"}, RestoreBackup: []string{"restore DATABASE"}, Manual: "manual"},
+	"repeats-vote": {Name: "raft", Entry: "entry", Term: "term", RepeatsVote: true, New: []string{"recover NAME"}, Manual: "manual"},
+	"no-way":       {Name: "kafka", Entry: "record", Term: "epoch", FromZero: true, Restart: []string{"replace the others"}, NoNew: []string{"keep NAME"}, Manual: "manual"},
 }
 
 // TestConversations compares disks that are described in lines, see internal/disklines. The command says which kind of

@@ -14,6 +14,9 @@ type System struct {
 	// ChangesOnCommit: a new list of voters counts once it is committed. Otherwise it counts once it is in the log.
 	ChangesOnCommit bool
 
+	// RepeatsVote: a member gives its vote again to a candidate that asks twice in one term, without a look at its log.
+	RepeatsVote bool
+
 	// The steps to recover, after the disks are copied. NAME, MEMBER, ADDRESS, PEER-URL and CLUSTER stand for those of the
 	// chosen disk, OWN-NAME for what its member calls itself, and DATABASE for the path of its database.
 	Restart []string // with a majority of the members, after they have started: how to replace the others

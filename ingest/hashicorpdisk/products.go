@@ -32,7 +32,7 @@ func product(removePeer, start, restore, manual string) *survivors.System {
 		restore = "restore DATABASE into it, as its manual says."
 	}
 	return &survivors.System{
-		Name: "hashicorp/raft", Entry: "entry", Term: "term", Manual: manual,
+		Name: "hashicorp/raft", Entry: "entry", Term: "term", Manual: manual, RepeatsVote: true,
 		Restart: []string{
 			"Remove every voter that is left out with " + removePeer + ". Then start them one at a time with empty data directories, and let each join.",
 		},
