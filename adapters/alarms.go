@@ -46,6 +46,9 @@ type Alarm struct {
 	From, To int         // the byte range of the message in the line
 	Adapter  string      // reads the logs of the implementation; empty if that is not certain
 	System   string      // the program that prints it, such as "etcd"; empty if a library does, which may run in any
+
+	// Partition is that of Kafka's whose records were dropped, which an unclean election may allow; empty for any other alarm.
+	Partition string
 }
 
 // FindAlarm looks for an alarm in a line.
@@ -55,6 +58,7 @@ func FindAlarm(line []byte) (found Alarm, ok bool) {
 		return found, false
 	}
 	found = Alarm{Rule: m.rule, Means: m.expand(), Help: cmp.Or(m.next, helps[m.rule]), Repair: m.repair, From: m.at[0], To: m.at[1]}
+	found.Partition = m.value("partition")
 	s := m.system
 	if s == &etcdRaft && cockroachdb.group.pattern().Match(line) {
 		s = &cockroachdb

@@ -69,6 +69,7 @@ var consul = system{
 			kind:     spec.Trouble,
 			means:    "was elected, and could not start working as leader",
 			next:     "read the error in that line; another server may be able to lead",
+			symptom:  true,
 			versions: unverified,
 			built:    `2026-03-02T10:00:00.000Z [ERROR] agent.server: failed to establish leadership: error="error generating CA root certificate"`,
 		},

@@ -90,6 +90,7 @@ var kafka = system{
 			kind:     spec.Trouble,
 			means:    "refused a request from a broker with an outdated registration",
 			next:     "find out whether that broker restarted, or two brokers have one id",
+			symptom:  true,
 			versions: "2.8 to 3.9",
 			built:    `[2026-03-02 10:00:00,000] INFO [QuorumController id=1] processBrokerHeartbeat: event failed with StaleBrokerEpochException in 90 microseconds. (org.apache.kafka.controller.QuorumController)`,
 		},

@@ -69,6 +69,7 @@ var sofajraft = system{
 			kind:     spec.Trouble,
 			means:    "stepped down because it heard from no majority",
 			next:     lostQuorum,
+			symptom:  true,
 			versions: "1.2 to 1.4, braft 1.0 to 1.1",
 			built:    `W0302 10:00:00.000001 41 node.cpp:780] node g:10.0.0.1:8100:0 term 3 steps down when alive nodes don't satisfy quorum dead_nodes: 10.0.0.2:8100:0`,
 		},

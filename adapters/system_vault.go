@@ -69,6 +69,7 @@ var vault = system{
 			kind:     spec.Trouble,
 			means:    "could not join the cluster",
 			next:     "check the addresses and certificates under retry_join, and whether the leader is initialised and unsealed",
+			symptom:  true,
 			versions: "2.0",
 			recorded: `2026-12-26T13:12:06.319Z [ERROR] core: failed to retry join raft cluster: retry=2s err="failed to get raft challenge"`,
 		},

@@ -34,7 +34,7 @@ type system struct {
 	errors []message
 
 	// ordinary are parts of the warnings and errors that it prints in healthy starts, and when servers are killed, stopped,
-	// paused or cut off. The list may be incomplete: a report then shows one message more.
+	// paused or cut off. The list may be incomplete: a report then shows one message more. A line end marks the end of a message.
 	ordinary []string
 }
 
@@ -61,10 +61,12 @@ type message struct {
 	// some kinds itself. ${name} is a group of the pattern; see [match.expand].
 	means string
 
-	// next says where to look. What may merely follow from a fault of another server has none. A message that proves a
-	// fault of the server's own data may name a repair too, which is a key to the table of advice that changes something.
-	next   string
-	repair spec.Repair
+	// next says where to look. A trouble that has one is told as a cause, unless it is marked as a symptom: it may merely
+	// follow from a fault of another server. A message that proves a fault of the server's own data may name a repair too,
+	// which is a key to the table of advice that changes something.
+	next    string
+	symptom bool
+	repair  spec.Repair
 
 	// versions are the first and the last release in whose source or recordings the message was found.
 	versions string

@@ -117,7 +117,7 @@ func TestNextStepsOnlyLook(t *testing.T) {
 	}
 }
 
-// TestHealthyRecordings: no line of a real run without an accident is an alarm, a death, a loss or a reason for a repair.
+// TestHealthyRecordings: no line of a real run without an accident is an alarm, a death, a loss, a cause or a reason for a repair.
 func TestHealthyRecordings(t *testing.T) {
 	healthy := regexp.MustCompile(`healthy|mixed|members|faults|leader-(killed|paused)|snapshots|kills-and-restarts`)
 	harmful := []spec.NoteKind{spec.Dies, spec.Forced, spec.Restored, spec.RollsBack, spec.Misconfigured, spec.StartsEmpty}
@@ -131,7 +131,8 @@ func TestHealthyRecordings(t *testing.T) {
 				lines++
 				_, alarm := FindAlarm(line)
 				n, _ := FindTrouble(line)
-				if alarm || n.Repair != spec.NoRepair || slices.Contains(harmful, n.Kind) {
+				namesCause := n.Kind == spec.Trouble && n.Next != "" && !n.Symptom
+				if alarm || namesCause || n.Repair != spec.NoRepair || slices.Contains(harmful, n.Kind) {
 					t.Errorf("%s: %s", path, line)
 				}
 			}

@@ -69,12 +69,16 @@ func (j *Job) explainUnknown(ctx context.Context, o Options, result Result, head
 	return result
 }
 
-// maxExcerpt is the length in lines up to which a log is taken for an excerpt. In a longer one, the errors need have nothing
-// to do with the trouble.
-const maxExcerpt = 1000
+const (
+	// maxExcerpt is the length in lines up to which a log is taken for an excerpt. In a longer one, the errors need have
+	// nothing to do with the trouble.
+	maxExcerpt = 1000
 
-// adviseOnErrors gives an excerpt without an incident the next step that its errors call for. Somebody has chosen its lines,
-// so no error in it counts as ordinary.
+	// maxChosen is the length up to which somebody has chosen the lines, so that no error among them counts as ordinary.
+	maxChosen = 200
+)
+
+// adviseOnErrors gives an excerpt without an incident the next step that its errors call for.
 func adviseOnErrors(r *report.Report, lines uint64) {
 	if lines > maxExcerpt || len(r.Story.Incidents) > 0 {
 		return
@@ -82,7 +86,7 @@ func adviseOnErrors(r *report.Report, lines uint64) {
 	isError := func(u report.Unexplained) bool { return u.Level != "warning" }
 	var shown, others []report.Unexplained
 	for _, u := range r.Unexplained {
-		if u.Ordinary = u.Ordinary && !isError(u); u.Ordinary {
+		if u.Ordinary = u.Ordinary && (!isError(u) || lines > maxChosen); u.Ordinary {
 			others = append(others, u)
 		} else {
 			shown = append(shown, u)

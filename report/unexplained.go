@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -53,7 +54,12 @@ func (u *Unexplained) who() string {
 	case n > mostNamed:
 		return plural(uint64(n), "server")
 	}
-	return list(u.Servers)
+	if _, err := strconv.ParseUint(u.Servers[0], 10, 16); err != nil {
+		return list(u.Servers)
+	} else if len(u.Servers) == 1 {
+		return "server " + u.Servers[0]
+	}
+	return "servers " + list(u.Servers)
 }
 
 // located is the sentence with the time and the place of its first line.

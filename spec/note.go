@@ -105,6 +105,9 @@ type Note struct {
 	Text  string // of a HarnessRemark or Trouble: "waited {took} for its disk"; {peer} is the other server, {has} and {of} are the numbers
 	Next  string // where to look for a problem, never what to change; empty if the kind or the cause says that
 
+	// Symptom says that the problem may merely follow from the fault of another server, although it has a Next.
+	Symptom bool
+
 	Repair Repair // what would mend the problem; NoRepair if the line does not prove that anything must change
 
 	Other string // the other server, if the group does not know that name; otherwise see Peer

@@ -65,9 +65,12 @@ func (s *Story) Consequence(m *Moment) bool {
 }
 
 // statesCause reports whether a moment names a cause of trouble that no incident reports already. A complaint that may
-// merely follow from the fault of another server has no next step of its own.
+// merely follow from the fault of another server is marked as a symptom, or has no next step of its own.
 func (s *Story) statesCause(m *Moment) bool {
-	if m.Kind != Troubled || m.Complaint.Kind != spec.Trouble || m.Complaint.Next == "" && m.Complaint.Repair == spec.NoRepair {
+	if m.Kind != Troubled || m.Complaint.Kind != spec.Trouble || m.Complaint.Symptom {
+		return false
+	}
+	if m.Complaint.Next == "" && m.Complaint.Repair == spec.NoRepair {
 		return false
 	}
 	return !slices.ContainsFunc(s.Incidents, func(i *Incident) bool {

@@ -28,7 +28,6 @@ type holdingLine struct {
 var holdingLines = []holdingLine{
 	{"storing new hash", (*decoder).readHash},
 	{"required revision is a future revision", (*decoder).readUnreachedRevision},
-	{"compact tree index", (*decoder).readCompaction},
 	{"resume scheduled compaction", (*decoder).readResumed},
 	{"kvstore restored", (*decoder).readRestored},
 	{"starting an etcd server", (*decoder).readVersion},
@@ -57,17 +56,25 @@ type store struct {
 	version [3]int // zero if no line has shown it
 
 	// restoring: the store is being opened, and may resume a compaction. The line that says so can come after the hash.
-	restoring      bool
-	beganRestoring bool   // the last compaction began meanwhile
-	resumed        uint64 // the revision of the last compaction that was resumed
-	settled        bool   // since the store was opened, lines have shown that no compaction is resumed, or that it has ended
+	restoring bool
+	resumed   uint64 // the revision of the last compaction that was resumed
+	settled   bool   // since the store was opened, lines have shown that no compaction is resumed, or that it has ended
 
 	forced bool // see [spec.Holding.Forced]
 	shared bool // the lines of several members alternate, so a line without an id has no known writer
 }
 
 // Introduce implements [adapters.Introduced].
-func (d *decoder) Introduce(file string, _ [][]byte) { d.log = filepath.Base(file) }
+//
+// The line with which a compaction begins is looked for only here. It is too frequent to be decoded each time.
+func (d *decoder) Introduce(file string, head [][]byte) {
+	d.log = filepath.Base(file)
+	first := func(text string) int {
+		return slices.IndexFunc(head, func(line []byte) bool { return bytes.Contains(line, []byte(text)) })
+	}
+	begins, hash := first("compact tree index"), first("storing new hash")
+	d.showsCompactions, d.beginsMidway = begins >= 0, hash >= 0 && hash < begins
+}
 
 // readHolding puts what a line says that its writer holds into a.Own. It reports whether that is a hash of its data.
 func (d *decoder) readHolding(line []byte, a *spec.Action) (isData bool) {
@@ -151,10 +158,11 @@ func (d *decoder) readHash(line []byte) *spec.Holding {
 	} else if s.version[0] != 0 {
 		h.Method = "with the last deletion"
 	}
-	resumed := h.Revision == s.resumed || s.beganRestoring
-	h.MayBePartial = !s.settled && !s.isAtLeast(logsOnlyWholeHashes)
+	resumed := h.Revision == s.resumed || s.restoring
+	h.MayBePartial = !s.settled && !s.isAtLeast(logsOnlyWholeHashes) && (!d.showsCompactions || d.beginsMidway)
+	d.beginsMidway = false
 	s.settled = s.settled || d.writer != "" // a log without ids may be an excerpt, which hides each restart
-	s.restoring, s.beganRestoring = false, false
+	s.restoring = false
 	if resumed {
 		return nil
 	}
@@ -167,13 +175,6 @@ func (d *decoder) readUnreachedRevision(line []byte) *spec.Holding {
 		return nil
 	}
 	return &spec.Holding{Data: &spec.DataHash{Revision: number([]byte(revision)), Unreached: true}}
-}
-
-// readCompaction reads the beginning of a compaction. A log that has this line would also have the one about resuming.
-func (d *decoder) readCompaction([]byte) *spec.Holding {
-	d.store.beganRestoring = d.store.restoring
-	d.store.settled = true
-	return nil
 }
 
 func (d *decoder) readResumed(line []byte) *spec.Holding {

@@ -41,6 +41,8 @@ type Driver struct {
 	groups map[uint32]bool // caches whether each group is checked; nil if all are
 	names  []string        // of the groups that are checked
 
+	truncations []truncation // those that wait for the end
+
 	reasons map[reason]*report.Reason
 	story   *story.Watch // nil if there is no story
 	action  *spec.Action // the last one that was replayed
@@ -174,6 +176,9 @@ func (d *Driver) end() error {
 			return err
 		}
 	}
+	if err := d.raiseTruncations(); err != nil {
+		return err
+	}
 	for _, flaw := range d.trace.Flaws() {
 		if err := d.quality(&ingest.Record{Ref: flaw.Ref}, flaw.Rule, flaw.Message); err != nil {
 			return err
@@ -274,18 +279,22 @@ func (d *Driver) quality(rec *ingest.Record, rule *spec.Rule, message string) er
 
 // alarm reports an alarm and quotes it. Sentinels from a user's mapping get a generic message.
 func (d *Driver) alarm(rec *ingest.Record, rule *spec.Rule) error {
-	message := "the implementation says in this line that its consensus is broken"
-	said, ok := adapters.FindAlarm(rec.Data)
-	if ok {
-		message = fmt.Sprintf(`%s: "%s"`, said.Means, rec.Data[said.From:said.To])
-	}
 	d.alarmForStory(rec, rule)
-	f := d.Checker.Quality(rule, rec.Ref, message)
+	said, ok := adapters.FindAlarm(rec.Data)
+	switch {
+	case !ok:
+		return d.quality(rec, rule, "the implementation says in this line that its consensus is broken")
+	case said.Partition != "":
+		return d.truncated(rec, said)
+	}
+	return d.raise(rec, said)
+}
+
+// raise lists the alarm of a known system, with its next step.
+func (d *Driver) raise(rec *ingest.Record, said adapters.Alarm) error {
+	f := d.Checker.Quality(said.Rule, rec.Ref, fmt.Sprintf(`%s: "%s"`, said.Means, rec.Data[said.From:said.To]))
 	if f == nil {
 		return nil
-	}
-	if !ok {
-		return d.list(rec, f)
 	}
 	f.Help = said.Help
 	if said.Repair != spec.NoRepair && d.story != nil {

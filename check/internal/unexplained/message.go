@@ -179,7 +179,7 @@ type quoted struct {
 }
 
 func quote(text string) quoted {
-	q := quoted{text: adapters.Clipped(text), ordinary: adapters.IsOrdinary([]byte(text))}
+	q := quoted{text: adapters.Clipped(text), ordinary: adapters.IsOrdinary(text)}
 	q.symptom = !q.ordinary && symptoms().MatchString(q.text)
 	return q
 }
