@@ -21,9 +21,7 @@ type skipped struct {
 	why  error // nil if it cannot be the log of a server
 }
 
-var (
-	errFolderLink = errors.New("it is a link to a folder, which is followed only as an argument")
-)
+var errFolderLink = errors.New("it is a link to a folder, which is followed only as an argument")
 
 func (b *Batch) skip(path string, why error) { b.skipped = append(b.skipped, skipped{path, why}) }
 
@@ -38,16 +36,18 @@ func isFolderLink(path string) bool {
 
 // skipForeign drops the jobs of the files in a folder or archive that are empty or that no adapter recognises, since a
 // bundle has hundreds. One that may be the log of another server keeps or gets a job, and so keeps the run from
-// passing: it is named like a recognised log, or lies in the same folder, unless that is in an archive.
+// passing: it is named like a recognised log, or lies in the same folder, unless that is in an archive, or
+// it has no times and another extension.
 func (b *Batch) skipForeign(jobs []*find.Trace, files []*input) []*find.Trace {
 	inputs := map[string]*input{}
 	for _, in := range files {
 		inputs[in.Path] = in
 	}
-	names, folders := map[string]bool{}, map[string]bool{}
+	names, folders, extensions := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, j := range jobs {
 		for _, path := range j.LogPaths() {
 			names[roster.Unnumbered(path)], folders[filepath.Dir(path)] = true, true
+			extensions[filepath.Ext(roster.Base(path))] = true
 		}
 	}
 	if len(names) == 0 {
@@ -62,7 +62,7 @@ func (b *Batch) skipForeign(jobs []*find.Trace, files []*input) []*find.Trace {
 			return false
 		}
 		namesake := names[roster.Unnumbered(j.Path)] && !j.Empty
-		neighbour := folders[filepath.Dir(j.Path)] && in.member.Path == ""
+		neighbour := folders[filepath.Dir(j.Path)] && in.member.Path == "" && !(j.Undated && isOtherKind(j.Path, extensions))
 		if namesake || neighbour {
 			return false
 		}
@@ -100,4 +100,33 @@ func skippedBecause(files int) string {
 		return "skipped, because it is not a log: "
 	}
 	return "skipped, because they are not logs: "
+}
+
+// withoutNonLogs drops our own reports, and the binary files of folders, if there are logs beside them. They may have some
+// words that an adapter knows. A binary file that is named like a log is a damaged one, and stays.
+func (b *Batch) withoutNonLogs(files []*input) []*input {
+	names := map[string]bool{}
+	for _, in := range files {
+		if f := b.look(in.file()); f.Recognised() && !f.IsReport && !f.Binary {
+			names[roster.Unnumbered(roster.Timeless(in.Path))] = true
+		}
+	}
+	if len(names) == 0 {
+		return files
+	}
+	return slices.DeleteFunc(slices.Clone(files), func(in *input) bool {
+		f := b.look(in.file())
+		namedLikeLog := names[roster.Unnumbered(roster.Timeless(in.Path))] || strings.Contains(filepath.Base(in.Path), ".log")
+		noLog := f.IsReport || f.Binary && in.found && !namedLikeLog
+		if noLog {
+			b.skip(in.Path, nil)
+		}
+		return noLog
+	})
+}
+
+// isOtherKind reports whether a file has none of the extensions of the recognised logs, and is not called a log.
+func isOtherKind(path string, extensions map[string]bool) bool {
+	name := roster.Base(path)
+	return !extensions[filepath.Ext(name)] && !strings.Contains(name, "log")
 }

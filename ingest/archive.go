@@ -8,9 +8,6 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/internal/archive"
 )
 
-// archiveLimits are far above any support bundle, and stop a bomb before it fills the disk.
-var archiveLimits = archive.Limits{Bytes: 32 << 30, Files: 200_000, Depth: 4}
-
 // Archive is an open tar or zip archive. Its files have paths as if it were a folder, and so do those of an archive in it.
 type Archive struct {
 	Files []File

@@ -24,6 +24,11 @@ func originOf(o *wrap.Origin) Origin {
 	if o.Path != "" {
 		origin.Path = PieceOf(o.Path).Log
 	}
+	if origin == (Origin{}) {
+		origin.Host = o.Label
+	} else if o.Label != "" {
+		origin.Namespace = strings.TrimSpace(o.Label + " " + o.Namespace)
+	}
 	return origin
 }
 

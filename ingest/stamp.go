@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"time"
 	"unicode"
-
-	"github.com/tracecheck/tracecheck/ingest/internal/shape"
 )
 
 // Stamp is the time that a line says it was written.
@@ -369,8 +367,8 @@ func (s *Stamps) Logged(rec *Record) (Stamp, bool) {
 	if !ok || line[0] == '{' || s.at >= len(line) {
 		return stamp, ok
 	}
-	const bare = len("2026-03-01T10:00:00.000000000+00:00")
-	if len(line)-s.at <= bare && !shape.LogLine(line[s.at:]) {
+	const longestTime = len("2026-03-01T10:00:00.000000000+00:00")
+	if rest := line[s.at:]; len(rest) <= longestTime && !bytes.ContainsFunc(rest[min(len(rest), len("Mar")):], unicode.IsLower) {
 		return Stamp{}, false
 	}
 	if lead := line[:s.at]; (!known || s.at != at) && hasWords(lead) {

@@ -74,6 +74,27 @@ func (p *progress) ofDatabases(w io.Writer) func(read, total int64) {
 	}
 }
 
+// ofFiles returns the function that shows how far the sorting of many files has come, or nil if w is no terminal.
+func (p *progress) ofFiles(w io.Writer) func(stage string, done, all int) {
+	if !terminal(w) {
+		return nil
+	}
+	began, shown := time.Now(), ""
+	return func(stage string, done, all int) {
+		if time.Since(began) < time.Second {
+			return
+		}
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if stage != shown {
+			shown, p.trace = stage, nil
+			p.bar = progressbar.NewOptions(all, progressbar.OptionSetWriter(w), progressbar.OptionShowCount(), progressbar.OptionClearOnFinish(),
+				progressbar.OptionSetDescription(stage+" files"), progressbar.OptionThrottle(100*time.Millisecond))
+		}
+		_ = p.bar.Set(done)
+	}
+}
+
 func (p *progress) newBar(name string, size int64) *progressbar.ProgressBar {
 	return progressbar.NewOptions64(size,
 		progressbar.OptionSetWriter(p.w), progressbar.OptionShowBytes(true), progressbar.OptionClearOnFinish(),

@@ -20,7 +20,7 @@ func TestEachSystemHasTopics(t *testing.T) {
 		require.NoError(t, err)
 		if first, sure := bestMatch(src.Head(SniffLines)); first != nil && sure >= goodScore {
 			search(src, MaxSearchBytes, func(lines [][]byte) bool {
-				if GoodMatch(lines) != nil {
+				if goodMatch(lines) != nil {
 					first = nil
 				}
 				return first == nil

@@ -36,6 +36,8 @@ type Driver struct {
 	withdrawn  []func()
 	everyLine  bool // a watcher wants to see the quiet lines too
 	decodeOnly bool
+	maxServers int
+	pastLimit  bool     // a group has more
 	live       *Monitor // nil unless the lines are pushed
 
 	groups map[uint32]bool // caches whether each group is checked; nil if all are
@@ -71,6 +73,7 @@ func NewDriver(t *Trace, o Options) *Driver {
 	if c, ok := t.Input.(*merge.Merge); ok {
 		d.Report.Folder = c.Folder()
 	}
+	d.maxServers = cmp.Or(o.MaxServers, MaxServers)
 	d.limit(o)
 	if t.adapter.Against != "" {
 		return d // there is no story for a user's specification
@@ -137,7 +140,7 @@ func (d *Driver) Run() error {
 	var a spec.Action
 	for {
 		out, ok := d.trace.Next(&rec, &a)
-		if !ok || d.Checker.Undecided() || d.Stop() { // an interrupt may have cut this line
+		if !ok || d.pastLimit || d.Checker.Undecided() || d.Stop() { // an interrupt may have cut this line
 			break
 		}
 		if err := d.take(&rec, &a, out); err != nil {
@@ -195,6 +198,9 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) 
 	d.trace.Groups.Follow(a)
 	if d.groups != nil && out.Verdict == adapters.Checked && !d.selected(a.Group) {
 		out = adapters.Outcome{Verdict: adapters.Ignored, Why: "group not selected"}
+	}
+	if out.Verdict == adapters.Checked && d.isPastLimit(a) {
+		out = adapters.Outcome{Verdict: adapters.Ignored, Why: "too many servers"}
 	}
 	l := &d.Report.Lines
 	lines := 1 + rec.Skipped // those that were skipped are ignored or unrecognised, like this one

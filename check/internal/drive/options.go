@@ -30,6 +30,11 @@ type Options struct {
 	// InputEvent gets the news of a live check that is about its input: what it follows, and what it cannot check. It may be nil.
 	InputEvent func(name string, e Event)
 
+	// Progress is told how many of the files a stage of the sorting has dealt with. It may be nil.
+	Progress func(stage string, done, all int)
+
+	MaxServers int // in a group; 0 is the default
+
 	ListSkipped bool // the note names every file that was skipped
 
 	Store *Store // keeps the states of followed files; may be nil

@@ -70,7 +70,7 @@ func (o *Options) logsOf(files []File) (logs []*roster.Log, fileOf map[*roster.L
 			l.Given, l.Alone, l.Quiet = o.Servers[f.Path], true, f.Foreign
 			add(l)
 		}
-		o.progress("reading the first lines of", i+1, len(files))
+		o.progress("sorting out", i+1, len(files))
 	}
 	return logs, fileOf
 }
@@ -78,7 +78,7 @@ func (o *Options) logsOf(files []File) (logs []*roster.Log, fileOf map[*roster.L
 // lentAdapters returns, by path, an adapter for each empty or unrecognised file that may be a piece of a recognised log: it
 // lies in the same folder, or has the same name. A server may have written nothing of note between two rotations.
 func (o *Options) lentAdapters(files []File) map[string]*decode.Choice {
-	needsOne := func(f File) bool { return f.Foreign && !f.binary || f.empty }
+	needsOne := func(f File) bool { return f.Foreign && !f.Binary && !f.undated || f.empty }
 	if !slices.ContainsFunc(files, needsOne) {
 		return nil
 	}

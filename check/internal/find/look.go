@@ -23,7 +23,9 @@ type File struct {
 
 	Archive  bool
 	empty    bool
-	binary   bool // its first lines are no text
+	IsReport bool // tracecheck has written it
+	undated  bool // none of its first lines has a time
+	Binary   bool // its first lines are no text
 	document bool // a JSON array, a table or the like
 	Kind     kafka.Kind
 	History  bool           // of the clients of a register, a key-value store or a set
@@ -58,7 +60,8 @@ func (o *Options) Look(in ingest.File) File {
 		return f
 	}
 	f.document = src.Document()
-	f.empty, f.binary = len(src.Head(1)) == 0, decode.Binary(src.Head(decode.SniffLines))
+	head := src.Head(headLines)
+	f.empty, f.Binary, f.undated, f.IsReport = len(head) == 0, decode.Binary(head), !anyDated(head), isReport(head)
 	if o.maySplit(src) {
 		o.split(&f, in)
 	}
@@ -78,6 +81,9 @@ func (o *Options) lookAtLines(f *File, src *ingest.Source) {
 		return
 	}
 	f.Foreign = f.adapter == nil && src.Err() == nil
+	if f.adapter == nil && src.Err() != nil && src.Lines() > headLines { // a second reading would take as long, and end alike
+		f.err = src.Err()
+	}
 	if f.Foreign && preamble.TooLong != 0 {
 		f.err = fmt.Errorf("%s:%d: the line is longer than %s, which is the limit", f.Path, preamble.TooLong, humanize.IBytes(ingest.MaxLine))
 	}
@@ -127,7 +133,7 @@ func (f File) adapterOf(p *ingest.Part) *decode.Choice {
 
 // Trace returns the trace of a file that is checked by itself.
 func (f File) Trace() *Trace {
-	j := &Trace{Path: f.Path, File: f.File, Err: f.err, Foreign: f.Foreign}
+	j := &Trace{Path: f.Path, File: f.File, Err: f.err, Foreign: f.Foreign, Undated: f.undated}
 	if len(f.parts) == 1 {
 		j.Part = f.parts[0]
 	}

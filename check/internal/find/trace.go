@@ -33,6 +33,7 @@ type Trace struct {
 	Adapter *decode.Choice // nil if that is left to the first lines
 	Foreign bool           // no adapter recognises any line
 	Empty   bool
+	Undated bool // none of its first lines has a time
 }
 
 func (j *Trace) Title() string {

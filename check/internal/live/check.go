@@ -294,7 +294,7 @@ func (c *liveCheck) end(interrupted bool, began time.Time) (results []drive.Resu
 func (c *liveCheck) unread(f *feed) ([]drive.Result, error) {
 	if c.skips(f) || slices.ContainsFunc(f.order, func(g *liveLog) bool { return g.isCopy }) {
 		for _, g := range f.order {
-			if g.isCopy && g.cluster == nil {
+			if g.isCopy && g.cluster == nil && g.alone == nil {
 				c.note("skipped, because other logs have the same lines: " + g.title())
 			} else if g.alone == nil && g.cluster == nil && !g.toldUnknown {
 				c.note(skipped + g.label())

@@ -2,7 +2,6 @@ package live
 
 import (
 	"bytes"
-	"fmt"
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
@@ -13,14 +12,15 @@ import (
 // liveLog is one log: a followed file, a pipe, or the lines with one prefix. It keeps its lines for a while, so that they
 // can be checked again when its cluster shows.
 type liveLog struct {
-	feed    *feed
-	prefix  string
-	series  string         // see [seriesOf]; empty with a prefix
-	before  *liveLog       // the file before it in its series; usually nil
-	given   *decode.Choice // the adapter that the options ask for; nil to detect one
-	adapter *decode.Choice // nil until one recognises the lines
-	unknown *unknownLog    // nil once it has an adapter
-	looked  int            // how many kept lines were shown to the adapters
+	feed     *feed
+	prefix   string
+	series   string         // see [seriesOf]; empty with a prefix
+	before   *liveLog       // the file before it in its series; usually nil
+	given    *decode.Choice // the adapter that the options ask for; nil to detect one
+	adapter  *decode.Choice // nil until one recognises the lines
+	unknown  *unknownLog    // nil once it has an adapter
+	looked   int            // how many kept lines were shown to the adapters
+	detector decode.Detector
 
 	kept    []arrival
 	size    int           // bytes of memory that they take
@@ -113,32 +113,14 @@ func (g *liveLog) keptLines() [][]byte {
 	return lines
 }
 
-// detect looks for an adapter in the new lines of a log. As in a file, a weak match counts only in the first lines.
+// detect looks for an adapter in the new lines of a log.
 func (g *liveLog) detect() *decode.Choice {
 	if g.given != nil || g.looked == len(g.kept) {
 		return g.given
 	}
-	lines := g.keptLines()
-	head := lines[:min(len(lines), decode.SniffLines)]
-	if len(head) == len(lines) && len(bytes.TrimSpace(bytes.Join(head, nil))) == 0 {
-		return nil
-	}
-	from := g.looked
-	g.looked = len(lines)
-	if from == 0 && g.whole() {
-		if a, err := decode.Choose(head, nil); err == nil {
-			return a
-		}
-	}
-	for ; from < len(lines); from += decode.SniffLines {
-		end := min(from+decode.SniffLines, len(lines))
-		for _, start := range []int{max(0, end-decode.SniffLines), from} { // the new lines alone may give a clearer match
-			if a := decode.GoodMatch(lines[start:end]); a != nil {
-				return &decode.Choice{Adapter: a, How: fmt.Sprintf("detected from the lines after line %d; -a NAME chooses another", g.dropped+uint64(start))}
-			}
-		}
-	}
-	return nil
+	lines := g.keptLines()[g.looked:]
+	g.looked = len(g.kept)
+	return g.detector.See(lines)
 }
 
 // surveyLines is how many lines of a log are surveyed at least. After them, only a log without a cluster still is.

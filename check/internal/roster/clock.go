@@ -176,7 +176,7 @@ func linksOf(servers []*Server) (links []link) {
 			e := pair{
 				differences: differences(list, lists[k]),
 				repeats:     s.sum.events.repeats || other.sum.events.repeats,
-				disjoint:    len(periods([]*Server{s, other})) > 1 && s.sum.first.HasYear() == other.sum.first.HasYear(),
+				disjoint:    areZonesApart(s, other),
 			}.estimate()
 			if !decode.Ordinary(s.Adapter()) && (e.ahead != 0 || e.disputed) { // the messages of a trace show more
 				continue
@@ -185,4 +185,10 @@ func linksOf(servers []*Server) (links []link) {
 		}
 	}
 	return links
+}
+
+// areZonesApart reports whether one log ends before the other begins, by about the least difference of two time zones.
+func areZonesApart(a, b *Server) bool {
+	gap := max(a.sum.first.Time-b.sum.last, b.sum.first.Time-a.sum.last)
+	return a.dated() && b.dated() && a.sum.first.HasYear() == b.sum.first.HasYear() && gap > int64(zoneStep/2)
 }

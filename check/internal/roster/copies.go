@@ -103,10 +103,8 @@ func mayRepeat(s, other *Server) bool {
 			return false
 		}
 	}
-	if s.sum.Mixed() || other.sum.Mixed() {
-		return decode.Ordinary(s.Adapter()) // two runs of a test may well write the same trace
-	}
-	return mayBeOne(s, other)
+	// An excerpt of several logs may seem to be from one server. But two runs of a test may well write the same trace.
+	return decode.Ordinary(s.Adapter()) || mayBeOne(s, other)
 }
 
 // probeAll returns for each server the others that have one of its probes, or whose probes it has.
@@ -353,7 +351,8 @@ func (c *comparison) overlapping(s *Server) (only *Server) {
 		if shares(s.ownNames(), other.ownNames()) {
 			enough = all || many && 2*part.has >= part.could
 		} else {
-			enough = many && c.unlikeChance && 10*part.has >= 9*part.could
+			fine := s.sum.first.Grain < int64(time.Second)
+			enough = fine && (many && 10*part.has >= 9*part.could || all && part.has > 1 && !namedAsPeers(s.label(), other.label()))
 		}
 		if enough && only != nil {
 			return nil

@@ -63,12 +63,14 @@ type events struct {
 
 type termState struct {
 	term, led uint64 // the latest term, and the latest that had a leader
+	campaigns int    // in a row, without a leader
 	started   bool   // the server has not entered a term since its start
 }
 
 const (
-	maxEvents = 512 // that are remembered of a log
-	maxGroups = 64  // whose terms are followed
+	maxEvents    = 512 // that are remembered of a log
+	fewCampaigns = 2   // in a row that are events
+	maxGroups    = 64  // whose terms are followed
 )
 
 func (e *events) add(what topic, at ingest.Stamp, r role, mayBeLate bool) {
@@ -107,17 +109,17 @@ func termOf(a *spec.Action, isStep bool) (term uint64, r role, moves, hasLeader 
 		}
 		return own.To.Epoch, r, true, own.To.Name == kraft.Leader || own.To.Name == kraft.Follower
 	}
+	if n := &a.Note; n.Kind == spec.Campaigns && n.Peer == spec.Nil && n.Term != 0 {
+		return n.Term, causes, true, false
+	}
 	if term = max(a.Before.CurrentTerm, a.After.CurrentTerm); isStep && term != 0 {
 		if a.Kind == spec.Timeout || a.Kind == spec.BecomeLeader {
 			r = causes
 		}
 		return term, r, r == causes || a.Kind == spec.BecomeFollower, a.Kind == spec.BecomeLeader
 	}
-	switch n := &a.Note; {
-	case n.Kind == spec.Campaigns && n.Peer == spec.Nil:
-		return n.Term, causes, true, false
-	case n.Kind == spec.LeadsTerm:
-		return n.Term, learns, true, true
+	if a.Note.Kind == spec.LeadsTerm {
+		return a.Note.Term, learns, true, true
 	}
 	return 0, learns, false, false
 }
@@ -136,7 +138,11 @@ func (e *events) seeTerm(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 	}
 	name := g.BaseName()
 	if term != s.term {
-		if !starts && (moves || s.term != 0) {
+		// Servers that are cut off go through the terms at the same pace, but not at the same time.
+		if s.campaigns++; r == learns {
+			s.campaigns = 0
+		}
+		if !starts && (moves || s.term != 0) && s.campaigns <= fewCampaigns {
 			e.add(topic{kind: entersTerm, group: name, number: term}, at, r, s.started && r == learns)
 		}
 		e.repeats = e.repeats || term+1 < s.term // a pre-vote may name the next term
@@ -147,13 +153,13 @@ func (e *events) seeTerm(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 		}
 		e.first[name] = cmp.Or(e.first[name], term)
 	}
-	if e.last[name] = term; a.Note.Kind == spec.Campaigns && max(a.Before.CurrentTerm, a.After.CurrentTerm) == 0 {
+	if e.last[name] = term; a.Note.Kind == spec.Campaigns && a.After.CurrentTerm < term {
 		e.last[name] = term - 1 // it may be a pre-vote
 	}
 	if hasLeader && term != s.led && !starts {
 		caughtUp := len(e.list) > 0 && e.list[len(e.list)-1].mayBeLate && e.list[len(e.list)-1].what.number == term
 		e.add(topic{kind: termHasLeader, group: name, number: term}, at, r, (s.started || caughtUp) && r == learns)
-		s.led = term
+		s.led, s.campaigns = term, 0
 	}
 }
 

@@ -153,6 +153,10 @@ func nameByMention(s *Server, servers []*Server) {
 		if strings.ContainsAny(name, digits) != strings.ContainsAny(prefix, digits) {
 			continue
 		}
+		lacksIt := func(other *Server) bool { return !slices.Contains(wordsOf(other.label()), name) }
+		if !slices.ContainsFunc(servers, lacksIt) { // the 1 of db-a-1 and db-b-1
+			continue
+		}
 		inOtherPrefix := slices.ContainsFunc(servers, func(other *Server) bool { return other != s && strings.Contains(other.label(), name) })
 		knows := func(other *Server) bool {
 			inText := func() bool {

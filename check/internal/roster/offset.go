@@ -11,8 +11,9 @@ type difference struct {
 	size  int64
 	at    int64 // the time in the other log
 	grain int64
-	sharp bool // the two lines are a message apart
-	late  bool // one of the servers had just started
+	term  uint64 // of the event; 0 if it is about none
+	sharp bool   // the two lines are a message apart
+	late  bool   // one of the servers had just started
 
 	// explicable says that the later line is that of a server that has only learned of the event, so it may have been cut off.
 	explicable bool
@@ -30,6 +31,9 @@ func differences(own, other map[topic][]event) (all []difference) {
 					continue
 				}
 				d := difference{size: e.time.Time - o.time.Time, at: o.time.Time, grain: max(e.time.Grain, o.time.Grain), late: e.mayBeLate || o.mayBeLate}
+				if what.kind <= termHasLeader {
+					d.term = what.number
+				}
 				d.sharp = !bothCause && what.kind <= announcesLeader
 				d.explicable = what.kind == announcesLeader || d.size > 0 && e.role == learns || d.size < 0 && o.role == learns
 				all = append(all, d)
@@ -51,7 +55,7 @@ type estimate struct {
 type pair struct {
 	differences []difference
 	repeats     bool // the terms of one go back, so a term may be matched with its namesake in another life of the cluster
-	disjoint    bool // by their times, one ends before the other begins
+	disjoint    bool // by their times, one ends long before the other begins
 }
 
 // estimate finds the offset on which the differences agree.
@@ -138,16 +142,15 @@ func (p precision) candidates(sorted []difference) (zero, best agreement, second
 	return p.agreement(near), best, second
 }
 
+// agreement counts the moments of some differences. Two terms that a server has not merely caught up with are two moments
+// even if they are close.
 func (p precision) agreement(list []difference) agreement {
-	var times []int64
-	for _, d := range list {
-		times = append(times, d.at)
-	}
-	slices.Sort(times)
-	a, last := agreement{list: list}, int64(0)
-	for i, at := range times {
-		if i == 0 || at-last >= int64(p.apart) {
-			a.moments, last = a.moments+1, at
+	a := agreement{list: list}
+	var last difference
+	for i, d := range slices.SortedFunc(slices.Values(list), func(a, b difference) int { return cmp.Compare(a.at, b.at) }) {
+		nextTerm := p.sharp && d.term > last.term && last.term != 0 && !d.late && d.at-last.at >= int64(time.Second)
+		if i == 0 || nextTerm || d.at-last.at >= int64(p.apart) {
+			a.moments, last = a.moments+1, d
 		}
 	}
 	return a

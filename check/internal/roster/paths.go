@@ -72,7 +72,7 @@ func namedAsPeers(a, b string) bool {
 
 // wordsOf returns the runs of words in a name, the longest first: "db-n1", "db" and "n1" for "db-n1".
 func wordsOf(name string) (runs []string) {
-	edge := func(i int) bool { return i < 0 || i == len(name) || strings.ContainsRune("-_./ ", rune(name[i])) }
+	edge := func(i int) bool { return i < 0 || i == len(name) || strings.ContainsRune("-_./= ", rune(name[i])) }
 	var starts, ends []int
 	for i := range len(name) {
 		if edge(i-1) && !edge(i) {

@@ -12,6 +12,9 @@ import (
 // slack is by how much two pieces of one log may overlap. Threads race, and a rotation may copy a line twice.
 const slack = int64(2 * time.Second)
 
+// race is how late a thread may write a line whose time it has taken.
+const race = int64(50 * time.Millisecond)
+
 func olderFirst(a, b *Server) int { return cmp.Compare(a.sum.first.Time, b.sum.first.Time) }
 
 // inOrderOfTime returns the servers whose logs have times and are no copies, the oldest first.
@@ -34,7 +37,7 @@ func continues(a, b *Server) bool {
 	ofA, ofB := a.sum.self(), b.sum.self()
 	sameID := shares(ofA.ids, ofB.ids)
 	switch {
-	case a.sum.last > b.sum.first.Time+b.sum.first.Grain, !mayBeOne(a, b):
+	case a.sum.last > b.sum.first.Time+max(b.sum.first.Grain, race), !mayBeOne(a, b):
 		return false
 	case differ(ofA.clusters, ofB.clusters), differ(ofA.ids, ofB.ids), differ(ofA.addresses, ofB.addresses) && !sameID:
 		return false

@@ -11,14 +11,15 @@ import (
 // signs show that logs are from one server. Each gets the servers of one system, and joins some. No sign joins logs that
 // the user or their own lines give to different servers; see [mayBeOne].
 //
-// The first three need only the first lines of each log, so the usual layouts cost no second reading.
+// So what the lines say has the last word, and a name decides only where they allow it. The signs that need only the first
+// lines come first, so that the usual layouts cost no second reading.
 var signs = []func([]*Server) []*Server{
 	sameOrigin,    // a collector or a prefix gives them the same host or pod
 	rotatedNames,  // n1.log.1 and n1.log, if their times agree
 	usualNames,    // server.log and controller.log in one folder, as the adapter lists them
 	sharedLines,   // one has lines of the other: a copy, an excerpt, or a later download
-	sameOwnName,   // their lines name the same server, and one goes on where the other ends
 	sameWord,      // only they have some word in their paths, and one goes on where the other ends
+	sameOwnName,   // their lines name the same server, and one goes on where the other ends
 	sameOwnFolder, // one has no step, and lies in the folder of one server
 }
 
@@ -208,7 +209,7 @@ func commonFolders(a, b *Server) (n int) {
 }
 
 // sameWord joins pieces whose lines do not name their server. A word of a path names one server if all logs that have it
-// continue each other. In
+// follow each other. In
 //
 //	monday/n1.log  monday/n2.log  tuesday/n1.log  tuesday/n2.log
 //
@@ -242,9 +243,14 @@ func sameWord(servers []*Server) []*Server {
 		if len(pieces) < 2 || !slices.ContainsFunc(pieces, isNameless) || !areOneLog(pieces) {
 			continue
 		}
+		log := pieces[0]
 		for _, next := range pieces[1:] {
-			pieces[0].take(next)
-			takenBy[next] = pieces[0]
+			if !continues(log, next) {
+				log = next
+				continue
+			}
+			log.take(next)
+			takenBy[next] = log
 		}
 	}
 	return remaining(servers)
@@ -280,21 +286,18 @@ func withoutStrays(pieces []*Server) (kept []*Server) {
 	return kept
 }
 
-// areOneLog reports whether each of some logs continues those before it, and none is named like their peer.
+// areOneLog reports whether each of some logs follows those before it, and none may be from another server.
 func areOneLog(pieces []*Server) bool {
-	for i, next := range pieces[1:] {
-		if overlap(pieces[i], next) { // this needs no reading
-			return false
-		}
-	}
-	sum := &Server{Logs: slices.Clone(pieces[0].Logs)}
-	sum.sumUp()
+	named := pieces[0]
 	for i, next := range pieces[1:] {
 		before := pieces[i].main().Path
-		if Base(before) != Base(next.path()) && namedAsPeers(before, next.path()) || !continues(sum, next) {
+		isPeer := Base(before) != Base(next.path()) && namedAsPeers(before, next.path())
+		if overlap(pieces[i], next) || isPeer || !mayBeOne(named, next) {
 			return false
 		}
-		sum.take(&Server{Logs: next.Logs})
+		if next.sum.NamesItself() {
+			named = next
+		}
 	}
 	return true
 }

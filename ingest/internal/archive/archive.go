@@ -57,7 +57,7 @@ func newArchive(limits Limits) *Archive {
 	return &Archive{limits: limits, names: map[string]int{}, targets: map[string]string{}}
 }
 
-// Open lists an archive. After an error, the archive has the members before it, and must be closed too.
+// Open lists an archive. After an error, the archive has the members before it, or none after a limit, and must be closed too.
 func Open(name string, limits Limits) (*Archive, error) {
 	a := newArchive(limits)
 	var err error
@@ -72,7 +72,7 @@ func Open(name string, limits Limits) (*Archive, error) {
 }
 
 func (a *Archive) read(whole *io.SectionReader) error {
-	err := a.add(section("", whole), 0)
+	err := a.addAll(section("", whole))
 	links := a.Links
 	a.Links = nil
 	for _, link := range links {
@@ -130,58 +130,89 @@ func openArchive(m *Member) (io.Reader, string) {
 	return in, Format(head)
 }
 
-// add adds a member, or its own members if it is an archive. depth is how many archives it lies in.
-func (a *Archive) add(m *Member, depth int) (err error) {
-	r, format := openArchive(m)
+// entry is a member, and how many archives it lies in.
+type entry struct {
+	*Member
+	depth int
+}
+
+// addAll adds the files of an archive. It first lists the members that are named like archives, since a bomb then shows
+// before each of its files is opened. After a limit, it adds nothing.
+func (a *Archive) addAll(whole *Member) error {
+	entries, err := a.expand(entry{whole, 0}, isNamedLikeArchive)
 	var members []*Member
-	switch {
-	case format == "" && depth == 0:
-		return errors.New("it is neither tar nor zip")
-	case format == "":
-		a.Members = append(a.Members, m)
-		return nil
-	case depth == a.limits.Depth:
-		return fmt.Errorf("it has archives in archives, more than %d deep", a.limits.Depth)
-	case format == "zip":
-		members, err = a.listZip(m.Name, r)
-	default:
-		members, err = a.listTar(m.Name, r)
-	}
-	if err != nil && depth > 0 {
-		err = fmt.Errorf("%s: %w", m.Name, err)
-	}
-	if errors.As(err, new(tooLarge)) {
-		return err
-	}
-	for _, inner := range members {
-		failed := a.add(inner, depth+1)
-		if errors.As(failed, new(tooLarge)) {
-			return failed
+	for _, e := range entries {
+		if errors.As(err, new(tooLarge)) {
+			break
 		}
-		if err == nil {
+		inner, failed := a.expand(e, func(*Member) bool { return true })
+		if err == nil || errors.As(failed, new(tooLarge)) {
 			err = failed
 		}
+		for _, e := range inner {
+			members = append(members, e.Member)
+		}
+	}
+	if !errors.As(err, new(tooLarge)) {
+		a.Members = members
 	}
 	return err
 }
 
-// tooLarge is the error for an archive that is past a limit. Nothing more is listed then.
-type tooLarge string
+func isNamedLikeArchive(m *Member) bool {
+	return strings.HasSuffix(m.Name, ".zip") || strings.HasSuffix(m.Name, ".tgz") || strings.Contains(path.Base(m.Name), ".tar")
+}
 
-func (e tooLarge) Error() string { return string(e) + "; unpack the logs that you need" }
+// expand replaces an archive by its members, and so on for those of them that it may open.
+func (a *Archive) expand(e entry, opens func(*Member) bool) (entries []entry, err error) {
+	const smallest = 22 // an empty zip
+	format, r := "", io.Reader(nil)
+	if e.depth == 0 || e.Size >= smallest && opens(e.Member) {
+		r, format = openArchive(e.Member)
+	}
+	var members []*Member
+	switch {
+	case format == "" && e.depth == 0:
+		return nil, errors.New("it is neither tar nor zip")
+	case format == "":
+		return []entry{e}, nil
+	case e.depth == a.limits.Depth:
+		return nil, fmt.Errorf("it has archives in archives, more than %d deep", a.limits.Depth)
+	case format == "zip":
+		members, err = a.listZip(e.Name, r)
+	default:
+		members, err = a.listTar(e.Name, r)
+	}
+	if err != nil && e.depth > 0 {
+		err = fmt.Errorf("%s: %w", e.Name, err)
+	}
+	for _, m := range members {
+		if errors.As(err, new(tooLarge)) {
+			return nil, err
+		}
+		inner, failed := a.expand(entry{m, e.depth + 1}, opens)
+		if entries = append(entries, inner...); err == nil || errors.As(failed, new(tooLarge)) {
+			err = failed
+		}
+	}
+	return entries, err
+}
+
+// tooLarge is the error for an archive that is past a limit. Nothing more is listed then.
+type tooLarge struct{ error }
 
 // count adds an entry to the totals, before it is read.
 func (a *Archive) count(size int64) error {
 	a.files++
 	if a.files > a.limits.Files {
-		return tooLarge("it has more than " + humanize.Comma(int64(a.limits.Files)) + " files")
+		return tooLarge{fmt.Errorf("it has more than %s files, which is the limit; --max-files raises it", humanize.Comma(int64(a.limits.Files)))}
 	}
 	return a.grow(size)
 }
 
 func (a *Archive) grow(size int64) error {
 	if size > a.limits.Bytes-a.bytes {
-		return tooLarge("it unpacks to more than " + humanize.IBytes(uint64(a.limits.Bytes)))
+		return tooLarge{charset.TooLarge(a.limits.Bytes)}
 	}
 	a.bytes += size
 	return nil

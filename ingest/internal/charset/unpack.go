@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/dustin/go-humanize"
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
 	"github.com/ulikunitz/xz"
@@ -14,6 +15,31 @@ import (
 
 // maxPacked is how often a file may have been compressed.
 const maxPacked = 4
+
+// DefaultLimit is the default of [Limit].
+const DefaultLimit = 32 << 30
+
+// Limit is how many bytes a compressed file may unpack to.
+var Limit int64 = DefaultLimit
+
+// TooLarge returns the error for input that unpacks to more than some bytes.
+func TooLarge(limit int64) error {
+	return fmt.Errorf("it unpacks to more than %s, which is the limit; --max-unpacked raises it", humanize.IBytes(uint64(limit)))
+}
+
+// limited fails once more than [Limit] bytes have been read.
+type limited struct {
+	r    io.Reader
+	read int64
+}
+
+func (l *limited) Read(p []byte) (int, error) {
+	n, err := l.r.Read(p)
+	if l.read += int64(n); l.read > Limit {
+		return n, TooLarge(Limit)
+	}
+	return n, err
+}
 
 // Unpack decompresses gzip, zstd, bzip2 and xz. It returns in itself if that is not compressed.
 func Unpack(in *bufio.Reader) (*bufio.Reader, error) {
@@ -25,7 +51,7 @@ func Unpack(in *bufio.Reader) (*bufio.Reader, error) {
 		if unpacked == nil {
 			return in, nil
 		}
-		in = bufio.NewReaderSize(&sticky{r: unpacked}, 64<<10)
+		in = bufio.NewReaderSize(&sticky{r: &limited{r: unpacked}}, 64<<10)
 	}
 	return nil, fmt.Errorf("it is compressed more than %d times over", maxPacked)
 }
@@ -38,6 +64,11 @@ func decompressor(in *bufio.Reader) (io.Reader, error) {
 	case magic[:2] == gzipMagic:
 		return gzip.NewReader(in)
 	case magic == "\x28\xb5\x2f\xfd":
+		var header zstd.Header
+		first, _ := in.Peek(zstd.HeaderMaxSize) // the reader reports a header that is cut
+		if header.Decode(first) == nil && header.HasFCS && header.FrameContentSize > uint64(Limit) {
+			return nil, TooLarge(Limit)
+		}
 		return zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(128<<20))
 	case magic[:3] == "BZh":
 		return bzip2.NewReader(in), nil

@@ -19,6 +19,7 @@ const (
 	ownField     // a key of the program's own JSON, so the object around it is the line
 	labelsField  // more fields: a JSON object in a string, or a list of name:value
 	contextField // what a whole stream of records shares; see [context]
+	labelField   // may name the origin, by what it holds; see [learned]
 	roles
 )
 

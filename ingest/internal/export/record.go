@@ -21,6 +21,7 @@ type Record struct {
 	Channel []byte // stdout or stderr
 
 	Host, Pod, Namespace, Container, Path []byte
+	Label                                 []byte // the other fields that may name its origin
 
 	Context []byte // what it shares with the records that the export has put into one stream
 }
@@ -29,6 +30,10 @@ type Record struct {
 type Parser struct {
 	Fields
 	Record
+
+	learned learned
+	each    func(m meaning, value []byte) // is shown every value that is no object or array; mostly nil
+	label   []byte                        // holds Label
 
 	meanings map[string]meaning // by path
 	path     []byte
@@ -52,7 +57,7 @@ func (p *Parser) Parse(text []byte) bool {
 	if len(text) == 0 || text[0] != '{' {
 		return false
 	}
-	p.values, p.path = [roles][]byte{}, p.path[:0]
+	p.values, p.path, p.label = [roles][]byte{}, p.path[:0], p.label[:0]
 	p.maker, p.hclog, p.payload, p.guess = false, false, nil, nil
 	end := p.object(text, 0)
 	if !end.closed || len(skipSpace(end.rest)) > 0 {
@@ -62,7 +67,7 @@ func (p *Parser) Parse(text []byte) bool {
 	p.Record = Record{
 		Time: p.time(), Channel: inside(v[channelField]), Context: v[contextField],
 		Host: inside(v[hostField]), Pod: inside(v[podField]), Namespace: inside(v[namespaceField]),
-		Container: inside(v[containerField]), Path: inside(v[pathField]),
+		Container: inside(v[containerField]), Path: inside(v[pathField]), Label: p.label,
 	}
 	partial := string(inside(v[partialField]))
 	p.Partial = partial == "P" || partial == "true"
@@ -88,14 +93,22 @@ func (p *Parser) field(object, key, value []byte, depth int) {
 	p.path = append(p.path, key...)
 	m, ok := p.meanings[string(p.path)]
 	if !ok {
-		m = p.meaningOf(string(p.path))
+		m = p.meaningNow(string(p.path))
 		if p.meanings == nil || len(p.meanings) >= maxMeanings {
 			p.meanings = map[string]meaning{}
 		}
 		p.meanings[string(p.path)] = m
 	}
 	p.maker = p.maker || m.maker
+	if p.each != nil && value[0] != '{' && value[0] != '[' {
+		p.each(m, value)
+	}
 	switch {
+	case m.role == labelField:
+		if len(p.label) > 0 {
+			p.label = append(p.label, ' ')
+		}
+		p.label = append(p.label, inside(value)...)
 	case m.role == ownField:
 		p.hclog = p.hclog || key[0] == '@'
 		p.offer(m, object)
@@ -114,6 +127,20 @@ func (p *Parser) field(object, key, value []byte, depth int) {
 		p.scalar(m, value, depth)
 	}
 	p.path = p.path[:outer]
+}
+
+// meaningNow is [Fields.meaningOf] with what the first records have shown.
+func (p *Parser) meaningNow(path string) meaning {
+	m := p.meaningOf(path)
+	switch line := p.learned.line; {
+	case line != "" && path == line:
+		return meaning{role: lineField, maker: true}
+	case p.learned.labels[path]:
+		m.role = labelField
+	case line != "" && m.role == ownField:
+		m.role = nothing
+	}
+	return m
 }
 
 func (p *Parser) scalar(m meaning, value []byte, depth int) {
@@ -282,9 +309,11 @@ func (p *Parser) wraps(text []byte) bool {
 const Seen = 200
 
 // Fits reports whether lines are the records of an export.
-func Fits(lines [][]byte, f Fields) bool {
+func Fits(lines [][]byte, f Fields) bool { return NewParser(lines, f).Fits(lines) }
+
+// Fits is the function of that name for the lines from which the parser has learned.
+func (p *Parser) Fits(lines [][]byte) bool {
 	const enough = 16
-	p := Parser{Fields: f}
 	var in, out, bare int
 	for _, line := range lines {
 		if in+out == enough {

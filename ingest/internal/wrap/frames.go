@@ -55,12 +55,13 @@ const (
 
 // records is a JSON object around each line, from Docker's json-file, journalctl -o json, a collector or an export.
 var records = kind{name: "JSON records of log lines", detect: func(head [][]byte, f export.Fields) func(*Stack) layer {
-	if !export.Fits(head, f) {
+	learned := export.NewParser(head, f)
+	if !learned.Fits(head) {
 		return nil
 	}
-	docker := endsLines(head, f)
+	docker := endsLines(head, learned)
 	return func(s *Stack) layer {
-		p := &export.Parser{Fields: f}
+		p := learned.Fresh()
 		return func(l *Line) bool {
 			if len(l.Text) == 0 || l.Text[0] != '{' {
 				return false
@@ -80,9 +81,8 @@ var records = kind{name: "JSON records of log lines", detect: func(head [][]byte
 }}
 
 // endsLines reports whether records have the ends of their lines, as Docker's do. Then one without an end is a part.
-func endsLines(head [][]byte, f export.Fields) bool {
+func endsLines(head [][]byte, p *export.Parser) bool {
 	const dockerPart = 16 << 10
-	p := export.Parser{Fields: f}
 	for _, line := range head {
 		if p.Parse(line) && p.Channel != nil && (bytes.HasSuffix(p.Record.Line, []byte("\n")) || len(p.Record.Line) == dockerPart) {
 			return true
@@ -106,6 +106,7 @@ func (l *Line) take(r *export.Record) {
 	l.name(&f.container, r.Container)
 	l.name(&f.path, r.Path)
 	l.name(&f.stream, r.Context)
+	l.name(&f.label, r.Label)
 }
 
 // stamped is a time before a line that has its own: docker logs -t, kubectl logs --timestamps, the text that Grafana

@@ -25,7 +25,7 @@ type Line struct {
 }
 
 // from is the origin of a line, as its layers name it.
-type from struct{ file, host, namespace, pod, container, path, stream []byte }
+type from struct{ file, host, namespace, pod, container, path, stream, label []byte }
 
 // Origin is where a line comes from. Any field may be empty.
 type Origin struct {
@@ -33,6 +33,7 @@ type Origin struct {
 	Host, Namespace, Pod, Container string
 	Path                            string // from which a collector has read it
 	Stream                          string // tells apart the streams into which an export has cut one log
+	Label                           string // other text or fields that may name it; see [labelled]
 }
 
 // layer takes one wrapper off a line. It returns false and leaves the line alone if that has no such wrapper.
@@ -50,7 +51,7 @@ type kind struct {
 // kinds are tried in this order.
 var kinds = []*kind{
 	&goTest, &paged, &cri, &records, &numbered, &headings,
-	&compose, &kubectl, &grepNumbered, &grep, &stern, &syslog, &syslog5424, &logcli, &stamped, &tagged,
+	&compose, &kubectl, &grepNumbered, &grep, &stern, &syslog, &syslog5424, &logcli, &stamped, &tagged, &labelled,
 }
 
 // Fields names the fields of an export.
@@ -211,12 +212,12 @@ func (s *Stack) Origin() *Origin {
 		}
 	}
 	s.key = s.key[:0]
-	for _, name := range [...][]byte{f.file, f.host, f.namespace, f.pod, f.container, f.path, f.stream} {
+	for _, name := range [...][]byte{f.file, f.host, f.namespace, f.pod, f.container, f.path, f.stream, f.label} {
 		s.key = append(append(s.key, name...), '\n')
 	}
 	s.origin = s.origins[string(s.key)]
 	if s.origin == nil {
-		s.origin = &Origin{string(f.file), string(f.host), string(f.namespace), string(f.pod), string(f.container), string(f.path), string(f.stream)}
+		s.origin = &Origin{string(f.file), string(f.host), string(f.namespace), string(f.pod), string(f.container), string(f.path), string(f.stream), string(f.label)}
 		if s.origins == nil {
 			s.origins = map[string]*Origin{}
 		}
@@ -233,7 +234,7 @@ const fewOrigins = 5
 
 func (f *from) is(o *Origin) bool {
 	return string(f.host) == o.Host && string(f.pod) == o.Pod && string(f.container) == o.Container && string(f.file) == o.File &&
-		string(f.namespace) == o.Namespace && string(f.path) == o.Path && string(f.stream) == o.Stream
+		string(f.namespace) == o.Namespace && string(f.path) == o.Path && string(f.stream) == o.Stream && string(f.label) == o.Label
 }
 
 // name sets a part of the origin, unless an outer layer has.

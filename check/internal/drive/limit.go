@@ -1,0 +1,37 @@
+package drive
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/dustin/go-humanize"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// MaxServers is how many servers a group may have, unless the options say otherwise. Each server knows something of each
+// other, so memory grows with the square of their number.
+const MaxServers = 2000
+
+// TooManyServers returns an error if a trace has more servers in a group than the options allow.
+func TooManyServers(trace string, servers int, o *Options) error {
+	limit := cmp.Or(o.MaxServers, MaxServers)
+	if servers <= limit {
+		return nil
+	}
+	return fmt.Errorf("%s: a group has more than %s servers, which is the limit; --max-servers raises it", trace, humanize.Comma(int64(limit)))
+}
+
+// isPastLimit reports whether the group of an action has too many servers. The trace then ends with an error.
+func (d *Driver) isPastLimit(a *spec.Action) bool {
+	servers := d.trace.Groups.List[a.Group].Servers()
+	if servers <= d.maxServers {
+		return false
+	}
+	if !d.pastLimit {
+		d.trace.err = errors.Join(d.trace.err, TooManyServers(d.trace.Name, servers, &Options{MaxServers: d.maxServers}))
+	}
+	d.pastLimit = true
+	return true
+}

@@ -1,0 +1,238 @@
+package live
+
+import (
+	"bytes"
+	"flag"
+	"fmt"
+	"io/fs"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/pipe"
+	"github.com/tracecheck/tracecheck/internal/forms"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+var (
+	anywaySeed  = flag.Uint64("anyway.seed", 1, "TestAnyWay: chooses the ways")
+	anywayRuns  = flag.Int("anyway.runs", 1, "TestAnyWay: how many ways to try on each recording")
+	anywayMatch = flag.String("anyway.match", "", "TestAnyWay: try only the runs whose names match")
+	anywayKeep  = flag.String("anyway.keep", "", "TestAnyWay: keep the inputs with a wrong answer in this folder")
+)
+
+// TestAnyWay brings each recording in a random way: with a clock that is off, in some form or with copies, and as files,
+// through a pipe or followed. The answer is that of the plain logs, or there is none, and something says why.
+func TestAnyWay(t *testing.T) {
+	match := regexp.MustCompile(*anywayMatch)
+	counts := map[string]int{}
+	for _, folder := range recordedFolders(t) {
+		files, err := forms.Read(folder)
+		require.NoError(t, err)
+		var plain *outcome
+		for run := range *anywayRuns {
+			label := strings.TrimPrefix(filepath.ToSlash(folder), "../../../")
+			random := seeded(fmt.Sprint(label, *anywaySeed, run))
+			form, arrival := randomForm(random), arrivals[random.IntN(len(arrivals))]
+			name := fmt.Sprintf("%s: %s, %s", label, form.Name, arrival.name)
+			if !match.MatchString(name) {
+				continue
+			}
+			if plain == nil {
+				plain = asFiles(t, files)
+			}
+			if len(plain.reports) > 1 {
+				break // it is one cluster only with --node
+			}
+			written := form.Write(slices.Clone(files))
+			got := arrival.check(t, written)
+			if got == nil {
+				got = asFiles(t, written)
+			}
+			kind, right := got.against(plain)
+			if counts[kind]++; kind != "the same answer" {
+				t.Logf("%s: %s: %s", kind, name, got)
+			}
+			if !right {
+				t.Errorf("%s: %s\n%s\nplain: %s", kind, name, got, plain)
+			}
+			if kind != "the same answer" && *anywayKeep != "" {
+				require.NoError(t, forms.Save(filepath.Join(*anywayKeep, unfitForName.ReplaceAllString(name, "_")), written))
+			}
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(counts)) {
+		t.Logf("%5d %s", counts[kind], kind)
+	}
+}
+
+// recordedFolders returns the folders that have the logs of a cluster. With -short they are the small ones.
+func recordedFolders(t *testing.T) (folders []string) {
+	for _, pattern := range []string{"samples/*/*/trace", "samples/kraft/*/nodes", "story/testdata/recordings/*", "check/testdata/forms/*"} {
+		found, err := filepath.Glob(filepath.Join("../../..", pattern))
+		require.NoError(t, err)
+		for _, folder := range found {
+			logs, _ := filepath.Glob(filepath.Join(folder, "*.log*"))
+			if len(logs) > 1 && (!testing.Short() || packedSize(folder) < 60<<10) {
+				folders = append(folders, folder)
+			}
+		}
+	}
+	require.Greater(t, len(folders), 30)
+	more, err := filepath.Glob(*liveMore)
+	require.NoError(t, err)
+	return append(folders, more...)
+}
+
+func randomForm(random *rand.Rand) forms.Form {
+	var form forms.Form
+	for form.Write == nil || form.Stage == forms.Written {
+		lists := [][]forms.Form{forms.All(), forms.Copies, forms.Unlisted, {{Name: "plain", Stage: forms.Packed, Write: slices.Clone[[]forms.File]}}}
+		list := lists[[]int{0, 0, 1, 1, 1, 2, 3, 3}[random.IntN(8)]]
+		form = list[random.IntN(len(list))]
+	}
+	if form.Name != "plain" && random.IntN(2) == 0 {
+		return form
+	}
+	offsets := []time.Duration{20 * time.Second, 3 * time.Minute, 2 * time.Hour, time.Duration(5+random.IntN(100_000)) * time.Second}
+	by := offsets[random.IntN(len(offsets))] * time.Duration(1-2*random.IntN(2))
+	return forms.ClockOff(random.IntN(12), by).Then(form)
+}
+
+// arrivals are the ways in which files reach a check. Each returns nil if the files cannot come that way.
+var arrivals = []struct {
+	name  string
+	check func(*testing.T, []forms.File) *outcome
+}{{"files", asFiles}, {"pipe", asPipe}, {"followed", asFollowed}}
+
+func saveAll(t *testing.T, files []forms.File) (folder string, remove func()) {
+	folder, err := os.MkdirTemp("", "anyway")
+	require.NoError(t, err)
+	require.NoError(t, forms.Save(folder, files))
+	return folder, func() { os.RemoveAll(folder) }
+}
+
+func asFiles(t *testing.T, files []forms.File) *outcome {
+	folder, remove := saveAll(t, files)
+	defer remove()
+	o := &outcome{}
+	var err error
+	o.reports, err = CheckFiles([]string{folder}, o.options())
+	require.NoError(t, err)
+	return o
+}
+
+// asPipe sends several files as a tar.
+func asPipe(t *testing.T, files []forms.File) *outcome {
+	text := files[0].Text
+	if len(files) > 1 {
+		text = forms.Tar(files)
+	}
+	o := &outcome{}
+	o.reports = append(o.reports, CheckReader(bytes.NewReader(text), "<stdin>", o.options()))
+	return o
+}
+
+// asFollowed runs the loop of live logs until it has read the files, and then interrupts it.
+func asFollowed(t *testing.T, files []forms.File) *outcome {
+	folder, remove := saveAll(t, files)
+	defer remove()
+	var inputs []*Input
+	growing := true
+	require.NoError(t, filepath.WalkDir(folder, func(path string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() {
+			head, _ := pipe.HeadOf(path)
+			growing = growing && pipe.HasLines(head)
+			inputs = append(inputs, &Input{Name: path, Path: path, Folder: folder})
+		}
+		return err
+	}))
+	if !growing {
+		return nil
+	}
+	o := &outcome{}
+	j := New(inputs, NewFolders(nil, nil), Finished{})
+	c := newLiveCheck(o.options(), func(p drive.Pass) { p.Watch(drive.Watcher{Found: o.found}) }, true)
+	defer c.close()
+	require.NoError(t, j.loop(t.Context(), c, time.Now()))
+	results, err := c.end(true, time.Now())
+	require.NoError(t, err)
+	for _, r := range results {
+		r.Report.Incomplete = strings.TrimPrefix(r.Report.Incomplete, "interrupted") // as for a signal that ends --follow
+		o.reports = append(o.reports, r.Report)
+	}
+	return o
+}
+
+// outcome is the answer that a user gets.
+type outcome struct{ witnessed }
+
+func (o *outcome) options() drive.Options {
+	note := func(text string) { o.notes = append(o.notes, text) }
+	return drive.Options{Apart: note, Note: note}
+}
+
+func (o *outcome) String() string {
+	var text []string
+	for _, r := range o.reports {
+		text = append(text, string(r.Summary.Verdict))
+		for _, f := range r.Findings {
+			text = append(text, f.Rule.ID)
+		}
+	}
+	return fmt.Sprint(slices.Compact(text), o.accidents(), o.notes)
+}
+
+// accidents counts the incidents after which data may be gone, by their kinds.
+func (o *outcome) accidents() map[string]int {
+	kinds := map[string]int{}
+	for _, r := range o.reports {
+		if r.Story == nil {
+			continue
+		}
+		for _, i := range r.Story.Incidents {
+			if i.Kind.Accident() {
+				kinds[string(i.Kind)]++
+			}
+		}
+	}
+	return kinds
+}
+
+// saysWhy reports whether the user learns why there is no verdict.
+func (o *outcome) saysWhy() bool {
+	return o.explains() || slices.ContainsFunc(o.reports, func(r *report.Report) bool {
+		flawed := slices.ContainsFunc(r.Findings, func(f *report.Finding) bool { return f.Rule.Quality() })
+		return flawed || r.Incomplete != "" || r.Lines.Unrecognised > 0
+	})
+}
+
+// against says how an outcome differs from that of the plain logs, and whether it may.
+func (o *outcome) against(plain *outcome) (kind string, right bool) {
+	const violation, damaged, inconclusive = 1, 3, 4
+	for kind, n := range o.accidents() {
+		if n > plain.accidents()[kind] {
+			return "an invented accident", false
+		}
+	}
+	switch exit, want := report.ExitCodeOf(o.reports), report.ExitCodeOf(plain.reports); {
+	case want != violation && (exit == violation || len(o.alarms) > 0):
+		return "a false violation", false
+	case exit == want:
+		return "the same answer", true
+	case exit != damaged && exit != inconclusive:
+		return "a false pass", false
+	case !o.saysWhy():
+		return "no answer and no cause", false
+	}
+	return "no answer, with the cause", true
+}

@@ -1,0 +1,222 @@
+package wrap
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/ingest/internal/export"
+	"github.com/tracecheck/tracecheck/ingest/internal/shape"
+)
+
+// labelled is any other text before a line that begins with its own time or is JSON. No list of tools is ever complete,
+// and lines that differ there may be from different servers. So the words of that text are the line's label, without times,
+// line numbers and process ids, and each label is an origin.
+//
+//	| 2026-03-01 10:00:01 | db-1 | 2026-03-01 10:00:00.9 [info] started |     db-1
+//	test	Dump logs	2026-03-01T10:00:01.0000000Z n1-1  | started           test Dump logs; the next layers take the rest
+var labelled = kind{"lines with a label in front", true, detectLabels}
+
+// longestLabel is how much text may come before a line.
+const longestLabel = 300
+
+// labeller cuts the labels off the lines of one text.
+type labeller struct {
+	serial  []bool         // by the place of a word: it differs from line to line, as the id of a record does
+	numbers bool           // small numbers are part of a label, because they take turns
+	known   map[string]int // how many words stand before a line with that label
+	words   [][]byte
+	label   []byte
+}
+
+func detectLabels(head [][]byte, _ export.Fields) func(*Stack) layer {
+	var fronts [][]byte
+	learned := &labeller{numbers: true}
+	for i, line := range head {
+		if n := learned.lineStart(line); n > 0 {
+			fronts = append(fronts, line[:n])
+		}
+		if i == Seen/2 && len(fronts) == 0 && slices.ContainsFunc(head[:i], shape.BeginsLine) {
+			return nil
+		}
+	}
+	if len(fronts) < 2 || 10*len(fronts) < len(head) {
+		return nil
+	}
+	learned.learn(fronts)
+	make := func(*Stack) layer {
+		b := &labeller{serial: learned.serial, numbers: learned.numbers, known: map[string]int{}}
+		for _, front := range fronts {
+			b.remember(front)
+		}
+		return b.cut
+	}
+	if !mostHave(head, 2, make(nil)) {
+		return nil
+	}
+	return make
+}
+
+// learn finds out which words tell the origins apart.
+func (b *labeller) learn(fronts [][]byte) {
+	const fewServers = 9
+	var values []map[string]bool
+	for _, front := range fronts {
+		for i, word := range b.split(front) {
+			if i == len(values) {
+				values = append(values, map[string]bool{})
+			}
+			values[i][string(word)] = true
+		}
+	}
+	for _, seen := range values {
+		b.serial = append(b.serial, len(seen) > fewServers && 10*len(seen) > 9*len(fronts) && len(fronts) > 2*fewServers)
+	}
+	labels := map[string]bool{}
+	for _, front := range fronts {
+		labels[string(b.labelOf(b.split(front)))] = true
+	}
+	b.numbers = len(labels) <= fewServers && 2*len(labels) <= len(fronts)
+}
+
+// remember returns the label of the text before a line, and keeps it for the lines that do not show where they begin.
+func (b *labeller) remember(front []byte) []byte {
+	const mostKnown = 4096
+	words := b.split(front)
+	label := b.labelOf(words)
+	if b.known[string(label)] != len(words) && len(b.known) < mostKnown {
+		b.known[string(label)] = len(words)
+	}
+	return label
+}
+
+func (b *labeller) cut(l *Line) bool {
+	n := b.lineStart(l.Text)
+	if n == 0 {
+		n = b.knownFront(l.Text)
+	}
+	if n == 0 {
+		return false
+	}
+	front, text := l.Text[:n], l.Text[n:]
+	switch {
+	case front[0] == '|': // a row of a table
+		text = bytes.TrimRight(bytes.TrimSuffix(bytes.TrimRight(text, " "), []byte("|")), " ")
+	case bytes.Count(front, []byte("[")) > bytes.Count(front, []byte("]")):
+		text = bytes.TrimSuffix(text, []byte("]"))
+	}
+	if first := bytes.TrimLeft(front, "|[ "); shape.ISOTime(first) > 0 {
+		l.Time = first[:shape.ISOTime(first)]
+	}
+	label := b.remember(front)
+	if l.from.label != nil {
+		label = slices.Concat(l.from.label, []byte(" "), label)
+	}
+	l.from.label, l.placed, l.Text = label, true, text
+	return true
+}
+
+// lineStart returns where a line begins that has a label before it, or 0. A level before a time is the program's own,
+// unless the line has another. So is a message that quotes a line.
+func (b *labeller) lineStart(text []byte) int {
+	isKlog := len(text) > 0 && text[0]-'A' < 26 && shape.Like(text[1:], "0000 00:00:00")
+	if len(text) == 0 || text[0] == '{' || isKlog {
+		return 0
+	}
+	for n := 2; n < min(len(text), longestLabel); n++ {
+		if !separates[text[n-1]] || separates[text[n]] && text[n] != '[' || !beginsOwnLine(text[n:]) {
+			continue
+		}
+		words := b.split(text[:n])
+		isQuoted := bytes.Count(text[:n], []byte(`"`))%2 == 1
+		if isQuoted || slices.ContainsFunc(words, isLevel) && !hasLevel(text[n:]) {
+			return 0
+		}
+		if len(b.labelOf(words)) > 0 {
+			return n
+		}
+	}
+	return 0
+}
+
+func beginsOwnLine(text []byte) bool {
+	return shape.BeginsLine(text) && shape.LogLine(text) && (text[0] != '{' || shape.HasClock(text))
+}
+
+func hasLevel(line []byte) bool {
+	return slices.ContainsFunc(new(labeller).split(line[:min(len(line), 64)]), isLevel)
+}
+
+// knownFront returns the length of the text before a line without a time, if its label was seen before; otherwise 0.
+func (b *labeller) knownFront(text []byte) int {
+	words := b.split(text[:min(len(text), longestLabel)])
+	for n := len(words); n > 0; n-- {
+		if b.known[string(b.labelOf(words[:n]))] != n {
+			continue
+		}
+		end := cap(text) - cap(words[n-1]) + len(words[n-1])
+		for end < len(text) && separates[text[end]] && text[end] != '[' && text[end] != '(' {
+			if end++; text[end-1] == '\t' || text[end-1] == ' ' && end > 1 && text[end-2] == '|' {
+				break
+			}
+		}
+		return end
+	}
+	return 0
+}
+
+// separates are the bytes between the words of a label.
+var separates = func() (is [256]bool) {
+	for _, c := range []byte(" \t|,;[]()<>") {
+		is[c] = true
+	}
+	return is
+}()
+
+// split returns the words of a text. They last until the next call.
+func (b *labeller) split(text []byte) [][]byte {
+	b.words = b.words[:0]
+	for from := 0; from < len(text); from++ {
+		to := from
+		for to < len(text) && !separates[text[to]] {
+			to++
+		}
+		if to > from {
+			b.words = append(b.words, text[from:to])
+		}
+		from = to
+	}
+	return b.words
+}
+
+// calendar is the words of a time that are no numbers.
+var calendar = []byte("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec Mon Tue Wed Thu Fri Sat Sun UTC GMT")
+
+// labelOf joins the words that may name an origin. The result lasts until the next call.
+func (b *labeller) labelOf(words [][]byte) []byte {
+	b.label = b.label[:0]
+	inDate := false
+	for i, word := range words {
+		word = bytes.Trim(word, `:"'@*`+"`")
+		isDay := inDate
+		inDate = len(word) == 3 && word[0] < 'a' && bytes.Contains(calendar, word)
+		isServer := b.numbers && !isDay && len(word) <= 2 && shape.Digits(word) == len(word) && (i == 0 || i == len(words)-1) && len(words) <= 2
+		if len(word) == 0 || inDate || i < len(b.serial) && b.serial[i] || isLevel(word) || isTimeOrNumber(word) && !isServer {
+			continue
+		}
+		if len(b.label) > 0 {
+			b.label = append(b.label, ' ')
+		}
+		b.label = append(b.label, word...)
+	}
+	return b.label
+}
+
+// isTimeOrNumber reports whether a word is a number or a piece of a time, perhaps after a key and an equals sign. An
+// address is none.
+func isTimeOrNumber(word []byte) bool {
+	word = word[bytes.IndexByte(word, '=')+1:]
+	if string(word) == "AM" || string(word) == "PM" {
+		return true
+	}
+	return len(bytes.Trim(word, `0123456789:.-/+TZ"`)) == 0 && bytes.Count(word, []byte(".")) != 3
+}
