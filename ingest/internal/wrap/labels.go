@@ -75,7 +75,8 @@ func (b *labeller) learn(fronts [][]byte) {
 	for _, front := range fronts {
 		labels[string(b.labelOf(b.split(front)))] = true
 	}
-	b.numbers = len(labels) <= fewServers && 2*len(labels) <= len(fronts)
+	mayBeProcess := bytes.IndexByte(fronts[0], '[') >= 0
+	b.numbers = len(labels) <= fewServers && 2*len(labels) <= len(fronts) && !mayBeProcess
 }
 
 // remember returns the label of the text before a line, and keeps it for the lines that do not show where they begin.
