@@ -27,6 +27,12 @@ type Call struct {
 	// OmitsZeros: no line so far has written a zero, so a key that is missing may just be 0.
 	OmitsZeros bool
 
+	// Omits are the fields of a request for which its line has no key. Either they are empty, or the trace never shows them.
+	Omits MessageFields
+
+	// VoterShowsLog: the reply to a vote request has the end of its sender's log, and no result.
+	VoterShowsLog bool
+
 	// RanksLeaders: a leader is named by its term and its id together, as in openraft. One term may then have several.
 	RanksLeaders bool
 

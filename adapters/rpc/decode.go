@@ -249,6 +249,9 @@ func (d *decoder) fill(l *line, from, to spec.ID, a *spec.Action) {
 		c.Reply = spec.Message{Type: replyTo(c.Request.Type), From: to, To: from}
 		d.readReply(&d.reply, l.replyKey, &c.Reply)
 		d.survey(&d.reply, c.Reply.Type)
+		if c.Request.Has&position == 0 && !d.mayHavePosition(&d.request) && !d.mayHavePosition(&d.reply) {
+			c.Omits |= position
+		}
 	}
 	a.Message = c.Request
 	d.learn(&d.reply, l.replyKey, c)

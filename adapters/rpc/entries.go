@@ -22,6 +22,8 @@ func (d *decoder) readEntries(within string, m *spec.Message, a *spec.Action) {
 	case f.field == nil:
 		if m.Type == spec.HeartbeatRequest || d.seen(entries) {
 			m.Has |= spec.MsgEntries
+		} else {
+			d.call.Omits |= spec.MsgEntries
 		}
 		return
 	case isBytes(f.value):

@@ -17,7 +17,7 @@ func kindNamed(name string) spec.MessageType {
 	switch {
 	case contains(name, "prevote", "precampaign", "preelect"), strings.HasPrefix(name, "poll"):
 		return spec.PreVoteRequest
-	case contains(name, "timeoutnow", "transfer", "triggerleader", "msgstorage", "snapstatus"):
+	case contains(name, "timeoutnow", "transfer", "triggerleader", "elected", "msgstorage", "snapstatus"):
 		return other
 	case contains(name, "vote", "campaign"):
 		return spec.RequestVoteRequest

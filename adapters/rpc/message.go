@@ -134,6 +134,7 @@ func (d *decoder) readReply(s *structure, within string, m *spec.Message) {
 		m.Has |= spec.MsgSuccess
 	}
 	if result == voteGranted {
+		d.call.VoterShowsLog = d.has(s, lastLogIndex) && d.has(s, lastLogTerm) && !d.has(s, voteGranted)
 		return
 	}
 	d.number(s, matchIndex, within, m, &m.Match, spec.MsgMatch)

@@ -9,11 +9,12 @@ import (
 // Call takes a line that shows a whole call.
 func (w *Witness) Call(a *spec.Action, c *spec.Call) {
 	w.begin(a, c.Line)
+	w.unread.seeLine(c)
 	if c.Request.Type == spec.NoMessage {
 		w.pairReply(&c.Reply, int64(c.LogEnd))
 		return
 	}
-	request := sent{Message: c.Request, at: a.Ref}
+	request := sent{Message: c.Request, at: a.Ref, omits: c.Omits}
 	if c.FromStart {
 		w.counting.unwritten = true
 		request.fromStart()
@@ -41,7 +42,8 @@ func (w *Witness) Call(a *spec.Action, c *spec.Call) {
 // sent is a request, with what was known when its line was read.
 type sent struct {
 	spec.Message
-	at spec.Ref
+	at    spec.Ref
+	omits spec.MessageFields // see [spec.Call.Omits]
 
 	// held is what its receiver had acknowledged before it was sent; 0 if the order of the lines does not show that.
 	held int64
@@ -63,7 +65,7 @@ func (w *Witness) answers(request *sent, reply *spec.Message, logEnd int64) {
 	case spec.RequestVoteRequest:
 		w.answersCandidate(request, reply)
 	case spec.AppendEntriesRequest, spec.InstallSnapshotRequest:
-		w.answersLeader(&request.Message, reply)
+		w.answersLeader(request, reply)
 		w.keepsAcknowledged(request, reply, logEnd)
 	}
 }
@@ -130,7 +132,8 @@ func (w *Witness) answersCandidate(asked *sent, reply *spec.Message) {
 }
 
 // answersLeader takes the reply to entries or to a snapshot.
-func (w *Witness) answersLeader(request, reply *spec.Message) {
+func (w *Witness) answersLeader(asked *sent, reply *spec.Message) {
+	request := &asked.Message
 	t := w.term(request.Term)
 	if t.leader != request.From || refuses(request, reply) {
 		return
@@ -153,7 +156,12 @@ func (w *Witness) answersLeader(request, reply *spec.Message) {
 		least = most - 1
 	}
 	read := reply.Has&result != 0
-	if !endKnown || request.Has&spec.MsgEntries == 0 {
+	missing := (spec.MsgLogIndex | spec.MsgEntries) &^ request.Has
+	blank := missing != 0 && missing&^asked.omits == 0 && request.Entries == 0
+	switch {
+	case blank && !endKnown:
+		most = none
+	case !blank && missing != 0:
 		most = everything
 	}
 	if reply.Has&spec.MsgLogIndex != 0 {
@@ -169,6 +177,9 @@ func (w *Witness) answersLeader(request, reply *spec.Message) {
 	}
 	if most == everything && reply.Has&spec.MsgMatch != 0 { // the leader may count more, but this much is certain
 		w.mayAcknowledge(t, request.To, int64(reply.Match), knewCommitted, true)
+	}
+	if blank {
+		w.acknowledgesBlank(t, request.To, missing, knewCommitted)
 	}
 	w.mayAcknowledge(t, request.To, most, knewCommitted, read)
 	accepted := reply.Success && w.inTermOf(request, reply, StaleRequestRefused)
@@ -229,10 +240,14 @@ func (w *Witness) reply(m *spec.Message, counts, binds bool) {
 		case matchShown:
 		case m.Has&spec.MsgLogIndex != 0 && w.at.text != nil: // a follower acknowledges no more than it has
 			match = int64(m.LogIndex)
+		case m.Type == spec.AppendEntriesResponse && m.Success && w.unread.omitsZeros:
+			match = none
+			w.unread.blankReply = true
+			w.acknowledgesBlank(t, m.From, spec.MsgMatch, none)
 		default:
 			match = everything
 		}
-		if m.Type == spec.AppendEntriesResponse && m.Success && !matchShown {
+		if m.Type == spec.AppendEntriesResponse && m.Success && !matchShown && match != none {
 			w.unread.unmeasured = w.unread.unmeasured || match == everything
 			w.unread.unbound = true
 		}

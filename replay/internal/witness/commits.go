@@ -66,15 +66,40 @@ func (w *Witness) mayAcknowledge(t *term, follower spec.ID, index, knewCommitted
 	if read {
 		p.creditRead = max(p.creditRead, index)
 	}
-	// The line may be late. But a request that announces a commit was built after it, so its reply is not the reason.
+	t.supportUnproven(acknowledgement{follower, index, w.at.ref}, knewCommitted, read)
+}
+
+// supportUnproven adds an acknowledgement to the commits that lack a majority, because its line may be late. But a
+// request that announces a commit was built after it, so its reply is not the reason.
+func (t *term) supportUnproven(a acknowledgement, knewCommitted int64, read bool) {
 	for _, k := range t.unproven {
-		if knewCommitted < k.index {
-			k.add(acknowledgement{follower, index, w.at.ref})
-			if read && index >= k.needed {
-				k.read.Add(follower)
+		if knewCommitted < k.index && a.index != none {
+			k.add(a)
+			if read && a.index >= k.needed {
+				k.read.Add(a.follower)
 			}
 		}
 	}
+}
+
+// acknowledgesBlank notes a reply whose extent depends on keys that are left out, as the entries of a heartbeat are. If the
+// trace never shows those keys, the reply may acknowledge anything. Once it does, they were just empty here.
+func (w *Witness) acknowledgesBlank(t *term, follower spec.ID, omitted spec.MessageFields, knewCommitted int64) {
+	if w.unread.knows(omitted) {
+		return
+	}
+	p := t.part(follower)
+	p.omitted |= omitted
+	p.omittedAt = w.at.ref
+	t.supportUnproven(w.credit(p), knewCommitted, false)
+}
+
+// credit returns the most that a follower may have acknowledged.
+func (w *Witness) credit(p *part) acknowledgement {
+	if !w.unread.knows(p.omitted) {
+		return acknowledgement{p.id, everything, p.omittedAt}
+	}
+	return acknowledgement{p.id, p.credit, p.creditAt}
 }
 
 // acknowledges notes that a follower has stored its leader's log up to an index.
@@ -104,7 +129,7 @@ func (w *Witness) announces(t *term, m *spec.Message) {
 	needed := max(index, w.inherited(t)+1)
 	voters := w.fixedVoters()
 	switch {
-	case voters != nil && voters.Quorum(with(t.followersWith(needed), t.leader)):
+	case voters != nil && voters.Quorum(with(w.followersWith(t, needed), t.leader)):
 		w.countMajority(voters, with(t.followersRead(needed), t.leader))
 	case voters == nil || len(t.unproven) == maxUnproven:
 		w.countCommit(spec.Unknown)
@@ -112,8 +137,8 @@ func (w *Witness) announces(t *term, m *spec.Message) {
 		k := &commit{index: index, needed: needed, ownTerm: w.leadersEntry(t, index).term == t.number, leader: t.leader}
 		k.read = with(t.followersRead(needed), t.leader)
 		for _, p := range t.parts {
-			if p.credit != none && p.id != t.leader {
-				k.add(acknowledgement{p.id, p.credit, p.creditAt})
+			if a := w.credit(p); a.index != none && p.id != t.leader {
+				k.add(a)
 			}
 		}
 		t.unproven = append(t.unproven, k)
@@ -162,7 +187,7 @@ func (w *Witness) committedBefore(t *term, k *commit, voters *spec.Config) bool 
 		if u.leader == spec.Nil {
 			continue
 		}
-		holders := with(u.followersWith(max(k.index, w.inherited(u)+1)), u.leader)
+		holders := with(w.followersWith(u, max(k.index, w.inherited(u)+1)), u.leader)
 		if u.committed >= k.index || voters.Quorum(holders) || w.predates(u.number) {
 			return true
 		}

@@ -126,7 +126,7 @@ func (w *Witness) heldByLeader(t *term) held {
 		return held{}
 	}
 	e := w.leadersEntry(t, t.committed)
-	if e.term != t.number || voters.Quorum(t.followersWith(e.index)) {
+	if e.term != t.number || voters.Quorum(w.followersWith(t, e.index)) {
 		return held{}
 	}
 	return held{entry: e, in: t, at: t.committedAt, byAbsence: true}

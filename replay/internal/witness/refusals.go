@@ -90,7 +90,7 @@ func (w *Witness) commitNeeding(t *term, request *sent) int64 {
 		return none
 	}
 	commit := w.counting.committed(int64(request.Commit))
-	others := with(t.followersWith(commit), t.leader)
+	others := with(w.followersWith(t, commit), t.leader)
 	others.Remove(request.To)
 	// In a file for each server, the acknowledgements of the others may still come.
 	unordered := w.group.Apart && request.at != w.at.ref

@@ -48,6 +48,10 @@ type part struct {
 	creditAt, holdsAt spec.Ref
 	creditRead        int64         // the part of credit that rests only on values that were read
 	late              []lateRequest // the last few that it has accepted
+
+	// The keys that its blank acknowledgements lack, and the last of those; see [Witness.acknowledgesBlank].
+	omitted   spec.MessageFields
+	omittedAt spec.Ref
 }
 
 // offer is the end of a candidate's log, with the index as the vote request counts it.
@@ -111,16 +115,16 @@ func (t *term) part(id spec.ID) *part {
 }
 
 // followersWith returns the servers other than the leader that may have acknowledged an index.
-func (t *term) followersWith(index int64) (set spec.Set) {
+func (w *Witness) followersWith(t *term, index int64) (set spec.Set) {
 	for _, p := range t.parts {
-		if p.credit >= index && p.id != t.leader {
+		if w.credit(p).index >= index && p.id != t.leader {
 			set.Add(p.id)
 		}
 	}
 	return set
 }
 
-// followersRead is [term.followersWith] without those whose replies were not read in full.
+// followersRead is [Witness.followersWith] without those whose replies were not read in full.
 func (t *term) followersRead(index int64) (set spec.Set) {
 	for _, p := range t.parts {
 		if p.creditRead >= index && p.id != t.leader {

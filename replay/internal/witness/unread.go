@@ -17,7 +17,31 @@ type unread struct {
 	unbound    bool // a reply on a line of its own has agreed without a matchIndex or its request
 	unmeasured bool // nor did it say where its sender's log ends
 
+	filled     spec.MessageFields // the keys that some line has had a value for: the entries, their position, or MsgMatch
+	omitsZeros bool               // [spec.Call.OmitsZeros] of the last line
+	blankReply bool               // a reply on a line of its own has agreed, and may have left out an index of 0
+
+	votersShowLogs bool // see [spec.Call.VoterShowsLog]
+
 	elections, commits uint64 // how many have a majority only with replies that were not read in full
+}
+
+// knows reports whether the trace shows some keys wherever they are not empty.
+func (u *unread) knows(keys spec.MessageFields) bool { return keys&^u.filled == 0 }
+
+// seeLine takes every call.
+func (u *unread) seeLine(c *spec.Call) {
+	u.omitsZeros = c.OmitsZeros
+	u.votersShowLogs = u.votersShowLogs || c.VoterShowsLog
+	if c.Request.Entries > 0 {
+		u.filled |= spec.MsgEntries
+	}
+	if c.Request.Type == spec.AppendEntriesRequest && !c.FromStart {
+		u.filled |= c.Request.Has & spec.MsgLogIndex
+	}
+	if c.Reply.Type == spec.AppendEntriesResponse && c.Reply.Success && c.Reply.Has&(spec.MsgMatch|spec.MsgLogIndex) != 0 {
+		u.filled |= spec.MsgMatch
+	}
 }
 
 // see takes a request.
@@ -80,8 +104,9 @@ func (w *Witness) Gaps() (gaps []Gap) {
 	if u.entries && !u.entryTerms {
 		gaps = append(gaps, Gap{Key: "entryTerm", unchecked: logsMatch})
 	}
+	unmeasured := u.unmeasured || u.blankReply && !u.knows(spec.MsgMatch)
 	switch {
-	case u.unmeasured && w.mayHaveEntries:
+	case unmeasured && w.mayHaveEntries:
 		gaps = append(gaps, Gap{Key: "matchIndex", unchecked: majorities})
 	case u.unbound && w.mayHaveEntries:
 		gaps = append(gaps, Gap{Key: "matchIndex", unchecked: keptEntries, Partly: true})

@@ -91,6 +91,12 @@ func (w *Witness) secondVote(t *term, voter, candidate spec.ID, at *place, first
 	return f
 }
 
+// mayAppoint reports whether the voters show their logs, and those who ask do not. Then the server that asks may compare
+// the logs and appoint another, so a reply is no vote for its receiver.
+func (w *Witness) mayAppoint() bool {
+	return w.unread.votersShowLogs && w.shown[spec.RequestVoteRequest]&position == 0
+}
+
 // keepsOwnVote checks that a voter has not given the same vote to itself.
 func (w *Witness) keepsOwnVote(c *claim) {
 	t := c.term
@@ -99,6 +105,8 @@ func (w *Witness) keepsOwnVote(c *claim) {
 	votesForItself := profile.SelfVoteOnTimeout && c.candidate != c.server
 	campaigned := own.answeredAt != 0 // otherwise it may have been a killed instance
 	switch {
+	case w.mayAppoint():
+		w.fails(spec.OneVotePerTerm, spec.Unknown)
 	case votesForItself && t.leader == c.server:
 		f := w.secondVote(t, c.server, c.candidate, &c.at, "it leads that term itself, with its own vote")
 		w.because(f, t.ledAt, c.server, spec.Nil, "leads term %d", t.number)
@@ -123,7 +131,7 @@ func (w *Witness) hasMajority(c *claim) {
 	case voters == nil:
 	case voters.Quorum(with(t.part(c.server).grantsRead, c.server)):
 		truth = spec.Holds
-	case voters.Quorum(granted):
+	case voters.Quorum(granted), w.mayAppoint():
 		w.unread.elections++
 	case w.hearsAll(spec.RequestVoteResponse) && !w.predates(t.number):
 		truth = spec.Fails
