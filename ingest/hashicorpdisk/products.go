@@ -62,7 +62,7 @@ func (r *reader) product(raft string) *survivors.System {
 		return vaultSystem
 	case bytes.Contains(info, []byte("Nomad")):
 		return nomadSystem
-	case bytes.Contains(info, []byte("Consul")), listens("8300"):
+	case bytes.Contains(info, []byte("Consul")), listens("8300") && (r.disk.Member != "" || r.disk.Backup):
 		return consulSystem
 	case listens("4647"):
 		return nomadSystem
