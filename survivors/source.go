@@ -27,9 +27,11 @@ func (r *Result) planNewCluster() Plan {
 
 // pick returns the disk of which a new cluster keeps most, or nil if none can become one. Committed entries count first.
 func (r *Result) pick() *Disk {
-	whole := r.keepsMost(filter(r.fit, (*Disk).canBeForced))
+	// An old copy is unfit to vote, but all of it is sound.
+	sound := filter(r.Disks, func(d *Disk) bool { return r.unsound(d) == "" && r.wentWrong(d) == "" })
+	whole := r.keepsMost(filter(sound, (*Disk).canBeForced))
 	var salvaged []*Disk
-	for _, d := range without(r.Disks, r.fit...) {
+	for _, d := range without(r.Disks, sound...) {
 		if rest := d.salvaged(); rest != nil && rest.canBeForced() && r.wentWrong(d) == "" {
 			salvaged = append(salvaged, rest)
 		}

@@ -12,8 +12,8 @@ import (
 )
 
 func main() {
-	etcdutl.OutputFormat = "simple"
 	root := &cobra.Command{Use: "etcdutl"}
+	root.PersistentFlags().StringVarP(&etcdutl.OutputFormat, "write-out", "w", "simple", "the format of the output")
 	root.AddCommand(etcdutl.NewSnapshotCommand(), etcdutl.NewHashKVCommand())
 	if root.Execute() != nil {
 		os.Exit(1)
