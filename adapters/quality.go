@@ -76,7 +76,8 @@ var (
 		Statement: "by the clocks of the servers, no message is received before it was sent",
 		Doc: "The files of a cluster are merged by causality, not by time. If a receipt has an earlier time stamp than its send, the clocks " +
 			"differ by at least that much. Clock skew is no violation, but it can mislead you when you compare the files. " +
-			"The logs of KRaft are merged by time alone, so there it may hide a fault. " +
+			"If the events that the logs share show the offset, the times are corrected. " +
+			"The logs of KRaft are merged by time alone, so there an unknown offset may hide a fault. " +
 			"Differences below 5 ms, or below the resolution of the stamps, are ignored.",
 		Breaks:  "1 sends at 10:00:05; 2 receives it at 10:00:01",
 		Allowed: "1 sends at 10:00:01; 2 receives it at 10:00:05",

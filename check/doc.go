@@ -3,8 +3,9 @@
 //	[]Source ─▶ Gather ─▶ []*Job ─▶ Job.Run ─▶ Result
 //	                                   └─▶ Watchers
 //
-// [Gather] (source.go) copies pipes, and lets [Plan] group the files into one [Job] per trace. [Job.Run] (run.go) opens a
-// [Trace], which decodes lines into actions. A [Driver] (driver.go) counts each line, replays it, and fills in the report,
-// and verdict.go decides. Logs that are still being written are one more kind of job (live.go). [All] does everything in
-// one call.
+// [Gather] (source.go) copies pipes, and groups the files into one [Job] per trace. [Job.Run] (run.go) opens a [Trace],
+// which decodes lines into actions. A [Driver] counts each line, replays it, and fills in the report. Logs that are still
+// being written are one more kind of job (follow.go). [All] does everything in one call.
+//
+// Each of those steps is a package in check/internal, and names.go offers the types that other programs need.
 package check

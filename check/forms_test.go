@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"flag"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -13,7 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klauspost/compress/gzip"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -161,20 +159,9 @@ func glob(t testing.TB, patterns ...string) (paths []string) {
 }
 
 // logsIn reads the logs of a folder, which may be compressed.
-func logsIn(t testing.TB, folder string) (files []forms.File) {
-	for _, path := range glob(t, filepath.Join(folder, "*.log*")) {
-		f, err := os.Open(path)
-		require.NoError(t, err)
-		defer f.Close()
-		var r io.Reader = f
-		name, packed := strings.CutSuffix(filepath.Base(path), ".gz")
-		if packed {
-			r, err = gzip.NewReader(f)
-			require.NoError(t, err)
-		}
-		text, err := io.ReadAll(r)
-		require.NoError(t, err)
-		files = append(files, forms.File{Name: name, Text: text})
-	}
+func logsIn(t testing.TB, folder string) []forms.File {
+	files, err := forms.Read(folder)
+	require.NoError(t, err)
+	require.NotEmpty(t, files, folder)
 	return files
 }

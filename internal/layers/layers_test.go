@@ -4,6 +4,7 @@ package layers
 import (
 	"cmp"
 	"fmt"
+	"go/build"
 	"go/parser"
 	"go/token"
 	"io/fs"
@@ -190,5 +191,30 @@ func TestWrongImportsAreSeen(t *testing.T) {
 	} {
 		src := fmt.Appendf(nil, "package p\n\nimport _ %q\n", c.imports)
 		require.Empty(t, judge(t, c.dir, "p.go", src))
+	}
+}
+
+// steps says which of each other the packages for the steps of a log's path may import. None imports check.
+var steps = map[string][]string{
+	"decode":   {},
+	"pipe":     {"decode"},
+	"userspec": {"decode"},
+	"roster":   {"decode"},
+	"find":     {"roster", "decode"},
+	"merge":    {"roster", "decode"},
+	"drive":    {"merge", "roster", "userspec", "decode"},
+	"live":     {"drive", "merge", "find", "roster", "pipe", "decode"},
+}
+
+func TestStepsOfCheck(t *testing.T) {
+	for step, allowed := range steps {
+		p, err := build.ImportDir(filepath.Join("..", "..", "check", "internal", step), 0)
+		require.NoError(t, err)
+		require.NotContains(t, p.Imports, module+"/check", step)
+		for _, imported := range p.Imports {
+			if other := strings.TrimPrefix(imported, module+"/check/internal/"); steps[other] != nil {
+				require.Contains(t, allowed, other, "%s must not import it", step)
+			}
+		}
 	}
 }

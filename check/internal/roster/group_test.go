@@ -1,0 +1,110 @@
+package roster
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// terms writes synthetic lines of etcd: a server wins or follows in some terms. Each is "SECOND wins|follows TERM".
+func terms(server string, lines ...string) (text string) {
+	for _, line := range lines {
+		var second, term int
+		var does string
+		_, _ = fmt.Sscan(line, &second, &does, &term)
+		at := time.Date(2031, 5, 6, 10, 0, second, 0, time.UTC).Format("2006-01-02T15:04:05.000Z")
+		role := map[string]string{"wins": "leader", "follows": "follower"}[does]
+		for _, message := range []string{fmt.Sprintf("%s became %s at term %d", server, role, term), "raft.node: " + server + " lost leader a1 at term 1"} {
+			text += fmt.Sprintf(`{"level":"info","ts":%q,"logger":"raft","msg":%q}`+"\n", at, message)
+		}
+	}
+	return text
+}
+
+// summary groups some texts by their paths, and says what has come of them.
+func summary(files map[string]string) (lines []string) {
+	var logs []*Log
+	for _, path := range slices.Sorted(maps.Keys(files)) {
+		all := bytes.Split(bytes.TrimSpace([]byte(files[path])), []byte("\n"))
+		adapter, _ := decode.Choose(all, nil)
+		l := Follow(path, "", adapter, all, func() [][]byte { return all })
+		for _, line := range all {
+			l.See(&ingest.Record{Data: line})
+		}
+		logs = append(logs, l)
+	}
+	for _, c := range Group(logs, false).Clusters {
+		var servers []string
+		for _, s := range c.Servers {
+			text := s.Name + " " + s.Describe()
+			switch k := s.Clock; {
+			case k.Disputed:
+				text += " (disputed)"
+			case k.Ahead != 0:
+				text += fmt.Sprintf(" (%s)", time.Duration(k.Ahead))
+			}
+			servers = append(servers, text)
+		}
+		if c.Doubt != "" {
+			servers = append(servers, "in doubt")
+		}
+		lines = append(lines, strings.Join(servers, ", "))
+	}
+	return lines
+}
+
+// The log of a1 is in two pieces whose names say nothing, and the clock of b2 is three minutes ahead.
+func ExampleGroup() {
+	fmt.Println(summary(map[string]string{
+		"monday":  terms("a1", "0 wins 3"),
+		"tuesday": terms("a1", "60 wins 4"),
+		"x":       terms("b2", "180 follows 3", "240 follows 4"),
+	}))
+	// Output: [a1 monday + tuesday, b2 x (3m0s)]
+}
+
+func TestGroup(t *testing.T) {
+	leader := terms("a1", "0 wins 3", "30 wins 4", "60 wins 5")
+	for name, c := range map[string]struct {
+		files map[string]string
+		want  []string
+	}{
+		"a server hears of one term late": {
+			map[string]string{"a": leader, "b": terms("b2", "0 follows 3", "50 follows 4")}, []string{"a1 a, b2 b"},
+		},
+		"it is cut off twice for as long": {
+			map[string]string{"a": leader, "b": terms("b2", "10 follows 3", "40 follows 4")}, []string{"a1 a, b2 b (disputed)"},
+		},
+		"it follows each term before it is won": {
+			map[string]string{"a": leader, "b": terms("b2", "-10 follows 3", "20 follows 4")}, []string{"a1 a, b2 b (-10s)"},
+		},
+		"one term shows a time zone": {
+			map[string]string{"a": leader, "b": terms("b2", "7200 follows 3")}, []string{"a1 a, b2 b (2h0m0s)"},
+		},
+		"the first clock is the odd one": {
+			map[string]string{"a": leader, "b": terms("b2", "100 follows 3", "130 follows 4"), "c": terms("c3", "100 follows 3", "130 follows 4")},
+			[]string{"a1 a (-1m40s), b2 b, c3 c"},
+		},
+		"two leaders of a term have not heard of each other": {
+			map[string]string{"a": leader, "b": terms("b2", "7200 wins 3")}, []string{"a1 a, b2 b"},
+		},
+		"a later log in a lower term is no next piece": {
+			map[string]string{"a": leader, "z": terms("a1", "100 wins 3")}, []string{"a1 a", "a1 z"},
+		},
+		"two different logs of one server at one time": {
+			map[string]string{"a": leader, "b": terms("b2", "0 follows 3"), "z": terms("a1", "1 wins 3", "31 wins 4")},
+			[]string{"a1 a", "b2 b, in doubt", "a1 z"},
+		},
+	} {
+		require.Equal(t, c.want, summary(c.files), name)
+	}
+}
