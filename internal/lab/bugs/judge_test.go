@@ -6,7 +6,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -28,11 +27,17 @@ type answer struct {
 // reported reports whether the verdict is a violation, an alarm or a loss.
 func (a answer) reported() bool { return a.exit == 1 }
 
-var verdictLine = regexp.MustCompile(`(?m)^(conforms|violation|alarm|loss|inconclusive|damaged): .*`)
+// verdictLines match a verdict for each exit status. Evidence that is read as several traces has several verdicts.
+var verdictLines = map[int]*regexp.Regexp{
+	0: regexp.MustCompile(`(?m)^(conforms|loss): .*`),
+	1: regexp.MustCompile(`(?m)^(violation|alarm|loss): .*`),
+	3: regexp.MustCompile(`(?m)^damaged: .*`),
+	4: regexp.MustCompile(`(?m)^inconclusive: .*`),
+}
 
 func (a answer) String() string {
 	line, _, _ := strings.Cut(a.text, "\n")
-	if verdict := verdictLine.FindString(a.text); verdict != "" {
+	if verdict := verdictLines[a.exit].FindString(a.text); verdict != "" {
 		line = verdict
 	}
 	return fmt.Sprintf("%-9s exit %d  %.200s", a.kind, a.exit, line)
@@ -79,8 +84,8 @@ func check(t *testing.T, program, folder, kind string, paths ...string) answer {
 		t.Fatal(err)
 	}
 	a := answer{kind: kind, text: string(out), exit: cmd.ProcessState.ExitCode()}
-	if !slices.Contains([]int{0, 1, 3, 4}, a.exit) {
-		t.Errorf("tracecheck fails on the %s: %v\n%s", kind, err, out)
+	if verdictLines[a.exit] == nil {
+		t.Fatalf("tracecheck fails on the %s: %v\n%s", kind, err, out)
 	}
 	return a
 }
