@@ -33,8 +33,19 @@ func (q *analysis) accidents(s *server) {
 		if lost := cmp.Or(empty, asMember); lost != nil {
 			own, since = nil, lost.Time
 		}
-		own = cmp.Or(own, l.find(heldData), l.find(heardOthers))
+		own = cmp.Or(own, l.find(heldData), l.find(heardOthers), l.tookPart())
 	}
+}
+
+// tookPart returns a line of a life that only a server with a term or a leader writes, or nil.
+func (l *life) tookPart() *event {
+	k := slices.IndexFunc(l.events, func(e *event) bool {
+		return e.losesLeader() && e.peer != nil || e.note.Kind == spec.Replicates
+	})
+	if k < 0 {
+		return nil
+	}
+	return l.events[k]
 }
 
 // removedBefore reports whether a server was no member when it started. It is then meant to start empty.

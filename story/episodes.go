@@ -137,7 +137,7 @@ func (q *analysis) unreached(s *server) {
 		advice, isSetting := settingAdvice[cause]
 		replaced := slices.ContainsFunc(ep.events, func(e *event) bool { return e.kind == becameLeader })
 		stillLost := q.excerpt && s.contact(ep.from()) == nil && !first.by.beganEmpty(first.Time) // the lines may end before it has lasted
-		lasts := span(ep.until-first.Time) >= overlooked || stillLost && (cause == spec.Refused || isSetting)
+		lasts := span(ep.until-first.Time) >= overlooked || s.reachedLate(ep) || stillLost && (cause == spec.Refused || isSetting)
 		certain := cause == spec.Refused || slices.ContainsFunc(ep.witnesses(), func(w *server) bool { return w.trusted(ep) })
 		if !replaced && !s.succeededBy(ep) && !(lasts && (certain || isSetting)) {
 			continue
@@ -155,10 +155,18 @@ func (q *analysis) unreached(s *server) {
 		}
 		i.Next = s.unreachedAdvice(ep, cause, restarted)
 		if isSetting {
-			i.Kind = Misconfigured
+			i.Kind, i.Ground = Misconfigured, Stated
 			i.Next = advice
 		}
 	}
+}
+
+// reachedLate reports whether one of several witnesses says, well after they complained, that it reaches the server again.
+// Some systems complain only once.
+func (s *server) reachedLate(ep *episode) bool {
+	back, witnesses := s.contact(ep.from()+int64(clockSlack)), ep.witnesses()
+	return back != nil && back.note.Kind == spec.Reaches && len(witnesses) > 1 && slices.Contains(witnesses, back.by) &&
+		span(back.Time-ep.from()) >= settling
 }
 
 // reconnects reports whether a server has just been cut off. Its links come back one by one.
@@ -213,7 +221,7 @@ func (s *server) ends(ep *episode, i *Incident) (restarted bool) {
 		return true
 	}
 	onlyReplaced := ep.events[len(ep.events)-1].kind == becameLeader
-	if back != nil && (onlyReplaced || span(back.Time-ep.until) <= quiet) {
+	if back != nil && (onlyReplaced || s.reachedLate(ep) || span(back.Time-ep.until) <= quiet) {
 		i.close(back.Place)
 		i.predicate += untilMark
 		i.cite(i.To, "in contact again")
@@ -236,16 +244,17 @@ func (s *server) unreachedAdvice(ep *episode, cause spec.Cause, restarted bool) 
 	case cause == spec.Closed && s.runsAt(ep.from(), ep.until):
 		return "the connection to " + name + " was closed: find out whether its process ended, and why"
 	case s.ignoresConnections(ep):
-		return name + " accepted no connection, and did not miss the others: look for a firewall that drops connections to it. " +
-			"If there is none, its whole host may have been frozen"
+		return name + " did not answer, and did not miss the others: look for a firewall that drops connections to it. " +
+			"If there is none, its process or its host may have been frozen"
 	case !s.runsAt(ep.from(), ep.until):
 		return "the log of " + name + " from that time would show whether it was down, stood still or was cut off"
 	}
 	return "these logs cannot tell a pause of " + name + " from a broken network: look at both"
 }
 
-// ignoresConnections reports whether new connections to a server timed out, while its own log shows no lack of a leader.
+// ignoresConnections reports whether connections to a server timed out, while its own log shows no lack of a leader.
 func (s *server) ignoresConnections(ep *episode) bool {
 	unaccepted := slices.ContainsFunc(ep.events, func(e *event) bool { return e.note.Unaccepted })
-	return unaccepted && s.runsAt(ep.from(), ep.from()) && !s.alone.anyBetween(ep.from()+int64(overlooked), ep.until-int64(settling))
+	unaware := s.reachedLate(ep) && len(s.troubles(ep.from(), ep.until+int64(quiet))) == 0
+	return (unaccepted || unaware) && s.runsAt(ep.from(), ep.from()) && !s.alone.anyBetween(ep.from()+int64(overlooked), ep.until-int64(settling))
 }

@@ -73,9 +73,11 @@ func (s *Story) statesCause(m *Moment) bool {
 	if m.Complaint.Next == "" && m.Complaint.Repair == spec.NoRepair {
 		return false
 	}
+	if m.Complaint.Took > 0 { // anything may be slow while a server is missing
+		return false
+	}
 	return !slices.ContainsFunc(s.Incidents, func(i *Incident) bool {
-		sameStep := i.Next == m.Complaint.Next && i.Next != ""
-		return i.covers(m.Time) && (sameStep || i.Kind == SlowDisk)
+		return i.covers(m.Time) && i.Next == s.stepFor(m).Text
 	})
 }
 
@@ -108,7 +110,7 @@ func (q *analysis) order(earlier, later *event) Ground {
 	}
 	a, measuredA := q.clockError(earlier.log.log)
 	b, measuredB := q.clockError(later.log.log)
-	if measuredA && measuredB && later.Time-earlier.Time > errorMargin*(a+b) {
+	if measuredA && measuredB && later.Time-earlier.Time > max(errorMargin*(a+b), int64(minProofGap)) {
 		return Proved
 	}
 	return Inferred

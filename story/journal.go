@@ -195,7 +195,7 @@ func (j *journal) add(s *sign) {
 	p := j.current
 	s.log = p
 	if s.kind == started {
-		if p.latest != nil && p.latest.kind == started && s.Time != 0 && span(s.Time-p.latest.Time) < minRest {
+		if p.latest != nil && p.latest.kind == started && s.Time != 0 && span(s.Time-p.latest.Time) < preamble {
 			return // a program may have two lines that could be its first
 		}
 		s.proof = p.lineBefore(s)

@@ -10,6 +10,9 @@ const (
 
 	// errorMargin is how many times the error of their clocks two lines must lie apart, for their order to prove something.
 	errorMargin = 2
+
+	// minProofGap is the least such distance. A server may log a shared event an election timeout later than another.
+	minProofGap = 5 * second
 )
 
 // Processes.

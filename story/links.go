@@ -117,20 +117,33 @@ func (q *analysis) links() {
 	}
 }
 
+// aloneAround returns the lines in which a server lacks a leader during a breach to it, since it last heard from anybody.
+func (s *server) aloneAround(b *breach) events {
+	from := b.from() - int64(quiet)
+	if heard := s.heard.between(from, b.from()); len(heard) > 0 {
+		from = heard.last().Time + 1
+	}
+	first := s.alone.between(from, b.until).first()
+	if first == nil {
+		return nil
+	}
+	return s.alone.between(first.Time, s.aloneUntil(first, cmp.Or(s.heard.after(first.Time+int64(round)).first().time(), forever)))
+}
+
 // partlyCut opens an incident if a server lost its leader, and yet its very first request for votes arrived somewhere.
 func (q *analysis) partlyCut(b *breach) bool {
 	leader, s := b.by, b.peer
-	alone := s.alone.between(b.from()-int64(quiet), b.until)
-	if len(alone) == 0 || s.absentBetween(alone[0].Time, b.until) || leadershipOf([]*server{leader}, alone[0].Time) == nil {
+	alone := s.aloneAround(b)
+	if len(alone) == 0 || s.cutFrom(leader, alone[0].Time) || s.absentBetween(alone[0].Time, b.until) || leadershipOf([]*server{leader}, alone[0].Time) == nil {
 		return false
 	}
 	first := alone[0]
-	lasts := span(b.until-first.Time) >= overlooked && span(alone.last().Time-first.Time) >= round
+	lasts := span(max(b.until, alone.last().Time)-first.Time) >= overlooked && span(alone.last().Time-first.Time) >= round
 	if !lasts {
 		return false
 	}
 	var third *event
-	for _, e := range s.reached.between(first.Time-int64(clockSlack), first.Time+int64(round)) {
+	for _, e := range s.reached.between(first.Time-int64(waking), first.Time+int64(clockSlack)) {
 		switch {
 		case e.answered():
 		case e.by == leader:
@@ -203,6 +216,9 @@ func (q *analysis) openLink(kind IncidentKind, b *breach, from int64) *Incident 
 	until := b.until
 	if reverse := s.breachTo(b.by, from, until); reverse != nil {
 		until = max(until, reverse.until)
+	}
+	if alone := s.aloneAround(b); len(alone) > 0 { // some systems complain only once
+		until = max(until, alone.last().Time)
 	}
 	i.settled = until + int64(settling)
 	for _, e := range s.contacts(b.from()+int64(overlooked), until+int64(quiet)) {

@@ -64,8 +64,8 @@ func (q *analysis) cutOff(s *server, found *isolation) {
 		witness := cmp.Or(s.bestError(ep), ep.events[0])
 		i.cite(witness.Place, witness.says())
 		if advice, isSetting := settingAdvice[witness.note.Cause]; isSetting { // the line says more than our guess
-			i.Kind, i.Next = Misconfigured, advice
-			i.predicate += ": " + witness.note.Text
+			i.Kind, i.Ground, i.Next = Misconfigured, Stated, advice
+			i.predicate = "and the others could not connect" + untilMark + ": " + witness.note.Text
 		}
 	} else if found.first.note.Kind == spec.QuorumLost {
 		i.cite(found.first.Place, "loses its majority")

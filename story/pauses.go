@@ -85,7 +85,9 @@ func (q *analysis) stoodStill(s *server, during events, gap silence) bool {
 	}
 	woke := s.contactBetween(wakes-int64(waking), wakes+int64(soon))
 	recent := span(wakes-during.last().Time) <= quiet || len(s.reached.between(wakes-int64(waking), wakes+int64(waking))) > 0
-	return missed && woke && recent && q.credible(s, during, wakes)
+	// A follower behind a firewall is silent too, while it hears its leader. But it has nothing to catch up on afterwards.
+	noticed := len(s.wakingUp(gap)) > 0 || slices.ContainsFunc(during, (*event).prompt) || gap.length() < settling
+	return missed && woke && recent && noticed && q.credible(s, during, wakes)
 }
 
 // credible reports whether those who complain speak for a majority, up to an instant. Otherwise the fault may be with them:

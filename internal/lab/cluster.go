@@ -34,6 +34,8 @@ type Options struct {
 	Storage string
 	// Poll is how often each server is asked who leads. By default that is several times in each election timeout.
 	Poll time.Duration
+	// PeerTLS makes the members of etcd talk to each other over TLS.
+	PeerTLS bool
 	// Title is the first line of the truth.
 	Title string
 	// Limit cuts the run short at the first wait after so long. The installation does not count. 0 is no limit.
@@ -56,6 +58,11 @@ type Cluster struct {
 	began        time.Time
 	members      []int
 	cutOff       []int
+	dropping     bool                  // the firewall drops some packets
+	readmitted   []int                 // they have joined again, without their data
+	clocks       map[int]time.Duration // see [Cluster.SetClock]
+	authority    *authority            // nil without PeerTLS
+	expired      int                   // the server whose certificate has expired, or 0
 	written      int
 	acknowledged []string
 	err          error
@@ -105,7 +112,7 @@ func Start(o Options) (*Cluster, error) {
 
 func newCluster(o Options) (*Cluster, error) {
 	o.Servers = cmp.Or(o.Servers, 3)
-	c := &Cluster{Options: o, Patience: 150 * time.Second, processes: map[int]*process{}, lastVoters: map[int][]int{}}
+	c := &Cluster{Options: o, Patience: 150 * time.Second, processes: map[int]*process{}, lastVoters: map[int][]int{}, clocks: map[int]time.Duration{}}
 	for n := 1; n <= o.Servers; n++ {
 		c.members = append(c.members, n)
 	}

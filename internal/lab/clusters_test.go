@@ -87,6 +87,9 @@ func chosenPlays() []play {
 					o.Limit = cmp.Or(o.Limit, unattendedLimit)
 				}
 				if scenario.Fits(system, o.Servers) {
+					if scenario.Prepare != nil {
+						scenario.Prepare(&o)
+					}
 					plays = append(plays, play{o, scenario, seed})
 				}
 			}

@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,21 +33,32 @@ type etcd struct {
 	program string
 }
 
-func etcdPeerURL(n int) string { return "http://" + address(n, 2380) }
+func (e etcd) peerURL(n int) string {
+	if e.PeerTLS {
+		return "https://" + address(n, 2380)
+	}
+	return "http://" + address(n, 2380)
+}
 
 func (e etcd) command(n int) (*exec.Cmd, error) {
 	state := "new"
 	members := e.founders()
-	if n > e.Servers {
+	if n > e.Servers || slices.Contains(e.readmitted, n) {
 		state = "existing"
 		members = e.members
 	}
-	peers := each(members, func(m int) string { return Name(m) + "=" + etcdPeerURL(m) })
+	peers := each(members, func(m int) string { return Name(m) + "=" + e.peerURL(m) })
 	clientURL := "http://" + address(n, e.port)
-	return exec.Command(e.Tool(e.program), "--name", Name(n), "--data-dir", e.Data(n),
+	cmd := exec.Command(e.Tool(e.program), "--name", Name(n), "--data-dir", e.Data(n),
 		"--initial-cluster", strings.Join(peers, ","), "--initial-cluster-state", state,
-		"--listen-peer-urls", etcdPeerURL(n), "--initial-advertise-peer-urls", etcdPeerURL(n),
-		"--listen-client-urls", clientURL, "--advertise-client-urls", clientURL), nil
+		"--listen-peer-urls", e.peerURL(n), "--initial-advertise-peer-urls", e.peerURL(n),
+		"--listen-client-urls", clientURL, "--advertise-client-urls", clientURL)
+	if !e.PeerTLS {
+		return cmd, nil
+	}
+	flags, err := e.peerTLS(n)
+	cmd.Args = append(cmd.Args, flags...)
+	return cmd, err
 }
 
 // status reads Raft's own status. The maintenance API has the term of the last applied entry, which a new leader has left behind.
@@ -108,7 +120,7 @@ func (e etcd) force(n int) error {
 func (e etcd) id(leader, n int) (string, error) {
 	members, err := e.list(leader)
 	for _, m := range members {
-		if m.Get("peerURLs.0").Str == etcdPeerURL(n) {
+		if m.Get("peerURLs.0").Str == e.peerURL(n) {
 			return m.Get("ID").String(), nil
 		}
 	}
@@ -120,7 +132,7 @@ func (e etcd) announce(leader, n int) error {
 	if err != nil || id != "" {
 		return err
 	}
-	return e.send(leader, "POST", "/v3/cluster/member/add", object{"peerURLs": []string{etcdPeerURL(n)}})
+	return e.send(leader, "POST", "/v3/cluster/member/add", object{"peerURLs": []string{e.peerURL(n)}})
 }
 
 func (e etcd) remove(leader, n int) error {

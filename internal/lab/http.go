@@ -38,30 +38,39 @@ func (a api) call(n int, method, path string, body any) (gjson.Result, error) {
 			return gjson.Result{}, err
 		}
 	}
+	answer, err := a.transfer(n, method, path, text)
+	if err != nil {
+		return gjson.Result{}, err
+	}
+	return gjson.Result{Type: gjson.JSON, Raw: string(answer)}, nil
+}
+
+// transfer is call for any bytes.
+func (a api) transfer(n int, method, path string, text []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), max(timeout, a.limit))
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, method, "http://"+address(n, a.port)+path, bytes.NewReader(text))
 	if err != nil {
-		return gjson.Result{}, err
+		return nil, err
 	}
 	if a.token != "" {
 		request.Header.Set("Authorization", "Bearer "+a.token)
 	}
 	response, err := a.client.Do(request)
 	if err != nil {
-		return gjson.Result{}, err
+		return nil, err
 	}
 	defer response.Body.Close()
 	answer, err := io.ReadAll(response.Body)
 	switch {
 	case err != nil:
-		return gjson.Result{}, err
+		return nil, err
 	case response.StatusCode == http.StatusNotFound:
-		return gjson.Result{}, fmt.Errorf("%s of n%d: %w", path, n, errNotFound)
+		return nil, fmt.Errorf("%s of n%d: %w", path, n, errNotFound)
 	case response.StatusCode/100 != 2:
-		return gjson.Result{}, fmt.Errorf("%s of n%d: %s: %s", path, n, response.Status, bytes.Join(bytes.Fields(answer), []byte(" ")))
+		return nil, fmt.Errorf("%s of n%d: %s: %s", path, n, response.Status, bytes.Join(bytes.Fields(answer), []byte(" ")))
 	}
-	return gjson.Result{Type: gjson.JSON, Raw: string(answer)}, nil
+	return answer, nil
 }
 
 func (a api) get(n int, path string) (gjson.Result, error) { return a.call(n, "GET", path, nil) }

@@ -3,6 +3,7 @@ package lab
 import (
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 )
 
@@ -26,8 +27,22 @@ func (c *Cluster) Add() int {
 	for c.process(n) != nil {
 		n++
 	}
+	c.admit(n)
+	return n
+}
+
+// Readmit empties the data folder of server n, which must be no member and must not run, and adds it as a new member.
+func (c *Cluster) Readmit(n int) {
+	if c.stopped(n) {
+		c.fail(os.RemoveAll(c.Data(n)))
+		c.readmitted = append(c.readmitted, n)
+		c.admit(n)
+	}
+}
+
+func (c *Cluster) admit(n int) {
 	if c.err != nil {
-		return n
+		return
 	}
 	c.Truth.Add(n)
 	c.Enrol(n)
@@ -38,7 +53,6 @@ func (c *Cluster) Add() int {
 	if a, ok := c.driver.(admitter); ok {
 		c.askLeader("admitting", n, a.admit)
 	}
-	return n
 }
 
 // Remove takes server n out of the cluster, and stops it.

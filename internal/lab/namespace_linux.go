@@ -49,6 +49,16 @@ func (ns *namespace) enter() error {
 	return err
 }
 
+// ownMounts gives the processes that start from now on mounts of their own, which nobody outside sees.
+func (ns *namespace) ownMounts() error {
+	return ns.do(func() error {
+		if err := unix.Unshare(unix.CLONE_NEWNS); err != nil {
+			return err
+		}
+		return unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, "")
+	})
+}
+
 func loopbackUp() error {
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {

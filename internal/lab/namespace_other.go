@@ -22,3 +22,5 @@ func (*namespace) close() {}
 func attributes(int) *syscall.SysProcAttr { return nil }
 
 func kernelRelease() string { return "" }
+
+func (*namespace) ownMounts() error { return ErrUnavailable }

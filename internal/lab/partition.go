@@ -29,23 +29,31 @@ func (c *Cluster) Cut(servers ...int) {
 	for _, n := range servers {
 		c.Truth.Cut(n)
 	}
-	drop := func(from, to []int) string {
-		marks := each(from, func(n int) string { return strconv.Itoa(gid(n)) })
-		return fmt.Sprintf("ct mark { %s } ct original ip daddr { %s } drop\n", strings.Join(marks, ","), strings.Join(each(to, IP), ","))
-	}
 	others := c.Others(servers...)
-	c.firewall("table inet cut { chain in { type filter hook input priority 0;\n" + drop(servers, others) + drop(others, servers) + "}\n}\n")
+	c.drop(connections(servers, others)+" drop", connections(others, servers)+" drop")
 	c.cutOff = append(c.cutOff, servers...)
+}
+
+// connections matches the packets, in both directions, of the connections that some servers open to others.
+func connections(from, to []int) string {
+	marks := each(from, func(n int) string { return strconv.Itoa(gid(n)) })
+	return fmt.Sprintf("ct mark { %s } ct original ip daddr { %s }", strings.Join(marks, ","), strings.Join(each(to, IP), ","))
+}
+
+// drop adds rules for arriving packets, which last until [Cluster.Heal].
+func (c *Cluster) drop(rules ...string) {
+	c.firewall("table inet cut { chain in { type filter hook input priority 0;\n" + strings.Join(rules, "\n") + "\n}\n}\n")
+	c.dropping = true
 }
 
 // Heal ends all partitions.
 func (c *Cluster) Heal() {
-	if c.err != nil || len(c.cutOff) == 0 {
+	if c.err != nil || !c.dropping {
 		return
 	}
 	c.Truth.Heal()
 	c.firewall("delete table inet cut\n")
-	c.cutOff = nil
+	c.cutOff, c.dropping = nil, false
 }
 
 func (c *Cluster) firewall(rules string) {

@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"compress/gzip"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/tracecheck/tracecheck/internal/truth"
 )
@@ -24,7 +26,7 @@ func (c *Cluster) Save(folder string) error {
 		if err != nil {
 			return err
 		}
-		if err := writeGzip(filepath.Join(folder, Name(n)+".log.gz"), log); err != nil {
+		if err := writeGzip(filepath.Join(folder, Name(n)+".log.gz"), shifted(log, c.clocks[n])); err != nil {
 			return err
 		}
 	}
@@ -33,6 +35,29 @@ func (c *Cluster) Save(folder string) error {
 		return err
 	}
 	return os.WriteFile(filepath.Join(folder, truth.Name), text, 0o644)
+}
+
+// SetClock makes the clock of server n wrong for the whole run, by whole seconds. Programs in Go cannot be given a false
+// time, so [Cluster.Save] moves the times in its log.
+func (c *Cluster) SetClock(n int, offset time.Duration) {
+	c.Truth.SetClock(n, offset)
+	c.clocks[n] = offset
+}
+
+var stamp = regexp.MustCompile(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d`)
+
+func shifted(log []byte, offset time.Duration) []byte {
+	if offset == 0 {
+		return log
+	}
+	return stamp.ReplaceAllFunc(log, func(text []byte) []byte {
+		layout := fmt.Sprintf("2006%[1]c01%[1]c02%[2]c15:04:05", text[4], text[10])
+		t, err := time.Parse(layout, string(text))
+		if err != nil {
+			return text
+		}
+		return t.Add(offset).AppendFormat(nil, layout)
+	})
 }
 
 // builtIn matches the folder in which a package of conda-forge was built.

@@ -11,13 +11,17 @@ type Scenario struct {
 	Title string
 	// Accident says that it does something which Raft does not tolerate.
 	Accident bool
+	// Lasts says that its fault is never mended.
+	Lasts bool
+	// Prepare changes the options with which the cluster starts. It may be nil.
+	Prepare func(*Options)
 	// fits says which systems allow it. nil means all.
 	fits func(s *System, servers int) bool
 	play func(player)
 }
 
 // Scenarios are all that the lab can play.
-var Scenarios = []Scenario{
+var Scenarios = append([]Scenario{
 	{Name: "healthy", Title: "The leader is killed, stopped, paused and cut off.", play: player.healthy},
 	{Name: "mixed", Title: "Five faults that Raft tolerates, of leaders and followers.", play: player.mixed},
 	{Name: "members", Title: "A member is added, the leader is killed, and a member is removed.", play: player.changes, fits: (*System).canGrow},
@@ -25,7 +29,7 @@ var Scenarios = []Scenario{
 	{Name: "restored-one", Title: "A follower goes back to an old copy of its disk.", play: player.restoredOne, Accident: true},
 	{Name: "restored-majority", Title: "A majority goes back to old copies of its disks. Then the others return.", play: player.restoredMajority, Accident: true},
 	{Name: "forced", Title: "A follower is made a cluster of one while the others live.", play: player.forced, Accident: true, fits: (*System).canForce},
-}
+}, mishaps...)
 
 // Fits reports whether the scenario can be played with so many servers of a system.
 func (s Scenario) Fits(system *System, servers int) bool {
@@ -37,7 +41,7 @@ func (s Scenario) Play(c *Cluster, seed uint64) {
 	p := player{c, rand.New(rand.NewPCG(seed, 0))}
 	p.write()
 	s.play(p)
-	if !s.Accident {
+	if !s.Accident && !s.Lasts {
 		c.Settle()
 	}
 	c.Look()

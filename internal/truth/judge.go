@@ -22,7 +22,8 @@ type Grade struct {
 }
 
 // Judge grades the output and the exit status of `tracecheck check -o json` on all logs of the run. These answers are wrong:
-// a crash, more than one cluster, a violation or an accident where there was no accident, and another leader than the true one.
+// a crash, more than one cluster, a violation or an accident where there was no accident, another leader than the true one,
+// and a pass for data that is gone.
 func (r *Run) Judge(output []byte, exit int) Grade {
 	var g Grade
 	var doc report
@@ -37,6 +38,7 @@ func (r *Run) Judge(output []byte, exit int) Grade {
 	if len(doc.Traces) != 1 {
 		g.wrong("the logs of one cluster are read as %d traces", len(doc.Traces))
 	}
+	r.judgeVerdict(&g)
 	violations, accidents := r.accusations(doc, exit == violation)
 	g.Found = len(violations)+len(accidents) > 0
 	if !r.Accident {

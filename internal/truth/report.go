@@ -3,6 +3,7 @@ package truth
 import (
 	"regexp"
 	"strconv"
+	"time"
 )
 
 // These types are the parts of `tracecheck check -o json` that are judged. They are declared again here, because users read the
@@ -25,12 +26,22 @@ type finding struct {
 }
 
 type story struct {
-	Group     string
-	Groups    []story
-	Reigns    []reign
-	Servers   []server
-	Incidents []Incident
+	Group       string
+	Groups      []story
+	Reigns      []reign
+	Servers     []server
+	Incidents   []Incident
+	Outages     []outage
+	Head        []sentence
+	NextChanges bool
 }
+
+type outage struct {
+	Group    string
+	From, To time.Time
+}
+
+type sentence struct{ NextChanges bool }
 
 type reign struct {
 	Server string

@@ -21,7 +21,11 @@ type Run struct {
 	// Faults are all that was done to single servers, in order.
 	Faults []Fault
 
-	began time.Duration // the time of day
+	began  time.Duration   // the time of day
+	writes []time.Duration // when some were acknowledged
+
+	restored, fullQuota bool // that was done to the whole cluster
+	alarmed             bool // the system has noticed that its data differ
 }
 
 var leads = regexp.MustCompile(statusAPI + `(?:in group (\S+), )?n(\d+) leads(?: term (\d+))?$`)
@@ -37,6 +41,8 @@ func Read(path string) (*Run, error) {
 		return nil, fmt.Errorf("%s lacks the line %q", path, end)
 	}
 	run := &Run{Accident: strings.Contains(lines, accident)}
+	run.restored, run.fullQuota = strings.Contains(lines, restoreSnapshot), strings.Contains(lines, fullQuota)
+	run.alarmed = strings.Contains(lines, raisedAlarm)
 	run.readFaults(strings.Split(lines+end, "\n"))
 	for line := range strings.SplitSeq(lines, "\n") {
 		if _, status, found := strings.Cut(line, exited); found && status != "0" {
