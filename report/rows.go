@@ -94,6 +94,7 @@ type Row struct {
 	Text    string
 	Moment  *story.Moment // nil of a line of a violation, and of many elections together
 	Finding *Finding      // the violation that the row belongs to; nil of any other row
+	Breach  bool          // the row is that violation itself, and not one of its reasons
 	Pos     Position
 	Server  spec.ID
 
@@ -107,7 +108,7 @@ func Rows(r *Report, o TimelineOptions) (servers []spec.ID, rows []Row) {
 	}
 	w := newTimeline(io.Discard, r, o)
 	for _, x := range w.chosen() {
-		y := Row{At: x.at, Time: w.time(x), Mark: x.mark, Text: x.text, Moment: x.moment, Finding: x.finding, Server: x.server, Incident: x.incident}
+		y := Row{At: x.at, Time: w.time(x), Mark: x.mark, Text: x.text, Moment: x.moment, Finding: x.finding, Breach: x.breach, Server: x.server, Incident: x.incident}
 		if x.at.Known() {
 			y.Pos = r.Place(x.at.Ref)
 		}

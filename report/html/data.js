@@ -80,4 +80,4 @@ function place(row) {
 const named = text => (report.story?.servers ?? []).reduce((text, { name, label }) => name.length >= 8 ? text.replaceAll(name, () => label) : text, text);
 
 // sentence capitalises a message, unless it begins with a name.
-const sentence = message => named(/^(server|leader|voter|the|a|an|entry) /.test(message) ? message[0].toUpperCase() + message.slice(1) : message);
+const sentence = message => named(/^(server|leader|voter|the|a|an|entry|stale|lost|value) /.test(message) ? message[0].toUpperCase() + message.slice(1) : message);

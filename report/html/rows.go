@@ -158,7 +158,7 @@ func (p *page) row(from *report.Row, servers []spec.ID, place map[spec.ID]int) r
 		to.Kind = kinds[m.Kind]
 		p.signs(m, on)
 		p.addStates(&to, p.known(m.States, at), servers)
-	case from.Finding != nil && from.Server != spec.Nil:
+	case from.Finding != nil && !from.Breach:
 		to.Kind = "why"
 		on(acts, from.Server)
 	case from.Finding != nil:
