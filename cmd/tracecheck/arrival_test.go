@@ -60,6 +60,11 @@ func arrives(t *testing.T, s sample) {
 		assert.Equal(t, want.ofStdin(), checked(t, bytes.NewReader(text), args), "on standard input")
 	}
 
+	isHistory := func(log string) bool { return strings.HasPrefix(filepath.Base(log), "history.") }
+	if slices.ContainsFunc(s.logs, isHistory) {
+		return // a history is checked once, so it cannot share a verdict with logs that are followed
+	}
+
 	// A log that is still being written does not show all constants of a specification, so --follow needs them.
 	if i := slices.Index(s.flags, "--spec"); i >= 0 && constants[filepath.Base(s.flags[i+1])] != "" {
 		config := filepath.Join(t.TempDir(), "all.cfg")

@@ -103,7 +103,11 @@ func (e example) run(t *testing.T, line string) {
 		require.NoError(t, os.WriteFile(filepath.Join(e.folder, "xdg-open"), []byte("#!/bin/sh\n"), 0o755))
 	}
 	t.Log("runs:", line)
-	t.Chdir(e.folder)
+	if strings.Contains(line, "tracecheck tlc") { // it finds its files as TLC does, so it runs among them
+		t.Chdir(filepath.Join(e.root, "samples/spec/lock-server"))
+	} else {
+		t.Chdir(e.folder)
+	}
 	piped, err := os.ReadFile(e.standIn(line, "-"))
 	require.NoError(t, err)
 	for command := range strings.SplitSeq(line, " | ") {

@@ -28,8 +28,8 @@ It accepts the flags that only tune Java or TLC, such as -Xmx, -workers, -metadi
 Exit status, as TLC's: 0 no error, 10 ASSUME or POSTCONDITION, 11 deadlock,
 12 invariant, 13 property, 14 Assert, 75 or 76 an expression has no value, 150 the
 module is wrong, 151 the configuration is, 152 too many states, 1 the arguments are wrong.`,
-		Example: `  JSON=trace.ndjson tracecheck tlc -config Trace.cfg Trace.tla
-  tracecheck tlc -Xmx4G -cp tla2tools.jar tlc2.TLC -deadlock Trace`,
+		Example: `  JSON=trace.ndjson tracecheck tlc -config TraceLockServer.cfg TraceLockServer.tla
+  tracecheck tlc -Xmx4G -cp tla2tools.jar tlc2.TLC -deadlock TraceLockServer`,
 		DisableFlagParsing: true, // TLC's flags have one dash
 		RunE: func(c *cobra.Command, args []string) error {
 			if slices.ContainsFunc(args, func(arg string) bool { return arg == "--help" || arg == "-help" || arg == "-h" }) {

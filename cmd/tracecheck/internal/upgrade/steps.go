@@ -38,6 +38,8 @@ var Steps = []freeze.Step{
 	exported("check.savedCluster", "servers", "logs"),
 	exported("check.savedServer", "server", "name"),
 	exported("check.savedLog", "path", "name", "older", "server", "spot", "line", "alone", "assumed", "head", "acting", "known", "ties", "first"),
+	// The diameter of a trace specification is among the statistics of its search.
+	freeze.Drop("spec/tla.outside", "diameter"),
 }
 
 // NumberedStatic matches the start of the name that aa094fc gave to an adapter or its tables.
