@@ -177,6 +177,7 @@ func linksOf(servers []*Server) (links []link) {
 				differences: differences(list, lists[k]),
 				repeats:     s.sum.events.repeats || other.sum.events.repeats,
 				disjoint:    areZonesApart(s, other),
+				strict:      decode.MergedByTime(s.Adapter()),
 			}.estimate()
 			if !decode.Ordinary(s.Adapter()) && (e.ahead != 0 || e.disputed) { // the messages of a trace show more
 				continue

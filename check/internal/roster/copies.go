@@ -182,6 +182,14 @@ func (s *Server) endOf(log int) int64 {
 // several servers may go back in time, so such a log is read to its end.
 func (l *Log) hashesUntil(end int64) iter.Seq[uint64] {
 	return func(yield func(uint64) bool) {
+		if short := l.whole && !l.freed && bytes.Count(l.head, []byte("\n"))+1 == l.lines; short && l.kept == nil {
+			for line := range bytes.Lines(l.head) {
+				if !yield(hashOf(line)) {
+					return
+				}
+			}
+			return
+		}
 		var stamps ingest.Stamps
 		n := 0
 		for rec := range l.records {

@@ -100,7 +100,7 @@ func (l *Log) showsEnough() bool {
 // readAll surveys the log to its end, and reports whether there was more to read.
 func (l *Log) readAll() bool { return l.readUpTo(math.MaxInt) }
 
-// readUpTo surveys the log until so many lines that matter are read, and reports whether there was more to read.
+// readUpTo surveys the log until so many lines are read, and reports whether there was more to read.
 func (l *Log) readUpTo(lines int) bool {
 	if l.Err != nil || l.whole || l.lines >= lines {
 		return false
@@ -131,9 +131,11 @@ func (l *Log) read(enough func() bool, skim bool) {
 		(&decode.Stream{Source: src, Decoder: l.decoder}).SkipQuiet()
 	}
 	var rec ingest.Record
-	for src.Next(&rec) {
-		l.see(&rec)
-		if l.lines%HeadLines == 0 && enough() {
+	for next := HeadLines; src.Next(&rec); {
+		if l.see(&rec); l.lines < next {
+			continue
+		}
+		if next = l.lines + HeadLines; enough() {
 			return
 		}
 	}

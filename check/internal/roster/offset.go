@@ -56,6 +56,10 @@ type pair struct {
 	differences []difference
 	repeats     bool // the terms of one go back, so a term may be matched with its namesake in another life of the cluster
 	disjoint    bool // by their times, one ends long before the other begins
+
+	// strict says that a wrong clock may hide a fault. A stop or a start, which may coincide by chance, then does not
+	// outweigh a term.
+	strict bool
 }
 
 // estimate finds the offset on which the differences agree.
@@ -68,6 +72,9 @@ func (l pair) estimate() estimate {
 			needed = max(needed, 3)
 		}
 		zeroHolds := zero.moments > best.moments || p.sharp && zero.moments > 0 && 2*zero.moments >= best.moments
+		if l.strict && !p.sharp && zero.moments < p.moments && l.disputed() {
+			zeroHolds = false
+		}
 		switch {
 		case zeroHolds:
 			return estimate{error: zero.error(0, p), moments: zero.moments}
@@ -98,7 +105,9 @@ func (l pair) disputed() bool {
 		caughtUp := d.late && d.explicable && !l.disjoint
 		return d.sharp && !caughtUp && abs(d.size) > int64(precisions[0].apart)+d.grain
 	}
-	agrees := func(d difference) bool { return abs(d.size) < int64(precisions[1].spread) && !contradicts(d) }
+	agrees := func(d difference) bool {
+		return (!l.strict || d.sharp || d.term != 0) && abs(d.size) < int64(precisions[1].spread) && !contradicts(d)
+	}
 	return !l.repeats && slices.ContainsFunc(l.differences, contradicts) && !slices.ContainsFunc(l.differences, agrees)
 }
 

@@ -59,7 +59,7 @@ func newSurvey(adapter *decode.Choice, head [][]byte) survey {
 
 // see takes the next line.
 func (s *survey) see(rec *ingest.Record) {
-	s.lines++
+	s.lines += 1 + int(rec.Skipped)
 	a := &s.action
 	out := s.decoder.Decode(rec, a)
 	isStep := out.Verdict == adapters.Checked && a.Server != spec.Nil
