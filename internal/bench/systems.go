@@ -111,7 +111,7 @@ func etcdWithWarnings() *system {
 	s.others[1].share -= 21
 	s.others = append(s.others,
 		weighted{20, warn + `"txn/util.go:46","msg":"failed to apply request","took":"142.@Rµs","request":"header:<ID:@N > put:<key:\"/registry/pods/default/web-@R\" value_size:@R >","response":"","error":"auth: permission denied"}`},
-		weighted{13, warn + `"auth/store.go:1084","msg":"invalid auth token","token":"uXnzMkLpQwErTyUi.@N"}`},
+		weighted{13, warn + `"auth/range_perm_cache.go:110","msg":"user doesn't exist","user-name":"web-@R"}`},
 	)
 	return s
 }
