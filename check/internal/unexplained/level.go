@@ -137,16 +137,17 @@ func levelCalled(word []byte) level {
 	return levelWords[string(lower[:len(word)])]
 }
 
-var levelKeys = keys("level", "@level", "s", "severity", "log.level", "lvl")
-
 // searchJSON is [search] for an object that begins at a place.
 func searchJSON(line []byte, object int) (found level, from, end int) {
-	from, end = stringAt(line[object:], levelKeys)
-	from, end = from+object, end+object
-	if found = levelCalled(bytes.TrimRight(line[from:end], "0123456789")); found == noLevel { // MongoDB has D1 to D5
-		return noLevel, 0, 0
+	for f := range stringFields(line, object) {
+		switch string(f.key) {
+		case "level", "@level", "s", "severity", "log.level", "lvl":
+			if found = levelCalled(bytes.TrimRight(line[f.from:f.to], "0123456789")); found != noLevel { // MongoDB has D1 to D5
+				return found, f.from, f.to
+			}
+		}
 	}
-	return found, from, end
+	return noLevel, 0, 0
 }
 
 func beginsObject(text []byte) bool { return len(text) > 1 && text[0] == '{' && text[1] == '"' }

@@ -2,6 +2,7 @@ package unexplained
 
 import (
 	"bytes"
+	"iter"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -14,11 +15,6 @@ type message struct {
 	cause []byte // the field with the error; may be empty
 }
 
-var (
-	messageKeys = keys("msg", "@message", "message")
-	causeKeys   = keys("errmsg", "error", "err")
-)
-
 // messageOf returns the message of a line whose level ends at a place.
 func messageOf(line []byte, levelEnd int) message {
 	inJSON := levelEnd > 0 && levelEnd < len(line) && line[levelEnd] == '"'
@@ -29,12 +25,23 @@ func messageOf(line []byte, levelEnd int) message {
 		}
 		return message{text: text}
 	}
-	from, to := stringAt(line, messageKeys)
-	if from == to {
+	var m message
+	for f := range stringFields(line, bytes.IndexByte(line, '{')+1) {
+		switch value := line[f.from:f.to]; string(f.key) {
+		case "msg", "@message", "message":
+			if m.text == nil {
+				m.text = value
+			}
+		case "error", "err", "errmsg":
+			if m.cause == nil {
+				m.cause = value
+			}
+		}
+	}
+	if len(m.text) == 0 {
 		return message{text: line}
 	}
-	causeFrom, causeTo := stringAt(line, causeKeys)
-	return message{line[from:to], line[causeFrom:causeTo]}
+	return m
 }
 
 // withoutHeader takes off what some loggers put between the level and the message: a time, a thread or a dash.
@@ -49,30 +56,31 @@ func withoutHeader(text []byte) []byte {
 	}
 }
 
-func keys(names ...string) (quoted [][]byte) {
-	for _, name := range names {
-		quoted = append(quoted, []byte(`"`+name+`":`))
-	}
-	return quoted
+// field is a key of JSON, and the range of its string.
+type field struct {
+	key      []byte
+	from, to int
 }
 
-// stringAt returns the range of the string after the first of some keys that JSON has at any depth. It is empty if there is none.
-func stringAt(json []byte, keys [][]byte) (from, to int) {
-	for _, key := range keys {
-		at := bytes.Index(json, key[1:]) // the search is slow if it begins with a quote
-		if at < 1 || json[at-1] != '"' {
-			if at = bytes.Index(json, key) + 1; at == 0 {
-				continue
+// stringFields yields the fields that hold a string, at any depth, from a place in a line on. It reads a line that was cut
+// as far as it goes.
+func stringFields(line []byte, at int) iter.Seq[field] {
+	return func(yield func(field) bool) {
+		var last []byte // the string before this one
+		for at < len(line) {
+			gap := 0
+			for at+gap < len(line) && line[at+gap] != '"' {
+				gap++
 			}
+			from := min(at+gap+1, len(line))
+			text := untilQuote(line[from:])
+			isValue := gap > 0 && line[at] == ':' && (gap == 1 || gap == 2 && line[at+1] == ' ')
+			if isValue && !yield(field{last, from, from + len(text)}) {
+				return
+			}
+			last, at = text, from+len(text)+1
 		}
-		value := bytes.TrimLeft(json[at+len(key)-1:], " ")
-		if len(value) == 0 || value[0] != '"' {
-			continue
-		}
-		from = len(json) - len(value) + 1
-		return from, from + len(untilQuote(json[from:]))
 	}
-	return 0, 0
 }
 
 // quotedAfter returns the value of a field of logfmt, given its start. It is empty if there is none.
@@ -83,15 +91,20 @@ func quotedAfter(text []byte, start string) []byte {
 
 // untilQuote returns a text up to its first quote that is not escaped.
 func untilQuote(text []byte) []byte {
-	for at := 0; at < len(text); at++ {
-		switch text[at] {
-		case '\\':
-			at++
-		case '"':
+	for at := 0; ; at++ {
+		next := bytes.IndexByte(text[at:], '"')
+		if next < 0 {
+			return text
+		}
+		at += next
+		backslashes := 0
+		for backslashes < at && text[at-backslashes-1] == '\\' {
+			backslashes++
+		}
+		if backslashes%2 == 0 {
 			return text[:at]
 		}
 	}
-	return text
 }
 
 // Of each part of a message, only the beginning counts for its key.
