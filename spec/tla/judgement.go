@@ -29,7 +29,7 @@ func (r *traceRun) decide(v *Validation) {
 	}
 	r.run()
 	r.conclude(v)
-	isEnough := r.options.AnyBehaviour && r.good != nil && r.unfinished == nil
+	isEnough := r.options.AnyBehaviour && r.good != nil && r.unfinished == nil && !r.jumpsToLastLine()
 	if isEnough || !r.options.isConfigured {
 		v.IsOneBehaviour = r.good != nil
 		r.noteUnfinished(v)
@@ -51,12 +51,20 @@ func (r *traceRun) decide(v *Validation) {
 		r.afterNoError(v, g)
 	case f.kind == OutOfBudget:
 		r.afterBudget(v, f)
+	case r.jumpsToLastLine() && f.kind == InvariantViolated:
+		r.blame(v, f, g)
 	case r.good != nil:
 		if !f.couldGoOn { // or else no line is to blame
 			r.blame(v, f, g)
 		}
 		v.Unsure = r.mixed(f)
 	}
+}
+
+// jumpsToLastLine reports whether the good behaviour gets to the last of several lines in one step. A specification that
+// has a behaviour for each line does that, and then one good behaviour says nothing about the other lines.
+func (r *traceRun) jumpsToLastLine() bool {
+	return r.good != nil && r.lines > 1 && r.good.level <= 2
 }
 
 // isEnding reports whether an error of TLC means success: a sign is broken, or the log ends in a deadlock.
