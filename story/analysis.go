@@ -44,10 +44,11 @@ type server struct {
 	forcings      events // when it was forced to make a cluster of its own
 	leaderships   []*leadership
 
-	breaches []*breach // of others to it
-	cuts     []cut
-	absences []*Incident
-	joins    []stretch // when it was new to the cluster, so that nobody could reach it yet
+	breaches   []*breach             // of others to it
+	breachesTo map[*server][]*breach // its own
+	cuts       []cut
+	absences   []*Incident
+	joins      []stretch // when it was new to the cluster, so that nobody could reach it yet
 }
 
 // event is a sign with its names resolved.
@@ -211,7 +212,7 @@ func (e *event) file() {
 // server returns the server of a name, or nil for an empty one.
 func (q *analysis) server(name string) *server {
 	if name != "" && q.named[name] == nil {
-		q.named[name] = &server{name: name}
+		q.named[name] = &server{name: name, breachesTo: make(map[*server][]*breach)}
 		q.servers = append(q.servers, q.named[name])
 	}
 	return q.named[name]

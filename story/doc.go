@@ -3,7 +3,8 @@
 //
 // A [Watch] sees every action, but records only elections, starts, stops and trouble. [Watch.Story] turns
 // those into a [Story], and [Story.Head] into the few sentences of each summary. For ordinary logs the watch also keeps
-// a journal of each process, from which an analysis draws each [Incident].
+// a journal of each process, from which an analysis draws each [Incident]. Each has a [Ground], which limits what it
+// may claim and advise.
 //
 // Any trace may lack lines, or the whole log of a server. So a sentence must stay true whatever the
 // missing lines say. If it depends on the absence of a line, it says "is seen" or "at least".

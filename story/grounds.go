@@ -102,11 +102,17 @@ func (w *Watch) Repair(repair spec.Repair, program string) string {
 	return advice.For(repair, system, subject(w.nameOfLog(w.process()))).Text
 }
 
-// order returns the ground for saying that one line was written before another. Within one log, that is a proof. For two
-// logs, their clocks must have been compared, and the gap must be well above the error of that.
+// order returns the ground for saying that one line was written before another. For the lines of one server, that is a proof. For two
+// servers, their clocks must have been compared, and the gap must be well above the error of that.
 func (q *analysis) order(earlier, later *event) Ground {
-	if earlier.log == later.log || q.clockError == nil {
+	if earlier.Time > later.Time+int64(clockSlack) { // the lines were put together in the wrong order, or a clock was set back
+		return Inferred
+	}
+	if earlier.by == later.by {
 		return Proved
+	}
+	if earlier.log == later.log || q.clockError == nil { // one file may have been sorted by clocks that disagree
+		return Inferred
 	}
 	a, measuredA := q.clockError(earlier.log.log)
 	b, measuredB := q.clockError(later.log.log)

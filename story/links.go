@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -27,9 +28,6 @@ type breach struct {
 
 func (b *breach) from() int64 { return b.events[0].Time }
 
-// overlaps reports whether a breach lasts at any time in a stretch.
-func (b *breach) overlaps(from, to int64) bool { return b.from() <= to && b.until >= from }
-
 // silent reports whether no error of a breach shows an answer, such as a refused connection, or names a setting.
 func (b *breach) silent() bool {
 	return !slices.ContainsFunc(b.events, func(e *event) bool {
@@ -44,7 +42,6 @@ func (e *event) answered() bool { return e.note.Kind == spec.Reaches || e.note.K
 // findBreaches divides the complaints that no incident explains by pairs of servers.
 func (q *analysis) findBreaches() {
 	for _, s := range q.servers {
-		s.breaches = nil
 		open := make(map[*server]*breach)
 		for _, e := range s.lost {
 			if e.kind != lostPeer || e.explained() {
@@ -56,6 +53,7 @@ func (q *analysis) findBreaches() {
 				b = &breach{by: e.by, peer: s}
 				open[e.by] = b
 				s.breaches = append(s.breaches, b)
+				e.by.breachesTo[s] = append(e.by.breachesTo[s], b)
 			}
 			b.events = append(b.events, e)
 			b.until = max(b.until, e.last.Time)
@@ -63,10 +61,11 @@ func (q *analysis) findBreaches() {
 	}
 }
 
-// breachTo returns a breach of the server to another that lasts at some time in a stretch, or nil.
+// breachTo returns the first breach of the server to another that lasts at some time in a stretch, or nil.
 func (s *server) breachTo(peer *server, from, to int64) *breach {
-	if k := slices.IndexFunc(peer.breaches, func(b *breach) bool { return b.by == s && b.overlaps(from, to) }); k >= 0 {
-		return peer.breaches[k]
+	all := s.breachesTo[peer] // they follow each other
+	if k := sort.Search(len(all), func(k int) bool { return all[k].until >= from }); k < len(all) && all[k].from() <= to {
+		return all[k]
 	}
 	return nil
 }

@@ -53,6 +53,9 @@ func (q *analysis) cutOff(s *server, found *isolation) {
 		i.predicate = "was cut off from the others"
 	}
 	contact := s.contact(found.proof.Time)
+	if contact != nil && contact.peer == nil && s.starts.anyBetween(found.proof.Time, contact.Time+1) {
+		contact = s.contacts(contact.Time, forever).first() // a new process follows at first, and a forced one leads, without any contact
+	}
 	if contact != nil && span(contact.Time-max(until, s.aloneUntil(found.proof, contact.Time))) <= quiet {
 		i.close(contact.Place)
 	} else {

@@ -27,6 +27,9 @@ func (q *analysis) pauses(s *server) {
 		i.predicate = fmt.Sprintf("stood still for at least %s,%s: it wrote nothing and did not restart",
 			span(gap.to.Time-max(first.Time-first.note.Took, gap.from.Time)), clockAt("until", gap.to, i.From))
 		i.Next = afterPause(subject(s.name))
+		if q.system.Adapter == "kraft" && !s.overdue(gap) {
+			i.Next += ". Look at its network too: a leader of older releases of Kafka is just as silent when it is cut off"
+		}
 		i.cite(first.Place, first.says())
 		i.cite(gap.to, "goes on")
 	}

@@ -38,7 +38,7 @@ type Watch struct {
 	// Log names the log of the current line, if the logs are Merged.
 	Log func() string `state:"-"`
 	// ClockError says by how many nanoseconds the times of a log may be off, after they were corrected. measured is false
-	// if the log shares no events with the others. If ClockError is nil, all times are from one clock.
+	// if the log shares no events with the others. A nil ClockError has measured nothing.
 	ClockError func(log string) (err int64, measured bool) `state:"-"`
 	// Groups know the names of the servers. It may be nil.
 	Groups *spec.Groups

@@ -55,7 +55,7 @@ func (r repair) try(t *testing.T, system *System, row advice.Row) {
 	// The others may replace a member without data by themselves, and then no advice is due.
 	report, _ := exec.Command(Tracecheck(t), "check", p.Log(1), p.Log(2), p.Log(3)).CombinedOutput() // the status is that of the fault
 	text := strings.Join(strings.Fields(string(report)), " ")
-	if !strings.Contains(text, row.Change) && !strings.Contains(text, "removed and added again since") {
+	if !strings.Contains(text, row.Change) && !strings.Contains(text, "and added again") {
 		t.Errorf("the report does not give the advice:\n%s", report)
 	}
 
