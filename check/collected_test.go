@@ -71,7 +71,7 @@ func TestCollectedTwice(t *testing.T) {
 	assert.Equal(t, "[]", violationsIn(t, map[string]string{ // they are pieces of one log
 		"all": wrap("h1.log:{line}", named) + wrap("h1.log.1:{line}", unnamed),
 	}))
-	assert.Equal(t, "[][]", violationsIn(t, map[string]string{
+	assert.Equal(t, "[]", violationsIn(t, map[string]string{ // so are these
 		"whole.log": wrap("{syslog} h1 db[7]: {line}", named), "recent.log": wrap("{syslog} h1 db[7]: {line}", unnamed),
 	}))
 }

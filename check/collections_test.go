@@ -26,6 +26,13 @@ func TestCopiesAndUnlistedForms(t *testing.T) {
 	}
 }
 
+// TestWrongFileFetched: a copy that is named like the log of another server keeps the others from passing.
+func TestWrongFileFetched(t *testing.T) {
+	files := logsIn(t, "../samples/etcd-server/3.7-mixed/trace")
+	files[2].Text = files[0].Text
+	assert.Equal(t, "inconclusive Q21", checkFiles(t, files).says)
+}
+
 // TestShuffledExport: the lines have finer times than the export, and those show their order.
 func TestShuffledExport(t *testing.T) {
 	files := logsIn(t, "testdata/forms/etcd-3.7.4-restored-majority-2")

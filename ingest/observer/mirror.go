@@ -14,16 +14,26 @@ import (
 // A Mirror copies a quorum into a folder. Its __cluster_metadata-0 has the snapshots and segments, and the answers of the
 // controllers in describe.txt. If a new leader's log contradicts the copy, the rest goes to diverged-1/__cluster_metadata-0.
 type Mirror struct {
-	// Note is told of each unclean election of a partition while the mirror follows. It may be nil.
-	Note func(text string)
-
-	elections elections
+	news *news // a pointer keeps Mirror comparable; nil unless somebody wants them
 
 	quorum *Quorum
 	folder string
 	at     Position
 	log    *os.File
 	other  int
+}
+
+// news is the unclean elections, and who is told of them.
+type news struct {
+	elections
+	note func(text string)
+}
+
+// Tell has note told of each unclean election of a partition while the mirror follows. It may be nil.
+func (m *Mirror) Tell(note func(text string)) {
+	if note != nil {
+		m.news = &news{note: note}
+	}
 }
 
 // NewMirror mirrors q into folder.
@@ -44,8 +54,8 @@ func (m *Mirror) Run(ctx context.Context, follow bool) error {
 	var polled time.Time
 	heard := time.Now()
 	for past := true; ctx.Err() == nil; past = false {
-		if follow && m.Note != nil {
-			m.elections.tell(m.Note, past)
+		if follow && m.news != nil {
+			m.news.tell(m.news.note, past)
 		}
 		if m.quorum.leader < 0 || time.Since(polled) >= interval {
 			polled = time.Now()
@@ -122,8 +132,8 @@ func (m *Mirror) Append(first int64, batches []byte) error {
 			return err
 		}
 	}
-	if m.Note != nil {
-		m.elections.read(batches)
+	if m.news != nil {
+		m.news.read(batches)
 	}
 	_, err := m.log.Write(batches)
 	return err
@@ -137,8 +147,9 @@ func (m *Mirror) Snapshot(at Position, content []byte) error {
 	if err := os.MkdirAll(m.metadata(), 0o755); err != nil {
 		return err
 	}
-	if m.elections.image = nil; m.Note != nil {
-		m.elections.read(content)
+	if m.news != nil {
+		m.news.image = nil
+		m.news.read(content)
 	}
 	return os.WriteFile(filepath.Join(m.metadata(), fmt.Sprintf("%020d-%010d.checkpoint", at.Offset, at.Epoch)), content, 0o644)
 }
@@ -146,7 +157,9 @@ func (m *Mirror) Snapshot(at Position, content []byte) error {
 // Diverged implements [Sink].
 func (m *Mirror) Diverged(Position) error {
 	m.other++
-	m.elections.image = nil
+	if m.news != nil {
+		m.news.image = nil
+	}
 	return m.close()
 }
 

@@ -109,6 +109,9 @@ var Unlisted = []Form{
 		rows := textOf(newestFirst(files), func(e entry) string { return "| " + e.iso() + " | " + e.host + " | " + e.line + " |" })
 		return []File{{"results.md", append([]byte("| time | stream | message |\n| --- | --- | --- |\n"), rows...)}}
 	}},
+	{Name: "table with the host last", Stage: Joined, Write: oneFile("query.txt", byTime, func(e entry) string {
+		return fmt.Sprintf("| %-200s | %s |", e.line, e.host)
+	})},
 	records("fields of other names", byTime, func(e entry) string {
 		return jsonf(`{"when":%s,"box":%s,"sev":"info","said":%s}`, e.iso(), e.host, e.line)
 	}),

@@ -64,6 +64,9 @@ func sharedLines(servers []*Server) []*Server {
 		}
 		isLive := s.Logs[0].kept != nil // it may yet get lines of its own
 		s.isCopy = c.isCopy() && (!isLive || s.sum.Mixed() || c.overlapping(s) == nil)
+		if s.isCopy && len(c.in) == 1 && isMisnamed(s, c.in[0].server) {
+			c.in[0].server.misnamed = s.path()
+		}
 	}
 	for _, s := range suspects {
 		if s.isCopy || s.Logs == nil {
@@ -75,6 +78,13 @@ func sharedLines(servers []*Server) []*Server {
 		}
 	}
 	return remaining(servers)
+}
+
+// isMisnamed reports whether a copy is named like the log of another server. Then somebody has meant to fetch that one.
+func isMisnamed(duplicate, original *Server) bool {
+	a, b := duplicate.path(), original.path()
+	isLog := decode.Ordinary(original.Adapter()) && !original.sum.Mixed() && duplicate.isFile() && original.isFile()
+	return isLog && Base(a) != Base(b) && namedAsPeers(a, b)
 }
 
 // derived ranks how likely it is that somebody has made a log from others.

@@ -21,7 +21,8 @@ type Roster struct {
 type Cluster struct {
 	Servers []*Server
 
-	// Doubt says why they must not pass: they name a server whose log is checked apart from them. It is mostly empty.
+	// Doubt says why they must not pass: they name a server whose log is checked apart from them, or a copy stands in the
+	// place of a log. It is mostly empty.
 	Doubt string
 }
 
@@ -65,8 +66,13 @@ func Group(logs []*Log, oneCluster bool) (r Roster) {
 
 	assumeNames(servers)
 	r.Clusters, r.Apart = clustersOf(servers, oneCluster)
-	for _, c := range r.Clusters {
+	for i, c := range r.Clusters {
 		measureClocks(c.Servers)
+		for _, s := range c.Servers {
+			if s.misnamed != "" && c.Doubt == "" {
+				r.Clusters[i].Doubt = fmt.Sprintf("%s is named like the log of another server, but is a copy of %s; fetch that log again, or leave the copy out", s.misnamed, s.path())
+			}
+		}
 	}
 	return r
 }

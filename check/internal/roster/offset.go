@@ -157,7 +157,7 @@ func (p precision) agreement(list []difference) agreement {
 	a := agreement{list: list}
 	var last difference
 	for i, d := range slices.SortedFunc(slices.Values(list), func(a, b difference) int { return cmp.Compare(a.at, b.at) }) {
-		nextTerm := p.sharp && d.term > last.term && last.term != 0 && !d.late && d.at-last.at >= int64(time.Second)
+		nextTerm := p.sharp && d.term > last.term && last.term != 0 && !d.late && d.at-last.at >= int64(time.Second)+2*d.grain
 		if i == 0 || nextTerm || d.at-last.at >= int64(p.apart) {
 			a.moments, last = a.moments+1, d
 		}

@@ -23,6 +23,8 @@ type Server struct {
 	overlap    bool // some of their lines are in more than one
 	isCopy     bool // other servers' logs have all its lines
 
+	misnamed string // a copy of its log that is named like the log of another server; mostly empty
+
 	given string // the name from the user, or empty
 	sum   survey // of all logs
 	place int    // that of its first log among all

@@ -43,6 +43,10 @@ func detectLabels(head [][]byte, _ export.Fields) func(*Stack) layer {
 		return nil
 	}
 	learned.learn(fronts)
+	fronts = slices.DeleteFunc(fronts, func(front []byte) bool { return len(learned.labelOf(learned.split(front))) == 0 })
+	if len(fronts) < 2 {
+		return nil
+	}
 	make := func(*Stack) layer {
 		b := &labeller{serial: learned.serial, numbers: learned.numbers, known: map[string]int{}}
 		for _, front := range fronts {
@@ -220,4 +224,25 @@ func isTimeOrNumber(word []byte) bool {
 		return true
 	}
 	return len(bytes.Trim(word, `0123456789:.-/+TZ"`)) == 0 && bytes.Count(word, []byte(".")) != 3
+}
+
+// labelledBehind is a table that has the origin in its last column.
+//
+//	| 2026-03-01 10:00:00.9 [info] started    | db-1 |
+var labelledBehind = kind{"a table of log lines", true, most(2, cutLastCell)}
+
+func cutLastCell(l *Line) bool {
+	row, begins := bytes.CutPrefix(l.Text, []byte("| "))
+	row, ends := bytes.CutSuffix(row, []byte(" |"))
+	last := bytes.LastIndex(row, []byte(" | "))
+	if !begins || !ends || last < 0 {
+		return false
+	}
+	name, rest := cutName(bytes.TrimSpace(row[last+len(" | "):]), "/:")
+	if len(rest) > 0 || !hostName(name) {
+		return false
+	}
+	l.name(&l.from.host, name)
+	l.Text = bytes.TrimRight(row[:last], " ")
+	return true
 }

@@ -51,7 +51,7 @@ type kind struct {
 // kinds are tried in this order.
 var kinds = []*kind{
 	&goTest, &paged, &cri, &records, &numbered, &headings,
-	&compose, &kubectl, &grepNumbered, &grep, &stern, &syslog, &syslog5424, &logcli, &stamped, &tagged, &labelled,
+	&compose, &kubectl, &grepNumbered, &grep, &stern, &syslog, &syslog5424, &logcli, &stamped, &tagged, &labelledBehind, &labelled,
 }
 
 // Fields names the fields of an export.

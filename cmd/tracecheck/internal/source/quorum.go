@@ -51,7 +51,7 @@ func (q quorum) read(ctx context.Context, folder string) error {
 	defer controllers.Close()
 	m := observer.NewMirror(controllers, folder)
 	if q.follow > 0 {
-		m.Note = q.note
+		m.Tell(q.note)
 	}
 	if err := m.Run(ctx, false); err != nil || q.follow == 0 {
 		return err
