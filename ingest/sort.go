@@ -19,6 +19,7 @@ type disorder struct {
 	own, wrapper int64 // of the last record with a time
 	forwards     int   // if the oldest line is meant to come first
 	backwards    int
+	pairs, ties  int // records that follow another; those of them whose wrappers are too coarse to tell
 }
 
 func (d *disorder) see(rec *Record) {
@@ -35,6 +36,9 @@ func (d *disorder) see(rec *Record) {
 	}
 	step := stamp.Time - d.own
 	tied := rec.Time == d.wrapper && max(step, -step) < grain // the wrappers are too coarse to tell
+	if d.pairs++; tied && step != 0 {
+		d.ties++
+	}
 	switch {
 	case d.own == 0:
 	case step < 0 && (tied || rec.Time < d.wrapper):
@@ -48,7 +52,13 @@ func (d *disorder) see(rec *Record) {
 // shuffledFrom is how many such records show a lost order. Fewer are a clock that was set back.
 const shuffledFrom = 3
 
-func (d *disorder) shuffled() bool { return min(d.forwards, d.backwards) >= shuffledFrom }
+func (d *disorder) shuffled() bool { return d.shows(min(d.forwards, d.backwards)) }
+
+// shows reports whether so many records out of order are a lost order. Without ties they must be a third of all, since a
+// journal keeps its order however often its clock is set back.
+func (d *disorder) shows(records int) bool {
+	return records >= shuffledFrom && (d.ties >= shuffledFrom || 3*records >= d.pairs)
+}
 
 // mostSorted is the largest log that is sorted, in bytes. That is done in memory.
 const mostSorted = 256 << 20
@@ -103,7 +113,7 @@ func (p *Part) entries() (entries []entry, shuffled bool) {
 		last := &entries[len(entries)-1]
 		last.records = append(last.records, rec)
 	}
-	return entries, d.forwards >= shuffledFrom && src.Err() == nil
+	return entries, d.shows(d.forwards) && src.Err() == nil
 }
 
 // alignZones moves the lines that have only the time of their wrapper into the time zone of the others.
