@@ -11,6 +11,15 @@ var nats = system{
 
 	alarms: []message{
 		{
+			// No release logs it. Mappings of earlier releases have it among their tests, which must still pass.
+			text:     "Two leaders using the same term",
+			rule:     TwoLeaders,
+			means:    "two servers lead in the same term",
+			next:     compareReplicas,
+			versions: "none: it is an assertion, which normal builds leave out",
+			built:    `[7] 2026/03/02 10:00:00.000001 [ERR] RAFT [S1Nunr6R - S-R3F-41d9KxLq] Two leaders using the same term`,
+		},
+		{
 			text:     "Corrupt WAL, will truncate",
 			rule:     LogDamaged,
 			means:    "the log of this server is damaged on its disk, and it drops what follows",

@@ -98,6 +98,10 @@ func sampleLinks(adapter string) (links []string) {
 	return links
 }
 
+// unprovable has the sentence that tells the fault of a system whose log cannot prove one. openraft prints a vote before it
+// stores it, so a crash may take that term back.
+var unprovable = map[string]string{"openraft": "went back from term"}
+
 // TestShippedMappingsAreDocumented checks that each shipped mapping says how to enable its lines and what they cannot
 // show. It also needs a healthy sample, which it must detect, and a faulty one.
 func TestShippedMappingsAreDocumented(t *testing.T) {
@@ -112,10 +116,13 @@ func TestShippedMappingsAreDocumented(t *testing.T) {
 			require.NoError(t, err)
 			require.Contains(t, string(text), "\n  adapter "+m.Name+" (detected", want)
 			verdicts[string(text[strings.LastIndex(string(text), "exit "):])]++
+			if sentence := unprovable[m.Name]; sentence != "" && strings.Contains(string(text), sentence) {
+				verdicts["told"]++
+			}
 		}
 		require.Positive(t, verdicts["exit 0\n"]+verdicts["exit 4\n"], "%s has no healthy sample", m.Name)
 		if len(m.Sentences())+len(m.Alarms()) > 0 { // else its lines only tell the story, and no rule looks at them
-			require.Positive(t, verdicts["exit 1\n"], "%s has no sample of a fault", m.Name)
+			require.Positive(t, verdicts["exit 1\n"]+verdicts["told"], "%s has no sample of a fault", m.Name)
 		}
 	}
 }

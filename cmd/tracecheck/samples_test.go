@@ -50,6 +50,9 @@ func TestDecodedSamples(t *testing.T) {
 		if strings.Contains(trace, "/kraft") || strings.Contains(trace, "/kafka-") || strings.Contains(trace, "/rpc/") {
 			continue // the native format is for the steps of Raft
 		}
+		if strings.Contains(trace, "/history/") {
+			continue // and the operations of clients are no steps
+		}
 		if len(arguments(filepath.Dir(trace), trace)) > 1 {
 			continue // several files, which decode takes one by one
 		}
@@ -84,7 +87,7 @@ func checkDecoded(t *testing.T, trace string) (want, got string) {
 	want, _, wantCode := tracecheck(t, "check", "-q", trace)
 	got, _, gotCode := tracecheck(t, "check", "-q", "-a", "native", path)
 	if wantCode == 0 && gotCode == 4 { // a line that states a loss is no step, and so decode leaves it out
-		summary, _, _ := tracecheck(t, "check", trace)
+		_, summary, _ := tracecheck(t, "check", trace)
 		require.Regexp(t, `(?m)^loss: `, summary, trace)
 		return want, got
 	}

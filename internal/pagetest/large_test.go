@@ -71,6 +71,7 @@ func restarts(t testing.TB) (folder string) {
 	for k := range 10_002 {
 		n := 1 + k%2
 		now = now.Add(time.Duration(20+random.IntN(1+k/50)) * time.Second)
+		write(n, "starting an etcd server")
 		write(n, "%s became follower at term 2", ids[n])
 		write(n, "newRaft %s [peers: [], term: 2, commit: 9, applied: 0, lastindex: 9, lastterm: 2]", ids[n])
 		write(n, "raft.node: %s elected leader %s at term 2", ids[n], ids[0])
@@ -88,7 +89,7 @@ func restarts(t testing.TB) (folder string) {
 func TestManyIncidents(t *testing.T) {
 	ctx := tab(t)
 	open(t, ctx, 1280, false, restarts(t))
-	holds(t, ctx, "there are many", `data.incidents.length >= 1000`)
+	holds(t, ctx, "there are many", `data.incidents.length === 10000`)
 	appears(t, ctx, "#strip .bin")
 	holds(t, ctx, "the strip and the list are small", `document.querySelectorAll("#strip svg *").length < 3000 && data.rows.length < 1000`)
 	shot(t, ctx, "many-incidents")
