@@ -36,7 +36,7 @@ func decided(d states.Difference) bool {
 	if d.Part != states.Keys {
 		return d.Entry > 0 || len(d.Odd) < len(d.Others)
 	}
-	return d.Entry > 0 || d.Extra.Count+d.Changed.Count == 0
+	return d.Entry > 0 || d.OnlyLacks()
 }
 
 // undecided reports whether each side of some difference may have what the other lacks.

@@ -20,6 +20,8 @@ type Difference struct {
 	Message string // one sentence, without a full stop
 	Why     []Clue
 	Unless  string // what else would explain it; empty if it is proved
+
+	stakes stakes
 }
 
 // Rows counts some rows, and names the first few.
@@ -52,13 +54,22 @@ func (c *comparison) difference(part Part, p *pair, odd, others []*Database) Dif
 	if unanimous {
 		d.Entry = rulings[0].write.Index
 	}
-	if part == Permissions && p.gaps[Keys] == nil { // a member with other permissions refuses writes, and seems to lag
-		g = c.liveKeys(p, max(p.sides[0].History.Revision, p.sides[1].History.Revision))
-	}
+	g = c.counted(part, p)
 	d.Missing, d.Extra, d.Changed = g.class(1-side), g.class(side), g.class(changed)
 	d.Message = d.message(p.sides[side], p.sides[1-side], g)
 	d.Why = d.clues(p, side, rulings)
+	d.stakes = c.stakes(&d, p, side)
 	return d
+}
+
+// counted returns the rows in which a pair differs, for a difference in a part. It is nil if they cannot be counted.
+func (c *comparison) counted(part Part, p *pair) *gap {
+	a, b := p.sides[0].History, p.sides[1].History
+	// A member with other permissions refuses writes, and seems to lag.
+	if a != nil && p.gaps[Keys] == nil && (part == Keys || part == Permissions) {
+		return c.liveKeys(p, max(a.Revision, b.Revision))
+	}
+	return p.gaps[part]
 }
 
 func byName(databases []*Database) []*Database {
@@ -142,32 +153,16 @@ func (d *Difference) counts() string {
 	return list(parts)
 }
 
-// Choices says what is lost by going on from each side, in a sentence each. It is empty if no row differs.
-func (d *Difference) Choices() (all []string) {
-	if d.Missing.Count+d.Extra.Count+d.Changed.Count == 0 {
-		return nil
+// noun says what the rows of d are.
+func (d *Difference) noun() string {
+	if d.Part == Permissions {
+		return string(Keys)
 	}
-	choice := func(side []*Database, lacks Rows) string {
-		var lost []string
-		if lacks.Count > 0 {
-			lost = append(lost, d.count(lacks)+" "+lacks.examples())
-		}
-		if d.Changed.Count > 0 {
-			lost = append(lost, "the other contents of "+d.count(d.Changed)+" "+d.Changed.examples())
-		}
-		if lost == nil {
-			return fmt.Sprintf("To go on from %s keeps all that the other side has", Names(side))
-		}
-		return fmt.Sprintf("To go on from %s gives up %s", Names(side), list(lost))
-	}
-	return []string{choice(d.Others, d.Extra), choice(d.Odd, d.Missing)}
+	return string(d.Part)
 }
 
 func (d *Difference) count(rows Rows) string {
-	noun := string(d.Part)
-	if d.Part == Permissions {
-		noun = string(Keys)
-	}
+	noun := d.noun()
 	if rows.Count == 1 {
 		noun = strings.TrimSuffix(noun, "s")
 	}
