@@ -41,7 +41,7 @@ type Result struct {
 // Certain reports whether it is known that Best holds every committed entry, and will be elected.
 func (r *Result) Certain() bool {
 	plain := len(r.Conflicts) == 0 && len(r.Data.Differences) == 0 && r.Data.Err == nil && r.whichCluster() == "" && r.unprovenStart() == ""
-	return r.Plan.Advice == Restart && plain && !r.Assumed && !canOutvote(r.Plan.First, r.Best)
+	return r.Plan.Advice == Restart && plain && !r.Assumed && len(r.withoutID()) == 0 && !canOutvote(r.Plan.First, r.Best)
 }
 
 // Compare compares the disks of the members of one cluster, each of another member, and backups of that cluster.

@@ -79,6 +79,7 @@ type Disk struct {
 	System  *System
 
 	Directory string // the id of the disk itself, see [Config]; empty if it has none
+	LostID    string // the file with its member's id, if that is missing and the server would make up a new id; else empty
 
 	Log       []Entry           // in order and without gaps; it ends where the disk cannot be read any further
 	Snapshot  ID                // the newest snapshot, zero without one; everything up to it is committed

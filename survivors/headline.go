@@ -88,19 +88,24 @@ func (r *Result) contradiction() string {
 func (r *Result) restart() string {
 	all := names(slices.Concat(r.Plan.First, r.Plan.Then))
 	slices.Sort(all)
-	text := fmt.Sprintf("Start %s again, unchanged: no committed %s is lost.", list(all), r.System.Entry)
+	again, warning := "again, unchanged", ""
+	if lost := r.withoutID(); len(lost) > 0 {
+		again = "again, each with its old id"
+		warning = fmt.Sprintf("Put back the file %s of %s. ", lost[0].LostID, list(names(lost)))
+	}
+	text := fmt.Sprintf("Start %s %s: no committed %s is lost.", list(all), again, r.System.Entry)
 	switch conditions := r.Conditions(); {
 	case len(r.Data.Differences) > 0, r.whichCluster() != "":
 		text = fmt.Sprintf("Start only %s.", list(all))
 	case r.unprovenStart() != "":
-		text = fmt.Sprintf("These disks cannot tell whether they share a history. If %s, start %s again, unchanged.", r.unprovenStart(), list(all))
+		text = fmt.Sprintf("These disks cannot tell whether they share a history. If %s, start %s %s.", r.unprovenStart(), list(all), again)
 	case len(conditions) > 0:
 		text += " That holds only if " + list(conditions) + "."
 	}
 	if len(r.Plan.Then) > 0 {
 		text += fmt.Sprintf(" Start %s first.", list(names(r.Plan.First)))
 	}
-	return text
+	return warning + text
 }
 
 // Conditions lists what the disks cannot show, and what must be true for a restart to lose nothing.
@@ -165,6 +170,8 @@ func (r *Result) wanted() string {
 	switch need := len(r.Voters)/2 + 1 - len(r.voting()); {
 	case need > len(away) || need < 1:
 		return ""
+	case slices.ContainsFunc(names, r.lacksOnlyLog):
+		return r.wantedParts(names, need)
 	case need == 1:
 		return "the disk of " + or(names)
 	case need == len(away):
@@ -172,4 +179,28 @@ func (r *Result) wanted() string {
 	default:
 		return fmt.Sprintf("%d of the disks of %s", need, list(names))
 	}
+}
+
+// lacksOnlyLog reports whether the database of a member is here without its log, and so without its id.
+func (r *Result) lacksOnlyLog(name string) bool {
+	return slices.ContainsFunc(r.Disks, func(d *Disk) bool { return d.Name == name && d.Member == "" && d.Applied > 0 && len(d.Log) == 0 })
+}
+
+// wantedParts says what is needed of some of the named members: "the log of n1 or the disk of n2".
+func (r *Result) wantedParts(names []string, need int) string {
+	var parts []string
+	for _, name := range names {
+		if r.lacksOnlyLog(name) {
+			parts = append(parts, "the log of "+name)
+		} else {
+			parts = append(parts, "the disk of "+name)
+		}
+	}
+	switch need {
+	case 1:
+		return or(parts)
+	case len(parts):
+		return list(parts)
+	}
+	return fmt.Sprintf("%d of %s", need, list(parts))
 }

@@ -12,6 +12,7 @@ func (r *Result) Steps() []string {
 		return nil
 	}
 	steps := []string{"Copy the data directories of all members to a safe place."}
+	steps = append(steps, r.idSteps()...)
 	const stopOthers = "Make sure that no other member runs, and that none is started with its old data directory."
 	switch from := r.Plan.From; r.Plan.Advice {
 	case Restart:
@@ -39,7 +40,10 @@ func (r *Result) Steps() []string {
 }
 
 func (r *Result) restartSteps() (steps []string) {
-	const unchanged = "Change neither data directories nor configuration."
+	unchanged := "Change neither data directories nor configuration."
+	if len(r.withoutID()) > 0 {
+		unchanged = "Change nothing else."
+	}
 	first := list(names(r.Plan.First))
 	if len(r.Plan.Then) == 0 {
 		steps = append(steps, "Start "+first+". "+unchanged)

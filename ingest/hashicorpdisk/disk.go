@@ -24,6 +24,9 @@ const (
 	walName  = "wal-meta.db"
 )
 
+// idName is the file in which a server keeps the id that it has made up.
+const idName = "node-id"
+
 // raftFolder finds the folder with the log and the snapshots: "raft" below a data directory, or the path itself. Either
 // may be lost.
 func raftFolder(path string) (dir string, found bool) {
@@ -107,7 +110,11 @@ func ReadWithProgress(path string, progress func(read, total int64)) (*survivors
 	d.Blank = d.Last() == survivors.ID{Index: 1, Term: 1}
 	d.Member = name(raft)
 	d.Addresses = r.addresses
-	d.System = withPeersInfo(r.product(raft), raft)
+	product := r.product(raft)
+	if d.Member == "" && (product == consulSystem || product == nomadSystem) {
+		d.LostID = idName
+	}
+	d.System = withPeersInfo(product, raft)
 	d.Salvage = r.salvage(raft, stateSound)
 	if isFile(raft, "peers.json") {
 		d.CannotStart = cmp.Or(d.CannotStart, "it has a file peers.json, so it would make a new cluster by force: remove that file, and compare again")
@@ -248,7 +255,7 @@ func damage(d *survivors.Disk, where string, err error) {
 // name reads the server's id from the file node-id, or returns "".
 func name(raft string) string {
 	for _, dir := range []string{filepath.Join(raft, ".."), raft} {
-		if text, err := os.ReadFile(filepath.Join(dir, "node-id")); err == nil && len(text) < 256 {
+		if text, err := os.ReadFile(filepath.Join(dir, idName)); err == nil && len(text) < 256 {
 			return strings.TrimSpace(string(text))
 		}
 	}

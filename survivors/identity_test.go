@@ -1,0 +1,32 @@
+package survivors_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/internal/disklines"
+	"github.com/tracecheck/tracecheck/survivors"
+)
+
+// TestIDComesBackFirst: the step that gives a server its id back comes before it is started, or made a new cluster.
+func TestIDComesBackFirst(t *testing.T) {
+	compare := func(lines ...string) *survivors.Result {
+		var disks []*survivors.Disk
+		for _, line := range lines {
+			d, err := disklines.Parse(line + " log=1-30@4 voters=n1,n2,n3")
+			require.NoError(t, err)
+			d.System = systems["compare"]
+			disks = append(disks, &d.Disk)
+		}
+		return survivors.Compare(disks)
+	}
+	r := compare("n1 lostid", "n2", "n3")
+	require.False(t, r.Certain())
+	require.Contains(t, r.Steps()[1], "Write the old id of n1 into a file node-id")
+	require.Equal(t, "Start n1, n2 and n3. Change nothing else.", r.Steps()[2])
+
+	r = compare("a nameless lostid", "n2 damaged")
+	require.Equal(t, survivors.NewCluster, r.Plan.Advice)
+	require.Contains(t, r.Steps()[1], "No other disk here has the id n1 or n3.")
+}
