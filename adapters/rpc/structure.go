@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/tidwall/gjson"
+
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // structure is a request, a reply or an entry, with the fields of nested objects brought to the top.
@@ -63,7 +65,7 @@ func (s *structure) open(object gjson.Result, name, path string, depth int) {
 		switch {
 		case isBookkeeping(f.name[len(name):]):
 		case namesKind:
-			s.name = plain(v.Str)
+			s.rename(plain(v.Str))
 		case v.IsObject() && depth < maxDepth:
 			nested = append(nested, f)
 		default:
@@ -78,7 +80,7 @@ func (s *structure) open(object gjson.Result, name, path string, depth int) {
 			s.open(f.value, name, f.path+".", depth+1)
 		case name == "" && isVariant(own, keys == 1):
 			if kindNamed(own) != kindNamed(s.name) || saysReply(own) {
-				s.name = own
+				s.rename(own)
 			}
 			s.open(f.value, name, f.path+".", depth+1)
 		default:
@@ -86,6 +88,14 @@ func (s *structure) open(object gjson.Result, name, path string, depth int) {
 			s.open(f.value, f.name, f.path+".", depth+1)
 		}
 	}
+}
+
+// rename takes the kind that a message gives itself. A pre-vote stays one, because it often travels in the struct of a vote.
+func (s *structure) rename(name string) {
+	if kindNamed(s.name) == spec.PreVoteRequest && kindNamed(name) == spec.RequestVoteRequest {
+		name = s.name + name
+	}
+	s.name = name
 }
 
 // unwrapped returns the number in an object that only gives it a type, such as {"value":3}. Any other value stays as it is.
@@ -123,7 +133,8 @@ func isVariant(key string, alone bool) bool {
 	if kind == other {
 		return alone
 	}
-	return kind != unnamed && key != "vote" && key != "snapshot"
+	holdsServer := strings.HasSuffix(key, "voter") || contains(key, "voters", "voterid", "votedfor", "votefor")
+	return kind != unnamed && key != "vote" && key != "snapshot" && !holdsServer
 }
 
 // named returns the first field that has one of the names, or nil.

@@ -142,6 +142,7 @@ func (w *Witness) flushReplies(age uint64) {
 // replyAlone takes a reply whose request is not known.
 func (w *Witness) replyAlone(m *spec.Message) {
 	if m.Type == spec.RequestVoteResponse && m.Success && m.Term != 0 {
+		w.unread.loneGrant = true
 		w.term(m.Term).countGrant(m.From, m.To)
 	}
 	w.reply(m, true, true)

@@ -36,15 +36,29 @@ func (w *Witness) asksTwice() bool {
 	return 3*twoRounds > 2*elections
 }
 
+// hidesPreVoteReplies reports whether the replies to pre-votes may have been read as votes: their requests are marked, no
+// reply is, and some grants do not say which request they answer.
+func (w *Witness) hidesPreVoteReplies() bool {
+	return w.unread.loneGrant && w.messages[spec.PreVoteRequest] > 0 && w.messages[spec.PreVoteResponse] == 0
+}
+
 // doubtVotes makes the findings inconclusive that unmarked pre-votes would explain.
 func (w *Witness) doubtVotes(found []Finding) {
 	restsOnVotes := func(f Finding) bool { return slices.Contains(restOnVotes, f.Rule) }
-	if !slices.ContainsFunc(found, restsOnVotes) || !w.asksTwice() {
+	var doubt string
+	switch {
+	case !slices.ContainsFunc(found, restsOnVotes):
+		return
+	case w.hidesPreVoteReplies():
+		doubt = `the replies to pre-votes are recorded as votes, for no pre-vote has a reply; mark them with "call":"PreVoteResponse"`
+	case w.asksTwice():
+		doubt = `pre-votes are recorded as votes, for most leaders got their votes twice; mark them with "call":"PreVote"`
+	default:
 		return
 	}
 	for i := range found {
 		if restsOnVotes(found[i]) {
-			found[i].Unless = `pre-votes are recorded as votes, for most leaders got their votes twice; mark them with "call":"PreVote"`
+			found[i].Unless = doubt
 		}
 	}
 }

@@ -16,6 +16,7 @@ type unread struct {
 
 	unbound    bool // a reply on a line of its own has agreed without a matchIndex or its request
 	unmeasured bool // nor did it say where its sender's log ends
+	loneGrant  bool // a reply on a line of its own has granted a vote, and its request is not known
 
 	filled     spec.MessageFields // the keys that some line has had a value for: the entries, their position, or MsgMatch
 	omitsZeros bool               // [spec.Call.OmitsZeros] of the last line
