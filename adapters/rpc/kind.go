@@ -133,7 +133,26 @@ func (d *decoder) isReply(message *structure) bool {
 			return f.value.Bool() && f.ground < resembles || !d.has(message, lastLogTerm, lastIncludedTerm)
 		}
 	}
-	return d.has(message, matchIndex) && !d.has(message, prevLogTerm, leaderID)
+	return d.acknowledges(message)
+}
+
+// acknowledges reports whether a message without a result has a matchIndex. The field that a header names for it may have
+// another meaning in a request, as last_log_index has in that of a candidate.
+func (d *decoder) acknowledges(message *structure) bool {
+	match := d.find(message, matchIndex)
+	if match.field == nil || d.has(message, prevLogTerm, leaderID) {
+		return false
+	}
+	switch kindNamed(message.name) {
+	case spec.RequestVoteRequest, spec.PreVoteRequest:
+		return false
+	case spec.InstallSnapshotRequest:
+		return !d.has(message, lastIncludedTerm)
+	case unnamed:
+		isOffer := d.has(message, lastLogTerm) && d.find(message, lastLogIndex).field == match.field
+		return !isOffer && !d.has(message, candidateID)
+	}
+	return true
 }
 
 // replyTo returns the kind of the reply to a request.
