@@ -11,6 +11,7 @@ func (w *Witness) Call(a *spec.Action, c *spec.Call) {
 	w.begin(a, c.Line)
 	w.unread.seeLine(c)
 	if c.Request.Type == spec.NoMessage {
+		w.noteReport(&c.Reply)
 		w.pairReply(&c.Reply, int64(c.LogEnd))
 		return
 	}
@@ -33,6 +34,7 @@ func (w *Witness) Call(a *spec.Action, c *spec.Call) {
 		w.shown[request.Type] = shown | request.Has&^position
 	}
 	if c.Reply.Type == spec.NoMessage {
+		w.noteSent(&request.Message)
 		w.awaitReply(&request)
 		return
 	}

@@ -48,6 +48,7 @@ type part struct {
 	creditAt, holdsAt spec.Ref
 	creditRead        int64         // the part of credit that rests only on values that were read
 	late              []lateRequest // the last few that it has accepted
+	reports           reports
 
 	// The keys that its blank acknowledgements lack, and the last of those; see [Witness.acknowledgesBlank].
 	omitted   spec.MessageFields

@@ -1,0 +1,77 @@
+package witness
+
+import "github.com/tracecheck/tracecheck/spec"
+
+// A follower whose replies are messages of their own may report a lower index than before. That alone proves nothing: a
+// true matchIndex falls after a late request, too. But then the follower still has the entries, and has no reason to
+// refuse a request that builds on them.
+
+// reports is what has passed between a leader and a follower in such messages. Each index is 0 until it is known.
+type reports struct {
+	sentPrev, sentEnd int64 // the highest prevLogIndex and the highest entry in the leader's requests
+
+	most, last     int64 // the highest index in a reply that agrees, and the latest one
+	mostAt, lastAt spec.Ref
+	reported       bool // there is a finding about it
+}
+
+// noteSent takes a request whose reply may follow on a line of its own.
+func (w *Witness) noteSent(request *spec.Message) {
+	t := w.find(request.Term)
+	if t == nil || request.Type != spec.AppendEntriesRequest || t.leader != request.From {
+		return
+	}
+	r := &t.part(request.To).reports
+	if request.Has&spec.MsgLogIndex == 0 {
+		r.sentPrev = everything
+		return
+	}
+	r.sentPrev = max(r.sentPrev, int64(request.LogIndex))
+	r.sentEnd = max(r.sentEnd, int64(request.LogIndex+request.Entries))
+}
+
+// noteReport takes a reply on a line of its own. It needs no id, because it considers every request so far; in a file for
+// each server, those are not known.
+func (w *Witness) noteReport(reply *spec.Message) {
+	t := w.find(reply.Term)
+	if t == nil || w.group.Apart || reply.Type != spec.AppendEntriesResponse || t.leader != reply.To {
+		return
+	}
+	r := &t.part(reply.From).reports
+	if !mayAgree(reply) {
+		w.refusesAfterFall(t, reply.From, r)
+		return
+	}
+	index := int64(reply.LogIndex)
+	if reply.Has&spec.MsgMatch != 0 {
+		index = int64(reply.Match)
+	}
+	// Entries beyond those that were sent may be an earlier leader's, which the follower may drop.
+	if reply.Has&(spec.MsgMatch|spec.MsgLogIndex) == 0 || index > r.sentEnd {
+		r.last, r.lastAt = 0, 0
+		return
+	}
+	r.last, r.lastAt = index, w.at.ref
+	if index > r.most {
+		r.most, r.mostAt = index, w.at.ref
+	}
+}
+
+// refusesAfterFall reports a refusal that fits the follower's latest report, and not its highest one.
+func (w *Witness) refusesAfterFall(t *term, follower spec.ID, r *reports) {
+	fitsOnlyFall := r.lastAt != 0 && r.last < r.sentPrev && r.sentPrev <= r.most
+	if !fitsOnlyFall || r.reported || w.lost {
+		return
+	}
+	r.reported = true
+	f := w.report(spec.TruncateNeedsConflict, follower, t.number, &w.at, spec.FieldMessageResult)
+	f.Message = sprintf("server %s acknowledged %d in term %d, then only %d, and then refused a request, although none began after %d",
+		w.name(follower), r.most, t.number, r.last, r.most)
+	f.Allowed = sprintf("accepting the request, with a log that still reaches %d", r.most)
+	f.Help = "it probably cuts its log after a late request; it may do that only from an entry whose term conflicts"
+	f.ByAbsence = true
+	f.Unless = "it refused for another reason than a missing entry, such as a compacted log or a request of an earlier term"
+	w.because(f, r.mostAt, follower, t.leader, "acknowledges up to %d", r.most)
+	w.because(f, r.lastAt, follower, t.leader, "acknowledges only up to %d", r.last)
+	w.because(f, w.at.ref, follower, t.leader, "refuses a request")
+}
