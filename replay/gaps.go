@@ -16,6 +16,9 @@ type Gap struct {
 	Partly bool
 }
 
+// votersGap is the gap of a trace that contradicts the voters in its header.
+var votersGap = Gap{Key: "voters", Topic: "majorities", Cost: "the majorities of elections and commits"}
+
 // noteGaps names the keys that were not read, and how the header can supply them.
 func (t *trial) noteGaps(s *Summary) {
 	var missing []string
@@ -70,6 +73,6 @@ func (s *Summary) coverCalls() {
 		}
 	}
 	if slices.ContainsFunc(s.Notes, func(n Note) bool { return n.Topic == "voters" }) {
-		s.Cover(Aspect{Topic: "majorities", Text: "the majorities of elections and commits", Needs: "every call among fixed voters"})
+		s.Cover(Aspect{Topic: votersGap.Topic, Text: votersGap.Cost, Needs: "every call among fixed voters"})
 	}
 }

@@ -111,14 +111,21 @@ func (t *trial) noteCalls(s *Summary) {
 		s.note("keys", "these keys of Figure 2 were read: "+strings.Join(t.group.Keys, ", "))
 	}
 	t.noteGaps(s)
+	at, contradicts := t.witness.ContradictsVoters()
 	if why := t.witness.NoMajorities(); why != "" {
-		s.note("voters", why)
+		s.addNote(Note{Topic: "voters", Text: why, At: at})
+	}
+	if contradicts && !slices.Contains(s.Gaps, votersGap) {
+		s.Gaps = append(s.Gaps, votersGap)
 	}
 }
 
 // note adds a note, unless another group had the same.
-func (s *Summary) note(topic, text string) {
-	if n := (Note{topic, text}); !slices.Contains(s.Notes, n) && len(s.Notes) < maxNotes {
+func (s *Summary) note(topic, text string) { s.addNote(Note{Topic: topic, Text: text}) }
+
+func (s *Summary) addNote(n Note) {
+	same := func(other Note) bool { return other.Topic == n.Topic && other.Text == n.Text }
+	if !slices.ContainsFunc(s.Notes, same) && len(s.Notes) < maxNotes {
 		s.Notes = append(s.Notes, n)
 	}
 }

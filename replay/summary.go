@@ -71,6 +71,8 @@ type Summary struct {
 type Note struct {
 	Topic string `json:"topic"` // one word, such as "keys", "voters" or "profile"
 	Text  string `json:"text"`
+
+	At spec.Ref `json:"-"` // the line that it is about; 0 if there is none
 }
 
 // Finish returns the outcome. The Checker must not be used afterwards.

@@ -149,6 +149,7 @@ func (w *writer) sharedNotes(rs []*Report, o TextOptions) {
 			continue
 		}
 		for _, note := range r.Limits() {
+			note.At = 0 // each trace has its own
 			if traces[note]++; traces[note] == 1 {
 				notes = append(notes, note)
 			}

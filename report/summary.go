@@ -45,7 +45,7 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	if mayLackLines && !s.Records() && !s.Spoilt && r.Against == "" {
 		w.field("certain", 100, "number the lines of each server, or say that none is missing (--complete), and the answer is certain")
 	}
-	w.notes(s)
+	w.notes(r)
 	if o.Verbose {
 		w.otherUnexplained(r)
 	}
@@ -57,8 +57,11 @@ func Summary(out io.Writer, r *Report, o TextOptions) error {
 	return w.err
 }
 
-func (w *writer) notes(s *replay.Summary) {
-	for _, note := range s.Notes {
+func (w *writer) notes(r *Report) {
+	for _, note := range r.Summary.Notes {
+		if note.At != 0 && r.Place != nil {
+			note.Text = r.at(r.Place(note.At)) + ": " + note.Text
+		}
 		w.field(note.Topic, 100, note.Text)
 	}
 }

@@ -85,13 +85,30 @@ func (l *memberLists) collect(name string, v gjson.Result, depth int) {
 		members := v.Array()
 		l.longest = max(l.longest, len(members))
 		for _, member := range members {
-			l.hash += hashOf("", member, 1)
+			l.hash += hashOfMember(member)
 		}
 		l.joint = l.joint || mentionsNonVoter(v)
 	default:
 		l.others = l.others || !contains(name, "learner", "listener")
 	}
 }
+
+// hashOfMember hashes who a member is and what part it has. Whether it is up, and where clients reach it, may change
+// while the voters stay the same.
+func hashOfMember(member gjson.Result) (sum uint64) {
+	if !member.IsObject() {
+		return hashOf("", member, 1)
+	}
+	for key, v := range member.ForEach {
+		name := plain(key.Str)
+		if !contains(name, "client", "timestamp", "updated", "lastseen") && !isOneOf(plain(v.Str), liveness) && !isBookkeeping(name) {
+			sum += hashOf("."+key.Str, v, 2)
+		}
+	}
+	return sum
+}
+
+var liveness = words("available unavailable reachable unreachable online offline alive dead up down")
 
 func mentionsNonVoter(members gjson.Result) bool {
 	return contains(simplify(members.Raw), "nonvot", "learnertrue", "standby", "spare", "passive", "observer")

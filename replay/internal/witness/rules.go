@@ -33,7 +33,10 @@ func (w *Witness) NoMajorities() string {
 	switch c := w.group.ConfigOf(w.voters); {
 	case c == nil || len(c.Quorums) == 0:
 		return "the voters are not declared" + so + `; list them in the header, as in {"tracecheck":1,"voters":["a","b","c"]}`
-	case w.changes || len(c.Quorums) > 1:
+	case w.changes:
+		return "an entry does not just repeat the declared voters" + so + `; if the voters change, leave "voters" out of the header, ` +
+			`and if they do not, write the members of such entries as the header does`
+	case len(c.Quorums) > 1:
 		return "the voters change" + so
 	case w.outsider() != spec.Nil:
 		return sprintf("server %s is not one of the declared voters %s", w.name(w.outsider()), w.names(c.Quorums[0])) + so
@@ -45,4 +48,14 @@ func (w *Witness) NoMajorities() string {
 		return "no call has a reply" + so
 	}
 	return ""
+}
+
+// ContradictsVoters reports whether the trace has other voters than the declared ones. at is the first line that changes
+// them, or 0 if none does.
+func (w *Witness) ContradictsVoters() (at spec.Ref, contradicts bool) {
+	c := w.group.ConfigOf(w.voters)
+	if c == nil || len(c.Quorums) == 0 {
+		return 0, false
+	}
+	return w.changesAt, w.changes || w.outsider() != spec.Nil
 }

@@ -16,6 +16,7 @@ type Witness struct {
 
 	voters       spec.ConfigID // 0 if they are not declared
 	changes      bool          // a line shows that the voters change
+	changesAt    spec.Ref      // the first such line
 	callers      spec.Set      // who has sent a request
 	named        spec.Set      // who has sent or received a message
 	lost         bool          // some lines are known to be missing
@@ -97,6 +98,9 @@ func (w *Witness) configure(a *spec.Action) {
 	}
 	if a.Kind == spec.ChangeConfiguration || a.Kind == spec.ApplyConfiguration || slices.ContainsFunc(a.Entries, newVoters) {
 		w.changes = true
+	}
+	if w.changes && w.changesAt == 0 {
+		w.changesAt = a.Ref
 	}
 }
 
