@@ -15,10 +15,10 @@ func (q *analysis) accidents(s *server) {
 	var since int64 // when it last started without data
 	for k, l := range all {
 		had := own
-		if l.start != nil {
-			had = cmp.Or(own, s.reached.between(since, l.start.Time-int64(clockSlack)).first())
-		}
 		empty, asMember := l.find(foundNoData), l.find(foundNoDataAsMember)
+		if own == nil && l.start != nil && cmp.Or(empty, asMember) != nil {
+			had = q.seenBefore(s, since, l.start)
+		}
 		if q.groups > 1 { // an old copy also lacks the groups that were made after it
 			asMember = nil
 		}
@@ -35,6 +35,20 @@ func (q *analysis) accidents(s *server) {
 		}
 		own = cmp.Or(own, l.find(heldData), l.find(heardOthers), l.tookPart())
 	}
+}
+
+// seenBefore returns a line of another log, from an instant on, which shows that a server took part before a start. It
+// prefers one that is proved to be earlier, and is nil if there is none.
+func (q *analysis) seenBefore(s *server, since int64, start *event) *event {
+	seen := s.reached.between(since, start.Time-int64(clockSlack))
+	k := slices.IndexFunc(seen, func(e *event) bool { return q.order(e, start) == Proved })
+	if k < 0 {
+		k = slices.IndexFunc(seen, func(e *event) bool { return !q.clocksExplain(e, start) })
+	}
+	if k < 0 {
+		return nil
+	}
+	return seen[k]
 }
 
 // tookPart returns a line of a life that only a server with a term or a leader writes, or nil.

@@ -23,6 +23,7 @@ type analysis struct {
 
 	system     advice.System
 	clockError func(log string) (int64, bool) // see [Watch.ClockError]
+	clockSince func(log string) int64         // see [Watch.ClockSince]
 
 	incidents []*Incident
 	outages   []Outage
@@ -95,7 +96,7 @@ func (all events) first() *event {
 // analyse finds the incidents so far. If the clocks are skewed, it compares no times of different logs.
 func (w *Watch) analyse(skewed bool) *analysis {
 	q := &analysis{word: "term", named: make(map[string]*server), excerpt: !w.Merged && !w.Endless}
-	q.system, q.clockError = w.system(), w.ClockError
+	q.system, q.clockError, q.clockSince = w.system(), w.ClockError, w.ClockSince
 	if w.group != nil && w.group.Protocol != nil {
 		q.word = "epoch"
 	}

@@ -114,12 +114,27 @@ func (q *analysis) order(earlier, later *event) Ground {
 	if earlier.log == later.log || q.clockError == nil { // one file may have been sorted by clocks that disagree
 		return Inferred
 	}
+	if q.clockSince != nil && earlier.Time < q.clockSince(earlier.log.log)-int64(clockSlack) { // its clock may have been set forward since
+		return Inferred
+	}
 	a, measuredA := q.clockError(earlier.log.log)
 	b, measuredB := q.clockError(later.log.log)
 	if measuredA && measuredB && later.Time-earlier.Time > max(errorMargin*(a+b), int64(minProofGap)) {
 		return Proved
 	}
 	return Inferred
+}
+
+// clocksExplain reports whether the lines of two logs may be in this order only because a clock is known to have jumped.
+// Their order then does not even support a suspicion.
+func (q *analysis) clocksExplain(earlier, later *event) bool {
+	if earlier.log == later.log || q.clockError == nil {
+		return false
+	}
+	return slices.ContainsFunc([]*event{earlier, later}, func(e *event) bool {
+		off, measured := q.clockError(e.log.log)
+		return !measured && off > 0 && (later.Time-earlier.Time)/errorMargin <= off
+	})
 }
 
 // stated returns a sentence that repeats what a line says.

@@ -4,7 +4,7 @@ package story
 func (w *Watch) Resume(saved *Watch) {
 	for _, part := range append([]*Watch{saved}, saved.others...) {
 		if part != nil {
-			part.Clock, part.Log, part.ClockError = w.Clock, w.Log, w.ClockError
+			part.Clock, part.Log, part.ClockError, part.ClockSince = w.Clock, w.Log, w.ClockError, w.ClockSince
 		}
 	}
 	*w = *saved

@@ -38,8 +38,11 @@ type Watch struct {
 	// Log names the log of the current line, if the logs are Merged.
 	Log func() string `state:"-"`
 	// ClockError says by how many nanoseconds the times of a log may be off, after they were corrected. measured is false
-	// if the log shares no events with the others. A nil ClockError has measured nothing.
+	// if the log shares no events with the others, or if its clock jumps; err is then by how much the clock was seen to be
+	// off, or 0. A nil ClockError has measured nothing.
 	ClockError func(log string) (err int64, measured bool) `state:"-"`
+	// ClockSince returns the time from which on ClockError holds for a log. If it is nil, that holds for all lines.
+	ClockSince func(log string) int64 `state:"-"`
 	// Groups know the names of the servers. It may be nil.
 	Groups *spec.Groups
 

@@ -20,7 +20,7 @@ func (d *Driver) watch(o Options) {
 	if c, ok := t.Input.(*merge.Merge); ok && len(c.Servers()) > 1 {
 		d.clock.merged = c
 		w.Merged = true
-		w.Log, w.ClockError = c.Server, c.ClockError
+		w.Log, w.ClockError, w.ClockSince = c.Server, c.ClockError, c.ClockSince
 	} else {
 		w.File = filepath.Base(t.Name)
 		w.Backwards = t.backwards

@@ -73,11 +73,11 @@ func DecideHistory(r *report.Report) {
 	}
 }
 
-// statesLoss reports whether the lines state a loss, and nothing is in doubt. That holds however few rules had anything to check.
+// statesLoss reports whether the lines state a loss, and nothing is in doubt. One rule that had something to check is enough.
 func statesLoss(r *report.Report) bool {
 	s := r.Summary
 	inDoubt := s.Open > 0 || s.Mixed || s.Spoilt || slices.ContainsFunc(r.Findings, passedOver)
-	return !inDoubt && r.Story != nil && slices.ContainsFunc(r.Story.Incidents, (*story.Incident).Loss)
+	return s.Exercised > 0 && !inDoubt && r.Story != nil && slices.ContainsFunc(r.Story.Incidents, (*story.Incident).Loss)
 }
 
 // passedOver reports whether a finding says that lines were not checked; see [Monitor.passOver].

@@ -21,12 +21,31 @@ func (m *member) uncorrected() bool {
 }
 
 // ClockError says by how many nanoseconds the corrected times of a server may be off, if shared events have shown that.
+// A clock that did not keep one offset is not measured, and err is then by how much it was seen to be off.
 func (c *Merge) ClockError(server string) (err int64, measured bool) {
 	m := c.byServer[server]
 	if m == nil || m.uncorrected() {
 		return 0, false
 	}
-	return m.clock.Error, m.clock.Measured
+	off := m.clock.Jump
+	for _, k := range c.order.Clocks() { // a message does not show which of the two clocks is wrong
+		r, s := c.members[k.Receiver], c.members[k.Sender]
+		if (r == m || s == m) && k.Size > r.clock.Error+s.clock.Error+int64(tolerated) {
+			off = max(off, k.Size)
+		}
+	}
+	if off > 0 || !m.clock.Measured {
+		return off, false
+	}
+	return m.clock.Error, true
+}
+
+// ClockSince returns the corrected time from which on the clock of a server is measured.
+func (c *Merge) ClockSince(server string) int64 {
+	if m := c.byServer[server]; m != nil {
+		return m.clock.Since
+	}
+	return 0
 }
 
 // Skewed reports whether the clocks are known to disagree, even after they were corrected.

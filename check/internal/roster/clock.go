@@ -28,6 +28,14 @@ type Clock struct {
 
 	// Disputed says that the events contradict the times, and do not show by how much.
 	Disputed bool
+
+	// Jump is by how much some lines are out of step even so, because the clock was set while the log was written. The
+	// offset then holds for a part of the log only. It is 0 if no line shows that.
+	Jump int64
+
+	// Since is the corrected time of its first event that agrees with another log. Earlier lines may have been written
+	// before the clock was set forward, which leaves no sign. It is 0 if there is no such event.
+	Since int64
 }
 
 const (
@@ -71,11 +79,13 @@ func measureClocks(servers []*Server) {
 type link struct {
 	a, b int
 	estimate
+	differences []difference
 }
 
 // measure sets the clocks by the events so far, and reports whether all could be measured.
 func measure(servers []*Server) (all bool) {
-	links := linksOf(servers)
+	lists := eventsOf(servers)
+	links := linksOf(servers, lists)
 	slices.SortStableFunc(links, func(x, y link) int {
 		return cmp.Or(cmp.Compare(x.error/int64(time.Second), y.error/int64(time.Second)), y.moments-x.moments)
 	})
@@ -125,6 +135,8 @@ func measure(servers []*Server) (all bool) {
 			}
 		}
 	}
+	findJumps(servers, lists)
+	findFirstAgreements(servers, links)
 	return len(main) == len(servers)
 }
 
@@ -145,14 +157,13 @@ func mostUsual(some []int, clocks []Clock) (usual int) {
 	return usual
 }
 
-// linksOf compares each server with the first ones.
-func linksOf(servers []*Server) (links []link) {
+// eventsOf returns the events of each server by their topics.
+func eventsOf(servers []*Server) (lists []map[topic][]event) {
 	year := 0
 	for _, s := range servers {
 		year = cmp.Or(year, s.Year())
 	}
 	d := newDirectory(servers)
-	var lists []map[topic][]event
 	for i, s := range servers {
 		list := map[topic][]event{}
 		for _, e := range s.sum.events.list {
@@ -172,9 +183,17 @@ func linksOf(servers []*Server) (links []link) {
 			list[e.what] = append(list[e.what], e)
 		}
 		lists = append(lists, list)
+	}
+	return lists
+}
+
+// linksOf compares each server with the first ones.
+func linksOf(servers []*Server, lists []map[topic][]event) (links []link) {
+	for i, s := range servers {
 		for k, other := range servers[:min(i, mostCompared)] {
+			shared := differences(lists[i], lists[k])
 			e := pair{
-				differences: differences(list, lists[k]),
+				differences: shared,
 				repeats:     s.sum.events.repeats || other.sum.events.repeats,
 				disjoint:    areZonesApart(s, other),
 				strict:      decode.MergedByTime(s.Adapter()),
@@ -182,7 +201,7 @@ func linksOf(servers []*Server) (links []link) {
 			if !decode.Ordinary(s.Adapter()) && (e.ahead != 0 || e.disputed) { // the messages of a trace show more
 				continue
 			}
-			links = append(links, link{i, k, e})
+			links = append(links, link{i, k, e, shared})
 		}
 	}
 	return links

@@ -49,6 +49,8 @@ func summary(files map[string]string) (lines []string) {
 			switch k := s.Clock; {
 			case k.Disputed:
 				text += " (disputed)"
+			case k.Jump != 0:
+				text += " (jumps)"
 			case k.Ahead != 0:
 				text += fmt.Sprintf(" (%s)", time.Duration(k.Ahead))
 			}
@@ -93,6 +95,20 @@ func TestGroup(t *testing.T) {
 		"the first clock is the odd one": {
 			map[string]string{"a": leader, "b": terms("b2", "100 follows 3", "130 follows 4"), "c": terms("c3", "100 follows 3", "130 follows 4")},
 			[]string{"a1 a (-1m40s), b2 b, c3 c"},
+		},
+		"a clock is set forward after the first victory": {
+			map[string]string{
+				"a": terms("a1", "-500 wins 3", "30 wins 4", "60 wins 5"),
+				"b": terms("b2", "0 follows 3", "30 follows 4", "60 follows 5"),
+				"c": terms("c3", "0 follows 3", "30 follows 4", "60 follows 5"),
+			},
+			[]string{"a1 a (jumps), b2 b, c3 c"},
+		},
+		"the clock of a follower is set forward": {
+			map[string]string{"a": leader, "b": terms("b2", "-500 follows 3", "30 follows 4", "60 follows 5")}, []string{"a1 a, b2 b (jumps)"},
+		},
+		"it is set back": {
+			map[string]string{"a": leader, "b": terms("b2", "0 follows 3", "530 follows 4", "60 follows 5")}, []string{"a1 a, b2 b (jumps)"},
 		},
 		"two leaders of a term have not heard of each other": {
 			map[string]string{"a": leader, "b": terms("b2", "7200 wins 3")}, []string{"a1 a, b2 b"},
