@@ -44,9 +44,6 @@ func (h *History) String() string {
 	return text + ", as " + h.Model
 }
 
-// onlyHistory reports whether the trace is a history without logs.
-func (r *Report) onlyHistory() bool { return r.History != nil && r.History.Alone }
-
 // historyOutcome returns the headline if the history decides it and no finding does; otherwise "".
 func (r *Report) historyOutcome() string {
 	h, s := r.History, r.Summary
