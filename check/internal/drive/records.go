@@ -9,6 +9,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
+	"github.com/tracecheck/tracecheck/check/internal/unexplained"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -143,7 +144,7 @@ func (k *Keyed) Finish() error {
 func (k *Keyed) State() *State {
 	k.begin()
 	s := k.stateWith(&k.records.Decoder)
-	s.Key = &savedKey{arrivals: k.arrivals}
+	s.Key = &savedKey{arrivals: k.arrivals, warnings: k.records.Warnings()[0].Tally}
 	for _, name := range slices.Sorted(maps.Keys(k.records.servers)) {
 		s.Key.servers = append(s.Key.servers, merge.SaveServer(name, k.records.servers[name]))
 	}
@@ -154,6 +155,7 @@ func (k *Keyed) State() *State {
 type savedKey struct {
 	servers  []merge.SavedServer
 	arrivals *arrivals
+	warnings *unexplained.Tally `state:"build"` // nil for a trace
 }
 
 // Keyed resumes the check of a key.
@@ -167,6 +169,9 @@ func (s *State) Keyed(o Options) *Keyed {
 		return k
 	}
 	k.arrivals = s.Key.arrivals
+	if now := r.Warnings()[0].Tally; now != nil && s.Key.warnings != nil {
+		*now = *s.Key.warnings
+	}
 	for _, was := range s.Key.servers {
 		l := was.Lines(ChoiceOf(s))
 		r.servers[was.Server] = &l
