@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/check/internal/pipe"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
@@ -115,7 +116,7 @@ func (o *witnessed) found(f *report.Finding) error {
 // explains reports whether the user is told that the finished files may show more.
 func (o *witnessed) explains() bool {
 	for _, r := range o.reports {
-		unsure := func(f *report.Finding) bool { return f.Open && f.Unless != "" }
+		unsure := func(f *report.Finding) bool { return f.Open && f.Unless != "" || f.Rule == adapters.LogsCompared }
 		if strings.Contains(r.Files, "left undecided") || slices.ContainsFunc(r.Findings, unsure) {
 			return true
 		}
