@@ -5,7 +5,7 @@ go 1.26.0
 replace github.com/tracecheck/tracecheck => ../../..
 
 require (
-	github.com/tracecheck/tracecheck v0.0.0-20261226114933-895c0fd83c20
+	github.com/tracecheck/tracecheck v0.0.0-20261226155821-8775d796c651
 	go.etcd.io/raft/v3 v3.6.0
 )
 

@@ -6,7 +6,7 @@ replace github.com/tracecheck/tracecheck => ../../..
 
 require (
 	github.com/hashicorp/raft v1.8.0
-	github.com/tracecheck/tracecheck v0.0.0-20261226114933-895c0fd83c20
+	github.com/tracecheck/tracecheck v0.0.0-20261226155821-8775d796c651
 )
 
 require (
