@@ -96,5 +96,9 @@ func (w *writer) uncheckedOfPasses(rs []*Report) {
 	if left > 0 {
 		texts = append(texts, thousands(uint64(left))+" more, which -v lists for each trace")
 	}
-	w.aspect("not checked", strings.Join(texts, "; "))
+	line := strings.Join(texts, "; ")
+	if line != "" && passes < uint64(len(rs)) { // it follows the summary of another trace, and is not about that one
+		line = "among the passes: " + line
+	}
+	w.aspect("not checked", line)
 }

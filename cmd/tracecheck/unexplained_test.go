@@ -17,7 +17,6 @@ func TestFollowUnexplained(t *testing.T) {
 		"unknown": `{"level":"info","ts":"2026-03-02T10:00:01Z","msg":"the shop is open"}`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			lines := []string{first}
 			for _, thing := range []string{"moon", "moon", "tide", "wind", "rain"} {
 				lines = append(lines, `{"level":"warn","ts":"2026-03-02T10:00:02Z","msg":"the `+thing+` is odd","try":`+strings.Repeat("1", len(lines))+`}`)

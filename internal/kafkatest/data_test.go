@@ -159,7 +159,8 @@ func (c *checker) healthy(t *testing.T, folder, patterns string) (v verdict) {
 				t.Errorf("%s:\n%s", patterns, &summary)
 			}
 		}
-		if v.Data.Losses == nil {
+		// The metadata log has an account of its own if it shows an unclean election. That of the partitions comes later.
+		if v.Data.Losses == nil || len(v.Data.Losses) == 0 && trace.Data.Losses != nil {
 			v = trace
 		}
 	}
