@@ -52,6 +52,10 @@ type Rule struct {
 	Causes    string // what usually causes a breach in practice
 	Faults    string // the known faults that it catches, "F01 F10"
 
+	// Place names the actions or invariants of the modules in spec/formal that demand the rule, such as
+	// "Raft!Timeout KRaft!BecomeCandidate". It is empty if no module has the rule. Then Cite says where it comes from.
+	Place string
+
 	// Spoils: a trace that breaks it never conforms, because its meaning is unclear.
 	Spoils bool
 
