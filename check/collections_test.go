@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/forms"
+	"github.com/tracecheck/tracecheck/internal/inputtest"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -19,7 +19,7 @@ func TestCopiesAndUnlistedForms(t *testing.T) {
 	for _, folder := range []string{"../samples/hashicorp/vault-2.0-forced/trace", "../samples/rabbitmq-ra/4.2-members/trace"} {
 		files := logsIn(t, folder)
 		plain := checkFiles(t, files)
-		for _, form := range slices.Concat(forms.Copies, forms.Unlisted) {
+		for _, form := range slices.Concat(inputtest.Copies, inputtest.Unlisted) {
 			got := checkFiles(t, form.Write(slices.Clone(files)))
 			assert.True(t, got.allowed(plain, form.Lossy), "%s as %s: %s", folder, form.Name, got.says)
 		}
@@ -49,13 +49,13 @@ func TestNoLogs(t *testing.T) {
 		"heap.pprof":  strings.Repeat("\x01\x02\xff\x03", 200) + "\n" + quoted,
 		"etcd.pid":    "4711\n",
 	} {
-		assert.Equal(t, "conforms", checkFiles(t, append(slices.Clone(files), forms.File{Name: name, Text: []byte(text)})).says, name)
+		assert.Equal(t, "conforms", checkFiles(t, append(slices.Clone(files), inputtest.File{Name: name, Text: []byte(text)})).says, name)
 	}
 }
 
 // TestLimits: input beyond a limit is refused with its name and the flag that raises the limit.
 func TestLimits(t *testing.T) {
-	refusal := func(o Options, files ...forms.File) string {
+	refusal := func(o Options, files ...inputtest.File) string {
 		reports, err := Files([]string{filepath.Dir(saved(t, files...))}, o)
 		require.NoError(t, err)
 		require.Equal(t, 3, report.ExitCodeOf(reports))

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/tracecheck/tracecheck/internal/forms"
+	"github.com/tracecheck/tracecheck/internal/inputtest"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -48,20 +48,20 @@ func TestForms(t *testing.T) {
 		plain := checkFiles(t, files)
 		plainExits = append(plainExits, plain.exit)
 		coarse := wholeSeconds.Match(files[0].Text)
-		for k, form := range append(forms.All(), pairs(random, *formPairs)...) {
-			due := *formAll || (k+n)%3 == 0 || k >= len(forms.All())
+		for k, form := range append(inputtest.All(), pairs(random, *formPairs)...) {
+			due := *formAll || (k+n)%3 == 0 || k >= len(inputtest.All())
 			if !due || !match.MatchString(form.Name) {
 				continue
 			}
 			written := form.Write(slices.Clone(files))
 			got := checkFiles(t, written)
-			if form.Stage <= forms.Joined && !strings.Contains(form.Name, "CRI in parts") {
+			if form.Stage <= inputtest.Joined && !strings.Contains(form.Name, "CRI in parts") {
 				assert.Empty(t, got.misplaced(written), "%s as %s", folder, form.Name)
 			}
 			if !got.allowed(plain, form.Lossy || form.Repeats && coarse) {
 				t.Errorf("%s as %s: exit %d %s, but plain %d %s", folder, form.Name, got.exit, got.says, plain.exit, plain.says)
 				if *formKeep != "" {
-					require.NoError(t, forms.Save(filepath.Join(*formKeep, filepath.Base(filepath.Dir(folder))+"-"+filepath.Base(folder), form.Name), written))
+					require.NoError(t, inputtest.Save(filepath.Join(*formKeep, filepath.Base(filepath.Dir(folder))+"-"+filepath.Base(folder), form.Name), written))
 				}
 			}
 		}
@@ -75,8 +75,8 @@ func TestForms(t *testing.T) {
 var wholeSeconds = regexp.MustCompile(`(?m)^\S{10,14} \d\d:\d\d:\d\d `)
 
 // pairs returns some forms that are one form after another.
-func pairs(random *rand.Rand, n int) (all []forms.Form) {
-	single := forms.All()
+func pairs(random *rand.Rand, n int) (all []inputtest.Form) {
+	single := inputtest.All()
 	for len(all) < n {
 		first, second := single[random.IntN(len(single))], single[random.IntN(len(single))]
 		if first.Precedes(second) {
@@ -102,9 +102,9 @@ var (
 )
 
 // misplaced returns the positions of the violations whose lines are not there in the user's files.
-func (a answer) misplaced(files []forms.File) (wrong []report.Position) {
+func (a answer) misplaced(files []inputtest.File) (wrong []report.Position) {
 	for at, quote := range a.quotes {
-		f := files[slices.IndexFunc(files, func(f forms.File) bool { return f.Name == at.Source })]
+		f := files[slices.IndexFunc(files, func(f inputtest.File) bool { return f.Name == at.Source })]
 		line := colours.ReplaceAll(bytes.Split(f.Text, []byte("\n"))[at.Line-1], nil)
 		quote = firstTime.ReplaceAll(quote, nil)
 		phrase := slices.MaxFunc(phrases.FindAll(quote, -1), func(a, b []byte) int { return len(a) - len(b) })
@@ -122,11 +122,11 @@ func (a answer) allowed(plain answer, lossy bool) bool {
 	return a.exit == plain.exit || lossy && undecided && a.cause
 }
 
-func checkFiles(t *testing.T, files []forms.File) (a answer) {
+func checkFiles(t *testing.T, files []inputtest.File) (a answer) {
 	folder, err := os.MkdirTemp("", "forms")
 	require.NoError(t, err)
 	defer os.RemoveAll(folder)
-	require.NoError(t, forms.Save(folder, files))
+	require.NoError(t, inputtest.Save(folder, files))
 	reports, err := Files([]string{folder}, Options{Apart: func(string) { a.cause = true }})
 	require.NoError(t, err)
 	var says []string
@@ -159,8 +159,8 @@ func glob(t testing.TB, patterns ...string) (paths []string) {
 }
 
 // logsIn reads the logs of a folder, which may be compressed.
-func logsIn(t testing.TB, folder string) []forms.File {
-	files, err := forms.Read(folder)
+func logsIn(t testing.TB, folder string) []inputtest.File {
+	files, err := inputtest.Read(folder)
 	require.NoError(t, err)
 	require.NotEmpty(t, files, folder)
 	return files

@@ -14,7 +14,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/forms"
+	"github.com/tracecheck/tracecheck/internal/inputtest"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -23,17 +23,17 @@ import (
 const twoLeaders = "testdata/unread/vault-two-leaders"
 
 // written applies some forms, one after the other.
-func written(files []forms.File, names ...string) []forms.File {
+func written(files []inputtest.File, names ...string) []inputtest.File {
 	files = slices.Clone(files)
 	for _, name := range names {
-		files = forms.Named(name).Write(files)
+		files = inputtest.Named(name).Write(files)
 	}
 	return files
 }
 
-func renamed(files []forms.File, extension string) (out []forms.File) {
+func renamed(files []inputtest.File, extension string) (out []inputtest.File) {
 	for _, f := range files {
-		out = append(out, forms.File{Name: strings.TrimSuffix(f.Name, ".log") + extension, Text: f.Text})
+		out = append(out, inputtest.File{Name: strings.TrimSuffix(f.Name, ".log") + extension, Text: f.Text})
 	}
 	return out
 }
@@ -45,10 +45,12 @@ func foreignLines(size int) []byte {
 }
 
 // containers are the ways in which a log that nobody recognises may be skipped.
-var containers = map[string]func([]forms.File) []forms.File{
-	"text files": func(files []forms.File) []forms.File { return renamed(files, ".txt") },
-	"archive":    func(files []forms.File) []forms.File { return []forms.File{{Name: "a.tar", Text: forms.Tar(files)}} },
-	"joined":     func(files []forms.File) []forms.File { return written(files, "tail") },
+var containers = map[string]func([]inputtest.File) []inputtest.File{
+	"text files": func(files []inputtest.File) []inputtest.File { return renamed(files, ".txt") },
+	"archive": func(files []inputtest.File) []inputtest.File {
+		return []inputtest.File{{Name: "a.tar", Text: inputtest.Tar(files)}}
+	},
+	"joined": func(files []inputtest.File) []inputtest.File { return written(files, "tail") },
 }
 
 // TestLongQuietBeginning: a log is searched to its end before it is skipped.
@@ -65,7 +67,7 @@ func TestUnrecognisedNamesake(t *testing.T) {
 	healthy := logsIn(t, "testdata/forms/etcd-3.4.23-healthy-2")
 	for name, contain := range containers {
 		for other, exit := range map[string]int{"n4.log": 4, "web.log": 0} {
-			files := append(slices.Clone(healthy), forms.File{Name: other, Text: foreignLines(1)})
+			files := append(slices.Clone(healthy), inputtest.File{Name: other, Text: foreignLines(1)})
 			assert.Equal(t, exit, checkFiles(t, contain(files)).exit, "%s in %s", other, name)
 		}
 	}
@@ -83,7 +85,7 @@ func TestBanners(t *testing.T) {
 func TestPieceWithoutName(t *testing.T) {
 	east := consul{"10.0.0", "dc1"}
 	unnamed := at(1) + " [INFO]  agent.server.raft: election won: term=2 tally=2\n"
-	assert.Equal(t, "violation I01", checkFiles(t, []forms.File{
+	assert.Equal(t, "violation I01", checkFiles(t, []inputtest.File{
 		{Name: "a/previous.log", Text: []byte(unnamed)}, {Name: "a/current.log", Text: []byte(east.starts(1, 5, 1))},
 		{Name: "b/previous.log", Text: []byte(unnamed + east.idles(2))}, {Name: "b/current.log", Text: []byte(east.starts(2, 5, 1))},
 	}).says)
@@ -107,9 +109,9 @@ func TestRisingZones(t *testing.T) {
 }
 
 // saved writes files into a new folder, and returns the path of the first.
-func saved(t *testing.T, files ...forms.File) string {
+func saved(t *testing.T, files ...inputtest.File) string {
 	folder := t.TempDir()
-	require.NoError(t, forms.Save(folder, files))
+	require.NoError(t, inputtest.Save(folder, files))
 	return filepath.Join(folder, files[0].Name)
 }
 
@@ -124,7 +126,7 @@ func TestPastLimits(t *testing.T) {
 	}
 	nested := healthy
 	for range 5 {
-		nested = []forms.File{{Name: "a.tar", Text: forms.Tar(nested)}}
+		nested = []inputtest.File{{Name: "a.tar", Text: inputtest.Tar(nested)}}
 	}
 	for want, text := range map[string][]byte{
 		"line too long":             slices.Concat(healthy[0].Text, long),
@@ -134,7 +136,7 @@ func TestPastLimits(t *testing.T) {
 		"more than 50,000 logs":     many.Bytes(),
 		"more than 4 deep":          nested[0].Text,
 	} {
-		reports, err := Files([]string{saved(t, forms.File{Name: "input", Text: text})}, Options{})
+		reports, err := Files([]string{saved(t, inputtest.File{Name: "input", Text: text})}, Options{})
 		require.NoError(t, err)
 		said := reports[0].Incomplete
 		for _, f := range reports[0].Findings {
@@ -156,7 +158,7 @@ func TestNamedFields(t *testing.T) {
 		}
 	}
 	for _, text := range []string{table, objects} {
-		path := []string{saved(t, forms.File{Name: "export", Text: []byte(text)})}
+		path := []string{saved(t, inputtest.File{Name: "export", Text: []byte(text)})}
 		reports, err := Files(path, Options{Fields: ingest.Fields{Line: "zeile", Host: "Mein Rechner"}})
 		require.NoError(t, err)
 		assert.Equal(t, 1, report.ExitCodeOf(reports))
@@ -175,7 +177,7 @@ func TestRefusals(t *testing.T) {
 		`{"rows":[` + strings.Repeat(`{"x":"aaaaaaaaaaaaaaa1 became leader at term 2"},`, 9) + "{}]}": "this is JSON with many records on a line",
 		"a,b,c\n1,2,3\n":             "this is a table without a column of log lines",
 		"7z\xbc\xaf\x27\x1c\x00\x04": "this is an archive; unpack it with 7z x",
-		string(forms.Zip([]forms.File{{Name: "README.md", Text: []byte("hello\n")}})): "the archive holds no logs",
+		string(inputtest.Zip([]inputtest.File{{Name: "README.md", Text: []byte("hello\n")}})): "the archive holds no logs",
 	} {
 		r := Reader(strings.NewReader(text), "input", Options{})
 		assert.Equal(t, 4, r.ExitCode(), want)
@@ -186,7 +188,7 @@ func TestRefusals(t *testing.T) {
 // TestArchivesInPlace: zip and tar need no temporary folder, and the user can name the servers of their files.
 func TestArchivesInPlace(t *testing.T) {
 	files := logsIn(t, twoLeaders)
-	paths := []string{saved(t, forms.File{Name: "a.zip", Text: forms.Zip(files)}), saved(t, forms.File{Name: "a.tar", Text: forms.Tar(files)})}
+	paths := []string{saved(t, inputtest.File{Name: "a.zip", Text: inputtest.Zip(files)}), saved(t, inputtest.File{Name: "a.tar", Text: inputtest.Tar(files)})}
 	t.Setenv("TMPDIR", filepath.Join(os.DevNull, "none"))
 	for _, path := range paths {
 		reports, err := Files([]string{path}, Options{Servers: map[string]string{filepath.Join(path, "n2.log"): "second"}})

@@ -9,14 +9,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/forms"
+	"github.com/tracecheck/tracecheck/internal/inputtest"
 )
 
 // FuzzStages: no bytes make a stage of the reader panic, and no record has more than one line.
 func FuzzStages(f *testing.F) {
 	line := "2026-03-01T10:00:00.100Z [INFO]  raft: entering candidate state: term=2\n"
-	logs := []forms.File{{Name: "n1.log", Text: []byte(line + line)}, {Name: "n2.log", Text: []byte(line + line)}}
-	for _, form := range forms.All() {
+	logs := []inputtest.File{{Name: "n1.log", Text: []byte(line + line)}, {Name: "n2.log", Text: []byte(line + line)}}
+	for _, form := range inputtest.All() {
 		f.Add(form.Write(logs)[0].Text)
 	}
 	path := filepath.Join(f.TempDir(), "input")

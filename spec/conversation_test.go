@@ -7,7 +7,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/stretchr/testify/assert"
 
-	"github.com/tracecheck/tracecheck/internal/conversation"
+	"github.com/tracecheck/tracecheck/internal/ruletest"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -15,7 +15,7 @@ import (
 // has their language. Every rule is shown broken and in the nearest form that is
 // allowed.
 func TestConversations(t *testing.T) {
-	player, played := &conversation.Player{}, 0
+	player, played := &ruletest.Player{}, 0
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		played++
 		datadriven.RunTest(t, path, player.Do)

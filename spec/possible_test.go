@@ -4,8 +4,8 @@ import (
 	"flag"
 	"testing"
 
+	"github.com/tracecheck/tracecheck/internal/omissiontest"
 	"github.com/tracecheck/tracecheck/internal/simulate"
-	"github.com/tracecheck/tracecheck/internal/strike"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -15,7 +15,7 @@ var clusters = flag.Int("clusters", 60, "how many simulated clusters are compare
 // whatever the lines leave out.
 func TestTruthIsPossible(t *testing.T) {
 	for seed := range uint64(*clusters) {
-		for _, err := range strike.Truth(seed, 3, (*spec.Book).Lacks) {
+		for _, err := range omissiontest.Truth(seed, 3, (*spec.Book).Lacks) {
 			t.Error(err)
 		}
 	}

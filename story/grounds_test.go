@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/check"
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story"
@@ -31,7 +31,7 @@ func TestFaults(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			folder := filepath.Join("testdata", "faults", name)
-			run, err := truth.Read(filepath.Join(folder, truth.Name))
+			run, err := incidenttest.Read(filepath.Join(folder, incidenttest.Name))
 			require.NoError(t, err)
 			logs, err := filepath.Glob(filepath.Join(folder, "*.gz"))
 			require.NoError(t, err)
@@ -40,7 +40,7 @@ func TestFaults(t *testing.T) {
 			require.Len(t, reports, 1)
 			var got []string
 			for _, i := range reports[0].Story.Incidents {
-				claim := truth.Incident{Server: i.Server, Kind: string(i.Kind), From: timeOf(i.From), To: timeOf(i.To)}
+				claim := incidenttest.Incident{Server: i.Server, Kind: string(i.Kind), From: timeOf(i.From), To: timeOf(i.To)}
 				require.False(t, run.Contradicts(claim) || run.EndsEarly(claim) || i.NextChanges, i.Text)
 				if i.Kind != story.Down && i.Kind != story.Shutdown {
 					got = append(got, fmt.Sprint(i.Server, " ", i.Kind, " ", i.Ground))

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story"
 )
@@ -27,7 +27,7 @@ func TestPartsOfRecordings(t *testing.T) {
 	told := 0
 	truths := truthFiles(t)
 	for _, path := range truths {
-		run, err := truth.Read(path)
+		run, err := incidenttest.Read(path)
 		require.NoError(t, err)
 		files := logsBeside(t, path)
 		whole := storyOf(t, files)
@@ -35,7 +35,7 @@ func TestPartsOfRecordings(t *testing.T) {
 		judge := func(s *story.Story, part string) {
 			for _, i := range s.Incidents {
 				told++
-				if run.Contradicts(truth.Incident{Server: labelIn(whole, i.Server), Kind: string(i.Kind), From: timeOf(i.From), To: timeOf(i.To)}) {
+				if run.Contradicts(incidenttest.Incident{Server: labelIn(whole, i.Server), Kind: string(i.Kind), From: timeOf(i.From), To: timeOf(i.To)}) {
 					t.Errorf("%s, %s: %s %s", filepath.Dir(path), part, timeOf(i.From).Format(time.TimeOnly), i.Text)
 				}
 			}
@@ -57,7 +57,7 @@ func truthFiles(t *testing.T) (paths []string) {
 		folders = []string{filepath.Join(*recorded, "*", "*")}
 	}
 	for _, folder := range folders {
-		found, err := filepath.Glob(filepath.Join(folder, truth.Name))
+		found, err := filepath.Glob(filepath.Join(folder, incidenttest.Name))
 		require.NoError(t, err)
 		require.NotEmpty(t, found, folder)
 		paths = append(paths, found...)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tracecheck/tracecheck/internal/disklines"
+	"github.com/tracecheck/tracecheck/internal/survivorstest"
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
@@ -14,7 +14,7 @@ func TestIDComesBackFirst(t *testing.T) {
 	compare := func(lines ...string) *survivors.Result {
 		var disks []*survivors.Disk
 		for _, line := range lines {
-			d, err := disklines.Parse(line + " log=1-30@4 voters=n1,n2,n3")
+			d, err := survivorstest.Parse(line + " log=1-30@4 voters=n1,n2,n3")
 			require.NoError(t, err)
 			d.System = systems["compare"]
 			disks = append(disks, &d.Disk)

@@ -7,7 +7,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/stretchr/testify/require"
 
-	"github.com/tracecheck/tracecheck/internal/disklines"
+	"github.com/tracecheck/tracecheck/internal/survivorstest"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/survivors"
 )
@@ -19,14 +19,14 @@ var systems = map[string]*survivors.System{
 	"no-way":       {Name: "kafka", Entry: "record", Term: "epoch", FromZero: true, Restart: []string{"replace the others"}, NoNew: []string{"keep NAME"}, Manual: "manual"},
 }
 
-// TestConversations compares disks that are described in lines, see internal/disklines. The command says which kind of
+// TestConversations compares disks that are described in lines, see internal/survivorstest. The command says which kind of
 // system it is.
 func TestConversations(t *testing.T) {
 	datadriven.Walk(t, "testdata/compare", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			var disks []*survivors.Disk
 			for line := range strings.Lines(d.Input) {
-				disk, err := disklines.Parse(line)
+				disk, err := survivorstest.Parse(line)
 				require.NoError(t, err, line)
 				disk.System = systems[d.Cmd]
 				require.NotNil(t, disk.System, d.Cmd)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/former"
+	"github.com/tracecheck/tracecheck/internal/oldnames"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -139,7 +139,7 @@ func (m *Mapping) Run(t Test) (differences []string) {
 		switch {
 		case i >= len(t.Want):
 			differences = append(differences, fmt.Sprintf("line %d: nothing is wanted, got %q", i+1, got))
-		case t.Want[i] != got && former.Answers[t.Want[i]] != got:
+		case t.Want[i] != got && oldnames.Answers[t.Want[i]] != got:
 			differences = append(differences, fmt.Sprintf("line %d: want %q\n          got  %q", i+1, t.Want[i], got))
 		}
 	}

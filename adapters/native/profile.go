@@ -7,7 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/tracecheck/tracecheck/internal/former"
+	"github.com/tracecheck/tracecheck/internal/oldnames"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -53,7 +53,7 @@ func (d *decoder) profile(v gjson.Result) spec.Profile {
 		case "bootstrapTerm":
 			p.BootstrapTerm = d.number(key, v)
 		default:
-			if slices.Contains(former.ProfileKeys, key) {
+			if slices.Contains(oldnames.ProfileKeys, key) {
 				d.truth(key, v)
 				return
 			}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tracecheck/tracecheck/internal/book"
+	"github.com/tracecheck/tracecheck/internal/doctest"
 )
 
 // TestBook runs every command that the README and the pages of docs/ show.
@@ -19,12 +19,12 @@ import (
 // or in the folder that a comment in front of the block names: <!-- in samples/x -->.
 //
 // A line "tracecheck …" without the dollar is an example for the reader's own files.
-// It runs on samples instead, see [example]. One that needs Kafka runs where that is, see [book.Need].
+// It runs on samples instead, see [example]. One that needs Kafka runs where that is, see [doctest.Need].
 func TestBook(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
 	ran := 0
-	for _, page := range book.Pages(root) {
+	for _, page := range doctest.Pages(root) {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)
 		name, _ := filepath.Rel(root, page)
@@ -79,7 +79,7 @@ func (b block) run(t *testing.T, reader example) (n int) {
 	for i := 0; i < len(b.lines); i++ {
 		line := b.lines[i]
 		command, shown := strings.CutPrefix(line, "$ ")
-		args := book.Args(command)
+		args := doctest.Args(command)
 		if args == nil {
 			continue
 		}

@@ -17,7 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/tracecheck/tracecheck/internal/book"
+	"github.com/tracecheck/tracecheck/internal/doctest"
 )
 
 // example runs the commands of one page that name the reader's own files.
@@ -91,7 +91,7 @@ var redirection = regexp.MustCompile(` > ([\w.]+)`)
 
 // run runs one line. Each tracecheck in its pipeline must end as expected; other programs are left out.
 func (e example) run(t *testing.T, line string) {
-	if book.NeedOf(line) != book.Nothing {
+	if doctest.NeedOf(line) != doctest.Nothing {
 		return
 	}
 	if strings.Contains(line, "--open") {
@@ -111,7 +111,7 @@ func (e example) run(t *testing.T, line string) {
 	piped, err := os.ReadFile(e.standIn(line, "-"))
 	require.NoError(t, err)
 	for command := range strings.SplitSeq(line, " | ") {
-		args := book.Args(command)
+		args := doctest.Args(command)
 		if args == nil {
 			continue
 		}

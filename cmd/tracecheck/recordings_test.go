@@ -8,18 +8,18 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 // TestRecordings holds the samples that the lab recorded to their truth. Unlike want.txt, that cannot be rewritten to fit.
 func TestRecordings(t *testing.T) {
-	files, err := filepath.Glob("../../samples/*/*/" + truth.Name)
+	files, err := filepath.Glob("../../samples/*/*/" + incidenttest.Name)
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {
 		dir := filepath.Dir(file)
 		t.Run(strings.TrimPrefix(filepath.ToSlash(dir), "../../samples/"), func(t *testing.T) {
-			run, err := truth.Read(file)
+			run, err := incidenttest.Read(file)
 			require.NoError(t, err)
 			out, _, code := tracecheck(t, "check", "-q", "-o", "json", filepath.Join(dir, "trace"))
 			grade := run.Judge([]byte(out), code)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check"
-	"github.com/tracecheck/tracecheck/internal/former"
+	"github.com/tracecheck/tracecheck/internal/oldnames"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -41,7 +41,7 @@ func ruleIDs(names []string) ([]string, error) {
 			return nil, err
 		}
 		ids = append(ids, r.ID)
-		if retired, ok := former.RuleNamed(name); ok {
+		if retired, ok := oldnames.RuleNamed(name); ok {
 			ids = append(ids, retired.Successors...)
 		}
 	}
@@ -50,7 +50,7 @@ func ruleIDs(names []string) ([]string, error) {
 
 // ruleNamed finds a rule by its id or name, also a retired one.
 func ruleNamed(name string) (*spec.Rule, error) {
-	if r, ok := former.RuleNamed(name); ok {
+	if r, ok := oldnames.RuleNamed(name); ok {
 		return &spec.Rule{ID: r.ID, Name: r.Name, Statement: r.Statement, Doc: r.Today}, nil
 	}
 	var known, finders []string

@@ -9,11 +9,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tracecheck/tracecheck/internal/disklines"
+	"github.com/tracecheck/tracecheck/internal/survivorstest"
 )
 
 // hurt damages the log of a disk that is said to be torn or damaged: the last entry, or the one in the middle.
-func hurt(t testing.TB, dir string, d *disklines.Disk) {
+func hurt(t testing.TB, dir string, d *survivorstest.Disk) {
 	if d.MayStart {
 		lengthen(t, dir)
 		return

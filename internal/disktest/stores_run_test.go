@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/stretchr/testify/require"
 
-	"github.com/tracecheck/tracecheck/internal/disklines"
+	"github.com/tracecheck/tracecheck/internal/survivorstest"
 )
 
 // program is the tracecheck that these tests run.
@@ -68,7 +68,7 @@ func TestStores(t *testing.T) {
 				require.NoError(t, os.MkdirAll(top, 0o755))
 			}
 			for line := range strings.Lines(d.Input) {
-				disk, err := disklines.Parse(line)
+				disk, err := survivorstest.Parse(line)
 				require.NoError(t, err)
 				dir := filepath.Join(top, disk.Name)
 				require.NoError(t, os.Mkdir(dir, 0o755))

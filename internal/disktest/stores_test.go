@@ -20,19 +20,19 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
 
-	"github.com/tracecheck/tracecheck/internal/disklines"
+	"github.com/tracecheck/tracecheck/internal/survivorstest"
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
 // stores are the ways in which a disk that is described in a line can be written.
-var stores = map[string]func(t testing.TB, dir string, d *disklines.Disk){
+var stores = map[string]func(t testing.TB, dir string, d *survivorstest.Disk){
 	"etcd":        writeEtcd,
-	"raft-boltdb": func(t testing.TB, dir string, d *disklines.Disk) { writeHashicorp(t, dir, d, boltStore) },
-	"raft-wal":    func(t testing.TB, dir string, d *disklines.Disk) { writeHashicorp(t, dir, d, walStore) },
+	"raft-boltdb": func(t testing.TB, dir string, d *survivorstest.Disk) { writeHashicorp(t, dir, d, boltStore) },
+	"raft-wal":    func(t testing.TB, dir string, d *survivorstest.Disk) { writeHashicorp(t, dir, d, walStore) },
 }
 
 // content is what an entry holds.
-func content(d *disklines.Disk, e survivors.Entry) []byte {
+func content(d *survivorstest.Disk, e survivors.Entry) []byte {
 	if e.Index == d.Changed {
 		return []byte("something else")
 	}
@@ -46,7 +46,7 @@ func id(name string) (n uint64) {
 }
 
 // writeEtcd writes member/wal, member/snap and the database as etcd does.
-func writeEtcd(t testing.TB, dir string, d *disklines.Disk) {
+func writeEtcd(t testing.TB, dir string, d *survivorstest.Disk) {
 	lg := zap.NewNop()
 	member, err := (&etcdserverpb.Metadata{NodeID: id(d.Name), ClusterID: 0xc1}).Marshal()
 	require.NoError(t, err)
@@ -119,7 +119,7 @@ func walStore(dir string) (store, error) {
 }
 
 // writeHashicorp writes the data directory of a server as Consul has it.
-func writeHashicorp(t testing.TB, dir string, d *disklines.Disk, open func(dir string) (store, error)) {
+func writeHashicorp(t testing.TB, dir string, d *survivorstest.Disk, open func(dir string) (store, error)) {
 	folder := filepath.Join(dir, "raft")
 	require.NoError(t, os.MkdirAll(folder, 0o755))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "node-id"), []byte(d.Name), 0o644))

@@ -11,7 +11,7 @@ import (
 
 	"github.com/segmentio/kafka-go"
 
-	"github.com/tracecheck/tracecheck/internal/alerting"
+	"github.com/tracecheck/tracecheck/internal/alerttest"
 )
 
 // alerts follows a pair with a real Prometheus: through a rolling restart, an unclean election, and the return of the broker
@@ -20,7 +20,7 @@ func alerts(t *testing.T, r Release, c *checker) {
 	play(t, func(folder string) error {
 		return PlayPair(r, folder, Options{}, func(p *Pair) error {
 			controller := p.Controllers[0]
-			m := alerting.Start(t, c.binary, "../..",
+			m := alerttest.Start(t, c.binary, "../..",
 				controller.file("server.log"), controller.file("controller.log"), p.Two.file("server.log"), p.Three.file("server.log"))
 			var said bytes.Buffer
 			quorum := exec.Command(c.binary, "check", "kraft://"+controller.address()+"?follow=1h")

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 // A checker is a tracecheck that was built for the test.
@@ -98,7 +98,7 @@ func (c *checker) check(t *testing.T, folder string, s Scenario) {
 
 // holdToTruth compares the leaders and epochs that tracecheck reads from the logs with those that the quorum described.
 func (c *checker) holdToTruth(t *testing.T, folder string) {
-	run, err := truth.Read(filepath.Join(folder, truth.Name))
+	run, err := incidenttest.Read(filepath.Join(folder, incidenttest.Name))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 // Options say how a cluster is set up.
@@ -41,7 +41,7 @@ type Cluster struct {
 	release     Release
 	newer       Release
 	commands    *Commands
-	truth       *truth.File // nil if none is written
+	truth       *incidenttest.File // nil if none is written
 }
 
 // NewCluster formats a cluster below folder; no node runs yet.
@@ -301,7 +301,7 @@ func (c *Cluster) Describe(view string) (string, error) {
 	if match := leaderLine.FindStringSubmatch(text); match != nil {
 		leader, _ := strconv.Atoi(match[1])
 		epoch, _ := strconv.ParseUint(match[2], 10, 64)
-		c.truth.Leads(truth.Leadership{Server: leader, Term: epoch})
+		c.truth.Leads(incidenttest.Leadership{Server: leader, Term: epoch})
 	}
 	return text, err
 }

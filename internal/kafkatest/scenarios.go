@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 // A Scenario is something that happens to a cluster that serves. When it ends the cluster serves again, so scenarios can
@@ -81,7 +81,7 @@ func (p Play) Run() error {
 	defer os.RemoveAll(c.Folder) // what is kept has been copied
 	defer c.Close()
 	c.newer = p.Newer
-	c.truth, err = truth.Create(filepath.Join(p.Folder, truth.Name))
+	c.truth, err = incidenttest.Create(filepath.Join(p.Folder, incidenttest.Name))
 	if err != nil {
 		return err
 	}

@@ -7,19 +7,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tracecheck/tracecheck/internal/alerting"
+	"github.com/tracecheck/tracecheck/internal/alerttest"
 )
 
 // TestAlerts follows real clusters, with a real Prometheus and the rules of docs/alerts.yaml.
 func TestAlerts(t *testing.T) {
 	program := Tracecheck(t)
-	run := func(system *System, name string, test func(*testing.T, *Cluster, *alerting.Monitor)) {
+	run := func(system *System, name string, test func(*testing.T, *Cluster, *alerttest.Monitor)) {
 		if !chosen(*systems, system.String()) {
 			return
 		}
 		t.Run(system.String()+"/"+name, func(t *testing.T) {
 			c := ForTest(t, Options{System: system})
-			m := alerting.Start(t, program, "../..", c.Log(1), c.Log(2), c.Log(3))
+			m := alerttest.Start(t, program, "../..", c.Log(1), c.Log(2), c.Log(3))
 			m.Await("tracecheck_leader == 1")
 			test(t, c, m)
 		})
@@ -31,7 +31,7 @@ func TestAlerts(t *testing.T) {
 	run(Etcd36, "outage", outageAndSilence)
 }
 
-func forcedAfterRollingRestart(t *testing.T, c *Cluster, m *alerting.Monitor) {
+func forcedAfterRollingRestart(t *testing.T, c *Cluster, m *alerttest.Monitor) {
 	for _, n := range c.Members() {
 		c.Stop(n)
 		c.Start(n)
@@ -52,7 +52,7 @@ func forcedAfterRollingRestart(t *testing.T, c *Cluster, m *alerting.Monitor) {
 }
 
 // hashesDiffer changes the values in the database of one member. All then log their hashes at a compaction.
-func hashesDiffer(t *testing.T, c *Cluster, m *alerting.Monitor) {
+func hashesDiffer(t *testing.T, c *Cluster, m *alerttest.Monitor) {
 	c.Write(c.Leader(), 20)
 	n := c.Others(c.Leader())[0]
 	c.Stop(n)
@@ -74,7 +74,7 @@ func hashesDiffer(t *testing.T, c *Cluster, m *alerting.Monitor) {
 	m.SurvivesRestart("ConsensusViolation")
 }
 
-func outageAndSilence(t *testing.T, c *Cluster, m *alerting.Monitor) {
+func outageAndSilence(t *testing.T, c *Cluster, m *alerttest.Monitor) {
 	last := c.Others(c.Leader())[0]
 	c.Kill(c.Others(last)...)
 	m.SurvivesRestart("NoLeader")
@@ -88,7 +88,7 @@ func TestAlertForUnknownLog(t *testing.T) {
 	if err := os.WriteFile(path, nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	m := alerting.Start(t, Tracecheck(t), "../..", path)
+	m := alerttest.Start(t, Tracecheck(t), "../..", path)
 	line := `192.0.2.1 - - [01/Dec/2026:05:17:20 +0000] "GET / HTTP/1.1" 200 612` + "\n"
 	if err := os.WriteFile(path, bytes.Repeat([]byte(line), 30), 0o644); err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 // ErrUnavailable says that this machine cannot run the lab, or cannot install a system.
@@ -46,7 +46,7 @@ type Options struct {
 type Cluster struct {
 	Options
 	// Truth takes lines of your own.
-	Truth *truth.File
+	Truth *incidenttest.File
 	// Patience limits each wait for something that should happen. Lower it where you expect no leader.
 	Patience time.Duration
 
@@ -147,7 +147,7 @@ func (c *Cluster) furnish() error {
 	if err := os.MkdirAll(c.Folder, 0o755); err != nil {
 		return err
 	}
-	c.Truth, err = truth.Create(c.file(truth.Name))
+	c.Truth, err = incidenttest.Create(c.file(incidenttest.Name))
 	return err
 }
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 var (
@@ -34,9 +34,9 @@ func TestClusters(t *testing.T) {
 	j := &judge{program: Tracecheck(t), onlyGrave: unattended(), scores: map[string]*score{}}
 	t.Cleanup(j.print)
 	if *again != "" {
-		files, _ := filepath.Glob(filepath.Join(*again, "*", "*", truth.Name))
+		files, _ := filepath.Glob(filepath.Join(*again, "*", "*", incidenttest.Name))
 		if len(files) == 0 {
-			t.Fatalf("there is no %s/SYSTEM/RUN/%s", *again, truth.Name)
+			t.Fatalf("there is no %s/SYSTEM/RUN/%s", *again, incidenttest.Name)
 		}
 		for _, file := range files {
 			folder := filepath.Dir(file)

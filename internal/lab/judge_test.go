@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 // A judge runs tracecheck on recordings, and keeps a score for each system.
@@ -29,11 +29,11 @@ type score struct {
 	confirmed, unconfirmed int // leaders that those reports tell
 	accidents, found       int
 
-	leaders, followers truth.Share // their faults, in all runs
+	leaders, followers incidenttest.Share // their faults, in all runs
 }
 
 func (j *judge) judge(t *testing.T, system, folder string) {
-	run, err := truth.Read(filepath.Join(folder, truth.Name))
+	run, err := incidenttest.Read(filepath.Join(folder, incidenttest.Name))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +74,7 @@ func (j *judge) judge(t *testing.T, system, folder string) {
 	j.scores[system].followers.Add(followers)
 }
 
-func (s *score) add(run *truth.Run, grade truth.Grade) {
+func (s *score) add(run *incidenttest.Run, grade incidenttest.Grade) {
 	if run.Accident {
 		s.accidents++
 		if grade.Found {
@@ -107,4 +107,4 @@ func (j *judge) print() {
 	}
 }
 
-func counts(s truth.Share) string { return fmt.Sprintf("%d, %d, %d", s.Told, s.Vague, s.Done) }
+func counts(s incidenttest.Share) string { return fmt.Sprintf("%d, %d, %d", s.Told, s.Vague, s.Done) }

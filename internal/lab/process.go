@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 // A process is one life of a server, or a helper.
@@ -21,7 +21,7 @@ type process struct {
 	done   chan struct{}
 	ending atomic.Bool // the lab has told it to end
 	paused atomic.Bool
-	told   sync.Map // each truth.Leadership that the truth has of this life
+	told   sync.Map // each incidenttest.Leadership that the truth has of this life
 }
 
 func (p *process) running() bool {
@@ -54,7 +54,7 @@ func kill(all []*process) {
 	}
 }
 
-func (p *process) tell(file *truth.File, l truth.Leadership) {
+func (p *process) tell(file *incidenttest.File, l incidenttest.Leadership) {
 	if _, known := p.told.LoadOrStore(l, true); !known {
 		file.Leads(l)
 	}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 // Save closes the cluster, and writes its logs and its truth into a folder as a recording. Paths and the version of the
@@ -30,11 +30,11 @@ func (c *Cluster) Save(folder string) error {
 			return err
 		}
 	}
-	text, err := c.neutral(c.file(truth.Name))
+	text, err := c.neutral(c.file(incidenttest.Name))
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(folder, truth.Name), text, 0o644)
+	return os.WriteFile(filepath.Join(folder, incidenttest.Name), text, 0o644)
 }
 
 // SetClock makes the clock of server n wrong for the whole run, by whole seconds. Programs in Go cannot be given a false

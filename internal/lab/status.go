@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 // watch asks one life of a server for its status until it ends, so that the truth also has the elections that nobody caused.
@@ -38,7 +38,7 @@ func (c *Cluster) Status(n int) (Status, error) {
 	}
 	for i, s := range groups {
 		if s.Leader {
-			groups[i].Leader = c.confirm(p, truth.Leadership{Group: s.Group, Server: n, Term: s.Term})
+			groups[i].Leader = c.confirm(p, incidenttest.Leadership{Group: s.Group, Server: n, Term: s.Term})
 		}
 	}
 	i := slices.IndexFunc(groups, func(s Status) bool { return s.Group == "" })
@@ -50,7 +50,7 @@ func (c *Cluster) Status(n int) (Status, error) {
 
 // confirm asks a second time before it believes in a new leader. Most systems do not read their role and their term under
 // one lock, so a single answer can have the role of one term and the number of the next.
-func (c *Cluster) confirm(p *process, l truth.Leadership) bool {
+func (c *Cluster) confirm(p *process, l incidenttest.Leadership) bool {
 	if _, known := p.told.Load(l); known {
 		return true
 	}
@@ -121,7 +121,7 @@ func (c *Cluster) Leader(among ...int) int {
 	case leader == 0:
 		c.Truth.Saw("status API: no leader among %s", strings.Join(each(among, Name), " "))
 	default:
-		c.Truth.Leads(truth.Leadership{Server: leader, Term: status.Term})
+		c.Truth.Leads(incidenttest.Leadership{Server: leader, Term: status.Term})
 	}
 	return leader
 }

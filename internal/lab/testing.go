@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 // ForTest starts a cluster, by default in a temporary folder, and closes it when the test ends. The test is skipped where the
@@ -19,8 +19,8 @@ func ForTest(t testing.TB, o Options) *Cluster {
 		o.Folder = t.TempDir()
 	}
 	t.Cleanup(func() {
-		if text, err := os.ReadFile(filepath.Join(o.Folder, truth.Name)); err == nil && t.Failed() {
-			t.Logf("%s:\n%s", truth.Name, text)
+		if text, err := os.ReadFile(filepath.Join(o.Folder, incidenttest.Name)); err == nil && t.Failed() {
+			t.Logf("%s:\n%s", incidenttest.Name, text)
 		}
 	})
 	c, err := Start(o)

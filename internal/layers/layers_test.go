@@ -39,10 +39,10 @@ var may = map[string][]string{
 	"survivors":  {"states"},
 	"states":     {}, // internal/states
 	"adapters":   {"ingest", "spec"},
-	"adapters/*": {"adapters", "ingest", "jepsen", "spec", "former"},
+	"adapters/*": {"adapters", "ingest", "jepsen", "spec", "oldnames"},
 	"jepsen":     {}, // internal/jepsen
 	"linear":     {}, // internal/linear
-	"former":     {}, // internal/former
+	"oldnames":   {},
 	"story":      {"spec", "advice"},
 	"advice":     {"spec"}, // internal/advice
 	"report":     {"story", "survivors", "states", "replay", "ingest", "spec"},
@@ -54,14 +54,14 @@ var may = map[string][]string{
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {
 		"cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc",
-		"check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "former",
+		"check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames",
 	},
 	"cmd/tlc":     {"check", "report", "replay", "spec"},
 	"cmd/source":  {"check", "ingest"},
-	"cmd/metrics": {"check", "report", "story", "ingest", "adapters", "spec", "former"},
+	"cmd/metrics": {"check", "report", "story", "ingest", "adapters", "spec", "oldnames"},
 	"cmd/member":  {"cmd/source", "cmd/saved", "cmd/metrics", "check", "checkpoint", "report", "replay", "ingest"},
 	"cmd/saved":   {"cmd/upgrade", "check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "spec"},
-	"cmd/upgrade": {"check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "adapters/*", "spec", "former"},
+	"cmd/upgrade": {"check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "adapters/*", "spec", "oldnames"},
 }
 
 // standardOnly are the rooms that import nothing but the standard library and
@@ -149,7 +149,7 @@ func room(dir string) string {
 		name, _, _ := strings.Cut(inner, "/")
 		return "cmd/" + name
 	}
-	if name, is := strings.CutPrefix(dir, "internal/"); is && slices.Contains([]string{"states", "former", "jepsen", "linear", "advice"}, name) {
+	if name, is := strings.CutPrefix(dir, "internal/"); is && slices.Contains([]string{"states", "oldnames", "jepsen", "linear", "advice"}, name) {
 		return name
 	}
 	if top == "rpcrecorder" || top == "adapters" && strings.HasSuffix(below, "/recorder") {

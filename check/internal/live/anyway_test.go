@@ -19,7 +19,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/check/internal/pipe"
-	"github.com/tracecheck/tracecheck/internal/forms"
+	"github.com/tracecheck/tracecheck/internal/inputtest"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -36,7 +36,7 @@ func TestAnyWay(t *testing.T) {
 	match := regexp.MustCompile(*anywayMatch)
 	counts := map[string]int{}
 	for _, folder := range recordedFolders(t) {
-		files, err := forms.Read(folder)
+		files, err := inputtest.Read(folder)
 		require.NoError(t, err)
 		var plain *outcome
 		for run := range *anywayRuns {
@@ -66,7 +66,7 @@ func TestAnyWay(t *testing.T) {
 				t.Errorf("%s: %s\n%s\nplain: %s", kind, name, got, plain)
 			}
 			if kind != "the same answer" && *anywayKeep != "" {
-				require.NoError(t, forms.Save(filepath.Join(*anywayKeep, unfitForName.ReplaceAllString(name, "_")), written))
+				require.NoError(t, inputtest.Save(filepath.Join(*anywayKeep, unfitForName.ReplaceAllString(name, "_")), written))
 			}
 		}
 	}
@@ -93,10 +93,10 @@ func recordedFolders(t *testing.T) (folders []string) {
 	return append(folders, more...)
 }
 
-func randomForm(random *rand.Rand) forms.Form {
-	var form forms.Form
-	for form.Write == nil || form.Stage == forms.Written {
-		lists := [][]forms.Form{forms.All(), forms.Copies, forms.Unlisted, {{Name: "plain", Stage: forms.Packed, Write: slices.Clone[[]forms.File]}}}
+func randomForm(random *rand.Rand) inputtest.Form {
+	var form inputtest.Form
+	for form.Write == nil || form.Stage == inputtest.Written {
+		lists := [][]inputtest.Form{inputtest.All(), inputtest.Copies, inputtest.Unlisted, {{Name: "plain", Stage: inputtest.Packed, Write: slices.Clone[[]inputtest.File]}}}
 		list := lists[[]int{0, 0, 1, 1, 1, 2, 3, 3}[random.IntN(8)]]
 		form = list[random.IntN(len(list))]
 	}
@@ -105,23 +105,23 @@ func randomForm(random *rand.Rand) forms.Form {
 	}
 	offsets := []time.Duration{20 * time.Second, 3 * time.Minute, 2 * time.Hour, time.Duration(5+random.IntN(100_000)) * time.Second}
 	by := offsets[random.IntN(len(offsets))] * time.Duration(1-2*random.IntN(2))
-	return forms.ClockOff(random.IntN(12), by).Then(form)
+	return inputtest.ClockOff(random.IntN(12), by).Then(form)
 }
 
 // arrivals are the ways in which files reach a check. Each returns nil if the files cannot come that way.
 var arrivals = []struct {
 	name  string
-	check func(*testing.T, []forms.File) *outcome
+	check func(*testing.T, []inputtest.File) *outcome
 }{{"files", asFiles}, {"pipe", asPipe}, {"followed", asFollowed}}
 
-func saveAll(t *testing.T, files []forms.File) (folder string, remove func()) {
+func saveAll(t *testing.T, files []inputtest.File) (folder string, remove func()) {
 	folder, err := os.MkdirTemp("", "anyway")
 	require.NoError(t, err)
-	require.NoError(t, forms.Save(folder, files))
+	require.NoError(t, inputtest.Save(folder, files))
 	return folder, func() { os.RemoveAll(folder) }
 }
 
-func asFiles(t *testing.T, files []forms.File) *outcome {
+func asFiles(t *testing.T, files []inputtest.File) *outcome {
 	folder, remove := saveAll(t, files)
 	defer remove()
 	o := &outcome{}
@@ -132,10 +132,10 @@ func asFiles(t *testing.T, files []forms.File) *outcome {
 }
 
 // asPipe sends several files as a tar.
-func asPipe(t *testing.T, files []forms.File) *outcome {
+func asPipe(t *testing.T, files []inputtest.File) *outcome {
 	text := files[0].Text
 	if len(files) > 1 {
-		text = forms.Tar(files)
+		text = inputtest.Tar(files)
 	}
 	o := &outcome{}
 	o.reports = append(o.reports, CheckReader(bytes.NewReader(text), "<stdin>", o.options()))
@@ -143,7 +143,7 @@ func asPipe(t *testing.T, files []forms.File) *outcome {
 }
 
 // asFollowed runs the loop of live logs until it has read the files, and then interrupts it.
-func asFollowed(t *testing.T, files []forms.File) *outcome {
+func asFollowed(t *testing.T, files []inputtest.File) *outcome {
 	folder, remove := saveAll(t, files)
 	defer remove()
 	var inputs []*Input

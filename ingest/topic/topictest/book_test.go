@@ -16,14 +16,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/tracecheck/tracecheck/internal/book"
+	"github.com/tracecheck/tracecheck/internal/doctest"
 )
 
 var documentedBrokers = regexp.MustCompile(`kafka://[^/]+`)
 
 // TestBook runs the commands of the docs that read a topic. Each of its four partitions has a healthy trace.
 func TestBook(t *testing.T) {
-	commands, err := book.Needing("../../..", book.Topic)
+	commands, err := doctest.Needing("../../..", doctest.Topic)
 	require.NoError(t, err)
 	require.NotEmpty(t, commands)
 	for _, command := range commands {
@@ -34,7 +34,7 @@ func TestBook(t *testing.T) {
 			command = strings.ReplaceAll(command, "--metrics :9464", "--metrics 127.0.0.1:0")
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute) // so that a failure does not hang
 			defer cancel()
-			c := exec.CommandContext(ctx, binary, book.Args(command)...)
+			c := exec.CommandContext(ctx, binary, doctest.Args(command)...)
 			var out bytes.Buffer
 			c.Stdout, c.Stderr = &out, &out
 			require.NoError(t, c.Start())

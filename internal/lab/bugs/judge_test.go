@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tracecheck/tracecheck/internal/truth"
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 // together stands for the logs, disks, snapshots and status output in one call: all that the servers themselves give.
@@ -74,7 +74,7 @@ func judge(t *testing.T, program, folder string) []answer {
 
 func check(t *testing.T, program, folder, kind string, paths ...string) answer {
 	args := append([]string{"check"}, paths...)
-	if text, _ := os.ReadFile(filepath.Join(folder, truth.Name)); !strings.Contains(string(text), restoresBackup) {
+	if text, _ := os.ReadFile(filepath.Join(folder, incidenttest.Name)); !strings.Contains(string(text), restoresBackup) {
 		args = append(args, "--fail-on", "loss")
 	}
 	cmd := exec.Command(program, args...)

@@ -17,8 +17,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/internal/incidenttest"
 	"github.com/tracecheck/tracecheck/internal/lab"
-	"github.com/tracecheck/tracecheck/internal/truth"
 )
 
 // A run is one cluster, its client, and the evidence that it leaves. What goes wrong in the lab ends the test.
@@ -64,8 +64,8 @@ func prepare(t *testing.T, name string, o lab.Options) *run {
 	t.Cleanup(func() {
 		_ = c.Close() // end has reported it, unless the test failed earlier
 		if t.Failed() {
-			text, _ := os.ReadFile(filepath.Join(c.Folder, truth.Name))
-			t.Logf("%s:\n%s", truth.Name, text)
+			text, _ := os.ReadFile(filepath.Join(c.Folder, incidenttest.Name))
+			t.Logf("%s:\n%s", incidenttest.Name, text)
 			r.keepLogs()
 		}
 	})
@@ -181,7 +181,7 @@ func (r *run) end() {
 // keepLogs keeps the logs and the truth, without the paths of this machine.
 func (r *run) keepLogs() {
 	r.must(r.Save(filepath.Join(r.evidence, logs)))
-	r.must(os.Rename(r.file(logs, truth.Name), filepath.Join(r.evidence, truth.Name)))
+	r.must(os.Rename(r.file(logs, incidenttest.Name), filepath.Join(r.evidence, incidenttest.Name)))
 }
 
 // fileSizes returns the sizes of those files in the data folder of server n whose names end with the suffix.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check"
-	"github.com/tracecheck/tracecheck/internal/former"
+	"github.com/tracecheck/tracecheck/internal/oldnames"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -20,8 +20,8 @@ var (
 	violationsDesc = prometheus.NewDesc("tracecheck_violations_total", "Violations and alarms found, by rule.", []string{"trace", "rule"}, nil)
 	qualityDesc    = prometheus.NewDesc("tracecheck_quality_findings_total", "Findings about the trace itself, by rule.", []string{"trace", "rule"}, nil)
 	openDesc       = prometheus.NewDesc("tracecheck_inconclusive_total", "Findings that are violations only if no line is missing, by rule.", []string{"trace", "rule"}, nil)
-	doubtfulDesc   = prometheus.NewDesc(former.DoubtfulTotal, "The sum of tracecheck_inconclusive_total.", []string{"trace"}, nil)
-	waitingDesc    = prometheus.NewDesc(former.ViolationsWaiting, "Always 0: a violation counts at once.", []string{"trace", "rule"}, nil)
+	doubtfulDesc   = prometheus.NewDesc(oldnames.DoubtfulTotal, "The sum of tracecheck_inconclusive_total.", []string{"trace"}, nil)
+	waitingDesc    = prometheus.NewDesc(oldnames.ViolationsWaiting, "Always 0: a violation counts at once.", []string{"trace", "rule"}, nil)
 	groupsDesc     = prometheus.NewDesc("tracecheck_groups", "Raft groups seen.", []string{"trace"}, nil)
 	lagDesc        = prometheus.NewDesc("tracecheck_lag_bytes", "Bytes of a followed file that are yet to be read.", []string{"trace"}, nil)
 	lastDesc       = prometheus.NewDesc("tracecheck_last_line_timestamp_seconds", "When the last line was read.", []string{"trace"}, nil)
