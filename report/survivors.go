@@ -37,7 +37,11 @@ func Survivors(out io.Writer, r *survivors.Result, o TextOptions) error {
 			w.wrapped("", 100, d.Name+": the last write is incomplete, as is normal after a crash ("+d.Torn+").")
 		}
 		for _, x := range d.Damage {
-			w.wrapped("", 100, d.Name+": damaged: "+x.Where+": "+x.What+".")
+			where := x.Where + ": "
+			if x.Where == d.Name { // a backup is a single file
+				where = ""
+			}
+			w.wrapped("", 100, d.Name+": damaged: "+where+x.What+".")
 		}
 		if d.Beyond.Index > 0 {
 			w.wrapped("", 100, d.Name+": after the damage there are entries up to "+r.System.Show(d.Beyond)+". They are not counted.")

@@ -41,7 +41,7 @@ type Result struct {
 // Certain reports whether it is known that Best holds every committed entry, and will be elected.
 func (r *Result) Certain() bool {
 	plain := len(r.Conflicts) == 0 && len(r.Data.Differences) == 0 && r.Data.Err == nil && r.whichCluster() == "" && r.unprovenStart() == ""
-	return r.Plan.Advice == Restart && plain && !r.Assumed && len(r.withoutID()) == 0 && !canOutvote(r.Plan.First, r.Best)
+	return r.Plan.Advice == Restart && plain && !r.Assumed && r.startsUnchanged() && !canOutvote(r.Plan.First, r.Best)
 }
 
 // Compare compares the disks of the members of one cluster, each of another member, and backups of that cluster.
@@ -91,7 +91,8 @@ func (r *Result) narrow(disks []*Disk, groups [][]*Disk, progress func(read, tot
 	}
 	others := without(slices.Concat(groups...), chosen...)
 	for _, d := range others {
-		r.Outsiders = append(r.Outsiders, Outsider{d, cmp.Or(r.apartFrom(d, chosen), d.Name+" is of another cluster")})
+		why := cmp.Or(r.apartFrom(d, chosen), d.Name+" is of another cluster")
+		r.Outsiders = append(r.Outsiders, Outsider{Disk: d, Why: why, contained: r.hasAllOf(chosen, []*Disk{d})})
 	}
 	disks = without(disks, others...)
 	r.Data = compareData(disks, progress)

@@ -32,16 +32,31 @@ func (r *Result) Diverged() bool {
 
 // decided reports whether the odd side of a difference can be given up: the log shows that it has gone wrong, or it has
 // no key that the others lack. Only in users, leases and members does a majority decide.
-func decided(d states.Difference) bool {
+func (r *Result) decided(d states.Difference) bool {
 	if d.Part != states.Keys {
-		return d.Entry > 0 || len(d.Odd) < len(d.Others)
+		return r.logDecides(d) || len(d.Odd) < len(d.Others)
 	}
-	return d.Entry > 0 || d.OnlyLacks()
+	return r.logDecides(d) || d.OnlyLacks()
+}
+
+// logDecides reports whether the odd side of a difference lacks the effect of an entry that it has applied. Every sound
+// database agrees with its own log, so the log of the other side counts only if both sides show one history.
+func (r *Result) logDecides(d states.Difference) bool {
+	ownLog := slices.ContainsFunc(d.Why, func(c states.Clue) bool { return c.Entry > 0 && slices.Contains(d.Odd, c.Database) })
+	linked := slices.ContainsFunc(r.owners(d.Odd), func(odd *Disk) bool {
+		return slices.ContainsFunc(r.owners(d.Others), func(other *Disk) bool { return r.showsHistoryOf(odd, other) })
+	})
+	return d.Entry > 0 && (ownLog || linked)
+}
+
+// owners returns the disks and backups of some databases.
+func (r *Result) owners(databases []*states.Database) []*Disk {
+	return filter(r.all(), func(d *Disk) bool { return slices.Contains(databases, d.Data) })
 }
 
 // undecided reports whether each side of some difference may have what the other lacks.
 func (r *Result) undecided() bool {
-	return slices.ContainsFunc(r.Data.Differences, func(d states.Difference) bool { return !decided(d) })
+	return slices.ContainsFunc(r.Data.Differences, func(d states.Difference) bool { return !r.decided(d) })
 }
 
 // wentWrong says that the data of a disk are not to be kept; it is empty if they are.
@@ -69,10 +84,14 @@ func (r *Result) explainDifferences(s *sentences) {
 		if inHeadline := i == 0 && len(r.Conflicts) == 0; !inHeadline {
 			s.say("%s.", d.Message)
 		}
-		if d.Unless == "" {
-			s.say("That is a violation of I09 state-equal: %s.", d.Blame())
-		} else {
+		switch {
+		case d.Unless != "":
 			s.say("Either that is a violation of I09 state-equal, or %s.", d.Unless)
+		case d.Entry > 0 && !r.decided(d):
+			s.say("If they are of one cluster, that is a violation of I09 state-equal. The log of entries agrees with %s, but nothing shows that it was the log of %s too.",
+				states.Names(d.Others), states.Names(d.Odd))
+		default:
+			s.say("That is a violation of I09 state-equal: %s.", d.Blame())
 		}
 		for _, c := range d.Why {
 			s.say("%s %s.", c.Database.Name, c.Text)

@@ -81,6 +81,8 @@ type Disk struct {
 	Directory string // the id of the disk itself, see [Config]; empty if it has none
 	LostID    string // the file with its member's id, if that is missing and the server would make up a new id; else empty
 
+	ForcingFile string // a file that makes a new cluster by force when the server starts, if one is there; else empty
+
 	Log       []Entry           // in order and without gaps; it ends where the disk cannot be read any further
 	Snapshot  ID                // the newest snapshot, zero without one; everything up to it is committed
 	Term      uint64            // the latest term that the member took part in
@@ -122,7 +124,8 @@ type Disk struct {
 // A Salvage is a way to make a new cluster from the sound part of a disk.
 type Salvage struct {
 	Step     string // what to do first, with the words of [System]; may be empty
-	DropsLog bool   // only its snapshot is kept
+	DropsLog bool   // only its snapshot is kept; otherwise only its log is
+	Commit   uint64 // the highest index that this part alone shows to be committed; 0 if it is that of the disk
 }
 
 // First is the index of the first entry in the log; 0 if there is none.

@@ -76,6 +76,10 @@ func (r *Result) explainConflicts(s *sentences) {
 
 // explainContradiction names the possible causes. It blames a disk only if that shows damage.
 func (r *Result) explainContradiction(s *sentences) {
+	if c := r.Conflicts[0]; shareNoCommand(c.A, c.B) {
+		s.say("%s and %s have no command in common. They may be of two clusters that were set up with the same ids.", c.A.Name, c.B.Name)
+		return
+	}
 	odd := r.oddOneOut()
 	if odd == nil {
 		s.say("Either a server has stored what Raft does not allow, a disk has lost or changed what was written to it, " +
@@ -178,7 +182,6 @@ func (r *Result) explainChoice(s *sentences) {
 	}
 	for _, d := range without(r.Disks, r.fit...) {
 		switch {
-		case r.wentWrong(d) != "":
 		case from.is(d):
 			if max(d.Last().Index, d.Beyond.Index) > kept && r.Plan.Advice != Try {
 				s.say("The log of %s has later %s, which this does not keep. Keep its copy.", d.Name, entries(r.System.Entry))
@@ -260,7 +263,10 @@ func (r *Result) describeOnly(o Only) string {
 	for _, t := range o.Terms {
 		terms = append(terms, thousands(t))
 	}
-	if len(terms) > 4 {
+	switch {
+	case o.compacted:
+		terms = []string{terms[len(terms)-1] + " or earlier"}
+	case len(terms) > 4:
 		terms = []string{terms[0] + " to " + terms[len(terms)-1]}
 	}
 	fate := map[Fate]string{

@@ -22,10 +22,12 @@ func (r *Result) Headline() string {
 	return r.advice() + r.whichCluster()
 }
 
-// whichCluster names the fact on which the advice rests, if the disk of a member has been set aside.
+// whichCluster names the fact on which the advice rests, if a disk has been set aside. A backup counts only if it
+// has something of its own, and a new cluster is made without it.
 func (r *Result) whichCluster() string {
 	for _, o := range r.Outsiders {
-		if !o.Disk.Backup && r.Plan.Advice != Hold {
+		matters := !o.Disk.Backup || !o.contained && r.Plan.Advice != Restart
+		if matters && r.Plan.Advice != Hold {
 			return fmt.Sprintf(" That is right only if your clients did not write to the cluster of %s last: %s.", o.Disk.Name, o.Why)
 		}
 	}
@@ -89,9 +91,13 @@ func (r *Result) restart() string {
 	all := names(slices.Concat(r.Plan.First, r.Plan.Then))
 	slices.Sort(all)
 	again, warning := "again, unchanged", ""
+	if forcing := r.aboutToForce(); len(forcing) > 0 {
+		again = "again"
+		warning = fmt.Sprintf("Remove the file %s of %s. ", forcing[0].ForcingFile, list(names(forcing)))
+	}
 	if lost := r.withoutID(); len(lost) > 0 {
 		again = "again, each with its old id"
-		warning = fmt.Sprintf("Put back the file %s of %s. ", lost[0].LostID, list(names(lost)))
+		warning += fmt.Sprintf("Put back the file %s of %s. ", lost[0].LostID, list(names(lost)))
 	}
 	text := fmt.Sprintf("Start %s %s: no committed %s is lost.", list(all), again, r.System.Entry)
 	switch conditions := r.Conditions(); {

@@ -15,6 +15,8 @@ import (
 type Outsider struct {
 	Disk *Disk
 	Why  string // "n1 was restored from a backup, and n3 is not of that cluster"
+
+	contained bool // the history that goes on has all that this disk has committed
 }
 
 // shareEntry reports whether two logs have the same command at the last place where both have one of the same term.
@@ -31,6 +33,14 @@ func shareEntry(a, b *Disk) bool {
 		}
 	}
 	return false
+}
+
+// shareNoCommand reports whether two logs are there from their first entry on, and have no command in common.
+func shareNoCommand(a, b *Disk) bool {
+	return a.First() == 1 && b.First() == 1 && !slices.ContainsFunc(a.Log, func(e Entry) bool {
+		other, _ := b.entry(e.Index)
+		return other == e && (e.Kind == Command || e.Kind == 0)
+	})
 }
 
 // members lists everybody whom a disk knows as a member, now or earlier.

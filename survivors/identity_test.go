@@ -9,24 +9,34 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
+// compareLines compares disks of three voters that have the same log.
+func compareLines(t *testing.T, lines ...string) *survivors.Result {
+	var disks []*survivors.Disk
+	for _, line := range lines {
+		d, err := survivorstest.Parse(line + " log=1-30@4 voters=n1,n2,n3")
+		require.NoError(t, err)
+		d.System = systems["compare"]
+		disks = append(disks, &d.Disk)
+	}
+	return survivors.Compare(disks)
+}
+
 // TestIDComesBackFirst: the step that gives a server its id back comes before it is started, or made a new cluster.
 func TestIDComesBackFirst(t *testing.T) {
-	compare := func(lines ...string) *survivors.Result {
-		var disks []*survivors.Disk
-		for _, line := range lines {
-			d, err := survivorstest.Parse(line + " log=1-30@4 voters=n1,n2,n3")
-			require.NoError(t, err)
-			d.System = systems["compare"]
-			disks = append(disks, &d.Disk)
-		}
-		return survivors.Compare(disks)
-	}
-	r := compare("n1 lostid", "n2", "n3")
+	r := compareLines(t, "n1 lostid", "n2", "n3")
 	require.False(t, r.Certain())
 	require.Contains(t, r.Steps()[1], "Write the old id of n1 into a file node-id")
 	require.Equal(t, "Start n1, n2 and n3. Change nothing else.", r.Steps()[2])
 
-	r = compare("a nameless lostid", "n2 damaged")
+	r = compareLines(t, "a nameless lostid", "n2 damaged")
 	require.Equal(t, survivors.NewCluster, r.Plan.Advice)
 	require.Contains(t, r.Steps()[1], "No other disk here has the id n1 or n3.")
+}
+
+// TestLeftoverGoesFirst: a file that would force a new cluster is removed before any member starts.
+func TestLeftoverGoesFirst(t *testing.T) {
+	r := compareLines(t, "n1 peersfile", "n2", "n3")
+	require.False(t, r.Certain())
+	require.Contains(t, r.Steps()[1], `Remove the file peers.json from the folder "raft" of n1.`)
+	require.Equal(t, "Start n1, n2 and n3. Change nothing else.", r.Steps()[2])
 }

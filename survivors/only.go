@@ -14,15 +14,17 @@ const (
 type Only struct {
 	Disk     *Disk
 	From, To uint64
-	Terms    []uint64 // in which they were written, in order
+	Terms    []uint64 // in which they were written, in order, as far as the disk still shows that
 	Fate     Fate
+
+	compacted bool // some are only in a snapshot, which does not record their terms
 }
 
 // only finds the entries that only d holds, and whether they were committed.
 func (r *Result) only(d *Disk) {
 	from := uint64(1) // the first index that d shares with nobody
 	for _, other := range without(r.all(), d) {
-		from = max(from, common(d, other)+1, min(other.Applied, r.committedOn(d))+1)
+		from = max(from, r.sharedUpTo(d, other)+1)
 	}
 	last := d.Last().Index
 	if len(r.Disks) < 2 || from > last {
@@ -41,11 +43,23 @@ func (r *Result) only(d *Disk) {
 	r.add(d, from, last, fate)
 }
 
+// sharedUpTo is the index up to which other has all that d has, in its log or in its database.
+func (r *Result) sharedUpTo(d, other *Disk) uint64 {
+	inLog := common(d, other)
+	switch {
+	case r.wentWrong(other) != "":
+		return inLog
+	case inLog == other.Last().Index: // its log is lost from here on, and what its database has applied is what was committed
+		return max(inLog, other.Applied)
+	}
+	return max(inLog, min(other.Applied, r.committedOn(d)))
+}
+
 func (r *Result) add(d *Disk, from, to uint64, fate Fate) {
 	if from > to {
 		return
 	}
-	o := Only{Disk: d, From: from, To: to, Fate: fate}
+	o := Only{Disk: d, From: from, To: to, Fate: fate, compacted: d.term(from) == 0}
 	for i := range d.Log {
 		if e := &d.Log[i]; e.Last >= from && e.Index <= to && (len(o.Terms) == 0 || o.Terms[len(o.Terms)-1] != e.Term) {
 			o.Terms = append(o.Terms, e.Term)

@@ -32,7 +32,8 @@ func (r *Result) pick() *Disk {
 	whole := r.keepsMost(filter(sound, (*Disk).canBeForced))
 	var salvaged []*Disk
 	for _, d := range without(r.Disks, sound...) {
-		if rest := d.salvaged(); rest != nil && rest.canBeForced() && r.wentWrong(d) == "" {
+		// A database that has gone wrong does not spoil the log beside it.
+		if rest := d.salvaged(); rest != nil && rest.canBeForced() && (r.wentWrong(d) == "" || !d.Salvage.DropsLog) {
 			salvaged = append(salvaged, rest)
 		}
 	}
@@ -49,7 +50,7 @@ func (d *Disk) salvaged() *Disk {
 		return nil
 	}
 	rest := *d
-	rest.whole = d
+	rest.whole, rest.Commit = d, cmp.Or(d.Salvage.Commit, d.Commit)
 	if d.Salvage.DropsLog {
 		rest.Log = nil
 		rest.Configs = slices.DeleteFunc(slices.Clone(d.Configs), func(c Config) bool { return c.Index > d.Snapshot.Index })

@@ -12,7 +12,7 @@ func (r *Result) Steps() []string {
 		return nil
 	}
 	steps := []string{"Copy the data directories of all members to a safe place."}
-	steps = append(steps, r.idSteps()...)
+	steps = slices.Concat(steps, r.leftoverSteps(), r.idSteps())
 	const stopOthers = "Make sure that no other member runs, and that none is started with its old data directory."
 	switch from := r.Plan.From; r.Plan.Advice {
 	case Restart:
@@ -41,7 +41,7 @@ func (r *Result) Steps() []string {
 
 func (r *Result) restartSteps() (steps []string) {
 	unchanged := "Change neither data directories nor configuration."
-	if len(r.withoutID()) > 0 {
+	if !r.startsUnchanged() {
 		unchanged = "Change nothing else."
 	}
 	first := list(names(r.Plan.First))

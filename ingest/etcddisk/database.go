@@ -44,8 +44,6 @@ type member struct {
 	IsPromote bool     `json:"isPromote"` // in an entry: it makes a learner a voter
 }
 
-func (db *database) needsNoSnapshotFile() bool { return atLeast(db.version, 3, 7) }
-
 // knows reports whether a member was ever added.
 func (db *database) knows(id string) bool {
 	_, found := db.members[id]

@@ -71,6 +71,7 @@ type reader struct {
 	changes []change  // the configuration changes still in the log
 	files   []point   // the snapshots in member/snap
 	logged  []point   // the snapshots that the log records
+	version string    // of the cluster, as the log has last set it; empty if it does not
 	db      database
 	writes  states.Log
 	damaged bool   // damage was found, so later entries do not count
@@ -113,11 +114,21 @@ func ReadWithProgress(path string, progress func(read, total int64)) (*survivors
 	}
 	r.checkStart(start)
 	d := r.done()
-	// A release that writes snapshot files can start without any, and then builds its database from the first entry on.
-	if d.First() == 1 && logSound && !d.Restored && len(r.files) > 0 && d.Commit <= d.Last().Index {
-		d.Salvage = &survivors.Salvage{Step: "Move the folder member/snap of NAME aside, and make an empty one in its place. etcd builds the database again from the log."}
+	if logSound && r.canRebuild(start) {
+		d.Salvage = &survivors.Salvage{
+			Step:   "Move the folder member/snap of NAME aside, and make an empty one in its place. etcd builds the database again from the log.",
+			Commit: r.state.commit,
+		}
 	}
 	return d, nil
+}
+
+// canRebuild reports whether etcd would build its database from a sound log, if member/snap were empty. From 3.7 on it
+// finds its snapshots in the log, and panics without a database that reaches the last one.
+func (r *reader) canRebuild(start point) bool {
+	d := r.disk
+	whole := d.First() == 1 && !d.Restored && !d.Blank && 0 < r.state.commit && r.state.commit <= d.Last().Index
+	return whole && (start.Index == 0 || !r.needsNoSnapshotFile())
 }
 
 // checkStart finds out whether etcd can start from a snapshot: the database must reach it, and the log go on from it.

@@ -2,6 +2,7 @@ package etcddisk
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"hash/crc32"
 	"io"
@@ -186,6 +187,7 @@ func (r *reader) entry(e entry) bool {
 		r.changes = append(r.changes, c)
 		return ok
 	}
+	r.version = cmp.Or(clusterVersionOf(e), r.version)
 	return true
 }
 

@@ -1,6 +1,7 @@
 package etcddisk
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -48,12 +49,15 @@ func (r *reader) startingPoint() point {
 		if at := slices.IndexFunc(r.files, func(file point) bool { return file.ID == p.ID }); at >= 0 {
 			return r.files[at]
 		}
-		if r.db.needsNoSnapshotFile() {
+		if r.needsNoSnapshotFile() {
 			return p
 		}
 	}
 	return point{}
 }
+
+// needsNoSnapshotFile reports whether the member runs 3.7 or later. If its database is lost, the log tells.
+func (r *reader) needsNoSnapshotFile() bool { return atLeast(cmp.Or(r.db.version, r.version), 3, 7) }
 
 func readSnapshot(path string) (point, error) {
 	text, err := os.ReadFile(path)

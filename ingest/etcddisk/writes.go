@@ -14,6 +14,20 @@ const (
 	requestRevoke = 9
 )
 
+// requestVersion is the field that sets the version of the cluster, from 3.6 on.
+const requestVersion = 1300
+
+// clusterVersionOf returns the version that an entry sets, such as "3.7.0", or "".
+func clusterVersionOf(e entry) string {
+	var version []byte
+	protobuf.Fields(e.data, func(number int, _ uint64, b []byte) {
+		if number == requestVersion {
+			version, _ = firstTwo(b)
+		}
+	})
+	return string(version)
+}
+
 // authChanges are those that change users or roles, or turn authentication on or off.
 var authChanges = map[int]bool{
 	1000: true, 1011: true, 1100: true, 1101: true, 1103: true, 1104: true, 1105: true, 1200: true, 1201: true, 1203: true, 1204: true,

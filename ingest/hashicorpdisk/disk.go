@@ -27,6 +27,9 @@ const (
 // idName is the file in which a server keeps the id that it has made up.
 const idName = "node-id"
 
+// peersName is the file with which an operator forces a new cluster. The server deletes it when that is done.
+const peersName = "peers.json"
+
 // raftFolder finds the folder with the log and the snapshots: "raft" below a data directory, or the path itself. Either
 // may be lost.
 func raftFolder(path string) (dir string, found bool) {
@@ -116,8 +119,9 @@ func ReadWithProgress(path string, progress func(read, total int64)) (*survivors
 	}
 	d.System = withPeersInfo(product, raft)
 	d.Salvage = r.salvage(raft, stateSound)
-	if isFile(raft, "peers.json") {
-		d.CannotStart = cmp.Or(d.CannotStart, "it has a file peers.json, so it would make a new cluster by force: remove that file, and compare again")
+	if isFile(raft, peersName) {
+		d.ForcingFile = peersName
+		d.Notes = append(d.Notes, "it has a file peers.json, which makes a new cluster by force when the server starts")
 	}
 	d.MayStart = r.longValue && len(d.Damage) == 1 && d.CannotStart == ""
 	return d, nil
@@ -127,8 +131,6 @@ func ReadWithProgress(path string, progress func(read, total int64)) (*survivors
 func (r *reader) salvage(raft string, stateSound bool) *survivors.Salvage {
 	d := r.disk
 	switch {
-	case isFile(raft, "peers.json"):
-		return nil
 	case stateSound && d.Snapshot.Index > 0 && (isFile(raft, boltName) || isFile(raft, "wal", walName)):
 		return &survivors.Salvage{DropsLog: true, Step: `Move the log of NAME out of its folder "raft": the file raft.db, and the folder wal if there is one.`}
 	case stateSound && d.Snapshot.Index > 0:

@@ -26,3 +26,14 @@ func TestLostID(t *testing.T) {
 		require.Empty(t, d.LostID, program)
 	}
 }
+
+// TestForcingFile: a peers.json that was left behind is named, and does not make the disk unfit.
+func TestForcingFile(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, boltName), nil, 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, peersName), []byte("[]"), 0o600))
+	d, err := Read(dir)
+	require.NoError(t, err)
+	require.Equal(t, "peers.json", d.ForcingFile)
+	require.Empty(t, d.CannotStart)
+}

@@ -7,8 +7,8 @@
 // than it has elsewhere; "torn" and "damaged" say how the log ends.
 //
 // "voters=7:n1,n2+n4" says that n1 and n2 vote from entry 7 on, and that n4 is a learner. "voters=n1/x" ties a voter to
-// the disk with "directory=x". "leader", "applied", "forced", "blank", "stuck", "lostid", "maystart", "restored" and "backup" set the
-// other fields of a disk. "salvage=log" and "salvage=snapshot" say which part of an unfit one is sound.
+// the disk with "directory=x". "leader", "applied", "forced", "blank", "stuck", "lostid", "peersfile", "maystart",
+// "restored" and "backup" set the other fields of a disk. "salvage=log" and "salvage=snapshot" say which part of an unfit one is sound.
 package survivorstest
 
 import (
@@ -76,6 +76,8 @@ func Parse(line string) (*Disk, error) {
 			d.Salvage = &survivors.Salvage{DropsLog: value == "snapshot"}
 		case "lostid":
 			d.LostID = "node-id"
+		case "peersfile":
+			d.ForcingFile = "peers.json"
 		case "nameless":
 			d.Member = ""
 		default:

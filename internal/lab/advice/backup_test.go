@@ -24,7 +24,15 @@ func etcdctl(t *testing.T) string {
 }
 
 // takesBackups reports whether the lab can save and restore a backup of the system.
-func (b *bench) takesBackups() bool { return b.isEtcd() || b.System == lab.Consul }
+func (b *bench) takesBackups() bool { return b.System != lab.Vault }
+
+// snapshotCommand is `snapshot save` or `snapshot restore` of Consul or Nomad, for server n.
+func (b *bench) snapshotCommand(verb string, n int, path string) *exec.Cmd {
+	if b.System == lab.Nomad {
+		return exec.Command(b.Tool("bin/nomad"), "operator", "snapshot", verb, "-address", "http://"+lab.IP(n)+":4646", path)
+	}
+	return exec.Command(b.Tool("bin/consul"), "snapshot", verb, "-http-addr", lab.IP(n)+":8500", path)
+}
 
 // save takes a backup from server n, and returns its path. That is empty if the lab cannot.
 func (b *bench) save(t *testing.T, name string, n int) string {
@@ -32,7 +40,7 @@ func (b *bench) save(t *testing.T, name string, n int) string {
 		return ""
 	}
 	path := filepath.Join(b.Folder, name+".snap")
-	cmd := exec.Command(b.Tool("bin/consul"), "snapshot", "save", "-http-addr", lab.IP(n)+":8500", path)
+	cmd := b.snapshotCommand("save", n, path)
 	if b.isEtcd() {
 		cmd = exec.Command(etcdctl(t), "--endpoints", lab.IP(n)+":2379", "--dial-timeout", "30s", "snapshot", "save", path)
 	}
@@ -76,12 +84,12 @@ func restoreFlags(n int, members ...int) []string {
 	}
 }
 
-// restoreConsul makes server n a cluster of its own, and restores a backup into it.
-func (b *bench) restoreConsul(t *testing.T, n int, path string) error {
+// restoreOnline makes server n of Consul or Nomad a cluster of its own, and restores a backup into it.
+func (b *bench) restoreOnline(t *testing.T, n int, path string) error {
 	b.Wipe(n)
 	b.StartWith(n, "-bootstrap-expect", "1")
 	b.await(t, "a cluster of one", func() bool { return b.Write(b.Leader(n), 1) == 1 })
-	_, err := b.Run(exec.Command(b.Tool("bin/consul"), "snapshot", "restore", "-http-addr", lab.IP(n)+":8500", path))
+	_, err := b.Run(b.snapshotCommand("restore", n, path))
 	return err
 }
 

@@ -46,6 +46,12 @@ func wipe(t *testing.T, folder string) {
 	must(t, os.Mkdir(folder, 0o700))
 }
 
+// leavePeersFile leaves the file of a forced recovery that was begun and not carried out. A server that reads it is no voter.
+func leavePeersFile(t *testing.T, folder string) {
+	const peers = `[{"id":"00000000-0000-0000-0000-000000000009","address":"127.0.0.9:8300","non_voter":false}]`
+	must(t, os.WriteFile(filepath.Join(find(t, folder, "raft")[0], "peers.json"), []byte(peers), 0o644))
+}
+
 // edit changes the files with a name.
 func edit(t *testing.T, folder, pattern string, change func(file []byte)) (edited bool) {
 	for _, path := range find(t, folder, pattern) {

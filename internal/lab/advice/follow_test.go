@@ -29,7 +29,7 @@ var actions = map[string]func(o *operator, words []string){
 	`^Copy the data directories`:                                         func(*operator, []string) {}, // they are on the shelf
 	`^Make sure that no other member runs`:                               func(*operator, []string) {},
 	`^Start no member|^Find out which|^Look for the disk|^Find out from`: func(*operator, []string) {},
-	`^Start (?:only )?(.*)\. Change neither`:                             (*operator).startWorstFirst,
+	`^Start (?:only )?(.*)\. Change (?:neither|nothing else)`:            (*operator).startWorstFirst,
 	`^Wait until the cluster accepts a write\. Only then start (.*)\.`: func(o *operator, words []string) {
 		o.awaitWrite()
 		o.Start(servers(words[0])...)
@@ -44,14 +44,17 @@ var actions = map[string]func(o *operator, words []string){
 	},
 	"^On (.*), run `etcdutl snapshot restore ([^`]*)`": (*operator).restore,
 	`^If clients watch or cache keys(.*)`:              (*operator).raiseRevision,
-	"^Start one server with an empty data directory as a cluster of its own, and run `consul snapshot restore ([^`]*)`": func(o *operator, words []string) {
-		must(o.t, o.restoreConsul(o.t, 1, filepath.Join(o.folder, words[0])))
+	"^Start one server with an empty data directory as a cluster of its own, and run `(?:consul|nomad operator) snapshot restore ([^`]*)`": func(o *operator, words []string) {
+		must(o.t, o.restoreOnline(o.t, 1, filepath.Join(o.folder, words[0])))
 	},
 	`^Move the folder member/snap of (\S+) aside, and make an empty one`: func(o *operator, words []string) {
 		wipe(o.t, filepath.Join(o.Data(servers(words[0])[0]), "member", "snap"))
 	},
 	`^Move the log of (\S+) out of its folder`: func(o *operator, words []string) { lose("raft.db")(o.t, o.Data(servers(words[0])[0])) },
 	`^Move the folder snapshots of (\S+) out`:  func(o *operator, words []string) { lose("snapshots")(o.t, o.Data(servers(words[0])[0])) },
+	`^Remove the file peers.json from the folder "raft" of (\S+)\.`: func(o *operator, words []string) {
+		lose("peers.json")(o.t, o.Data(servers(words[0])[0]))
+	},
 	`^Write a file peers.json into the folder "raft" of (\S+), with this line: (\S+)$`: func(o *operator, words []string) {
 		raft := find(o.t, o.Data(servers(words[0])[0]), "raft")[0]
 		must(o.t, os.WriteFile(filepath.Join(raft, "peers.json"), []byte(words[1]), 0o644))

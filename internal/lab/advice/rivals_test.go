@@ -61,7 +61,7 @@ func (b *bench) rivals(t *testing.T, s state, left disks) (all []rival) {
 	default:
 		all = append(all, rival{"the backup", func() int {
 			b.install(t, nil)
-			must(t, b.restoreConsul(t, 1, s.backup))
+			must(t, b.restoreOnline(t, 1, s.backup))
 			return 1
 		}})
 	}

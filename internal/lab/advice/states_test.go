@@ -67,6 +67,7 @@ func (b *bench) states() []state {
 		{name: "state-spoilt", acked: behind.acked, disks: behind.of(A, B), damaged: A, damage: spoilState, advice: "new-cluster", exit: 4},
 		{name: "log-lost", acked: behind.acked, disks: behind.of(A, B, C), damaged: A, damage: lose("wal", "raft.db"), advice: "restart"},
 		{name: "state-lost", acked: behind.acked, disks: behind.of(A, B), damaged: A, damage: lose("db", "vault.db", "state.bin"), advice: "new-cluster", exit: 4},
+		{name: "state-lost-and-ahead", acked: behind.acked, disks: behind.of(A, C), damaged: A, damage: lose("db", "vault.db", "state.bin"), advice: "new-cluster", exit: 4},
 
 		{name: "forced-and-the-others", acked: b.forced.acked, disks: with(b.forced.of(A), now.of(B, C)), advice: "hold", exit: 1},
 		{name: "forced-and-left-behind", acked: b.forced.acked, disks: with(b.forced.of(A), behind.of(B)), advice: "hold", exit: 1},
@@ -76,11 +77,13 @@ func (b *bench) states() []state {
 		return append(all,
 			state{name: "flipped-value", acked: behind.acked, disks: behind.of(A, B, C), damaged: A, damage: flipValue(lastKey), advice: "restart"},
 			state{name: "snapshot-files-lost", acked: behind.acked, disks: behind.of(B, C), damaged: B, damage: lose("*.snap"), advice: "restart"},
+			state{name: "only-the-log-left", acked: behind.acked, disks: behind.of(A, C), damaged: A, damage: lose("*.snap", "db")},
 			state{name: "member-refused", acked: b.refused.acked, disks: b.refused.of(B, C), advice: "restart"},
 			state{name: "learner-and-voter", acked: b.learner.acked, disks: b.learner.of(A, D), advice: "new-cluster", exit: 4},
 			state{name: "learner-ahead", acked: b.learner.acked, disks: b.learner.of(B, D), advice: "restore", exit: 4},
 		)
 	}
+	all = append(all, state{name: "peers-file-left", acked: behind.acked, disks: behind.of(A, C), damaged: A, damage: leavePeersFile, advice: "restart", exit: 4})
 	if b.System != lab.Vault { // which has no snapshots beside its database
 		all = append(all,
 			state{name: "snapshots-lost", acked: behind.acked, disks: behind.of(A, B), damaged: A, damage: lose("snapshots"), advice: "new-cluster", exit: 4})
