@@ -21,7 +21,7 @@ var consul = system{
 			pattern:  `Caught signal:? +(?P<signal>terminated|interrupt)`,
 			kind:     spec.ShutsDown,
 			means:    "${signal}",
-			versions: unverified,
+			versions: "1.0, Nomad 0.7 to 2.0",
 			built:    `==> Caught signal: terminated`,
 		},
 		{
@@ -70,7 +70,7 @@ var consul = system{
 			means:    "was elected, and could not start working as leader",
 			next:     "read the error in that line; another server may be able to lead",
 			symptom:  true,
-			versions: unverified,
+			versions: "1.22, Nomad 2.0",
 			built:    `2026-03-02T10:00:00.000Z [ERROR] agent.server: failed to establish leadership: error="error generating CA root certificate"`,
 		},
 		{
@@ -78,16 +78,37 @@ var consul = system{
 			kind:     spec.Trouble,
 			means:    "has met two nodes with the same id",
 			next:     "compare the ids of these nodes: a copied data folder or machine image has the old one",
-			versions: unverified,
+			versions: "1.22",
 			built:    `2026-03-02T10:00:00.000Z [WARN]  agent.server.memberlist.lan: memberlist: ignoring alive message for 'n2': Member 'n2' has conflicting node ID '7e4323c8-827e-3316-6f89-130fab306c19' with this agent's ID`,
 		},
 		{
-			text:     "are both in bootstrap mode",
+			text:     "Only one node should be in bootstrap mode",
+			or:       []string{"only one server should be in bootstrap mode"},
 			kind:     spec.Trouble,
-			means:    "is in bootstrap mode, and so is another server",
+			means:    "has met two servers in bootstrap mode",
 			next:     "check their settings: at most one server may bootstrap, or all use bootstrap_expect",
-			versions: unverified,
+			versions: "1.0 to 1.22, Nomad 2.0",
 			built:    `2026-03-02T10:00:00.000Z [ERROR] consul: 'n1' and 'n2' are both in bootstrap mode. Only one node should be in bootstrap mode, not adding Raft peer.`,
+		},
+		// The state machines skip these entries on purpose, so they are no alarm.
+		{
+			text:     "ignoring unknown message type",
+			pattern:  `ignoring unknown message type(?: \(\d+\))?, upgrade to newer version`,
+			kind:     spec.Trouble,
+			means:    "skipped a committed entry that its version does not know, so it lacks what newer servers have",
+			next:     compareVersions,
+			versions: "1.0 to 1.22, Nomad 0.7 to 2.0",
+			built:    `2026-03-02T10:00:00.000Z [WARN]  nomad.fsm: ignoring unknown message type, upgrade to newer version: msg_type=71`,
+		},
+		{
+			text:     "ignoring enterprise message as part of downgrade to CE",
+			or:       []string{"dropping tenanted "},
+			pattern:  `as part of downgrade to CE|dropping tenanted [\w ]*request`,
+			kind:     spec.Trouble,
+			means:    "dropped committed data that only Consul Enterprise can hold",
+			next:     "if you still need what is outside the default namespace and partition, save a snapshot while an Enterprise server leads",
+			versions: "1.22",
+			built:    `2026-03-02T10:00:00.000Z [WARN]  agent.server.fsm: dropping tenanted KV request`,
 		},
 	},
 
@@ -97,8 +118,26 @@ var consul = system{
 			pattern:  `(?P<error>Error starting agent.*)`,
 			kind:     spec.Dies,
 			means:    "${error}",
-			versions: unverified,
+			versions: "1.22, Nomad 2.0",
 			built:    `==> Error starting agent: listen tcp 10.0.0.1:8300: bind: address already in use`,
+		},
+	},
+
+	// A server that cannot apply a committed entry stops, so that its data do not come to differ.
+	errors: []message{
+		{
+			text:     "panic: failed to apply request: ",
+			or:       []string{"panic: failed to decode request: "},
+			next:     "it cannot apply a committed entry, and will meet it again at each start: " + compareVersions,
+			versions: "1.0 to 1.22, Nomad 0.7 to 2.0",
+			built:    `panic: failed to apply request: []byte{0x47, 0x84}`,
+		},
+		{
+			text:     "Unrecognized msg type",
+			or:       []string{"Unrecognized snapshot type"},
+			next:     "the snapshot has records that this server does not know: " + compareVersions,
+			versions: "1.22, Nomad 2.0",
+			built:    `2026-03-02T10:00:00.000Z [ERROR] agent.server.raft: failed to restore snapshot: error="Unrecognized msg type 41"`,
 		},
 	},
 

@@ -156,7 +156,7 @@ var kafka = system{
 		{
 			text:     "No readable meta.properties",
 			next:     "its storage is not formatted, or the wrong folder is mounted: check log.dirs and the volume",
-			versions: unverified,
+			versions: "3.7",
 			built:    `java.lang.RuntimeException: No readable meta.properties files found.`,
 		},
 	},

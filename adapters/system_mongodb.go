@@ -104,6 +104,12 @@ var mongodb = system{
 
 	errors: []message{
 		{
+			text:     "UnrecoverableRollbackError",
+			next:     "it may hold writes that the other members lack, and it cannot roll them back. Copy its data folder before any resync, and find out which member has the writes that you need",
+			versions: "a public report of 2020",
+			built:    `2019-03-02T10:00:00.000+0000 F -        [rsBackgroundSync] Fatal assertion 50666 UnrecoverableRollbackError: not willing to roll back more than 86400 seconds of data. Have: 90000 seconds.`,
+		},
+		{
 			text:     "DBPathInUse",
 			or:       []string{"lock the lock file"},
 			next:     otherProcess,

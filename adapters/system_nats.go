@@ -111,8 +111,17 @@ var nats = system{
 			recorded: `[49] 2026/12/26 13:04:43.004700 [WRN] JetStream has not established contact with a meta leader`,
 		},
 		{
+			// Its Raft says this. Before 2.9.16 it does so after any error of a write.
+			text:     "JetStream out of resources, will be DISABLED",
+			kind:     spec.Trouble,
+			means:    "switched JetStream off after a write had failed",
+			next:     "read the error just before that line: it may be a full disk or a damaged file. JetStream stays off until the server starts again",
+			versions: "2.9 to 2.14",
+			built:    `[7] 2026/03/02 10:00:00.000001 [ERR] JetStream out of resources, will be DISABLED`,
+		},
+		{
 			text:     "resources, will be DISABLED",
-			pattern:  `JetStream out of (?P<what>(?:\w+ )?resources)`,
+			pattern:  `JetStream out of (?P<what>\w+ resources)`,
 			kind:     spec.Trouble,
 			means:    "switched JetStream off: it is out of ${what}",
 			next:     "find out what has used up that resource, and what its limit is. JetStream stays off until the server starts again",

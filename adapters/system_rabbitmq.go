@@ -124,7 +124,7 @@ var rabbitmq = system{
 			text: "thinks it's clustered with",
 			kind: spec.Misconfigured, cause: spec.OtherCluster,
 			means:    "and another node disagree on whether they are one cluster: one of them was reset or removed",
-			versions: unverified,
+			versions: "3.8 to 4.2",
 			built:    `2026-03-02 10:00:00.000000+00:00 [error] <0.216.0> Node rabbit@a thinks it's clustered with node rabbit@b, but rabbit@b disagrees`,
 		},
 	},

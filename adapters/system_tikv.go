@@ -127,7 +127,7 @@ var tikv = system{
 			pattern:  `\] \[FATAL\] \[\w+\.rs:\d+\] \["(?P<error>(?:[^"\\]|\\.)*)"`,
 			kind:     spec.Dies,
 			means:    "${error}",
-			versions: unverified,
+			versions: "9.0",
 			built:    `[2026/03/02 10:00:00.001 +00:00] [FATAL] [server.rs:310] ["failed to start node: Engine(Other(\"IO error: No space left on device\"))"]`,
 		},
 	},

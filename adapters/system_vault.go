@@ -60,7 +60,7 @@ var vault = system{
 			kind:     spec.Suspends,
 			means:    "sealed",
 			next:     "find out why nobody has unsealed it; with auto-unseal, check that it reaches its key service",
-			versions: unverified,
+			versions: "1.21",
 			built:    `2026-03-02T10:00:00.000Z [ERROR] core: failed to handle request: error="Vault is sealed"`,
 		},
 		{
@@ -73,32 +73,50 @@ var vault = system{
 			versions: "2.0",
 			recorded: `2026-12-26T13:12:06.319Z [ERROR] core: failed to retry join raft cluster: retry=2s err="failed to get raft challenge"`,
 		},
+		{
+			text:     "error while restoring raft snapshot",
+			kind:     spec.Trouble,
+			means:    "could not restore the snapshot that it was given",
+			next:     "read the error in that line, and check which data the cluster holds now: the request may have been answered before it failed",
+			versions: "1.21",
+			built:    `2026-03-02T10:00:00.000Z [ERROR] core: error while restoring raft snapshot: error="leadership lost while committing log"`,
+		},
 	},
 
+	// Vault prints these first, and then what it has logged since its start.
 	deaths: []message{
 		{
-			text:     "Error initializing listener",
-			pattern:  `^(?P<error>Error initializing listener.*)`,
-			kind:     spec.Dies,
+			text:    "Error initializing listener",
+			pattern: `^(?P<error>Error initializing listener.*)`,
+			kind:    spec.Dies, beforeStart: true,
 			means:    "${error}",
-			versions: unverified,
-			built:    `Error initializing listener of type tcp: listen tcp 10.0.0.1:8200: bind: address already in use`,
+			versions: "1.21 to 2.0",
+			recorded: `Error initializing listener of type tcp: listen tcp 127.0.0.1:8200: bind: address already in use`,
 		},
 		{
-			text:     "Error initializing core",
-			pattern:  `(?P<error>Error initializing core.*)`,
-			kind:     spec.Dies,
+			text:    "Error initializing core",
+			pattern: `(?P<error>Error initializing core.*)`,
+			kind:    spec.Dies, beforeStart: true,
 			means:    "${error}",
-			versions: unverified,
+			versions: "1.21",
 			built:    `Error initializing core: Failed to lock memory: cannot allocate memory`,
 		},
 		{
-			text:     "Error initializing storage",
-			pattern:  `(?P<error>Error initializing storage.*)`,
-			kind:     spec.Dies,
+			text:    "Error initializing storage",
+			pattern: `(?P<error>Error initializing storage.*)`,
+			kind:    spec.Dies, beforeStart: true,
 			means:    "${error}",
-			versions: unverified,
+			versions: "1.21",
 			built:    `Error initializing storage of type raft: failed to create fsm: failed to open bolt file: open /vault/data/vault.db: permission denied`,
+		},
+	},
+
+	errors: []message{
+		{
+			text:     "error proto unmarshaling log data",
+			next:     "it cannot read a committed entry: copy its data folder, and find out whether the other servers stop at it too",
+			versions: "1.21",
+			built:    `panic: error proto unmarshaling log data`,
 		},
 	},
 

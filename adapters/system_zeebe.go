@@ -14,7 +14,7 @@ var zeebe = system{
 			pattern:  `Expected to delete index after (?P<after>\d+), but it is lower than the commit index (?P<committed>\d+).*`,
 			rule:     CommittedChanged,
 			means:    replacedAfter,
-			versions: unverified,
+			versions: "its source; the release is not known",
 			built:    `java.lang.IllegalStateException: Expected to delete index after 9, but it is lower than the commit index 12. Deleting committed entries can lead to inconsistencies and is prohibited.`,
 		},
 		{

@@ -57,6 +57,8 @@ type message struct {
 	cause  spec.Cause
 	within time.Duration // see [spec.Note.Within]
 
+	beforeStart bool // see [spec.Note.BeforeStart]
+
 	// means explains an alarm. For a note, it continues a sentence that starts with the server's name; the story words
 	// some kinds itself. ${name} is a group of the pattern; see [match.expand].
 	means string

@@ -121,6 +121,10 @@ type Note struct {
 	Leader     ID    // of HearsLeader: who led; Nil if not shown
 	Took       int64 // nanoseconds; 0: not shown
 
+	// BeforeStart is set on Dies if the program holds its log back while it starts. The ProcessStarts that follows is then
+	// that of the process which has died.
+	BeforeStart bool
+
 	// Within is set on CannotReach, LosesLeader and DropsLeader if Peer watches this server too: a Peer that is cut off but runs writes
 	// a complaint of its own at most this many nanoseconds after this line. A longer silence shows that it stood still.
 	// 0: it may stay silent. On Because, it says that the line continues an earlier one even if a collector has given it a

@@ -29,7 +29,7 @@ func (s *server) split() []*life {
 	declared := slices.ContainsFunc(s.own, func(e *event) bool { return e.kind == started })
 	now, ended := &life{}, false
 	all := []*life{now}
-	for _, e := range s.own {
+	for _, e := range startsFirst(s.own) {
 		ended = ended || e.kind == shutDown || e.kind == died
 		otherGroup := now.start != nil && now.start.group != e.group
 		if e.kind == started || e.kind == raftStarted && (ended || !declared && !otherGroup) {
@@ -40,6 +40,36 @@ func (s *server) split() []*life {
 		now.events = append(now.events, e)
 	}
 	return all
+}
+
+// startsFirst returns the events with each failed start in the order in which it happened; see [spec.Note.BeforeStart].
+func startsFirst(events []*event) []*event {
+	events = slices.Clone(events)
+	for i := 1; i < len(events); i++ {
+		death, start := events[i-1], events[i]
+		mayBeHeldBack := death.kind == died && death.note.BeforeStart && start.kind == started
+		if !mayBeHeldBack || runsOn(events[i+1:]) { // a version may also drop the log of a failed start
+			continue
+		}
+		dated := *death.sign
+		dated.Time = max(dated.Time, start.Time)
+		events[i-1], events[i] = start, &event{sign: &dated, by: death.by, peer: death.peer}
+		i++ // a further start is that of the next process
+	}
+	return events
+}
+
+// runsOn reports whether the events after a start show that this process got to work, or was told to stop.
+func runsOn(events []*event) bool {
+	for _, e := range events {
+		switch e.kind {
+		case started, died:
+			return false
+		case raftStarted, resumed, shutDown:
+			return true
+		}
+	}
+	return false
 }
 
 // lives finds how each process of a server ended.

@@ -1,6 +1,7 @@
 package hashicorp
 
 import (
+	"bytes"
 	"strings"
 	"testing"
 
@@ -222,4 +223,14 @@ func FuzzDecode(f *testing.F) {
 			}
 		}
 	})
+}
+
+// TestOldWordings: each old sentence stands for a message that is known, and is not taken for an earlier sentence.
+func TestOldWordings(t *testing.T) {
+	for i, s := range sentences {
+		require.Contains(t, rows, s.message)
+		l := line{text: bytes.Join(patterns[i].literals, []byte("7"))}
+		require.True(t, l.prose(), s.text)
+		require.Equal(t, s.message, string(l.message), s.text)
+	}
 }

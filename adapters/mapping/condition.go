@@ -6,6 +6,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -101,8 +102,8 @@ func (d *decoder) matches(r *parsedLine, c *condition) bool {
 		return false
 	}
 	if c.below {
-		n, known := number(got)
-		limit, limitKnown := number(d.value(r, c.other))
+		n, known := ordinal(got)
+		limit, limitKnown := ordinal(d.value(r, c.other))
 		return known && limitKnown && n < limit
 	}
 	if c.pattern == nil {
@@ -119,4 +120,15 @@ func (d *decoder) matches(r *parsedLine, c *condition) bool {
 		}
 	}
 	return true
+}
+
+// ordinal reads a number, or a position in a log as PostgreSQL writes it: 1/A0 is 0x1_0000_00A0.
+func ordinal(text []byte) (uint64, bool) {
+	left, right, isPosition := bytes.Cut(text, []byte("/"))
+	if !isPosition {
+		return number(text)
+	}
+	high, errHigh := strconv.ParseUint(string(left), 16, 32)
+	low, errLow := strconv.ParseUint(string(right), 16, 32)
+	return high<<32 | low, errHigh == nil && errLow == nil
 }

@@ -11,7 +11,7 @@ setting: 'keep the leader lock in etcd, and check the logs of etcd: Patroni and 
 cannot: |
   Terms, votes, entries and commits: PySyncObj, the raft in Patroni, prints none of them.
 envelope:
-  regexp: '\d{4}-\d\d-\d\d (?:@ )?\d\d:\d\d:\d\d(?:[,.]\d+)?(?:\t| (?:\w+ )?(?:\[\d+\]: )?(?:DEBUG|INFO|WARNING|ERROR|CRITICAL): )(?P<message>.*)$|  (?P<message>Database cluster state: .*)$'
+  regexp: '\d{4}-\d\d-\d\d (?:@ )?\d\d:\d\d:\d\d(?:[,.]\d+)?(?:\t| (?:\w+ )?(?:\[\d+\]: )?(?:DEBUG|INFO|WARNING|ERROR|CRITICAL): )(?P<message>.*)$|  (?P<message>Database cluster state: .*)$|^(?P<message>\d+\s+[0-9A-F]+/[0-9A-F]+(?:\s.*)?)$'
 detect: ['(?:INFO|ERROR|WARNING): (?:Lock owner: |no action\. I am \(|[Dd]emot(?:ed|ing) self|failed to update leader lock|promoted self to leader|[Ee]rror communicating with DCS)', 'Lock owner: \S+; I am \S']
 drift: '(?:INFO|WARNING|ERROR): (?:no action\. |(?:promot|[Dd]emot)(?:ed|ing) self)'
 lines:
@@ -128,6 +128,20 @@ lines:
     why: a member that does not answer
     note: cannot-reach
     peer: $peer
+  # A member compares its position with the leader's history, which has a line for each timeline and the place where it ended.
+  - pattern: '^Local timeline=(?P<timeline>\d+) lsn=(?P<lsn>\S+)'
+    why: the state of PostgreSQL
+    set: {local: $timeline, position: $lsn}
+  - pattern: '^(?:(?:master|primary): history=)?(?P<timeline>\d+)\s+(?P<fork>[0-9A-F]+/[0-9A-F]+)(?:\s|$)'
+    cases:
+      - when: {timeline: $local}
+        below: {fork: $position}
+        why: the history of the leader
+        note: trouble
+        text: 'has written past the point where the leader left timeline ${timeline}: up to ${position}, and the leader has it up to ${fork}'
+        next: a rewind or a new copy drops that part, which may hold writes of clients. If it is still there, copy its data folder, and read it with pg_waldump
+        forget: [local, position]
+      - why: the history of the leader
   - pattern: '^running pg_rewind from (?P<peer>[^\s=]+)$'
     why: a rewind
     note: says
@@ -158,3 +172,16 @@ tests:
       - 'ignored: finds-crash · note none finds-crash'
       - 'ignored: the state of PostgreSQL · note k1.log trouble: found that PostgreSQL was not running'
       - 'ignored: the state of PostgreSQL'
+  - file: k1.log # ahead of the fork, and then behind it
+    lines:
+      - '2024-07-25 10:00:46,788 INFO: Local timeline=3 lsn=10/28'
+      - '2024-07-25 10:00:46,800 INFO: primary: history=2  1/A0  no recovery target specified'
+      - '3  F/FF000000  no recovery target specified'
+      - '2024-07-25 10:09:46,788 INFO: Local timeline=4 lsn=10/F8'
+      - '2024-07-25 10:09:46,800 INFO: master: history=4  10/100  no recovery target specified'
+    want:
+      - 'ignored: the state of PostgreSQL'
+      - 'ignored: the history of the leader'
+      - 'ignored: the history of the leader · note k1.log trouble: has written past the point where the leader left timeline 3: up to 10/28, and the leader has it up to F/FF000000'
+      - 'ignored: the state of PostgreSQL'
+      - 'ignored: the history of the leader'

@@ -75,6 +75,11 @@ lines:
     why: a transfer that failed
     note: trouble
     text: 'could not hand over to server ${peer}, which is behind'
+  - pattern: '^Stale append entries request processed.*prev_log_index: ?\{?(?P<index>\d+).*current state: .*commit_index: ?\{?(?P<committed>\d+)'
+    source: raft/consensus.cc
+    why: old requests
+    note: says
+    text: 'did not take entries after ${index} from the leader, because it has committed up to ${committed}'
   - pattern: '^Force replacing configuration with'
     source: raft/consensus.cc
     note: forced
