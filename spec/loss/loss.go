@@ -48,7 +48,8 @@ type Account struct {
 	Unknown   []string   // open questions, and which files would answer them
 }
 
-// Election is an unclean election: a broker became leader of a partition although it was not in sync. It proves no loss.
+// Election is an unclean election: a broker became leader of a partition although it was not in sync, or although it has
+// crashed since. It proves no loss.
 type Election struct {
 	Of     string // the partition
 	Epoch  uint64 // 0 if unknown

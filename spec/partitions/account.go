@@ -19,6 +19,7 @@ type gone struct {
 	before   *leadership // the one before it; nil if none is known
 	shown    *leadership // an earlier leader whose high watermark was above from; nil if none is known
 	unclean  *election   // that of by; nil unless it is known to be unclean
+	standing standing    // of the winner of that election
 	cuts     []*cut      // of the brokers that had them
 }
 
@@ -120,6 +121,9 @@ func (p *partition) gone() (all []*gone) {
 	all = p.once(all)
 	for _, g := range all {
 		g.before, g.unclean = p.previous(g.by), p.election(g.by)
+		if g.unclean != nil {
+			g.standing = p.standing(g.unclean)
+		}
 	}
 	return all
 }

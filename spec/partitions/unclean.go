@@ -72,6 +72,31 @@ func (p *partition) holders(e *election) []int {
 	return slices.DeleteFunc(slices.Compact(all), func(broker int) bool { return broker == e.leader })
 }
 
+// standing is what is known of the winner of an unclean election. Kafka has two kinds. A replica that was not in sync may be
+// elected if the topic allows it. And with eligible leader replicas, a partition waits for its last leader; if that has
+// crashed, Kafka calls its election unclean too, whatever the topic allows.
+type standing uint8
+
+const (
+	standingUnknown standing = iota
+	notInSync
+	lastInSync // the controllers list it among those that were in sync last
+	ledBefore  // no controller's line is there, and the last leader that the brokers show is the winner itself
+)
+
+func (p *partition) standing(e *election) standing {
+	before := p.previous(&leadership{epoch: e.epoch})
+	switch {
+	case slices.Contains(e.holders, e.leader):
+		return lastInSync
+	case e.holders != nil, before != nil && before.broker != e.leader:
+		return notInSync
+	case before != nil:
+		return ledBefore
+	}
+	return standingUnknown
+}
+
 // describe puts an unclean election into words. losses are those of its partition.
 func (p *partition) describe(e *election, losses []*gone) loss.Election {
 	said := loss.Election{Of: p.name, Epoch: e.epoch, Leader: e.leader, Ref: e.ref, Time: e.time}
@@ -83,26 +108,38 @@ func (p *partition) describe(e *election, losses []*gone) loss.Election {
 			said.Holders = append(said.Holders, broker)
 		}
 	}
-	said.Message = fmt.Sprintf("%s had an unclean election: broker %d became leader", p.name, e.leader)
-	if e.epoch != 0 {
-		said.Message += fmt.Sprintf(" of epoch %d", e.epoch)
-	}
-	if slices.Equal(e.holders, []int{e.leader}) {
-		said.Message += ". It was the last one in sync, but has crashed since, and so may lack the end of its log"
-		return said
-	}
-	said.Message += ", though it was not in sync. "
+	standing := p.standing(e)
+	said.Message = p.headline(e, standing)
 	switch {
 	case said.Holders != nil:
-		said.Message += fmt.Sprintf("%s may hold the only copy of committed records", capital(brokers(said.Holders)))
+		said.Message += fmt.Sprintf(". %s may hold the only copy of committed records", capital(brokers(said.Holders)))
 	case slices.ContainsFunc(losses, func(g *gone) bool { return p.election(g.by) == e }):
-		said.Message += "That caused a loss"
-	case len(holders) == 0:
-		said.Message += "Any other replica may hold records that it lacks"
-	default:
-		said.Message += fmt.Sprintf("Since then %s came back, and any records that the leader lacked are gone", brokers(holders))
+		said.Message += ". That caused a loss"
+	case len(holders) > 0:
+		said.Message += fmt.Sprintf(". Since then %s came back, and any records that the leader lacked are gone", brokers(holders))
+	case standing != lastInSync && standing != ledBefore:
+		said.Message += ". Any other replica may hold records that it lacks"
 	}
 	return said
+}
+
+// headline says who was elected, and why Kafka calls that unclean.
+func (p *partition) headline(e *election, s standing) string {
+	became := fmt.Sprintf("broker %d became leader", e.leader)
+	if e.epoch != 0 {
+		became += fmt.Sprintf(" of epoch %d", e.epoch)
+	}
+	switch s {
+	case lastInSync:
+		return fmt.Sprintf("%s waited for a broker that was in sync last: %s after a crash. "+
+			"Kafka counts that as an unclean election, because a crash may cost the end of a log", p.name, became)
+	case ledBefore:
+		return fmt.Sprintf("%s got its last known leader back: %s. Kafka counts that as an unclean election, "+
+			"as it does after a crash of the last broker in sync; controller.log would show who was in sync", p.name, became)
+	case notInSync:
+		return fmt.Sprintf("%s had an unclean election: %s, though it was not in sync", p.name, became)
+	}
+	return fmt.Sprintf("%s had an unclean election: %s, and no line shows who was in sync before", p.name, became)
 }
 
 // urgentFirst sorts elections: those whose records can still be saved come first, and otherwise the earlier ones.
