@@ -48,7 +48,7 @@ var (
 const othersPerLine = 99
 
 // lines yields the lines of the first servers of a system, without end.
-func (s *system) lines(servers int, random *rand.Rand) iter.Seq[logged] {
+func (s *system) lines(servers, othersPerLine int, random *rand.Rand) iter.Seq[logged] {
 	var others []string
 	for _, other := range s.others {
 		for range other.share {
@@ -152,7 +152,7 @@ func logs(newSystem func() *system, servers int, f form) maker {
 		s, random := newSystem(), rand.New(rand.NewPCG(1, 1))
 		at, number := time.Date(2026, 12, 1, 5, 38, 28, 0, time.UTC), 1000
 		var line []byte
-		for l := range s.lines(servers, random) {
+		for l := range s.lines(servers, othersPerLine, random) {
 			at = at.Add(10_007 * time.Microsecond)
 			number++
 			line = s.fill(line[:0], l.text, at, number, random)

@@ -19,15 +19,19 @@ const program = "bin/tracecheck"
 func main() {
 	guarding := flag.Bool("guard", false, "fail if a ratio is worse by half than in "+page)
 	rows := flag.String("rows", "", "measure only the rows whose names match")
+	watched := flag.Int("watcher", 0, "in place of all else, measure the memory of a watcher up to so many lines, and fail if it is not flat")
 	flag.Parse()
-	if !run(*guarding, regexp.MustCompile(*rows)) {
+	if !run(*guarding, *watched, regexp.MustCompile(*rows)) {
 		os.Exit(1)
 	}
 }
 
-func run(guarding bool, rows *regexp.Regexp) (ok bool) {
+func run(guarding bool, watched int, rows *regexp.Regexp) (ok bool) {
 	dir := must(os.MkdirTemp("", "bench"))
 	defer os.RemoveAll(dir)
+	if watched > 0 {
+		return measureWatchers(dir, watched, rows)
+	}
 	var to sink = newTables()
 	if guarding {
 		to = &guard{text: string(must(os.ReadFile(page)))}
