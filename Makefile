@@ -64,7 +64,7 @@ test-disks: ## write disks with the stores of etcd and hashicorp/raft, and compa
 race: export GORACE = halt_on_error=1
 race: ## run the tests of everything that starts goroutines under the race detector
 	go test -race ./ingest ./ingest/metadatalog ./checkpoint
-	go test -race ./check -run TestWarningsOfLongLog
+	go test -race ./check/internal/drive -run TestWarningsOfLongLog
 	go test -race ./check/internal/kafka ./cmd/tracecheck -run '^Test(Follow|Pipe|Ended|StartedAgain|Interrupt|Signals|LiveFindings|NewestBatch|SegmentsAre|SameReport)'
 	cd ingest/topic/topictest && GOFLAGS=-race go test -race=false -count=1 -run 'TestGroup(GoesOn|Metrics)' .
 	cd adapters/hashicorp/recorder && go test -race -count=1 -run 'TestTrace' .

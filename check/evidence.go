@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/check/internal/held"
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/disks"
 	"github.com/tracecheck/tracecheck/replay"
@@ -104,6 +104,6 @@ func (j *Job) checkEvidence(ctx context.Context, o Options, r *report.Report) []
 	}
 	rules := slices.DeleteFunc(slices.Concat(replay.Rules(), adapters.AlarmRules), func(rule *spec.Rule) bool { return replay.Hides(o.Options, rule) })
 	added := j.planned.Held.AddTo(r, held.Options{Rules: rules, UserName: j.aliases.In, Alone: j.found().OnlyHeld(), Progress: progress})
-	drive.DecideHeld(r)
+	verdict.AddHeld(r)
 	return added
 }

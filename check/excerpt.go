@@ -5,11 +5,9 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
-	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -36,27 +34,18 @@ func (j *Job) explain(ctx context.Context, o Options, result Result) Result {
 
 // explainUnknown reads a log that no adapter recognises for its alarms, its troubles and its warnings.
 func (j *Job) explainUnknown(ctx context.Context, o Options, result Result, head decode.UnknownLog) Result {
-	began := time.Now()
-	t, err := j.Open(nil, &Choice{Adapter: AnyLog, How: "no other recognises the lines"})
-	if err != nil {
+	anyLog := j.replay(&Choice{Adapter: AnyLog, How: "no other recognises the lines"})
+	anyLog.Rereadable, o.Live, o.Prompt = false, false, false // one pass is enough
+	read, err := anyLog.Run(ctx, o, func(Pass) {})
+	if err != nil || read.Report.Story == nil {
 		return result
 	}
-	defer t.Close()
-	o.Live = false
-	d := NewDriver(t, o)
-	d.Stop = func() bool { return ctx.Err() != nil }
-	drive.Skim(d)
-	if d.Run() != nil || d.Report.Story == nil {
-		return result
-	}
-	if d.Report.Summary.Verdict == replay.Alarm {
-		alarmed := drive.ResultOf(d, began)
-		alarmed.Pending = d.Report.Findings
-		return alarmed
+	if read.Report.Summary.Verdict == replay.Alarm {
+		return read
 	}
 	r := result.Report
-	r.Story, r.Place, r.Unexplained = d.Report.Story, d.Report.Place, d.Report.Unexplained
-	adviseOnErrors(r, d.Report.Lines.Read)
+	r.Story, r.Place, r.Unexplained = read.Report.Story, read.Report.Place, read.Report.Unexplained
+	adviseOnErrors(r, read.Report.Lines.Read)
 	if r.Story.Next == "" && len(r.Story.Incidents) == 0 {
 		r.Story = nil
 		return result

@@ -29,10 +29,9 @@ func (b *Batch) takeLive(inputs []*input) (job *live.Job, rest []*input, err err
 			followed = append(followed, live.Folder{Path: s.Path, Except: s.Except})
 		}
 	}
-	watched := live.NewFolders(followed, b.Files)
 	var growing []*input
 	for _, in := range inputs {
-		if in.folder != "" && watched.Excepts(in.Path) {
+		if in.folder != "" && slices.ContainsFunc(followed, func(f live.Folder) bool { return f.Excepts(in.Path) }) {
 			continue
 		}
 		grows, err := in.hasLines()
@@ -45,18 +44,16 @@ func (b *Batch) takeLive(inputs []*input) (job *live.Job, rest []*input, err err
 			rest = append(rest, in)
 		}
 	}
-	if growing == nil && !watched.Any() {
-		return nil, rest, nil
-	}
-	return b.liveJob(growing, watched), rest, nil
+	return b.liveJob(growing, followed), rest, nil
 }
 
-func (b *Batch) liveJob(inputs []*input, watched *live.Folders) *live.Job {
+// liveJob returns nil if there is nothing to follow.
+func (b *Batch) liveJob(inputs []*input, folders []live.Folder) *live.Job {
 	var growing []*live.Input
 	for _, in := range inputs {
 		growing = append(growing, &live.Input{Name: in.Name, Path: in.Path, Live: in.Live, Pipe: in.pipe, Folder: in.folder})
 	}
-	return live.New(growing, watched, live.Finished{
+	return live.New(growing, folders, b.Files, live.Finished{
 		Skips:  shouldSkip,
 		Acquit: func(path string, r *report.Report) { (&Job{Path: path}).Acquit(r) },
 		Again: func(ctx context.Context, o Options, watch func(Pass)) ([]Result, error) {

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/check/internal/history"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec/clients"
@@ -110,7 +110,7 @@ func (j *Job) checkHistory(ctx context.Context, o Options, r *report.Report) []*
 		Hidden: replay.Hides(o.Options, clients.Linearizable), Alone: j.found().OnlyHistory(),
 		Stop: func() bool { return ctx.Err() != nil }, UserName: j.aliases.In,
 	})
-	drive.DecideHistory(r)
+	verdict.AddHistory(r)
 	return added
 }
 

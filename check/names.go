@@ -5,7 +5,10 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/events"
+	"github.com/tracecheck/tracecheck/check/internal/leaders"
 	"github.com/tracecheck/tracecheck/check/internal/userspec"
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -41,15 +44,15 @@ type (
 	// Watcher follows one pass.
 	Watcher = drive.Watcher
 	// Event is news of a live trace. It is no finding: nothing may be wrong.
-	Event = drive.Event
+	Event = events.Event
 	// EventKind says what has happened.
-	EventKind = drive.EventKind
+	EventKind = events.Kind
 	// Leadership is what is known about the leaders of a group.
-	Leadership = drive.Leadership
+	Leadership = leaders.Leadership
 	// Condition is how a live trace stands, besides its findings and leaders.
-	Condition = drive.Condition
+	Condition = events.Condition
 	// DataCondition is what the lines so far show of Kafka's records.
-	DataCondition = drive.DataCondition
+	DataCondition = events.DataCondition
 	// LiveLog is the condition of one log of a live trace.
 	LiveLog = drive.LiveLog
 
@@ -61,21 +64,21 @@ type (
 
 // The kinds of events.
 const (
-	Elected     = drive.Elected
-	LeaderLost  = drive.LeaderLost
-	LeaderStays = drive.LeaderStays // a leader that seemed lost still leads
-	Incident    = drive.Incident
+	Elected     = events.Elected
+	LeaderLost  = events.LeaderLost
+	LeaderStays = events.LeaderStays // a leader that seemed lost still leads
+	Incident    = events.Incident
 
-	Loss            = drive.Loss // Kafka has lost records
-	UncleanElection = drive.UncleanElection
+	Loss            = events.Loss // Kafka has lost records
+	UncleanElection = events.UncleanElection
 
-	Following   = drive.Following  // the check has begun
-	Checked     = drive.Checked    // a log or a trace is checked
-	NotChecked  = drive.NotChecked // it cannot be read, or too little of it is understood
-	Damaged     = drive.Damaged    // the first line of a trace that cannot be read
-	Silent      = drive.Silent     // no log of a trace has had a line for unusually long
-	SilenceEnds = drive.SilenceEnds
-	Unexplained = drive.Unexplained
+	Following   = events.Following  // the check has begun
+	Checked     = events.Checked    // a log or a trace is checked
+	NotChecked  = events.NotChecked // it cannot be read, or too little of it is understood
+	Damaged     = events.Damaged    // the first line of a trace that cannot be read
+	Silent      = events.Silent     // no log of a trace has had a line for unusually long
+	SilenceEnds = events.SilenceEnds
+	Unexplained = events.Unexplained
 )
 
 // WhyBlank is why a line without text is ignored.
@@ -109,4 +112,4 @@ func NewDriver(t *Trace, o Options) *Driver { return drive.NewDriver(t, o) }
 func NewKeyed(a *Choice, name string, o Options) *Keyed { return drive.NewKeyed(a, name, o) }
 
 // Unreadable returns the report for a trace that cannot be opened, or that no adapter reads.
-func Unreadable(name string, err error) *report.Report { return drive.Unreadable(name, err) }
+func Unreadable(name string, err error) *report.Report { return verdict.Unreadable(name, err) }

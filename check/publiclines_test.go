@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/adapters/mapping"
-	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -34,7 +33,7 @@ func TestPublicLines(t *testing.T) {
 	read := 0
 	for _, p := range pieces {
 		tr, err := Open(filepath.Join(folder, p.File), nil, nil)
-		if err != nil || !shipped[drive.AdapterOf(tr).Name] {
+		if err != nil || !shipped[NewDriver(tr, Options{}).Report.Adapter] {
 			continue // of another adapter, or of none
 		}
 		read++

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/rpc"
-	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -35,7 +35,7 @@ func (j *Job) doubtGuesses(ctx context.Context, o Options, r *report.Report) {
 	}
 	for _, other := range otherReadings(guesses) {
 		if j.conformsAs(ctx, o, other.theirs) {
-			drive.Doubt(r, fmt.Sprintf(`a key was misread. tracecheck has guessed "keys":{%s}, but with "keys":{%s} the whole trace conforms; `+
+			verdict.Doubt(r, fmt.Sprintf(`a key was misread. tracecheck has guessed "keys":{%s}, but with "keys":{%s} the whole trace conforms; `+
 				"write the one that is true into the header", strings.Join(other.ours, ","), strings.Join(other.theirs, ",")))
 			return
 		}

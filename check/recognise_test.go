@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/tracecheck/tracecheck/check/internal/drive"
 )
 
 // TestChooseLater: a program may print much before its consensus says a word. A single word that
@@ -24,6 +22,6 @@ func TestChooseLater(t *testing.T) {
 			continue
 		}
 		require.NoError(t, err, last)
-		require.Equal(t, want, drive.AdapterOf(trace).Name)
+		require.Equal(t, want, NewDriver(trace, Options{}).Report.Adapter)
 	}
 }

@@ -24,9 +24,7 @@ func (f *Finding) Label(g *spec.Group) {
 	for _, id := range ids {
 		pairs = append(pairs, g.NameOf(id), g.Label(id))
 	}
-	if pairs != nil {
-		f.labels = strings.NewReplacer(pairs...)
-	}
+	f.labels = pairs
 }
 
 // labelled returns a text of the finding with the names that the operator uses.
@@ -34,7 +32,7 @@ func (f *Finding) labelled(text string) string {
 	if f.labels == nil {
 		return text
 	}
-	return f.labels.Replace(text)
+	return strings.NewReplacer(f.labels...).Replace(text)
 }
 
 // labelledWhy is [Finding.labelled] for the evidence.

@@ -25,27 +25,41 @@ type eventLine struct {
 	Next     string          `json:"next,omitempty"`
 }
 
-// newsWatcher prints the news of a live trace on standard error, and with --events into -o ndjson.
+// newsPrinter prints events on standard error, and with --events into -o ndjson.
+type newsPrinter struct {
+	run       *checkRun
+	throttles [topics]throttle
+}
+
+func (r *checkRun) newsPrinter() *newsPrinter {
+	p := &newsPrinter{run: r}
+	for i := range p.throttles {
+		p.throttles[i].print = r.inform
+	}
+	return p
+}
+
+// print takes an event of a trace.
+func (p *newsPrinter) print(trace string, e check.Event) {
+	if p.run.prints(e) {
+		p.throttles[topicOf(e)].offer(sentenceOf(e), time.Now())
+	}
+	p.run.writeEvent(trace, e)
+}
+
+// flush prints the lines whose turn has come.
+func (p *newsPrinter) flush() {
+	for i := range p.throttles {
+		if p.throttles[i].waiting != "" {
+			p.throttles[i].flush(time.Now())
+		}
+	}
+}
+
+// newsWatcher prints the events of a live trace.
 func (r *checkRun) newsWatcher(trace *report.Report) check.Watcher {
-	var throttles [topics]throttle
-	for i := range throttles {
-		throttles[i].print = r.inform
-	}
-	return check.Watcher{
-		Event: func(e check.Event) {
-			if r.prints(e) {
-				throttles[topicOf(e)].offer(sentenceOf(e), time.Now())
-			}
-			r.writeEvent(trace.Trace, e)
-		},
-		After: func() {
-			for i := range throttles {
-				if throttles[i].waiting != "" {
-					throttles[i].flush(time.Now())
-				}
-			}
-		},
-	}
+	p := r.newsPrinter()
+	return check.Watcher{Event: func(e check.Event) { p.print(trace.Trace, e) }, After: p.flush}
 }
 
 // inputEvent takes news of a log that has no trace.

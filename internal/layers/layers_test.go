@@ -202,8 +202,12 @@ var steps = map[string][]string{
 	"roster":   {"decode"},
 	"find":     {"roster", "decode"},
 	"merge":    {"roster", "decode"},
-	"drive":    {"merge", "roster", "userspec", "decode"},
-	"live":     {"drive", "merge", "find", "roster", "pipe", "decode"},
+	"alias":    {},
+	"events":   {},
+	"leaders":  {"events"},
+	"verdict":  {"decode"},
+	"drive":    {"verdict", "leaders", "events", "alias", "merge", "roster", "userspec", "decode"},
+	"live":     {"drive", "events", "merge", "find", "roster", "pipe", "decode"},
 }
 
 func TestStepsOfCheck(t *testing.T) {

@@ -9,8 +9,10 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/events"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
@@ -34,11 +36,12 @@ type Driver struct {
 
 	decoded    []func(*ingest.Record, *spec.Action, adapters.Outcome) error // see [Watcher]
 	withdrawn  []func()
+	events     []func(events.Event)
 	everyLine  bool // a watcher wants to see the quiet lines too
 	decodeOnly bool
 	maxServers int
 	pastLimit  bool     // a group has more
-	live       *Monitor // nil unless the lines are pushed
+	live       *Monitor // nil unless the trace is live
 
 	groups map[uint32]bool // caches whether each group is checked; nil if all are
 	names  []string        // of the groups that are checked
@@ -78,7 +81,7 @@ func NewDriver(t *Trace, o Options) *Driver {
 	if t.adapter.Against != "" {
 		return d // there is no story for a user's specification
 	}
-	d.watch(o)
+	d.beginStory(o)
 	return d
 }
 
@@ -392,9 +395,12 @@ func (d *Driver) Finish() error {
 			d.story.Joined = s.Dated.Concatenated()
 		}
 		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed() || r.Summary.Mixed)
+		if d.live != nil {
+			d.live.publisher.Remind(r.Story)
+		}
 	}
 	r.Unexplained = d.unexplained(r.Story)
-	decide(r, d.trace.Err())
+	verdict.Decide(r, d.trace.Err())
 	if err := d.trace.Err(); err != nil {
 		r.Incomplete = err.Error()
 	} else if d.Stop() {
@@ -437,8 +443,8 @@ type skimmable interface {
 	SkipQuiet()
 }
 
-// Skim lets the input pass over quiet lines, unless a watcher wants them. Call it before the first line.
-func Skim(d *Driver) {
+// skim lets the input pass over quiet lines, unless a watcher wants them. Call it before the first line.
+func (d *Driver) skim() {
 	if in, ok := d.trace.Input.(skimmable); ok && !d.everyLine {
 		in.SkipQuiet()
 	}

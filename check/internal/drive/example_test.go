@@ -1,28 +1,27 @@
 package drive_test
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// A driver replays a trace. Its watchers get each finding at once, and its report has the verdict.
+// A replay takes a file to its report. Its watchers get each finding when the line is checked.
 func Example() {
-	trace, err := drive.Open("../../../samples/etcd-server/two-leaders/trace.log", nil, nil)
+	const path = "../../../samples/etcd-server/two-leaders/trace.log"
+	r := drive.Replay{Name: path, Rereadable: true, Open: func() (*drive.Trace, error) { return drive.Open(path, nil, nil) }}
+	broken := map[string]bool{}
+	result, err := r.Run(context.Background(), drive.Options{}, func(p drive.Pass) {
+		p.Watch(drive.Watcher{Found: func(f *report.Finding) error {
+			broken[f.Rule.Name] = true
+			return nil
+		}})
+	})
 	if err != nil {
 		panic(err)
 	}
-	defer trace.Close()
-	d := drive.NewDriver(trace, drive.Options{})
-	broken := map[string]bool{}
-	d.Watch(drive.Watcher{Found: func(f *report.Finding) error {
-		broken[f.Rule.Name] = true
-		return nil
-	}})
-	if err := d.Run(); err != nil {
-		panic(err)
-	}
-	fmt.Println(d.Report.Summary.Verdict, broken["election-safety"])
+	fmt.Println(result.Report.Summary.Verdict, broken["election-safety"])
 	// Output: violation true
 }

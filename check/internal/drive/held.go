@@ -12,11 +12,11 @@ import (
 // heldFindings stands between a driver and the watchers of its findings.
 type heldFindings struct {
 	watchers func(*report.Finding) error
-	held     []*report.Finding     // violations that watchers know as inconclusive
+	findings []*report.Finding     // violations that watchers know as inconclusive
 	counted  map[*spec.Rule]uint64 // how many there are, with their repeats
 	cleared  []*report.Finding     // held ones that proved to be none
 	failed   error                 // of a watcher; returned with the next finding, or at the end
-	wipes    map[string]*wipes     // by the name of the group, which its successors keep
+	pausing  bool                  // the trace ends only for this process
 }
 
 const builtAgain = "the cluster was built again; later lines will tell"
@@ -24,72 +24,75 @@ const builtAgain = "the cluster was built again; later lines will tell"
 // maxHeld is how many violations are held back. Further ones are only counted.
 const maxHeld = 64
 
-// holdBack puts the doubts in front of the watchers so far.
-func (t *Monitor) holdBack() {
-	t.watchers, t.Found = t.Found, t.found
-	t.counted = map[*spec.Rule]uint64{}
-	for _, f := range t.held {
-		t.counted[f.Rule]++
+// holdBack puts the monitor in front of the watchers so far.
+func (m *Monitor) holdBack() {
+	d, h := m.driver, &m.held
+	h.watchers, d.Found = d.Found, m.found
+	h.counted = map[*spec.Rule]uint64{}
+	for _, f := range h.findings {
+		h.counted[f.Rule]++
 	}
-	t.Watch(Watcher{After: t.reconsider})
+	d.Watch(Watcher{After: m.reconsider})
 }
 
-func (t *Monitor) found(f *report.Finding) error {
-	if t.failed != nil {
-		return t.failed
+func (m *Monitor) found(f *report.Finding) error {
+	h := &m.held
+	if h.failed != nil {
+		return h.failed
 	}
-	if t.pausing && (f.Open || f.Rule.Quality()) { // it is about the end of the trace, and the next run goes on
+	if h.pausing && (f.Open || f.Rule.Quality()) { // it is about the end of the trace, and the next run goes on
 		return nil
 	}
-	if f.Open || f.Rule.Quality() || f.Rule.Alarm() || !t.Checker.StartedEmpty(f.Group) {
-		return t.show(f)
+	if f.Open || f.Rule.Quality() || f.Rule.Alarm() || !m.driver.Checker.StartedEmpty(f.Group) {
+		return m.show(f)
 	}
-	if len(t.held) < maxHeld {
-		t.held = append(t.held, f)
+	if len(h.findings) < maxHeld {
+		h.findings = append(h.findings, f)
 	}
-	t.counted[f.Rule]++
+	h.counted[f.Rule]++
 	open, finding := *f, *f.Finding
 	finding.Open, finding.Unless = true, builtAgain
 	open.Finding = &finding
-	return t.show(&open)
+	return m.show(&open)
 }
 
 // show gives a finding to the watchers, unless another trace of the same lines has.
-func (t *Monitor) show(f *report.Finding) error {
-	if !t.reported.add(findingKey(f).digest(), t.number) {
+func (m *Monitor) show(f *report.Finding) error {
+	if !m.publisher.IsNew(f) {
 		return nil
 	}
-	return t.watchers(f)
+	return m.held.watchers(f)
 }
 
-// reconsider ends the doubts once it is known which cluster it is.
-func (t *Monitor) reconsider() {
-	for _, f := range t.held {
-		if t.Checker.StartedEmpty(f.Group) {
+// reconsider releases the held findings once it is known which cluster it is.
+func (m *Monitor) reconsider() {
+	for _, f := range m.held.findings {
+		if m.driver.Checker.StartedEmpty(f.Group) {
 			return
 		}
 	}
-	if t.held != nil {
-		t.failed = t.Settle()
+	if m.held.findings != nil {
+		m.held.failed = m.settle()
 	}
 }
 
-// Settle shows the violations that still stand.
-func (t *Monitor) Settle() error {
-	held := t.held
-	t.held = nil
-	clear(t.counted)
+// settle shows the violations that still stand.
+func (m *Monitor) settle() error {
+	h := &m.held
+	held := h.findings
+	h.findings = nil
+	clear(h.counted)
 	for _, f := range held {
-		if t.failed == nil && !f.Open && t.Checker.Stands(f.Finding) {
-			t.failed = t.show(f)
+		if h.failed == nil && !f.Open && m.driver.Checker.Stands(f.Finding) {
+			h.failed = m.show(f)
 		} else if !f.Unlisted {
-			t.cleared = append(t.cleared, f)
+			h.cleared = append(h.cleared, f)
 		}
 	}
-	for _, f := range t.cleared {
+	for _, f := range h.cleared {
 		f.Withdrawn = false // it was never shown as a violation
 	}
-	return t.failed
+	return h.failed
 }
 
 // Broken is [replay.Checker.Broken], as the watchers of the findings know it.
@@ -98,7 +101,7 @@ func (d *Driver) Broken(each func(r *spec.Rule, certain, open uint64)) {
 	d.Checker.Broken(func(r *spec.Rule, certain, open uint64) {
 		var n uint64
 		if d.live != nil {
-			n = min(certain, d.live.counted[r]-doubted[r])
+			n = min(certain, d.live.held.counted[r]-doubted[r])
 			doubted[r] += n
 		}
 		each(r, certain-n, open+n)

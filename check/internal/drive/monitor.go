@@ -1,98 +1,52 @@
 package drive
 
 import (
-	"cmp"
 	"errors"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/events"
+	"github.com/tracecheck/tracecheck/check/internal/leaders"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Monitor is what a driver needs in addition if somebody waits for its findings: it follows the leaders, tells the news,
-// and holds back what later lines may take back.
+// Monitor drives a trace whose findings somebody is waiting for. It follows the leaders, publishes events, and holds back
+// what later lines may take back.
 type Monitor struct {
-	*Driver
-	news
-	heldFindings
-	reigns []*leaderTerm // by group; nil until a line shows a leader or a campaign
+	Report *report.Report // so far
 
-	pausing bool // the trace ends only for this process
-
-	Logs Pushed // nil unless the lines are pushed
-
-	// Whoever pushes the lines keeps these current. See [Condition].
-	Resuming, Unreadable bool
-	MoreToCome           bool // lines are waiting that may show an incident to be of another kind
+	driver    *Driver
+	publisher *events.Publisher
+	leaders   leaders.Tracker
+	logs      Logs // nil unless the lines are pushed
+	status    Status
+	held      heldFindings
+	wipes     map[string]*wipes // by the name of the group, which its successors keep
+	forgotAt  uint64            // how many events the ledger had seen when it last dropped old ones
 }
 
-// Pushed is the live logs whose lines are pushed to a [Monitor].
-type Pushed interface {
-	Titles() []string // their names in reports
+// Followed is the live logs whose lines are pushed to a [Monitor].
+type Followed struct {
+	Trace *Trace
+	From  *State       // that it continues; nil for a new trace
+	Logs  Logs         // may be nil
+	Seen  *events.Seen // what the watchers have from other traces of the same lines; may be nil
 
-	// Covered reports whether another trace gets the same lines, and tells their news.
-	Covered() bool
-
-	// Condition is [Driver.LiveLogs].
-	Condition() (logs []LiveLog, late uint64)
+	mayEnd bool // see [events.Trace]
 }
 
-// lookAhead is how much older than the current line a waiting one must be to show that the order runs ahead.
-const lookAhead = time.Second
+// Logs is what a monitor asks of whoever reads its logs.
+type Logs interface {
+	events.Logs
 
-// NewMonitor hands a driver to the watchers, as one whose findings are printed at once. from is the state that it continues,
-// and told drops what watchers have seen before. Both may be nil.
-func NewMonitor(d *Driver, from *State, told *Reported, watch func(Pass)) *Monitor {
-	t := &Monitor{Driver: d}
-	d.live = t
-	t.incidents, t.heard = map[string]uint64{}, d.Report.Lines.Read
-	t.carried = &carried{LastEnd: map[[2]string]spec.Ref{}, Losses: map[string]uint64{}}
-	var digests []uint64
-	if from != nil {
-		digests = from.Reported
-		t.reigns, t.held = from.Reigns, from.Held
-		t.wipes = from.Wipes
-		maps.Copy(t.incidents, from.Incidents)
-		t.carried, t.Resuming = cmp.Or(from.Carried, t.carried), true
-		t.resumeWarnings()
-	}
-	t.reported, t.number = told, told.enrol(digests)
-	t.followLeaders()
-	watch(Pass{Driver: d, Trace: d.trace, Prompt: true})
-	t.holdBack()
-	if from != nil && from.Story != nil && d.story != nil && !d.story.Detailed { // a page needs the lines of its moments
-		d.story.Resume(from.Story)
-	}
-	return t
-}
-
-// Idle is called a few times a second.
-func (t *Monitor) Idle() {
-	t.listen()
-	if !t.Resuming && !t.MoreToCome {
-		t.tellIncidents()
-		t.tellWarnings()
-	}
-	t.tellLosses()
-	t.tellUnread()
-	if t.After != nil {
-		t.After()
-	}
-}
-
-// Skip counts lines that the trace has not seen as ignored. first is the first of them.
-func (t *Monitor) Skip(lines uint64, why string, first spec.Ref) {
-	if lines == 0 {
-		return
-	}
-	t.Report.Lines.Read += lines
-	t.Report.Lines.Ignored += lines
-	t.count("ignored", why, &ingest.Record{Ref: first})
-	t.reasons[reason{"ignored", why}].Count += lines - 1
+	// Health is [Driver.LiveLogs].
+	Health() (logs []LiveLog, late uint64)
 }
 
 // LiveLog is the condition of one log of a live trace.
@@ -103,66 +57,197 @@ type LiveLog struct {
 	LastLine time.Time // when it was read; zero if none was yet
 }
 
-// MonitorOf returns the monitor of a driver, or nil.
-func MonitorOf(d *Driver) *Monitor { return d.live }
-
-// Trace returns the trace that is checked.
-func (t *Monitor) Trace() *Trace { return t.trace }
-
-// Take checks a line that is pushed. The record must stay as it is until the next one.
-func (t *Monitor) Take(rec *ingest.Record, a *spec.Action, out adapters.Outcome) error {
-	t.clock.line = rec
-	return t.take(rec, a, out)
+// Status is how far the logs have been read.
+type Status struct {
+	Resuming   bool // what was written since the state was saved is yet to be read
+	Waiting    bool // lines are waiting that may show an incident to be of another kind
+	Unreadable bool // one of the logs cannot be read
 }
 
-// TakeMerged is [Monitor.Take] for a line of one of several logs, which may have arrived late.
-func (t *Monitor) TakeMerged(rec *ingest.Record, a *spec.Action, out adapters.Outcome) error {
-	t.clock.line = rec
-	out, err := t.passOver(rec, a, out)
-	if err != nil {
-		return err
+// Follow begins the check of live logs, and calls watch before their first line.
+func Follow(f Followed, o Options, watch func(Pass)) *Monitor {
+	d := NewDriver(f.Trace, o)
+	if f.From != nil {
+		d.restore(f.From, o)
 	}
-	return t.take(rec, a, out)
+	m := d.monitor(f, watch)
+	m.status.Resuming = f.From != nil
+	return m
 }
 
-// Fail notes why the lines of a log have ended early. err may be nil.
-func (t *Monitor) Fail(err error) {
-	if !errors.Is(t.trace.err, err) {
-		t.trace.err = errors.Join(t.trace.err, err)
+// monitor hands a driver to the watchers, as one whose findings are printed at once.
+func (d *Driver) monitor(f Followed, watch func(Pass)) *Monitor {
+	m := &Monitor{Report: d.Report, driver: d, logs: f.Logs}
+	d.live = m
+	from := f.From
+	if from == nil {
+		from = &State{}
+	}
+	m.held.findings, m.wipes = from.Held, from.Wipes
+	d.resumeTallies(from.Tallies)
+	m.publisher = events.NewPublisher(
+		events.Trace{Report: d.Report, Place: d.trace.Place, Deliver: d.deliver, MayEnd: f.mayEnd, Seen: f.Seen, Logs: f.Logs},
+		events.Past{Saved: from.Carried, Incidents: from.Incidents, Digests: from.Reported},
+	)
+	m.followLeaders(from.Reigns)
+	watch(Pass{Driver: d, Trace: d.trace, Prompt: true})
+	m.holdBack()
+	if from.Story != nil && d.story != nil && !d.story.Detailed { // a page needs the lines of its moments
+		d.story.Resume(from.Story)
+	} else {
+		m.publisher.StoryBeginsAgain()
+	}
+	return m
+}
+
+// rememberedTerms is of how many terms a live trace knows the entries, at least.
+const rememberedTerms = 1 << 12
+
+// followLeaders shows each step and each note to the tracker of leaders.
+func (m *Monitor) followLeaders(saved []*leaders.Term) {
+	d := m.driver
+	m.leaders = leaders.Tracker{Terms: saved, Groups: d.trace.Groups, Now: d.clock.read, Changed: m.publisher.Publish}
+	if merged, ok := d.trace.Input.(*merge.Merge); ok {
+		m.leaders.Logs = merged
+	}
+	story := d.Checker.Watch
+	d.Checker.Watch = func(a *spec.Action, b *spec.Book) {
+		if story != nil {
+			story(a, b)
+		}
+		m.leaders.Step(a, b)
+		elects := slices.ContainsFunc(b.Facts, func(f spec.Fact) bool { return f.Kind == spec.Elected })
+		if elects && (d.story == nil || !d.story.Detailed) { // the page draws all logs
+			d.Checker.Forget(a.Group, rememberedTerms)
+		}
+	}
+	d.decoded = append(d.decoded, func(rec *ingest.Record, a *spec.Action, _ adapters.Outcome) error {
+		m.seeNote(rec, a)
+		return nil
+	})
+}
+
+func (m *Monitor) seeNote(rec *ingest.Record, a *spec.Action) {
+	if d := m.driver; a.Server == spec.Nil || d.groups == nil || d.selected(a.Group) {
+		m.leaders.Note(a, rec.Ref)
 	}
 }
 
-// End completes the report of pushed lines. saved says that another run will go on from here.
-func (t *Monitor) End(interrupted, saved bool) error {
-	t.pausing = saved
-	t.Stop = func() bool { return interrupted }
-	if err := t.end(); err != nil {
-		return err
+// Take checks the next line. The record must stay as it is until the one after it.
+func (m *Monitor) Take(rec *ingest.Record, a *spec.Action, out adapters.Outcome) (err error) {
+	m.driver.clock.line = rec
+	if m.leaders.Logs != nil { // one of several logs may be late
+		if out, err = m.passOver(rec, a, out); err != nil {
+			return err
+		}
 	}
-	return t.Settle()
+	return m.driver.take(rec, a, out)
 }
 
-// State returns the state of the trace, whose lines pass through l.
-func (t *Monitor) State(l *decode.Decoder) *State {
-	s := t.stateWith(l)
-	t.carryWarnings()
-	s.Carried = t.carried
-	if t.story != nil && !t.story.Detailed {
-		s.Story = t.story
+// Skip counts lines that the trace has not seen as ignored. first is the first of them.
+func (m *Monitor) Skip(lines uint64, why string, first spec.Ref) {
+	if lines == 0 {
+		return
+	}
+	m.Report.Lines.Read += lines
+	m.Report.Lines.Ignored += lines
+	m.driver.count("ignored", why, &ingest.Record{Ref: first, Skimmed: ingest.Skimmed{Skipped: lines - 1}})
+}
+
+// Idle publishes what has become known, and frees what is no longer needed. Call it a few times a second.
+func (m *Monitor) Idle(s Status) {
+	d, p := m.driver, m.publisher
+	m.status = s
+	p.Silence(s.Resuming)
+	if !s.Resuming && !s.Waiting && d.events != nil {
+		if d.story != nil {
+			p.Incidents(d.story.NewIncidents())
+		}
+		p.Warnings(d.warnings())
+	}
+	ledger := d.Checker.Ledger()
+	if ledger.Seen() != m.forgotAt {
+		m.forgotAt = ledger.Seen()
+		ledger.Forget()
+	}
+	p.Losses(ledger)
+	p.Unread(maps.Values(d.reasons))
+	if d.After != nil {
+		d.After()
+	}
+}
+
+// State returns the state of the trace, whose lines pass through l. It shares memory with the monitor.
+func (m *Monitor) State(l *decode.Decoder) *State {
+	d := m.driver
+	s := d.stateWith(l)
+	s.Carried, s.Tallies = m.publisher.Past().Saved, d.tallies()
+	if d.story != nil && !d.story.Detailed {
+		s.Story = d.story
 	}
 	return s
 }
 
-// merged returns the logs that are read together; nil for a single one.
-func (t *Monitor) merged() *merge.Merge {
-	c, _ := t.trace.Input.(*merge.Merge)
+// Ending is why no more lines come.
+type Ending struct {
+	Interrupted bool
+	Saved       bool    // another run will go on from here
+	Errors      []error // that have ended some logs early; each may be nil
+	Doubt       string  // why the trace must not pass; usually empty
+}
+
+// End completes the report. The error comes from a watcher.
+func (m *Monitor) End(e Ending) (Result, error) {
+	d := m.driver
+	for _, err := range e.Errors {
+		if !errors.Is(d.trace.err, err) {
+			d.trace.err = errors.Join(d.trace.err, err)
+		}
+	}
+	d.trace.doubt, m.held.pausing = e.Doubt, e.Saved
+	d.Stop = func() bool { return e.Interrupted }
+	if err := d.end(); err != nil {
+		return Result{}, err
+	}
+	return d.result(), m.settle()
+}
+
+// Withdraw ends the trace without a result, because another one covers its lines.
+func (m *Monitor) Withdraw() { m.driver.withdraw() }
+
+// The methods below are about a live trace. For others they return nothing.
+
+// Leaders calls each for every group that has had a leader, or is known to have none, and that no other has replaced.
+// Leaderless counts only the times that have ended.
+func (d *Driver) Leaders(each func(*spec.Group, leaders.Leadership)) {
+	if d.live != nil {
+		d.live.leaders.Each(each)
+	}
+}
+
+// Incidents returns how many incidents of each kind there have been.
+func (d *Driver) Incidents() map[string]uint64 {
+	if d.live == nil {
+		return nil
+	}
+	return maps.Clone(d.live.publisher.Past().Incidents)
+}
+
+// Condition returns how the trace stands.
+func (d *Driver) Condition() *events.Condition {
+	m := d.live
+	if m == nil {
+		return nil
+	}
+	c := m.publisher.Condition(d.Checker.Ledger(), m.status.Resuming)
+	c.NotChecked = c.NotChecked || m.status.Unreadable
 	return c
 }
 
-// LiveLogs returns the logs of a live trace, and how many of their lines came too late to be put in order.
+// LiveLogs returns the logs, and how many of their lines came too late to be put in order.
 func (d *Driver) LiveLogs() (logs []LiveLog, late uint64) {
-	if d.live == nil || d.live.Logs == nil {
+	if d.live == nil || d.live.logs == nil {
 		return nil, 0
 	}
-	return d.live.Logs.Condition()
+	return d.live.logs.Health()
 }

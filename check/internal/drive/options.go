@@ -3,6 +3,7 @@ package drive
 import (
 	"github.com/tracecheck/tracecheck/adapters/kafkahistory"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/events"
 	"github.com/tracecheck/tracecheck/check/internal/userspec"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
@@ -28,7 +29,7 @@ type Options struct {
 	Note  func(text string)
 
 	// InputEvent gets the news of a live check that is about its input: what it follows, and what it cannot check. It may be nil.
-	InputEvent func(name string, e Event)
+	InputEvent func(name string, e events.Event)
 
 	// Progress is told how many of the files a stage of the sorting has dealt with. It may be nil.
 	Progress func(stage string, done, all int)

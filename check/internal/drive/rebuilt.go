@@ -37,23 +37,24 @@ const oneRebuild = time.Minute
 const whyOvertaken = "arrived after its cluster was built again"
 
 // passOver ignores a line of a cluster that another has replaced.
-func (t *Monitor) passOver(rec *ingest.Record, a *spec.Action, out adapters.Outcome) (adapters.Outcome, error) {
+func (m *Monitor) passOver(rec *ingest.Record, a *spec.Action, out adapters.Outcome) (adapters.Outcome, error) {
+	d := m.driver
 	afresh := decode.StartsAfresh(a)
-	if out.Verdict != adapters.Checked && !afresh || a.Server == spec.Nil || !t.trace.adapter.Printed {
+	if out.Verdict != adapters.Checked && !afresh || a.Server == spec.Nil || !d.trace.adapter.Printed {
 		return out, nil
 	}
-	g := t.trace.Groups.List[a.Group]
-	w := t.wipesOf(g.BaseName())
+	g := d.trace.Groups.List[a.Group]
+	w := m.wipesOf(g.BaseName())
 	wiped := afresh && w.acted.Has(a.Server)
 	w.acted.Add(a.Server)
 	if !wiped && w.latest.at == 0 {
 		return out, nil
 	}
-	at := t.clock.read()
+	at := d.clock.read()
 	if at == 0 {
 		return out, nil
 	}
-	newest := t.newest(g)
+	newest := d.trace.Groups.Get(g.BaseName(), g.Profile, g.Shows) // the group that has this name by now
 	if afresh {
 		w.see(wipe{at, a.Server, newest.Index, a.Lifetime == spec.Dissolves}, wiped)
 	}
@@ -67,16 +68,11 @@ func (t *Monitor) passOver(rec *ingest.Record, a *spec.Action, out adapters.Outc
 	var err error
 	if out.Verdict == adapters.Checked && !w.told {
 		w.told = true
-		err = t.quality(rec, adapters.RecordsMissing, fmt.Sprintf("lines of %s are not checked: they are older than the start of %s "+
+		err = d.quality(rec, adapters.RecordsMissing, fmt.Sprintf("lines of %s are not checked: they are older than the start of %s "+
 			"in a new cluster, and arrived after it; check the finished files, and the clocks", g.Label(a.Server), g.Label(w.border.server)))
 	}
 	a.Reset()
 	return adapters.Outcome{Verdict: adapters.Ignored, Why: whyOvertaken}, err
-}
-
-// newest returns the group that has the name of g by now.
-func (d *Driver) newest(g *spec.Group) *spec.Group {
-	return d.trace.Groups.Get(g.BaseName(), g.Profile, g.Shows)
 }
 
 // see takes a start without data. wiped says that its server has had some.
@@ -90,12 +86,12 @@ func (w *wipes) see(next wipe, wiped bool) {
 	}
 }
 
-func (d *heldFindings) wipesOf(group string) *wipes {
-	if d.wipes == nil {
-		d.wipes = map[string]*wipes{}
+func (m *Monitor) wipesOf(group string) *wipes {
+	if m.wipes == nil {
+		m.wipes = map[string]*wipes{}
 	}
-	if d.wipes[group] == nil {
-		d.wipes[group] = &wipes{}
+	if m.wipes[group] == nil {
+		m.wipes[group] = &wipes{}
 	}
-	return d.wipes[group]
+	return m.wipes[group]
 }

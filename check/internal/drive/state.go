@@ -5,7 +5,10 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/events"
+	"github.com/tracecheck/tracecheck/check/internal/leaders"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
+	"github.com/tracecheck/tracecheck/check/internal/unexplained"
 	"github.com/tracecheck/tracecheck/check/internal/userspec"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
@@ -31,17 +34,18 @@ type State struct {
 
 	Several bool // the file has had the lines of several servers, so it is a cluster by itself
 
-	Reigns    []*leaderTerm     // see [Driver.Leaders]
-	Incidents map[string]uint64 // see [Driver.Incidents]
-	Held      []*report.Finding // see [heldFindings]
-	Wipes     map[string]*wipes // see [Monitor.passOver]
-	Cluster   *merge.Saved      // for the logs of a cluster, in place of Decoder to Spot; otherwise nil
-	Carried   *carried          // of followed files; nil for other traces, and in the states of earlier releases
-	Key       *savedKey         // for a key of a topic; nil for other traces, and in the states of earlier releases
+	Reigns    []*leaders.Term      // see [Driver.Leaders]
+	Incidents map[string]uint64    // see [Driver.Incidents]
+	Held      []*report.Finding    // see [heldFindings]
+	Wipes     map[string]*wipes    // see [Monitor.passOver]
+	Cluster   *merge.Saved         // for the logs of a cluster, in place of Decoder to Spot; otherwise nil
+	Key       *savedKey            // for a key of a topic; nil for other traces, and in the states of earlier releases
+	Carried   *events.Saved        // nil in the states of earlier releases
+	Tallies   []*unexplained.Tally // of each log; the same
 
-	Reported []uint64 // see [Reported.Digests]; nil once the first lines cannot be checked again
+	Reported []uint64 // see [events.Seen.Digests]; nil once the first lines cannot be checked again
 
-	// Story is saved as it is in memory, so only the release that wrote it goes on from it. It is nil except for followed files.
+	// Story is saved as it is in memory, so only the release that wrote it goes on from it. Carried has its accidents.
 	Story *story.Watch `state:"build"`
 }
 
@@ -63,10 +67,9 @@ func (d *Driver) stateWith(l *decode.Decoder) *State {
 		Adapter: d.trace.adapter.Adapter, Decoder: l.Inner, Last: l.Last, Dated: l.Dated,
 		Checker: &checker, Report: d.Report, Bytes: d.Bytes, Reasons: d.reasons,
 	}
-	if d.live != nil {
-		s.Reigns, s.Held = d.live.reigns, d.live.held
-		s.Wipes = d.live.wipes
-		s.Incidents = d.live.incidents
+	if m := d.live; m != nil {
+		s.Reigns, s.Held, s.Wipes = m.leaders.Terms, m.held.findings, m.wipes
+		s.Incidents = m.publisher.Past().Incidents
 	}
 	return s
 }
@@ -88,28 +91,33 @@ func (t *Trace) Passed() int64 {
 
 // Resume continues from a state with the lines that follow it.
 func (s *State) Resume(r io.Reader, o Options) (*Trace, *Driver) {
-	src := ingest.Continue(r, s.Report.Trace, s.Report.Lines.Read)
-	lines := s.lines()
-	lines.Joined = s.Adapter.Printed
-	t := &Trace{Input: &decode.Stream{Source: src, Decoder: lines}, Name: s.Report.Trace, Groups: s.Report.Groups, adapter: ChoiceOf(s)}
+	t := Reopen(s, r)
 	d := NewDriver(t, o)
-	Restore(s, d, o)
+	d.restore(s, o)
 	return t, d
 }
 
-// ChoiceOf returns the adapter of a saved check.
-func ChoiceOf(s *State) *decode.Choice {
+// Reopen returns the trace of a single saved log, whose next lines r has.
+func Reopen(s *State, r io.Reader) *Trace {
+	src := ingest.Continue(r, s.Report.Trace, s.Report.Lines.Read)
+	lines := s.lines()
+	lines.Joined = s.Adapter.Printed
+	return Over(&decode.Stream{Source: src, Decoder: lines}, s.Report.Trace, s.Report.Groups, SavedAdapter(s))
+}
+
+// SavedAdapter returns the adapter of a saved check.
+func SavedAdapter(s *State) *decode.Choice {
 	return decode.WithHooks(&decode.Choice{Adapter: s.Adapter, How: s.Report.How}, userspec.ResumedFinisher(s.Decoder), nil)
 }
 
 func (s *State) lines() decode.Decoder {
-	l := decode.New(ChoiceOf(s), s.Decoder)
+	l := decode.New(SavedAdapter(s), s.Decoder)
 	l.Last, l.Dated = s.Last, s.Dated
 	return l
 }
 
-// Restore puts what was saved into a new driver.
-func Restore(s *State, d *Driver, o Options) {
+// restore puts what was saved into a new driver.
+func (d *Driver) restore(s *State, o Options) {
 	if s.Report.Version != o.Version { // even with the same types, its numbers may mean something else
 		s.Story = nil
 	}

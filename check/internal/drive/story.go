@@ -10,8 +10,8 @@ import (
 	"github.com/tracecheck/tracecheck/story"
 )
 
-// watch makes the story see the trace.
-func (d *Driver) watch(o Options) {
+// beginStory makes the story see the trace.
+func (d *Driver) beginStory(o Options) {
 	t, w := d.trace, story.New(d.clock.read)
 	w.Endless = o.Live
 	w.Printed = t.adapter.Printed
@@ -75,6 +75,3 @@ func (d *Driver) alarmForStory(rec *ingest.Record, rule *spec.Rule) {
 		d.story.Hear(&spec.Action{Ref: rec.Ref, Note: n}, nil)
 	}
 }
-
-// DropStory makes a new driver tell no story.
-func DropStory(d *Driver) { d.story, d.Checker.Watch = nil, nil }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/alias"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
@@ -30,12 +31,12 @@ type Trace struct {
 
 	backwards bool // the file is read from its end
 
-	aliases *Aliases // nil if no job opened it; a pointer keeps Trace comparable
-	err     error    // what ended the lines of a live trace, which its Input does not read
+	aliases *alias.List // nil if no job opened it; a pointer keeps Trace comparable
+	err     error       // what ended the lines of a live trace, which its Input does not read
 }
 
 // userNames returns the aliases of the trace's files.
-func (t *Trace) userNames() Aliases {
+func (t *Trace) userNames() alias.List {
 	if t.aliases == nil {
 		return nil
 	}
@@ -72,7 +73,7 @@ func OpenFile(in ingest.File, part *ingest.Part, given *decode.Choice) (*Trace, 
 			if err != nil {
 				return nil, err
 			}
-			return NewTraceOf(src, path, given)
+			return OpenSource(src, path, given)
 		}
 	}
 	src, err := decode.OpenPart(in, part, 0)
@@ -82,7 +83,7 @@ func OpenFile(in ingest.File, part *ingest.Part, given *decode.Choice) (*Trace, 
 	if part != nil && part.Name != "" {
 		path = part.Name
 	}
-	t, err := NewTraceOf(src, path, given)
+	t, err := OpenSource(src, path, given)
 	if err == nil && src.Backwards() {
 		t.backwards, t.files = true, "read backwards, because its newest line comes first"
 	}
@@ -96,11 +97,11 @@ func OpenReader(r io.Reader, name, file string, given *decode.Choice) (*Trace, e
 	if err != nil {
 		return nil, err
 	}
-	return NewTraceOf(src, file, given)
+	return OpenSource(src, file, given)
 }
 
-// NewTraceOf chooses the adapter, and tells it the path of the file, if there is one.
-func NewTraceOf(src *ingest.Source, file string, given *decode.Choice) (*Trace, error) {
+// OpenSource chooses the adapter, and tells it the path of the file, if there is one.
+func OpenSource(src *ingest.Source, file string, given *decode.Choice) (*Trace, error) {
 	a, err := decode.ChooseFor(src, given)
 	if err != nil {
 		src.Close()
@@ -112,10 +113,8 @@ func NewTraceOf(src *ingest.Source, file string, given *decode.Choice) (*Trace, 
 
 // NewTrace chooses the adapter for an open source. On failure it closes the source.
 func NewTrace(src *ingest.Source, given *decode.Choice) (*Trace, error) {
-	return NewTraceOf(src, "", given)
+	return OpenSource(src, "", given)
 }
-
-// What only this module may do with a trace is a function, since package check offers all its methods to other programs.
 
 // Over returns the trace of an input whose adapter is chosen.
 func Over(in decode.Input, name string, groups *spec.Groups, adapter *decode.Choice) *Trace {
@@ -136,27 +135,25 @@ func OpenMerged(servers []*roster.Server, name string, given *decode.Choice) (*T
 	return Over(c, name, groups, adapter), nil
 }
 
-// Complete gives a trace the data of Kafka's that belongs to it, if any, and the names by which the user knows its files.
-func Complete(t *Trace, data *kafka.Data, names Aliases) {
-	if data != nil {
-		t.data = data
-		t.files = strings.TrimPrefix(strings.Join(append([]string{t.files}, data.Describe()...), "; "), "; ")
-	}
-	if c, ok := t.Input.(*merge.Merge); ok { // it names its files in messages
-		c.Rename(names.In)
-	}
-	t.aliases = &names
-	t.Name, t.files = names.In(t.Name), names.In(t.files)
+// Circumstances are what the sorting of the files has found out about a trace.
+type Circumstances struct {
+	Data  *kafka.Data // of Kafka's that belongs to it; may be nil
+	Names alias.List  // by which the user knows its files
+	Doubt string      // why it must not pass; usually empty
 }
 
-// AdapterOf returns the adapter that reads a trace.
-func AdapterOf(t *Trace) *decode.Choice { return t.adapter }
-
-// ReadsBackwards reports whether the file of a trace is read from its end.
-func ReadsBackwards(t *Trace) bool { return t.backwards }
-
-// Withhold keeps a trace from passing, unless why is empty.
-func Withhold(t *Trace, why string) { t.doubt = why }
+// Attach gives an open trace its circumstances.
+func Attach(t *Trace, c Circumstances) {
+	if c.Data != nil {
+		t.data = c.Data
+		t.files = strings.TrimPrefix(strings.Join(append([]string{t.files}, c.Data.Describe()...), "; "), "; ")
+	}
+	if merged, ok := t.Input.(*merge.Merge); ok { // it names its files in messages
+		merged.Rename(c.Names.In)
+	}
+	t.aliases, t.doubt = &c.Names, c.Doubt
+	t.Name, t.files = c.Names.In(t.Name), c.Names.In(t.files)
+}
 
 // Flaws returns problems of the input as a whole, such as clock skew. Call it at the end.
 func (t *Trace) Flaws() []spec.Breach {

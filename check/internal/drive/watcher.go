@@ -2,6 +2,7 @@ package drive
 
 import (
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/events"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -27,7 +28,7 @@ type Watcher struct {
 	Found   func(*report.Finding) error
 	After   func() // after a line is checked, and a few times a second while a live trace waits for one
 
-	Event func(Event) // news of a live trace
+	Event func(events.Event) // news of a live trace
 
 	// Withdrawn is called if the pass ends without a result, because another one covers its lines.
 	Withdrawn func()
@@ -41,8 +42,8 @@ func (d *Driver) Watch(w Watcher) {
 	if w.Decoded != nil {
 		d.decoded = append(d.decoded, w.Decoded)
 	}
-	if w.Event != nil && d.live != nil {
-		d.live.events = append(d.live.events, w.Event)
+	if w.Event != nil {
+		d.events = append(d.events, w.Event)
 	}
 	if w.Withdrawn != nil {
 		d.withdrawn = append(d.withdrawn, w.Withdrawn)
@@ -81,9 +82,16 @@ func then[T any](first, second func(T) error) func(T) error {
 	}
 }
 
-// Withdraw tells the watchers that there will be no result.
-func Withdraw(d *Driver) {
+// withdraw tells the watchers that there will be no result.
+func (d *Driver) withdraw() {
 	for _, withdrawn := range d.withdrawn {
 		withdrawn()
+	}
+}
+
+// deliver gives the watchers an event.
+func (d *Driver) deliver(e events.Event) {
+	for _, watcher := range d.events {
+		watcher(e)
 	}
 }

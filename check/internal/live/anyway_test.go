@@ -160,7 +160,7 @@ func asFollowed(t *testing.T, files []inputtest.File) *outcome {
 		return nil
 	}
 	o := &outcome{}
-	j := New(inputs, NewFolders(nil, nil), Finished{})
+	j := New(inputs, nil, nil, Finished{})
 	c := newLiveCheck(o.options(), func(p drive.Pass) { p.Watch(drive.Watcher{Found: o.found}) }, true)
 	defer c.close()
 	require.NoError(t, j.loop(t.Context(), c, time.Now()))

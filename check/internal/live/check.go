@@ -2,12 +2,14 @@ package live
 
 import (
 	"cmp"
+	"context"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/events"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -24,11 +26,11 @@ type liveCheck struct {
 	several bool                                // there may be several logs, which are compared
 	keeps   int                                 // bytes of lines that all logs together may keep
 
-	feeds    []*feed
-	logs     []*liveLog
-	traces   []*liveTrace
-	reported *drive.Reported
-	now      time.Duration
+	feeds  []*feed
+	logs   []*liveLog
+	traces []*liveTrace
+	seen   *events.Seen
+	now    time.Duration
 
 	knowledge  int           // [knowledgeOf] the logs at the last plan
 	apart      string        // why the logs are not all one cluster
@@ -48,7 +50,7 @@ const (
 
 func newLiveCheck(o drive.Options, watch func(drive.Pass), several bool) *liveCheck {
 	o.Live, o.Lean = true, true
-	return &liveCheck{Options: o, watch: watch, acquit: func(string, *report.Report) {}, several: several && !o.Separate, keeps: keptBytes, reported: &drive.Reported{}}
+	return &liveCheck{Options: o, watch: watch, acquit: func(string, *report.Report) {}, several: several && !o.Separate, keeps: keptBytes, seen: &events.Seen{}}
 }
 
 // log returns the log of a feed that has a prefix.
@@ -204,10 +206,11 @@ const incidentDelay = 4 * hold
 func (c *liveCheck) idle() {
 	for _, t := range c.traces {
 		waits := t.isBehind() || t.merged != nil && t.merged.waits()
-		if t.MoreToCome = waits && c.now-t.caughtUp < incidentDelay; !t.MoreToCome {
+		if waits = waits && c.now-t.caughtUp < incidentDelay; !waits {
 			t.caughtUp = c.now
 		}
-		t.Idle()
+		unreadable := slices.ContainsFunc(t.logs, func(g *liveLog) bool { return g.feed.err != nil })
+		t.Idle(drive.Status{Resuming: t.resuming, Waiting: waits, Unreadable: unreadable})
 		if t.merged != nil {
 			t.merged.Shrink()
 		}
@@ -242,7 +245,7 @@ func (c *liveCheck) drain() error { return c.release(math.MaxInt64) }
 // abandon ends the traces without a result, because their lines are checked again.
 func (c *liveCheck) abandon() {
 	for _, t := range c.traces {
-		drive.Withdraw(t.Driver)
+		t.Withdraw()
 	}
 }
 
@@ -272,11 +275,13 @@ func (c *liveCheck) end(interrupted bool, began time.Time) (results []drive.Resu
 					continue
 				}
 				ended[t] = true
-				if err := c.finish(t, interrupted, interrupted && saved); err != nil {
+				result, err := c.finish(t, interrupted, interrupted && saved)
+				if err != nil {
 					return nil, err
 				}
 				if t == g.cluster || g.cluster == nil || t.knowsMoreThan(g.cluster) {
-					results = append(results, drive.ResultOf(t.Driver, began))
+					result.Took = time.Since(began)
+					results = append(results, result)
 				}
 			}
 		}
@@ -309,13 +314,13 @@ func (c *liveCheck) unread(f *feed) ([]drive.Result, error) {
 		return nil, err
 	}
 	g := f.order[0]
-	t, err := drive.NewTraceOf(g.text(g.keptLines()), f.Path, g.given)
+	t, err := drive.OpenSource(g.text(g.keptLines()), f.Path, g.given)
 	if err != nil {
 		return []drive.Result{c.unrecognised(g, err)}, nil
 	}
-	d := drive.NewDriver(t, c.Options)
-	err = d.Run()
-	return []drive.Result{drive.ResultOf(d, time.Now())}, err
+	kept := drive.Replay{Open: func() (*drive.Trace, error) { return t, nil }}
+	result, err := kept.Run(context.Background(), c.Options, func(drive.Pass) {})
+	return []drive.Result{result}, err
 }
 
 func (c *liveCheck) note(text string) {

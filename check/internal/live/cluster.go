@@ -149,7 +149,7 @@ func (t *liveTrace) release(due, now time.Duration) error {
 		if !ok {
 			return nil
 		}
-		if err := t.TakeMerged(&t.rec, &t.action, out); err != nil {
+		if err := t.Take(&t.rec, &t.action, out); err != nil {
 			return err
 		}
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// Folders finds the files that appear in followed folders.
-type Folders struct {
+// folders finds the files that appear in followed folders.
+type folders struct {
 	sources []Folder
 	skips   func(path string) bool // see [Finished]
 	known   map[string]bool        // every path that was looked at
@@ -37,9 +37,9 @@ type Folder struct {
 	Except []string // files and folders that the run writes itself
 }
 
-// NewFolders watches those of some paths that are folders. files are the ones that are known already.
-func NewFolders(sources []Folder, files []string) *Folders {
-	fs := &Folders{known: map[string]bool{}, skips: func(string) bool { return false }}
+// newFolders watches those of some paths that are folders. files are the ones that are known already.
+func newFolders(sources []Folder, files []string) *folders {
+	fs := &folders{known: map[string]bool{}, skips: func(string) bool { return false }}
 	for _, s := range sources {
 		if info, err := os.Stat(s.Path); err == nil && info.IsDir() {
 			fs.sources = append(fs.sources, s)
@@ -51,11 +51,8 @@ func NewFolders(sources []Folder, files []string) *Folders {
 	return fs
 }
 
-// Any reports whether there is a folder to watch.
-func (fs *Folders) Any() bool { return fs.sources != nil }
-
 // add reports whether a path is a new file, and not a known one under a new name.
-func (fs *Folders) add(path string) bool {
+func (fs *folders) add(path string) bool {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() {
 		return false
@@ -84,23 +81,21 @@ func firstBytes(path string) []byte {
 }
 
 // Excepts reports whether a path is one that the run writes itself.
-func (fs *Folders) Excepts(path string) bool {
-	return slices.ContainsFunc(fs.sources, func(s Folder) bool {
-		return slices.ContainsFunc(s.Except, func(own string) bool {
-			rel, err := filepath.Rel(absolute(own), absolute(path))
-			return err == nil && filepath.IsLocal(rel)
-		})
+func (f Folder) Excepts(path string) bool {
+	return slices.ContainsFunc(f.Except, func(own string) bool {
+		rel, err := filepath.Rel(absolute(own), absolute(path))
+		return err == nil && filepath.IsLocal(rel)
 	})
 }
 
 // appeared returns the new logs. A rotated piece of a followed file is none, because the file's tail reads it.
-func (fs *Folders) appeared(now time.Duration) (inputs []*Input) {
+func (fs *folders) appeared(now time.Duration) (inputs []*Input) {
 	if now-fs.looked < lookEvery {
 		return nil
 	}
 	fs.looked = now
 	for _, s := range fs.sources {
-		seen := func(path string) bool { return fs.known[filepath.Clean(path)] || fs.Excepts(path) }
+		seen := func(path string) bool { return fs.known[filepath.Clean(path)] || s.Excepts(path) }
 		paths, _ := ingest.Expand([]string{s.Path}, find.IsPartition, seen) // the next look may have more luck
 		for _, path := range paths {
 			head, err := pipe.HeadOf(path)

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
-	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/events"
 )
 
 // This file says what is followed, and which of it is not checked. Nobody stops a watcher to read its report.
@@ -32,12 +32,12 @@ func (j *Job) announce(c *liveCheck) {
 		names = append(names[:namedFiles], "and more")
 	}
 	if names != nil {
-		c.tell(j.Title(), drive.Event{Kind: drive.Following, Text: "following " + strings.Join(names, ", ")})
+		c.tell(j.Title(), events.Event{Kind: events.Following, Text: "following " + strings.Join(names, ", ")})
 	}
 }
 
 // tell passes on news of an input.
-func (c *liveCheck) tell(name string, e drive.Event) {
+func (c *liveCheck) tell(name string, e events.Event) {
 	if c.InputEvent != nil {
 		c.InputEvent(name, e)
 	}
@@ -46,10 +46,9 @@ func (c *liveCheck) tell(name string, e drive.Event) {
 // tellInputs says once what each trace consists of, and why a log is in none.
 func (c *liveCheck) tellInputs() {
 	for _, t := range c.traces {
-		t.Unreadable = slices.ContainsFunc(t.logs, func(g *liveLog) bool { return g.feed.err != nil })
 		if t.announced != t.Report.Trace && c.now-t.began >= settling && !t.Covered() {
 			t.announced = t.Report.Trace
-			c.tell(t.announced, drive.Event{Kind: drive.Checked, Text: "checking " + t.announced + " with adapter " + t.Report.Adapter})
+			c.tell(t.announced, events.Event{Kind: events.Checked, Text: "checking " + t.announced + " with adapter " + t.Report.Adapter})
 			for _, g := range t.logs {
 				c.withdrawUnknown(g, t)
 			}
@@ -58,7 +57,7 @@ func (c *liveCheck) tellInputs() {
 	for _, f := range c.feeds {
 		if f.err != nil && !f.toldErr {
 			f.toldErr = true
-			c.tell(f.Name, drive.Event{Kind: drive.NotChecked, Text: f.Name + " is not checked: " + f.err.Error()})
+			c.tell(f.Name, events.Event{Kind: events.NotChecked, Text: f.Name + " is not checked: " + f.err.Error()})
 		}
 		for _, g := range f.order {
 			c.tellUnknown(g)
@@ -84,14 +83,14 @@ func (c *liveCheck) tellUnknown(g *liveLog) {
 	}
 	if _, err := decode.Choose(head, nil); err != nil {
 		g.unchecked = true
-		c.tell(g.title(), drive.Event{Kind: drive.NotChecked, Text: g.title() + " is not checked: " + err.Error()})
+		c.tell(g.title(), events.Event{Kind: events.NotChecked, Text: g.title() + " is not checked: " + err.Error()})
 	}
 }
 
 // withdrawUnknown says that a log which nobody recognised is checked after all.
 func (c *liveCheck) withdrawUnknown(g *liveLog, t *liveTrace) {
 	if g.unchecked && g.title() != t.Report.Trace {
-		c.tell(g.title(), drive.Event{Kind: drive.Checked, Text: g.title() + " is recognised now"})
+		c.tell(g.title(), events.Event{Kind: events.Checked, Text: g.title() + " is recognised now"})
 	}
 	g.unchecked = false
 }
@@ -118,9 +117,9 @@ const maxResuming = 30 * hold
 // endResuming notes which saved traces have caught up.
 func (c *liveCheck) endResuming() {
 	for _, t := range c.traces {
-		if t.Resuming && t.isBehind() {
+		if t.resuming && t.isBehind() {
 			t.behind = c.now
 		}
-		t.Resuming = t.Resuming && c.now-t.behind <= hold+hold/2 && c.now-t.began < maxResuming
+		t.resuming = t.resuming && c.now-t.behind <= hold+hold/2 && c.now-t.began < maxResuming
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/events"
 	"github.com/tracecheck/tracecheck/check/internal/pipe"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
@@ -16,7 +17,7 @@ import (
 // no locks.
 type Job struct {
 	inputs   []*Input
-	folders  *Folders
+	folders  *folders
 	finished Finished
 }
 
@@ -43,15 +44,20 @@ type Finished struct {
 	Again func(ctx context.Context, o drive.Options, watch func(drive.Pass)) ([]drive.Result, error)
 }
 
-// New returns the job of some inputs, and of the files that appear in folders.
-func New(inputs []*Input, in *Folders, finished Finished) *Job {
-	in.skips = finished.Skips
-	return &Job{inputs: joinPieces(inputs), folders: in, finished: finished}
+// New returns the job of some inputs, and of the files that appear in folders. known are the files that are there already.
+// It returns nil if there is nothing to follow.
+func New(inputs []*Input, in []Folder, known []string, finished Finished) *Job {
+	watched := newFolders(in, known)
+	if inputs == nil && watched.sources == nil {
+		return nil
+	}
+	watched.skips = finished.Skips
+	return &Job{inputs: joinPieces(inputs), folders: watched, finished: finished}
 }
 
 // again checks pipes that have ended once more, as the files that they were copied to. Their order is known now, so
 // that decides what had to be left open. Only new findings are pending.
-func (j *Job) again(ctx context.Context, o drive.Options, watch func(drive.Pass), known *drive.Reported) ([]drive.Result, error) {
+func (j *Job) again(ctx context.Context, o drive.Options, watch func(drive.Pass), known *events.Seen) ([]drive.Result, error) {
 	results, err := j.finished.Again(ctx, o, watch)
 	for i := range results {
 		results[i].Pending = slices.DeleteFunc(slices.Clone(results[i].Pending), known.Has)
@@ -59,6 +65,7 @@ func (j *Job) again(ctx context.Context, o drive.Options, watch func(drive.Pass)
 	return results, err
 }
 
+// Title names the inputs.
 func (j *Job) Title() string {
 	var names []string
 	for _, in := range j.inputs {
@@ -85,7 +92,7 @@ func (j *Job) Run(ctx context.Context, o drive.Options, watch func(drive.Pass)) 
 	interrupted := ctx.Err() != nil
 	if !interrupted && j.copied() {
 		c.abandon()
-		return j.again(ctx, o, watch, c.reported)
+		return j.again(ctx, o, watch, c.seen)
 	}
 	return c.end(interrupted, began)
 }

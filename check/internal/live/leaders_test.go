@@ -10,6 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/events"
+	"github.com/tracecheck/tracecheck/check/internal/leaders"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -40,8 +42,8 @@ func hashicorpLines(lines ...string) (made []recordedLine) {
 // leaders returns the leader of each group for the metrics, with "none" for one that has none.
 func (s *simulation) leaders() (names []string) {
 	s.waitUntil(s.now + time.Minute)
-	for _, t := range s.traces {
-		t.Leaders(func(g *spec.Group, l drive.Leadership) { names = append(names, g.NameOf(l.Leader)) })
+	for _, d := range s.drivers {
+		d.Leaders(func(g *spec.Group, l leaders.Leadership) { names = append(names, g.NameOf(l.Leader)) })
 	}
 	return names
 }
@@ -83,7 +85,7 @@ func TestLeadersWithoutTerms(t *testing.T) {
 	r := load(t, "../../../samples/patroni/4.1-healthy/trace")
 	var elected []string
 	for _, e := range followed(t, r, r.lines).events {
-		if e.Kind == drive.Elected {
+		if e.Kind == events.Elected {
 			elected = append(elected, strings.TrimSuffix(e.Text, " is elected leader"))
 		}
 	}

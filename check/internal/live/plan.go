@@ -228,7 +228,7 @@ func (c *liveCheck) beginCluster(set []liveServer) error {
 		}
 	}
 	trace := drive.Over(cluster.Merge, roster.Title(servers), groups, adapter)
-	t := c.begin(drive.NewDriver(trace, c.Options), nil, nil)
+	t := c.begin(trace, adapter, nil, nil)
 	t.merged = cluster
 	for _, g := range logs {
 		c.join(t, g)
@@ -258,7 +258,7 @@ func (c *liveCheck) enlarge(t *liveTrace, set []liveServer) {
 			}
 			if q == nil {
 				roster.TieNames(t.Report.Groups, []*roster.Server{s.Server}, true)
-				q = cluster.addServer(s.Server, drive.AdapterOf(t.Trace()), t.Report.Groups, g.head)
+				q = cluster.addServer(s.Server, t.adapter, t.Report.Groups, g.head)
 			}
 			cluster.addLog(q, g, s.Heading(i))
 			c.join(t, g)

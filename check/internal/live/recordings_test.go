@@ -34,6 +34,7 @@ type recording struct {
 	wasOneFile bool              // so its lines name their servers
 	adapter    *decode.Choice
 	verdict    replay.Verdict // of the finished files
+	accidents  []string       // their kinds, in the story of those
 }
 
 type recordedLine struct {
@@ -144,7 +145,12 @@ func (r *recording) read(t *testing.T, j *find.Trace) {
 	if r.named != nil {
 		r.named = named
 	}
-	r.logs, r.adapter, r.verdict = slices.Sorted(maps.Keys(r.servers)), drive.AdapterOf(trace), d.Report.Summary.Verdict
+	r.logs, r.adapter, r.verdict = slices.Sorted(maps.Keys(r.servers)), j.Servers[0].Adapter(), d.Report.Summary.Verdict
+	for _, i := range d.Report.Story.Incidents {
+		if i.Kind.Accident() {
+			r.accidents = append(r.accidents, string(i.Kind))
+		}
+	}
 }
 
 // options returns those for the logs in a folder.

@@ -16,7 +16,7 @@ func TestInodeIsUsedAgain(t *testing.T) {
 	dir := t.TempDir()
 	first, renamed, next := filepath.Join(dir, "first.log"), filepath.Join(dir, "renamed.log"), filepath.Join(dir, "next.log")
 	require.NoError(t, os.WriteFile(first, []byte("old\n"), 0o600))
-	fs := NewFolders([]Folder{{Path: dir}}, []string{first})
+	fs := newFolders([]Folder{{Path: dir}}, []string{first})
 	require.NoError(t, os.Rename(first, renamed))
 	require.Empty(t, fs.appeared(lookEvery))
 

@@ -17,11 +17,13 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/events"
 	"github.com/tracecheck/tracecheck/check/internal/pipe"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/story"
 )
 
 var (
@@ -103,7 +105,7 @@ type witnessed struct {
 	reports []*report.Report
 	alarms  []string // violations that were printed as such, whatever the reports say later
 	notes   []string
-	events  []drive.Event
+	events  []events.Event
 }
 
 func (o *witnessed) found(f *report.Finding) error {
@@ -131,6 +133,7 @@ type simulation struct {
 	t        *testing.T
 	nextTick time.Duration
 	byName   map[string]*feed
+	drivers  []*drive.Driver // of the traces that still run
 }
 
 func newSimulation(t *testing.T, o drive.Options) *simulation {
@@ -138,7 +141,11 @@ func newSimulation(t *testing.T, o drive.Options) *simulation {
 	o.Note = func(text string) { s.notes = append(s.notes, text) }
 	o.Apart = o.Note
 	s.liveCheck = newLiveCheck(o, func(p drive.Pass) {
-		p.Watch(drive.Watcher{Found: s.witnessed.found, Event: func(e drive.Event) { s.events = append(s.events, e) }})
+		p.Watch(drive.Watcher{Found: s.witnessed.found, Event: func(e events.Event) { s.events = append(s.events, e) }})
+		s.drivers = append(s.drivers, p.Driver)
+		p.Watch(drive.Watcher{Withdrawn: func() {
+			s.drivers = slices.DeleteFunc(s.drivers, func(d *drive.Driver) bool { return d == p.Driver })
+		}})
 	}, true)
 	return s
 }
@@ -248,12 +255,18 @@ func keyedWithoutHeaders(t *testing.T, r *recording, lines []recordedLine) *witn
 	return throughKey(t, r, lines, nil)
 }
 
+// keyIdle is how often a key is asked for its events.
+const keyIdle = 10 * time.Second
+
 func throughKey(t *testing.T, r *recording, lines []recordedLine, servers map[string]string) *witnessed {
 	o := &witnessed{}
 	k := drive.NewKeyed(r.adapter, "key", drive.Options{})
-	k.Found = o.found
+	k.Watch(drive.Watcher{Found: o.found, Event: func(e events.Event) { o.events = append(o.events, e) }})
 	for i, l := range lines {
 		require.NoError(t, k.TakeFrom(servers[l.log], &ingest.Record{Data: l.text, Ref: ingest.MakeRef(0, uint64(i+1))}))
+		if i+1 == len(lines) || lines[i+1].at/keyIdle != l.at/keyIdle {
+			k.Idle()
+		}
 	}
 	require.NoError(t, k.Finish())
 	o.reports = append(o.reports, k.Report)
@@ -313,6 +326,11 @@ func (r *recording) judge(t *testing.T, arrived []recordedLine, got *witnessed) 
 	if r.verdict != replay.Violation {
 		require.Empty(t, got.alarms, "false alarm")
 		require.NotEqual(t, replay.Violation, verdict, "false alarm at the end")
+	}
+	for _, e := range got.events {
+		if story.IncidentKind(e.Incident).Accident() {
+			require.NotEmpty(t, r.accidents, "the finished files show no accident: %s", e.Text)
+		}
 	}
 	want := r.verdict
 	if len(arrived) < len(r.lines) && verdict != want {
@@ -495,7 +513,7 @@ func TestLateElection(t *testing.T) {
 		etcdLine("a", 1, 1, "became candidate at term 2"), etcdLine("a", 2, 1, "received MsgVoteResp from bbbbbbbbbbbbbbbb at term 2"),
 		etcdLine("a", 3, 1, "became leader at term 2"), etcdLine("b", 1, 10, "became candidate at term 3"),
 	}, false)
-	events := s.interrupt().events
-	require.Len(t, events, 2)
-	require.Equal(t, "b has lost its leader a of term 2", events[1].Text)
+	got := s.interrupt().events
+	require.Len(t, got, 2)
+	require.Equal(t, "b has lost its leader a of term 2", got[1].Text)
 }

@@ -79,7 +79,7 @@ func (c *liveCheck) save() {
 		case t.merged != nil:
 			state := t.clusterState()
 			if t.canBeginAgain() {
-				state.Cluster.Roster, state.Reported = t.merged.roster, c.reported.Digests()
+				state.Cluster.Roster, state.Reported = t.merged.roster, c.seen.Digests()
 			}
 			c.Store.SaveCluster(t.merged.id, state)
 		case f.tail != nil:
@@ -87,7 +87,7 @@ func (c *liveCheck) save() {
 			state.Spot, state.Older, state.Before = f.spot(), f.older, t.Report.Lines.Read-f.line
 			state.Several = t.logs[0].isCluster()
 			if c.mayJoin(t.logs[0]) && t.canBeginAgain() {
-				state.Reported = c.reported.Digests()
+				state.Reported = c.seen.Digests()
 			}
 			c.Store.Save(f.Path, state)
 		}
@@ -155,7 +155,7 @@ func (c *liveCheck) restoreClusters(inputs []*Input) error {
 }
 
 func (c *liveCheck) restoreCluster(id string, s *drive.State) {
-	saved, adapter := s.Cluster, drive.ChoiceOf(s)
+	saved, adapter := s.Cluster, drive.SavedAdapter(s)
 	cluster := &liveCluster{Merge: merge.NewGrowing(s.Report.Groups), id: id, roster: saved.Roster}
 	var logs []*liveLog
 	surveys := make([][]*roster.Log, len(saved.Servers))
@@ -174,9 +174,7 @@ func (c *liveCheck) restoreCluster(id string, s *drive.State) {
 		cluster.addLog(cluster.queues[saved.Logs[i].Server], g, 0)
 	}
 	cluster.Restore(saved)
-	d := drive.NewDriver(drive.Over(cluster.Merge, s.Report.Trace, s.Report.Groups, adapter), c.Options)
-	drive.Restore(s, d, c.Options)
-	t := c.begin(d, s, logs)
+	t := c.begin(drive.Over(cluster.Merge, s.Report.Trace, s.Report.Groups, adapter), adapter, s, logs)
 	t.merged = cluster
 	for _, g := range logs {
 		g.cluster = t
@@ -217,12 +215,11 @@ func (c *liveCheck) resume(f *feed) error {
 	}
 	f.resumed = g.cluster != nil || state != nil
 	if state != nil && (g.cluster == nil || g.hadOwn) {
-		g.aloneHas, g.adapter = state.Report.Lines.Read-state.Before, drive.ChoiceOf(state)
+		g.aloneHas, g.adapter = state.Report.Lines.Read-state.Before, drive.SavedAdapter(state)
 		if g.cluster == nil || g.aloneHas < f.line {
 			f.from, f.line, f.older = state.Spot, g.aloneHas, state.Older
 		}
-		trace, d := state.Resume(bytes.NewReader(nil), c.Options)
-		c.beginAlone(g, trace, d, state)
+		c.beginAlone(g, drive.Reopen(state, bytes.NewReader(nil)), state)
 	}
 	if f.resumed {
 		c.note(f.Name + ": continuing at line " + strconv.FormatUint(f.line+1, 10))

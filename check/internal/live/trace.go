@@ -14,15 +14,18 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// liveTrace is a trace whose lines a [liveCheck] pushes. It implements [drive.Pushed].
+// liveTrace is a trace whose lines a [liveCheck] pushes. It implements [drive.Logs].
 type liveTrace struct {
 	*drive.Monitor
-	logs   []*liveLog
-	single *decode.Stream // decodes the lines of a log that is checked alone; otherwise nil
-	merged *liveCluster   // nil for a log that is checked alone
-	rec    ingest.Record
-	action spec.Action
+	trace   *drive.Trace
+	adapter *decode.Choice
+	logs    []*liveLog
+	single  *decode.Stream // decodes the lines of a log that is checked alone; otherwise nil
+	merged  *liveCluster   // nil for a log that is checked alone
+	rec     ingest.Record
+	action  spec.Action
 
+	resuming  bool // see [drive.Status]
 	began     time.Duration
 	behind    time.Duration // while it is resuming: when a log last had unread lines
 	caughtUp  time.Duration // when its incidents were last told
@@ -43,10 +46,10 @@ func (t *liveTrace) isBehind() bool {
 	return slices.ContainsFunc(t.logs, func(g *liveLog) bool { return g.feed.behind })
 }
 
-// begin adds a trace.
-func (c *liveCheck) begin(d *drive.Driver, from *drive.State, logs []*liveLog) *liveTrace {
-	t := &liveTrace{Monitor: drive.NewMonitor(d, from, c.reported, c.watch), logs: logs, began: c.now, behind: c.now, caughtUp: c.now}
-	t.Logs = t
+// begin adds a trace, which may continue a saved one.
+func (c *liveCheck) begin(trace *drive.Trace, adapter *decode.Choice, from *drive.State, logs []*liveLog) *liveTrace {
+	t := &liveTrace{trace: trace, adapter: adapter, logs: logs, resuming: from != nil, began: c.now, behind: c.now, caughtUp: c.now}
+	t.Monitor = drive.Follow(drive.Followed{Trace: trace, From: from, Logs: t, Seen: c.seen}, c.Options, c.watch)
 	c.traces = append(c.traces, t)
 	return t
 }
@@ -54,7 +57,7 @@ func (c *liveCheck) begin(d *drive.Driver, from *drive.State, logs []*liveLog) *
 // drop ends a trace without a result, because another one has all its lines.
 func (c *liveCheck) drop(t *liveTrace) {
 	c.traces = slices.DeleteFunc(c.traces, func(other *liveTrace) bool { return other == t })
-	drive.Withdraw(t.Driver)
+	t.Withdraw()
 	if t.merged != nil && c.Store != nil {
 		c.Store.SaveCluster(t.merged.id, nil)
 	}
@@ -67,13 +70,13 @@ func (c *liveCheck) leaveAlone(g *liveLog) error {
 		return nil
 	}
 	lines := g.keptLines()
-	trace, err := drive.NewTraceOf(g.text(lines[:min(len(lines), decode.SniffLines)]), cmp.Or(g.prefix, g.feed.Path), g.adapter)
+	trace, err := drive.OpenSource(g.text(lines[:min(len(lines), decode.SniffLines)]), cmp.Or(g.prefix, g.feed.Path), g.adapter)
 	if err != nil {
 		g.feed.err = err
 		return nil
 	}
 	trace.Name = g.title()
-	c.beginAlone(g, trace, drive.NewDriver(trace, c.Options), nil)
+	c.beginAlone(g, trace, nil)
 	g.alone.Skip(g.dropped, "long before the first line that the adapter knows", ingest.MakeRef(0, 1))
 	for i := range g.kept {
 		if err := g.alone.push(&g.kept[i].Record); err != nil {
@@ -83,12 +86,12 @@ func (c *liveCheck) leaveAlone(g *liveLog) error {
 	return nil
 }
 
-func (c *liveCheck) beginAlone(g *liveLog, trace *drive.Trace, d *drive.Driver, from *drive.State) {
+func (c *liveCheck) beginAlone(g *liveLog, trace *drive.Trace, from *drive.State) {
 	single := trace.Input.(*decode.Stream)
 	if len(g.feed.older) > 0 {
 		trace.Input = rotated{single, g.feed.older}
 	}
-	g.alone = c.begin(d, from, []*liveLog{g})
+	g.alone = c.begin(trace, g.adapter, from, []*liveLog{g})
 	g.alone.single = single
 }
 
@@ -111,7 +114,7 @@ func (t *liveTrace) push(rec *ingest.Record) error {
 	defer t.locateCrash()
 	t.rec = *rec
 	out := t.single.Decode(&t.rec, &t.action)
-	if p := t.logs[0].survey; p != nil && !p.Mixed() && drive.AdapterOf(t.Trace()).Printed {
+	if p := t.logs[0].survey; p != nil && !p.Mixed() && t.adapter.Printed {
 		t.action.Flags |= spec.Ahead // the logs of its cluster may be yet to come
 	}
 	return t.Take(&t.rec, &t.action, out)
@@ -120,24 +123,23 @@ func (t *liveTrace) push(rec *ingest.Record) error {
 // locateCrash adds the position of the current line to a panic.
 func (t *liveTrace) locateCrash() {
 	if p := recover(); p != nil {
-		panic(drive.Crash{Value: p, At: t.Trace().Place(t.rec.Ref), Stack: debug.Stack()})
+		panic(drive.Crash{Value: p, At: t.trace.Place(t.rec.Ref), Stack: debug.Stack()})
 	}
 }
 
 // finish completes the report of a trace.
-func (c *liveCheck) finish(t *liveTrace, interrupted, saved bool) error {
+func (c *liveCheck) finish(t *liveTrace, interrupted, saved bool) (drive.Result, error) {
+	ending := drive.Ending{Interrupted: interrupted, Saved: saved}
 	for _, g := range t.logs {
-		t.Fail(g.feed.err)
-		if g.doubt != "" {
-			drive.Withhold(t.Trace(), g.doubt)
-		}
+		ending.Errors, ending.Doubt = append(ending.Errors, g.feed.err), cmp.Or(g.doubt, ending.Doubt)
 	}
-	if err := t.End(interrupted, saved); err != nil {
-		return err
+	result, err := t.End(ending)
+	if err != nil {
+		return result, err
 	}
 	if t.merged == nil {
 		c.acquit(t.logs[0].feed.Path, t.Report)
-		return nil
+		return result, nil
 	}
 	const undecided = "so some rules were left undecided; check the finished files"
 	why := ""
@@ -150,7 +152,7 @@ func (c *liveCheck) finish(t *liveTrace, interrupted, saved bool) error {
 		t.Report.Files += "; " + why
 		c.note(t.Report.Trace + ": " + why)
 	}
-	return nil
+	return result, nil
 }
 
 // knowsMoreThan reports whether the trace of a log has a finding that its cluster lacks. It remembers the lines from before
@@ -163,7 +165,7 @@ func (t *liveTrace) knowsMoreThan(cluster *liveTrace) bool {
 	})
 }
 
-func (t *liveTrace) Condition() (logs []drive.LiveLog, late uint64) {
+func (t *liveTrace) Health() (logs []drive.LiveLog, late uint64) {
 	for _, g := range t.logs {
 		if g.cluster != nil && g.cluster != t {
 			continue

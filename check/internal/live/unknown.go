@@ -2,6 +2,7 @@ package live
 
 import (
 	"github.com/tracecheck/tracecheck/check/internal/drive"
+	"github.com/tracecheck/tracecheck/check/internal/events"
 	"github.com/tracecheck/tracecheck/check/internal/unexplained"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
@@ -11,7 +12,7 @@ import (
 // unknownLog counts the warnings and errors of a log while no adapter recognises it. It has no story, so nothing explains any.
 type unknownLog struct {
 	tally unexplained.Tally
-	news  drive.WarningNews
+	news  events.Warnings
 }
 
 // countWarning shows a line to the tally of a log that has no adapter so far.
@@ -44,7 +45,7 @@ func (g *liveLog) place(ref spec.Ref) report.Position {
 // tellWarnings passes on the new warnings and errors of a log, once the watchers know that it is not checked.
 func (c *liveCheck) tellWarnings(g *liveLog) {
 	if logs := g.warnings(); logs != nil && g.unchecked {
-		g.unknown.news.Tell(logs, g.place, func(_ uint64, e drive.Event) { c.tell(g.title(), e) })
+		g.unknown.news.Tell(logs, g.place, func(_ uint64, e events.Event) { c.tell(g.title(), e) })
 	}
 }
 

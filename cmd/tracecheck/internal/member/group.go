@@ -33,6 +33,10 @@ type Settings struct {
 	Found func(*report.Report, *report.Finding) error // for each finding that no member has reported yet
 	End   func(*report.Report) error                  // for each key, at the end
 	Log   io.Writer                                   // gets news of the consumer group, and the summary
+
+	// Both are nil if nobody waits for events.
+	Event func(trace string, e check.Event)
+	Tick  func() // called about once a second
 }
 
 // Outcome is what a member knows beyond the reports of its keys.
@@ -88,6 +92,7 @@ func Run(ctx context.Context, s Settings) (Outcome, error) {
 	if err != nil {
 		return Outcome{}, check.OptionError{Err: fmt.Errorf("%s: %w", u.Name, err)}
 	}
+	g.publish(u.Name, check.Event{Kind: check.Following, Text: fmt.Sprintf("following %s as a member of group %s", u.Name, u.Group)})
 	<-ctx.Done()
 	m.leave() // waits until every partition is saved
 	if g.crash != nil {

@@ -37,10 +37,19 @@ const (
 // activate adds a key to those in memory.
 func (s *share) activate(key string, d *check.Keyed, next uint64, size int) *keyed {
 	k := &keyed{Keyed: d, key: key, next: next}
-	d.Found = func(f *report.Finding) error { return saved.ReportOnce(s.kept, key, d.Report, f, s.run.print) }
+	d.Watch(check.Watcher{
+		Found: func(f *report.Finding) error { return s.reportOnce(k, f) },
+		Event: func(e check.Event) { s.run.publish(d.Report.Trace, e) },
+	})
+	d.Begin()
 	k.place, s.active[key] = s.recent.PushBack(k), k
 	s.resize(k, size)
 	return k
+}
+
+// reportOnce prints a finding, unless the store has it.
+func (s *share) reportOnce(k *keyed, f *report.Finding) error {
+	return saved.ReportOnce(s.kept, k.key, k.Report, f, s.run.print)
 }
 
 // resize updates the memory estimate, given the size of the key's state in bytes.
@@ -81,6 +90,7 @@ func (s *share) freeze(k *keyed) bool {
 	if !k.changed {
 		return true
 	}
+	k.Idle() // the state must know what was published, and an idle key publishes nothing
 	frozen, err := s.states.Freeze(s.buffer[:0], k.State())
 	if err != nil {
 		k.sizedAt = k.Report.Lines.Read

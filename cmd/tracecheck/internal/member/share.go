@@ -40,6 +40,8 @@ type share struct {
 	took           time.Time  // when that record was read
 	dirty          bool       // something has changed since the last save
 	skippedRecords skippedRecords
+	unknown        map[string]*unknownKey // by key; see events.go
+	published      time.Time              // when the keys were last asked for their events
 
 	// The keys in memory, see idle.go.
 	active       map[string]*keyed
@@ -78,7 +80,7 @@ func (g *groupRun) loadShare(ctx context.Context, number, budget int) (*share, e
 	}
 	s := &share{
 		given: given, states: states, run: g, number: number, kept: kept, next: kept.Next, saved: kept.Next, dirty: kept.Upgraded,
-		active: make(map[string]*keyed), budget: budget,
+		active: make(map[string]*keyed), budget: budget, unknown: make(map[string]*unknownKey),
 	}
 	for _, key := range kept.Keys() { // to find damage now, and to count idle keys in the metrics
 		k, err := s.thaw(key)
@@ -113,7 +115,7 @@ func (s *share) reportHeldBack(k *keyed) error {
 		return nil
 	}
 	for _, f := range k.Report.Findings {
-		if err := k.Found(f); err != nil { // it skips those that the store has
+		if err := s.reportOnce(k, f); err != nil {
 			return err
 		}
 	}
@@ -183,14 +185,15 @@ func (s *share) begin(rec *ingest.Record) (*keyed, error) {
 		s.skippedRecords.add(check.WhyBlank, s.next)
 		return nil, nil
 	}
+	key := string(rec.Key)
 	a, err := check.Choose([][]byte{rec.Data}, s.given)
 	if err != nil {
+		s.noteUnknown(key, err)
 		s.skippedRecords.add(whyUnknown, s.next)
 		return nil, nil
 	}
-	key := string(rec.Key)
-	title := fmt.Sprintf("%s key %q", s.run.Topic.Partition(s.number), key)
-	k := s.activate(key, check.NewKeyed(a, title, s.run.options), 0, newKeySize)
+	k := s.activate(key, check.NewKeyed(a, s.title(key), s.run.options), 0, newKeySize)
+	s.announce(k)
 	if s.kept.Lost(key) {
 		err = k.Take(&ingest.Record{Ref: rec.Ref, Flaws: ingest.Lost, Aside: "the saved state of this key is damaged, so its earlier records are missing"})
 	}
@@ -221,6 +224,11 @@ func (s *share) measure() *metrics.Snapshot {
 			next.Skipped(n, 0)
 		}
 	}
+	for _, u := range s.unknown {
+		if u.published {
+			next.Unchecked()
+		}
+	}
 	for _, key := range slices.Sorted(maps.Keys(s.active)) {
 		next.Add(s.active[key].Driver, key)
 	}
@@ -230,7 +238,7 @@ func (s *share) measure() *metrics.Snapshot {
 // maintainEvery is how often a share checks whether a snapshot or a save is due.
 const maintainEvery = 100 * time.Millisecond
 
-// maintain updates the metrics and saves the share at intervals.
+// maintain publishes the events, updates the metrics and saves the share at intervals.
 func (s *share) maintain(ctx context.Context, gen *generation) error {
 	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
@@ -241,6 +249,7 @@ func (s *share) maintain(ctx context.Context, gen *generation) error {
 			return nil
 		case <-tick.C:
 		}
+		s.publishIfDue()
 		if s.metrics != nil && s.metrics.Due() {
 			s.metrics.Publish(s.measure())
 		}

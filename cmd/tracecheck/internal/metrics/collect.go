@@ -9,7 +9,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/internal/oldnames"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -132,9 +131,7 @@ func (m *Trace) collect(to chan<- prometheus.Metric) {
 	for kind, n := range now.incidents {
 		counter(incidentsDesc, n, kind)
 	}
-	if c := now.condition; c != nil {
-		collectCondition(c, gauge, counter)
-	}
+	now.collectCondition(gauge, counter)
 	for _, s := range now.servers {
 		gauge(nameDesc, 1, s.group, s.server, s.name)
 		if s.state.Has&spec.HasTerm != 0 {
@@ -146,15 +143,17 @@ func (m *Trace) collect(to chan<- prometheus.Metric) {
 	}
 }
 
-func collectCondition(c *check.Condition, gauge func(*prometheus.Desc, float64, ...string), counter func(*prometheus.Desc, uint64, ...string)) {
-	gauge(uncheckedDesc, oneIf(c.NotChecked))
-	gauge(silentDesc, time.Since(c.LastLine).Seconds())
-	gauge(silenceDesc, c.SilenceLimit.Seconds())
-	counter(warningsDesc, c.Warnings)
-	for kind, n := range c.Accidents {
+func (s *Snapshot) collectCondition(gauge func(*prometheus.Desc, float64, ...string), counter func(*prometheus.Desc, uint64, ...string)) {
+	gauge(uncheckedDesc, oneIf(s.unchecked > 0))
+	if c := s.quietest; c != nil {
+		gauge(silentDesc, time.Since(c.LastLine).Seconds())
+		gauge(silenceDesc, c.SilenceLimit.Seconds())
+	}
+	counter(warningsDesc, s.warnings)
+	for kind, n := range s.accidents {
 		counter(accidentsDesc, n, kind)
 	}
-	if d := c.Data; d != nil {
+	if d := s.data; s.withData > 0 {
 		gauge(recordsDesc, float64(d.Committed), "yes")
 		gauge(recordsDesc, float64(d.Doubtful), "maybe")
 		gauge(recordsDesc, float64(d.Uncommitted), "no")

@@ -146,11 +146,11 @@ func (t *Trace) refresh(d *check.Driver) {
 	if condition != nil && condition.Resuming {
 		return
 	}
-	next := &Snapshot{trace: report.Plain(d.Report.Trace), read: time.Now(), incidents: d.Incidents(), condition: condition}
+	next := &Snapshot{trace: report.Plain(d.Report.Trace), read: time.Now()}
 	next.logs, next.late = d.LiveLogs()
 	next.Add(d, "")
-	if next.condition != nil {
-		next.read = next.condition.LastLine
+	if condition != nil {
+		next.read = condition.LastLine
 	} else if was := t.now.Load(); was != nil && was.lines() == next.lines() {
 		next.read = was.read
 	}

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -26,8 +27,12 @@ type Snapshot struct {
 	logs                  []check.LiveLog
 	late                  uint64
 	leaders               []leaderNow
-	incidents             map[string]uint64 // by kind
-	condition             *check.Condition  // nil unless the trace is live
+	incidents, accidents  map[string]uint64 // by kind
+	warnings              uint64
+	unchecked             int                 // traces that cannot be read, or are not understood
+	data                  check.DataCondition // of all traces
+	withData              int                 // how many are about Kafka's partitions
+	quietest              *check.Condition    // of the trace that is nearest to its limit of silence; nil if none has one
 }
 
 type brokenRule struct {
@@ -57,6 +62,35 @@ func (s *Snapshot) Tally(d *check.Driver, sign int) {
 	s.groups += sign * d.Checker.Groups()
 	d.Broken(func(r *spec.Rule, sure, open uint64) { s.broken = count(s.broken, r, by*sure, by*open) })
 	d.Checker.Standings(func(*spec.Group, spec.ID, spec.State) { s.left += sign })
+	s.incidents = addCounts(s.incidents, d.Incidents(), by)
+	c := d.Condition()
+	if c == nil {
+		return
+	}
+	s.accidents = addCounts(s.accidents, c.Accidents, by)
+	s.warnings += by * c.Warnings
+	if c.NotChecked {
+		s.unchecked += sign
+	}
+	if data := c.Data; data != nil {
+		s.withData += sign
+		s.data.Committed += by * data.Committed
+		s.data.Doubtful += by * data.Doubtful
+		s.data.Uncommitted += by * data.Uncommitted
+		s.data.Unclean += by * data.Unclean
+		s.data.AtRisk += by * data.AtRisk
+	}
+}
+
+// addCounts adds each count, times a factor, to sums, which may be nil.
+func addCounts(sums, counts map[string]uint64, factor uint64) map[string]uint64 {
+	for name, n := range counts {
+		if sums == nil {
+			sums = map[string]uint64{}
+		}
+		sums[name] += factor * n
+	}
+	return sums
 }
 
 func (s *Snapshot) lines() uint64 { return s.checked + s.ignored + s.unrecognised + s.damaged }
@@ -64,6 +98,10 @@ func (s *Snapshot) lines() uint64 { return s.checked + s.ignored + s.unrecognise
 // Add adds one trace and shows its servers. Name goes before the names of its groups; it is empty for a single trace.
 func (s *Snapshot) Add(d *check.Driver, name string) {
 	s.Tally(d, +1)
+	silentFrom := func(c *check.Condition) time.Time { return c.LastLine.Add(c.SilenceLimit) }
+	if c := d.Condition(); c != nil && c.SilenceLimit > 0 && (s.quietest == nil || silentFrom(c).Before(silentFrom(s.quietest))) {
+		s.quietest = c
+	}
 	d.Checker.Standings(func(g *spec.Group, id spec.ID, state spec.State) {
 		if len(s.servers) == shownServers {
 			return
@@ -103,8 +141,12 @@ func count(list []brokenRule, r *spec.Rule, sure, open uint64) []brokenRule {
 func (s *Snapshot) Continued(trace string, read time.Time) *Snapshot {
 	next := *s
 	next.trace, next.read, next.broken = trace, read, slices.Clone(s.broken)
+	next.incidents, next.accidents = maps.Clone(s.incidents), maps.Clone(s.accidents)
 	return &next
 }
+
+// Unchecked counts a trace that has no driver, because no adapter recognises it.
+func (s *Snapshot) Unchecked() { s.unchecked++ }
 
 // Skipped counts lines that belong to no driver.
 func (s *Snapshot) Skipped(ignored, unrecognised uint64) {

@@ -38,24 +38,66 @@ type writtenLine struct {
 type recording struct {
 	logs  []string // relative to its folder
 	lines []writtenLine
+
+	servers map[string]string // by log, as --node names them
+	spec    []string          // the paths of --spec and of its mapping, which may be empty; nil without it
+}
+
+// readArguments takes the flags that a sample needs from the file beside it.
+func (r *recording) readArguments(t *testing.T, folder string) {
+	text, _ := os.ReadFile(filepath.Join(folder, "arguments")) // most have none
+	words := strings.Fields(string(text))
+	r.servers = map[string]string{}
+	for i, word := range words {
+		switch {
+		case word == "--node":
+			server, log, _ := strings.Cut(words[i+1], "=")
+			r.servers[log] = server
+		case word == "--spec":
+			r.spec = []string{filepath.Join(folder, words[i+1]), ""}
+		case word == "-m" && r.spec != nil:
+			r.spec[1] = filepath.Join(folder, words[i+1])
+		case strings.HasPrefix(word, "-"):
+			t.Fatalf("the test does not know %s", word)
+		}
+	}
+}
+
+// options returns those for the logs of the recording in a folder.
+func (r *recording) options(t *testing.T, folder string) (o check.Options) {
+	o.Servers = map[string]string{}
+	for log, server := range r.servers {
+		o.Servers[filepath.Join(folder, log)] = server
+	}
+	if r.spec != nil {
+		var err error
+		o.Spec, err = check.ReadSpecification(r.spec[0], r.spec[1], "")
+		require.NoError(t, err)
+	}
+	return o
 }
 
 // readRecording returns nil unless a file or folder is one trace of text logs, with so many lines at most.
 func readRecording(t *testing.T, path string, most int) *recording {
-	if _, err := os.Stat(filepath.Join(filepath.Dir(path), "arguments")); err == nil {
-		return nil
+	r := &recording{}
+	r.readArguments(t, filepath.Dir(path))
+	o := r.options(t, filepath.Dir(path))
+	o.Serial = true
+	if o.Spec != nil {
+		if _, err := o.Spec.Choice(nil); err != nil {
+			t.Skip("it cannot be followed: ", err)
+		}
 	}
-	batch, err := check.Gather(t.Context(), []check.Source{{Path: path}}, check.Options{Serial: true})
+	batch, err := check.Gather(t.Context(), []check.Source{{Path: path}}, o)
 	require.NoError(t, err)
 	defer batch.Close()
 	if len(batch.Jobs) != 1 {
 		return nil
 	}
-	var r *recording
 	ctx, enough := context.WithCancel(t.Context())
 	defer enough()
 	for results, err := range batch.Run(ctx, func(p check.Pass) {
-		r = &recording{}
+		r.logs, r.lines = nil, nil
 		p.Watch(check.Watcher{Line: func(rec *ingest.Record) error {
 			at := p.Trace.Place(rec.Ref)
 			if at.Unit != "" || len(r.lines) == most {
@@ -70,7 +112,7 @@ func readRecording(t *testing.T, path string, most int) *recording {
 		}})
 	}) {
 		require.NoError(t, err)
-		if ctx.Err() != nil || results[0].Report.Adapter == "" || len(r.lines) < 10 {
+		if ctx.Err() != nil || results[0].Report.Adapter == "" || len(r.lines) < 2 {
 			return nil
 		}
 	}
@@ -79,10 +121,12 @@ func readRecording(t *testing.T, path string, most int) *recording {
 
 // watcher is check --follow --state on a virtual clock.
 type watcher struct {
-	t      *testing.T
-	folder string
-	logs   []string
-	stop   func()
+	t       *testing.T
+	folder  string
+	logs    []string
+	of      *recording
+	version string // of the next run
+	stop    func()
 
 	told    []string // findings and events, over all its runs
 	drivers []*check.Driver
@@ -90,7 +134,7 @@ type watcher struct {
 }
 
 func newWatcher(t *testing.T, r *recording) *watcher {
-	w := &watcher{t: t, folder: t.TempDir()}
+	w := &watcher{t: t, folder: t.TempDir(), of: r}
 	for _, name := range r.logs {
 		path := filepath.Join(w.folder, name)
 		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
@@ -119,13 +163,16 @@ func (w *watcher) note(list *[]string, values ...any) {
 }
 
 func (w *watcher) start() {
-	files := &Files{Folder: filepath.Join(w.folder, "state"), Warn: func(text string) { w.t.Error(text) }}
+	o := w.of.options(w.t, w.folder)
+	o.Version = w.version
+	files := &Files{Folder: filepath.Join(w.folder, "state"), Settings: Settings{Options: o}, Warn: func(text string) { w.t.Error(text) }}
 	var sources []check.Source
 	for _, path := range w.logs {
 		sources = append(sources, check.Source{Path: path, Live: true})
 	}
 	ctx, cancel := context.WithCancel(w.t.Context())
-	batch, err := check.Gather(ctx, sources, check.Options{Store: files.Store()})
+	o.Store = files.Store()
+	batch, err := check.Gather(ctx, sources, o)
 	require.NoError(w.t, err)
 	done := make(chan struct{})
 	w.drivers, w.ended = nil, nil
@@ -240,6 +287,35 @@ func TestNameOfOldCluster(t *testing.T) {
 	require.Equal(t, play(t, r, cuts, false).ended, play(t, r, cuts, true).ended)
 }
 
+// TestUpgradeResolvesNoAlert: a new release cannot go on with the story of the old one. Its counters, its verdict and the accident
+// in its report are the same nonetheless.
+func TestUpgradeResolvesNoAlert(t *testing.T) {
+	warmUp(t)
+	r := readRecording(t, "../../../../story/testdata/recordings/etcd-forced", 100_000)
+	noise := writtenLine{text: fmt.Appendf(nil, `{"level":"info","msg":"%0100000d"}`, 0)}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWatcher(t, r)
+		w.write(append(r.lines, slices.Repeat([]writtenLine{noise}, 50)...)) // so the cluster cannot begin again
+		run := func(version string) []string {
+			w.version = version
+			w.start()
+			time.Sleep(partTime)
+			synctest.Wait()
+			w.count(w.drivers[0])
+			w.stop()
+			return w.ended
+		}
+		old, told := run("old"), len(w.told)
+		accident := slices.IndexFunc(old, func(line string) bool { return strings.Contains(line, "was forced") })
+		require.NotEqual(t, -1, accident, old)
+		upgraded := run("new")
+		require.Contains(t, upgraded, old[accident])
+		isIncident := func(line string) bool { return !slices.Contains(upgraded, line) && strings.HasSuffix(line, ".\n") }
+		require.Equal(t, slices.DeleteFunc(old, isIncident), upgraded, "only the other incidents may be missing")
+		require.Len(t, w.told, told)
+	})
+}
+
 // TestRestartChangesNothing stops the watcher at random lines of each recording, and starts it again. Its findings, events,
 // incidents and counters must be those of one that ran throughout.
 func TestRestartChangesNothing(t *testing.T) {
@@ -266,7 +342,7 @@ func TestRestartChangesNothing(t *testing.T) {
 			}
 			for seed := range *restartSeeds {
 				random := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE([]byte(name))), uint64(seed)))
-				cuts := random.Perm(len(r.lines) - 1)[:4]
+				cuts := random.Perm(len(r.lines) - 1)[:min(4, len(r.lines)-1)]
 				for k := range cuts {
 					cuts[k]++
 				}

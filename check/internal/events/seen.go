@@ -1,4 +1,4 @@
-package drive
+package events
 
 import (
 	"fmt"
@@ -9,34 +9,34 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// Reported is what watchers have been given, and by which trace. Lines that are checked a second time do not repeat it. Nil
-// remembers nothing.
-type Reported struct {
+// Seen is the findings and events that watchers have been given, and by which trace. Lines that are checked a second time,
+// as when a log joins its cluster, do not repeat them. Nil remembers nothing.
+type Seen struct {
 	young, old map[uint64]int // the number of the trace, by the digest of the key
 	traces     int            // how many have been numbered, from 1
 }
 
-// reportedKey identifies a finding or an event.
-type reportedKey struct {
+// key identifies a finding or an event.
+type key struct {
 	what string
 	at   report.Position
 	open bool
 }
 
-func findingKey(f *report.Finding) reportedKey { return reportedKey{f.Rule.ID, f.Pos, f.Open} }
+func findingKey(f *report.Finding) key { return key{f.Rule.ID, f.Pos, f.Open} }
 
 // digest is the same in every process, because saved states hold it.
-func (k reportedKey) digest() uint64 {
+func (k key) digest() uint64 {
 	h := fnv.New64a()
 	fmt.Fprintf(h, "%q %q %d %t", k.what, k.at.Source, k.at.Line, k.open)
 	return h.Sum64()
 }
 
-// maxReported bounds the memory of an endless run.
-const maxReported = 1 << 13
+// maxSeen bounds the memory of an endless run.
+const maxSeen = 1 << 13
 
-// enrol numbers a new trace, which has reported some digests before a restart.
-func (r *Reported) enrol(digests []uint64) (trace int) {
+// register numbers a new trace, which has reported some digests before a restart.
+func (r *Seen) register(digests []uint64) (trace int) {
 	if r == nil {
 		return 0
 	}
@@ -48,7 +48,7 @@ func (r *Reported) enrol(digests []uint64) (trace int) {
 }
 
 // by returns the number of the trace that has reported something, or 0.
-func (r *Reported) by(digest uint64) int {
+func (r *Seen) by(digest uint64) int {
 	if trace := r.young[digest]; trace != 0 {
 		return trace
 	}
@@ -56,14 +56,14 @@ func (r *Reported) by(digest uint64) int {
 }
 
 // add reports whether something is news. One line may break a rule twice, so a trace may repeat itself.
-func (r *Reported) add(digest uint64, trace int) bool {
+func (r *Seen) add(digest uint64, trace int) bool {
 	if r == nil {
 		return true
 	}
 	if first := r.by(digest); first != 0 {
 		return first == trace
 	}
-	if r.young == nil || len(r.young) == maxReported {
+	if r.young == nil || len(r.young) == maxSeen {
 		r.old, r.young = r.young, map[uint64]int{}
 	}
 	r.young[digest] = trace
@@ -71,9 +71,9 @@ func (r *Reported) add(digest uint64, trace int) bool {
 }
 
 // Has reports whether watchers have been given a finding.
-func (r *Reported) Has(f *report.Finding) bool { return r.by(findingKey(f).digest()) != 0 }
+func (r *Seen) Has(f *report.Finding) bool { return r.by(findingKey(f).digest()) != 0 }
 
 // Digests returns what a saved state must remember if its lines may be checked a second time.
-func (r *Reported) Digests() []uint64 {
+func (r *Seen) Digests() []uint64 {
 	return append(slices.Sorted(maps.Keys(r.old)), slices.Sorted(maps.Keys(r.young))...)
 }

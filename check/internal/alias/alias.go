@@ -1,25 +1,25 @@
-package drive
+// Package alias gives temporary files, such as the copies of pipes, the names that the user knows.
+package alias
 
 import (
 	"slices"
 	"strings"
 )
 
-// Aliases give temporary files, such as the copies of pipes, the names that the user knows. All that is reported about a
-// job passes through them.
-type Aliases []alias
+// List is the aliases of one run. All that is reported about a job passes through it.
+type List []alias
 
 // alias is the name of a file, or of a folder and so the beginning of the names of all that it holds.
 type alias struct{ path, name string }
 
 // Add adds an alias. Longer paths come first, because /dev/fd/6 is the beginning of /dev/fd/63.
-func (a *Aliases) Add(path, name string) {
+func (a *List) Add(path, name string) {
 	*a = append(*a, alias{path, name})
 	slices.SortStableFunc(*a, func(x, y alias) int { return len(y.path) - len(x.path) })
 }
 
 // In replaces the paths in a text.
-func (a Aliases) In(text string) string {
+func (a List) In(text string) string {
 	for _, alias := range a {
 		text = strings.ReplaceAll(text, alias.path, alias.name)
 	}
@@ -27,7 +27,7 @@ func (a Aliases) In(text string) string {
 }
 
 // InError replaces the paths in the text of an error, which may be nil.
-func (a Aliases) InError(err error) error {
+func (a List) InError(err error) error {
 	if len(a) == 0 || err == nil {
 		return err
 	}

@@ -1,10 +1,11 @@
-package drive
+package events
 
 import (
 	"fmt"
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/loss"
+	"github.com/tracecheck/tracecheck/spec/partitions"
 )
 
 // DataCondition is what the lines so far show of Kafka's records.
@@ -15,38 +16,36 @@ type DataCondition struct {
 	AtRisk  uint64 // those after which a broker that is away may hold the only copy
 }
 
-// tellLosses passes on the losses and unclean elections that are new. A loss is told again if it turns out to be worse.
-func (t *Monitor) tellLosses() {
-	ledger := t.Checker.Ledger()
-	if t.data != nil && ledger.Seen() == t.accounted {
+// Losses publishes the losses and unclean elections that are new. A loss is published again if it turns out to be worse.
+func (p *Publisher) Losses(ledger *partitions.Ledger) {
+	if ledger.Seen() == p.accounted {
 		return
 	}
-	ledger.Forget()
+	p.accounted = ledger.Seen()
 	account := ledger.Account()
 	if account == nil {
 		return
 	}
-	t.data, t.accounted = sumUp(account), ledger.Seen()
+	p.data, p.summed = sumUp(account), ledger.Seen()
 	for _, e := range account.Elections {
 		// The weight grows once a line shows who may hold the only copy.
 		key := fmt.Sprint(UncleanElection, " ", e.Of, " ", e.Epoch, " ", e.Leader)
-		t.tellData(key, 1+uint64(len(e.Holders)), e.Ref, Event{Kind: UncleanElection, Text: e.Message, Next: loss.Rescue(e)})
+		p.publishData(key, 1+uint64(len(e.Holders)), e.Ref, Event{Kind: UncleanElection, Text: e.Message, Next: loss.Rescue(e)})
 	}
 	for i := range account.Losses {
 		l := &account.Losses[i]
 		key := fmt.Sprint(Loss, " ", l.Of, " ", l.First)
-		t.tellData(key, l.Records+l.Committed, l.Ref, Event{Kind: Loss, Text: l.Message})
+		p.publishData(key, l.Records+l.Committed, l.Ref, Event{Kind: Loss, Text: l.Message})
 	}
 }
 
-// tellData publishes an event, unless one of its key has had that weight.
-func (t *Monitor) tellData(key string, weight uint64, line spec.Ref, e Event) {
-	if weight <= t.carried.Losses[key] {
+// publishData publishes an event, unless one of its key has had that weight.
+func (p *Publisher) publishData(key string, weight uint64, line spec.Ref, e Event) {
+	if weight <= p.saved.Losses[key] {
 		return
 	}
-	t.carried.Losses[key] = weight
-	e.At = t.trace.Place(line)
-	t.publish(e, t.keysOfLogs(fmt.Sprint(key, " ", weight))...)
+	p.saved.Losses[key] = weight
+	p.Publish(e, line, fmt.Sprint(key, " ", weight))
 }
 
 func sumUp(a *loss.Account) *DataCondition {

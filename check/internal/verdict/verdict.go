@@ -1,4 +1,8 @@
-package drive
+// Package verdict decides the verdict of a report.
+//
+// The replay says what the rules have found. The verdict also depends on how much of the input was read, on what the story
+// says, and on other evidence that is added later.
+package verdict
 
 import (
 	"errors"
@@ -12,9 +16,8 @@ import (
 	"github.com/tracecheck/tracecheck/story"
 )
 
-// decide is the one place that gives a trace its verdict. The replay has said what the rules found, but it does not know
-// how much of the input it saw. readErr is why the input was not read to its end; nil if it was.
-func decide(r *report.Report, readErr error) {
+// Decide gives a trace its verdict after its last line. readErr is why the input was not read to its end; nil if it was.
+func Decide(r *report.Report, readErr error) {
 	s := r.Summary
 	if r.Adapter != "" && r.Against == "" {
 		s.Weigh(r.Lines.Checked, r.Lines.Unrecognised)
@@ -37,9 +40,9 @@ func decide(r *report.Report, readErr error) {
 	}
 }
 
-// DecideHeld decides again, after data folders, backups or status output have been added to a report. Beside logs they
+// AddHeld decides again, after data folders, backups or status output have been added to a report. Beside logs they
 // can only make the verdict worse.
-func DecideHeld(r *report.Report) {
+func AddHeld(r *report.Report) {
 	s, held := r.Summary, r.Held
 	switch {
 	case s.Violations > 0:
@@ -56,9 +59,9 @@ func DecideHeld(r *report.Report) {
 	}
 }
 
-// DecideHistory decides again, after the history of some clients has been added to a report. Beside logs it can only make
+// AddHistory decides again, after the history of some clients has been added to a report. Beside logs it can only make
 // the verdict worse.
-func DecideHistory(r *report.Report) {
+func AddHistory(r *report.Report) {
 	s := r.Summary
 	switch {
 	case s.Violations > 0:
@@ -80,13 +83,13 @@ func statesLoss(r *report.Report) bool {
 	return s.Exercised > 0 && !inDoubt && r.Story != nil && slices.ContainsFunc(r.Story.Incidents, (*story.Incident).Loss)
 }
 
-// passedOver reports whether a finding says that lines were not checked; see [Monitor.passOver].
+// passedOver reports whether a finding says that lines were not checked.
 func passedOver(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing }
 
 // Unreadable returns the report for a trace that cannot be opened, or that no adapter reads.
 func Unreadable(name string, err error) *report.Report {
 	r := &report.Report{Tool: "tracecheck", Trace: name, Incomplete: err.Error(), Summary: &replay.Summary{}, Groups: &spec.Groups{}}
-	decide(r, err)
+	Decide(r, err)
 	return r
 }
 
@@ -102,7 +105,7 @@ func Acquit(r *report.Report) {
 			f.Help = "the built-in machine accepts this trace, so look for the fault in the specification, its constants or the mapping"
 		}
 	}
-	decide(r, nil)
+	Decide(r, nil)
 }
 
 // Doubt makes the violations of a finished trace inconclusive. unless says what else would explain them.

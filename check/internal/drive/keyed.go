@@ -22,6 +22,7 @@ type records struct {
 
 	servers map[string]*decode.Decoder // in place of lines, for the records that name their server in a header
 	current *decode.Decoder            // has decoded the last record
+	server  string                     // the header of that record; usually empty
 }
 
 func (r *records) Next(*ingest.Record, *spec.Action) (out adapters.Outcome, ok bool) {
@@ -41,6 +42,18 @@ func (r *records) Err() error           { return nil }
 func (r *records) Size() int64          { return -1 }
 func (r *records) Offset() int64        { return 0 }
 func (r *records) Close() error         { return nil }
+
+// Warnings returns the tallies of the records without a header, and then those of each server.
+func (r *records) Warnings() []unexplained.Log {
+	logs := r.Decoder.Warnings()
+	for _, server := range slices.Sorted(maps.Keys(r.servers)) {
+		for _, l := range r.servers[server].Warnings() {
+			l.Server = server
+			logs = append(logs, l)
+		}
+	}
+	return logs
+}
 
 // linesOf returns the decoder for the records of a server. first is its record if it has had none yet.
 func (k *Keyed) linesOf(server string, first []byte) *decode.Decoder {
@@ -75,7 +88,11 @@ func NewKeyed(a *decode.Choice, name string, o Options) *Keyed {
 func newKeyed(a *decode.Choice, groups *spec.Groups, r *records, o Options) *Keyed {
 	r.servers, r.current = map[string]*decode.Decoder{}, &r.Decoder
 	d := NewDriver(&Trace{Input: r, Name: r.name, Groups: groups, adapter: a}, o)
-	DropStory(d) // the story is not part of a saved state
+	if d.story != nil && a.Printed {
+		d.story.Endless, d.story.Log = true, func() string { return r.server }
+	} else { // only ordinary logs show incidents, and a partition may have very many keys
+		d.story, d.Checker.Watch = nil, nil
+	}
 	return &Keyed{Driver: d, records: r, arrivals: &arrivals{}}
 }
 
@@ -84,9 +101,12 @@ func (k *Keyed) Take(rec *ingest.Record) error { return k.TakeFrom("", rec) }
 
 // TakeFrom is [Keyed.Take] for a record whose header names its server. The name is empty if there is no such header.
 func (k *Keyed) TakeFrom(server string, rec *ingest.Record) error {
-	k.begin()
+	k.Begin()
 	k.clock.line = rec
-	k.records.current = k.linesOf(server, rec.Data)
+	k.records.current, k.records.server = k.linesOf(server, rec.Data), server
+	if server != "" && k.story != nil {
+		k.story.Merged = true
+	}
 	late := k.trace.Groups.LateTies()
 	out := k.records.current.Decode(rec, &k.action)
 	if server != "" && k.trace.Groups.LateTies() > late {
@@ -104,7 +124,7 @@ func (k *Keyed) TakeFrom(server string, rec *ingest.Record) error {
 		return err
 	}
 	k.live.reconsider()
-	return cmp.Or(k.live.failed, k.reportUnsent(patienceInLines))
+	return cmp.Or(k.live.held.failed, k.reportUnsent(patienceInLines))
 }
 
 // doubtNames takes a line which shows that two names are one server. Files are surveyed for that before they are checked,
@@ -121,30 +141,41 @@ func (k *Keyed) doubtNames(rec *ingest.Record) {
 	}
 }
 
-// begin follows the leaders, and holds back doubtful findings from the watchers that the caller has added by now.
-func (k *Keyed) begin() {
+// Begin says that all watchers have been added. From then on the key has its leaders, its incidents and its condition. The
+// first record implies it.
+func (k *Keyed) Begin() {
 	if k.live == nil {
-		NewMonitor(k.Driver, k.from, nil, func(Pass) {})
+		k.monitor(Followed{From: k.from, mayEnd: !k.trace.adapter.Printed}, func(Pass) {})
+		k.from = nil
 	}
+}
+
+// Idle gives the watchers the events that have become known. Call it about once a second, and before [Keyed.State].
+func (k *Keyed) Idle() {
+	k.Begin()
+	k.live.Idle(Status{})
 }
 
 // Finish completes the report.
 func (k *Keyed) Finish() error {
-	k.begin()
-	if err := cmp.Or(k.reportUnsent(0), k.live.Settle()); err != nil {
+	k.Begin()
+	if err := cmp.Or(k.reportUnsent(0), k.live.settle()); err != nil {
 		return err
 	}
 	if k.arrivals.overtaken && k.Report.Files == "" {
 		k.Report.Files = "records of some servers came after younger ones of others, so some rules were left undecided"
+	}
+	if k.story != nil && !k.story.Merged {
+		k.story.Joined = k.records.Dated.Concatenated()
 	}
 	return k.Driver.Finish()
 }
 
 // State returns the current state. It shares memory with k, so freeze it before the next record.
 func (k *Keyed) State() *State {
-	k.begin()
-	s := k.stateWith(&k.records.Decoder)
-	s.Key = &savedKey{arrivals: k.arrivals, warnings: k.records.Warnings()[0].Tally}
+	k.Begin()
+	s := k.live.State(&k.records.Decoder)
+	s.Key = &savedKey{arrivals: k.arrivals}
 	for _, name := range slices.Sorted(maps.Keys(k.records.servers)) {
 		s.Key.servers = append(s.Key.servers, merge.SaveServer(name, k.records.servers[name]))
 	}
@@ -155,25 +186,21 @@ func (k *Keyed) State() *State {
 type savedKey struct {
 	servers  []merge.SavedServer
 	arrivals *arrivals
-	warnings *unexplained.Tally `state:"build"` // nil for a trace
 }
 
 // Keyed resumes the check of a key.
 func (s *State) Keyed(o Options) *Keyed {
 	r := &records{name: s.Report.Trace, Decoder: s.lines()}
-	k := newKeyed(ChoiceOf(s), s.Report.Groups, r, o)
-	Restore(s, k.Driver, o)
+	k := newKeyed(SavedAdapter(s), s.Report.Groups, r, o)
+	k.restore(s, o)
 	k.from = s
 	if s.Key == nil {
 		k.arrivals.trusted = !s.Dated.Concatenated()
 		return k
 	}
 	k.arrivals = s.Key.arrivals
-	if now := r.Warnings()[0].Tally; now != nil && s.Key.warnings != nil {
-		*now = *s.Key.warnings
-	}
 	for _, was := range s.Key.servers {
-		l := was.Lines(ChoiceOf(s))
+		l := was.Lines(SavedAdapter(s))
 		r.servers[was.Server] = &l
 	}
 	return k

@@ -1,17 +1,36 @@
-package drive
-
-import (
-	"cmp"
-	"time"
-
-	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/spec"
-)
-
+// Package leaders follows who leads each group of a live trace.
+//
 // A dead leader writes nothing, so a leader counts as lost once another server gives up on it. That server may be wrong:
 // it was cut off, or has just started. So the loss is taken back if it follows the leader again, or if the leader's own log
 // shows it at work.
+package leaders
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/events"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// Tracker sees each step and each note of a trace. Unlike the story, it must answer at once, and its state is saved.
+type Tracker struct {
+	Terms []*Term // by group; nil until a line shows a leader or a campaign. They are all that has to be saved
+
+	Groups *spec.Groups
+	Now    func() int64 // the time of the current line in ns; 0 if it has none
+	Logs   Logs         // nil unless each server has a log of its own
+
+	// Changed gets each change of a leader, and the line that shows it. id is the same in all lines that could show it.
+	Changed func(e events.Event, line spec.Ref, id string)
+}
+
+// Logs is the logs of several servers that are read together.
+type Logs interface {
+	Wrote(server string) bool // the current line is from the log of that server
+	HoldsOlder(ns int64) bool // a line before that time is waiting
+}
 
 // Leadership is what is known about the leaders of a group.
 type Leadership struct {
@@ -21,8 +40,8 @@ type Leadership struct {
 	Since      time.Time // when the loss of the leader was read; zero while there is one
 }
 
-// leaderTerm is the latest term of a group that had a leader. Lines of older terms are no news.
-type leaderTerm struct {
+// Term is the latest term of a group that had a leader. Lines of older terms are no news.
+type Term struct {
 	leader spec.ID // Nil if servers campaign, and no line has shown a leader yet
 	term   uint64  // 0 if the lines show none
 	since  int64   // the time of the line that showed it first; 0 if it has none
@@ -39,11 +58,11 @@ type leaderTerm struct {
 	leaderless int64 // ns between each loss and the next leader, by the times of the lines
 }
 
-func (r *leaderTerm) lost() bool { return r.over || r.doubters != spec.Set{} }
+func (r *Term) lost() bool { return r.over || r.doubters != spec.Set{} }
 
-// succeeds reports whether a reign comes after another. Where the terms do not say so, the times must: there may be no
+// succeeds reports whether a term comes after another. Where the terms do not say so, the times must: there may be no
 // terms, or they begin again because a majority was restored from a backup.
-func (r *leaderTerm) succeeds(was *leaderTerm) bool {
+func (r *Term) succeeds(was *Term) bool {
 	switch {
 	case r.term > was.term:
 		return true
@@ -53,49 +72,33 @@ func (r *leaderTerm) succeeds(was *leaderTerm) bool {
 	return r.shown && was.over && was.lostAt != 0 && r.since > was.lostAt && (r.term < was.term || r.leader != was.leader)
 }
 
-// followLeaders makes the trace see each step and each note.
-func (t *Monitor) followLeaders() {
-	story := t.Checker.Watch
-	t.Checker.Watch = func(a *spec.Action, b *spec.Book) {
-		if story != nil {
-			story(a, b)
-		}
-		t.seeStep(a, b)
-		for i := range b.Facts {
-			if f := &b.Facts[i]; f.Kind == spec.Elected {
-				t.seeElection(a, b, f)
-			}
+// Step takes a step that was replayed.
+func (t *Tracker) Step(a *spec.Action, b *spec.Book) {
+	t.seeStep(a, b)
+	for i := range b.Facts {
+		if f := &b.Facts[i]; f.Kind == spec.Elected {
+			t.seeElection(a, b, f)
 		}
 	}
-	t.decoded = append(t.decoded, func(rec *ingest.Record, a *spec.Action, _ adapters.Outcome) error {
-		t.seeNote(rec, a)
-		return nil
-	})
 }
 
-// reign returns that of a group, or nil.
-func (t *Monitor) reign(group uint32) *leaderTerm {
-	if int(group) < len(t.reigns) {
-		return t.reigns[group]
+// term returns the latest one of a group, or nil.
+func (t *Tracker) term(group uint32) *Term {
+	if int(group) < len(t.Terms) {
+		return t.Terms[group]
 	}
 	return nil
 }
 
-func (t *Monitor) setReign(group uint32, r *leaderTerm) {
-	for int(group) >= len(t.reigns) {
-		t.reigns = append(t.reigns, nil)
+func (t *Tracker) setTerm(group uint32, r *Term) {
+	for int(group) >= len(t.Terms) {
+		t.Terms = append(t.Terms, nil)
 	}
-	t.reigns[group] = r
+	t.Terms[group] = r
 }
 
-// rememberedTerms is of how many terms a live trace knows the entries, at least.
-const rememberedTerms = 1 << 9
-
-func (t *Monitor) seeElection(a *spec.Action, b *spec.Book, f *spec.Fact) {
-	if t.story == nil || !t.story.Detailed { // the page draws all logs
-		t.Checker.Forget(a.Group, rememberedTerms)
-	}
-	was := t.reign(a.Group)
+func (t *Tracker) seeElection(a *spec.Action, b *spec.Book, f *spec.Fact) {
+	was := t.term(a.Group)
 	wentBack := was != nil && f.Term <= was.term
 	if !t.leads(a, f.Server, f.Term) || wentBack || b.MaxTerm <= f.Term {
 		return
@@ -108,15 +111,15 @@ func (t *Monitor) seeElection(a *spec.Action, b *spec.Book, f *spec.Fact) {
 }
 
 // leads takes a line that names a leader, and reports whether that is news. term is 0 if the line shows none.
-func (t *Monitor) leads(a *spec.Action, leader spec.ID, term uint64) bool {
-	was := cmp.Or(t.reign(a.Group), &leaderTerm{})
+func (t *Tracker) leads(a *spec.Action, leader spec.ID, term uint64) bool {
+	was := cmp.Or(t.term(a.Group), &Term{})
 	same := leader == was.leader && (term == was.term || term == 0)
 	if same && !was.over {
 		was.shown = was.shown || a.Server == leader
 		t.follows(was, a)
 		return false
 	}
-	r := &leaderTerm{leader: leader, term: term, since: t.clock.read(), shown: leader == a.Server}
+	r := &Term{leader: leader, term: term, since: t.Now(), shown: leader == a.Server}
 	if !r.succeeds(was) {
 		return false
 	}
@@ -130,14 +133,14 @@ func (t *Monitor) leads(a *spec.Action, leader spec.ID, term uint64) bool {
 			r.leaderless += max(0, r.since-was.lostAt)
 		}
 	}
-	t.setReign(a.Group, r)
-	t.tell(Elected, a, r, "%[1]s is elected leader%[2]s")
+	t.setTerm(a.Group, r)
+	t.tell(events.Elected, a, r, "%[1]s is elected leader%[2]s")
 	return true
 }
 
-// seeStep looks at what a step says about the reign of its group.
-func (t *Monitor) seeStep(a *spec.Action, b *spec.Book) {
-	r, s := t.reign(a.Group), b.State(a.Server)
+// seeStep looks at what a step says about the leader of its group.
+func (t *Tracker) seeStep(a *spec.Action, b *spec.Book) {
+	r, s := t.term(a.Group), b.State(a.Server)
 	hasTerm, hasRole := s.Has&spec.HasTerm != 0, s.Has&spec.HasRole != 0
 	campaigns := a.Kind == spec.BecomePreCandidate || a.Kind == spec.Timeout
 	switch {
@@ -163,16 +166,16 @@ func (t *Monitor) seeStep(a *spec.Action, b *spec.Book) {
 	}
 }
 
-// seeNote looks at what a line says besides its step. Many logs show no more of a leader, or of a pre-vote.
-func (t *Monitor) seeNote(rec *ingest.Record, a *spec.Action) {
-	if a.Lifetime == spec.Dissolves && t.reign(a.Group) != nil { // a group that is deleted lacks no leader
-		t.setReign(a.Group, nil)
+// Note takes what a line says besides its step. Many logs show no more of a leader, or of a pre-vote.
+func (t *Tracker) Note(a *spec.Action, ref spec.Ref) {
+	if a.Lifetime == spec.Dissolves && t.term(a.Group) != nil { // a group that is deleted lacks no leader
+		t.setTerm(a.Group, nil)
 	}
 	n := &a.Note
-	if n.Kind == spec.NoNote || a.Server != spec.Nil && t.groups != nil && !t.selected(a.Group) {
+	if n.Kind == spec.NoNote {
 		return
 	}
-	line := &spec.Action{Group: a.Group, Server: a.Server, Ref: rec.Ref}
+	line := &spec.Action{Group: a.Group, Server: a.Server, Ref: ref}
 	switch n.Kind {
 	case spec.HasStopped, spec.Dies, spec.ProcessStarts, spec.CannotReach, spec.Reaches, spec.Replicates:
 		t.seeProcess(n.Kind, line)
@@ -181,7 +184,7 @@ func (t *Monitor) seeNote(rec *ingest.Record, a *spec.Action) {
 	if a.Server == spec.Nil {
 		return
 	}
-	r := cmp.Or(t.reign(a.Group), &leaderTerm{})
+	r := cmp.Or(t.term(a.Group), &Term{})
 	switch n.Kind {
 	case spec.LeadsTerm:
 		t.leads(line, cmp.Or(n.Peer, a.Server), n.Term)
@@ -193,16 +196,16 @@ func (t *Monitor) seeNote(rec *ingest.Record, a *spec.Action) {
 		isOwn := n.Kind != spec.Campaigns || n.Peer == spec.Nil
 		isOld := n.Kind == spec.Campaigns && n.Term != 0 && n.Term <= r.term ||
 			n.Kind == spec.LosesLeader && n.Peer != spec.Nil && r.leader != spec.Nil && n.Peer != r.leader
-		if isOwn && !isOld && t.clock.read() >= r.since {
+		if isOwn && !isOld && t.Now() >= r.since {
 			t.givesUp(line)
 		}
 	}
 }
 
 // seeProcess takes a note about the process that has written a line. It may serve many groups.
-func (t *Monitor) seeProcess(kind spec.NoteKind, line *spec.Action) {
+func (t *Tracker) seeProcess(kind spec.NoteKind, line *spec.Action) {
 	ends := kind == spec.HasStopped || kind == spec.Dies || kind == spec.ProcessStarts
-	for group, r := range t.reigns {
+	for group, r := range t.Terms {
 		if r == nil || r.over || !ends && !r.lost() {
 			continue
 		}
@@ -222,17 +225,16 @@ func (t *Monitor) seeProcess(kind spec.NoteKind, line *spec.Action) {
 }
 
 // writerIn returns the server of a group that has written a line, or Nil.
-func (t *Monitor) writerIn(group uint32, line *spec.Action) spec.ID {
-	merged := t.merged()
-	if merged == nil {
+func (t *Tracker) writerIn(group uint32, line *spec.Action) spec.ID {
+	if t.Logs == nil {
 		if line.Group == group {
 			return line.Server
 		}
 		return spec.Nil
 	}
-	g := t.trace.Groups.List[group]
+	g := t.Groups.List[group]
 	for id := spec.ID(1); int(id) <= g.Servers(); id++ {
-		if merged.Wrote(g.NameOf(id)) && g.Current(id) == id {
+		if t.Logs.Wrote(g.NameOf(id)) && g.Current(id) == id {
 			return id
 		}
 	}
@@ -240,11 +242,11 @@ func (t *Monitor) writerIn(group uint32, line *spec.Action) spec.ID {
 }
 
 // givesUp takes a line whose server has no leader.
-func (t *Monitor) givesUp(a *spec.Action) {
-	r := t.reign(a.Group)
+func (t *Tracker) givesUp(a *spec.Action) {
+	r := t.term(a.Group)
 	if r == nil {
-		r = &leaderTerm{}
-		t.setReign(a.Group, r)
+		r = &Term{}
+		t.setTerm(a.Group, r)
 	}
 	switch {
 	case r.over || r.dissidents.Has(a.Server):
@@ -256,21 +258,21 @@ func (t *Monitor) givesUp(a *spec.Action) {
 		r.doubters.Add(a.Server)
 	default:
 		r.doubters.Add(a.Server)
-		r.lostAt, r.noticed = t.clock.read(), time.Now()
-		t.tell(LeaderLost, a, r, "%[3]s has lost its leader %[1]s%[2]s")
+		r.lostAt, r.noticed = t.Now(), time.Now()
+		t.tell(events.LeaderLost, a, r, "%[3]s has lost its leader %[1]s%[2]s")
 	}
 }
 
-func (t *Monitor) stepsDown(r *leaderTerm, a *spec.Action) {
+func (t *Tracker) stepsDown(r *Term, a *spec.Action) {
 	if !r.lost() {
-		r.lostAt, r.noticed = t.clock.read(), time.Now()
-		t.tell(LeaderLost, a, r, "%[1]s is no longer leader%[2]s")
+		r.lostAt, r.noticed = t.Now(), time.Now()
+		t.tell(events.LeaderLost, a, r, "%[1]s is no longer leader%[2]s")
 	}
 	r.over = true
 }
 
-// follows takes a line whose server follows the leader of a reign.
-func (t *Monitor) follows(r *leaderTerm, a *spec.Action) {
+// follows takes a line whose server follows the leader of a term.
+func (t *Tracker) follows(r *Term, a *spec.Action) {
 	r.dissidents.Remove(a.Server)
 	if r.doubters.Has(a.Server) {
 		r.doubters.Remove(a.Server)
@@ -281,12 +283,12 @@ func (t *Monitor) follows(r *leaderTerm, a *spec.Action) {
 // outlasts is how long after a complaint a leader must still be at work. Without a majority it would have stepped down.
 const outlasts = 3 * time.Second
 
-// lives takes a line that the leader wrote as the leader. One follower that is cut off does not end a reign.
-func (t *Monitor) lives(r *leaderTerm, a *spec.Action) {
-	if !r.lost() || t.clock.read()-r.lostAt < int64(outlasts) || t.runsAhead() {
+// lives takes a line that the leader wrote as the leader. One follower that is cut off does not depose it.
+func (t *Tracker) lives(r *Term, a *spec.Action) {
+	if !r.lost() || t.Now()-r.lostAt < int64(outlasts) || t.runsAhead() {
 		return
 	}
-	for id := spec.ID(1); int(id) <= t.trace.Groups.List[a.Group].Servers(); id++ {
+	for id := spec.ID(1); int(id) <= t.Groups.List[a.Group].Servers(); id++ {
 		if r.doubters.Has(id) {
 			r.dissidents.Add(id)
 		}
@@ -295,33 +297,56 @@ func (t *Monitor) lives(r *leaderTerm, a *spec.Action) {
 	t.tellIfBack(r, a)
 }
 
-func (t *Monitor) tellIfBack(r *leaderTerm, a *spec.Action) {
+func (t *Tracker) tellIfBack(r *Term, a *spec.Action) {
 	if r.lost() {
 		return
 	}
 	r.scares++
 	if !t.runsAhead() {
-		t.tell(LeaderStays, a, r, "%[1]s is still leader%[2]s")
+		t.tell(events.LeaderStays, a, r, "%[1]s is still leader%[2]s")
 	}
 }
 
 // runsAhead reports whether much older lines are waiting, which may show the next leader.
-func (t *Monitor) runsAhead() bool {
-	return t.merged() != nil && t.merged().HoldsOlder(t.clock.read()-int64(lookAhead))
+func (t *Tracker) runsAhead() bool {
+	return t.Logs != nil && t.Logs.HoldsOlder(t.Now()-int64(lookAhead))
 }
 
-// Leaders calls each for every group of a live trace that has had a leader, or is known to have none, and that no other
-// has replaced. Leaderless counts only the times that have ended.
-func (d *Driver) Leaders(each func(*spec.Group, Leadership)) {
-	if d.live == nil {
+// lookAhead is how much older than the current line a waiting one must be to show that the order runs ahead.
+const lookAhead = time.Second
+
+// tell reports a change. The sentence may use the leader, " of term 5", and the server of the line.
+func (t *Tracker) tell(kind events.Kind, a *spec.Action, r *Term, sentence string) {
+	if r.leader == spec.Nil {
 		return
 	}
-	for group, r := range d.live.reigns {
+	g := t.Groups.List[a.Group]
+	term, which := fmt.Sprint(" of term ", r.term), int64(r.term)
+	switch {
+	case r.term == 0:
+		term, which = "", r.since
+	case g.Protocol != nil:
+		term = fmt.Sprint(" of epoch ", r.term)
+	}
+	id := fmt.Sprint(kind, g.Name, which)
+	if kind != events.Elected && !r.over { // that may happen more than once in a term
+		id += fmt.Sprint(" ", r.scares)
+	}
+	t.Changed(events.Event{
+		Kind: kind, Group: g.Name, Server: g.NameOf(r.leader), Name: g.Label(r.leader), Term: r.term, Time: events.Time(t.Now()),
+		Text: fmt.Sprintf(sentence, g.Label(r.leader), term, g.Label(a.Server)),
+	}, a.Ref, id)
+}
+
+// Each calls do for every group that has had a leader, or is known to have none, and that no other has replaced.
+// Leaderless counts only the times that have ended.
+func (t *Tracker) Each(do func(*spec.Group, Leadership)) {
+	for group, r := range t.Terms {
 		if r == nil || r.leader == spec.Nil && !r.lost() {
 			continue
 		}
-		g := d.trace.Groups.List[group]
-		if d.newest(g) != g {
+		g := t.Groups.List[group]
+		if newest := t.Groups.Get(g.BaseName(), g.Profile, g.Shows); newest != g {
 			continue
 		}
 		l := Leadership{Leader: r.leader, Changes: r.changes, Leaderless: time.Duration(r.leaderless)}
@@ -331,6 +356,6 @@ func (d *Driver) Leaders(each func(*spec.Group, Leadership)) {
 			}
 			l.Leader, l.Since = spec.Nil, r.noticed
 		}
-		each(g, l)
+		do(g, l)
 	}
 }

@@ -1,7 +1,6 @@
-package check
+package drive
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -29,10 +28,8 @@ func TestWarningsOfLongLog(t *testing.T) {
 	}
 	path := filepath.Join(t.TempDir(), "n1.log")
 	require.NoError(t, os.WriteFile(path, []byte(text.String()), 0o644))
-	reports, err := All(context.Background(), []Source{{Path: path}}, Options{})
-	require.NoError(t, err)
 	var got []string
-	for _, u := range reports[0].Unexplained {
+	for _, u := range replayFile(t, path, Options{}).Report.Unexplained {
 		got = append(got, fmt.Sprintf("%d from line %d: %s", u.Count, u.First.Line, u.Text))
 	}
 	require.ElementsMatch(t, []string{

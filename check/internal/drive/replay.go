@@ -1,0 +1,104 @@
+package drive
+
+import (
+	"context"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+// Replay is an input that is read to its end.
+//
+// A file is read in the first reading alone, which is fast. If that finds something, it is read again in all readings, to
+// learn how certain the findings are. Other input gets only the second pass.
+type Replay struct {
+	Name       string // in the report if it cannot be opened
+	Open       func() (*Trace, error)
+	Rereadable bool
+
+	// WhileWaiting asks a pipe or a topic to call idle a few times a second while it is silent. It may be nil.
+	WhileWaiting func(idle func())
+
+	// Amend adds other evidence to the finished report, and returns the findings of that. It may be nil.
+	Amend func(*report.Report) []*report.Finding
+}
+
+// Result is what came of one trace.
+type Result struct {
+	Report  *report.Report
+	Pending []*report.Finding // those of the report that no [Pass.Prompt] has delivered
+	Bytes   uint64            // read, after decompression
+	Took    time.Duration
+	Err     error // why the input could not be opened, or not read to its end; the report says so too
+}
+
+// Run takes the input to its verdict, or until ctx is done. It calls watch before each pass. Bad input goes into the
+// result; an error comes from a watcher.
+func (r Replay) Run(ctx context.Context, o Options, watch func(Pass)) (Result, error) {
+	began, prompt := time.Now(), false
+	d, err := r.passes(o, func(t *Trace, once bool) *Driver {
+		o.Once, prompt = once, !once && (o.Live || o.Prompt)
+		d := NewDriver(t, o)
+		d.Stop = func() bool { return ctx.Err() != nil }
+		if !o.Live || o.DecodeOnly {
+			watch(Pass{Driver: d, Trace: t, Prompt: prompt})
+			d.skim()
+		} else if m := d.monitor(Followed{}, watch); r.WhileWaiting != nil {
+			r.WhileWaiting(func() { m.Idle(Status{}) })
+		}
+		return d
+	})
+	if d == nil {
+		return Unopened(&o, r.Name, err), nil
+	}
+	if err == nil && d.live != nil {
+		err = d.live.settle()
+	}
+	if err != nil {
+		return Result{}, err
+	}
+	var added []*report.Finding
+	if r.Amend != nil {
+		added = r.Amend(d.Report)
+	}
+	result := d.result()
+	result.Pending, result.Took = added, time.Since(began)
+	if !prompt {
+		result.Pending = d.Report.Findings
+	}
+	return result, nil
+}
+
+// RunWith is [Replay.Run] for a caller that makes the driver of each pass itself. It returns the last one, or nil if the
+// input cannot be opened.
+func (r Replay) RunWith(driver func(t *Trace, once bool) *Driver) (*Driver, error) {
+	return r.passes(Options{}, driver)
+}
+
+func (r Replay) passes(o Options, driver func(t *Trace, once bool) *Driver) (*Driver, error) {
+	for once := r.Rereadable && !o.DecodeOnly; ; once = false {
+		t, err := r.Open()
+		if err != nil {
+			return nil, err
+		}
+		d := driver(t, once)
+		err = d.Run()
+		t.Close()
+		again := d.Checker.Undecided() || o.Prompt && len(d.Report.Findings) > 0
+		if err != nil || !once || d.Stop() || !again {
+			return d, err
+		}
+		d.withdraw()
+	}
+}
+
+// result returns that of a driver which has finished.
+func (d *Driver) result() Result { return Result{Report: d.Report, Bytes: d.Bytes, Err: d.Err()} }
+
+// Unopened is the result for a trace that cannot be opened.
+func Unopened(o *Options, name string, err error) Result {
+	r := verdict.Unreadable(name, err)
+	r.Version, r.Strict = o.Version, o.Strict
+	return Result{Report: r, Err: err}
+}
