@@ -38,6 +38,9 @@ func (d *decoder) position(s *structure, index, term *key, prefix, within string
 	if m.Has&spec.MsgLogIndex == 0 && m.Type != spec.HeartbeatRequest {
 		d.borrowPosition(s, index, term, within, m)
 	}
+	if m.Has&position == 0 && m.Type == spec.InstallSnapshotRequest {
+		d.nestedPosition(s, within, m)
+	}
 	switch missing := position &^ m.Has; {
 	case missing == spec.MsgLogIndex && d.leavesOut(index), missing == spec.MsgLogTerm && d.leavesOut(term):
 		m.Has |= position
@@ -81,6 +84,26 @@ func (d *decoder) borrowPosition(s *structure, index, term *key, within string, 
 	if t.field != nil && m.Has&spec.MsgLogTerm == 0 {
 		d.note(term, within, t)
 		d.setNumber(t, m, &m.LogTerm, spec.MsgLogTerm)
+	}
+}
+
+// nestedPosition reads the position of a snapshot from an object that has an index and a term of its own, as in
+// {"term":3,"meta":{"index":9,"term":2}}.
+func (d *decoder) nestedPosition(s *structure, within string, m *spec.Message) {
+	index, own := s.named("index"), d.find(s, term)
+	_, named := d.namings[lastIncludedIndex.name]
+	if named || index == nil || own.field == nil || !lastIncludedIndex.fits(index.value) {
+		return
+	}
+	object := func(f *field) string { return f.path[:strings.LastIndexByte(f.path, '.')+1] }
+	for i := range s.fields {
+		f := &s.fields[i]
+		if f.name == "term" && object(f) == object(index) && object(f) != object(own.field) && lastIncludedTerm.fits(f.value) {
+			d.note(lastIncludedIndex, within, found{field: index, ground: borrowed})
+			d.note(lastIncludedTerm, within, found{field: f, ground: borrowed})
+			d.setNumber(found{field: index}, m, &m.LogIndex, spec.MsgLogIndex)
+			d.setNumber(found{field: f}, m, &m.LogTerm, spec.MsgLogTerm)
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -11,10 +12,29 @@ import (
 // etcd's raft has one struct for all messages, and so have its descendants: raft-rs, TinyKV, dragonboat. The type of a
 // message says which fields count, and what Index and LogTerm mean.
 
-// raftpbTypes are the names of the types by their numbers, which etcd's raft and raft-rs share.
-var raftpbTypes = map[int64]string{
-	3: "msgapp", 4: "msgappresp", 5: "msgvote", 6: "msgvoteresp", 7: "msgsnap", 8: "msgheartbeat", 9: "msgheartbeatresp",
-	17: "msgprevote", 18: "msgprevoteresp",
+// numbering has the names of the types by their numbers. No rule is about the other types.
+type numbering map[int64]string
+
+var (
+	etcdTypes = numbering{ // raft-rs has the same
+		3: "msgapp", 4: "msgappresp", 5: "msgvote", 6: "msgvoteresp", 7: "msgsnap", 8: "msgheartbeat", 9: "msgheartbeatresp",
+		17: "msgprevote", 18: "msgprevoteresp",
+	}
+	dragonboatTypes = numbering{
+		12: "msgapp", 13: "msgappresp", 14: "msgvote", 15: "msgvoteresp", 16: "msgsnap", 17: "msgheartbeat", 18: "msgheartbeatresp",
+		26: "msgprevote", 27: "msgprevoteresp",
+	}
+)
+
+// numbering returns how a message numbers its types, if it has a field that shows whose struct it is. Otherwise it is nil.
+func (s *structure) numbering() numbering {
+	switch {
+	case s.named("rejecthint") != nil:
+		return etcdTypes
+	case s.named("hinthigh") != nil:
+		return dragonboatTypes
+	}
+	return nil
 }
 
 // raftpbField is a field that counts in one type of message.
@@ -55,7 +75,7 @@ func (s *structure) isRaftpb() bool {
 	}
 	byName := strings.Contains(s.name, "msg") && s.named("to") != nil
 	hasAllFields := s.named("logterm") != nil && s.named("reject") != nil
-	return kindNamed(s.name) != unnamed && (byName || hasAllFields) || hasAllFields && s.named("rejecthint") != nil
+	return kindNamed(s.name) != unnamed && (byName || hasAllFields) || hasAllFields && s.numbering() != nil
 }
 
 // expectRaftpb changes the default profile: with AsyncStorageWrites, a candidate asks for votes while it stores its own.
@@ -68,12 +88,9 @@ func (d *decoder) expectRaftpb() {
 
 // translateRaftpb leaves a message the fields that count, under the names of Figure 2.
 func (s *structure) translateRaftpb() {
-	if number := s.named("type", "msgtype"); number != nil && number.value.Type == gjson.Number {
-		name, known := raftpbTypes[number.value.Int()]
-		if !known {
-			name = "msgprop" // or another one that no rule is about
-		}
-		s.name = name
+	// In any other descendant, the name on the line says what the number means.
+	if number, types := s.named("type", "msgtype"), s.numbering(); types != nil && number != nil && number.value.Type == gjson.Number {
+		s.name = cmp.Or(types[number.value.Int()], "msgprop") // or another one that no rule is about
 	}
 	kind := kindNamed(s.name)
 	if saysReply(s.name) && kind != other {
