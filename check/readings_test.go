@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -92,4 +93,55 @@ func TestConfigurations(t *testing.T) {
 			`{"from":"a","to":"b","request":{"term":1,"prevLogIndex":0,"prevLogTerm":0,"entries":[{"term":1,`+entry+`}],"commit":1}}`)
 		require.Equal(t, want, r.Summary.Verdict, entry)
 	}
+}
+
+// TestSharedTerm: where a leader is named by its term and its id, two of them in one term prove nothing.
+func TestSharedTerm(t *testing.T) {
+	verdict := func(idKey string) *report.Report {
+		vote := func(id string) string {
+			return `{"from":"` + id + `","to":"b","call":"VoteRequest","request":{"vote":{"leader_id":{"term":1,"` + idKey + `":"` + id + `"}},` +
+				`"last_log_id":null},"reply":{"vote":{"leader_id":{"term":1}},"vote_granted":true}}`
+		}
+		return checkCalls(t, "", false, vote("a"), vote("c"))
+	}
+	require.Equal(t, replay.Violation, verdict("voted_for").Summary.Verdict)
+	r := verdict("node_id")
+	require.Equal(t, replay.Inconclusive, r.Summary.Verdict)
+	require.Contains(t, r.Findings[0].Unless, "single-term-leader")
+}
+
+// TestImpliedResult: the header says that every reply agrees, and one looks like a refusal.
+func TestImpliedResult(t *testing.T) {
+	const stale = `{"from":"a","to":"c","request":{"term":1,"prevLogIndex":0,"prevLogTerm":0,"entries":[{"term":1}],"commit":0},"reply":{"term":2%s}}`
+	r := checkCalls(t, `"success":"true"`, false, elects, fmt.Sprintf(stale, ""))
+	require.Equal(t, replay.Inconclusive, r.Summary.Verdict)
+	require.Contains(t, r.Findings[0].Unless, "a server also answers when it refuses")
+	require.Equal(t, replay.Violation, checkCalls(t, "", false, elects, fmt.Sprintf(stale, `,"success":true`)).Summary.Verdict)
+}
+
+// TestHintsAboutKeys: a hint lists no data as fields, and does not ask for a key that is there.
+func TestHintsAboutKeys(t *testing.T) {
+	r := checkCalls(t, "", false, elects,
+		`{"from":"a","to":"b","request":{"term":1,"prevLogIndex":0,"prevLogTerm":0,"entries":[{"term":1}],"commit":0,"requestId":1,"load":{"58":1,"sum":1}}}`,
+		`{"from":"b","to":"a","request":{"term":1,"success":true,"inReplyTo":2}}`)
+	hint := r.Limits()[0].Text
+	require.Contains(t, hint, "whose id belongs to no request")
+	require.NotContains(t, hint, `name "requestId"`)
+	require.Contains(t, hint, "load.sum")
+	require.NotContains(t, hint, "load.58")
+}
+
+// TestDoubtIsNoCause: a violation is not called the consequence of a finding that is only inconclusive.
+func TestDoubtIsNoCause(t *testing.T) {
+	r := checkCalls(t, "", false, elects,
+		`{"from":"a","to":"b","request":{"term":1,"prevLogIndex":0,"prevLogTerm":0,"entries":[{"term":1},{"term":1}],"commit":0}}`,
+		`{"from":"b","to":"a","request":{"term":1,"success":true,"matchIndex":2}}`,
+		`{"from":"b","to":"a","request":{"term":1,"success":true,"matchIndex":1}}`,
+		`{"from":"a","to":"b","request":{"term":1,"prevLogIndex":2,"prevLogTerm":1,"entries":[],"commit":2}}`,
+		`{"from":"b","to":"a","request":{"term":1,"success":false}}`,
+		`{"from":"b","to":"c","request":{"term":2,"lastLogIndex":1,"lastLogTerm":1},"reply":{"term":2,"voteGranted":false}}`)
+	require.Len(t, r.Findings, 2)
+	require.True(t, r.Findings[0].Open)
+	require.False(t, r.Findings[1].Open)
+	require.False(t, r.Findings[1].After)
 }

@@ -35,9 +35,14 @@ func (t *trial) noteGaps(s *Summary) {
 	text := fmt.Sprintf(`not found: %s; the header can name a key, as in "keys":{"%s":"YourKey"}, and so can rpcrecorder's Key`,
 		strings.Join(missing, ", "), missing[0])
 	if slices.Contains(missing, "voteGranted") || slices.Contains(missing, "success") {
-		text += `. A result may also be "!Rejected", "Status=2", or "true" if every reply agrees`
+		text += `. A result may also be "!Rejected", "Status=2", or "true" if a server never answers to refuse`
 	}
-	if slices.Contains(missing, "matchIndex") {
+	namesRequests := slices.ContainsFunc(t.group.Keys, func(reading string) bool { return strings.HasPrefix(reading, "inReplyTo") })
+	switch {
+	case !slices.Contains(missing, "matchIndex"):
+	case namesRequests:
+		text += ". It is needed for those replies whose id belongs to no request, or to several"
+	default:
 		text += `. If a reply names its request instead, name "requestId" and "inReplyTo"`
 	}
 	if unread := t.group.Unread; len(unread) > 0 {

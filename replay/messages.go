@@ -77,7 +77,9 @@ func (c *Checker) testify(t *trial) {
 		}
 		f.After = t.faulty.Has(f.Server)
 		t.count(f.Rule, f.strength)
-		t.faulty.Add(f.Server)
+		if !f.Open {
+			t.faulty.Add(f.Server)
+		}
 		c.list(f)
 		c.undecided = true
 	}

@@ -33,6 +33,9 @@ type Call struct {
 	// VoterShowsLog: the reply to a vote request has the end of its sender's log, and no result.
 	VoterShowsLog bool
 
+	// ImpliedResult: the reply has no result. It counts as agreement because the header says that only those are sent.
+	ImpliedResult bool
+
 	// RanksLeaders: a leader is named by its term and its id together, as in openraft. One term may then have several.
 	RanksLeaders bool
 

@@ -103,7 +103,8 @@ func (d *decoder) survey(s *structure, kind spec.MessageType) {
 		n, isWhole := whole(f.value)
 		d.writesZeros = d.writesZeros || isWhole && n == 0 && f.path != "" && contains(f.name, "index", "term", "log")
 		known := slices.ContainsFunc(d.spares, func(p spare) bool { return p.kind == kind && p.path == f.path })
-		if f.path == "" || namesServer(f.name) || known || len(d.spares) == maxReadings || !isWhole && !f.value.IsBool() && !f.value.IsArray() {
+		mayBeKey := (isWhole || f.value.IsBool() || f.value.IsArray()) && f.path != "" && !namesServer(f.name) && !isMapItem(f.path)
+		if !mayBeKey || known || len(d.spares) == maxReadings {
 			continue
 		}
 		p := spare{kind: kind, path: strings.Clone(f.path), isFlag: f.value.IsBool()}
@@ -118,6 +119,12 @@ func (d *decoder) survey(s *structure, kind spec.MessageType) {
 // namesServer reports whether a field is the id of a server or of a message, or a part of one.
 func namesServer(name string) bool {
 	return isOneOf(name, harmless) || strings.HasSuffix(name, "id") || contains(name, "idhash", "idbytes", "votedfor")
+}
+
+// isMapItem reports whether a path leads into a map with numbers as keys, as "terms.58" does. Such a key is data.
+func isMapItem(path string) bool {
+	_, inner, _ := strings.Cut(path, ".")
+	return slices.ContainsFunc(strings.Split(inner, "."), func(key string) bool { return key != "" && strings.Trim(key, "0123456789") == "" })
 }
 
 // unread returns the fields that no key stands for.

@@ -18,6 +18,7 @@ func (d *decoder) agrees(s *structure, result *key, within string) spec.Truth {
 		return spec.Is(f.isTrue())
 	}
 	if d.namings[result.name].spelling == "true" { // the server answers only if it agrees
+		d.call.ImpliedResult = true
 		return spec.Holds
 	}
 	if n := d.namings[result.name]; (n.opposite || n.equals != "") && !d.writesZeros && d.has(s, replyTerm) {

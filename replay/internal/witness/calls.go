@@ -10,6 +10,7 @@ import (
 func (w *Witness) Call(a *spec.Action, c *spec.Call) {
 	w.begin(a, c.Line)
 	w.unread.seeLine(c)
+	w.impliesYes = w.impliesYes || c.ImpliedResult
 	if c.Request.Type == spec.NoMessage {
 		w.noteReport(&c.Reply)
 		w.pairReply(&c.Reply, int64(c.LogEnd))
@@ -38,6 +39,7 @@ func (w *Witness) Call(a *spec.Action, c *spec.Call) {
 		w.awaitReply(&request)
 		return
 	}
+	w.wholeCalls = w.wholeCalls || request.Type == spec.AppendEntriesRequest
 	w.answers(&request, &c.Reply, int64(c.LogEnd))
 }
 
@@ -90,6 +92,7 @@ func (w *Witness) request(m *spec.Message, entries []spec.Entry) {
 			w.announces(t, m)
 		}
 	case spec.InstallSnapshotRequest:
+		w.noteSnapshot(m)
 		// A follower may send a snapshot on behalf of its leader. And a deposed leader may open its snapshot only when
 		// it sends it, and that may be a later leader's.
 		deposed := m.Term < w.elected || m.LogTerm > m.Term
@@ -189,6 +192,7 @@ func (w *Witness) answersLeader(asked *sent, reply *spec.Message) {
 		w.acceptsLate(t, request.To, least)
 	}
 	if accepted && endKnown && request.Entries > 0 {
+		w.hasBasis(t, request.To, least)
 		w.acknowledges(t, request.To, least)
 	}
 }
@@ -211,6 +215,19 @@ func (w *Witness) inTermOf(request, reply *spec.Message, rule *spec.Rule) bool {
 	f.Allowed = sprintf("a refusal with term %d", reply.Term)
 	w.because(f, w.at.ref, request.To, request.From, "agrees in term %d to a request of term %d", reply.Term, request.Term)
 	return false
+}
+
+// doubtImpliedResults makes all findings inconclusive if the header says that every reply agrees, and one is of a later term
+// than its request. That is how a refusal looks, so other replies may be refusals too.
+func (w *Witness) doubtImpliedResults(found []Finding) {
+	ofLaterTerm := func(f Finding) bool { return f.Rule == StaleRequestRefused || f.Rule == spec.VoteInCurrentTerm }
+	if !w.impliesYes || !slices.ContainsFunc(found, ofLaterTerm) {
+		return
+	}
+	for i := range found {
+		found[i].Unless = `the header is wrong to name the result as "true": a server also answers when it refuses. ` +
+			`Add a field to the reply in your hook that says whether it agrees`
+	}
 }
 
 // reply takes a reply without its request. It counts towards a majority if counts is set, and binds its sender if binds

@@ -21,6 +21,7 @@ func (w *Witness) noteSent(request *spec.Message) {
 	if t == nil || request.Type != spec.AppendEntriesRequest || t.leader != request.From {
 		return
 	}
+	w.noteBasis(t.part(request.To), request)
 	r := &t.part(request.To).reports
 	if request.Has&spec.MsgLogIndex == 0 {
 		r.sentPrev = everything
@@ -50,6 +51,10 @@ func (w *Witness) noteReport(reply *spec.Message) {
 	if reply.Has&(spec.MsgMatch|spec.MsgLogIndex) == 0 || index > r.sentEnd {
 		r.last, r.lastAt = 0, 0
 		return
+	}
+	// The end of a log may be that of an earlier leader's entries, unless it is just where the requests end.
+	if reply.Success && (reply.Has&spec.MsgMatch != 0 || index == r.sentEnd) {
+		w.hasBasis(t, reply.From, index)
 	}
 	r.last, r.lastAt = index, w.at.ref
 	if index > r.most {

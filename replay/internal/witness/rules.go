@@ -21,7 +21,7 @@ var StaleRequestRefused = &spec.Rule{
 // Rules are the rules that messages alone can break.
 var Rules = []*spec.Rule{
 	spec.OneVotePerTerm, spec.UpToDate, spec.ElectionQuorum, spec.VoteInCurrentTerm, spec.CandidateOffersOwnLog, StaleRequestRefused,
-	spec.LeaderEntryTerm, spec.EntryTermAtMostCurrent, spec.SendsOwnLog, spec.TruncateNeedsConflict, spec.CommitQuorum, spec.CommitCurrentTerm,
+	spec.PrevMatch, spec.LeaderEntryTerm, spec.EntryTermAtMostCurrent, spec.SendsOwnLog, spec.TruncateNeedsConflict, spec.CommitQuorum, spec.CommitCurrentTerm,
 	electionSafety, logMatching, leaderCompleteness, spec.EntryOrigin,
 }
 

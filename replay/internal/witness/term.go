@@ -49,6 +49,8 @@ type part struct {
 	creditRead        int64         // the part of credit that rests only on values that were read
 	late              []lateRequest // the last few that it has accepted
 	reports           reports
+	basis             basis
+	snapshot          int64 // the highest index of a snapshot that was sent to it; 0 if there was none
 
 	// The keys that its blank acknowledgements lack, and the last of those; see [Witness.acknowledgesBlank].
 	omitted   spec.MessageFields

@@ -23,6 +23,8 @@ type Witness struct {
 	termless     bool          // a reply without its request has no term, so it may count in any
 	onlyMessages bool          // the lines have shown messages and restarts, and nothing else
 	ranksLeaders bool          // see [spec.Call.RanksLeaders]
+	impliesYes   bool          // see [spec.Call.ImpliedResult]
+	wholeCalls   bool          // a line has had both entries and their reply
 	elected      uint64        // the highest term in which a vote was granted, or a leader has spoken
 
 	counting       counting
@@ -158,6 +160,7 @@ func (w *Witness) Take() []Finding {
 	w.found = nil
 	w.doubtVotes(found)
 	w.doubtSharedTerms(found)
+	w.doubtImpliedResults(found)
 	for i := range found {
 		if found[i].ByAbsence && !w.promised() {
 			found[i].Unless = `a message is missing from the trace; if each has a line at both ends, write "everyMessage":true into the header, ` +
