@@ -1,6 +1,6 @@
 # `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-long test-install api test-clusters test-bugs test-histories test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak soak-follow soak-pipe soak-joined demo fidelity release-check ci
+.PHONY: help build test test-long test-install api test-clusters test-bugs test-histories test-alerts test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak soak-memory soak-follow soak-pipe soak-joined demo fidelity release-check ci
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
@@ -41,6 +41,10 @@ test-bugs: ## play published bugs with real releases, and healthy clusters besid
 HISTORIES ?=
 test-histories: ## run clients against etcd and Consul under faults, and check their histories (needs Linux and root); HISTORIES='-runs 15'
 	cd internal/lab && go test -count=1 -v -timeout 0 ./histories $(HISTORIES)
+
+test-alerts: ## follow real etcd, Consul and Kafka with a real Prometheus, and see which alerts fire (needs Linux, root, Java 17 and Maven)
+	cd internal/lab && go test -count=1 -v -timeout 30m -run TestAlert .
+	cd internal/kafkatest && go test -count=1 -v -timeout 30m . -run 'TestKafka/.*-alerts' -versions 4.4.0 -scenarios alerts
 
 KAFKA ?=
 test-kafka: ## play scenarios with real Apache Kafka (needs Java 17 and Maven); KAFKA='-scenarios all -keep DIR'
@@ -109,6 +113,10 @@ soak: build ## follow rotated logs for SOAKTIME (1h); meanwhile stream SOAK simu
 	go build -o bin/soak-live ./internal/soak/live
 	$(MAKE) -k -j3 soak-follow soak-pipe soak-joined
 	@echo "soak: all passed"
+
+SOAKLINES ?= 10000000
+soak-memory: build ## follow synthetic logs for SOAKLINES lines, and fail if the last nine tenths of them add a tenth to the memory (needs Linux)
+	go run ./internal/bench -watcher $(SOAKLINES)
 
 soak-follow:
 	bin/soak-live -for $(SOAKTIME)
