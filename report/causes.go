@@ -80,7 +80,7 @@ func (r *Report) entailed(f *Finding, accident *story.Incident) bool {
 	}
 	log := r.Place(accident.From.Ref).Source
 	involved := func(e Evidence) bool { return e.Server == accident.Server || e.Peer == accident.Server }
-	if len(f.Why) == 0 || shows {
+	if len(f.Why) == 0 || shows && f.Pos.Source == log {
 		return f.Pos.Source == log
 	}
 	inLog := r.Files != "" && (f.Pos.Source == log || slices.ContainsFunc(f.Why, func(e Evidence) bool { return e.Pos.Source == log }))

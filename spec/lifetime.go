@@ -22,6 +22,7 @@ const (
 	Dissolves                   // a server discards the group with its term, vote and log; this line need not be a step
 	Empties                     // Server starts without data; this line is not a step
 	Renews                      // Server starts with the disk of a new generation, such as a restored snapshot
+	Retires                     // the member that [Action.Own] names is removed, and its id never votes again; this line is not a step
 )
 
 // life is what [Groups.Follow] knows of a group.
@@ -40,6 +41,9 @@ type life struct {
 	// term. Each may be catching up with this group, or founding the next.
 	emptied Set
 
+	// retired are the members that were removed for good. They need not keep their data.
+	retired Set
+
 	renewal renewal
 }
 
@@ -55,7 +59,16 @@ func (gs *Groups) Follow(a *Action) {
 	for g.life.successor != nil {
 		g = g.life.successor
 	}
+	if a.Lifetime == Retires {
+		g.retire(a.Own)
+		return
+	}
 	a.Group = g.Index
+	if g.life.retired.Has(a.Server) && startsEmpty(a) {
+		g.life.emptied.Add(a.Server)
+		a.After = State{} // it is still a start, but of one who owes the group nothing
+		return
+	}
 	switch {
 	case a.Lifetime == Dissolves:
 		g.life.dissolved = g.life.begun
@@ -73,6 +86,22 @@ func (gs *Groups) Follow(a *Action) {
 	default:
 		g.life.see(a)
 	}
+}
+
+// retire notes that the member which a [Holding] names is removed for good.
+func (g *Group) retire(own any) {
+	h, ok := own.(*Holding)
+	if !ok || h.Members == nil {
+		return
+	}
+	if id := g.Find(h.Members.Applied.Member); id != Nil {
+		g.life.retired.Add(id)
+	}
+}
+
+// startsEmpty reports whether a step is a start without a log.
+func startsEmpty(a *Action) bool {
+	return a.Kind == Restart && a.After.Has&HasLastIndex != 0 && a.After.LastIndex == 0
 }
 
 // shownTerm returns the highest term that a step shows.

@@ -62,6 +62,8 @@ const (
 	Suspends     // the process runs, and its Raft does not; Text is that state in one word, such as "sealed"
 	Resumes      // that state has ended
 	LinesDropped // a collector says that it dropped lines of this log; Has is how many, if shown
+
+	HoldsRevision // the data that the server has just opened are at revision Has
 )
 
 // Repair names a fault of a server's own data that only a change can mend. It is the key to the table of such advice,
@@ -94,6 +96,7 @@ const (
 	OtherCluster        // the peer has another cluster id
 	WithoutVoters       // the server knows no voters
 	Unanswered          // the host accepted a new connection, and the process did not answer on it
+	OtherMember         // a request that arrives was meant for another member
 )
 
 // Note is information that explains what happened but that no rule checks. A line with only a note counts as ignored.

@@ -24,11 +24,11 @@ func (q *analysis) accidents(s *server) {
 		}
 		switch {
 		case asMember != nil:
-			q.wiped(s, asMember, had, Stated)
+			q.relapse(s, l, q.wiped(s, asMember, had, Stated))
 		case empty != nil && had != nil && l.start != nil && !s.removedBefore(l.start) && !q.newMember(s, had, empty):
-			q.wiped(s, empty, had, q.order(had, l.start))
+			q.relapse(s, l, q.wiped(s, empty, had, q.order(had, l.start)))
 		case empty == nil && l.start != nil && l.find(wasRestored) == nil:
-			q.oldCopy(s, all[k-1], l)
+			q.relapse(s, l, q.oldCopy(s, all[k-1], l))
 		}
 		if lost := cmp.Or(empty, asMember); lost != nil {
 			own, since = nil, lost.Time
@@ -68,13 +68,16 @@ func (s *server) removedBefore(start *event) bool {
 	return slices.ContainsFunc(changes, func(e *event) bool { return e.kind == removed })
 }
 
-func (q *analysis) wiped(s *server, empty, had *event, ground Ground) {
+func (q *analysis) wiped(s *server, empty, had *event, ground Ground) *Incident {
 	var i *Incident
 	if q.onlyServer(s, empty) {
 		i = q.lostOnlyServer(empty, ground)
 	} else {
 		i = q.open(Wiped, s, empty.Place, ground)
 		i.predicate = "came back without its data: it has forgotten its log and its votes"
+		if q.system.StartsSealed() && empty.group == nil { // Vault keeps those in another file, which it has not opened yet
+			i.predicate = "came back without its data"
+		}
 		if s.replacedAfter(empty.Time) {
 			i.Next = "find out why its data was gone. It has been removed and added again since, which is the cure"
 		} else {
@@ -85,6 +88,7 @@ func (q *analysis) wiped(s *server, empty, had *event, ground Ground) {
 		i.cite(had.Place, "takes part")
 	}
 	i.cite(empty.Place, "starts empty")
+	return i
 }
 
 // replacedAfter reports whether a server was removed after an instant, and then added again.
@@ -94,17 +98,19 @@ func (s *server) replacedAfter(t int64) bool {
 	return k >= 0 && slices.ContainsFunc(changes[k:], func(e *event) bool { return e.kind == added })
 }
 
-// oldCopy looks for a sign that a life began with less than the server had made durable before it.
-func (q *analysis) oldCopy(s *server, before, l *life) {
+// oldCopy looks for a sign that a life began with less than the server had made durable before it. It returns the
+// incident, or nil.
+func (q *analysis) oldCopy(s *server, before, l *life) *Incident {
 	found := cmp.Or(q.lowerTerm(s, before, l), q.shorterLog(s, l), q.lostOwnEntries(s, l))
 	if found == nil {
-		return
+		return nil
 	}
 	i := q.open(OldCopy, s, l.start.Place, found.ground)
 	i.predicate = "came back with an old copy of its disk: " + found.what
 	i.Next = "copy the data folders of all servers now, since further writes may replace entries" + q.system.Survivors() +
 		". If nobody restored a backup, the disk has lost what was written to it"
 	i.Evidence = found.clues
+	return i
 }
 
 // regression is a sign that a server has less than it had.

@@ -110,6 +110,7 @@ func (w *Watch) analyse(skewed bool) *analysis {
 		q.removals(s)
 		q.slowDisks(s)
 	}
+	q.afterRelapse()
 	if !skewed {
 		q.links()
 		q.successions()
@@ -118,12 +119,13 @@ func (w *Watch) analyse(skewed bool) *analysis {
 				find(s)
 			}
 		}
+		q.absentNewcomers()
 	}
 	for _, s := range q.servers {
 		q.settings(s)
 	}
 	for _, i := range q.incidents {
-		i.limit(q.system)
+		i.limit(q.system, w.mayBeAnother(q.named[i.Server].log))
 	}
 	slices.SortStableFunc(q.incidents, func(a, b *Incident) int { return cmp.Compare(a.From.Time, b.From.Time) })
 	if !skewed {

@@ -148,17 +148,40 @@ func (q *analysis) unreached(s *server) {
 			i.predicate = "was out of reach"
 		}
 		i.cite(first.Place, first.says())
-		restarted := s.ends(ep, i)
+		running := s.runsWhileRefusing(ep)
+		if running != nil {
+			i.predicate = "was running, but " + i.predicate
+			i.cite(running.Place, "still runs")
+		}
+		restarted := s.ends(ep, i, running != nil)
 		if bestError != nil {
 			i.predicate += ": " + bestError.note.Text
 			i.cite(bestError.Place, bestError.says())
 		}
 		i.Next = s.unreachedAdvice(ep, cause, restarted)
+		if running != nil {
+			i.Next = "compare the address on which " + subject(s.name) + " listens with the one that the others have for it, and look for a firewall that rejects connections"
+		}
 		if isSetting {
 			i.Kind, i.Ground = Misconfigured, Stated
 			i.Next = advice
 		}
 	}
+}
+
+// runsWhileRefusing returns a line in which a server looks for the others while they say, before and after it, that
+// nothing listens on its port; or nil. Then its process has not ended.
+func (s *server) runsWhileRefusing(ep *episode) *event {
+	refusals := slices.DeleteFunc(slices.Clone(ep.events), func(e *event) bool { return e.note.Cause != spec.Refused })
+	if len(refusals) == 0 {
+		return nil
+	}
+	from, to := refusals[0].Time, refusals.last().Time
+	own := s.troubles(from+int64(overlooked), to-int64(overlooked)).first()
+	if own == nil || s.starts.anyBetween(from-int64(clockSlack), own.Time+1) {
+		return nil
+	}
+	return own
 }
 
 // reachedLate reports whether one of several witnesses says, well after they complained, that it reaches the server again.
@@ -210,13 +233,18 @@ func (w *server) trusted(ep *episode) bool {
 }
 
 // ends gives an unreachable server's incident its end, if a line shows it, and reports whether that is a start.
-func (s *server) ends(ep *episode, i *Incident) (restarted bool) {
+// running says that its process is known to have run meanwhile.
+func (s *server) ends(ep *episode, i *Incident, running bool) (restarted bool) {
 	i.settled = ep.until + int64(settling)
 	back := s.contact(ep.from() + int64(clockSlack))
 	k := slices.IndexFunc(s.own, func(e *event) bool { return e.starts() && e.Time > ep.from() })
 	if k >= 0 && (back == nil || s.own[k].Time <= back.Time) {
 		i.close(s.own[k].Place)
-		i.predicate += " until it started" + clockAt("at", i.To, i.From)
+		until := " until it started"
+		if running {
+			until += " again"
+		}
+		i.predicate += until + clockAt("at", i.To, i.From)
 		i.cite(i.To, "starts")
 		return true
 	}

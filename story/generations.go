@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -30,6 +29,7 @@ func (q *analysis) generations() {
 	}
 	starts.sort()
 	var restore *Incident // the latest
+	var first *event      // its first line
 	for _, e := range starts {
 		switch {
 		case e.kind == wasForced:
@@ -37,8 +37,9 @@ func (q *analysis) generations() {
 		case restore != nil && q.joinsRestore(restore, e):
 			restore.With = append(restore.With, e.by.name)
 			restore.cite(e.Place, "is restored")
+			q.compareRestored(restore, first, e)
 		default:
-			restore = q.restored(e, starts)
+			restore, first = q.restored(e, starts), e
 		}
 	}
 }
@@ -85,6 +86,31 @@ func (q *analysis) restored(e *event, all events) *Incident {
 	return i
 }
 
+// compareRestored says so if two servers of one restore start from different snapshots. Their logs begin alike, so Raft never
+// notices that.
+func (q *analysis) compareRestored(restore *Incident, first, other *event) {
+	a, b := first.restoredRevision(), other.restoredRevision()
+	if a == nil || b == nil || a.note.Has == b.note.Has {
+		return
+	}
+	restore.predicate = "were not restored from the same snapshot, so they hold different data. Raft does not notice that, and does not mend it"
+	restore.Next = "keep all snapshots, and take a new one of each member before any is restarted or replaced. " +
+		"Find out which clients have written since" + q.system.Manual()
+	for _, e := range []*event{a, b} {
+		restore.cite(e.Place, "revision "+thousands(int(e.note.Has)))
+	}
+}
+
+// restoredRevision returns the line with the revision of the data that a restored server starts with, or nil.
+func (e *event) restoredRevision() *event {
+	for _, l := range e.by.split() {
+		if slices.Contains(l.events, e) && l.start != nil && l.start.kind == started {
+			return l.find(heldRevision)
+		}
+	}
+	return nil
+}
+
 // restoresDisk reports whether a restore is that of one server's disk. In other systems the leader restores for all.
 func (e *event) restoresDisk() bool { return e.note.Term > 0 }
 
@@ -108,7 +134,7 @@ func hasOneServer(g *spec.Group) bool {
 		return false
 	}
 	for id := range spec.ID(g.Servers()) {
-		if name, _, _ := strings.Cut(g.Label(id+1), " ("); name != g.Label(1) {
+		if bareName(g.Label(id+1)) != g.Label(1) {
 			return false
 		}
 	}
@@ -119,9 +145,11 @@ func hasOneServer(g *spec.Group) bool {
 func (q *analysis) lostOnlyServer(empty *event, ground Ground) *Incident {
 	i := q.newGeneration(Wiped, empty, ground)
 	i.predicate = "came back without its data. It was the only server, so a new cluster began, and all that the old one held is gone"
-	i.Next = "find out whether the old data folder still exists, for example on a volume that is not mounted, and whether there is a backup"
+	i.Next = findOldData
 	return i
 }
+
+const findOldData = "find out whether the old data folder still exists, for example on a volume that is not mounted, and whether there is a backup"
 
 // newMember reports whether a server that starts empty is added to a generation which began after it last took part.
 func (q *analysis) newMember(s *server, had, empty *event) bool {

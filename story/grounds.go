@@ -25,8 +25,9 @@ const (
 //  3. What a line states is never folded under an incident that did not cause it: [Story.Consequence].
 //  4. What is inferred has an end only if a line shows it, and its next step only looks: [Incident.limit].
 
-// limit takes from an incident what its ground does not support, and words its repair.
-func (i *Incident) limit(system advice.System) {
+// limit takes from an incident what its ground does not support, and words its repair. For mayBeAnother, see
+// [Watch.mayBeAnother].
+func (i *Incident) limit(system advice.System, mayBeAnother bool) {
 	inferred := i.Ground == Inferred
 	if inferred && i.Kind.Accident() {
 		i.predicate = "may have lost data. If the clocks of the servers agree, it " + i.predicate
@@ -39,7 +40,7 @@ func (i *Incident) limit(system advice.System) {
 	if i.repair == spec.NoRepair {
 		return
 	}
-	step := advice.For(i.repair, system, subject(i.Server))
+	step := repairOf(i.repair, system, subject(i.Server), mayBeAnother)
 	if inferred {
 		step = advice.Look(i.repair, system, subject(i.Server))
 	}
@@ -48,7 +49,7 @@ func (i *Incident) limit(system advice.System) {
 
 // Loss reports whether the incident makes the verdict a loss: the cluster went on without some of what it had.
 func (i *Incident) Loss() bool {
-	return i.Ground != Inferred && (i.newGeneration || i.Kind == Forced || i.Kind == Restored || i.Kind == RolledBack)
+	return i.Ground != Inferred && (i.newGeneration || i.relapsed || i.Kind == Forced || i.Kind == Restored || i.Kind == RolledBack)
 }
 
 // Consequence reports whether a moment only follows from an incident, such as a complaint or a lost election.
@@ -99,7 +100,7 @@ func (w *Watch) system() advice.System {
 func (w *Watch) Repair(repair spec.Repair, program string) string {
 	system := w.system()
 	system.Program = cmp.Or(system.Program, program)
-	return advice.For(repair, system, subject(w.nameOfLog(w.process()))).Text
+	return repairOf(repair, system, subject(w.nameOfLog(w.process())), w.mayBeAnother(w.process())).Text
 }
 
 // order returns the ground for saying that one line was written before another. For the lines of one server, that is a proof. For two

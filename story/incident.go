@@ -62,6 +62,8 @@ type Incident struct {
 
 	repair        spec.Repair // if set, it decides Next
 	newGeneration bool
+	relapsed      bool        // see [analysis.relapse]
+	toppled       *leadership // the one that lost its majority by this absence; usually nil
 
 	predicate string // Text without the server at its start, and without who took over
 	settled   int64  // until when its consequences may be logged

@@ -27,6 +27,9 @@ type process struct {
 	log  string // empty if the trace is a single stream
 	self who    // the server, once a line names it
 
+	firstSelf    who  // the first value of self
+	misaddressed bool // it has got requests that were meant for another member
+
 	first, last Place     // lines with a time. Of a single stream, only those that matter are timed
 	silences    []silence // in order; see [journal.keep]
 	rested      silence   // the longest recent one, which may lie before the first lines of a new process
@@ -86,6 +89,7 @@ const (
 	suspended
 	resumed
 	droppedLines
+	heldRevision
 )
 
 // sign is a line that says something about a process, or a run of such lines.

@@ -182,6 +182,7 @@ func (q *analysis) findOutages() {
 				outage.Incidents = append(outage.Incidents, k)
 			}
 		}
+		q.blameLastAbsence(o, outage)
 		q.outages = append(q.outages, outage)
 	}
 }
@@ -280,6 +281,9 @@ func (q *analysis) tell(i *Incident, skewed bool) {
 	i.Text = sentence("%s %s.", who, strings.Replace(i.predicate, untilMark, clockAt("until", i.To, i.From), 1))
 	if len(lost) == 1 && !skewed {
 		i.Text += " " + lost[0].aftermath()
+	} else if i.toppled != nil {
+		i.Text += " " + i.toppled.withoutMajority()
+		i.cite(i.toppled.left.Place, "loses its majority")
 	}
 	slices.SortStableFunc(i.Evidence, func(a, b Clue) int { return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Ref, b.Ref)) })
 }

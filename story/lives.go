@@ -80,7 +80,11 @@ func (q *analysis) lives(s *server) {
 		if k+1 < len(all) {
 			next = all[k+1]
 		}
-		if i := q.ending(s, l, next); i != nil && next != nil {
+		i := q.ending(s, l, next)
+		if i != nil && i.Kind == Down {
+			l.blameRemoval(i)
+		}
+		if i != nil && next != nil {
 			i.close(next.start.Place)
 			i.cite(next.start.Place, "starts")
 			i.settled = next.ready() + int64(settling)
@@ -88,6 +92,18 @@ func (q *analysis) lives(s *server) {
 		}
 	}
 	q.joins(s, all)
+}
+
+// blameRemoval gives the end of a process its reason, if it had just been told that it is no member. Its last error, if there is
+// one, only follows from that.
+func (l *life) blameRemoval(i *Incident) {
+	k := slices.IndexFunc(l.events, func(e *event) bool { return e.kind == removed && e.peer == nil })
+	if k < 0 || i.repair != spec.NoRepair || span(l.lastLine().Time-l.events[k].Time) > settling {
+		return
+	}
+	i.predicate = "ended because its id had been removed from the cluster"
+	i.Next = "if it is meant to be a member, compare its id with the list of members: one that is added again has a new id"
+	i.cite(l.events[k].Place, "is told so")
 }
 
 // lastLine returns the last line of a life that matters, if there is one. What some servers write just before they say that

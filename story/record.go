@@ -13,7 +13,7 @@ func (w *Watch) lives(g *spec.Group, self spec.ID) {
 	p := w.process()
 	if self != spec.Nil {
 		w.writer = w.lane(self)
-		p.self = who{group: g, id: self}
+		p.writesAs(who{group: g, id: self})
 	}
 	if w.Merged || p.untimed != nil || !p.first.Known() { // otherwise reading the time costs more than all the rest
 		w.journal.wrote(w.here())
@@ -59,6 +59,7 @@ var signKinds = map[spec.NoteKind]signKind{
 	spec.HearsNewer: heardOthers, spec.HearsLater: heardOthers,
 	spec.SlowDisk: diskWasSlow, spec.Overdue: wasOverdue, spec.Misconfigured: settingWrong, spec.Because: namedError,
 	spec.Restored: wasRestored, spec.RollsBack: rolledBack, spec.Suspends: suspended, spec.Resumes: resumed, spec.LinesDropped: droppedLines,
+	spec.HoldsRevision: heldRevision,
 }
 
 // recordNote adds a note to the journal. It reports whether the line only continues the one before it.
@@ -77,6 +78,9 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 	if n.Kind == spec.Because && w.journal.explain(n, w.here()) {
 		w.journal.complained.explain(w.journal.current.latest)
 		return true
+	}
+	if n.Cause == spec.OtherMember {
+		w.process().misaddressed = true
 	}
 	if kind, kept := signKinds[n.Kind]; kept {
 		add(kind)

@@ -85,6 +85,7 @@ func (q *analysis) statedSuspensions(s *server, l, next *life, late *Incident) {
 			return
 		case e.kind != suspended:
 			inStartup = inStartup && e.group == nil
+		case open == nil && s.justRemoved(e.Time): // that is the incident
 		case open == nil && !inStartup:
 			open = q.open(Suspended, s, e.Place, Stated)
 			fallthrough
@@ -98,6 +99,11 @@ func (q *analysis) statedSuspensions(s *server, l, next *life, late *Incident) {
 	if open != nil && open != late && next != nil {
 		open.settled = next.start.Time
 	}
+}
+
+// justRemoved reports whether a server was taken out of the cluster shortly before an instant.
+func (s *server) justRemoved(t int64) bool {
+	return s.removedAt(t) && len(s.members.between(t-int64(settling), t+int64(clockSlack))) > 0
 }
 
 // suspendsToStop turns a suspension into a shutdown message if the process ends right after it. Vault seals itself when it is

@@ -14,6 +14,8 @@ func (w *Watch) Story(mixed, skewed bool) *Story {
 	if w.Printed && !mixed {
 		s.explain(w.analyse(skewed))
 		s.chooseNextStep()
+	} else if w.Printed && w.Merged {
+		s.Incidents = w.analyse(true).rebuilt()
 	}
 	return s
 }

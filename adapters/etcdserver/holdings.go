@@ -98,6 +98,9 @@ func (d *decoder) readHolding(line []byte, a *spec.Action) (isData bool) {
 	}
 	h.Forced, d.store.forced = d.store.forced, false
 	a.Group, a.Own = g.Index, h
+	if h.Members != nil && h.Members.Applied.Verb == "removes" {
+		a.Lifetime = spec.Retires
+	}
 	if h.Data != nil {
 		a.Server = h.Server
 	}

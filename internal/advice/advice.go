@@ -97,6 +97,13 @@ var looks = map[spec.Repair]string{
 	spec.RepairStale:    "find out why NAME fell so far behind, and check that a majority of the others is up to date",
 }
 
+// Identify returns the next step for a fault of a server that may run under the id of another member. Any repair might
+// then hit the healthy one.
+func Identify(system System) Step {
+	return Step{Text: "copy the data folder of the server that wrote this log, and find out whose folder that is. " +
+		"It may be that of another member, whose id it then has too, so do not remove that id" + system.Manual()}
+}
+
 // Look returns the next step for a fault that is only suspected, or for which the lab has tried no repair.
 func Look(repair spec.Repair, system System, server string) Step {
 	text := strings.ReplaceAll(looks[repair], "NAME", server)

@@ -42,7 +42,7 @@ func Rank(logs []Log, explains func(time int64) bool) (ranked []Message) {
 	for key, j := range all {
 		m := &j.Message
 		onEveryServer := j.logs == len(logs)
-		startNoise := j.first.level == warning && !j.whileRunning && onEveryServer && (len(logs) > 1 || logs[0].lines > longLog)
+		startNoise := j.first.level == warning && !j.whileRunning && !j.first.novel && onEveryServer && (len(logs) > 1 || logs[0].lines > longLog)
 		m.Ordinary = j.first.ordinary || startNoise || j.first.symptom && (!j.whileRunning || explains(m.Time))
 		score[key] = j.score(onEveryServer)
 		ranked = append(ranked, *m)

@@ -18,6 +18,8 @@ type Tally struct {
 
 	lines   uint64
 	started uint64 // the value of lines at the last start of the process; 0 if none was seen
+
+	restarted bool // more than one start was seen
 }
 
 // group is the lines of one log with the same message.
@@ -31,6 +33,8 @@ type group struct {
 	line  uint64 // how many lines of the log it had seen by then
 
 	running uint64 // the same for its first line that was not written during a start; 0 if there is none
+
+	novel bool // an earlier start in the log did not print it
 }
 
 const (
@@ -39,6 +43,9 @@ const (
 
 	// A process is taken to be starting from some lines before the one that says so, until some lines after it.
 	preamble, startLines = 5, 60
+
+	// Two lines that say so belong to one start, unless they are further apart than this.
+	oneStart = 20
 )
 
 // Explained counts a line that is a step, an alarm or a trouble. starts says that it is the start of a process.
@@ -51,6 +58,7 @@ func (t *Tally) Explained(line []byte, starts bool) {
 		t.finishNewest(line)
 	}
 	if starts {
+		t.restarted = t.restarted || t.started > 0 && t.lines > t.started+oneStart
 		t.started = t.lines
 		for _, g := range t.groups {
 			if g.running+preamble >= t.lines {
@@ -115,7 +123,7 @@ func (t *Tally) count(line []byte, ref spec.Ref, level level, m message) {
 	g := t.groups[key]
 	if g == nil {
 		t.makeRoom()
-		g = &group{quoted: quote(m.String()), level: level, ref: ref, line: t.lines}
+		g = &group{quoted: quote(m.String()), level: level, ref: ref, line: t.lines, novel: t.restarted}
 		g.stamp, _ = new(ingest.Stamps).Read(line)
 		t.groups[key], t.newest = g, g
 		t.opened++

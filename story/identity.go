@@ -1,0 +1,39 @@
+package story
+
+import (
+	"strings"
+
+	"github.com/tracecheck/tracecheck/internal/advice"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A member's id is stored in its data folder. If n2 starts on a copy of the folder of n1, all its lines say "n1", and the
+// advice to replace their writer would remove the healthy n1. So a repair needs a log whose writer is beyond doubt.
+
+// writesAs records that a line of the log names its writer.
+func (p *process) writesAs(self who) {
+	p.self = self
+	if p.firstSelf.id == spec.Nil {
+		p.firstSelf = self
+	}
+}
+
+// mayBeAnother reports whether the process that writes a log may run under the id of another member: the log began under
+// another name, or it got requests that were meant for somebody else. p may be nil.
+func (w *Watch) mayBeAnother(p *process) bool {
+	return p != nil && (p.misaddressed || bareName(w.label(p.firstSelf)) != bareName(w.label(p.self)))
+}
+
+// bareName takes from a label what tells apart the successive members of one name: "n1 (5783384be9eeae8f)" becomes "n1".
+func bareName(label string) string {
+	name, _, _ := strings.Cut(label, " (")
+	return name
+}
+
+// repairOf returns the next step for a fault of a server's own data, which the lines prove or state.
+func repairOf(repair spec.Repair, system advice.System, server string, mayBeAnother bool) advice.Step {
+	if mayBeAnother && repair == spec.RepairMember {
+		return advice.Identify(system)
+	}
+	return advice.For(repair, system, server)
+}

@@ -1,0 +1,97 @@
+package story_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/replay"
+)
+
+// mistakes are recordings of real clusters in which an operator did something wrong. The comment says what was done, and what
+// clients saw. says and never are patterns for the answer.
+var mistakes = map[string]struct {
+	logs        string // a pattern; empty for all
+	verdict     replay.Verdict
+	says, never string
+}{
+	// n2 starts on a copy of the folder of n1, and panics. n1 is healthy.
+	"etcd-cloned-folder": {
+		logs: "n2*", verdict: replay.Alarm,
+		says: `find out whose folder that is`, never: `stop n1|member remove`,
+	},
+	// n1 is removed and added again. It starts on its old disk, then empty under its old id, and then as it should. Nothing is lost.
+	"etcd-removed-id-returns": {
+		verdict: replay.Conforms,
+		says:    `n1 ended because its id had been removed`, never: `listener failed|without a shutdown message|without its data|added again at`,
+	},
+	// All members are killed, and start without their folders. All keys are gone.
+	"etcd-all-wiped": {
+		verdict: replay.Inconclusive,
+		says:    `(?s)n1 came back without.*whether there is a backup.*n2 came back without.*n3 came back without.*already over`, never: `member remove`,
+	},
+	// Each member is restored from a snapshot of its own. Then they serve 60, 70 and 80 keys.
+	"etcd-different-snapshots": {
+		verdict: replay.Loss,
+		says:    `(?s)not restored from the same snapshot.*revision 41.*revision 61.*revision 51`, never: `member remove`,
+	},
+	// A fourth voter is added and never started. While n1 is stopped, no write succeeds.
+	"etcd-voter-never-starts": {
+		verdict: replay.Conforms,
+		says:    `(?s)127.0.0.19:2380 was added.*n1 was told to stop.*n3, the leader, heard from no majority.*14.0 s later`, never: `cut off`,
+	},
+	// raft.db is deleted on all servers, and their snapshots stay. Ten acknowledged keys are gone.
+	"consul-logs-deleted": {
+		verdict: replay.Loss,
+		says:    `It then won term 1, which was already over`, never: `force-leave`,
+	},
+	// All servers run on another port for a while, and elect nobody.
+	"nomad-other-port": {
+		verdict: replay.Conforms,
+		says:    `(?s)n2 was running, but could not be reached.*compare the address`, never: `why n\d ended`,
+	},
+	// vault.db of n2 is deleted. Its raft.db stays.
+	"vault-database-deleted": {
+		verdict: replay.Inconclusive,
+		says:    `n2 may have lost data`, never: `forgotten its log`,
+	},
+	// n2 is removed while it runs, and seals itself. It joins again with an empty folder.
+	"vault-removed": {
+		verdict: replay.Conforms,
+		says:    `n2 was removed from the cluster, and added again`, never: `was sealed`,
+	},
+	// The file with the messages of a stream is deleted on all servers. All 60 are gone.
+	"nats-blocks-deleted": {
+		verdict: replay.Inconclusive,
+		says:    `could not locate msg block 1`, never: `Waiting for routing`,
+	},
+}
+
+func TestMistakes(t *testing.T) {
+	for name, want := range mistakes {
+		t.Run(name, func(t *testing.T) {
+			logs, err := filepath.Glob(filepath.Join("testdata", "mistakes", name, want.logs+"*.gz"))
+			require.NoError(t, err)
+			reports, err := check.Files(logs, check.Options{})
+			require.NoError(t, err)
+			require.Len(t, reports, 1)
+			r := reports[0]
+			answer := []string{sentences(r)}
+			for _, i := range r.Story.Incidents {
+				answer = append(answer, i.Text, i.Next)
+				for _, clue := range i.Evidence {
+					answer = append(answer, clue.Text)
+				}
+			}
+			for _, f := range r.Findings {
+				answer = append(answer, f.Help)
+			}
+			require.Equal(t, want.verdict, r.Summary.Verdict)
+			require.Regexp(t, want.says, strings.Join(answer, "\n"))
+			require.NotRegexp(t, want.never, strings.Join(answer, "\n"))
+		})
+	}
+}
