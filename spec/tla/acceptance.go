@@ -214,9 +214,12 @@ func askingRegister() *search {
 	})
 }
 
-// checkAssumptions evaluates the ASSUMEs, which may also set registers, and returns the first that fails. One that
-// cannot be evaluated fails only if it is about the log. The others say nothing about it, and are named as skipped.
+// checkAssumptions evaluates the ASSUMEs, which may also set registers, and returns the first that is false or
+// has no value.
 func (r *traceRun) checkAssumptions() *failure {
+	if err := r.module.UnreadAssumption; err != nil {
+		return &failure{kind: NoValue, text: "an ASSUME cannot be read: " + err.Error()}
+	}
 	k, f := r.compiler, &r.frame
 	for _, e := range r.module.Assumptions {
 		t := value.Maybe
@@ -225,16 +228,13 @@ func (r *traceRun) checkAssumptions() *failure {
 			f.grow(k.slots)
 			t = run(f).Truth()
 		})
-		isAboutLog := k.hasSafely(k.readingLog(), e)
 		switch what := fmt.Sprintf("ASSUME %.200s (%s)", e.Text(), e.Place); {
-		case t == value.No && isAboutLog:
+		case t == value.No && k.hasSafely(k.readingLog(), e):
 			return &failure{kind: FalseAssumption, place: e.Place, text: "the log does not meet " + what}
 		case t == value.No:
 			return &failure{kind: FalseAssumption, place: e.Place, text: what + " is false"}
-		case t == value.Maybe && isAboutLog:
-			return &failure{kind: NoValue, place: e.Place, text: what + " cannot be evaluated"}
 		case t == value.Maybe:
-			r.skip("the ASSUME at " + e.Place.String())
+			return &failure{kind: NoValue, place: e.Place, text: what + " cannot be evaluated"}
 		}
 	}
 	return nil

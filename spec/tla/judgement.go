@@ -17,8 +17,9 @@ import (
 
 // How many states TLC's search gets, besides [searchPerLine]. The other search has a result by then.
 const (
-	graphStates      = 250_000
-	graphStatesSmall = 25_000 // if it can only confirm a refusal, or if TLC itself may stop long before the end
+	graphStates        = 250_000
+	graphStatesRefused = 25_000 // if it can only confirm a refusal
+	graphStatesExiting = 5_000  // if the specification stops TLC at the first good behaviour, so that TLC itself may search little
 )
 
 // decide searches, and fills in the result.
@@ -37,8 +38,11 @@ func (r *traceRun) decide(v *Validation) {
 	}
 	isRefused := r.good == nil && v.Unsure == ""
 	g := r.newGraph(graphStates + searchPerLine*r.lines)
-	if isRefused || r.mayExit() {
-		g.mostStates = graphStatesSmall + searchPerLine*r.lines
+	switch {
+	case isRefused:
+		g.mostStates = graphStatesRefused + searchPerLine*r.lines
+	case r.mayExit():
+		g.mostStates = graphStatesExiting + searchPerLine*r.lines
 	}
 	g.isEnding = r.isEnding
 	r.work = r.budget / 3

@@ -12,6 +12,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
+// comparedRevision is the date of the TLC with which our answers are compared: 1 April 2026, in seconds since 1970.
+// Specifications ask for it, as in ASSUME TLCGet("revision").timestamp >= 1683220763, to refuse an old TLC.
+const comparedRevision = 1775001600
+
 // World is all that a specification can learn through the modules Json and IOUtils. It never runs a command, and what
 // it writes goes nowhere.
 type World struct {
@@ -254,6 +258,8 @@ func (c *compiler) tlcGet(e *syntax.Expr, env *scope, primed bool) eval {
 			return value.Int(int64(o.level + ahead))
 		case name == "config":
 			return value.Record([]string{"deadlock", "mode", "worker"}, []value.Value{value.Is(o.checksDeadlock).Value(), value.String("bfs"), value.Int(1)})
+		case name == "revision":
+			return value.Record([]string{"timestamp"}, []value.Value{value.Int(comparedRevision)})
 		case name == "stats":
 			return o.statistics()
 		case name == "diameter", name == "distinct", name == "generated", name == "queue":

@@ -272,24 +272,32 @@ func (u *units) definition() {
 	u.module.define(d)
 }
 
-// assumption reads an ASSUME. One that cannot be read is left out.
+// assumption reads an ASSUME. One that belongs to a theorem, as in ASSUME … PROVE, is left out.
 func (u *units) assumption() {
 	t := u.take()
 	begin := u.at
-	read := func() (err error) {
+	read := func() (e *Expr, err error) {
 		defer caught(&err)
 		if u.peek(1).text == "==" { // it has a name
 			u.at += 2
 		}
-		e := u.expr(0)
-		if u.peek(0).kind != symbol {
-			u.module.Assumptions = append(u.module.Assumptions, e)
+		e = u.expr(0)
+		if next := u.peek(0); next.kind == symbol {
+			u.fail(next, "unexpected %s", next.text)
 		}
-		return nil
+		return e, nil
 	}
-	_ = read()
+	e, err := read()
 	u.lists, u.depth, u.at = nil, 0, begin
 	u.skip(t)
+	isProved := slices.ContainsFunc(u.tokens[begin:min(u.at+1, len(u.tokens))], func(t token) bool { return t.text == "PROVE" })
+	switch {
+	case isProved:
+	case err != nil:
+		u.module.UnreadAssumption = err
+	default:
+		u.module.Assumptions = append(u.module.Assumptions, e)
+	}
 }
 
 func (m *Module) define(d *Def) {
@@ -463,6 +471,9 @@ func (u *units) extend(m *Module, instance *Instance) {
 		if !slices.Contains(u.module.Assumptions, e) {
 			u.module.Assumptions = append(u.module.Assumptions, e)
 		}
+	}
+	if m.UnreadAssumption != nil {
+		u.module.UnreadAssumption = m.UnreadAssumption
 	}
 	add(&u.module.Constants, m.Constants)
 	add(&u.module.Variables, m.Variables)

@@ -156,7 +156,8 @@ type Module struct {
 	Absent    []string          // modules that it needs, which are neither built in nor in its folder
 	Source    *Source
 
-	Assumptions []*Expr // those that can be read, in their order
+	Assumptions      []*Expr // those that can be read, in their order
+	UnreadAssumption error   // why one of the others cannot be read; nil if there is none
 }
 
 // Walk calls do for an expression and all below it, until do returns false.
