@@ -108,6 +108,7 @@ func (w *Watch) analyse(skewed bool) *analysis {
 		q.accidents(s)
 		q.rollbacks(s)
 		q.removals(s)
+		q.founder(s)
 		q.slowDisks(s)
 	}
 	q.afterRelapse()

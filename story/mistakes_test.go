@@ -48,6 +48,11 @@ var mistakes = map[string]struct {
 		verdict: replay.Loss,
 		says:    `It then won term 1, which was already over`, never: `force-leave`,
 	},
+	// A new server starts with -bootstrap, takes five writes, and joins. Those five keys are gone.
+	"consul-second-bootstrap": {
+		verdict: replay.Violation,
+		says:    `n4 led a cluster of its own, before n2 added it`, never: `n[123] led a cluster of its own`,
+	},
 	// All servers run on another port for a while, and elect nobody.
 	"nomad-other-port": {
 		verdict: replay.Conforms,
