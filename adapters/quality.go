@@ -98,8 +98,9 @@ var (
 	}
 	RecordsMissing = &spec.Rule{
 		ID: "Q16", Name: "records-missing",
-		Statement: "no records of a topic, and no lines of a followed log, are missing",
-		Doc: "After a gap, the state of every server is unknown. A followed log can lose lines if it is copied and truncated, if it rotates " +
+		Statement: "no records of a topic, and no lines of a log, are known to be missing",
+		Doc: "After a gap, the state of every server is unknown. A log may say itself that lines are left out, as journald does when it " +
+			"limits their rate, or a marker such as [...] does. A followed log can lose lines if it is copied and truncated, if it rotates " +
 			"several times between reads, or if the new file is unreadable. Gaps from transaction markers or compaction are labelled as " +
 			"such if the broker identifies them.",
 		Breaks:  "offset 17 is followed by offset 40",

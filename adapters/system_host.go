@@ -18,6 +18,21 @@ var host = system{
 			versions: anyVersion,
 			built:    `Mar 02 10:00:40 h1 systemd-journald[40]: Suppressed 51 messages from etcd.service`,
 		},
+		{
+			text:     " due to rate-limiting",
+			pattern:  `(?:lost|drop) (?:\d+ )?messages|messages lost`,
+			kind:     spec.LinesDropped,
+			versions: unverified,
+			built:    `Mar 02 10:00:40 h1 rsyslogd[40]: imjournal: 51 messages lost due to rate-limiting`,
+		},
+		{
+			text:     " lines truncated",
+			or:       []string{" lines omitted", " lines skipped"},
+			pattern:  `(?P<count>\d+) lines \w+`,
+			kind:     spec.LinesDropped,
+			versions: unverified,
+			built:    `2026-03-02T10:00:40.0000000Z ... [51 lines truncated] ...`,
+		},
 	},
 
 	deaths: []message{

@@ -4,7 +4,7 @@
 //
 //	archive    the members of tar and zip are read as files ([OpenArchive])
 //	charset    compressed files and UTF-16 become UTF-8, with line feeds
-//	paste      quotation marks come off, and lines that a console broke are joined
+//	paste      escapes and quotation marks come off, and lines that a console broke are joined
 //	document   JSON and CSV exports become one record for each line
 //	layers     frames, records and prefixes come off each line, and leave its time and origin
 //	origins    the lines of each host, pod or file become a log ([Split])

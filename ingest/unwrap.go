@@ -83,6 +83,9 @@ func (s *Source) restage() {
 	if charset.OnlyCR(s.head(), s.size >= 0) {
 		s.insert(func(r io.Reader) io.Reader { return charset.CRToLF{Reader: r} })
 	}
+	if unescape := wrap.Unescaper(s.head()); unescape != nil {
+		s.insert(unescape)
+	}
 	if wrap.Quoted(s.headLines(wrap.Seen)) {
 		s.insert(func(r io.Reader) io.Reader { return lines.Map(r, wrap.Unquote) })
 	}

@@ -19,6 +19,9 @@ func (q *analysis) accidents(s *server) {
 		if own == nil && l.start != nil && cmp.Or(empty, asMember) != nil {
 			had = q.seenBefore(s, since, l.start)
 		}
+		if had != nil && l.start != nil && had.Time > l.start.Time+int64(clockSlack) { // the file has its lines in another order
+			had = nil
+		}
 		if q.groups > 1 { // an old copy also lacks the groups that were made after it
 			asMember = nil
 		}

@@ -22,6 +22,9 @@ const (
 	whyLost     = "records are missing from this offset on"
 )
 
+// statedGap is the outcome of a line that says that others are left out. They may have shown anything.
+var statedGap = adapters.Outcome{Verdict: adapters.Ignored, Why: "says that lines are missing", Warn: adapters.RecordsMissing}
+
 // Decoder turns the lines of one log into actions. It filters out blank, overlong and repeated lines before the adapter
 // sees them.
 type Decoder struct {
@@ -65,6 +68,10 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: WhyLong, Warn: adapters.LineTooLong}
 	case len(rec.Data) == 0, rec.Data[0] != '{' && len(bytes.TrimSpace(rec.Data)) == 0:
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: WhyBlank}
+	}
+	if isOrdinary := l.resent != nil; isOrdinary && !rec.Quiet && ingest.MarksGap(rec.Data) {
+		a.Note.Kind = spec.LinesDropped
+		return statedGap
 	}
 	if l.isQuiet(rec) {
 		l.Last = l.Last[:0]
@@ -120,6 +127,9 @@ func (l *Decoder) listen(rec *ingest.Record, a *spec.Action, out adapters.Outcom
 	}
 	if a.Note.Kind == spec.NoNote {
 		a.Note = l.listener.Trouble(rec.Data)
+	}
+	if a.Note.Kind == spec.LinesDropped {
+		return statedGap
 	}
 	return out
 }

@@ -272,6 +272,10 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) 
 		return d.alarm(rec, out.Warn)
 	}
 	message := "the line was read, but breaks the rule that " + out.Warn.Statement
+	if out.Warn == adapters.RecordsMissing {
+		d.Checker.Gap()
+		message = "this line says that lines of the log are left out here, and those may show a fault; check the whole log"
+	}
 	if out.Warn == quality.RepeatedLine {
 		message = "the line repeats the one before it and was not replayed again"
 	}
@@ -383,6 +387,11 @@ func (d *Driver) Finish() error {
 		panic(fmt.Sprintf("lines do not add up: %+v", *l))
 	}
 	r.Summary = d.Checker.Finish()
+	if c, ok := d.trace.Input.(*merge.Merge); ok {
+		if text := c.Uncovered(); text != "" {
+			r.Summary.Aspects = slices.Insert(r.Summary.Aspects, 0, replay.Aspect{Topic: "times", Text: text})
+		}
+	}
 	r.Needs = needs(d.trace.adapter.Adapter)
 	r.Findings = slices.DeleteFunc(r.Findings, func(f *report.Finding) bool { return f.Unlisted })
 	decode.FinishReport(d.trace.adapter, r)

@@ -29,6 +29,9 @@ type member struct {
 	ahead int64        // nanoseconds that are subtracted from its times
 	clock roster.Clock // as it is known by now; for a live log that may be too late to correct it
 
+	ordinary bool // see [decode.Ordinary]
+	span     span // of an ordinary log
+
 	merge  *Merge
 	self   spec.ID // the server, in the group below
 	group  uint32

@@ -70,6 +70,7 @@ func Open(servers []*roster.Server, given *decode.Choice, groups *spec.Groups) (
 // add adds a server, whose files come next.
 func (c *Merge) add(s *roster.Server) *member {
 	m := &member{server: s, merge: c, number: len(c.files), stamps: &ingest.Stamps{}, ahead: s.Clock.Ahead, clock: s.Clock}
+	m.ordinary = decode.Ordinary(s.Adapter())
 	c.members = append(c.members, m)
 	c.byServer[s.Name] = m
 	for _, successor := range s.Successors() {
@@ -97,6 +98,9 @@ func (c *Merge) Next(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, 
 func (c *Merge) deliver(member int, rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	c.last = c.members[member]
 	s := c.last.taken
+	if c.last.ordinary {
+		c.cover(c.last, s)
+	}
 	*rec, *a = s.rec, s.action
 	rec.Ref = c.refs.next(ingest.SplitRef(s.rec.Ref))
 	a.Ref = rec.Ref

@@ -2,27 +2,56 @@ package roster
 
 import (
 	"slices"
+	"strings"
+	"unicode/utf8"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
 // Boundaries finds the records where one log of a file ends and the next begins. Usually time goes back there. It does not
 // if the next server is in a later time zone. That hides faults where only their times put the lines of several
-// servers in order, so there a boundary is also where one server's lines end for good.
+// servers in order, so there a boundary is also where one server's lines end for good. In a file that has a boundary, the
+// prompt of a shell is one too.
 type Boundaries struct {
-	stamps ingest.Stamps
-	seen   int   // how many records
-	latest int64 // the time of the last line that had one
-	back   []int // the records whose time goes back
+	stamps  ingest.Stamps
+	seen    int        // how many records
+	latest  int64      // the time of the last line that had one
+	above   []headline // the lines without a time since then
+	first   Boundary
+	back    []Boundary // where time goes back
+	prompts []Boundary
 
 	survey  *survey // nil if the servers do not matter, or if their lines are mixed
 	steps   int     // of the survey
 	writers []string
 	pause   int64 // the longest one since the last step; it ends at the record resumes
 	resumes int
-	turns   []int // the records after the longest pause between the steps of one server and those of the next
+	turns   []Boundary // after the longest pause between the steps of one server and those of the next
 }
+
+// Boundary is where a log begins in a file.
+type Boundary struct {
+	Record int    // counted from 0
+	Name   string // of its server, if a heading has that; see [ByHeadings]
+
+	above []headline // the lines without a time before its first line with one
+}
+
+// headline is a line that may be a heading.
+type headline struct {
+	record int
+	text   string
+}
+
+const (
+	longestHeadline = 160
+	mostHeadlines   = 64 // above one log; a banner may follow its heading
+)
+
+// prompt matches "$ cat n1.log", "ops@n1:~$ cat app.log" and "[root@n1 ~]# cat app.log".
+var prompt = lazy.MustCompile(`^(?:\$|\[?[\w.-]+@[\w.-]+[^$#%]*[$#%]) \S`)
 
 // NewBoundaries begins the search in a file with these first lines.
 func NewBoundaries(adapter *decode.Choice, head [][]byte) *Boundaries {
@@ -39,21 +68,39 @@ func (s *Boundaries) See(rec *ingest.Record) {
 	if rec.Flaws&(ingest.Lost|ingest.TooLong) != 0 { // [ingest.SplitBy] gives it to all logs
 		return
 	}
-	if stamp, ok := s.stamps.Read(rec.Data); ok {
-		switch pause := stamp.Time - s.latest; {
-		case s.latest == 0:
-		case pause < -decode.SetBack:
-			s.back = append(s.back, s.seen)
-			s.writers = nil // this boundary is found already
-		case pause >= s.pause:
-			s.pause, s.resumes = pause, s.seen
-		}
-		s.latest = stamp.Time
+	if stamp, ok := s.stamps.Logged(rec); ok {
+		s.seeTime(stamp.Time)
+	} else if n := len(rec.Data); n > 0 && n <= longestHeadline && rec.Data[0] != '\t' {
+		s.above = append(s.above[max(0, len(s.above)-mostHeadlines+1):], headline{s.seen, string(rec.Data)})
 	}
 	if s.survey != nil {
 		s.seeWriter(rec)
 	}
 	s.seen++
+}
+
+func (s *Boundaries) seeTime(time int64) {
+	here := Boundary{Record: s.seen, above: s.above}
+	prompted := false
+	for i, line := range slices.Backward(s.above) {
+		if prompted = strings.ContainsAny(line.text, "$@") && prompt().MatchString(line.text); prompted {
+			here = Boundary{Record: line.record, above: s.above[i:]}
+			break
+		}
+	}
+	switch pause := time - s.latest; {
+	case s.latest == 0:
+		s.first.above = here.above
+	case pause < -decode.SetBack:
+		s.back = append(s.back, here)
+		s.writers = nil // this boundary is found already
+	case prompted:
+		s.prompts = append(s.prompts, here)
+		s.writers = nil
+	case pause >= s.pause:
+		s.pause, s.resumes = pause, s.seen
+	}
+	s.latest, s.above = time, nil
 }
 
 func (s *Boundaries) seeWriter(rec *ingest.Record) {
@@ -65,7 +112,7 @@ func (s *Boundaries) seeWriter(rec *ingest.Record) {
 	switch i := slices.Index(s.writers, writer); {
 	case i < 0:
 		if len(s.writers) > 0 && s.pause > decode.SetBack {
-			s.turns = append(s.turns, s.resumes)
+			s.turns = append(s.turns, Boundary{Record: s.resumes})
 		}
 		s.writers = append(s.writers, writer)
 	case i < len(s.writers)-1:
@@ -75,10 +122,41 @@ func (s *Boundaries) seeWriter(rec *ingest.Record) {
 	s.steps, s.pause = s.survey.steps, 0
 }
 
-// Starts returns the first record of each log but the first.
-func (s *Boundaries) Starts() []int {
-	return slices.Sorted(slices.Values(slices.Concat(s.back, s.turns)))
+// Starts returns where each log begins, or nil if the file is one log.
+func (s *Boundaries) Starts() []Boundary {
+	if len(s.back)+len(s.turns) == 0 {
+		return nil
+	}
+	all := slices.Concat([]Boundary{s.first}, s.back, s.prompts, s.turns)
+	slices.SortStableFunc(all, func(a, b Boundary) int { return a.Record - b.Record })
+	return slices.CompactFunc(all, func(a, b Boundary) bool { return a.Record == b.Record })
 }
 
-// Count returns how often time has gone back so far.
-func (s *Boundaries) Count() int { return len(s.back) }
+// Count returns how many boundaries there are so far.
+func (s *Boundaries) Count() int { return len(s.back) + len(s.prompts) }
+
+// ByHeadings names the logs of a file by their headings, and moves each boundary up to its heading. That is the first line
+// above a log with a word that some log knows as a server: "{code:title=n1.log}", "ok: [n1] => {", "Logs of 10.0.0.1".
+func ByHeadings(starts []Boundary, logs []*Log) []Boundary {
+	isServer := func(word string) bool {
+		return !plainNumber.MatchString(word) && slices.ContainsFunc(logs, func(l *Log) bool { return l.known[word] })
+	}
+	starts = slices.Clone(starts)
+	for i := range starts {
+		for _, line := range starts[i].above {
+			words := wordsOf(strings.Map(blankUnlessInName, line.text))
+			if k := slices.IndexFunc(words, isServer); k >= 0 {
+				starts[i].Name, starts[i].Record = words[k], min(starts[i].Record, line.record)
+				break
+			}
+		}
+	}
+	return starts
+}
+
+func blankUnlessInName(c rune) rune {
+	if c == '.' || c < utf8.RuneSelf && wordByte(byte(c)) {
+		return c
+	}
+	return ' '
+}

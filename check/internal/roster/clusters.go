@@ -221,7 +221,11 @@ func doubt(clusters []Cluster, reason string) {
 	}
 	for i, s := range servers {
 		c := &clusters[clusterOf[i]]
-		if s.sum.Mixed() || c.Doubt != "" {
+		if c.Doubt != "" {
+			continue
+		}
+		if s.sum.Mixed() {
+			c.Doubt = scattered(s, servers, d)
 			continue
 		}
 		for _, name := range slices.Sorted(maps.Keys(d.mentions(s))) {
@@ -238,6 +242,24 @@ func doubt(clusters []Cluster, reason string) {
 			}
 		}
 	}
+}
+
+// scattered says which other part of its file has lines of a server that wrote some of a mixed log, or returns "". The file
+// was then split by something that does not tell the servers apart, such as the relay that passed each line on.
+func scattered(mixed *Server, servers []*Server, d *directory) string {
+	if !decode.Ordinary(mixed.Adapter()) {
+		return ""
+	}
+	for _, name := range mixed.sum.writers {
+		for _, owner := range d.owners[name] {
+			other := servers[owner]
+			if other != mixed && other.path() == mixed.path() && other.part() != nil && mixed.part() != nil {
+				return fmt.Sprintf("the lines of server %s are divided between %s and %s; name the field that has the server with --host-field",
+					name, mixed.part().Name, other.part().Name)
+			}
+		}
+	}
+	return ""
 }
 
 // isOtherRun reports whether two clusters that use the same names cannot be one: they ran at different times, or they

@@ -106,7 +106,7 @@ func mayRepeat(s, other *Server) bool {
 	if s == other || other.isCopy || other.Logs == nil || other.unread() || s.given != "" && s.given != other.given {
 		return false
 	}
-	if a, b := s.part(), other.part(); a != nil && b != nil && a.File == b.File {
+	if a, b := s.part(), other.part(); a != nil && b != nil && a.File == b.File && !s.Logs[0].Section {
 		from, otherFrom := a.Origin(), b.Origin()
 		from.File, from.Path, otherFrom.File, otherFrom.Path = "", "", "", ""
 		if from != otherFrom || a.Origin() == b.Origin() { // whoever joined them says that they are from two places
@@ -272,7 +272,8 @@ func compare(s *Server, others []*Server, most int) *comparison {
 		}
 		if part.has > 0 {
 			c.in = append(c.in, part)
-			c.wouldBePeer = c.wouldBePeer || namedAsPeers(s.label(), other.label()) && !shares(s.ownNames(), other.ownNames())
+			asPeers := !s.Logs[0].Section && namedAsPeers(s.label(), other.label())
+			c.wouldBePeer = c.wouldBePeer || asPeers && !shares(s.ownNames(), other.ownNames())
 		}
 	}
 	return c

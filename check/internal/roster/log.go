@@ -23,6 +23,9 @@ type Log struct {
 	Alone bool   // the part is the only log in its file
 	Quiet bool   // the adapter is that of other logs and recognises no line, so it counts only as a piece of those
 
+	// Section says that the part was cut from its file where time goes back. Nobody has said that it has an origin of its own.
+	Section bool
+
 	survey
 	file  ingest.File
 	kept  func() [][]byte // the lines of a live log, or nil if it has dropped some; nil for a finished one

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/tracecheck/tracecheck/ingest"
 )
@@ -90,6 +91,16 @@ func wordsOf(name string) (runs []string) {
 	}
 	slices.SortStableFunc(runs, func(a, b string) int { return len(b) - len(a) })
 	return runs
+}
+
+// stemWords returns the words that somebody has chosen for a file: "db" and "old" for "logs/db-old.log.2". A name without
+// the suffix of a log, such as "current", has none.
+func stemWords(path string) []string {
+	name := filepath.Base(Timeless(path))
+	if !logSuffix.MatchString(name) {
+		return nil
+	}
+	return strings.FieldsFunc(Unnumbered(withoutSuffix(name)), func(c rune) bool { return !unicode.IsLetter(c) })
 }
 
 // foldersOf returns the folders above a log, the nearest first.

@@ -221,7 +221,8 @@ func sameWord(servers []*Server) []*Server {
 	}
 	var words []string
 	having := map[string][]*Server{}
-	for _, s := range inOrderOfTime(servers) {
+	dated := inOrderOfTime(servers)
+	for _, s := range dated {
 		for _, word := range s.pathWords() {
 			if having[word] == nil {
 				words = append(words, word)
@@ -245,7 +246,8 @@ func sameWord(servers []*Server) []*Server {
 		}
 		log := pieces[0]
 		for _, next := range pieces[1:] {
-			if !continues(log, next) {
+			inAllPaths := len(having[word]) == len(dated) // as in incident/leader.log and incident/follower.log
+			if inAllPaths && differ(stemWords(log.main().Path), stemWords(next.path())) || !continues(log, next) {
 				log = next
 				continue
 			}

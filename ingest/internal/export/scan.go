@@ -113,6 +113,9 @@ func inside(value []byte) []byte {
 // escapes holds what a letter after a backslash stands for, if not for itself.
 var escapes = [256]byte{'n': '\n', 't': '\t', 'r': '\r', 'b': '\b', 'f': '\f'}
 
+// Unescaped returns the text that the inside of a JSON string stands for.
+func Unescaped(text []byte) []byte { return appendUnescaped(nil, text) }
+
 // appendUnescaped appends the text that the inside of a JSON string stands for.
 func appendUnescaped(to, text []byte) []byte {
 	at := len(to)

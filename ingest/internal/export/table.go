@@ -21,12 +21,20 @@ type table struct {
 	cells     [][]byte
 	text      []byte // holds the cells
 	record    []byte
+
+	logs    []int  // the columns that hold a log each, if there are several; see [table.findLogs]
+	pending []int  // those of them that are yet to be delivered of the row
+	number  uint64 // of its first line
 }
 
 // tableOf recognises CSV with a row of names, and a column with log lines.
 func tableOf(head []byte, f Fields) *Document {
 	for _, separator := range separators(head) {
-		start := func(r io.Reader) *table { return &table{in: lines.NewScanner(r), separator: separator} }
+		var logs []int
+		if f == (Fields{}) {
+			logs = (&table{in: lines.NewScanner(bytes.NewReader(head)), separator: separator}).findLogs()
+		}
+		start := func(r io.Reader) *table { return &table{in: lines.NewScanner(r), separator: separator, logs: logs} }
 		var records [][]byte
 		for t := start(bytes.NewReader(head)); len(records) < Seen; {
 			record, _, err := t.next()
@@ -59,12 +67,13 @@ func Table(head []byte) bool {
 
 // separators returns the separators by which the first line of a text may be the names of columns.
 func separators(head []byte) (found []byte) {
-	first, _, _ := bytes.Cut(skipPreamble(head), []byte("\n"))
+	first, rest, _ := bytes.Cut(skipPreamble(head), []byte("\n"))
+	second, _, _ := bytes.Cut(rest, []byte("\n"))
 	if len(first) == 0 || first[0] == '{' || first[0] == '[' || shape.HasClock(first) {
 		return nil
 	}
 	for _, separator := range []byte(",;\t") {
-		if bytes.IndexByte(first, separator) > 0 {
+		if bytes.IndexByte(first, separator) > 0 && !shareCell(first, second, separator) {
 			found = append(found, separator)
 		}
 	}
@@ -72,6 +81,17 @@ func separators(head []byte) (found []byte) {
 		return []byte(",")
 	}
 	return found
+}
+
+// shareCell reports whether two rows have the same name, such as n1, in some column. The first is then no row of names.
+func shareCell(first, second []byte, separator byte) bool {
+	above, below := bytes.Split(first, []byte{separator}), bytes.Split(second, []byte{separator})
+	for i := range min(len(above), len(below)) {
+		if slices.ContainsFunc(above[i], shape.Digit) && bytes.Equal(above[i], below[i]) {
+			return true
+		}
+	}
+	return false
 }
 
 // skipPreamble skips the line that Excel or PowerShell want above the names.
@@ -85,6 +105,9 @@ func skipPreamble(text []byte) []byte {
 // next returns the next row as a JSON object.
 func (t *table) next() ([]byte, lines.Mark, error) {
 	for {
+		if len(t.pending) > 0 {
+			return t.nextLog(), lines.Mark{Number: t.number}, nil
+		}
 		number, err := t.row()
 		if err != nil {
 			return nil, lines.Mark{}, err
@@ -94,10 +117,52 @@ func (t *table) next() ([]byte, lines.Mark, error) {
 			t.takeNames()
 			continue
 		}
-		if !t.repeatsNames() {
+		switch {
+		case t.repeatsNames():
+		case t.logs != nil && len(t.cells) <= len(t.keys):
+			isEmpty := func(column int) bool { return column >= len(t.cells) || len(t.cells[column]) == 0 }
+			t.pending, t.number = slices.DeleteFunc(slices.Clone(t.logs), isEmpty), number
+		default:
 			return t.object(), lines.Mark{Number: number}, nil
 		}
 	}
+}
+
+// findLogs returns the columns of a spreadsheet in which somebody has put logs side by side, each under the name of its
+// server. It returns nil unless several columns mostly hold lines, and no name of a column says what it holds.
+func (t *table) findLogs() (columns []int) {
+	var filled, logged [256]int
+	for range Seen {
+		if _, _, err := t.next(); err != nil || t.named {
+			break
+		}
+		for i, cell := range t.cells[:min(len(t.cells), len(t.keys), len(filled))] {
+			if len(cell) > 0 {
+				filled[i]++
+			}
+			if likeLine(appendQuoted(nil, cell)[1:]) && !slices.ContainsFunc(t.cells[:i], func(other []byte) bool { return bytes.Equal(other, cell) }) {
+				logged[i]++
+			}
+		}
+	}
+	for i := range filled {
+		if logged[i] > 0 && 4*logged[i] >= filled[i] {
+			columns = append(columns, i)
+		}
+	}
+	if len(columns) < 2 {
+		return nil
+	}
+	return columns
+}
+
+// nextLog returns the next cell of a row with several logs as a record.
+func (t *table) nextLog() []byte {
+	column := t.pending[0]
+	t.pending = t.pending[1:]
+	r := append(append(t.record[:0], `{"host":`...), bytes.ReplaceAll(t.keys[column], []byte(" "), []byte("_"))...)
+	t.record = append(appendQuoted(append(r, `,"line":`...), t.cells[column]), '}')
+	return t.record
 }
 
 // namesLine reports whether a cell of the row is a known name for the column of the lines.

@@ -14,15 +14,26 @@ import (
 //
 //	| 2026-03-01 10:00:01 | db-1 | 2026-03-01 10:00:00.9 [info] started |     db-1
 //	test	Dump logs	2026-03-01T10:00:01.0000000Z n1-1  | started           test Dump logs; the next layers take the rest
+//	INSERT INTO logs VALUES(7,'db-1','2026-03-01 10:00:00.9 [info] started');   INSERT INTO logs VALUES db-1
 var labelled = kind{"lines with a label in front", true, detectLabels}
 
 // longestLabel is how much text may come before a line.
 const longestLabel = 300
 
+// fewServers is how many different names the first lines may have in one place.
+const fewServers = 9
+
+// labelBehind returns the words that may name an origin in the text behind a line.
+func labelBehind(text []byte) []byte {
+	var b labeller
+	return b.labelOf(b.split(text))
+}
+
 // labeller cuts the labels off the lines of one text.
 type labeller struct {
 	serial  []bool         // by the place of a word: it differs from line to line, as the id of a record does
 	numbers bool           // small numbers are part of a label, because they take turns
+	behind  bool           // the lines are strings, and the words behind them are part of the label
 	known   map[string]int // how many words stand before a line with that label
 	words   [][]byte
 	label   []byte
@@ -30,10 +41,13 @@ type labeller struct {
 
 func detectLabels(head [][]byte, _ export.Fields) func(*Stack) layer {
 	var fronts [][]byte
-	learned := &labeller{numbers: true}
+	learned, behinds := &labeller{numbers: true}, map[string]bool{}
 	for i, line := range head {
 		if n := learned.lineStart(line); n > 0 {
 			fronts = append(fronts, line[:n])
+			if _, behind, isString := cutString(line[n:]); isString {
+				behinds[string(labelBehind(behind))] = true
+			}
 		}
 		if i == Seen/2 && len(fronts) == 0 && slices.ContainsFunc(head[:i], shape.BeginsLine) {
 			return nil
@@ -49,6 +63,7 @@ func detectLabels(head [][]byte, _ export.Fields) func(*Stack) layer {
 	}
 	make := func(*Stack) layer {
 		b := &labeller{serial: learned.serial, numbers: learned.numbers, known: map[string]int{}}
+		b.behind = len(behinds) > 0 && len(behinds) <= fewServers && !behinds[""]
 		for _, front := range fronts {
 			b.remember(front)
 		}
@@ -62,7 +77,6 @@ func detectLabels(head [][]byte, _ export.Fields) func(*Stack) layer {
 
 // learn finds out which words tell the origins apart.
 func (b *labeller) learn(fronts [][]byte) {
-	const fewServers = 9
 	var values []map[string]bool
 	for _, front := range fronts {
 		for i, word := range b.split(front) {
@@ -103,7 +117,10 @@ func (b *labeller) cut(l *Line) bool {
 		return false
 	}
 	front, text := l.Text[:n], l.Text[n:]
+	inner, behind, isString := cutString(text)
 	switch {
+	case isString:
+		text = inner
 	case front[0] == '|': // a row of a table
 		text = bytes.TrimRight(bytes.TrimSuffix(bytes.TrimRight(text, " "), []byte("|")), " ")
 	case bytes.Count(front, []byte("[")) > bytes.Count(front, []byte("]")):
@@ -113,6 +130,9 @@ func (b *labeller) cut(l *Line) bool {
 		l.Time = first[:shape.ISOTime(first)]
 	}
 	label := b.remember(front)
+	if isString && b.behind {
+		label = slices.Concat(label, []byte(" "), labelBehind(behind))
+	}
 	if l.from.label != nil {
 		label = slices.Concat(l.from.label, []byte(" "), label)
 	}
@@ -128,11 +148,13 @@ func (b *labeller) lineStart(text []byte) int {
 		return 0
 	}
 	for n := 2; n < min(len(text), longestLabel); n++ {
-		if !separates[text[n-1]] || separates[text[n]] && text[n] != '[' || !beginsOwnLine(text[n:]) {
+		beginsWord := separates[text[n-1]] && (!separates[text[n]] || text[n] == '[')
+		beginsString := isQuote(text[n]) && (beginsWord || text[n-1] == '=')
+		if !(beginsString && beginsOwnLine(text[n+1:]) || beginsWord && beginsOwnLine(text[n:])) {
 			continue
 		}
 		words := b.split(text[:n])
-		isQuoted := bytes.Count(text[:n], []byte(`"`))%2 == 1
+		isQuoted := bytes.Count(text[:n], []byte(`"`))%2 == 1 || bytes.Count(text[:n], []byte(`'`))%2 == 1
 		if isQuoted || slices.ContainsFunc(words, isLevel) && !hasLevel(text[n:]) {
 			return 0
 		}
