@@ -7,6 +7,12 @@ type Member interface {
 	Member(server string)
 }
 
+// Hosted is a [Decoder] for a store in which a node holds a replica of many groups, and each replica has an id of its own.
+// The log is then that of the node. Node returns the node that a line says it is from, or nil.
+type Hosted interface {
+	Node(line []byte) []byte
+}
+
 // Clocked is a [Decoder] whose lines may have a logical (Lamport) clock. That orders several logs better than time
 // stamps.
 type Clocked interface {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -152,15 +153,17 @@ func timeWord(w []byte) bool {
 	return len(w) > 0 && w[0] >= '0' && w[0] <= '9' && bytes.Trim(w, "0123456789:.,-/+TZ])>") == nil
 }
 
-// exported reports whether the line is a value in a record of JSON or CSV. The text before it is then no name of a
-// server, and nothing says which server wrote it.
+// exported reports whether the line is a value in a record of JSON or CSV, or has a time that other text sticks to. The
+// text before it is then no name of a server, and nothing says which server wrote it.
 func (d *decoder) exported(l *line) bool {
-	if !bytes.ContainsAny(l.outer, `",;`) {
+	if !bytes.ContainsAny(l.outer, `",;:`) {
 		return false
 	}
 	d.key = appendOuter(d.key[:0], l.outer)
-	return bytes.ContainsAny(d.key, `",;`)
+	return bytes.ContainsAny(d.key, `",;`) || timeOfDay().Match(d.key)
 }
+
+var timeOfDay = lazy.MustCompile(`\d\d:\d\d:\d\d`)
 
 // identify follows the server's names and its role. It returns false if several servers are mixed.
 func (st *stream) identify(l *line, r *row, ref spec.Ref) bool {

@@ -28,6 +28,7 @@ type Mapping struct {
 	mark          words           // identifies the implementation's lines; if empty, all lines match
 	detect        []*pattern
 	sentinels     []*pattern
+	node          *pattern                  // finds the node that wrote a line; may be nil
 	drift         *pattern                  // lines that only an item of lines may account for; may be nil
 	mortal        bool                      // a group may be deleted, and its name used again
 	showsStarts   bool                      // a line shows that the process starts
@@ -160,6 +161,9 @@ func (f *file) compile() (*Mapping, error) {
 	if m.sentinels, err = patterns(f.Sentinels); err != nil {
 		return nil, err
 	}
+	if err := f.compileNode(m); err != nil {
+		return nil, err
+	}
 	if err := f.compileDrift(m); err != nil {
 		return nil, err
 	}
@@ -198,6 +202,13 @@ func (f *file) remembered() map[string]bool {
 		}
 	}
 	return names
+}
+
+func (f *file) compileNode(m *Mapping) (err error) {
+	if f.Node.Value != "" {
+		m.node, err = compilePattern(f.Node)
+	}
+	return err
 }
 
 // compileDrift reads drift. It takes the place of the default mark.

@@ -22,6 +22,7 @@ type file struct {
 	Detect    []text          `yaml:"detect"`
 	Sentinels []text          `yaml:"sentinels"`
 	Drift     text            `yaml:"drift"`
+	Node      text            `yaml:"node"`
 	Lines     []line          `yaml:"lines"`
 	Ignore    map[string]text `yaml:"ignore"`
 	Tests     []Test          `yaml:"tests"`

@@ -53,6 +53,14 @@ func (d *decoder) tie(r *parsedLine) {
 	}
 }
 
+// Node implements [adapters.Hosted].
+func (d *decoder) Node(line []byte) []byte {
+	if p := d.mapping.node; p != nil {
+		return submatch(p, line, p.FindSubmatchIndex(line), "node")
+	}
+	return nil
+}
+
 // names evaluates names or peerNames.
 func (d *decoder) names(r *parsedLine, values []value) (n spec.Names) {
 	for _, v := range values {

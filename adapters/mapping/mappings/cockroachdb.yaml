@@ -14,9 +14,10 @@ cannot: |
   The JSON formats are not read.
 profile: {selfVoteOnTimeout: true, bootstrapTerm: 5}
 envelope:
-  regexp: '^[A-Z]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} .*\[[^\]]*\br(?P<group>\d+)/\d+[^\]]*\] (?:\d+ +)?(?P<message>[‹]?(?P<server>[0-9a-f]+)[›]? .* at term .*|.*(?:have been waiting .* for proposing|raft status: ).*)'
+  regexp: '^[A-Z]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} .*\[[^\]]*\b(?:r(?P<group>\d+)/\d+[^\]]*|n\d+)\] (?:\d+ +)?(?P<message>[‹]?(?P<server>[0-9a-f]+)[›]? .* at term .*|.*(?:have been waiting .* for proposing|raft status: |outgoing Raft queue to node ).*)'
   mark: ' at term '
 detect: ['^[A-Z]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} .*\[[^\]]*\br\d+/\d+[^\]]*\] .*(?:became (?:pre-)?(?:candidate|follower|leader) at term \d+|have been waiting|unable to serve request|slow lease acquisition)', 'github\.com/cockroachdb/cockroach/pkg/', '"raftState":"State\w+"', 'replica unavailable: \(n\d+,s\d+\)', '^[IWEF]\d{6} \d{2}:\d{2}:\d{2}\.\d{6} \d+ [\w/.@-]+\.go:\d+ .*\[(?:[\w,-]+,)?n\d+\b']
+node: '^[A-Z]\d{6} [^\[]*\[(?:T\d+,|V\w+,)*(?P<node>n\d+)[,\]]'
 drift: '\b(?:became \S+ at term|(?:cast|rejected|sent|received) Msg(?:Pre)?Vote)'
 lines:
   - pattern: '^\S+ became pre-candidate at term (?P<term>\d+)'
@@ -70,6 +71,11 @@ lines:
     source: replica_write.go of older versions
     action: HandleHeartbeatRequest
     message: {from: $leader, term: $term}
+  - pattern: '^while processing outgoing Raft queue to node (?P<peer>\d+): '
+    source: pkg/kv/kvserver/raft_transport.go
+    note: cannot-reach
+    about: process
+    peer: 'n${peer}'
   - pattern: '^\S+ became follower at term'
     source: pkg/raft/raft.go
     why: a start or a step down

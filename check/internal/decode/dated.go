@@ -58,6 +58,17 @@ func (d *Dated) see(rec *ingest.Record, a *spec.Action) {
 	d.at, d.all = max(d.at, stamp.Time), max(d.all, stamp.Time)
 }
 
+// seeStart notices that the process of one server starts well before a step that its log has shown already. The time of
+// a wrapper does not count, since it may be in another zone.
+func (d *Dated) seeStart(rec *ingest.Record) {
+	var stamps ingest.Stamps
+	stamp, ok := stamps.Logged(rec)
+	sameForm := stamp.HasYear() == ingest.Stamp{Time: d.all}.HasYear()
+	if ok && sameForm && rec.Time == 0 && d.back == 0 && stamp.Time < d.all-SetBack-stamp.Grain {
+		d.back = rec.Ref
+	}
+}
+
 // flaws keeps a log from passing if its time went back. d may be nil.
 func (d *Dated) flaws() []spec.Breach {
 	if d != nil && d.back == 0 && d.handover != 0 && !d.mixed {

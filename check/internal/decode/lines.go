@@ -162,6 +162,9 @@ func (l *Decoder) judge(rec *ingest.Record, a *spec.Action, out adapters.Outcome
 			a.Flags |= spec.Unplaced
 		}
 	}
+	if a.Note.Kind == spec.ProcessStarts && l.Dated != nil && !l.Joined {
+		l.Dated.seeStart(rec)
+	}
 	if out.Verdict != adapters.Checked && rec.Flaws&(ingest.Binary|ingest.InvalidUTF8) != 0 && garbled(rec.Data) {
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: whyGarbled}
 	}

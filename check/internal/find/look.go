@@ -2,6 +2,7 @@ package find
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -74,10 +75,15 @@ func (o *Options) Look(in ingest.File) File {
 // lookAtLines finds the adapter of a file whose first lines do not show several logs, and then looks for them again.
 func (o *Options) lookAtLines(f *File, src *ingest.Source) {
 	batched := src.Form() == "" && inBatches(src.Head(decode.SniffLines))
+	crowded := crowdedLine(src.Head(decode.SniffLines))
 	var preamble decode.Passed
 	f.adapter, preamble = decode.Recognise(src, o.Adapter)
 	if batched && f.adapter != nil && o.Adapter == nil && decode.Ordinary(f.adapter) { // it would read one record of each line
 		f.err = decode.AsUnknown(fmt.Errorf("%s:1: this is JSON with many records on a line, and no known field has a log line; name the fields with --line-field and --host-field", f.Path))
+		return
+	}
+	if crowded > 0 && f.adapter != nil && o.Adapter == nil && decode.Ordinary(f.adapter) {
+		f.err = decode.AsUnknown(fmt.Errorf("%s:%d: several lines of a log stand in this one, and only one would be read; give each a line of its own", f.Path, crowded))
 		return
 	}
 	f.Foreign = f.adapter == nil && src.Err() == nil
@@ -116,6 +122,21 @@ func inBatches(lines [][]byte) bool {
 		return len(line) > 0 && (line[0] != '{' || objects < many)
 	}
 	return len(lines) > 0 && len(lines[0]) > 0 && !slices.ContainsFunc(lines, single)
+}
+
+// crowdedLine returns the number of the first line that holds several lines of a log, if most of the text is in such lines.
+// That happens when line ends are lost or escaped, or when logs are pasted side by side. Otherwise it returns 0.
+func crowdedLine(head [][]byte) (first int) {
+	var crowded, all int
+	for i, line := range head {
+		if all += len(line); ingest.HoldsSeveral(line) {
+			first, crowded = cmp.Or(first, i+1), crowded+len(line)
+		}
+	}
+	if 4*crowded < 3*all {
+		return 0
+	}
+	return first
 }
 
 // isKafkaData reports whether a file is one of Kafka's binary ones.

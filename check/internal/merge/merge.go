@@ -19,18 +19,19 @@ import (
 
 // Merge is the [decode.Input] that merges the logs of several servers.
 type Merge struct {
-	groups   *spec.Groups
-	members  []*member
-	byServer map[string]*member
-	order    *order.Merge
-	last     *member   // the log of the current line
-	files    []string  // every file of every log, by file number
-	of       []*member // by file number: the log it belongs to
-	headings []uint64  // by file number: see [roster.Server.Heading]
-	size     int64     // of all files, in bytes
-	refs     *refs
-	skims    bool // quiet lines are skipped
-	year     int  // for times without a year: the first year that any file shows; 0 if none does
+	groups    *spec.Groups
+	members   []*member
+	byServer  map[string]*member
+	order     *order.Merge
+	last      *member   // the log of the current line
+	files     []string  // every file of every log, by file number
+	of        []*member // by file number: the log it belongs to
+	headings  []uint64  // by file number: see [roster.Server.Heading]
+	size      int64     // of all files, in bytes
+	refs      *refs
+	elections elections // see [span]
+	skims     bool      // quiet lines are skipped
+	year      int       // for times without a year: the first year that any file shows; 0 if none does
 
 	// For live logs with a specification.
 	front  int64 // the latest logical time that was released

@@ -165,7 +165,11 @@ func conflict(together []*Server, sure bool) string {
 		return why
 	}
 	if a, b, name := sameID(together); a != nil {
-		return fmt.Sprintf("%s and %s are both from server %s", a.path(), b.path(), name)
+		why := fmt.Sprintf("%s and %s are both from server %s", a.path(), b.path(), name)
+		if a.sum.steps > 0 && b.sum.steps > 0 && simultaneous(a, b) && decode.Ordinary(a.Adapter()) {
+			why += ", at the same time; unless one process wrote both, two servers run under one id, as after a disk was cloned"
+		}
+		return why
 	}
 	if sure {
 		return ""
@@ -244,18 +248,22 @@ func doubt(clusters []Cluster, reason string) {
 	}
 }
 
-// scattered says which other part of its file has lines of a server that wrote some of a mixed log, or returns "". The file
-// was then split by something that does not tell the servers apart, such as the relay that passed each line on.
+// scattered says which other log has lines of a server that wrote some of a mixed log, or returns "". A file may have been
+// split by something that does not tell the servers apart, such as the relay that passed each line on. Or two servers have
+// started on each other's disks.
 func scattered(mixed *Server, servers []*Server, d *directory) string {
 	if !decode.Ordinary(mixed.Adapter()) {
 		return ""
 	}
 	for _, name := range mixed.sum.writers {
 		for _, owner := range d.owners[name] {
-			other := servers[owner]
-			if other != mixed && other.path() == mixed.path() && other.part() != nil && mixed.part() != nil {
+			switch other := servers[owner]; {
+			case other == mixed:
+			case !other.isFile() && !mixed.isFile() && other.path() == mixed.path():
 				return fmt.Sprintf("the lines of server %s are divided between %s and %s; name the field that has the server with --host-field",
-					name, mixed.part().Name, other.part().Name)
+					name, mixed.label(), other.label())
+			case len(name) >= randomID && simultaneous(mixed, other):
+				return fmt.Sprintf("%s and %s both have lines of server %s, so a server may have started on the disk of another", mixed.label(), other.label(), name)
 			}
 		}
 	}

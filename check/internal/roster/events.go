@@ -100,6 +100,12 @@ func (e *events) see(line []byte, a *spec.Action, g *spec.Group, isStep bool, at
 	}
 }
 
+// TermOf returns the term in which a step leaves its server, or 0 if the line does not show it.
+func TermOf(step *spec.Action) uint64 {
+	term, _, _, _ := termOf(step, true)
+	return term
+}
+
 // termOf returns the term that a line shows, or 0. moves says that the line is the one in which its server enters that
 // term, and hasLeader that it shows the term's leader.
 func termOf(a *spec.Action, isStep bool) (term uint64, r role, moves, hasLeader bool) {

@@ -58,6 +58,7 @@ func linked(servers []*Server, shared bool) [][]*Server {
 		}
 	}
 	linkByHashes(d, p)
+	linkByGroups(servers, p)
 	return p.sets(servers)
 }
 
@@ -119,6 +120,9 @@ func wordByte(c byte) bool {
 	return c == '_' || c == '-' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
 }
 
+// randomID is from which length on an id counts as drawn at random, so that no other cluster has it.
+const randomID = 12
+
 // means reports whether one log may mean the server of another by a name. It does not if they name different clusters,
 // or if it knows that name at another address: every cluster may have an n1.
 func (d *directory) means(log int, name string, other int) bool {
@@ -132,8 +136,7 @@ func (d *directory) means(log int, name string, other int) bool {
 			addresses = append(addresses, tie.Address)
 		}
 	}
-	const unique = 12 // a longer id is drawn at random
-	return !differ(addresses, target.addresses) || len(name) >= unique && slices.Contains(target.ids, name)
+	return !differ(addresses, target.addresses) || len(name) >= randomID && slices.Contains(target.ids, name)
 }
 
 // hasWord reports whether a text has a name as a whole word.
@@ -151,10 +154,31 @@ func hasWord(text []byte, name string) bool {
 	}
 }
 
+// soon is how far apart the lines of two servers may be to link them without a name.
+const soon = int64(10 * time.Minute)
+
+// linkByGroups links the nodes that hold replicas of one group at about the same time. Their steps name other replicas, and
+// not the nodes of those.
+func linkByGroups(servers []*Server, p partition) {
+	holders := map[string]int{}
+	for i, s := range servers {
+		if !s.sum.hosts {
+			continue
+		}
+		for group := range s.sum.events.first {
+			other, ok := holders[group]
+			if !ok {
+				holders[group] = i
+			} else if a, b := &s.sum, &servers[other].sum; a.first.Time < b.last+soon && b.first.Time < a.last+soon {
+				p.join(i, other)
+			}
+		}
+	}
+}
+
 // linkByHashes links the servers that hash the same revisions at about the same time. A quiet member of etcd logs nothing
 // else, and so names nobody.
 func linkByHashes(d *directory, p partition) {
-	const soon = int64(10 * time.Minute)
 	type hashed struct {
 		server int
 		time   int64

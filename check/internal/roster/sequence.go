@@ -27,6 +27,9 @@ func inOrderOfTime(servers []*Server) []*Server {
 // overlap reports whether the lines that were read of a go on after b has begun.
 func overlap(a, b *Server) bool { return b.sum.first.Time != 0 && a.sum.last > b.sum.first.Time+slack }
 
+// simultaneous reports whether the lines that were read of two servers cover some of the same time.
+func simultaneous(a, b *Server) bool { return overlap(a, b) && overlap(b, a) }
+
 // continues reports whether b may be the next piece of the log of a. It is not if its server begins anew: that may be the
 // next run of a test, and only a third log can tell; see [joinLives].
 func continues(a, b *Server) bool {

@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"cmp"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,13 +15,14 @@ import (
 // So what the lines say has the last word, and a name decides only where they allow it. The signs that need only the first
 // lines come first, so that the usual layouts cost no second reading.
 var signs = []func([]*Server) []*Server{
-	sameOrigin,    // a collector or a prefix gives them the same host or pod
-	rotatedNames,  // n1.log.1 and n1.log, if their times agree
-	usualNames,    // server.log and controller.log in one folder, as the adapter lists them
-	sharedLines,   // one has lines of the other: a copy, an excerpt, or a later download
-	sameWord,      // only they have some word in their paths, and one goes on where the other ends
-	sameOwnName,   // their lines name the same server, and one goes on where the other ends
-	sameOwnFolder, // one has no step, and lies in the folder of one server
+	sameOrigin,     // a collector or a prefix gives them the same host or pod
+	rotatedNames,   // n1.log.1 and n1.log, if their times agree
+	usualNames,     // server.log and controller.log in one folder, as the adapter lists them
+	sharedLines,    // one has lines of the other: a copy, an excerpt, or a later download
+	sameWord,       // only they have some word in their paths, and one goes on where the other ends
+	sameOwnName,    // their lines name the same server, and one goes on where the other ends
+	sameNameBeside, // their lines name the same server, they lie in one folder, and only one has steps
+	sameOwnFolder,  // one has no step, and lies in the folder of one server
 }
 
 // mayBeOne reports whether nothing shows that the logs of a and b are from different servers.
@@ -302,6 +304,28 @@ func areOneLog(pieces []*Server) bool {
 		}
 	}
 	return true
+}
+
+// sameNameBeside joins the logs that a server writes at the same time into one folder, such as one for each of its parts.
+// Two logs with steps stay apart: they may be from two processes that run under one id.
+func sameNameBeside(servers []*Server) []*Server {
+	type place struct{ folder, name string }
+	named := slices.DeleteFunc(slices.Clone(servers), func(s *Server) bool {
+		return s.isCopy || !s.isFile() || len(s.sum.named()) != 1 || s.sum.first.Time == 0
+	})
+	for _, logs := range splitBy(named, func(s *Server) place { return place{filepath.Dir(s.main().Path), s.sum.writers[0]} }) {
+		if len(logs) == 1 {
+			continue
+		}
+		readAll(logs)
+		slices.SortStableFunc(logs, func(a, b *Server) int { return cmp.Or(b.sum.steps-a.sum.steps, len(a.path())-len(b.path())) })
+		for _, s := range logs[1:] {
+			if s.sum.steps == 0 && mayBeOne(logs[0], s) {
+				logs[0].takeBeside(s)
+			}
+		}
+	}
+	return remaining(servers)
 }
 
 // sameOwnFolder joins logs without a step, such as that of a storage engine, to the only other log of their folder. Each

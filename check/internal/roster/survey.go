@@ -23,6 +23,7 @@ type survey struct {
 	last       int64           // the latest time of a log line, in ns
 	heading    uint64          // the number of the last line of a heading with a time; 0 if there is none
 	isMember   bool            // the decoder is told whose log it reads; see [adapters.Member]
+	hosts      bool            // its writer is a node that holds replicas; see [adapters.Hosted]
 	lines      int             // how many were seen
 	steps      int             // how many of them were actions
 
@@ -78,17 +79,32 @@ func (s *survey) see(rec *ingest.Record) {
 	if isStep && s.steps < mostProbes || len(s.probes) == 0 && stamp.Time != 0 {
 		s.probes = append(s.probes, probe{hashOf(rec.Data), stamp.Time})
 	}
+	node := s.nodeOf(rec.Data, isStep)
+	if node != "" {
+		s.known[node], s.hosts = true, true
+		s.acts(node, stamp.Time)
+	}
 	if !isStep {
 		return
 	}
-	s.steps++
-	s.acts(group.NameOf(a.Server), stamp.Time)
+	if s.steps++; node == "" {
+		s.acts(group.NameOf(a.Server), stamp.Time)
+	}
 	if d, ok := s.decoder.Inner.(adapters.Declaring); ok && s.declared == "" {
 		s.declared = d.Declared()
 	}
 	if d, ok := s.decoder.Inner.(adapters.Shared); ok && s.program == "" {
 		s.program = d.Program()
 	}
+}
+
+// nodeOf returns the node that wrote a line, if its servers are replicas; see [adapters.Hosted]. Once the log has named
+// it, only steps are asked.
+func (s *survey) nodeOf(line []byte, isStep bool) string {
+	if d, ok := s.decoder.Inner.(adapters.Hosted); ok && (isStep || s.writer == "") {
+		return string(d.Node(line))
+	}
+	return ""
 }
 
 // longestHeading is how many lines somebody may have put before a log.
@@ -212,6 +228,7 @@ func (s *survey) absorb(other *survey) {
 	s.ties = append(s.ties, other.ties...)
 	s.program = cmp.Or(s.program, other.program)
 	s.steps += other.steps
+	s.hosts = s.hosts || other.hosts
 	if s.first.Time == 0 || other.first.Time != 0 && other.first.Time < s.first.Time {
 		s.first = other.first
 	}

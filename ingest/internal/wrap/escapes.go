@@ -5,6 +5,7 @@ import (
 	"html"
 	"io"
 	"mime/quotedprintable"
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/export"
@@ -68,6 +69,10 @@ func fromPage(line []byte) []byte {
 	if bytes.IndexByte(line, '<') >= 0 {
 		line = markupTag().ReplaceAll(cellEnd().ReplaceAll(line, []byte("\t")), nil)
 	}
+	return unescapeEntities(line)
+}
+
+func unescapeEntities(line []byte) []byte {
 	if bytes.IndexByte(line, '&') < 0 {
 		return line
 	}
@@ -112,13 +117,28 @@ var stringList = kind{name: "a list of strings", detect: func(head [][]byte, _ e
 }}
 
 func cutElement(l *Line) bool {
-	text, rest, ok := cutString(bytes.TrimLeft(l.Text, " ["))
+	text, rest, ok := cutString(bytes.TrimLeft(l.Text, " [b")) // Python marks bytes with a b
 	if !ok || len(bytes.Trim(rest, " ,]")) > 0 {
 		return false
 	}
 	l.Text = bytes.TrimSuffix(text, []byte("\n"))
 	return true
 }
+
+// bulleted is one mark before every line, as in a patch that adds a log, or in a list.
+var bulleted = kind{name: "lines with a mark in front", detect: func(head [][]byte, _ export.Fields) func(*Stack) layer {
+	for _, mark := range []string{"+", "- ", "* ", "# ", "// "} {
+		cut := func(l *Line) (ok bool) {
+			l.Text, ok = bytes.CutPrefix(l.Text, []byte(mark))
+			return ok
+		}
+		isMarked := func(line []byte) bool { return shape.Like(line, mark) && shape.BeginsLine(line[len(mark):]) }
+		if slices.ContainsFunc(head, isMarked) && mostHave(head, 2, cut) {
+			return func(*Stack) layer { return cut }
+		}
+	}
+	return nil
+}}
 
 func isQuote(c byte) bool { return c == '"' || c == '\'' }
 

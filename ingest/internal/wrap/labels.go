@@ -121,6 +121,8 @@ func (b *labeller) cut(l *Line) bool {
 	switch {
 	case isString:
 		text = inner
+	case front[0] == '<' && front[len(front)-1] == '>' && bytes.Contains(text, []byte("</")): // an element of XML
+		text = unescapeEntities(text[:bytes.Index(text, []byte("</"))])
 	case front[0] == '|': // a row of a table
 		text = bytes.TrimRight(bytes.TrimSuffix(bytes.TrimRight(text, " "), []byte("|")), " ")
 	case bytes.Count(front, []byte("[")) > bytes.Count(front, []byte("]")):
@@ -150,7 +152,7 @@ func (b *labeller) lineStart(text []byte) int {
 	for n := 2; n < min(len(text), longestLabel); n++ {
 		beginsWord := separates[text[n-1]] && (!separates[text[n]] || text[n] == '[')
 		beginsString := isQuote(text[n]) && (beginsWord || text[n-1] == '=')
-		if !(beginsString && beginsOwnLine(text[n+1:]) || beginsWord && beginsOwnLine(text[n:])) {
+		if !(beginsString && holdsLine(text[n:]) || beginsWord && beginsOwnLine(text[n:])) {
 			continue
 		}
 		words := b.split(text[:n])
@@ -167,6 +169,15 @@ func (b *labeller) lineStart(text []byte) int {
 
 func beginsOwnLine(text []byte) bool {
 	return shape.BeginsLine(text) && shape.LogLine(text) && (text[0] != '{' || shape.HasClock(text))
+}
+
+// holdsLine reports whether a text begins with a string that has a line.
+func holdsLine(text []byte) bool {
+	if shape.Like(text, `"{\"`) {
+		inner, _, _ := cutString(text)
+		return beginsOwnLine(inner)
+	}
+	return beginsOwnLine(text[1:])
 }
 
 func hasLevel(line []byte) bool {
@@ -227,7 +238,7 @@ func (b *labeller) labelOf(words [][]byte) []byte {
 		isDay := inDate
 		inDate = len(word) == 3 && word[0] < 'a' && bytes.Contains(calendar, word)
 		isServer := b.numbers && !isDay && len(word) <= 2 && shape.Digits(word) == len(word) && (i == 0 || i == len(words)-1) && len(words) <= 2
-		if len(word) == 0 || inDate || i < len(b.serial) && b.serial[i] || isLevel(word) || isTimeOrNumber(word) && !isServer {
+		if len(word) == 0 || inDate || i < len(b.serial) && b.serial[i] || namesNoOrigin(word) && !isServer {
 			continue
 		}
 		if len(b.label) > 0 {
@@ -238,10 +249,15 @@ func (b *labeller) labelOf(words [][]byte) []byte {
 	return b.label
 }
 
-// isTimeOrNumber reports whether a word is a number or a piece of a time, perhaps after a key and an equals sign. An
-// address is none.
+// namesNoOrigin reports whether a word is a level, a number or a piece of a time, perhaps after a key and an equals sign.
+// A key before a string is part of the label, so that the label is not empty.
+func namesNoOrigin(word []byte) bool {
+	value := word[bytes.IndexByte(word, '=')+1:]
+	return len(value) > 0 && (isLevel(value) || isTimeOrNumber(value))
+}
+
+// isTimeOrNumber reports whether a word is a number or a piece of a time. An address is none.
 func isTimeOrNumber(word []byte) bool {
-	word = word[bytes.IndexByte(word, '=')+1:]
 	if string(word) == "AM" || string(word) == "PM" {
 		return true
 	}
@@ -267,4 +283,57 @@ func cutLastCell(l *Line) bool {
 	l.name(&l.from.host, name)
 	l.Text = bytes.TrimRight(row[:last], " ")
 	return true
+}
+
+// suffixed is the name of the server behind each line, where a shipper or a script has put it.
+//
+//	2026-03-01 10:00:00.9 [info] started host=db-1
+var suffixed = kind{"lines with a label behind", true, func(head [][]byte, _ export.Fields) func(*Stack) layer {
+	var frame string // what stands around the name
+	names := map[string]int{}
+	sameFrame := func(l *Line) bool {
+		around, ok := cutLastWord(l)
+		if ok && frame == "" {
+			frame = around
+		}
+		return ok && around == frame
+	}
+	counted := func(l *Line) bool {
+		ok := sameFrame(l)
+		if ok {
+			names[string(l.from.host)]++
+		}
+		return ok
+	}
+	if !mostHave(head, 2*fewServers, counted) || len(names) < 2 || len(names) > fewServers {
+		return nil
+	}
+	return func(*Stack) layer {
+		return func(l *Line) bool {
+			was := *l
+			ok := sameFrame(l)
+			if !ok {
+				*l = was
+			}
+			return ok
+		}
+	}
+}}
+
+// cutLastWord takes a name off the end of a line. It returns the key and the punctuation around the name.
+func cutLastWord(l *Line) (around string, ok bool) {
+	at := bytes.LastIndexAny(l.Text, " \t,;|")
+	if at < 0 {
+		return "", false
+	}
+	word := l.Text[at+1:]
+	key := word[:bytes.IndexByte(word, '=')+1]
+	name, rest := cutName(bytes.Trim(word[len(key):], `[]()<>"'#`), "")
+	if len(rest) > 0 || !hostName(name) || len(key) == 0 && !slices.ContainsFunc(name, shape.Digit) {
+		return "", false
+	}
+	around = string(bytes.Replace(l.Text[at:], name, nil, 1))
+	l.name(&l.from.host, name)
+	l.Text = bytes.TrimRight(l.Text[:at], " |#")
+	return around, true
 }

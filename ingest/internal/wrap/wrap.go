@@ -50,8 +50,8 @@ type kind struct {
 
 // kinds are tried in this order.
 var kinds = []*kind{
-	&goTest, &paged, &cri, &records, &stringList, &numbered, &headings,
-	&compose, &kubectl, &grepNumbered, &grep, &stern, &syslog, &syslog5424, &logcli, &stamped, &tagged, &labelledBehind, &labelled,
+	&goTest, &paged, &cri, &records, &stringList, &bulleted, &numbered, &headings,
+	&compose, &kubectl, &grepNumbered, &grep, &stern, &syslog, &syslog5424, &logcli, &stamped, &tagged, &labelledBehind, &labelled, &suffixed,
 }
 
 // Fields names the fields of an export.
