@@ -19,7 +19,7 @@ func TestCopiesAndUnlistedForms(t *testing.T) {
 	for _, folder := range []string{"../samples/hashicorp/vault-2.0-forced/trace", "../samples/rabbitmq-ra/4.2-members/trace"} {
 		files := logsIn(t, folder)
 		plain := checkFiles(t, files)
-		for _, form := range slices.Concat(inputtest.Copies, inputtest.Unlisted) {
+		for _, form := range slices.Concat(inputtest.Copies, inputtest.Unlisted, inputtest.Retold) {
 			got := checkFiles(t, form.Write(slices.Clone(files)))
 			assert.True(t, got.allowed(plain, form.Lossy), "%s as %s: %s", folder, form.Name, got.says)
 		}

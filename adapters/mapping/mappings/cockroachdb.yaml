@@ -73,9 +73,8 @@ lines:
     message: {from: $leader, term: $term}
   - pattern: '^while processing outgoing Raft queue to node (?P<peer>\d+): '
     source: pkg/kv/kvserver/raft_transport.go
-    note: cannot-reach
-    about: process
-    peer: 'n${peer}'
+    why: another node
+    peerNames: {name: 'n${peer}'}
   - pattern: '^\S+ became follower at term'
     source: pkg/raft/raft.go
     why: a start or a step down
@@ -126,6 +125,9 @@ tests:
       - 'ignored: part of a record'
       - '[27] 2 HandleHeartbeatRequest from=3 to=2 term=348'
       - '[29] 2 HandleHeartbeatRequest from=1 to=2 term=12'
+  - lines:
+      - 'W240511 09:10:11.000001 88 kv/kvserver/raft_transport.go:637  [n1] while processing outgoing Raft queue to node 2: rpc error: code = Unavailable'
+    want: ['ignored: another node']
   - lines: # what stops a node
       - 'F240511 09:10:11.000001 301 raft/raftlog.go:310 ⋮ [T1,n1,s1,r42/1:‹/Table/5{0-1}›] 25  tocommit(21) is out of range [lastIndex(17)]. Was the raft log corrupted, truncated, or lost?'
       - 'F240511 09:10:11.000002 301 raft/raft.go:1900 ⋮ [T1,n1,s1,r42/1:‹/Table/5{0-1}›] 26  1 state.commit 9 is out of range [5, 7]'

@@ -96,8 +96,8 @@ func recordedFolders(t *testing.T) (folders []string) {
 func randomForm(random *rand.Rand) inputtest.Form {
 	var form inputtest.Form
 	for form.Write == nil || form.Stage == inputtest.Written {
-		lists := [][]inputtest.Form{inputtest.All(), inputtest.Copies, inputtest.Unlisted, {{Name: "plain", Stage: inputtest.Packed, Write: slices.Clone[[]inputtest.File]}}}
-		list := lists[[]int{0, 0, 1, 1, 1, 2, 3, 3}[random.IntN(8)]]
+		lists := [][]inputtest.Form{inputtest.All(), inputtest.Copies, slices.Concat(inputtest.Unlisted, inputtest.Retold), {{Name: "plain", Stage: inputtest.Packed, Write: slices.Clone[[]inputtest.File]}}}
+		list := lists[[]int{0, 0, 1, 1, 2, 2, 3, 3}[random.IntN(8)]]
 		form = list[random.IntN(len(list))]
 	}
 	if form.Name != "plain" && random.IntN(2) == 0 {

@@ -116,6 +116,13 @@ func TestGroup(t *testing.T) {
 		"a later log in a lower term is no next piece": {
 			map[string]string{"a": leader, "z": terms("a1", "100 wins 3")}, []string{"a1 a", "a1 z"},
 		},
+		"excerpts that name nobody and only share a folder": {
+			map[string]string{
+				"incident/leader.log":   "2015/01/23 20:38:49 [ERR] raft: Failed to get log at index 256731: log not found",
+				"incident/follower.log": "2015/01/23 21:04:41 [WARN] raft: Heartbeat timeout reached, starting election",
+			},
+			[]string{"follower incident/follower.log", "leader incident/leader.log"},
+		},
 		"two different logs of one server at one time": {
 			map[string]string{"a": leader, "b": terms("b2", "0 follows 3"), "z": terms("a1", "1 wins 3", "31 wins 4")},
 			[]string{"a1 a", "b2 b, in doubt", "a1 z"},

@@ -248,8 +248,8 @@ func sameWord(servers []*Server) []*Server {
 		}
 		log := pieces[0]
 		for _, next := range pieces[1:] {
-			inAllPaths := len(having[word]) == len(dated) // as in incident/leader.log and incident/follower.log
-			if inAllPaths && differ(stemWords(log.main().Path), stemWords(next.path())) || !continues(log, next) {
+			inAllPaths := len(having[word]) == len(dated)
+			if inAllPaths && !seemAlike(log, next) || !continues(log, next) {
 				log = next
 				continue
 			}
@@ -258,6 +258,13 @@ func sameWord(servers []*Server) []*Server {
 		}
 	}
 	return remaining(servers)
+}
+
+// seemAlike reports whether more than their folder suggests that two logs are one: their prefixes, or their names. Nothing
+// does for incident/leader.log and incident/follower.log.
+func seemAlike(a, b *Server) bool {
+	samePrefix := a.part() != nil && b.part() != nil && a.part().Origin() == b.part().Origin()
+	return samePrefix || !differ(stemWords(a.main().Path), stemWords(b.path()))
 }
 
 // pathWords returns the words in the paths of a server's files, each once.

@@ -68,12 +68,11 @@ func Table(head []byte) bool {
 // separators returns the separators by which the first line of a text may be the names of columns.
 func separators(head []byte) (found []byte) {
 	first, rest, _ := bytes.Cut(skipPreamble(head), []byte("\n"))
-	second, _, _ := bytes.Cut(rest, []byte("\n"))
 	if len(first) == 0 || first[0] == '{' || first[0] == '[' || shape.HasClock(first) {
 		return nil
 	}
 	for _, separator := range []byte(",;\t") {
-		if bytes.IndexByte(first, separator) > 0 && !shareCell(first, second, separator) {
+		if bytes.IndexByte(first, separator) > 0 && !recurs(first, rest, separator) {
 			found = append(found, separator)
 		}
 	}
@@ -83,12 +82,19 @@ func separators(head []byte) (found []byte) {
 	return found
 }
 
-// shareCell reports whether two rows have the same name, such as n1, in some column. The first is then no row of names.
-func shareCell(first, second []byte, separator byte) bool {
-	above, below := bytes.Split(first, []byte{separator}), bytes.Split(second, []byte{separator})
-	for i := range min(len(above), len(below)) {
-		if slices.ContainsFunc(above[i], shape.Digit) && bytes.Equal(above[i], below[i]) {
-			return true
+// recurs reports whether a row has a name, such as n1, that one of the next rows has in the same column. It is then no row of
+// names.
+func recurs(row, rest []byte, separator byte) bool {
+	const next = 16
+	cells := bytes.Split(row, []byte{separator})
+	for _, later := range lines.Split(rest, next, false) {
+		if bytes.Equal(later, row) { // another page begins
+			break
+		}
+		for i, cell := range bytes.SplitN(later, []byte{separator}, len(cells)) {
+			if slices.ContainsFunc(cell, shape.Digit) && bytes.Equal(cell, cells[i]) {
+				return true
+			}
 		}
 	}
 	return false

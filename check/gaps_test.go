@@ -1,0 +1,84 @@
+package check
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/internal/inputtest"
+)
+
+const wipedVoter = "../samples/kraft/4.4-wiped-disk/nodes"
+
+// without returns logs in which some text stands for the lines of the first, from one percentage of them to another.
+func without(files []inputtest.File, from, to int, instead string) []inputtest.File {
+	files = slices.Clone(files)
+	lines := slices.Collect(bytes.Lines(files[0].Text))
+	files[0].Text = bytes.Join(slices.Replace(lines, len(lines)*from/100, len(lines)*to/100, []byte(instead)), nil)
+	return files
+}
+
+// TestStatedGap: the start without data is among the lines that are left out, so the logs must not pass.
+func TestStatedGap(t *testing.T) {
+	files := logsIn(t, wipedVoter)
+	for _, marker := range []string{"[...]", "systemd-journald[301]: Suppressed 400 messages from db.service", "2026-12-01T15:35:12Z [400 lines truncated]"} {
+		cut := without(files, 30, 60, marker+"\n")
+		assert.Equal(t, "inconclusive Q16", checkFiles(t, cut).says, marker)
+		assert.Contains(t, checkFiles(t, cut[:1]).says, "Q16", "%s in a single log", marker)
+	}
+
+	journal := written(without(files, 30, 60, "GAP\n"), "journalctl")
+	lines := bytes.SplitAfter(journal[0].Text, []byte("\n"))
+	at := slices.IndexFunc(lines, func(line []byte) bool { return bytes.HasSuffix(line, []byte("GAP\n")) })
+	lines[at] = []byte("Dec 01 15:35:12 node1 systemd-journald[301]: Suppressed 400 messages from db.service\n")
+	journal[0].Text = bytes.Join(lines, nil)
+	assert.Equal(t, "inconclusive Q16", checkFiles(t, journal).says)
+}
+
+// TestUncovered: where nothing says that lines are missing, a pass says which server and time it does not cover.
+func TestUncovered(t *testing.T) {
+	files := logsIn(t, wipedVoter)
+	for want, files := range map[string][]inputtest.File{
+		`server 1 after 15:35:1\d, where its log ends`:                     without(files, 45, 100, ""),
+		`server 1 before 15:35:3\d, where its log begins`:                  without(files, 0, 55, ""),
+		`server 1 from 15:35:\d\d to 15:35:3\d, where its log has no line`: without(files, 30, 60, ""),
+		`server 1, whose log is not among these`:                           files[1:],
+	} {
+		folder := t.TempDir()
+		require.NoError(t, inputtest.Save(folder, files))
+		reports, err := Files([]string{folder}, Options{})
+		require.NoError(t, err)
+		first := reports[0].Summary.Aspects[0]
+		assert.False(t, first.Checked)
+		assert.Regexp(t, want, first.Text)
+	}
+}
+
+// TestLinesRunTogether: an adapter would read one line of many.
+func TestLinesRunTogether(t *testing.T) {
+	file := logsIn(t, wipedVoter)[0]
+	file.Text = bytes.ReplaceAll(file.Text, []byte("\n"), []byte(`\n`))
+	assert.Contains(t, Reader(bytes.NewReader(file.Text), "log", Options{}).Incomplete, "several lines of a log stand in this one")
+}
+
+// TestNodesOfReplicas: each node has another id in each range, and only the logs of all show the two leaders.
+func TestNodesOfReplicas(t *testing.T) {
+	all := logsIn(t, "../samples/cockroachdb/two-leaders")[0].Text
+	var files []inputtest.File
+	for node := 1; node <= 3; node++ {
+		text := fmt.Appendf(nil, "I240511 09:09:00.000001 301 raft/raft.go:880 ⋮ [T1,n%d,s%[1]d,r5%[1]d/7:‹/Min›] 1  7 became candidate at term 9\n", node)
+		for line := range bytes.Lines(all) {
+			if bytes.Contains(line, fmt.Appendf(nil, "[T1,n%d", node)) {
+				text = append(text, line...)
+			}
+		}
+		engine := fmt.Appendf(nil, "I240511 09:09:30.000000 20 storage/pebble.go:431  [n%d,pebble] [JOB 1] WAL created 000002\n", node)
+		folder := fmt.Sprintf("node%d/logs/", node)
+		files = append(files, inputtest.File{Name: folder + "cockroach.log", Text: text}, inputtest.File{Name: folder + "cockroach-pebble.log", Text: engine})
+	}
+	assert.Equal(t, "violation I01", checkFiles(t, files).says)
+}
