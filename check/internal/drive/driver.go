@@ -387,7 +387,7 @@ func (d *Driver) Finish() error {
 		panic(fmt.Sprintf("lines do not add up: %+v", *l))
 	}
 	r.Summary = d.Checker.Finish()
-	if c, ok := d.trace.Input.(*merge.Merge); ok {
+	if c, ok := d.trace.Input.(*merge.Merge); ok && len(r.Summary.Aspects) > 0 {
 		if text := c.Uncovered(); text != "" {
 			r.Summary.Aspects = slices.Insert(r.Summary.Aspects, 0, replay.Aspect{Topic: "times", Text: text})
 		}

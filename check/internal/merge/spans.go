@@ -3,6 +3,7 @@ package merge
 import (
 	"cmp"
 	"fmt"
+	"net"
 	"slices"
 	"strings"
 	"time"
@@ -161,7 +162,8 @@ func (c *Merge) withoutLogs() (parts []string) {
 	for _, g := range c.groups.List {
 		for id := spec.ID(1); int(id) <= g.Servers(); id++ {
 			label := g.Label(id)
-			has := logged[label] || c.byServer[g.NameOf(id)] != nil
+			host, _, _ := net.SplitHostPort(label)
+			has := logged[label] || logged[host] || c.byServer[g.NameOf(id)] != nil
 			if found = found || has; !has && !slices.Contains(missing, label) {
 				missing = append(missing, label)
 			}

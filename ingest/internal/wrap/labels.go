@@ -173,11 +173,11 @@ func beginsOwnLine(text []byte) bool {
 
 // holdsLine reports whether a text begins with a string that has a line.
 func holdsLine(text []byte) bool {
-	if shape.Like(text, `"{\"`) {
-		inner, _, _ := cutString(text)
-		return beginsOwnLine(inner)
+	if !shape.Like(text, `"{\"`) && !shape.BeginsLine(text[1:]) {
+		return false
 	}
-	return beginsOwnLine(text[1:])
+	inner, _, _ := cutString(text)
+	return beginsOwnLine(inner)
 }
 
 func hasLevel(line []byte) bool {
