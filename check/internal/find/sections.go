@@ -54,6 +54,9 @@ func (o *Options) sections(f File, src *ingest.Source) []*ingest.Part {
 		}
 		parts = append(parts, l.Part)
 	}
+	if len(parts) == 1 && parts[0] == logs[0].Part { // lines were sent again, which the decoder skips and reports
+		return nil
+	}
 	if len(parts) == 1 {
 		parts[0].Name = roster.NameOf(f.Path, true)
 	}
