@@ -203,7 +203,7 @@ var (
 
 // await waits until the watcher has checked so many lines. It must have found nothing wrong with them.
 func (w *watcher) await(lines int) {
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // and no proxy
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true}} // and no proxy
 	for ; ; time.Sleep(50 * time.Millisecond) {
 		answer := must(client.Get(w.metrics))
 		text := string(must(io.ReadAll(answer.Body)))

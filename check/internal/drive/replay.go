@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/tracecheck/tracecheck/check/internal/events"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -19,6 +20,9 @@ type Replay struct {
 
 	// WhileWaiting asks a pipe or a topic to call idle a few times a second while it is silent. It may be nil.
 	WhileWaiting func(idle func())
+
+	// Announce makes the first events say that the input is followed, and which adapter checks it.
+	Announce bool
 
 	// Amend adds other evidence to the finished report, and returns the findings of that. It may be nil.
 	Amend func(*report.Report) []*report.Finding
@@ -37,7 +41,9 @@ type Result struct {
 // result; an error comes from a watcher.
 func (r Replay) Run(ctx context.Context, o Options, watch func(Pass)) (Result, error) {
 	began, prompt := time.Now(), false
+	r.announce(&o, events.Following, "following "+r.Name)
 	d, err := r.passes(o, func(t *Trace, once bool) *Driver {
+		r.announce(&o, events.Checked, "checking "+t.Name+" with adapter "+t.adapter.Name)
 		o.Once, prompt = once, !once && (o.Live || o.Prompt)
 		d := NewDriver(t, o)
 		d.Stop = func() bool { return ctx.Err() != nil }
@@ -68,6 +74,12 @@ func (r Replay) Run(ctx context.Context, o Options, watch func(Pass)) (Result, e
 		result.Pending = d.Report.Findings
 	}
 	return result, nil
+}
+
+func (r Replay) announce(o *Options, kind events.Kind, text string) {
+	if r.Announce && o.InputEvent != nil {
+		o.InputEvent(r.Name, events.Event{Kind: kind, Text: text})
+	}
 }
 
 // RunWith is [Replay.Run] for a caller that makes the driver of each pass itself. It returns the last one, or nil if the

@@ -32,10 +32,10 @@ type liveCheck struct {
 	seen   *events.Seen
 	now    time.Duration
 
-	knowledge  int           // [knowledgeOf] the logs at the last plan
-	apart      string        // why the logs are not all one cluster
-	apartSince time.Duration // since when
-	saidApart  string
+	planVersion   int           // [surveyVersion] the logs at the last plan
+	apart         string        // why the logs are not all one cluster
+	apartSince    time.Duration // since when
+	reportedApart string
 
 	restored map[string]*liveLog // the logs of saved clusters, by absolute path
 	saved    time.Duration       // when the states were saved last
@@ -89,7 +89,7 @@ func (c *liveCheck) choice() (*decode.Choice, error) {
 func (c *liveCheck) take(d *delivery, now time.Duration) error {
 	c.now = now
 	f, wall := d.from, time.Now()
-	f.err, f.behind, f.heard = d.err, d.behind, now
+	f.err, f.behind, f.deliveredAt = d.err, d.behind, now
 	for i := range d.lines {
 		line := arrival{d.lines[i].Record, now}
 		g, err := c.log(f, d.lines[i].prefix)
@@ -119,20 +119,29 @@ func (c *liveCheck) add(g *liveLog, line arrival) error {
 	if len(g.kept) == 0 && !g.planned {
 		g.began = line.at
 	}
-	g.keep(line, min(keptOfOne, c.keeps/len(c.logs)))
-	g.show(line.Record)
+	g.show(&line.Record)
 	g.countWarning(&line.Record)
-	if settled := g.cluster != nil && !g.whole() || g.planned && !c.mayJoin(g); settled {
+	if c.mayCheckAgain(g) {
+		g.keep(line, min(keptOfOne, c.keeps/len(c.logs)))
+	} else {
+		g.dropped++
+	}
+	if !c.mayCheckAgain(g) { // the line may have been one too many
 		g.forget()
 	}
 	_, number := ingest.SplitRef(line.Ref)
 	if g.cluster != nil && (g.clusterHas == 0 || number > g.clusterHas) {
-		g.wait(line)
+		g.waiting.push(&line)
 	}
 	if g.alone != nil && (g.aloneHas == 0 || number > g.aloneHas) {
 		return g.alone.push(&line.Record)
 	}
 	return nil
+}
+
+// mayCheckAgain reports whether the kept lines of a log may still be needed, by a cluster that it joins or that begins again.
+func (c *liveCheck) mayCheckAgain(g *liveLog) bool {
+	return (g.cluster == nil || g.whole()) && (!g.planned || c.mayJoin(g))
 }
 
 // recognise finds the adapter of a log. A log that cannot have a cluster is checked at once.
@@ -151,7 +160,7 @@ func (c *liveCheck) recognise(g *liveLog) error {
 		g.startSurvey(cmp.Or(c.Adapter, g.adapter))
 	}
 	if !c.mayJoin(g) && !g.planned {
-		return c.leaveAlone(g)
+		return c.checkAlone(g)
 	}
 	if !g.planned && g.surveyedBefore() != nil { // its server is known, so it need not wait for others
 		g.began = c.now - hold
@@ -176,7 +185,7 @@ func (c *liveCheck) mayJoin(g *liveLog) bool {
 // wants reports whether a feed may deliver more. It must wait while its lines are far ahead of those of other files.
 func (c *liveCheck) wants(f *feed) bool {
 	return !slices.ContainsFunc(f.order, func(g *liveLog) bool {
-		return g.crowded() || g.adapter != nil && !g.planned && g.size > min(keptOfOne, c.keeps/len(c.logs))/2
+		return g.overfull() || g.adapter != nil && !g.planned && g.size > min(keptOfOne, c.keeps/len(c.logs))/2
 	})
 }
 
@@ -190,11 +199,11 @@ func (c *liveCheck) tick(now time.Duration) error {
 		return err
 	}
 	c.endResuming()
-	c.tellInputs()
+	c.publishInputs()
 	c.idle()
 	c.retire()
 	if now-c.apartSince >= settling { // until then a link may be on its way
-		c.sayApart()
+		c.reportApart()
 	}
 	return c.saveIfDue()
 }
@@ -213,6 +222,9 @@ func (c *liveCheck) idle() {
 		t.Idle(drive.Status{Resuming: t.resuming, Waiting: waits, Unreadable: unreadable})
 		if t.merged != nil {
 			t.merged.Shrink()
+		}
+		for _, g := range t.logs {
+			g.waiting.shrink()
 		}
 	}
 }
@@ -266,7 +278,7 @@ func (c *liveCheck) end(interrupted bool, began time.Time) (results []drive.Resu
 	if !saved {
 		c.idle()
 	}
-	c.sayApart()
+	c.reportApart()
 	ended := map[*liveTrace]bool{nil: true}
 	for _, f := range c.feeds {
 		for _, g := range f.order {
@@ -301,7 +313,7 @@ func (c *liveCheck) unread(f *feed) ([]drive.Result, error) {
 		for _, g := range f.order {
 			if g.isCopy && g.cluster == nil && g.alone == nil {
 				c.note("skipped, because other logs have the same lines: " + g.title())
-			} else if g.alone == nil && g.cluster == nil && !g.toldUnknown {
+			} else if g.alone == nil && g.cluster == nil && !g.reportedUnknown {
 				c.note(skipped + g.label())
 			}
 		}

@@ -34,7 +34,7 @@ func (c *liveCluster) addServer(s *roster.Server, adapter *decode.Choice, groups
 type queue struct {
 	server int           // its number in the merge
 	logs   []*liveLog    // more than one if the server writes several side by side, or one after the other
-	ripe   time.Duration // lines that arrived later still wait for older ones in the other logs
+	cutoff time.Duration // lines that arrived later still wait for older ones in the other logs
 	row    ingest.Row
 	taken  time.Duration // when the line in row arrived
 }
@@ -43,44 +43,39 @@ type queue struct {
 // A file that is far behind needs less: its lines are old, so they only have to be read in step with the others.
 const maxWaiting, maxBacklog, maxBehind = 1 << 14, 4 << 20, 1 << 20
 
-func (g *liveLog) wait(line arrival) {
-	g.waiting = append(g.waiting, line)
-	g.backlog += line.size()
-}
-
-func (g *liveLog) crowded() bool {
+func (g *liveLog) overfull() bool {
 	catchesUp := g.feed.behind && g.prefix == ""
-	return len(g.waiting) > maxWaiting || g.backlog > maxBacklog || catchesUp && g.backlog > maxBehind
+	return g.waiting.lines > maxWaiting || g.waiting.bytes > maxBacklog || catchesUp && g.waiting.bytes > maxBehind
 }
 
 // awaited reports whether the next line of a log is already written, and only has to be read.
 func (g *liveLog) awaited(now time.Duration) bool {
-	return len(g.waiting) == 0 && g.prefix == "" && g.feed.busy(now)
+	return g.waiting.empty() && g.prefix == "" && g.feed.busy(now)
 }
 
 // busy reports whether a feed is reading lines that are already written.
 func (f *feed) busy(now time.Duration) bool {
 	const patience = 5 * time.Second // a file may hang
-	return f.behind && now-f.heard < patience
+	return f.behind && now-f.deliveredAt < patience
 }
 
 // oldest returns the log with the next line of the server, or nil.
 func (q *queue) oldest() (oldest *liveLog) {
 	var at int64
-	quiet := slices.ContainsFunc(q.logs, func(g *liveLog) bool { return len(g.waiting) == 0 && !g.feed.ended })
+	quiet := slices.ContainsFunc(q.logs, func(g *liveLog) bool { return g.waiting.empty() && !g.feed.ended })
 	for _, g := range q.logs {
-		if len(g.waiting) == 0 || q.awaitsPredecessor(g) {
+		if g.waiting.empty() || q.awaitsPredecessor(g) {
 			continue
 		}
 		if len(q.logs) == 1 {
 			return g
 		}
-		stamp, _ := g.stamps.Read(g.waiting[0].Data) // a line without a time continues the one before it
+		stamp, _ := g.stamps.Read(g.waiting.first().Data) // a line without a time continues the one before it
 		if oldest == nil || stamp.Time < at {
 			oldest, at = g, stamp.Time
 		}
 	}
-	if oldest != nil && quiet && oldest.waiting[0].at > q.ripe {
+	if oldest != nil && quiet && oldest.waiting.first().at > q.cutoff {
 		return nil
 	}
 	return oldest
@@ -89,7 +84,7 @@ func (q *queue) oldest() (oldest *liveLog) {
 // awaitsPredecessor reports whether lines of the file before a log are waiting.
 func (q *queue) awaitsPredecessor(g *liveLog) bool {
 	before := g.surveyedBefore()
-	return before != nil && len(before.waiting) > 0 && slices.Contains(q.logs, before)
+	return before != nil && !before.waiting.empty() && slices.Contains(q.logs, before)
 }
 
 // Ready implements [ingest.Feed].
@@ -98,13 +93,7 @@ func (q *queue) Ready() bool { return q.oldest() != nil }
 // Next implements [ingest.Feed]. The offset of a row holds the file and the line.
 func (q *queue) Next() (*ingest.Row, error) {
 	g := q.oldest()
-	line := g.waiting[0]
-	g.waiting[0] = arrival{}
-	g.waiting = g.waiting[1:]
-	if len(g.waiting) == 0 {
-		g.waiting = nil // even an empty slice would keep the array of a long backlog
-	}
-	g.backlog -= line.size()
+	line := g.waiting.pop()
 	piece, number := ingest.SplitRef(line.Ref)
 	q.row = ingest.Row{Value: line.Data, Offset: uint64(ingest.MakeRef(g.number+piece, number)) - 1, Aside: line.Aside}
 	q.row.Lost = line.Flaws&(ingest.Lost|ingest.TooLong) != 0
@@ -138,12 +127,12 @@ func (t *liveTrace) release(due, now time.Duration) error {
 			if due != math.MaxInt64 && g.awaited(now) && !c.Holds(g.queue.server) {
 				return nil
 			}
-			if g.crowded() {
-				until = max(until, g.waiting[0].at)
+			if g.overfull() {
+				until = max(until, g.waiting.first().at)
 			}
 		}
 		for _, q := range c.queues {
-			q.ripe = max(until, now-hold/2)
+			q.cutoff = max(until, now-hold/2)
 		}
 		out, ok := c.Release(until, &t.rec, &t.action)
 		if !ok {

@@ -12,7 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// feed reads one live input on a goroutine of its own, and hands its lines to the loop in live.go. It is a followed
+// feed reads one live input on a goroutine of its own, and hands its lines to the loop in job.go. It is a followed
 // file, a pipe, or a finished file that is checked together with those.
 type feed struct {
 	*Input
@@ -25,22 +25,22 @@ type feed struct {
 	more    chan struct{} // lets the goroutine go on after a delivery
 
 	// These belong to the loop.
-	logs    map[string]*liveLog // by their prefix; that of an ordinary log is empty
-	order   []*liveLog          // the same, in the order of their first lines
-	line    uint64              // the number of the last line that was delivered
-	passed  int64               // bytes of the tail up to its end
-	behind  bool                // more lines are already written
-	heard   time.Duration       // when it delivered last
-	ended   bool
-	paused  bool  // it waits for more
-	err     error // why the reading has ended early
-	toldErr bool  // the user knows of it
+	logs        map[string]*liveLog // by their prefix; that of an ordinary log is empty
+	order       []*liveLog          // the same, in the order of their first lines
+	line        uint64              // the number of the last line that was delivered
+	passed      int64               // bytes of the tail up to its end
+	behind      bool                // more lines are already written
+	deliveredAt time.Duration       // when it delivered last
+	ended       bool
+	paused      bool  // it waits for more
+	err         error // why the reading has ended early
+	reportedErr bool  // the user knows of it
 }
 
 // delivery is the lines that a feed has read at once.
 type delivery struct {
 	from   *feed
-	lines  []fedLine
+	lines  []prefixedLine
 	text   []byte // holds the lines
 	passed int64
 	behind bool // more lines are already written
@@ -48,8 +48,8 @@ type delivery struct {
 	err    error
 }
 
-// fedLine is a line, without the prefix that names its log.
-type fedLine struct {
+// prefixedLine is a line, without the prefix that names its log.
+type prefixedLine struct {
 	prefix string
 	ingest.Record
 }
@@ -187,7 +187,7 @@ func (r *reading) add(prefix string, rec ingest.Record, passed int64) {
 	start := len(d.text)
 	d.text = append(d.text, rec.Data...) // if that moves the text, earlier lines keep the old one
 	rec.Data, rec.Parsed = d.text[start:len(d.text):len(d.text)], nil
-	d.lines, d.passed = append(d.lines, fedLine{prefix, rec}), passed
+	d.lines, d.passed = append(d.lines, prefixedLine{prefix, rec}), passed
 	if len(d.text) >= deliverySize {
 		r.deliver(true)
 	}
@@ -199,12 +199,16 @@ func (r *reading) deliver(behind bool) {
 		return
 	}
 	r.next.behind, r.wasBehind = behind, behind
-	lines, text := len(r.next.lines), len(r.next.text) // the next one is probably as large
+	lines, text := r.next.lines, len(r.next.text)
 	r.to <- r.next
-	r.next = &delivery{from: r.feed, lines: make([]fedLine, 0, lines+lines/8), text: make([]byte, 0, text+text/8)}
 	select {
 	case <-r.more:
 	case <-r.ctx.Done():
+	}
+	r.next = &delivery{from: r.feed, text: make([]byte, 0, text+text/8)} // it is probably as large
+	if r.ctx.Err() == nil {                                              // the loop has taken the lines, and keeps only their text
+		clear(lines)
+		r.next.lines = lines[:0]
 	}
 }
 

@@ -32,43 +32,43 @@ func (j *Job) announce(c *liveCheck) {
 		names = append(names[:namedFiles], "and more")
 	}
 	if names != nil {
-		c.tell(j.Title(), events.Event{Kind: events.Following, Text: "following " + strings.Join(names, ", ")})
+		c.publish(j.Title(), events.Event{Kind: events.Following, Text: "following " + strings.Join(names, ", ")})
 	}
 }
 
-// tell passes on news of an input.
-func (c *liveCheck) tell(name string, e events.Event) {
+// publish passes on news of an input.
+func (c *liveCheck) publish(name string, e events.Event) {
 	if c.InputEvent != nil {
 		c.InputEvent(name, e)
 	}
 }
 
-// tellInputs says once what each trace consists of, and why a log is in none.
-func (c *liveCheck) tellInputs() {
+// publishInputs says once what each trace consists of, and why a log is in none.
+func (c *liveCheck) publishInputs() {
 	for _, t := range c.traces {
 		if t.announced != t.Report.Trace && c.now-t.began >= settling && !t.Covered() {
 			t.announced = t.Report.Trace
-			c.tell(t.announced, events.Event{Kind: events.Checked, Text: "checking " + t.announced + " with adapter " + t.Report.Adapter})
+			c.publish(t.announced, events.Event{Kind: events.Checked, Text: "checking " + t.announced + " with adapter " + t.Report.Adapter})
 			for _, g := range t.logs {
 				c.withdrawUnknown(g, t)
 			}
 		}
 	}
 	for _, f := range c.feeds {
-		if f.err != nil && !f.toldErr {
-			f.toldErr = true
-			c.tell(f.Name, events.Event{Kind: events.NotChecked, Text: f.Name + " is not checked: " + f.err.Error()})
+		if f.err != nil && !f.reportedErr {
+			f.reportedErr = true
+			c.publish(f.Name, events.Event{Kind: events.NotChecked, Text: f.Name + " is not checked: " + f.err.Error()})
 		}
 		for _, g := range f.order {
-			c.tellUnknown(g)
-			c.tellWarnings(g)
+			c.publishUnknown(g)
+			c.publishWarnings(g)
 		}
 	}
 }
 
-// tellUnknown says that no adapter recognises a log. Beside known ones, in a folder or a pipe, that is normal.
-func (c *liveCheck) tellUnknown(g *liveLog) {
-	if g.adapter != nil || g.toldUnknown || c.now-g.began < settling {
+// publishUnknown says that no adapter recognises a log. Beside known ones, in a folder or a pipe, that is normal.
+func (c *liveCheck) publishUnknown(g *liveLog) {
+	if g.adapter != nil || g.reportedUnknown || c.now-g.began < settling {
 		return
 	}
 	head := g.keptLines()
@@ -76,21 +76,21 @@ func (c *liveCheck) tellUnknown(g *liveLog) {
 	if len(bytes.TrimSpace(bytes.Join(head, nil))) == 0 {
 		return
 	}
-	g.toldUnknown = true
+	g.reportedUnknown = true
 	if c.skips(g.feed) {
 		c.note(skipped + g.label())
 		return
 	}
 	if _, err := decode.Choose(head, nil); err != nil {
 		g.unchecked = true
-		c.tell(g.title(), events.Event{Kind: events.NotChecked, Text: g.title() + " is not checked: " + err.Error()})
+		c.publish(g.title(), events.Event{Kind: events.NotChecked, Text: g.title() + " is not checked: " + err.Error()})
 	}
 }
 
 // withdrawUnknown says that a log which nobody recognised is checked after all.
 func (c *liveCheck) withdrawUnknown(g *liveLog, t *liveTrace) {
 	if g.unchecked && g.title() != t.Report.Trace {
-		c.tell(g.title(), events.Event{Kind: events.Checked, Text: g.title() + " is recognised now"})
+		c.publish(g.title(), events.Event{Kind: events.Checked, Text: g.title() + " is recognised now"})
 	}
 	g.unchecked = false
 }

@@ -150,7 +150,7 @@ func (j *Job) loop(ctx context.Context, c *liveCheck, began time.Time) error {
 		}
 		for _, f := range c.feeds {
 			if f.paused && c.wants(f) {
-				f.paused, f.heard = false, c.now
+				f.paused, f.deliveredAt = false, c.now
 				select {
 				case f.more <- struct{}{}:
 				default: // it has gone on because of an interrupt
@@ -173,7 +173,7 @@ func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed
 		}
 		f.split = c.Store == nil && !c.Separate
 		f.more = make(chan struct{}, 1)
-		f.behind, f.heard = in.Pipe == nil, c.now
+		f.behind, f.deliveredAt = in.Pipe == nil, c.now
 		c.feeds = append(c.feeds, f)
 	}
 	for _, f := range c.feeds[first:] {

@@ -42,15 +42,14 @@ type liveLog struct {
 	// The lines up to these numbers are in the saved states of those traces.
 	aloneHas, clusterHas uint64
 
-	toldUnknown bool // the user knows that no adapter recognises it
-	unchecked   bool // and was told so by an event that is yet to be withdrawn
+	reportedUnknown bool // the user knows that no adapter recognises it
+	unchecked       bool // and was told so by an event that is yet to be withdrawn
 
 	hadOwn bool // the saved cluster says that alone was set
 
-	queue   *queue    // of its server in the cluster
-	number  int       // that of its first file among the files of the cluster
-	waiting []arrival // lines that the cluster has not taken yet
-	backlog int       // bytes of memory that they take
+	queue   *queue // of its server in the cluster
+	number  int    // that of its first file among the files of the cluster
+	waiting fifo   // lines that the cluster has not taken yet
 	stamps  ingest.Stamps
 }
 
@@ -140,15 +139,16 @@ func (g *liveLog) startSurvey(adapter *decode.Choice) {
 	}
 	g.survey, g.seen = roster.Follow(g.feed.Name, g.prefix, adapter, g.head, all), 0
 	for i := range g.kept {
-		g.show(g.kept[i].Record)
+		g.show(&g.kept[i].Record)
 	}
 }
 
 // show shows a line to the survey.
-func (g *liveLog) show(rec ingest.Record) {
+func (g *liveLog) show(rec *ingest.Record) {
 	if g.survey == nil || g.survey.Mixed() && !g.isCopy || g.cluster != nil && g.seen >= surveyLines {
 		return
 	}
 	g.seen++
-	g.survey.See(&rec)
+	own := *rec // the survey may change it
+	g.survey.See(&own)
 }

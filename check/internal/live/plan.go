@@ -32,15 +32,15 @@ func (c *liveCheck) plan(last bool) error {
 		}
 	}
 	waiting := slices.ContainsFunc(logs, func(g *liveLog) bool { return !g.planned })
-	if !due && (waiting || knowledgeOf(logs) == c.knowledge) {
+	if !due && (waiting || surveyVersion(logs) == c.planVersion) {
 		return nil
 	}
 	// The name of a trace is a label of its metrics, so it must not depend on which file was read first.
 	slices.SortStableFunc(logs, func(a, b *liveLog) int { return slices.Index(c.feeds, a.feed) - slices.Index(c.feeds, b.feed) })
 	sets := c.clusters(logs)
-	c.dissolveMistaken(sets)
+	c.dissolveMismatched(sets)
 	for _, set := range sets {
-		if err := c.unite(set, last); err != nil {
+		if err := c.formCluster(set, last); err != nil {
 			return err
 		}
 		updateClocks(set)
@@ -50,18 +50,18 @@ func (c *liveCheck) plan(last bool) error {
 			g.planned = true
 			c.dropAlone(g)
 		} else if last || c.now-g.began >= hold/2 {
-			if err := c.leaveAlone(g); err != nil {
+			if err := c.checkAlone(g); err != nil {
 				return err
 			}
 		}
 	}
-	c.knowledge = knowledgeOf(logs)
+	c.planVersion = surveyVersion(logs)
 	return nil
 }
 
-// knowledgeOf changes whenever the surveys have learned something that may change the clusters. The text of the lines
+// surveyVersion changes whenever the surveys have learned something that may change the clusters. The text of the lines
 // can only link logs, so it matters no more once they are all one cluster.
-func knowledgeOf(logs []*liveLog) (sum int) {
+func surveyVersion(logs []*liveLog) (sum int) {
 	apart := slices.ContainsFunc(logs, func(g *liveLog) bool { return g.cluster == nil || g.cluster != logs[0].cluster })
 	for _, g := range logs {
 		sum += 1 + len(g.head) + g.survey.Knowledge(apart)
@@ -72,8 +72,8 @@ func knowledgeOf(logs []*liveLog) (sum int) {
 	return sum
 }
 
-// dissolveMistaken ends the clusters whose logs have turned out not to belong together, as long as they can begin again.
-func (c *liveCheck) dissolveMistaken(sets [][]liveServer) {
+// dissolveMismatched ends the clusters whose logs have turned out not to belong together, as long as they can begin again.
+func (c *liveCheck) dissolveMismatched(sets [][]liveServer) {
 	setOf := map[*liveLog]int{}
 	for i, set := range sets {
 		for _, s := range set {
@@ -100,7 +100,7 @@ func (c *liveCheck) dissolve(t *liveTrace) {
 	c.drop(t)
 	for _, g := range t.logs {
 		g.cluster, g.planned = nil, false
-		g.waiting, g.backlog = nil, 0
+		g.waiting = fifo{}
 	}
 }
 
@@ -145,13 +145,13 @@ func (c *liveCheck) clusters(logs []*liveLog) (sets [][]liveServer) {
 	return sets
 }
 
-// sayApart says once why the logs are not all one cluster.
-func (c *liveCheck) sayApart() {
+// reportApart says once why the logs are not all one cluster.
+func (c *liveCheck) reportApart() {
 	why := c.apart
-	if why == c.saidApart || why == "" || c.Apart == nil {
+	if why == c.reportedApart || why == "" || c.Apart == nil {
 		return
 	}
-	c.saidApart = why
+	c.reportedApart = why
 	if slices.ContainsFunc(c.logs, func(g *liveLog) bool { return g.prefix != "" }) {
 		why = strings.ReplaceAll(why, "NAME=FILE", "NAME=PREFIX")
 	}
@@ -168,8 +168,8 @@ func rosterOf(set []liveServer) string {
 	return strings.Join(servers, " ")
 }
 
-// unite makes one trace of the logs of a cluster.
-func (c *liveCheck) unite(set []liveServer, last bool) error {
+// formCluster makes one trace of the logs of a cluster.
+func (c *liveCheck) formCluster(set []liveServer, last bool) error {
 	var running *liveTrace // a cluster that cannot begin again
 	var earlier []*liveTrace
 	for _, s := range set {
@@ -194,7 +194,7 @@ func (c *liveCheck) unite(set []liveServer, last bool) error {
 		c.dissolve(t)
 	}
 	if running != nil {
-		c.enlarge(running, set)
+		c.addToCluster(running, set)
 		return nil
 	}
 	return c.beginCluster(set)
@@ -236,8 +236,8 @@ func (c *liveCheck) beginCluster(set []liveServer) error {
 	return nil
 }
 
-// enlarge adds the new logs of a cluster to its trace.
-func (c *liveCheck) enlarge(t *liveTrace, set []liveServer) {
+// addToCluster adds the new logs of a cluster to its trace.
+func (c *liveCheck) addToCluster(t *liveTrace, set []liveServer) {
 	cluster := t.merged
 	servers := len(cluster.Servers())
 	for _, s := range set {
@@ -275,8 +275,8 @@ func (c *liveCheck) enlarge(t *liveTrace, set []liveServer) {
 func (c *liveCheck) join(t *liveTrace, g *liveLog) {
 	g.cluster, g.planned = t, true
 	t.logs = append(t.logs, g)
-	for _, line := range g.kept {
-		g.wait(line)
+	for i := range g.kept {
+		g.waiting.push(&g.kept[i])
 	}
 	if g.whole() {
 		c.dropAlone(g)

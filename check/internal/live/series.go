@@ -123,7 +123,7 @@ func (c *liveCheck) retire() {
 			continue
 		}
 		f := g.surveyedBefore().feed
-		if f.stop != nil && !f.ended && c.now-f.heard > retireAfter && !f.hasUnread() {
+		if f.stop != nil && !f.ended && c.now-f.deliveredAt > retireAfter && !f.hasUnread() {
 			f.stop()
 		}
 	}

@@ -173,7 +173,7 @@ func (s *simulation) deliver(lines []recordedLine, pipe bool) {
 		first := lines[0]
 		d := &delivery{}
 		for len(lines) > 0 && lines[0].at == first.at && lines[0].log == first.log {
-			line := fedLine{Record: ingest.Record{Data: lines[0].text, Ref: ingest.MakeRef(0, lines[0].number)}}
+			line := prefixedLine{Record: ingest.Record{Data: lines[0].text, Ref: ingest.MakeRef(0, lines[0].number)}}
 			if pipe {
 				line.prefix = first.log
 			}
@@ -440,9 +440,9 @@ func TestFinishedLogsAreNotLate(t *testing.T) {
 		t.Run(r.name, func(t *testing.T) {
 			random := seeded(r.name)
 			s := newSimulation(t, r.options(""))
-			left := map[string][]fedLine{}
+			left := map[string][]prefixedLine{}
 			for _, l := range r.lines {
-				left[l.log] = append(left[l.log], fedLine{Record: ingest.Record{Data: l.text, Ref: ingest.MakeRef(0, l.number)}})
+				left[l.log] = append(left[l.log], prefixedLine{Record: ingest.Record{Data: l.text, Ref: ingest.MakeRef(0, l.number)}})
 				s.feedOf(l.log).behind = true
 			}
 			for len(left) > 0 {

@@ -60,7 +60,7 @@ func (c *liveCheck) saveLast() error {
 // waits reports whether any line is waiting.
 func (c *liveCluster) waits() bool {
 	return slices.ContainsFunc(c.queues, func(q *queue) bool {
-		return c.Holds(q.server) || slices.ContainsFunc(q.logs, func(g *liveLog) bool { return len(g.waiting) > 0 })
+		return c.Holds(q.server) || slices.ContainsFunc(q.logs, func(g *liveLog) bool { return !g.waiting.empty() })
 	})
 }
 

@@ -63,8 +63,8 @@ func (c *liveCheck) drop(t *liveTrace) {
 	}
 }
 
-// leaveAlone makes a log a trace of its own, unless it has one, and checks the lines that it has kept.
-func (c *liveCheck) leaveAlone(g *liveLog) error {
+// checkAlone makes a log a trace of its own, unless it has one, and checks the lines that it has kept.
+func (c *liveCheck) checkAlone(g *liveLog) error {
 	g.planned = true
 	if g.alone != nil || g.cluster != nil {
 		return nil

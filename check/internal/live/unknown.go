@@ -42,10 +42,10 @@ func (g *liveLog) place(ref spec.Ref) report.Position {
 	return report.Position{Source: g.feed.Name, Line: line}
 }
 
-// tellWarnings passes on the new warnings and errors of a log, once the watchers know that it is not checked.
-func (c *liveCheck) tellWarnings(g *liveLog) {
+// publishWarnings passes on the new warnings and errors of a log, once the watchers know that it is not checked.
+func (c *liveCheck) publishWarnings(g *liveLog) {
 	if logs := g.warnings(); logs != nil && g.unchecked {
-		g.unknown.news.Tell(logs, g.place, func(_ uint64, e events.Event) { c.tell(g.title(), e) })
+		g.unknown.news.Tell(logs, g.place, func(_ uint64, e events.Event) { c.publish(g.title(), e) })
 	}
 }
 
