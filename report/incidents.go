@@ -19,7 +19,7 @@ func (r *Report) incidents() (accidents, others []entry) {
 		switch {
 		case i.Kind.Accident():
 			accidents = append(accidents, e)
-		case worst == nil || worst.Ref != i.From.Ref: // an alarm is quoted already
+		case worst == nil || worst.class() != alarm || worst.Ref != i.From.Ref: // an alarm is quoted already
 			others = append(others, e)
 		}
 	}

@@ -8,7 +8,8 @@ import (
 )
 
 // A member's id is stored in its data folder. If n2 starts on a copy of the folder of n1, all its lines say "n1", and the
-// advice to replace their writer would remove the healthy n1. So a repair needs a log whose writer is beyond doubt.
+// advice to replace their writer would remove the healthy n1. If n1 is the one that fails, removing its id also ends n2.
+// So a repair needs a log whose writer is beyond doubt.
 
 // writesAs records that a line of the log names its writer.
 func (p *process) writesAs(self who) {
@@ -18,10 +19,10 @@ func (p *process) writesAs(self who) {
 	}
 }
 
-// mayBeAnother reports whether the process that writes a log may run under the id of another member: the log began under
-// another name, or it got requests that were meant for somebody else. p may be nil.
+// mayBeAnother reports whether the process that writes a log may share its id with another one: the log began under
+// another name, it got requests that were meant for somebody else, or the logs did not add up to one cluster. p may be nil.
 func (w *Watch) mayBeAnother(p *process) bool {
-	return p != nil && (p.misaddressed || bareName(w.label(p.firstSelf)) != bareName(w.label(p.self)))
+	return w.Apart || p != nil && (p.misaddressed || bareName(w.label(p.firstSelf)) != bareName(w.label(p.self)))
 }
 
 // bareName takes from a label what tells apart the successive members of one name: "n1 (5783384be9eeae8f)" becomes "n1".

@@ -123,7 +123,8 @@ func (o *leadership) outlasted() bool {
 	}
 	restarted := s.starts.anyBetween(o.from.Time, elected+1)
 	usurped := o.next.leader.forcings.anyBetween(o.from.Time, elected+1)
-	if restarted || usurped {
+	rival := o.from.note.Term > 0 && o.next.from.note.Term == o.from.note.Term // nobody has elected it in place of this one
+	if restarted || usurped || rival {
 		return false
 	}
 	next := s.firstAfter(elected)

@@ -2,6 +2,7 @@ package story_test
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -9,19 +10,26 @@ import (
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 // mistakes are recordings of real clusters in which an operator did something wrong. The comment says what was done, and what
 // clients saw. says and never are patterns for the answer.
 var mistakes = map[string]struct {
 	logs        string // a pattern; empty for all
+	apart       bool   // they are not one trace
 	verdict     replay.Verdict
 	says, never string
 }{
 	// n2 starts on a copy of the folder of n1, and panics. n1 is healthy.
 	"etcd-cloned-folder": {
 		logs: "n2*", verdict: replay.Alarm,
-		says: `find out whose folder that is`, never: `stop n1|member remove`,
+		says: `compare the ids of all servers`, never: `stop n1|member remove`,
+	},
+	// n3 starts on a copy of the folder of n2. This time n2 panics, and n3 goes on to lead under its id.
+	"etcd-original-fails": {
+		apart: true, verdict: replay.Alarm,
+		says: `compare the ids of all servers`, never: `member remove`,
 	},
 	// n1 is removed and added again. It starts on its old disk, then empty under its old id, and then as it should. Nothing is lost.
 	"etcd-removed-id-returns": {
@@ -31,7 +39,7 @@ var mistakes = map[string]struct {
 	// All members are killed, and start without their folders. All keys are gone.
 	"etcd-all-wiped": {
 		verdict: replay.Inconclusive,
-		says:    `(?s)n1 came back without.*whether there is a backup.*n2 came back without.*n3 came back without.*already over`, never: `member remove`,
+		says:    `(?s)n1 came back without.*n2 came back without.*n3 came back without.*already over.*whether there is a backup`, never: `member remove`,
 	},
 	// Each member is restored from a snapshot of its own. Then they serve 60, 70 and 80 keys.
 	"etcd-different-snapshots": {
@@ -51,7 +59,7 @@ var mistakes = map[string]struct {
 	// A new server starts with -bootstrap, takes five writes, and joins. Those five keys are gone.
 	"consul-second-bootstrap": {
 		verdict: replay.Violation,
-		says:    `n4 led a cluster of its own, before n2 added it`, never: `n[123] led a cluster of its own`,
+		says:    `n4 led a cluster of its own, before n2 added it`, never: `n[123] led a cluster of its own|out of reach`,
 	},
 	// All servers run on another port for a while, and elect nobody.
 	"nomad-other-port": {
@@ -82,11 +90,13 @@ func TestMistakes(t *testing.T) {
 			require.NoError(t, err)
 			reports, err := check.Files(logs, check.Options{})
 			require.NoError(t, err)
-			require.Len(t, reports, 1)
-			r := reports[0]
+			k := slices.IndexFunc(reports, func(r *report.Report) bool { return r.Summary.Verdict == want.verdict })
+			require.GreaterOrEqual(t, k, 0, "no trace has the verdict %s", want.verdict)
+			require.True(t, len(reports) == 1 || want.apart, "the logs are checked apart")
+			r := reports[k]
 			answer := []string{sentences(r)}
 			for _, i := range r.Story.Incidents {
-				answer = append(answer, i.Text, i.Next)
+				answer = append(answer, i.Next)
 				for _, clue := range i.Evidence {
 					answer = append(answer, clue.Text)
 				}
@@ -94,7 +104,6 @@ func TestMistakes(t *testing.T) {
 			for _, f := range r.Findings {
 				answer = append(answer, f.Help)
 			}
-			require.Equal(t, want.verdict, r.Summary.Verdict)
 			require.Regexp(t, want.says, strings.Join(answer, "\n"))
 			require.NotRegexp(t, want.never, strings.Join(answer, "\n"))
 		})

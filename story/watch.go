@@ -33,6 +33,9 @@ type Watch struct {
 	// Adapter is the name of the adapter that reads the lines. The advice depends on it.
 	Adapter string
 
+	// Apart: logs that may be of the same cluster are checked separately, for example because two of them have one id.
+	Apart bool
+
 	// Printed: these are ordinary logs of processes. Only those can show incidents.
 	Printed bool
 	// Log names the log of the current line, if the logs are Merged.

@@ -100,8 +100,8 @@ var looks = map[spec.Repair]string{
 // Identify returns the next step for a fault of a server that may run under the id of another member. Any repair might
 // then hit the healthy one.
 func Identify(system System) Step {
-	return Step{Text: "copy the data folder of the server that wrote this log, and find out whose folder that is. " +
-		"It may be that of another member, whose id it then has too, so do not remove that id" + system.Manual()}
+	return Step{Text: "copy the data folder of the server that wrote this log, and compare the ids of all servers. " +
+		"If a folder was copied or swapped, another server has this id too, and removing it would end that one as well" + system.Manual()}
 }
 
 // Look returns the next step for a fault that is only suspected, or for which the lab has tried no repair.
