@@ -1,0 +1,87 @@
+package main
+
+import (
+	"bytes"
+	"compress/gzip"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// The statements of the manual that a script cannot hold, because they need a signal, a scrape or a generated log.
+
+// TestInterruptKeepsViolation: Ctrl-C ends a check with 130 only if it has found nothing.
+func TestInterruptKeepsViolation(t *testing.T) {
+	for sample, want := range map[string]int{"replication": 130, "mutant-double-vote": 1} {
+		path := "../../samples/etcd-raft/" + sample + "/trace.ndjson"
+		trace, err := os.ReadFile(path)
+		require.NoError(t, err)
+		w := watchFiles(t, path)
+		w.untilChecked(bytes.Count(trace, []byte("\n")))
+		w.interrupt.signal(os.Interrupt)
+		require.Equal(t, want, <-w.code, sample)
+	}
+}
+
+// TestOlderMetrics: the metrics of earlier releases have the values that docs/compatibility.md gives them. A port without a
+// host is opened on loopback.
+func TestOlderMetrics(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "trace.ndjson")
+	addLines(t, path, // the vote of b never arrives, and a line may be missing
+		`{"tracecheck":1,"voters":["a","b","c"],"everyMessage":true}`,
+		`{"action":"Restart","server":"a","after":{"currentTerm":0,"votedFor":null,"lastLogIndex":0}}`,
+		`{"action":"Restart","server":"b","after":{"currentTerm":0,"votedFor":null,"lastLogIndex":0}}`,
+		`{"action":"Timeout","server":"a","after":{"role":"Candidate","currentTerm":1,"votedFor":"a"}}`,
+		`{"action":"RequestVote","server":"a","message":{"to":"b","term":1,"lastLogIndex":0,"lastLogTerm":0}}`,
+		`{"action":"HandleRequestVoteRequest","server":"b","message":{"from":"a","term":1,"lastLogIndex":0,"lastLogTerm":0}}`,
+		`{"action":"RespondRequestVote","server":"b","message":{"to":"a","term":1,"voteGranted":true}}`,
+		`{"action":"BecomeLeader","server":"a","after":{"role":"Leader","currentTerm":1}}`)
+	w := watchFiles(t, "--metrics", ":0", path)
+	metrics := w.until(fmt.Sprintf(`tracecheck_inconclusive_total{rule="V07",trace=%q} 1`, path))
+	require.Contains(t, metrics, fmt.Sprintf("tracecheck_doubtful_total{trace=%q} 1\n", path))
+	require.Contains(t, metrics, fmt.Sprintf("tracecheck_violations_waiting{rule=\"V07\",trace=%q} 0\n", path))
+	require.Contains(t, w.errs.text(), "metrics at http://127.0.0.1:")
+	require.Equal(t, 4, w.end())
+}
+
+// TestFollowDoesNotCut: --follow reads a file that cat has joined as one log. The logs of Nomad then neither pass nor
+// accuse a server. The script cat.txtar has the same file without --follow.
+func TestFollowDoesNotCut(t *testing.T) {
+	logs, err := filepath.Glob("../../samples/hashicorp/nomad-1.11-healthy-debug/trace/*.gz")
+	require.NoError(t, err)
+	path := filepath.Join(t.TempDir(), "all.log")
+	for _, log := range logs {
+		packed, err := os.ReadFile(log)
+		require.NoError(t, err)
+		unpacked, err := gzip.NewReader(bytes.NewReader(packed))
+		require.NoError(t, err)
+		text, err := io.ReadAll(unpacked)
+		require.NoError(t, err)
+		addLines(t, path, strings.TrimSpace(string(text)))
+	}
+	w := watchFiles(t, path)
+	require.Eventually(t, func() bool { return strings.Contains(w.out.text(), "trace Q18 ") }, time.Minute, time.Millisecond)
+	require.Equal(t, 4, w.end())
+}
+
+// TestThirtyUnexplained: the summary quotes three unexplained messages, and -v thirty.
+func TestThirtyUnexplained(t *testing.T) {
+	lines := []string{`{"level":"info","ts":"2026-03-02T10:00:01Z","logger":"raft","msg":"8e9e05c52164694d became leader at term 4"}`}
+	for _, thing := range strings.Fields("moon tide wind rain snow frost storm") {
+		for _, state := range strings.Fields("odd wrong missing stuck strange") {
+			lines = append(lines, fmt.Sprintf(`{"level":"error","ts":"2026-03-02T10:05:00Z","msg":"the %s is %s"}`, thing, state))
+		}
+	}
+	path := filepath.Join(t.TempDir(), "n1.log")
+	addLines(t, path, lines...)
+	_, summary, _ := tracecheck(t, "check", path)
+	require.Equal(t, 3, strings.Count(summary, "logged the error"), summary)
+	_, summary, _ = tracecheck(t, "check", "-v", path)
+	require.Equal(t, 30, strings.Count(summary, "logged the error"), summary)
+}
