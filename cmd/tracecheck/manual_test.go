@@ -66,8 +66,10 @@ func TestFollowDoesNotCut(t *testing.T) {
 		addLines(t, path, strings.TrimSpace(string(text)))
 	}
 	w := watchFiles(t, path)
-	require.Eventually(t, func() bool { return strings.Contains(w.out.text(), "trace Q18 ") }, time.Minute, time.Millisecond)
+	inSecondLog := func() bool { return strings.Contains(w.errs.text(), "elected leader of term 6") }
+	require.Eventually(t, inSecondLog, time.Minute, time.Millisecond)
 	require.Equal(t, 4, w.end())
+	require.Contains(t, w.out.text(), "trace Q18 ")
 }
 
 // TestThirtyUnexplained: the summary quotes three unexplained messages, and -v thirty.

@@ -111,3 +111,18 @@ func TestCountOfBugs(t *testing.T) {
 		assert.True(t, strings.Contains(page, want), "docs/bugs.md must say %q", want)
 	}
 }
+
+// TestCountOfFaults: the sum in docs/faults.md is that of the column "RPCs alone", which the tests of internal/mutate write.
+func TestCountOfFaults(t *testing.T) {
+	page := prose(t, root+"/docs/faults.md")
+	table := strings.Split(page, "<!-- score -->")[1]
+	rows := regexp.MustCompile(`(?m)^\| F\d+ .* (\d+) \|$`).FindAllStringSubmatch(table, -1)
+	found := 0
+	for _, row := range rows {
+		if row[1] != "0" {
+			found++
+		}
+	}
+	want := fmt.Sprintf("%d of the %d bugs", found, len(rows))
+	assert.True(t, strings.Contains(page, want), "docs/faults.md must say %q", want)
+}
