@@ -10,9 +10,11 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -56,22 +58,46 @@ func TestProducerForEachServer(t *testing.T) {
 func TestServerInHeader(t *testing.T) {
 	var records []*kgo.Record
 	for _, sample := range []string{"nomad-1.11-mixed", "vault-2.0-forced"} {
-		for _, server := range []string{"n1", "n2", "n3"} {
-			file, err := os.Open("../../../samples/hashicorp/" + sample + "/trace/" + server + ".log.gz")
-			require.NoError(t, err)
-			defer file.Close()
-			unpacked, err := gzip.NewReader(file)
-			require.NoError(t, err)
-			text, err := io.ReadAll(unpacked)
-			require.NoError(t, err)
-			for line := range bytes.Lines(text) {
-				records = append(records, &kgo.Record{Topic: "raft", Key: []byte(sample), Value: line, Headers: []kgo.RecordHeader{{Key: "host", Value: []byte(server)}}})
-			}
-		}
+		records = append(records, withHeaders(t, sample, "samples/hashicorp/"+sample+"/trace")...)
 	}
 	out, summary := inRuns(t, records, "&server=host")
 	require.Contains(t, summary, "2 keys of 1 partition: 1 conforms, 1 violation")
 	require.Equal(t, 1, strings.Count(out, "violation I01"), out)
+}
+
+// withHeaders returns the logs of n1, n2 and n3 in a folder as the records of a key. The header host names their server.
+func withHeaders(t *testing.T, key, folder string) (records []*kgo.Record) {
+	for _, server := range []string{"n1", "n2", "n3"} {
+		file, err := os.Open("../../../" + folder + "/" + server + ".log.gz")
+		require.NoError(t, err)
+		defer file.Close()
+		unpacked, err := gzip.NewReader(file)
+		require.NoError(t, err)
+		text, err := io.ReadAll(unpacked)
+		require.NoError(t, err)
+		for line := range bytes.Lines(text) {
+			records = append(records, &kgo.Record{Topic: "raft", Key: []byte(key), Value: line, Headers: []kgo.RecordHeader{{Key: "host", Value: []byte(server)}}})
+		}
+	}
+	return records
+}
+
+// TestGroupEvents: a member that follows tells a forced cluster and a key that it cannot check while it runs.
+func TestGroupEvents(t *testing.T) {
+	addr := broker(t, 1)
+	records := withHeaders(t, "etcd", "story/testdata/recordings/etcd-forced")
+	records = append(records, &kgo.Record{Topic: "raft", Key: []byte("web"), Value: []byte(`192.0.2.1 - - "GET / HTTP/1.1" 200 612`)})
+	require.NoError(t, writer(t, addr).ProduceSync(t.Context(), records...).FirstErr())
+	m := join(t, "kafka://"+addr+"/raft?group=g&follow=true&server=host&state="+t.TempDir(), "--events")
+	require.EventuallyWithT(t, func(t *assert.CollectT) {
+		for _, text := range []string{"following kafka://", `key "etcd" with adapter etcd-server`, "was forced", `key "web" is not checked`} {
+			require.Contains(t, m.said(), text)
+		}
+	}, time.Minute, 50*time.Millisecond)
+	require.NoError(t, m.Process.Signal(syscall.SIGTERM))
+	_ = m.Wait()
+	require.Contains(t, m.out.String(), `"event":"incident","incident":"forced"`)
+	t.Log(m.said())
 }
 
 // TestConnectionsClosed: the broker closes the connection at the first request of each kind, as it does when a login is too
