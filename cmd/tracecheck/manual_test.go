@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/binary"
 	"fmt"
 	"io"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"unicode/utf16"
 
 	"github.com/stretchr/testify/require"
 )
@@ -70,6 +72,48 @@ func TestFollowDoesNotCut(t *testing.T) {
 	require.Eventually(t, inSecondLog, time.Minute, time.Millisecond)
 	require.Equal(t, 4, w.end())
 	require.Contains(t, w.out.text(), "trace Q18 ")
+}
+
+// TestNamesAndQualityInMetrics: the metrics say what a server is called in reports, and count the findings about the trace.
+func TestNamesAndQualityInMetrics(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "trace.ndjson")
+	addLines(t, path,
+		`{"action":"Timeout","server":"a","seq":1,"after":{"role":"Candidate","currentTerm":1}}`,
+		`{"action":"Timeout","server":"a","seq":5,"after":{"role":"Candidate","currentTerm":2}}`)
+	w := watchFiles(t, path)
+	w.until(fmt.Sprintf(`tracecheck_quality_findings_total{rule="Q12",trace=%q} 1`, path))
+	w.end()
+
+	path = filepath.Join(t.TempDir(), "etcd.log")
+	addLines(t, path,
+		`{"level":"info","ts":"2026-12-01T10:00:00Z","caller":"etcdserver/server.go:1","msg":"starting an etcd server","name":"n1"}`,
+		`{"level":"info","ts":"2026-12-01T10:00:00Z","caller":"etcdserver/server.go:1","msg":"starting local member","local-member-id":"a1a1a1a1a1a1a1a1"}`,
+		`{"level":"info","ts":"2026-12-01T10:00:01Z","logger":"raft","msg":"a1a1a1a1a1a1a1a1 became leader at term 2"}`)
+	w = watchFiles(t, path)
+	w.until(`tracecheck_server_info{group="",name="n1",server="a1a1a1a1a1a1a1a1",`)
+	w.end()
+}
+
+// TestSpecificationInUTF16: a specification, its configuration and a mapping file may be in UTF-16, as PowerShell writes them.
+func TestSpecificationInUTF16(t *testing.T) {
+	folder := t.TempDir()
+	write := func(name string, text []byte) string {
+		var wide []byte
+		for _, unit := range utf16.Encode([]rune("\ufeff" + string(text))) {
+			wide = binary.LittleEndian.AppendUint16(wide, unit)
+		}
+		path := filepath.Join(folder, name)
+		require.NoError(t, os.WriteFile(path, wide, 0o644))
+		return path
+	}
+	module, err := os.ReadFile("../../samples/spec/lock-server/LockServer.tla")
+	require.NoError(t, err)
+	mapping, err := os.ReadFile("../../samples/spec/lock-server-text/lock.yaml")
+	require.NoError(t, err)
+	findings, summary, code := tracecheck(t, "check", "--spec", write("LockServer.tla", module), "-m", write("lock.yaml", mapping),
+		"--config", write("LockServer.cfg", []byte("SPECIFICATION Spec\n")), "../../samples/spec/lock-server-text/trace.log")
+	require.Equal(t, 1, code, summary)
+	require.Contains(t, findings, "Grant(carol, disk) is not a step")
 }
 
 // TestThirtyUnexplained: the summary quotes three unexplained messages, and -v thirty.
