@@ -56,7 +56,7 @@ func alerts(t *testing.T, r Release, c *checker) {
 							t.Errorf("%s: want the advice to copy broker 2, got\n%s", source, text)
 						}
 					}
-					if !strings.HasPrefix(said.String(), "tracecheck: unclean-0 had an unclean election") {
+					if !strings.Contains(said.String(), "\ntracecheck: unclean-0 had an unclean election") {
 						t.Error("kraft:// has not named the election while it followed")
 					}
 					t.Logf("kraft:// said:\n%s\nthe disks:\n%s", &said, disks)

@@ -320,6 +320,37 @@ func TestLateLogs(t *testing.T) {
 	}
 }
 
+// TestKeyWithoutHeaders: if the lines of etcd or Kafka share a key and no header names their server, the starts and stops of all
+// servers seem to be those of one process. That must not invent an accident.
+func TestKeyWithoutHeaders(t *testing.T) {
+	for i, r := range recordings(t) {
+		if r.adapter.Name != "etcd-server" && r.adapter.Name != "kraft" {
+			continue
+		}
+		for j, d := range delays {
+			if !sampled(i+j, shortly(len(delays))) {
+				continue
+			}
+			name := r.name + "/" + d.name
+			t.Run(name, func(t *testing.T) {
+				got := throughKey(t, r, d.apply(r, seeded(name)), nil)
+				r.requireNoInventedAccident(t, got)
+				if r.accidents == nil && r.verdict != replay.Loss {
+					require.NotEqual(t, replay.Loss, worstOf(got.reports))
+				}
+			})
+		}
+	}
+}
+
+func (r *recording) requireNoInventedAccident(t *testing.T, got *witnessed) {
+	for _, e := range got.events {
+		if story.IncidentKind(e.Incident).Accident() {
+			require.NotEmpty(t, r.accidents, "the finished files show no accident: %s", e.Text)
+		}
+	}
+}
+
 // judge compares the outcome of a run with the verdict of the finished files, and says what kind of run it was.
 func (r *recording) judge(t *testing.T, arrived []recordedLine, got *witnessed) string {
 	verdict := worstOf(got.reports)
@@ -327,11 +358,7 @@ func (r *recording) judge(t *testing.T, arrived []recordedLine, got *witnessed) 
 		require.Empty(t, got.alarms, "false alarm")
 		require.NotEqual(t, replay.Violation, verdict, "false alarm at the end")
 	}
-	for _, e := range got.events {
-		if story.IncidentKind(e.Incident).Accident() {
-			require.NotEmpty(t, r.accidents, "the finished files show no accident: %s", e.Text)
-		}
-	}
+	r.requireNoInventedAccident(t, got)
 	want := r.verdict
 	if len(arrived) < len(r.lines) && verdict != want {
 		want = r.verdictOf(t, arrived)

@@ -17,7 +17,7 @@ import (
 type quorum struct {
 	*address
 	follow time.Duration // how long to keep reading after the end of the log; 0 stops there
-	note   func(string)  // is told of unclean elections meanwhile; may be nil
+	note   func(string)  // is told that it follows, and of unclean elections meanwhile; may be nil
 }
 
 func newQuorum(a *address, note func(string)) (q quorum, err error) {
@@ -50,7 +50,8 @@ func (q quorum) read(ctx context.Context, folder string) error {
 	}
 	defer controllers.Close()
 	m := observer.NewMirror(controllers, folder)
-	if q.follow > 0 {
+	if q.follow > 0 && q.note != nil {
+		q.note(fmt.Sprintf("following %s for %s", q.name, q.follow))
 		m.Tell(q.note)
 	}
 	if err := m.Run(ctx, false); err != nil || q.follow == 0 {
