@@ -19,14 +19,23 @@ type Situation struct {
 	// NeedsRestarts: it can be counted only in a trace that shows restarts, and this one shows none.
 	NeedsRestarts bool `json:"needsRestarts,omitempty"`
 
-	Faults []string `json:"-"` // the ids in docs/faults.md of the bugs that need it
+	// NeedsSteps: it can be counted only in a trace of steps, and this one has only RPCs.
+	NeedsSteps bool `json:"needsSteps,omitempty"`
+
+	CaseOf string `json:"-"` // the name of a wider situation without which it cannot occur, or empty
+
+	Faults   []string `json:"-"` // the ids in docs/faults.md of the bugs that need it
+	ForCalls bool     `json:"-"` // they need it only in a trace of RPCs
 }
 
 // Situations returns all situations, with a count of 0.
 func Situations() []Situation {
 	all := make([]Situation, len(situations.All))
 	for i, s := range situations.All {
-		all[i] = Situation{Name: s.Name, What: s.What, Finds: s.Finds, How: s.How, NeedsRestarts: s.NeedsRestarts, Faults: strings.Fields(s.Faults)}
+		all[i] = Situation{
+			Name: s.Name, What: s.What, Finds: s.Finds, How: s.How, NeedsRestarts: s.NeedsRestarts, NeedsSteps: s.NeedsSteps,
+			CaseOf: s.CaseOf, Faults: strings.Fields(s.Faults), ForCalls: s.ForCalls,
+		}
 	}
 	return all
 }
@@ -39,6 +48,7 @@ func AddSituations(sum, more []Situation) []Situation {
 	for i, s := range more {
 		sum[i].Count += s.Count
 		sum[i].NeedsRestarts = sum[i].NeedsRestarts && s.NeedsRestarts
+		sum[i].NeedsSteps = sum[i].NeedsSteps && s.NeedsSteps
 	}
 	return sum
 }
@@ -69,6 +79,7 @@ func (t *trial) countSituations(s *Summary) {
 	for i, n := range t.situations.Counts {
 		sum := &s.Situations[i]
 		sum.Count += n
+		sum.NeedsSteps = sum.NeedsSteps && t.calls
 		sum.NeedsRestarts = sum.NeedsRestarts && !t.situations.Restarts && (t.calls || t.group.Shows&spec.ShowsRestart == 0)
 	}
 	s.OwnRecorder = s.OwnRecorder || t.calls || t.group.Recorded

@@ -18,11 +18,13 @@ func SituationsOf(rs []*Report) (sum []replay.Situation) {
 }
 
 // Demanded returns the situations that a list of names stands for. "all" stands for all of them, and a name after a
-// minus sign takes one out again.
+// minus sign takes one out again, together with its special cases.
 func Demanded(list []string) (names []string, err error) {
 	var all []string
+	caseOf := make(map[string]string)
 	for _, s := range replay.Situations() {
 		all = append(all, s.Name)
+		caseOf[s.Name] = s.CaseOf
 	}
 	for i, item := range list {
 		name, excluded := strings.CutPrefix(item, "-")
@@ -34,7 +36,7 @@ func Demanded(list []string) (names []string, err error) {
 		case !slices.Contains(all, name):
 			return nil, fmt.Errorf("unknown situation %q; there are %s", name, strings.Join(all, ", "))
 		case excluded:
-			names = slices.DeleteFunc(names, func(n string) bool { return n == name })
+			names = slices.DeleteFunc(names, func(n string) bool { return n == name || caseOf[n] == name })
 		case !slices.Contains(names, name):
 			names = append(names, name)
 		}
@@ -84,6 +86,9 @@ func (w *writer) absent(situations []replay.Situation) {
 		text := fmt.Sprintf("%s: %s. To find %s, %s.", s.Name, s.What, s.Finds, s.How)
 		if s.NeedsRestarts {
 			text += ` The trace must show the restart: in a trace of RPCs, with a line such as {"restart":"a"}.`
+		}
+		if s.NeedsSteps {
+			text += " RPCs alone cannot show this situation; record the state, too."
 		}
 		w.field("never", 100, text)
 	}

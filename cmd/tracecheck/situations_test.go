@@ -41,8 +41,10 @@ func TestSituationsOfSuite(t *testing.T) {
 
 	stdout, stderr, code := tracecheck(t, "check", "--separate", "--require-situations", "all,-members-change", "-o", "json", folder)
 	require.Equal(t, 4, code)
-	require.Contains(t, stderr, "never   figure-8: ")
+	require.Contains(t, stderr, "\n  never   figure-8: ")
 	require.NotContains(t, stderr, "never   members-change")
+	require.NotContains(t, stderr, "never   joint-change", "it is a case of members-change")
+	require.Contains(t, strings.Join(strings.Fields(stderr), " "), "if your Raft can. RPCs alone cannot show this situation")
 	var report struct {
 		Situations []struct {
 			Name  string

@@ -32,13 +32,25 @@ type server struct {
 	campaigns    bool
 	refused      bool     // a reply has refused its vote request
 	votes        spec.Set // who has granted it
+	polls        bool     // it has asked for pre-votes since it began to campaign
+	leads        bool
 	knowsLeader  bool
 	acknowledged int64
 
+	// The grants that it must not count towards its last campaign.
+	lateVotes, preVotes spec.Set
+	repeats             int
+
+	stored          int64 // the last entry that it has acknowledged
+	commit          int64 // the highest index that a leader has let it commit since its start
+	fresh           bool  // it has acknowledged new entries, and no message has reached it since
+	loaded          point // its last entry when it restarted
+	overwritten     bool  // its last new entries have replaced others
+	compacted       int64 // the index of the last snapshot that it has taken or received
 	hasAcknowledged bool  // in any term
 	returns         bool  // it has restarted with entries, and not taken part since
 	unfilled        bool  // it has restarted with entries, and accepted none since
-	overtaken       bool  // it has accepted a late request, and none since that reaches as far as it had
+	overtaken       bool  // it has accepted a late request that ends before committed entries, and none since
 	snapshot        int64 // the index of the last one that it has received
 
 	inbox []spec.Message // the last requests that were sent to it or have reached it; at most maxInbox
@@ -49,10 +61,14 @@ type reign struct {
 	term      uint64
 	leader    spec.ID
 	log       log
-	inherited int64   // where its log ended when it was elected
-	uncertain int64   // the first index that was not known to be committed then
-	matches   []int64 // by follower
-	figure8   bool    // it is decided whether that situation occurs in this term
+	inherited int64    // where its log ended when it was elected
+	uncertain int64    // the first index that was not known to be committed then
+	matches   []int64  // by follower
+	ends      []int64  // by follower: where the leader's log ended when its last acknowledgement arrived
+	seemsHeld bool     // by those ends, a majority has an entry that it lacks
+	reordered spec.Set // the followers whose last acknowledgement was not their highest, until the next request
+	changes   changes
+	figure8   bool // it is decided whether that situation occurs in this term
 }
 
 const (
@@ -81,7 +97,7 @@ func (c *Counter) Call(a *spec.Action, call *spec.Call) {
 			reply.Term = request.Term
 		}
 		c.arrives(&request, reply.Term)
-		c.answers(&request, &reply)
+		c.answers(&request, &reply, false)
 		c.returns(&request, &reply)
 	}
 }
@@ -91,10 +107,18 @@ func (c *Counter) Line(a *spec.Action) {
 	m := &a.Message
 	receipts := c.group.Shows&spec.ShowsReceives != 0
 	c.configure(a)
+	defer c.seesLeader(a)
 	switch a.Kind {
 	case spec.Restart:
 		c.restarts(a.Server)
-	case spec.Timeout, spec.BecomeFollower:
+	case spec.Timeout:
+		c.timesOut(c.server(a.Server), a.After.CurrentTerm)
+	case spec.Apply:
+		loaded := c.server(a.Server).loaded
+		c.count(ApplyAfterRestart, loaded.term != 0 && loaded == point{int64(a.Index), a.Term})
+	case spec.TakeSnapshot:
+		c.takesSnapshot(c.server(a.Server), int64(a.Index))
+	case spec.BecomeFollower:
 		c.enters(c.server(a.Server), a.After.CurrentTerm)
 	case spec.ClientRequest, spec.ChangeConfiguration:
 		c.appends(a)
@@ -134,7 +158,7 @@ func (c *Counter) loneReply(reply *spec.Message, onlySends bool) {
 	if onlySends {
 		c.arrives(request, reply.Term)
 	}
-	c.answers(request, reply)
+	c.answers(request, reply, true)
 	if onlySends {
 		c.returns(request, reply)
 	}
@@ -194,6 +218,8 @@ func (c *Counter) enters(s *server, term uint64) {
 		return
 	}
 	c.losesElection(s)
+	c.count(LeaderStepsDown, s.leads)
+	s.leads = false
 	s.term, s.vote, s.forgetful, s.knowsLeader, s.acknowledged = term, spec.Nil, false, false, 0
 }
 
@@ -205,7 +231,7 @@ func (c *Counter) losesElection(s *server) {
 
 // voterCount returns how many servers vote; all of them, if no line has shown a configuration.
 func (c *Counter) voterCount() int {
-	if config := c.group.ConfigOf(c.voters); config != nil && len(config.Quorums) > 0 {
+	if config := c.config(c.voters); config != nil {
 		return config.Quorums[0].Len()
 	}
 	return c.group.Servers()
@@ -216,7 +242,13 @@ func (c *Counter) restarts(id spec.ID) {
 	c.Restarts = c.Restarts || s.term > 0 // its first start is none
 	s.forgetful = s.vote != spec.Nil
 	s.returns, s.unfilled = s.hasAcknowledged, s.hasAcknowledged
-	s.campaigns, s.knowsLeader = false, false
+	last := s.log.last()
+	s.loaded = last
+	c.count(RestartAfterVote, s.vote != spec.Nil && s.vote != id && last.term < s.term)
+	c.count(RestartAfterAcknowledgement, s.fresh)
+	c.count(RestartFromSnapshot, s.compacted > 0 && last.index > s.compacted+1)
+	s.campaigns, s.knowsLeader, s.leads, s.fresh = false, false, false, false
+	s.votes, s.lateVotes, s.commit = spec.Set{}, spec.Set{}, s.compacted
 }
 
 // takesPart notes that a server sends a request or a reply.
@@ -228,6 +260,9 @@ func (c *Counter) takesPart(s *server) {
 // sends takes a request, whether or not it arrives.
 func (c *Counter) sends(m *spec.Message, entries []spec.Entry) {
 	switch m.Type {
+	case spec.PreVoteRequest:
+		s := c.server(m.From)
+		s.polls = s.polls || m.Term > s.term // otherwise the line is late, and it has campaigned since
 	case spec.RequestVoteRequest:
 		c.campaigns(m)
 	case spec.AppendEntriesRequest, spec.InstallSnapshotRequest:
@@ -239,8 +274,16 @@ func (c *Counter) sends(m *spec.Message, entries []spec.Entry) {
 func (c *Counter) arrives(m *spec.Message, replyTerm uint64) {
 	s := c.server(m.To)
 	stale := replyTerm > m.Term || replyTerm == 0 && s.term > m.Term
-	if m.Type == spec.PreVoteRequest || m.Type == spec.TimeoutNow {
+	s.fresh = false
+	switch m.Type {
+	case spec.PreVoteRequest:
+		c.count(OutdatedPreCandidate, m.Term > s.term && !s.leads && offersLess(m, s.log.last()))
 		return
+	case spec.TimeoutNow:
+		c.count(LeadershipTransfer, m.Term == s.term && !s.polls)
+		return
+	case spec.AppendEntriesRequest:
+		c.count(LeaderBringsTerm, !stale && m.Term > s.term)
 	}
 	c.enters(s, max(m.Term, replyTerm))
 	switch {
@@ -248,40 +291,47 @@ func (c *Counter) arrives(m *spec.Message, replyTerm uint64) {
 	case m.Type == spec.RequestVoteRequest:
 		c.isAsked(s, m, stale)
 	case m.Type == spec.InstallSnapshotRequest:
-		has := s.log.termAt(int64(m.LogIndex)) == m.LogTerm && m.LogTerm != 0
-		c.count(StaleSnapshot, stale || has)
-		c.count(SnapshotOvertakesLog, !stale && s.log.last().index < int64(m.LogIndex))
+		c.getsSnapshot(s, m, stale)
 	case stale:
-		c.Counts[StaleLeader]++
+		c.count(StaleLeader, s.vote != m.To)
 	default:
+		c.count(CandidateMeetsLeader, s.campaigns && !s.polls)
 		c.losesElection(s)
-		s.knowsLeader = true
+		s.knowsLeader, s.polls = true, false
 	}
 }
 
-// answers takes the reply to a request when it is sent.
-func (c *Counter) answers(request, reply *spec.Message) {
+// answers takes the reply to a request when it is sent. everyReply says that the trace also has the replies that get lost.
+func (c *Counter) answers(request, reply *spec.Message, everyReply bool) {
 	s := c.server(reply.From)
 	c.takesPart(s)
 	switch {
 	case reply.Term > request.Term:
+	case request.Type == spec.PreVoteRequest:
+		c.count(PreVote, reply.Success)
 	case request.Type == spec.RequestVoteRequest:
 		if reply.Success && s.term == request.Term && s.vote == spec.Nil {
 			s.vote = request.From
 		}
 	case request.Type == spec.AppendEntriesRequest, request.Type == spec.InstallSnapshotRequest:
-		c.follows(s, request, reply)
+		c.follows(s, request, reply, everyReply)
 	}
 }
 
 // returns takes a reply that reaches its caller. The request may be nil.
 func (c *Counter) returns(request, reply *spec.Message) {
 	s := c.server(reply.To)
+	s.fresh = false
 	switch reply.Type {
+	case spec.PreVoteResponse:
+		if reply.Success && s.campaigns && !s.polls && reply.Term == s.term {
+			s.preVotes.Add(reply.From)
+			c.count(LatePreVote, c.tips(s.votes, s.preVotes))
+		}
+		return
 	case spec.RequestVoteResponse:
-		c.count(LateVote, reply.Success && reply.Term < s.term)
-		if s.campaigns && reply.Term == s.term && reply.Success {
-			s.votes.Add(reply.From)
+		if reply.Success {
+			c.isGranted(s, reply)
 		}
 		s.refused = s.refused || s.campaigns && reply.Term == s.term && !reply.Success
 	case spec.AppendEntriesResponse:

@@ -29,7 +29,7 @@ func (c *Counter) leads(id spec.ID, term uint64) *reign {
 		return nil
 	}
 	c.enters(s, term)
-	s.campaigns, s.knowsLeader, s.vote = false, true, id
+	s.campaigns, s.knowsLeader, s.leads, s.vote = false, true, true, id
 	last := s.log.last()
 	r := &reign{term: term, leader: id, log: slices.Clone(s.log), inherited: last.index, uncertain: c.committed + 1}
 	if n := len(c.reigns); n > 0 {
@@ -46,6 +46,10 @@ func (c *Counter) leads(id spec.ID, term uint64) *reign {
 
 // has notes an entry of a leader.
 func (c *Counter) has(r *reign, p point) {
+	if r.seemsHeld && p.index > r.log.last().index {
+		c.Counts[LateAcknowledgement]++
+		r.seemsHeld = false
+	}
 	r.log.add(p)
 	if s := c.server(r.leader); s.term == r.term {
 		s.log.add(p)
@@ -72,6 +76,8 @@ func (c *Counter) replicates(m *spec.Message, entries []spec.Entry) {
 	if r == nil || r.leader != m.From {
 		return
 	}
+	c.count(AcknowledgementsOutOfOrder, r.reordered.Has(m.To))
+	r.reordered.Remove(m.To)
 	if m.Has&spec.MsgCommit != 0 {
 		c.committed = max(c.committed, int64(m.Commit))
 	}
@@ -101,7 +107,7 @@ func (c *Counter) showsEntries(r *reign, prev int64, entries []spec.Entry) {
 }
 
 // follows takes a follower's reply to a request of its term's leader.
-func (c *Counter) follows(s *server, request, reply *spec.Message) {
+func (c *Counter) follows(s *server, request, reply *spec.Message, everyReply bool) {
 	r := c.reign(request.Term)
 	if r == nil || request.Has&spec.MsgLogIndex == 0 || s.term != request.Term {
 		return
@@ -112,7 +118,7 @@ func (c *Counter) follows(s *server, request, reply *spec.Message) {
 		// A follower that accepts may have got the entries in a call whose reply was lost.
 		own, refuses := s.log.termAt(prev), !reply.Success
 		c.count(LogGap, own == 0 && refuses && request.Entries > 0)
-		c.count(PrevConflict, own != 0 && request.LogTerm != 0 && own != request.LogTerm && refuses)
+		c.count(PrevConflict, own != 0 && request.LogTerm != 0 && own != request.LogTerm && (refuses || everyReply))
 	}
 	if !reply.Success && (reply.Has&spec.MsgSuccess != 0 || !isSnapshot) {
 		return
@@ -124,16 +130,36 @@ func (c *Counter) follows(s *server, request, reply *spec.Message) {
 		s.log.follow(r.log, last)
 		return
 	}
-	s.overtaken, s.unfilled = last < s.acknowledged, false
-	c.count(LateRequest, s.overtaken)
+	s.overtaken, s.unfilled = last < min(s.acknowledged, c.committed), false
+	c.count(LateRequest, last < s.acknowledged)
+	c.count(OlderCommit, request.Has&spec.MsgCommit != 0 && min(int64(request.Commit), last) < s.commit)
 	if request.Entries > 0 || last > s.log.last().index {
-		c.count(ConflictOverwritten, s.log.follow(r.log, last) && request.Entries > 0)
+		c.stores(s, r, request)
 	}
+	c.count(CommitBeyondLog, int64(request.Commit) > s.log.last().index)
+	s.commit = max(s.commit, min(int64(request.Commit), last))
 	if upTo := min(int64(request.Commit), s.log.last().index); upTo > last {
 		c.count(CommitOverStaleEntries, s.log.termAt(upTo) != r.log.termAt(upTo))
 	}
 	s.acknowledged = max(s.acknowledged, last)
+	if request.Entries > 0 {
+		s.stored = s.acknowledged
+	}
 	s.hasAcknowledged = s.hasAcknowledged || request.Entries > 0
+}
+
+// stores lets a follower take the log of its leader up to the end of a request.
+func (c *Counter) stores(s *server, r *reign, request *spec.Message) {
+	last := end(request)
+	differs := func(index int64) bool { return s.log.termAt(index) != r.log.termAt(index) }
+	isNew := request.Entries > 0 && differs(last)
+	severalNew := request.Entries > 1 && differs(last-1)
+	replaces := s.log.follow(r.log, last) && request.Entries > 0
+	c.count(ConflictOverwritten, replaces)
+	c.count(OverwrittenByBatch, replaces && severalNew)
+	if isNew {
+		s.fresh, s.overwritten = true, replaces
+	}
 }
 
 // isAcknowledged takes a reply to entries that reaches a leader. The request may be nil.
@@ -148,27 +174,28 @@ func (c *Counter) isAcknowledged(request, reply *spec.Message) {
 	} else if request != nil {
 		match = end(request)
 	}
-	c.count(LateAcknowledgement, match < r.log.last().index)
-	for int(reply.From) >= len(r.matches) {
-		r.matches = append(r.matches, 0)
+	raise(&r.matches, reply.From, match)
+	r.reordered.Remove(reply.From)
+	if match < r.matches[reply.From] {
+		r.reordered.Add(reply.From)
 	}
-	r.matches[reply.From] = max(r.matches[reply.From], match)
+	raise(&r.ends, reply.From, r.log.last().index)
+	seemsHeld := func(end int64) bool {
+		return end > r.inherited && c.isMajority(r.holders(r.ends, end)) && !c.majorityHas(r, end)
+	}
+	r.seemsHeld = slices.ContainsFunc(r.ends, seemsHeld)
+	c.count(LearnerAcknowledgement, match > max(r.inherited, c.committed) && c.learnersTip(r.holders(r.matches, match)))
+	c.weighsMajorities(r, match)
 	if !r.figure8 && r.uncertain <= r.inherited && c.majorityHas(r, r.uncertain) && !c.majorityHas(r, r.inherited+1) {
 		c.Counts[Figure8]++
 	}
 	r.figure8 = r.figure8 || r.uncertain > r.inherited || c.majorityHas(r, r.uncertain)
 }
 
-// majorityHas reports whether a leader has been told that a majority has an index.
-func (c *Counter) majorityHas(r *reign, index int64) bool {
-	holders := spec.SetOf(r.leader)
-	for id, match := range r.matches {
-		if match >= index {
-			holders.Add(spec.ID(id))
-		}
+// raise raises the index of a server in a list by ID.
+func raise(indexes *[]int64, id spec.ID, index int64) {
+	for int(id) >= len(*indexes) {
+		*indexes = append(*indexes, 0)
 	}
-	if config := c.group.ConfigOf(c.voters); config != nil && len(config.Quorums) > 0 {
-		return config.Quorum(holders)
-	}
-	return 2*holders.Len() > c.group.Servers()
+	(*indexes)[id] = max((*indexes)[id], index)
 }
