@@ -8,12 +8,15 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 	"unicode/utf16"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check"
 )
 
 // The statements of the manual that a script cannot hold, because they need a signal, a scrape or a generated log.
@@ -130,4 +133,50 @@ func TestThirtyUnexplained(t *testing.T) {
 	require.Equal(t, 3, strings.Count(summary, "logged the error"), summary)
 	_, summary, _ = tracecheck(t, "check", "-v", path)
 	require.Equal(t, 30, strings.Count(summary, "logged the error"), summary)
+}
+
+// TestStateAndFlags: the counts of unexplained messages continue from a saved state. A flag that changes what is checked
+// makes tracecheck read the log again.
+func TestStateAndFlags(t *testing.T) {
+	const (
+		leads = `{"level":"info","ts":"2026-03-02T10:00:0%dZ","logger":"raft","msg":"8e9e05c52164694d became leader at term %[1]d"}`
+		odd   = `{"level":"error","ts":"2026-03-02T10:00:0%dZ","msg":"the moon is odd"}`
+	)
+	// again checks a log twice with one state, the second time with more lines and these flags, and returns the second summary.
+	again := func(flags ...string) string {
+		path, state := filepath.Join(t.TempDir(), "n1.log"), t.TempDir()
+		addLines(t, path, fmt.Sprintf(odd, 1), fmt.Sprintf(leads, 2))
+		w := watchFiles(t, "--state", state, path)
+		w.untilChecked(1)
+		w.end()
+		addLines(t, path, fmt.Sprintf(odd, 3), fmt.Sprintf(leads, 4))
+		w = watchFiles(t, append(flags, "--state", state, path)...)
+		w.untilChecked(2)
+		w.end()
+		return w.errs.text()
+	}
+	summary := again()
+	require.Contains(t, summary, "continuing at line 3")
+	require.Contains(t, summary, `"the moon is odd" twice`)
+	for _, flag := range []string{"--adapter=etcd-server", "--rule=I01", "--skip=I01", "--complete", "--max-violations=3"} {
+		require.Contains(t, again(flag), "the saved state is for other options", flag)
+	}
+}
+
+// TestReadmeOnUntestedSystems: the README lists as "never run" the systems whose mappings say so.
+func TestReadmeOnUntestedSystems(t *testing.T) {
+	readme, err := os.ReadFile("../../README.md")
+	require.NoError(t, err)
+	row := regexp.MustCompile(`(?m)^\| written from the source, and never run \| (.*) \|$`).FindSubmatch(readme)
+	require.NotNil(t, row)
+	var listed, neverRun []string
+	for system := range strings.SplitSeq(string(row[1]), ", ") {
+		listed = append(listed, strings.ToLower(strings.Fields(system)[0]))
+	}
+	for _, a := range check.Adapters() {
+		if strings.Contains(a.Caveat(), "never run") {
+			neverRun = append(neverRun, a.Name)
+		}
+	}
+	require.ElementsMatch(t, neverRun, listed)
 }
