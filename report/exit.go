@@ -44,7 +44,8 @@ func (r *Report) Empty() bool {
 func (r *Report) unreadable() bool { return r.Incomplete != "" && r.Adapter == "" }
 
 // ExitCode is the exit status for the trace by itself. A strict check also fails if a
-// line was not recognised, if the trace itself is flawed, or if rules checked nothing for lack of a key.
+// line was not recognised, if the trace itself is flawed, if rules checked nothing for lack of a key, or if a
+// specification was checked only in part.
 func (r *Report) ExitCode() int {
 	code := ExitCode(r.Summary.Verdict)
 	if a := r.Summary.Account; r.FailOn == "loss" && a.Lost() || r.FailOn == "committed-loss" && a.LostCommitted() {
@@ -57,7 +58,8 @@ func (r *Report) ExitCode() int {
 	if r.Strict && (r.Lines.Unrecognised > 0 || r.Summary.Quality > 0 || lacksKey) {
 		code = Worse(code, 3)
 	}
-	if r.Strict && r.Use != nil && r.Use.Partial {
+	searchedInPart := r.Use != nil && r.Use.Partial || len(r.Summary.Doubt.Unfinished) > 0
+	if r.Strict && searchedInPart {
 		code = Worse(code, 4)
 	}
 	return code
