@@ -70,3 +70,30 @@ func TestSituationsPage(t *testing.T) {
 		require.Contains(t, string(page), "| `"+s.Name+"` | "+s.What+" | "+s.Finds+" | "+s.How+" |")
 	}
 }
+
+// countsOf returns how often each situation occurs in a trace.
+func countsOf(t *testing.T, path string) map[string]int {
+	stdout, _, _ := tracecheck(t, "check", "-o", "json", path)
+	var report struct {
+		Traces []struct{ Situations map[string]int }
+	}
+	require.NoError(t, json.Unmarshal([]byte(stdout), &report))
+	require.NotEmpty(t, report.Traces[0].Situations)
+	return report.Traces[0].Situations
+}
+
+// TestOwnVoteIsNoRepetition: a candidate of etcd's raft gets its own vote as a message.
+func TestOwnVoteIsNoRepetition(t *testing.T) {
+	require.Zero(t, countsOf(t, filepath.Join("..", "..", "samples", "etcd-raft", "replication", "trace.ndjson"))["repeated-vote"])
+}
+
+// TestConflictThatIsAccepted: a situation has occurred even if the server gets it wrong.
+func TestConflictThatIsAccepted(t *testing.T) {
+	folder := writeTraces(t, map[string][]string{"accepts": {
+		`{"from":"a","to":"b","request":{"term":1,"prevLogIndex":0,"prevLogTerm":0,"entries":[{"term":1},{"term":1}],"commit":0}}`,
+		`{"from":"b","to":"a","request":{"term":1,"success":true,"matchIndex":2}}`,
+		`{"from":"c","to":"b","request":{"term":3,"prevLogIndex":2,"prevLogTerm":2,"entries":[{"term":3}],"commit":0}}`,
+		`{"from":"b","to":"c","request":{"term":3,"success":true,"matchIndex":3}}`,
+	}})
+	require.Equal(t, 1, countsOf(t, filepath.Join(folder, "accepts.ndjson"))["prev-conflict"])
+}

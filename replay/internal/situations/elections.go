@@ -67,6 +67,7 @@ func (c *Counter) isAsked(s *server, m *spec.Message, stale bool) {
 func (c *Counter) isGranted(s *server, reply *spec.Message) {
 	isCandidate := s.campaigns && !s.polls
 	switch {
+	case reply.From == reply.To: // etcd's raft sends its own vote to itself, and that is counted already
 	case reply.Term < s.term:
 		s.lateVotes.Add(reply.From)
 		isFollower := !s.campaigns && !s.polls && !s.leads
