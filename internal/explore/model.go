@@ -35,7 +35,13 @@ func Load(t testing.TB, folder, module, config string, changes ...string) *Model
 	require.NoError(t, err)
 	text, err := formal.Files.ReadFile(path.Join(folder, config+".cfg"))
 	require.NoError(t, err)
-	c, err := syntax.ParseConfig(config+".cfg", text)
+	return Compile(t, m, string(text), changes...)
+}
+
+// Compile is [Load] for any module, and the text of a configuration.
+func Compile(t testing.TB, m *syntax.Module, config string, changes ...string) *Model {
+	t.Helper()
+	c, err := syntax.ParseConfig("the configuration", []byte(config))
 	require.NoError(t, err)
 	if len(changes) > 0 {
 		changed, err := syntax.ParseConfig("changes", []byte("CONSTANTS\n"+strings.Join(changes, "\n")))

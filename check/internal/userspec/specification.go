@@ -142,6 +142,11 @@ func Bind(ctx context.Context, s *Specification, log Log) (*decode.Choice, error
 	if o.Caveat, err = s.checkAlias(each); err != nil {
 		return nil, err
 	}
+	if o.Caveat == "" {
+		if o.Caveat, err = kraftCaveat(source, log.Each); err != nil {
+			return nil, err
+		}
+	}
 	o.Unconfirmed = s.found && len(o.Constants) > 0
 	if err := binding.Complete(s.module, &o, first, s.found, each); err != nil {
 		return nil, err

@@ -7,22 +7,25 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	kraftlog "github.com/tracecheck/tracecheck/adapters/kraft"
 	"github.com/tracecheck/tracecheck/adapters/native"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/kraft"
 	"github.com/tracecheck/tracecheck/spec/own"
 )
 
 // translator converts any Raft log to the events that `tracecheck decode` prints. So one mapping file binds all of them
-// to a specification.
+// to a specification. The log of Kafka's quorum has events of its own.
 type translator struct {
 	reader adapters.Decoder
 	groups *spec.Groups
 	events *native.Encoder
 	text   bytes.Buffer
 	action spec.Action
+	kraft  kraftEvents
 }
 
 func newTranslator(a *adapters.Adapter) *translator {
@@ -36,9 +39,15 @@ func newTranslator(a *adapters.Adapter) *translator {
 func (t *translator) line(rec *ingest.Record) (line []byte, out adapters.Outcome) {
 	t.action.Reset()
 	out = t.reader.Decode(rec, &t.action)
+	quorum, isKRaft := t.action.Own.(*kraft.Action)
 	switch {
 	case out.Verdict != adapters.Checked:
 		return nil, out
+	case isKRaft:
+		if line = t.kraft.encode(t.groups.List[0], t.action.Server, quorum); line == nil {
+			out = adapters.Outcome{Verdict: adapters.Ignored, Why: "no step of the specification"}
+		}
+		return line, out
 	case t.action.Own != nil || t.action.Server == spec.Nil:
 		return nil, adapters.Outcome{Verdict: adapters.Ignored, Why: "not a Raft step"}
 	case t.action.Group > 0:
@@ -53,6 +62,9 @@ func (t *translator) line(rec *ingest.Record) (line []byte, out adapters.Outcome
 
 // hidden says which steps the log leaves out, or returns "". If it leaves out any, a refused line proves nothing.
 func (t *translator) hidden() string {
+	if t.action.Own != nil { // KRaft: every step of an election has a line, and the mapping names the others as silent
+		return t.kraft.hidden
+	}
 	missing := (spec.ShowsSends | spec.ShowsReceives | spec.ShowsTerm | spec.ShowsRole) &^ t.groups.List[0].Shows
 	if missing == 0 {
 		return ""
@@ -123,8 +135,8 @@ func (s *Specification) reader(each func(func([]byte)) error) (*adapters.Adapter
 		}
 		a = c.Adapter
 	}
-	if a.Rules != nil {
-		return nil, nil, fmt.Errorf("this is a %s log, but a mapping with `decoded: true` reads only Raft's events", a.Name)
+	if a.Rules != nil && a.Name != kraftlog.Adapter.Name {
+		return nil, nil, fmt.Errorf("this is a %s log, but a mapping with `decoded: true` reads only logs of Raft and KRaft", a.Name)
 	}
 	return a, func(do func([]byte)) error {
 		t, n := newTranslator(a), uint64(0)
