@@ -5,10 +5,11 @@ import "github.com/tracecheck/tracecheck/spec"
 // voteKept checks that a vote keeps its directory id and does not disappear within an epoch. The invariant vote-once
 // covers votes for another id.
 func (m *Machine) voteKept(n *node, from, to *State) {
-	if !from.HasEpoch || !to.HasEpoch || from.Epoch != to.Epoch || !from.HasVote || !to.HasVote || from.Vote.ID == spec.Nil {
+	x, known := from.vote(n.id)
+	if !from.HasEpoch || !to.HasEpoch || from.Epoch != to.Epoch || !known || !to.HasVote || x.ID == spec.Nil {
 		return
 	}
-	x, y := from.Vote, to.Vote
+	y := to.Vote
 	truth := spec.Holds
 	switch {
 	case y.ID == spec.Nil:
@@ -25,6 +26,21 @@ func (m *Machine) voteKept(n *node, from, to *State) {
 			b.Message = sprintf("server %s has voted for %s in epoch %d, and now shows no vote of that epoch",
 				m.base.Name(n.id), m.base.Name(x.ID), from.Epoch)
 		}
+		m.because(b, n.ref, n.id, "is "+m.text(&m.was))
+		m.finish(b, "becomes "+m.text(to))
+	}
+}
+
+// votesWithoutLeader checks that a server gives no new vote once it knows the leader of its epoch.
+func (m *Machine) votesWithoutLeader(n *node, from, to *State) {
+	votes := from.same(to) && from.HasVote && from.Vote.ID == spec.Nil && to.Vote.ID != spec.Nil
+	if !votes || !from.HasLeader || from.Name == Follower { // K01 has no vote of a Follower
+		return
+	}
+	if m.check(GrantsInState, spec.Is(from.Leader == spec.Nil)) {
+		b := m.breach(GrantsInState, n, spec.FieldVote)
+		b.Message = sprintf("server %s votes for %s in epoch %d, although it knows that %s leads that epoch",
+			m.base.Name(n.id), m.base.Name(to.Vote.ID), to.Epoch, m.base.Name(from.Leader))
 		m.because(b, n.ref, n.id, "is "+m.text(&m.was))
 		m.finish(b, "becomes "+m.text(to))
 	}
@@ -90,10 +106,10 @@ func (m *Machine) grantsInState(n *node, v *Vote) {
 	truth := spec.Unknown
 	switch {
 	case s.Name == Unknown || !s.HasEpoch || s.Epoch < v.Epoch: // the step to the request's epoch was not shown
-	case v.Pre:
-		truth = spec.Is(s.Name != Leader)
 	case s.Epoch > v.Epoch:
 		truth = spec.Fails
+	case v.Pre:
+		truth = spec.Is(s.Name != Leader)
 	case s.Name == Unattached || s.Name == Voted || s.Name == Prospective:
 		truth = spec.Holds
 	default:
@@ -104,7 +120,7 @@ func (m *Machine) grantsInState(n *node, v *Vote) {
 		b.Message = sprintf("server %s grants %s its vote of epoch %d while it is %s",
 			m.base.Name(n.id), m.base.Name(v.Candidate.ID), v.Epoch, m.text(s))
 		if v.Pre {
-			b.Message = sprintf("server %s grants %s a pre-vote while it is %s", m.base.Name(n.id), m.base.Name(v.Candidate.ID), m.text(s))
+			b.Message = sprintf("server %s grants %s a pre-vote of epoch %d while it is %s", m.base.Name(n.id), m.base.Name(v.Candidate.ID), v.Epoch, m.text(s))
 		}
 		m.because(b, n.ref, n.id, "becomes "+m.text(s))
 		b.Allowed = "granting while Unattached, Voted or Prospective in that epoch"
@@ -120,6 +136,9 @@ func (m *Machine) grantsUpToDate(n *node, v *Vote) {
 	if known && v.Epoch >= n.stable.Epoch { // a grant for an earlier epoch suggests a new disk and missing lines
 		truth = spec.Is(v.LastEnd >= high)
 	}
+	if truth == spec.Fails && n.mayRepeat(v) {
+		truth = spec.Unknown
+	}
 	if m.check(GrantsUpToDate, truth) {
 		b := m.breach(GrantsUpToDate, n, spec.FieldMessageIndex, spec.FieldMessageResult)
 		b.Message = sprintf("server %s, whose high watermark %s %d, grants a vote to %s, whose log ends at %d",
@@ -128,6 +147,16 @@ func (m *Machine) grantsUpToDate(n *node, v *Vote) {
 		b.Allowed = sprintf("a candidate whose log ends at %d or later", high)
 		m.finish(b, sprintf("grants a log that ends at %d", v.LastEnd))
 	}
+}
+
+// mayRepeat reports whether a grant may repeat a vote that is older than the server's high watermark. Kafka compares no
+// logs then. For example, 2 votes for 1, follows it and learns a high watermark. Then it becomes Prospective, and a late
+// copy of the request arrives. That cannot happen before the server knows the leader of the epoch.
+func (n *node) mayRepeat(v *Vote) bool {
+	s := &n.state
+	before40 := s.Versions.atMost(Before39 | Kafka39) // these drop the vote when they learn the leader
+	knowsNoLeader := s.HasLeader && s.Leader == spec.Nil
+	return !v.Pre && (s.Epoch != v.Epoch || n.highIsLater || !before40 && !knowsNoLeader)
 }
 
 // requestSane checks that the candidate's last record is from an earlier epoch. A pre-vote is asked in the current

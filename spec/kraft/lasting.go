@@ -31,6 +31,9 @@ func (n *node) committed() (end uint64, by spec.Ref, ok bool) {
 	return n.top, n.topRef, n.top > 0 && v.Known && v.Set.Has(n.id) && v.Set.Len() > 1
 }
 
+// isVoter reports whether a server is known to be a voter, or to have been one. Then it is a controller, which flushes its log.
+func (n *node) isVoter() bool { return n.stood || n.voters.Known && n.voters.Set.Has(n.id) }
+
 // isOrWas returns "is" if committed refers to the running process, and "was" otherwise.
 func (n *node) isOrWas() string {
 	if n.hasHigh {

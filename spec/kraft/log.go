@@ -18,11 +18,14 @@ func (m *Machine) highMoves(n *node, high, epoch uint64) {
 		b.Message = sprintf("the high watermark of server %s falls from %d to %d", m.base.Name(n.id), n.high, high)
 		m.because(b, n.highRef, n.id, sprintf("has high watermark %d", n.high))
 		b.Allowed = sprintf("a high watermark of %d or more, until the process ends", n.high)
+		if from := &m.action.From; !n.isVoter() && (!from.KnowHigh || from.High <= high) {
+			b.Doubtful, b.Help = true, "an observer may lose the end of its log in a crash, so check whether the lines of a start are missing here"
+		}
 		m.finish(b, sprintf("has high watermark %d", high))
 	}
 	n.reached(high, m.base.Ref())
 	if !n.hasHigh || n.high != high {
-		n.high, n.hasHigh, n.highRef = high, true, m.base.Ref()
+		n.high, n.hasHigh, n.highRef, n.highIsLater = high, true, m.base.Ref(), true
 		m.reaches(n, high)
 		m.base.MaxCommit = max(m.base.MaxCommit, high)
 	}

@@ -27,7 +27,7 @@ func (m *Machine) restart(n *node, to *State) {
 
 // startsFrom reports whether the stored state allows a process to start in state to.
 func (m *Machine) startsFrom(n *node, to *State) spec.Truth {
-	if to.Name == Leader || to.Name == Prospective {
+	if to.Name == Leader || to.Name == Prospective || to.Name == Follower && to.Leader == n.id {
 		return spec.Fails // whatever the file holds
 	}
 	s := &n.stable
@@ -57,6 +57,8 @@ func (m *Machine) startsFrom(n *node, to *State) spec.Truth {
 			return spec.Fails
 		}
 		return spec.Unknown
+	case n.mayHideLeader(to): // then it has dropped its vote, and the line of that is missing
+		return spec.Unknown
 	case s.Name == Candidate:
 		if to.Name == Candidate {
 			return spec.Holds
@@ -69,6 +71,12 @@ func (m *Machine) startsFrom(n *node, to *State) spec.Truth {
 		return spec.Is(to.Vote.ID != spec.Nil) // vote-once reports a different vote
 	}
 	return spec.Unknown
+}
+
+// mayHideLeader reports whether a server that starts without a vote may know a leader that its line does not show. Kafka
+// 3.9 starts as Unattached if the stored leader is not among its voters, which a static quorum rules out.
+func (n *node) mayHideLeader(s *State) bool {
+	return s.Name == Unattached && !s.HasLeader && s.Versions != Before39 && s.Vote.ID == spec.Nil && n.voters.Directories != spec.Fails
 }
 
 // startsAs describes the allowed start after a stored state, for reports.

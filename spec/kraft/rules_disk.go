@@ -24,6 +24,7 @@ var (
 		Breaks:    "a batch of epoch 6; then one of epoch 5",
 		Allowed:   "a batch of epoch 5; then one of epoch 7",
 		Causes:    "a log that was not truncated where it diverged, batches that were appended unchecked (KAFKA-18723)",
+		Place:     "KRaft!EpochsNeverFallInLog",
 		Cite:      "KIP-595 · Raft §5.3 · KAFKA-18723",
 		Needs:     spec.ShowsContents,
 	}
@@ -37,6 +38,7 @@ var (
 		Breaks:  "a batch of epoch 5; then one of epoch 6 that holds a TopicRecord",
 		Allowed: "a batch of epoch 5; then a control batch of epoch 6 with LeaderChange",
 		Causes:  "a leader that writes before it knows that it leads",
+		Place:   "KRaft!EpochsBeginWithLeaderChange",
 		Cite:    "KIP-595, LeaderChangeMessage · LeaderState.appendStartOfEpochControlRecords",
 		Needs:   spec.ShowsContents,
 	}
@@ -49,6 +51,7 @@ var (
 		Breaks:  `{"leaderId":1,"voters":[1,2,3],"grantingVoters":[1]}`,
 		Allowed: `{"leaderId":1,"voters":[1,2,3],"grantingVoters":[1,3]}`,
 		Causes:  "votes counted wrongly, a leader that is not a voter",
+		Place:   "KRaft!BecomeLeader",
 		Cite:    "KIP-595, LeaderChangeMessage",
 		Needs:   spec.ShowsContents | spec.ShowsVote,
 	}
@@ -60,6 +63,7 @@ var (
 		Breaks:    "server 1 holds offset 51 of epoch 5 with crc 3714449884, server 2 with crc 1000101001",
 		Allowed:   "server 1 holds offset 51 of epoch 5, server 2 offset 51 of epoch 6",
 		Causes:    "two leaders of one epoch, a leader that came back in its old epoch (KAFKA-10527), a disk that has changed",
+		Place:     "KRaft!LogMatching",
 		Cite:      "Raft §5.3, Log Matching · KIP-595 · KAFKA-10527",
 		Needs:     spec.ShowsContents,
 	}
@@ -83,6 +87,7 @@ var (
 		Breaks:  "snapshot 100-3 of server 1; server 2 holds offset 98 of epoch 4",
 		Allowed: "snapshot 100-3 of server 1; server 2 holds offset 98 of epoch 2",
 		Causes:  "a leader that was elected without committed records, such as by a voter that came back with an empty disk (KAFKA-14205)",
+		Place:   "KRaft!LogsHoldCommitted",
 		Cite:    "Raft §5.4 · KIP-595, KIP-630 · KAFKA-14205",
 		Needs:   spec.ShowsContents | spec.ShowsSnapshots,
 	}
@@ -116,6 +121,7 @@ var (
 		Breaks:    "Leader 1 with LogEndOffset 51; Follower 2 with LogEndOffset 53",
 		Allowed:   "Leader 1 with LogEndOffset 51; Follower 2 with LogEndOffset 51, Observer 7 with -1",
 		Causes:    "a leader that has lost the end of its log, an end that is taken from a log that diverges",
+		Place:     "KRaft!ReplicasWithinLeaderLog",
 		Cite:      "KIP-595, DescribeQuorum · raft.tla: matchIndex[i][j] ≤ Len(log[i])",
 		Needs:     spec.ShowsProgress | spec.ShowsContents,
 	}
@@ -139,6 +145,7 @@ var (
 		Breaks:    "KRaftVoters of 1, 2, 3; then of 1, 4, 5",
 		Allowed:   "KRaftVoters of 1, 2, 3; then of 1, 2, 3, 4; then of 1, 2, 4",
 		Causes:    "a set that was written by hand, a leader that changes the voters before its last change is in its log",
+		Place:     "KRaft!ChangeVoters",
 		Cite:      "KIP-853 · Raft dissertation §4.1 · KAFKA-17973",
 		Needs:     spec.ShowsContents,
 	}

@@ -8,10 +8,11 @@ var (
 		ID: "K09", Name: "kraft-high-watermark-never-falls",
 		Statement: "the high watermark of a KRaft server never falls while its process lives",
 		Formula:   "¬Start(i) ⇒ highWatermark'[i] ≥ highWatermark[i]",
-		Doc:       "Committed records stay committed. After a start the high watermark is unknown, and it may be lower when it is learnt again.",
+		Doc:       "Committed records stay committed. After a start the high watermark is unknown, and it may be lower when it is learnt again. That happens to an observer that has lost the end of its log. The lines of its start may be missing, so for an observer a fall between two lines is inconclusive.",
 		Breaks:    "high watermark 51; then 50",
 		Allowed:   "high watermark 51; a start; then 50",
 		Causes:    "a voter that lost committed records, a high watermark taken over from a leader that has lost them",
+		Place:     "KRaft!HighWatermarkNeverFalls",
 		Cite:      "KIP-595 · LeaderState.maybeUpdateHighWatermark, FollowerState.updateHighWatermark",
 		Needs:     spec.ShowsCommit,
 	}
@@ -23,6 +24,7 @@ var (
 		Breaks:    "Leader with epochStartOffset=51; high watermark 51",
 		Allowed:   "Leader with epochStartOffset=51; high watermark 52",
 		Causes:    "KAFKA-12619: compared with ≥",
+		Place:     "KRaft!AdvanceHighWatermark",
 		Cite:      "KIP-595 · Raft §5.4.2 · KAFKA-12619",
 		Needs:     spec.ShowsCommit | spec.ShowsLastIndex,
 	}
@@ -34,6 +36,7 @@ var (
 		Breaks:    "voters at 60, 51, 40; high watermark 60",
 		Allowed:   "voters at 60, 51, 40; high watermark 51",
 		Causes:    "an off-by-one in the index, offsets that are not sorted",
+		Place:     "KRaft!AdvanceHighWatermark",
 		Cite:      "KIP-595 · LeaderState.maybeUpdateHighWatermark",
 		Needs:     spec.ShowsCommit | spec.ShowsProgress,
 	}
@@ -47,6 +50,7 @@ var (
 		Breaks:  "voters 1, 2, 3; the high watermark is computed from 1, 2, 3 and 4",
 		Allowed: "voters 1, 2, 3; the high watermark is computed from 3, 1 and 2",
 		Causes:  "an observer or a leader outside of the set that is counted (KAFKA-16530, KAFKA-16531)",
+		Place:   "KRaft!AdvanceHighWatermark",
 		Cite:    "KIP-595, KIP-853 · KAFKA-16530",
 		Needs:   spec.ShowsCommit | spec.ShowsConfig | spec.ShowsProgress,
 	}
@@ -59,6 +63,7 @@ var (
 		Breaks:  "high watermark 51; truncated to offset 50",
 		Allowed: "high watermark 51; truncated to offset 51",
 		Causes:  "KAFKA-12460; a leader that was elected without committed records",
+		Place:   "KRaft!Truncate",
 		Cite:    "KIP-595, KIP-630 · KAFKA-12460",
 		Needs:   spec.ShowsCommit | spec.ShowsLastIndex,
 	}
@@ -70,6 +75,7 @@ var (
 		Breaks:    "snapshot 100-3 of one server; snapshot 100-4 of another",
 		Allowed:   "snapshot 100-3 of one server; snapshot 101-4 of another",
 		Causes:    "an end offset that is off by one (KAFKA-14618), logs that differ below the high watermark",
+		Place:     "KRaft!StateMachineSafety",
 		Cite:      "KIP-630 · KAFKA-14618",
 		Needs:     spec.ShowsSnapshots,
 	}
@@ -81,6 +87,7 @@ var (
 		Breaks:    "Leader with epochStartOffset=51; the first batch at base offset 0",
 		Allowed:   "Leader with epochStartOffset=51; the first batch at base offset 51",
 		Causes:    "KAFKA-12331",
+		Place:     "KRaft!LeaderAppendOnly",
 		Cite:      "KIP-595 · KAFKA-12331",
 		Needs:     spec.ShowsLastIndex,
 	}
@@ -92,6 +99,7 @@ var (
 		Breaks:    "Follower(epoch=5) appends records of epoch 6",
 		Allowed:   "Follower(epoch=6) appends records of epoch 5",
 		Causes:    "batches of a leader that has lost its leadership meanwhile (KAFKA-18723)",
+		Place:     "KRaft!AppendData KRaft!CopyRecords",
 		Cite:      "KIP-595 · KAFKA-18723",
 		Needs:     spec.ShowsLastIndex | spec.ShowsLogTerms,
 	}

@@ -8,10 +8,11 @@ var (
 		ID: "K01", Name: "kraft-legal-transition",
 		Statement: "a KRaft server changes its state only as Kafka's QuorumState allows",
 		Formula:   "(state[i], state'[i]) ∈ the transitions of QuorumState, of any version that the lines allow",
-		Doc:       "QuorumState refuses every other step with an IllegalStateException. Its table differs between 3.8, 3.9 and 4.0. If the version is unknown, the steps of all three are allowed.",
+		Doc:       "QuorumState refuses every other step with an IllegalStateException. Its table differs between 3.8, 3.9 and 4.0. If the version is unknown, the steps of all three are allowed. Only an Unattached or Prospective server gives a new vote, never to itself, and a server that becomes Prospective keeps its leader.",
 		Breaks:    "Kafka 4: Follower(epoch=5) becomes Candidate(epoch=6) without having been Prospective",
 		Allowed:   "Kafka 3.9: Follower(epoch=5) becomes Candidate(epoch=6)",
 		Causes:    "lines of two servers under one name, a patched or faulty QuorumState",
+		Place:     "KRaft!LearnEpoch KRaft!Follow KRaft!BecomeProspective KRaft!GiveUp KRaft!BecomeCandidate KRaft!Resign KRaft!LeaveEpoch",
 		Cite:      "KIP-595, KIP-996 · org.apache.kafka.raft.QuorumState",
 		Needs:     spec.ShowsRole | spec.ShowsTerm,
 	}
@@ -23,6 +24,7 @@ var (
 		Breaks:    "Leader(epoch=5); then a start as Leader(epoch=5), or as Unattached(epoch=5) without the vote that was given",
 		Allowed:   "Leader(epoch=5); then a start as Resigned(epoch=5)",
 		Causes:    "KAFKA-10527; a quorum-state file that was lost, could not be read and was reset (up to 3.7), or was restored from an old copy",
+		Place:     "KRaft!Restart",
 		Cite:      "KIP-595 · QuorumState.initialize · KAFKA-10527, KAFKA-15412",
 		Needs:     spec.ShowsRestart | spec.ShowsTerm | spec.ShowsRole,
 	}
@@ -34,17 +36,19 @@ var (
 		Breaks:    "votedKey 3 with directory X in epoch 5; then votedKey 3 with directory Y in epoch 5",
 		Allowed:   "votedKey 3 in epoch 5; then Follower of 3 in epoch 5 without votedKey, in Kafka 3.9",
 		Causes:    "a vote that is cleared without a new epoch",
+		Place:     "KRaft!VoteIsKept",
 		Cite:      "KIP-595, KIP-853 · QuorumState",
 		Needs:     spec.ShowsVote | spec.ShowsTerm,
 	}
 	GrantsInState = &spec.Rule{
 		ID: "K04", Name: "kraft-grants-in-state",
-		Statement: "a KRaft server grants a vote of its epoch only while it is Unattached, Voted or Prospective, and a pre-vote only while it is not Leader",
-		Formula:   "i grants m ∧ m.epoch = epoch[i] ⇒ state[i] ∈ {Unattached, Voted, Prospective}; i grants the pre-vote m ⇒ state[i] ≠ Leader",
-		Doc:       "A candidate and a leader have voted for themselves, a follower knows that its epoch has a leader, and a request of an earlier epoch is fenced.",
+		Statement: "a KRaft server grants a vote only while it is Unattached, Voted or Prospective, a pre-vote only while it is not Leader, and neither for an earlier epoch",
+		Formula:   "i grants m ⇒ m.epoch = epoch[i] ∧ state[i] ∈ {Unattached, Voted, Prospective} (pre-vote: state[i] ≠ Leader); i gives a new vote ⇒ leaderId[i] = Nil",
+		Doc:       "A candidate and a leader have voted for themselves, a server that knows the leader of its epoch gives no new vote, and a request of an earlier epoch is fenced.",
 		Breaks:    "Follower(epoch=5) grants a vote of epoch 5",
 		Allowed:   "Follower(epoch=5) gets a request of epoch 6, becomes Unattached(epoch=6) and grants it",
 		Causes:    "a vote that is decided on an older state than the present one",
+		Place:     "KRaft!GrantVote KRaft!GrantPreVote",
 		Cite:      "KIP-595, KIP-996 · EpochState.canGrantVote",
 		Needs:     spec.ShowsVote | spec.ShowsRole,
 	}
@@ -53,10 +57,12 @@ var (
 		Statement: "a KRaft server grants no vote to a candidate whose log ends before the voter's own high watermark",
 		Formula:   "i grants m ⇒ m.lastOffset ≥ highWatermark[i]",
 		Doc: "Such a candidate lacks committed records: either its log is behind the voter's, or those records were lost. After a restart, " +
-			"the voter's old high watermark counts until it learns a new one, because it has flushed those records.",
+			"the voter's old high watermark counts until it learns a new one, because it has flushed those records. Kafka gives the same " +
+			"vote again without comparing logs, so a vote is judged only while the voter knows no leader of that epoch.",
 		Breaks:  "a voter with high watermark 51 grants a candidate with lastOffset=50",
 		Allowed: "a voter with high watermark 51 grants a candidate with lastOffset=51",
 		Causes:  "a voter that came back with an empty disk (KAFKA-12181, KAFKA-14205), log ends compared wrongly",
+		Place:   "KRaft!GrantVote KRaft!GrantPreVote",
 		Cite:    "KIP-595 · Raft §5.4.1",
 		Needs:   spec.ShowsVote | spec.ShowsCommit,
 	}
@@ -68,6 +74,7 @@ var (
 		Breaks:    "a vote of epoch 5 granted to a candidate with lastOffsetEpoch=5",
 		Allowed:   "a pre-vote of epoch 5 granted with lastOffsetEpoch=5",
 		Causes:    "a request that is not checked (INVALID_REQUEST)",
+		Place:     "KRaft!GrantVote",
 		Cite:      "KIP-595 · KafkaRaftClient.handleVoteRequest",
 		Needs:     spec.ShowsVote,
 	}
@@ -79,6 +86,7 @@ var (
 		Breaks:    "a broker becomes Candidate",
 		Allowed:   "a controller that has been added as a voter becomes Prospective",
 		Causes:    "KAFKA-17067",
+		Place:     "KRaft!BecomeProspective KRaft!BecomeCandidate",
 		Cite:      "KIP-595, KIP-853 · QuorumState.transitionToCandidate · KAFKA-17067",
 		Needs:     spec.ShowsRole | spec.ShowsConfig,
 	}
@@ -90,6 +98,7 @@ var (
 		Breaks:    "Leader from Candidate with {1=GRANTED, 2=UNRECORDED, 3=UNRECORDED}",
 		Allowed:   "Leader from Candidate with {1=GRANTED, 2=GRANTED, 3=UNRECORDED}",
 		Causes:    "votes counted wrongly, or over another set than the voters",
+		Place:     "KRaft!BecomeLeader",
 		Cite:      "KIP-595 · CandidateState, EpochElection",
 		Needs:     spec.ShowsVote | spec.ShowsRole,
 	}

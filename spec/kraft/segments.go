@@ -1,6 +1,7 @@
 package kraft
 
 import (
+	"slices"
 	"sort"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -42,6 +43,30 @@ type held struct {
 	content          uint32 // its checksum
 	server           spec.ID
 	ref              spec.Ref
+
+	diverged []held // batches of other epochs at the same offset, from logs that have diverged
+}
+
+// keptDiverged bounds them. Each server adds at most one.
+const keptDiverged = 16
+
+// slot returns where the batch with this offset and epoch is remembered. It holds another batch if that is not known yet.
+func (h *held) slot(base, epoch uint64) *held {
+	if h.ref == 0 || h.base != base {
+		*h = held{}
+		return h
+	}
+	if h.epoch == epoch {
+		return h
+	}
+	at := slices.IndexFunc(h.diverged, func(d held) bool { return d.epoch == epoch })
+	if at < 0 && len(h.diverged) < keptDiverged {
+		h.diverged = append(h.diverged, held{})
+	}
+	if at < 0 {
+		at = len(h.diverged) - 1
+	}
+	return &h.diverged[at]
 }
 
 // keptBatches is how many batches are remembered for comparison. A few would do, because the logs are read side by
@@ -188,7 +213,7 @@ func (m *Machine) matches(n *node, a *Action) {
 	if m.batches == nil {
 		m.batches = make([]held, keptBatches)
 	}
-	at := &m.batches[a.Base%keptBatches]
+	at := m.batches[a.Base%keptBatches].slot(a.Base, a.Epoch)
 	truth := spec.Unknown
 	if at.ref != 0 && at.base == a.Base && at.epoch == a.Epoch && at.server != n.id {
 		truth = spec.Is(at.end == a.Offset && at.content == a.Content)
@@ -201,7 +226,7 @@ func (m *Machine) matches(n *node, a *Action) {
 		m.finish(b, sprintf("ends at %d, checksum %d", a.Offset, a.Content))
 		return
 	}
-	*at = held{a.Base, a.Offset, a.Epoch, a.Content, n.id, m.base.Ref()}
+	*at = held{a.Base, a.Offset, a.Epoch, a.Content, n.id, m.base.Ref(), at.diverged}
 }
 
 // holdsCommitted checks that no record inside the range of a snapshot has a later epoch than the snapshot.

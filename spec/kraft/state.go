@@ -73,6 +73,25 @@ func (s *State) same(t *State) bool {
 	return s.Name == t.Name && (!s.HasEpoch || !t.HasEpoch || s.Epoch == t.Epoch)
 }
 
+// vote returns the vote of the server self in this state. A candidate does not print its own.
+func (s *State) vote(self spec.ID) (vote Key, known bool) {
+	if s.Name == Candidate {
+		return Key{ID: self}, true
+	}
+	return s.Vote, s.HasVote
+}
+
+// leader returns the leader that the server self knows in this state. Candidate and Resigned do not print it.
+func (s *State) leader(self spec.ID) (leader spec.ID, known bool) {
+	switch s.Name {
+	case Candidate:
+		return spec.Nil, true
+	case Resigned:
+		return self, true
+	}
+	return s.Leader, s.HasLeader
+}
+
 // text formats a state: "Follower epoch 3 leader 1".
 func (m *Machine) text(s *State) string {
 	t := s.Name.String()

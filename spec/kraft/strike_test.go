@@ -191,9 +191,15 @@ func read(t *testing.T, files ...string) *recording {
 // broken replays what is left of a recording. It returns the rules that are broken, each with
 // the message of its last breach.
 func broken(r *recording, gone func(int) bool) map[string]string {
+	_, found := replayed(r, gone)
+	return found
+}
+
+// replayed is broken, and also returns the machine.
+func replayed(r *recording, gone func(int) bool) (*kraft.Machine, map[string]string) {
 	found := make(map[string]string)
 	note := func(b *spec.Breach) {
-		if b != nil && !b.Rule.Quality() {
+		if b != nil && !b.Rule.Quality() && !b.Doubtful {
 			found[b.Rule.ID] = b.Message
 		}
 	}
@@ -219,5 +225,5 @@ func broken(r *recording, gone func(int) bool) map[string]string {
 			}
 		}
 	}
-	return found
+	return book.Protocol.(*kraft.Machine), found
 }

@@ -47,6 +47,7 @@ func (m *Machine) transition(n *node, a *Action) {
 		n.elected(from, to, n.ref)
 	}
 	m.observe(n, to)
+	n.highIsLater = false
 	m.claims(n, to)
 	m.persist(n, to)
 }
@@ -190,6 +191,9 @@ func (m *Machine) moves(n *node, from, to *State) {
 			truth = truth.Or(m.allowed(v, n, from, to))
 		}
 	}
+	if from.HasEpoch && to.HasEpoch && !carriesOver(n, from, to) {
+		truth = spec.Fails
+	}
 	if m.check(LegalTransition, truth) {
 		b := m.breach(LegalTransition, n, spec.FieldRole, spec.FieldAction)
 		b.Message = sprintf("server %s goes from %s to %s; Kafka has no such transition",
@@ -199,6 +203,7 @@ func (m *Machine) moves(n *node, from, to *State) {
 		m.finish(b, "becomes "+m.text(to))
 	}
 	m.voteKept(n, from, to)
+	m.votesWithoutLeader(n, from, to)
 	switch to.Name {
 	case Candidate, Prospective:
 		m.voterOnly(n, from, to)
@@ -218,7 +223,7 @@ func (m *Machine) allowed(v Versions, n *node, from, to *State) spec.Truth {
 			return spec.Holds
 		case v == Before39:
 			return spec.Fails
-		case f == Follower && !n.stood: // of observers: KAFKA-20514
+		case v == Since40 && f == Follower && n.mayObserve(to): // KAFKA-20514
 			return spec.Unknown
 		case v == Since40 && f == Prospective:
 			return spec.Holds
@@ -252,6 +257,30 @@ func (m *Machine) allowed(v Versions, n *node, from, to *State) spec.Truth {
 		return spec.Is(same && f == Leader)
 	}
 	return spec.Unknown
+}
+
+// mayObserve reports whether a server may be an observer. One that has stood for election is a voter until it is removed.
+func (n *node) mayObserve(s *State) bool {
+	return !n.stood || !s.Voters.Known || !s.Voters.Set.Has(n.id)
+}
+
+// carriesOver reports whether the leader and the vote after a transition can come from the state before it. A vote that
+// changes or disappears is left to other rules.
+func carriesOver(n *node, from, to *State) bool {
+	same := to.Epoch == from.Epoch
+	given, known := from.vote(n.id)
+	isNewVote := to.Vote.ID != spec.Nil && (!same || known && given.ID == spec.Nil)
+	mayVote := to.Name == Voted || // up to 3.8
+		to.Name == Unattached && (!same || from.Name == Unattached) ||
+		to.Name == Prospective && from.Name == Prospective
+	if isNewVote && (!mayVote || to.Vote.ID == n.id) {
+		return false
+	}
+	keepsLeader := to.Name == Prospective || to.Name == Unattached && from.Name == Unattached && same
+	if leader, known := from.leader(n.id); keepsLeader && known && to.HasLeader {
+		return (to.Leader == spec.Nil) == (leader == spec.Nil) // Election Safety reports another leader
+	}
+	return true
 }
 
 // atMost reports whether v is a non-empty subset of w.
