@@ -19,24 +19,52 @@ func Rename(typ, from, to string) Step {
 }
 
 // Apply runs a step on each value of its type.
-func (root *Node) Apply(s Step) {
-	var found []*Node
-	for todo := []*Node{root}; len(todo) > 0; {
-		n := todo[len(todo)-1]
-		if todo = todo[:len(todo)-1]; n == nil || n.seenBy == &s {
-			continue
+func (root *Node) Apply(s Step) { root.ApplyAll([]Step{s}) }
+
+// ApplyAll runs steps in their order. Most steps find no value of their type in a state, so the values are listed again
+// only after a step that has run.
+func (root *Node) ApplyAll(steps []Step) {
+	var all, found []*Node
+	for _, s := range steps {
+		if len(all) == 0 {
+			all = root.appendReached(all)
 		}
-		if n.seenBy = &s; s.Type == "" || n.Type == s.Type {
-			found = append(found, n)
+		found = found[:0]
+		for _, n := range all {
+			if s.Type == "" || n.Type == s.Type {
+				found = append(found, n)
+			}
 		}
-		todo = append(append(todo, n.To), n.Items...)
+		for _, n := range found {
+			s.Do(n)
+		}
+		if len(found) > 0 {
+			all = all[:0]
+		}
+	}
+}
+
+// appendReached appends a node and all that it leads to, each once.
+func (root *Node) appendReached(all []*Node) []*Node {
+	walk := new(byte)
+	add := func(n *Node) {
+		if n != nil && n.seenBy != walk {
+			n.seenBy = walk
+			all = append(all, n)
+		}
+	}
+	next := len(all)
+	for add(root); next < len(all); next++ {
+		n := all[next]
+		add(n.To)
+		for _, item := range n.Items {
+			add(item)
+		}
 		for _, f := range n.Fields {
-			todo = append(todo, f)
+			add(f)
 		}
 	}
-	for _, n := range found {
-		s.Do(n)
-	}
+	return all
 }
 
 // Take removes a field and returns it.

@@ -19,7 +19,7 @@ type Node struct {
 
 	From, Len, Cap int // of a slice, within its array; an array has only Len
 
-	seenBy *Step // the last call of [Node.Apply] that came here
+	seenBy *byte // identifies the last walk that came here
 	bound
 }
 

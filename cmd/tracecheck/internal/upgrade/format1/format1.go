@@ -52,9 +52,7 @@ func Convert(root *f.Node) {
 		findings[i] = f.Pointer(findings[i])
 	}
 	root.Get("Report").To.Fields["Findings"] = f.Slice(findings...)
-	for _, s := range steps {
-		root.Apply(s)
-	}
+	root.ApplyAll(steps)
 	root.Apply(profiles(root.Get("Report", "Adapter").Text))
 	root.Type = "check.State"
 }
