@@ -284,6 +284,15 @@ var etcd = system{
 
 	troubles: []message{
 		{
+			text:     "repaired WAL",
+			pattern:  `repaired WAL"?\s*[,{]"error"`,
+			kind:     spec.Trouble,
+			means:    "found the end of its log torn, and cut it off",
+			next:     "that is harmless if the entry was still being written when the process ended. If acknowledged entries are missing, find out whether the disk keeps synced writes in a power cut",
+			versions: "3.6",
+			recorded: `{"level":"info","ts":"2026-12-26T17:49:30.520089Z","caller":"etcdserver/bootstrap.go:651","msg":"repaired WAL","error":"unexpected EOF"}`,
+		},
+		{
 			text:     "slow fdatasync",
 			pattern:  `"took": ?"(?P<took>[^"]+)"`,
 			kind:     spec.SlowDisk,

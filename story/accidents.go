@@ -104,12 +104,16 @@ func (s *server) replacedAfter(t int64) bool {
 // oldCopy looks for a sign that a life began with less than the server had made durable before it. It returns the
 // incident, or nil.
 func (q *analysis) oldCopy(s *server, before, l *life) *Incident {
-	found := cmp.Or(q.lowerTerm(s, before, l), q.shorterLog(s, l), q.lostOwnEntries(s, l))
+	term := q.lowerTerm(s, before, l)
+	found := cmp.Or(term, q.shorterLog(s, l), q.lostOwnEntries(s, l))
 	if found == nil {
 		return nil
 	}
 	i := q.open(OldCopy, s, l.start.Place, found.ground)
-	i.predicate = "came back with an old copy of its disk: " + found.what
+	if term == nil { // a power cut does that too, if the disk does not keep what it has confirmed
+		i.gist = "came back with an old copy of its log, or without the end of it"
+	}
+	i.predicate = cmp.Or(i.gist, gists[OldCopy]) + ": " + found.what
 	i.Next = "copy the data folders of all servers now, since further writes may replace entries" + q.system.Survivors() +
 		". If nobody restored a backup, the disk has lost what was written to it"
 	i.Evidence = found.clues

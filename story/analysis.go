@@ -101,6 +101,9 @@ func (w *Watch) analyse(skewed bool) *analysis {
 		q.word = "epoch"
 	}
 	q.gather(w)
+	for _, s := range q.servers {
+		q.secondStarts(s)
+	}
 	q.generations()
 	for _, s := range q.servers {
 		q.lives(s)

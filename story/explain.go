@@ -31,11 +31,23 @@ func (s *Story) explain(q *analysis) {
 			}
 		}
 	}
+	s.bootstrapped = min(s.bootstrapped, q.firstEnding())
 	for _, part := range s.Parts {
 		part.bootstrapped = s.bootstrapped
 		part.excerpt = s.excerpt
 	}
 	s.measure()
+}
+
+// firstEnding returns when a process first ended in a cluster that had elected a leader. Later trouble is not that of a first
+// start, even if some address has never answered.
+func (q *analysis) firstEnding() int64 {
+	for _, i := range q.incidents {
+		if (i.Kind == Down || i.Kind == Shutdown) && len(q.leaderships) > 0 && i.From.Time > q.leaderships[0].from.Time+int64(preamble) {
+			return i.From.Time
+		}
+	}
+	return forever
 }
 
 // headline says how often a leader was lost, and who led last. It is empty if none was lost.
@@ -117,7 +129,7 @@ func (s *Story) besideIncidents() (head []Sentence) {
 	} else if leaders := rest.whoLed(); len(leaders) > 0 {
 		head = []Sentence{{Text: leaders[0].Text}}
 	}
-	head = append(head, s.causes(rest)...)
+	head = slices.Concat(head, s.renamings, s.causes(rest))
 	var remarks []Sentence
 	switch {
 	case len(s.Parts) > 0:

@@ -64,6 +64,18 @@ func (q *analysis) forced(e *event) {
 			return
 		}
 	}
+	if q.allForced(e) {
+		i.predicate = "was forced into a new cluster" + aside(e.note.Text) + ", like all other servers in these lines. Each goes on from what its own disk had"
+		i.Next = "check that all servers now list the same members and the same leader, and copy their data folders before you change anything else"
+	}
+}
+
+// allForced reports whether there are several servers, and each was forced at about the time of a line.
+func (q *analysis) allForced(e *event) bool {
+	leftOut := func(s *server) bool {
+		return len(s.forcings.between(e.Time-int64(recurring), e.Time+int64(recurring))) == 0
+	}
+	return len(q.servers) > 1 && !slices.ContainsFunc(q.servers, leftOut)
 }
 
 // restored opens the incident of a restore. all are the starts of generations.

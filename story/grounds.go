@@ -31,7 +31,7 @@ func (i *Incident) limit(system advice.System, mayBeAnother bool) {
 	inferred := i.Ground == Inferred
 	if inferred && i.Kind.Accident() {
 		i.predicate = "may have lost data. If the clocks of the servers agree, it " + i.predicate
-		i.Kind = Suspected
+		i.Kind, i.gist = Suspected, ""
 	}
 	showsEnd := slices.ContainsFunc(i.Evidence, func(c Clue) bool { return c.Ref == i.To.Ref })
 	if inferred && !showsEnd {

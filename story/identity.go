@@ -1,6 +1,8 @@
 package story
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/advice"
@@ -23,6 +25,40 @@ func (p *process) writesAs(self who) {
 // another name, it got requests that were meant for somebody else, or the logs did not add up to one cluster. p may be nil.
 func (w *Watch) mayBeAnother(p *process) bool {
 	return w.Apart || p != nil && (p.misaddressed || bareName(w.label(p.firstSelf)) != bareName(w.label(p.self)))
+}
+
+// renamings returns a sentence for each log whose server has run under two configured names.
+func (w *Watch) renamings() (all []Sentence) {
+	if !w.Merged || w.Groups == nil { // one file may have the lines of several servers
+		return nil
+	}
+	add := func(first, last, label string) {
+		s := stated(fmt.Sprintf("The server that ran as %s was started again as %s. Its incidents stand under the name %s.", first, last, label), Place{})
+		s.Next = "compare the new name with the list of members: the others may take a renamed server for a new one, and still wait for the old one"
+		if !slices.Contains(all, s) {
+			all = append(all, s)
+		}
+	}
+	configured := make(map[string]bool)
+	firstOfLog := make(map[string]string)
+	for _, tie := range w.Groups.Ties() { // it may keep its id, as in Consul
+		if tie.Name == "" {
+			continue
+		}
+		configured[tie.Name] = true
+		if first := firstOfLog[tie.Log]; first == "" {
+			firstOfLog[tie.Log] = tie.Name
+		} else if tie.Log != "" && first != tie.Name {
+			add(first, tie.Name, bareName(w.label(who{name: tie.Name})))
+		}
+	}
+	for _, p := range w.journal.logs { // or its id may depend on its name, as in NATS
+		first, last := bareName(w.label(p.firstSelf)), bareName(w.label(p.self))
+		if first != last && configured[first] && configured[last] {
+			add(first, last, last)
+		}
+	}
+	return all
 }
 
 // bareName takes from a label what tells apart the successive members of one name: "n1 (5783384be9eeae8f)" becomes "n1".

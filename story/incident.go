@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -66,6 +67,7 @@ type Incident struct {
 	toppled       *leadership // the one that lost its majority by this absence; usually nil
 
 	predicate string // Text without the server at its start, and without who took over
+	gist      string // empty if that of its kind fits
 	settled   int64  // until when its consequences may be logged
 	vague     bool   // it began at some time before From
 }
@@ -84,7 +86,7 @@ type Outage struct {
 }
 
 // Gist says in a few words what happened: "n1 came back with an old copy of its disk".
-func (i *Incident) Gist() string { return i.who() + " " + gists[i.Kind] }
+func (i *Incident) Gist() string { return i.who() + " " + cmp.Or(i.gist, gists[i.Kind]) }
 
 // who names the servers that an incident happened to.
 func (i *Incident) who() string {

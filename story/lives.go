@@ -362,10 +362,26 @@ func (s *server) promoted(add *event) bool {
 	return s.reached.anyBetween(since, add.Time-int64(clockSlack))
 }
 
-// replayed reports whether a change of members is old: a server that starts applies those in its log again.
+// replayed reports whether a change of members is old: a server that starts applies those in its log again, and a new
+// member applies all that came before its own addition.
 func (e *event) replayed() bool {
 	starts := e.by.starts.between(e.Time-int64(preamble), e.Time+int64(clockSlack))
-	return slices.ContainsFunc(starts, func(start *event) bool { return start.kind == raftStarted })
+	return slices.ContainsFunc(starts, func(start *event) bool { return start.kind == raftStarted }) || e.beforeJoining()
+}
+
+// beforeJoining reports whether the writer of a line goes on to log its own addition, without a start in between. A leader may
+// do that to change its address; any other server is catching up.
+func (e *event) beforeJoining() bool {
+	for _, later := range e.by.timed.between(e.Time, e.Time+int64(joining)) {
+		switch {
+		case later.Ref <= e.Ref:
+		case later.starts():
+			return false
+		case later.kind == added && later.peer == e.by:
+			return !slices.ContainsFunc(e.by.leaderships, func(o *leadership) bool { return o.heldAt(later.Time) })
+		}
+	}
+	return false
 }
 
 // aside puts a text in brackets, if there is one.

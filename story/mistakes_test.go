@@ -38,8 +38,38 @@ var mistakes = map[string]struct {
 	},
 	// All members are killed, and start without their folders. All keys are gone.
 	"etcd-all-wiped": {
+		verdict: replay.Loss,
+		says:    `(?s)n1 came back without.*n2 came back without.*n3 came back without.*already over.*whether there is a backup`, never: `member remove|one file per`,
+	},
+	// The leader n1 is started twice more while it runs. It leads throughout.
+	"etcd-started-twice": {
+		verdict: replay.Conforms,
+		says:    `n1 was started twice more.*address already in use`, never: `went down|leader was lost|No leader`,
+	},
+	// n3 is removed, once. The learner n4 catches up half a minute later, and logs all earlier changes of members then.
+	"etcd-late-learner": {
+		verdict: replay.Conforms,
+		says:    `n3 was removed from the cluster\.`, never: `(?s)added again|n3 was removed.*n3 was removed`,
+	},
+	// n1 is killed, and the end of its log is overwritten with zeros. Nobody restores a copy.
+	"etcd-torn-log": {
+		verdict: replay.Alarm,
+		says:    `(?s)or without the end of it.*found the end of its log torn`, never: `old copy of its disk`,
+	},
+	// All servers are killed, and get the same peers.json. Nothing is lost.
+	"consul-all-forced": {
+		verdict: replay.Loss,
+		says:    `like all other servers`, never: `left behind|old members`,
+	},
+	// n3 starts again under the name new3, and autopilot removes it.
+	"consul-renamed": {
+		verdict: replay.Conforms,
+		says:    `ran as n3 was started again as new3`, never: `ran as n[12]`,
+	},
+	// n1 and n2 start again as new1 and new2, in the first minute of the cluster. The stream takes no writes from then on.
+	"nats-renamed": {
 		verdict: replay.Inconclusive,
-		says:    `(?s)n1 came back without.*n2 came back without.*n3 came back without.*already over.*whether there is a backup`, never: `member remove`,
+		says:    `(?s)ran as n1 was started again as new1.*n3 had no quorum for \$G > S`, never: `ran as n3`,
 	},
 	// Each member is restored from a snapshot of its own. Then they serve 60, 70 and 80 keys.
 	"etcd-different-snapshots": {
@@ -108,4 +138,15 @@ func TestMistakes(t *testing.T) {
 			require.NotRegexp(t, want.never, strings.Join(answer, "\n"))
 		})
 	}
+}
+
+// A server whose log is missing may still have its data, so the wiped ones do not prove that all of it is gone.
+func TestWipedServersWithoutOneLog(t *testing.T) {
+	logs, err := filepath.Glob(filepath.Join("testdata", "mistakes", "etcd-all-wiped", "n[13].log.gz"))
+	require.NoError(t, err)
+	reports, err := check.Files(logs, check.Options{})
+	require.NoError(t, err)
+	require.Len(t, reports, 1)
+	require.False(t, reports[0].Story.Rebuilt)
+	require.Equal(t, replay.Inconclusive, reports[0].Summary.Verdict)
 }

@@ -65,6 +65,14 @@ func (q *analysis) afterRelapse() {
 	}
 }
 
+// allWiped reports whether every server that the lines name is proved to have lost all its data, and a new cluster began.
+func (q *analysis) allWiped() bool {
+	kept := func(s *server) bool {
+		return !slices.ContainsFunc(q.incidents, func(i *Incident) bool { return i.Kind == Wiped && i.Server == s.name })
+	}
+	return q.relapsed() && !slices.ContainsFunc(q.servers, kept)
+}
+
 // rebuilt returns the accidents of logs that look like several clusters, if a relapse explains that. Each rests on
 // one server's own log.
 func (q *analysis) rebuilt() (accidents []*Incident) {

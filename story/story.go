@@ -59,7 +59,11 @@ type Story struct {
 	// Lineage knows which entries every log has; nil unless [Watch.Detailed].
 	Lineage *spec.Lineage
 
+	// Rebuilt: every server came back empty, and they began a new cluster under their old names.
+	Rebuilt bool
+
 	system       advice.System
+	renamings    []Sentence       // see [Watch.renamings]
 	label        func(who) string // see [Watch.label]
 	headline     string           // what the incidents did to the leadership; empty if nothing
 	unended      string           // the sentence about an outage that lasts to the end of the logs; empty if none does

@@ -13,9 +13,12 @@ func (w *Watch) Story(mixed, skewed bool) *Story {
 	s := w.story(mixed, skewed)
 	if w.Printed && !mixed {
 		s.explain(w.analyse(skewed))
+		s.renamings = w.renamings()
 		s.chooseNextStep()
 	} else if w.Printed && w.Merged {
-		s.Incidents = w.analyse(true).rebuilt()
+		q := w.analyse(true)
+		s.Rebuilt = q.allWiped()
+		s.Incidents = q.rebuilt()
 	}
 	return s
 }

@@ -19,6 +19,7 @@ import (
 // Decide gives a trace its verdict after its last line. readErr is why the input was not read to its end; nil if it was.
 func Decide(r *report.Report, readErr error) {
 	s := r.Summary
+	separateGenerations(r)
 	if r.Adapter != "" && r.Against == "" {
 		s.Weigh(r.Lines.Checked, r.Lines.Unrecognised)
 	}
