@@ -15,8 +15,12 @@ demo: build ## check two real traces that are built in
 bin/gotestsum: internal/ci/tools/go.mod
 	go build -C internal/ci/tools -o $(CURDIR)/bin/ gotest.tools/gotestsum
 
+# Collecting garbage less often saves a third of the tests' time. Some tests build the program, so it is built first, and
+# they find it in the cache. `make lint` runs go vet.
+test test-long: export GOGC = 400
 test: bin/gotestsum ## run the tests, with the short form of each search
-	bin/gotestsum --format-hide-empty-pkg -- -short -timeout 30m ./...
+	go build ./...
+	bin/gotestsum --format-hide-empty-pkg -- -short -vet=off -timeout 30m ./...
 
 # With a number, test-long runs a fifth of its packages, and fuzz a seventh of its targets.
 TURN ?= all
