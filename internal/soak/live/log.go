@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/tracecheck/tracecheck/adapters/native"
@@ -26,6 +27,7 @@ type log struct {
 	unwritten bytes.Buffer
 	encoder   *native.Encoder
 	rotateAt  time.Time
+	followed  *atomic.Bool // the watchers have opened it. They never read what was rotated away before that
 
 	lines     int
 	rotations int
@@ -107,7 +109,7 @@ func (l *log) flush(end time.Time) error {
 	l.lines += bytes.Count(l.unwritten.Bytes(), []byte("\n"))
 	_, err := l.unwritten.WriteTo(l.file)
 	now := time.Now()
-	if err != nil || now.Before(l.rotateAt) || now.After(end.Add(-5*time.Second)) {
+	if err != nil || !l.followed.Load() || now.Before(l.rotateAt) || now.After(end.Add(-5*time.Second)) {
 		return err
 	}
 	l.rotations++

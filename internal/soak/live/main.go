@@ -13,6 +13,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 )
 
@@ -54,11 +55,12 @@ func run(program string, long time.Duration, seed uint64) (err error) {
 	end := time.Now().Add(long)
 	var clusters []*cluster
 	var paths []string
+	var followed atomic.Bool
 	written := make(chan error, len(kinds))
 	for i, kind := range kinds {
 		c := &cluster{name: kind.name}
 		for _, file := range kind.files {
-			l := &log{path: filepath.Join(dir, file), rotate: kind.rotate, random: rand.New(rand.NewPCG(seed, uint64(len(paths))))}
+			l := &log{path: filepath.Join(dir, file), rotate: kind.rotate, followed: &followed, random: rand.New(rand.NewPCG(seed, uint64(len(paths))))}
 			if err := l.open(); err != nil {
 				return err
 			}
@@ -76,6 +78,10 @@ func run(program string, long time.Duration, seed uint64) (err error) {
 		}
 		go w.look()
 	}
+	for time.Now().Before(end) && (steady.lastSave().IsZero() || disturbed.lastSave().IsZero()) {
+		time.Sleep(100 * time.Millisecond)
+	}
+	followed.Store(true)
 	random := rand.New(rand.NewPCG(seed, 9))
 	for time.Now().Before(end) {
 		time.Sleep(time.Duration(5+random.IntN(10)) * time.Second)
