@@ -1,6 +1,7 @@
 package check
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -72,4 +73,15 @@ func TestLimits(t *testing.T) {
 	for _, form := range []string{"gzip", "zstd", "zip"} {
 		assert.Regexp(t, "log.*more than 1.0 KiB.*--max-unpacked", refusal(Options{}, written(files[:1], form)...), form)
 	}
+}
+
+// TestBareMessages: the lines have no times, and their field has a name that nobody knows. Only an adapter can tell it.
+func TestBareMessages(t *testing.T) {
+	var export strings.Builder
+	for i, server := range []string{"a1", "b2"} {
+		for _, message := range []string{"became candidate at term 4", "became leader at term 4", "received MsgVoteResp from " + []string{"b2", "a1"}[i] + " at term 3"} {
+			fmt.Fprintf(&export, `{"time":"2026-03-01T10:00:0%dZ","host":"h%[1]d","rule":"the usual rule","said":"raft INFO: %s %s"}`+"\n", i, server, message)
+		}
+	}
+	assert.Contains(t, checkFiles(t, []inputtest.File{{Name: "export.json", Text: []byte(export.String())}}).says, "violation I01")
 }

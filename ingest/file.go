@@ -15,10 +15,31 @@ type File struct {
 	Path   string
 	member *archive.Member // nil outside an archive
 	form   *wrap.Form      // by which [Split] takes it apart; nil if the first lines show it
+	judge  Judge           // may be nil
+}
+
+// Judge knows the logs of some systems. Its type must be comparable.
+type Judge interface {
+	// Understood returns how many of some lines mean something to it.
+	Understood(lines [][]byte) int
+}
+
+// JudgedBy returns the same file. If it is an export, its lines are taken from the field that the judge understands best.
+func (f File) JudgedBy(judge Judge) File {
+	f.judge = judge
+	return f
 }
 
 // Open is [Open] for any file.
 func (f File) Open(number int) (*Source, error) {
+	s, err := f.open(number)
+	if err == nil {
+		s.judge = f.judge
+	}
+	return s, err
+}
+
+func (f File) open(number int) (*Source, error) {
 	if f.member == nil {
 		return Open(f.Path, number)
 	}
@@ -73,7 +94,7 @@ func (f File) WrappedAfter(preamble int) (wrapped File, ok bool) {
 	}
 	for from := 0; from < len(lines) && from <= 2*step; from += step / 2 {
 		some := lines[from:min(from+wrap.Seen, len(lines))]
-		if form := wrap.Detect(some, wrap.Fields{}, true); form.Places(some) {
+		if form := wrap.Detect(some, wrap.Fields{Judge: f.judge}, true); form.Places(some) {
 			f.form = &form
 			return f, true
 		}

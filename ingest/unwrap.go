@@ -24,6 +24,7 @@ type Fields struct {
 // unwrapper is the part of a [Source] that takes off what was put around the lines.
 type unwrapper struct {
 	fields    Fields
+	judge     Judge        // may be nil
 	prefixes  bool         // those that name the origin come off too
 	only      *wrap.Origin // if set, the lines of other origins keep their prefixes
 	origin    *Origin      // of all lines; nil if that is not known
@@ -37,6 +38,10 @@ type unwrapper struct {
 
 	rest  []byte // the further lines of the last record; nil if there are none
 	whole Record // that record
+}
+
+func (u *unwrapper) exportFields() export.Fields {
+	return export.Fields{Line: u.fields.Line, Host: u.fields.Host, Judge: u.judge}
 }
 
 // bom is the byte order mark, which some editors put before the first line.
@@ -54,7 +59,7 @@ func (s *Source) settle() {
 	}
 	head := s.headLines(wrap.Seen)
 	s.settled = s.eof || len(bytes.TrimSpace(s.head())) > 0 // an empty line, or the mark of a gap, shows no form
-	if s.form = wrap.Detect(head, export.Fields(s.fields), s.prefixes); !s.form.Plain() {
+	if s.form = wrap.Detect(head, s.exportFields(), s.prefixes); !s.form.Plain() {
 		s.stack = s.form.Stack()
 	}
 }
@@ -90,7 +95,7 @@ func (s *Source) restage() {
 		s.insert(func(r io.Reader) io.Reader { return lines.Map(r, wrap.Unquote) })
 	}
 	plain := shape.Uncoloured(s.head())
-	if d := export.DocumentOf(plain, export.Fields(s.fields)); d != nil {
+	if d := export.DocumentOf(plain, s.exportFields()); d != nil {
 		if len(plain) < len(s.head()) {
 			s.insert(func(r io.Reader) io.Reader { return lines.Map(r, shape.Uncoloured) })
 		}

@@ -115,6 +115,16 @@ var Unlisted = []Form{
 	records("fields of other names", byTime, func(e entry) string {
 		return jsonf(`{"when":%s,"box":%s,"sev":"info","said":%s}`, e.iso(), e.host, e.line)
 	}),
+	records("a field that only looks like the log", byTime, func(e entry) string {
+		return jsonf(`{"message":%s,"box":%s,"said":%s}`, e.iso()+" INFO shipped by the agent", e.host, e.line)
+	}),
+	{Name: "a list of lines for each host", Stage: Joined, Write: func(files []File) []File {
+		var records []string
+		for _, f := range files {
+			records = append(records, jsonf(`{"host":%s,"output":[`, hostOf(f))+list(entriesOf(f), func(e entry) string { return jsonf("%s", e.line) })+"]}")
+		}
+		return []File{{"export.json", joinLines(records)}}
+	}},
 	lossy(records("unsorted hits", func(files []File) []entry {
 		all := byTime(files)
 		for i := range all {

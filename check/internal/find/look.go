@@ -41,6 +41,7 @@ type File struct {
 // Look opens a file to learn what it is. It reads beyond the first lines only if the file may hold several logs, or if
 // no adapter recognises them.
 func (o *Options) Look(in ingest.File) File {
+	in = in.JudgedBy(decode.Judge{Given: o.Adapter})
 	f := File{File: in}
 	if _, regular := in.Size(); !regular || isAddress(in.Path) || isKafkaData(in.Path) {
 		return f

@@ -2,14 +2,15 @@ package export
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/shape"
 )
 
-// No table of names knows every export, so the first records are asked too. The line is in the field that most often
-// holds a line with its own time. If the known names do not say where it comes from, every other field that may name a
+// No table of names knows every export, so the first records are asked too. The line is in the field that the [Judge]
+// understands best, or else in the one that most often holds a line with its own time. If the known names do not say where it comes from, every other field that may name a
 // server does:
 //
 //	{"_msg":"2026-03-01T10:00:00Z [INFO] started", "box":"n1", "sev":"info", "id":"8f2c…"}      line _msg, label box
@@ -27,7 +28,10 @@ func NewParser(head [][]byte, f Fields) *Parser {
 	if f.Line == "" {
 		p.learned.line = c.lineField()
 	}
-	if f.Host == "" && c.lines > 0 {
+	if f.Line == "" && f.Judge != nil {
+		p.learned.line = cmp.Or(c.understoodField(head, f.Judge), p.learned.line)
+	}
+	if f.Host == "" && (c.lines > 0 || p.learned.line != "") {
 		p.learned.labels = c.labelFields(p.learned.line)
 	}
 	return p
@@ -51,6 +55,7 @@ type column struct {
 	lines   int // values that look like lines
 	names   int // values that may name a server, and that the line does not repeat
 	values  map[string]bool
+	texts   [][]byte // the values of several words, as JSON without its quotation marks
 }
 
 func censusOf(head [][]byte, f Fields) *census {
@@ -69,6 +74,9 @@ func censusOf(head [][]byte, f Fields) *census {
 			c.fields[string(p.path)], c.paths = col, append(c.paths, string(p.path))
 		}
 		col.present++
+		if f.Judge != nil && value[0] == '"' && bytes.IndexByte(value, ' ') >= 0 {
+			col.texts = append(col.texts, inside(value))
+		}
 		switch text := inside(value); {
 		case value[0] != '"':
 		case likeLine(text):
@@ -124,6 +132,39 @@ func (c *census) lineField() (path string) {
 	}
 	isOwn := path != "" && c.fields[path].role == ownField // a program's own message may quote a line now and then
 	if most <= 2*named || 10*most < c.records || isOwn && 2*most < c.records && !strings.HasPrefix(path, "_") {
+		return ""
+	}
+	return path
+}
+
+// understoodField returns the field whose texts mean the most to a judge. It returns "" if there is no choice, if none means
+// anything, or if the records are a program's own lines: they then mean as much as they are.
+func (c *census) understoodField(records [][]byte, judge Judge) (path string) {
+	candidates := slices.DeleteFunc(slices.Clone(c.paths), func(p string) bool { return 10*len(c.fields[p].texts) < c.records })
+	isOwn := func(p string) bool { return c.fields[p].role == ownField }
+	if len(candidates) == 0 || slices.ContainsFunc(c.paths, isOwn) && c.lines == 0 {
+		return ""
+	}
+	if only := c.fields[candidates[0]]; len(candidates) == 1 && only.lines > 0 {
+		return ""
+	}
+	// Of two fields that mean as much, the one with whole lines has their times too.
+	slices.SortStableFunc(candidates, func(a, b string) int { return c.fields[b].lines - c.fields[a].lines })
+	most := 0
+	for _, p := range candidates {
+		var lines [][]byte
+		for _, text := range c.fields[p].texts {
+			lines = slices.AppendSeq(lines, bytes.SplitSeq(bytes.TrimRight(Unescaped(text), "\r\n"), []byte("\n")))
+		}
+		if n := judge.Understood(lines); n > most {
+			path, most = p, n
+		}
+	}
+	if path == "" || c.fields[path].lines > 0 {
+		return path
+	}
+	asTheyAre := judge.Understood(records[:min(len(records), Seen)])
+	if loggersName := c.fields[path].meaning == meanings["message"]; asTheyAre > most || asTheyAre == most && loggersName {
 		return ""
 	}
 	return path

@@ -32,22 +32,24 @@ type meaning struct {
 
 // names lists the names of each role, the best first. They are in lower case and without punctuation, so that
 // kubernetes.pod_name and {"kubernetes":{"podName":…}} are the same. A ! marks a name that no program's own log has.
+//
+// The field with the line is found by what it holds; see [learned]. Its names here decide only where that shows nothing, as
+// in the few records of text among those whose JSON a collector has parsed.
 var names = [roles]string{
-	lineField: "!textpayload !raw log line message content body logmessage !logentry !eventoriginal !shortmessage !syslogmessage text",
+	lineField: "!textpayload raw log line message content body text",
 	timeField: "!timeunixnano !tsns !realtimetimestamp timestamp time date datetime !timegenerated !observedtimeunixnano",
 	hostField: "hostname host hosthostname instance instancename computeinstancename computegoogleapiscomresourcename " +
-		"instanceid computer !logstreamname !logstream agenthostname beathostname nodename k8snodename kuberneteshost node",
-	podField:       "pod podname k8spodname !kubernetespodname",
-	namespaceField: "namespace namespacename podnamespace k8snamespacename kubenamespace kubernetesnamespace kubernetesnamespacename kubernetespodnamespace",
-	containerField: "containername k8scontainername kubecontainername kubernetescontainername container " +
-		"syslogidentifier systemdunit unit service servicename appname",
-	pathField:    "logfilepath filename logfilename source",
-	channelField: "stream logiostream",
-	partialField: "p logtag containerpartialmessage partialmessage",
-	ownField:     "msg",
-	labelsField:  "labels tags ddtags",
-	contextField: "context",
-	nothing:      "!insertid !cursor !ptr !ingestiontime",
+		"instanceid computer !logstreamname !logstream agenthostname beathostname nodename node",
+	podField:       "pod podname",
+	namespaceField: "namespace namespacename podnamespace",
+	containerField: "containername container syslogidentifier systemdunit unit service servicename appname",
+	pathField:      "logfilepath filename logfilename source",
+	channelField:   "stream logiostream",
+	partialField:   "p logtag containerpartialmessage partialmessage",
+	ownField:       "msg",
+	labelsField:    "labels tags ddtags",
+	contextField:   "context",
+	nothing:        "!insertid !ptr !ingestiontime",
 }
 
 // groupings are the objects in which exports put the fields of a record. They are no part of a field's name.
@@ -69,7 +71,17 @@ var meanings = func() map[string]meaning {
 
 // Fields names the fields of an export that the table of names does not know. Each is a key or a column, a path such
 // as a.b, or the end of a path, in any case. Either may be empty.
-type Fields struct{ Line, Host string }
+type Fields struct {
+	Line, Host string
+
+	Judge Judge // chooses among the fields that may hold the line; may be nil
+}
+
+// Judge knows the logs of some systems.
+type Judge interface {
+	// Understood returns how many of some lines mean something to it.
+	Understood(lines [][]byte) int
+}
 
 // meaningOf looks up the path of a field, such as "_source.kubernetes.pod_name".
 func (f Fields) meaningOf(path string) meaning {
@@ -86,7 +98,7 @@ func (f Fields) meaningOf(path string) meaning {
 	if f.Line != "" && (m.role == lineField || m.role == ownField) {
 		m.role = nothing
 	}
-	if f.Host != "" && m.role >= hostField && m.role <= pathField {
+	if f.Host != "" && m.role.places() {
 		m.role = nothing
 	}
 	return m
@@ -110,10 +122,23 @@ func known(path string) meaning {
 	case name == "context":
 		return meaning{}
 	}
-	m := meanings[strings.Map(alphanumeric, name)]
-	m.maker = m.maker && name != "raw" || grouped
+	plain := strings.Map(alphanumeric, name)
+	m := meanings[plain]
+	for _, platform := range []string{"kubernetes", "kube", "k8s"} {
+		if rest, ok := strings.CutPrefix(plain, platform); ok && meanings[rest].role.places() {
+			m, grouped = meanings[rest], grouped || meanings[rest].role == podField
+			if m.role == hostField { // a worker, which many pods share
+				m.rank = meanings["nodename"].rank
+			}
+			break
+		}
+	}
+	m.maker = m.maker || grouped || name == "_raw"
 	return m
 }
+
+// places reports whether a field of this role says where a line comes from.
+func (r role) places() bool { return r >= hostField && r <= pathField }
 
 func alphanumeric(c rune) rune {
 	if c >= 'a' && c <= 'z' || c >= '0' && c <= '9' {

@@ -7,6 +7,7 @@ package export
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 	"time"
 
@@ -168,12 +169,25 @@ func likeLine(text []byte) bool {
 	if shape.Like(text, `{\"`) {
 		return shape.HasClock(text) || bytes.Contains(text, []byte(`\"ts\":`))
 	}
+	if _, later, several := bytes.Cut(text[:min(len(text), longestBanner)], []byte(`\n`)); several && !shape.LogLine(text) {
+		return slices.ContainsFunc(bytes.Split(later, []byte(`\n`)), shape.BeginsLine) // the whole output of a command
+	}
 	return shape.LogLine(text)
 }
+
+// longestBanner is how much a server may print before its first line with a time.
+const longestBanner = 4 << 10
 
 // array reads the lists that stand for fields: [{"key":K,"value":V}], ["K:V"], [V], and the bytes of a line that
 // journald does not take for text.
 func (p *Parser) array(m meaning, list []byte, depth int) {
+	if text := joinedLines(list); text != nil {
+		if p.each != nil {
+			p.each(m, text)
+		}
+		p.scalar(m, text, depth)
+		return
+	}
 	for c := open(list); c.next(); {
 		switch {
 		case c.value[0] == '{':
@@ -187,6 +201,28 @@ func (p *Parser) array(m meaning, list []byte, depth int) {
 			p.scalar(m, c.value, depth)
 		}
 	}
+}
+
+// joinedLines returns a list of the lines of a log as one string of JSON, and nil for any other list.
+func joinedLines(list []byte) (text []byte) {
+	const shortest = 256
+	if len(list) < shortest {
+		return nil
+	}
+	lines, logged := 0, 0
+	for c := open(list); c.next(); lines++ {
+		if c.value[0] != '"' {
+			return nil
+		}
+		if likeLine(inside(c.value)) {
+			logged++
+		}
+		text = append(append(text, inside(c.value)...), `\n`...)
+	}
+	if logged < 2 || 4*logged < lines {
+		return nil
+	}
+	return slices.Concat([]byte(`"`), text, []byte(`"`))
 }
 
 // pair reads a field that is written as an object, as OTLP and CloudWatch Logs Insights do.

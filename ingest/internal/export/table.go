@@ -31,7 +31,7 @@ type table struct {
 func tableOf(head []byte, f Fields) *Document {
 	for _, separator := range separators(head) {
 		var logs []int
-		if f == (Fields{}) {
+		if f.Line == "" && f.Host == "" {
 			logs = (&table{in: lines.NewScanner(bytes.NewReader(head)), separator: separator}).findLogs()
 		}
 		start := func(r io.Reader) *table { return &table{in: lines.NewScanner(r), separator: separator, logs: logs} }
