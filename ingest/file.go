@@ -16,6 +16,15 @@ type File struct {
 	member *archive.Member // nil outside an archive
 	form   *wrap.Form      // by which [Split] takes it apart; nil if the first lines show it
 	judge  Judge           // may be nil
+	plain  bool            // see [File.AsSeen]
+}
+
+// AsSeen returns the same file, with what a source of it has found out. Plain lines, the oldest first, are then not
+// examined again each time the file is opened.
+func (f File) AsSeen(s *Source) File {
+	s.settle()
+	f.plain = s.settled && !s.staged && s.form.Plain() && !s.form.MorePrefixes && !s.backwards && s.line == 0 && s.end > 0
+	return f
 }
 
 // Judge knows the logs of some systems. Its type must be comparable.
@@ -34,7 +43,7 @@ func (f File) JudgedBy(judge Judge) File {
 func (f File) Open(number int) (*Source, error) {
 	s, err := f.open(number)
 	if err == nil {
-		s.judge = f.judge
+		s.judge, s.knownPlain = f.judge, f.plain
 	}
 	return s, err
 }
@@ -95,7 +104,7 @@ func (f File) WrappedAfter(preamble int) (wrapped File, ok bool) {
 	for from := 0; from < len(lines) && from <= 2*step; from += step / 2 {
 		some := lines[from:min(from+wrap.Seen, len(lines))]
 		if form := wrap.Detect(some, wrap.Fields{Judge: f.judge}, true); form.Places(some) {
-			f.form = &form
+			f.form, f.plain = &form, false
 			return f, true
 		}
 	}

@@ -53,7 +53,7 @@ func NewestFirst(lines [][]byte) bool {
 // OldestFirst returns a source of the lines of a file in the order in which they were written. That is s itself,
 // unless its newest line comes first. Then s is read to its end and closed. The lines keep their numbers.
 func (s *Source) OldestFirst() *Source {
-	if s.size <= 0 || s.backwards || !NewestFirst(s.Head(directionLines)) {
+	if s.size <= 0 || s.backwards || s.knownPlain || !NewestFirst(s.Head(directionLines)) {
 		return s
 	}
 	return s.reversed()

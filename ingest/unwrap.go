@@ -23,12 +23,14 @@ type Fields struct {
 
 // unwrapper is the part of a [Source] that takes off what was put around the lines.
 type unwrapper struct {
-	fields    Fields
-	judge     Judge        // may be nil
-	prefixes  bool         // those that name the origin come off too
-	only      *wrap.Origin // if set, the lines of other origins keep their prefixes
-	origin    *Origin      // of all lines; nil if that is not known
-	untouched bool         // nothing was delivered yet, and stages may change the offsets of the lines
+	fields     Fields
+	judge      Judge        // may be nil
+	prefixes   bool         // those that name the origin come off too
+	only       *wrap.Origin // if set, the lines of other origins keep their prefixes
+	origin     *Origin      // of all lines; nil if that is not known
+	untouched  bool         // nothing was delivered yet, and stages may change the offsets of the lines
+	knownPlain bool         // an earlier reading has shown that there is nothing to take off
+	staged     bool         // a stage changes the text
 
 	settled  bool   // the first lines have shown the form
 	document string // what kind of document the text is; empty if it has one record on each line
@@ -53,6 +55,10 @@ func (s *Source) settle() {
 		return
 	}
 	s.readHead()
+	if s.knownPlain {
+		s.settled, s.untouched = true, false
+		return
+	}
 	if s.untouched {
 		s.untouched = false
 		s.restage()
@@ -109,6 +115,7 @@ func (s *Source) restage() {
 // insert adds a stage, and starts over with what that makes of the text.
 func (s *Source) insert(stage func(io.Reader) io.Reader) {
 	rest := s.r
+	s.staged = true
 	if s.eof {
 		rest = unreadable{s.ended()}
 	}

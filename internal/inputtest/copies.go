@@ -125,6 +125,20 @@ var Unlisted = []Form{
 		}
 		return []File{{"export.json", joinLines(records)}}
 	}},
+	{Name: "a key for each host", Stage: Joined, Write: func(files []File) []File {
+		var members []string
+		for _, f := range files {
+			members = append(members, jsonf(`%s:%s`, hostOf(f), string(f.Text)))
+		}
+		return []File{{"export.json", layout("{"+strings.Join(members, ",")+"}", true)}}
+	}},
+	lossy(Form{Name: "two logs in each record", Stage: Joined, Write: func(files []File) []File {
+		var records []string
+		for i, f := range files {
+			records = append(records, jsonf(`{"pair":"p%d","left":%s,"right":%s}`, i, string(f.Text), string(files[0].Text)))
+		}
+		return []File{{"export.json", joinLines(records[1:])}}
+	}}),
 	lossy(records("unsorted hits", func(files []File) []entry {
 		all := byTime(files)
 		for i := range all {

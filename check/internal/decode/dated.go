@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/tracecheck/tracecheck/ingest"
@@ -22,6 +23,8 @@ type Dated struct {
 
 	byTime bool     // only their times put the lines of several servers in order
 	back   spec.Ref // the first line whose time goes back so far that a fault may be hidden; 0 if there is none
+	first  int64    // the time of the first line that had one; 0 if that is not known
+	again  bool     // at back, time returns to the first half of the log
 
 	// The logs of servers in rising time zones may be joined without time going back.
 	handover spec.Ref // the first line of a server that begins well after all lines before it; 0 if there is none
@@ -49,8 +52,9 @@ func (d *Dated) see(rec *ingest.Record, a *spec.Action) {
 		a.Flags |= spec.Undated
 	}
 	if ok && d.back == 0 && (stamp.Time < d.at-SetBack || d.byTime && stamp.Time < d.all-SetBack) {
-		d.back = rec.Ref
+		d.back, d.again = rec.Ref, d.first != 0 && stamp.Time-d.first < d.all-stamp.Time
 	}
+	d.first = cmp.Or(d.first, stamp.Time)
 	if d.byTime && d.at == 0 && d.all != 0 && d.handover == 0 && stamp.Time > d.all+SameMoment {
 		d.handover = rec.Ref
 	}

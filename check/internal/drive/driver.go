@@ -400,10 +400,11 @@ func (d *Driver) Finish() error {
 	}
 	r.Place = d.trace.Place
 	if d.story != nil {
+		jumbled := r.Summary.Jumbled
 		if s, ok := d.trace.Input.(*decode.Stream); ok {
-			d.story.Joined = s.Dated.Concatenated()
+			d.story.Joined, jumbled = s.Dated.Concatenated(), jumbled || s.Ambiguous()
 		}
-		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed() || r.Summary.Mixed)
+		r.Story = d.story.Story(jumbled, d.clock.skewed() || r.Summary.Mixed)
 		if d.live != nil {
 			d.live.publisher.Remind(r.Story)
 		}

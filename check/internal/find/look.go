@@ -68,7 +68,9 @@ func (o *Options) Look(in ingest.File) File {
 		o.split(&f, in)
 	}
 	if f.err == nil && len(f.parts) == 0 && ingest.Unpacker(src.Head(1)) == "" {
-		o.lookAtLines(&f, src.OldestFirst())
+		src = src.OldestFirst()
+		f.File = in.AsSeen(src)
+		o.lookAtLines(&f, src)
 	}
 	return f
 }

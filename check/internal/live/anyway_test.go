@@ -77,7 +77,11 @@ func TestAnyWay(t *testing.T) {
 
 // recordedFolders returns the folders that have the logs of a cluster. With -short they are the small ones.
 func recordedFolders(t *testing.T) (folders []string) {
-	for _, pattern := range []string{"samples/*/*/trace", "samples/kraft/*/nodes", "story/testdata/recordings/*", "check/testdata/forms/*"} {
+	patterns := []string{"samples/*/*/trace", "samples/kraft/*/nodes", "story/testdata/recordings/*", "check/testdata/forms/*"}
+	if !testing.Short() {
+		patterns = append(patterns, "story/testdata/faults/*", "story/testdata/mistakes/*", "adapters/testdata/faults/*/*")
+	}
+	for _, pattern := range patterns {
 		found, err := filepath.Glob(filepath.Join("../../..", pattern))
 		require.NoError(t, err)
 		for _, folder := range found {

@@ -2,6 +2,7 @@ package roster
 
 import (
 	"bytes"
+	"maps"
 	"regexp"
 	"slices"
 	"time"
@@ -66,16 +67,17 @@ func linked(servers []*Server, shared bool) [][]*Server {
 type directory struct {
 	servers []*Server
 	selves  []self
-	owners  map[string][]int // indexes of logs
-	lengths []int            // of the names that are looked for in text
-	begins  [256]bool        // the first bytes of those names
+	owners  map[string][]int    // indexes of logs
+	lengths []int               // of the names that are looked for in text
+	begins  [256]bool           // the first bytes of those names
+	within  map[*directory]bool // caches [directory.covers]
 }
 
 // plainNumber matches the names that are too short to be looked for in text, such as "1".
 var plainNumber = regexp.MustCompile(`^(.|[0-9a-f]{1,3})$`)
 
 func newDirectory(servers []*Server) *directory {
-	d := &directory{servers: servers, owners: map[string][]int{}}
+	d := &directory{servers: servers, owners: map[string][]int{}, within: map[*directory]bool{}}
 	for i, s := range servers {
 		d.selves = append(d.selves, s.sum.self())
 		for _, name := range s.called() {
@@ -100,7 +102,40 @@ func (d *directory) mentions(s *Server) map[string]bool {
 			found[name] = true
 		}
 	}
-	text := s.Logs[0].firstLines()
+	for _, name := range d.namesIn(s.Logs[0]) {
+		if d.owners[name] != nil {
+			found[name] = true
+		}
+	}
+	return found
+}
+
+// search is the names that a directory has found in the first lines of a finished log.
+type search struct {
+	by    *directory
+	found []string
+}
+
+// covers reports whether the directory has all names of another.
+func (d *directory) covers(other *directory) bool {
+	is, known := other.within[d]
+	if !known {
+		is = true
+		for name := range other.owners {
+			is = is && d.owners[name] != nil
+		}
+		other.within[d] = is
+	}
+	return is
+}
+
+// namesIn returns at least those names in the directory that the first lines of a log have as whole words. The text of a
+// finished log is searched once, since later directories mostly have fewer names.
+func (d *directory) namesIn(l *Log) []string {
+	if l.kept == nil && l.searched.by != nil && l.searched.by.covers(d) {
+		return l.searched.found
+	}
+	text, seen := l.firstLines(), map[string]bool{}
 	for at, c := range text {
 		if !d.begins[c] || at > 0 && wordByte(text[at-1]) {
 			continue
@@ -108,12 +143,13 @@ func (d *directory) mentions(s *Server) map[string]bool {
 		for _, length := range d.lengths {
 			end := at + length
 			endsWord := end == len(text) || end < len(text) && !wordByte(text[end])
-			if endsWord && d.owners[string(text[at:end])] != nil && !found[string(text[at:end])] && !plainNumber.Match(text[at:end]) {
-				found[string(text[at:end])] = true
+			if endsWord && d.owners[string(text[at:end])] != nil && !seen[string(text[at:end])] && !plainNumber.Match(text[at:end]) {
+				seen[string(text[at:end])] = true
 			}
 		}
 	}
-	return found
+	l.searched = search{d, slices.Collect(maps.Keys(seen))}
+	return l.searched.found
 }
 
 func wordByte(c byte) bool {

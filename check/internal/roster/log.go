@@ -32,6 +32,8 @@ type Log struct {
 	head  []byte          // the text of the first lines; see [Log.firstLines]
 	freed bool            // head is gone
 	whole bool            // the survey has seen every line so far
+
+	searched search // of its first lines
 }
 
 const (

@@ -31,6 +31,9 @@ func DocumentOf(head []byte, f Fields) *Document {
 // element is the step of a path that leads into an array.
 const element = "[]"
 
+// eachServer is the step that leads to every member of an object whose keys name servers.
+const eachServer = "*"
+
 func jsonOf(head []byte, f Fields) *Document {
 	inner := skipSpace(bytes.TrimLeft(head, "[ \t\r\n"))
 	if len(inner) == 0 || inner[0] != '{' || !shape.Like(skipSpace(inner[1:]), `"`) {
@@ -66,6 +69,9 @@ func findRecords(value []byte, f Fields, depth int) []string {
 	if depth > 2*maxDepth || value[0] != '{' && value[0] != '[' {
 		return nil
 	}
+	if value[0] == '{' && keyedByServer(value) {
+		return []string{eachServer}
+	}
 	var records [][]byte
 	for c, n := open(value), 0; c.next() && (c.object || n < Seen); n++ {
 		if c.object && (string(c.key) == "msg" || string(c.key) == "level") {
@@ -91,6 +97,21 @@ func findRecords(value []byte, f Fields, depth int) []string {
 		return []string{element}
 	}
 	return nil
+}
+
+// keyedByServer reports whether each member of an object is a whole log: {"n1":["…","…"],"n2":"…\n…"}. The object may be cut off.
+func keyedByServer(object []byte) bool {
+	members := 0
+	for c := open(object); c.next(); members++ {
+		text := c.value
+		if text[0] == '[' {
+			text = joinedLines(text)
+		}
+		if known(string(c.key)).role != nothing || !isWholeLog(text) {
+			return false
+		}
+	}
+	return members > 0
 }
 
 // appendRecord appends a record as one object. context is the members that its stream shares, or empty.

@@ -17,14 +17,15 @@ import (
 
 // learned is what the first records have shown.
 type learned struct {
-	line   string          // the path of the field with the line, if the table of names would take another; otherwise empty
-	labels map[string]bool // the paths of the fields that may name its origin
+	line    string          // the path of the field with the line, if the table of names would take another; otherwise empty
+	labels  map[string]bool // the paths of the fields that may name its origin
+	isTrace bool            // they have no text at all, so they wrap nothing
 }
 
 // NewParser returns a parser for a text that begins with some lines.
 func NewParser(head [][]byte, f Fields) *Parser {
 	c := censusOf(head, f)
-	p := &Parser{Fields: f}
+	p := &Parser{Fields: f, learned: learned{isTrace: c.isTrace}}
 	if f.Line == "" {
 		p.learned.line = c.lineField()
 	}
@@ -43,7 +44,9 @@ func (p *Parser) Fresh() *Parser { return &Parser{Fields: p.Fields, learned: p.l
 // census counts what the fields of some records hold.
 type census struct {
 	records int
-	lines   int // values that look like lines
+	lines   int  // values that look like lines
+	texts   int  // values that may be lines or messages
+	isTrace bool // the first records have none
 	fields  map[string]*column
 	paths   []string // in the order of their first values
 	origins map[string]bool
@@ -74,8 +77,10 @@ func censusOf(head [][]byte, f Fields) *census {
 			c.fields[string(p.path)], c.paths = col, append(c.paths, string(p.path))
 		}
 		col.present++
-		if f.Judge != nil && value[0] == '"' && bytes.IndexByte(value, ' ') >= 0 {
-			col.texts = append(col.texts, inside(value))
+		if value[0] == '"' && bytes.IndexByte(value, ' ') >= 0 {
+			col.texts, c.texts = append(col.texts, inside(value)), c.texts+1
+		} else if m.role == lineField || m.role == ownField || shape.Like(value, `"{`) {
+			c.texts++
 		}
 		switch text := inside(value); {
 		case value[0] != '"':
@@ -98,6 +103,10 @@ func censusOf(head [][]byte, f Fields) *census {
 			}
 		}
 		const enough = 16
+		if c.records == 2*enough && c.texts == 0 && f.Line == "" {
+			c.isTrace = true
+			break
+		}
 		if c.records == enough && c.lines == 0 && p.values[ownField] != nil && len(c.origins) == 1 && c.origins[""] && c.fields["level"] != nil {
 			break // a program's own JSON
 		}

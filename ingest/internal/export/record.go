@@ -17,6 +17,7 @@ import (
 // Record is one entry of an export. Its slices last until the next one is parsed, and each may be nil.
 type Record struct {
 	Line    []byte // as the program wrote it
+	Several bool   // another field has a log too
 	Partial bool   // it continues in the next record of the same channel
 	Time    []byte
 	Channel []byte // stdout or stderr
@@ -40,12 +41,13 @@ type Parser struct {
 	path     []byte
 	values   [roles][]byte // the best value of each role, as JSON
 	ranks    [roles]int
-	maker    bool   // some name is one that only collectors use
-	hclog    bool   // the program's own JSON is that of hclog
-	payload  []byte // the object in a field for structured lines
-	guess    []byte // a string that looks like a line, under a name that says nothing
-	text     []byte // holds Line
-	clock    []byte // holds Time
+	maker    bool     // some name is one that only collectors use
+	hclog    bool     // the program's own JSON is that of hclog
+	payload  []byte   // the object in a field for structured lines
+	guess    []byte   // a string that looks like a line, under a name that says nothing
+	logs     [][]byte // the strings that hold many lines
+	text     []byte   // holds Line
+	clock    []byte   // holds Time
 }
 
 const (
@@ -58,7 +60,7 @@ func (p *Parser) Parse(text []byte) bool {
 	if len(text) == 0 || text[0] != '{' {
 		return false
 	}
-	p.values, p.path, p.label = [roles][]byte{}, p.path[:0], p.label[:0]
+	p.values, p.path, p.label, p.logs = [roles][]byte{}, p.path[:0], p.label[:0], p.logs[:0]
 	p.maker, p.hclog, p.payload, p.guess = false, false, nil, nil
 	end := p.object(text, 0)
 	if !end.closed || len(skipSpace(end.rest)) > 0 {
@@ -73,6 +75,9 @@ func (p *Parser) Parse(text []byte) bool {
 	partial := string(inside(v[partialField]))
 	p.Partial = partial == "P" || partial == "true"
 	p.Record.Line = p.line()
+	p.Several = p.Fields.Line == "" && slices.ContainsFunc(p.logs, func(log []byte) bool {
+		return !bytes.Contains(p.Record.Line, bytes.TrimSpace(Unescaped(inside(log))))
+	})
 	return true
 }
 
@@ -146,6 +151,9 @@ func (p *Parser) meaningNow(path string) meaning {
 
 func (p *Parser) scalar(m meaning, value []byte, depth int) {
 	text := inside(value)
+	if isWholeLog(value) {
+		p.logs = append(p.logs, value)
+	}
 	switch {
 	case m.role == labelsField:
 		p.labels(text, depth+1)
@@ -173,6 +181,12 @@ func likeLine(text []byte) bool {
 		return slices.ContainsFunc(bytes.Split(later, []byte(`\n`)), shape.BeginsLine) // the whole output of a command
 	}
 	return shape.LogLine(text)
+}
+
+// isWholeLog reports whether a value of JSON is a string with many lines of a log.
+func isWholeLog(value []byte) bool {
+	const shortest, many = 512, 8
+	return len(value) > shortest && value[0] == '"' && bytes.Count(value, []byte(`\n`)) >= many && likeLine(inside(value))
 }
 
 // longestBanner is how much a server may print before its first line with a time.
@@ -349,6 +363,9 @@ func Fits(lines [][]byte, f Fields) bool { return NewParser(lines, f).Fits(lines
 
 // Fits is the function of that name for the lines from which the parser has learned.
 func (p *Parser) Fits(lines [][]byte) bool {
+	if p.learned.isTrace {
+		return false
+	}
 	const enough = 16
 	var in, out, bare int
 	for _, line := range lines {

@@ -25,6 +25,7 @@ type walker struct {
 
 	open    []level // the containers on the path that the reader is in
 	context []byte  // the members of those that say where records come from
+	key     []byte  // of the last member, as JSON
 	value   []byte
 	record  []byte
 	textAt  uint64          // the line of the field with the text in value; 0 if there is none
@@ -104,6 +105,10 @@ func (w *walker) enter() ([]byte, lines.Mark, error) {
 	if err := w.read(); err != nil || string(w.value) == "null" {
 		return nil, mark, err
 	}
+	if depth > 0 && w.path[depth-1] == eachServer && len(w.value) <= lines.Max {
+		w.record = slices.Concat([]byte(`{"@context":{"host":`), w.key, []byte(`},"line":`), w.value, []byte("}"))
+		return w.record, mark, nil
+	}
 	if !w.exported || c != '{' && c != '[' || len(w.value) > lines.Max {
 		return w.value, mark, nil
 	}
@@ -124,7 +129,7 @@ func (w *walker) member(wanted string) (onPath bool, err error) {
 		return false, fmt.Errorf("line %d is not valid JSON", w.in.Number+1)
 	}
 	w.in.Discard(1)
-	if key == wanted {
+	if w.key = appendQuoted(w.key[:0], []byte(key)); key == wanted || wanted == eachServer {
 		return true, nil
 	}
 	if err := w.read(); err != nil {

@@ -49,8 +49,9 @@ func cutCRI(l *Line) (channel []byte, partial, ok bool) {
 
 // Why a record is no line.
 const (
-	whyNoLine = "record without a log line"
-	WhyBroken = "a record of the export is cut off or malformed"
+	whyNoLine  = "record without a log line"
+	whySeveral = "several fields of the record hold logs; name one with --line-field"
+	WhyBroken  = "a record of the export is cut off or malformed"
 )
 
 // records is a JSON object around each line, from Docker's json-file, journalctl -o json, a collector or an export.
@@ -68,6 +69,10 @@ var records = kind{name: "JSON records of log lines", detect: func(head [][]byte
 			}
 			if !p.Parse(l.Text) {
 				l.Aside, l.Broken = WhyBroken, true
+				return true
+			}
+			if p.Several {
+				l.Aside, l.Broken = whySeveral, true
 				return true
 			}
 			l.take(&p.Record)

@@ -61,6 +61,8 @@ type Fields = export.Fields
 type Form struct {
 	kinds []*kind
 	makes []func(*Stack) layer
+
+	MorePrefixes bool // [Detect] has stopped at a prefix
 }
 
 // Seen is how many lines decide on a form.
@@ -78,6 +80,7 @@ func Detect(head [][]byte, fields export.Fields, prefixes bool) (f Form) {
 		}
 		k, make := firstKind(plain, fields)
 		if k == nil || k.prefix && !prefixes {
+			f.MorePrefixes = k != nil
 			break
 		}
 		f.kinds, f.makes = append(f.kinds, k), append(f.makes, make)
