@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/internal/inputtest"
+	"github.com/tracecheck/tracecheck/story"
 )
 
 const wipedVoter = "../samples/kraft/4.4-wiped-disk/nodes"
@@ -81,4 +83,40 @@ func TestNodesOfReplicas(t *testing.T) {
 		files = append(files, inputtest.File{Name: folder + "cockroach.log", Text: text}, inputtest.File{Name: folder + "cockroach-pebble.log", Text: engine})
 	}
 	assert.Equal(t, "violation I01", checkFiles(t, files).says)
+}
+
+// incidentsOf checks some files as one trace, and returns the kinds of its incidents.
+func incidentsOf(t *testing.T, files []inputtest.File) (kinds []story.IncidentKind) {
+	folder := t.TempDir()
+	require.NoError(t, inputtest.Save(folder, files))
+	reports, err := Files([]string{folder}, Options{})
+	require.NoError(t, err)
+	require.Len(t, reports, 1)
+	for _, i := range reports[0].Story.Incidents {
+		kinds = append(kinds, i.Kind)
+	}
+	return kinds
+}
+
+// TestPiecesInAnotherOrder: after `cat n1.log n1.log.1` each term seems to fall, and no disk is to blame.
+func TestPiecesInAnotherOrder(t *testing.T) {
+	files := logsIn(t, "../samples/etcd-server/3.7-mixed/trace")
+	for i, f := range files {
+		middle := len(f.Text)/2 + bytes.IndexByte(f.Text[len(f.Text)/2:], '\n') + 1
+		files[i].Text = slices.Concat(f.Text[middle:], f.Text[:middle])
+	}
+	assert.Empty(t, incidentsOf(t, files))
+}
+
+// TestFirstStartWithAWrongClock: Nomad's logs share too few events to measure a clock. The leader then seems to reach a server
+// before its first start.
+func TestFirstStartWithAWrongClock(t *testing.T) {
+	files := logsIn(t, "../samples/hashicorp/nomad-1.11-mixed/trace")
+	for server := range files {
+		for _, ahead := range []time.Duration{7 * time.Second, 37 * time.Second, -365 * 24 * time.Hour} {
+			kinds := incidentsOf(t, inputtest.ClockOff(server, ahead).Write(slices.Clone(files)))
+			assert.NotContains(t, kinds, story.Suspected, "clock %d is %s ahead", server, ahead)
+			assert.NotContains(t, kinds, story.Wiped, "clock %d is %s ahead", server, ahead)
+		}
+	}
 }

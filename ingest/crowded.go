@@ -6,26 +6,59 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/internal/shape"
 )
 
-// HoldsSeveral reports whether a line of text seems to be several lines of a log. It does if a tab stands before a second
-// line that begins like the first, or if it is very long and has times all over.
+// HoldsSeveral reports whether a line of text seems to be several lines of a log: they stand side by side, or their ends
+// were lost or escaped. That is so if a whole line with a message is followed by another that begins with the same day, or
+// if the line is very long and has times all over.
 func HoldsSeveral(line []byte) bool {
-	const (
-		alike           = len("2026-03-01")
-		long, usualLine = 8 << 10, 1 << 10
-	)
-	if shape.BeginsLine(line) && len(line) > alike && bytes.IndexByte(line, '\t') >= 0 {
-		if _, next, found := bytes.Cut(line, append([]byte{'\t'}, line[:alike]...)); found && shape.HasClock(next) {
+	const long, usualLine = 8 << 10, 1 << 10
+	if len(line) >= long {
+		return countClocks(line)*usualLine >= len(line)
+	}
+	if shape.Object(line) { // its fields may have times, and so may a stack trace
+		return bytes.Contains(line, []byte("}\t{\"")) || bytes.Contains(line, []byte("│{\""))
+	}
+	const day, shortestMessage = len("2026-03-01"), 48
+	first := -1 // where the first line begins
+	for at := range line {
+		switch {
+		case at > 0 && !endsLine(line[:at]) || line[at] == ' ' || !shape.BeginsLine(line[at:]):
+		case first < 0:
+			first = at
+		case at-first >= shortestMessage && bytes.HasPrefix(line[at:], line[first:first+day]) && hasLevel(line[first:at]) && hasLevel(line[at:]):
 			return true
 		}
 	}
-	if len(line) < long {
-		return false
+	return false
+}
+
+// endsLine reports whether a text ends as a column or an escaped line does.
+func endsLine(text []byte) bool {
+	switch text[len(text)-1] {
+	case '\t', '|', '"':
+		return true
+	case ' ':
+		return bytes.HasSuffix(text, []byte("  ")) || bytes.HasSuffix(text, []byte("| ")) || bytes.HasSuffix(text, []byte("│ "))
 	}
-	times := 0
-	for at := range line {
-		if line[at] == ':' && at >= 2 && shape.Like(line[at-2:], "00:00:00") {
-			times++
+	return bytes.HasSuffix(text, []byte(`\n`)) || bytes.HasSuffix(text, []byte("│"))
+}
+
+// hasLevel reports whether a line has a level soon after its time, as a word or as one letter.
+func hasLevel(line []byte) bool {
+	const soon = 64
+	start := bytes.ToLower(line[:min(len(line), soon)])
+	for _, level := range append([]string{"notice", "[inf]", "[wrn]", "[err]", " i | ", " w | ", " n | "}, levels...) {
+		if bytes.Contains(start, []byte(level)) {
+			return true
 		}
 	}
-	return times*usualLine >= len(line)
+	return false
+}
+
+func countClocks(text []byte) (n int) {
+	for at := 2; at < len(text); at++ {
+		if text[at] == ':' && shape.Like(text[at-2:], "00:00:00") {
+			n++
+		}
+	}
+	return n
 }

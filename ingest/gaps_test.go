@@ -21,3 +21,13 @@ func TestMarksGap(t *testing.T) {
 		assert.False(t, MarksGap([]byte(line)), line)
 	}
 }
+
+func TestHoldsSeveral(t *testing.T) {
+	const line = "2026-03-01T10:00:00.000Z [INFO]  raft: entering follower state"
+	for _, between := range []string{"\t", "   │ ", `\r\n`} {
+		assert.True(t, HoldsSeveral([]byte(line+between+line)), between)
+	}
+	for _, text := range []string{line, "| 2026-03-01T10:00:00Z | a host with a very long name | " + line, line + " since 2026-03-01T09:00:00Z"} {
+		assert.False(t, HoldsSeveral([]byte(text)), text)
+	}
+}

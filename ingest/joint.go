@@ -40,10 +40,7 @@ func (j *Joint) Deal(r io.Reader, take func(Dealt) error) error {
 		line, err := in.ReadBytes('\n')
 		if len(line) > 0 {
 			l := stack.Peel(bytes.TrimRight(line, "\r\n"))
-			name, beside := originOf(stack.Origin()).names()
-			if beside != "" {
-				name += "/" + beside
-			}
+			name := originOf(stack.Origin()).fullName()
 			for text := range bytes.SplitSeq(stack.Timed(l), []byte("\n")) {
 				if l.Aside != "" {
 					break

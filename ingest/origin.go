@@ -48,6 +48,15 @@ func (o Origin) names() (name, beside string) {
 	return name, strings.Join(slices.DeleteFunc(others, func(s string) bool { return s == "" }), "/")
 }
 
+// fullName is a name that differs for the logs of one server, if their origins tell them apart.
+func (o Origin) fullName() string {
+	name, beside := o.names()
+	if beside != "" {
+		name += "/" + beside
+	}
+	return name
+}
+
 // NameParts gives each part the shortest unique name: the pod or host, plus the container or program if needed. short
 // also removes what all names share, so raft-n1-1 and raft-n2-1 become n1 and n2.
 func NameParts(parts []*Part, short bool) {

@@ -146,6 +146,14 @@ func (s *Source) Joined() bool {
 	return s.form.Places(s.headLines(wrap.Seen))
 }
 
+// OriginName names where the last line comes from, as its record says. It is empty if the lines are not wrapped.
+func (s *Source) OriginName() string {
+	if s.stack == nil {
+		return ""
+	}
+	return originOf(s.stack.Origin()).fullName()
+}
+
 // Cause says why no log lines can be taken from a text that seems to be an export. Otherwise it is empty.
 func (s *Source) Cause() string {
 	s.settle()

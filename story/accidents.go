@@ -18,6 +18,9 @@ func (q *analysis) accidents(s *server) {
 		empty, asMember := l.find(foundNoData), l.find(foundNoDataAsMember)
 		if own == nil && l.start != nil && cmp.Or(empty, asMember) != nil {
 			had = q.seenBefore(s, since, l.start)
+			if had != nil && k == 1 && q.order(had, l.start) == Inferred && q.mayBeFirstStart(s, had, all[1:]) {
+				had = nil
+			}
 		}
 		if had != nil && l.start != nil && had.Time > l.start.Time+int64(clockSlack) { // the file has its lines in another order
 			had = nil
@@ -25,10 +28,13 @@ func (q *analysis) accidents(s *server) {
 		if q.groups > 1 { // an old copy also lacks the groups that were made after it
 			asMember = nil
 		}
+		if q.concatenated && l.start != nil && l.start.kind == started { // the process may be that of the next log
+			had = nil
+		}
 		switch {
 		case asMember != nil:
 			q.relapse(s, l, q.wiped(s, asMember, had, Stated))
-		case empty != nil && had != nil && l.start != nil && !s.removedBefore(l.start) && !q.newMember(s, had, empty):
+		case empty != nil && had != nil && l.start != nil && !q.removedBefore(s, l.start) && !q.newMember(s, had, empty):
 			q.relapse(s, l, q.wiped(s, empty, had, q.order(had, l.start)))
 		case empty == nil && l.start != nil && l.find(wasRestored) == nil:
 			q.relapse(s, l, q.oldCopy(s, all[k-1], l))
@@ -54,6 +60,20 @@ func (q *analysis) seenBefore(s *server, since int64, start *event) *event {
 	return seen[k]
 }
 
+// mayBeFirstStart reports whether a clock that is off explains why another log has a server take part before the empty start
+// with which its own log begins. lives are those in its own log. A server that loses its data is missed in between, while
+// the other log goes on. And a log that has outlasted restarts would have the life before too, if the other log reaches back
+// to the founding of the cluster.
+func (q *analysis) mayBeFirstStart(s *server, had *event, lives []*life) bool {
+	start := lives[0].start.Time
+	if s.missed(had.Time, start+int64(clockSlack)) == nil || had.log.log != "" && had.log.last.Time < start {
+		return true
+	}
+	witness := had.by.split()
+	sawFounding := len(witness) > 1 && witness[1].find(foundNoData) != nil && witness[1].start.Time <= had.Time
+	return len(lives) > 1 && sawFounding
+}
+
 // tookPart returns a line of a life that only a server with a term or a leader writes, or nil.
 func (l *life) tookPart() *event {
 	k := slices.IndexFunc(l.events, func(e *event) bool {
@@ -65,9 +85,13 @@ func (l *life) tookPart() *event {
 	return l.events[k]
 }
 
-// removedBefore reports whether a server was no member when it started. It is then meant to start empty.
-func (s *server) removedBefore(start *event) bool {
+// removedBefore reports whether a server was no member when it started. It is then meant to start empty. If the clocks
+// disagree, any removal may have come before the start.
+func (q *analysis) removedBefore(s *server, start *event) bool {
 	changes := s.members.between(start.proof.Time-int64(joining), start.Time)
+	if q.skewed {
+		changes = s.members
+	}
 	return slices.ContainsFunc(changes, func(e *event) bool { return e.kind == removed })
 }
 

@@ -21,9 +21,11 @@ type analysis struct {
 	end         int64         // the time of the last line
 	excerpt     bool          // there is one log, and it does not go on
 
-	system     advice.System
-	clockError func(log string) (int64, bool) // see [Watch.ClockError]
-	clockSince func(log string) int64         // see [Watch.ClockSince]
+	system       advice.System
+	skewed       bool                           // the clocks of the logs disagree
+	concatenated bool                           // the only file has one log after the other
+	clockError   func(log string) (int64, bool) // see [Watch.ClockError]
+	clockSince   func(log string) int64         // see [Watch.ClockSince]
 
 	incidents []*Incident
 	outages   []Outage
@@ -96,6 +98,7 @@ func (all events) first() *event {
 // analyse finds the incidents so far. If the clocks are skewed, it compares no times of different logs.
 func (w *Watch) analyse(skewed bool) *analysis {
 	q := &analysis{word: "term", named: make(map[string]*server), excerpt: !w.Merged && !w.Endless}
+	q.skewed, q.concatenated = skewed, w.Concatenated
 	q.system, q.clockError, q.clockSince = w.system(), w.ClockError, w.ClockSince
 	if w.group != nil && w.group.Protocol != nil {
 		q.word = "epoch"

@@ -166,7 +166,8 @@ const findOldData = "find out whether the old data folder still exists, for exam
 // newMember reports whether a server that starts empty is added to a generation which began after it last took part.
 func (q *analysis) newMember(s *server, had, empty *event) bool {
 	return slices.ContainsFunc(q.incidents, func(i *Incident) bool {
-		if !i.newGeneration || i.Server == s.name || i.From.Time > empty.Time+int64(clockSlack) || had != nil && had.Time > i.From.Time {
+		inBetween := i.From.Time <= empty.Time+int64(clockSlack) && (had == nil || had.Time <= i.From.Time)
+		if !i.newGeneration || i.Server == s.name || !inBetween && !q.skewed {
 			return false
 		}
 		return slices.ContainsFunc(s.members.after(i.From.Time), func(e *event) bool { return e.kind == added && !e.replayed() })

@@ -10,12 +10,13 @@ import (
 // Story returns the story so far. mixed says that the trace proves nothing, and
 // skewed that the clocks of the servers disagree.
 func (w *Watch) Story(mixed, skewed bool) *Story {
+	mixed = mixed || w.Disordered
 	s := w.story(mixed, skewed)
 	if w.Printed && !mixed {
 		s.explain(w.analyse(skewed))
 		s.renamings = w.renamings()
 		s.chooseNextStep()
-	} else if w.Printed && w.Merged {
+	} else if w.Printed && w.Merged && !w.Disordered {
 		q := w.analyse(true)
 		s.Rebuilt = q.allWiped()
 		s.Incidents = q.rebuilt()

@@ -36,6 +36,12 @@ type Watch struct {
 	// Apart: logs that may be of the same cluster are checked separately, for example because two of them have one id.
 	Apart bool
 
+	// Disordered: the order of the lines of some log does not show what happened first, so they show no incident.
+	Disordered bool
+
+	// Concatenated: the only file has the logs of several servers one after the other, so a start may begin the next log.
+	Concatenated bool
+
 	// Printed: these are ordinary logs of processes. Only those can show incidents.
 	Printed bool
 	// Log names the log of the current line, if the logs are Merged.

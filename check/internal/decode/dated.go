@@ -24,7 +24,8 @@ type Dated struct {
 	byTime bool     // only their times put the lines of several servers in order
 	back   spec.Ref // the first line whose time goes back so far that a fault may be hidden; 0 if there is none
 	first  int64    // the time of the first line that had one; 0 if that is not known
-	again  bool     // at back, time returns to the first half of the log
+	again  bool     // time has returned to the first half of the log, or before it
+	blocks bool     // see [Dated.InBlocks]
 
 	// The logs of servers in rising time zones may be joined without time going back.
 	handover spec.Ref // the first line of a server that begins well after all lines before it; 0 if there is none
@@ -51,9 +52,12 @@ func (d *Dated) see(rec *ingest.Record, a *spec.Action) {
 	if !ok && d.always || ok && (stamp.Time < d.at || d.ties.shuffled(rec.Data, stamp, a)) || rec.Flaws&ingest.Unplaced != 0 {
 		a.Flags |= spec.Undated
 	}
-	if ok && d.back == 0 && (stamp.Time < d.at-SetBack || d.byTime && stamp.Time < d.all-SetBack) {
-		d.back, d.again = rec.Ref, d.first != 0 && stamp.Time-d.first < d.all-stamp.Time
+	if ok && stamp.Time < d.at-SetBack {
+		d.goBack(rec, stamp)
+	} else if ok && d.byTime && stamp.Time < d.all-SetBack {
+		d.back = cmp.Or(d.back, rec.Ref)
 	}
+	d.blocks = d.blocks || ok && d.at == 0 && d.all != 0 && max(stamp.Time-d.all, d.all-stamp.Time) > SameMoment
 	d.first = cmp.Or(d.first, stamp.Time)
 	if d.byTime && d.at == 0 && d.all != 0 && d.handover == 0 && stamp.Time > d.all+SameMoment {
 		d.handover = rec.Ref
@@ -68,10 +72,20 @@ func (d *Dated) seeStart(rec *ingest.Record) {
 	var stamps ingest.Stamps
 	stamp, ok := stamps.Logged(rec)
 	sameForm := stamp.HasYear() == ingest.Stamp{Time: d.all}.HasYear()
-	if ok && sameForm && rec.Time == 0 && d.back == 0 && stamp.Time < d.all-SetBack-stamp.Grain {
-		d.back = rec.Ref
+	if ok && sameForm && rec.Time == 0 && stamp.Time < d.all-SetBack-stamp.Grain {
+		d.goBack(rec, stamp)
 	}
 }
+
+// goBack notes a line whose time is well before an earlier one of its server.
+func (d *Dated) goBack(rec *ingest.Record, stamp ingest.Stamp) {
+	d.back = cmp.Or(d.back, rec.Ref)
+	d.again = d.again || d.first != 0 && stamp.Time-d.first < d.all-stamp.Time
+}
+
+// InBlocks reports whether the first step of some server is far from the steps before it, as if its log began there. d may
+// be nil.
+func (d *Dated) InBlocks() bool { return d != nil && d.blocks }
 
 // flaws keeps a log from passing if its time went back. d may be nil.
 func (d *Dated) flaws() []spec.Breach {

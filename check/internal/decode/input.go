@@ -64,12 +64,6 @@ func (s *Stream) Span(_ spec.Ref, line []byte, f spec.Field) (start, end int) {
 
 func (s *Stream) Flaws() []spec.Breach { return s.Dated.flaws() }
 
-// Ambiguous reports whether the stream seems to be several logs, one after the other, whose lines do not say who wrote them.
-func (s *Stream) Ambiguous() bool {
-	_, nameless := s.Inner.(adapters.Member)
-	return nameless && s.Dated != nil && s.Dated.again
-}
-
 func (s *Stream) SkipQuiet() { s.SkimEvery(0) }
 
 func (s *Stream) SkimEvery(every time.Duration) {

@@ -104,12 +104,21 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 		a.Flags |= spec.SameLine
 	}
 	out = l.listen(rec, a, out)
+	if kind := a.Note.Kind; l.resent != nil && (kind == spec.ProcessStarts || kind == spec.ShutsDown) {
+		l.resent.seeLife()
+	}
 	if out.Verdict == adapters.Checked || out.Why == adapters.WhyAlarm || a.Note.Kind != spec.NoNote {
 		l.warnings.Explained(rec.Data, a.Note.Kind == spec.ProcessStarts)
 	} else {
 		l.warnings.See(rec.Data, rec.Ref)
 	}
 	return l.judge(rec, a, out)
+}
+
+// Disordered reports whether the order of the lines says nothing about what happened first: pieces were joined in another order,
+// or they overlap and a start or a stop may be there twice.
+func (l *Decoder) Disordered() bool {
+	return l.Dated != nil && l.Dated.again || l.resent != nil && l.resent.unsure
 }
 
 // Warnings returns the warnings and errors of the log that were no step, alarm or trouble.

@@ -15,7 +15,15 @@ type resent struct {
 	latest      int64 // the time of the last new line
 	newest      int64 // the highest time so far; a later line is no copy
 	copies      int   // how many lines in a row were equal to earlier ones
+
+	// A line without a time cannot be told from a copy, except by the lines that follow it.
+	undated bool // the last line had no time
+	life    bool // a start or a stop is among the lines without a time since the last one that had one
+	unsure  bool // a copy has followed such a line
 }
+
+// seeLife notes that the last line was a start or a stop.
+func (r *resent) seeLife() { r.life = r.life || r.undated }
 
 // remembered is how many lines are remembered at least.
 const remembered = 1 << 14
@@ -34,14 +42,17 @@ const (
 
 func (r *resent) see(line []byte) likeness {
 	stamp, dated := r.stamps.Read(line)
-	if !dated {
+	if r.undated = !dated; r.undated {
 		return newLine
 	}
+	afterLife := r.life
+	r.life = false
 	hash := maphash.Bytes(lineSeed, line)
 	if stamp.Time <= r.newest && (r.seen[hash] || r.older[hash]) {
 		r.copies++
 		switch {
 		case r.copies > 2, stamp.Time+max(stamp.Grain, raceTime) <= r.latest:
+			r.unsure = r.unsure || afterLife
 			return sentAgain
 		case stamp.Grain < int64(time.Second):
 			return sameInstant

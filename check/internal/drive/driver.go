@@ -400,11 +400,13 @@ func (d *Driver) Finish() error {
 	}
 	r.Place = d.trace.Place
 	if d.story != nil {
-		jumbled := r.Summary.Jumbled
 		if s, ok := d.trace.Input.(*decode.Stream); ok {
-			d.story.Joined, jumbled = s.Dated.Concatenated(), jumbled || s.Ambiguous()
+			d.story.Joined, d.story.Concatenated = s.Dated.Concatenated(), s.Dated.InBlocks()
 		}
-		r.Story = d.story.Story(jumbled, d.clock.skewed() || r.Summary.Mixed)
+		if logs, ok := d.trace.Input.(interface{ Disordered() bool }); ok {
+			d.story.Disordered = logs.Disordered()
+		}
+		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed() || r.Summary.Mixed)
 		if d.live != nil {
 			d.live.publisher.Remind(r.Story)
 		}

@@ -64,6 +64,13 @@ func (o *Options) Look(in ingest.File) File {
 	f.document = src.Document()
 	head := src.Head(headLines)
 	f.empty, f.Binary, f.undated, f.IsReport = len(head) == 0, decode.Binary(head), !anyDated(head), isReport(head)
+	if line := crowdedLine(head); line > 0 && o.Adapter == nil && o.Fields.Line == "" && !f.IsReport {
+		if a := new(decode.Detector).See(head); a != nil && decode.Ordinary(a) && !inBatches(head) {
+			f.adapter = a
+			f.err = decode.AsUnknown(fmt.Errorf("%s:%d: several lines of a log stand in this one, and only one would be read; give each a line of its own", f.Path, line))
+			return f
+		}
+	}
 	if o.maySplit(src) {
 		o.split(&f, in)
 	}
@@ -78,15 +85,10 @@ func (o *Options) Look(in ingest.File) File {
 // lookAtLines finds the adapter of a file whose first lines do not show several logs, and then looks for them again.
 func (o *Options) lookAtLines(f *File, src *ingest.Source) {
 	batched := src.Form() == "" && inBatches(src.Head(decode.SniffLines))
-	crowded := crowdedLine(src.Head(decode.SniffLines))
 	var preamble decode.Passed
 	f.adapter, preamble = decode.Recognise(src, o.Adapter)
 	if batched && f.adapter != nil && o.Adapter == nil && decode.Ordinary(f.adapter) { // it would read one record of each line
 		f.err = decode.AsUnknown(fmt.Errorf("%s:1: this is JSON with many records on a line, and no known field has a log line; name the fields with --line-field and --host-field", f.Path))
-		return
-	}
-	if crowded > 0 && f.adapter != nil && o.Adapter == nil && decode.Ordinary(f.adapter) {
-		f.err = decode.AsUnknown(fmt.Errorf("%s:%d: several lines of a log stand in this one, and only one would be read; give each a line of its own", f.Path, crowded))
 		return
 	}
 	f.Foreign = f.adapter == nil && src.Err() == nil
@@ -127,16 +129,16 @@ func inBatches(lines [][]byte) bool {
 	return len(lines) > 0 && len(lines[0]) > 0 && !slices.ContainsFunc(lines, single)
 }
 
-// crowdedLine returns the number of the first line that holds several lines of a log, if most of the text is in such lines.
+// crowdedLine returns the number of the first line that holds several lines of a log, if a quarter of the text is in such lines.
 // That happens when line ends are lost or escaped, or when logs are pasted side by side. Otherwise it returns 0.
 func crowdedLine(head [][]byte) (first int) {
 	var crowded, all int
-	for i, line := range head {
+	for i, line := range head[:min(len(head), decode.SniffLines)] {
 		if all += len(line); ingest.HoldsSeveral(line) {
 			first, crowded = cmp.Or(first, i+1), crowded+len(line)
 		}
 	}
-	if 4*crowded < 3*all {
+	if 4*crowded < all {
 		return 0
 	}
 	return first

@@ -24,7 +24,18 @@ func (o *Options) sections(f File, src *ingest.Source) []*ingest.Part {
 	if o.Separate || len(o.Servers) > 0 || !decode.Ordinary(f.adapter) {
 		return nil
 	}
-	starts := sectionStarts(f, src)
+	found := boundariesOf(f, src)
+	if found == nil {
+		return nil
+	}
+	if parts := o.cutAt(f, found.Starts(true)); parts != nil || decode.MergedByTime(f.adapter) {
+		return parts
+	}
+	return o.cutAt(f, found.Starts(false)) // where one server's lines end, another may have replaced it in the same log
+}
+
+// cutAt returns the sections between some boundaries, without the copies. It returns nil unless they are one cluster.
+func (o *Options) cutAt(f File, starts []roster.Boundary) []*ingest.Part {
 	logs := sectionLogs(f, starts)
 	if logs == nil {
 		return nil
@@ -66,17 +77,17 @@ func (o *Options) sections(f File, src *ingest.Source) []*ingest.Part {
 	return parts
 }
 
-// sectionStarts returns where each section of a file begins, or nil if it is one log.
-func sectionStarts(f File, src *ingest.Source) []roster.Boundary {
+// boundariesOf searches a file for boundaries, if a sample of its lines has one. Otherwise it returns nil.
+func boundariesOf(f File, src *ingest.Source) *roster.Boundaries {
 	head := src.Head(decode.SniffLines)
-	sample := roster.NewBoundaries(f.adapter, head)
+	sample := roster.NewBoundaries(f.adapter, head, decode.MergedByTime(f.adapter))
 	for i, line := range src.Sample() {
 		sample.See(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))})
 	}
-	if sample.Starts() == nil && !src.Backwards() {
+	if sample.Starts(true) == nil && !src.Backwards() {
 		return nil
 	}
-	all := roster.NewBoundaries(f.adapter, head)
+	all := roster.NewBoundaries(f.adapter, head, true)
 	var rec ingest.Record
 	for all.Count() < maxSections && src.Next(&rec) {
 		all.See(&rec)
@@ -84,7 +95,7 @@ func sectionStarts(f File, src *ingest.Source) []roster.Boundary {
 	if all.Count() >= maxSections {
 		return nil
 	}
-	return all.Starts()
+	return all
 }
 
 // sectionLogs divides a file and surveys its sections. It returns nil if that fails, or cannot lead to a cluster.

@@ -196,7 +196,7 @@ func (o *outcome) String() string {
 	return fmt.Sprint(slices.Compact(text), o.accidents(), o.notes)
 }
 
-// accidents counts the incidents after which data may be gone, by their kinds.
+// accidents counts the servers with an incident after which data may be gone, by the kinds of those.
 func (o *outcome) accidents() map[string]int {
 	kinds := map[string]int{}
 	for _, r := range o.reports {
@@ -205,7 +205,7 @@ func (o *outcome) accidents() map[string]int {
 		}
 		for _, i := range r.Story.Incidents {
 			if i.Kind.Accident() {
-				kinds[string(i.Kind)]++
+				kinds[string(i.Kind)] += 1 + len(i.With)
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package live
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 	"os"
@@ -152,8 +153,16 @@ func (r *reading) lines(src *ingest.Source) {
 	next := func() bool { return src.Next(&rec) && r.ctx.Err() == nil } // an interrupt may have cut the line
 	joint := r.joint(src)
 	if joint == nil {
+		isExport, first := r.split && src.Joined(), ""
 		for next() {
-			r.add("", rec, src.Passed())
+			prefix := ""
+			if isExport { // the first origin may remain the only one, so it is called after the file
+				first = cmp.Or(first, src.OriginName())
+				if name := src.OriginName(); name != first {
+					prefix = name
+				}
+			}
+			r.add(prefix, rec, src.Passed())
 		}
 		return
 	}

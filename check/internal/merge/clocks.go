@@ -109,3 +109,8 @@ func (c *Merge) contradictions() (flaws []spec.Breach) {
 	}
 	return flaws
 }
+
+// Disordered reports whether one of the logs is; see [decode.Decoder.Disordered].
+func (c *Merge) Disordered() bool {
+	return slices.ContainsFunc(c.members, func(m *member) bool { return m.Stream != nil && m.Disordered() })
+}

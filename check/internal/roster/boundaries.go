@@ -11,8 +11,8 @@ import (
 )
 
 // Boundaries finds the records where one log of a file ends and the next begins. Usually time goes back there. It does not
-// if the next server is in a later time zone. That hides faults where only their times put the lines of several
-// servers in order, so there a boundary is also where one server's lines end for good. In a file that has a boundary, the
+// if the next server is in a later time zone. So a boundary is also where one server's lines end
+// for good. In a file that has a boundary, the
 // prompt of a shell is one too.
 type Boundaries struct {
 	stamps  ingest.Stamps
@@ -53,10 +53,10 @@ const (
 // prompt matches "$ cat n1.log", "ops@n1:~$ cat app.log" and "[root@n1 ~]# cat app.log".
 var prompt = lazy.MustCompile(`^(?:\$|\[?[\w.-]+@[\w.-]+[^$#%]*[$#%]) \S`)
 
-// NewBoundaries begins the search in a file with these first lines.
-func NewBoundaries(adapter *decode.Choice, head [][]byte) *Boundaries {
+// NewBoundaries begins the search in a file with these first lines. byWriters says to decode the lines, which is slow.
+func NewBoundaries(adapter *decode.Choice, head [][]byte, byWriters bool) *Boundaries {
 	s := &Boundaries{}
-	if decode.MergedByTime(adapter) {
+	if byWriters {
 		survey := newSurvey(adapter, head)
 		s.survey = &survey
 	}
@@ -122,12 +122,16 @@ func (s *Boundaries) seeWriter(rec *ingest.Record) {
 	s.steps, s.pause = s.survey.steps, 0
 }
 
-// Starts returns where each log begins, or nil if the file is one log.
-func (s *Boundaries) Starts() []Boundary {
-	if len(s.back)+len(s.turns) == 0 {
+// Starts returns where each log begins, or nil if the file is one log. byWriters adds those where only the server changes.
+func (s *Boundaries) Starts(byWriters bool) []Boundary {
+	all := s.back
+	if byWriters {
+		all = slices.Concat(all, s.turns)
+	}
+	if len(all) == 0 {
 		return nil
 	}
-	all := slices.Concat([]Boundary{s.first}, s.back, s.prompts, s.turns)
+	all = slices.Concat([]Boundary{s.first}, all, s.prompts)
 	slices.SortStableFunc(all, func(a, b Boundary) int { return a.Record - b.Record })
 	return slices.CompactFunc(all, func(a, b Boundary) bool { return a.Record == b.Record })
 }

@@ -71,7 +71,7 @@ func (l pair) estimate() estimate {
 		if l.repeats || best.couldBeDelay() {
 			needed = max(needed, 3)
 		}
-		zeroHolds := zero.moments > best.moments || p.sharp && zero.moments > 0 && 2*zero.moments >= best.moments
+		zeroHolds := zero.moments > best.moments || p.sharp && !l.repeats && zero.moments > 0 && 2*zero.moments >= best.moments
 		if l.strict && !p.sharp && zero.moments < p.moments && l.disputed() {
 			zeroHolds = false
 		}

@@ -98,9 +98,10 @@ func FoldingOf(head [][]byte) *Folding {
 	return f
 }
 
-// continues reports whether a row may be the rest of a line. A stack trace is indented with tabs.
+// continues reports whether a row may be the rest of a line. A stack trace is indented with tabs, and the notices of
+// some programs have no time.
 func (f *Folding) continues(row []byte) bool {
-	if len(row) == 0 || row[0] == '\t' || startOf(row) == f.begins {
+	if len(row) == 0 || row[0] == '\t' || startOf(row) == f.begins || shape.Like(row, "==> ") || shape.Like(row, "panic: ") {
 		return false
 	}
 	return !shape.Object(row) || !json.Valid(row) // a line of JSON may begin with any key
