@@ -3,6 +3,7 @@ package story_test
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -87,10 +88,14 @@ func TestWipeNeedsClocks(t *testing.T) {
 			w.Hear(&spec.Action{Ref: line, Server: by, Note: note}, g)
 		}
 		hear(n1, 0, spec.Note{Kind: spec.Replicates, Peer: n2})
-		hear(n2, time.Minute, spec.Note{Kind: spec.ProcessStarts, Text: "Consul"})
+		hear(n1, 58*time.Second, spec.Note{Kind: spec.CannotReach, Peer: n2})
+		hear(n2, 2*time.Second, spec.Note{Kind: spec.ProcessStarts, Text: "Consul"})
 		hear(n2, time.Second, spec.Note{Kind: spec.FindsNoData})
+		hear(n1, time.Second, spec.Note{Kind: spec.Replicates, Peer: n2})
 
-		incidents := w.Story(false, false).Incidents
+		incidents := slices.DeleteFunc(w.Story(false, false).Incidents, func(i *story.Incident) bool {
+			return i.Kind != story.Wiped && i.Kind != story.Suspected // the others are about the time that n2 was away
+		})
 		require.Len(t, incidents, 1, name)
 		require.Equal(t, c.want, incidents[0].Kind, name)
 		require.Equal(t, c.want == story.Wiped, incidents[0].NextChanges, name)

@@ -29,7 +29,8 @@ type Dated struct {
 
 	// The logs of servers in rising time zones may be joined without time going back.
 	handover spec.Ref // the first line of a server that begins well after all lines before it; 0 if there is none
-	mixed    bool     // a server has written again after another
+	handedAt int64    // its time; 0 if that is not known
+	mixed    bool     // a server from before any handover has written again after another
 }
 
 // writer is a server of a group.
@@ -40,12 +41,13 @@ type writer struct {
 
 // see marks an action whose line has no time, or an earlier one than a line before it.
 func (d *Dated) see(rec *ingest.Record, a *spec.Action) {
+	sameGroup := a.Group == d.last.group
 	if w := (writer{a.Group, a.Server}); w != d.last {
 		if d.newest == nil {
 			d.newest = make(map[writer]int64)
 		}
 		d.newest[d.last] = d.at
-		d.mixed = d.mixed || d.newest[w] != 0
+		d.mixed = d.mixed || d.newest[w] != 0 && (d.handedAt == 0 || d.newest[w] < d.handedAt)
 		d.last, d.at = w, d.newest[w]
 	}
 	stamp, ok := d.stamps.Of(rec)
@@ -57,10 +59,10 @@ func (d *Dated) see(rec *ingest.Record, a *spec.Action) {
 	} else if ok && d.byTime && stamp.Time < d.all-SetBack {
 		d.back = cmp.Or(d.back, rec.Ref)
 	}
-	d.blocks = d.blocks || ok && d.at == 0 && d.all != 0 && max(stamp.Time-d.all, d.all-stamp.Time) > SameMoment
+	d.blocks = d.blocks || ok && sameGroup && d.at == 0 && d.all != 0 && max(stamp.Time-d.all, d.all-stamp.Time) > SameMoment
 	d.first = cmp.Or(d.first, stamp.Time)
 	if d.byTime && d.at == 0 && d.all != 0 && d.handover == 0 && stamp.Time > d.all+SameMoment {
-		d.handover = rec.Ref
+		d.handover, d.handedAt = rec.Ref, stamp.Time
 	}
 	d.joined = d.joined || ok && stamp.Time < d.all && stamp.Time >= d.at
 	d.at, d.all = max(d.at, stamp.Time), max(d.all, stamp.Time)

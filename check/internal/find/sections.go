@@ -60,7 +60,7 @@ func (o *Options) cutAt(f File, starts []roster.Boundary) []*ingest.Part {
 		if slices.Contains(r.Copies, l) {
 			continue
 		}
-		if !l.NamesItself() && named[i].Name == "" && len(r.Clusters[0].Servers) > 1 {
+		if l.MayBeSeveral() || !l.NamesItself() && named[i].Name == "" && len(r.Clusters[0].Servers) > 1 {
 			return nil
 		}
 		parts = append(parts, l.Part)

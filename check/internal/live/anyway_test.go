@@ -198,13 +198,15 @@ func (o *outcome) String() string {
 
 // accidents counts the servers with an incident after which data may be gone, by the kinds of those.
 func (o *outcome) accidents() map[string]int {
-	kinds := map[string]int{}
+	kinds, seen := map[string]int{}, map[string]bool{}
 	for _, r := range o.reports {
 		if r.Story == nil {
 			continue
 		}
 		for _, i := range r.Story.Incidents {
-			if i.Kind.Accident() {
+			key := fmt.Sprint(i.Kind, i.Server, i.From.Time) // a copy that is checked by itself tells of it again
+			if i.Kind.Accident() && !seen[key] {
+				seen[key] = true
 				kinds[string(i.Kind)] += 1 + len(i.With)
 			}
 		}

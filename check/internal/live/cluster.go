@@ -37,6 +37,9 @@ type queue struct {
 	cutoff time.Duration // lines that arrived later still wait for older ones in the other logs
 	row    ingest.Row
 	taken  time.Duration // when the line in row arrived
+
+	recent   map[string]*liveLog // the lines since the time recentAt, and which log had each first
+	recentAt int64
 }
 
 // A log holds back its feed when so many lines or bytes wait.
@@ -100,8 +103,25 @@ func (q *queue) Next() (*ingest.Row, error) {
 	if line.Flaws&ingest.TooLong != 0 {
 		q.row.Aside = decode.WhyLong
 	}
+	if len(q.logs) > 1 && q.row.Aside == "" && q.repeats(g, line.Data) {
+		q.row.Aside = "in another file of the server too"
+	}
 	q.taken = line.at
 	return &q.row, nil
+}
+
+// repeats reports whether another log of the server has just had the same line, as a copy of its console has.
+func (q *queue) repeats(g *liveLog, line []byte) bool {
+	const mostRecent = 1024
+	stamp, dated := g.stamps.Read(line)
+	if q.recent == nil || dated && stamp.Time > q.recentAt+int64(time.Second) || len(q.recent) == mostRecent {
+		q.recent, q.recentAt = map[string]*liveLog{}, stamp.Time
+	}
+	if first := q.recent[string(line)]; first != nil {
+		return first != g
+	}
+	q.recent[string(line)] = g
+	return false
 }
 
 // Arrived implements [merge.Arrivals].

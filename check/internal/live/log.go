@@ -138,6 +138,9 @@ func (g *liveLog) startSurvey(adapter *decode.Choice) {
 		return g.keptLines()
 	}
 	g.survey, g.seen = roster.Follow(g.feed.Name, g.prefix, adapter, g.head, all), 0
+	if g.prefix == "" && g.feed.tail != nil && len(g.feed.older) == 0 {
+		g.survey.ReadableAt(g.feed.Path)
+	}
 	for i := range g.kept {
 		g.show(&g.kept[i].Record)
 	}

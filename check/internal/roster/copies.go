@@ -63,7 +63,7 @@ func sharedLines(servers []*Server) []*Server {
 			c = compare(s, others(s), math.MaxInt)
 		}
 		isLive := s.Logs[0].kept != nil // it may yet get lines of its own
-		s.isCopy = c.isCopy() && (!isLive || s.sum.Mixed() || c.overlapping(s) == nil)
+		s.isCopy = c.isCopy() && (!isLive || s.sum.Mixed() || c.fromSeveral() || c.overlapping(s) == nil)
 		if s.isCopy && len(c.in) == 1 && isMisnamed(s, c.in[0].server) {
 			c.in[0].server.misnamed = s.path()
 		}
@@ -352,6 +352,11 @@ func (c *comparison) lookIn(l *Log, at map[uint64][]int32, end int64, has map[ui
 // isCopy reports whether other logs have all the lines.
 func (c *comparison) isCopy() bool {
 	return len(c.lines) > 0 && !slices.Contains(c.found, false) && (!c.wouldBePeer || c.unlikeChance)
+}
+
+// fromSeveral reports whether no single server has all the lines.
+func (c *comparison) fromSeveral() bool {
+	return !slices.ContainsFunc(c.in, func(part share) bool { return part.has == len(c.lines) })
 }
 
 // overlapping returns the server whose logs have what those of s show of the same time, or nil. A server's two outputs

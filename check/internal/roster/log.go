@@ -170,11 +170,21 @@ func (l *Log) firstLines() []byte {
 	return bytes.Join(src.Head(HeadLines), []byte("\n"))
 }
 
+// ReadableAt says that a live log is all of a file, in which the lines that it has dropped can be read again.
+func (l *Log) ReadableAt(path string) { l.file = ingest.File{Path: path} }
+
+// isShortFile reports whether a live log is a file that takes little time to read again.
+func (l *Log) isShortFile() bool {
+	const longest = 32 << 20
+	size, regular := l.file.Size()
+	return regular && size <= longest
+}
+
 // records yields the lines of the log, as far as they are at hand.
 func (l *Log) records(yield func(*ingest.Record) bool) {
 	if l.kept != nil {
 		lines := l.kept()
-		if lines == nil {
+		if lines == nil && !l.isShortFile() {
 			lines = bytes.Split(l.head, []byte("\n"))
 		}
 		for _, line := range lines {
@@ -182,7 +192,9 @@ func (l *Log) records(yield func(*ingest.Record) bool) {
 				return
 			}
 		}
-		return
+		if lines != nil {
+			return
+		}
 	}
 	src, err := l.Open(0)
 	if err != nil {

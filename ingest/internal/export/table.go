@@ -72,7 +72,7 @@ func separators(head []byte) (found []byte) {
 		return nil
 	}
 	for _, separator := range []byte(",;\t") {
-		if bytes.IndexByte(first, separator) > 0 && !recurs(first, rest, separator) {
+		if bytes.IndexByte(bytes.TrimRight(first, " \r,"), separator) > 0 && !recurs(first, rest, separator) {
 			found = append(found, separator)
 		}
 	}
