@@ -75,6 +75,12 @@ func TestKRaftRecordings(t *testing.T) {
 	}
 }
 
+// TestKRaftUpgrade checks the rolling upgrade without its broker, whose fetches multiply the possible states.
+func TestKRaftUpgrade(t *testing.T) {
+	log := regexp.MustCompile(`(?m)^.*id=10\].*\n`).ReplaceAll(quorumLog(t, "3.9-to-4.4-upgrade"), nil)
+	assert.Equal(t, replay.Conforms, againstKRaft(t, log).Summary.Verdict)
+}
+
 // TestKRaftChangedRecordings changes the lines of a recording that a pattern matches.
 func TestKRaftChangedRecordings(t *testing.T) {
 	for _, c := range []struct {

@@ -45,7 +45,7 @@ func (m *Machine) startsFrom(n *node, to *State) spec.Truth {
 		}
 		return spec.Unknown
 	case to.Name == Resigned:
-		if s.Name == Candidate {
+		if s.mayHaveOwnVote(n.id) {
 			return spec.Unknown // it may have won, and crashed before logging that
 		}
 		return spec.Is(s.HasLeader && s.Leader == n.id)
@@ -71,6 +71,13 @@ func (m *Machine) startsFrom(n *node, to *State) spec.Truth {
 		return spec.Is(to.Vote.ID != spec.Nil) // vote-once reports a different vote
 	}
 	return spec.Unknown
+}
+
+// mayHaveOwnVote reports whether the server self may have voted for itself. It may have given up since, but a restart
+// makes it Candidate of that epoch again.
+func (s *State) mayHaveOwnVote(self spec.ID) bool {
+	vote, known := s.vote(self)
+	return vote.ID == self || !known && s.Name == Unattached && s.Versions != Before39
 }
 
 // mayHideLeader reports whether a server that starts without a vote may know a leader that its line does not show. Kafka

@@ -121,7 +121,7 @@ FallAfterLostStart(i, n) ==
 \* A crash loses the last lines. So a server may start with any quorum-state that could
 \* follow the last one that it has shown.
 CouldFollow(i, r, l, v) ==
-    /\ r = "Resigned" => leader[i] = i \/ role[i] = "Candidate"
+    /\ r = "Resigned" => leader[i] = i \/ votedFor[i] = i
     /\ leader[i] = i => r # "Candidate"
     /\ ShownLeader(i) # Nil => l = leader[i] \/ r = "Candidate"
     /\ \/ MayVote(i, epoch[i], v)
