@@ -117,6 +117,7 @@ func (w *Watch) analyse(skewed bool) *analysis {
 		q.founder(s)
 		q.slowDisks(s)
 	}
+	q.relapseInNewGroup()
 	q.afterRelapse()
 	if !skewed {
 		q.links()

@@ -178,7 +178,7 @@ func (q *analysis) newMember(s *server, had, empty *event) bool {
 // another group.
 func (q *analysis) newGenerationBetween(before, after *event) bool {
 	onlyServer := len(q.servers) == 1 && hasOneServer(after.group)
-	return slices.ContainsFunc(q.servers, func(s *server) bool {
+	return beginsAnew(before, after) || slices.ContainsFunc(q.servers, func(s *server) bool {
 		return slices.ContainsFunc(s.timed.between(before.Time, after.Time), func(e *event) bool {
 			return e.kind == wasRestored || e.kind == foundNoData && onlyServer
 		})

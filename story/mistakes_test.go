@@ -41,6 +41,16 @@ var mistakes = map[string]struct {
 		verdict: replay.Loss,
 		says:    `(?s)n1 came back without.*n2 came back without.*n3 came back without.*already over.*whether there is a backup`, never: `member remove|one file per`,
 	},
+	// All servers are killed, and start without their folders and so with new ids. All keys are gone.
+	"consul-all-wiped": {
+		verdict: replay.Loss,
+		says:    `(?s)n1 started empty too, and then won term 2.*whether there is a backup`, never: `force-leave|2 groups|No later leader`,
+	},
+	// The leader n1 is killed. When it starts again, another program has its port.
+	"etcd-port-taken": {
+		verdict: replay.Conforms,
+		says:    `(?s)n1, the leader, went down.*address already in use`, never: `earlier process`,
+	},
 	// The leader n1 is started twice more while it runs. It leads throughout.
 	"etcd-started-twice": {
 		verdict: replay.Conforms,

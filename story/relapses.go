@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -31,10 +32,7 @@ func (q *analysis) relapse(s *server, l *life, accident *Incident) {
 		if k < 0 {
 			return
 		}
-		accident.relapsed = true
-		accident.predicate += fmt.Sprintf(". It then won %s %d, which was already over: the cluster that it leads lacks what was lost", q.word, won.note.Term)
-		accident.cite(q.leaderships[k].from.Place, fmt.Sprintf("the earlier leader of %s %d", q.word, q.leaderships[k].from.note.Term))
-		accident.cite(won.Place, "wins")
+		q.addRelapse(accident, "It", q.leaderships[k], won)
 		return
 	}
 }
@@ -45,6 +43,48 @@ func (q *analysis) ledBefore(o *leadership, l *life) bool {
 	fell := l.find(termFell)
 	wasInTerm := fell != nil && fell.group == o.group && fell.note.Of >= o.from.note.Term && o.from.Time < l.start.Time
 	return wasInTerm || q.order(o.from, l.start) == Proved
+}
+
+// beginsAnew reports whether the later of two elections is that of a new cluster: both leaders have started empty in between, and
+// the term was over already. Servers that draw a new id when they start empty, as in Consul, then form another group.
+func beginsAnew(before, after *event) bool {
+	startedEmpty := func(election *event) bool {
+		leader := cmp.Or(election.peer, election.by)
+		return slices.ContainsFunc(leader.timed.between(before.Time, after.Time), func(e *event) bool { return e.kind == foundNoData })
+	}
+	wasOver := after.note.Term > 0 && after.note.Term <= before.note.Term
+	return before.group != after.group && wasOver && startedEmpty(before) && startedEmpty(after)
+}
+
+// relapseInNewGroup adds to the accident of a wiped leader that a new cluster followed. The log of the new leader need not show
+// that it had any data before.
+func (q *analysis) relapseInNewGroup() {
+	for _, o := range q.leaderships {
+		if o.next == nil || !beginsAnew(o.from, o.next.from) {
+			continue
+		}
+		won := o.next.from
+		k := slices.IndexFunc(q.incidents, func(i *Incident) bool {
+			between := i.From.Time >= o.from.Time && i.From.Time <= won.Time
+			return i.Kind == Wiped && i.Server == o.leader.name && between && i.Ground != Inferred && !i.newGeneration
+		})
+		if k < 0 {
+			continue
+		}
+		winner := "It"
+		if o.next.leader != o.leader {
+			winner = subject(o.next.leader.name) + " started empty too, and"
+		}
+		q.addRelapse(q.incidents[k], winner, o, won)
+	}
+}
+
+// addRelapse adds to an accident that a server won a term which an earlier leadership had reached.
+func (q *analysis) addRelapse(accident *Incident, winner string, earlier *leadership, won *event) {
+	accident.relapsed = true
+	accident.predicate += fmt.Sprintf(". %s then won %s %d, which was already over: the cluster that it leads lacks what was lost", winner, q.word, won.note.Term)
+	accident.cite(earlier.from.Place, fmt.Sprintf("the earlier leader of %s %d", q.word, earlier.from.note.Term))
+	accident.cite(won.Place, "wins")
 }
 
 // relapsed reports whether any server has won a term that was over.
