@@ -91,11 +91,23 @@ func (m *Machine) inOrder(s *server, n uint64) {
 // claimApplied checks the claim that s has applied everything up to n.
 func (m *Machine) claimApplied(s *server, n uint64) {
 	m.keepsApplied(s, n, ApplyInOrder, "shows lastApplied")
-	if n > s.commit.Lo.N {
+	switch {
+	case n <= s.commit.Lo.N:
+	case m.outlivedCommit(s, n):
+		s.carried = n
+		m.decide(ApplyCommitted, Unknown)
+	default:
 		m.restsOnCommit(s, n, ApplyCommitted)
 	}
 	s.applied.set(n, m.by)
 	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By)
+}
+
+// outlivedCommit reports whether a restart without a line may explain why s shows a commit index below n, the index
+// that it has applied. A state machine may be on disk while the commit index is not.
+func (m *Machine) outlivedCommit(s *server, n uint64) bool {
+	restartUnseen := !m.believes(ShowsRestart) || s.applied.open() && s.carried == Any
+	return restartUnseen && m.action.Kind != Apply && m.mayBeCommitted(s, n) == Fails
 }
 
 // keepsApplied checks that lastApplied does not fall to n. deed describes the step for the message.

@@ -56,6 +56,21 @@ func (m *Machine) latest(s *server) (configEntry, Truth) {
 	return configEntry{}, Fails
 }
 
+// firstWithVoters returns the entry that brought the voters of e into the log of s. The entries since have only changed
+// learners.
+func (m *Machine) firstWithVoters(s *server, e configEntry) *configEntry {
+	for _, older := range m.changes {
+		if older.tip.Index >= e.tip.Index || m.mayHold(s, older.tip) == Fails {
+			continue
+		}
+		if !m.sameVoters(older.config, e.config) {
+			break
+		}
+		e = older
+	}
+	return &e
+}
+
 // mayHold reports whether the log of s has the entry t. It ignores what s may have appended unseen as leader.
 func (m *Machine) mayHold(s *server, t Tip) Truth {
 	return s.logs.is(func(l *Log) Truth {

@@ -1,17 +1,29 @@
 package spec
 
-// fall says how far late requests may lower the commit index of a follower; see [Profile.CommitMayFall].
+// fall says how far late messages may lower a commit index; see [Profile.CommitMayFall].
 //
 // What was committed stays committed, so server.commit keeps the highest index that a line has shown.
 type fall struct {
 	floor      uint64 // the lowest commit index that the server may show
 	unanswered int    // requests that it has received, and may still act on
+	lateAnswer uint64 // the last term in which it received a lower acknowledgement after a higher one; 0 if there is none
 }
 
 // receives notes a request that sets the commit index to n.
 func (f *fall) receives(n uint64) {
 	f.floor = min(f.floor, n)
 	f.unanswered++
+}
+
+// leastCommit returns the lowest commit index that a request may set: 0 if the line hides a value that decides it.
+func leastCommit(msg *Message) uint64 {
+	switch {
+	case msg.Type == HeartbeatRequest && msg.Has&MsgCommit == 0:
+		return Any
+	case msg.Type == HeartbeatRequest:
+		return msg.Commit
+	}
+	return min(msg.Commit, msg.LogIndex+msg.Entries)
 }
 
 // answers notes the answer to a request. after is the state on its line.
@@ -29,7 +41,17 @@ func (f *fall) shows(n uint64) {
 	}
 }
 
-// mayFallTo reports whether a request may have lowered the commit index of s to n.
+// mayFallTo reports whether a late message may have lowered the commit index of s to n.
 func (m *Machine) mayFallTo(s *server, n uint64) bool {
-	return m.Group.Profile.CommitMayFall && (n >= s.fall.floor || s.anyRequest)
+	if !m.Group.Profile.CommitMayFall {
+		return false
+	}
+	// A leader counts anew each time, and always comes to an entry of its own term.
+	countedAgain := (s.answeredLate() || s.anyAnswer) && s.roles.has(Leader) && n >= max(m.firstOwn(s), 1)
+	return n >= s.fall.floor || s.anyRequest || countedAgain
+}
+
+// answeredLate reports whether a late answer may have lowered a matchIndex of s.
+func (s *server) answeredLate() bool {
+	return s.fall.lateAnswer != 0 && s.fall.lateAnswer >= s.term.Lo.N
 }

@@ -132,9 +132,11 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 		}
 	}
 	// Learners are in no majority, so only changes of the voters have to wait, and only for each other.
-	if !m.Group.Profile.ConfigOnApply && one && !m.sameVoters(s.configs[1], next) {
-		if e, has := m.latest(s); has == Holds && !m.simple(e.config) {
-			m.oneAtATime(s, &e)
+	e, has := m.latest(s)
+	keepsVoters := m.sameVoters(s.configs[1], next) || has == Holds && m.sameVoters(e.config, next)
+	if !m.Group.Profile.ConfigOnApply && one && !keepsVoters {
+		if has == Holds && !m.simple(e.config) {
+			m.oneAtATime(s, m.firstWithVoters(s, e))
 		} else if m.mayHold(s, s.change.tip) == Holds {
 			m.oneAtATime(s, &s.change)
 		}

@@ -78,7 +78,8 @@ type Profile struct {
 	BareHeartbeats bool
 
 	// CommitMayFall: a follower takes its commit index from each request, so a late request may lower it. raft.tla does
-	// that, and so does step 5 of Figure 2 if the request ends before the commit index.
+	// that, and so does step 5 of Figure 2 if the request ends before the commit index. In raft.tla a late answer also
+	// lowers a leader's matchIndex, and then its commit index.
 	CommitMayFall bool
 }
 

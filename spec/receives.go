@@ -84,7 +84,8 @@ func (m *Machine) acknowledged(s *server, msg *Message) {
 	letter := m.Group.Profile.MatchAsLastSaid
 	shown := msg.Has&MsgMatch != 0
 	refuses := msg.Has&MsgSuccess != 0 && !msg.Success
-	acknowledgesNothing := shown && msg.Match == 0 && !letter
+	mayFall := m.Group.Profile.CommitMayFall
+	acknowledgesNothing := shown && msg.Match == 0 && !letter && !mayFall
 	if refuses || acknowledgesNothing {
 		return
 	}
@@ -93,6 +94,9 @@ func (m *Machine) acknowledged(s *server, msg *Message) {
 		return
 	}
 	k := a.matchOf(msg.From)
+	if mayFall && (!shown || msg.Match < k.Hi.N) {
+		s.fall.lateAnswer = max(s.fall.lateAnswer, msg.Term)
+	}
 	if msg.Type == InstallSnapshotResponse { // a snapshot holds only what s has committed
 		k.upTo(s.commit.Hi.N, m.by)
 		return
@@ -130,8 +134,8 @@ func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
 	if !s.leadsTerm(msg.Term) || peer == s.id || s.answered != msg.Term {
 		return
 	}
-	if s.anyAnswer && m.reading != NothingMissing {
-		return // an answer without a line may have lowered it
+	if s.anyAnswer && m.reading != NothingMissing || s.answeredLate() && !m.Group.Profile.MatchAsLastSaid {
+		return // an answer without a line may have lowered it, or a late one
 	}
 	k := s.matchOf(peer)
 	kept := msg.LeaderMatch
@@ -166,7 +170,7 @@ func (m *Machine) requested(s *server, msg *Message) {
 	allowed := m.commitAllowedBy(msg)
 	s.commit.upTo(allowed, m.by)
 	if m.Group.Profile.CommitMayFall && msg.Type != InstallSnapshotRequest {
-		s.fall.receives(allowed)
+		s.fall.receives(leastCommit(msg))
 	}
 	if msg.Term > s.mayCommitTerm {
 		s.mayCommitTerm = msg.Term

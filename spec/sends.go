@@ -94,12 +94,26 @@ func (m *Machine) asksForVote(s *server, msg *Message) {
 		m.offersSigned(s, msg)
 		return
 	}
+	if msg.LogTerm >= msg.Term && m.ignoredRequests(s, msg.LogIndex, msg.LogTerm) {
+		m.wrongLog(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
+	}
 	m.logEnds(s, msg.LogIndex, msg.LogTerm, CandidateOffersOwnLog)
 	if msg.LogTerm == 0 {
 		m.endsInTermZero(s, msg.LogIndex, CandidateOffersOwnLog)
 	}
 	s.mayAppend(0) // it is no longer a leader
 	m.decide(CandidateOffersOwnLog, Holds)
+}
+
+// ignoredRequests reports whether the line names an entry that only a pending request can bring, and then drops the
+// logs that such requests lead to. Call it if s cannot have taken one: it would then be a follower in the entry's term.
+func (m *Machine) ignoredRequests(s *server, index, term uint64) bool {
+	l := s.logs.of[0] // the log that a line showed last
+	isNew := term > m.Group.Profile.BootstrapTerm && s.logs.n > 0 && l.whole() && m.hasEntry(&l, index, term) == Fails
+	if isNew {
+		s.logs.set(l, s.logs.by)
+	}
+	return isNew
 }
 
 // needsRole checks that s has the role that a step needs. deed says what it does.
@@ -143,22 +157,13 @@ func (m *Machine) sendsAsLeader(s *server, msg *Message) {
 		m.keepsMatch(s, msg.To, msg)
 	}
 	switch {
-	case msg.Type == AppendEntriesRequest && msg.Has&logPlace == logPlace && msg.LogIndex > 0:
-		m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, SendsOwnLog)
-		if msg.LogTerm != msg.Term { // it may be the last entry before the leader's own term
-			m.Lineage.Learn(Tip{msg.LogIndex + 1, m.Lineage.Find(msg.Term)}, msg.LogIndex, msg.LogTerm, m.ref)
-		}
-		if msg.Has&MsgLastTerm != 0 && msg.Entries > 0 {
-			m.claimEntryTerm(s, msg.LogIndex+msg.Entries, msg.LastTerm, SendsOwnLog)
-		}
-		end := msg.LogIndex + msg.Entries
-		if truth := m.reaches(s, end); truth == Fails {
-			m.wrongEntry(s, end, 0, SendsWithinLog)
-		} else {
-			m.decide(SendsWithinLog, truth)
-		}
+	case msg.Type == AppendEntriesRequest && msg.Has&logPlace == logPlace && msg.LogIndex+msg.Entries > 0:
+		m.sendsEntries(s, msg)
 	case msg.Type == InstallSnapshotRequest && msg.Has&MsgLogIndex != 0 && msg.LogIndex > 0:
 		m.restsOnCommit(s, msg.LogIndex, SnapshotCommitted)
+		if msg.Has&MsgLogTerm != 0 && msg.LogTerm != 0 {
+			m.claimEntryTerm(s, msg.LogIndex, msg.LogTerm, SnapshotTerm)
+		}
 	}
 	if msg.Has&MsgCommit == 0 {
 		return
@@ -170,6 +175,31 @@ func (m *Machine) sendsAsLeader(s *server, msg *Message) {
 		m.restsOnCommit(s, msg.Commit, SendsOwnCommit)
 	} else { // the line shows no commit index, so infer it from leaderCommit
 		m.commitsAtLeast(s, msg.Commit, SendsOwnCommit)
+	}
+}
+
+// sendsEntries checks that the entries which a request names are in the log of s.
+func (m *Machine) sendsEntries(s *server, msg *Message) {
+	names := func(index, term uint64) {
+		if term > msg.Term && m.ignoredRequests(s, index, term) {
+			m.wrongEntry(s, index, term, SendsOwnLog)
+		}
+		m.claimEntryTerm(s, index, term, SendsOwnLog)
+	}
+	if msg.LogIndex > 0 {
+		names(msg.LogIndex, msg.LogTerm)
+		if msg.LogTerm != msg.Term { // it may be the last entry before the leader's own term
+			m.Lineage.Learn(Tip{msg.LogIndex + 1, m.Lineage.Find(msg.Term)}, msg.LogIndex, msg.LogTerm, m.ref)
+		}
+	}
+	end := msg.LogIndex + msg.Entries
+	if msg.Has&MsgLastTerm != 0 && msg.Entries > 0 {
+		names(end, msg.LastTerm)
+	}
+	if truth := m.reaches(s, end); truth == Fails {
+		m.wrongEntry(s, end, 0, SendsWithinLog)
+	} else {
+		m.decide(SendsWithinLog, truth)
 	}
 }
 

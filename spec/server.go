@@ -77,6 +77,7 @@ func (s *server) unbound() {
 	s.term = unbounded
 	s.commit = unbounded
 	s.applied = unbounded
+	s.carried = Any
 	s.roles = everyRole
 	s.vote = Votes{Any: true}
 	s.logs = anyLog(Mark{})

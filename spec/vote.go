@@ -123,9 +123,13 @@ func (m *Machine) grants(s *server, msg *Message) {
 		b.Help = sprintf("a restart of %s that lost its vote would look like this", m.Name(s.id))
 		m.finish(b, "grants in the same term to another candidate", FieldTerm, FieldVote, FieldMessageTerm, FieldMessageResult)
 	}
+	// A candidate's request to itself needs no line. It may repeat that vote later, when its log has outgrown the request.
+	unasked := r == nil && s.roles.has(Candidate)
+	repeated := s.vote.may(s.id) && (r == nil || !m.mayGrant(s, r))
+	ownVote := msg.To == s.id && (unasked || repeated)
 	s.vote = votedFor(msg.To, m.by)
-	if msg.To == s.id && r == nil {
-		return // a candidate's request to itself needs no line
+	if ownVote {
+		return
 	}
 	if m.Group.Profile.SelfVoteOnTimeout { // otherwise a candidate may not have voted yet
 		s.speaksAs(Follower, m.by)

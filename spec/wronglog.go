@@ -162,6 +162,10 @@ func (m *Machine) wrongEntry(s *server, index, term uint64, rule *Rule) {
 	case SnapshotTerm:
 		b.Message = sprintf("server %s took a snapshot that ends at %d@%d; its log %s", m.Name(s.id), index, term, own)
 		fields = []Field{FieldLastIndex, FieldSnapshotIndex, FieldSnapshotTerm}
+		if m.action.Kind == Send {
+			b.Message = sprintf("leader %s sent %s a snapshot that ends at %d@%d; its log %s", m.Name(s.id), m.Name(msg.To), index, term, own)
+			fields = []Field{FieldLastIndex, FieldMessageIndex, FieldMessageLogTerm}
+		}
 	default:
 		b.Message = sprintf("leader %s sent %s entry %d@%d; its own log %s", m.Name(s.id), m.Name(msg.To), index, term, own)
 		m.becauseInstalled(b, s, index, term)
