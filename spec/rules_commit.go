@@ -4,6 +4,7 @@ package spec
 var (
 	CommitQuorum = &Rule{
 		ID: "C01", Name: "commit-quorum",
+		Place:     "Raft!AdvanceCommitIndex",
 		Statement: "a leader commits an entry only if a majority of its configuration has acknowledged it",
 		Formula:   "state[i] = Leader ∧ commitIndex'[i] = n > commitIndex[i] ⇒ {i} ∪ {k: matchIndex[i][k] ≥ n} ∈ Quorum, for every set of voters in force",
 		Doc:       "Only then will every later leader have the entry. Only acknowledgements that the leader received from voters in this term count.",
@@ -14,6 +15,7 @@ var (
 	}
 	CommitCurrentTerm = &Rule{
 		ID: "C02", Name: "leader-commit-current-term",
+		Place:     "Raft!AdvanceCommitIndex",
 		Statement: "a leader counts replicas only for entries of its own term; older ones are committed together with one of them",
 		Formula:   "state[i] = Leader ∧ commitIndex'[i] = n > commitIndex[i] ⇒ log[i][n].term = currentTerm[i]",
 		Doc:       "An entry of an older term can be on a majority and still be overwritten (Figure 8); an entry of the leader's own term protects it.",
@@ -24,6 +26,7 @@ var (
 	}
 	FollowerCommitTold = &Rule{
 		ID: "C03", Name: "follower-commit-told",
+		Place:     "Raft!AcceptEntries",
 		Statement: "a follower's commit index never exceeds what a leader has sent it",
 		Formula:   "state[i] ≠ Leader ∧ commitIndex'[i] = n > commitIndex[i] ⇒ ∃ m received by i: m.mcommitIndex ≥ n",
 		Doc:       "Only the leader decides what is committed. A follower may lag behind leaderCommit. It may also learn the commit index from a snapshot.",
@@ -34,6 +37,7 @@ var (
 	}
 	FollowerCommitMatched = &Rule{
 		ID: "C04", Name: "follower-commit-matched",
+		Place:     "Raft!AcceptEntries",
 		Statement: "a follower commits only entries that match its leader's log",
 		Formula:   "state[i] ≠ Leader ∧ commitIndex'[i] = n > commitIndex[i] ⇒ log'[i][1..n] = log[leader][1..n]",
 		Doc:       "leaderCommit refers to the leader's log. After the last entry that is known to match, the follower may have different entries. Some implementations commit further if their log is known to match anyway; for those, set commitsPastRequest in the profile.",
@@ -44,6 +48,7 @@ var (
 	}
 	CommitWithinLog = &Rule{
 		ID: "C05", Name: "commit-within-log",
+		Place:     "Raft!AcceptEntries Raft!IndexesInOrder",
 		Statement: "no commit index is beyond the end of the log",
 		Formula:   "commitIndex'[i] ≤ Len(log'[i])",
 		Doc:       "A server cannot commit an entry that it does not have. After a restart, too, its log must reach its commit index.",
@@ -54,6 +59,7 @@ var (
 	}
 	CommitMonotonic = &Rule{
 		ID: "C06", Name: "commit-monotonic",
+		Place:     "Raft!AcceptEntries Raft!AdvanceCommitIndex",
 		Statement: "a commit index never falls while a server runs",
 		Formula:   "¬Restart(i) ⇒ commitIndex'[i] ≥ commitIndex[i]",
 		Doc:       "Committed entries stay committed. The commit index is not persistent state, so a server may forget it in a restart and learn it again.",
@@ -64,6 +70,7 @@ var (
 	}
 	ApplyCommitted = &Rule{
 		ID: "C07", Name: "apply-committed",
+		Place:     "Raft!Apply",
 		Statement: "only committed entries are applied",
 		Formula:   "i applies n ⇒ n ≤ commitIndex'[i]",
 		Doc:       "The state machine cannot undo an entry, and an uncommitted entry may still be replaced.",
@@ -74,6 +81,7 @@ var (
 	}
 	ApplyInOrder = &Rule{
 		ID: "C08", Name: "apply-in-order",
+		Place:     "Raft!Apply",
 		Statement: "entries are applied once and in order while a server runs",
 		Formula:   "¬Restart(i) ∧ i applies n ⇒ n = lastApplied[i] + 1",
 		Doc:       "All servers apply the same entries in the same order, so that their states are equal. An installed snapshot counts as applying all entries that it covers. After a restart, a server may start over.",
@@ -84,6 +92,7 @@ var (
 	}
 	ApplyOwnLog = &Rule{
 		ID: "C09", Name: "apply-own-log",
+		Place:     "Raft!Apply",
 		Statement: "a server applies the entry that its log holds",
 		Formula:   "i applies entry e at n ⇒ log[i][n] = e",
 		Doc:       "A server must apply the entry that the cluster agreed on. That is the committed entry in its log.",
@@ -94,6 +103,7 @@ var (
 	}
 	AckImpliesCommitted = &Rule{
 		ID: "C10", Name: "ack-implies-committed",
+		Place:     "Raft!Acknowledge",
 		Statement: "a server reports success to a client only after the entry is committed",
 		Formula:   "i answers the client of entry n with success ⇒ n ≤ commitIndex[i]",
 		Doc:       "Clients rely on a success reply. Replying late, or never, is allowed.",
@@ -104,6 +114,7 @@ var (
 	}
 	ReadAfterOwnCommit = &Rule{
 		ID: "C11", Name: "read-after-own-commit",
+		Place:     "Raft!Read",
 		Statement: "a leader serves reads only after it has committed an entry of its own term",
 		Formula:   "i serves a read as Leader ⇒ ∃ n ≤ commitIndex[i]: log[i][n].term = currentTerm[i]",
 		Doc:       "A new leader has all committed entries, but does not know which they are until it commits one of its own term. Until then a read may miss acknowledged writes.",
@@ -114,6 +125,7 @@ var (
 	}
 	SendsOwnCommit = &Rule{
 		ID: "C12", Name: "sends-own-commit",
+		Place:     "Raft!AppendEntries Raft!Heartbeat",
 		Statement: "a leader never sends a commit index above its own",
 		Formula:   "i sends AppendEntriesRequest m ⇒ m.mcommitIndex ≤ commitIndex[i]",
 		Doc:       "Followers trust leaderCommit. Sending a lower value is allowed. A heartbeat without prevLogIndex has no consistency check, so its commit index must not exceed what the follower has acknowledged. Beyond that, the follower may have different entries.",
@@ -134,6 +146,7 @@ var (
 	}
 	readIsFresh = &Rule{
 		ID: "C14", Name: "read-is-fresh",
+		Place:     "Raft!Read Raft!ReadsAreFresh",
 		Statement: "a read reflects every write that was acknowledged before it began",
 		Formula:   "a read r that reflects index n: ∀ entries k acknowledged before r began: k ≤ n",
 		Doc:       "A deposed leader may not know it yet, so it must hear from a majority, or hold a lease, before it answers. Its answer is also stale if a leader of a later term had committed more. The rule needs a BeginRead line for the read.",

@@ -4,6 +4,7 @@ package spec
 var (
 	PrevMatch = &Rule{
 		ID: "L01", Name: "prev-match",
+		Place:     "Raft!StoreEntry Raft!RejectRequest",
 		Statement: "a follower accepts entries only if its log has the entry before them",
 		Formula:   "i accepts m ⇒ m.mprevLogIndex = 0 ∨ (m.mprevLogIndex ≤ Len(log[i]) ∧ log[i][m.mprevLogIndex].term = m.mprevLogTerm)",
 		Doc:       "It is the induction step of Log Matching. A refusal is always allowed.",
@@ -14,6 +15,7 @@ var (
 	}
 	ConflictRemoved = &Rule{
 		ID: "L02", Name: "conflict-removed",
+		Place:     "Raft!AcceptEntries",
 		Statement: "a follower that has accepted entries holds no entry that conflicts with them",
 		Formula:   "i accepts m ⇒ ∀ k ∈ 1..Len(m.mentries): log'[i][m.mprevLogIndex + k].term = m.mentries[k].term",
 		Doc:       "When a follower refuses a request, it may reveal the term of its entry at that index. That term must match what it has already acknowledged to this leader.",
@@ -24,6 +26,7 @@ var (
 	}
 	TruncateNeedsConflict = &Rule{
 		ID: "L03", Name: "truncate-needs-conflict",
+		Place:     "Raft!RemoveConflict",
 		Statement: "a follower removes entries only if one of them conflicts with an entry that its leader sent",
 		Formula:   "state[i] ≠ Leader ∧ Len(log'[i]) < Len(log[i]) ⇒ ∃ m received by i, ∃ k: log[i][m.mprevLogIndex + k].term ≠ m.mentries[k].term",
 		Doc:       "A request may be late or repeated. The follower may have acknowledged later entries since, and must keep them.",
@@ -34,6 +37,7 @@ var (
 	}
 	TruncateAtConflict = &Rule{
 		ID: "L04", Name: "truncate-at-conflict",
+		Place:     "Raft!RemoveConflict",
 		Statement: "a follower truncates its log at the first conflict, and then appends only the entries of the request",
 		Formula:   "i accepts m ⇒ log'[i] keeps log[i] up to the first conflict with m ∧ (if there is one) Len(log'[i]) = m.mprevLogIndex + Len(m.mentries)",
 		Doc:       "Entries before the conflict may have been acknowledged, so they must stay. Old entries after the conflict were never in the leader's log, so all of them must go. A line may show the log halfway through, unless the implementation handles a request in one step.",
@@ -44,6 +48,7 @@ var (
 	}
 	TruncateKeepsCommitted = &Rule{
 		ID: "L05", Name: "no-truncate-committed",
+		Place:     "Raft!RemoveConflict",
 		Statement: "an entry that a server knows to be committed is never removed from its log",
 		Formula:   "∀ n ≤ commitIndex[i]: n ≤ Len(log'[i]) ∧ log'[i][n] = log[i][n]",
 		Doc:       "A committed entry is in the log of every later leader, so no leader can make a follower remove it. If it is removed, either the follower is wrong or the entry was never committed: look at the commit first.",
@@ -54,6 +59,7 @@ var (
 	}
 	AppendNeedsRequest = &Rule{
 		ID: "L06", Name: "append-needs-append-entries",
+		Place:     "Raft!StoreEntry",
 		Statement: "the log of a server that is not leader grows only by entries of a request that it received",
 		Formula:   "state[i] ≠ Leader ∧ n ∈ DOMAIN log'[i] \\ DOMAIN log[i] ⇒ ∃ m received by i: log'[i][n] = m.mentries[n - m.mprevLogIndex]",
 		Doc:       "Only the leader of the current term supplies entries. A server may ignore a request, or append only its first entries.",
@@ -64,6 +70,7 @@ var (
 	}
 	Contiguous = &Rule{
 		ID: "L07", Name: "contiguous",
+		Place:     "Raft!StoreEntry",
 		Statement: "entries are appended without gaps",
 		Formula:   "i accepts m ∧ Len(log'[i]) > Len(log[i]) ⇒ m.mprevLogIndex ≤ Len(log[i])",
 		Doc:       "Raft compares logs by their last entries, which fails if a log has a gap. An index may be written again after the log was truncated there.",
@@ -74,6 +81,7 @@ var (
 	}
 	LeaderEntryTerm = &Rule{
 		ID: "L08", Name: "leader-entry-term",
+		Place:     "Raft!ClientRequest",
 		Statement: "the new entries of a leader have its own term",
 		Formula:   "state[i] = Leader ∧ n > Len(log[i]) ⇒ log'[i][n].term = currentTerm[i]",
 		Doc:       "An entry's term identifies the leader that created it. If two leaders use the same term, they can create different entries with the same index and term. Old entries keep their terms when a leader sends them.",
@@ -84,6 +92,7 @@ var (
 	}
 	TermsNondecreasing = &Rule{
 		ID: "L09", Name: "log-terms-nondecreasing",
+		Place:     "Raft!StoreEntry",
 		Statement: "terms never fall along a log",
 		Formula:   "∀ n ∈ 2..Len(log[i]): log[i][n - 1].term ≤ log[i][n].term",
 		Doc:       "A leader's log only holds terms up to its own, and followers copy it, so along every log terms stay or rise. An entry of a lower term after a higher one was put there by mistake.",
@@ -94,6 +103,7 @@ var (
 	}
 	EntryTermAtMostCurrent = &Rule{
 		ID: "L10", Name: "entry-term-at-most-current",
+		Place:     "Raft!StoreEntry",
 		Statement: "no entry has a term above its server's current term",
 		Formula:   "∀ n ∈ 1..Len(log[i]): log[i][n].term ≤ currentTerm[i]",
 		Doc:       "A server enters a term before it creates or accepts an entry of that term. The only exception is the initial configuration that a bootstrap writes.",
@@ -104,6 +114,7 @@ var (
 	}
 	AckMatchesLog = &Rule{
 		ID: "L11", Name: "ack-matches-log",
+		Place:     "Raft!AcceptEntries",
 		Statement: "a follower acknowledges only entries that match the leader's log",
 		Formula:   "i answers j [msuccess ↦ TRUE, mmatchIndex ↦ n] ⇒ n ≤ Len(log[i]) ∧ log[i][1..n] = log[j][1..n]",
 		Doc:       "The leader counts the acknowledgement towards a commit. Acknowledging fewer entries is allowed.",
@@ -114,6 +125,7 @@ var (
 	}
 	SendsOwnLog = &Rule{
 		ID: "L12", Name: "sends-own-log",
+		Place:     "Raft!AppendEntries",
 		Statement: "the entries and the prevLogTerm that a leader sends match its own log",
 		Formula:   "i sends AppendEntriesRequest m ⇒ m.mprevLogTerm = log[i][m.mprevLogIndex].term ∧ ∀ k: m.mentries[k] = log[i][m.mprevLogIndex + k]",
 		Doc:       "Followers trust that a leader sends its own log. If it does not, two servers get different entries with the same index and term, or a committed entry is overwritten.",
@@ -124,6 +136,7 @@ var (
 	}
 	SendsWithinLog = &Rule{
 		ID: "L13", Name: "sends-within-log",
+		Place:     "Raft!AppendEntries",
 		Statement: "a leader sends no entry beyond the end of its log",
 		Formula:   "i sends AppendEntriesRequest m ⇒ m.mprevLogIndex + Len(m.mentries) ≤ Len(log[i])",
 		Doc:       "A leader can only send entries that it has. In an empty request, prevLogIndex may be the end of the log.",
@@ -134,6 +147,7 @@ var (
 	}
 	AckWithinLeaderLog = &Rule{
 		ID: "L14", Name: "match-within-leader-log",
+		Place:     "Raft!AcceptEntries",
 		Statement: "a follower never acknowledges more entries than its leader has",
 		Formula:   "j answers the leader i of m.mterm [msuccess ↦ TRUE, mmatchIndex ↦ n] ⇒ n ≤ Len(log[i])",
 		Doc:       "A follower cannot match entries that the leader does not have. The rule does not apply to acknowledgements from another term or for another leader.",
@@ -144,6 +158,7 @@ var (
 	}
 	EntryOrigin = &Rule{
 		ID: "L15", Name: "entry-origin",
+		Place:     "Raft!ClientRequest",
 		Statement: "only the leader of a term creates entries",
 		Formula:   "log'[i][n] is held by no server before the step ⇒ state[i] = Leader ∧ log'[i][n].term = currentTerm[i]",
 		Doc:       "If two servers create entries in one term, they can put different entries at the same index. A follower gets its entries from AppendEntries.",
@@ -154,6 +169,7 @@ var (
 	}
 	MatchKeepsAcknowledged = &Rule{
 		ID: "L16", Name: "match-keeps-acknowledged",
+		Place:     "Raft!HandleAppendEntriesResponse",
 		Statement: "a leader's matchIndex for a follower is at least what the follower has acknowledged in that term",
 		Formula:   "state[i] = Leader ⇒ matchIndex[i][j] ≥ max {m.mmatchIndex: j has answered i in currentTerm[i] [msuccess ↦ TRUE]}",
 		Doc:       "A follower keeps what it has acknowledged. If matchIndex falls, the leader has used a late answer. If it is too high, the leader counts entries that the follower lacks; C01 reports the resulting commit.",

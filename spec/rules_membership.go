@@ -4,6 +4,7 @@ package spec
 var (
 	OneChangeAtATime = &Rule{
 		ID: "M01", Name: "one-change-at-a-time",
+		Place:     "Raft!ChangeConfiguration",
 		Statement: "a leader proposes a configuration only when the one before is committed",
 		Formula:   "state[i] = Leader ∧ i appends a configuration at n ⇒ every configuration in log[i][1..n-1] lies at or below commitIndex[i]",
 		Doc:       "Two concurrent changes can be decided by majorities that do not overlap. The rule also applies to the two steps of a joint change, but not to a change of learners alone.",
@@ -14,6 +15,7 @@ var (
 	}
 	ChangeAfterOwnCommit = &Rule{
 		ID: "M02", Name: "change-after-own-commit",
+		Place:     "Raft!ChangeConfiguration",
 		Statement: "a leader proposes a configuration only after an entry of its own term is committed",
 		Formula:   "state[i] = Leader ∧ i appends a configuration ⇒ ∃ n ≤ commitIndex[i]: log[i][n].term = currentTerm[i]",
 		Doc:       "Some logs may still hold an uncommitted change from an older leader. Committing an entry of the new term rules that change out. Otherwise two single-server changes can create majorities that do not overlap. Joint changes and changes of learners need not wait.",
@@ -24,6 +26,7 @@ var (
 	}
 	SingleStepOrJoint = &Rule{
 		ID: "M03", Name: "single-step-or-joint",
+		Place:     "Raft!ChangeConfiguration",
 		Statement: "a configuration change adds or removes one voter, or goes through a joint configuration",
 		Formula:   "a configuration C' that follows C: |C'.voters Δ C.voters| ≤ 1 ∨ C' is joint with C'.old = C ∨ (C is joint ∧ C' = C.new)",
 		Doc:       "Every majority of the old configuration must overlap every majority of the new one. Learners do not vote and may change freely. A follower may go through several configurations in one step.",

@@ -4,6 +4,7 @@ package spec
 var (
 	RestartKeepsVote = &Rule{
 		ID: "P01", Name: "restart-vote-kept",
+		Place:     "Raft!Restart",
 		Statement: "a restart keeps every vote that its candidate has received",
 		Formula:   "Restart(i) ∧ j received votedFor[i] = j of term t ∧ currentTerm'[i] = t ⇒ votedFor'[i] = j",
 		Doc:       "A crash may lose a vote only if nobody has received it.",
@@ -14,6 +15,7 @@ var (
 	}
 	RestartKeepsTerm = &Rule{
 		ID: "P02", Name: "restart-term-kept",
+		Place:     "Raft!Restart",
 		Statement: "a server never restarts in a term lower than one that others have seen from it",
 		Formula:   "Restart(i) ∧ j received m from i ⇒ currentTerm'[i] ≥ m.mterm",
 		Doc:       "A crash may lose a term only if no other server has seen it.",
@@ -24,6 +26,7 @@ var (
 	}
 	RestartKeepsLog = &Rule{
 		ID: "P03", Name: "restart-log-kept",
+		Place:     "Raft!Restart",
 		Statement: "a restart keeps every entry whose acknowledgement the leader has received",
 		Formula:   "Restart(i) ∧ j received [msource ↦ i, msuccess ↦ TRUE, mmatchIndex ↦ n] ⇒ Len(log'[i]) ≥ n, with the same entries",
 		Doc:       "An acknowledged entry may be committed. What was never acknowledged may be lost.",

@@ -4,6 +4,7 @@ package spec
 var (
 	SnapshotCommitted = &Rule{
 		ID: "S01", Name: "snapshot-at-most-applied",
+		Place:     "Raft!TakeSnapshot",
 		Statement: "a snapshot covers only what is committed and applied",
 		Formula:   "i takes a snapshot that ends at n ⇒ n ≤ lastApplied[i] ≤ commitIndex[i]",
 		Doc:       "A snapshot is final, so it must not include entries that can still be replaced. It is checked against lastApplied, or against the commit index if the log does not show lastApplied.",
@@ -14,6 +15,7 @@ var (
 	}
 	SnapshotTerm = &Rule{
 		ID: "S02", Name: "snapshot-term",
+		Place:     "Raft!TakeSnapshot Raft!SendSnapshot",
 		Statement: "a snapshot's lastIncludedTerm is the term of the entry at its lastIncludedIndex",
 		Formula:   "i takes a snapshot s ⇒ s.lastIncludedTerm = log[i][s.lastIncludedIndex].term",
 		Doc:       "The term is compared with prevLogTerm when entries follow the snapshot. If it is wrong, the server refuses good entries or accepts bad ones.",
@@ -24,6 +26,7 @@ var (
 	}
 	CompactCovered = &Rule{
 		ID: "S03", Name: "compact-at-most-snapshot",
+		Place:     "Raft!CompactLog",
 		Statement: "a log is discarded only as far as a snapshot covers it",
 		Formula:   "i discards log[i][1..n] ⇒ n ≤ snapshot[i].lastIncludedIndex",
 		Doc:       "After compaction, the snapshot is the server's only copy of those entries.",
@@ -34,6 +37,7 @@ var (
 	}
 	InstallKeepsCommitted = &Rule{
 		ID: "S04", Name: "install-keeps-committed",
+		Place:     "Raft!InstallSnapshot",
 		Statement: "installing a snapshot removes no committed entry that follows it",
 		Formula:   "i installs s ∧ n > s.lastIncludedIndex ∧ n ≤ commitIndex[i] ⇒ log'[i][n] = log[i][n]",
 		Doc:       "A snapshot may arrive late. If the log has the snapshot's last entry, the later entries stay. Otherwise the whole log is discarded, which must not happen if a later entry is committed.",
@@ -44,6 +48,7 @@ var (
 	}
 	InstallKeepsApplied = &Rule{
 		ID: "S05", Name: "install-keeps-applied",
+		Place:     "Raft!InstallSnapshot",
 		Statement: "installing a snapshot never rolls the state machine back",
 		Formula:   "i installs s ⇒ s.lastIncludedIndex ≥ lastApplied[i]",
 		Doc:       "A state machine that goes back applies entries twice, and clients see old values.",
@@ -54,6 +59,7 @@ var (
 	}
 	StaleSnapshotRefused = &Rule{
 		ID: "S06", Name: "stale-snapshot-refused",
+		Place:     "Raft!InstallSnapshot",
 		Statement: "a snapshot from the leader of an older term is refused",
 		Formula:   "i accepts InstallSnapshotRequest m ⇒ m.mterm = currentTerm'[i]",
 		Doc:       "The current leader may have overwritten entries of an older leader. So a server refuses that leader's snapshots, just like its entries.",
@@ -64,6 +70,7 @@ var (
 	}
 	LogFollowsSnapshot = &Rule{
 		ID: "S07", Name: "log-follows-snapshot",
+		Place:     "Raft!Restart Raft!CompactLog",
 		Statement: "there is no gap between a snapshot and the log that follows it",
 		Formula:   "the first index that log[i] holds is f ⇒ f ≤ snapshot[i].lastIncludedIndex + 1",
 		Doc:       "Entries in a gap are lost for good. The log may overlap the snapshot.",
@@ -74,6 +81,7 @@ var (
 	}
 	SnapshotWhole = &Rule{
 		ID: "S08", Name: "snapshot-whole",
+		Place:     "Raft!InstallSnapshot",
 		Statement: "an installed snapshot is identical to the one that its sender took",
 		Formula:   "i installs s that j sent ⇒ hash(s) at i = hash(s) at j",
 		Doc:       "A server that installs half a snapshot has a state that no server ever had. The rule compares hashes, if both lines show one. Snapshots taken by different servers are not compared, because their encoding may differ.",
@@ -84,6 +92,7 @@ var (
 	}
 	SnapshotReplacesLog = &Rule{
 		ID: "S09", Name: "snapshot-replaces-log",
+		Place:     "Raft!InstallSnapshot",
 		Statement: "a log that contradicts an installed snapshot is discarded as a whole",
 		Formula:   "i installs s ∧ log[i][s.lastIncludedIndex].term ≠ s.lastIncludedTerm ⇒ log'[i] = ⟨⟩",
 		Doc:       "The snapshot covers what is committed. Stale entries below its index go unnoticed until the server becomes leader and sends them as if they were committed. A log that holds the snapshot's last entry may stay.",

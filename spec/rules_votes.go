@@ -4,6 +4,7 @@ package spec
 var (
 	OneVotePerTerm = &Rule{
 		ID: "V01", Name: "one-vote-per-term",
+		Place:     "Raft!HandleRequestVoteRequest",
 		Statement: "a server votes for at most one candidate in a given term",
 		Formula:   "i grants m ⇒ votedFor[i] ∈ {Nil, m.msource}, where m.mterm = currentTerm[i]",
 		Doc:       "If a server votes twice in a term, two leaders can be elected. Refusing, or repeating the same vote, is always allowed.",
@@ -14,6 +15,7 @@ var (
 	}
 	VoteKept = &Rule{
 		ID: "V02", Name: "vote-kept-within-term",
+		Place:     "Raft!ReturnToFollower Raft!UpdateTerm",
 		Statement: "a server never withdraws or changes its vote within a term",
 		Formula:   "currentTerm'[i] = currentTerm[i] ∧ votedFor[i] ≠ Nil ⇒ votedFor'[i] = votedFor[i]",
 		Doc:       "Once votedFor is set, it keeps its value for the whole term. It may go from none to a candidate between two lines.",
@@ -24,6 +26,7 @@ var (
 	}
 	UpToDate = &Rule{
 		ID: "V03", Name: "up-to-date",
+		Place:     "Raft!HandleRequestVoteRequest",
 		Statement: "a vote goes only to a candidate whose log is at least as up to date as the voter's",
 		Formula:   "i grants m ⇒ m.mlastLogTerm > LastTerm(log[i]) ∨ (m.mlastLogTerm = LastTerm(log[i]) ∧ m.mlastLogIndex ≥ Len(log[i]))",
 		Doc:       "It keeps a committed entry in every later leader's log: a quorum that holds the entry and a quorum that votes always share a server.",
@@ -34,6 +37,7 @@ var (
 	}
 	GrantAnswersRequest = &Rule{
 		ID: "V04", Name: "grant-answers-request",
+		Place:     "Raft!HandleRequestVoteRequest",
 		Statement: "a vote is granted in answer to a request of the same candidate and term",
 		Formula:   "i sends j [mvoteGranted ↦ TRUE, mterm ↦ t] ⇒ ∃ m ∈ RequestVoteRequest: m.msource = j ∧ m.mdest = i ∧ m.mterm = t",
 		Doc:       "A vote that nobody asked for can only come from a mixed-up reply. It may show in the answer, or in the server's own votedFor. If the log has lost both lines of the request, where it is sent and where it arrives, a correct vote looks the same: number the lines to rule that out.",
@@ -44,6 +48,7 @@ var (
 	}
 	TermIncrements = &Rule{
 		ID: "V05", Name: "term-increments-per-election",
+		Place:     "Raft!Timeout",
 		Statement: "a server that begins an election enters a new term",
 		Formula:   "state'[i] = Candidate, by a new election ⇒ currentTerm'[i] > currentTerm[i]",
 		Doc:       "Otherwise two elections of one server share a term, and its voters may have voted already.",
@@ -54,6 +59,7 @@ var (
 	}
 	RoleGraph = &Rule{
 		ID: "V06", Name: "role-graph",
+		Place:     "Raft!BecomeLeader Raft!Timeout",
 		Statement: "only a candidate becomes leader, in the same term, and a leader steps down before it campaigns again",
 		Formula:   "state'[i] = Leader ∧ state[i] ≠ Leader ⇒ state[i] = Candidate ∧ currentTerm'[i] = currentTerm[i]; state'[i] = Candidate ⇒ state[i] ≠ Leader",
 		Doc:       "A server gains leadership by an election and gives it up by stepping down. Any server may become a follower at any time. That needs no line, unless the log has a line for every role change.",
@@ -64,6 +70,7 @@ var (
 	}
 	ElectionQuorum = &Rule{
 		ID: "V07", Name: "election-quorum",
+		Place:     "Raft!BecomeLeader",
 		Statement: "a candidate becomes leader with the votes of a majority of its configuration, given in its term",
 		Formula:   "state'[i] = Leader ∧ state[i] ≠ Leader ⇒ {i} ∪ votesGranted[i] ∈ Quorum, for every set of voters in force",
 		Doc:       "Each voter counts once, and only in the candidate's current term. A joint configuration needs a majority of each voter set. Only the configuration in force counts.",
@@ -74,6 +81,7 @@ var (
 	}
 	VoteInCurrentTerm = &Rule{
 		ID: "V08", Name: "request-term-not-stale",
+		Place:     "Raft!HandleRequestVoteRequest",
 		Statement: "a vote is granted in the voter's current term",
 		Formula:   "i grants m ⇒ m.mterm = currentTerm'[i]",
 		Doc:       "A vote for an older term would count in an election that is over. A voter that hears of a higher term enters it first, possibly in the same step as its answer.",
@@ -84,6 +92,7 @@ var (
 	}
 	VoteRequestFromCandidate = &Rule{
 		ID: "V09", Name: "vote-request-from-candidate",
+		Place:     "Raft!RequestVote",
 		Statement: "only a candidate asks for votes",
 		Formula:   "i sends RequestVoteRequest ⇒ state[i] = Candidate",
 		Doc:       "Votes requested outside an election may be counted in the wrong one. The rule does not apply to pre-votes. With sendsAfterStepDown, the default of the native format, a former candidate may still send its requests.",
@@ -94,6 +103,7 @@ var (
 	}
 	CandidateOffersOwnLog = &Rule{
 		ID: "V10", Name: "candidate-offers-own-log",
+		Place:     "Raft!RequestVote",
 		Statement: "a vote request shows the last entry of the candidate's own log",
 		Formula:   "i sends RequestVoteRequest m ⇒ m.mlastLogTerm = LastTerm(log[i]) ∧ m.mlastLogIndex = Len(log[i])",
 		Doc:       "Voters judge the candidate's log by this entry alone. In CCF it is the last signature instead.",
@@ -104,6 +114,7 @@ var (
 	}
 	AppendFromLeader = &Rule{
 		ID: "V11", Name: "append-from-leader",
+		Place:     "Raft!AppendEntries Raft!SendSnapshot Raft!Heartbeat",
 		Statement: "only the leader of a term sends AppendEntries, heartbeats and snapshots of that term",
 		Formula:   "i sends AppendEntriesRequest m ⇒ i was Leader of term m.mterm",
 		Doc:       "Followers trust that these messages come from the term's only leader. A deposed leader that does not know it yet may keep sending in its old term.",
@@ -114,6 +125,7 @@ var (
 	}
 	StepDownOnAppend = &Rule{
 		ID: "V12", Name: "step-down-on-append",
+		Place:     "Raft!ReturnToFollower Raft!AcceptEntries",
 		Statement: "a server that accepts entries from the leader of its term is a follower",
 		Formula:   "i accepts AppendEntriesRequest m ∧ m.mterm = currentTerm'[i] ⇒ state'[i] = Follower",
 		Doc:       "A term has one leader. A candidate that hears from it has lost, and a leader never hears from a second one. The rule is checked when the server sends a successful answer.",
@@ -124,6 +136,7 @@ var (
 	}
 	TermHasCause = &Rule{
 		ID: "V13", Name: "term-has-cause",
+		Place:     "Raft!UpdateTerm",
 		Statement: "a server enters a higher term only by starting an election or by receiving a message of that term; pre-votes do not count",
 		Formula:   "¬Restart(i) ∧ currentTerm'[i] > currentTerm[i] ⇒ Timeout(i) ∨ ∃ m received by i: m.mterm = currentTerm'[i]",
 		Doc:       "A needless new term deposes the leader. A pre-vote asks about a term that nobody has entered yet, so it must not change any term.",
@@ -134,6 +147,7 @@ var (
 	}
 	PreVoteUpToDate = &Rule{
 		ID: "V14", Name: "prevote-up-to-date",
+		Place:     "Raft!HandlePreVoteRequest",
 		Statement: "a pre-vote is granted only to a candidate whose log is at least as up to date as the voter's",
 		Formula:   "i grants the pre-vote m ⇒ m.mlastLogTerm > LastTerm(log[i]) ∨ (m.mlastLogTerm = LastTerm(log[i]) ∧ m.mlastLogIndex ≥ Len(log[i]))",
 		Doc:       "A pre-vote is not binding, so a wrong one is not unsafe. But it starts an election that the candidate cannot win, which deposes the leader. A server may grant pre-votes to several candidates.",
@@ -144,6 +158,7 @@ var (
 	}
 	MessageTerm = &Rule{
 		ID: "V15", Name: "message-carries-current-term",
+		Place:     "Raft!RejectRequest Raft!RequestVote Raft!AppendEntries",
 		Statement: "a message other than a pre-vote carries its sender's current term",
 		Formula:   "i sends m ⇒ m.mterm = currentTerm[i]",
 		Doc:       "The receiver uses the term to decide whether to step down or ignore the message. A server need not enter a higher term, for example under a lease. It then answers with its current term.",

@@ -47,6 +47,7 @@ var standIns = []struct{ when, names, sample string }{
 	{"LockServer", "a.ndjson", "../cmd/tracecheck/testdata/book/a.ndjson"},
 	{"LockServer", "b.ndjson", "../cmd/tracecheck/testdata/book/b.ndjson"},
 	{"--follow", "/var/log/raft/*.log /var/log/etcd.log", bookEtcd},
+	{"raft/Raft.tla", "trace.ndjson", "native/instrument-your-raft/trace.ndjson"},
 	{"histories.md", "history.edn", "history/register/trace.json"},
 	{"--from", "logs/", bookEtcd},
 	{"etcd-server.md", "-", bookEtcd},

@@ -18,6 +18,8 @@ import (
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/formal"
+	"github.com/tracecheck/tracecheck/spec/own"
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
@@ -111,7 +113,7 @@ type part struct{ label, text string }
 // aboutRule returns the non-empty sections of a rule's description.
 func aboutRule(r *spec.Rule) (parts []part) {
 	for _, p := range []part{
-		{"rule", r.Statement}, {"formula", r.Formula}, {"source", r.Cite}, {"why", r.Doc}, {"breaks", r.Breaks},
+		{"rule", r.Statement}, {"formula", r.Formula}, {"place", placeOf(r)}, {"source", r.Cite}, {"why", r.Doc}, {"breaks", r.Breaks},
 		{"allowed", r.Allowed}, {"causes", r.Causes}, {"faults", r.Faults}, {"needs", strings.Join(report.FactNames(r.Needs), ", ")},
 		{"shown by", shownBy(r)},
 	} {
@@ -120,6 +122,35 @@ func aboutRule(r *spec.Rule) (parts []part) {
 		}
 	}
 	return parts
+}
+
+// placeOf names the actions and invariants behind a rule, or says where else it comes from.
+func placeOf(r *spec.Rule) string {
+	var inModules []string
+	for _, module := range formal.Specifications {
+		var names []string
+		for _, place := range strings.Fields(r.Place) {
+			if name, is := strings.CutPrefix(place, module+"!"); is {
+				names = append(names, name)
+			}
+		}
+		if len(names) > 0 {
+			inModules = append(inModules, strings.Join(names, ", ")+" in "+module+".tla")
+		}
+	}
+	switch {
+	case len(inModules) > 0:
+		return strings.Join(inModules, "; ")
+	case r.Quality():
+		return "in no specification: it is about the trace itself"
+	case r.Alarm():
+		return "in no specification: it comes from the messages in each system's source code"
+	case slices.Contains(own.Rules, r):
+		return "in the specification that you name with --spec"
+	case r.Cite == "": // a retired rule
+		return ""
+	}
+	return "in neither Raft.tla nor KRaft.tla: it comes from the source below"
 }
 
 // shownBy says which logs a rule can judge. An invariant also holds single lines against each other.
@@ -214,12 +245,13 @@ func rulesJSON(w io.Writer) error {
 		Causes    string   `json:"causes"`
 		Faults    []string `json:"faults"`
 		Needs     []string `json:"needs"`
+		Places    []string `json:"places"`
 	}
 	rules := []document{}
 	for _, r := range allRules() {
 		rules = append(rules, document{
 			r.ID, r.Name, r.Statement, r.Formula, r.Cite, r.Doc, r.Breaks, r.Allowed, r.Causes,
-			strings.Fields(r.Faults), report.FactNames(r.Needs),
+			strings.Fields(r.Faults), report.FactNames(r.Needs), strings.Fields(r.Place),
 		})
 	}
 	e := json.NewEncoder(w)

@@ -16,8 +16,11 @@ import (
 
 // Files has one folder for each specification.
 //
-//go:embed *raft
+//go:embed raft kraft
 var Files embed.FS
+
+// Specifications are the names of the main modules.
+var Specifications = []string{"Raft", "KRaft"}
 
 // Folder returns the folder of [Files] in which a specification stands: "raft" for "Raft".
 func Folder(specification string) string { return strings.ToLower(specification) }

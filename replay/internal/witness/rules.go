@@ -9,6 +9,7 @@ import (
 // StaleRequestRefused needs a request and its reply on one line, so no machine has it.
 var StaleRequestRefused = &spec.Rule{
 	ID: "V16", Name: "stale-request-refused",
+	Place:     "Raft!RejectRequest",
 	Statement: "a server refuses entries from the leader of an earlier term",
 	Formula:   "i accepts AppendEntriesRequest m ⇒ m.mterm = currentTerm'[i]",
 	Doc:       "A deposed leader must not change any log, or it could replace what its successor has committed. The rule is checked in traces of calls, where a request and its reply are on one line.",

@@ -1,0 +1,88 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/spec/formal"
+	"github.com/tracecheck/tracecheck/spec/own"
+)
+
+func TestModulesArePrinted(t *testing.T) {
+	out, _, code := tracecheck(t, "spec", "modules")
+	require.Zero(t, code)
+	for _, want := range []string{" MODULE Raft ", "==> raft/binding.yaml <==", " MODULE KRaft ", "==> kraft/binding.yaml <=="} {
+		require.Contains(t, out, want)
+	}
+}
+
+// TestOwnVariant goes the way of docs/model.md: the module that is written accepts a real trace and refuses a faulty
+// one, and an edit of it counts.
+func TestOwnVariant(t *testing.T) {
+	const sample = "../../samples/native/instrument-your-raft/trace.ndjson"
+	dir := t.TempDir()
+	_, _, code := tracecheck(t, "spec", "modules", dir)
+	require.Zero(t, code)
+	module := filepath.Join(dir, "raft", "Raft.tla")
+	check := func(trace string) (report string, code int) {
+		out, summary, code := tracecheck(t, "check", "--spec", module, "-m", filepath.Join(dir, "raft", "binding.yaml"), trace)
+		return out + summary, code
+	}
+	edit := func(from, to, old, now string) {
+		text, err := os.ReadFile(from)
+		require.NoError(t, err)
+		require.Contains(t, string(text), old)
+		require.NoError(t, os.WriteFile(to, []byte(strings.Replace(string(text), old, now, 1)), 0o644))
+	}
+
+	report, code := check(sample)
+	require.Zero(t, code, report)
+	require.Contains(t, report, "conforms")
+
+	faulty := filepath.Join(dir, "faulty.ndjson")
+	edit(sample, faulty, `"AdvanceCommitIndex","after":{"commitIndex":1,`, `"AdvanceCommitIndex","after":{"commitIndex":4,`)
+	report, code = check(faulty)
+	require.Equal(t, 1, code, report)
+	require.Contains(t, report, "CommitPart(n2, 4) is not a step of Raft.tla")
+
+	edit(module, module, `/\ IsQuorum(i, votesGranted[i])`, `/\ votesGranted[i] = Server`)
+	report, code = check(sample)
+	require.NotZero(t, code, report)
+	require.Contains(t, report, "BecomeLeader(n2) is not a step of Raft.tla")
+
+	_, complaint, code := tracecheck(t, "spec", "modules", dir)
+	require.Equal(t, 3, code)
+	require.Contains(t, complaint, "exists already, so nothing was written")
+}
+
+// TestPlaces: what a rule names as its place is defined in that module, and explain says so.
+func TestPlaces(t *testing.T) {
+	defined := make(map[string]bool)
+	for _, name := range formal.Specifications {
+		m, err := formal.Parse(formal.Folder(name), name)
+		require.NoError(t, err)
+		for definition := range m.Defs {
+			defined[name+"!"+definition] = true
+		}
+	}
+	for _, r := range allRules() {
+		for _, place := range strings.Fields(r.Place) {
+			require.True(t, defined[place], "%s names %s", r.ID, place)
+		}
+		hasOrigin := r.Place != "" || r.Cite != "" || r.Quality() || r.Alarm() || slices.Contains(own.Rules, r)
+		require.True(t, hasOrigin, "%s has neither a place nor a source", r.ID)
+	}
+	for rule, want := range map[string]string{
+		"V01": "place    HandleRequestVoteRequest in Raft.tla",
+		"I01": "place    ElectionSafety in Raft.tla; ElectionSafety in KRaft.tla",
+		"C13": "place    in neither Raft.tla nor KRaft.tla: it comes from the source below",
+	} {
+		out, _, _ := tracecheck(t, "explain", rule)
+		require.Contains(t, out, want)
+	}
+}
