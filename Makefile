@@ -85,7 +85,7 @@ api: ## compare the exported Go names with those of each release
 
 docs: ## rewrite docs/rules.md, docs/cli.md, docs/adapters/mappings.md, the tables of docs/model.md and the demo in docs/start.md
 	go test ./cmd/tracecheck -run TestDocs -update
-	go test ./spec -run 'TestFidelity|TestTeeth|TestExtensions' -update
+	go test ./spec -run TestModelPage -update
 
 # The packages whose tests are conversations in text files.
 conversations = $(shell go list -f '{{range .TestImports}}{{if eq . "github.com/cockroachdb/datadriven"}}{{$$.Dir}}{{end}}{{end}}{{range .XTestImports}}{{if eq . "github.com/cockroachdb/datadriven"}}{{$$.Dir}}{{end}}{{end}}' ./...)
@@ -107,8 +107,8 @@ FUZZJOBS ?= 2
 fuzz: ## run every fuzz target for FUZZTIME (10s), FUZZJOBS (2) at a time
 	@internal/ci/fuzz.sh $(FUZZTIME) $(FUZZJOBS) $(TURN)
 
-fidelity: ## count the states of every model that TLC has explored, also those of millions, and try every line
-	go test ./spec -run 'TestFidelity|TestStepsAsLines|TestClaims' -large -v -timeout 60m
+fidelity: ## search every model of Raft.tla, also those of millions of states, and compare the machine with it on every occasion
+	go test ./spec -run TestModels -large -v -timeout 60m
 
 SOAK ?= 100000000
 SOAKTIME ?= 1h

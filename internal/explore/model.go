@@ -131,8 +131,17 @@ func (m *Model) Steps(from State, actions ...string) (steps []Step) {
 	if len(actions) == 0 {
 		actions = m.Actions
 	}
+	return m.steps(from, actions)
+}
+
+// StepsOf returns the steps of some actions from a state that have a first argument, such as the server that acts.
+func (m *Model) StepsOf(from State, first value.Value, actions []string) []Step {
+	return m.steps(from, actions, first)
+}
+
+func (m *Model) steps(from State, actions []string, args ...value.Value) (steps []Step) {
 	for _, action := range actions {
-		found, err := m.engine.Steps(from.values, action)
+		found, err := m.engine.Steps(from.values, action, args...)
 		m.must(err, from)
 		for _, t := range found {
 			steps = append(steps, Step{t.Action, t.Args, from, State{m, t.To}})

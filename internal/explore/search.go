@@ -82,6 +82,11 @@ func (w Weights) of(action string) float64 {
 // Draw returns a random step from a state that changes it and meets the constraints; ok is false if there is none. It
 // first draws the action, so one with many arguments is no more likely than another.
 func (m *Model) Draw(r *rand.Rand, from State, w Weights) (step Step, ok bool) {
+	return m.DrawAmong(r, from, w, func(s Step) bool { return s.To.Hash() != from.Hash() })
+}
+
+// DrawAmong is [Model.Draw] among the steps that a caller wants. They need not change the state.
+func (m *Model) DrawAmong(r *rand.Rand, from State, w Weights, wants func(Step) bool) (step Step, ok bool) {
 	actions := slices.DeleteFunc(slices.Clone(m.Actions), func(a string) bool { return w.of(a) == 0 })
 	for len(actions) > 0 {
 		sum := 0.0
@@ -94,7 +99,7 @@ func (m *Model) Draw(r *rand.Rand, from State, w Weights) (step Step, ok bool) {
 		}
 		steps := m.Steps(from, actions[i])
 		for _, k := range r.Perm(len(steps)) {
-			if s := steps[k]; s.To.Hash() != from.Hash() && m.Within(s) {
+			if s := steps[k]; wants(s) && m.Within(s) {
 				return s, true
 			}
 		}

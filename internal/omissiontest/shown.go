@@ -22,15 +22,20 @@ func lessShown(t *trace) []strike {
 }
 
 func fewerKeys(seen *sight) (strikes []strike) {
-	add := func(what string, breaks promise, edit func(*spec.Action)) {
-		strikes = append(strikes, strike{what: "key " + what, breaks: breaks, edit: func(a *spec.Action) bool {
+	eachKey(seen, func(name string, breaks promise, edit func(*spec.Action)) {
+		strikes = append(strikes, strike{what: "key " + name, breaks: breaks, edit: func(a *spec.Action) bool {
 			edit(a)
 			return true
 		}})
-	}
+	})
+	return strikes
+}
+
+// eachKey calls do for every key that a trace has, with the promise that needs it and the edit that removes it.
+func eachKey(seen *sight, do func(name string, breaks promise, edit func(*spec.Action))) {
 	for _, k := range stateKeys {
 		if seen.state&k.has != 0 {
-			add(k.name, k.breaks, func(a *spec.Action) {
+			do(k.name, k.breaks, func(a *spec.Action) {
 				a.Before.Has &^= k.has
 				a.After.Has &^= k.has
 			})
@@ -38,7 +43,7 @@ func fewerKeys(seen *sight) (strikes []strike) {
 	}
 	for _, k := range messageKeys {
 		if seen.message&k.has != 0 {
-			add(k.name+" of messages", promise{}, func(a *spec.Action) {
+			do(k.name+" of messages", promise{}, func(a *spec.Action) {
 				a.Message.Has &^= k.has
 				simulate.Blank(&a.Message)
 			})
@@ -46,14 +51,13 @@ func fewerKeys(seen *sight) (strikes []strike) {
 	}
 	for _, k := range entryKeys {
 		if seen.entries {
-			add(k.name+" of entries", k.breaks, func(a *spec.Action) {
+			do(k.name+" of entries", k.breaks, func(a *spec.Action) {
 				for i := range a.Entries {
 					k.strike(&a.Entries[i])
 				}
 			})
 		}
 	}
-	return strikes
 }
 
 func fewerLines(seen *sight) (strikes []strike) {

@@ -55,9 +55,13 @@ func (m *Model) Initial() (states [][]value.Value) {
 	return states
 }
 
-// Steps returns the steps of Next from a state that go through one action. It ignores the constraints.
-func (m *Model) Steps(from []value.Value, action string) (steps []Transition, err error) {
-	r := m.run
+// Steps returns the steps of Next from a state that go through one action, with these as its first arguments. It ignores
+// the constraints.
+func (m *Model) Steps(from []value.Value, action string, args ...value.Value) (steps []Transition, err error) {
+	r, line := m.run, &Event{}
+	for _, v := range args {
+		line.Args = append(line.Args, Argument{Value: v})
+	}
 	a, f := r.action(action), &r.frame
 	if a.err != nil {
 		return nil, a.err
@@ -65,7 +69,7 @@ func (m *Model) Steps(from []value.Value, action string) (steps []Transition, er
 	done := false
 	problem := r.strictly(nodeOf(from, nil), func() {
 		done = f.bounded(r.options.Work, func() {
-			f.now, f.line, f.record = from, &Event{}, true
+			f.now, f.line, f.record = from, line, true
 			f.reach = func(f *frame) {
 				if unset := slices.IndexFunc(f.next, value.Value.None); unset >= 0 {
 					err = fmt.Errorf("a step of %s does not give %s' a value", action, r.module.Variables[unset])

@@ -1,0 +1,57 @@
+package spec_test
+
+import (
+	"github.com/tracecheck/tracecheck/internal/rafttest"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// The two kinds of lines that the machine accepts although the module does not have them. They are no liberties, since
+// they need not be safe. docs/model.md lists them.
+
+// mixesSteps reports whether a line shows values that are each possible, though not together. The machine keeps a
+// range for each variable, and not for their combinations. So it accepts a follower that has taken a commit index from
+// a request, and has not yet entered the request's term.
+//
+// That needs several steps without a line: those of handling a message, or those of a leader who is the only voter.
+func mixesSteps(a *spec.Action, v *rafttest.Server, g *spec.Group, received *spec.Message, possible map[line]bool) bool {
+	var offered uint64 // a snapshot widens the ranges by all indexes up to its own
+	if received.Type == spec.InstallSnapshotRequest {
+		offered = received.LogIndex
+	}
+	switch {
+	case received.Type == spec.NoMessage && !leadsAlone(v, g):
+		return false
+	case a.Kind == spec.Apply || a.Kind == spec.TakeSnapshot:
+		return a.Index <= offered
+	case a.After.Has == 0:
+		return false
+	}
+	var termAndRole, vote, log, commit, applied bool
+	for l := range possible {
+		if s, shown := &l.after, &a.After; l.kind == spec.Observe || l.kind == a.Kind {
+			termAndRole = termAndRole || s.CurrentTerm == shown.CurrentTerm && s.Role == shown.Role
+			vote = vote || s.CurrentTerm == shown.CurrentTerm && s.VotedFor == shown.VotedFor
+			log = log || s.LastIndex == shown.LastIndex && s.LastTerm == shown.LastTerm
+			commit = commit || s.CommitIndex == shown.CommitIndex || isBetween(shown.CommitIndex, s.CommitIndex, offered)
+			applied = applied || s.AppliedIndex == shown.AppliedIndex || isBetween(shown.AppliedIndex, s.AppliedIndex, offered)
+		}
+	}
+	return termAndRole && vote && log && commit && applied
+}
+
+func isBetween(n, low, high uint64) bool { return low <= n && n <= high }
+
+func leadsAlone(v *rafttest.Server, g *spec.Group) bool {
+	return v.Role == spec.Leader && g.ConfigOf(v.Config).Quorum(spec.SetOf(v.ID))
+}
+
+// changesBeforeOwnCommit reports whether a leader that has committed nothing in its term begins or ends a joint
+// configuration. The machine then asks only that the change is one step. It knows neither which of two sets is the new
+// one, nor whether an earlier leader's entry changed the voters or only the learners. It also lets
+// the only voter go ahead, which could have committed at any time.
+func changesBeforeOwnCommit(a *spec.Action, v *rafttest.Server, g *spec.Group) bool {
+	if a.Kind != spec.ChangeConfiguration || v.TermAt(v.CommitIndex) == v.CurrentTerm {
+		return false
+	}
+	return g.ConfigOf(v.Config).Joint() || g.ConfigOf(a.Entries[0].Config).Joint() || leadsAlone(v, g)
+}

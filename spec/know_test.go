@@ -1,0 +1,105 @@
+package spec
+
+// How the comparison with Raft.tla puts a server into the machine, and finds out what has become of it.
+
+// Exact is a server with all values that the machine holds of it.
+type Exact struct {
+	ID ID
+	State
+	Log     []Entry
+	Granted Set      // the votes of a candidate
+	Match   []uint64 // matchIndex of a leader, by ID - 1
+	Begun   uint64   // the highest term of any server
+}
+
+// Know makes the machine forget everything, and then know one server exactly. It reports no breach of the rules that
+// are left out.
+func (m *Book) Know(v *Exact, leftOut ...*Rule) {
+	r := m.Protocol.(*Machine)
+	*r = Machine{Book: Book{Protocol: r, Group: m.Group, Lineage: m.Lineage, Brief: true}, reading: r.reading, leftOut: leftOut}
+	l := &r.Lineage
+	l.runs = l.runs[:1]
+	clear(l.byTerm)
+	l.cachedTerm, l.cachedRun = 0, 0
+
+	r.ref, r.action, r.begun = 1, &Action{Server: v.ID}, v.Begun
+	for id := range m.Group.Servers() {
+		r.server(ID(id + 1)).acted = true // so no term comes from a server without lines
+	}
+	by := Mark{r.ref, deedOf(r.action)}
+	s := r.server(v.ID)
+	*s = server{
+		id: v.ID, acted: true, role: v.Role, roles: only(v.Role), rolesBy: by, logEndIn: v.CurrentTerm,
+		term: exactly(v.CurrentTerm, by), vote: votedFor(v.VotedFor, by), commit: exactly(v.CommitIndex, by),
+		applied: exactly(v.AppliedIndex, by), snapshot: snapshot{covers: exactly(v.SnapshotIndex, by)},
+		configs: [2]ConfigID{v.Config, v.Config}, configAt: by.Ref, configIndex: v.LastIndex,
+		answers: answers{answered: v.CurrentTerm, granted: v.Granted}, fall: fall{floor: v.CommitIndex},
+	}
+	var tip Tip
+	for _, e := range v.Log {
+		tip = r.extend(tip, e.Term)
+		if e.Kind == Configuration {
+			r.brings(tip, e.Config, v.ID)
+			if e.Term == v.CurrentTerm && v.Role == Leader {
+				s.change = configEntry{tip, e.Config, by.Ref, v.ID}
+			}
+		}
+	}
+	s.configRun = tip.Run
+	s.logs.set(wholeLog(tip), by)
+	if v.Role == Leader {
+		r.knowLeader(s, v, by)
+	}
+	// The module writes its disk in each step, so others may have seen all of it.
+	d := &s.disk
+	d.term = Bound{v.CurrentTerm, by}
+	d.votes[0] = ballot{v.CurrentTerm, v.VotedFor, by}
+	d.proof, d.proofTerm, d.proofBy = tip, v.CurrentTerm, by
+	d.logs.add(wholeLog(tip))
+}
+
+func (m *Machine) knowLeader(s *server, v *Exact, by Mark) {
+	for i, match := range v.Match {
+		*s.matchOf(ID(i + 1)) = exactly(match, by)
+		if ID(i+1) != v.ID && match < v.CommitIndex && m.Group.Profile.CommitMayFall {
+			s.fall.lateAnswer = v.CurrentTerm
+		}
+	}
+	s.matchOf(v.ID).upTo(Any, by) // a leader holds its own log
+	s.mayAppend(v.CurrentTerm)
+	unwritten := m.Lineage.Find(v.CurrentTerm) == 0 // its own entries will follow the log as it is
+	m.Lineage.Lead(v.CurrentTerm, v.ID, s.logs.of[0].Base, unwritten, by.Ref)
+}
+
+// KnowSent makes the machine know the entries of a request, as the lines of their leader have shown them.
+func (m *Book) KnowSent(request *Action) {
+	r := m.Protocol.(*Machine)
+	t := r.saw(request.Message.LogIndex, request.Message.LogTerm)
+	for _, e := range request.Entries {
+		t = r.extend(t, e.Term)
+	}
+}
+
+// Differs names a variable that no line shows, and of which the machine does not hold exactly the value in v. It is
+// empty if there is none.
+func (m *Book) Differs(v *Exact) string {
+	s := m.Protocol.(*Machine).server(v.ID)
+	log, one := s.logs.one()
+	for _, e := range v.Log {
+		at, _ := m.Lineage.At(log.Base, e.Index)
+		if term, known := m.Lineage.Term(at); !one || known && term != e.Term {
+			return "log"
+		}
+	}
+	for id := ID(1); v.Role == Candidate && int(id) <= m.Group.Servers(); id++ {
+		if m.Group.ConfigOf(v.Config).IsVoter(id) && s.granted.Has(id) != v.Granted.Has(id) {
+			return "votesGranted"
+		}
+	}
+	for i, match := range v.Match {
+		if id := ID(i + 1); id != v.ID && s.matchOf(id).Hi.N != match {
+			return "matchIndex"
+		}
+	}
+	return ""
+}
