@@ -49,14 +49,17 @@ func (b *Batch) takeHistories(inputs []*input) []*input {
 		return true
 	})
 	taken := b.histories[before:]
-	hasLogs := slices.ContainsFunc(inputs, func(in *input) bool { return b.look(in.file()).Recognised() })
+	hasLogs := slices.ContainsFunc(inputs, func(in *input) bool {
+		f := b.look(in.file())
+		return f.Recognised() && !f.Blank()
+	})
 	return slices.DeleteFunc(inputs, func(in *input) bool {
 		ofTest := slices.ContainsFunc(taken, func(h *history.History) bool {
 			folder := filepath.Dir(h.File.Path)
 			ofJepsen := filepath.Dir(in.Path) == folder && !strings.Contains(filepath.Base(in.Path), ".log")
 			return ofJepsen || isBelow(in.Path, filepath.Join(folder, "independent")) || !hasLogs && isBelow(in.Path, folder)
 		})
-		if !in.found || !ofTest || !b.look(in.file()).Foreign {
+		if f := b.look(in.file()); !in.found || !ofTest || !f.Foreign && !f.Blank() {
 			return false
 		}
 		b.skip(in.Path, nil)

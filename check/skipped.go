@@ -125,8 +125,33 @@ func (b *Batch) withoutNonLogs(files []*input) []*input {
 	})
 }
 
+// withoutClients drops the logs of a system's clients from a folder or an archive that also has logs of servers. One that
+// is named like the log of a server, or lies beside one, may be a quiet piece of that log, and stays.
+func (b *Batch) withoutClients(files []*input) []*input {
+	nameOf := func(in *input) string { return roster.Unnumbered(filepath.Base(roster.Timeless(in.Path))) }
+	names, folders := map[string]bool{}, map[string]bool{}
+	for _, in := range files {
+		if f := b.look(in.file()); f.Recognised() && !f.Blank() && !f.BeginsAsClient() {
+			names[nameOf(in)], folders[roster.Unnumbered(filepath.Dir(in.Path))] = true, true
+		}
+	}
+	if len(names) == 0 {
+		return files
+	}
+	return slices.DeleteFunc(slices.Clone(files), func(in *input) bool {
+		mayBeServer := names[nameOf(in)] || folders[roster.Unnumbered(filepath.Dir(in.Path))] || b.options.Servers[in.Name] != ""
+		if !in.found || mayBeServer || !b.look(in.file()).IsOfClient() {
+			return false
+		}
+		b.skip(in.Path, nil)
+		return true
+	})
+}
+
 // isOtherKind reports whether a file has none of the extensions of the recognised logs, and is not called a log.
+// raftlog.db is a database, although its name has that word.
 func isOtherKind(path string, extensions map[string]bool) bool {
 	name := roster.Base(path)
-	return !extensions[filepath.Ext(name)] && !strings.Contains(name, "log")
+	calledLog := strings.Contains(name, "log") && filepath.Ext(name) != ".db"
+	return !extensions[filepath.Ext(name)] && !calledLog
 }

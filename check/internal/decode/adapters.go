@@ -40,6 +40,8 @@ type Choice struct {
 	*adapters.Adapter
 	How string // how it was chosen, for reports: "given with -a"
 
+	quoted bool // the first lines only quote an error of the system, as its clients do
+
 	// With a specification: what a saved state points to and does not copy, and an example of each
 	// type that its interfaces may hold.
 	Program, Kinds []any
@@ -68,23 +70,31 @@ func Choose(lines [][]byte, given *Choice) (*Choice, error) {
 	if given != nil {
 		return given, nil
 	}
-	best, _ := bestMatch(lines)
+	best, score := bestMatch(lines)
 	if a := matchByAlarm(lines); best == nil && a != nil {
 		return &Choice{Adapter: a, How: "detected by an alarm in the first lines; -a NAME chooses another"}, nil
 	}
 	switch {
 	case best != nil:
-		return &Choice{Adapter: best, How: "detected from the first lines; -a NAME chooses another"}, nil
+		return &Choice{Adapter: best, How: "detected from the first lines; -a NAME chooses another", quoted: score <= quoteScore}, nil
 	case len(bytes.TrimSpace(bytes.Join(lines, nil))) == 0:
-		return &Choice{Adapter: (*BuiltIn)[0], How: "by default; there are no lines to detect another from"}, nil
+		return &Choice{Adapter: (*BuiltIn)[0], How: byDefault}, nil
 	}
 	return nil, Unknown{UnknownLog(lines)}
 }
+
+const byDefault = "by default; there are no lines to detect another from"
 
 // What only this module may do with a choice is a function, since package check offers all its methods to other programs.
 
 // Ordinary reports whether the adapter reads a log that a server writes for people, as opposed to a trace.
 func Ordinary(c *Choice) bool { return c.Against == "" && (c.Printed || c.Tables != nil) }
+
+// ByDefault reports whether the adapter was chosen for an input that has only blank lines.
+func ByDefault(c *Choice) bool { return c.How == byDefault }
+
+// Quoted reports whether the first lines of the log only quote an error of the system, as those of a client do.
+func Quoted(c *Choice) bool { return c.quoted }
 
 // MergedByTime reports whether nothing but their times puts the lines of several servers in order.
 func MergedByTime(c *Choice) bool { return c.Printed && c.Rules != nil }

@@ -80,6 +80,16 @@ func Recognise(src *ingest.Source, given *Choice) (a *Choice, after Passed) {
 	return a, after
 }
 
+// LacksServerLines reads a log to its end, and reports whether it has no alarm and no line that an adapter knows well.
+func LacksServerLines(src *ingest.Source) bool {
+	found := false
+	passed := search(src, math.MaxInt, func(lines [][]byte) bool {
+		found = goodMatch(lines) != nil
+		return found
+	})
+	return !found && passed.TooLong == 0 && src.Err() == nil
+}
+
 // search reads a few lines at a time, until they match or most bytes are read. It returns what came before.
 func search(src *ingest.Source, most int, matches func(lines [][]byte) bool) (seen Passed) {
 	var rec ingest.Record

@@ -47,6 +47,8 @@ const (
 	MaxSearchBytes = 4 << 20
 	// goodScore is the score that an adapter needs on later lines. Any long log contains a weak match eventually.
 	goodScore = 60
+	// quoteScore is the most that an adapter gives to a line in which a client quotes an error of its system.
+	quoteScore = 20
 )
 
 // goodMatch returns an adapter that matches the lines well, or nil. Asking all adapters is slow, so they see only the

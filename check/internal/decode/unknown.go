@@ -34,6 +34,12 @@ func isDataFile(name string, head [][]byte) bool {
 	return named && len(head) > 0 && bytes.IndexByte(head[0], 0) >= 0
 }
 
+// isJepsensOwn reports whether a file is named like one in which Jepsen keeps a whole test, or its results.
+func isJepsensOwn(name string) bool {
+	base := filepath.Base(name)
+	return base == "test.jepsen" || base == "test.fressian" || base == "results.edn"
+}
+
 // Closest returns the adapter that understands the most lines, their number, and the first mistake. A line counts if
 // the adapter reads it or can name a mistake in it.
 func Closest(lines [][]byte) (best *adapters.Adapter, most int, mistake string) {

@@ -106,6 +106,9 @@ func (f File) Recognised() bool {
 	return f.Kind != kafka.Other || f.History || f.adapter != nil || slices.ContainsFunc(f.parts, func(p *ingest.Part) bool { return f.adapterOf(p) != nil })
 }
 
+// Blank reports whether the file begins without any text, as an empty one does.
+func (f File) Blank() bool { return f.adapter != nil && decode.ByDefault(f.adapter) }
+
 // LogPaths returns the files of a job that an adapter reads.
 func (j *Trace) LogPaths() (paths []string) {
 	for _, in := range roster.Files(j.Servers) {

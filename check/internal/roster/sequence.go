@@ -40,6 +40,8 @@ func continues(a, b *Server) bool {
 	ofA, ofB := a.sum.self(), b.sum.self()
 	sameID := shares(ofA.ids, ofB.ids)
 	switch {
+	case a.sum.steps > 0 && !a.sum.stepsDated: // only a banner has a time, so nothing shows when a ends
+		return false
 	case a.sum.last > b.sum.first.Time+max(b.sum.first.Grain, race), !mayBeOne(a, b):
 		return false
 	case differ(ofA.clusters, ofB.clusters), differ(ofA.ids, ofB.ids), differ(ofA.addresses, ofB.addresses) && !sameID:

@@ -242,7 +242,7 @@ func sameWord(servers []*Server) []*Server {
 			pieces = append(pieces, s)
 		}
 		slices.SortStableFunc(pieces, olderFirst)
-		pieces = withoutStrays(slices.Compact(pieces))
+		pieces = withoutStrays(withoutOtherPrograms(slices.Compact(pieces)))
 		if len(pieces) < 2 || !slices.ContainsFunc(pieces, isNameless) || !areOneLog(pieces) {
 			continue
 		}
@@ -279,6 +279,27 @@ func (s *Server) pathWords() (words []string) {
 	}
 	slices.Sort(words)
 	return slices.Compact(words)
+}
+
+// withoutOtherPrograms drops the files that have no step and resemble none that has. cp-1/var/log/dpkg.log may end just
+// before cp-1/var/log/etcd/etcd.log begins, and is still no piece of it.
+func withoutOtherPrograms(pieces []*Server) []*Server {
+	showsNothing := func(s *Server) bool { return s.sum.steps == 0 && !s.sum.NamesItself() }
+	logs := slices.DeleteFunc(slices.Clone(pieces), showsNothing)
+	if len(logs) == 0 {
+		return pieces
+	}
+	return slices.DeleteFunc(pieces, func(s *Server) bool {
+		return showsNothing(s) && !slices.ContainsFunc(logs, s.resembles)
+	})
+}
+
+// resembles reports whether the files of two servers are named alike, or lie in one folder and have equally exact times.
+func (s *Server) resembles(other *Server) bool {
+	a, b := s.path(), other.path()
+	sameName := Unnumbered(filepath.Base(Timeless(a))) == Unnumbered(filepath.Base(Timeless(b)))
+	sameTimes := filepath.Dir(a) == filepath.Dir(b) && s.sum.first.Grain == other.sum.first.Grain
+	return sameName || shares(stemWords(a), stemWords(b)) || sameTimes
 }
 
 // withoutStrays drops the unrecognised files that cannot be pieces of a log, because they overlap another file. It returns

@@ -26,6 +26,7 @@ type survey struct {
 	hosts      bool            // its writer is a node that holds replicas; see [adapters.Hosted]
 	lines      int             // how many were seen
 	steps      int             // how many of them were actions
+	stepsDated bool            // some action has a time
 
 	events events  // that other logs may show too
 	probes []probe // a few of the first lines, by which a copy is found
@@ -87,6 +88,7 @@ func (s *survey) see(rec *ingest.Record) {
 	if !isStep {
 		return
 	}
+	s.stepsDated = s.stepsDated || stamp.Time != 0
 	if s.steps++; node == "" {
 		s.acts(group.NameOf(a.Server), stamp.Time)
 	}
@@ -234,6 +236,7 @@ func (s *survey) absorb(other *survey) {
 	s.ties = append(s.ties, other.ties...)
 	s.program = cmp.Or(s.program, other.program)
 	s.steps += other.steps
+	s.stepsDated = s.stepsDated || other.stepsDated
 	s.hosts = s.hosts || other.hosts
 	if s.first.Time == 0 || other.first.Time != 0 && other.first.Time < s.first.Time {
 		s.first = other.first
