@@ -91,6 +91,11 @@ func ReadSpecification(path, mapping, config string) (*Specification, error) {
 	return userspec.ReadSpecification(path, mapping, config)
 }
 
+// ReadSpecificationWith is [ReadSpecification] with more folders in which to look for modules, after that of the specification.
+func ReadSpecificationWith(path, mapping, config string, libraries []string) (*Specification, error) {
+	return userspec.ReadSpecification(path, mapping, config, libraries...)
+}
+
 // Open opens a file, or stdin for "-", and chooses its adapter.
 func Open(path string, stdin io.Reader, given *Choice) (*Trace, error) {
 	return drive.Open(path, stdin, given)

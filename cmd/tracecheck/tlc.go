@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"os"
 	"slices"
 	"time"
 
@@ -21,7 +22,8 @@ func newTLC(in *interrupt) *cobra.Command {
 The specification finds its log as it does with TLC. It runs no command and
 writes no file. See docs/trace-specs.md.
 
-It obeys -config, -deadlock, -DTLA-Library, the folders of -cp, and a StateDeque.
+It obeys -config, -deadlock, -DTLA-Library, the folders of -cp, and a StateDeque,
+also where Java takes them from CLASSPATH, JAVA_TOOL_OPTIONS or JDK_JAVA_OPTIONS.
 It accepts the flags that only tune Java or TLC, such as -Xmx, -workers, -metadir,
 -lncheck and -noTE. It refuses all others, such as -simulate, -dump and -tool.
 
@@ -35,7 +37,10 @@ module is wrong, 151 the configuration is, 152 too many states, 1 the arguments 
 			if slices.ContainsFunc(args, func(arg string) bool { return arg == "--help" || arg == "-help" || arg == "-h" }) {
 				return c.Help()
 			}
-			model, err := tlc.Parse(args)
+			if len(args) == 1 && (args[0] == "-version" || args[0] == "--version") { // a script asks whether Java is there
+				return newVersion().RunE(c, nil)
+			}
+			model, err := tlc.Parse(tlc.WithEnvironment(args, os.Getenv))
 			if err != nil {
 				return exit{1, err}
 			}

@@ -49,7 +49,7 @@ func (r *traceRun) checkNames() error {
 			case d == nil && m.Unread[name] != nil && !isReplacement:
 				return m.Unread[name]
 			case d == nil && m.Unread[name] == nil && !isConstant && !(isReplacement && r.compiler.isBuiltIn(name)):
-				return fmt.Errorf("%s names %s %s, which %s does not define", cmp.Or(o.ConfigFile, "the configuration"), section.title, name, m.Source.Name)
+				return undefined(m, "%s names %s %s, which %s does not define", cmp.Or(o.ConfigFile, "the configuration"), section.title, name, m.Source.Name)
 			case d != nil && len(d.Params) > 0 && !isReplacement:
 				return fmt.Errorf("%s: %s %s must have no parameters", d.Place, section.title, name)
 			}

@@ -135,7 +135,7 @@ func newChecker(m *syntax.Module, o Options) (*Checker, error) {
 		case d == nil && m.Unread[name] != nil:
 			return nil, m.Unread[name]
 		case d == nil || d.Body == nil || len(d.Params) > 0:
-			return nil, fmt.Errorf("%s does not define a formula %s", m.Source.Name, name)
+			return nil, undefined(m, "%s does not define a formula %s", m.Source.Name, name)
 		}
 	}
 	return c, nil

@@ -230,7 +230,7 @@ func (c *compiler) name(e *syntax.Expr, env *scope, primed bool) eval {
 		fail(e, "the operator %s is not supported", e.Name)
 	}
 	if absent := m.home.module.Absent; len(absent) > 0 {
-		fail(e, "%s is not defined; if it is from %s.tla, put that file beside the specification", e.Name, strings.Join(absent, ".tla or "))
+		fail(e, "%s is not defined; %s", e.Name, supply(absent))
 	}
 	fail(e, "%s is not defined", e.Name)
 	return nil

@@ -28,7 +28,7 @@ func Configure(m *syntax.Module, c *syntax.Config) (o Options, err error) {
 		o.specification, o.isConfigured = c.Spec, true
 	}
 	if o.specification != "" && m.Defs[c.Spec] == nil && m.Unread[c.Spec] == nil {
-		return o, fmt.Errorf("%s does not define the SPECIFICATION %s", m.Source.Name, c.Spec)
+		return o, undefined(m, "%s does not define the SPECIFICATION %s", m.Source.Name, c.Spec)
 	}
 	if o.Init == "" || o.Next == "" {
 		init, next := formula(m, c)

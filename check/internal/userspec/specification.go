@@ -52,9 +52,9 @@ type Specification struct {
 
 // ReadSpecification reads a specification, and perhaps a mapping file and a configuration of TLC.
 // Without a configuration, it takes the one beside the specification, if there is one. The path of
-// the specification may be empty if the mapping file names one.
-func ReadSpecification(path, mapping, config string) (*Specification, error) {
-	s := &Specification{mapping: mapping}
+// the specification may be empty if the mapping file names one. libraries are more folders with modules.
+func ReadSpecification(path, mapping, config string, libraries ...string) (*Specification, error) {
+	s := &Specification{mapping: mapping, libraries: libraries}
 	m := &binding.Mapped{}
 	if mapping != "" {
 		var err error

@@ -457,6 +457,11 @@ func (u *units) extend(m *Module, instance *Instance) {
 	for n := range m.Recursive {
 		u.module.Recursive[n] = true
 	}
+	for _, n := range m.Absent {
+		if !slices.Contains(u.module.Absent, n) {
+			u.module.Absent = append(u.module.Absent, n)
+		}
+	}
 	if instance != nil {
 		return
 	}

@@ -24,8 +24,21 @@ var (
 	classPath = []string{"-cp", "-classpath", "--class-path"}
 )
 
+// WithEnvironment puts before some arguments what Java would take from the environment: the properties in its two
+// variables for options, and CLASSPATH unless an argument replaces that.
+func WithEnvironment(args []string, getenv func(string) string) []string {
+	options := strings.Fields(getenv("JAVA_TOOL_OPTIONS") + " " + getenv("JDK_JAVA_OPTIONS"))
+	options = slices.DeleteFunc(options, func(option string) bool { return !strings.HasPrefix(option, "-D") })
+	replaced := slices.ContainsFunc(args, func(arg string) bool { return arg == "-jar" || slices.Contains(classPath, arg) })
+	if path := getenv("CLASSPATH"); path != "" && !replaced {
+		options = append(options, "-cp", path)
+	}
+	return append(options, args...)
+}
+
 // Parse reads the arguments of TLC, which those of Java may precede.
 func Parse(args []string) (m check.Model, err error) {
+	var library []string
 	for i := 0; i < len(args); i++ {
 		arg, value := args[i], ""
 		if arg == "-config" || has(tuningWithValue, arg) || slices.Contains(classPath, arg) {
@@ -42,8 +55,8 @@ func Parse(args []string) (m check.Model, err error) {
 			m.IgnoreDeadlock = true
 		case slices.Contains(classPath, arg): // TLC finds modules in its folders
 			m.Libraries = append(m.Libraries, filepath.SplitList(value)...)
-		case property == "-DTLA-Library":
-			m.Libraries = append(m.Libraries, filepath.SplitList(setting)...)
+		case property == "-DTLA-Library": // the last one counts, as for any property
+			library = filepath.SplitList(setting)
 		case property == "-Dtlc2.tool.queue.IStateQueue":
 			m.DepthFirst = setting == "StateDeque"
 		case has(tuning, arg), has(tuningWithValue, arg):
@@ -59,6 +72,7 @@ func Parse(args []string) (m check.Model, err error) {
 	if m.Module == "" {
 		return m, errors.New("tlc needs a module, as in: tracecheck tlc -config Trace.cfg Trace.tla")
 	}
+	m.Libraries = append(library, m.Libraries...)
 	return m, nil
 }
 
