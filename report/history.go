@@ -12,6 +12,8 @@ type History struct {
 	Source string `json:"source"`
 	Model  string `json:"model"` // such as "independent registers"
 
+	NoModel bool `json:"-"` // no model knows any of its operations, so Model means nothing
+
 	Operations uint64 `json:"operations"`
 	Keys       uint64 `json:"keys"`
 
@@ -41,6 +43,9 @@ func (h *History) String() string {
 	if h.Keys > 1 {
 		text += " on " + plural(h.Keys, "key")
 	}
+	if h.NoModel {
+		return text
+	}
 	return text + ", as " + h.Model
 }
 
@@ -63,7 +68,11 @@ func (w *writer) history(r *Report) {
 	if h == nil || h.Alone && r.Summary.Verdict == replay.Conforms {
 		return
 	}
-	w.field("history", 100, h.String()+" (--model chooses another)")
+	text := h.String()
+	if !h.NoModel {
+		text += " (--model chooses another)"
+	}
+	w.field("history", 100, text)
 	for _, why := range h.Undecided[:min(len(h.Undecided), listedUnknown)] {
 		w.field("", 100, "not judged: "+why)
 	}

@@ -2,6 +2,7 @@ package report
 
 import (
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/replay"
@@ -19,10 +20,15 @@ func Overall(out io.Writer, rs []*Report) error {
 // OverallApart is [Overall] for files that were not checked as one cluster, for the reason why. If several are from one
 // system, the line says so: two leaders of one term may have gone unnoticed.
 func OverallApart(out io.Writer, rs []*Report, why string) error {
-	if why == "" || !shareAdapter(rs) {
+	eachIsATest := !slices.ContainsFunc(rs, func(r *Report) bool { return r.History == nil || r.History.Alone })
+	if why == "" || !shareAdapter(rs) || eachIsATest {
 		return Overall(out, rs)
 	}
-	if !strings.Contains(why, "--node") {
+	switch {
+	case strings.Contains(why, "--node"):
+	case !slices.ContainsFunc(rs, func(r *Report) bool { return !r.Summary.OwnRecorder && !r.Empty() }):
+		why += "; if each file is a run of its own, add --separate"
+	default:
 		why += "; to join the logs of a cluster, pass one for each server, and name it with --node NAME=FILE"
 	}
 	w := &writer{w: out}

@@ -81,9 +81,20 @@ func Situations(out io.Writer, sum []replay.Situation) error {
 	return w.err
 }
 
+// absent says how to cause some situations. If a wider one is absent too, its special cases are only named.
 func (w *writer) absent(situations []replay.Situation) {
+	isAbsent, casesOf := map[string]bool{}, map[string][]string{}
 	for _, s := range situations {
+		isAbsent[s.Name], casesOf[s.CaseOf] = true, append(casesOf[s.CaseOf], s.Name)
+	}
+	for _, s := range situations {
+		if isAbsent[s.CaseOf] {
+			continue
+		}
 		text := fmt.Sprintf("%s: %s. To find %s, %s.", s.Name, s.What, s.Finds, s.How)
+		if cases := casesOf[s.Name]; cases != nil {
+			text += " Its special cases never occurred either: " + strings.Join(cases, ", ") + "."
+		}
 		if s.NeedsRestarts {
 			text += ` The trace must show the restart: in a trace of RPCs, with a line such as {"restart":"a"}.`
 		}

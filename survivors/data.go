@@ -88,7 +88,7 @@ func (r *Result) explainDifferences(s *sentences) {
 		case d.Unless != "":
 			s.say("Either that is a violation of I09 state-equal, or %s.", d.Unless)
 		case d.Entry > 0 && !r.decided(d):
-			s.say("If they are of one cluster, that is a violation of I09 state-equal. The log of entries agrees with %s, but nothing shows that it was the log of %s too.",
+			s.say("If they are of one cluster, that is a violation of I09 state-equal. The Raft log agrees with %s, but nothing shows that it was the log of %s too.",
 				states.Names(d.Others), states.Names(d.Odd))
 		default:
 			s.say("That is a violation of I09 state-equal: %s.", d.Blame())

@@ -76,9 +76,14 @@ func newExplain() *cobra.Command {
 		Use:   "explain RULE",
 		Short: "Explain a rule: what it demands, why, and what usually breaks it",
 		Example: `  tracecheck explain V01
-  tracecheck explain election-safety`,
+  tracecheck explain election-safety
+  tracecheck explain figure-8    # a situation that a test should cause`,
 		Args: oneArgument("the id or the name of a rule"),
 		RunE: func(c *cobra.Command, args []string) error {
+			if text := explainSituation(args[0]); text != "" {
+				_, err := io.WriteString(c.OutOrStdout(), text)
+				return err
+			}
 			r, err := ruleNamed(args[0])
 			if err != nil {
 				return err
@@ -90,10 +95,24 @@ func newExplain() *cobra.Command {
 }
 
 // explain returns the text of `tracecheck explain`.
-func explain(r *spec.Rule) string {
+func explain(r *spec.Rule) string { return labelled(r.ID+" "+r.Name, aboutRule(r)) }
+
+// explainSituation is [explain] for a situation. It returns "" if none has that name, or if a rule has it too.
+func explainSituation(name string) string {
+	all := replay.Situations()
+	i := slices.IndexFunc(all, func(s replay.Situation) bool { return s.Name == name })
+	if _, err := ruleNamed(name); i < 0 || err == nil {
+		return ""
+	}
+	s := all[i]
+	return labelled(name+", a situation that a test should cause", []part{{"what", s.What}, {"finds", s.Finds}, {"to cause", s.How}})
+}
+
+// labelled sets some parts below a heading.
+func labelled(heading string, parts []part) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s %s\n", r.ID, r.Name)
-	for _, part := range aboutRule(r) {
+	b.WriteString(heading + "\n")
+	for _, part := range parts {
 		const margin = 11
 		lines := strings.Split(text.WrapSoft(part.text, columns-margin), "\n")
 		for i, line := range lines {

@@ -57,6 +57,11 @@ func TestSituationsOfSuite(t *testing.T) {
 	require.Equal(t, 1, report.Situations[1].Count)
 	require.Equal(t, 1, report.Traces[1].Situations["second-candidate-after-restart"])
 
+	_, stderr, _ = tracecheck(t, "check", "--situations", folder)
+	require.Contains(t, stderr, "if each file is a run of its own, add --separate")
+	require.Contains(t, strings.Join(strings.Fields(stderr), " "), "Its special cases never occurred either: single-change, joint-change")
+	require.NotContains(t, stderr, "never   joint-change")
+
 	_, stderr, code = tracecheck(t, "check", "--require-situations", "figure8", folder)
 	require.Equal(t, 2, code)
 	require.Contains(t, stderr, `unknown situation "figure8"`)

@@ -98,7 +98,7 @@ func TestWords(t *testing.T) {
 	require.Len(t, r.Differences, 1)
 	d := r.Differences[0]
 	require.Equal(t, "n3 differs from n1 and n2 since revision 3: it lacks 4 keys (/b, /c, /d, …)", d.Message)
-	require.Equal(t, "no log of entries shows which side is right, and the majority need not be", d.Blame())
+	require.Equal(t, "the input has no Raft entry that shows which side is right, and the majority need not be", d.Blame())
 
 	r = Compare([]*Database{after(log).database("n1", nil, false), after(log[:2]).database("n2", nil, false)}, Options{})
 	require.Equal(t, Agreement{Text: "the keys and users of n1 and n2 agree up to revision 3, where n2 ends", Open: "their leases", Whole: true}, r.Agreement())

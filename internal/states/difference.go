@@ -224,9 +224,9 @@ func (d *Difference) clues(p *pair, odd int, rulings []*ruling) (all []Clue) {
 func (d *Difference) Blame() string {
 	switch {
 	case d.Entry > 0:
-		return fmt.Sprintf("the log of entries agrees with %s", Names(d.Others))
+		return fmt.Sprintf("the Raft log agrees with %s", Names(d.Others))
 	case len(d.Others) > len(d.Odd):
-		return "no log of entries shows which side is right, and the majority need not be"
+		return "the input has no Raft entry that shows which side is right, and the majority need not be"
 	}
-	return "no log of entries shows which side is right"
+	return "the input has no Raft entry that shows which side is right"
 }

@@ -42,6 +42,8 @@ func (r *reading) objects(m model) (all []*object, everywhere *object) {
 		op.Call, op.Return = r.interval(o)
 		var why string
 		switch {
+		case o.f == "txn":
+			why = "no model knows the operation txn; Jepsen's Elle checks transactions"
 		case !isKnown:
 			why = "no model knows the operation " + o.f
 		case !hasKey:
@@ -103,4 +105,10 @@ func observesZero(o *linear.Op) bool {
 // observes reports whether the result of an operation depends on the state.
 func observes(o *linear.Op) bool {
 	return o.Return != linear.Never && (o.Kind == linear.Read || o.Kind == linear.Swap)
+}
+
+// isModelled reports whether some model knows the operation.
+func isModelled(o operation) bool {
+	_, known := kinds[o.f]
+	return known
 }

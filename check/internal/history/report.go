@@ -35,6 +35,7 @@ func (h *History) AddTo(r *report.Report, o Options) (added []*report.Finding) {
 	objects, everywhere := read.objects(m)
 	out := &outcome{History: h, reading: read, report: r, options: o, model: m, test: readTest(h.Log), source: o.UserName(h.File.Path)}
 	r.History = &report.History{Alone: o.Alone, Source: out.source, Model: m.String(), Operations: uint64(len(read.ops)), Keys: uint64(len(objects))}
+	r.History.NoModel = len(read.ops) > 0 && !slices.ContainsFunc(read.ops, isModelled)
 	out.addLines()
 	if o.Hidden {
 		r.History.Undecided = []string{"the rule " + clients.Linearizable.ID + " is left out"}

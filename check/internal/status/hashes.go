@@ -117,7 +117,7 @@ func (o *Output) hashDoubt(a, b hash, earlier []hash) string {
 	}
 	switch {
 	case a.compacted == "" || b.compacted == "":
-		return "they have hashed different revisions, which a table does not show in full"
+		return "they have hashed different revisions, which only the output as JSON shows in full"
 	case a.span().revision != b.span().revision, a.revision == 0 && a.call != b.call:
 		return "they have hashed up to different revisions"
 	case a.compacted != b.compacted:
