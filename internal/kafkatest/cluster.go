@@ -84,10 +84,17 @@ func newStandalone(r Release, folder string) (*Cluster, error) {
 	n.Controller, n.Directory = true, newID()
 	c.Controllers, c.Broker = []*Node{n}, n
 	c.configure(n)
-	n.settings["process.roles"] = "broker,controller"
-	n.settings["listeners"] = fmt.Sprintf("CONTROLLER://%s,BROKER://127.0.0.1:%d", n.address(), freePort())
-	n.settings["inter.broker.listener.name"] = "BROKER"
+	n.addBrokerRole()
 	return c, c.Format(n, false)
+}
+
+// addBrokerRole makes a configured controller a broker too, and returns the address for its clients.
+func (n *Node) addBrokerRole() string {
+	address := fmt.Sprintf("127.0.0.1:%d", freePort())
+	n.settings["process.roles"] = "broker,controller"
+	n.settings["listeners"] = fmt.Sprintf("CONTROLLER://%s,BROKER://%s", n.address(), address)
+	n.settings["inter.broker.listener.name"] = "BROKER"
+	return address
 }
 
 // newID is a random id in the form that Kafka writes: 22 letters of URL base64, the first no dash.

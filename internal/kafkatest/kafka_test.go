@@ -85,6 +85,7 @@ func TestKafka(t *testing.T) {
 			run("rolling-upgrade", func(t *testing.T) { rollingUpgrade(t, r, checker) })
 			run("aged", func(t *testing.T) { aged(t, r, checker) })
 			run("survivors", func(t *testing.T) { survivors(t, r, checker) })
+			run("survivors-combined", func(t *testing.T) { combinedSurvivors(t, r, checker) })
 			run("failover", func(t *testing.T) { failover(t, r, checker, Options{}, "classic", "consumer") })
 			run("failover-tv0", func(t *testing.T) { failover(t, r, checker, Options{Feature: "transaction.version=0"}, "classic") })
 		}
