@@ -81,6 +81,9 @@ func (r *Result) dataHeadline() string {
 // explainDifferences gives the evidence of each difference, and says what each choice keeps.
 func (r *Result) explainDifferences(s *sentences) {
 	for i, d := range r.Data.Differences {
+		if d.Part == states.Members && r.forced != nil {
+			continue // to remove the other members is what the force is for
+		}
 		if inHeadline := i == 0 && len(r.Conflicts) == 0; !inHeadline {
 			s.say("%s.", d.Message)
 		}

@@ -162,7 +162,7 @@ func (r *Result) explainChoice(s *sentences) {
 	case r.Plan.Advice == Restore:
 		r.explainRestore(s)
 	case from.whole != nil:
-		s.say("It must not vote in the old cluster again: %s. But a new cluster from %s keeps everything up to %s %s, and no other disk has as much.",
+		s.say("It must not vote in the old cluster again: %s. But a new cluster from %s keeps everything up to %s %s, and no other usable disk has more.",
 			r.unfit(from.whole), from.source(), r.System.Entry, r.System.Number(r.kept(from)))
 	case r.System.CommittedOnly && from.Commit > 0:
 		s.say("It knows that everything up to %s %s was committed, and no other voter that can be started knows of more. %s keeps that much, and drops what comes after it in the log.",

@@ -40,3 +40,12 @@ func TestLeftoverGoesFirst(t *testing.T) {
 	require.Contains(t, r.Steps()[1], `Remove the file peers.json from the folder "raft" of n1.`)
 	require.Equal(t, "Start n1, n2 and n3. Change nothing else.", r.Steps()[2])
 }
+
+// TestStepHasIDsToRemove: the step that removes voters has their ids, except where the name is the id.
+func TestStepHasIDsToRemove(t *testing.T) {
+	r := compareLines(t, "n1", "n2", "n3 damaged")
+	r.System = &survivors.System{Restart: []string{"Remove them. THEIR-IDS Add them."}}
+	require.Equal(t, "Remove them. Add them.", r.Steps()[2])
+	r.Disks[2].Name = "east"
+	require.Equal(t, "Remove them. The id of east is n3. Add them.", r.Steps()[2])
+}

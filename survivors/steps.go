@@ -52,9 +52,26 @@ func (r *Result) restartSteps() (steps []string) {
 			"Wait until the cluster accepts a write. Only then start "+list(names(r.Plan.Then))+".")
 	}
 	if len(r.Missing) > 0 {
-		steps = append(steps, r.Best.fill(r.System.Restart)...)
+		for _, step := range r.Best.fill(r.System.Restart) {
+			steps = append(steps, strings.ReplaceAll(step, " THEIR-IDS", r.missingIDs()))
+		}
 	}
 	return steps
+}
+
+// missingIDs gives the ids that remove the voters which are left out, unless their names already do. A wiped member no
+// longer knows its id. Each sentence begins with a space.
+func (r *Result) missingIDs() (text string) {
+	for i, name := range r.Names(r.Missing...) {
+		id := r.Missing[i]
+		if name != r.System.Member+id {
+			text += " The id of " + name + " is " + id + "."
+		}
+		if directory := r.config.Directories[id]; directory != "" {
+			text += " The old directory id of " + name + " is " + directory + "."
+		}
+	}
+	return text
 }
 
 // forceSteps puts the step that salvages a disk before some others.

@@ -18,7 +18,8 @@ type System struct {
 	RepeatsVote bool
 
 	// The steps to recover, after the disks are copied. NAME, MEMBER, ADDRESS, PEER-URL and CLUSTER stand for those of the
-	// chosen disk, OWN-NAME for what its member calls itself, and DATABASE for the path of its database.
+	// chosen disk, OWN-NAME for what its member calls itself, and DATABASE for the path of its database. In Restart,
+	// THEIR-IDS stands for sentences with the ids of the voters that are left out.
 	Restart []string // with a majority of the members, after they have started: how to replace the others
 	New     []string // with a new cluster from one member, which the others join in the last step; empty if the system documents no way
 	NoNew   []string // then: what can be done instead

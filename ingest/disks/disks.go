@@ -103,6 +103,10 @@ func nothingIn(path string) error {
 	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
 		return fmt.Errorf("%s: this file is no backup; name the data directories, and unpack an archive of them first", path)
 	}
+	if _, err := os.Stat(filepath.Join(path, "meta.properties")); err == nil {
+		return fmt.Errorf("%s: this log directory of Kafka has no folder __cluster_metadata-0; name the node's metadata.log.dir if it sets one, "+
+			"and otherwise leave the node out", path)
+	}
 	return fmt.Errorf("%s: no data directory of etcd, hashicorp/raft or a Kafka controller found here", path)
 }
 
@@ -161,7 +165,8 @@ func oneCluster(all []*survivors.Disk) error {
 			return fmt.Errorf("%s is a disk of %s, and %s one of %s: name the disks of one cluster", first.Path, first.System.Name, d.Path, d.System.Name)
 		}
 		if other := seen[identity{d.Cluster, d.Member}]; other != nil && d.Member != "" {
-			return fmt.Errorf("%s and %s are both disks of %s: name only the latest", other.Path, d.Path, cmp.Or(d.Names[d.Member], d.Member))
+			return fmt.Errorf("%s and %s are both disks of %s: name only the latest; %s, and %s",
+				other.Path, d.Path, cmp.Or(d.Names[d.Member], d.Member), reach(other), reach(d))
 		}
 		seen[identity{d.Cluster, d.Member}] = d
 		if d.Cluster != "" {
@@ -173,4 +178,12 @@ func oneCluster(all []*survivors.Disk) error {
 		return fmt.Errorf("%s belongs to cluster %s, but %s to cluster %s: name the disks of one cluster", a.Path, a.Cluster, b.Path, b.Cluster)
 	}
 	return nil
+}
+
+// reach says how far a disk goes. Which of two counts is left to the operator: the shorter may be of a restored cluster.
+func reach(d *survivors.Disk) string {
+	if len(d.Damage) > 0 {
+		return fmt.Sprintf("%s is damaged and can be read up to %s", d.Path, d.System.Show(d.Last()))
+	}
+	return fmt.Sprintf("%s ends with %s", d.Path, d.System.Show(d.Last()))
 }

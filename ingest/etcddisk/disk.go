@@ -28,7 +28,7 @@ const afterRestore = " The last two flags keep the revision from going back, whi
 var system = &survivors.System{
 	Name: "etcd", Entry: "entry", Term: "term", CommittedOnly: true, ChangesOnCommit: true,
 	Restart: []string{
-		"Remove every voter that is left out with `etcdctl member remove ID`: etcd adds no member while one is down. " +
+		"Remove every voter that is left out with `etcdctl member remove ID`: etcd adds no member while one is down. THEIR-IDS " +
 			"Then add them again one by one with `etcdctl member add`, and start each with an empty data directory and --initial-cluster-state existing.",
 	},
 	New: []string{

@@ -34,7 +34,7 @@ func product(removePeer, start, restore, manual string) *survivors.System {
 	return &survivors.System{
 		Name: "hashicorp/raft", Entry: "entry", Term: "term", Manual: manual, RepeatsVote: true,
 		Restart: []string{
-			"Remove every voter that is left out with " + removePeer + ". Then start them one at a time with empty data directories, and let each join.",
+			"Remove every voter that is left out with " + removePeer + ". THEIR-IDS Then start them one at a time with empty data directories, and let each join.",
 		},
 		New: []string{
 			`Write a file peers.json into the folder "raft" of NAME, with this line: [{"id":"MEMBER","address":"ADDRESS","non_voter":false}]`,

@@ -46,7 +46,7 @@ var dynamic = func() *survivors.System {
 	s.Restart = []string{
 		caughtUp,
 		"Only then replace each voter that is left out, one at a time. First run `kafka-metadata-quorum.sh --bootstrap-controller HOST:PORT " +
-			"remove-controller --controller-id ITS-ID --controller-directory-id ITS-OLD-DIRECTORY-ID`.",
+			"remove-controller --controller-id ITS-ID --controller-directory-id ITS-OLD-DIRECTORY-ID`. THEIR-IDS",
 		moveAside + " Run `" + format + " --no-initial-controllers`, and start it. That makes it an observer.",
 		"When it has caught up, run `kafka-metadata-quorum.sh --command-config ITS.properties --bootstrap-controller HOST:PORT add-controller` on it.",
 	}

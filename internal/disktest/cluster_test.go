@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -76,9 +77,17 @@ func TestRealCluster(t *testing.T) {
 	require.Contains(t, out, "Make the new cluster from n2, unless you can get back the disk of n1 or n3.")
 
 	alone := member(t, dir, "n2", cluster, socket("n2"), socket("n2c"), func(c *embed.Config) { c.ForceNewCluster = true })
-	defer alone.Close()
+	stop := sync.OnceFunc(alone.Close)
+	defer stop()
 	<-alone.Server.ReadyNotify()
 	require.Equal(t, 40, keys(t, ctx, alone.Server))
+	stop()
+
+	// That the forced member lacks the other members is no finding of its own.
+	out, code = compare(t, dir)
+	require.Equal(t, 1, code, out)
+	require.Contains(t, out, "n2 was made a new cluster by force")
+	require.NotContains(t, out, "2 members")
 }
 
 func keys(t testing.TB, ctx context.Context, s *etcdserver.EtcdServer) int {
