@@ -42,9 +42,9 @@ var models = []struct {
 	{"upgrade", inLongRun, explore.Counts{Distinct: 736, Generated: 4378, Depth: 15}},
 	{"broker", inLongRun, explore.Counts{Distinct: 6369, Generated: 32562, Depth: 23}},
 	{"voters", inShortRun, explore.Counts{Distinct: 806, Generated: 4365, Depth: 21}},
-	{"three", inLongRun, explore.Counts{Distinct: 3464, Generated: 31441, Depth: 22}},
-	{"figure8", inLongRun, explore.Counts{Distinct: 2320, Generated: 17987, Depth: 33}},
-	{"replace", inLargeRun, explore.Counts{Distinct: 31950, Generated: 229067, Depth: 33}},
+	{"three", inLongRun, explore.Counts{Distinct: 3464, Generated: 30960, Depth: 22}},
+	{"figure8", inLongRun, explore.Counts{Distinct: 2320, Generated: 16575, Depth: 33}},
+	{"replace", inLargeRun, explore.Counts{Distinct: 31950, Generated: 215314, Depth: 33}},
 }
 
 // TestModels compares the machine with the module in every state of each model. The short run judges the thinkable lines

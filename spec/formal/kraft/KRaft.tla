@@ -136,11 +136,12 @@ Request(i, e, preVote) ==
     [candidate |-> i, epoch |-> e, preVote |-> preVote,
      lastEpoch |-> LastEpoch(log[i]), endOffset |-> Len(log[i])]
 
+LatestEpoch == Max({epoch[j] : j \in Server})
+
 \* Every request and response carries its sender's epoch. One that is later than the
 \* receiver's ends whatever the receiver was doing, even if it was the leader.
 LearnEpoch(i, e) ==
-    /\ e > epoch[i]
-    /\ \E j \in Server : epoch[j] >= e
+    /\ epoch[i] < e /\ e <= LatestEpoch
     /\ Become(i, "Unattached", e, Nil, Nil)
     /\ UNCHANGED <<logVars, messages, version>>
 
@@ -191,7 +192,7 @@ IsUpToDate(m, i) ==
     \/ m.lastEpoch = LastEpoch(log[i]) /\ m.endOffset >= Len(log[i])
 
 \* A server does not check that it is a voter itself, as the candidate may know better. But
-\* nobody asks a broker. A request of a later epoch takes two steps, the first is LearnEpoch.
+\* nobody asks a broker. A request of a later epoch makes it take LearnEpoch first.
 IsFor(m, i) == i # m.candidate /\ i \notin Brokers /\ m.epoch = epoch[i]
 
 \* The answer to m counts only if its sender is still waiting for it.
@@ -247,7 +248,7 @@ LeaveEpoch(i) ==
 
 Election ==
     \E i \in Server :
-        \/ \E e \in 1..Max({epoch[j] : j \in Server}) : LearnEpoch(i, e)
+        \/ \E e \in 1..LatestEpoch : LearnEpoch(i, e)
         \/ \E a \in announced : Follow(i, a.epoch, a.leader)
         \/ BecomeProspective(i)
         \/ GiveUp(i)

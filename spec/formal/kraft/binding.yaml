@@ -42,7 +42,7 @@ steps:
     - $to.role = role[$server] /\ $to.epoch = epoch[$server]: 'GrantVote($server, [candidate |-> $to.votedFor])'
     - $to.role = "Prospective": BecomeProspective($server)
     - $to.epoch = epoch[$server]: GiveUp($server)
-    - 'role[$server] = "Resigned" /\ (\A j \in Server : epoch[j] < $to.epoch)': LeaveEpoch($server)
+    - role[$server] = "Resigned" /\ LatestEpoch < $to.epoch: LeaveEpoch($server)
     - LearnEpoch($server, $to.epoch)
 
   Grant:

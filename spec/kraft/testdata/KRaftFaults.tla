@@ -45,7 +45,7 @@ CommitDivergence(i, j) ==
 \* Server i gets a record of a new epoch in the place of one that j knows to be committed.
 OverwriteCommitted(i, j) ==
     /\ i # j /\ highWatermark[j] > Len(log[i])
-    /\ SetLog(i, Append(log[i], LeaderChange(Max({epoch[k] : k \in Server}) + 1)))
+    /\ SetLog(i, Append(log[i], LeaderChange(LatestEpoch + 1)))
 
 Fault ==
     \E i \in Server :
