@@ -98,8 +98,14 @@ func (c *Checker) Finish() *Summary {
 		s.PassedOver += t.passedOver
 		shows |= t.group.Shows
 		s.Shown |= t.group.Shows & t.shown.facts()
-		if d := book.Doubt(); s.Doubt.Ref == 0 {
-			s.Doubt = d
+		doubt := book.Doubt()
+		if s.Doubt.Ref == 0 {
+			s.Doubt.Ref, s.Doubt.Why = doubt.Ref, doubt.Why
+		}
+		for _, name := range doubt.Unfinished {
+			if !slices.Contains(s.Doubt.Unfinished, name) {
+				s.Doubt.Unfinished = append(s.Doubt.Unfinished, name)
+			}
 		}
 		mixed = mixed || t.lines.mixture() != nil
 		suspect := t.lines.suspect()
@@ -142,7 +148,7 @@ func (c *Checker) Finish() *Summary {
 		s.Verdict = Violation
 	case s.Alarms > 0:
 		s.Verdict = Alarm
-	case verified == 0, s.Open > 0, s.Doubt.Ref != 0, mixed, s.Spoilt, s.unread, 10*s.PassedOver > s.Actions:
+	case verified == 0, s.Open > 0, s.Doubt.Ref != 0, len(s.Doubt.Unfinished) > 0, mixed, s.Spoilt, s.unread, 10*s.PassedOver > s.Actions:
 		// Nothing was verified, something is in doubt, or over a tenth was skipped.
 		s.Verdict = Inconclusive
 	default:

@@ -58,8 +58,7 @@ func (r *Report) ExitCode() int {
 	if r.Strict && (r.Lines.Unrecognised > 0 || r.Summary.Quality > 0 || lacksKey) {
 		code = Worse(code, 3)
 	}
-	searchedInPart := r.Use != nil && r.Use.Partial || len(r.Summary.Doubt.Unfinished) > 0
-	if r.Strict && searchedInPart {
+	if r.Strict && r.Use != nil && r.Use.Partial {
 		code = Worse(code, 4)
 	}
 	return code

@@ -216,10 +216,14 @@ func specHeadline(r *Report) string {
 			text = "no line is a step of " + r.Against
 		} else if r.FewSteps() {
 			text = fmt.Sprintf("only %d of %d steps could be checked against %s", r.Lines.Checked, r.Lines.Checked+r.Lines.Unrecognised, r.Against)
+		} else if len(s.Doubt.Unfinished) > 0 && s.Doubt.Ref == 0 && s.Open == 0 {
+			text = fmt.Sprintf("nothing that %s forbids was seen", r.Against)
 		}
 	}
-	if names := s.Doubt.Unfinished; len(names) > 0 {
-		text += "; takes too long, and was not checked to the end: " + strings.Join(names, ", ")
+	if names := strings.Join(s.Doubt.Unfinished, ", "); names != "" && r.Incomplete == "interrupted" {
+		text += "; not checked to the end: " + names
+	} else if names != "" {
+		text += "; takes too long, and was not checked to the end: " + names + "; make that cheaper, or leave it out of the configuration"
 	}
 	return text
 }
