@@ -144,7 +144,7 @@ func (c *compiler) both(e *syntax.Expr, env *scope, seek bool, then step) step {
 func (c *compiler) either(e *syntax.Expr, env *scope, seek bool, then step) step {
 	disjuncts := e.Args
 	if c.explaining != nil {
-		disjuncts = c.withoutSilent(disjuncts, env)
+		disjuncts = c.premisesLast(c.withoutSilent(disjuncts, env), env)
 	}
 	if c.nextIsKnown {
 		return c.likelyFirst(disjuncts, env, then)
@@ -186,6 +186,9 @@ func (c *compiler) branches(e *syntax.Expr, env *scope, seek bool, then step) st
 		return c.guard(&syntax.Expr{Kind: syntax.Call, Name: "~", Args: e.Args[:1], Place: condition.Place}, env, no)
 	}
 	is, either := c.expr(condition, env, c.init), anyOf([]step{yes, no})
+	if e.Kind == syntax.If {
+		yes, no = c.blamingCondition(e, e.Args[1], env, yes), c.blamingCondition(e, e.Args[2], env, no)
+	}
 	return func(f *frame) {
 		switch is(f).Truth() {
 		case value.Yes:

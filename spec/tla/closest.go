@@ -39,6 +39,21 @@ func (c *compiler) withoutSilent(disjuncts []*syntax.Expr, env *scope) []*syntax
 	})
 }
 
+// premisesLast orders the disjuncts, since of two equally close reasons the first one counts. In `~Logged \/ x' = Line.x`
+// the first disjunct only says when the second one applies. So actions come first, and negations last.
+func (c *compiler) premisesLast(disjuncts []*syntax.Expr, env *scope) []*syntax.Expr {
+	rank := func(e *syntax.Expr) int {
+		switch {
+		case c.isAction(e, env):
+			return 0
+		case e.Kind == syntax.Call && slices.Contains([]string{"~", "#", `\notin`}, e.Name):
+			return 2
+		}
+		return 1
+	}
+	return slices.SortedStableFunc(slices.Values(disjuncts), func(a, b *syntax.Expr) int { return rank(a) - rank(b) })
+}
+
 // inParts compiles a condition as an action, so that each of its parts counts. If it is true the step goes on only
 // once, and the parts that were false leave no note.
 func (c *compiler) inParts(e *syntax.Expr, env *scope, then step) step {

@@ -190,7 +190,7 @@ func (d *depthFirst) search(nodes int) (isOver bool) {
 		if c.hasToldNamesApart() {
 			d.stopMerging()
 		}
-		if d.work <= 0 || c.options.Stop != nil && c.options.Stop() {
+		if d.work <= 0 || c.options.isStopped() {
 			d.cutShort = true
 			return true
 		}

@@ -59,6 +59,9 @@ func (c *Checker) Falsified(invariant string) *Reason {
 
 // Doubt says why every state after the last step, e, rests on an assumption. It may be empty.
 func (c *Checker) Doubt(e *Event) string {
+	if c.options.isStopped() {
+		return fmt.Sprintf("the check was interrupted during %s", e)
+	}
 	if c.gaveUpAt == c.Steps {
 		return fmt.Sprintf("%s takes too long to evaluate; log more arguments, or use smaller constants", e)
 	}

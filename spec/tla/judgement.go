@@ -62,6 +62,8 @@ func (r *traceRun) decide(v *Validation) {
 			r.blame(v, f, g)
 		}
 		v.Unsure = r.mixed(f)
+	case f == r.initFailure && f.kind == NoValue: // TLC would refuse every log
+		v.Unsure = r.mixed(f)
 	}
 }
 

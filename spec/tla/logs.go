@@ -135,6 +135,46 @@ func (c *compiler) withSamePath(logs, all map[*syntax.Expr]bool) map[*syntax.Exp
 	return same
 }
 
+// supplyLogPath sets the variable of the environment that is the path of the only log, unless the user has set it. A
+// specification may ask whether it is set before it reads the log.
+func (c *compiler) supplyLogPath(o *Options) {
+	variables := make(map[string]bool) // "" stands for any other path
+	paths := newSearch(func(e *syntax.Expr, _ meaning) value.Truth {
+		if c.outside.logCalls[e] && e.Kind == syntax.Call {
+			path, _ := c.unfold(e.Args[0], nil)
+			variables[environmentVariable(path.body)] = true
+		}
+		return value.Maybe
+	})
+	for _, name := range slices.Concat(o.stepFormulas(), o.Invariants, o.Properties) {
+		c.hasSafely(paths, named(name))
+	}
+	if len(variables) != 1 || variables[""] {
+		return
+	}
+	environment := make(map[string]string)
+	for name := range variables {
+		environment[name] = cmp.Or(o.LogName, "-")
+	}
+	maps.Copy(environment, c.outside.Environment)
+	c.outside.Environment = environment
+}
+
+// environmentVariable returns the NAME of IOEnv.NAME or IOEnv["NAME"]; it is empty for any other expression.
+func environmentVariable(e *syntax.Expr) string {
+	if len(e.Args) == 0 || e.Args[0].Kind != syntax.Call || e.Args[0].Name != "IOEnv" {
+		return ""
+	}
+	switch {
+	case e.Kind == syntax.Field:
+		return e.Name
+	case e.Kind == syntax.Apply && e.Args[1].Kind == syntax.Literal:
+		name, _ := e.Args[1].Value.Text()
+		return name
+	}
+	return ""
+}
+
 // logFile is the call of ndJsonDeserialize or JsonDeserialize that reads a log. If the specification asks for only one
 // path, it gets the named log. Otherwise only the path that ends in its name does.
 func (c *compiler) logFile(call *syntax.Expr, env *scope, primed bool) eval {

@@ -153,6 +153,7 @@ func validateAs(m *syntax.Module, o Options, log []value.Value, how *choosing, h
 		return nil, world, err
 	case f != nil:
 		v.Unsure = f.String()
+		r.setFates(v, nil, false)
 	case r.cursor == nil && !r.tellsEnd && !o.isConfigured:
 		return nil, world, r.noPosition()
 	default:
@@ -183,6 +184,9 @@ func (r *traceRun) compile() (*failure, error) {
 	}
 	if err := k.try(func() { k.outside.logCalls = k.findLogs(&c.options) }); err != nil {
 		return nil, err
+	}
+	if !k.outside.hasSeveralLogs {
+		k.supplyLogPath(&c.options)
 	}
 	if f := r.checkAssumptions(); f != nil {
 		return f, k.outside.err
@@ -235,8 +239,10 @@ func (r *traceRun) computeInit() (err error) {
 	return nil
 }
 
+func (o *Options) isStopped() bool { return o.Stop != nil && o.Stop() }
+
 // isSpent reports whether the present search must end.
-func (r *traceRun) isSpent() bool { return r.work <= 0 || r.options.Stop != nil && r.options.Stop() }
+func (r *traceRun) isSpent() bool { return r.work <= 0 || r.options.isStopped() }
 
 // findCursor finds where the steps index the log. If they never do, the invariants and properties may: the steps then
 // only count the lines.

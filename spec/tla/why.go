@@ -106,6 +106,9 @@ func (n *notes) narrow(f *frame, whole, key value.Value, isField bool) {
 		return
 	}
 	at := slices.IndexFunc(n.reads, func(r Read) bool { return r.of(f.now).Same(whole) })
+	if at < 0 { // it may be a part of the state after the step
+		at = slices.IndexFunc(n.reads, func(r Read) bool { return !f.next[r.variable].None() && r.of(f.next).Same(whole) })
+	}
 	if at < 0 {
 		return
 	}
@@ -254,11 +257,18 @@ func (n *notes) smallest(c *compiler, f *frame, e *syntax.Expr, env *scope, of *
 			*of += "  the Assert says " + n.value(c, f, e.Args[1], env).Quoted()
 			e = e.Args[0]
 		case e.Kind == syntax.If:
-			next := e.Args[2]
-			if n.value(c, f, e.Args[0], env).Truth() == value.Yes {
-				next = e.Args[1]
+			holds := n.value(c, f, e.Args[0], env).Truth() == value.Yes
+			switch {
+			case holds && isRefusal(e.Args[1]):
+				*of += "  this is true, so the IF is FALSE"
+				return e.Args[0], env
+			case holds:
+				e = e.Args[1]
+			case isRefusal(e.Args[2]):
+				e = e.Args[0]
+			default:
+				e = e.Args[2]
 			}
-			e = next
 		case e.Kind == syntax.Let:
 			inner, _ := c.lets(e, env, c.init)
 			f.grow(c.slots)
@@ -284,6 +294,35 @@ func (n *notes) smallest(c *compiler, f *frame, e *syntax.Expr, env *scope, of *
 		}
 	}
 	return e, env
+}
+
+// isRefusal reports whether a branch of an IF is false in any state: it is FALSE, perhaps after it has printed or noted
+// something. The condition of the IF is then the reason.
+func isRefusal(e *syntax.Expr) bool {
+	switch {
+	case e.Kind == syntax.And:
+		return slices.ContainsFunc(e.Args, isRefusal)
+	case e.Kind == syntax.Call && e.Name == "Print" && len(e.Args) == 2:
+		return isRefusal(e.Args[1])
+	}
+	return e.Kind == syntax.Literal && e.Value == value.False
+}
+
+// blamingCondition makes a compiled branch of an IF note the IF as the reason, if that branch is a refusal. An Assert has
+// a reason of its own.
+func (c *compiler) blamingCondition(whole, branch *syntax.Expr, env *scope, run step) step {
+	if !isRefusal(branch) || c.finds(calling("Assert"), branch, env) {
+		return run
+	}
+	at := closure{whole, env, c.home}
+	return func(f *frame) {
+		why := f.why
+		f.why = nil
+		run(f)
+		if f.why = why; why != nil {
+			why.refuse(c, f, at)
+		}
+	}
 }
 
 // opened returns the body of the definition that a condition calls, and moves the compiler to its
