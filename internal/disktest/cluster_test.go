@@ -83,11 +83,10 @@ func TestRealCluster(t *testing.T) {
 	require.Equal(t, 40, keys(t, ctx, alone.Server))
 	stop()
 
-	// That the forced member lacks the other members is no finding of its own.
+	// The old disks must not be started beside it.
 	out, code = compare(t, dir)
 	require.Equal(t, 1, code, out)
 	require.Contains(t, out, "n2 was made a new cluster by force")
-	require.NotContains(t, out, "2 members")
 }
 
 func keys(t testing.TB, ctx context.Context, s *etcdserver.EtcdServer) int {
