@@ -11,7 +11,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/find"
-	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/disks"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
@@ -77,7 +77,7 @@ func (b *Batch) extract(a *ingest.Archive, name string) (files []ingest.File, er
 		return nil, err
 	}
 	// A server may be named after its folder, and that may be the archive.
-	folder := filepath.Join(root, ".archive"+strconv.Itoa(len(b.aliases)), roster.NameOf(strings.Trim(name, "<>"), true))
+	folder := filepath.Join(root, ".archive"+strconv.Itoa(len(b.aliases)), logname.Server(strings.Trim(name, "<>"), true))
 	b.aliases.Add(folder, name)
 	err = a.Extract(folder)
 	paths, _ := ingest.Expand([]string{folder}, find.IsPartition, metadatalog.Aside) // it fails for an empty folder

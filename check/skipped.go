@@ -12,7 +12,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/find"
-	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 )
 
 // skipped is a file of a folder or an archive that is not checked.
@@ -46,31 +46,31 @@ func (b *Batch) skipForeign(jobs []*find.Trace, files []*input) []*find.Trace {
 	names, folders, extensions := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, j := range jobs {
 		for _, path := range j.LogPaths() {
-			names[roster.Unnumbered(path)], folders[filepath.Dir(path)] = true, true
-			extensions[filepath.Ext(roster.Base(path))] = true
+			names[logname.Unnumbered(path)], folders[filepath.Dir(path)] = true, true
+			extensions[filepath.Ext(logname.Base(path))] = true
 		}
 	}
 	if len(names) == 0 {
 		return jobs
 	}
 	for folder := range folders {
-		names[roster.Unnumbered(folder)] = true
+		names[logname.Unnumbered(folder)] = true
 	}
 	jobs = slices.DeleteFunc(jobs, func(j *find.Trace) bool {
 		in := inputs[j.Path]
 		if in == nil || !in.found || !j.Foreign && !j.Empty {
 			return false
 		}
-		namesake := names[roster.Unnumbered(j.Path)] && !j.Empty
+		namedAlike := names[logname.Unnumbered(j.Path)] && !j.Empty
 		neighbour := folders[filepath.Dir(j.Path)] && in.member.Path == "" && !(j.Undated && isOtherKind(j.Path, extensions))
-		if namesake || neighbour {
+		if namedAlike || neighbour {
 			return false
 		}
 		b.skip(j.Path, nil)
 		return true
 	})
 	b.skipped = slices.DeleteFunc(b.skipped, func(s skipped) bool {
-		if s.why == nil || !names[roster.Unnumbered(s.path)] {
+		if s.why == nil || !names[logname.Unnumbered(s.path)] {
 			return false
 		}
 		jobs = append(jobs, &find.Trace{Path: s.path, Err: decode.AsUnknown(fmt.Errorf("%s: it is named like the logs that are checked, but %w", s.path, s.why))})
@@ -108,7 +108,7 @@ func (b *Batch) withoutNonLogs(files []*input) []*input {
 	names := map[string]bool{}
 	for _, in := range files {
 		if f := b.look(in.file()); f.Recognised() && !f.IsReport && !f.Binary {
-			names[roster.Unnumbered(roster.Timeless(in.Path))] = true
+			names[logname.Unnumbered(logname.Timeless(in.Path))] = true
 		}
 	}
 	if len(names) == 0 {
@@ -116,7 +116,7 @@ func (b *Batch) withoutNonLogs(files []*input) []*input {
 	}
 	return slices.DeleteFunc(slices.Clone(files), func(in *input) bool {
 		f := b.look(in.file())
-		namedLikeLog := names[roster.Unnumbered(roster.Timeless(in.Path))] || strings.Contains(filepath.Base(in.Path), ".log")
+		namedLikeLog := names[logname.Unnumbered(logname.Timeless(in.Path))] || strings.Contains(filepath.Base(in.Path), ".log")
 		noLog := f.IsReport || f.Binary && in.found && !namedLikeLog
 		if noLog {
 			b.skip(in.Path, nil)
@@ -128,18 +128,18 @@ func (b *Batch) withoutNonLogs(files []*input) []*input {
 // withoutClients drops the logs of a system's clients from a folder or an archive that also has logs of servers. One that
 // is named like the log of a server, or lies beside one, may be a quiet piece of that log, and stays.
 func (b *Batch) withoutClients(files []*input) []*input {
-	nameOf := func(in *input) string { return roster.Unnumbered(filepath.Base(roster.Timeless(in.Path))) }
+	nameOf := func(in *input) string { return logname.Unnumbered(filepath.Base(logname.Timeless(in.Path))) }
 	names, folders := map[string]bool{}, map[string]bool{}
 	for _, in := range files {
 		if f := b.look(in.file()); f.Recognised() && !f.Blank() && !f.BeginsAsClient() {
-			names[nameOf(in)], folders[roster.Unnumbered(filepath.Dir(in.Path))] = true, true
+			names[nameOf(in)], folders[logname.Unnumbered(filepath.Dir(in.Path))] = true, true
 		}
 	}
 	if len(names) == 0 {
 		return files
 	}
 	return slices.DeleteFunc(slices.Clone(files), func(in *input) bool {
-		mayBeServer := names[nameOf(in)] || folders[roster.Unnumbered(filepath.Dir(in.Path))] || b.options.Servers[in.Name] != ""
+		mayBeServer := names[nameOf(in)] || folders[logname.Unnumbered(filepath.Dir(in.Path))] || b.options.Servers[in.Name] != ""
 		if !in.found || mayBeServer || !b.look(in.file()).IsOfClient() {
 			return false
 		}
@@ -151,7 +151,7 @@ func (b *Batch) withoutClients(files []*input) []*input {
 // isOtherKind reports whether a file has none of the extensions of the recognised logs, and is not called a log.
 // raftlog.db is a database, although its name has that word.
 func isOtherKind(path string, extensions map[string]bool) bool {
-	name := roster.Base(path)
+	name := logname.Base(path)
 	calledLog := strings.Contains(name, "log") && filepath.Ext(name) != ".db"
 	return !extensions[filepath.Ext(name)] && !calledLog
 }

@@ -197,17 +197,18 @@ func TestWrongImportsAreSeen(t *testing.T) {
 // steps says which of each other the packages for the steps of a log's path may import. None imports check.
 var steps = map[string][]string{
 	"decode":   {},
+	"logname":  {},
 	"pipe":     {"decode"},
 	"userspec": {"decode"},
-	"roster":   {"decode"},
-	"find":     {"roster", "decode"},
+	"roster":   {"logname", "decode"},
+	"find":     {"logname", "roster", "decode"},
 	"merge":    {"roster", "decode"},
 	"alias":    {},
 	"events":   {},
 	"leaders":  {"events"},
 	"verdict":  {"decode"},
 	"drive":    {"verdict", "leaders", "events", "alias", "merge", "roster", "userspec", "decode"},
-	"live":     {"drive", "events", "merge", "find", "roster", "pipe", "decode"},
+	"live":     {"logname", "drive", "events", "merge", "find", "roster", "pipe", "decode"},
 }
 
 func TestStepsOfCheck(t *testing.T) {

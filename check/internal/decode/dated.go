@@ -59,9 +59,9 @@ func (d *Dated) see(rec *ingest.Record, a *spec.Action) {
 	} else if ok && d.byTime && stamp.Time < d.all-SetBack {
 		d.back = cmp.Or(d.back, rec.Ref)
 	}
-	d.blocks = d.blocks || ok && sameGroup && d.at == 0 && d.all != 0 && max(stamp.Time-d.all, d.all-stamp.Time) > SameMoment
+	d.blocks = d.blocks || ok && sameGroup && d.at == 0 && d.all != 0 && max(stamp.Time-d.all, d.all-stamp.Time) > sameMoment
 	d.first = cmp.Or(d.first, stamp.Time)
-	if d.byTime && d.at == 0 && d.all != 0 && d.handover == 0 && stamp.Time > d.all+SameMoment {
+	if d.byTime && d.at == 0 && d.all != 0 && d.handover == 0 && stamp.Time > d.all+sameMoment {
 		d.handover, d.handedAt = rec.Ref, stamp.Time
 	}
 	d.joined = d.joined || ok && stamp.Time < d.all && stamp.Time >= d.at
@@ -105,8 +105,8 @@ func (d *Dated) flaws() []spec.Breach {
 // SetBack is how far time may go back between two lines of one log. Threads read the clock before they write.
 const SetBack = int64(time.Second)
 
-// SameMoment is the time within which the servers that are up hear of a term.
-const SameMoment = int64(10 * time.Second)
+// sameMoment is the time within which the servers that are up hear of a term.
+const sameMoment = int64(10 * time.Second)
 
 // Concatenated reports whether the lines so far seem to be those of several logs, one after the other. d may be nil.
 func (d *Dated) Concatenated() bool { return d != nil && d.joined }

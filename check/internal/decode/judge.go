@@ -23,9 +23,7 @@ func (j Judge) Understood(lines [][]byte) int {
 	}
 	n := min(1, adapter.Sniff(lines))
 	d := New(adapter, adapter.New(&spec.Groups{}))
-	if d, ok := d.Inner.(adapters.Introduced); ok {
-		d.Introduce("log", lines)
-	}
+	d.BelongTo("", "log", lines)
 	var a spec.Action
 	for i, line := range lines {
 		out := d.Decode(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))}, &a)

@@ -171,7 +171,8 @@ func (l *Decoder) judge(rec *ingest.Record, a *spec.Action, out adapters.Outcome
 			a.Flags |= spec.Unplaced
 		}
 	}
-	if a.Note.Kind == spec.ProcessStarts && l.Dated != nil && !l.Joined {
+	// In joined logs a start may be that of the next log. But one without data would begin the next group of that name.
+	if l.Dated != nil && (a.Note.Kind == spec.ProcessStarts && !l.Joined || a.Lifetime == spec.Empties) {
 		l.Dated.seeStart(rec)
 	}
 	if out.Verdict != adapters.Checked && rec.Flaws&(ingest.Binary|ingest.InvalidUTF8) != 0 && garbled(rec.Data) {
@@ -217,12 +218,13 @@ func (l *Decoder) same(line []byte) bool {
 	return false
 }
 
-// BelongTo tells a new decoder that it reads one server of several. name is that of the log, and head its first lines.
+// BelongTo tells a new decoder whose log it reads, in case the lines do not say it. server is empty unless it is one of
+// several. name is that of the log, and head its first lines.
 func (l *Decoder) BelongTo(server, name string, head [][]byte) {
 	if d, ok := l.Inner.(adapters.Introduced); ok {
 		d.Introduce(name, head)
 	}
-	if d, ok := l.Inner.(adapters.Member); ok {
+	if d, ok := l.Inner.(adapters.Member); ok && server != "" {
 		d.Member(server)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
@@ -56,19 +55,12 @@ func ChooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
 	return a, err
 }
 
-// Introduce tells a decoder which server wrote the lines, in case they do not say it.
-func Introduce(d adapters.Decoder, name string, src *ingest.Source) {
-	if d, ok := d.(adapters.Introduced); ok {
-		d.Introduce(name, src.Head(SniffLines))
-	}
-}
-
 // NewStream decodes a source with an adapter. file is the path that the adapter may guess the server from, or empty.
 func NewStream(src *ingest.Source, file string, a *Choice, groups *spec.Groups) Input {
 	l := New(a, a.New(groups))
 	l.Joined = a.Printed
 	if file != "" {
-		Introduce(l.Inner, file, src)
+		l.BelongTo("", file, src.Head(SniffLines))
 	}
 	src.ReadAhead(a.Ahead)
 	return inClockOrder(&Stream{Source: src, Decoder: l}, a.clock)

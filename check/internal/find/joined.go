@@ -11,7 +11,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
-	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -43,7 +43,7 @@ func (o *Options) split(f *File, in ingest.File) {
 	if o.Fields == (ingest.Fields{}) && o.needsPrefix(*f, known) {
 		return
 	}
-	f.parts = withNamesakes(known, all)
+	f.parts = withPeers(known, all)
 	switch {
 	case len(known) == 0 && o.Fields != ingest.Fields{}:
 		f.parts = all[:1] // so that the refusal quotes the line, and not the record
@@ -56,16 +56,16 @@ func (o *Options) split(f *File, in ingest.File) {
 	nameParts(f.parts)
 }
 
-// withNamesakes returns the known logs, and those of the others that may be from servers of the same cluster: their
+// withPeers returns the known logs, and those of the others that may be from servers of the same cluster: their
 // origins differ only by numbers, or they are from the same program on another host. Such a log is not skipped.
-func withNamesakes(known, all []*ingest.Part) []*ingest.Part {
+func withPeers(known, all []*ingest.Part) []*ingest.Part {
 	kindOf := func(p *ingest.Part) ingest.Origin {
 		o := p.Origin()
 		if o.Pod != "" || o.Container != "" || o.Path != "" {
 			o.Host = ""
 		}
 		for _, name := range []*string{&o.Host, &o.Pod, &o.Container, &o.File, &o.Path} {
-			*name = roster.Unnumbered(*name)
+			*name = logname.Unnumbered(*name)
 		}
 		return o
 	}
@@ -117,7 +117,7 @@ func nameParts(parts []*ingest.Part) {
 	ingest.NameParts(parts, false)
 	folders := map[string]string{} // by the name of a log; empty if it is in several
 	for _, p := range parts {
-		name, folder := roster.Base(p.Path()), filepath.Dir(p.Path())
+		name, folder := logname.Base(p.Path()), filepath.Dir(p.Path())
 		if other, seen := folders[name]; seen && other != folder {
 			folder = ""
 		}
@@ -125,9 +125,9 @@ func nameParts(parts []*ingest.Part) {
 	}
 	for _, p := range parts {
 		if p.Path() != "" {
-			p.Name = roster.NameOf(p.Path(), folders[roster.Base(p.Path())] != "")
+			p.Name = logname.Server(p.Path(), folders[logname.Base(p.Path())] != "")
 		}
-		p.Name = cmp.Or(p.Name, roster.NameOf(p.File, true))
+		p.Name = cmp.Or(p.Name, logname.Server(p.File, true))
 	}
 }
 

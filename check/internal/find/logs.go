@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 )
@@ -51,7 +52,7 @@ func (o *Options) group(files []File) (traces []*Trace, apart string) {
 func (o *Options) logsOf(files []File) (logs []*roster.Log, fileOf map[*roster.Log]*File) {
 	fileOf = map[*roster.Log]*File{}
 	room := mostHeads
-	lent := o.lentAdapters(files)
+	guessed := o.adaptersOfNeighbours(files)
 	for i := range files {
 		f := &files[i]
 		add := func(l *roster.Log) {
@@ -59,14 +60,14 @@ func (o *Options) logsOf(files []File) (logs []*roster.Log, fileOf map[*roster.L
 			logs, fileOf[l] = append(logs, l), f
 		}
 		switch t := f.Trace(); {
-		case f.err != nil, f.Foreign && lent[f.Path] == nil:
+		case f.err != nil, f.Foreign && guessed[f.Path] == nil:
 			add(&roster.Log{Path: f.Path, Err: cmp.Or(f.err, ErrForeign)})
 		case len(f.parts) > 1:
 			for _, p := range f.parts {
 				add(roster.Read(f.File, p, f.adapterOf(p)))
 			}
 		default:
-			l := roster.Read(f.File, t.Part, cmp.Or(o.Adapter, lent[f.Path], t.Adapter))
+			l := roster.Read(f.File, t.Part, cmp.Or(o.Adapter, guessed[f.Path], t.Adapter))
 			l.Given, l.Alone, l.Quiet = o.Servers[f.Path], true, f.Foreign
 			add(l)
 		}
@@ -75,27 +76,29 @@ func (o *Options) logsOf(files []File) (logs []*roster.Log, fileOf map[*roster.L
 	return logs, fileOf
 }
 
-// lentAdapters returns, by path, an adapter for each empty or unrecognised file that may be a piece of a recognised log: it
+// adaptersOfNeighbours returns, by path, an adapter for each empty or unrecognised file that may be a piece of a recognised log: it
 // lies in the same folder, or has the same name. A server may have written nothing of note between two rotations.
-func (o *Options) lentAdapters(files []File) map[string]*decode.Choice {
-	needsOne := func(f File) bool { return f.Foreign && !f.Binary && !f.undated || f.empty }
+func (o *Options) adaptersOfNeighbours(files []File) map[string]*decode.Choice {
+	needsOne := func(f File) bool { return f.Foreign && !f.Binary || f.empty }
 	if !slices.ContainsFunc(files, needsOne) {
 		return nil
 	}
-	nameOf := func(path string) string { return filepath.Base(roster.Timeless(path)) }
+	nameOf := func(path string) string { return filepath.Base(logname.Timeless(path)) }
 	byLog, byName, byFolder := map[string]*decode.Choice{}, map[string]*decode.Choice{}, map[string]*decode.Choice{}
 	for _, f := range files {
 		if a := f.Trace().Adapter; a != nil && !f.empty {
 			byLog[ingest.PieceOf(f.Path).Log], byName[nameOf(f.Path)], byFolder[filepath.Dir(f.Path)] = a, a, a
 		}
 	}
-	lent := map[string]*decode.Choice{}
+	guessed := map[string]*decode.Choice{}
 	for _, f := range files {
-		if needsOne(f) {
-			lent[f.Path] = cmp.Or(byLog[ingest.PieceOf(f.Path).Log], byName[nameOf(f.Path)], byFolder[filepath.Dir(f.Path)])
+		if needsOne(f) && f.undated && !f.empty { // it may begin within a long message
+			guessed[f.Path] = byLog[ingest.PieceOf(f.Path).Log]
+		} else if needsOne(f) {
+			guessed[f.Path] = cmp.Or(byLog[ingest.PieceOf(f.Path).Log], byName[nameOf(f.Path)], byFolder[filepath.Dir(f.Path)])
 		}
 	}
-	return lent
+	return guessed
 }
 
 // unread returns the trace of a log that is empty or cannot be read. Opening it says why.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/kafka"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/logdir"
 	"github.com/tracecheck/tracecheck/ingest/metadatalog"
@@ -106,7 +107,7 @@ func (o *Options) lookAtLines(f *File, src *ingest.Source) {
 			o.split(f, wrapped)
 		}
 	}
-	if f.err != nil || len(f.parts) > 0 {
+	if f.err != nil || len(f.parts) > 0 || len(o.Servers) > 0 {
 		return
 	}
 	if src.Lines() > 0 {
@@ -116,7 +117,10 @@ func (o *Options) lookAtLines(f *File, src *ingest.Source) {
 		}
 		defer src.Close()
 	}
-	f.parts = o.sections(*f, src)
+	var copies []*ingest.Part
+	if f.parts, copies = roster.Sections(f.File, f.adapter, src); len(copies) > 0 {
+		o.note(fmt.Sprintf("%s: skipped the section %s, because the file has the same lines again", f.Path, copies[0].Origin().Host))
+	}
 }
 
 // inBatches reports whether each of some lines is JSON with a list of many objects.

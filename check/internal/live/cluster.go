@@ -14,7 +14,7 @@ import (
 
 // liveCluster is the logs of a cluster whose lines wait in queues.
 type liveCluster struct {
-	*merge.Merge
+	merge.Live
 	queues []*queue // by server
 	id     string   // names its saved state
 	roster string   // who was who when it began; see [rosterOf]

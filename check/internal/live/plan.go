@@ -207,7 +207,7 @@ func (c *liveCheck) beginCluster(set []liveServer) error {
 	}
 	adapter := cmp.Or(given, set[0].logs[0].adapter)
 	groups := &spec.Groups{}
-	cluster := &liveCluster{Merge: merge.NewGrowing(groups)}
+	cluster := &liveCluster{Live: merge.NewLive(groups)}
 	var servers []*roster.Server
 	var logs []*liveLog
 	for _, s := range set {

@@ -17,7 +17,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/check/internal/find"
-	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
@@ -102,7 +102,7 @@ func load(t *testing.T, path string) *recording {
 	if err != nil || len(jobs) != 1 || nodeFlag.Match(arguments) {
 		r.named = map[string]string{}
 		for _, path := range paths {
-			r.named[filepath.Base(path)] = roster.NameOf(path, true)
+			r.named[filepath.Base(path)] = logname.Server(path, true)
 		}
 		for _, m := range nodeFlag.FindAllStringSubmatch(string(arguments), -1) {
 			r.named[m[2]] = m[1]

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
@@ -15,7 +15,7 @@ import (
 
 // seriesOf returns what the files of a series have in common, or "" for an input that is in none.
 func seriesOf(in *Input) string {
-	if in.Pipe != nil || in.Path == "" || roster.IsNumbered(in.Path) {
+	if in.Pipe != nil || in.Path == "" || logname.IsNumbered(in.Path) {
 		return ""
 	}
 	return ingest.PieceOf(in.Path).Log

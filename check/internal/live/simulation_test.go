@@ -18,8 +18,8 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/check/internal/events"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/check/internal/pipe"
-	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
@@ -229,7 +229,7 @@ func prefixed(project string, lines []recordedLine) []recordedLine {
 	return lines
 }
 
-func prefixOf(project, log string) string { return project + "-" + roster.NameOf(log, true) + "-1" }
+func prefixOf(project, log string) string { return project + "-" + logname.Server(log, true) + "-1" }
 
 func piped(t *testing.T, r *recording, lines []recordedLine) *witnessed {
 	o := r.options("")

@@ -156,7 +156,7 @@ func (c *liveCheck) restoreClusters(inputs []*Input) error {
 
 func (c *liveCheck) restoreCluster(id string, s *drive.State) {
 	saved, adapter := s.Cluster, drive.SavedAdapter(s)
-	cluster := &liveCluster{Merge: merge.NewGrowing(s.Report.Groups), id: id, roster: saved.Roster}
+	cluster := &liveCluster{Live: merge.NewLive(s.Report.Groups), id: id, roster: saved.Roster}
 	var logs []*liveLog
 	surveys := make([][]*roster.Log, len(saved.Servers))
 	for _, l := range saved.Logs {

@@ -54,7 +54,7 @@ func (c *Merge) Skewed() bool {
 }
 
 // Update takes what the later lines of a live server have shown of its clock. The others' clocks must be updated too.
-func (c *Merge) Update(server int, clock roster.Clock) {
+func (c Live) Update(server int, clock roster.Clock) {
 	if m := c.members[server]; clock.Measured || clock.Disputed {
 		m.clock = clock
 	}

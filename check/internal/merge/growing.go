@@ -36,13 +36,16 @@ func (g growing) Ahead(k int) *order.Line {
 	return g.member.Ahead(k)
 }
 
-// NewGrowing returns a merge of live logs that has no server yet. Its lines come from [Merge.Release].
-func NewGrowing(groups *spec.Groups) *Merge {
-	return &Merge{groups: groups, byServer: map[string]*member{}, size: -1, refs: newEndlessRefs(), order: order.NewMerge(groups, nil, nil)}
+// Live is a [Merge] of logs that are still being written. Its lines come from [Live.Release], and it may gain servers.
+type Live struct{ *Merge }
+
+// NewLive returns a merge that has no server yet.
+func NewLive(groups *spec.Groups) Live {
+	return Live{&Merge{groups: groups, byServer: map[string]*member{}, size: -1, refs: newEndlessRefs(), order: order.NewMerge(groups, nil, nil)}}
 }
 
 // AddServer adds a server without any file, and returns its number.
-func (c *Merge) AddServer(s *roster.Server, decoder decode.Decoder, from Arrivals) (server int) {
+func (c Live) AddServer(s *roster.Server, decoder decode.Decoder, from Arrivals) (server int) {
 	m := c.add(s)
 	m.Stream = &decode.Stream{Source: ingest.NewFeed(from, s.Name, 0), Decoder: decoder}
 	c.order.Add(s.Name, growing{m, from})
@@ -51,7 +54,7 @@ func (c *Merge) AddServer(s *roster.Server, decoder decode.Decoder, from Arrival
 
 // AddFiles gives a server more files, and returns the number of the first. heading is that of the first; see
 // [roster.Server.Heading].
-func (c *Merge) AddFiles(server int, files []string, heading uint64) (first int) {
+func (c Live) AddFiles(server int, files []string, heading uint64) (first int) {
 	first = len(c.files)
 	m := c.members[server]
 	if !slices.Contains(c.of, m) {
@@ -65,16 +68,16 @@ func (c *Merge) AddFiles(server int, files []string, heading uint64) (first int)
 }
 
 // HasRoom reports whether so many more files can be added.
-func (c *Merge) HasRoom(files int) bool { return len(c.files)+files <= maxEndlessFiles }
+func (c Live) HasRoom(files int) bool { return len(c.files)+files <= maxEndlessFiles }
 
 // Has reports whether a server has a log.
-func (c *Merge) Has(server string) bool { return c.byServer[server] != nil }
+func (c Live) Has(server string) bool { return c.byServer[server] != nil }
 
 // FirstLine returns the ref of the first line of a file.
-func (c *Merge) FirstLine(file int) spec.Ref { return c.refs.of(file, 1) }
+func (c Live) FirstLine(file int) spec.Ref { return c.refs.of(file, 1) }
 
 // Release returns the next line that arrived at or before due, or an older one.
-func (c *Merge) Release(due time.Duration, rec *ingest.Record, a *spec.Action) (out adapters.Outcome, ok bool) {
+func (c Live) Release(due time.Duration, rec *ingest.Record, a *spec.Action) (out adapters.Outcome, ok bool) {
 	i := c.order.Release(int64(due))
 	if i < 0 {
 		return out, false
@@ -87,7 +90,7 @@ func (c *Merge) Release(due time.Duration, rec *ingest.Record, a *spec.Action) (
 }
 
 // Holds reports whether lines of a server were taken from its arrivals, and are not released yet.
-func (c *Merge) Holds(server int) bool { return c.members[server].count > 0 }
+func (c Live) Holds(server int) bool { return c.members[server].count > 0 }
 
 // HoldsOlder reports whether a line from before a time is waiting. One that waits for a send lets younger ones go first.
 func (c *Merge) HoldsOlder(than int64) bool {
@@ -97,10 +100,10 @@ func (c *Merge) HoldsOlder(than int64) bool {
 }
 
 // Progress says how many lines came too late to be put in order.
-func (c *Merge) Progress() order.Progress { return c.order.Progress() }
+func (c Live) Progress() order.Progress { return c.order.Progress() }
 
 // Shrink frees the slots of a long look ahead, and the entries that each of them has held.
-func (c *Merge) Shrink() {
+func (c Live) Shrink() {
 	const few = 8
 	for _, m := range c.members {
 		if len(m.ring) <= few || m.count >= few/2 {
@@ -119,7 +122,7 @@ func (c *Merge) Shrink() {
 
 // doubt marks a step of a specification if an earlier one may be missing. Unlike the rules of Raft, any step may depend
 // on any other. Only a logical clock without gaps shows that none is still on its way.
-func (c *Merge) doubt(step *own.Step, clock int64) {
+func (c Live) doubt(step *own.Step, clock int64) {
 	quiet := slices.ContainsFunc(c.members, func(m *member) bool { return m != c.last && m.count == 0 })
 	c.gapped = quiet && (c.gapped || clock > c.front+1)
 	if c.gapped || clock < c.front {

@@ -188,10 +188,11 @@ func (m *member) open(a *decode.Choice, groups *spec.Groups) error {
 		return err
 	}
 	l := decode.New(a, a.New(groups))
-	decode.Introduce(l.Inner, m.server.Assumed, src)
-	if d, ok := l.Inner.(adapters.Member); ok && len(m.merge.members) > 1 {
-		d.Member(m.server.Name)
+	amongOthers := ""
+	if len(m.merge.members) > 1 {
+		amongOthers = m.server.Name
 	}
+	l.BelongTo(amongOthers, m.server.Assumed, src.Head(decode.SniffLines))
 	m.Stream, m.next = &decode.Stream{Source: src, Decoder: l}, first
 	m.parse = a.Ahead
 	m.readAhead()

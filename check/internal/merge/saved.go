@@ -61,7 +61,7 @@ type SavedLog struct {
 }
 
 // Save returns the state of a merge of live logs. The caller adds the logs.
-func (c *Merge) Save() *Saved {
+func (c Live) Save() *Saved {
 	saved := &Saved{refs: c.refs, order: c.order.Progress(), year: c.year, front: c.front, gapped: c.gapped}
 	for _, m := range c.members {
 		s := SaveServer(m.server.Name, &m.Decoder)
@@ -73,7 +73,7 @@ func (c *Merge) Save() *Saved {
 }
 
 // Restore continues a saved merge. Its servers must have been added again, in their order.
-func (c *Merge) Restore(saved *Saved) {
+func (c Live) Restore(saved *Saved) {
 	for i, was := range saved.Servers {
 		c.members[i].self, c.members[i].group = was.self, was.group
 		c.members[i].ahead, c.members[i].clock = was.ahead, was.clock

@@ -6,56 +6,57 @@ import (
 	"unicode/utf8"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
-// Boundaries finds the records where one log of a file ends and the next begins. Usually time goes back there. It does not
+// boundarySearch finds the records where one log of a file ends and the next begins. Usually time goes back there. It does not
 // if the next server is in a later time zone. So a boundary is also where one server's lines end
 // for good. In a file that has a boundary, the
 // prompt of a shell is one too.
-type Boundaries struct {
+type boundarySearch struct {
 	stamps  ingest.Stamps
-	seen    int        // how many records
-	latest  int64      // the time of the last line that had one
-	above   []headline // the lines without a time since then
-	first   Boundary
-	back    []Boundary // where time goes back
-	prompts []Boundary
+	seen    int           // how many records
+	latest  int64         // the time of the last line that had one
+	above   []undatedLine // the lines without a time since then
+	first   boundary
+	back    []boundary // where time goes back
+	prompts []boundary
 
 	survey  *survey // nil if the servers do not matter, or if their lines are mixed
 	steps   int     // of the survey
 	writers []string
 	pause   int64 // the longest one since the last step; it ends at the record resumes
 	resumes int
-	turns   []Boundary // after the longest pause between the steps of one server and those of the next
+	turns   []boundary // after the longest pause between the steps of one server and those of the next
 }
 
-// Boundary is where a log begins in a file.
-type Boundary struct {
-	Record int    // counted from 0
-	Name   string // of its server, if a heading has that; see [ByHeadings]
+// boundary is where a log begins in a file.
+type boundary struct {
+	record int    // counted from 0
+	name   string // of its server, if a heading has that; see [byHeadings]
 
-	above []headline // the lines without a time before its first line with one
+	above []undatedLine // the lines without a time before its first line with one
 }
 
-// headline is a line that may be a heading.
-type headline struct {
+// undatedLine is a line that may be a heading.
+type undatedLine struct {
 	record int
 	text   string
 }
 
 const (
-	longestHeadline = 160
-	mostHeadlines   = 64 // above one log; a banner may follow its heading
+	longestUndated = 160
+	mostUndateds   = 64 // above one log; a banner may follow its heading
 )
 
 // prompt matches "$ cat n1.log", "ops@n1:~$ cat app.log" and "[root@n1 ~]# cat app.log".
 var prompt = lazy.MustCompile(`^(?:\$|\[?[\w.-]+@[\w.-]+[^$#%]*[$#%]) \S`)
 
-// NewBoundaries begins the search in a file with these first lines. byWriters says to decode the lines, which is slow.
-func NewBoundaries(adapter *decode.Choice, head [][]byte, byWriters bool) *Boundaries {
-	s := &Boundaries{}
+// newBoundarySearch begins the search in a file with these first lines. byWriters says to decode the lines, which is slow.
+func newBoundarySearch(adapter *decode.Choice, head [][]byte, byWriters bool) *boundarySearch {
+	s := &boundarySearch{}
 	if byWriters {
 		survey := newSurvey(adapter, head)
 		s.survey = &survey
@@ -63,15 +64,15 @@ func NewBoundaries(adapter *decode.Choice, head [][]byte, byWriters bool) *Bound
 	return s
 }
 
-// See takes the next record.
-func (s *Boundaries) See(rec *ingest.Record) {
+// see takes the next record.
+func (s *boundarySearch) see(rec *ingest.Record) {
 	if rec.Flaws&(ingest.Lost|ingest.TooLong) != 0 { // [ingest.SplitBy] gives it to all logs
 		return
 	}
 	if stamp, ok := s.stamps.Logged(rec); ok {
 		s.seeTime(stamp.Time)
-	} else if n := len(rec.Data); n > 0 && n <= longestHeadline && rec.Data[0] != '\t' {
-		s.above = append(s.above[max(0, len(s.above)-mostHeadlines+1):], headline{s.seen, string(rec.Data)})
+	} else if n := len(rec.Data); n > 0 && n <= longestUndated && rec.Data[0] != '\t' {
+		s.above = append(s.above[max(0, len(s.above)-mostUndateds+1):], undatedLine{s.seen, string(rec.Data)})
 	}
 	if s.survey != nil {
 		s.seeWriter(rec)
@@ -79,12 +80,12 @@ func (s *Boundaries) See(rec *ingest.Record) {
 	s.seen++
 }
 
-func (s *Boundaries) seeTime(time int64) {
-	here := Boundary{Record: s.seen, above: s.above}
+func (s *boundarySearch) seeTime(time int64) {
+	here := boundary{record: s.seen, above: s.above}
 	prompted := false
 	for i, line := range slices.Backward(s.above) {
 		if prompted = strings.ContainsAny(line.text, "$@") && prompt().MatchString(line.text); prompted {
-			here = Boundary{Record: line.record, above: s.above[i:]}
+			here = boundary{record: line.record, above: s.above[i:]}
 			break
 		}
 	}
@@ -103,7 +104,7 @@ func (s *Boundaries) seeTime(time int64) {
 	s.latest, s.above = time, nil
 }
 
-func (s *Boundaries) seeWriter(rec *ingest.Record) {
+func (s *boundarySearch) seeWriter(rec *ingest.Record) {
 	s.survey.see(rec)
 	if s.survey.steps == s.steps {
 		return
@@ -112,7 +113,7 @@ func (s *Boundaries) seeWriter(rec *ingest.Record) {
 	switch i := slices.Index(s.writers, writer); {
 	case i < 0:
 		if len(s.writers) > 0 && s.pause > decode.SetBack {
-			s.turns = append(s.turns, Boundary{Record: s.resumes})
+			s.turns = append(s.turns, boundary{record: s.resumes})
 		}
 		s.writers = append(s.writers, writer)
 	case i < len(s.writers)-1:
@@ -122,8 +123,8 @@ func (s *Boundaries) seeWriter(rec *ingest.Record) {
 	s.steps, s.pause = s.survey.steps, 0
 }
 
-// Starts returns where each log begins, or nil if the file is one log. byWriters adds those where only the server changes.
-func (s *Boundaries) Starts(byWriters bool) []Boundary {
+// starts returns where each log begins, or nil if the file is one log. byWriters adds those where only the server changes.
+func (s *boundarySearch) starts(byWriters bool) []boundary {
 	all := s.back
 	if byWriters {
 		all = slices.Concat(all, s.turns)
@@ -131,26 +132,26 @@ func (s *Boundaries) Starts(byWriters bool) []Boundary {
 	if len(all) == 0 {
 		return nil
 	}
-	all = slices.Concat([]Boundary{s.first}, all, s.prompts)
-	slices.SortStableFunc(all, func(a, b Boundary) int { return a.Record - b.Record })
-	return slices.CompactFunc(all, func(a, b Boundary) bool { return a.Record == b.Record })
+	all = slices.Concat([]boundary{s.first}, all, s.prompts)
+	slices.SortStableFunc(all, func(a, b boundary) int { return a.record - b.record })
+	return slices.CompactFunc(all, func(a, b boundary) bool { return a.record == b.record })
 }
 
-// Count returns how many boundaries there are so far.
-func (s *Boundaries) Count() int { return len(s.back) + len(s.prompts) }
+// count returns how many boundaries there are so far.
+func (s *boundarySearch) count() int { return len(s.back) + len(s.prompts) }
 
-// ByHeadings names the logs of a file by their headings, and moves each boundary up to its heading. That is the first line
+// byHeadings names the logs of a file by their headings, and moves each boundary up to its heading. That is the first line
 // above a log with a word that some log knows as a server: "{code:title=n1.log}", "ok: [n1] => {", "Logs of 10.0.0.1".
-func ByHeadings(starts []Boundary, logs []*Log) []Boundary {
+func byHeadings(starts []boundary, logs []*Log) []boundary {
 	isServer := func(word string) bool {
 		return !plainNumber.MatchString(word) && slices.ContainsFunc(logs, func(l *Log) bool { return l.known[word] })
 	}
 	starts = slices.Clone(starts)
 	for i := range starts {
 		for _, line := range starts[i].above {
-			words := wordsOf(strings.Map(blankUnlessInName, line.text))
+			words := logname.Phrases(strings.Map(blankUnlessInName, line.text))
 			if k := slices.IndexFunc(words, isServer); k >= 0 {
-				starts[i].Name, starts[i].Record = words[k], min(starts[i].Record, line.record)
+				starts[i].name, starts[i].record = words[k], min(starts[i].record, line.record)
 				break
 			}
 		}

@@ -26,7 +26,7 @@ type Clock struct {
 	Measured bool
 	Error    int64
 
-	// Disputed says that the events contradict the times, and do not show by how much.
+	// Disputed says that the events contradict the times, and do not show by how much, or only roughly.
 	Disputed bool
 
 	// Jump is by how much some lines are out of step even so, because the clock was set while the log was written. The
@@ -45,7 +45,8 @@ const (
 	// usualDelay is for how long a test may cut a server off again and again. Such a server seems to be ahead.
 	usualDelay = time.Minute
 
-	sameClock = int64(time.Second) // a smaller offset is not corrected
+	sameClock    = int64(time.Second)      // a smaller offset is not corrected
+	largestError = int64(10 * time.Second) // a correction that may be further off is only a guess
 
 	mostCompared = 16      // servers that each is compared with
 	furtherLines = 100_000 // how far a log is read in search of shared events
@@ -126,6 +127,7 @@ func measure(servers []*Server) (all bool) {
 			if abs(s.Clock.Ahead) < sameClock {
 				s.Clock.Ahead, s.Clock.Error = 0, s.Clock.Error+abs(s.Clock.Ahead)
 			}
+			s.Clock.Disputed = s.Clock.Ahead != 0 && s.Clock.Error > largestError
 		}
 	}
 	for _, l := range links {
@@ -157,15 +159,15 @@ func mostUsual(some []int, clocks []Clock) (usual int) {
 	return usual
 }
 
-// eventsOf returns the events of each server by their topics.
-func eventsOf(servers []*Server) (lists []map[topic][]event) {
+// eventsOf returns the events of each server by their keys.
+func eventsOf(servers []*Server) (lists []map[eventKey][]event) {
 	year := 0
 	for _, s := range servers {
 		year = cmp.Or(year, s.Year())
 	}
 	d := newDirectory(servers)
 	for i, s := range servers {
-		list := map[topic][]event{}
+		list := map[eventKey][]event{}
 		for _, e := range s.sum.events.list {
 			if e.what.kind == goesDown || e.what.kind == comesUp { // servers call each other by different names
 				owners := d.owners[e.what.server]
@@ -188,7 +190,7 @@ func eventsOf(servers []*Server) (lists []map[topic][]event) {
 }
 
 // linksOf compares each server with the first ones.
-func linksOf(servers []*Server, lists []map[topic][]event) (links []link) {
+func linksOf(servers []*Server, lists []map[eventKey][]event) (links []link) {
 	for i, s := range servers {
 		for k, other := range servers[:min(i, mostCompared)] {
 			shared := differences(lists[i], lists[k])

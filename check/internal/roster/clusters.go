@@ -102,16 +102,16 @@ func (g *grouping) add(servers []*Server) {
 // whyUnlinked says what keeps the two largest sets apart.
 func whyUnlinked(sets [][]*Server) string {
 	sets = slices.SortedStableFunc(slices.Values(sets), func(a, b []*Server) int { return len(b) - len(a) })
-	most, stranger := sets[0][0], sets[1][0]
-	switch clusters, others := most.sum.self().clusters, stranger.sum.self().clusters; {
-	case isOtherProgram(most, stranger):
-		return otherProgram(most, stranger)
+	most, other := sets[0][0], sets[1][0]
+	switch clusters, others := most.sum.self().clusters, other.sum.self().clusters; {
+	case isOtherProgram(most, other):
+		return otherProgram(most, other)
 	case differ(clusters, others):
-		return fmt.Sprintf("%s is from cluster %s and %s from cluster %s; %s", most.path(), clusters[0], stranger.path(), others[0], joinThem)
-	case stranger.sum.silent():
-		return fmt.Sprintf("no line of %s names a server; %s", stranger.path(), joinThem)
+		return fmt.Sprintf("%s is from cluster %s and %s from cluster %s; %s", most.path(), clusters[0], other.path(), others[0], joinThem)
+	case other.sum.silent():
+		return fmt.Sprintf("no line of %s names a server; %s", other.path(), joinThem)
 	}
-	return fmt.Sprintf("%s and the others do not name each other's servers; %s", stranger.path(), joinThem)
+	return fmt.Sprintf("%s and the others do not name each other's servers; %s", other.path(), joinThem)
 }
 
 // addLinked finds the clusters among servers that name each other.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -32,10 +33,10 @@ type probe struct {
 }
 
 const (
-	mostProbes   = 3  // steps of a log that are looked for
-	mostHits     = 8  // logs that one is compared with, if there are many
-	fewServers   = 64 // up to so many, a log is compared with all
-	tellingLines = 8  // fewer lines may be equal by chance
+	mostProbes  = 3  // steps of a log that are looked for
+	mostHits    = 8  // logs that one is compared with, if there are many
+	fewServers  = 64 // up to so many, a log is compared with all
+	fewestLines = 8  // fewer lines may be equal by chance
 )
 
 var lineSeed = maphash.MakeSeed()
@@ -84,7 +85,7 @@ func sharedLines(servers []*Server) []*Server {
 func isMisnamed(duplicate, original *Server) bool {
 	a, b := duplicate.path(), original.path()
 	isLog := decode.Ordinary(original.Adapter()) && !original.sum.Mixed() && duplicate.isFile() && original.isFile()
-	return isLog && Base(a) != Base(b) && namedAsPeers(a, b)
+	return isLog && logname.Base(a) != logname.Base(b) && logname.ArePeers(a, b)
 }
 
 // derived ranks how likely it is that somebody has made a log from others.
@@ -95,7 +96,7 @@ func (s *Server) derived() (rank int) {
 	if !s.isFile() {
 		rank += 1 << 23
 	}
-	if !slices.Contains(s.Adapter().Beside, Base(s.path())) {
+	if !slices.Contains(s.Adapter().Beside, logname.Base(s.path())) {
 		rank += 1 << 22
 	}
 	return rank + len(s.path()) // node1 (1).log
@@ -106,7 +107,7 @@ func mayRepeat(s, other *Server) bool {
 	if s == other || other.isCopy || other.Logs == nil || other.unread() || s.given != "" && s.given != other.given {
 		return false
 	}
-	if a, b := s.part(), other.part(); a != nil && b != nil && a.File == b.File && !s.Logs[0].Section {
+	if a, b := s.part(), other.part(); a != nil && b != nil && a.File == b.File && !s.Logs[0].section {
 		from, otherFrom := a.Origin(), b.Origin()
 		from.File, from.Path, otherFrom.File, otherFrom.Path = "", "", "", ""
 		if from != otherFrom || a.Origin() == b.Origin() { // whoever joined them says that they are from two places
@@ -173,7 +174,7 @@ func anyAmbiguous(servers []*Server) bool {
 	}
 	a, _, _ := sharing(recognised, (*Server).ownNames)
 	return a != nil || slices.ContainsFunc(recognised, func(s *Server) bool {
-		return !s.sum.NamesItself() || s.sum.Mixed() && decode.Ordinary(s.Adapter())
+		return !s.sum.namesItself() || s.sum.Mixed() && decode.Ordinary(s.Adapter())
 	})
 }
 
@@ -223,8 +224,8 @@ type comparison struct {
 	found []bool
 	in    []share
 
-	unlikeChance bool // the lines are too many and too finely dated for two servers to print them alike
-	wouldBePeer  bool // they are found in a file that is named like that of another server
+	tooManyForChance bool // the lines are too many and too finely dated for two servers to print them alike
+	wouldBePeer      bool // they are found in a file that is named like that of another server
 }
 
 // share is how many lines of one log another server has, of those that were written while its logs run.
@@ -247,7 +248,7 @@ func compare(s *Server, others []*Server, most int) *comparison {
 	if end == 0 && !c.cut && len(c.lines) > HeadLines/2 || end == 0 && most > HeadLines {
 		end = math.MaxInt64 - slack
 	}
-	c.unlikeChance = len(c.lines) >= tellingLines && s.sum.first.Grain < int64(time.Second)
+	c.tooManyForChance = len(c.lines) >= fewestLines && s.sum.first.Grain < int64(time.Second)
 	for _, other := range others {
 		has := map[uint64]bool{}
 		for _, l := range other.Logs {
@@ -272,7 +273,7 @@ func compare(s *Server, others []*Server, most int) *comparison {
 		}
 		if part.has > 0 {
 			c.in = append(c.in, part)
-			asPeers := !s.Logs[0].Section && namedAsPeers(s.label(), other.label())
+			asPeers := !s.Logs[0].section && logname.ArePeers(s.label(), other.label())
 			c.wouldBePeer = c.wouldBePeer || asPeers && !shares(s.ownNames(), other.ownNames())
 		}
 	}
@@ -351,7 +352,7 @@ func (c *comparison) lookIn(l *Log, at map[uint64][]int32, end int64, has map[ui
 
 // isCopy reports whether other logs have all the lines.
 func (c *comparison) isCopy() bool {
-	return len(c.lines) > 0 && !slices.Contains(c.found, false) && (!c.wouldBePeer || c.unlikeChance)
+	return len(c.lines) > 0 && !slices.Contains(c.found, false) && (!c.wouldBePeer || c.tooManyForChance)
 }
 
 // fromSeveral reports whether no single server has all the lines.
@@ -370,13 +371,13 @@ func (c *comparison) overlapping(s *Server) (only *Server) {
 		if other.Logs == nil || other.isCopy || !mayBeOne(s, other) {
 			continue
 		}
-		all, many := part.has == part.could, part.has >= tellingLines
+		all, many := part.has == part.could, part.has >= fewestLines
 		var enough bool
 		if shares(s.ownNames(), other.ownNames()) {
 			enough = all || many && 2*part.has >= part.could
 		} else {
 			fine := s.sum.first.Grain < int64(time.Second)
-			enough = fine && (many && 10*part.has >= 9*part.could || all && part.has > 1 && !namedAsPeers(s.label(), other.label()))
+			enough = fine && (many && 10*part.has >= 9*part.could || all && part.has > 1 && !logname.ArePeers(s.label(), other.label()))
 		}
 		if enough && only != nil {
 			return nil

@@ -7,4 +7,6 @@
 //	names.go       names the servers whose lines do not
 //	clusters.go    links the servers that name each other, and divisions.go separates those that cannot be one cluster
 //	clock.go       measures the clocks of each cluster against each other
+//
+// Before that, [Sections] finds the logs in a file that has one after the other.
 package roster

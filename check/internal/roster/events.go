@@ -12,26 +12,26 @@ import (
 
 // event is something that a line shows, and that the log of another server may show at the same moment.
 type event struct {
-	what topic
+	what eventKey
 	time ingest.Stamp
 	role role
 
 	mayBeLate bool // its server has just started, and may only have caught up
 }
 
-// topic is what an event is about. Two logs share an event if both have its topic.
-type topic struct {
-	kind   topicKind
+// eventKey is what an event is about. Two logs share an event if both have its key.
+type eventKey struct {
+	kind   eventKind
 	group  string
 	number uint64 // a term, or the hash of a message
 	server string // who goes down or comes up; empty for the writer itself
 }
 
-type topicKind uint8
+type eventKind uint8
 
 // Servers hear of the first three within a message. The others take work or a time-out.
 const (
-	entersTerm topicKind = iota
+	entersTerm eventKind = iota
 	termHasLeader
 	announcesLeader // a message without a term that all servers print alike: "New leader elected: n1"
 	hashesData      // all members do that at the same entry
@@ -73,7 +73,7 @@ const (
 	maxGroups    = 64  // whose terms are followed
 )
 
-func (e *events) add(what topic, at ingest.Stamp, r role, mayBeLate bool) {
+func (e *events) add(what eventKey, at ingest.Stamp, r role, mayBeLate bool) {
 	if at.Time != 0 && len(e.list) < maxEvents {
 		e.list = append(e.list, event{what, at, r, mayBeLate})
 	}
@@ -92,11 +92,11 @@ func (e *events) see(line []byte, a *spec.Action, g *spec.Group, isStep bool, at
 	}
 	e.seePeer(a, g, isStep, at)
 	if h, ok := a.Own.(*spec.Holding); ok && h.Data != nil && h.Data.Since != 0 {
-		e.add(topic{kind: hashesData, number: h.Data.Revision<<32 ^ h.Data.Since}, at, learns, false)
+		e.add(eventKey{kind: hashesData, number: h.Data.Revision<<32 ^ h.Data.Since}, at, learns, false)
 	}
 	if i := bytes.Index(line, []byte("leader elected")); i >= 0 && !isStep {
 		const longest = 80
-		e.add(topic{kind: announcesLeader, number: hashOf(line[i:min(len(line), i+longest)])}, at, learns, false)
+		e.add(eventKey{kind: announcesLeader, number: hashOf(line[i:min(len(line), i+longest)])}, at, learns, false)
 	}
 }
 
@@ -149,7 +149,7 @@ func (e *events) seeTerm(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 			s.campaigns = 0
 		}
 		if !starts && (moves || s.term != 0) && s.campaigns <= fewCampaigns {
-			e.add(topic{kind: entersTerm, group: name, number: term}, at, r, s.started && r == learns)
+			e.add(eventKey{kind: entersTerm, group: name, number: term}, at, r, s.started && r == learns)
 		}
 		e.repeats = e.repeats || term+1 < s.term // a pre-vote may name the next term
 		s.started = starts || s.started && s.led < s.term && term != s.term+1 && r == learns && !hasLeader
@@ -164,7 +164,7 @@ func (e *events) seeTerm(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 	}
 	if hasLeader && term != s.led && !starts {
 		caughtUp := len(e.list) > 0 && e.list[len(e.list)-1].mayBeLate && e.list[len(e.list)-1].what.number == term
-		e.add(topic{kind: termHasLeader, group: name, number: term}, at, r, (s.started || caughtUp) && r == learns)
+		e.add(eventKey{kind: termHasLeader, group: name, number: term}, at, r, (s.started || caughtUp) && r == learns)
 		s.led, s.campaigns = term, 0
 	}
 }
@@ -173,7 +173,7 @@ func (e *events) seeTerm(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 func (e *events) seePeer(a *spec.Action, g *spec.Group, isStep bool, at ingest.Stamp) {
 	n := &a.Note
 	if isStep && a.Kind == spec.Restart && a.Group == 0 {
-		e.add(topic{kind: comesUp}, at, causes, false)
+		e.add(eventKey{kind: comesUp}, at, causes, false)
 		clear(e.down)
 	}
 	if n.Kind == spec.NoNote {
@@ -185,10 +185,10 @@ func (e *events) seePeer(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 	}
 	switch n.Kind {
 	case spec.ShutsDown, spec.Dies:
-		e.add(topic{kind: goesDown}, at, causes, false)
+		e.add(eventKey{kind: goesDown}, at, causes, false)
 	case spec.CannotReach, spec.LosesLeader:
 		if peer != "" && !e.down[peer] {
-			e.add(topic{kind: goesDown, server: peer}, at, learns, false)
+			e.add(eventKey{kind: goesDown, server: peer}, at, learns, false)
 			if e.down == nil {
 				e.down = map[string]bool{}
 			}
@@ -196,7 +196,7 @@ func (e *events) seePeer(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 		}
 	case spec.Reaches, spec.Replicates:
 		if e.down[peer] {
-			e.add(topic{kind: comesUp, server: peer}, at, learns, false)
+			e.add(eventKey{kind: comesUp, server: peer}, at, learns, false)
 			delete(e.down, peer)
 		}
 	}

@@ -21,8 +21,8 @@ type Roster struct {
 type Cluster struct {
 	Servers []*Server
 
-	// Doubt says why they must not pass: they name a server whose log is checked apart from them, or a copy stands in the
-	// place of a log. It is mostly empty.
+	// Doubt says why they must not pass: they name a server whose log is checked apart from them, a copy stands in the
+	// place of a log, or a rotated piece is missing. It is mostly empty.
 	Doubt string
 }
 
@@ -69,6 +69,9 @@ func Group(logs []*Log, oneCluster bool) (r Roster) {
 	for i, c := range r.Clusters {
 		measureClocks(c.Servers)
 		for _, s := range c.Servers {
+			if piece := s.missingPiece(logs); piece != "" && r.Clusters[i].Doubt == "" {
+				r.Clusters[i].Doubt = fmt.Sprintf("%s is missing between the other pieces of that log; fetch it, or leave the older ones out", piece)
+			}
 			if s.misnamed != "" && c.Doubt == "" {
 				r.Clusters[i].Doubt = fmt.Sprintf("%s is named like the log of another server, but is a copy of %s; fetch that log again, or leave the copy out", s.misnamed, s.path())
 			}

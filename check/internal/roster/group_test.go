@@ -92,6 +92,9 @@ func TestGroup(t *testing.T) {
 		"one term shows a time zone": {
 			map[string]string{"a": leader, "b": terms("b2", "7200 follows 3")}, []string{"a1 a, b2 b (2h0m0s)"},
 		},
+		"one term is half a minute from a time zone": {
+			map[string]string{"a": leader, "b": terms("b2", "7230 follows 3")}, []string{"a1 a, b2 b (disputed)"},
+		},
 		"the first clock is the odd one": {
 			map[string]string{"a": leader, "b": terms("b2", "100 follows 3", "130 follows 4"), "c": terms("c3", "100 follows 3", "130 follows 4")},
 			[]string{"a1 a (-1m40s), b2 b, c3 c"},
@@ -122,6 +125,9 @@ func TestGroup(t *testing.T) {
 				"incident/follower.log": "2015/01/23 21:04:41 [WARN] raft: Heartbeat timeout reached, starting election",
 			},
 			[]string{"follower incident/follower.log", "leader incident/leader.log"},
+		},
+		"a rotated piece is missing": {
+			map[string]string{"a.log.3": terms("a1", "0 wins 3"), "a.log.1": terms("a1", "60 wins 5")}, []string{"a1 a.log.3 + a.log.1, in doubt"},
 		},
 		"two different logs of one server at one time": {
 			map[string]string{"a": leader, "b": terms("b2", "0 follows 3"), "z": terms("a1", "1 wins 3", "31 wins 4")},

@@ -16,20 +16,20 @@ import (
 // longestElection is how far apart the first line of a term, its votes and its victory may be.
 const longestElection = int64(3 * time.Second)
 
-// sighting is the first line of one log about a topic, with its corrected time.
-type sighting struct {
+// observation is the first line of one log about an event, with its corrected time.
+type observation struct {
 	event
 	server *Server
 }
 
 // findJumps sets [Clock.Jump] of the servers. lists has the events of each.
-func findJumps(servers []*Server, lists []map[topic][]event) {
-	terms := map[topic][]sighting{}
+func findJumps(servers []*Server, lists []map[eventKey][]event) {
+	terms := map[eventKey][]observation{}
 	for i, s := range servers {
 		s.Clock.noteJump(s.sum.events.setBack())
 		for what, events := range lists[i] {
 			if what.kind <= termHasLeader && s.Clock.Measured {
-				first := sighting{events[0], s}
+				first := observation{events[0], s}
 				first.time.Time -= s.Clock.Ahead
 				what.kind = entersTerm
 				terms[what] = append(terms[what], first)
@@ -81,7 +81,7 @@ func (e *events) setBack() (longest int64) {
 
 // beforeCause returns how long before the first campaign for its term a line was written; 0 or less if it was not, or if
 // no log shows a campaign.
-func (s sighting) beforeCause(all []sighting) int64 {
+func (s observation) beforeCause(all []observation) int64 {
 	var leads []int64
 	for _, other := range all {
 		if other.role == causes && other.what.kind == entersTerm {
@@ -96,7 +96,7 @@ func (s sighting) beforeCause(all []sighting) int64 {
 
 // fromVoters returns how far a victory is from the nearest line of another server about its term. It is 0 if just one
 // other log has the term: that server may have been away, and the logs of the voters missing.
-func (s sighting) fromVoters(all []sighting) int64 {
+func (s observation) fromVoters(all []observation) int64 {
 	var distances []int64
 	witnesses := map[*Server]bool{}
 	for _, other := range all {

@@ -219,7 +219,7 @@ func linkByHashes(d *directory, p partition) {
 		server int
 		time   int64
 	}
-	first := map[topic]hashed{}
+	first := map[eventKey]hashed{}
 	for i, s := range d.servers {
 		for _, e := range s.sum.events.list {
 			if e.what.kind != hashesData {
@@ -230,7 +230,7 @@ func linkByHashes(d *directory, p partition) {
 				first[e.what] = hashed{i, e.time.Time}
 				continue
 			}
-			nameless := !s.sum.NamesItself() || !d.servers[other.server].sum.NamesItself()
+			nameless := !s.sum.namesItself() || !d.servers[other.server].sum.namesItself()
 			if nameless && abs(e.time.Time-other.time) < soon && !differ(d.selves[i].clusters, d.selves[other.server].clusters) {
 				p.join(i, other.server)
 			}

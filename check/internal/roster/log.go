@@ -23,8 +23,8 @@ type Log struct {
 	Alone bool   // the part is the only log in its file
 	Quiet bool   // the adapter is that of other logs and recognises no line, so it counts only as a piece of those
 
-	// Section says that the part was cut from its file where time goes back. Nobody has said that it has an origin of its own.
-	Section bool
+	// section says that the part was cut from its file where time goes back. Nobody has said that it has an origin of its own.
+	section bool
 
 	survey
 	file  ingest.File
@@ -99,7 +99,7 @@ func (l *Log) showsEnough() bool {
 	if len(l.writers) != 1 {
 		return len(l.writers) > 1
 	}
-	return l.steps >= HeadLines || l.NamesItself() && l.groups.List[0].Servers() > 1
+	return l.steps >= HeadLines || l.namesItself() && l.groups.List[0].Servers() > 1
 }
 
 // readAll surveys the log to its end, and reports whether there was more to read.

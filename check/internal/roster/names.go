@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -102,7 +103,7 @@ func assumeNames(servers []*Server) {
 			files = append(files, s)
 		}
 	}
-	for _, alike := range splitBy(files, func(s *Server) string { return Base(s.main().Path) }) {
+	for _, alike := range splitBy(files, func(s *Server) string { return logname.Base(s.main().Path) }) {
 		nameByFolder(alike)
 	}
 	// The folders of run1/n1.log and run1/n2.log name a cluster, and not a server.
@@ -110,7 +111,7 @@ func assumeNames(servers []*Server) {
 	for _, alike := range splitBy(files, func(s *Server) place { return place{s.system(), filepath.Dir(s.main().Path), s.Assumed} }) {
 		if len(alike) > 1 {
 			for _, s := range alike {
-				s.assume(NameOf(s.main().Path, true))
+				s.assume(logname.Server(s.main().Path, true))
 			}
 		}
 	}
@@ -125,8 +126,8 @@ func assumeNames(servers []*Server) {
 func nameByFolder(alike []*Server) {
 	var folders [][]string
 	for _, s := range alike {
-		s.assume(NameOf(s.main().Path, true))
-		folders = append(folders, foldersOf(s.main().Path))
+		s.assume(logname.Server(s.main().Path, true))
+		folders = append(folders, logname.Folders(s.main().Path))
 	}
 	for up := 0; up < len(folders[0]); up++ {
 		differs := func(other []string) bool { return up >= len(other) || other[up] != folders[0][up] }
@@ -134,7 +135,7 @@ func nameByFolder(alike []*Server) {
 			continue
 		}
 		for i, s := range alike {
-			s.assume(withoutSuffix(folders[i][min(up, len(folders[i])-1)]))
+			s.assume(logname.WithoutSuffix(folders[i][min(up, len(folders[i])-1)]))
 		}
 		return
 	}
@@ -149,11 +150,11 @@ func nameByMention(s *Server, servers []*Server) {
 		return
 	}
 	prefix := s.Assumed
-	for _, name := range wordsOf(prefix) {
+	for _, name := range logname.Phrases(prefix) {
 		if strings.ContainsAny(name, digits) != strings.ContainsAny(prefix, digits) {
 			continue
 		}
-		lacksIt := func(other *Server) bool { return !slices.Contains(wordsOf(other.label()), name) }
+		lacksIt := func(other *Server) bool { return !slices.Contains(logname.Phrases(other.label()), name) }
 		if !slices.ContainsFunc(servers, lacksIt) { // the 1 of db-a-1 and db-b-1
 			continue
 		}

@@ -20,8 +20,8 @@ type difference struct {
 }
 
 // differences compares the events of one log with those of another, and returns the results sorted by size.
-func differences(own, other map[topic][]event) (all []difference) {
-	const mostRepeats = 24 // of one topic; more match anything
+func differences(own, other map[eventKey][]event) (all []difference) {
+	const mostRepeats = 24 // of one key; more match anything
 	for what, events := range own {
 		others := other[what]
 		for _, e := range events[:min(len(events), mostRepeats)] {
@@ -77,7 +77,7 @@ func (l pair) estimate() estimate {
 		}
 		switch {
 		case zeroHolds:
-			return estimate{error: zero.error(0, p), moments: zero.moments}
+			return estimate{error: max(zero.error(0, p), rival(some)), moments: zero.moments}
 		case best.moments >= needed && best.moments > second && best.moments > 2*zero.moments:
 			return best.estimate(p)
 		case p.sharp && zero.moments == 0 && l.zone(best) != 0:
@@ -85,6 +85,17 @@ func (l pair) estimate() estimate {
 		}
 	}
 	return estimate{disputed: l.disputed()}
+}
+
+// rival returns the size of an offset on which more events roughly agree than on none, or 0. Faults that come at a steady pace
+// make events coincide by chance, so equal clocks are then no more than likely.
+func rival(differences []difference) int64 {
+	rough := precisions[len(precisions)-1]
+	zero, best, _ := rough.candidates(differences)
+	if best.moments < rough.moments || best.moments <= zero.moments {
+		return 0
+	}
+	return abs(best.middle())
 }
 
 // zone returns the difference of two time zones if even a single event shows it, or 0. One that a server has heard of

@@ -3,9 +3,11 @@ package roster
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
@@ -54,6 +56,18 @@ func continues(a, b *Server) bool {
 func isNamedOlder(a, b *Server) bool {
 	piece := ingest.PieceOf(a.path())
 	return !piece.Current() && slices.ContainsFunc(b.Logs, func(l *Log) bool { return l.Path == piece.Log })
+}
+
+// missingPiece returns the name of a rotated piece that lies between two of the server's, and is not among all logs, or "".
+func (s *Server) missingPiece(all []*Log) string {
+	for i := 1; i < len(s.Logs); i++ {
+		piece := logname.Between(s.Logs[i-1].Path, s.Logs[i].Path)
+		isIt := func(l *Log) bool { return l.Path == piece || strings.HasPrefix(l.Path, piece+".") }
+		if piece != "" && !s.sideBySide && !slices.ContainsFunc(all, isIt) {
+			return piece
+		}
+	}
+	return ""
 }
 
 // dated reports whether it is known when the logs begin and end.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
@@ -172,7 +173,7 @@ func (s *Server) main() *Log {
 	usual := s.Adapter().Beside
 	main, best := s.Logs[0], len(usual)
 	for _, l := range s.Logs {
-		if i := slices.Index(usual, Base(l.Path)); i >= 0 && i <= best {
+		if i := slices.Index(usual, logname.Base(l.Path)); i >= 0 && i <= best {
 			main, best = l, i
 		}
 	}

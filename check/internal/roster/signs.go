@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
@@ -90,7 +91,7 @@ func serverOf(l *Log) ingest.Origin {
 			continue
 		}
 		*path = ingest.PieceOf(*path).Log
-		if slices.Contains(l.Adapter.Beside, Base(*path)) {
+		if slices.Contains(l.Adapter.Beside, logname.Base(*path)) {
 			*path = filepath.Dir(*path)
 		}
 	}
@@ -119,7 +120,7 @@ func rotatedNames(servers []*Server) []*Server {
 		if len(pieces) == 1 || !inTimeOrder(pieces) {
 			continue
 		}
-		mayBeServers := IsNumbered(set[len(set)-1]) // node.1 and node.2
+		mayBeServers := logname.IsNumbered(set[len(set)-1]) // node.1 and node.2
 		log := pieces[0]
 		for _, next := range pieces[1:] {
 			unproved := mayBeServers && (log.unread() || next.unread() || next.sum.first.Time == 0 && !shares(log.ownNames(), next.ownNames()))
@@ -155,11 +156,11 @@ func inTimeOrder(pieces []*Server) bool {
 func usualNames(servers []*Server) []*Server {
 	inFolder := map[string][]*Server{}
 	for _, s := range servers {
-		name, folder := Base(s.path()), filepath.Dir(s.path())
+		name, folder := logname.Base(s.path()), filepath.Dir(s.path())
 		if !slices.Contains(s.Adapter().Beside, name) || s.sum.first.Time == 0 || s.unread() || !s.isFile() {
 			continue
 		}
-		i := slices.IndexFunc(inFolder[folder], func(other *Server) bool { return Base(other.path()) != name && mayBeOne(other, s) })
+		i := slices.IndexFunc(inFolder[folder], func(other *Server) bool { return logname.Base(other.path()) != name && mayBeOne(other, s) })
 		if i < 0 {
 			inFolder[folder] = append(inFolder[folder], s)
 			continue
@@ -203,7 +204,7 @@ func sameOwnName(servers []*Server) []*Server {
 
 // commonFolders counts the folders that the newest log of a and the first of b are both in.
 func commonFolders(a, b *Server) (n int) {
-	ofA, ofB := foldersOf(a.Logs[len(a.Logs)-1].Path), foldersOf(b.path())
+	ofA, ofB := logname.Folders(a.Logs[len(a.Logs)-1].Path), logname.Folders(b.path())
 	for n < min(len(ofA), len(ofB)) && ofA[len(ofA)-1-n] == ofB[len(ofB)-1-n] {
 		n++
 	}
@@ -217,7 +218,7 @@ func commonFolders(a, b *Server) (n int) {
 //
 // that holds for "n1" and for "n2". It fails for "monday" and for "log", whose logs were written at the same time.
 func sameWord(servers []*Server) []*Server {
-	isNameless := func(s *Server) bool { return !s.isCopy && !s.sum.NamesItself() && s.given == "" }
+	isNameless := func(s *Server) bool { return !s.isCopy && !s.sum.namesItself() && s.given == "" }
 	if !slices.ContainsFunc(servers, isNameless) {
 		return servers
 	}
@@ -242,7 +243,7 @@ func sameWord(servers []*Server) []*Server {
 			pieces = append(pieces, s)
 		}
 		slices.SortStableFunc(pieces, olderFirst)
-		pieces = withoutStrays(withoutOtherPrograms(slices.Compact(pieces)))
+		pieces = withoutOverlapping(withoutOtherPrograms(slices.Compact(pieces)))
 		if len(pieces) < 2 || !slices.ContainsFunc(pieces, isNameless) || !areOneLog(pieces) {
 			continue
 		}
@@ -264,7 +265,7 @@ func sameWord(servers []*Server) []*Server {
 // does for incident/leader.log and incident/follower.log.
 func seemAlike(a, b *Server) bool {
 	samePrefix := a.part() != nil && b.part() != nil && a.part().Origin() == b.part().Origin()
-	return samePrefix || !differ(stemWords(a.main().Path), stemWords(b.path()))
+	return samePrefix || !differ(logname.ChosenWords(a.main().Path), logname.ChosenWords(b.path()))
 }
 
 // pathWords returns the words in the paths of a server's files, each once.
@@ -273,8 +274,8 @@ func (s *Server) pathWords() (words []string) {
 		return nil
 	}
 	for _, l := range s.Logs {
-		for _, name := range strings.Split(Timeless(l.Path), string(filepath.Separator)) {
-			words = append(words, wordsOf(name)...)
+		for _, name := range strings.Split(logname.Timeless(l.Path), string(filepath.Separator)) {
+			words = append(words, logname.Phrases(name)...)
 		}
 	}
 	slices.Sort(words)
@@ -284,7 +285,7 @@ func (s *Server) pathWords() (words []string) {
 // withoutOtherPrograms drops the files that have no step and resemble none that has. cp-1/var/log/dpkg.log may end just
 // before cp-1/var/log/etcd/etcd.log begins, and is still no piece of it.
 func withoutOtherPrograms(pieces []*Server) []*Server {
-	showsNothing := func(s *Server) bool { return s.sum.steps == 0 && !s.sum.NamesItself() }
+	showsNothing := func(s *Server) bool { return s.sum.steps == 0 && !s.sum.namesItself() }
 	logs := slices.DeleteFunc(slices.Clone(pieces), showsNothing)
 	if len(logs) == 0 {
 		return pieces
@@ -297,14 +298,14 @@ func withoutOtherPrograms(pieces []*Server) []*Server {
 // resembles reports whether the files of two servers are named alike, or lie in one folder and have equally exact times.
 func (s *Server) resembles(other *Server) bool {
 	a, b := s.path(), other.path()
-	sameName := Unnumbered(filepath.Base(Timeless(a))) == Unnumbered(filepath.Base(Timeless(b)))
+	sameName := logname.Unnumbered(filepath.Base(logname.Timeless(a))) == logname.Unnumbered(filepath.Base(logname.Timeless(b)))
 	sameTimes := filepath.Dir(a) == filepath.Dir(b) && s.sum.first.Grain == other.sum.first.Grain
-	return sameName || shares(stemWords(a), stemWords(b)) || sameTimes
+	return sameName || shares(logname.ChosenWords(a), logname.ChosenWords(b)) || sameTimes
 }
 
-// withoutStrays drops the unrecognised files that cannot be pieces of a log, because they overlap another file. It returns
+// withoutOverlapping drops the unrecognised files that cannot be pieces of a log, because they overlap another file. It returns
 // nil if no recognised one is among them. The list is in the order of time.
-func withoutStrays(pieces []*Server) (kept []*Server) {
+func withoutOverlapping(pieces []*Server) (kept []*Server) {
 	if !slices.ContainsFunc(pieces, func(s *Server) bool { return !s.unread() }) {
 		return nil
 	}
@@ -323,11 +324,11 @@ func areOneLog(pieces []*Server) bool {
 	named := pieces[0]
 	for i, next := range pieces[1:] {
 		before := pieces[i].main().Path
-		isPeer := Base(before) != Base(next.path()) && namedAsPeers(before, next.path())
+		isPeer := logname.Base(before) != logname.Base(next.path()) && logname.ArePeers(before, next.path())
 		if overlap(pieces[i], next) || isPeer || !mayBeOne(named, next) {
 			return false
 		}
-		if next.sum.NamesItself() {
+		if next.sum.namesItself() {
 			named = next
 		}
 	}
@@ -373,8 +374,8 @@ func sameOwnFolder(servers []*Server) []*Server {
 	for i, folder := range folders {
 		for _, s := range folder {
 			owner := owners[i]
-			other := s.sum.NamesItself() && !shares(s.ownNames(), owner.ownNames())
-			if s != owner && !other && mayBeOne(owner, s) && !namedAsPeers(owner.main().Path, s.path()) {
+			other := s.sum.namesItself() && !shares(s.ownNames(), owner.ownNames())
+			if s != owner && !other && mayBeOne(owner, s) && !logname.ArePeers(owner.main().Path, s.path()) {
 				owner.takeBeside(s)
 			}
 		}

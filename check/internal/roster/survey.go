@@ -195,14 +195,14 @@ func (s *survey) acts(server string, time int64) {
 // Mixed reports whether several servers wrote the lines.
 func (s *survey) Mixed() bool { return len(s.writers) > 1 }
 
-// MayBeSeveral reports whether one server follows another in the lines, and nothing shows that it has replaced that one.
-func (s *survey) MayBeSeveral() bool {
+// mayBeSeveral reports whether one server follows another in the lines, and nothing shows that it has replaced that one.
+func (s *survey) mayBeSeveral() bool {
 	own := s.self()
 	return (len(s.successors) > 0 || len(own.addresses) > 1) && len(own.names) != 1
 }
 
-// NamesItself reports whether the lines say which server wrote them.
-func (s *survey) NamesItself() bool { return len(s.named()) > 0 || len(s.own()) > 0 }
+// namesItself reports whether the lines say which server wrote them.
+func (s *survey) namesItself() bool { return len(s.named()) > 0 || len(s.own()) > 0 }
 
 // named returns the writers that the lines name.
 func (s *survey) named() []string {

@@ -140,12 +140,16 @@ func LogLine(text []byte) bool {
 	return letters > len("CEST")
 }
 
-// BeginsLine reports whether a text is a JSON object or has its time first, perhaps after a bracket or klog's level.
+// BeginsLine reports whether a text is a JSON object or has its time first, perhaps after a bracket, a process id,
+// klog's level or the prefix that etcd's raft gives to Go's logger.
 func BeginsLine(text []byte) bool {
 	if Like(text, "    0000") { // Nomad and Consul indent their lines
 		text = text[4:]
 	}
-	if Object(text) || Like(text, `time="0000`) || SyslogTime(text) > 0 {
+	if Like(text, "[0") && Like(text[1+Digits(text[1:]):], "] 0000/") { // a process id
+		text = text[1+Digits(text[1:])+len("] "):]
+	}
+	if Object(text) || Like(text, "raft0000/00/00 ") || Like(text, `time="0000`) || SyslogTime(text) > 0 {
 		return true
 	}
 	if len(text) > 0 && (text[0] == '[' || text[0]-'A' < 26) {

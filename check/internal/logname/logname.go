@@ -1,4 +1,6 @@
-package roster
+// Package logname says what the path of a log suggests: which server wrote it, and which other paths are of its pieces or
+// of its peers. These are the weakest signs; package roster uses them only where the lines allow it.
+package logname
 
 import (
 	"path/filepath"
@@ -13,17 +15,18 @@ import (
 
 var logSuffix = regexp.MustCompile(`(?i)\.(gz|zst|bz2|xz|tar|tgz|txz|zip|csv|log|txt|text|out|json|ndjson|jsonl)$`)
 
-// NameOf guesses the name of a server from the path of its log: "n1" for "logs/n1.log". If several logs have the same
+// Server guesses the name of a server from the path of its log: "n1" for "logs/n1.log". If several logs have the same
 // name, alone is false and the folder is used: "n1" for "n1/raft.log".
-func NameOf(path string, alone bool) string {
+func Server(path string, alone bool) string {
 	log := ingest.PieceOf(path).Log
 	if !alone {
 		log = filepath.Dir(log)
 	}
-	return withoutSuffix(filepath.Base(log))
+	return WithoutSuffix(filepath.Base(log))
 }
 
-func withoutSuffix(name string) string {
+// WithoutSuffix returns "n1" for "n1.log.gz".
+func WithoutSuffix(name string) string {
 	for {
 		short := logSuffix.ReplaceAllString(name, "")
 		if short == name || short == "" {
@@ -39,10 +42,26 @@ func Base(path string) string { return filepath.Base(ingest.PieceOf(path).Log) }
 // IsNumbered reports whether a file is called like "node.1". Without "node", that may just as well be a server beside
 // "node.2".
 func IsNumbered(path string) bool {
+	_, has := number(path)
+	return has
+}
+
+func number(path string) (n uint64, has bool) {
 	suffix, has := strings.CutPrefix(path, ingest.PieceOf(path).Log+".")
-	number, _, _ := strings.Cut(suffix, ".")
-	_, err := strconv.ParseUint(number, 10, 16)
-	return has && err == nil
+	digits, _, _ := strings.Cut(suffix, ".")
+	n, err := strconv.ParseUint(digits, 10, 16)
+	return n, has && err == nil
+}
+
+// Between returns the name of a rotated piece that lies between two others, or "": "n1.log.2" for n1.log.3.gz and n1.log.1.
+func Between(a, b string) string {
+	m, isFirst := number(a)
+	n, isSecond := number(b)
+	log := ingest.PieceOf(a).Log
+	if !isFirst || !isSecond || log != ingest.PieceOf(b).Log || max(m, n)-min(m, n) < 2 {
+		return ""
+	}
+	return log + "." + strconv.FormatUint(min(m, n)+1, 10)
 }
 
 // serial matches what tells apart the names of the servers of a cluster: numbers, and the ids of pods and containers.
@@ -59,8 +78,8 @@ func Timeless(path string) string {
 	return timeInName.ReplaceAllString(ingest.PieceOf(path).Log, "")
 }
 
-// namedAsPeers reports whether two paths differ only as those of two servers do: in their numbers, or in one letter.
-func namedAsPeers(a, b string) bool {
+// ArePeers reports whether two paths differ only as those of two servers do: in their numbers, or in one letter.
+func ArePeers(a, b string) bool {
 	a, b = Timeless(a), Timeless(b)
 	differences := 0
 	for i := range min(len(a), len(b)) {
@@ -71,8 +90,8 @@ func namedAsPeers(a, b string) bool {
 	return a != b && Unnumbered(a) == Unnumbered(b) || len(a) == len(b) && differences == 1
 }
 
-// wordsOf returns the runs of words in a name, the longest first: "db-n1", "db" and "n1" for "db-n1".
-func wordsOf(name string) (runs []string) {
+// Phrases returns the runs of words in a name, the longest first: "db-n1", "db" and "n1" for "db-n1".
+func Phrases(name string) (runs []string) {
 	edge := func(i int) bool { return i < 0 || i == len(name) || strings.ContainsRune("-_./= ", rune(name[i])) }
 	var starts, ends []int
 	for i := range len(name) {
@@ -93,18 +112,18 @@ func wordsOf(name string) (runs []string) {
 	return runs
 }
 
-// stemWords returns the words that somebody has chosen for a file: "db" and "old" for "logs/db-old.log.2". A name without
+// ChosenWords returns the words that somebody has chosen for a file: "db" and "old" for "logs/db-old.log.2". A name without
 // the suffix of a log, such as "current", has none.
-func stemWords(path string) []string {
+func ChosenWords(path string) []string {
 	name := filepath.Base(Timeless(path))
 	if !logSuffix.MatchString(name) {
 		return nil
 	}
-	return strings.FieldsFunc(Unnumbered(withoutSuffix(name)), func(c rune) bool { return !unicode.IsLetter(c) })
+	return strings.FieldsFunc(Unnumbered(WithoutSuffix(name)), func(c rune) bool { return !unicode.IsLetter(c) })
 }
 
-// foldersOf returns the folders above a log, the nearest first.
-func foldersOf(path string) []string {
+// Folders returns the folders above a log, the nearest first.
+func Folders(path string) []string {
 	folders := strings.Split(filepath.Dir(ingest.PieceOf(path).Log), string(filepath.Separator))
 	slices.Reverse(folders)
 	return folders
