@@ -39,9 +39,9 @@ var models = []struct {
 }{
 	{"kafka3", inLongRun, explore.Counts{Distinct: 2465, Generated: 13907, Depth: 23}},
 	{"kafka4", inShortRun, explore.Counts{Distinct: 1251, Generated: 7752, Depth: 25}},
-	{"upgrade", inLongRun, explore.Counts{Distinct: 736, Generated: 4378, Depth: 15}},
+	{"upgrade", inShortRun, explore.Counts{Distinct: 736, Generated: 4378, Depth: 15}},
 	{"broker", inLongRun, explore.Counts{Distinct: 6369, Generated: 32562, Depth: 23}},
-	{"voters", inShortRun, explore.Counts{Distinct: 806, Generated: 4365, Depth: 21}},
+	{"voters", inLongRun, explore.Counts{Distinct: 1621, Generated: 8962, Depth: 23}},
 	{"three", inLongRun, explore.Counts{Distinct: 3464, Generated: 30960, Depth: 22}},
 	{"figure8", inLongRun, explore.Counts{Distinct: 2320, Generated: 16575, Depth: 33}},
 	{"replace", inLargeRun, explore.Counts{Distinct: 31950, Generated: 215314, Depth: 33}},
