@@ -107,8 +107,9 @@ FUZZJOBS ?= 2
 fuzz: ## run every fuzz target for FUZZTIME (10s), FUZZJOBS (2) at a time
 	@internal/ci/fuzz.sh $(FUZZTIME) $(FUZZJOBS) $(TURN)
 
-fidelity: ## search every model of Raft.tla, also those of millions of states, and compare the machine with it on every occasion
+fidelity: ## search every model of Raft.tla and KRaft.tla, also those of millions of states, and compare the machines with them on every occasion
 	go test ./spec -run TestModels -large -v -timeout 60m
+	go test ./spec/kraft -run 'TestModels|TestBehaviours' -large -v -timeout 60m
 
 SOAK ?= 100000000
 SOAKTIME ?= 1h
