@@ -3,7 +3,6 @@ package tla
 import (
 	_ "embed" // for the text
 	"fmt"
-	"sync"
 
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 )
@@ -11,15 +10,14 @@ import (
 //go:embed community.tla
 var communityText []byte
 
-// community parses the operators of TLA+'s community modules that are written in TLA+ themselves. All compilers share
-// the result, and none changes it.
-var community = sync.OnceValue(func() *syntax.Module {
+// community parses the operators of TLA+'s community modules that are written in TLA+ themselves.
+func community() *syntax.Module {
 	m, err := syntax.Parse("community.tla", communityText, nil)
 	if err != nil || len(m.Unread) > 0 {
 		panic(fmt.Sprint(err, m.Unread))
 	}
 	return m
-})
+}
 
 // common compiles the use of an operator of the community modules.
 func (c *compiler) common(e *syntax.Expr, env *scope, primed bool) (x eval, ok bool) {
