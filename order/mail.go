@@ -13,9 +13,27 @@ type letter struct {
 	recalled bool // it may never have left, see [Merge.answersAgain]
 }
 
-// maxLetters is the size of each generation of [mail]. A message that arrives after both have filled up counts as
-// never sent.
-const maxLetters = 1 << 13
+// The sizes of each generation of [mail]. A message that arrives after both have filled up counts as never sent.
+const (
+	maxLetters = 1 << 13
+	fewLetters = 1 << 9 // if only elections are logged. That is still a hundred elections or more
+)
+
+// frequent has a bit for each type of message that a leader sends all the time. Ordinary logs do not show them.
+const frequent = 1<<spec.AppendEntriesRequest | 1<<spec.HeartbeatRequest
+
+// mailSize returns the size of a generation of mail. With the larger one, a watcher of ordinary logs would grow for months.
+func (m *Merge) mailSize() int {
+	if len(m.groups.List) > 1 {
+		return maxLetters // thousands of groups may hold an election at once
+	}
+	for i := range m.streams {
+		if m.streams[i].sends&frequent != 0 {
+			return maxLetters
+		}
+	}
+	return fewLetters
+}
 
 // mail is the messages to one server, as sets by open addressing. When the younger
 // one is full the older one is forgotten.
@@ -35,7 +53,7 @@ func (m *mail) find(key uint64) *letter {
 }
 
 // put adds a message. Among identical ones the first counts, because a receipt may belong to any of them.
-func (m *mail) put(l letter) *letter {
+func (m *mail) put(l letter, size int) *letter {
 	if was := m.young.find(l.key); was != nil {
 		was.recalled = false
 		return was
@@ -43,7 +61,7 @@ func (m *mail) put(l letter) *letter {
 	if was := m.old.find(l.key); was != nil && !was.recalled {
 		l = *was // keep it as long as the new one
 	}
-	if m.young.count == maxLetters {
+	if m.young.count >= size {
 		m.young, m.old = m.old, m.young
 		clear(m.young.slots)
 		m.young.count = 0
