@@ -120,3 +120,11 @@ func TestFirstStartWithAWrongClock(t *testing.T) {
 		}
 	}
 }
+
+// TestClockAheadAfterRestart: by its times, the voter starts without data when all other logs have ended.
+func TestClockAheadAfterRestart(t *testing.T) {
+	files := logsIn(t, wipedVoter)
+	before, after := without(files, 50, 100, "")[0], without(files, 0, 50, "")[:1]
+	files[0].Text = append(before.Text, inputtest.ClockOff(0, 6*time.Hour).Write(after)[0].Text...)
+	assert.Contains(t, checkFiles(t, files).says, "inconclusive Q21")
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -166,7 +167,7 @@ func (q *analysis) lowerTerm(s *server, before, l *life) *regression {
 	} else {
 		now = l.find(showedTerm)
 		accepted, o := s.lastAccepted(l.start.Time)
-		if now == nil || o == nil || o.group != now.group || storedTerm(now.note.Term, now.campaigns) >= o.from.note.Term {
+		if now == nil || o == nil || accepted.endsLongBefore(l.start) || o.group != now.group || storedTerm(now.note.Term, now.campaigns) >= o.from.note.Term {
 			return nil
 		}
 		had = accepted.Place
@@ -182,9 +183,19 @@ func (q *analysis) lowerTerm(s *server, before, l *life) *regression {
 	return &regression{what, clues, ground}
 }
 
+// endsLongBefore reports whether the log of a line ends before the start of another server by as much as time zones differ. A
+// host may come back with its clock in local time, and then did not start after that line at all.
+func (e *event) endsLongBefore(start *event) bool {
+	const leastZone = 14 * time.Minute
+	return e.log != start.log && e.log.log != "" && e.log.last.Time < start.Time-int64(leastZone)
+}
+
 // lastAccepted returns the last line before an instant which shows that the server took entries from a leader, and the
 // leadership of that leader. Both are nil if there is none.
 func (s *server) lastAccepted(t int64) (*event, *leadership) {
+	if t == 0 { // the lines have no times
+		return nil, nil
+	}
 	for _, e := range slices.Backward(s.reached.between(0, t)) {
 		k := slices.IndexFunc(e.by.leaderships, func(o *leadership) bool { return o.heldAt(e.Time) })
 		if e.note.Kind == spec.Replicates && k >= 0 {
@@ -201,7 +212,7 @@ func (q *analysis) shorterLog(s *server, l *life) *regression {
 	}
 	lacks := l.find(lackedEntry)
 	accepted, o := s.lastAccepted(l.start.Time)
-	if lacks == nil || o == nil || lacks.note.Has >= lacks.note.Of {
+	if lacks == nil || o == nil || accepted.endsLongBefore(l.start) || lacks.note.Has >= lacks.note.Of {
 		return nil
 	}
 	// A new leader, or one that has added the server anew, only guesses where its log ends.

@@ -167,6 +167,9 @@ const (
 
 // silentEnding is [analysis.ending] for a life without last words.
 func (q *analysis) silentEnding(s *server, l, next *life) *Incident {
+	if l.start != nil && l.start.Time == 0 && next.start.Time == 0 && len(l.events) == 0 {
+		return nil // without times, two lines of one start look like two starts
+	}
 	lastLine := next.start.proof
 	if !lastLine.Known() {
 		lastLine = l.lastLine()

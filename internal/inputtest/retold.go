@@ -2,9 +2,12 @@ package inputtest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
+	"fmt"
 	"html"
 	"mime/quotedprintable"
+	"slices"
 	"strings"
 )
 
@@ -25,6 +28,18 @@ var Retold = []Form{
 	})},
 	{Name: "list of strings", Stage: Packed, Alone: true, Write: eachLine(func(e entry) string { return jsonf("    %s,", e.line) })},
 	{Name: "patch", Stage: Packed, Alone: true, Write: eachLine(func(e entry) string { return "+" + e.line })},
+	{Name: "TAI64N", Stage: Packed, Alone: true, Write: eachLine(func(e entry) string {
+		return fmt.Sprintf("@40000000%08x%08x %s", e.at.Unix(), e.at.Nanosecond(), e.line)
+	})},
+	{Name: "viewer with a gutter", Stage: Packed, Alone: true, Write: eachFile(func(f File) (text []byte) {
+		for i, line := range linesOf(f) {
+			number := fmt.Sprint(i + 1)
+			for row := range slices.Chunk([]rune(cmp.Or(line, " ")), 140) {
+				text, number = fmt.Appendf(text, "%4s │ %s\n", number, string(row)), ""
+			}
+		}
+		return text
+	})},
 	{Name: "SQL dump", Stage: Joined, Write: oneFile("dump.sql", byTime, func(e entry) string {
 		return "INSERT INTO logs VALUES('" + e.host + "','" + strings.ReplaceAll(e.line, "'", "''") + "');"
 	})},

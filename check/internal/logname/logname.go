@@ -128,3 +128,11 @@ func Folders(path string) []string {
 	slices.Reverse(folders)
 	return folders
 }
+
+var level = regexp.MustCompile(`(?i)\b(?:trace|debug|info|notice|warn|warning|error|fatal)\b`)
+
+// WithoutLevel returns the same for the files into which one log was split by level: "n1/.log" for "n1/debug.log".
+func WithoutLevel(path string) string {
+	folder, name := filepath.Split(path)
+	return folder + level.ReplaceAllString(name, "")
+}

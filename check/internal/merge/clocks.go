@@ -10,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
 // tolerated is by how much the correction of a live server may differ from what is known of its clock by now.
@@ -91,6 +92,39 @@ func (c *Merge) clockFlaws() (flaws []spec.Breach) {
 		flaws = append(flaws, flaw)
 	}
 	return flaws
+}
+
+// emptyStart is where a server of KRaft starts in epoch 0 again, while no other server has taken a step since.
+type emptyStart struct {
+	by  *member
+	ref spec.Ref
+}
+
+// seeEpoch follows the steps of KRaft. Such a start breaks a rule only if the old cluster goes on after it. If it does not,
+// nothing but the times says so, and a clock may well be wrong after a restart.
+func (c *Merge) seeEpoch(m *member, a *spec.Action) {
+	step, ok := a.Own.(*kraft.Action)
+	if !ok {
+		return
+	}
+	if c.emptyStart.by != m {
+		c.emptyStart = emptyStart{}
+	}
+	if starts := step.From.Name == kraft.Null && step.To.Name != kraft.Null; starts && step.To.Epoch == 0 && m.hadEpoch {
+		c.emptyStart = emptyStart{m, a.Ref}
+	}
+	m.hadEpoch = m.hadEpoch || step.To.Epoch > 0
+}
+
+// unwitnessed reports a start without data that no other log goes beyond.
+func (c *Merge) unwitnessed() []spec.Breach {
+	s := c.emptyStart
+	if s.by == nil || len(c.members) < 2 {
+		return nil
+	}
+	message := subject(s.by.label()) + " starts without its data here, and by the times of the lines no other server takes a step after that; " +
+		"if its clock is wrong or their logs end early, a fault is hidden"
+	return []spec.Breach{{Rule: adapters.LogsCompared, Ref: s.ref, Message: message}}
 }
 
 // contradictions reports the messages that were received before they were sent, by more than a correction may be off.

@@ -31,6 +31,7 @@ type member struct {
 
 	ordinary bool // see [decode.Ordinary]
 	span     span // of an ordinary log
+	hadEpoch bool // of KRaft: a step has shown one above 0
 
 	merge  *Merge
 	self   spec.ID // the server, in the group below

@@ -33,6 +33,8 @@ type Merge struct {
 	skims     bool      // quiet lines are skipped
 	year      int       // for times without a year: the first year that any file shows; 0 if none does
 
+	emptyStart emptyStart
+
 	// For live logs with a specification.
 	front  int64 // the latest logical time that was released
 	gapped bool  // a logical time was skipped, and a quiet log may still bring it
@@ -105,6 +107,9 @@ func (c *Merge) deliver(member int, rec *ingest.Record, a *spec.Action) adapters
 	*rec, *a = s.rec, s.action
 	rec.Ref = c.refs.next(ingest.SplitRef(s.rec.Ref))
 	a.Ref = rec.Ref
+	if c.last.ordinary && s.out.Verdict == adapters.Checked {
+		c.seeEpoch(c.last, a)
+	}
 	return s.out
 }
 
@@ -175,7 +180,7 @@ func (c *Merge) Offset() (n int64) {
 
 // Flaws reports the flaws of each log, and clock skew: messages that were received before they were sent.
 func (c *Merge) Flaws() []spec.Breach {
-	flaws := c.clockFlaws()
+	flaws := append(c.clockFlaws(), c.unwitnessed()...)
 	for _, m := range c.members {
 		for _, flaw := range m.Stream.Flaws() {
 			flaw.Ref = c.refs.of(ingest.SplitRef(flaw.Ref))

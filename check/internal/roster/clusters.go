@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 )
 
 // joinThem is the advice for logs that may be one cluster after all.
@@ -174,7 +175,18 @@ func conflict(together []*Server, sure bool) string {
 	if sure {
 		return ""
 	}
-	return samePlace(together)
+	return cmp.Or(samePlace(together), splitByLevel(together))
+}
+
+// splitByLevel says which two logs seem to be one that was split by level, or returns "". Each would count as a server, and
+// they cannot be joined, since lines of the same millisecond have lost their order.
+func splitByLevel(servers []*Server) string {
+	for _, alike := range splitBy(servers, func(s *Server) string { return logname.WithoutLevel(s.path()) }) {
+		if len(alike) > 1 && alike[0].isFile() && alike[0].path() != alike[1].path() && decode.Ordinary(alike[0].Adapter()) {
+			return fmt.Sprintf("%s and %s seem to be one log that was split by level; check a log that has all levels", alike[0].path(), alike[1].path())
+		}
+	}
+	return ""
 }
 
 func otherAdapter(a, b *Server) string {

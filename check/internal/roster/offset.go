@@ -77,7 +77,7 @@ func (l pair) estimate() estimate {
 		}
 		switch {
 		case zeroHolds:
-			return estimate{error: max(zero.error(0, p), rival(some)), moments: zero.moments}
+			return estimate{error: max(zero.error(0, p), rival(some), best.outweighs(zero)), moments: zero.moments}
 		case best.moments >= needed && best.moments > second && best.moments > 2*zero.moments:
 			return best.estimate(p)
 		case p.sharp && zero.moments == 0 && l.zone(best) != 0:
@@ -177,6 +177,16 @@ func (p precision) agreement(list []difference) agreement {
 }
 
 func (a agreement) middle() int64 { return a.list[len(a.list)/2].size }
+
+// outweighs returns the size of these differences if one of them is prompt, and another agreement rests only on servers that
+// had just started. Otherwise it returns 0.
+func (a agreement) outweighs(other agreement) int64 {
+	isPrompt := func(d difference) bool { return d.sharp && !d.late && d.term != 0 }
+	if !slices.ContainsFunc(a.list, isPrompt) || slices.ContainsFunc(other.list, func(d difference) bool { return !d.late }) {
+		return 0
+	}
+	return abs(a.middle())
+}
 
 // couldBeDelay reports whether one server may just have been away for that long each time.
 func (a agreement) couldBeDelay() bool {

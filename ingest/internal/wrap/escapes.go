@@ -25,6 +25,8 @@ func Unescaper(head []byte) func(io.Reader) io.Reader {
 	switch {
 	case bytes.Contains(head[:min(len(head), longestMailHeader)], []byte("\nContent-Transfer-Encoding: quoted-printable")):
 		return fromMail
+	case hasGutter(head):
+		return fromGutter
 	case isPage(head), replaces(head, '<', "&lt;"), replaces(head, '>', "&gt;"), replaces(head, '"', "&quot;", "&#34;"):
 		return each(fromPage)
 	case replaces(head, '"', "“"), replaces(head, '\'', "’"):
@@ -103,6 +105,40 @@ func fromMail(r io.Reader) io.Reader {
 			line = rows
 		}
 		return bytes.ReplaceAll(line, []byte("\n"), []byte("\r")), mark, nil
+	}}
+}
+
+// gutter matches what a viewer such as bat puts before each row: the number of a line, or none if the row continues one.
+var gutter = lazy.MustCompile(`^ *(\d*) *│ ?`)
+
+func hasGutter(head []byte) bool {
+	const first = 2 << 10
+	head = head[:min(len(head), first)]
+	return bytes.Contains(head, []byte(" 1 │ ")) || bytes.Contains(head, []byte(" 1   │ "))
+}
+
+// fromGutter takes off the gutter, and joins the rows of each line. The line has the number of its first row.
+func fromGutter(r io.Reader) io.Reader {
+	in := lines.NewScanner(r)
+	row, err := in.Line()
+	var line []byte
+	return &lines.Reader{Ready: in.Ready, Next: func() ([]byte, lines.Mark, error) {
+		if err != nil {
+			return nil, lines.Mark{}, err
+		}
+		mark := lines.Mark{Number: in.Number}
+		front := gutter().FindSubmatch(row)
+		if line = append(line[:0], row...); front != nil {
+			line = append(line[:0], row[len(front[0]):]...)
+		}
+		for isNumbered := front != nil && len(front[1]) > 0; ; {
+			row, err = in.Line()
+			next := gutter().FindSubmatch(row)
+			if !isNumbered || next == nil || len(next[1]) > 0 || len(line) > lines.Max {
+				return line, mark, nil
+			}
+			line = append(line, row[len(next[0]):]...)
+		}
 	}}
 }
 

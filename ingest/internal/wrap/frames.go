@@ -140,6 +140,10 @@ func fine(time []byte) bool {
 }
 
 func cutTime(l *Line) bool {
+	if n := len("@400000006b2effe5004c4b40"); shape.Like(l.Text, "@40000000") && blankAt(l.Text, n) { // TAI64N of svlogd and multilog
+		l.Text = l.Text[n+1:]
+		return true
+	}
 	const millis = "0000000000000\t" // Grafana has them first, and then perhaps the date
 	text := l.Text
 	grafana := shape.Like(text, millis)
