@@ -134,16 +134,22 @@ var stamped = kind{name: "lines with a time in front", detect: func(head [][]byt
 	return func(*Stack) layer { return cutTime }
 }}
 
+// tai64n is the time that svlogd and multilog put before each line.
+var tai64n = kind{name: "lines with a time in front", detect: most(1, func(l *Line) bool {
+	const length = len("@400000006b2effe5004c4b40")
+	if !shape.Like(l.Text, "@40000000") || !blankAt(l.Text, length) {
+		return false
+	}
+	l.Text = l.Text[length+1:]
+	return true
+})}
+
 // fine reports whether a time is finer than most programs log it.
 func fine(time []byte) bool {
 	return len(time) >= len("2026-03-01T10:00:00.1234567Z") && time[len(time)-1] == 'Z'
 }
 
 func cutTime(l *Line) bool {
-	if n := len("@400000006b2effe5004c4b40"); shape.Like(l.Text, "@40000000") && blankAt(l.Text, n) { // TAI64N of svlogd and multilog
-		l.Text = l.Text[n+1:]
-		return true
-	}
 	const millis = "0000000000000\t" // Grafana has them first, and then perhaps the date
 	text := l.Text
 	grafana := shape.Like(text, millis)

@@ -50,7 +50,7 @@ type kind struct {
 
 // kinds are tried in this order.
 var kinds = []*kind{
-	&goTest, &paged, &cri, &records, &stringList, &bulleted, &numbered, &headings,
+	&goTest, &paged, &cri, &records, &stringList, &bulleted, &tai64n, &numbered, &headings,
 	&compose, &kubectl, &grepNumbered, &grep, &stern, &syslog, &syslog5424, &logcli, &stamped, &tagged, &labelledBehind, &labelled, &suffixed,
 }
 
