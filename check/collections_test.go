@@ -85,3 +85,9 @@ func TestBareMessages(t *testing.T) {
 	}
 	assert.Contains(t, checkFiles(t, []inputtest.File{{Name: "export.json", Text: []byte(export.String())}}).says, "violation I01")
 }
+
+// TestBatchOfUnknownFields: one line has all records, and an adapter reads their only field.
+func TestBatchOfUnknownFields(t *testing.T) {
+	text := `{"rows":[{"x":"aaaaaaaaaaaaaaa1 became leader at term 2"},{"x":"bbbbbbbbbbbbbbb2 became leader at term 2"}]}`
+	assert.EqualValues(t, 2, Reader(strings.NewReader(text), "export.json", Options{}).Lines.Checked)
+}

@@ -167,11 +167,23 @@ const findOldData = "find out whether the old data folder still exists, for exam
 func (q *analysis) newMember(s *server, had, empty *event) bool {
 	return slices.ContainsFunc(q.incidents, func(i *Incident) bool {
 		inBetween := i.From.Time <= empty.Time+int64(clockSlack) && (had == nil || had.Time <= i.From.Time)
-		if !i.newGeneration || i.Server == s.name || !inBetween && !q.skewed {
+		if !i.newGeneration || i.Server == s.name || !inBetween && q.timesCompare(empty, i.Server) {
 			return false
 		}
 		return slices.ContainsFunc(s.members.after(i.From.Time), func(e *event) bool { return e.kind == added && !e.replayed() })
 	})
+}
+
+// timesCompare reports whether the time of a line may be compared with those of another server's log.
+func (q *analysis) timesCompare(e *event, other string) bool {
+	unmeasured := func(s *server) bool {
+		if s != e.by && s.name != other || s.log == nil || s.log.log == "" || q.clockError == nil {
+			return false
+		}
+		_, measured := q.clockError(s.log.log)
+		return !measured
+	}
+	return !q.skewed && !slices.ContainsFunc(q.servers, unmeasured)
 }
 
 // newGenerationBetween reports whether a generation begins between the elections of two leaders. To the rules, it is

@@ -21,11 +21,13 @@ type Dated struct {
 	joined bool  // time went back between servers, so their logs were probably concatenated
 	ties   ties
 
-	byTime bool     // only their times put the lines of several servers in order
-	back   spec.Ref // the first line whose time goes back so far that a fault may be hidden; 0 if there is none
-	first  int64    // the time of the first line that had one; 0 if that is not known
-	again  bool     // time has returned to the first half of the log, or before it
-	blocks bool     // see [Dated.InBlocks]
+	byTime  bool     // only their times put the lines of several servers in order
+	back    spec.Ref // the first line whose time goes back so far that a fault may be hidden; 0 if there is none
+	first   int64    // the time of the first line that had one; 0 if that is not known
+	again   bool     // time has returned to the first half of the log, or before it
+	resumed int64    // the time of the first step after the latest [longPause]
+	third   bool     // like again, for the lines since then: the file may have three logs, of which the first has an early clock
+	blocks  bool     // see [Dated.InBlocks]
 
 	// The logs of servers in rising time zones may be joined without time going back.
 	handover spec.Ref // the first line of a server that begins well after all lines before it; 0 if there is none
@@ -60,7 +62,9 @@ func (d *Dated) see(rec *ingest.Record, a *spec.Action) {
 		d.back = cmp.Or(d.back, rec.Ref)
 	}
 	d.blocks = d.blocks || ok && sameGroup && d.at == 0 && d.all != 0 && max(stamp.Time-d.all, d.all-stamp.Time) > sameMoment
-	d.first = cmp.Or(d.first, stamp.Time)
+	if d.first = cmp.Or(d.first, stamp.Time); ok && stamp.Time > d.all+longPause {
+		d.resumed = stamp.Time
+	}
 	if d.byTime && d.at == 0 && d.all != 0 && d.handover == 0 && stamp.Time > d.all+sameMoment {
 		d.handover, d.handedAt = rec.Ref, stamp.Time
 	}
@@ -83,7 +87,11 @@ func (d *Dated) seeStart(rec *ingest.Record) {
 func (d *Dated) goBack(rec *ingest.Record, stamp ingest.Stamp) {
 	d.back = cmp.Or(d.back, rec.Ref)
 	d.again = d.again || d.first != 0 && stamp.Time-d.first < d.all-stamp.Time
+	d.third = d.third || d.resumed > d.first && d.all-stamp.Time > max(stamp.Time-d.resumed, sameMoment)
 }
+
+// longPause is a time without steps after which the log of another server may begin, if its clock is in another zone.
+const longPause = int64(10 * time.Minute)
 
 // InBlocks reports whether the first step of some server is far from the steps before it, as if its log began there. d may
 // be nil.

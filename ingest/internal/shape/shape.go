@@ -124,7 +124,7 @@ func Object(text []byte) bool { return Like(text, `{"`) || Like(text, `{ "`) }
 // beginning. A bare message does not, nor does a bare time.
 func LogLine(text []byte) bool {
 	const shortest = len("2026-03-01T10:00:00Z up")
-	if Object(text) {
+	if Object(text) || beginsWithNanos(text) {
 		return true
 	}
 	if len(text) < shortest || !clockWithin(text, 64) {
@@ -149,7 +149,7 @@ func BeginsLine(text []byte) bool {
 	if Like(text, "[0") && Like(text[1+Digits(text[1:]):], "] 0000/") { // a process id
 		text = text[1+Digits(text[1:])+len("] "):]
 	}
-	if Object(text) || Like(text, "raft0000/00/00 ") || Like(text, `time="0000`) || SyslogTime(text) > 0 {
+	if Object(text) || beginsWithNanos(text) || Like(text, "raft0000/00/00 ") || Like(text, `time="0000`) || SyslogTime(text) > 0 {
 		return true
 	}
 	if len(text) > 0 && (text[0] == '[' || text[0]-'A' < 26) {
@@ -157,6 +157,9 @@ func BeginsLine(text []byte) bool {
 	}
 	return Digits(text) >= 4 && clockWithin(text, len("2026-03-01T10:"))
 }
+
+// beginsWithNanos reports whether a text is a line of the C library raft, whose time is the nanoseconds since 1970.
+func beginsWithNanos(text []byte) bool { return Like(text, "LIBRAFT   0000000000000000000 ") }
 
 // Uncoloured returns a line without the escape sequences of a terminal. It never changes the bytes of line.
 func Uncoloured(line []byte) []byte {
