@@ -21,13 +21,13 @@ type Dated struct {
 	joined bool  // time went back between servers, so their logs were probably concatenated
 	ties   ties
 
-	byTime  bool     // only their times put the lines of several servers in order
-	back    spec.Ref // the first line whose time goes back so far that a fault may be hidden; 0 if there is none
-	first   int64    // the time of the first line that had one; 0 if that is not known
-	again   bool     // time has returned to the first half of the log, or before it
-	resumed int64    // the time of the first step after the latest [longPause]
-	third   bool     // like again, for the lines since then: the file may have three logs, of which the first has an early clock
-	blocks  bool     // see [Dated.InBlocks]
+	byTime            bool     // only their times put the lines of several servers in order
+	back              spec.Ref // the first line whose time goes back so far that a fault may be hidden; 0 if there is none
+	first             int64    // the time of the first line that had one; 0 if that is not known
+	again             bool     // time has returned to the first half of the log, or before it
+	resumed           int64    // the time of the first step after the latest [longPause]
+	againSinceResumed bool     // the file may have three logs, of which the first has an early clock
+	blocks            bool     // see [Dated.InBlocks]
 
 	// The logs of servers in rising time zones may be joined without time going back.
 	handover spec.Ref // the first line of a server that begins well after all lines before it; 0 if there is none
@@ -87,7 +87,7 @@ func (d *Dated) seeStart(rec *ingest.Record) {
 func (d *Dated) goBack(rec *ingest.Record, stamp ingest.Stamp) {
 	d.back = cmp.Or(d.back, rec.Ref)
 	d.again = d.again || d.first != 0 && stamp.Time-d.first < d.all-stamp.Time
-	d.third = d.third || d.resumed > d.first && d.all-stamp.Time > max(stamp.Time-d.resumed, sameMoment)
+	d.againSinceResumed = d.againSinceResumed || d.resumed > d.first && d.all-stamp.Time > max(stamp.Time-d.resumed, sameMoment)
 }
 
 // longPause is a time without steps after which the log of another server may begin, if its clock is in another zone.

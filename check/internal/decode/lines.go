@@ -118,7 +118,7 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 // Disordered reports whether the order of the lines says nothing about what happened first: pieces were joined in another order,
 // or they overlap and a start or a stop may be there twice.
 func (l *Decoder) Disordered() bool {
-	return l.Dated != nil && (l.Dated.again || l.Joined && l.Dated.third) || l.resent != nil && l.resent.unsure
+	return l.Dated != nil && (l.Dated.again || l.Joined && l.Dated.againSinceResumed) || l.resent != nil && l.resent.unsure
 }
 
 // Warnings returns the warnings and errors of the log that were no step, alarm or trouble.

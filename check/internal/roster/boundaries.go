@@ -12,9 +12,8 @@ import (
 )
 
 // boundarySearch finds the records where one log of a file ends and the next begins. Usually time goes back there. It does not
-// if the next server is in a later time zone. So a boundary is also where one server's lines end
-// for good. In a file that has a boundary, the
-// prompt of a shell is one too.
+// if the next server is in a later time zone. So a boundary is also where one server's lines end for good. In a file that has
+// a boundary, the prompt of a shell is one too.
 type boundarySearch struct {
 	stamps  ingest.Stamps
 	seen    int           // how many records
@@ -48,7 +47,7 @@ type undatedLine struct {
 
 const (
 	longestUndated = 160
-	mostUndateds   = 64 // above one log; a banner may follow its heading
+	mostUndated    = 64 // above one log; a banner may follow its heading
 )
 
 // prompt matches "$ cat n1.log", "ops@n1:~$ cat app.log" and "[root@n1 ~]# cat app.log".
@@ -72,7 +71,7 @@ func (s *boundarySearch) see(rec *ingest.Record) {
 	if stamp, ok := s.stamps.Logged(rec); ok {
 		s.seeTime(stamp.Time)
 	} else if n := len(rec.Data); n > 0 && n <= longestUndated && rec.Data[0] != '\t' {
-		s.above = append(s.above[max(0, len(s.above)-mostUndateds+1):], undatedLine{s.seen, string(rec.Data)})
+		s.above = append(s.above[max(0, len(s.above)-mostUndated+1):], undatedLine{s.seen, string(rec.Data)})
 	}
 	if s.survey != nil {
 		s.seeWriter(rec)
