@@ -23,6 +23,8 @@ func mixesSteps(a *spec.Action, v *rafttest.Server, g *spec.Group, received *spe
 		return false
 	case a.Kind == spec.Apply || a.Kind == spec.TakeSnapshot:
 		return a.Index <= offered
+	case a.Kind == spec.Send:
+		return takesFromRequest(a.Message, v, received, possible)
 	case a.After.Has == 0:
 		return false
 	}
@@ -37,6 +39,29 @@ func mixesSteps(a *spec.Action, v *rafttest.Server, g *spec.Group, received *spe
 		}
 	}
 	return termAndRole && vote && log && commit && applied
+}
+
+// takesFromRequest reports whether a message is possible, but for a value that its sender has from a leader's request.
+// To take that value, it would have had to give up the role that the message needs.
+func takesFromRequest(sent spec.Message, v *rafttest.Server, received *spec.Message, possible map[line]bool) bool {
+	if received.Type != spec.AppendEntriesRequest {
+		return false
+	}
+	switch sent.Type {
+	case spec.RequestVoteRequest:
+		for l := range possible {
+			if l.kind == spec.Observe && l.after.LastIndex == sent.LogIndex && l.after.LastTerm == sent.LogTerm {
+				sent.LogIndex, sent.LogTerm = v.LastIndex, v.LastTerm
+				break
+			}
+		}
+	case spec.AppendEntriesRequest:
+		if sent.Commit <= received.Commit {
+			sent.Commit = 0
+		}
+	}
+	sent.Has = 0
+	return possible[line{kind: spec.Send, message: sent}]
 }
 
 func isBetween(n, low, high uint64) bool { return low <= n && n <= high }

@@ -64,7 +64,7 @@ var otherModels = []model{
 	{"snapshots", medium, counts(8257, 97655, 28), "TakeSnapshot CompactLog InstallSnapshot AcceptSnapshot Restart"},
 	{"reads", medium, counts(52183, 722401, 54), "Acknowledge HandleHeartbeatRequest HandleHeartbeatResponse Read"},
 	{"changes", medium, counts(8421, 45890, 36), "ChangeConfiguration StoreEntry AdvanceCommitIndex"},
-	{"lenient", medium, counts(2608, 73571, 26), "StepDown VoteForSelf Refuse SendEntries AcknowledgePart CommitPart FollowCommit"},
+	{"lenient", medium, counts(2608, 73577, 26), "StepDown VoteForSelf Refuse SendEntries AcknowledgePart CommitPart FollowCommit"},
 }
 
 // isSearched reports whether this run of the tests searches a model.

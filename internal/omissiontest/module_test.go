@@ -5,7 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"strings"
+	"slices"
 	"testing"
 
 	"github.com/tracecheck/tracecheck/adapters/native"
@@ -30,6 +30,8 @@ func TestBehavioursOfModule(t *testing.T) {
 			c.Profile.RolesAnnounced = seed%4 < 2
 			numbered := seed%2 == 0
 			text := c.Encode(t, c.Trace(rafttest.Draw(t, m, seed, length)), rafttest.Style{Numbered: numbered})
+			header, _, _ := bytes.Cut(text, []byte(`,"action"`))
+			text = slices.Concat(header, []byte("}\n"), text) // on a line of its own, so that the first step can be lost
 			whole := trace{play: decoded(&native.Adapter, bytes.Split(bytes.TrimSpace(text), []byte("\n")))}
 			r, seen := rand.New(rand.NewPCG(seed, 9)), survey(&whole)
 			strikes := append(lessShown(&whole), lostLines(&whole, 1)...)
@@ -42,8 +44,7 @@ func TestBehavioursOfModule(t *testing.T) {
 			for _, s := range strikes {
 				tried++
 				delete(s.lost, 1) // the header, which has the profile
-				// The module repeats a request as often as it likes. Without the answers, that looks like two servers of one name.
-				if wrong := alarm(&whole, &s); wrong != "" && !strings.Contains(wrong, "nearly all of its messages come twice") {
+				if wrong := alarm(&whole, &s); wrong != "" {
 					t.Error(wrong)
 				}
 			}

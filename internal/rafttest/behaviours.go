@@ -91,11 +91,16 @@ func newPhase(r *rand.Rand, at explore.State) *phase {
 			p.weights[action] = weight
 		}
 	}
-	if at.Get("PreVotes") == value.True {
-		p.weights["Timeout"] = 10 // it is the pre-vote that waits for the timer
-	}
 	for _, action := range slices.Sorted(maps.Keys(p.weights)) {
 		p.weights[action] *= []float64{0.1, 1, 1, 1, 4}[r.IntN(5)]
+	}
+	// The timers of a phase are nearly silent, or so quick that elections collide.
+	pace := []float64{0.05, 0.05, 1, 10}[r.IntN(4)]
+	for _, timer := range []string{"Timeout", "BecomePreCandidate", "SkipPreVote"} {
+		p.weights[timer] *= pace
+	}
+	if at.Get("PreVotes") == value.True {
+		p.weights["Timeout"] = 10 // it is the pre-vote that waits for the timer
 	}
 	if r.IntN(2) == 0 {
 		for _, name := range Items(at.Get("Server")) {
@@ -106,14 +111,21 @@ func newPhase(r *rand.Rand, at explore.State) *phase {
 	return p
 }
 
-// wants refuses steps that show nothing, and most of those that would take a message across the partition.
+// wants refuses steps that show nothing. It also refuses most of those that would take a message across the partition,
+// or send one that is already under way.
 func (p *phase) wants(s explore.Step) bool {
 	m, hasMessage := Received(s)
-	if !hasMessage {
+	if !hasMessage && len(s.Args) > 1 {
 		m, hasMessage = Sent(s)
+		if hasMessage && value.InDomain(m, s.From.Get("messages")) == value.Yes {
+			return p.r.IntN(30) == 0
+		}
 	}
 	if hasMessage && p.cutOff[Field(m, "from").String()] != p.cutOff[Field(m, "to").String()] {
 		return p.r.IntN(30) == 0
+	}
+	if s.Action == "AppendEntries" && len(Items(Field(m, "entries"))) == 0 {
+		return p.r.IntN(8) == 0 // otherwise a leader would do little but send heartbeats
 	}
 	return KindOf(s) == spec.Read || s.To.Hash() != s.From.Hash()
 }

@@ -47,7 +47,7 @@ func NewCluster(m *explore.Model) *Cluster {
 // Named returns a cluster with a set of servers, for any specification.
 func Named(servers value.Value, p spec.Profile, shows spec.Facts) *Cluster {
 	c := &Cluster{Groups: &spec.Groups{}, Names: Items(servers), fields: coreFields}
-	c.Group = c.Groups.Get("", p, shows)
+	c.Group = c.Groups.Get("model", p, shows) // with a name, repeated requests are not taken for a second cluster
 	for _, name := range c.Names {
 		c.Group.Server([]byte(name.String()))
 	}

@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -73,9 +72,8 @@ func TestEtcdSpecification(t *testing.T) {
 		}
 		text := c.Encode(t, lines, Style{Numbered: true})
 		found := check(t, text)
-		// A candidate that asks everybody twice may look like two servers of one name. That is about the trace, not Raft.
-		if i := slices.IndexFunc(found.Findings, func(f replay.Finding) bool { return !f.Rule.Quality() }); i >= 0 {
-			t.Errorf("seed %d\n%s%s", seed, linesBefore(text, &found.Findings[i]), findings(found))
+		if len(found.Findings) > 0 {
+			t.Errorf("seed %d\n%s%s", seed, linesBefore(text, &found.Findings[0]), findings(found))
 		}
 		total.Actions += found.Actions
 		total.Elections += found.Elections

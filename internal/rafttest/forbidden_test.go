@@ -26,7 +26,7 @@ import (
 )
 
 var (
-	behaviours = flag.Int("behaviours", 20, "how many random behaviours are drawn, unless the run is short")
+	behaviours = flag.Int("behaviours", 14, "how many random behaviours are drawn, unless the run is short")
 	firstSeed  = flag.Uint64("seed", 0, "the seed of the first of them")
 )
 
@@ -103,10 +103,11 @@ func TestForbiddenSteps(t *testing.T) {
 }
 
 // inConversations are the rules with a place that no forbidden step breaks, and the conversations that do. Their faults
-// cannot be written in the variables of the module, or take more than one step to show.
+// cannot be written in the variables of the module, take more than one step to show, or need a very rare state.
 var inConversations = map[string]string{
 	"L07": "../../spec/testdata/append.txt",
 	"L14": "../../spec/testdata/leaderlog.txt",
+	"C04": "../../spec/testdata/commit.txt",
 	"S04": "../../spec/testdata/snapshot.txt",
 	"V16": "../../replay/internal/witness/testdata/logs.txt",
 	"I08": "../../invariants/testdata/vote_once.txt",

@@ -79,10 +79,8 @@ V10_RequestVote(i, j) ==
 V11_AppendEntries(i, j) ==
     Is(i, "Follower") /\ votedFor[i] \notin {Nil, i} /\ Sends(i, Empty(i, j))
 
-V12_ReturnToFollower(i, m) ==
-    /\ m.type = "AppendEntriesRequest" /\ m.term = currentTerm[i]
-    /\ Is(i, "Candidate") /\ HasPrevious(i, m) /\ m.prevLogIndex > 0
-    /\ Sends(i, AppendResponse(i, m.from, TRUE, m.prevLogIndex))
+V12_AcceptEntries(i, j) ==
+    Is(i, "Candidate") /\ Last(i) > 0 /\ Sends(i, AppendResponse(i, j, TRUE, 1))
 
 V13_UpdateTerm(i, m) ==
     /\ m.type = "PreVoteRequest" /\ Unheard(m.term)
@@ -176,12 +174,6 @@ C03_AcceptEntries(i, j) ==
     /\ Is(i, "Follower") /\ Is(j, "Leader") /\ currentTerm[i] = currentTerm[j]
     /\ IsOwn(i, Last(i)) /\ commitIndex[j] < Last(i)
     /\ Sets(i, [commitIndex |-> Last(i)])
-
-C04_AcceptEntries(i, m) ==
-    LET n == Min(m.leaderCommit, Last(i)) IN
-    /\ Appends(i, m) /\ Is(m.from, "Leader") /\ currentTerm[m.from] = m.term
-    /\ n > Max(End(m), commitIndex[i]) /\ TermAt(i, n) # TermAt(m.from, n)
-    /\ Sets(i, [commitIndex |-> n])
 
 C05_AcceptEntries(i, m) ==
     /\ Appends(i, m) /\ m.leaderCommit > Last(i) /\ m.prevLogIndex > Last(i)
@@ -347,7 +339,7 @@ Wrong ==
         \/ \E j \in Server \ {i} :
               \/ V04_HandleRequestVoteRequest(i, j) \/ V09_RequestVote(i, j) \/ V10_RequestVote(i, j)
               \/ V11_AppendEntries(i, j) \/ L02_AcceptEntries(i, j) \/ L06_StoreEntry(i, j)
-              \/ L12_AppendEntries(i, j) \/ L13_AppendEntries(i, j)
+              \/ V12_AcceptEntries(i, j) \/ L12_AppendEntries(i, j) \/ L13_AppendEntries(i, j)
               \/ L16_HandleAppendEntriesResponse(i, j) \/ C03_AcceptEntries(i, j)
               \/ C12_AppendEntries(i, j) \/ P01_Restart(i, j) \/ P02_Restart(i, j) \/ P03_Restart(i, j)
               \/ I01_BecomeLeader(i, j) \/ I04_BecomeLeader(i, j) \/ I05_Apply(i, j) \/ I09_Apply(i, j)
@@ -357,12 +349,12 @@ Wrong ==
         \/ \E c \in Proposals(i) :
               \/ M01_ChangeConfiguration(i, c) \/ M02_ChangeConfiguration(i, c)
               \/ M03_ChangeConfiguration(i, c)
-        \/ \E m \in {mine \in DOMAIN messages : mine.to = i} :
+        \/ \E m \in Inbox(i) :
               \/ V01_HandleRequestVoteRequest(i, m) \/ V03_HandleRequestVoteRequest(i, m)
-              \/ V08_HandleRequestVoteRequest(i, m) \/ V12_ReturnToFollower(i, m)
+              \/ V08_HandleRequestVoteRequest(i, m)
               \/ V13_UpdateTerm(i, m) \/ V14_HandlePreVoteRequest(i, m) \/ V15_RejectRequest(i, m)
               \/ L01_StoreEntry(i, m) \/ L03_RemoveConflict(i, m) \/ L04_RemoveConflict(i, m)
-              \/ L11_AcceptEntries(i, m) \/ C04_AcceptEntries(i, m) \/ C05_AcceptEntries(i, m)
+              \/ L11_AcceptEntries(i, m) \/ C05_AcceptEntries(i, m)
               \/ S05_InstallSnapshot(i, m) \/ S06_InstallSnapshot(i, m) \/ S08_InstallSnapshot(i, m)
               \/ S09_InstallSnapshot(i, m) \/ I03_StoreEntry(i, m)
 

@@ -26,7 +26,8 @@ Bounded ==
 TakeTurns ==
     LET other == IF "c" \in Server THEN "c" ELSE "b" IN
     \A i \in Server :
-        state[i] = "Candidate" => i = IF currentTerm[i] % 2 = 0 THEN "a" ELSE other
+        state[i] = "Candidate"
+            => i = IF currentTerm[i] % 2 = 0 THEN "a" ELSE other
 
 \* Nobody answers b, and a gets no answer from itself.
 OnlyALeads ==

@@ -369,7 +369,8 @@ HandleAppendEntriesResponse(i, m) ==
     /\ m.type = "AppendEntriesResponse"
     /\ m.term = currentTerm[i]
     /\ nextIndex'  = [nextIndex EXCEPT ![i][m.from] =
-                         IF m.success THEN m.matchIndex + 1 ELSE Max(@ - 1, 1)]
+                         IF m.success THEN m.matchIndex + 1
+                                      ELSE Max(@ - 1, 1)]
     /\ matchIndex' = [matchIndex EXCEPT ![i][m.from] =
                          IF m.success THEN Moved(@, m.matchIndex) ELSE @]
     /\ Discard(m)
@@ -597,7 +598,8 @@ BeginRead(i) ==
 \* acknowledged (C12).
 HeartbeatRequest(i, j, commit) ==
     [type |-> "HeartbeatRequest", from |-> i, to |-> j,
-     term |-> currentTerm[i], round |-> read[i].round, leaderCommit |-> commit]
+     term |-> currentTerm[i],
+     round |-> read[i].round, leaderCommit |-> commit]
 
 Heartbeat(i, j) ==
     /\ IsReading(i)
@@ -688,6 +690,8 @@ ChangeConfiguration(i, c) ==
 (* that. These actions are what it allows beyond parts 2 to 9.             *)
 (***************************************************************************)
 
+Inbox(i) == {m \in DOMAIN messages : m.to = i}
+
 \* A leader may give up, for example if it no longer hears from a quorum.
 StepDown(i) ==
     /\ state[i] # "Follower"
@@ -720,6 +724,7 @@ VoteForSelf(i) ==
     /\ UNCHANGED <<currentTerm, state, logVars, candidateVars, leaderVars,
                    extraVars>>
 
+\* It may ask a server that has already answered.
 AskAgain(i, j) == state[i] = "Candidate" /\ OnlySend(VoteRequest(i, j))
 
 \* A no is always safe, with or without a reason or a question.
@@ -768,28 +773,30 @@ Shared(i, m) ==
                     \/ log[i][n].term = m.entries[n - m.prevLogIndex].term})
     ELSE 0
 
-\* A follower may acknowledge less than it could, and do so unasked. Its log
-\* is the leader's up to a commit, and up to an entry of the current term.
+\* It is also the leader's up to a commit, and up to an entry of its term.
+KnownShared(i) ==
+    IF state[i] # "Follower" THEN 0
+    ELSE IF IsOwn(i, Len(log[i])) THEN Len(log[i])
+    ELSE Highest({commitIndex[i]} \cup {Shared(i, m) : m \in Inbox(i)})
+
+\* A follower may acknowledge less than it could, and do so unasked.
 AcknowledgePart(i, j, n) ==
-    /\ \/ n = 0
-       \/ /\ state[i] = "Follower"
-          /\ \/ n <= commitIndex[i]
-             \/ IsOwn(i, Len(log[i]))
-             \/ \E m \in DOMAIN messages : m.to = i /\ n <= Shared(i, m)
+    /\ n <= KnownShared(i)
     /\ OnlySend(AppendResponse(i, j, TRUE, n))
 
 \* A leader may commit less than it could.
 CommitPart(i, n) ==
     /\ state[i] = "Leader"
-    /\ n > commitIndex[i]
-    /\ \E k \in Committable(i) : n <= k
+    /\ n \in (commitIndex[i] + 1)..Highest({0} \cup Committable(i))
     /\ CommitTo(i, n)
 
-\* So may a follower, and it need not wait until it has the whole request.
+\* So may a follower. It need not even be able to accept the request, if it
+\* knows that it shares so much with the leader.
 FollowCommit(i, m, n) ==
-    /\ n > commitIndex[i]
-    /\ \/ n <= Shared(i, m) /\ n <= m.leaderCommit
-       \/ Follows(i, m, "HeartbeatRequest") /\ n <= m.leaderCommit
+    /\ \/ /\ Follows(i, m, "AppendEntriesRequest")
+          /\ n <= Min(KnownShared(i), End(m))
+       \/ Follows(i, m, "HeartbeatRequest")
+    /\ n \in (commitIndex[i] + 1)..m.leaderCommit
     /\ CommitTo(i, n)
 
 \* Without Monotonic, a late message may lower the commit index by less than
@@ -811,7 +818,8 @@ CountAgain(i, n) ==
 RestartWithMore(i, commit, applied) ==
     /\ Faults
     /\ commit <= Settled(i)
-    /\ applied \in snapshotIndex[i]..(IF HasStateMachine THEN Settled(i) ELSE 0)
+    /\ applied \in snapshotIndex[i]..Settled(i)
+    /\ applied > 0 => HasStateMachine
     /\ Recover(i, commit, applied)
     /\ UNCHANGED <<currentTerm, votedFor, log>>
 
@@ -839,6 +847,7 @@ ChangeFreely(i, c) ==
           /\ Len(c) = 2 => c[1] # c[2]
     /\ AppendConfiguration(i, c)
 
+\* All of these.
 Liberty(i) ==
     \/ StepDown(i) \/ SkipPreVote(i) \/ CampaignWithoutVote(i)
     \/ VoteForSelf(i) \/ ReadByLease(i)
@@ -854,8 +863,9 @@ Liberty(i) ==
           \/ /\ state[i] = "Leader"
              /\ \E last \in n..Len(log[i]), commit \in 0..commitIndex[i] :
                    SendEntries(i, j, n, last, commit)
-    \/ \E m \in {mine \in DOMAIN messages : mine.to = i} :
-          \/ GrantAnyPreVote(i, m) \/ RemoveMismatch(i, m) \/ InstallAgain(i, m)
+    \/ \E m \in Inbox(i) :
+          \/ GrantAnyPreVote(i, m) \/ RemoveMismatch(i, m)
+          \/ InstallAgain(i, m)
           \/ \E term \in 1..m.term : EnterOtherTerm(i, m, term)
           \/ \E n \in 0..Len(log[i]) :
                 FollowCommit(i, m, n) \/ LowerCommit(i, m, n)
@@ -864,6 +874,8 @@ Liberty(i) ==
 (***************************************************************************)
 (* 11. The specification                                                   *)
 (***************************************************************************)
+
+\* What a server does of its own accord, and what it does with a message.
 Act(i) ==
     \/ Timeout(i)
     \/ BecomeLeader(i)
@@ -921,6 +933,7 @@ Next ==
     \/ Changes /\ ChangeStep
     \/ Lenient /\ \E i \in Server : Liberty(i)
 
+\* There is no fairness: a trace is finite, so it can only refute safety.
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
