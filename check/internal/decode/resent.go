@@ -10,7 +10,7 @@ import (
 // resent finds the lines that a log shipper has sent again after an error, and those that two pages of an export
 // share. They are equal to earlier ones, time stamp and all.
 type resent struct {
-	seen, older map[uint64]bool // hashes of lines
+	seen, older hashSet // of lines
 	stamps      ingest.Stamps
 	latest      int64 // the time of the last new line
 	newest      int64 // the highest time so far; a later line is no copy
@@ -48,7 +48,7 @@ func (r *resent) see(line []byte) likeness {
 	afterLife := r.life
 	r.life = false
 	hash := maphash.Bytes(lineSeed, line)
-	if stamp.Time <= r.newest && (r.seen[hash] || r.older[hash]) {
+	if stamp.Time <= r.newest && (r.seen.has(hash) || r.older.has(hash)) {
 		r.copies++
 		switch {
 		case r.copies > 2, stamp.Time+max(stamp.Grain, raceTime) <= r.latest:
@@ -59,14 +59,11 @@ func (r *resent) see(line []byte) likeness {
 		}
 		return mayRepeat
 	}
-	if r.seen == nil {
-		r.seen, r.older = map[uint64]bool{}, map[uint64]bool{}
-	}
-	if len(r.seen) == remembered {
+	if r.seen.count == remembered {
 		r.seen, r.older = r.older, r.seen
-		clear(r.seen)
+		r.seen.clear()
 	}
-	r.seen[hash] = true
+	r.seen.add(hash)
 	r.latest, r.newest, r.copies = stamp.Time, max(r.newest, stamp.Time), 0
 	return newLine
 }
