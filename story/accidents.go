@@ -185,7 +185,6 @@ func (q *analysis) lowerTerm(s *server, before, l *life) *regression {
 // endsLongBefore reports whether the log of a line ends before the start of another server by as much as time zones differ. A
 // host may come back with its clock in local time, and then did not start after that line at all.
 func (e *event) endsLongBefore(start *event) bool {
-	const leastZone = 14 * 60 * second
 	return e.log != start.log && e.log.log != "" && e.log.last.Time < start.Time-int64(leastZone)
 }
 
