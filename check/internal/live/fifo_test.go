@@ -8,13 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestFIFO compares the ring with a slice, while it wraps around and grows.
+// TestFIFO compares the queue with a slice, while it grows by many blocks and while it runs empty again and again.
 func TestFIFO(t *testing.T) {
 	var q fifo
 	var want []arrival
 	random := rand.New(rand.NewPCG(1, 1))
-	for i := range 2000 {
-		if len(want) == 0 || random.IntN(5) < 3 {
+	for i := range 6000 {
+		if len(want) == 0 || random.IntN(5) < 3-i/1000%2 {
 			want = append(want, arrival{at: time.Duration(i)})
 			q.push(&want[len(want)-1])
 		} else {
