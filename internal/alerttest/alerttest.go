@@ -98,7 +98,7 @@ func (m *Monitor) Restart() {
 	stop(m.watcher)
 	m.Await(`up == 0`)
 	m.watcher = m.start("said", m.command...)
-	m.Await(`tracecheck_lines_total`)
+	m.Await(`tracecheck_lines_total or tracecheck_not_checked > 0`) // a log that no adapter reads has no lines that count
 }
 
 // Said returns all that tracecheck has printed.
