@@ -20,9 +20,9 @@ import (
 
 // unpack replaces the archives among some inputs by their files.
 func (b *Batch) unpack(inputs []*input) (all []*input) {
-	b.lookAt(inputs)
+	b.search.Inspect(b.forSearch(inputs))
 	for _, in := range inputs {
-		if !b.look(in.file()).Archive {
+		if b.search.KindOf(in.file()) != find.Archive {
 			all = append(all, in)
 			continue
 		}
@@ -44,7 +44,7 @@ func (b *Batch) members(in *input) (members []*input, err error) {
 	a, err := ingest.OpenArchive(in.Path)
 	b.archives = append(b.archives, a)
 	for _, link := range a.Links {
-		b.skip(link, errors.New("it is a link to a file that the archive does not hold"))
+		b.search.Skip(link, errors.New("it is a link to a file that the archive does not hold"))
 	}
 	files := a.Files
 	if slices.ContainsFunc(files, isOfDisk) {
@@ -58,8 +58,8 @@ func (b *Batch) members(in *input) (members []*input, err error) {
 		}
 	}
 	members = b.takeDisks(members)
-	b.lookAt(members)
-	return slices.DeleteFunc(members, func(m *input) bool { return b.leavesOut(m.member) }), err
+	b.search.Inspect(b.forSearch(members))
+	return slices.DeleteFunc(members, func(m *input) bool { return b.search.LeavesOut(m.member) }), err
 }
 
 func isOfDisk(f ingest.File) bool {

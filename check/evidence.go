@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/check/internal/find"
 	"github.com/tracecheck/tracecheck/check/internal/held"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -20,13 +21,11 @@ import (
 // the logs are grouped, and are checked after the logs of their cluster.
 
 // readsEvidence reports whether anything but logs is looked for.
-func (b *Batch) readsEvidence() bool {
-	return !b.options.OnlyLogs && !b.options.DecodeOnly && b.options.Spec == nil
-}
+func readsEvidence(o *Options) bool { return !o.OnlyLogs && !o.DecodeOnly && o.Spec == nil }
 
 // takeDisks moves the files of data folders, and backups, from some inputs to the evidence.
 func (b *Batch) takeDisks(inputs []*input) []*input {
-	if !b.readsEvidence() {
+	if !readsEvidence(&b.options) {
 		return inputs
 	}
 	var folders []string
@@ -36,7 +35,7 @@ func (b *Batch) takeDisks(inputs []*input) []*input {
 		}
 		disk, ofEtcd := disks.Owner(in.Path)
 		if disk != "" && in.folder != "" { // its server runs
-			b.skip(in.Path, nil)
+			b.search.Skip(in.Path, nil)
 		} else if disk != "" {
 			b.evidence.AddDisk(disk, ofEtcd, b.takeName(disk))
 			folders = append(folders, disk)
@@ -46,11 +45,11 @@ func (b *Batch) takeDisks(inputs []*input) []*input {
 	// A server keeps more in its data folder, such as its id and its gossip. It may keep its log there too.
 	return slices.DeleteFunc(inputs, func(in *input) bool {
 		inFolder := slices.ContainsFunc(folders, func(folder string) bool { return isBelow(in.Path, folder) })
-		if !in.found || !inFolder || strings.Contains(filepath.Base(in.Path), ".log") || !b.look(in.file()).Foreign || held.IsStatus(in.file()) {
+		if !in.found || !inFolder || strings.Contains(filepath.Base(in.Path), ".log") || b.search.KindOf(in.file()) != find.Unrecognised || held.IsStatus(in.file()) {
 			return false
 		}
 		if b.options.ListSkipped {
-			b.skip(in.Path, nil)
+			b.search.Skip(in.Path, nil)
 		}
 		return true
 	})
@@ -75,7 +74,7 @@ func (b *Batch) takeStatus(inputs []*input) []*input {
 // mayBeStatus reports whether no adapter reads a file.
 func (b *Batch) mayBeStatus(in ingest.File) bool {
 	_, regular := in.Size()
-	return b.readsEvidence() && regular && !b.look(in).Recognised()
+	return readsEvidence(&b.options) && regular && !b.search.KindOf(in).Recognised()
 }
 
 // attachEvidence gives the evidence of each system to the job of its logs, if there is exactly one. Otherwise it gets a
@@ -103,7 +102,7 @@ func (j *Job) checkEvidence(ctx context.Context, o Options, r *report.Report) []
 		return ctx.Err() == nil
 	}
 	rules := slices.DeleteFunc(slices.Concat(replay.Rules(), adapters.AlarmRules), func(rule *spec.Rule) bool { return replay.Hides(o.Options, rule) })
-	added := j.planned.Held.AddTo(r, held.Options{Rules: rules, UserName: j.aliases.In, Alone: j.found().OnlyHeld(), Progress: progress})
+	added := j.planned.Held.AddTo(r, held.Options{Rules: rules, UserName: j.aliases.In, Alone: !j.found().HasLogs(), Progress: progress})
 	verdict.AddHeld(r)
 	return added
 }

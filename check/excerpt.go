@@ -51,7 +51,7 @@ func (j *Job) explainUnknown(ctx context.Context, o Options, result Result, head
 		return result
 	}
 	help := "to check it against the rules, begin a mapping: tracecheck mapping new " + r.Trace
-	if a, _, _ := decode.Closest(head); a != nil {
+	if a := head.Closest(); a != nil {
 		help += "; or try -a " + a.Name
 	}
 	r.Summary.Notes = append(r.Summary.Notes, replay.Note{Topic: "help", Text: help})

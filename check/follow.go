@@ -54,11 +54,12 @@ func (b *Batch) liveJob(inputs []*input, folders []live.Folder) *live.Job {
 		growing = append(growing, &live.Input{Name: in.Name, Path: in.Path, Live: in.Live, Pipe: in.pipe, Folder: in.folder})
 	}
 	return live.New(growing, folders, b.Files, live.Finished{
-		Skips:  shouldSkip,
 		Acquit: func(path string, r *report.Report) { (&Job{Path: path}).Acquit(r) },
 		Again: func(ctx context.Context, o Options, watch func(Pass)) ([]Result, error) {
 			o.Prompt, o.Serial = false, true
-			return (&Batch{options: o, aliases: b.aliases}).runCopies(ctx, inputs, watch)
+			copies := newBatch(o)
+			copies.aliases = b.aliases
+			return copies.runCopies(ctx, inputs, watch)
 		},
 	})
 }

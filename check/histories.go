@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/check/internal/find"
 	"github.com/tracecheck/tracecheck/check/internal/history"
-	"github.com/tracecheck/tracecheck/check/internal/kafka"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
@@ -34,13 +34,13 @@ func isBelow(path, folder string) bool {
 func (b *Batch) takeHistories(inputs []*input) []*input {
 	var all []*input // with Kafka's, which have a check of their own
 	for _, in := range inputs {
-		if f := b.look(in.file()); f.History || f.Kind == kafka.TestHistory {
+		if kind := b.search.KindOf(in.file()); kind == find.History || kind == find.KafkaHistory {
 			all = append(all, in)
 		}
 	}
 	before := len(b.histories)
 	inputs = slices.DeleteFunc(inputs, func(in *input) bool {
-		if !b.look(in.file()).History {
+		if b.search.KindOf(in.file()) != find.History {
 			return false
 		}
 		if !slices.ContainsFunc(all, in.repeats) {
@@ -50,8 +50,8 @@ func (b *Batch) takeHistories(inputs []*input) []*input {
 	})
 	taken := b.histories[before:]
 	hasLogs := slices.ContainsFunc(inputs, func(in *input) bool {
-		f := b.look(in.file())
-		return f.Recognised() && !f.Blank()
+		kind := b.search.KindOf(in.file())
+		return kind.Recognised() && kind != find.Blank
 	})
 	return slices.DeleteFunc(inputs, func(in *input) bool {
 		ofTest := slices.ContainsFunc(taken, func(h *history.History) bool {
@@ -59,10 +59,10 @@ func (b *Batch) takeHistories(inputs []*input) []*input {
 			ofJepsen := filepath.Dir(in.Path) == folder && !strings.Contains(filepath.Base(in.Path), ".log")
 			return ofJepsen || isBelow(in.Path, filepath.Join(folder, "independent")) || !hasLogs && isBelow(in.Path, folder)
 		})
-		if f := b.look(in.file()); !in.found || !ofTest || !f.Foreign && !f.Blank() {
+		if kind := b.search.KindOf(in.file()); !in.found || !ofTest || kind != find.Unrecognised && kind != find.Blank {
 			return false
 		}
-		b.skip(in.Path, nil)
+		b.search.Skip(in.Path, nil)
 		return true
 	})
 }
@@ -91,7 +91,7 @@ func (b *Batch) attachHistories() {
 		jobs := slices.DeleteFunc(slices.Clone(b.Jobs), func(j *Job) bool {
 			t := j.found()
 			elsewhere := func(path string) bool { return !isBelow(path, filepath.Dir(h.File.Path)) }
-			ofAnother := len(b.histories) > 1 && (t.OnlyHeld() || slices.ContainsFunc(t.LogPaths(), elsewhere))
+			ofAnother := len(b.histories) > 1 && (t.Held != nil && !t.HasLogs() || slices.ContainsFunc(t.LogPaths(), elsewhere))
 			return t.History != nil || t.AdapterName() == "" && t.Held == nil || ofAnother
 		})
 		if len(jobs) != 1 || b.options.Separate {
@@ -110,7 +110,7 @@ func (j *Job) checkHistory(ctx context.Context, o Options, r *report.Report) []*
 	}
 	added := j.planned.History.AddTo(r, history.Options{
 		Model: o.Model, Initial: o.Assumed["initial"], Complete: o.Complete, MaxFindings: o.MaxFindings,
-		Hidden: replay.Hides(o.Options, clients.Linearizable), Alone: j.found().OnlyHistory(),
+		Hidden: replay.Hides(o.Options, clients.Linearizable), Alone: !j.found().HasLogs() && j.planned.Held == nil,
 		Stop: func() bool { return ctx.Err() != nil }, UserName: j.aliases.In,
 	})
 	verdict.AddHistory(r)

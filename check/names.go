@@ -98,17 +98,23 @@ func ReadSpecificationWith(path, mapping, config string, libraries []string) (*S
 
 // Open opens a file, or stdin for "-", and chooses its adapter.
 func Open(path string, stdin io.Reader, given *Choice) (*Trace, error) {
-	return drive.Open(path, stdin, given)
+	return (&Job{Path: path}).Open(stdin, given)
 }
 
 // OpenReader opens a trace that is read while it is written. File is the path that the adapter may guess the server from;
 // it is empty if there is none, as for standard input.
 func OpenReader(r io.Reader, name, file string, given *Choice) (*Trace, error) {
-	return drive.OpenReader(r, name, file, given)
+	src, err := ingest.NewReader(r, name, 0)
+	if err != nil {
+		return nil, err
+	}
+	return drive.OpenSource(src, file, given)
 }
 
 // NewTrace chooses the adapter for an open source. On failure it closes the source.
-func NewTrace(src *ingest.Source, given *Choice) (*Trace, error) { return drive.NewTrace(src, given) }
+func NewTrace(src *ingest.Source, given *Choice) (*Trace, error) {
+	return drive.OpenSource(src, "", given)
+}
 
 // NewDriver returns a driver that has read nothing yet.
 func NewDriver(t *Trace, o Options) *Driver { return drive.NewDriver(t, o) }

@@ -48,6 +48,18 @@ func (f File) Open(number int) (*Source, error) {
 	return s, err
 }
 
+// OpenLog opens one of the logs that were joined into the file, or all of it if part is nil. The oldest line comes first.
+func (f File) OpenLog(part *Part, number int) (*Source, error) {
+	if part != nil {
+		return part.Open(f.Path, number)
+	}
+	s, err := f.Open(number)
+	if err != nil {
+		return nil, err
+	}
+	return s.OldestFirst(), nil
+}
+
 func (f File) open(number int) (*Source, error) {
 	if f.member == nil {
 		return Open(f.Path, number)

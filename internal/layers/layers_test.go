@@ -207,7 +207,7 @@ var steps = map[string][]string{
 	"events":   {},
 	"leaders":  {"events"},
 	"verdict":  {"decode"},
-	"drive":    {"verdict", "leaders", "events", "alias", "merge", "roster", "userspec", "decode"},
+	"drive":    {"verdict", "leaders", "events", "alias", "find", "merge", "roster", "userspec", "decode"},
 	"live":     {"logname", "drive", "events", "merge", "find", "roster", "pipe", "decode"},
 }
 

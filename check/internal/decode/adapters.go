@@ -78,38 +78,35 @@ func Choose(lines [][]byte, given *Choice) (*Choice, error) {
 	case best != nil:
 		return &Choice{Adapter: best, How: "detected from the first lines; -a NAME chooses another", quoted: score <= quoteScore}, nil
 	case len(bytes.TrimSpace(bytes.Join(lines, nil))) == 0:
-		return &Choice{Adapter: (*BuiltIn)[0], How: byDefault}, nil
+		return &Choice{Adapter: (*BuiltIn)[0], How: "by default; there are no lines to detect another from"}, nil
 	}
 	return nil, Unknown{UnknownLog(lines)}
 }
 
-const byDefault = "by default; there are no lines to detect another from"
+// Traits are what this module knows about a [Choice]. They are no methods of it, since package check offers those to
+// other programs.
+type Traits struct {
+	Ordinary     bool // the adapter reads a log that a server writes for people, as opposed to a trace
+	MergedByTime bool // nothing but their times puts the lines of several servers in order
+	Quoted       bool // the first lines of the log only quote an error of the system, as those of a client do
 
-// What only this module may do with a choice is a function, since package check offers all its methods to other programs.
+	Finish func(*report.Report) // adds what a specification has learned of the trace; nil for other adapters
+}
 
-// Ordinary reports whether the adapter reads a log that a server writes for people, as opposed to a trace.
-func Ordinary(c *Choice) bool { return c.Against == "" && (c.Printed || c.Tables != nil) }
-
-// ByDefault reports whether the adapter was chosen for an input that has only blank lines.
-func ByDefault(c *Choice) bool { return c.How == byDefault }
-
-// Quoted reports whether the first lines of the log only quote an error of the system, as those of a client do.
-func Quoted(c *Choice) bool { return c.quoted }
-
-// MergedByTime reports whether nothing but their times puts the lines of several servers in order.
-func MergedByTime(c *Choice) bool { return c.Printed && c.Rules != nil }
+// TraitsOf returns the traits of a choice.
+func TraitsOf(c *Choice) Traits {
+	return Traits{
+		Ordinary:     c.Against == "" && (c.Printed || c.Tables != nil),
+		MergedByTime: c.Printed && c.Rules != nil,
+		Quoted:       c.quoted,
+		Finish:       c.finish,
+	}
+}
 
 // WithHooks gives the choice of a specification what completes its report, and what orders its lines. clock may be nil.
 func WithHooks(c *Choice, finish func(*report.Report), clock func(line []byte) int64) *Choice {
 	c.finish, c.clock = finish, clock
 	return c
-}
-
-// FinishReport adds to a report what the adapter has learned of the trace.
-func FinishReport(c *Choice, r *report.Report) {
-	if c.finish != nil {
-		c.finish(r)
-	}
 }
 
 // AsUnknown marks an error as [Unknown].

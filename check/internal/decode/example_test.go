@@ -17,7 +17,7 @@ func Example() {
 	fmt.Println(adapter.Name, adapter.How)
 
 	groups := &spec.Groups{}
-	decoder := decode.New(adapter, adapter.New(groups))
+	decoder := decode.New(adapter, groups, "", "n1.log", nil)
 	var a spec.Action
 	decoder.Decode(&ingest.Record{Data: line}, &a)
 	fmt.Println(groups.List[a.Group].NameOf(a.Server), a.Kind == spec.BecomeLeader, a.After.CurrentTerm)

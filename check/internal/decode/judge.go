@@ -22,8 +22,7 @@ func (j Judge) Understood(lines [][]byte) int {
 		return 0
 	}
 	n := min(1, adapter.Sniff(lines))
-	d := New(adapter, adapter.New(&spec.Groups{}))
-	d.BelongTo("", "log", lines)
+	d := New(adapter, &spec.Groups{}, "", "log", lines)
 	var a spec.Action
 	for i, line := range lines {
 		out := d.Decode(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))}, &a)

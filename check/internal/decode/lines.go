@@ -28,27 +28,48 @@ var statedGap = adapters.Outcome{Verdict: adapters.Ignored, Why: "says that line
 // Decoder turns the lines of one log into actions. It filters out blank, overlong and repeated lines before the adapter
 // sees them.
 type Decoder struct {
-	Inner  adapters.Decoder
-	Last   []byte  // the previous line, to detect repeats
-	aside  bool    // that line was ignored; servers do print such lines twice, once for each of two connections
-	Dated  *Dated  // checks their order; nil unless [adapters.Adapter.Printed]
-	resent *resent // nil for a trace, whose lines have numbers or fine times
-	Joined bool    // logs may have been concatenated, so the order across servers is unknown
-	steps  bool    // each line is a step, see [adapters.Adapter.Against]
+	Inner      adapters.Decoder
+	last       []byte      // the previous line, to detect repeats
+	aside      bool        // that line was ignored; servers do print such lines twice, once for each of two connections
+	times      *Times      // checks their order; nil unless [adapters.Adapter.Printed]
+	duplicates *duplicates // nil for a trace, whose lines have numbers or fine times
+	Joined     bool        // logs may have been concatenated, so the order across servers is unknown
+	steps      bool        // each line is a step, see [adapters.Adapter.Against]
 
 	warnings *unexplained.Tally `state:"-"` // nil for a trace
 	listener adapters.Listener  `state:"-"`
 	skipped  *adapters.Outcome  `state:"-"` // of the lines that skimming has skipped; nil before the first
 }
 
-// New wraps an adapter's decoder for a new log.
-func New(c *Choice, d adapters.Decoder) Decoder {
-	l := Decoder{Inner: d, steps: c.Against != "", listener: adapters.Listener{Adapter: c.Name}}
-	if c.Printed {
-		l.Dated = &Dated{always: c.Dated, byTime: MergedByTime(c)}
+// New returns the decoder of a new log, which adds what the lines name to groups.
+//
+// The other arguments say whose log it is, in case the lines do not. server is empty unless it is one of several. name is
+// that of the log, and head its first lines; both may be empty.
+func New(c *Choice, groups *spec.Groups, server, name string, head [][]byte) Decoder {
+	inner := c.New(groups)
+	if d, ok := inner.(adapters.Introduced); ok && (name != "" || head != nil) {
+		d.Introduce(name, head)
 	}
-	if Ordinary(c) {
-		l.resent = &resent{}
+	if d, ok := inner.(adapters.Member); ok && server != "" {
+		d.Member(server)
+	}
+	var times *Times
+	if c.Printed {
+		times = &Times{always: c.Dated, byTime: TraitsOf(c).MergedByTime}
+	}
+	return Resume(c, inner, nil, times)
+}
+
+// Save returns what another process needs to go on: the adapter's decoder, the last line, and the times so far.
+func (l *Decoder) Save() (inner adapters.Decoder, last []byte, times *Times) {
+	return l.Inner, l.last, l.times
+}
+
+// Resume returns the decoder that goes on from what [Decoder.Save] has returned.
+func Resume(c *Choice, inner adapters.Decoder, last []byte, times *Times) Decoder {
+	l := Decoder{Inner: inner, last: last, times: times, steps: c.Against != "", listener: adapters.Listener{Adapter: c.Name}}
+	if TraitsOf(c).Ordinary {
+		l.duplicates = &duplicates{}
 		l.warnings = &unexplained.Tally{}
 	}
 	return l
@@ -69,20 +90,20 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	case len(rec.Data) == 0, rec.Data[0] != '{' && len(bytes.TrimSpace(rec.Data)) == 0:
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: WhyBlank}
 	}
-	if isOrdinary := l.resent != nil; isOrdinary && !rec.Quiet && ingest.MarksGap(rec.Data) {
+	if isOrdinary := l.duplicates != nil; isOrdinary && !rec.Quiet && ingest.MarksGap(rec.Data) {
 		a.Note.Kind = spec.LinesDropped
 		return statedGap
 	}
 	if l.isQuiet(rec) {
-		l.Last = l.Last[:0]
+		l.last = l.last[:0]
 		l.warnings.Skipped(rec.Skimmed)
 		l.warnings.See(rec.Data, rec.Ref)
-		return l.judge(rec, a, l.decodeQuiet(rec, a))
+		return l.checkLine(rec, a, l.decodeQuiet(rec, a))
 	}
 	same := !l.steps && l.same(rec.Data)
 	copied := same && unique(rec.Data)
-	if l.resent != nil && !same {
-		switch l.resent.see(rec.Data) {
+	if l.duplicates != nil && !same {
+		switch l.duplicates.see(rec.Data) {
 		case sentAgain:
 			copied = true
 		case sameInstant:
@@ -104,21 +125,30 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 		a.Flags |= spec.SameLine
 	}
 	out = l.listen(rec, a, out)
-	if kind := a.Note.Kind; l.resent != nil && (kind == spec.ProcessStarts || kind == spec.ShutsDown) {
-		l.resent.seeLife()
+	if kind := a.Note.Kind; l.duplicates != nil && (kind == spec.ProcessStarts || kind == spec.ShutsDown) {
+		l.duplicates.seeStartOrStop()
 	}
 	if out.Verdict == adapters.Checked || out.Why == adapters.WhyAlarm || a.Note.Kind != spec.NoNote {
 		l.warnings.Explained(rec.Data, a.Note.Kind == spec.ProcessStarts)
 	} else {
 		l.warnings.See(rec.Data, rec.Ref)
 	}
-	return l.judge(rec, a, out)
+	return l.checkLine(rec, a, out)
 }
 
 // Disordered reports whether the order of the lines says nothing about what happened first: pieces were joined in another order,
 // or they overlap and a start or a stop may be there twice.
 func (l *Decoder) Disordered() bool {
-	return l.Dated != nil && (l.Dated.again || l.Joined && l.Dated.againSinceResumed) || l.resent != nil && l.resent.unsure
+	return l.times != nil && (l.times.again || l.Joined && l.times.againSinceResumed) || l.duplicates != nil && l.duplicates.unsure
+}
+
+// Concatenated reports whether the lines so far seem to be those of several logs, one after the other. inBlocks says that
+// the first step of some server is far from the steps before it, as if its log began there.
+func (l *Decoder) Concatenated() (joined, inBlocks bool) {
+	if l.times == nil {
+		return false, false
+	}
+	return l.times.joined, l.times.blocks
 }
 
 // Warnings returns the warnings and errors of the log that were no step, alarm or trouble.
@@ -163,17 +193,17 @@ func (l *Decoder) decodeQuiet(rec *ingest.Record, a *spec.Action) adapters.Outco
 	return *l.skipped
 }
 
-// judge adds to the decoder's outcome what the order and the bytes of the line show.
-func (l *Decoder) judge(rec *ingest.Record, a *spec.Action, out adapters.Outcome) adapters.Outcome {
-	if out.Verdict == adapters.Checked && l.Dated != nil && a.Server != spec.Nil {
-		l.Dated.see(rec, a)
+// checkLine adds to the decoder's outcome what the order and the bytes of the line show.
+func (l *Decoder) checkLine(rec *ingest.Record, a *spec.Action, out adapters.Outcome) adapters.Outcome {
+	if out.Verdict == adapters.Checked && l.times != nil && a.Server != spec.Nil {
+		l.times.see(rec, a)
 		if l.Joined && a.Kind == spec.Receive && a.Message.From != a.Server {
 			a.Flags |= spec.Unplaced
 		}
 	}
 	// In joined logs a start may be that of the next log. But one without data would begin the next group of that name.
-	if l.Dated != nil && (a.Note.Kind == spec.ProcessStarts && !l.Joined || a.Lifetime == spec.Empties) {
-		l.Dated.seeStart(rec)
+	if l.times != nil && (a.Note.Kind == spec.ProcessStarts && !l.Joined || a.Lifetime == spec.Empties) {
+		l.times.seeStart(rec)
 	}
 	if out.Verdict != adapters.Checked && rec.Flaws&(ingest.Binary|ingest.InvalidUTF8) != 0 && garbled(rec.Data) {
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: whyGarbled}
@@ -211,27 +241,11 @@ func unique(line []byte) bool {
 
 // same reports whether a line is equal to the one before it.
 func (l *Decoder) same(line []byte) bool {
-	if bytes.Equal(line, l.Last) {
+	if bytes.Equal(line, l.last) {
 		return true
 	}
-	l.Last = append(l.Last[:0], line...)
+	l.last = append(l.last[:0], line...)
 	return false
-}
-
-// BelongTo tells a new decoder whose log it reads, in case the lines do not say it. server is empty unless it is one of
-// several. name is that of the log, and head its first lines.
-func (l *Decoder) BelongTo(server, name string, head [][]byte) {
-	if d, ok := l.Inner.(adapters.Introduced); ok {
-		d.Introduce(name, head)
-	}
-	if d, ok := l.Inner.(adapters.Member); ok && server != "" {
-		d.Member(server)
-	}
-}
-
-// StartsAfresh reports whether a line shows that its server has no data, or discards those of a group.
-func StartsAfresh(a *spec.Action) bool {
-	return a.Lifetime == spec.Empties || a.Lifetime == spec.Renews || a.Lifetime == spec.Dissolves || a.Note.Kind == spec.FindsNoData
 }
 
 // Binary reports whether the first lines of a file are no text.

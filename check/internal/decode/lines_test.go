@@ -20,7 +20,7 @@ func follows(second int) string {
 // decoded returns a decoder that has read some lines, and the rules about the log that they have broken.
 func decoded(lines ...string) (d Decoder, broken []string) {
 	adapter := &Choice{Adapter: Named("hashicorp")}
-	d = New(adapter, adapter.New(&spec.Groups{}))
+	d = New(adapter, &spec.Groups{}, "", "", nil)
 	for i, line := range lines {
 		if out := d.Decode(&ingest.Record{Data: []byte(line), Ref: ingest.MakeRef(0, uint64(i+1))}, new(spec.Action)); out.Warn != nil {
 			broken = append(broken, out.Warn.ID)

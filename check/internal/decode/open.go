@@ -9,18 +9,6 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// OpenPart opens a file, or only one of the logs that were joined into it. The oldest line comes first.
-func OpenPart(in ingest.File, part *ingest.Part, number int) (*ingest.Source, error) {
-	if part != nil {
-		return part.Open(in.Path, number)
-	}
-	src, err := in.Open(number)
-	if err != nil {
-		return nil, err
-	}
-	return src.OldestFirst(), nil
-}
-
 // SniffLines is how many lines are used to detect the adapter.
 const SniffLines = 64
 
@@ -57,11 +45,12 @@ func ChooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
 
 // NewStream decodes a source with an adapter. file is the path that the adapter may guess the server from, or empty.
 func NewStream(src *ingest.Source, file string, a *Choice, groups *spec.Groups) Input {
-	l := New(a, a.New(groups))
-	l.Joined = a.Printed
+	var head [][]byte
 	if file != "" {
-		l.BelongTo("", file, src.Head(SniffLines))
+		head = src.Head(SniffLines)
 	}
+	l := New(a, groups, "", file, head)
+	l.Joined = a.Printed
 	src.ReadAhead(a.Ahead)
 	return inClockOrder(&Stream{Source: src, Decoder: l}, a.clock)
 }

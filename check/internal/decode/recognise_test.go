@@ -19,13 +19,7 @@ func TestEachSystemHasTopics(t *testing.T) {
 		src, err := ingest.Open(path, 0)
 		require.NoError(t, err)
 		if first, sure := bestMatch(src.Head(SniffLines)); first != nil && sure >= goodScore {
-			search(src, MaxSearchBytes, func(lines [][]byte) bool {
-				if goodMatch(lines) != nil {
-					first = nil
-				}
-				return first == nil
-			})
-			assert.Nil(t, first, path)
+			assert.NotNil(t, chooseLater(src, 0), path)
 		}
 		require.NoError(t, src.Close())
 	}

@@ -18,7 +18,7 @@ type UnknownLog [][]byte
 
 func (lines UnknownLog) Error() string {
 	text := "no adapter recognises the first lines; the log begins with " + quoted(lines)
-	if a, n, mistake := Closest(lines); a != nil {
+	if a, n, mistake := lines.closest(); a != nil {
 		text += fmt.Sprintf("; %s comes closest, with %d of %d lines (-a %s reads it anyway)", a.Name, n, len(lines), a.Name)
 		if mistake != "" {
 			text += ", but: " + mistake
@@ -40,9 +40,15 @@ func isJepsensOwn(name string) bool {
 	return base == "test.jepsen" || base == "test.fressian" || base == "results.edn"
 }
 
-// Closest returns the adapter that understands the most lines, their number, and the first mistake. A line counts if
-// the adapter reads it or can name a mistake in it.
-func Closest(lines [][]byte) (best *adapters.Adapter, most int, mistake string) {
+// Closest returns the adapter that understands the most lines, or nil.
+func (lines UnknownLog) Closest() *adapters.Adapter {
+	a, _, _ := lines.closest()
+	return a
+}
+
+// closest also returns the number of those lines, and the first mistake. A line counts if the adapter reads it or can name
+// a mistake in it.
+func (lines UnknownLog) closest() (best *adapters.Adapter, most int, mistake string) {
 	for _, a := range Adapters() {
 		d, n, first := a.New(&spec.Groups{}), 0, ""
 		for i, line := range lines {

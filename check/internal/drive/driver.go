@@ -394,14 +394,16 @@ func (d *Driver) Finish() error {
 	}
 	r.Needs = needs(d.trace.adapter.Adapter)
 	r.Findings = slices.DeleteFunc(r.Findings, func(f *report.Finding) bool { return f.Unlisted })
-	decode.FinishReport(d.trace.adapter, r)
+	if finish := decode.TraitsOf(d.trace.adapter).Finish; finish != nil {
+		finish(r)
+	}
 	if r.Against != "" && l.Checked == 0 { // without a step the checker assumes Raft, whose rules do not apply
 		r.Summary.Coverage = nil
 	}
 	r.Place = d.trace.Place
 	if d.story != nil {
 		if s, ok := d.trace.Input.(*decode.Stream); ok {
-			d.story.Joined, d.story.Concatenated = s.Dated.Concatenated(), s.Dated.InBlocks()
+			d.story.Joined, d.story.Concatenated = s.Concatenated()
 		}
 		if logs, ok := d.trace.Input.(interface{ Disordered() bool }); ok {
 			d.story.Disordered = logs.Disordered()

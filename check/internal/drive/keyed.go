@@ -62,8 +62,7 @@ func (k *Keyed) linesOf(server string, first []byte) *decode.Decoder {
 		return &r.Decoder
 	}
 	if r.servers[server] == nil {
-		l := decode.New(adapter, adapter.New(k.trace.Groups))
-		l.BelongTo(server, server, [][]byte{first})
+		l := decode.New(adapter, k.trace.Groups, server, server, [][]byte{first})
 		r.servers[server] = &l
 	}
 	return r.servers[server]
@@ -82,12 +81,12 @@ type Keyed struct {
 // NewKeyed starts the check of a new key.
 func NewKeyed(a *decode.Choice, name string, o Options) *Keyed {
 	groups := &spec.Groups{}
-	return newKeyed(a, groups, &records{name: name, Decoder: decode.New(a, a.New(groups))}, o)
+	return newKeyed(a, groups, &records{name: name, Decoder: decode.New(a, groups, "", "", nil)}, o)
 }
 
 func newKeyed(a *decode.Choice, groups *spec.Groups, r *records, o Options) *Keyed {
 	r.servers, r.current = map[string]*decode.Decoder{}, &r.Decoder
-	d := NewDriver(&Trace{Input: r, Name: r.name, Groups: groups, adapter: a}, o)
+	d := NewDriver(newTrace(r, r.name, groups, a), o)
 	if d.story != nil && a.Printed {
 		d.story.Endless, d.story.Log = true, func() string { return r.server }
 	} else { // only ordinary logs show incidents, and a partition may have very many keys
@@ -166,7 +165,7 @@ func (k *Keyed) Finish() error {
 		k.Report.Files = "records of some servers came after younger ones of others, so some rules were left undecided"
 	}
 	if k.story != nil && !k.story.Merged {
-		k.story.Joined = k.records.Dated.Concatenated()
+		k.story.Joined, _ = k.records.Concatenated()
 	}
 	return k.Driver.Finish()
 }
@@ -195,7 +194,8 @@ func (s *State) Keyed(o Options) *Keyed {
 	k.restore(s, o)
 	k.from = s
 	if s.Key == nil {
-		k.arrivals.trusted = !s.Dated.Concatenated()
+		joined, _ := r.Concatenated()
+		k.arrivals.trusted = !joined
 		return k
 	}
 	k.arrivals = s.Key.arrivals

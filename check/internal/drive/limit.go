@@ -14,9 +14,9 @@ import (
 // other, so memory grows with the square of their number.
 const MaxServers = 2000
 
-// TooManyServers returns an error if a trace has more servers in a group than the options allow.
-func TooManyServers(trace string, servers int, o *Options) error {
-	limit := cmp.Or(o.MaxServers, MaxServers)
+// tooManyServers returns an error if a trace has more servers in a group than a limit. 0 is the default limit.
+func tooManyServers(trace string, servers, limit int) error {
+	limit = cmp.Or(limit, MaxServers)
 	if servers <= limit {
 		return nil
 	}
@@ -30,7 +30,7 @@ func (d *Driver) isPastLimit(a *spec.Action) bool {
 		return false
 	}
 	if !d.pastLimit {
-		d.trace.err = errors.Join(d.trace.err, TooManyServers(d.trace.Name, servers, &Options{MaxServers: d.maxServers}))
+		d.trace.err = errors.Join(d.trace.err, tooManyServers(d.trace.Name, servers, d.maxServers))
 	}
 	d.pastLimit = true
 	return true

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/adapters"
-	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -39,7 +38,7 @@ const whyOvertaken = "arrived after its cluster was built again"
 // passOver ignores a line of a cluster that another has replaced.
 func (m *Monitor) passOver(rec *ingest.Record, a *spec.Action, out adapters.Outcome) (adapters.Outcome, error) {
 	d := m.driver
-	afresh := decode.StartsAfresh(a)
+	afresh := a.StartsAfresh()
 	if out.Verdict != adapters.Checked && !afresh || a.Server == spec.Nil || !d.trace.adapter.Printed {
 		return out, nil
 	}

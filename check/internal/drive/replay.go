@@ -17,6 +17,7 @@ type Replay struct {
 	Name       string // in the report if it cannot be opened
 	Open       func() (*Trace, error)
 	Rereadable bool
+	Servers    int // how many have a log of their own; with too many the input is refused unopened
 
 	// WhileWaiting asks a pipe or a topic to call idle a few times a second while it is silent. It may be nil.
 	WhileWaiting func(idle func())
@@ -40,6 +41,9 @@ type Result struct {
 // Run takes the input to its verdict, or until ctx is done. It calls watch before each pass. Bad input goes into the
 // result; an error comes from a watcher.
 func (r Replay) Run(ctx context.Context, o Options, watch func(Pass)) (Result, error) {
+	if err := tooManyServers(r.Name, r.Servers, o.MaxServers); err != nil {
+		return Unopened(&o, r.Name, err), nil
+	}
 	began, prompt := time.Now(), false
 	r.announce(&o, events.Following, "following "+r.Name)
 	d, err := r.passes(o, func(t *Trace, once bool) *Driver {

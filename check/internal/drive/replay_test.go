@@ -13,7 +13,7 @@ import (
 )
 
 func fileReplay(path string) Replay {
-	return Replay{Name: path, Rereadable: true, Open: func() (*Trace, error) { return Open(path, nil, nil) }}
+	return Replay{Name: path, Rereadable: true, Open: func() (*Trace, error) { return Open(&find.Trace{Path: path}, nil, nil, nil) }}
 }
 
 func replayFile(t *testing.T, path string, o Options) Result {
@@ -33,7 +33,7 @@ func replayCluster(t *testing.T, folder string) *report.Report {
 	found, _, err := find.Paths(paths, &find.Options{Servers: servers})
 	require.NoError(t, err)
 	require.Len(t, found, 1)
-	r := Replay{Rereadable: true, Open: func() (*Trace, error) { return OpenMerged(found[0].Servers, folder, nil) }}
+	r := Replay{Rereadable: true, Open: func() (*Trace, error) { return Open(found[0], nil, nil, nil) }}
 	result, err := r.Run(t.Context(), Options{}, func(Pass) {})
 	require.NoError(t, err)
 	return result.Report

@@ -21,7 +21,7 @@ type State struct {
 	Adapter *adapters.Adapter
 	Decoder adapters.Decoder
 	Last    []byte        // the previous line, to detect a repeat
-	Dated   *decode.Dated // the times of the lines so far
+	Dated   *decode.Times // the times of the lines so far
 	Spot    ingest.Spot   // where a followed file continues; zero for a key of a topic
 
 	Checker *replay.Checker
@@ -64,9 +64,9 @@ func (d *Driver) stateWith(l *decode.Decoder) *State {
 	checker := *d.Checker
 	checker.Watch = nil // a function cannot be saved
 	s := &State{
-		Adapter: d.trace.adapter.Adapter, Decoder: l.Inner, Last: l.Last, Dated: l.Dated,
-		Checker: &checker, Report: d.Report, Bytes: d.Bytes, Reasons: d.reasons,
+		Adapter: d.trace.adapter.Adapter, Checker: &checker, Report: d.Report, Bytes: d.Bytes, Reasons: d.reasons,
 	}
+	s.Decoder, s.Last, s.Dated = l.Save()
 	if m := d.live; m != nil {
 		s.Reigns, s.Held, s.Wipes = m.leaders.Terms, m.held.findings, m.wipes
 		s.Incidents = m.publisher.Past().Incidents
@@ -102,7 +102,7 @@ func Reopen(s *State, r io.Reader) *Trace {
 	src := ingest.Continue(r, s.Report.Trace, s.Report.Lines.Read)
 	lines := s.lines()
 	lines.Joined = s.Adapter.Printed
-	return Over(&decode.Stream{Source: src, Decoder: lines}, s.Report.Trace, s.Report.Groups, SavedAdapter(s))
+	return newTrace(&decode.Stream{Source: src, Decoder: lines}, s.Report.Trace, s.Report.Groups, SavedAdapter(s))
 }
 
 // SavedAdapter returns the adapter of a saved check.
@@ -111,9 +111,7 @@ func SavedAdapter(s *State) *decode.Choice {
 }
 
 func (s *State) lines() decode.Decoder {
-	l := decode.New(SavedAdapter(s), s.Decoder)
-	l.Last, l.Dated = s.Last, s.Dated
-	return l
+	return decode.Resume(SavedAdapter(s), s.Decoder, s.Last, s.Dated)
 }
 
 // restore puts what was saved into a new driver.

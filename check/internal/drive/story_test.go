@@ -67,7 +67,7 @@ func benchmarkStory(b *testing.B, path string) {
 func checked(b *testing.B, data []byte, told bool) float64 {
 	src, err := ingest.NewReader(bytes.NewReader(data), "trace", 0)
 	require.NoError(b, err)
-	t, err := NewTrace(src, nil)
+	t, err := OpenSource(src, "", nil)
 	require.NoError(b, err)
 	d := NewDriver(t, Options{})
 	if !told {

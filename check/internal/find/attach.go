@@ -48,9 +48,9 @@ func (o *Options) partitions(paths []string) (found []*logdir.Partition, rest []
 	return found, rest
 }
 
-// attach adds the partitions of each cluster to a job. It prefers the job of the brokers' logs, so that a loss that
-// both show is reported once. Next best is the job of the metadata logs, and then a new job.
-func (o *Options) attach(found []*logdir.Partition, jobs []*Trace) []*Trace {
+// attach adds the partitions of each cluster to a trace. It prefers the trace of the brokers' logs, so that a loss that
+// both show is reported once. Next best is the trace of the metadata logs, and then a new trace.
+func (o *Options) attach(found []*logdir.Partition, traces []*Trace) []*Trace {
 	clusters := map[string][]*logdir.Partition{}
 	var order []string
 	for _, p := range found {
@@ -66,63 +66,63 @@ func (o *Options) attach(found []*logdir.Partition, jobs []*Trace) []*Trace {
 	for _, id := range order {
 		var folders []*metadatalog.Folder
 		var to *Trace
-		for _, j := range jobs {
-			for _, f := range j.Disks {
+		for _, t := range traces {
+			for _, f := range t.Disks {
 				if f.Cluster == id && id != "" {
 					folders = append(folders, f)
-					if to == nil && j.Data == nil {
-						to = j
+					if to == nil && t.Data == nil {
+						to = t
 					}
 				}
 			}
 		}
 		// Text logs are not matched by cluster id, so use them only if there is a single cluster.
-		if logs := o.brokerLogs(jobs); len(order) == 1 && logs != nil && !o.Separate {
+		if logs := o.brokerLogs(traces); len(order) == 1 && logs != nil && !o.Separate {
 			to = logs
 		}
 		if to == nil {
 			to = &Trace{}
-			jobs = append(jobs, to)
+			traces = append(traces, to)
 		}
 		to.Data = kafka.New(clusters[id], folders)
 	}
-	return jobs
+	return traces
 }
 
-// attachTexts makes one job of all dumps, and adds each history to the job of its cluster.
-func (o *Options) attachTexts(texts []kafka.Text, jobs []*Trace) []*Trace {
+// attachTexts makes one trace of all dumps, and adds each history to the trace of its cluster.
+func (o *Options) attachTexts(texts []kafka.Text, traces []*Trace) []*Trace {
 	if len(texts) == 0 {
-		return jobs
+		return traces
 	}
 	var clusters []*Trace
-	for _, j := range jobs {
-		if j.Data != nil {
-			clusters = append(clusters, j)
+	for _, t := range traces {
+		if t.Data != nil {
+			clusters = append(clusters, t)
 		}
 	}
-	if logs := o.brokerLogs(jobs); clusters == nil && logs != nil {
+	if logs := o.brokerLogs(traces); clusters == nil && logs != nil {
 		clusters = []*Trace{logs}
 	}
 	shared := map[kafka.Kind]*Trace{} // of the files that belong to no cluster
-	for _, t := range texts {
-		to := shared[t.Kind]
-		if t.Kind != kafka.Dump {
-			to = cmp.Or(nearest(clusters, t.Path), to)
+	for _, text := range texts {
+		to := shared[text.Kind]
+		if text.Kind != kafka.Dump {
+			to = cmp.Or(nearest(clusters, text.Path), to)
 		}
 		// Two tests use the same partitions and offsets for different records.
-		another := t.Kind == kafka.TestHistory && to != nil && slices.ContainsFunc(texts, func(other kafka.Text) bool {
-			return other != t && other.Kind == kafka.TestHistory && (to == shared[t.Kind] || nearest(clusters, other.Path) == to)
+		another := text.Kind == kafka.TestHistory && to != nil && slices.ContainsFunc(texts, func(other kafka.Text) bool {
+			return other != text && other.Kind == kafka.TestHistory && (to == shared[text.Kind] || nearest(clusters, other.Path) == to)
 		})
 		if to == nil || another || o.Separate {
 			to = &Trace{}
-			jobs, shared[t.Kind] = append(jobs, to), to
+			traces, shared[text.Kind] = append(traces, to), to
 		}
 		if to.Data == nil {
 			to.Data = kafka.New(nil, nil)
 		}
-		to.Data.Add(t, o.Assumed)
+		to.Data.Add(text, o.Assumed)
 	}
-	return jobs
+	return traces
 }
 
 // nearest returns the cluster whose disks are closest to a file in the tree of folders; nil if several are as close.
@@ -131,8 +131,8 @@ func nearest(clusters []*Trace, path string) *Trace {
 		return clusters[0]
 	}
 	for folder := filepath.Dir(path); folder != filepath.Dir(folder); folder = filepath.Dir(folder) {
-		below := slices.DeleteFunc(slices.Clone(clusters), func(j *Trace) bool {
-			return !j.Data.Below(folder)
+		below := slices.DeleteFunc(slices.Clone(clusters), func(t *Trace) bool {
+			return !t.Data.Below(folder)
 		})
 		if len(below) == 1 {
 			return below[0]
@@ -141,20 +141,20 @@ func nearest(clusters []*Trace, path string) *Trace {
 	return nil
 }
 
-// brokerLogs returns the only job that reads the logs of brokers; nil if there is none, or several.
-func (o *Options) brokerLogs(jobs []*Trace) (only *Trace) {
-	for _, j := range jobs {
-		adapter := cmp.Or(o.Adapter, j.Adapter)
-		if j.Servers != nil {
-			adapter = j.Servers[0].Adapter()
+// brokerLogs returns the only trace that reads the logs of brokers; nil if there is none, or several.
+func (o *Options) brokerLogs(traces []*Trace) (only *Trace) {
+	for _, t := range traces {
+		adapter := cmp.Or(o.Adapter, t.Adapter)
+		if t.Servers != nil {
+			adapter = t.Servers[0].Adapter()
 		}
-		if j.Err != nil || adapter == nil || !adapter.Partitions {
+		if t.Err != nil || adapter == nil || !adapter.Partitions {
 			continue
 		}
 		if only != nil {
 			return nil
 		}
-		only = j
+		only = t
 	}
 	return only
 }

@@ -14,9 +14,9 @@ import (
 // maxDisks is how many nodes' metadata logs are read side by side.
 const maxDisks = 255
 
-// disks makes one job per cluster from the Kafka metadata logs in paths, and returns the other paths. meta.properties
+// disks makes one trace per cluster from the Kafka metadata logs in paths, and returns the other paths. meta.properties
 // names the cluster. Segments in one folder count as one log.
-func (o *Options) disks(paths []string) (jobs []*Trace, rest []string, note string) {
+func (o *Options) disks(paths []string) (traces []*Trace, rest []string, note string) {
 	var folders []*Trace
 	segments := map[string]*Trace{} // by their folder
 	for _, p := range paths {
@@ -34,37 +34,37 @@ func (o *Options) disks(paths []string) (jobs []*Trace, rest []string, note stri
 				rest = append(rest, p)
 				continue
 			}
-			jobs = append(jobs, &Trace{Path: p, Err: decode.AsUnknown(err)})
+			traces = append(traces, &Trace{Path: p, Err: decode.AsUnknown(err)})
 		case info.IsDir() || o.Separate:
-			folders = append(folders, diskJob(o.Servers[p], p))
+			folders = append(folders, diskTrace(o.Servers[p], p))
 		case segments[filepath.Dir(p)] != nil:
-			j := segments[filepath.Dir(p)]
-			*j = *diskJob(o.Servers[p], j.Path, append(j.more(), p)...)
+			t := segments[filepath.Dir(p)]
+			*t = *diskTrace(o.Servers[p], t.Path, append(t.more(), p)...)
 		default:
-			j := diskJob(o.Servers[p], p)
-			segments[filepath.Dir(p)] = j
-			folders = append(folders, j)
+			t := diskTrace(o.Servers[p], p)
+			segments[filepath.Dir(p)] = t
+			folders = append(folders, t)
 		}
 	}
 	if o.Separate {
-		return append(jobs, folders...), rest, ""
+		return append(traces, folders...), rest, ""
 	}
 	clusters := map[string]*Trace{}
-	for _, j := range folders {
-		if j.Err != nil {
-			jobs = append(jobs, j)
+	for _, t := range folders {
+		if t.Err != nil {
+			traces = append(traces, t)
 			continue
 		}
-		d := j.Disks[0]
+		d := t.Disks[0]
 		c := clusters[d.Cluster]
 		if c == nil {
-			clusters[d.Cluster] = j
-			jobs = append(jobs, j)
+			clusters[d.Cluster] = t
+			traces = append(traces, t)
 			continue
 		}
 		// A second disk of the same node is checked separately.
 		if other := c.disk(d.Node); other != nil || len(c.Disks) == maxDisks {
-			jobs = append(jobs, j)
+			traces = append(traces, t)
 			if other != nil {
 				note = cmp.Or(note, fmt.Sprintf("%s and %s both belong to node %s", other.Path, d.Path, d.Node))
 			}
@@ -72,11 +72,11 @@ func (o *Options) disks(paths []string) (jobs []*Trace, rest []string, note stri
 		}
 		c.Disks = append(c.Disks, d)
 	}
-	return jobs, rest, note
+	return traces, rest, note
 }
 
-// diskJob makes a job from a node's folder or from some of its segments. A non-empty name overrides the node id.
-func diskJob(name, path string, more ...string) *Trace {
+// diskTrace makes a trace from a node's folder or from some of its segments. A non-empty name overrides the node id.
+func diskTrace(name, path string, more ...string) *Trace {
 	d, err := metadatalog.Look(path, more...)
 	if err != nil {
 		return &Trace{Path: path, Err: err}
@@ -85,17 +85,17 @@ func diskJob(name, path string, more ...string) *Trace {
 	return &Trace{Path: path, Disks: []*metadatalog.Folder{d}}
 }
 
-// more returns the segments of a job after the first.
-func (j *Trace) more() []string {
-	if j.Err != nil {
+// more returns the segments of a trace after the first.
+func (t *Trace) more() []string {
+	if t.Err != nil {
 		return nil
 	}
-	return j.Disks[0].More
+	return t.Disks[0].More
 }
 
 // disk returns the folder of a node, or nil.
-func (j *Trace) disk(node string) *metadatalog.Folder {
-	for _, d := range j.Disks {
+func (t *Trace) disk(node string) *metadatalog.Folder {
+	for _, d := range t.Disks {
 		if d.Node == node {
 			return d
 		}

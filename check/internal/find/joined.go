@@ -29,7 +29,7 @@ func (o *Options) maySplit(src *ingest.Source) bool {
 }
 
 // split finds the logs in a file by what the lines say about their origin. in is the file as it must be opened.
-func (o *Options) split(f *File, in ingest.File) {
+func (o *Options) split(f *file, in ingest.File) {
 	all, err := ingest.Split(in, o.Fields)
 	f.err = err
 	if len(all) == 0 {
@@ -76,16 +76,16 @@ func withPeers(known, all []*ingest.Part) []*ingest.Part {
 	return slices.DeleteFunc(slices.Clone(all), func(p *ingest.Part) bool { return !kinds[kindOf(p)] })
 }
 
-// CheckFields fails if the user has named a field that no file has. The lines of all servers would be read as one log.
+// checkFields fails if the user has named a field that no file has. The lines of all servers would be read as one log.
 // It also says when a field should be named.
-func (o *Options) CheckFields(files []File) error {
+func (o *Options) checkFields(files []file) error {
 	var line, host bool
 	for _, f := range files {
 		for p := range f.adapters {
 			line = line || p.Exported()
 			host = host || p.Origin().Host != ""
 		}
-		if f.err != nil && !f.Foreign { // that comes first
+		if f.err != nil && !f.unrecognised { // that comes first
 			return nil
 		}
 	}
@@ -94,14 +94,14 @@ func (o *Options) CheckFields(files []File) error {
 		return fmt.Errorf("--line-field: no record has a field %q", o.Fields.Line)
 	case o.Fields.Host != "" && !host:
 		return fmt.Errorf("--host-field: no record has a field %q", o.Fields.Host)
-	case len(files) == 1 && only.document && only.adapters == nil && only.adapter != nil && decode.Ordinary(only.adapter):
+	case len(files) == 1 && only.document && only.adapters == nil && only.adapter != nil && decode.TraitsOf(only.adapter).Ordinary:
 		o.note(only.Path + ": no known field says which server wrote a line; if there are several, name the fields with --line-field and --host-field")
 	}
 	return nil
 }
 
 // noteOthers says how many logs of a file are skipped.
-func (o *Options) noteOthers(f File) {
+func (o *Options) noteOthers(f file) {
 	if f.others > 0 {
 		o.note(fmt.Sprintf("%s: skipped %s %s that no adapter recognises", f.Path, humanize.Comma(int64(f.others)), english.PluralWord(f.others, "log", "")))
 	}
@@ -133,7 +133,7 @@ func nameParts(parts []*ingest.Part) {
 
 // shareAdapters gives a part that no adapter recognises the adapter of one with the same origin in another file. A page
 // of an export may have only a few quiet lines of a server.
-func shareAdapters(files []File) {
+func shareAdapters(files []file) {
 	known := map[ingest.Origin]*decode.Choice{}
 	for _, f := range files {
 		for p, a := range f.adapters {
@@ -154,24 +154,24 @@ func (o *Options) adapterFor(in ingest.File, p *ingest.Part) *decode.Choice {
 	if o.Adapter != nil {
 		return o.Adapter
 	}
-	src, err := decode.OpenPart(in, p, 0)
+	src, err := in.OpenLog(p, 0)
 	if err != nil {
 		return nil
 	}
 	defer src.Close()
-	a, _ := decode.Recognise(src, nil)
+	a, _ := recognise(src, nil)
 	return a
 }
 
 // needsPrefix reports whether a file is understood only as it is. Then what looks like a prefix belongs to its format.
-func (o *Options) needsPrefix(f File, parts []*ingest.Part) bool {
-	understood := func(p *ingest.Part) bool { return p.Exported() || o.Understands(f, p) }
-	return !slices.ContainsFunc(parts, understood) && o.Understands(f, nil)
+func (o *Options) needsPrefix(f file, parts []*ingest.Part) bool {
+	understood := func(p *ingest.Part) bool { return p.Exported() || o.understands(f, p) }
+	return !slices.ContainsFunc(parts, understood) && o.understands(f, nil)
 }
 
-// Understands reports whether the beginning of a log has a step or a note of some server.
-func (o *Options) Understands(f File, p *ingest.Part) bool {
-	src, err := decode.OpenPart(f.File, p, 0)
+// understands reports whether the beginning of a log has a step or a note of some server.
+func (o *Options) understands(f file, p *ingest.Part) bool {
+	src, err := f.File.OpenLog(p, 0)
 	if err != nil {
 		return false
 	}
@@ -198,8 +198,8 @@ func (o *Options) Understands(f File, p *ingest.Part) bool {
 
 // Joined is [Paths] for a file that holds the logs of several servers, and that reports call by another name. It
 // returns nil for any other file.
-func Joined(path, called string, o *Options) (jobs []*Trace, note string) {
-	f := o.Look(ingest.File{Path: path})
+func Joined(path, called string, o *Options) (traces []*Trace, note string) {
+	f := o.inspect(ingest.File{Path: path})
 	o.noteOthers(f)
 	if len(f.parts) == 0 || f.parts[0].Whole {
 		return nil, ""
@@ -207,6 +207,6 @@ func Joined(path, called string, o *Options) (jobs []*Trace, note string) {
 	for _, p := range f.parts {
 		p.File = called
 	}
-	jobs, note, _ = o.planTogether([]File{f}) // it fails only for named servers
-	return jobs, note
+	traces, note, _ = o.planTogether([]file{f}) // it fails only for named servers
+	return traces, note
 }

@@ -19,7 +19,7 @@ const mostHeads = 4 << 20
 
 // group asks the roster which logs of some files belong together. It returns a trace for each cluster, and for each file
 // that cannot be read, in the order of the files.
-func (o *Options) group(files []File) (traces []*Trace, apart string) {
+func (o *Options) group(files []file) (traces []*Trace, apart string) {
 	logs, fileOf := o.logsOf(files)
 	r := roster.Group(logs, len(o.Servers) > 0)
 	o.noteCopies(r.Copies)
@@ -29,7 +29,7 @@ func (o *Options) group(files []File) (traces []*Trace, apart string) {
 		first := c.Servers[0].Logs[0]
 		t := &Trace{Servers: c.Servers}
 		if len(c.Servers) == 1 && len(c.Servers[0].Logs) == 1 && len(fileOf[first].parts) <= 1 {
-			t = fileOf[first].Trace()
+			t = fileOf[first].trace()
 		}
 		t.Doubt = c.Doubt
 		for _, l := range c.Servers[0].Logs {
@@ -49,8 +49,8 @@ func (o *Options) group(files []File) (traces []*Trace, apart string) {
 }
 
 // logsOf surveys the logs in some files.
-func (o *Options) logsOf(files []File) (logs []*roster.Log, fileOf map[*roster.Log]*File) {
-	fileOf = map[*roster.Log]*File{}
+func (o *Options) logsOf(files []file) (logs []*roster.Log, fileOf map[*roster.Log]*file) {
+	fileOf = map[*roster.Log]*file{}
 	room := mostHeads
 	guessed := o.adaptersOfNeighbours(files)
 	for i := range files {
@@ -59,16 +59,16 @@ func (o *Options) logsOf(files []File) (logs []*roster.Log, fileOf map[*roster.L
 			room = l.Free(room)
 			logs, fileOf[l] = append(logs, l), f
 		}
-		switch t := f.Trace(); {
-		case f.err != nil, f.Foreign && guessed[f.Path] == nil:
-			add(&roster.Log{Path: f.Path, Err: cmp.Or(f.err, ErrForeign)})
+		switch t := f.trace(); {
+		case f.err != nil, f.unrecognised && guessed[f.Path] == nil:
+			add(&roster.Log{Path: f.Path, Err: cmp.Or(f.err, errUnrecognised)})
 		case len(f.parts) > 1:
 			for _, p := range f.parts {
 				add(roster.Read(f.File, p, f.adapterOf(p)))
 			}
 		default:
 			l := roster.Read(f.File, t.Part, cmp.Or(o.Adapter, guessed[f.Path], t.Adapter))
-			l.Given, l.Alone, l.Quiet = o.Servers[f.Path], true, f.Foreign
+			l.Given, l.Alone, l.Quiet = o.Servers[f.Path], true, f.unrecognised
 			add(l)
 		}
 		o.progress("sorting out", i+1, len(files))
@@ -78,15 +78,15 @@ func (o *Options) logsOf(files []File) (logs []*roster.Log, fileOf map[*roster.L
 
 // adaptersOfNeighbours returns, by path, an adapter for each empty or unrecognised file that may be a piece of a recognised log: it
 // lies in the same folder, or has the same name. A server may have written nothing of note between two rotations.
-func (o *Options) adaptersOfNeighbours(files []File) map[string]*decode.Choice {
-	needsOne := func(f File) bool { return f.Foreign && !f.Binary || f.empty }
+func (o *Options) adaptersOfNeighbours(files []file) map[string]*decode.Choice {
+	needsOne := func(f file) bool { return f.unrecognised && !f.binary || f.empty }
 	if !slices.ContainsFunc(files, needsOne) {
 		return nil
 	}
 	nameOf := func(path string) string { return filepath.Base(logname.Timeless(path)) }
 	byLog, byName, byFolder := map[string]*decode.Choice{}, map[string]*decode.Choice{}, map[string]*decode.Choice{}
 	for _, f := range files {
-		if a := f.Trace().Adapter; a != nil && !f.empty {
+		if a := f.trace().Adapter; a != nil && !f.empty {
 			byLog[ingest.PieceOf(f.Path).Log], byName[nameOf(f.Path)], byFolder[filepath.Dir(f.Path)] = a, a, a
 		}
 	}
@@ -102,15 +102,15 @@ func (o *Options) adaptersOfNeighbours(files []File) map[string]*decode.Choice {
 }
 
 // unread returns the trace of a log that is empty or cannot be read. Opening it says why.
-func unread(l *roster.Log, f *File) *Trace {
+func unread(l *roster.Log, f *file) *Trace {
 	if l.Part == nil || len(f.parts) <= 1 {
-		t := f.Trace()
-		t.Empty = l.Empty()
+		t := f.trace()
+		t.empty = l.Empty()
 		return t
 	}
 	err := l.Err
 	if err == nil || errors.As(err, new(decode.Unknown)) {
-		err = decode.AsUnknown(fmt.Errorf("%s: the log of %s is named like those that are checked, but %w", l.Source(), l.Part.Name, ErrForeign))
+		err = decode.AsUnknown(fmt.Errorf("%s: the log of %s is named like those that are checked, but %w", l.Source(), l.Part.Name, errUnrecognised))
 	}
 	return &Trace{Path: l.Source(), Err: err}
 }

@@ -14,6 +14,7 @@ type Options struct {
 	Separate bool
 	OnlyLogs bool
 	Verbatim bool // with Separate, even an export is read as it is
+	Status   bool // the status output of a cluster's tools is kept in a folder, although it is no log
 	Assumed  kafkahistory.Assumptions
 	Note     func(text string) // may be nil
 

@@ -12,26 +12,26 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// Plan is [Paths] for files that were looked at.
-func (o *Options) Plan(files []File) (jobs []*Trace, note string, err error) {
-	byPath := map[string]File{}
+// plan is [Paths] for files that were inspected.
+func (o *Options) plan(files []file) (traces []*Trace, note string, err error) {
+	byPath := map[string]file{}
 	var texts []kafka.Text
 	var paths []string
 	for _, f := range files {
 		_, twice := byPath[f.Path]
 		byPath[f.Path] = f
-		if f.Kind == kafka.Other {
+		if f.kafkaKind == kafka.Other {
 			paths = append(paths, f.Path)
 		} else if !twice {
-			texts = append(texts, kafka.NewText(f.File, f.Kind, o.Servers[f.Path]))
+			texts = append(texts, kafka.NewText(f.File, f.kafkaKind, o.Servers[f.Path]))
 		}
 	}
 	found, paths := o.partitions(paths)
-	// Kafka's data is attached last, when the jobs for the logs exist.
+	// Kafka's data is attached last, when the traces for the logs exist.
 	if len(found)+len(texts) > 0 {
 		defer func() {
 			if err == nil {
-				jobs = o.attachTexts(texts, o.attach(found, jobs))
+				traces = o.attachTexts(texts, o.attach(found, traces))
 			}
 		}()
 	}
@@ -39,12 +39,12 @@ func (o *Options) Plan(files []File) (jobs []*Trace, note string, err error) {
 	if len(paths) == 0 {
 		return before, note, nil
 	}
-	var logs []File
+	var logs []file
 	for _, path := range paths {
 		logs = append(logs, byPath[path])
 	}
-	jobs, note, err = o.planFiles(logs)
-	return append(before, jobs...), note, err
+	traces, note, err = o.planFiles(logs)
+	return append(before, traces...), note, err
 }
 
 // isAddress reports whether a path is an address, such as kafka://broker:9092/topic, and
@@ -58,11 +58,11 @@ func isStream(path string) bool {
 }
 
 // planFiles is [Paths] for ordinary log files.
-func (o *Options) planFiles(files []File) (jobs []*Trace, note string, err error) {
-	apart := o.Separate || slices.ContainsFunc(files, func(f File) bool { return isAddress(f.Path) })
+func (o *Options) planFiles(files []file) (traces []*Trace, note string, err error) {
+	apart := o.Separate || slices.ContainsFunc(files, func(f file) bool { return isAddress(f.Path) })
 	for i, f := range files {
 		if len(f.parts) > 1 && o.Servers[f.Path] != "" { // the user says that it is one log
-			files[i] = File{File: f.File}
+			files[i] = file{File: f.File}
 		}
 		o.noteOthers(files[i])
 		if !apart && len(files) > 1 && isStream(f.Path) {
@@ -75,35 +75,35 @@ func (o *Options) planFiles(files []File) (jobs []*Trace, note string, err error
 	alone := *o
 	alone.Servers = nil
 	for _, f := range files {
-		own, why, _ := alone.planTogether([]File{f}) // it fails only for named servers
-		jobs, note = append(jobs, own...), cmp.Or(note, why)
+		own, why, _ := alone.planTogether([]file{f}) // it fails only for named servers
+		traces, note = append(traces, own...), cmp.Or(note, why)
 	}
-	return jobs, note, nil
+	return traces, note, nil
 }
 
 // planTogether finds the clusters among the logs of some files.
-func (o *Options) planTogether(files []File) (jobs []*Trace, note string, err error) {
+func (o *Options) planTogether(files []file) (traces []*Trace, note string, err error) {
 	if len(files) == 1 && len(files[0].parts) <= 1 && len(o.Servers) == 0 {
-		return []*Trace{files[0].Trace()}, "", nil
+		return []*Trace{files[0].trace()}, "", nil
 	}
 	shareAdapters(files)
-	jobs, note = o.group(files)
+	traces, note = o.group(files)
 	if note != "" && len(o.Servers) > 0 {
 		return nil, "", fmt.Errorf("the files do not belong to one cluster: %s", note)
 	}
-	return jobs, note, nil
+	return traces, note, nil
 }
 
-// Paths looks at files, and at those that only [Options.Servers] names, and groups them into traces.
-func Paths(paths []string, o *Options) (jobs []*Trace, note string, err error) {
+// Paths inspects files, and at those that only [Options.Servers] names, and groups them into traces.
+func Paths(paths []string, o *Options) (traces []*Trace, note string, err error) {
 	for _, path := range slices.Sorted(maps.Keys(o.Servers)) {
 		if !slices.Contains(paths, path) {
 			paths = append(paths, path)
 		}
 	}
-	var files []File
+	var files []file
 	for _, path := range paths {
-		files = append(files, o.Look(ingest.File{Path: path}))
+		files = append(files, o.inspect(ingest.File{Path: path}))
 	}
-	return o.Plan(files)
+	return o.plan(files)
 }

@@ -3,7 +3,6 @@ package find
 import (
 	"cmp"
 	"path/filepath"
-	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/held"
@@ -29,96 +28,75 @@ type Trace struct {
 	Doubt string // why it must not pass; see [roster.Cluster]
 
 	// What the search has learned of Path.
-	File    ingest.File
-	Adapter *decode.Choice // nil if that is left to the first lines
-	Foreign bool           // no adapter recognises any line
-	Empty   bool
-	Undated bool // none of its first lines has a time
+	File         ingest.File
+	Adapter      *decode.Choice // nil if that is left to the first lines
+	unrecognised bool           // no adapter recognises any line
+	empty        bool
+	undated      bool // none of its first lines has a time
 }
 
-func (j *Trace) Title() string {
+// HasLogs reports whether the trace has lines to replay, and not only Data, Held or History.
+func (t *Trace) HasLogs() bool { return t.Path != "" || t.Servers != nil }
+
+// Title names the files of the trace.
+func (t *Trace) Title() string {
 	var names []string
-	for _, d := range j.Disks {
-		if j.Data != nil {
+	for _, d := range t.Disks {
+		if t.Data != nil {
 			names = append(names, filepath.Dir(d.Path)) // with the partitions beside it
 			continue
 		}
 		names = append(names, cmp.Or(d.Address, d.Path))
 	}
-	if j.OnlyHistory() {
-		return j.History.File.Path
+	switch {
+	case t.HasLogs():
+	case t.Held != nil:
+		names = t.Held.Paths()
+	case t.History != nil:
+		return t.History.File.Path
+	case t.Data != nil:
+		names = t.Data.Paths()
 	}
-	if j.OnlyHeld() {
-		names = j.Held.Paths()
+	if names == nil && t.Servers == nil {
+		return t.Path
 	}
-	if names == nil && j.Servers == nil && j.Path == "" {
-		names = j.Data.Paths()
-	}
-	if names == nil && j.Servers == nil {
-		return j.Path
-	}
-	return roster.Title(j.Servers, names...)
+	return roster.Title(t.Servers, names...)
 }
 
-// Input returns the file at Path.
-func (j *Trace) Input() ingest.File {
-	if j.File.Path == j.Path {
-		return j.File
+// Inputs returns the files with the trace's lines, each once.
+func (t *Trace) Inputs() (files []ingest.File) {
+	switch t.Path {
+	case "":
+	case t.File.Path:
+		files = append(files, t.File)
+	default:
+		files = append(files, ingest.File{Path: t.Path})
 	}
-	return ingest.File{Path: j.Path}
+	return append(files, roster.Files(t.Servers)...)
 }
 
-// Inputs returns the files with the job's lines, each once.
-func (j *Trace) Inputs() (files []ingest.File) {
-	if j.Path != "" {
-		files = append(files, j.Input())
+// AdapterName names the adapter that has recognised the trace's logs; it is empty if none has.
+func (t *Trace) AdapterName() string {
+	a := t.Adapter
+	if t.Servers != nil {
+		a = t.Servers[0].Adapter()
 	}
-	return append(files, roster.Files(j.Servers)...)
-}
-
-// OnlyData reports whether the job has Kafka data but no logs.
-func (j *Trace) OnlyData() bool {
-	return j.Data != nil && j.Path == "" && j.Servers == nil && j.Disks == nil
-}
-
-// OnlyHeld reports whether the job has data folders, backups or status output, but no logs.
-func (j *Trace) OnlyHeld() bool { return j.Held != nil && j.Path == "" && j.Servers == nil }
-
-// OnlyHistory reports whether the job has the history of some clients, and nothing of their servers.
-func (j *Trace) OnlyHistory() bool {
-	return j.History != nil && j.Path == "" && j.Servers == nil && j.Held == nil
-}
-
-// AdapterName names the adapter that has recognised the job's logs; it is empty if none has.
-func (j *Trace) AdapterName() string {
-	a := j.Adapter
-	if j.Servers != nil {
-		a = j.Servers[0].Adapter()
-	}
-	if a == nil || j.Err != nil {
+	if a == nil || t.Err != nil {
 		return ""
 	}
 	return a.Name
 }
 
-// Recognised reports whether an adapter reads the file, or some log in it.
-func (f File) Recognised() bool {
-	return f.Kind != kafka.Other || f.History || f.adapter != nil || slices.ContainsFunc(f.parts, func(p *ingest.Part) bool { return f.adapterOf(p) != nil })
-}
-
-// Blank reports whether the file begins without any text, as an empty one does.
-func (f File) Blank() bool { return f.adapter != nil && decode.ByDefault(f.adapter) }
-
-// LogPaths returns the files of a job that an adapter reads.
-func (j *Trace) LogPaths() (paths []string) {
-	for _, in := range roster.Files(j.Servers) {
+// LogPaths returns the files of a trace that an adapter reads.
+func (t *Trace) LogPaths() (paths []string) {
+	for _, in := range roster.Files(t.Servers) {
 		paths = append(paths, in.Path)
 	}
-	for _, d := range j.Disks {
+	for _, d := range t.Disks {
 		paths = append(paths, d.Path)
 	}
-	if j.Path != "" && !j.Foreign && !j.Empty {
-		paths = append(paths, j.Path)
+	if t.Path != "" && !t.unrecognised && !t.empty {
+		paths = append(paths, t.Path)
 	}
 	return paths
 }

@@ -159,7 +159,7 @@ func (c *liveCheck) recognise(g *liveLog) error {
 	if c.several && !g.several && (g.survey == nil || headGrew) {
 		g.startSurvey(cmp.Or(c.Adapter, g.adapter))
 	}
-	mayBeCopy := g.survey != nil && decode.Ordinary(g.adapter) // what grep has found in the others must raise no alarm of its own
+	mayBeCopy := g.survey != nil && decode.TraitsOf(g.adapter).Ordinary // what grep has found in the others must raise no alarm of its own
 	if !c.mayJoin(g) && !g.planned && !mayBeCopy {
 		return c.checkAlone(g)
 	}

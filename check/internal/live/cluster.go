@@ -22,10 +22,8 @@ type liveCluster struct {
 
 // addServer adds a server whose lines are yet to be decoded. head is the first of them.
 func (c *liveCluster) addServer(s *roster.Server, adapter *decode.Choice, groups *spec.Groups, head [][]byte) *queue {
-	decoder := decode.New(adapter, adapter.New(groups))
-	decoder.BelongTo(s.Name, s.Assumed, head)
 	q := &queue{}
-	q.server = c.AddServer(s, decoder, q)
+	q.server = c.AddServer(s, decode.New(adapter, groups, s.Name, s.Assumed, head), q)
 	c.queues = append(c.queues, q)
 	return q
 }

@@ -16,9 +16,8 @@ import (
 // folders finds the files that appear in followed folders.
 type folders struct {
 	sources []Folder
-	skips   func(path string) bool // see [Finished]
-	known   map[string]bool        // every path that was looked at
-	files   []knownFile            // the followed files, whatever they are called by now
+	known   map[string]bool // every path that was looked at
+	files   []knownFile     // the followed files, whatever they are called by now
 	looked  time.Duration
 }
 
@@ -39,7 +38,7 @@ type Folder struct {
 
 // newFolders watches those of some paths that are folders. files are the ones that are known already.
 func newFolders(sources []Folder, files []string) *folders {
-	fs := &folders{known: map[string]bool{}, skips: func(string) bool { return false }}
+	fs := &folders{known: map[string]bool{}}
 	for _, s := range sources {
 		if info, err := os.Stat(s.Path); err == nil && info.IsDir() {
 			fs.sources = append(fs.sources, s)
@@ -102,7 +101,7 @@ func (fs *folders) appeared(now time.Duration) (inputs []*Input) {
 			if err != nil || len(head) == 0 || fs.known[renamedFrom(path)] {
 				continue
 			}
-			if fs.add(path) && !pipe.Compressed(head) && pipe.HasLines(head) && !fs.skips(path) {
+			if fs.add(path) && !pipe.Compressed(head) && pipe.HasLines(head) && find.MayBeLog(path) {
 				inputs = append(inputs, &Input{Name: path, Path: path, Live: true, Folder: s.Path})
 			}
 		}

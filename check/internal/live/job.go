@@ -34,9 +34,6 @@ type Input struct {
 
 // Finished is what a live check asks of the code for finished files.
 type Finished struct {
-	// Skips reports whether a file that appears in a folder is no log.
-	Skips func(path string) bool
-
 	// Acquit asks for a second opinion on a file that violates the user's specification.
 	Acquit func(path string, r *report.Report)
 
@@ -51,7 +48,6 @@ func New(inputs []*Input, in []Folder, known []string, finished Finished) *Job {
 	if inputs == nil && watched.sources == nil {
 		return nil
 	}
-	watched.skips = finished.Skips
 	return &Job{inputs: joinPieces(inputs), folders: watched, finished: finished}
 }
 

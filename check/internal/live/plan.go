@@ -227,7 +227,7 @@ func (c *liveCheck) beginCluster(set []liveServer) error {
 			return err
 		}
 	}
-	trace := drive.Over(cluster.Merge, roster.Title(servers), groups, adapter)
+	trace := drive.Merged(cluster.Merge, roster.Title(servers), groups, adapter)
 	t := c.begin(trace, adapter, nil, nil)
 	t.merged = cluster
 	for _, g := range logs {

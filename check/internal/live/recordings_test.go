@@ -124,7 +124,7 @@ func load(t *testing.T, path string) *recording {
 
 // read takes the lines and the verdict from the finished files.
 func (r *recording) read(t *testing.T, j *find.Trace) {
-	trace, err := drive.OpenMerged(j.Servers, r.name, nil)
+	trace, err := drive.Open(j, nil, nil, nil)
 	require.NoError(t, err)
 	defer trace.Close()
 	logOf := func(path string) string { return strings.TrimSuffix(filepath.Base(path), ".gz") }
@@ -166,7 +166,7 @@ var unfitForName = regexp.MustCompile(`[^\w.:-]`)
 
 // splitByServer gives each line of a trace to the log of its server. A line without one goes with the line before it.
 func splitByServer(path string) (lines []recordedLine) {
-	trace, err := drive.Open(path, nil, nil)
+	trace, err := drive.Open(&find.Trace{Path: path}, nil, nil, nil)
 	if err != nil {
 		return nil
 	}

@@ -174,7 +174,7 @@ func (c *liveCheck) restoreCluster(id string, s *drive.State) {
 		cluster.addLog(cluster.queues[saved.Logs[i].Server], g, 0)
 	}
 	cluster.Restore(saved)
-	t := c.begin(drive.Over(cluster.Merge, s.Report.Trace, s.Report.Groups, adapter), adapter, s, logs)
+	t := c.begin(drive.Merged(cluster.Merge, s.Report.Trace, s.Report.Groups, adapter), adapter, s, logs)
 	t.merged = cluster
 	for _, g := range logs {
 		g.cluster = t

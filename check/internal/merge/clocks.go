@@ -86,7 +86,7 @@ func (c *Merge) clockFlaws() (flaws []spec.Breach) {
 		default:
 			continue
 		}
-		if m.uncorrected() && decode.MergedByTime(m.server.Adapter()) {
+		if m.uncorrected() && decode.TraitsOf(m.server.Adapter()).MergedByTime {
 			flaw.Rule = adapters.LogsCompared
 		}
 		flaws = append(flaws, flaw)

@@ -29,7 +29,7 @@ type member struct {
 	ahead int64        // nanoseconds that are subtracted from its times
 	clock roster.Clock // as it is known by now; for a live log that may be too late to correct it
 
-	ordinary bool // see [decode.Ordinary]
+	ordinary bool // see [decode.Traits]
 	span     span // of an ordinary log
 	hadEpoch bool // of KRaft: a step has shown one above 0
 
@@ -95,7 +95,7 @@ func (m *member) read() bool {
 		}
 	}
 	m.count++
-	s.line = order.Line{Skipped: s.rec.Skipped, Afresh: decode.StartsAfresh(&s.action)}
+	s.line = order.Line{Skipped: s.rec.Skipped, Afresh: s.action.StartsAfresh()}
 	if s.out.Verdict == adapters.Checked && s.action.Server != spec.Nil {
 		s.action.Ref = s.rec.Ref
 		s.line.Action = &s.action
@@ -188,12 +188,11 @@ func (m *member) open(a *decode.Choice, groups *spec.Groups) error {
 	if err != nil {
 		return err
 	}
-	l := decode.New(a, a.New(groups))
 	amongOthers := ""
 	if len(m.merge.members) > 1 {
 		amongOthers = m.server.Name
 	}
-	l.BelongTo(amongOthers, m.server.Assumed, src.Head(decode.SniffLines))
+	l := decode.New(a, groups, amongOthers, m.server.Assumed, src.Head(decode.SniffLines))
 	m.Stream, m.next = &decode.Stream{Source: src, Decoder: l}, first
 	m.parse = a.Ahead
 	m.readAhead()

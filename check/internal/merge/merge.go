@@ -73,7 +73,7 @@ func Open(servers []*roster.Server, given *decode.Choice, groups *spec.Groups) (
 // add adds a server, whose files come next.
 func (c *Merge) add(s *roster.Server) *member {
 	m := &member{server: s, merge: c, number: len(c.files), stamps: &ingest.Stamps{}, ahead: s.Clock.Ahead, clock: s.Clock}
-	m.ordinary = decode.Ordinary(s.Adapter())
+	m.ordinary = decode.TraitsOf(s.Adapter()).Ordinary
 	c.members = append(c.members, m)
 	c.byServer[s.Name] = m
 	for _, successor := range s.Successors() {

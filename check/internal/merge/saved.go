@@ -28,7 +28,7 @@ type SavedServer struct {
 	Server, Name string
 	decoder      adapters.Decoder
 	last         []byte
-	dated        *decode.Dated
+	dated        *decode.Times
 	self         spec.ID
 	group        uint32
 	ahead        int64
@@ -37,9 +37,7 @@ type SavedServer struct {
 
 // Lines returns the decoder that goes on from there.
 func (s *SavedServer) Lines(adapter *decode.Choice) decode.Decoder {
-	l := decode.New(adapter, s.decoder)
-	l.Last, l.Dated = s.last, s.dated
-	return l
+	return decode.Resume(adapter, s.decoder, s.last, s.dated)
 }
 
 // SavedLog is how far one followed file has been read.
@@ -84,5 +82,7 @@ func (c Live) Restore(saved *Saved) {
 
 // SaveServer returns the state of the decoder of one server.
 func SaveServer(server string, l *decode.Decoder) SavedServer {
-	return SavedServer{Server: server, decoder: l.Inner, last: l.Last, dated: l.Dated}
+	s := SavedServer{Server: server}
+	s.decoder, s.last, s.dated = l.Save()
+	return s
 }

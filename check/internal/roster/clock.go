@@ -57,7 +57,7 @@ func measureClocks(servers []*Server) {
 	if len(servers) < 2 {
 		return
 	}
-	if measure(servers) || !decode.Ordinary(servers[0].Adapter()) {
+	if measure(servers) || !decode.TraitsOf(servers[0].Adapter()).Ordinary {
 		return
 	}
 	more := false
@@ -198,9 +198,9 @@ func linksOf(servers []*Server, lists []map[eventKey][]event) (links []link) {
 				differences: shared,
 				repeats:     s.sum.events.repeats || other.sum.events.repeats,
 				disjoint:    areZonesApart(s, other),
-				strict:      decode.MergedByTime(s.Adapter()),
+				strict:      decode.TraitsOf(s.Adapter()).MergedByTime,
 			}.estimate()
-			if !decode.Ordinary(s.Adapter()) && (e.ahead != 0 || e.disputed) { // the messages of a trace show more
+			if !decode.TraitsOf(s.Adapter()).Ordinary && (e.ahead != 0 || e.disputed) { // the messages of a trace show more
 				continue
 			}
 			links = append(links, link{i, k, e, shared})

@@ -167,7 +167,7 @@ func conflict(together []*Server, sure bool) string {
 	}
 	if a, b, name := sameID(together); a != nil {
 		why := fmt.Sprintf("%s and %s are both from server %s", a.path(), b.path(), name)
-		if a.sum.steps > 0 && b.sum.steps > 0 && simultaneous(a, b) && decode.Ordinary(a.Adapter()) {
+		if a.sum.steps > 0 && b.sum.steps > 0 && simultaneous(a, b) && decode.TraitsOf(a.Adapter()).Ordinary {
 			why += ", at the same time; unless one process wrote both, two servers run under one id, as after a disk was cloned"
 		}
 		return why
@@ -182,7 +182,7 @@ func conflict(together []*Server, sure bool) string {
 // they cannot be joined, since lines of the same millisecond have lost their order.
 func splitByLevel(servers []*Server) string {
 	for _, alike := range splitBy(servers, func(s *Server) string { return logname.WithoutLevel(s.path()) }) {
-		if len(alike) > 1 && alike[0].isFile() && alike[0].path() != alike[1].path() && decode.Ordinary(alike[0].Adapter()) {
+		if len(alike) > 1 && alike[0].isFile() && alike[0].path() != alike[1].path() && decode.TraitsOf(alike[0].Adapter()).Ordinary {
 			return fmt.Sprintf("%s and %s seem to be one log that was split by level; check a log that has all levels", alike[0].path(), alike[1].path())
 		}
 	}
@@ -229,7 +229,7 @@ func doubt(clusters []Cluster, reason string) {
 	}
 	d := newDirectory(servers)
 	for i, s := range servers {
-		if s.sum.Mixed() && decode.Ordinary(s.Adapter()) {
+		if s.sum.Mixed() && decode.TraitsOf(s.Adapter()).Ordinary {
 			for _, name := range s.sum.writers {
 				d.owners[name] = append(d.owners[name], i)
 			}
@@ -264,7 +264,7 @@ func doubt(clusters []Cluster, reason string) {
 // split by something that does not tell the servers apart, such as the relay that passed each line on. Or two servers have
 // started on each other's disks.
 func scattered(mixed *Server, servers []*Server, d *directory) string {
-	if !decode.Ordinary(mixed.Adapter()) {
+	if !decode.TraitsOf(mixed.Adapter()).Ordinary {
 		return ""
 	}
 	for _, name := range mixed.sum.writers {
@@ -288,5 +288,5 @@ func isOtherRun(a, b []*Server) bool {
 	if len(a) < 2 || len(b) < 2 {
 		return false
 	}
-	return !decode.Ordinary(a[0].Adapter()) || len(periods(slices.Concat(a, b))) > 1
+	return !decode.TraitsOf(a[0].Adapter()).Ordinary || len(periods(slices.Concat(a, b))) > 1
 }

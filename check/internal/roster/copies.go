@@ -84,7 +84,7 @@ func sharedLines(servers []*Server) []*Server {
 // isMisnamed reports whether a copy is named like the log of another server. Then somebody has meant to fetch that one.
 func isMisnamed(duplicate, original *Server) bool {
 	a, b := duplicate.path(), original.path()
-	isLog := decode.Ordinary(original.Adapter()) && !original.sum.Mixed() && duplicate.isFile() && original.isFile()
+	isLog := decode.TraitsOf(original.Adapter()).Ordinary && !original.sum.Mixed() && duplicate.isFile() && original.isFile()
 	return isLog && logname.Base(a) != logname.Base(b) && logname.ArePeers(a, b)
 }
 
@@ -115,7 +115,7 @@ func mayRepeat(s, other *Server) bool {
 		}
 	}
 	// An excerpt of several logs may seem to be from one server. But two runs of a test may well write the same trace.
-	return decode.Ordinary(s.Adapter()) || mayBeOne(s, other)
+	return decode.TraitsOf(s.Adapter()).Ordinary || mayBeOne(s, other)
 }
 
 // probeAll returns for each server the others that have one of its probes, or whose probes it has.
@@ -174,7 +174,7 @@ func anyAmbiguous(servers []*Server) bool {
 	}
 	a, _, _ := sharing(recognised, (*Server).ownNames)
 	return a != nil || slices.ContainsFunc(recognised, func(s *Server) bool {
-		return !s.sum.namesItself() || s.sum.Mixed() && decode.Ordinary(s.Adapter())
+		return !s.sum.namesItself() || s.sum.Mixed() && decode.TraitsOf(s.Adapter()).Ordinary
 	})
 }
 
@@ -363,7 +363,7 @@ func (c *comparison) fromSeveral() bool {
 // overlapping returns the server whose logs have what those of s show of the same time, or nil. A server's two outputs
 // may differ in their levels. So if the lines name the server, half of them are enough.
 func (c *comparison) overlapping(s *Server) (only *Server) {
-	if !decode.Ordinary(s.Adapter()) || s.sum.first.Time == 0 {
+	if !decode.TraitsOf(s.Adapter()).Ordinary || s.sum.first.Time == 0 {
 		return nil
 	}
 	for _, part := range c.in {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 
-	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
@@ -81,7 +80,7 @@ func (e *events) add(what eventKey, at ingest.Stamp, r role, mayBeLate bool) {
 
 // see takes a line. g is nil if the trace has no group yet.
 func (e *events) see(line []byte, a *spec.Action, g *spec.Group, isStep bool, at ingest.Stamp) {
-	e.afresh = e.afresh || len(e.first) == 0 && decode.StartsAfresh(a)
+	e.afresh = e.afresh || len(e.first) == 0 && a.StartsAfresh()
 	e.restarts = e.restarts || isStep && !e.stepped && a.Kind == spec.Restart
 	e.stepped = e.stepped || isStep
 	if g != nil && a.Server != spec.Nil && g.Index < maxGroups {

@@ -91,7 +91,7 @@ func (l *Log) Source() string {
 
 // Open opens a finished log. number goes into the refs of its lines.
 func (l *Log) Open(number int) (*ingest.Source, error) {
-	return decode.OpenPart(l.file, l.Part, number)
+	return l.file.OpenLog(l.Part, number)
 }
 
 // showsEnough reports whether the lines so far show who wrote the log, and another server.

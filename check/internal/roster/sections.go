@@ -27,7 +27,7 @@ type joinedFile struct {
 // back looks the same. So each section must be the log of a server of its own, which its lines or its heading name, or else
 // a copy of some lines of another. All must be one cluster. Otherwise it returns none. src is the unread file.
 func Sections(in ingest.File, adapter *decode.Choice, src *ingest.Source) (sections, copies []*ingest.Part) {
-	if !decode.Ordinary(adapter) {
+	if !decode.TraitsOf(adapter).Ordinary {
 		return nil, nil
 	}
 	f := joinedFile{in, adapter}
@@ -35,7 +35,7 @@ func Sections(in ingest.File, adapter *decode.Choice, src *ingest.Source) (secti
 	if found == nil {
 		return nil, nil
 	}
-	if sections, copies = cutAt(f, found.starts(true)); sections != nil || decode.MergedByTime(adapter) {
+	if sections, copies = cutAt(f, found.starts(true)); sections != nil || decode.TraitsOf(adapter).MergedByTime {
 		return sections, copies
 	}
 	return cutAt(f, found.starts(false)) // where one server's lines end, another may have replaced it in the same log
@@ -84,7 +84,7 @@ func cutAt(f joinedFile, starts []boundary) (parts, copies []*ingest.Part) {
 // boundariesOf searches a file for boundaries, if a sample of its lines has one. Otherwise it returns nil.
 func boundariesOf(f joinedFile, src *ingest.Source) *boundarySearch {
 	head := src.Head(decode.SniffLines)
-	sample := newBoundarySearch(f.adapter, head, decode.MergedByTime(f.adapter))
+	sample := newBoundarySearch(f.adapter, head, decode.TraitsOf(f.adapter).MergedByTime)
 	for i, line := range src.Sample() {
 		sample.see(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))})
 	}
@@ -107,7 +107,7 @@ func sectionLogs(f joinedFile, starts []boundary) (logs []*Log) {
 	if starts == nil {
 		return nil
 	}
-	src, err := decode.OpenPart(f.in, nil, 0)
+	src, err := f.in.OpenLog(nil, 0)
 	if err != nil {
 		return nil
 	}

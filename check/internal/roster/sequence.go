@@ -35,7 +35,7 @@ func simultaneous(a, b *Server) bool { return overlap(a, b) && overlap(b, a) }
 // continues reports whether b may be the next piece of the log of a. It is not if its server begins anew: that may be the
 // next run of a test, and only a third log can tell; see [joinLives].
 func continues(a, b *Server) bool {
-	if overlap(a, b) || isNamedOlder(b, a) || !decode.Ordinary(a.Adapter()) {
+	if overlap(a, b) || isNamedOlder(b, a) || !decode.TraitsOf(a.Adapter()).Ordinary {
 		return false
 	}
 	a.readAll()

@@ -51,11 +51,8 @@ const unnamed = "\x00"
 // newSurvey begins the survey of a log. head has the first lines.
 func newSurvey(adapter *decode.Choice, head [][]byte) survey {
 	s := survey{known: make(map[string]bool), groups: &spec.Groups{}}
-	s.decoder = decode.New(adapter, adapter.New(s.groups))
+	s.decoder = decode.New(adapter, s.groups, "", unnamed, head)
 	_, s.isMember = s.decoder.Inner.(adapters.Member)
-	if d, ok := s.decoder.Inner.(adapters.Introduced); ok {
-		d.Introduce(unnamed, head)
-	}
 	return s
 }
 

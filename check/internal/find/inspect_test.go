@@ -19,8 +19,8 @@ func follows(server string, second int) string {
 	return fmt.Sprintf(line, second, server)
 }
 
-// TestLook: how many logs one look finds in a file.
-func TestLook(t *testing.T) {
+// TestInspect: how many logs are found in a file.
+func TestInspect(t *testing.T) {
 	ofA, ofB := follows("a1", 1)+follows("a1", 30), follows("b2", 1)+follows("b2", 30)
 	for name, c := range map[string]struct {
 		text  string
@@ -34,8 +34,8 @@ func TestLook(t *testing.T) {
 	} {
 		path := filepath.Join(t.TempDir(), "log")
 		require.NoError(t, os.WriteFile(path, []byte(c.text), 0o644))
-		f := new(Options).Look(ingest.File{Path: path})
-		assert.True(t, f.Recognised(), name)
+		f := new(Options).inspect(ingest.File{Path: path})
+		assert.True(t, f.kind().Recognised(), name)
 		assert.Len(t, f.parts, c.parts, name)
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec/quality"
 )
 
-// Dated detects lines that are out of order because somebody sorted, joined or trimmed the log. The time stamps of
+// Times detects lines that are out of order because somebody sorted, joined or trimmed the log. The time stamps of
 // each server must never go back.
-type Dated struct {
+type Times struct {
 	always bool // the log writes a time on every line
 	stamps ingest.Stamps
 	newest map[writer]int64 // the latest time of its lines
@@ -19,7 +19,7 @@ type Dated struct {
 	at     int64
 	all    int64 // the latest time of all lines
 	joined bool  // time went back between servers, so their logs were probably concatenated
-	ties   ties
+	ties   sameSecond
 
 	byTime            bool     // only their times put the lines of several servers in order
 	back              spec.Ref // the first line whose time goes back so far that a fault may be hidden; 0 if there is none
@@ -27,7 +27,7 @@ type Dated struct {
 	again             bool     // time has returned to the first half of the log, or before it
 	resumed           int64    // the time of the first step after the latest [longPause]
 	againSinceResumed bool     // the file may have three logs, of which the first has an early clock
-	blocks            bool     // see [Dated.InBlocks]
+	blocks            bool     // see [Decoder.Concatenated]
 
 	// The logs of servers in rising time zones may be joined without time going back.
 	handover spec.Ref // the first line of a server that begins well after all lines before it; 0 if there is none
@@ -42,7 +42,7 @@ type writer struct {
 }
 
 // see marks an action whose line has no time, or an earlier one than a line before it.
-func (d *Dated) see(rec *ingest.Record, a *spec.Action) {
+func (d *Times) see(rec *ingest.Record, a *spec.Action) {
 	sameGroup := a.Group == d.last.group
 	if w := (writer{a.Group, a.Server}); w != d.last {
 		if d.newest == nil {
@@ -74,7 +74,7 @@ func (d *Dated) see(rec *ingest.Record, a *spec.Action) {
 
 // seeStart notices that the process of one server starts well before a step that its log has shown already. The time of
 // a wrapper does not count, since it may be in another zone.
-func (d *Dated) seeStart(rec *ingest.Record) {
+func (d *Times) seeStart(rec *ingest.Record) {
 	var stamps ingest.Stamps
 	stamp, ok := stamps.Logged(rec)
 	sameForm := stamp.HasYear() == ingest.Stamp{Time: d.all}.HasYear()
@@ -84,7 +84,7 @@ func (d *Dated) seeStart(rec *ingest.Record) {
 }
 
 // goBack notes a line whose time is well before an earlier one of its server.
-func (d *Dated) goBack(rec *ingest.Record, stamp ingest.Stamp) {
+func (d *Times) goBack(rec *ingest.Record, stamp ingest.Stamp) {
 	d.back = cmp.Or(d.back, rec.Ref)
 	d.again = d.again || d.first != 0 && stamp.Time-d.first < d.all-stamp.Time
 	d.againSinceResumed = d.againSinceResumed || d.resumed > d.first && d.all-stamp.Time > max(stamp.Time-d.resumed, sameMoment)
@@ -93,12 +93,8 @@ func (d *Dated) goBack(rec *ingest.Record, stamp ingest.Stamp) {
 // longPause is a time without steps after which the log of another server may begin, if its clock is in another zone.
 const longPause = int64(10 * time.Minute)
 
-// InBlocks reports whether the first step of some server is far from the steps before it, as if its log began there. d may
-// be nil.
-func (d *Dated) InBlocks() bool { return d != nil && d.blocks }
-
 // flaws keeps a log from passing if its time went back. d may be nil.
-func (d *Dated) flaws() []spec.Breach {
+func (d *Times) flaws() []spec.Breach {
 	if d != nil && d.back == 0 && d.handover != 0 && !d.mixed {
 		message := "from this line on, the lines are of another server: logs were joined, and their clocks may be in different time zones. Check the files themselves"
 		return []spec.Breach{{Rule: quality.OldestLineFirst, Ref: d.handover, Message: message}}
@@ -115,6 +111,3 @@ const SetBack = int64(time.Second)
 
 // sameMoment is the time within which the servers that are up hear of a term.
 const sameMoment = int64(10 * time.Second)
-
-// Concatenated reports whether the lines so far seem to be those of several logs, one after the other. d may be nil.
-func (d *Dated) Concatenated() bool { return d != nil && d.joined }

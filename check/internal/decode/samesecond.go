@@ -9,9 +9,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// ties watches lines with the same time, in a log that shows only whole seconds. A whole election fits into one
+// sameSecond watches lines with the same time, in a log that shows only whole seconds. A whole election fits into one
 // second. Sorting such a log shuffles those lines, although no time stamp goes back.
-type ties struct {
+type sameSecond struct {
 	second   int64
 	terms    map[writer]uint64 // the highest term of each server in that second
 	last     []byte
@@ -26,7 +26,7 @@ const alphabetical = 8
 var fraction = lazy.MustCompile(`\d\d:\d\d:\d\d[.,]\d`)
 
 // shuffled reports whether the lines seem to be sorted by their text, or a term goes back within a second.
-func (t *ties) shuffled(line []byte, stamp ingest.Stamp, a *spec.Action) bool {
+func (t *sameSecond) shuffled(line []byte, stamp ingest.Stamp, a *spec.Action) bool {
 	if stamp.Grain < int64(time.Second) || fraction().Match(line) {
 		return false
 	}
@@ -43,7 +43,7 @@ func (t *ties) shuffled(line []byte, stamp ingest.Stamp, a *spec.Action) bool {
 	return t.termFalls(a) || t.rising >= alphabetical && !t.unsorted
 }
 
-func (t *ties) termFalls(a *spec.Action) bool {
+func (t *sameSecond) termFalls(a *spec.Action) bool {
 	if (a.Before.Has|a.After.Has)&spec.HasTerm == 0 {
 		return false
 	}

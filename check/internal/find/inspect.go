@@ -18,55 +18,56 @@ import (
 	"github.com/tracecheck/tracecheck/internal/jepsen"
 )
 
-// File is an input, and what one look at it has shown.
-type File struct {
+// file is an input, and what its inspection has shown.
+type file struct {
 	ingest.File
 	err error // why it cannot be taken apart
 
-	Archive  bool
-	empty    bool
-	IsReport bool // tracecheck has written it
-	undated  bool // none of its first lines has a time
-	Binary   bool // its first lines are no text
-	document bool // a JSON array, a table or the like
-	Kind     kafka.Kind
-	History  bool           // of the clients of a register, a key-value store or a set
-	adapter  *decode.Choice // reads it as one log; nil if none does
-	Foreign  bool           // it was read to its end, and no adapter recognises a line
+	archive      bool
+	blank        bool // it begins without any text, and no adapter is given
+	empty        bool
+	isReport     bool // tracecheck has written it
+	undated      bool // none of its first lines has a time
+	binary       bool // its first lines are no text
+	document     bool // a JSON array, a table or the like
+	kafkaKind    kafka.Kind
+	history      bool           // of the clients of a register, a key-value store or a set
+	adapter      *decode.Choice // reads it as one log; nil if none does
+	unrecognised bool           // it was read to its end, and no adapter recognises a line
 
 	parts    []*ingest.Part                  // the logs in it that may be those of servers; none if it is read as it is
 	adapters map[*ingest.Part]*decode.Choice // of the parts; nil for one that no adapter recognises
 	others   int                             // how many logs in it are skipped
 }
 
-// Look opens a file to learn what it is. It reads beyond the first lines only if the file may hold several logs, or if
+// inspect opens a file to learn what it is. It reads beyond the first lines only if the file may hold several logs, or if
 // no adapter recognises them.
-func (o *Options) Look(in ingest.File) File {
+func (o *Options) inspect(in ingest.File) file {
 	in = in.JudgedBy(decode.Judge{Given: o.Adapter})
-	f := File{File: in}
+	f := file{File: in}
 	if _, regular := in.Size(); !regular || isAddress(in.Path) || isKafkaData(in.Path) {
 		return f
 	}
 	src, err := in.Open(0)
 	if err != nil {
-		return f // its job reports the error
+		return f // its trace reports the error
 	}
 	defer src.Close()
-	if f.Archive = src.IsArchive(); f.Archive {
+	if f.archive = src.IsArchive(); f.archive {
 		return f
 	}
 	if o.Adapter == nil && !o.OnlyLogs {
-		f.Kind = kafka.KindOf(src.Head(decode.SniffLines))
-		f.History = f.Kind == kafka.Other && jepsen.Begins(src.Head(decode.SniffLines))
+		f.kafkaKind = kafka.KindOf(src.Head(decode.SniffLines))
+		f.history = f.kafkaKind == kafka.Other && jepsen.Begins(src.Head(decode.SniffLines))
 	}
-	if f.Kind != kafka.Other || f.History {
+	if f.kafkaKind != kafka.Other || f.history {
 		return f
 	}
 	f.document = src.Document()
 	head := src.Head(headLines)
-	f.empty, f.Binary, f.undated, f.IsReport = len(head) == 0, decode.Binary(head), !anyDated(head), isReport(head)
-	if line := crowdedLine(head); line > 0 && o.Adapter == nil && o.Fields.Line == "" && !f.IsReport {
-		if a := new(decode.Detector).See(head); a != nil && decode.Ordinary(a) && !inBatches(head) {
+	f.empty, f.binary, f.undated, f.isReport = len(head) == 0, decode.Binary(head), !anyDated(head), isReport(head)
+	if line := crowdedLine(head); line > 0 && o.Adapter == nil && o.Fields.Line == "" && !f.isReport {
+		if a := new(decode.Detector).See(head); a != nil && decode.TraitsOf(a).Ordinary && !inBatches(head) {
 			f.adapter = a
 			f.err = decode.AsUnknown(fmt.Errorf("%s:%d: several lines of a log stand in this one, and only one would be read; give each a line of its own", f.Path, line))
 			return f
@@ -78,32 +79,33 @@ func (o *Options) Look(in ingest.File) File {
 	if f.err == nil && len(f.parts) == 0 && ingest.Unpacker(src.Head(1)) == "" {
 		src = src.OldestFirst()
 		f.File = in.AsSeen(src)
-		o.lookAtLines(&f, src)
+		o.inspectLines(&f, src)
 	}
 	return f
 }
 
-// lookAtLines finds the adapter of a file whose first lines do not show several logs, and then looks for them again.
-func (o *Options) lookAtLines(f *File, src *ingest.Source) {
+// inspectLines finds the adapter of a file whose first lines do not show several logs, and then looks for them again.
+func (o *Options) inspectLines(f *file, src *ingest.Source) {
 	batched := src.Form() == "" && inBatches(src.Head(decode.SniffLines))
-	var preamble decode.Passed
-	f.adapter, preamble = decode.Recognise(src, o.Adapter)
-	if batched && f.adapter != nil && o.Adapter == nil && decode.Ordinary(f.adapter) { // it would read one record of each line
+	f.blank = o.Adapter == nil && isBlank(src.Head(decode.SniffLines))
+	var before preamble
+	f.adapter, before = recognise(src, o.Adapter)
+	if batched && f.adapter != nil && o.Adapter == nil && decode.TraitsOf(f.adapter).Ordinary { // it would read one record of each line
 		f.err = decode.AsUnknown(fmt.Errorf("%s:1: this is JSON with many records on a line, and no known field has a log line; name the fields with --line-field and --host-field", f.Path))
 		return
 	}
-	f.Foreign = f.adapter == nil && src.Err() == nil
+	f.unrecognised = f.adapter == nil && src.Err() == nil
 	if f.adapter == nil && src.Err() != nil && src.Lines() > headLines { // a second reading would take as long, and end alike
 		f.err = src.Err()
 	}
-	if f.Foreign && preamble.TooLong != 0 {
-		f.err = fmt.Errorf("%s:%d: the line is longer than %s, which is the limit", f.Path, preamble.TooLong, humanize.IBytes(ingest.MaxLine))
+	if f.unrecognised && before.tooLong != 0 {
+		f.err = fmt.Errorf("%s:%d: the line is longer than %s, which is the limit", f.Path, before.tooLong, humanize.IBytes(ingest.MaxLine))
 	}
 	if f.adapter == nil || f.adapters != nil || o.Separate {
 		return
 	}
-	if preamble.Lines > 0 && !src.Backwards() {
-		if wrapped, ok := f.WrappedAfter(preamble.Lines); ok {
+	if before.lines > 0 && !src.Backwards() {
+		if wrapped, ok := f.WrappedAfter(before.lines); ok {
 			o.split(f, wrapped)
 		}
 	}
@@ -112,7 +114,7 @@ func (o *Options) lookAtLines(f *File, src *ingest.Source) {
 	}
 	if src.Lines() > 0 {
 		var err error
-		if src, err = decode.OpenPart(f.File, nil, 0); err != nil {
+		if src, err = f.File.OpenLog(nil, 0); err != nil {
 			return
 		}
 		defer src.Close()
@@ -121,6 +123,10 @@ func (o *Options) lookAtLines(f *File, src *ingest.Source) {
 	if f.parts, copies = roster.Sections(f.File, f.adapter, src); len(copies) > 0 {
 		o.note(fmt.Sprintf("%s: skipped the section %s, because the file has the same lines again", f.Path, copies[0].Origin().Host))
 	}
+}
+
+func isBlank(lines [][]byte) bool {
+	return !slices.ContainsFunc(lines, func(line []byte) bool { return len(bytes.TrimSpace(line)) > 0 })
 }
 
 // inBatches reports whether each of some lines is JSON with a list of many objects.
@@ -153,22 +159,41 @@ func isKafkaData(path string) bool {
 	return metadatalog.Is(path) || logdir.IsSegment(path) && metadatalog.Holds(path) != ""
 }
 
+func (f file) kind() Kind {
+	hasAdapter := func(p *ingest.Part) bool { return f.adapterOf(p) != nil }
+	switch {
+	case f.archive:
+		return Archive
+	case f.history:
+		return History
+	case f.kafkaKind == kafka.TestHistory:
+		return KafkaHistory
+	case f.blank:
+		return Blank
+	case f.kafkaKind != kafka.Other, f.adapter != nil, slices.ContainsFunc(f.parts, hasAdapter):
+		return Log
+	case f.unrecognised:
+		return Unrecognised
+	}
+	return Other
+}
+
 // adapterOf returns the adapter of a part, or nil.
-func (f File) adapterOf(p *ingest.Part) *decode.Choice {
+func (f file) adapterOf(p *ingest.Part) *decode.Choice {
 	if a, known := f.adapters[p]; known {
 		return a
 	}
 	return f.adapter
 }
 
-// Trace returns the trace of a file that is checked by itself.
-func (f File) Trace() *Trace {
-	j := &Trace{Path: f.Path, File: f.File, Err: f.err, Foreign: f.Foreign, Undated: f.undated}
+// trace returns the trace of a file that is checked by itself.
+func (f file) trace() *Trace {
+	t := &Trace{Path: f.Path, File: f.File, Err: f.err, unrecognised: f.unrecognised, undated: f.undated}
 	if len(f.parts) == 1 {
-		j.Part = f.parts[0]
+		t.Part = f.parts[0]
 	}
-	j.Adapter = f.adapterOf(j.Part)
-	return j
+	t.Adapter = f.adapterOf(t.Part)
+	return t
 }
 
-var ErrForeign = errors.New("no adapter recognises any of its lines")
+var errUnrecognised = errors.New("no adapter recognises any of its lines")

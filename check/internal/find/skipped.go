@@ -1,4 +1,4 @@
-package check
+package find
 
 import (
 	"errors"
@@ -8,10 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dustin/go-humanize"
-
 	"github.com/tracecheck/tracecheck/check/internal/decode"
-	"github.com/tracecheck/tracecheck/check/internal/find"
 	"github.com/tracecheck/tracecheck/check/internal/logname"
 )
 
@@ -23,7 +20,17 @@ type skipped struct {
 
 var errFolderLink = errors.New("it is a link to a folder, which is followed only as an argument")
 
-func (b *Batch) skip(path string, why error) { b.skipped = append(b.skipped, skipped{path, why}) }
+// Skip notes that a file is not checked. why is nil if it cannot be the log of a server. Otherwise the file keeps logs that
+// are named like it from passing.
+func (s *Search) Skip(path string, why error) { s.skipped = append(s.skipped, skipped{path, why}) }
+
+// Skipped returns the paths of the files that are not checked.
+func (s *Search) Skipped() (paths []string) {
+	for _, skip := range s.skipped {
+		paths = append(paths, skip.path)
+	}
+	return paths
+}
 
 func isFolderLink(path string) bool {
 	link, err := os.Lstat(path)
@@ -34,92 +41,69 @@ func isFolderLink(path string) bool {
 	return err == nil && target.IsDir()
 }
 
-// skipForeign drops the jobs of the files in a folder or archive that are empty or that no adapter recognises, since a
-// bundle has hundreds. One that may be the log of another server keeps or gets a job, and so keeps the run from
+// skipUnrecognised drops the traces of the files in a folder or archive that are empty or that no adapter recognises, since a
+// bundle has hundreds. One that may be the log of another server keeps or gets a trace, and so keeps the run from
 // passing: it is named like a recognised log, or lies in the same folder, unless that is in an archive, or
 // it has no times and another extension.
-func (b *Batch) skipForeign(jobs []*find.Trace, files []*input) []*find.Trace {
-	inputs := map[string]*input{}
+func (s *Search) skipUnrecognised(traces []*Trace, files []Input) []*Trace {
+	inputs := map[string]Input{}
 	for _, in := range files {
 		inputs[in.Path] = in
 	}
 	names, folders, extensions := map[string]bool{}, map[string]bool{}, map[string]bool{}
-	for _, j := range jobs {
-		for _, path := range j.LogPaths() {
+	for _, t := range traces {
+		for _, path := range t.LogPaths() {
 			names[logname.Unnumbered(path)], folders[filepath.Dir(path)] = true, true
 			extensions[filepath.Ext(logname.Base(path))] = true
 		}
 	}
 	if len(names) == 0 {
-		return jobs
+		return traces
 	}
 	for folder := range folders {
 		names[logname.Unnumbered(folder)] = true
 	}
-	jobs = slices.DeleteFunc(jobs, func(j *find.Trace) bool {
-		in := inputs[j.Path]
-		if in == nil || !in.found || !j.Foreign && !j.Empty {
+	traces = slices.DeleteFunc(traces, func(t *Trace) bool {
+		in := inputs[t.Path]
+		if !in.Found || !t.unrecognised && !t.empty {
 			return false
 		}
-		namedAlike := names[logname.Unnumbered(j.Path)] && !j.Empty
-		neighbour := folders[filepath.Dir(j.Path)] && in.member.Path == "" && !(j.Undated && isOtherKind(j.Path, extensions))
+		namedAlike := names[logname.Unnumbered(t.Path)] && !t.empty
+		neighbour := folders[filepath.Dir(t.Path)] && !in.InArchive && !(t.undated && isOtherKind(t.Path, extensions))
 		if namedAlike || neighbour {
 			return false
 		}
-		b.skip(j.Path, nil)
+		s.Skip(t.Path, nil)
 		return true
 	})
-	b.skipped = slices.DeleteFunc(b.skipped, func(s skipped) bool {
-		if s.why == nil || !names[logname.Unnumbered(s.path)] {
+	s.skipped = slices.DeleteFunc(s.skipped, func(skip skipped) bool {
+		if skip.why == nil || !names[logname.Unnumbered(skip.path)] {
 			return false
 		}
-		jobs = append(jobs, &find.Trace{Path: s.path, Err: decode.AsUnknown(fmt.Errorf("%s: it is named like the logs that are checked, but %w", s.path, s.why))})
+		traces = append(traces, &Trace{Path: skip.path, Err: decode.AsUnknown(fmt.Errorf("%s: it is named like the logs that are checked, but %w", skip.path, skip.why))})
 		return true
 	})
-	return jobs
-}
-
-// noteSkipped says in one line which files are not checked.
-func (b *Batch) noteSkipped() {
-	const listed = 5
-	var paths []string
-	for _, s := range b.skipped {
-		paths = append(paths, s.path)
-	}
-	switch n := len(paths); {
-	case n == 0:
-	case n <= listed || b.options.ListSkipped:
-		b.note(skippedBecause(n) + strings.Join(paths, ", "))
-	default:
-		b.note(fmt.Sprintf("skipped %s files that are not logs of a known system, such as %s (-v lists them)", humanize.Comma(int64(n)), paths[0]))
-	}
-}
-
-func skippedBecause(files int) string {
-	if files == 1 {
-		return "skipped, because it is not a log: "
-	}
-	return "skipped, because they are not logs: "
+	return traces
 }
 
 // withoutNonLogs drops our own reports, and the binary files of folders, if there are logs beside them. They may have some
 // words that an adapter knows. A binary file that is named like a log is a damaged one, and stays.
-func (b *Batch) withoutNonLogs(files []*input) []*input {
+func (s *Search) withoutNonLogs(files []Input) []Input {
 	names := map[string]bool{}
 	for _, in := range files {
-		if f := b.look(in.file()); f.Recognised() && !f.IsReport && !f.Binary {
+		if f := s.file(in.File); f.kind().Recognised() && !f.isReport && !f.binary {
 			names[logname.Unnumbered(logname.Timeless(in.Path))] = true
 		}
 	}
 	if len(names) == 0 {
 		return files
 	}
-	return slices.DeleteFunc(slices.Clone(files), func(in *input) bool {
-		f := b.look(in.file())
+	return slices.DeleteFunc(slices.Clone(files), func(in Input) bool {
+		f := s.file(in.File)
 		namedLikeLog := names[logname.Unnumbered(logname.Timeless(in.Path))] || strings.Contains(filepath.Base(in.Path), ".log")
-		noLog := f.IsReport || f.Binary && in.found && !namedLikeLog
+		noLog := f.isReport || f.binary && in.Found && !namedLikeLog
 		if noLog {
-			b.skip(in.Path, nil)
+			s.Skip(in.Path, nil)
 		}
 		return noLog
 	})
@@ -127,23 +111,23 @@ func (b *Batch) withoutNonLogs(files []*input) []*input {
 
 // withoutClients drops the logs of a system's clients from a folder or an archive that also has logs of servers. One that
 // is named like the log of a server, or lies beside one, may be a quiet piece of that log, and stays.
-func (b *Batch) withoutClients(files []*input) []*input {
-	nameOf := func(in *input) string { return logname.Unnumbered(filepath.Base(logname.Timeless(in.Path))) }
+func (s *Search) withoutClients(files []Input) []Input {
+	nameOf := func(in Input) string { return logname.Unnumbered(filepath.Base(logname.Timeless(in.Path))) }
 	names, folders := map[string]bool{}, map[string]bool{}
 	for _, in := range files {
-		if f := b.look(in.file()); f.Recognised() && !f.Blank() && !f.BeginsAsClient() {
+		if f := s.file(in.File); f.kind().Recognised() && !f.blank && !f.beginsAsClient() {
 			names[nameOf(in)], folders[logname.Unnumbered(filepath.Dir(in.Path))] = true, true
 		}
 	}
 	if len(names) == 0 {
 		return files
 	}
-	return slices.DeleteFunc(slices.Clone(files), func(in *input) bool {
-		mayBeServer := names[nameOf(in)] || folders[logname.Unnumbered(filepath.Dir(in.Path))] || b.options.Servers[in.Name] != ""
-		if !in.found || mayBeServer || !b.look(in.file()).IsOfClient() {
+	return slices.DeleteFunc(slices.Clone(files), func(in Input) bool {
+		mayBeServer := names[nameOf(in)] || folders[logname.Unnumbered(filepath.Dir(in.Path))] || in.Server != ""
+		if !in.Found || mayBeServer || !s.file(in.File).isOfClient() {
 			return false
 		}
-		b.skip(in.Path, nil)
+		s.Skip(in.Path, nil)
 		return true
 	})
 }

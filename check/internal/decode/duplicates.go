@@ -7,9 +7,9 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
-// resent finds the lines that a log shipper has sent again after an error, and those that two pages of an export
+// duplicates finds the lines that a log shipper has sent again after an error, and those that two pages of an export
 // share. They are equal to earlier ones, time stamp and all.
-type resent struct {
+type duplicates struct {
 	seen, older hashSet // of lines
 	stamps      ingest.Stamps
 	latest      int64 // the time of the last new line
@@ -17,42 +17,42 @@ type resent struct {
 	copies      int   // how many lines in a row were equal to earlier ones
 
 	// A line without a time cannot be told from a copy, except by the lines that follow it.
-	undated bool // the last line had no time
-	life    bool // a start or a stop is among the lines without a time since the last one that had one
-	unsure  bool // a copy has followed such a line
+	undated     bool // the last line had no time
+	startOrStop bool // a start or a stop is among the lines without a time since the last one that had one
+	unsure      bool // a copy has followed such a line
 }
 
-// seeLife notes that the last line was a start or a stop.
-func (r *resent) seeLife() { r.life = r.life || r.undated }
+// seeStartOrStop notes that the last line was a start or a stop.
+func (r *duplicates) seeStartOrStop() { r.startOrStop = r.startOrStop || r.undated }
 
 // remembered is how many lines are remembered at least.
 const remembered = 1 << 14
 
 var lineSeed = maphash.MakeSeed()
 
-// likeness is what it means that a line is, or is not, equal to an earlier one.
-type likeness uint8
+// repetition is what it means that a line is, or is not, equal to an earlier one.
+type repetition uint8
 
 const (
-	newLine     likeness = iota
-	mayRepeat            // its time is too coarse to tell whether the server has written it twice
-	sameInstant          // a copy, or one of two equal lines within a millisecond; one of them says it all
+	newLine     repetition = iota
+	mayRepeat              // its time is too coarse to tell whether the server has written it twice
+	sameInstant            // a copy, or one of two equal lines within a millisecond; one of them says it all
 	sentAgain
 )
 
-func (r *resent) see(line []byte) likeness {
+func (r *duplicates) see(line []byte) repetition {
 	stamp, dated := r.stamps.Read(line)
 	if r.undated = !dated; r.undated {
 		return newLine
 	}
-	afterLife := r.life
-	r.life = false
+	afterStartOrStop := r.startOrStop
+	r.startOrStop = false
 	hash := maphash.Bytes(lineSeed, line)
 	if stamp.Time <= r.newest && (r.seen.has(hash) || r.older.has(hash)) {
 		r.copies++
 		switch {
 		case r.copies > 2, stamp.Time+max(stamp.Grain, raceTime) <= r.latest:
-			r.unsure = r.unsure || afterLife
+			r.unsure = r.unsure || afterStartOrStop
 			return sentAgain
 		case stamp.Grain < int64(time.Second):
 			return sameInstant

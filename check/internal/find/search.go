@@ -1,0 +1,101 @@
+package find
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/check/internal/inorder"
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// Search finds the traces in the files of one run. It inspects each file once, and remembers those that it has skipped.
+type Search struct {
+	Options
+
+	files   map[string]file // by path
+	skipped []skipped
+}
+
+// Input is a finished file, and how the user has given it.
+type Input struct {
+	ingest.File
+	Found     bool // in a folder or an archive, and not named itself
+	InArchive bool
+	Server    string // that the user has named for it; usually empty
+}
+
+// Kind says what a file holds.
+type Kind uint8
+
+// The kinds of files.
+const (
+	Other        Kind = iota // it cannot be read, or not twice, or it is one of Kafka's binary files
+	Unrecognised             // it was read to its end, and no adapter recognises a line
+	Archive
+	Blank        // it begins without any text, as an empty file does
+	Log          // one or several that an adapter reads, or Kafka's data as text
+	History      // of the clients of a register, a key-value store or a set
+	KafkaHistory // of a test of Kafka
+)
+
+// Recognised reports whether the file, or some log in it, can be checked.
+func (k Kind) Recognised() bool { return k >= Blank }
+
+// KindOf returns what a file holds.
+func (s *Search) KindOf(in ingest.File) Kind { return s.file(in).kind() }
+
+// Inspect inspects some files on all cores, so that later questions about them are answered at once.
+func (s *Search) Inspect(inputs []Input) {
+	inputs = slices.DeleteFunc(slices.Clone(inputs), func(in Input) bool {
+		_, known := s.files[in.Path]
+		return known || in.Found && isIrrelevant(in.Path)
+	})
+	if len(inputs) < 2 || s.Adapter != nil { // the user's own may not be shared between goroutines
+		return
+	}
+	for i, f := range inorder.Map(len(inputs), func(i int) file { return s.inspect(inputs[i].File) }) {
+		s.remember(f)
+		s.progress("looking at", i+1, len(inputs))
+	}
+}
+
+// file is [Options.inspect], once for each file.
+func (s *Search) file(in ingest.File) file {
+	f, known := s.files[in.Path]
+	if !known {
+		f = s.inspect(in)
+		s.remember(f)
+	}
+	return f
+}
+
+func (s *Search) remember(f file) {
+	if s.files == nil {
+		s.files = map[string]file{}
+	}
+	s.files[f.Path] = f
+}
+
+// Logs skips the inputs that only look like logs of servers: reports, binary files, and the logs of clients.
+func (s *Search) Logs(inputs []Input) []Input { return s.withoutClients(s.withoutNonLogs(inputs)) }
+
+// Traces groups logs into traces. If some that might be one cluster stay apart, it says why. It fails if the options do
+// not fit the files.
+func (s *Search) Traces(logs []Input) (traces []*Trace, apart string, err error) {
+	o := s.Options
+	o.Servers = map[string]string{}
+	var files []file
+	for _, in := range logs {
+		files = append(files, s.file(in.File))
+		if in.Server != "" {
+			o.Servers[in.Path] = in.Server
+		}
+	}
+	if err := o.checkFields(files); err != nil {
+		return nil, "", err
+	}
+	if traces, apart, err = o.plan(files); err != nil {
+		return nil, "", fmt.Errorf("--node: %w", err)
+	}
+	return s.skipUnrecognised(traces, logs), apart, nil
+}
