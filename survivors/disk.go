@@ -78,6 +78,8 @@ type Disk struct {
 	Cluster string // the id of its cluster; empty if unknown
 	System  *System
 
+	Archive string // the archive that it lies in, with which Path and DataPath then begin; usually empty
+
 	Directory string // the id of the disk itself, see [Config]; empty if it has none
 	LostID    string // the file with its member's id, if that is missing and the server would make up a new id; else empty
 

@@ -102,6 +102,10 @@ func (r *Result) trySteps() []string {
 
 // fill puts what is known of d into some steps. What is not known stays in capitals.
 func (d *Disk) fill(steps []string) (filled []string) {
+	database := cmp.Or(d.DataPath, d.Path)
+	if d.Archive != "" {
+		database = strings.TrimLeft(strings.TrimPrefix(database, d.Archive), `/\`)
+	}
 	words := strings.NewReplacer(
 		"OWN-NAME", cmp.Or(d.Names[d.Member], "ITS-NAME"),
 		"NAME", d.Name,
@@ -109,9 +113,12 @@ func (d *Disk) fill(steps []string) (filled []string) {
 		"ADDRESS", cmp.Or(d.Addresses[d.Member], "ITS-HOST:PORT"),
 		"PEER-URL", cmp.Or(d.Addresses[d.Member], "ITS-PEER-URL"),
 		"CLUSTER", cmp.Or(d.Cluster, "THE-CLUSTER-ID"),
-		"DATABASE", shellWord(cmp.Or(d.DataPath, d.Path)),
+		"DATABASE", shellWord(database),
 	)
 	for _, step := range steps {
+		if d.Archive != "" && strings.Contains(step, "DATABASE") {
+			filled = append(filled, "Unpack "+d.Archive+" into an empty folder. The path in the next step begins in that folder.")
+		}
 		filled = append(filled, words.Replace(step))
 	}
 	return filled

@@ -18,6 +18,8 @@ type interrupt struct {
 	listening atomic.Bool // the command stops by itself; otherwise a signal exits at once
 	ctrlC     atomic.Bool // a person asked, not a supervisor
 	ending    atomic.Bool // the reports are written, so nothing is left to interrupt
+
+	cleanUp atomic.Pointer[func()] // removes the temporary files of a command that does not listen
 }
 
 func newInterrupt() *interrupt {
@@ -49,6 +51,9 @@ func (in *interrupt) catch() {
 	go func() {
 		for s := range signals {
 			if in.signal(s) {
+				if cleanUp := in.cleanUp.Load(); cleanUp != nil {
+					(*cleanUp)()
+				}
 				os.Exit(130)
 			}
 		}

@@ -16,18 +16,29 @@ type limitFlags struct {
 }
 
 func (l *limitFlags) add(fl *pflag.FlagSet) {
+	l.addOfArchives(fl)
+	fl.IntVar(&l.servers, "max-servers", check.MaxServers, "refuse a trace with more servers in a group than this")
+}
+
+func (l *limitFlags) addOfArchives(fl *pflag.FlagSet) {
 	l.unpacked = byteSize(ingest.DefaultLimits.Unpacked)
 	fl.Var(&l.unpacked, "max-unpacked", "refuse a compressed file or an archive that unpacks to more than this")
 	fl.IntVar(&l.files, "max-files", ingest.DefaultLimits.Files, "refuse an archive with more files than this")
-	fl.IntVar(&l.servers, "max-servers", check.MaxServers, "refuse a trace with more servers in a group than this")
 }
 
 // apply sets the limits of the process and of some options.
 func (l *limitFlags) apply(o *check.Options) error {
-	if l.files < 1 || l.servers < 1 {
-		return exit{2, errors.New("--max-files and --max-servers must be at least 1")}
+	if l.servers < 1 {
+		return exit{2, errors.New("--max-servers must be at least 1")}
+	}
+	o.MaxServers = l.servers
+	return l.applyToArchives()
+}
+
+func (l *limitFlags) applyToArchives() error {
+	if l.files < 1 {
+		return exit{2, errors.New("--max-files must be at least 1")}
 	}
 	ingest.SetLimits(ingest.Limits{Unpacked: int64(l.unpacked), Files: l.files})
-	o.MaxServers = l.servers
 	return nil
 }

@@ -101,7 +101,7 @@ over, and why.`,
 	root.SetVersionTemplate("tracecheck {{.Version}}\n")
 	root.Flags().Bool("version", false, "print the version") // declared here, or cobra would also take -v
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newCheck(in), newExplain(), newRules(), newAdapters(), newTimeline(in), newSurvivors(), newDecode(in), newMapping(in), newSpec(), newTLC(in), newDemo(), newVersion())
+	root.AddCommand(newCheck(in), newExplain(), newRules(), newAdapters(), newTimeline(in), newSurvivors(in), newDecode(in), newMapping(in), newSpec(), newTLC(in), newDemo(), newVersion())
 	root.InitDefaultCompletionCmd()
 	for _, c := range root.Commands() {
 		if c.Name() == "completion" {

@@ -1,12 +1,14 @@
 package main
 
 import (
+	"archive/tar"
 	"bytes"
 	"compress/gzip"
 	"context"
 	"errors"
 	"flag"
 	"io"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -38,7 +40,7 @@ func TestScripts(t *testing.T) {
 	require.NoError(t, err)
 	testscript.Run(t, testscript.Params{
 		Dir:  "testdata/script",
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "pack": pack},
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("SAMPLES", samples)
 			for name, data := range disfigured(trace) {
@@ -66,6 +68,49 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	if strconv.Itoa(code) != args[0] {
 		ts.Fatalf("exit status %d instead of %s", code, args[0])
 	}
+}
+
+// pack writes files and folders into a tar.gz, each under its last name: pack b.tgz logs/n1 logs/n2.
+func pack(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) < 2 {
+		ts.Fatalf("usage: pack archive path ...")
+	}
+	var paths []string
+	for _, path := range args[1:] {
+		paths = append(paths, ts.MkAbs(path))
+	}
+	archive, err := tarOf(paths...)
+	ts.Check(err)
+	ts.Check(os.WriteFile(ts.MkAbs(args[0]), archive, 0o644))
+}
+
+// tarOf returns a tar.gz of files and folders, each under its last name.
+func tarOf(paths ...string) ([]byte, error) {
+	var packed bytes.Buffer
+	z, _ := gzip.NewWriterLevel(&packed, gzip.BestSpeed) // the level is valid
+	w := tar.NewWriter(z)
+	for _, top := range paths {
+		parent := os.DirFS(filepath.Dir(top))
+		err := fs.WalkDir(parent, filepath.Base(top), func(path string, e fs.DirEntry, err error) error {
+			if err != nil || e.IsDir() {
+				return err
+			}
+			data, err := fs.ReadFile(parent, path)
+			if err != nil {
+				return err
+			}
+			if err := w.WriteHeader(&tar.Header{Name: path, Mode: 0o644, Size: int64(len(data))}); err != nil {
+				return err
+			}
+			_, err = w.Write(data)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	err := errors.Join(w.Close(), z.Close())
+	return packed.Bytes(), err
 }
 
 // disfigured returns a trace in the shapes in which files reach us, by name.

@@ -11,8 +11,9 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-func newSurvivors() *cobra.Command {
+func newSurvivors(in *interrupt) *cobra.Command {
 	var format, paint string
+	var limits limitFlags
 	c := &cobra.Command{
 		Use:   "survivors FOLDER…",
 		Short: "Compare the disks of a stopped cluster: who holds what, and which one to recover from",
@@ -23,16 +24,19 @@ cluster from one of them. Follow the steps in their order.
 
 It reads etcd, servers that are built on hashicorp/raft (Consul, Nomad, Vault), and the
 metadata of Kafka's controllers. Name the data directory of every member that you can
-still reach, or a folder with all of them. Copies work too, and a backup file
-is a candidate beside them. It also compares the databases of etcd and Vault.
+still reach, or a folder with all of them. Copies and archives (tar or zip) work
+too, and a backup file is a candidate beside them. It also compares the databases of
+etcd and Vault.
 
-It writes nothing, takes no lock and opens files for reading only. Stop the members
-first: the disk of a running one changes while it is read.
+It takes no lock and opens files for reading only. It writes nothing but temporary
+copies of what archives hold. Stop the members first: the disk of a running one changes
+while it is read.
 
 Exit status: 0 if every committed entry is known to be there, 4 if that cannot be known,
 1 if the disks contradict each other, as old copies do beside a current disk, or if
 the members hold different data.`,
 		Example: `  tracecheck survivors /backup/n1 /backup/n2
+  tracecheck survivors n1.tar.gz n2.tar.gz
   tracecheck survivors -o json /backup`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -41,9 +45,16 @@ the members hold different data.`,
 			if format != "text" && format != "json" {
 				return exit{2, fmt.Errorf("unknown format %q for -o, which takes text, json", format)}
 			}
+			if err := limits.applyToArchives(); err != nil {
+				return err
+			}
+			var archives disks.Unpacker
+			cleanUp := func() { _ = archives.Close() } // the answer does not depend on it
+			in.cleanUp.Store(&cleanUp)
+			defer cleanUp()
 			var bar progress
 			show := bar.ofDatabases(c.ErrOrStderr())
-			found, err := disks.ReadWithProgress(args, show)
+			found, err := archives.Read(args, show)
 			if err != nil {
 				bar.clear()
 				return exit{3, err}
@@ -71,5 +82,6 @@ the members hold different data.`,
 	}
 	c.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	c.Flags().StringVar(&paint, "color", "auto", "auto, always or never; the variable NO_COLOR counts as never")
+	limits.addOfArchives(c.Flags())
 	return c
 }

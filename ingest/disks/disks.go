@@ -58,9 +58,13 @@ const maxDepth = 6
 func Read(paths []string) ([]*survivors.Disk, error) { return ReadWithProgress(paths, nil) }
 
 // ReadWithProgress is [Read] for disks that may be large.
-func ReadWithProgress(paths []string, progress Progress) (all []*survivors.Disk, err error) {
+func ReadWithProgress(paths []string, progress Progress) ([]*survivors.Disk, error) {
+	return read(paths, func(path string) ([]*survivors.Disk, error) { return below(path, progress) })
+}
+
+func read(paths []string, disksIn func(path string) ([]*survivors.Disk, error)) (all []*survivors.Disk, err error) {
 	for _, path := range paths {
-		found, err := below(path, progress)
+		found, err := disksIn(path)
 		if err != nil {
 			return nil, err
 		}
@@ -101,7 +105,7 @@ func One(path string, progress Progress) (*survivors.Disk, error) {
 
 func nothingIn(path string) error {
 	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
-		return fmt.Errorf("%s: this file is no backup; name the data directories, and unpack an archive of them first", path)
+		return fmt.Errorf("%s: this file is no backup and no archive; name the data directories", path)
 	}
 	if _, err := os.Stat(filepath.Join(path, "meta.properties")); err == nil {
 		return fmt.Errorf("%s: this log directory of Kafka has no folder __cluster_metadata-0; name the node's metadata.log.dir if it sets one, "+
@@ -146,12 +150,17 @@ func below(top string, progress Progress) (found []*survivors.Disk, err error) {
 			}
 			return fs.SkipDir
 		}
-		if e.IsDir() && strings.Count(strings.TrimPrefix(path, top), string(filepath.Separator)) == maxDepth {
+		if e.IsDir() && isDeepest(path, top) {
 			return fs.SkipDir
 		}
 		return nil
 	})
 	return found, err
+}
+
+// isDeepest reports whether the search ends at a folder.
+func isDeepest(path, top string) bool {
+	return strings.Count(strings.TrimPrefix(path, top), string(filepath.Separator)) == maxDepth
 }
 
 // oneCluster refuses disks that cannot be compared: of several systems, each of another cluster, or two of one member.

@@ -66,6 +66,23 @@ func onlyMember(folders []string, members map[string]bool) string {
 // usualFolders are what the systems call the folders within a data directory. They name no member.
 var usualFolders = []string{"server", "raft", "wal", "member", "data", "snap"}
 
+// foldersOf splits the path of a disk. The archive n1.tgz counts as the folder n1, also if it holds a folder of that name.
+func foldersOf(d *survivors.Disk) []string {
+	split := func(path string) []string {
+		if whole, err := filepath.Abs(path); err == nil {
+			path = whole
+		}
+		return strings.Split(filepath.ToSlash(path), "/")
+	}
+	folders := split(d.Path)
+	if d.Archive == "" {
+		return folders
+	}
+	at := len(split(d.Archive)) - 1
+	folders[at] = stem(folders[at])
+	return slices.Compact(folders)
+}
+
 // labels cuts from each path the folders that all paths begin or end with: /backup/n1/raft and /backup/n2/raft are n1 and n2.
 func labels(all []*survivors.Disk) (own []string) {
 	if len(all) == 0 {
@@ -73,11 +90,7 @@ func labels(all []*survivors.Disk) (own []string) {
 	}
 	var parts [][]string
 	for _, d := range all {
-		path := d.Path
-		if whole, err := filepath.Abs(path); err == nil {
-			path = whole
-		}
-		folders := strings.Split(filepath.ToSlash(path), "/")
+		folders := foldersOf(d)
 		for len(folders) > 2 && slices.Contains(usualFolders, folders[len(folders)-1]) {
 			folders = folders[:len(folders)-1]
 		}

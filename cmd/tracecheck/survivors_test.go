@@ -1,0 +1,51 @@
+package main
+
+import (
+	"archive/tar"
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// TestSurvivorsInArchives: an archive that hides a disk is refused, a step names the archive to unpack, and the temporary
+// copies are deleted.
+func TestSurvivorsInArchives(t *testing.T) {
+	samples, err := filepath.Abs("../../samples/etcd-disks")
+	require.NoError(t, err)
+	t.Chdir(t.TempDir())
+	temporary := t.TempDir()
+	t.Setenv("TMPDIR", temporary)
+	write := func(name string, data []byte, err error) {
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(name, data, 0o644))
+	}
+	n1 := filepath.Join(samples, "n1")
+	n2, err := tarOf(filepath.Join(samples, "n2"))
+
+	write("cut.tgz", n2[:len(n2)-20], err)
+	_, stderr, code := tracecheck(t, "survivors", n1, "cut.tgz")
+	require.Equal(t, 3, code)
+	require.Contains(t, stderr, "cut.tgz: the archive cannot be read to its end")
+
+	var link bytes.Buffer
+	w := tar.NewWriter(&link)
+	require.NoError(t, w.WriteHeader(&tar.Header{Typeflag: tar.TypeSymlink, Name: "etcd", Linkname: "/mnt/etcd"}))
+	err = w.Close()
+	write("link.tar", link.Bytes(), err)
+	_, stderr, code = tracecheck(t, "survivors", n1, "link.tar")
+	require.Equal(t, 3, code, "it is not the disk of a wiped member")
+	require.Contains(t, stderr, "link.tar: the archive holds no data directory")
+
+	database, err := tarOf(filepath.Join(samples, "../../cmd/tracecheck/testdata/held/snapshots/n2.db"))
+	write("database.tgz", database, err)
+	stdout, _, _ := tracecheck(t, "survivors", "database.tgz")
+	require.Regexp(t, "Unpack database.tgz into an empty folder.*`etcdutl snapshot restore n2.db ", strings.Join(strings.Fields(stdout), " "))
+
+	left, err := os.ReadDir(temporary)
+	require.NoError(t, err)
+	require.Empty(t, left)
+}
