@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/replay/internal/situations"
@@ -22,6 +23,7 @@ type Situation struct {
 	// NeedsSteps: it can be counted only in a trace of steps, and this one has only RPCs.
 	NeedsSteps bool `json:"needsSteps,omitempty"`
 
+	Topic  string `json:"-"` // one of [SituationTopics]
 	CaseOf string `json:"-"` // the name of a wider situation without which it cannot occur, or empty
 
 	Faults   []string `json:"-"` // the ids in docs/faults.md of the bugs that need it
@@ -34,10 +36,18 @@ func Situations() []Situation {
 	for i, s := range situations.All {
 		all[i] = Situation{
 			Name: s.Name, What: s.What, Finds: s.Finds, How: s.How, NeedsRestarts: s.NeedsRestarts, NeedsSteps: s.NeedsSteps,
-			CaseOf: s.CaseOf, Faults: strings.Fields(s.Faults), ForCalls: s.ForCalls,
+			Topic: s.Topic, CaseOf: s.CaseOf, Faults: strings.Fields(s.Faults), ForCalls: s.ForCalls,
 		}
 	}
 	return all
+}
+
+// SituationTopics returns the topics of the situations. "snapshots" is one.
+func SituationTopics() []string { return slices.Clone(situations.Topics) }
+
+// Optional reports whether a Raft, or its trace, may lack what the situation is about.
+func (s Situation) Optional() bool {
+	return s.Topic != situations.Elections && s.Topic != situations.Entries
 }
 
 // AddSituations adds the counts of a trace to a sum, and returns it. Either may be nil.

@@ -17,28 +17,30 @@ func SituationsOf(rs []*Report) (sum []replay.Situation) {
 	return sum
 }
 
-// Demanded returns the situations that a list of names stands for. "all" stands for all of them, and a name after a
-// minus sign takes one out again, together with its special cases.
+// Demanded returns the situations that a list of names stands for. A topic stands for its situations, and "all" for all of
+// them. A name after a minus sign takes them out again, together with their special cases.
 func Demanded(list []string) (names []string, err error) {
 	var all []string
-	caseOf := make(map[string]string)
+	caseOf, standsFor := map[string]string{}, map[string][]string{}
 	for _, s := range replay.Situations() {
 		all = append(all, s.Name)
 		caseOf[s.Name] = s.CaseOf
+		standsFor[s.Name], standsFor[s.Topic] = []string{s.Name}, append(standsFor[s.Topic], s.Name)
 	}
+	standsFor["all"] = all
 	for i, item := range list {
 		name, excluded := strings.CutPrefix(item, "-")
-		if item == "all" || excluded && i == 0 {
+		meant := standsFor[name]
+		if meant == nil {
+			return nil, fmt.Errorf("unknown situation %q; there are %s, and the topics %s",
+				name, strings.Join(all, ", "), strings.Join(replay.SituationTopics(), ", "))
+		}
+		if excluded && i == 0 {
 			names = slices.Clone(all)
 		}
-		switch {
-		case item == "all":
-		case !slices.Contains(all, name):
-			return nil, fmt.Errorf("unknown situation %q; there are %s", name, strings.Join(all, ", "))
-		case excluded:
-			names = slices.DeleteFunc(names, func(n string) bool { return n == name || caseOf[n] == name })
-		case !slices.Contains(names, name):
-			names = append(names, name)
+		names = slices.DeleteFunc(names, func(n string) bool { return slices.Contains(meant, n) || excluded && caseOf[n] == name })
+		if !excluded {
+			names = append(names, meant...)
 		}
 	}
 	return names, nil
@@ -65,9 +67,22 @@ func absentOf(sum []replay.Situation) []replay.Situation {
 // Situations writes how often each situation has occurred, and how to cause those that never did.
 func Situations(out io.Writer, sum []replay.Situation) error {
 	w := &writer{w: out}
+	if w.seen(sum) {
+		for _, topic := range replay.SituationTopics() {
+			w.topic(slices.DeleteFunc(slices.Clone(sum), func(s replay.Situation) bool { return s.Topic != topic }))
+		}
+		if len(absentOf(sum)) > 0 {
+			w.printf("  `tracecheck explain NAME` says what a situation is, and which bug it finds\n")
+		}
+	}
+	return w.err
+}
+
+// seen writes the situations that have occurred, and reports whether any can be counted.
+func (w *writer) seen(sum []replay.Situation) bool {
 	if sum == nil {
 		w.printf("situations: none can be counted, because no trace shows the messages of a Raft\n")
-		return w.err
+		return false
 	}
 	var counts []string
 	for _, s := range sum {
@@ -77,9 +92,48 @@ func Situations(out io.Writer, sum []replay.Situation) error {
 	}
 	w.printf("situations: %d of %d occurred\n", len(counts), len(sum))
 	w.field("seen", 100, strings.Join(counts, ", "))
-	w.absent(absentOf(sum))
-	return w.err
+	return true
 }
+
+// topic says briefly how to cause the absent situations of one topic. If the Raft may lack the topic altogether, one
+// sentence is enough.
+func (w *writer) topic(all []replay.Situation) {
+	absent := absentOf(all)
+	if len(absent) == 0 {
+		return
+	}
+	first := absent[0]
+	if first.Optional() && len(absent) == len(all) {
+		w.wrapped("  ", 100, fmt.Sprintf("%s: 0 of %d. %s", first.Topic, len(all), toBegin(all)))
+		return
+	}
+	w.printf("  %s: %d of %d. How to cause those that are missing:\n", first.Topic, len(all)-len(absent), len(all))
+	for _, s := range absent {
+		how := s.How
+		if s.NeedsSteps {
+			how += "; RPCs alone cannot show it"
+		}
+		w.wrapped(fmt.Sprintf("    %-31s", s.Name), 100, how)
+	}
+}
+
+// toBegin says how to cause the first situation of a topic.
+func toBegin(topic []replay.Situation) string {
+	text := "To begin, " + topic[0].How + "."
+	if !slices.ContainsFunc(topic, func(s replay.Situation) bool { return !s.NeedsRestarts }) {
+		return text + showRestarts
+	}
+	if !slices.ContainsFunc(topic, func(s replay.Situation) bool { return !s.NeedsSteps }) {
+		return text + recordState
+	}
+	return text
+}
+
+// What a trace needs for some situations.
+const (
+	showRestarts = ` The trace must show the restart: in a trace of RPCs, with a line such as {"restart":"a"}.`
+	recordState  = " RPCs alone cannot show this situation; record the state, too."
+)
 
 // absent says how to cause some situations. If a wider one is absent too, its special cases are only named.
 func (w *writer) absent(situations []replay.Situation) {
@@ -96,10 +150,10 @@ func (w *writer) absent(situations []replay.Situation) {
 			text += " Its special cases never occurred either: " + strings.Join(cases, ", ") + "."
 		}
 		if s.NeedsRestarts {
-			text += ` The trace must show the restart: in a trace of RPCs, with a line such as {"restart":"a"}.`
+			text += showRestarts
 		}
 		if s.NeedsSteps {
-			text += " RPCs alone cannot show this situation; record the state, too."
+			text += recordState
 		}
 		w.field("never", 100, text)
 	}
@@ -134,6 +188,9 @@ func Thoroughness(out io.Writer, rs []*Report, o TextOptions, all bool) error {
 	passed := slices.ContainsFunc(rs, func(r *Report) bool { return r.Summary.Verdict == replay.Conforms })
 	switch text := Untested(sum); {
 	case w.err != nil:
+	case all && o.Verbose:
+		w.seen(sum)
+		w.absent(absentOf(sum))
 	case all, o.Verbose && ofTests:
 		return Situations(out, sum)
 	case ofTests && passed && text != "":

@@ -89,6 +89,6 @@ func TestSumOfTests(t *testing.T) {
 
 	var out bytes.Buffer
 	require.NoError(t, testtrace.SumUp(&out, []string{"second-candidate-after-restart"}))
-	require.Contains(t, out.String(), "never   figure-8")
+	require.Contains(t, out.String(), "\n    figure-8  ")
 	require.ErrorContains(t, testtrace.SumUp(&out, []string{"figure-8"}), "1 of the required situations never occurred")
 }

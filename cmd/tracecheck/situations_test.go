@@ -57,8 +57,18 @@ func TestSituationsOfSuite(t *testing.T) {
 	require.Equal(t, 1, report.Situations[1].Count)
 	require.Equal(t, 1, report.Traces[1].Situations["second-candidate-after-restart"])
 
+	_, stderr, _ = tracecheck(t, "check", "--separate", "--require-situations", "-snapshots,-pre-votes", folder)
+	require.Contains(t, stderr, "never   members-change")
+	require.NotRegexp(t, `never   \S*(snapshot|pre-)`, stderr, "a topic stands for its situations")
+
 	_, stderr, _ = tracecheck(t, "check", "--situations", folder)
 	require.Contains(t, stderr, "if each file is a run of its own, add --separate")
+	require.Regexp(t, `\n  entries: 0 of 16\. How to cause those that are missing:\n    stale-leader +cut the leader off`, stderr)
+	require.Regexp(t, `\n  restarts: [1-5] of 6\. How to cause those that are missing:\n`, stderr)
+	require.Contains(t, stderr, "\n  snapshots: 0 of 8. To begin, ")
+	require.NotRegexp(t, "stale-snapshot|joint-change|late-pre-vote", stderr, "a topic that the Raft may lack gets one sentence")
+
+	_, stderr, _ = tracecheck(t, "check", "--situations", "-v", folder)
 	require.Contains(t, strings.Join(strings.Fields(stderr), " "), "Its special cases never occurred either: single-change, joint-change")
 	require.NotContains(t, stderr, "never   joint-change")
 
@@ -72,7 +82,9 @@ func TestSituationsPage(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "situations.md"))
 	require.NoError(t, err)
 	for _, s := range replay.Situations() {
-		require.Contains(t, string(page), "| `"+s.Name+"` | "+s.What+" | "+s.Finds+" | "+s.How+" |")
+		_, section, _ := strings.Cut(string(page), " (`"+s.Topic+"`)\n")
+		section, _, _ = strings.Cut(section, "\n#")
+		require.Contains(t, section, "| `"+s.Name+"` | "+s.What+" | "+s.Finds+" | "+s.How+" |")
 	}
 }
 
