@@ -2,6 +2,7 @@ package replay
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/replay/internal/holdings"
 	"github.com/tracecheck/tracecheck/replay/internal/witness"
@@ -107,6 +108,11 @@ func (c *Checker) Finish() *Summary {
 				s.Doubt.Unfinished = append(s.Doubt.Unfinished, name)
 			}
 		}
+		for _, name := range doubt.Undecided {
+			if !slices.Contains(s.Doubt.Undecided, name) {
+				s.Doubt.Undecided = append(s.Doubt.Undecided, name)
+			}
+		}
 		mixed = mixed || t.lines.mixture() != nil
 		suspect := t.lines.suspect()
 		undated := t.lines.undated.ref != 0
@@ -141,6 +147,9 @@ func (c *Checker) Finish() *Summary {
 	}
 	if slices.ContainsFunc(live, func(t *trial) bool { return t.calls }) {
 		s.coverCalls()
+	}
+	if names := s.Doubt.Undecided; len(names) > 0 {
+		s.Cover(Aspect{Topic: "invariants", Text: strings.Join(names, ", ") + " after some steps, where the value is unknown or undefined"})
 	}
 	c.settle(s)
 	switch {

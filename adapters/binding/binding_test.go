@@ -76,6 +76,7 @@ func TestComplete(t *testing.T) {
 	_, o = module(t)
 	require.EqualError(t, Complete(m, &o, Own(), false, each), "say what the constant Lck of Lock is, in Lock.cfg or with --config FILE: "+
 		"not every line with Acquire shows the argument that is taken from it")
+	require.EqualError(t, ask(m, []string{"Client", "Lck"}, "why"), "say what the constants Client and Lck of Lock are, in Lock.cfg or with --config FILE: why")
 }
 
 // TestNumbersAsKeys: 17 and "17" are one member. As two, a step would change one of them and the

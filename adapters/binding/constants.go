@@ -151,11 +151,11 @@ func (c *constants) key(variable int, key value.Value) {
 }
 
 func ask(m *syntax.Module, names []string, why string) error {
-	of := "the constant " + names[0]
-	if len(names) > 1 {
-		of = "the constants " + strings.Join(names, ", ")
+	what := fmt.Sprintf("the constant %s of %s is", names[0], m.Name)
+	if last := len(names) - 1; last > 0 {
+		what = fmt.Sprintf("the constants %s and %s of %s are", strings.Join(names[:last], ", "), names[last], m.Name)
 	}
-	return fmt.Errorf("say what %s of %s is, in %s.cfg or with --config FILE: %s", of, m.Name, m.Name, why)
+	return fmt.Errorf("say what %s, in %s.cfg or with --config FILE: %s", what, m.Name, why)
 }
 
 func (c *constants) line(b Binding, line []byte) {

@@ -27,6 +27,7 @@ type watched struct {
 
 	work    int  // how much was spent on it
 	dropped bool // it takes too long, and is not evaluated any more
+	unknown bool // its value was unknown after some step
 }
 
 // compileInvariants compiles the invariants, and the safety parts of the properties.
@@ -65,30 +66,56 @@ func (c *Checker) condition(name string, at closure) *invariant {
 // Broken returns the invariants that were true before the last step, and are false in all states
 // that it may have led to, and the properties that this step breaks.
 func (c *Checker) Broken() (names []string) {
-	c.falsified = c.falsified[:0]
+	c.falsified, c.allTrue = c.falsified[:0], true
 	for _, i := range c.invariants {
-		if i.onSteps && !i.dropped && c.oneStep && c.truthOfStep(i, c.before, c.states) == value.No {
-			c.falsified = append(c.falsified, i)
-		}
-		if i.onSteps || i.dropped || i.same(c.states) {
-			continue
-		}
-		i.last = i.last[:0]
-		switch c.truth(i, c.states) {
-		case value.Yes:
-			i.held = true
-			if len(c.states) == 1 {
-				i.remember(c.states[0].values)
-			}
-		case value.No:
-			if i.held {
-				c.falsified = append(c.falsified, i)
-			}
-			i.held = false
-		}
+		t := c.afterStep(i)
+		c.allTrue = c.allTrue && t == value.Yes
+		i.unknown = i.unknown || t == value.Maybe && c.Steps > 0
 	}
 	for _, i := range c.falsified {
 		names = append(names, i.name)
+	}
+	return slices.Compact(names)
+}
+
+// afterStep returns the value of an invariant after the last step, and notes whether that step has broken it.
+func (c *Checker) afterStep(i *invariant) (t value.Truth) {
+	switch {
+	case i.dropped, i.onSteps && !c.oneStep:
+		return value.Maybe
+	case i.onSteps:
+		if t = c.truthOfStep(i, c.before, c.states); t == value.No {
+			c.falsified = append(c.falsified, i)
+		}
+		return t
+	case i.same(c.states):
+		return value.Yes
+	}
+	i.last = i.last[:0]
+	switch t = c.truth(i, c.states); t {
+	case value.Yes:
+		i.held = true
+		if len(c.states) == 1 {
+			i.remember(c.states[0].values)
+		}
+	case value.No:
+		if i.held {
+			c.falsified = append(c.falsified, i)
+		}
+		i.held = false
+	}
+	return t
+}
+
+// AllTrue reports whether the last call of [Checker.Broken] has found every invariant true.
+func (c *Checker) AllTrue() bool { return c.allTrue }
+
+// Undecided returns the invariants whose value was unknown after some step, without those that were dropped.
+func (c *Checker) Undecided() (names []string) {
+	for _, i := range c.invariants {
+		if i.unknown && !i.dropped {
+			names = append(names, i.name)
+		}
 	}
 	return slices.Compact(names)
 }
