@@ -132,8 +132,11 @@ func (l *lines) look(a *spec.Action) (replay bool) {
 	} else {
 		l.lookClosely(w, a, replay)
 	}
-	if a.Kind == spec.Send || a.Kind == spec.Receive {
+	switch a.Kind {
+	case spec.Send, spec.Receive:
 		l.message(w, a)
+	case spec.Timeout, spec.BecomePreCandidate:
+		t.campaigns(a.Kind)
 	}
 	return replay
 }

@@ -171,12 +171,15 @@ func (l *lines) changes(was, now *place, named bool) (n int) {
 
 // repeats counts messages that appear twice. Two clusters in lockstep always have the same state, but all their
 // messages are doubled. It ignores heartbeats and logs that hide message fields, where many messages look alike
-// anyway.
+// anyway. Such clusters also campaign twice. So if a server has campaigned once, it merely sends its messages again.
 func (l *lines) repeats(t *trail, m *spec.Message, fingerprint uint64) {
 	const told = spec.ShowsTerm | spec.ShowsLastIndex | spec.ShowsLogTerms | spec.ShowsCommit
 	s := l.signs
 	switch {
 	case m.Type == spec.HeartbeatRequest || m.Type == spec.HeartbeatResponse:
+		return
+	case fingerprint == t.message && t.campaign.lines == 1:
+		s.once = settledOnce
 		return
 	case fingerprint == t.message:
 		t.again = true
@@ -192,6 +195,14 @@ func (l *lines) repeats(t *trail, m *spec.Message, fingerprint uint64) {
 	}
 	t.message = fingerprint
 	t.again = false
+}
+
+// campaigns counts a line in which a server begins an election or a pre-vote.
+func (t *trail) campaigns(kind spec.Kind) {
+	if t.campaign.kind != kind || t.campaign.term != t.at.term {
+		t.campaign = candidacy{kind: kind, term: t.at.term}
+	}
+	t.campaign.lines++
 }
 
 // foreign handles a message whose local end is not the server of the line. Then the names are mixed up.

@@ -91,6 +91,15 @@ type trail struct {
 
 	message uint64 // the fingerprint of the last message that it sent or received
 	again   bool   // that message came more than once
+
+	campaign candidacy // its last one
+}
+
+// candidacy is a line in which a server becomes a candidate or a pre-candidate.
+type candidacy struct {
+	kind  spec.Kind
+	term  uint64
+	lines int // how often it came; 0 if the server has not campaigned
 }
 
 // mostLeft is how many places are remembered under one name. If twenty clusters take
