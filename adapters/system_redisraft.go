@@ -23,4 +23,6 @@ var redisraft = system{
 			built:    "redis-server: raft_server.c:1421: raft_apply_entry: Assertion `ety' failed.",
 		},
 	},
+
+	ordinary: []string{"The TCP backlog setting of", "you have Transparent Huge Pages (THP) support enabled"},
 }

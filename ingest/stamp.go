@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"time"
 	"unicode"
+
+	"github.com/tracecheck/tracecheck/ingest/internal/shape"
 )
 
 // Stamp is the time that a line says it was written.
@@ -13,7 +15,7 @@ type Stamp struct {
 }
 
 // Stamps reads the time stamps of one source. It knows ISO 8601 and similar formats, Unix time in any unit, and
-// syslog and klog, whose missing year becomes 1970. It looks first where the previous line had its stamp.
+// syslog, klog and Redis, whose missing year becomes 1970. It looks first where the previous line had its stamp.
 type Stamps struct {
 	at     int  // where the last one began
 	before byte // the byte in front of it, such as a quotation mark
@@ -21,6 +23,8 @@ type Stamps struct {
 
 	day  [10]byte // the last date that was read, and its midnight
 	days int64
+
+	year, month int64 // of the last line of Redis; the year is 0 if none has shown it
 
 	second  [19]byte `state:"-"` // the last date and time that were read, without the fraction
 	seconds int64    `state:"-"` // the same since 1970; 0 if there was none
@@ -35,10 +39,13 @@ const (
 	epochForm
 	syslogForm
 	klogForm
+	redisForm
 )
 
 // readers return false if line[at:] does not begin with a time in their form.
-var readers = [...]func(s *Stamps, line []byte, at int) (Stamp, bool){datedForm: dated, epochForm: epoch, syslogForm: syslog, klogForm: klog}
+var readers = [...]func(s *Stamps, line []byte, at int) (Stamp, bool){
+	datedForm: dated, epochForm: epoch, syslogForm: syslog, klogForm: klog, redisForm: redis,
+}
 
 // Read finds the stamp of a line.
 func (s *Stamps) Read(line []byte) (Stamp, bool) {
@@ -89,6 +96,11 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 	}
 	if rest, ok := bytes.CutPrefix(line, []byte("LIBRAFT")); ok { // dqlite: "LIBRAFT   1798241547652036505 src/start.c"
 		if stamp, ok := s.try(line, len(line)-len(bytes.TrimLeft(rest, " ")), epochForm); ok {
+			return stamp, true
+		}
+	}
+	if at := shape.RedisProcess(line); at > 0 {
+		if stamp, ok := s.try(line, at, redisForm); ok {
 			return stamp, true
 		}
 	}
@@ -346,6 +358,33 @@ func klog(_ *Stamps, line []byte, at int) (Stamp, bool) {
 	}
 	nanos, grain, _ := fraction(line, at+14)
 	return Stamp{(daysOf(year, month, day)*86400+seconds)*1e9 + nanos, grain}, true
+}
+
+// redis reads 01 Dec 2026 05:17:20.503. Redis before 5.0 leaves out the year. So did RedisRaft in 2020, between the lines of a
+// Redis that has it: such a line gets its year from those before it.
+func redis(s *Stamps, line []byte, at int) (Stamp, bool) {
+	if at+15 > len(line) || line[at+2] != ' ' || line[at+6] != ' ' {
+		return Stamp{}, false
+	}
+	day, ok := number(line, at, 2)
+	name := bytes.Index([]byte(months), line[at+3:at+6])
+	year, hasYear := number(line, at+7, 4)
+	if at += len("01 Dec "); hasYear {
+		at += len("2026 ")
+	}
+	seconds, ok2 := clock(line, at)
+	if name < 0 || name%3 != 0 || !ok || !ok2 {
+		return Stamp{}, false
+	}
+	month := int64(name/3 + 1)
+	if !hasYear {
+		if year = s.year; year != 0 && s.month == 12 && month == 1 {
+			year++
+		}
+	}
+	s.year, s.month = year, month
+	nanos, grain, _ := fraction(line, at+8)
+	return Stamp{(daysOf(max(year, 1970), month, day)*86400+seconds)*1e9 + nanos, grain}, true
 }
 
 // HasYear reports whether the stamp has a year.

@@ -25,6 +25,8 @@ func TestStamps(t *testing.T) {
 		`2026.12.01 05:17:20.503000 [ 9 ] {} <Warning> x`:                           {at.UnixNano(), 1e3},
 		`Dec  1 05:17:20 host consul[17203]: raft: x`:                               {noYear.UnixNano(), 1e9},
 		`I1201 05:17:20.000000   1 raft.go:3] x`:                                    {noYear.UnixNano(), 1e3},
+		`611:M 01 Dec 2026 05:17:20.503 * x`:                                        {at.UnixNano(), 1e6},
+		`611:01 Dec 05:17:20.000 x`:                                                 {noYear.UnixNano(), 1e6},
 		`I261201 05:17:20.503000 17 raft/raft.go:9 x`:                               {at.UnixNano(), 1e3},
 		`2026-12-01T05:17:20.503000000Z stdout F {"ts":"2026-12-01T05:17:19.000Z"}`: {at.UnixNano(), 1},
 	} {
@@ -43,6 +45,7 @@ func TestStamps(t *testing.T) {
 	for _, line := range []string{
 		"", "{", `{"ts":12}`, `{"ts":null}`, "raft: 1234-56-78T00:00:00", "2026-12-01", "2026-13-01T05:17:20Z", "Dec", "I1201 ",
 		`{"h_ts":17,"msg":"x"}`, "12026-12-01T05:17:20Z", `{"ts":17961022405030000001}`,
+		"611:M 01 Dec 2026 05:17", "01 Dec 2026 05:17:20", "Date: Tue, 01 Dec 2026 05:17:20 +0000",
 	} {
 		_, ok := s.Read([]byte(line))
 		require.False(t, ok, line)
@@ -52,6 +55,18 @@ func TestStamps(t *testing.T) {
 		require.True(t, ok)
 		require.Equal(t, day.UnixNano(), got.Time)
 	}
+}
+
+// TestYearOfRedis: a line without a year takes it from the lines before, also at New Year.
+func TestYearOfRedis(t *testing.T) {
+	var s Stamps
+	var days []string
+	for _, line := range []string{"7:M 31 Dec 2026 23:59:58.000 * x", "7:31 Dec 23:59:59.000 x", "7:01 Jan 00:00:01.000 x"} {
+		got, ok := s.Read([]byte(line))
+		require.True(t, ok, line)
+		days = append(days, time.Unix(0, got.Time).UTC().Format(time.DateOnly))
+	}
+	require.Equal(t, []string{"2026-12-31", "2026-12-31", "2027-01-01"}, days)
 }
 
 func FuzzStamps(f *testing.F) {

@@ -126,6 +126,9 @@ func firstForm(text []byte) []byte {
 	return text[:end]
 }
 
+// OfLogger reports whether a line begins a message of Jepsen's logger.
+func OfLogger(line []byte) bool { return bytes.Contains(line, []byte(" jepsen.")) }
+
 // Begins reports whether some first lines are those of a history, or of the log of a test that has one.
 func Begins(lines [][]byte) bool {
 	for _, line := range lines {

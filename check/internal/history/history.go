@@ -70,6 +70,7 @@ type reader struct {
 	nextIndex, latest int64
 	numbered, undated bool
 	structured        bool   // the lines are EDN or JSON, so no other text belongs among them
+	logged            bool   // the lines are those of jepsen.log, in which an indented line continues a message
 	damaged           uint64 // the line that could not be read, until another follows; otherwise 0
 }
 
@@ -96,6 +97,11 @@ func read(file ingest.File, complete bool, stop func() bool) *reading {
 
 func (r *reader) line(line uint64, text []byte, complete bool) {
 	r.lines.Read++
+	r.logged = r.logged || jepsen.OfLogger(text)
+	if r.logged && !r.structured && bytes.HasPrefix(text, []byte(" ")) && !jepsen.OfLogger(text) {
+		r.count("ignored", jepsen.ErrNoEvent.Error(), line)
+		return
+	}
 	e, err := jepsen.Parse(text)
 	switch {
 	case errors.Is(err, jepsen.ErrNoEvent) && r.structured && len(strings.Trim(string(text), "[]() \t\r")) > 0:

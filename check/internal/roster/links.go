@@ -60,6 +60,7 @@ func linked(servers []*Server, shared bool) [][]*Server {
 	}
 	linkByHashes(d, p)
 	linkByGroups(servers, p)
+	linkByCluster(d, p)
 	return p.sets(servers)
 }
 
@@ -207,6 +208,24 @@ func linkByGroups(servers []*Server, p partition) {
 				holders[group] = i
 			} else if a, b := &s.sum, &servers[other].sum; a.first.Time < b.last+soon && b.first.Time < a.last+soon {
 				p.join(i, other)
+			}
+		}
+	}
+}
+
+// randomCluster is from which length on the id of a cluster counts as drawn at random. etcd derives its 16 digits from the
+// configuration, so two clusters can share them.
+const randomCluster = 32
+
+// linkByCluster links the servers that state the same random id of their cluster. Those of RedisRaft name no other server.
+func linkByCluster(d *directory, p partition) {
+	first := map[string]int{}
+	for i, self := range d.selves {
+		for _, id := range self.clusters {
+			if other, ok := first[id]; ok {
+				p.join(i, other)
+			} else if len(id) >= randomCluster {
+				first[id] = i
 			}
 		}
 	}

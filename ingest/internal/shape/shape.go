@@ -82,6 +82,22 @@ func SyslogTime(text []byte) int {
 	return seconds + fraction(text[seconds:])
 }
 
+// RedisProcess returns the length of the "611:M " or "611:" with which a line of Redis begins, before a day such as "01 Mar".
+// It returns 0 for any other text.
+func RedisProcess(text []byte) int {
+	at := Digits(text)
+	if at == 0 || !Like(text[at:], ":") {
+		return 0
+	}
+	if at++; at+1 < len(text) && Letter(text[at]) && text[at+1] == ' ' {
+		at += len("M ")
+	}
+	if day := text[at:]; len(day) < len("01 Mar 0") || !Like(day, "00 ") || !Letter(day[3]) || !Like(day[6:], " 0") {
+		return 0
+	}
+	return at
+}
+
 func fraction(text []byte) int {
 	if Like(text, ".0") || Like(text, ",0") {
 		return 1 + Digits(text[1:])
@@ -150,6 +166,9 @@ func BeginsLine(text []byte) bool {
 		text = text[1+Digits(text[1:])+len("] "):]
 	}
 	if Object(text) || beginsWithNanos(text) || Like(text, "raft0000/00/00 ") || Like(text, `time="0000`) || SyslogTime(text) > 0 {
+		return true
+	}
+	if RedisProcess(text) > 0 {
 		return true
 	}
 	if len(text) > 0 && (text[0] == '[' || text[0]-'A' < 26) {

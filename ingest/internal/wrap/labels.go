@@ -146,7 +146,7 @@ func (b *labeller) cut(l *Line) bool {
 // unless the line has another. So is a message that quotes a line.
 func (b *labeller) lineStart(text []byte) int {
 	isKlog := len(text) > 0 && text[0]-'A' < 26 && shape.Like(text[1:], "0000 00:00:00")
-	if len(text) == 0 || text[0] == '{' || isKlog {
+	if len(text) == 0 || text[0] == '{' || isKlog || shape.RedisProcess(text) > 0 {
 		return 0
 	}
 	for n := 2; n < min(len(text), longestLabel); n++ {
