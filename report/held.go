@@ -2,6 +2,8 @@ package report
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/replay"
@@ -15,6 +17,28 @@ type Held struct {
 	Unread   string // what could not be read, and why; usually empty
 
 	Differences []states.Difference
+
+	Disks []string // the paths of the data folders and backups
+}
+
+// besideLogs names the data folders and backups after the logs of a trace, unless the folder of the logs holds them all.
+func (r *Report) besideLogs() string {
+	elsewhere := func(path string) bool { return r.Folder == "" || !strings.HasPrefix(path, r.Folder) }
+	if r.Held == nil || r.Held.Alone || !slices.ContainsFunc(r.Held.Disks, elsewhere) {
+		return ""
+	}
+	return " and " + counted(uint64(len(r.Held.Disks)), "data folder or snapshot", "data folders or snapshots")
+}
+
+// whoDiffers begins the headline with the server whose data differs, if that is the first violation. The story below it
+// is about the logs, and may be harmless.
+func (r *Report) whoDiffers() string {
+	f := r.worst()
+	if r.Held == nil || r.Held.Alone || f == nil || f.class() != violation || f.Rule.ID != "I09" {
+		return ""
+	}
+	who, _, _ := strings.Cut(f.labelled(f.Message), ": ")
+	return who
 }
 
 // withoutLogs reports whether the trace has only data folders, backups or status output.

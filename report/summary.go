@@ -17,7 +17,7 @@ import (
 func Summary(out io.Writer, r *Report, o TextOptions) error {
 	w := &writer{w: out}
 	s := r.Summary
-	w.printf("%s: %s: %s\n", r.verdict(), r.shortName(o), headline(r))
+	w.printf("%s: %s: %s\n", r.verdict(), r.shortName(o)+r.besideLogs(), headline(r))
 	w.skipped(r.Use)
 	if r.Short(o) {
 		if a := s.Account; a != nil && (a.Changes+a.Compared > 0 || a.Clients != nil || a.Elections != nil) {
@@ -85,8 +85,8 @@ func (r *Report) Short(o TextOptions) bool {
 
 // headline returns the text after the verdict and the trace's name. An accident comes first, whatever the verdict is.
 func headline(r *Report) string {
-	if accident := cmp.Or(r.accident(), r.uncleanElections()); accident != "" {
-		return accident + "; " + outcome(r)
+	if gravest := cmp.Or(r.accident(), r.uncleanElections(), r.whoDiffers()); gravest != "" {
+		return gravest + "; " + outcome(r)
 	}
 	return outcome(r)
 }

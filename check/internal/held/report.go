@@ -2,10 +2,10 @@ package held
 
 import (
 	"cmp"
-	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/check/internal/status"
 	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/replay"
@@ -54,10 +54,13 @@ func (e *Evidence) AddTo(r *report.Report, o Options) (added []*report.Finding) 
 		} else if !out.settled {
 			out.short = cmp.Or(out.short, s.Seen)
 		}
+		if s.Read != "" {
+			r.Summary.Cover(replay.Aspect{Topic: "status", Checked: true, Text: s.Read})
+		}
 		needs = s.Needs
 	}
 	if o.Alone {
-		r.Summary.Coverage, r.Folder = nil, o.UserName(commonFolder(e.paths))
+		r.Summary.Coverage, r.Folder = nil, o.UserName(logname.CommonFolder(e.paths))
 		r.Summary.Cover(replay.Aspect{Topic: replay.TopicElections, Text: "elections", Needs: "the servers' logs"})
 	}
 	r.Summary.Cover(replay.Aspect{Topic: replay.TopicData, Text: "whether the servers hold the same data", Needs: needs})
@@ -83,6 +86,9 @@ func (e *Evidence) AddTo(r *report.Report, o Options) (added []*report.Finding) 
 		}
 	}
 	r.Held = &report.Held{Alone: o.Alone, Differences: out.differences, Unread: o.UserName(strings.Join(out.unread, "; "))}
+	for _, d := range e.disks {
+		r.Held.Disks = append(r.Held.Disks, o.UserName(d.path))
+	}
 	if out.interrupted {
 		r.Incomplete = "interrupted"
 	}
@@ -92,21 +98,6 @@ func (e *Evidence) AddTo(r *report.Report, o Options) (added []*report.Finding) 
 		r.Held.Headline = cmp.Or(out.short, "the rules that were asked for had nothing to check")
 	}
 	return added
-}
-
-// commonFolder returns the folder that holds several paths, with its last slash; or "".
-func commonFolder(paths []string) string {
-	if len(paths) < 2 {
-		return ""
-	}
-	folder := paths[0]
-	for folder != "" {
-		folder, _ = filepath.Split(folder[:len(folder)-1])
-		if !slices.ContainsFunc(paths, func(path string) bool { return !strings.HasPrefix(path, folder) }) {
-			break
-		}
-	}
-	return folder
 }
 
 // coverage returns the row of a rule, or nil if the rule is not to be reported.

@@ -136,3 +136,18 @@ func WithoutLevel(path string) string {
 	folder, name := filepath.Split(path)
 	return folder + level.ReplaceAllString(name, "")
 }
+
+// CommonFolder returns the folder that holds several paths, with its last slash; or "".
+func CommonFolder(paths []string) string {
+	if len(paths) < 2 {
+		return ""
+	}
+	folder := paths[0]
+	for folder != "" {
+		folder, _ = filepath.Split(folder[:len(folder)-1])
+		if !slices.ContainsFunc(paths, func(path string) bool { return !strings.HasPrefix(path, folder) }) {
+			break
+		}
+	}
+	return folder
+}

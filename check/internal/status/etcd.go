@@ -19,8 +19,24 @@ func (o *Output) compareEtcd() (r Result) {
 	r.Findings = slices.Concat(r.Findings, differing, o.memberLists())
 	r.Agreed = agreed
 	r.Seen = "these answers do not show whether the members hold the same data"
-	r.Needs = o.hashCommand()
+	r.Needs, r.Read = o.hashCommand(), o.read()
 	return r
+}
+
+// read says what was checked in the outputs of `endpoint status` and `member list`. A single list shows nothing.
+func (o *Output) read() string {
+	var parts []string
+	if members := len(groupBy(o.statuses, endpoint.who)); members > 0 {
+		what := "leaders and alarms" // a table shows no revisions
+		if slices.ContainsFunc(o.statuses, func(e endpoint) bool { return e.revision > 0 }) {
+			what = "leaders, alarms and revisions"
+		}
+		parts = append(parts, fmt.Sprintf("the %s in `endpoint status` of %s", what, plural(members, "member")))
+	}
+	if len(o.lists) > 1 {
+		parts = append(parts, fmt.Sprintf("%d outputs of `member list`", len(o.lists)))
+	}
+	return strings.Join(parts, "; ")
 }
 
 // hashCommand asks for the hashes at a revision that all members have reached.

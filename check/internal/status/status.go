@@ -51,6 +51,7 @@ type Result struct {
 	Agreed   string // what shows that the members hold the same data; empty if nothing does
 	Seen     string // otherwise, what was seen
 	Needs    string // and the command that would show it
+	Read     string // the other samples, and what was checked in them; it follows the word "checked"
 }
 
 // System is "etcd" or "NATS", or empty if nothing was read.
