@@ -46,6 +46,9 @@ func (b *Batch) members(in *input) (members []*input, err error) {
 	for _, link := range a.Links {
 		b.search.Skip(link, errors.New("it is a link to a file that the archive does not hold"))
 	}
+	if top := topOf(a); top != "" {
+		b.tops = append(b.tops, b.aliases.In(top))
+	}
 	files := a.Files
 	if slices.ContainsFunc(files, isOfDisk) {
 		var failed error
@@ -60,6 +63,25 @@ func (b *Batch) members(in *input) (members []*input, err error) {
 	members = b.takeDisks(members)
 	b.search.Inspect(b.forSearch(members))
 	return slices.DeleteFunc(members, func(m *input) bool { return b.search.LeavesOut(m.member) }), err
+}
+
+// topOf returns the folder that holds all files of an archive, with its last slash; or "".
+func topOf(a *ingest.Archive) string {
+	var paths []string
+	for _, f := range a.Files {
+		paths = append(paths, f.Path)
+	}
+	return logname.CommonFolder(paths)
+}
+
+// shortened prepares a note for the user. If it names several files of an archive, it names the archive only once.
+func (b *Batch) shortened(note string) string {
+	note = b.aliases.In(note)
+	named := slices.DeleteFunc(slices.Clone(b.tops), func(top string) bool { return !strings.Contains(note, " "+top) })
+	if len(named) != 1 || strings.Count(note, " "+named[0]) < 2 {
+		return note
+	}
+	return strings.ReplaceAll(note, " "+named[0], " …/") + " (… is " + strings.TrimSuffix(named[0], string(filepath.Separator)) + ")"
 }
 
 func isOfDisk(f ingest.File) bool {

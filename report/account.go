@@ -55,11 +55,20 @@ func (r *Report) describe(reason Reason) string {
 	return fmt.Sprintf("%s %s: %s, first at %s", thousands(reason.Count), reason.Kind, reason.Name, r.at(reason.First))
 }
 
+// shortFiles describes the files of a trace. It names their folder only once if that is long, as it is in an archive.
+func (r *Report) shortFiles() string {
+	const long = 40
+	if len(r.Folder) < long || r.Files == "" {
+		return r.Files
+	}
+	return strings.ReplaceAll(r.Files, r.Folder, "") + "; all in " + r.Folder
+}
+
 // fullAccount says what became of every file, line and rule.
 func (w *writer) fullAccount(r *Report) {
 	l, s := &r.Lines, r.Summary
 	w.aspects(r, "")
-	w.field("files", 100, r.Files)
+	w.field("files", 100, r.shortFiles())
 	if r.Adapter != "" {
 		w.printf("  adapter %s (%s)\n", r.Adapter, r.How)
 	}

@@ -1,6 +1,37 @@
 package find
 
-import "github.com/tracecheck/tracecheck/check/internal/decode"
+import (
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest"
+)
+
+// layouts is the set of ways in which the dated lines at the head of a file begin. It is empty if none has a time.
+type layouts uint8
+
+const (
+	jsonLayout   layouts = 1 << iota // {"level":"info","ts":…
+	numberLayout                     // 2026-12-01 05:17:20
+	otherLayout                      // E1201 05:17:20.503000
+)
+
+func layoutsOf(head [][]byte) (all layouts) {
+	var stamps ingest.Stamps
+	for _, line := range head {
+		switch _, dated := stamps.Read(line); {
+		case !dated:
+		case line[0] == '{':
+			all |= jsonLayout
+		case '0' <= line[0] && line[0] <= '9':
+			all |= numberLayout
+		default:
+			all |= otherLayout
+		}
+	}
+	return all
+}
+
+// unlike reports whether two files seem to be written by different programs.
+func (l layouts) unlike(other layouts) bool { return l != 0 && other != 0 && l&other == 0 }
 
 // beginsAsClient reports whether the file is recognised only because it quotes an error of some system. The kubelet's log
 // does that with "etcdserver: request timed out".

@@ -26,10 +26,11 @@ type file struct {
 	archive      bool
 	blank        bool // it begins without any text, and no adapter is given
 	empty        bool
-	isReport     bool // tracecheck has written it
-	undated      bool // none of its first lines has a time
-	binary       bool // its first lines are no text
-	document     bool // a JSON array, a table or the like
+	isReport     bool    // tracecheck has written it
+	undated      bool    // none of its first lines has a time
+	layouts      layouts // of its first lines
+	binary       bool    // its first lines are no text
+	document     bool    // a JSON array, a table or the like
 	kafkaKind    kafka.Kind
 	history      bool           // of the clients of a register, a key-value store or a set
 	adapter      *decode.Choice // reads it as one log; nil if none does
@@ -65,7 +66,8 @@ func (o *Options) inspect(in ingest.File) file {
 	}
 	f.document = src.Document()
 	head := src.Head(headLines)
-	f.empty, f.binary, f.undated, f.isReport = len(head) == 0, decode.Binary(head), !anyDated(head), isReport(head)
+	f.layouts = layoutsOf(head)
+	f.empty, f.binary, f.undated, f.isReport = len(head) == 0, decode.Binary(head), f.layouts == 0, isReport(head)
 	if line := crowdedLine(head); line > 0 && o.Adapter == nil && o.Fields.Line == "" && !f.isReport {
 		if a := new(decode.Detector).See(head); a != nil && decode.TraitsOf(a).Ordinary && !inBatches(head) {
 			f.adapter = a

@@ -85,15 +85,19 @@ func (o *Options) adaptersOfNeighbours(files []file) map[string]*decode.Choice {
 	}
 	nameOf := func(path string) string { return filepath.Base(logname.Timeless(path)) }
 	byLog, byName, byFolder := map[string]*decode.Choice{}, map[string]*decode.Choice{}, map[string]*decode.Choice{}
+	var ofServers layouts
 	for _, f := range files {
 		if a := f.trace().Adapter; a != nil && !f.empty {
 			byLog[ingest.PieceOf(f.Path).Log], byName[nameOf(f.Path)], byFolder[filepath.Dir(f.Path)] = a, a, a
+			ofServers |= f.layouts
 		}
 	}
 	guessed := map[string]*decode.Choice{}
 	for _, f := range files {
 		if needsOne(f) && f.undated && !f.empty { // it may begin within a long message
 			guessed[f.Path] = byLog[ingest.PieceOf(f.Path).Log]
+		} else if needsOne(f) && f.layouts.unlike(ofServers) { // its folder may have the logs of other programs
+			guessed[f.Path] = cmp.Or(byLog[ingest.PieceOf(f.Path).Log], byName[nameOf(f.Path)])
 		} else if needsOne(f) {
 			guessed[f.Path] = cmp.Or(byLog[ingest.PieceOf(f.Path).Log], byName[nameOf(f.Path)], byFolder[filepath.Dir(f.Path)])
 		}

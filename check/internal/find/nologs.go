@@ -1,24 +1,13 @@
 package find
 
 import (
-	"slices"
 	"strings"
 
-	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
 // headLines is how many lines show whether a file is a log at all.
 const headLines = 200
-
-// anyDated reports whether one of some lines begins as that of a log does.
-func anyDated(lines [][]byte) bool {
-	var stamps ingest.Stamps
-	return slices.ContainsFunc(lines, func(line []byte) bool {
-		_, dated := stamps.Read(line)
-		return dated
-	})
-}
 
 // reportLine matches a line that only our own reports have.
 var reportLine = lazy.MustCompile(`^(?:` + strings.Join([]string{

@@ -43,16 +43,20 @@ func isFolderLink(path string) bool {
 
 // skipUnrecognised drops the traces of the files in a folder or archive that are empty or that no adapter recognises, since a
 // bundle has hundreds. One that may be the log of another server keeps or gets a trace, and so keeps the run from
-// passing: it is named like a recognised log, or lies in the same folder, unless that is in an archive, or
-// it has no times and another extension.
+// passing: it is named like a recognised log, or lies in the same folder. The folder does not count in an archive, nor for a
+// file that is written unlike the logs, nor for one that has no times and another extension.
 func (s *Search) skipUnrecognised(traces []*Trace, files []Input) []*Trace {
 	inputs := map[string]Input{}
 	for _, in := range files {
 		inputs[in.Path] = in
 	}
 	names, folders, extensions := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	var ofServers layouts
 	for _, t := range traces {
 		for _, path := range t.LogPaths() {
+			if in, ok := inputs[path]; ok {
+				ofServers |= s.file(in.File).layouts
+			}
 			names[logname.Unnumbered(path)], folders[filepath.Dir(path)] = true, true
 			extensions[filepath.Ext(logname.Base(path))] = true
 		}
@@ -69,7 +73,8 @@ func (s *Search) skipUnrecognised(traces []*Trace, files []Input) []*Trace {
 			return false
 		}
 		namedAlike := names[logname.Unnumbered(t.Path)] && !t.empty
-		neighbour := folders[filepath.Dir(t.Path)] && !in.InArchive && !(t.undated && isOtherKind(t.Path, extensions))
+		otherKind := t.undated && isOtherKind(t.Path, extensions) || s.file(in.File).layouts.unlike(ofServers)
+		neighbour := folders[filepath.Dir(t.Path)] && !in.InArchive && !otherKind
 		if namedAlike || neighbour {
 			return false
 		}
@@ -109,22 +114,27 @@ func (s *Search) withoutNonLogs(files []Input) []Input {
 	})
 }
 
-// withoutClients drops the logs of a system's clients from a folder or an archive that also has logs of servers. One that
-// is named like the log of a server, or lies beside one, may be a quiet piece of that log, and stays.
+// withoutClients drops the logs of a system's clients, if there are logs of servers too. A log that is named like that of a
+// server may be a quiet piece of it, and stays. So does one that is written like the logs of the servers, if it lies beside
+// one of them or is an argument itself.
 func (s *Search) withoutClients(files []Input) []Input {
 	nameOf := func(in Input) string { return logname.Unnumbered(filepath.Base(logname.Timeless(in.Path))) }
 	names, folders := map[string]bool{}, map[string]bool{}
+	var ofServers layouts
 	for _, in := range files {
 		if f := s.file(in.File); f.kind().Recognised() && !f.blank && !f.beginsAsClient() {
 			names[nameOf(in)], folders[logname.Unnumbered(filepath.Dir(in.Path))] = true, true
+			ofServers |= f.layouts
 		}
 	}
 	if len(names) == 0 {
 		return files
 	}
 	return slices.DeleteFunc(slices.Clone(files), func(in Input) bool {
-		mayBeServer := names[nameOf(in)] || folders[logname.Unnumbered(filepath.Dir(in.Path))] || in.Server != ""
-		if !in.Found || mayBeServer || !s.file(in.File).isOfClient() {
+		f := s.file(in.File)
+		near := !in.Found || folders[logname.Unnumbered(filepath.Dir(in.Path))]
+		mayBeServer := names[nameOf(in)] || in.Server != "" || near && !f.layouts.unlike(ofServers)
+		if mayBeServer || !f.isOfClient() {
 			return false
 		}
 		s.Skip(in.Path, nil)
