@@ -36,25 +36,33 @@ const siftedAtOnce = 64
 // sift puts the samples at from, from+stride and so on through the coarse mesh, as far as the text has them. It returns a
 // bit for each, the lowest for the first.
 func (s *sieve) sift(text []byte, from, stride int) (passed uint64) {
-	i, last := from+(siftedAtOnce-1)*stride, len(text)-pieceSize
+	i, last := (siftedAtOnce-1)*stride, len(text)-pieceSize-from
 	if i > last {
-		i = last - int(uint32(last-from)%uint32(stride))
+		i = last - int(uint32(last)%uint32(stride))
 	}
-	for ; i-3*stride >= from; i -= 4 * stride {
-		a, b := s.passes(text, i), s.passes(text, i-stride)
-		c, d := s.passes(text, i-2*stride), s.passes(text, i-3*stride)
-		passed = passed<<4 + (a*2+b)*4 + c*2 + d
+	first := unsafe.Pointer(&text[from])
+	if i >= 3*stride {
+		// Four samples at a time share one index. That leaves five instructions for each.
+		second, third, fourth := unsafe.Add(first, stride), unsafe.Add(first, 2*stride), unsafe.Add(first, 3*stride)
+		step := 4 * stride
+		for i -= 3 * stride; i >= 0; i -= step {
+			passed = passed*2 + s.passes(fourth, i)
+			passed = passed*2 + s.passes(third, i)
+			passed = passed*2 + s.passes(second, i)
+			passed = passed*2 + s.passes(first, i)
+		}
+		i += 3 * stride
 	}
-	for ; i >= from; i -= stride {
-		passed = passed*2 + s.passes(text, i)
+	for ; i >= 0; i -= stride {
+		passed = passed*2 + s.passes(first, i)
 	}
 	return passed
 }
 
 // passes is 1 if the sample at i passes the coarse mesh. The caller must know that the text is long enough: checking that
 // here takes as long as all the rest.
-func (s *sieve) passes(text []byte, i int) uint64 {
-	sample := (*[pieceSize]byte)(unsafe.Add(unsafe.Pointer(unsafe.SliceData(text)), i))
+func (s *sieve) passes(text unsafe.Pointer, i int) uint64 {
+	sample := (*[pieceSize]byte)(unsafe.Add(text, i))
 	return uint64(s.coarse[hash(binary.LittleEndian.Uint32(sample[:]), coarseBits)])
 }
 

@@ -56,8 +56,18 @@ var levels = strings.Fields("trace debug info warn warning error fatal")
 // mayMarkGap rules out nearly all lines of a log at once. One that begins with a tab continues a message, as the
 // "... 12 more" of a stack trace does.
 func mayMarkGap(line []byte) bool {
-	return len(line) > 0 && len(line) <= longestMarker && line[0] != '{' && line[0] != '\t' &&
-		!shape.Like(line, "0000") && !shape.Like(line[1:], "0000") && !shape.HasClock(line)
+	return len(line) > 0 && len(line) <= longestMarker && line[0] != '\t' && !beginsAsUsual(line) && !shape.HasClock(line)
+}
+
+// beginsAsUsual reports whether a line that is not empty begins with a brace, or with a year as its first or second byte.
+func beginsAsUsual(line []byte) bool {
+	if !shape.Digit(line[0]) {
+		if line[0] == '{' {
+			return true
+		}
+		line = line[1:]
+	}
+	return shape.FourDigits(line)
 }
 
 // droppedBy returns a marker for a line in which journald or syslog says that it has dropped some, or else nil. program is

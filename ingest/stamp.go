@@ -173,7 +173,7 @@ func dated(s *Stamps, line []byte, at int) (Stamp, bool) {
 	if at+19 > len(line) {
 		return Stamp{}, false
 	}
-	if s.seconds != 0 && [19]byte(line[at:]) == s.second {
+	if s.seconds != 0 && sameSecond((*[19]byte)(line[at:]), &s.second) {
 		return withFraction(s.seconds, line, at+19), true
 	}
 	if text := line[at : at+10]; !bytes.Equal(text, s.day[:]) {
@@ -205,6 +205,11 @@ func dated(s *Stamps, line []byte, at int) (Stamp, bool) {
 		s.second, s.seconds = [19]byte(line[at:]), seconds
 	}
 	return withFraction(seconds, line, at+19), true
+}
+
+// sameSecond is *a == *b without the call that the compiler makes of that.
+func sameSecond(a, b *[19]byte) bool {
+	return [8]byte(a[11:]) == [8]byte(b[11:]) && [8]byte(a[3:]) == [8]byte(b[3:]) && [4]byte(a[:]) == [4]byte(b[:])
 }
 
 // withFraction adds to seconds the fraction and the zone that follow them.

@@ -205,21 +205,22 @@ func (s *Source) nextLine(rec *Record) bool {
 // countLine counts a line that was cut off, and returns its mark.
 func (s *Source) countLine() lines.Mark {
 	s.line++
-	switch {
-	case s.mark == nil:
+	if s.mark == nil {
 		return lines.Mark{Number: s.line}
-	case s.markedAhead:
+	}
+	return s.nextMark()
+}
+
+func (s *Source) nextMark() lines.Mark {
+	if s.markedAhead {
 		s.markedAhead = false
 		return s.markAhead
 	}
 	return s.mark()
 }
 
-// flawedNext reports whether the mark of the next line has a flaw. That line must be in the buffer.
+// flawedNext reports whether the mark of the next line has a flaw. The source must have marks, and that line in its buffer.
 func (s *Source) flawedNext() bool {
-	if s.mark == nil {
-		return false
-	}
 	if !s.markedAhead {
 		s.markAhead, s.markedAhead = s.mark(), true
 	}

@@ -147,7 +147,8 @@ func (e *events) seeTerm(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 		if s.campaigns++; r == learns {
 			s.campaigns = 0
 		}
-		if !starts && (moves || s.term != 0) && s.campaigns <= fewCampaigns {
+		asksAhead := term+1 == s.term // for pre-votes: it has been in this term for any time
+		if !starts && !asksAhead && (moves || s.term != 0) && s.campaigns <= fewCampaigns {
 			e.add(eventKey{kind: entersTerm, group: name, number: term}, at, r, s.started && r == learns)
 		}
 		e.repeats = e.repeats || term+1 < s.term // a pre-vote may name the next term

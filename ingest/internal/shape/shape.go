@@ -34,6 +34,15 @@ func Like(text []byte, example string) bool {
 	return true
 }
 
+// FourDigits is [Like] for 0000, such as a year. Every line comes here, so it takes the bytes at once.
+func FourDigits(text []byte) bool {
+	if len(text) < 4 {
+		return false
+	}
+	x := binary.LittleEndian.Uint32(text)
+	return x&0xf0f0f0f0 == 0x30303030 && (x+0x06060606)&0xf0f0f0f0 == 0x30303030 // see [threePairs]
+}
+
 // ISOTime returns the length of the time that a text begins with, such as 2026-03-01T10:00:00.5+01:00, or 0. A blank
 // may stand for the T.
 func ISOTime(text []byte) int {

@@ -236,8 +236,14 @@ func (s *Stack) Origin() *Origin {
 const fewOrigins = 5
 
 func (f *from) is(o *Origin) bool {
-	return string(f.host) == o.Host && string(f.pod) == o.Pod && string(f.container) == o.Container && string(f.file) == o.File &&
-		string(f.namespace) == o.Namespace && string(f.path) == o.Path && string(f.stream) == o.Stream && string(f.label) == o.Label
+	return same(f.host, o.Host) && same(f.pod, o.Pod) && same(f.container, o.Container) && same(f.file, o.File) &&
+		same(f.namespace, o.Namespace) && same(f.path, o.Path) && same(f.stream, o.Stream) && same(f.label, o.Label)
+}
+
+// same compares two names. Most are empty, or differ in their last byte, as n1 and n2 do.
+func same(a []byte, b string) bool {
+	n := len(a)
+	return n == len(b) && (n == 0 || a[n-1] == b[n-1] && string(a) == b)
 }
 
 // name sets a part of the origin, unless an outer layer has.
