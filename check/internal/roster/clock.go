@@ -2,6 +2,7 @@ package roster
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -48,22 +49,31 @@ const (
 	sameClock    = int64(time.Second)      // a smaller offset is not corrected
 	largestError = int64(10 * time.Second) // a correction that may be further off is only a guess
 
-	mostCompared = 16      // servers that each is compared with
-	furtherLines = 100_000 // how far a log is read in search of shared events
+	mostCompared = 16 // servers that each is compared with
 )
+
+// furtherLines are the steps in which logs are read in search of shared events.
+var furtherLines = []int{15_000, 100_000}
 
 // measureClocks sets the clock of each server. Those that most servers agree with count as right.
 func measureClocks(servers []*Server) {
 	if len(servers) < 2 {
 		return
 	}
-	if measure(servers) || !decode.TraitsOf(servers[0].Adapter()).Ordinary {
-		return
+	settled := measure(servers)
+	for _, lines := range furtherLines {
+		if settled || !decode.TraitsOf(servers[0].Adapter()).Ordinary || !readFurther(servers[:min(len(servers), mostCompared)], lines) {
+			return
+		}
+		settled = measure(servers)
 	}
-	more := false
-	for _, s := range servers[:min(len(servers), mostCompared)] {
+}
+
+// readFurther surveys the logs of some servers up to so many lines, and reports whether there was more to read.
+func readFurther(servers []*Server, lines int) (more bool) {
+	for _, s := range servers {
 		for _, l := range s.Logs {
-			if l.readUpTo(furtherLines) {
+			if l.readUpTo(lines) {
 				more = true
 				name := s.Name
 				s.sumUp()
@@ -71,9 +81,7 @@ func measureClocks(servers []*Server) {
 			}
 		}
 	}
-	if more {
-		measure(servers)
-	}
+	return more
 }
 
 // link is what the events say about the clocks of two servers.
@@ -83,8 +91,9 @@ type link struct {
 	differences []difference
 }
 
-// measure sets the clocks by the events so far, and reports whether all could be measured.
-func measure(servers []*Server) (all bool) {
+// measure sets the clocks by the events so far, and reports whether that is settled: all are measured, or further lines
+// would hardly help.
+func measure(servers []*Server) (settled bool) {
 	lists := eventsOf(servers)
 	links := linksOf(servers, lists)
 	slices.SortStableFunc(links, func(x, y link) int {
@@ -139,7 +148,26 @@ func measure(servers []*Server) (all bool) {
 	}
 	findJumps(servers, lists)
 	findFirstAgreements(servers, links)
-	return len(main) == len(servers)
+	return len(main) == len(servers) || showOnlyOwnEvents(servers, links)
+}
+
+// showOnlyOwnEvents reports whether all logs have been through the same many terms without sharing one event. Their program
+// then does not log what it hears from others.
+func showOnlyOwnEvents(servers []*Server, links []link) bool {
+	const many = 10
+	if slices.ContainsFunc(links, func(l link) bool { return len(l.differences) > 0 }) {
+		return false
+	}
+	for group, from := range servers[0].sum.events.first {
+		to := uint64(math.MaxUint64)
+		for _, s := range servers {
+			from, to = max(from, s.sum.events.first[group]), min(to, s.sum.events.last[group])
+		}
+		if to >= from+many {
+			return true
+		}
+	}
+	return false
 }
 
 // mostUsual returns the first of some clocks that most of them agree with.
