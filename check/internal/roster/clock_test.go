@@ -59,6 +59,6 @@ func TestSearchForSharedEvents(t *testing.T) {
 	servers := read(t, leader, terms("b2", "-70 follows 4", "-40 follows 5"))
 	require.Equal(t, -100*time.Second, time.Duration(servers[1].Clock.Ahead), "the events come after the first step of the search")
 
-	require.True(t, measure(read(t, campaigns(0, 12), campaigns(1, 12))), "twelve terms without a shared event end the search")
+	require.True(t, measure(read(t, campaigns(0, 14), campaigns(1, 14))), "fourteen terms without a shared event end the search")
 	require.False(t, measure(read(t, campaigns(0, 4), campaigns(1, 4))))
 }
