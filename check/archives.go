@@ -20,6 +20,7 @@ import (
 
 // unpack replaces the archives among some inputs by their files.
 func (b *Batch) unpack(inputs []*input) (all []*input) {
+	inputs = b.joinCuts(inputs)
 	b.search.Inspect(b.forSearch(inputs))
 	for _, in := range inputs {
 		if b.search.KindOf(in.file()) != find.Archive {
@@ -60,9 +61,9 @@ func (b *Batch) members(in *input) (members []*input, err error) {
 			members = append(members, &input{Source: Source{Name: b.aliases.In(f.Path), Path: f.Path}, member: f, found: true})
 		}
 	}
-	members = b.takeDisks(members)
+	members = b.joinCuts(b.takeDisks(members))
 	b.search.Inspect(b.forSearch(members))
-	return slices.DeleteFunc(members, func(m *input) bool { return b.search.LeavesOut(m.member) }), err
+	return slices.DeleteFunc(members, func(m *input) bool { return b.search.LeavesOut(m.file()) }), err
 }
 
 // topOf returns the folder that holds all files of an archive, with its last slash; or "".

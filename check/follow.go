@@ -34,7 +34,7 @@ func (b *Batch) takeLive(inputs []*input) (job *live.Job, rest []*input, err err
 		if in.folder != "" && slices.ContainsFunc(followed, func(f live.Folder) bool { return f.Excepts(in.Path) }) {
 			continue
 		}
-		grows, err := in.hasLines()
+		grows, err := b.hasLines(in)
 		switch {
 		case err != nil:
 			return nil, nil, err
@@ -65,7 +65,7 @@ func (b *Batch) liveJob(inputs []*input, folders []live.Folder) *live.Job {
 }
 
 // hasLines reports whether an input can be checked line by line. It stops following a file that cannot grow.
-func (in *input) hasLines() (bool, error) {
+func (b *Batch) hasLines(in *input) (bool, error) {
 	if in.pipe != nil || in.Open != nil {
 		return in.pipe != nil, nil
 	}
@@ -83,7 +83,16 @@ func (in *input) hasLines() (bool, error) {
 		return false, nil // its own job reports the error
 	}
 	in.Live = in.Live && !pipe.Compressed(head)
-	return pipe.HasLines(head), nil
+	if !pipe.HasLines(head, judgeOf(&b.options)) {
+		return false, nil
+	}
+	if b.search.HasSections(in.file()) {
+		if in.Live {
+			b.note(in.Name + " has the logs of several servers one after the other, so it is checked as it is, and not followed")
+		}
+		return false, nil
+	}
+	return true, nil
 }
 
 // acrossRotation looks at a path. If it is followed, and no file is there, it tries again for two seconds: that is normal

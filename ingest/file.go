@@ -31,6 +31,10 @@ func (f File) AsSeen(s *Source) File {
 type Judge interface {
 	// Understood returns how many of some lines mean something to it.
 	Understood(lines [][]byte) int
+
+	// Chosen reports whether the user has said how the lines are read. Records are then read as they are, unless one
+	// field means more.
+	Chosen() bool
 }
 
 // JudgedBy returns the same file. If it is an export, its lines are taken from the field that the judge understands best.

@@ -13,9 +13,19 @@ import (
 type Joint struct{ form *wrap.Form }
 
 // JointOf returns how the first lines of a source are joined; nil if they are the log of one server.
-func JointOf(lines [][]byte) *Joint {
+func JointOf(lines [][]byte) *Joint { return jointOf(lines, wrap.Fields{}) }
+
+// JointOf is the function of that name for lines of this source, with what [Source.Expect] has said.
+func (s *Source) JointOf(lines [][]byte) *Joint {
+	if s.stack != nil { // the fields are those of the outermost record
+		return jointOf(lines, wrap.Fields{Judge: s.judge})
+	}
+	return jointOf(lines, s.exportFields())
+}
+
+func jointOf(lines [][]byte, fields wrap.Fields) *Joint {
 	lines = lines[:min(len(lines), wrap.Seen)]
-	if form := wrap.Detect(lines, wrap.Fields{}, true); form.Places(lines) {
+	if form := wrap.Detect(lines, fields, true); form.Places(lines) {
 		return &Joint{&form}
 	}
 	return nil

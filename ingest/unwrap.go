@@ -46,6 +46,10 @@ func (u *unwrapper) exportFields() export.Fields {
 	return export.Fields{Line: u.fields.Line, Host: u.fields.Host, Judge: u.judge}
 }
 
+// Expect says how to find the line in the records of an export: by the names of fields, or else by what a judge
+// understands. Either may be zero. Call it before anything is read.
+func (s *Source) Expect(fields Fields, judge Judge) { s.fields, s.judge = fields, judge }
+
 // bom is the byte order mark, which some editors put before the first line.
 var bom = []byte("\xef\xbb\xbf")
 
@@ -62,6 +66,9 @@ func (s *Source) settle() {
 	if s.untouched {
 		s.untouched = false
 		s.restage()
+	}
+	for s.size < 0 && s.judge != nil && !s.eof && s.end < len(s.buf) && export.Undecided(s.headLines(wrap.Seen), s.exportFields()) {
+		s.fill()
 	}
 	head := s.headLines(wrap.Seen)
 	s.settled = s.eof || len(bytes.TrimSpace(s.head())) > 0 // an empty line, or the mark of a gap, shows no form

@@ -2,16 +2,13 @@ package main
 
 import (
 	"bytes"
-	"compress/gzip"
 	"encoding/binary"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 	"unicode/utf16"
 
 	"github.com/stretchr/testify/require"
@@ -53,28 +50,6 @@ func TestOlderMetrics(t *testing.T) {
 	require.Contains(t, metrics, fmt.Sprintf("tracecheck_violations_waiting{rule=\"V07\",trace=%q} 0\n", path))
 	require.Contains(t, w.errs.text(), "metrics at http://127.0.0.1:")
 	require.Equal(t, 4, w.end())
-}
-
-// TestFollowDoesNotCut: --follow reads a file that cat has joined as one log. The logs of Nomad then neither pass nor
-// accuse a server. The script cat.txtar has the same file without --follow.
-func TestFollowDoesNotCut(t *testing.T) {
-	logs, err := filepath.Glob("../../samples/hashicorp/nomad-1.11-healthy-debug/trace/*.gz")
-	require.NoError(t, err)
-	path := filepath.Join(t.TempDir(), "all.log")
-	for _, log := range logs {
-		packed, err := os.ReadFile(log)
-		require.NoError(t, err)
-		unpacked, err := gzip.NewReader(bytes.NewReader(packed))
-		require.NoError(t, err)
-		text, err := io.ReadAll(unpacked)
-		require.NoError(t, err)
-		addLines(t, path, strings.TrimSpace(string(text)))
-	}
-	w := watchFiles(t, path)
-	inSecondLog := func() bool { return strings.Contains(w.errs.text(), "elected leader of term 6") }
-	require.Eventually(t, inSecondLog, time.Minute, time.Millisecond)
-	require.Equal(t, 4, w.end())
-	require.Contains(t, w.out.text(), "trace Q18 ")
 }
 
 // TestNamesAndQualityInMetrics: the metrics say what a server is called in reports, and count the findings about the trace.

@@ -6,9 +6,20 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Judge tells package ingest which field of an export holds a log: the one that an adapter reads.
+// Judge tells package ingest which field of an export holds a log: the one that the user has named, or else the one that an
+// adapter reads. Finished files, pipes and followed files all use it.
 type Judge struct {
-	Given *Choice // nil to detect the adapter
+	Given  *Choice // nil to detect the adapter
+	Fields ingest.Fields
+}
+
+// Advise makes a stream ask the judge. Call it before anything is read.
+func (j Judge) Advise(src *ingest.Source) {
+	if j.Given != nil && j.Given.Against != "" { // it understands no line, so the stream would wait in vain
+		src.Expect(j.Fields, nil)
+	} else {
+		src.Expect(j.Fields, j)
+	}
 }
 
 // Understood implements [ingest.Judge]. A line counts if it is a step, a note or an alarm, and one more if an adapter
@@ -32,3 +43,6 @@ func (j Judge) Understood(lines [][]byte) int {
 	}
 	return n
 }
+
+// Chosen implements [ingest.Judge].
+func (j Judge) Chosen() bool { return j.Given != nil }

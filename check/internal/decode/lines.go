@@ -36,6 +36,7 @@ type Decoder struct {
 	Joined     bool        // logs may have been concatenated, so the order across servers is unknown
 	steps      bool        // each line is a step, see [adapters.Adapter.Against]
 
+	order    textOrder          `state:"-"`
 	warnings *unexplained.Tally `state:"-"` // nil for a trace
 	listener adapters.Listener  `state:"-"`
 	skipped  *adapters.Outcome  `state:"-"` // of the lines that skimming has skipped; nil before the first
@@ -128,6 +129,9 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	if kind := a.Note.Kind; l.duplicates != nil && (kind == spec.ProcessStarts || kind == spec.ShutsDown) {
 		l.duplicates.seeStartOrStop()
 	}
+	if !l.order.unsorted && l.duplicates != nil && l.times != nil {
+		l.order.see(rec, a, l.duplicates)
+	}
 	if out.Verdict == adapters.Checked || out.Why == adapters.WhyAlarm || a.Note.Kind != spec.NoNote {
 		l.warnings.Explained(rec.Data, a.Note.Kind == spec.ProcessStarts)
 	} else {
@@ -137,18 +141,20 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 }
 
 // Disordered reports whether the order of the lines says nothing about what happened first: pieces were joined in another order,
-// or they overlap and a start or a stop may be there twice.
+// they overlap and a start or a stop may be there twice, or the lines were sorted.
 func (l *Decoder) Disordered() bool {
-	return l.times != nil && (l.times.again || l.Joined && l.times.againSinceResumed) || l.duplicates != nil && l.duplicates.unsure
+	beginsAgain := l.times != nil && (l.times.again || l.Joined && l.times.againSinceResumed)
+	return beginsAgain || l.duplicates != nil && l.duplicates.unsure || l.order.isSorted()
 }
 
 // Concatenated reports whether the lines so far seem to be those of several logs, one after the other. inBlocks says that
-// the first step of some server is far from the steps before it, as if its log began there.
-func (l *Decoder) Concatenated() (joined, inBlocks bool) {
+// the first step of some server is far from the steps before it, as if its log began there. repeatsUntil is the last line
+// in a time that earlier lines have covered, if the log has begun again; otherwise 0.
+func (l *Decoder) Concatenated() (joined, inBlocks bool, repeatsUntil spec.Ref) {
 	if l.times == nil {
-		return false, false
+		return false, false, 0
 	}
-	return l.times.joined, l.times.blocks
+	return l.times.joined, l.times.blocks, l.times.repeated
 }
 
 // Warnings returns the warnings and errors of the log that were no step, alarm or trouble.

@@ -27,6 +27,7 @@ type Times struct {
 	again             bool     // time has returned to the first half of the log, or before it
 	resumed           int64    // the time of the first step after the latest [longPause]
 	againSinceResumed bool     // the file may have three logs, of which the first has an early clock
+	repeated          spec.Ref // see [Times.seeRepeat]; 0 if there is none
 	blocks            bool     // see [Decoder.Concatenated]
 
 	// The logs of servers in rising time zones may be joined without time going back.
@@ -61,6 +62,9 @@ func (d *Times) see(rec *ingest.Record, a *spec.Action) {
 	} else if ok && d.byTime && stamp.Time < d.all-SetBack {
 		d.back = cmp.Or(d.back, rec.Ref)
 	}
+	if ok {
+		d.seeRepeat(rec, stamp)
+	}
 	d.blocks = d.blocks || ok && sameGroup && d.at == 0 && d.all != 0 && max(stamp.Time-d.all, d.all-stamp.Time) > sameMoment
 	if d.first = cmp.Or(d.first, stamp.Time); ok && stamp.Time > d.all+longPause {
 		d.resumed = stamp.Time
@@ -80,6 +84,7 @@ func (d *Times) seeStart(rec *ingest.Record) {
 	sameForm := stamp.HasYear() == ingest.Stamp{Time: d.all}.HasYear()
 	if ok && sameForm && rec.Time == 0 && stamp.Time < d.all-SetBack-stamp.Grain {
 		d.goBack(rec, stamp)
+		d.seeRepeat(rec, stamp)
 	}
 }
 
@@ -88,6 +93,13 @@ func (d *Times) goBack(rec *ingest.Record, stamp ingest.Stamp) {
 	d.back = cmp.Or(d.back, rec.Ref)
 	d.again = d.again || d.first != 0 && stamp.Time-d.first < d.all-stamp.Time
 	d.againSinceResumed = d.againSinceResumed || d.resumed > d.first && d.all-stamp.Time > max(stamp.Time-d.resumed, sameMoment)
+}
+
+// seeRepeat notes a line whose time has been covered, in a log that has begun again.
+func (d *Times) seeRepeat(rec *ingest.Record, stamp ingest.Stamp) {
+	if (d.again || d.againSinceResumed) && stamp.Time < d.all-SetBack {
+		d.repeated = rec.Ref
+	}
 }
 
 // longPause is a time without steps after which the log of another server may begin, if its clock is in another zone.

@@ -39,6 +39,7 @@ type Driver struct {
 	events     []func(events.Event)
 	everyLine  bool // a watcher wants to see the quiet lines too
 	decodeOnly bool
+	drains     bool // see [Replay.Drains]
 	maxServers int
 	pastLimit  bool     // a group has more
 	live       *Monitor // nil unless the trace is live
@@ -143,7 +144,10 @@ func (d *Driver) Run() error {
 	var a spec.Action
 	for {
 		out, ok := d.trace.Next(&rec, &a)
-		if !ok || d.pastLimit || d.Checker.Undecided() || d.Stop() { // an interrupt may have cut this line
+		if !ok || d.pastLimit || d.Checker.Undecided() {
+			break
+		}
+		if mayBeCut := !d.drains || rec.Flaws&ingest.Unterminated != 0; mayBeCut && d.Stop() {
 			break
 		}
 		if err := d.take(&rec, &a, out); err != nil {
@@ -402,9 +406,7 @@ func (d *Driver) Finish() error {
 	}
 	r.Place = d.trace.Place
 	if d.story != nil {
-		if s, ok := d.trace.Input.(*decode.Stream); ok {
-			d.story.Joined, d.story.Concatenated = s.Concatenated()
-		}
+		d.noteJoined()
 		if logs, ok := d.trace.Input.(interface{ Disordered() bool }); ok {
 			d.story.Disordered = logs.Disordered()
 		}

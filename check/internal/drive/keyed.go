@@ -165,7 +165,7 @@ func (k *Keyed) Finish() error {
 		k.Report.Files = "records of some servers came after younger ones of others, so some rules were left undecided"
 	}
 	if k.story != nil && !k.story.Merged {
-		k.story.Joined, _ = k.records.Concatenated()
+		k.story.Joined, _, _ = k.records.Concatenated()
 	}
 	return k.Driver.Finish()
 }
@@ -194,7 +194,7 @@ func (s *State) Keyed(o Options) *Keyed {
 	k.restore(s, o)
 	k.from = s
 	if s.Key == nil {
-		joined, _ := r.Concatenated()
+		joined, _, _ := r.Concatenated()
 		k.arrivals.trusted = !joined
 		return k
 	}

@@ -106,7 +106,12 @@ const rememberedTerms = 1 << 12
 // followLeaders shows each step and each note to the tracker of leaders.
 func (m *Monitor) followLeaders(saved []*leaders.Term) {
 	d := m.driver
-	m.leaders = leaders.Tracker{Terms: saved, Groups: d.trace.Groups, Now: d.clock.read, Changed: m.publisher.Publish}
+	m.leaders = leaders.Tracker{Terms: saved, Groups: d.trace.Groups, Now: d.clock.read}
+	m.leaders.Changed = func(e events.Event, line spec.Ref, id string) {
+		if !d.mayBeOfAnother(line) {
+			m.publisher.Publish(e, line, id)
+		}
+	}
 	if merged, ok := d.trace.Input.(*merge.Merge); ok {
 		m.leaders.Logs = merged
 	}
@@ -161,7 +166,7 @@ func (m *Monitor) Idle(s Status) {
 	p.Silence(s.Resuming)
 	if !s.Resuming && !s.Waiting && d.events != nil {
 		if d.story != nil {
-			p.Incidents(d.story.NewIncidents())
+			p.Incidents(d.newIncidents())
 		}
 		p.Warnings(d.warnings())
 	}

@@ -22,6 +22,9 @@ type Replay struct {
 	// WhileWaiting asks a pipe or a topic to call idle a few times a second while it is silent. It may be nil.
 	WhileWaiting func(idle func())
 
+	// Drains says that the input ends by itself when the context is done. The whole lines that it has brought are still checked.
+	Drains bool
+
 	// Announce makes the first events say that the input is followed, and which adapter checks it.
 	Announce bool
 
@@ -51,6 +54,7 @@ func (r Replay) Run(ctx context.Context, o Options, watch func(Pass)) (Result, e
 		o.Once, prompt = once, !once && (o.Live || o.Prompt)
 		d := NewDriver(t, o)
 		d.Stop = func() bool { return ctx.Err() != nil }
+		d.drains = r.Drains && o.Spec == nil // a step of a specification may take long
 		if !o.Live || o.DecodeOnly {
 			watch(Pass{Driver: d, Trace: t, Prompt: prompt})
 			d.skim()

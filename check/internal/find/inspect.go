@@ -2,7 +2,6 @@ package find
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -68,6 +67,13 @@ func (o *Options) inspect(in ingest.File) file {
 	head := src.Head(headLines)
 	f.layouts = layoutsOf(head)
 	f.empty, f.binary, f.undated, f.isReport = len(head) == 0, decode.Binary(head), f.layouts == 0, isReport(head)
+	if isCounted(head) && o.Adapter == nil {
+		if f.adapter, _ = recognise(src, nil); f.adapter != nil {
+			f.err = decode.AsUnknown(fmt.Errorf("%s: each line has a count in front, as after `sort | uniq -c`, so their order is lost; check the log itself", f.Path))
+		}
+		f.unrecognised = f.adapter == nil && src.Err() == nil
+		return f
+	}
 	if line := crowdedLine(head); line > 0 && o.Adapter == nil && o.Fields.Line == "" && !f.isReport {
 		if a := new(decode.Detector).See(head); a != nil && decode.TraitsOf(a).Ordinary && !inBatches(head) {
 			f.adapter = a
@@ -97,7 +103,8 @@ func (o *Options) inspectLines(f *file, src *ingest.Source) {
 		return
 	}
 	f.unrecognised = f.adapter == nil && src.Err() == nil
-	if f.adapter == nil && src.Err() != nil && src.Lines() > headLines { // a second reading would take as long, and end alike
+	failsLate := src.Err() != nil && (src.Lines() > headLines || src.Passed() > decode.MaxSearchBytes || before.tooLong != 0)
+	if f.adapter == nil && failsLate { // a second reading would take as long, or stop before the error
 		f.err = src.Err()
 	}
 	if f.unrecognised && before.tooLong != 0 {
@@ -129,31 +136,6 @@ func (o *Options) inspectLines(f *file, src *ingest.Source) {
 
 func isBlank(lines [][]byte) bool {
 	return !slices.ContainsFunc(lines, func(line []byte) bool { return len(bytes.TrimSpace(line)) > 0 })
-}
-
-// inBatches reports whether each of some lines is JSON with a list of many objects.
-func inBatches(lines [][]byte) bool {
-	const many = 8
-	single := func(line []byte) bool {
-		objects := bytes.Count(line, []byte("},{")) + bytes.Count(line, []byte("}, {"))
-		return len(line) > 0 && (line[0] != '{' || objects < many)
-	}
-	return len(lines) > 0 && len(lines[0]) > 0 && !slices.ContainsFunc(lines, single)
-}
-
-// crowdedLine returns the number of the first line that holds several lines of a log, if a quarter of the text is in such lines.
-// That happens when line ends are lost or escaped, or when logs are pasted side by side. Otherwise it returns 0.
-func crowdedLine(head [][]byte) (first int) {
-	var crowded, all int
-	for i, line := range head[:min(len(head), decode.SniffLines)] {
-		if all += len(line); ingest.HoldsSeveral(line) {
-			first, crowded = cmp.Or(first, i+1), crowded+len(line)
-		}
-	}
-	if 4*crowded < all {
-		return 0
-	}
-	return first
 }
 
 // isKafkaData reports whether a file is one of Kafka's binary ones.

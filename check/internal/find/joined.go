@@ -12,6 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/logname"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -209,4 +210,23 @@ func Joined(path, called string, o *Options) (traces []*Trace, note string) {
 	}
 	traces, note, _ = o.planTogether([]file{f}) // it fails only for named servers
 	return traces, note
+}
+
+// HasSections reports whether a file has the logs of several servers one after the other, as after `cat`. It reads only a
+// sample of any other file, and none in which the first lines are not recognised.
+func (s *Search) HasSections(in ingest.File) bool {
+	if _, regular := in.Size(); !regular || s.Separate || len(s.Servers) > 0 {
+		return false
+	}
+	src, err := in.Open(0)
+	if err != nil {
+		return false // its trace reports the error
+	}
+	defer src.Close()
+	adapter, err := decode.Choose(src.Head(headLines), s.Adapter)
+	if err != nil || src.NamesOrigins() {
+		return false
+	}
+	sections, _ := roster.Sections(in, adapter, src)
+	return len(sections) > 1
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/check/internal/pipe"
 	"github.com/tracecheck/tracecheck/internal/inputtest"
@@ -155,7 +156,7 @@ func asFollowed(t *testing.T, files []inputtest.File) *outcome {
 	require.NoError(t, filepath.WalkDir(folder, func(path string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			head, _ := pipe.HeadOf(path)
-			growing = growing && pipe.HasLines(head)
+			growing = growing && pipe.HasLines(head, decode.Judge{})
 			inputs = append(inputs, &Input{Name: path, Path: path, Folder: folder})
 		}
 		return err

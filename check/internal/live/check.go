@@ -85,6 +85,14 @@ func (c *liveCheck) choice() (*decode.Choice, error) {
 	return given, nil
 }
 
+// judge returns what finds the lines of an export.
+func (c *liveCheck) judge() decode.Judge {
+	if c.Spec != nil {
+		return decode.Judge{Given: c.Spec.Plain(), Fields: c.Fields}
+	}
+	return decode.Judge{Given: c.Adapter, Fields: c.Fields}
+}
+
 // take takes the lines of a delivery.
 func (c *liveCheck) take(d *delivery, now time.Duration) error {
 	c.now = now

@@ -18,6 +18,7 @@ import (
 type feed struct {
 	*Input
 	tail    *ingest.Tail  // nil unless the file is followed
+	judge   decode.Judge  // finds the lines of an export
 	split   bool          // joined logs are taken apart
 	from    ingest.Spot   // where the tail begins
 	resumed bool          // an earlier run has read the older pieces, and the lines up to from
@@ -100,6 +101,7 @@ func (f *feed) read(ctx context.Context, after uint64, to chan<- *delivery) {
 	for r.piece = first; r.piece <= len(f.older) && err == nil; r.piece++ {
 		var src *ingest.Source
 		if src, err = r.open(after); err == nil {
+			f.judge.Advise(src)
 			r.lines(src)
 			err = src.Err()
 			src.Close()
@@ -150,7 +152,10 @@ func (r *reading) Missing(at int64) string {
 
 func (r *reading) lines(src *ingest.Source) {
 	var rec ingest.Record
-	next := func() bool { return src.Next(&rec) && r.ctx.Err() == nil } // an interrupt may have cut the line
+	drains := r.Pipe != nil && r.Pipe.Drains()
+	next := func() bool { // an interrupt may have cut the line
+		return src.Next(&rec) && (drains && rec.Flaws&ingest.Unterminated == 0 || r.ctx.Err() == nil)
+	}
 	joint := r.joint(src)
 	if joint == nil {
 		isExport, first := r.split && src.Joined(), ""
@@ -183,7 +188,7 @@ func (r *reading) joint(src *ingest.Source) *ingest.Joint {
 	for len(head) == 1 && ingest.Prefixed(head[0]) && src.More(pipe.HeadSize) {
 		head = src.Head(decode.SniffLines)
 	}
-	return ingest.JointOf(head)
+	return src.JointOf(head)
 }
 
 // deliverySize is the most bytes of lines that wait for a delivery.

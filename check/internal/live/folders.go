@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/find"
 	"github.com/tracecheck/tracecheck/check/internal/pipe"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -88,7 +89,7 @@ func (f Folder) Excepts(path string) bool {
 }
 
 // appeared returns the new logs. A rotated piece of a followed file is none, because the file's tail reads it.
-func (fs *folders) appeared(now time.Duration) (inputs []*Input) {
+func (fs *folders) appeared(now time.Duration, judge decode.Judge) (inputs []*Input) {
 	if now-fs.looked < lookEvery {
 		return nil
 	}
@@ -101,7 +102,7 @@ func (fs *folders) appeared(now time.Duration) (inputs []*Input) {
 			if err != nil || len(head) == 0 || fs.known[renamedFrom(path)] {
 				continue
 			}
-			if fs.add(path) && !pipe.Compressed(head) && pipe.HasLines(head) && find.MayBeLog(path) {
+			if fs.add(path) && !pipe.Compressed(head) && pipe.HasLines(head, judge) && find.MayBeLog(path) {
 				inputs = append(inputs, &Input{Name: path, Path: path, Live: true, Folder: s.Path})
 			}
 		}

@@ -141,7 +141,7 @@ func (j *Job) loop(ctx context.Context, c *liveCheck, began time.Time) error {
 		case <-ticker.C:
 			err = c.tick(time.Since(began))
 			if err == nil && ctx.Err() == nil {
-				err = start(j.folders.appeared(time.Since(began)))
+				err = start(j.folders.appeared(time.Since(began), c.judge()))
 			}
 		}
 		for _, f := range c.feeds {
@@ -168,6 +168,7 @@ func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed
 			f.Input = in
 		}
 		f.split = c.Store == nil && !c.Separate
+		f.judge = c.judge()
 		f.more = make(chan struct{}, 1)
 		f.behind, f.deliveredAt = in.Pipe == nil, c.now
 		c.feeds = append(c.feeds, f)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/drive"
 )
 
@@ -18,11 +19,11 @@ func TestInodeIsUsedAgain(t *testing.T) {
 	require.NoError(t, os.WriteFile(first, []byte("old\n"), 0o600))
 	fs := newFolders([]Folder{{Path: dir}}, []string{first})
 	require.NoError(t, os.Rename(first, renamed))
-	require.Empty(t, fs.appeared(lookEvery))
+	require.Empty(t, fs.appeared(lookEvery, decode.Judge{}))
 
 	require.NoError(t, os.Rename(renamed, next))
 	require.NoError(t, os.WriteFile(next, []byte("a new line\n"), 0o600))
-	require.Len(t, fs.appeared(2*lookEvery), 1)
+	require.Len(t, fs.appeared(2*lookEvery, decode.Judge{}), 1)
 }
 
 // twoDatedFiles follows two files whose names could be a series. Their lines name no server.

@@ -8,10 +8,12 @@ import (
 	"io"
 	"os"
 	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
 )
 
-// Pipe reads input that can be read only once, and that may be silent for hours. An interrupt ends it at once. While it
-// has a copy, all that it reads goes there too.
+// Pipe reads input that can be read only once, and that may be silent for hours. An interrupt ends the waiting.
+// While it has a copy, all that it reads goes there too.
 type Pipe struct {
 	chunks chan []byte // filled by pump; closed at the end, with err set before
 	err    error
@@ -25,6 +27,7 @@ type Pipe struct {
 	size     int64  // bytes read so far
 	kept     int64  // bytes in the copy
 	head     []byte // the first bytes, up to headSize
+	shape    shape  // of those
 
 	replayed int64  // bytes of the copy that Read has delivered
 	rest     []byte // read, and neither delivered nor in the copy
@@ -124,6 +127,8 @@ type Patience struct {
 	Twice   bool // a violation gets a second opinion
 	Named   bool // the user has named the servers of its prefixes, so only the live job can read it
 	Split   bool // joined logs are taken apart
+
+	Judge decode.Judge // finds the lines of an export
 }
 
 // Settle copies a pipe until it ends, or until it is better checked as it arrives.
@@ -145,7 +150,8 @@ func (p *Pipe) settleBy(ticks <-chan time.Time, how Patience) error {
 			return err
 		}
 		if err != nil && p.uncopied == nil { // Read reports any error, after the lines before it
-			p.Streamed = how.Alone && shapeOf(p.head) != joinedLogs
+			p.shape = shapeOf(p.head, how.Judge)
+			p.Streamed = how.Alone && p.shape != joinedLogs
 			return nil
 		}
 		p.head = append(p.head, chunk[:min(len(chunk), HeadSize-len(p.head))]...)
@@ -161,7 +167,8 @@ func (p *Pipe) settleBy(ticks <-chan time.Time, how Patience) error {
 		if !slow && !full && !passed(streamAfter) && !passed(copyLimit) {
 			continue
 		}
-		switch s := shapeOf(p.head); {
+		p.shape = shapeOf(p.head, how.Judge)
+		switch s := p.shape; {
 		case how.streams(s) && (full || !slow || how.Live):
 			p.Streamed = true
 			return nil
@@ -180,6 +187,9 @@ func (how Patience) streams(s shape) bool {
 
 // Read implements [io.Reader]. It delivers the pipe from its first byte.
 func (p *Pipe) Read(to []byte) (int, error) {
+	if p.replayed >= streamAfter && p.replayed < p.kept && p.interrupted() { // the rest of a long copy would take too long
+		return 0, io.EOF
+	}
 	if p.replayed < p.kept {
 		n, err := p.copy.ReadAt(to[:min(int64(len(to)), p.kept-p.replayed)], p.replayed)
 		p.replayed += int64(n)
@@ -222,6 +232,10 @@ func (p *Pipe) next() (err error) {
 	p.replayed = p.kept
 	return nil
 }
+
+// Drains reports whether what the pipe has brought before an interrupt should still be checked. It is plain lines, of which
+// only the last may be cut, and Read soon ends.
+func (p *Pipe) Drains() bool { return p.shape != wholeFile && !Compressed(p.head) }
 
 // Behind reports whether Read has more to deliver at once.
 func (p *Pipe) Behind() bool { return p.replayed < p.kept || len(p.rest) > 0 }

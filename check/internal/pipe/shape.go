@@ -29,7 +29,7 @@ func (s shape) canStream(alone bool) bool {
 }
 
 // shapeOf looks at the first bytes.
-func shapeOf(head []byte) shape {
+func shapeOf(head []byte, judge decode.Judge) shape {
 	src, err := ingest.NewReader(bytes.NewReader(head), "", 0)
 	if err == nil && !src.Packed() && len(head) < HeadSize {
 		src, err = ingest.NewReader(bytes.NewReader(wholeLines(head)), "", 0)
@@ -38,13 +38,14 @@ func shapeOf(head []byte) shape {
 		return tooEarly // the header of a compressed file is cut
 	}
 	defer src.Close()
+	judge.Advise(src)
 	lines := src.Head(decode.SniffLines)
 	switch {
 	case len(lines) == 0:
 		return tooEarly
 	case ingest.Unpacker(lines) != "", src.Document(), ingest.NewestFirst(lines), kafka.KindOf(lines) != kafka.Other, status.Begins(lines), jepsen.Begins(lines):
 		return wholeFile
-	case src.Joined(), ingest.JointOf(lines) != nil, len(lines) == 1 && ingest.Prefixed(lines[0]):
+	case src.Joined(), src.JointOf(lines) != nil, len(lines) == 1 && ingest.Prefixed(lines[0]):
 		return joinedLogs
 	}
 	return oneLog
@@ -71,4 +72,4 @@ func Compressed(head []byte) bool {
 }
 
 // HasLines reports whether a file with these first bytes can be checked line by line while it is written.
-func HasLines(head []byte) bool { return shapeOf(head) != wholeFile }
+func HasLines(head []byte, judge decode.Judge) bool { return shapeOf(head, judge) != wholeFile }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/shape"
 )
@@ -31,11 +32,21 @@ func NewParser(head [][]byte, f Fields) *Parser {
 	}
 	if f.Line == "" && f.Judge != nil {
 		p.learned.line = cmp.Or(c.understoodField(head, f.Judge), p.learned.line)
+		p.undecided = c.isAmbiguous() && !c.understood
 	}
 	if f.Host == "" && (c.lines > 0 || p.learned.line != "") {
 		p.learned.labels = c.labelFields(p.learned.line)
 	}
 	return p
+}
+
+// Undecided reports whether more records should be seen, if more may come: their shape does not show where the line is, and
+// the judge has understood none so far.
+func Undecided(head [][]byte, f Fields) bool {
+	if len(head) == 0 || len(head) >= Seen || !shape.Object(head[0]) {
+		return false
+	}
+	return NewParser(head, f).undecided && f.Judge.Understood(head) == 0
 }
 
 // Fresh returns a parser for another reading of the same text.
@@ -50,6 +61,9 @@ type census struct {
 	fields  map[string]*column
 	paths   []string // in the order of their first values
 	origins map[string]bool
+	timed   int // records with a time in a field
+
+	understood bool // the judge has made something of a field
 }
 
 type column struct {
@@ -58,7 +72,25 @@ type column struct {
 	lines   int // values that look like lines
 	names   int // values that may name a server, and that the line does not repeat
 	values  map[string]bool
-	texts   [][]byte // the values of several words, as JSON without its quotation marks
+	texts   []text // the values of several words
+}
+
+// text is a value that may be a line, and the time of its record.
+type text struct {
+	value []byte // as JSON without its quotation marks
+	time  []byte // may be nil
+}
+
+// asLines returns the texts of a column as an adapter would get them: a bare message has the time of its record in front.
+func (col *column) asLines() (lines [][]byte) {
+	for _, t := range col.texts {
+		value := bytes.TrimRight(Unescaped(t.value), "\r\n")
+		if t.time != nil && !shape.Like(value, "{") && !shape.HasClock(value) {
+			value = slices.Concat(t.time, []byte(" "), value)
+		}
+		lines = slices.AppendSeq(lines, bytes.SplitSeq(value, []byte("\n")))
+	}
+	return lines
 }
 
 func censusOf(head [][]byte, f Fields) *census {
@@ -69,6 +101,7 @@ func censusOf(head [][]byte, f Fields) *census {
 		value []byte
 	}
 	var names []name
+	var withText []*column // in the current record
 	p := &Parser{Fields: f}
 	p.each = func(m meaning, value []byte) {
 		col := c.fields[string(p.path)]
@@ -78,7 +111,8 @@ func censusOf(head [][]byte, f Fields) *census {
 		}
 		col.present++
 		if value[0] == '"' && bytes.IndexByte(value, ' ') >= 0 {
-			col.texts, c.texts = append(col.texts, inside(value)), c.texts+1
+			col.texts, c.texts = append(col.texts, text{value: inside(value)}), c.texts+1
+			withText = append(withText, col)
 		} else if m.role == lineField || m.role == ownField || shape.Like(value, `"{`) {
 			c.texts++
 		}
@@ -90,12 +124,19 @@ func censusOf(head [][]byte, f Fields) *census {
 			col.values[string(text)], names = true, append(names, name{col, text})
 		}
 	}
-	for _, text := range head[:min(len(head), Seen)] {
-		line, names = nil, names[:0]
-		if !p.Parse(text) {
+	for _, record := range head[:min(len(head), Seen)] {
+		line, names, withText = nil, names[:0], withText[:0]
+		if !p.Parse(record) {
 			continue
 		}
 		c.records++
+		if p.Time != nil {
+			c.timed++
+			time := bytes.Clone(p.Time)
+			for _, col := range withText {
+				col.texts[len(col.texts)-1].time = time
+			}
+		}
 		c.origins[string(bytes.Join([][]byte{p.Record.Host, p.Pod, p.Container, p.Path}, nil))] = true
 		for _, n := range names {
 			if line == nil || !bytes.Contains(line, n.value) {
@@ -146,33 +187,80 @@ func (c *census) lineField() (path string) {
 	return path
 }
 
+// candidates returns the fields among which a judge must choose. There are none if the records are a program's own lines, or if
+// only one field has text, and that is whole lines.
+func (c *census) candidates() []string {
+	paths := slices.DeleteFunc(slices.Clone(c.paths), func(p string) bool { return 10*len(c.fields[p].texts) < c.records })
+	isOwn := func(p string) bool { return c.fields[p].role == ownField }
+	if slices.ContainsFunc(c.paths, isOwn) && c.lines == 0 || len(paths) == 1 && c.fields[paths[0]].lines > 0 {
+		return nil
+	}
+	return paths
+}
+
+// isAmbiguous reports whether the shape of the records leaves open where the line is: several fields have lines, or none has
+// and the records say where they come from.
+func (c *census) isAmbiguous() bool {
+	candidates := c.candidates()
+	withLines := slices.DeleteFunc(slices.Clone(candidates), func(p string) bool { return c.fields[p].lines == 0 })
+	return len(withLines) > 1 || len(withLines) == 0 && len(candidates) > 0 && !c.origins[""]
+}
+
+// messagesOfSeveral returns the field with the message, if a collector has parsed the lines of a few servers into fields.
+// Otherwise it returns "". A program's own log has one host.
+//
+//	{"host":"n1", "timestamp":"2026-03-01T10:00:00Z", "level":"info", "message":"raft: election won"}
+func (c *census) messagesOfSeveral(candidates []string) string {
+	several := len(c.origins) > 1 && len(c.origins) <= fewServers && !c.origins[""]
+	for path := range c.labelFields("") {
+		several = several || c.fields[path].isNumbered()
+	}
+	i := slices.IndexFunc(candidates, func(p string) bool { return c.fields[p].role == lineField })
+	if !several || i < 0 || c.timed < c.records {
+		return ""
+	}
+	return candidates[i]
+}
+
+// isNumbered reports whether a column has several names that differ only in their numbers, as those of servers do.
+func (col *column) isNumbered() bool {
+	stems := map[string]bool{}
+	for name := range col.values {
+		stems[strings.Join(strings.FieldsFunc(name, unicode.IsDigit), "")] = true
+	}
+	return len(col.values) > 1 && len(stems) == 1
+}
+
+// fewServers is how many origins the first records may have if only their values suggest that they are servers.
+const fewServers = 9
+
 // understoodField returns the field whose texts mean the most to a judge. It returns "" if there is no choice, if none means
 // anything, or if the records are a program's own lines: they then mean as much as they are.
 func (c *census) understoodField(records [][]byte, judge Judge) (path string) {
-	candidates := slices.DeleteFunc(slices.Clone(c.paths), func(p string) bool { return 10*len(c.fields[p].texts) < c.records })
-	isOwn := func(p string) bool { return c.fields[p].role == ownField }
-	if len(candidates) == 0 || slices.ContainsFunc(c.paths, isOwn) && c.lines == 0 {
-		return ""
-	}
-	if only := c.fields[candidates[0]]; len(candidates) == 1 && only.lines > 0 {
+	candidates := c.candidates()
+	if len(candidates) == 0 {
 		return ""
 	}
 	// Of two fields that mean as much, the one with whole lines has their times too.
 	slices.SortStableFunc(candidates, func(a, b string) int { return c.fields[b].lines - c.fields[a].lines })
 	most := 0
 	for _, p := range candidates {
-		var lines [][]byte
-		for _, text := range c.fields[p].texts {
-			lines = slices.AppendSeq(lines, bytes.SplitSeq(bytes.TrimRight(Unescaped(text), "\r\n"), []byte("\n")))
-		}
-		if n := judge.Understood(lines); n > most {
+		if n := judge.Understood(c.fields[p].asLines()); n > most {
 			path, most = p, n
 		}
+	}
+	c.understood = most > 0
+	messages := c.messagesOfSeveral(candidates)
+	if path == "" && messages != "" && !judge.Chosen() {
+		path = messages
 	}
 	if path == "" || c.fields[path].lines > 0 {
 		return path
 	}
 	asTheyAre := judge.Understood(records[:min(len(records), Seen)])
+	if path == messages && asTheyAre <= 2*most { // as they are, the servers would be read as one
+		return path
+	}
 	if loggersName := c.fields[path].meaning == meanings["message"]; asTheyAre > most || asTheyAre == most && loggersName {
 		return ""
 	}
@@ -182,7 +270,6 @@ func (c *census) understoodField(records [][]byte, judge Judge) (path string) {
 // labelFields returns the fields that may name the origin: nearly every record has one of a few names in them. Where the
 // known names give one origin, only those count that tell some records apart.
 func (c *census) labelFields(line string) map[string]bool {
-	const fewServers = 9
 	if len(c.origins) > 1 {
 		return nil
 	}

@@ -81,6 +81,9 @@ type Fields struct {
 type Judge interface {
 	// Understood returns how many of some lines mean something to it.
 	Understood(lines [][]byte) int
+
+	// Chosen reports whether the user has said how the lines are read, which may be as whole records.
+	Chosen() bool
 }
 
 // meaningOf looks up the path of a field, such as "_source.kubernetes.pod_name".

@@ -33,9 +33,10 @@ type Parser struct {
 	Fields
 	Record
 
-	learned learned
-	each    func(m meaning, value []byte) // is shown every value that is no object or array; mostly nil
-	label   []byte                        // holds Label
+	learned   learned
+	undecided bool                          // see [Undecided]
+	each      func(m meaning, value []byte) // is shown every value that is no object or array; mostly nil
+	label     []byte                        // holds Label
 
 	meanings map[string]meaning // by path
 	path     []byte

@@ -31,8 +31,19 @@ func Unescaper(head []byte) func(io.Reader) io.Reader {
 		return each(fromPage)
 	case replaces(head, '"', "“"), replaces(head, '\'', "’"):
 		return each(func(line []byte) []byte { return []byte(straightQuotes.Replace(string(line))) })
+	case hasNoBreakSpaces(head):
+		return each(func(line []byte) []byte { return bytes.ReplaceAll(line, noBreakSpace, []byte(" ")) })
 	}
 	return nil
+}
+
+var noBreakSpace = []byte("\u00a0")
+
+// hasNoBreakSpaces reports whether a text has them in place of blanks, as a copy from a web page or a chat does. One in a
+// hundred lines may be the log's own.
+func hasNoBreakSpaces(head []byte) bool {
+	const lines = 100
+	return bytes.Contains(head, noBreakSpace) && lines*bytes.Count(head, noBreakSpace) >= bytes.Count(head, []byte("\n"))
 }
 
 const longestMailHeader = 16 << 10

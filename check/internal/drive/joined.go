@@ -1,0 +1,42 @@
+package drive
+
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/story"
+)
+
+// A finished file that `cat` has joined is cut into its logs. A stream cannot be: what follows the first log is read as more
+// lines of the same server. So news from there is held back.
+
+// oneStream is an input that is not merged from several logs.
+type oneStream interface {
+	Concatenated() (joined, inBlocks bool, repeatsUntil spec.Ref)
+}
+
+// mayBeOfAnother reports whether a line may be taken for that of the wrong server, because the only log has turned out to
+// hold those of several.
+func (d *Driver) mayBeOfAnother(line spec.Ref) bool {
+	log, ok := d.trace.Input.(oneStream)
+	if _, isKey := d.trace.Input.(*records); !ok || isKey { // the records of several producers overtake each other
+		return false
+	}
+	_, _, repeatsUntil := log.Concatenated()
+	isMixed := func(g *spec.Group) bool { return g.Mixed != 0 }
+	return repeatsUntil != 0 && line <= repeatsUntil || slices.ContainsFunc(d.trace.Groups.List, isMixed)
+}
+
+// noteJoined tells the story whether the only log seems to be several.
+func (d *Driver) noteJoined() {
+	if log, ok := d.trace.Input.(*decode.Stream); ok {
+		d.story.Joined, d.story.Concatenated, _ = log.Concatenated()
+	}
+}
+
+// newIncidents returns the incidents that the story has newly understood, and whose server is certain.
+func (d *Driver) newIncidents() []*story.Incident {
+	d.noteJoined()
+	return slices.DeleteFunc(d.story.NewIncidents(), func(i *story.Incident) bool { return d.mayBeOfAnother(i.From.Ref) })
+}
