@@ -36,7 +36,6 @@ Exit status: 0 if every committed entry is known to be there, 4 if that cannot b
 1 if the disks contradict each other, as old copies do beside a current disk, or if
 the members hold different data.`,
 		Example: `  tracecheck survivors /backup/n1 /backup/n2
-  tracecheck survivors n1.tar.gz n2.tar.gz
   tracecheck survivors -o json /backup`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {

@@ -92,10 +92,21 @@ func SyslogTime(text []byte) int {
 }
 
 // RedisProcess returns the length of the "611:M " or "611:" with which a line of Redis begins, before a day such as "01 Mar".
-// It returns 0 for any other text.
+// A short word and a dot may come first, as in the mapping of RedisRaft. It returns 0 for any other text.
 func RedisProcess(text []byte) int {
-	at := Digits(text)
-	if at == 0 || !Like(text[at:], ":") {
+	const longestWord = 8
+	at := 0
+	for at < min(len(text), longestWord) && Letter(text[at]) {
+		at++
+	}
+	if at > 0 && !Like(text[at:], ".0") {
+		return 0
+	}
+	if at > 0 {
+		at += len(".")
+	}
+	id := Digits(text[at:])
+	if at += id; id == 0 || !Like(text[at:], ":") {
 		return 0
 	}
 	if at++; at+1 < len(text) && Letter(text[at]) && text[at+1] == ' ' {
