@@ -64,7 +64,7 @@ func (r *traceRun) checkNames() error {
 }
 
 func (c *compiler) isBuiltIn(name string) bool {
-	return !values[name].None() || c.arity(name) > 0 || c.community.module.Defs[name] != nil
+	return !values[name].None() || c.arity(name) > 0 || c.commonDef(name) != nil
 }
 
 // compileAcceptance compiles all formulas of the configuration but Init and Next.

@@ -145,7 +145,7 @@ func newChecker(m *syntax.Module, o Options) (*Checker, error) {
 func newCompiler(m *syntax.Module, o Options) *compiler {
 	main := &home{module: m}
 	c := &compiler{
-		home: main, main: main, community: &home{module: community(), outer: main},
+		home: main, main: main,
 		constants: o.Constants, instead: o.Instead, exact: o.exact, history: make([]bool, len(m.Variables)),
 		texts: make(map[string]value.Value), variables: make(map[string]int), domains: make(map[int]string),
 		ready: make(map[cached]ready), recursive: make(map[cached]*routine),

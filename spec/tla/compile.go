@@ -12,8 +12,9 @@ import (
 // compiler turns expressions into functions. Operators are expanded where they are used, so that
 // every parameter has a slot of its own; only recursive ones are called.
 type compiler struct {
-	*home           // of the current expression
-	main, community *home
+	*home     // of the current expression
+	main      *home
+	community *home // nil until it is needed; see [compiler.commons]
 
 	variables map[string]int
 	constants map[string]value.Value

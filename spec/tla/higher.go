@@ -10,13 +10,14 @@ import (
 
 // arity returns how many arguments a built-in operator takes; 0 if there is none of that name.
 func (c *compiler) arity(name string) int {
-	switch community := c.community.module; {
+	switch {
 	case unary[name] != nil:
 		return 1
 	case binary[name] != nil:
 		return 2
-	case community.Defs[name] != nil:
-		return len(community.Defs[name].Params)
+	}
+	if d := c.commonDef(name); d != nil {
+		return len(d.Params)
 	}
 	return 0
 }

@@ -167,7 +167,7 @@ func declares(m *syntax.Module, name string) bool {
 // instance returns the home of an instantiated module. env has the parameters of the instance.
 func (c *compiler) instance(i *syntax.Instance, outer *home, env *scope) *home {
 	if i.Module == nil { // a standard module
-		return c.community
+		return c.commons()
 	}
 	if h := c.instances[instantiated{i, outer}]; h != nil && env == nil {
 		return h

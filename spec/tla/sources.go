@@ -90,9 +90,9 @@ func (in *sources) looking(cursorIsKnown bool) (s *search) {
 		in.noteTexts(e)
 		if e.Kind == syntax.Call && m.body == nil {
 			in.noteBuiltIn(e)
-		}
-		if d := k.community.module.Defs[e.Name]; d != nil && e.Kind == syntax.Call && m.body == nil {
-			k.within(k.community, func() { k.finds(s, d.Body, nil) })
+			if d := k.commonDef(e.Name); d != nil {
+				k.within(k.commons(), func() { k.finds(s, d.Body, nil) })
+			}
 		}
 		return value.Maybe
 	})
