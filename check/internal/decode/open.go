@@ -36,7 +36,7 @@ func ChooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
 	case errors.As(err, new(UnknownLog)) && src.Form() != "":
 		err = fmt.Errorf("%s:1: this is %s, but %w", src.Name(), src.Form(), err)
 	case errors.As(err, new(UnknownLog)):
-		err = fmt.Errorf("%s:1: %w; for a log of your own, begin a mapping: tracecheck mapping new %s", src.Name(), err, src.Name())
+		err = unmapped{err, src.Name()}
 	case err != nil:
 		err = fmt.Errorf("%s:1: %w", src.Name(), err)
 	}

@@ -27,6 +27,18 @@ func (lines UnknownLog) Error() string {
 	return text
 }
 
+// unmapped adds advice to the error for an [UnknownLog]. Its text is made only if it is needed, since that tries every adapter.
+type unmapped struct {
+	error
+	name string // of the log
+}
+
+func (u unmapped) Error() string {
+	return fmt.Sprintf("%s:1: %v; for a log of your own, begin a mapping: tracecheck mapping new %[1]s", u.name, u.error)
+}
+
+func (u unmapped) Unwrap() error { return u.error }
+
 // isDataFile reports whether a file is binary, and named like those in which etcd and hashicorp/raft keep their data.
 func isDataFile(name string, head [][]byte) bool {
 	base := filepath.Base(name)
