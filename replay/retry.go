@@ -29,6 +29,9 @@ func (c *Checker) remember(t *trial, a *spec.Action) {
 		t.history.whole = false
 		return
 	}
+	if n := len(t.history.actions); n == cap(t.history.actions) { // append would grow it by a quarter, and copy it five times over
+		t.history.actions = slices.Grow(t.history.actions, min(n, maxHistory-c.remembered))
+	}
 	c.remembered++
 	kept := *a
 	kept.Entries = slices.Clone(a.Entries)

@@ -354,8 +354,14 @@ func patterns(texts []text) (list []*pattern, err error) {
 // pattern is a regular expression with a cheap prefilter, which rejects most lines.
 type pattern struct {
 	*regexp.Regexp
-	words words
-	names []string // of the capture groups
+	words  words
+	others []words  // each further part of it that has words of its own
+	names  []string // of the capture groups
+}
+
+// mayMatch reports whether a text has the words of each part of the pattern.
+func (p *pattern) mayMatch(text []byte) bool {
+	return p.words.in(text) && !slices.ContainsFunc(p.others, func(w words) bool { return !w.in(text) })
 }
 
 func compilePattern(t text) (*pattern, error) {
@@ -363,7 +369,9 @@ func compilePattern(t text) (*pattern, error) {
 	if err != nil {
 		return nil, t.Errorf("%v", err)
 	}
-	return &pattern{Regexp: re, words: wordsOf(t.Value), names: re.SubexpNames()}, nil
+	p := &pattern{Regexp: re, names: re.SubexpNames()}
+	p.words, p.others = wordsOf(t.Value)
+	return p, nil
 }
 
 func keys[V any](m map[string]V) string {

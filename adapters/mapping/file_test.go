@@ -36,8 +36,13 @@ func TestWordsOf(t *testing.T) {
 		`^became (?P<x>\d+) of them`: " of them", `x.*|bcd`: "x bcd", `(?i)abc`: "", `(abcd)?e`: "e", `(abc){2}`: "abc",
 		`a+(one|three)b?`: "one three", `(one|\d)`: "",
 	} {
-		require.Equal(t, want, string(bytes.Join(wordsOf(pattern), []byte(" "))), pattern)
+		best, _ := wordsOf(pattern)
+		require.Equal(t, want, string(bytes.Join(best, []byte(" "))), pattern)
 	}
+	p, err := compilePattern(text{Value: `\[raft\.rs\] .*(?:vote|became)(?: twice)?`})
+	require.NoError(t, err)
+	require.True(t, p.mayMatch([]byte("[raft.rs] it became leader")))
+	require.False(t, p.mayMatch([]byte("[raft.rs] it appended twice")))
 }
 
 func TestShape(t *testing.T) {
