@@ -15,11 +15,11 @@ demo: build ## check two real traces that are built in
 bin/gotestsum: internal/ci/tools/go.mod
 	go build -C internal/ci/tools -o $(CURDIR)/bin/ gotest.tools/gotestsum
 
-# Collecting garbage less often saves a third of the tests' time. Some tests build the program, so it is built first, and
-# they find it in the cache. `make lint` runs go vet.
+# Collecting garbage less often saves a third of the tests' time. Some tests build the program, so its packages are
+# compiled first, and they find those in the cache. `make lint` runs go vet.
 test test-long: export GOGC = 400
 test: bin/gotestsum ## run the tests, with the short form of each search
-	go build ./...
+	go list -export ./cmd/tracecheck >/dev/null
 	bin/gotestsum --format-hide-empty-pkg -- -short -vet=off -timeout 30m ./...
 
 # With a number, test-long runs a fifth of its packages, and fuzz a seventh of its targets.

@@ -51,7 +51,7 @@ func TestRecordersPage(t *testing.T) {
 	require.NoError(t, err)
 	for language, commands := range map[string][]string{
 		"python": {"python3 election.py trace.ndjson"},
-		"java":   {"javac Recorder.java Election.java", "java Election trace.ndjson"},
+		"java":   {"javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC Recorder.java Election.java", "java Election trace.ndjson"},
 		"cpp":    {"g++ -std=c++20 -Wall -Wextra -Werror -o election election.cpp", "./election trace.ndjson"},
 	} {
 		t.Run(language, func(t *testing.T) {

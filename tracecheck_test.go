@@ -174,7 +174,7 @@ func TestFromOutside(t *testing.T) {
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
 	}
-	build := exec.Command("go", "build", "-o", "outside.exe", ".")
+	build := exec.Command("go", "build", "-ldflags=-w", "-o", "outside.exe", ".")
 	build.Dir = dir
 	out, err := build.CombinedOutput()
 	require.NoError(t, err, string(out))

@@ -34,8 +34,8 @@ type opinion struct {
 // lookAt looks at the lines of all groups of a trace, as a [Checker] does.
 func lookAt(groups *spec.Groups, actions []spec.Action) (o opinion) {
 	var all []*lines
-	for i := range actions {
-		a := actions[i]
+	var a spec.Action // one for all, since it goes to the heap
+	for _, a = range actions {
 		for int(a.Group) >= len(all) {
 			g := groups.List[len(all)]
 			var kin *lines
@@ -60,9 +60,10 @@ func lookAt(groups *spec.Groups, actions []spec.Action) (o opinion) {
 // decoded reads lines as an adapter does.
 func decoded(by *adapters.Adapter, text [][]byte) (*spec.Groups, []spec.Action) {
 	groups := &spec.Groups{}
-	d, actions := by.New(groups), []spec.Action(nil)
+	d, actions := by.New(groups), make([]spec.Action, 0, len(text))
+	var a spec.Action
 	for i, line := range text {
-		var a spec.Action
+		a = spec.Action{}
 		if d.Decode(&ingest.Record{Data: line, Ref: spec.Ref(i + 1)}, &a).Verdict == adapters.Checked && a.Server != spec.Nil {
 			a.Ref = spec.Ref(i + 1)
 			actions = append(actions, a)

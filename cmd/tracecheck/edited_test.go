@@ -179,7 +179,16 @@ var reports = [][]string{
 
 // fuzzSeeds are the shortened samples, synthetic traces for the adapters that have no sample in text, and the lines with
 // which each mapping tests its patterns.
-func fuzzSeeds(t testing.TB) (seeds []sampleLogs) {
+func fuzzSeeds(t testing.TB) []sampleLogs {
+	if allSeeds == nil {
+		allSeeds = readSeeds(t)
+	}
+	return allSeeds
+}
+
+var allSeeds []sampleLogs // once [fuzzSeeds] has read them
+
+func readSeeds(t testing.TB) (seeds []sampleLogs) {
 	for _, s := range slices.Concat(textSamples(t), logsIn(t, []string{"testdata/seeds/rpc", "testdata/seeds/kraft-metadata"})) {
 		seeds = append(seeds, s.shortened())
 	}

@@ -32,17 +32,23 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"tracecheck": main})
 }
 
-// TestScripts runs the command line as a user does.
+// TestScripts runs the command line as a user does. It builds the program, which starts four times as fast as the binary of
+// the tests, and the scripts start it some 700 times.
 func TestScripts(t *testing.T) {
 	samples, err := filepath.Abs("../../samples")
 	require.NoError(t, err)
 	trace, err := os.ReadFile(filepath.Join(samples, "etcd-raft/replication/trace.ndjson"))
 	require.NoError(t, err)
+	programs := t.TempDir()
+	out, err := exec.Command("go", "build", "-ldflags=-w", "-o", programs, ".").CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	testscript.Run(t, testscript.Params{
 		Dir:  "testdata/script",
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "pack": pack},
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("SAMPLES", samples)
+			e.Setenv("PATH", programs+string(filepath.ListSeparator)+e.Getenv("PATH"))
+			e.Setenv("GOGC", os.Getenv("GOGC"))
 			for name, data := range disfigured(trace) {
 				if err := os.WriteFile(filepath.Join(e.WorkDir, name), data, 0o644); err != nil {
 					return err

@@ -27,9 +27,11 @@ func TestReportsFollowTheirSchemas(t *testing.T) {
 	traces, err := filepath.Glob("../../samples/*/*/trace*")
 	require.NoError(t, err)
 	for _, trace := range traces {
-		out, _, _ := tracecheck(t, "check", "-q", "-o", "json", trace)
-		valid(document, out)
-		out, _, _ = tracecheck(t, "check", "-q", "-o", "ndjson", trace)
+		whole := filepath.Join(t.TempDir(), "report.json")
+		out, _, _ := tracecheck(t, "check", "-q", "-o", "json="+whole, "-o", "ndjson", trace)
+		text, err := os.ReadFile(whole)
+		require.NoError(t, err)
+		valid(document, string(text))
 		for _, l := range strings.Split(strings.TrimSpace(out), "\n") {
 			valid(line, l)
 		}

@@ -33,7 +33,8 @@ type player func(lost map[spec.Ref]bool, see func(*spec.Groups, *spec.Action))
 func replayed(groups *spec.Groups, actions []spec.Action) player {
 	return func(lost map[spec.Ref]bool, see func(*spec.Groups, *spec.Action)) {
 		var entries []spec.Entry
-		for _, a := range actions {
+		var a spec.Action // one for all, since it goes to the heap
+		for _, a = range actions {
 			if !lost[a.Ref] {
 				entries = append(entries[:0], a.Entries...)
 				a.Entries = entries

@@ -32,7 +32,7 @@ func newSurvey(t *testing.T, tree string) *survey {
 	tree, err := filepath.Abs(tree)
 	require.NoError(t, err)
 	s := &survey{T: t, tree: tree, program: filepath.Join(t.TempDir(), "tracecheck.exe"), offers: map[string]bool{}}
-	out, err := exec.Command("go", "build", "-C", tree, "-o", s.program, "./cmd/tracecheck").CombinedOutput()
+	out, err := exec.Command("go", "build", "-C", tree, "-ldflags=-w", "-o", s.program, "./cmd/tracecheck").CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	return s
 }
