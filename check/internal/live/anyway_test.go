@@ -64,7 +64,7 @@ func TestAnyWay(t *testing.T) {
 				t.Logf("%s: %s: %s", kind, name, got)
 			}
 			if !right {
-				t.Errorf("%s: %s\n%s\nplain: %s", kind, name, got, plain)
+				t.Errorf("%s: %s\n%s\nplain: %s\n%s", kind, name, got, plain, got.details())
 			}
 			if kind != "the same answer" && *anywayKeep != "" {
 				require.NoError(t, inputtest.Save(filepath.Join(*anywayKeep, unfitForName.ReplaceAllString(name, "_")), written))
@@ -195,6 +195,26 @@ func (o *outcome) String() string {
 		}
 	}
 	return fmt.Sprint(slices.Compact(text), o.accidents(), o.notes)
+}
+
+// details has a line for each report, finding and accident.
+func (o *outcome) details() string {
+	lines := slices.Clone(o.alarms)
+	for _, r := range o.reports {
+		lines = append(lines, fmt.Sprint(r.Summary.Verdict, " ", r.Files))
+		for _, f := range r.Findings {
+			lines = append(lines, fmt.Sprint(f.Rule.ID, " ", filepath.Base(f.Pos.String()), " ", f.Message))
+		}
+		if r.Story == nil {
+			continue
+		}
+		for _, i := range r.Story.Incidents {
+			if i.Kind.Accident() {
+				lines = append(lines, fmt.Sprint(i.Text, i.Evidence))
+			}
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // accidents counts the servers with an incident after which data may be gone, by the kinds of those.
