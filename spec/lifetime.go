@@ -22,7 +22,7 @@ const (
 	Dissolves                   // a server discards the group with its term, vote and log; this line need not be a step
 	Empties                     // Server starts without data; this line is not a step
 	Renews                      // Server starts with the disk of a new generation, such as a restored snapshot
-	Retires                     // the member that [Action.Own] names is removed, and its id never votes again; this line is not a step
+	Retires                     // the member that [Action.Own] names, or else Peer, is removed, and its id never votes again; this line is not a step
 )
 
 // life is what [Groups.Follow] knows of a group.
@@ -60,7 +60,7 @@ func (gs *Groups) Follow(a *Action) {
 		g = g.life.successor
 	}
 	if a.Lifetime == Retires {
-		g.retire(a.Own)
+		g.retire(a)
 		return
 	}
 	a.Group = g.Index
@@ -88,13 +88,13 @@ func (gs *Groups) Follow(a *Action) {
 	}
 }
 
-// retire notes that the member which a [Holding] names is removed for good.
-func (g *Group) retire(own any) {
-	h, ok := own.(*Holding)
-	if !ok || h.Members == nil {
-		return
+// retire notes that the member which a line names is removed for good.
+func (g *Group) retire(a *Action) {
+	id := a.Peer
+	if h, ok := a.Own.(*Holding); ok && h.Members != nil {
+		id = g.Find(h.Members.Applied.Member)
 	}
-	if id := g.Find(h.Members.Applied.Member); id != Nil {
+	if id != Nil {
 		g.life.retired.Add(id)
 	}
 }

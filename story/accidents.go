@@ -25,6 +25,9 @@ func (q *analysis) accidents(s *server) {
 		if had != nil && l.start != nil && had.Time > l.start.Time+int64(clockSlack) { // the file has its lines in another order
 			had = nil
 		}
+		if s.renamed { // the earlier lines may be those of another server
+			had = nil
+		}
 		if q.groups > 1 { // an old copy also lacks the groups that were made after it
 			asMember = nil
 		}

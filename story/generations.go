@@ -47,7 +47,7 @@ func (q *analysis) generations() {
 // newGeneration opens the incident with which a generation begins.
 func (q *analysis) newGeneration(kind IncidentKind, e *event, ground Ground) *Incident {
 	i := q.open(kind, e.by, e.Place, ground)
-	i.newGeneration = true
+	i.newGeneration, i.origin = true, e
 	return i
 }
 
@@ -163,27 +163,17 @@ func (q *analysis) lostOnlyServer(empty *event, ground Ground) *Incident {
 
 const findOldData = "find out whether the old data folder still exists, for example on a volume that is not mounted, and whether there is a backup"
 
-// newMember reports whether a server that starts empty is added to a generation which began after it last took part.
+// newMember reports whether a server that starts empty is added to a generation which may have begun after it last took part.
 func (q *analysis) newMember(s *server, had, empty *event) bool {
 	return slices.ContainsFunc(q.incidents, func(i *Incident) bool {
-		inBetween := i.From.Time <= empty.Time+int64(clockSlack) && (had == nil || had.Time <= i.From.Time)
-		if !i.newGeneration || i.Server == s.name || !inBetween && q.timesCompare(empty, i.Server) {
+		if !i.newGeneration || i.Server == s.name {
+			return false
+		}
+		if q.order(empty, i.origin) == Proved || q.order(i.origin, had) == Proved {
 			return false
 		}
 		return slices.ContainsFunc(s.members.after(i.From.Time), func(e *event) bool { return e.kind == added && !e.replayed() })
 	})
-}
-
-// timesCompare reports whether the time of a line may be compared with those of another server's log.
-func (q *analysis) timesCompare(e *event, other string) bool {
-	unmeasured := func(s *server) bool {
-		if s != e.by && s.name != other || s.log == nil || s.log.log == "" || q.clockError == nil {
-			return false
-		}
-		_, measured := q.clockError(s.log.log)
-		return !measured
-	}
-	return !q.skewed && !slices.ContainsFunc(q.servers, unmeasured)
 }
 
 // newGenerationBetween reports whether a generation begins between the elections of two leaders. To the rules, it is

@@ -109,6 +109,9 @@ func (q *analysis) order(earlier, later *event) Ground {
 	if earlier.Time > later.Time+int64(clockSlack) { // the lines were put together in the wrong order, or a clock was set back
 		return Inferred
 	}
+	if earlier.Time == 0 && later.Time != 0 { // nothing confirms that this line is in its place
+		return Inferred
+	}
 	if earlier.by == later.by {
 		return Proved
 	}

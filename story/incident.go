@@ -63,6 +63,7 @@ type Incident struct {
 
 	repair        spec.Repair // if set, it decides Next
 	newGeneration bool
+	origin        *event      // the line with which that generation begins
 	relapsed      bool        // see [analysis.relapse]
 	toppled       *leadership // the one that lost its majority by this absence; usually nil
 

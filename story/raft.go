@@ -20,6 +20,9 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 	if a.After.Has&spec.HasTerm != 0 {
 		w.recordTerm(l, a.After.CurrentTerm, a.Kind == spec.Timeout || a.Kind == spec.BecomeLeader && l.held.term != a.After.CurrentTerm)
 	}
+	if a.Before.Has&spec.HasTerm != 0 && a.After.Has&spec.HasTerm == 0 {
+		w.recordHolding(l, a.Before.CurrentTerm)
+	}
 	if a.Flags&(spec.LinesLost|spec.OwnLinesLost) != 0 {
 		l.won = Place{}
 	}

@@ -209,6 +209,13 @@ func (w *Watch) recordTerm(l *Lane, term uint64, campaigns bool) {
 	}
 }
 
+// recordHolding records that a server has data, if a line shows it in a term above the first before its step.
+func (w *Watch) recordHolding(l *Lane, term uint64) {
+	if w.Printed && term > 1 && l.held.term <= 1 && w.journal.current.alone {
+		w.record(l, sign{kind: heldData})
+	}
+}
+
 // storedTerm is the term that a server had before a line which shows another.
 func storedTerm(shown uint64, campaigns bool) uint64 {
 	if campaigns && shown > 0 {

@@ -40,7 +40,12 @@ var holdingLines = []holdingLine{
 	{"added member", changeOf("adds")},
 	{"promote member", changeOf("promotes")},
 	{"removed member", changeOf("removes")},
+	{dismissal, func(*decoder, []byte) *spec.Holding { return nil }},
 }
+
+// dismissal is in the line in which a member learns from the others that it was removed. Unlike their lines, this one is in
+// order with its next start whatever the clocks say.
+const dismissal = "permanently removed from the cluster"
 
 var holdingKeys = sync.OnceValue(func() *adapters.Keywords { return adapters.NewKeywords(keysOfHoldings()) })
 
@@ -81,6 +86,10 @@ func (d *decoder) readHolding(line []byte, a *spec.Action) (isData bool) {
 	i := holdingKeys().First(line)
 	if i == len(holdingLines) {
 		return false
+	}
+	if holdingLines[i].key == dismissal && d.writer != "" && !d.store.shared {
+		g := d.cluster([]byte(d.writer))
+		a.Group, a.Peer, a.Lifetime = g.Index, g.Server([]byte(d.writer)), spec.Retires
 	}
 	h := holdingLines[i].read(d, line)
 	if h == nil {

@@ -410,12 +410,16 @@ func (d *Driver) Finish() error {
 		if logs, ok := d.trace.Input.(interface{ Disordered() bool }); ok {
 			d.story.Disordered = logs.Disordered()
 		}
+		d.story.Disordered = d.story.Disordered || d.trace.undivided() != ""
 		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed() || r.Summary.Mixed)
 		if d.live != nil {
 			d.live.publisher.Remind(r.Story)
 		}
 	}
 	r.Unexplained = d.unexplained(r.Story)
+	if r.Summary.Violations > 0 && d.mayBeRebuilt() {
+		verdict.Doubt(r, mayBeBuiltAgain)
+	}
 	verdict.Decide(r, d.trace.Err())
 	if err := d.trace.Err(); err != nil {
 		r.Incomplete = err.Error()

@@ -19,7 +19,10 @@ type heldFindings struct {
 	pausing  bool                  // the trace ends only for this process
 }
 
-const builtAgain = "the cluster was built again; later lines will tell"
+const (
+	builtAgain      = "the cluster was built again; later lines will tell"
+	mayBeBuiltAgain = "the cluster was built again: most servers started without their data, and the times do not show which lines came before that"
+)
 
 // maxHeld is how many violations are held back. Further ones are only counted.
 const maxHeld = 64
@@ -43,7 +46,7 @@ func (m *Monitor) found(f *report.Finding) error {
 	if h.pausing && (f.Open || f.Rule.Quality()) { // it is about the end of the trace, and the next run goes on
 		return nil
 	}
-	if f.Open || f.Rule.Quality() || f.Rule.Alarm() || !m.driver.Checker.StartedEmpty(f.Group) {
+	if f.Open || f.Rule.Quality() || f.Rule.Alarm() || !m.inDoubt(f) {
 		return m.show(f)
 	}
 	if len(h.findings) < maxHeld {
@@ -56,6 +59,14 @@ func (m *Monitor) found(f *report.Finding) error {
 	return m.show(&open)
 }
 
+// inDoubt reports whether a finding may compare two clusters.
+func (m *Monitor) inDoubt(f *report.Finding) bool {
+	return m.driver.Checker.StartedEmpty(f.Group) || m.driver.mayBeRebuilt()
+}
+
+// mayBeRebuilt is [merge.Merge.MayBeRebuilt] for any input.
+func (d *Driver) mayBeRebuilt() bool { return d.clock.merged != nil && d.clock.merged.MayBeRebuilt() }
+
 // show gives a finding to the watchers, unless another trace of the same lines has.
 func (m *Monitor) show(f *report.Finding) error {
 	if !m.publisher.IsNew(f) {
@@ -67,7 +78,7 @@ func (m *Monitor) show(f *report.Finding) error {
 // reconsider releases the held findings once it is known which cluster it is.
 func (m *Monitor) reconsider() {
 	for _, f := range m.held.findings {
-		if m.driver.Checker.StartedEmpty(f.Group) {
+		if m.inDoubt(f) {
 			return
 		}
 	}

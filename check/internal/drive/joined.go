@@ -1,9 +1,12 @@
 package drive
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/merge"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story"
 )
@@ -25,7 +28,20 @@ func (d *Driver) mayBeOfAnother(line spec.Ref) bool {
 	}
 	_, _, repeatsUntil := log.Concatenated()
 	isMixed := func(g *spec.Group) bool { return g.Mixed != 0 }
-	return repeatsUntil != 0 && line <= repeatsUntil || slices.ContainsFunc(d.trace.Groups.List, isMixed)
+	return repeatsUntil != 0 && line <= repeatsUntil || slices.ContainsFunc(d.trace.Groups.List, isMixed) || d.trace.undivided() != ""
+}
+
+// undivided says why a trace must not pass if it is one log that several servers have written, in lines that do not name
+// them. Otherwise it returns "".
+func (t *Trace) undivided() string {
+	if c, merged := t.Input.(*merge.Merge); merged && len(c.Servers()) > 1 || !decode.TraitsOf(t.adapter).Ordinary {
+		return ""
+	}
+	first, second := roster.TwoWriters(t.Groups.Ties())
+	if first == "" {
+		return ""
+	}
+	return fmt.Sprintf("this log has lines of several servers, such as %s and %s, and they were not compared; check one file for each server", first, second)
 }
 
 // noteJoined tells the story whether the only log seems to be several.

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -54,8 +55,8 @@ func (t *Trace) Err() error { return t.userNames().InError(errors.Join(t.Input.E
 // Flaws returns problems of the input as a whole, such as clock skew. Call it at the end.
 func (t *Trace) Flaws() []spec.Breach {
 	flaws := t.Input.Flaws()
-	if t.doubt != "" {
-		flaws = append(flaws, spec.Breach{Rule: adapters.LogsCompared, Ref: ingest.MakeRef(0, 1), Message: t.userNames().In(t.doubt)})
+	if doubt := cmp.Or(t.doubt, t.undivided()); doubt != "" {
+		flaws = append(flaws, spec.Breach{Rule: adapters.LogsCompared, Ref: ingest.MakeRef(0, 1), Message: t.userNames().In(doubt)})
 	}
 	return flaws
 }

@@ -55,10 +55,7 @@ func TestAnyWay(t *testing.T) {
 				break // it is one cluster only with --node
 			}
 			written := form.Write(slices.Clone(files))
-			got := arrival.check(t, written)
-			if got == nil {
-				got = asFiles(t, written)
-			}
+			got := arrival.bring(t, written)
 			kind, right := got.against(plain)
 			if counts[kind]++; kind != "the same answer" {
 				t.Logf("%s: %s: %s", kind, name, got)
@@ -98,11 +95,16 @@ func recordedFolders(t *testing.T) (folders []string) {
 	return append(folders, more...)
 }
 
+// formLists returns the forms in four lists, which are chosen equally often.
+func formLists() [][]inputtest.Form {
+	plain := inputtest.Form{Name: "plain", Stage: inputtest.Packed, Write: slices.Clone[[]inputtest.File]}
+	return [][]inputtest.Form{inputtest.All(), inputtest.Copies, slices.Concat(inputtest.Unlisted, inputtest.Retold), {plain}}
+}
+
 func randomForm(random *rand.Rand) inputtest.Form {
 	var form inputtest.Form
 	for form.Write == nil || form.Stage == inputtest.Written {
-		lists := [][]inputtest.Form{inputtest.All(), inputtest.Copies, slices.Concat(inputtest.Unlisted, inputtest.Retold), {{Name: "plain", Stage: inputtest.Packed, Write: slices.Clone[[]inputtest.File]}}}
-		list := lists[[]int{0, 0, 1, 1, 2, 2, 3, 3}[random.IntN(8)]]
+		list := formLists()[[]int{0, 0, 1, 1, 2, 2, 3, 3}[random.IntN(8)]]
 		form = list[random.IntN(len(list))]
 	}
 	if form.Name != "plain" && random.IntN(2) == 0 {
@@ -113,11 +115,21 @@ func randomForm(random *rand.Rand) inputtest.Form {
 	return inputtest.ClockOff(random.IntN(12), by).Then(form)
 }
 
-// arrivals are the ways in which files reach a check. Each returns nil if the files cannot come that way.
-var arrivals = []struct {
+// route is a way in which files reach a check.
+type route struct {
 	name  string
-	check func(*testing.T, []inputtest.File) *outcome
-}{{"files", asFiles}, {"pipe", asPipe}, {"followed", asFollowed}}
+	check func(*testing.T, []inputtest.File) *outcome // returns nil if the files cannot come that way
+}
+
+var arrivals = []route{{"files", asFiles}, {"pipe", asPipe}, {"followed", asFollowed}}
+
+// bring checks files in this way, or else as they are.
+func (r route) bring(t *testing.T, files []inputtest.File) *outcome {
+	if got := r.check(t, files); got != nil {
+		return got
+	}
+	return asFiles(t, files)
+}
 
 func saveAll(t *testing.T, files []inputtest.File) (folder string, remove func()) {
 	folder, err := os.MkdirTemp("", "anyway")

@@ -299,7 +299,7 @@ func (c *liveCheck) dropAlone(g *liveLog) {
 func updateClocks(set []liveServer) {
 	for _, s := range set {
 		if g := s.logs[0]; g.cluster != nil {
-			g.cluster.merged.Update(g.queue.server, s.Clock)
+			g.cluster.merged.Update(g.queue.server, s.Server)
 		}
 	}
 }

@@ -54,10 +54,23 @@ func (c *Merge) Skewed() bool {
 	return slices.ContainsFunc(c.members, (*member).uncorrected) || len(c.contradictions()) > 0
 }
 
-// Update takes what the later lines of a live server have shown of its clock. The others' clocks must be updated too.
-func (c Live) Update(server int, clock roster.Clock) {
-	if m := c.members[server]; clock.Measured || clock.Disputed {
-		m.clock = clock
+// MayBeRebuilt reports whether lines of an old cluster may have been replayed in a new one with the same names and terms. Most
+// servers have then lost their data, and only the times, which are known to be wrong, say which lines came before that.
+func (c *Merge) MayBeRebuilt() bool {
+	wiped := 0
+	for _, m := range c.members {
+		if m.ordinary && m.wiped {
+			wiped++
+		}
+	}
+	return 2*wiped > len(c.members) && (c.Skewed() || c.Disordered())
+}
+
+// Update takes what the later lines of a live server have shown of its clock and its disk. The others' clocks must be updated too.
+func (c Live) Update(server int, now *roster.Server) {
+	m := c.members[server]
+	if m.wiped = m.wiped || now.LosesData(); now.Clock.Measured || now.Clock.Disputed {
+		m.clock = now.Clock
 	}
 }
 

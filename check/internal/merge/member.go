@@ -31,6 +31,7 @@ type member struct {
 
 	ordinary bool // see [decode.Traits]
 	span     span // of an ordinary log
+	wiped    bool // see [roster.Server.LosesData]
 	hadEpoch bool // of KRaft: a step has shown one above 0
 
 	merge  *Merge

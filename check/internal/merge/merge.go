@@ -72,7 +72,7 @@ func Open(servers []*roster.Server, given *decode.Choice, groups *spec.Groups) (
 
 // add adds a server, whose files come next.
 func (c *Merge) add(s *roster.Server) *member {
-	m := &member{server: s, merge: c, number: len(c.files), stamps: &ingest.Stamps{}, ahead: s.Clock.Ahead, clock: s.Clock}
+	m := &member{server: s, merge: c, number: len(c.files), stamps: &ingest.Stamps{}, ahead: s.Clock.Ahead, clock: s.Clock, wiped: s.LosesData()}
 	m.ordinary = decode.TraitsOf(s.Adapter()).Ordinary
 	c.members = append(c.members, m)
 	c.byServer[s.Name] = m

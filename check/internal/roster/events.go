@@ -58,6 +58,8 @@ type events struct {
 	afresh   bool            // before any term, the server starts without data
 	restarts bool            // its first step is a start
 	repeats  bool            // its terms go back
+	wiped    bool            // it starts without data after it has shown a term, or does so twice
+	emptied  int64           // when it last started without data; 0 if it has not
 }
 
 type termState struct {
@@ -81,6 +83,10 @@ func (e *events) add(what eventKey, at ingest.Stamp, r role, mayBeLate bool) {
 // see takes a line. g is nil if the trace has no group yet.
 func (e *events) see(line []byte, a *spec.Action, g *spec.Group, isStep bool, at ingest.Stamp) {
 	e.afresh = e.afresh || len(e.first) == 0 && a.StartsAfresh()
+	if a.Lifetime == spec.Empties || a.Note.Kind == spec.FindsNoData {
+		again := e.emptied != 0 && at.Time != 0 && abs(at.Time-e.emptied) > longestElection // one start may have several lines
+		e.wiped, e.emptied = e.wiped || len(e.first) > 0 || again, at.Time
+	}
 	e.restarts = e.restarts || isStep && !e.stepped && a.Kind == spec.Restart
 	e.stepped = e.stepped || isStep
 	if g != nil && a.Server != spec.Nil && g.Index < maxGroups {
@@ -205,6 +211,7 @@ func (e *events) seePeer(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 // absorb adds the events of a later log of the same server.
 func (e *events) absorb(later *events) {
 	e.repeats = e.repeats || later.repeats || e.stepped && later.beginAnew(e)
+	e.wiped = e.wiped || later.wiped || later.afresh && (len(e.first) > 0 || e.emptied != 0)
 	if len(e.first) == 0 {
 		e.afresh = e.afresh || later.afresh
 	}
@@ -219,6 +226,9 @@ func (e *events) absorb(later *events) {
 		e.first[group], e.last[group] = cmp.Or(e.first[group], term), later.last[group]
 	}
 }
+
+// LosesData reports whether the lines that were surveyed show the server start without data after it had taken part.
+func (s *Server) LosesData() bool { return s.sum.events.wiped }
 
 // beginAnew reports whether a log may be the beginning of a new cluster, and no continuation of an earlier log: its server
 // starts without data, in one of the first terms, or in a lower term than the earlier log has reached.

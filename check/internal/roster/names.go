@@ -15,13 +15,15 @@ type self struct {
 	ids, names, addresses, clusters []string
 }
 
-func (s *survey) self() (own self) {
+func (s *survey) self() self { return selfOf(s.ties) }
+
+func selfOf(ties []spec.Names) (own self) {
 	add := func(list *[]string, text string) {
 		if text != "" && !slices.Contains(*list, text) {
 			*list = append(*list, text)
 		}
 	}
-	for _, tie := range s.ties {
+	for _, tie := range ties {
 		if tie.Log != "" {
 			add(&own.ids, tie.ID)
 			add(&own.names, tie.Name)

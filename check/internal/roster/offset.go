@@ -15,6 +15,9 @@ type difference struct {
 	sharp bool   // the two lines are a message apart
 	late  bool   // one of the servers had just started
 
+	// ambiguous says that a log has the event more than once, so these two lines may not be about the same moment.
+	ambiguous bool
+
 	// explicable says that the later line is that of a server that has only learned of the event, so it may have been cut off.
 	explicable bool
 }
@@ -34,6 +37,7 @@ func differences(own, other map[eventKey][]event) (all []difference) {
 				if what.kind <= termHasLeader {
 					d.term = what.number
 				}
+				d.ambiguous = len(events) > 1 || len(others) > 1
 				d.sharp = !bothCause && what.kind <= announcesLeader
 				d.explicable = what.kind == announcesLeader || d.size > 0 && e.role == learns || d.size < 0 && o.role == learns
 				all = append(all, d)
@@ -104,7 +108,7 @@ func (l pair) zone(a agreement) int64 {
 	switch {
 	case l.disjoint:
 		return a.zone(90 * time.Second)
-	case l.repeats || !slices.ContainsFunc(a.list, func(d difference) bool { return !d.late }):
+	case l.repeats || a.all(func(d difference) bool { return d.late }):
 		return 0
 	}
 	return a.zone(3 * time.Second)
@@ -178,19 +182,27 @@ func (p precision) agreement(list []difference) agreement {
 
 func (a agreement) middle() int64 { return a.list[len(a.list)/2].size }
 
-// outweighs returns the size of these differences if one of them is prompt, and another agreement rests only on servers that
-// had just started. Otherwise it returns 0.
+// outweighs returns the size of these differences if they are as good as those of another agreement, or else 0. They are if the
+// other rests only on servers that had just started, and one of these is prompt. They also are if the other may have matched
+// lines about different moments, and has no more of them.
 func (a agreement) outweighs(other agreement) int64 {
 	isPrompt := func(d difference) bool { return d.sharp && !d.late && d.term != 0 }
-	if !slices.ContainsFunc(a.list, isPrompt) || slices.ContainsFunc(other.list, func(d difference) bool { return !d.late }) {
+	caughtUp := slices.ContainsFunc(a.list, isPrompt) && other.all(func(d difference) bool { return d.late })
+	mayBeChance := a.moments >= other.moments && other.all(func(d difference) bool { return d.ambiguous })
+	if !caughtUp && !mayBeChance {
 		return 0
 	}
 	return abs(a.middle())
 }
 
+// all reports whether a condition holds for each difference.
+func (a agreement) all(holds func(difference) bool) bool {
+	return !slices.ContainsFunc(a.list, func(d difference) bool { return !holds(d) })
+}
+
 // couldBeDelay reports whether one server may just have been away for that long each time.
 func (a agreement) couldBeDelay() bool {
-	return a.moments > 0 && abs(a.middle()) < int64(usualDelay) && !slices.ContainsFunc(a.list, func(d difference) bool { return !d.explicable })
+	return a.moments > 0 && abs(a.middle()) < int64(usualDelay) && a.all(func(d difference) bool { return d.explicable })
 }
 
 // zone returns the difference of two time zones that they are near to, or 0.

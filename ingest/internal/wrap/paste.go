@@ -71,7 +71,7 @@ func FoldingOf(head [][]byte) *Folding {
 	if f.width < narrowest || len(counts) == 0 {
 		return nil
 	}
-	var continued, full, crowded, blanks int
+	var continued, full, crowded, blanks, short int
 	inLog := false // the rows of a banner continue nothing
 	for i, row := range head[1:] {
 		before := head[i]
@@ -86,11 +86,15 @@ func FoldingOf(head [][]byte) *Folding {
 		if f.crowded(before, row) {
 			crowded++
 		}
+		if utf8.RuneCount(row) < f.width {
+			short++
+		}
 		if before[len(before)-1] == ' ' {
 			blanks++
 		}
 	}
-	if crowded < fewest || crowded < continued*3/4 {
+	isPadded := short == 0 // as the rows of a table are; the rest of a line would hardly fill its row each time
+	if crowded < fewest || crowded < continued*3/4 || isPadded {
 		return nil
 	}
 	f.words = full < crowded*3/4

@@ -1,0 +1,51 @@
+package live
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/internal/inputtest"
+)
+
+// misleading are runs of [TestAnyWay] that few seeds draw, one for each way in which a guess may look like a proof.
+var misleading = []struct {
+	why, recording string
+	clock          int // whose clock is off
+	off            time.Duration
+	form, arrival  string
+}{
+	{"a repeated message coincides by chance", "faults/consul-recovery", 1, 20 * time.Second, "plain", "files"},
+	{"a new member seems to leave after the cluster was forced", "faults/consul-recovery", 0, -20 * time.Second, "plain", "files"},
+	{"the old leader seems to win in the new cluster", "mistakes/consul-all-wiped", 1, 20 * time.Second, "plain", "files"},
+	{"the new leader seems to win in the old cluster", "mistakes/consul-all-wiped", 0, -20 * time.Second, "plain", "followed"},
+	{"the new cluster comes first", "mistakes/consul-all-wiped", 0, -2 * time.Hour, "joined pages", "followed"},
+	{"a removed member seems to start before its removal", "mistakes/etcd-removed-id-returns", 0, 30591 * time.Second, "plain", "followed"},
+	{"the servers of one file are not told apart", "mistakes/consul-second-bootstrap", 3, 20 * time.Second, "export without hosts", "pipe"},
+	{"the same without names", "mistakes/vault-database-deleted", 2, -93787 * time.Second, "sort -m", "files"},
+	{"the log of another server seems to continue one", "mistakes/nats-renamed", 1, 2 * time.Hour, "ticket", "pipe"},
+	{"the first line is out of place", "mistakes/nats-blocks-deleted", 0, 0, "unsorted hits", "followed"},
+	{"padded rows look like broken lines", "faults/etcd-one-way", 0, 0, "table with the host last", "files"},
+}
+
+func TestMisleadingWays(t *testing.T) {
+	forms := slices.Concat(formLists()...)
+	for _, c := range misleading {
+		t.Run(c.why, func(t *testing.T) {
+			files, err := inputtest.Read(filepath.Join("../../../story/testdata", c.recording))
+			require.NoError(t, err)
+			form := forms[slices.IndexFunc(forms, func(f inputtest.Form) bool { return f.Name == c.form })]
+			if c.off != 0 {
+				form = inputtest.ClockOff(c.clock, c.off).Then(form)
+			}
+			way := arrivals[slices.IndexFunc(arrivals, func(r route) bool { return r.name == c.arrival })]
+			got := way.bring(t, form.Write(slices.Clone(files)))
+			kind, right := got.against(asFiles(t, files))
+			require.True(t, right, fmt.Sprint(kind, "\n", got.details()))
+		})
+	}
+}
