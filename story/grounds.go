@@ -109,7 +109,7 @@ func (q *analysis) order(earlier, later *event) Ground {
 	if earlier.Time > later.Time+int64(clockSlack) { // the lines were put together in the wrong order, or a clock was set back
 		return Inferred
 	}
-	if earlier.Time == 0 && later.Time != 0 { // nothing confirms that this line is in its place
+	if earlier.Time == 0 && earlier.log.last.Time != 0 { // the log has times, and none confirms the place of this line
 		return Inferred
 	}
 	if earlier.by == later.by {

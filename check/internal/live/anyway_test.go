@@ -115,17 +115,17 @@ func randomForm(random *rand.Rand) inputtest.Form {
 	return inputtest.ClockOff(random.IntN(12), by).Then(form)
 }
 
-// route is a way in which files reach a check.
-type route struct {
+// passage is a way in which files reach a check.
+type passage struct {
 	name  string
 	check func(*testing.T, []inputtest.File) *outcome // returns nil if the files cannot come that way
 }
 
-var arrivals = []route{{"files", asFiles}, {"pipe", asPipe}, {"followed", asFollowed}}
+var arrivals = []passage{{"files", asFiles}, {"pipe", asPipe}, {"followed", asFollowed}}
 
 // bring checks files in this way, or else as they are.
-func (r route) bring(t *testing.T, files []inputtest.File) *outcome {
-	if got := r.check(t, files); got != nil {
+func (p passage) bring(t *testing.T, files []inputtest.File) *outcome {
+	if got := p.check(t, files); got != nil {
 		return got
 	}
 	return asFiles(t, files)

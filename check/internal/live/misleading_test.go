@@ -42,7 +42,7 @@ func TestMisleadingWays(t *testing.T) {
 			if c.off != 0 {
 				form = inputtest.ClockOff(c.clock, c.off).Then(form)
 			}
-			way := arrivals[slices.IndexFunc(arrivals, func(r route) bool { return r.name == c.arrival })]
+			way := arrivals[slices.IndexFunc(arrivals, func(p passage) bool { return p.name == c.arrival })]
 			got := way.bring(t, form.Write(slices.Clone(files)))
 			kind, right := got.against(asFiles(t, files))
 			require.True(t, right, fmt.Sprint(kind, "\n", got.details()))
