@@ -27,7 +27,8 @@ type fake struct {
 	snapshot []byte    // of what lies below start, in pieces of 3 bytes
 	start    Position
 	batches  []byte
-	replicas []int32 // that have fetched
+	replicas []int32            // that have fetched
+	onFetch  func(offset int64) // may be nil
 }
 
 func newFake(t *testing.T) *fake {
@@ -105,6 +106,9 @@ func (f *fake) answer(request kmsg.Request) kmsg.Response {
 		return a
 	case *kmsg.FetchRequest:
 		f.replicas = append(f.replicas, r.ReplicaID)
+		if f.onFetch != nil {
+			f.onFetch(r.Topics[0].Partitions[0].FetchOffset)
+		}
 		a := r.ResponseKind().(*kmsg.FetchResponse)
 		topic := kmsg.FetchResponseTopic{TopicID: topicID, Partitions: []kmsg.FetchResponseTopicPartition{f.fetch(r.Topics[0].Partitions[0])}}
 		a.Topics = append(a.Topics, topic)
@@ -114,6 +118,8 @@ func (f *fake) answer(request kmsg.Request) kmsg.Response {
 			a.Brokers = []kmsg.FetchResponseBroker{{NodeID: f.leader, Host: host, Port: int32(number)}}
 		}
 		return a
+	case *kmsg.MetadataRequest: // the client asks by itself after some minutes
+		return r.ResponseKind()
 	case *kmsg.FetchSnapshotRequest:
 		at := int(r.Topics[0].Partitions[0].Position)
 		p := kmsg.NewFetchSnapshotResponseTopicPartition()
