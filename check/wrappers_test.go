@@ -31,6 +31,7 @@ var wrappers = map[string]string{
 	"kubectl":     `[pod/store-0/store] {line}`,
 	"stern":       `store-0 store {line}`,
 	"grep -n":     `{number}:{line}`,
+	"svlogd":      `@4000000069a40e5a1c2d3e4f {line}`,
 	"indent":      `    {line}`,
 }
 

@@ -34,7 +34,9 @@ func TestEndlessWatch(t *testing.T) {
 	driver := check.NewDriver(pipe, check.Options{Options: replay.Options{Live: true}})
 	require.NoError(t, driver.Run())
 	live := driver.Report
-	require.Less(t, len(live.Story.Reigns), terms/3)
+	// It keeps 4,096 to 8,192 events. An election here is a reign, three turns and at most four moments.
+	require.GreaterOrEqual(t, len(live.Story.Reigns), 4096/8)
+	require.LessOrEqual(t, len(live.Story.Reigns), 8192/4)
 	require.Less(t, len(live.Story.Moments), terms/3)
 	require.Less(t, len(live.Story.Lanes[1].Turns), terms/2)
 	require.Contains(t, sentences(live), "The last leader seen is a0 (term 60000).")

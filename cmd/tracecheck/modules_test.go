@@ -8,8 +8,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/spec/formal"
+	"github.com/tracecheck/tracecheck/spec/kraft"
 	"github.com/tracecheck/tracecheck/spec/own"
 )
 
@@ -85,4 +87,17 @@ func TestPlaces(t *testing.T) {
 		out, _, _ := tracecheck(t, "explain", rule)
 		require.Contains(t, out, want)
 	}
+	out, _, _ := tracecheck(t, "rules", "-o", "json")
+	require.Equal(t, "Raft!HandleRequestVoteRequest", gjson.Get(out, `#(id=="V01").places.0`).String())
+}
+
+// TestKRaftRulesWithoutPlace: docs/model-kraft.md lists the rules of the quorum that KRaft.tla does not have.
+func TestKRaftRulesWithoutPlace(t *testing.T) {
+	var ids []string
+	for _, r := range kraft.Rules {
+		if r.Place == "" {
+			ids = append(ids, r.ID)
+		}
+	}
+	require.ElementsMatch(t, strings.Fields("K17 K18 K19 K24 K26 K27 K30"), ids)
 }
