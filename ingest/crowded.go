@@ -12,7 +12,7 @@ import (
 func HoldsSeveral(line []byte) bool {
 	const long, usualLine = 8 << 10, 1 << 10
 	if len(line) >= long {
-		return countClocks(line)*usualLine >= len(line)
+		return max(countClocks(line), countEscapedLines(line))*usualLine >= len(line)
 	}
 	if shape.Object(line) { // its fields may have times, and so may a stack trace
 		return bytes.Contains(line, []byte("}\t{\"")) || bytes.Contains(line, []byte("│{\""))
@@ -57,6 +57,16 @@ func hasLevel(line []byte) bool {
 func countClocks(text []byte) (n int) {
 	for at := 2; at < len(text); at++ {
 		if text[at] == ':' && shape.Like(text[at-2:], "00:00:00") {
+			n++
+		}
+	}
+	return n
+}
+
+// countEscapedLines counts the escaped line ends that the beginning of a line follows.
+func countEscapedLines(text []byte) (n int) {
+	for piece := range bytes.SplitSeq(text, []byte(`\n`)) {
+		if shape.BeginsLine(piece) {
 			n++
 		}
 	}

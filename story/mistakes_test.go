@@ -160,3 +160,10 @@ func TestWipedServersWithoutOneLog(t *testing.T) {
 	require.False(t, reports[0].Story.Rebuilt)
 	require.Equal(t, replay.Inconclusive, reports[0].Summary.Verdict)
 }
+
+// The log of the original does not show that another server runs on a copy of its folder. So the repair names that condition.
+func TestOriginalOfClone(t *testing.T) {
+	reports, err := check.Files([]string{"testdata/mistakes/etcd-original-fails/n2.log.gz"}, check.Options{})
+	require.NoError(t, err)
+	require.Regexp(t, `If no other server runs under its id.*member remove`, reports[0].Findings[0].Help)
+}

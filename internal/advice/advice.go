@@ -36,7 +36,8 @@ const (
 // Table is all advice that changes something.
 var Table = []Row{
 	{
-		Program: "etcd", Repair: spec.RepairMember, Copy: copyFolder, If: majorityHolds,
+		Program: "etcd", Repair: spec.RepairMember, Copy: copyFolder,
+		If: "no other server runs under its id (etcdctl endpoint status), and " + majorityHolds,
 		Change: "remove it (etcdctl member remove), empty its folder, add it again (etcdctl member add), " +
 			"and start it with --initial-cluster-state existing",
 	},

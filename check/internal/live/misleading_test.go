@@ -12,6 +12,8 @@ import (
 	"github.com/tracecheck/tracecheck/internal/inputtest"
 )
 
+const faults, mistakes = "story/testdata/faults/", "story/testdata/mistakes/"
+
 // misleading are runs of [TestAnyWay] that few seeds draw, one for each way in which a guess may look like a proof.
 var misleading = []struct {
 	why, recording string
@@ -19,24 +21,26 @@ var misleading = []struct {
 	off            time.Duration
 	form, arrival  string
 }{
-	{"a repeated message coincides by chance", "faults/consul-recovery", 1, 20 * time.Second, "plain", "files"},
-	{"a new member seems to leave after the cluster was forced", "faults/consul-recovery", 0, -20 * time.Second, "plain", "files"},
-	{"the old leader seems to win in the new cluster", "mistakes/consul-all-wiped", 1, 20 * time.Second, "plain", "files"},
-	{"the new leader seems to win in the old cluster", "mistakes/consul-all-wiped", 0, -20 * time.Second, "plain", "followed"},
-	{"the new cluster comes first", "mistakes/consul-all-wiped", 0, -2 * time.Hour, "joined pages", "followed"},
-	{"a removed member seems to start before its removal", "mistakes/etcd-removed-id-returns", 0, 30591 * time.Second, "plain", "followed"},
-	{"the servers of one file are not told apart", "mistakes/consul-second-bootstrap", 3, 20 * time.Second, "export without hosts", "pipe"},
-	{"the same without names", "mistakes/vault-database-deleted", 2, -93787 * time.Second, "sort -m", "files"},
-	{"the log of another server seems to continue one", "mistakes/nats-renamed", 1, 2 * time.Hour, "ticket", "pipe"},
-	{"the first line is out of place", "mistakes/nats-blocks-deleted", 0, 0, "unsorted hits", "followed"},
-	{"padded rows look like broken lines", "faults/etcd-one-way", 0, 0, "table with the host last", "files"},
+	{"a repeated message coincides by chance", faults + "consul-recovery", 1, 20 * time.Second, "plain", "files"},
+	{"a new member seems to leave after the cluster was forced", faults + "consul-recovery", 0, -20 * time.Second, "plain", "files"},
+	{"the old leader seems to win in the new cluster", mistakes + "consul-all-wiped", 1, 20 * time.Second, "plain", "files"},
+	{"the new leader seems to win in the old cluster", mistakes + "consul-all-wiped", 0, -20 * time.Second, "plain", "followed"},
+	{"the new cluster comes first", mistakes + "consul-all-wiped", 0, -2 * time.Hour, "joined pages", "followed"},
+	{"a removed member seems to start before its removal", mistakes + "etcd-removed-id-returns", 0, 30591 * time.Second, "plain", "followed"},
+	{"the servers of one file are not told apart", mistakes + "consul-second-bootstrap", 3, 20 * time.Second, "export without hosts", "pipe"},
+	{"the same without names", mistakes + "vault-database-deleted", 2, -93787 * time.Second, "sort -m", "files"},
+	{"the log of another server seems to continue one", mistakes + "nats-renamed", 1, 2 * time.Hour, "ticket", "pipe"},
+	{"the first line is out of place", mistakes + "nats-blocks-deleted", 0, 0, "unsorted hits", "followed"},
+	{"padded rows look like broken lines", faults + "etcd-one-way", 0, 0, "table with the host last", "files"},
+	{"a document without a line end seems to grow", mistakes + "nats-blocks-deleted", 0, 0, "Grafana JSON", "followed"},
+	{"one line holds many without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "two logs in each record", "files"},
 }
 
 func TestMisleadingWays(t *testing.T) {
 	forms := slices.Concat(formLists()...)
 	for _, c := range misleading {
 		t.Run(c.why, func(t *testing.T) {
-			files, err := inputtest.Read(filepath.Join("../../../story/testdata", c.recording))
+			files, err := inputtest.Read(filepath.Join("../../..", c.recording))
 			require.NoError(t, err)
 			form := forms[slices.IndexFunc(forms, func(f inputtest.Form) bool { return f.Name == c.form })]
 			if c.off != 0 {

@@ -2,6 +2,7 @@ package pipe
 
 import (
 	"bytes"
+	"encoding/json"
 	"io"
 	"os"
 
@@ -31,6 +32,9 @@ func (s shape) canStream(alone bool) bool {
 // shapeOf looks at the first bytes.
 func shapeOf(head []byte, judge decode.Judge) shape {
 	src, err := ingest.NewReader(bytes.NewReader(head), "", 0)
+	if err == nil && bytes.IndexByte(head, '\n') < 0 && json.Valid(head) && src.Document() { // it needs no end of its line
+		return wholeFile
+	}
 	if err == nil && !src.Packed() && len(head) < HeadSize {
 		src, err = ingest.NewReader(bytes.NewReader(wholeLines(head)), "", 0)
 	}
