@@ -53,9 +53,9 @@ func (b *Batch) liveJob(inputs []*input, folders []live.Folder) *live.Job {
 	for _, in := range inputs {
 		growing = append(growing, &live.Input{Name: in.Name, Path: in.Path, Live: in.Live, Pipe: in.pipe, Folder: in.folder})
 	}
-	return live.New(growing, folders, b.Files, live.Finished{
+	return live.New(growing, folders, b.Files, live.FileChecks{
 		Acquit: func(path string, r *report.Report) { (&Job{Path: path}).Acquit(r) },
-		Again: func(ctx context.Context, o Options, watch func(Pass)) ([]Result, error) {
+		Recheck: func(ctx context.Context, o Options, watch func(Pass)) ([]Result, error) {
 			o.Prompt, o.Serial = false, true
 			copies := newBatch(o)
 			copies.aliases = b.aliases

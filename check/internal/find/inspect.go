@@ -155,11 +155,11 @@ func (f file) kind() Kind {
 	case f.blank:
 		return Blank
 	case f.kafkaKind != kafka.Other, f.adapter != nil, slices.ContainsFunc(f.parts, hasAdapter):
-		return Log
+		return logs
 	case f.unrecognised:
 		return Unrecognised
 	}
-	return Other
+	return other
 }
 
 // adapterOf returns the adapter of a part, or nil.

@@ -29,11 +29,11 @@ type Kind uint8
 
 // The kinds of files.
 const (
-	Other        Kind = iota // it cannot be read, or not twice, or it is one of Kafka's binary files
+	other        Kind = iota // it cannot be read, or not twice, or it is one of Kafka's binary files
 	Unrecognised             // it was read to its end, and no adapter recognises a line
 	Archive
 	Blank        // it begins without any text, as an empty file does
-	Log          // one or several that an adapter reads, or Kafka's data as text
+	logs         // one or several that an adapter reads, or Kafka's data as text
 	History      // of the clients of a register, a key-value store or a set
 	KafkaHistory // of a test of Kafka
 )

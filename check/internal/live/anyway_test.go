@@ -177,7 +177,7 @@ func asFollowed(t *testing.T, files []inputtest.File) *outcome {
 		return nil
 	}
 	o := &outcome{}
-	j := New(inputs, nil, nil, Finished{})
+	j := New(inputs, nil, nil, FileChecks{})
 	c := newLiveCheck(o.options(), func(p drive.Pass) { p.Watch(drive.Watcher{Found: o.found}) }, true)
 	defer c.close()
 	require.NoError(t, j.loop(t.Context(), c, time.Now()))

@@ -22,7 +22,7 @@ import (
 type liveCheck struct {
 	drive.Options
 	watch   func(drive.Pass)
-	acquit  func(path string, r *report.Report) // see [Finished]
+	acquit  func(path string, r *report.Report) // see [FileChecks]
 	several bool                                // there may be several logs, which are compared
 	keeps   int                                 // bytes of lines that all logs together may keep
 

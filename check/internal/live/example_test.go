@@ -17,8 +17,8 @@ func Example() {
 	for _, path := range paths {
 		inputs = append(inputs, &live.Input{Name: filepath.Base(path), Path: path})
 	}
-	job := live.New(inputs, nil, nil, live.Finished{
-		Again: func(context.Context, drive.Options, func(drive.Pass)) ([]drive.Result, error) {
+	job := live.New(inputs, nil, nil, live.FileChecks{
+		Recheck: func(context.Context, drive.Options, func(drive.Pass)) ([]drive.Result, error) {
 			fmt.Println("all have ended")
 			return nil, nil
 		},

@@ -56,8 +56,8 @@ type prefixedLine struct {
 	ingest.Record
 }
 
-// reading is a feed while its goroutine runs.
-type reading struct {
+// feedReader is a feed while its goroutine runs.
+type feedReader struct {
 	*feed
 	ctx       context.Context
 	reader    io.Reader
@@ -92,7 +92,7 @@ func (f *feed) close() {
 // read delivers the lines of a feed until it ends or ctx is done. The last delivery says that it has ended. after is the
 // number of the line before the first.
 func (f *feed) read(ctx context.Context, after uint64, to chan<- *delivery) {
-	r := &reading{feed: f, ctx: ctx, to: to, next: &delivery{from: f}, wasBehind: true}
+	r := &feedReader{feed: f, ctx: ctx, to: to, next: &delivery{from: f}, wasBehind: true}
 	first := 0
 	if f.resumed {
 		first = len(f.older)
@@ -114,7 +114,7 @@ func (f *feed) read(ctx context.Context, after uint64, to chan<- *delivery) {
 	to <- r.next
 }
 
-func (r *reading) open(after uint64) (*ingest.Source, error) {
+func (r *feedReader) open(after uint64) (*ingest.Source, error) {
 	switch {
 	case r.piece < len(r.older):
 		return ingest.NewReader(r.pieces[r.piece], r.older[r.piece], 0)
@@ -132,7 +132,7 @@ func (r *reading) open(after uint64) (*ingest.Source, error) {
 }
 
 // Read implements [io.Reader]. It first delivers the lines so far, because it may have to wait.
-func (r *reading) Read(p []byte) (int, error) {
+func (r *feedReader) Read(p []byte) (int, error) {
 	if r.tail != nil {
 		health := r.tail.Health()
 		r.deliver(health.Behind > 0 && !health.Barred)
@@ -143,14 +143,14 @@ func (r *reading) Read(p []byte) (int, error) {
 }
 
 // Missing implements [ingest.Gapped].
-func (r *reading) Missing(at int64) string {
+func (r *feedReader) Missing(at int64) string {
 	if r.tail == nil {
 		return ""
 	}
 	return r.tail.Missing(at)
 }
 
-func (r *reading) lines(src *ingest.Source) {
+func (r *feedReader) lines(src *ingest.Source) {
 	var rec ingest.Record
 	drains := r.Pipe != nil && r.Pipe.Drains()
 	next := func() bool { // an interrupt may have cut the line
@@ -180,7 +180,7 @@ func (r *reading) lines(src *ingest.Source) {
 }
 
 // joint returns how the lines name their logs, or nil. It waits for a second line only if the first has a prefix.
-func (r *reading) joint(src *ingest.Source) *ingest.Joint {
+func (r *feedReader) joint(src *ingest.Source) *ingest.Joint {
 	if !r.split {
 		return nil
 	}
@@ -194,7 +194,7 @@ func (r *reading) joint(src *ingest.Source) *ingest.Joint {
 // deliverySize is the most bytes of lines that wait for a delivery.
 const deliverySize = 64 << 10
 
-func (r *reading) add(prefix string, rec ingest.Record, passed int64) {
+func (r *feedReader) add(prefix string, rec ingest.Record, passed int64) {
 	d := r.next
 	_, number := ingest.SplitRef(rec.Ref)
 	rec.Ref = ingest.MakeRef(r.piece, number)
@@ -208,7 +208,7 @@ func (r *reading) add(prefix string, rec ingest.Record, passed int64) {
 }
 
 // deliver hands over the lines so far, and waits until the loop wants more. behind says that more are already written.
-func (r *reading) deliver(behind bool) {
+func (r *feedReader) deliver(behind bool) {
 	if len(r.next.lines) == 0 && behind == r.wasBehind {
 		return
 	}

@@ -16,9 +16,9 @@ import (
 // Job is the inputs whose lines are checked as they arrive. One loop takes the lines of all of them, so watchers need
 // no locks.
 type Job struct {
-	inputs   []*Input
-	folders  *folders
-	finished Finished
+	inputs  []*Input
+	folders *folders
+	files   FileChecks
 }
 
 // Input is a followed file, a pipe, or a finished file that is checked together with those.
@@ -32,29 +32,29 @@ type Input struct {
 	older []string // the rotated pieces of a followed file, oldest first
 }
 
-// Finished is what a live check asks of the code for finished files.
-type Finished struct {
+// FileChecks is what a live check asks of the code for finished files.
+type FileChecks struct {
 	// Acquit asks for a second opinion on a file that violates the user's specification.
 	Acquit func(path string, r *report.Report)
 
-	// Again checks the inputs as files, once all pipes have ended and were copied.
-	Again func(ctx context.Context, o drive.Options, watch func(drive.Pass)) ([]drive.Result, error)
+	// Recheck checks the inputs as files, once all pipes have ended and were copied.
+	Recheck func(ctx context.Context, o drive.Options, watch func(drive.Pass)) ([]drive.Result, error)
 }
 
 // New returns the job of some inputs, and of the files that appear in folders. known are the files that are there already.
 // It returns nil if there is nothing to follow.
-func New(inputs []*Input, in []Folder, known []string, finished Finished) *Job {
+func New(inputs []*Input, in []Folder, known []string, files FileChecks) *Job {
 	watched := newFolders(in, known)
 	if inputs == nil && watched.sources == nil {
 		return nil
 	}
-	return &Job{inputs: joinPieces(inputs), folders: watched, finished: finished}
+	return &Job{inputs: joinPieces(inputs), folders: watched, files: files}
 }
 
-// again checks pipes that have ended once more, as the files that they were copied to. Their order is known now, so
+// recheck checks pipes that have ended once more, as the files that they were copied to. Their order is known now, so
 // that decides what had to be left open. Only new findings are pending.
-func (j *Job) again(ctx context.Context, o drive.Options, watch func(drive.Pass), known *events.Seen) ([]drive.Result, error) {
-	results, err := j.finished.Again(ctx, o, watch)
+func (j *Job) recheck(ctx context.Context, o drive.Options, watch func(drive.Pass), known *events.Seen) ([]drive.Result, error) {
+	results, err := j.files.Recheck(ctx, o, watch)
 	for i := range results {
 		results[i].Pending = slices.DeleteFunc(slices.Clone(results[i].Pending), known.Has)
 	}
@@ -79,7 +79,7 @@ func (j *Job) Run(ctx context.Context, o drive.Options, watch func(drive.Pass)) 
 	}
 	began := time.Now()
 	c := newLiveCheck(o, watch, len(j.inputs) > 1 || j.folders.sources != nil)
-	c.acquit = j.finished.Acquit
+	c.acquit = j.files.Acquit
 	defer c.close()
 	j.announce(c)
 	if err := j.loop(ctx, c, began); err != nil {
@@ -88,7 +88,7 @@ func (j *Job) Run(ctx context.Context, o drive.Options, watch func(drive.Pass)) 
 	interrupted := ctx.Err() != nil
 	if !interrupted && j.copied() {
 		c.abandon()
-		return j.again(ctx, o, watch, c.seen)
+		return j.recheck(ctx, o, watch, c.seen)
 	}
 	return c.end(interrupted, began)
 }

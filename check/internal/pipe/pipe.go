@@ -119,8 +119,8 @@ func (p *Pipe) keep(chunk []byte) bool {
 // Copied reports whether the pipe has ended, and the copy holds all of it.
 func (p *Pipe) Copied() bool { return p.ended && p.uncopied == nil }
 
-// Patience says how long a pipe is copied before it is checked.
-type Patience struct {
+// Needs are what the check asks of a pipe. They decide how long it is copied first.
+type Needs struct {
 	MustEnd bool // the check needs all lines before it begins
 	Live    bool // see [check.Source.Live]
 	Alone   bool // there is no other input
@@ -132,13 +132,13 @@ type Patience struct {
 }
 
 // Settle copies a pipe until it ends, or until it is better checked as it arrives.
-func (p *Pipe) Settle(how Patience) error {
+func (p *Pipe) Settle(how Needs) error {
 	ticker := time.NewTicker(Tick)
 	defer ticker.Stop()
 	return p.settleBy(ticker.C, how)
 }
 
-func (p *Pipe) settleBy(ticks <-chan time.Time, how Patience) error {
+func (p *Pipe) settleBy(ticks <-chan time.Time, how Needs) error {
 	if how.Named {
 		p.Stream()
 		return nil
@@ -181,7 +181,7 @@ func (p *Pipe) settleBy(ticks <-chan time.Time, how Patience) error {
 }
 
 // streams reports whether one look at each line gives the verdict that the file would get.
-func (how Patience) streams(s shape) bool {
+func (how Needs) streams(s shape) bool {
 	return how.Alone && !how.Twice && (s == oneLog || s == joinedLogs && !how.Split)
 }
 

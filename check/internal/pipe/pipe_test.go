@@ -19,15 +19,15 @@ func TestWhenAPipeIsLive(t *testing.T) {
 		name         string
 		line         string
 		bytes, ticks int // so many bytes in each tick, and then the end
-		how          Patience
+		how          Needs
 		live         bool
 	}{
-		{"a download", joined, 1 << 20, 20, Patience{Live: true, Alone: true, Split: true}, false},
-		{"two lines a second", joined, 30, 100, Patience{Live: true, Alone: true, Split: true}, true},
-		{"a slow reader of the library", joined, 30, 100, Patience{Alone: true, Split: true}, false},
-		{"constants are learned from it", joined, 30, 100, Patience{Live: true, MustEnd: true, Twice: true}, false},
-		{"a slow archive", archive, 30, 100, Patience{Live: true, Alone: true}, false},
-		{"one long log", "a line\n", 1 << 20, 20, Patience{Alone: true}, true},
+		{"a download", joined, 1 << 20, 20, Needs{Live: true, Alone: true, Split: true}, false},
+		{"two lines a second", joined, 30, 100, Needs{Live: true, Alone: true, Split: true}, true},
+		{"a slow reader of the library", joined, 30, 100, Needs{Alone: true, Split: true}, false},
+		{"constants are learned from it", joined, 30, 100, Needs{Live: true, MustEnd: true, Twice: true}, false},
+		{"a slow archive", archive, 30, 100, Needs{Live: true, Alone: true}, false},
+		{"one long log", "a line\n", 1 << 20, 20, Needs{Alone: true}, true},
 	} {
 		file, err := os.Create(filepath.Join(t.TempDir(), "copy"))
 		require.NoError(t, err)

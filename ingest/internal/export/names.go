@@ -34,9 +34,10 @@ type meaning struct {
 // kubernetes.pod_name and {"kubernetes":{"podName":…}} are the same. A ! marks a name that no program's own log has.
 //
 // The field with the line is found by what it holds; see [learned]. Its names here decide only where that shows nothing, as
-// in the few records of text among those whose JSON a collector has parsed.
+// in the few records of text among those whose JSON a collector has parsed. The names of origins cannot be learned in the
+// same way: the first records may all be from one server.
 var names = [roles]string{
-	lineField: "!textpayload raw log line message content body text",
+	lineField: "!textpayload raw log line message body",
 	timeField: "!timeunixnano !tsns !realtimetimestamp timestamp time date datetime !timegenerated !observedtimeunixnano",
 	hostField: "hostname host hosthostname instance instancename computeinstancename computegoogleapiscomresourcename " +
 		"instanceid computer !logstreamname !logstream agenthostname beathostname nodename node",

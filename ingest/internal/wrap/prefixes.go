@@ -9,7 +9,8 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/internal/shape"
 )
 
-// The prefixes by which tools say whose line follows.
+// The prefixes by which tools say whose line follows. [labelled] finds most of them too, but only before a line that begins
+// with its own time, and it cannot tell a pod from its container, or take the time of syslog.
 var (
 	compose      = kind{"the logs of containers", true, most(2, cutCompose)}     // n1-1  | line
 	kubectl      = kind{"the logs of pods", true, most(2, cutKubectl)}           // [pod/db-0/db] line

@@ -1,0 +1,57 @@
+package history_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/tracecheck/tracecheck/check/internal/history"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/replay"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+// writeThenRead is a synthetic history, in which a read begins after two writes have returned.
+const writeThenRead = `{:type :invoke, :process 1, :f :write, :value 6}
+{:type :ok, :process 1, :f :write, :value 6}
+{:type :invoke, :process 1, :f :write, :value 7}
+{:type %s, :process 1, :f :write, :value 7}
+{:type :invoke, :process 2, :f :read, :value nil}
+{:type :ok, :process 2, :f :read, :value %d}
+`
+
+// reportOn returns a report that has only the outcome of a history.
+func reportOn(text string) *report.Report {
+	folder, err := os.MkdirTemp("", "history")
+	if err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(folder)
+	h := history.History{File: ingest.File{Path: filepath.Join(folder, "history.edn")}}
+	if err := os.WriteFile(h.File.Path, []byte(text), 0o644); err != nil {
+		panic(err)
+	}
+	r := &report.Report{Summary: &replay.Summary{}}
+	h.AddTo(r, history.Options{Alone: true, Stop: func() bool { return false }, UserName: filepath.Base})
+	return r
+}
+
+// The operations show the model. The read returns a value that had been replaced.
+func Example() {
+	r := reportOn(fmt.Sprintf(writeThenRead, ":ok", 6))
+	fmt.Println(r.History.Model, r.History.Operations, len(r.Findings))
+	// Output: a register 3 1
+}
+
+// TestOutcomeOfAWrite: a write that has failed cannot be read, and one whose outcome is unknown may or may not be.
+func TestOutcomeOfAWrite(t *testing.T) {
+	for _, c := range []struct {
+		outcome        string
+		read, findings int
+	}{{":ok", 7, 0}, {":ok", 6, 1}, {":fail", 7, 1}, {":fail", 6, 0}, {":info", 7, 0}, {":info", 6, 0}} {
+		assert.Len(t, reportOn(fmt.Sprintf(writeThenRead, c.outcome, c.read)).Findings, c.findings, c)
+	}
+}

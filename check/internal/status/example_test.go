@@ -1,0 +1,19 @@
+package status_test
+
+import (
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/check/internal/status"
+)
+
+// Two members of etcd have different hashes at the same revision. The sample is synthetic.
+func Example() {
+	const hashkv = `[{"Endpoint":"10.0.0.1:2379","HashKV":{"header":{"cluster_id":7,"member_id":1,"revision":40},"hash":111,"compact_revision":-1}},
+{"Endpoint":"10.0.0.2:2379","HashKV":{"header":{"cluster_id":7,"member_id":2,"revision":40},"hash":222,"compact_revision":-1}}]`
+	var o status.Output
+	o.Read("hashkv.json", []byte(hashkv))
+	for _, f := range o.Compare().Findings {
+		fmt.Println(o.System(), f.Rule)
+	}
+	// Output: etcd I09
+}
