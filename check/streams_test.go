@@ -66,11 +66,11 @@ func TestInterruptLosesNoLine(t *testing.T) {
 	}
 }
 
-// twoFields is an export in which only an adapter can tell the log from what the collector says. More records have the latter.
+// twoFields is an export in which only an adapter can tell the log from what the collector says.
 func twoFields() string {
 	var export string
 	for i, lines := range [][]string{winsTerm4("10.0.0.1:1", "10.0.0.2:1"), winsTerm4("10.0.0.2:1", "10.0.0.1:1")} {
-		for _, line := range append([]string{"2026-03-01T10:00:00.000Z [INFO]  agent: starting up"}, lines...) {
+		for _, line := range append([]string{"==> Starting the agent", "2026-03-01T10:00:00.000Z [INFO]  agent: starting up"}, lines...) {
 			export += fmt.Sprintf(`{"host":"h%d","message":"2026-03-01T10:00:02Z shipped by the agent","payload":%q}`+"\n", i, line)
 		}
 	}
@@ -91,7 +91,7 @@ func TestFieldOfASlowExport(t *testing.T) {
 	src, err := ingest.NewReader(iotest.OneByteReader(strings.NewReader(twoFields())), "pipe", 0)
 	require.NoError(t, err)
 	decode.Judge{}.Advise(src)
-	assert.Contains(t, string(src.Head(1)[0]), "agent: starting up")
+	assert.Contains(t, string(src.Head(1)[0]), "Starting the agent")
 }
 
 func concatenated(t *testing.T, folder string) (all []byte) {
@@ -123,4 +123,14 @@ func TestPipedCat(t *testing.T) {
 		assert.NotEmpty(t, news, folder)
 		assert.Subset(t, ofFirst, news, folder)
 	}
+}
+
+// TestJournalDoesNotWait: the command of a process is no log, so records that no adapter reads are still passed on.
+func TestJournalDoesNotWait(t *testing.T) {
+	const record = `{"_HOSTNAME":"h1","_CMDLINE":"agent -dev","MESSAGE":"2026-03-01T10:00:00Z nothing of note"}` + "\n"
+	src, err := ingest.NewReader(io.MultiReader(strings.NewReader(record+record), iotest.ErrReader(io.ErrNoProgress)), "pipe", 0)
+	require.NoError(t, err)
+	decode.Judge{}.Advise(src)
+	assert.Len(t, src.Head(2), 2)
+	assert.NoError(t, src.Err(), "it has not asked for more")
 }

@@ -198,12 +198,21 @@ func (c *census) candidates() []string {
 	return paths
 }
 
-// isAmbiguous reports whether the shape of the records leaves open where the line is: several fields have lines, or none has
-// and the records say where they come from.
+// isAmbiguous reports whether the shape of the records leaves open where the line is: several fields may hold it, or none has
+// a line and the records say where they come from. A text that never changes, such as the command of a process, is no log.
 func (c *census) isAmbiguous() bool {
-	candidates := c.candidates()
-	withLines := slices.DeleteFunc(slices.Clone(candidates), func(p string) bool { return c.fields[p].lines == 0 })
-	return len(withLines) > 1 || len(withLines) == 0 && len(candidates) > 0 && !c.origins[""]
+	var possible, withLines int
+	for _, path := range c.candidates() {
+		col := c.fields[path]
+		changes := slices.ContainsFunc(col.texts, func(t text) bool { return !bytes.Equal(t.value, col.texts[0].value) })
+		if col.lines > 0 {
+			withLines++
+		}
+		if col.lines > 0 || changes || c.records == 1 {
+			possible++
+		}
+	}
+	return withLines > 0 && possible > 1 || withLines == 0 && possible > 0 && !c.origins[""]
 }
 
 // messagesOfSeveral returns the field with the message, if a collector has parsed the lines of a few servers into fields.
