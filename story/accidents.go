@@ -64,21 +64,21 @@ func (q *analysis) seenBefore(s *server, since int64, start *event) *event {
 }
 
 // mayBeFirstStart reports whether a clock that is off explains why another log has a server take part before the empty start
-// with which its own log begins. lives are those in its own log. A server that loses its data is missed in between, while
-// the other log goes on. And a log that has outlasted restarts would have the life before too, if the other log reaches back
+// with which its own log begins. own are the incarnations in its own log. A server that loses its data is missed in between, while
+// the other log goes on. And a log that has outlasted restarts would have the incarnation before too, if the other log reaches back
 // to the founding of the cluster.
-func (q *analysis) mayBeFirstStart(s *server, had *event, lives []*life) bool {
-	start := lives[0].start.Time
+func (q *analysis) mayBeFirstStart(s *server, had *event, own []*incarnation) bool {
+	start := own[0].start.Time
 	if s.missed(had.Time, start+int64(clockSlack)) == nil || had.log.log != "" && had.log.last.Time < start {
 		return true
 	}
 	witness := had.by.split()
 	sawFounding := len(witness) > 1 && witness[1].find(foundNoData) != nil && witness[1].start.Time <= had.Time
-	return len(lives) > 1 && sawFounding
+	return len(own) > 1 && sawFounding
 }
 
-// tookPart returns a line of a life that only a server with a term or a leader writes, or nil.
-func (l *life) tookPart() *event {
+// tookPart returns a line of an incarnation that only a server with a term or a leader writes, or nil.
+func (l *incarnation) tookPart() *event {
 	k := slices.IndexFunc(l.events, func(e *event) bool {
 		return e.losesLeader() && e.peer != nil || e.note.Kind == spec.Replicates
 	})
@@ -128,9 +128,9 @@ func (s *server) replacedAfter(t int64) bool {
 	return k >= 0 && slices.ContainsFunc(changes[k:], func(e *event) bool { return e.kind == added })
 }
 
-// oldCopy looks for a sign that a life began with less than the server had made durable before it. It returns the
+// oldCopy looks for a sign that an incarnation began with less than the server had made durable before it. It returns the
 // incident, or nil.
-func (q *analysis) oldCopy(s *server, before, l *life) *Incident {
+func (q *analysis) oldCopy(s *server, before, l *incarnation) *Incident {
 	term := q.lowerTerm(s, before, l)
 	found := cmp.Or(term, q.shorterLog(s, l), q.lostOwnEntries(s, l))
 	if found == nil {
@@ -154,8 +154,8 @@ type regression struct {
 	ground Ground
 }
 
-// lowerTerm says how a life began in a lower term than the server's own log, or that of a leader, has shown for it.
-func (q *analysis) lowerTerm(s *server, before, l *life) *regression {
+// lowerTerm says how an incarnation began in a lower term than the server's own log, or that of a leader, has shown for it.
+func (q *analysis) lowerTerm(s *server, before, l *incarnation) *regression {
 	now := l.find(termFell)
 	if n := len(before.events); now == nil && n > 0 && before.events[n-1].kind == termFell && l.start.kind == raftStarted {
 		now = before.events[n-1] // some say which term they follow in before they say that they start
@@ -206,8 +206,8 @@ func (s *server) lastAccepted(t int64) (*event, *leadership) {
 	return nil, nil
 }
 
-// shorterLog says how a life began without entries that the server had acknowledged.
-func (q *analysis) shorterLog(s *server, l *life) *regression {
+// shorterLog says how an incarnation began without entries that the server had acknowledged.
+func (q *analysis) shorterLog(s *server, l *incarnation) *regression {
 	if lost := l.find(logLost); lost != nil && (l.start.kind == raftStarted || l.find(raftStarted) != nil) {
 		return &regression{"it lacks entries that it had acknowledged", []Clue{{l.start.Place, "starts"}, {lost.Place, "says so"}}, Stated}
 	}
@@ -225,9 +225,9 @@ func (q *analysis) shorterLog(s *server, l *life) *regression {
 	return &regression{what, []Clue{{accepted.Place, "accepts entries"}, {lacks.Place, "lacks them"}}, q.order(accepted, l.start)}
 }
 
-// lostOwnEntries says how a former leader began a life without entries that it had written itself. A leader stores an
+// lostOwnEntries says how a former leader began an incarnation without entries that it had written itself. A leader stores an
 // entry before it sends it, and its successor first asks for the last entry that it had when it was elected.
-func (q *analysis) lostOwnEntries(s *server, l *life) *regression {
+func (q *analysis) lostOwnEntries(s *server, l *incarnation) *regression {
 	lacks := l.find(lackedEntry)
 	if lacks == nil || lacks.note.Has >= lacks.note.Of {
 		return nil

@@ -49,16 +49,16 @@ type server struct {
 	forcings      events // when it was forced to make a cluster of its own
 	leaderships   []*leadership
 
-	breaches   []*breach             // of others to it
-	breachesTo map[*server][]*breach // its own
+	failures   []*linkFailure             // of others to it
+	failuresTo map[*server][]*linkFailure // its own
 	cuts       []cut
 	absences   []*Incident
 	joins      []stretch // when it was new to the cluster, so that nobody could reach it yet
 }
 
-// event is a sign with its names resolved.
+// event is an observation with its names resolved.
 type event struct {
-	*sign
+	*observation
 	by, peer *server // peer is nil if there is none
 }
 
@@ -111,7 +111,7 @@ func (w *Watch) analyse(skewed bool) *analysis {
 	}
 	q.generations()
 	for _, s := range q.servers {
-		q.lives(s)
+		q.endings(s)
 		q.suspensions(s)
 		q.accidents(s)
 		q.rollbacks(s)
@@ -147,7 +147,7 @@ func (w *Watch) analyse(skewed bool) *analysis {
 	return q
 }
 
-// gather sorts the signs by server.
+// gather sorts the observations by server.
 func (q *analysis) gather(w *Watch) {
 	shared := w.sharedLog()
 	for _, p := range w.journal.logs {
@@ -159,11 +159,11 @@ func (q *analysis) gather(w *Watch) {
 		}
 	}
 	var terms events
-	for _, s := range w.journal.signs {
+	for _, s := range w.journal.observations {
 		if s == s.log.untimed && s.Time != 0 { // only the next line will say when it was
 			continue
 		}
-		e := &event{sign: s}
+		e := &event{observation: s}
 		if shared {
 			e.by = q.server(w.label(s.by))
 		} else {
@@ -227,7 +227,7 @@ func (e *event) file() {
 // server returns the server of a name, or nil for an empty one.
 func (q *analysis) server(name string) *server {
 	if name != "" && q.named[name] == nil {
-		q.named[name] = &server{name: name, breachesTo: make(map[*server][]*breach)}
+		q.named[name] = &server{name: name, failuresTo: make(map[*server][]*linkFailure)}
 		q.servers = append(q.servers, q.named[name])
 	}
 	return q.named[name]
@@ -251,7 +251,7 @@ func (w *Watch) writers() int {
 	names := make(map[string]bool)
 	for _, l := range w.lanes {
 		if l != nil && (l.lines > 0 || l.spoke) {
-			names[w.label(who{group: w.group, id: l.ID})] = true
+			names[w.label(serverRef{group: w.group, id: l.ID})] = true
 		}
 	}
 	return len(names)
@@ -262,11 +262,11 @@ const unnamedServer = "this server"
 
 // nameOfLog returns the name of the server that writes a log.
 func (w *Watch) nameOfLog(p *process) string {
-	return cmp.Or(w.label(p.self), w.label(who{name: p.log}), unnamedServer)
+	return cmp.Or(w.label(p.self), w.label(serverRef{name: p.log}), unnamedServer)
 }
 
 // label returns the name by which an operator knows a server. A text that no group knows is its own label.
-func (w *Watch) label(x who) string {
+func (w *Watch) label(x serverRef) string {
 	switch {
 	case x.id == spec.Nil && x.name != "" && w.Groups != nil:
 		return w.Groups.Label(x.name)
@@ -279,7 +279,7 @@ func (w *Watch) label(x who) string {
 }
 
 // knows reports whether a name is that of a server, as far as the lines say.
-func (w *Watch) knows(x who) bool {
+func (w *Watch) knows(x serverRef) bool {
 	if x.id != spec.Nil || w.Groups == nil {
 		return x.id != spec.Nil
 	}

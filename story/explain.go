@@ -103,7 +103,7 @@ func (q *analysis) unended() string {
 	return q.noLeader()
 }
 
-// allStopped reports whether the logs of several servers all end with a goodbye.
+// allStopped reports whether the logs of several servers all end with a shutdown message.
 func (q *analysis) allStopped() bool {
 	stopped := 0
 	for _, s := range q.servers {

@@ -132,7 +132,7 @@ func (q *analysis) joinsRestore(restore *Incident, e *event) bool {
 	return e.restoresDisk() && !again && span(e.Time-restore.From.Time) <= recurring
 }
 
-// onlyServer reports whether a server was a cluster by itself, before a life that it began empty and during it.
+// onlyServer reports whether a server was a cluster by itself, before an incarnation that it began empty and during it.
 func (q *analysis) onlyServer(s *server, empty *event) bool {
 	ledBefore := slices.ContainsFunc(s.leaderships, func(o *leadership) bool { return o.from.Time < empty.Time })
 	ledAfter := slices.ContainsFunc(s.leaderships, func(o *leadership) bool { return o.from.Time >= empty.Time && hasOneServer(o.group) })

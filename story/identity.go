@@ -14,7 +14,7 @@ import (
 // So a repair needs a log whose writer is beyond doubt.
 
 // writesAs records that a line of the log names its writer.
-func (p *process) writesAs(self who) {
+func (p *process) writesAs(self serverRef) {
 	p.self = self
 	if p.firstSelf.id == spec.Nil {
 		p.firstSelf = self
@@ -47,7 +47,7 @@ func (w *Watch) renamings() (all []Sentence) {
 		if first := firstOfLog[tie.Log]; first == "" {
 			firstOfLog[tie.Log] = tie.Name
 		} else if tie.Log != "" && first != tie.Name {
-			add(first, tie.Name, bareName(w.label(who{name: tie.Name})))
+			add(first, tie.Name, bareName(w.label(serverRef{name: tie.Name})))
 		}
 	}
 	for _, p := range w.journal.logs { // or its id may depend on its name, as in NATS

@@ -65,7 +65,7 @@ type Incident struct {
 	newGeneration bool
 	origin        *event      // the line with which that generation begins
 	relapsed      bool        // see [analysis.relapse]
-	toppled       *leadership // the one that lost its majority by this absence; usually nil
+	lostMajority  *leadership // the one that lost its majority by this absence; usually nil
 
 	predicate string // Text without the server at its start, and without who took over
 	gist      string // empty if that of its kind fits
@@ -171,8 +171,8 @@ func (w *Watch) NewIncidents() (news []*Incident) {
 	}
 	w.reported.changes = w.journal.changes
 	w.reported.incidents = reported
-	if len(w.journal.signs) > maxSigns/2 { // what is older will soon be forgotten in part, and may then look new
-		w.reported.since = w.journal.signs[len(w.journal.signs)-maxSigns/2].Ref
+	if len(w.journal.observations) > maxObservations/2 { // what is older will soon be forgotten in part, and may then look new
+		w.reported.since = w.journal.observations[len(w.journal.observations)-maxObservations/2].Ref
 	}
 	return news
 }

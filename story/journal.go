@@ -10,36 +10,36 @@ import (
 // journal keeps what the logs say about their processes, whatever groups those serve. It only records.
 // [analysis] draws the conclusions, and can do so at any time.
 type journal struct {
-	logs    []*process // in order of appearance
-	current *process   // of the current line
-	signs   []*sign    // in the order in which they were read
+	logs         []*process     // in order of appearance
+	current      *process       // of the current line
+	observations []*observation // in the order in which they were read
 
 	program    string      // as the first line of a process names it
 	complained *complained // the last complaint, in whatever group
 
-	runs    map[run]*sign // the signs that a repeated line extends
-	trouble int64         // when a peer was last lost or a leader elected
-	changes uint64        // counts the lines that added something
+	runs    map[run]*observation // the observations that a repeated line extends
+	trouble int64                // when a peer was last lost or a leader elected
+	changes uint64               // counts the lines that added something
 }
 
 // process is one log, which the processes of one server write one after the other.
 type process struct {
-	log  string // empty if the trace is a single stream
-	self who    // the server, once a line names it
+	log  string    // empty if the trace is a single stream
+	self serverRef // the server, once a line names it
 
-	firstSelf    who  // the first value of self
-	misaddressed bool // it has got requests that were meant for another member
+	firstSelf    serverRef // the first value of self
+	misaddressed bool      // it has got requests that were meant for another member
 
 	first, last Place     // lines with a time. Of a single stream, only those that matter are timed
 	silences    []silence // in order; see [journal.keep]
 	rested      silence   // the longest recent one, which may lie before the first lines of a new process
 
-	start, goodbye *sign // the last of each; nil if there is none
+	start, shutdownLine *observation // the last of each; nil if there is none
 
-	latest  *sign    // its last sign
-	untimed *sign    // a start or goodbye whose line has no time, until the next line gives it one
-	lonely  spec.Ref // the last line in which it was alone
-	alone   bool     // it has had trouble, or has started, since it last heard from another server
+	latest    *observation // its last observation
+	untimed   *observation // a start or shutdown message whose line has no time, until the next line gives it one
+	lastAlone spec.Ref     // the last line in which it was alone
+	alone     bool         // it has had trouble, or has started, since it last heard from another server
 
 	campaigning *spec.Group // the group in which its last known role is a candidate's; nil if it is another role
 }
@@ -47,19 +47,19 @@ type process struct {
 // silence is the time between two lines of a log.
 type silence struct{ from, to Place }
 
-// who is a server as a line calls it: by an id in a group, or by any text.
-type who struct {
+// serverRef is a server as a line calls it: by an id in a group, or by any text.
+type serverRef struct {
 	group *spec.Group
 	id    spec.ID
 	name  string
 }
 
-// signKind classifies a [sign].
-type signKind uint8
+// observationKind classifies an [observation].
+type observationKind uint8
 
 const (
-	started     signKind = iota // a process starts
-	raftStarted                 // Raft starts in it, which may happen more than once
+	started     observationKind = iota // a process starts
+	raftStarted                        // Raft starts in it, which may happen more than once
 	shutDown
 	died
 	foundCleanStop // the process before it was shut down in order
@@ -92,29 +92,29 @@ const (
 	heldRevision
 )
 
-// sign is a line that says something about a process, or a run of such lines.
-type sign struct {
+// observation is a line that says something about a process, or a run of such lines.
+type observation struct {
 	Place
 	last  Place // the last line of the run
-	kind  signKind
+	kind  observationKind
 	note  spec.Note
 	group *spec.Group // nil if it is about the whole process
 	proof Place       // started: the last line of the process before it; termFell: see there
 
 	log       *process
-	by, peer  who
+	by, peer  serverRef
 	since     int64 // when the series of such lines began
 	unsure    bool  // termFell: it may have ended before it wrote the higher term
 	campaigns bool  // termFell and showedTerm: it had the term before note.Term
 	guessed   bool  // the line has no time, and got that of the line before it
 }
 
-// run identifies the lines that one sign can stand for.
+// run identifies the lines that one observation can stand for.
 type run struct {
 	log      *process
-	by, peer who
+	by, peer serverRef
 	group    *spec.Group
-	kind     signKind
+	kind     observationKind
 	note     spec.NoteKind
 	cause    spec.Cause
 	watched  bool // see [spec.Note.Within]
@@ -178,7 +178,7 @@ func (j *journal) keep(gap silence) {
 		return
 	}
 	var troubles []int64
-	for _, s := range j.signs {
+	for _, s := range j.observations {
 		if s.kind == lostPeer || s.kind == becameLeader {
 			troubles = append(troubles, s.Time)
 		}
@@ -194,8 +194,8 @@ func (j *journal) keep(gap silence) {
 	}
 }
 
-// add records a sign of the current log.
-func (j *journal) add(s *sign) {
+// add records an observation of the current log.
+func (j *journal) add(s *observation) {
 	p := j.current
 	s.log = p
 	if s.kind == started {
@@ -207,7 +207,7 @@ func (j *journal) add(s *sign) {
 		j.program = cmp.Or(j.program, s.note.Text)
 	}
 	if s.kind == shutDown {
-		p.goodbye = s
+		p.shutdownLine = s
 	}
 	if s.Time == 0 {
 		s.Time = p.last.Time
@@ -223,7 +223,7 @@ func (j *journal) add(s *sign) {
 	switch s.kind {
 	case lostPeer, hadNoLeader:
 		p.alone = true
-		p.lonely = s.Ref
+		p.lastAlone = s.Ref
 		j.trouble = max(j.trouble, s.Time)
 	case becameLeader:
 		j.trouble = max(j.trouble, s.Time)
@@ -240,11 +240,11 @@ func (j *journal) add(s *sign) {
 		return
 	}
 	p.latest = s
-	j.signs = append(j.signs, s)
+	j.observations = append(j.observations, s)
 }
 
 // lineBefore returns the last line of the process before the one that starts.
-func (p *process) lineBefore(start *sign) Place {
+func (p *process) lineBefore(start *observation) Place {
 	if start.Time != 0 && p.justRested(start.Time) {
 		return p.rested.from
 	}
@@ -261,8 +261,8 @@ func (p *process) ranUntil(since spec.Ref, now int64) (last Place) {
 	case merged && span(now-p.rested.to.Time) <= starting && p.rested.from.Ref > since:
 		last = p.rested.from
 	}
-	if p.goodbye != nil && p.goodbye.Ref > max(since, last.Ref) {
-		return p.goodbye.Place
+	if p.shutdownLine != nil && p.shutdownLine.Ref > max(since, last.Ref) {
+		return p.shutdownLine.Place
 	}
 	return last
 }
@@ -273,15 +273,15 @@ func (p *process) justRested(now int64) bool {
 	return span(now-resumed) <= starting && (p.latest == nil || p.latest.last.Time < resumed)
 }
 
-// extends adds a sign to a run of like ones, if it repeats them.
-func (j *journal) extends(s *sign) bool {
+// extends adds an observation to a run of like ones, if it repeats them.
+func (j *journal) extends(s *observation) bool {
 	switch s.kind {
 	case lostPeer, reachedPeer, hadNoLeader, namedError, settingWrong, foundNoData, lackedEntry, diskWasSlow, wasOverdue, suspended:
 	default:
 		return false
 	}
 	if j.runs == nil {
-		j.runs = make(map[run]*sign)
+		j.runs = make(map[run]*observation)
 	}
 	key := run{s.log, s.by, s.peer, s.group, s.kind, s.note.Kind, s.note.Cause, s.note.Within > 0}
 	before := j.runs[key]
@@ -298,7 +298,7 @@ func (j *journal) extends(s *sign) bool {
 	return false
 }
 
-// explain gives the error in a line to the sign that it continues, and reports whether there is one.
+// explain gives the error in a line to the observation that it continues, and reports whether there is one.
 // Of several errors, the first with a known cause says most, and otherwise the innermost.
 func (j *journal) explain(n *spec.Note, at Place) bool {
 	p := j.current
@@ -319,8 +319,8 @@ func (j *journal) explain(n *spec.Note, at Place) bool {
 	return true
 }
 
-// continuedBy reports whether the line of an error belongs to the message of a sign.
-func (s *sign) continuedBy(n *spec.Note, at Place) bool {
+// continuedBy reports whether the line of an error belongs to the message of an observation.
+func (s *observation) continuedBy(n *spec.Note, at Place) bool {
 	if at.Time == 0 {
 		return s.last.Time >= s.log.last.Time
 	}
@@ -336,17 +336,17 @@ func (s *sign) continuedBy(n *spec.Note, at Place) bool {
 // maxStackTrace is how many lines below a fatal error its reason may stand.
 const maxStackTrace = 200
 
-// maxSigns bounds the journal of an endless watch.
-const maxSigns = 1 << 12
+// maxObservations bounds the journal of an endless watch.
+const maxObservations = 1 << 12
 
-// forget drops the older half of the signs if there are too many. Each log then begins where its signs do.
+// forget drops the older half of the observations if there are too many. Each log then begins where its observations do.
 func (j *journal) forget() {
-	if len(j.signs) < maxSigns {
+	if len(j.observations) < maxObservations {
 		return
 	}
-	j.signs = slices.Delete(j.signs, 0, maxSigns/2)
+	j.observations = slices.Delete(j.observations, 0, maxObservations/2)
 	clear(j.runs)
-	since := j.signs[0].Place
+	since := j.observations[0].Place
 	for _, p := range j.logs {
 		p.silences = slices.DeleteFunc(p.silences, func(s silence) bool { return s.to.Time < since.Time })
 		if p.first.Time < since.Time {

@@ -53,7 +53,7 @@ func (w *Watch) transition(l *Lane, a *kraft.Action) {
 	}
 	w.recordTerm(l, to.Epoch, false)
 	if from := &a.From; from.Name == kraft.Unattached && from.HasEpoch && from.Epoch == 0 && to.HasLeader && to.Leader != l.ID {
-		w.record(l, sign{kind: heardOthers}) // a new node has learned of its first leader
+		w.record(l, observation{kind: heardOthers}) // a new node has learned of its first leader
 	}
 	if from := &a.From; from.HasEpoch && from.HasLeader && from.Leader != l.ID {
 		w.leads(from.Leader, from.Epoch, false, false)

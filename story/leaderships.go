@@ -106,7 +106,7 @@ func (q *analysis) successions() {
 		if !o.outlasted() {
 			continue
 		}
-		e := &event{sign: &sign{Place: elected.Place, last: elected.Place, kind: becameLeader, since: elected.Time}, by: o.next.leader, peer: s}
+		e := &event{observation: &observation{Place: elected.Place, last: elected.Place, kind: becameLeader, since: elected.Time}, by: o.next.leader, peer: s}
 		s.lost = slices.Insert(s.lost, len(s.lost)-len(s.lost.after(e.Time)), e)
 	}
 }
@@ -282,9 +282,9 @@ func (q *analysis) tell(i *Incident, skewed bool) {
 	i.Text = sentence("%s %s.", who, strings.Replace(i.predicate, untilMark, clockAt("until", i.To, i.From), 1))
 	if len(lost) == 1 && !skewed {
 		i.Text += " " + lost[0].aftermath()
-	} else if i.toppled != nil {
-		i.Text += " " + i.toppled.withoutMajority()
-		i.cite(i.toppled.left.Place, "loses its majority")
+	} else if i.lostMajority != nil {
+		i.Text += " " + i.lostMajority.withoutMajority()
+		i.cite(i.lostMajority.left.Place, "loses its majority")
 	}
 	slices.SortStableFunc(i.Evidence, func(a, b Clue) int { return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Ref, b.Ref)) })
 }

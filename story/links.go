@@ -11,7 +11,7 @@ import (
 
 // Contact belongs to a pair of servers, and has a direction. Say that the link between the leader n1 and n2 is cut:
 //
-//	n1: failed to heartbeat to n2         a breach of n1 to n2 begins
+//	n1: failed to heartbeat to n2         a link failure of n1 to n2 begins
 //	n2: heartbeat timeout, campaigning
 //	n3: rejecting vote request from n2    so n2 reaches n3: one link is cut, and n2 is not back
 //	n1: failed to heartbeat to n2
@@ -19,17 +19,17 @@ import (
 //
 // Had n1 itself rejected that request, the link would work in one direction.
 
-// breach is a series of complaints of one server about another, which it does not reach in between.
-type breach struct {
+// linkFailure is a series of complaints of one server about another, which it does not reach in between.
+type linkFailure struct {
 	events
 	by, peer *server
 	until    int64 // the time of its last line
 }
 
-func (b *breach) from() int64 { return b.events[0].Time }
+func (b *linkFailure) from() int64 { return b.events[0].Time }
 
-// silent reports whether no error of a breach shows an answer, such as a refused connection, or names a setting.
-func (b *breach) silent() bool {
+// silent reports whether no error of a link failure shows an answer, such as a refused connection, or names a setting.
+func (b *linkFailure) silent() bool {
 	return !slices.ContainsFunc(b.events, func(e *event) bool {
 		return e.note.Cause == spec.Refused || e.note.Cause == spec.Unanswered || settingAdvice[e.note.Cause] != ""
 	})
@@ -39,10 +39,10 @@ func (b *breach) silent() bool {
 // received one.
 func (e *event) answered() bool { return e.note.Kind == spec.Reaches || e.note.Kind == spec.Replicates }
 
-// findBreaches divides the complaints that no incident explains by pairs of servers.
-func (q *analysis) findBreaches() {
+// findLinkFailures divides the complaints that no incident explains by pairs of servers.
+func (q *analysis) findLinkFailures() {
 	for _, s := range q.servers {
-		open := make(map[*server]*breach)
+		open := make(map[*server]*linkFailure)
 		for _, e := range s.lost {
 			if e.kind != lostPeer || e.explained() {
 				continue
@@ -50,10 +50,10 @@ func (q *analysis) findBreaches() {
 			b := open[e.by]
 			reached := func(line *event) bool { return line.by == e.by && line.answered() }
 			if b == nil || span(e.Time-b.until) > quiet+overlooked || slices.ContainsFunc(s.reached.between(b.events[len(b.events)-1].Time, e.Time), reached) {
-				b = &breach{by: e.by, peer: s}
+				b = &linkFailure{by: e.by, peer: s}
 				open[e.by] = b
-				s.breaches = append(s.breaches, b)
-				e.by.breachesTo[s] = append(e.by.breachesTo[s], b)
+				s.failures = append(s.failures, b)
+				e.by.failuresTo[s] = append(e.by.failuresTo[s], b)
 			}
 			b.events = append(b.events, e)
 			b.until = max(b.until, e.last.Time)
@@ -61,9 +61,9 @@ func (q *analysis) findBreaches() {
 	}
 }
 
-// breachTo returns the first breach of the server to another that lasts at some time in a stretch, or nil.
-func (s *server) breachTo(peer *server, from, to int64) *breach {
-	all := s.breachesTo[peer] // they follow each other
+// failureTo returns the first link failure of the server to another that lasts at some time in a stretch, or nil.
+func (s *server) failureTo(peer *server, from, to int64) *linkFailure {
+	all := s.failuresTo[peer] // they follow each other
 	if k := sort.Search(len(all), func(k int) bool { return all[k].until >= from }); k < len(all) && all[k].from() <= to {
 		return all[k]
 	}
@@ -72,7 +72,7 @@ func (s *server) breachTo(peer *server, from, to int64) *breach {
 
 // apart reports whether either of two servers complains of the other in a stretch.
 func apart(a, b *server, from, to int64) bool {
-	return a.breachTo(b, from, to) != nil || b.breachTo(a, from, to) != nil
+	return a.failureTo(b, from, to) != nil || b.failureTo(a, from, to) != nil
 }
 
 // time returns the time of an event, or 0 for nil.
@@ -101,23 +101,23 @@ func (s *server) contacts(from, to int64) events {
 
 // links finds the faults of links, as opposed to those of servers.
 func (q *analysis) links() {
-	q.findBreaches()
+	q.findLinkFailures()
 	for _, s := range q.servers {
-		for _, b := range s.breaches {
+		for _, b := range s.failures {
 			if b.silent() && !b.events[0].explained() {
 				_ = q.allLinksCut(b) || q.partlyCut(b) || q.idleLinkCut(b)
 			}
 		}
 	}
 	for _, s := range q.servers {
-		for _, b := range s.breaches {
+		for _, b := range s.failures {
 			b.dropPartialContact()
 		}
 	}
 }
 
-// aloneAround returns the lines in which a server lacks a leader during a breach to it, since it last heard from anybody.
-func (s *server) aloneAround(b *breach) events {
+// aloneAround returns the lines in which a server lacks a leader during a link failure to it, since it last heard from anybody.
+func (s *server) aloneAround(b *linkFailure) events {
 	from := b.from() - int64(quiet)
 	if heard := s.heard.between(from, b.from()); len(heard) > 0 {
 		from = heard.last().Time + 1
@@ -130,7 +130,7 @@ func (s *server) aloneAround(b *breach) events {
 }
 
 // partlyCut opens an incident if a server lost its leader, and yet its very first request for votes arrived somewhere.
-func (q *analysis) partlyCut(b *breach) bool {
+func (q *analysis) partlyCut(b *linkFailure) bool {
 	leader, s := b.by, b.peer
 	alone := s.aloneAround(b)
 	if len(alone) == 0 || s.cutFrom(leader, alone[0].Time) || s.absentBetween(alone[0].Time, b.until) || leadershipOf([]*server{leader}, alone[0].Time) == nil {
@@ -166,10 +166,10 @@ func (q *analysis) partlyCut(b *breach) bool {
 }
 
 // idleLinkCut opens an incident if two servers lost each other, and nobody else had any trouble with either.
-func (q *analysis) idleLinkCut(b *breach) bool {
+func (q *analysis) idleLinkCut(b *linkFailure) bool {
 	x, y := b.by, b.peer
 	from, to := b.from()-int64(overlooked), min(b.until, b.from()+int64(quiet))
-	reverse := y.breachTo(x, from, b.from()+int64(overlooked))
+	reverse := y.failureTo(x, from, b.from()+int64(overlooked))
 	if reverse == nil || !reverse.silent() || span(b.until-b.from()) < overlooked || x.alone.anyBetween(from, to) || y.alone.anyBetween(from, to) {
 		return false
 	}
@@ -195,15 +195,15 @@ func (q *analysis) idleLinkCut(b *breach) bool {
 }
 
 // linkCut opens the incident of one link that carries nothing.
-func (q *analysis) linkCut(b *breach, from int64) *Incident {
+func (q *analysis) linkCut(b *linkFailure, from int64) *Incident {
 	i := q.openLink(LinkCut, b, from)
 	i.predicate = "was cut off from " + subject(b.by.name) + untilMark
 	i.Next = fmt.Sprintf("look at the link between %s and %s: its routes and its firewall", subject(b.peer.name), subject(b.by.name))
 	return i
 }
 
-// openLink opens an incident of the pair of a breach. It ends with a line about that same pair.
-func (q *analysis) openLink(kind IncidentKind, b *breach, from int64) *Incident {
+// openLink opens an incident of the pair of a link failure. It ends with a line about that same pair.
+func (q *analysis) openLink(kind IncidentKind, b *linkFailure, from int64) *Incident {
 	s := b.peer
 	first := b.events[0]
 	if own := s.troubles(from, first.Time).first(); own != nil {
@@ -213,7 +213,7 @@ func (q *analysis) openLink(kind IncidentKind, b *breach, from int64) *Incident 
 	i.With = []string{b.by.name}
 	i.cite(b.events[0].Place, b.events[0].says())
 	until := b.until
-	if reverse := s.breachTo(b.by, from, until); reverse != nil {
+	if reverse := s.failureTo(b.by, from, until); reverse != nil {
 		until = max(until, reverse.until)
 	}
 	if alone := s.aloneAround(b); len(alone) > 0 { // some systems complain only once
@@ -232,14 +232,14 @@ func (q *analysis) openLink(kind IncidentKind, b *breach, from int64) *Incident 
 	return i
 }
 
-// everyBreach returns a breach of each of some servers to each other one in a stretch, or nil if a pair has none.
-func everyBreach(members []*server, from, to int64) (all []*breach) {
+// everyFailure returns a link failure of each of some servers to each other one in a stretch, or nil if a pair has none.
+func everyFailure(members []*server, from, to int64) (all []*linkFailure) {
 	for _, s := range members {
 		for _, peer := range members {
 			if peer == s {
 				continue
 			}
-			b := s.breachTo(peer, from, to)
+			b := s.failureTo(peer, from, to)
 			if b == nil || !b.silent() {
 				return nil
 			}
@@ -250,9 +250,9 @@ func everyBreach(members []*server, from, to int64) (all []*breach) {
 }
 
 // allLinksCut opens an incident if all servers ran without a leader at one time, and each of them had lost all the others.
-func (q *analysis) allLinksCut(b *breach) bool {
+func (q *analysis) allLinksCut(b *linkFailure) bool {
 	members := slices.DeleteFunc(slices.Clone(q.servers), func(s *server) bool { return s.removedAt(b.from()) || s.newAt(b.from()) })
-	pairs := everyBreach(members, b.from(), b.from()+int64(quiet))
+	pairs := everyFailure(members, b.from(), b.from()+int64(quiet))
 	if len(members) < 3 || pairs == nil {
 		return false
 	}
@@ -304,9 +304,9 @@ func (s *server) cutFrom(peer *server, t int64) bool {
 	return slices.ContainsFunc(s.cuts, func(c cut) bool { return (peer == nil || c.peer == peer) && c.incident.covers(t) })
 }
 
-// dropPartialContact takes from a server the contacts that do not show it to be back, because a breach to it goes on well
+// dropPartialContact takes from a server the contacts that do not show it to be back, because a link failure to it goes on well
 // after them. Two of five servers that are cut off together still hear each other.
-func (b *breach) dropPartialContact() {
+func (b *linkFailure) dropPartialContact() {
 	s := b.peer
 	// Only a leader with a majority is a witness. Any other server may be the one that is cut off.
 	credible := slices.DeleteFunc(slices.Clone(b.events), func(e *event) bool { return leadershipOf([]*server{b.by}, e.Time) == nil })

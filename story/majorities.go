@@ -43,7 +43,7 @@ func (q *analysis) blameLastAbsence(o *leadership, outage Outage) {
 		i := q.incidents[k]
 		if i.Kind.absence() && i.Server != o.leader.name && !i.vague && i.From.Time <= o.left.Time {
 			if span(o.left.Time-i.From.Time) <= quiet {
-				i.toppled = cmp.Or(i.toppled, o)
+				i.lostMajority = cmp.Or(i.lostMajority, o)
 			}
 			return
 		}

@@ -32,7 +32,7 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 		start.Empty = noData
 		return
 	case spec.Stop:
-		w.record(l, sign{kind: shutDown})
+		w.record(l, observation{kind: shutDown})
 		w.stops(l)
 		return
 	case spec.Timeout:

@@ -13,7 +13,7 @@ func (w *Watch) lives(g *spec.Group, self spec.ID) {
 	p := w.process()
 	if self != spec.Nil {
 		w.writer = w.lane(self)
-		p.writesAs(who{group: g, id: self})
+		p.writesAs(serverRef{group: g, id: self})
 	}
 	if w.Merged || p.untimed != nil || !p.first.Known() { // otherwise reading the time costs more than all the rest
 		w.journal.wrote(w.here())
@@ -29,14 +29,14 @@ func (w *Watch) process() *process {
 }
 
 // record adds the current line to the journal. l is the lane of its writer, or nil if the line is about a whole process.
-func (w *Watch) record(l *Lane, s sign) {
+func (w *Watch) record(l *Lane, s observation) {
 	if !w.Printed {
 		return
 	}
 	s.Place = w.here()
 	if l != nil {
 		s.group = w.group
-		s.by = who{group: w.group, id: l.ID}
+		s.by = serverRef{group: w.group, id: l.ID}
 	}
 	if w.Endless {
 		w.journal.forget()
@@ -47,8 +47,8 @@ func (w *Watch) record(l *Lane, s sign) {
 	w.journal.add(new(s))
 }
 
-// signKinds are the notes that the journal keeps as they are.
-var signKinds = map[spec.NoteKind]signKind{
+// observationKinds are the notes that the journal keeps as they are.
+var observationKinds = map[spec.NoteKind]observationKind{
 	spec.ProcessStarts: started, spec.ShutsDown: shutDown, spec.HasStopped: shutDown, spec.Dies: died,
 	spec.FindsCleanStop: foundCleanStop, spec.FindsCrash: foundCrash,
 	spec.FindsNoData: foundNoData, spec.StartsEmpty: foundNoDataAsMember, spec.Forced: wasForced,
@@ -67,11 +67,11 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 	if !w.Printed {
 		return false
 	}
-	s := sign{note: *n, peer: who{name: n.Other}}
+	s := observation{note: *n, peer: serverRef{name: n.Other}}
 	if n.Peer != spec.Nil {
-		s.peer = who{group: w.group, id: n.Peer}
+		s.peer = serverRef{group: w.group, id: n.Peer}
 	}
-	add := func(kind signKind) {
+	add := func(kind observationKind) {
 		s.kind = kind
 		w.record(l, s)
 	}
@@ -82,13 +82,13 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 	if n.Cause == spec.OtherMember {
 		w.process().misaddressed = true
 	}
-	if kind, kept := signKinds[n.Kind]; kept {
+	if kind, kept := observationKinds[n.Kind]; kept {
 		add(kind)
 	}
 	switch n.Kind {
 	case spec.LosesLeader:
 		add(lostPeer)
-		s.peer = who{}
+		s.peer = serverRef{}
 		add(hadNoLeader)
 	case spec.DropsLeader:
 		timedOut := l != nil && (l.role == spec.Candidate || l.role == spec.PreCandidate) && l.heard.Kind != spec.AskedToLead
@@ -124,7 +124,7 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 // recordContact records that a server hears from others, if that is news.
 func (w *Watch) recordContact(l *Lane) {
 	if w.Printed && w.journal.current.alone {
-		w.record(l, sign{kind: heardOthers})
+		w.record(l, observation{kind: heardOthers})
 	}
 }
 
@@ -134,17 +134,17 @@ func (w *Watch) recordTurn(l *Lane, role spec.Role, term uint64) {
 		l.held.durable = true
 	}
 	if l.role == spec.Leader && (role == spec.Follower || role == spec.UnknownRole) {
-		w.record(l, sign{kind: stoppedLeading})
+		w.record(l, observation{kind: stoppedLeading})
 	}
 	w.recordCandidacy(role)
 	campaigned := l.role == spec.Candidate || l.role == spec.PreCandidate
 	givesUp := campaigned && w.group.Protocol == nil // a voter of KRaft also follows again when it has waited in vain
 	switch {
 	case role == spec.Candidate || role == spec.PreCandidate:
-		w.record(l, sign{kind: hadNoLeader})
-	case w.Printed && w.journal.current.lonely == w.ref: // a line that shows only the term of a campaign
+		w.record(l, observation{kind: hadNoLeader})
+	case w.Printed && w.journal.current.lastAlone == w.ref: // a line that shows only the term of a campaign
 	case role == spec.Leader, role == spec.Follower && (givesUp || term > l.term && l.term > 0):
-		w.record(l, sign{kind: heardOthers})
+		w.record(l, observation{kind: heardOthers})
 	}
 }
 
@@ -161,15 +161,15 @@ func (w *Watch) recordCandidacy(role spec.Role) {
 
 // recordReign records that a server leads a term.
 func (w *Watch) recordReign(leader spec.ID, term uint64) {
-	w.record(w.writer, sign{kind: becameLeader, group: w.group, peer: who{group: w.group, id: leader}, note: spec.Note{Term: term}})
+	w.record(w.writer, observation{kind: becameLeader, group: w.group, peer: serverRef{group: w.group, id: leader}, note: spec.Note{Term: term}})
 }
 
 // recordStart records that Raft starts, with what the line shows of its disk.
 func (w *Watch) recordStart(l *Lane, empty bool) {
-	w.record(l, sign{kind: raftStarted})
+	w.record(l, observation{kind: raftStarted})
 	l.held.shown = false
 	if empty {
-		w.record(l, sign{kind: foundNoData})
+		w.record(l, observation{kind: foundNoData})
 	}
 }
 
@@ -189,7 +189,7 @@ func (w *Watch) recordTerm(l *Lane, term uint64, campaigns bool) {
 	}
 	held := &l.held
 	if !held.shown {
-		w.record(l, sign{kind: showedTerm, note: spec.Note{Term: term}, campaigns: campaigns})
+		w.record(l, observation{kind: showedTerm, note: spec.Note{Term: term}, campaigns: campaigns})
 		held.shown = true
 	}
 	if term == held.term && !campaigns {
@@ -199,10 +199,10 @@ func (w *Watch) recordTerm(l *Lane, term uint64, campaigns bool) {
 	}
 	if has := storedTerm(term, campaigns); has < held.term {
 		unsure := has+1 == held.term && !held.durable
-		w.record(l, sign{kind: termFell, note: spec.Note{Term: term, Of: held.term}, campaigns: campaigns, unsure: unsure, proof: held.at})
+		w.record(l, observation{kind: termFell, note: spec.Note{Term: term, Of: held.term}, campaigns: campaigns, unsure: unsure, proof: held.at})
 	}
 	if term > 1 && held.term <= 1 {
-		w.record(l, sign{kind: heldData})
+		w.record(l, observation{kind: heldData})
 	}
 	if term != held.term {
 		*held = heldTerm{term: term, at: w.here(), shown: true}
@@ -212,7 +212,7 @@ func (w *Watch) recordTerm(l *Lane, term uint64, campaigns bool) {
 // recordHolding records that a server has data, if a line shows it in a term above the first before its step.
 func (w *Watch) recordHolding(l *Lane, term uint64) {
 	if w.Printed && term > 1 && l.held.term <= 1 && w.journal.current.alone {
-		w.record(l, sign{kind: heldData})
+		w.record(l, observation{kind: heldData})
 	}
 }
 
@@ -228,5 +228,5 @@ func storedTerm(shown uint64, campaigns bool) uint64 {
 func (w *Watch) LostEntries(ref spec.Ref) {
 	w.ref = ref
 	w.lives(nil, spec.Nil)
-	w.record(nil, sign{kind: logLost})
+	w.record(nil, observation{kind: logLost})
 }

@@ -17,8 +17,8 @@ import (
 //
 // The cluster that it leads has gone on without what was lost.
 
-// relapse adds to the accident with which a life began that the server then won a term which was over.
-func (q *analysis) relapse(s *server, l *life, accident *Incident) {
+// relapse adds to the accident with which an incarnation began that the server then won a term which was over.
+func (q *analysis) relapse(s *server, l *incarnation, accident *Incident) {
 	if accident == nil || accident.Ground == Inferred || accident.newGeneration || l.start == nil || l.find(wasForced) != nil {
 		return
 	}
@@ -37,9 +37,9 @@ func (q *analysis) relapse(s *server, l *life, accident *Incident) {
 	}
 }
 
-// ledBefore reports whether a leadership is proved to be older than a life: by the clocks, or because the server had been in
+// ledBefore reports whether a leadership is proved to be older than an incarnation: by the clocks, or because the server had been in
 // its term.
-func (q *analysis) ledBefore(o *leadership, l *life) bool {
+func (q *analysis) ledBefore(o *leadership, l *incarnation) bool {
 	fell := l.find(termFell)
 	wasInTerm := fell != nil && fell.group == o.group && fell.note.Of >= o.from.note.Term && o.from.Time < l.start.Time
 	return wasInTerm || q.order(o.from, l.start) == Proved

@@ -43,7 +43,7 @@ func tolerance(voters uint64) string {
 }
 
 // bursts divides a server's events of one kind where they pause for longer than some time.
-func (s *server) bursts(kind signKind, pause span) (all []events) {
+func (s *server) bursts(kind observationKind, pause span) (all []events) {
 	for _, e := range s.own {
 		if e.kind != kind {
 			continue

@@ -8,9 +8,9 @@ import (
 // suspensions finds when a process ran while its Raft did not, as a sealed Vault does.
 func (q *analysis) suspensions(s *server) {
 	all := s.split()
-	showsRaft := false // an earlier life has a line for the start of Raft
+	showsRaft := false // an earlier incarnation has a line for the start of Raft
 	for k, l := range all {
-		var next *life
+		var next *incarnation
 		if k+1 < len(all) {
 			next = all[k+1]
 		}
@@ -30,8 +30,8 @@ const (
 	withoutRaft = "read the lines after its start: they may say what it waited for"
 )
 
-// lateRaft opens an incident if the Raft of a life started long after its process, or never.
-func (q *analysis) lateRaft(s *server, l, next *life, showsRaft bool) *Incident {
+// lateRaft opens an incident if the Raft of an incarnation started long after its process, or never.
+func (q *analysis) lateRaft(s *server, l, next *incarnation, showsRaft bool) *Incident {
 	if l.start == nil || l.start.kind != started || l.find(foundNoData) != nil {
 		return nil
 	}
@@ -69,8 +69,8 @@ func (q *analysis) lateRaft(s *server, l, next *life, showsRaft bool) *Incident 
 }
 
 // statedSuspensions opens an incident for each time that a server says that it takes no part. late is the incident with
-// which its life began, or nil.
-func (q *analysis) statedSuspensions(s *server, l, next *life, late *Incident) {
+// which its incarnation began, or nil.
+func (q *analysis) statedSuspensions(s *server, l, next *incarnation, late *Incident) {
 	open := late
 	inStartup := l.start != nil && l.start.kind == started && slices.ContainsFunc(l.events, (*event).resumes) // see lateRaft
 	for _, e := range l.events {
@@ -116,9 +116,9 @@ func (s *server) suspendsToStop() {
 		rest := s.own[k:]
 		n := slices.IndexFunc(rest, func(later *event) bool { return later.kind == started || later.resumes() })
 		if n >= 0 && rest[n].kind == started && span(rest[n].proof.Time-e.Time) <= settling {
-			stop := *e.sign
+			stop := *e.observation
 			stop.kind = shutDown
-			e.sign = &stop
+			e.observation = &stop
 		}
 	}
 }

@@ -26,7 +26,7 @@ func (w *Watch) Story(mixed, skewed bool) *Story {
 
 // story returns the story without its incidents.
 func (w *Watch) story(mixed, skewed bool) *Story {
-	s := &Story{Word: "term", Events: w.events, Unclear: mixed || w.torn, Skewed: skewed, Backwards: w.Backwards, system: w.system()}
+	s := &Story{Word: "term", Events: w.events, Unclear: mixed || w.twoLeaders, Skewed: skewed, Backwards: w.Backwards, system: w.system()}
 	defer s.measure()
 	if w.group == nil {
 		s.label = w.label

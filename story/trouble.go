@@ -107,8 +107,8 @@ type complained struct {
 	note   spec.Note
 }
 
-// explain counts the line anew, if it is that of a sign which has got its error by now.
-func (c *complained) explain(s *sign) {
+// explain counts the line anew, if it is that of an observation which has got its error by now.
+func (c *complained) explain(s *observation) {
 	if c == nil || c.moment.Complaint.Until.Ref != s.last.Ref || s.note.Cause == spec.NoCause {
 		return
 	}
@@ -205,7 +205,7 @@ func (s *Story) others(m *Moment) string {
 	}
 	for _, name := range m.Complaint.Others {
 		if s.label != nil && m.Complaint.Kind != spec.Because { // a later line may have said whose name it is
-			name = s.label(who{name: name})
+			name = s.label(serverRef{name: name})
 		}
 		words = append(words, name)
 	}

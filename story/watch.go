@@ -62,11 +62,11 @@ type Watch struct {
 		since     spec.Ref
 	}
 
-	book   *spec.Book
-	group  *spec.Group
-	others []*Watch // for all groups but the first, by index
-	now    *Watch   // for the group of the last line
-	torn   bool     // two servers lead one term
+	book       *spec.Book
+	group      *spec.Group
+	others     []*Watch // for all groups but the first, by index
+	now        *Watch   // for the group of the last line
+	twoLeaders bool     // two servers lead one term
 
 	events    uint64
 	ref       spec.Ref
@@ -287,7 +287,7 @@ func (w *Watch) leads(id spec.ID, term uint64, own, won bool) {
 		w.recordReign(id, term)
 	}
 	if r.Leader != id {
-		w.torn = true
+		w.twoLeaders = true
 		w.campaign(id, term).Rival = true
 		if won {
 			w.recordReign(id, term)

@@ -9,31 +9,31 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// life is the time of one process, as far as its log shows it.
-type life struct {
+// incarnation is the time of one process, as far as its log shows it.
+type incarnation struct {
 	start  *event // nil if the log begins later
 	events events // without the start
 }
 
 // find returns the first event of a kind, or nil.
-func (l *life) find(kind signKind) *event {
+func (l *incarnation) find(kind observationKind) *event {
 	if i := slices.IndexFunc(l.events, func(e *event) bool { return e.kind == kind }); i >= 0 {
 		return l.events[i]
 	}
 	return nil
 }
 
-// split divides the events of a server into lives. A start of Raft begins one only if the log has no line for the start
-// of a process, or after a goodbye.
-func (s *server) split() []*life {
+// split divides the events of a server into incarnations. A start of Raft begins one only if the log has no line for the start
+// of a process, or after a shutdown message.
+func (s *server) split() []*incarnation {
 	declared := slices.ContainsFunc(s.own, func(e *event) bool { return e.kind == started })
-	now, ended := &life{}, false
-	all := []*life{now}
+	now, ended := &incarnation{}, false
+	all := []*incarnation{now}
 	for _, e := range startsFirst(s.own) {
 		ended = ended || e.kind == shutDown || e.kind == died
 		otherGroup := now.start != nil && now.start.group != e.group
 		if e.kind == started || e.kind == raftStarted && (ended || !declared && !otherGroup) {
-			now, ended = &life{start: e}, false
+			now, ended = &incarnation{start: e}, false
 			all = append(all, now)
 			continue
 		}
@@ -51,9 +51,9 @@ func startsFirst(events []*event) []*event {
 		if !mayBeHeldBack || runsOn(events[i+1:]) { // a version may also drop the log of a failed start
 			continue
 		}
-		dated := *death.sign
+		dated := *death.observation
 		dated.Time = max(dated.Time, start.Time)
-		events[i-1], events[i] = start, &event{sign: &dated, by: death.by, peer: death.peer}
+		events[i-1], events[i] = start, &event{observation: &dated, by: death.by, peer: death.peer}
 		i++ // a further start is that of the next process
 	}
 	return events
@@ -72,11 +72,11 @@ func runsOn(events []*event) bool {
 	return false
 }
 
-// lives finds how each process of a server ended.
-func (q *analysis) lives(s *server) {
+// endings finds how each process of a server ended.
+func (q *analysis) endings(s *server) {
 	all := s.split()
 	for k, l := range all {
-		var next *life
+		var next *incarnation
 		if k+1 < len(all) {
 			next = all[k+1]
 		}
@@ -96,7 +96,7 @@ func (q *analysis) lives(s *server) {
 
 // blameRemoval gives the end of a process its reason, if it had just been told that it is no member. Its last error, if there is
 // one, only follows from that.
-func (l *life) blameRemoval(i *Incident) {
+func (l *incarnation) blameRemoval(i *Incident) {
 	k := slices.IndexFunc(l.events, func(e *event) bool { return e.kind == removed && e.peer == nil })
 	if k < 0 || i.repair != spec.NoRepair || span(l.lastLine().Time-l.events[k].Time) > settling {
 		return
@@ -106,9 +106,9 @@ func (l *life) blameRemoval(i *Incident) {
 	i.cite(l.events[k].Place, "is told so")
 }
 
-// lastLine returns the last line of a life that matters, if there is one. What some servers write just before they say that
-// they start belongs to the next life.
-func (l *life) lastLine() Place {
+// lastLine returns the last line of an incarnation that matters, if there is one. What some servers write just before they say that
+// they start belongs to the next incarnation.
+func (l *incarnation) lastLine() Place {
 	for _, e := range slices.Backward(l.events) {
 		if e.kind != termFell && e.kind != stoppedLeading {
 			return e.last
@@ -121,31 +121,31 @@ func (l *life) lastLine() Place {
 }
 
 // ready is when the process could first answer its peers. Vault waits until it is unsealed.
-func (l *life) ready() int64 {
+func (l *incarnation) ready() int64 {
 	if raft := l.find(raftStarted); raft != nil && l.start.kind == started {
 		return max(l.start.Time, raft.Time)
 	}
 	return l.start.Time
 }
 
-// ending returns the incident with which a life ended, or nil if it has not, or if the lines do not show it.
-func (q *analysis) ending(s *server, l, next *life) *Incident {
-	goodbye, death := q.lastWords(l, shutDown), q.lastWords(l, died)
+// ending returns the incident with which an incarnation ended, or nil if it has not, or if the lines do not show it.
+func (q *analysis) ending(s *server, l, next *incarnation) *Incident {
+	shutdownLine, death := q.lastWords(l, shutDown), q.lastWords(l, died)
 	empty := l.find(foundNoDataAsMember)
 	switch {
-	case death != nil && (goodbye == nil || goodbye.resultsFrom(death)):
+	case death != nil && (shutdownLine == nil || shutdownLine.resultsFrom(death)):
 		return q.death(s, death, next)
-	case empty != nil && goodbye != nil && goodbye.resultsFrom(empty) && span(goodbye.Time-empty.Time) <= waking:
-		i := q.open(Down, s, goodbye.Place, Stated)
+	case empty != nil && shutdownLine != nil && shutdownLine.resultsFrom(empty) && span(shutdownLine.Time-empty.Time) <= waking:
+		i := q.open(Down, s, shutdownLine.Place, Stated)
 		i.predicate = "refused to run without its data, and ended"
 		i.repair = spec.RepairMember
 		i.cite(empty.Place, "the error")
 		return i
-	case goodbye != nil:
-		i := q.open(Shutdown, s, goodbye.Place, Stated)
-		i.predicate = "was told to stop" + aside(goodbye.note.Text)
+	case shutdownLine != nil:
+		i := q.open(Shutdown, s, shutdownLine.Place, Stated)
+		i.predicate = "was told to stop" + aside(shutdownLine.note.Text)
 		i.Next = afterStop
-		i.cite(goodbye.Place, "shuts down")
+		i.cite(shutdownLine.Place, "shuts down")
 		return i
 	case next == nil:
 		return nil
@@ -154,9 +154,9 @@ func (q *analysis) ending(s *server, l, next *life) *Incident {
 }
 
 // resultsFrom reports whether an error may have led to an orderly shutdown. Some programs print it only when that is done.
-func (goodbye *event) resultsFrom(failure *event) bool {
-	bySignal := goodbye.note.Text != ""
-	return failure.Time <= goodbye.Time || !bySignal && span(failure.Time-goodbye.Time) <= waking
+func (e *event) resultsFrom(failure *event) bool {
+	bySignal := e.note.Text != ""
+	return failure.Time <= e.Time || !bySignal && span(failure.Time-e.Time) <= waking
 }
 
 // The next steps after a process has ended.
@@ -165,8 +165,8 @@ const (
 	afterCrash = "find out why the process ended: its exit status, the OOM killer, the journal of its host"
 )
 
-// silentEnding is [analysis.ending] for a life without last words.
-func (q *analysis) silentEnding(s *server, l, next *life) *Incident {
+// silentEnding is [analysis.ending] for an incarnation without last words.
+func (q *analysis) silentEnding(s *server, l, next *incarnation) *Incident {
 	if l.start != nil && l.start.Time == 0 && next.start.Time == 0 && len(l.events) == 0 {
 		return nil // without times, two lines of one start look like two starts
 	}
@@ -223,8 +223,8 @@ func (q *analysis) silentEnding(s *server, l, next *life) *Incident {
 	return i
 }
 
-// lastWords returns the first goodbye or fatal error of a life after which the process did not carry on.
-func (q *analysis) lastWords(l *life, kind signKind) *event {
+// lastWords returns the first shutdown message or fatal error of an incarnation after which the process did not carry on.
+func (q *analysis) lastWords(l *incarnation, kind observationKind) *event {
 	for _, e := range l.events {
 		ofOneGroup := e.group != nil && q.groups > 1
 		if e.kind != kind || ofOneGroup {
@@ -298,7 +298,7 @@ func (s *server) missed(from, to int64) *event {
 }
 
 // death opens the incident of a process that says why it ends.
-func (q *analysis) death(s *server, e *event, next *life) *Incident {
+func (q *analysis) death(s *server, e *event, next *incarnation) *Incident {
 	from := e.Place
 	if e.guessed && from.Time != 0 { // a panic has no time, and the line before it may be old
 		until := int64(forever)
@@ -322,7 +322,7 @@ func (q *analysis) death(s *server, e *event, next *life) *Incident {
 }
 
 // joins finds when a server was new. Nobody reaches it then, and that is no incident.
-func (q *analysis) joins(s *server, all []*life) {
+func (q *analysis) joins(s *server, all []*incarnation) {
 	for _, e := range s.members {
 		if e.kind == added && !e.replayed() && !s.promoted(e) {
 			until := e.Time + int64(joining)
