@@ -135,7 +135,7 @@ func (w *Watch) analyse(skewed bool) *analysis {
 		q.settings(s)
 	}
 	for _, i := range q.incidents {
-		i.limit(q.system, w.mayBeAnother(q.named[i.Server].log))
+		i.limit(q.system, w.mayBeAnother(q.named[i.Server].log), w.Gaps)
 	}
 	slices.SortStableFunc(q.incidents, func(a, b *Incident) int { return cmp.Compare(a.From.Time, b.From.Time) })
 	if !skewed {

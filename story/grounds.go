@@ -25,12 +25,16 @@ const (
 //  3. What a line states is never folded under an incident that did not cause it: [Story.Consequence].
 //  4. What is inferred has an end only if a line shows it, and its next step only looks: [Incident.limit].
 
-// limit takes from an incident what its ground does not support, and words its repair. For mayBeAnother, see
-// [Watch.mayBeAnother].
-func (i *Incident) limit(system advice.System, mayBeAnother bool) {
+// limit takes from an incident what its ground does not support, and words its repair. See [Watch.mayBeAnother] and
+// [Watch.Gaps] for the last two arguments.
+func (i *Incident) limit(system advice.System, mayBeAnother, gaps bool) {
+	condition := "If the clocks of the servers agree"
+	if gaps && i.Ground == Proved && i.Kind.Accident() {
+		i.Ground, condition = Inferred, "Unless a line that could not be read explains it"
+	}
 	inferred := i.Ground == Inferred
 	if inferred && i.Kind.Accident() {
-		i.predicate = "may have lost data. If the clocks of the servers agree, it " + i.predicate
+		i.predicate = "may have lost data. " + condition + ", it " + i.predicate
 		i.Kind, i.gist = Suspected, ""
 	}
 	showsEnd := slices.ContainsFunc(i.Evidence, func(c Clue) bool { return c.Ref == i.To.Ref })

@@ -39,6 +39,9 @@ type Watch struct {
 	// Disordered: the order of the lines of some log does not show what happened first, so they show no incident.
 	Disordered bool
 
+	// Gaps: some lines could not be read. One of them may explain what looks like an accident, such as a restore.
+	Gaps bool
+
 	// Concatenated: the only file has the logs of several servers one after the other, so a start may begin the next log.
 	Concatenated bool
 

@@ -410,6 +410,7 @@ func (d *Driver) Finish() error {
 		if logs, ok := d.trace.Input.(interface{ Disordered() bool }); ok {
 			d.story.Disordered = logs.Disordered()
 		}
+		d.story.Gaps = l.Damaged > 0 && slices.ContainsFunc(r.Findings, func(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing })
 		d.story.Disordered = d.story.Disordered || d.trace.undivided() != ""
 		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed() || r.Summary.Mixed)
 		if d.live != nil {

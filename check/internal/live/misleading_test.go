@@ -32,6 +32,7 @@ var misleading = []struct {
 	{"the log of another server seems to continue one", mistakes + "nats-renamed", 1, 2 * time.Hour, "ticket", "pipe"},
 	{"the first line is out of place", mistakes + "nats-blocks-deleted", 0, 0, "unsorted hits", "followed"},
 	{"padded rows look like broken lines", faults + "etcd-one-way", 0, 0, "table with the host last", "files"},
+	{"the line of a restore is cut", faults + "etcd-snapshot", 1, 20592 * time.Second, "pager", "pipe"},
 	{"a document without a line end seems to grow", mistakes + "nats-blocks-deleted", 0, 0, "Grafana JSON", "followed"},
 	{"one line holds many without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "two logs in each record", "files"},
 }
