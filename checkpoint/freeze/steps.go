@@ -47,21 +47,28 @@ func (root *Node) ApplyAll(steps []Step) {
 // appendReached appends a node and all that it leads to, each once.
 func (root *Node) appendReached(all []*Node) []*Node {
 	walk := new(byte)
+	var open []*Node // those whose parts are still to be added. Most nodes are numbers, and have none
 	add := func(n *Node) {
-		if n != nil && n.seenBy != walk {
-			n.seenBy = walk
-			all = append(all, n)
+		if n == nil || n.seenBy == walk {
+			return
+		}
+		n.seenBy = walk
+		all = append(all, n)
+		if n.To != nil || len(n.Items) > 0 || n.Fields != nil {
+			open = append(open, n)
 		}
 	}
-	next := len(all)
-	for add(root); next < len(all); next++ {
-		n := all[next]
+	add(root)
+	for next := 0; next < len(open); next++ {
+		n := open[next]
 		add(n.To)
 		for _, item := range n.Items {
 			add(item)
 		}
-		for _, f := range n.Fields {
-			add(f)
+		if n.Fields != nil {
+			for _, f := range n.Fields {
+				add(f)
+			}
 		}
 	}
 	return all

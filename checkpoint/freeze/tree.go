@@ -3,6 +3,7 @@ package freeze
 import (
 	"encoding/binary"
 	"reflect"
+	"slices"
 	"strings"
 )
 
@@ -38,8 +39,9 @@ type treeReader struct {
 	thawer
 	*layout
 	objects, tables []*Node
-	objectTypes     []int // of the elements of each object
-	room            int   // how many more nodes may be made
+	objectTypes     []int  // of the elements of each object
+	room            int    // how many more nodes may be made
+	spare           []Node // allocated together, so that a walk finds neighbours in the cache
 }
 
 // read returns the root of a frozen state. It panics with errDamaged, or a runtime error, if the bytes do not fit.
@@ -81,7 +83,12 @@ func (r *treeReader) blank(of int) *Node {
 	r.room--
 	r.require(r.room >= 0)
 	t := &r.Types[of]
-	n := &Node{Type: t.short, Kind: t.Kind, Len: t.Len, Items: r.blanks(t.Elem, t.Len)}
+	if len(r.spare) == 0 {
+		r.spare = make([]Node, 128)
+	}
+	n := &r.spare[0]
+	r.spare = r.spare[1:]
+	n.Type, n.Kind, n.Len, n.Items = t.short, t.Kind, t.Len, r.blanks(t.Elem, t.Len)
 	if t.Kind == reflect.Struct {
 		n.Fields = make(map[string]*Node, len(t.Fields))
 	}
@@ -92,6 +99,8 @@ func (r *treeReader) blank(of int) *Node {
 }
 
 func (r *treeReader) blanks(of, count int) (list []*Node) {
+	r.require(count <= r.room)
+	list = slices.Grow(list, count)
 	for range count {
 		list = append(list, r.blank(of))
 	}
