@@ -1,9 +1,11 @@
 package tracecheck_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -161,15 +163,14 @@ func TestFromOutside(t *testing.T) {
 	require.LessOrEqual(t, strings.Count(strings.TrimSpace(mainFunction), "\n")+1, 5)
 	here, err := filepath.Abs(".")
 	require.NoError(t, err)
-	mod, err := os.ReadFile("go.mod") // with its list of requirements, the go command has nothing to download
+	mod, err := os.ReadFile("go.mod")
 	require.NoError(t, err)
-	sums, err := os.ReadFile("go.sum")
-	require.NoError(t, err)
+	version := regexp.MustCompile(`(?m)^go .*\n`).Find(mod)
 	dir := t.TempDir()
+	// In a workspace the compiled packages are shared. With a replace line and -trimpath, all would be compiled again.
 	for name, text := range map[string]string{
-		"go.mod": strings.Replace(string(mod), "module github.com/tracecheck/tracecheck", "module example.com/outside", 1) +
-			"\nrequire github.com/tracecheck/tracecheck v0.0.0\n\nreplace github.com/tracecheck/tracecheck => " + here + "\n",
-		"go.sum":  string(sums),
+		"go.work": fmt.Sprintf("%s\nuse .\nuse %q\n", version, here),
+		"go.mod":  fmt.Sprintf("module example.com/outside\n\n%s", version),
 		"main.go": "package main\n\nimport (\n\t\"fmt\"\n\t\"os\"\n\n\t\"github.com/tracecheck/tracecheck\"\n)\n\nfunc main() {" + mainFunction + "}\n",
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
