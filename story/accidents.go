@@ -22,7 +22,7 @@ func (q *analysis) accidents(s *server) {
 				had = nil
 			}
 		}
-		if had != nil && l.start != nil && had.Time > l.start.Time+int64(clockSlack) { // the file has its lines in another order
+		if had != nil && l.start != nil && had.isLaterThan(l.start.Place) { // the file has its lines in another order
 			had = nil
 		}
 		if s.renamed { // the earlier lines may be those of another server
@@ -47,6 +47,14 @@ func (q *analysis) accidents(s *server) {
 		}
 		own = cmp.Or(own, l.find(heldData), l.find(heardOthers), l.tookPart())
 	}
+}
+
+// isLaterThan reports whether the time of a line is after that of another, by more than a time with whole seconds explains.
+func (p Place) isLaterThan(other Place) bool {
+	if other.Time%int64(second) == 0 {
+		return p.Time > other.Time+int64(clockSlack)
+	}
+	return p.Time > other.Time
 }
 
 // seenBefore returns a line of another log, from an instant on, which shows that a server took part before a start. It
@@ -163,7 +171,7 @@ func (q *analysis) lowerTerm(s *server, before, l *incarnation) *regression {
 	var had Place
 	var term uint64
 	ground := Proved
-	if now != nil && now.proof.Time <= l.start.Time+int64(clockSlack) && (!now.unsure || span(l.start.proof.Time-now.proof.Time) >= second) {
+	if now != nil && !now.proof.isLaterThan(l.start.Place) && (!now.unsure || span(l.start.proof.Time-now.proof.Time) >= second) {
 		had = now.proof
 		term = now.note.Of
 	} else {

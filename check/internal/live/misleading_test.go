@@ -26,6 +26,8 @@ var misleading = []struct {
 	{"the old leader seems to win in the new cluster", mistakes + "consul-all-wiped", 1, 20 * time.Second, "plain", "files"},
 	{"the new leader seems to win in the old cluster", mistakes + "consul-all-wiped", 0, -20 * time.Second, "plain", "followed"},
 	{"the new cluster comes first", mistakes + "consul-all-wiped", 0, -2 * time.Hour, "joined pages", "followed"},
+	{"no event shows the offset of a new cluster", mistakes + "consul-all-wiped", 0, -20 * time.Second, "Nomad", "pipe"},
+	{"lines of one second are shuffled", "adapters/testdata/faults/etcd-3.6.15/nospace", 1, -8561 * time.Second, "unsorted hits", "followed"},
 	{"a removed member seems to start before its removal", mistakes + "etcd-removed-id-returns", 0, 30591 * time.Second, "plain", "followed"},
 	{"the servers of one file are not told apart", mistakes + "consul-second-bootstrap", 3, 20 * time.Second, "export without hosts", "pipe"},
 	{"the same without names", mistakes + "vault-database-deleted", 2, -93787 * time.Second, "sort -m", "files"},

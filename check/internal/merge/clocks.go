@@ -54,16 +54,18 @@ func (c *Merge) Skewed() bool {
 	return slices.ContainsFunc(c.members, (*member).uncorrected) || len(c.contradictions()) > 0
 }
 
-// MayBeRebuilt reports whether lines of an old cluster may have been replayed in a new one with the same names and terms. Most
-// servers have then lost their data, and only the times, which are known to be wrong, say which lines came before that.
+// MayBeRebuilt reports whether lines of an old cluster may have been replayed in a new one with the same names and terms. Only
+// the times say which lines came before the servers lost their data. That matters if most have lost it and the times are known
+// to be wrong, or if all have and nothing confirms the times.
 func (c *Merge) MayBeRebuilt() bool {
-	wiped := 0
+	wiped, measured := 0, true
 	for _, m := range c.members {
 		if m.ordinary && m.wiped {
 			wiped++
 		}
+		measured = measured && m.clock.Measured && m.clock.Error <= int64(tolerated)
 	}
-	return 2*wiped > len(c.members) && (c.Skewed() || c.Disordered())
+	return 2*wiped > len(c.members) && (c.Skewed() || c.Disordered() || wiped == len(c.members) && !measured)
 }
 
 // Update takes what the later lines of a live server have shown of its clock and its disk. The others' clocks must be updated too.
