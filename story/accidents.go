@@ -25,9 +25,6 @@ func (q *analysis) accidents(s *server) {
 		if had != nil && l.start != nil && had.isLaterThan(l.start.Place) { // the file has its lines in another order
 			had = nil
 		}
-		if s.renamed { // the earlier lines may be those of another server
-			had = nil
-		}
 		if q.groups > 1 { // an old copy also lacks the groups that were made after it
 			asMember = nil
 		}

@@ -37,8 +37,6 @@ type server struct {
 	log  *process // nil if it has none, or shares one with others
 	own  []*event // in the order of its log, which settles the order of equal times
 
-	renamed bool // its log ends under another configured name than it began with
-
 	timed         events // own, sorted by time
 	lost, reached events // what others say of it
 	alone, heard  events // what it says of itself
@@ -153,9 +151,7 @@ func (q *analysis) gather(w *Watch) {
 	for _, p := range w.journal.logs {
 		q.end = max(q.end, p.last.Time)
 		if !shared {
-			s := q.server(w.nameOfLog(p))
-			s.log = p
-			_, _, s.renamed = w.namesOf(p)
+			q.server(w.nameOfLog(p)).log = p
 		}
 	}
 	var terms events

@@ -39,11 +39,13 @@ func (w *Watch) renamings() (all []Sentence) {
 			all = append(all, s)
 		}
 	}
+	configured := make(map[string]bool)
 	firstOfLog := make(map[string]string)
 	for _, tie := range w.Groups.Ties() { // it may keep its id, as in Consul
 		if tie.Name == "" {
 			continue
 		}
+		configured[tie.Name] = true
 		if first := firstOfLog[tie.Log]; first == "" {
 			firstOfLog[tie.Log] = tie.Name
 		} else if tie.Log != "" && first != tie.Name {
@@ -51,20 +53,12 @@ func (w *Watch) renamings() (all []Sentence) {
 		}
 	}
 	for _, p := range w.journal.logs { // or its id may depend on its name, as in NATS
-		if first, last, renamed := w.namesOf(p); renamed {
+		first, last := bareName(w.label(p.firstSelf)), bareName(w.label(p.self))
+		if first != last && configured[first] && configured[last] {
 			add(first, last, last)
 		}
 	}
 	return all
-}
-
-// namesOf returns the first and the last name under which a log was written, and whether those are two configured names.
-func (w *Watch) namesOf(p *process) (first, last string, renamed bool) {
-	first, last = bareName(w.label(p.firstSelf)), bareName(w.label(p.self))
-	isConfigured := func(name string) bool {
-		return name != "" && slices.ContainsFunc(w.Groups.Ties(), func(tie spec.Names) bool { return tie.Name == name })
-	}
-	return first, last, first != last && w.Groups != nil && isConfigured(first) && isConfigured(last)
 }
 
 // bareName takes from a label what tells apart the successive members of one name: "n1 (5783384be9eeae8f)" becomes "n1".

@@ -42,7 +42,7 @@ type Watch struct {
 	// Gaps: some lines could not be read. One of them may explain what looks like an accident, such as a restore.
 	Gaps bool
 
-	// Concatenated: the only file has the logs of several servers one after the other, so a start may begin the next log.
+	// Concatenated: the only file may have the logs of several servers one after the other, so a start may begin the next log.
 	Concatenated bool
 
 	// Printed: these are ordinary logs of processes. Only those can show incidents.

@@ -62,7 +62,8 @@ func (l *line) compileNote() (n note, err error) {
 // message.
 func (d *decoder) fillNote(r *parsedLine, a *spec.Action) {
 	says := &r.row.note
-	if says.kind == spec.NoNote {
+	mayBeAnother := r.unnamed && d.writer.changed != 0 // so an empty disk is no sign that the earlier one was lost
+	if says.kind == spec.NoNote || says.kind == spec.FindsNoData && mayBeAnother {
 		return
 	}
 	n := &a.Note

@@ -49,6 +49,9 @@ func (d *Driver) noteJoined() {
 	if log, ok := d.trace.Input.(*decode.Stream); ok {
 		d.story.Joined, d.story.Concatenated, _ = log.Concatenated()
 	}
+	if !d.story.Merged && roster.MayHaveTwoWriters(d.trace.Groups.Ties()) {
+		d.story.Concatenated = true
+	}
 }
 
 // newIncidents returns the incidents that the story has newly understood, and whose server is certain.

@@ -32,6 +32,7 @@ var misleading = []struct {
 	{"the servers of one file are not told apart", mistakes + "consul-second-bootstrap", 3, 20 * time.Second, "export without hosts", "pipe"},
 	{"the same without names", mistakes + "vault-database-deleted", 2, -93787 * time.Second, "sort -m", "files"},
 	{"the log of another server seems to continue one", mistakes + "nats-renamed", 1, 2 * time.Hour, "ticket", "pipe"},
+	{"the first lines show only one host", mistakes + "nats-blocks-deleted", 2, -20 * time.Second, "host behind", "followed"},
 	{"the first line is out of place", mistakes + "nats-blocks-deleted", 0, 0, "unsorted hits", "followed"},
 	{"padded rows look like broken lines", faults + "etcd-one-way", 0, 0, "table with the host last", "files"},
 	{"the line of a restore is cut", faults + "etcd-snapshot", 1, 20592 * time.Second, "pager", "pipe"},

@@ -6,8 +6,15 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// MayHaveTwoWriters reports whether a log calls several addresses its own, and has no one name that shows them to be those of
+// one server. ties are those of all its lines.
+func MayHaveTwoWriters(ties []spec.Names) bool {
+	own := selfOf(ties)
+	return len(own.addresses) > 1 && len(own.names) != 1
+}
+
 // TwoWriters returns the addresses of two servers that both speak of themselves in what was read as one log, or two empty
-// strings. ties are those of all its lines.
+// strings.
 //
 // A server may move to another address, or get another name, but it hardly does both:
 //
@@ -16,10 +23,10 @@ import (
 //
 // Where the lines have no names, the ids that the cluster lists for the two addresses must differ.
 func TwoWriters(ties []spec.Names) (first, second string) {
-	own := selfOf(ties)
-	if len(own.addresses) < 2 || len(own.names) == 1 {
+	if !MayHaveTwoWriters(ties) {
 		return "", ""
 	}
+	own := selfOf(ties)
 	if len(own.names) > 1 {
 		return own.addresses[0], own.addresses[1]
 	}
