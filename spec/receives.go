@@ -55,6 +55,9 @@ func (m *Machine) termless(s *server, t MessageType) {
 	case RequestVoteResponse, PreVoteResponse, AppendEntriesResponse, HeartbeatResponse, InstallSnapshotResponse:
 		// An answer cannot change the log.
 	default:
+		if t == InstallSnapshotRequest || t == NoMessage {
+			s.snapshot.offered = request{}
+		}
 		s.anyRequest = true
 		s.mayLoad(Any, m.by)
 		m.mayHaveTaken(s)

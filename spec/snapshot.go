@@ -58,7 +58,7 @@ func (m *Machine) claimSnapshot(s *server, c *State) {
 // installSnapshot replays the installation of a leader's snapshot. It replaces the log, unless the log has the
 // snapshot's last entry.
 func (m *Machine) installSnapshot(s *server, a *Action) {
-	r := &s.snapshot.offered
+	r := s.offerOf(a.Index)
 	index := a.Index
 	term := a.Term
 	if index == 0 { // not shown, so take the snapshot that was offered last
@@ -75,7 +75,7 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 		s.applied = exactly(index, m.by) // report it only once
 	}
 	m.installsFresh(s, r, index)
-	m.installsWhole(s, a, index)
+	m.installsWhole(s, r, a, index)
 	t := m.saw(index, term)
 	if t.Run == 0 && r.Type != NoMessage {
 		t = m.branch(r.Term, index)
@@ -86,6 +86,26 @@ func (m *Machine) installSnapshot(s *server, a *Action) {
 	s.snapshot.covers.set(max(index, s.snapshot.covers.Lo.N), m.by)
 	s.snapshot.offered = request{}
 	s.configs[1] = 0 // the snapshot brings its own configuration
+}
+
+// offerOf returns the request that brought the snapshot up to an index, which is 0 if it is not shown. That is the last
+// offer, unless it is of an older term and another request may have brought the snapshot. An unknown request is empty.
+func (s *server) offerOf(index uint64) *request {
+	last := &s.snapshot.offered
+	if last.Type == NoMessage || last.Term >= s.term.Lo.N {
+		return last
+	}
+	if s.anyRequest {
+		return &request{}
+	}
+	for i := range s.requests.of {
+		r := &s.requests.of[i]
+		mayEndThere := index == 0 || r.LogIndex == 0 || r.end() == index
+		if r.Type == InstallSnapshotRequest && r.Term >= s.term.Lo.N && mayEndThere {
+			return r
+		}
+	}
+	return last
 }
 
 // mayLoad allows the state machine of s to load a snapshot up to an index, now or later.
@@ -174,11 +194,10 @@ func (m *Machine) installsFresh(s *server, r *request, index uint64) {
 }
 
 // installsWhole compares a snapshot that is installed with the one that its sender took.
-func (m *Machine) installsWhole(s *server, a *Action, index uint64) {
+func (m *Machine) installsWhole(s *server, r *request, a *Action, index uint64) {
 	if !a.HasHash {
 		return
 	}
-	r := &s.snapshot.offered
 	truth := Unknown
 	sent := m.server(r.From).snapshot.image
 	// The hashes are comparable only if the sender's latest snapshot is the one that it sent.
