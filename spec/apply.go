@@ -23,7 +23,7 @@ func (m *Machine) mayBeCommitted(s *server, n uint64) Truth {
 func (m *Machine) restsOnCommit(s *server, n uint64, rule *Rule) {
 	ofStateMachine := rule == ApplyCommitted || rule == SnapshotCommitted
 	switch {
-	case ofStateMachine && s.committedBeforeRestart(n):
+	case ofStateMachine && s.committedBeforeRestart(n), rule == SnapshotCommitted && m.outlivedCommit(s, n):
 		m.decide(rule, Unknown)
 	case m.mayBeCommitted(s, n) == Fails:
 		m.commitUnexplained(s, n, rule)
@@ -103,11 +103,14 @@ func (m *Machine) claimApplied(s *server, n uint64) {
 	s.applied.upTo(s.snapshot.waits.N, s.snapshot.waits.By)
 }
 
-// outlivedCommit reports whether a restart without a line may explain why s shows a commit index below n, the index
-// that it has applied. A state machine may be on disk while the commit index is not.
+// outlivedCommit reports whether a restart without a line may have left the commit index of s below n, where
+// its state machine or its snapshot ends. These may be on disk while the commit index is not.
 func (m *Machine) outlivedCommit(s *server, n uint64) bool {
-	restartUnseen := !m.believes(ShowsRestart) || s.applied.open() && s.carried == Any
-	return restartUnseen && m.action.Kind != Apply && m.mayBeCommitted(s, n) == Fails
+	if m.action.Kind == Apply || n <= s.commit.Lo.N {
+		return false
+	}
+	anyStateOnDisk := s.applied.open() && s.carried == Any
+	return anyStateOnDisk || !m.believes(ShowsRestart) && m.mayBeCommitted(s, n) == Fails
 }
 
 // keepsApplied checks that lastApplied does not fall to n. deed describes the step for the message.

@@ -26,6 +26,9 @@ func (m *Machine) claim(s *server, c *State) {
 	}
 	if c.Has&HasLastIndex != 0 {
 		m.claimLog(s, c)
+		if s.carried == Any { // a restart that no line shows came before this one, and committed entries stay in the log
+			s.carried = c.LastIndex
+		}
 	}
 	if c.Has&HasCommit != 0 {
 		if s.commit.is(c.CommitIndex) {

@@ -57,16 +57,19 @@ func (m *Machine) latest(s *server) (configEntry, Truth) {
 }
 
 // firstWithVoters returns the entry that brought the voters of e into the log of s. The entries since have only changed
-// learners.
+// learners. It returns nil if that entry may be older than the trace.
 func (m *Machine) firstWithVoters(s *server, e configEntry) *configEntry {
 	for _, older := range m.changes {
 		if older.tip.Index >= e.tip.Index || m.mayHold(s, older.tip) == Fails {
 			continue
 		}
 		if !m.sameVoters(older.config, e.config) {
-			break
+			return &e
 		}
 		e = older
+	}
+	if m.trail(e.config).index == 0 {
+		return nil
 	}
 	return &e
 }

@@ -1,5 +1,7 @@
 package spec
 
+import "slices"
+
 // Roles and elections: raft.tla Timeout and BecomeLeader, Raft §5.2.
 
 // claimRole checks the claim that s has a role.
@@ -86,7 +88,7 @@ func (m *Machine) timeout(s *server, after *State) {
 	}
 	// It may not have voted yet if it is no voter, or if it asks first and a later line shows the write of its own vote.
 	config := m.Group.ConfigOf(s.configs[1])
-	noVoter := config != nil && !config.IsVoter(s.id)
+	noVoter := config != nil && !config.IsVoter(s.id) || config == nil && m.mayBeOutsider(s)
 	votesLater := m.Group.Profile.AsksBeforeVoting && m.Group.Shows&ShowsPersist != 0
 	if noVoter || votesLater {
 		s.vote.Of.Add(Nil)
@@ -268,4 +270,15 @@ func (m *Machine) inForce(s *server, is func(*Config) bool) Truth {
 		}
 	}
 	return Fails
+}
+
+// mayBeOutsider reports whether s may have campaigned without being a voter, judging by all configurations seen. A server
+// does so while its own removal is in its log, but not committed (thesis §4.2.2).
+func (m *Machine) mayBeOutsider(s *server) bool {
+	mayRemove := func(e configEntry) bool {
+		c := m.Group.ConfigOf(e.config)
+		return c == nil || !c.IsVoter(s.id)
+	}
+	removalSeen := m.hiddenChange || slices.ContainsFunc(m.changes, mayRemove) || m.mayBeRemoved(s, 0)
+	return removalSeen && !m.Group.Profile.ConfigOnApply
 }

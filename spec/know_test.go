@@ -61,11 +61,11 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 func (m *Machine) knowLeader(s *server, v *Exact, by Mark) {
 	for i, match := range v.Match {
 		*s.matchOf(ID(i + 1)) = exactly(match, by)
-		if ID(i+1) != v.ID && match < v.CommitIndex && m.Group.Profile.CommitMayFall {
-			s.fall.lateAnswer = v.CurrentTerm
-		}
 	}
 	s.matchOf(v.ID).upTo(Any, by) // a leader holds its own log
+	if m.Group.Profile.CommitMayFall && 2*s.holders(v.CommitIndex).Len() <= len(v.Match) {
+		s.fall.lateAnswer = v.CurrentTerm // a majority had acknowledged its commit index
+	}
 	s.mayAppend(v.CurrentTerm)
 	unwritten := m.Lineage.Find(v.CurrentTerm) == 0 // its own entries will follow the log as it is
 	m.Lineage.Lead(v.CurrentTerm, v.ID, s.logs.of[0].Base, unwritten, by.Ref)

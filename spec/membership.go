@@ -28,11 +28,13 @@ func (m *Machine) claimConfig(s *server, c *State) (changed bool) {
 // implementation waits until it is applied.
 func (m *Machine) configWritten(s *server, e *Entry) {
 	k := m.trail(e.Config)
-	k.shown = m.ref
 	if !k.known && e.Index != 0 {
 		k.known = true
-		k.index = e.Index
+		if inForceBefore := k.shown != 0 && !m.Group.Profile.ConfigOnApply; !inForceBefore {
+			k.index = e.Index
+		}
 	}
+	k.shown = m.ref
 	if m.Group.Profile.ConfigOnApply || e.Config == 0 {
 		return
 	}
@@ -131,12 +133,17 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 			}
 		}
 	}
+	if next == 0 && a.After.Has&HasConfig != 0 && !m.Group.Profile.ConfigOnApply {
+		next = a.After.Config
+	}
 	// Learners are in no majority, so only changes of the voters have to wait, and only for each other.
 	e, has := m.latest(s)
-	keepsVoters := m.sameVoters(s.configs[1], next) || has == Holds && m.sameVoters(e.config, next)
-	if !m.Group.Profile.ConfigOnApply && one && !keepsVoters {
+	mayKeepVoters := next == 0 || m.sameVoters(s.configs[1], next) || has == Holds && m.sameVoters(e.config, next)
+	if !m.Group.Profile.ConfigOnApply && one && !mayKeepVoters {
 		if has == Holds && !m.simple(e.config) {
-			m.oneAtATime(s, m.firstWithVoters(s, e))
+			if first := m.firstWithVoters(s, e); first != nil {
+				m.oneAtATime(s, first)
+			}
 		} else if m.mayHold(s, s.change.tip) == Holds {
 			m.oneAtATime(s, &s.change)
 		}

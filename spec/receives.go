@@ -104,18 +104,27 @@ func (m *Machine) acknowledged(s *server, msg *Message) {
 		k.upTo(s.commit.Hi.N, m.by)
 		return
 	}
+	if letter {
+		m.mayLowerMatch(k, msg)
+	}
 	if !shown {
 		k.upTo(Any, m.by)
 		return
-	}
-	if letter {
-		*k = Range{} // to the letter of raft.tla an older answer may lower it
 	}
 	k.upTo(msg.Match, m.by)
 	// A message that was only sent may never arrive, so only a receipt raises the lower bound.
 	if m.by.kind() == Receive {
 		k.Lo.raise(msg.Match, m.by)
 		m.withinLeaderLog(s, msg)
+	}
+}
+
+// mayLowerMatch lets an answer replace the matchIndex k, even by a lower one; see [Profile.MatchAsLastSaid]. The old
+// value stays possible if the answer may be a refusal, or if it is not certain which answer arrived last.
+func (m *Machine) mayLowerMatch(k *Range, msg *Message) {
+	k.Lo = Bound{}
+	if msg.Has&MsgSuccess != 0 && m.by.kind() == Receive && !m.early() {
+		k.Hi = Bound{}
 	}
 }
 

@@ -96,6 +96,8 @@ func (m *Machine) mayHaveVoted(s *server, candidate ID) bool {
 		return false
 	case candidate == s.id && s.roles.has(Candidate):
 		return true // its request to itself need not have a line
+	case candidate == s.id && s.stood == s.term.Lo.N && !m.believes(ShowsSends):
+		return true // it may have done so before it stepped down
 	}
 	r := s.asked.last(RequestVoteRequest, candidate, s.term.Lo.N)
 	return s.askedUnseen(s.term.Lo.N) || r != nil && m.mayGrant(s, r)

@@ -13,7 +13,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-var behaviours = flag.Int("behaviours", 20, "how many behaviours of Raft.tla are tried, unless the run is short")
+var (
+	behaviours     = flag.Uint64("behaviours", 20, "how many behaviours of Raft.tla are tried, unless the run is short")
+	firstBehaviour = flag.Uint64("behaviours.from", 0, "the seed of the first of them")
+)
 
 // TestBehavioursOfModule: a long behaviour of Raft.tla raises no alarm, whatever is left out of its trace. The module
 // does much that the simulator never does, such as answering one request in several steps.
@@ -22,7 +25,8 @@ func TestBehavioursOfModule(t *testing.T) {
 	if testing.Short() {
 		count, length = 3, 400
 	}
-	for seed := range uint64(count) {
+	for i := range count {
+		seed := *firstBehaviour + i
 		variant := rafttest.Variants[seed%uint64(len(rafttest.Variants))]
 		t.Run(fmt.Sprint(variant.Name, " ", seed), func(t *testing.T) {
 			m := variant.Load(t)
@@ -36,7 +40,7 @@ func TestBehavioursOfModule(t *testing.T) {
 			r, seen := rand.New(rand.NewPCG(seed, 9)), survey(&whole)
 			strikes := append(lessShown(&whole), lostLines(&whole, 1)...)
 			if testing.Short() {
-				strikes = append(strikes[:1], searched(strikes[1+seed:])...)
+				strikes = append(strikes[:1], searched(strikes[1+i:])...)
 			}
 			for range 5 * *draws {
 				strikes = append(strikes, atRandom(r, &seen, bytes.Count(text, []byte("\n")), numbered))

@@ -77,7 +77,7 @@ func TestBehaviours(t *testing.T) {
 			loadOther(t, "KRaftLenient", "Lenient", "five", changes...), loadOther(t, "KRaftFaults", "Fault", "five", changes...),
 		}
 		for seed := range seeds {
-			b := &behaviour{cluster: c, t: t, dice: rand.New(rand.NewPCG(uint64(seed), uint64(i))), reader: newReader(t)}
+			b := &behaviour{cluster: c, t: t, dice: rand.New(rand.NewPCG(*firstSeed+uint64(seed), uint64(i))), reader: newReader(t)}
 			b.draw()
 			b.checkWhole(n)
 			b.checkParts(n)

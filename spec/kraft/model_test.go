@@ -20,7 +20,10 @@ import (
 
 // The tests of model_*_test.go hold the machine to spec/formal/kraft/KRaft.tla. docs/model-kraft.md explains them.
 
-var large = flag.Bool("large", false, "also search the largest models of KRaft.tla, and draw many more behaviours")
+var (
+	large     = flag.Bool("large", false, "also search the largest models of KRaft.tla, and draw many more behaviours")
+	firstSeed = flag.Uint64("seed", 0, "the seed of the first random behaviour")
+)
 
 // size says which run of the tests searches a model.
 type size uint8

@@ -37,6 +37,7 @@ var misleading = []struct {
 	{"padded rows look like broken lines", faults + "etcd-one-way", 0, 0, "table with the host last", "files"},
 	{"the line of a restore is cut", faults + "etcd-snapshot", 1, 20592 * time.Second, "pager", "pipe"},
 	{"a document without a line end seems to grow", mistakes + "nats-blocks-deleted", 0, 0, "Grafana JSON", "followed"},
+	{"broken lines begin in several ways", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "console", "files"},
 	{"one line holds many without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "two logs in each record", "files"},
 }
 

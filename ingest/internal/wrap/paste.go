@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/export"
@@ -32,9 +33,10 @@ func Unquote(line []byte) []byte {
 // Folding is how a console or a mail program has broken long lines.
 type Folding struct {
 	width  int
-	words  bool  // it breaks between words. Otherwise it fills each row
-	blanks bool  // between words: it keeps the blank at the end of a row
-	begins start // of the first row of a line
+	words  bool // it breaks between words. Otherwise it fills each row
+	blanks bool // between words: it keeps the blank at the end of a row
+
+	begins []start // how the first row of a line begins
 }
 
 // start is the shape of the first bytes of a row.
@@ -57,25 +59,19 @@ func startOf(row []byte) (s start) {
 func FoldingOf(head [][]byte) *Folding {
 	const narrowest, widest, fewest = 40, 512, 3
 	f := &Folding{}
-	counts := map[start]int{}
 	for _, row := range head {
 		if f.width = max(f.width, utf8.RuneCount(row)); f.width > widest {
 			return nil
 		}
-		if s := startOf(row); shape.LogLine(row) {
-			if counts[s]++; counts[s] > counts[f.begins] {
-				f.begins = s
-			}
-		}
 	}
-	if f.width < narrowest || len(counts) == 0 {
+	if f.begins = f.beginnings(head); f.width < narrowest || f.begins == nil {
 		return nil
 	}
 	var continued, full, crowded, blanks, short int
 	inLog := false // the rows of a banner continue nothing
 	for i, row := range head[1:] {
 		before := head[i]
-		inLog = startOf(before) == f.begins || inLog && len(before) > 0 && !shape.Like(before, "==>")
+		inLog = f.first(before) || inLog && len(before) > 0 && !shape.Like(before, "==>")
 		if !inLog || !f.continues(row) || shape.ClockFirst(row) { // lines may begin in several ways
 			continue
 		}
@@ -102,10 +98,38 @@ func FoldingOf(head [][]byte) *Folding {
 	return f
 }
 
+// beginnings returns the ways in which lines begin, or nil if there is no log line. The parts of a program may each
+// have their own: a row begins a line if many like it follow a row that had room for them.
+func (f *Folding) beginnings(head [][]byte) []start {
+	const oneIn = 10
+	var usual start
+	var others []start
+	ofLogLines, afterRoom := map[start]int{}, map[start]int{}
+	for i, row := range head {
+		s := startOf(row)
+		if shape.LogLine(row) {
+			if ofLogLines[s]++; ofLogLines[s] > ofLogLines[usual] {
+				usual = s
+			}
+		} else if i > 0 && len(row) > 0 && !f.crowded(head[i-1], row) {
+			if afterRoom[s]++; afterRoom[s] == Seen/oneIn {
+				others = append(others, s)
+			}
+		}
+	}
+	if len(ofLogLines) == 0 {
+		return nil
+	}
+	return append([]start{usual}, others...)
+}
+
+// first reports whether a row begins like a line.
+func (f *Folding) first(row []byte) bool { return slices.Contains(f.begins, startOf(row)) }
+
 // continues reports whether a row may be the rest of a line. A stack trace is indented with tabs, and the notices of
 // some programs have no time.
 func (f *Folding) continues(row []byte) bool {
-	if len(row) == 0 || row[0] == '\t' || startOf(row) == f.begins || shape.Like(row, "==> ") || shape.Like(row, "panic: ") {
+	if len(row) == 0 || row[0] == '\t' || f.first(row) || shape.Like(row, "==> ") || shape.Like(row, "panic: ") {
 		return false
 	}
 	return !shape.Object(row) || !json.Valid(row) // a line of JSON may begin with any key

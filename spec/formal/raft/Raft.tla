@@ -810,7 +810,7 @@ LowerCommit(i, m, n) ==
 CountAgain(i, n) ==
     /\ ~Monotonic /\ n < commitIndex[i]
     /\ state[i] = "Leader" /\ IsOwn(i, n)
-    /\ \E j \in Server \ {i} : matchIndex[i][j] < commitIndex[i]
+    /\ ~IsReplicated(i, commitIndex[i])
     /\ CommitTo(i, n)
 
 \* The commit index and the state machine may be on disk too, each as it was
