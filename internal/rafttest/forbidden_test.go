@@ -167,6 +167,7 @@ func (p *planter) plant(seed uint64, length int) {
 	for _, i := range r.Perm(len(steps)) {
 		left = slices.DeleteFunc(left, func(action string) bool {
 			wrong := p.forbidden.Steps(steps[i].To, action)
+			wrong = slices.DeleteFunc(wrong, func(s explore.Step) bool { return !p.canShow(lines[:ends[i]], s) })
 			if len(wrong) > 0 {
 				p.try(seed, lines[:ends[i]], wrong[r.IntN(len(wrong))])
 			}
@@ -174,6 +175,25 @@ func (p *planter) plant(seed uint64, length int) {
 		})
 	}
 	p.t.Logf("seed %d: %d lines, %d terms, %d elections, %d committed entries", seed, len(lines), whole.MaxTerm, whole.Elections, whole.MaxCommit)
+}
+
+// canShow reports whether the lines before a forbidden step can prove it wrong, where the state alone does not say.
+func (p *planter) canShow(before []spec.Action, wrong explore.Step) bool {
+	switch wrong.Action {
+	case "I05_Apply", "I09_Apply": // the other server may have come back from a restart with the entry applied
+		other, index := p.ID(wrong.Args[1]), p.Lines(wrong)[0].Index
+		return slices.ContainsFunc(before, func(a spec.Action) bool {
+			return a.Kind == spec.Apply && a.Server == other && a.Index == index
+		})
+	case "L01_StoreEntry": // an earlier request may have brought the entry before, and may be handled late
+		last := p.Lines(wrong)[0].Message
+		return !slices.ContainsFunc(before, func(a spec.Action) bool {
+			m := &a.Message
+			received := a.Kind == spec.Receive && m.Type == last.Type && m.To == last.To && m.Term == last.Term
+			return received && m.LogIndex < last.LogIndex && m.LogIndex+m.Entries >= last.LogIndex
+		})
+	}
+	return true
 }
 
 func (p *planter) try(seed uint64, before []spec.Action, wrong explore.Step) {

@@ -968,10 +968,10 @@ LogMatching ==
         log[i][n].term = log[j][n].term => Prefix(i, n) = Prefix(j, n)
 
 \* What a leader commits is really in the logs of a quorum, together with an
-\* entry of its own term.
+\* entry of its own term. A restart may read back a higher commit index too.
 CommitSafety ==
     [][\A i \in Leaders :
-          commitIndex'[i] > commitIndex[i] =>
+          state'[i] = "Leader" /\ commitIndex'[i] > commitIndex[i] =>
               \E n \in commitIndex'[i]..Len(log[i]) :
                   /\ log[i][n].term = currentTerm[i]
                   /\ IsQuorum(i, {j \in Server : Holds(j, Prefix(i, n))})
