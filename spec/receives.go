@@ -146,7 +146,9 @@ func (m *Machine) keepsMatch(s *server, peer ID, msg *Message) {
 	if !s.leadsTerm(msg.Term) || peer == s.id || s.answered != msg.Term {
 		return
 	}
-	if s.anyAnswer && m.reading != NothingMissing || s.answeredLate() && !m.Group.Profile.MatchAsLastSaid {
+	p := &m.Group.Profile
+	unseenMayLower := m.reading != NothingMissing || p.MatchAsLastSaid || p.CommitMayFall
+	if s.anyAnswer && unseenMayLower || s.answeredLate() && !p.MatchAsLastSaid {
 		return // an answer without a line may have lowered it, or a late one
 	}
 	k := s.matchOf(peer)

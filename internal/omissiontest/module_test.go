@@ -15,7 +15,7 @@ import (
 
 var (
 	behaviours     = flag.Uint64("behaviours", 20, "how many behaviours of Raft.tla are tried, unless the run is short")
-	firstBehaviour = flag.Uint64("behaviours.from", 0, "the seed of the first of them")
+	firstBehaviour = flag.Uint64("seed", 0, "the seed of the first of them")
 )
 
 // TestBehavioursOfModule: a long behaviour of Raft.tla raises no alarm, whatever is left out of its trace. The module
