@@ -64,7 +64,7 @@ func (gs *Groups) Follow(a *Action) {
 		return
 	}
 	a.Group = g.Index
-	if g.life.retired.Has(a.Server) && startsEmpty(a) {
+	if g.life.retired.Has(a.Server) && a.StartsEmpty() {
 		g.life.emptied.Add(a.Server)
 		a.After = State{} // it is still a start, but of one who owes the group nothing
 		return
@@ -99,8 +99,8 @@ func (g *Group) retire(a *Action) {
 	}
 }
 
-// startsEmpty reports whether a step is a start without a log.
-func startsEmpty(a *Action) bool {
+// StartsEmpty reports whether a step is a start without a log.
+func (a *Action) StartsEmpty() bool {
 	return a.Kind == Restart && a.After.Has&HasLastIndex != 0 && a.After.LastIndex == 0
 }
 

@@ -410,7 +410,8 @@ func (d *Driver) Finish() error {
 		if logs, ok := d.trace.Input.(interface{ Disordered() bool }); ok {
 			d.story.Disordered = logs.Disordered()
 		}
-		d.story.Gaps = l.Damaged > 0 && slices.ContainsFunc(r.Findings, func(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing })
+		recordsMissing := slices.ContainsFunc(r.Findings, func(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing })
+		d.story.Gaps = recordsMissing && l.Damaged > 0
 		d.story.Disordered = d.story.Disordered || d.trace.undivided() != ""
 		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed() || r.Summary.Mixed)
 		if d.live != nil {

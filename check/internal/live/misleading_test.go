@@ -1,8 +1,10 @@
 package live
 
 import (
+	"bytes"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/internal/inputtest"
+	"github.com/tracecheck/tracecheck/replay"
 )
 
 const faults, mistakes = "story/testdata/faults/", "story/testdata/mistakes/"
@@ -56,5 +59,27 @@ func TestMisleadingWays(t *testing.T) {
 			kind, right := got.against(asFiles(t, files))
 			require.True(t, right, fmt.Sprint(kind, "\n", got.details()))
 		})
+	}
+}
+
+// TestWipedVoterWithWrongClock: one election does not measure a clock. The start of the voter may then be replayed before
+// the leader has counted its vote, which must not make a pass.
+func TestWipedVoterWithWrongClock(t *testing.T) {
+	files, err := inputtest.Read(filepath.Join("../../..", mistakes, "etcd-removed-id-returns"))
+	require.NoError(t, err)
+	lines := bytes.SplitAfter(files[0].Text, []byte("\n"))
+	files[0].Text = bytes.Join(slices.Concat(lines[:130], lines[225:317]), nil) // its first run, and the one without data
+	removal := regexp.MustCompile(`(?m)^.*(removed member|permanently removed).*\n`)
+	for i := range files {
+		files[i].Text = removal.ReplaceAll(files[i].Text, nil)
+	}
+	plain := asFiles(t, files)
+	require.Equal(t, replay.Violation, plain.reports[0].Summary.Verdict)
+	for _, off := range []time.Duration{-12 * time.Second, -40 * time.Second, 12 * time.Second} {
+		for _, way := range arrivals {
+			got := way.bring(t, inputtest.ClockOff(0, off).Write(slices.Clone(files)))
+			kind, right := got.against(plain)
+			require.True(t, right, "%v, %s: %s\n%s", off, way.name, kind, got.details())
+		}
 	}
 }

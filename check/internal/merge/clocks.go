@@ -77,8 +77,10 @@ func (c Live) Update(server int, now *roster.Server) {
 }
 
 // clockFlaws reports the clocks that were corrected, and those that could not be. Where only their times put the lines in
-// order, the latter may hide a fault.
+// order, the latter may hide a fault. That is so in all logs of some systems, and in any log around a start without data: no
+// message says whether the others had counted on that data by then.
 func (c *Merge) clockFlaws() (flaws []spec.Breach) {
+	anyWiped := slices.ContainsFunc(c.members, func(m *member) bool { return m.ordinary && m.wiped })
 	right := c.members[0]
 	if i := slices.IndexFunc(c.members, func(m *member) bool { return m.clock.Ahead == 0 && !m.clock.Disputed }); i >= 0 {
 		right = c.members[i]
@@ -101,7 +103,7 @@ func (c *Merge) clockFlaws() (flaws []spec.Breach) {
 		default:
 			continue
 		}
-		if m.uncorrected() && decode.TraitsOf(m.server.Adapter()).MergedByTime {
+		if m.uncorrected() && (anyWiped || decode.TraitsOf(m.server.Adapter()).MergedByTime) {
 			flaw.Rule = adapters.LogsCompared
 		}
 		flaws = append(flaws, flaw)

@@ -83,7 +83,7 @@ func (e *events) add(what eventKey, at ingest.Stamp, r role, mayBeLate bool) {
 // see takes a line. g is nil if the trace has no group yet.
 func (e *events) see(line []byte, a *spec.Action, g *spec.Group, isStep bool, at ingest.Stamp) {
 	e.afresh = e.afresh || len(e.first) == 0 && a.StartsAfresh()
-	if a.Lifetime == spec.Empties || a.Note.Kind == spec.FindsNoData {
+	if a.Lifetime == spec.Empties || a.Note.Kind == spec.FindsNoData || isStep && a.StartsEmpty() {
 		again := e.emptied != 0 && at.Time != 0 && abs(at.Time-e.emptied) > longestElection // one start may have several lines
 		e.wiped, e.emptied = e.wiped || len(e.first) > 0 || again, at.Time
 	}

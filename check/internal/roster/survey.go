@@ -194,8 +194,8 @@ func (s *survey) Mixed() bool { return len(s.writers) > 1 }
 
 // mayBeSeveral reports whether one server follows another in the lines, and nothing shows that it has replaced that one.
 func (s *survey) mayBeSeveral() bool {
-	own := s.self()
-	return (len(s.successors) > 0 || len(own.addresses) > 1) && len(own.names) != 1
+	idChanges := len(s.successors) > 0 && len(s.self().names) != 1
+	return idChanges || MayHaveTwoWriters(s.ties)
 }
 
 // namesItself reports whether the lines say which server wrote them.
