@@ -14,7 +14,7 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 		w.note(l, &a.Note)
 	}
 	if a.Kind == spec.Restart {
-		noData = noData || a.After.Has&spec.HasLastIndex != 0 && a.After.LastIndex == 0
+		noData = noData || a.StartsEmpty()
 		w.recordStart(l, noData)
 	}
 	if a.After.Has&spec.HasTerm != 0 {

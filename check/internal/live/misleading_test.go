@@ -41,6 +41,8 @@ var misleading = []struct {
 	{"the line of a restore is cut", faults + "etcd-snapshot", 1, 20592 * time.Second, "pager", "pipe"},
 	{"a document without a line end seems to grow", mistakes + "nats-blocks-deleted", 0, 0, "Grafana JSON", "followed"},
 	{"broken lines begin in several ways", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "console", "files"},
+	{"a record has two short logs", "samples/nuraft/double-vote/trace", 0, 0, "two logs in each record", "files"},
+	{"the first line has no end in sight", "samples/mongodb/8.3-members/trace", 0, 0, "two logs in each record", "followed"},
 	{"one line holds many without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "two logs in each record", "files"},
 }
 

@@ -35,6 +35,9 @@ func shapeOf(head []byte, judge decode.Judge) shape {
 	if err == nil && bytes.IndexByte(head, '\n') < 0 && json.Valid(head) && src.Document() { // it needs no end of its line
 		return wholeFile
 	}
+	if err == nil && !src.Packed() && len(head) == HeadSize && !bytes.ContainsAny(head, "\r\n") { // no log has such lines
+		return wholeFile
+	}
 	if err == nil && !src.Packed() && len(head) < HeadSize {
 		src, err = ingest.NewReader(bytes.NewReader(wholeLines(head)), "", 0)
 	}

@@ -152,7 +152,7 @@ func (p *Parser) meaningNow(path string) meaning {
 
 func (p *Parser) scalar(m meaning, value []byte, depth int) {
 	text := inside(value)
-	if isWholeLog(value) {
+	if isWholeLog(value) || m.role == nothing && isShortLog(text) {
 		p.logs = append(p.logs, value)
 	}
 	switch {
@@ -188,6 +188,12 @@ func likeLine(text []byte) bool {
 func isWholeLog(value []byte) bool {
 	const shortest, many = 512, 8
 	return len(value) > shortest && value[0] == '"' && bytes.Count(value, []byte(`\n`)) >= many && likeLine(inside(value))
+}
+
+// isShortLog reports whether the inside of a JSON string has several lines that each begin with their time.
+func isShortLog(text []byte) bool {
+	_, later, several := bytes.Cut(text, []byte(`\n`))
+	return several && shape.BeginsLine(text) && slices.ContainsFunc(bytes.Split(later, []byte(`\n`)), shape.BeginsLine)
 }
 
 // longestBanner is how much a server may print before its first line with a time.
