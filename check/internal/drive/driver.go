@@ -189,7 +189,7 @@ func (d *Driver) end() error {
 	if err := d.raiseTruncations(); err != nil {
 		return err
 	}
-	for _, flaw := range d.trace.Flaws() {
+	for _, flaw := range append(d.trace.Flaws(), d.unorderedLoss()...) {
 		if err := d.quality(&ingest.Record{Ref: flaw.Ref}, flaw.Rule, flaw.Message); err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
@@ -42,6 +43,26 @@ func (t *Trace) undivided() string {
 		return ""
 	}
 	return fmt.Sprintf("this log has lines of several servers, such as %s and %s, and they were not compared; check one file for each server", first, second)
+}
+
+// unorderedLoss reports a server that has lost data, in one file that has the logs of several as if they were one after the
+// other. Their clocks cannot be measured there, so the order does not show whether the others had counted on that data.
+func (d *Driver) unorderedLoss() []spec.Breach {
+	log, ok := d.trace.Input.(*decode.Stream)
+	if !ok || d.story == nil {
+		return nil
+	}
+	if _, inBlocks, _ := log.Concatenated(); !inBlocks {
+		return nil
+	}
+	d.noteJoined()
+	for _, i := range d.story.Story(false, false).Incidents {
+		if i.Kind == story.Wiped || i.Kind == story.OldCopy {
+			message := "a server has lost data here, and the lines of the others may not be in their true order around it; check one file for each server"
+			return []spec.Breach{{Rule: adapters.LogsCompared, Ref: i.From.Ref, Message: message}}
+		}
+	}
+	return nil
 }
 
 // noteJoined tells the story whether the only log seems to be several.

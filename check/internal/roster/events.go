@@ -58,7 +58,7 @@ type events struct {
 	afresh   bool            // before any term, the server starts without data
 	restarts bool            // its first step is a start
 	repeats  bool            // its terms go back
-	wiped    bool            // it starts without data after it has shown a term, or does so twice
+	wiped    bool            // it starts without data, or with restored data, after it has shown a term, or does so twice
 	emptied  int64           // when it last started without data; 0 if it has not
 }
 
@@ -83,7 +83,8 @@ func (e *events) add(what eventKey, at ingest.Stamp, r role, mayBeLate bool) {
 // see takes a line. g is nil if the trace has no group yet.
 func (e *events) see(line []byte, a *spec.Action, g *spec.Group, isStep bool, at ingest.Stamp) {
 	e.afresh = e.afresh || len(e.first) == 0 && a.StartsAfresh()
-	if a.Lifetime == spec.Empties || a.Note.Kind == spec.FindsNoData || isStep && a.StartsEmpty() {
+	startsEmpty := a.Lifetime == spec.Empties || a.Note.Kind == spec.FindsNoData || isStep && a.StartsEmpty()
+	if startsEmpty || a.Lifetime == spec.Renews {
 		again := e.emptied != 0 && at.Time != 0 && abs(at.Time-e.emptied) > longestElection // one start may have several lines
 		e.wiped, e.emptied = e.wiped || len(e.first) > 0 || again, at.Time
 	}
@@ -227,7 +228,8 @@ func (e *events) absorb(later *events) {
 	}
 }
 
-// LosesData reports whether the lines that were surveyed show the server start without data after it had taken part.
+// LosesData reports whether the lines that were surveyed show the server start without its data after it had taken part.
+// It may have none, or that of a snapshot.
 func (s *Server) LosesData() bool { return s.sum.events.wiped }
 
 // beginAnew reports whether a log may be the beginning of a new cluster, and no continuation of an earlier log: its server

@@ -116,8 +116,10 @@ func (s *survey) date(rec *ingest.Record, stamp ingest.Stamp, isStep bool) {
 	if s.previous = stamp; stamp.Time == 0 {
 		return
 	}
+	_, line := ingest.SplitRef(rec.Ref)
+	belowHeading := s.steps == 0 && s.lines <= longestHeading && line > s.dated // an export may be read from its end
 	switch {
-	case s.steps == 0 && s.lines <= longestHeading && stamp.Time < s.last-decode.SetBack:
+	case belowHeading && stamp.Time < s.last-decode.SetBack:
 		s.first, s.last, s.heading, s.sure, s.probes = stamp, 0, s.dated, false, nil
 	case s.first.Time == 0:
 		s.first = stamp
@@ -126,7 +128,7 @@ func (s *survey) date(rec *ingest.Record, stamp ingest.Stamp, isStep bool) {
 	}
 	s.sure = s.sure || isStep
 	s.last = max(s.last, stamp.Time)
-	_, s.dated = ingest.SplitRef(rec.Ref)
+	s.dated = line
 }
 
 // end frees the decoder, because a folder may have thousands of logs. The survey takes no more lines.

@@ -197,8 +197,10 @@ func BeginsLine(text []byte) bool {
 	return Digits(text) >= 4 && clockWithin(text, len("2026-03-01T10:"))
 }
 
-// beginsWithNanos reports whether a text is a line of the C library raft, whose time is the nanoseconds since 1970.
-func beginsWithNanos(text []byte) bool { return Like(text, "LIBRAFT   0000000000000000000 ") }
+// beginsWithNanos reports whether a text is a line of dqlite or its library raft, whose time is the nanoseconds since 1970.
+func beginsWithNanos(text []byte) bool {
+	return Like(text, "LIBRAFT   0000000000000000000 ") || Like(text, "LIBDQLITE 0000000000000000000 ")
+}
 
 // Uncoloured returns a line without the escape sequences of a terminal. It never changes the bytes of line.
 func Uncoloured(line []byte) []byte {

@@ -3,6 +3,7 @@ package wrap
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/ingest/internal/export"
 	"github.com/tracecheck/tracecheck/ingest/internal/shape"
@@ -289,36 +290,62 @@ func cutLastCell(l *Line) bool {
 //
 //	2026-03-01 10:00:00.9 [info] started host=db-1
 var suffixed = kind{"lines with a label behind", true, func(head [][]byte, _ export.Fields) func(*Stack) layer {
-	var frame string // what stands around the name
-	names := map[string]int{}
-	sameFrame := func(l *Line) bool {
-		around, ok := cutLastWord(l)
-		if ok && frame == "" {
-			frame = around
-		}
-		return ok && around == frame
-	}
-	counted := func(l *Line) bool {
-		ok := sameFrame(l)
-		if ok {
-			names[string(l.from.host)]++
-		}
-		return ok
-	}
-	if !mostHave(head, 2*fewServers, counted) || len(names) < 2 || len(names) > fewServers {
+	frame, names := labelsBehind(head)
+	if len(names) < 2 || len(names) > fewServers {
 		return nil
 	}
 	return func(*Stack) layer {
 		return func(l *Line) bool {
 			was := *l
-			ok := sameFrame(l)
-			if !ok {
+			around, ok := cutLastWord(l)
+			if !ok || around != frame {
 				*l = was
 			}
-			return ok
+			return ok && around == frame
 		}
 	}
 }}
+
+// whyOtherHost is why a line is not read whose label the first lines did not announce.
+const whyOtherHost = "the line ends with another host than the first lines do; check one file for each host"
+
+// oneHostBehind is a log whose first lines all end with the same host. That may be a field of the program's own, so it stays.
+// But the lines of another host must not be taken for those of this one.
+var oneHostBehind = kind{"lines with a host behind", false, func(head [][]byte, _ export.Fields) func(*Stack) layer {
+	frame, names := labelsBehind(head)
+	if len(names) != 1 || !export.NamesHost(strings.Trim(frame, " \t,;|=\"")) {
+		return nil
+	}
+	return func(*Stack) layer {
+		return func(l *Line) bool {
+			cut := Line{Text: l.Text}
+			if around, ok := cutLastWord(&cut); ok && around == frame && !names[string(cut.from.host)] {
+				l.Text, l.Aside, l.Broken = nil, whyOtherHost, true
+			}
+			return l.Broken
+		}
+	}
+}}
+
+// labelsBehind returns the names with which nearly all lines end, and what stands around each. It returns no names if the lines
+// end in different ways.
+func labelsBehind(head [][]byte) (frame string, names map[string]bool) {
+	names = map[string]bool{}
+	counted := func(l *Line) bool {
+		around, ok := cutLastWord(l)
+		if ok && frame == "" {
+			frame = around
+		}
+		if ok && around == frame {
+			names[string(l.from.host)] = true
+		}
+		return ok && around == frame
+	}
+	if !mostHave(head, 2*fewServers, counted) {
+		return "", nil
+	}
+	return frame, names
+}
 
 // cutLastWord takes a name off the end of a line. It returns the key and the punctuation around the name.
 func cutLastWord(l *Line) (around string, ok bool) {

@@ -111,7 +111,8 @@ func (f *Folding) beginnings(head [][]byte) []start {
 			if ofLogLines[s]++; ofLogLines[s] > ofLogLines[usual] {
 				usual = s
 			}
-		} else if i > 0 && len(row) > 0 && !f.crowded(head[i-1], row) {
+		}
+		if i > 0 && len(row) > 0 && !f.crowded(head[i-1], row) {
 			if afterRoom[s]++; afterRoom[s] == Seen/oneIn {
 				others = append(others, s)
 			}

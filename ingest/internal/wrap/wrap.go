@@ -52,6 +52,7 @@ type kind struct {
 var kinds = []*kind{
 	&goTest, &paged, &cri, &records, &stringList, &bulleted, &tai64n, &numbered, &headings,
 	&compose, &kubectl, &grepNumbered, &grep, &stern, &syslog, &syslog5424, &logcli, &stamped, &tagged, &labelledBehind, &labelled, &suffixed,
+	&oneHostBehind,
 }
 
 // Fields names the fields of an export.
