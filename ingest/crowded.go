@@ -63,9 +63,13 @@ func countClocks(text []byte) (n int) {
 	return n
 }
 
-// countEscapedLines counts the escaped line ends that the beginning of a line follows.
-func countEscapedLines(text []byte) (n int) {
-	for piece := range bytes.SplitSeq(text, []byte(`\n`)) {
+// countEscapedLines counts the lines that begin after an escaped line end, or as the next string of a list.
+func countEscapedLines(text []byte) int {
+	return max(countLinesAfter(text, `\n`), countLinesAfter(text, `","`))
+}
+
+func countLinesAfter(text []byte, separator string) (n int) {
+	for piece := range bytes.SplitSeq(text, []byte(separator)) {
 		if shape.BeginsLine(piece) {
 			n++
 		}

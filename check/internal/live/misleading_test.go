@@ -47,7 +47,8 @@ var misleading = []struct {
 	{"the last page looks like a heading", "samples/nats-jetstream/2.15-members/trace", 2, 3 * time.Minute, "joined pages", "pipe"},
 	{"the first host has no address", "samples/rabbitmq-ra/4.2-old-copies/trace", 1, -67023 * time.Second, "host behind", "pipe"},
 	{"the old cluster seems to outlast a restore", mistakes + "etcd-different-snapshots", 2, 36909 * time.Second, "plain", "files"},
-	{"the first line is not of the library raft", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "a list of lines for each host", "files"},
+	{"a long list holds lines without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "a list of lines for each host", "files"},
+	{"the second line has no end in sight", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "a key for each host", "followed"},
 	{"one line holds many without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "two logs in each record", "files"},
 }
 

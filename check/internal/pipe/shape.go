@@ -35,7 +35,8 @@ func shapeOf(head []byte, judge decode.Judge) shape {
 	if err == nil && bytes.IndexByte(head, '\n') < 0 && json.Valid(head) && src.Document() { // it needs no end of its line
 		return wholeFile
 	}
-	if err == nil && !src.Packed() && len(head) == HeadSize && !bytes.ContainsAny(head, "\r\n") { // no log has such lines
+	endless := len(head) == HeadSize && bytes.LastIndexAny(head, "\r\n") < HeadSize/2 // a line as no log has, but a document may
+	if err == nil && !src.Packed() && endless {
 		return wholeFile
 	}
 	if err == nil && !src.Packed() && len(head) < HeadSize {
