@@ -49,6 +49,7 @@ var misleading = []struct {
 	{"the old cluster seems to outlast a restore", mistakes + "etcd-different-snapshots", 2, 36909 * time.Second, "plain", "files"},
 	{"a long list holds lines without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "a list of lines for each host", "files"},
 	{"the second line has no end in sight", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "a key for each host", "followed"},
+	{"a restore is cut, and the terms fall one after another", faults + "etcd-snapshot", 0, 0, "pager", "followed"},
 	{"one line holds many without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "two logs in each record", "files"},
 }
 
