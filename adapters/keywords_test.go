@@ -21,6 +21,14 @@ func TestKeywords(t *testing.T) {
 				line := whole[from:to]
 				want := slices.IndexFunc(append(texts, ""), func(text string) bool { return strings.Contains(line, text) })
 				require.Equal(t, want, k.First([]byte(line)), line)
+				end := want
+				for i, text := range texts {
+					if strings.Contains(line, text) {
+						end = i + 1
+					}
+				}
+				lowest, past := k.Range([]byte(line))
+				require.Equal(t, [2]int{want, end}, [2]int{lowest, past}, line)
 			}
 		}
 	})

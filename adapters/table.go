@@ -79,13 +79,13 @@ func (t *table) texts() (texts []string) {
 
 // find returns the first message that fits a line. worded reports whether the line has the text of any message.
 func (t *table) find(line []byte) (m match, worded bool) {
-	first := t.keys().First(line)
-	for i := first; i < len(t.rows); i++ {
+	from, to := t.keys().Range(line)
+	for i := from; i < to; i++ {
 		if at := t.rows[i].locate(line); at != nil {
 			return match{&t.rows[i], line, at}, true
 		}
 	}
-	return m, first < len(t.rows)
+	return m, from < to
 }
 
 // locate returns where the message and the groups of its pattern are in a line, or nil.

@@ -37,13 +37,16 @@ func MarksGap(line []byte) bool {
 		dots := bytes.Count(inner, []byte("."))
 		return dots >= 3 && dots <= 6 || bytes.ContainsAny(inner, "…⋮") // more are a progress bar
 	}
+	setOff := len(inner) < len(bytes.TrimSpace(line)) && line[0] != inner[0] || bytes.Contains(inner, []byte("..")) || bytes.Contains(inner, []byte("…"))
+	if !setOff || bytes.ContainsAny(inner, `={}"`) {
+		return false
+	}
 	words := strings.FieldsFunc(strings.ToLower(string(inner)), func(c rune) bool { return c < 'a' || c > 'z' })
 	has := func(list []string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(list, word) })
 	}
-	setOff := len(inner) < len(bytes.TrimSpace(line)) && line[0] != inner[0] || bytes.Contains(inner, []byte("..")) || bytes.ContainsRune(inner, '…')
 	switch {
-	case !setOff || bytes.ContainsAny(inner, `={}"`) || has(levels): // a message of a log without times
+	case has(levels): // a message of a log without times
 		return false
 	case len(words) == 1:
 		return has(omissions)

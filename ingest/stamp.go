@@ -104,6 +104,9 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 			return stamp, true
 		}
 	}
+	if bytes.IndexByte(line, ':') < 0 { // the other forms have a time of day
+		return Stamp{}, false
+	}
 	head := line[:min(len(line), searched)]
 	// Look for a date anywhere near the start: four digits and a separator, as in "2026-".
 	for at := 4; at < len(head); at++ {

@@ -53,6 +53,10 @@ func (s *Set) AddNew(id ID) bool {
 
 // Remove takes id out of s.
 func (s *Set) Remove(id ID) {
+	if id < 64 {
+		s.low &^= 1 << id
+		return
+	}
 	*s = SetOf(slices.DeleteFunc(s.Members(), func(other ID) bool { return other == id })...)
 }
 

@@ -20,6 +20,8 @@ type journal struct {
 	runs    map[run]*observation // the observations that a repeated line extends
 	trouble int64                // when a peer was last lost or a leader elected
 	changes uint64               // counts the lines that added something
+
+	spare *observation `state:"-"` // one that only extended a run, as most do; it saves an allocation
 }
 
 // process is one log, which the processes of one server write one after the other.
@@ -195,7 +197,12 @@ func (j *journal) keep(gap silence) {
 }
 
 // add records an observation of the current log.
-func (j *journal) add(s *observation) {
+func (j *journal) add(seen *observation) {
+	s := j.spare
+	if j.spare = nil; s == nil {
+		s = new(observation)
+	}
+	*s = *seen
 	p := j.current
 	s.log = p
 	if s.kind == started {
@@ -237,6 +244,7 @@ func (j *journal) add(s *observation) {
 		clear(j.runs)
 	}
 	if j.extends(s) {
+		j.spare = s
 		return
 	}
 	p.latest = s

@@ -44,7 +44,7 @@ func (w *Watch) record(l *Lane, s observation) {
 	if s.kind != started {
 		w.journal.wrote(s.Place)
 	}
-	w.journal.add(new(s))
+	w.journal.add(&s)
 }
 
 // observationKinds are the notes that the journal keeps as they are.

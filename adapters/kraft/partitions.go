@@ -3,7 +3,9 @@ package kraft
 import (
 	"bytes"
 	"strconv"
+	"sync"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/partitions"
 )
@@ -18,8 +20,16 @@ const (
 	uncleanSetting = "unclean.leader.election.enable"
 )
 
+// partitionTags finds the lines that may be about a partition.
+var partitionTags = sync.OnceValue(func() *adapters.Keywords {
+	return adapters.NewKeywords([]string{brokerTag, fetcherTag, uncleanTag, uncleanSetting})
+})
+
 // partition reads a line about a partition, or about a setting that matters to it. It returns false if the line is neither.
 func (d *decoder) partition(line []byte, a *spec.Action) bool {
+	if !partitionTags().In(line) {
+		return false
+	}
 	e := &d.event
 	*e = partitions.Event{Leader: -1, Before: -1}
 	ok := false

@@ -61,6 +61,7 @@ func (in *recording) yardstick(start func()) (lines int) {
 // check checks the first lines as the command does.
 func (in *recording) check(start func()) (lines int) {
 	o := check.Options{Adapter: &check.Choice{Adapter: check.Named(in.adapter)}}
+	o.OwnSituations = true // as for the output of text
 	batch := must(check.Gather(context.Background(), check.Paths([]string{in.file}), o))
 	defer batch.Close()
 	passes := 0

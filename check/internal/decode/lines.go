@@ -36,6 +36,7 @@ type Decoder struct {
 	Joined     bool        // logs may have been concatenated, so the order across servers is unknown
 	steps      bool        // each line is a step, see [adapters.Adapter.Against]
 
+	skimmed  adapters.Skimmed   `state:"-"` // Inner, if it has words; otherwise nil
 	order    textOrder          `state:"-"`
 	warnings *unexplained.Tally `state:"-"` // nil for a trace
 	listener adapters.Listener  `state:"-"`
@@ -69,6 +70,7 @@ func (l *Decoder) Save() (inner adapters.Decoder, last []byte, times *Times) {
 // Resume returns the decoder that goes on from what [Decoder.Save] has returned.
 func Resume(c *Choice, inner adapters.Decoder, last []byte, times *Times) Decoder {
 	l := Decoder{Inner: inner, last: last, times: times, steps: c.Against != "", listener: adapters.Listener{Adapter: c.Name}}
+	l.skimmed, _ = inner.(adapters.Skimmed)
 	if TraitsOf(c).Ordinary {
 		l.duplicates = &duplicates{}
 		l.warnings = &unexplained.Tally{}
@@ -99,7 +101,9 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 		l.last = l.last[:0]
 		l.warnings.Skipped(rec.Skimmed)
 		l.warnings.See(rec.Data, rec.Ref)
-		return l.checkLine(rec, a, l.decodeQuiet(rec, a))
+		out = l.decodeQuiet(rec, a)
+		l.checkLine(rec, a, &out)
+		return out
 	}
 	same := !l.steps && l.same(rec.Data)
 	copied := same && unique(rec.Data)
@@ -125,7 +129,11 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	if same {
 		a.Flags |= spec.SameLine
 	}
-	out = l.listen(rec, a, out)
+	if out.Verdict == adapters.Checked {
+		l.listener.Step(rec.Data)
+	} else {
+		l.listen(rec, a, &out)
+	}
 	if kind := a.Note.Kind; l.duplicates != nil && (kind == spec.ProcessStarts || kind == spec.ShutsDown) {
 		l.duplicates.seeStartOrStop()
 	}
@@ -137,7 +145,8 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	} else {
 		l.warnings.See(rec.Data, rec.Ref)
 	}
-	return l.checkLine(rec, a, out)
+	l.checkLine(rec, a, &out)
+	return out
 }
 
 // Disordered reports whether the order of the lines says nothing about what happened first: pieces were joined in another order,
@@ -160,32 +169,27 @@ func (l *Decoder) Concatenated() (joined, inBlocks bool, repeatsUntil spec.Ref) 
 // Warnings returns the warnings and errors of the log that were no step, alarm or trouble.
 func (l *Decoder) Warnings() []unexplained.Log { return []unexplained.Log{{Tally: l.warnings}} }
 
-// listen looks for the messages of the known systems. A line without a step may still be an alarm, or matter to the story.
-func (l *Decoder) listen(rec *ingest.Record, a *spec.Action, out adapters.Outcome) adapters.Outcome {
-	if out.Verdict == adapters.Checked {
-		l.listener.Step(rec.Data)
-		return out
-	}
+// listen looks for the messages of the known systems in a line without a step. It may be an alarm, or matter to the story.
+func (l *Decoder) listen(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {
 	if rule := l.listener.Alarm(rec.Data); rule != nil {
 		a.Reset()
-		return adapters.Outcome{Verdict: adapters.Ignored, Why: adapters.WhyAlarm, Warn: rule}
+		*out = adapters.Outcome{Verdict: adapters.Ignored, Why: adapters.WhyAlarm, Warn: rule}
+		return
 	}
 	if a.Note.Kind == spec.NoNote {
 		a.Note = l.listener.Trouble(rec.Data)
 	}
 	if a.Note.Kind == spec.LinesDropped {
-		return statedGap
+		*out = statedGap
 	}
-	return out
 }
 
 // isQuiet reports whether a line has no word that matters. It is then no alarm or trouble, and it may repeat at will.
 func (l *Decoder) isQuiet(rec *ingest.Record) bool {
-	if rec.Searched {
-		return rec.Quiet
+	if rec.Searched || l.skimmed == nil {
+		return rec.Searched && rec.Quiet
 	}
-	d, skimmed := l.Inner.(adapters.Skimmed)
-	return skimmed && !d.Words().Matter(rec.Data)
+	return !l.skimmed.Words().Matter(rec.Data)
 }
 
 // decodeQuiet asks the decoder about one line of all that stand for skipped ones, since it gives the same for each.
@@ -200,7 +204,7 @@ func (l *Decoder) decodeQuiet(rec *ingest.Record, a *spec.Action) adapters.Outco
 }
 
 // checkLine adds to the decoder's outcome what the order and the bytes of the line show.
-func (l *Decoder) checkLine(rec *ingest.Record, a *spec.Action, out adapters.Outcome) adapters.Outcome {
+func (l *Decoder) checkLine(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {
 	if out.Verdict == adapters.Checked && l.times != nil && a.Server != spec.Nil {
 		l.times.see(rec, a)
 		if l.Joined && a.Kind == spec.Receive && a.Message.From != a.Server {
@@ -212,15 +216,13 @@ func (l *Decoder) checkLine(rec *ingest.Record, a *spec.Action, out adapters.Out
 		l.times.seeStart(rec)
 	}
 	if out.Verdict != adapters.Checked && rec.Flaws&(ingest.Binary|ingest.InvalidUTF8) != 0 && garbled(rec.Data) {
-		return adapters.Outcome{Verdict: adapters.Damaged, Why: whyGarbled}
-	}
-	if out.Verdict == adapters.Damaged && out.Warn == nil && len(out.Mistakes) == 0 {
+		*out = adapters.Outcome{Verdict: adapters.Damaged, Why: whyGarbled}
+	} else if out.Verdict == adapters.Damaged && out.Warn == nil && len(out.Mistakes) == 0 {
 		out.Warn = adapters.CutLine
 		if tooDeep(rec.Data) {
 			out.Why = whyDeep
 		}
 	}
-	return out
 }
 
 // garbled reports whether much of a line is not text, so that it may have said anything. The zeros that a crash or a

@@ -150,7 +150,7 @@ func (d *Driver) Run() error {
 		if mayBeCut := !d.drains || rec.Flaws&ingest.Unterminated != 0; mayBeCut && d.Stop() {
 			break
 		}
-		if err := d.take(&rec, &a, out); err != nil {
+		if err := d.take(&rec, &a, &out); err != nil {
 			return err
 		}
 	}
@@ -158,12 +158,12 @@ func (d *Driver) Run() error {
 }
 
 // take shows a line to the watchers and checks it.
-func (d *Driver) take(rec *ingest.Record, a *spec.Action, out adapters.Outcome) error {
+func (d *Driver) take(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) error {
 	if err := d.Seen(rec); err != nil {
 		return err
 	}
 	for _, decoded := range d.decoded {
-		if err := decoded(rec, a, out); err != nil {
+		if err := decoded(rec, a, *out); err != nil {
 			return err
 		}
 	}
@@ -201,13 +201,13 @@ func (d *Driver) end() error {
 }
 
 // line accounts for one line and replays it if it is an action.
-func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) error {
+func (d *Driver) line(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) error {
 	d.trace.Groups.Follow(a)
 	if d.groups != nil && out.Verdict == adapters.Checked && !d.selected(a.Group) {
-		out = adapters.Outcome{Verdict: adapters.Ignored, Why: "group not selected"}
+		*out = adapters.Outcome{Verdict: adapters.Ignored, Why: "group not selected"}
 	}
 	if out.Verdict == adapters.Checked && d.isPastLimit(a) {
-		out = adapters.Outcome{Verdict: adapters.Ignored, Why: "too many servers"}
+		*out = adapters.Outcome{Verdict: adapters.Ignored, Why: "too many servers"}
 	}
 	l := &d.Report.Lines
 	lines := 1 + rec.Skipped // those that were skipped are ignored or unrecognised, like this one
@@ -218,7 +218,7 @@ func (d *Driver) line(rec *ingest.Record, a *spec.Action, out adapters.Outcome) 
 			return err
 		}
 	}
-	if err := d.mistakes(rec, &out); err != nil {
+	if err := d.mistakes(rec, out); err != nil {
 		return err
 	}
 	switch out.Verdict {
@@ -450,7 +450,7 @@ func (d *Driver) sink() *kafka.Sink {
 		Found: func(f *replay.Finding) error { return d.list(&ingest.Record{}, f) },
 		Line: func(rec *ingest.Record, out adapters.Outcome) error {
 			if out.Verdict != adapters.Checked {
-				return d.line(rec, &none, out)
+				return d.line(rec, &none, &out)
 			}
 			d.Report.Lines.Read++
 			d.Report.Lines.Checked++

@@ -119,7 +119,7 @@ func (k *Keyed) TakeFrom(server string, rec *ingest.Record) error {
 		return err
 	}
 	k.live.seeNote(rec, &k.action)
-	if err := k.line(rec, &k.action, out); err != nil {
+	if err := k.line(rec, &k.action, &out); err != nil {
 		return err
 	}
 	k.live.reconsider()

@@ -146,7 +146,7 @@ func (m *Monitor) Take(rec *ingest.Record, a *spec.Action, out adapters.Outcome)
 			return err
 		}
 	}
-	return m.driver.take(rec, a, out)
+	return m.driver.take(rec, a, &out)
 }
 
 // Skip counts lines that the trace has not seen as ignored. first is the first of them.

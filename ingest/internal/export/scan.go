@@ -128,10 +128,12 @@ func appendUnescaped(to, text []byte) []byte {
 	for i := first; i < len(text); i++ {
 		c := text[i]
 		if c == '\\' && i+1 < len(text) {
-			if r, n := unicodeEscape(text[i:]); n > 0 {
-				at += utf8.EncodeRune(to[at:], r)
-				i += n - 1
-				continue
+			if text[i+1] == 'u' {
+				if r, n := unicodeEscape(text[i:]); n > 0 {
+					at += utf8.EncodeRune(to[at:], r)
+					i += n - 1
+					continue
+				}
 			}
 			i++
 			if c = text[i]; escapes[c] != 0 {
@@ -144,15 +146,11 @@ func appendUnescaped(to, text []byte) []byte {
 	return to[:at]
 }
 
-// unicodeEscape reads \u0041, or a surrogate pair. n is 0 if the text begins with neither.
+// unicodeEscape reads \u0041, or a surrogate pair, from a text that begins with \u. n is 0 if it is neither.
 func unicodeEscape(text []byte) (r rune, n int) {
-	if len(text) < 6 || text[1] != 'u' {
+	if len(text) < 6 {
 		return 0, 0
 	}
-	return codePoint(text)
-}
-
-func codePoint(text []byte) (r rune, n int) {
 	high, err := strconv.ParseUint(string(text[2:6]), 16, 16)
 	if err != nil {
 		return 0, 0

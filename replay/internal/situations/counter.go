@@ -1,7 +1,6 @@
 package situations
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -65,7 +64,7 @@ type reign struct {
 	uncertain int64    // the first index that was not known to be committed then
 	matches   []int64  // by follower
 	ends      []int64  // by follower: where the leader's log ended when its last acknowledgement arrived
-	seemsHeld bool     // by those ends, a majority has an entry that it lacks
+	answered  bool     // an acknowledgement has arrived since its log last grew
 	reordered spec.Set // the followers whose last acknowledgement was not their highest, until the next request
 	changes   changes
 	figure8   bool // it is decided whether that situation occurs in this term
@@ -104,10 +103,14 @@ func (c *Counter) Call(a *spec.Action, call *spec.Call) {
 
 // Line takes a line of a trace of steps.
 func (c *Counter) Line(a *spec.Action) {
+	c.configure(a)
+	c.step(a)
+	c.seesLeader(a)
+}
+
+func (c *Counter) step(a *spec.Action) {
 	m := &a.Message
 	receipts := c.group.Shows&spec.ShowsReceives != 0
-	c.configure(a)
-	defer c.seesLeader(a)
 	switch a.Kind {
 	case spec.Restart:
 		c.restarts(a.Server)
@@ -142,8 +145,14 @@ func (c *Counter) Line(a *spec.Action) {
 }
 
 func (c *Counter) configure(a *spec.Action) {
-	c.voters = cmp.Or(a.After.Config, a.Before.Config, c.voters)
-	c.first = cmp.Or(c.first, c.voters)
+	if a.After.Config != 0 {
+		c.voters = a.After.Config
+	} else if a.Before.Config != 0 {
+		c.voters = a.Before.Config
+	}
+	if c.first == 0 {
+		c.first = c.voters
+	}
 }
 
 func isReply(t spec.MessageType) bool { return t != spec.NoMessage && t%2 == 0 }

@@ -72,8 +72,11 @@ func (c *Counter) changesVoters(r *reign, old, next *spec.Config) {
 // majority among them.
 func (c *Counter) weighsMajorities(r *reign, index int64) {
 	ch := &r.changes
+	if ch.before == 0 || index <= max(ch.commit, r.inherited) {
+		return
+	}
 	old, config, holders := c.config(ch.before), c.config(ch.config), r.holders(r.matches, index)
-	if old == nil || config == nil || index <= max(ch.commit, r.inherited) || config.Quorum(holders) {
+	if old == nil || config == nil || config.Quorum(holders) {
 		return
 	}
 	c.count(OldMajorityOnly, ch.index > ch.commit && old.Quorum(holders))

@@ -46,9 +46,9 @@ func (c *Counter) leads(id spec.ID, term uint64) *reign {
 
 // has notes an entry of a leader.
 func (c *Counter) has(r *reign, p point) {
-	if r.seemsHeld && p.index > r.log.last().index {
-		c.Counts[LateAcknowledgement]++
-		r.seemsHeld = false
+	if r.answered && p.index > r.log.last().index {
+		c.count(LateAcknowledgement, c.seemsHeld(r))
+		r.answered = false
 	}
 	r.log.add(p)
 	if s := c.server(r.leader); s.term == r.term {
@@ -180,16 +180,21 @@ func (c *Counter) isAcknowledged(request, reply *spec.Message) {
 		r.reordered.Add(reply.From)
 	}
 	raise(&r.ends, reply.From, r.log.last().index)
-	seemsHeld := func(end int64) bool {
-		return end > r.inherited && c.isMajority(r.holders(r.ends, end)) && !c.majorityHas(r, end)
-	}
-	r.seemsHeld = slices.ContainsFunc(r.ends, seemsHeld)
+	r.answered = true
 	c.count(LearnerAcknowledgement, match > max(r.inherited, c.committed) && c.learnersTip(r.holders(r.matches, match)))
 	c.weighsMajorities(r, match)
 	if !r.figure8 && r.uncertain <= r.inherited && c.majorityHas(r, r.uncertain) && !c.majorityHas(r, r.inherited+1) {
 		c.Counts[Figure8]++
 	}
 	r.figure8 = r.figure8 || r.uncertain > r.inherited || c.majorityHas(r, r.uncertain)
+}
+
+// seemsHeld reports whether a majority would have an entry that it lacks, if each acknowledgement stood for the whole log
+// that the leader had when it arrived.
+func (c *Counter) seemsHeld(r *reign) bool {
+	return slices.ContainsFunc(r.ends, func(end int64) bool {
+		return end > r.inherited && !c.majorityHas(r, end) && c.isMajority(r.holders(r.ends, end))
+	})
 }
 
 // raise raises the index of a server in a list by ID.
