@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -59,6 +60,9 @@ func (p *process) end(s os.Signal) int {
 func TestEndedBySupervisor(t *testing.T) {
 	for name, want := range map[string]int{"mutant-double-vote": 1, "replication": 0} {
 		for _, s := range []os.Signal{syscall.SIGTERM, syscall.SIGHUP} {
+			if signal.Ignored(s) { // under nohup, the program inherits that and rightly goes on
+				continue
+			}
 			whole := filepath.Join(t.TempDir(), "report.json")
 			p := start(t, "check", "--follow", "--metrics", "127.0.0.1:0", "-o", "text", "-o", "json="+whole, "../../samples/etcd-raft/"+name+"/trace.ndjson")
 			if want == 1 {
