@@ -85,6 +85,26 @@ func newHistory(in *input, all []*input) *history.History {
 	return h
 }
 
+// byRun divides the logs of a Jepsen store. Each run has a folder with a jepsen.log, and a new cluster, even if its servers
+// have the same names as those of the run before.
+func (b *Batch) byRun(logs []find.Input) [][]find.Input {
+	var folders []string
+	for _, h := range b.histories {
+		if h.Log.Path != "" {
+			folders = append(folders, filepath.Dir(h.Log.Path))
+		}
+	}
+	if len(folders) < 2 || len(b.options.Servers) > 0 {
+		return [][]find.Input{logs}
+	}
+	runs := make([][]find.Input, 1+len(folders)) // first those of no run
+	for _, log := range logs {
+		run := 1 + slices.IndexFunc(folders, func(folder string) bool { return isBelow(log.Path, folder) })
+		runs[run] = append(runs[run], log)
+	}
+	return slices.DeleteFunc(runs, func(run []find.Input) bool { return run == nil })
+}
+
 // attachHistories gives each history to the job of its cluster, if exactly one fits. Otherwise it gets a job of its own.
 func (b *Batch) attachHistories() {
 	for _, h := range b.histories {

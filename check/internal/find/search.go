@@ -1,6 +1,7 @@
 package find
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -79,9 +80,20 @@ func (s *Search) remember(f file) {
 // Logs skips the inputs that only look like logs of servers: reports, binary files, and the logs of clients.
 func (s *Search) Logs(inputs []Input) []Input { return s.withoutClients(s.withoutNonLogs(inputs)) }
 
-// Traces groups logs into traces. If some that might be one cluster stay apart, it says why. It fails if the options do
-// not fit the files.
-func (s *Search) Traces(logs []Input) (traces []*Trace, apart string, err error) {
+// Traces groups logs into traces. Those of different runs are never one cluster. If some that might be one cluster stay apart, it
+// says why. It fails if the options do not fit the files.
+func (s *Search) Traces(runs ...[]Input) (traces []*Trace, apart string, err error) {
+	for _, logs := range runs {
+		ofRun, why, err := s.tracesOfRun(logs)
+		if err != nil {
+			return nil, "", err
+		}
+		traces, apart = append(traces, ofRun...), cmp.Or(apart, why)
+	}
+	return s.skipUnrecognised(traces, slices.Concat(runs...)), apart, nil
+}
+
+func (s *Search) tracesOfRun(logs []Input) (traces []*Trace, apart string, err error) {
 	o := s.Options
 	o.Servers = map[string]string{}
 	var files []file
@@ -97,5 +109,5 @@ func (s *Search) Traces(logs []Input) (traces []*Trace, apart string, err error)
 	if traces, apart, err = o.plan(files); err != nil {
 		return nil, "", fmt.Errorf("--node: %w", err)
 	}
-	return s.skipUnrecognised(traces, logs), apart, nil
+	return traces, apart, nil
 }
