@@ -38,12 +38,13 @@ func (b *Batch) takeHistories(inputs []*input) []*input {
 			all = append(all, in)
 		}
 	}
+	stores := storesAmong(inputs)
 	before := len(b.histories)
 	inputs = slices.DeleteFunc(inputs, func(in *input) bool {
 		if b.search.KindOf(in.file()) != find.History {
 			return false
 		}
-		if !slices.ContainsFunc(all, in.repeats) {
+		if !slices.ContainsFunc(all, func(other *input) bool { return in.repeats(other, stores) }) {
 			b.histories = append(b.histories, newHistory(in, all))
 		}
 		return true
@@ -67,11 +68,23 @@ func (b *Batch) takeHistories(inputs []*input) []*input {
 	})
 }
 
-// repeats reports whether the input has only operations that another one has too: it is a worse copy, or the history of
-// one key.
-func (in *input) repeats(other *input) bool {
+// storesAmong returns the folders that Jepsen has written, judging by the files that only it writes.
+func storesAmong(inputs []*input) map[string]bool {
+	stores := map[string]bool{}
+	for _, in := range inputs {
+		name := filepath.Base(in.Path)
+		if strings.HasPrefix(name, "jepsen.log") || slices.Contains([]string{"results.edn", "history.txt", "test.jepsen"}, name) {
+			stores[filepath.Dir(in.Path)] = true
+		}
+	}
+	return stores
+}
+
+// repeats reports whether the input has only operations that another one has too: it is a worse copy in a store, or the
+// history of one key.
+func (in *input) repeats(other *input, stores map[string]bool) bool {
 	folder, rank := filepath.Dir(other.Path), rankOfCopy(other.Path)
-	worseCopy := filepath.Dir(in.Path) == folder && rankOfCopy(in.Path) > rank
+	worseCopy := stores[folder] && filepath.Dir(in.Path) == folder && rankOfCopy(in.Path) > rank
 	return rank >= 0 && (worseCopy || isBelow(in.Path, filepath.Join(folder, "independent")))
 }
 

@@ -419,8 +419,12 @@ func (d *Driver) Finish() error {
 		}
 	}
 	r.Unexplained = d.unexplained(r.Story)
-	if r.Summary.Violations > 0 && d.mayBeRebuilt() {
+	switch {
+	case r.Summary.Violations == 0:
+	case d.mayBeRebuilt():
 		verdict.Doubt(r, mayBeBuiltAgain)
+	case d.mayBeTwoRuns():
+		verdict.Doubt(r, ofTwoRuns)
 	}
 	verdict.Decide(r, d.trace.Err())
 	if err := d.trace.Err(); err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story"
 )
@@ -63,6 +64,25 @@ func (d *Driver) unorderedLoss() []spec.Breach {
 		}
 	}
 	return nil
+}
+
+const ofTwoRuns = "these logs are from two runs with the same ids: they have no time in common, and nothing shows that a clock is off"
+
+// mayBeTwoRuns reports whether every violation compares logs that may be from different runs.
+func (d *Driver) mayBeTwoRuns() bool {
+	if d.clock.merged == nil {
+		return false
+	}
+	return !slices.ContainsFunc(d.Report.Findings, func(f *report.Finding) bool {
+		if f.Open || f.Rule.Quality() {
+			return false
+		}
+		lines := []spec.Ref{f.Ref}
+		for _, e := range f.Why {
+			lines = append(lines, e.Ref)
+		}
+		return !d.clock.merged.MayBeOfTwoRuns(lines)
+	})
 }
 
 // noteJoined tells the story whether the only log seems to be several.

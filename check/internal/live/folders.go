@@ -17,7 +17,8 @@ import (
 // folders finds the files that appear in followed folders.
 type folders struct {
 	sources []Folder
-	known   map[string]bool // every path that was looked at
+	known   map[string]bool // every path that is followed, or never will be
+	unsure  map[string]int  // the sizes of the short files that do not look like logs so far; they may when they grow
 	files   []knownFile     // the followed files, whatever they are called by now
 	looked  time.Duration
 }
@@ -39,7 +40,7 @@ type Folder struct {
 
 // newFolders watches those of some paths that are folders. files are the ones that are known already.
 func newFolders(sources []Folder, files []string) *folders {
-	fs := &folders{known: map[string]bool{}}
+	fs := &folders{known: map[string]bool{}, unsure: map[string]int{}}
 	for _, s := range sources {
 		if info, err := os.Stat(s.Path); err == nil && info.IsDir() {
 			fs.sources = append(fs.sources, s)
@@ -99,10 +100,16 @@ func (fs *folders) appeared(now time.Duration, judge decode.Judge) (inputs []*In
 		paths, _ := ingest.Expand([]string{s.Path}, find.IsPartition, seen) // the next look may have more luck
 		for _, path := range paths {
 			head, err := pipe.HeadOf(path)
-			if err != nil || len(head) == 0 || fs.known[renamedFrom(path)] {
+			if err != nil || len(head) == fs.unsure[path] || fs.known[renamedFrom(path)] {
 				continue
 			}
-			if fs.add(path) && !pipe.Compressed(head) && pipe.HasLines(head, judge) && find.MayBeLog(path) {
+			isLog := !pipe.Compressed(head) && pipe.HasLines(head, judge) && find.MayBeLog(path)
+			if !isLog && len(head) < pipe.HeadSize && !pipe.Compressed(head) {
+				fs.unsure[path] = len(head)
+				continue
+			}
+			delete(fs.unsure, path)
+			if fs.add(path) && isLog {
 				inputs = append(inputs, &Input{Name: path, Path: path, Live: true, Folder: s.Path})
 			}
 		}

@@ -58,3 +58,13 @@ func TestNamedServersAreNoSeries(t *testing.T) {
 	require.Len(t, got.reports, 1)
 	require.Equal(t, 2, got.reports[0].Summary.Servers)
 }
+
+func TestFileBecomesLog(t *testing.T) {
+	dir := t.TempDir()
+	fs, path := newFolders([]Folder{{Path: dir}}, nil), filepath.Join(dir, "n3.txt")
+	require.NoError(t, os.WriteFile(path, []byte("starting\n"), 0o600))
+	require.Empty(t, fs.appeared(lookEvery, decode.Judge{}))
+	line := `{"level":"info","ts":"2031-05-06T10:00:00.000Z","logger":"raft","msg":"c3 became leader at term 2"}`
+	require.NoError(t, os.WriteFile(path, []byte("starting\n"+line+"\n"), 0o600))
+	require.Len(t, fs.appeared(2*lookEvery, decode.Judge{}), 1)
+}

@@ -68,6 +68,28 @@ func (c *Merge) MayBeRebuilt() bool {
 	return 2*wiped > len(c.members) && (c.Skewed() || c.Disordered() || wiped == len(c.members) && !measured)
 }
 
+// MayBeOfTwoRuns reports whether some lines are from two logs that have no moment in common, and whose clocks were not compared.
+// One clock may be off, or the logs are from two runs of one configuration, which has the same ids each time.
+func (c *Merge) MayBeOfTwoRuns(lines []spec.Ref) bool {
+	var logs []*member
+	for _, ref := range lines {
+		file, _ := c.refs.split(ref)
+		logs = append(logs, c.of[file])
+	}
+	for _, a := range logs {
+		if !a.ordinary || a.span.first == 0 || a.clock.Measured && !a.uncorrected() {
+			continue
+		}
+		isApart := func(b *member) bool {
+			return b.span.first != 0 && (a.span.last < b.span.first || b.span.last < a.span.first)
+		}
+		if slices.ContainsFunc(logs, isApart) {
+			return true
+		}
+	}
+	return false
+}
+
 // Update takes what the later lines of a live server have shown of its clock and its disk. The others' clocks must be updated too.
 func (c Live) Update(server int, now *roster.Server) {
 	m := c.members[server]

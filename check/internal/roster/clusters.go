@@ -244,6 +244,11 @@ func doubt(clusters []Cluster, reason string) {
 			c.Doubt = scattered(s, servers, d)
 			continue
 		}
+		if earlier := earlierLife(s, servers, d); earlier != nil && !slices.Contains(c.Servers, earlier) {
+			c.Doubt = fmt.Sprintf("%s begins with a start in a lower term than the same server has reached in %s, so it may have an old copy of its disk; "+
+				"if both are from one cluster, join the logs of each server with cat", s.path(), earlier.path())
+			continue
+		}
 		for _, name := range slices.Sorted(maps.Keys(d.mentions(s))) {
 			owners := d.owners[name]
 			if len(owners) > fewServers || slices.ContainsFunc(owners, func(owner int) bool { return clusterOf[owner] == clusterOf[i] }) {
@@ -258,6 +263,24 @@ func doubt(clusters []Cluster, reason string) {
 			}
 		}
 	}
+}
+
+// earlierLife returns a server with the id of s, whose log ends before that of s begins with a start from older data; or nil.
+func earlierLife(s *Server, servers []*Server, d *directory) *Server {
+	if !s.sum.events.resumes || !s.dated() || !decode.TraitsOf(s.Adapter()).Ordinary {
+		return nil
+	}
+	for _, id := range s.identities() {
+		owners := d.owners[id]
+		for _, owner := range owners[:min(len(owners), fewServers)] {
+			other := servers[owner]
+			sameCluster := !differ(other.sum.self().clusters, s.sum.self().clusters)
+			if other.dated() && other.sum.last < s.sum.first.Time && s.sum.events.startBehind(&other.sum.events) && sameCluster {
+				return other
+			}
+		}
+	}
+	return nil
 }
 
 // scattered says which other log has lines of a server that wrote some of a mixed log, or returns "". A file may have been

@@ -57,6 +57,7 @@ type events struct {
 	stepped  bool            // the log has had a step
 	afresh   bool            // before any term, the server starts without data
 	restarts bool            // its first step is a start
+	resumes  bool            // it starts in its first term; etcd shows that term one step before the start
 	repeats  bool            // its terms go back
 	wiped    bool            // it starts without data, or with restored data, after it has shown a term, or does so twice
 	emptied  int64           // when it last started without data; 0 if it has not
@@ -166,6 +167,7 @@ func (e *events) seeTerm(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 		}
 		e.first[name] = cmp.Or(e.first[name], term)
 	}
+	e.resumes = e.resumes || starts && term == e.first[name] && s.led == 0
 	if e.last[name] = term; a.Note.Kind == spec.Campaigns && a.After.CurrentTerm < term {
 		e.last[name] = term - 1 // it may be a pre-vote
 	}
@@ -217,7 +219,7 @@ func (e *events) absorb(later *events) {
 		e.afresh = e.afresh || later.afresh
 	}
 	if !e.stepped {
-		e.restarts, e.stepped = later.restarts, later.stepped
+		e.restarts, e.resumes, e.stepped = later.restarts, later.resumes, later.stepped
 	}
 	e.list = append(e.list, later.list[:min(len(later.list), max(0, maxEvents-len(e.list)))]...)
 	for group, term := range later.first {
@@ -232,10 +234,23 @@ func (e *events) absorb(later *events) {
 // It may have none, or that of a snapshot.
 func (s *Server) LosesData() bool { return s.sum.events.wiped }
 
+// founding is the highest term that the first election of a cluster may have.
+const founding = 2
+
+// startBehind reports whether a log begins with a start that has data, but a lower term than an earlier log has reached. The
+// server of a new cluster would start empty.
+func (e *events) startBehind(earlier *events) bool {
+	for group, term := range e.first {
+		if e.resumes && !e.afresh && term >= founding && term < earlier.last[group] {
+			return true
+		}
+	}
+	return false
+}
+
 // beginAnew reports whether a log may be the beginning of a new cluster, and no continuation of an earlier log: its server
 // starts without data, in one of the first terms, or in a lower term than the earlier log has reached.
 func (e *events) beginAnew(earlier *events) bool {
-	const founding = 2 // the highest term that the first election may have
 	if e.afresh && earlier.stepped {
 		return true
 	}

@@ -30,6 +30,13 @@ func terms(server string, lines ...string) (text string) {
 	return text
 }
 
+// restarted writes the line with which a server of etcd starts from a disk in some term.
+func restarted(server string, second, term int) string {
+	at := time.Date(2031, 5, 6, 10, 0, second, 0, time.UTC).Format("2006-01-02T15:04:05.000Z")
+	message := fmt.Sprintf("newRaft %s [peers: [], term: %d, commit: 9, applied: 0, lastindex: 9, lastterm: %[2]d]", server, term)
+	return fmt.Sprintf(`{"level":"info","ts":%q,"logger":"raft","msg":%q}`+"\n", at, message)
+}
+
 // summary groups some texts by their paths, and says what has come of them.
 func summary(files map[string]string) (lines []string) {
 	var logs []*Log
@@ -118,6 +125,9 @@ func TestGroup(t *testing.T) {
 		},
 		"a later log in a lower term is no next piece": {
 			map[string]string{"a": leader, "z": terms("a1", "100 wins 3")}, []string{"a1 a", "a1 z"},
+		},
+		"it may be the same server with an old disk, if it begins with a start": {
+			map[string]string{"a": leader, "z": restarted("a1", 100, 3) + terms("a1", "110 wins 4")}, []string{"a1 a", "a1 z, in doubt"},
 		},
 		"excerpts that name nobody and only share a folder": {
 			map[string]string{
