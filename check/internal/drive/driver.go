@@ -419,13 +419,7 @@ func (d *Driver) Finish() error {
 		}
 	}
 	r.Unexplained = d.unexplained(r.Story)
-	switch {
-	case r.Summary.Violations == 0:
-	case d.mayBeRebuilt():
-		verdict.Doubt(r, mayBeBuiltAgain)
-	case d.mayBeTwoRuns():
-		verdict.Doubt(r, ofTwoRuns)
-	}
+	d.doubtViolations()
 	verdict.Decide(r, d.trace.Err())
 	if err := d.trace.Err(); err != nil {
 		r.Incomplete = err.Error()

@@ -4,11 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
-	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story"
 )
@@ -44,45 +42,6 @@ func (t *Trace) undivided() string {
 		return ""
 	}
 	return fmt.Sprintf("this log has lines of several servers, such as %s and %s, and they were not compared; check one file for each server", first, second)
-}
-
-// unorderedLoss reports a server that has lost data, in one file that has the logs of several as if they were one after the
-// other. Their clocks cannot be measured there, so the order does not show whether the others had counted on that data.
-func (d *Driver) unorderedLoss() []spec.Breach {
-	log, ok := d.trace.Input.(*decode.Stream)
-	if !ok || d.story == nil {
-		return nil
-	}
-	if _, inBlocks, _ := log.Concatenated(); !inBlocks {
-		return nil
-	}
-	d.noteJoined()
-	for _, i := range d.story.Story(false, false).Incidents {
-		if i.Kind == story.Wiped || i.Kind == story.OldCopy {
-			message := "a server has lost data here, and the lines of the others may not be in their true order around it; check one file for each server"
-			return []spec.Breach{{Rule: adapters.LogsCompared, Ref: i.From.Ref, Message: message}}
-		}
-	}
-	return nil
-}
-
-const ofTwoRuns = "these logs are from two runs with the same ids: they have no time in common, and nothing shows that a clock is off"
-
-// mayBeTwoRuns reports whether every violation compares logs that may be from different runs.
-func (d *Driver) mayBeTwoRuns() bool {
-	if d.clock.merged == nil {
-		return false
-	}
-	return !slices.ContainsFunc(d.Report.Findings, func(f *report.Finding) bool {
-		if f.Open || f.Rule.Quality() {
-			return false
-		}
-		lines := []spec.Ref{f.Ref}
-		for _, e := range f.Why {
-			lines = append(lines, e.Ref)
-		}
-		return !d.clock.merged.MayBeOfTwoRuns(lines)
-	})
 }
 
 // noteJoined tells the story whether the only log seems to be several.

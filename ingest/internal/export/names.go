@@ -108,9 +108,6 @@ func (f Fields) meaningOf(path string) meaning {
 	return m
 }
 
-// NamesHost reports whether collectors put the host into a field of this name.
-func NamesHost(key string) bool { return known(key).role == hostField }
-
 func known(path string) meaning {
 	name := strings.ToLower(path)
 	for _, suffix := range []string{".stringvalue", ".keyword"} {

@@ -311,9 +311,12 @@ const whyOtherHost = "the line ends with another host than the first lines do; c
 
 // oneHostBehind is a log whose first lines all end with the same host. That may be a field of the program's own, so it stays.
 // But the lines of another host must not be taken for those of this one.
-var oneHostBehind = kind{"lines with a host behind", false, func(head [][]byte, _ export.Fields) func(*Stack) layer {
+var oneHostBehind = kind{"lines with a host behind", false, func(head [][]byte, f export.Fields) func(*Stack) layer {
+	if f.Judge != nil && f.Judge.Chosen() { // the user's mapping may read that field itself
+		return nil
+	}
 	frame, names := labelsBehind(head)
-	if len(names) != 1 || !export.NamesHost(strings.Trim(frame, " \t,;|=\"")) {
+	if len(names) != 1 || !strings.Contains(strings.ToLower(frame), "host") {
 		return nil
 	}
 	return func(*Stack) layer {
