@@ -36,14 +36,15 @@ func tableOf(head []byte, f Fields) *Document {
 		}
 		start := func(r io.Reader) *table { return &table{in: lines.NewScanner(r), separator: separator, logs: logs} }
 		var records [][]byte
-		for t := start(bytes.NewReader(head)); len(records) < Seen; {
+		t := start(bytes.NewReader(head))
+		for len(records) < Seen {
 			record, _, err := t.next()
 			if err != nil {
 				break
 			}
 			records = append(records, bytes.Clone(record))
 		}
-		if Fits(records, f) {
+		if (t.named || !slices.ContainsFunc(t.keys, isSentence)) && Fits(records, f) {
 			return &Document{"a CSV export", func(r io.Reader) lines.Marked {
 				t := start(r)
 				return &lines.Reader{Next: t.next, Ready: t.in.Ready}
@@ -51,6 +52,12 @@ func tableOf(head []byte, f Fields) *Document {
 		}
 	}
 	return nil
+}
+
+// isSentence reports whether a cell has too many words to name a column. Its row is then a message with commas.
+func isSentence(cell []byte) bool {
+	const mostWords = 8
+	return len(bytes.Fields(cell)) > mostWords
 }
 
 // Table reports whether a text is CSV with a row of names, whatever its columns hold.
