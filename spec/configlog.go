@@ -68,7 +68,7 @@ func (m *Machine) firstWithVoters(s *server, e configEntry) *configEntry {
 		}
 		e = older
 	}
-	if m.trail(e.config).index == 0 {
+	if t := m.trail(e.config); t.known && t.index == 0 {
 		return nil
 	}
 	return &e

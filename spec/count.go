@@ -47,6 +47,9 @@ func (m *Machine) count(s *server) {
 	if !s.roles.has(Leader) {
 		return
 	}
+	if m.mayCountAgain(s) {
+		s.fall.floor = min(s.fall.floor, max(m.firstOwn(s), 1))
+	}
 	// The callback returns false, so inForce visits every configuration. If one is unknown, any commit index is possible.
 	if s.anyAnswer || m.inForce(s, func(c *Config) bool { m.countBy(s, c, Any); return false }) != Fails {
 		s.commit.upTo(Any, m.by)

@@ -46,9 +46,13 @@ func (m *Machine) mayFallTo(s *server, n uint64) bool {
 	if !m.Group.Profile.CommitMayFall {
 		return false
 	}
-	// A leader counts anew each time, and always comes to an entry of its own term.
-	countedAgain := (s.answeredLate() || s.anyAnswer) && s.roles.has(Leader) && n >= max(m.firstOwn(s), 1)
+	countedAgain := m.mayCountAgain(s) && n >= max(m.firstOwn(s), 1) // a count always ends at an entry of its own term
 	return n >= s.fall.floor || s.anyRequest || countedAgain
+}
+
+// mayCountAgain reports whether s may be a leader that counts anew after a late answer, and comes to a lower commit index.
+func (m *Machine) mayCountAgain(s *server) bool {
+	return m.Group.Profile.CommitMayFall && s.roles.has(Leader) && (s.answeredLate() || s.anyAnswer)
 }
 
 // answeredLate reports whether a late answer may have lowered a matchIndex of s.

@@ -354,6 +354,7 @@ func (c *Cluster) forget() error {
 	if err := os.RemoveAll(c.Broker.Metadata()); err != nil {
 		return err
 	}
+	c.truth.Wipe(c.Broker.ID)
 	before := size(c.Broker.file("server.log"))
 	if err := c.Broker.Start(); err != nil {
 		return err

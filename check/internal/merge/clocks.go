@@ -68,7 +68,10 @@ func (c *Merge) MayBeRebuilt() bool {
 	return 2*wiped > len(c.members) && (c.Skewed() || c.Disordered() || wiped == len(c.members) && !measured)
 }
 
-// MayBeOfTwoRuns reports whether some lines are from two logs that have no moment in common, and whose clocks were not compared.
+// betweenRuns is the least time between two logs that may be from different runs. Excerpts of one run need not overlap.
+const betweenRuns = int64(10 * time.Minute)
+
+// MayBeOfTwoRuns reports whether some lines are from two logs that are far apart in time, and whose clocks were not compared.
 // One clock may be off, or the logs are from two runs of one configuration, which has the same ids each time.
 func (c *Merge) MayBeOfTwoRuns(lines []spec.Ref) bool {
 	var logs []*member
@@ -81,7 +84,7 @@ func (c *Merge) MayBeOfTwoRuns(lines []spec.Ref) bool {
 			continue
 		}
 		isApart := func(b *member) bool {
-			return b.span.first != 0 && (a.span.last < b.span.first || b.span.last < a.span.first)
+			return b.span.first != 0 && max(b.span.first-a.span.last, a.span.first-b.span.last) > betweenRuns
 		}
 		if slices.ContainsFunc(logs, isApart) {
 			return true

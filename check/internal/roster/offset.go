@@ -83,7 +83,7 @@ func (l pair) estimate() estimate {
 		case zeroHolds:
 			return estimate{error: max(zero.error(0, p), rival(some), best.outweighs(zero)), moments: zero.moments}
 		case best.moments >= needed && best.moments > second && best.moments > 2*zero.moments:
-			return best.estimate(p)
+			return best.estimate(p, second)
 		case p.sharp && zero.moments == 0 && l.zone(best) != 0:
 			return estimate{ahead: l.zone(best), error: best.error(l.zone(best), p), moments: best.moments}
 		}
@@ -217,8 +217,13 @@ func (a agreement) zone(near time.Duration) int64 {
 	return int64(zone)
 }
 
-func (a agreement) estimate(p precision) estimate {
+// estimate returns the offset on which the differences agree. second is how many moments agree on the next best one. A narrow
+// lead of repeated messages may be chance, so it counts only as a rough measurement.
+func (a agreement) estimate(p precision, second int) estimate {
 	ahead := cmp.Or(a.zone(time.Second), a.middle())
+	if second > 0 && a.moments == second+1 && a.all(func(d difference) bool { return d.ambiguous }) {
+		p = precisions[len(precisions)-1]
+	}
 	return estimate{ahead: ahead, error: a.error(ahead, p), moments: a.moments}
 }
 
