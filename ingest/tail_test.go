@@ -30,10 +30,12 @@ func newRotation(t *testing.T) *rotation {
 	return r
 }
 
+// create leaves the earlier files open, so that the new one gets the inode of none. It would then look like a file that was emptied.
 func (r *rotation) create() {
-	var err error
-	r.writer, err = os.Create(r.path)
+	writer, err := os.Create(r.path)
 	require.NoError(r.t, err)
+	r.t.Cleanup(func() { _ = writer.Close() })
+	r.writer = writer
 }
 
 func (r *rotation) write(text string) {
