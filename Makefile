@@ -1,6 +1,6 @@
 # `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-long test-install api test-clusters test-bugs test-histories test-alerts test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench soak soak-memory soak-follow soak-pipe soak-joined demo fidelity release-check ci
+.PHONY: help build test test-long test-install api test-clusters test-bugs test-histories test-alerts test-kafka test-etcd test-page test-disks race screenshots lint golden docs faults fuzz bench bench-guard soak soak-memory soak-follow soak-pipe soak-joined demo fidelity release-check ci
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
@@ -134,8 +134,14 @@ soak-pipe:
 soak-joined:
 	bin/soak -events $$(($(SOAK) / 10)) -joined | NAME=joined internal/soak/watch.sh bin/tracecheck check -
 
+# Functions begin on a cache line. Otherwise the speed of gjson changes by a tenth with the size of the code before it.
+BENCH = go run -ldflags=-funcalign=64 ./internal/bench
+
+bench-guard: build ## fail if a ratio is worse by half than in docs/performance.md
+	$(BENCH) -guard
+
 bench: build ## measure speed and memory: the tables of docs/performance.md
-	@go run ./internal/bench
+	@$(BENCH)
 	@go run ./internal/bench/histories
 	@go run -C internal/lab ./databases
 

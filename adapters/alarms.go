@@ -81,8 +81,10 @@ func FindAlarm(line []byte) (found Alarm, ok bool) {
 	return found, true
 }
 
-func alarmIn(line []byte) match {
-	m, _ := alarms.find(line)
+func alarmIn(line []byte) match { return alarmAmong(alarms.search(line), line) }
+
+func alarmAmong(rows candidates, line []byte) match {
+	m := rows.find(line)
 	if m.row != nil && environmental().Match(line) {
 		return match{}
 	}

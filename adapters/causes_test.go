@@ -63,7 +63,7 @@ func FuzzFindTrouble(f *testing.F) {
 	f.Fuzz(func(t *testing.T, line []byte) {
 		var l Listener
 		l.Step(line)
-		rule := l.Alarm(line)
+		rule, _ := l.Hear(line)
 		if a, ok := FindAlarm(line); rule != nil {
 			require.True(t, ok && a.From < a.To && a.To <= len(line))
 		}

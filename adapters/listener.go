@@ -36,18 +36,27 @@ func (l *Listener) wroteSteps(program []byte) bool {
 	return slices.ContainsFunc(l.programs, func(name string) bool { return name == string(program) })
 }
 
-// Alarm returns the rule that a line says is broken, or nil. [FindAlarm] has the details.
-func (l *Listener) Alarm(line []byte) *spec.Rule {
-	m := alarmIn(line)
-	if m.row == nil || m.system.inAnyProgram() && l.ofStranger(line) {
-		return nil
+// alarmsAndNotes has the rows of both tables, so that a line is searched once.
+var alarmsAndNotes = newTable(alarms.rows, notes.rows)
+
+// Hear returns the rule that a line says is broken, or else its note, as [FindAlarm] and [FindTrouble] do. It returns neither
+// for a line of another program.
+func (l *Listener) Hear(line []byte) (*spec.Rule, spec.Note) {
+	from, to := alarmsAndNotes.keys().Range(line)
+	if from == to {
+		return nil, spec.Note{}
 	}
-	return m.rule
+	rows, firstNote := alarmsAndNotes.rows, min(max(len(alarms.rows), from), to)
+	if m := alarmAmong(rows[from:firstNote], line); m.row != nil {
+		if isOwn := !m.system.inAnyProgram() || !l.ofStranger(line); isOwn {
+			return m.rule, spec.Note{}
+		}
+	}
+	return nil, l.ownNote(troubleAmong(rows[firstNote:to], line), line)
 }
 
-// Trouble is [FindTrouble], but returns no note for a line of another program.
-func (l *Listener) Trouble(line []byte) spec.Note {
-	m := troubleIn(line)
+// ownNote returns the note of a message, unless another program has written it.
+func (l *Listener) ownNote(m match, line []byte) spec.Note {
 	switch {
 	case m.row == nil:
 		return spec.Note{}

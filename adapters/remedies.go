@@ -27,7 +27,7 @@ var remedies = newTable(rowsOf(func(s *system) []message { return s.errors }))
 
 // remedyFor returns the next step after the error in a line, or "".
 func remedyFor(line []byte) string {
-	if m, _ := remedies.find(line); m.row != nil {
+	if m := remedies.search(line).find(line); m.row != nil {
 		return m.next
 	}
 	return ""

@@ -54,7 +54,7 @@ func TestMessages(t *testing.T) {
 func readAs(m *message, line []byte) *message {
 	found := alarmIn(line)
 	if m.rule == nil && m.kind == spec.NoNote {
-		found, _ = remedies.find(line)
+		found = remedies.search(line).find(line)
 	} else if found.row == nil {
 		found = troubleIn(line)
 	}

@@ -77,15 +77,23 @@ func (t *table) texts() (texts []string) {
 	return texts
 }
 
-// find returns the first message that fits a line. worded reports whether the line has the text of any message.
-func (t *table) find(line []byte) (m match, worded bool) {
+// candidates are the rows that a line may have.
+type candidates []row
+
+// search returns the rows from the first to the last one whose text a line has.
+func (t *table) search(line []byte) candidates {
 	from, to := t.keys().Range(line)
-	for i := from; i < to; i++ {
-		if at := t.rows[i].locate(line); at != nil {
-			return match{&t.rows[i], line, at}, true
+	return t.rows[from:to]
+}
+
+// find returns the first message that fits a line.
+func (c candidates) find(line []byte) match {
+	for i := range c {
+		if at := c[i].locate(line); at != nil {
+			return match{&c[i], line, at}
 		}
 	}
-	return m, from < to
+	return match{}
 }
 
 // locate returns where the message and the groups of its pattern are in a line, or nil.

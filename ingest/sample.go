@@ -14,6 +14,9 @@ func (s *Source) Sample() [][]byte {
 	if s.size > scanned && seekable && !s.Packed() && s.mark == nil {
 		return linesAt(file, s.size)
 	}
+	if room := min(int(s.size)+1, scanned+gulp); s.buf != nil && room > len(s.buf) {
+		s.buf = append(make([]byte, 0, room), s.buf[:s.end]...)[:room]
+	}
 	for s.size > 0 && s.More(scanned) {
 	}
 	return s.Head(scanned)

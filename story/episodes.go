@@ -74,13 +74,16 @@ func (e *event) says() string {
 	return "gets no answer"
 }
 
+// causeRanks says how much an error tells about the peer.
+var causeRanks = map[spec.Cause]int{spec.NoRoute: 3, spec.Refused: 3, spec.Unanswered: 3, spec.TimedOut: 2, spec.Closed: 1}
+
 // bestError returns the line of an episode whose error says most, or nil if none names an error.
 func (s *server) bestError(ep *episode) *event {
 	rank := func(e *event) int {
 		if _, isSetting := settingAdvice[e.note.Cause]; isSetting {
 			return 4
 		}
-		return map[spec.Cause]int{spec.NoRoute: 3, spec.Refused: 3, spec.Unanswered: 3, spec.TimedOut: 2, spec.Closed: 1}[e.note.Cause]
+		return causeRanks[e.note.Cause]
 	}
 	best := slices.MaxFunc(slices.Concat(ep.events, s.errors.between(ep.from(), ep.until)), func(a, b *event) int {
 		return cmp.Compare(rank(a), rank(b))

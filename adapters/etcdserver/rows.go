@@ -11,11 +11,12 @@ import (
 // row describes one raft message. key is literal text that saves the regular expression on most lines. A row without
 // an action has nothing to check.
 type row struct {
-	key     []byte
-	pattern lazy.Regexp
-	why     string // the reason for ignoring a line without an action
-	action  func(d *decoder, m [][]byte, a *spec.Action)
-	note    func(d *decoder, m [][]byte, n *spec.Note) // fills in a note if there is no action; may be nil
+	key      []byte
+	pattern  lazy.Regexp
+	keyIsAll bool   // the pattern asks for nothing else
+	why      string // the reason for ignoring a line without an action
+	action   func(d *decoder, m [][]byte, a *spec.Action)
+	note     func(d *decoder, m [][]byte, n *spec.Note) // fills in a note if there is no action; may be nil
 }
 
 // score is the sniff score of a matching line. Rows without an action score low, because other libraries such as
@@ -37,7 +38,7 @@ func sentence(key, pattern string, action func(d *decoder, m [][]byte, a *spec.A
 
 // silent is for a known message with nothing to check.
 func silent(key, why string) row {
-	return row{key: []byte(key), pattern: lazy.MustCompile(regexp.QuoteMeta(key)), why: why}
+	return row{key: []byte(key), pattern: lazy.MustCompile(regexp.QuoteMeta(key)), keyIsAll: true, why: why}
 }
 
 // noted is for a message that only adds a note to the story.

@@ -171,13 +171,14 @@ func (l *Decoder) Warnings() []unexplained.Log { return []unexplained.Log{{Tally
 
 // listen looks for the messages of the known systems in a line without a step. It may be an alarm, or matter to the story.
 func (l *Decoder) listen(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {
-	if rule := l.listener.Alarm(rec.Data); rule != nil {
+	rule, note := l.listener.Hear(rec.Data)
+	if rule != nil {
 		a.Reset()
 		*out = adapters.Outcome{Verdict: adapters.Ignored, Why: adapters.WhyAlarm, Warn: rule}
 		return
 	}
 	if a.Note.Kind == spec.NoNote {
-		a.Note = l.listener.Trouble(rec.Data)
+		a.Note = note
 	}
 	if a.Note.Kind == spec.LinesDropped {
 		*out = statedGap
@@ -258,8 +259,11 @@ func (l *Decoder) same(line []byte) bool {
 
 // Binary reports whether the first lines of a file are no text.
 func Binary(head [][]byte) bool {
-	text := bytes.Join(head, nil)
-	return garbled(text[:min(len(text), 4<<10)])
+	text := make([]byte, 0, 4<<10)
+	for _, line := range head {
+		text = append(text, line[:min(len(line), cap(text)-len(text))]...)
+	}
+	return garbled(text)
 }
 
 // TimeOf returns the time of a decoded line. A line that the adapter makes nothing of has one only if it looks like a line
