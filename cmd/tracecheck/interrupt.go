@@ -51,6 +51,7 @@ func (in *interrupt) catch() {
 	go func() {
 		for s := range signals {
 			if in.signal(s) {
+				in.requested.Store(true)
 				if cleanUp := in.cleanUp.Load(); cleanUp != nil {
 					(*cleanUp)()
 				}

@@ -26,8 +26,15 @@ type process struct {
 	out, errs running
 }
 
-// start starts tracecheck. The binary of the tests is tracecheck when it is called so.
+// start starts tracecheck.
 func start(t *testing.T, args ...string) *process {
+	p := prepare(t, args...)
+	p.begin()
+	return p
+}
+
+// prepare returns a process that has not begun. The binary of the tests is tracecheck when it is called so.
+func prepare(t *testing.T, args ...string) *process {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows has no signals")
 	}
@@ -37,9 +44,12 @@ func start(t *testing.T, args ...string) *process {
 	require.NoError(t, os.Symlink(self, name))
 	p := &process{Cmd: exec.Command(name, args...), t: t}
 	p.Stdout, p.Stderr = &p.out, &p.errs
-	require.NoError(t, p.Start())
-	t.Cleanup(func() { _ = p.Process.Kill() })
 	return p
+}
+
+func (p *process) begin() {
+	require.NoError(p.t, p.Start())
+	p.t.Cleanup(func() { _ = p.Process.Kill() })
 }
 
 // until waits until something is so.

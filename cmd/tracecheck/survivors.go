@@ -54,14 +54,17 @@ the members hold different data.`,
 			var bar progress
 			show := bar.ofDatabases(c.ErrOrStderr())
 			found, err := archives.Read(args, show)
-			if err != nil {
-				bar.clear()
-				return exit{3, err}
+			var r *survivors.Result
+			if err == nil {
+				r = survivors.CompareWithProgress(found, func(read, total int64) bool { show(read, total); return true })
+				err = r.Data.Err
 			}
-			r := survivors.CompareWithProgress(found, func(read, total int64) bool { show(read, total); return true })
 			bar.clear()
-			if r.Data.Err != nil {
-				return exit{3, r.Data.Err}
+			if in.requested.Load() { // the copies are being deleted, so a disk may have looked emptier than it is
+				return exit{code: 130}
+			}
+			if err != nil {
+				return exit{3, err}
 			}
 			if format == "json" {
 				err = report.SurvivorsJSON(c.OutOrStdout(), r)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -45,6 +46,34 @@ func TestSurvivorsInArchives(t *testing.T) {
 	stdout, _, _ := tracecheck(t, "survivors", "database.tgz")
 	require.Regexp(t, "Unpack database.tgz into an empty folder.*`etcdutl snapshot restore n2.db ", strings.Join(strings.Fields(stdout), " "))
 
+	left, err := os.ReadDir(temporary)
+	require.NoError(t, err)
+	require.Empty(t, left)
+}
+
+// TestSurvivorsInterrupted: Ctrl-C deletes the copies too. The program cannot end by itself, since its output is a full pipe.
+func TestSurvivorsInterrupted(t *testing.T) {
+	archive, temporary := filepath.Join(t.TempDir(), "n2.tgz"), t.TempDir()
+	n2, err := tarOf("../../samples/etcd-disks/n2")
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(archive, n2, 0o644))
+	p := prepare(t, "survivors", archive)
+
+	unread, full, err := os.Pipe()
+	require.NoError(t, err)
+	defer unread.Close()
+	defer full.Close()
+	for written := 1; written > 0; {
+		require.NoError(t, full.SetWriteDeadline(time.Now().Add(100*time.Millisecond)))
+		written, _ = full.Write(make([]byte, 1<<20))
+	}
+	p.Stdout, p.Env = full, append(os.Environ(), "TMPDIR="+temporary)
+	p.begin()
+	p.until(func() bool {
+		unpacked, _ := filepath.Glob(filepath.Join(temporary, "*", "*"))
+		return len(unpacked) > 0
+	})
+	require.Equal(t, 130, p.end(os.Interrupt))
 	left, err := os.ReadDir(temporary)
 	require.NoError(t, err)
 	require.Empty(t, left)

@@ -49,7 +49,18 @@ func (u *Unpacker) Close() (err error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for _, folder := range u.folders {
-		err = errors.Join(err, os.RemoveAll(folder))
+		err = errors.Join(err, removeWhileWritten(folder))
+	}
+	return err
+}
+
+// removeWhileWritten removes a folder into which an archive may still be unpacked. That ends once the folder is gone.
+func removeWhileWritten(folder string) (err error) {
+	const tries = 100
+	for range tries {
+		if err = os.RemoveAll(folder); err == nil {
+			break
+		}
 	}
 	return err
 }
