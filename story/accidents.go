@@ -109,7 +109,7 @@ func (q *analysis) wiped(s *server, empty, had *event, ground Ground) *Incident 
 		i = q.lostOnlyServer(empty, ground)
 	} else {
 		i = q.open(Wiped, s, empty.Place, ground)
-		i.predicate = "came back without its data: it has forgotten its log and its votes"
+		i.predicate = "came back without its data: it has forgotten its log and any votes"
 		if q.system.StartsSealed() && empty.group == nil { // Vault keeps those in another file, which it has not opened yet
 			i.predicate = "came back without its data"
 		}
