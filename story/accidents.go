@@ -34,7 +34,7 @@ func (q *analysis) accidents(s *server) {
 		switch {
 		case asMember != nil:
 			q.relapse(s, l, q.wiped(s, asMember, had, Stated))
-		case empty != nil && had != nil && l.start != nil && !q.removedBefore(s, l.start) && !q.newMember(s, had, empty):
+		case empty != nil && had != nil && l.start != nil && !q.joinsAnew(s, had, l, all[:k]):
 			q.relapse(s, l, q.wiped(s, empty, had, q.order(had, l.start)))
 		case empty == nil && l.start != nil && l.find(wasRestored) == nil:
 			q.relapse(s, l, q.oldCopy(s, all[k-1], l))
@@ -93,16 +93,6 @@ func (l *incarnation) tookPart() *event {
 	return l.events[k]
 }
 
-// removedBefore reports whether a server was no member when it started. It is then meant to start empty. If the clocks
-// disagree, any removal may have come before the start.
-func (q *analysis) removedBefore(s *server, start *event) bool {
-	changes := s.members.between(start.proof.Time-int64(joining), start.Time)
-	if q.skewed {
-		changes = s.members
-	}
-	return slices.ContainsFunc(changes, func(e *event) bool { return e.kind == removed })
-}
-
 func (q *analysis) wiped(s *server, empty, had *event, ground Ground) *Incident {
 	var i *Incident
 	if q.onlyServer(s, empty) {
@@ -113,7 +103,7 @@ func (q *analysis) wiped(s *server, empty, had *event, ground Ground) *Incident 
 		if q.system.StartsSealed() && empty.group == nil { // Vault keeps those in another file, which it has not opened yet
 			i.predicate = "came back without its data"
 		}
-		if s.replacedAfter(empty.Time) {
+		if q.replacedAfter(s, empty) {
 			i.Next = "find out why its data was gone. It has been removed and added again since, which is the cure"
 		} else {
 			i.repair = spec.RepairMember
@@ -124,13 +114,6 @@ func (q *analysis) wiped(s *server, empty, had *event, ground Ground) *Incident 
 	}
 	i.cite(empty.Place, "starts empty")
 	return i
-}
-
-// replacedAfter reports whether a server was removed after an instant, and then added again.
-func (s *server) replacedAfter(t int64) bool {
-	changes := slices.DeleteFunc(slices.Clone(s.members.after(t)), (*event).replayed)
-	k := slices.IndexFunc(changes, func(e *event) bool { return e.kind == removed })
-	return k >= 0 && slices.ContainsFunc(changes[k:], func(e *event) bool { return e.kind == added })
 }
 
 // oldCopy looks for a sign that an incarnation began with less than the server had made durable before it. It returns the

@@ -21,6 +21,7 @@ type analysis struct {
 	end         int64         // the time of the last line
 	excerpt     bool          // there is one log, and it does not go on
 
+	label        func(serverRef) string // see [Watch.label]
 	system       advice.System
 	skewed       bool                           // the clocks of the logs disagree
 	concatenated bool                           // the only file has one log after the other
@@ -98,7 +99,7 @@ func (all events) first() *event {
 // analyse finds the incidents so far. If the clocks are skewed, it compares no times of different logs.
 func (w *Watch) analyse(skewed bool) *analysis {
 	q := &analysis{word: "term", named: make(map[string]*server), excerpt: !w.Merged && !w.Endless}
-	q.skewed, q.concatenated = skewed, w.Concatenated
+	q.label, q.skewed, q.concatenated = w.label, skewed, w.Concatenated
 	q.system, q.clockError, q.clockSince = w.system(), w.ClockError, w.ClockSince
 	if w.group != nil && w.group.Protocol != nil {
 		q.word = "epoch"
@@ -112,6 +113,8 @@ func (w *Watch) analyse(skewed bool) *analysis {
 		q.endings(s)
 		q.suspensions(s)
 		q.accidents(s)
+	}
+	for _, s := range q.servers {
 		q.rollbacks(s)
 		q.removals(s)
 		q.founder(s)

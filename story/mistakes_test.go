@@ -36,6 +36,21 @@ var mistakes = map[string]struct {
 		verdict: replay.Conforms,
 		says:    `n1 ended because its id had been removed`, never: `listener failed|without a shutdown message|without its data|added again at`,
 	},
+	// No mistake: n2 is stopped and removed. It is added again, and starts empty under its new id.
+	"etcd-replaced": {
+		verdict: replay.Conforms,
+		says:    `n2 \(\w+\) was removed`, never: `without its data|member remove`,
+	},
+	// n2 and n3 are killed, and n1 is forced. n2 is added within two seconds of that start, and takes seven more to join.
+	"etcd-added-at-once": {
+		verdict: replay.Loss,
+		says:    `n1 was forced`, never: `without its data`,
+	},
+	// No mistake: n2 is stopped, and its successor n3 is paused. n1 follows n3 without a line about it, and is cut off only as leader.
+	"consul-two-leaders-lost": {
+		verdict: replay.Conforms,
+		says:    `n2, the leader, was told to stop`, never: `n1 was cut off`,
+	},
 	// All members are killed, and start without their folders. All keys are gone.
 	"etcd-all-wiped": {
 		verdict: replay.Loss,

@@ -196,7 +196,8 @@ func (s *server) leaderlessRuns() (all []events) {
 		if open {
 			now := &all[len(all)-1]
 			until := now.last().Time
-			if span(e.Time-until) <= 2*quiet && !s.contactBetween((*now)[0].Time, e.Time) && !s.starts.anyBetween(until, e.Time+1) {
+			hadContact := s.contactBetween((*now)[0].Time, e.Time) || now.lostOtherLeaderThan(e)
+			if span(e.Time-until) <= 2*quiet && !hadContact && !s.starts.anyBetween(until, e.Time+1) {
 				*now = append(*now, e)
 				continue
 			}
@@ -207,6 +208,15 @@ func (s *server) leaderlessRuns() (all []events) {
 		}
 	}
 	return all
+}
+
+// lostOtherLeaderThan reports whether a server loses a leader in a line, and has lost another one in earlier lines. It has
+// then followed the new one in between, which not every system logs.
+func (all events) lostOtherLeaderThan(line *event) bool {
+	namesLeader := func(e *event) bool { return e.losesLeader() && e.note.Peer != spec.Nil }
+	return namesLeader(line) && slices.ContainsFunc(all, func(e *event) bool {
+		return namesLeader(e) && e.group == line.group && e.note.Peer != line.note.Peer
+	})
 }
 
 // leftBehind returns the isolation of a server that stayed alone while the others went on without it, or nil. A leader need
