@@ -89,7 +89,7 @@ func (t *table) search(line []byte) candidates {
 // find returns the first message that fits a line.
 func (c candidates) find(line []byte) match {
 	for i := range c {
-		if at := c[i].locate(line); at != nil {
+		if at := c[i].locate(line); at != nil && !isSearch(line[:at[1]]) {
 			return match{&c[i], line, at}
 		}
 	}
@@ -184,4 +184,11 @@ func commas(n uint64) string {
 		digits = digits[:i] + "," + digits[i:]
 	}
 	return digits
+}
+
+var searchCommand = lazy.MustCompile(`(?:^|[ /|])z?[ef]?grep `)
+
+// isSearch reports whether a message is only what somebody has searched for, as in the history of a shell or a line of sudo.
+func isSearch(line []byte) bool {
+	return bytes.Contains(line, []byte("grep ")) && searchCommand().Match(line)
 }
