@@ -151,6 +151,8 @@ func (d *decoder) step(st *stream, r *row, ref spec.Ref, a *spec.Action) adapter
 		p = d.takeProcess()
 		st.disk.announced, st.disk.noBarrier = p.disk.announced, p.disk.noBarrier
 		st.disk.recovered = st.disk.recovered || p.disk.recovered
+	} else if r.role != spec.UnknownRole {
+		d.next.disk.noBarrier = false // raft runs, so that was said of a start whose line is missing
 	}
 	st.fillNote(l, a)
 	a.Group, a.Server, a.Kind = st.group.Index, st.id, r.kind

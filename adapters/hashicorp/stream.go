@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/tracecheck/tracecheck/ingest"
@@ -264,8 +265,12 @@ func (st *stream) startsEmpty(index uint64, servers []byte) bool {
 	case st.disk.startsBlank && bytes.Count(servers, []byte("ID:")) > 1:
 		return false
 	}
-	return st.seen && (st.configIndex > 1 || st.servers != "" && st.servers != string(servers))
+	differ := isWhole(st.servers) && isWhole(string(servers)) && st.servers != string(servers)
+	return st.seen && (st.configIndex > 1 || differ)
 }
+
+// isWhole reports whether a list of servers has its end. A viewer may have cut the line.
+func isWhole(servers string) bool { return strings.HasSuffix(servers, "]") }
 
 // isInitialised reports whether a start is the second half of Vault's first one. It starts raft once to write its keys, and
 // again when it is unsealed.
