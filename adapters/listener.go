@@ -14,6 +14,7 @@ type Listener struct {
 	Adapter string // the one that reads the log; empty if that is not known
 
 	programs []string // the journal's names for the programs that wrote the steps of the protocol
+	other    string   // see [Listener.Other]
 	untagged bool     // the first step had no such name, so the log is no journal
 }
 
@@ -55,6 +56,9 @@ func (l *Listener) Hear(line []byte) (*spec.Rule, spec.Note) {
 	return nil, l.ownNote(troubleAmong(rows[firstNote:to], line), line)
 }
 
+// Other names a system that has started in this log too, and whose lines only another adapter reads. It is usually empty.
+func (l *Listener) Other() string { return l.other }
+
 // ownNote returns the note of a message, unless another program has written it.
 func (l *Listener) ownNote(m match, line []byte) spec.Note {
 	switch {
@@ -65,6 +69,9 @@ func (l *Listener) ownNote(m match, line []byte) spec.Note {
 			return spec.Note{}
 		}
 	case !m.system.library && l.readsOther(m.system):
+		if m.kind == spec.ProcessStarts && len(m.system.adapters) > 0 {
+			l.other = m.system.name
+		}
 		if m.kind == spec.ProcessStarts || m.kind == spec.ShutsDown || m.kind == spec.Dies {
 			return spec.Note{}
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/find"
@@ -30,7 +29,7 @@ func (b *Batch) takeDisks(inputs []*input) []*input {
 	}
 	var folders []string
 	inputs = slices.DeleteFunc(slices.Clone(inputs), func(in *input) bool {
-		if in.pipe != nil || in.Open != nil {
+		if in.pipe != nil || in.Open != nil || in.isCalledLog() && b.search.KindOf(in.file()).Recognised() {
 			return false
 		}
 		disk, ofEtcd := disks.Owner(in.Path)
@@ -45,7 +44,7 @@ func (b *Batch) takeDisks(inputs []*input) []*input {
 	// A server keeps more in its data folder, such as its id and its gossip. It may keep its log there too.
 	return slices.DeleteFunc(inputs, func(in *input) bool {
 		inFolder := slices.ContainsFunc(folders, func(folder string) bool { return isBelow(in.Path, folder) })
-		if !in.found || !inFolder || strings.Contains(filepath.Base(in.Path), ".log") || b.search.KindOf(in.file()) != find.Unrecognised || held.IsStatus(in.file()) {
+		if !in.found || !inFolder || in.isCalledLog() || b.search.KindOf(in.file()) != find.Unrecognised || held.IsStatus(in.file()) {
 			return false
 		}
 		if b.options.ListSkipped {

@@ -57,7 +57,7 @@ func (b *Batch) takeHistories(inputs []*input) []*input {
 	return slices.DeleteFunc(inputs, func(in *input) bool {
 		ofTest := slices.ContainsFunc(taken, func(h *history.History) bool {
 			folder := filepath.Dir(h.File.Path)
-			ofJepsen := filepath.Dir(in.Path) == folder && !strings.Contains(filepath.Base(in.Path), ".log")
+			ofJepsen := filepath.Dir(in.Path) == folder && !in.isCalledLog()
 			return ofJepsen || isBelow(in.Path, filepath.Join(folder, "independent")) || !hasLogs && isBelow(in.Path, folder)
 		})
 		if kind := b.search.KindOf(in.file()); !in.found || !ofTest || kind != find.Unrecognised && kind != find.Blank {
@@ -80,12 +80,12 @@ func storesAmong(inputs []*input) map[string]bool {
 	return stores
 }
 
-// repeats reports whether the input has only operations that another one has too: it is a worse copy in a store, or the
+// repeats reports whether the input has only operations that another one in a store has too: it is a worse copy, or the
 // history of one key.
 func (in *input) repeats(other *input, stores map[string]bool) bool {
 	folder, rank := filepath.Dir(other.Path), rankOfCopy(other.Path)
-	worseCopy := stores[folder] && filepath.Dir(in.Path) == folder && rankOfCopy(in.Path) > rank
-	return rank >= 0 && (worseCopy || isBelow(in.Path, filepath.Join(folder, "independent")))
+	worseCopy := filepath.Dir(in.Path) == folder && rankOfCopy(in.Path) > rank
+	return stores[folder] && rank >= 0 && (worseCopy || isBelow(in.Path, filepath.Join(folder, "independent")))
 }
 
 func newHistory(in *input, all []*input) *history.History {

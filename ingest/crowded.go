@@ -76,3 +76,45 @@ func countLinesAfter(text []byte, separator string) (n int) {
 	}
 	return n
 }
+
+// BeginsLog reports whether a line begins as that of a log does: it is a JSON object, or has its time first.
+func BeginsLog(line []byte) bool { return shape.BeginsLine(line) }
+
+// Glued reports whether a line is several lines of a log, whatever has taken the place of their ends: what begins a line stands in
+// it three times, each time with a level. It is quick enough for every line, since it looks only at long ones.
+func Glued(line []byte) bool {
+	const long = 768
+	return len(line) >= long && repeatsBeginning(line)
+}
+
+func repeatsBeginning(line []byte) bool {
+	const several = 3
+	beginning := beginningIn(line)
+	if beginning == nil || bytes.Count(line, beginning) < several {
+		return false
+	}
+	n := 0
+	for _, piece := range bytes.Split(line, beginning)[1:] {
+		if hasLevel(piece) {
+			n++
+		}
+	}
+	return n >= several
+}
+
+// beginningIn returns the first key of a long line of JSON, or else the day of its first time. It is nil if there is no time.
+func beginningIn(line []byte) []byte {
+	const day = len("2026-03-01T")
+	if line[0] == '{' {
+		return line[:day-1]
+	}
+	for at := day + 2; ; at++ {
+		colon := bytes.IndexByte(line[at:], ':')
+		if colon < 0 {
+			return nil
+		}
+		if at += colon; shape.Like(line[at-2:], "00:00:00") {
+			return line[at-2-day : at-2]
+		}
+	}
+}

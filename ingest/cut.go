@@ -50,7 +50,8 @@ func sameSized(files []File) (n int) {
 			break
 		}
 	}
-	if isRound := full%1000 == 0 || full%1024 == 0; n == 2 && !isRound { // any log may be longer than the next
+	isRound, areHalves := full%1000 == 0 || full%1024 == 0, size == full || size == full-1
+	if n == 2 && !isRound && !areHalves { // any log may be longer than the next
 		return 1
 	}
 	return n

@@ -62,12 +62,7 @@ func (s *Stream) Span(_ spec.Ref, line []byte, f spec.Field) (start, end int) {
 	return s.Inner.Span(line, f)
 }
 
-func (s *Stream) Flaws() []spec.Breach {
-	if s.order.isSorted() {
-		return []spec.Breach{s.order.flaw()}
-	}
-	return s.times.flaws()
-}
+func (s *Stream) Flaws() []spec.Breach { return s.flaws() }
 
 func (s *Stream) SkipQuiet() { s.SkimEvery(0) }
 

@@ -18,6 +18,7 @@ const (
 	WhyLong     = "line too long"
 	WhyBlank    = "blank line"
 	whyGarbled  = "not text"
+	whyGlued    = "it has several lines of the log, whose ends are lost"
 	whyRepeated = "repeated line"
 	whyLost     = "records are missing from this offset on"
 )
@@ -40,6 +41,7 @@ type Decoder struct {
 	order    textOrder          `state:"-"`
 	warnings *unexplained.Tally `state:"-"` // nil for a trace
 	listener adapters.Listener  `state:"-"`
+	shared   spec.Ref           `state:"-"` // the first line at which another system starts; 0 if there is none
 	skipped  *adapters.Outcome  `state:"-"` // of the lines that skimming has skipped; nil before the first
 }
 
@@ -105,6 +107,9 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 		l.checkLine(rec, a, &out)
 		return out
 	}
+	if l.duplicates != nil && ingest.Glued(rec.Data) {
+		return adapters.Outcome{Verdict: adapters.Damaged, Why: whyGlued, Warn: adapters.CutLine}
+	}
 	same := !l.steps && l.same(rec.Data)
 	copied := same && unique(rec.Data)
 	if l.duplicates != nil && !same {
@@ -150,10 +155,28 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 }
 
 // Disordered reports whether the order of the lines says nothing about what happened first: pieces were joined in another order,
-// they overlap and a start or a stop may be there twice, or the lines were sorted.
+// they overlap and a start or a stop may be there twice, the lines were sorted, or those of another system are among them.
 func (l *Decoder) Disordered() bool {
 	beginsAgain := l.times != nil && (l.times.again || l.Joined && l.times.againSinceResumed)
-	return beginsAgain || l.duplicates != nil && l.duplicates.unsure || l.order.isSorted()
+	return beginsAgain || l.duplicates != nil && l.duplicates.unsure || l.order.isSorted() || l.shared != 0 || l.Misleads()
+}
+
+// Misleads reports whether the disorder is of a kind in which a rule may seem broken. That is so if the lines of a second
+// are shuffled, and if pieces are joined in another order while one group follows another of the same name.
+func (l *Decoder) Misleads() bool {
+	return l.times != nil && (l.times.ties.fell != 0 || l.times.again && l.times.renewed)
+}
+
+// flaws returns what keeps the log as a whole from passing.
+func (l *Decoder) flaws() []spec.Breach {
+	switch {
+	case l.shared != 0:
+		message := l.listener.Other() + " starts here, and its lines were not checked, since a log is read as that of one system; give each a file of its own"
+		return []spec.Breach{{Rule: adapters.LogsCompared, Ref: l.shared, Message: message}}
+	case l.order.isSorted():
+		return []spec.Breach{l.order.flaw()}
+	}
+	return l.times.flaws()
 }
 
 // Concatenated reports whether the lines so far seem to be those of several logs, one after the other. inBlocks says that
@@ -172,6 +195,9 @@ func (l *Decoder) Warnings() []unexplained.Log { return []unexplained.Log{{Tally
 // listen looks for the messages of the known systems in a line without a step. It may be an alarm, or matter to the story.
 func (l *Decoder) listen(rec *ingest.Record, a *spec.Action, out *adapters.Outcome) {
 	rule, note := l.listener.Hear(rec.Data)
+	if l.shared == 0 && l.listener.Other() != "" {
+		l.shared = rec.Ref
+	}
 	if rule != nil {
 		a.Reset()
 		*out = adapters.Outcome{Verdict: adapters.Ignored, Why: adapters.WhyAlarm, Warn: rule}
@@ -215,6 +241,10 @@ func (l *Decoder) checkLine(rec *ingest.Record, a *spec.Action, out *adapters.Ou
 	// In joined logs a start may be that of the next log. But one without data would begin the next group of that name.
 	if l.times != nil && (a.Note.Kind == spec.ProcessStarts && !l.Joined || a.Lifetime == spec.Empties) {
 		l.times.seeStart(rec)
+	}
+	if l.times != nil && (a.Lifetime != 0 || a.Note.Kind == spec.ProcessStarts) {
+		l.times.renewed = l.times.renewed || a.Lifetime == spec.Empties || a.Lifetime == spec.Renews || a.Lifetime == spec.Dissolves
+		l.times.ties.started = true
 	}
 	if out.Verdict != adapters.Checked && rec.Flaws&(ingest.Binary|ingest.InvalidUTF8) != 0 && garbled(rec.Data) {
 		*out = adapters.Outcome{Verdict: adapters.Damaged, Why: whyGarbled}

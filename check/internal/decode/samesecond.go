@@ -2,11 +2,13 @@ package decode
 
 import (
 	"bytes"
+	"cmp"
 	"time"
 
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
 // sameSecond watches lines with the same time, in a log that shows only whole seconds. A whole election fits into one
@@ -17,6 +19,9 @@ type sameSecond struct {
 	last     []byte
 	rising   int  // how many lines came alphabetically after the previous line of their second
 	unsorted bool // one came before it, so sort(1) has not touched the log
+
+	started bool     // a process or a group has started since the first step of that second
+	fell    spec.Ref // the first line in which a term falls within a second that has no start; 0 if there is none
 }
 
 // alphabetical is how many lines must be in alphabetical order before we no longer take it for chance.
@@ -26,13 +31,14 @@ const alphabetical = 8
 var fraction = lazy.MustCompile(`\d\d:\d\d:\d\d[.,]\d`)
 
 // shuffled reports whether the lines seem to be sorted by their text, or a term goes back within a second.
-func (t *sameSecond) shuffled(line []byte, stamp ingest.Stamp, a *spec.Action) bool {
+func (t *sameSecond) shuffled(rec *ingest.Record, stamp ingest.Stamp, a *spec.Action) bool {
+	line := rec.Data
 	if stamp.Grain < int64(time.Second) || fraction().Match(line) {
 		return false
 	}
 	switch order := bytes.Compare(line, t.last); {
 	case stamp.Time != t.second:
-		t.second = stamp.Time
+		t.second, t.started = stamp.Time, false
 		clear(t.terms)
 	case order > 0:
 		t.rising++
@@ -40,17 +46,31 @@ func (t *sameSecond) shuffled(line []byte, stamp ingest.Stamp, a *spec.Action) b
 		t.unsorted = true
 	}
 	t.last = append(t.last[:0], line...)
-	return t.termFalls(a) || t.rising >= alphabetical && !t.unsorted
+	t.started = t.started || a.Kind == spec.Restart
+	falls := t.termFalls(a)
+	if falls && !t.started {
+		t.fell = cmp.Or(t.fell, rec.Ref)
+	}
+	return falls || t.rising >= alphabetical && !t.unsorted
 }
 
 func (t *sameSecond) termFalls(a *spec.Action) bool {
-	if (a.Before.Has|a.After.Has)&spec.HasTerm == 0 {
+	term, shown := termOf(a)
+	if !shown {
 		return false
 	}
 	if t.terms == nil {
 		t.terms = make(map[writer]uint64)
 	}
-	w, term := writer{a.Group, a.Server}, max(a.Before.CurrentTerm, a.After.CurrentTerm)
+	w := writer{a.Group, a.Server}
 	t.terms[w] = max(t.terms[w], term)
 	return term < t.terms[w]
+}
+
+// termOf returns the term or the epoch that a step shows.
+func termOf(a *spec.Action) (term uint64, shown bool) {
+	if own, ok := a.Own.(*kraft.Action); ok {
+		return own.To.Epoch, own.To.Name != kraft.Null
+	}
+	return max(a.Before.CurrentTerm, a.After.CurrentTerm), (a.Before.Has|a.After.Has)&spec.HasTerm != 0
 }

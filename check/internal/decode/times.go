@@ -29,6 +29,7 @@ type Times struct {
 	againSinceResumed bool     // the file may have three logs, of which the first has an early clock
 	repeated          spec.Ref // see [Times.seeRepeat]; 0 if there is none
 	blocks            bool     // see [Decoder.Concatenated]
+	renewed           bool     // a server has discarded a group, so another of that name may follow
 
 	// The logs of servers in rising time zones may be joined without time going back.
 	handover spec.Ref // the first line of a server that begins well after all lines before it; 0 if there is none
@@ -54,7 +55,7 @@ func (d *Times) see(rec *ingest.Record, a *spec.Action) {
 		d.last, d.at = w, d.newest[w]
 	}
 	stamp, ok := d.stamps.Of(rec)
-	if !ok && d.always || ok && (stamp.Time < d.at || d.ties.shuffled(rec.Data, stamp, a)) || rec.Flaws&ingest.Unplaced != 0 {
+	if !ok && d.always || ok && (stamp.Time < d.at || d.ties.shuffled(rec, stamp, a)) || rec.Flaws&ingest.Unplaced != 0 {
 		a.Flags |= spec.Undated
 	}
 	if ok && stamp.Time < d.at-SetBack {
@@ -110,6 +111,10 @@ func (d *Times) flaws() []spec.Breach {
 	if d != nil && d.back == 0 && d.handover != 0 && !d.mixed {
 		message := "from this line on, the lines are of another server: logs were joined, and their clocks may be in different time zones. Check the files themselves"
 		return []spec.Breach{{Rule: quality.OldestLineFirst, Ref: d.handover, Message: message}}
+	}
+	if d != nil && d.back == 0 && d.ties.fell != 0 {
+		message := "the term falls in this line although the server has not started again, so the lines of one second are shuffled; check the log as the server wrote it"
+		return []spec.Breach{{Rule: quality.OldestLineFirst, Ref: d.ties.fell, Message: message}}
 	}
 	if d == nil || d.back == 0 {
 		return nil

@@ -420,6 +420,7 @@ func (d *Driver) Finish() error {
 	}
 	r.Unexplained = d.unexplained(r.Story)
 	d.doubtViolations()
+	d.doubtMisread()
 	verdict.Decide(r, d.trace.Err())
 	if err := d.trace.Err(); err != nil {
 		r.Incomplete = err.Error()

@@ -34,7 +34,7 @@ func Open(found *find.Trace, names alias.List, stdin io.Reader, given *decode.Ch
 	if merged, ok := t.Input.(*merge.Merge); ok { // it names its files in messages
 		merged.Rename(names.In)
 	}
-	t.aliases, t.doubt = &names, found.Doubt
+	t.aliases, t.doubt, t.unread = &names, found.Doubt, found.Unread
 	t.Name, t.files = names.In(t.Name), names.In(t.files)
 	return t, nil
 }

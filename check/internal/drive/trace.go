@@ -22,7 +22,8 @@ type Trace struct {
 	files   string      // for reports: "one cluster of 3 servers: …"; empty if there is nothing to say
 	data    *kafka.Data // checked after the lines; may be nil
 
-	doubt string // why it must not pass; see [roster.Cluster]
+	doubt  string // why it must not pass; see [roster.Cluster]
+	unread string // see [find.Trace]
 
 	backwards bool // the file is read from its end
 
@@ -55,7 +56,7 @@ func (t *Trace) Err() error { return t.userNames().InError(errors.Join(t.Input.E
 // Flaws returns problems of the input as a whole, such as clock skew. Call it at the end.
 func (t *Trace) Flaws() []spec.Breach {
 	flaws := t.Input.Flaws()
-	if doubt := cmp.Or(t.doubt, t.undivided()); doubt != "" {
+	if doubt := cmp.Or(t.doubt, t.undivided(), t.skippedLog()); doubt != "" {
 		flaws = append(flaws, spec.Breach{Rule: adapters.LogsCompared, Ref: ingest.MakeRef(0, 1), Message: t.userNames().In(doubt)})
 	}
 	return flaws

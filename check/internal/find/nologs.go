@@ -1,8 +1,10 @@
 package find
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
@@ -17,18 +19,27 @@ var reportLine = lazy.MustCompile(`^(?:` + strings.Join([]string{
 	`::(?:error|warning|notice) .*title=[A-Z]\d\d `,
 	`\s*<testsuite name="tracecheck"`,
 	`(?:\{"schema":\d+,)?\s*"tool": ?"tracecheck"`,
-	`\{"type":"(?:finding|end)","trace":`,
+	`\{"type":"[a-z-]+","trace":`,
 	`<title>.*tracecheck`,
 }, "|") + `)`)
 
 // isReport reports whether the first lines of a file are those of a saved report. It quotes logs, which must not count
-// again. A long log with a report behind it is none.
+// again. A log with a report before or behind it is none: a report quotes a line only behind its number.
 func isReport(head [][]byte) bool {
 	const soon = 20 // notes and causes may come first
-	for _, line := range head[:min(len(head), soon)] {
-		if reportLine().Match(line[:min(len(line), 400)]) {
-			return true
+	return slices.ContainsFunc(head[:min(len(head), soon)], isOfReport) && !hasLog(head)
+}
+
+func isOfReport(line []byte) bool { return reportLine().Match(line[:min(len(line), 400)]) }
+
+// hasLog reports whether many of some lines are those of a log.
+func hasLog(lines [][]byte) bool {
+	const many = 10
+	n := 0
+	for _, line := range lines {
+		if ingest.BeginsLog(line) && !isOfReport(line) {
+			n++
 		}
 	}
-	return false
+	return n >= many
 }

@@ -90,7 +90,11 @@ func (s *Search) Traces(runs ...[]Input) (traces []*Trace, apart string, err err
 		}
 		traces, apart = append(traces, ofRun...), cmp.Or(apart, why)
 	}
-	return s.skipUnrecognised(traces, slices.Concat(runs...)), apart, nil
+	traces = s.skipUnrecognised(traces, slices.Concat(runs...))
+	for _, t := range traces {
+		s.noteUnread(t)
+	}
+	return traces, apart, nil
 }
 
 func (s *Search) tracesOfRun(logs []Input) (traces []*Trace, apart string, err error) {

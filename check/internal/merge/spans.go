@@ -115,7 +115,10 @@ func (c *Merge) Uncovered() string {
 	if len(c.members) < 2 || !c.members[0].ordinary {
 		return ""
 	}
-	parts := c.withoutLogs()
+	var parts []string
+	for _, server := range c.WithoutLogs() {
+		parts = append(parts, server+", whose log is not among these")
+	}
 	for _, m := range c.members {
 		if m.span.first != 0 && !m.uncorrected() && m.clock.Jump == 0 {
 			parts = append(parts, c.uncovered(m)...)
@@ -150,9 +153,9 @@ func (c *Merge) uncovered(m *member) (parts []string) {
 	return parts
 }
 
-// withoutLogs names the servers that the lines name, and whose own logs are not among them. It names none if the servers
+// WithoutLogs names the servers that the lines name, and whose own logs are not among them. It names none if the servers
 // are replicas, which have other names than the logs.
-func (c *Merge) withoutLogs() (parts []string) {
+func (c *Merge) WithoutLogs() (servers []string) {
 	logged := map[string]bool{}
 	for name := range c.byServer {
 		logged[c.groups.Label(name)] = true
@@ -173,9 +176,14 @@ func (c *Merge) withoutLogs() (parts []string) {
 		return nil
 	}
 	for _, label := range missing {
-		parts = append(parts, subject(label)+", whose log is not among these")
+		servers = append(servers, subject(label))
 	}
-	return parts
+	return servers
+}
+
+// Misleads reports whether one of the logs does; see [decode.Decoder.Misleads].
+func (c *Merge) Misleads() bool {
+	return slices.ContainsFunc(c.members, func(m *member) bool { return m.Stream != nil && m.Misleads() })
 }
 
 // subject is the label of a server as it stands in a sentence.
