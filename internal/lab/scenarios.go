@@ -25,6 +25,7 @@ var Scenarios = append([]Scenario{
 	{Name: "healthy", Title: "The leader is killed, stopped, paused and cut off.", play: player.healthy},
 	{Name: "mixed", Title: "Five faults that Raft tolerates, of leaders and followers.", play: player.mixed},
 	{Name: "members", Title: "A member is added, the leader is killed, and a member is removed.", play: player.changes, fits: (*System).canGrow},
+	{Name: "replaced", Title: "A follower is replaced: it is stopped, removed, emptied and added again.", play: player.replaced, fits: named("etcd", "consul", "nomad", "vault")},
 	{Name: "wiped", Title: "A follower loses its disk and starts under the same name.", play: player.wiped, Accident: true},
 	{Name: "restored-one", Title: "A follower goes back to an old copy of its disk.", play: player.restoredOne, Accident: true},
 	{Name: "restored-majority", Title: "A majority goes back to old copies of its disks. Then the others return.", play: player.restoredMajority, Accident: true},
@@ -160,6 +161,18 @@ func (p player) changes() {
 	p.add()
 	p.suffer(killed, p.leader())
 	p.remove()
+}
+
+// replaced does what the advice for a damaged member says, so the report must find no accident in it.
+func (p player) replaced() {
+	p.suffer(killed, p.leader())
+	n := p.followers(1)[0]
+	p.Stop(n)
+	p.Settle()
+	p.Remove(n)
+	p.Readmit(n)
+	p.Settle()
+	p.write()
 }
 
 func (p player) add() {
