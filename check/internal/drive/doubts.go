@@ -4,6 +4,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
+	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story"
 )
@@ -49,13 +50,18 @@ func (d *Driver) mayBeTwoRuns() (all bool) {
 		if f.Open || f.Rule.Quality() {
 			continue
 		}
-		lines := []spec.Ref{f.Ref}
-		for _, e := range f.Why {
-			lines = append(lines, e.Ref)
-		}
-		if all = d.clock.merged != nil && d.clock.merged.MayBeOfTwoRuns(lines); !all {
+		if all = d.comparesTwoRuns(f); !all {
 			break
 		}
 	}
 	return all
+}
+
+// comparesTwoRuns reports whether the lines of a finding are from logs that may be from different runs.
+func (d *Driver) comparesTwoRuns(f *report.Finding) bool {
+	lines := []spec.Ref{f.Ref}
+	for _, e := range f.Why {
+		lines = append(lines, e.Ref)
+	}
+	return d.clock.merged != nil && d.clock.merged.MayBeOfTwoRuns(lines)
 }

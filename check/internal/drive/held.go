@@ -8,6 +8,7 @@ import (
 // A cluster that is built again under the same names looks like one that has lost its disks, until its servers go through
 // the early terms again. The report of a file withdraws such findings, but nobody can take back an alarm. So while a server
 // is back without its data, watchers get a violation as inconclusive. They get it again if the cluster is the old one.
+// The same holds while the logs of a violation have no time in common, because they may be from two runs.
 
 // heldFindings stands between a driver and the watchers of its findings.
 type heldFindings struct {
@@ -46,7 +47,7 @@ func (m *Monitor) found(f *report.Finding) error {
 	if h.pausing && (f.Open || f.Rule.Quality()) { // it is about the end of the trace, and the next run goes on
 		return nil
 	}
-	if f.Open || f.Rule.Quality() || f.Rule.Alarm() || !m.inDoubt(f) {
+	if f.Open || f.Rule.Quality() || f.Rule.Alarm() || m.doubt(f) == "" {
 		return m.show(f)
 	}
 	if len(h.findings) < maxHeld {
@@ -54,14 +55,20 @@ func (m *Monitor) found(f *report.Finding) error {
 	}
 	h.counted[f.Rule]++
 	open, finding := *f, *f.Finding
-	finding.Open, finding.Unless = true, builtAgain
+	finding.Open, finding.Unless = true, m.doubt(f)
 	open.Finding = &finding
 	return m.show(&open)
 }
 
-// inDoubt reports whether a finding may compare two clusters.
-func (m *Monitor) inDoubt(f *report.Finding) bool {
-	return m.driver.Checker.StartedEmpty(f.Group) || m.driver.mayBeRebuilt()
+// doubt says why a finding may compare two clusters, or returns "".
+func (m *Monitor) doubt(f *report.Finding) string {
+	switch d := m.driver; {
+	case d.Checker.StartedEmpty(f.Group), d.mayBeRebuilt():
+		return builtAgain
+	case d.comparesTwoRuns(f):
+		return ofTwoRuns
+	}
+	return ""
 }
 
 // mayBeRebuilt is [merge.Merge.MayBeRebuilt] for any input.
@@ -78,7 +85,7 @@ func (m *Monitor) show(f *report.Finding) error {
 // reconsider releases the held findings once it is known which cluster it is.
 func (m *Monitor) reconsider() {
 	for _, f := range m.held.findings {
-		if m.inDoubt(f) {
+		if m.doubt(f) != "" {
 			return
 		}
 	}
