@@ -31,6 +31,13 @@ func (t *Tail) overtaken(cut bool) bool {
 	if err != nil {
 		return errors.Is(err, fs.ErrPermission) && t.bar(err)
 	}
+	if !cut && len(t.at.Last) > 0 && t.at.Head[0] != 0 && t.at.in(next) { // a longer version of the same file, as rsync brings
+		t.f.Close()
+		t.mu.Lock()
+		t.f, t.looked, t.at.File, t.barred = next, opened, inode(next), false
+		t.mu.Unlock()
+		return true
+	}
 	between, start, found := t.between(next, cut)
 	switch {
 	case found:

@@ -9,6 +9,8 @@ import (
 	"reflect"
 	"sync"
 	"time"
+
+	"github.com/tracecheck/tracecheck/ingest/internal/charset"
 )
 
 // Tail reads a growing file. At the end it waits for more, and it follows the log through rotations. It
@@ -36,6 +38,7 @@ type Tail struct {
 	mu     sync.Mutex       // the reader of the lines also uses the fields below
 	out    int64            // bytes that were delivered
 	files  []begun          // the files that Where may still be asked about
+	recent []*Spot          // the latest files that were begun
 	gaps   map[int64]string // why lines may be missing, by offset in the delivered bytes
 	barred bool             // the file at the path may not be read
 }
@@ -60,6 +63,8 @@ const (
 	tailEvery = 100 * time.Millisecond
 	// headKept and lastKept are how many bytes a [Spot] holds.
 	headKept, lastKept = 512, 64
+	// recentFiles is how many files [Tail.Heads] knows.
+	recentFiles = 256
 	// unseen is the longest pause in which we assume that no file was both created and removed.
 	unseen = 2 * time.Second
 )
@@ -225,6 +230,34 @@ func (t *Tail) begin(file *Spot) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.files = append(t.files, begun{t.out + int64(len(t.due)), file.Offset, file})
+	t.recent = append(t.recent[max(0, len(t.recent)-recentFiles+1):], file)
+}
+
+// Heads returns the first bytes of the latest files that the tail has read or is reading. They tell which rotated files
+// have nothing new, whatever those are called by now.
+func (t *Tail) Heads() (heads [][]byte) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, file := range t.recent {
+		heads = append(heads, bytes.Clone(file.Head))
+	}
+	return heads
+}
+
+// HeadOf returns the first bytes of a file as [Tail.Heads] has them, or as many as can be read. A compressed file is unpacked.
+func HeadOf(path string) []byte {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	text, err := charset.Unpack(charset.Buffer(f, 4<<10))
+	if err != nil {
+		return nil
+	}
+	head := make([]byte, headKept)
+	n, _ := io.ReadFull(text, head) // it may be shorter
+	return head[:n]
 }
 
 // gap delivers an empty line that marks a possible loss.

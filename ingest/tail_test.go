@@ -347,3 +347,17 @@ func TestTailPausedOnEmptyFile(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "a\n\nb\n\nc\n", string(text))
 }
+
+// TestTailOfReplacedFile: rsync puts a longer version of the log in its place, whose old lines must not be read again.
+func TestTailOfReplacedFile(t *testing.T) {
+	r := newRotation(t)
+	r.write("a\nb\n")
+	replace := func(text string) func() {
+		return func() {
+			require.NoError(t, os.WriteFile(r.path+".part", []byte(text), 0o600))
+			require.NoError(t, os.Rename(r.path+".part", r.path))
+		}
+	}
+	require.Equal(t, []string{"a", "b", "c", "d"}, r.follow(Spot{}, replace("a\nb\nc\n"), replace("d\n")))
+	require.Equal(t, [][]byte{[]byte("a\nb\nc\n"), []byte("d\n")}, r.tail.Heads())
+}
