@@ -44,14 +44,19 @@ func (b *Batch) takeLive(inputs []*input) (job *live.Job, rest []*input, err err
 			rest = append(rest, in)
 		}
 	}
-	return b.liveJob(growing, followed), rest, nil
+	return b.liveJob(growing, rest, followed), rest, nil
 }
 
-// liveJob returns nil if there is nothing to follow.
-func (b *Batch) liveJob(inputs []*input, folders []live.Folder) *live.Job {
+// liveJob returns nil if there is nothing to follow. rest are the inputs that get jobs of their own.
+func (b *Batch) liveJob(inputs, rest []*input, folders []live.Folder) *live.Job {
 	var growing []*live.Input
 	for _, in := range inputs {
 		growing = append(growing, &live.Input{Name: in.Name, Path: in.Path, Live: in.Live, Pipe: in.pipe, Folder: in.folder})
+	}
+	for _, in := range rest {
+		if in.Open == nil {
+			growing = append(growing, &live.Input{Name: in.Name, Path: in.Path, Whole: true})
+		}
 	}
 	return live.New(growing, folders, b.Files, live.FileChecks{
 		Acquit: func(path string, r *report.Report) { (&Job{Path: path}).Acquit(r) },

@@ -25,6 +25,9 @@ type liveCheck struct {
 	acquit  func(path string, r *report.Report) // see [FileChecks]
 	several bool                                // there may be several logs, which are compared
 	keeps   int                                 // bytes of lines that all logs together may keep
+	follows bool                                // the user has asked to follow files
+
+	unfollowed unfollowed
 
 	feeds  []*feed
 	logs   []*liveLog
@@ -50,7 +53,10 @@ const (
 
 func newLiveCheck(o drive.Options, watch func(drive.Pass), several bool) *liveCheck {
 	o.Live, o.Lean = true, true
-	return &liveCheck{Options: o, watch: watch, acquit: func(string, *report.Report) {}, several: several && !o.Separate, keeps: keptBytes, seen: &events.Seen{}}
+	return &liveCheck{
+		Options: o, watch: watch, acquit: func(string, *report.Report) {}, several: several && !o.Separate, keeps: keptBytes,
+		seen: &events.Seen{}, unfollowed: unfollowed{apart: map[string]string{}},
+	}
 }
 
 // log returns the log of a feed that has a prefix.
@@ -98,6 +104,9 @@ func (c *liveCheck) take(d *delivery, now time.Duration) error {
 	c.now = now
 	f, wall := d.from, time.Now()
 	f.err, f.behind, f.deliveredAt = d.err, d.behind, now
+	if g := f.logs[""]; g != nil && c.misreads(g, d.lines) {
+		return nil
+	}
 	for i := range d.lines {
 		line := arrival{d.lines[i].Record, now}
 		g, err := c.log(f, d.lines[i].prefix)
@@ -158,7 +167,7 @@ func (c *liveCheck) recognise(g *liveLog) error {
 		g.adapter = g.detect()
 	}
 	if before := g.surveyedBefore(); g.adapter == nil && len(g.kept) > 0 && before != nil { // it may write nothing of note for days
-		g.adapter = cmp.Or(g.given, before.adapter)
+		g.adapter, g.borrowed = before.adapter, true
 	}
 	if g.adapter == nil {
 		return nil
@@ -208,6 +217,9 @@ func (c *liveCheck) tick(now time.Duration) error {
 		return err
 	}
 	c.endResuming()
+	if now-c.unfollowed.looked >= lookEvery {
+		c.refuseUnfollowed()
+	}
 	c.publishInputs()
 	c.idle()
 	c.retire()
@@ -288,6 +300,7 @@ func (c *liveCheck) end(interrupted bool, began time.Time) (results []drive.Resu
 		c.idle()
 	}
 	c.reportApart()
+	c.refuseUnfollowed()
 	ended := map[*liveTrace]bool{nil: true}
 	for _, f := range c.feeds {
 		for _, g := range f.order {
@@ -319,14 +332,19 @@ func (c *liveCheck) end(interrupted bool, began time.Time) (results []drive.Resu
 // the same lines in a file.
 func (c *liveCheck) unread(f *feed) ([]drive.Result, error) {
 	if c.skips(f) || slices.ContainsFunc(f.order, func(g *liveLog) bool { return g.isCopy }) {
+		var results []drive.Result
 		for _, g := range f.order {
-			if g.isCopy && g.cluster == nil && g.alone == nil {
+			switch {
+			case g.isChecked():
+			case g.isCopy:
 				c.note("skipped, because other logs have the same lines: " + g.title())
-			} else if g.alone == nil && g.cluster == nil && !g.reportedUnknown {
+			case c.mayBeOfServer(g):
+				results = append(results, c.unrecognised(g, errNamedAlike))
+			case !g.reportedUnknown:
 				c.note(skipped + g.label())
 			}
 		}
-		return nil, nil
+		return results, nil
 	}
 	if f.err != nil {
 		return []drive.Result{drive.Unopened(&c.Options, f.Name, f.err)}, nil

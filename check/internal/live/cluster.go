@@ -1,6 +1,9 @@
 package live
 
 import (
+	"bytes"
+	"cmp"
+	"hash/maphash"
 	"math"
 	"slices"
 	"time"
@@ -36,8 +39,7 @@ type queue struct {
 	row    ingest.Row
 	taken  time.Duration // when the line in row arrived
 
-	recent   map[string]*liveLog // the lines since the time recentAt, and which log had each first
-	recentAt int64
+	recent, earlier map[datedLine]*liveLog // the latest lines, and which log had each first
 }
 
 // A log holds back its feed when so many lines or bytes wait.
@@ -101,25 +103,55 @@ func (q *queue) Next() (*ingest.Row, error) {
 	if line.Flaws&ingest.TooLong != 0 {
 		q.row.Aside = decode.WhyLong
 	}
-	if len(q.logs) > 1 && q.row.Aside == "" && q.repeats(g, line.Data) {
+	if len(q.logs) > 1 && q.row.Aside == "" && (number <= g.copied || q.repeats(g, line.Data)) {
 		q.row.Aside = "in another file of the server too"
 	}
 	q.taken = line.at
 	return &q.row, nil
 }
 
-// repeats reports whether another log of the server has just had the same line, as a copy of its console has.
-func (q *queue) repeats(g *liveLog, line []byte) bool {
-	const mostRecent = 1024
-	stamp, dated := g.stamps.Read(line)
-	if q.recent == nil || dated && stamp.Time > q.recentAt+int64(time.Second) || len(q.recent) == mostRecent {
-		q.recent, q.recentAt = map[string]*liveLog{}, stamp.Time
+// datedLine identifies a line. One without a time has that of the line before it.
+type datedLine struct {
+	hash uint64
+	time int64
+}
+
+var lineSeed = maphash.MakeSeed()
+
+// repeats reports whether another log of the server has had the same line, as a copy of its console has. That may be
+// written much later.
+func (q *queue) repeats(g *liveLog, text []byte) bool {
+	const remembered = 1 << 13 // lines, at least
+	if stamp, dated := g.stamps.Read(text); dated {
+		g.datedAt = stamp.Time
 	}
-	if first := q.recent[string(line)]; first != nil {
+	line := datedLine{maphash.Bytes(lineSeed, text), g.datedAt}
+	if first := cmp.Or(q.recent[line], q.earlier[line]); first != nil {
 		return first != g
 	}
-	q.recent[string(line)] = g
+	if q.recent == nil || len(q.recent) == remembered {
+		q.earlier, q.recent = q.recent, map[datedLine]*liveLog{}
+	}
+	q.recent[line] = g
 	return false
+}
+
+// linesCopiedBy returns how many lines the server has had from a file that a new log is a copy of, or was renamed from.
+func (q *queue) linesCopiedBy(g *liveLog) (lines uint64) {
+	for _, other := range q.logs {
+		n := min(len(g.head), len(other.head))
+		numberedAlike := len(g.feed.older)+len(other.feed.older) == 0 && g.prefix+other.prefix == ""
+		if numberedAlike && n > 1 && slices.EqualFunc(g.head[:n], other.head[:n], bytes.Equal) {
+			lines = max(lines, other.feed.line)
+		}
+	}
+	return lines
+}
+
+// isBefore reports whether the last line that the server has had is known to be older than a new log.
+func (q *queue) isBefore(g *liveLog) bool {
+	last, dated := new(ingest.Stamps).Read(q.row.Value)
+	return dated && last.Time < g.survey.Memory().First
 }
 
 // Arrived implements [merge.Arrivals].

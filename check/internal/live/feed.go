@@ -23,6 +23,7 @@ type feed struct {
 	from    ingest.Spot   // where the tail begins
 	resumed bool          // an earlier run has read the older pieces, and the lines up to from
 	pieces  []*os.File    // the older ones, opened with the tail: a rotation may rename them before their turn
+	doubt   string        // why its trace must not pass: one of the older pieces is missing
 	stop    func()        // ends the tail once it has nothing to read; nil without one
 	more    chan struct{} // lets the goroutine go on after a delivery
 

@@ -2,11 +2,14 @@ package live
 
 import (
 	"bytes"
+	"errors"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/events"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 )
 
 // This file says what is followed, and which of it is not checked. Nobody stops a watcher to read its report.
@@ -77,7 +80,7 @@ func (c *liveCheck) publishUnknown(g *liveLog) {
 		return
 	}
 	g.reportedUnknown = true
-	if c.skips(g.feed) {
+	if c.skips(g.feed) && !c.mayBeOfServer(g) {
 		c.note(skipped + g.label())
 		return
 	}
@@ -99,8 +102,26 @@ const skipped = "skipped, because no adapter recognises it: "
 
 // skips reports whether the unknown logs of a feed are only neighbours of known ones.
 func (c *liveCheck) skips(f *feed) bool {
-	known := slices.ContainsFunc(f.order, func(g *liveLog) bool { return g.alone != nil || g.cluster != nil })
-	return known || f.Folder != "" && f.err == nil && len(c.traces) > 0
+	return slices.ContainsFunc(f.order, (*liveLog).isChecked) || f.Folder != "" && f.err == nil && len(c.traces) > 0
+}
+
+func (g *liveLog) isChecked() bool { return g.alone != nil || g.cluster != nil }
+
+var errNamedAlike = decode.AsUnknown(errors.New("it is named like the logs that are checked, but no adapter recognises any of its lines"))
+
+// mayBeOfServer reports whether an unknown log is more than a neighbour: it is named like the log of another server. If each
+// server has a folder, another log in that folder may speak for it.
+func (c *liveCheck) mayBeOfServer(g *liveLog) bool {
+	if g.adapter != nil || !slices.ContainsFunc(g.kept, func(line arrival) bool { return len(bytes.TrimSpace(line.Data)) > 0 }) {
+		return false
+	}
+	isBeside := func(other *liveLog) bool {
+		return other.isChecked() && filepath.Dir(other.label()) == filepath.Dir(g.label())
+	}
+	isSpokenFor := slices.ContainsFunc(c.logs, isBeside)
+	return slices.ContainsFunc(c.logs, func(other *liveLog) bool {
+		return other.isChecked() && logname.ArePeers(g.label(), other.label()) && (isBeside(other) || !isSpokenFor)
+	})
 }
 
 // label is the prefix of a log, or else its file.

@@ -17,6 +17,7 @@ import (
 // no locks.
 type Job struct {
 	inputs  []*Input
+	apart   []string // the files beside them that are checked as finished ones
 	folders *folders
 	files   FileChecks
 }
@@ -26,6 +27,7 @@ type Input struct {
 	Name   string     // in reports
 	Path   string     // empty for a pipe without a name
 	Live   bool       // it may never end
+	Whole  bool       // it cannot be read line by line, so the job only says that it is not compared with the others
 	Pipe   *pipe.Pipe // nil for a file
 	Folder string     // the followed folder that it was found in; usually empty
 
@@ -44,11 +46,24 @@ type FileChecks struct {
 // New returns the job of some inputs, and of the files that appear in folders. known are the files that are there already.
 // It returns nil if there is nothing to follow.
 func New(inputs []*Input, in []Folder, known []string, files FileChecks) *Job {
-	watched := newFolders(in, known)
-	if inputs == nil && watched.sources == nil {
+	j := &Job{folders: newFolders(in, known), files: files}
+	for _, input := range inputs {
+		if input.Whole {
+			j.apart = append(j.apart, input.Path)
+		} else {
+			j.inputs = append(j.inputs, input)
+		}
+	}
+	if j.inputs == nil && j.folders.sources == nil {
 		return nil
 	}
-	return &Job{inputs: joinPieces(inputs), folders: watched, files: files}
+	j.inputs = joinPieces(j.inputs)
+	return j
+}
+
+// follows reports whether there is a followed file or folder.
+func (j *Job) follows() bool {
+	return j.folders.sources != nil || slices.ContainsFunc(j.inputs, func(in *Input) bool { return in.Live && in.Pipe == nil })
 }
 
 // recheck checks pipes that have ended once more, as the files that they were copied to. Their order is known now, so
@@ -79,7 +94,10 @@ func (j *Job) Run(ctx context.Context, o drive.Options, watch func(drive.Pass)) 
 	}
 	began := time.Now()
 	c := newLiveCheck(o, watch, len(j.inputs) > 1 || j.folders.sources != nil)
-	c.acquit = j.files.Acquit
+	c.acquit, c.follows = j.files.Acquit, j.follows()
+	for _, path := range j.apart {
+		c.checkedApart(path)
+	}
 	defer c.close()
 	j.announce(c)
 	if err := j.loop(ctx, c, began); err != nil {
@@ -132,6 +150,9 @@ func (j *Job) loop(ctx context.Context, c *liveCheck, began time.Time) error {
 				running--
 				f.close()
 			}
+			if d.ended && f.tail != nil && d.err == nil && ctx.Err() == nil { // it is retired
+				c.readOnce(f.Path)
+			}
 			if !d.behind && ctx.Err() == nil { // the other logs must wait for the next file of its series
 				err = start(nil)
 			}
@@ -141,7 +162,7 @@ func (j *Job) loop(ctx context.Context, c *liveCheck, began time.Time) error {
 		case <-ticker.C:
 			err = c.tick(time.Since(began))
 			if err == nil && ctx.Err() == nil {
-				err = start(j.folders.appeared(time.Since(began), c.judge()))
+				err = start(j.folders.appeared(time.Since(began), c.judge(), c.feeds))
 			}
 		}
 		for _, f := range c.feeds {
@@ -159,21 +180,16 @@ func (j *Job) loop(ctx context.Context, c *liveCheck, began time.Time) error {
 
 // open prepares the feeds of inputs, and returns those that can be read.
 func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed, err error) {
-	first := len(c.feeds)
+	var feeds []*feed
 	for _, in := range inputs {
-		f := &feed{Input: in, logs: map[string]*liveLog{}}
-		if g := c.restored[absolute(in.Path)]; g != nil {
-			in.older = g.feed.older
-			f = g.feed
-			f.Input = in
+		if in.Whole {
+			c.refuse(in.Path, "it cannot be read line by line")
+		} else {
+			feeds = append(feeds, c.addFeed(in))
 		}
-		f.split = c.Store == nil && !c.Separate
-		f.judge = c.judge()
-		f.more = make(chan struct{}, 1)
-		f.behind, f.deliveredAt = in.Pipe == nil, c.now
-		c.feeds = append(c.feeds, f)
 	}
-	for _, f := range c.feeds[first:] {
+	for i := 0; i < len(feeds); i++ { // the list may grow
+		f := feeds[i]
 		followed := f.Pipe == nil && f.Live
 		if followed && c.Store != nil {
 			if err := c.resume(f); err != nil {
@@ -181,7 +197,15 @@ func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed
 			}
 		}
 		if f.err == nil && !f.resumed {
+			c.readOnce(f.older...)
+			for _, path := range f.sortPieces(f.judge) {
+				feeds = append(feeds, c.addFeed(&Input{Name: path, Path: path, Folder: f.Folder}))
+				c.several = !c.Separate
+			}
 			f.err = f.openPieces()
+		}
+		if f.Pipe == nil && !f.Live {
+			c.readOnce(f.Path)
 		}
 		if followed && f.err == nil {
 			following, stop := context.WithCancel(ctx)
@@ -196,6 +220,22 @@ func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed
 		readable = append(readable, f)
 	}
 	return readable, nil
+}
+
+// addFeed adds the feed of an input, which may be that of a saved cluster.
+func (c *liveCheck) addFeed(in *Input) *feed {
+	f := &feed{Input: in, logs: map[string]*liveLog{}}
+	if g := c.restored[absolute(in.Path)]; g != nil {
+		in.older = g.feed.older
+		f = g.feed
+		f.Input = in
+	}
+	f.split = c.Store == nil && !c.Separate
+	f.judge = c.judge()
+	f.more = make(chan struct{}, 1)
+	f.behind, f.deliveredAt = in.Pipe == nil, c.now
+	c.feeds = append(c.feeds, f)
+	return f
 }
 
 // drain lets feeds end whose lines nobody wants any more.

@@ -18,6 +18,8 @@ type liveLog struct {
 	before   *liveLog       // the file before it in its series; usually nil
 	given    *decode.Choice // the adapter that the options ask for; nil to detect one
 	adapter  *decode.Choice // nil until one recognises the lines
+	borrowed bool           // the adapter is that of the file before it, and none has recognised a line so far
+	misread  bool           // another one has since, so its lines are not checked
 	unknown  *unknownLog    // nil once it has an adapter
 	looked   int            // how many kept lines were shown to the adapters
 	detector decode.Detector
@@ -49,8 +51,10 @@ type liveLog struct {
 
 	queue   *queue // of its server in the cluster
 	number  int    // that of its first file among the files of the cluster
+	copied  uint64 // how many of its first lines the cluster has had from another file
 	waiting fifo   // lines that the cluster has not taken yet
 	stamps  ingest.Stamps
+	datedAt int64 // the time of the last line that was compared with those of other files
 }
 
 // arrival is a line, and when it was read.

@@ -99,7 +99,7 @@ func (t *liveTrace) canBeginAgain() bool {
 func (c *liveCheck) dissolve(t *liveTrace) {
 	c.drop(t)
 	for _, g := range t.logs {
-		g.cluster, g.planned = nil, false
+		g.cluster, g.planned, g.copied = nil, false, 0
 		g.waiting = fifo{}
 	}
 }
@@ -249,7 +249,7 @@ func (c *liveCheck) addToCluster(t *liveTrace, set []liveServer) {
 		}
 		for i, g := range s.logs {
 			full := !cluster.HasRoom(len(g.feed.older) + 1)
-			if g.cluster != nil || full || q == nil && cluster.Has(s.Name) {
+			if g.cluster != nil || full || s.isTooLate(i, q) || q == nil && cluster.Has(s.Name) {
 				if g.cluster != t {
 					c.apart = fmt.Sprintf("%s showed too late that it belongs to %s; check the finished files", g.title(), t.Report.Trace)
 					g.doubt = c.apart
@@ -260,6 +260,7 @@ func (c *liveCheck) addToCluster(t *liveTrace, set []liveServer) {
 				roster.TieNames(t.Report.Groups, []*roster.Server{s.Server}, true)
 				q = cluster.addServer(s.Server, t.adapter, t.Report.Groups, g.head)
 			}
+			g.copied = q.linesCopiedBy(g)
 			cluster.addLog(q, g, s.Heading(i))
 			c.join(t, g)
 		}
@@ -268,6 +269,19 @@ func (c *liveCheck) addToCluster(t *liveTrace, set []liveServer) {
 		t.Report.Trace = roster.Title(cluster.Servers())
 	}
 	t.Report.Files, t.Report.Folder = cluster.Describe(), cluster.Folder()
+}
+
+// isTooLate reports whether a running cluster is past the beginning of one of the server's logs, and cannot tell which of its
+// lines are new. The server would seem to go back to an old state.
+func (s liveServer) isTooLate(log int, q *queue) bool {
+	g := s.logs[log]
+	switch {
+	case q == nil, q.linesCopiedBy(g) > 0:
+		return false
+	case s.Overlaps():
+		return !q.isBefore(g)
+	}
+	return !s.SideBySide() && slices.ContainsFunc(s.logs[log+1:], func(later *liveLog) bool { return later.queue == q && later.cluster != nil })
 }
 
 // join gives a cluster the lines that a log has kept. If older ones are gone, the log's own trace goes on beside the

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"time"
@@ -111,6 +112,25 @@ func (g *liveLog) surveyedBefore() *liveLog {
 func (g *liveLog) continues() bool {
 	before, t := g.surveyedBefore(), g.cluster
 	return before != nil && t != nil && before.cluster == t && before.queue == g.queue
+}
+
+// misreads reports whether the next lines of a log, or earlier ones, show another system than the file before it. The
+// adapter of that one must not read them.
+func (c *liveCheck) misreads(g *liveLog, next []prefixedLine) bool {
+	if !g.borrowed {
+		return g.misread
+	}
+	lines := make([][]byte, len(next))
+	for i := range next {
+		lines[i] = next[i].Data
+	}
+	if own := g.detector.See(lines); own != nil {
+		g.borrowed, g.misread = false, own.Name != g.adapter.Name
+		if g.misread {
+			c.refuse(g.feed.Name, fmt.Sprintf("it is named like the next file of a log of %s, but has the lines of %s", g.adapter.Name, own.Name))
+		}
+	}
+	return g.misread
 }
 
 // retireAfter is how long a file stays open after its server has gone on to the next one.

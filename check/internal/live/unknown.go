@@ -51,7 +51,7 @@ func (c *liveCheck) publishWarnings(g *liveLog) {
 
 // unrecognised is the result for a log that no adapter has recognised until its end.
 func (c *liveCheck) unrecognised(g *liveLog, err error) drive.Result {
-	result := drive.Unopened(&c.Options, g.feed.Name, err)
+	result := drive.Unopened(&c.Options, g.title(), err)
 	result.Report.Unexplained = unexplained.Report(g.warnings(), func(int64) bool { return false }, g.place)
 	return result
 }

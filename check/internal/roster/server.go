@@ -120,6 +120,12 @@ func (s *Server) unread() bool {
 	return !slices.ContainsFunc(s.Logs, func(l *Log) bool { return !l.Quiet && !l.Empty() })
 }
 
+// SideBySide reports whether its logs cover the same time. Otherwise each goes on where the one before it ends.
+func (s *Server) SideBySide() bool { return s.sideBySide }
+
+// Overlaps reports whether some lines are in more than one of its logs.
+func (s *Server) Overlaps() bool { return s.overlap }
+
 // Successors returns the members that took the place of the server in its logs.
 func (s *Server) Successors() []string { return s.sum.successors }
 
