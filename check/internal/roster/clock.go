@@ -94,7 +94,7 @@ type link struct {
 // measure sets the clocks by the events so far, and reports whether that is settled: all are measured, or further lines
 // would hardly help.
 func measure(servers []*Server) (settled bool) {
-	lists := eventsOf(servers)
+	lists := eventsOf(servers, func(e *events) []event { return e.list })
 	links := linksOf(servers, lists)
 	slices.SortStableFunc(links, func(x, y link) int {
 		return cmp.Or(cmp.Compare(x.error/int64(time.Second), y.error/int64(time.Second)), y.moments-x.moments)
@@ -187,8 +187,8 @@ func mostUsual(some []int, clocks []Clock) (usual int) {
 	return usual
 }
 
-// eventsOf returns the events of each server by their keys.
-func eventsOf(servers []*Server) (lists []map[eventKey][]event) {
+// eventsOf returns some events of each server by their keys.
+func eventsOf(servers []*Server, some func(*events) []event) (lists []map[eventKey][]event) {
 	year := 0
 	for _, s := range servers {
 		year = cmp.Or(year, s.Year())
@@ -196,7 +196,7 @@ func eventsOf(servers []*Server) (lists []map[eventKey][]event) {
 	d := newDirectory(servers)
 	for i, s := range servers {
 		list := map[eventKey][]event{}
-		for _, e := range s.sum.events.list {
+		for _, e := range some(&s.sum.events) {
 			if e.what.kind == goesDown || e.what.kind == comesUp { // servers call each other by different names
 				owners := d.owners[e.what.server]
 				if e.what.server == "" {
@@ -219,11 +219,13 @@ func eventsOf(servers []*Server) (lists []map[eventKey][]event) {
 
 // linksOf compares each server with the first ones.
 func linksOf(servers []*Server, lists []map[eventKey][]event) (links []link) {
+	yields := eventsOf(servers, func(e *events) []event { return e.yields })
 	for i, s := range servers {
 		for k, other := range servers[:min(i, mostCompared)] {
 			shared := differences(lists[i], lists[k])
 			e := pair{
 				differences: shared,
+				yields:      slices.Concat(differences(yields[i], lists[k]), differences(lists[i], yields[k])),
 				repeats:     s.sum.events.repeats || other.sum.events.repeats,
 				disjoint:    areZonesApart(s, other),
 				strict:      decode.TraitsOf(s.Adapter()).MergedByTime,

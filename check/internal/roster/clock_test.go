@@ -40,6 +40,35 @@ func TestPreVotesShowNoOffset(t *testing.T) {
 	require.Equal(t, []string{"n1 a, n2 b"}, summary(map[string]string{"a": campaigns(0, 12), "b": campaigns(1, 12)}))
 }
 
+// rivalry writes synthetic lines of hashicorp/raft: n2 campaigns in vain, and follows as soon as n1 has won that term.
+func rivalry(ahead time.Duration, terms int) (winner, rival string) {
+	at := time.Date(2031, 5, 6, 10, 0, 0, 0, time.UTC)
+	line := func(after time.Duration, format string, args ...any) string {
+		return at.Add(after).Format("2006-01-02T15:04:05.000Z") + " [INFO]  storage.raft: " + fmt.Sprintf(format, args...) + "\n"
+	}
+	const campaign = `entering candidate state: node="Node at %s [Candidate]" term=%d`
+	const follow = `entering follower state: follower="Node at %s [Follower]" leader-address= leader-id=`
+	for term := 2; term < 2+terms; term++ {
+		at = at.Add(time.Minute)
+		rival += line(-4*time.Second, campaign, "n2", term) + line(time.Millisecond, follow, "n2")
+		winner += line(ahead, campaign, "n1", term) + line(ahead, "asking for vote: term=%d from=n2 address=n2", term) +
+			line(ahead, "election won: term=%d tally=2", term) + line(ahead+30*time.Second, follow, "n1")
+	}
+	return winner, rival
+}
+
+func TestYieldsShowAnOffset(t *testing.T) {
+	for _, ahead := range []time.Duration{0, 20 * time.Second} {
+		winner, rival := rivalry(ahead, 2)
+		servers := read(t, winner, rival)
+		require.True(t, servers[0].Clock.Measured && servers[1].Clock.Measured)
+		require.InDelta(t, ahead, servers[0].Clock.Ahead-servers[1].Clock.Ahead, float64(10*time.Millisecond))
+
+		winner, rival = rivalry(ahead, 1)
+		require.Equal(t, Clock{}, read(t, winner, rival)[1].Clock, "one yield neither shows nor disputes anything")
+	}
+}
+
 // read groups finished logs.
 func read(t *testing.T, texts ...string) []*Server {
 	var logs []*Log

@@ -50,6 +50,10 @@ const (
 type events struct {
 	list []event
 
+	// yields are the moments at which the server ends a campaign as a follower, in a line without a term. Most likely that term
+	// has its leader by then, but it may also be an earlier or a later one. So they can show an offset, and cannot dispute one.
+	yields []event
+
 	terms    []termState       // by the index of a group
 	first    map[string]uint64 // the first and the latest term of some groups, by their names
 	last     map[string]uint64
@@ -66,6 +70,7 @@ type events struct {
 type termState struct {
 	term, led uint64 // the latest term, and the latest that had a leader
 	campaigns int    // in a row, without a leader
+	candidate bool   // in the latest term
 	started   bool   // the server has not entered a term since its start
 }
 
@@ -146,10 +151,17 @@ func (e *events) seeTerm(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 	own, isKRaft := a.Own.(*kraft.Action)
 	starts := isStep && (a.Kind == spec.Restart || isKRaft && own.From.Name == kraft.Null)
 	s.started = s.started || starts
+	name := g.BaseName()
+	if follows := isStep && a.Kind == spec.BecomeFollower; follows || starts {
+		if s.candidate && !starts && term == 0 && at.Time != 0 && len(e.yields) < maxEvents {
+			e.yields = append(e.yields, event{what: eventKey{kind: termHasLeader, group: name, number: s.term}, time: at})
+		}
+		s.candidate = false
+	}
 	if term == 0 {
 		return
 	}
-	name := g.BaseName()
+	s.candidate = r == causes && !hasLeader
 	if term != s.term {
 		// Servers that are cut off go through the terms at the same pace, but not at the same time.
 		if s.campaigns++; r == learns {
@@ -222,6 +234,7 @@ func (e *events) absorb(later *events) {
 		e.restarts, e.resumes, e.stepped = later.restarts, later.resumes, later.stepped
 	}
 	e.list = append(e.list, later.list[:min(len(later.list), max(0, maxEvents-len(e.list)))]...)
+	e.yields = append(e.yields, later.yields[:min(len(later.yields), max(0, maxEvents-len(e.yields)))]...)
 	for group, term := range later.first {
 		if e.first == nil {
 			e.first, e.last = map[string]uint64{}, map[string]uint64{}

@@ -44,9 +44,11 @@ func differences(own, other map[eventKey][]event) (all []difference) {
 			}
 		}
 	}
-	slices.SortFunc(all, func(a, b difference) int { return cmp.Or(cmp.Compare(a.size, b.size), cmp.Compare(a.at, b.at)) })
+	slices.SortFunc(all, bySize)
 	return all
 }
+
+func bySize(a, b difference) int { return cmp.Or(cmp.Compare(a.size, b.size), cmp.Compare(a.at, b.at)) }
 
 // estimate is the offset of one clock from another.
 type estimate struct {
@@ -58,8 +60,9 @@ type estimate struct {
 // pair is what the logs of two servers show of their clocks.
 type pair struct {
 	differences []difference
-	repeats     bool // the terms of one go back, so a term may be matched with its namesake in another life of the cluster
-	disjoint    bool // by their times, one ends long before the other begins
+	yields      []difference // between a victory and the end of a rival's campaign; see [events.yields]
+	repeats     bool         // the terms of one go back, so a term may be matched with its namesake in another life of the cluster
+	disjoint    bool         // by their times, one ends long before the other begins
 
 	// strict says that a wrong clock may hide a fault. A stop or a start, which may coincide by chance, then does not
 	// outweigh a term.
@@ -71,10 +74,6 @@ func (l pair) estimate() estimate {
 	for _, p := range precisions {
 		some := slices.DeleteFunc(slices.Clone(l.differences), func(d difference) bool { return p.sharp && !d.sharp })
 		zero, best, second := p.candidates(some)
-		needed := p.moments
-		if l.repeats || best.couldBeDelay() {
-			needed = max(needed, 3)
-		}
 		zeroHolds := zero.moments > best.moments || p.sharp && !l.repeats && zero.moments > 0 && 2*zero.moments >= best.moments
 		if l.strict && !p.sharp && zero.moments < p.moments && l.disputed() {
 			zeroHolds = false
@@ -82,13 +81,38 @@ func (l pair) estimate() estimate {
 		switch {
 		case zeroHolds:
 			return estimate{error: max(zero.error(0, p), rival(some), best.outweighs(zero)), moments: zero.moments}
-		case best.moments >= needed && best.moments > second && best.moments > 2*zero.moments:
+		case l.shows(p, best, zero, second):
 			return best.estimate(p, second)
 		case p.sharp && zero.moments == 0 && l.zone(best) != 0:
 			return estimate{ahead: l.zone(best), error: best.error(l.zone(best), p), moments: best.moments}
+		case p.sharp && len(l.yields) > 0:
+			if e := l.withYields(p, some); e.moments > 0 {
+				return e
+			}
 		}
 	}
 	return estimate{disputed: l.disputed()}
+}
+
+// withYields estimates the offset from some differences and the yields. One moment is not enough then, even for equal clocks.
+func (l pair) withYields(p precision, some []difference) estimate {
+	all := slices.SortedFunc(slices.Values(slices.Concat(some, l.yields)), bySize)
+	switch zero, best, second := p.candidates(all); {
+	case l.shows(p, best, zero, second):
+		return best.estimate(p, second)
+	case !l.repeats && zero.moments >= p.moments && zero.moments > best.moments:
+		return estimate{error: zero.error(0, p), moments: zero.moments}
+	}
+	return estimate{}
+}
+
+// shows reports whether enough moments agree on an offset, and fewer on any other. The results of [precision.candidates] say that.
+func (l pair) shows(p precision, best, zero agreement, second int) bool {
+	needed := p.moments
+	if l.repeats || best.couldBeDelay() {
+		needed = max(needed, 3)
+	}
+	return best.moments >= needed && best.moments > second && best.moments > 2*zero.moments
 }
 
 // rival returns the size of an offset on which more events roughly agree than on none, or 0. Faults that come at a steady pace
