@@ -17,6 +17,23 @@ type writer struct {
 	// changed is the first line in which the log calls another id or name its own, or 0. Such a file may mix the lines of several
 	// servers, so those that name none prove nothing.
 	changed spec.Ref
+
+	// The last two servers that envelopes have named, and whether one has come back after the other.
+	signer, before string
+	alternate      bool
+}
+
+// signs notes the server that the envelope of a line names.
+func (w *writer) signs(server []byte) {
+	if w.signer != string(server) {
+		w.alternate = w.alternate || w.before == string(server)
+		w.signer, w.before = string(server), w.signer
+	}
+}
+
+// isOnly reports whether a server that was kept from an earlier line is the only one that can have written this one.
+func (w *writer) isOnly(server []byte) bool {
+	return !w.alternate && (w.signer == "" || w.signer == string(server))
 }
 
 // calls notes what the log calls its id or its name in a line.
