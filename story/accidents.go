@@ -157,7 +157,7 @@ func (q *analysis) lowerTerm(s *server, before, l *incarnation) *regression {
 	} else {
 		now = l.find(showedTerm)
 		accepted, o := s.lastAccepted(l.start.Time)
-		if now == nil || o == nil || accepted.endsLongBefore(l.start) || o.group != now.group || storedTerm(now.note.Term, now.campaigns) >= o.from.note.Term {
+		if now == nil || o == nil || s.mayHaveStarted(l.start, accepted) || o.group != now.group || storedTerm(now.note.Term, now.campaigns) >= o.from.note.Term {
 			return nil
 		}
 		had = accepted.Place
@@ -173,10 +173,19 @@ func (q *analysis) lowerTerm(s *server, before, l *incarnation) *regression {
 	return &regression{what, clues, ground}
 }
 
-// endsLongBefore reports whether the log of a line ends before the start of another server by as much as time zones differ. A
-// host may come back with its clock in local time, and then did not start after that line at all.
-func (e *event) endsLongBefore(start *event) bool {
-	return e.log != start.log && e.log.log != "" && e.log.last.Time < start.Time-int64(leastZone)
+// mayHaveStarted reports whether a start may have come before the line of another log in which the server takes part, although its
+// time is later. A host may come back with its clock ahead. Then the other log ends before the start, or has the server take part
+// while its own log has it shut down.
+func (s *server) mayHaveStarted(start, takesPart *event) bool {
+	if takesPart.log == start.log || takesPart.log.log == "" {
+		return false
+	}
+	stopped := false
+	for _, e := range events(s.own).between(0, takesPart.Time-int64(clockSlack)) {
+		stopped = e.kind == shutDown || stopped && !e.starts()
+	}
+	startedSince := slices.ContainsFunc(events(s.own).between(takesPart.Time-int64(clockSlack), takesPart.Time+int64(clockSlack)), (*event).starts)
+	return stopped && !startedSince || takesPart.log.last.Time < start.Time-int64(clockSlack)
 }
 
 // lastAccepted returns the last line before an instant which shows that the server took entries from a leader, and the
@@ -201,7 +210,7 @@ func (q *analysis) shorterLog(s *server, l *incarnation) *regression {
 	}
 	lacks := l.find(lackedEntry)
 	accepted, o := s.lastAccepted(l.start.Time)
-	if lacks == nil || o == nil || accepted.endsLongBefore(l.start) || lacks.note.Has >= lacks.note.Of {
+	if lacks == nil || o == nil || s.mayHaveStarted(l.start, accepted) || lacks.note.Has >= lacks.note.Of {
 		return nil
 	}
 	// A new leader, or one that has added the server anew, only guesses where its log ends.

@@ -21,10 +21,14 @@ import (
 
 // rewritten checks a recording after a change to each of its logs.
 func rewritten(t *testing.T, name string, change func(server string, log []byte) []byte) (*replay.Summary, *story.Story) {
+	return rewrittenFrom(t, filepath.Join("testdata/recordings", name), change)
+}
+
+func rewrittenFrom(t *testing.T, folder string, change func(server string, log []byte) []byte) (*replay.Summary, *story.Story) {
 	var paths []string
 	dir := t.TempDir()
 	for _, server := range []string{"n1", "n2", "n3"} {
-		packed, err := os.ReadFile(filepath.Join("testdata/recordings", name, server+".log.gz"))
+		packed, err := os.ReadFile(filepath.Join(folder, server+".log.gz"))
 		require.NoError(t, err)
 		r, err := gzip.NewReader(bytes.NewReader(packed))
 		require.NoError(t, err)
@@ -81,4 +85,22 @@ func TestLossNeedsACheckedRule(t *testing.T) {
 	require.Zero(t, summary.Exercised)
 	require.True(t, slices.ContainsFunc(told.Incidents, (*story.Incident).Loss))
 	require.Equal(t, replay.Inconclusive, summary.Verdict)
+}
+
+// TestClockAheadAfterRestart: n1 of a healthy Consul comes back with its clock ahead, so its start seems to follow later terms.
+func TestClockAheadAfterRestart(t *testing.T) {
+	const layout, restart = "2006-01-02T15:04:05", "2026-12-25T23:44:05"
+	for _, ahead := range []time.Duration{25 * time.Second, 5 * time.Minute} {
+		_, told := rewrittenFrom(t, "../samples/hashicorp/consul-1.7-healthy-debug/trace", func(server string, log []byte) []byte {
+			return secondOfLine.ReplaceAllFunc(log, func(stamp []byte) []byte {
+				if at, _ := time.Parse(layout, string(stamp)); server == "n1" && string(stamp) > restart {
+					return []byte(at.Add(ahead).Format(layout))
+				}
+				return stamp
+			})
+		})
+		for _, i := range told.Incidents {
+			require.False(t, i.Kind.Accident(), i.Text)
+		}
+	}
 }

@@ -13,9 +13,6 @@ const (
 
 	// minProofGap is the least such distance. A server may log a shared event an election timeout later than another.
 	minProofGap = 5 * second
-
-	// leastZone is a little less than the smallest difference between two time zones.
-	leastZone = 14 * 60 * second
 )
 
 // Processes.
