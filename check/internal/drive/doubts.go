@@ -1,6 +1,8 @@
 package drive
 
 import (
+	"cmp"
+
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
@@ -31,37 +33,44 @@ func (d *Driver) unorderedLoss() []spec.Breach {
 	return nil
 }
 
-const ofTwoRuns = "these logs are from two runs with the same ids: they have no time in common, and nothing shows that a clock is off"
-
-// doubtViolations makes the violations of a finished report inconclusive if they may compare two clusters.
+// doubtViolations makes the violations of a finished report inconclusive if they may compare two clusters, or rest on a guessed order.
 func (d *Driver) doubtViolations() {
 	switch r := d.Report; {
 	case r.Summary.Violations == 0:
 	case d.mayBeRebuilt():
 		verdict.Doubt(r, mayBeBuiltAgain)
-	case d.mayBeTwoRuns():
-		verdict.Doubt(r, ofTwoRuns)
+	case d.story != nil && d.story.Joined && d.trace.Groups.LateTies() > 0:
+		verdict.Doubt(r, "two names in these lines are one server: the file has lines of several, and shows only later who is who")
+	default:
+		if unless := d.otherExplanation(); unless != "" {
+			verdict.Doubt(r, unless)
+		}
 	}
 }
 
-// mayBeTwoRuns reports whether every violation that is listed compares logs that may be from different runs.
-func (d *Driver) mayBeTwoRuns() (all bool) {
+// otherExplanation says what else would explain the first violation. It returns "" unless each one that is listed has an explanation.
+func (d *Driver) otherExplanation() (first string) {
 	for _, f := range d.Report.Findings {
 		if f.Open || f.Rule.Quality() {
 			continue
 		}
-		if all = d.comparesTwoRuns(f); !all {
-			break
+		unless := d.unless(f)
+		if unless == "" {
+			return ""
 		}
+		first = cmp.Or(first, unless)
 	}
-	return all
+	return first
 }
 
-// comparesTwoRuns reports whether the lines of a finding are from logs that may be from different runs.
-func (d *Driver) comparesTwoRuns(f *report.Finding) bool {
+// unless says what else would explain a violation in merged logs, or returns "".
+func (d *Driver) unless(f *report.Finding) string {
+	if d.clock.merged == nil {
+		return ""
+	}
 	lines := []spec.Ref{f.Ref}
 	for _, e := range f.Why {
 		lines = append(lines, e.Ref)
 	}
-	return d.clock.merged != nil && d.clock.merged.MayBeOfTwoRuns(lines)
+	return d.clock.merged.Unless(lines)
 }

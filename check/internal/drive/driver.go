@@ -412,7 +412,7 @@ func (d *Driver) Finish() error {
 		}
 		recordsMissing := slices.ContainsFunc(r.Findings, func(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing })
 		d.story.Gaps = recordsMissing && l.Damaged > 0
-		d.story.Disordered = d.story.Disordered || d.trace.undivided() != ""
+		d.story.Disordered = d.story.Disordered || d.trace.mixesServers()
 		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed() || r.Summary.Mixed)
 		if d.live != nil {
 			d.live.publisher.Remind(r.Story)

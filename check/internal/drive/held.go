@@ -62,13 +62,10 @@ func (m *Monitor) found(f *report.Finding) error {
 
 // doubt says why a finding may compare two clusters, or returns "".
 func (m *Monitor) doubt(f *report.Finding) string {
-	switch d := m.driver; {
-	case d.Checker.StartedEmpty(f.Group), d.mayBeRebuilt():
+	if d := m.driver; d.Checker.StartedEmpty(f.Group) || d.mayBeRebuilt() {
 		return builtAgain
-	case d.comparesTwoRuns(f):
-		return ofTwoRuns
 	}
-	return ""
+	return m.driver.unless(f)
 }
 
 // mayBeRebuilt is [merge.Merge.MayBeRebuilt] for any input.

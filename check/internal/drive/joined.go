@@ -27,8 +27,12 @@ func (d *Driver) mayBeOfAnother(line spec.Ref) bool {
 		return false
 	}
 	_, _, repeatsUntil := log.Concatenated()
-	isMixed := func(g *spec.Group) bool { return g.Mixed != 0 }
-	return repeatsUntil != 0 && line <= repeatsUntil || slices.ContainsFunc(d.trace.Groups.List, isMixed) || d.trace.undivided() != ""
+	return repeatsUntil != 0 && line <= repeatsUntil || d.trace.mixesServers()
+}
+
+// mixesServers reports whether some log has the lines of several servers, and they do not say whose they are.
+func (t *Trace) mixesServers() bool {
+	return slices.ContainsFunc(t.Groups.List, func(g *spec.Group) bool { return g.Mixed != 0 }) || t.undivided() != ""
 }
 
 // undivided says why a trace must not pass if it is one log that several servers have written, in lines that do not name

@@ -212,6 +212,10 @@ func write(t *testing.T, lines []recordedLine) (folder string) {
 
 // verdictOf checks some lines of the recording as finished files.
 func (r *recording) verdictOf(t *testing.T, lines []recordedLine) replay.Verdict {
+	return worstOf(r.reportsOf(t, lines))
+}
+
+func (r *recording) reportsOf(t *testing.T, lines []recordedLine) []*report.Report {
 	folder := write(t, lines)
 	o := r.options(folder)
 	maps.DeleteFunc(o.Servers, func(path, _ string) bool {
@@ -220,7 +224,7 @@ func (r *recording) verdictOf(t *testing.T, lines []recordedLine) replay.Verdict
 	})
 	reports, err := CheckFiles([]string{folder}, o)
 	require.NoError(t, err)
-	return worstOf(reports)
+	return reports
 }
 
 // worstOf returns the verdict that decides the exit status.

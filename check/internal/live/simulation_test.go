@@ -424,7 +424,7 @@ func inOnePipe(t *testing.T, east, west *recording, random *rand.Rand) {
 }
 
 // TestClusterBuiltAgain: the logs of a healthy cluster go on with those of a new one whose servers have the same names.
-// Live, that raises no alarm unless the finished files do.
+// Live, that raises no alarm unless the replay of the finished files finds a violation.
 func TestClusterBuiltAgain(t *testing.T) {
 	for i, r := range recordings(t) {
 		if r.verdict != replay.Conforms || !sampled(i, shortly(4)) {
@@ -434,8 +434,10 @@ func TestClusterBuiltAgain(t *testing.T) {
 			return o.verdict != replay.Conforms || o.adapter.Name != r.adapter.Name || !maps.Equal(o.servers, r.servers)
 		})
 		both := r.then(alike[seeded(r.name).IntN(len(alike))])
-		if both.verdictOf(t, both.lines) == replay.Violation {
-			continue // its servers number their lines, or do not show that they start empty
+		finished := both.reportsOf(t, both.lines)
+		doubtedAtEnd := func(f *report.Finding) bool { return strings.Contains(f.Unless, "built again between") }
+		if worstOf(finished) == replay.Violation || slices.ContainsFunc(finished[0].Findings, doubtedAtEnd) {
+			continue // its servers number their lines, or do not show in each group that they start empty
 		}
 		atOnce := delay{"finished", func(_ *weather, _ int, l *recordedLine) time.Duration { return 24*time.Hour - l.at }}
 		for seed := range max(1, *liveSeeds) {

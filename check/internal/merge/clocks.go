@@ -68,31 +68,6 @@ func (c *Merge) MayBeRebuilt() bool {
 	return 2*wiped > len(c.members) && (c.Skewed() || c.Disordered() || wiped == len(c.members) && !measured)
 }
 
-// betweenRuns is the least time between two logs that may be from different runs. Excerpts of one run need not overlap.
-const betweenRuns = int64(10 * time.Minute)
-
-// MayBeOfTwoRuns reports whether some lines are from two logs that are far apart in time, and whose clocks were not compared.
-// One clock may be off, or the logs are from two runs of one configuration, which has the same ids each time.
-func (c *Merge) MayBeOfTwoRuns(lines []spec.Ref) bool {
-	var logs []*member
-	for _, ref := range lines {
-		file, _ := c.refs.split(ref)
-		logs = append(logs, c.of[file])
-	}
-	for _, a := range logs {
-		if !a.ordinary || a.span.first == 0 || a.clock.Measured && !a.uncorrected() {
-			continue
-		}
-		isApart := func(b *member) bool {
-			return b.span.first != 0 && max(b.span.first-a.span.last, a.span.first-b.span.last) > betweenRuns
-		}
-		if slices.ContainsFunc(logs, isApart) {
-			return true
-		}
-	}
-	return false
-}
-
 // Update takes what the later lines of a live server have shown of its clock and its disk. The others' clocks must be updated too.
 func (c Live) Update(server int, now *roster.Server) {
 	m := c.members[server]
@@ -145,17 +120,15 @@ type emptyStart struct {
 // seeEpoch follows the steps of KRaft. Such a start breaks a rule only if the old cluster goes on after it. If it does not,
 // nothing but the times says so, and a clock may well be wrong after a restart.
 func (c *Merge) seeEpoch(m *member, a *spec.Action) {
-	step, ok := a.Own.(*kraft.Action)
-	if !ok {
+	if _, ok := a.Own.(*kraft.Action); !ok {
 		return
 	}
 	if c.emptyStart.by != m {
 		c.emptyStart = emptyStart{}
 	}
-	if starts := step.From.Name == kraft.Null && step.To.Name != kraft.Null; starts && step.To.Epoch == 0 && m.hadEpoch {
+	if roster.StartsInEpochZero(a) && m.hadTerm {
 		c.emptyStart = emptyStart{m, a.Ref}
 	}
-	m.hadEpoch = m.hadEpoch || step.To.Epoch > 0
 }
 
 // unwitnessed reports a start without data that no other log goes beyond.

@@ -32,7 +32,7 @@ type member struct {
 	ordinary bool // see [decode.Traits]
 	span     span // of an ordinary log
 	wiped    bool // see [roster.Server.LosesData]
-	hadEpoch bool // of KRaft: a step has shown one above 0
+	hadTerm  bool // a step has shown a term or an epoch above 0
 
 	merge  *Merge
 	self   spec.ID // the server, in the group below
@@ -96,7 +96,7 @@ func (m *member) read() bool {
 		}
 	}
 	m.count++
-	s.line = order.Line{Skipped: s.rec.Skipped, Afresh: s.action.StartsAfresh()}
+	s.line = order.Line{Skipped: s.rec.Skipped, Afresh: s.action.StartsAfresh() || m.ordinary && s.action.StartsEmpty()}
 	if s.out.Verdict == adapters.Checked && s.action.Server != spec.Nil {
 		s.action.Ref = s.rec.Ref
 		s.line.Action = &s.action

@@ -34,6 +34,7 @@ type Merge struct {
 	year      int       // for times without a year: the first year that any file shows; 0 if none does
 
 	emptyStart emptyStart
+	losses     losses
 
 	// For live logs with a specification.
 	front  int64 // the latest logical time that was released
@@ -109,6 +110,9 @@ func (c *Merge) deliver(member int, rec *ingest.Record, a *spec.Action) adapters
 	a.Ref = rec.Ref
 	if c.last.ordinary && s.out.Verdict == adapters.Checked {
 		c.seeEpoch(c.last, a)
+	}
+	if c.last.ordinary && (s.out.Verdict == adapters.Checked || a.Lifetime != spec.Everlasting || s.line.Afresh) {
+		c.seeLoss(c.last, a, s.out.Verdict == adapters.Checked)
 	}
 	return s.out
 }

@@ -360,8 +360,8 @@ func (c *comparison) fromSeveral() bool {
 	return !slices.ContainsFunc(c.in, func(part share) bool { return part.has == len(c.lines) })
 }
 
-// overlapping returns the server whose logs have what those of s show of the same time, or nil. A server's two outputs
-// may differ in their levels. So if the lines name the server, half of them are enough.
+// overlapping returns the server whose logs have all that those of s show of the same time, or nil. Most of it is not enough: a
+// copy in which some lines were shortened or changed would show those events twice.
 func (c *comparison) overlapping(s *Server) (only *Server) {
 	if !decode.TraitsOf(s.Adapter()).Ordinary || s.sum.first.Time == 0 {
 		return nil
@@ -371,20 +371,15 @@ func (c *comparison) overlapping(s *Server) (only *Server) {
 		if other.Logs == nil || other.isCopy || !mayBeOne(s, other) {
 			continue
 		}
-		all, many := part.has == part.could, part.has >= fewestLines
-		var enough bool
-		if shares(s.ownNames(), other.ownNames()) {
-			enough = all || many && 2*part.has >= part.could
-		} else {
-			fine := s.sum.first.Grain < int64(time.Second)
-			enough = fine && (many && 10*part.has >= 9*part.could || all && part.has > 1 && !logname.ArePeers(s.label(), other.label()))
+		fine := s.sum.first.Grain < int64(time.Second)
+		noChance := fine && (part.has >= fewestLines || part.has > 1 && !logname.ArePeers(s.label(), other.label()))
+		if part.has < part.could || !noChance && !shares(s.ownNames(), other.ownNames()) {
+			continue
 		}
-		if enough && only != nil {
+		if only != nil {
 			return nil
 		}
-		if enough {
-			only = other
-		}
+		only = other
 	}
 	return only
 }

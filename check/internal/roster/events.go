@@ -3,6 +3,7 @@ package roster
 import (
 	"bytes"
 	"cmp"
+	"time"
 
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
@@ -88,8 +89,9 @@ func (e *events) add(what eventKey, at ingest.Stamp, r role, mayBeLate bool) {
 
 // see takes a line. g is nil if the trace has no group yet.
 func (e *events) see(line []byte, a *spec.Action, g *spec.Group, isStep bool, at ingest.Stamp) {
-	e.afresh = e.afresh || len(e.first) == 0 && a.StartsAfresh()
-	startsEmpty := a.Lifetime == spec.Empties || a.Note.Kind == spec.FindsNoData || isStep && a.StartsEmpty()
+	inEpochZero := isStep && StartsInEpochZero(a)
+	e.afresh = e.afresh || len(e.first) == 0 && (a.StartsAfresh() || inEpochZero)
+	startsEmpty := a.Lifetime == spec.Empties || a.Note.Kind == spec.FindsNoData || isStep && a.StartsEmpty() || inEpochZero
 	if startsEmpty || a.Lifetime == spec.Renews {
 		again := e.emptied != 0 && at.Time != 0 && abs(at.Time-e.emptied) > longestElection // one start may have several lines
 		e.wiped, e.emptied = e.wiped || len(e.first) > 0 || again, at.Time
@@ -110,6 +112,12 @@ func (e *events) see(line []byte, a *spec.Action, g *spec.Group, isStep bool, at
 		const longest = 80
 		e.add(eventKey{kind: announcesLeader, number: hashOf(line[i:min(len(line), i+longest)])}, at, learns, false)
 	}
+}
+
+// StartsInEpochZero reports whether a step is the start of a server of KRaft that has no data.
+func StartsInEpochZero(step *spec.Action) bool {
+	own, ok := step.Own.(*kraft.Action)
+	return ok && own.From.Name == kraft.Null && own.To.Name != kraft.Null && own.To.Epoch == 0
 }
 
 // TermOf returns the term in which a step leaves its server, or 0 if the line does not show it.
@@ -271,6 +279,23 @@ func (e *events) beginAnew(earlier *events) bool {
 		reached := earlier.last[group]
 		if term < reached || reached > 0 && term <= founding && e.restarts {
 			return true
+		}
+	}
+	return false
+}
+
+// repeatInOtherZone reports whether a log has an event of another once more, later by exactly the difference of two time zones.
+// It is then the same log, as a tool prints it in local time. A start or a stop may be on a schedule, so it needs a fine time.
+func (e *events) repeatInOtherZone(earlier *events) bool {
+	for _, again := range e.list {
+		if again.what.kind > termHasLeader && again.time.Grain >= int64(time.Second) {
+			continue
+		}
+		for _, first := range earlier.list {
+			later := time.Duration(again.time.Time - first.time.Time)
+			if again.what == first.what && later > 0 && later <= widestZones && later%zoneStep == 0 {
+				return true
+			}
 		}
 	}
 	return false

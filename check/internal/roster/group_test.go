@@ -37,6 +37,22 @@ func restarted(server string, second, term int) string {
 	return fmt.Sprintf(`{"level":"info","ts":%q,"logger":"raft","msg":%q}`+"\n", at, message)
 }
 
+// nats writes the start of a server of NATS, and a line of it that has no name.
+func nats(second int, name, id string) (text string) {
+	for _, message := range []string{"Starting nats-server", "  Name: " + name, "  Node: " + id, "JetStream cluster no metadata leader"} {
+		text += fmt.Sprintf("[17] 2031/05/06 10:00:%02d.000001 [INF] %s\n", second, message)
+	}
+	return text
+}
+
+// kraftStart writes how server 1 of KRaft starts without data, and follows in epoch 1.
+func kraftStart(second int) string {
+	const line = "[2031-05-06 10:00:%02d,000] INFO [RaftManager id=1] Completed transition to %s from %s (org.apache.kafka.raft.QuorumState)\n"
+	const empty = "Unattached(epoch=0, voters=[1, 2, 3], electionTimeoutMs=1400)"
+	return fmt.Sprintf(line, second, empty, "null") +
+		fmt.Sprintf(line, second+1, "FollowerState(fetchTimeoutMs=2000, epoch=1, leaderId=3, voters=[1, 2, 3])", empty)
+}
+
 // summary groups some texts by their paths, and says what has come of them.
 func summary(files map[string]string) (lines []string) {
 	var logs []*Log
@@ -83,6 +99,7 @@ func ExampleGroup() {
 
 func TestGroup(t *testing.T) {
 	leader := terms("a1", "0 wins 3", "30 wins 4", "60 wins 5")
+	long := leader + terms("a1", "70 wins 6", "80 wins 7", "90 wins 8", "99 wins 9")
 	for name, c := range map[string]struct {
 		files map[string]string
 		want  []string
@@ -135,6 +152,18 @@ func TestGroup(t *testing.T) {
 				"incident/follower.log": "2015/01/23 21:04:41 [WARN] raft: Heartbeat timeout reached, starting election",
 			},
 			[]string{"follower incident/follower.log", "leader incident/leader.log"},
+		},
+		"the end of a log once more, in local time": {
+			map[string]string{"a": leader, "z": terms("a1", "3660 wins 5")}, []string{"a1 a", "a1 z"},
+		},
+		"a copy in which some lines were changed is no second output": {
+			map[string]string{"a": long, "z": strings.Replace(long, "leader a1 at", "leader XX at", 3)}, []string{"a1 a", "a1 z"},
+		},
+		"numbered files that follow each other, and have the banners of two servers": {
+			map[string]string{"db.1": nats(0, "n1", "Na1"), "db.2": nats(9, "n2", "Nb2")}, []string{"db db.1", "db db.2"},
+		},
+		"a server of KRaft that starts empty may begin another run": {
+			map[string]string{"a": kraftStart(0), "z": kraftStart(50)}, []string{"1 a", "1 z"},
 		},
 		"a rotated piece is missing": {
 			map[string]string{"a.log.3": terms("a1", "0 wins 3"), "a.log.1": terms("a1", "60 wins 5")}, []string{"a1 a.log.3 + a.log.1, in doubt"},

@@ -44,7 +44,7 @@ func continues(a, b *Server) bool {
 	switch {
 	case a.sum.steps > 0 && !a.sum.stepsDated: // only a banner has a time, so nothing shows when a ends
 		return false
-	case a.sum.last > b.sum.first.Time+max(b.sum.first.Grain, race), !mayBeOne(a, b):
+	case a.sum.last > b.sum.first.Time+max(b.sum.first.Grain, race), !mayBeOne(a, b), b.sum.events.repeatInOtherZone(&a.sum.events):
 		return false
 	case differ(ofA.clusters, ofB.clusters), differ(ofA.ids, ofB.ids), differ(ofA.addresses, ofB.addresses) && !sameID:
 		return false
@@ -98,7 +98,8 @@ func joinLives(servers []*Server) []*Server {
 		spans := func(third *Server) bool {
 			return third != s && third != before && third.sum.first.Time <= before.sum.last && third.sum.last >= s.sum.first.Time
 		}
-		if before.sum.last > s.sum.first.Time || isNamedOlder(s, before) || !slices.ContainsFunc(servers, spans) {
+		follows := before.sum.last <= s.sum.first.Time && !isNamedOlder(s, before) && !s.sum.events.repeatInOtherZone(&before.sum.events)
+		if !follows || !slices.ContainsFunc(servers, spans) {
 			return nil
 		}
 	}

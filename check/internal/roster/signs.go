@@ -123,8 +123,7 @@ func rotatedNames(servers []*Server) []*Server {
 		mayBeServers := logname.IsNumbered(set[len(set)-1]) // node.1 and node.2
 		log := pieces[0]
 		for _, next := range pieces[1:] {
-			unproved := mayBeServers && (log.unread() || next.unread() || next.sum.first.Time == 0 && !shares(log.ownNames(), next.ownNames()))
-			if unproved || !mayBeOne(log, next) || overlap(log, next) {
+			if mayBeServers && !seemPieces(log, next) || !mayBeOne(log, next) || overlap(log, next) {
 				log = next
 				continue
 			}
@@ -132,6 +131,17 @@ func rotatedNames(servers []*Server) []*Server {
 		}
 	}
 	return remaining(servers)
+}
+
+// seemPieces reports whether node.1 and node.2 are one log. The names in their lines decide, and otherwise their times.
+func seemPieces(a, b *Server) bool {
+	switch {
+	case a.unread() || b.unread():
+		return false
+	case a.sum.namesItself() && b.sum.namesItself():
+		return shares(a.ownNames(), b.ownNames())
+	}
+	return b.sum.first.Time != 0
 }
 
 // inTimeOrder turns round the pieces of a rotated log if it must, and reports whether their first times rise then. Some

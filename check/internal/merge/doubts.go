@@ -1,0 +1,101 @@
+package merge
+
+import (
+	"slices"
+	"time"
+
+	"github.com/tracecheck/tracecheck/check/internal/roster"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A violation compares lines, and so takes them for lines of one cluster in their true order. This file says when they may not be.
+
+// Unless says what else would explain a violation that rests on some lines, or returns "".
+func (c *Merge) Unless(lines []spec.Ref) string {
+	first, last := slices.Min(lines), slices.Max(lines)
+	switch {
+	case slices.ContainsFunc(c.losses.rebuilds, func(border spec.Ref) bool { return first < border && border <= last }):
+		return "the cluster was built again between these lines: all servers started without their data, and none went on with the old one"
+	case slices.Contains(c.losses.removed, last):
+		return "the server had been removed before this start: another log shows its removal, and their clocks could not be compared"
+	case c.mayBeOfTwoRuns(lines):
+		return "these logs are from two runs with the same ids: they have no time in common, and nothing shows that a clock is off"
+	}
+	return ""
+}
+
+// losses follows the starts without data of servers that had some.
+type losses struct {
+	empty    []*member  // since the last step of a server that has its data
+	since    spec.Ref   // the start of the first of those
+	rebuilds []spec.Ref // from where on all servers were empty
+
+	latest  map[spec.ID]emptyStart // of each server whose start is a step
+	removed []spec.Ref             // those of them that may have come after a removal
+}
+
+// seeLoss takes a line that is a step, or says something of the life of a group.
+func (c *Merge) seeLoss(m *member, a *spec.Action, isStep bool) {
+	l := &c.losses
+	startsEmpty := a.StartsAfresh() && a.Lifetime != spec.Dissolves || isStep && a.StartsEmpty()
+	switch isEmpty := slices.Contains(l.empty, m); {
+	case a.Lifetime == spec.Retires:
+		if start, ok := l.latest[c.removedBy(a)]; ok && start.by != m && !(c.isMeasured(m) && c.isMeasured(start.by)) {
+			l.removed = append(l.removed, start.ref)
+		}
+	case m.hadTerm && !isEmpty && startsEmpty:
+		if l.empty = append(l.empty, m); len(l.empty) == 1 {
+			l.since = a.Ref
+		}
+		if len(l.empty) == len(c.members) && len(c.members) > 1 {
+			l.rebuilds, l.empty = append(l.rebuilds, l.since), nil
+		}
+	case isStep && !isEmpty && l.empty != nil && roster.TermOf(a) > 0:
+		l.empty = nil
+	}
+	if isStep && m.hadTerm && a.StartsEmpty() {
+		if l.latest == nil {
+			l.latest = map[spec.ID]emptyStart{}
+		}
+		l.latest[a.Server] = emptyStart{m, a.Ref}
+	}
+	m.hadTerm = m.hadTerm || isStep && roster.TermOf(a) > 0
+}
+
+// removedBy returns the member that a line removes.
+func (c *Merge) removedBy(a *spec.Action) spec.ID {
+	if h, ok := a.Own.(*spec.Holding); ok && h.Members != nil {
+		return c.groups.List[a.Group].Find(h.Members.Applied.Member)
+	}
+	return a.Peer
+}
+
+func (c *Merge) isMeasured(m *member) bool {
+	_, measured := c.ClockError(m.server.Name)
+	return measured
+}
+
+// betweenRuns is the least time between two logs that may be from different runs. Excerpts of one run need not overlap.
+const betweenRuns = int64(10 * time.Minute)
+
+// mayBeOfTwoRuns reports whether some lines are from two logs that are far apart in time, and whose clocks were not compared.
+// One clock may be off, or the logs are from two runs of one configuration, which has the same ids each time.
+func (c *Merge) mayBeOfTwoRuns(lines []spec.Ref) bool {
+	var logs []*member
+	for _, ref := range lines {
+		file, _ := c.refs.split(ref)
+		logs = append(logs, c.of[file])
+	}
+	for _, a := range logs {
+		if !a.ordinary || a.span.first == 0 || a.clock.Measured && !a.uncorrected() {
+			continue
+		}
+		isApart := func(b *member) bool {
+			return b.span.first != 0 && max(b.span.first-a.span.last, a.span.first-b.span.last) > betweenRuns
+		}
+		if slices.ContainsFunc(logs, isApart) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,111 @@
+package check
+
+import (
+	"bytes"
+	"compress/gzip"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/replay"
+)
+
+// verdictOfLogs checks some logs that are one trace, and returns its verdict and the rules that are broken for certain.
+func verdictOfLogs(t *testing.T, files map[string]string) (verdict replay.Verdict, broken []string) {
+	dir := t.TempDir()
+	for name, text := range files {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
+	}
+	reports, err := Files([]string{dir}, Options{})
+	require.NoError(t, err)
+	require.Len(t, reports, 1)
+	for _, f := range reports[0].Findings {
+		if !f.Open && !f.Rule.Quality() {
+			broken = append(broken, f.Rule.ID)
+		}
+	}
+	return reports[0].Summary.Verdict, broken
+}
+
+// TestRemovalNearEmptyStart: a member of etcd may start empty once it is removed. Only the clocks say which came first.
+func TestRemovalNearEmptyStart(t *testing.T) {
+	const a, b = "aaaaaaaaaaaaaaa1", "bbbbbbbbbbbbbbb2"
+	const starts = "newRaft %s [peers: [], term: %d, commit: %d, applied: 0, lastindex: %[3]d, lastterm: %d]"
+	removal := fmt.Sprintf(`{"level":"info","ts":%q,"caller":"membership/cluster.go:460","msg":"removed member","cluster-id":"c1",`+
+		`"local-member-id":%q,"removed-remote-peer-id":%q}`+"\n", at(90), b, a)
+	wiped := etcd(0, starts, a, 3, 9, 3) + etcd(1, "%s became follower at term 4", a) + etcd(1, "raft.node: %s elected leader %s at term 4", a, b) +
+		etcd(30, starts, a, 4, 9, 3) + etcd(60, starts, a, 0, 0, 0) + etcd(60, "%s became follower at term 1", a)
+	sharesNoEvent := etcd(80, "%s became leader at term 5", b)
+	sharesTerm := etcd(1, "%s became leader at term 4", b)
+
+	verdict, broken := verdictOfLogs(t, map[string]string{"n1.log": wiped, "n2.log": sharesNoEvent + removal})
+	require.Equal(t, replay.Inconclusive, verdict)
+	require.Empty(t, broken)
+
+	_, broken = verdictOfLogs(t, map[string]string{"n1.log": wiped, "n2.log": sharesTerm + removal})
+	require.Contains(t, broken, "P02", "the clocks agree, so the start came first")
+	_, broken = verdictOfLogs(t, map[string]string{"n1.log": wiped, "n2.log": sharesNoEvent})
+	require.Contains(t, broken, "P02", "it was never removed")
+}
+
+// healthyNATS returns the lines of one server of a real recording.
+func healthyNATS(t *testing.T, server string) []string {
+	packed, err := os.ReadFile("../samples/nats-jetstream/2.15-healthy-debug/trace/" + server + ".log.gz")
+	require.NoError(t, err)
+	r, err := gzip.NewReader(bytes.NewReader(packed))
+	require.NoError(t, err)
+	text, err := io.ReadAll(r)
+	require.NoError(t, err)
+	return slices.Collect(strings.Lines(string(text)))
+}
+
+// TestAllStartEmpty: NATS is built again on the next day, and the terms of its stream begin again.
+func TestAllStartEmpty(t *testing.T) {
+	files := map[string]string{}
+	for _, server := range []string{"n1", "n2", "n3"} {
+		log := strings.Join(healthyNATS(t, server), "")
+		files[server+".log.1"], files[server+".log"] = log, strings.ReplaceAll(log, "2026/12/25", "2026/12/26")
+	}
+	verdict, broken := verdictOfLogs(t, files)
+	require.Equal(t, replay.Inconclusive, verdict)
+	require.Empty(t, broken)
+}
+
+// TestNameThatComesLate: `cat n*.log*` puts the newest piece of each log before the one with its banner.
+func TestNameThatComesLate(t *testing.T) {
+	var all []string
+	for _, server := range []string{"n1", "n2", "n3"} {
+		lines := healthyNATS(t, server)
+		all = slices.Concat(all, lines[len(lines)/2:], lines[:len(lines)/2])
+	}
+	verdict, broken := verdictOfLogs(t, map[string]string{"all.log": strings.Join(all, "")})
+	require.Equal(t, replay.Inconclusive, verdict)
+	require.Empty(t, broken)
+}
+
+// TestStrangersWithOnePrefix: the empty start of one server is no loss of another that has the same prefix.
+func TestStrangersWithOnePrefix(t *testing.T) {
+	c := consul{"10.0.0", "dc1"}
+	var text string
+	for prefix, log := range map[string]string{
+		"host0": c.starts(1, 0, 0) + c.wins(1, 1, 2) + c.idles(40),
+		"host1": c.starts(2, 0, 0) + c.wins(2, 5, 3) + c.starts(3, 10, 0) + c.wins(3, 15, 2) + c.wins(2, 20, 4) + c.wins(3, 25, 5),
+	} {
+		for line := range strings.Lines(log) {
+			text += prefix + "  | " + line
+		}
+	}
+	path := filepath.Join(t.TempDir(), "all.log")
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
+	reports, err := Files([]string{path}, Options{})
+	require.NoError(t, err)
+	require.Len(t, reports, 1)
+	require.Equal(t, replay.Inconclusive, reports[0].Summary.Verdict)
+	require.Empty(t, reports[0].Story.Incidents)
+}
