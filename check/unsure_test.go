@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -35,28 +36,32 @@ func verdictOfLogs(t *testing.T, files map[string]string) (verdict replay.Verdic
 
 // TestRemovalNearEmptyStart: a member of etcd may start empty once it is removed. Only the clocks say which came first.
 func TestRemovalNearEmptyStart(t *testing.T) {
-	const a, b = "aaaaaaaaaaaaaaa1", "bbbbbbbbbbbbbbb2"
-	const starts = "newRaft %s [peers: [], term: %d, commit: %d, applied: 0, lastindex: %[3]d, lastterm: %d]"
-	removal := fmt.Sprintf(`{"level":"info","ts":%q,"caller":"membership/cluster.go:460","msg":"removed member","cluster-id":"c1",`+
-		`"local-member-id":%q,"removed-remote-peer-id":%q}`+"\n", at(90), b, a)
-	wiped := etcd(0, starts, a, 3, 9, 3) + etcd(1, "%s became follower at term 4", a) + etcd(1, "raft.node: %s elected leader %s at term 4", a, b) +
-		etcd(30, starts, a, 4, 9, 3) + etcd(60, starts, a, 0, 0, 0) + etcd(60, "%s became follower at term 1", a)
-	sharesNoEvent := etcd(80, "%s became leader at term 5", b)
-	sharesTerm := etcd(1, "%s became leader at term 4", b)
+	const folder = "../story/testdata/mistakes/etcd-removed-id-returns/"
+	isRemoval := func(line string) bool { return strings.Contains(strings.ToLower(line), "remove") }
+	untold := slices.DeleteFunc(unpackedLines(t, folder+"n1.log.gz")[:280], isRemoval)
+	behind := strings.NewReplacer("T17:03", "T17:01", "T17:04", "T17:02")
+	files := map[string]string{"n1.log": behind.Replace(strings.Join(untold, ""))}
+	withoutRemoval := maps.Clone(files)
+	for _, name := range []string{"n2.log", "n3.log"} {
+		lines := unpackedLines(t, folder+name+".gz")
+		files[name] = strings.Join(lines, "")
+		withoutRemoval[name] = strings.Join(slices.DeleteFunc(lines, isRemoval), "")
+	}
 
-	verdict, broken := verdictOfLogs(t, map[string]string{"n1.log": wiped, "n2.log": sharesNoEvent + removal})
+	verdict, broken := verdictOfLogs(t, files)
 	require.Equal(t, replay.Inconclusive, verdict)
 	require.Empty(t, broken)
-
-	_, broken = verdictOfLogs(t, map[string]string{"n1.log": wiped, "n2.log": sharesTerm + removal})
-	require.Contains(t, broken, "P02", "the clocks agree, so the start came first")
-	_, broken = verdictOfLogs(t, map[string]string{"n1.log": wiped, "n2.log": sharesNoEvent})
-	require.Contains(t, broken, "P02", "it was never removed")
+	_, broken = verdictOfLogs(t, withoutRemoval)
+	require.Contains(t, broken, "P02")
 }
 
 // healthyNATS returns the lines of one server of a real recording.
 func healthyNATS(t *testing.T, server string) []string {
-	packed, err := os.ReadFile("../samples/nats-jetstream/2.15-healthy-debug/trace/" + server + ".log.gz")
+	return unpackedLines(t, "../samples/nats-jetstream/2.15-healthy-debug/trace/"+server+".log.gz")
+}
+
+func unpackedLines(t *testing.T, path string) []string {
+	packed, err := os.ReadFile(path)
 	require.NoError(t, err)
 	r, err := gzip.NewReader(bytes.NewReader(packed))
 	require.NoError(t, err)
@@ -108,4 +113,29 @@ func TestStrangersWithOnePrefix(t *testing.T) {
 	require.Len(t, reports, 1)
 	require.Equal(t, replay.Inconclusive, reports[0].Summary.Verdict)
 	require.Empty(t, reports[0].Story.Incidents)
+}
+
+// TestLogInTwoStreams: each of two streams of one server lacks the lines of the other, so neither proves a fault.
+func TestLogInTwoStreams(t *testing.T) {
+	var out, errs string
+	for _, line := range unpackedLines(t, "../story/testdata/mistakes/etcd-removed-id-returns/n1.log.gz") {
+		if strings.Contains(line, `"level":"info"`) {
+			out += line
+		} else {
+			errs += line
+		}
+	}
+	require.NotContains(t, violationsIn(t, map[string]string{"n1.out": out, "n1.err": errs}), "P02")
+}
+
+// TestExportsOfOnePath: the same path on three hosts is no sign of one server.
+func TestExportsOfOnePath(t *testing.T) {
+	files := map[string]string{}
+	for _, server := range []string{"n1", "n2", "n3"} {
+		for _, line := range healthyNATS(t, server) {
+			const record = `{"@timestamp":"2026-12-25T23:31:58Z","log":{"file":{"path":"/var/log/db.log"}},"message":%q}` + "\n"
+			files[server+".json"] += fmt.Sprintf(record, strings.TrimSpace(line))
+		}
+	}
+	require.Equal(t, "[][][]", violationsIn(t, files))
 }

@@ -39,6 +39,8 @@ func (d *Driver) doubtViolations() {
 	case r.Summary.Violations == 0:
 	case d.mayBeRebuilt():
 		verdict.Doubt(r, mayBeBuiltAgain)
+	case d.trace.partial != "" && r.Summary.Alarms == 0:
+		verdict.Doubt(r, d.trace.partial)
 	case d.story != nil && d.story.Joined && d.trace.Groups.LateTies() > 0:
 		verdict.Doubt(r, "two names in these lines are one server: the file has lines of several, and shows only later who is who")
 	default:

@@ -411,7 +411,7 @@ func (d *Driver) Finish() error {
 			d.story.Disordered = logs.Disordered()
 		}
 		recordsMissing := slices.ContainsFunc(r.Findings, func(f *report.Finding) bool { return f.Rule == adapters.RecordsMissing })
-		d.story.Gaps = recordsMissing && l.Damaged > 0
+		d.story.Gaps = recordsMissing && l.Damaged > 0 || d.trace.partial != ""
 		d.story.Disordered = d.story.Disordered || d.trace.mixesServers()
 		r.Story = d.story.Story(r.Summary.Jumbled, d.clock.skewed() || r.Summary.Mixed)
 		if d.live != nil {

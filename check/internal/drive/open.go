@@ -35,6 +35,7 @@ func Open(found *find.Trace, names alias.List, stdin io.Reader, given *decode.Ch
 		merged.Rename(names.In)
 	}
 	t.aliases, t.doubt, t.unread = &names, found.Doubt, found.Unread
+	t.partial = names.In(found.Partial)
 	t.Name, t.files = names.In(t.Name), names.In(t.files)
 	return t, nil
 }

@@ -22,8 +22,9 @@ type Trace struct {
 	files   string      // for reports: "one cluster of 3 servers: …"; empty if there is nothing to say
 	data    *kafka.Data // checked after the lines; may be nil
 
-	doubt  string // why it must not pass; see [roster.Cluster]
-	unread string // see [find.Trace]
+	doubt   string // why it must not pass; see [roster.Cluster]
+	partial string // why it proves no fault; likewise
+	unread  string // see [find.Trace]
 
 	backwards bool // the file is read from its end
 

@@ -25,8 +25,9 @@ type Trace struct {
 	Err     error                 // set if Path was found unreadable
 	Part    *ingest.Part          // the only log in Path, if its lines say where they come from; otherwise nil
 
-	Doubt  string // why it must not pass; see [roster.Cluster]
-	Unread string // a skipped file that stands where the log of another server would; usually empty
+	Doubt   string // why it must not pass; see [roster.Cluster]
+	Partial string // why it proves no fault; likewise
+	Unread  string // a skipped file that stands where the log of another server would; usually empty
 
 	// What the search has learned of Path.
 	File         ingest.File

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
@@ -237,6 +238,9 @@ func doubt(clusters []Cluster, reason string) {
 	}
 	for i, s := range servers {
 		c := &clusters[clusterOf[i]]
+		if other := otherOutput(s, servers, d); other != nil && len(c.Servers) == 1 {
+			c.Partial = fmt.Sprintf("the lines that explain it are in %s, which is from the same server and time", other.label())
+		}
 		if c.Doubt != "" {
 			continue
 		}
@@ -263,6 +267,23 @@ func doubt(clusters []Cluster, reason string) {
 			}
 		}
 	}
+}
+
+// otherOutput returns a server with the id of s whose log lies in the same folder and covers the same time, or nil.
+func otherOutput(s *Server, servers []*Server, d *directory) *Server {
+	if s.sum.Mixed() || !decode.TraitsOf(s.Adapter()).Ordinary {
+		return nil
+	}
+	for _, id := range s.identities() {
+		owners := d.owners[id]
+		for _, owner := range owners[:min(len(owners), fewServers)] {
+			other := servers[owner]
+			if other != s && !other.sum.Mixed() && simultaneous(s, other) && filepath.Dir(s.path()) == filepath.Dir(other.path()) {
+				return other
+			}
+		}
+	}
+	return nil
 }
 
 // earlierLife returns a server with the id of s, whose log ends before that of s begins with a start from older data; or nil.

@@ -24,6 +24,10 @@ type Cluster struct {
 	// Doubt says why they must not pass: they name a server whose log is checked apart from them, a copy stands in the
 	// place of a log, or a rotated piece is missing. It is mostly empty.
 	Doubt string
+
+	// Partial says why they prove no fault either: another log of the server, from the same time, was checked apart. Each
+	// may lack lines that the other has. It is mostly empty.
+	Partial string
 }
 
 // Group sorts logs into servers and clusters. If oneCluster is set, the user says that they all belong together, and

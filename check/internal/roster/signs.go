@@ -72,16 +72,19 @@ func sameOrigin(servers []*Server) []*Server {
 		return place{l.Part.Origin(), ingest.PieceOf(l.Path).Log}
 	}, func(first, next *Server) bool {
 		again := slices.ContainsFunc(first.Logs, func(l *Log) bool { return l.Path == next.path() })
-		if again || first.sum.first.Time == 0 {
+		pagesOverlap := overlap(first, next)
+		if again || first.sum.first.Time == 0 || pagesOverlap && !namesPlace(next.part().Origin()) {
 			return false
 		}
-		pagesOverlap := overlap(first, next)
 		first.take(next)
 		first.sideBySide, first.overlap = first.sideBySide || pagesOverlap, first.overlap || pagesOverlap
 		return true
 	})
 	return remaining(servers)
 }
+
+// namesPlace reports whether an origin says where a server runs. Every host may have the same path and the same program.
+func namesPlace(o ingest.Origin) bool { return o.Host != "" || o.Pod != "" }
 
 // serverOf returns the origin of a part without what tells apart the files of one server.
 func serverOf(l *Log) ingest.Origin {
