@@ -45,6 +45,13 @@ func nats(second int, name, id string) (text string) {
 	return text
 }
 
+// natsVoter writes the log of a server of NATS that runs for most of a minute.
+func natsVoter(name, id string) string {
+	return nats(0, name, id) + "[17] 2031/05/06 10:00:50.000001 [DBG] RAFT [" + id + " - _meta_] Started (cluster size 3)\n"
+}
+
+const natsEmpty = "[99] 2031/05/06 10:00:20.000001 [INF] Starting nats-server\n[99] 2031/05/06 10:00:20.000002 [INF] JetStream cluster bootstrapping\n"
+
 // kraftStart writes how server 1 of KRaft starts without data, and follows in epoch 1.
 func kraftStart(second int) string {
 	const line = "[2031-05-06 10:00:%02d,000] INFO [RaftManager id=1] Completed transition to %s from %s (org.apache.kafka.raft.QuorumState)\n"
@@ -164,6 +171,10 @@ func TestGroup(t *testing.T) {
 		},
 		"a server of KRaft that starts empty may begin another run": {
 			map[string]string{"a": kraftStart(0), "z": kraftStart(50)}, []string{"1 a", "1 z"},
+		},
+		"another process starts empty in the folder of a server": {
+			map[string]string{"x/db.log": natsVoter("n1", "Na1"), "x/test.log": natsEmpty, "y/db.log": natsVoter("n2", "Nb2")},
+			[]string{"x x/db.log", "test x/test.log", "y y/db.log"},
 		},
 		"a rotated piece is missing": {
 			map[string]string{"a.log.3": terms("a1", "0 wins 3"), "a.log.1": terms("a1", "60 wins 5")}, []string{"a1 a.log.3 + a.log.1, in doubt"},

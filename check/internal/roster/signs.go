@@ -362,7 +362,7 @@ func sameNameBeside(servers []*Server) []*Server {
 		readAll(logs)
 		slices.SortStableFunc(logs, func(a, b *Server) int { return cmp.Or(b.sum.steps-a.sum.steps, len(a.path())-len(b.path())) })
 		for _, s := range logs[1:] {
-			if s.sum.steps == 0 && mayBeOne(logs[0], s) {
+			if s.isAside() && mayBeOne(logs[0], s) {
 				logs[0].takeBeside(s)
 			}
 		}
@@ -370,15 +370,21 @@ func sameNameBeside(servers []*Server) []*Server {
 	return remaining(servers)
 }
 
+// isAside reports whether a log can do no harm if it is taken for that of the wrong process. A step can, and so can a start
+// without data, which would become an accident.
+func (s *Server) isAside() bool {
+	return s.sum.steps == 0 && !slices.ContainsFunc(s.Logs, func(l *Log) bool { return l.events.emptied != 0 })
+}
+
 // sameOwnFolder joins logs without a step, such as that of a storage engine, to the only other log of their folder. Each
 // server must have such a folder, or they might be the logs of quiet servers.
 func sameOwnFolder(servers []*Server) []*Server {
 	files := slices.DeleteFunc(slices.Clone(servers), func(s *Server) bool { return s.isCopy || s.unread() || !s.isFile() })
 	folders := splitBy(files, func(s *Server) string { return filepath.Dir(s.main().Path) })
-	isAside := func(s *Server) bool { return s.sum.steps == 0 && s.sum.first.Time != 0 && s.given == "" }
+	needsOwner := func(s *Server) bool { return s.isAside() && s.sum.first.Time != 0 && s.given == "" }
 	var owners []*Server
 	for _, folder := range folders {
-		others := slices.DeleteFunc(slices.Clone(folder), isAside)
+		others := slices.DeleteFunc(slices.Clone(folder), needsOwner)
 		if len(others) != 1 || len(folders) == 1 {
 			return servers
 		}
