@@ -139,3 +139,15 @@ func TestExportsOfOnePath(t *testing.T) {
 	}
 	require.Equal(t, "[][][]", violationsIn(t, files))
 }
+
+// TestTwoRunsThatLookAlike: two runs go through the same terms at the same pace, so their clocks seem to be measured.
+func TestTwoRunsThatLookAlike(t *testing.T) {
+	const a, b = "aaaaaaaaaaaaaaa1", "bbbbbbbbbbbbbbb2"
+	first := etcd(0, "%s became leader at term 3", a) + etcd(30, "%s became leader at term 4", a) + etcd(60, "%s became leader at term 5", a)
+	second := etcd(0, "%s became follower at term 3", b) + etcd(30, "%s became follower at term 4", b) +
+		etcd(30, "raft.node: %s elected leader %s at term 4", b, a) + etcd(60, "%s became leader at term 5", b)
+	for later, want := range map[string]replay.Verdict{"2031-06-15T09": replay.Inconclusive, "2031-05-06T12": replay.Violation} {
+		verdict, _ := verdictOfLogs(t, map[string]string{"n1.log": first, "n2.log": strings.ReplaceAll(second, "2031-05-06T10", later)})
+		require.Equal(t, want, verdict, later)
+	}
+}

@@ -19,7 +19,7 @@ func (c *Merge) Unless(lines []spec.Ref) string {
 	case slices.Contains(c.losses.removed, last):
 		return "the server had been removed before this start: another log shows its removal, and their clocks could not be compared"
 	case c.mayBeOfTwoRuns(lines):
-		return "these logs are from two runs with the same ids: they have no time in common, and nothing shows that a clock is off"
+		return "these logs are from two runs with the same ids: they have no time in common, and nothing proves that a clock is off"
 	}
 	return ""
 }
@@ -78,24 +78,27 @@ func (c *Merge) isMeasured(m *member) bool {
 // betweenRuns is the least time between two logs that may be from different runs. Excerpts of one run need not overlap.
 const betweenRuns = int64(10 * time.Minute)
 
-// mayBeOfTwoRuns reports whether some lines are from two logs that are far apart in time, and whose clocks were not compared.
-// One clock may be off, or the logs are from two runs of one configuration, which has the same ids each time.
+// mayBeOfTwoRuns reports whether some lines are from two logs that are far apart by their own times. One clock may be off, or the
+// logs are from two runs of one configuration, which has the same ids each time. Shared events do not tell, since two runs begin
+// with the same terms at the same pace. Only the difference of two time zones is no chance.
 func (c *Merge) mayBeOfTwoRuns(lines []spec.Ref) bool {
 	var logs []*member
 	for _, ref := range lines {
 		file, _ := c.refs.split(ref)
-		logs = append(logs, c.of[file])
+		if m := c.of[file]; m.ordinary && m.span.first != 0 {
+			logs = append(logs, m)
+		}
 	}
 	for _, a := range logs {
-		if !a.ordinary || a.span.first == 0 || a.clock.Measured && !a.uncorrected() {
-			continue
-		}
-		isApart := func(b *member) bool {
-			return b.span.first != 0 && max(b.span.first-a.span.last, a.span.first-b.span.last) > betweenRuns
-		}
-		if slices.ContainsFunc(logs, isApart) {
-			return true
+		for _, b := range logs {
+			gap := b.span.first + b.ahead - (a.span.last + a.ahead)
+			if gap > betweenRuns && !(a.isCorrected() && b.isCorrected() && roster.IsZone(b.ahead-a.ahead)) {
+				return true
+			}
 		}
 	}
 	return false
 }
+
+// isCorrected reports whether the times of a server are right, as far as its events show.
+func (m *member) isCorrected() bool { return m.clock.Measured && !m.uncorrected() }

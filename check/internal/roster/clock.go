@@ -52,6 +52,12 @@ const (
 	mostCompared = 16 // servers that each is compared with
 )
 
+// IsZone reports whether an offset in nanoseconds is the difference of two time zones, which may be 0.
+func IsZone(offset int64) bool {
+	d := time.Duration(offset)
+	return d.Abs() <= widestZones && (d-d.Round(zoneStep)).Abs() <= time.Duration(longestElection)
+}
+
 // furtherLines are the steps in which logs are read in search of shared events.
 var furtherLines = []int{15_000, 100_000}
 

@@ -293,7 +293,7 @@ func (e *events) repeatInOtherZone(earlier *events) bool {
 		}
 		for _, first := range earlier.list {
 			later := time.Duration(again.time.Time - first.time.Time)
-			if again.what == first.what && later > 0 && later <= widestZones && later%zoneStep == 0 {
+			if again.what == first.what && later > 0 && later%zoneStep == 0 && IsZone(int64(later)) {
 				return true
 			}
 		}
