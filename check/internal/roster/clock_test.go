@@ -50,7 +50,7 @@ func rivalry(ahead time.Duration, terms int) (winner, rival string) {
 	const follow = `entering follower state: follower="Node at %s [Follower]" leader-address= leader-id=`
 	for term := 2; term < 2+terms; term++ {
 		at = at.Add(time.Minute)
-		rival += line(-4*time.Second, campaign, "n2", term) + line(time.Millisecond, follow, "n2")
+		rival += line(-9*time.Second, campaign, "n2", term) + line(time.Millisecond, follow, "n2")
 		winner += line(ahead, campaign, "n1", term) + line(ahead, "asking for vote: term=%d from=n2 address=n2", term) +
 			line(ahead, "election won: term=%d tally=2", term) + line(ahead+30*time.Second, follow, "n1")
 	}
