@@ -11,12 +11,13 @@ import (
 
 // Finished logs wait for each other where a server starts without its data. Live ones cannot. So if the cluster was built
 // again, a late line of the old one would be replayed in the new one, and give its first terms a second leader. Such lines
-// are passed over, and then the trace cannot conform. As long as nothing shows a new cluster, all lines are checked: a
+// are passed over, and then the trace cannot conform. As long as nothing suggests a new cluster, all lines are checked: a
 // single lost disk is just when faults happen.
 
 // wipes is what the lines of a group show of servers that are back without their data.
 type wipes struct {
 	acted  spec.Set
+	empty  spec.Set // those of the latest wipe
 	latest wipe
 	border wipe // the one with which the newest cluster began
 	told   bool // a finding says that lines before the border were passed over
@@ -57,7 +58,9 @@ func (m *Monitor) passOver(rec *ingest.Record, a *spec.Action, out adapters.Outc
 	if afresh {
 		w.see(wipe{at, a.Server, newest.Index, a.Lifetime == spec.Dissolves}, wiped)
 	}
-	replaced := w.latest.dissolves || w.latest.group != newest.Index
+	// The old cluster may seem to have had no leader of that term, only because the line is late.
+	leadsAnew := a.Kind == spec.BecomeLeader && w.empty.Has(a.Server)
+	replaced := w.latest.dissolves || w.latest.group != newest.Index || leadsAnew
 	if replaced && w.border != w.latest {
 		w.border, w.told = w.latest, false
 	}
@@ -81,7 +84,10 @@ func (w *wipes) see(next wipe, wiped bool) {
 	case sameRebuild && next.at < w.latest.at:
 		w.latest.at, w.latest.server = next.at, next.server
 	case wiped && !sameRebuild && next.at > w.latest.at:
-		w.latest = next
+		w.latest, w.empty = next, spec.Set{}
+	}
+	if wiped {
+		w.empty.Add(next.server)
 	}
 }
 

@@ -83,6 +83,13 @@ func TestLinesOfAReplacedCluster(t *testing.T) {
 	require.Contains(t, got.String(), "Q16 n2.log:3 lines of 10.0.0.2:7848 are not checked")
 }
 
+// TestLateLeaderOfAReplacedCluster: the new cluster repeats a term before any line has shown the old cluster's leader of it.
+func TestLateLeaderOfAReplacedCluster(t *testing.T) {
+	got := jraftCluster(t, "1 10:10:00 starts empty", "1 10:10:05 wins 4", "2 10:03:00 wins 4", "2 10:10:01 starts empty").interrupt()
+	require.Empty(t, got.alarms)
+	require.Contains(t, got.String(), "Q16 n2.log:3 lines of 10.0.0.2:7848 are not checked")
+}
+
 // TestRestoredMajorityInTime: two etcd servers come back with old disks. That is no second cluster, and no log in the wrong
 // order, even if the lines are checked in the order of their times.
 func TestRestoredMajorityInTime(t *testing.T) {
