@@ -23,7 +23,6 @@ type feed struct {
 	from    ingest.Spot   // where the tail begins
 	resumed bool          // an earlier run has read the older pieces, and the lines up to from
 	pieces  []*os.File    // the older ones, opened with the tail: a rotation may rename them before their turn
-	doubt   string        // why its trace must not pass: one of the older pieces is missing
 	stop    func()        // ends the tail once it has nothing to read; nil without one
 	more    chan struct{} // lets the goroutine go on after a delivery
 
@@ -62,7 +61,8 @@ type feedReader struct {
 	*feed
 	ctx       context.Context
 	reader    io.Reader
-	piece     int // the index in older of the piece that is read; its length for the file itself
+	piece     int    // the index in older of the piece that is read; its length for the file itself
+	checked   uint64 // lines of a finished file that an earlier run has read. It may have grown since
 	wasBehind bool
 	to        chan<- *delivery
 	next      *delivery
@@ -124,6 +124,7 @@ func (r *feedReader) open(after uint64) (*ingest.Source, error) {
 	case r.tail != nil:
 		r.reader = r.tail
 	default:
+		r.checked = after
 		return ingest.Open(r.Path, 0)
 	}
 	if after > 0 {
@@ -198,6 +199,9 @@ const deliverySize = 64 << 10
 func (r *feedReader) add(prefix string, rec ingest.Record, passed int64) {
 	d := r.next
 	_, number := ingest.SplitRef(rec.Ref)
+	if number <= r.checked {
+		return
+	}
 	rec.Ref = ingest.MakeRef(r.piece, number)
 	start := len(d.text)
 	d.text = append(d.text, rec.Data...) // if that moves the text, earlier lines keep the old one

@@ -104,8 +104,8 @@ func TestSortPieces(t *testing.T) {
 			f := &feed{Input: joinPieces(inputs)[0]}
 			require.Equal(t, c.others, f.sortPieces(decode.Judge{}))
 			require.Equal(t, c.older, f.older)
-			require.Contains(t, f.doubt, c.doubt)
-			require.Equal(t, c.doubt == "", f.doubt == "")
+			require.Contains(t, f.gap(), c.doubt)
+			require.Equal(t, c.doubt == "", f.gap() == "")
 		})
 	}
 }
@@ -155,6 +155,13 @@ func TestUnreadIsNoPass(t *testing.T) {
 		require.Contains(t, why, "n3.log.gz: it is not followed, and has grown")
 		require.NotContains(t, why, "same.log.gz")
 	})
+	t.Run("an older piece arrives between two runs", func(t *testing.T) {
+		s, dir := healthyPair(t, "n1.log", true), t.TempDir()
+		s.refuseEarlier([]string{appendTo(t, dir, "n1.log.2", wins("a1", 2, 3)), appendTo(t, dir, "n1.log.1", wins("a1", 4, 5))}, s.logs[0].queue)
+		why := notChecked(t, s.interrupt())
+		require.Contains(t, why, "n1.log.2: it is older than")
+		require.NotContains(t, why, "n1.log.1")
+	})
 	t.Run("a log is checked apart", func(t *testing.T) {
 		s := healthyPair(t, "n1.log", false)
 		s.checkedApart(appendTo(t, t.TempDir(), "export.log", wins("a1", 7)))
@@ -181,6 +188,16 @@ func TestUnreadIsNoPass(t *testing.T) {
 		s.write("n1-20310507.log", "2031-05-07T00:00:00.000Z [INFO]  raft: election won: term=5 tally=2\n")
 		require.Contains(t, notChecked(t, s.interrupt()), "has the lines of hashicorp")
 	})
+}
+
+// TestFinishedFileHasGrown: the next run reads the lines that a compressed log has gained.
+func TestFinishedFileHasGrown(t *testing.T) {
+	f := &feed{Input: &Input{Path: appendTo(t, t.TempDir(), "n1.log.gz", wins("a1", 2, 3))}}
+	deliveries := make(chan *delivery, 1)
+	f.read(t.Context(), 5, deliveries)
+	lines := (<-deliveries).lines
+	require.Len(t, lines, 1)
+	require.Contains(t, string(lines[0].Data), "became leader at term 3")
 }
 
 // TestOldLinesComeLate: whatever file brings them, a server must not seem to go back to them.

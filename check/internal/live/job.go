@@ -196,6 +196,7 @@ func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed
 				return readable, err
 			}
 		}
+		f.resumed = f.resumed || f.line > 0
 		if f.err == nil && !f.resumed {
 			c.readOnce(f.older...)
 			for _, path := range f.sortPieces(f.judge) {
@@ -212,8 +213,7 @@ func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed
 			f.stop = stop
 			f.tail, f.err = ingest.NewTail(f.Path, f.from, following.Done())
 		}
-		finishedBefore := !followed && f.line > 0
-		if f.err != nil || finishedBefore {
+		if f.err != nil {
 			f.behind = false
 			continue
 		}
@@ -226,6 +226,7 @@ func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed
 func (c *liveCheck) addFeed(in *Input) *feed {
 	f := &feed{Input: in, logs: map[string]*liveLog{}}
 	if g := c.restored[absolute(in.Path)]; g != nil {
+		c.refuseEarlier(in.older, g.queue)
 		in.older = g.feed.older
 		f = g.feed
 		f.Input = in

@@ -2,9 +2,12 @@ package live
 
 import (
 	"cmp"
+	"math"
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 )
@@ -46,8 +49,8 @@ func (f *feed) sortPieces(judge decode.Judge) (others []string) {
 		return nil
 	}
 	current := logs[len(logs)-1]
-	continued, doubt := continuedBy(current, logs, r)
-	f.older, f.doubt = nil, doubt
+	continued := continuedBy(current, logs, r)
+	f.older = nil
 	next := continued
 	for _, l := range logs[:len(logs)-1] {
 		switch {
@@ -62,9 +65,9 @@ func (f *feed) sortPieces(judge decode.Judge) (others []string) {
 	return others
 }
 
-// continuedBy returns the logs that the current one goes on from, oldest first, and why they must not pass. If its own lines
-// show nothing so far, it belongs to the server of the newest file that does.
-func continuedBy(current *roster.Log, logs []*roster.Log, r roster.Roster) (older []*roster.Log, doubt string) {
+// continuedBy returns the logs that the current one goes on from, oldest first. If its own lines show nothing so far,
+// it belongs to the server of the newest file that does.
+func continuedBy(current *roster.Log, logs []*roster.Log, r roster.Roster) []*roster.Log {
 	var newest *roster.Log
 	for _, l := range slices.Backward(logs) {
 		if !slices.Contains(r.Unread, l) {
@@ -75,14 +78,57 @@ func continuedBy(current *roster.Log, logs []*roster.Log, r roster.Roster) (olde
 		for _, s := range c.Servers {
 			before := slices.DeleteFunc(slices.Clone(s.Logs), func(l *roster.Log) bool { return l == current })
 			endsThere := newest != current || s.Logs[len(s.Logs)-1] == current
-			if !slices.Contains(s.Logs, newest) || !endsThere || s.SideBySide() {
-				continue
+			if slices.Contains(s.Logs, newest) && endsThere && !s.SideBySide() {
+				return before
 			}
-			if len(r.Clusters) > 1 { // the live check decides again on the logs that stay apart
-				return before, ""
-			}
-			return before, c.Doubt
 		}
 	}
-	return nil, ""
+	return nil
+}
+
+// gap says that a piece is missing between the older ones, or returns "". Their names are saved, so it outlasts a restart.
+func (f *feed) gap() string {
+	for i := 1; i < len(f.older); i++ {
+		piece := logname.Between(f.older[i-1], f.older[i])
+		isIt := func(path string) bool { return path == piece || strings.HasPrefix(path, piece+".") }
+		if piece != "" && !slices.ContainsFunc(f.older, isIt) {
+			return piece + " is missing between the other pieces of that log; fetch it, or leave the older ones out"
+		}
+	}
+	return ""
+}
+
+// refuseEarlier finds the pieces that have arrived while no check ran, and are older than all that a saved cluster has had from
+// their server.
+func (c *liveCheck) refuseEarlier(pieces []string, q *queue) {
+	first := int64(math.MaxInt64)
+	for _, g := range q.logs {
+		if g.hadOwn { // its own trace has had earlier lines, and nothing says since when
+			return
+		}
+		first = min(first, g.survey.Memory().First)
+	}
+	for _, path := range pieces {
+		if endsBefore(path, first) && adapterOf(path, c.judge()) != "" {
+			c.refuse(path, "it is older than the lines that the saved state has of its server")
+		}
+	}
+}
+
+// endsBefore reports whether a file has lines with times, and all of those are before some time.
+func endsBefore(path string, end int64) (dated bool) {
+	src, err := ingest.Open(path, 0)
+	if err != nil {
+		return false
+	}
+	defer src.Close()
+	var stamps ingest.Stamps
+	for rec := new(ingest.Record); src.Next(rec); {
+		stamp, ok := stamps.Logged(rec)
+		if ok && stamp.Time >= end {
+			return false
+		}
+		dated = dated || ok
+	}
+	return dated
 }

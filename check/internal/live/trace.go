@@ -131,7 +131,7 @@ func (t *liveTrace) locateCrash() {
 func (c *liveCheck) finish(t *liveTrace, interrupted, saved bool) (drive.Result, error) {
 	ending := drive.Ending{Interrupted: interrupted, Saved: saved}
 	for _, g := range t.logs {
-		ending.Errors, ending.Doubt = append(ending.Errors, g.feed.err), cmp.Or(g.doubt, g.feed.doubt, ending.Doubt)
+		ending.Errors, ending.Doubt = append(ending.Errors, g.feed.err), cmp.Or(g.doubt, g.feed.gap(), ending.Doubt)
 	}
 	result, err := t.End(ending)
 	if err != nil {

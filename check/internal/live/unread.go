@@ -1,7 +1,7 @@
 package live
 
 import (
-	"fmt"
+	"errors"
 	"maps"
 	"os"
 	"slices"
@@ -23,7 +23,7 @@ type unfollowed struct {
 
 // refuse says that the lines of a file are not checked, and why.
 func (c *liveCheck) refuse(path, why string) {
-	c.feeds = append(c.feeds, &feed{Input: &Input{Name: path}, ended: true, err: decode.AsUnknown(fmt.Errorf("%s; check the finished files", why))})
+	c.feeds = append(c.feeds, &feed{Input: &Input{Name: path}, ended: true, err: decode.AsUnknown(errors.New(why + "; check the finished files"))})
 }
 
 // readOnce notes that later lines of some files will not be read.
