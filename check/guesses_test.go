@@ -3,6 +3,7 @@ package check
 import (
 	"bytes"
 	"compress/zlib"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -54,6 +55,7 @@ func TestSkippedFileMayBeAbsentLog(t *testing.T) {
 		{"n1.7z", "n2.log", "n3.log", 4},
 		{"n1.log.txt", "n2.log", "n3.log", 4},
 		{"alpha/current", "bravo/current", "charlie/current", 4},
+		{"alpha.7z", "bravo.log", "charlie.log", 4},
 		{"n2.7z", "n2.log", "n3.log", 0},
 		{"picture.png", "n2.log", "n3.log", 0},
 		{"bravo/lock", "bravo/current", "charlie/current", 0},
@@ -186,4 +188,24 @@ func TestIndependentOutsideStore(t *testing.T) {
 		files = append(files, inputtest.File{Name: name, Text: text})
 	}
 	assert.Equal(t, 1, checkFiles(t, files).exit)
+}
+
+// TestFormChangesWithinLog: cat has joined what kubectl has printed and what the runtime has written.
+func TestFormChangesWithinLog(t *testing.T) {
+	for name, wrap := range map[string]func(line []byte) []byte{
+		"CRI": func(line []byte) []byte {
+			return slices.Concat([]byte("2026-12-25T23:29:38.000000000Z stderr F "), line)
+		},
+		"Docker": func(line []byte) []byte {
+			return fmt.Appendf(nil, `{"log":%q,"stream":"stderr"}`+"\n", line)
+		},
+	} {
+		files := logsIn(t, forcedVault)
+		lines := linesOf(files[0])
+		for i := len(lines) / 3; i < len(lines); i++ {
+			lines[i] = wrap(lines[i])
+		}
+		files[0].Text = bytes.Join(lines, nil)
+		assert.Equal(t, 4, checkFiles(t, files).exit, name)
+	}
 }

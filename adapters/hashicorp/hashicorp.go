@@ -96,7 +96,7 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	case !ok:
 		return unrecognised(whyMessage)
 	}
-	st := d.stream(l)
+	st := d.stream(l, rec.Ref)
 	if st == nil {
 		return unrecognised(whyMany)
 	}

@@ -72,7 +72,7 @@ const (
 )
 
 // stream returns the stream of a line of raft, nil if there are too many.
-func (d *decoder) stream(l *line) *stream {
+func (d *decoder) stream(l *line, ref spec.Ref) *stream {
 	d.key = append(d.key[:0], l.module...)
 	n := len(d.key)
 	d.key = l.appendOrigin(d.key)
@@ -89,8 +89,12 @@ func (d *decoder) stream(l *line) *stream {
 	case len(d.byKey) == maxStreams:
 		return nil
 	default:
+		changesPrefix := d.member != "" && st == nil && len(d.byOrigin) > 0
 		st = d.newStream(string(bytes.Trim(origin, " :")))
 		st.transport = l.transport
+		if changesPrefix { // these lines would not be compared with the cluster, although they may be the member's
+			st.mixes(ref)
+		}
 	}
 	if d.byOrigin == nil {
 		d.byOrigin = make(map[string]*stream)

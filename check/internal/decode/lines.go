@@ -41,6 +41,7 @@ type Decoder struct {
 	order    textOrder          `state:"-"`
 	warnings *unexplained.Tally `state:"-"` // nil for a trace
 	listener adapters.Listener  `state:"-"`
+	tally    tally              `state:"-"`
 	shared   spec.Ref           `state:"-"` // the first line at which another system starts; 0 if there is none
 	skipped  *adapters.Outcome  `state:"-"` // of the lines that skimming has skipped; nil before the first
 }
@@ -61,7 +62,9 @@ func New(c *Choice, groups *spec.Groups, server, name string, head [][]byte) Dec
 	if c.Printed {
 		times = &Times{always: c.Dated, byTime: TraitsOf(c).MergedByTime}
 	}
-	return Resume(c, inner, nil, times)
+	l := Resume(c, inner, nil, times)
+	l.tally.isMember = server != "" && TraitsOf(c).Ordinary
+	return l
 }
 
 // Save returns what another process needs to go on: the adapter's decoder, the last line, and the times so far.
@@ -131,6 +134,7 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	}
 	out = l.Inner.Decode(rec, a)
 	l.aside = out.Verdict == adapters.Ignored
+	l.tally.see(out.Verdict, rec.Ref)
 	if same {
 		a.Flags |= spec.SameLine
 	}
@@ -173,6 +177,8 @@ func (l *Decoder) flaws() []spec.Breach {
 	case l.shared != 0:
 		message := l.listener.Other() + " starts here, and its lines were not checked, since a log is read as that of one system; give each a file of its own"
 		return []spec.Breach{{Rule: adapters.LogsCompared, Ref: l.shared, Message: message}}
+	case l.tally.isUnread():
+		return []spec.Breach{l.tally.flaw()}
 	case l.order.isSorted():
 		return []spec.Breach{l.order.flaw()}
 	}
@@ -242,9 +248,8 @@ func (l *Decoder) checkLine(rec *ingest.Record, a *spec.Action, out *adapters.Ou
 	if l.times != nil && (a.Note.Kind == spec.ProcessStarts && !l.Joined || a.Lifetime == spec.Empties) {
 		l.times.seeStart(rec)
 	}
-	if l.times != nil && (a.Lifetime != 0 || a.Note.Kind == spec.ProcessStarts) {
-		l.times.renewed = l.times.renewed || a.Lifetime == spec.Empties || a.Lifetime == spec.Renews || a.Lifetime == spec.Dissolves
-		l.times.ties.started = true
+	if l.times != nil && (a.Note.Kind == spec.ProcessStarts || a.StartsAfresh()) {
+		l.times.seeBeginning(a)
 	}
 	if out.Verdict != adapters.Checked && rec.Flaws&(ingest.Binary|ingest.InvalidUTF8) != 0 && garbled(rec.Data) {
 		*out = adapters.Outcome{Verdict: adapters.Damaged, Why: whyGarbled}

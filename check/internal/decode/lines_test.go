@@ -56,3 +56,35 @@ func TestJudge(t *testing.T) {
 	assert.Zero(t, understood("2026-03-01T10:00:00Z INFO shipped by the agent"))
 	assert.Greater(t, understood(follows(1)+"\n"+follows(2)), understood(follows(1)))
 }
+
+// TestHardlyRead: the log of one server of a cluster must be understood by itself.
+func TestHardlyRead(t *testing.T) {
+	for unknown, flaws := range map[int]int{3: 0, 20: 1} {
+		d := New(&Choice{Adapter: Named("hashicorp")}, &spec.Groups{}, "n1", "", nil)
+		d.Decode(&ingest.Record{Data: []byte(follows(1))}, new(spec.Action))
+		for i := range unknown {
+			d.Decode(&ingest.Record{Data: fmt.Appendf(nil, "2026-03-01T10:00:02.%03dZ [INFO]  raft: a new sentence", i)}, new(spec.Action))
+		}
+		assert.Len(t, d.flaws(), flaws)
+	}
+}
+
+func TestTermFallsWithinSecond(t *testing.T) {
+	const start = "2026-03-01 10:00:00.000000 I | etcdmain: etcd Version: 3.4.23"
+	inTerm := func(term int) string {
+		return fmt.Sprintf("raft2026/03/01 10:00:00 INFO: a1 became follower at term %d", term)
+	}
+	for name, c := range map[string]struct {
+		lines []string
+		want  bool
+	}{
+		"an old copy starts": {[]string{inTerm(5), start, inTerm(2), inTerm(3)}, false},
+		"shuffled":           {[]string{start, inTerm(5), inTerm(2)}, true},
+	} {
+		d := New(&Choice{Adapter: Named("etcd-server")}, &spec.Groups{}, "", "", nil)
+		for i, line := range c.lines {
+			d.Decode(&ingest.Record{Data: []byte(line), Ref: ingest.MakeRef(0, uint64(i+1))}, new(spec.Action))
+		}
+		assert.Equal(t, c.want, d.Misleads(), name)
+	}
+}

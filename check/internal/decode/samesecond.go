@@ -20,8 +20,8 @@ type sameSecond struct {
 	rising   int  // how many lines came alphabetically after the previous line of their second
 	unsorted bool // one came before it, so sort(1) has not touched the log
 
-	started bool     // a process or a group has started since the first step of that second
-	fell    spec.Ref // the first line in which a term falls within a second that has no start; 0 if there is none
+	started bool     // a process or a group has started since a term last rose
+	fell    spec.Ref // the first line in which a term falls within a second, and without a start; 0 if there is none
 }
 
 // alphabetical is how many lines must be in alphabetical order before we no longer take it for chance.
@@ -38,7 +38,7 @@ func (t *sameSecond) shuffled(rec *ingest.Record, stamp ingest.Stamp, a *spec.Ac
 	}
 	switch order := bytes.Compare(line, t.last); {
 	case stamp.Time != t.second:
-		t.second, t.started = stamp.Time, false
+		t.second = stamp.Time
 		clear(t.terms)
 	case order > 0:
 		t.rising++
@@ -63,7 +63,9 @@ func (t *sameSecond) termFalls(a *spec.Action) bool {
 		t.terms = make(map[writer]uint64)
 	}
 	w := writer{a.Group, a.Server}
-	t.terms[w] = max(t.terms[w], term)
+	if term > t.terms[w] {
+		t.terms[w], t.started = term, false
+	}
 	return term < t.terms[w]
 }
 

@@ -89,6 +89,12 @@ func (d *Times) seeStart(rec *ingest.Record) {
 	}
 }
 
+// seeBeginning takes a line with which a process or a group begins, so that terms may fall after it.
+func (d *Times) seeBeginning(a *spec.Action) {
+	d.ties.started = true
+	d.renewed = d.renewed || a.Lifetime == spec.Empties || a.Lifetime == spec.Renews || a.Lifetime == spec.Dissolves
+}
+
 // goBack notes a line whose time is well before an earlier one of its server.
 func (d *Times) goBack(rec *ingest.Record, stamp ingest.Stamp) {
 	d.back = cmp.Or(d.back, rec.Ref)

@@ -29,6 +29,7 @@ type file struct {
 	undated      bool    // none of its first lines has a time
 	layouts      layouts // of its first lines
 	binary       bool    // its first lines are no text
+	packed       bool    // it is an archive that we cannot open
 	document     bool    // a JSON array, a table or the like
 	kafkaKind    kafka.Kind
 	history      bool           // of the clients of a register, a key-value store or a set
@@ -65,7 +66,7 @@ func (o *Options) inspect(in ingest.File) file {
 	}
 	f.document = src.Document()
 	head := src.Head(headLines)
-	f.layouts = layoutsOf(head)
+	f.layouts, f.packed = layoutsOf(head), ingest.Unpacker(head) != ""
 	f.empty, f.binary, f.undated, f.isReport = len(head) == 0, decode.Binary(head), f.layouts == 0, isReport(head)
 	if isCounted(head) && o.Adapter == nil {
 		if f.adapter, _ = recognise(src, nil); f.adapter != nil {
@@ -84,7 +85,7 @@ func (o *Options) inspect(in ingest.File) file {
 	if o.maySplit(src) {
 		o.split(&f, in)
 	}
-	if f.err == nil && len(f.parts) == 0 && ingest.Unpacker(src.Head(1)) == "" {
+	if f.err == nil && len(f.parts) == 0 && !f.packed {
 		src = src.OldestFirst()
 		f.File = in.AsSeen(src)
 		o.inspectLines(&f, src)

@@ -32,7 +32,7 @@ func (s *Search) noteUnread(t *Trace) {
 	for _, skip := range s.skipped {
 		f, inspected := s.files[skip.path]
 		isKnown := !inspected || f.empty || f.isReport || f.layouts.unlike(ofServers)
-		if !isKnown && place.fits(skip.path) {
+		if !isKnown && place.fits(skip.path, f.binary) {
 			t.Unread = skip.path
 			return
 		}
@@ -67,11 +67,13 @@ func placeOf(logs []string) place {
 	return p
 }
 
-// fits reports whether a path may be that of the log of another server. n1.conf beside n1.log is not.
-func (p place) fits(path string) bool {
+// fits reports whether a path may be that of the log of another server. n1.conf beside n1.log is not. Where the servers have
+// names of their own, only its extension tells such a log from other text, but a packed one may have any.
+func (p place) fits(path string, binary bool) bool {
 	stem, extension := cutExtensions(path)
 	alike := func(common, element string) bool { return common == "" || common == element }
-	inPlace := extension == p.extension && slices.EqualFunc(p.elements, strings.Split(stem, string(filepath.Separator)), alike)
+	hasNames := len(p.shapes) > 1
+	inPlace := hasNames && (binary || extension == p.extension) && slices.EqualFunc(p.elements, strings.Split(stem, string(filepath.Separator)), alike)
 	return !p.stems[stem] && (inPlace || p.shapes[logname.Unnumbered(stem)])
 }
 

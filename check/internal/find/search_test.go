@@ -21,6 +21,7 @@ func TestSearch(t *testing.T) {
 	}{
 		"notes":                 {"notes.md", "nothing of note\n", true},
 		"a saved report":        {"result", "conforms: n1.log: nothing wrong seen\n", true},
+		"an archive":            {"old.7z", "7z\xbc\xaf\x27\x1c\x00\x04\x01\x02\x03\x04", false},
 		"named like the logs":   {"n3.log", other, false},
 		"in a folder of others": {"proxy/access.log", other, true},
 	} {

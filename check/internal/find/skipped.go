@@ -92,7 +92,7 @@ func (s *Search) skipUnrecognised(traces []*Trace, files []Input) []*Trace {
 }
 
 // withoutNonLogs drops our own reports, and the binary files of folders, if there are logs beside them. They may have some
-// words that an adapter knows. A binary file that is named like a log is a damaged one, and stays.
+// words that an adapter knows. A binary file that is named like a log is a damaged one, and stays. So does an archive, which may hold logs.
 func (s *Search) withoutNonLogs(files []Input) []Input {
 	names := map[string]bool{}
 	for _, in := range files {
@@ -106,7 +106,7 @@ func (s *Search) withoutNonLogs(files []Input) []Input {
 	return slices.DeleteFunc(slices.Clone(files), func(in Input) bool {
 		f := s.file(in.File)
 		namedLikeLog := names[logname.Unnumbered(logname.Timeless(in.Path))] || strings.Contains(filepath.Base(in.Path), ".log")
-		noLog := f.isReport || f.binary && in.Found && !namedLikeLog
+		noLog := f.isReport || f.binary && in.Found && !namedLikeLog && !f.packed
 		if noLog {
 			s.Skip(in.Path, nil)
 		}

@@ -80,7 +80,8 @@ func AddHistory(r *report.Report) {
 // statesLoss reports whether the lines state a loss, and nothing is in doubt. One rule that had something to check is enough.
 func statesLoss(r *report.Report) bool {
 	s := r.Summary
-	inDoubt := s.Open > 0 || s.Mixed || s.Spoilt || slices.ContainsFunc(r.Findings, passedOver)
+	unread := !replay.Understood(r.Lines.Checked, r.Lines.Unrecognised) || slices.ContainsFunc(r.Findings, passedOver)
+	inDoubt := s.Open > 0 || s.Mixed || s.Spoilt || unread
 	return s.Exercised > 0 && !inDoubt && r.Story != nil && slices.ContainsFunc(r.Story.Incidents, (*story.Incident).Loss)
 }
 
