@@ -209,3 +209,15 @@ func TestFormChangesWithinLog(t *testing.T) {
 		assert.Equal(t, 4, checkFiles(t, files).exit, name)
 	}
 }
+
+// TestCampaignIsMissing: Consul 1.7 does not print the term of a win, so that is taken from the campaign before it.
+func TestCampaignIsMissing(t *testing.T) {
+	for _, alsoMissing := range []string{"vote granted", "restarting election"} {
+		files := withLines(t, "../samples/hashicorp/consul-1.7-healthy-debug/trace", func(lines [][]byte) [][]byte {
+			return slices.DeleteFunc(lines, func(line []byte) bool {
+				return bytes.Contains(line, []byte(`[Candidate]" term=8`)) || bytes.Contains(line, []byte(alsoMissing))
+			})
+		})
+		assert.NotEqual(t, 1, checkFiles(t, files).exit, alsoMissing)
+	}
+}

@@ -37,10 +37,14 @@ var rows = map[string]row{
 	"initial configuration":    {kind: spec.Restart, read: readStart},
 	"entering follower state":  {kind: spec.BecomeFollower, read: readFollower, role: spec.Follower},
 	"entering candidate state": {kind: spec.Observe, read: readCandidate, role: spec.Candidate},
-	"updating configuration":   {why: whyNothing, note: noteServers},
-	"creating Raft":            {why: whyProgram, note: noteLocalID},
-	"raft recovery initiated":  {why: whyProgram, note: noteRecovery},
-	"entering leader state":    {kind: spec.Observe, read: readLeader, role: spec.Leader},
+
+	"heartbeat timeout reached, starting election":  {why: whyNothing, note: noteNextCampaign},
+	"Election timeout reached, restarting election": {why: whyNothing, note: noteNextCampaign},
+
+	"updating configuration":  {why: whyNothing, note: noteServers},
+	"creating Raft":           {why: whyProgram, note: noteLocalID},
+	"raft recovery initiated": {why: whyProgram, note: noteRecovery},
+	"entering leader state":   {kind: spec.Observe, read: readLeader, role: spec.Leader},
 
 	"pre-voting for self": {kind: spec.Observe, read: readPreVoteForSelf, own: true},
 	"asking for pre-vote": {kind: spec.Send, read: readAskPreVote},
@@ -74,7 +78,6 @@ var rows = map[string]row{
 // silent lists the messages that are not replayed, by reason.
 var silent = map[string][]string{
 	whyNothing: {
-		"heartbeat timeout reached, starting election", "Election timeout reached, restarting election",
 		"heartbeat timeout reached, not part of a stable configuration or a non-voter, not triggering a leader election",
 		"not part of stable configuration, aborting election", "no known peers, aborting election",
 		"pre-vote received", "pre-vote denied", "pre-vote successful, starting election",
@@ -278,6 +281,9 @@ func readVoteGranted(st *stream, l *line, a *spec.Action) bool {
 		a.Kind = spec.Observe
 		return l.get("term") == nil
 	}
+	if term > st.campaign { // the line of this campaign is missing
+		st.campaign = 0
+	}
 	a.Message.Term, a.Message.Success, a.Message.Has = term, true, spec.MsgTerm|spec.MsgSuccess
 	if !st.receives(a, spec.RequestVoteResponse, l.get("from")) {
 		return false
@@ -289,6 +295,9 @@ func readVoteGranted(st *stream, l *line, a *spec.Action) bool {
 	st.hasVoted(a, term, a.Kind == spec.Receive)
 	return true
 }
+
+// noteNextCampaign forgets the term of the last campaign. If the line of the next one is missing, its win must not get that term.
+func noteNextCampaign(_ *decoder, st *stream, _ *line) { st.campaign = 0 }
 
 // readWon decodes an election win. Before 1.3.10 the line has no term, so it takes that of the campaign.
 func readWon(st *stream, l *line, a *spec.Action) bool {
