@@ -51,6 +51,11 @@ var mistakes = map[string]struct {
 		verdict: replay.Conforms,
 		says:    `n2, the leader, was told to stop`, never: `n1 was cut off`,
 	},
+	// No mistake: n2 loses a third of its packets. It writes nothing for 14 seconds, while the leader misses it again and again.
+	"nomad-packet-loss": {
+		verdict: replay.Inconclusive,
+		says:    `n2 could not be reached by n1`, never: `stood still`,
+	},
 	// All members are killed, and start without their folders. All keys are gone.
 	"etcd-all-wiped": {
 		verdict: replay.Loss,

@@ -18,6 +18,7 @@ func (q *analysis) pauses(s *server) {
 		if reached := s.reached.between(gap.from.Time, gap.to.Time-int64(waking)); len(reached) > 0 {
 			during = during.after(reached.last().Time)
 		}
+		during = during.sinceLastAnswer()
 		if len(during) == 0 || !q.stoodStill(s, during, gap) {
 			continue
 		}
@@ -33,6 +34,25 @@ func (q *analysis) pauses(s *server) {
 		i.cite(first.Place, first.says())
 		i.cite(gap.to, "goes on")
 	}
+}
+
+// sinceLastAnswer drops the complaints up to the last answer that they show themselves. A leader may say for how long it has
+// heard nothing, and that time begins anew with each answer, as it does again and again while packets are lost.
+func (all events) sinceLastAnswer() events {
+	isTimed := func(e *event) bool { return e.note.Kind == spec.CannotReach && e.note.Took > 0 && e.prompt() }
+	for k, later := range slices.Backward(all) {
+		answeredSince := func(e *event) bool {
+			if e.Time >= later.Time-later.note.Took || !isTimed(e) || e.by != later.by || e.group != later.group {
+				return false
+			}
+			witness := []*server{e.by}
+			return leadershipOf(witness, e.Time) == leadershipOf(witness, later.Time) // a new leader counts from its election
+		}
+		if isTimed(later) && slices.ContainsFunc(all[:k], answeredSince) {
+			return all[k:]
+		}
+	}
+	return all
 }
 
 // afterPause is the next step for a server that has stood still.
