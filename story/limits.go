@@ -39,6 +39,9 @@ const (
 	// shutdown is how long a process may take from its shutdown message to its last line.
 	shutdown = 30 * second
 
+	// requestTimeout is a little less than a leader of hashicorp/raft waits for an answer. It counts that time-out as a contact.
+	requestTimeout = 9 * second
+
 	// joining is how long a new member may take until the others reach it.
 	joining = minute
 

@@ -40,9 +40,11 @@ func (q *analysis) pauses(s *server) {
 // heard nothing, and that time begins anew with each answer, as it does again and again while packets are lost.
 func (all events) sinceLastAnswer() events {
 	isTimed := func(e *event) bool { return e.note.Kind == spec.CannotReach && e.note.Took > 0 && e.prompt() }
+	lastAnswer := func(e *event) int64 { return e.Time - e.note.Took }
 	for k, later := range slices.Backward(all) {
 		answeredSince := func(e *event) bool {
-			if e.Time >= later.Time-later.note.Took || !isTimed(e) || e.by != later.by || e.group != later.group {
+			beganAnew := e.Time < lastAnswer(later) && span(lastAnswer(later)-lastAnswer(e)) < requestTimeout
+			if !beganAnew || !isTimed(e) || e.by != later.by || e.group != later.group {
 				return false
 			}
 			witness := []*server{e.by}
