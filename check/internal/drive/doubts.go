@@ -2,9 +2,11 @@ package drive
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/merge"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -33,6 +35,20 @@ func (d *Driver) unorderedLoss() []spec.Breach {
 	return nil
 }
 
+// skippedLog says why a trace must not pass if a skipped file may be the log that one of its servers lacks. Otherwise it returns "".
+func (t *Trace) skippedLog() string {
+	logs, merged := t.Input.(*merge.Merge)
+	if !merged || t.unread == "" {
+		return ""
+	}
+	absent := logs.WithoutLogs()
+	if len(absent) == 0 {
+		return ""
+	}
+	return "these lines name " + absent[0] + ", whose log is not among them, and " + t.unread + " was skipped because it cannot be read as a log; " +
+		"if it is that log, turn it into plain text, and otherwise name only the logs as arguments"
+}
+
 // doubtViolations makes the violations of a finished report inconclusive if they may compare two clusters, or rest on a guessed order.
 func (d *Driver) doubtViolations() {
 	switch r := d.Report; {
@@ -43,11 +59,22 @@ func (d *Driver) doubtViolations() {
 		verdict.Doubt(r, d.trace.partial)
 	case d.story != nil && d.story.Joined && d.trace.Groups.LateTies() > 0:
 		verdict.Doubt(r, "two names in these lines are one server: the file has lines of several, and shows only later who is who")
+	case d.trace.misleads() && slices.ContainsFunc(r.Findings, breaksRule):
+		verdict.Doubt(r, "the lines of a log are not in the order in which the server wrote them")
 	default:
 		if unless := d.otherExplanation(); unless != "" {
 			verdict.Doubt(r, unless)
 		}
 	}
+}
+
+// breaksRule reports whether a finding is a certain violation, as opposed to a server's own alarm or a flaw of the trace.
+func breaksRule(f *report.Finding) bool { return !f.Open && !f.Rule.Quality() && !f.Rule.Alarm() }
+
+// misleads is [decode.Decoder.Misleads] for any input.
+func (t *Trace) misleads() bool {
+	logs, ok := t.Input.(interface{ Misleads() bool })
+	return ok && logs.Misleads()
 }
 
 // otherExplanation says what else would explain the first violation. It returns "" unless each one that is listed has an explanation.

@@ -420,7 +420,6 @@ func (d *Driver) Finish() error {
 	}
 	r.Unexplained = d.unexplained(r.Story)
 	d.doubtViolations()
-	d.doubtMisread()
 	verdict.Decide(r, d.trace.Err())
 	if err := d.trace.Err(); err != nil {
 		r.Incomplete = err.Error()

@@ -47,7 +47,7 @@ func (m *Monitor) found(f *report.Finding) error {
 	if h.pausing && (f.Open || f.Rule.Quality()) { // it is about the end of the trace, and the next run goes on
 		return nil
 	}
-	if f.Open || f.Rule.Quality() || f.Rule.Alarm() || m.doubt(f) == "" {
+	if !breaksRule(f) || m.doubt(f) == "" {
 		return m.show(f)
 	}
 	if len(h.findings) < maxHeld {
