@@ -167,6 +167,15 @@ func (g *Group) original() *Group {
 	return g
 }
 
+// catchUp copies the servers and the configurations that a successor has gained. A decoder may go on using the earlier group,
+// and [Groups.Follow] moves its actions to the newest, so an id must mean the same in both.
+func (g *Group) catchUp(next *Group) {
+	g.names = append(g.names, next.names[min(len(g.names), len(next.names)):]...)
+	g.configs = append(g.configs, next.configs[min(len(g.configs), len(next.configs)):]...)
+	maps.Copy(g.ids, next.ids)
+	maps.Copy(g.configIDs, next.configIDs)
+}
+
 // BaseName returns the name that the lines give to a group, without the number of a successor.
 func (g *Group) BaseName() string { return cmp.Or(g.original().life.shared, g.original().Name) }
 

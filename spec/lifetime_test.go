@@ -64,3 +64,23 @@ func TestFollowEmptyServers(t *testing.T) {
 	require.Equal(t, "cluster #2", group)
 	require.True(t, claims)
 }
+
+// A decoder may keep the group that it got first, while another asks for the newest.
+func TestIDsHoldInSuccessors(t *testing.T) {
+	groups := &Groups{}
+	first := groups.Get("q", Profile{}, 0)
+	a := first.Server([]byte("a"))
+	for range 2 {
+		groups.Follow(&Action{Kind: BecomeLeader, Lifetime: Founds, Server: a})
+	}
+	newest := groups.Get("q", Profile{}, 0)
+	require.NotSame(t, first, newest)
+	b, c := newest.Server([]byte("b")), first.Server([]byte("c"))
+	require.Equal(t, []string{"b", "c"}, []string{newest.NameOf(b), newest.NameOf(c)})
+	require.Equal(t, b, first.Server([]byte("b")))
+
+	var learners Set
+	learners.Add(c)
+	newest.Config(Config{Doubled: true})
+	require.Equal(t, first.Config(Config{Learners: learners}), newest.Config(Config{Learners: learners}))
+}
