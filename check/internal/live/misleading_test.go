@@ -50,6 +50,7 @@ var misleading = []struct {
 	{"a long list holds lines without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "a list of lines for each host", "files"},
 	{"the second line has no end in sight", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "a key for each host", "followed"},
 	{"a restore is cut, and the terms fall one after another", faults + "etcd-snapshot", 0, 0, "pager", "followed"},
+	{"a new label begins with a banner", faults + "consul-recovery", 8, 20 * time.Second, "foreman", "files"},
 	{"one line holds many without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "two logs in each record", "files"},
 }
 

@@ -32,10 +32,11 @@ func labelBehind(text []byte) []byte {
 
 // labeller cuts the labels off the lines of one text.
 type labeller struct {
-	serial  []bool         // by the place of a word: it differs from line to line, as the id of a record does
-	numbers bool           // small numbers are part of a label, because they take turns
-	behind  bool           // the lines are strings, and the words behind them are part of the label
-	known   map[string]int // how many words stand before a line with that label
+	serial  []bool          // by the place of a word: it differs from line to line, as the id of a record does
+	numbers bool            // small numbers are part of a label, because they take turns
+	behind  bool            // the lines are strings, and the words behind them are part of the label
+	known   map[string]int  // how many words stand before a line with that label
+	frames  map[string]bool // of those labels; see [frameOf]
 	words   [][]byte
 	label   []byte
 }
@@ -63,7 +64,7 @@ func detectLabels(head [][]byte, _ export.Fields) func(*Stack) layer {
 		return nil
 	}
 	make := func(*Stack) layer {
-		b := &labeller{serial: learned.serial, numbers: learned.numbers, known: map[string]int{}}
+		b := &labeller{serial: learned.serial, numbers: learned.numbers, known: map[string]int{}, frames: map[string]bool{}}
 		b.behind = len(behinds) > 0 && len(behinds) <= fewServers && !behinds[""]
 		for _, front := range fronts {
 			b.remember(front)
@@ -105,6 +106,9 @@ func (b *labeller) remember(front []byte) []byte {
 	label := b.labelOf(words)
 	if b.known[string(label)] != len(words) && len(b.known) < mostKnown {
 		b.known[string(label)] = len(words)
+		if frame := frameOf(front, words); frame != "" {
+			b.frames[frame] = true
+		}
 	}
 	return label
 }
@@ -185,22 +189,55 @@ func hasLevel(line []byte) bool {
 	return slices.ContainsFunc(new(labeller).split(line[:min(len(line), 64)]), isLevel)
 }
 
-// knownFront returns the length of the text before a line without a time, if its label was seen before; otherwise 0.
+// knownFront returns the length of the text before a line without a time, or 0. Its label was seen before, or stands in the
+// same frame as those that were: the first lines of a server may be a banner.
 func (b *labeller) knownFront(text []byte) int {
 	words := b.split(text[:min(len(text), longestLabel)])
 	for n := len(words); n > 0; n-- {
-		if b.known[string(b.labelOf(words[:n]))] != n {
-			continue
+		if b.known[string(b.labelOf(words[:n]))] == n {
+			return frontEnd(text, words[n-1])
 		}
-		end := cap(text) - cap(words[n-1]) + len(words[n-1])
-		for end < len(text) && separates[text[end]] && text[end] != '[' && text[end] != '(' {
-			if end++; text[end-1] == '\t' || text[end-1] == ' ' && end > 1 && text[end-2] == '|' {
-				break
-			}
+	}
+	const mostWords = 8
+	for n := 1; n <= min(len(words), mostWords) && len(b.frames) > 0; n++ {
+		if end := frontEnd(text, words[n-1]); b.frames[frameOf(text[:end], words[:n])] {
+			return end
 		}
-		return end
 	}
 	return 0
+}
+
+// frontEnd returns where a line begins, given the last word before it.
+func frontEnd(text, word []byte) int {
+	end := cap(text) - cap(word) + len(word)
+	for end < len(text) && separates[text[end]] && text[end] != '[' && text[end] != '(' {
+		if end++; text[end-1] == '\t' || text[end-1] == ' ' && end > 1 && text[end-2] == '|' {
+			break
+		}
+	}
+	return end
+}
+
+// frameOf returns the punctuation of the text before a line, and which of its words are names: "10:00:01 db.1 | " has the
+// frame "0a|". It returns "" if only blanks set the last word apart from the line, since any sentence would fit that.
+func frameOf(front []byte, words [][]byte) string {
+	var frame []byte
+	for _, word := range words {
+		if namesNoOrigin(word) {
+			frame = append(frame, '0')
+		} else {
+			frame = append(frame, 'a')
+		}
+	}
+	if front = bytes.TrimRight(front, " "); len(front) == 0 || !separates[front[len(front)-1]] {
+		return ""
+	}
+	for _, c := range front {
+		if separates[c] && c != ' ' {
+			frame = append(frame, c)
+		}
+	}
+	return string(frame)
 }
 
 // separates are the bytes between the words of a label.
