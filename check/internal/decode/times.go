@@ -92,7 +92,8 @@ func (d *Times) seeStart(rec *ingest.Record) {
 // seeBeginning takes a line with which a process or a group begins, so that terms may fall after it.
 func (d *Times) seeBeginning(a *spec.Action) {
 	d.ties.started = true
-	d.renewed = d.renewed || a.Lifetime == spec.Empties || a.Lifetime == spec.Renews || a.Lifetime == spec.Dissolves
+	losesData := a.Lifetime == spec.Empties && d.all != 0 // a new server has none either
+	d.renewed = d.renewed || losesData || a.Lifetime == spec.Renews || a.Lifetime == spec.Dissolves
 }
 
 // goBack notes a line whose time is well before an earlier one of its server.
