@@ -70,7 +70,7 @@ func (w *writer) notes(r *Report) {
 // stay, without it.
 func (r *Report) shortName(o TextOptions) string {
 	switch {
-	case r.Folder == "":
+	case r.Folder == "", !strings.Contains(r.Trace, ", "): // one file may hold the logs of all servers
 		return r.Trace
 	case o.Many:
 		return strings.ReplaceAll(r.Trace, ", "+r.Folder, ", ")
