@@ -163,7 +163,7 @@ func (s *server) firstAfter(t int64) *event { return s.timed.after(t + 1).first(
 // findOutages finds the stretches from the loss of a leader to the next election. The incidents are sorted by time.
 func (q *analysis) findOutages() {
 	for _, o := range q.leaderships {
-		from, to := o.loss(), Place{}
+		from, to := q.loss(o), Place{}
 		if o.next != nil {
 			to = o.next.from.Place
 		} else if !from.Known() {
@@ -189,7 +189,7 @@ func (q *analysis) findOutages() {
 }
 
 // loss returns the first line which shows that the leader no longer served, and notes the incident that was the reason.
-func (o *leadership) loss() Place {
+func (q *analysis) loss(o *leadership) Place {
 	end := int64(forever)
 	if o.next != nil {
 		end = o.next.from.Time
@@ -203,7 +203,7 @@ func (o *leadership) loss() Place {
 			begins = i.Evidence[0].Time
 		}
 		endsLeadership := !i.To.Known() || i.Kind == Down || i.Kind == Shutdown || end <= i.settled || i.vague
-		if i.From.Time < o.from.Time || begins > end+int64(clockSlack) || !endsLeadership || o.keptMajority(i) {
+		if i.From.Time < o.from.Time || begins > end+int64(clockSlack) || !endsLeadership || o.keptMajority(i) || q.keptFollowers(o, i) {
 			continue
 		}
 		o.lostTo = i
@@ -228,6 +228,19 @@ func (o *leadership) keptMajority(i *Incident) bool {
 	_, silent := o.leader.silentBetween(from+int64(overlooked), by)
 	ran := o.leader.runsAt(from, by) && !silent && !o.leader.starts.anyBetween(from, by)
 	return i.Kind == Unreachable && !i.vague && ran && o.heldAt(by) && !o.leader.alone.anyBetween(from-int64(overlooked), by)
+}
+
+// keptFollowers reports whether a majority went on following a leader that they could not reach. They would have campaigned
+// by then, had they not heard it either. That a request found no leader only shows that it could not be passed on.
+func (q *analysis) keptFollowers(o *leadership, i *Incident) bool {
+	from, by := i.From.Time, i.From.Time+int64(quiet)
+	if i.Kind != Unreachable || i.vague || !o.heldAt(by) || o.leader.log == nil {
+		return false
+	}
+	campaigns := func(e *event) bool { return e.note.Kind != spec.Leaderless }
+	return q.majority(from, func(s *server) bool {
+		return s.runsAt(from, by) && !s.starts.anyBetween(from, by) && !slices.ContainsFunc(s.alone.between(from, by), campaigns)
+	})
 }
 
 // abandoned returns the line by which a majority had given up on a leader, if none of them may have heard it since.

@@ -56,6 +56,11 @@ var mistakes = map[string]struct {
 		verdict: replay.Inconclusive,
 		says:    `n2 could not be reached by n1`, never: `stood still`,
 	},
+	// No mistake: a firewall drops the connections to the leader of five. Its own still work, so it goes on and takes writes.
+	"consul-leader-behind-firewall": {
+		verdict: replay.Conforms,
+		says:    `n3 could not be reached`, never: `leader was lost|No later leader|No leader is seen`,
+	},
 	// All members are killed, and start without their folders. All keys are gone.
 	"etcd-all-wiped": {
 		verdict: replay.Loss,
