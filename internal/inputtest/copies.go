@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -36,10 +37,19 @@ func Read(folder string) (files []File, err error) {
 func ClockOff(file int, by time.Duration) Form {
 	return Form{Name: fmt.Sprintf("clock %d off by %s", file, by), Stage: Written, Write: func(files []File) []File {
 		offsets := make([]time.Duration, len(files))
-		offsets[file%len(files)] = by
-		return zones(offsets...)(files)
+		off := file % len(files)
+		offsets[off] = by
+		files = zones(offsets...)(files)
+		files[off].Text = sinceEpoch.ReplaceAllFunc(files[off].Text, func(ns []byte) []byte {
+			n, _ := strconv.ParseInt(string(ns[1:len(ns)-1]), 10, 64) // the pattern guarantees digits
+			return fmt.Appendf(nil, " %d ", n+int64(by))
+		})
+		return files
 	}}
 }
+
+// sinceEpoch matches a time in nanoseconds, as dqlite's raft writes it. A wrong clock moves that too, and a time zone does not.
+var sinceEpoch = regexp.MustCompile(` 1\d{18} `)
 
 // beside makes a form that adds a file which somebody has made from the others.
 func beside(name, file string, text func(files []File) []byte) Form {

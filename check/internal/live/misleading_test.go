@@ -51,6 +51,9 @@ var misleading = []struct {
 	{"the second line has no end in sight", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "a key for each host", "followed"},
 	{"a restore is cut, and the terms fall one after another", faults + "etcd-snapshot", 0, 0, "pager", "followed"},
 	{"a new label begins with a banner", faults + "consul-recovery", 8, 20 * time.Second, "foreman", "files"},
+	{"a download begins with a start without data", "samples/kraft/4.4-wiped-disk/nodes", 0, -3 * time.Minute, "downloads that overlap", "files"},
+	{"one piece shows an address, and the next an id", "samples/dragonboat/4.0-old-copy/trace", 0, 54915 * time.Second, "Nomad", "pipe"},
+	{"half of the lines name no server", "samples/sofajraft/1.4-members/trace", 0, 0, "sort -m", "files"},
 	{"one line holds many without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "two logs in each record", "files"},
 }
 

@@ -147,7 +147,7 @@ func (l pair) disputed() bool {
 	agrees := func(d difference) bool {
 		return (!l.strict || d.sharp || d.term != 0) && abs(d.size) < int64(precisions[1].spread) && !contradicts(d)
 	}
-	return !l.repeats && slices.ContainsFunc(l.differences, contradicts) && !slices.ContainsFunc(l.differences, agrees)
+	return (!l.repeats || l.strict) && slices.ContainsFunc(l.differences, contradicts) && !slices.ContainsFunc(l.differences, agrees)
 }
 
 // agreement is differences of about one size.

@@ -141,10 +141,12 @@ func seemPieces(a, b *Server) bool {
 	switch {
 	case a.unread() || b.unread():
 		return false
-	case a.sum.namesItself() && b.sum.namesItself():
-		return shares(a.ownNames(), b.ownNames())
+	case shares(a.ownNames(), b.ownNames()):
+		return true
 	}
-	return b.sum.first.Time != 0
+	ofA, ofB := a.sum.self(), b.sum.self() // one piece may show only an address, and the next only an id
+	areTwo := differ(ofA.ids, ofB.ids) || differ(ofA.names, ofB.names) || differ(ofA.addresses, ofB.addresses)
+	return !areTwo && b.sum.first.Time != 0
 }
 
 // inTimeOrder turns round the pieces of a rotated log if it must, and reports whether their first times rise then. Some
