@@ -61,6 +61,11 @@ var mistakes = map[string]struct {
 		verdict: replay.Conforms,
 		says:    `n3 could not be reached`, never: `leader was lost|No later leader|No leader is seen`,
 	},
+	// No mistake: of five servers, the leader n2 is stopped, and n3 is paused. n4 is refused its pre-votes, follows n3 without a line about it, and loses n3.
+	"vault-two-leaders-lost": {
+		verdict: replay.Conforms,
+		says:    `n5, the leader, was cut off`, never: `n4 was cut off`,
+	},
 	// All members are killed, and start without their folders. All keys are gone.
 	"etcd-all-wiped": {
 		verdict: replay.Loss,

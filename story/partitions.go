@@ -196,7 +196,7 @@ func (s *server) leaderlessRuns() (all []events) {
 		if open {
 			now := &all[len(all)-1]
 			until := now.last().Time
-			hadContact := s.contactBetween((*now)[0].Time, e.Time) || now.lostOtherLeaderThan(e)
+			hadContact := s.contactBetween((*now)[0].Time, e.Time) || s.losesLeaderElectedAfter((*now)[0].Time, e)
 			if span(e.Time-until) <= 2*quiet && !hadContact && !s.starts.anyBetween(until, e.Time+1) {
 				*now = append(*now, e)
 				continue
@@ -210,12 +210,12 @@ func (s *server) leaderlessRuns() (all []events) {
 	return all
 }
 
-// lostOtherLeaderThan reports whether a server loses a leader in a line, and has lost another one in earlier lines. It has
-// then followed the new one in between, which not every system logs.
-func (all events) lostOtherLeaderThan(line *event) bool {
-	namesLeader := func(e *event) bool { return e.losesLeader() && e.note.Peer != spec.Nil }
-	return namesLeader(line) && slices.ContainsFunc(all, func(e *event) bool {
-		return namesLeader(e) && e.group == line.group && e.note.Peer != line.note.Peer
+// losesLeaderElectedAfter reports whether the server loses a leader in a line, and that leader was elected after an instant. It
+// has then followed that one in between, which not every system logs.
+func (s *server) losesLeaderElectedAfter(t int64, line *event) bool {
+	isNew := func(o *leadership) bool { return o.group == line.group && t < o.from.Time && o.from.Time <= line.Time }
+	return slices.ContainsFunc(s.complaints.between(line.Time, line.Time), func(e *event) bool {
+		return e.losesLeader() && slices.ContainsFunc(e.peer.leaderships, isNew)
 	})
 }
 
