@@ -31,6 +31,11 @@ type Times struct {
 	blocks            bool     // see [Decoder.Concatenated]
 	renewed           bool     // a server has discarded a group, so another of that name may follow
 
+	// A reversed log may be so short that its time never goes back by much.
+	rises bool     // some step is later than the one before it of its server
+	falls int      // how many are earlier
+	fell  spec.Ref // the first of those
+
 	// The logs of servers in rising time zones may be joined without time going back.
 	handover spec.Ref // the first line of a server that begins well after all lines before it; 0 if there is none
 	handedAt int64    // its time; 0 if that is not known
@@ -65,6 +70,7 @@ func (d *Times) see(rec *ingest.Record, a *spec.Action) {
 	}
 	if ok {
 		d.seeRepeat(rec, stamp)
+		d.seeDirection(rec, stamp)
 	}
 	d.blocks = d.blocks || ok && sameGroup && d.at == 0 && d.all != 0 && max(stamp.Time-d.all, d.all-stamp.Time) > sameMoment
 	if d.first = cmp.Or(d.first, stamp.Time); ok && stamp.Time > d.all+longPause {
@@ -86,6 +92,17 @@ func (d *Times) seeStart(rec *ingest.Record) {
 	if ok && sameForm && rec.Time == 0 && stamp.Time < d.all-SetBack-stamp.Grain {
 		d.goBack(rec, stamp)
 		d.seeRepeat(rec, stamp)
+	}
+}
+
+// seeDirection compares the time of a step with the latest one of its server.
+func (d *Times) seeDirection(rec *ingest.Record, stamp ingest.Stamp) {
+	switch {
+	case d.rises || d.at == 0:
+	case stamp.Time > d.at:
+		d.rises = true
+	case stamp.Time < d.at:
+		d.falls, d.fell = d.falls+1, cmp.Or(d.fell, rec.Ref)
 	}
 }
 
@@ -122,6 +139,11 @@ func (d *Times) flaws() []spec.Breach {
 	if d != nil && d.back == 0 && d.ties.fell != 0 {
 		message := "the term falls in this line although the server has not started again, so the lines of one second are shuffled; check the log as the server wrote it"
 		return []spec.Breach{{Rule: quality.OldestLineFirst, Ref: d.ties.fell, Message: message}}
+	}
+	const fewRaces = 3 // of threads, which write their lines in another order than they read the clock
+	if d != nil && d.back == 0 && !d.rises && d.falls > fewRaces {
+		message := "time goes back from this line on, and never forward: the newest line comes first. Check the log as the server wrote it"
+		return []spec.Breach{{Rule: quality.OldestLineFirst, Ref: d.fell, Message: message}}
 	}
 	if d == nil || d.back == 0 {
 		return nil

@@ -60,7 +60,7 @@ func (d *Driver) doubtViolations() {
 	case d.story != nil && d.story.Joined && d.trace.Groups.LateTies() > 0:
 		verdict.Doubt(r, "two names in these lines are one server: the file has lines of several, and shows only later who is who")
 	case d.trace.misleads() && slices.ContainsFunc(r.Findings, breaksRule):
-		verdict.Doubt(r, "the lines of a log are not in the order in which the server wrote them")
+		verdict.Doubt(r, outOfOrder)
 	default:
 		if unless := d.otherExplanation(); unless != "" {
 			verdict.Doubt(r, unless)
@@ -70,6 +70,8 @@ func (d *Driver) doubtViolations() {
 
 // breaksRule reports whether a finding is a certain violation, as opposed to a server's own alarm or a flaw of the trace.
 func breaksRule(f *report.Finding) bool { return !f.Open && !f.Rule.Quality() && !f.Rule.Alarm() }
+
+const outOfOrder = "the lines of a log are not in the order in which the server wrote them"
 
 // misleads is [decode.Decoder.Misleads] for any input.
 func (t *Trace) misleads() bool {

@@ -60,12 +60,16 @@ func (m *Monitor) found(f *report.Finding) error {
 	return m.show(&open)
 }
 
-// doubt says why a finding may compare two clusters, or returns "".
+// doubt says why a finding may compare two clusters, or rest on a wrong order of lines. Otherwise it returns "".
 func (m *Monitor) doubt(f *report.Finding) string {
-	if d := m.driver; d.Checker.StartedEmpty(f.Group) || d.mayBeRebuilt() {
+	switch d := m.driver; {
+	case d.Checker.StartedEmpty(f.Group) || d.mayBeRebuilt():
 		return builtAgain
+	case d.trace.misleads():
+		return outOfOrder
+	default:
+		return d.unless(f)
 	}
-	return m.driver.unless(f)
 }
 
 // mayBeRebuilt is [merge.Merge.MayBeRebuilt] for any input.

@@ -54,6 +54,8 @@ var misleading = []struct {
 	{"a download begins with a start without data", "samples/kraft/4.4-wiped-disk/nodes", 0, -3 * time.Minute, "downloads that overlap", "files"},
 	{"one piece shows an address, and the next an id", "samples/dragonboat/4.0-old-copy/trace", 0, 54915 * time.Second, "Nomad", "pipe"},
 	{"half of the lines name no server", "samples/sofajraft/1.4-members/trace", 0, 0, "sort -m", "files"},
+	{"shuffled lines surround a reset", "samples/rabbitmq-ra/4.2-members/trace", 4, -20 * time.Second, "unsorted hits", "followed"},
+	{"a reversed log lasts less than a second", "samples/nuraft/healthy/trace", 0, 0, "journalctl -r", "followed"},
 	{"one line holds many without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "two logs in each record", "files"},
 }
 
