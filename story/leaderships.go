@@ -239,7 +239,7 @@ func (q *analysis) keptFollowers(o *leadership, i *Incident) bool {
 	}
 	campaigns := func(e *event) bool { return e.note.Kind != spec.Leaderless }
 	return q.majority(from, func(s *server) bool {
-		return s.runsAt(from, by) && !s.starts.anyBetween(from, by) && !slices.ContainsFunc(s.alone.between(from, by), campaigns)
+		return s.runsAt(from, from+int64(settling)) && !s.starts.anyBetween(from, by) && !slices.ContainsFunc(s.alone.between(from, by), campaigns)
 	})
 }
 

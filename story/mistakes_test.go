@@ -66,6 +66,11 @@ var mistakes = map[string]struct {
 		verdict: replay.Conforms,
 		says:    `n5, the leader, was cut off`, never: `n4 was cut off`,
 	},
+	// No mistake: a firewall drops the connections to the leader, which goes on. The logs end ten seconds after the first complaint.
+	"nomad-leader-behind-firewall": {
+		verdict: replay.Inconclusive,
+		says:    `n1 could not be reached`, never: `leader was lost|No later leader|No leader is seen`,
+	},
 	// All members are killed, and start without their folders. All keys are gone.
 	"etcd-all-wiped": {
 		verdict: replay.Loss,
