@@ -161,6 +161,9 @@ func (d *decoder) step(st *stream, r *row, ref spec.Ref, a *spec.Action) adapter
 	}
 	st.stepped = true
 	st.hasID([]byte(p.id), ref)
+	if isJSON := l.text == nil; isJSON && r.kind == spec.Restart {
+		st.tieConfiguredAddress()
+	}
 	a.Group, a.Server = st.group.Index, st.id // a start with another id is that of another server
 	return adapters.Outcome{Verdict: adapters.Checked}
 }

@@ -40,6 +40,15 @@ func (st *stream) configured(address string) bool {
 	return strings.Contains(st.servers, " Address:"+address+"}")
 }
 
+// tieConfiguredAddress takes the server's own address from its configuration. In JSON, it does not call itself by one.
+func (st *stream) tieConfiguredAddress() {
+	_, rest, listed := strings.Cut(st.servers, " ID:"+st.self+" Address:")
+	address, _, whole := strings.Cut(rest, "}")
+	if listed && whole && st.self != "" && address != st.self {
+		st.groups.Tie(spec.Names{Log: st.name, Address: address})
+	}
+}
+
 // hasAddress records the address that the server gives itself. It may change at a start. Any other change means two
 // servers.
 func (st *stream) hasAddress(address []byte, ref spec.Ref) {

@@ -190,7 +190,8 @@ func (r *feedReader) joint(src *ingest.Source) *ingest.Joint {
 	for len(head) == 1 && ingest.Prefixed(head[0]) && src.More(pipe.HeadSize) {
 		head = src.Head(decode.SniffLines)
 	}
-	return src.JointOf(head)
+	const afterBanners = 200 // lines; each server may begin with a banner, which does not show where its prefix ends
+	return cmp.Or(src.JointOf(head), src.JointOf(src.Head(afterBanners)))
 }
 
 // deliverySize is the most bytes of lines that wait for a delivery.

@@ -56,6 +56,8 @@ var misleading = []struct {
 	{"half of the lines name no server", "samples/sofajraft/1.4-members/trace", 0, 0, "sort -m", "files"},
 	{"shuffled lines surround a reset", "samples/rabbitmq-ra/4.2-members/trace", 4, -20 * time.Second, "unsorted hits", "followed"},
 	{"a reversed log lasts less than a second", "samples/nuraft/healthy/trace", 0, 0, "journalctl -r", "followed"},
+	{"two logs in JSON follow each other", mistakes + "vault-two-leaders-lost", 0, -3 * time.Minute, "ticket", "files"},
+	{"the first lines are all banners", mistakes + "vault-two-leaders-lost", 3, -3 * time.Minute, "foreman", "followed"},
 	{"one line holds many without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "two logs in each record", "files"},
 }
 
