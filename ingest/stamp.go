@@ -411,7 +411,7 @@ func (s *Stamps) Logged(rec *Record) (Stamp, bool) {
 	at, known := s.at, s.form != noForm
 	stamp, ok := s.Of(rec)
 	line := rec.Data
-	if !ok || line[0] == '{' || s.at >= len(line) {
+	if !ok || line[0] == '{' || s.at >= len(line) || bytes.HasPrefix(line, []byte(`    {"`)) { // Consul indents its JSON too
 		return stamp, ok
 	}
 	const longestTime = len("2026-03-01T10:00:00.000000000+00:00")

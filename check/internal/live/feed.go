@@ -191,7 +191,7 @@ func (r *feedReader) joint(src *ingest.Source) *ingest.Joint {
 		head = src.Head(decode.SniffLines)
 	}
 	const afterBanners = 200 // lines; each server may begin with a banner, which does not show where its prefix ends
-	return cmp.Or(src.JointOf(head), src.JointOf(src.Head(afterBanners)))
+	return src.JointOf(src.Head(afterBanners))
 }
 
 // deliverySize is the most bytes of lines that wait for a delivery.

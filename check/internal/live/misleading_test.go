@@ -58,6 +58,8 @@ var misleading = []struct {
 	{"a reversed log lasts less than a second", "samples/nuraft/healthy/trace", 0, 0, "journalctl -r", "followed"},
 	{"two logs in JSON follow each other", mistakes + "vault-two-leaders-lost", 0, -3 * time.Minute, "ticket", "files"},
 	{"the first lines are all banners", mistakes + "vault-two-leaders-lost", 3, -3 * time.Minute, "foreman", "followed"},
+	{"the banners have two prefixes", mistakes + "vault-two-leaders-lost", 1, 22709 * time.Second, "gh run view", "followed"},
+	{"a second log begins in the middle of the first", mistakes + "consul-two-leaders-lost", 1, -20 * time.Second, "two logs in each record", "files"},
 	{"one line holds many without a time of day", "samples/dqlite/1.11-healthy-trace/trace", 0, 0, "two logs in each record", "files"},
 }
 
