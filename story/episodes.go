@@ -252,6 +252,9 @@ func (s *server) ends(ep *episode, i *Incident, running bool) (restarted bool) {
 		return true
 	}
 	onlyReplaced := ep.events[len(ep.events)-1].kind == becameLeader
+	if back != nil && s.cutFrom(nil, back.Time) { // it may only be a request of its own, over a link that works in one direction
+		return false
+	}
 	if back != nil && (onlyReplaced || s.reachedLate(ep) || span(back.Time-ep.until) <= quiet) {
 		i.close(back.Place)
 		i.predicate += untilMark

@@ -71,6 +71,16 @@ var mistakes = map[string]struct {
 		verdict: replay.Inconclusive,
 		says:    `n1 could not be reached`, never: `leader was lost|No later leader|No leader is seen`,
 	},
+	// No mistake: a firewall drops the connections to n1 for 35 seconds. Its own requests arrive all the while.
+	"consul-follower-behind-firewall": {
+		verdict: replay.Conforms,
+		says:    `the link worked in one direction`, never: `by n2 until`,
+	},
+	// The leader n2 is killed, and starts at once on an old copy of its disk. n3 misses it only twelve seconds later.
+	"vault-leader-back-at-once": {
+		verdict: replay.Conforms,
+		says:    `n2.*started again`, never: `stood still`,
+	},
 	// All members are killed, and start without their folders. All keys are gone.
 	"etcd-all-wiped": {
 		verdict: replay.Loss,

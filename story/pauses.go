@@ -18,7 +18,7 @@ func (q *analysis) pauses(s *server) {
 		if reached := s.reached.between(gap.from.Time, gap.to.Time-int64(waking)); len(reached) > 0 {
 			during = during.after(reached.last().Time)
 		}
-		during = during.sinceLastAnswer()
+		during = slices.DeleteFunc(during, s.missesEarlierProcess).sinceLastAnswer()
 		if len(during) == 0 || !q.stoodStill(s, during, gap) {
 			continue
 		}
@@ -34,6 +34,19 @@ func (q *analysis) pauses(s *server) {
 		i.cite(first.Place, first.says())
 		i.cite(gap.to, "goes on")
 	}
+}
+
+// missesEarlierProcess reports whether a follower loses the server as its leader, although that has started again since it led.
+func (s *server) missesEarlierProcess(e *event) bool {
+	if !e.losesLeader() {
+		return false
+	}
+	for _, o := range slices.Backward(s.leaderships) {
+		if o.group == e.group && o.from.Time <= e.Time {
+			return s.starts.anyBetween(o.from.Time+1, e.Time)
+		}
+	}
+	return false
 }
 
 // sinceLastAnswer drops the complaints up to the last answer that they show themselves. A leader may say for how long it has
