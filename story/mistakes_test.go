@@ -81,6 +81,11 @@ var mistakes = map[string]struct {
 		verdict: replay.Conforms,
 		says:    `n2.*started again`, never: `stood still`,
 	},
+	// All members are restored from a snapshot, within the second in which n3 wins a term of the old cluster. Half of the keys are gone.
+	"etcd-restored-within-a-second": {
+		verdict: replay.Loss,
+		says:    `n1, n2 and n3 restored a snapshot`, never: `without its data`,
+	},
 	// All members are killed, and start without their folders. All keys are gone.
 	"etcd-all-wiped": {
 		verdict: replay.Loss,

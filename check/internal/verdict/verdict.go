@@ -38,6 +38,8 @@ func Decide(r *report.Report, readErr error) {
 		s.Verdict = replay.Loss
 	case s.Verdict == replay.Conforms && slices.ContainsFunc(r.Findings, passedOver):
 		s.Verdict = replay.Inconclusive
+	case s.Verdict == replay.Conforms && tellsOfLoss(r): // no doubt about the rules turns a loss into a pass
+		s.Verdict = replay.Loss
 	}
 }
 
@@ -82,7 +84,11 @@ func statesLoss(r *report.Report) bool {
 	s := r.Summary
 	unread := !replay.Understood(r.Lines.Checked, r.Lines.Unrecognised) || slices.ContainsFunc(r.Findings, passedOver)
 	inDoubt := s.Open > 0 || s.Mixed || s.Spoilt || unread
-	return s.Exercised > 0 && !inDoubt && r.Story != nil && slices.ContainsFunc(r.Story.Incidents, (*story.Incident).Loss)
+	return s.Exercised > 0 && !inDoubt && tellsOfLoss(r)
+}
+
+func tellsOfLoss(r *report.Report) bool {
+	return r.Story != nil && slices.ContainsFunc(r.Story.Incidents, (*story.Incident).Loss)
 }
 
 // passedOver reports whether a finding says that lines were not checked.
