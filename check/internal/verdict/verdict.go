@@ -38,8 +38,6 @@ func Decide(r *report.Report, readErr error) {
 		s.Verdict = replay.Loss
 	case s.Verdict == replay.Conforms && slices.ContainsFunc(r.Findings, passedOver):
 		s.Verdict = replay.Inconclusive
-	case s.Verdict == replay.Conforms && tellsOfLoss(r): // no doubt about the rules turns a loss into a pass
-		s.Verdict = replay.Loss
 	}
 }
 
@@ -79,16 +77,15 @@ func AddHistory(r *report.Report) {
 	}
 }
 
-// statesLoss reports whether the lines state a loss, and nothing is in doubt. One rule that had something to check is enough.
+// statesLoss reports whether the lines state a loss, in a trace that would otherwise conform. It may also fall short of that
+// only because few rules had something to check.
 func statesLoss(r *report.Report) bool {
 	s := r.Summary
-	unread := !replay.Understood(r.Lines.Checked, r.Lines.Unrecognised) || slices.ContainsFunc(r.Findings, passedOver)
-	inDoubt := s.Open > 0 || s.Mixed || s.Spoilt || unread
-	return s.Exercised > 0 && !inDoubt && tellsOfLoss(r)
-}
-
-func tellsOfLoss(r *report.Report) bool {
-	return r.Story != nil && slices.ContainsFunc(r.Story.Incidents, (*story.Incident).Loss)
+	if r.Story == nil || !slices.ContainsFunc(r.Story.Incidents, (*story.Incident).Loss) || slices.ContainsFunc(r.Findings, passedOver) {
+		return false
+	}
+	inDoubt := s.Open > 0 || s.Mixed || s.Spoilt || !replay.Understood(r.Lines.Checked, r.Lines.Unrecognised)
+	return s.Verdict == replay.Conforms || s.Exercised > 0 && !inDoubt
 }
 
 // passedOver reports whether a finding says that lines were not checked.
