@@ -220,15 +220,22 @@ func (s *server) beganEmpty(t int64) bool {
 	return slices.ContainsFunc(s.timed.between(t-int64(joining), t), func(e *event) bool { return e.kind == foundNoData })
 }
 
+// mayBeAtFault reports whether the trouble in a stretch may lie with a witness and not with the server that it misses. Its links to
+// a second server have failed too at about that time, as they do now and then while it loses packets.
+func (w *server) mayBeAtFault(missed *server, from, to int64) bool {
+	missesAnother := func(e *event) bool { return e.peer != missed && !e.explained() }
+	lostAnother := func(c cut) bool { return c.peer != missed && c.incident.covers(from) }
+	return slices.ContainsFunc(w.complaints.between(from-int64(settling), to), missesAnother) || slices.ContainsFunc(w.cuts, lostAnother)
+}
+
 // trusted reports whether a witness was in contact with a majority during an episode, as far as its log shows.
 func (w *server) trusted(ep *episode) bool {
 	from, to := ep.from()-int64(settling), ep.until+int64(overlooked)
-	others := slices.DeleteFunc(slices.Clone(w.complaints.between(from, to)), (*event).explained)
 	before := overlooked
 	if first := ep.events[0]; first.by == w && first.prompt() && span(first.note.Took) >= overlooked {
 		before = 0 // it has missed the server for that long, and still leads
 	}
-	if len(others.peers()) > 1 || !w.runsAt(ep.from()-int64(before), ep.until) {
+	if w.mayBeAtFault(ep.events[0].peer, ep.from(), ep.until+int64(quiet)) || !w.runsAt(ep.from()-int64(before), ep.until) {
 		return false
 	}
 	alone := w.alone.between(from, to)
@@ -252,8 +259,8 @@ func (s *server) ends(ep *episode, i *Incident, running bool) (restarted bool) {
 		return true
 	}
 	onlyReplaced := ep.events[len(ep.events)-1].kind == becameLeader
-	if back != nil && s.cutFrom(nil, back.Time) { // it may only be a request of its own, over a link that works in one direction
-		return false
+	if back != nil && back.isRequestOf(s) { // the link may work in that direction only
+		back = s.answer(back.Time)
 	}
 	if back != nil && (onlyReplaced || s.reachedLate(ep) || span(back.Time-ep.until) <= quiet) {
 		i.close(back.Place)

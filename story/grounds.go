@@ -133,7 +133,17 @@ func (q *analysis) order(earlier, later *event) Ground {
 	return Inferred
 }
 
-// clocksExplain reports whether the lines of two logs may be in this order only because a clock is known to have jumped.
+// compared reports whether two servers have their times from one clock, or from two that were compared. One file counts as one clock.
+func (q *analysis) compared(a, b *server) bool {
+	if a == b || a.log == nil || b.log == nil || q.clockError == nil {
+		return true
+	}
+	_, measuredA := q.clockError(a.log.log)
+	_, measuredB := q.clockError(b.log.log)
+	return measuredA && measuredB
+}
+
+// clocksExplain reports whether the lines of two logs may be in this order only because a clock is known to be off or to have jumped.
 // Their order then does not even support a suspicion.
 func (q *analysis) clocksExplain(earlier, later *event) bool {
 	if earlier.log == later.log || q.clockError == nil {
@@ -141,7 +151,7 @@ func (q *analysis) clocksExplain(earlier, later *event) bool {
 	}
 	return slices.ContainsFunc([]*event{earlier, later}, func(e *event) bool {
 		off, measured := q.clockError(e.log.log)
-		return !measured && off > 0 && (later.Time-earlier.Time)/errorMargin <= off
+		return !measured && (q.skewed || off > 0 && (later.Time-earlier.Time)/errorMargin <= off)
 	})
 }
 

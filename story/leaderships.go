@@ -17,8 +17,9 @@ type leadership struct {
 	left   *event      // the leader's own line that ends it; nil if there is none
 	next   *leadership // nil for the last one
 
-	outage bool      // an outage followed it
-	lostTo *Incident // the incident of the leader that ended it; nil if there is none
+	outage  bool      // an outage followed it
+	untimed bool      // the clocks do not show for how long
+	lostTo  *Incident // the incident of the leader that ended it; nil if there is none
 }
 
 // findLeaderships follows the leaders of each group. The events are sorted by time.
@@ -174,6 +175,10 @@ func (q *analysis) findOutages() {
 			continue
 		}
 		o.outage = true
+		if o.next != nil && !q.measures(o, from) {
+			o.untimed = true
+			continue
+		}
 		outage := Outage{From: from, To: to}
 		if q.groups > 1 {
 			outage.Group = o.group.Name
@@ -186,6 +191,30 @@ func (q *analysis) findOutages() {
 		q.blameLastAbsence(o, outage)
 		q.outages = append(q.outages, outage)
 	}
+}
+
+// measures reports whether the time from a line to the election that follows a leadership means anything. If two clocks that
+// were not compared give it, then one of the two logs must also show the other end at about that time.
+func (q *analysis) measures(o *leadership, from Place) bool {
+	first, last, elected := cmp.Or(q.writerOf(from), o.leader), o.next.from.by, o.next.from.Time
+	if last == nil || q.compared(first, last) {
+		return true
+	}
+	showsLoss := len(last.troubles(from.Time-int64(clockSlack), from.Time+int64(quiet))) > 0
+	showsElection := slices.ContainsFunc(first.timed.between(elected-int64(overlooked), elected+int64(overlooked)), func(e *event) bool {
+		return e.kind == becameLeader || e.kind == heardOthers
+	})
+	return showsLoss || showsElection
+}
+
+// writerOf returns the server that has an event at a line, or nil.
+func (q *analysis) writerOf(line Place) *server {
+	for _, s := range q.servers {
+		if slices.ContainsFunc(s.timed.between(line.Time, line.Time), func(e *event) bool { return e.Ref == line.Ref }) {
+			return s
+		}
+	}
+	return nil
 }
 
 // loss returns the first line which shows that the leader no longer served, and notes the incident that was the reason.
@@ -311,7 +340,7 @@ func (o *leadership) aftermath() string {
 		return noSuccessor
 	}
 	wait := ""
-	if d := span(o.next.from.Time - o.lostTo.From.Time); d >= second && !o.lostTo.vague {
+	if d := span(o.next.from.Time - o.lostTo.From.Time); d >= second && !o.lostTo.vague && !o.untimed {
 		wait = fmt.Sprintf(" %s later", d)
 	}
 	if o.next.leader == o.leader {

@@ -56,6 +56,21 @@ var mistakes = map[string]struct {
 		verdict: replay.Inconclusive,
 		says:    `n2 could not be reached by n1`, never: `stood still`,
 	},
+	// No mistake: the leader n1 loses half of its packets. n2 is silent for a minute, and n1 misses n3 too.
+	"vault-leader-loses-packets": {
+		verdict: replay.Conforms,
+		says:    `look at the network of n1`, never: `stood still|n[23] could not be reached`,
+	},
+	// No mistake: n3 loses half of its packets. It misses both others, and nobody else misses n1.
+	"etcd-follower-loses-packets": {
+		verdict: replay.Conforms,
+		says:    `n3 could not be reached by n2`, never: `n1 could not be reached`,
+	},
+	// No mistake: the clock of n3 is 20 seconds behind. The leader is killed, stopped, paused and cut off.
+	"vault-wrong-clock": {
+		verdict: replay.Conforms,
+		says:    `(?s)leader was lost 4 times.*n3, the leader, was told to stop, and started again at 07:15:01`, never: `n3 could not be reached`,
+	},
 	// No mistake: a firewall drops the connections to the leader of five. Its own still work, so it goes on and takes writes.
 	"consul-leader-behind-firewall": {
 		verdict: replay.Conforms,
@@ -159,7 +174,7 @@ var mistakes = map[string]struct {
 	// vault.db of n2 is deleted. Its raft.db stays.
 	"vault-database-deleted": {
 		verdict: replay.Inconclusive,
-		says:    `n2 may have lost data`, never: `forgotten its log`,
+		says:    `n2 came back without its data\.`, never: `forgotten its log`,
 	},
 	// n2 is removed while it runs, and seals itself. It joins again with an empty folder.
 	"vault-removed": {

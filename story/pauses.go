@@ -143,6 +143,9 @@ func (q *analysis) credible(s *server, complaints events, until int64) bool {
 		return true
 	}
 	elected := func(o *leadership) bool { return o.from.Time >= from && slices.Contains(witnesses, o.leader) }
-	byLeader := func(e *event) bool { return leadershipOf(witnesses, e.Time) != nil }
+	byLeader := func(e *event) bool {
+		o := leadershipOf(witnesses, e.Time)
+		return o != nil && !o.leader.mayBeAtFault(s, from, until)
+	}
 	return slices.ContainsFunc(q.leadershipsBetween(from, until), elected) || slices.ContainsFunc(complaints, byLeader)
 }

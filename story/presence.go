@@ -86,6 +86,18 @@ func (s *server) contact(t int64) *event {
 	return heard
 }
 
+// isRequestOf reports whether a line of another log only shows that a request of a server has arrived.
+func (e *event) isRequestOf(s *server) bool { return e.by != s && !e.answered() }
+
+// answer returns the first contact from an instant on in which something has got through to the server, or nil.
+func (s *server) answer(t int64) *event {
+	heard, reached := s.heard.after(t).first(), s.reached.after(t)
+	if k := slices.IndexFunc(reached, (*event).answered); k >= 0 && (heard == nil || reached[k].Time < heard.Time) {
+		return reached[k]
+	}
+	return heard
+}
+
 // contactBetween reports whether the server and another one heard each other in a stretch.
 func (s *server) contactBetween(from, to int64) bool {
 	contact := s.contact(from)

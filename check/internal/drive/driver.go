@@ -392,6 +392,9 @@ func (d *Driver) Finish() error {
 	}
 	r.Summary = d.Checker.Finish()
 	if c, ok := d.trace.Input.(*merge.Merge); ok && len(r.Summary.Aspects) > 0 {
+		if text := c.Uncompared(); text != "" {
+			r.Summary.Aspects = slices.Insert(r.Summary.Aspects, 0, replay.Aspect{Topic: "clocks", Text: text})
+		}
 		if text := c.Uncovered(); text != "" {
 			r.Summary.Aspects = slices.Insert(r.Summary.Aspects, 0, replay.Aspect{Topic: "times", Text: text})
 		}

@@ -49,6 +49,23 @@ func (c *Merge) ClockSince(server string) int64 {
 	return 0
 }
 
+// Uncompared says of which servers the times may be off, although nothing shows by how much. It is empty for traces.
+func (c *Merge) Uncompared() string {
+	var names []string
+	for _, m := range c.members {
+		if m.ordinary && m.span.first != 0 && (!m.clock.Measured || m.uncorrected()) {
+			names = append(names, subject(m.label()))
+		}
+	}
+	switch {
+	case len(names) == 0 || len(c.members) < 2:
+		return ""
+	case len(names) > 1:
+		return "whether the clocks of the servers agree (their logs share too few events, and the times are shown as they stand)"
+	}
+	return "whether the clock of " + names[0] + " agrees with the others (its log shares too few events, and its times are shown as they stand)"
+}
+
 // Skewed reports whether the clocks are known to disagree, even after they were corrected.
 func (c *Merge) Skewed() bool {
 	return slices.ContainsFunc(c.members, (*member).uncorrected) || len(c.contradictions()) > 0

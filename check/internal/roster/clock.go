@@ -94,7 +94,7 @@ func readFurther(servers []*Server, lines int) (more bool) {
 type link struct {
 	a, b int
 	estimate
-	differences []difference
+	differences, exchanges []difference
 }
 
 // measure sets the clocks by the events so far, and reports whether that is settled: all are measured, or further lines
@@ -203,7 +203,7 @@ func eventsOf(servers []*Server, some func(*events) []event) (lists []map[eventK
 	for i, s := range servers {
 		list := map[eventKey][]event{}
 		for _, e := range some(&s.sum.events) {
-			if e.what.kind == goesDown || e.what.kind == comesUp { // servers call each other by different names
+			if e.what.kind.isOfOneServer() { // servers call each other by different names
 				owners := d.owners[e.what.server]
 				if e.what.server == "" {
 					owners = []int{i}
@@ -225,13 +225,17 @@ func eventsOf(servers []*Server, some func(*events) []event) (lists []map[eventK
 
 // linksOf compares each server with the first ones.
 func linksOf(servers []*Server, lists []map[eventKey][]event) (links []link) {
-	yields := eventsOf(servers, func(e *events) []event { return e.yields })
+	exchanges := eventsOf(servers, func(e *events) []event { return e.exchanges })
+	termsRise := !slices.ContainsFunc(servers, func(s *Server) bool { return s.sum.events.repeats })
 	for i, s := range servers {
 		for k, other := range servers[:min(i, mostCompared)] {
 			shared := differences(lists[i], lists[k])
+			echoes := slices.Concat(differences(exchanges[i], exchanges[k]), differences(exchanges[i], lists[k]), differences(lists[i], exchanges[k]))
+			stray := hasStray(exchanges[i], exchanges[k], other) || hasStray(exchanges[k], exchanges[i], s)
 			e := pair{
 				differences: shared,
-				yields:      slices.Concat(differences(yields[i], lists[k]), differences(lists[i], yields[k])),
+				exchanges:   echoes,
+				impossible:  stray || termsRise && (leadsTooEarly(lists[i], lists[k]) || leadsTooEarly(lists[k], lists[i])),
 				repeats:     s.sum.events.repeats || other.sum.events.repeats,
 				disjoint:    areZonesApart(s, other),
 				strict:      decode.TraitsOf(s.Adapter()).MergedByTime,
@@ -239,7 +243,7 @@ func linksOf(servers []*Server, lists []map[eventKey][]event) (links []link) {
 			if !decode.TraitsOf(s.Adapter()).Ordinary && (e.ahead != 0 || e.disputed) { // the messages of a trace show more
 				continue
 			}
-			links = append(links, link{i, k, e, shared})
+			links = append(links, link{i, k, e, shared, echoes})
 		}
 	}
 	return links

@@ -63,10 +63,12 @@ func TestYieldsShowAnOffset(t *testing.T) {
 		servers := read(t, winner, rival)
 		require.True(t, servers[0].Clock.Measured && servers[1].Clock.Measured)
 		require.InDelta(t, ahead, servers[0].Clock.Ahead-servers[1].Clock.Ahead, float64(10*time.Millisecond))
-
-		winner, rival = rivalry(ahead, 1)
-		require.Equal(t, Clock{}, read(t, winner, rival)[1].Clock, "one yield neither shows nor disputes anything")
 	}
+
+	winner, rival := rivalry(20*time.Second, 1)
+	require.Equal(t, Clock{}, read(t, winner, rival)[1].Clock, "one yield neither shows nor disputes an offset")
+	winner, rival = rivalry(0, 1)
+	require.True(t, read(t, winner, rival)[1].Clock.Measured, "one yield at the time of the victory shows equal clocks")
 }
 
 // read groups finished logs.

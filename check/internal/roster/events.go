@@ -24,7 +24,7 @@ type eventKey struct {
 	kind   eventKind
 	group  string
 	number uint64 // a term, or the hash of a message
-	server string // who goes down or comes up; empty for the writer itself
+	server string // whom it is about, if its kind is about one server; empty for the writer itself
 }
 
 type eventKind uint8
@@ -37,7 +37,18 @@ const (
 	hashesData      // all members do that at the same entry
 	goesDown
 	comesUp
+
+	// These are exchanges.
+	asksForVotes // and is refused
+	catchesUp    // a follower lacks entries, and rejects those that follow them
+	gossips
 )
+
+// isOfOneServer reports whether events of a kind are about the server in their key.
+func (k eventKind) isOfOneServer() bool { return k >= goesDown && k <= catchesUp }
+
+// isSharp reports whether the lines of such an event are just a message apart.
+func (k eventKind) isSharp() bool { return k <= announcesLeader || k >= asksForVotes }
 
 // role says whether a server has caused an event, or has learned of it.
 type role uint8
@@ -51,9 +62,7 @@ const (
 type events struct {
 	list []event
 
-	// yields are the moments at which the server ends a campaign as a follower, in a line without a term. Most likely that term
-	// has its leader by then, but it may also be an earlier or a later one. So they can show an offset, and cannot dispute one.
-	yields []event
+	exchanges []event // see [pair.byExchanges]
 
 	terms    []termState       // by the index of a group
 	first    map[string]uint64 // the first and the latest term of some groups, by their names
@@ -104,7 +113,12 @@ func (e *events) see(line []byte, a *spec.Action, g *spec.Group, isStep bool, at
 	if len(e.list) == maxEvents {
 		return
 	}
-	e.seePeer(a, g, isStep, at)
+	peer := a.Note.Other
+	if a.Note.Peer != spec.Nil && g != nil {
+		peer = g.NameOf(a.Note.Peer)
+	}
+	e.seePeer(a, peer, isStep, at)
+	e.seeExchange(line, a, peer, at)
 	if h, ok := a.Own.(*spec.Holding); ok && h.Data != nil && h.Data.Since != 0 {
 		e.add(eventKey{kind: hashesData, number: h.Data.Revision<<32 ^ h.Data.Since}, at, learns, false)
 	}
@@ -161,8 +175,8 @@ func (e *events) seeTerm(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 	s.started = s.started || starts
 	name := g.BaseName()
 	if follows := isStep && a.Kind == spec.BecomeFollower; follows || starts {
-		if s.candidate && !starts && term == 0 && at.Time != 0 && len(e.yields) < maxEvents {
-			e.yields = append(e.yields, event{what: eventKey{kind: termHasLeader, group: name, number: s.term}, time: at})
+		if s.candidate && !starts && term == 0 { // most likely it yields to the winner of its term, but it may be an earlier or a later one
+			e.exchange(eventKey{kind: termHasLeader, group: name, number: s.term}, at, learns)
 		}
 		s.candidate = false
 	}
@@ -199,18 +213,11 @@ func (e *events) seeTerm(a *spec.Action, g *spec.Group, isStep bool, at ingest.S
 }
 
 // seePeer notes when the server stops and starts, and when it loses a peer and reaches it again.
-func (e *events) seePeer(a *spec.Action, g *spec.Group, isStep bool, at ingest.Stamp) {
+func (e *events) seePeer(a *spec.Action, peer string, isStep bool, at ingest.Stamp) {
 	n := &a.Note
 	if isStep && a.Kind == spec.Restart && a.Group == 0 {
 		e.add(eventKey{kind: comesUp}, at, causes, false)
 		clear(e.down)
-	}
-	if n.Kind == spec.NoNote {
-		return
-	}
-	peer := n.Other
-	if n.Peer != spec.Nil && g != nil {
-		peer = g.NameOf(n.Peer)
 	}
 	switch n.Kind {
 	case spec.ShutsDown, spec.Dies:
@@ -242,7 +249,7 @@ func (e *events) absorb(later *events) {
 		e.restarts, e.resumes, e.stepped = later.restarts, later.resumes, later.stepped
 	}
 	e.list = append(e.list, later.list[:min(len(later.list), max(0, maxEvents-len(e.list)))]...)
-	e.yields = append(e.yields, later.yields[:min(len(later.yields), max(0, maxEvents-len(e.yields)))]...)
+	e.exchanges = append(e.exchanges, later.exchanges[:min(len(later.exchanges), max(0, maxEvents-len(e.exchanges)))]...)
 	for group, term := range later.first {
 		if e.first == nil {
 			e.first, e.last = map[string]uint64{}, map[string]uint64{}

@@ -52,13 +52,19 @@ func findJumps(servers []*Server, lists []map[eventKey][]event) {
 func findFirstAgreements(servers []*Server, links []link) {
 	for _, l := range links {
 		a, b := &servers[l.a].Clock, &servers[l.b].Clock
-		for _, d := range l.differences {
-			atA, atB := d.at+d.size-a.Ahead, d.at-b.Ahead
-			if a.Measured && b.Measured && abs(atA-atB) <= longestElection+max(a.Error, b.Error) {
-				a.Since = min(cmp.Or(a.Since, atA), atA)
-				b.Since = min(cmp.Or(b.Since, atB), atB)
+		if !a.Measured || !b.Measured {
+			continue
+		}
+		agree := func(differences []difference, within int64) {
+			for _, d := range differences {
+				if atA, atB := d.at+d.size-a.Ahead, d.at-b.Ahead; abs(atA-atB) <= within {
+					a.Since = min(cmp.Or(a.Since, atA), atA)
+					b.Since = min(cmp.Or(b.Since, atB), atB)
+				}
 			}
 		}
+		agree(l.differences, longestElection+max(a.Error, b.Error))
+		agree(l.exchanges, sameClock)
 	}
 }
 
@@ -101,7 +107,9 @@ func (s observation) fromVoters(all []observation) int64 {
 	witnesses := map[*Server]bool{}
 	for _, other := range all {
 		if other.server != s.server {
-			witnesses[other.server] = true
+			if other.role == learns { // a rival may have asked for pre-votes long before, and have voted without a line
+				witnesses[other.server] = true
+			}
 			distances = append(distances, abs(other.time.Time-s.time.Time)-max(other.time.Grain, s.time.Grain)-other.server.Clock.Error)
 		}
 	}

@@ -38,8 +38,9 @@ func differences(own, other map[eventKey][]event) (all []difference) {
 					d.term = what.number
 				}
 				d.ambiguous = len(events) > 1 || len(others) > 1
-				d.sharp = !bothCause && what.kind <= announcesLeader
-				d.explicable = what.kind == announcesLeader || d.size > 0 && e.role == learns || d.size < 0 && o.role == learns
+				d.sharp = !bothCause && what.kind.isSharp()
+				learnedLater := what.kind == announcesLeader || d.size > 0 && e.role == learns || d.size < 0 && o.role == learns
+				d.explicable = learnedLater && what.kind < asksForVotes
 				all = append(all, d)
 			}
 		}
@@ -60,7 +61,8 @@ type estimate struct {
 // pair is what the logs of two servers show of their clocks.
 type pair struct {
 	differences []difference
-	yields      []difference // between a victory and the end of a rival's campaign; see [events.yields]
+	exchanges   []difference // see [pair.byExchanges]
+	impossible  bool         // with equal clocks, a line of one would come before its cause in the other
 	repeats     bool         // the terms of one go back, so a term may be matched with its namesake in another life of the cluster
 	disjoint    bool         // by their times, one ends long before the other begins
 
@@ -71,11 +73,12 @@ type pair struct {
 
 // estimate finds the offset on which the differences agree.
 func (l pair) estimate() estimate {
+	disputed := l.disputed()
 	for _, p := range precisions {
 		some := slices.DeleteFunc(slices.Clone(l.differences), func(d difference) bool { return p.sharp && !d.sharp })
 		zero, best, second := p.candidates(some)
 		zeroHolds := zero.moments > best.moments || p.sharp && !l.repeats && zero.moments > 0 && 2*zero.moments >= best.moments
-		if l.strict && !p.sharp && zero.moments < p.moments && l.disputed() {
+		if l.strict && !p.sharp && zero.moments < p.moments && disputed {
 			zeroHolds = false
 		}
 		switch {
@@ -85,25 +88,16 @@ func (l pair) estimate() estimate {
 			return best.estimate(p, second)
 		case p.sharp && zero.moments == 0 && l.zone(best) != 0:
 			return estimate{ahead: l.zone(best), error: best.error(l.zone(best), p), moments: best.moments}
-		case p.sharp && len(l.yields) > 0:
-			if e := l.withYields(p, some); e.moments > 0 {
+		case p.sharp && len(l.exchanges) > 0:
+			if e := l.byExchanges(some); e.moments > 0 || e.disputed {
 				return e
 			}
 		}
 	}
-	return estimate{disputed: l.disputed()}
-}
-
-// withYields estimates the offset from some differences and the yields. One moment is not enough then, even for equal clocks.
-func (l pair) withYields(p precision, some []difference) estimate {
-	all := slices.SortedFunc(slices.Values(slices.Concat(some, l.yields)), bySize)
-	switch zero, best, second := p.candidates(all); {
-	case l.shows(p, best, zero, second):
-		return best.estimate(p, second)
-	case !l.repeats && zero.moments >= p.moments && zero.moments > best.moments:
-		return estimate{error: zero.error(0, p), moments: zero.moments}
+	if disputed || l.impossible && !l.hasCoincidence() {
+		return estimate{disputed: true}
 	}
-	return estimate{}
+	return l.byOneExchange()
 }
 
 // shows reports whether enough moments agree on an offset, and fewer on any other. The results of [precision.candidates] say that.
@@ -167,27 +161,38 @@ func (p precision) candidates(sorted []difference) (zero, best agreement, second
 			far = append(far, d)
 		}
 	}
-	var all []agreement
-	for from, to := 0, 0; from < len(far); from++ {
-		was := to
-		for to < len(far) && far[to].size-far[from].size <= int64(p.spread)+far[to].grain {
-			to++
-		}
-		if to > was {
-			all = append(all, p.agreement(far[from:to]))
-		}
-	}
-	for _, a := range all {
-		if a.moments > best.moments || a.moments == best.moments && len(a.list) > len(best.list) {
-			best = a
-		}
-	}
+	all := p.windows(far)
+	best = densest(all)
 	for _, a := range all {
 		if abs(a.middle()-best.middle()) > 2*int64(p.spread)+a.list[0].grain {
 			second = max(second, a.moments)
 		}
 	}
 	return p.agreement(near), best, second
+}
+
+// windows returns each longest series of some differences that agree.
+func (p precision) windows(sorted []difference) (all []agreement) {
+	for from, to := 0, 0; from < len(sorted); from++ {
+		was := to
+		for to < len(sorted) && sorted[to].size-sorted[from].size <= int64(p.spread)+sorted[to].grain {
+			to++
+		}
+		if to > was {
+			all = append(all, p.agreement(sorted[from:to]))
+		}
+	}
+	return all
+}
+
+// densest returns the agreement with the most moments, and of those the one with the most differences.
+func densest(all []agreement) (best agreement) {
+	for _, a := range all {
+		if a.moments > best.moments || a.moments == best.moments && len(a.list) > len(best.list) {
+			best = a
+		}
+	}
+	return best
 }
 
 // agreement counts the moments of some differences. Two terms that a server has not merely caught up with are two moments
@@ -274,4 +279,23 @@ type precision struct {
 var precisions = []precision{
 	{spread: 500 * time.Millisecond, apart: 3 * time.Second, moments: 2, sharp: true},
 	{spread: 8 * time.Second, apart: 10 * time.Second, moments: 3},
+}
+
+// leadsTooEarly reports whether one log shows the leader of a term well before the other log has the victory in that term, or
+// in an earlier one. Two leaders of one term have not heard of each other, so their victories show nothing.
+func leadsTooEarly(own, other map[eventKey][]event) bool {
+	for won, victories := range other {
+		victory := victories[0]
+		isRival := len(own[won]) > 0 && own[won][0].role == causes
+		if won.kind != termHasLeader || victory.role != causes || isRival {
+			continue
+		}
+		for what, shown := range own {
+			notBefore := what.kind == termHasLeader && what.group == won.group && what.number >= won.number
+			if notBefore && victory.time.Time-shown[0].time.Time > longestElection+shown[0].time.Grain {
+				return true
+			}
+		}
+	}
+	return false
 }
