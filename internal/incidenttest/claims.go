@@ -25,6 +25,26 @@ func (r *Run) EndsEarly(i Incident) bool {
 	})
 }
 
+// inTrueTime returns the incidents of a trace. If the report says that it could not compare the clocks, it shows the times as they
+// stand in the logs. An incident that rests on the log with the wrong clock may then be told by that clock, from its start to its end.
+func (r *Run) inTrueTime(t trace) []Incident {
+	all := slices.Clone(t.Story.Incidents)
+	if r.wrongClock == 0 || !slices.Contains(t.Aspects, aspect{Topic: "clocks"}) {
+		return all
+	}
+	for k, i := range all {
+		citesIt := slices.ContainsFunc(i.Evidence, func(line struct{ Source string }) bool { return find(logOf, line.Source) == r.wrongClock })
+		if !citesIt || !r.Contradicts(i) && !r.EndsEarly(i) {
+			continue
+		}
+		all[k].From = i.From.Add(-r.offset)
+		if !i.To.IsZero() {
+			all[k].To = i.To.Add(-r.offset)
+		}
+	}
+	return all
+}
+
 // falseOutages returns a sentence for each outage during which a write was acknowledged. After an accident there may be two
 // clusters, of which only one has a leader.
 func (r *Run) falseOutages(s story) (wrong []string) {

@@ -123,6 +123,7 @@ type Incident struct {
 	From, To     time.Time
 	With         []string
 	NextChanges  bool
+	Evidence     []struct{ Source string }
 }
 
 // clock returns a time of a report as [Fault] has it.
@@ -175,7 +176,7 @@ func (r *Run) JudgeIncidents(output []byte) (leaders, followers Share, wrong []s
 	_ = json.Unmarshal(output, &doc) // Judge reports that, and here nothing is told
 	var told []Incident
 	for _, t := range doc.Traces {
-		told = append(told, t.Story.Incidents...)
+		told = append(told, r.inTrueTime(t)...)
 		wrong = slices.Concat(wrong, r.falseOutages(t.Story), r.harmfulAdvice(t.Story))
 	}
 	for _, i := range told {

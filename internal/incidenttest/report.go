@@ -16,7 +16,13 @@ type report struct {
 
 type trace struct {
 	Findings []finding
+	Aspects  []aspect
 	Story    story
+}
+
+type aspect struct {
+	Topic   string
+	Checked bool
 }
 
 type finding struct {

@@ -24,11 +24,17 @@ type Run struct {
 	began  time.Duration   // the time of day
 	writes []time.Duration // when some were acknowledged
 
+	wrongClock int           // the server whose clock is off; 0 if there is none
+	offset     time.Duration // by how much
+
 	restored, fullQuota bool // that was done to the whole cluster
 	alarmed             bool // the system has noticed that its data differ
 }
 
-var leads = regexp.MustCompile(statusAPI + `(?:in group (\S+), )?n(\d+) leads(?: term (\d+))?$`)
+var (
+	leads      = regexp.MustCompile(statusAPI + `(?:in group (\S+), )?n(\d+) leads(?: term (\d+))?$`)
+	clockIsOff = regexp.MustCompile(`the clock of (n\d+) is off by (\S+)`)
+)
 
 // Read reads the file of a run that has ended.
 func Read(path string) (*Run, error) {
@@ -43,6 +49,10 @@ func Read(path string) (*Run, error) {
 	run := &Run{Accident: strings.Contains(lines, accident)}
 	run.restored, run.fullQuota = strings.Contains(lines, restoreSnapshot), strings.Contains(lines, fullQuota)
 	run.alarmed = strings.Contains(lines, raisedAlarm)
+	if match := clockIsOff.FindStringSubmatch(lines); match != nil {
+		run.wrongClock = find(numbered, match[1])
+		run.offset, _ = time.ParseDuration(match[2]) // File writes it
+	}
 	run.readFaults(strings.Split(lines+end, "\n"))
 	for line := range strings.SplitSeq(lines, "\n") {
 		if _, status, found := strings.Cut(line, exited); found && status != "0" {

@@ -12,8 +12,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/tracecheck/tracecheck/internal/incidenttest"
 )
 
 var (
@@ -26,7 +24,6 @@ var (
 	verbose   = flag.Bool("verbose", false, "turn on the system's setting for more lines about Raft")
 	limit     = flag.Duration("limit", 0, "cut each run short after so long; by default never, and with -turn after 150 s")
 	keep      = flag.String("keep", "", "keep the recordings below this folder")
-	again     = flag.String("again", "", "play nothing, and judge the recordings below this folder")
 )
 
 // TestClusters plays scenarios with real clusters, and holds what tracecheck says of their logs to the truth.
@@ -34,15 +31,7 @@ func TestClusters(t *testing.T) {
 	j := &judge{program: Tracecheck(t), onlyGrave: unattended(), scores: map[string]*score{}}
 	t.Cleanup(j.print)
 	if *again != "" {
-		files, _ := filepath.Glob(filepath.Join(*again, "*", "*", incidenttest.Name))
-		if len(files) == 0 {
-			t.Fatalf("there is no %s/SYSTEM/RUN/%s", *again, incidenttest.Name)
-		}
-		for _, file := range files {
-			folder := filepath.Dir(file)
-			system := filepath.Base(filepath.Dir(folder))
-			t.Run(system+"/"+filepath.Base(folder), func(t *testing.T) { j.judge(t, system, folder) })
-		}
+		j.judgeAgain(t)
 		return
 	}
 	plays := chosenPlays()

@@ -89,9 +89,11 @@ func (p player) packetLoss() {
 	p.suffering()
 }
 
+// clockOffsets are by how much a wrong clock may be off.
+var clockOffsets = []time.Duration{20 * time.Second, -20 * time.Second, 3 * time.Minute, -7 * time.Minute, 2 * time.Hour}
+
 func (p player) wrongClock() {
-	offsets := []time.Duration{20 * time.Second, -20 * time.Second, 3 * time.Minute, -7 * time.Minute, 2 * time.Hour}
-	p.SetClock(p.anyServer(), offsets[p.chance.IntN(len(offsets))])
+	p.SetClock(p.anyServer(), clockOffsets[p.chance.IntN(len(clockOffsets))])
 	p.healthy()
 }
 
