@@ -14,21 +14,22 @@ func (q *analysis) joinsAnew(s *server, had *event, l *incarnation, earlier []*i
 	return former != nil && former != s && q.retiredBefore(former, l.start)
 }
 
-// removedBefore reports whether a server was no member when it started. If the clocks disagree, any removal may have come
-// before the start.
+// removedBefore reports whether a server may have been no member when it started.
 func (q *analysis) removedBefore(s *server, start *event) bool {
-	changes := s.members.between(start.proof.Time-int64(joining), start.Time)
-	if q.skewed {
-		changes = s.members
-	}
-	return slices.ContainsFunc(changes, (*event).removes)
+	return slices.ContainsFunc(s.members, func(e *event) bool {
+		justBefore := start.proof.Time-int64(joining) <= e.Time && e.Time <= start.Time
+		return e.removes() && (justBefore || q.unordered(e, start))
+	})
 }
+
+// unordered reports whether the times of two lines do not say which came first.
+func (q *analysis) unordered(a, b *event) bool { return q.skewed || !q.compared(a.by, b.by) }
 
 // retiredBefore reports whether an id that its server no longer has may have been removed before a start. A line that only
 // replays the removal does not say when that was.
 func (q *analysis) retiredBefore(former *server, start *event) bool {
 	k := slices.IndexFunc(former.members, (*event).removes)
-	return k >= 0 && (q.skewed || former.members[k].Time <= start.Time || former.members[k].replayed())
+	return k >= 0 && (q.unordered(former.members[k], start) || former.members[k].Time <= start.Time || former.members[k].replayed())
 }
 
 // replacedAfter reports whether a server was removed after a line of its own, and then added again under any id.

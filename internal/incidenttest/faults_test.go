@@ -61,3 +61,24 @@ func TestFalseClaims(t *testing.T) {
 	restored := written(t, (*File).RestoreSnapshot)
 	require.Equal(t, []string{"the run conforms, although data is gone or differs"}, restored.Judge([]byte(`{"verdict": "conforms", "traces": [{}]}`), 0).Wrong)
 }
+
+// A time by the wrong clock is true only if the report admits that it could not compare the clocks, and cites that log.
+func TestTimesOfWrongClock(t *testing.T) {
+	path := filepath.Join(t.TempDir(), Name)
+	require.NoError(t, os.WriteFile(path, []byte(`10:00:00.000  the clock of n1 is off by 3m0s
+10:00:10.000  kill -9 n1
+10:00:40.000  start n1 (127.0.0.11)
+10:01:00.000  end of the run
+`), 0o644))
+	run, err := Read(path)
+	require.NoError(t, err)
+	judge := func(topic, source, to string) []string {
+		_, _, wrong := run.JudgeIncidents([]byte(`{"traces": [{"aspects": [{"topic": "` + topic + `"}], "story": {"incidents": [{"server": "n1",
+			"kind": "down", "from": "2026-01-01T10:03:11Z", "to": "2026-01-01T` + to + `Z", "evidence": [{"source": "` + source + `"}]}]}}]}`))
+		return wrong
+	}
+	require.Empty(t, judge("clocks", "n1.log", "10:03:40"))
+	require.Equal(t, []string{"n1 was still down after 10:00:20"}, judge("clocks", "n1.log", "10:03:20"))
+	require.Equal(t, []string{"n1 was not down at 10:03:11"}, judge("clocks", "n2.log", "10:03:40"))
+	require.Equal(t, []string{"n1 was not down at 10:03:11"}, judge("data", "n1.log", "10:03:40"))
+}

@@ -391,11 +391,12 @@ func (d *Driver) Finish() error {
 		panic(fmt.Sprintf("lines do not add up: %+v", *l))
 	}
 	r.Summary = d.Checker.Finish()
-	if c, ok := d.trace.Input.(*merge.Merge); ok && len(r.Summary.Aspects) > 0 {
+	if c, ok := d.trace.Input.(*merge.Merge); ok {
+		anyChecked := len(r.Summary.Aspects) > 0
 		if text := c.Uncompared(); text != "" {
 			r.Summary.Aspects = slices.Insert(r.Summary.Aspects, 0, replay.Aspect{Topic: "clocks", Text: text})
 		}
-		if text := c.Uncovered(); text != "" {
+		if text := c.Uncovered(); text != "" && anyChecked {
 			r.Summary.Aspects = slices.Insert(r.Summary.Aspects, 0, replay.Aspect{Topic: "times", Text: text})
 		}
 	}
