@@ -79,11 +79,15 @@ func (s *server) runsAt(from, to int64) bool {
 
 // contact returns the first line from an instant on which shows that the server and another one hear each other, or nil.
 func (s *server) contact(t int64) *event {
-	heard, reached := s.heard.after(t).first(), s.reached.after(t).first()
-	if heard == nil || reached != nil && reached.Time < heard.Time {
-		return reached
+	return earlier(s.heard.after(t).first(), s.reached.after(t).first())
+}
+
+// earlier returns the first of two events, of which either may be nil.
+func earlier(a, b *event) *event {
+	if a == nil || b != nil && b.Time < a.Time {
+		return b
 	}
-	return heard
+	return a
 }
 
 // isRequestOf reports whether a line of another log only shows that a request of a server has arrived.
@@ -91,11 +95,11 @@ func (e *event) isRequestOf(s *server) bool { return e.by != s && !e.answered() 
 
 // answer returns the first contact from an instant on in which something has got through to the server, or nil.
 func (s *server) answer(t int64) *event {
-	heard, reached := s.heard.after(t).first(), s.reached.after(t)
-	if k := slices.IndexFunc(reached, (*event).answered); k >= 0 && (heard == nil || reached[k].Time < heard.Time) {
-		return reached[k]
+	reached := s.reached.after(t)
+	for len(reached) > 0 && !reached[0].answered() {
+		reached = reached[1:]
 	}
-	return heard
+	return earlier(s.heard.after(t).first(), reached.first())
 }
 
 // contactBetween reports whether the server and another one heard each other in a stretch.

@@ -97,7 +97,7 @@ type link struct {
 	differences, exchanges []difference
 }
 
-// measure sets the clocks by the events so far, and reports whether that is settled: all are measured, or further lines
+// measure sets the clocks by the events so far, and reports whether that is settled: all are measured closely, or further lines
 // would hardly help.
 func measure(servers []*Server) (settled bool) {
 	lists := eventsOf(servers, func(e *events) []event { return e.list })
@@ -113,9 +113,14 @@ func measure(servers []*Server) (settled bool) {
 			continue
 		}
 		moved, by := sets.root(l.a), clocks[l.b].Ahead+l.ahead-clocks[l.a].Ahead
+		joinsTwoSets := clocks[l.a].Measured && clocks[l.b].Measured
 		for i := range clocks {
-			if sets.root(i) == moved {
-				clocks[i].Ahead += by
+			if sets.root(i) != moved {
+				continue
+			}
+			clocks[i].Ahead += by
+			if joinsTwoSets { // they agree with the other set no better than this link says
+				clocks[i].Error = max(clocks[i].Error, l.error)
 			}
 		}
 		sets.join(l.a, l.b)
@@ -154,7 +159,8 @@ func measure(servers []*Server) (settled bool) {
 	}
 	findJumps(servers, lists)
 	findFirstAgreements(servers, links)
-	return len(main) == len(servers) || showOnlyOwnEvents(servers, links)
+	vague := slices.ContainsFunc(servers, func(s *Server) bool { return s.Clock.Error > largestError })
+	return len(main) == len(servers) && !vague || showOnlyOwnEvents(servers, links)
 }
 
 // showOnlyOwnEvents reports whether all logs have been through the same many terms without sharing one event. Their program
@@ -230,11 +236,11 @@ func linksOf(servers []*Server, lists []map[eventKey][]event) (links []link) {
 	for i, s := range servers {
 		for k, other := range servers[:min(i, mostCompared)] {
 			shared := differences(lists[i], lists[k])
-			echoes := slices.Concat(differences(exchanges[i], exchanges[k]), differences(exchanges[i], lists[k]), differences(lists[i], exchanges[k]))
+			ofExchanges := slices.Concat(differences(exchanges[i], exchanges[k]), differences(exchanges[i], lists[k]), differences(lists[i], exchanges[k]))
 			stray := hasStray(exchanges[i], exchanges[k], other) || hasStray(exchanges[k], exchanges[i], s)
 			e := pair{
 				differences: shared,
-				exchanges:   echoes,
+				exchanges:   ofExchanges,
 				impossible:  stray || termsRise && (leadsTooEarly(lists[i], lists[k]) || leadsTooEarly(lists[k], lists[i])),
 				repeats:     s.sum.events.repeats || other.sum.events.repeats,
 				disjoint:    areZonesApart(s, other),
@@ -243,7 +249,7 @@ func linksOf(servers []*Server, lists []map[eventKey][]event) (links []link) {
 			if !decode.TraitsOf(s.Adapter()).Ordinary && (e.ahead != 0 || e.disputed) { // the messages of a trace show more
 				continue
 			}
-			links = append(links, link{i, k, e, shared, echoes})
+			links = append(links, link{i, k, e, shared, ofExchanges})
 		}
 	}
 	return links

@@ -15,8 +15,8 @@ import (
 //	n2  10:00:33.773  entering candidate state
 //	n3  10:00:13.785  rejecting pre-vote request since we have a leader: from=n2
 //
-// Nothing in these lines says that they are about the same request. So one such pair shows nothing, and an offset counts only
-// if several pairs agree on it closely.
+// Nothing in these lines says that they are about the same request. So an offset counts only if several pairs agree on it
+// closely. One pair can do no more than make equal clocks likely.
 
 // exchanged is the precision of exchanges.
 var exchanged = precision{spread: 100 * time.Millisecond, apart: time.Second, moments: 2, sharp: true}
