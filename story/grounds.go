@@ -151,7 +151,8 @@ func (q *analysis) clocksExplain(earlier, later *event) bool {
 	}
 	return slices.ContainsFunc([]*event{earlier, later}, func(e *event) bool {
 		off, measured := q.clockError(e.log.log)
-		return !measured && (q.skewed || off > 0 && (later.Time-earlier.Time)/errorMargin <= off)
+		withinJump := off > 0 && (later.Time-earlier.Time)/errorMargin <= off
+		return !measured && (q.skewed || withinJump)
 	})
 }
 

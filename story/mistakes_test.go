@@ -174,7 +174,7 @@ var mistakes = map[string]struct {
 	// vault.db of n2 is deleted. Its raft.db stays.
 	"vault-database-deleted": {
 		verdict: replay.Inconclusive,
-		says:    `n2 came back without its data\.`, never: `forgotten its log`,
+		says:    `n2 may have lost data`, never: `forgotten its log|remove-peer`,
 	},
 	// n2 is removed while it runs, and seals itself. It joins again with an empty folder.
 	"vault-removed": {

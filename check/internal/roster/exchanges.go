@@ -70,17 +70,16 @@ func (l pair) byExchanges(sharp []difference) estimate {
 }
 
 // byOneExchange is the last resort. The clocks seem equal if the two lines of an exchange coincide. But they may be about
-// different messages, and any other two about the same one.
+// different messages, so the error has no bound, and these clocks prove nothing.
 func (l pair) byOneExchange() estimate {
 	if !l.hasCoincidence() {
 		return estimate{}
 	}
-	e := estimate{error: sameClock, moments: 1}
-	for _, d := range l.exchanges {
-		e.error = max(e.error, abs(d.size))
-	}
-	return e
+	return estimate{error: unbounded, moments: 1}
 }
+
+// unbounded is an error that is longer than any log.
+const unbounded = int64(10 * 365 * 24 * time.Hour)
 
 // hasCoincidence reports whether the two lines of some exchange have the same time.
 func (l pair) hasCoincidence() bool {

@@ -70,11 +70,11 @@ func TestLaterTermLeadsFirst(t *testing.T) {
 	require.True(t, disputed(read(t, wins("n1", 40, 3), wins("n2", 10, 4))))
 }
 
-// One coincidence may be chance, so further lines are worth reading while another pair of lines is far apart.
+// One coincidence may be chance, so it proves nothing, and further lines are worth reading.
 func TestOneExchangeSettlesNothing(t *testing.T) {
 	asker := vault("n2", "0 follows", "10 campaigns", "300 campaigns")
 	servers := read(t, vault("n1", "0 follows", "10.01 refuses"), asker)
-	require.Greater(t, time.Duration(servers[0].Clock.Error), 4*time.Minute)
+	require.Equal(t, unbounded, servers[0].Clock.Error)
 	require.False(t, measure(servers))
 	require.True(t, measure(read(t, vault("n1", "0 follows", "10.01 refuses", "300.01 refuses"), asker)))
 }

@@ -63,7 +63,7 @@ func findFirstAgreements(servers []*Server, links []link) {
 				}
 			}
 		}
-		agree(l.differences, longestElection+max(a.Error, b.Error))
+		agree(l.differences, longestElection+min(max(a.Error, b.Error), largestError))
 		agree(l.exchanges, sameClock)
 	}
 }

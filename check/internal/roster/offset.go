@@ -94,7 +94,8 @@ func (l pair) estimate() estimate {
 			}
 		}
 	}
-	if disputed || l.impossible && !l.hasCoincidence() {
+	contradicted := l.impossible && !l.hasCoincidence()
+	if disputed || contradicted {
 		return estimate{disputed: true}
 	}
 	return l.byOneExchange()
