@@ -1,6 +1,9 @@
 package replay
 
-import "github.com/tracecheck/tracecheck/spec"
+import (
+	"github.com/tracecheck/tracecheck/internal/assume"
+	"github.com/tracecheck/tracecheck/spec"
+)
 
 // Finding is one thing that is reported: a breach of the protocol, or a flaw of
 // the trace itself (a rule of the Q family).
@@ -12,6 +15,9 @@ type Finding struct {
 
 	// Unless is what else would explain an open finding, if that is not a missing line.
 	Unless string
+
+	// RestsOn are the guesses because of which it is inconclusive; usually nil.
+	RestsOn assume.List `state:"-"`
 
 	// Missing is the send of a message whose arrival would explain an open finding, or the zero Mark.
 	Missing spec.Mark

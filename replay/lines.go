@@ -220,14 +220,6 @@ func (l *lines) flagLost(w *writer, a *spec.Action, replay bool) {
 // all groups that share the evidence.
 func (l *lines) mixture() *spec.Breach { return l.signs.found }
 
-// suspect reports whether the lines may be mixed or misordered. One return is enough, because no known trace of a
-// single cluster has any. The exception is a complete trace, where a server that falls back for one line looks the
-// same. Call it before reporting a violation, and again at the end.
-func (l *lines) suspect() bool {
-	certain := l.signs.found != nil || l.group.Mixed != 0
-	return certain || l.mayMix() || l.misnamed()
-}
-
 // tally returns how often a rule was decided; ok is false if it is not judged here.
 func (l *lines) tally(r *spec.Rule) (t spec.Tally, ok bool) {
 	for k := range lineRules {

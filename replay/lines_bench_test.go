@@ -54,7 +54,7 @@ func TestLookAllocatesNothing(t *testing.T) {
 	if n := testing.AllocsPerRun(1000, func() { s.look(l) }); n != 0 {
 		t.Errorf("%v allocations per entry", n)
 	}
-	if l.suspect() {
+	if l.guesses() != nil {
 		t.Error("one cluster is taken for several")
 	}
 }

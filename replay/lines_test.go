@@ -47,7 +47,7 @@ func TestLines(t *testing.T) {
 		switch {
 		case l.mixture() != nil:
 			out.WriteString("the trace proves nothing")
-		case l.suspect():
+		case l.guesses() != nil:
 			out.WriteString("the trace may prove nothing")
 		case l.disordered() != nil:
 			out.WriteString("the order of the lines proves nothing: " + l.disordered().Message)

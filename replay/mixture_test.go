@@ -50,7 +50,7 @@ func lookAt(groups *spec.Groups, actions []spec.Action) (o opinion) {
 	}
 	for _, l := range all {
 		o.certain = o.certain || l.mixture() != nil
-		o.suspect = o.suspect || l.suspect()
+		o.suspect = o.suspect || l.guesses() != nil
 	}
 	return o
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/judge"
 	"github.com/tracecheck/tracecheck/replay/internal/holdings"
 	"github.com/tracecheck/tracecheck/replay/internal/witness"
@@ -24,7 +25,10 @@ type Summary struct {
 	MaxTerm   uint64
 	MaxCommit uint64
 
-	// Mixed: the trace may hold the lines of several clusters, or be in the wrong order.
+	// Assumed is what the replay has taken for true, although some lines speak against it.
+	Assumed assume.List `state:"-"`
+
+	// Mixed: Assumed is not empty, so the trace may hold the lines of several clusters, or be in the wrong order.
 	Mixed bool
 	// Jumbled: Mixed, and more than the time stamps suggests it.
 	Jumbled bool
@@ -117,12 +121,7 @@ func (c *Checker) Finish() *Summary {
 			}
 		}
 		mixed = mixed || t.lines.mixture() != nil
-		suspect := t.lines.suspect()
-		undated := t.lines.undated.ref != 0
-		s.Mixed = s.Mixed || suspect || undated
-		if suspect || undated && t.faulty.Len() > 0 {
-			s.Jumbled = true
-		}
+		t.noteGuesses(s)
 	}
 	s.Servers = spec.CountServers(groups)
 	c.Broken(func(r *spec.Rule, violations, open uint64) {
@@ -176,7 +175,7 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 	case !t.group.Recorded:
 	case t.accused == aboutTrace:
 		t.notePromise(s)
-	case len(t.history.actions) > 0 && !t.lines.suspect():
+	case len(t.history.actions) > 0 && t.lines.guesses() == nil:
 		c.noteProfile(t, s)
 	}
 }
@@ -235,12 +234,13 @@ func (c *Checker) settle(s *Summary) {
 	violations := 0
 	for _, f := range c.findings {
 		if f.strength != aboutTrace && f.strength != proven {
-			open := f.strength < c.trials[f.Group].needed(f.Rule)
+			t := c.trials[f.Group]
+			open := f.strength < t.needed(f.Rule)
 			f.Withdrawn = open && !f.Open
-			f.Open = open
-			if f.Withdrawn && c.trials[f.Group].lines.suspect() {
+			f.Open, f.RestsOn = open, t.lines.guessesUnder(f.Rule)
+			if f.Withdrawn && t.lines.guesses() != nil {
 				f.Missing = spec.Mark{}
-				f.Unless = "the trace mixes several clusters, or its lines are out of order"
+				f.Unless = f.RestsOn[0].Unless
 			}
 		}
 		if f.strength != aboutTrace && !f.Open {

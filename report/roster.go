@@ -48,7 +48,7 @@ func (r *Report) logsOf(s Server) string {
 // guessedLinks returns the guesses by which logs were joined.
 func (r *Report) guessedLinks() assume.List {
 	return slices.DeleteFunc(r.Assumed.Guesses(), func(a assume.Assumption) bool {
-		return a.Source != assume.Guessed || a.Kind != assume.OneServer && a.Kind != assume.OneCluster
+		return a.Local || a.Source != assume.Guessed || a.Kind != assume.OneServer && a.Kind != assume.OneCluster
 	})
 }
 

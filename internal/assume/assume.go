@@ -21,9 +21,12 @@ const (
 	FromLines           // the protocol's own evidence shows it, and nothing speaks against that
 	FromUser            // an option states it
 	Contradicted        // an option states it, and the lines say otherwise
+	Refuted             // it was taken for true, and later lines prove that it is not
 )
 
-func (s Source) String() string { return [...]string{"guessed", "lines", "user", "contradicted"}[s] }
+func (s Source) String() string {
+	return [...]string{"guessed", "lines", "user", "contradicted", "refuted"}[s]
+}
 
 // Assumption is something that a check takes for true.
 type Assumption struct {
@@ -33,11 +36,22 @@ type Assumption struct {
 	// A claim rests on the assumption if it cites a line of A and a line of B.
 	A, B Lines
 
+	// Local says that no set of lines describes what rests on it. The step that has made it gives it to each such claim.
+	Local bool
+
 	Text   string // what is assumed, to follow "if": "old/vault.log and new/vault.log are logs of one server"
 	Unless string // what may be true instead: "they are logs of two servers"
 	Sign   string // what suggests it: "drill/scratch.log:88 names consul-1"; may be empty
 
 	Answers []Answer // with which the user can settle it; empty if no option does
+}
+
+// LocalGuess returns the list of one guess that is [Assumption.Local]. It is nil if nothing else may be true instead.
+func LocalGuess(kind Kind, text, unless string) List {
+	if unless == "" {
+		return nil
+	}
+	return List{{Kind: kind, Local: true, Text: text, Unless: unless}}
 }
 
 // Answer is one way to settle an assumption.
@@ -50,7 +64,11 @@ type Answer struct {
 func (a Assumption) IsGuess() bool { return a.Source == Guessed || a.Source == Contradicted }
 
 // IsAboutAll reports whether every claim rests on the assumption.
-func (a Assumption) IsAboutAll() bool { return a.A.isAll() && a.B.isAll() }
+func (a Assumption) IsAboutAll() bool { return !a.Local && a.A.isAll() && a.B.isAll() }
+
+func (a Assumption) isUnder(lines []Line) bool {
+	return !a.Local && a.A.citedBy(lines) && a.B.citedBy(lines)
+}
 
 // Line is a line that a claim cites.
 type Line struct {
@@ -63,6 +81,8 @@ type Lines struct {
 	Logs     []string // nil for any log
 	Outside  bool     // it has the lines of all other logs instead
 	From, To spec.Ref // the first and the last; To is 0 for no limit
+
+	Union []Lines // if it is set, the lines of all these sets instead
 }
 
 // In returns the lines of some logs.
@@ -71,9 +91,12 @@ func In(logs ...string) Lines { return Lines{Logs: logs} }
 // Outside returns the lines of all but some logs.
 func Outside(logs ...string) Lines { return Lines{Logs: logs, Outside: true} }
 
-func (s Lines) isAll() bool { return s.Logs == nil && s.From == 0 && s.To == 0 }
+func (s Lines) isAll() bool { return s.Logs == nil && s.From == 0 && s.To == 0 && s.Union == nil }
 
 func (s Lines) has(l Line) bool {
+	if s.Union != nil {
+		return slices.ContainsFunc(s.Union, func(part Lines) bool { return part.has(l) })
+	}
 	inLog := s.Logs == nil || slices.Contains(s.Logs, l.Log) != s.Outside
 	return inLog && l.Ref >= s.From && (s.To == 0 || l.Ref <= s.To)
 }
@@ -86,7 +109,22 @@ type List []Assumption
 
 // Under returns the guesses on which a claim about some lines rests.
 func (l List) Under(lines ...Line) List {
-	return l.where(func(a Assumption) bool { return a.IsGuess() && a.A.citedBy(lines) && a.B.citedBy(lines) })
+	return l.where(func(a Assumption) bool { return a.IsGuess() && a.isUnder(lines) })
+}
+
+// Refutes reports whether a claim about some lines rests on something that is known to be false.
+func (l List) Refutes(lines ...Line) bool {
+	return slices.ContainsFunc(l, func(a Assumption) bool { return a.Source == Refuted && a.isUnder(lines) })
+}
+
+// With returns the list with those of some more assumptions that it lacks.
+func (l List) With(more List) List {
+	for _, a := range more {
+		if !slices.ContainsFunc(l, func(known Assumption) bool { return known.Text == a.Text && known.Unless == a.Unless }) {
+			l = append(l, a)
+		}
+	}
+	return l
 }
 
 // Guesses returns the assumptions that may well be wrong.

@@ -23,6 +23,8 @@ const (
 	Model                     // a history has the model, and the initial value, that it is checked with
 	Specification             // the user's specification describes the system
 	NotReplaced               // the empty cluster that begins right after this one has not taken its place
+	Unmixed                   // the lines under each name are those of one server, in one cluster
+	SameMoment                // the answers or the disks of several members show the same point of their log
 )
 
 // risks is what a wrong guess can do. Any guess rules out advice that changes something.
@@ -54,6 +56,8 @@ var kinds = [...]risks{
 	Model:         {name: "model", violates: true},
 	Specification: {name: "specification", violates: true},
 	NotReplaced:   {name: "not-replaced"}, // the later cluster has the guess that prevents a pass
+	Unmixed:       {name: "unmixed", violates: true},
+	SameMoment:    {name: "same-moment", violates: true},
 }
 
 func (k Kind) String() string { return kinds[k].name }

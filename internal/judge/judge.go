@@ -47,6 +47,7 @@ type Claim struct {
 	// Is is the verdict that it makes if it rests on no guess: Violation, Alarm, Loss, or Inconclusive for what only looks wrong.
 	Is     Verdict
 	Lines  []assume.Line // that it cites
+	Local  assume.List   // the guesses that were made for it alone
 	Stated bool          // a server says so itself
 }
 
@@ -55,7 +56,7 @@ func (p Part) Guesses(c Claim) assume.List {
 	switch {
 	case c.Stated:
 	case c.Is == Violation:
-		return p.Assumed.Under(c.Lines...).MayViolate()
+		return slices.Concat(c.Local, p.Assumed.Under(c.Lines...)).MayViolate()
 	case c.Is == Loss:
 		return p.Assumed.Under(c.Lines...).MayInvent()
 	}

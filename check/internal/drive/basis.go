@@ -49,7 +49,7 @@ func (d *Driver) namedBasis() assume.Basis {
 
 // withStory adds the guesses of a story to a basis. If two clusters were merged, or one has replaced another, the lines before
 // that are not those of the later cluster.
-func withStory(b assume.Basis, s *story.Story) assume.Basis {
+func (t *Trace) withStory(b assume.Basis, s *story.Story) assume.Basis {
 	if s == nil {
 		return b
 	}
@@ -71,7 +71,37 @@ func withStory(b assume.Basis, s *story.Story) assume.Basis {
 			b.List = append(b.List, guess)
 		}
 	}
+	if s.Rebuilt {
+		b.List = append(b.List, t.refutedGeneration(s)...)
+	}
 	return b
+}
+
+// refutedGeneration records that what each server wrote before it was wiped is of one cluster, and the rest of another.
+func (t *Trace) refutedGeneration(s *story.Story) assume.List {
+	a := assume.Assumption{
+		Kind: assume.OneGeneration, Source: assume.Refuted,
+		Text: "the lines before and after the empty starts are from one cluster", Unless: "all servers lost their data, and began a new cluster",
+	}
+	for _, i := range s.Incidents {
+		if i.Kind == story.Wiped {
+			logs := t.logsOfWriter(i.From.Ref)
+			a.A.Union = append(a.A.Union, assume.Lines{Logs: logs, To: i.From.Ref - 1})
+			a.B.Union = append(a.B.Union, assume.Lines{Logs: logs, From: i.From.Ref})
+		}
+	}
+	if a.A.Union == nil {
+		return nil
+	}
+	return assume.List{a}
+}
+
+// logsOfWriter returns all logs of the server that has written a line; nil if the trace has one log.
+func (t *Trace) logsOfWriter(ref spec.Ref) []string {
+	if logs, merged := t.Input.(*merge.Merge); merged {
+		return logs.LogsOfWriter(ref)
+	}
+	return nil
 }
 
 // overtakes reports whether the first line of an incident has arrived before an older line that it cites. The order of the lines

@@ -8,19 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tracecheck/tracecheck/check/internal/status"
 	"github.com/tracecheck/tracecheck/ingest/disks"
 	"github.com/tracecheck/tracecheck/ingest/hashicorpdisk"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/replay"
-	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/survivors"
-)
-
-const (
-	askSurvivors = "copy the data folders before you change anything; `tracecheck survivors` then says which to keep"
 )
 
 // checkDisks reads the disks, and compares those of each cluster.
@@ -128,11 +122,11 @@ func clusters(all []*survivors.Disk) (groups [][]*survivors.Disk) {
 // addCluster adds what the disks of one cluster show. given is how many there are of all clusters.
 func (out *outcome) addCluster(r *survivors.Result, cluster []*survivors.Disk, given int) {
 	if why := r.Unsettled(); why != "" {
-		out.otherHistory(cluster[0], why)
+		out.findings = append(out.findings, otherHistory(cluster[0], why))
 		return
 	}
 	for _, o := range r.Outsiders {
-		out.otherHistory(o.Disk, o.Why)
+		out.findings = append(out.findings, otherHistory(o.Disk, o.Why))
 	}
 	for _, c := range r.Conflicts {
 		if !c.Lag {
@@ -145,7 +139,7 @@ func (out *outcome) addCluster(r *survivors.Result, cluster []*survivors.Disk, g
 	out.databases, out.differences = append(out.databases, r.Data.Databases...), append(out.differences, r.Data.Differences...)
 	for _, d := range r.Disks {
 		if f := misfitFinding(d); f != nil {
-			out.findings = append(out.findings, *f)
+			out.findings = append(out.findings, f)
 			break // the other members have applied the same changes
 		}
 	}
@@ -202,77 +196,4 @@ func (out *outcome) coverEntries(r *survivors.Result) (all bool) {
 		})
 	}
 	return len(names) == len(r.Disks)
-}
-
-func (out *outcome) otherHistory(d *survivors.Disk, why string) {
-	out.findings = append(out.findings, status.Finding{
-		Rule: "I09", Message: "these disks do not show one history: " + why, Unless: "they were not meant to be of one cluster",
-		Help: "check only the disks of one cluster, and do not start these together", Why: []status.Clue{logClue(d)},
-	})
-}
-
-func logClue(d *survivors.Disk) status.Clue {
-	last := d.Last()
-	return status.Clue{At: report.Position{Source: d.Path, Line: last.Index, Unit: "entry"}, Server: d.Name, Text: "ends with " + d.System.Show(last)}
-}
-
-// conflictFinding points at the disk that contradicts more of the others.
-func conflictFinding(c survivors.Conflict, all []survivors.Conflict) status.Finding {
-	involved := map[*survivors.Disk]int{}
-	for _, other := range all {
-		involved[other.A]++
-		involved[other.B]++
-	}
-	if involved[c.A] > involved[c.B] {
-		c.A, c.B = c.B, c.A
-	}
-	f := status.Finding{Rule: c.Rule, Message: c.Text, Help: askSurvivors, Why: []status.Clue{logClue(c.A), logClue(c.B)}}
-	if c.Index > 0 {
-		for i := range f.Why {
-			f.Why[i].At.Line, f.Why[i].Text = c.Index, "has the entry"
-		}
-	}
-	if c.Stale {
-		f.Unless = "some of the folders were copied earlier than the others"
-	}
-	return f
-}
-
-func differenceFinding(d states.Difference, cluster []*survivors.Disk) status.Finding {
-	owner := func(db *states.Database) *survivors.Disk {
-		return cluster[slices.IndexFunc(cluster, func(d *survivors.Disk) bool { return d.Data == db })]
-	}
-	f := status.Finding{Rule: "I09", Message: d.Message, Deviant: d.Deviant(), Unless: d.Unless, Help: d.Blame() + "; " + askSurvivors}
-	place := func(c states.Clue) report.Position {
-		if c.Revision > 0 {
-			return report.Position{Source: owner(c.Database).Path, Line: c.Revision, Unit: "revision"}
-		}
-		return report.Position{Source: owner(c.Database).Path, Line: cmp.Or(c.Entry, c.Database.Applied), Unit: "entry"}
-	}
-	for _, c := range d.Why {
-		f.Why = append(f.Why, status.Clue{At: place(c), Server: c.Database.Name, Text: c.Text})
-	}
-	f.At = place(states.Clue{Database: d.Odd[0], Entry: d.Entry})
-	if d.Entry == 0 {
-		f.At = place(states.Clue{Database: d.Odd[0], Revision: d.Revision})
-	}
-	return f
-}
-
-// misfitFinding reports a database whose members are not those of its log.
-func misfitFinding(d *survivors.Disk) *status.Finding {
-	misfit, leftovers := d.Misfit()
-	if misfit == "" {
-		return nil
-	}
-	at := report.Position{Source: d.Path, Line: d.Applied, Unit: "entry"}
-	f := &status.Finding{Rule: "I09", Message: misfit, Why: []status.Clue{{At: at, Server: d.Name, Text: "has applied all changes of members up to here"}}}
-	f.Help = "compare with `etcdctl member list`"
-	if !d.UsesListed {
-		f.Help = "etcd goes by this list from 3.6 on; before you upgrade to that, upgrade to the newest release of 3.5, which repairs it"
-	}
-	if !d.UsesListed && leftovers {
-		f.Unless = "they are left over from a restored backup, which does no harm before 3.6"
-	}
-	return f
 }

@@ -26,7 +26,7 @@ type Options struct {
 
 // An outcome is what the evidence shows.
 type outcome struct {
-	findings    []status.Finding
+	findings    []*report.Finding
 	databases   []*states.Database
 	differences []states.Difference
 	aspects     []replay.Aspect
@@ -81,7 +81,7 @@ func (e *Evidence) Check(o Options) (p verdict.Part) {
 		out.leave(s.Left)
 	}
 	p.Aspects = append(p.Aspects, out.covered(needs, o.Alone)...)
-	p.Coverage, p.Findings = out.list(o)
+	out.list(&p, o)
 	for _, text := range out.unread {
 		p.Left.Add(assume.Unreadable, o.UserName(text))
 	}
@@ -118,38 +118,28 @@ func (out *outcome) covered(needs string, alone bool) []replay.Aspect {
 	return slices.Concat([]replay.Aspect{elections}, all, []replay.Aspect{{Topic: replay.TopicClients, Text: "what clients were told"}})
 }
 
-// list returns how often each rule was decided, and the findings. It leaves out the rules that are not to be reported.
-func (out *outcome) list(o Options) (coverage []replay.Coverage, findings []*report.Finding) {
-	rules := map[string]*spec.Rule{}
-	for _, rule := range o.Rules {
-		rules[rule.ID] = rule
-	}
+// list gives a part its findings with their guesses, and how often each rule was decided. It leaves out the rules that are not
+// to be reported.
+func (out *outcome) list(p *verdict.Part, o Options) {
 	for _, id := range out.verified {
-		if rule := rules[id]; rule != nil {
-			coverage = append(coverage, replay.Coverage{Rule: rule, Verified: 1})
+		if rule := verdict.Rule(id); slices.Contains(o.Rules, rule) {
+			p.Coverage = append(p.Coverage, replay.Coverage{Rule: rule, Verified: 1})
 		}
 	}
 	for _, f := range out.findings {
-		if rule := rules[f.Rule]; rule != nil {
-			coverage, findings = append(coverage, replay.Coverage{Rule: rule, Broken: 1}), append(findings, listed(rule, f, o))
+		if slices.Contains(o.Rules, f.Rule) {
+			rename(f, o.UserName)
+			p.Coverage = append(p.Coverage, replay.Coverage{Rule: f.Rule, Broken: 1})
+			p.Findings, p.Basis.List = append(p.Findings, f), p.Basis.List.With(f.RestsOn)
 		}
 	}
-	return coverage, findings
 }
 
-// listed returns a finding as a report has it.
-func listed(rule *spec.Rule, f status.Finding, o Options) *report.Finding {
-	place := func(at report.Position) report.Position {
-		at.Source = o.UserName(at.Source)
-		return at
+// rename replaces the temporary paths in a finding.
+func rename(f *report.Finding, userName func(string) string) {
+	f.Message, f.Pos.Source = userName(f.Message), userName(f.Pos.Source)
+	for i := range f.Why {
+		e := &f.Why[i]
+		e.Server, e.Pos.Source = userName(e.Server), userName(e.Pos.Source)
 	}
-	listed := &report.Finding{
-		Finding: &replay.Finding{Breach: spec.Breach{Rule: rule, Message: o.UserName(f.Message), Help: f.Help}, Open: f.Unless != "", Unless: f.Unless},
-		Deviant: f.Deviant,
-		Pos:     place(cmp.Or(f.At, f.Why[len(f.Why)-1].At)),
-	}
-	for _, c := range f.Why {
-		listed.Why = append(listed.Why, report.Evidence{Evidence: spec.Evidence{Server: o.UserName(c.Server), What: c.Text}, Pos: place(c.At)})
-	}
-	return listed
 }

@@ -51,6 +51,17 @@ func (c *Merge) LogOf(ref spec.Ref) string {
 	return c.logs[file]
 }
 
+// LogsOfWriter returns the labels of all logs of the server that has written a line.
+func (c *Merge) LogsOfWriter(ref spec.Ref) (logs []string) {
+	file, _ := c.refs.split(ref)
+	for i, m := range c.of {
+		if m == c.of[file] {
+			logs = append(logs, c.logs[i])
+		}
+	}
+	return logs
+}
+
 // losses follows the starts without data of servers that had some.
 type losses struct {
 	empty    []*member  // since the last step of a server that has its data

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/asked"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/prose"
@@ -75,7 +76,7 @@ func (s *survey) addTo(r *Result) {
 	differences, findings := s.differences()
 	if len(findings) > 0 {
 		// Hashes and revisions only say that some keys differ.
-		r.Findings = slices.Concat(findings, slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.ofKeys }))
+		r.Findings = slices.Concat(findings, slices.DeleteFunc(r.Findings, func(f *report.Finding) bool { return slices.Contains(r.ofKeys, f) }))
 		r.Differences, r.Agreed = append(r.Differences, differences...), ""
 	} else if len(s.Tables) > 0 && len(s.Members) > 1 && len(r.Findings) == 0 {
 		r.Agreed = fmt.Sprintf("the %s of %d members agree (%s)", prose.List(s.Tables), len(s.Members), prose.Plural(s.Read, "row"))
@@ -110,7 +111,7 @@ func (s *survey) describe() string {
 }
 
 // differences compares the rows that lag does not explain, as if they were copies of one moment.
-func (s *survey) differences() (all []states.Difference, findings []Finding) {
+func (s *survey) differences() (all []states.Difference, findings []*report.Finding) {
 	rows := slices.DeleteFunc(slices.Clone(s.rows), func(r askedRow) bool { return !r.Differs() })
 	if len(rows) == 0 {
 		return nil, nil
@@ -125,10 +126,13 @@ func (s *survey) differences() (all []states.Difference, findings []Finding) {
 	for _, d := range all {
 		odd, other := slices.Index(databases, d.Odd[0]), slices.Index(databases, d.Others[0])
 		shown := rows[slices.IndexFunc(rows, func(r askedRow) bool { return r.last(odd).Digest() != r.last(other).Digest() })]
-		f := Finding{Rule: "I09", Message: d.Message, Deviant: d.Deviant(), Help: "the majority need not be right; copy the data folders before you change anything, and `tracecheck survivors` then says which to keep"}
+		var why []report.Evidence
 		for _, db := range slices.Concat(d.Others, d.Odd) {
-			f.Why = append(f.Why, s.clue(slices.Index(databases, db), shown))
+			why = append(why, s.clue(slices.Index(databases, db), shown))
 		}
+		f := verdict.NewFinding(stateEqual, d.Message, why...)
+		f.Deviant = d.Deviant()
+		f.Help = "the majority need not be right; copy the data folders before you change anything, and `tracecheck survivors` then says which to keep"
 		findings = append(findings, f)
 	}
 	return all, findings
@@ -149,11 +153,11 @@ func rowsOf(member int, rows []askedRow) states.Cursor {
 	return states.Cursor{Next: next, Close: func() error { return nil }}
 }
 
-func (s *survey) clue(member int, r askedRow) Clue {
+func (s *survey) clue(member int, r askedRow) report.Evidence {
 	m, unit := s.Members[member], s.system.Collector.Written
 	text := fmt.Sprintf("lacks %.120q", r.Name)
 	if written, digest, has := strings.Cut(string(r.last(member)), ":"); has {
 		text = fmt.Sprintf("has %.120q of %s %s, with the digest %.8s", r.Name, unit, written, digest)
 	}
-	return Clue{r.at, m.Name, fmt.Sprintf("%s; it answers at %s, and has applied entry %s", text, m.Host, prose.Thousands(m.Applied))}
+	return verdict.Cite(r.at, m.Name, fmt.Sprintf("%s; it answers at %s, and has applied entry %s", text, m.Host, prose.Thousands(m.Applied)))
 }

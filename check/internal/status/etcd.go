@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/internal/systems"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 const (
@@ -16,9 +19,9 @@ const (
 )
 
 func (o *Output) compareEtcd() (r Result) {
-	r.Findings = slices.Concat(o.alarms(), o.twoClusters(), o.twoLeaders(), o.revisions())
 	differing, agreeing := o.compareHashes()
-	r.Findings = slices.Concat(r.Findings, differing, o.memberLists())
+	r.ofKeys = slices.Concat(o.revisions(), differing)
+	r.Findings = slices.Concat(o.alarms(), o.twoClusters(), o.twoLeaders(), r.ofKeys, o.memberLists())
 	if len(agreeing) > 0 && len(differing) == 0 {
 		last := agreeing[len(agreeing)-1]
 		r.Agreed = fmt.Sprintf("the hashes of the keys of %d members agree%s", len(groupBy(last, hash.who)), atRevision(last))
@@ -97,26 +100,26 @@ func (o *Output) ownName(a answer) string {
 	return cmp.Or(a.url, a.id, "the member that answered at "+a.at.String())
 }
 
-func (o *Output) clue(a answer, format string, args ...any) Clue {
-	return Clue{a.at, o.name(a), fmt.Sprintf(format, args...)}
+func (o *Output) clue(a answer, format string, args ...any) report.Evidence {
+	return verdict.Cite(a.at, o.name(a), fmt.Sprintf(format, args...))
 }
 
 // alarms reports the alarm that etcd raises when its own comparison of hashes fails. Every member repeats it.
-func (o *Output) alarms() []Finding {
+func (o *Output) alarms() []*report.Finding {
 	for _, e := range o.statuses {
 		if strings.Contains(e.errors, "CORRUPT") {
 			said := strings.Join(strings.Fields(e.errors), " ")
-			return []Finding{{
-				Rule: "A04", Message: fmt.Sprintf("etcd has found that its members hold different data: %q", said),
-				Help: bySnapshots, Why: []Clue{o.clue(e.answer, "reports the alarm")},
-			}}
+			message := fmt.Sprintf("etcd has found that its members hold different data: %q", said)
+			f := verdict.NewFinding(systems.DataDiffer, message, o.clue(e.answer, "reports the alarm"))
+			f.Help = bySnapshots
+			return []*report.Finding{f}
 		}
 	}
 	return nil
 }
 
 // twoClusters reports endpoints that one command has asked, and that are of different clusters.
-func (o *Output) twoClusters() []Finding {
+func (o *Output) twoClusters() []*report.Finding {
 	for i, e := range o.statuses {
 		for _, other := range o.statuses[:i] {
 			if e.call == other.call && e.cluster != other.cluster {
@@ -124,11 +127,10 @@ func (o *Output) twoClusters() []Finding {
 				if len(o.lists) > 1 {
 					help = "find out which of the two your clients use, and check the logs of all members"
 				}
-				return []Finding{{
-					Rule: "I01", Message: fmt.Sprintf("%s and %s are in different clusters, each of which may take writes", o.name(other.answer), o.name(e.answer)),
-					Unless: "they are meant to be separate", Help: help,
-					Why: []Clue{o.clue(other.answer, "is in cluster %s", other.cluster), o.clue(e.answer, "is in cluster %s", e.cluster)},
-				}}
+				message := fmt.Sprintf("%s and %s are in different clusters, each of which may take writes", o.name(other.answer), o.name(e.answer))
+				f := verdict.NewFinding(electionSafety, message, o.clue(other.answer, "is in cluster %s", other.cluster), o.clue(e.answer, "is in cluster %s", e.cluster))
+				f.RestsOn, f.Help = oneCluster("they are meant to be separate"), help
+				return []*report.Finding{f}
 			}
 		}
 	}
@@ -136,7 +138,7 @@ func (o *Output) twoClusters() []Finding {
 }
 
 // twoLeaders reports two leaders of one term. A member shows the term of the last entry that it has applied.
-func (o *Output) twoLeaders() []Finding {
+func (o *Output) twoLeaders() []*report.Finding {
 	for i, e := range o.statuses {
 		for _, other := range o.statuses[:i] {
 			if e.leads && other.leads && e.term == other.term && e.cluster == other.cluster && e.who() != other.who() {
@@ -144,12 +146,10 @@ func (o *Output) twoLeaders() []Finding {
 				if o.samples(e) < 2 || o.samples(other) < 2 {
 					help = "run `etcdctl endpoint status --cluster -w json` again, and " + help
 				}
-				return []Finding{{
-					Rule: "I01", Message: fmt.Sprintf("%s and %s both answer as leader, with term %d", o.name(other.answer), o.name(e.answer), e.term),
-					Unless: "one has just been elected and still shows the term before, or they are in different clusters",
-					Help:   help,
-					Why:    []Clue{o.clue(other.answer, "leads"), o.clue(e.answer, "leads")},
-				}}
+				message := fmt.Sprintf("%s and %s both answer as leader, with term %d", o.name(other.answer), o.name(e.answer), e.term)
+				f := verdict.NewFinding(electionSafety, message, o.clue(other.answer, "leads"), o.clue(e.answer, "leads"))
+				f.RestsOn, f.Help = sameMoment("one has just been elected and still shows the term before, or they are in different clusters"), help
+				return []*report.Finding{f}
 			}
 		}
 	}
@@ -162,21 +162,21 @@ func (o *Output) samples(of endpoint) int {
 }
 
 // revisions looks for a member that has applied as much as another, and is at a lower revision. It reports each once.
-func (o *Output) revisions() (all []Finding) {
+func (o *Output) revisions() (all []*report.Finding) {
 	shown := slices.DeleteFunc(slices.Clone(o.statuses), func(e endpoint) bool { return e.revision == 0 || e.applied == 0 })
 	members := groupBy(shown, endpoint.who)
 	for _, low := range members {
-		var found *Finding
+		var found *report.Finding
 		for _, high := range members {
 			if low[0].who() == high[0].who() || low[0].cluster != high[0].cluster {
 				continue
 			}
-			if f := o.behind(low, high); f != nil && (found == nil || found.Unless != "" && f.Unless == "") {
+			if f := o.behind(low, high); f != nil && (found == nil || found.RestsOn != nil && f.RestsOn == nil) {
 				found = f
 			}
 		}
 		if found != nil {
-			all = append(all, *found)
+			all = append(all, found)
 		}
 	}
 	return all
@@ -186,7 +186,7 @@ func (o *Output) revisions() (all []Finding) {
 //
 // A member reads its revision and its applied index at different moments. Two samples bound them: at the lower index,
 // it had no more than the higher revision. And an entry makes at most one revision.
-func (o *Output) behind(low, high []endpoint) *Finding {
+func (o *Output) behind(low, high []endpoint) *report.Finding {
 	for i := 1; i < min(len(low), len(high)); i++ {
 		lowApplied, lowRevision := min(low[i-1].applied, low[i].applied), max(low[i-1].revision, low[i].revision)
 		highApplied, highRevision := max(high[i-1].applied, high[i].applied), min(high[i-1].revision, high[i].revision)
@@ -205,7 +205,7 @@ func (o *Output) behind(low, high []endpoint) *Finding {
 		return nil
 	}
 	f := o.revisionFinding(h, l)
-	f.Unless = "a member has applied entries between reading its revision and its index, which one sample cannot rule out"
+	f.RestsOn = sameMoment("a member has applied entries between reading its revision and its index, which one sample cannot rule out")
 	f.Help = "run `etcdctl endpoint status --cluster -w json` again" + checkTogether
 	if len(low) > 1 && len(high) > 1 {
 		f.Help = "run " + o.nextEvidence() + checkTogether
@@ -219,12 +219,14 @@ func unexplained(lowApplied, lowRevision, highApplied, highRevision uint64) bool
 }
 
 // revisionFinding words a gap. The first sample is of the member that is ahead, and the last of the one that is behind.
-func (o *Output) revisionFinding(samples ...endpoint) *Finding {
+func (o *Output) revisionFinding(samples ...endpoint) *report.Finding {
 	high, low := samples[len(samples)/2-1], samples[len(samples)-1]
-	f := &Finding{Rule: "I09", ofKeys: true, Deviant: o.ownName(low.answer), Message: fmt.Sprintf("%s is %s behind %s, which the entries that they have applied do not explain",
-		o.name(low.answer), prose.Plural(int(high.revision-low.revision), "revision"), o.name(high.answer))}
+	var why []report.Evidence
 	for _, e := range samples {
-		f.Why = append(f.Why, o.clue(e.answer, "has applied entry %s, and is at revision %s", prose.Thousands(e.applied), prose.Thousands(e.revision)))
+		why = append(why, o.clue(e.answer, "has applied entry %s, and is at revision %s", prose.Thousands(e.applied), prose.Thousands(e.revision)))
 	}
+	f := verdict.NewFinding(stateEqual, fmt.Sprintf("%s is %s behind %s, which the entries that they have applied do not explain",
+		o.name(low.answer), prose.Plural(int(high.revision-low.revision), "revision"), o.name(high.answer)), why...)
+	f.Deviant = o.ownName(low.answer)
 	return f
 }

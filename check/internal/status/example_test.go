@@ -25,7 +25,7 @@ func Example() {
 	var o status.Output
 	o.Read(file)
 	for _, f := range o.Compare().Findings {
-		fmt.Println(o.System(), f.Rule)
+		fmt.Println(o.System(), f.Rule.ID)
 	}
 	// Output: etcd I09
 }

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 // A span is what a hash covers. Only hashes of one span can prove a difference.
@@ -24,7 +26,7 @@ type doubt struct {
 	odd      hash
 	others   []hash // that it has differed from
 	revision uint64 // the lowest that its round has covered; 0 if that is not shown
-	finding  *Finding
+	finding  *report.Finding
 }
 
 // isClearedBy reports whether some equal hashes are of that member and of one of the others, and cover what had differed.
@@ -39,7 +41,7 @@ func (d doubt) isClearedBy(equal []hash) bool {
 }
 
 // compareHashes reports members whose hashes differ, and returns the rounds in which several members all agree.
-func (o *Output) compareHashes() (found []Finding, agreeing [][]hash) {
+func (o *Output) compareHashes() (found []*report.Finding, agreeing [][]hash) {
 	var doubts []doubt
 	rounds := o.rounds()
 	for i, round := range rounds {
@@ -55,17 +57,17 @@ func (o *Output) compareHashes() (found []Finding, agreeing [][]hash) {
 			continue // each has hashed up to another revision, as in any busy cluster
 		}
 		f := o.hashFinding(camps, slices.Concat(rounds[:i]...))
-		if f.Unless == "" {
-			return []Finding{f}, nil
+		if f.RestsOn == nil {
+			return []*report.Finding{f}, nil
 		}
 		lowest := slices.MinFunc(round, func(a, b hash) int { return cmp.Compare(a.span().revision, b.span().revision) })
 		for _, odd := range slices.Concat(camps[1:]...) {
 			doubts = slices.DeleteFunc(doubts, func(d doubt) bool { return d.odd.is(odd.answer) && d.revision <= lowest.span().revision })
-			doubts = append(doubts, doubt{odd, camps[0], lowest.span().revision, &f})
+			doubts = append(doubts, doubt{odd, camps[0], lowest.span().revision, f})
 		}
 	}
-	for _, same := range groupBy(doubts, func(d doubt) *Finding { return d.finding }) {
-		found = append(found, *same[0].finding)
+	for _, same := range groupBy(doubts, func(d doubt) *report.Finding { return d.finding }) {
+		found = append(found, same[0].finding)
 	}
 	return found, agreeing
 }
@@ -130,7 +132,7 @@ func atRevision(round []hash) string {
 }
 
 // hashFinding judges a round whose hashes differ.
-func (o *Output) hashFinding(camps [][]hash, earlier []hash) Finding {
+func (o *Output) hashFinding(camps [][]hash, earlier []hash) *report.Finding {
 	// It takes the pair that is best for a proof.
 	odd, other := camps[len(camps)-1][0], camps[0][0]
 	for i, camp := range camps {
@@ -143,21 +145,22 @@ func (o *Output) hashFinding(camps [][]hash, earlier []hash) Finding {
 		}
 	}
 	var names []string
-	f := Finding{Rule: "I09", Help: bySnapshots, Deviant: o.ownName(odd.answer), ofKeys: true}
+	var why []report.Evidence
 	for _, camp := range camps {
 		for _, h := range camp {
 			if h.sum == other.sum {
 				names = append(names, o.name(h.answer))
 			}
 			if h != odd {
-				f.Why = append(f.Why, o.hashClue(h))
+				why = append(why, o.hashClue(h))
 			}
 		}
 	}
-	f.Why = append(f.Why, o.hashClue(odd))
-	f.Message = fmt.Sprintf("the hash of the keys of %s differs from that of %s", o.name(odd.answer), prose.List(names))
-	switch f.Unless = o.hashDoubt(odd, other, earlier); {
-	case f.Unless == "":
+	message := fmt.Sprintf("the hash of the keys of %s differs from that of %s", o.name(odd.answer), prose.List(names))
+	f := verdict.NewFinding(stateEqual, message, append(why, o.hashClue(odd))...)
+	f.Help, f.Deviant, f.RestsOn = bySnapshots, o.ownName(odd.answer), sameMoment(o.hashDoubt(odd, other, earlier))
+	switch {
+	case f.RestsOn == nil:
 		f.Message += atRevision([]hash{odd})
 	case !askedTwice(odd, other, earlier): // a third time would settle no more
 		f.Help = "run " + o.hashCommand() + " twice, and check both outputs with the command line above each"
@@ -185,7 +188,7 @@ func (o *Output) nextEvidence() string {
 	return o.hashCommand()
 }
 
-func (o *Output) hashClue(h hash) Clue {
+func (o *Output) hashClue(h hash) report.Evidence {
 	text := fmt.Sprintf("has the hash %d", h.sum)
 	if h.revision > 0 {
 		text += " at revision " + prose.Thousands(h.revision)

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/report"
 )
 
 // describe writes what all members must agree on.
@@ -25,7 +27,7 @@ func (l memberList) described() (all []string) {
 }
 
 // memberLists compares the latest list of each member with those of the others.
-func (o *Output) memberLists() []Finding {
+func (o *Output) memberLists() []*report.Finding {
 	byMember := groupBy(o.lists, func(l memberList) string {
 		if l.id == "" { // a table does not say who has answered
 			return fmt.Sprint("call ", l.call)
@@ -38,18 +40,16 @@ func (o *Output) memberLists() []Finding {
 	}
 	odds, others := camps[len(camps)-1][0], camps[0][0]
 	odd, other := odds[len(odds)-1], others[len(others)-1]
-	f := Finding{
-		Rule: "I09", Message: fmt.Sprintf("the list of members on %s differs from that on %s", o.name(odd.answer), o.name(other.answer)),
-		Why: []Clue{o.listClue(other, odd), o.listClue(odd, other)},
-	}
+	message := fmt.Sprintf("the list of members on %s differs from that on %s", o.name(odd.answer), o.name(other.answer))
+	f := verdict.NewFinding(stateEqual, message, o.listClue(other, odd), o.listClue(odd, other))
 	if applied := o.restsAt(odds); applied == 0 || applied != o.restsAt(others) || odd.cluster != other.cluster {
-		f.Unless = "the members were changed between the two answers, or one of them lags"
+		f.RestsOn = sameMoment("the members were changed between the two answers, or one of them lags")
 		f.Help = "run `etcdctl endpoint status -w json` and `etcdctl member list -w json` against each member, do both again" + checkTogether
 		if len(odds) > 1 && len(others) > 1 && len(o.statuses) > 0 {
 			f.Help = "run `etcdctl snapshot save` against each member, and check those files, which have the members too"
 		}
 	}
-	return []Finding{f}
+	return []*report.Finding{f}
 }
 
 // restsAt returns the index at which a member has given the same list twice and has not moved on; or 0.
@@ -63,7 +63,7 @@ func (o *Output) restsAt(lists []memberList) uint64 {
 }
 
 // listClue says what a list has that another lacks.
-func (o *Output) listClue(l, other memberList) Clue {
+func (o *Output) listClue(l, other memberList) report.Evidence {
 	own := slices.DeleteFunc(l.described(), func(m string) bool { return slices.Contains(other.described(), m) })
 	if len(own) == 0 {
 		return o.clue(l.answer, "lists only %d members", len(l.members))

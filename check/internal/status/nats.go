@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/report"
@@ -130,7 +131,7 @@ func (o *Output) compareStreams() (r Result) {
 		}
 		switch {
 		case f != nil:
-			r.Findings = append(r.Findings, *f)
+			r.Findings = append(r.Findings, f)
 		case len(byServer) > 1 && len(groupBy(byServer, func(own []replica) holding { return latest(own).counts() })) == 1:
 			compared++
 		case paced:
@@ -205,16 +206,16 @@ func (o *Output) nameOf(id string) (name string) {
 
 func latest(own []replica) replica { return own[len(own)-1] }
 
-func (r replica) clue() Clue {
+func (r replica) clue() report.Evidence {
 	text := fmt.Sprintf("has %s, sequences %s to %s", prose.Plural(int(r.messages), "message"), prose.Thousands(r.first), prose.Thousands(r.last))
 	if r.gapless() {
 		text += ", the last of " + r.lastTime
 	}
-	return Clue{r.server.at, r.server.title(), text}
+	return verdict.Cite(r.server.at, r.server.title(), text)
 }
 
 // otherMessage reports two replicas that have different messages under their last sequence.
-func otherMessage(replicas []replica) *Finding {
+func otherMessage(replicas []replica) *report.Finding {
 	whole := slices.DeleteFunc(slices.Clone(replicas), func(r replica) bool { return !r.gapless() })
 	for _, same := range groupBy(whole, func(r replica) uint64 { return r.last }) {
 		camps := smallestLast(groupBy(same, func(r replica) string { return r.lastTime }))
@@ -222,10 +223,12 @@ func otherMessage(replicas []replica) *Finding {
 		if len(camps) == 1 || odd.server.id == other.server.id {
 			continue
 		}
-		f := &Finding{Rule: "I09", Deviant: odd.title(), Why: []Clue{other.clue(), odd.clue()}, Message: fmt.Sprintf(
-			"in stream %s, %s has another message at sequence %s than %s: their times differ", odd.stream.name, odd.server.title(), prose.Thousands(odd.last), other.server.title())}
+		message := fmt.Sprintf(
+			"in stream %s, %s has another message at sequence %s than %s: their times differ", odd.stream.name, odd.server.title(), prose.Thousands(odd.last), other.server.title())
+		f := verdict.NewFinding(stateEqual, message, other.clue(), odd.clue())
+		f.Deviant = odd.title()
 		if odd.stream.group == "" {
-			f.Unless = "the stream was deleted and made again between the two answers"
+			f.RestsOn = sameMoment("the stream was deleted and made again between the two answers")
 		}
 		return f
 	}
@@ -233,7 +236,7 @@ func otherMessage(replicas []replica) *Finding {
 }
 
 // otherCounts reports replicas that hold different numbers of messages, although neither seems to lag.
-func otherCounts(byServer [][]replica) *Finding {
+func otherCounts(byServer [][]replica) *report.Finding {
 	camps := smallestLast(groupBy(byServer, func(own []replica) holding { return latest(own).counts() }))
 	for _, camp := range slices.Backward(camps[1:]) {
 		odds, others := camp[0], camps[0][0]
@@ -242,13 +245,16 @@ func otherCounts(byServer [][]replica) *Finding {
 		if odd.last != other.last && !(current && rests(odds) && rests(others)) {
 			continue
 		}
-		f := &Finding{Rule: "I09", Deviant: odd.title(), Message: fmt.Sprintf("in stream %s, %s differs from %s: it has %s up to sequence %s, not %s up to %s",
-			odd.stream.name, odd.server.title(), titles(camps[0]), prose.Plural(int(odd.messages), "message"), prose.Thousands(odd.last), prose.Thousands(other.messages), prose.Thousands(other.last))}
+		message := fmt.Sprintf("in stream %s, %s differs from %s: it has %s up to sequence %s, not %s up to %s",
+			odd.stream.name, odd.server.title(), titles(camps[0]), prose.Plural(int(odd.messages), "message"), prose.Thousands(odd.last), prose.Thousands(other.messages), prose.Thousands(other.last))
+		var why []report.Evidence
 		for _, r := range slices.Concat(others, odds) {
-			f.Why = append(f.Why, r.clue())
+			why = append(why, r.clue())
 		}
+		f := verdict.NewFinding(stateEqual, message, why...)
+		f.Deviant = odd.title()
 		if !current || !rests(odds) || !rests(others) {
-			f.Unless = "one of them has not yet removed messages that were acknowledged or have expired"
+			f.RestsOn = sameMoment("one of them has not yet removed messages that were acknowledged or have expired")
 			f.Help = fmt.Sprintf("run %s against every server again after %v%s", jszCommand, settleTime+10*time.Second, checkTogether)
 			if askedLater(odds) && askedLater(others) {
 				f.Help = "the stream does not come to rest, so check the logs of its servers"

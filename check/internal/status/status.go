@@ -1,13 +1,14 @@
 // Package status reads and compares what the tools of a cluster print about its members: `etcdctl endpoint status`,
 // `endpoint hashkv` and `member list`, and NATS's /jsz. It also reads the answers that tracecheck has asked for itself.
 //
-// Each member answers at another moment, so one sample rarely proves anything. A finding then says what else would
-// explain it, and names the command that settles it.
+// Each member answers at another moment, so one sample rarely proves anything. A finding then rests on a guess,
+// and names the command that settles it.
 package status
 
 import (
 	"slices"
 
+	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/internal/systems"
@@ -40,29 +41,25 @@ var readers = map[*systems.System]reader{
 	systems.NATS: {(*Output).compareStreams, (*Output).streams},
 }
 
-// A Finding is something in which the members disagree, or that one of them reports.
-type Finding struct {
-	Rule    string // its id
-	Message string
-	Unless  string // what else would explain it; empty if it is proved
-	Help    string
-	Why     []Clue
-	Deviant string          // the member whose data differ; empty if the finding is about something else
-	At      report.Position // where it shows; zero for the place of the last clue
+// The rules that samples can break.
+var (
+	electionSafety = verdict.Rule("I01")
+	stateEqual     = verdict.Rule("I09")
+)
 
-	ofKeys bool // it shows that keys differ, and not which
+// sameMoment returns the guess that some answers can be compared, or nil if nothing else may be true instead.
+func sameMoment(unless string) assume.List {
+	return assume.LocalGuess(assume.SameMoment, "these answers show the members at one point of their log", unless)
 }
 
-// A Clue is what one member has answered.
-type Clue struct {
-	At     report.Position
-	Server string
-	Text   string
+// oneCluster is the same for the guess that some answers are from one cluster.
+func oneCluster(unless string) assume.List {
+	return assume.LocalGuess(assume.OneCluster, "these members are meant to be one cluster", unless)
 }
 
 // A Result is what the samples show together.
 type Result struct {
-	Findings []Finding
+	Findings []*report.Finding
 	Agreed   string // what shows that the members hold the same data; empty if nothing does
 	Seen     string // otherwise, what was seen
 	Needs    string // and the command that would show it
@@ -73,6 +70,8 @@ type Result struct {
 
 	Differences []states.Difference // of the findings that name rows
 	Left        assume.Omissions
+
+	ofKeys []*report.Finding // the findings that show that keys differ, and not which
 }
 
 // System returns whose samples these are, or nil if nothing was read.

@@ -35,9 +35,9 @@ func answerTo(text []byte) string {
 	r := o.Compare()
 	var out strings.Builder
 	for _, f := range r.Findings {
-		fmt.Fprintf(&out, "%s at line %d: %s\n", f.Rule, f.Why[len(f.Why)-1].At.Line, f.Message)
-		if f.Unless != "" {
-			fmt.Fprintf(&out, "  unless %s\n  %s\n", f.Unless, f.Help)
+		fmt.Fprintf(&out, "%s at line %d: %s\n", f.Rule.ID, f.Pos.Line, f.Message)
+		if f.RestsOn != nil {
+			fmt.Fprintf(&out, "  unless %s\n  %s\n", f.RestsOn[0].Unless, f.Help)
 		}
 	}
 	for _, o := range r.Left {

@@ -11,17 +11,58 @@ import (
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/quality"
 	"github.com/tracecheck/tracecheck/story"
 )
 
 // OfLogs returns the part of the lines that a report has replayed. readErr is why they were not read to their end; nil if
 // they were.
 func OfLogs(r *report.Report, basis assume.Basis, left assume.Omissions, readErr error) Part {
-	separateGenerations(r)
+	settleMixture(r, basis)
+	basis.List = basis.List.With(r.Summary.Assumed)
 	p := Of(r)
 	p.Basis, p.Left = basis, append(slices.Clone(left), omissions(r, readErr)...)
 	p.Losses = losses(r, basis)
 	return p
+}
+
+// settleMixture withdraws the replay's guess that the lines are of one cluster, with the findings that it has caused, if a
+// refuted assumption explains them all. The lines are then known to be of two, and what compares those is no finding.
+func settleMixture(r *report.Report, basis assume.Basis) {
+	isExplained := func(f *report.Finding) bool {
+		onlySuspects := f.Rule == quality.OneServerPerName && len(f.Why) == 0
+		return onlySuspects || f.RestsOn.Of(assume.Unmixed) != nil && basis.List.Refutes(claimOf(f, basis).Lines...)
+	}
+	var explained, others []*report.Finding
+	for _, f := range r.Findings {
+		if isExplained(f) {
+			explained = append(explained, f)
+		} else {
+			others = append(others, f)
+		}
+	}
+	s, spoils := r.Summary, func(f *report.Finding) bool { return f.Rule.Spoils }
+	if s.Open == 0 || s.Open+s.Violations != countOf(explained).Open || slices.ContainsFunc(others, spoils) {
+		return
+	}
+	for _, f := range explained {
+		uncount(s, f)
+	}
+	r.Findings, s.Assumed, s.Mixed, s.Jumbled, s.Spoilt = others, nil, false, false, false
+}
+
+// uncount takes an inconclusive finding, or one about the trace, out of a summary.
+func uncount(s *replay.Summary, f *report.Finding) {
+	n := 1 + uint64(f.Folded)
+	if f.Open {
+		s.Open -= n
+	} else {
+		s.Quality -= n
+	}
+	if at := slices.IndexFunc(s.Coverage, func(c replay.Coverage) bool { return c.Rule == f.Rule }); at >= 0 {
+		s.Coverage[at].Broken -= min(s.Coverage[at].Broken, n)
+	}
+	s.Findings = slices.DeleteFunc(s.Findings, func(same replay.Finding) bool { return same.Rule == f.Rule && same.Ref == f.Ref })
 }
 
 // Of returns all that a concluded report has as one part, so that it can be concluded again with more. Its guesses have been
@@ -85,7 +126,7 @@ func omissions(r *report.Report, readErr error) (left assume.Omissions) {
 	}
 	switch {
 	case weighed.Verdict != replay.Inconclusive || s.Open > 0: // the findings say why
-	case s.Spoilt || s.Mixed:
+	case s.Spoilt || s.Assumed != nil:
 		left.Add(assume.Unchecked, "the lines could not all be compared, as the findings about the trace say")
 	case s.Exercised == 0:
 		left.Add(assume.Unchecked, "no rule had anything to check")

@@ -100,7 +100,7 @@ func (p *Part) weigh() judge.Part {
 }
 
 func claimOf(f *report.Finding, basis assume.Basis) judge.Claim {
-	return judge.Claim{Is: judge.Verdict(f.Verdict()), Lines: basis.Cite(Lines(&f.Breach)...)}
+	return judge.Claim{Is: judge.Verdict(f.Verdict()), Lines: basis.Cite(Lines(&f.Breach)...), Local: f.RestsOn}
 }
 
 // Lines returns the lines that a breach cites.

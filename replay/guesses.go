@@ -1,0 +1,58 @@
+package replay
+
+import (
+	"github.com/tracecheck/tracecheck/internal/assume"
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/spec/quality"
+)
+
+// The replay takes the lines of a group for those of one cluster, in their true order, with one name for each server. Once a
+// sign speaks against one of these, it is a guess, and the findings of that group rest on it.
+
+const mixedOrMisordered = "the trace mixes several clusters, or its lines are out of order"
+
+var (
+	unmixed  = assume.LocalGuess(assume.Unmixed, "the lines under each name are from one server of one cluster", mixedOrMisordered)
+	inOrder  = assume.LocalGuess(assume.InOrder, "the oldest lines come first", mixedOrMisordered)
+	ownNames = assume.LocalGuess(assume.OwnNames, "each name in the lines is a server of its own", "a server has several names")
+	inPlace  = assume.LocalGuess(assume.InOrder, "the lines are in order, whatever their times say", "the lines are out of order")
+)
+
+// guesses returns those on which all findings of the group rest, by the lines so far. One return is enough, because no known
+// trace of a single cluster has any. The exception is a complete trace, where a server that falls back for one line looks
+// the same.
+func (l *lines) guesses() assume.List {
+	switch found := l.mixture(); {
+	case found != nil && found.Rule == quality.OldestLineFirst:
+		return inOrder
+	case found != nil, l.group.Mixed != 0, l.mayMix():
+		return unmixed
+	case l.misnamed():
+		return ownNames
+	}
+	return nil
+}
+
+// guessesOfTimes returns those on which only the rules rest that depend on the order of the lines.
+func (l *lines) guessesOfTimes() assume.List {
+	if l.undated.ref == 0 {
+		return nil
+	}
+	return inPlace
+}
+
+// guessesUnder returns those on which a breach of a rule rests.
+func (l *lines) guessesUnder(r *spec.Rule) assume.List {
+	if all := l.guesses(); all != nil || r.Timeless {
+		return all
+	}
+	return l.guessesOfTimes()
+}
+
+// noteGuesses adds the guesses about a group to a summary.
+func (t *trial) noteGuesses(s *Summary) {
+	ofAll, ofTimes := t.lines.guesses(), t.lines.guessesOfTimes()
+	s.Assumed = s.Assumed.With(ofAll).With(ofTimes)
+	s.Mixed = s.Assumed != nil
+	s.Jumbled = s.Jumbled || ofAll != nil || ofTimes != nil && t.faulty.Len() > 0
+}
