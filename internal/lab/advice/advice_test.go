@@ -110,6 +110,7 @@ func (b *bench) try(t *testing.T, s state) (decided bool) {
 		return s.advice == "" && slices.ContainsFunc(b.rivals(t, s, left), func(r rival) bool { return b.keptBy(t, s.acked, r) > 0 })
 	}
 	if s.goesOnElsewhere(a) {
+		row += ", not followed: it goes on from another cluster's disk"
 		if !strings.Contains(a.Headline, "no cluster was restored or forced") && canKeep() {
 			t.Error("the advice goes on from the disks of another cluster")
 		}
