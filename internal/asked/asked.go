@@ -27,6 +27,8 @@ type Survey struct {
 	Kept   int      `json:"kept,omitempty"`   // the rows that follow
 	More   int      `json:"more,omitempty"`   // those that differed too, beyond the limit of what is read again and kept
 	Busy   int      `json:"busy,omitempty"`   // those that differed while they were being written
+
+	Accounts bool `json:"accounts,omitempty"` // users and roles were compared too; Tables and Read leave them out
 }
 
 // A Member is where one member stood.
@@ -43,6 +45,7 @@ type Member struct {
 // A Row is one key, or one thing of another kind, as each member has shown it.
 type Row struct {
 	Name string `json:"name"`
+	Part string `json:"part,omitempty"` // "users" or "roles"; empty for all that count as keys
 
 	// Readings are in the order of the members. Before each later reading, every member has applied all that was committed when
 	// the reading before it ended.

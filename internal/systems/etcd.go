@@ -24,8 +24,8 @@ var Etcd = &System{
 	},
 	Disks: &Disks{Name: "etcd", Entry: "entry", Term: "term", CommittedOnly: true, ChangesOnCommit: true},
 	Collector: &Collector{
-		Scheme: "etcd", API: "API for clients", Port: "2379", GRPC: true, Written: "revision",
-		Unasked: "users, roles and leases", Otherwise: "the data folder of each member",
+		Scheme: "etcd", API: "API for clients", Port: "2379", Accounts: true, Written: "revision",
+		Unasked: "passwords and leases", Otherwise: "the data folder of each member",
 		Variables: Variables{
 			Address: "ETCDCTL_ENDPOINTS", CA: "ETCDCTL_CACERT", Cert: "ETCDCTL_CERT", Key: "ETCDCTL_KEY", User: "ETCDCTL_USER", Password: "ETCDCTL_PASSWORD",
 		},

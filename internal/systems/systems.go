@@ -74,7 +74,7 @@ type Collector struct {
 	Scheme    string // of its addresses, without "://"
 	API       string // what is asked, for errors
 	Port      string // for a host without one
-	GRPC      bool
+	Accounts  bool   // its users and roles are asked for apart from its data
 	Written   string // its word for when a row was written last, such as "revision"; empty if it has no rows
 	Variables Variables
 

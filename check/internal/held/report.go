@@ -74,8 +74,8 @@ func (e *Evidence) Check(o Options) (p verdict.Part) {
 		if s.Read != "" {
 			p.Aspects = append(p.Aspects, replay.Aspect{Topic: "status", Checked: true, Text: s.Read})
 		}
-		if c := s.Collector; c != nil && len(e.disks) == 0 { // disks say for themselves which tables were compared
-			out.aspects = append(out.aspects, replay.Aspect{Topic: "tables", Text: c.Unasked, Needs: c.Otherwise})
+		if len(e.disks) == 0 { // disks say for themselves which tables were compared
+			out.aspects = append(out.aspects, s.Uncompared...)
 		}
 		needs = cmp.Or(s.Needs, needs)
 		out.leave(s.Left)

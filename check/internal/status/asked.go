@@ -15,6 +15,7 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/internal/systems"
+	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -51,13 +52,19 @@ func (p *parser) askedLine(value gjson.Result) {
 }
 
 func (s *survey) fits(r *asked.Row) bool {
-	return !slices.ContainsFunc(r.Readings[:], func(seen []asked.Seen) bool { return len(seen) != len(s.Members) })
+	lacksMember := func(seen []asked.Seen) bool { return len(seen) != len(s.Members) }
+	return slices.Contains(askedParts, partOf(r)) && !slices.ContainsFunc(r.Readings[:], lacksMember)
 }
+
+// askedParts are those that a row can belong to.
+var askedParts = []states.Part{states.Keys, states.Users, states.Roles}
+
+func partOf(r *asked.Row) states.Part { return cmp.Or(states.Part(r.Part), states.Keys) }
 
 // addTo adds what a survey shows to what the samples beside it do.
 func (s *survey) addTo(r *Result) {
 	r.Read, r.Needs = s.describe(), "an answer of every member, and perhaps more time: add ?timeout=5m to the address"
-	r.Collector = s.system.Collector
+	r.Uncompared = s.uncompared()
 	if len(s.Members) < 2 {
 		r.Seen = "fewer than two members have answered, so nothing can be compared"
 	}
@@ -73,14 +80,36 @@ func (s *survey) addTo(r *Result) {
 	if s.More > 0 {
 		r.Left.Add(assume.Unchecked, prose.Plural(s.More, "further row")+" differed at first, beyond the limit of what is read again and counted")
 	}
-	differences, findings := s.differences()
-	if len(findings) > 0 {
-		// Hashes and revisions only say that some keys differ.
-		r.Findings = slices.Concat(findings, slices.DeleteFunc(r.Findings, func(f *report.Finding) bool { return slices.Contains(r.ofKeys, f) }))
+	for _, part := range askedParts {
+		differences, findings := s.differences(part)
+		if len(findings) == 0 {
+			continue
+		}
+		if part == states.Keys { // hashes and revisions only say that some keys differ
+			r.Findings = slices.DeleteFunc(r.Findings, func(f *report.Finding) bool { return slices.Contains(r.ofKeys, f) })
+		}
+		r.Findings = slices.Concat(findings, r.Findings)
 		r.Differences, r.Agreed = append(r.Differences, differences...), ""
-	} else if len(s.Tables) > 0 && len(s.Members) > 1 && len(r.Findings) == 0 {
+	}
+	if len(s.Tables) > 0 && len(s.Members) > 1 && len(r.Findings) == 0 {
 		r.Agreed = fmt.Sprintf("the %s of %d members agree (%s)", prose.List(s.Tables), len(s.Members), prose.Plural(s.Read, "row"))
 	}
+	if s.Accounts && r.Agreed != "" {
+		r.Agreed += ", and so do their users and roles"
+	}
+}
+
+// uncompared returns what the members hold besides that which was compared.
+func (s *survey) uncompared() []replay.Aspect {
+	c := s.system.Collector
+	tables := replay.Aspect{Topic: "tables", Text: c.Unasked, Needs: c.Otherwise}
+	if c.Accounts && !s.Accounts {
+		tables.Text = "users, roles, " + tables.Text
+	}
+	if s.Busy == 0 {
+		return []replay.Aspect{tables}
+	}
+	return []replay.Aspect{tables, {Topic: "tables", Text: prose.Plural(s.Busy, "row") + " that changed while the members were read"}}
 }
 
 // describe says who leads, who lags, and which alarms are set.
@@ -111,8 +140,8 @@ func (s *survey) describe() string {
 }
 
 // differences compares the rows that lag does not explain, as if they were copies of one moment.
-func (s *survey) differences() (all []states.Difference, findings []*report.Finding) {
-	rows := slices.DeleteFunc(slices.Clone(s.rows), func(r askedRow) bool { return !r.Differs() })
+func (s *survey) differences(part states.Part) (all []states.Difference, findings []*report.Finding) {
+	rows := slices.DeleteFunc(slices.Clone(s.rows), func(r askedRow) bool { return partOf(r.Row) != part || !r.Differs() })
 	if len(rows) == 0 {
 		return nil, nil
 	}
@@ -120,7 +149,7 @@ func (s *survey) differences() (all []states.Difference, findings []*report.Find
 	var databases []*states.Database
 	for i, m := range s.Members {
 		open := func() states.Cursor { return rowsOf(i, rows) }
-		databases = append(databases, &states.Database{Name: m.Name, Tables: map[states.Part]func() states.Cursor{states.Keys: open}})
+		databases = append(databases, &states.Database{Name: m.Name, Tables: map[states.Part]func() states.Cursor{part: open}})
 	}
 	all = states.Compare(databases, states.Options{}).Differences
 	for _, d := range all {
@@ -155,9 +184,13 @@ func rowsOf(member int, rows []askedRow) states.Cursor {
 
 func (s *survey) clue(member int, r askedRow) report.Evidence {
 	m, unit := s.Members[member], s.system.Collector.Written
+	when := "of " + unit
+	if partOf(r.Row) != states.Keys {
+		when = "at auth " + unit
+	}
 	text := fmt.Sprintf("lacks %.120q", r.Name)
 	if written, digest, has := strings.Cut(string(r.last(member)), ":"); has {
-		text = fmt.Sprintf("has %.120q of %s %s, with the digest %.8s", r.Name, unit, written, digest)
+		text = fmt.Sprintf("has %.120q %s %s, with the digest %.8s", r.Name, when, written, digest)
 	}
 	return verdict.Cite(r.at, m.Name, fmt.Sprintf("%s; it answers at %s, and has applied entry %s", text, m.Host, prose.Thousands(m.Applied)))
 }

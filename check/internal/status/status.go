@@ -12,6 +12,7 @@ import (
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/states"
 	"github.com/tracecheck/tracecheck/internal/systems"
+	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -65,8 +66,8 @@ type Result struct {
 	Needs    string // and the command that would show it
 	Read     string // the other samples, and what was checked in them; it follows the word "checked"
 
-	// Collector is set if tracecheck has asked the members itself. It says what they were not asked for.
-	Collector *systems.Collector
+	// Uncompared is set if tracecheck has asked the members itself. It is what their answers leave out.
+	Uncompared []replay.Aspect
 
 	Differences []states.Difference // of the findings that name rows
 	Left        assume.Omissions

@@ -14,16 +14,24 @@ import (
 
 const million = 1_000_000
 
-// load writes a million synthetic keys, each with a value of 100 bytes, in transactions.
-func (r *run) load(perTransaction int, operation func(key string, value []byte) object, commit func([]object) error) {
+// mixedKey returns synthetic keys, of which half are in one flat folder, and half are nested.
+func mixedKey(i int) string {
+	if i%2 == 0 {
+		return fmt.Sprintf("registry/pods/pod-%07d", i)
+	}
+	return fmt.Sprintf("teams/%d/apps/%d/%d", i/10_000, i/100%100, i%100)
+}
+
+// load writes some keys, each with a value of 100 bytes, in transactions.
+func (r *run) load(count int, key func(int) string, perTransaction int, operation func(key string, value []byte) object, commit func([]object) error) {
 	const writers = 4
 	var all sync.WaitGroup
 	for writer := range writers {
 		all.Go(func() {
-			for from := writer * perTransaction; from < million; from += writers * perTransaction {
+			for from := writer * perTransaction; from < count; from += writers * perTransaction {
 				var operations []object
-				for i := from; i < min(from+perTransaction, million); i++ {
-					operations = append(operations, operation(fmt.Sprintf("registry/pods/pod-%07d", i), fmt.Appendf(nil, "%0100d", i)))
+				for i := from; i < min(from+perTransaction, count); i++ {
+					operations = append(operations, operation(key(i), fmt.Appendf(nil, "%0100d", i)))
 				}
 				if err := r.within(r.Patience, func() error { return commit(operations) }); err != nil {
 					r.t.Error(err)
@@ -38,6 +46,14 @@ func (r *run) load(perTransaction int, operation func(key string, value []byte) 
 	}
 }
 
+func (r *run) loadConsul(count int, key func(int) string) {
+	r.load(count, key, 64,
+		func(key string, value []byte) object {
+			return object{"KV": object{"Verb": "set", "Key": key, "Value": value}}
+		},
+		func(operations []object) error { return errorOf(r.API(1, "PUT", "/v1/txn", operations)) })
+}
+
 func timeOf(work func()) time.Duration {
 	began := time.Now()
 	work()
@@ -50,7 +66,7 @@ func median(all []time.Duration) time.Duration { return slices.Sorted(slices.Val
 func BenchmarkAskEtcd(b *testing.B) {
 	r := prepare(b, "million/etcd", lab.Options{System: lab.Etcd34, Poll: time.Hour})
 	e := r.startEtcd("--max-txn-ops=1000", "--election-timeout=10000")
-	r.load(1000,
+	r.load(million, mixedKey, 1000,
 		func(key string, value []byte) object {
 			return object{"request_put": object{"key": []byte(key), "value": value}}
 		},
@@ -75,11 +91,7 @@ func BenchmarkAskConsul(b *testing.B) {
 	r := prepare(b, "million/consul", lab.Options{System: lab.Consul, Poll: time.Hour, Adjust: patientConsul})
 	r.Start(r.Members()...)
 	r.Settle()
-	r.load(64,
-		func(key string, value []byte) object {
-			return object{"KV": object{"Verb": "set", "Key": key, "Value": value}}
-		},
-		func(operations []object) error { return errorOf(r.API(1, "PUT", "/v1/txn", operations)) })
+	r.loadConsul(million, mixedKey)
 	r.Settle()
 	var peak int64
 	for b.Loop() {

@@ -31,16 +31,16 @@ const proxyOffset = 10_000
 
 func (r *run) startProxy() *proxy {
 	p, port := &proxy{requests: map[string]bool{}}, ports[r.System.Name]
-	incoming, outgoing := &http.Protocols{}, &http.Protocols{}
+	incoming, grpc := &http.Protocols{}, &http.Protocols{}
 	incoming.SetHTTP1(true)
 	incoming.SetUnencryptedHTTP2(true)
-	outgoing.SetHTTP1(r.System.Name != "etcd")
-	outgoing.SetUnencryptedHTTP2(r.System.Name == "etcd")
+	grpc.SetUnencryptedHTTP2(true)
+	outgoing := sameProtocol{1: {DialContext: r.DialContext}, 2: {DialContext: r.DialContext, Protocols: grpc}}
 	for _, n := range r.Members() {
 		listener, err := r.Listen(address(n, port+proxyOffset))
 		r.must(err)
 		server := &http.Server{Protocols: incoming, Handler: &httputil.ReverseProxy{
-			Transport: &http.Transport{DialContext: r.DialContext, Protocols: outgoing},
+			Transport: outgoing,
 			Rewrite: func(q *httputil.ProxyRequest) {
 				q.Out.URL.Scheme, q.Out.URL.Host = "http", address(p.route(q.In, n), port)
 			},
@@ -51,11 +51,22 @@ func (r *run) startProxy() *proxy {
 	return p
 }
 
+// sameProtocol passes a request on with the major version of HTTP in which it has come.
+type sameProtocol map[int]*http.Transport
+
+func (s sameProtocol) RoundTrip(q *http.Request) (*http.Response, error) {
+	return s[q.ProtoMajor].RoundTrip(q)
+}
+
 // route returns the member for a request that has come to the host of server n.
 func (p *proxy) route(q *http.Request, n int) int {
 	p.Lock()
 	defer p.Unlock()
-	p.requests[q.Method+" "+q.URL.Path] = true
+	path := q.URL.Path
+	if prefix, ofKeys := strings.CutPrefix(path, "/v1/kv/"); ofKeys && prefix != "" {
+		path = "/v1/kv/PREFIX"
+	}
+	p.requests[q.Method+" "+path] = true
 	if p.only != 0 {
 		return p.only
 	}
@@ -152,21 +163,47 @@ func TestAskThroughProxy(t *testing.T) {
 	})
 }
 
-// TestAskDamagedEtcd takes a row out of the database of a stopped member. Asking must name a key, and must say that it has
-// left users and roles out. It sends only documented requests, and leaves the revision as it is.
+// TestAskConsulInPages: more keys than fit into one page are each read once, whatever their names.
+func TestAskConsulInPages(t *testing.T) {
+	if *turn >= 0 || *again != "" {
+		t.Skip("it plays no bug")
+	}
+	r := prepare(t, "pages", lab.Options{System: lab.Consul})
+	r.startWithData()
+	p, url := r.startProxy(), fmt.Sprint(r.url(), ":", 8500+proxyOffset)
+	rows := func() (count int) {
+		a := r.askAt(url)
+		a.want(t, 0, r.allAnswer())
+		_, figure, _ := strings.Cut(strings.Join(strings.Fields(a.text), " "), "members agree (")
+		r.must(errorOf(fmt.Sscan(strings.ReplaceAll(figure, ",", ""), &count)))
+		return count
+	}
+	keys := []string{"a", "a/", "a/?", "a/#", "a/ä", "a/ö", "a/x y", "b//", "b/../c", "b/%41", "b/ "}
+	for i := range 10_001 {
+		keys = append(keys, fmt.Sprint("a/", i), fmt.Sprint("b/", i))
+	}
+	before := rows()
+	r.loadConsul(len(keys), func(i int) string { return keys[i] })
+	if read := rows() - before; read != len(keys) {
+		t.Errorf("%d of %d keys were read", read, len(keys))
+	}
+	p.wantDocumented(t, "consul", "GET /v1/kv/PREFIX")
+}
+
+// TestAskDamagedEtcd takes a row out of the database of a stopped member. Asking must name that key, user or role.
+// It sends only documented requests, and leaves the revision as it is.
 func TestAskDamagedEtcd(t *testing.T) {
 	if *turn >= 0 || *again != "" {
 		t.Skip("it plays no bug")
 	}
 	for _, test := range []struct {
-		bucket, request string
-		exit            int
-		want            string
+		bucket, request, want string
 	}{
-		{"key", "POST /etcdserverpb.KV/Range", 1, "n2 differs from n1 and n3: it lacks 1 key (" + pods + "1)"},
-		{"authRoles", "POST /etcdserverpb.Maintenance/HashKV", 0, "users, roles and leases (that needs the data folder of each member)"},
+		{"key", "POST /etcdserverpb.KV/Range", "n2 differs from n1 and n3: it lacks 1 key (" + pods + "1)"},
+		{"authRoles", "POST /etcdserverpb.Auth/RoleGet", "n2 differs from n1 and n3: it lacks 1 role (app)"},
+		{"authUsers", "POST /etcdserverpb.Auth/UserGet", "n2 differs from n1 and n3: it lacks 1 user (app)"},
 	} {
-		for _, release := range []*lab.System{lab.Etcd34, lab.Etcd36} {
+		for _, release := range []*lab.System{lab.Etcd34, lab.Etcd36, lab.Etcd37} {
 			t.Run(test.bucket+"/"+release.String(), func(t *testing.T) {
 				t.Parallel()
 				r := prepare(t, filepath.Join("damaged", test.bucket, release.String()), lab.Options{System: release, Adjust: advertiseProxy})
@@ -180,7 +217,7 @@ func TestAskDamagedEtcd(t *testing.T) {
 				revision := func() int64 { return root.do(1, "kv/range", prefixed(pods)).Get("header.revision").Int() }
 				p, before := r.startProxy(), revision()
 				a := r.askAt(fmt.Sprint(r.url(), ":", 2379+proxyOffset), root.login()...)
-				a.want(t, test.exit, test.want)
+				a.want(t, 1, test.want)
 				p.wantDocumented(t, "etcd", test.request)
 				if after := revision(); after != before {
 					t.Errorf("the revision has gone from %d to %d", before, after)

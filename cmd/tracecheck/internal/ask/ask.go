@@ -61,7 +61,8 @@ type session struct {
 	Options
 	system *systems.Collector
 	ctx    context.Context
-	client *http.Client
+	web    *http.Client
+	grpc   *http.Client
 	login  login
 	key    []byte // of the digests
 
@@ -95,7 +96,8 @@ func Ask(ctx context.Context, system *systems.System, o Options) ([]byte, error)
 	if err := s.connect(); err != nil {
 		return nil, err
 	}
-	defer s.client.CloseIdleConnections()
+	defer s.web.CloseIdleConnections()
+	defer s.grpc.CloseIdleConnections()
 	end := time.Now().Add(s.Timeout)
 	const mostIncomplete = 3 // a member that is down rarely comes back within the minute
 	var answers []byte

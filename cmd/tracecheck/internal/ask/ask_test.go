@@ -64,7 +64,7 @@ func TestAPassSaysWhatWasNotAsked(t *testing.T) {
 		code, said := checked(t, c.address())
 		require.Zero(t, code, said)
 		_, left, _ := strings.Cut(said, "not checked")
-		require.Contains(t, left, map[string]string{"etcd": "users, roles", "consul": "ACLs", "nomad": "ACLs", "nats": "contents of messages"}[c.scheme])
+		require.Contains(t, left, map[string]string{"etcd": "passwords and leases", "consul": "ACLs", "nomad": "ACLs", "nats": "contents of messages"}[c.scheme])
 	})
 }
 
@@ -182,7 +182,7 @@ func TestLagIsNoDifference(t *testing.T) {
 	c := newCluster(t, "consul", false)
 	c.keys[1]["b"] = "old"
 	c.intercept = func(n int, _ http.ResponseWriter, r *http.Request) bool {
-		if n == 2 && r.URL.Path == "/v1/kv/" {
+		if n == 2 && r.URL.Query().Has("recurse") {
 			c.keys[1]["b"] = "2"
 		}
 		return false
@@ -208,13 +208,15 @@ func TestWhatIsHiddenOrCutOffPreventsAPass(t *testing.T) {
 		{func(w http.ResponseWriter) { http.Error(w, "no use for "+secret, http.StatusInternalServerError) }, 4, "no use for …"},
 		{func(w http.ResponseWriter) { w.WriteHeader(http.StatusForbidden) }, 3, "CONSUL_HTTP_TOKEN"},
 	} {
-		c.intercept = func(_ int, w http.ResponseWriter, r *http.Request) bool {
-			if r.URL.Path == "/v1/kv/" {
-				test.answer(w)
+		for _, question := range []string{"keys", "recurse"} {
+			c.intercept = func(_ int, w http.ResponseWriter, r *http.Request) bool {
+				if r.URL.Query().Has(question) {
+					test.answer(w)
+				}
+				return r.URL.Query().Has(question)
 			}
-			return r.URL.Path == "/v1/kv/"
+			expect(t, c.address(), test.code, test.want)
 		}
-		expect(t, c.address(), test.code, test.want)
 	}
 }
 

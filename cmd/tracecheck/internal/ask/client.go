@@ -40,7 +40,7 @@ var errSlow = errors.New("no answer")
 // errRefused ends the asking: another round would be refused too.
 var errRefused = errors.New("the login was refused, or has too few rights")
 
-// connect makes the client. It uses no proxy, and follows no redirect.
+// connect reads the login, and makes the clients.
 func (s *session) connect() (err error) {
 	v := s.system.Variables
 	if s.TLS, err = tlsFrom(v, s.TLS); err != nil {
@@ -56,15 +56,20 @@ func (s *session) connect() (err error) {
 			return &tls.Certificate{}, nil
 		}
 	}
-	protocols := &http.Protocols{}
-	protocols.SetHTTP1(!s.system.GRPC)
-	protocols.SetHTTP2(s.system.GRPC)
-	protocols.SetUnencryptedHTTP2(s.system.GRPC && s.TLS == nil)
-	s.client = &http.Client{
-		Transport:     &http.Transport{TLSClientConfig: s.TLS, Protocols: protocols, DialContext: (&net.Dialer{Timeout: connecting}).DialContext},
+	var http1, http2 http.Protocols
+	http1.SetHTTP1(true)
+	http2.SetHTTP2(true)
+	http2.SetUnencryptedHTTP2(s.TLS == nil)
+	s.web, s.grpc = s.newClient(&http1), s.newClient(&http2)
+	return nil
+}
+
+// newClient returns a client that uses no proxy, and follows no redirect.
+func (s *session) newClient(protocols *http.Protocols) *http.Client {
+	return &http.Client{
+		Transport:     &http.Transport{TLSClientConfig: s.TLS.Clone(), Protocols: protocols, DialContext: (&net.Dialer{Timeout: connecting}).DialContext},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
-	return nil
 }
 
 func loginFrom(v systems.Variables) (l login, err error) {
@@ -124,7 +129,7 @@ func authorities(path string) *x509.CertPool {
 type request struct {
 	host, path string
 	timeout    time.Duration
-	body       io.Reader // nil for a GET
+	body       io.Reader // of a call of gRPC; nil for a GET
 	header     http.Header
 }
 
@@ -169,9 +174,9 @@ func withoutText(err error) error {
 }
 
 func (s *session) send(ctx context.Context, r request, read func(*http.Response) error) error {
-	method, scheme := http.MethodGet, "http://"
+	client, method, scheme := s.web, http.MethodGet, "http://"
 	if r.body != nil {
-		method = http.MethodPost
+		client, method = s.grpc, http.MethodPost
 	}
 	if s.TLS != nil {
 		scheme = "https://"
@@ -189,7 +194,7 @@ func (s *session) send(ctx context.Context, r request, read func(*http.Response)
 	if user, password, _ := strings.Cut(s.login.basic, ":"); user != "" {
 		req.SetBasicAuth(user, password)
 	}
-	response, err := s.client.Do(req)
+	response, err := client.Do(req)
 	if err != nil {
 		return err
 	}

@@ -17,9 +17,6 @@ import (
 )
 
 // etcd is one round of questions. It keeps the answers as etcdctl prints them.
-//
-// It does not ask for users and roles. etcd answers each such question by writing an entry to its Raft log, which takes a
-// quorum. The answers also lack a revision, without which a change between two readings cannot be told from a difference.
 type etcd struct {
 	*session
 	tokens    map[string]string // by host
@@ -41,12 +38,23 @@ func askEtcd(s *session) error {
 			return err
 		}
 	}
-	equal, err := e.sampleHashes()
-	if err != nil || equal && s.Judge(s.answers()) != Broken {
+	if err := e.compareKeys(); err != nil {
 		return err
 	}
-	s.tell("the hashes do not show that the members agree; reading their keys")
-	return s.readRows([]*table{{"keys", e.readKeys}}, e.stand)
+	if len(s.members) < 2 || len(s.rows) > 0 {
+		return nil // nothing can be compared, or the keys have settled it
+	}
+	return e.compareAccounts()
+}
+
+// compareKeys reads the keys only if their hashes leave a doubt.
+func (e *etcd) compareKeys() error {
+	equal, err := e.sampleHashes()
+	if err != nil || equal && e.Judge(e.answers()) != Broken {
+		return err
+	}
+	e.tell("the hashes do not show that the members agree; reading their keys")
+	return e.readData([]*table{{name: "keys", read: e.readKeys}}, e.stand)
 }
 
 // A header says who has answered.

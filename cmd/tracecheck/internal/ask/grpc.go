@@ -15,9 +15,13 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/protobuf"
 )
 
-// etcd is asked by five unary calls of gRPC, each of which is one POST of net/http. We do without its official client for two
+// etcd is asked by a few unary calls of gRPC, each of which is one POST of net/http. We do without its official client for two
 // reasons. It would bring gRPC and zap into the go.mod of every program that imports the library. And it chooses among the
 // members, retries and logs in again by itself, whereas each question here must go to one member, once.
+//
+// Its JSON gateway will not do either. It can be turned off, has no route for HashKV in 3.4.23 and 3.5.5, and takes no login
+// by a client's certificate. HTTP/2 is left to net/http and the wire format to protowire, so this file adds only the five
+// bytes before a message, and the status behind it.
 
 // A message has the fields of one in protobuf, by their numbers.
 type message struct {

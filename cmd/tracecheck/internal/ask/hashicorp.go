@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 
 	"github.com/tidwall/gjson"
 )
@@ -31,7 +30,7 @@ type list struct {
 }
 
 var consul = &product{id: "Config.NodeID", raft: "Stats.raft", expected: "Member.Tags.expect", hidden: hiddenInConsul, lists: []list{
-	{"keys", "/v1/kv/?recurse&stale", "kv", []string{"Key"}, []string{"Value", "Flags", "Session", "LockIndex", "ModifyIndex"}},
+	{"keys", keysPath, "kv", []string{"Key"}, []string{"Value", "Flags", "Session", "LockIndex", "ModifyIndex"}},
 	{"nodes", "/v1/catalog/nodes?stale", "node", []string{"Node"}, []string{"Address"}},
 	{"checks", "/v1/health/state/any?stale", "check", []string{"Node", "CheckID"}, []string{"Status", "ServiceID"}},
 	{"sessions", "/v1/session/list?stale", "session", []string{"ID"}, []string{"Node"}},
@@ -98,9 +97,9 @@ func (p *product) ask(s *session) error {
 	}
 	var tables []*table
 	for _, l := range p.lists {
-		tables = append(tables, &table{l.name, func(m *member, row rowFunc) error { return v.readList(l, m, row) }})
+		tables = append(tables, &table{name: l.name, read: func(m *member, row rowFunc) error { return v.readList(l, m, row) }})
 	}
-	return s.readRows(tables, v.stand)
+	return s.readData(tables, v.stand)
 }
 
 func (v *servers) findMembers() error {
@@ -170,58 +169,82 @@ func (v *servers) stand(m *member) (position, error) {
 	return position{max(raft.Get("commit_index").Uint(), applied), applied, raft.Get("fsm_pending").Uint() > 0}, err
 }
 
-// readList reads a list page by page. No list says who has answered, so the server is asked for its id after each page.
-func (v *servers) readList(l list, m *member, row rowFunc) error {
-	for page, done := l.path, map[string]bool{}; !done[page]; {
-		done[page] = true
-		var next string
-		err := v.do(request{host: m.Host, path: page, timeout: costly}, func(r *http.Response) error {
-			if r.Header.Get("X-Consul-Results-Filtered-By-ACLs") == "true" {
-				v.leaveOnce("the token may not read all " + l.name)
-			}
-			if next = r.Header.Get("X-Nomad-NextToken"); r.StatusCode == http.StatusNotFound {
-				return nil
-			}
-			return l.decode(json.NewDecoder(r.Body), row)
-		})
-		if errors.Is(err, errNoRoute) && l.row == "variable" { // Nomad has them from 1.4 on
-			return nil
-		}
-		if err == nil {
-			_, err = v.self(m)
-		}
-		if err != nil || next == "" {
+// readList reads a list page by page. Nomad names the next page in each answer, and those of Consul's keys are planned.
+func (v *servers) readList(l list, m *member, row rowFunc) (err error) {
+	pages := []string{l.path}
+	if l.path == keysPath {
+		if pages, err = v.pagesOfKeys(m); err != nil {
 			return err
 		}
-		page = l.path + "&next_token=" + url.QueryEscape(next)
 	}
-	return errors.New("its pages of " + l.name + " do not advance")
+	for i := 0; i < len(pages); i++ {
+		token, err := v.readPage(m, l.name, pages[i], func(element json.RawMessage) error {
+			row(l.decode(element))
+			return nil
+		})
+		next := l.path + "&next_token=" + url.QueryEscape(token)
+		switch {
+		case errors.Is(err, errNoRoute) && l.row == "variable": // Nomad has them from 1.4 on
+			return nil
+		case err != nil:
+			return err
+		case token == "":
+		case slices.Contains(pages, next):
+			return errors.New("its pages of " + l.name + " do not advance")
+		default:
+			pages = append(pages, next)
+		}
+	}
+	return nil
 }
 
-// decode reads one row at a time, since a list of Consul has no pages.
-func (l list) decode(in *json.Decoder, row rowFunc) error {
+// readPage returns the token of the next page, if there is one. No list says who has answered, so the server is asked for its
+// id afterwards.
+func (v *servers) readPage(m *member, what, path string, take func(json.RawMessage) error) (next string, err error) {
+	err = v.do(request{host: m.Host, path: path, timeout: costly}, func(r *http.Response) error {
+		if r.Header.Get("X-Consul-Results-Filtered-By-ACLs") == "true" {
+			v.leaveOnce("the token may not read all " + what)
+		}
+		if next = r.Header.Get("X-Nomad-NextToken"); r.StatusCode == http.StatusNotFound {
+			return nil
+		}
+		return eachElement(json.NewDecoder(r.Body), take)
+	})
+	if err == nil {
+		_, err = v.self(m)
+	}
+	return next, err
+}
+
+// eachElement reads an array without holding it whole.
+func eachElement(in *json.Decoder, take func(json.RawMessage) error) error {
 	if first, err := in.Token(); err != nil || first == nil {
 		return err
 	} else if first != json.Delim('[') {
 		return errors.New("the answer is no list")
 	}
-	var raw json.RawMessage
-	var contents []byte
+	var element json.RawMessage
 	for in.More() {
-		if err := in.Decode(&raw); err != nil {
+		if err := in.Decode(&element); err != nil {
 			return err
 		}
-		fields := gjson.ParseBytes(raw)
-		name := []string{l.row}
-		for _, field := range l.key {
-			name = append(name, fields.Get(field).Str)
+		if err := take(element); err != nil {
+			return err
 		}
-		contents = contents[:0]
-		for _, field := range l.contents {
-			contents = append(append(contents, fields.Get(field).String()...), 0)
-		}
-		row(strings.Join(name, "/"), fields.Get("ModifyIndex").Uint(), contents)
 	}
 	_, err := in.Token() // a list that breaks off must not pass for a shorter one
 	return err
+}
+
+// decode returns the arguments of a [rowFunc].
+func (l list) decode(element json.RawMessage) (name string, written uint64, contents []byte) {
+	fields := gjson.ParseBytes(element)
+	name = l.row
+	for _, field := range l.key {
+		name += "/" + fields.Get(field).Str
+	}
+	for _, field := range l.contents {
+		contents = append(append(contents, fields.Get(field).String()...), 0)
+	}
+	return name, fields.Get("ModifyIndex").Uint(), contents
 }

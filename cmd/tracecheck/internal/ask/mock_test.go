@@ -32,10 +32,12 @@ type cluster struct {
 	servers []*httptest.Server
 
 	sync.Mutex
-	keys      [3]map[string]string
-	applied   [3]int
-	asked     int
-	intercept func(n int, w http.ResponseWriter, r *http.Request) bool // reports whether it has answered
+	keys         [3]map[string]string
+	users, roles [3]map[string]string // of etcd, each with what it is granted
+	authRevision int
+	applied      [3]int
+	asked        int
+	intercept    func(n int, w http.ResponseWriter, r *http.Request) bool // reports whether it has answered
 }
 
 func newCluster(t *testing.T, scheme string, secure bool) *cluster {
@@ -48,9 +50,11 @@ func newCluster(t *testing.T, scheme string, secure bool) *cluster {
 	manual, err := os.ReadFile("../../../../docs/ask.md")
 	require.NoError(t, err)
 	rows := slices.DeleteFunc(strings.Split(string(manual), "\n"), func(row string) bool { return !strings.HasPrefix(strings.ToLower(row), "| "+scheme+" |") })
-	c := &cluster{scheme: scheme, applied: [3]int{9, 9, 9}}
+	c := &cluster{scheme: scheme, applied: [3]int{9, 9, 9}, authRevision: 4}
 	for n := range 3 {
 		c.keys[n] = map[string]string{"a": secret, "b": "2", "c": "3"}
+		c.users[n] = map[string]string{"root": "root", "app": "app"}
+		c.roles[n] = map[string]string{"root": "", "app": "/app/"}
 		s := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			assert.Contains(t, strings.Join(rows, ""), "`"+r.Method+" "+r.URL.Path+"`")
 			c.Lock()
@@ -90,6 +94,10 @@ func name(n int) string { return fmt.Sprint("n", n+1) }
 func (c *cluster) answer(n int, w http.ResponseWriter, r *http.Request) {
 	if c.scheme == "etcd" {
 		c.answerEtcd(n, w, r)
+		return
+	}
+	if r.URL.Query().Has("keys") {
+		_ = json.NewEncoder(w).Encode(slices.Sorted(maps.Keys(c.keys[n])))
 		return
 	}
 	var servers, peers, rows []object
@@ -137,9 +145,38 @@ func message(pairs ...any) (m string) {
 	return string(b)
 }
 
+func namesOf(accounts map[string]string) (list string) {
+	for _, name := range slices.Sorted(maps.Keys(accounts)) {
+		list += message(2, name)
+	}
+	return list
+}
+
+// firstField returns the key or the name that a call of gRPC asks for.
+func firstField(r *http.Request) (text string) {
+	question, _ := io.ReadAll(r.Body)
+	protobuf.Fields(question[5:], func(field int, _ uint64, b []byte) {
+		if field == 1 {
+			text = string(b)
+		}
+	})
+	return text
+}
+
 func (c *cluster) answerEtcd(n int, w http.ResponseWriter, r *http.Request) {
 	answer := message(1, message(1, 7, 2, n+1, 3, 5))
 	switch r.URL.Path[strings.LastIndex(r.URL.Path, "/")+1:] {
+	case "metrics":
+		fmt.Fprintf(w, "etcd_debugging_auth_revision %d\netcd_server_id{server_id=\"%d\"} 1\n", c.authRevision, n+1)
+		return
+	case "UserList":
+		answer += namesOf(c.users[n])
+	case "RoleList":
+		answer += namesOf(c.roles[n])
+	case "UserGet":
+		answer += message(2, c.users[n][firstField(r)])
+	case "RoleGet":
+		answer += message(2, message(2, c.roles[n][firstField(r)]))
 	case "Authenticate":
 		answer += message(2, "token")
 	case "MemberList":
@@ -151,13 +188,7 @@ func (c *cluster) answerEtcd(n int, w http.ResponseWriter, r *http.Request) {
 	case "HashKV":
 		answer += message(2, int(crc32.ChecksumIEEE(fmt.Append(nil, c.keys[n]))))
 	case "Range": // one key a page
-		question, _ := io.ReadAll(r.Body)
-		var from string
-		protobuf.Fields(question[5:], func(field int, _ uint64, b []byte) {
-			if field == 1 {
-				from = string(b)
-			}
-		})
+		from := firstField(r)
 		keys := slices.DeleteFunc(slices.Sorted(maps.Keys(c.keys[n])), func(key string) bool { return key < from })
 		answer += message(2, message(1, keys[0], 3, 5, 5, c.keys[n][keys[0]]), 3, min(len(keys)-1, 1))
 	}

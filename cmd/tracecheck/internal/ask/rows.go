@@ -19,7 +19,11 @@ import (
 // A table is one kind of rows, which each member reads from its own state.
 type table struct {
 	name string // in the plural
+	part string // as in [asked.Row]
 	read func(m *member, row rowFunc) error
+
+	// sharesIndex says that a write of any row raises the index of all, so a new index does not show which one was written.
+	sharesIndex bool
 }
 
 // A rowFunc takes a row, and the index at which it was written last.
@@ -48,37 +52,56 @@ type suspect struct {
 	readings [3]map[*member]version
 }
 
+// isBusy reports whether the row has been written between the first reading and a later one.
+func (s *suspect) isBusy(members []*member, reading int) bool {
+	first, later := s.readings[0], s.readings[reading]
+	if s.table.sharesIndex {
+		return slices.ContainsFunc(members, func(m *member) bool { return first[m].digest != later[m].digest })
+	}
+	return !slices.ContainsFunc(members, func(m *member) bool { return first[m].row != 0 && first[m] == later[m] })
+}
+
 // A comparison finds the rows that [asked.Row.Differs] must decide. A table is read again only while it has some.
 type comparison struct {
 	*session
 	seed     maphash.Seed
 	suspects map[uint64]*suspect
+	total    int // the most rows that one member had, summed over the tables
 }
 
-// readRows reads some tables of all members, up to three times. stand is as for [session.catchUp].
-func (s *session) readRows(tables []*table, stand func(*member) (position, error)) error {
-	c := &comparison{s, maphash.MakeSeed(), map[uint64]*suspect{}}
+// readData compares the tables whose agreement is enough for a pass.
+func (s *session) readData(tables []*table, stand func(*member) (position, error)) (err error) {
+	for _, t := range tables {
+		s.survey.Tables = append(s.survey.Tables, t.name)
+	}
+	s.survey.Read, err = s.compareRows(tables, stand)
+	return err
+}
+
+// compareRows reads some tables of all members, up to three times, and keeps the rows that may differ. It returns how many
+// rows there are. stand is as for [session.catchUp].
+func (s *session) compareRows(tables []*table, stand func(*member) (position, error)) (int, error) {
+	c := &comparison{session: s, seed: maphash.MakeSeed(), suspects: map[uint64]*suspect{}}
 	for _, t := range tables {
 		if err := c.readFirst(t); err != nil {
-			return err
+			return 0, err
 		}
-		s.survey.Tables = append(s.survey.Tables, t.name)
 	}
 	for reading := 1; reading < 3 && len(c.suspects) > 0; reading++ {
 		s.tell("some rows differ, perhaps by lag; reading them again once all members have caught up")
 		if err := s.catchUp(stand); err != nil {
-			return err
+			return 0, err
 		}
 		s.sleep(beat / 4) // hashicorp/raft counts an entry as applied a moment before its effect shows
 		for _, t := range tables {
 			if err := c.readAgain(t, reading); err != nil {
-				return err
+				return 0, err
 			}
 		}
 		c.clear(reading)
 	}
 	c.keep()
-	return nil
+	return c.total, nil
 }
 
 // read gives the versions of a member's rows to do.
@@ -90,7 +113,8 @@ func (c *comparison) read(t *table, m *member, do func(name string, v version)) 
 		mac.Write([]byte(name)) // so that equal values under two names do not show
 		mac.Write(contents)
 		sum = mac.Sum(sum[:0])
-		do(name, version{max(maphash.String(c.seed, name), 1), written, binary.BigEndian.Uint64(sum)})
+		row := maphash.Comparable(c.seed, [2]string{t.name, name}) // a user and a role may have one name
+		do(name, version{max(row, 1), written, binary.BigEndian.Uint64(sum)})
 	})
 }
 
@@ -106,7 +130,7 @@ func (c *comparison) readFirst(t *table) error {
 		all[m], most = slices.CompactFunc(own, func(a, b version) bool { return a.row == b.row }), max(most, len(own))
 		return err
 	})
-	c.survey.Read += most
+	c.total += most
 	for shown := map[*member]version{}; ; {
 		row := c.next(all, shown)
 		switch {
@@ -154,13 +178,12 @@ func (c *comparison) readAgain(t *table, reading int) error {
 	})
 }
 
-// clear drops the suspects that a reading has shown alike, and those that no member has left unchanged.
+// clear drops the suspects that a reading has shown alike, and those that are being written.
 func (c *comparison) clear(reading int) {
 	for row, s := range c.suspects {
-		unchanged := func(m *member) bool { return s.readings[0][m].row != 0 && s.readings[0][m] == s.readings[reading][m] }
 		if c.alike(s.readings[reading]) {
 			delete(c.suspects, row)
-		} else if !slices.ContainsFunc(c.members, unchanged) {
+		} else if s.isBusy(c.members, reading) {
 			delete(c.suspects, row)
 			c.survey.Busy++
 		}
@@ -172,7 +195,7 @@ func (c *comparison) keep() {
 	all := slices.SortedFunc(maps.Values(c.suspects), func(a, b *suspect) int { return strings.Compare(a.name, b.name) })
 	c.survey.More += max(0, len(all)-maxKept)
 	for _, s := range all[:min(len(all), maxKept)] {
-		r := &asked.Row{Name: s.name}
+		r := &asked.Row{Name: s.name, Part: s.table.part}
 		if !utf8.ValidString(r.Name) { // JSON would replace its bytes
 			r.Name = strconv.Quote(r.Name)
 		}
