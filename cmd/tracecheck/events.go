@@ -23,6 +23,7 @@ type eventLine struct {
 	Position report.Position `json:"position"`
 	Message  string          `json:"message"`
 	Next     string          `json:"next,omitempty"`
+	Planned  bool            `json:"planned,omitempty"`
 }
 
 // newsPrinter prints events on standard error, and with --events into -o ndjson.
@@ -173,7 +174,7 @@ func (r *checkRun) writeEvent(trace string, e check.Event) {
 		if r.events && o.format == "ndjson" {
 			line := json.NewEncoder(o.w)
 			line.SetEscapeHTML(false)
-			_ = line.Encode(eventLine{"event", trace, e.Kind, e.Incident, e.Group, e.Server, e.Name, e.Term, e.Time, e.At, e.Text, e.Next})
+			_ = line.Encode(eventLine{"event", trace, e.Kind, e.Incident, e.Group, e.Server, e.Name, e.Term, e.Time, e.At, e.Text, e.Next, e.Planned})
 		}
 	}
 }

@@ -22,6 +22,7 @@ type Event struct {
 	Next     string // what to do at once; usually empty
 	At       report.Position
 	Time     time.Time // of that line; zero if it has none
+	Planned  bool      // of [LeaderLost]: the leader was asked to hand over
 }
 
 // Kind says what has happened.

@@ -48,6 +48,8 @@ type Term struct {
 	shown  bool    // the leader's own log has reached it
 	over   bool    // the leader has stepped down
 
+	yielded int64 // the time of the line in which it was asked to hand over; 0 if there is none
+
 	lostAt     int64     // the time of the line at which it was lost; 0 if it has none
 	noticed    time.Time // when that line was read
 	doubters   spec.Set  // servers that have given up on the leader
@@ -59,6 +61,14 @@ type Term struct {
 }
 
 func (r *Term) lost() bool { return r.over || r.doubters != spec.Set{} }
+
+// handover is how long after the request a change of leader is taken for planned. A leader gives up a transfer that takes longer.
+const handover = 2 * time.Second
+
+// isHandedOver reports whether a leader that is lost at some time was about to hand over.
+func (r *Term) isHandedOver(now int64) bool {
+	return r.yielded != 0 && now-r.yielded <= int64(handover)
+}
 
 // succeeds reports whether a term comes after another. Where the terms do not say so, the times must: there may be no
 // terms, or they begin again because a majority was restored from a backup.
@@ -74,12 +84,22 @@ func (r *Term) succeeds(was *Term) bool {
 
 // Step takes a step that was replayed.
 func (t *Tracker) Step(a *spec.Action, b *spec.Book) {
+	if r := t.term(a.Group); r != nil && asksForHandover(a) {
+		r.yielded = t.Now()
+	}
 	t.seeStep(a, b)
 	for i := range b.Facts {
 		if f := &b.Facts[i]; f.Kind == spec.Elected {
 			t.seeElection(a, b, f)
 		}
 	}
+}
+
+// asksForHandover reports whether a line shows that the leader was asked to hand over, or has asked another server to lead.
+func asksForHandover(a *spec.Action) bool {
+	isMessage := a.Kind == spec.Send || a.Kind == spec.Receive
+	return a.Kind == spec.TransferLeadership || isMessage && a.Message.Type == spec.TimeoutNow ||
+		a.Note.Kind == spec.HandsOver || a.Note.Kind == spec.AskedToLead
 }
 
 // term returns the latest one of a group, or nil.
@@ -188,6 +208,8 @@ func (t *Tracker) Note(a *spec.Action, ref spec.Ref) {
 	switch n.Kind {
 	case spec.LeadsTerm:
 		t.leads(line, cmp.Or(n.Peer, a.Server), n.Term)
+	case spec.HandsOver, spec.AskedToLead:
+		r.yielded = t.Now()
 	case spec.QuorumLost:
 		if a.Server == r.leader && r.shown && !r.over {
 			t.stepsDown(r, line)
@@ -258,17 +280,24 @@ func (t *Tracker) givesUp(a *spec.Action) {
 		r.doubters.Add(a.Server)
 	default:
 		r.doubters.Add(a.Server)
-		r.lostAt, r.noticed = t.Now(), time.Now()
-		t.tell(events.LeaderLost, a, r, "%[3]s has lost its leader %[1]s%[2]s")
+		t.loses(r, a, "%[3]s has lost its leader %[1]s%[2]s")
 	}
 }
 
 func (t *Tracker) stepsDown(r *Term, a *spec.Action) {
 	if !r.lost() {
-		r.lostAt, r.noticed = t.Now(), time.Now()
-		t.tell(events.LeaderLost, a, r, "%[1]s is no longer leader%[2]s")
+		t.loses(r, a, "%[1]s is no longer leader%[2]s")
 	}
 	r.over = true
+}
+
+// loses begins a time without a leader. A handover begins one too, since it may fail, but its event says that it is planned.
+func (t *Tracker) loses(r *Term, a *spec.Action, sentence string) {
+	r.lostAt, r.noticed = t.Now(), time.Now()
+	if r.isHandedOver(r.lostAt) {
+		sentence = "%[1]s hands over the leadership%[2]s"
+	}
+	t.tell(events.LeaderLost, a, r, sentence)
 }
 
 // follows takes a line whose server follows the leader of a term.
@@ -334,7 +363,8 @@ func (t *Tracker) tell(kind events.Kind, a *spec.Action, r *Term, sentence strin
 	}
 	t.Changed(events.Event{
 		Kind: kind, Group: g.Name, Server: g.NameOf(r.leader), Name: g.Label(r.leader), Term: r.term, Time: events.Time(t.Now()),
-		Text: fmt.Sprintf(sentence, g.Label(r.leader), term, g.Label(a.Server)),
+		Text:    fmt.Sprintf(sentence, g.Label(r.leader), term, g.Label(a.Server)),
+		Planned: kind == events.LeaderLost && r.isHandedOver(r.lostAt),
 	}, a.Ref, id)
 }
 

@@ -66,3 +66,15 @@ func TestOutage(t *testing.T) {
 	c.note(18, "a", spec.LeadsTerm, 5)
 	require.Equal(t, leaders.Leadership{Leader: c.group.Server([]byte("b")), Changes: 1, Leaderless: 7 * time.Second}, c.leadership())
 }
+
+// TestHandover: a planned change is not told as a loss, but a loss long after a handover that failed is.
+func TestHandover(t *testing.T) {
+	for second, want := range map[int]string{10: "a hands over the leadership of term 5", 60: "b has lost its leader a of term 5"} {
+		c := newCluster()
+		c.note(1, "a", spec.LeadsTerm, 5)
+		c.note(10, "a", spec.HandsOver, 0)
+		c.note(second, "b", spec.Campaigns, 6)
+		require.Equal(t, []string{"a is elected leader of term 5", want}, c.said)
+		require.NotZero(t, c.leadership().Since, "the alert must fire if nobody takes over")
+	}
+}
