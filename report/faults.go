@@ -49,6 +49,9 @@ func (r *Report) faults(findings []*Finding, o TextOptions) (all []fault) {
 	index := make(map[subject]int)
 	for _, f := range findings {
 		of := subject{cmp.Or(r.deviant(f), f.answeredBy()), int(f.Group)}
+		if both := r.onlyDifference(findings, f.answeredBy()); both != nil && !differing[of] {
+			of = subject{r.deviant(both), int(both.Group)}
+		}
 		k, seen := index[of]
 		switch {
 		case !differing[of] || !seen:
@@ -72,6 +75,24 @@ func (r *Report) deviant(f *Finding) string {
 		return r.Groups.List[f.Group].Label(f.Server)
 	}
 	return f.Deviant
+}
+
+// onlyDifference returns the one finding about differing data, if it is from status output and has a member on either side. Status
+// does not show which side is right, so a wrong answer of either agrees with it.
+func (r *Report) onlyDifference(findings []*Finding, member string) *Finding {
+	if member == "" {
+		return nil
+	}
+	all := slices.DeleteFunc(slices.Clone(findings), func(f *Finding) bool { return r.deviant(f) == "" })
+	if len(all) != 1 || all[0].evidenceKind() != inStatus {
+		return nil
+	}
+	for _, e := range all[0].Why {
+		if e.Server == member {
+			return all[0]
+		}
+	}
+	return nil
 }
 
 // answeredBy returns the server that has given a client the answer that cannot be, or "".

@@ -75,3 +75,12 @@ func unpackRecording(t *testing.T, archive string) string {
 		require.NoError(t, os.WriteFile(path, data, 0o644))
 	}
 }
+
+// TestStatusAndHistoryAreOneFault: the client's wrong answer came from the member that differs, or from one of the others.
+func TestStatusAndHistoryAreOneFault(t *testing.T) {
+	for _, bug := range []string{"nats-7549", "nats-7760"} {
+		stdout, _, _ := tracecheck(t, "check", "../../samples/bugs/"+bug+"/affected.tar.gz")
+		require.Regexp(t, `(?s)^violation I09 .*\n  also +n\d has broken H09`, stdout)
+		require.NotContains(t, stdout, "violation H09")
+	}
+}
