@@ -213,7 +213,6 @@ func TestNoAlarm(t *testing.T) {
 func TestNoTrouble(t *testing.T) {
 	for _, line := range []string{
 		`==> Caught signal: hangup`,
-		`{"level":"warn","msg":"alarm disarmed","alarm":"NOSPACE","from":"a1"}`,
 		`{"level":"info","msg":"restored snapshot","current-snapshot-index":0,"incoming-leader-snapshot-index":90}`,
 		`[info] <0.216.0> Waiting for Mnesia tables for 30000 ms, 9 retries left`,
 		`{"msg":"Operations reverted by rollback","attr":{"insert":0,"update":0,"delete":0}}`,
@@ -232,4 +231,9 @@ func TestNoTrouble(t *testing.T) {
 		_, ok := FindTrouble([]byte(line))
 		require.False(t, ok, line)
 	}
+}
+
+func TestDisarmedAlarmEndsTrouble(t *testing.T) {
+	note, _ := FindTrouble([]byte(`{"level":"warn","msg":"alarm disarmed","alarm":"NOSPACE","from":"a1"}`))
+	require.Equal(t, spec.Overcomes, note.Kind)
 }

@@ -46,7 +46,7 @@ var fateSentences = map[fate]string{
 	dataLost:     "Data is lost.",
 	dataDiffers:  "The members do not hold the same data.",
 	dataAtRisk:   "Data may be lost, but no line proves that.",
-	dataUnknown:  "Whether data is lost is open.",
+	dataUnknown:  "These lines show no loss of data, but were not compared with the other logs.",
 	copyLost:     "A server has lost data of its own; no line shows that the cluster has.",
 	noLossIsSeen: "No line shows a loss of data.",
 }
@@ -67,7 +67,7 @@ func (r *Report) fate() fate {
 		return dataLost
 	case breaks("I09"):
 		return dataDiffers
-	case had(suggestsLoss), slices.ContainsFunc(r.Findings, isDoubt), r.uncleanElections() != "", r.mayBeReplaced():
+	case had(suggestsLoss), slices.ContainsFunc(r.Findings, isDoubt), r.uncleanElections() != "", r.mayBeReplaced(), r.others.mayReplace:
 		return dataAtRisk
 	case r.Assumed.MayHide() != nil: // the logs that were checked apart may show more, or explain an alarm
 		return dataUnknown
@@ -85,8 +85,14 @@ func (r *Report) mayBeReplaced() bool { return r.Assumed.Of(assume.NotReplaced) 
 // tellFate says what became of the data.
 func (r *Report) tellFate() string {
 	fate := r.fate()
+	if fate == dataUnknown && (r.accidents() != nil || r.Summary.Alarms > 0) {
+		return "A server may have lost data of its own; these lines do not show that the cluster has."
+	}
 	if fate == dataAtRisk && r.mayBeReplaced() {
 		return "An empty cluster begins right after this one. If that has taken its place, all data of this one is lost."
+	}
+	if fate == dataAtRisk && r.others.mayReplace {
+		return "If this cluster has taken the place of the one that ended just before it, all data of that one is lost."
 	}
 	return fateSentences[fate]
 }
@@ -94,11 +100,16 @@ func (r *Report) tellFate() string {
 // ending returns the sentences with which a summary opens, or nil. That the logs do not show how the cluster ends is
 // said only after an accident, or beside a guess that decides.
 func (r *Report) ending() []entry {
-	text := "These lines do not show whether the cluster works at the end."
-	if s := r.state(); s != nil {
-		text = s.Text
-	} else if r.Story == nil || r.Servers == nil || r.accidents() == nil && r.decisive() == nil && !r.mayBeReplaced() {
+	var text string
+	switch s := r.state(); {
+	case s != nil:
+		text = strings.TrimSpace(s.Text + " " + r.others.leaders)
+	case r.Story == nil || r.Servers == nil || r.accidents() == nil && r.decisive() == nil && !r.mayBeReplaced():
 		return nil
+	case r.others.leaders != "" || r.Story.EndsWithLeader():
+		text = strings.TrimSpace(r.others.leaders + " " + r.Story.Witness())
+	default:
+		text = strings.TrimSpace(r.Story.Witness() + " These lines do not show whether the cluster works at the end.")
 	}
 	if r.Summary.Account == nil { // otherwise the row "data" says more
 		text += " " + r.tellFate()
@@ -131,21 +142,46 @@ func joinClauses(parts ...string) string {
 }
 
 type stateDocument struct {
-	Leader          string            `json:"leader,omitempty"`
-	Term            uint64            `json:"term,omitempty"`
-	LeaderlessSince string            `json:"leaderlessSince,omitempty"`
-	Stopped         bool              `json:"stopped,omitempty"`
-	Away            []absenceDocument `json:"away"`
-	Members         int               `json:"members,omitempty"`
-	Spare           *int              `json:"spare,omitempty"`
-	Data            fate              `json:"data"`
-	Text            string            `json:"text"`
+	Leader          string               `json:"leader,omitempty"`
+	Term            uint64               `json:"term,omitempty"`
+	LeaderlessSince string               `json:"leaderlessSince,omitempty"`
+	Stopped         bool                 `json:"stopped,omitempty"`
+	Away            []absenceDocument    `json:"away"`
+	Members         int                  `json:"members,omitempty"`
+	Spare           *int                 `json:"spare,omitempty"`
+	Rivals          []standingDocument   `json:"rivals,omitempty"`
+	Adrift          []standingDocument   `json:"adrift,omitempty"`
+	Groups          []groupStateDocument `json:"groups,omitempty"`
+	Troubles        []string             `json:"troubles,omitempty"`
+	Data            fate                 `json:"data"`
+	Text            string               `json:"text"`
 }
 
 type absenceDocument struct {
 	Server string             `json:"server"`
 	Kind   story.IncidentKind `json:"kind"`
 	Since  string             `json:"since,omitempty"`
+}
+
+type standingDocument struct {
+	Server  string `json:"server"`
+	Stance  string `json:"stance"`
+	Since   string `json:"since,omitempty"`
+	Removed bool   `json:"removed,omitempty"`
+}
+
+type groupStateDocument struct {
+	Group           string `json:"group"`
+	Leader          string `json:"leader,omitempty"`
+	Term            uint64 `json:"term,omitempty"`
+	LeaderlessSince string `json:"leaderlessSince,omitempty"`
+}
+
+func standingDocuments(all []story.Standing) (documents []standingDocument) {
+	for _, x := range all {
+		documents = append(documents, standingDocument{x.Server, string(x.Stance), stamp(x.Since), x.Removed})
+	}
+	return documents
 }
 
 func (r *Report) stateDocument() *stateDocument {
@@ -156,6 +192,10 @@ func (r *Report) stateDocument() *stateDocument {
 	d := &stateDocument{
 		Leader: s.Leader, Term: s.Term, LeaderlessSince: stamp(s.Leaderless), Stopped: s.Stopped, Away: []absenceDocument{},
 		Members: s.Members, Data: r.fate(), Text: r.ending()[0].Text,
+		Rivals: standingDocuments(s.Rivals), Adrift: standingDocuments(s.Adrift), Troubles: s.Troubles,
+	}
+	for _, g := range s.Groups {
+		d.Groups = append(d.Groups, groupStateDocument{g.Group, g.Leader, g.Term, stamp(g.Leaderless)})
 	}
 	if s.Members > 0 {
 		d.Spare = &s.Spare

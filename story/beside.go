@@ -95,35 +95,25 @@ func (s *Story) headline() string {
 	switch {
 	case l.Lost == 0:
 		return ""
-	case s.State != nil:
-		return lost
 	case l.Groups > 1:
 		text := fmt.Sprintf("A leader was lost %s, in %s.", phrase.Times(l.Lost), prose.Plural(l.Groups, "group"))
-		if l.Leaderless > 0 {
+		if l.Leaderless > 0 && s.State == nil {
 			text += fmt.Sprintf(" No later leader is seen in %d of them.", l.Leaderless)
 		}
 		return text
+	case s.State != nil:
+		return lost
 	case l.AllStopped:
 		return lost + " At the end, the servers were told to stop."
 	case l.Leaderless > 0:
-		return lost + " " + s.noLeader()
+		return lost + " " + s.noLeader(l.LastOutage)
 	}
-	return lost + " The last leader seen is " + phrase.Subject(l.Last) + s.lastTerm() + "."
+	return lost + " The last leader seen is " + phrase.Subject(l.Last) + s.inTerm(l.LastTerm) + "."
 }
 
-// lastTerm returns the term of the last leader in brackets, if the lines show it.
-func (s *Story) lastTerm() string {
-	l := &s.found.Leaders
-	if l.LastTerm == 0 {
-		return ""
-	}
-	return fmt.Sprintf(" (%s %d)", l.Word, l.LastTerm)
-}
-
-// noLeader says since when no leader is seen. The last outage must last to the end of the logs.
-func (s *Story) noLeader() string {
-	l := &s.found.Leaders
-	return "No leader is seen" + cmp.Or(phrase.ClockAt("after", l.LastOutage, Place{Time: l.End}), " after that") + "."
+// noLeader says since when no leader is seen.
+func (s *Story) noLeader(since Place) string {
+	return "No leader is seen" + cmp.Or(phrase.ClockAt("after", since, Place{Time: s.found.Leaders.End}), " after that") + "."
 }
 
 // renamings returns a sentence for each server that has run under two configured names.

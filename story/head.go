@@ -57,7 +57,7 @@ func (s *Story) sentences() []Sentence {
 	}
 	head, last := s.leaders()
 	if len(head) > 0 && s.State == nil && s.found.Leaders.Unended {
-		head[0].Text += " " + s.noLeader()
+		head[0].Text += " " + s.noLeader(s.found.Leaders.LastOutage)
 	}
 	first := min(1, len(head))
 	head = append(head, s.reasons(head)...)

@@ -3,8 +3,11 @@ package story
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/find"
 	"github.com/tracecheck/tracecheck/story/internal/phrase"
 )
@@ -25,6 +28,12 @@ type State struct {
 	// majority is gone.
 	Members, Spare int
 
+	Rivals []Standing   // those that lead at the same time; usually nil
+	Adrift []Standing   // other servers whose own logs end without a leader; they need not be members
+	Groups []GroupState // nil unless there are several, and then in place of Leader and Leaderless
+
+	Troubles []string // a sentence for each alarm that no line clears, and each cause of trouble that goes on
+
 	Text string // all of that in whole sentences
 
 	// Worst says in a few words what is worst about it. It is empty if nothing is wrong.
@@ -42,77 +51,164 @@ func (w *Watch) StateSoFar() *State {
 func untold(found *find.State) *State {
 	return &State{
 		Leader: found.Leader, Term: found.Term, Leaderless: found.Leaderless, Stopped: found.Stopped,
-		Away: found.Away, Members: found.Members, Spare: found.Spare,
+		Away: found.Away, Members: found.Members, Spare: found.Spare, Rivals: found.Rivals, Adrift: found.Adrift, Groups: found.Groups,
 	}
 }
 
 // stateOf tells how the cluster stands at the end.
 func (s *Story) stateOf(found *find.State) *State {
 	end := untold(found)
-	end.Text, end.Worst = end.tell(s.lastLeader(end)), end.worst(Place{Time: s.found.Leaders.End})
+	if end.Stopped {
+		end.Text = "At the end, all servers were told to stop."
+		return end
+	}
+	end.Troubles = s.lastingTroubles(found)
+	sentences := slices.Concat([]string{s.lastLeader(end)}, end.Troubles, s.missing(end), end.tolerance())
+	end.Text, end.Worst = strings.Join(sentences, " "), s.worst(found)
 	return end
 }
 
 // lastLeader says who leads at the end, or since when nobody does.
 func (s *Story) lastLeader(end *State) string {
-	leader := phrase.Subject(s.found.Leaders.Last)
 	switch {
+	case end.Groups != nil:
+		return s.leadersOfGroups(end.Groups)
+	case end.Rivals != nil:
+		return "At the end, " + s.allStand(end.Rivals) + ": these servers do not act as one cluster."
 	case end.Leaderless.Known():
-		return s.noLeader()
+		return s.noLeader(end.Leaderless)
 	case end.Leader != "":
-		return "At the end, " + leader + " leads" + s.lastTerm() + "."
+		return "At the end, " + s.nameAtEnd(end.Leader) + " leads" + s.inTerm(end.Term) + "."
 	}
-	return "The last leader seen is " + leader + s.lastTerm() + ", but the lines do not show that it still leads at the end."
+	l := &s.found.Leaders
+	return "The last leader seen is " + s.nameAtEnd(l.Last) + s.inTerm(l.LastTerm) + ", but the lines do not show that it still leads at the end."
 }
 
-// worst returns [State.Worst]. end is the last line.
-func (s *State) worst(end Place) string {
-	var away []string
-	for _, a := range s.Away {
+// leadersOfGroups says how many of several groups have a leader at the end.
+func (s *Story) leadersOfGroups(groups []GroupState) string {
+	var leaders, sentences []string
+	for _, g := range groups {
+		if g.Leader != "" {
+			leaders = append(leaders, phrase.Subject(g.Leader))
+		}
+	}
+	led, leaderless := len(leaders), leaderlessGroups(groups)
+	some := func(n int) string {
+		if n == len(groups) {
+			return "the " + prose.Plural(n, "group") + " seen"
+		}
+		return fmt.Sprintf("%s of %s", prose.Thousands(n), prose.Plural(len(groups), "group"))
+	}
+	slices.Sort(leaders)
+	if leaders = slices.Compact(leaders); led > 0 {
+		sentences = append(sentences, "At the end, "+phrase.Listed(leaders)+prose.Choose(len(leaders), " leads ", " lead ")+some(led)+".")
+	}
+	if n := len(leaderless); n > maxGroupsNamed {
+		sentences = append(sentences, "No leader is seen at the end in "+some(n)+".")
+	} else if n > 0 {
+		sentences = append(sentences, "No leader is seen at the end in "+prose.List(leaderless)+".")
+	}
+	if open := len(groups) - led - len(leaderless); open > 0 {
+		sentences = append(sentences, "The lines do not show who leads "+some(open)+" at the end.")
+	}
+	return strings.Join(sentences, " ")
+}
+
+// How many groups and troubles the state names.
+const maxGroupsNamed, maxOngoing = 3, 2
+
+func leaderlessGroups(groups []GroupState) (names []string) {
+	for _, g := range groups {
+		if g.Leaderless.Known() {
+			names = append(names, cmp.Or(g.Group, unnamedGroup))
+		}
+	}
+	return names
+}
+
+// lastingTroubles returns [State.Troubles]. The rest of the summary has the details.
+func (s *Story) lastingTroubles(found *find.State) (all []string) {
+	if m := found.Full; m != nil {
+		all = append(all, phrase.Sentence("%s refused writes%s because its database was full, and no line shows that this alarm was cleared.",
+			s.Name(m.Server), phrase.ClockAt("at", m.Complaint.Until, Place{})))
+	}
+	for _, m := range found.Ongoing[:min(len(found.Ongoing), maxOngoing)] {
+		if m.Complaint.Kind == spec.Lags {
+			all = append(all, phrase.Sentence("%s is still behind.", s.Name(m.Server)))
+		} else {
+			all = append(all, phrase.Sentence("%s still reports the trouble that began%s.", s.Name(m.Server), phrase.ClockAt("at", m.Place, Place{})))
+		}
+	}
+	return slices.Compact(all)
+}
+
+// worst returns [State.Worst].
+func (s *Story) worst(end *find.State) string {
+	var away, adrift []string
+	for _, a := range end.Away {
 		away = append(away, phrase.Subject(a.Server))
 	}
-	switch {
-	case s.Leaderless.Known():
-		return "no leader" + cmp.Or(phrase.ClockAt("since", s.Leaderless, end), " at the end")
-	case len(away) == 1:
-		return away[0] + " is away at the end"
-	case len(away) > 1:
-		return phrase.Listed(away) + " are away at the end"
+	for _, x := range end.Adrift {
+		if x.Stance == find.Seeking {
+			adrift = append(adrift, phrase.Subject(x.Server))
+		} else {
+			away = append(away, phrase.Subject(x.Server))
+		}
+	}
+	switch leaderless := leaderlessGroups(end.Groups); {
+	case end.Rivals != nil:
+		return fmt.Sprintf("%d servers lead at the end", len(end.Rivals))
+	case end.Leaderless.Known():
+		return "no leader" + cmp.Or(phrase.ClockAt("since", end.Leaderless, Place{Time: s.found.Leaders.End}), " at the end")
+	case leaderless != nil:
+		return "no leader seen in " + prose.Plural(len(leaderless), "group") + " at the end"
+	case end.Full != nil:
+		return "the database of " + s.Name(end.Full.Server) + " was full, and may still be"
+	case away != nil:
+		return phrase.Listed(away) + prose.Choose(len(away), " is", " are") + " away at the end"
+	case adrift != nil:
+		return phrase.Listed(adrift) + prose.Choose(len(adrift), " runs", " run") + " without a leader at the end"
+	case end.Ongoing != nil:
+		return s.Name(end.Ongoing[0].Server) + " still reports trouble at the end"
 	}
 	return ""
 }
 
 var absenceWords = map[IncidentKind]string{
 	Down: "has been down", Shutdown: "has been stopped", Paused: "has stood still", CutOff: "has been cut off",
-	Unreachable: "has been out of reach", Suspended: "has run without its Raft",
+	Unreachable: "has been out of reach", Suspended: "has run without its Raft", Misconfigured: "has been kept out by a wrong setting",
 }
 
-// tell returns [State.Text], which begins with a sentence about the leader.
-func (s *State) tell(leader string) string {
-	if s.Stopped {
-		return "At the end, all servers were told to stop."
-	}
-	all := []string{leader}
-	for _, a := range s.Away[:min(len(s.Away), phrase.MaxListed)] {
-		all = append(all, phrase.Sentence("%s %s%s.", phrase.Subject(a.Server), absenceWords[a.Kind], phrase.ClockAt("since", a.Since, Place{})))
+// missing says which servers take no part at the end.
+func (s *Story) missing(end *State) (all []string) {
+	for _, a := range end.Away[:min(len(end.Away), phrase.MaxListed)] {
+		all = append(all, phrase.Sentence("%s %s%s.", s.nameAtEnd(a.Server), absenceWords[a.Kind], phrase.ClockAt("since", a.Since, Place{})))
 	}
 	switch {
-	case len(s.Away) == 1:
+	case end.Groups != nil: // such systems need not log that they remove a server
+	case len(end.Away) == 1:
 		all = append(all, "No line removes it, so it still counts as a member.")
-	case len(s.Away) > 1:
-		all = append(all, fmt.Sprintf("No line removes these %d, so they still count as members.", len(s.Away)))
+	case len(end.Away) > 1:
+		all = append(all, fmt.Sprintf("No line removes these %d, so they still count as members.", len(end.Away)))
 	}
+	for _, x := range end.Adrift[:min(len(end.Adrift), phrase.MaxListed)] {
+		all = append(all, phrase.Capital(s.stands(x))+".")
+	}
+	return all
+}
+
+// tolerance says in one sentence how many more members may fail, if that is known.
+func (s *State) tolerance() []string {
+	many := fmt.Sprint(s.Spare)
 	switch {
-	case s.Members == 0:
 	case s.Spare < 0:
-		all = append(all, fmt.Sprintf("That leaves %d of %d, which is no majority.", s.Members-len(s.Away), s.Members))
-	case s.Leader == "":
+		return []string{fmt.Sprintf("That leaves %d of %d, which is no majority.", s.Members-len(s.Away), s.Members)}
+	case s.Members == 0 || s.Leader == "":
+		return nil
 	case s.Spare == 0:
-		all = append(all, fmt.Sprintf("If the %d members seen are its voters, no further one may fail.", s.Members))
+		many = "no further one"
 	case len(s.Away) > 0:
-		all = append(all, fmt.Sprintf("If the %d members seen are its voters, %d more may fail.", s.Members, s.Spare))
-	default:
-		all = append(all, fmt.Sprintf("If the %d members seen are its voters, %d may fail.", s.Members, s.Spare))
+		many += " more"
 	}
-	return strings.Join(all, " ")
+	return []string{fmt.Sprintf("If the %d members seen are its voters, %s may fail.", s.Members, many)}
 }

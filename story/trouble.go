@@ -60,7 +60,14 @@ func (s *Story) troubled(m *Moment) string {
 	if record.Varies(c) {
 		n.Text = strings.Replace(n.Text, "{took}", "up to {took}", 1)
 	}
-	return x + " " + phrase.Expand(&n, s.course().Others(m)) + s.again(m)
+	text := phrase.Expand(&n, s.course().Others(m)) + s.again(m)
+	switch over := record.OverAt(c); {
+	case !over.Known():
+		return x + " " + text
+	case c.Repair != spec.NoRepair:
+		return x + " said that it " + text + ". That was mended" + phrase.ClockAt("at", over, m.Place)
+	}
+	return x + " at first " + text
 }
 
 // wordings are the texts of notes that need none of their own.

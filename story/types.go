@@ -112,5 +112,11 @@ const (
 // Absence is a member that takes no part at the end.
 type Absence = find.Absence
 
+// Standing is the last that a server says of itself.
+type Standing = find.Standing
+
+// GroupState is how one of several groups stands at the end.
+type GroupState = find.GroupState
+
 // Storm is many elections in a row. Nobody wants to read them one by one.
 type Storm = find.Storm

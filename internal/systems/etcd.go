@@ -393,7 +393,7 @@ var Etcd = &System{
 		{
 			Text: "etcdserver: no space",
 			Kind: spec.Trouble, Repair: spec.RepairQuota,
-			Means:    "accepts no writes, because its database is full",
+			Means:    databaseFull,
 			Next:     checkQuota,
 			Versions: "3.2 to 3.7",
 			Recorded: `{"level":"warn","ts":"2026-12-26T12:45:13.652248Z","caller":"etcdserver/server.go:2023","msg":"message exceeded backend quota; raising alarm","quota-size-bytes":3000000,"quota-size":"3.0 MB","error":"etcdserver: no space"}`,
@@ -401,7 +401,7 @@ var Etcd = &System{
 		{
 			Text: "database space exceeded",
 			Kind: spec.Trouble, Repair: spec.RepairQuota,
-			Means:    "accepts no writes, because its database is full",
+			Means:    databaseFull,
 			Next:     checkQuota,
 			Versions: "3.2 to 3.7",
 			Built:    `rpc error: code = ResourceExhausted desc = etcdserver: mvcc: database space exceeded`,
@@ -410,7 +410,7 @@ var Etcd = &System{
 			Text:    "alarm raised",
 			Pattern: `"alarm": ?"NOSPACE"`,
 			Kind:    spec.Trouble, Repair: spec.RepairQuota,
-			Means:    "accepts no writes, because its database is full",
+			Means:    databaseFull,
 			Next:     checkQuota,
 			Versions: "3.2 to 3.5",
 			Built:    `{"level":"warn","ts":"2026-03-02T10:00:00.000100Z","msg":"alarm raised","alarm":"NOSPACE","from":"8e9e05c52164694d"}`,
@@ -418,7 +418,7 @@ var Etcd = &System{
 		{
 			Text: "alarm NOSPACE raised by peer",
 			Kind: spec.Trouble, Repair: spec.RepairQuota,
-			Means:    "accepts no writes, because its database is full",
+			Means:    databaseFull,
 			Next:     checkQuota,
 			Versions: "3.3 to 3.4",
 			Built:    `2026-03-02 10:00:00.000100 W | etcdserver: alarm NOSPACE raised by peer 8e9e05c52164694d`,
@@ -427,10 +427,18 @@ var Etcd = &System{
 			Text:    "alarm:NOSPACE",
 			Pattern: `/health (?:false|error) due to `,
 			Kind:    spec.Trouble, Repair: spec.RepairQuota,
-			Means:    "accepts no writes, because its database is full",
+			Means:    databaseFull,
 			Next:     checkQuota,
 			Versions: "3.3 to 3.7",
 			Built:    `{"level":"warn","ts":"2026-03-02T10:00:00.000100Z","msg":"serving /health false due to an alarm","alarm":"memberID:10276657743932975437 alarm:NOSPACE "}`,
+		},
+		{
+			Text:     "alarm disarmed",
+			Pattern:  `"alarm": ?"NOSPACE"`,
+			Kind:     spec.Overcomes,
+			Means:    databaseFull,
+			Versions: "3.4 to 3.5",
+			Built:    `{"level":"warn","ts":"2026-03-02T10:00:00.000100Z","msg":"alarm disarmed","alarm":"NOSPACE","from":"8e9e05c52164694d"}`,
 		},
 		{
 			Text:     "prober found high clock drift",
@@ -701,3 +709,6 @@ var Etcd = &System{
 		" on stream M",
 	},
 }
+
+// databaseFull is what the alarm NOSPACE means.
+const databaseFull = "accepts no writes, because its database is full"

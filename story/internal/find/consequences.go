@@ -69,7 +69,7 @@ func (s *Course) StatesCause(m *record.Moment) bool {
 
 // StepFor returns the next step for a complaint that brings its own.
 func (s *Course) StepFor(m *record.Moment) advice.Step {
-	if m.Complaint.Repair != spec.NoRepair {
+	if m.Complaint.Repair != spec.NoRepair && !record.OverAt(m.Complaint).Known() {
 		return advice.For(advice.Confirm(m.Complaint.Repair, s.Name(m.Server), s.basisFor(record.WriterOf(m.Complaint)), m.Ref), s.system)
 	}
 	return advice.Step{Text: m.Complaint.Next}

@@ -24,7 +24,8 @@ type Course struct {
 	Incidents []*Incident // in order of time
 	Outages   []Outage    // the same
 	Leaders   Leaders
-	State     *State // nil if the lines do not show it
+	State     *State    // nil if the lines do not show it
+	Witness   *Standing // of the writer of the only log; nil if it does not show that
 	Renamings []record.Renaming
 
 	Program     string       // empty if no line names it
@@ -57,6 +58,9 @@ func CourseOf(w *record.Watch, mixed, skewed bool) *Course {
 		q := analyse(w, true)
 		s.Rebuilt = q.allWiped()
 		s.Incidents = q.rebuilt()
+		if s.Incidents != nil { // that explains the mixture, so each log is that of one server
+			s.State = analyse(w, skewed).state(true)
+		}
 	}
 	return s
 }
@@ -87,8 +91,9 @@ func (s *Course) explain(q *analysis) {
 	s.Rebuilt, s.Program = q.replaced, q.system.Program
 	s.First, s.Last = q.extent()
 	s.endings = q.processEnds()
-	if !s.Unclear {
-		s.State = q.state()
+	s.State, s.Witness = q.state(s.Unclear), q.witness()
+	if s.State != nil && !s.State.Stopped {
+		s.findTroubles(q.end)
 	}
 	bootstrapped := q.bootstrapped()
 	for _, part := range append([]*Course{s}, s.Parts...) {

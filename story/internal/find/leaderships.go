@@ -17,9 +17,10 @@ type leadership struct {
 	left   *event      // the leader's own line that ends it; nil if there is none
 	next   *leadership // nil for the last one
 
-	outage  bool      // an outage followed it
-	untimed bool      // the clocks do not show for how long
-	lostTo  *Incident // the incident of the leader that ended it; nil if there is none
+	outage  bool         // an outage followed it
+	lostAt  record.Place // where that begins
+	untimed bool         // the clocks do not show for how long
+	lostTo  *Incident    // the incident of the leader that ended it; nil if there is none
 
 	resignedFor *Incident // the leader's own removal, if that ended it
 }
@@ -177,7 +178,7 @@ func (q *analysis) findOutages() {
 		if from.Time == 0 || to.Known() && (to.Time <= from.Time || handedOver && limit.Span(to.Time-from.Time) < limit.Second) {
 			continue
 		}
-		o.outage = true
+		o.outage, o.lostAt = true, from
 		if o.next != nil && (!q.measures(o, from) || q.mayMissElection(o, from)) {
 			o.untimed = true
 			continue

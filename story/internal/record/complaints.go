@@ -17,6 +17,7 @@ type Complaint struct {
 	Until     Place // the last line
 
 	writer    *Process // of the first line; may be nil
+	over      Place    // the line which shows that it has ended; usually not known
 	varied    bool     // the lines differ in their numbers
 	ofProcess bool     // they name no group, and stand in this one only because the server last acted in it
 }
@@ -102,18 +103,22 @@ func (w *Watch) complainsAt(now Place, id spec.ID, note *spec.Note) *Moment {
 	return m
 }
 
-// overcomes records that a trouble of a server is over. One that was logged only once is no longer worth a sentence.
+// overcomes records that a trouble of a server is over. One that was logged only once is no longer worth a sentence,
+// unless it took a repair.
 func (w *Watch) overcomes(id spec.ID, text string) {
 	key := complaintOf(id, &spec.Note{Kind: spec.Trouble, Text: text})
 	switch m := w.complaints[key]; {
 	case m == nil:
-	case m.Complaint.Lines == 1:
+	case m.Complaint.Lines == 1 && m.Complaint.Repair == spec.NoRepair:
 		m.Complaint.Lines = 0
 	default:
-		m.Complaint.Text = "at first " + text
+		m.Complaint.over = w.here()
 	}
 	delete(w.complaints, key)
 }
+
+// OverAt returns the line which shows that a trouble has ended. Few troubles have one.
+func OverAt(c *Complaint) Place { return c.over }
 
 // complained is a line about a failed connection whose error may follow on the next line.
 type complained struct {
@@ -183,6 +188,7 @@ func Troubles(moments []*Moment, others func(*Moment) string) (all []*Moment) {
 		key.peer, key.other = spec.Nil, "" // a server may have several names
 		if sum := sums[key]; sum != nil {
 			sum.add(c)
+			sum.over = c.over
 			continue
 		}
 		first := *m

@@ -1,0 +1,81 @@
+package story
+
+import (
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/story/internal/find"
+	"github.com/tracecheck/tracecheck/story/internal/phrase"
+)
+
+// Witness says how the writer of the only log stands at its end. It is empty if the log does not show that, or if there are several.
+func (s *Story) Witness() string {
+	if s.found.Witness == nil {
+		return ""
+	}
+	if s.found.Witness.Stance != find.Leading && s.found.Witness.Stance != find.Following {
+		return phrase.Capital(s.stands(*s.found.Witness)) + "."
+	}
+	return "At the end of its log, " + s.stands(*s.found.Witness) + "."
+}
+
+// EndsWithLeader reports whether the lines show a server that leads at their end.
+func (s *Story) EndsWithLeader() bool { return s.found.LastLeaders() != nil }
+
+// LeadersAmong says who leads at the end of other stories, which may be of the same cluster. It is empty if none shows that.
+func (s *Story) LeadersAmong(others []*Story) string {
+	var parts []*find.Course
+	for _, other := range others {
+		parts = append(parts, &other.found)
+	}
+	leaders := s.found.LeadersAmong(parts)
+	if leaders == nil {
+		return ""
+	}
+	return "At the end of the logs that were checked apart, " + s.allStand(leaders) + "."
+}
+
+// allStand is [Story.stands] for several servers.
+func (s *Story) allStand(all []Standing) string {
+	var clauses []string
+	for _, x := range all {
+		clauses = append(clauses, s.stands(x))
+	}
+	return prose.List(clauses)
+}
+
+// stands says what a server does at the end, without a full stop.
+func (s *Story) stands(x Standing) string {
+	name, since := s.nameAtEnd(x.Server), phrase.ClockAt("since", x.Since, Place{})
+	switch {
+	case x.Stance == find.Leading:
+		return name + " leads" + s.inTerm(x.Term)
+	case x.Stance == find.Following:
+		return name + " follows " + s.nameAtEnd(x.Leader) + s.inTerm(x.Term)
+	case x.Stance == find.Ended:
+		return name + " has been down" + since
+	case x.Stance == find.Idle:
+		return name + " has run without its Raft" + since
+	case x.Removed:
+		return name + " was removed but still runs, and has had no leader" + since
+	}
+	return name + " has had no leader" + since
+}
+
+// inTerm returns a term in brackets, if the lines show one.
+func (s *Story) inTerm(term uint64) string {
+	if term == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%s %d)", s.Word, term)
+}
+
+// nameAtEnd names a server, and adds its new name if it was renamed.
+func (s *Story) nameAtEnd(server string) string {
+	for _, r := range s.found.Renamings {
+		if r.Label == server && r.Last != server {
+			return phrase.Subject(server) + " (now " + r.Last + ")"
+		}
+	}
+	return phrase.Subject(server)
+}

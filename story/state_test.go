@@ -1,0 +1,51 @@
+package story_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/report"
+)
+
+// endings are recordings of real clusters. The comment says what their status showed at the end, and the pattern must match the
+// first ten lines of the first summary.
+var endings = map[string]string{
+	// All servers got new addresses. consul-server-1 leads, and consul-server-0 is in term 14 by itself.
+	"states/consul-new-addresses": `consul-server-0 runs without a leader at the end; no rule broken.*consul-server-1 leads.*was removed but still runs`,
+	// Staging joined production. stg-2 leads all six, and writes of production are gone.
+	"states/consul-merged": `At the end, stg-2 leads \(term 3\).*Data may be lost`,
+	// consul-4 runs on a copy of the disk of consul-1, which campaigns. consul-3 leads.
+	"states/consul-cloned": `consul-3 leads \(term 2\)`,
+	// etcd-0 and etcd-2 run on each other's disks. etcd-1 leads, and nothing is lost.
+	"states/etcd-swapped": `etcd-1 leads \(term 2\).*(no|a) loss of data`,
+	// vault-0 and vault-2 were both initialised. Only vault-2 was unsealed.
+	"states/vault-initialised-twice": `vault-2 leads \(term \d\)\.`,
+	// n1 was wiped, and refused to start.
+	"states/etcd-wiped": `n2 leads.*n1 has been down.*no further one may fail`,
+	// Each leader was killed in turn. n3 leads the queue.
+	"states/rabbitmq-kills": `n3@127.0.0.13 leads? the 2 groups seen`,
+	// Another process has the port of n1.
+	"mistakes/etcd-port-taken": `n1 has been kept out by a wrong setting`,
+	// A fourth voter was added, and never started.
+	"mistakes/etcd-voter-never-starts": `127.0.0.19:2380 has been out of reach.*still counts as a member`,
+	// All servers came back empty, and elected a leader.
+	"mistakes/etcd-all-wiped": `At the end, n\d leads.*Data is lost`,
+}
+
+func TestStateAtTheEnd(t *testing.T) {
+	for name, want := range endings {
+		t.Run(name, func(t *testing.T) {
+			reports, err := check.Files([]string{filepath.Join("testdata", name)}, check.Options{})
+			require.NoError(t, err)
+			var summary strings.Builder
+			require.NoError(t, report.Summary(&summary, reports[0], report.TextOptions{Many: len(reports) > 1}))
+			lines := strings.Split(summary.String(), "\n")
+			opening := strings.Join(lines[:min(len(lines), 10)], " ")
+			require.Regexp(t, want, strings.Join(strings.Fields(opening), " "))
+		})
+	}
+}
