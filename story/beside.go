@@ -41,11 +41,11 @@ func (s *Story) besideIncidents() (head []Sentence) {
 func (s *Story) causes(rest *Story) (head []Sentence) {
 	for _, part := range append([]*Story{rest}, rest.Parts...) {
 		for _, m := range part.Troubles() {
-			step := part.course().StepFor(m)
-			said := slices.ContainsFunc(head, func(other Sentence) bool { return other.Next == step.Text })
+			next, changes := tellStepIn(part.course(), part.course().StepFor(m))
+			said := slices.ContainsFunc(head, func(other Sentence) bool { return other.Next == next })
 			if s.course().StatesCause(m) && !said {
 				cause := stated(phrase.Capital(part.troubled(m))+".", m.Place)
-				cause.Next, cause.NextChanges = step.Text, step.Changes
+				cause.Next, cause.NextChanges = next, changes
 				head = append(head, cause)
 			}
 		}

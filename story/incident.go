@@ -3,20 +3,111 @@ package story
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
+	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/story/internal/find"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
 	"github.com/tracecheck/tracecheck/story/internal/phrase"
 )
 
+// Incident is one thing that happened to one server, or to its links.
+type Incident struct {
+	Kind     IncidentKind
+	Server   string // the name that its operator uses
+	From, To Place  // To is not known while it lasts, or if no line shows its end
+	Text     string // whole sentences
+	Next     string // what to do
+	Evidence []Clue
+
+	With        []string // the other end of a link, or the other servers that had the same
+	Ground      Ground   // of the incident, and so of its next step
+	NextChanges bool     // the next step changes something; otherwise it only looks
+
+	// RestsOn are the guesses because of which an accident is only suspected; usually nil.
+	RestsOn assume.List
+
+	found find.Incident // zero if a caller has built it
+}
+
+// incidentOf tells what a finder has found.
+func incidentOf(found *find.Incident) *Incident {
+	i := &Incident{
+		Kind: found.Kind, Server: found.Server, From: found.From, To: found.To, With: found.With, Ground: found.Ground, found: *found,
+	}
+	for _, c := range found.Evidence {
+		i.Evidence = append(i.Evidence, Clue{c.Place, tellClue(c, found)})
+	}
+	for _, guess := range found.RestsOn {
+		guess.Text = cmp.Or(guess.Text, tellGuess(guess.Kind, found))
+		i.RestsOn = append(i.RestsOn, guess)
+	}
+	i.Text = i.tell()
+	i.Next, i.NextChanges = tellStep(found.Next, found.System, phrase.Subject(i.Server), phrase.Listed(i.With))
+	return i
+}
+
+// Loss reports whether the incident makes the verdict a loss: the cluster went on without some of what it had.
+func (i *Incident) Loss() bool { return i.asFound().Loss() }
+
+// LossIfTrue is [Incident.Loss], whatever the incident rests on.
+func (i *Incident) LossIfTrue() bool { return i.asFound().LossIfTrue() }
+
+// asFound returns the incident for the questions that only package find may answer. The exported fields count.
+func (i *Incident) asFound() *find.Incident {
+	found := i.found
+	found.Kind, found.Ground = i.Kind, i.Ground
+	return &found
+}
+
+// Gist says in a few words what happened: "n1 came back with an old copy of its disk".
+func (i *Incident) Gist() string { return i.who() + " " + gist(i.Kind, i.found.Detail) }
+
+// who names the servers that an incident happened to.
+func (i *Incident) who() string {
+	if i.Kind != AllLinksCut && i.Kind != Restored {
+		return phrase.Subject(i.Server)
+	}
+	all := append([]string{i.Server}, i.With...)
+	slices.Sort(all)
+	return phrase.Listed(all)
+}
+
+// tellGuess returns the text of a guess that a finder has made.
+func tellGuess(kind assume.Kind, i *find.Incident) string {
+	switch kind {
+	case assume.OwnNames:
+		return "the member " + i.OtherMember + ", which was removed, is another server"
+	case assume.StillMember:
+		return phrase.Subject(i.Server) + " had not been removed before this start"
+	}
+	return guessWords[kind]
+}
+
+var guessWords = map[assume.Kind]string{
+	assume.ClocksAgree:  "the clocks of the servers agree",
+	assume.OtherCluster: "the logs that were checked apart are from another cluster",
+	assume.NoRepeats:    "the lines are in their true order",
+	assume.NothingLost:  "no line that could not be read explains it",
+	assume.OneWriter:    "one server has written all of the file",
+	assume.OwnID:        "no other server runs under its id",
+}
+
 // noSuccessor ends the text of an incident after which nobody leads.
 const noSuccessor = "No later leader is seen."
 
-// tellIncident returns the text of an incident, with what it meant for the leadership.
-func tellIncident(i *Incident) string {
-	a := find.AccountOf(i)
-	text := phrase.Sentence("%s%s %s.", a.Who, leaderOf(a), a.Predicate)
+// tell returns the text of an incident, with what it meant for the leadership.
+func (i *Incident) tell() string {
+	a, what := i.found.Account, predicate(&i.found)
+	if i.Kind == Suspected {
+		condition := guessWords[assume.ClocksAgree]
+		if i.RestsOn != nil {
+			condition = i.RestsOn[0].Text
+		}
+		what = "may have lost data. If " + condition + ", it " + what
+	}
+	text := phrase.Sentence("%s%s %s.", i.who(), leaderOf(a), what)
 	switch {
 	case a.Succession != nil:
 		return text + " " + aftermath(a.Succession)

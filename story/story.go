@@ -66,6 +66,7 @@ type Story struct {
 	Rebuilt bool
 
 	found find.Course // see [Story.course]
+	told  map[*find.Incident]*Incident
 
 	length    limit.Span // from the first moment to the last
 	fractions bool       // the times are finer than whole seconds
@@ -75,16 +76,20 @@ type Story struct {
 func storyOf(c *find.Course, skewed bool) *Story {
 	s := &Story{
 		Group: c.Group, Word: c.Word, Events: c.Events, Lanes: c.Lanes, Reigns: c.Reigns, Moments: c.Moments, Lineage: c.Lineage,
-		Incidents: c.Incidents, Outages: c.Outages, Next: c.Next, NextGround: c.NextGround, NextChanges: c.NextChanges,
+		Outages: c.Outages, NextGround: c.NextGround,
 		Program: c.Program, First: c.First, Last: c.Last, Since: c.Since, Unnamed: c.Unnamed,
 		Unclear: c.Unclear, Skewed: skewed, Clocked: c.Clocked, Backwards: c.Backwards, Rebuilt: c.Rebuilt,
-		found: *c,
+		found: *c, told: make(map[*find.Incident]*Incident),
 	}
 	for _, part := range c.Parts {
 		s.Parts = append(s.Parts, storyOf(part, skewed))
 	}
-	for _, i := range s.Incidents {
-		i.Text = tellIncident(i)
+	for _, i := range c.Incidents {
+		s.told[i] = incidentOf(i)
+		s.Incidents = append(s.Incidents, s.told[i])
+	}
+	if c.NextIn != nil {
+		s.Next, s.NextChanges = tellStepIn(c.NextIn, c.Next)
 	}
 	if c.State != nil {
 		s.State = s.stateOf(c.State)
@@ -98,7 +103,7 @@ func storyOf(c *find.Course, skewed bool) *Story {
 func (s *Story) course() *find.Course {
 	c := s.found
 	c.Group, c.Lanes, c.Reigns, c.Moments, c.Unnamed = s.Group, s.Lanes, s.Reigns, s.Moments, s.Unnamed
-	c.Incidents, c.Outages, c.Order = s.Incidents, s.Outages, s.order()
+	c.Outages, c.Order = s.Outages, s.order()
 	return &c
 }
 
@@ -108,14 +113,14 @@ func (s *Story) order() record.Order { return record.Order{Clocked: s.Clocked, B
 func (s *Story) Compare(a, b Place) int { return s.order().Compare(a, b) }
 
 // Name returns a server's name for use in a sentence. A bare number needs a noun: "server 2", "n1".
-func (s *Story) Name(id spec.ID) string { return s.course().Name(id) }
+func (s *Story) Name(id spec.ID) string { return nameIn(s.course(), id) }
 
 // At returns the role and term of a server at a place, from its own lines. The role is UnknownRole before
 // its first line and while it is not running.
 func (s *Story) At(id spec.ID, p Place) Turn { return s.course().At(id, p) }
 
 // During returns the latest incident of which a line may be a consequence, or nil.
-func (s *Story) During(p Place) *Incident { return s.course().During(p) }
+func (s *Story) During(p Place) *Incident { return s.told[s.found.During(p)] }
 
 // Consequence reports whether a moment only follows from an incident, such as a complaint or a lost election.
 func (s *Story) Consequence(m *Moment) bool { return s.course().Consequence(m) }

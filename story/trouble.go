@@ -19,7 +19,7 @@ func (s *Story) troubled(m *Moment) string {
 	c, x := m.Complaint, s.Name(m.Server)
 	switch c.Kind {
 	case spec.CannotReach:
-		text := fmt.Sprintf("%s could not reach %s", x, s.course().Others(m))
+		text := fmt.Sprintf("%s could not reach %s", x, othersIn(s.course(), m))
 		if d := limit.Span(c.Took); d > 0 {
 			return text + " for " + d.String() + errorOf(c)
 		}
@@ -32,9 +32,9 @@ func (s *Story) troubled(m *Moment) string {
 			return x + " had a connection that failed" + errorOf(c) + s.again(m)
 		}
 		if c.Cause == spec.TimedOut || c.Cause == spec.BadTLS { // the other end may have opened it
-			return x + " had a connection with " + s.course().Others(m) + " that failed" + errorOf(c) + s.again(m)
+			return x + " had a connection with " + othersIn(s.course(), m) + " that failed" + errorOf(c) + s.again(m)
 		}
-		return x + " could not connect to " + s.course().Others(m) + errorOf(c) + s.again(m)
+		return x + " could not connect to " + othersIn(s.course(), m) + errorOf(c) + s.again(m)
 	case spec.LosesLeader:
 		text := x + " heard from no leader" // it may never have had one
 		if len(m.With) == 1 {
@@ -45,7 +45,7 @@ func (s *Story) troubled(m *Moment) string {
 		}
 		return text + s.again(m)
 	case spec.DropsLeader:
-		return x + " " + cmp.Or(c.Text, "stopped following "+s.course().Others(m)) + s.again(m)
+		return x + " " + cmp.Or(c.Text, "stopped following "+othersIn(s.course(), m)) + s.again(m)
 	case spec.AsksFirst:
 		return x + " started a pre-vote and is not seen to get past it" + s.again(m)
 	case spec.NoMajority:
@@ -60,7 +60,7 @@ func (s *Story) troubled(m *Moment) string {
 	if record.Varies(c) {
 		n.Text = strings.Replace(n.Text, "{took}", "up to {took}", 1)
 	}
-	text := phrase.Expand(&n, s.course().Others(m)) + s.again(m)
+	text := phrase.Expand(&n, othersIn(s.course(), m)) + s.again(m)
 	switch over := record.OverAt(c); {
 	case !over.Known():
 		return x + " " + text

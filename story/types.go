@@ -90,12 +90,6 @@ const (
 	AllLinksCut = find.AllLinksCut // all servers ran, and none reached another
 )
 
-// Incident is one thing that happened to one server, or to its links.
-type Incident = find.Incident
-
-// Clue is a line that shows an incident.
-type Clue = find.Clue
-
 // Outage is a stretch in which no leader of a group is seen.
 type Outage = find.Outage
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/find"
+	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -51,9 +52,11 @@ func (w *Watch) Story(mixed, skewed bool) *Story {
 // kind may still change is held back until it ends, or has lasted for a while. A call costs nothing if no line has mattered
 // since the last one.
 func (w *Watch) NewIncidents() []*Incident {
-	news := find.News(w.recorder())
-	for _, i := range news {
-		i.Text = strings.TrimSuffix(tellIncident(i), " "+noSuccessor) // the election may be in the next line, and news is reported only once
+	var news []*Incident
+	for _, found := range find.News(w.recorder()) {
+		i := incidentOf(found)
+		i.Text = strings.TrimSuffix(i.Text, " "+noSuccessor) // the election may be in the next line, and news is reported only once
+		news = append(news, i)
 	}
 	return news
 }
@@ -61,5 +64,6 @@ func (w *Watch) NewIncidents() []*Incident {
 // Repair returns the next step for an alarm in which a server says that its own data needs a repair. program is the one
 // whose message that is, or empty; a line that names the program itself counts for more.
 func (w *Watch) Repair(repair spec.Repair, program string) string {
-	return find.Repair(w.recorder(), repair, program)
+	step, system, server := find.Repair(w.recorder(), repair, program)
+	return step.Mend(phrase.Subject(server), system).Text
 }

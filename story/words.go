@@ -1,11 +1,26 @@
 package story
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/story/internal/find"
 	"github.com/tracecheck/tracecheck/story/internal/phrase"
 )
+
+// nameIn is [Story.Name] for a course.
+func nameIn(c *find.Course, id spec.ID) string {
+	return phrase.Subject(cmp.Or(c.Label(id), "a server"))
+}
+
+// othersIn names the servers that a complaint is about.
+func othersIn(c *find.Course, m *Moment) string {
+	if len(m.With) == 1 && m.With[0] == m.Server {
+		return "itself"
+	}
+	return phrase.Listed(c.Peers(m))
+}
 
 // names lists servers: "n1, n2 and n3", "servers 1 and 2".
 func (s *Story) names(ids []spec.ID) string {

@@ -60,8 +60,8 @@ var may = map[string][]string{
 	"story/limit":  {},
 	"story/record": {"story/limit", "spec", "assume"},
 	"story/phrase": {"story/record", "story/limit", "spec"},
-	"story/find":   {"story/record", "story/phrase", "story/limit", "spec", "advice", "assume"},
-	"story":        {"story/find", "story/record", "story/phrase", "story/limit", "spec"},
+	"story/find":   {"story/record", "story/limit", "spec", "advice", "assume"},
+	"story":        {"story/find", "story/record", "story/phrase", "story/limit", "spec", "assume"},
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {
 		"cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt",

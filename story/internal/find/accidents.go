@@ -2,10 +2,9 @@ package find
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
-	"github.com/tracecheck/tracecheck/internal/prose"
+	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
 	"github.com/tracecheck/tracecheck/story/internal/record"
@@ -39,7 +38,10 @@ func (q *analysis) accidents(s *server) {
 			q.relapse(s, l, q.wiped(s, asMember, had, Stated))
 		case empty != nil && had != nil && l.start != nil && !q.joinsAnew(s, had, l, all[:k]):
 			i := q.wiped(s, empty, had, q.order(had, l.start))
-			i.assumed = slices.Concat(q.otherMemberRemoved(l.start), q.stillMember(s, l.start))
+			if i.OtherMember = q.otherMemberRemoved(l.start); i.OtherMember != "" {
+				i.assumed = assume.List{{Kind: assume.OwnNames}}
+			}
+			i.assumed = append(i.assumed, q.stillMember(s, l.start)...)
 			q.relapse(s, l, i)
 		case empty == nil && l.start != nil && l.find(record.WasRestored) == nil:
 			q.relapse(s, l, q.oldCopy(s, all[k-1], l))
@@ -104,45 +106,36 @@ func (q *analysis) wiped(s *server, empty, had *event, ground Ground) *Incident 
 		i = q.lostOnlyServer(empty, ground)
 	} else {
 		i = q.open(Wiped, s, empty.Place, ground)
-		i.predicate = "came back without its data: it has forgotten its log and any votes"
-		if q.system.StartsSealed() && empty.Group == nil { // Vault keeps those in another file, which it has not opened yet
-			i.predicate = "came back without its data"
-		}
+		i.Detail = EmptyStart{MayKeepVotes: q.system.StartsSealed() && empty.Group == nil} // Vault has them in a file that it has yet to open
 		if q.replacedAfter(s, empty) {
-			i.Next = "find out why its data was gone. It has been removed and added again since, which is the cure"
+			i.Next.Task = WhyDataWasGone
 		} else {
-			i.repair = spec.RepairMember
+			i.Next.Repair = spec.RepairMember
 		}
 	}
 	if had != nil {
-		i.cite(had.Place, "takes part")
+		i.cite(had.Place, TakesPart)
 	}
-	i.cite(empty.Place, "starts empty")
+	i.cite(empty.Place, StartsEmpty)
 	return i
 }
 
 // oldCopy looks for a sign that an incarnation began with less than the server had made durable before it. It returns the
 // incident, or nil.
 func (q *analysis) oldCopy(s *server, before, l *incarnation) *Incident {
-	term := q.lowerTerm(s, before, l)
-	found := cmp.Or(term, q.shorterLog(s, l), q.lostOwnEntries(s, l))
+	found := cmp.Or(q.lowerTerm(s, before, l), q.shorterLog(s, l), q.lostOwnEntries(s, l))
 	if found == nil {
 		return nil
 	}
 	i := q.open(OldCopy, s, l.start.Place, found.ground)
-	if term == nil { // a power cut does that too, if the disk does not keep what it has confirmed
-		i.gist = "came back with an old copy of its log, or without the end of it"
-	}
-	i.predicate = cmp.Or(i.gist, gists[OldCopy]) + ": " + found.what
-	i.Next = "copy the data folders of all servers now, since further writes may replace entries" + q.system.Survivors() +
-		". If nobody restored a backup, the disk has lost what was written to it"
+	i.Detail, i.Next.Task = found.what, CopyAllNow
 	i.Evidence = found.clues
 	return i
 }
 
 // regression is a sign that a server has less than it had.
 type regression struct {
-	what   string
+	what   Detail
 	clues  []Clue
 	ground Ground
 }
@@ -169,12 +162,8 @@ func (q *analysis) lowerTerm(s *server, before, l *incarnation) *regression {
 		term = o.from.Note.Term
 		ground = q.order(accepted, l.start)
 	}
-	does := "is in"
-	if now.Campaigns {
-		does = "campaigns for"
-	}
-	what := fmt.Sprintf("it had reached %s %d, and now %s %s %d", q.word, term, does, q.word, now.Note.Term)
-	clues := []Clue{{had, fmt.Sprintf("%s %d", q.word, term)}, {now.Place, fmt.Sprintf("%s %d", q.word, now.Note.Term)}}
+	what := LowerTerm{Had: term, Has: now.Note.Term, Campaigns: now.Campaigns}
+	clues := []Clue{{Place: had, Sign: ShowsTerm, Number: term}, {Place: now.Place, Sign: ShowsTerm, Number: now.Note.Term}}
 	return &regression{what, clues, ground}
 }
 
@@ -211,7 +200,7 @@ func (s *server) lastAccepted(t int64) (*event, *leadership) {
 // shorterLog says how an incarnation began without entries that the server had acknowledged.
 func (q *analysis) shorterLog(s *server, l *incarnation) *regression {
 	if lost := l.find(record.LogLost); lost != nil && (l.start.Kind == record.RaftStarted || l.find(record.RaftStarted) != nil) {
-		return &regression{"it lacks entries that it had acknowledged", []Clue{{l.start.Place, "starts"}, {lost.Place, "says so"}}, Stated}
+		return &regression{ShorterLog{}, []Clue{{Place: l.start.Place, Sign: Starts}, {Place: lost.Place, Sign: SaysSo}}, Stated}
 	}
 	lacks := l.find(record.LackedEntry)
 	accepted, o := s.lastAccepted(l.start.Time)
@@ -223,8 +212,8 @@ func (q *analysis) shorterLog(s *server, l *incarnation) *regression {
 	if !sameLeader || len(s.members.between(accepted.Time, lacks.Time+int64(limit.ClockSlack))) > 0 {
 		return nil
 	}
-	what := fmt.Sprintf("its log ends at entry %s, and it had acknowledged entry %s", prose.Thousands(lacks.Note.Has), prose.Thousands(lacks.Note.Of))
-	return &regression{what, []Clue{{accepted.Place, "accepts entries"}, {lacks.Place, "lacks them"}}, q.order(accepted, l.start)}
+	what := ShorterLog{Had: lacks.Note.Of, Has: lacks.Note.Has}
+	return &regression{what, []Clue{{Place: accepted.Place, Sign: AcceptsEntries}, {Place: lacks.Place, Sign: LacksEntries}}, q.order(accepted, l.start)}
 }
 
 // lostOwnEntries says how a former leader began an incarnation without entries that it had written itself. A leader stores an
@@ -257,8 +246,8 @@ func (q *analysis) lostOwnEntries(s *server, l *incarnation) *regression {
 	if !asked || len(s.members.between(own.from.Time, mended.Time)) > 0 {
 		return nil
 	}
-	what := fmt.Sprintf("its log ends at entry %s, and as leader it had written entry %s", prose.Thousands(lacks.Note.Has), prose.Thousands(lacks.Note.Of))
-	clues := []Clue{{passedOn.Place, "sends its entries to the next leader"}, {lacks.Place, "lacks them"}}
+	what := ShorterLog{Had: lacks.Note.Of, Has: lacks.Note.Has, AsLeader: true}
+	clues := []Clue{{Place: passedOn.Place, Sign: SendsToSuccessor}, {Place: lacks.Place, Sign: LacksEntries}}
 	return &regression{what, clues, q.order(passedOn, lacks)}
 }
 

@@ -3,18 +3,13 @@ package find
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 )
 
-// Account is all that the text of an incident is made of.
+// Account is what an incident meant for the leadership.
 type Account struct {
-	Who       string // the servers that it happened to
-	Predicate string // what happened, in the words of its finder
-
 	Led           []*spec.Group // the groups that lost their leader by it
 	SeveralGroups bool          // the trace has more than one
 
@@ -30,13 +25,9 @@ type Succession struct {
 	Wait   limit.Span // 0 if the lines do not show it
 }
 
-// AccountOf returns the account of an incident that a finder has opened.
-func AccountOf(i *Incident) Account { return i.account }
-
-// conclude gives an incident its account, with what it meant for the leadership, and puts its evidence in order.
+// conclude gives an incident its account, and puts its evidence in order.
 func (q *analysis) conclude(i *Incident) {
-	a := Account{Who: i.who(), SeveralGroups: q.groups != 1}
-	a.Predicate = strings.Replace(i.predicate, untilMark, phrase.ClockAt("until", i.To, i.From), 1)
+	a := Account{SeveralGroups: q.groups != 1}
 	var lost *leadership
 	for _, o := range q.named[i.Server].leaderships {
 		if o.lostTo == i || o.resignedFor == i {
@@ -50,9 +41,9 @@ func (q *analysis) conclude(i *Incident) {
 		}
 	} else if o := i.lostMajority; o != nil {
 		a.LostMajority = o.successionAfter(o.left.Time)
-		i.cite(o.left.Place, "loses its majority")
+		i.cite(o.left.Place, LosesMajority)
 	}
-	i.account = a
+	i.Account, i.Word, i.System = a, q.word, q.system
 	slices.SortStableFunc(i.Evidence, func(a, b Clue) int { return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Ref, b.Ref)) })
 }
 

@@ -117,7 +117,7 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 		}
 	}
 	for _, i := range q.incidents {
-		i.limit(q.system, basisFor(w, q.named[i.Server].log, q.basis))
+		i.limit(basisFor(w, q.named[i.Server].log, q.basis))
 	}
 	slices.SortStableFunc(q.incidents, func(a, b *Incident) int { return cmp.Compare(a.From.Time, b.From.Time) })
 	if !skewed {

@@ -8,7 +8,8 @@ import (
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
-// basisOf returns all that the story rests on: what the caller has assumed, and what the story has to assume itself.
+// basisOf returns all that the story rests on: what the caller has assumed, and what the story has to assume itself. The
+// guesses of this package have no text until they are told.
 func basisOf(w *record.Watch) (b assume.Basis) {
 	if w.Basis != nil {
 		b = w.Basis()
@@ -16,15 +17,15 @@ func basisOf(w *record.Watch) (b assume.Basis) {
 	b.List = slices.Clone(b.List)
 	for _, flag := range []struct {
 		set   bool
-		guess assume.Assumption
+		guess assume.Kind
 	}{
-		{w.Apart, assume.Assumption{Kind: assume.OtherCluster, Text: "the logs that were checked apart are from another cluster"}},
-		{w.Disordered, assume.Assumption{Kind: assume.NoRepeats, Text: "the lines are in their true order"}},
-		{w.Gaps, assume.Assumption{Kind: assume.NothingLost, Text: "no line that could not be read explains it"}},
-		{w.Concatenated, assume.Assumption{Kind: assume.OneWriter, Text: "one server has written all of the file"}},
+		{w.Apart, assume.OtherCluster},
+		{w.Disordered, assume.NoRepeats},
+		{w.Gaps, assume.NothingLost},
+		{w.Concatenated, assume.OneWriter},
 	} {
 		if flag.set {
-			b.List = append(b.List, flag.guess)
+			b.List = append(b.List, assume.Assumption{Kind: flag.guess})
 		}
 	}
 	return b
@@ -33,7 +34,7 @@ func basisOf(w *record.Watch) (b assume.Basis) {
 // basisFor adds to a basis what a repair of the writer of a log rests on. p may be nil.
 func basisFor(w *record.Watch, p *record.Process, b assume.Basis) assume.Basis {
 	if w.MayShareID(p) {
-		b.List = append(slices.Clip(b.List), assume.Assumption{Kind: assume.OwnID, Text: "no other server runs under its id"})
+		b.List = append(slices.Clip(b.List), assume.Assumption{Kind: assume.OwnID})
 	}
 	return b
 }

@@ -2,13 +2,11 @@ package find
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -19,7 +17,7 @@ import (
 // then left from which it could catch up.
 func (q *analysis) emptiedTogether() {
 	for _, i := range q.incidents {
-		if i.Kind != Wiped || i.newGeneration || i.repair == spec.NoRepair {
+		if i.Kind != Wiped || i.newGeneration || i.Next.Repair == spec.NoRepair {
 			continue
 		}
 		s := q.named[i.Server]
@@ -31,14 +29,14 @@ func (q *analysis) emptiedTogether() {
 		var others []string
 		for _, other := range q.servers {
 			if start := other.emptyRestartNear(i.From.Time); other != s && start != nil && wereDownTogether(own, start) {
-				empty[other], others = true, append(others, phrase.Subject(other.name))
+				empty[other], others = true, append(others, other.name)
 			}
 		}
 		if others == nil || !q.majority(i.From.Time, func(s *server) bool { return empty[s] }) {
 			continue
 		}
-		i.predicate += ". " + phrase.Sentence("%s started empty at the same time, so no majority may still have the data", phrase.Listed(others))
-		i.Next, i.repair = findOldData, spec.NoRepair
+		i.EmptyToo = others
+		i.Next = Step{Task: FindOldData}
 		i.relapsed = i.relapsed || len(empty) == len(q.servers) && len(q.servers) > 2
 	}
 }
@@ -87,13 +85,11 @@ func (q *analysis) replacedCluster() {
 		return
 	}
 	i := q.newGeneration(Wiped, first, Proved)
-	i.gist = "began an empty cluster in place of the old one"
-	i.predicate = fmt.Sprintf("%s, whose logs end%s. None of the new servers knows an old one, so all that the old cluster held is gone",
-		i.gist, phrase.ClockAt("at", last.log.Last, i.From))
-	i.Next, q.replaced = findOldData, true
-	i.cite(last.log.Last, "the last line of the old cluster")
-	i.cite(first.Place, "starts empty")
-	i.cite(q.leaderships[leader].from.Place, "leads the new cluster")
+	i.Detail = Replacement{OldEnd: last.log.Last}
+	i.Next.Task, q.replaced = FindOldData, true
+	i.cite(last.log.Last, EndsOldCluster)
+	i.cite(first.Place, StartsEmpty)
+	i.cite(q.leaderships[leader].from.Place, LeadsNewCluster)
 }
 
 // mayHaveHeldData reports whether some old servers had data when their logs began, or a leader that is none of the fresh ones.
@@ -139,14 +135,12 @@ func (q *analysis) mergedClusters() {
 			}
 			i := q.open(Merged, s, add.Place, Proved)
 			if !s.adds(add.by) && q.unordered(own, add) {
-				i.assumed = assume.List{{Kind: assume.ClocksAgree, Text: clocksAgree}}
+				i.assumed = assume.List{{Kind: assume.ClocksAgree}}
 			}
-			i.predicate = fmt.Sprintf("was added to the cluster of %s while it led one of its own. Only one of the two logs survives that, "+
-				"so what clients wrote to the other cluster may be gone", phrase.Subject(add.by.name))
-			i.Next = "copy the data folders of all servers of both clusters, and keep their backups. Then find out which data each server now holds" +
-				q.system.Survivors()
-			i.cite(own.Place, "leads other servers")
-			i.cite(add.Place, "adds it")
+			i.Detail = Merger{AddedBy: add.by.name}
+			i.Next.Task = CopyBothClusters
+			i.cite(own.Place, LeadsOthers)
+			i.cite(add.Place, AddsIt)
 			return // the other additions belong to the same join
 		}
 	}

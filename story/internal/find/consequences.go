@@ -3,10 +3,8 @@ package find
 import (
 	"slices"
 
-	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -22,8 +20,7 @@ func (s *Course) separate(part *Course, m *record.Moment) bool {
 		return m.Complaint.Next != "" && s.During(m.Place).Kind != SlowDisk
 	}
 	return !slices.ContainsFunc(s.Incidents, func(i *Incident) bool {
-		who := phrase.Subject(i.Server)
-		return i.covers(m.Time) && (who == part.Others(m) || who == part.Name(m.Server))
+		return i.covers(m.Time) && (i.Server == part.peersKey(m) || i.Server == part.Label(m.Server))
 	})
 }
 
@@ -63,16 +60,26 @@ func (s *Course) StatesCause(m *record.Moment) bool {
 		return false
 	}
 	return !slices.ContainsFunc(s.Incidents, func(i *Incident) bool {
-		return i.covers(m.Time) && i.Next == s.StepFor(m).Text
+		return i.covers(m.Time) && s.stepKey(i.Next, i.Server) == s.stepKey(s.StepFor(m), s.Label(m.Server))
 	})
 }
 
-// StepFor returns the next step for a complaint that brings its own.
-func (s *Course) StepFor(m *record.Moment) advice.Step {
-	if m.Complaint.Repair != spec.NoRepair && !record.OverAt(m.Complaint).Known() {
-		return advice.For(advice.Confirm(m.Complaint.Repair, s.Name(m.Server), s.basisFor(record.WriterOf(m.Complaint)), m.Ref), s.system)
+// stepKey is equal for two steps of messages that ask for the same.
+func (s *Course) stepKey(step Step, server string) string {
+	if step.Repair != spec.NoRepair {
+		return step.Mend(server, s.System).Text
 	}
-	return advice.Step{Text: m.Complaint.Next}
+	return step.Stated
+}
+
+// StepFor returns the next step for a complaint that brings its own.
+func (s *Course) StepFor(m *record.Moment) Step {
+	c := m.Complaint
+	step := Step{Stated: c.Next, About: []*record.Moment{m}}
+	if c.Repair != spec.NoRepair && !record.OverAt(c).Known() {
+		step.Repair, step.basis, step.proof = c.Repair, s.basisFor(record.WriterOf(c)), []spec.Ref{m.Ref}
+	}
+	return step
 }
 
 // Weight says how much a moment explains.

@@ -3,12 +3,11 @@ package find
 import (
 	"slices"
 	"sort"
+	"strings"
 
-	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -32,11 +31,12 @@ type Course struct {
 	First, Last record.Place // the earliest and the latest line with a time; known only for the logs of a cluster
 
 	// Next is the step for trouble that no incident explains; see [Course.chooseNextStep].
-	Next        string
-	NextGround  Ground
-	NextChanges bool
+	Next       Step
+	NextGround Ground
+	NextIn     *Course // the part that has this trouble; nil if there is no step
 
-	system       advice.System
+	System System
+
 	basisFor     func(*record.Process) assume.Basis // see [basisFor]
 	label        func(record.ServerRef) string      // see [record.Watch.Label]
 	excerpt      bool                               // there is one log, and it does not go on
@@ -69,7 +69,7 @@ func CourseOf(w *record.Watch, mixed, skewed bool) *Course {
 func unexplainedCourse(w *record.Watch, mixed, skewed bool) *Course {
 	newCourse := func(t record.Timeline) *Course {
 		return &Course{
-			Timeline: t, Unclear: mixed || t.TwoLeaders, system: systemOf(w), label: w.Label,
+			Timeline: t, Unclear: mixed || t.TwoLeaders, System: systemOf(w), label: w.Label,
 			basisFor: func(p *record.Process) assume.Basis { return basisFor(w, p, basisOf(w)) },
 		}
 	}
@@ -131,7 +131,7 @@ func (q *analysis) bootstrapped() (t int64) {
 }
 
 // Troubles returns one moment for each kind of trouble of each server, with all its episodes added up.
-func (s *Course) Troubles() []*record.Moment { return record.Troubles(s.Moments, s.Others) }
+func (s *Course) Troubles() []*record.Moment { return record.Troubles(s.Moments, s.peersKey) }
 
 // processEnds returns when the processes of each server have ended. A removed server ends with its log.
 func (q *analysis) processEnds() map[string][]int64 {
@@ -207,31 +207,30 @@ func (s *Course) endedBetween(id spec.ID, from, to record.Place) bool {
 	})
 }
 
-// Others names the servers that a complaint is about.
-func (s *Course) Others(m *record.Moment) string {
-	var words []string
+// Peers returns the labels of the servers that a complaint is about.
+func (s *Course) Peers(m *record.Moment) (labels []string) {
 	for _, id := range m.With {
-		if id == m.Server && len(m.With) == 1 {
-			return "itself"
-		}
-		words = append(words, s.Name(id))
+		labels = append(labels, s.Label(id))
 	}
 	for _, name := range m.Complaint.Others {
 		if s.label != nil && m.Complaint.Kind != spec.Because { // a later line may have said whose name it is
 			name = s.label(record.ServerRef{Name: name})
 		}
-		words = append(words, name)
+		labels = append(labels, name)
 	}
-	return phrase.Listed(words)
+	return labels
 }
 
-// Name returns a server's name for use in a sentence. A bare number needs a noun: "server 2", "n1".
-func (s *Course) Name(id spec.ID) string {
+// peersKey is equal for two complaints about the same servers.
+func (s *Course) peersKey(m *record.Moment) string { return strings.Join(s.Peers(m), ",") }
+
+// Label returns the name by which an operator knows a server. It is empty if the log has several, and the line names none.
+func (s *Course) Label(id spec.ID) string {
 	switch {
-	case id == spec.Nil && len(s.Lanes) > 2: // the log has several servers
-		return "a server"
+	case id == spec.Nil && len(s.Lanes) > 2:
+		return ""
 	case id == spec.Nil, id == s.Unnamed, s.Group == nil:
 		return record.UnnamedServer
 	}
-	return phrase.Subject(s.Group.Label(id))
+	return s.Group.Label(id)
 }

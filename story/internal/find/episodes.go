@@ -6,7 +6,6 @@ import (
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -54,27 +53,13 @@ func (all events) witnesses() (servers []*server) {
 	return servers
 }
 
-// names lists servers.
-func names(servers []*server) string {
-	var words []string
+// names returns those of some servers, sorted.
+func names(servers []*server) (all []string) {
 	for _, s := range servers {
-		words = append(words, phrase.Subject(s.name))
+		all = append(all, s.name)
 	}
-	slices.Sort(words)
-	return phrase.Listed(words)
-}
-
-// says sums up in a few words a line that shows a server to be missing.
-func (e *event) says() string {
-	switch {
-	case e.Kind == record.BecameLeader:
-		return "another server leads"
-	case e.Note.Kind == spec.LosesLeader:
-		return "loses its leader"
-	case e.Note.Cause != spec.NoCause:
-		return e.Note.Text
-	}
-	return "gets no answer"
+	slices.Sort(all)
+	return all
 }
 
 // causeRanks says how much an error tells about the peer.
@@ -83,7 +68,7 @@ var causeRanks = map[spec.Cause]int{spec.NoRoute: 3, spec.Refused: 3, spec.Unans
 // bestError returns the line of an episode whose error says most, or nil if none names an error.
 func (s *server) bestError(ep *episode) *event {
 	rank := func(e *event) int {
-		if _, isSetting := settingAdvice[e.Note.Cause]; isSetting {
+		if _, isSetting := settingTasks[e.Note.Cause]; isSetting {
 			return 4
 		}
 		return causeRanks[e.Note.Cause]
@@ -140,7 +125,7 @@ func (q *analysis) unreached(s *server) {
 		if bestError != nil {
 			cause = bestError.Note.Cause
 		}
-		advice, isSetting := settingAdvice[cause]
+		task, isSetting := settingTasks[cause]
 		replaced := slices.ContainsFunc(ep.events, func(e *event) bool { return e.Kind == record.BecameLeader })
 		stillLost := q.excerpt && s.contact(ep.from()) == nil && !first.by.beganEmpty(first.Time) // the lines may end before it has lasted
 		lasts := limit.Span(ep.until-first.Time) >= limit.Overlooked || s.reachedLate(ep) || stillLost && (cause == spec.Refused || isSetting)
@@ -149,28 +134,24 @@ func (q *analysis) unreached(s *server) {
 			continue
 		}
 		i := q.open(Unreachable, s, first.Place, Inferred)
-		i.predicate = "could not be reached by " + names(ep.witnesses())
-		if replaced && len(ep.events) == 1 {
-			i.predicate = "was out of reach"
+		i.add(first.clue())
+		var found Unreached
+		if !replaced || len(ep.events) > 1 {
+			found.By = names(ep.witnesses())
 		}
-		i.cite(first.Place, first.says())
-		running := s.runsWhileRefusing(ep)
-		if running != nil {
-			i.predicate = "was running, but " + i.predicate
-			i.cite(running.Place, "still runs")
+		if running := s.runsWhileRefusing(ep); running != nil {
+			found.Running = true
+			i.cite(running.Place, StillRuns)
 		}
-		restarted := s.ends(ep, i, running != nil)
+		found.Restarted = s.ends(ep, i)
 		if bestError != nil {
-			i.predicate += ": " + bestError.Note.Text
-			i.cite(bestError.Place, bestError.says())
+			found.Error = bestError.Note.Text
+			i.add(bestError.clue())
 		}
-		i.Next = s.unreachedAdvice(ep, cause, restarted)
-		if running != nil {
-			i.Next = "compare the address on which " + phrase.Subject(s.name) + " listens with the one that the others have for it, and look for a firewall that rejects connections"
-		}
+		i.Detail, i.Next.Task = found, s.unreachedTask(ep, cause, found)
 		if isSetting {
 			i.Kind, i.Ground = Misconfigured, Stated
-			i.Next = advice
+			i.Next.Task = task
 		}
 	}
 }
@@ -246,19 +227,13 @@ func (w *server) trusted(ep *episode) bool {
 }
 
 // ends gives an unreachable server's incident its end, if a line shows it, and reports whether that is a start.
-// running says that its process is known to have run meanwhile.
-func (s *server) ends(ep *episode, i *Incident, running bool) (restarted bool) {
+func (s *server) ends(ep *episode, i *Incident) (restarted bool) {
 	i.settled = ep.until + int64(limit.Settling)
 	back := s.contact(ep.from() + int64(limit.ClockSlack))
 	k := slices.IndexFunc(s.own, func(e *event) bool { return e.starts() && e.Time > ep.from() })
 	if k >= 0 && (back == nil || s.own[k].Time <= back.Time) {
 		i.close(s.own[k].Place)
-		until := " until it started"
-		if running {
-			until += " again"
-		}
-		i.predicate += until + phrase.ClockAt("at", i.To, i.From)
-		i.cite(i.To, "starts")
+		i.cite(i.To, Starts)
 		return true
 	}
 	onlyReplaced := ep.events[len(ep.events)-1].Kind == record.BecameLeader
@@ -267,33 +242,32 @@ func (s *server) ends(ep *episode, i *Incident, running bool) (restarted bool) {
 	}
 	if back != nil && (onlyReplaced || s.reachedLate(ep) || limit.Span(back.Time-ep.until) <= limit.Quiet) {
 		i.close(back.Place)
-		i.predicate += untilMark
-		i.cite(i.To, "in contact again")
+		i.cite(i.To, InContact)
 	}
 	return false
 }
 
-// unreachedAdvice is the next step for a server that could not be reached.
-func (s *server) unreachedAdvice(ep *episode, cause spec.Cause, restarted bool) string {
-	name := phrase.Subject(s.name)
+// unreachedTask is the next step for a server that could not be reached.
+func (s *server) unreachedTask(ep *episode, cause spec.Cause, found Unreached) Task {
 	switch {
-	case restarted:
-		return "find out why " + name + " ended: its exit status, its supervisor, the journal of its host"
+	case found.Running:
+		return CompareAddress
+	case found.Restarted:
+		return WhyEnded
 	case cause == spec.Refused:
-		return "nothing listened on the port of " + name + ": find out whether its process ran, and why it ended"
+		return WhyRefused
 	case cause == spec.NoRoute:
-		return "the host of " + name + " was down, or a route or a firewall was in the way"
+		return WhyNoRoute
 	case cause == spec.Unanswered:
-		return afterPause(name)
+		return WhyPaused
 	case cause == spec.Closed && s.runsAt(ep.from(), ep.until):
-		return "the connection to " + name + " was closed: find out whether its process ended, and why"
+		return WhyClosed
 	case s.ignoresConnections(ep):
-		return name + " did not answer, and did not miss the others: look for a firewall that drops connections to it. " +
-			"If there is none, its process or its host may have been frozen"
+		return FirewallOrFreeze
 	case !s.runsAt(ep.from(), ep.until):
-		return "the log of " + name + " from that time would show whether it was down, stood still or was cut off"
+		return GetItsLog
 	}
-	return "these logs cannot tell a pause of " + name + " from a broken network: look at both"
+	return PauseOrNetwork
 }
 
 // ignoresConnections reports whether connections to a server timed out, while its own log shows no lack of a leader.

@@ -1,6 +1,11 @@
 package find
 
 import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -18,5 +23,23 @@ func TestFinders(t *testing.T) {
 		q := &analysis{}
 		f.run(q)
 		require.Empty(t, q.incidents, f.name)
+	}
+}
+
+// TestFindersWriteNoWords: outside the list that documents the finders, no string of this package has two words.
+func TestFindersWriteNoWords(t *testing.T) {
+	paths, err := filepath.Glob("*.go")
+	require.NoError(t, err)
+	for _, path := range paths {
+		if path == "finders.go" || strings.HasSuffix(path, "_test.go") {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
+		require.NoError(t, err)
+		for node := range ast.Preorder(file) {
+			if literal, is := node.(*ast.BasicLit); is {
+				require.NotContains(t, literal.Value, " ", path)
+			}
+		}
 	}
 }

@@ -1,11 +1,9 @@
 package find
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -25,12 +23,11 @@ func (q *analysis) founder(s *server) {
 		return
 	}
 	i := q.open(Misconfigured, s, own.from.Place, Inferred)
-	i.predicate = fmt.Sprintf("led a cluster of its own, before %s added it%s. What clients wrote to it until then may be lost",
-		phrase.Subject(add.by.name), phrase.ClockAt("at", add.Place, i.From))
-	i.Next = "find out whether " + phrase.Subject(s.name) + " is set to bootstrap a cluster, and which clients used it. Copy the data folders of all servers" + q.system.Survivors()
-	i.cite(add.by.leaderships[k].from.Place, "leads the other cluster")
-	i.cite(own.from.Place, "wins alone")
-	i.cite(add.Place, "adds it")
+	i.Detail = OwnCluster{AddedBy: add.by.name, Added: add.Place}
+	i.Next.Task = WhyBootstrap
+	i.cite(add.by.leaderships[k].from.Place, LeadsOtherCluster)
+	i.cite(own.from.Place, WinsAlone)
+	i.cite(add.Place, AddsIt)
 }
 
 // knewOthers reports whether a line up to an instant connects the server with another one.

@@ -2,13 +2,10 @@ package find
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
-	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -40,7 +37,7 @@ func (q *analysis) generations() {
 			q.forced(e)
 		case restore != nil && q.joinsRestore(restore, e):
 			restore.With = append(restore.With, e.by.name)
-			restore.cite(e.Place, "is restored")
+			restore.cite(e.Place, IsRestored)
 			q.compareRestored(restore, first, e)
 		default:
 			restore, first = q.restored(e, starts), e
@@ -57,20 +54,20 @@ func (q *analysis) newGeneration(kind IncidentKind, e *event, ground Ground) *In
 
 func (q *analysis) forced(e *event) {
 	i := q.newGeneration(Forced, e, Stated)
-	i.predicate = "was forced into a new cluster" + phrase.Aside(e.Note.Text) + ". What only the others had is left behind"
-	i.Next = "copy the data folders of the old members before anybody starts or empties them" + q.system.Survivors()
-	i.cite(e.Place, "is forced")
+	i.Detail = Forcing{Means: e.Note.Text}
+	i.Next.Task = CopyOldMembers
+	i.cite(e.Place, IsForced)
 	for _, o := range q.leaderships {
 		if o.leader != e.by && o.heldAt(e.Time) && o.leader.ranAt(e.Time) {
-			i.predicate += fmt.Sprintf(", and %s still led the old cluster: both may have taken writes", phrase.Subject(o.leader.name))
-			i.Next = "find out which of the two clusters the clients use, and copy the data folders of all servers" + q.system.Survivors()
-			i.cite(o.from.Place, "leads the old cluster")
+			i.Detail = Forcing{Means: e.Note.Text, OldLeader: o.leader.name}
+			i.Next.Task = WhichCluster
+			i.cite(o.from.Place, LeadsOldCluster)
 			return
 		}
 	}
 	if q.allForced(e) {
-		i.predicate = "was forced into a new cluster" + phrase.Aside(e.Note.Text) + ", like all other servers in these lines. Each goes on from what its own disk had"
-		i.Next = "check that all servers now list the same members and the same leader, and copy their data folders before you change anything else"
+		i.Detail = Forcing{Means: e.Note.Text, OfAll: true}
+		i.Next.Task = CompareMembers
 	}
 }
 
@@ -85,17 +82,17 @@ func (q *analysis) allForced(e *event) bool {
 // restored opens the incident of a restore. all are the starts of generations.
 func (q *analysis) restored(e *event, all events) *Incident {
 	i := q.newGeneration(Restored, e, Stated)
-	i.predicate = "restored a snapshot. What was written after that snapshot is gone"
-	i.Next = "find out when the snapshot was taken, and which clients wrote after that. Keep any copy of the old data folders"
-	i.cite(e.Place, "is restored")
+	i.Detail = Restore{}
+	i.Next.Task = AgeOfSnapshot
+	i.cite(e.Place, IsRestored)
 	if !e.restoresDisk() {
 		return i
 	}
 	for _, s := range q.servers {
 		restoredToo := slices.Contains(all.between(e.Time-int64(limit.Recurring), e.Time+int64(limit.Recurring)).witnesses(), s)
 		if !restoredToo && s.ranAt(e.Time) {
-			i.predicate = fmt.Sprintf("restored a snapshot while %s ran on in the old cluster: their data may differ", phrase.Subject(s.name))
-			i.Next = "find out which servers the clients use, and copy the data folders of all servers" + q.system.Survivors()
+			i.Detail = Restore{RanOn: s.name}
+			i.Next.Task = WhichServers
 			break
 		}
 	}
@@ -109,11 +106,10 @@ func (q *analysis) compareRestored(restore *Incident, first, other *event) {
 	if a == nil || b == nil || a.Note.Has == b.Note.Has {
 		return
 	}
-	restore.predicate = "were not restored from the same snapshot, so they hold different data. Raft does not notice that, and does not mend it"
-	restore.Next = "keep all snapshots, and take a new one of each member before any is restarted or replaced. " +
-		"Find out which clients have written since" + q.system.Manual()
+	restore.Detail = Restore{Unequal: true}
+	restore.Next.Task = KeepSnapshots
 	for _, e := range []*event{a, b} {
-		restore.cite(e.Place, "revision "+prose.Thousands(e.Note.Has))
+		restore.add(Clue{Place: e.Place, Sign: ShowsRevision, Number: e.Note.Has})
 	}
 }
 
@@ -160,12 +156,10 @@ func hasOneServer(g *spec.Group) bool {
 // lostOnlyServer opens the incident of a cluster whose only server came back empty.
 func (q *analysis) lostOnlyServer(empty *event, ground Ground) *Incident {
 	i := q.newGeneration(Wiped, empty, ground)
-	i.predicate = "came back without its data. It was the only server, so a new cluster began, and all that the old one held is gone"
-	i.Next = findOldData
+	i.Detail = OnlyServerLost{}
+	i.Next.Task = FindOldData
 	return i
 }
-
-const findOldData = "find out whether the old data folder still exists, for example on a volume that is not mounted, and whether there is a backup"
 
 // newMember reports whether a server that starts empty is added to a generation which may have begun after it last took part.
 func (q *analysis) newMember(s *server, had, empty *event) bool {
@@ -195,13 +189,9 @@ func (q *analysis) newGenerationBetween(before, after *event) bool {
 func (q *analysis) rollbacks(s *server) {
 	for _, burst := range s.bursts(record.RolledBack, limit.Settling) {
 		e := slices.MaxFunc(burst, func(a, b *event) int { return cmp.Compare(a.Note.Has, b.Note.Has) })
-		writes := "writes"
-		if e.Note.Has > 0 {
-			writes = prose.Plural(e.Note.Has, "write")
-		}
 		i := q.open(RolledBack, s, e.Place, Stated)
-		i.predicate = "rolled back " + writes + " of clients. The log does not show whether they had been acknowledged"
-		i.Next = cmp.Or(e.Note.Next, "find out whether clients wrote without waiting for a majority, and keep what the server saved of these writes")
-		i.cite(e.Place, "says so")
+		i.Detail = Rollback{Writes: e.Note.Has}
+		i.Next = Step{Stated: e.Note.Next, Task: KeepRolledBack}
+		i.cite(e.Place, SaysSo)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -29,34 +28,24 @@ const (
 //  3. What a line states is never folded under an incident that did not cause it: [Course.Consequence].
 //  4. What is inferred has an end only if a line shows it, and its next step only looks: [Incident.limit].
 
-const clocksAgree = "the clocks of the servers agree"
-
-// limit takes from an incident what its ground and its guesses do not support, and words its repair.
-func (i *Incident) limit(system advice.System, basis assume.Basis) {
+// limit takes from an incident what its ground and its guesses do not support.
+func (i *Incident) limit(basis assume.Basis) {
 	basis.List = slices.Concat(basis.List, i.assumed)
 	i.lossIfTrue = i.LossIfTrue()
-	condition := clocksAgree
 	if guesses := basis.Under(i.lines()...).MayInvent(); guesses != nil && i.Ground == Proved && i.Kind.Accident() {
-		i.Ground, i.RestsOn, condition = Inferred, guesses, guesses[0].Text
+		i.Ground, i.RestsOn = Inferred, guesses
 	}
 	inferred := i.Ground == Inferred
 	if inferred && i.Kind.Accident() {
-		i.predicate = "may have lost data. If " + condition + ", it " + i.predicate
-		i.Kind, i.gist = Suspected, ""
+		i.Kind = Suspected
 	}
 	showsEnd := slices.ContainsFunc(i.Evidence, func(c Clue) bool { return c.Ref == i.To.Ref })
 	if inferred && !showsEnd {
 		i.To = record.Place{}
 	}
-	if i.repair == spec.NoRepair {
-		return
-	}
-	fault := advice.Suspect(i.repair, phrase.Subject(i.Server))
 	if !inferred {
-		fault = advice.Confirm(i.repair, phrase.Subject(i.Server), basis, i.lines()...)
+		i.Next.basis, i.Next.proof = basis, i.lines()
 	}
-	step := advice.For(fault, system)
-	i.Next, i.NextChanges = step.Text, step.Changes
 }
 
 // Loss reports whether the incident makes the verdict a loss: the cluster went on without some of what it had.
@@ -118,16 +107,18 @@ func (q *analysis) clocksExplain(earlier, later *event) bool {
 	})
 }
 
+// System is the program that writes the logs. Some next steps depend on it.
+type System = advice.System
+
 // systemOf returns what is known so far about the program that writes the logs.
 func systemOf(w *record.Watch) advice.System {
 	return advice.System{Program: w.Program(), Adapter: w.Adapter}
 }
 
-// Repair returns the next step for an alarm in the current line. program is the one whose message that is, or empty.
-func Repair(w *record.Watch, repair spec.Repair, program string) string {
-	system := systemOf(w)
+// Repair returns the next step for an alarm in the current line, and its writer. program is the one whose message that is, or empty.
+func Repair(w *record.Watch, repair spec.Repair, program string) (step Step, system System, server string) {
+	system = systemOf(w)
 	system.Program = cmp.Or(system.Program, program)
 	line, log := w.Current()
-	fault := advice.Confirm(repair, phrase.Subject(w.NameOfLog(log)), basisFor(w, log, basisOf(w)), line)
-	return advice.For(fault, system).Text
+	return Step{Repair: repair, basis: basisFor(w, log, basisOf(w)), proof: []spec.Ref{line}}, system, w.NameOfLog(log)
 }

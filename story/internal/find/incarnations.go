@@ -1,14 +1,10 @@
 package find
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -89,9 +85,8 @@ func (q *analysis) endings(s *server) {
 		}
 		if i != nil && next != nil {
 			i.close(next.start.Place)
-			i.cite(next.start.Place, "starts")
+			i.cite(next.start.Place, Starts)
 			i.settled = next.ready() + int64(limit.Settling)
-			i.predicate += ", and started again" + phrase.ClockAt("at", i.To, i.From)
 		}
 	}
 	q.joins(s, all)
@@ -101,12 +96,12 @@ func (q *analysis) endings(s *server) {
 // one, only follows from that.
 func (l *incarnation) blameRemoval(i *Incident) {
 	k := slices.IndexFunc(l.events, func(e *event) bool { return e.Kind == record.Removed && e.peer == nil })
-	if k < 0 || i.repair != spec.NoRepair || limit.Span(l.lastLine().Time-l.events[k].Time) > limit.Settling {
+	if k < 0 || i.Next.Repair != spec.NoRepair || limit.Span(l.lastLine().Time-l.events[k].Time) > limit.Settling {
 		return
 	}
-	i.predicate = "ended because its id had been removed from the cluster"
-	i.Next = "if it is meant to be a member, compare its id with the list of members: one that is added again has a new id"
-	i.cite(l.events[k].Place, "is told so")
+	i.Detail = Ending{How: AsNoMember}
+	i.Next = Step{Task: CompareID}
+	i.cite(l.events[k].Place, IsToldSo)
 }
 
 // lastLine returns the last line of an incarnation that matters, if there is one. What some servers write just before they say that
@@ -140,15 +135,15 @@ func (q *analysis) ending(s *server, l, next *incarnation) *Incident {
 		return q.death(s, death, next)
 	case empty != nil && shutdownLine != nil && shutdownLine.resultsFrom(empty) && limit.Span(shutdownLine.Time-empty.Time) <= limit.Waking:
 		i := q.open(Down, s, shutdownLine.Place, Stated)
-		i.predicate = "refused to run without its data, and ended"
-		i.repair = spec.RepairMember
-		i.cite(empty.Place, "the error")
+		i.Detail = Ending{How: WithoutData}
+		i.Next.Repair = spec.RepairMember
+		i.cite(empty.Place, HasError)
 		return i
 	case shutdownLine != nil:
 		i := q.open(Shutdown, s, shutdownLine.Place, Stated)
-		i.predicate = "was told to stop" + phrase.Aside(shutdownLine.Note.Text)
-		i.Next = afterStop
-		i.cite(shutdownLine.Place, "shuts down")
+		i.Detail = Ending{How: OnRequest, Words: shutdownLine.Note.Text}
+		i.Next.Task = WhoStoppedIt
+		i.cite(shutdownLine.Place, ShutsDown)
 		return i
 	case next == nil:
 		return nil
@@ -161,12 +156,6 @@ func (e *event) resultsFrom(failure *event) bool {
 	bySignal := e.Note.Text != ""
 	return failure.Time <= e.Time || !bySignal && limit.Span(failure.Time-e.Time) <= limit.Waking
 }
-
-// The next steps after a process has ended.
-const (
-	afterStop  = "if nobody meant to stop it, find out who did: its supervisor, a deployment, the journal of its host"
-	afterCrash = "find out why the process ended: its exit status, the OOM killer, the journal of its host"
-)
 
 // silentEnding is [analysis.ending] for an incarnation without last words.
 func (q *analysis) silentEnding(s *server, l, next *incarnation) *Incident {
@@ -192,37 +181,36 @@ func (q *analysis) silentEnding(s *server, l, next *incarnation) *Incident {
 	}
 	dropped := l.find(record.DroppedLines)
 	var i *Incident
+	how := InUnknownManner
 	switch {
 	case dropped != nil && crash == nil && cleanStop == nil:
 		i = q.vanished(Unreachable, s, lastLine, next.start)
-		i.predicate = "crashed or was stopped"
-		i.Next = "the collector dropped lines of this log, and a shutdown message may be among them: ask the supervisor of " + phrase.Subject(s.name)
-		i.cite(dropped.Place, "lines are missing")
+		i.Next.Task = AskSupervisor
+		i.cite(dropped.Place, LacksLines)
 	case watched && !next.start.Note.NoGoodbye && cleanStop == nil:
 		i = q.vanished(Down, s, lastLine, next.start)
-		i.predicate = "went down without a shutdown message"
-		i.Next = afterCrash
+		how = WithoutWord
+		i.Next.Task = WhyCrashed
 	case crash != nil:
 		i = q.vanished(Down, s, lastLine, next.start)
-		i.predicate = "went down without a clean shutdown"
-		i.Next = afterCrash
+		how = CrashOnDisk
+		i.Next.Task = WhyCrashed
 		i.Ground = Stated
-		i.cite(crash.Place, "its disk shows that")
+		i.cite(crash.Place, ShowsDisk)
 	case cleanStop != nil:
 		i = q.vanished(Shutdown, s, lastLine, next.start)
-		i.predicate = "was shut down in order"
-		i.Next = afterStop
+		how = OrderlyOnDisk
+		i.Next.Task = WhoStoppedIt
 		i.Ground = Stated
-		i.cite(cleanStop.Place, "its disk shows that")
+		i.cite(cleanStop.Place, ShowsDisk)
 	default:
 		i = q.vanished(Unreachable, s, lastLine, next.start)
-		i.predicate = "crashed or was stopped"
-		i.Next = "an earlier part of the log of " + phrase.Subject(s.name) + " would show whether it was told to stop"
+		i.Next.Task = GetEarlierLog
 		if next.start.Kind == record.RaftStarted || next.start.Note.NoGoodbye {
-			i.Next = "find out why " + phrase.Subject(s.name) + " ended: its exit status, its supervisor, the journal of its host"
+			i.Next.Task = WhyEnded
 		}
 	}
-	i.predicate += i.someTime(lastLine)
+	i.Detail = i.endingAfter(lastLine, how)
 	return i
 }
 
@@ -255,27 +243,22 @@ func (q *analysis) vanished(kind IncidentKind, s *server, lastLine record.Place,
 		i := q.open(kind, s, from, Inferred)
 		i.vague = true
 		if limit.Span(start.Time-lastLine.Time) >= limit.MinRest || start.Time == 0 { // otherwise the line may be of the new process
-			i.cite(lastLine, "its last line")
+			i.cite(lastLine, IsLastLine)
 		}
 		return i
 	}
 	i := q.open(kind, s, missed.Place, Inferred)
-	i.cite(missed.Place, missed.says())
+	i.add(missed.clue())
 	return i
 }
 
-// someTime says after which line a process has [analysis.vanished], if no other server shows when.
-func (i *Incident) someTime(lastLine record.Place) string {
-	if !lastLine.Known() && i.Kind == Down {
-		return " before these lines"
+// endingAfter returns the ending of a process that has [analysis.vanished] after a line.
+func (i *Incident) endingAfter(lastLine record.Place, how Manner) Ending {
+	ending := Ending{How: how, BeforeLines: !lastLine.Known() && i.Kind == Down}
+	if i.vague && len(i.Evidence) > 0 && i.Evidence[0].Ref == lastLine.Ref {
+		ending.After = lastLine
 	}
-	if !i.vague || len(i.Evidence) == 0 || i.Evidence[0].Ref != lastLine.Ref {
-		return ""
-	}
-	if i.From.Ref == lastLine.Ref && i.From.Time != 0 { // reports print that time in front of the sentence
-		return " at this time or later"
-	}
-	return phrase.ClockAt("at some time after", i.Evidence[0].Place, i.From)
+	return ending
 }
 
 // missed returns the first line in a stretch which shows that the others lack the server for good, or nil. Complaints after
@@ -313,14 +296,13 @@ func (q *analysis) death(s *server, e *event, next *incarnation) *Incident {
 		}
 	}
 	i := q.open(Down, s, from, Stated)
-	i.predicate = fmt.Sprintf(`ended with the error "%s"`, strings.TrimSuffix(e.Note.Text, "."))
-	i.Next = cmp.Or(e.Note.Next, "mend what the error names before you start it again; the lines around it may say more")
-	i.repair = e.Note.Repair
-	if advice, isSetting := settingAdvice[e.Note.Cause]; isSetting {
+	i.Detail = Ending{How: WithError, Words: e.Note.Text}
+	i.Next = Step{Repair: e.Note.Repair, Stated: e.Note.Next, Task: MendError}
+	if task, isSetting := settingTasks[e.Note.Cause]; isSetting {
 		i.Kind = Misconfigured
-		i.Next, i.repair = advice, spec.NoRepair
+		i.Next = Step{Task: task}
 	}
-	i.cite(e.Place, "the error")
+	i.cite(e.Place, HasError)
 	return i
 }
 

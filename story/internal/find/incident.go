@@ -1,13 +1,8 @@
 package find
 
 import (
-	"cmp"
-	"slices"
-
 	"github.com/tracecheck/tracecheck/internal/assume"
-	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -56,18 +51,24 @@ type Incident struct {
 	Kind     IncidentKind
 	Server   string       // the name that its operator uses
 	From, To record.Place // To is not known while it lasts, or if no line shows its end
-	Text     string       // whole sentences
-	Next     string       // what to do
+	Detail   Detail
+	Next     Step
 	Evidence []Clue
 
-	With        []string // the other end of a link, or the other servers that had the same
-	Ground      Ground   // of the incident, and so of its next step
-	NextChanges bool     // the next step changes something; otherwise it only looks
+	With   []string // the other end of a link, or the other servers that had the same
+	Ground Ground   // of the incident, and so of its next step
+
+	Relapses []Relapse // that followed an accident
+	EmptyToo []string  // the others that started empty at that time, if that leaves no majority
+	Account            // see [analysis.conclude]
+	Word     string    // what the protocol calls a term
+	System   System
 
 	// RestsOn are the guesses because of which an accident is only suspected; usually nil.
 	RestsOn assume.List
+	// OtherMember is the one that a guess of the kind OwnNames takes for another server.
+	OtherMember string
 
-	repair        spec.Repair // if set, it decides Next
 	assumed       assume.List // what its finder has guessed, beyond the basis of the story
 	lossIfTrue    bool        // it was a loss before it became a suspicion
 	newGeneration bool
@@ -75,17 +76,8 @@ type Incident struct {
 	relapsed      bool        // see [analysis.relapse]
 	lostMajority  *leadership // the one that lost its majority by this absence; usually nil
 
-	account   Account // see [analysis.conclude]
-	predicate string  // Text without the server at its start, and without who took over
-	gist      string  // empty if that of its kind fits
-	settled   int64   // until when its consequences may be logged
-	vague     bool    // it began at some time before From
-}
-
-// Clue is a line that shows an incident.
-type Clue struct {
-	record.Place
-	Text string // what it says, in a few words
+	settled int64 // until when its consequences may be logged
+	vague   bool  // it began at some time before From
 }
 
 // Outage is a stretch in which no leader of a group is seen.
@@ -93,37 +85,6 @@ type Outage struct {
 	Group     string       // empty for the only group of a trace
 	From, To  record.Place // To is not known while it lasts
 	Incidents []int        // those that explain it, by their index in [Course.Incidents]
-}
-
-// Gist says in a few words what happened: "n1 came back with an old copy of its disk".
-func (i *Incident) Gist() string { return i.who() + " " + cmp.Or(i.gist, gists[i.Kind]) }
-
-// who names the servers that an incident happened to.
-func (i *Incident) who() string {
-	if i.Kind != AllLinksCut && i.Kind != Restored {
-		return phrase.Subject(i.Server)
-	}
-	all := append([]string{i.Server}, i.With...)
-	slices.Sort(all)
-	return phrase.Listed(all)
-}
-
-// untilMark stands in a predicate for the end of the incident, which may turn out not to be known.
-const untilMark = "{until}"
-
-var gists = map[IncidentKind]string{
-	Down: "went down", Shutdown: "was told to stop", Paused: "stood still", CutOff: "was cut off", Unreachable: "could not be reached",
-	Misconfigured: "had a wrong setting", Removed: "was removed", SlowDisk: "waited for its disk",
-	Wiped: "came back without its data", OldCopy: "came back with an old copy of its disk", Forced: "was forced into a new cluster",
-	Restored: "restored a snapshot", RolledBack: "rolled back writes", Merged: "was added to another cluster", Suspected: "may have lost data", Suspended: "ran without its Raft",
-	LinkCut: "lost one link", OneWay: "had a link that worked one way", AllLinksCut: "lost each other",
-}
-
-// cite adds a line to the evidence, unless it is there already.
-func (i *Incident) cite(p record.Place, text string) {
-	if p.Known() && !slices.ContainsFunc(i.Evidence, func(c Clue) bool { return c.Ref == p.Ref }) {
-		i.Evidence = append(i.Evidence, Clue{p, text})
-	}
 }
 
 // covers reports whether a line of that time may be a consequence of the incident.

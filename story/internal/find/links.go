@@ -2,13 +2,11 @@ package find
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"sort"
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -34,7 +32,7 @@ func (b *linkFailure) from() int64 { return b.events[0].Time }
 // silent reports whether no error of a link failure shows an answer, such as a refused connection, or names a setting.
 func (b *linkFailure) silent() bool {
 	return !slices.ContainsFunc(b.events, func(e *event) bool {
-		return e.Note.Cause == spec.Refused || e.Note.Cause == spec.Unanswered || settingAdvice[e.Note.Cause] != ""
+		return e.Note.Cause == spec.Refused || e.Note.Cause == spec.Unanswered || settingTasks[e.Note.Cause] != NoTask
 	})
 }
 
@@ -150,10 +148,9 @@ func (q *analysis) partlyCut(b *linkFailure) bool {
 		case e.answered():
 		case e.by == leader:
 			i := q.openLink(OneWay, b, min(b.from(), first.Time))
-			i.predicate = fmt.Sprintf("could not be reached by %s%s, but its own requests arrived there: the link worked in one direction",
-				phrase.Subject(leader.name), untilMark)
-			i.Next = "look for a firewall that drops connections to " + phrase.Subject(s.name)
-			i.cite(e.Place, "gets its request")
+			i.Detail = OneWayLink{}
+			i.Next.Task = CheckFirewall
+			i.cite(e.Place, GetsRequest)
 			return true
 		case !apart(s, e.by, first.Time, b.until) && !apart(leader, e.by, first.Time, b.until):
 			third = cmp.Or(third, e)
@@ -163,8 +160,8 @@ func (q *analysis) partlyCut(b *linkFailure) bool {
 		return false
 	}
 	i := q.linkCut(b, min(b.from(), first.Time))
-	i.predicate += ". Both kept running, and still reached " + phrase.Subject(third.by.name)
-	i.cite(third.Place, "still hears "+phrase.Subject(s.name))
+	i.Detail = DeadLink{Third: third.by.name}
+	i.cite(third.Place, StillHearsIt)
 	return true
 }
 
@@ -192,16 +189,15 @@ func (q *analysis) idleLinkCut(b *linkFailure) bool {
 		return false
 	}
 	i := q.linkCut(b, min(b.from(), reverse.from()))
-	i.predicate += ". Both kept running, and no other server complained of them"
-	i.cite(reverse.events[0].Place, reverse.events[0].says())
+	i.add(reverse.events[0].clue())
 	return true
 }
 
 // linkCut opens the incident of one link that carries nothing.
 func (q *analysis) linkCut(b *linkFailure, from int64) *Incident {
 	i := q.openLink(LinkCut, b, from)
-	i.predicate = "was cut off from " + phrase.Subject(b.by.name) + untilMark
-	i.Next = fmt.Sprintf("look at the link between %s and %s: its routes and its firewall", phrase.Subject(b.peer.name), phrase.Subject(b.by.name))
+	i.Detail = DeadLink{}
+	i.Next.Task = CheckLink
 	return i
 }
 
@@ -214,7 +210,7 @@ func (q *analysis) openLink(kind IncidentKind, b *linkFailure, from int64) *Inci
 	}
 	i := q.open(kind, s, first.Place, Inferred)
 	i.With = []string{b.by.name}
-	i.cite(b.events[0].Place, b.events[0].says())
+	i.add(b.events[0].clue())
 	until := b.until
 	if reverse := s.failureTo(b.by, from, until); reverse != nil {
 		until = max(until, reverse.until)
@@ -226,7 +222,7 @@ func (q *analysis) openLink(kind IncidentKind, b *linkFailure, from int64) *Inci
 	for _, e := range s.contacts(b.from()+int64(limit.Overlooked), until+int64(limit.Quiet)) {
 		if e.other(s) == b.by && (kind != OneWay || e.answered() && e.by == b.by) {
 			i.close(e.Place)
-			i.cite(e.Place, "in contact again")
+			i.cite(e.Place, InContact)
 			break
 		}
 	}
@@ -277,13 +273,13 @@ func (q *analysis) allLinksCut(b *linkFailure) bool {
 		}
 	}
 	i := q.open(AllLinksCut, first.by, first.Place, Inferred)
-	i.predicate = "kept running, and none of them reached another" + untilMark
-	i.Next = "look at what all links have in common: a switch, the routes, a change of the firewall"
+	i.Detail = NoLinks{}
+	i.Next.Task = CheckAllLinks
 	for _, s := range members {
 		if s != first.by {
 			i.With = append(i.With, s.name)
 		}
-		i.cite(s.complaints.after(first.Time).first().Place, "loses the others")
+		i.cite(s.complaints.after(first.Time).first().Place, LosesOthers)
 		for _, peer := range members {
 			s.cuts = append(s.cuts, cut{peer, i})
 		}
@@ -291,7 +287,7 @@ func (q *analysis) allLinksCut(b *linkFailure) bool {
 	i.settled = until + int64(limit.Settling)
 	if back != nil && limit.Span(back.Time-until) <= limit.Quiet {
 		i.close(back.Place)
-		i.cite(back.Place, "in contact again")
+		i.cite(back.Place, InContact)
 	}
 	return true
 }

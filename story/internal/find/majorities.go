@@ -6,7 +6,6 @@ import (
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -30,9 +29,9 @@ func (q *analysis) absentNewcomers() {
 			continue
 		}
 		i := q.open(Unreachable, s, add.Place, Inferred)
-		i.predicate = "was added to the cluster, and no line shows that it ever answered"
-		i.Next = "find out whether " + phrase.Subject(s.name) + " runs at the address with which it was added. If it has a vote, it counts for the majority all the same"
-		i.cite(add.Place, "adds it")
+		i.Detail = NeverAnswered{}
+		i.Next.Task = FindNewcomer
+		i.cite(add.Place, AddsIt)
 		i.settled = add.Time
 	}
 }

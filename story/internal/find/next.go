@@ -1,12 +1,9 @@
 package find
 
 import (
-	"cmp"
 	"slices"
 
-	"github.com/tracecheck/tracecheck/internal/advice"
 	"github.com/tracecheck/tracecheck/spec"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -22,15 +19,15 @@ func (s *Course) chooseNextStep() {
 	parts = slices.DeleteFunc(slices.Clone(parts), func(part *Course) bool { return part.Unclear })
 	// What names a cause comes before what may follow from it.
 	for _, part := range parts {
-		if step := part.aboutCauses(); step.Text != "" {
-			s.Next, s.NextGround, s.NextChanges = step.Text, Stated, step.Changes
+		if step := part.aboutCauses(); step.isSet() {
+			s.Next, s.NextGround, s.NextIn = step, Stated, part
 			return
 		}
 	}
-	for _, advise := range []func(*Course) string{(*Course).aboutConnections, (*Course).aboutMoments, (*Course).aboutErrors, (*Course).aboutStorms} {
+	for _, advise := range []func(*Course) Step{(*Course).aboutConnections, (*Course).aboutMoments, (*Course).aboutErrors, (*Course).aboutStorms} {
 		for _, part := range parts {
-			if next := advise(part); next != "" {
-				s.Next, s.NextGround = next, Inferred
+			if next := advise(part); next.isSet() {
+				s.Next, s.NextGround, s.NextIn = next, Inferred, part
 				return
 			}
 		}
@@ -39,23 +36,23 @@ func (s *Course) chooseNextStep() {
 
 // aboutCauses is the next step for the first error that names a setting or needs a repair, or else for the first problem that
 // brings its own.
-func (s *Course) aboutCauses() (step advice.Step) {
+func (s *Course) aboutCauses() (step Step) {
 	for _, m := range slices.DeleteFunc(s.Troubles(), s.DuringBootstrap) {
-		if text := settingAdvice[m.Complaint.Cause]; text != "" {
-			return advice.Step{Text: text}
+		if task, isSetting := settingTasks[m.Complaint.Cause]; isSetting {
+			return Step{Task: task}
 		}
 		if m.Complaint.Repair != spec.NoRepair {
 			return s.StepFor(m)
 		}
-		if m.Complaint.Kind != spec.Because {
-			step = cmp.Or(step, s.StepFor(m))
+		if m.Complaint.Kind != spec.Because && !step.isSet() {
+			step = s.StepFor(m)
 		}
 	}
 	return step
 }
 
 // aboutConnections is the next step for the server that fails to reach the most others.
-func (s *Course) aboutConnections() string {
+func (s *Course) aboutConnections() Step {
 	failures := s.troublesOf(spec.CannotReach)
 	var worst []*record.Moment
 	byServer := make(map[spec.ID][]*record.Moment)
@@ -71,17 +68,17 @@ func (s *Course) aboutConnections() string {
 		}
 		lostAnother := func(own *record.Moment) bool { return len(own.With) > 0 && own.With[0] != m.Server }
 		if slices.ContainsFunc(byServer[m.With[0]], lostAnother) {
-			return "look at the network and the load of " + s.Others(m) + ": it lost others, and another lost it"
+			return Step{Task: CheckLostPeer, About: []*record.Moment{m}}
 		}
 	}
 	return s.aboutFailures(worst)
 }
 
 // aboutErrors is the next step for errors that need not be about the cluster. A connection may be that of a client.
-func (s *Course) aboutErrors() string {
+func (s *Course) aboutErrors() Step {
 	errors := s.troublesOf(spec.Because)
 	if k := slices.IndexFunc(errors, func(m *record.Moment) bool { return m.Complaint.Next != "" }); k >= 0 {
-		return errors[k].Complaint.Next
+		return Step{Stated: errors[k].Complaint.Next}
 	}
 	return s.aboutFailures(errors)
 }
@@ -92,36 +89,34 @@ func (s *Course) troublesOf(kind spec.NoteKind) []*record.Moment {
 }
 
 // aboutFailures is the next step for the failed connections of one server.
-func (s *Course) aboutFailures(failures []*record.Moment) string {
+func (s *Course) aboutFailures(failures []*record.Moment) Step {
 	if len(failures) == 0 {
-		return ""
+		return Step{}
 	}
-	var peers []string
+	peers := make(map[string]bool)
 	causes := make(map[spec.Cause]bool)
 	for _, m := range failures {
-		if peer := s.Others(m); !slices.Contains(peers, peer) {
-			peers = append(peers, peer)
-		}
+		peers[s.peersKey(m)] = true
 		if cause := m.Complaint.Cause; cause != spec.NoCause && cause != spec.Closed { // those fit any of the others
 			causes[cause] = true
 		}
 	}
-	x, y := s.Name(failures[0].Server), phrase.Listed(peers)
+	step := Step{Task: WhetherPeerRan, About: failures}
 	switch {
 	case len(causes) == 1 && causes[spec.Refused]:
-		return "nothing listened on the port of " + y + ": find out whether a process ran there, why it ended, and on which address it listens"
+		step.Task = WhyPeersRefused
 	case len(causes) == 1 && causes[spec.NoRoute]:
-		return "no host answered for " + y + ": find out whether it was down or has another address by now, and look at routes and firewalls"
+		step.Task = WhyNoRouteToPeers
 	case len(causes) == 1 && causes[spec.Unanswered]:
-		return afterPause(y)
+		step.Task = WhyPeersPaused
 	case len(peers) > 1:
-		return "find out whether " + y + " ran at these addresses, and reached each other. If they did, look at the network and the load of " + x
+		step.Task = WhetherPeersRan
 	}
-	return "find out whether " + y + " ran at that address, and whether other servers reached it. If they did, look at the network of " + x
+	return step
 }
 
 // aboutMoments is the next step for the moment that says most.
-func (s *Course) aboutMoments() (next string) {
+func (s *Course) aboutMoments() (next Step) {
 	best := 0
 	led := s.lastLed()
 	for _, m := range s.Moments {
@@ -130,8 +125,8 @@ func (s *Course) aboutMoments() (next string) {
 		if solved || s.DuringBootstrap(m) {
 			continue
 		}
-		if step, weight := s.about(m); weight > best {
-			next = step
+		if task, weight := s.about(m); weight > best {
+			next = Step{Task: task, About: []*record.Moment{m}}
 			best = weight
 		}
 	}
@@ -147,34 +142,31 @@ func concernsElection(m *record.Moment) (until record.Place, is bool) {
 }
 
 // about returns the next step for a moment, and how much that moment says. Both are zero for one that calls for nothing.
-func (s *Course) about(m *record.Moment) (step string, weight int) {
-	x := s.Name(m.Server)
+func (s *Course) about(m *record.Moment) (task Task, weight int) {
 	if m.Kind == record.Over && m.End == record.NoQuorum {
-		return "look at the network, the disk and the garbage collection of " + x + ", and at whether the others ran", 4
+		return WhyMajorityLost, 4
 	}
-	noMajority := "find out whether a majority of the voters ran, and whether " + x + " reached them. " +
-		"The logs of all servers from that time would show it"
 	switch {
 	case m.Kind == record.Refused && m.Reason == spec.HearsLeader:
-		return "find out why " + x + " did not hear the leader: look at its network and its load, and at whether it is still a member", 3
+		return WhyLeaderUnheard, 3
 	case m.Kind == record.Refused && m.Reason == spec.LogIsOlder:
-		return "find out why no server with a longer log was elected, and why " + x + " has fallen behind", 3
+		return WhyNoneElected, 3
 	case m.Kind == record.Refused, m.Kind == record.Election && !m.Won && !m.Rival && s.excerpt:
-		return noMajority, 2
+		return WhetherMajorityRan, 2
 	case m.Kind != record.Troubled:
-		return "", 0
+		return NoTask, 0
 	}
 	switch kind := m.Complaint.Kind; {
 	case kind == spec.Overdue:
-		return "look at the disk, the CPU and the garbage collection of " + x, 5
+		return WhyOverdue, 5
 	case kind == spec.Lags:
-		return "find out why " + x + " does not catch up: its disk, its link to the leader, a snapshot that fails", 3
+		return WhyBehind, 3
 	case aboutElections[kind]:
-		return noMajority, 2
+		return WhetherMajorityRan, 2
 	case kind == spec.Trouble:
-		return "read what came before the first of these lines. The logs of the other servers would show whether they ran and had a leader", 1
+		return ReadBeforeTrouble, 1
 	}
-	return "", 0
+	return NoTask, 0
 }
 
 // aboutElections are the complaints that a new leader ends.
@@ -192,9 +184,9 @@ func (s *Course) lastLed() record.Place {
 }
 
 // aboutStorms is the next step after many elections.
-func (s *Course) aboutStorms() string {
+func (s *Course) aboutStorms() Step {
 	if len(s.WorstStorms()) == 0 {
-		return ""
+		return Step{}
 	}
-	return "read what came just before the first of these elections: tracecheck timeline takes --from and --to"
+	return Step{Task: ReadBeforeStorm}
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -49,11 +48,11 @@ func (q *analysis) cutOff(s *server, found *isolation) {
 	lost := s.complaints.between(found.first.Time, until).peers()
 	switch {
 	case onlyLeader && len(lost) < 2:
-		i.predicate = "was cut off from " + phrase.Subject(found.leader.name)
+		i.Detail = Isolation{FromLeader: found.leader.name}
 	case found.episode == nil && len(lost) < 2 && found.first.Note.Kind != spec.QuorumLost: // no line says whom else it lost
-		i.predicate = "was cut off"
+		i.Detail = Isolation{}
 	default:
-		i.predicate = "was cut off from the others"
+		i.Detail = Isolation{FromAll: true}
 	}
 	contact := s.contact(found.proof.Time)
 	if contact != nil && contact.peer == nil && s.starts.anyBetween(found.proof.Time, contact.Time+1) {
@@ -64,22 +63,21 @@ func (q *analysis) cutOff(s *server, found *isolation) {
 	} else {
 		i.settled = max(until, s.aloneUntil(found.proof, forever)) + int64(limit.Settling)
 	}
-	i.predicate += untilMark + ", and kept running"
-	i.Next = "look at the network of " + phrase.Subject(s.name) + ": its links, its routes and its firewall"
+	i.Next.Task = CheckNetwork
 	if ep := found.episode; ep != nil {
 		witness := cmp.Or(s.bestError(ep), ep.events[0])
-		i.cite(witness.Place, witness.says())
-		if advice, isSetting := settingAdvice[witness.Note.Cause]; isSetting { // the line says more than our guess
-			i.Kind, i.Ground, i.Next = Misconfigured, Stated, advice
-			i.predicate = "and the others could not connect" + untilMark + ": " + witness.Note.Text
+		i.add(witness.clue())
+		if task, isSetting := settingTasks[witness.Note.Cause]; isSetting { // the line says more than our guess
+			i.Kind, i.Ground, i.Next.Task = Misconfigured, Stated, task
+			i.Detail = NoConnection{Error: witness.Note.Text}
 		}
 	} else if found.first.Note.Kind == spec.QuorumLost {
-		i.cite(found.first.Place, "loses its majority")
+		i.cite(found.first.Place, LosesMajority)
 	} else {
-		i.cite(found.first.Place, "has no leader")
+		i.cite(found.first.Place, HasNoLeader)
 	}
-	i.cite(found.proof.Place, "still runs, alone")
-	i.cite(i.To, "in contact again")
+	i.cite(found.proof.Place, RunsAlone)
+	i.cite(i.To, InContact)
 }
 
 // troubles returns the lines in a stretch in which the server is alone or complains of another one.
@@ -234,7 +232,7 @@ func (q *analysis) leftBehind(s *server, alone events) *isolation {
 	}
 	// Such an error shows that the network works, or names a better reason.
 	answered := slices.ContainsFunc(s.complaints.between(first.Time, last.Time), func(e *event) bool {
-		return (e.Note.Cause == spec.Refused || settingAdvice[e.Note.Cause] != "") && !e.explained()
+		return (e.Note.Cause == spec.Refused || settingTasks[e.Note.Cause] != NoTask) && !e.explained()
 	})
 	if answered {
 		return nil

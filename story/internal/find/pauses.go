@@ -2,12 +2,10 @@ package find
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -28,14 +26,13 @@ func (q *analysis) pauses(s *server) {
 		first := during[0]
 		i := q.open(Paused, s, first.Place, Inferred)
 		i.close(gap.To)
-		i.predicate = fmt.Sprintf("stood still for at least %s,%s: it wrote nothing and did not restart",
-			limit.Span(gap.To.Time-max(first.Time-first.Note.Took, gap.From.Time)), phrase.ClockAt("until", gap.To, i.From))
-		i.Next = afterPause(phrase.Subject(s.name))
+		i.Detail = Pause{AtLeast: limit.Span(gap.To.Time - max(first.Time-first.Note.Took, gap.From.Time))}
+		i.Next.Task = WhyPaused
 		if q.system.Adapter == "kraft" && !s.overdue(gap) {
-			i.Next += ". Look at its network too: a leader of older releases of Kafka is just as silent when it is cut off"
+			i.Next.Task = WhyPausedOrCutOff
 		}
-		i.cite(first.Place, first.says())
-		i.cite(gap.To, "goes on")
+		i.add(first.clue())
+		i.cite(gap.To, GoesOn)
 	}
 }
 
@@ -71,11 +68,6 @@ func (all events) sinceLastAnswer() events {
 		}
 	}
 	return all
-}
-
-// afterPause is the next step for a server that has stood still.
-func afterPause(name string) string {
-	return "look for a long garbage collection, swapping, a frozen VM or a blocked disk on " + name
 }
 
 // wakingUp returns the events with which a server ends a silence.

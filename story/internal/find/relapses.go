@@ -2,11 +2,8 @@ package find
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
-	"github.com/tracecheck/tracecheck/spec"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -34,7 +31,7 @@ func (q *analysis) relapse(s *server, l *incarnation, accident *Incident) {
 		if k < 0 {
 			return
 		}
-		q.addRelapse(accident, "It", q.leaderships[k], won)
+		accident.addRelapse(s, q.leaderships[k], won)
 		return
 	}
 }
@@ -73,20 +70,16 @@ func (q *analysis) relapseInNewGroup() {
 		if k < 0 {
 			continue
 		}
-		winner := "It"
-		if o.next.leader != o.leader {
-			winner = phrase.Subject(o.next.leader.name) + " started empty too, and"
-		}
-		q.addRelapse(q.incidents[k], winner, o, won)
+		q.incidents[k].addRelapse(o.next.leader, o, won)
 	}
 }
 
 // addRelapse adds to an accident that a server won a term which an earlier leadership had reached.
-func (q *analysis) addRelapse(accident *Incident, winner string, earlier *leadership, won *event) {
-	accident.relapsed = true
-	accident.predicate += fmt.Sprintf(". %s then won %s %d, which was already over: the cluster that it leads lacks what was lost", winner, q.word, won.Note.Term)
-	accident.cite(earlier.from.Place, fmt.Sprintf("the earlier leader of %s %d", q.word, earlier.from.Note.Term))
-	accident.cite(won.Place, "wins")
+func (i *Incident) addRelapse(winner *server, earlier *leadership, won *event) {
+	i.relapsed = true
+	i.Relapses = append(i.Relapses, Relapse{Winner: winner.name, Term: won.Note.Term})
+	i.add(Clue{Place: earlier.from.Place, Sign: LedTerm, Number: earlier.from.Note.Term})
+	i.cite(won.Place, Wins)
 }
 
 // relapsed reports whether any server has won a term that was over.
@@ -102,7 +95,7 @@ func (q *analysis) afterRelapse() {
 	}
 	for _, i := range q.incidents {
 		if i.Kind == Wiped && !i.newGeneration {
-			i.Next, i.repair = findOldData, spec.NoRepair
+			i.Next = Step{Task: FindOldData}
 		}
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -41,18 +40,18 @@ func (s *server) isRemovedAfterContact(l *incarnation) bool {
 	return !slices.ContainsFunc(s.members[first:], func(e *event) bool { return e.Kind == record.Added })
 }
 
-// otherMemberRemoved returns the guess that a member which was removed just before a start is not the server that starts, if
-// the lines know that member only by its id. Logs that begin late often lack the line that ties an id to its server.
-func (q *analysis) otherMemberRemoved(start *event) assume.List {
+// otherMemberRemoved returns a member that was removed just before a start and that the lines know only by its id, or "". It is a guess
+// that this is not the server that starts: logs that begin late often lack the line that ties an id to its server.
+func (q *analysis) otherMemberRemoved(start *event) string {
 	for _, member := range q.servers {
 		if member.log != nil || len(member.own) > 0 || !q.removedBefore(member, start) {
 			continue
 		}
 		if called := member.members[0].Observation.Peer; called.ID == spec.Nil || called.Group.NameOf(called.ID) == member.name {
-			return assume.List{{Kind: assume.OwnNames, Text: "the member " + member.name + ", which was removed, is another server"}}
+			return member.name
 		}
 	}
-	return nil
+	return ""
 }
 
 // stillMember returns the guess that a server had not been removed before a start, unless another one still counts on it then.
@@ -65,7 +64,7 @@ func (q *analysis) stillMember(s *server, start *event) assume.List {
 	if len(s.lost.between(from, to))+len(s.reached.between(from, to))+len(s.errors.between(from, to)) > 0 {
 		return nil
 	}
-	return assume.List{{Kind: assume.StillMember, Text: phrase.Subject(s.name) + " had not been removed before this start"}}
+	return assume.List{{Kind: assume.StillMember}}
 }
 
 // unordered reports whether the times of two lines do not say which came first.

@@ -1,14 +1,10 @@
 package find
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -88,10 +84,9 @@ func (s *server) outlived(before record.Place, failed, rest events) bool {
 func (q *analysis) secondStart(s *server, failed events) {
 	deaths := slices.DeleteFunc(slices.Clone(failed), func(e *event) bool { return e.Kind != record.Died })
 	i := q.open(Misconfigured, s, failed[0].Place, Stated)
-	i.predicate = fmt.Sprintf(`was started %s more, although no line shows that its earlier process had ended. %s ended with the error "%s"`,
-		phrase.Times(len(deaths)), prose.Choose(len(deaths), "The new process", "Each new process"), strings.TrimSuffix(deaths[0].Note.Text, "."))
-	i.Next = settingAdvice[spec.PortInUse]
+	i.Detail = SecondStart{Times: len(deaths), Error: deaths[0].Note.Text}
+	i.Next.Task = FindListener
 	i.settled = failed.last().Time + int64(limit.Settling)
-	i.cite(failed[0].Place, "starts")
-	i.cite(deaths[0].Place, "the error")
+	i.cite(failed[0].Place, Starts)
+	i.cite(deaths[0].Place, HasError)
 }

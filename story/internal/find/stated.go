@@ -2,13 +2,10 @@ package find
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
-	"github.com/tracecheck/tracecheck/internal/prose"
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story/internal/limit"
-	"github.com/tracecheck/tracecheck/story/internal/phrase"
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
@@ -22,28 +19,27 @@ func (q *analysis) removals(s *server) {
 		switch {
 		case e.Kind == record.Removed && open == nil:
 			open = q.open(Removed, s, e.Place, Stated)
-			open.predicate = "was removed from the cluster"
-			open.Next = tolerance(e.Note.Of)
-			open.cite(e.Place, "removes it")
+			open.Detail = Removal{}
+			open.Next = Step{Task: afterRemoval(e.Note.Of), Voters: e.Note.Of}
+			open.cite(e.Place, RemovesIt)
 		case e.Kind == record.Added && open != nil:
 			open.To = e.Place
-			open.predicate += ", and added again" + phrase.ClockAt("at", e.Place, open.From)
-			open.Next = "check that it has caught up and has a vote again. If nobody meant to remove it, read why the leader did"
-			open.cite(e.Place, "adds it")
+			open.Next.Task = CheckReturn
+			open.cite(e.Place, AddsIt)
 			open = nil
 		}
 	}
 }
 
-// tolerance says how many faults a cluster can bear. voters is 0 if their number is not known.
-func tolerance(voters uint64) string {
+// afterRemoval returns the task for a cluster that has lost a member. voters is 0 if their number is not known.
+func afterRemoval(voters uint64) Task {
 	switch {
 	case voters == 0:
-		return "count the voters that are left: two survive no fault, and three or four survive one"
+		return CountVoters
 	case voters < 3:
-		return fmt.Sprintf("with %s, the cluster survives no further fault. Find out why it was removed", prose.Plural(voters, "voter"))
+		return WhyRemoved
 	}
-	return fmt.Sprintf("with %d voters, the cluster survives %s", voters, prose.Plural(int(voters-1)/2, "further fault"))
+	return MindVoters
 }
 
 // bursts divides a server's events of one kind where they pause for longer than some time.
@@ -69,26 +65,9 @@ func (q *analysis) slowDisks(s *server) {
 		longest := slices.MaxFunc(burst, func(a, b *event) int { return cmp.Compare(a.Note.Took, b.Note.Took) })
 		i := q.open(SlowDisk, s, burst[0].Place, Stated)
 		i.close(burst.last())
-		took := "long"
-		if longest.Note.Took > 0 {
-			took = limit.Span(longest.Note.Took).String()
-		}
-		i.predicate = "waited " + took + " for its disk"
-		if i.To.Ref != i.From.Ref {
-			i.predicate = "waited for its disk again and again" + phrase.ClockAt("until", i.To, i.From) + ", once for " + took
-		}
-		i.Next = "find out what else writes to the disk of " + phrase.Subject(s.name) + ", and measure how long its fsync takes"
-		i.cite(longest.Place, "says so")
+		i.Detail, i.Next.Task = DiskWait{Longest: limit.Span(longest.Note.Took)}, MeasureDisk
+		i.cite(longest.Place, SaysSo)
 	}
-}
-
-// settingAdvice is the next step for each cause that names a setting.
-var settingAdvice = map[spec.Cause]string{
-	spec.UnknownHost:   "check that name in the list of peers, and in DNS. In Kubernetes, a pod that is not running has no name",
-	spec.BadTLS:        "check the certificates of both ends: their dates, their names, and who signed them",
-	spec.PortInUse:     "find the process that listens on that port, which may be an older one of the same server",
-	spec.OtherCluster:  "compare the cluster ids: one server was set up anew, or has the data folder of another cluster",
-	spec.WithoutVoters: "check the list of voters in its configuration, and how its storage was formatted",
 }
 
 // settings finds the errors that name a setting: those of a server about itself, and those of others about it.
@@ -107,18 +86,12 @@ func (q *analysis) settings(s *server) {
 			continue
 		}
 		i := q.open(Misconfigured, s, e.Place, Stated)
-		i.predicate = fill(&e.Note, e.peer)
-		i.Next = cmp.Or(settingAdvice[e.Note.Cause], "compare its configuration with that of the other servers")
-		i.cite(e.Place, "says so")
+		wrong := WrongSetting{Note: &e.Note}
+		if e.peer != nil {
+			wrong.Peer = e.peer.name
+		}
+		i.Detail, i.Next.Task = wrong, cmp.Or(settingTasks[e.Note.Cause], CompareSettings)
+		i.cite(e.Place, SaysSo)
 		reported[e.Note.Cause] = i
 	}
-}
-
-// fill puts the other server into the text of a note.
-func fill(n *spec.Note, peer *server) string {
-	name := "another server"
-	if peer != nil {
-		name = phrase.Subject(peer.name)
-	}
-	return phrase.Expand(n, name)
 }

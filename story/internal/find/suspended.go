@@ -1,7 +1,6 @@
 package find
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/tracecheck/tracecheck/story/internal/limit"
@@ -26,13 +25,6 @@ func (q *analysis) suspensions(s *server) {
 // resumes reports whether an event ends a suspension.
 func (e *event) resumes() bool { return e.Kind == record.Resumed || e.Kind == record.RaftStarted }
 
-// The next steps for a server that takes no part.
-const (
-	whileSealed = "Vault takes no part while it is sealed, and it is sealed after each start: ask vault status. " +
-		"With auto-unseal, check that it reaches its key service"
-	withoutRaft = "read the lines after its start: they may say what it waited for"
-)
-
 // lateRaft opens an incident if the Raft of an incarnation started long after its process, or never.
 func (q *analysis) lateRaft(s *server, l, next *incarnation, showsRaft bool) *Incident {
 	if l.start == nil || l.start.Kind != record.ProcessStarted || l.find(record.FoundNoData) != nil {
@@ -56,18 +48,17 @@ func (q *analysis) lateRaft(s *server, l, next *incarnation, showsRaft bool) *In
 		return nil
 	}
 	i := q.open(Suspended, s, l.start.Place, Inferred)
-	i.predicate = "started, but its Raft is not seen to start: it took no part"
-	i.Next = withoutRaft
+	i.Detail = LateRaft{}
+	i.Next.Task = WhyNoRaft
 	if q.system.StartsSealed() {
-		i.Next = whileSealed
+		i.Next.Task = Unseal
 	}
-	i.cite(l.start.Place, "starts")
+	i.cite(l.start.Place, Starts)
 	i.settled = until + int64(limit.Settling)
 	if raft != nil {
 		i.Ground = Proved
-		i.predicate = "ran, but its Raft did not start" + untilMark + ": it took no part"
 		i.close(raft.Place)
-		i.cite(raft.Place, "its Raft starts")
+		i.cite(raft.Place, StartsRaft)
 	}
 	return i
 }
@@ -82,7 +73,7 @@ func (q *analysis) statedSuspensions(s *server, l, next *incarnation, late *Inci
 		case e.resumes():
 			if open != nil && open != late {
 				open.close(e.Place)
-				open.cite(e.Place, "takes part again")
+				open.cite(e.Place, Resumes)
 			}
 			open, inStartup = nil, false
 		case e.Kind == record.ShutDown:
@@ -95,9 +86,9 @@ func (q *analysis) statedSuspensions(s *server, l, next *incarnation, late *Inci
 			fallthrough
 		case open != nil && (open == late && late.Ground != Stated):
 			open.Ground = Stated
-			open.predicate = "was " + cmp.Or(e.Note.Text, "suspended") + untilMark + ": its process ran, and took no part"
-			open.Next = cmp.Or(e.Note.Next, "find out who or what put it into that state; the lines before may say")
-			open.cite(e.Place, "says so")
+			open.Detail = Suspension{Name: e.Note.Text}
+			open.Next = Step{Stated: e.Note.Next, Task: WhySuspended}
+			open.cite(e.Place, SaysSo)
 		}
 	}
 	if open != nil && open != late && next != nil {
