@@ -100,15 +100,15 @@ func (p *parser) token(line string) (v Value, rest string, err error) {
 	case 0:
 		return v, "", ErrCut
 	}
+	if strings.HasPrefix(line, "#_") && len(p.open) > 0 {
+		return v, line[2:], p.discard()
+	}
 	switch n := wordLength(line); {
 	case line[0] == ':' && p.afterStringKey() && (p.inJSON || n == 1 || !isKeyword(line[:n])):
 		p.inJSON = true
 		return v, line[1:], nil
 	case strings.HasPrefix(line, "#{"):
 		return v, line[2:], p.begin(Set, '}')
-	case strings.HasPrefix(line, "#_") && len(p.open) > 0:
-		p.top().discards++
-		return v, line[2:], nil
 	case line[0] == '#' && !strings.HasPrefix(line, "##"): // a tag says nothing that a model needs
 		return v, line[n:], nil
 	default:
@@ -151,6 +151,15 @@ func (p *parser) begin(kind Kind, closer byte) error {
 		return ErrDeep
 	}
 	p.open = append(p.open, collection{kind: kind, closer: closer, start: len(p.items)})
+	return nil
+}
+
+// discard removes the next form. One #_ before another is nested in it.
+func (p *parser) discard() error {
+	if p.top().discards == maxNesting {
+		return ErrDeep
+	}
+	p.top().discards++
 	return nil
 }
 

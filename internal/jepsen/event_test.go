@@ -59,6 +59,7 @@ func TestWhatIsNoEvent(t *testing.T) {
 		"1\t:ok\t:cas":                                          ErrCut.Error(),
 		`{"type":"done","process":1,"f":"cas"}`:                 ErrIncomplete.Error(),
 		`{"type":"ok","value":` + strings.Repeat("[", 10000000): ErrDeep.Error(),
+		`{:type :ok, :value ` + strings.Repeat("#_", 1000000):   ErrDeep.Error(),
 		"$ cat history.edn":                                     "stray",
 		"```":                                                   "stray",
 	} {
