@@ -2,6 +2,7 @@ package check
 
 import (
 	"context"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -43,17 +44,20 @@ func (b *Batch) takeHistories(files, rest, unread []*input) []*history.History {
 	}
 	stores := storesAmong(slices.Concat(files, rest, unread))
 	var taken []*history.History
-	var loose []ingest.File
+	loose := map[string][]ingest.File{} // by the cluster that the user has given them to
 	for _, in := range files {
 		switch {
 		case slices.ContainsFunc(all, func(other *input) bool { return in.repeats(other, stores) }):
 		case b.options.Separate, stores[filepath.Dir(in.Path)] && rankOfCopy(in.Path) >= 0:
 			taken = append(taken, newHistory(in, all))
 		default:
-			loose = append(loose, in.file())
+			cluster := b.clusterOf(in.Path)
+			loose[cluster] = append(loose[cluster], in.file())
 		}
 	}
-	taken = append(taken, history.Group(loose)...)
+	for _, cluster := range slices.Sorted(maps.Keys(loose)) {
+		taken = append(taken, history.Group(loose[cluster])...)
+	}
 	b.histories = append(b.histories, taken...)
 	return taken
 }

@@ -54,7 +54,7 @@ func (out *outcome) nearProofs(n int) []int {
 
 func (out *outcome) bar(source int) report.Bar {
 	o := out.ops[source]
-	op, unknown := out.convert(out.model, source, o.value, out.clock)
+	op, unknown := out.convert(out.model, source, *o.value, out.clock)
 	b := report.Bar{Operation: out.operation(source, deed(op, out.model.set)), Outcome: o.outcome, File: int(o.call.file)}
 	switch {
 	case o.isRead() && o.outcome != "ok":
@@ -62,7 +62,7 @@ func (out *outcome) bar(source int) report.Bar {
 	case unknown != "":
 		b.Text = o.f + " " + show(o.value.String())
 	}
-	if key, _, known := out.model.keyOf(o, o.value); known && (out.model.hasKey || out.model.pairs) {
+	if key, _, known := out.model.keyOf(o, *o.value); known && (out.model.hasKey || out.model.pairs) {
 		b.Key = show(out.model.keys.of(key))
 	}
 	return b

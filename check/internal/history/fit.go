@@ -36,7 +36,7 @@ type use struct {
 func (r *reading) uses(m model, written, found func(use)) {
 	for _, o := range r.ops {
 		kind, known := kinds[o.f]
-		_, v, _ := m.keyOf(o, o.value)
+		_, v, _ := m.keyOf(o, *o.value)
 		expected, value, isPair := v.Pair()
 		switch {
 		case !known, v.Kind == jepsen.Absent, kind == linear.Read && o.outcome != "ok":
@@ -97,4 +97,13 @@ func (r *reading) misfit(m model, hasInitial bool) string {
 		return fmt.Sprintf("every read has the value nil, and its answer seems to be under %q; record it under \"value\"", answerField)
 	}
 	return ""
+}
+
+// doubtKeys prevents a pass if pairs were taken for a key and a value, although no read has asked for a key. They may be the
+// values of one register, and a stale read of that would look like a read of another key.
+func (out *outcome) doubtKeys(objects []*object) {
+	guessed := out.options.Model == "" && out.model.pairs && !out.model.set
+	if guessed && len(objects) > 1 && !out.readsName && slices.ContainsFunc(out.ops, (*operation).isRead) {
+		out.leave("each value is a pair, but no call of a read names a key; say --model register or --model independent-registers")
+	}
 }

@@ -39,8 +39,8 @@ func (r *reading) objects(m model) (all []*object, everywhere *object) {
 			r.leave(fmt.Sprintf(`the %s in %s has no value; record what it has returned under "value", and nothing as null`, o.f, r.place(o.end)))
 			continue
 		}
-		key, _, hasKey := m.keyOf(o, o.value)
-		op, why := r.convert(m, i, o.value, r.clock)
+		key, _, hasKey := m.keyOf(o, *o.value)
+		op, why := r.convert(m, i, *o.value, r.clock)
 		if !hasKey {
 			everywhere = cmp.Or(everywhere, &object{unknown: o, why: why})
 			continue
@@ -97,7 +97,7 @@ func (r *reading) judge(all []*object, m model, o Options) {
 	if o.Initial != "nil" {
 		j.initial = o.Initial
 	}
-	r.doubtForesight(all)
+	r.doubtOrder(all)
 	whole := budget
 	whole.Stop = o.Stop
 	share, running := whole, make(chan struct{}, shares)
@@ -177,7 +177,7 @@ func (j *judgement) otherReadings(obj *object) (all []otherReading) {
 	add := func(guess assume.Assumption, clock func(moment) int64, asCalled bool) {
 		other := otherReading{guess: guess}
 		for _, op := range obj.ops {
-			value := j.ops[op.Source].value
+			value := *j.ops[op.Source].value
 			if asked := j.ops[op.Source].asked; asCalled && asked != nil {
 				value = *asked
 			}

@@ -55,7 +55,7 @@ func modelOf(name string, ops []*operation) model {
 		m.set = m.set || known && kind == linear.Add
 		switch {
 		case !known || o.outcome == "fail" || kind == linear.Read && o.outcome != "ok" || o.value.Kind == jepsen.Absent:
-		case hasKeyInValue(kind, o.value):
+		case hasKeyInValue(kind, *o.value):
 			pairs++
 		default:
 			others++
@@ -98,7 +98,7 @@ func (r *reading) learnSpellings(m model) model {
 	m.values = spellingOf(func(yield func(jepsen.Value)) { r.uses(m, func(u use) { yield(u.value) }, func(use) {}) })
 	m.keys = spellingOf(func(yield func(jepsen.Value)) {
 		r.uses(m, func(u use) {
-			key, _, _ := m.keyOf(u.by, u.by.value)
+			key, _, _ := m.keyOf(u.by, *u.by.value)
 			yield(key)
 		}, func(use) {})
 	})
@@ -148,16 +148,16 @@ func (r *reading) dropAcknowledgements() {
 		if kind := kinds[o.f]; o.outcome != "ok" || kind == linear.Read || kind == linear.Swap {
 			continue
 		}
-		if o.asked == nil || o.value.Kind != jepsen.String || len(answered) > 0 && !o.value.Equal(answered[0].value) {
+		if o.asked == nil || o.value.Kind != jepsen.String || len(answered) > 0 && !o.value.Equal(*answered[0].value) {
 			return
 		}
 		answered = append(answered, o)
 	}
-	isRead := func(o *operation) bool { return o.isRead() && o.value.Equal(answered[0].value) }
+	isRead := func(o *operation) bool { return o.isRead() && o.value.Equal(*answered[0].value) }
 	if len(answered) == 0 || slices.ContainsFunc(r.ops, isRead) {
 		return
 	}
 	for _, o := range answered {
-		o.value, o.asked = *o.asked, nil
+		o.value, o.asked = o.asked, nil
 	}
 }

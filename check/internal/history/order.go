@@ -2,7 +2,6 @@ package history
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
@@ -135,13 +134,9 @@ func (r *reading) hasUniqueIndexes() bool {
 
 // doubtCoarseTimes prevents a pass if the times cannot even order the operations of one client, which then seem to overlap.
 func (r *reading) doubtCoarseTimes() {
-	type who struct {
-		file    int32
-		process string
-	}
-	last := map[who]jepsen.Time{}
+	last := map[clientID]jepsen.Time{}
 	for _, o := range r.ops {
-		client := who{o.call.file, o.process}
+		client := o.client()
 		if last[client] == o.call.time && !o.uncalled {
 			r.left.Add(assume.Unchecked, "the times are too coarse to put the clients in order: two calls of one have the time of "+r.place(o.call))
 			return
@@ -184,46 +179,6 @@ func (r *reading) looksJoined() bool {
 
 // refOf returns the place of an event as assumptions name it.
 func refOf(m moment) spec.Ref { return spec.Ref(m.position) }
-
-// doubtForesight looks for a sign that the order is wrong, where it is not certainly that in which all clients have
-// written to one file: a read that has returned before the only write of its value was called.
-func (r *reading) doubtForesight(objects []*object) {
-	mayBeJoined := r.undated && r.unnumbered && !r.interleaved
-	if !r.sorted && !mayBeJoined {
-		return
-	}
-	for _, obj := range objects {
-		early, write := foreseen(obj.ops)
-		if early == nil || r.ops[early.Source].process == r.ops[write.Source].process && len(r.Files) == 1 {
-			continue
-		}
-		sign := fmt.Sprintf("the read in %s has a value before its write begins", r.place(r.ops[early.Source].end))
-		a := assume.Assumption{Kind: assume.InOrder, Text: "the clocks of the clients agree", Unless: "the clocks of the clients differ: " + sign}
-		if !r.sorted {
-			a.Text, a.Unless = "the clients have run one after the other", "the files of several clients were joined, and need times: "+sign
-		}
-		r.assume(a)
-		return
-	}
-}
-
-// foreseen returns a read and the first write of its value, if that began after the read had returned.
-func foreseen(ops []*linear.Op) (read, write *linear.Op) {
-	first := map[string]*linear.Op{}
-	for _, o := range ops {
-		if known := first[o.Value]; o.Kind != linear.Read && o.Value != "" && (known == nil || o.Call < known.Call) {
-			first[o.Value] = o
-		}
-	}
-	for _, o := range ops {
-		for _, value := range append([]string{o.Value}, o.Elements...) {
-			if write := first[value]; o.Kind == linear.Read && write != nil && write.Call > o.Return {
-				return o, write
-			}
-		}
-	}
-	return nil, nil
-}
 
 // isNewestFirst reports whether a file has its events backwards, as a log viewer exports them: the times or indexes of
 // its first events nearly always fall.

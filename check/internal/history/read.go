@@ -18,15 +18,28 @@ import (
 
 // operation is a call and its end.
 type operation struct {
-	f, process, node string
-	outcome          string // "ok", "fail" or "info"
+	*labels
 
 	key   *jepsen.Value // nil if it has no field for one
-	value jepsen.Value  // what it has read or written
+	value *jepsen.Value // what it has read or written
 	asked *jepsen.Value // the value of a write's call, if its end contradicts that; otherwise nil
 
 	uncalled  bool   // the event of its call is missing
 	call, end moment // end is zero if it has none
+}
+
+// clientID tells clients apart. Each file may count its processes from 0.
+type clientID struct {
+	file    int32
+	process string
+}
+
+func (o *operation) client() clientID { return clientID{o.call.file, o.process} }
+
+// labels are the words of an operation. All operations with the same ones share them.
+type labels struct {
+	f, process, node string
+	outcome          string // "ok", "fail" or "info"
 }
 
 // moment is where an event stands.
@@ -50,6 +63,8 @@ type reading struct {
 	before  []int64 // for each file, the events of those before it
 	crowded bool    // some events share a line
 
+	readsName bool // the call of some read has a value, which may be its key
+
 	sequence
 	complete bool               // the user says that no event is missing
 	clock    func(moment) int64 // orders the events
@@ -63,7 +78,7 @@ type reader struct {
 	*reading
 	file    int32
 	clients map[string]*client
-	words   map[string]string // one copy of each process, node and name of an operation
+	*shared
 
 	last   moment
 	broken report.Position // of the record that could not be read, until another follows
@@ -81,7 +96,7 @@ type client struct {
 func (h *History) read(complete bool, stop func() bool) *reading {
 	r := &reading{History: h, complete: complete, assumed: slices.Clone(h.assumed), elsewhere: map[string]string{}}
 	for i, file := range h.Files {
-		in := &reader{reading: r, file: int32(i), clients: map[string]*client{}, words: map[string]string{}}
+		in := &reader{reading: r, file: int32(i), clients: map[string]*client{}, shared: newShared()}
 		r.before = append(r.before, r.events)
 		each := records
 		if isNewestFirst(file) {
@@ -262,7 +277,7 @@ func (r *reader) event(e *jepsen.Record) {
 	c := r.clients[e.Process]
 	if c == nil {
 		c = &client{pending: -1}
-		r.clients[r.word(e.Process)] = c
+		r.clients[strings.Clone(e.Process)] = c
 	}
 	at := moment{position: r.events + 1, index: e.Index, line: e.Line, time: e.Time, file: r.file}
 	r.crowded = r.crowded || e.Line == r.last.line
@@ -271,7 +286,6 @@ func (r *reader) event(e *jepsen.Record) {
 		r.begin(e, c, at)
 	}
 	o := r.ops[c.pending]
-	o.node = cmp.Or(r.word(e.Node), o.node)
 	if e.Type != "invoke" {
 		r.end(o, e, at)
 		c.pending = -1
@@ -280,13 +294,13 @@ func (r *reader) event(e *jepsen.Record) {
 }
 
 func (r *reader) begin(e *jepsen.Record, c *client, at moment) {
-	o := &operation{f: r.word(e.F), process: r.word(e.Process), outcome: "info", call: at, uncalled: e.Type != "invoke"}
+	o := &operation{labels: r.labels(labels{e.F, e.Process, e.Node, "info"}), value: absent, call: at, uncalled: e.Type != "invoke"}
 	if !o.isRead() || o.uncalled { // only the end of a read has its value
-		o.value = e.Value.Clone()
+		o.value = r.value(e.Value)
 	}
+	r.readsName = r.readsName || o.isRead() && e.Value.Kind > jepsen.Nil
 	if e.Key.Kind != jepsen.Absent {
-		key := e.Key.Clone()
-		o.key = &key
+		o.key = r.value(e.Key)
 	}
 	if c.pending >= 0 || o.uncalled {
 		r.doubtStray(c.last.position)
@@ -312,19 +326,18 @@ func (r *reader) begin(e *jepsen.Record, c *client, at moment) {
 
 // end gives an operation its outcome. As in Knossos, the value of an end that is ok counts, also for a write.
 func (r *reader) end(o *operation, e *jepsen.Record, at moment) {
-	o.outcome, o.end = r.word(e.Type), at
+	o.labels, o.end = r.labels(labels{o.f, o.process, cmp.Or(e.Node, o.node), e.Type}), at
 	switch {
-	case e.Type != "ok", e.Value.Equal(o.value):
-	case o.isRead(), completes(e.Value, o.value):
-		o.value = e.Value.Clone()
+	case e.Type != "ok", e.Value.Equal(*o.value):
+	case o.isRead(), completes(e.Value, *o.value):
+		o.value = r.value(e.Value)
 	case e.Value.Kind == o.value.Kind, e.Value.Kind == jepsen.Bool && e.Value.Text == "false": // any other is an acknowledgement
-		asked := o.value
-		o.value, o.asked = e.Value.Clone(), &asked
+		o.value, o.asked = r.value(e.Value), o.value
 	}
 	const most = 1000
 	if e.Type == "ok" && o.isRead() && o.value.Kind == jepsen.Nil && len(r.elsewhere) < most {
 		for field := range slices.Chunk(e.Others, 2) {
-			r.elsewhere[strings.Clone(field[1].Text)] = r.word(field[0].Text)
+			r.elsewhere[strings.Clone(field[1].Text)] = strings.Clone(field[0].Text)
 		}
 	}
 }
@@ -335,15 +348,6 @@ func completes(v, open jepsen.Value) bool {
 		return v.Kind != jepsen.Absent && v.Kind != jepsen.Bool
 	}
 	return v.Equal(open) || v.Kind == jepsen.List && open.Kind == jepsen.List && slices.EqualFunc(v.Items, open.Items, completes)
-}
-
-func (r *reader) word(text string) string {
-	if known, is := r.words[text]; is {
-		return known
-	}
-	text = strings.Clone(text)
-	r.words[text] = text
-	return text
 }
 
 // count counts a record that is not checked.

@@ -58,6 +58,7 @@ func (h *History) Check(o Options) verdict.Part {
 		p.History.Undecided = []string{misfit}
 		out.cover(replay.Coverage{Rule: clients.Linearizable, Assumed: 1})
 	default:
+		out.doubtKeys(objects)
 		out.addObjects(objects)
 	}
 	if o.Around {
