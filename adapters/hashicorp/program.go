@@ -2,6 +2,7 @@ package hashicorp
 
 import (
 	"bytes"
+	"net/netip"
 	"strings"
 	"sync"
 
@@ -121,4 +122,28 @@ func (d *decoder) lists(l *line, server spec.Names) {
 		server.Cluster = ""
 	}
 	d.groups.Tie(server)
+}
+
+// PeerCalled returns the server that the last line means by a name; ok is false if that may be one of another cluster.
+//
+// The gossip between clusters adds the data centre or the region to each name, and n2.dc2 is not the n2 of dc1. If a log of
+// Consul has not shown its own data centre, nothing is lost without that gossip: its local pool reports the same of its peers.
+func (d *decoder) PeerCalled(name string, line []byte) (peer string, ok bool) {
+	dot := strings.LastIndexByte(name, '.')
+	has := func(text string) bool { return bytes.Contains(line, []byte(text)) }
+	ofConsul := has("serf.wan") || has("memberlist.wan")
+	ofNomad := string(d.line.module) == "nomad" && (has("serf: ") || has("memberlist: "))
+	if dot <= 0 || !ofConsul && !ofNomad || isAddress(name) {
+		return name, true
+	}
+	d.key = d.line.appendOrigin(d.key[:0])
+	if st := d.byOrigin[string(d.key)]; st != nil && st.cluster != "" {
+		return name[:dot], name[dot+1:] == st.cluster
+	}
+	return name, ofNomad
+}
+
+func isAddress(name string) bool {
+	_, err := netip.ParseAddr(name)
+	return err == nil || strings.Contains(name, ":")
 }

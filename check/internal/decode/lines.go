@@ -232,11 +232,31 @@ func (l *Decoder) listen(rec *ingest.Record, a *spec.Action, out *adapters.Outco
 		return
 	}
 	if a.Note.Kind == spec.NoNote {
-		a.Note = note
+		a.Note = l.withinCluster(note, rec.Data)
 	}
 	if a.Note.Kind == spec.LinesDropped {
 		*out = statedGap
 	}
+}
+
+// federated is a decoder whose logs also name the servers of other clusters.
+type federated interface {
+	PeerCalled(name string, line []byte) (peer string, ok bool)
+}
+
+// withinCluster returns the note of a line, unless it misses a server that may be of another cluster.
+func (l *Decoder) withinCluster(note spec.Note, line []byte) spec.Note {
+	if note.Kind != spec.CannotReach {
+		return note
+	}
+	if d, is := l.Inner.(federated); is {
+		peer, ok := d.PeerCalled(note.Other, line)
+		if !ok {
+			return spec.Note{}
+		}
+		note.Other = peer
+	}
+	return note
 }
 
 // isQuiet reports whether a line has no word that matters. It is then no alarm or trouble, and it may repeat at will.

@@ -18,8 +18,6 @@ type journal struct {
 	program    string      // as the first line of a process names it
 	complained *complained // the last complaint, in whatever group
 
-	missed map[string]bool // the names by which lines call the peers that they do not reach
-
 	runs    map[run]*Observation // the observations that a repeated line extends
 	trouble int64                // when a peer was last lost or a leader elected
 	changes uint64               // counts the lines that added something
@@ -230,9 +228,6 @@ func (j *journal) add(seen *Observation) {
 	s.Since = s.Time
 	j.changes++
 
-	if s.Kind == LostPeer {
-		j.noteMissed(s.Peer.Name)
-	}
 	switch s.Kind {
 	case LostPeer, HadNoLeader:
 		p.alone = true

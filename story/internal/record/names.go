@@ -3,7 +3,6 @@ package record
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -59,37 +58,13 @@ func (w *Watch) NameOfLog(p *Process) string {
 func (w *Watch) Label(x ServerRef) string {
 	switch {
 	case x.ID == spec.Nil && x.Name != "" && w.Groups != nil:
-		if label := w.Groups.Label(x.Name); label != x.Name {
-			return label
-		}
-		return w.Groups.Label(w.journal.withoutDataCentre(x.Name))
+		return w.Groups.Label(x.Name)
 	case x.ID == spec.Nil:
 		return x.Name
 	case w.File != "" && x.Group.Label(x.ID) == w.File:
 		return UnnamedServer
 	}
 	return x.Group.Label(x.ID)
-}
-
-// maxMissed bounds the names of missed peers in an endless watch.
-const maxMissed = 1 << 10
-
-// noteMissed records a name by which a line calls a peer that it does not reach.
-func (j *journal) noteMissed(name string) {
-	if j.missed == nil {
-		j.missed = make(map[string]bool)
-	}
-	if name != "" && len(j.missed) < maxMissed {
-		j.missed[name] = true
-	}
-}
-
-// withoutDataCentre returns "n2" for "n2.dc1" if lines miss a peer under both names, as Consul's two gossip pools do.
-func (j *journal) withoutDataCentre(name string) string {
-	if dot := strings.LastIndexByte(name, '.'); dot > 0 && j.missed[name] && j.missed[name[:dot]] {
-		return name[:dot]
-	}
-	return name
 }
 
 // Knows reports whether a name is that of a server, as far as the lines say.
