@@ -171,9 +171,11 @@ func (b *Batch) addSpoilt(path string, noText bool) bool {
 // attachEvidence gives the evidence of each cluster to the job of its logs, if there is exactly one. Otherwise it gets a
 // job of its own, which comes before a live one.
 func (b *Batch) attachEvidence() {
+	b.evidence.Divide()
 	for _, e := range b.evidence.List {
 		jobs := slices.DeleteFunc(slices.Clone(b.Jobs), func(j *Job) bool {
-			return j.found().AdapterName() != e.System.Adapter() || j.planned.Held != nil || j.isOutside(e.Cluster)
+			ofAnother := j.isOutside(e.Cluster) || !e.MayGoWith(j.found().LogPaths()...)
+			return j.found().AdapterName() != e.System.Adapter() || j.planned.Held != nil || ofAnother
 		})
 		if len(jobs) != 1 || b.options.Separate {
 			jobs = []*Job{{aliases: b.aliases}}

@@ -43,7 +43,11 @@ func (e *Evidence) checkDisks(out *outcome, o Options) {
 		}
 	}
 	var groups [][]*survivors.Disk
-	for _, run := range runs(all) {
+	divided := [][]*survivors.Disk{all}
+	if !out.stated {
+		divided = runs(all)
+	}
+	for _, run := range divided {
 		disks.Name(run)
 		groups = append(groups, clusters(run)...)
 	}
@@ -70,10 +74,7 @@ func runs(all []*survivors.Disk) [][]*survivors.Disk {
 	for i, a := range all {
 		for _, b := range all[:i] {
 			x, y := folders(a), folders(b)
-			depth := 0
-			for depth < min(len(x), len(y)) && x[depth] == y[depth] {
-				depth++
-			}
+			depth := sharedFolders(a.Path, b.Path)
 			if a.Member == "" || a.Member != b.Member || depth >= min(len(x), len(y))-1 {
 				continue
 			}
@@ -134,7 +135,7 @@ func (out *outcome) addCluster(r *survivors.Result, cluster []*survivors.Disk, g
 		}
 	}
 	for _, d := range r.Data.Differences {
-		out.findings = append(out.findings, differenceFinding(d, cluster))
+		out.findings = append(out.findings, differenceFinding(d, cluster, out.stated))
 	}
 	out.databases, out.differences = append(out.databases, r.Data.Databases...), append(out.differences, r.Data.Differences...)
 	for _, d := range r.Disks {

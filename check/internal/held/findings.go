@@ -59,7 +59,8 @@ func conflictFinding(c survivors.Conflict, all []survivors.Conflict) *report.Fin
 	return f
 }
 
-func differenceFinding(d states.Difference, cluster []*survivors.Disk) *report.Finding {
+// differenceFinding words a difference between databases. stated says that the user has called them one cluster.
+func differenceFinding(d states.Difference, cluster []*survivors.Disk, stated bool) *report.Finding {
 	owner := func(db *states.Database) *survivors.Disk {
 		return cluster[slices.IndexFunc(cluster, func(d *survivors.Disk) bool { return d.Data == db })]
 	}
@@ -75,11 +76,18 @@ func differenceFinding(d states.Difference, cluster []*survivors.Disk) *report.F
 	}
 	f := verdict.NewFinding(stateEqual, d.Message, why...)
 	f.Deviant, f.RestsOn, f.Help = d.Deviant(), sameMoment(d.Unless), d.Blame()+"; "+askSurvivors
+	if !stated {
+		f.RestsOn = append(oneCluster(owners(d.Others, cluster), owners(d.Odd, cluster)), f.RestsOn...)
+	}
 	f.Pos = place(states.Clue{Database: d.Odd[0], Entry: d.Entry})
 	if d.Entry == 0 {
 		f.Pos = place(states.Clue{Database: d.Odd[0], Revision: d.Revision})
 	}
 	return f
+}
+
+func owners(databases []*states.Database, cluster []*survivors.Disk) []*survivors.Disk {
+	return slices.DeleteFunc(slices.Clone(cluster), func(d *survivors.Disk) bool { return !slices.Contains(databases, d.Data) })
 }
 
 // misfitFinding reports a database whose members are not those of its log.

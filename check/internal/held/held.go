@@ -5,7 +5,6 @@ package held
 import (
 	"slices"
 
-	"github.com/tracecheck/tracecheck/check/internal/status"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/systems"
 )
@@ -15,8 +14,9 @@ type Evidence struct {
 	System  *systems.System // of its first input; all have the same Data
 	Cluster string          // that the user has given it to; usually empty
 
+	others []string // the status output of other clusters, from which [All.Divide] has parted it
+
 	disks  []disk
-	status status.Output
 	texts  []ingest.File // of the status
 	unread []string      // what could not be read, and why
 	paths  []string      // of all its inputs
@@ -60,7 +60,6 @@ func (all *All) AddDisk(path string, s *systems.System, name string) {
 // AddStatus adds the status output of a system.
 func (all *All) AddStatus(f ingest.File, s *systems.System) {
 	if e := all.of(s, f.Path); e != nil {
-		e.status.Read(f)
 		e.texts = append(e.texts, f)
 	}
 }

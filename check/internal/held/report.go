@@ -26,6 +26,8 @@ type Options struct {
 
 // An outcome is what the evidence shows.
 type outcome struct {
+	stated bool // the user has said that all of it is from one cluster
+
 	findings    []*report.Finding
 	databases   []*states.Database
 	differences []states.Difference
@@ -58,11 +60,16 @@ func (out *outcome) leave(all assume.Omissions) {
 
 // Check compares the evidence.
 func (e *Evidence) Check(o Options) (p verdict.Part) {
-	out := &outcome{unread: slices.Clone(e.unread)}
+	out := &outcome{stated: e.Cluster != "", unread: slices.Clone(e.unread)}
 	e.checkDisks(out, o)
 	needs := e.System.Data.Needs
 	if e.texts != nil {
-		s := e.status.Compare()
+		var samples status.Output
+		for _, file := range e.texts {
+			samples.Read(file)
+		}
+		s := samples.Compare()
+		p.Status = samples.Standing()
 		out.findings = append(out.findings, s.Findings...)
 		out.differences = append(out.differences, s.Differences...)
 		if s.Agreed != "" {
@@ -81,6 +88,7 @@ func (e *Evidence) Check(o Options) (p verdict.Part) {
 		out.leave(s.Left)
 	}
 	p.Aspects = append(p.Aspects, out.covered(needs, o.Alone)...)
+	p.Basis.List = e.assumed().Renamed(o.UserName)
 	out.list(&p, o)
 	for _, text := range out.unread {
 		p.Left.Add(assume.Unreadable, o.UserName(text))
@@ -93,9 +101,6 @@ func (e *Evidence) Check(o Options) (p verdict.Part) {
 	p.Enough = out.settled && out.short == "" && len(out.findings) == 0 && len(out.unread) == 0
 	p.Held = &report.Held{Alone: o.Alone, Settled: p.Enough, Unread: o.UserName(strings.Join(out.unread, "; "))}
 	p.Held.Databases, p.Held.Differences = out.databases, out.differences
-	if e.texts != nil {
-		p.Status = e.status.Standing()
-	}
 	for _, d := range e.disks {
 		p.Held.Disks = append(p.Held.Disks, o.UserName(d.path))
 	}
@@ -138,6 +143,7 @@ func (out *outcome) list(p *verdict.Part, o Options) {
 // rename replaces the temporary paths in a finding.
 func rename(f *report.Finding, userName func(string) string) {
 	f.Message, f.Pos.Source = userName(f.Message), userName(f.Pos.Source)
+	f.RestsOn = f.RestsOn.Renamed(userName)
 	for i := range f.Why {
 		e := &f.Why[i]
 		e.Server, e.Pos.Source = userName(e.Server), userName(e.Pos.Source)

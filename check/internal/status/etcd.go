@@ -74,9 +74,11 @@ func (a answer) is(other answer) bool {
 	return a.isAt(other.url)
 }
 
-func (a answer) isAt(url string) bool {
-	host := func(url string) string { return url[strings.LastIndex(url, "//")+1:] }
-	return a.url != "" && strings.EqualFold(strings.Trim(host(a.url), "/"), strings.Trim(host(url), "/"))
+func (a answer) isAt(url string) bool { return a.url != "" && hostOf(a.url) == hostOf(url) }
+
+// hostOf returns the host and the port of an endpoint, which may have a scheme.
+func hostOf(url string) string {
+	return strings.ToLower(strings.Trim(url[strings.LastIndex(url, "//")+1:], "/"))
 }
 
 // name calls a member by its endpoint, and by its name if a list of members has that.

@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -203,6 +204,9 @@ func (o *Output) nameOf(id string) (name string) {
 	}
 	return name
 }
+
+// names returns the servers that a replica knows to hold its stream.
+func (r replica) names() []string { return append(slices.Collect(maps.Keys(r.peers)), r.leader) }
 
 func latest(own []replica) replica { return own[len(own)-1] }
 
