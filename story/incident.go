@@ -91,7 +91,7 @@ var guessWords = map[assume.Kind]string{
 	assume.NoRepeats:    "the lines are in their true order",
 	assume.NothingLost:  "no line that could not be read explains it",
 	assume.OneWriter:    "one server has written all of the file",
-	assume.OwnID:        "no other server runs under its id",
+	assume.NoClone:      "no other server runs under its id",
 }
 
 // noSuccessor ends the text of an incident after which nobody leads.

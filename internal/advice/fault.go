@@ -17,7 +17,7 @@ type Fault struct {
 // Confirm returns the fault that some lines prove or state. It is certain if they rest on no guess. Without a line, it is not.
 func Confirm(repair spec.Repair, server string, basis assume.Basis, lines ...spec.Ref) Fault {
 	guesses := basis.Under(lines...)
-	sharesID := guesses.Of(assume.OwnID) != nil || guesses.Of(assume.OtherCluster) != nil
+	sharesID := guesses.Of(assume.OwnID) != nil || guesses.Of(assume.NoClone) != nil || guesses.Of(assume.OtherCluster) != nil
 	return Fault{repair: repair, server: server, certain: guesses == nil && basis.Cite(lines...) != nil, sharesID: sharesID}
 }
 

@@ -36,6 +36,10 @@ type Assumption struct {
 	// A claim rests on the assumption if it cites a line of A and a line of B.
 	A, B Lines
 
+	// PoolsEntries says that both A and B may tell of the replicated log. What one server shows of an entry then fills in what
+	// another does not, so a claim about entries rests on the assumption whichever lines it cites.
+	PoolsEntries bool
+
 	// Local says that no set of lines describes what rests on it. The step that has made it gives it to each such claim.
 	Local bool
 
@@ -110,6 +114,11 @@ type List []Assumption
 // Under returns the guesses on which a claim about some lines rests.
 func (l List) Under(lines ...Line) List {
 	return l.where(func(a Assumption) bool { return a.IsGuess() && a.isUnder(lines) })
+}
+
+// UnderEntries is [List.Under] for a claim that compares the entries of several servers.
+func (l List) UnderEntries(lines ...Line) List {
+	return l.where(func(a Assumption) bool { return a.IsGuess() && (a.PoolsEntries || a.isUnder(lines)) })
 }
 
 // Refutes reports whether a claim about some lines rests on something that is known to be false.

@@ -10,7 +10,7 @@ const (
 	OneGeneration             // the cluster was not built again between some lines
 	OtherCluster              // logs that are checked apart are from another cluster
 	OneWriter                 // one server has written all of a file
-	OwnID                     // the writer of a log is the server that it is taken for, and no other runs under its id
+	OwnID                     // the writer of a log is the server that it is taken for
 	StillMember               // a server that starts empty was not meant to
 	OwnNames                  // two names that no line has tied together yet are two servers
 	NoLog                     // a file that was skipped is no log of the cluster
@@ -25,6 +25,7 @@ const (
 	NotReplaced               // the empty cluster that begins right after this one has not taken its place
 	Unmixed                   // the lines under each name are those of one server, in one cluster
 	SameMoment                // the answers or the disks of several members show the same point of their log
+	NoClone                   // no other server runs under the id of this one
 )
 
 // risks is what a wrong guess can do. Any guess rules out advice that changes something.
@@ -58,6 +59,7 @@ var kinds = [...]risks{
 	NotReplaced:   {name: "not-replaced"}, // the later cluster has the guess that prevents a pass
 	Unmixed:       {name: "unmixed", violates: true},
 	SameMoment:    {name: "same-moment", violates: true},
+	NoClone:       {name: "no-clone"}, // the story then only suspects an old copy of a disk
 }
 
 func (k Kind) String() string { return kinds[k].name }

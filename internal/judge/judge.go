@@ -49,12 +49,16 @@ type Claim struct {
 	Lines  []assume.Line // that it cites
 	Local  assume.List   // the guesses that were made for it alone
 	Stated bool          // a server says so itself
+
+	OfEntries bool // it compares the entries of several servers
 }
 
 // Guesses returns those on which a claim of the part rests, and which may have caused it.
 func (p Part) Guesses(c Claim) assume.List {
 	switch {
 	case c.Stated:
+	case c.Is == Violation && c.OfEntries:
+		return slices.Concat(c.Local, p.Assumed.UnderEntries(c.Lines...)).MayViolate()
 	case c.Is == Violation:
 		return slices.Concat(c.Local, p.Assumed.Under(c.Lines...)).MayViolate()
 	case c.Is == Loss:

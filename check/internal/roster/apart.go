@@ -67,6 +67,11 @@ func (n *neighbours) look(i int, s *Server) {
 			Answers: slices.Concat(n.sameServer(s, slices.Concat(s.Logs, other.Logs)), n.twoClusters(s.Logs, other.Logs)),
 		})
 	}
+	if clone := n.cloneOf(s); clone != nil && len(c.Servers) == 1 {
+		c.Assumed = append(c.Assumed, assume.Assumption{
+			Kind: assume.NoClone, Text: clone.label() + ", which has the same id at the same time, is not from a clone",
+		})
+	}
 	if twin := n.twinOf(s); twin != nil {
 		c.Assumed = append(c.Assumed, assume.Assumption{
 			Kind: assume.OwnID, A: assume.In(labels(s.Logs)...), Text: fmt.Sprintf("%s, which has the id of %s, is from another cluster", twin.label(), s.label()),
@@ -140,6 +145,16 @@ func (n *neighbours) namedApart(i int, s *Server) (name string, other *Server) {
 func (n *neighbours) otherOutput(s *Server) *Server {
 	for _, other := range n.withID(s) {
 		if !other.sum.Mixed() && simultaneous(s, other) && filepath.Dir(s.path()) == filepath.Dir(other.path()) {
+			return other
+		}
+	}
+	return nil
+}
+
+// cloneOf returns a server that runs under the id of s at the same time, at whatever address; or nil.
+func (n *neighbours) cloneOf(s *Server) *Server {
+	for _, other := range n.withID(s) {
+		if simultaneous(s, other) && !differ(other.sum.self().clusters, s.sum.self().clusters) {
 			return other
 		}
 	}

@@ -112,7 +112,7 @@ func (in *input) oneCluster(main, set, all []*Server) assume.Assumption {
 	mainLogs, logs := in.byFolders(logsOf(main), logsOf(set))
 	these := fmt.Sprintf("%s and %s", in.describe(mainLogs), in.describe(logs))
 	return assume.Assumption{
-		Kind: assume.OneCluster, A: assume.In(cited...), B: assume.Outside(cited...),
+		Kind: assume.OneCluster, A: assume.In(cited...), B: assume.Outside(cited...), PoolsEntries: haveSteps(set),
 		Text: these + " are from one cluster", Unless: these + " are from two clusters",
 		Sign:    in.whyLinked(set, all),
 		Answers: slices.Concat(in.sameCluster(mainLogs, logs), in.twoClusters(mainLogs, logs)),
@@ -124,14 +124,14 @@ func (in *input) oneCluster(main, set, all []*Server) assume.Assumption {
 func linkedByRaft(servers []*Server, twins bool) partition {
 	p, d := newPartition(len(servers)), newDirectory(servers)
 	p.joinStated(servers)
-	owners := map[string][]int{}
+	owners, reused := map[string][]int{}, reusedAddresses(servers)
 	for i, s := range servers {
 		names := s.sum.raftNames()
 		if s.given != "" {
 			names = append(names, s.given)
 		}
 		for _, name := range names {
-			if !twins || isUnique(name) {
+			if !reused[name] && (!twins || isUnique(name)) {
 				owners[name] = append(owners[name], i)
 			}
 		}
@@ -152,6 +152,23 @@ func linkedByRaft(servers []*Server, twins bool) partition {
 		linkByDerivedID(d, p)
 	}
 	return p
+}
+
+// reusedAddresses returns those that the logs give to several ids. The address of a pod may pass to one of another cluster.
+func reusedAddresses(servers []*Server) map[string]bool {
+	idAt, reused := map[string]string{}, map[string]bool{}
+	for _, s := range servers {
+		for _, tie := range s.sum.ties {
+			if tie.ID == "" || tie.Address == "" || tie.ID == tie.Address {
+				continue
+			}
+			if id, known := idAt[tie.Address]; known && id != tie.ID {
+				reused[tie.Address] = true
+			}
+			idAt[tie.Address] = tie.ID
+		}
+	}
+	return reused
 }
 
 // ranTogether reports whether nothing in their times speaks against a name's meaning the same server in two logs. If it is
@@ -290,7 +307,7 @@ func OneRun(runs [][]*Server) (list assume.List) {
 		}
 		in, first, logs := run[0].input.orOnly(runs), logsOf(runs[0]), logsOf(run)
 		list = append(list, assume.Assumption{
-			Kind: assume.OneCluster, A: assume.In(labels(logs)...), B: assume.Outside(labels(logs)...),
+			Kind: assume.OneCluster, A: assume.In(labels(logs)...), B: assume.Outside(labels(logs)...), PoolsEntries: haveSteps(run),
 			Text:    fmt.Sprintf("%s and %s are from one run of the cluster", in.describe(first), in.describe(logs)),
 			Unless:  "these logs are from two runs with the same ids: they have no time in common, and nothing proves that a clock is off",
 			Sign:    "they name each other's servers, but have no time in common",
@@ -313,6 +330,10 @@ func isOneRun(a, b []*Server) bool {
 		}
 	}
 	return false
+}
+
+func haveSteps(servers []*Server) bool {
+	return slices.ContainsFunc(servers, func(s *Server) bool { return s.sum.steps > 0 })
 }
 
 func logsOf(servers []*Server) (logs []*Log) {

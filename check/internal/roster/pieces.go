@@ -1,7 +1,6 @@
 package roster
 
 import (
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -56,14 +55,13 @@ func (s *Server) showsOneWriter(a, b *Log, peers []*Server) bool {
 		return true
 	}
 	ids := slices.DeleteFunc(a.raftNames(), func(id string) bool { return !slices.Contains(b.raftNames(), id) })
-	sameID := len(ids) > 0
-	if sameID && (slices.ContainsFunc(ids, isUnique) || a.Stated != "" && b.Stated != "" || s.sideBySide || s.isSpanned(a, b, peers)) {
+	sameID, atOnce := len(ids) > 0, s.sideBySide && a.last+slack >= b.first.Time
+	if sameID && (slices.ContainsFunc(ids, isUnique) || a.Stated != "" && b.Stated != "" || atOnce || s.isSpanned(a, b, peers)) {
 		return true
 	}
 	rotated := ingest.PieceOf(a.Source()).Log == ingest.PieceOf(b.Source()).Log
 	adjoin := a.last != 0 && b.first.Time-a.last <= int64(time.Minute)
-	beside := filepath.Dir(a.Source()) == filepath.Dir(b.Source())
-	twoAgree := rotated && (sameID || adjoin) || sameID && adjoin && beside
+	twoAgree := rotated && (sameID || adjoin)
 	return twoAgree && !b.events.beginsEmpty && !b.events.afresh && !b.events.beginAnew(&a.events)
 }
 

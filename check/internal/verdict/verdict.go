@@ -100,7 +100,8 @@ func (p *Part) weigh() judge.Part {
 }
 
 func claimOf(f *report.Finding, basis assume.Basis) judge.Claim {
-	return judge.Claim{Is: judge.Verdict(f.Verdict()), Lines: basis.Cite(Lines(&f.Breach)...), Local: f.RestsOn}
+	ofEntries := f.Rule.Invariant() && f.Rule.Needs&spec.ShowsLastIndex != 0
+	return judge.Claim{Is: judge.Verdict(f.Verdict()), Lines: basis.Cite(Lines(&f.Breach)...), Local: f.RestsOn, OfEntries: ofEntries}
 }
 
 // Lines returns the lines that a breach cites.

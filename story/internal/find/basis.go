@@ -34,7 +34,7 @@ func basisOf(w *record.Watch) (b assume.Basis) {
 // basisFor adds to a basis what a repair of the writer of a log rests on. p may be nil.
 func basisFor(w *record.Watch, p *record.Process, b assume.Basis) assume.Basis {
 	if w.MayShareID(p) {
-		b.List = append(slices.Clip(b.List), assume.Assumption{Kind: assume.OwnID})
+		b.List = append(slices.Clip(b.List), assume.Assumption{Kind: assume.NoClone})
 	}
 	return b
 }

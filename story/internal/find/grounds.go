@@ -35,6 +35,9 @@ func (i *Incident) limit(basis assume.Basis) {
 	if guesses := basis.Under(i.lines()...).MayInvent(); guesses != nil && i.Ground == Proved && i.Kind.Accident() {
 		i.Ground, i.RestsOn = Inferred, guesses
 	}
+	if guesses := basis.Under(i.lines()...).Of(assume.NoClone); guesses != nil && i.Kind == OldCopy { // it lacks what the other has acknowledged
+		i.Ground, i.RestsOn, i.Next.Task = Inferred, guesses, CompareIDs
+	}
 	inferred := i.Ground == Inferred
 	if inferred && i.Kind.Accident() {
 		i.Kind = Suspected

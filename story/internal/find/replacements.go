@@ -61,10 +61,23 @@ func (q *analysis) stillMember(s *server, start *event) assume.List {
 	if k := slices.IndexFunc(s.members.between(start.Time, to), func(e *event) bool { return e.Kind == record.Added && !e.replayed() }); k >= 0 {
 		to = s.members.between(start.Time, to)[k].Time - 1
 	}
-	if len(s.lost.between(from, to))+len(s.reached.between(from, to))+len(s.errors.between(from, to)) > 0 {
+	vouches := func(e *event) bool { return e.countsOnPeer() && q.showsChanges(e.by, start) }
+	if slices.ContainsFunc(slices.Concat(s.lost.between(from, to), s.reached.between(from, to), s.errors.between(from, to)), vouches) {
 		return nil
 	}
 	return assume.List{{Kind: assume.StillMember}}
+}
+
+// showsChanges reports whether the logs would show a change of members around a start, given that of a witness. In some systems
+// only the leader logs one.
+func (q *analysis) showsChanges(witness *server, start *event) bool {
+	leads := slices.ContainsFunc(witness.leaderships, func(o *leadership) bool { return o.heldAt(start.Time) })
+	return leads || !slices.ContainsFunc(q.servers, func(s *server) bool { return s.log == nil && len(s.own) == 0 })
+}
+
+// countsOnPeer reports whether a line about a peer takes it for a member. A server that was removed may still ask for votes.
+func (e *event) countsOnPeer() bool {
+	return !slices.Contains([]spec.NoteKind{spec.Refuses, spec.LogIsOlder, spec.HearsLeader}, e.Note.Kind)
 }
 
 // unordered reports whether the times of two lines do not say which came first.

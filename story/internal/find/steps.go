@@ -41,6 +41,7 @@ const (
 
 	WhyDataWasGone
 	FindOldData
+	CompareIDs
 	CopyAllNow
 	CopyBothClusters
 	CopyOldMembers
