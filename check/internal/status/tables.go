@@ -38,6 +38,9 @@ func (p *parser) line(line string) bool {
 		p.above = ""
 		p.table.ruled, p.table.open = true, false
 	case line == "":
+	case isField(line):
+		p.unreadable("the output of `etcdctl -w fields` is not read; run that command again with -w json")
+		p.system, p.certain = systems.Etcd, true
 	case failed != nil:
 		p.silent = append(p.silent, silence{answer{at: p.at, call: p.calls, url: failed[1]}, failed[2]})
 	default:
@@ -45,6 +48,11 @@ func (p *parser) line(line string) bool {
 		return p.simpleRow(line, wasInRows)
 	}
 	return true
+}
+
+// isField reports whether a line is from `endpoint hashkv` or `endpoint status` with -w fields. In JSON a comma would follow.
+func isField(line string) bool {
+	return strings.HasPrefix(line, `"Endpoint" : "`) && strings.HasSuffix(line, `"`)
 }
 
 func isRule(line string) bool {
