@@ -73,10 +73,15 @@ func beginsAsUsual(line []byte) bool {
 	return shape.FourDigits(line)
 }
 
+// mayDropLines reports whether a program collects the lines of others.
+func mayDropLines(program string) bool {
+	return strings.Contains(program, "journal") || strings.Contains(program, "syslog")
+}
+
 // droppedBy returns a marker for a line in which journald or syslog says that it has dropped some, or else nil. program is
 // the one that wrote the line.
 func droppedBy(program string, line []byte) []byte {
-	if !strings.Contains(program, "journal") && !strings.Contains(program, "syslog") {
+	if !mayDropLines(program) {
 		return nil
 	}
 	text := bytes.TrimSpace(line[max(shape.ISOTime(line), shape.SyslogTime(line)):])

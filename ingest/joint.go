@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 
+	"github.com/tracecheck/tracecheck/ingest/internal/shape"
 	"github.com/tracecheck/tracecheck/ingest/internal/wrap"
 )
 
@@ -79,7 +80,13 @@ func (j *Joint) Dealer() *Dealer {
 
 // Deal returns who has written a line, and the lines of that server in it: nearly always one. They last until the next call.
 func (d *Dealer) Deal(line []byte) (server string, texts [][]byte) {
-	l := d.stack.Peel(line)
+	text, _, isLine := d.stack.Cut(line)
+	if isLine {
+		text = shape.Uncoloured(text)
+	} else {
+		l := d.stack.Peel(line)
+		text, isLine = d.stack.Timed(l), l.Aside == ""
+	}
 	origin := d.stack.Origin()
 	server, known := d.names[origin]
 	if !known {
@@ -87,8 +94,7 @@ func (d *Dealer) Deal(line []byte) (server string, texts [][]byte) {
 		d.names[origin] = server
 	}
 	d.texts = d.texts[:0]
-	for rest, more := d.stack.Timed(l), l.Aside == ""; more; {
-		var text []byte
+	for rest, more := text, isLine; more; {
 		text, rest, more = bytes.Cut(rest, []byte("\n"))
 		d.texts = append(d.texts, text)
 	}

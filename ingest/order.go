@@ -83,22 +83,35 @@ func (s *Source) reversed() *Source {
 
 // keep adds a record to a spool, unless it is only a wrapper.
 func keep(log *spool.Log, rec *Record) {
+	if rec.Flaws&Lost != 0 {
+		log.Add([]byte(rec.Aside), markOf(rec))
+	} else if rec.Aside == "" {
+		log.Add(rec.Data, markOf(rec))
+	}
+}
+
+// markOf returns what the text of a record does not show.
+func markOf(rec *Record) lines.Mark {
 	_, number := SplitRef(rec.Ref)
-	m := lines.Mark{Number: number, Time: rec.Time, Flaws: uint8(rec.Flaws & (TooLong | Unterminated | Lost | Unplaced))}
+	m := lines.Mark{
+		Number: number, Time: rec.Time, Flaws: uint8(rec.Flaws & (TooLong | Unterminated | Lost | Unplaced)),
+		Skipped: uint32(rec.Skipped), SkippedBytes: uint32(rec.SkippedBytes),
+	}
 	if rec.continues {
 		m.Flaws |= spool.Continues
 	}
-	if rec.Flaws&Lost != 0 {
-		log.Add([]byte(rec.Aside), m)
-	} else if rec.Aside == "" {
-		log.Add(rec.Data, m)
-	}
+	return m
 }
 
 // fromSpool returns the lines of a spool, and then the error that ended their file.
 func fromSpool(log *spool.Log, backwards bool, end error, name string, number int, origin *Origin) *Source {
-	r := log.Open(backwards, end)
-	s := &Source{name: name, number: number, size: log.Size, raw: &counter{r: r}, buf: make([]byte, roomFor(log.Size)), mark: r.NextMark}
-	s.r, s.origin, s.backwards = s.raw, origin, backwards
+	s := fromMarked(log.Open(backwards, end), log.Size, name, number, origin)
+	s.backwards = backwards
+	return s
+}
+
+func fromMarked(r lines.Marked, size int64, name string, number int, origin *Origin) *Source {
+	s := &Source{name: name, number: number, size: size, raw: &counter{r: r}, buf: make([]byte, roomFor(size)), mark: r.NextMark}
+	s.r, s.origin = s.raw, origin
 	return s
 }

@@ -159,26 +159,32 @@ func FuzzSweep(f *testing.F) {
 }
 
 // thinned returns what a Thinner delivers of all lines of a log.
-func thinned(all []Record, how Skim) (records []Record) {
-	t := NewThinner(how, func(rec *Record) error {
+func thinned(s *Source, how Skim) (records []Record) {
+	s.settle()
+	t := s.Thinner(nil)
+	log := t.Log(how, func(rec *Record) {
 		records = append(records, *rec)
-		return nil
+		records[len(records)-1].Data = bytes.Clone(rec.Data)
 	})
-	t.skimmer.following = 0 // no line comes before these
-	for i := range all {
-		_ = t.Add(&all[i]) // deliver does not fail
+	log.following = 0 // no line comes before these
+	for rec := new(Record); s.Next(rec); t.Sweep() {
+		log.Add(rec)
 	}
-	_ = t.Flush()
+	t.Flush()
 	return records
 }
 
 func sweepsAlike(t *testing.T, text []byte) {
 	path := filepath.Join(t.TempDir(), "n1.log")
-	read := func(how Skim, spooled bool) (records []Record) {
+	open := func(spooled bool) *Source {
 		s := openText(t, path, text)
 		if spooled {
 			s = s.reversed().reversed()
 		}
+		return s
+	}
+	read := func(how Skim, spooled bool) (records []Record) {
+		s := open(spooled)
 		s.Skim(how)
 		var rec Record
 		for s.Next(&rec) {
@@ -191,7 +197,7 @@ func sweepsAlike(t *testing.T, text []byte) {
 	for _, spooled := range []bool{false, true} {
 		for _, every := range []time.Duration{0, time.Second} {
 			want := read(Skim{Words: votes{byLine: true}, Following: 1, Every: every}, spooled)
-			require.Equal(t, want, thinned(read(Skim{}, spooled), Skim{Words: votes{}, Following: 1, Every: every}))
+			require.Equal(t, want, thinned(open(spooled), Skim{Words: votes{}, Following: 1, Every: every}))
 			got := read(Skim{Words: votes{}, Following: 1, Every: every}, spooled)
 			require.Len(t, got, len(want))
 			for i := range want {

@@ -77,6 +77,12 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 		return Stamp{}, false
 	}
 	if line[0] == '{' {
+		if at := s.shifted(line); at > 0 {
+			if stamp, ok := dated(s, line, at); ok {
+				s.at, s.form, s.before = at, datedForm, '"'
+				return stamp, true
+			}
+		}
 		for _, key := range stampKeys {
 			at := indexEarly(line, key)
 			if at < 0 {
@@ -125,6 +131,18 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 		}
 	}
 	return Stamp{}, false
+}
+
+// shifted returns where the time of zap begins if that is one byte from the last one, or else 0. Its level comes first, and
+// has four or five letters.
+func (s *Stamps) shifted(line []byte) int {
+	const key = `"ts":"`
+	for _, at := range [...]int{s.at - 1, s.at + 1} {
+		if at >= len(key) && at < len(line) && string(line[at-len(key):at]) == key {
+			return at
+		}
+	}
+	return 0
 }
 
 // indexEarly is [bytes.Index] for a key that is mostly near the front. That is several times faster in a short text.

@@ -210,6 +210,7 @@ func (s *Source) nextLine(rec *Record) bool {
 	m := s.countLine()
 	rec.Ref, rec.Aside, rec.Time, rec.Origin = MakeRef(s.number, m.Number), "", m.Time, s.origin
 	rec.Flaws, rec.continues = flaws|Flaws(m.Flaws&^spool.Continues), m.Flaws&spool.Continues != 0
+	rec.Skipped, rec.SkippedBytes = uint64(m.Skipped), uint64(m.SkippedBytes)
 	switch {
 	case rec.Flaws&Lost != 0: // a spool has the reason in place of the line
 		rec.Aside, line = string(line), nil
@@ -232,7 +233,10 @@ func (s *Source) countLine() lines.Mark {
 	if s.mark == nil {
 		return lines.Mark{Number: s.line}
 	}
-	return s.nextMark()
+	m := s.nextMark()
+	s.line += uint64(m.Skipped)
+	s.raw.n += int64(m.SkippedBytes)
+	return m
 }
 
 func (s *Source) nextMark() lines.Mark {
@@ -253,17 +257,24 @@ func (s *Source) flawedNext() bool {
 
 // peel takes the layers off a line.
 func (s *Source) peel(rec *Record, line []byte) []byte {
+	if text, time, ok := s.stack.Cut(line); ok && !s.ofOther() {
+		s.dateByWrapper(rec, time)
+		return text
+	}
 	l := s.stack.Peel(line)
 	if rec.Aside = l.Aside; l.Broken {
 		rec.Flaws |= Lost
 	}
-	if s.only != nil && l.Framed != nil && *s.stack.Origin() != *s.only {
+	if l.Framed != nil && s.ofOther() {
 		l.Text = l.Framed
 	}
 	s.dateByWrapper(rec, l.Time)
 	l.Text = shape.Uncoloured(l.Text)
 	return s.stack.Timed(l)
 }
+
+// ofOther reports whether the last line keeps its prefix, because it is not from the only origin that is read.
+func (s *Source) ofOther() bool { return s.only != nil && *s.stack.Origin() != *s.only }
 
 // dateByWrapper gives a record the time that its wrapper shows, which may be nil.
 func (s *Source) dateByWrapper(rec *Record, time []byte) {

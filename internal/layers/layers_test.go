@@ -43,14 +43,15 @@ var may = map[string][]string{
 	"asked":      {}, // internal/asked
 	"jepsen":     {}, // internal/jepsen
 	"linear":     {}, // internal/linear
+	"skipped":    {}, // internal/skipped
 	"oldnames":   {},
 	"prose":      {},                            // internal/prose, which every room may import
 	"systems":    {"spec"},                      // internal/systems
 	"advice":     {"systems", "spec", "assume"}, // internal/advice
 	"assume":     {"spec"},                      // internal/assume
 	"judge":      {"assume"},                    // internal/judge
-	"report":     {"assume", "advice", "story", "survivors", "states", "replay", "ingest", "spec"},
-	"check":      {"systems", "asked", "judge", "assume", "report", "jepsen", "linear", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec"},
+	"report":     {"assume", "advice", "story", "survivors", "states", "replay", "ingest", "spec", "skipped"},
+	"check":      {"systems", "asked", "judge", "assume", "report", "jepsen", "linear", "survivors", "states", "story", "replay", "order", "ingest", "adapters", "adapters/*", "spec", "skipped"},
 	"checkpoint": {"ingest"},
 	"samples":    {},
 	"examples":   {},
@@ -65,7 +66,7 @@ var may = map[string][]string{
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {
 		"cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt",
-		"check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames",
+		"check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames", "skipped",
 	},
 	"cmd/tlc":     {"check", "report", "replay", "spec"},
 	"cmd/hunt":    {"check", "report", "replay", "ingest", "adapters", "adapters/*", "spec"},
@@ -168,7 +169,7 @@ func room(dir string) string {
 	if name, is := strings.CutPrefix(dir, "story/internal/"); is {
 		return "story/" + name
 	}
-	if name, is := strings.CutPrefix(dir, "internal/"); is && slices.Contains([]string{"systems", "asked", "states", "oldnames", "jepsen", "linear", "advice", "assume", "judge", "prose"}, name) {
+	if name, is := strings.CutPrefix(dir, "internal/"); is && slices.Contains([]string{"systems", "asked", "states", "oldnames", "jepsen", "linear", "advice", "assume", "judge", "prose", "skipped"}, name) {
 		return name
 	}
 	if top == "rpcrecorder" || top == "adapters" && strings.HasSuffix(below, "/recorder") {

@@ -66,6 +66,9 @@ func (s *Stream) Flaws() []spec.Breach { return s.flaws() }
 
 func (s *Stream) SkipQuiet() { s.Skim(s.Skimming(0)) }
 
+// SignOfLife is how often a log of a cluster delivers a quiet line. It stays below the shortest pause that counts in the story.
+const SignOfLife = 450 * time.Millisecond
+
 // Skimming says which lines the decoder does not need. For every, see [ingest.Skim].
 func (l *Decoder) Skimming(every time.Duration) ingest.Skim {
 	if l.skimmed == nil {

@@ -46,3 +46,13 @@ func (j Judge) Understood(lines [][]byte) int {
 
 // Chosen implements [ingest.Judge].
 func (j Judge) Chosen() bool { return j.Given != nil }
+
+// Skimming says how a log of a cluster is skimmed that has this beginning. A wrong answer only costs time.
+func (j Judge) Skimming(beginning *ingest.Source) ingest.Skim {
+	adapter, err := ChooseFor(beginning, j.Given)
+	if err != nil || adapter.Against != "" {
+		return ingest.Skim{}
+	}
+	d := New(adapter, &spec.Groups{}, "", "", nil)
+	return d.Skimming(SignOfLife)
+}

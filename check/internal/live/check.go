@@ -124,11 +124,6 @@ func (c *liveCheck) take(d *delivery, now time.Duration) error {
 		}
 	}
 	for _, g := range f.order {
-		if err := g.skimming.flush(); err != nil {
-			return err
-		}
-	}
-	for _, g := range f.order {
 		if err := c.recognise(g); err != nil {
 			return err
 		}
@@ -146,12 +141,12 @@ func (c *liveCheck) add(g *liveLog, line arrival) error {
 	if c.mayCheckAgain(g) {
 		g.keep(line, min(keptOfOne, c.keeps/len(c.logs)))
 	} else {
-		g.dropped++
+		g.dropped += 1 + line.Skipped
 	}
 	if !c.mayCheckAgain(g) { // the line may have been one too many
 		g.forget()
 	}
-	return c.pass(g, &line)
+	return g.pass(&line)
 }
 
 // mayCheckAgain reports whether the kept lines of a log may still be needed, by a cluster that it joins or that begins again.

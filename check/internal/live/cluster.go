@@ -99,11 +99,6 @@ func (q *queue) Next() (*ingest.Row, error) {
 	line := g.waiting.pop()
 	_, number := ingest.SplitRef(line.Ref)
 	q.row = ingest.Row{Value: line.Data, Offset: uint64(g.inCluster(line.Ref)) - 1, Aside: line.Aside, Skimmed: line.Skimmed}
-	if kept := line.Kept; kept != nil {
-		for i := range kept.Lines {
-			kept.Lines[i].Ref = g.inCluster(kept.Lines[i].Ref)
-		}
-	}
 	q.row.Lost = line.Flaws&(ingest.Lost|ingest.TooLong) != 0
 	if line.Flaws&ingest.TooLong != 0 {
 		q.row.Aside = decode.WhyLong

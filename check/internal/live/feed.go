@@ -1,10 +1,11 @@
 package live
 
 import (
-	"cmp"
+	"bytes"
 	"context"
 	"io"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
@@ -16,14 +17,15 @@ import (
 // file, a pipe, or a finished file that is checked together with those.
 type feed struct {
 	*Input
-	tail    *ingest.Tail  // nil unless the file is followed
-	judge   decode.Judge  // finds the lines of an export
-	split   bool          // joined logs are taken apart
-	from    ingest.Spot   // where the tail begins
-	resumed bool          // an earlier run has read the older pieces, and the lines up to from
-	pieces  []*os.File    // the older ones, opened with the tail: a rotation may rename them before their turn
-	stop    func()        // ends the tail once it has nothing to read; nil without one
-	more    chan struct{} // lets the goroutine go on after a delivery
+	tail    *ingest.Tail          // nil unless the file is followed
+	judge   decode.Judge          // finds the lines of an export
+	split   bool                  // joined logs are taken apart
+	from    ingest.Spot           // where the tail begins
+	resumed bool                  // an earlier run has read the older pieces, and the lines up to from
+	pieces  []*os.File            // the older ones, opened with the tail: a rotation may rename them before their turn
+	stop    func()                // ends the tail once it has nothing to read; nil without one
+	more    chan struct{}         // lets the goroutine go on after a delivery
+	skims   atomic.Pointer[skims] // the loop stores it
 
 	// These belong to the loop.
 	logs        map[string]*liveLog // by their prefix; that of an ordinary log is empty
@@ -42,7 +44,6 @@ type feed struct {
 type delivery struct {
 	from   *feed
 	lines  []prefixedLine
-	text   []byte // holds the lines
 	passed int64
 	behind bool // more lines are already written
 	ended  bool
@@ -65,6 +66,8 @@ type feedReader struct {
 	wasBehind bool
 	to        chan<- *delivery
 	next      *delivery
+	text      []byte // of the lines in next, one after the other; it is used again for the next delivery
+	skimmer   skimmer
 }
 
 // openPieces opens the rotated files that are read before the feed's own.
@@ -111,7 +114,7 @@ func (f *feed) read(ctx context.Context, after uint64, to chan<- *delivery) {
 		}
 	}
 	r.next.ended, r.next.err = true, err
-	to <- r.next
+	r.send()
 }
 
 func (r *feedReader) open(after uint64) (*ingest.Source, error) {
@@ -157,25 +160,33 @@ func (r *feedReader) lines(src *ingest.Source) {
 	next := func() bool { // an interrupt may have cut the line
 		return src.Next(&rec) && (drains && rec.Flaws&ingest.Unterminated == 0 || r.ctx.Err() == nil)
 	}
-	joint := r.joint(src)
-	if joint == nil {
-		isExport, first := r.split && src.Joined(), ""
-		for next() {
-			prefix := ""
-			if isExport { // the first origin may remain the only one, so it is called after the file
-				first = cmp.Or(first, src.OriginName())
-				if name := src.OriginName(); name != first {
-					prefix = name
-				}
-			}
-			r.add(prefix, &rec, src.Passed())
-		}
-		return
+	r.skimmer = skimmer{feed: r.feed, source: src, deliver: r.add}
+	defer r.skimmer.flush()
+	if joint := r.joint(src); joint != nil {
+		r.skimmer.dealer = joint.Dealer()
 	}
-	for dealer := joint.Dealer(); next(); {
-		server, texts := dealer.Deal(rec.Data)
-		for _, rec.Data = range texts {
-			r.add(server, &rec, src.Passed())
+	dealer, isExport, first := r.skimmer.dealer, r.split && src.Joined(), ""
+	for next() {
+		if _, number := ingest.SplitRef(rec.Ref); number <= r.checked {
+			continue
+		}
+		if isExport && first == "" { // the first origin may remain the only one, so it is called after the file
+			first = src.OriginName()
+		}
+		switch {
+		case dealer != nil:
+			server, texts := dealer.Deal(rec.Data)
+			for _, rec.Data = range texts {
+				r.skimmer.add(server, &rec)
+			}
+		case isExport && src.OriginName() != first:
+			r.skimmer.add(src.OriginName(), &rec)
+		default:
+			r.skimmer.add("", &rec)
+		}
+		r.skimmer.sweep()
+		if r.next.passed = src.Passed(); len(r.text) >= deliverySize {
+			r.deliver(true)
 		}
 	}
 }
@@ -196,36 +207,44 @@ func (r *feedReader) joint(src *ingest.Source) *ingest.Joint {
 // deliverySize is the most bytes of lines that wait for a delivery.
 const deliverySize = 64 << 10
 
-func (r *feedReader) add(prefix string, rec *ingest.Record, passed int64) {
+func (r *feedReader) add(prefix string, rec *ingest.Record) {
 	d := r.next
 	_, number := ingest.SplitRef(rec.Ref)
-	if number <= r.checked {
-		return
-	}
-	start := len(d.text)
-	d.text = append(d.text, rec.Data...) // if that moves the text, earlier lines keep the old one
-	d.lines, d.passed = append(d.lines, prefixedLine{prefix, *rec}), passed
+	r.text = append(r.text, rec.Data...)
+	d.lines = append(d.lines, prefixedLine{prefix, *rec})
 	line := &d.lines[len(d.lines)-1]
-	line.Ref, line.Data, line.Parsed = ingest.MakeRef(r.piece, number), d.text[start:len(d.text):len(d.text)], nil
-	if len(d.text) >= deliverySize {
-		r.deliver(true)
+	line.Ref, line.Parsed = ingest.MakeRef(r.piece, number), nil
+}
+
+// send gives the next delivery to the loop, which may keep the texts of its lines. Until here, only their lengths are valid.
+func (r *feedReader) send() {
+	text := bytes.Clone(r.text)
+	for i := range r.next.lines {
+		line := &r.next.lines[i]
+		n := len(line.Data)
+		line.Data, text = text[:n:n], text[n:]
 	}
+	if r.text = r.text[:0]; cap(r.text) > 2*deliverySize { // do not hold on to the room for a huge line
+		r.text = nil
+	}
+	r.to <- r.next
 }
 
 // deliver hands over the lines so far, and waits until the loop wants more. behind says that more are already written.
 func (r *feedReader) deliver(behind bool) {
+	r.skimmer.flush()
 	if len(r.next.lines) == 0 && behind == r.wasBehind {
 		return
 	}
 	r.next.behind, r.wasBehind = behind, behind
-	lines, text := r.next.lines, len(r.next.text)
-	r.to <- r.next
+	lines := r.next.lines
+	r.send()
 	select {
 	case <-r.more:
 	case <-r.ctx.Done():
 	}
-	r.next = &delivery{from: r.feed, text: make([]byte, 0, text+text/8)} // it is probably as large
-	if r.ctx.Err() == nil {                                              // the loop has taken the lines, and keeps only their text
+	r.next = &delivery{from: r.feed}
+	if r.ctx.Err() == nil { // the loop has taken the lines, and keeps only their text
 		clear(lines)
 		r.next.lines = lines[:0]
 	}

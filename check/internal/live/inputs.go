@@ -112,7 +112,7 @@ var errNamedAlike = decode.AsUnknown(errors.New("it is named like the logs that 
 // mayBeOfServer reports whether an unknown log is more than a neighbour: it is named like the log of another server. If each
 // server has a folder, another log in that folder may speak for it.
 func (c *liveCheck) mayBeOfServer(g *liveLog) bool {
-	if g.adapter != nil || !slices.ContainsFunc(g.kept, func(line arrival) bool { return len(bytes.TrimSpace(line.Data)) > 0 }) {
+	if g.adapter != nil || !slices.ContainsFunc(g.kept, func(line *arrival) bool { return len(bytes.TrimSpace(line.Data)) > 0 }) {
 		return false
 	}
 	isBeside := func(other *liveLog) bool {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/check/internal/drive"
-	"github.com/tracecheck/tracecheck/check/internal/events"
 	"github.com/tracecheck/tracecheck/check/internal/pipe"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
@@ -66,16 +65,6 @@ func (j *Job) follows() bool {
 	return j.folders.sources != nil || slices.ContainsFunc(j.inputs, func(in *Input) bool { return in.Live && in.Pipe == nil })
 }
 
-// recheck checks pipes that have ended once more, as the files that they were copied to. Their order is known now, so
-// that decides what had to be left open. Only new findings are pending.
-func (j *Job) recheck(ctx context.Context, o drive.Options, watch func(drive.Pass), known *events.Seen) ([]drive.Result, error) {
-	results, err := j.files.Recheck(ctx, o, watch)
-	for i := range results {
-		results[i].Pending = slices.DeleteFunc(slices.Clone(results[i].Pending), known.Has)
-	}
-	return results, err
-}
-
 // Title names the inputs.
 func (j *Job) Title() string {
 	var names []string
@@ -105,8 +94,7 @@ func (j *Job) Run(ctx context.Context, o drive.Options, watch func(drive.Pass)) 
 	}
 	interrupted := ctx.Err() != nil
 	if !interrupted && j.copied() {
-		c.abandon()
-		return j.recheck(ctx, o, watch, c.seen)
+		return j.endPipes(ctx, c, o, began)
 	}
 	return c.end(interrupted, began)
 }
@@ -166,6 +154,7 @@ func (j *Job) loop(ctx context.Context, c *liveCheck, began time.Time) error {
 			}
 		}
 		for _, f := range c.feeds {
+			c.allowSkimming(f)
 			if f.paused && c.wants(f) {
 				f.paused, f.deliveredAt = false, c.now
 				select {
@@ -246,11 +235,6 @@ func drain(deliveries <-chan *delivery, running int) {
 			running--
 		}
 	}
-}
-
-// copied reports whether all inputs are finished files by now.
-func (j *Job) copied() bool {
-	return !slices.ContainsFunc(j.inputs, func(in *Input) bool { return in.Pipe != nil && !in.Pipe.Copied() || in.Pipe == nil && in.Live })
 }
 
 // close closes the followed files.

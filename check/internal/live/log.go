@@ -24,7 +24,7 @@ type liveLog struct {
 	looked   int            // how many kept lines were shown to the adapters
 	detector decode.Detector
 
-	kept    []arrival
+	kept    []*arrival
 	size    int           // bytes of memory that they take
 	dropped uint64        // lines before them
 	began   time.Duration // when its first line was read
@@ -33,6 +33,7 @@ type liveLog struct {
 	survey  *roster.Log     // who is who in its lines; nil unless it may belong to a cluster
 	head    [][]byte        // the first lines
 	seen    int             // lines that the survey has seen
+	shown   ingest.Record   // the last of them, which the survey may change
 	isCopy  bool            // other logs have all its lines so far
 	sorted  *roster.Cluster // as which the latest plan has sorted it; may be nil
 	tooLate string          // why it could not join that cluster; usually empty
@@ -42,7 +43,7 @@ type liveLog struct {
 	alone   *liveTrace // checks this log by itself; may be nil
 	cluster *liveTrace // may be nil
 
-	skimming skimming
+	skimmedFor needs
 
 	// The lines up to these numbers are in the saved states of those traces.
 	aloneHas, clusterHas uint64
@@ -66,8 +67,8 @@ type arrival struct {
 	at time.Duration
 }
 
-// size is about how much memory a line takes. It keeps the text of its delivery alive, and so that of skipped lines.
-func (a *arrival) size() int { return len(a.Data) + int(a.SkippedBytes) + 192 }
+// size is about how much memory a line would take with the skipped ones before it. Skimming thus changes no limit.
+func (a *arrival) size() int { return len(a.Data) + int(a.SkippedBytes) + 192*int(1+a.Skipped) }
 
 // title is the name of the log in reports.
 func (g *liveLog) title() string {
@@ -85,20 +86,34 @@ func (g *liveLog) isCluster() bool { return g.several || g.survey != nil && g.su
 
 // keep keeps a line, and drops the oldest ones beyond a limit in bytes.
 func (g *liveLog) keep(line arrival, limit int) {
-	g.kept = append(g.kept, line)
+	g.kept = append(g.kept, &line)
 	g.size += line.size()
 	for g.size > limit && (g.planned || g.adapter == nil && g.looked > 0) {
 		g.size -= g.kept[0].size()
-		g.kept[0] = arrival{}
+		g.dropped += 1 + g.kept[0].Skipped
+		g.kept[0] = nil
 		g.kept = g.kept[1:]
-		g.dropped++
 		g.looked = max(0, g.looked-1)
 	}
 }
 
+// pass gives a line to the traces of its log.
+func (g *liveLog) pass(line *arrival) error {
+	_, number := ingest.SplitRef(line.Ref)
+	if g.cluster != nil && (g.clusterHas == 0 || number > g.clusterHas) {
+		g.waiting.push(line)
+	}
+	if g.alone != nil && (g.aloneHas == 0 || number > g.aloneHas) {
+		return g.alone.push(&line.Record)
+	}
+	return nil
+}
+
 // forget drops all kept lines.
 func (g *liveLog) forget() {
-	g.dropped += uint64(len(g.kept))
+	for i := range g.kept {
+		g.dropped += 1 + g.kept[i].Skipped
+	}
 	g.kept, g.size = nil, 0
 }
 
@@ -158,7 +173,7 @@ func (g *liveLog) show(rec *ingest.Record) {
 	if g.survey == nil || g.survey.Mixed() && !g.isCopy || g.cluster != nil && g.seen >= surveyLines {
 		return
 	}
-	g.seen++
-	own := *rec // the survey may change it
-	g.survey.See(&own)
+	g.seen += 1 + int(rec.Skipped)
+	g.shown = *rec
+	g.survey.See(&g.shown)
 }

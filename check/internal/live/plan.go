@@ -300,7 +300,7 @@ func (c *liveCheck) join(t *liveTrace, g *liveLog) {
 	g.cluster, g.planned = t, true
 	t.logs = append(t.logs, g)
 	for i := range g.kept {
-		g.waiting.push(&g.kept[i])
+		g.waiting.push(g.kept[i])
 	}
 	if g.whole() {
 		c.dropAlone(g)
@@ -308,6 +308,7 @@ func (c *liveCheck) join(t *liveTrace, g *liveLog) {
 	if !g.whole() {
 		c.note(fmt.Sprintf("%s: its first %d lines were not compared with the other logs; check the finished files", g.title(), g.dropped))
 	}
+	t.lacksLines = t.lacksLines || !g.whole()
 	t.Skip(g.dropped, "read before the log joined its cluster", t.merged.FirstLine(g.number))
 }
 

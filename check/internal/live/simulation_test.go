@@ -185,8 +185,24 @@ func (s *simulation) deliver(lines []recordedLine, pipe bool) {
 		} else {
 			d.from = s.feedOf(first.log)
 		}
+		s.skim(d)
 		require.NoError(s.t, s.take(d, first.at))
 	}
+}
+
+// skim leaves out those lines of a delivery that its feed would have skipped.
+func (s *simulation) skim(d *delivery) {
+	s.allowSkimming(d.from)
+	lines := d.lines
+	d.lines = nil
+	k := skimmer{feed: d.from, source: new(ingest.Source), deliver: func(prefix string, rec *ingest.Record) {
+		d.lines = append(d.lines, prefixedLine{prefix, *rec})
+		d.lines[len(d.lines)-1].Data = slices.Clone(rec.Data)
+	}}
+	for i := range lines {
+		k.add(lines[i].prefix, &lines[i].Record)
+	}
+	k.flush()
 }
 
 // interrupt ends the check some seconds after its last line.

@@ -1,48 +1,52 @@
 package live
 
-import "github.com/tracecheck/tracecheck/ingest"
+import (
+	"slices"
 
-// A delivery has many lines only if its feed is behind. Runs of quiet lines in it are then skimmed, as those of a file are.
-// No line waits for the next delivery.
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/ingest"
+)
 
-// skimming passes the lines of a log to the one trace that takes them.
-type skimming struct {
-	trace   *liveTrace      // nil if every line is needed
-	thinner *ingest.Thinner // nil also if the trace needs every line
-}
+// A feed has many lines at hand only if it is behind. It then skims them as those of a file, for each log that the loop
+// allows. No line waits for one that is yet to be written.
 
-// pass gives a line to the traces of its log.
-func (c *liveCheck) pass(g *liveLog, line *arrival) error {
-	if t := g.onlyTrace(&line.Record); t != g.skimming.trace {
-		if err := g.skimming.flush(); err != nil {
-			return err
+// skims says how the logs of a feed are skimmed, by their prefixes. It never changes once the feed has it.
+type skims map[string]ingest.Skim
+
+// allowSkimming tells a feed which of its logs need not deliver every line, if that has changed.
+func (c *liveCheck) allowSkimming(f *feed) {
+	if !slices.ContainsFunc(f.order, func(g *liveLog) bool { return g.skimmedFor != c.needsOf(g) }) {
+		return
+	}
+	allowed := skims{}
+	for _, g := range f.order {
+		g.skimmedFor = c.needsOf(g)
+		if how := g.skimming(); how.Words != nil {
+			allowed[g.prefix] = how
 		}
-		g.skimming = c.skimFor(g, t)
 	}
-	if g.skimming.thinner != nil {
-		return g.skimming.thinner.Add(&line.Record)
-	}
-	return g.passOn(line)
+	f.skims.Store(&allowed)
 }
 
-// passOn is [liveCheck.pass] for a line that is not skipped.
-func (g *liveLog) passOn(line *arrival) error {
-	_, number := ingest.SplitRef(line.Ref)
-	if g.cluster != nil && (g.clusterHas == 0 || number > g.clusterHas) {
-		g.waiting.push(line)
-	}
-	if g.alone != nil && (g.aloneHas == 0 || number > g.aloneHas) {
-		return g.alone.push(&line.Record)
-	}
-	return nil
+// needs is what decides how a log is skimmed. It is zero if every line is needed.
+type needs struct {
+	trace   *liveTrace // the only one that takes the lines
+	mayJoin bool       // a cluster may want to know when the server was silent
 }
 
-// onlyTrace returns the trace that takes a line, or nil if the line must not be skipped: two traces take it, a saved state
-// has it, or it is compared with the other logs of its server.
-func (g *liveLog) onlyTrace(rec *ingest.Record) *liveTrace {
-	switch _, number := ingest.SplitRef(rec.Ref); {
-	case number <= max(g.aloneHas, g.clusterHas):
-		return nil
+func (c *liveCheck) needsOf(g *liveLog) needs {
+	mayBeSortedAgain := g.whole() || g.borrowed
+	isInSavedState := g.feed.line < max(g.aloneHas, g.clusterHas)
+	if t := g.onlyTrace(); t != nil && !t.NeedsEveryLine() && !mayBeSortedAgain && !isInSavedState {
+		return needs{t, c.mayJoin(g)}
+	}
+	return needs{}
+}
+
+// onlyTrace returns the trace that takes the lines of a log. It returns nil if two do, or if the lines are compared with the
+// other logs of their server.
+func (g *liveLog) onlyTrace() *liveTrace {
+	switch {
 	case g.cluster == nil:
 		return g.alone
 	case g.alone == nil && len(g.queue.logs) == 1:
@@ -51,28 +55,61 @@ func (g *liveLog) onlyTrace(rec *ingest.Record) *liveTrace {
 	return nil
 }
 
-// skimFor begins to skim a log for a trace, which may be nil.
-func (c *liveCheck) skimFor(g *liveLog, t *liveTrace) skimming {
-	s := skimming{trace: t}
-	if t == nil || t.NeedsEveryLine() {
-		return s
+func (g *liveLog) skimming() ingest.Skim {
+	switch t := g.skimmedFor.trace; {
+	case t == nil:
+		return ingest.Skim{}
+	case t.merged != nil:
+		return t.merged.Skimming(g.queue.server)
+	case g.skimmedFor.mayJoin:
+		return t.single.Skimming(decode.SignOfLife)
+	default:
+		return t.single.Skimming(0)
 	}
-	var how ingest.Skim
-	if t.merged != nil {
-		how = t.merged.Skimming(g.queue.server)
-	} else {
-		how = t.single.Skimming(0)
-	}
-	if how.Words != nil {
-		s.thinner = ingest.NewThinner(how, func(rec *ingest.Record) error { return g.passOn(&arrival{*rec, c.now}) })
-	}
-	return s
 }
 
-// flush passes on the last line of a run.
-func (s skimming) flush() error {
-	if s.thinner == nil {
-		return nil
+// skimmer skims the logs of one source on the goroutine of its feed.
+type skimmer struct {
+	feed    *feed
+	source  *ingest.Source
+	dealer  *ingest.Dealer // nil unless the logs have prefixes
+	deliver func(prefix string, rec *ingest.Record)
+
+	allowed *skims
+	thinner *ingest.Thinner // nil before anything is allowed
+	logs    map[string]*ingest.ThinLog
+}
+
+// add takes the line that was read last.
+func (k *skimmer) add(prefix string, rec *ingest.Record) {
+	if allowed := k.feed.skims.Load(); allowed != k.allowed {
+		k.begin(allowed)
 	}
-	return s.thinner.Flush()
+	if log := k.logs[prefix]; log != nil {
+		log.Add(rec)
+	} else {
+		k.deliver(prefix, rec)
+	}
+}
+
+func (k *skimmer) begin(allowed *skims) {
+	k.flush()
+	k.allowed, k.thinner, k.logs = allowed, k.source.Thinner(k.dealer), map[string]*ingest.ThinLog{}
+	for prefix, how := range *allowed {
+		k.logs[prefix] = k.thinner.Log(how, func(rec *ingest.Record) { k.deliver(prefix, rec) })
+	}
+}
+
+// sweep takes the quiet lines that have arrived after that one.
+func (k *skimmer) sweep() {
+	if k.thinner != nil {
+		k.thinner.Sweep()
+	}
+}
+
+// flush delivers the last line of each run.
+func (k *skimmer) flush() {
+	if k.thinner != nil {
+		k.thinner.Flush()
+	}
 }

@@ -66,6 +66,7 @@ func inBursts(lines []recordedLine) []recordedLine {
 // toldOf returns all that a check with one more watcher tells its user.
 func toldOf(t *testing.T, r *recording, lines []recordedLine, w drive.Watcher) []string {
 	s := newSimulation(t, r.options(""))
+	s.keeps = 96 << 10 // a log is skimmed once it is too long to be kept
 	watch := s.watch
 	s.watch = func(p drive.Pass) {
 		watch(p)

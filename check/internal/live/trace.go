@@ -27,11 +27,12 @@ type liveTrace struct {
 	rec     ingest.Record
 	action  spec.Action
 
-	resuming  bool // see [drive.Status]
-	began     time.Duration
-	behind    time.Duration // while it is resuming: when a log last had unread lines
-	caughtUp  time.Duration // when its incidents were last told
-	announced string        // the name under which it was announced; empty before
+	lacksLines bool // a log has joined it without its first lines
+	resuming   bool // see [drive.Status]
+	began      time.Duration
+	behind     time.Duration // while it is resuming: when a log last had unread lines
+	caughtUp   time.Duration // when its incidents were last told
+	announced  string        // the name under which it was announced; empty before
 }
 
 func (t *liveTrace) Titles() (titles []string) {

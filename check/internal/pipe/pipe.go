@@ -293,3 +293,6 @@ func OpenNamed(ctx context.Context, path string) *Pipe {
 	}
 	return New(ctx, &namedPipe{path: path})
 }
+
+// Long reports whether so much has arrived that reading it again takes noticeable time.
+func (p *Pipe) Long() bool { return p.size >= streamAfter }

@@ -145,7 +145,7 @@ func (l *Log) read(enough func() bool, skim bool) {
 	l.survey = newSurvey(l.Adapter, head[:min(len(head), decode.SniffLines)])
 	defer l.end()
 	if skim {
-		(&decode.Stream{Source: src, Decoder: l.decoder}).SkipQuiet()
+		src.Skim(l.decoder.Skimming(0))
 	}
 	var rec ingest.Record
 	for next := HeadLines; src.Next(&rec); {
@@ -154,6 +154,10 @@ func (l *Log) read(enough func() bool, skim bool) {
 		}
 		if next = l.lines + HeadLines; enough() {
 			return
+		}
+		if !skim { // the log is long enough for that to pay
+			skim = true
+			src.Skim(l.decoder.Skimming(0))
 		}
 	}
 	l.whole = true

@@ -15,6 +15,8 @@ type Mark struct {
 	Number uint64 // in the user's file, from 1
 	Time   int64  // of its wrapper, in nanoseconds since 1970; 0 if there is none
 	Flaws  uint8  // as in ingest.Record
+
+	Skipped, SkippedBytes uint32 // the quiet lines before it that the text leaves out
 }
 
 // Marked is a reader that has a mark for each of its lines. Call NextMark once for each line.

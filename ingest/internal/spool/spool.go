@@ -16,7 +16,7 @@ import (
 const (
 	blockSize = 128 << 10 // a log is written out in pieces of about this size
 	mostHeld  = 8 << 20   // bytes in memory, of all logs together
-	markSize  = 16
+	markSize  = 24
 	flawShift = 56 // the flaws are in the top byte of the line number
 )
 
@@ -34,7 +34,8 @@ type Log struct {
 	written []extent
 	last    block // not written out
 
-	Size int64 // bytes of text
+	Size  int64 // bytes of text
+	Lines int
 }
 
 // block is whole lines and their marks. The lines of one record are in one block.
@@ -69,6 +70,8 @@ func (l *Log) Add(line []byte, m lines.Mark) {
 	b.text = append(append(b.text, line...), '\n')
 	b.marks = binary.LittleEndian.AppendUint64(b.marks, m.Number|uint64(m.Flaws)<<flawShift)
 	b.marks = binary.LittleEndian.AppendUint64(b.marks, uint64(m.Time))
+	b.marks = binary.LittleEndian.AppendUint64(b.marks, uint64(m.Skipped)|uint64(m.SkippedBytes)<<32)
+	l.Lines++
 	l.Size += int64(len(line) + 1)
 	s.held += len(line) + 1 + markSize
 }
@@ -115,7 +118,7 @@ type Reader struct {
 }
 
 // Open returns a reader of the lines, which fails with end after the last one if that is not nil. Backwards, the
-// lines of one record keep their order. Nothing may be added to the spool any more.
+// lines of one record keep their order. Nothing may be added to the spool while it is read.
 func (l *Log) Open(backwards bool, end error) *Reader {
 	return &Reader{log: l, backwards: backwards, end: end}
 }
@@ -189,7 +192,10 @@ const Continues = 1 << 7
 
 func mark(b []byte) lines.Mark {
 	first := binary.LittleEndian.Uint64(b)
-	return lines.Mark{Number: first & (1<<flawShift - 1), Flaws: uint8(first >> flawShift), Time: int64(binary.LittleEndian.Uint64(b[8:]))}
+	return lines.Mark{
+		Number: first & (1<<flawShift - 1), Flaws: uint8(first >> flawShift), Time: int64(binary.LittleEndian.Uint64(b[8:])),
+		Skipped: binary.LittleEndian.Uint32(b[16:]), SkippedBytes: binary.LittleEndian.Uint32(b[20:]),
+	}
 }
 
 // NextMark implements [lines.Marked].

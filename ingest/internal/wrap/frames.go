@@ -29,43 +29,21 @@ var cri = kind{name: "the log of a container", detect: func(head [][]byte, _ exp
 }}
 
 func cutCRI(l *Line) (channel []byte, partial, ok bool) {
-	time, text, channel, partial := splitCRI(l.Text)
-	if time == nil {
-		return nil, false, false
-	}
-	l.Time, l.Text = time, text
-	return channel, partial, true
-}
-
-// splitCRI returns the parts of a line. time is nil if it has no such frame.
-func splitCRI(line []byte) (time, text, channel []byte, partial bool) {
 	const tag = len(" stderr F")
-	n := shape.ISOTime(line)
-	rest := line[n:]
+	n := shape.ISOTime(l.Text)
+	rest := l.Text[n:]
 	if n == 0 || len(rest) < tag {
-		return nil, nil, nil, false
+		return nil, false, false
 	}
 	switch string(rest[:tag]) {
 	case " stderr F", " stdout F":
 	case " stderr P", " stdout P":
 		partial = true
 	default:
-		return nil, nil, nil, false
+		return nil, false, false
 	}
-	return line[:n], bytes.TrimPrefix(rest[tag:], []byte(" ")), rest[1 : tag-2], partial
-}
-
-// OnlyFrames reports whether the frame of a container runtime is the only layer, and no line is waiting for its rest. The
-// text of a line then stands in it unchanged, so it can be searched before it is unwrapped.
-func (s *Stack) OnlyFrames() bool {
-	return len(s.form.kinds) == 1 && s.form.kinds[0] == &cri && len(s.begun) == 0
-}
-
-// Unframe is a shortcut for [Stack.Peel] and [Stack.Timed] while [Stack.OnlyFrames] holds. It changes no state. ok is false
-// if the line needs more than to have its frame cut off.
-func (s *Stack) Unframe(line []byte) (text, time []byte, ok bool) {
-	time, text, _, partial := splitCRI(line)
-	return text, time, time != nil && !partial && !s.needsTime(text)
+	l.Time, l.Text = l.Text[:n], bytes.TrimPrefix(rest[tag:], []byte(" "))
+	return rest[1 : tag-2], partial, true
 }
 
 // Why a record is no line.

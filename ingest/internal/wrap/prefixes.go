@@ -243,8 +243,11 @@ func cutSyslog(l *Line) bool {
 	}
 	rest = rest[min(2, len(rest)):]
 	// A program's own lines may begin with a time in UTC and two words.
-	if !process && inUTC(time) && !shape.BeginsLine(rest) {
-		return false
+	if !process && inUTC(time) {
+		if !shape.BeginsLine(rest) {
+			return false
+		}
+		l.byText = true
 	}
 	l.name(&l.from.host, host)
 	l.name(&l.from.container, program)
@@ -257,9 +260,14 @@ func inUTC(time []byte) bool {
 	return len(time) > 0 && shape.Digit(time[0]) && !bytes.ContainsAny(time[len("2026-03-01T"):], "+-")
 }
 
+func hasOctal(text []byte) bool {
+	at := bytes.IndexByte(text, '#') // this is faster, and few lines have one
+	return at >= 0 && bytes.Contains(text[at:], []byte("#0"))
+}
+
 // unescapeSyslog restores the control bytes that rsyslog has written in octal.
 func unescapeSyslog(text []byte) []byte {
-	if !bytes.Contains(text, []byte("#0")) {
+	if !hasOctal(text) {
 		return text
 	}
 	for _, pair := range [...][2]string{{"#011", "\t"}, {"#012", "\n"}, {"#015", ""}, {"#033[", "\x1b["}} {

@@ -22,6 +22,7 @@ type Line struct {
 
 	from   from
 	placed bool // a layer has said where it comes from
+	byText bool // a layer has looked at the text to decide that the rest is a prefix
 }
 
 // from is the origin of a line, as its layers name it.
@@ -164,6 +165,7 @@ type Stack struct {
 	form   Form
 	layers []layer
 	line   Line
+	known  known
 	timed  []byte // holds a line with the time of its wrapper
 
 	begun map[string][]byte // by channel: a line that continues in a later record
@@ -176,7 +178,7 @@ type Stack struct {
 
 // Stack returns a stack that is before the first line.
 func (f Form) Stack() *Stack {
-	s := &Stack{form: f, origin: &Origin{}}
+	s := &Stack{form: f, known: f.known(), origin: &Origin{}}
 	for _, make := range f.makes {
 		s.layers = append(s.layers, make(s))
 	}
@@ -187,15 +189,22 @@ func (f Form) Stack() *Stack {
 func (s *Stack) Peel(text []byte) *Line {
 	l := &s.line
 	*l = Line{Text: text}
+	learns := s.known.learns && len(s.begun) == 0
+	s.known.learns = false
 	for i, peel := range s.layers {
 		l.Text = shape.Uncoloured(l.Text)
 		before := l.Text
-		if peel(l) && l.Framed == nil && s.form.kinds[i].prefix {
+		if !peel(l) {
+			learns = false
+		} else if l.Framed == nil && s.form.kinds[i].prefix {
 			l.Framed = before
 		}
 		if l.Aside != "" {
-			break
+			return l
 		}
+	}
+	if learns {
+		s.learn(text)
 	}
 	return l
 }
@@ -217,10 +226,14 @@ func (s *Stack) needsTime(text []byte) bool {
 // Origin returns where the last line comes from. A line that does not say so continues the one before it. Equal
 // origins are the same pointer.
 func (s *Stack) Origin() *Origin {
-	f := &s.line.from
 	if !s.line.placed {
 		return s.origin
 	}
+	return s.lookUp(&s.line.from)
+}
+
+// lookUp makes an origin that of the last line.
+func (s *Stack) lookUp(f *from) *Origin {
 	if len(f.pod) > 0 { // a pod keeps its name when it moves or restarts
 		f.host, f.path = nil, nil
 	}
