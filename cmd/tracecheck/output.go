@@ -112,18 +112,6 @@ func (f *checkFlags) open(stdout io.Writer, endless bool) (outs outputs, err err
 // outputs are the reports of one run.
 type outputs []*output
 
-// seen passes a line to the outputs that show context.
-func (outs outputs) seen(file string, line []byte) error {
-	for _, o := range outs {
-		if o.around != nil {
-			if err := o.around.line(file, line); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
 // found writes a finding to the streaming outputs: text and ndjson.
 func (outs outputs) found(r *report.Report, f *report.Finding) error {
 	for _, o := range outs {

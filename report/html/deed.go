@@ -1,37 +1,39 @@
 package html
 
 import (
-	"fmt"
-	"strings"
+	"strconv"
 
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// deed says what a server does in a line: "asks for a vote → 3 · term 2 · log 3@1". It is empty where the protocol has words of its
+// appendDeed says what a server does in a line: "asks for a vote → 3 · term 2 · log 3@1". It adds nothing where the protocol has words of its
 // own.
-func deed(a *spec.Action, g *spec.Group) string {
+func appendDeed(to []byte, a *spec.Action, g *spec.Group) []byte {
 	if a.Own != nil {
-		return ""
+		return to
 	}
-	m, says := &a.Message, []string{a.Does()}
+	m, start := &a.Message, len(to)
+	to = append(to, a.Does()...)
 	switch {
 	case a.Kind == spec.Send && m.To != spec.Nil:
-		says[0] += " → " + g.Label(m.To)
+		to = append(append(to, " → "...), g.Label(m.To)...)
 	case a.Kind == spec.Receive && m.From != spec.Nil:
-		says[0] += " ← " + g.Label(m.From)
+		to = append(append(to, " ← "...), g.Label(m.From)...)
+	}
+	for i := start; i < len(to); i++ {
+		if to[i] == '\t' || to[i] == '\n' {
+			to[i] = ' ' // a name may have anything in it
+		}
 	}
 	if m.Has&spec.MsgTerm != 0 {
-		says = append(says, fmt.Sprintf("term %d", m.Term))
+		to = strconv.AppendUint(append(to, " · term "...), m.Term, 10)
 	} else if a.After.Has&spec.HasTerm != 0 {
-		says = append(says, fmt.Sprintf("term %d", a.After.CurrentTerm))
+		to = strconv.AppendUint(append(to, " · term "...), a.After.CurrentTerm, 10)
 	}
 	if all := carried(a.Entries); len(all) > 0 {
-		says = append(says, fmt.Sprintf("up to %d@%d", all[len(all)-1][1], all[len(all)-1][2]))
+		last := all[len(all)-1]
+		to = strconv.AppendUint(append(to, " · up to "...), last[1], 10)
+		to = strconv.AppendUint(append(to, '@'), last[2], 10)
 	}
-	return strings.Map(func(r rune) rune {
-		if r == '\t' || r == '\n' {
-			return ' ' // a name may have anything in it
-		}
-		return r
-	}, strings.Join(says, " · "))
+	return to
 }

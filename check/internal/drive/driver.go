@@ -462,15 +462,3 @@ func (d *Driver) sink() *kafka.Sink {
 		},
 	}
 }
-
-// skimmable is an [decode.Input] that can pass over the quiet lines of its files. The report is the same either way.
-type skimmable interface {
-	SkipQuiet()
-}
-
-// skim lets the input pass over quiet lines, unless a watcher wants them. Call it before the first line.
-func (d *Driver) skim() {
-	if in, ok := d.trace.Input.(skimmable); ok && !d.everyLine {
-		in.SkipQuiet()
-	}
-}

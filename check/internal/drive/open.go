@@ -89,7 +89,9 @@ func openCluster(servers []*roster.Server, title string, given *decode.Choice) (
 	if err != nil {
 		return nil, err
 	}
-	return Merged(merged, title, groups, adapter), nil
+	t := Merged(merged, title, groups, adapter)
+	t.again = merged
+	return t, nil
 }
 
 // Merged returns the trace of a cluster, whose logs may be finished or live.
@@ -118,10 +120,16 @@ func openFile(in ingest.File, part *ingest.Part, given *decode.Choice) (*Trace, 
 		path = part.Name
 	}
 	t, err := OpenSource(src, path, given)
-	if err == nil && src.Backwards() {
+	if err != nil {
+		return nil, err
+	}
+	if _, inOrder := t.Input.(*decode.Stream); inOrder && src.Size() > 0 {
+		t.again = &oneFile{in, part}
+	}
+	if src.Backwards() {
 		t.backwards, t.files = true, "read backwards, because its newest line comes first"
 	}
-	return t, err
+	return t, nil
 }
 
 // OpenSource chooses the adapter, and tells it the path of the file, if there is one. On failure it closes the source.

@@ -26,6 +26,7 @@ type Trace struct {
 	unnamedDisks bool // it has several metadata logs of Kafka, and neither an id nor the user says that they are one cluster
 	backwards    bool // the file is read from its end
 
+	again   rereader    // nil if its lines can be read only once
 	aliases *alias.List // nil if no job opened it; a pointer keeps Trace comparable
 	err     error       // what ended the lines of a live trace, which its Input does not read
 }

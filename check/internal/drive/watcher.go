@@ -4,6 +4,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check/internal/events"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/skipped"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -28,6 +29,10 @@ type Watcher struct {
 	Found   func(*report.Finding) error
 	After   func() // after a line is checked, and a few times a second while a live trace waits for one
 
+	// Skipped is called before Line, in place of the calls for a run of quiet lines. With it, a trace is skimmed if it can
+	// fetch them later; see [Trace.Fetch].
+	Skipped func(skipped.Run)
+
 	Event func(events.Event) // news of a live trace
 
 	// Withdrawn is called if the pass ends without a result, because another one covers its lines.
@@ -36,9 +41,13 @@ type Watcher struct {
 
 // Watch adds a watcher. Watchers are called in the order in which they were added.
 func (d *Driver) Watch(w Watcher) {
+	fetches := w.Line != nil && w.Skipped != nil && d.trace.again != nil
+	if fetches {
+		w.Line = d.trace.withSkipped(w)
+	}
 	d.Seen = then(d.Seen, w.Line)
 	d.Found = then(d.Found, w.Found)
-	d.everyLine = d.everyLine || w.Line != nil || w.Decoded != nil
+	d.everyLine = d.everyLine || w.Line != nil && !fetches || w.Decoded != nil
 	if w.Decoded != nil {
 		d.decoded = append(d.decoded, w.Decoded)
 	}
