@@ -9,6 +9,8 @@ var Consul = &System{
 	Words:    []string{"consul"},
 	Manual:   "https://developer.hashicorp.com/consul/tutorials/operate-consul/recovery-outage",
 
+	OfClients: []string{"  Server: false", " agent.client: ", " agent.client.serf.", `"@module":"agent.client`},
+
 	Data:  hashicorpData,
 	Disks: hashicorpDisks,
 	Collector: &Collector{

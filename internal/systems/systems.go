@@ -21,6 +21,9 @@ type System struct {
 	Words    []string // in lower case; a line that has one may be worth showing to the adapters
 	Manual   string   // the page on recovering a member; empty if none is known, since a front page helps nobody
 
+	// OfClients are parts of lines that the program writes only when it runs as a client agent, which has no Raft.
+	OfClients []string
+
 	// A part that it lacks is nil.
 	Group     *GroupName
 	Data      *Data

@@ -1,8 +1,12 @@
 package find
 
 import (
+	"bytes"
+	"slices"
+
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/systems"
 )
 
 // layouts is the set of ways in which the dated lines at the head of a file begin. It is empty if none has a time.
@@ -32,6 +36,14 @@ func layoutsOf(head [][]byte) (all layouts) {
 
 // unlike reports whether two files seem to be written by different programs.
 func (l layouts) unlike(other layouts) bool { return l != 0 && other != 0 && l&other == 0 }
+
+// isOfAgent reports whether one of some lines is written only by a client agent.
+func isOfAgent(head [][]byte) bool {
+	appears := func(words string) bool {
+		return slices.ContainsFunc(head, func(line []byte) bool { return bytes.Contains(line, []byte(words)) })
+	}
+	return systems.Find(func(s *systems.System) bool { return slices.ContainsFunc(s.OfClients, appears) }) != nil
+}
 
 // beginsAsClient reports whether the file is recognised only because it quotes an error of some system. The kubelet's log
 // does that with "etcdserver: request timed out".

@@ -27,6 +27,7 @@ type file struct {
 	blank        bool // it begins without any text, and no adapter is given
 	empty        bool
 	isReport     bool    // tracecheck has written it
+	ofAgent      bool    // its first lines are those of a client agent
 	undated      bool    // none of its first lines has a time
 	layouts      layouts // of its first lines
 	binary       bool    // its first lines are no text
@@ -68,6 +69,7 @@ func (o *Options) inspect(in ingest.File) file {
 	head := src.Head(headLines)
 	f.layouts, f.packed = layoutsOf(head), ingest.Unpacker(head) != ""
 	f.empty, f.binary, f.undated, f.isReport = len(head) == 0, decode.Binary(head), f.layouts == 0, isReport(head)
+	f.ofAgent = isOfAgent(head)
 	if isCounted(head) && o.Adapter == nil {
 		if f.adapter, _ = recognise(src, nil); f.adapter != nil {
 			f.err = decode.AsUnknown(fmt.Errorf("%s: each line has a count in front, as after `sort | uniq -c`, so their order is lost; check the log itself", f.Path))

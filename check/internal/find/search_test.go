@@ -23,6 +23,7 @@ func TestSearch(t *testing.T) {
 		"a saved report":        {"result", "conforms: n1.log: nothing wrong seen\n", true},
 		"an archive":            {"old.7z", "7z\xbc\xaf\x27\x1c\x00\x04\x01\x02\x03\x04", false},
 		"named like the logs":   {"n3.log", other, false},
+		"a client agent":        {"n3.log", "2026-03-01T10:00:00.000Z [INFO]  agent.client: adding server: server=n1\n", true},
 		"in a folder of others": {"proxy/access.log", other, true},
 	} {
 		folder := t.TempDir()

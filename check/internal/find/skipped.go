@@ -149,7 +149,7 @@ func (s *Search) withoutNonLogs(files []Input) []Input {
 
 // withoutClients drops the logs of a system's clients, if there are logs of servers too. A log that is named like that of a
 // server may be a quiet piece of it, and stays. So does one that is written like the logs of the servers, if it lies beside
-// one of them or is an argument itself.
+// one of them or is an argument itself. Neither counts for a log that says that it is a client agent's.
 func (s *Search) withoutClients(files []Input) []Input {
 	nameOf := func(in Input) string { return logname.Unnumbered(filepath.Base(logname.Timeless(in.Path))) }
 	names, folders := map[string]bool{}, map[string]bool{}
@@ -167,7 +167,8 @@ func (s *Search) withoutClients(files []Input) []Input {
 		f := s.file(in.File)
 		near := !in.Found || folders[logname.Unnumbered(filepath.Dir(in.Path))]
 		mayBeServer := names[nameOf(in)] || in.Server != "" || near && !f.layouts.unlike(ofServers)
-		if mayBeServer || !f.isOfClient() {
+		isAgent := f.ofAgent && in.Server == "" && (f.unrecognised || f.isOfClient())
+		if !isAgent && (mayBeServer || !f.isOfClient()) {
 			return false
 		}
 		s.Skip(in.Path, nil)
