@@ -71,7 +71,8 @@ const evidence = {
       return ways.filter(([, { count }]) => count).map(([way, { count, first }]) =>
         ({ cells: [d.odd.join(", "), way, part, number(count), `${first.join(", ")}${count > first.length ? ", …" : ""}`] }));
     });
-    return evidence.table(["copy", "how", "part", "count", "which"], rows);
+    const distinct = new Map(rows.map((/** @type {TableRow} */ row) => [row.cells.join("\n"), row])); // a disk and an answer may show the same
+    return evidence.table(["copy", "how", "part", "count", "which"], [...distinct.values()]);
   },
 
   /**
@@ -119,8 +120,8 @@ const evidence = {
 
   render() {
     evidence.cards = evidence.findings.map(k => {
-      const { class: kind, rule, message } = report.findings[k];
-      return evidence.card(kind, `${kind} ${rule.id} ${rule.name}`, message, () => evidence.choose(k));
+      const { class: kind, rule, message, position: at } = report.findings[k];
+      return evidence.card(kind, `${kind} ${rule.id} ${rule.name} · ${position(at)}`, message, () => evidence.choose(k));
     });
     $("evidence")?.append(
       ...evidence.section("Records", evidence.records()), ...evidence.section("What differs", evidence.differences()),
