@@ -20,8 +20,9 @@ func (w *timeline) strip() {
 	if short || !whole || len(s.Reigns) == 0 || len(w.servers) == 0 || s.Skewed || first.Time == 0 || last.Time <= first.Time {
 		return
 	}
+	step := (last.Time-first.Time)/stripColumns + 1
 	column := func(p story.Place) int {
-		return int(min(max(0, (p.Time-first.Time)/((last.Time-first.Time)/stripColumns+1)), stripColumns-1))
+		return int(min(max(0, (p.Time-first.Time)/step), stripColumns-1))
 	}
 	width := len("storms")
 	for _, id := range w.servers {
@@ -32,7 +33,13 @@ func (w *timeline) strip() {
 	}
 	w.printf("\n%*s  %-*s%*s\n", width, "", stripColumns/2, w.time(row{at: first}), stripColumns/2, w.time(row{at: last}))
 	for _, id := range w.servers {
-		line(s.Group.Label(id), w.reigns(id, last, column))
+		cells := w.reigns(id, last, column)
+		for k := range cells {
+			if cells[k] == w.via && w.hasEnded(id, first.Time+int64(k)*step) {
+				cells[k] = " "
+			}
+		}
+		line(s.Group.Label(id), cells)
 	}
 	if storms := story.Storms(s.Moments); len(storms) > 0 {
 		cells := slices.Repeat([]string{" "}, stripColumns)
@@ -41,6 +48,12 @@ func (w *timeline) strip() {
 		}
 		line("storms", cells)
 	}
+}
+
+// hasEnded reports whether the lane of a server has ended by some time, and has not begun again.
+func (w *timeline) hasEnded(id spec.ID, time int64) bool {
+	turn := w.Story.At(id, story.Place{Time: time})
+	return w.Story.Clocked && turn.Known() && turn.Role == spec.UnknownRole
 }
 
 // reigns draws when a server led: until it says that it has stopped, or the next leader is seen.

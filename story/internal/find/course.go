@@ -1,6 +1,7 @@
 package find
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"strings"
@@ -41,7 +42,7 @@ type Course struct {
 	label        func(record.ServerRef) string      // see [record.Watch.Label]
 	excerpt      bool                               // there is one log, and it does not go on
 	bootstrapped int64                              // when a new cluster had its first leader and all its servers; 0 if it is older than the logs
-	endings      map[string][]int64                 // when the processes of each server have ended, by its name
+	endings      map[string][]stretch               // when each server had no process, by its name
 }
 
 // CourseOf finds all that the lines so far show. mixed says that the trace proves nothing, and skewed that the clocks of the
@@ -133,18 +134,18 @@ func (q *analysis) bootstrapped() (t int64) {
 // Troubles returns one moment for each kind of trouble of each server, with all its episodes added up.
 func (s *Course) Troubles() []*record.Moment { return record.Troubles(s.Moments, s.peersKey) }
 
-// processEnds returns when the processes of each server have ended. A removed server ends with its log.
-func (q *analysis) processEnds() map[string][]int64 {
-	ends := make(map[string][]int64)
+// processEnds returns when each server had no process. A removed server ends with its log.
+func (q *analysis) processEnds() map[string][]stretch {
+	ends := make(map[string][]stretch)
 	for _, s := range q.servers {
 		for _, i := range s.absences {
 			if i.Kind == Down && !i.vague {
-				ends[s.name] = append(ends[s.name], i.From.Time)
+				ends[s.name] = append(ends[s.name], stretch{i.From.Time, cmp.Or(i.To.Time, forever)})
 			}
 		}
 		stopped := slices.ContainsFunc(s.absences, func(i *Incident) bool { return i.Kind == Shutdown && !i.To.Known() })
 		if s.log != nil && s.log.Name != "" && (stopped || s.removedAt(q.end)) {
-			ends[s.name] = append(ends[s.name], s.log.Last.Time)
+			ends[s.name] = append(ends[s.name], stretch{s.log.Last.Time, forever})
 		}
 	}
 	return ends
@@ -200,10 +201,11 @@ func (s *Course) At(id spec.ID, p record.Place) (now record.Turn) {
 	return now
 }
 
-// endedBetween reports whether the process of a server has ended after one place and before another. Raft need not log that.
+// endedBetween reports whether the process of a server has ended after one place, and none has started by another. Raft need not
+// log either.
 func (s *Course) endedBetween(id spec.ID, from, to record.Place) bool {
-	return s.Group != nil && from.Time != 0 && slices.ContainsFunc(s.endings[s.Group.Label(id)], func(end int64) bool {
-		return from.Time <= end && end < to.Time
+	return s.Group != nil && from.Time != 0 && slices.ContainsFunc(s.endings[s.Group.Label(id)], func(gone stretch) bool {
+		return from.Time <= gone.from && gone.from < to.Time && to.Time <= gone.to
 	})
 }
 
