@@ -21,8 +21,8 @@ func (r *Report) state() *story.State {
 // worstOfState says in a few words what is wrong at the end. It is empty if nothing is.
 func (r *Report) worstOfState() string {
 	var ofLogs, ofStatus string
-	if s := r.state(); s != nil {
-		ofLogs = s.Worst
+	if r.Story != nil {
+		ofLogs = r.Story.WorstAtEnd()
 	}
 	if r.Status != nil && r.worst() == nil { // a finding about the members says more
 		ofStatus = r.Status.Worst
@@ -65,8 +65,10 @@ func (r *Report) fate() fate {
 	switch account := r.Summary.Account; {
 	case had(provesLoss), account.Lost():
 		return dataLost
-	case breaks("I09"):
+	case breaks("I09"), had((*story.Incident).Diverges):
 		return dataDiffers
+	case slices.ContainsFunc(r.Findings, (*Finding).provesLostWrite):
+		return dataLost
 	case had(suggestsLoss), slices.ContainsFunc(r.Findings, isDoubt), r.uncleanElections() != "", r.mayBeReplaced(), r.others.mayReplace:
 		return dataAtRisk
 	case r.Assumed.MayHide() != nil: // the logs that were checked apart may show more, or explain an alarm
@@ -77,6 +79,11 @@ func (r *Report) fate() fate {
 		return dataAtRisk
 	}
 	return noLossIsSeen
+}
+
+// provesLostWrite reports whether a history shows an acknowledged write that no later read has.
+func (f *Finding) provesLostWrite() bool {
+	return f.class() == violation && f.evidenceKind() == inHistory && strings.HasPrefix(f.Message, "lost write")
 }
 
 // mayBeReplaced reports whether other logs show an empty cluster that begins when this one ends.
@@ -104,7 +111,9 @@ func (r *Report) ending() []entry {
 	switch s := r.state(); {
 	case s != nil:
 		text = strings.TrimSpace(s.Text + " " + r.others.leaders)
-	case r.Story == nil || r.Servers == nil || r.accidents() == nil && r.decisive() == nil && !r.mayBeReplaced():
+	case r.Story == nil, r.accidents() == nil && r.decisive() == nil && !r.mayBeReplaced():
+		return nil
+	case r.Servers == nil && !r.Story.EndsWithLeader(): // nobody expects an excerpt to show that
 		return nil
 	case r.others.leaders != "" || r.Story.EndsWithLeader():
 		text = strings.TrimSpace(r.others.leaders + " " + r.Story.Witness())
@@ -127,13 +136,17 @@ func (w *writer) opening(all []entry) []entry {
 	return slices.DeleteFunc(all, func(e entry) bool { return e.isState })
 }
 
-// wasPlanned reports whether an incident is an orderly stop that has left no member missing. It calls for no advice.
+// wasPlanned reports whether an incident is an orderly stop that has left no member missing, or a removal after which the cluster is
+// sound and may still lose a member. It calls for no advice.
 func (r *Report) wasPlanned(i *story.Incident) bool {
-	if i.Kind != story.Shutdown {
-		return false
-	}
 	s := r.state()
-	return i.To.Known() || s != nil && !slices.ContainsFunc(s.Away, func(a story.Absence) bool { return a.Server == i.Server })
+	switch i.Kind {
+	case story.Removed:
+		return !i.To.Known() && s != nil && s.Spare > 0 && s.Worst == ""
+	case story.Shutdown:
+		return i.To.Known() || s != nil && !s.Lacks(i.Server)
+	}
+	return false
 }
 
 // joinClauses joins the parts of a headline that are not empty.

@@ -54,6 +54,12 @@ func (i *Incident) Loss() bool { return i.asFound().Loss() }
 // LossIfTrue is [Incident.Loss], whatever the incident rests on.
 func (i *Incident) LossIfTrue() bool { return i.asFound().LossIfTrue() }
 
+// Diverges reports whether the incident has left the members with different data.
+func (i *Incident) Diverges() bool {
+	restore, _ := i.found.Detail.(find.Restore)
+	return restore.Unequal
+}
+
 // asFound returns the incident for the questions that only package find may answer. The exported fields count.
 func (i *Incident) asFound() *find.Incident {
 	found := i.found

@@ -19,6 +19,17 @@ func (s *Story) Witness() string {
 	return "At the end of its log, " + s.stands(*s.found.Witness) + "."
 }
 
+// WorstAtEnd is [State.Worst], and says of one server's log that it ends without a leader.
+func (s *Story) WorstAtEnd() string {
+	if s.State != nil {
+		return s.State.Worst
+	}
+	if w := s.found.Witness; w != nil && w.Stance == find.Seeking {
+		return phrase.Subject(w.Server) + " has no leader at the end"
+	}
+	return ""
+}
+
 // EndsWithLeader reports whether the lines show a server that leads at their end.
 func (s *Story) EndsWithLeader() bool { return s.found.LastLeaders() != nil }
 

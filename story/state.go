@@ -40,6 +40,12 @@ type State struct {
 	Worst string
 }
 
+// Lacks reports whether a server is known to take no part at the end.
+func (s *State) Lacks(server string) bool {
+	return slices.ContainsFunc(s.Away, func(a Absence) bool { return a.Server == server }) ||
+		slices.ContainsFunc(s.Adrift, func(x Standing) bool { return x.Server == server })
+}
+
 // StateSoFar returns how the cluster stands after the lines so far, without any text. It is nil if they do not show that.
 func (w *Watch) StateSoFar() *State {
 	if found := find.StateSoFar(w.recorder()); found != nil {
@@ -81,6 +87,12 @@ func (s *Story) lastLeader(end *State) string {
 		return "At the end, " + s.nameAtEnd(end.Leader) + " leads" + s.inTerm(end.Term) + "."
 	}
 	l := &s.found.Leaders
+	if unseen := s.found.State.Unseen; unseen != "" {
+		return strings.TrimSuffix(s.noLeader(l.LastOutage), ".") + ", but " + phrase.Subject(unseen) + ", whose log is not among these, may lead."
+	}
+	if l.Last == "" {
+		return "These lines do not show who leads at the end."
+	}
 	return "The last leader seen is " + s.nameAtEnd(l.Last) + s.inTerm(l.LastTerm) + ", but the lines do not show that it still leads at the end."
 }
 
@@ -108,7 +120,9 @@ func (s *Story) leadersOfGroups(groups []GroupState) string {
 	} else if n > 0 {
 		sentences = append(sentences, "No leader is seen at the end in "+prose.List(leaderless)+".")
 	}
-	if open := len(groups) - led - len(leaderless); open > 0 {
+	if open := len(groups) - led - len(leaderless); open > 0 && sentences != nil {
+		sentences = append(sentences, "The lines do not show who leads the "+prose.Choose(open, "other.", "others."))
+	} else if open > 0 {
 		sentences = append(sentences, "The lines do not show who leads "+some(open)+" at the end.")
 	}
 	return strings.Join(sentences, " ")
@@ -160,6 +174,8 @@ func (s *Story) worst(end *find.State) string {
 		return fmt.Sprintf("%d servers lead at the end", len(end.Rivals))
 	case end.Leaderless.Known():
 		return "no leader" + cmp.Or(phrase.ClockAt("since", end.Leaderless, Place{Time: s.found.Leaders.End}), " at the end")
+	case end.Unseen != "":
+		return "these logs show no leader at the end"
 	case leaderless != nil:
 		return "no leader seen in " + prose.Plural(len(leaderless), "group") + " at the end"
 	case end.Full != nil:

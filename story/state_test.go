@@ -32,6 +32,12 @@ var endings = map[string]string{
 	"mistakes/etcd-port-taken": `n1 has been kept out by a wrong setting`,
 	// A fourth voter was added, and never started.
 	"mistakes/etcd-voter-never-starts": `127.0.0.19:2380 has been out of reach.*still counts as a member`,
+	// The leader n3 is paused, and the logs end six seconds later.
+	"states/etcd-leader-paused": `n2 leads.*n3 has been out of reach.*no further one may fail`,
+	// The leader n2 is paused, and the other two elect nobody.
+	"states/consul-leader-paused": `no leader since 22:3[56]`,
+	// The members were restored from snapshots of different revisions.
+	"mistakes/etcd-different-snapshots": `The members do not hold the same data`,
 	// All servers came back empty, and elected a leader.
 	"mistakes/etcd-all-wiped": `At the end, n\d leads.*Data is lost`,
 }
@@ -48,4 +54,15 @@ func TestStateAtTheEnd(t *testing.T) {
 			require.Regexp(t, want, strings.Join(strings.Fields(opening), " "))
 		})
 	}
+}
+
+// TestStateWithoutTheLeadersLog: only consul-server-1 itself logs that it has won the last election.
+func TestStateWithoutTheLeadersLog(t *testing.T) {
+	logs, err := filepath.Glob("testdata/states/consul-new-addresses/*-[02].log.gz")
+	require.NoError(t, err)
+	reports, err := check.Files(logs, check.Options{})
+	require.NoError(t, err)
+	state := reports[0].Story.State
+	require.False(t, state.Leaderless.Known())
+	require.Contains(t, state.Text, "whose log is not among these, may lead")
 }

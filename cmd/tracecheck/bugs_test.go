@@ -84,3 +84,8 @@ func TestStatusAndHistoryAreOneFault(t *testing.T) {
 		require.NotContains(t, stdout, "violation H09")
 	}
 }
+
+func TestLostWriteIsLostData(t *testing.T) {
+	_, stderr, _ := tracecheck(t, "check", "../../samples/bugs/nats-7567/affected.tar.gz")
+	require.Regexp(t, `Data\s+is\s+lost\.`, stderr)
+}

@@ -94,6 +94,14 @@ func (all events) anyBetween(from, to int64) bool {
 	return next != nil && next.Time < to
 }
 
+// until returns the time of the last line of some events. A long run of lines may outlast those that begin after it.
+func (all events) until() (t int64) {
+	for _, e := range all {
+		t = max(t, e.Last.Time)
+	}
+	return t
+}
+
 // first returns the first event, or nil.
 func (all events) first() *event {
 	if len(all) == 0 {

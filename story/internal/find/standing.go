@@ -85,7 +85,7 @@ func (s *server) staysAlone(alone events) bool {
 	if len(alone) == 0 {
 		return false
 	}
-	last := alone.last().Time
+	last := alone.until()
 	return limit.Span(last-alone[0].Time) >= limit.Overlooked && limit.Span(s.lastLine().Time-last) <= limit.Quiet
 }
 
@@ -154,11 +154,11 @@ func (q *analysis) stateByStandings() *State {
 	case q.majority(q.end, seeks), len(leaders) == 0 && len(seekers) > 0 && q.majority(q.end, isOut):
 		s.Leaderless = q.leaderlessSince(seekers)
 		s.Adrift = slices.DeleteFunc(s.Adrift, func(x Standing) bool { return x.Stance == Seeking })
-	case len(leaders) == 0:
+	case len(leaders)+len(seekers) == 0:
 		return nil
 	case len(leaders) == 1:
 		s.Leader, s.Term = leaders[0].Server, leaders[0].Term
-	default:
+	case len(leaders) > 1:
 		s.Rivals = leaders
 	}
 	s.Away = slices.DeleteFunc(q.allAway(), func(a Absence) bool { return isAmong(s.Adrift, q.named[a.Server]) })

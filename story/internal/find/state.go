@@ -19,6 +19,8 @@ type State struct {
 	Rivals, Adrift []Standing
 	Groups         []GroupState
 
+	Unseen string // a server without a log that may have been elected since the last leader was lost
+
 	Full    *record.Moment   // a database has reached its quota, and no line shows that to be over; usually nil
 	Ongoing []*record.Moment // the causes of trouble that servers still report at the end
 }
@@ -67,6 +69,8 @@ func (q *analysis) state(unclear bool) *State {
 	q.findMembers(s, last)
 	if s.Leader != "" {
 		q.findAdrift(s, last)
+	} else if unseen := q.mayLeadUnseen(s, last); unseen != nil {
+		s.Unseen, s.Leaderless = unseen.name, record.Place{}
 	}
 	return s
 }
@@ -77,6 +81,24 @@ func (q *analysis) hasSeveralGroups() bool {
 		first := q.leaderships[0].group
 		return o.group == nil || first == nil || o.group.BaseName() != first.BaseName()
 	})
+}
+
+// mayLeadUnseen returns a server whose log is missing, and which may have succeeded a lost leader; or nil. In some systems, only the
+// winner logs an election. One of the others must have run on without trouble, and most must be there to vote.
+func (q *analysis) mayLeadUnseen(s *State, last *leadership) *server {
+	isOut := func(m *server) bool { return s.isAway(m.name) || m.aloneAt(q.end) }
+	mayFollow := func(m *server) bool {
+		return m.log != nil && !isOut(m) && m.log.Last.Time > last.lostAt.Time+int64(limit.Round)
+	}
+	if !last.outage || q.majority(q.end, isOut) || !slices.ContainsFunc(q.servers, mayFollow) {
+		return nil
+	}
+	for _, m := range q.servers {
+		if m.log == nil && m != last.leader && !isOut(m) && !m.removedAt(q.end) {
+			return m
+		}
+	}
+	return nil
 }
 
 // isSplit reports whether a new generation has begun, and the old one still has a leader too.
@@ -104,8 +126,8 @@ func (q *analysis) stateOfGroups() *State {
 // allAway returns the lasting absences of all servers that no line removes.
 func (q *analysis) allAway() (all []Absence) {
 	for _, m := range q.servers {
-		if i := q.lastingAbsence(m); i != nil && !m.removedAt(q.end) {
-			all = append(all, Absence{m.name, i.Kind, i.From})
+		if a, isAway := q.absenceAtEnd(m); isAway && !m.removedAt(q.end) {
+			all = append(all, a)
 		}
 	}
 	return all
@@ -129,10 +151,23 @@ func (q *analysis) endOf(last *leadership) (g GroupState) {
 		g.Leaderless = last.lostAt
 	case q.isStillSealed(last.leader):
 		g.Leaderless = last.from.Place
-	case last.left == nil && last.lostTo == nil && !restarted && !q.majority(q.end, seeksLeader):
+	case q.majority(q.end, seeksLeader):
+		g.Leaderless = q.campaignAfter(last.leader)
+	case last.left == nil && last.lostTo == nil && !restarted:
 		g.Leader, g.Term = last.leader.name, last.from.Note.Term
 	}
 	return g
+}
+
+// campaignAfter returns since when some server has campaigned in vain, if the log of the leader has ended before that.
+func (q *analysis) campaignAfter(leader *server) record.Place {
+	for _, x := range q.standings(Seeking) {
+		campaigns := slices.ContainsFunc(q.named[x.Server].alone.after(x.Since.Time), func(e *event) bool { return e.Note.Kind != spec.Leaderless })
+		if q.groups == 1 && campaigns && !leader.runsAt(x.Since.Time, x.Since.Time) {
+			return x.Since
+		}
+	}
+	return record.Place{}
 }
 
 // findAdrift finds the servers that still run without a leader, although there is one. It is then open whether a member among them
@@ -140,7 +175,7 @@ func (q *analysis) endOf(last *leadership) (g GroupState) {
 func (q *analysis) findAdrift(s *State, last *leadership) {
 	for _, x := range q.standings(Seeking) {
 		m := q.named[x.Server]
-		lastAlone := m.alone.last().Time
+		lastAlone := m.alone.until()
 		isRecent := limit.Span(q.end-lastAlone) <= limit.Quiet && limit.Span(lastAlone-last.from.Time) >= limit.Settling
 		if !isRecent || m == last.leader || s.isAway(m.name) || !x.Removed && m.answer(lastAlone) != nil {
 			continue
@@ -174,85 +209,4 @@ func (s *Course) findTroubles(end int64) {
 	if full := s.State.Full; full != nil && full.Complaint.Until.Time <= cleared {
 		s.State.Full = nil
 	}
-}
-
-// findMembers finds who is away at the end, and counts the members.
-func (q *analysis) findMembers(s *State, last *leadership) {
-	members := slices.DeleteFunc(slices.Clone(q.servers), func(m *server) bool { return !q.isMemberAtEnd(m, last) })
-	for _, m := range members {
-		if i := q.lastingAbsence(m); i != nil && m.name != s.Leader {
-			s.Away = append(s.Away, Absence{m.name, i.Kind, i.From})
-		} else if refusal := m.refusedToRun(); refusal != nil {
-			s.Away = append(s.Away, Absence{m.name, Down, refusal.Place})
-		}
-	}
-	if !q.areAllMembers(members, last.group) {
-		return
-	}
-	s.Members, s.Spare = len(members), (len(members)-1)/2-len(s.Away)
-	if s.Spare < 0 && s.Leader != "" { // either it has stepped down unseen, or some of the others are no voters
-		s.Leader, s.Term, s.Members, s.Spare = "", 0, 0, 0
-	}
-}
-
-// refusedToRun returns the line in which a member finds its data gone, if its log ends with that; or nil.
-func (s *server) refusedToRun() *event {
-	all := s.split()
-	empty := all[len(all)-1].find(record.FoundNoDataAsMember)
-	if empty == nil || s.log == nil || s.log.Last.Time > empty.Time+int64(limit.Waking) || s.contact(empty.Time) != nil {
-		return nil
-	}
-	return empty
-}
-
-// isMemberAtEnd reports whether Raft has had to do with a server, and no line has removed it. A server that only runs beside the
-// cluster, and was never added, is none. Nor is one that a new generation has left behind.
-func (q *analysis) isMemberAtEnd(s *server, last *leadership) bool {
-	if s.removedAt(q.end) {
-		return false
-	}
-	var since int64
-	for _, i := range q.incidents {
-		isPartOfIt := i.Server == s.name || slices.Contains(i.With, s.name)
-		if (i.newGeneration || i.Kind == Forced) && !isPartOfIt {
-			since = i.From.Time
-		}
-	}
-	tookPart := len(s.reached.after(since))+len(s.members.after(since)) > 0
-	return s == last.leader || tookPart || since == 0 && len(s.lost)+len(s.leaderships) > 0
-}
-
-// lastingAbsence returns the absence of a server that no line shows to be over, or nil.
-func (q *analysis) lastingAbsence(s *server) *Incident {
-	if len(s.absences) == 0 {
-		return nil
-	}
-	i := s.absences[len(s.absences)-1]
-	lastMissed := i.From.Time
-	if len(s.lost) > 0 {
-		lastMissed = max(lastMissed, s.lost.last().Time)
-	}
-	isBack := i.To.Known() || i.Kind != Suspended && s.starts.anyBetween(i.From.Time+int64(limit.ClockSlack), forever)
-	heardSince := s.contact(lastMissed+int64(limit.ClockSlack)) != nil
-	logEnds := s.log != nil && s.log.Last.Time <= i.From.Time+int64(limit.Shutdown)
-	neverJoined := len(s.members) > 0 && len(s.own)+len(s.reached) == 0
-	if isBack || heardSince || i.settled < q.end-int64(limit.Quiet) && !logEnds && !neverJoined {
-		return nil
-	}
-	return i
-}
-
-// areAllMembers reports whether a group has no members but these. One without a log may be counted twice, under its id and under
-// its address.
-func (q *analysis) areAllMembers(members []*server, g *spec.Group) bool {
-	if g == nil || len(members) < 2 || slices.ContainsFunc(members, func(s *server) bool { return s.log == nil }) {
-		return false
-	}
-	for id := range g.Servers() {
-		s := q.named[q.label(record.ServerRef{Group: g, ID: spec.ID(id + 1)})]
-		if s == nil || s.log == nil && !s.removedAt(q.end) {
-			return false
-		}
-	}
-	return true
 }

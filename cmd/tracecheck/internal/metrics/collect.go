@@ -208,6 +208,11 @@ func (s *Snapshot) collectStates(gauge func(*prometheus.Desc, float64, ...string
 		for _, a := range state.Away {
 			gauge(awayDesc, 1, state.group, report.Plain(a.Server), string(a.Kind))
 		}
+		for _, x := range state.Adrift {
+			if !x.Removed {
+				gauge(awayDesc, 1, state.group, report.Plain(x.Server), string(x.Stance))
+			}
+		}
 		if state.Members > 0 {
 			gauge(spareDesc, float64(state.Spare), state.group)
 		}
