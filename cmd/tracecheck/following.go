@@ -20,6 +20,7 @@ type poll struct {
 	series  *metrics.Polled // nil if no metrics are served
 	said    string          // the gist of the last outcome
 	blind   bool            // that could not decide
+	office  office
 }
 
 // followMembers asks a cluster at intervals, until it is interrupted. Only a failure of the first time ends it.
@@ -74,6 +75,9 @@ func (p *poll) ask(ctx context.Context) (check.Result, error) {
 // take passes one outcome on to the metrics, the events and the outputs.
 func (p *poll) take(result check.Result, failed error) error {
 	blind := failed != nil || result.Report.ExitCode() > 1
+	if failed == nil {
+		p.followLeader(result.Report)
+	}
 	if p.series != nil {
 		p.series.Count(result.Report, blind)
 	}
@@ -92,13 +96,35 @@ func (p *poll) take(result check.Result, failed error) error {
 	return p.conclude(result, false)
 }
 
+func (p *poll) followLeader(r *report.Report) {
+	leader, known := r.Status.Leader()
+	if !known {
+		return
+	}
+	event, changed := p.office.see(leader.Name, leader.Term, time.Now())
+	if !changed {
+		return
+	}
+	p.emit(event)
+	if p.series != nil {
+		p.series.Lead(leader.Name, p.office.Leadership)
+	}
+}
+
 func (p *poll) announce(kind check.EventKind, text string) {
-	p.inform(text)
-	p.writeEvent(p.Name, check.Event{Kind: kind, Text: text, Time: time.Now()})
+	p.emit(check.Event{Kind: kind, Text: text, Time: time.Now()})
+}
+
+func (p *poll) emit(e check.Event) {
+	p.inform(report.Plain(e.Text))
+	p.writeEvent(p.Name, e)
 }
 
 func gist(r *report.Report) string {
 	text := fmt.Sprint(r.Summary.Verdict)
+	if r.Status != nil {
+		text += "\n" + r.Status.Worst
+	}
 	for _, f := range r.Findings {
 		text += "\n" + f.Message
 	}

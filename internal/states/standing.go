@@ -19,6 +19,20 @@ type Standing struct {
 	Words   Words    `json:"-"`
 }
 
+// Leader returns the member that leads in the latest term, or the zero value if none does. known is false if the members are
+// not those of one whole cluster, or if s is nil.
+func (s *Standing) Leader() (leader Member, known bool) {
+	if s == nil || s.Members[0].Group != "" {
+		return Member{}, false
+	}
+	for _, m := range s.Members {
+		if m.Role == Leader && m.Term >= leader.Term {
+			leader = m
+		}
+	}
+	return leader, true
+}
+
 // Words are what a system calls the unit of a position, and a term.
 type Words struct{ Unit, Term string }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/report"
 )
 
@@ -16,6 +17,11 @@ type Polled struct {
 // Polled adds such a cluster.
 func (s *Server) Polled(name string) *Polled {
 	return &Polled{s.Add(), Snapshot{trace: report.Plain(name)}}
+}
+
+// Lead says who leads from the next [Polled.Count] on. leader is empty while nobody does.
+func (p *Polled) Lead(leader string, l check.Leadership) {
+	p.last.leaders = []leaderNow{{Leadership: l, leader: report.Plain(leader)}}
 }
 
 // Count takes the report on the latest answers, which is nil if there were none. blind says that nothing was decided.
