@@ -54,6 +54,12 @@ func (s *Stamps) Read(line []byte) (Stamp, bool) {
 			return stamp, true
 		}
 	}
+	if at := s.shifted(line); at > 0 {
+		if stamp, ok := dated(s, line, at); ok {
+			s.at, s.form, s.before = at, datedForm, '"'
+			return stamp, true
+		}
+	}
 	return s.search(line)
 }
 
@@ -77,12 +83,6 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 		return Stamp{}, false
 	}
 	if line[0] == '{' {
-		if at := s.shifted(line); at > 0 {
-			if stamp, ok := dated(s, line, at); ok {
-				s.at, s.form, s.before = at, datedForm, '"'
-				return stamp, true
-			}
-		}
 		for _, key := range stampKeys {
 			at := indexEarly(line, key)
 			if at < 0 {
@@ -138,7 +138,7 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 func (s *Stamps) shifted(line []byte) int {
 	const key = `"ts":"`
 	for _, at := range [...]int{s.at - 1, s.at + 1} {
-		if at >= len(key) && at < len(line) && string(line[at-len(key):at]) == key {
+		if at >= len(key) && at < len(line) && string(line[at-len(key):at]) == key && line[0] == '{' {
 			return at
 		}
 	}
@@ -268,6 +268,9 @@ func fraction(line []byte, at int) (nanos, grain int64, end int) {
 		return 0, grain, at
 	}
 	digits, places := line[at+1:], 0
+	if value, n := shape.FewDigits(digits); n > 0 {
+		return value * 10, grains[n], at + 1 + n
+	}
 	for _, c := range digits[:min(len(digits), 9)] {
 		if !digit(c) {
 			break

@@ -86,3 +86,18 @@ func BenchmarkStamps(b *testing.B) {
 		s.Read(line)
 	}
 }
+
+// TestFraction: any number of decimal places, before any other byte.
+func TestFraction(t *testing.T) {
+	const digits = "9081726354"
+	for places := 1; places <= len(digits); places++ {
+		want, err := time.ParseDuration("0." + digits[:min(places, 9)] + "s")
+		require.NoError(t, err)
+		for c := range 256 {
+			if line := append([]byte("."+digits[:places]), byte(c)); !digit(byte(c)) {
+				nanos, grain, end := fraction(append(line, "12345678"...), 0)
+				require.Equal(t, []int64{int64(want), grains[min(places, 9)], int64(1 + places)}, []int64{nanos, grain, int64(end)})
+			}
+		}
+	}
+}

@@ -1,10 +1,6 @@
 package ingest
 
-import (
-	"bytes"
-
-	"github.com/tracecheck/tracecheck/ingest/internal/wrap"
-)
+import "bytes"
 
 // sweeper finds the quiet lines of a text by searching its buffer as a whole, with their prefixes on.
 type sweeper struct {
@@ -46,26 +42,17 @@ func (w *sweeper) quietAhead(s *Source) []byte {
 	return text[:w.quietUntil-s.Passed()]
 }
 
-// firstPlain returns the first line of a text, the time of its wrapper, and how many bytes it takes with its prefix and its
-// end. That is 0 if the line needs more than to be cut out. stack is nil if the lines are not wrapped.
-func firstPlain(text []byte, stack *wrap.Stack) (line, time []byte, length int) {
-	end := bytes.IndexByte(text, '\n')
-	if end <= 0 {
-		return nil, nil, 0
+// withoutEnd takes the line feed off a line, and a carriage return before that.
+func withoutEnd(line []byte) []byte {
+	if n := len(line); n > 1 && line[n-2] == '\r' {
+		return line[:n-2]
 	}
-	line = text[:end]
-	if line[end-1] == '\r' {
-		line = line[:end-1]
-	}
-	if stack != nil {
-		var ok bool
-		if line, time, ok = stack.Cut(line); !ok {
-			return nil, nil, 0
-		}
-	}
-	usual := printable(line) && beginsAsUsual(line) // a shortcut for nearly all lines
-	if usual || tidy(line) && !blank(line) && !mayMarkGap(line) {
-		return line, time, end + 1
-	}
-	return nil, nil, 0
+	return line[:len(line)-1]
 }
+
+// lineLength returns the bytes of the first line of a text, with its end. It is 0 if that line is not whole.
+func lineLength(text []byte) int { return bytes.IndexByte(text, '\n') + 1 }
+
+// plain reports whether a quiet line can be delivered as it is. That holds for any which is [printable] and
+// [beginsAsUsual], as nearly all are, so a sweep asks those first.
+func plain(line []byte) bool { return tidy(line) && !blank(line) && !mayMarkGap(line) }

@@ -69,14 +69,20 @@ func (t *Thinner) Sweep() {
 	if t.sweeper.suit(s); !t.sweeps {
 		return
 	}
-	for text := t.sweeper.quietAhead(s); ; {
-		line, wrapperTime, length := firstPlain(text, t.stack)
-		if length == 0 {
-			break
+	text := t.sweeper.quietAhead(s)
+	for length := lineLength(text); length > 0; length = lineLength(text) {
+		line := withoutEnd(text[:length])
+		var wrapperTime []byte
+		if t.stack != nil {
+			var ok bool
+			if line, wrapperTime, ok = t.stack.Cut(line); !ok {
+				break
+			}
 		}
 		origin := t.origin()
 		i := slices.IndexFunc(t.logs, func(l *ThinLog) bool { return l.origin == origin && l.swept })
-		if i < 0 {
+		isPlain := printable(line) && beginsAsUsual(line) || plain(line)
+		if i < 0 || !isPlain {
 			break
 		}
 		l := t.logs[i]

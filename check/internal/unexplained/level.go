@@ -51,6 +51,11 @@ func (l *levels) of(line []byte) (found level, end int) {
 			return m.level, m.end
 		}
 	}
+	return l.learn(line)
+}
+
+// learn is [levels.of] for a line that fits no marker.
+func (l *levels) learn(line []byte) (found level, end int) {
 	found, from, end := search(line)
 	if at := max(from-1, 0); from < end && at+8 <= len(line) {
 		mask := ^uint64(0) >> (64 - 8*min(end+1-at, 8))

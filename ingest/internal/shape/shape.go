@@ -4,6 +4,7 @@ package shape
 import (
 	"bytes"
 	"encoding/binary"
+	"math/bits"
 )
 
 // Digit reports whether c is a decimal digit.
@@ -41,6 +42,21 @@ func FourDigits(text []byte) bool {
 	}
 	x := binary.LittleEndian.Uint32(text)
 	return x&0xf0f0f0f0 == 0x30303030 && (x+0x06060606)&0xf0f0f0f0 == 0x30303030 // see [threePairs]
+}
+
+// FewDigits reads up to seven digits at once, as the decimal places of a number with eight: 25 is 25,000,000. n is how many
+// there are. It is 0 if there are more, or if the text has fewer than eight bytes.
+func FewDigits(text []byte) (value int64, n int) {
+	const each = 0x0101010101010101
+	if len(text) < 8 {
+		return 0, 0
+	}
+	x := binary.LittleEndian.Uint64(text) ^ '0'*each
+	n = bits.TrailingZeros64((x|(x+6*each))&(0xf0*each)) / 8 % 8 // a digit stays below 16, also after adding 6
+	x &= 1<<(8*uint(n)) - 1
+	x = (x*10 + x>>8) & 0x00ff00ff00ff00ff // neighbours become numbers of two digits, then of four, then of eight
+	x = (x*100 + x>>16) & 0x0000ffff0000ffff
+	return int64(uint32(x*10000 + x>>32)), n
 }
 
 // ISOTime returns the length of the time that a text begins with, such as 2026-03-01T10:00:00.5+01:00, or 0. A blank
