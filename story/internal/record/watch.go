@@ -342,13 +342,17 @@ func (w *Watch) campaign(id spec.ID, term uint64) *Moment {
 
 // Campaigned reports whether the lines show a campaign for each of some terms of a group.
 func (w *Watch) Campaigned(g *spec.Group, first, last uint64) bool {
-	terms := map[uint64]bool{}
-	for candidacy := range w.of(g).elections {
-		if candidacy.term >= first && candidacy.term <= last {
-			terms[candidacy.term] = true
+	elections := w.of(g).elections
+	for term := first; term <= last; term++ {
+		seen := false
+		for id := 1; id <= g.Servers() && !seen; id++ {
+			seen = elections[ballot{spec.ID(id), term}] != nil
+		}
+		if !seen {
+			return false
 		}
 	}
-	return uint64(len(terms)) > last-first
+	return true
 }
 
 // vote notes the answer to a candidate. The first one counts.
