@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -72,6 +73,10 @@ func (p *parser) jsz(value gjson.Result) {
 	for _, account := range value.Get("account_details").Array() {
 		for _, detail := range account.Get("stream_detail").Array() {
 			state, cluster := detail.Get("state"), detail.Get("cluster")
+			if field := unreadField(value, state); field != "" {
+				p.unreadable(fmt.Sprintf("%q is not as NATS writes it; check the output of /jsz as it was", field))
+				continue
+			}
 			r := replica{
 				stream: stream{account.Get("name").Str, detail.Get("name").Str, cmp.Or(cluster.Get("raft_group").Str, detail.Get("stream_raft_group").Str)},
 				leader: cluster.Get("leader").Str, peers: map[string]peer{},
@@ -86,6 +91,26 @@ func (p *parser) jsz(value gjson.Result) {
 		}
 	}
 	p.servers = append(p.servers, s)
+}
+
+// unreadField returns a field of an answer, or of the state of a stream in it, that would be taken for zero; or "".
+func unreadField(answer, state gjson.Result) string {
+	isTime := func(v gjson.Result) bool {
+		_, err := time.Parse(time.RFC3339, v.Str)
+		return err == nil
+	}
+	if !isTime(answer.Get("now")) {
+		return "now"
+	}
+	if last := state.Get("last_ts"); last.Exists() && !isTime(last) {
+		return "last_ts"
+	}
+	for _, field := range []string{"messages", "first_seq", "last_seq"} {
+		if _, err := strconv.ParseFloat(state.Get(field).String(), 64); err != nil {
+			return field
+		}
+	}
+	return ""
 }
 
 // nameServers finds each server's name, which /jsz leaves out: it is the one replica of a stream that it does not list.
