@@ -16,12 +16,13 @@ var budget = linear.Budget{Steps: 50_000_000, Bytes: 512 << 20}
 
 // object is one key, and the answer for it.
 type object struct {
-	key string
-	ops []*linear.Op // Source is the index in [reading.ops]
+	key     string
+	sources []int // indexes in [reading.ops]; see [judgement.opsOf]
 
 	unknown   *operation // the first that the model does not know; nil if there is none
 	why       string     // what is unknown of it
 	readEmpty bool       // a read has returned no value
+	observed  bool       // the result of some operation depends on the state
 
 	result linear.Result
 	guess  *assume.Assumption // without which the proof does not hold; usually nil
@@ -54,7 +55,7 @@ func (r *reading) objects(m model) (all []*object, everywhere *object) {
 		if why != "" && obj.unknown == nil {
 			obj.unknown, obj.why = o, why
 		}
-		obj.ops = append(obj.ops, op)
+		obj.sources, obj.observed = append(obj.sources, i), obj.observed || observes(op)
 		obj.readEmpty = obj.readEmpty || op.Kind == linear.Read && op.Value == ""
 	}
 	return all, everywhere
@@ -97,7 +98,7 @@ func (r *reading) judge(all []*object, m model, o Options) {
 	if o.Initial != "nil" {
 		j.initial = o.Initial
 	}
-	r.doubtOrder(all)
+	j.doubtOrder(all)
 	whole := budget
 	whole.Stop = o.Stop
 	share, running := whole, make(chan struct{}, shares)
@@ -121,6 +122,20 @@ func (r *reading) judge(all []*object, m model, o Options) {
 	}
 }
 
+// opsOf converts the operations of an object. They are not kept, so that only the objects that are being decided need that memory.
+// asCalled gives each write the value of its call.
+func (j *judgement) opsOf(obj *object, clock func(moment) int64, asCalled bool) []*linear.Op {
+	ops := make([]*linear.Op, len(obj.sources))
+	for i, source := range obj.sources {
+		value := j.ops[source].value
+		if asCalled {
+			value = cmp.Or(j.ops[source].asked, value)
+		}
+		ops[i], _ = j.convert(j.model, source, *value, clock)
+	}
+	return ops
+}
+
 func (j *judgement) check(ops []*linear.Op, initial string, b linear.Budget) linear.Result {
 	if j.model.set {
 		return linear.Set(ops)
@@ -134,11 +149,11 @@ func (j *judgement) decide(obj *object, b linear.Budget) (settled bool) {
 	if obj.unknown != nil {
 		return true
 	}
-	initial := j.initial
-	obj.result, obj.guess = j.check(obj.ops, initial, b), nil
+	initial, ops := j.initial, j.opsOf(obj, j.clock, false)
+	obj.result, obj.guess = j.check(ops, initial, b), nil
 	if p := obj.result.Proof; p != nil && j.mayBeginAtZero && (p.Whole || slices.ContainsFunc(p.Ops, observesZero)) {
 		initial = "0"
-		again := j.check(obj.ops, initial, b)
+		again := j.check(ops, initial, b)
 		if again.Proof == nil {
 			obj.guess = &beginsEmpty
 			return !again.Undecided
@@ -175,16 +190,7 @@ type otherReading struct {
 
 func (j *judgement) otherReadings(obj *object) (all []otherReading) {
 	add := func(guess assume.Assumption, clock func(moment) int64, asCalled bool) {
-		other := otherReading{guess: guess}
-		for _, op := range obj.ops {
-			value := *j.ops[op.Source].value
-			if asked := j.ops[op.Source].asked; asCalled && asked != nil {
-				value = *asked
-			}
-			op, _ = j.convert(j.model, op.Source, value, clock)
-			other.ops = append(other.ops, op)
-		}
-		all = append(all, other)
+		all = append(all, otherReading{guess, j.opsOf(obj, clock, asCalled)})
 	}
 	if j.sorted && j.interleaved && len(j.Files) == 1 && !j.looksJoined() {
 		add(assume.Assumption{
@@ -192,8 +198,8 @@ func (j *judgement) otherReadings(obj *object) (all []otherReading) {
 			Unless: "the lines are in order, and the clocks of the clients differ: the time goes back in " + j.place(j.stepsBack[0]),
 		}, byPosition, false)
 	}
-	if at := slices.IndexFunc(obj.ops, func(op *linear.Op) bool { return j.ops[op.Source].asked != nil }); at >= 0 {
-		o := j.ops[obj.ops[at].Source]
+	if at := slices.IndexFunc(obj.sources, func(source int) bool { return j.ops[source].asked != nil }); at >= 0 {
+		o := j.ops[obj.sources[at]]
 		add(assume.Assumption{
 			Kind: assume.Model, Text: "the end of a write says what it has written",
 			Unless: fmt.Sprintf("the %s that ends in %s has written the value of its call; give both the same", o.f, j.place(o.end)),

@@ -11,13 +11,15 @@ import (
 // If the operations of one client are put too early, it reads the future. If they are put too late, it watches the past.
 
 // doubtOrder looks for those signs, where the order is not certainly that in which all clients have written to one file.
-func (r *reading) doubtOrder(objects []*object) {
+func (j *judgement) doubtOrder(objects []*object) {
+	r := j.reading
 	mayBeJoined := (r.undated || r.latestTime == 0 && !r.hasFractions) && r.unnumbered && !r.interleaved
 	if !r.sorted && !mayBeJoined {
 		return
 	}
 	for _, obj := range objects {
-		sign := cmp.Or(r.foresight(obj.ops), r.hindsight(obj.ops))
+		ops := j.opsOf(obj, r.clock, false)
+		sign := cmp.Or(r.foresight(ops), r.hindsight(ops))
 		if sign == "" {
 			continue
 		}

@@ -145,11 +145,11 @@ func (out *outcome) addObject(obj *object, c *replay.Coverage) {
 		h.Undecided = append(h.Undecided, fmt.Sprintf("%s%s (%s)", key, obj.why, out.place(at)))
 	case obj.result.Undecided:
 		c.Assumed++
-		h.Undecided = append(h.Undecided, fmt.Sprintf("%sthe search has reached its budget, with %d operations", key, len(obj.ops)))
+		h.Undecided = append(h.Undecided, fmt.Sprintf("%sthe search has reached its budget, with %d operations", key, len(obj.sources)))
 	case obj.result.Proof != nil:
 		c.Broken++
 		out.addProof(obj)
-	case slices.ContainsFunc(obj.ops, observes):
+	case obj.observed:
 		c.Verified++
 	}
 }
