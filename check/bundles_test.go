@@ -226,3 +226,8 @@ func TestRegisterOfPairs(t *testing.T) {
 	files[0].Text = bytes.ReplaceAll(files[0].Text, []byte("[0 :a]"), []byte("nil"))
 	assert.Equal(t, "inconclusive", checkFiles(t, files).says)
 }
+
+// TestCollectorAhead: a banner has only the time of the journal, by which the first start comes after the first election.
+func TestCollectorAhead(t *testing.T) {
+	assert.Equal(t, replay.Conforms, report.VerdictOf(reportsOn(t, logsIn(t, bundles+"nomad-journal-ahead"), nil)))
+}

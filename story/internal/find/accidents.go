@@ -27,6 +27,9 @@ func (q *analysis) accidents(s *server) {
 		if had != nil && l.start != nil && isLaterThan(had.Place, l.start.Place) { // the file has its lines in another order
 			had = nil
 		}
+		if had != nil && empty != nil && isLaterThan(had.Place, empty.Place) { // the banner of the start has only the time of a collector
+			had = nil
+		}
 		if q.groups > 1 { // an old copy also lacks the groups that were made after it
 			asMember = nil
 		}
