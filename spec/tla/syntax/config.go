@@ -44,6 +44,8 @@ func ParseConfig(file string, text []byte) (c *Config, err error) {
 			continue
 		}
 		switch {
+		case t.kind == symbol && t.text == "(*":
+			p.fail(t, "this comment never ends, and would hide the rest of the file; expected *)")
 		case filled && slices.Contains(singleSections, section):
 			p.fail(t, "%s takes one value and has it already; expected INVARIANT or another section, found %s", section, t.text)
 		case section == "CHECK_DEADLOCK" && t.text != "TRUE" && t.text != "FALSE":

@@ -33,9 +33,10 @@ var symbols = []string{
 	"||", "&&", "^^", "??", "!!", "##", "%%", "++", "--", "**", "//", ":=", "::", "|-", "-|", "|=", "=|",
 }
 
-// lex cuts the lines from index start on into tokens, without comments.
+// lex cuts the lines from index start on into tokens, without comments. Of one that never ends, its opening stays.
 func lex(src *Source, start int) (tokens []token) {
 	depth := 0 // of comments that hold comments
+	var opening token
 	for n := start; n < len(src.Lines); n++ {
 		l := src.Lines[n]
 		first, indent, counted := true, 0, 0
@@ -43,7 +44,9 @@ func lex(src *Source, start int) (tokens []token) {
 			rest := l[at:]
 			switch {
 			case strings.HasPrefix(rest, "(*"):
-				depth++
+				if depth++; depth == 1 {
+					opening = token{kind: symbol, text: "(*", line: n + 1, column: at + 1, to: at + 3}
+				}
 				at += 2
 				continue
 			case depth > 0 && strings.HasPrefix(rest, "*)"):
@@ -70,6 +73,9 @@ func lex(src *Source, start int) (tokens []token) {
 			first = false
 			at += size
 		}
+	}
+	if depth > 0 {
+		tokens = append(tokens, opening)
 	}
 	return append(tokens, token{kind: end, text: "end of the file", line: len(src.Lines) + 1, column: 0, first: true})
 }
