@@ -4,8 +4,6 @@ import (
 	"math"
 	"slices"
 	"time"
-
-	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
 // firstPatience is how long the hunt waits for an election while it does not know the election timeout.
@@ -68,17 +66,22 @@ func (h *hunt) recover() {
 	h.heal()
 	h.busy, h.lastError = true, ""
 	clear(h.followers)
-	healed, leaders := h.lastID, h.status.Leaders
+	healed := h.lastID
 	patience := max(h.timeouts(30), 15*time.Second) // a leader may back off for many seconds from a follower that was gone
-	if h.until(patience, func() bool { return h.lastWrite > healed }) {
+	hasWritten := func() bool { return h.lastWrite > healed }
+	if h.until(patience/2, hasWritten) {
 		return
 	}
-	answer := "no client got an answer"
-	if h.lastError != "" {
-		answer = "the last answer was " + h.lastError
+	halfway := h.count
+	if h.until(patience/2, hasWritten) {
+		return
 	}
-	h.giveUp("no progress after healing: no write succeeded within %v, with all servers running and a whole network; it saw %s, and %s",
-		patience.Round(time.Second), prose.Plural(h.status.Leaders-leaders, "new leader"), answer)
+	answer := "No write got an answer"
+	if h.lastError != "" {
+		answer = "The last error that a client got was " + h.lastError
+	}
+	seen, lookAt := stall{h.since(halfway, without()), h.Nodes, h.leader, h.term}.explain()
+	h.giveUp("no progress after healing: no write succeeded in %v. %s. %s. Look at %s", patience.Round(time.Second), seen, answer, lookAt)
 }
 
 // nextScene chooses among the scenes that fit the cluster. It prefers those that were played least, and of them those with

@@ -1,0 +1,80 @@
+package hunt
+
+import (
+	"fmt"
+
+	"github.com/tracecheck/tracecheck/internal/prose"
+)
+
+// stall is what the servers have sent while a healed cluster made no progress.
+type stall struct {
+	messages []*message // of the second half of the wait, when the faults no longer explain anything
+	nodes    int
+	leader   string // the last one, with its term
+	term     uint64
+}
+
+// senders returns who has sent a message of some sort.
+func (s stall) senders(sort rule) map[string]bool {
+	names := map[string]bool{}
+	for _, m := range s.messages {
+		if sort(m) {
+			names[m.from] = true
+		}
+	}
+	return names
+}
+
+// ledTerms returns in how many terms a leader has sent requests.
+func (s stall) ledTerms() int {
+	terms := map[uint64]bool{}
+	for _, m := range s.messages {
+		if m.is(replicate, snapshot) {
+			terms[m.term] = true
+		}
+	}
+	return len(terms)
+}
+
+// explain names the first step on the way of a write that the messages do not show, and where to look for its cause.
+func (s stall) explain() (seen, lookAt string) {
+	switch terms := s.ledTerms(); {
+	case len(s.messages) == 0:
+		return "The servers have stopped sending messages", "locks, and timers that are not started again"
+	case terms == 0:
+		return s.withoutLeader()
+	case terms > 2:
+		return fmt.Sprintf("No leader lasts: %d terms had one", terms), "when followers reset their election timers"
+	}
+	return s.withLeader()
+}
+
+func (s stall) withoutLeader() (seen, lookAt string) {
+	grants := func(m *message) bool { return m.is(vote, preVote) && m.agrees }
+	switch {
+	case len(s.senders(only(ask, preAsk))) == 0:
+		return "Nobody leads, and nobody asks for votes", "the election timer of a server that has stepped down or restarted"
+	case len(s.senders(grants)) == 0:
+		return "Servers ask for votes, but none is granted", "how votedFor is reset in a new term, and how logs are compared"
+	}
+	return "Votes are granted, but nobody becomes leader", "how votes are counted, and whether the election timeouts are random"
+}
+
+func (s stall) withLeader() (seen, lookAt string) {
+	leads := fmt.Sprintf("%s leads term %d", s.leader, s.term)
+	answers := func(agrees bool) int {
+		return len(s.senders(func(m *message) bool { return m.is(ack, installed) && m.to == s.leader && m.agrees == agrees }))
+	}
+	hasEntries := func(m *message) bool { return m.is(replicate) && m.entries > 0 || m.is(snapshot) }
+	accepting, refusing := answers(true), answers(false)
+	switch {
+	case 2*(s.nodes-refusing) <= s.nodes:
+		return fmt.Sprintf("%s, but keeps getting refusals from %s", leads, prose.Plural(refusing, "follower")),
+			"how the leader lowers nextIndex, and how a follower removes conflicting entries"
+	case !s.senders(hasEntries)[s.leader]:
+		return leads + ", but sends no entries", "how a client's request reaches the leader's log, and at nextIndex"
+	case 2*(accepting+1) <= s.nodes:
+		return leads + " and sends entries, but no majority accepts them", "the requests that a follower leaves unanswered"
+	}
+	return leads + ", and a majority accepts its requests", "how it advances its commit index, applies entries and answers clients"
+}
