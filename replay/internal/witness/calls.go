@@ -190,7 +190,7 @@ func (w *Witness) answersLeader(asked *sent, reply *spec.Message) {
 	end := int64(request.LogIndex + request.Entries)
 	endKnown := request.Has&spec.MsgLogIndex != 0
 	if request.Type == spec.InstallSnapshotRequest {
-		w.mayAcknowledge(t, request.To, end, none, endKnown)
+		w.mayAcknowledge(t, request.To, end, end, endKnown) // its entries were committed before it was sent
 		return
 	}
 	bareHeartbeat := !endKnown && request.Has&spec.MsgEntries != 0 && request.Entries == 0

@@ -1,6 +1,10 @@
 package witness
 
-import "github.com/tracecheck/tracecheck/spec"
+import (
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+)
 
 // A follower may accept entries only if it has the one before them. If that one is of an earlier term, and the leader has
 // never gone further back, then an earlier leader must have brought it. For example:
@@ -70,7 +74,7 @@ func (w *Witness) hasBasis(t *term, follower spec.ID, index int64, toEntries boo
 	f.Message = sprintf("server %s accepted the entries after %s in term %d, although it has never accepted %s from any leader",
 		w.name(follower), b.entry, t.number, b.entry)
 	f.Allowed = sprintf("refusing, until the leader has sent %s too", b.entry)
-	f.Help = "it may accept entries without comparing prevLogIndex and prevLogTerm with its log"
+	f.Help = w.whyAccepted(follower, b.entry)
 	f.ByAbsence = true
 	switch {
 	case !w.deliveries:
@@ -81,6 +85,22 @@ func (w *Witness) hasBasis(t *term, follower spec.ID, index int64, toEntries boo
 	w.because(f, author.ledAt, author.leader, spec.Nil, "leads term %d, and so has created %s", b.term, b.entry)
 	w.because(f, b.at, t.leader, follower, "sends a request that builds on %s, and none that begins earlier", b.entry)
 	w.because(f, w.at.ref, follower, t.leader, "acknowledges up to %d", index)
+}
+
+// whyAccepted names the mistakes that fit what a follower had when it accepted the entries after e.
+func (w *Witness) whyAccepted(follower spec.ID, e entry) string {
+	author := w.find(e.term)
+	if p := author.partOf(follower); p != nil && p.credit > w.inherited(author) {
+		return sprintf("it had accepted entries of term %d, but only up to %d. It may have appended a repeated request twice, "+
+			"and so seem to have %s; or it may agree although its log is too short", e.term, p.credit, e)
+	}
+	for _, t := range slices.Backward(w.terms[:w.below(e.term)]) {
+		if p := t.partOf(follower); t.leader == follower || p != nil && p.credit >= e.index {
+			return sprintf("it may still have another entry %d from its log of term %d, and not compare prevLogTerm with it", e.index, t.number)
+		}
+	}
+	return sprintf("no line shows its log reaching %d. It may agree although its log is too short, or the leader may put another "+
+		"entry into prevLogIndex than the one before those that it sends", e.index)
 }
 
 // showsCreation reports whether the trace has the election of the leader that created an entry. Otherwise the entry may be

@@ -2,6 +2,7 @@ package witness
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -158,5 +159,28 @@ func writeFinding(out *strings.Builder, f *Finding) {
 	}
 	if f.Unless != "" {
 		fmt.Fprintln(out, "  unless", f.Unless)
+	}
+}
+
+// TestHelpForMissingEntry: the cause that L01 suggests depends on what the follower c had before.
+func TestHelpForMissingEntry(t *testing.T) {
+	for want, before := range map[string]string{
+		"not compare prevLogTerm":        "a c append 1 prev=0@0 entries=1,1 id=3 delivered\nc a acknowledge 1 id=3 delivered",
+		"a repeated request twice":       "b c append 2 prev=0@0 entries=2 id=3 delivered\nc b acknowledge 2 id=3 delivered",
+		"no line shows its log reaching": "b c append 2 prev=0@0 entries=2 id=3 dropped",
+	} {
+		found := judge(t, []string{"a", "b", "c"}, `a b vote 1 last=0@0 id=1 delivered
+			b a grant 1 id=1 delivered
+			b c vote 2 last=0@0 id=2 delivered
+			a b grant 2 delivered
+			`+before+`
+			b c append 2 prev=0@0 entries=2,2 id=4 dropped
+			b a vote 3 last=2@2 id=5 delivered
+			a b grant 3 id=5 delivered
+			b c append 3 prev=2@2 entries=3 id=6 delivered
+			c b acknowledge 3 id=6 delivered`)
+		i := slices.IndexFunc(found, func(f Finding) bool { return f.Rule == spec.PrevMatch })
+		require.GreaterOrEqual(t, i, 0, want)
+		require.Contains(t, found[i].Help, want)
 	}
 }
