@@ -66,6 +66,9 @@ func (m *Machine) apply(s *server, a *Action) {
 		f.Hash = a.Entries[0].Hash
 		m.appliesLogged(s, t, f.Hash)
 	}
+	if len(a.Entries) > 0 && t.Run != 0 && !m.quiet {
+		m.appliesKind(s, t, &a.Entries[0])
+	}
 	m.AddFact(&f)
 	if a.HasHash {
 		m.AddFact(&Fact{Kind: StateShown, Server: s.id, Index: a.Index, Hash: a.Hash})
@@ -89,6 +92,14 @@ func (m *Machine) appliesLogged(s *server, t Tip, hash uint64) {
 		b.Help = "if Apply hashes only a part of the entry, hash the same part on every line"
 		m.finish(b, sprintf("applies %d", t.Index), FieldEntryIndex, FieldEntryHash)
 	}
+}
+
+// appliesKind checks that the entry t is applied as a configuration only if it is one in the logs, and with the same voters.
+func (m *Machine) appliesKind(s *server, t Tip, e *Entry) {
+	if m.Group.Profile.ConfigOnApply && e.Kind != Configuration { // the state machine may turn a change down
+		return
+	}
+	m.keepsKind(s, e, t)
 }
 
 // inOrder checks that an entry is the next one to apply.

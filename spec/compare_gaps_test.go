@@ -1,13 +1,11 @@
 package spec_test
 
 import (
-	"slices"
-
 	"github.com/tracecheck/tracecheck/internal/rafttest"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// The three kinds of lines that the machine accepts although the module does not have them. They are no liberties, since
+// The two kinds of lines that the machine accepts although the module does not have them. They are no liberties, since
 // they need not be safe. spec/formal/README.md lists them.
 
 // mixesSteps reports whether a line shows values that are each possible, though not together. The machine keeps a
@@ -72,20 +70,8 @@ func leadsAlone(v *rafttest.Server, g *spec.Group) bool {
 	return v.Role == spec.Leader && g.ConfigOf(v.Config).Quorum(spec.SetOf(v.ID))
 }
 
-// changesBeforeOwnCommit reports whether a leader that has committed nothing in its term begins or ends a joint
-// configuration. The machine then asks only that the change is one step. It knows neither which of two sets is the new
-// one, nor whether an earlier leader's entry changed the voters or only the learners. It also lets
-// the only voter go ahead, which could have committed at any time.
-func changesBeforeOwnCommit(a *spec.Action, v *rafttest.Server, g *spec.Group) bool {
-	if a.Kind != spec.ChangeConfiguration || v.TermAt(v.CommitIndex) == v.CurrentTerm {
-		return false
-	}
-	return g.ConfigOf(v.Config).Joint() || g.ConfigOf(a.Entries[0].Config).Joint() || leadsAlone(v, g)
-}
-
-// givesUpJointChange reports whether a leader goes from a joint configuration back to its old voters, alone or with
-// others. The machine does not know which of two sets is the old one.
-func givesUpJointChange(a *spec.Action, v *rafttest.Server, g *spec.Group) bool {
-	joint := g.ConfigOf(v.Config)
-	return a.Kind == spec.ChangeConfiguration && joint.Joint() && slices.Contains(g.ConfigOf(a.Entries[0].Config).Quorums, joint.Quorums[1])
+// changesAlone reports whether the only voter changes the members before a commit in its term. The machine lets it go
+// ahead, since it could have committed at any time.
+func changesAlone(a *spec.Action, v *rafttest.Server, g *spec.Group) bool {
+	return a.Kind == spec.ChangeConfiguration && v.TermAt(v.CommitIndex) != v.CurrentTerm && leadsAlone(v, g)
 }

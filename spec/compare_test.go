@@ -134,7 +134,7 @@ func (c *comparison) moduleHasLines(on rafttest.Occasion) {
 				c.allowed++
 			case mixesSteps(a, server, c.Group, &received, possible):
 				c.mixed++
-			case changesBeforeOwnCommit(a, server, c.Group), givesUpJointChange(a, server, c.Group):
+			case changesAlone(a, server, c.Group):
 				c.early++
 			default:
 				c.report(on, lines, a.Name(), "the machine allows a line that the module does not have")

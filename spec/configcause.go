@@ -145,7 +145,7 @@ func (m *Machine) logHasConfig(s *server, log Tip, c ConfigID) Truth {
 	untold := m.lastUntold(log)
 	entries, all := m.configsAfter(log, untold)
 	f := &s.founding
-	founded := all && f.config != 0 && f.tip.Index >= untold && m.holds(&Log{Base: log, End: log.Index}, f.tip) == Holds
+	founded := all && m.isFounded(s, log)
 	switch {
 	case m.Group.Profile.ConfigOnApply:
 		inLog := slices.ContainsFunc(entries, func(e configEntry) bool { return m.sameVoters(e.config, c) })
@@ -158,6 +158,12 @@ func (m *Machine) logHasConfig(s *server, log Tip, c ConfigID) Truth {
 		return Is(m.sameVoters(f.config, c)).Or(m.cameWithSnapshot(s, c))
 	}
 	return Unknown
+}
+
+// isFounded reports whether the first configuration of s stands for all entries of a log whose kinds are not known.
+func (m *Machine) isFounded(s *server, log Tip) bool {
+	f := &s.founding
+	return f.config != 0 && f.tip.Index >= m.lastUntold(log) && m.holds(&Log{Base: log, End: log.Index}, f.tip) == Holds
 }
 
 // cameWithSnapshot reports whether a snapshot has brought s the first configuration of another server.
@@ -198,17 +204,18 @@ func (m *Machine) reportConfig(s *server, truth Truth, by Mark) {
 	s.founding = founding{}
 }
 
-// keepsKind checks that lines agree on whether the entry at t is a configuration.
+// keepsKind checks that lines agree on whether the entry at t is a configuration, and on its voters.
 func (m *Machine) keepsKind(s *server, e *Entry, t Tip) {
-	if e.Kind == UnknownEntry || len(m.changes) == maxConfigEntries {
+	if e.Kind == UnknownEntry {
 		return
 	}
 	i := slices.IndexFunc(m.changes, func(c configEntry) bool { return c.tip == t })
 	r := m.Lineage.Run(t.Run)
+	isToldCommand := i < 0 && len(m.changes) < maxConfigEntries && r.watched && !r.byPromise && r.Low <= t.Index && t.Index <= r.told
 	switch {
-	case i >= 0 && e.Kind != Configuration:
-		m.AddFact(&Fact{Kind: Content, Server: s.id, Peer: m.changes[i].by, Tip: t, Index: e.Index, Earlier: m.changes[i].ref})
-	case i < 0 && e.Kind == Configuration && r.watched && !r.byPromise && r.Low <= e.Index && e.Index <= r.told:
-		m.AddFact(&Fact{Kind: Content, Server: s.id, Tip: t, Index: e.Index})
+	case i >= 0 && (e.Kind != Configuration || e.Config != 0 && !m.sameVoters(m.changes[i].config, e.Config)):
+		m.AddFact(&Fact{Kind: Content, Server: s.id, Peer: m.changes[i].by, Tip: t, Index: t.Index, Earlier: m.changes[i].ref})
+	case isToldCommand && e.Kind == Configuration:
+		m.AddFact(&Fact{Kind: Content, Server: s.id, Tip: t, Index: t.Index})
 	}
 }

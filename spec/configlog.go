@@ -30,17 +30,16 @@ type configEntry struct {
 // maxConfigEntries is how many configuration entries are remembered: those with the highest indexes.
 const maxConfigEntries = 32
 
-// brings records the configuration of an entry. It returns the earlier record of that entry, or nil.
-func (m *Machine) brings(t Tip, c ConfigID, by ID) *configEntry {
+// brings records the configuration of an entry, unless that entry is known.
+func (m *Machine) brings(t Tip, c ConfigID, by ID) {
 	i := 0
 	for ; i < len(m.changes) && m.changes[i].tip.Index >= t.Index; i++ {
 		if m.changes[i].tip == t {
-			return &m.changes[i]
+			return
 		}
 	}
 	m.changes = slices.Insert(m.changes, i, configEntry{t, c, m.ref, by})
 	m.changes = m.changes[:min(len(m.changes), maxConfigEntries)]
-	return nil
 }
 
 // latest returns the last configuration entry that may be in the log of s, and whether it is there.

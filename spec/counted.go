@@ -29,9 +29,25 @@ func (m *Machine) countsCopies(s *server, n uint64) {
 		m.reportLostCopy(s, lost, n, t)
 		return
 	}
-	held.Remove(s.id)
-	if m.isQuorum(s, held, n) == Fails {
+	isNeeded := func(id ID) bool {
+		others := held
+		others.Remove(id)
+		return m.isQuorum(s, others, n) == Fails
+	}
+	if isNeeded(s.id) {
 		m.keepsLog(s, t, term)
+	}
+	// No line may have shown yet what a restart has left of a log. A copy that the commit needs must be in it.
+	for id := range s.match {
+		if m.Restarts == 0 || !held.Has(ID(id)) {
+			continue
+		}
+		o := m.server(ID(id))
+		l, one := o.logs.one()
+		isUnshown := one && l.Least != 0 && len(o.requests.of) == 0
+		if isUnshown && m.mayHaveLost(o, term) && isNeeded(o.id) {
+			l.reaches(t.Index)
+		}
 	}
 }
 

@@ -21,7 +21,7 @@ var directedModels = []model{
 	{name: "matches", counts: counts(1560, 2217, 64)},
 	{name: "members", counts: counts(402, 492, 29)},
 	{name: "handover", counts: counts(573, 772, 50)},
-	{name: "joint", counts: counts(640, 782, 36)},
+	{name: "joint", counts: counts(3014, 3730, 50)},
 	{name: "install", counts: counts(1862, 2956, 41)},
 	{name: "freshness", counts: counts(660, 1183, 42)},
 	{name: "heartbeats", counts: counts(2855, 4963, 51)},

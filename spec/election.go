@@ -8,7 +8,7 @@ import "slices"
 func (m *Machine) claimRole(s *server, r Role) {
 	switch {
 	case s.roles.has(r), !m.announced() && r != Leader: // the line itself shows the change
-	case r == PreCandidate && s.roles != only(Leader): // pre-votes need no line
+	case r == PreCandidate && s.roles != only(Leader), r == Follower && s.roles.has(PreCandidate): // pre-votes need no line
 	case r == Leader && s.roles.has(Candidate): // it has won, and no BecomeLeader line said so
 		m.wins(s)
 	default:
@@ -199,6 +199,7 @@ func (m *Machine) electionQuorum(s *server, term uint64) {
 	if s.configAt < s.term.Lo.By.Ref { // no line has shown it in this term, and the log may have changed unseen
 		m.followConfig(s)
 	}
+	m.recallConfig(s)
 	// Too few votes prove nothing if others may have arrived without a line.
 	truth := m.mayWin(s).unless(s.anyAnswer || m.reading != NothingMissing && m.votesUnseen())
 	if b := m.breaks(ElectionQuorum, s, truth); b != nil {

@@ -10,6 +10,7 @@ type Exact struct {
 	Granted Set      // the votes of a candidate
 	Match   []uint64 // matchIndex of a leader, by ID - 1
 	Begun   uint64   // the highest term of any server
+	First   ConfigID // the voters before its first entry
 }
 
 // Know makes the machine forget everything, and then know one server exactly. It reports no breach of the rules that
@@ -37,7 +38,10 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 	}
 	var tip Tip
 	for _, e := range v.Log {
+		before := tip
 		tip = r.extend(tip, e.Term)
+		r.watchRun(tip.Run, before)
+		r.tellsKind(&e)
 		if e.Kind == Configuration {
 			r.brings(tip, e.Config, v.ID)
 			if e.Term == v.CurrentTerm && v.Role == Leader {
@@ -45,7 +49,7 @@ func (m *Book) Know(v *Exact, leftOut ...*Rule) {
 			}
 		}
 	}
-	s.configRun = tip.Run
+	s.configRun, s.founding = tip.Run, founding{config: v.First, by: by}
 	s.logs.set(wholeLog(tip), by)
 	if v.Role == Leader {
 		r.knowLeader(s, v, by)

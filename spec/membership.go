@@ -150,8 +150,39 @@ func (m *Machine) proposesConfig(s *server, a *Action) {
 		if m.simple(next) && m.simple(s.configs[1]) { // a joint change is safe in any term
 			m.afterOwnCommit(s, ChangeAfterOwnCommit, "proposes a configuration")
 		}
+		if change, before := m.lastChange(s, l); change != nil && m.believes(ShowsConfigLog) {
+			// The change may be an earlier leader's. If a server has committed it, s may know that from its disk.
+			if m.simple(change.config) && m.isJoint(next) && change.tip.Index > m.MaxCommit {
+				m.oneAtATime(s, change)
+			}
+			m.finishesJoint(s, before, change, m.Group.ConfigOf(next))
+		}
 	}
 	m.followsByStep(s, m.Group.ConfigOf(next), m.believes(ShowsConfig) || m.believes(ShowsConfigLog))
+}
+
+// finishesJoint checks that a leader goes on from a joint configuration to its new voters, and not back to the old ones.
+// The configuration before it says which those are, since a line may show the two sets in any order.
+func (m *Machine) finishesJoint(s *server, before *Config, change *configEntry, next *Config) {
+	joint := m.Group.ConfigOf(change.config)
+	incoming := slices.DeleteFunc(slices.Clone(joint.Quorums), before.has)
+	if len(joint.Quorums) != 2 || len(incoming) != 1 || next.has(incoming[0]) || singleStep(joint, next) != Holds {
+		return
+	}
+	b := m.breaks(SingleStepOrJoint, s, Fails)
+	if b == nil {
+		return
+	}
+	b.Message = sprintf("leader %s gave up the joint configuration %s for %s; another leader may still finish that change, and decide with %s alone",
+		m.Name(s.id), m.configText(joint), m.configText(next), m.setText(incoming[0]))
+	m.Because(b, change.ref, change.by, sprintf("goes from configuration %s to %s", m.configText(before), m.configText(joint)))
+	b.Allowed = sprintf("going on to %s, and changing back from there", m.setText(incoming[0]))
+	// A variant of Raft makes every change wait for a commit in its leader's term. No step shows that it always does.
+	if first := m.firstOwn(s); first == 0 || m.mayBeCommitted(s, first) != Fails {
+		b.Doubtful = true
+		b.Help = "this is safe only if no leader ever leaves a joint configuration before a commit in its own term; if yours never does, use --skip M03"
+	}
+	m.finish(b, "proposes configuration "+m.configText(next), FieldConfig)
 }
 
 // oneAtATime checks that an earlier change is committed.

@@ -42,6 +42,9 @@ func (m *Machine) receives(s *server, a *Action) {
 	if msg.Type == AppendEntriesResponse && msg.Has&MsgLeaderMatch != 0 {
 		m.keepsMatch(s, msg.From, msg)
 	}
+	if a.namesEntries() {
+		m.arrivesAsSent(s, a)
+	}
 	m.arrives(s, msg)
 }
 

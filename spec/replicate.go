@@ -181,8 +181,6 @@ func (m *Machine) holdsContents(s *server, e *Entry) {
 	}
 	m.keepsKind(s, e, t)
 	if e.Kind == Configuration && e.Config != 0 {
-		if was := m.brings(t, e.Config, s.id); was != nil && !m.sameVoters(was.config, e.Config) {
-			m.AddFact(&Fact{Kind: Content, Server: s.id, Peer: was.by, Tip: t, Index: e.Index, Earlier: was.ref})
-		}
+		m.brings(t, e.Config, s.id)
 	}
 }

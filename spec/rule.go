@@ -53,7 +53,8 @@ type Rule struct {
 	Faults    string // the known faults that it catches, "F01 F10"
 
 	// Place names the actions or invariants of the modules in spec/formal that demand the rule, such as
-	// "Raft!Timeout KRaft!BecomeCandidate". It is empty if no module has the rule. Then Cite says where it comes from.
+	// "Raft!Timeout KRaft!BecomeCandidate". A rule about a detail that the module leaves out, such as a write to the disk,
+	// names the action that stands for it. Place is empty for rules beyond the two protocols; Cite says where they come from.
 	Place string
 
 	// Spoils: a trace that breaks it never conforms, because its meaning is unclear.

@@ -136,6 +136,7 @@ var (
 	}
 	SignedCommit = &Rule{
 		ID: "C13", Name: "commit-ends-with-signature",
+		Place:     "Raft!AdvanceCommitIndex",
 		Statement: "where only signatures may end a commit, a leader commits up to a signature",
 		Formula:   "state[i] = Leader ∧ commitIndex'[i] = n > commitIndex[i] ⇒ log[i][n].contentType = TypeSignature",
 		Doc:       "In CCF, entries after the last signature cannot be proved to a client, and the next leader rolls them back. So a commit must end with a signature.",

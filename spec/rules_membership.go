@@ -29,7 +29,7 @@ var (
 		Place:     "Raft!ChangeConfiguration",
 		Statement: "a configuration change adds or removes one voter, or goes through a joint configuration",
 		Formula:   "a configuration C' that follows C: |C'.voters Δ C.voters| ≤ 1 ∨ C' is joint with C'.old = C ∨ (C is joint ∧ C' = C.new)",
-		Doc:       "Every majority of the old configuration must overlap every majority of the new one. Learners do not vote and may change freely. A follower may go through several configurations in one step.",
+		Doc:       "Every majority of the old configuration must overlap every majority of the new one. Learners do not vote and may change freely. A follower may go through several configurations in one step. A leader may not go back from a joint configuration to the old voters. If it has committed in its own term by then, that is only inconclusive: it is safe where all leaders wait for such a commit.",
 		Breaks:    "{1,2,3} is followed by {1,4,5}",
 		Allowed:   "{1,2,3} is followed by {1,2,3,4}, or by {1,2,3}+{1,4,5} and then {1,4,5}",
 		Causes:    "several changes put into one entry, a configuration set by an operator's command",
@@ -37,6 +37,7 @@ var (
 	}
 	configAppliedAfterCommit = &Rule{
 		ID: "M04", Name: "config-applied-after-commit",
+		Place:     "Raft!Apply",
 		Statement: "where configurations count once they are applied, a server uses one only after it has committed its entry",
 		Formula:   "config'[i] = C ≠ config[i] ∧ the entry of C is at n ⇒ n ≤ commitIndex'[i]",
 		Doc:       "With configOnApply in the profile, safety rests on every server using only committed configurations. A leader that leaves a joint configuration early commits with the new voters alone, while others still need the old ones.",

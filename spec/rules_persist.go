@@ -37,6 +37,7 @@ var (
 	}
 	TermPersistedFirst = &Rule{
 		ID: "P04", Name: "term-persisted-first",
+		Place:     "Raft!UpdateTerm Raft!Timeout",
 		Statement: "a message is sent only after its term is on stable storage",
 		Formula:   "i sends m ⇒ the term on i's stable storage ≥ m.mterm",
 		Doc:       "The receiver relies on the sender being in that term. If a crash loses the term, the sender returns to an older one and can vote again.",
@@ -47,6 +48,7 @@ var (
 	}
 	VotePersistedFirst = &Rule{
 		ID: "P05", Name: "vote-persisted-first",
+		Place:     "Raft!HandleRequestVoteRequest Raft!Timeout",
 		Statement: "a vote is sent only after it is on stable storage",
 		Formula:   "i sends j [mvoteGranted ↦ TRUE, mterm ↦ t] ⇒ i's stable storage holds votedFor = j of term t",
 		Doc:       "The candidate counts the vote. If a crash loses it, the voter can vote again in the same term. A candidate must write its own vote before it asks for others.",

@@ -239,6 +239,7 @@ func (m *Machine) sendsEntries(s *server, msg *Message) {
 			m.Lineage.Learn(Tip{msg.LogIndex + 1, m.Lineage.Find(msg.Term)}, msg.LogIndex, msg.LogTerm, m.ref)
 		}
 	}
+	m.entriesInRow(s, m.action)
 	end := msg.LogIndex + msg.Entries
 	if msg.Has&MsgLastTerm != 0 && msg.Entries > 0 {
 		names(end, msg.LastTerm)

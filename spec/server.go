@@ -64,6 +64,7 @@ type server struct {
 	acted       bool   // it has lines in the trace
 	restored    bool   // it has started, and no line has shown the term that it read back
 	ledUnseen   uint64 // it may have led any term up to this one without a line that names the term
+	sentWrongIn uint64 // the last term in which it has sent entries that contradict its log; 0 if there is none
 	stood       uint64 // the term of its last Timeout
 	committable uint64 // [Profile.SignedCommits]: the index of the last entry that may end a commit
 	signs       uint64 // the index of the next one, which it is about to append as leader; 0 if there is none

@@ -15,6 +15,8 @@ type snapshot struct {
 	by      Mark    // the line that installed the snapshot
 	judged  bool    // rule S09 has been checked for it
 	loading bool    // no line has shown the log since, so the server may still have the one that ends with over
+
+	noneOfItsOwn bool // its only start was with an empty disk, and it has taken none since
 }
 
 // image is the hash of a snapshot. Two snapshots of one index may differ only in encoding; then vague is set and the
@@ -27,6 +29,7 @@ type image struct {
 
 // takeSnapshot replays a server taking a snapshot of its own state.
 func (m *Machine) takeSnapshot(s *server, a *Action) {
+	s.snapshot.noneOfItsOwn = false
 	// If only commands are shown as applied, the snapshot may rightly end later, at a no-op.
 	if a.Index <= s.applied.Hi.N || m.Group.Profile.AppliesCommandsOnly {
 		m.restsOnCommit(s, a.Index, SnapshotCommitted)
@@ -236,13 +239,25 @@ func (m *Machine) becauseInstalled(b *Breach, s *server, index, term uint64) {
 
 // beginsAt checks that the snapshot of s covers everything before the first index of its log.
 func (m *Machine) beginsAt(s *server, first uint64, rule *Rule) {
-	if b := m.breaks(rule, s, s.snapshot.covers.reaches(max(first, 1)-1)); b != nil {
-		taken := s.snapshot.covers.Hi.N
+	covers := s.snapshot.covers
+	if m.hasNoSnapshot(s) {
+		covers = Range{}
+	}
+	if b := m.breaks(rule, s, covers.reaches(max(first, 1)-1)); b != nil {
+		taken := covers.Hi.N
 		b.Message = sprintf("the log of server %s begins at %d; its snapshot ends at %d, which leaves a gap", m.Name(s.id), first, taken)
 		b.Allowed = sprintf("a log that begins at %d or earlier", taken+1)
 		m.finish(b, sprintf("has a log that begins at %d", first), FieldEntryIndex, FieldSnapshotIndex)
 	}
 	m.keptUnder(s, first)
+}
+
+// hasNoSnapshot reports whether s has started without a snapshot, and has neither taken nor received one since.
+func (m *Machine) hasNoSnapshot(s *server) bool {
+	sn := &s.snapshot
+	mayBeOffered := len(sn.offers.of) > 0 || sn.offers.unlisted != 0 || s.anyRequest
+	allAreShown := m.believes(ShowsSnapshots|ShowsReceives) && m.Group.Profile.BootstrapTerm == 0
+	return sn.noneOfItsOwn && sn.covers.Lo.N == 0 && sn.covers.open() && allAreShown && !mayBeOffered
 }
 
 // keptUnder checks that s discarded an old log that contradicts its installed snapshot. It runs when a line shows the

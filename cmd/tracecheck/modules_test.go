@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/formal"
 	"github.com/tracecheck/tracecheck/spec/kraft"
 	"github.com/tracecheck/tracecheck/spec/own"
@@ -82,7 +83,7 @@ func TestPlaces(t *testing.T) {
 	for rule, want := range map[string]string{
 		"V01": "place    HandleRequestVoteRequest in Raft.tla",
 		"I01": "place    ElectionSafety in Raft.tla; ElectionSafety in KRaft.tla",
-		"C13": "place    in neither Raft.tla nor KRaft.tla: it comes from the source below",
+		"R01": "place    in neither Raft.tla nor KRaft.tla: it comes from the source below",
 	} {
 		out, _, _ := tracecheck(t, "explain", rule)
 		require.Contains(t, out, want)
@@ -91,15 +92,13 @@ func TestPlaces(t *testing.T) {
 	require.Equal(t, "Raft!HandleRequestVoteRequest", gjson.Get(out, `#(id=="V01").places.0`).String())
 }
 
-// TestKRaftRulesWithoutPlace: spec/formal/kraft.md lists the rules of the quorum that KRaft.tla does not have.
-func TestKRaftRulesWithoutPlace(t *testing.T) {
-	var ids []string
-	for _, r := range kraft.Rules {
-		if r.Place == "" {
-			ids = append(ids, r.ID)
+// TestEveryRuleHasPlace: each finding of the two machines names an action or an invariant of its module.
+func TestEveryRuleHasPlace(t *testing.T) {
+	for module, rules := range map[string][]*spec.Rule{"Raft": spec.Rules, "KRaft": kraft.Rules} {
+		for _, r := range rules {
+			require.Contains(t, " "+r.Place, " "+module+"!", r.ID)
 		}
 	}
-	require.ElementsMatch(t, strings.Fields("K17 K18 K19 K24 K26 K27 K30"), ids)
 }
 
 // TestSpecRaft: each sample of the native format and of etcd-io/raft gets the same verdict with --spec raft, and the module

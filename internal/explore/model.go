@@ -1,5 +1,5 @@
 // Package explore walks through the models of spec/formal, for the tests that compare the reference machines with them.
-// It visits all states of a small model, or draws random behaviours of a large one.
+// It visits all states of a small model, or draws random behaviours of a large one and changes their lines.
 package explore
 
 import (
@@ -148,6 +148,16 @@ func (m *Model) steps(from State, actions []string, args ...value.Value) (steps 
 		}
 	}
 	return steps
+}
+
+// Take returns a state to which any action of the module leads with these arguments; ok is false if there is none.
+func (m *Model) Take(from State, action string, args ...value.Value) (to State, ok bool) {
+	next, err := m.engine.Take(from.values, action, args...)
+	m.must(err, from)
+	if len(next) == 0 {
+		return from, false
+	}
+	return State{m, next[0]}, true
 }
 
 // Within reports whether a step meets the constraints of the model.

@@ -81,9 +81,10 @@ type Server struct {
 	ID spec.ID
 	spec.State
 	Log     []spec.Entry
-	Granted spec.Set // votesGranted of a candidate
-	Match   []uint64 // matchIndex of a leader, by ID - 1
-	Begun   uint64   // the highest term of any server
+	Granted spec.Set      // votesGranted of a candidate
+	Match   []uint64      // matchIndex of a leader, by ID - 1
+	Begun   uint64        // the highest term of any server
+	First   spec.ConfigID // the voters before its first entry
 }
 
 // Roles are the values of the variable state.
@@ -94,7 +95,7 @@ var Roles = map[string]spec.Role{
 // Read returns a server in a state.
 func (c *Cluster) Read(s explore.State, name value.Value) *Server {
 	own := func(variable string) value.Value { return value.Apply(s.Get(variable), name) }
-	v := &Server{ID: c.ID(name), Log: c.entries(own("log"), 0)}
+	v := &Server{ID: c.ID(name), Log: c.entries(own("log"), 0), First: c.voters}
 	v.State = spec.State{
 		Has: c.fields, Role: Roles[Text(own("state"))], CurrentTerm: Number(own("currentTerm")), VotedFor: c.ID(own("votedFor")),
 		LastIndex: uint64(len(v.Log)), CommitIndex: Number(own("commitIndex")), Config: c.voters,

@@ -119,6 +119,10 @@ var inConversations = map[string]string{
 	"C15": "../../spec/testdata/causes.txt",
 	"S10": "../../spec/testdata/causes.txt",
 	"M05": "../../spec/testdata/causes.txt",
+	"C13": "../../spec/testdata/commit.txt",
+	"M04": "../../spec/testdata/configapply.txt",
+	"P04": "../../spec/testdata/restart.txt",
+	"P05": "../../spec/testdata/restart.txt",
 	"V16": "../../replay/internal/witness/testdata/logs.txt",
 	"I08": "../../invariants/testdata/vote_once.txt",
 }

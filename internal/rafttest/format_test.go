@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tracecheck/tracecheck/internal/explore"
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
@@ -18,22 +19,14 @@ import (
 // until a behaviour shows that field or notChanged says why none does.
 
 // notChanged are the fields of the format that the test leaves alone, and why.
-var notChanged = func() map[string]string {
-	reasons := make(map[string]string)
-	for why, fields := range map[string]string{
-		"it belongs to the header":           "tracecheck voters everyMessage decoded complete shows profile",
-		"it says how the line was written":   "seq time src group flags keptDisk skip damaged unrecognised message.id",
-		"a line is dropped or added instead": "action",
-		"the module has no such thing": "peer state.committable message.transfer message.type message.conflictIndex message.conflictTerm " +
-			"config.learners config.quorums",
-		"it is another way to write entries": "entry",
-	} {
-		for _, field := range strings.Fields(fields) {
-			reasons[field] = why
-		}
-	}
-	return reasons
-}()
+var notChanged = explore.Reasons(map[string]string{
+	"it belongs to the header":           "tracecheck voters everyMessage decoded complete shows profile",
+	"it says how the line was written":   "seq time src group flags keptDisk skip damaged unrecognised message.id",
+	"a line is dropped or added instead": "action",
+	"the module has no such thing": "peer state.committable message.transfer message.type message.conflictIndex message.conflictTerm " +
+		"config.learners config.quorums",
+	"it is another way to write entries": "entry",
+})
 
 // format is a JSON schema, or a part of one.
 type format struct {
@@ -120,7 +113,7 @@ func (f *format) fields() []string {
 }
 
 // changes returns a line with each of its values changed, in each way that the type of the value suggests.
-func (f *format) changes(l line, at int, servers []value.Value) (edits []edit) {
+func (f *format) changes(l line, servers []value.Value) (edits []explore.Edit[line]) {
 	var walk func(name string, path []any, v any, of *format)
 	walk = func(name string, path []any, v any, of *format) {
 		if notChanged[name] != "" {
@@ -128,7 +121,7 @@ func (f *format) changes(l line, at int, servers []value.Value) (edits []edit) {
 		}
 		for how, other := range f.others(v, of, servers) {
 			changed := with(map[string]any(l), path, other).(map[string]any)
-			edits = append(edits, edit{what: fmt.Sprintf("has %s %s", pathName(path), how), at: at, lines: []line{changed}, field: name})
+			edits = append(edits, explore.Edit[line]{What: fmt.Sprintf("has %s %s", pathName(path), how), Lines: []line{changed}, Fields: []string{name}})
 		}
 		switch v := v.(type) {
 		case map[string]any:
@@ -142,7 +135,7 @@ func (f *format) changes(l line, at int, servers []value.Value) (edits []edit) {
 		}
 	}
 	walk("", nil, map[string]any(l), f)
-	slices.SortFunc(edits, func(a, b edit) int { return strings.Compare(a.what, b.what) })
+	slices.SortFunc(edits, func(a, b explore.Edit[line]) int { return strings.Compare(a.What, b.What) })
 	return edits
 }
 

@@ -79,6 +79,21 @@ func (m *Machine) majority(n *node, from, to *State) {
 	}
 }
 
+// countsVotes records the votes that a candidate has counted, so that they are compared with what the voters say. If either
+// has had another disk, the line does not say whose vote it is.
+func (m *Machine) countsVotes(n *node, s *State) {
+	for _, id := range s.Granted.Members() {
+		if id == n.id || int(id) >= len(m.nodes) {
+			continue
+		}
+		if voter := m.nodes[id]; voter != nil && voter.hasFirstDisk() && n.hasFirstDisk() {
+			m.votes(voter, s.Epoch, n.id)
+		}
+	}
+}
+
+func (n *node) hasFirstDisk() bool { return n.lives == 0 && n.empty == nil }
+
 // voteDecided checks the answer to a vote request. A refusal is always allowed.
 func (m *Machine) voteDecided(n *node, a *Action) {
 	v := &a.Vote

@@ -40,6 +40,8 @@ func (m *Machine) highMoves(n *node, high, epoch uint64) {
 	tip, known := m.base.Lineage.Branch(run, high)
 	if !known {
 		tip = spec.Tip{Index: high}
+	} else {
+		n.placed = high
 	}
 	m.fact(n, spec.Fact{Kind: spec.Committed, Server: n.as, Term: epoch, Tip: tip, Index: high, Ref: m.base.Ref()})
 }
@@ -47,6 +49,10 @@ func (m *Machine) highMoves(n *node, high, epoch uint64) {
 // leadersHigh checks a leader's new high watermark. It must be reached by a majority, and cover a record of the
 // leader's own epoch.
 func (m *Machine) leadersHigh(n *node, a *Action) {
+	if a.HasEpoch && a.Epoch < n.state.Epoch {
+		deed := sprintf("commits as leader of epoch %d", a.Epoch)
+		m.lacksLines(n, deed, m.text(&n.state), deed)
+	}
 	m.shownIn(n, a.Epoch, a.HasEpoch)
 	if a.Listed {
 		m.highFromMajority(n, a)
@@ -68,10 +74,19 @@ func (m *Machine) leadersHigh(n *node, a *Action) {
 		b.Allowed = sprintf("%d or more", n.start+1)
 		m.finish(b, sprintf("sets the high watermark to %d", a.Offset))
 	}
-	if run := m.base.Lineage.Find(a.Epoch); run == 0 && a.Epoch != 0 {
-		m.leads(n, n.id, a.Epoch, 0, false)
+	m.actsAsLeader(n, a.Epoch)
+	// The line also shows the high watermark before it. If the new one has fallen too, one finding is enough.
+	if a.Base != 0 && a.Base != n.high && a.Offset > n.high {
+		m.highMoves(n, a.Base, 0)
 	}
 	m.highMoves(n, a.Offset, a.Epoch)
+}
+
+// actsAsLeader records that a server does what only the leader of an epoch does, unless that is known. Epoch 0 is unknown.
+func (m *Machine) actsAsLeader(n *node, epoch uint64) {
+	if lineage := m.base.Lineage; epoch != 0 && lineage.Run(lineage.Find(epoch)).Leader != n.id {
+		m.leads(n, n.id, epoch, 0, false)
+	}
 }
 
 // leaderOf returns the epoch in which a leader sets its high watermark. Most lines do not
@@ -135,6 +150,13 @@ func (m *Machine) followersHigh(n *node, a *Action) {
 func (m *Machine) truncated(n *node, a *Action) {
 	n.hasEnd = false
 	m.keepsCommitted(n, a, "truncates its log to %d")
+	cutsCommitted := n.hasHigh && a.Offset < n.high // that has its finding
+	if n.state.Name == Leader && a.HasOffset && !cutsCommitted && m.check(LeaderAppendsAtEnd, spec.Fails) {
+		b := m.pendingBreach(LeaderAppendsAtEnd, n, spec.FieldLastIndex)
+		b.Message = sprintf("leader %s of epoch %d truncates its log to %d; a leader only appends", m.base.Name(n.id), n.state.Epoch, a.Offset)
+		m.because(b, n.ref, n.id, "becomes "+m.text(&n.state))
+		m.finish(b, sprintf("truncates its log to %d", a.Offset))
+	}
 }
 
 // snapshotLoaded handles a follower replacing its log with a snapshot. Everything in a snapshot is committed.
@@ -164,6 +186,14 @@ func (m *Machine) keepsCommitted(n *node, a *Action, what string) {
 		m.because(b, by, n.id, sprintf("has high watermark %d", high))
 		b.Allowed = sprintf("an end offset of %d or more", high)
 		m.finish(b, sprintf(what, a.Offset))
+	}
+}
+
+// startsAboveHigh checks that the log of a new leader reaches its own high watermark. If the epoch of the last committed
+// record is known, Leader Completeness does that.
+func (m *Machine) startsAboveHigh(n *node, to *State) {
+	if to.HasStart && n.hasHigh && to.Start < n.high && to.Start >= n.placed {
+		m.keepsCommitted(n, &Action{HasOffset: true, Offset: to.Start}, "becomes leader with a log that ends at %d")
 	}
 }
 
@@ -227,6 +257,9 @@ func (m *Machine) snapshotTaken(n *node, a *Action) {
 // leaderAppended checks that a leader appends at the end of its log.
 func (m *Machine) leaderAppended(n *node, a *Action) {
 	m.appendedEpoch(n, a, true)
+	if n.state.Name != Leader && n.state.Epoch == a.Epoch { // K16 has the other epochs
+		m.actsAsLeader(n, a.Epoch)
+	}
 	truth := spec.Unknown
 	if a.HasEpoch && a.Epoch > n.state.Epoch { // its transitions are missing, and it may have truncated its log meanwhile
 		n.hasEnd = false

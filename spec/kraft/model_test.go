@@ -81,7 +81,7 @@ func TestModels(t *testing.T) {
 		assert.True(t, found.tolerated[action], "no model takes the step %s", action)
 	}
 	for _, rule := range placedRules() {
-		assert.True(t, found.needed[rule.ID] || isTriedInBehaviours(rule), "the comparison passes without %s %s", rule.ID, rule.Name)
+		assert.True(t, found.needed[rule.ID] || isTriedInBehaviours(rule) || isBrokenInConversation(t, rule), "the comparison passes without %s %s", rule.ID, rule.Name)
 	}
 }
 
@@ -102,6 +102,20 @@ func isTriedInBehaviours(rule *spec.Rule) bool {
 		}
 	}
 	return rule == &invariants.LeaderCompleteness.Rule
+}
+
+// inConversations are the rules about details that the module leaves out, such as batches and files, and the
+// conversations that break them.
+var inConversations = map[string]string{
+	"K17": "testdata/log.txt", "K18": "testdata/states.txt", "K19": "testdata/disks.txt", "K24": "testdata/disks.txt",
+	"K26": "testdata/disks.txt", "K27": "testdata/disks.txt", "K30": "testdata/disks.txt",
+	"I05": "../../invariants/testdata/state_machine_safety.txt",
+}
+
+func isBrokenInConversation(t *testing.T, rule *spec.Rule) bool {
+	text, err := os.ReadFile(inConversations[rule.ID])
+	require.NoError(t, err, "nothing breaks %s", rule.ID)
+	return strings.Contains(string(text), "\nbroken "+rule.ID)
 }
 
 // TestModelsPage holds the table of spec/formal/kraft.md to the numbers above.

@@ -56,13 +56,15 @@ func (m *Machine) votersChanged(n *node, a *Action) {
 // while the voters are certain.
 func (m *Machine) highCountsVoters(n *node, a *Action) {
 	truth, extra := spec.Unknown, spec.Nil
+	var counted spec.Set
 	if n.voters.Known {
-		truth = spec.Is(len(a.Ends) == n.voters.Set.Len())
 		for i := range a.Ends {
+			counted.Add(a.Ends[i].ID)
 			if !n.voters.Set.Has(a.Ends[i].ID) {
-				truth, extra = spec.Fails, a.Ends[i].ID
+				extra = a.Ends[i].ID
 			}
 		}
+		truth = spec.Is(counted == n.voters.Set && len(a.Ends) == counted.Len())
 	}
 	certain := n.sureIn != 0 && n.sureIn == n.leaderOf(a) && a.Base <= n.sureTo
 	if truth == spec.Fails && !certain {
@@ -72,6 +74,9 @@ func (m *Machine) highCountsVoters(n *node, a *Action) {
 		b := m.leadersBreach(HighCountsVoters, n, a, spec.FieldConfig, spec.FieldCommit)
 		b.Message = sprintf("leader %s counts the end offsets of %d servers for its high watermark; there are %d voters",
 			m.base.Name(n.id), len(a.Ends), n.voters.Set.Len())
+		if len(a.Ends) > counted.Len() {
+			b.Message = sprintf("leader %s counts the end offset of one voter twice for its high watermark", m.base.Name(n.id))
+		}
 		if extra != spec.Nil {
 			b.Message = sprintf("leader %s counts the end offset of %s for its high watermark, but that server is not a voter",
 				m.base.Name(n.id), m.base.Name(extra))

@@ -6,6 +6,7 @@ import "github.com/tracecheck/tracecheck/spec"
 var (
 	BatchesContiguous = &spec.Rule{
 		ID: "K19", Name: "kraft-batches-contiguous",
+		Place:     "KRaft!Write KRaft!CopyRecords",
 		Statement: "in a segment of the metadata log each batch begins at the offset where the one before it ends",
 		Formula:   "b follows a ⇒ b.baseOffset = a.lastOffset + 1",
 		Doc: "The metadata log is never compacted, so it has no gaps. An incomplete batch at the end of the last segment was being written " +
@@ -69,6 +70,7 @@ var (
 	}
 	SnapshotOfOwnLog = &spec.Rule{
 		ID: "K24", Name: "kraft-snapshot-of-own-log",
+		Place:     "KRaft!StateMachineSafety",
 		Statement: "a snapshot has the epoch of the last record that it covers in the server's own log",
 		Formula:   "snapshot (e, p) of i ∧ e - 1 ∈ log[i] ⇒ log[i][e - 1].epoch = p",
 		Doc:       "A snapshot replaces the log up to its end offset. It holds only committed records, so it must agree with the log while the server has both.",
@@ -93,6 +95,7 @@ var (
 	}
 	StartHasSnapshot = &spec.Rule{
 		ID: "K26", Name: "kraft-log-start-has-snapshot",
+		Place:     "KRaft!Restart",
 		Statement: "a metadata log that does not begin at offset 0 has a snapshot that ends where it begins, or later",
 		Formula:   "logStartOffset[i] > 0 ⇒ ∃ snapshot (e, p) of i: e ≥ logStartOffset[i]",
 		Doc:       "Otherwise the records before the log are lost to the server. It is checked for folders of a whole node, which have a quorum-state file or a partition.metadata beside the segments.",
@@ -104,6 +107,7 @@ var (
 	}
 	EpochListAgrees = &spec.Rule{
 		ID: "K27", Name: "kraft-epoch-checkpoint-agrees",
+		Place:     "KRaft!Truncate",
 		Statement: "leader-epoch-checkpoint never starts an epoch before that epoch's first record in the log",
 		Formula:   "(p, s) ∈ leaderEpochCheckpoint[i] ∧ log[i] has the first record of p, at o ⇒ s ≥ o",
 		Doc:       "A leader uses this file to find where logs diverge. Kafka writes it after the log, so a missing entry proves nothing. If old records were deleted, the first entry is the start of the log.",
@@ -127,6 +131,7 @@ var (
 	}
 	SnapshotOnBoundary = &spec.Rule{
 		ID: "K30", Name: "kraft-snapshot-on-batch-boundary",
+		Place:     "KRaft!CopyRecords",
 		Statement: "a snapshot ends where a batch of the server's own log ends, never within one",
 		Formula:   "snapshot (e, p) of i ∧ b ∈ log[i] ⇒ ¬(b.baseOffset < e ≤ b.lastOffset)",
 		Doc: "A server that loads the snapshot fetches whole batches from its end offset, so it would get some records twice. Kafka 4.0 and " +

@@ -104,6 +104,7 @@ var (
 	}
 	ActiveAfterLeaderChange = &spec.Rule{
 		ID: "K17", Name: "kraft-active-after-leader-change",
+		Place:     "KRaft!AppendData",
 		Statement: "a controller that becomes active writes after the record that begins its epoch",
 		Formula:   "i becomes active in epoch e and writes at o ⇒ o > the offset of the LeaderChange record of e",
 		Doc:       "A leader's first record is its LeaderChange, at the offset where its log ended when it was elected. The controller becomes active when that is committed.",
@@ -115,6 +116,7 @@ var (
 	}
 	VoterKeepsDisk = &spec.Rule{
 		ID: "K18", Name: "kraft-voter-keeps-disk",
+		Place:     "KRaft!Restart",
 		Statement: "a voter that is known by its id alone never starts from an empty disk in the same cluster",
 		Formula:   "Start(i) with an empty disk ∧ the cluster id is as before ⇒ i ∉ voters, or voters have directory ids",
 		Doc:       "It has forgotten its vote and its log. It may vote twice in an epoch, and committed records may be left on too few disks. It is reported only if a later line shows that the cluster was not rebuilt. With kraft.version 1, a new disk has a new directory id and is another voter.",

@@ -73,6 +73,11 @@ func (s *State) same(t *State) bool {
 	return s.Name == t.Name && (!s.HasEpoch || !t.HasEpoch || s.Epoch == t.Epoch)
 }
 
+// sameElection reports whether two printed states may have the same leader and the same vote.
+func (s *State) sameElection(t *State) bool {
+	return (!s.HasLeader || !t.HasLeader || s.Leader == t.Leader) && (!s.HasVote || !t.HasVote || s.Vote.ID == t.Vote.ID)
+}
+
 // vote returns the vote of the server self in this state. A candidate does not print its own.
 func (s *State) vote(self spec.ID) (vote Key, known bool) {
 	if s.Name == Candidate {

@@ -54,19 +54,29 @@ func (m *Machine) transition(n *node, a *Action) {
 
 // follows checks that a transition starts in the state where the last one ended. Otherwise lines are missing.
 func (m *Machine) follows(n *node, from *State) {
-	if n.state.Name != Unknown && !n.state.same(from) {
-		b := m.breach(quality.ChangeHasLine, n, spec.FieldRole)
-		b.Message = sprintf("server %s makes a transition from %s, but its previous line shows %s", m.base.Name(n.id), m.text(from), m.text(&n.state))
-		m.because(b, n.ref, n.id, "becomes "+m.text(&n.state))
-		m.finish(b, "is "+m.text(from))
+	was := &n.state
+	shown := was.Name != Unknown && was.same(from)
+	switch {
+	case was.Name == Unknown:
+	case !shown || !was.sameElection(from):
+		m.lacksLines(n, "makes a transition from "+m.text(from), m.text(was), "is "+m.text(from))
+	case was.HasStart && from.HasStart && was.Start != from.Start:
+		m.lacksLines(n, sprintf("has led epoch %d from offset %d", from.Epoch, from.Start), sprintf("offset %d", was.Start), "is "+m.text(from))
 	}
-	shown := n.state.Name != Unknown && n.state.same(from)
 	m.settle(n, shown)
 	if shown {
 		return
 	}
 	n.lose()
 	m.shownIn(n, from.Epoch, from.HasEpoch)
+}
+
+// lacksLines reports a line that does not continue the last state of its server. does and shown contradict each other.
+func (m *Machine) lacksLines(n *node, does, shown, evidence string) {
+	b := m.breach(quality.ChangeHasLine, n, spec.FieldRole)
+	b.Message = sprintf("server %s %s, but its previous line shows %s", m.base.Name(n.id), does, shown)
+	m.because(b, n.ref, n.id, "becomes "+m.text(&n.state))
+	m.finish(b, evidence)
 }
 
 // attempted records a state that is being written. A crash may leave the old one or the new one.
@@ -85,7 +95,7 @@ func (m *Machine) attempted(n *node, a *Action) {
 func (m *Machine) persist(n *node, to *State) {
 	n.attempt = State{}
 	switch {
-	case to.Name == Resigned && n.stable.HasEpoch && n.stable.Epoch == to.Epoch && n.stable.Name != Unknown:
+	case to.Name == Resigned && n.stable.HasEpoch && n.stable.Epoch == to.Epoch && n.stable.Name == Leader:
 	case to.Name == Resigned:
 		n.stable, n.stableRef = State{Name: Leader, HasEpoch: to.HasEpoch, Epoch: to.Epoch}, m.base.Ref()
 	case to.Name == Prospective:
@@ -97,8 +107,11 @@ func (m *Machine) persist(n *node, to *State) {
 	}
 }
 
-// observe records the high watermark that a state prints.
+// observe records what may change within a state: its high watermark, and the votes that a candidate has counted.
 func (m *Machine) observe(n *node, s *State) {
+	if s.Name == Candidate && s.HasBallots && s.HasEpoch {
+		m.countsVotes(n, s)
+	}
 	if s.KnowHigh {
 		m.highMoves(n, s.High, s.Epoch)
 	}
@@ -209,6 +222,7 @@ func (m *Machine) moves(n *node, from, to *State) {
 		m.voterOnly(n, from, to)
 	case Leader:
 		m.majority(n, from, to)
+		m.startsAboveHigh(n, to)
 	}
 }
 

@@ -38,6 +38,16 @@ func (f *Follower) commitAll(s *server) {
 	}
 }
 
+// commitPart lets a follower commit up to an index, where that is less than a request allows. Another request may show
+// that it shares so much with its leader.
+func (f *Follower) commitPart(s *server, n uint64) {
+	for _, m := range slices.Backward(s.inbox) {
+		if m.isFromLeader() && m.Term == f.term(s) && n > f.commit(s) {
+			f.goTo(f.steps(s, s.inbox, "FollowCommit", m.Value, number(n)))
+		}
+	}
+}
+
 // settle lets s commit up to an index, and handle the requests that this needs.
 func (f *Follower) settle(s *server, n uint64) bool {
 	if f.is(s, spec.Leader) && n > f.last(s) && f.line.Before.Has&spec.HasLastIndex == 0 && f.line.After.Has&spec.HasLastIndex == 0 {
@@ -46,10 +56,13 @@ func (f *Follower) settle(s *server, n uint64) bool {
 	settled := func() bool {
 		if n > f.commit(s) && n <= f.last(s) {
 			f.commitAll(s)
+			f.commitPart(s, n)
 		}
 		return n <= f.commit(s)
 	}
-	if !settled() && !f.handleRequests(s, f.latestTerm(), settled) {
+	// A request may replace entries by as many others. Then only the commit shows it, and s must not stop halfway.
+	endsAsShown := func() bool { return settled() && f.endsAs(s, &f.line.Before) && f.endsAs(s, &f.line.After) }
+	if !settled() && !f.handleRequests(s, f.latestTerm(), endsAsShown) && !f.handleRequests(s, f.latestTerm(), settled) {
 		if f.failed = nil; f.is(s, spec.Leader) {
 			f.take(s, "CommitPart", number(n)) // for the reason
 		}
@@ -113,6 +126,10 @@ func (f *Follower) reachIndexes(s *server, c *spec.State) *refusal {
 		}
 	}
 	if c.Has&spec.HasApplied != 0 {
+		if c.Has&spec.HasCommit != 0 && c.AppliedIndex > max(c.CommitIndex, s.carried) && !f.group.Profile.CommitMayFall {
+			f.failed = nil
+			return f.refuse("it has applied entry %d, and its commit index is %d", c.AppliedIndex, c.CommitIndex)
+		}
 		if r := f.apply(s, c.AppliedIndex); r != nil {
 			return r
 		}

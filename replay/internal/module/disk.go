@@ -14,6 +14,7 @@ type disk struct {
 	given    map[uint64]spec.ID // its votes in earlier terms
 	entries  value.Value        // others have seen this prefix of its log
 	replaced []value.Value      // earlier logs that may still be on the disk, the latest last
+	cutIn    uint64             // the last term whose leader has replaced some of its entries
 
 	restarts  int
 	restoring spec.StateFields // what no line has shown since the last one
@@ -39,6 +40,9 @@ func (f *Follower) restart(s *server, c *spec.State) {
 	}
 	f.leaves(s)
 	s.carried = max(f.commit(s), numberOf(f.get(s, "lastApplied")))
+	if both := spec.HasCommit | spec.HasApplied; c.Has&both == both { // the line shows what is left of that
+		s.carried = min(s.carried, max(c.CommitIndex, c.AppliedIndex, c.SnapshotIndex, numberOf(f.get(s, "snapshotIndex"))))
+	}
 	f.take(s, "RestartWithMore", number(s.carried), f.get(s, "snapshotIndex"))
 	f.take(s, "ForgetShown")
 	clear(s.reads)
@@ -55,6 +59,10 @@ func (f *Follower) forget(s *server, c *spec.State) *refusal {
 		return nil
 	}
 	term, vote, log := f.term(s), f.vote(s), f.get(s, "log")
+	isEmpty := shown&spec.HasLastIndex != 0 && c.LastIndex == 0
+	if isEmpty && f.line.Kind == spec.Restart && c.CurrentTerm > term && f.comesBackEmpty(s, c.CurrentTerm, c.VotedFor) {
+		return nil
+	}
 	if shown&spec.HasTerm != 0 && c.CurrentTerm < term {
 		term, vote = c.CurrentTerm, s.given[c.CurrentTerm]
 	}
@@ -65,6 +73,9 @@ func (f *Follower) forget(s *server, c *spec.State) *refusal {
 	if shown&spec.HasVote != 0 && (c.Has&spec.HasTerm == 0 || c.CurrentTerm == term) {
 		vote = c.VotedFor
 	}
+	if f.term(s) > s.keptTerm && !s.seen[term] {
+		votes = append(votes, number(uint64(vote)))
+	}
 	if shown&spec.HasLastIndex != 0 {
 		log = f.logOnDisk(s, c)
 	}
@@ -72,10 +83,25 @@ func (f *Follower) forget(s *server, c *spec.State) *refusal {
 		return nil
 	}
 	kept := value.Record([]string{"term", "votes", "entries"}, []value.Value{number(s.keptTerm), value.SetOf(votes...), s.entries})
-	if !f.take(s, "LoseWrites", number(term), number(uint64(vote)), log, number(common(log, f.get(s, "log"))), kept) {
-		return f.refuse("a restart cannot leave it with what the line shows")
+	if f.take(s, "LoseWrites", number(term), number(uint64(vote)), log, number(common(log, f.get(s, "log"))), kept) {
+		return nil
 	}
-	return nil
+	r := f.refuse("a restart cannot leave it with what the line shows")
+	if isEmpty && f.comesBackEmpty(s, term, vote) {
+		return nil
+	}
+	return r
+}
+
+// comesBackEmpty gives s a new disk, and reports whether that is possible.
+func (f *Follower) comesBackEmpty(s *server, term uint64, vote spec.ID) bool {
+	if !f.take(s, "ComeBackEmpty", number(term), number(uint64(vote))) {
+		return false
+	}
+	fresh := newServer(s.id).disk
+	fresh.restarts, fresh.restoring = s.restarts, s.restoring
+	s.disk = fresh
+	return true
 }
 
 // logOnDisk returns a log that s has had, cut so that it ends as a line shows; the present one if there is none.
@@ -93,7 +119,7 @@ func (f *Follower) logOnDisk(s *server, c *spec.State) value.Value {
 func (f *Follower) rewritten(s *server, was value.Value) {
 	if n := common(was, f.get(s, "log")); n < length(was) {
 		s.replaced = append(s.replaced[max(0, len(s.replaced)+1-maxReplaced):], was)
-		s.entries = prefix(s.entries, n)
+		s.entries, s.cutIn = prefix(s.entries, n), f.term(s)
 	}
 }
 
@@ -119,7 +145,7 @@ func (f *Follower) isBacked(m *message) bool {
 	crashed := from.restarts > m.restarts
 	if m.Type == spec.AppendEntriesResponse {
 		holds := common(m.log, f.get(from, "log")) == length(m.log)
-		if !holds && crashed && f.term(from) <= m.Term {
+		if !holds && crashed && from.cutIn <= m.Term {
 			return false
 		}
 		if holds && length(m.log) > length(from.entries) {

@@ -83,11 +83,25 @@ func (f *Follower) explain(s *server, a *spec.Action) *refusal {
 	if r := f.step(s, a); r != nil {
 		return r
 	}
-	if r := f.reach(s, &a.After); r != nil {
+	after := &a.After
+	if f.showsLogBeforeAppend(s, a) {
+		after = only(after, ^(spec.HasLastIndex | spec.HasLastTerm))
+	}
+	if r := f.reach(s, after); r != nil {
 		return r
 	}
 	f.stores(s, a)
 	return nil
+}
+
+// showsLogBeforeAppend reports whether a leader's line shows its log without the entries that it appends on that line.
+func (f *Follower) showsLogBeforeAppend(s *server, a *spec.Action) bool {
+	c := &a.After
+	appends := (a.Kind == spec.ClientRequest || a.Kind == spec.ChangeConfiguration) && a.Flags&spec.Tentative == 0
+	if !appends || c.Has&spec.HasLastIndex == 0 || len(a.Entries) == 0 || a.Entries[0].Index != c.LastIndex+1 {
+		return false
+	}
+	return f.take(s, "ShowLogBeforeAppend", number(c.LastIndex), number(cmp.Or(c.LastTerm, f.termAt(s, c.LastIndex))), number(uint64(len(a.Entries))))
 }
 
 // step takes the step that a line names. Those that only show values are left to [Follower.reach].
@@ -215,7 +229,9 @@ func (f *Follower) propose(s *server, a *spec.Action) *refusal {
 			e.Kind = spec.Configuration
 		}
 		if e.Kind == spec.Configuration && e.Config == 0 && !f.group.Profile.ConfigOnApply {
-			e.Config = a.After.Config
+			if e.Config = a.After.Config; e.Config != 0 && f.take(s, "ShowConfig", f.config(e.Config)) {
+				f.untold[position{e.Index, f.term(s)}] = e.Config
+			}
 		}
 		if r := first(func() *refusal { return f.appends(s, e) }, func() *refusal { return f.holds(s, e) }); r != nil {
 			return r
@@ -316,6 +332,8 @@ func (f *Follower) sameContents(e *spec.Entry, entry value.Value) *refusal {
 	differs := e.HasHash && f.hashes[at] != e.Hash || e.Term != 0 && e.Term != at.term
 	switch {
 	case at.term <= f.group.Profile.BootstrapTerm && length(config) == 0: // no line may have shown what it holds
+	case f.untold[at] != 0: // a command and a change of learners are the same to the module
+		differs = differs || e.Config != 0 && !value.Identical(value.Range(f.config(f.untold[at])), value.Range(f.config(e.Config)))
 	case e.Config != 0:
 		differs = differs || e.Kind != spec.Configuration || !value.Identical(value.Range(config), value.Range(f.config(e.Config)))
 	case e.Kind != spec.UnknownEntry && !f.group.Profile.ConfigOnApply:

@@ -15,6 +15,7 @@ type message struct {
 	channel
 	log      value.Value // of an acknowledgement: the entries that it promises
 	logTerm  uint64      // as the line of its sender shows it; [spec.Any] if that does not
+	match    uint64      // the same; the module gives a refusal none
 	restarts int         // how often its sender had restarted
 }
 
@@ -125,7 +126,8 @@ func (f *Follower) receives(s *server, a *spec.Action) *refusal {
 	var m *message
 	for _, sent := range slices.Backward(f.sent[channel{msg.Type, msg.From, s.id, msg.Term}]) {
 		sameLogTerm := sent.logTerm == msg.LogTerm || sent.logTerm == spec.Any || msg.Has&spec.MsgLogTerm == 0
-		if sameLogTerm && differs(sent.Value, msg) == "" {
+		sameMatch := sent.match == msg.Match || sent.match == spec.Any || msg.Has&spec.MsgMatch == 0
+		if sameLogTerm && sameMatch && differs(sent.Value, msg) == "" {
 			m = sent
 			break
 		}
@@ -135,6 +137,9 @@ func (f *Follower) receives(s *server, a *spec.Action) *refusal {
 		return f.refuse("no step has sent that message")
 	}
 	if r := f.carries(m.Value, a); r != nil {
+		return r
+	}
+	if r := f.showMatch(s, msg.From, msg); r != nil {
 		return r
 	}
 	isYes := field(m.Value, "voteGranted") == value.True || field(m.Value, "success") == value.True
@@ -156,6 +161,16 @@ func (f *Follower) receives(s *server, a *spec.Action) *refusal {
 	return nil
 }
 
+// showMatch explains the matchIndex that a leader shows for a peer, unless a late answer may lower it.
+func (f *Follower) showMatch(s *server, peer spec.ID, msg *spec.Message) *refusal {
+	p := &f.group.Profile
+	isShown := msg.Has&spec.MsgLeaderMatch != 0 && peer != s.id && f.is(s, spec.Leader) && msg.Term == f.term(s)
+	if !isShown || p.MatchAsLastSaid || p.CommitMayFall || f.take(s, "ShowMatchIndex", number(uint64(peer)), number(msg.LeaderMatch)) {
+		return nil
+	}
+	return f.refuse("no step lowers its matchIndex of %s to %d", f.group.Label(peer), msg.LeaderMatch)
+}
+
 // keep adds a message to those that s may still handle. If they are too many, the oldest of its kind goes.
 func (f *Follower) keep(s *server, m *message) {
 	term := f.term(s)
@@ -172,15 +187,18 @@ func (f *Follower) keep(s *server, m *message) {
 
 // post remembers a message that s has sent.
 func (f *Follower) post(s *server, msg *spec.Message, sent value.Value) {
-	m := &message{Value: sent, channel: channel{msg.Type, s.id, msg.To, msg.Term}, logTerm: spec.Any, restarts: s.restarts}
+	m := &message{Value: sent, channel: channel{msg.Type, s.id, msg.To, msg.Term}, logTerm: spec.Any, match: spec.Any, restarts: s.restarts}
 	if msg.Has&spec.MsgLogTerm != 0 {
 		m.logTerm = msg.LogTerm
+	}
+	if msg.Has&spec.MsgMatch != 0 {
+		m.match = msg.Match
 	}
 	if field(sent, "success") == value.True {
 		m.log = prefix(f.get(s, "log"), numberOf(field(sent, "matchIndex")))
 	}
 	all := f.sent[m.channel]
-	if n := len(all); n > 0 && value.Identical(all[n-1].Value, sent) && all[n-1].logTerm == m.logTerm {
+	if n := len(all); n > 0 && value.Identical(all[n-1].Value, sent) && all[n-1].logTerm == m.logTerm && all[n-1].match == m.match {
 		all[n-1].restarts = s.restarts
 		return
 	}

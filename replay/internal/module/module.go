@@ -36,9 +36,10 @@ type Follower struct {
 
 	servers [maxServers + 1]server
 	sent    map[channel][]*message
-	hashes  map[position]uint64 // the value of each entry, which ClientRequest leaves open until a line shows it
-	states  map[uint64]uint64   // by index: the hash of the state machine
-	founded value.Value         // the first configuration that a line has shown; none before that
+	hashes  map[position]uint64        // the value of each entry, which ClientRequest leaves open until a line shows it
+	untold  map[position]spec.ConfigID // the voters after each entry whose line has not said whether it changes learners
+	states  map[uint64]uint64          // by index: the hash of the state machine
+	founded value.Value                // the first configuration that a line has shown; none before that
 
 	hasElections bool   // a server has been a candidate
 	restoredIn   uint64 // the term in which the servers began, if their first lines have left it open
@@ -58,6 +59,7 @@ type position struct{ index, term uint64 }
 // New returns a follower that has seen no line.
 func New(g *spec.Group) *Follower {
 	f := &Follower{group: g, sent: make(map[channel][]*message), hashes: make(map[position]uint64), states: make(map[uint64]uint64)}
+	f.untold = make(map[position]spec.ConfigID)
 	for id := range f.servers {
 		f.servers[id] = newServer(spec.ID(id))
 	}

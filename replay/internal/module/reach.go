@@ -123,6 +123,9 @@ func (f *Follower) reachLog(s *server, c *spec.State, latest uint64) bool {
 	}
 	// A new configuration on the line says what its last entry holds.
 	changes := c.Has&spec.HasConfig != 0 && !f.group.Profile.ConfigOnApply && !f.take(s, "ShowConfig", f.config(c.Config))
+	if c.Has&spec.HasConfig != 0 && !f.group.Profile.ConfigOnApply && !changes {
+		f.untold[position{c.LastIndex, f.term(s)}] = c.Config
+	}
 	return changes && f.grow(s, c.LastIndex-1) && f.change(s, f.config(c.Config)) || f.grow(s, c.LastIndex)
 }
 
@@ -222,6 +225,8 @@ func (f *Follower) stillShows(s *server, c *spec.State) *refusal {
 		return f.refuse("it is %s, and no step makes it %s", f.get(s, "state"), c.Role)
 	case c.Has&spec.HasVote != 0 && !f.showsVote(s, c.VotedFor):
 		return f.refuse("its vote in term %d is for %s, and no step changes that to %s", f.term(s), f.group.Label(f.vote(s)), f.group.Label(c.VotedFor))
+	case c.Has&spec.HasTerm != 0 && c.LastTerm > max(c.CurrentTerm, f.group.Profile.BootstrapTerm, 1):
+		return f.refuse("it is in term %d, and its last entry is of term %d", c.CurrentTerm, c.LastTerm)
 	case !f.endsAs(s, c):
 		return f.refuse("the other values of the line need a log that ends at %s", f.lastText(s))
 	}

@@ -16,6 +16,9 @@ func (f *Follower) sends(s *server, a *spec.Action) *refusal {
 	if r := f.reach(s, &a.After); r != nil {
 		return r
 	}
+	if r := f.showMatch(s, msg.To, msg); r != nil {
+		return r
+	}
 	before := f.state
 	r := f.send(s, a)
 	if r != nil && r.doubt == "" && f.sentEarlier(s, a) {
@@ -67,6 +70,9 @@ func (f *Follower) send(s *server, a *spec.Action) *refusal {
 	case spec.PreVoteRequest:
 		_ = f.forget(s, &lastEntry) // the message is compared below
 		f.reachLog(s, &lastEntry, f.latestTerm())
+		if mayBeOld := f.group.Profile.SendsAfterStepDown || !f.shows(spec.ShowsRestart); mayBeOld && lastEntry.Has != 0 && msg.LogIndex < f.last(s) {
+			return f.emit(s, msg, nil, "AskWithOlderLog", to, number(msg.Term), number(msg.LogIndex))
+		}
 		return f.emit(s, msg, nil, "AskForPreVote", to, number(msg.Term))
 	case spec.PreVoteResponse:
 		return f.answerPreVote(s, msg)
@@ -181,6 +187,10 @@ func (f *Follower) acknowledge(s *server, msg *spec.Message) *refusal {
 		n = offers[0].end()
 	} else if msg.Has&spec.MsgMatch == 0 && len(requests) > 0 {
 		n = requests[0].end()
+	}
+	if n > 0 && f.is(s, spec.PreCandidate) && f.line.After.Role == spec.PreCandidate { // the answer is older than its pre-vote
+		f.stepDown(s)
+		defer f.take(s, "BecomePreCandidate")
 	}
 	if n > 0 && f.mayChangeUnseen() && f.line.After.Has&spec.HasRole == 0 {
 		f.stepDown(s)

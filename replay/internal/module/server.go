@@ -94,6 +94,9 @@ func (f *Follower) campaign(s *server, term uint64, votes bool) bool {
 	if !f.group.Profile.RolesAnnounced {
 		f.stepDown(s)
 	}
+	if !votes && f.term(s)+1 < term { // it skips terms
+		f.take(s, "CampaignIn", number(term-1), truth(f.group.Profile.SelfVoteOnTimeout))
+	}
 	if !votes && f.term(s)+1 == term && f.take(s, "CampaignWithoutVote") {
 		return true
 	}

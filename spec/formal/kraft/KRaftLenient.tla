@@ -81,7 +81,7 @@ GrantUnchecked(i, m) ==
     /\ UNCHANGED vars
 
 TruncateUnchecked(i, n) ==
-    /\ highWatermark[i] <= n /\ n < Len(log[i])
+    /\ role[i] # "Leader" /\ highWatermark[i] <= n /\ n < Len(log[i])
     /\ log' = [log EXCEPT ![i] = Prefix(@, n)]
     /\ UNCHANGED <<quorumState, roleVars, highWatermark, committed, messages, version>>
 

@@ -191,13 +191,13 @@ Removals ==
       Scene({"a"}, {"b"}, <<>>, Nobody)>>
 
 \* joint.cfg: a commits a joint configuration, and tells nobody how it goes on.
-\* c finishes the change.
+\* c finishes the change, or goes straight on to another.
 JointChange ==
     <<Scene({"a"}, {"b"},
             <<{<<Voters, {"c"}>>}, {<<Voters>>, <<{"c"}, {"a"}>>}>>,
             "b" :> 1 @@ "c" :> 1),
-      Scene({"c"}, {"b"}, <<{<<{"c"}>>}>>, Nobody),
-      Scene({"a"}, {"b"}, <<>>, Nobody)>>
+      Scene({"c"}, {"b"}, <<{<<{"c"}>>, <<{"c"}, {"b"}>>}>>, "b" :> 2),
+      Scene({"a"}, {"b", "c"}, <<>>, Nobody)>>
 
 \* install.cfg: c has an entry of its own, or those of a, when it gets any
 \* snapshot of a.

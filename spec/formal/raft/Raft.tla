@@ -853,12 +853,13 @@ ReadByLease(i) ==
     /\ UNCHANGED vars
 
 \* A change of learners leaves the voters as they are, and need not wait.
-\* After a commit in its own term, a leader may also go from a joint change
-\* straight to the next one. It may not give one up and return to the old
-\* voters: the next leader may finish that change without hearing of this.
+\* A leader may also go from a joint change straight to the next one: whatever
+\* another leader appends in that place needs the same new voters. It may not
+\* give a change up and return to the old voters, because the next leader may
+\* finish that change without hearing of this.
 ChangeFreely(i, c) ==
     /\ \/ c = Config(i)
-       \/ /\ ~IsChanging(i) /\ HasOwnCommit(i)
+       \/ /\ ~IsChanging(i)
           /\ Len(Config(i)) = 2 /\ c[1] = Config(i)[2]
           /\ Len(c) = 2 => c[1] # c[2]
     /\ AppendConfiguration(i, c)

@@ -71,6 +71,17 @@ ShowApply(i, n, isEveryOneShown) ==
 
 ShowEntry(i, n, term) == n <= Len(log[i]) /\ TermAt(i, n) = term
 
+\* The line on which a leader appends k entries may show its log without them.
+ShowLogBeforeAppend(i, n, term, k) ==
+    /\ state[i] = "Leader" /\ n + k = Len(log[i])
+    /\ n = 0 \/ ShowEntry(i, n, term)
+
+\* A leader keeps what j has acknowledged (L16). It starts again from 0 if j
+\* was removed and added again, which can only delay a commit.
+ShowMatchIndex(i, j, n) ==
+    /\ n = 0 \/ n >= matchIndex[i][j]
+    /\ matchIndex' = [matchIndex EXCEPT ![i][j] = Min(@, n)]
+
 \* As ReadByLease, for a read that takes time. due was acknowledged when it
 \* began, and its answer reflects the entries up to n.
 ReadAt(i, n, due) ==
@@ -90,6 +101,13 @@ Notify(i, j, type) ==
 \* A server may ask for pre-votes in any role, and about any term.
 AskForPreVote(i, j, term) ==
     OnlySend([VoteRequest(i, j) EXCEPT !.type = "PreVoteRequest", !.term = term])
+
+\* The question may be older than its line, and offer only n of the entries.
+AskWithOlderLog(i, j, term, n) ==
+    /\ n <= Len(log[i])
+    /\ OnlySend([VoteRequest(i, j) EXCEPT
+                    !.type = "PreVoteRequest", !.term = term,
+                    !.lastLogIndex = n, !.lastLogTerm = TermAt(i, n)])
 
 \* Its answer may have any term. A yes without a question counts for nothing.
 AnswerPreVote(i, j, term, granted) ==
@@ -119,7 +137,8 @@ Bootstrap(i, term, vote, entries) ==
 \* Raft.tla writes its disk in every step. A real crash may take the last
 \* writes, as if their steps had never happened. That needs kept to have all
 \* that others have seen, and no answer about the rest may count later. The
-\* log that is left agrees with the present one up to common.
+\* log that is left agrees with the present one up to common. While nobody has
+\* seen its term, it may come back with any vote: that counts only once it is sent.
 LoseWrites(i, term, vote, entries, common, kept) ==
     /\ term >= kept.term
     /\ term <= currentTerm[i]
@@ -146,6 +165,19 @@ ShowConfig(i, c) == SetsOf(Config(i)) = SetsOf(c)
 
 \* Whoever starts a server names its voters. With OnApply, so does a snapshot.
 StartWith(i, c) == Sets(i, [voters |-> c])
+
+Lacks(c, i) == c # <<>> /\ \A S \in SetsOf(c) : i \notin S
+
+\* An operator may wipe a server that is removed, and add it again under its
+\* old name. This assumes that no quorum still counts on what it had.
+ComeBackEmpty(i, term, vote) ==
+    /\ \E j \in Server :
+          \/ Lacks(Config(j), i) /\ (j = i \/ OnApply \/ Config(i) = voters[i])
+          \/ \E n \in DOMAIN log[j] :
+                Lacks(log[j][n].config, i) /\ ~Holds(i, Prefix(j, n))
+    /\ Sets(i, [currentTerm |-> term, votedFor |-> vote, log |-> <<>>,
+                commitIndex |-> 0, lastApplied |-> 0, snapshotIndex |-> 0,
+                firstIndex |-> 1])
 
 \* With OnApply, a change waits when it is applied and not when it is proposed.
 \* This assumes that such a protocol is safe; Raft.tla does not show it.
