@@ -98,7 +98,7 @@ func readFolders(path, snap, log string, progress func(read, total int64)) (*sur
 			return nil, err
 		}
 	}
-	r.checkStart(start)
+	r.checkStart(start, snap)
 	d := r.done()
 	if logSound && r.canRebuild(start) {
 		d.Salvage = &survivors.Salvage{
@@ -118,13 +118,13 @@ func (r *reader) canRebuild(start point) bool {
 }
 
 // checkStart finds out whether etcd can start from a snapshot: the database must reach it, and the log go on from it.
-func (r *reader) checkStart(start point) {
+func (r *reader) checkStart(start point, snap string) {
 	d := r.disk
 	logBegins := cmp.Or(d.First(), d.Snapshot.Index+1)
 	switch {
 	case logBegins > start.Index+1:
 		r.cannotStart(fmt.Sprintf("its log begins at entry %d, and member/snap has no usable snapshot of the entries before", logBegins))
-	case start.Index == 0 && !r.db.found:
+	case start.Index == 0 && !r.db.found && !r.needsDatabase(snap):
 		d.Notes = append(d.Notes, "the database member/snap/db is not here, so etcd builds it again from the log")
 	case !r.db.found:
 		r.cannotStart("its database member/snap/db is not here")
@@ -132,6 +132,14 @@ func (r *reader) checkStart(start point) {
 	case r.db.applied < start.Index:
 		r.cannotStart(fmt.Sprintf("its database ends at entry %d, before its snapshot at %d", r.db.applied, start.Index))
 	}
+}
+
+// needsDatabase reports whether a log from the first entry is not enough, although no snapshot file is seen. The log of a
+// restored member lacks the data of the backup. And a --wal-dir that is read alone does not show that those files are gone.
+func (r *reader) needsDatabase(snap string) bool {
+	member := filepath.Dir(snap)
+	seesDataDirectory := exists(snap) || exists(member) && filepath.Base(member) == "member"
+	return r.restored() || !seesDataDirectory && r.disk.Snapshot.Index > 0
 }
 
 // cannotStart records the first reason why etcd cannot start.
