@@ -60,6 +60,12 @@ func (i *Incident) Diverges() bool {
 	return restore.Unequal
 }
 
+// Merges reports whether the incident joins two clusters, even if it is only suspected.
+func (i *Incident) Merges() bool {
+	_, is := i.found.Detail.(find.Merger)
+	return is || i.Kind == Merged
+}
+
 // asFound returns the incident for the questions that only package find may answer. The exported fields count.
 func (i *Incident) asFound() *find.Incident {
 	found := i.found

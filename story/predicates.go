@@ -93,7 +93,11 @@ func ofData(i *find.Incident) string {
 		}
 		return "rolled back " + writes + " of clients. The log does not show whether they had been acknowledged"
 	case find.Merger:
-		return "was added to the cluster of " + phrase.Subject(d.AddedBy) + " while it led one of its own. " +
+		when := " while it led one of its own. "
+		if d.LedEarlier {
+			when = " with the data of another one, which it had led. "
+		}
+		return "was added to the cluster of " + phrase.Subject(d.AddedBy) + when +
 			"Only one of the two logs survives that, so what clients wrote to the other cluster may be gone"
 	case find.OwnCluster:
 		return fmt.Sprintf("led a cluster of its own, before %s added it%s. What clients wrote to it until then may be lost",

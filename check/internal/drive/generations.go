@@ -18,10 +18,10 @@ func (t *Trace) withStory(b assume.Basis, s *story.Story) assume.Basis {
 		return b
 	}
 	for _, i := range s.Incidents {
-		if i.Kind == story.Merged {
+		if i.Merges() {
 			b.List = append(b.List, assume.Assumption{
 				Kind: assume.OneGeneration, A: assume.Lines{To: i.From.Ref}, Text: "these servers were one cluster from the beginning",
-				Unless: "these servers were two clusters, each with terms of its own, until " + i.Gist(),
+				Unless: "these servers were two clusters, each with terms of its own, until " + i.Server + " was added to another cluster",
 			})
 		}
 		if s.Rebuilt && i.Kind == story.Wiped && i.Loss() {

@@ -126,48 +126,81 @@ func knowEachOther(a, b []*server) bool {
 
 // mergedClusters opens an incident if a server is added to one cluster while it leads another. Raft takes two entries with the same
 // index and term for equal, so one log then overwrites the other, or the two are mixed.
+// The log of the other cluster's leader may be missing, so an earlier leader that still has its data shows the same.
 func (q *analysis) mergedClusters() {
+	if !q.findMerger((*server).leadershipAt, false) {
+		q.findMerger((*server).leadershipBefore, true)
+	}
+}
+
+// findMerger reports whether it has opened the incident. led returns the leadership of an added server, or nil.
+func (q *analysis) findMerger(led func(s *server, add *event) *leadership, ended bool) bool {
 	for _, s := range q.servers {
 		for _, add := range s.members {
-			own := s.leadsOthersAt(add)
-			if own == nil {
+			if !s.isNewTo(add) {
 				continue
 			}
+			o := led(s, add)
+			if o == nil || !s.ledStrangers(o, add) {
+				continue
+			}
+			own := o.from
 			i := q.open(Merged, s, add.Place, Proved)
 			if !s.adds(add.by) && q.unordered(own, add) {
 				i.assumed = assume.List{{Kind: assume.ClocksAgree}}
 			}
-			i.Detail = Merger{AddedBy: add.by.name}
+			i.Detail = Merger{AddedBy: add.by.name, LedEarlier: ended}
 			i.Next.Task = CopyBothClusters
 			i.cite(own.Place, LeadsOthers)
 			i.cite(add.Place, AddsIt)
-			return // the other additions belong to the same join
+			return true // the other additions belong to the same join
 		}
 	}
+	return false
 }
 
-// leadsOthersAt returns a line which shows that a server leads a cluster of its own while another one adds it, or nil. Both must
-// have followers, and the two sides must have had nothing to do with each other.
-func (s *server) leadsOthersAt(add *event) *event {
-	if add.Kind != record.Added || add.by == s || add.Time == 0 || add.replayed() || s.wasRemovedBefore(add) {
-		return nil
+// isNewTo reports whether another server adds this one in a line, and no line shows that it was removed before.
+func (s *server) isNewTo(add *event) bool {
+	return add.Kind == record.Added && add.by != s && add.Time != 0 && !add.replayed() && !s.wasRemovedBefore(add)
+}
+
+// leadershipAt returns the leadership that the server's own log shows at the time of a line, or nil.
+func (s *server) leadershipAt(line *event) *leadership {
+	for _, o := range s.leaderships {
+		lasts := (o.left == nil || o.left.Time >= line.Time-int64(limit.ClockSlack)) && !s.starts.anyBetween(o.from.Time, line.Time)
+		if o.from.by == s && o.from.Time < line.Time && lasts {
+			return o
+		}
 	}
-	k := slices.IndexFunc(s.leaderships, func(o *leadership) bool {
-		return o.from.by == s && o.from.Time < add.Time && (o.left == nil || o.left.Time >= add.Time-int64(limit.ClockSlack)) && !s.starts.anyBetween(o.from.Time, add.Time)
-	})
-	if k < 0 || !s.runsAt(s.leaderships[k].from.Time, add.Time-int64(limit.ClockSlack)) {
-		return nil
+	return nil
+}
+
+// leadershipBefore returns a leadership that the server's own log shows before it is added, or nil. It must have kept its data
+// ever since. And the one that adds it must have led in the same term, which two members of one cluster never do.
+func (s *server) leadershipBefore(add *event) *leadership {
+	for _, o := range s.leaderships {
+		emptied := slices.ContainsFunc(s.own, func(e *event) bool { return e.Kind == record.FoundNoData && e.Time > o.from.Time })
+		sameTerm := func(other *leadership) bool { return other.from.Note.Term == o.from.Note.Term && o.from.Note.Term != 0 }
+		if o.from.by == s && o.from.Time < add.Time && !emptied && slices.ContainsFunc(add.by.leaderships, sameTerm) {
+			return o
+		}
 	}
+	return nil
+}
+
+// ledStrangers reports whether a leadership was of another cluster than the one that adds the server. Both must have followers,
+// and the two sides must have had nothing to do with each other.
+func (s *server) ledStrangers(o *leadership, add *event) bool {
 	before := add.Time - int64(limit.ClockSlack)
+	if !s.runsAt(o.from.Time, before) {
+		return false
+	}
 	own, theirs := s.peersUntil(before), append(add.by.peersUntil(before), add.by)
 	// A log that begins after its server's election need not name a follower. Then it is enough that each leader adds the other.
 	electionUnseen := !slices.ContainsFunc(add.by.leaderships, func(o *leadership) bool { return o.from.by == add.by && o.from.Time <= add.Time })
 	bothHaveFollowers := len(own) > 0 && (len(theirs) > 1 || electionUnseen && s.adds(add.by))
 	acquainted := slices.Contains(theirs, s) || slices.ContainsFunc(own, func(peer *server) bool { return slices.Contains(theirs, peer) })
-	if !bothHaveFollowers || acquainted {
-		return nil
-	}
-	return s.leaderships[k].from
+	return bothHaveFollowers && !acquainted
 }
 
 // adds reports whether the log of a server shows that it adds another one to its cluster.

@@ -51,7 +51,10 @@ type (
 	Rollback struct{ Writes uint64 }
 
 	// Merger is the addition of a server that leads others.
-	Merger struct{ AddedBy string }
+	Merger struct {
+		AddedBy    string
+		LedEarlier bool // it has become one of their followers since
+	}
 
 	// OwnCluster is a cluster of one, whose server was added to this one later.
 	OwnCluster struct {
