@@ -92,6 +92,22 @@ func TestRareRuns(t *testing.T) {
 	}
 }
 
+// TestRareRunsOfModule repeats runs in which the length of a log hides from Raft.tla that its entries are others.
+func TestRareRunsOfModule(t *testing.T) {
+	defer func(was bool) { *withModule = was }(*withModule)
+	*withModule = true
+	for seed, what := range map[int64]string{
+		6400085:  "a request replaces entries by as many others, and commits some of them",
+		64200031: "a restart brings back an older log of the same length",
+	} {
+		for _, v := range run(t, seed).views() {
+			if wrong := check(v.lines, v.whole); wrong != "" {
+				t.Errorf("seed %d (%s), %s: %s", seed, what, v.name, wrong)
+			}
+		}
+	}
+}
+
 // keep writes a trace to a temporary file that outlasts the test, and returns its path.
 func keep(lines [][]byte) string {
 	f, err := os.CreateTemp("", "etcdtest-*.ndjson")

@@ -156,6 +156,9 @@ func (f *Follower) reachIndexes(s *server, c *spec.State) *refusal {
 // hasSnapshot lets the snapshot of s cover an entry. Term 0 is unknown.
 func (f *Follower) hasSnapshot(s *server, index, term uint64) *refusal {
 	covers := func() bool { return index <= numberOf(f.get(s, "snapshotIndex")) }
+	if index > f.commit(s) && index <= s.committed && f.take(s, "FindSnapshot", number(index), number(s.committed)) {
+		s.carried = index
+	}
 	if !covers() && (index <= f.commit(s) || !f.handleRequests(s, f.latestTerm(), covers)) {
 		if r := f.apply(s, index); r != nil {
 			return r
@@ -275,7 +278,7 @@ func (f *Follower) install(s *server, a *spec.Action) *refusal {
 			return nil
 		}
 	}
-	isOwn := a.Index <= min(s.carried, f.commit(s)) && a.Index >= numberOf(field(f.get(s, "shown"), "applied"))
+	isOwn := a.Index <= s.committed && max(a.Index, a.After.AppliedIndex) >= numberOf(field(f.get(s, "shown"), "applied"))
 	if f.failed == nil && a.Index != 0 && isOwn { // it loads the snapshot on its disk
 		return f.hasSnapshot(s, a.Index, a.Term)
 	}

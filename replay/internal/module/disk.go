@@ -16,9 +16,12 @@ type disk struct {
 	replaced []value.Value      // earlier logs that may still be on the disk, the latest last
 	cutIn    uint64             // the last term whose leader has replaced some of its entries
 
+	guessed value.Value // the log after its last restart, while lines have shown only its length
+
 	restarts  int
 	restoring spec.StateFields // what no line has shown since the last one
-	carried   uint64           // what it had committed then
+	carried   uint64           // what it may still know to be committed after that
+	committed uint64           // what it had committed before any of them
 }
 
 // maxReplaced is how many earlier logs a crash may bring back.
@@ -40,6 +43,7 @@ func (f *Follower) restart(s *server, c *spec.State) {
 	}
 	f.leaves(s)
 	s.carried = max(f.commit(s), numberOf(f.get(s, "lastApplied")))
+	s.committed = max(s.committed, s.carried)
 	if both := spec.HasCommit | spec.HasApplied; c.Has&both == both { // the line shows what is left of that
 		s.carried = min(s.carried, max(c.CommitIndex, c.AppliedIndex, c.SnapshotIndex, numberOf(f.get(s, "snapshotIndex"))))
 	}
@@ -78,12 +82,14 @@ func (f *Follower) forget(s *server, c *spec.State) *refusal {
 	}
 	if shown&spec.HasLastIndex != 0 {
 		log = f.logOnDisk(s, c)
+		if s.guessed = log; c.Has&spec.HasLastTerm != 0 {
+			s.guessed = value.Tuple()
+		}
 	}
 	if term == f.term(s) && vote == f.vote(s) && value.Identical(log, f.get(s, "log")) {
 		return nil
 	}
-	kept := value.Record([]string{"term", "votes", "entries"}, []value.Value{number(s.keptTerm), value.SetOf(votes...), s.entries})
-	if f.take(s, "LoseWrites", number(term), number(uint64(vote)), log, number(common(log, f.get(s, "log"))), kept) {
+	if f.loseWrites(s, term, vote, votes, log) {
 		return nil
 	}
 	r := f.refuse("a restart cannot leave it with what the line shows")
@@ -91,6 +97,31 @@ func (f *Follower) forget(s *server, c *spec.State) *refusal {
 		return nil
 	}
 	return r
+}
+
+// loseWrites leaves s with a term, a vote and a log. votes are those that it may have.
+func (f *Follower) loseWrites(s *server, term uint64, vote spec.ID, votes []value.Value, log value.Value) bool {
+	kept := value.Record([]string{"term", "votes", "entries"}, []value.Value{number(s.keptTerm), value.SetOf(votes...), s.entries})
+	shared := common(log, f.get(s, "log"))
+	s.committed = min(s.committed, shared)
+	return f.take(s, "LoseWrites", number(term), number(uint64(vote)), log, number(shared), kept)
+}
+
+// withOlderLog tries a step with each other log that the last restart of s may have brought back. An older log may be just
+// as long as the one that had replaced it, so that only a later message tells them apart.
+func (f *Follower) withOlderLog(s *server, step func() *refusal) bool {
+	before, n := f.state, f.last(s)
+	if !value.Identical(s.guessed, f.get(s, "log")) {
+		return false
+	}
+	for _, log := range slices.Backward(s.replaced) {
+		isOther := length(log) >= n && common(log, s.guessed) < n
+		if isOther && f.loseWrites(s, f.term(s), f.vote(s), []value.Value{f.get(s, "votedFor")}, prefix(log, n)) && step() == nil {
+			return true
+		}
+		f.state = before
+	}
+	return false
 }
 
 // comesBackEmpty gives s a new disk, and reports whether that is possible.

@@ -25,7 +25,12 @@ func (f *Follower) sends(s *server, a *spec.Action) *refusal {
 		f.state, r = before, nil
 	}
 	if r != nil {
-		return r
+		if f.state = before; !f.withOlderLog(s, func() *refusal { return f.send(s, a) }) {
+			return r
+		}
+	}
+	if msg.Type == spec.RequestVoteRequest { // others now act on the term of its last entry
+		s.guessed = value.Tuple()
 	}
 	f.stores(s, a)
 	if msg.Type == spec.RequestVoteResponse && a.After.VotedFor == spec.Nil { // it may set votedFor right after it has built the answer

@@ -38,7 +38,7 @@ const keptTerms = 64
 func newServer(id spec.ID) server {
 	return server{
 		id: id, name: number(uint64(id)), past: make(map[past][]value.Value), reads: make(map[uint64]value.Value), images: make(map[uint64][]uint64),
-		disk: disk{entries: value.Tuple(), given: make(map[uint64]spec.ID), seen: make(map[uint64]bool)},
+		disk: disk{entries: value.Tuple(), guessed: value.Tuple(), given: make(map[uint64]spec.ID), seen: make(map[uint64]bool)},
 	}
 }
 

@@ -151,6 +151,11 @@ LoseWrites(i, term, vote, entries, common, kept) ==
                 snapshotIndex |-> Min(snapshotIndex[i], common),
                 firstIndex    |-> Min(firstIndex[i], common + 1)])
 
+\* After a restart it may find a snapshot of what it had committed before.
+FindSnapshot(i, n, committed) ==
+    /\ n <= committed /\ n <= Len(log[i])
+    /\ Sets(i, [commitIndex |-> n, lastApplied |-> n, snapshotIndex |-> n])
+
 ForgetShown(i) == Sets(i, [shown |-> [commit |-> 0, applied |-> 0]])
 
 NeedsOwnCopy(i, n) == ~IsQuorum(i, {j \in Server \ {i} : matchIndex[i][j] >= n})
