@@ -91,7 +91,12 @@ func TestAnyPartOfSoundLogs(t *testing.T) {
 // TestRunsOfOneManifest: a later run begins with quiet lines, or tells of entries that the earlier one only counts.
 func TestRunsOfOneManifest(t *testing.T) {
 	logs := logsIn(t, bundles+"etcd-three-runs")
-	for _, files := range [][]inputtest.File{except(logs, "c-"), except(except(logs, "b-"), "a-etcd3")} {
+	rotated := except(logs, "c-")
+	for i, f := range rotated {
+		run, name, _ := strings.Cut(f.Name, "-")
+		rotated[i].Name = name + map[string]string{"a": ".1"}[run]
+	}
+	for _, files := range [][]inputtest.File{rotated, except(logs, "c-"), except(except(logs, "b-"), "a-etcd3")} {
 		assert.Equal(t, []replay.Verdict{replay.Inconclusive}, verdictsOf(reportsOn(t, files, nil)))
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/pipe"
+	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
@@ -38,6 +39,8 @@ type feed struct {
 	paused      bool  // it waits for more
 	err         error // why the reading has ended early
 	reportedErr bool  // the user knows of it
+
+	pauses []roster.Pause // between the older files and its own
 }
 
 // delivery is the lines that a feed has read at once.

@@ -160,6 +160,7 @@ func (g *liveLog) startSurvey(adapter *decode.Choice) {
 		return g.keptLines()
 	}
 	g.survey, g.seen = roster.Follow(g.feed.Name, g.prefix, adapter, g.head, all), 0
+	g.survey.Pauses = g.feed.pauses
 	if g.prefix == "" && g.feed.tail != nil && len(g.feed.older) == 0 {
 		g.survey.ReadableAt(g.feed.Path)
 	}

@@ -52,7 +52,7 @@ func (f *feed) sortPieces(judge decode.Judge) (others []string) {
 	}
 	current := logs[len(logs)-1]
 	continued := continuedBy(current, logs, r)
-	f.older = nil
+	f.older, f.pauses = nil, roster.Pauses(append(slices.Clone(continued), current))
 	next := continued
 	for _, l := range logs[:len(logs)-1] {
 		switch {

@@ -35,6 +35,8 @@ type Log struct {
 	whole bool            // the survey has seen every line so far
 
 	searched search // of its first lines
+
+	Pauses []Pause `state:"-"` // of a followed log that is read from several pieces
 }
 
 const (

@@ -62,7 +62,34 @@ func (s *Server) showsOneWriter(a, b *Log, peers []*Server) bool {
 	rotated := ingest.PieceOf(a.Source()).Log == ingest.PieceOf(b.Source()).Log
 	adjoin := a.last != 0 && b.first.Time-a.last <= int64(time.Minute)
 	twoAgree := rotated && (sameID || adjoin)
-	return twoAgree && !b.events.beginsEmpty && !b.events.afresh && !b.events.beginAnew(&a.events)
+	return twoAgree && !b.events.beginsEmpty && !b.events.afresh && !b.events.beginAnew(&a.events) && !beginsAnewIn(pauseBetween(a, b), peers)
+}
+
+// Pause is the time between the last line of one piece of a log and the first line of the next.
+type Pause struct{ from, to int64 }
+
+func pauseBetween(a, b *Log) Pause { return Pause{a.last, b.first.Time} }
+
+func (p Pause) overlaps(other Pause) bool { return p.from < other.to && other.from < p.to }
+
+// Pauses returns those between the pieces of a log.
+func Pauses(pieces []*Log) (all []Pause) {
+	for i := 1; i < len(pieces); i++ {
+		all = append(all, pauseBetween(pieces[i-1], pieces[i]))
+	}
+	return all
+}
+
+// beginsAnewIn reports whether the terms of some server begin again in a pause. If another run begins there, it does so for all.
+func beginsAnewIn(pause Pause, servers []*Server) bool {
+	for _, s := range servers {
+		for i, own := range Pauses(s.Logs) {
+			if own.overlaps(pause) && s.Logs[i+1].events.beginAnew(&s.Logs[i].events) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // hasOneOrigin reports whether a collector says that two logs come from the same program on one host or pod.
@@ -81,7 +108,10 @@ func areUsualPair(a, b *Log) bool {
 
 // isSpanned reports whether a single log of another server goes on from before the end of one log to the beginning of the next.
 func (s *Server) isSpanned(a, b *Log, peers []*Server) bool {
-	spans := func(l *Log) bool { return l.first.Time != 0 && l.first.Time <= a.last && l.last >= b.first.Time }
+	spans := func(l *Log) bool {
+		covers := l.first.Time != 0 && l.first.Time <= a.last && l.last >= b.first.Time
+		return covers && !slices.ContainsFunc(l.Pauses, pauseBetween(a, b).overlaps)
+	}
 	return slices.ContainsFunc(peers, func(other *Server) bool { return other != s && slices.ContainsFunc(other.Logs, spans) })
 }
 
