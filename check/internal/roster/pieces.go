@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -61,7 +62,8 @@ func (s *Server) showsOneWriter(a, b *Log, peers []*Server) bool {
 	}
 	rotated := ingest.PieceOf(a.Source()).Log == ingest.PieceOf(b.Source()).Log
 	adjoin := a.last != 0 && b.first.Time-a.last <= int64(time.Minute)
-	twoAgree := rotated && (sameID || adjoin)
+	beside, showsTerm := filepath.Dir(a.Source()) == filepath.Dir(b.Source()), len(b.events.first) > 0
+	twoAgree := rotated && (sameID || adjoin) || sameID && adjoin && beside && showsTerm
 	return twoAgree && !b.events.beginsEmpty && !b.events.afresh && !b.events.beginAnew(&a.events) && !beginsAnewIn(pauseBetween(a, b), peers)
 }
 
@@ -70,7 +72,8 @@ type Pause struct{ from, to int64 }
 
 func pauseBetween(a, b *Log) Pause { return Pause{a.last, b.first.Time} }
 
-func (p Pause) overlaps(other Pause) bool { return p.from < other.to && other.from < p.to }
+// overlaps reports whether two pauses share more than an instant, such as that in which busy logs are rotated.
+func (p Pause) overlaps(other Pause) bool { return min(p.to, other.to)-max(p.from, other.from) > slack }
 
 // Pauses returns those between the pieces of a log.
 func Pauses(pieces []*Log) (all []Pause) {
@@ -109,7 +112,7 @@ func areUsualPair(a, b *Log) bool {
 // isSpanned reports whether a single log of another server goes on from before the end of one log to the beginning of the next.
 func (s *Server) isSpanned(a, b *Log, peers []*Server) bool {
 	spans := func(l *Log) bool {
-		covers := l.first.Time != 0 && l.first.Time <= a.last && l.last >= b.first.Time
+		covers := l.first.Time != 0 && l.first.HasYear() == a.first.HasYear() && l.first.Time <= a.last && l.last >= b.first.Time
 		return covers && !slices.ContainsFunc(l.Pauses, pauseBetween(a, b).overlaps)
 	}
 	return slices.ContainsFunc(peers, func(other *Server) bool { return other != s && slices.ContainsFunc(other.Logs, spans) })
