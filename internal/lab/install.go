@@ -106,7 +106,7 @@ func runLimited(folder string, args []string) error {
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 	cmd.Dir = folder
 	cmd.Env = append(cmd.Environ(), "GOGC=400") // the Go compiler then spends less of its time on collecting garbage
-	cmd.WaitDelay = 10 * time.Second // its children may keep the output open
+	cmd.WaitDelay = 10 * time.Second            // its children may keep the output open
 	return run(cmd)
 }
 
