@@ -122,6 +122,8 @@ func (r *Report) ofModule() string {
 		return fmt.Sprintf("; %s refuses %s", m.Name, r.at(r.Findings[refusal].Pos))
 	case m.Unchecked && s.Doubt.Ref != 0:
 		return fmt.Sprintf("; not checked against %s %s", m.Name, r.doubt())
+	case m.Unchecked && m.Allowed == 0:
+		return fmt.Sprintf("; not checked against %s, which needs a trace that shows the state of each server", m.Name)
 	case m.Unchecked:
 		return fmt.Sprintf("; only %s of %s were checked against %s", prose.Thousands(m.Allowed), prose.Plural(s.Actions, "step"), m.Name)
 	case s.Violations > 0:
@@ -238,6 +240,16 @@ func (r *Report) scope() string {
 	return fmt.Sprintf("%s, %s, term %d, %s%s", lines, servers, s.MaxTerm, prose.Plural(s.Elections, "election"), r.period())
 }
 
+// firstUnrecognised says where and why a line was not recognised, since that may be a misspelt step.
+func (r *Report) firstUnrecognised() string {
+	for _, reason := range r.Lines.Reasons {
+		if reason.Kind == "unrecognised" {
+			return fmt.Sprintf(", such as %s: %s", r.at(reason.First), reason.Name)
+		}
+	}
+	return ""
+}
+
 // specHeadline returns the headline for a check with --spec.
 func specHeadline(r *Report) string {
 	s, text := r.Summary, ""
@@ -255,7 +267,7 @@ func specHeadline(r *Report) string {
 			text = "its only step is allowed by " + r.Against
 		}
 		if n := r.Lines.Unrecognised; n > 0 {
-			text += fmt.Sprintf(" (%s not recognised)", prose.Plural(n, "more line"))
+			text += fmt.Sprintf(" (%s not recognised%s)", prose.Plural(n, "more line"), r.firstUnrecognised())
 		}
 	default:
 		text = fmt.Sprintf("nothing that %s forbids was seen, but the lines do not show enough to be sure, %s", r.Against, r.doubt())

@@ -19,7 +19,7 @@ func Propose(specification string, actions []tla.Action, lines [][]byte) []byte 
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "# Which line of the log is which step of %s. docs/spec.md explains every key.\n", specification)
 	fmt.Fprintf(&b, "# The actions are: %s\n", listed(actions))
-	fmt.Fprintf(&b, "# '-' means no step. Replace it with the action, and use $NAME for what the pattern captures.\n")
+	fmt.Fprintf(&b, "# Replace each '?' with the action, or with '-' if the line is no step. Use $NAME for what the pattern captures.\n")
 	fmt.Fprintf(&b, "spec: %s\n", specification)
 	if path := eventPath(lines); path != "" {
 		proposeJSON(&b, path, actions, lines)
@@ -111,7 +111,7 @@ func proposeJSON(b *bytes.Buffer, event string, actions []tla.Action, lines [][]
 		fmt.Fprintf(b, "  # it has %s\n", strings.Join(fields, " "))
 		a, ok := like(n, actions)
 		if !ok {
-			fmt.Fprintf(b, "  %s: '-' # no step, or which one?\n", n)
+			fmt.Fprintf(b, "  %s: '?' # which step, or none?\n", n)
 			continue
 		}
 		fmt.Fprintf(b, "  %s: '%s'\n", n, a.Call(func(int) string { return "_" }))
@@ -232,7 +232,7 @@ func (s *shape) pattern(a tla.Action) string {
 
 func (s *shape) step(a tla.Action, ok bool) string {
 	if !ok {
-		return "-"
+		return "?" // to call it no step would be a guess, and could make the next one a violation
 	}
 	names := s.names(a)
 	return a.Call(func(i int) string {

@@ -13,7 +13,7 @@ import (
 
 // Reach says what a hunt has brought about.
 func (s Status) Reach() string {
-	return prose.List([]string{prose.Plural(s.Leaders, "leader"), prose.Plural(s.Scenes, "scene"), prose.Plural(s.Operations, "operation")})
+	return prose.List([]string{prose.Plural(s.Leaders, "leader"), prose.Plural(s.Scenes, "scene"), prose.Plural(s.Operations, "successful operation")})
 }
 
 // shownFaults is how many faults before a finding are listed.

@@ -60,7 +60,7 @@ func (h *hunt) takeCheck(c interim) {
 		}
 	}
 	if slices.ContainsFunc(c.reports, func(r *report.Report) bool { return r.Summary.Verdict == replay.Violation }) {
-		h.giveUp("the hunt stopped at a finding that the whole trace does not confirm") // which counts only if that is so
+		h.giveUp("the hunt stopped early, at its first finding") // this prevents a pass if the whole trace does not confirm it
 	}
 }
 
