@@ -18,9 +18,10 @@ type Line struct {
 
 // A Survey says who was asked, and for what.
 type Survey struct {
-	System  string   `json:"system"`         // its name
-	Members []Member `json:"members"`        // those that have answered every question
-	Left    []string `json:"left,omitempty"` // what could not be asked, in a sentence each
+	System  string   `json:"system"`           // its name
+	Members []Member `json:"members"`          // those that have answered every question
+	Left    []string `json:"left,omitempty"`   // what could not be asked, in a sentence each
+	Absent  []string `json:"absent,omitempty"` // the names of the listed members that have not answered at all
 
 	Tables []string `json:"tables,omitempty"` // the kinds of rows that were read of each member
 	Read   int      `json:"read,omitempty"`   // the most rows that one member had

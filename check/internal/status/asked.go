@@ -63,7 +63,10 @@ func partOf(r *asked.Row) states.Part { return cmp.Or(states.Part(r.Part), state
 
 // addTo adds what a survey shows to what the samples beside it do.
 func (s *survey) addTo(r *Result) {
-	r.Read, r.Needs = s.describe(), "an answer of every member, and perhaps more time: add ?timeout=5m to the address"
+	r.Read, r.Needs = s.describe(), "an answer of every member"
+	if s.Absent == nil {
+		r.Needs += ", and perhaps more time: add ?timeout=5m to the address"
+	}
 	r.Uncompared = s.uncompared()
 	if len(s.Members) < 2 {
 		r.Seen = "fewer than two members have answered, so nothing can be compared"

@@ -17,13 +17,26 @@ func (o *Output) Standing() *states.Standing {
 	if reader, has := readers[o.System()]; has {
 		words.Unit = o.System().Status.Unit
 		if groups := reader.members(o); groups != nil {
+			if isWholeCluster := groups[0][0].Group == ""; isWholeCluster {
+				groups[0] = append(groups[0], o.absentMembers()...)
+			}
 			return states.Stand(words, groups...)
 		}
 	}
 	if n := len(o.surveys); n > 0 && len(o.surveys[n-1].Members) > 0 {
-		return states.Stand(words, o.surveys[n-1].members())
+		return states.Stand(words, append(o.surveys[n-1].members(), o.absentMembers()...))
 	}
 	return nil
+}
+
+// absentMembers returns those that the latest survey has asked in vain.
+func (o *Output) absentMembers() (all []states.Member) {
+	if n := len(o.surveys); n > 0 {
+		for _, name := range o.surveys[n-1].Absent {
+			all = append(all, states.Member{Name: name, Role: states.Absent})
+		}
+	}
+	return all
 }
 
 // etcdClusters returns the members by their cluster. A table shows no cluster, so its rows go with the first.

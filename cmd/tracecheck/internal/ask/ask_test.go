@@ -226,3 +226,15 @@ func TestASecretInTheAddressIsRefused(t *testing.T) {
 	expect(t, c.address()+"?token="+secret, 3, "do not put")
 	require.Zero(t, c.asked)
 }
+
+func TestEachMemberThatIsDownIsNamed(t *testing.T) {
+	for _, scheme := range []string{"etcd", "consul", "nomad"} {
+		c := newCluster(t, scheme, false)
+		c.servers[1].Close()
+		c.servers[2].Close()
+		code, said := checked(t, c.address())
+		require.Equal(t, 4, code, said)
+		require.Contains(t, said, "n2 and n3 do not answer")
+		require.NotContains(t, said, "timeout=5m")
+	}
+}

@@ -65,11 +65,17 @@ func (s *session) locate(listed []*member, identify func(host string) (string, e
 			s.leave("%s has no address, as if it had never started", m.Name)
 			continue
 		}
-		err := cmp.Or(at(m.hosts[0]).err, fmt.Errorf("%s: %w", m.hosts[0], errOtherMember))
+		err := fmt.Errorf("%s: %w", m.hosts[0], errOtherMember)
+		for _, host := range slices.Backward(m.hosts) { // members on one machine have each other's ports among their hosts
+			err = cmp.Or(at(host).err, err)
+		}
 		if errors.Is(err, errRefused) {
 			return err
 		}
 		s.leave("%s did not answer (%v); if it runs, add a host at which it does to the address", m.Name, err)
+		if !errors.Is(err, errOtherMember) {
+			s.survey.Absent = append(s.survey.Absent, m.Name)
+		}
 	}
 	return nil
 }
