@@ -160,7 +160,9 @@ func (m *Machine) repliesToClient(s *server, a *Action) {
 	m.reads.acknowledged.raise(a.Index, m.by)
 	if a.Term != 0 {
 		t := Tip{a.Index, m.Lineage.Find(a.Term)}
-		if l, one := s.logs.one(); t.Run == 0 && one && a.Index <= l.End { // no invariant can place an entry of that term
+		r := m.Lineage.Run(t.Run)
+		unplaced := t.Run == 0 || r.Rooted && a.Index < r.Low // that term has no such entry for an invariant to compare
+		if l, one := s.logs.one(); unplaced && one && a.Index <= l.End {
 			m.claimEntryTerm(s, a.Index, a.Term, AckImpliesCommitted)
 		}
 		m.AddFact(&Fact{Kind: Committed, Server: s.id, Term: s.knownTerm(), Tip: t, Index: a.Index, Known: t.Run != 0, Final: true})

@@ -157,6 +157,8 @@ func (m *Machine) wrongEntry(s *server, index, term uint64, rule *Rule) {
 		m.keptConflict(s, index)
 	case ApplyOwnLog:
 		b.Message = sprintf("server %s applied entry %d@%d; its log %s", m.Name(s.id), index, term, own)
+	case AckImpliesCommitted:
+		b.Message = sprintf("server %s told a client that entry %d@%d is committed; its log %s", m.Name(s.id), index, term, own)
 	case AppendNeedsRequest:
 		b.Message = sprintf("server %s shows entry %d@%d; its log %s", m.Name(s.id), index, term, own)
 	case SnapshotTerm:

@@ -278,7 +278,9 @@ func (f *Follower) install(s *server, a *spec.Action) *refusal {
 			return nil
 		}
 	}
-	isOwn := a.Index <= s.committed && max(a.Index, a.After.AppliedIndex) >= numberOf(field(f.get(s, "shown"), "applied"))
+	covers := func(m *message) bool { return m.Type == spec.InstallSnapshotRequest && m.end() >= a.Index }
+	mayBeOnDisk := a.Index <= max(s.committed, numberOf(f.get(s, "snapshotIndex"))) || a.Index <= f.commit(s) && slices.ContainsFunc(s.inbox, covers)
+	isOwn := mayBeOnDisk && max(a.Index, a.After.AppliedIndex) >= numberOf(field(f.get(s, "shown"), "applied"))
 	if f.failed == nil && a.Index != 0 && isOwn { // it loads the snapshot on its disk
 		return f.hasSnapshot(s, a.Index, a.Term)
 	}

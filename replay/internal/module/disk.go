@@ -21,7 +21,7 @@ type disk struct {
 	restarts  int
 	restoring spec.StateFields // what no line has shown since the last one
 	carried   uint64           // what it may still know to be committed after that
-	committed uint64           // what it had committed before any of them
+	committed uint64           // what it had committed before it
 }
 
 // maxReplaced is how many earlier logs a crash may bring back.
@@ -43,7 +43,7 @@ func (f *Follower) restart(s *server, c *spec.State) {
 	}
 	f.leaves(s)
 	s.carried = max(f.commit(s), numberOf(f.get(s, "lastApplied")))
-	s.committed = max(s.committed, s.carried)
+	s.committed = s.carried
 	if both := spec.HasCommit | spec.HasApplied; c.Has&both == both { // the line shows what is left of that
 		s.carried = min(s.carried, max(c.CommitIndex, c.AppliedIndex, c.SnapshotIndex, numberOf(f.get(s, "snapshotIndex"))))
 	}
@@ -139,7 +139,7 @@ func (f *Follower) comesBackEmpty(s *server, term uint64, vote spec.ID) bool {
 func (f *Follower) logOnDisk(s *server, c *spec.State) value.Value {
 	for _, log := range slices.Backward(append(slices.Clone(s.replaced), f.get(s, "log"))) {
 		lastTerm := numberOf(field(value.Apply(log, number(c.LastIndex)), "term"))
-		if c.LastIndex <= length(log) && (c.Has&spec.HasLastTerm == 0 || lastTerm == c.LastTerm) {
+		if c.LastIndex <= length(log) && (c.Has&spec.HasLastTerm == 0 || c.LastIndex == 0 || lastTerm == c.LastTerm) {
 			return prefix(log, c.LastIndex)
 		}
 	}

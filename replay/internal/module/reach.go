@@ -164,7 +164,7 @@ func (f *Follower) handleRequest(s *server, m *message, halfway bool, goal func(
 	if !f.enter(s, m.Term) {
 		return false
 	}
-	if f.mayChangeUnseen() {
+	if f.mayChangeUnseen() || f.is(s, spec.PreCandidate) {
 		f.stepDown(s)
 	}
 	if m.Type == spec.InstallSnapshotRequest {
