@@ -61,16 +61,13 @@ func (m *Machine) configHasCause(s *server, c *State) {
 	}
 	l, one := s.logs.one()
 	logIsShown := c.Has&HasLastIndex != 0 && one && l.whole()
-	logs := s.logs
-	if !logIsShown {
-		logs = m.late(s)
+	truth := Unknown
+	switch {
+	case !logIsShown:
+		truth = m.lateLogsHaveConfig(s, c.Config)
+	case l.Least == 0:
+		truth = m.logHasConfig(s, l.Base, c.Config)
 	}
-	truth := logs.is(func(l *Log) Truth {
-		if !l.whole() || l.Least != 0 || l.Led != 0 && !logIsShown {
-			return Unknown
-		}
-		return m.logHasConfig(s, l.Base, c.Config)
-	})
 	changed := s.configSince.Ref == m.ref && s.configWas != 0
 	if truth == Unknown && changed && !m.hasEntryFor(c.Config) {
 		m.everyChangeSeen = false
@@ -85,6 +82,17 @@ func (m *Machine) configHasCause(s *server, c *State) {
 	// The storage may record a write before the server has looked at the entries, and a snapshot may not be loaded yet.
 	mayLag := m.action.Kind == Observe && m.action.Flags&(Persisting|Durable) != 0 || s.snapshot.loading
 	m.reportConfig(s, truth.unless(mayLag), m.by)
+}
+
+// lateLogsHaveConfig is [Machine.logHasConfig] for all logs that s may have by now.
+func (m *Machine) lateLogsHaveConfig(s *server, c ConfigID) Truth {
+	logs := m.late(s)
+	return logs.is(func(l *Log) Truth {
+		if !l.whole() || l.Least != 0 || l.Led != 0 {
+			return Unknown
+		}
+		return m.logHasConfig(s, l.Base, c)
+	})
 }
 
 // settleConfig returns to a configuration that s showed while its log was open, now that a line shows the log. The log
