@@ -43,7 +43,7 @@ type liveLog struct {
 	alone   *liveTrace // checks this log by itself; may be nil
 	cluster *liveTrace // may be nil
 
-	skimmedFor needs
+	skimmedFor *liveTrace // see [liveCheck.skimsFor]
 
 	// The lines up to these numbers are in the saved states of those traces.
 	aloneHas, clusterHas uint64

@@ -3,7 +3,6 @@ package live
 import (
 	"slices"
 
-	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
@@ -15,12 +14,12 @@ type skims map[string]ingest.Skim
 
 // allowSkimming tells a feed which of its logs need not deliver every line, if that has changed.
 func (c *liveCheck) allowSkimming(f *feed) {
-	if !slices.ContainsFunc(f.order, func(g *liveLog) bool { return g.skimmedFor != c.needsOf(g) }) {
+	if !slices.ContainsFunc(f.order, func(g *liveLog) bool { return g.skimmedFor != c.skimsFor(g) }) {
 		return
 	}
 	allowed := skims{}
 	for _, g := range f.order {
-		g.skimmedFor = c.needsOf(g)
+		g.skimmedFor = c.skimsFor(g)
 		if how := g.skimming(); how.Words != nil {
 			allowed[g.prefix] = how
 		}
@@ -28,19 +27,14 @@ func (c *liveCheck) allowSkimming(f *feed) {
 	f.skims.Store(&allowed)
 }
 
-// needs is what decides how a log is skimmed. It is zero if every line is needed.
-type needs struct {
-	trace   *liveTrace // the only one that takes the lines
-	mayJoin bool       // a cluster may want to know when the server was silent
-}
-
-func (c *liveCheck) needsOf(g *liveLog) needs {
-	mayBeSortedAgain := g.whole() || g.borrowed
+// skimsFor returns the trace for which a log may be skimmed, or nil if every line is needed.
+func (c *liveCheck) skimsFor(g *liveLog) *liveTrace {
+	mayBeSortedAgain := c.mayCheckAgain(g) || g.borrowed
 	isInSavedState := g.feed.line < max(g.aloneHas, g.clusterHas)
 	if t := g.onlyTrace(); t != nil && !t.NeedsEveryLine() && !mayBeSortedAgain && !isInSavedState {
-		return needs{t, c.mayJoin(g)}
+		return t
 	}
-	return needs{}
+	return nil
 }
 
 // onlyTrace returns the trace that takes the lines of a log. It returns nil if two do, or if the lines are compared with the
@@ -56,13 +50,11 @@ func (g *liveLog) onlyTrace() *liveTrace {
 }
 
 func (g *liveLog) skimming() ingest.Skim {
-	switch t := g.skimmedFor.trace; {
+	switch t := g.skimmedFor; {
 	case t == nil:
 		return ingest.Skim{}
 	case t.merged != nil:
 		return t.merged.Skimming(g.queue.server)
-	case g.skimmedFor.mayJoin:
-		return t.single.Skimming(decode.SignOfLife)
 	default:
 		return t.single.Skimming(0)
 	}

@@ -67,6 +67,7 @@ func inBursts(lines []recordedLine) []recordedLine {
 func toldOf(t *testing.T, r *recording, lines []recordedLine, w drive.Watcher) []string {
 	s := newSimulation(t, r.options(""))
 	s.keeps = 96 << 10 // a log is skimmed once it is too long to be kept
+	s.several = slices.ContainsFunc(lines, func(l recordedLine) bool { return l.log != lines[0].log })
 	watch := s.watch
 	s.watch = func(p drive.Pass) {
 		watch(p)
