@@ -69,7 +69,7 @@ func (s *Story) stateOf(found *find.State) *State {
 		return end
 	}
 	end.Troubles = s.lastingTroubles(found)
-	sentences := slices.Concat([]string{s.lastLeader(end)}, end.Troubles, s.missing(end), end.tolerance())
+	sentences := slices.Concat([]string{s.lastLeader(end)}, end.Troubles, s.missing(end), end.tolerance(), s.lostMajority(found))
 	end.Text, end.Worst = strings.Join(sentences, " "), s.worst(found)
 	return end
 }
@@ -174,6 +174,8 @@ func (s *Story) worst(end *find.State) string {
 		return fmt.Sprintf("%d servers lead at the end", len(end.Rivals))
 	case end.Leaderless.Known():
 		return "no leader" + cmp.Or(phrase.ClockAt("since", end.Leaderless, Place{Time: s.found.Leaders.End}), " at the end")
+	case end.Stranded != nil:
+		return "the majority may be gone at the end"
 	case end.Unseen != "":
 		return "these logs show no leader at the end"
 	case leaderless != nil:
@@ -217,8 +219,6 @@ func (s *Story) missing(end *State) (all []string) {
 func (s *State) tolerance() []string {
 	many := fmt.Sprint(s.Spare)
 	switch {
-	case s.Spare < 0:
-		return []string{fmt.Sprintf("That leaves %d of %d, which is no majority.", s.Members-len(s.Away), s.Members)}
 	case s.Members == 0 || s.Leader == "":
 		return nil
 	case s.Spare == 0:
@@ -227,4 +227,16 @@ func (s *State) tolerance() []string {
 		many += " more"
 	}
 	return []string{fmt.Sprintf("If the %d members seen are its voters, %s may fail.", s.Members, many)}
+}
+
+// lostMajority says in one sentence that the majority is gone or may be, and what helps to decide on a recovery.
+func (s *Story) lostMajority(end *find.State) []string {
+	survivors := s.found.System.Survivors()
+	switch {
+	case end.Spare < 0:
+		return []string{fmt.Sprintf("That leaves %d of %d, which is no majority%s.", end.Members-len(end.Away), end.Members, survivors)}
+	case end.Stranded != nil:
+		return []string{fmt.Sprintf("It gets no answer from %s, so the majority may be gone%s.", phrase.Listed(end.Stranded.Lost), survivors)}
+	}
+	return nil
 }

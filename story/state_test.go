@@ -1,9 +1,11 @@
 package story_test
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -36,6 +38,10 @@ var endings = map[string]string{
 	"states/etcd-leader-paused": `n2 leads.*n3 has been out of reach.*no further one may fail`,
 	// The leader n2 is paused, and the other two elect nobody.
 	"states/consul-leader-paused": `no leader since 22:3[56]`,
+	// n1 and then the leader n2 were killed, and the logs end eight seconds later.
+	"states/etcd-two-killed": `do not show that it still leads.*no answer from n1 and n2, so the majority may be gone; tracecheck survivors`,
+	// n2 and the leader n3 were killed at 06:07:28. No line names them for the 15 seconds before the first health check.
+	"states/etcd-replaced-then-two-killed": `no leader since 06:07:28.*no majority; tracecheck survivors`,
 	// The members were restored from snapshots of different revisions.
 	"mistakes/etcd-different-snapshots": `The members do not hold the same data`,
 	// All servers came back empty, and elected a leader.
@@ -65,4 +71,17 @@ func TestStateWithoutTheLeadersLog(t *testing.T) {
 	state := reports[0].Story.State
 	require.False(t, state.Leaderless.Known())
 	require.Contains(t, state.Text, "whose log is not among these, may lead")
+}
+
+// TestReplacedServerKeepsItsPast: n2 was killed twice while it led. It was then removed, and added under a new id.
+func TestReplacedServerKeepsItsPast(t *testing.T) {
+	reports, err := check.Files([]string{"testdata/states/etcd-replaced-then-two-killed"}, check.Options{})
+	require.NoError(t, err)
+	var got []string
+	for _, i := range reports[0].Story.Incidents {
+		if strings.HasPrefix(i.Server, "n2") {
+			got = append(got, fmt.Sprint(time.Unix(0, i.From.Time).UTC().Format(time.TimeOnly), " ", i.Server, " ", i.Kind))
+		}
+	}
+	require.Equal(t, []string{"06:05:15 n2 down", "06:06:44 n2 down", "06:07:21 n2 (a8d5e1ffcd9a7ccf) removed", "06:07:28 n2 unreachable"}, got)
 }

@@ -18,6 +18,7 @@ type analysis struct {
 	word        string    // "term" or "epoch"
 	servers     []*server // in order of appearance
 	named       map[string]*server
+	formerIDs   map[string]formerID
 	leaderships []*leadership // by time
 	groups      int           // how many have had a leader
 	end         int64         // the time of the last line
@@ -140,6 +141,7 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 // gather sorts the observations by server.
 func (q *analysis) gather(w *record.Watch) {
 	shared := w.SharedLog()
+	q.formerIDs = formerIDs(w)
 	for _, p := range w.Logs() {
 		q.end = max(q.end, p.Last.Time)
 		if !shared {
@@ -158,9 +160,9 @@ func (q *analysis) gather(w *record.Watch) {
 			e.by = q.server(w.NameOfLog(s.Log))
 		}
 		if s.Kind == record.NamedError || w.Merged && !w.Knows(s.Peer) { // it may be a client, or a server under a name that no line explains
-			e.peer = q.named[w.Label(s.Peer)]
+			e.peer = q.named[q.peerOf(s)]
 		} else {
-			e.peer = q.server(w.Label(s.Peer))
+			e.peer = q.server(q.peerOf(s))
 		}
 		if s.Kind == record.BecameLeader || s.Kind == record.StoppedLeading {
 			terms = append(terms, e)

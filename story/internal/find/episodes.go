@@ -25,7 +25,7 @@ func (s *server) episodesOf(lost events) (all []*episode) {
 		if e.explained() {
 			continue
 		}
-		if now == nil || limit.Span(e.Time-now.until) > limit.Quiet || s.recovered(now, e) {
+		if now == nil || now.fadesBefore(e) || s.recovered(now, e) {
 			now = &episode{}
 			all = append(all, now)
 		}
@@ -33,6 +33,17 @@ func (s *server) episodesOf(lost events) (all []*episode) {
 		now.until = max(now.until, e.Last.Time)
 	}
 	return all
+}
+
+// fadesBefore reports whether an episode is followed by a long quiet before the next complaint. A witness that campaigns in vain all that
+// time is not quiet: it still gets no answer.
+func (ep *episode) fadesBefore(next *event) bool {
+	if limit.Span(next.Time-ep.until) <= limit.Quiet {
+		return false
+	}
+	last, witness := ep.events[len(ep.events)-1], next.by
+	staysAlone := limit.Span(next.Time-witness.aloneUntil(last, next.Time-1)) <= limit.Quiet && !witness.contactBetween(last.Time, next.Time)
+	return !staysAlone || !slices.Contains(ep.witnesses(), witness) || next.peer.contactBetween(last.Time, next.Time)
 }
 
 // recovered reports whether the server was reached between an episode and a later complaint.

@@ -204,7 +204,7 @@ func (q *analysis) ownRemoval(o *leadership) *Incident {
 	}
 	for _, i := range q.incidents {
 		gap := limit.Span(o.left.Time - i.From.Time)
-		if i.Kind == Removed && i.Server == o.leader.name && max(gap, -gap) <= limit.ClockSlack {
+		if i.Kind == Removed && q.hasRunAs(o.leader, i.Server) && max(gap, -gap) <= limit.ClockSlack {
 			return i
 		}
 	}

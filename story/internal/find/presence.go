@@ -149,7 +149,8 @@ func (q *analysis) majority(t int64, meets func(*server) bool) bool {
 	members, n := 0, 0
 	for _, s := range q.servers {
 		comesLater := s.newAt(t) && !s.runsAt(t, t) && len(s.own) > 0
-		if comesLater || s.removedAt(t) {
+		isCountedAsServer := t < q.formerIDs[s.name].until
+		if comesLater || isCountedAsServer || s.removedAt(t) {
 			continue
 		}
 		members++

@@ -21,6 +21,8 @@ type State struct {
 
 	Unseen string // a server without a log that may have been elected since the last leader was lost
 
+	Stranded *Stranded // nil unless the majority may be gone, and Spare does not show that
+
 	Full    *record.Moment   // a database has reached its quota, and no line shows that to be over; usually nil
 	Ongoing []*record.Moment // the causes of trouble that servers still report at the end
 }
@@ -67,7 +69,13 @@ func (q *analysis) state(unclear bool) *State {
 	end := q.endOf(last)
 	s := &State{Leader: end.Leader, Term: end.Term, Leaderless: end.Leaderless}
 	q.findMembers(s, last)
-	if s.Leader != "" {
+	if s.Spare >= 0 {
+		s.Stranded = q.stranded()
+	}
+	if s.Stranded != nil {
+		s.Leader, s.Term, s.Members, s.Spare = "", 0, 0, 0
+		s.Adrift = []Standing{s.Stranded.Standing}
+	} else if s.Leader != "" {
 		q.findAdrift(s, last)
 	} else if unseen := q.mayLeadUnseen(s, last); unseen != nil {
 		s.Unseen, s.Leaderless = unseen.name, record.Place{}
