@@ -62,15 +62,22 @@ func TestStateAtTheEnd(t *testing.T) {
 	}
 }
 
-// TestStateWithoutTheLeadersLog: only consul-server-1 itself logs that it has won the last election.
 func TestStateWithoutTheLeadersLog(t *testing.T) {
-	logs, err := filepath.Glob("testdata/states/consul-new-addresses/*-[02].log.gz")
-	require.NoError(t, err)
-	reports, err := check.Files(logs, check.Options{})
-	require.NoError(t, err)
-	state := reports[0].Story.State
-	require.False(t, state.Leaderless.Known())
-	require.Contains(t, state.Text, "whose log is not among these, may lead")
+	for pattern, want := range map[string]string{
+		// Only consul-server-1 itself logs that it has won the last election.
+		"consul-new-addresses/*-[02].log.gz": "whose log is not among these, may lead",
+		// etcd2 was forced into a cluster of its own, and told these two that they were removed.
+		"etcd-forced-unseen/*":                  "etcd2, whose log is not among these, may lead",
+		"vault-initialised-twice/*-[01].log.gz": "vault-0 has run without its Raft",
+	} {
+		logs, err := filepath.Glob("testdata/states/" + pattern)
+		require.NoError(t, err)
+		reports, err := check.Files(logs, check.Options{})
+		require.NoError(t, err)
+		state := reports[0].Story.State
+		require.False(t, state.Leaderless.Known(), state.Text)
+		require.Contains(t, state.Text, want)
+	}
 }
 
 // TestReplacedServerKeepsItsPast: n2 was killed twice while it led. It was then removed, and added under a new id.

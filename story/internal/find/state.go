@@ -72,13 +72,16 @@ func (q *analysis) state(unclear bool) *State {
 	if s.Spare >= 0 {
 		s.Stranded = q.stranded()
 	}
-	if s.Stranded != nil {
+	switch unseen := q.mayLeadUnseen(s, last); {
+	case s.Stranded != nil:
 		s.Leader, s.Term, s.Members, s.Spare = "", 0, 0, 0
 		s.Adrift = []Standing{s.Stranded.Standing}
-	} else if s.Leader != "" {
+	case s.Leader != "":
 		q.findAdrift(s, last)
-	} else if unseen := q.mayLeadUnseen(s, last); unseen != nil {
+	case unseen != nil:
 		s.Unseen, s.Leaderless = unseen.name, record.Place{}
+	case q.isStillSealed(last.leader) && !last.outage:
+		s.Adrift = q.standings(Idle)
 	}
 	return s
 }
@@ -92,13 +95,16 @@ func (q *analysis) hasSeveralGroups() bool {
 }
 
 // mayLeadUnseen returns a server whose log is missing, and which may have succeeded a lost leader; or nil. In some systems, only the
-// winner logs an election. One of the others must have run on without trouble, and most must be there to vote.
+// winner logs an election. One of the others must have run on without trouble, and most must be there to vote. Or else none of the
+// logs is that of a member.
 func (q *analysis) mayLeadUnseen(s *State, last *leadership) *server {
 	isOut := func(m *server) bool { return s.isAway(m.name) || m.aloneAt(q.end) }
 	mayFollow := func(m *server) bool {
 		return m.log != nil && !isOut(m) && m.log.Last.Time > last.lostAt.Time+int64(limit.Round)
 	}
-	if !last.outage || q.majority(q.end, isOut) || !slices.ContainsFunc(q.servers, mayFollow) {
+	isLoggedMember := func(m *server) bool { return m.log != nil && !m.removedAt(q.end) }
+	mayMissIt := slices.ContainsFunc(q.servers, mayFollow) || !slices.ContainsFunc(q.servers, isLoggedMember)
+	if !last.outage || q.majority(q.end, isOut) || !mayMissIt {
 		return nil
 	}
 	for _, m := range q.servers {
@@ -157,8 +163,7 @@ func (q *analysis) endOf(last *leadership) (g GroupState) {
 	switch {
 	case last.outage:
 		g.Leaderless = last.lostAt
-	case q.isStillSealed(last.leader):
-		g.Leaderless = last.from.Place
+	case q.isStillSealed(last.leader): // it has led nobody, so its log says nothing of the others
 	case q.majority(q.end, seeksLeader):
 		g.Leaderless = q.campaignAfter(last.leader)
 	case last.left == nil && last.lostTo == nil && !restarted:
