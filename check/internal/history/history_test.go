@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -11,6 +13,7 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/history"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -54,6 +57,28 @@ func TestOutcomeOfAWrite(t *testing.T) {
 		read, findings int
 	}{{":ok", 7, 0}, {":ok", 6, 1}, {":fail", 7, 1}, {":fail", 6, 0}, {":info", 7, 0}, {":info", 6, 0}} {
 		assert.Len(t, reportOn(fmt.Sprintf(writeThenRead, c.outcome, c.read)).Findings, c.findings, c)
+	}
+}
+
+// TestRisingTimesOfSeveralClocks: one file may have been joined or sorted from clients whose clocks differ.
+func TestRisingTimesOfSeveralClocks(t *testing.T) {
+	for ops, want := range map[string]replay.Verdict{
+		"2 read 7 ok, 1 write 7 ok":                                                       replay.Inconclusive,
+		"1 write 6 ok, 2 read 7 ok, 1 write 7 ok":                                         replay.Inconclusive,
+		"1 write 6 ok, 1 write 7 ok, 1 write 8 ok, 2 read 6 ok, 2 read 7 ok, 2 read 8 ok": replay.Inconclusive,
+		"1 write 7 fail, 2 read 7 ok, 1 write 7 ok":                                       replay.Violation,
+		"1 write 6 ok, 1 write 7 ok, 2 read 6 ok":                                         replay.Violation,
+	} {
+		const event = "{:process %s, :f :%s, :value %s, :type :%s, :time %d}\n"
+		var text strings.Builder
+		for i, op := range strings.Split(ops, ", ") {
+			word := strings.Fields(op)
+			fmt.Fprintf(&text, event, word[0], word[1], word[2], "invoke", 2*i+1)
+			fmt.Fprintf(&text, event, word[0], word[1], word[2], word[3], 2*i+2)
+		}
+		r := reportOn(text.String())
+		assert.Equal(t, want, r.Summary.Verdict, ops)
+		assert.True(t, slices.ContainsFunc(r.Assumed, func(a assume.Assumption) bool { return a.Kind == assume.InOrder }), ops)
 	}
 }
 

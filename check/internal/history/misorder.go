@@ -3,6 +3,7 @@ package history
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/linear"
@@ -10,36 +11,62 @@ import (
 
 // If the operations of one client are put too early, it reads the future. If they are put too late, it watches the past.
 
-// doubtOrder looks for those signs, where the order is not certainly that in which all clients have written to one file.
+// doubtOrder looks for those signs, unless an index or the turns of the clients show that all have written to one file. Times
+// that rise do not show that: the file may have been joined, or sorted by them.
 func (j *judgement) doubtOrder(objects []*object) {
 	r := j.reading
-	mayBeJoined := (r.undated || r.latestTime == 0 && !r.hasFractions) && r.unnumbered && !r.interleaved
-	if !r.sorted && !mayBeJoined {
+	hasTimes := !r.undated && (r.latestTime != 0 || r.hasFractions)
+	mayBeJoined := r.sorted || r.unnumbered && !r.interleaved
+	mayBeSorted := r.unnumbered && hasTimes
+	if !mayBeJoined && !mayBeSorted {
 		return
+	}
+	a := assume.Assumption{Kind: assume.InOrder, Text: "the clocks of the clients agree", Unless: "the clocks of the clients differ"}
+	if !r.sorted && !hasTimes {
+		a.Text, a.Unless = "the clients have run one after the other", "the files of several clients were joined, and need times"
 	}
 	for _, obj := range objects {
 		ops := j.opsOf(obj, r.clock, false)
-		sign := cmp.Or(r.foresight(ops), r.hindsight(ops))
-		if sign == "" {
-			continue
+		sign := j.foresight(ops)
+		if mayBeJoined { // among clients that take turns, it is what a server that lags would show
+			sign = cmp.Or(sign, r.hindsight(ops))
 		}
-		a := assume.Assumption{Kind: assume.InOrder, Text: "the clocks of the clients agree", Unless: "the clocks of the clients differ: " + sign}
-		if !r.sorted {
-			a.Text = "the clients have run one after the other"
-			a.Unless = "the files of several clients were joined, and need times: " + sign
+		if sign != "" {
+			a.Unless += ": " + sign
+			r.assume(a)
+			return
 		}
-		r.assume(a)
-		return
+	}
+	isOther := func(o *operation) bool { return o.client() != r.ops[0].client() }
+	if slices.ContainsFunc(r.ops, isOther) {
+		r.assume(assume.Assumption{Kind: assume.InOrder, Source: assume.FromLines, Text: "the events of all clients were put in order by one writer, or by clocks that agree"})
 	}
 }
 
-// foresight names a read that has returned before the first write of its value was called, or returns "".
-func (r *reading) foresight(ops []*linear.Op) string {
+// foresight names a read that has returned before the first write of its value was called, or returns "". In a file whose
+// order was kept, that means nothing if the value may be the initial one, or that of a write that has failed.
+func (j *judgement) foresight(ops []*linear.Op) string {
 	early, write := foreseen(ops)
-	if early == nil || r.ops[early.Source].process == r.ops[write.Source].process && len(r.Files) == 1 {
+	if early == nil || j.ops[early.Source].process == j.ops[write.Source].process && len(j.Files) == 1 {
 		return ""
 	}
-	return fmt.Sprintf("the read in %s has a value before its write begins", r.place(r.ops[early.Source].end))
+	if !j.sorted && j.interleaved && (write.Value == cmp.Or(j.initial, "0") || j.hasFailed(write.Value, early.Return)) {
+		return ""
+	}
+	return fmt.Sprintf("the read in %s has a value before its write begins", j.place(j.ops[early.Source].end))
+}
+
+// hasFailed reports whether a write of some value was called before some time, and has failed.
+func (j *judgement) hasFailed(value string, before int64) bool {
+	for i, o := range j.ops {
+		if o.outcome != "fail" || o.isRead() {
+			continue
+		}
+		if op, _ := j.convert(j.model, i, *o.value, j.clock); op.Value == value && op.Call < before {
+			return true
+		}
+	}
+	return false
 }
 
 // foreseen returns a read and the first write of its value, if that began after the read had returned.
