@@ -154,6 +154,15 @@ func (b *Batch) attachHistories() {
 	b.histories = nil
 }
 
+// HistoryMemory returns how many bytes the check of a history is meant to take, or 0 if the batch has none. To stay within
+// them, a program must collect its garbage in time.
+func (b *Batch) HistoryMemory() int64 {
+	if slices.ContainsFunc(b.Jobs, func(j *Job) bool { return j.planned.History != nil }) {
+		return history.Memory
+	}
+	return 0
+}
+
 // checkHistory returns the part of what the clients were told, if the job has a history. servers may be nil.
 func (j *Job) checkHistory(ctx context.Context, o Options, servers *story.Story) []verdict.Part {
 	if j.planned.History == nil {

@@ -11,9 +11,6 @@ import (
 	"github.com/tracecheck/tracecheck/internal/linear"
 )
 
-// budget limits the search for one key, and its bytes also limit all searches together. docs/histories.md states it.
-var budget = linear.Budget{Steps: 50_000_000, Bytes: 512 << 20}
-
 // object is one key, and the answer for it.
 type object struct {
 	key     string
@@ -99,7 +96,7 @@ func (r *reading) judge(all []*object, m model, o Options) {
 		j.initial = o.Initial
 	}
 	j.doubtOrder(all)
-	whole := budget
+	whole := r.budget()
 	whole.Stop = o.Stop
 	share, running := whole, make(chan struct{}, shares)
 	if len(all) > 1 {

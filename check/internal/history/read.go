@@ -63,6 +63,8 @@ type reading struct {
 	before  []int64 // for each file, the events of those before it
 	crowded bool    // some events share a line
 
+	valueBytes int // what the values of the operations take at most
+
 	readsName bool // the call of some read has a value, which may be its key
 
 	sequence
@@ -288,6 +290,7 @@ func (r *reader) event(e *jepsen.Record) {
 	o := r.ops[c.pending]
 	if e.Type != "invoke" {
 		r.end(o, e, at)
+		r.valueBytes += sizeOf(*o.value)
 		c.pending = -1
 	}
 	c.last, r.last = at, at

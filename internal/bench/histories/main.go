@@ -21,6 +21,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/jepsen"
 )
 
+// statedMemory is the limit in docs/histories.md.
+const statedMemory = 512 << 20
+
 type workload struct {
 	keys, perKey int
 	stale        bool // one read of each key is stale
@@ -44,6 +47,9 @@ func main() {
 		file := filepath.Join(dir, "history.edn")
 		w.write(file)
 		took, memory := w.measure("bin/tracecheck", "check", "-q", file)
+		if memory > statedMemory {
+			log.Panicf("%d operations take %d MiB, which is more than the stated limit", w.keys*w.perKey, memory>>20)
+		}
 		baseline, _ := w.measure(self, file)
 		t.AppendRow(table.Row{w.keys * w.perKey, w.keys, w.staleReads(), fmt.Sprintf("%.1f", took.Seconds()), memory >> 20, fmt.Sprintf("%.1f", float64(took)/float64(baseline))})
 	}

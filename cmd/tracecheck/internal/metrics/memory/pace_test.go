@@ -1,0 +1,16 @@
+package memory
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestGrowthStaysWithinLimit(t *testing.T) {
+	const limit = 512 << 20
+	for live := int64(0); live <= 400<<20; live += 10 << 20 {
+		assert.Less(t, codeSize+live+live*int64(growth(live, limit))/100, int64(limit), live)
+	}
+	assert.Equal(t, usualGrowth, growth(limit/8, limit))
+	assert.Equal(t, leastGrowth, growth(2*limit, limit))
+}
