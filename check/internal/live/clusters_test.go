@@ -151,6 +151,23 @@ func TestTwoClusters(t *testing.T) {
 	require.True(t, questions > 0 || *anywayMatch != "")
 }
 
+// TestRunsNamedAsPieces: only the terms of n2 begin again, and so show that the other servers' files may be of two runs too.
+func TestRunsNamedAsPieces(t *testing.T) {
+	a, err := inputtest.Read("../../../" + mistakes + "etcd-voter-never-starts")
+	require.NoError(t, err)
+	b, err := inputtest.Read("../../../story/testdata/recordings/etcd-faults")
+	require.NoError(t, err)
+	_, end := inputtest.Span(a)
+	beginning, _ := inputtest.Span(b)
+	b = inputtest.Later(b, end.Sub(beginning).Truncate(time.Second)+10*time.Second)
+	minute := end.Truncate(time.Minute)
+	a, b = inputtest.Since(a, minute.Add(12429*time.Millisecond)), inputtest.Since(b, minute.Add(40582*time.Millisecond))
+	followed := asFollowed(t, slices.Concat(inputtest.Renamed(a, "%s.1"), b))
+	require.Contains(t, followed.details(), "I01")
+	require.Equal(t, replay.Inconclusive, report.VerdictOf(followed.reports))
+	require.Empty(t, followed.alarms)
+}
+
 // try checks a bundle, and returns how many questions it has answered, and what is wrong.
 func (two twoClusters) try(t *testing.T) (questions int, wrong string) {
 	files := slices.Concat(two.a, two.b)

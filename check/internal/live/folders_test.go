@@ -103,7 +103,8 @@ func TestSortPieces(t *testing.T) {
 				inputs = append(inputs, &Input{Path: appendTo(t, "", name, text)})
 			}
 			f := &feed{Input: joinPieces(inputs)[0]}
-			require.Equal(t, c.others, f.sortPieces(decode.Judge{}))
+			rotations, breaks := surveyPieces([]*feed{f})
+			require.Equal(t, c.others, f.sortPieces(rotations[f], breaks))
 			require.Equal(t, c.older, f.older)
 			require.Contains(t, f.gap().First(assume.Unchecked), c.doubt)
 			require.Equal(t, c.doubt == "", f.gap().First(assume.Unchecked) == "")

@@ -177,18 +177,21 @@ func (c *liveCheck) open(ctx context.Context, inputs []*Input) (readable []*feed
 			feeds = append(feeds, c.addFeed(in))
 		}
 	}
-	for i := 0; i < len(feeds); i++ { // the list may grow
-		f := feeds[i]
-		followed := f.Pipe == nil && f.Live
-		if followed && c.Store != nil {
+	for _, f := range feeds {
+		if f.Pipe == nil && f.Live && c.Store != nil {
 			if err := c.resume(f); err != nil {
 				return readable, err
 			}
 		}
 		f.resumed = f.resumed || f.line > 0
+	}
+	rotations, breaks := surveyPieces(feeds)
+	for i := 0; i < len(feeds); i++ { // the list may grow
+		f := feeds[i]
+		followed := f.Pipe == nil && f.Live
 		if f.err == nil && !f.resumed {
 			c.readOnce(f.older...)
-			for _, path := range f.sortPieces(f.judge) {
+			for _, path := range f.sortPieces(rotations[f], breaks) {
 				feeds = append(feeds, c.addFeed(&Input{Name: path, Path: path, Folder: f.Folder}))
 				c.several = !c.Separate
 			}

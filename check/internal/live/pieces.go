@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/check/internal/roster"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -35,23 +34,52 @@ func joinPieces(inputs []*Input) []*Input {
 	return inputs
 }
 
+// rotation is the older files of a feed and then its own, with who is who in them.
+type rotation struct {
+	logs   []*roster.Log
+	roster roster.Roster
+}
+
+// surveyPieces reads the rotated files of the feeds that begin with those. It also returns their [roster.Breaks].
+func surveyPieces(feeds []*feed) (rotations map[*feed]rotation, breaks []roster.Pause) {
+	rotations = map[*feed]rotation{}
+	for _, f := range feeds {
+		if f.err != nil || f.resumed || len(f.older) == 0 {
+			continue
+		}
+		var logs []*roster.Log
+		for _, path := range append(slices.Clone(f.older), f.Path) {
+			logs = append(logs, roster.Read(ingest.File{Path: path}.JudgedBy(f.judge), nil, f.judge.Given))
+		}
+		rotations[f] = rotation{logs, roster.Group(logs)}
+		breaks = append(breaks, roster.Breaks(logs)...)
+	}
+	return rotations, breaks
+}
+
+// sinceBreak returns the pieces before the current one that none of some breaks separates from it.
+func sinceBreak(older []*roster.Log, current *roster.Log, breaks []roster.Pause) []*roster.Log {
+	for i, pause := range slices.Backward(roster.Pauses(append(slices.Clone(older), current))) {
+		if pause.IsAmong(breaks) {
+			return older[i+1:]
+		}
+	}
+	return older
+}
+
 // sortPieces lets the roster decide which of the older files are read before the feed's own, and in which order. It drops
 // copies, and returns the files that the log does not continue, such as those of other servers. A file that only a guess
 // joins to the log is one of those, so that the roster of the live logs records that guess.
-func (f *feed) sortPieces(judge decode.Judge) (others []string) {
+func (f *feed) sortPieces(pieces rotation, breaks []roster.Pause) (others []string) {
 	if len(f.older) == 0 {
 		return nil
 	}
-	var logs []*roster.Log
-	for _, path := range append(slices.Clone(f.older), f.Path) {
-		logs = append(logs, roster.Read(ingest.File{Path: path}.JudgedBy(judge), nil, judge.Given))
-	}
-	r := roster.Group(logs)
+	logs, r := pieces.logs, pieces.roster
 	if slices.ContainsFunc(logs, func(l *roster.Log) bool { return l.Err == nil && l.Mixed() }) { // the roster joins only logs of one server
 		return nil
 	}
 	current := logs[len(logs)-1]
-	continued := continuedBy(current, logs, r)
+	continued := sinceBreak(continuedBy(current, logs, r), current, breaks)
 	f.older, f.pauses = nil, roster.Pauses(append(slices.Clone(continued), current))
 	next := continued
 	for _, l := range logs[:len(logs)-1] {

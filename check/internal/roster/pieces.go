@@ -83,16 +83,23 @@ func Pauses(pieces []*Log) (all []Pause) {
 	return all
 }
 
-// beginsAnewIn reports whether the terms of some server begin again in a pause. If another run begins there, it does so for all.
-func beginsAnewIn(pause Pause, servers []*Server) bool {
-	for _, s := range servers {
-		for i, own := range Pauses(s.Logs) {
-			if own.overlaps(pause) && s.Logs[i+1].events.beginAnew(&s.Logs[i].events) {
-				return true
-			}
+// Breaks returns the pauses between the pieces of a log in which its terms begin again. If another run begins there, it does so
+// for all servers.
+func Breaks(pieces []*Log) (all []Pause) {
+	for i, pause := range Pauses(pieces) {
+		if pause.to-pause.from > slack && pieces[i+1].events.beginAnew(&pieces[i].events) {
+			all = append(all, pause)
 		}
 	}
-	return false
+	return all
+}
+
+// IsAmong reports whether the pause overlaps one of some others.
+func (p Pause) IsAmong(others []Pause) bool { return slices.ContainsFunc(others, p.overlaps) }
+
+// beginsAnewIn reports whether the terms of some server begin again in a pause.
+func beginsAnewIn(pause Pause, servers []*Server) bool {
+	return slices.ContainsFunc(servers, func(s *Server) bool { return pause.IsAmong(Breaks(s.Logs)) })
 }
 
 // hasOneOrigin reports whether a collector says that two logs come from the same program on one host or pod.
@@ -109,13 +116,23 @@ func areUsualPair(a, b *Log) bool {
 	return isUsual(a) && isUsual(b)
 }
 
-// isSpanned reports whether a single log of another server goes on from before the end of one log to the beginning of the next.
+// isSpanned reports whether another server writes on from before the end of one log to the beginning of the next.
 func (s *Server) isSpanned(a, b *Log, peers []*Server) bool {
-	spans := func(l *Log) bool {
-		covers := l.first.Time != 0 && l.first.HasYear() == a.first.HasYear() && l.first.Time <= a.last && l.last >= b.first.Time
-		return covers && !slices.ContainsFunc(l.Pauses, pauseBetween(a, b).overlaps)
+	return slices.ContainsFunc(peers, func(other *Server) bool { return other != s && other.spans(a, b) })
+}
+
+// spans is [Server.isSpanned] for one peer. Its own log may be rotated meanwhile, if that takes only an instant.
+func (s *Server) spans(a, b *Log) bool {
+	pause, began := pauseBetween(a, b), false
+	for i, l := range s.Logs {
+		goesOn := began && l.first.Time-s.Logs[i-1].last <= slack && !l.events.beginsEmpty && !l.events.beginAnew(&s.Logs[i-1].events)
+		hasLikeTimes := l.first.Time != 0 && l.first.HasYear() == a.first.HasYear()
+		began = hasLikeTimes && (goesOn || l.first.Time <= pause.from) && !pause.IsAmong(l.Pauses)
+		if began && l.last >= pause.to {
+			return true
+		}
 	}
-	return slices.ContainsFunc(peers, func(other *Server) bool { return other != s && slices.ContainsFunc(other.Logs, spans) })
+	return false
 }
 
 // isUnique reports whether an id is so long that it was drawn at random. etcd derives its 16 digits from the configuration.
