@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -104,6 +105,47 @@ func TestRunsOfOneManifest(t *testing.T) {
 // TestNewClusterInPieces: the pieces of the old leader's log are not joined, so no incident shows that all servers were wiped.
 func TestNewClusterInPieces(t *testing.T) {
 	assert.NotEqual(t, replay.Conforms, report.VerdictOf(reportsOn(t, logsIn(t, bundles+"consul-volumes-lost"), nil)))
+}
+
+// TestReplacedAndAddressesReused: the logs of a third cluster seem to continue those of the old one, or of the new one.
+func TestReplacedAndAddressesReused(t *testing.T) {
+	logs := logsIn(t, bundles+"consul-replaced")
+	endOfID := regexp.MustCompile(`-[0-9a-f]{4}(-[0-9a-f]{12})`)
+	for _, network := range []string{"10.0.1.", "10.0.2."} {
+		third := inputtest.Later(except(logs, "consul-a"), 4*time.Minute)
+		moved := strings.NewReplacer("consul-b", "consul-c", "10.0.2.", network)
+		for i, f := range third {
+			afterStart := strings.SplitAfterN(string(f.Text), "\n", 23)[22]
+			third[i].Name, third[i].Text = moved.Replace(f.Name), endOfID.ReplaceAll([]byte(moved.Replace(afterStart)), []byte("-0000$1"))
+		}
+		reports := reportsOn(t, slices.Concat(logs, third), nil)
+		require.Len(t, reports, 2)
+		assert.NotNil(t, reports[0].Assumed.Of(assume.NotReplaced), network)
+		assert.NotNil(t, reports[1].Assumed.Of(assume.OtherCluster), network)
+	}
+}
+
+// TestBlankLog: a fetch that has failed prevents a pass, unless there was nothing to fetch.
+func TestBlankLog(t *testing.T) {
+	verdictWith := func(logs []inputtest.File, name, text string) replay.Verdict {
+		return report.VerdictOf(reportsOn(t, append(except(logs, name), inputtest.File{Name: name, Text: []byte(text)}), nil))
+	}
+	lost, healthy := logsIn(t, bundles+"consul-volumes-lost"), except(logsIn(t, bundles+"consul-replaced"), "consul-a")
+	for _, text := range []string{"", "Error from server (NotFound): pods not found\n"} {
+		assert.Equal(t, replay.Inconclusive, verdictWith(lost, "consul-server-0.previous.log", text), text)
+		assert.Equal(t, replay.Conforms, verdictWith(healthy, "consul-b1.previous.log", text), text)
+		for _, f := range healthy {
+			assert.Equal(t, replay.Inconclusive, verdictWith(healthy, f.Name, text), f.Name)
+		}
+	}
+}
+
+// TestRotatedPeerSpansPause: the other servers go on in new files while the wiped one is down.
+func TestRotatedPeerSpansPause(t *testing.T) {
+	forms := inputtest.All()
+	previous := forms[slices.IndexFunc(forms, func(f inputtest.Form) bool { return f.Name == "kubectl --previous" })]
+	files := previous.Write(logsIn(t, "../samples/kraft/4.4-wiped-disk/nodes"))
+	assert.Equal(t, replay.Violation, report.VerdictOf(reportsOn(t, files, nil)))
 }
 
 // TestMixtureIsAssumption: two of three wiped servers leave the replay's guess open, and all three refute it.

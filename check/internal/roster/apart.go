@@ -212,24 +212,53 @@ func (n *neighbours) successions() {
 	if len(n.clusters) > fewServers || !decode.TraitsOf(n.servers[0].Adapter()).Ordinary {
 		return
 	}
-	for _, next := range n.clusters {
-		var old *Cluster // the one that ended last
-		for _, c := range n.clusters {
-			if c != next && next.replaces(c) && (old == nil || c.end() > old.end()) {
-				old = c
+	var runs []*run
+	for _, c := range n.clusters {
+		runs = append(runs, c.runs()...)
+	}
+	for _, next := range runs {
+		var old *run // the one that ended last
+		for _, r := range runs {
+			if r.of != next.of && next.replaces(r.Cluster) && (old == nil || r.end() > old.end()) {
+				old = r
 			}
 		}
-		if old == nil {
+		if old == nil || next.of.Assumed.Of(assume.OtherCluster) != nil {
 			continue
 		}
 		text := fmt.Sprintf("the cluster of %s ends at %s, and that of %s begins without any data %s; if it has taken the place of the old one, "+
 			"all that the old one held is gone", n.describe(logsOf(old.Servers)), time.Unix(0, old.end()).UTC().Format(time.DateTime),
 			n.describe(logsOf(next.Servers)), later(time.Duration(next.beginning()-old.end())))
-		n.apart(next, old, text)
-		old.Assumed = append(old.Assumed, assume.Assumption{
+		n.apart(next.of, old.of, text)
+		old.of.Assumed = append(old.of.Assumed, assume.Assumption{
 			Kind: assume.NotReplaced, Text: fmt.Sprintf("the cluster of %s has not taken the place of this one", n.describe(logsOf(next.Servers))),
 		})
 	}
+}
+
+// run is all logs of a cluster, or those of one period.
+type run struct {
+	*Cluster
+	of *Cluster
+}
+
+// runs returns the whole cluster. If only a guess holds that together, its periods follow, since each may be a cluster by itself:
+// a later one may just have got the addresses of an earlier one.
+func (c *Cluster) runs() []*run {
+	all := []*run{{c, c}}
+	if c.Assumed.Of(assume.OneCluster) == nil && c.Assumed.Of(assume.OneServer) == nil {
+		return all
+	}
+	var stretches []*Server
+	for _, s := range c.Servers {
+		for _, logs := range s.stretches(c.Servers) {
+			stretches = append(stretches, Recalled("", s.Assumed, logs))
+		}
+	}
+	for _, period := range periods(stretches) {
+		all = append(all, &run{&Cluster{Servers: period, Name: c.Name}, c})
+	}
+	return all
 }
 
 // later says how long after one line another comes, in whole seconds.

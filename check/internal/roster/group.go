@@ -39,6 +39,7 @@ func Group(logs []*Log) Roster {
 		for _, s := range c.Servers {
 			c.Left = append(c.Left, s.omissions(logs)...)
 		}
+		c.Left = append(c.Left, c.blanks(r.Unread)...)
 	}
 	in.assumeApart(r.Clusters, r.Apart)
 	return r

@@ -1,0 +1,71 @@
+package roster
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/check/internal/decode"
+	"github.com/tracecheck/tracecheck/check/internal/logname"
+	"github.com/tracecheck/tracecheck/internal/assume"
+)
+
+// A file without lines of a log is often harmless: it was just rotated, or its pod has no previous container. But a fetch that
+// has failed leaves the same. It is an omission if the other logs show what it should have had.
+
+// isBlank reports whether a file is empty, or has only text without times that its adapter does not know, such as an error.
+func (l *Log) isBlank() bool { return l.Empty() || l.Quiet && l.first.Time == 0 }
+
+// blanks returns the blank files that stand in the place of some of the cluster's lines. unread are the logs of no server.
+func (c *Cluster) blanks(unread []*Log) (left assume.Omissions) {
+	if !decode.TraitsOf(c.Servers[0].Adapter()).Ordinary {
+		return nil
+	}
+	add := func(blank *Log, why string) {
+		left.Add(assume.Unchecked, fmt.Sprintf("%s has no line of a log, although %s; fetch it again, or leave it out", blank.Label(), why))
+	}
+	for _, s := range c.Servers {
+		if at := slices.IndexFunc(s.Logs, (*Log).isBlank); at >= 0 {
+			if piece := c.pieceWithout(s); piece != nil {
+				add(s.Logs[at], piece.Label()+" is from a time for which its server has none")
+			}
+		}
+	}
+	for _, l := range unread {
+		isAlike := func(other *Log) bool { return logname.Unnumbered(other.Path) == logname.Unnumbered(l.Path) }
+		if l.Empty() && slices.ContainsFunc(logsOf(c.Servers), isAlike) && c.lacksMember() {
+			add(l, "the logs that are named like it show a further member")
+		}
+	}
+	return left
+}
+
+// pieceWithout returns a piece of another server's log that has steps, and no time in common with any piece of s; or nil.
+func (c *Cluster) pieceWithout(s *Server) *Log {
+	for _, peer := range c.Servers {
+		pieces := slices.DeleteFunc(slices.Clone(peer.Logs), (*Log).isBlank)
+		if peer == s || len(pieces) < 2 {
+			continue
+		}
+		readAll([]*Server{s, peer})
+		for _, piece := range pieces {
+			meets := func(own *Log) bool { return own.first.Time <= piece.last && piece.first.Time <= own.last }
+			if piece.stepsDated && !slices.ContainsFunc(s.Logs, meets) {
+				return piece
+			}
+		}
+	}
+	return nil
+}
+
+// lacksMember reports whether the logs name a member that has written none of them.
+func (c *Cluster) lacksMember() bool {
+	owners := newDirectory(c.Servers).owners
+	for _, s := range c.Servers {
+		for name := range s.sum.members() {
+			if owners[name] == nil && name != unnamed {
+				return true
+			}
+		}
+	}
+	return false
+}
