@@ -31,6 +31,16 @@ var mistakes = map[string]struct {
 		apart: true, verdict: replay.Alarm,
 		says: `compare the ids of all servers`, never: `member remove`,
 	},
+	// A restore drill starts a server under the id of etcd1, which panics within a second. Its disk is whole.
+	"etcd-drill-with-same-id": {
+		apart: true, verdict: replay.Alarm,
+		says: `no other server runs under its id|is not from a clone`, never: `the disk has lost`,
+	},
+	// The leader n1 is cut off for three seconds, and asks for votes just as that heals. It is paused soon after.
+	"etcd-short-partition": {
+		verdict: replay.Conforms,
+		says:    `n1, the leader, `, never: `one direction`,
+	},
 	// n1 is removed and added again. It starts on its old disk, then empty under its old id, and then as it should. Nothing is lost.
 	"etcd-removed-id-returns": {
 		verdict: replay.Conforms,

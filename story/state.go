@@ -24,8 +24,8 @@ type State struct {
 
 	Away []Absence // the members that are not seen to come back
 
-	// Members is 0 if the lines may not name all. Spare is how many more may fail if all of them vote, and below 0 if the
-	// majority is gone.
+	// Members is 0 if the lines may not name all. Spare is how many more may fail, and below 0 if the majority is gone.
+	// All members count as voters, unless a line says otherwise.
 	Members, Spare int
 
 	Rivals []Standing   // those that lead at the same time; usually nil
@@ -69,7 +69,7 @@ func (s *Story) stateOf(found *find.State) *State {
 		return end
 	}
 	end.Troubles = s.lastingTroubles(found)
-	sentences := slices.Concat([]string{s.lastLeader(end)}, end.Troubles, s.missing(end), end.tolerance(), s.lostMajority(found))
+	sentences := slices.Concat([]string{s.lastLeader(end)}, end.Troubles, s.missing(end), tolerance(found), s.lostMajority(found))
 	end.Text, end.Worst = strings.Join(sentences, " "), s.worst(found)
 	return end
 }
@@ -216,15 +216,20 @@ func (s *Story) missing(end *State) (all []string) {
 }
 
 // tolerance says in one sentence how many more members may fail, if that is known.
-func (s *State) tolerance() []string {
+func tolerance(s *find.State) []string {
 	many := fmt.Sprint(s.Spare)
 	switch {
+	case s.OnlyLeader:
+		return []string{"All other servers seen were removed."}
 	case s.Members == 0 || s.Leader == "":
 		return nil
 	case s.Spare == 0:
 		many = "no further one"
 	case len(s.Away) > 0:
 		many += " more"
+	}
+	if s.Voters > 0 {
+		return []string{fmt.Sprintf("The %d members seen include only %s, so %s may fail.", s.Members, prose.Plural(s.Voters, "voter"), many)}
 	}
 	return []string{fmt.Sprintf("If the %d members seen are its voters, %s may fail.", s.Members, many)}
 }

@@ -42,6 +42,10 @@ var endings = map[string]string{
 	"states/etcd-two-killed": `do not show that it still leads.*no answer from n1 and n2, so the majority may be gone; tracecheck survivors`,
 	// n2 and the leader n3 were killed at 06:07:28. No line names them for the 15 seconds before the first health check.
 	"states/etcd-replaced-then-two-killed": `no leader since 06:07:28.*no majority; tracecheck survivors`,
+	// n2 was forced, and has added the other two without a vote.
+	"states/nomad-nonvoters": `n2 leads.*include only 1 voter, so no further one may fail`,
+	// n2 was forced, and the other two ended.
+	"states/etcd-forced": `n2 leads \(term 3\)\. All other servers seen were removed`,
 	// The members were restored from snapshots of different revisions.
 	"mistakes/etcd-different-snapshots": `The members do not hold the same data`,
 	// All servers came back empty, and elected a leader.

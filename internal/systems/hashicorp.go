@@ -84,14 +84,14 @@ var HashicorpRaft = &System{
 		},
 		{
 			Text:     "command=Add",
-			Pattern:  `command=Add\w+ server-id=(?P<peer>\S+)`,
+			Pattern:  `command=Add\w+ server-id=(?P<peer>\S+)(?:.* servers=(?P<voters>.*\]))?`,
 			Kind:     spec.Adds,
 			Versions: "1.1 to 1.7",
 			Recorded: `2026-12-26T13:12:19.518Z [INFO]  storage.raft: updating configuration: command=AddNonvoter server-id=n2 server-addr=127.0.0.12:8201 servers="[{Suffrage:Voter ID:n1 Address:127.0.0.11:8201} {Suffrage:Nonvoter ID:n2 Address:127.0.0.12:8201}]"`,
 		},
 		{
 			Text:     `"@message":"updating configuration"`,
-			Pattern:  `"command":(?:[01]|"Add\w+"),.*"server-id":"(?P<peer>[^"]+)"`,
+			Pattern:  `"command":(?:[01]|"Add\w+"),.*"server-id":"(?P<peer>[^"]+)"(?:,"servers":(?P<voters>.*\]))?`,
 			Kind:     spec.Adds,
 			Versions: "1.1 to 1.7",
 			Recorded: `{"@level":"info","@message":"updating configuration","@module":"storage.raft","@timestamp":"2026-12-26T12:41:15.708391Z","command":1,"server-addr":"127.0.0.12:8201","server-id":"n2","servers":"[{Suffrage:Voter ID:n1 Address:127.0.0.11:8201} {Suffrage:Nonvoter ID:n2 Address:127.0.0.12:8201}]"}`,

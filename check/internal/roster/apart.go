@@ -154,7 +154,9 @@ func (n *neighbours) otherOutput(s *Server) *Server {
 // cloneOf returns a server that runs under the id of s at the same time, at whatever address; or nil.
 func (n *neighbours) cloneOf(s *Server) *Server {
 	for _, other := range n.withID(s) {
-		if simultaneous(s, other) && !differ(other.sum.self().clusters, s.sum.self().clusters) {
+		// A clone may end its original within a second, so the shortest overlap counts.
+		mayHaveMet := s.sum.last > other.sum.first.Time && other.sum.last > s.sum.first.Time
+		if mayHaveMet && !differ(other.sum.self().clusters, s.sum.self().clusters) {
 			return other
 		}
 	}

@@ -146,6 +146,7 @@ func (q *analysis) partlyCut(b *linkFailure) bool {
 	for _, e := range s.reached.between(first.Time-int64(limit.Waking), first.Time+int64(limit.ClockSlack)) {
 		switch {
 		case e.answered():
+		case e.by == leader && limit.Span(alone.last().Time-e.Time) < limit.MinRest: // it is alone no longer, so the link may have healed
 		case e.by == leader:
 			i := q.openLink(OneWay, b, min(b.from(), first.Time))
 			i.Detail = OneWayLink{}

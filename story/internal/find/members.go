@@ -18,13 +18,31 @@ func (q *analysis) findMembers(s *State, last *leadership) {
 			s.Away = append(s.Away, a)
 		}
 	}
+	remains := func(m *server) bool { return m.name != s.Leader && !m.removedAt(q.end) }
+	s.OnlyLeader = s.Leader != "" && len(last.leader.forcings) > 0 && len(q.servers) > 1 && !slices.ContainsFunc(q.servers, remains)
 	if !q.areAllMembers(members, last.group) {
+		return
+	}
+	if voters := last.voters(); voters > 0 && voters < len(members) {
+		if s.Away == nil { // otherwise it is open whether those have a vote
+			s.Members, s.Voters, s.Spare = len(members), voters, (voters-1)/2
+		}
 		return
 	}
 	s.Members, s.Spare = len(members), (len(members)-1)/2-len(s.Away)
 	if s.Spare < 0 && s.Leader != "" { // either it has stepped down unseen, or some of the others are no voters
 		s.Leader, s.Term, s.Members, s.Spare = "", 0, 0, 0
 	}
+}
+
+// voters returns how many members have a vote after the last change that a leader has made, or 0 if no line says that.
+func (o *leadership) voters() int {
+	for _, e := range slices.Backward(o.leader.timed.after(o.from.Time)) {
+		if e.Kind == record.Added || e.Kind == record.Removed {
+			return int(e.Note.Of)
+		}
+	}
+	return 0
 }
 
 // absenceAtEnd returns why a server takes no part at the end. The logs may end before that has become an incident.

@@ -34,7 +34,7 @@ var (
 	nameDesc         = prometheus.NewDesc("tracecheck_server_info", "Always 1. It has the name by which reports call a server.", []string{"trace", "group", "server", "name"}, nil)
 	leaderDesc       = prometheus.NewDesc("tracecheck_leader", "1 for the server that leads, 0 for the others.", []string{"trace", "group", "server"}, nil)
 	awayDesc         = prometheus.NewDesc("tracecheck_member_away", "1 for a member that takes no part, and that no line has removed.", []string{"trace", "group", "name", "kind"}, nil)
-	spareDesc        = prometheus.NewDesc("tracecheck_spare_members", "How many more members may fail if all vote; below 0 if the majority is gone.", []string{"trace", "group"}, nil)
+	spareDesc        = prometheus.NewDesc("tracecheck_spare_members", "How many more members may fail, taking all for voters unless a line says otherwise; below 0 if the majority is gone.", []string{"trace", "group"}, nil)
 	changesDesc      = prometheus.NewDesc("tracecheck_leader_changes_total", "Elections that were won after the first one.", []string{"trace", "group"}, nil)
 	leaderlessDesc   = prometheus.NewDesc("tracecheck_leaderless_seconds", "How long a group has been without a leader; 0 while it has one.", []string{"trace", "group"}, nil)
 	outagesDesc      = prometheus.NewDesc("tracecheck_leaderless_seconds_total", "Time between the loss of a leader and the next one, by the times of the lines.", []string{"trace", "group"}, nil)
