@@ -5,6 +5,7 @@
 package native
 
 import (
+	"bytes"
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -41,7 +42,8 @@ const lineFacts = spec.ShowsTerm | spec.ShowsRole | spec.ShowsVote | spec.ShowsL
 func sniff(lines [][]byte) int {
 	best := 0
 	for _, line := range lines {
-		if !jsonline.IsValid(line) {
+		hasKey := bytes.Contains(line, []byte("action")) || bytes.Contains(line, []byte("tracecheck")) // parsing is much slower
+		if !hasKey || !jsonline.IsValid(line) {
 			continue
 		}
 		if gjson.GetBytes(line, "tracecheck").Exists() {

@@ -8,9 +8,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/tidwall/gjson"
 
+	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/systems"
@@ -64,9 +66,9 @@ var marks = []string{"Endpoint", "cluster_id", "server_id", "HashKV", "ENDPOINT"
 // MayBeIn reports quickly whether status output may be in a line.
 func MayBeIn(line []byte) bool { return hasMark(line) || hasPortAndComma(line, 3) }
 
-func hasMark(line []byte) bool {
-	return slices.ContainsFunc(marks, func(mark string) bool { return bytes.Contains(line, []byte(mark)) })
-}
+var markSearch = sync.OnceValue(func() *adapters.Keywords { return adapters.NewKeywords(marks) })
+
+func hasMark(line []byte) bool { return markSearch().In(line) }
 
 // hasPortAndComma reports whether a line has a colon, at least so many digits, a comma and a blank.
 func hasPortAndComma(line []byte, fewestDigits int) bool {
