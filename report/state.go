@@ -27,6 +27,9 @@ func (r *Report) worstOfState() string {
 	if r.Status != nil && r.worst() == nil { // a finding about the members says more
 		ofStatus = r.Status.Worst
 	}
+	if r.mayBeReplaced() {
+		ofLogs = joinClauses("an empty cluster may have taken its place", ofLogs)
+	}
 	return joinClauses(ofLogs, ofStatus)
 }
 

@@ -135,7 +135,7 @@ func (r *Report) ofModule() string {
 // noFinding says in how many lines nothing was found. After an accident or at a bad end something is wrong, although no rule may be broken.
 func (r *Report) noFinding() string {
 	result := "nothing wrong seen"
-	if len(r.accidents()) > 0 || r.uncleanElections() != "" || r.worstOfState() != "" || r.mayBeReplaced() {
+	if len(r.accidents()) > 0 || r.uncleanElections() != "" || r.worstOfState() != "" {
 		result = "no rule broken"
 	}
 	return fmt.Sprintf("%s in %s of %s%s", result, prose.Thousands(r.Lines.Checked), prose.Plural(r.Lines.Read, "line"), r.ofProgram())
