@@ -109,9 +109,8 @@ func (k *known) find(line []byte) *prefix {
 func (s *Stack) learn(line []byte) {
 	l := &s.line
 	before, unchanged := bytes.CutSuffix(line, l.Text)
-	// Without its last blank, a prefix may be the beginning of a longer one. And a short line would never be found.
-	complete := bytes.HasSuffix(shape.Uncoloured(before), []byte(" ")) && len(l.Text) >= wordSize
-	if !unchanged || !complete || l.byText || l.Time != nil && bytes.Count(before, l.Time) != 1 {
+	canBeFound := len(l.Text) >= wordSize && (l.Time == nil || bytes.Count(before, l.Time) == 1)
+	if !unchanged || !canBeFound || !isComplete(before) || l.byText {
 		return
 	}
 	p := prefix{length: len(before), timeFrom: bytes.Index(before, l.Time)}
@@ -123,6 +122,15 @@ func (s *Stack) learn(line []byte) {
 		p.words = append(p.words, p.wordOf(before, max(end-wordSize, 0), end))
 	}
 	s.known.prefixes = append(s.known.prefixes, p)
+}
+
+// isComplete reports whether a prefix ends with a blank, and perhaps with whole colour codes. Any other may be the beginning
+// of a longer one.
+func isComplete(prefix []byte) bool {
+	if bytes.HasSuffix(prefix, []byte("m")) {
+		prefix = shape.Uncoloured(prefix)
+	}
+	return bytes.HasSuffix(prefix, []byte(" "))
 }
 
 // wordOf returns the word for up to eight bytes of the text of a prefix.

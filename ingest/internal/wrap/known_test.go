@@ -47,6 +47,10 @@ func TestCut(t *testing.T) {
 	}
 }
 
+func TestCutLearnsNoHalfColourCode(t *testing.T) {
+	cutsAlike(t, "n1 | ", []byte("n2 | \x1b"+ownLine), []byte("n2 | \x1b[0m"+ownLine))
+}
+
 func FuzzCut(f *testing.F) {
 	for i, prefix := range knownPrefixes {
 		f.Add(uint8(i), []byte(prefix+"no time at all\n"+prefix+"\n\tat no.Prefix\n"+prefix+ownLine))
