@@ -63,18 +63,18 @@ func (r *Report) fate() fate {
 	provesLoss := func(i *story.Incident) bool {
 		return i.Loss() && (i.Kind == story.Wiped || i.Kind == story.RolledBack)
 	}
-	suggestsLoss := func(i *story.Incident) bool { return i.LossIfTrue() || i.Kind == story.Suspected }
-	isDoubt := func(f *Finding) bool { return f.class() == violation || f.class() == inconclusive }
 	switch account := r.Summary.Account; {
-	case had(provesLoss), account.Lost():
+	case had(provesLoss), account.Lost(), r.toll() != "":
 		return dataLost
 	case breaks("I09"), had((*story.Incident).Diverges):
 		return dataDiffers
 	case slices.ContainsFunc(r.Findings, (*Finding).provesLostWrite):
 		return dataLost
-	case had(suggestsLoss), slices.ContainsFunc(r.Findings, isDoubt), r.uncleanElections() != "", r.mayBeReplaced(), r.others.mayReplace:
+	case had((*story.Incident).Endangers), r.isSuspected() && len(r.victims()) > 1, slices.ContainsFunc(r.Findings, r.endangersData):
 		return dataAtRisk
-	case r.Assumed.MayHide() != nil: // the logs that were checked apart may show more, or explain an alarm
+	case r.uncleanElections() != "", r.mayBeReplaced(), r.others.mayReplace:
+		return dataAtRisk
+	case r.isSuspected(), r.Assumed.MayHide() != nil: // the logs that were checked apart may show more, or explain an alarm
 		return dataUnknown
 	case len(r.accidents()) > 0, breaks("A01"):
 		return copyLost
@@ -82,6 +82,38 @@ func (r *Report) fate() fate {
 		return dataAtRisk
 	}
 	return noLossIsSeen
+}
+
+// toll says which committed entries an accident is proved to have cost. It is empty if the lines prove none.
+func (r *Report) toll() string {
+	for _, i := range r.accidents() {
+		if toll := i.Toll(); toll != "" {
+			return toll
+		}
+	}
+	return ""
+}
+
+// isSuspected reports whether some accident rests on a guess.
+func (r *Report) isSuspected() bool {
+	return slices.ContainsFunc(r.Story.Incidents, func(i *story.Incident) bool { return i.Kind == story.Suspected })
+}
+
+// victims returns the servers that have had an accident, or may have.
+func (r *Report) victims() map[string]bool {
+	servers := make(map[string]bool)
+	for _, i := range r.Story.Incidents {
+		if i.Kind.Accident() || i.Kind == story.Suspected {
+			servers[i.Server] = true
+		}
+	}
+	return servers
+}
+
+// endangersData reports whether a finding may mean a loss. Two leaders lose nothing if only one of them has ever served clients.
+func (r *Report) endangersData(f *Finding) bool {
+	isHarmless := f.Rule.ID == "I01" && r.state() != nil && r.state().OthersSealed
+	return (f.class() == violation || f.class() == inconclusive) && !isHarmless
 }
 
 // provesLostWrite reports whether a history shows an acknowledged write that no later read has.
@@ -95,7 +127,10 @@ func (r *Report) mayBeReplaced() bool { return r.Assumed.Of(assume.NotReplaced) 
 // tellFate says what became of the data.
 func (r *Report) tellFate() string {
 	fate := r.fate()
-	if fate == dataUnknown && (r.accidents() != nil || r.Summary.Alarms > 0) {
+	if toll := r.toll(); toll != "" {
+		return "Committed entries are lost: " + toll + "."
+	}
+	if fate == dataUnknown && (len(r.victims()) > 0 || r.Summary.Alarms > 0) {
 		return "A server may have lost data of its own; these lines do not show that the cluster has."
 	}
 	if fate == dataAtRisk && r.mayBeReplaced() {

@@ -161,6 +161,9 @@ func outcome(r *Report) string {
 	}
 	switch s.Verdict {
 	case replay.Loss:
+		if r.toll() != "" {
+			return "committed entries are lost; " + r.scope()
+		}
 		if s.Account == nil || len(s.Account.Losses) == 0 {
 			return "entries may be lost; " + r.scope()
 		}

@@ -23,6 +23,10 @@ func tellClue(c find.Clue, i *find.Incident) string {
 		return fmt.Sprintf("the earlier leader of %s %d", i.Word, c.Number)
 	case find.ShowsRevision:
 		return "revision " + prose.Thousands(c.Number)
+	case find.ShowsLastEntry:
+		return "ends at entry " + prose.Thousands(c.Number)
+	case find.ShowsCommit:
+		return "has committed entry " + prose.Thousands(c.Number)
 	case find.FailsToConnect:
 		return c.Words
 	case find.StillHearsIt:
@@ -35,6 +39,7 @@ var signWords = [find.Signs]string{
 	find.AcceptsEntries:    "accepts entries",
 	find.AddsIt:            "adds it",
 	find.AnotherLeads:      "another server leads",
+	find.DropsEntries:      "drops entries",
 	find.EndsOldCluster:    "the last line of the old cluster",
 	find.GetsNoAnswer:      "gets no answer",
 	find.GetsRequest:       "gets its request",

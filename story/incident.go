@@ -54,6 +54,17 @@ func (i *Incident) Loss() bool { return i.asFound().Loss() }
 // LossIfTrue is [Incident.Loss], whatever the incident rests on.
 func (i *Incident) LossIfTrue() bool { return i.asFound().LossIfTrue() }
 
+// Toll says which committed entries the incident is proved to have cost. It is empty if the lines prove none.
+func (i *Incident) Toll() string {
+	if i.found.Toll == nil {
+		return ""
+	}
+	return toll(i.found.Toll, i.Server)
+}
+
+// Endangers reports whether the incident may have cost the cluster data, beyond one server's copy.
+func (i *Incident) Endangers() bool { return i.LossIfTrue() && !i.found.Contained }
+
 // Diverges reports whether the incident has left the members with different data.
 func (i *Incident) Diverges() bool {
 	restore, _ := i.found.Detail.(find.Restore)

@@ -47,7 +47,23 @@ func predicate(i *find.Incident) string {
 	if i.EmptyToo != nil {
 		text += ". " + phrase.Sentence("%s started empty at the same time, so no majority may still have the data", phrase.Listed(i.EmptyToo))
 	}
+	if i.Toll != nil && i.Toll.Dropped {
+		text += ". A server that had applied the dropped entries may now differ from the others"
+	}
 	return text
+}
+
+// toll says which entries an accident has cost, and how the lines show that.
+func toll(t *find.Toll, server string) string {
+	holders, first, last := phrase.Listed(t.Holders), prose.Thousands(t.First), prose.Thousands(t.Last)
+	if !t.Dropped {
+		return fmt.Sprintf("%s had committed entry %s, and %s went on from entry %s", holders, last, phrase.Subject(server), prose.Thousands(t.First-1))
+	}
+	entries := "entries " + first + " to " + last
+	if t.First == t.Last {
+		entries = "entry " + first
+	}
+	return holders + ", a majority of their cluster, dropped " + entries
 }
 
 // until says when an incident ended. It is empty if that is not known.
@@ -85,6 +101,9 @@ func ofData(i *find.Incident) string {
 	case find.Forcing:
 		return forcing(d)
 	case find.Restore:
+		if i.Contained {
+			return "restored a snapshot, but the others went on with their own data, and it could not join them"
+		}
 		return restore(d)
 	case find.Rollback:
 		writes := "writes"

@@ -32,6 +32,9 @@ type State struct {
 	Adrift []Standing   // other servers whose own logs end without a leader; they need not be members
 	Groups []GroupState // nil unless there are several, and then in place of Leader and Leaderless
 
+	// OthersSealed says that other servers than Leader have won elections, but were never unsealed, and so have served no client.
+	OthersSealed bool
+
 	Troubles []string // a sentence for each alarm that no line clears, and each cause of trouble that goes on
 
 	Text string // all of that in whole sentences
@@ -58,6 +61,7 @@ func untold(found *find.State) *State {
 	return &State{
 		Leader: found.Leader, Term: found.Term, Leaderless: found.Leaderless, Stopped: found.Stopped,
 		Away: found.Away, Members: found.Members, Spare: found.Spare, Rivals: found.Rivals, Adrift: found.Adrift, Groups: found.Groups,
+		OthersSealed: found.OthersSealed,
 	}
 }
 

@@ -19,13 +19,19 @@ var endings = map[string]string{
 	// All servers got new addresses. consul-server-1 leads, and consul-server-0 is in term 14 by itself.
 	"states/consul-new-addresses": `consul-server-0 runs without a leader at the end; no rule broken.*consul-server-1 leads.*was removed but still runs`,
 	// Staging joined production. stg-2 leads all six, and writes of production are gone.
-	"states/consul-merged": `At the end, stg-2 leads \(term 3\).*Data may be lost`,
+	"states/consul-merged": `At the end, stg-2 leads \(term 3\).*entries are lost: prod-1, prod-2 and prod-3, .* dropped entries 21 to 86`,
+	// etcd2 was forced while the others ran, and lacks three acknowledged writes.
+	"states/etcd-forced-behind": `committed entries are lost;.*etcd2 leads.*etcd1 had committed entry 31, and etcd2 went on from entry 30`,
+	// Only etcd1 was restored, and it ended with a panic at both of its starts. The others have all writes.
+	"states/etcd-restored-one": `etcd3 leads.*lost data of its own; no line shows that the cluster has`,
+	// A drill ran under the id of etcd1, which then ended with a panic. Nothing is lost.
+	"mistakes/etcd-drill-with-same-id": `etcd3 leads.*these lines do not show that the cluster has`,
 	// consul-4 runs on a copy of the disk of consul-1, which campaigns. consul-3 leads.
 	"states/consul-cloned": `consul-3 leads \(term 2\)`,
 	// etcd-0 and etcd-2 run on each other's disks. etcd-1 leads, and nothing is lost.
 	"states/etcd-swapped": `etcd-1 leads \(term 2\).*(no|a) loss of data`,
 	// vault-0 and vault-2 were both initialised. Only vault-2 was unsealed.
-	"states/vault-initialised-twice": `vault-2 leads \(term \d\)\.`,
+	"states/vault-initialised-twice": `vault-2 leads \(term \d\)\..*No line shows a loss`,
 	// n1 was wiped, and refused to start.
 	"states/etcd-wiped": `n2 leads.*n1 has been down.*no further one may fail`,
 	// Each leader was killed in turn. n3 leads the queue.
@@ -43,9 +49,9 @@ var endings = map[string]string{
 	// n2 and the leader n3 were killed at 06:07:28. No line names them for the 15 seconds before the first health check.
 	"states/etcd-replaced-then-two-killed": `no leader since 06:07:28.*no majority; tracecheck survivors`,
 	// n2 was forced, and has added the other two without a vote.
-	"states/nomad-nonvoters": `n2 leads.*include only 1 voter, so no further one may fail`,
+	"states/nomad-nonvoters": `n2 leads.*include only 1 voter, so no further one may fail.*n1 and n3, .* dropped entries 16 to 34`,
 	// n2 was forced, and the other two ended.
-	"states/etcd-forced": `n2 leads \(term 3\)\. All other servers seen were removed`,
+	"states/etcd-forced": `n2 leads \(term 3\)\. All other servers seen were removed\. Data may be lost`,
 	// The members were restored from snapshots of different revisions.
 	"mistakes/etcd-different-snapshots": `The members do not hold the same data`,
 	// All servers came back empty, and elected a leader.
@@ -71,7 +77,7 @@ func TestStateWithoutTheLeadersLog(t *testing.T) {
 		// Only consul-server-1 itself logs that it has won the last election.
 		"consul-new-addresses/*-[02].log.gz": "whose log is not among these, may lead",
 		// etcd2 was forced into a cluster of its own, and told these two that they were removed.
-		"etcd-forced-unseen/*":                  "etcd2, whose log is not among these, may lead",
+		"etcd-forced-behind/*[13].log.gz":       "etcd2, whose log is not among these, may lead",
 		"vault-initialised-twice/*-[01].log.gz": "vault-0 has run without its Raft",
 	} {
 		logs, err := filepath.Glob("testdata/states/" + pattern)

@@ -54,7 +54,8 @@ var taskWords = [find.Tasks]string{
 	find.WhichServers:   "find out which servers the clients use, and copy the data folders of all servers{survivors}",
 	find.CompareMembers: "check that all servers now list the same members and the same leader, " +
 		"and copy their data folders before you change anything else",
-	find.AgeOfSnapshot: "find out when the snapshot was taken, and which clients wrote after that. Keep any copy of the old data folders",
+	find.AgeOfSnapshot:    "find out when the snapshot was taken, and which clients wrote after that. Keep any copy of the old data folders",
+	find.WhyRestoredAlone: "find out what the restore was meant to do. It is for all members together, and cannot mend a single one{manual}",
 	find.KeepSnapshots: "keep all snapshots, and take a new one of each member before any is restarted or replaced. " +
 		"Find out which clients have written since{manual}",
 	find.KeepRolledBack: "find out whether clients wrote without waiting for a majority, and keep what the server saved of these writes",

@@ -53,6 +53,7 @@ type server struct {
 	members       events // when it was removed and added
 	starts        events // when its process or its Raft started
 	forcings      events // when it was forced to make a cluster of its own
+	drops         events // when it cut off the end of its log
 	leaderships   []*leadership
 
 	failures   []*linkFailure             // of others to it
@@ -174,7 +175,7 @@ func (q *analysis) gather(w *record.Watch) {
 	for _, s := range q.servers {
 		s.suspendsToStop()
 		s.timed = slices.Clone(s.own)
-		for _, list := range []events{s.timed, s.lost, s.reached, s.alone, s.heard, s.complaints, s.errors, s.members, s.starts, s.forcings} {
+		for _, list := range []events{s.timed, s.lost, s.reached, s.alone, s.heard, s.complaints, s.errors, s.members, s.starts, s.forcings, s.drops} {
 			list.sort()
 		}
 	}
@@ -196,6 +197,8 @@ func (e *event) file() {
 		by.starts = append(by.starts, e)
 	case e.Kind == record.WasForced:
 		by.forcings = append(by.forcings, e)
+	case e.Kind == record.DroppedEntries:
+		by.drops = append(by.drops, e)
 	case e.Kind == record.HadNoLeader:
 		by.alone = append(by.alone, e)
 	case e.Kind == record.HeardOthers:

@@ -23,11 +23,14 @@ const (
 	ShowsTerm      Sign = iota // Number is that term
 	LedTerm                    // the same
 	ShowsRevision              // Number is that revision
+	ShowsLastEntry             // Number is its index
+	ShowsCommit                // the same
 	FailsToConnect             // Words is the error
 	StillHearsIt
 	AcceptsEntries
 	AddsIt
 	AnotherLeads
+	DropsEntries
 	EndsOldCluster
 	GetsNoAnswer
 	GetsRequest

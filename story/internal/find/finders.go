@@ -126,6 +126,12 @@ var finders = []finder{
 		doc:  "An error of a server names one of its settings.",
 		run:  eachServer((*analysis).settings),
 	},
+	{
+		name:      "tolls",
+		doc:       "Committed entries were lost by an accident, or it has changed nothing for the other servers.",
+		run:       (*analysis).tolls,
+		needsLogs: true,
+	},
 }
 
 // appliesTo reports whether the lines have what a finder needs.

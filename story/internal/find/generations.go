@@ -17,12 +17,13 @@ import (
 func (q *analysis) generations() {
 	var starts events
 	for _, s := range q.servers {
-		for _, l := range s.split() {
+		all := s.split()
+		for k, l := range all {
 			if forced := l.find(record.WasForced); forced != nil {
 				starts = append(starts, forced)
 			}
 			for _, e := range l.events {
-				if e.Kind == record.WasRestored {
+				if e.Kind == record.WasRestored && (k == 0 || !e.repeatsRestore(all[k-1])) {
 					starts = append(starts, e)
 				}
 			}
@@ -43,6 +44,16 @@ func (q *analysis) generations() {
 			restore, first = q.restored(e, starts), e
 		}
 	}
+}
+
+// repeatsRestore reports whether a server only starts again on the restored disk on which the process before has failed.
+func (e *event) repeatsRestore(before *incarnation) bool {
+	first := before.find(record.WasRestored)
+	if first == nil || !e.restoresDisk() || before.find(record.LogLost) == nil {
+		return false
+	}
+	a, b := first.restoredRevision(), e.restoredRevision()
+	return (a == nil || b == nil || a.Note.Has == b.Note.Has) && e.incarnationsFrom()[0].find(record.LogLost) != nil
 }
 
 // newGeneration opens the incident with which a generation begins.
@@ -115,10 +126,8 @@ func (q *analysis) compareRestored(restore *Incident, first, other *event) {
 
 // restoredRevision returns the line with the revision of the data that a restored server starts with, or nil.
 func (e *event) restoredRevision() *event {
-	for _, l := range e.by.split() {
-		if slices.Contains(l.events, e) && l.start != nil && l.start.Kind == record.ProcessStarted {
-			return l.find(record.HeldRevision)
-		}
+	if l := e.incarnationsFrom()[0]; l.start != nil && l.start.Kind == record.ProcessStarted {
+		return l.find(record.HeldRevision)
 	}
 	return nil
 }

@@ -41,6 +41,12 @@ func (s *server) split() []*incarnation {
 	return all
 }
 
+// incarnationsFrom returns the incarnation that has written a line, and all later ones. The line must not be a start or a death.
+func (e *event) incarnationsFrom() []*incarnation {
+	all := e.by.split()
+	return all[slices.IndexFunc(all, func(l *incarnation) bool { return slices.Contains(l.events, e) }):]
+}
+
 // startsFirst returns the events with each failed start in the order in which it happened; see [spec.Note.BeforeStart].
 func startsFirst(events []*event) []*event {
 	events = slices.Clone(events)

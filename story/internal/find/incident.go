@@ -58,6 +58,9 @@ type Incident struct {
 	With   []string // the other end of a link, or the other servers that had the same
 	Ground Ground   // of the incident, and so of its next step
 
+	Toll      *Toll // of an accident; nil if the lines prove none
+	Contained bool  // an accident that might have cost the cluster its data has cost only this server's
+
 	Relapses []Relapse // that followed an accident
 	EmptyToo []string  // the others that started empty at that time, if that leaves no majority
 	Account            // see [analysis.conclude]

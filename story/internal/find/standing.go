@@ -80,6 +80,15 @@ func (q *analysis) isStillSealed(s *server) bool {
 	return q.system.StartsSealed() && l.find(record.FoundNoData) != nil && l.find(record.Resumed) == nil && len(s.reached) == 0
 }
 
+// areOtherLeadersSealed reports whether other servers than one have led, and all were sealed from their first start on.
+func (q *analysis) areOtherLeadersSealed(leader *server) bool {
+	others := slices.DeleteFunc(slices.Clone(q.servers), func(s *server) bool { return s == leader || len(s.leaderships) == 0 })
+	mayHaveServed := func(s *server) bool {
+		return s.foundingStart() == nil || !q.isStillSealed(s) || s.bursts(record.Resumed, 0) != nil
+	}
+	return len(others) > 0 && !slices.ContainsFunc(others, mayHaveServed)
+}
+
 // staysAlone reports whether the lines in which a server has no leader go on for longer than an election, and up to the end of its log.
 func (s *server) staysAlone(alone events) bool {
 	if len(alone) == 0 {
@@ -158,6 +167,7 @@ func (q *analysis) stateByStandings() *State {
 		return nil
 	case len(leaders) == 1:
 		s.Leader, s.Term = leaders[0].Server, leaders[0].Term
+		s.OthersSealed = q.areOtherLeadersSealed(q.named[s.Leader])
 	case len(leaders) > 1:
 		s.Rivals = leaders
 	}

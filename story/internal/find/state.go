@@ -22,6 +22,8 @@ type State struct {
 	Voters     int  // 0 unless a line shows that not all members have a vote
 	OnlyLeader bool // the leader was forced, and all other servers were removed
 
+	OthersSealed bool
+
 	Unseen string // a server without a log that may have been elected since the last leader was lost
 
 	Stranded *Stranded // nil unless the majority may be gone, and Spare does not show that

@@ -49,6 +49,7 @@ const (
 	WhichServers
 	CompareMembers
 	AgeOfSnapshot
+	WhyRestoredAlone
 	KeepSnapshots
 	KeepRolledBack
 	WhyBootstrap

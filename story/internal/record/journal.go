@@ -93,6 +93,7 @@ const (
 	Resumed
 	DroppedLines
 	HeldRevision
+	DroppedEntries // it cuts off the end of its log
 )
 
 // Observation is a line that says something about a process, or a run of such lines.
@@ -104,6 +105,9 @@ type Observation struct {
 	Group *spec.Group // nil if it is about the whole process
 	Proof Place       // started: the last line of the process before it; termFell: see there
 
+	Stored  Stored  // only for RaftStarted
+	Dropped Entries // only for DroppedEntries
+
 	Log       *Process
 	By, Peer  ServerRef
 	Since     int64 // when the series of such lines began
@@ -111,6 +115,12 @@ type Observation struct {
 	Campaigns bool  // termFell and showedTerm: it had the term before note.Term
 	Guessed   bool  // the line has no time, and got that of the line before it
 }
+
+// Stored is what a server finds on its disk when it starts. A number is 0 if the line does not show it.
+type Stored struct{ Term, Commit, LastIndex, LastTerm uint64 }
+
+// Entries are those of a log from one index to another, both included.
+type Entries struct{ First, Last uint64 }
 
 // run identifies the lines that one observation can stand for.
 type run struct {

@@ -48,7 +48,7 @@ func (w *Watch) transition(l *Lane, a *kraft.Action) {
 		return
 	}
 	if a.From.Name == kraft.Null {
-		w.recordStart(l, to.Epoch == 0)
+		w.recordStart(l, &spec.State{}, to.Epoch == 0)
 		w.starts(l, to.Epoch, 0)
 	}
 	w.recordTerm(l, to.Epoch, false)

@@ -168,8 +168,9 @@ func (w *Watch) recordReign(leader spec.ID, term uint64) {
 }
 
 // recordStart records that Raft starts, with what the line shows of its disk.
-func (w *Watch) recordStart(l *Lane, empty bool) {
-	w.record(l, Observation{Kind: RaftStarted})
+func (w *Watch) recordStart(l *Lane, disk *spec.State, empty bool) {
+	stored := Stored{Term: disk.CurrentTerm, Commit: disk.CommitIndex, LastIndex: disk.LastIndex, LastTerm: disk.LastTerm}
+	w.record(l, Observation{Kind: RaftStarted, Stored: stored})
 	l.held.shown = false
 	if empty {
 		w.record(l, Observation{Kind: FoundNoData})

@@ -15,7 +15,9 @@ func (w *Watch) raft(l *Lane, a *spec.Action) {
 	}
 	if a.Kind == spec.Restart {
 		noData = noData || a.StartsEmpty()
-		w.recordStart(l, noData)
+		w.recordStart(l, &a.After, noData)
+	} else if a.Before.Has&a.After.Has&spec.HasLastIndex != 0 && a.After.LastIndex < a.Before.LastIndex {
+		w.record(l, Observation{Kind: DroppedEntries, Dropped: Entries{First: a.After.LastIndex + 1, Last: a.Before.LastIndex}})
 	}
 	if a.After.Has&spec.HasTerm != 0 {
 		w.recordTerm(l, a.After.CurrentTerm, a.Kind == spec.Timeout || a.Kind == spec.BecomeLeader && l.held.term != a.After.CurrentTerm)

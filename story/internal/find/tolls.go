@@ -1,0 +1,207 @@
+package find
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/story/internal/limit"
+	"github.com/tracecheck/tracecheck/story/internal/record"
+)
+
+// A forced cluster, a merger or a restore may cost nothing or everything. This file finds the lines that settle it.
+
+// Toll is the committed entries that an accident has cost. There may be more.
+type Toll struct {
+	First, Last uint64
+	Holders     []string // the servers that show them to be committed
+	Dropped     bool     // the holders have dropped them. Otherwise the new cluster never had them
+
+	proof []Clue
+}
+
+// tolls gives each accident its toll, if the lines prove one without a guess.
+func (q *analysis) tolls() {
+	for _, i := range q.incidents {
+		var toll *Toll
+		switch i.Kind {
+		case Forced:
+			toll = cmp.Or(q.droppedByMajority(i), q.committedBeyond(i.origin))
+		case Merged:
+			toll = q.droppedByMajority(i)
+		case Restored:
+			if i.Contained = q.wasTurnedAway(i); i.Contained {
+				i.Next.Task = WhyRestoredAlone
+			}
+		}
+		if toll != nil && i.assumed == nil {
+			q.charge(i, toll)
+		}
+	}
+}
+
+// charge adds a toll to an accident, unless a guess joins their lines.
+func (q *analysis) charge(i *Incident, toll *Toll) {
+	lines := i.lines()
+	for _, clue := range toll.proof {
+		lines = append(lines, clue.Ref)
+	}
+	if q.basis.Under(lines...).MayInvent() != nil {
+		return
+	}
+	i.Toll = toll
+	for _, clue := range toll.proof {
+		i.add(clue)
+	}
+}
+
+// committedBeyond returns what the old cluster has committed beyond the log of a forced server, or nil.
+func (q *analysis) committedBeyond(forcing *event) *Toll {
+	start := forcing.incarnationsFrom()[0].find(record.RaftStarted)
+	if start == nil || start.Stored.LastIndex == 0 || q.hasSeveralGroups() || !q.prevails(forcing) {
+		return nil
+	}
+	var furthest *event
+	kept := start.Stored.LastIndex
+	for _, s := range q.servers {
+		for _, old := range s.startsInOldCluster(start) {
+			if old.Stored.Commit > kept && (furthest == nil || old.Stored.Commit > furthest.Stored.Commit) {
+				furthest = old
+			}
+		}
+	}
+	if furthest == nil {
+		return nil
+	}
+	return &Toll{
+		First: kept + 1, Last: furthest.Stored.Commit, Holders: []string{furthest.by.name},
+		proof: []Clue{
+			{Place: start.Place, Sign: ShowsLastEntry, Number: kept},
+			{Place: furthest.Place, Sign: ShowsCommit, Number: furthest.Stored.Commit},
+		},
+	}
+}
+
+// startsInOldCluster returns the starts of a server with a log to which the cluster of a forced start has added nothing.
+// That cluster writes only in later terms, and only to new members. So this needs no clock.
+func (s *server) startsInOldCluster(forced *event) (starts events) {
+	isOldTerm := func(term uint64) bool { return term > 0 && term <= forced.Stored.Term }
+	var oldMember record.ServerRef // as which it has taken part in an old term
+	for _, e := range s.own {
+		switch {
+		case e.Kind == record.WasForced: // etcd makes up entries of the old term for that
+			return starts
+		case e.Kind == record.BecameLeader && isOldTerm(e.Note.Term), isOldTerm(e.Stored.LastTerm):
+			oldMember = e.By
+		case e.replacesLog(), e.Kind == record.BecameLeader && e.peer == forced.by:
+			oldMember = record.ServerRef{}
+		}
+		if e.Kind == record.RaftStarted && e.By == oldMember && e.Group == forced.Group {
+			starts = append(starts, e)
+		}
+	}
+	return starts
+}
+
+// prevails reports whether the cluster of a forced server is the only one with a leader at the end. While the old one runs, it
+// has lost nothing.
+func (q *analysis) prevails(forcing *event) bool {
+	later, claims := forcing.by.own[slices.Index(forcing.by.own, forcing):], q.claimants()
+	if len(claims) != 1 || slices.ContainsFunc(later, (*event).replacesLog) {
+		return false
+	}
+	mayLeadUnseen := func(s *server) bool { return s.log == nil && q.formerIDs[s.name].server == "" }
+	return slices.ContainsFunc(later, q.named[claims[0].Server].wins) && !slices.ContainsFunc(q.servers, mayLeadUnseen)
+}
+
+// droppedByMajority returns the entries that a leader and a majority with it have dropped after an accident, or nil.
+func (q *analysis) droppedByMajority(i *Incident) *Toll {
+	for _, s := range q.servers {
+		for _, drop := range s.drops {
+			if drop.Time < i.From.Time-int64(limit.ClockSlack) {
+				continue
+			}
+			if toll := sharedDrop(drop, drop.lastFollowers()); toll != nil {
+				return toll
+			}
+		}
+	}
+	return nil
+}
+
+// lastFollowers returns the followers that the writer of a line had when it last led, or nil if its log lacks that election.
+// A leader says of each that it replicates to it, or that it cannot.
+func (e *event) lastFollowers() (followers []*server) {
+	for _, earlier := range slices.Backward(e.by.own[:slices.Index(e.by.own, e)]) {
+		isToFollower := earlier.Note.Kind == spec.Replicates || earlier.Note.Kind == spec.CannotReach
+		switch {
+		case earlier.replacesLog():
+			return nil
+		case earlier.Kind == record.BecameLeader && earlier.Group == e.Group:
+			if earlier.peer != e.by {
+				return nil
+			}
+			return followers
+		case isToFollower && earlier.peer != nil && earlier.peer != e.by && !slices.Contains(followers, earlier.peer):
+			followers = append(followers, earlier.peer)
+		}
+	}
+	return nil
+}
+
+// sharedDrop returns those of the entries that a former leader drops which a majority had stored, or nil. Logs that part from
+// the new leader's at the same entry have had the same entries from there on.
+func sharedDrop(ofLeader *event, followers []*server) *Toll {
+	drops := events{ofLeader}
+	for _, s := range followers {
+		if k := slices.IndexFunc(s.drops, ofLeader.dropsTheSame); k >= 0 {
+			drops = append(drops, s.drops[k])
+		}
+	}
+	majority := max(len(followers)+1, 3)/2 + 1
+	if len(drops) < majority {
+		return nil
+	}
+	slices.SortStableFunc(drops, func(a, b *event) int { return cmp.Compare(b.Dropped.Last, a.Dropped.Last) })
+	toll := &Toll{First: ofLeader.Dropped.First, Last: drops[majority-1].Dropped.Last, Dropped: true}
+	for _, drop := range drops {
+		if drop.Dropped.Last >= toll.Last {
+			toll.Holders = append(toll.Holders, drop.by.name)
+			toll.proof = append(toll.proof, Clue{Place: drop.Place, Sign: DropsEntries})
+		}
+	}
+	slices.Sort(toll.Holders)
+	return toll
+}
+
+func (e *event) dropsTheSame(other *event) bool {
+	return other.Group == e.Group && other.Dropped.First == e.Dropped.First
+}
+
+// replacesLog reports whether a server gives up its log in a line, or the end of it.
+func (e *event) replacesLog() bool {
+	return e.Kind == record.FoundNoData || e.Kind == record.WasRestored || e.Kind == record.DroppedEntries
+}
+
+// wasTurnedAway reports whether a restore of one server has changed nothing for the others, which lead on. Each of its processes
+// must have found that it lacks entries. One that catches up applies the old cluster's log to the data of the snapshot.
+func (q *analysis) wasTurnedAway(restore *Incident) bool {
+	s, claims := restore.origin.by, q.claimants()
+	if restore.With != nil || !restore.origin.restoresDisk() || len(claims) != 1 {
+		return false
+	}
+	for _, l := range restore.origin.incarnationsFrom() {
+		if l.find(record.FoundNoData) != nil { // it was replaced
+			break
+		}
+		if l.find(record.LogLost) == nil || slices.ContainsFunc(l.events, s.wins) {
+			return false
+		}
+	}
+	return true
+}
+
+// wins reports whether a line names the server as a leader.
+func (s *server) wins(e *event) bool {
+	return e.Kind == record.BecameLeader && cmp.Or(e.peer, e.by) == s
+}
