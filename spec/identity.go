@@ -12,9 +12,14 @@ type identity struct {
 	keys  []string // what groups have interned it as; more than one only after a late tie
 
 	log, given, file string // see [Names]
+
+	address string // the last one that its own log has given it; empty if there is none
 }
 
 func (s *identity) add(n name) {
+	if n.own && n.kind == byAddress {
+		s.address = n.text
+	}
 	i := slices.IndexFunc(s.names, func(old name) bool { return old.text == n.text && old.kind == n.kind })
 	if i < 0 {
 		s.names = append(s.names, n)
@@ -60,6 +65,12 @@ func (s *identity) onlyLogName(text string) bool {
 func (s *identity) insistsOn(text string) bool {
 	i := slices.IndexFunc(s.names, func(n name) bool { return n.own && n.text == text })
 	return i >= 0 && (s.names[i].kind != byAddress || s.owns(byAddress) == 1)
+}
+
+// hasLeft reports whether its own log gives it an address before the one that it has now.
+func (s *identity) hasLeft(address string) bool {
+	place := func(text string) int { return slices.Index(s.names, name{text: text, kind: byAddress, own: true}) }
+	return place(address) >= 0 && place(address) < place(s.address)
 }
 
 // owns counts the names of a kind that its own log gives it.

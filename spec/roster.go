@@ -202,6 +202,8 @@ func (r *roster) give(server *identity, n name, line []name) *identity {
 		server = r.merge(server, holder)
 	case !n.own && holder.insistsOn(n.text):
 		return server
+	case !n.own && (holder.address == n.text || server.hasLeft(n.text)): // a stored list of members may have old addresses
+		return server
 	}
 	r.holders[n.text] = server
 	server.add(n)
