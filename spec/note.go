@@ -66,6 +66,8 @@ const (
 	HoldsRevision // the data that the server has just opened are at revision Has
 
 	Overcomes // the [Trouble] that the server has reported with the same Text is over
+
+	CountsVoters // the configuration that the server uses from now on has Of voters
 )
 
 // Repair names a fault of a server's own data that only a change can mend. It is the key to the table of such advice,

@@ -73,8 +73,11 @@ func (i *Incident) Diverges() bool {
 
 // Merges reports whether the incident joins two clusters, even if it is only suspected.
 func (i *Incident) Merges() bool {
-	_, is := i.found.Detail.(find.Merger)
-	return is || i.Kind == Merged
+	switch i.found.Detail.(type) {
+	case find.Merger, find.ForeignLog:
+		return true
+	}
+	return i.Kind == Merged
 }
 
 // asFound returns the incident for the questions that only package find may answer. The exported fields count.
@@ -102,6 +105,8 @@ func tellGuess(kind assume.Kind, i *find.Incident) string {
 	switch kind {
 	case assume.OwnNames:
 		return "the member " + i.OtherMember + ", which was removed, is another server"
+	case assume.NewMember:
+		return phrase.Subject(i.Server) + " had never been a member of this cluster"
 	case assume.StillMember:
 		return phrase.Subject(i.Server) + " had not been removed before this start"
 	}

@@ -55,15 +55,18 @@ func predicate(i *find.Incident) string {
 
 // toll says which entries an accident has cost, and how the lines show that.
 func toll(t *find.Toll, server string) string {
-	holders, first, last := phrase.Listed(t.Holders), prose.Thousands(t.First), prose.Thousands(t.Last)
-	if !t.Dropped {
-		return fmt.Sprintf("%s had committed entry %s, and %s went on from entry %s", holders, last, phrase.Subject(server), prose.Thousands(t.First-1))
+	if t.Dropped {
+		return phrase.Listed(t.Holders) + ", a majority of their cluster, dropped " + entries(t.First, t.Last)
 	}
-	entries := "entries " + first + " to " + last
-	if t.First == t.Last {
-		entries = "entry " + first
+	return fmt.Sprintf("%s had committed entry %s, and %s went on from entry %s",
+		phrase.Listed(t.Holders), prose.Thousands(t.Last), phrase.Subject(server), prose.Thousands(t.First-1))
+}
+
+func entries(first, last uint64) string {
+	if first == last {
+		return "entry " + prose.Thousands(first)
 	}
-	return holders + ", a majority of their cluster, dropped " + entries
+	return "entries " + prose.Thousands(first) + " to " + prose.Thousands(last)
 }
 
 // until says when an incident ended. It is empty if that is not known.
@@ -118,6 +121,9 @@ func ofData(i *find.Incident) string {
 		}
 		return "was added to the cluster of " + phrase.Subject(d.AddedBy) + when +
 			"Only one of the two logs survives that, so what clients wrote to the other cluster may be gone"
+	case find.ForeignLog:
+		return "was added to the cluster of " + phrase.Subject(d.AddedBy) + " with the log of another one, and dropped " +
+			entries(d.First, d.Last) + ". What clients wrote to that other cluster may be gone"
 	case find.OwnCluster:
 		return fmt.Sprintf("led a cluster of its own, before %s added it%s. What clients wrote to it until then may be lost",
 			phrase.Subject(d.AddedBy), phrase.ClockAt("at", d.Added, i.From))
@@ -222,6 +228,10 @@ func endedWith(words string) string {
 func ofContact(i *find.Incident) string {
 	switch d := i.Detail.(type) {
 	case find.Removal:
+		if d.Addresses != nil {
+			return "was removed from the cluster" + endedBy(", and its id was added again", i) +
+				". That id has had the addresses " + phrase.Listed(d.Addresses) + ", so this may be another server"
+		}
 		return "was removed from the cluster" + endedBy(", and added again", i)
 	case find.NeverAnswered:
 		return "was added to the cluster, and no line shows that it ever answered"

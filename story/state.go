@@ -35,6 +35,8 @@ type State struct {
 	// OthersSealed says that other servers than Leader have won elections, but were never unsealed, and so have served no client.
 	OthersSealed bool
 
+	Full bool // a database has reached its quota, and no line clears that alarm
+
 	Troubles []string // a sentence for each alarm that no line clears, and each cause of trouble that goes on
 
 	Text string // all of that in whole sentences
@@ -61,7 +63,7 @@ func untold(found *find.State) *State {
 	return &State{
 		Leader: found.Leader, Term: found.Term, Leaderless: found.Leaderless, Stopped: found.Stopped,
 		Away: found.Away, Members: found.Members, Spare: found.Spare, Rivals: found.Rivals, Adrift: found.Adrift, Groups: found.Groups,
-		OthersSealed: found.OthersSealed,
+		OthersSealed: found.OthersSealed, Full: found.Full != nil,
 	}
 }
 
@@ -74,6 +76,9 @@ func (s *Story) stateOf(found *find.State) *State {
 	}
 	end.Troubles = s.lastingTroubles(found)
 	sentences := slices.Concat([]string{s.lastLeader(end)}, end.Troubles, s.missing(end), tolerance(found), s.lostMajority(found))
+	if found.Apart != "" {
+		sentences = slices.Insert(sentences, 1, phrase.Sentence("%s may still lead a cluster of its own.", s.nameAtEnd(found.Apart)))
+	}
 	end.Text, end.Worst = strings.Join(sentences, " "), s.worst(found)
 	return end
 }
@@ -176,6 +181,8 @@ func (s *Story) worst(end *find.State) string {
 	switch leaderless := leaderlessGroups(end.Groups); {
 	case end.Rivals != nil:
 		return fmt.Sprintf("%d servers lead at the end", len(end.Rivals))
+	case end.Apart != "":
+		return "2 servers may lead at the end"
 	case end.Leaderless.Known():
 		return "no leader" + cmp.Or(phrase.ClockAt("since", end.Leaderless, Place{Time: s.found.Leaders.End}), " at the end")
 	case end.Stranded != nil:

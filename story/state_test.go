@@ -11,6 +11,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/story"
 )
 
 // endings are recordings of real clusters. The comment says what their status showed at the end, and the pattern must match the
@@ -22,6 +23,16 @@ var endings = map[string]string{
 	"states/consul-merged": `At the end, stg-2 leads \(term 3\).*entries are lost: prod-1, prod-2 and prod-3, .* dropped entries 21 to 86`,
 	// etcd2 was forced while the others ran, and lacks three acknowledged writes.
 	"states/etcd-forced-behind": `committed entries are lost;.*etcd2 leads.*etcd1 had committed entry 31, and etcd2 went on from entry 30`,
+	// The leader n2 was killed, and forced after the others had acknowledged 20 writes in the next term.
+	"states/etcd-forced-leader": `n1 had committed entry 38, and n2 went on from entry 20`,
+	// n2 had all writes when it was forced. n1 started on its old disk, then joined empty, and started again.
+	"states/etcd-forced-whole": `n2 leads.*no line proves that`,
+	// n2 was forced on another port. Both clusters take writes.
+	"states/etcd-split": `n1 leads \(term 2\)\. n2 may still lead a cluster of its own.*Data may be lost`,
+	// etcd 3.7 has two voters and a learner.
+	"states/etcd-learner": `include only 2 voters, so no further one may fail`,
+	// Two of five were removed, came back, and dropped a write that nobody had acknowledged.
+	"states/consul-minority-returns": `^conforms.*No line shows a loss`,
 	// Only etcd1 was restored, and it ended with a panic at both of its starts. The others have all writes.
 	"states/etcd-restored-one": `etcd3 leads.*lost data of its own; no line shows that the cluster has`,
 	// A drill ran under the id of etcd1, which then ended with a panic. Nothing is lost.
@@ -101,4 +112,37 @@ func TestReplacedServerKeepsItsPast(t *testing.T) {
 		}
 	}
 	require.Equal(t, []string{"06:05:15 n2 down", "06:06:44 n2 down", "06:07:21 n2 (a8d5e1ffcd9a7ccf) removed", "06:07:28 n2 unreachable"}, got)
+}
+
+func summaryOf(t *testing.T, files []file) string {
+	var text strings.Builder
+	for _, r := range reportsOn(t, files) {
+		require.NoError(t, report.Summary(&text, r, report.TextOptions{}))
+	}
+	return strings.Join(strings.Fields(text.String()), " ")
+}
+
+// TestRotatedAddresses: each server came back at the address of another, and their stored lists still have the old ones. Only
+// consul-server-0 goes on asking for votes.
+func TestRotatedAddresses(t *testing.T) {
+	summary := summaryOf(t, editedLogs(t, "states/consul-new-addresses"))
+	require.Contains(t, summary, "vote request from consul-server-0")
+	require.NotContains(t, summary, "vote request from consul-server-1")
+}
+
+// TestCloneTakesTheID: the leader removed consul-1, and added its clone.
+func TestCloneTakesTheID(t *testing.T) {
+	removals := incidentsOfKind(t, story.Removed, editedLogs(t, "states/consul-cloned"))
+	require.Len(t, removals, 1)
+	require.Regexp(t, `its id was added again.*10.0.1.11:8300 and 10.0.1.14:8300.*may be another server`, removals[0].Text)
+}
+
+// TestMergerWithoutItsLeader: the log of production's leader is missing, so only the dropped entries show the merger.
+func TestMergerWithoutItsLeader(t *testing.T) {
+	for _, missing := range [][]string{{"prod-3"}, {"prod-2", "prod-3"}} {
+		summary := summaryOf(t, editedLogs(t, "states/consul-merged", withoutLogs(missing...)))
+		require.Regexp(t, `^inconclusive.*Data may be lost.*dropped entries 21 to 86`, summary)
+	}
+	newcomer := editedLogs(t, "states/consul-merged", withoutLogs("prod-2", "prod-3"), replacing("prod-1", "clearing log suffix", "-"))
+	require.Empty(t, incidentsOfKind(t, story.Suspected, newcomer))
 }

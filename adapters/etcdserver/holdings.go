@@ -34,7 +34,7 @@ var holdingLines = []holdingLine{
 	{"starting etcd server", (*decoder).readRestoreEnded},
 	{"restored mvcc store", (*decoder).readRestoreEnded},
 	{"forcing restart", (*decoder).readForced},
-	{"switched to configuration", (*decoder).readConfiguration},
+	{switches, (*decoder).readConfiguration},
 	{"Validation on configuration change failed", (*decoder).readRejection},
 	{"recovered/added member", func(*decoder, []byte) *spec.Holding { return nil }},
 	{"added member", changeOf("adds")},
@@ -42,6 +42,9 @@ var holdingLines = []holdingLine{
 	{"removed member", changeOf("removes")},
 	{dismissal, func(*decoder, []byte) *spec.Holding { return nil }},
 }
+
+// switches is in the line that lists a new configuration.
+const switches = "switched to configuration"
 
 // dismissal is in the line in which a member learns from the others that it was removed. Unlike their lines, this one is in
 // order with its next start whatever the clocks say.
@@ -90,6 +93,9 @@ func (d *decoder) readHolding(line []byte, a *spec.Action) (isData bool) {
 	if holdingLines[i].key == dismissal && d.writer != "" && !d.store.shared {
 		g := d.cluster([]byte(d.writer))
 		a.Group, a.Peer, a.Lifetime = g.Index, g.Server([]byte(d.writer)), spec.Retires
+	}
+	if holdingLines[i].key == switches {
+		a.Note = countVoters(line)
 	}
 	h := holdingLines[i].read(d, line)
 	if h == nil {
@@ -240,6 +246,18 @@ func (d *decoder) readConfiguration(line []byte) *spec.Holding {
 	}
 	slices.Sort(members)
 	return &spec.Holding{Members: &spec.Membership{Now: members}}
+}
+
+// listedVoters has decimal ids up to etcd 3.6, and hexadecimal ones from 3.7 on.
+var listedVoters = lazy.MustCompile(switches + ` voters=\(([0-9a-f ]+)\)`)
+
+// countVoters returns the note for a line with a configuration. It is empty if the line lists no voters.
+func countVoters(line []byte) spec.Note {
+	m := listedVoters().FindSubmatch(line)
+	if m == nil {
+		return spec.Note{}
+	}
+	return spec.Note{Kind: spec.CountsVoters, Of: uint64(len(bytes.Fields(m[1])))}
 }
 
 func (d *decoder) readRejection(line []byte) *spec.Holding {

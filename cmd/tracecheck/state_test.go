@@ -3,21 +3,38 @@ package main
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
 
-// TestStateInMetrics: one of three members has crashed for good, so a watcher says that no further one may fail.
-func TestStateInMetrics(t *testing.T) {
+// watchRecording follows copies of the logs of three servers.
+func watchRecording(t *testing.T, folder string) *watching {
 	dir := t.TempDir()
 	for _, name := range []string{"n1.log", "n2.log", "n3.log"} {
-		addLines(t, filepath.Join(dir, name), readLog(t, "../../samples/dragonboat/4.0-wiped/trace/"+name+".gz")...)
+		addLines(t, filepath.Join(dir, name), readLog(t, filepath.Join(folder, name+".gz"))...)
 	}
-	w := watchFiles(t, dir)
+	return watchFiles(t, dir)
+}
+
+// TestFullDatabaseInMetrics: the cluster has raised NOSPACE, and refuses all writes until the end.
+func TestFullDatabaseInMetrics(t *testing.T) {
+	w := watchRecording(t, "../../adapters/testdata/faults/etcd-3.6.15/nospace")
+	full := regexp.MustCompile(`\ntracecheck_database_full\{.*\} 1\n`)
+	require.Eventually(t, func() bool { return full.MatchString(w.scrape()) }, time.Minute, 10*time.Millisecond)
+	w.end()
+}
+
+// TestStateInMetrics: one of three members has crashed for good, so a watcher says that no further one may fail.
+func TestStateInMetrics(t *testing.T) {
+	w := watchRecording(t, "../../samples/dragonboat/4.0-wiped/trace")
 	metrics := w.until(`tracecheck_member_away{group="",kind="down",name="127.0.0.11:63000"`)
 	require.Regexp(t, `\ntracecheck_spare_members\{.*\} 0\n`, metrics)
+	require.Regexp(t, `\ntracecheck_database_full\{.*\} 0\n`, metrics)
+	require.Regexp(t, `\ntracecheck_rival_leaders\{.*\} 0\n`, metrics)
 	w.end()
 }
 

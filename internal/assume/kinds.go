@@ -26,6 +26,7 @@ const (
 	Unmixed                   // the lines under each name are those of one server, in one cluster
 	SameMoment                // the answers or the disks of several members show the same point of their log
 	NoClone                   // no other server runs under the id of this one
+	NewMember                 // a server that is added has never been a member of this cluster
 )
 
 // risks is what a wrong guess can do. Any guess rules out advice that changes something.
@@ -60,6 +61,7 @@ var kinds = [...]risks{
 	Unmixed:       {name: "unmixed", violates: true},
 	SameMoment:    {name: "same-moment", violates: true},
 	NoClone:       {name: "no-clone"}, // the story then only suspects an old copy of a disk
+	NewMember:     {name: "new-member", invents: true},
 }
 
 func (k Kind) String() string { return kinds[k].name }

@@ -185,7 +185,7 @@ func conflict(together []*Server, sure bool) string {
 	if a, b, name := sameID(together); a != nil {
 		why := fmt.Sprintf("%s and %s are both from server %s", a.path(), b.path(), name)
 		if a.sum.steps > 0 && b.sum.steps > 0 && simultaneous(a, b) && decode.TraitsOf(a.Adapter()).Ordinary {
-			why += ", at the same time; unless one process wrote both, two servers run under one id, as after a disk was cloned, or have swapped their disks"
+			why += ", and their times overlap; unless one process wrote both, two servers run under one id, as after a disk was cloned, or have swapped their disks"
 		}
 		return why
 	}

@@ -26,6 +26,7 @@ type analysis struct {
 	excerpt     bool          // there is one log, and it does not go on
 
 	label        func(record.ServerRef) string                // see [record.Watch.Label]
+	addresses    func(record.ServerRef) []string              // see [record.Watch.Addresses]
 	campaigned   func(g *spec.Group, first, last uint64) bool // see [record.Watch.Campaigned]
 	system       advice.System
 	basis        assume.Basis
@@ -116,7 +117,7 @@ func (all events) first() *event {
 func analyse(w *record.Watch, skewed bool) *analysis {
 	q := &analysis{
 		word: w.Word(), named: make(map[string]*server), merged: w.Merged, excerpt: !w.Merged && !w.Endless,
-		label: w.Label, campaigned: w.Campaigned, system: systemOf(w), basis: basisOf(w),
+		label: w.Label, addresses: w.Addresses, campaigned: w.Campaigned, system: systemOf(w), basis: basisOf(w),
 		skewed: skewed, clockError: w.ClockError, clockSince: w.ClockSince,
 	}
 	q.concatenated = q.basis.Under().Of(assume.OneWriter) != nil

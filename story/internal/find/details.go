@@ -56,6 +56,12 @@ type (
 		LedEarlier bool // it has become one of their followers since
 	}
 
+	// ForeignLog is the addition of a server that then drops entries which it has brought along.
+	ForeignLog struct {
+		AddedBy string
+		record.Entries
+	}
+
 	// OwnCluster is a cluster of one, whose server was added to this one later.
 	OwnCluster struct {
 		AddedBy string
@@ -103,7 +109,10 @@ type (
 // The details of what happened between a server and the others.
 type (
 	// Removal takes a server out of the cluster. The incident ends if it is added again.
-	Removal struct{}
+	Removal struct {
+		// Addresses are those of its id, if that is added again, has several, and no log shows one server to move. Otherwise it is nil.
+		Addresses []string
+	}
 
 	// NeverAnswered is a member that was added, and never seen.
 	NeverAnswered struct{}

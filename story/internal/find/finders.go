@@ -86,6 +86,12 @@ var finders = []finder{
 		needsLogs: true,
 	},
 	{
+		name:      "foreign logs",
+		doc:       "A new member dropped entries that it had from another cluster.",
+		run:       (*analysis).foreignLog,
+		needsLogs: true,
+	},
+	{
 		name:        "links",
 		doc:         "One link or all links failed, while the servers ran.",
 		run:         (*analysis).links,

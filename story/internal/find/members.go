@@ -35,8 +35,11 @@ func (q *analysis) findMembers(s *State, last *leadership) {
 	}
 }
 
-// voters returns how many members have a vote after the last change that a leader has made, or 0 if no line says that.
+// voters returns how many members have a vote in the last configuration that a leader has logged or made, or 0 if no line says that.
 func (o *leadership) voters() int {
+	if log := o.leader.log; log != nil && log.Voters > 0 {
+		return int(log.Voters)
+	}
 	for _, e := range slices.Backward(o.leader.timed.after(o.from.Time)) {
 		if e.Kind == record.Added || e.Kind == record.Removed {
 			return int(e.Note.Of)

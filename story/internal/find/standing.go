@@ -167,6 +167,7 @@ func (q *analysis) stateByStandings() *State {
 		return nil
 	case len(leaders) == 1:
 		s.Leader, s.Term = leaders[0].Server, leaders[0].Term
+		s.Apart = q.mayLeadApart(leaders[0])
 		s.OthersSealed = q.areOtherLeadersSealed(q.named[s.Leader])
 	case len(leaders) > 1:
 		s.Rivals = leaders

@@ -24,6 +24,7 @@ type State struct {
 
 	OthersSealed bool
 
+	Apart  string // a forced server that may still lead a cluster of its own
 	Unseen string // a server without a log that may have been elected since the last leader was lost
 
 	Stranded *Stranded // nil unless the majority may be gone, and Spare does not show that
@@ -52,7 +53,11 @@ func StateSoFar(w *record.Watch) *State {
 	if !w.Printed {
 		return nil
 	}
-	return analyse(w, false).state(false)
+	s := analyse(w, false).state(w.HasTwoLeaders())
+	if s != nil {
+		s.Full = fullDatabase(w.Complaints())
+	}
+	return s
 }
 
 // state returns how the cluster stands at the end, or nil if the lines do not show that. One server's log does not show what the
@@ -122,7 +127,26 @@ func (q *analysis) mayLeadUnseen(s *State, last *leadership) *server {
 
 // isSplit reports whether a new generation has begun, and the old one still has a leader too.
 func (q *analysis) isSplit() bool {
-	return slices.ContainsFunc(q.incidents, func(i *Incident) bool { return i.newGeneration }) && len(q.claimants()) > 1
+	if !slices.ContainsFunc(q.incidents, func(i *Incident) bool { return i.newGeneration }) {
+		return false
+	}
+	claims := q.claimants()
+	return len(claims) > 1 || len(claims) == 1 && q.mayLeadApart(claims[0]) != ""
+}
+
+// mayLeadApart returns a forced server whose log ends while it leads, beside a leader that it has removed; or "". That the old
+// members do not reach it says nothing about its clients.
+func (q *analysis) mayLeadApart(other Standing) string {
+	for _, claim := range q.standings(Leading) {
+		s := q.named[claim.Server]
+		if len(s.forcings) == 0 || claim.Server == other.Server {
+			continue
+		}
+		if change := s.forcings[len(s.forcings)-1].lastChangeOf(q.named[other.Server]); change != nil && change.removes() {
+			return s.name
+		}
+	}
+	return ""
 }
 
 // stateOfGroups returns the state of several groups. Each may have other members, so it counts none.
@@ -207,24 +231,34 @@ func (q *analysis) findAdrift(s *State, last *leadership) {
 
 // findTroubles adds to the state what servers still complain of at the end.
 func (s *Course) findTroubles(end int64) {
-	var cleared int64 // the alarm of a full database is one for the whole cluster
+	s.State.Full = fullDatabase(s.Moments)
 	for _, m := range s.Moments {
-		if m.Kind != record.Troubled {
+		if m.Kind != record.Troubled || m.Complaint.Repair == spec.RepairQuota {
 			continue
 		}
-		c, full := m.Complaint, s.State.Full
+		c := m.Complaint
 		goesOn := limit.Span(c.Until.Time-m.Time) >= limit.Stuck && limit.Span(end-c.Until.Time) <= limit.Settling && !record.OverAt(c).Known()
-		switch {
-		case c.Repair == spec.RepairQuota:
-			cleared = max(cleared, record.OverAt(c).Time)
-			if full == nil || c.Until.Time > full.Complaint.Until.Time {
-				s.State.Full = m
-			}
-		case goesOn && (c.Kind == spec.Lags || s.StatesCause(m)):
+		if goesOn && (c.Kind == spec.Lags || s.StatesCause(m)) {
 			s.State.Ongoing = append(s.State.Ongoing, m)
 		}
 	}
-	if full := s.State.Full; full != nil && full.Complaint.Until.Time <= cleared {
-		s.State.Full = nil
+}
+
+// fullDatabase returns the last complaint that a database has reached its quota, or nil if a line has cleared that alarm since.
+// It is one alarm for the whole cluster.
+func fullDatabase(moments []*record.Moment) (full *record.Moment) {
+	var cleared int64
+	for _, m := range moments {
+		if m.Kind != record.Troubled || m.Complaint.Repair != spec.RepairQuota {
+			continue
+		}
+		cleared = max(cleared, record.OverAt(m.Complaint).Time)
+		if full == nil || m.Complaint.Until.Time > full.Complaint.Until.Time {
+			full = m
+		}
 	}
+	if full != nil && full.Complaint.Until.Time <= cleared {
+		return nil
+	}
+	return full
 }

@@ -25,6 +25,9 @@ func (q *analysis) removals(s *server) {
 		case e.Kind == record.Added && open != nil:
 			open.To = e.Place
 			open.Next.Task = CheckReturn
+			if all := q.addresses(e.Peer); s.log == nil && len(all) > 1 {
+				open.Detail = Removal{Addresses: all}
+			}
 			open.cite(e.Place, AddsIt)
 			open = nil
 		}

@@ -58,7 +58,10 @@ func (q *analysis) charge(i *Incident, toll *Toll) {
 // committedBeyond returns what the old cluster has committed beyond the log of a forced server, or nil.
 func (q *analysis) committedBeyond(forcing *event) *Toll {
 	start := forcing.incarnationsFrom()[0].find(record.RaftStarted)
-	if start == nil || start.Stored.LastIndex == 0 || q.hasSeveralGroups() || !q.prevails(forcing) {
+	if !slices.Contains(forcing.onwards(), start) { // a running server was forced, so no line shows where its log ended
+		return nil
+	}
+	if start.Stored.LastIndex == 0 || q.hasSeveralGroups() || !q.prevails(forcing) {
 		return nil
 	}
 	var furthest *event
@@ -83,35 +86,54 @@ func (q *analysis) committedBeyond(forcing *event) *Toll {
 }
 
 // startsInOldCluster returns the starts of a server with a log to which the cluster of a forced start has added nothing.
-// That cluster writes only in later terms, and only to new members. So this needs no clock.
+// That cluster writes only in later terms, and not to a member that it has removed. So this needs no clock.
 func (s *server) startsInOldCluster(forced *event) (starts events) {
 	isOldTerm := func(term uint64) bool { return term > 0 && term <= forced.Stored.Term }
+	isExpelled := forced.lastChangeOf(s) != nil && forced.lastChangeOf(s).removes()
 	var oldMember record.ServerRef // as which it has taken part in an old term
 	for _, e := range s.own {
 		switch {
 		case e.Kind == record.WasForced: // etcd makes up entries of the old term for that
 			return starts
-		case e.Kind == record.BecameLeader && isOldTerm(e.Note.Term), isOldTerm(e.Stored.LastTerm):
+		case e.Kind == record.HeldData && isOldTerm(e.Note.Term):
 			oldMember = e.By
-		case e.replacesLog(), e.Kind == record.BecameLeader && e.peer == forced.by:
+		case e.replacesLog():
 			oldMember = record.ServerRef{}
-		}
-		if e.Kind == record.RaftStarted && e.By == oldMember && e.Group == forced.Group {
+		case e.Kind != record.RaftStarted || e.Group != forced.Group:
+		case isOldTerm(e.Stored.LastTerm), isExpelled && e.By == oldMember:
 			starts = append(starts, e)
 		}
 	}
 	return starts
 }
 
+// onwards returns a line and all later ones of its writer.
+func (e *event) onwards() events { return e.by.own[slices.Index(e.by.own, e):] }
+
+// lastChangeOf returns the last of the later lines of a writer that adds or removes a server, or nil.
+func (e *event) lastChangeOf(s *server) *event {
+	for _, later := range slices.Backward(e.onwards()) {
+		if later.peer == s && (later.Kind == record.Added || later.removes()) {
+			return later
+		}
+	}
+	return nil
+}
+
 // prevails reports whether the cluster of a forced server is the only one with a leader at the end. While the old one runs, it
 // has lost nothing.
 func (q *analysis) prevails(forcing *event) bool {
-	later, claims := forcing.by.own[slices.Index(forcing.by.own, forcing):], q.claimants()
-	if len(claims) != 1 || slices.ContainsFunc(later, (*event).replacesLog) {
+	later, claims := forcing.onwards(), q.claimants()
+	mayLeadUnseen := func(s *server) bool { return s.log == nil && q.formerIDs[s.name].server == "" }
+	if len(claims) != 1 || slices.ContainsFunc(q.servers, mayLeadUnseen) {
 		return false
 	}
-	mayLeadUnseen := func(s *server) bool { return s.log == nil && q.formerIDs[s.name].server == "" }
-	return slices.ContainsFunc(later, q.named[claims[0].Server].wins) && !slices.ContainsFunc(q.servers, mayLeadUnseen)
+	if !slices.ContainsFunc(later, forcing.by.wins) || slices.ContainsFunc(later, (*event).replacesLog) {
+		return false
+	}
+	leader := q.named[claims[0].Server]
+	change := forcing.lastChangeOf(leader)
+	return leader == forcing.by || change != nil && !change.removes()
 }
 
 // droppedByMajority returns the entries that a leader and a majority with it have dropped after an accident, or nil.

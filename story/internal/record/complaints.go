@@ -2,6 +2,7 @@ package record
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/spec"
@@ -209,3 +210,8 @@ func IsOfProcess(c *Complaint) bool { return c.ofProcess }
 
 // WriterOf returns the log that has the first line of a complaint, or nil.
 func WriterOf(c *Complaint) *Process { return c.writer }
+
+// Complaints returns the moments of the first group in which a server reports trouble. Unlike [Watch.Timelines], it settles nothing.
+func (w *Watch) Complaints() []*Moment {
+	return slices.DeleteFunc(slices.Clone(w.moments), func(m *Moment) bool { return m.Kind != Troubled })
+}

@@ -44,6 +44,8 @@ type Process struct {
 	lastAlone spec.Ref     // the last line in which it was alone
 	alone     bool         // it has had trouble, or has started, since it last heard from another server
 
+	Voters uint64 // in the last configuration that it has logged; 0 if it logs none
+
 	Campaigning *spec.Group // the group in which its last known role is a candidate's; nil if it is another role
 }
 

@@ -67,6 +67,23 @@ func (w *Watch) Label(x ServerRef) string {
 	return x.Group.Label(x.ID)
 }
 
+// Addresses returns all that the lines give to the id of a server.
+func (w *Watch) Addresses(x ServerRef) (all []string) {
+	if w.Groups == nil {
+		return nil
+	}
+	id := x.Name
+	if x.ID != spec.Nil {
+		id = x.Group.NamesOf(x.ID).ID
+	}
+	for _, tie := range w.Groups.Ties() {
+		if id != "" && tie.ID == id && tie.Address != "" && !slices.Contains(all, tie.Address) {
+			all = append(all, tie.Address)
+		}
+	}
+	return all
+}
+
 // Knows reports whether a name is that of a server, as far as the lines say.
 func (w *Watch) Knows(x ServerRef) bool {
 	if x.ID != spec.Nil || w.Groups == nil {

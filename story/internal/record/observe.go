@@ -115,6 +115,8 @@ func (w *Watch) recordNote(l *Lane, n *spec.Note) (continues bool) {
 		if l != nil && n.Term > 0 {
 			w.recordTerm(l, n.Term, false)
 		}
+	case spec.CountsVoters:
+		w.process().Voters = n.Of
 	case spec.LeadsTerm:
 		w.recordContact(l)
 		if n.Term == 0 && l != nil { // with a term, it is a reign
@@ -206,7 +208,7 @@ func (w *Watch) recordTerm(l *Lane, term uint64, campaigns bool) {
 		w.record(l, Observation{Kind: TermFell, Note: spec.Note{Term: term, Of: held.term}, Campaigns: campaigns, Unsure: unsure, Proof: held.at})
 	}
 	if term > 1 && held.term <= 1 {
-		w.record(l, Observation{Kind: HeldData})
+		w.record(l, Observation{Kind: HeldData, Note: spec.Note{Term: term}})
 	}
 	if term != held.term {
 		*held = heldTerm{term: term, at: w.here(), shown: true}

@@ -79,6 +79,9 @@ func (w *Watch) timeline(skewed bool) Timeline {
 	return s
 }
 
+// HasTwoLeaders is [Timeline.TwoLeaders] of the first group.
+func (w *Watch) HasTwoLeaders() bool { return w.twoLeaders }
+
 // Word returns what the protocol calls a term.
 func (w *Watch) Word() string {
 	if w.group != nil && w.group.Protocol != nil {

@@ -35,6 +35,8 @@ var (
 	leaderDesc       = prometheus.NewDesc("tracecheck_leader", "1 for the server that leads, 0 for the others.", []string{"trace", "group", "server"}, nil)
 	awayDesc         = prometheus.NewDesc("tracecheck_member_away", "1 for a member that takes no part, and that no line has removed.", []string{"trace", "group", "name", "kind"}, nil)
 	spareDesc        = prometheus.NewDesc("tracecheck_spare_members", "How many more members may fail, taking all for voters unless a line says otherwise; below 0 if the majority is gone.", []string{"trace", "group"}, nil)
+	rivalsDesc       = prometheus.NewDesc("tracecheck_rival_leaders", "How many servers lead at the same time; 0 unless there are several.", []string{"trace", "group"}, nil)
+	fullDesc         = prometheus.NewDesc("tracecheck_database_full", "1 if a database has reached its quota, and no line has cleared that alarm.", []string{"trace", "group"}, nil)
 	changesDesc      = prometheus.NewDesc("tracecheck_leader_changes_total", "Elections that were won after the first one.", []string{"trace", "group"}, nil)
 	leaderlessDesc   = prometheus.NewDesc("tracecheck_leaderless_seconds", "How long a group has been without a leader; 0 while it has one.", []string{"trace", "group"}, nil)
 	outagesDesc      = prometheus.NewDesc("tracecheck_leaderless_seconds_total", "Time between the loss of a leader and the next one, by the times of the lines.", []string{"trace", "group"}, nil)
@@ -213,6 +215,8 @@ func (s *Snapshot) collectStates(gauge func(*prometheus.Desc, float64, ...string
 				gauge(awayDesc, 1, state.group, report.Plain(x.Server), string(x.Stance))
 			}
 		}
+		gauge(rivalsDesc, float64(len(state.Rivals)), state.group)
+		gauge(fullDesc, oneIf(state.Full), state.group)
 		if state.Members > 0 {
 			gauge(spareDesc, float64(state.Spare), state.group)
 		}
