@@ -11,6 +11,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/report"
+	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/story"
 )
 
@@ -145,4 +146,13 @@ func TestMergerWithoutItsLeader(t *testing.T) {
 	}
 	newcomer := editedLogs(t, "states/consul-merged", withoutLogs("prod-2", "prod-3"), replacing("prod-1", "clearing log suffix", "-"))
 	require.Empty(t, incidentsOfKind(t, story.Suspected, newcomer))
+}
+
+// TestLaneResumesWithinASecond: n1 stops and starts within one second, and the lines of its Raft have only whole seconds.
+func TestLaneResumesWithinASecond(t *testing.T) {
+	reports, err := check.Files([]string{"../samples/bugs/etcd-11651/affected.tar.gz"}, check.Options{})
+	require.NoError(t, err)
+	s := reports[0].Story
+	turns := s.Lanes[s.Group.Find("n1")].Turns
+	require.Equal(t, spec.Follower, turns[len(turns)-1].Role)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/tracecheck/tracecheck/spec"
+	"github.com/tracecheck/tracecheck/story/internal/limit"
 )
 
 // Package story exports the types of this file as they are. So what only the later parts need of them is a function, and no method.
@@ -50,6 +51,17 @@ type Turn struct {
 	Place
 	Role spec.Role // UnknownRole: it has stopped
 	Term uint64
+}
+
+// add appends a turn. Some lines have only whole seconds, and must not be sorted before an earlier line of the same second.
+func (l *Lane) add(t Turn) {
+	if n := len(l.Turns); n > 0 && t.Time != 0 {
+		before := l.Turns[n-1]
+		if t.Ref > before.Ref && t.Time == before.Time-before.Time%int64(limit.Second) {
+			t.Time = before.Time
+		}
+	}
+	l.Turns = append(l.Turns, t)
 }
 
 // Reign is the leadership of one term.

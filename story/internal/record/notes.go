@@ -108,7 +108,7 @@ func (w *Watch) leadsWithoutTerm(l *Lane, leader spec.ID) {
 
 func (l *Lane) turn(at Place, role spec.Role) {
 	l.role = role
-	l.Turns = append(l.Turns, Turn{at, role, l.term})
+	l.add(Turn{at, role, l.term})
 }
 
 // dropsLeader records that a server has given up a leader. That is news only in an excerpt

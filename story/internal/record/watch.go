@@ -271,7 +271,7 @@ func (w *Watch) turns(l *Lane, role spec.Role, term uint64) (over *Reign) {
 	}
 	w.grow()
 	l.role, l.term = role, term
-	l.Turns = append(l.Turns, Turn{w.here(), role, term})
+	l.add(Turn{w.here(), role, term})
 	return over
 }
 
@@ -403,7 +403,7 @@ func (w *Watch) starts(l *Lane, term uint64, index uint64) *Moment {
 		r.End, r.Until = Started, w.here() // some say that they follow before they say that they start
 	}
 	if l.Turns[len(l.Turns)-1].Role == spec.UnknownRole { // it comes back in the same role and term
-		l.Turns = append(l.Turns, Turn{w.here(), l.role, l.term})
+		l.add(Turn{w.here(), l.role, l.term})
 	}
 	return w.moment(&Moment{Kind: Start, Server: l.ID, Term: term, Index: index, Again: again})
 }
@@ -418,7 +418,7 @@ func (w *Watch) wasDown(l *Lane) {
 		}
 	}
 	if last.Known() {
-		l.Turns = append(l.Turns, Turn{last, spec.UnknownRole, l.term})
+		l.add(Turn{last, spec.UnknownRole, l.term})
 	}
 }
 
