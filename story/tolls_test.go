@@ -33,6 +33,13 @@ func replacing(server, old, text string) edit {
 	}
 }
 
+func withoutWarnings(_ *testing.T, files []file) []file {
+	for k := range files {
+		files[k].lines = slices.DeleteFunc(files[k].lines, func(line string) bool { return strings.Contains(line, " W | ") })
+	}
+	return files
+}
+
 func editedLogs(t *testing.T, recording string, edits ...edit) (files []file) {
 	paths, err := filepath.Glob(filepath.Join("testdata", recording, "*.gz"))
 	require.NoError(t, err)
@@ -65,6 +72,7 @@ func TestTollNeedsItsProof(t *testing.T) {
 		want      string
 	}{
 		"the further entry is not committed": {etcd, replacing("etcd1", "commit: 31", "commit: 30"), ""},
+		"the logs end just after a split":    {"states/etcd-split", withoutWarnings, ""},
 		"an old member may lead on":          {etcd, withoutLogs("etcd3"), ""},
 		"the forced server never leads":      {etcd, replacing("etcd2", " leader ", " - "), ""},
 		"the old cluster reached later terms": {

@@ -28,6 +28,24 @@ func TestFullDatabaseInMetrics(t *testing.T) {
 	w.end()
 }
 
+// TestRivalsInMetrics: n2 was forced while n1 led on. The warnings are replaced, since by those n2 might also have ended.
+func TestRivalsInMetrics(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"n1.log", "n2.log", "n3.log"} {
+		lines := readLog(t, "../../story/testdata/states/etcd-split/"+name+".gz")
+		for k, line := range lines {
+			if stamp, _, isWarning := strings.Cut(line, " W | "); isWarning {
+				lines[k] = stamp + " I | etcdserver: idle"
+			}
+		}
+		addLines(t, filepath.Join(dir, name), lines...)
+	}
+	w := watchFiles(t, dir)
+	rivals := regexp.MustCompile(`\ntracecheck_rival_leaders\{.*\} 2\n`)
+	require.Eventually(t, func() bool { return rivals.MatchString(w.scrape()) }, time.Minute, 10*time.Millisecond)
+	w.end()
+}
+
 // TestStateInMetrics: one of three members has crashed for good, so a watcher says that no further one may fail.
 func TestStateInMetrics(t *testing.T) {
 	w := watchRecording(t, "../../samples/dragonboat/4.0-wiped/trace")

@@ -89,7 +89,8 @@ func (q *analysis) committedBeyond(forcing *event) *Toll {
 // That cluster writes only in later terms, and not to a member that it has removed. So this needs no clock.
 func (s *server) startsInOldCluster(forced *event) (starts events) {
 	isOldTerm := func(term uint64) bool { return term > 0 && term <= forced.Stored.Term }
-	isExpelled := forced.lastChangeOf(s) != nil && forced.lastChangeOf(s).removes()
+	change := forced.lastChangeOf(s)
+	isExpelled := change != nil && change.removes()
 	var oldMember record.ServerRef // as which it has taken part in an old term
 	for _, e := range s.own {
 		switch {
@@ -132,6 +133,13 @@ func (q *analysis) prevails(forcing *event) bool {
 		return false
 	}
 	leader := q.named[claims[0].Server]
+	mayLeadOn := func(old Standing) bool {
+		s := q.named[old.Server]
+		return s != leader && s != forcing.by && !old.Removed && s.lastLine().Time >= forcing.Time-int64(limit.ClockSlack)
+	}
+	if slices.ContainsFunc(q.standings(Leading), mayLeadOn) { // the logs may end before it writes again
+		return false
+	}
 	change := forcing.lastChangeOf(leader)
 	return leader == forcing.by || change != nil && !change.removes()
 }
