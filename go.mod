@@ -64,3 +64,6 @@ require (
 )
 
 tool honnef.co/go/tools/cmd/staticcheck
+
+// "make lint" installs packages of npm here, and one of them has Go code.
+ignore ./internal/ci/lint/node_modules
