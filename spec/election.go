@@ -181,10 +181,20 @@ func (m *Machine) elected(s *server) {
 	case acknowledgesItself && one && l.End != Any:
 		s.match[s.id].Hi = Bound{l.End, m.by}
 	}
-	// The new term's entries follow the log at the election. If that log is not known exactly, record only who leads.
-	endIsCertain := l.whole() && l.Led == 0 && l.Least == 0
-	if !one || !endIsCertain || m.lastTerm(l) >= term {
+	m.leadsWithLog(s)
+}
+
+// leadsWithLog records that the entries of a new leader follow its log. If that is not known exactly, it records only
+// who leads.
+func (m *Machine) leadsWithLog(s *server) {
+	term := s.term.Lo.N
+	l, one := s.logs.one()
+	hasNoMore := one && l.whole() && l.Led == 0 && m.lastTerm(l) < term
+	if !hasNoMore || l.Least != 0 {
 		m.leads(s.id, term)
+		if hasNoMore && m.logsWrites() { // what its longest log lacks, it lacks
+			m.AddFact(&Fact{Kind: Elected, Server: s.id, Term: term, Tip: l.Base, Known: true})
+		}
 		return
 	}
 	second := m.leaderOf(term) != Nil && m.leaderOf(term) != s.id // Election Safety reports a second leader

@@ -17,6 +17,8 @@ const (
 	ImpliedEntries // requests that bring entries
 	ImpliedCommits // requests that bring a commit index
 	ImpliedCopies  // no line has shown what a follower stores, so each may have stored everything
+	ImpliedWrites  // a follower may also write those entries without a line
+	ImpliedBatches // the line of a follower's write may omit its first entries
 )
 
 // habits is what the lines so far have shown of how a whole run is logged.
@@ -24,7 +26,9 @@ type habits struct {
 	appendsVaguely  bool // a leader has appended, and the line did not show the new end of its log
 	showsCopies     bool // a line has shown the log of a follower, or an acknowledgement
 	showsReceipts   bool
+	showsContents   bool // a follower's write has shown the contents of its entry, or a list, so no line omits an entry
 	omitsHeartbeats bool // a follower has committed without the line of a request, so answers lack lines too
+	noOps           noOps
 }
 
 // maxImpliedTerms is how many leaders a server may have followed between two lines before its log counts as unknown.
@@ -107,15 +111,28 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 	}
 	needed := a.neededIndex()
 	omitsCopies := !m.habits.showsCopies && (m.MaxCommit > 0 || m.Group.Implied&ImpliedCopies != 0)
-	if omitsCopies || term-s.term.Lo.N > maxImpliedTerms {
+	from := s.term.Lo.N
+	if m.logsWrites() {
+		switch {
+		case !a.mayTakeEntries():
+			return
+		case a.truncates() && a.shows(HasTerm):
+			m.mayTruncate(s, term)
+			return
+		case a.Kind == Observe && len(a.Entries) > 0 && a.Flags&Tentative == 0 && a.shows(HasTerm):
+			from = term
+			m.appendsAfterPrev(s, &a.Entries[0], term)
+		}
+	}
+	if omitsCopies || term-from > maxImpliedTerms {
 		s.logs = anyLog(m.by)
 		return
 	}
 	if needed == 0 {
 		return
 	}
-	for k := range term - s.term.Lo.N + 1 {
-		t := s.term.Lo.N + k
+	for k := range term - from + 1 {
+		t := from + k
 		run := m.Lineage.Run(m.Lineage.Find(t))
 		if run.Leader == Nil || run.Leader == s.id {
 			continue
@@ -161,7 +178,7 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 		s.resignedTerm = term
 	}
 	asks := a.Kind == Timeout || a.Kind == Send && msg.Type == RequestVoteRequest && msg.Term == term && s.role == Candidate
-	if l, one := s.logs.one(); asks && one && l.whole() && l.Least == 0 && l.Led == 0 && s.term.exact() {
+	if l, one := s.logs.one(); asks && one && l.whole() && (l.Least == 0 || m.logsWrites()) && l.Led == 0 && s.term.exact() {
 		s.candidacy = Message{Term: term, LogIndex: l.End, LogTerm: m.lastTerm(l)}
 	}
 	if !m.believes(ShowsReceives) {

@@ -86,6 +86,7 @@ type server struct {
 	highestCommit Bound   // that a line has shown since its last restart
 	candidacy     Message // the term and the log of its last election in which that log was known
 	resignedTerm  uint64  // the last term that it has led, and in which it was a follower afterwards
+	appendedTerm  uint64  // the last term in which a line has shown it appending as leader
 	owesAnswer    bool    // it has sent nothing since it received an AppendEntries
 }
 

@@ -17,6 +17,7 @@ func (m *Machine) prepare(s *server, a *Action) {
 	}
 	m.followVoters(s, a)
 	if g.Implied != 0 {
+		m.followWrites(s, a)
 		m.implyRequests(s, a)
 	}
 	if g.WholeRun && m.reading == NothingMissing {

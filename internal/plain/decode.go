@@ -53,6 +53,7 @@ type cluster struct {
 	servers []*server       // by id
 	said    map[said]uint64 // the recent messages that lines have sent, with the highest matchIndex
 	elected bool
+	copied  bool // a line has shown a follower's write
 }
 
 // server is what the lines have last shown of a server.
@@ -338,7 +339,7 @@ func (d *decoder) choose(name string) {
 	g := d.groups.Get(title, profile, partialFacts)
 	d.c = &cluster{Group: g, said: make(map[said]uint64)}
 	d.clusters[name] = d.c
-	g.Plain, g.Apart, g.Implied = true, d.member, spec.ImpliedRequests|spec.ImpliedVotes|spec.ImpliedAcks|impliedAppends
+	g.Plain, g.Apart, g.Implied = true, d.member, spec.ImpliedRequests|spec.ImpliedVotes|spec.ImpliedAcks|impliedAppends|impliedWrites
 	if g.WholeRun = d.wholeRun || d.groups.WholeRun; g.WholeRun {
 		g.Shows = wholeFacts
 	} else {

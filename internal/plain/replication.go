@@ -20,6 +20,9 @@ func (d *decoder) appends(c spec.State) {
 		d.step(spec.Observe, c)
 		return
 	}
+	if !leads && !isRequest {
+		d.trustWrites(entries)
+	}
 	if n := len(entries); n > 0 {
 		last := entries[n-1].Index
 		if c.LastIndex < last { // the line comes before the write
@@ -42,6 +45,28 @@ func (d *decoder) appends(c spec.State) {
 	d.actsAs(spec.Leader, &c)
 	a := d.step(spec.ClientRequest, c)
 	a.Entries = append(a.Entries, entries...)
+}
+
+const impliedWrites = spec.ImpliedWrites | spec.ImpliedBatches
+
+// trustWrites stops implying the writes of followers if the first that a whole run shows leaves no gap. A line with
+// the contents of an entry is about that entry alone. One without may name only an end of a batch.
+func (d *decoder) trustWrites(entries []spec.Entry) {
+	isFirst := !d.c.copied
+	if d.c.copied = true; entries == nil || d.member || !d.c.WholeRun {
+		return
+	}
+	e := entries[0]
+	if isFirst && e.Index <= d.s.end+1 {
+		d.c.Implied &^= impliedWrites
+	}
+	switch {
+	case d.l.hasAny(names.Command, names.Value, names.Entries):
+	case e.Term == 0 && len(d.l.unread) > 0: // one of those keys may count further entries
+		d.c.Implied |= impliedWrites
+	case e.Index > d.s.end+1:
+		d.c.Implied |= spec.ImpliedBatches
+	}
 }
 
 // acknowledgesBatch adds what a follower's write proves if it only counts its entries: the log matches the leader's that far.

@@ -1,0 +1,58 @@
+package plain_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func event(node, name string, term int, more string) string {
+	return fmt.Sprintf(`{"node":%q,"event":%q,"term":%d%s}`+"\n", node, name, term, more)
+}
+
+func election(term int, winner, voter string) string {
+	return event(winner, "ElectionStarted", term, "") + event(voter, "VoteGranted", term, `,"candidate":"`+winner+`"`) + event(winner, "BecameLeader", term, "")
+}
+
+func entry(node string, term, index, entryTerm int) string {
+	return event(node, "LogAppend", term, fmt.Sprintf(`,"index":%d,"entry_term":%d,"cmd":"x%[1]d.%[2]d"`, index, entryTerm))
+}
+
+func commit(node string, term, index int) string {
+	return event(node, "CommitAdvanced", term, fmt.Sprintf(`,"commit_index":%d`, index))
+}
+
+// TestLogIsWhatLinesHaveWritten: no line shows a request, or the end of a log.
+func TestLogIsWhatLinesHaveWritten(t *testing.T) {
+	// n1 leads term 3 with 1@1 2@1 3@3, n2 has 1@1 2@2, and n3 has 1@1.
+	conflict := election(1, "n1", "n2") + entry("n1", 1, 1, 1) + entry("n2", 1, 1, 1) + entry("n3", 1, 1, 1) + commit("n1", 1, 1) + entry("n1", 1, 2, 1) +
+		election(2, "n2", "n3") + entry("n2", 2, 2, 2) + event("n1", "StepDown", 2, "") + event("n1", "Restart", 2, "") +
+		election(3, "n1", "n3") + entry("n1", 3, 3, 3) + event("n2", "StepDown", 3, "")
+	committed := entry("n3", 3, 2, 1) + entry("n3", 3, 3, 3) + commit("n1", 3, 3)
+	repaired := entry("n2", 3, 2, 1) + entry("n2", 3, 3, 3) + commit("n2", 3, 3)
+	for name, c := range map[string]struct{ then, rule string }{
+		"overwrites the conflict":      {committed + repaired, ""},
+		"truncates at the conflict":    {committed + event("n2", "LogTruncated", 3, `,"from_index":2`) + repaired, ""},
+		"loses an entry in a restart":  {event("n1", "Restart", 3, "") + election(4, "n1", "n3") + entry("n1", 4, 3, 4), ""},
+		"appends after the conflict":   {entry("n2", 3, 3, 3), "L01"},
+		"leaves a gap":                 {entry("n3", 3, 3, 3), "L01"},
+		"commits the conflict":         {committed + commit("n2", 3, 2), "I05"},
+		"commits beyond its log":       {committed + commit("n2", 3, 3), "C05"},
+		"commits an old term by count": {entry("n3", 3, 2, 1) + commit("n1", 3, 2), "C02"},
+		"elects an outdated log":       {committed + election(4, "n2", "n3"), "V03"},
+	} {
+		got, detail := outcome(judge(t, conflict+c.then, wholeRun))
+		if c.rule == "" {
+			assert.Equal(t, "conforms", got, "%s: %s", name, detail)
+			continue
+		}
+		assert.Regexp(t, "^violation at \\d+ "+c.rule, got+" "+detail, name)
+	}
+
+	// Without its command, a line may name the last entry of a batch.
+	bare := strings.ReplaceAll(conflict+entry("n2", 3, 3, 3), `"cmd"`, `"remark"`)
+	got, _ := outcome(judge(t, bare, wholeRun))
+	assert.Equal(t, "inconclusive at 20", got)
+}

@@ -1,0 +1,148 @@
+package spec
+
+// Many programs log each write to a log, and neither its request nor where the log ends. In a whole run, a log is then
+// what its server's lines have written, apart from the no-op of an election, and from what a restart has lost.
+
+// noOps is how many entries an election appends without a line.
+type noOps struct {
+	count  uint64
+	known  bool // the first logged entry of a leader has shown it
+	varies bool // another leader has shown another count
+}
+
+// logsWrites reports whether the logs change only on lines that say so.
+func (m *Machine) logsWrites() bool {
+	onlyLeadersWrote := m.knowsNoOps() && !m.habits.showsCopies && m.MaxCommit == 0 && m.Group.Implied&ImpliedCopies == 0
+	return (m.Group.Implied&ImpliedWrites == 0 || onlyLeadersWrote) && m.isPlainRun()
+}
+
+// isPlainRun reports whether the trace is a whole run of plain events, and no line of it is lost.
+func (m *Machine) isPlainRun() bool {
+	return m.Group.Plain && !m.Group.Apart && m.believes(ShowsReceives) && m.gaps == 0
+}
+
+// followWrites narrows the logs of s to what its lines have written.
+func (m *Machine) followWrites(s *server, a *Action) {
+	if a.Kind == ClientRequest && len(a.Entries) > 0 && s.leads() && s.term.exact() && m.isPlainRun() {
+		m.beginsRun(s, a.Entries[0].Index)
+	}
+	if !m.logsWrites() || a.shows(HasLastIndex) {
+		return
+	}
+	stepsDown := a.Kind == Restart || a.After.Role == Follower || a.After.CurrentTerm > s.term.Lo.N
+	if stepsDown || !s.leads() {
+		for i := range s.logs.all() {
+			m.endsRun(&s.logs.of[i])
+		}
+	}
+	if a.Kind == Restart {
+		s.disk.logs = s.logs
+	}
+}
+
+// beginsRun takes the index of a leader's new entry. The first of a term shows how many entries the election has
+// appended. Once that is known, it shows with which log the leader has won.
+func (m *Machine) beginsRun(s *server, index uint64) {
+	term, n := s.term.Lo.N, &m.habits.noOps
+	if s.appendedTerm == term || index == 0 {
+		return
+	}
+	s.appendedTerm = term
+	run := m.Lineage.Run(m.Lineage.Find(term))
+	if rooted := run.Rooted && index >= run.Low; rooted || index == 1 {
+		if index == 1 && !n.known {
+			m.electionsAppendedNothing()
+		}
+		count := index - max(run.Low, 1)
+		*n = noOps{count: count, known: true, varies: n.varies || n.known && count != n.count}
+	}
+	showsLog := index == 1 || m.logsWrites() && m.knowsNoOps() && index > n.count
+	if run.Rooted || !showsLog {
+		return
+	}
+	s.mayAppend(0)
+	if m.keepLogs(s, index-1-n.count, 0) {
+		m.leadsWithLog(s)
+	}
+	s.mayAppend(term)
+}
+
+// electionsAppendedNothing empties the logs that are unknown only because their servers have led, and then restarted or
+// won again.
+func (m *Machine) electionsAppendedNothing() {
+	for _, s := range m.servers {
+		if s == nil || m.habits.showsCopies || m.habits.appendsVaguely {
+			continue
+		}
+		if l, one := s.logs.one(); one && l.Base.Index == 0 && l.End == Any {
+			l.End = 0
+		}
+	}
+}
+
+func (m *Machine) knowsNoOps() bool {
+	return m.habits.noOps.known && !m.habits.noOps.varies && !m.habits.appendsVaguely
+}
+
+// endsRun stops the growth of a former leader's log.
+func (m *Machine) endsRun(l *Log) {
+	if l.Led == 0 || l.Led == Any || !l.whole() || m.habits.appendsVaguely {
+		return
+	}
+	id := m.Lineage.Find(l.Led)
+	run, count := m.Lineage.Run(id), m.habits.noOps.count
+	switch {
+	case m.lastTerm(l) >= l.Led || m.knowsNoOps() && count == 0:
+		if sentMore := run.End > l.End && m.lastTerm(l) <= l.Led; !sentMore {
+			l.Led = 0
+		}
+	case m.knowsNoOps() && run.Rooted && run.Parent == l.Base && run.End <= l.End+count:
+		*l = wholeLog(Tip{l.End + count, id})
+	}
+}
+
+// mayTakeEntries reports whether a follower's line stands for a write, or shows a log that may result from one.
+func (a *Action) mayTakeEntries() bool {
+	return a.Kind == Send || a.shows(HasLastIndex) || a.Kind == Observe && len(a.Entries) > 0
+}
+
+// truncates reports whether a follower's line removes entries from some index on, and does not show what remains.
+func (a *Action) truncates() bool {
+	return a.Flags&Tentative != 0 && len(a.Entries) > 0 && a.Entries[0].Index != 0 && !a.shows(HasLastIndex)
+}
+
+// mayTruncate lets s remove the entries that the leader of a term does not have.
+func (m *Machine) mayTruncate(s *server, term uint64) {
+	for i := range s.logs.all() {
+		l := &s.logs.of[i]
+		common, _ := m.Lineage.Common(l.Base, m.branch(term, l.Base.Index))
+		if common.Index < l.End && (l.Least == 0 || l.Least > common.Index) {
+			l.Least = common.Index + 1
+		}
+	}
+}
+
+// appendsAfterPrev is the consistency check for a follower that logs each entry: it must have the one that its leader
+// has before e.
+func (m *Machine) appendsAfterPrev(s *server, e *Entry, term uint64) {
+	if m.Group.Implied&ImpliedBatches != 0 || e.Index == 0 {
+		return
+	}
+	m.habits.showsContents = m.habits.showsContents || e.HasHash || len(m.action.Entries) > 1
+	if e.Term != 0 {
+		term = e.Term
+	}
+	prev, logs := m.branch(term, e.Index-1), m.late(s)
+	if b := m.breaks(PrevMatch, s, logs.is(func(l *Log) Truth { return m.holds(l, prev) })); b != nil {
+		b.Message = sprintf("server %s appended entry %d, which follows %s in the log of the leader of term %d; its own log %s",
+			m.Name(s.id), e.Index, m.TipText(prev), term, m.hasAt(s, prev.Index))
+		if run := m.Lineage.Run(m.Lineage.Find(term)); run.Rooted && run.Leader != Nil {
+			m.Because(b, run.Ref, run.Leader, sprintf("becomes leader of term %d with log %s", term, m.TipText(run.Parent)))
+		}
+		if b.Doubtful = !m.habits.showsContents; b.Doubtful {
+			b.Help = "this is legal if the line stands for several entries and names only the last; log each entry with its command"
+		}
+		b.Allowed = sprintf("rejecting the request until it has %s", m.TipText(prev))
+		m.finish(b, sprintf("appends entry %d", e.Index), FieldEntryIndex, FieldLastIndex)
+	}
+}
