@@ -18,7 +18,7 @@ bin/gotestsum: internal/dev/ci/tools/go.mod
 # Collecting garbage less often saves a third of the tests' time. Some tests build the program, so its packages are
 # compiled first, and they find those in the cache. `make lint` runs go vet.
 test test-long: export GOGC = 400
-test: bin/gotestsum ## run the tests, with the short form of each search
+test: bin/gotestsum ## run the tests, without the long searches
 	go list -export ./cmd/tracecheck >/dev/null
 	bin/gotestsum --format-hide-empty-pkg -- -short -vet=off -timeout 30m ./...
 

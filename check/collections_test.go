@@ -17,6 +17,9 @@ import (
 
 // TestCopiesAndUnlistedForms: these forms destroy nothing, so they get the very verdict of the plain logs.
 func TestCopiesAndUnlistedForms(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	for _, folder := range []string{"../samples/hashicorp/vault-2.0-forced/trace", "../samples/rabbitmq-ra/4.2-members/trace"} {
 		files := logsIn(t, folder)
 		plain := checkFiles(t, files)

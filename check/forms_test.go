@@ -36,6 +36,9 @@ var usualClusters = []string{
 // TestForms: the logs of a cluster get the same verdict in each form, and in pairs of forms. A form that destroys
 // something may prevent a verdict, but it never turns a violation into a pass, or a healthy run into a violation.
 func TestForms(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	patterns := usualClusters
 	if *formClusters != "" {
 		patterns = []string{*formClusters}

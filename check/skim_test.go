@@ -26,6 +26,9 @@ var skimLogs = flag.String("skim.logs", "", "TestSkim: a pattern for the folders
 // TestSkim: a report is the same, byte for byte, whether quiet lines are passed over or decoded one by one. It fails if an
 // adapter needs a line that has none of its words.
 func TestSkim(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	folders := skimmedSamples(t)
 	if *skimLogs != "" {
 		folders = glob(t, *skimLogs)

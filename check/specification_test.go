@@ -32,6 +32,9 @@ func TestLessSaid(t *testing.T) {
 	}
 	shared, err := filepath.Glob(corpus.Path("traces/formal/*/good-full.ndjson"))
 	require.NoError(t, err)
+	if testing.Short() && len(shared) == 0 {
+		t.Skip("a long search, which make test-long and make test-recordings run")
+	}
 	for _, log := range shared {
 		logs[log] = filepath.Base(filepath.Dir(log))
 	}

@@ -24,6 +24,9 @@ var (
 // TestPartsOfRecordings: without one server's log, or with only a stretch of each, an incident may become less exact, but
 // never false. The judge is the lab's record of what it did to the cluster.
 func TestPartsOfRecordings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	told := 0
 	truths := truthFiles(t)
 	for _, path := range truths {

@@ -26,6 +26,9 @@ import (
 
 // TestArrival: the same bytes get the same verdict, rules and lines, however they arrive.
 func TestArrival(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	traces, err := filepath.Glob("../../samples/*/*/trace*")
 	require.NoError(t, err)
 	require.NotEmpty(t, traces)

@@ -57,6 +57,9 @@ var kraftDamages = map[string]func(r *rand.Rand, lines []string) []string{
 
 // TestKraftDamage: a damaged recording of a healthy cluster is never a violation.
 func TestKraftDamage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	samples, err := filepath.Glob("../../samples/kraft/*/trace.log")
 	require.NoError(t, err)
 	for name, damage := range kraftDamages {

@@ -130,6 +130,9 @@ func TestShippedMappingsAreDocumented(t *testing.T) {
 // TestDisturbedMappedLogs loses and repeats lines of the healthy samples of the
 // mappings, and those of etcd's members: what is left of a healthy log shows no violation.
 func TestDisturbedMappedLogs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	var healthy []string
 	for _, m := range append(mapping.Shipped(), &mapping.Mapping{Name: "etcd-server"}) {
 		logs, err := filepath.Glob("../../samples/" + m.Name + "/*/trace.log")

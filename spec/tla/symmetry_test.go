@@ -39,6 +39,9 @@ Fits == %s
 // TestSymmetryLosesNoBehaviour: with and without a symmetry, a search comes equally far. So that it cannot pass by
 // finding none, it says where states must have been merged.
 func TestSymmetryLosesNoBehaviour(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	for name, c := range map[string]struct {
 		check, step, constraint string
 		how                     *choosing // nil means every pick

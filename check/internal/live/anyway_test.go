@@ -34,6 +34,9 @@ var (
 // TestAnyWay brings each recording in a random way: with a clock that is off, in some form or with copies, and as files,
 // through a pipe or followed. The answer is that of the plain logs, or there is none, and something says why.
 func TestAnyWay(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	match := regexp.MustCompile(*anywayMatch)
 	counts := map[string]int{}
 	for _, folder := range recordedFolders(t) {

@@ -18,9 +18,12 @@ import (
 // TestClocksThatDiffer: the lines arrive in their true order, but one server's clock is years ahead. That neither raises an
 // alarm nor hides a violation.
 func TestClocksThatDiffer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	for i, r := range recordings(t) {
 		for j, log := range r.logs {
-			if !sampled(i+j, 3*shortly(3)) {
+			if !sampled(i+j, 3) {
 				continue
 			}
 			lines := slices.Clone(r.lines)

@@ -312,11 +312,14 @@ func seeded(name string) *rand.Rand {
 // TestLateLogs plays recorded clusters with logs that are late, come in bursts or end. No run may raise an alarm that the
 // finished files do not, and a verdict that differs from theirs must say why.
 func TestLateLogs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	counts := map[string]int{}
 	for i, r := range recordings(t) {
 		for j, d := range delays {
 			for k, route := range routes {
-				if !sampled(i+j+2*k, len(delays)) || !sampled(i+k, shortly(3)) {
+				if !sampled(i+j+2*k, len(delays)) {
 					continue
 				}
 				for seed := range max(1, *liveSeeds) {

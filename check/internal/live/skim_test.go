@@ -19,6 +19,9 @@ import (
 
 // TestSkim: a check that is behind says the same, byte for byte, whether it skims or decodes every line.
 func TestSkim(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	var whole, skimmed int
 	for _, r := range recordings(t) {
 		decoder, skims := r.adapter.New(&spec.Groups{}).(adapters.Skimmed)

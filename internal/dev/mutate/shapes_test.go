@@ -190,6 +190,9 @@ func TestHealthyShapes(t *testing.T) {
 // TestFaultyShapes: a fault that is found in the plain shape is found in any other, or the report names what it could
 // not read.
 func TestFaultyShapes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	bugs := []simulate.Bug{
 		simulate.VotesTwice, simulate.AnyLogWins, simulate.OneVoteTooFew, simulate.MatchFromOwnLog, simulate.StoresNoLog,
 		simulate.SendsWhenDeposed, simulate.SendsWithOwnTerm, simulate.LeadsFromCommit, simulate.AlwaysTruncates,

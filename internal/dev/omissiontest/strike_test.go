@@ -60,6 +60,9 @@ func searched[T any](traces []T) (some []T) {
 
 // TestStrikeOneThing: a healthy trace without one thing raises no alarm.
 func TestStrikeOneThing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	tried := 0
 	for _, trace := range searched(append(recorded(t), simulated()...)) {
 		t.Run(trace.name, func(t *testing.T) {

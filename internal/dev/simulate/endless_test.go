@@ -14,10 +14,10 @@ import (
 // TestEndless: the cluster of the soak commits and elects in every third of its run. A checker that forgets all but the
 // last two terms raises no alarm, and its lineage does not grow.
 func TestEndless(t *testing.T) {
-	seeds := uint64(4)
 	if testing.Short() {
-		seeds = 1
+		t.Skip("a long search, which make test-long runs")
 	}
+	const seeds = uint64(4)
 	for seed := range seeds {
 		groups := &spec.Groups{}
 		checker := replay.New(groups, replay.Options{})

@@ -27,6 +27,9 @@ var states = sync.OnceValue(func() *freeze.Plan { return Plan(nil) })
 // part of it were checked by another process, has the report of one that is checked
 // in one go. All samples of files of lines are such traces.
 func TestStateGoesOn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long search, which make test-long runs")
+	}
 	seen := map[string]int{}
 	require.NoError(t, filepath.WalkDir("../../../../samples", func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() || !isTraceFile(path) {
