@@ -152,7 +152,7 @@ var (
 		Formula:   "i grants the pre-vote m ⇒ m.mlastLogTerm > LastTerm(log[i]) ∨ (m.mlastLogTerm = LastTerm(log[i]) ∧ m.mlastLogIndex ≥ Len(log[i]))",
 		Doc:       "A pre-vote is not binding, so a wrong one is not unsafe. But it starts an election that the candidate cannot win, which deposes the leader. A server may grant pre-votes to several candidates.",
 		Breaks:    "voter's log ends at 508@5; it grants a pre-vote to 501@5",
-		Allowed:   "voter's log ends at 508@5; it refuses 501@5, or grants to 508@5 or 300@6",
+		Allowed:   "voter's log ends at 508@5; it rejects 501@5, or grants to 508@5 or 300@6",
 		Causes:    "the comparison of logs is left out of the pre-vote, or made with the commit index",
 		Cite:      "thesis §9.6", Needs: ShowsPreVote | ShowsLogTerms | ShowsLastIndex, Faults: "F22",
 	}

@@ -169,7 +169,7 @@ func (c *Client) plain(err error) error {
 	case errors.Is(err, kafka.TopicAuthorizationFailed):
 		meaning = "the user may not read topic " + c.Topic
 	case errors.Is(err, kafka.SASLAuthenticationFailed):
-		meaning = "the broker refuses the user name or the password"
+		meaning = "the broker rejects the user name or the password"
 	case errors.As(err, &dial) && dial.Op == "dial" && c.reached():
 		meaning = "a broker of topic " + c.Topic + " cannot be reached"
 	case errors.As(err, &dial) && dial.Op == "dial":

@@ -55,7 +55,7 @@ var Etcd = &System{
 		{
 			Text: "etcdserver: corrupt cluster",
 			Rule: DataDiffer, Repair: spec.RepairDiverged,
-			Means:    "the data of the members differ, so the cluster refuses requests",
+			Means:    "the data of the members differ, so the cluster rejects requests",
 			Versions: "3.3 to 3.7",
 			Recorded: `2026-12-26 13:01:01.162947 W | etcdserver: failed to apply request "header:<ID:10604185684894875663 > put:<key:\"load40\" value_size:1 >" with response "" took (5µs) to execute, err is etcdserver: corrupt cluster`,
 		},
@@ -63,7 +63,7 @@ var Etcd = &System{
 			Text:    "alarm:CORRUPT",
 			Pattern: `/health (?:false|error) due to .*alarm:CORRUPT`,
 			Rule:    DataDiffer, Repair: spec.RepairDiverged,
-			Means:    "the data of the members differ, so the cluster refuses requests",
+			Means:    "the data of the members differ, so the cluster rejects requests",
 			Versions: "3.3 to 3.7",
 			Built:    `{"level":"warn","ts":"2026-03-02T10:00:00.000100Z","msg":"serving /health false due to an alarm","alarm":"memberID:10276657743932975437 alarm:CORRUPT "}`,
 		},

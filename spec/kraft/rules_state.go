@@ -8,7 +8,7 @@ var (
 		ID: "K01", Name: "kraft-legal-transition",
 		Statement: "a KRaft server changes its state only as Kafka's QuorumState allows",
 		Formula:   "(state[i], state'[i]) ∈ the transitions of QuorumState, of any version that the lines allow",
-		Doc:       "QuorumState refuses every other step with an IllegalStateException. Its table differs between 3.8, 3.9 and 4.0. If the version is unknown, the steps of all three are allowed. Only an Unattached or Prospective server gives a new vote, never to itself, and a server that becomes Prospective keeps its leader.",
+		Doc:       "QuorumState rejects every other step with an IllegalStateException. Its table differs between 3.8, 3.9 and 4.0. If the version is unknown, the steps of all three are allowed. Only an Unattached or Prospective server gives a new vote, never to itself, and a server that becomes Prospective keeps its leader.",
 		Breaks:    "Kafka 4: Follower(epoch=5) becomes Candidate(epoch=6) without having been Prospective",
 		Allowed:   "Kafka 3.9: Follower(epoch=5) becomes Candidate(epoch=6)",
 		Causes:    "lines of two servers under one name, a patched or faulty QuorumState",

@@ -46,7 +46,7 @@ func alarmsOf(members []health.Member) (all []health.Alarm) {
 			all = append(all, health.Alarm{Text: who[0].Name + " reports the alarm " + name + ", so the cluster " + means, Repair: repair})
 		}
 	}
-	add("CORRUPT", "refuses requests", spec.RepairDiverged)
+	add("CORRUPT", "rejects requests", spec.RepairDiverged)
 	add("NOSPACE", "takes no writes", spec.RepairQuota)
 	return all
 }
