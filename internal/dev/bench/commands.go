@@ -35,7 +35,7 @@ var workloads = []workload{
 	{"etcd, three in compose", 300, logs(etcd, 3, compose)},
 	{"Consul, three in journalctl", 300, logs(consul, 3, journal)},
 	{"etcd, gzip", 300, logs(etcd, 1, gzipped)},
-	{"a folder of small traces", 30, smallTraces},
+	{"a directory of small traces", 30, smallTraces},
 	{"--spec", 10, lockServer},
 }
 

@@ -12,7 +12,7 @@ import (
 // routed are the rows of the table that compares pipes and the page with the plain check of a file. Each makes one file.
 func routed() []workload {
 	rows := []workload{
-		{"one log of etcd", 100, logs(etcd, 1, plain)},
+		{"one etcd log", 100, logs(etcd, 1, plain)},
 		{"three logs from compose", 100, logs(etcd, 3, compose)},
 	}
 	if hasLongTrace() {
