@@ -12,7 +12,7 @@ func (m *Machine) winsUnderFirstConfig(s *server) {
 	if !one || !l.whole() || own == nil || m.Group.Shows&ShowsSends == 0 {
 		return
 	}
-	isBootstrapped := l.End > 0 && m.lastTerm(l) <= m.Group.Profile.BootstrapTerm && m.leaderOf(m.lastTerm(l)) == Nil
+	isBootstrapped := l.End > 0 && m.isBootstrapTerm(m.lastTerm(l))
 	if isBootstrapped {
 		m.assumes("bootstrap")
 	}
@@ -37,6 +37,12 @@ func (m *Machine) winsUnderFirstConfig(s *server) {
 	default:
 		m.decide(oneFirstConfig, Holds)
 	}
+}
+
+// isBootstrapTerm reports whether all entries of a term come from bootstrapping. Servers that start with such entries but
+// without a stored term elect a leader in that same term, which appends more.
+func (m *Machine) isBootstrapTerm(term uint64) bool {
+	return term <= m.Group.Profile.BootstrapTerm && m.leaderOf(term) == Nil
 }
 
 // comesBackEmpty checks that the removal of s is committed before it restarts with an empty disk. c is its state after that.

@@ -48,7 +48,7 @@ func (m *Machine) appliesInOrder(s *server, c ConfigID) uint64 {
 // isFoundedByBootstrap reports whether s is leaving the group's first configuration, which stands for bootstrapped entries.
 func (m *Machine) isFoundedByBootstrap(s *server, log Tip) bool {
 	term, known := m.Lineage.Term(s.founding.tip)
-	return known && term <= m.Group.Profile.BootstrapTerm && m.isFounded(s, log) && m.sameVoters(s.configWas, m.firstConfig.config)
+	return known && m.isBootstrapTerm(term) && m.isFounded(s, log) && m.sameVoters(s.configWas, m.firstConfig.config)
 }
 
 // unapplied returns the changes of the voters in a log that s cannot have applied if it uses c, the last one first.

@@ -94,6 +94,7 @@ func TestRareRuns(t *testing.T) {
 		171486474: "a server that was taken for part of a new cluster restarts before its next line in the old one",
 		470375069: "a server learns a term through a pre-vote, from a peer that was taken for part of a new cluster",
 		171487938: "the leader has removed itself when the operator adds a server again",
+		643876484: "a leader appends in the term of the bootstrapped entries, and a restarted server applies them all again",
 	} {
 		for _, v := range run(t, seed).views() {
 			if wrong := check(v.lines, v.whole); wrong != "" {
