@@ -6,7 +6,7 @@ branding:
   color: blue
 inputs:
   path:
-    description: The files and folders with the traces, one a line. Patterns such as traces/*.ndjson are expanded.
+    description: The files and directories with the traces, one a line. Patterns such as traces/*.ndjson are expanded.
     required: true
   args:
     description: More flags of `tracecheck check`, such as --strict.

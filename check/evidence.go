@@ -109,7 +109,7 @@ func (b *Batch) takeDatabase(in *input) bool {
 		b.aliases.Add(path, in.Name)
 		b.evidence.AddDisk(path, layout, b.takeName(filepath.Clean(in.Name)))
 	case disk != "":
-		b.evidence.AddUnreadable(systems.HashicorpRaft, in.Path, "the files of a data directory cannot be read one by one; unpack them, or put the whole folder into an archive")
+		b.evidence.AddUnreadable(systems.HashicorpRaft, in.Path, "the files of a data directory cannot be read one by one; unpack them, or put the whole directory into an archive")
 	default:
 		return false
 	}

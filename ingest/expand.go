@@ -36,7 +36,7 @@ func Expand(args []string, whole, aside func(path string) bool) ([]string, error
 		case len(files) == 0 && left:
 			files = []string{arg} // opening it reports the problem
 		case len(files) == 0:
-			return nil, fmt.Errorf("%s: the folder holds no files", arg)
+			return nil, fmt.Errorf("%s: the directory holds no files", arg)
 		}
 		paths = append(paths, files...)
 	}

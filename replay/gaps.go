@@ -35,7 +35,7 @@ func (t *trial) noteGaps(s *Summary) {
 	text := fmt.Sprintf(`not found: %s; the header can name a key, as in "keys":{"%s":"YourKey"}, and so can rpcrecorder's Key`,
 		strings.Join(missing, ", "), missing[0])
 	if slices.Contains(missing, "voteGranted") || slices.Contains(missing, "success") {
-		text += `. A result may also be "!Rejected", "Status=2", or "true" if a server never answers to refuse`
+		text += `. A result may also be "!Rejected", "Status=2", or "true" if a server never answers a request that it rejects`
 	}
 	namesRequests := slices.ContainsFunc(t.group.Keys, func(reading string) bool { return strings.HasPrefix(reading, "inReplyTo") })
 	switch {

@@ -154,7 +154,7 @@ func (w *writer) lossCauses(losses []loss.Loss) {
 func afterLoss(a *loss.Account) string {
 	switch {
 	case a.LostCommitted():
-		return "copy the data directory of each broker that may still have the records, before it starts and cuts them off. " +
+		return "copy the data directory of each broker that may still have the records, before it starts and truncates them. " +
 			"Check what the consumers have read, and unclean.leader.election.enable"
 	case a.Lost():
 		return "producers with acks=1 or acks=0 must send these records again; acks=all prevents such a loss"

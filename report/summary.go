@@ -122,7 +122,7 @@ func (r *Report) ofModule() string {
 	case refusal >= 0 && r.Findings[refusal].Unless != "":
 		return fmt.Sprintf("; %s and the built-in machine disagree about %s", m.Name, r.at(r.Findings[refusal].Pos))
 	case refusal >= 0:
-		return fmt.Sprintf("; %s refuses %s", m.Name, r.at(r.Findings[refusal].Pos))
+		return fmt.Sprintf("; %s rejects %s", m.Name, r.at(r.Findings[refusal].Pos))
 	case m.Unchecked && s.Doubt.Ref != 0:
 		return fmt.Sprintf("; not checked against %s %s", m.Name, r.doubt())
 	case m.Unchecked && m.Allowed == 0:

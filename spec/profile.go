@@ -131,7 +131,7 @@ var ProfileKeys = []ProfileKey{
 	{Name: "bareHeartbeats", Field: func(p *Profile) *bool { return &p.BareHeartbeats },
 		IfFalse: "a heartbeat without leaderCommit explains any commit index"},
 	{Name: "replyInRequestTerm", Field: func(p *Profile) *bool { return &p.ReplyInRequestTerm },
-		IfTrue: "a refusal may have an older term than its sender"},
+		IfTrue: "a rejection may have an older term than its sender"},
 	{Name: "commitMayFall", Field: func(p *Profile) *bool { return &p.CommitMayFall },
 		IfTrue: "a late request may lower a follower's commit index"},
 	{Name: "storesTermFirst", Field: func(p *Profile) *bool { return &p.StoresTermFirst }},

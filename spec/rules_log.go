@@ -7,9 +7,9 @@ var (
 		Place:     "Raft!StoreEntry Raft!RejectRequest",
 		Statement: "a follower accepts entries only if its log has the entry before them",
 		Formula:   "i accepts m ⇒ m.mprevLogIndex = 0 ∨ (m.mprevLogIndex ≤ Len(log[i]) ∧ log[i][m.mprevLogIndex].term = m.mprevLogTerm)",
-		Doc:       "It is the induction step of Log Matching. A refusal is always allowed.",
+		Doc:       "It is the induction step of Log Matching. A rejection is always allowed.",
 		Breaks:    "log holds 8@4; entries after 8@6 are taken",
-		Allowed:   "log holds 8@4; entries after 8@6 are refused",
+		Allowed:   "log holds 8@4; entries after 8@6 are rejected",
 		Causes:    "only the length is compared, a compacted prefix is trusted without its term",
 		Cite:      "raft.tla HandleAppendEntriesRequest: logOk · Raft §5.3", Needs: ShowsLastIndex | ShowsLogTerms | ShowsReceives, Faults: "F33",
 	}
@@ -31,7 +31,7 @@ var (
 		Formula:   "state[i] ≠ Leader ∧ Len(log'[i]) < Len(log[i]) ⇒ ∃ m received by i, ∃ k: log[i][m.mprevLogIndex + k].term ≠ m.mentries[k].term",
 		Doc:       "A request may be late or repeated. The follower may have acknowledged later entries since, and must keep them.",
 		Breaks:    "log 1..10; an old request with entry 5, which is there; 6..10 removed",
-		Allowed:   "log 1..10@2; a request with 5@3; 5..10 removed. Or: a request with 8@3 after 7@3, which is refused; 7..10 removed",
+		Allowed:   "log 1..10@2; a request with 5@3; 5..10 removed. Or: a request with 8@3 after 7@3, which is rejected; 7..10 removed",
 		Causes:    "the log is cut after the last entry of every request",
 		Cite:      "raft.tla HandleAppendEntriesRequest, conflict · Raft Figure 2", Needs: ShowsLastIndex | ShowsReceives, Faults: "F35 F48",
 	}

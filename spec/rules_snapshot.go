@@ -60,7 +60,7 @@ var (
 	StaleSnapshotRefused = &Rule{
 		ID: "S06", Name: "stale-snapshot-refused",
 		Place:     "Raft!InstallSnapshot",
-		Statement: "a snapshot from the leader of an older term is refused",
+		Statement: "a snapshot from the leader of an older term is rejected",
 		Formula:   "i accepts InstallSnapshotRequest m ⇒ m.mterm = currentTerm'[i]",
 		Doc:       "The current leader may have overwritten entries of an older leader. So a server rejects that leader's snapshots, just like its entries.",
 		Breaks:    "3 is in term 5; it installs a snapshot that the leader of term 4 sent",

@@ -7,7 +7,7 @@ var (
 		Place:     "Raft!HandleRequestVoteRequest",
 		Statement: "a server votes for at most one candidate in a given term",
 		Formula:   "i grants m ⇒ votedFor[i] ∈ {Nil, m.msource}, where m.mterm = currentTerm[i]",
-		Doc:       "If a server votes twice in a term, two leaders can be elected. Refusing, or repeating the same vote, is always allowed.",
+		Doc:       "If a server votes twice in a term, two leaders can be elected. Rejecting a request, or repeating the same vote, is always allowed.",
 		Breaks:    "4 votes for 2 in term 2; 4 votes for 3 in term 2",
 		Allowed:   "4 votes for 2 in term 2; 4 votes for 3 in term 3",
 		Causes:    "answering before the vote is written, losing the vote in a restart, storing the vote without its term",
@@ -163,7 +163,7 @@ var (
 		Formula:   "i sends m ⇒ m.mterm = currentTerm[i]",
 		Doc:       "The receiver uses the term to decide whether to step down or ignore the message. A server need not enter a higher term, for example under a lease. It then answers with its current term.",
 		Breaks:    "3 is in term 5; it answers with term 4",
-		Allowed:   "3 is in term 5; a lease makes it refuse a vote of term 6; it answers with term 5",
+		Allowed:   "3 is in term 5; a lease makes it reject a vote request of term 6; it answers with term 5",
 		Causes:    "an answer is built before the term changes and sent after it, the term is copied from the request",
 		Cite:      "raft.tla: mterm |-> currentTerm[i] in every Send", Needs: ShowsTerm | ShowsSends, Faults: "F32 F46",
 	}

@@ -49,7 +49,7 @@ func (s *Story) reason(m *Moment) string {
 	case m.Kind == Refused && m.Reason == spec.HearsLeader:
 		return phrase.Capital(s.believes(m)) + "."
 	case m.Kind == Refused && m.Reason == spec.Refuses:
-		return phrase.Sentence("%s was refused votes by %s.", x, s.names(m.With))
+		return phrase.Sentence("%s had its vote requests rejected by %s.", x, s.names(m.With))
 	case m.Kind == Refused && s.analysis().WinsAround(m):
 	case m.Kind == Refused:
 		return s.older(m.Server, m.With, m.Ends)
@@ -79,7 +79,7 @@ func (s *Story) older(candidate spec.ID, voters []spec.ID, e Ends) string {
 	if x == y { // servers that listen on [::]:8201 all call themselves that
 		x = "a server with the same name"
 	}
-	text := fmt.Sprintf("%s was refused votes because its log is behind that of %s", x, y)
+	text := fmt.Sprintf("%s had its vote requests rejected because its log is behind that of %s", x, y)
 	switch {
 	case len(voters) > 1 || e.Of <= e.Has:
 	case e.ByTerm:

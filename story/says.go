@@ -49,9 +49,9 @@ func (s *Story) Says(m *Moment) string {
 		return s.believes(m)
 	}
 	if m.Reason == spec.Refuses {
-		return fmt.Sprintf("%s is refused votes by %s", x, s.names(m.With))
+		return fmt.Sprintf("%s has its vote requests rejected by %s", x, s.names(m.With))
 	}
-	return fmt.Sprintf("%s is refused votes: its log is behind that of %s", x, s.names(m.With))
+	return fmt.Sprintf("%s has its vote requests rejected: its log is behind that of %s", x, s.names(m.With))
 }
 
 // believes describes a vote that is refused for the sake of a leader. That is only what the voter thinks, and the request may be

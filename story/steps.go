@@ -69,7 +69,7 @@ var taskWords = [find.Tasks]string{
 	find.WhyEnded:      "find out why {server} ended: its exit status, its supervisor, the journal of its host",
 	find.AskSupervisor: "the collector dropped lines of this log, and a shutdown message may be among them: ask the supervisor of {server}",
 	find.GetEarlierLog: "an earlier part of the log of {server} would show whether it was told to stop",
-	find.MendError:     "mend what the error names before you start it again; the lines around it may say more",
+	find.MendError:     "mend what the error names before you restart it; the lines around it may say more",
 	find.WhyPaused:     causesOfPause + "{server}",
 	find.WhyPausedOrCutOff: causesOfPause + "{server}. Look at its network too: " +
 		"a leader of older releases of Kafka is just as silent when it is cut off",

@@ -180,7 +180,7 @@ var claims = []struct {
 	}},
 	{`^(?:Server )?(\S+) led (?:term|epoch) (\d+)\.$`, func(w, p *story.Story, _ []string) string { return leadersKnown(w, p) }},
 	{`^There were (?:at least )?[\d,]+ elections.*\.$`, func(w, p *story.Story, _ []string) string { return campaigned(w, p) + leadersKnown(w, p) }},
-	{`^(?:[Ss]erver )?(\S+) was refused votes by (.*)\.$`, reasoned},
+	{`^(?:[Ss]erver )?(\S+) had its vote requests rejected by (.*)\.$`, reasoned},
 	{`^The only leader seen is (?:server )?(\S+?)(?: \(.*\))\.$`, func(w, p *story.Story, m []string) string { return leadersKnown(w, p) }},
 	{`^The last leader seen is (?:server )?(\S+) \((?:term|epoch) (\d+)\)\.$`, func(w, p *story.Story, m []string) string { return leadersKnown(w, p) }},
 	{`^(?:[Ss]erver )?(\S+) took over from (?:server )?(\S+?)(?: in (?:term|epoch) \d+)?(, which (?:restarted|was shut down).*?|, having campaigned.*)?(?:; nobody led for at least (.*))?\.$`, took},
@@ -201,7 +201,7 @@ var claims = []struct {
 	{`^(?:[Ss]erver )?(\S+) started with an empty log in (?:term|epoch) (\d+), and (?:server )?(\S+) leads (?:term|epoch) (\d+)\. If it was a member before, its data is lost\.$`, emptied},
 	{`^(?:[Ss]erver )?(\S+) stepped down because (?:server )?(\S+) was in a later (?:term|epoch)\.$`, reasoned},
 	{`^.* rejected a vote request from (?:server )?(\S+), believing that (.*)\.$`, reasoned},
-	{`^(?:[Ss]erver )?(\S+) was refused votes because its log is behind that of (.*)\. It cannot win while a majority is ahead of it\.$`, reasoned},
+	{`^(?:[Ss]erver )?(\S+) had its vote requests rejected because its log is behind that of (.*)\. It cannot win while a majority is ahead of it\.$`, reasoned},
 }
 
 func contradicts(t *testing.T, whole, part *story.Story, sentence string) string {

@@ -136,7 +136,7 @@ func (r *Result) unsound(d *Disk) string {
 	}
 	clusterHasRun := slices.ContainsFunc(r.Disks, func(o *Disk) bool { return !o.Blank && o.Last().Index > 0 })
 	if d.Blank && clusterHasRun {
-		return "it holds only what a member writes by itself into an empty folder, so it may have been wiped"
+		return "it holds only what a member writes by itself into an empty directory, so it may have been wiped"
 	}
 	return ""
 }

@@ -43,7 +43,7 @@ func (r *Result) Reasons() []string {
 	}
 	r.explainAgreement(&s)
 	if r.Assumed {
-		s.say("Some disks have no member id. The logs show that they are those of voters, but not of which. State each with --node ID=FOLDER.")
+		s.say("Some disks have no member id. The logs show that they are those of voters, but not of which. State each with --node ID=DIR.")
 	}
 	if r.Histories == nil && (len(r.Conflicts) == 0 || len(r.stale) > 0) {
 		for _, o := range r.Only {
@@ -190,7 +190,7 @@ func (r *Result) explainRestart(s *sentences) {
 	// Newer versions of hashicorp/raft give no vote to a candidate that they do not know as a voter.
 	knowBest := filter(r.fit, func(d *Disk) bool { return d.listsVoter(r.Best) })
 	if !wins(r.Best, knowBest) && r.Pick != nil && len(r.System.New) > 0 {
-		s.say("Some do not know yet that %s is a voter, and may refuse it. Only if they elect no leader, make a new cluster from %s.", r.Best.Name, r.Pick.Name)
+		s.say("Some do not know yet that %s is a voter, and may reject it. Only if they elect no leader, make a new cluster from %s.", r.Best.Name, r.Pick.Name)
 	}
 }
 
@@ -280,12 +280,12 @@ func (r *Result) explainLeftOut(s *sentences, d *Disk) {
 	case d.Unread != "":
 		s.say("%s is not counted: %s.", d.Name, why)
 	case d.LogElsewhere:
-		s.say("%s is not counted: %s. If it runs with --wal-dir, name that folder after its data directory.", d.Name, why)
+		s.say("%s is not counted: %s. If it runs with --wal-dir, name that directory after its data directory.", d.Name, why)
 	case why != "":
 		s.say("Leave %s stopped: %s.", d.Name, why)
 	case len(r.Voters) == 0 || len(r.Conflicts) > 0 || r.Histories != nil || r.config.votes(d):
 	case d.Member == "":
-		s.say("%s is not counted: it has no member id, and may have been removed. State its id with --node ID=FOLDER.", d.Name)
+		s.say("%s is not counted: it has no member id, and may have been removed. State its id with --node ID=DIR.", d.Name)
 	case r.config.replaced(d):
 		s.say("%s does not vote: its directory id is %s, and that of the voter is %s. It was formatted again.",
 			d.Name, d.Directory, r.config.Directories[d.Member])

@@ -37,7 +37,7 @@ func TestIDComesBackFirst(t *testing.T) {
 func TestLeftoverGoesFirst(t *testing.T) {
 	r := compareLines(t, "n1 peersfile", "n2", "n3")
 	require.False(t, r.Certain())
-	require.Contains(t, r.Steps()[1], `Remove the file peers.json from the folder "raft" of n1.`)
+	require.Contains(t, r.Steps()[1], `Remove the file peers.json from the directory "raft" of n1.`)
 	require.Equal(t, "Start n1, n2 and n3. Change nothing else.", r.Steps()[2])
 }
 

@@ -51,7 +51,7 @@ func (r *Result) askForLogs() *question {
 	for i, d := range r.withoutLog() {
 		placeholder := fmt.Sprint("WAL-DIR-", i+1)
 		withLogs = append(append(withLogs, arguments(d)...), placeholder)
-		meanings = append(meanings, placeholder+" stands for that folder of "+advice.Prose(d.Name)+".")
+		meanings = append(meanings, placeholder+" stands for that directory of "+advice.Prose(d.Name)+".")
 		if d.Data != nil {
 			databases = append(databases, advice.Path(d.DataPath))
 		}
@@ -64,7 +64,7 @@ func (r *Result) askForLogs() *question {
 	return &question{
 		headline: "The write-ahead log of " + prose.List(names(r.withoutLog())) + " is not here. Does etcd run with --wal-dir?",
 		steps: []string{
-			"If etcd runs with --wal-dir, name each such folder after its data directory: `" + command(withLogs) + "`. " + strings.Join(meanings, " ") +
+			"If etcd runs with --wal-dir, name each such directory after its data directory: `" + command(withLogs) + "`. " + strings.Join(meanings, " ") +
 				" Leave out one that is lost.",
 			lost,
 		},

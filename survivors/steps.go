@@ -170,7 +170,7 @@ func (d *Disk) fill(steps []string, others []advice.Member) (filled []string) {
 	v := advice.Values{Member: d.member(), Cluster: d.Cluster, Database: cmp.Or(d.DataPath, d.Path), Others: others}
 	if d.Archive != "" && slices.ContainsFunc(steps, func(step string) bool { return strings.Contains(step, "DATABASE") }) {
 		v.Database = strings.TrimLeft(strings.TrimPrefix(v.Database, d.Archive), `/\`)
-		filled = append(filled, "Unpack "+advice.Prose(d.Archive)+" into an empty folder. The path of the database below begins in that folder.")
+		filled = append(filled, "Unpack "+advice.Prose(d.Archive)+" into an empty directory. The path of the database below begins in that directory.")
 	}
 	return append(filled, advice.Fill(v, steps...)...)
 }

@@ -38,7 +38,7 @@ func askedToLead(d *decoder, m [][]byte, n *spec.Note) {
 // isRefused decodes a candidate's tally with rejections.
 func isRefused(_ *decoder, m [][]byte, n *spec.Note) {
 	n.Kind = spec.Trouble
-	n.Text = "campaigned, and got " + counted(m[2], "vote") + " and " + counted(m[3], "refusal")
+	n.Text = "campaigned, and got " + counted(m[2], "vote") + " and " + counted(m[3], "rejection")
 }
 
 func counted(n []byte, noun string) string {

@@ -21,8 +21,8 @@ var reasons = map[string]reason{
 	"rejecting pre-vote request since our last term is greater":  {kind: spec.LogIsOlder, peer: "candidate", has: "last-candidate-term", of: "last-term"},
 	"rejecting vote request since our last index is greater":     {kind: spec.LogIsOlder, peer: "candidate", has: "last-candidate-index", of: "last-index"},
 	"rejecting pre-vote request since our last index is greater": {kind: spec.LogIsOlder, peer: "candidate", has: "last-candidate-index", of: "last-index"},
-	"rejecting vote request since node is not in configuration":  {kind: spec.Trouble, peer: "from", text: "refused to vote for {peer}, which is not in its configuration"},
-	"rejecting vote request since node is not a voter":           {kind: spec.Trouble, peer: "from", text: "refused to vote for {peer}, which is not a voter"},
+	"rejecting vote request since node is not in configuration":  {kind: spec.Trouble, peer: "from", text: "rejected the vote request of {peer}, which is not in its configuration"},
+	"rejecting vote request since node is not a voter":           {kind: spec.Trouble, peer: "from", text: "rejected the vote request of {peer}, which is not a voter"},
 
 	"failed to contact":                                      {kind: spec.CannotReach, peer: "server-id", leads: true},
 	"failed to make requestVote RPC":                         {kind: spec.CannotReach, peer: "target"},

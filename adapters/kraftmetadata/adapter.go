@@ -23,11 +23,11 @@ import (
 // Adapter reads the metadata log of Kafka and what its tools say of the quorum.
 var Adapter = adapters.Adapter{
 	Name:   "kraft-metadata",
-	Title:  "Kafka's metadata log: folders __cluster_metadata-0, kafka-dump-log, kafka-metadata-quorum describe",
+	Title:  "Kafka's metadata log: directories __cluster_metadata-0, kafka-dump-log, kafka-metadata-quorum describe",
 	Tested: "Kafka 3.9 and 4.4",
-	Doc: `Give it the folders __cluster_metadata-0 of one node or of several, or single segments;
+	Doc: `Give it the directories __cluster_metadata-0 of one node or of several, or single segments;
 or the output of kafka-dump-log --cluster-metadata-decoder, or of kafka-metadata-quorum
-describe --status or --replication, asked as often as you like. Folders show the structure of each log,
+describe --status or --replication, asked as often as you like. Directories show the structure of each log,
 who led each epoch by whose votes, whether the logs of the servers agree, and what their
 records come to: topics, partitions, brokers. Snapshots, the brokers' partition
 directories and a leader's answers show what is committed, and so what was lost.`,

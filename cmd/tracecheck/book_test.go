@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,17 +25,19 @@ import (
 // A block after <!-- as NAME --> is a file for the commands of the next block. [statusOf] gives the exit status.
 //
 // A line "tracecheck …" without the dollar is an example for the reader's own files.
-// It runs on samples instead, see [example]. One that needs Kafka runs where that is, see [doctest.Need].
+// It runs on samples instead, see [example], and testdata/book/answers.txt has what it must say.
+// One that needs Kafka runs where that is, see [doctest.Need].
 func TestBook(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
 	ran := 0
+	var answers strings.Builder
 	for _, page := range doctest.Pages(root) {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)
 		name, _ := filepath.Rel(root, page)
 		t.Run(name, func(t *testing.T) {
-			reader := example{root: root, page: filepath.Base(page), folder: t.TempDir()}
+			reader := example{root: root, page: filepath.Base(page), folder: t.TempDir(), answers: &answers}
 			base := root
 			for _, b := range blocks(string(text)) {
 				if b.file != "" {
@@ -48,6 +51,9 @@ func TestBook(t *testing.T) {
 		})
 	}
 	require.Greater(t, ran, 10, "the pages show no commands any more")
+	if runtime.GOOS == "linux" { // elsewhere --open is not run, and paths may look different
+		compare(t, "testdata/book/answers.txt", answers.String())
+	}
 }
 
 // block is what stands between two lines of ```.

@@ -19,7 +19,7 @@ var demos = []struct {
 }{
 	{path: "json/two-leaders/trace.ndjson", about: "A split brain in four synthetic lines of JSON.", short: true, status: 1},
 	{path: "etcd-raft/replication/trace.ndjson", about: "A real trace of etcd's raft: three servers elect a leader and replicate."},
-	{path: "kraft-metadata/4.4-lost-topic/trace", about: "Real metadata logs of Kafka: a controller came back with an old disk.", status: 1},
+	{path: "kraft-metadata/4.4-lost-topic/trace", about: "Real Kafka metadata logs: a controller came back with an old disk.", status: 1},
 }
 
 func newDemo() *cobra.Command {

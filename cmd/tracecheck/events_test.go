@@ -75,7 +75,7 @@ func TestToldWhileFollowing(t *testing.T) {
 	w := watchFiles(t, "--events", "-o", "ndjson", "../../samples/kraft/lost-records/trace", unknown)
 	defer w.end()
 	metrics := w.until(fmt.Sprintf("tracecheck_not_checked{trace=%q} 1", unknown))
-	require.Contains(t, w.errs.text(), "tracecheck: following the folder ../../samples/kraft/lost-records/trace, "+unknown)
+	require.Contains(t, w.errs.text(), "tracecheck: following the directory ../../samples/kraft/lost-records/trace, "+unknown)
 	require.Contains(t, w.errs.text(), "access.log is not checked: no adapter recognises")
 	require.NotContains(t, metrics, "tracecheck_traces 0")
 

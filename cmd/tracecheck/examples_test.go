@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -25,6 +26,8 @@ type example struct {
 	root   string // of the repository
 	page   string // "spec.md"
 	folder string // where the commands run and write
+
+	answers io.Writer // gets each command, with the gist of its output
 }
 
 const (
@@ -58,9 +61,15 @@ var standIns = []struct{ when, names, sample string }{
 	{"", "raft.log", bookConsul},
 	{"", "logs/ prod/", bookNodes},
 	{"", "staging/", "etcd-server/3.7-mixed/trace/"},
-	{"", "n1.log etcd-0.log consul1.log c1/server.log 10.0.0.1.log", bookNodes + "node1.log.gz"},
-	{"", "n2.log etcd-1.log consul2.log c2/server.log 10.0.0.2.log", bookNodes + "node2.log.gz"},
-	{"", "n3.log etcd-2.log consul3.log c3/server.log", bookNodes + "node3.log.gz"},
+	{"", "n1.log c1/server.log 10.0.0.1.log", bookNodes + "node1.log.gz"},
+	{"", "n2.log c2/server.log 10.0.0.2.log", bookNodes + "node2.log.gz"},
+	{"", "n3.log c3/server.log", bookNodes + "node3.log.gz"},
+	{"", "etcd-0.log", "etcd-server/3.7-mixed/trace/n1.log.gz"},
+	{"", "etcd-1.log", "etcd-server/3.7-mixed/trace/n2.log.gz"},
+	{"", "etcd-2.log", "etcd-server/3.7-mixed/trace/n3.log.gz"},
+	{"", "consul1.log", "hashicorp/consul-1.7-healthy-debug/trace/n1.log.gz"},
+	{"", "consul2.log", "hashicorp/consul-1.7-healthy-debug/trace/n2.log.gz"},
+	{"", "consul3.log", "hashicorp/consul-1.7-healthy-debug/trace/n3.log.gz"},
 	{"", "/backup", "etcd-disks"},
 	{"", "/backup/n1", "etcd-disks/n1"},
 	{"", "/backup/n2", "etcd-disks/n2"},
@@ -127,10 +136,27 @@ func (e example) run(t *testing.T, line string) {
 		code := run(stderr.interrupt, args, bytes.NewReader(piped), &stdout, stderr)
 		assert.Equal(t, exitOf(command), code, "%s\n%s", line, &stderr.said)
 		piped = stdout.Bytes()
+		fmt.Fprintf(e.answers, "%s: %s\n    exit %d: %s\n", e.page, strings.Join(doctest.Args(command), " "), code, e.gist(stdout.String(), stderr))
 	}
 	if m := redirection.FindStringSubmatch(line); m != nil {
 		require.NoError(t, os.WriteFile(m[1], piped, 0o644))
 	}
+}
+
+var verdictLine = regexp.MustCompile(`(?m)^(conforms|violation|alarm|loss|accident|inconclusive): .*`)
+
+// gist returns the last verdict of an output, or else its first line. How far a file has been followed is a matter of chance.
+func (e example) gist(stdout string, stderr *follower) string {
+	output := strings.NewReplacer(e.root+"/", "", e.folder+"/", "", runtime.Version(), "GO").Replace(stdout + stderr.said.String())
+	verdicts := verdictLine.FindAllStringSubmatch(output, -1)
+	switch {
+	case verdicts == nil:
+		first, _, _ := strings.Cut(output, "\n")
+		return fmt.Sprintf("%.150s", first)
+	case stderr.follows:
+		return verdicts[len(verdicts)-1][1]
+	}
+	return verdicts[len(verdicts)-1][0]
 }
 
 // follower is the standard error of a command. It interrupts one that follows files, once its metrics show a leader.

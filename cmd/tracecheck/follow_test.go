@@ -174,7 +174,7 @@ func TestFollowWhat(t *testing.T) {
 	t.Parallel() // an empty folder is given some time
 	for args, want := range map[string]string{
 		"-":         "--follow is for files; - needs no flag: stdin is always followed, and a topic takes follow=true",
-		t.TempDir(): "the folder holds no files",
+		t.TempDir(): "the directory holds no files",
 		"/dev/null": "--follow: /dev/null is not a file",
 		"none.log":  "no such file",
 	} {

@@ -17,7 +17,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/power"
-	"github.com/tracecheck/tracecheck/internal/dev/doctest"
 )
 
 // The scenes and the troubles of a hunt are tested in its package, on a virtual clock. These tests have real processes.
@@ -44,7 +43,7 @@ func TestHuntFindsABug(t *testing.T) {
 
 	summary.Reset()
 	require.Equal(t, 2, run(newInterrupt(), args, nil, &out, &summary))
-	require.Contains(t, summary.String(), "the folder is not empty")
+	require.Contains(t, summary.String(), "the directory is not empty")
 }
 
 // TestHuntEndsItsChildren: each server is a script that starts another process, and ignores its input.
@@ -71,18 +70,5 @@ func TestHuntEndsItsChildren(t *testing.T) {
 			return err == nil && !strings.Contains(string(stat), ") Z ")
 		}
 		p.until(func() bool { return !slices.ContainsFunc(pids, runs) })
-	}
-}
-
-// TestHuntsOfBook: the manual's commands get as far as looking for their program.
-func TestHuntsOfBook(t *testing.T) {
-	commands, err := doctest.Needing("../..", doctest.Raft)
-	require.NoError(t, err)
-	require.NotEmpty(t, commands)
-	for _, command := range commands {
-		args := doctest.Args(command)
-		var said bytes.Buffer
-		require.Equal(t, 2, run(newInterrupt(), append(args[:slices.Index(args, "--")+1], "./absent"), nil, io.Discard, &said))
-		require.Equal(t, "tracecheck: there is no program ./absent\n", said.String(), command)
 	}
 }

@@ -17,13 +17,13 @@ type limitFlags struct {
 
 func (l *limitFlags) add(fl *pflag.FlagSet) {
 	l.addOfArchives(fl)
-	fl.IntVar(&l.servers, "max-servers", check.MaxServers, "refuse a trace with more servers in a group than this")
+	fl.IntVar(&l.servers, "max-servers", check.MaxServers, "reject a trace with more servers in a group than this")
 }
 
 func (l *limitFlags) addOfArchives(fl *pflag.FlagSet) {
 	l.unpacked = byteSize(ingest.DefaultLimits.Unpacked)
-	fl.Var(&l.unpacked, "max-unpacked", "refuse a compressed file or an archive that unpacks to more than this")
-	fl.IntVar(&l.files, "max-files", ingest.DefaultLimits.Files, "refuse an archive with more files than this")
+	fl.Var(&l.unpacked, "max-unpacked", "reject a compressed file or an archive that unpacks to more than this")
+	fl.IntVar(&l.files, "max-files", ingest.DefaultLimits.Files, "reject an archive with more files than this")
 }
 
 // apply sets the limits of the process and of some options.

@@ -38,10 +38,9 @@ func run(in *interrupt, args []string, stdin io.Reader, stdout, stderr io.Writer
 			code = 5
 		}
 	}()
-	root := newRoot(in)
+	root := newRoot(in, stdout)
 	root.SetArgs(args)
 	root.SetIn(stdin)
-	root.SetOut(stdout)
 	root.SetErr(stderr)
 	err := root.ExecuteContext(context.WithValue(context.Background(), typedWords{}, args))
 	if err == nil {
@@ -77,7 +76,7 @@ func bug(w io.Writer, p any) {
 		at, p, "tracecheck", version(), report.Raw(stack))
 }
 
-func newRoot(in *interrupt) *cobra.Command {
+func newRoot(in *interrupt, stdout io.Writer) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "tracecheck",
 		Short: "Check the logs of distributed systems against their specification",
@@ -113,6 +112,7 @@ shows the first illegal step, with the earlier lines that prove it.`,
 	root.Flags().Bool("version", false, "print the version") // declared here, or cobra would also take -v
 	root.SetFlagErrorFunc(flagError)
 	root.AddCommand(newCheck(in), newHunt(in), newExplain(), newRules(), newAdapters(), newTimeline(in), newSurvivors(in), newDecode(in), newMapping(in), newSpec(), newTLC(in), newDemo(), newVersion())
+	root.SetOut(stdout) // the command for completion keeps the writer that it is made with
 	root.InitDefaultCompletionCmd()
 	for _, c := range root.Commands() {
 		if c.Name() == "completion" {

@@ -201,7 +201,7 @@ func TestEveryRuleIsDocumented(t *testing.T) {
 
 // TestEveryCommandHasExamples: two at least, each of the command itself.
 func TestEveryCommandHasExamples(t *testing.T) {
-	for _, c := range newRoot(newInterrupt()).Commands() {
+	for _, c := range newRoot(newInterrupt(), io.Discard).Commands() {
 		lines := strings.Split(c.Example, "\n")
 		require.GreaterOrEqual(t, len(lines), 2, c.Name())
 		for _, line := range lines {

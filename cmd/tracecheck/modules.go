@@ -29,7 +29,7 @@ overwrites no file. spec/formal/README.md describes them.`,
   tracecheck check --spec mine/raft/Raft.tla -m mine/raft/binding.yaml trace.ndjson`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
-				return exit{2, errors.New("spec modules takes at most one folder")}
+				return exit{2, errors.New("spec modules takes at most one directory")}
 			}
 			return nil
 		},
@@ -74,7 +74,7 @@ func writeModules(w io.Writer, dir string) error {
 	for _, file := range files {
 		target := filepath.Join(dir, filepath.FromSlash(file))
 		if _, err := os.Lstat(target); err == nil {
-			return fmt.Errorf("%s exists already, so nothing was written; name another folder", target)
+			return fmt.Errorf("%s exists already, so nothing was written; name another directory", target)
 		}
 	}
 	if err := os.CopyFS(dir, formal.Files); err != nil {

@@ -117,7 +117,7 @@ func TestSpecRaft(t *testing.T) {
 		require.Equal(t, want, status, trace)
 		says := "are allowed by Raft.tla"
 		if want == 1 {
-			says = "Raft.tla refuses line " + gjson.Get(plain, `traces.0.findings.#(class=="violation").position.line`).String() + "\n"
+			says = "Raft.tla rejects line " + gjson.Get(plain, `traces.0.findings.#(class=="violation").position.line`).String() + "\n"
 		} else if strings.Contains(trace, "restart-after-change") {
 			says = "not checked against Raft.tla"
 		}

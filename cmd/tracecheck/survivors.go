@@ -17,7 +17,7 @@ func newSurvivors(in *interrupt) *cobra.Command {
 	var limits limitFlags
 	var nodes []string
 	c := &cobra.Command{
-		Use:   "survivors FOLDER…",
+		Use:   "survivors DIR…",
 		Short: "Compare the disks of a stopped cluster: who holds what, and which one to recover from",
 		Long: `Survivors reads the data directories of the members of a stopped cluster. It says which
 member holds which entries, which of them only one member has, and whether they may
@@ -26,7 +26,7 @@ cluster from one of them. Follow the steps in their order.
 
 It reads etcd, servers that are built on hashicorp/raft (Consul, Nomad, Vault), and the
 metadata of Kafka's controllers. Name the data directory of every member that you can
-still reach, or a folder with all of them. Copies and archives (tar or zip) work
+still reach, or a directory with all of them. Copies and archives (tar or zip) work
 too, and a backup file is a candidate beside them. It also compares the databases of
 etcd, Vault, Consul and Nomad. If etcd runs with --wal-dir, name that directory after
 its data directory.
@@ -48,7 +48,7 @@ the members hold different data.`,
 			for _, node := range nodes {
 				id, path, _ := strings.Cut(node, "=")
 				if id == "" || path == "" {
-					return exit{2, fmt.Errorf("--node takes ID=FOLDER, and not %q", node)}
+					return exit{2, fmt.Errorf("--node takes ID=DIR, and not %q", node)}
 				}
 				archives.IDs[path], args = id, append(args, path)
 			}
@@ -100,7 +100,7 @@ the members hold different data.`,
 	}
 	c.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	c.Flags().StringVar(&paint, "color", "auto", "auto, always or never; the variable NO_COLOR counts as never")
-	c.Flags().StringArrayVar(&nodes, "node", nil, "`ID=FOLDER`: a disk that does not record its member id, and that id; may be repeated")
+	c.Flags().StringArrayVar(&nodes, "node", nil, "`ID=DIR`: a disk that does not record its member id, and that id; may be repeated")
 	limits.addOfArchives(c.Flags())
 	return c
 }

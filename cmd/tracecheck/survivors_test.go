@@ -50,7 +50,7 @@ func TestSurvivorsInArchives(t *testing.T) {
 	database, err := tarOf(filepath.Join(samples, "../../cmd/tracecheck/testdata/held/snapshots/n2.db"))
 	write("database.tgz", database, err)
 	stdout, _, _ := tracecheck(t, "survivors", "database.tgz")
-	require.Regexp(t, "Unpack database.tgz into an empty folder.* snapshot restore n2.db ", strings.Join(strings.Fields(stdout), " "))
+	require.Regexp(t, "Unpack database.tgz into an empty directory.* snapshot restore n2.db ", strings.Join(strings.Fields(stdout), " "))
 
 	left, err := os.ReadDir(temporary)
 	require.NoError(t, err)

@@ -22,10 +22,10 @@ func newTLC(in *interrupt) *cobra.Command {
 The specification finds its log as it does with TLC. It runs no command and
 writes no file. See docs/trace-specs.md.
 
-It obeys -config, -deadlock, -DTLA-Library, the folders of -cp, and a StateDeque,
+It obeys -config, -deadlock, -DTLA-Library, the directories of -cp, and a StateDeque,
 also where Java takes them from CLASSPATH, JAVA_TOOL_OPTIONS or JDK_JAVA_OPTIONS.
 It accepts the flags that only tune Java or TLC, such as -Xmx, -workers, -metadir,
--lncheck and -noTE. It refuses all others, such as -simulate, -dump and -tool.
+-lncheck and -noTE. It rejects all others, such as -simulate, -dump and -tool.
 
 Exit status, as TLC's: 0 no error, 10 ASSUME or POSTCONDITION, 11 deadlock,
 12 invariant, 13 property, 14 Assert, 75 or 76 an expression has no value, 150 the

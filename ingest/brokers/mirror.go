@@ -43,7 +43,7 @@ type Mirror struct {
 // that whole time, one that is open in a partition hangs. This needs no clock.
 func (m *Mirror) Run(ctx context.Context, options ...kgo.Opt) (err error) {
 	if old, _ := os.ReadDir(m.Folder); len(old) > 0 {
-		return fmt.Errorf("the folder %s is not empty; give keep= a new one", m.Folder)
+		return fmt.Errorf("the directory %s is not empty; give keep= a new one", m.Folder)
 	}
 	if m.client, err = kgo.NewClient(append(options, kgo.ClientID("tracecheck"), kgo.DisableClientMetrics())...); err != nil {
 		return err

@@ -104,7 +104,7 @@ func nothingIn(path string) error {
 		return fmt.Errorf("%s: this file is no backup and no archive; name the data directories", path)
 	}
 	if _, err := os.Stat(filepath.Join(path, "meta.properties")); err == nil {
-		return fmt.Errorf("%s: this log directory of Kafka has no folder __cluster_metadata-0; name the node's metadata.log.dir if it sets one, "+
+		return fmt.Errorf("%s: this Kafka log directory has no __cluster_metadata-0; name the node's metadata.log.dir if it sets one, "+
 			"and otherwise leave the node out", path)
 	}
 	return fmt.Errorf("%s: no data directory of etcd, hashicorp/raft or a Kafka controller found here", path)

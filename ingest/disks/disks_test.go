@@ -44,7 +44,7 @@ func TestStepsKeepTopics(t *testing.T) {
 
 	steps := strings.Join(r.Steps(), "\n")
 	require.Contains(t, steps, "The old directory id of node 1 is "+all[0].Directory+".")
-	require.Contains(t, steps, "Move its folder __cluster_metadata-0 out of the log directory, and nothing else")
+	require.Contains(t, steps, "Move its directory __cluster_metadata-0 out of the log directory, and nothing else")
 	require.Contains(t, steps, "`kafka-storage.sh format --cluster-id "+all[0].Cluster+" --config ITS-PROPERTIES --ignore-formatted --no-initial-controllers`")
 	require.NotRegexp(t, `(?i)empty|delete|wipe`, steps)
 }
@@ -55,7 +55,7 @@ func TestTopicsWithoutMetadata(t *testing.T) {
 	addTopic(t, "node1")
 	require.NoError(t, os.RemoveAll("node1/__cluster_metadata-0"))
 	_, err := disks.Read([]string{"node1", "node2", "node3"})
-	require.ErrorContains(t, err, "node1: this log directory of Kafka has no folder __cluster_metadata-0; name the node's metadata.log.dir")
+	require.ErrorContains(t, err, "node1: this Kafka log directory has no __cluster_metadata-0; name the node's metadata.log.dir")
 }
 
 // TestTwoDisksOfOneMember: the refusal says how far each goes, so that the operator can choose.

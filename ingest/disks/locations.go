@@ -102,7 +102,7 @@ func locationsAt(path string) []location {
 	at := slices.IndexFunc(formats, func(f format) bool { return f.is(path) })
 	switch {
 	case at < 0 && exists(path, "raft", "peers.info"): // Consul or Nomad has run here
-		return []location{{path: path, notes: []string{"its folder \"raft\" has neither a log nor a snapshot"}}}
+		return []location{{path: path, notes: []string{"its directory \"raft\" has neither a log nor a snapshot"}}}
 	case at < 0 || onlyHoldsLog(path):
 		return nil
 	}

@@ -166,7 +166,7 @@ func (r *reader) store(path, raft string) error {
 	switch {
 	case isFile(raft, boltName) && wal != path:
 		if isFile(wal, walName) {
-			d.Notes = append(d.Notes, "the folder wal is not read, because a server uses raft.db whenever that exists")
+			d.Notes = append(d.Notes, "the directory wal is not read, because a server uses raft.db whenever that exists")
 		}
 		return r.open(filepath.Join(raft, boltName), func(db *bolt.File) {
 			r.boltLog(db)

@@ -76,10 +76,10 @@ func knownLayout(raft string) error {
 	for _, folder := range folders {
 		name := folder.Name()
 		if name == "wsnapshots" || name == "rsnapshots" {
-			return fmt.Errorf("this is a data directory of rqlite (it has the folder %s): %w; see https://rqlite.io/docs/clustering/", name, ErrLayout)
+			return fmt.Errorf("this is a data directory of rqlite (it has the directory %s): %w; see https://rqlite.io/docs/clustering/", name, ErrLayout)
 		}
 		if strings.Contains(name, "snapshots") && !strings.HasPrefix(name, "snapshots") && hasSnapshot(filepath.Join(raft, name)) {
-			return fmt.Errorf("this server keeps its snapshots in the folder %s: %w", name, ErrLayout)
+			return fmt.Errorf("this server keeps its snapshots in the directory %s: %w", name, ErrLayout)
 		}
 	}
 	return nil
@@ -92,7 +92,7 @@ func (r *reader) otherStore(raft string, product *survivors.System) string {
 		return ""
 	}
 	if isFile(raft, boltName) && isFile(raft, "wal", walName) {
-		return "raft.db has no entry, and the folder wal beside it was not read"
+		return "raft.db has no entry, and the directory wal beside it was not read"
 	}
 	if product != system { // the others have no further store
 		return ""

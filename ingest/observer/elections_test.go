@@ -23,5 +23,5 @@ func TestElectionsAreToldOnce(t *testing.T) {
 	}
 	require.Len(t, told, 2)
 	require.Regexp(t, "^unclean-0 had an unclean election: broker 3 .* next: copy the data directory of broker 2 before it starts", told[0])
-	require.Regexp(t, "^clean-0 waited for a broker that was in sync last: broker 2 .* after a crash", told[1])
+	require.Regexp(t, "^clean-0 waited for a member of its last ISR: broker 2 .* after a crash", told[1])
 }

@@ -276,7 +276,7 @@ func (q *Quorum) refusedLogin() error {
 	for _, c := range q.controllers {
 		for _, refusal := range []error{kerr.SaslAuthenticationFailed, kerr.UnsupportedSaslMechanism, kerr.ClusterAuthorizationFailed} {
 			if c.named && errors.Is(c.err, refusal) {
-				return fmt.Errorf("the login was refused: %w", c.err)
+				return fmt.Errorf("the login was rejected: %w", c.err)
 			}
 		}
 	}

@@ -23,7 +23,7 @@ func TestARefusedLoginEndsTheFirstRound(t *testing.T) {
 	f := newFake(t)
 	f.denies = true
 	_, err := NewMirror(quorum(t, f), t.TempDir()).Begin(t.Context())
-	require.ErrorContains(t, err, "the login was refused")
+	require.ErrorContains(t, err, "the login was rejected")
 }
 
 func TestABrokerIsNotFetchedFrom(t *testing.T) {

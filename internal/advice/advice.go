@@ -76,7 +76,7 @@ var looks = map[spec.Repair]string{
 	spec.NoRepair:     "copy the data directories of all servers",
 	spec.RepairMember: "copy the data directory of NAME, and check that a majority of the others still has its data",
 	spec.RepairGroup: "copy the data directory of NAME, and check the other replicas of that group. " +
-		"The folder also holds every other group, and may have the only copy of some",
+		"The directory also holds every other group, and may have the only copy of some",
 	spec.RepairDiverged: "copy the data directories of all members before any of them is restarted or replaced, and find out which members agree",
 	spec.RepairQuota:    "find out what has filled the database",
 	spec.RepairStale:    "find out why NAME fell so far behind, and check that a majority of the others is up to date",
@@ -86,7 +86,7 @@ var looks = map[spec.Repair]string{
 // then hit the healthy one.
 func identify(system System) Step {
 	return Step{Text: "copy the data directory of the server that wrote this log, and compare the ids of all servers. " +
-		"If a folder was copied or swapped, another server has this id too, and removing it would end that one as well" + system.Manual()}
+		"If a directory was copied or swapped, another server has this id too, and removing it would end that one as well" + system.Manual()}
 }
 
 // look returns the next step for a fault that is only suspected, or for which the lab has tried no repair.

@@ -113,7 +113,7 @@ func (c *comparison) doubt(p *pair, g *gap) string {
 	case g.restorable && (c.OneHistory == nil || !c.OneHistory(a, b)):
 		return fmt.Sprintf("a backup was restored between the snapshots of %s and %s", a.Name, b.Name)
 	case g.fragile:
-		return "a folder was copied while its member was writing; compare copies of stopped members, or snapshots"
+		return "a directory was copied while its member was writing; compare copies of stopped members, or snapshots"
 	}
 	return ""
 }

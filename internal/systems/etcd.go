@@ -309,7 +309,7 @@ var Etcd = &System{
 			Text:     "repaired WAL",
 			Pattern:  `repaired WAL"?\s*[,{]"error"`,
 			Kind:     spec.Trouble,
-			Means:    "found the end of its log torn, and cut it off",
+			Means:    "found the end of its log torn, and truncated it",
 			Next:     "that is harmless if the entry was still being written when the process ended. If acknowledged entries are missing, find out whether the disk keeps synced writes in a power cut",
 			Versions: "3.6",
 			Recorded: `{"level":"info","ts":"2026-12-26T17:49:30.520089Z","caller":"etcdserver/bootstrap.go:651","msg":"repaired WAL","error":"unexpected EOF"}`,

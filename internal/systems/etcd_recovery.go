@@ -17,7 +17,7 @@ var etcdTasks = map[Task][]Step{
 	RestoreDatabase: join(etcdRestore("NAME", "DATABASE --skip-hash-check"), etcdClient, etcdRejoin),
 	RestoreBackup:   join(etcdRestore("one member", "DATABASE"), etcdClient, etcdRejoin),
 	RestoreCopy:     join(etcdRestore("one member", "DATABASE --skip-hash-check"), etcdClient, etcdRejoin),
-	DropState:       always("Move the folder member/snap of NAME aside, and make an empty one in its place. etcd builds the database again from the log."),
+	DropState:       always("Move the directory member/snap of NAME aside, and make an empty one in its place. etcd builds the database again from the log."),
 
 	replaceDiverged: join(always("Stop OTHERS."), etcdClient, etcdRemove, etcdDisarm, etcdRejoin),
 	freeSpace: join(etcdClient, always(
@@ -27,7 +27,7 @@ var etcdTasks = map[Task][]Step{
 	), etcdDisarm),
 }
 
-var etcdFolder = folder{own: `folder "member"`, beside: "If etcd runs with --wal-dir there, move the files out of that folder too."}
+var etcdFolder = folder{own: `directory "member"`, beside: "If etcd runs with --wal-dir there, move the files out of that directory too."}
 
 var (
 	etcdAPI    = Step{"Choose version 3 of the API: `export ETCDCTL_API=3`.", releases{before: "3.4"}}

@@ -14,15 +14,15 @@ var (
 
 var (
 	consulFolder = folder{
-		own:    `folder "raft"`,
+		own:    `directory "raft"`,
 		beside: "Leave the rest: it has the gossip keys, the agent's tokens and its local services.",
 	}
 	nomadFolder = folder{
-		own:    `folder "server/raft"`,
+		own:    `directory "server/raft"`,
 		beside: `Leave the rest: "server/keystore" has the keys of the variables, and a client keeps its allocations and volumes there.`,
 	}
 	vaultFolder = folder{
-		own:    `folder "raft" and file "vault.db"`,
+		own:    `directory "raft" and file "vault.db"`,
 		beside: "Leave the rest: it may have the id of the server.",
 	}
 	libraryFolder = folder{
@@ -91,8 +91,8 @@ const (
 )
 
 var (
-	dropLog       = always(`Move the log of NAME out of its folder "raft": the file raft.db, and any folder wal.`)
-	dropSnapshots = always(`Move the folder snapshots of NAME out of its folder "raft". Its log has every entry.`)
+	dropLog       = always(`Move the log of NAME out of its directory "raft": the file raft.db, and any directory wal.`)
+	dropSnapshots = always(`Move the directory snapshots of NAME out of its directory "raft". Its log has every entry.`)
 	peersInfo     = always("On NAME, make the file peers.info, without which the server deletes peers.json unread: `touch RAFT-DIR/peers.info`.")
 )
 
@@ -125,6 +125,6 @@ func forceWithPeers(open string) []Step {
 }
 
 func bringKeystore(whose string) string {
-	return `If any old server has files in "server/keystore", copy them all into that folder of ` + whose + ". " +
+	return `If any old server has files in "server/keystore", copy them all into that directory of ` + whose + ". " +
 		"Before 1.9, Nomad keeps the keys of its variables there, and in no log or backup."
 }

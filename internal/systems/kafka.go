@@ -102,7 +102,7 @@ var Kafka = &System{
 			Text:     "Insufficient remaining votes",
 			Pattern:  `rejected by \[(?P<ids>[\d, ]+)\]`,
 			Kind:     spec.Trouble,
-			Means:    "was refused votes by these voters: ${ids}",
+			Means:    "had its vote requests rejected by these voters: ${ids}",
 			Versions: "2.8 to 3.9",
 			Recorded: `[2026-12-01 15:38:10,362] INFO [RaftManager id=1] Insufficient remaining votes to become leader (rejected by [2, 3]). We will backoff before retrying election again (org.apache.kafka.raft.KafkaRaftClient)`,
 		},
@@ -159,7 +159,7 @@ var Kafka = &System{
 		},
 		{
 			Text:     "No readable meta.properties",
-			Next:     "its storage is not formatted, or the wrong folder is mounted: check log.dirs and the volume",
+			Next:     "its storage is not formatted, or the wrong directory is mounted: check log.dirs and the volume",
 			Versions: "3.7",
 			Built:    `java.lang.RuntimeException: No readable meta.properties files found.`,
 		},

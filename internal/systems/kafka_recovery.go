@@ -26,14 +26,14 @@ const (
 	caughtUp   = "Wait until all have caught up. Before Kafka 3.7, ask a broker with --bootstrap-server in this command: `" + quorumTool + " describe --replication`."
 
 	replaceEach  = "Only then replace each voter that is left out, one at a time. "
-	moveMetadata = "Move its folder __cluster_metadata-0 out of the log directory, and nothing else: a node that is also a broker keeps the partitions of its topics there."
+	moveMetadata = "Move its directory __cluster_metadata-0 out of the log directory, and nothing else: a node that is also a broker keeps the partitions of its topics there."
 
 	// The command skips a folder that still has its meta.properties.
 	format = "kafka-storage.sh format --cluster-id CLUSTER --config ITS-PROPERTIES --ignore-formatted"
 )
 
 var kafkaNoWay = always(
-	"Copy the folder __cluster_metadata-0 of every broker too.",
+	"Copy the directory __cluster_metadata-0 of every broker too.",
 	"Do not format any disk. Apache Kafka documents no way to make a quorum from fewer than a majority of its controllers.",
 	"Ask whoever supports your Kafka. Tools that rebuild a quorum want the most complete log, and that is the one of NAME.",
 )

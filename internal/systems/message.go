@@ -85,7 +85,7 @@ const (
 	catchUp         = "find out why it does not catch up: its disk, its link to the leader, a snapshot that fails"
 	compareReplicas = "compare the last sequence of that stream on all its replicas"
 	compareVersions = "compare the versions and editions of all servers, and find out whether one was downgraded"
-	otherProcess    = "another process uses its data directory: find it, and check that each server has a folder of its own"
+	otherProcess    = "another process uses its data directory: find it, and check that each server has its own"
 	otherIdentity   = "its data directory belongs to another id or cluster: check the setting and the volume before you delete anything"
 	missingFile     = "find out whether that path is right and its volume is mounted, and who removed the file"
 )

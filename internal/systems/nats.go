@@ -184,7 +184,7 @@ var NATS = &System{
 			Pattern:  `Detected orphaned stream '(?P<stream>[^']+)'`,
 			Kind:     spec.Trouble,
 			Means:    "deleted its copy of the stream ${stream}, which the cluster no longer assigns to it",
-			Next:     "if nobody deleted or moved that stream, copy the folders of the servers that still hold it",
+			Next:     "if nobody deleted or moved that stream, copy the directories of the servers that still hold it",
 			Versions: "2.9 to 2.14",
 			Built:    `[7] 2026/03/02 10:00:00.000001 [WRN] Detected orphaned stream '$G > ORDERS', will cleanup`,
 		},

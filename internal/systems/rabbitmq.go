@@ -116,7 +116,7 @@ var RabbitMQ = &System{
 		{
 			Text:     "Invalid challenge reply",
 			Kind:     spec.Trouble,
-			Means:    "refused a node or a tool with another Erlang cookie",
+			Means:    "rejected a node or a tool with another Erlang cookie",
 			Next:     "compare the Erlang cookies of all nodes and tools",
 			Versions: unverified,
 			Built:    `2026-03-02 10:00:00.000000+00:00 [error] <0.216.0> ** Connection attempt from node rabbit@b rejected. Invalid challenge reply. **`,

@@ -47,7 +47,7 @@ var (
 		Doc:       "Members repair torn writes after a crash without raising this alarm. It means damage that the member cannot repair itself.",
 		Breaks:    "read wal error (walpb: crc mismatch) and cannot be repaired",
 		Allowed:   "repaired WAL",
-		Causes:    "a faulty disk, a copy of a running member's folder, a file that was deleted",
+		Causes:    "a faulty disk, a copy of a running member's directory, a file that was deleted",
 		Cite:      "Raft §5.2, persistent state",
 	}
 	ImpossibleState = &spec.Rule{

@@ -13,7 +13,7 @@ var (
 			"when the process ended, and is left out.",
 		Breaks:  "lastOffset: 50; baseOffset: 53",
 		Allowed: "lastOffset: 50; baseOffset: 51",
-		Causes:  "segments of two nodes in one folder, a restored folder, damage",
+		Causes:  "segments of two nodes in one directory, a restored directory, damage",
 		Cite:    "KIP-595 · UnifiedLog.append",
 		Needs:   spec.ShowsContents,
 	}
@@ -98,10 +98,10 @@ var (
 		Place:     "KRaft!Restart",
 		Statement: "a metadata log that does not begin at offset 0 has a snapshot that ends where it begins, or later",
 		Formula:   "logStartOffset[i] > 0 ⇒ ∃ snapshot (e, p) of i: e ≥ logStartOffset[i]",
-		Doc:       "Otherwise the records before the log are lost to the server. It is checked for folders of a whole node, which have a quorum-state file or a partition.metadata beside the segments.",
+		Doc:       "Otherwise the records before the log are lost to the server. It is checked for directories of a whole node, which have a quorum-state file or a partition.metadata beside the segments.",
 		Breaks:    "the first segment begins at 613; the latest snapshot ends at 500",
 		Allowed:   "the first segment begins at 613; the latest snapshot ends at 672",
-		Causes:    "KAFKA-14240, files removed by hand, a folder that was copied in parts while the node ran",
+		Causes:    "KAFKA-14240, files removed by hand, a directory that was copied in parts while the node ran",
 		Cite:      "KIP-630 · KAFKA-14240",
 		Needs:     spec.ShowsContents | spec.ShowsSnapshots,
 	}

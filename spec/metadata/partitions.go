@@ -152,7 +152,7 @@ func (m *Image) judge(t *topic, number int32, p *partition, before spec.Ref) {
 		}
 	}
 	if v := m.verdict(ruleIsrWithinReplicas, within(&p.isr, &p.replicas).And(within(&p.adding, &p.replicas))); v != nil {
-		explain(v, fmt.Sprintf("replicas %v, the ISR is %v, being added %v", p.replicas.List, p.isr.List, p.adding.List), "replicas in sync, or being added, that are replicas")
+		explain(v, fmt.Sprintf("replicas %v, the ISR is %v, being added %v", p.replicas.List, p.isr.List, p.adding.List), "only replicas of the partition in the ISR, and among those being added")
 	}
 	leads := spec.Unknown
 	switch {
@@ -172,7 +172,7 @@ func (m *Image) judge(t *topic, number int32, p *partition, before spec.Ref) {
 		apart = spec.Is(!slices.ContainsFunc(p.elr.List, func(id int32) bool { return slices.Contains(p.isr.List, id) }))
 	}
 	if v := m.verdict(ruleElrApart, apart); v != nil {
-		explain(v, fmt.Sprintf("ISR %v and eligible %v", p.isr.List, p.elr.List), "eligible replicas that are not in sync")
+		explain(v, fmt.Sprintf("ISR %v and eligible %v", p.isr.List, p.elr.List), "eligible replicas that are not in the ISR")
 	}
 }
 

@@ -304,7 +304,7 @@ func (g *gone) message(lost *loss.Loss) (text string) {
 	if g.by != nil {
 		text += fmt.Sprintf(": broker %d became leader without %s", g.by.broker, them)
 		if g.leftOut() {
-			text += ", though it was not in sync"
+			text += ", though it was not in the ISR"
 		}
 	} else {
 		text += fmt.Sprintf(": leader %d does not have %s", g.cuts[0].leader, them)

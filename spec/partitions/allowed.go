@@ -73,14 +73,14 @@ func (l *Ledger) allowed(p *partition, g *gone, how sync) (text string, untold b
 	case how == unknownSync:
 		return byProducers + ". Or " + byElection + ". These logs do not show which of the two it was", false
 	case g.winnerStatus == lastInSync:
-		return "no setting: Kafka elects the last broker in sync even after a crash, in which it may have lost what was not yet on its disk", false
+		return "no setting: Kafka elects the last member of the ISR even after a crash, in which it may have lost what was not yet on its disk", false
 	case set == nil:
 		return byElection + ". These logs do not show how it is set", false
 	case set.on:
 		return byElection, false
 	case g.unclean != nil:
 		return fmt.Sprintf("unclean.leader.election.enable is false for %s. So somebody has asked for this unclean election, "+
-			"or every replica that was in sync had crashed", topic), false
+			"or every replica in the ISR had crashed", topic), false
 	}
 	return fmt.Sprintf("unclean.leader.election.enable is false for %s. So somebody has forced the election, or a disk has lost the end of a log", topic), false
 }

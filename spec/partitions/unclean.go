@@ -131,13 +131,13 @@ func (p *partition) headline(e *election, s winnerStatus) string {
 	}
 	switch s {
 	case lastInSync:
-		return fmt.Sprintf("%s waited for a broker that was in sync last: %s after a crash. "+
+		return fmt.Sprintf("%s waited for a member of its last ISR: %s after a crash. "+
 			"Kafka counts that as an unclean election, because a crash may cost the end of a log", p.name, became)
 	case ledBefore:
 		return fmt.Sprintf("%s got its last known leader back: %s. Kafka counts that as an unclean election, "+
-			"as it does after a crash of the last broker in sync; controller.log would show who was in the ISR", p.name, became)
+			"as it does after a crash of the last member of the ISR; controller.log would show who that was", p.name, became)
 	case notInSync:
-		return fmt.Sprintf("%s had an unclean election: %s, though it was not in sync", p.name, became)
+		return fmt.Sprintf("%s had an unclean election: %s, though it was not in the ISR", p.name, became)
 	}
 	return fmt.Sprintf("%s had an unclean election: %s, and no line shows who was in the ISR before", p.name, became)
 }

@@ -171,7 +171,7 @@ func votes(f *File) (list []Remark) {
 	f.statements(func(_ *Action, s *Statement) {
 		compares(s, func(op string, left, right *syntax.Expr) {
 			if op == "=" && left.Name == "votedFor" && right.Name == "None" && !resets {
-				list = append(list, Remark{s.Line, "a server votes only once ever: nothing resets votedFor, and a candidate that asks twice is refused"})
+				list = append(list, Remark{s.Line, "a server votes only once ever: nothing resets votedFor, and a candidate that asks twice is rejected"})
 			}
 		})
 	})

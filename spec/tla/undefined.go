@@ -23,6 +23,6 @@ func undefined(m *syntax.Module, format string, args ...any) error {
 
 // supply says what to do about modules that were not found.
 func supply(absent []string) string {
-	return fmt.Sprintf("if it is from %s.tla, put that file beside the specification, or name its folder with --library (for tlc, -DTLA-Library)",
+	return fmt.Sprintf("if it is from %s.tla, put that file beside the specification, or name its directory with --library (for tlc, -DTLA-Library)",
 		strings.Join(absent, ".tla or "))
 }

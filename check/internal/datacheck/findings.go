@@ -54,7 +54,7 @@ func conflictFinding(c survivors.Conflict, all []survivors.Conflict) *report.Fin
 	f := verdict.NewFinding(verdict.Rule(c.Rule), c.Text, why...)
 	f.Help = askSurvivors
 	if c.Stale {
-		f.RestsOn = sameMoment("some of the folders were copied earlier than the others")
+		f.RestsOn = sameMoment("some of the directories were copied earlier than the others")
 	}
 	return f
 }

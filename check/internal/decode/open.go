@@ -28,7 +28,7 @@ func ChooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
 	case err != nil && kafka.KindOf(head) != kafka.Other:
 		err = AsUnknown(fmt.Errorf("%s:1: a history of Kafka's clients or a dump of partitions cannot be read as a stream; save it, and run tracecheck check FILE", src.Name()))
 	case errors.As(err, new(UnknownLog)) && isDataFile(src.Name(), head):
-		err = AsUnknown(fmt.Errorf("%s: this is no log, and cannot be read as a database either; keep the files of a data directory in their folders", src.Name()))
+		err = AsUnknown(fmt.Errorf("%s: this is no log, and cannot be read as a database either; keep the layout of a data directory as it is", src.Name()))
 	case errors.As(err, new(UnknownLog)) && src.Cause() != "":
 		err = AsUnknown(fmt.Errorf("%s:1: %s; name the fields with --line-field and --host-field", src.Name(), src.Cause()))
 	case errors.As(err, new(UnknownLog)) && src.Form() != "":

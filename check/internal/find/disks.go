@@ -28,9 +28,9 @@ func (o *Options) disks(paths []string) (traces []*Trace, rest []string, note st
 			held := metadatalog.Holds(p)
 			switch {
 			case held != "":
-				err = fmt.Errorf("%s: this is %s; of Kafka's disks only the metadata log is checked, the folder __cluster_metadata-0", p, held)
+				err = fmt.Errorf("%s: this is %s; of Kafka's disks only the metadata log is checked, the directory __cluster_metadata-0", p, held)
 			case info.IsDir(): // everything in it was left out
-				err = fmt.Errorf("%s: the folder holds no log", p)
+				err = fmt.Errorf("%s: the directory holds no log", p)
 			default:
 				rest = append(rest, p)
 				continue

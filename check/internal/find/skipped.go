@@ -20,7 +20,7 @@ type skipped struct {
 	why  error // nil if it cannot be the log of a server
 }
 
-var errFolderLink = errors.New("it is a link to a folder, which is followed only as an argument")
+var errFolderLink = errors.New("it is a link to a directory, which is followed only as an argument")
 
 // Skip notes that a file is not checked. why is nil if it cannot be the log of a server. Otherwise the file keeps logs that
 // are named like it from passing.

@@ -138,7 +138,7 @@ func (j *Journal) WriteTrace(to io.Writer) error {
 	if len(j.Header) > 0 {
 		var header bytes.Buffer
 		if err := json.Compact(&header, bytes.TrimPrefix(j.Header, []byte("\ufeff"))); err != nil {
-			return fmt.Errorf("the header in the journal's folder is no JSON: %w", err)
+			return fmt.Errorf("the header in the journal's directory is no JSON: %w", err)
 		}
 		_, _ = fmt.Fprintln(w, &header)
 	}

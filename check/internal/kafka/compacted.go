@@ -21,7 +21,7 @@ const maxKeys = 2_000_000
 
 // Why the copies of a compacted partition are not compared.
 var (
-	errNotWhole     = errors.New("that needs the whole folder of each copy")
+	errNotWhole     = errors.New("that needs the whole directory of each copy")
 	errUnclean      = errors.New("they had an unclean election")
 	errNoWatermark  = errors.New("replication-offset-checkpoint shows no offset that all replicas have committed")
 	errUnreadRecord = errors.New("some records cannot be read")
@@ -57,7 +57,7 @@ func (o *outcome) compareServed(p *replicas.Partition, known *clusterMetadata) e
 	if b := served.Finish(); b != nil {
 		if slices.ContainsFunc(o.parts, wasCleaning) {
 			o.assumptions = assume.LocalGuess(assume.SameMoment, "each copy shows one moment",
-				"a folder was copied while the log cleaner replaced its segments; copy it while the broker is stopped")
+				"a directory was copied while the log cleaner replaced its segments; copy it while the broker is stopped")
 			doubt(b, o.assumptions)
 		}
 		o.Breaches = append(o.Breaches, *b)

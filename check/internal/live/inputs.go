@@ -24,7 +24,7 @@ const namedFiles = 12
 func (j *Job) announce(c *liveCheck) {
 	var names []string
 	for _, folder := range j.folders.sources {
-		names = append(names, "the folder "+folder.Path)
+		names = append(names, "the directory "+folder.Path)
 	}
 	for _, in := range j.inputs {
 		if in.Live && in.Pipe == nil && in.Folder == "" {

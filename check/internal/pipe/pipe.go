@@ -175,7 +175,7 @@ func (p *Pipe) settleBy(ticks <-chan time.Time, how Needs) error {
 		case !how.MustEnd && s.canStream(how.Alone && err == nil) && (full || how.Live && (slow || p.size >= copyLimit)):
 			return nil
 		case full:
-			return fmt.Errorf("it must be read as a whole, and cannot be copied: %w; set TMPDIR to a folder with free space", p.uncopied)
+			return fmt.Errorf("it must be read as a whole, and cannot be copied: %w; set TMPDIR to a directory with free space", p.uncopied)
 		}
 	}
 }

@@ -38,7 +38,7 @@ const (
 
 var byPath = []*Other{
 	{
-		Sentence: "only Jepsen reads this file; check the folder of the test, or the history.edn in it", Usual: true,
+		Sentence: "only Jepsen reads this file; check the directory of the test, or the history.edn in it", Usual: true,
 		path: lazy.MustCompile(`(?:^|/)(?:test\.jepsen|test\.fressian|results\.edn|timeline\.html|linear\.svg)$`),
 	},
 	{
@@ -60,7 +60,7 @@ var byText = []*Other{
 	output("nomad server members", `^Name\s+Address\s+Port\s+Status\s+Leader\b`, logsOrDisks),
 	output("vault operator raft list-peers", `^Node\s+Address\s+State\s+Voter\b`, logsOrDisks),
 	output("vault status", `^Seal Type\s+\S+$`, logsOrDisks),
-	output("kafka-topics --describe", `^\s*Topic: \S+\s+Partition: \d+\s+Leader: `, "the log folders of the brokers"),
+	output("kafka-topics --describe", `^\s*Topic: \S+\s+Partition: \d+\s+Leader: `, "the log directories of the brokers"),
 	output("rabbitmq-queues quorum_status", `Node Name\s+[│|]\s+Raft State\s`, logOfEach),
 	output("rabbitmqctl cluster_status", `^Cluster status of node \S+@`, logOfEach),
 	output("cockroach node status", `^\s*id\s*[|\t,]\s*address\s*[|\t,]\s*sql_address\b`, logOfEach),

@@ -59,7 +59,7 @@ func filesIn(folder string) func(path string) ([]byte, error) {
 			inside, _ = filepath.Rel(whole, path)
 		}
 		if !filepath.IsLocal(inside) {
-			return nil, fmt.Errorf("%s is outside the folder of the specification, which is all that it may read", path)
+			return nil, fmt.Errorf("%s is outside the directory of the specification, which is all that it may read", path)
 		}
 		root, err := os.OpenRoot(whole)
 		if err != nil {
@@ -68,7 +68,7 @@ func filesIn(folder string) func(path string) ([]byte, error) {
 		defer root.Close()
 		text, err := root.ReadFile(inside)
 		if err != nil {
-			return nil, fmt.Errorf("cannot read %s in the folder of the specification: %w", path, errors.Unwrap(err))
+			return nil, fmt.Errorf("cannot read %s in the directory of the specification: %w", path, errors.Unwrap(err))
 		}
 		return text, nil
 	}

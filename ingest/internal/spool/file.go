@@ -84,5 +84,5 @@ func noRoom(err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("%w; set TMPDIR to a folder with free space", err)
+	return fmt.Errorf("%w; set TMPDIR to a directory with free space", err)
 }

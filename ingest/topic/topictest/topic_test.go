@@ -144,7 +144,7 @@ func TestErrors(t *testing.T) {
 		"kafka://" + addr + "/raft?partition=0&from=100":         "offset 100 is out of range: partition 0 of raft holds 0 to 59",
 		"kafka://" + addr + "/raft?partition=x":                  "is not a partition's number",
 		"kafka://" + addr + "/raft?sasl=plain":                   "sasl needs a user: set TRACECHECK_KAFKA_USERNAME",
-		"kafka://" + addr + "/raft?group=g":                      "group= needs state=topic:NAME or state=FOLDER",
+		"kafka://" + addr + "/raft?group=g":                      "group= needs state=topic:NAME or state=DIR",
 		"kafka://" + addr + "/raft?state=x":                      "name it with group=",
 		"kafka://" + addr + "/raft?group=g&state=x&partition=0":  "partition= and from= cannot be used with group=",
 		"kafka://" + addr + "/raft?group=g&state=topic:raft&x=1": "unknown option x",

@@ -34,7 +34,7 @@ func secured(t *testing.T) (servers map[string]string, clients string) {
 
 func (c *checker) wrongPassword(t *testing.T, cluster *Cluster) {
 	properties := tempFile(t, strings.ReplaceAll(cluster.Login, "right-password", secretValue))
-	expectation{"check kraft://" + cluster.Addresses()[0] + "?properties=" + properties, []int{3}, "the login was refused"}.test(t, c.binary, cluster.Folder)
+	expectation{"check kraft://" + cluster.Addresses()[0] + "?properties=" + properties, []int{3}, "the login was rejected"}.test(t, c.binary, cluster.Folder)
 }
 
 // quorumAlerts follows a quorum with a real Prometheus. A rolling restart pages nobody. A loss and a lost majority do.

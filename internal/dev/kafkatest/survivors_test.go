@@ -174,7 +174,7 @@ func (q *controllers) follow(a answer) (string, error) {
 			err = q.write(1)()
 		case strings.Contains(step, "remove-controller --controller-id"):
 			err = q.removeStopped()
-		case strings.Contains(step, "Move its folder __cluster_metadata-0 out"):
+		case strings.Contains(step, "Move its directory __cluster_metadata-0 out"):
 			replaced, err = q.replace(formatCommand.FindStringSubmatch(step)[1])
 		case strings.Contains(step, "add-controller"):
 			err = q.promote(replaced)

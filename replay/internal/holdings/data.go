@@ -238,7 +238,7 @@ func (c *Comparison) judgeUnreached(p *point) {
 		b := c.breach(h.sighting, fmt.Sprintf("%s lacks revision %s, which %s has", c.label(h.sighting), revision, c.label(has.sighting)))
 		b.Why = []spec.Evidence{
 			c.evidence(has.sighting, "compacts at revision "+revision),
-			c.evidence(h.sighting, "refuses to compact at revision "+revision+", which it has not reached"),
+			c.evidence(h.sighting, "rejects a compaction at revision "+revision+", which it has not reached"),
 		}
 		b.Doubtful = true
 		b.Help = "a client has asked for that compaction too early and then again, and lines are missing. To find out, " + compareSnapshots

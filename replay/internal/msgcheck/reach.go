@@ -90,6 +90,6 @@ func (w *Checker) inRange(request *spec.Message, belowZero int64) {
 	f := w.report(spec.SendsOwnLog, request.From, t.number, &w.at, spec.FieldMessageIndex)
 	f.Message = sprintf("leader %s of term %d sends entries after index %d; no log has that position", w.name(request.From), t.number, belowZero)
 	f.Allowed = "entries that follow the start of its log, or one of its entries"
-	f.Help = "it may lower nextIndex after each refusal without a limit, also after a late or repeated one"
+	f.Help = "it may lower nextIndex after each rejection without a limit, also after a late or repeated one"
 	w.because(f, w.at.ref, request.From, request.To, "sends prevLogIndex %d", belowZero)
 }

@@ -140,7 +140,7 @@ var All = [NumKinds]Situation{
 		Faults: "F13",
 	},
 	OneVoteShort: {
-		Name: "one-vote-short", Topic: Elections, What: "a candidate is refused, and its election ends one vote short of a majority",
+		Name: "one-vote-short", Topic: Elections, What: "a candidate is rejected, and its election ends one vote short of a majority",
 		Finds: "a majority that is counted wrongly", How: "let two servers campaign at once, or one with an outdated log", Faults: "F12 F16 F17",
 	},
 	StaleLeader: {

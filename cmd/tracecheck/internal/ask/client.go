@@ -41,7 +41,7 @@ var errSlow = errors.New("no answer")
 type unconnected struct{ error }
 
 // errRefused ends the asking: another round would be refused too.
-var errRefused = errors.New("the login was refused, or has too few rights")
+var errRefused = errors.New("the login was rejected, or has too few rights")
 
 // connect reads the login, and makes the clients.
 func (s *session) connect() (err error) {

@@ -96,7 +96,7 @@ func (o *Outcome) noteReach(r *report.Report) {
 		o.note("members", `the voters were not changed, because no server printed {"config":…} when it started`)
 	}
 	if !o.options.Durable {
-		o.note("hunt", "no server was killed; if yours keep their state in their folders, add --durable")
+		o.note("hunt", "no server was killed; if yours keep their state in their directories, add --durable")
 	}
 }
 

@@ -110,7 +110,7 @@ func (s *share) shrink() error {
 			continue
 		}
 		if err := s.kept.Spill(k.key); err != nil {
-			return fmt.Errorf("moving an idle key out of memory: %w; set TMPDIR to a folder with free space, or raise --memory", err)
+			return fmt.Errorf("moving an idle key out of memory: %w; set TMPDIR to a directory with free space, or raise --memory", err)
 		}
 		s.idle.Tally(k.Driver, +1)
 		s.drop(k)

@@ -82,7 +82,7 @@ func (d *Disk) operate(kind, path string) answer {
 
 func (d *Disk) nameOf(path string) (name string, inside bool) {
 	if path == d.folder {
-		return "its folder", true
+		return "its directory", true
 	}
 	return strings.CutPrefix(path, d.folder+"/")
 }

@@ -116,7 +116,7 @@ func (d *Disk) eachFile(do func(path string)) {
 		if err == nil && e.Type().IsRegular() {
 			do(path)
 		} else if errors.Is(err, fs.ErrPermission) {
-			d.cannotFollow("has a folder that cannot be read")
+			d.cannotFollow("has a directory that cannot be read")
 		}
 		return nil
 	})

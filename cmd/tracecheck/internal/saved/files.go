@@ -195,7 +195,7 @@ func (fs *Files) Earlier(reports []*report.Report) (found bool) {
 		}
 		if len(all) > 0 {
 			fs.Warn(fmt.Sprintf("%s: violation: an earlier run found one in lines that this summary does not cover. "+
-				"See the findings in %s, and delete that folder to forget them", f.name, f.folder))
+				"See the findings in %s, and delete that directory to forget them", f.name, f.folder))
 			found = true
 		}
 	}

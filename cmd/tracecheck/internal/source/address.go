@@ -125,7 +125,7 @@ func (a *address) read(arg string) (err error) {
 		}
 	}
 	if a.options.Has("keep") && a.options.Get("keep") == "" {
-		return errors.New("keep= needs a folder")
+		return errors.New("keep= needs a directory")
 	}
 	if a.kind != membersAddress {
 		a.access, err = accessOf(a.options)

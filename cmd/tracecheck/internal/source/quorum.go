@@ -65,7 +65,7 @@ func setAside(folder string) error {
 		return nil
 	}
 	if exists(filepath.Join(folder, "meta.properties")) {
-		return fmt.Errorf("keep=%s is a data directory of Kafka; choose another folder", folder)
+		return fmt.Errorf("keep=%s is a data directory of Kafka; choose another", folder)
 	}
 	earlier, err := os.MkdirTemp(folder, "before-"+time.Now().UTC().Format("20060102-150405")+"-")
 	names, _ := fs.Glob(os.DirFS(folder), "diverged-*")

@@ -77,7 +77,7 @@ func (t *Topic) checkGroupOptions(hasFrom bool) error {
 	case t.Group == "":
 		return nil
 	case t.State == "":
-		return errors.New("group= needs state=topic:NAME or state=FOLDER, so that the next process can continue")
+		return errors.New("group= needs state=topic:NAME or state=DIR, so that the next process can continue")
 	case t.partition >= 0 || hasFrom:
 		return errors.New("partition= and from= cannot be used with group=, which assigns the partitions and resumes each from its saved state")
 	}
@@ -104,7 +104,7 @@ func (t *Topic) option(key, value string) (err error) {
 		}
 	case "state":
 		if t.State = value; value == "" || value == "topic:" {
-			return errors.New("state= needs a folder, or topic:NAME")
+			return errors.New("state= needs a directory, or topic:NAME")
 		}
 	case "server":
 		if t.Client.ServerHeader = value; value == "" {

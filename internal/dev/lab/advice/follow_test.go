@@ -48,7 +48,7 @@ func init() { // some actions read the rest of their sentence
 // its old address and a retry_join.
 var remarks = []action{{strings.Join([]string{
 	`[A-Z0-9-]+ stands for .*`,
-	`Copy the data directories of all members to a safe place`, `If a member keeps its log in another folder, copy that too`,
+	`Copy the data directories of all members to a safe place`, `If a member keeps its log in another directory, copy that too`,
 	`Make sure that no other member runs, .*`, `Change neither data directories nor configuration`, `Change nothing else`,
 	`Leave the rest: .*`, `Otherwise it makes .*`, `Otherwise change nothing yet.*`, `All entries in its log then count as committed`,
 	`If clients watch or cache keys, as Kubernetes does, keep them away .*`, `Their revision must not go back`,
@@ -172,22 +172,22 @@ var moves = []action{
 			}
 		}
 	}},
-	{`If etcd runs with --wal-dir there, move the files out of that folder too`, func(o *operator, _ []string) {
+	{`If etcd runs with --wal-dir there, move the files out of that directory too`, func(o *operator, _ []string) {
 		for _, n := range o.emptied {
 			if o.layout.walDir && len(find(o.t, o.Data(n), "wal")) > 0 {
 				wipe(o.t, filepath.Join(o.Data(n), "wal"))
 			}
 		}
 	}},
-	{`Move the folder (member/snap) of (\S+) aside, and make an empty one in its place`, func(o *operator, words []string) {
+	{`Move the directory (member/snap) of (\S+) aside, and make an empty one in its place`, func(o *operator, words []string) {
 		folder := filepath.Join(o.layout.dataIn(o.Data(o.turnTo(words[1])[0])), words[0])
 		must(o.t, os.RemoveAll(folder))
 		must(o.t, os.MkdirAll(folder, 0o700))
 	}},
-	{`Move the log of (\S+) out of its folder "raft": the file (\S+), and any folder wal`, func(o *operator, words []string) { o.takeFromRaft(words[0], words[1]) }},
-	{`Move the folder (\S+) of (\S+) out of its folder "raft"`, func(o *operator, words []string) { o.takeFromRaft(words[1], words[0]) }},
-	{`Remove the file (\S+) from the folder "raft" of (\S+)`, func(o *operator, words []string) { o.takeFromRaft(words[1], words[0]) }},
-	{`If any old server has files in "(.*)", copy them all into that folder of (.*)`, (*operator).gather},
+	{`Move the log of (\S+) out of its directory "raft": the file (\S+), and any directory wal`, func(o *operator, words []string) { o.takeFromRaft(words[0], words[1]) }},
+	{`Move the directory (\S+) of (\S+) out of its directory "raft"`, func(o *operator, words []string) { o.takeFromRaft(words[1], words[0]) }},
+	{`Remove the file (\S+) from the directory "raft" of (\S+)`, func(o *operator, words []string) { o.takeFromRaft(words[1], words[0]) }},
+	{`If any old server has files in "(.*)", copy them all into that directory of (.*)`, (*operator).gather},
 }
 
 // comes waits for a condition, and reports whether it came.
