@@ -28,6 +28,11 @@ func TestHunts(t *testing.T) {
 		"python":                 {"--", "python3", "python/raft.py"},
 		"toyraft":                {"--", bin + "toyraft"},
 	}
+	t.Run("the deadlock of etcd", func(t *testing.T) {
+		if r := hunt(t, bin, "--replay", "etcd/testdata/removed-leader.json", "--", bin+"etcd"); !r.isDeadlockOfEtcd() {
+			t.Fatal(r.text)
+		}
+	})
 	for i := range *runs {
 		t.Run(fmt.Sprint("hashicorp ", i), func(t *testing.T) {
 			t.Parallel()
@@ -36,7 +41,10 @@ func TestHunts(t *testing.T) {
 		for name, args := range correct {
 			t.Run(fmt.Sprint(name, " ", i), func(t *testing.T) {
 				t.Parallel()
-				if r := hunt(t, bin, append([]string{"--for", duration.String(), "--nodes", fmt.Sprint(3 + i%2*2)}, args...)...); r.Verdict != "conforms" {
+				r := hunt(t, bin, append([]string{"--for", duration.String(), "--nodes", fmt.Sprint(3 + i%2*2)}, args...)...)
+				if strings.HasPrefix(name, "etcd") && r.isDeadlockOfEtcd() {
+					t.Log("the hunt has met the library's deadlock:", r.text)
+				} else if r.Verdict != "conforms" {
 					t.Fatal(r.text)
 				}
 			})
@@ -62,6 +70,11 @@ type report struct {
 		Findings []struct{ Rule struct{ ID string } }
 	}
 	text string
+}
+
+// isDeadlockOfEtcd reports whether a hunt has found the fault of etcd-io/raft that README.md describes.
+func (r report) isDeadlockOfEtcd() bool {
+	return r.Verdict == "inconclusive" && strings.Contains(r.text, "is no voter in its own configuration, and does not campaign")
 }
 
 func hunt(t *testing.T, bin string, args ...string) (r report) {

@@ -47,7 +47,7 @@ func (r *run) awaitWrite() bool {
 	if r.lastError != "" {
 		answer = "The last error that a client got was " + r.lastError
 	}
-	seen, lookAt := stall{r.since(halfway, without()), len(r.voters()), r.leader, r.term}.explain()
+	seen, lookAt := r.stallSince(halfway).explain()
 	if silent := slices.DeleteFunc(slices.Clone(r.voters()), func(name string) bool { return !r.isSilent(r.servers[name]) }); len(silent) > 0 {
 		seen += ". Nothing comes from " + prose.List(silent)
 	}

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"slices"
+	"time"
 )
 
 // On the virtual clock a hunt plays many short runs side by side. It takes their results in the order of their numbers, and
@@ -17,8 +18,12 @@ import (
 // window returns how many runs are planned ahead.
 func window() int { return max(8, 3*runtime.GOMAXPROCS(0)) }
 
-// runsAfterDoubt is how long the search for a proof goes on after a run that was given up.
-const runsAfterDoubt = 40
+// stopsForDoubts reports whether the search for a proof ends, after some runs were given up. A rare stall must not hide the
+// violations that take longer to find. So it ends only if there are many, or to leave time for shrinking one.
+func (h *hunt) stopsForDoubts(doubts int, length time.Duration) bool {
+	const many = 20
+	return doubts >= many || doubts > 0 && time.Since(h.began) > length-min(length/4, maxShrinking)
+}
 
 // planRun alternates scenes with walks, and three servers with five.
 func (h *hunt) planRun(number int, learnt lessons) plan {
@@ -44,19 +49,19 @@ func (h *hunt) search(ctx context.Context, first *run) (*Outcome, error) {
 	if !first.proved && first.timeout > 0 && first.finding != unfinishedRun {
 		inTime, cancel := context.WithDeadline(ctx, h.began.Add(first.length))
 		defer cancel()
-		last := cmp.Or(h.maxRuns, math.MaxInt)
+		last, doubts := cmp.Or(h.maxRuns, math.MaxInt), 0
 		for r := range h.playMany(inTime, &learnt) {
 			total.add(r.tally)
 			learnt = learnt.with(r.lessons)
 			if r.stopped && r.finding != "" {
-				last = min(last, total.runs+runsAfterDoubt)
+				doubts++
 			}
 			if r.weight() > best.weight() {
 				best, r = r, best
 			}
 			r.discard()
 			h.show(fmt.Sprint("run ", total.runs+1), first.length, &total)
-			if best.proved || best.err != nil || total.runs >= last {
+			if best.proved || best.err != nil || total.runs >= last || h.stopsForDoubts(doubts, first.length) {
 				break
 			}
 		}

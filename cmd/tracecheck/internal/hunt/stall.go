@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
@@ -12,6 +13,16 @@ type stall struct {
 	nodes    int
 	leader   string // the last one, with its term
 	term     uint64
+	voters   map[string][]string // those that each server uses, if it prints them
+}
+
+// stallSince returns the stall that the messages from some number on show.
+func (r *run) stallSince(number int) stall {
+	s := stall{messages: r.since(number, without()), nodes: len(r.voters()), leader: r.leader, term: r.term, voters: map[string][]string{}}
+	for name, member := range r.servers {
+		s.voters[name] = member.voters
+	}
+	return s
 }
 
 // senders returns who has sent a message of some sort.
@@ -51,13 +62,30 @@ func (s stall) explain() (seen, lookAt string) {
 
 func (s stall) withoutLeader() (seen, lookAt string) {
 	grants := func(m *message) bool { return m.is(vote, preVote) && m.agrees }
-	switch {
+	switch veto := s.vetoOfNonVoter(); {
+	case veto != nil:
+		return fmt.Sprintf("%s counts %s as a voter, and is rejected by it. %[2]s is no voter in its own configuration, and does not campaign", veto.to, veto.from),
+			"whether such a server must campaign (thesis §4.2.2), and how a server learns without a leader that a change is committed"
 	case len(s.senders(only(ask, preAsk))) == 0:
 		return "Nobody leads, and nobody asks for votes", "the election timer of a server that has stepped down or restarted"
 	case len(s.senders(grants)) == 0:
 		return "Servers ask for votes, but none is granted", "how votedFor is reset in a new term, and how logs are compared"
 	}
 	return "Votes are granted, but nobody becomes leader", "how votes are counted, and whether the election timeouts are random"
+}
+
+// vetoOfNonVoter returns a rejected vote that counts for the candidate, from a server that never campaigns because it takes itself
+// for no voter. It returns nil if there is none.
+func (s stall) vetoOfNonVoter() *message {
+	candidates := s.senders(only(ask, preAsk))
+	for _, m := range s.messages {
+		own := s.voters[m.from]
+		standsAside := len(own) > 0 && !slices.Contains(own, m.from) && !candidates[m.from]
+		if m.is(vote, preVote) && !m.agrees && standsAside && slices.Contains(s.voters[m.to], m.from) {
+			return m
+		}
+	}
+	return nil
 }
 
 func (s stall) withLeader() (seen, lookAt string) {
@@ -69,7 +97,7 @@ func (s stall) withLeader() (seen, lookAt string) {
 	accepting, refusing := answers(true), answers(false)
 	switch {
 	case 2*(s.nodes-refusing) <= s.nodes:
-		return fmt.Sprintf("%s, but keeps getting refusals from %s", leads, prose.Plural(refusing, "follower")),
+		return fmt.Sprintf("%s, but keeps getting rejections from %s", leads, prose.Plural(refusing, "follower")),
 			"how the leader lowers nextIndex, and how a follower removes conflicting entries"
 	case !s.senders(hasEntries)[s.leader]:
 		return leads + ", but sends no entries", "how a client's request reaches the leader's log, and at nextIndex"
