@@ -1,6 +1,6 @@
 # `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-long test-recordings test-install api test-clusters test-bugs test-histories test-health test-alerts test-kafka test-etcd test-hunt hunt-yield test-page test-disks race screenshots lint golden docs faults fuzz bench bench-ask bench-guard soak soak-memory soak-follow soak-pipe soak-joined demo fidelity proof release-check ci
+.PHONY: help build test test-long test-recordings test-install test-manual api test-clusters test-bugs test-histories test-health test-alerts test-kafka test-etcd test-hunt hunt-yield test-page test-disks race screenshots lint golden docs faults fuzz bench bench-ask bench-guard soak soak-memory soak-follow soak-pipe soak-joined demo fidelity proof release-check ci
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
@@ -40,6 +40,9 @@ test-recordings: ## run the tests that need the long recordings of real systems;
 test-install: ## fetch the command, the library and both recorders from this repository into an empty module, and run them
 	go test -count=1 -timeout 30m ./internal/dev/ci -run TestInstall -install
 
+test-manual: ## run the manual's hunts, and its recorders that need a library (with Cargo and Maven where they are installed)
+	go test -count=1 -v -timeout 30m ./internal/dev/doctest -run 'TestHunts|TestRecorders' -slow
+
 CLUSTERS ?=
 test-clusters: ## install real systems, play faults with them, and hold the reports to the truth (needs Linux and root); CLUSTERS='-systems etcd,nomad -scenarios all'
 	cd internal/dev/lab && go test -count=1 -v -timeout 0 -run TestClusters . $(CLUSTERS)
@@ -71,7 +74,7 @@ test-etcd: ## check varied clusters of the real etcd raft, new ones each time; E
 	cd internal/dev/etcdtest && go test -count=1 -tags with_tla . $(ETCD)
 
 HUNT ?=
-test-hunt: ## hunt in the examples and our own Raft; only hashicorp/raft's published faults may be found; HUNT='-runs 15 -for 1m'
+test-hunt: ## hunt in the examples and our own Raft; only the libraries' published faults may be found; HUNT='-runs 15 -for 1m'
 	cd examples/hunt && go test -count=1 -timeout 0 -parallel 4 . $(HUNT)
 
 hunt-yield: build ## find, shrink and replay each bug of our own Raft: the figures of docs/bugs.md
@@ -112,7 +115,7 @@ conversations = $(shell go list -f '{{range .TestImports}}{{if eq . "github.com/
 # The pages come after the samples, because docs/adapters/mappings.md quotes their verdicts.
 golden: ## rewrite every golden file; read the difference before you commit it
 	go test ./adapters -update
-	go test ./cmd/tracecheck -run 'TestSamples|TestSavedTypes|TestTimelines|TestKafkaRecordings' -update
+	go test ./cmd/tracecheck -run 'TestSamples|TestSavedTypes|TestTimelines|TestKafkaRecordings|TestBook' -update
 	$(MAKE) docs
 	$(if $(conversations),go test $(conversations) -rewrite)
 	git diff --stat

@@ -19,7 +19,7 @@ func filesIn(page, language string) [][]string {
 }
 
 // TestCallsInPython runs the recorder of RPCs in examples/recorders, with dataclasses as they are. Those in Rust and Java need
-// libraries.
+// libraries, so `make test-manual` runs them.
 func TestCallsInPython(t *testing.T) {
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("there is no python3 here")

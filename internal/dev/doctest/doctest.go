@@ -45,7 +45,7 @@ const (
 	Brokers                // internal/dev/kafkatest runs this one and the next two
 	Quorum                 // of running controllers
 	KafkaTools             // the output of one comes through a pipe
-	Raft                   // a program to hunt in; cmd/tracecheck checks the flags, and examples/hunt runs such commands
+	Raft                   // a program to hunt in; the tests of this package run it
 	Members                // of a running etcd, Consul, Nomad or NATS; the tests of package ask use addresses of their own instead
 )
 

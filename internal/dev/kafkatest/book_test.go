@@ -13,6 +13,8 @@ import (
 
 var documentedServers = regexp.MustCompile(`://[\w:,]+`)
 
+var saysConforms = regexp.MustCompile(`(?m)^conforms: `)
+
 // runDocumented runs the commands of the docs that have a need, in an empty folder. adapt puts the test's names into each,
 // and returns the file that stands for its pipe, if it has one.
 func (c *checker) runDocumented(t *testing.T, need doctest.Need, adapt func(command string) (adapted, piped string)) {
@@ -33,7 +35,7 @@ func (c *checker) runDocumented(t *testing.T, need doctest.Need, adapt func(comm
 		}
 		out, err := cmd.CombinedOutput()
 		quiet := exitCode(err) == 4 && strings.Contains(string(out), "nothing wrong seen") // it exercises few rules
-		if err != nil && !quiet {
+		if conforms := err == nil && saysConforms.Match(out); !conforms && !quiet {
 			t.Errorf("%s: %v\n%s", adapted, err, out)
 		}
 	}
