@@ -13,6 +13,8 @@ type reports struct {
 	most, last     int64 // the highest index in a reply that agrees, and the latest one
 	mostAt, lastAt spec.Ref
 	reported       bool // there is a finding about it
+
+	stale int // how many requests of the leader's earlier terms have arrived, and are not rejected yet
 }
 
 // noteSent takes a request whose reply may follow on a line of its own.
@@ -33,6 +35,18 @@ func (w *Checker) noteSent(request *spec.Message) {
 	r.sentEnd = max(r.sentEnd, int64(request.LogIndex+request.Entries))
 }
 
+// noteStale takes a request that arrives when its sender leads a later term. Its rejection has that term, and may look like any other.
+func (w *Checker) noteStale(request *spec.Message) {
+	if request.Term >= w.elected || aboutVotes(request) {
+		return
+	}
+	for _, t := range w.terms[w.below(request.Term+1):] {
+		if t.leader == request.From {
+			t.part(request.To).reports.stale++
+		}
+	}
+}
+
 // noteReport takes a reply on a line of its own. It needs no id, because it considers every request so far; in a file for
 // each server, those are not known.
 func (w *Checker) noteReport(reply *spec.Message) {
@@ -42,7 +56,9 @@ func (w *Checker) noteReport(reply *spec.Message) {
 	}
 	r := &t.part(reply.From).reports
 	if !mayAgree(reply) {
-		if w.mayRefuseForLength(reply, r.last) {
+		if r.stale > 0 && w.requestOf(reply) == nil {
+			r.stale--
+		} else if w.mayRefuseForLength(reply, r.last) {
 			w.refusesAfterFall(t, reply.From, r)
 		}
 		return

@@ -22,6 +22,7 @@ type reach struct {
 
 // reaches takes a request that may have arrived.
 func (w *Checker) reaches(request *sent) {
+	w.noteStale(&request.Message)
 	if request.Type == spec.InstallSnapshotRequest {
 		w.noteSnapshot(&request.Message)
 	}
