@@ -78,7 +78,8 @@ func (a *Action) answersLeader() bool {
 // showsCopy reports whether the line of a follower shows what it has stored.
 func (a *Action) showsCopy() bool {
 	campaigns := a.Kind == Timeout || a.Kind == BecomeLeader || a.Message.Type == RequestVoteResponse
-	return a.answersLeader() || a.After.LastIndex > 0 && !campaigns || a.Kind == Observe && (len(a.Entries) > 0 || a.shows(HasLastIndex))
+	writes := len(a.Entries) > 0 && !a.truncates() // it may truncate what it has appended as leader
+	return a.answersLeader() || a.After.LastIndex > 0 && !campaigns || a.Kind == Observe && (writes || a.shows(HasLastIndex))
 }
 
 // implyVoteRequest delivers the request of the candidate for which s votes on this line.

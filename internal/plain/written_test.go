@@ -56,3 +56,15 @@ func TestLogIsWhatLinesHaveWritten(t *testing.T) {
 	got, _ := outcome(judge(t, bare, wholeRun))
 	assert.Equal(t, "inconclusive at 20", got)
 }
+
+// TestFirstWriteOfFollowerAfterTruncation: only leaders have written, so n1 has 1@1 2@1, and n2 has 1@2 2@2.
+func TestFirstWriteOfFollowerAfterTruncation(t *testing.T) {
+	conflict := election(1, "n1", "n2") + entry("n1", 1, 1, 1) + entry("n1", 1, 2, 1) +
+		election(2, "n2", "n3") + entry("n2", 2, 1, 2) + entry("n2", 2, 2, 2) + event("n1", "StepDown", 2, "")
+	appends := entry("n1", 2, 2, 2) + commit("n2", 2, 2)
+
+	got, detail := outcome(judge(t, conflict+event("n1", "LogTruncated", 2, `,"from_index":2`)+appends, wholeRun))
+	assert.Regexp(t, "^violation at 13 L01", got+" "+detail)
+	got, detail = outcome(judge(t, conflict+event("n1", "LogTruncated", 2, `,"from_index":1`)+entry("n1", 2, 1, 2)+appends, wholeRun))
+	assert.Equal(t, "conforms", got, detail)
+}
