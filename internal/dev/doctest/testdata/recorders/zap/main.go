@@ -17,7 +17,9 @@ func main() {
 	var nodes []node
 	for _, peer := range peers {
 		storage := raft.NewMemoryStorage()
-		n, err := raft.NewRawNode(&raft.Config{ID: peer.ID, ElectionTick: 10, HeartbeatTick: 1, Storage: storage, MaxInflightMsgs: 8, TraceLogger: logger})
+		n, err := raft.NewRawNode(&raft.Config{
+			ID: peer.ID, ElectionTick: 10, HeartbeatTick: 1, Storage: storage, MaxSizePerMsg: 1024, MaxInflightMsgs: 8, TraceLogger: logger,
+		})
 		must(err)
 		must(n.Bootstrap(peers))
 		nodes = append(nodes, node{n, storage})
