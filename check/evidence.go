@@ -75,7 +75,7 @@ func (b *Batch) takeName(disk string) string {
 // takeEvidence moves all that is no log from some finished files to the batch. Their structure says what they are.
 func (b *Batch) takeEvidence(inputs []*input) []*input {
 	var histories, unread []*input
-	inputs = slices.DeleteFunc(b.takeJournals(inputs), func(in *input) bool {
+	inputs = slices.DeleteFunc(b.takeJournals(b.withoutHuntedServers(inputs)), func(in *input) bool {
 		is := b.search.StructureOf(in.file())
 		switch is.Kind {
 		case structure.Status:

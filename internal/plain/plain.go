@@ -106,7 +106,8 @@ func (l *line) isOfRaft() bool {
 	callsRaft := step >= names.RequestVote && step <= names.AppendEntries || step == names.BeginQuorumEpoch
 	hasPosition := l.hasAny(names.Commit, names.NewCommit, names.LastIndex, names.Vote) || step == names.Fetch && l.has(names.EndOffset) ||
 		l.has(names.Index) && step >= names.ClientRequest && step <= names.Apply
-	return l.hasAny(names.Server, names.From) && hasTerm && (elects || callsRaft || hasPosition || l.role != spec.UnknownRole)
+	hasServer := l.has(names.Server) || l.has(names.From) && (l.name != "" || l.role != spec.UnknownRole) // in a stored record, "from" is an index
+	return hasServer && hasTerm && (elects || callsRaft || hasPosition || l.role != spec.UnknownRole)
 }
 
 // Leads reports whether some lines are more surely plain events than a trace in one of our own formats.
