@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -52,7 +53,10 @@ func TestHuntEndsItsChildren(t *testing.T) {
 		t.Skip("it looks at /proc")
 	}
 	const script = `sleep 600 & echo $$ $! > pids.new; mv pids.new pids; echo '{"dest":"c0","body":{"type":"init_ok"}}'; wait`
-	for _, signal := range []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP} {
+	for _, s := range []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP} {
+		if s == syscall.SIGHUP && signal.Ignored(s) { // under nohup, the program inherits that and rightly goes on
+			continue
+		}
 		folder := t.TempDir()
 		p := start(t, "hunt", "--keep", folder, "--", "sh", "-c", script)
 		var pids []string
@@ -64,7 +68,7 @@ func TestHuntEndsItsChildren(t *testing.T) {
 			}
 			return len(pids) == 6
 		})
-		require.Equal(t, 130, p.end(signal), &p.errs)
+		require.Equal(t, 130, p.end(s), &p.errs)
 		runs := func(pid string) bool {
 			stat, err := os.ReadFile("/proc/" + pid + "/stat")
 			return err == nil && !strings.Contains(string(stat), ") Z ")
