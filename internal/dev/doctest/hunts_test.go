@@ -28,6 +28,7 @@ func TestHunts(t *testing.T) {
 	slices.Sort(commands)
 	for _, command := range slices.Compact(commands) {
 		t.Run(command, func(t *testing.T) {
+			t.Parallel()
 			dir, args := t.TempDir(), Args(standIns.Replace(command))
 			isReplay := slices.Contains(args, "--replay")
 			if !isReplay {
