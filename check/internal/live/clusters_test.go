@@ -168,6 +168,36 @@ func TestRunsNamedAsPieces(t *testing.T) {
 	require.Empty(t, followed.alarms)
 }
 
+// TestRunsBridgedByOneServer: only n2 has a log in both runs, and that these are pieces of one log is a guess.
+func TestRunsBridgedByOneServer(t *testing.T) {
+	const n1, n2, n3 = "5783384be9eeae8f", "1abae318bc589329", "ddc94412dde9164d"
+	file := func(name string, day int, lines ...string) (f inputtest.File) {
+		for _, line := range lines {
+			f.Text = fmt.Appendf(f.Text, "raft2026/12/%d 19:48:54 INFO: %s\n", day, line)
+		}
+		f.Name = name
+		return f
+	}
+	wins := func(winner, voter string) []string {
+		return []string{
+			winner + " became candidate at term 4",
+			winner + " received MsgVoteResp from " + voter + " at term 4",
+			winner + " became leader at term 4",
+		}
+	}
+	follows := func(leader string) []string {
+		return []string{
+			n2 + " [term: 3] received a MsgApp message with higher term from " + leader + " [term: 4]",
+			n2 + " became follower at term 4",
+		}
+	}
+	_, wrong := twoClusters{
+		a: []inputtest.File{file("n1.log.1", 26, wins(n1, n2)...), file("n2.log.1", 26, follows(n1)...)},
+		b: []inputtest.File{file("n3.log", 27, wins(n3, n1)...), file("n2.log", 27, follows(n3)...)},
+	}.try(t)
+	require.Empty(t, wrong)
+}
+
 // try checks a bundle, and returns how many questions it has answered, and what is wrong.
 func (two twoClusters) try(t *testing.T) (questions int, wrong string) {
 	files := slices.Concat(two.a, two.b)

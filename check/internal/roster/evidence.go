@@ -139,7 +139,7 @@ func linkedByRaft(servers []*Server, twins bool) partition {
 	for i, s := range servers {
 		for _, name := range slices.Sorted(maps.Keys(s.sum.members())) {
 			for _, owner := range owners[name] {
-				if ranTogether(s, servers[owner], name) && d.means(i, name, owner) && d.agree(owner, i) {
+				if ranTogether(s, servers[owner], name, servers) && d.means(i, name, owner) && d.agree(owner, i) {
 					p.join(i, owner)
 				}
 			}
@@ -172,12 +172,21 @@ func reusedAddresses(servers []*Server) map[string]bool {
 }
 
 // ranTogether reports whether nothing in their times speaks against a name's meaning the same server in two logs. If it is
-// one of the stretches of a server, the other may be from another run. For whole servers, the merge knows their times better.
-func ranTogether(a, b *Server, name string) bool {
-	if isUnique(name) || !a.isStretch && !b.isStretch || !a.dated() || !b.dated() {
+// one of the stretches of a server, the other may be from another run. For whole servers, the merge knows their times better,
+// unless stretches bridge the time between them: it takes those for one server that runs all the while.
+func ranTogether(a, b *Server, name string, all []*Server) bool {
+	if isUnique(name) || !a.dated() || !b.dated() || a.sharesTime(b) {
 		return true
 	}
-	return a.sum.first.Time <= b.sum.last+slack && b.sum.first.Time <= a.sum.last+slack
+	meetsStretch := func(s *Server) bool {
+		return slices.ContainsFunc(all, func(other *Server) bool { return other.isStretch && s.sharesTime(other) })
+	}
+	areBridged := meetsStretch(a) && meetsStretch(b)
+	return !a.isStretch && !b.isStretch && !areBridged
+}
+
+func (s *Server) sharesTime(other *Server) bool {
+	return s.sum.first.Time <= other.sum.last+slack && other.sum.first.Time <= s.sum.last+slack
 }
 
 // members returns the names that Raft's own lines give to the members of the writer's cluster.
@@ -203,7 +212,7 @@ func linkByDerivedID(d *directory, p partition) {
 	first := map[string]int{}
 	for i, self := range d.selves {
 		for _, id := range self.clusters {
-			if other, ok := first[id]; ok && ranTogether(d.servers[i], d.servers[other], id) {
+			if other, ok := first[id]; ok && ranTogether(d.servers[i], d.servers[other], id, d.servers) {
 				p.join(i, other)
 			} else if len(id) >= randomID {
 				first[id] = i
