@@ -21,9 +21,10 @@ func (m *Machine) winsUnderFirstConfig(s *server) {
 	if isBootstrapped || leadsBootstrapTerm || lacksBootstrap {
 		m.assumes("bootstrap")
 	}
-	untold, _ := m.Lineage.At(l.Base, m.lastUntold(l.Base))
+	lastUntold := m.lastUnpromised(l.Base)
+	untold, _ := m.Lineage.At(l.Base, lastUntold)
 	entries, all := m.configsAfter(l.Base, untold.Index)
-	knowsLeadersEntries := m.lastUntold(l.Base) == 0 || untold.Run != 0 && m.isBeforeLeaders(untold)
+	knowsLeadersEntries := lastUntold == 0 || untold.Run != 0 && m.isBeforeLeaders(untold)
 	mayBeInForce := func(e configEntry) bool {
 		return !m.Group.Profile.ConfigOnApply || m.sameVoters(e.config, s.configs[1])
 	}

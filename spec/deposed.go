@@ -60,6 +60,17 @@ func (s *server) mayEndLeadership() {
 	}
 }
 
+// keepsOwnLog drops the logs that leader s would have after handling the request of a later leader. It still leads, so it has
+// every entry of its own term, and none of a later one.
+func (m *Machine) keepsOwnLog(s *server) {
+	term := s.term.Lo.N
+	newest := m.branch(term, m.Lineage.Run(m.Lineage.Find(term)).End)
+	m.narrow(s, &s.logs, func(l *Log) bool {
+		l.reaches(newest.Index)
+		return m.lastTerm(l) <= term && m.holds(l, newest) != Fails
+	})
+}
+
 // sendsLate checks a leader's request that s sends after it has stepped down.
 func (m *Machine) sendsLate(s *server, msg *Message) {
 	if index, term := m.entryOfSuccessor(msg); term != 0 {

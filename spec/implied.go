@@ -213,23 +213,31 @@ func (m *Machine) implyAnswers(s *server, a *Action) {
 	}
 }
 
-// followsLastLeader checks the entry that s commits at n, where the request that told it has no line. Whichever leader sent
-// that, the latest one has every committed entry.
-func (m *Machine) followsLastLeader(s *server, n uint64, at Tip) {
-	term := m.begun
-	for term > 0 && m.leaderOf(term) == Nil && m.begun-term < maxImpliedTerms {
-		term--
+// followsLaterLeaders checks the entry that s commits at n, where the request that told it has no line. That request came from
+// a leader of at most the term of s. So every leader since has the entry, and the latest one in any case.
+func (m *Machine) followsLaterLeaders(s *server, n uint64, at Tip) {
+	for term := m.begun; term > 0 && m.begun-term <= maxImpliedTerms; term-- {
+		if m.leaderOf(term) == Nil {
+			continue
+		}
+		if m.Lineage.Same(at, m.branch(term, n), n) == Fails {
+			m.reportUntoldCommit(s, at, term)
+			return
+		}
+		if !m.action.shows(HasTerm) || term <= s.term.Hi.N {
+			return
+		}
 	}
-	leaders := m.branch(term, n)
-	if m.Lineage.Same(at, leaders, n) != Fails {
-		return
-	}
+}
+
+// reportUntoldCommit reports that s commits an entry which the leader of a term lacks.
+func (m *Machine) reportUntoldCommit(s *server, at Tip, term uint64) {
 	if b := m.breaks(FollowerCommitMatched, s, Fails); b != nil {
-		b.Message = sprintf("server %s committed %s; the leader of term %d has %s there, so no leader can have told it that its entry is committed",
-			m.Name(s.id), m.TipText(at), term, m.TipText(leaders))
+		b.Message = sprintf("server %s committed %s; the leader of term %d lacks that entry, so no leader can have told it that the entry is committed",
+			m.Name(s.id), m.TipText(at), term)
 		m.BecauseLeader(b, term)
 		b.Allowed = "min(leaderCommit, index of the last entry that matches the leader's)"
-		m.finish(b, sprintf("shows commit index %d", n), FieldCommit, FieldLastIndex)
+		m.finish(b, sprintf("shows commit index %d", at.Index), FieldCommit, FieldLastIndex)
 	}
 }
 

@@ -28,8 +28,15 @@ func (m *Machine) needs(q *quorum, id ID) bool {
 
 // promiseVotes puts the votes without which s would not have won its term on the disks of their voters.
 func (m *Machine) promiseVotes(s *server) {
-	winsAlone := m.inForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) != Fails
-	if m.quiet || !s.term.exact() || winsAlone { // nobody has seen the win of an only voter, so a crash may take all of it
+	if m.quiet || !s.term.exact() {
+		return
+	}
+	// Nobody has seen the win of an only voter, so a crash may take all of it. It must just not help another server to that term.
+	switch m.inForce(s, func(c *Config) bool { return c.Quorum(SetOf(s.id)) }) {
+	case Holds:
+		s.disk.wonAlone = Bound{s.term.Lo.N, m.by}
+		return
+	case Unknown:
 		return
 	}
 	votes, _ := m.keptVotes(s)

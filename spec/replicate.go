@@ -10,6 +10,9 @@ func (m *Machine) clientRequest(s *server, a *Action) {
 		m.claim(s, &State{Has: a.After.Has & (HasTerm | HasRole), CurrentTerm: a.After.CurrentTerm, Role: a.After.Role})
 	}
 	m.needsLeader(s, EntryOrigin, "appends a new entry")
+	if m.ignoresSuccessor(s) {
+		m.keepsOwnLog(s)
+	}
 	if a.Kind == ChangeConfiguration || slices.ContainsFunc(a.Entries, func(e Entry) bool { return e.Kind == Configuration }) {
 		m.proposesConfig(s, a)
 	}

@@ -113,6 +113,9 @@ func (s *server) askedUnseen(term uint64) bool {
 
 // grants checks an answer that grants a vote (HandleRequestVoteRequest).
 func (m *Machine) grants(s *server, msg *Message) {
+	if won := s.disk.wonAlone; won.N != 0 && won.N == msg.Term {
+		s.vote = votedFor(s.id, won.By)
+	}
 	// Granting the same candidate again is allowed, because a request can be repeated.
 	free := func() bool { return s.vote.may(msg.To) || s.vote.may(Nil) }
 	truth := Is(free() || m.restartedInTerm(s) && free())

@@ -39,6 +39,17 @@ var closed = []struct{ hole, rule, script string }{
 		"implied abcde; Campaign b cd; Write b cd stops-short; Slip b e restarts-committed; Crash c 1"},
 	{"a follower commits an entry that a later leader has replaced", "C04",
 		"implied abc; Campaign c b; Write c; Campaign b a; Write b a; Campaign c; Slip c d commits"},
+	{"a follower in an old term commits an entry that only a later leader has committed", "C04",
+		"implied abcde; Change e bd 4; Campaign b ac; Change d d 2; Slip c e acknowledges-unstored; Campaign e ac; Change d bc 1; Slip d e commits-by-voters-of-peer"},
+
+	{"a queued request hides the uncommitted change of a deposed leader", "M01",
+		"raft cde abc; Change a ce 4; Change b 3; Replicate a c; Change e 2 joint; Campaign c b; Write b a slow=a queued; Change e 2"},
+	{"an entry that only a restart shows hides a second founding", "M07",
+		"raft abc; Wipe d alone; Write d; Slip d e restarts-with-more; Replicate d; Write c b; Campaign b c"},
+	{"a wiped candidate wins with the votes for its lost log", "V17",
+		"raft abc; Campaign c b; Write e be; Campaign e ac slow=ac slow-answers; Wipe e; Heartbeat c e; Slip e b asks-unstored; Deliver d 15; Deliver c 8"},
+	{"the only voter forgets its win, and votes for another server", "V01",
+		"etcd-raft ab; Campaign a b; Change a b 1; Write e bc; Campaign b ac; Campaign b; Crash b loses-vote; Campaign c b stops-short"},
 }
 
 func TestClosedHoles(t *testing.T) {
