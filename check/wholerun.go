@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/internal/conventions"
@@ -79,6 +80,7 @@ func (j *Job) doubtPass(ctx context.Context, o Options, r *report.Report, lines 
 		steps++
 		firstTerm = cmp.Or(firstTerm, a.After.CurrentTerm, a.Message.Term)
 	}
+	drive.Skim(d)
 	const firstElection = 2 // at the latest
 	if d.Run() != nil || firstTerm > firstElection || len(d.Report.Findings) == 0 {
 		return

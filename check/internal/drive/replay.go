@@ -64,7 +64,7 @@ func (r Replay) Run(ctx context.Context, o Options, watch func(Pass)) (Result, e
 		} else if m := d.monitor(Followed{}, watch); r.WhileWaiting != nil {
 			r.WhileWaiting(func() { m.Idle(Status{}) })
 		}
-		d.skim()
+		Skim(d)
 		return d
 	})
 	if d == nil {

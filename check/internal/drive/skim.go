@@ -17,8 +17,8 @@ type skimmable interface {
 	SkipQuiet()
 }
 
-// skim lets the input pass over quiet lines, unless a watcher wants them. Call it before the first line.
-func (d *Driver) skim() {
+// Skim lets the input pass over quiet lines, unless a watcher wants them. Call it before the first line.
+func Skim(d *Driver) {
 	if in, ok := d.trace.Input.(skimmable); ok && !d.everyLine {
 		in.SkipQuiet()
 	}

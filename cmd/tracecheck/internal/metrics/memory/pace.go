@@ -10,6 +10,9 @@ import (
 // By so many percent the heap may grow between two collections. With less than the least, the collector would take most of the time.
 const leastGrowth, usualGrowth = 15, 100
 
+// A heap may always grow to smallHeap bytes. Go lets one without live data grow to 4 MB times the growth, which gives the most.
+const smallHeap, mostGrowth = 16 << 20, 400
+
 // Pace collects garbage often enough to keep the process within some bytes, until stop is called. Unlike [Guard], it lets a
 // check go on that needs more.
 func Pace(limit int64) (stop func()) {
@@ -22,10 +25,11 @@ func Aim() (stop func()) { return pace(cheapGrowth) }
 
 // pace sets the growth of the heap again and again, until stop is called.
 func pace(growthAt func(usage) int) (stop func()) {
-	done, before := make(chan struct{}), debug.SetGCPercent(usualGrowth)
+	percent := growthAt(readUsage())
+	done, before := make(chan struct{}), debug.SetGCPercent(percent)
 	var pacer sync.WaitGroup
 	pacer.Go(func() {
-		for percent := usualGrowth; ; {
+		for {
 			select {
 			case <-done:
 				return
@@ -52,7 +56,10 @@ func growth(live, limit int64) int {
 
 // cheapGrowth is [growth] for [Aim].
 func cheapGrowth(u usage) int {
-	const size = 54 << 20 // up to 8 MB more of the program's pages may be mapped than codeSize says
+	const size = 54 << 20     // up to 8 MB more of the program's pages may be mapped than codeSize says
+	if u.live < smallHeap/2 { // Go would collect several times before the heap has even that size
+		return int(min(100*(smallHeap-u.live)/max(u.live, 1), mostGrowth))
+	}
 	isInReach := u.live < heapWithin(size)
 	collectsLittle := u.collecting < u.checking/4
 	if isInReach && collectsLittle {

@@ -15,6 +15,12 @@ func TestGrowthStaysWithinLimit(t *testing.T) {
 	assert.Equal(t, leastGrowth, growth(2*limit, limit))
 }
 
+func TestSmallHeapGrowsFreely(t *testing.T) {
+	assert.Equal(t, mostGrowth, cheapGrowth(usage{}))
+	assert.Equal(t, 300, cheapGrowth(usage{live: 4 << 20}))
+	assert.Equal(t, usualGrowth, cheapGrowth(usage{live: 8 << 20, checking: 10}))
+}
+
 func TestAimIsGivenUpWhenItCostsTime(t *testing.T) {
 	assert.InDelta(t, 20, cheapGrowth(usage{live: 20 << 20, collecting: 1, checking: 10}), 1)
 	assert.Equal(t, usualGrowth, cheapGrowth(usage{live: 20 << 20, collecting: 4, checking: 10}))
