@@ -7,8 +7,9 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// TestHealth: the folders are recordings of real clusters, except for redisraft, which is synthetic, and odd-member, in which the
-// numbers of cp2 were changed. Of the single files, only the answers, the crash loop, etcdctl's health and Vault's lists are real.
+// TestHealth: the folders are recordings of real clusters, except for redisraft, which is synthetic, odd-member, in which the
+// numbers of cp2 were changed, and nomad-replaced, whose last two lines are synthetic. Of the single files,
+// only the answers, the crash loop, etcdctl's health and Vault's lists are real.
 func TestHealth(t *testing.T) {
 	t.Chdir("testdata/health")
 	const anyExit = -1
@@ -52,6 +53,7 @@ func TestHealth(t *testing.T) {
 		{"warned-leader", anyExit, `down: the majority is gone without \S+ and \S+;`, "traces"},
 		{"late-answer", anyExit, `degraded: n4 cannot write to its disk.*n2 leads`, "is down|traces"},
 		{"nomad-restored", anyExit, `n2 came back without its data.*it needs no repair`, "Stop n2"},
+		{"nomad-replaced", 1, `a member was removed, and that this server has started again`, "Stop n1"},
 		{"late-quota", 4, `down: .*quota.*larger --quota-backend-bytes`, "disarm.*disarm|traces"},
 		{"../../../../story/testdata/late/etcd-3.4.23-3-follower-stopped", 4, `degraded: n3 is away`, `127\.0\.0\.13|traces`},
 		{"one-way-answers.json --fail-on degraded", 1, `n1 follower .* behind a request through its Raft timed out`, "1 may fail"},

@@ -37,10 +37,13 @@ func (d *Driver) assessHealth() {
 	}
 	word := r.Health.Word()
 	for _, f := range r.Findings {
+		isRepair := advice.Numbered(f.Help) != nil
 		switch {
-		case word == health.Unknown || word == health.Down:
-		case advice.Numbered(f.Help) != nil && isRepaired(r.Story, f):
+		case isRepair && word == health.Works && isRepaired(r.Story, f):
 			f.Help = "the lines after it show a repair, and the cluster has a leader at the end; find out how it came about"
+		case isRepair && wasReplaced(r.Story, f): // later trouble is no reason to replace it again
+			f.Help = "the lines after it show that a member was removed, and that this server has started again; find out what had happened to its data"
+		case word == health.Unknown || word == health.Down:
 		case f.Rule == adapters.DataDiffer:
 			r.Health = r.Health.If("the alarm about different data was cleared")
 		}
@@ -49,12 +52,30 @@ func (d *Driver) assessHealth() {
 	d.noteCensus()
 }
 
-// isRepaired reports whether a member was replaced or came back after an alarm, and all take part at the end.
+// isRepaired reports whether a member was replaced or came back after an alarm.
 func isRepaired(s *story.Story, alarm *report.Finding) bool {
 	mends := func(i *story.Incident) bool {
 		wasRemoved := i.Kind == story.Removed && i.From.Ref > alarm.Ref
 		cameBack := i.Kind == story.Down && i.To.Ref > alarm.Ref
 		return wasRemoved || cameBack && alarm.Rule != adapters.DataDiffer // a restart does not repair data that differ
 	}
-	return s.State.Health.Word() == health.Works && slices.ContainsFunc(s.Incidents, mends)
+	return slices.ContainsFunc(s.Incidents, mends)
+}
+
+// wasReplaced reports whether the server that has died of an alarm has started again after a removal, and has not died since. The
+// removal may name only its former id.
+func wasReplaced(s *story.Story, alarm *report.Finding) bool {
+	if s == nil {
+		return false
+	}
+	var death, removal *story.Incident
+	for _, i := range s.Incidents {
+		diesAgain := death != nil && i.Server == death.Server
+		if i.Kind == story.Down && (i.From.Ref == alarm.Ref || diesAgain) {
+			death, removal = i, nil
+		} else if i.Kind == story.Removed {
+			removal = i
+		}
+	}
+	return death != nil && removal != nil && removal.From.Time < death.To.Time
 }
