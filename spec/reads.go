@@ -134,7 +134,7 @@ func (m *Machine) readsCommitted(s *server, index uint64) {
 	b.Allowed = "an answer from an index that it has committed, or none"
 	if s.role != Leader && index <= m.MaxCommit {
 		b.Doubt("it only passed on the answer of its leader")
-		b.Help = "if it only passed on the answer of its leader, record the read there"
+		b.Help = "record such a read at the leader"
 	}
 	m.finish(b, sprintf("answers a read from index %d", index), FieldEntryIndex, FieldCommit)
 }

@@ -20,8 +20,8 @@ func (m *Machine) refuse(e *tla.Event) {
 	if m.foreign == "" && m.checker.MayBeOtherModel(e) {
 		m.foreign = "the configuration may be for another model; name the right one with --config"
 	}
-	b := &spec.Breach{Rule: notAStep, Help: m.other()}
-	b.Doubt(m.alternative())
+	b := &spec.Breach{Rule: notAStep}
+	m.qualify(b)
 	if m.book.Brief {
 		m.breach(b)
 		return
@@ -70,8 +70,7 @@ func (m *Machine) reason(b *spec.Breach, r *tla.Reason, e *tla.Event) {
 	}
 	if name := m.checker.Guessed(r); name != "" && m.foreign == "" {
 		m.foreign = fmt.Sprintf("no configuration gives the constant %s a value; if it only stands for itself, write CONSTANT %[1]s = %[1]s", name)
-		b.Help = m.foreign
-		b.Doubt(m.alternative())
+		m.qualify(b)
 	}
 	switch {
 	case r.Kind == tla.NotSent:
@@ -80,8 +79,7 @@ func (m *Machine) reason(b *spec.Breach, r *tla.Reason, e *tla.Event) {
 		b.Rule, b.Message = notShown, m.shown(r, e)
 	case r.Kind == tla.Outside && m.foreign == "":
 		m.foreign = "the configuration may be for a smaller model: " + r.Text
-		b.Help = m.foreign
-		b.Doubt(m.alternative())
+		m.qualify(b)
 	}
 	if r.Source != nil {
 		b.Condition = condition(r, value.Value.String)

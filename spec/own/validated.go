@@ -124,7 +124,8 @@ func (m *validated) reportDue(number int) {
 			continue
 		}
 		b := f.explained(m.result, m.refs)
-		if b.Doubt(m.alternative()); b.Doubtful {
+		if m.doubtful() {
+			m.qualify(b)
 			b.Help = joined(m.result.Hint, m.foreign)
 		}
 		m.decided[b.Rule].Broken++

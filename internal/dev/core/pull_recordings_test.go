@@ -21,7 +21,7 @@ const three = "{1, 2, 3}"
 // TestKRaftRecordingsRefine: the behaviour with which KRaft.tla explains a recording of real Kafka is one of Pull.tla.
 func TestKRaftRecordingsRefine(t *testing.T) {
 	if testing.Short() {
-		t.Skip("explains twelve recordings")
+		t.Skip("the search for a behaviour behind each recording is too slow for -short")
 	}
 	taken := map[string]bool{}
 	for logs, founders := range map[string]string{

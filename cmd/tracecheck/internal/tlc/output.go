@@ -1,6 +1,7 @@
 package tlc
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -136,7 +137,8 @@ func explain(w io.Writer, out *tla.Outcome) error {
 		f := &report.Finding{Finding: &replay.Finding{Breach: *b}, Pos: report.Position{Source: v.Name()}.Or(b.In), Line: b.Line}
 		if out.Kind == tla.NoError {
 			f.Open, f.Help = true, v.Unsure
-			f.Doubt("something has happened that the log, the configuration or the specification does not show")
+			cause, _, _ := strings.Cut(v.Unsure, "; ")
+			f.Doubt(cmp.Or(cause, "the line is legal, as the result of the search says"))
 		}
 		for _, e := range b.Why {
 			f.Why = append(f.Why, report.Evidence{Evidence: e, Pos: f.Pos.Or(e.In)})
