@@ -9,7 +9,9 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
-// The directory of a hunt has its trace and its history, and beside them what each server has logged and stored.
+// `tracecheck hunt` tests a Raft by injecting faults, and can keep its files in a directory: trace.ndjson, history.ndjson, faults.txt,
+// and for each server a data directory and a log, such as n0/ and n0.stderr. This file recognises such a directory among the inputs,
+// so that the files of the servers are not checked as if they were traces.
 
 var (
 	ofHuntedServer = lazy.MustCompile(`^n\d+(/|\.stderr(\.old)?$)`)

@@ -12,8 +12,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec/loss"
 )
 
-// The server logs and the metadata logs of one quorum of Kafka cannot be put into one order. Each is replayed by itself, and the
-// report on the server logs takes in the other: the lines prove a commit, and the disks show what it held.
+// This file gives one report for the server logs and the on-disk metadata logs of the same KRaft quorum. They complement each other: a
+// log line proves a commit, and a disk shows what was committed. But they cannot be merged into one order, so each is replayed by
+// itself, and the result for the disks is then added to the report on the server logs.
 
 // attachMetadata gives the job of some metadata logs to that of the server logs which name its ids, if there is exactly one.
 func (b *Batch) attachMetadata() {
@@ -46,7 +47,8 @@ func (j *Job) checkMetadata(ctx context.Context, o Options) (*Result, error) {
 	return &results[0], nil
 }
 
-// inMetadata marks the refs of the metadata logs. Those of lines are smaller, and those of partitions have the highest bit.
+// inMetadata marks a ref (a position in the input) as one in the metadata logs. The refs of log lines are smaller, and those of
+// partitions have the highest bit.
 const inMetadata spec.Ref = 1 << 62
 
 // takeIn adds the result of some metadata logs to a report, and returns its part.

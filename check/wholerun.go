@@ -18,9 +18,12 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A program that logs plain events mostly logs a whole run, although nobody has declared that. So before such a trace
-// passes, it is read once more as one. What fails there is no violation, since lines may be missing, but it prevents the pass.
-// That is only tried if the trace has the lines of which a majority consists.
+// This file double-checks a pass of plain events, which are a program's own JSON lines. In a whole run (--whole-run), the cluster starts
+// empty and every step has a line, so stricter rules apply: a leader or a commit without a logged majority is a violation.
+//
+// Most such traces are whole runs, although nobody has declared that. So before one passes, it is checked again as a whole run. A rule
+// that fails then is no violation, since lines may be missing, but it prevents the pass. This is only tried if the trace logs votes
+// and has fixed voters, so that majorities can be counted.
 
 const (
 	shortestRun  = 60     // in steps; a shorter trace is more likely an excerpt, or written by hand
@@ -46,7 +49,7 @@ func mayBeWholeRun(r *report.Report) bool {
 	return hasMajorities && namesEachOnce && isLongRun && !g.WholeRun
 }
 
-// doubtPass withdraws the pass of plain events that begin as a whole run, and then break a rule of one.
+// doubtPass withdraws a pass if the trace begins like a whole run, and breaks a rule when it is checked as one.
 func (j *Job) doubtPass(ctx context.Context, o Options, r *report.Report, lines *verdict.Part) {
 	s := r.Summary
 	if s.Verdict != replay.Conforms || !mayBeWholeRun(r) {
@@ -81,7 +84,7 @@ func (j *Job) doubtPass(ctx context.Context, o Options, r *report.Report, lines 
 		firstTerm = cmp.Or(firstTerm, a.After.CurrentTerm, a.Message.Term)
 	}
 	drive.Skim(d)
-	const firstElection = 2 // at the latest
+	const firstElection = 2 // the highest term in which a whole run may begin
 	if d.Run() != nil || firstTerm > firstElection || len(d.Report.Findings) == 0 {
 		return
 	}

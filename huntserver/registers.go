@@ -7,6 +7,9 @@ import (
 	"math/rand/v2"
 )
 
+// This file is the state machine that the Raft under test replicates: a map of integer registers with read, write and compare-and-set, as
+// in Maelstrom's lin-kv workload. A client's request becomes a command for the Raft, and is answered when that command is applied.
+
 // operation is the request of a client, as it goes into the log. No two are equal.
 type operation struct {
 	body

@@ -14,6 +14,10 @@ import (
 	"time"
 )
 
+// This file runs an unmodified Raft library on the hunt's virtual clock. Inside a bubble of [testing/synctest], package time uses a fake
+// clock, which moves only while all goroutines are blocked. Each line from the hunt says what time it is, and the server answers
+// {"idle":T} when it has done all that follows. T is when it wants its next tick.
+
 // runOnVirtualClock runs the server in a bubble of synctest. Only a test can enter one, so the program runs as a single test.
 func (n *Node) runOnVirtualClock() {
 	runtime.GOMAXPROCS(1) // goroutines then mostly run in the same order in each replay

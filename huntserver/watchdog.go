@@ -10,7 +10,9 @@ import (
 	"time"
 )
 
-// watchdog notices that the virtual clock has stopped. It runs outside the bubble, on the real clock.
+// watchdog notices that the virtual clock has stopped, and finds the goroutine to blame. That clock belongs to a bubble of
+// [testing/synctest], and cannot move while a goroutine in the bubble waits for a mutex or a socket. The watchdog runs outside the
+// bubble, on the real clock, and reads the stacks of all goroutines.
 type watchdog struct {
 	progress atomic.Uint64 // is odd while the server works on a line
 }

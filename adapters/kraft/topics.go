@@ -8,12 +8,14 @@ import (
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
-// Controllers and brokers log the topics that they learn of. Lines about configurations are not read, since they have values.
+// This file reads the lines in which Kafka's controllers and brokers log a topic that they have learned of. Such a line shows that the
+// server has seen the topic's record in the metadata log. Lines about configurations are not read, because they contain the values.
 
 // strayTag begins the line of a broker that has the directory of a partition which it should not have. It names no node.
 const strayTag = "Found stray log dir "
 
-// replayed returns the reader of "NAME with topic ID ID.".
+// replayed returns the parser for the rest of a line such as "Replayed TopicRecord for topic NAME with topic ID ID.". between is the
+// text between the name and the id.
 func replayed(record metadata.Type, between string) func(*decoder, []byte, *kraft.Action) bool {
 	return func(_ *decoder, b []byte, a *kraft.Action) bool {
 		name, id, _ := bytes.Cut(b, []byte(between))

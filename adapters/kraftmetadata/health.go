@@ -11,6 +11,10 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
+// This file derives the health of a KRaft quorum from its leader's view, as `kafka-metadata-quorum describe` prints it: --status lists
+// the leader and the voters, and --replication has a row for each replica. quorum.go parses that output. For a running quorum,
+// rounds.go adds what each controller says itself.
+
 // description is what the latest answers say of the members.
 type description struct {
 	replicas []replica // the rows of --replication
@@ -59,7 +63,7 @@ func (d *decoder) Health() *health.Health {
 		return said.asked
 	}
 	g := said.byLeader(nil)
-	for i, claim := range said.leaders { // a leader has answered after one of the same epoch, or of a later one
+	for i, claim := range said.leaders { // two leaders conflict unless the later answer has a higher epoch
 		for _, later := range said.leaders[i:] {
 			if later.Leader != claim.Leader && later.Term <= claim.Term {
 				addClaim(&g, claim)
@@ -82,7 +86,7 @@ func addClaim(g *health.Group, c health.Claim) {
 	}
 }
 
-// isFrom notes which leader has given a --status, and forgets the rows of another.
+// isFrom records which leader has answered a --status. It drops the rows of --replication if they came from another leader.
 func (d *description) isFrom(id string, epoch uint64) {
 	const kept = 2
 	d.leaders = append(d.leaders[max(0, len(d.leaders)-kept):], health.Claim{Leader: nodeName(id), By: nodeName(id), Term: epoch})
@@ -145,6 +149,7 @@ func (d *description) member(r replica, own asked.Controller) health.Member {
 	case r.end < d.leaderRow().end && r.lastCaughtUp < 0 && r.lastFetch > 0:
 		m.Condition, m.Why = health.Behind, "fetches, but has never caught up with this leader"
 	}
+	// A node whose disk was formatted again has two rows, with the same node id and different directory ids.
 	twin := slices.IndexFunc(d.replicas, func(o replica) bool { return o.id == r.id && o.directory != r.directory })
 	switch {
 	case r.status == "Observer":

@@ -14,8 +14,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// This file reads the line with which kraft:// ends each round of questions. It has the answer of every address.
+// With a kraft:// address, tracecheck polls the controllers of a running quorum in rounds. Each round ends with one line of JSON that
+// has the answer or the error of every address. This file reads that line, and derives the health of the quorum from it.
 
+// controllers reads that line. It starts from the leader's view if the round has one, and adds every controller that claims to lead.
 func (d *decoder) controllers(rest []byte, a *spec.Action) adapters.Outcome {
 	var all []asked.Controller
 	if json.Unmarshal(rest, &all) != nil || len(all) > maxVoters {

@@ -7,11 +7,12 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A header may say how its program logs, in the same words as a mapping of plain JSON. So a trace of such events keeps its
-// verdict when it is converted.
+// This file reads and writes the conventions in the header of a native trace. A convention is a fact about how a program logs, such as
+// that each vote has a line. The names are those of a mapping for plain JSON (a program's own JSON events), so such a trace keeps its
+// verdict when it is converted to the native format.
 
-// impliedRunFacts is what a whole run promises if its messages need no lines. The machine delivers them, so it knows of every
-// receipt.
+// impliedRunFacts is what a trace shows if it is declared a whole run (every step has a line), but leaves its messages implied. The
+// reference machine then delivers the messages itself, so it knows of every receipt.
 const impliedRunFacts = spec.ShowsVote | spec.ShowsApply | spec.ShowsReceives | spec.ShowsRestart | spec.ShowsClientAcks
 
 func (h *header) impliesMessages() bool {

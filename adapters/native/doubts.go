@@ -9,8 +9,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/conventions"
 )
 
-// A converted line keeps the doubts of its first reader. Otherwise a guess would prove a violation, and a line that was not
-// understood would pass.
+// This file reads and writes two keys of a line that was converted to the native format. "likely" lists what the original adapter
+// only guessed, such as that the event "crowned" is the step BecomeLeader. "questions" lists the keys and values that it did not
+// understand. Without them, a guess would prove a violation after the conversion, and a line that was not understood would pass.
 
 // guessKeys are the keys of one guess in "likely", in the order of [guessFields].
 var guessKeys = []string{"text", "section", "name", "yes", "no"}

@@ -10,8 +10,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// The kind of a message is known if the header or the message states it, if it names its request, or if it has the keys of
-// Figure 2. Any other kind is a guess.
+// This file finds the kind of a message (RequestVote, AppendEntries and so on) where no guess is needed. The kind is known if the
+// trace's header or the message states it, if the message is a reply with the id of a known request, or if it has the keys of
+// Figure 2 of the Raft paper. Any other kind is a guess; see kind.go.
+//
+// Names are compared in "plain spelling": in lower case and without separators, as [plain] returns them.
 
 // kindNames are the kinds that a header may name.
 var kindNames = words(`RequestVote RequestVoteResponse PreVote PreVoteResponse AppendEntries AppendEntriesResponse

@@ -15,6 +15,10 @@ import (
 	"github.com/tracecheck/tracecheck/internal/states"
 )
 
+// This file decodes the state in a snapshot of Consul or Nomad into rows, so that the data of several servers can be compared. The state
+// is a header followed by records, each a type byte and a value in MessagePack. A row has a key, such as "kv/app/port", and hashes of
+// its fields in place of their values. tables.go says which fields count for each type.
+
 const (
 	maxRecord  = 64 << 20 // far more than an entry of Raft may have
 	maxNesting = 100

@@ -11,7 +11,10 @@ import (
 	"github.com/tracecheck/tracecheck/survivors"
 )
 
-// takeInventory records which voters and tables the disks of a cluster name, and which of the voters are among them.
+// This file records what a comparison of the members' disks has left out, so that the report does not claim too much. A voter whose
+// disk is missing prevents a pass. Tables that were skipped are only listed as not checked.
+
+// takeInventory records the voters whose disks are not among those of a cluster, and the tables that were not compared.
 func (out *outcome) takeInventory(r *survivors.Result, cluster []*survivors.Disk) {
 	voters, anonymous := r.Voters, 0
 	var skipped []string

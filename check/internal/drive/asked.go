@@ -6,7 +6,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/health"
 )
 
-// askedHealth returns the health of a quorum that is being asked, and nil for any other trace.
+// This file handles a trace that comes from polling a running Kafka quorum (kraft://), and not from logs.
+
+// askedHealth returns the health of a quorum that tracecheck polls, and nil for any other trace.
 func (d *Driver) askedHealth() *health.Health {
 	if h := d.statusHealth(); h != nil && h.Groups[0].Source == health.Answers {
 		return h
@@ -14,7 +16,8 @@ func (d *Driver) askedHealth() *health.Health {
 	return nil
 }
 
-// now returns the time of the current line of a live trace, in ns. An answer has none, but has just arrived.
+// now returns the time of the current line of a live trace, in ns. The answer to a poll has no timestamp, but it has just arrived, so
+// the wall clock stands in.
 func (d *Driver) now() int64 {
 	if d.askedHealth() != nil {
 		return time.Now().UnixNano()

@@ -10,6 +10,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
+// This file reports the census of a Kafka cluster: how many partitions are offline or below min.insync.replicas, and how many brokers
+// are fenced, according to the metadata log.
+
 // withCensus adds Kafka's brokers and partitions to the health of its quorum. Either may be nil. A fenced broker alone does not
 // impair the cluster: one that was retired stays fenced until somebody unregisters it.
 func withCensus(h *health.Health, c *metadata.Census) *health.Health {

@@ -11,6 +11,9 @@ import (
 	"github.com/tracecheck/tracecheck/story"
 )
 
+// This file gives a report its health, which says whether the cluster works at the end of the input. There are two sources: the
+// story, which is the record of leaders and incidents that the logs show, and status output, such as that of kafka-metadata-quorum.
+
 // statusHealth returns what the lines show if they are status output that the adapter reads, and otherwise nil.
 func (d *Driver) statusHealth() *health.Health {
 	if in, ok := d.trace.Input.(interface{ ClusterHealth() *health.Health }); ok {
@@ -27,8 +30,11 @@ func (d *Driver) ClusterHealth() *health.Health {
 	return d.statusHealth()
 }
 
-// assessHealth gives the report its health. An alarm gets its advice when its line is read, so the steps of a repair are taken back
-// here if later lines show it done. Otherwise, members whose data differ may reject all requests without another line.
+// assessHealth sets the health of the report, and reconciles it with the alarms: the lines in which a system says that it is broken.
+//
+// An alarm gets its repair instructions as soon as its line is read. If later lines show that the repair was done, they are replaced
+// here. After an alarm that the members' data differ, a cluster may reject all requests without logging anything more, so a health
+// that looks good holds only if that alarm was cleared.
 func (d *Driver) assessHealth() {
 	r := d.Report
 	r.Health, r.Status = nil, nil

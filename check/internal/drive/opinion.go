@@ -7,6 +7,9 @@ import (
 	"github.com/tracecheck/tracecheck/ingest"
 )
 
+// A trace of Kafka's controllers can get a second opinion: besides the reference machine in Go, the TLA+ module KRaft.tla checks it.
+// The driver collects the steps in a [userspec.Opinion], and this file runs the module on them after the last line.
+
 // graceOfModule is how long KRaft.tla may still judge after an interrupt, which is the usual end of a live trace.
 const graceOfModule = 10 * time.Second
 

@@ -18,8 +18,9 @@ func (p *Publisher) Health(h *health.Health, now time.Time) {
 	p.deliver(e)
 }
 
-// healthNews returns what was published of the health. A cluster that gains a log or learns a name begins again as a new trace,
-// which goes on from what any trace of its logs has said.
+// healthNews returns the record of which health was already published. When a live cluster gains a log or learns the name of a server,
+// its check restarts as a new trace with a new Publisher. The record is therefore also kept under the title of each log, so that the
+// new Publisher does not repeat what the old one has said.
 func (p *Publisher) healthNews() *health.News {
 	if p.health != nil {
 		return p.health

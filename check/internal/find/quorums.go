@@ -12,8 +12,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/assume"
 )
 
-// What kafka-dump-log and kafka-metadata-quorum print of one quorum is checked together, and with its disks. A dump does not name
-// its cluster, but it has ids that were drawn at random.
+// This file decides which outputs of kafka-dump-log and kafka-metadata-quorum belong to the same KRaft quorum, and to which metadata
+// directories on disk, so that they are checked as one trace. A dump does not name its cluster. But the ids of topics, broker
+// incarnations and directories are random, so two inputs that share one are from the same cluster.
 
 // quorum is the evidence that is known to be of one cluster.
 type quorum struct {

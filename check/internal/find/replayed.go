@@ -14,8 +14,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
-// addReplayed gives metadata logs the commits that server logs prove. A line shows that a topic was committed, and a disk where its
-// record is. The topic's id links the two.
+// This file links two kinds of evidence about a KRaft quorum: the text logs of its servers, and the metadata logs on their disks.
+// Kafka's random ids, such as those of topics, occur in both.
+
+// addReplayed tells the metadata logs which of their records the server logs prove committed. A line of a standby controller or a
+// broker shows that a topic was committed, and the disk shows the offset of that topic's record. The topic's id links the two.
 func addReplayed(disks []*Trace, files []file) {
 	files = slices.DeleteFunc(slices.Clone(files), func(f file) bool { return f.adapter == nil || f.adapter.Adapter != &kraftlog.Adapter })
 	disks = slices.DeleteFunc(slices.Clone(disks), func(t *Trace) bool { return t.Disks == nil })

@@ -9,6 +9,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file records which peers each log mentions, and whether its writer has heard from them or only failed to reach them. From that
+// it lists the members that are mentioned but have no known log. identify.go matches those with the logs that do not name their server.
+
 // contact is the strongest sign of life of a peer in a log.
 type contact uint8
 
@@ -67,7 +70,7 @@ func (m *stranger) sign() string {
 	return "the lines call it " + cmp.Or(m.Address, m.ID)
 }
 
-// strangers returns those of the lines that have been read, each once.
+// strangers returns the members without a known log that the lines so far mention, each once.
 func (c *Cluster) strangers() (all []*stranger) {
 	var ties []spec.Names
 	for _, s := range c.Servers {
@@ -102,7 +105,8 @@ func withoutDomain(name string) string {
 	return first
 }
 
-// namesOf returns all that the lines call the server of a name. One line may tie its id to its address, and another that to its name.
+// namesOf returns the id, name and address of the server that the lines call name. A tie is a set of names that one line gives to the
+// same server. One may link the id to the address, and another the address to the name, so the loop goes over the ties twice.
 func namesOf(name string, ties []spec.Names) (all spec.Names) {
 	known := []string{name}
 	for _, tie := range slices.Concat(ties, ties) {

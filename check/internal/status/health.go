@@ -13,7 +13,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// This file derives the health of each member from its latest status sample.
+// This file derives the health of each member from its latest sample. A sample is the output of a system's own tool, such as
+// `etcdctl endpoint status`. A survey is what tracecheck has learned by asking a running cluster itself. The code here fills in a
+// [health.Group] with the condition of each member and the claims about who leads, and [health.Assess] draws the conclusions.
 
 // Health returns what the samples show of the cluster's health, or nil if they show no member. userName replaces temporary paths.
 func (o *Output) Health(userName func(string) string) *health.Health {
@@ -141,7 +143,7 @@ var conditions = map[asked.State]health.Condition{
 	asked.TakesPart: health.Stores, asked.Behind: health.Behind, asked.Leaderless: health.Adrift, asked.Silent: health.Silent, asked.Lost: health.Absent,
 }
 
-// complete returns the groups that a survey shows together with those of its samples.
+// complete merges a survey with the groups that were derived from the samples that came with it.
 func (o *Output) complete(s *survey, sampled []health.Group) []health.Group {
 	own := s.group()
 	if o.servers != nil {
@@ -221,7 +223,7 @@ func (s *survey) failedThroughRaft(name string) bool {
 
 var accountsTimeOut = regexp.MustCompile(`^(?:users|roles) \(.*(?:no answer within|timed out|deadline exceeded)`)
 
-// met returns [asked.Survey.Met], or what the answers that 6df456f9 has kept show of it.
+// met returns [asked.Survey.Met]. Answers that release 6df456f9 saved lack that list, so it is rebuilt from their other fields.
 func (s *survey) met() (all []asked.Member) {
 	if s.Met != nil {
 		return s.Met

@@ -12,8 +12,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/lists"
 )
 
-// A server of NATS goes on answering, and naming its leader, long after it has stopped replicating. Only the leader knows how its
-// followers stand.
+// This file derives the health of NATS JetStream from the servers' /jsz output. Each stream is a Raft group, and so is the meta group
+// that manages the cluster. A server goes on answering, and naming its leader, long after it has stopped replicating. So the leader's
+// view of a follower counts for more than the follower's own.
 
 // streams returns the replicas of each stream.
 func (o *Output) streams() (all []health.Group) {
@@ -48,7 +49,7 @@ func (r replica) leads() bool {
 	return r.leader != "" && !isPeer && cmp.Or(r.server.name, r.leader) == r.leader
 }
 
-// addAnswered adds the replica that has given some answers. If r leads, its view of that replica wins.
+// addAnswered adds the replica that has given answers to g. r is the view from [leadersView]; if r leads, its view of that replica wins.
 func (r replica) addAnswered(g *health.Group, answers []replica) {
 	own := latest(answers)
 	m := health.Member{Name: own.server.title(), Condition: health.Stores, Position: own.last, Size: own.size, At: own.server.at.String()}
@@ -99,7 +100,8 @@ func (p peer) condition() (c health.Condition, why string) {
 	return health.Stores, ""
 }
 
-// mayCatchUp reports whether a follower lags no more than that of a busy stream does, which is not current for a moment.
+// mayCatchUp reports whether a follower is in contact and lags only a little. On a busy stream, NATS often calls such a follower "not
+// current" for a moment.
 func (p peer) mayCatchUp() bool {
 	isHeard := p.silence > 0 && p.silence <= missedHeartbeats
 	return isHeard && !p.offline && p.lag <= health.UsualLag

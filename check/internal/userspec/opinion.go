@@ -14,6 +14,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec/kraft"
 )
 
+// This file gives a trace of Kafka's controllers a second opinion. The reference machine in Go checks it as usual, and the TLA+ module
+// KRaft.tla ("the module") checks the same steps again. The driver calls [Opinion.See] for each action, and [Opinion.Judge] at the end.
+
 // RunsBeside reports whether a specification is the built-in KRaft.tla, which judges a trace beside the machine. s may be nil.
 func RunsBeside(s *Specification) bool { return s != nil && s.isShipped }
 
@@ -92,6 +95,7 @@ func (o *Opinion) Judge(ctx context.Context, r *report.Report) replay.Opinion {
 	return result
 }
 
+// bind returns an adapter that checks events against the module, with constants taken from the collected steps.
 func (o *Opinion) bind(ctx context.Context) (*decode.Choice, error) {
 	ofEvents := *o.Spec
 	ofEvents.decoded = false

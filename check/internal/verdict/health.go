@@ -6,7 +6,8 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// AddStatus joins what status output shows, which may be nil, with the health of a report. It also keeps it in the released form.
+// AddStatus merges the health that status output shows into that of a report. h may be nil. It also fills in r.Status, the older form
+// of the same facts, which stays because released versions have it in their JSON report.
 func AddStatus(r *report.Report, h *health.Health) {
 	if h == nil {
 		return
@@ -15,7 +16,7 @@ func AddStatus(r *report.Report, h *health.Health) {
 	r.Status = &states.Standing{Text: h.Text(), Worst: h.Worst(), Words: states.Words(h.Groups[0].Words)}
 	for _, m := range h.Rows() {
 		role := states.Role(m.Role)
-		switch { // the released form has no other values
+		switch { // the older form has no role "unknown"
 		case m.Role == "unknown" && m.Condition == health.Stores:
 			role = states.Follower
 		case m.Role == "unknown", m.Condition == health.Absent:

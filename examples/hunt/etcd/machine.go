@@ -7,6 +7,9 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
+// This file connects etcd-io/raft to the key-value state machine that huntserver keeps (s.node). It passes the hunt's requests to the
+// library, and applies the library's committed entries, snapshots and configurations.
+
 // propose and read begin the operation of a client. A follower forwards it.
 func (s *server) propose(command []byte) (accepted bool) {
 	s.step(func() { accepted = s.knowsLeader() && s.raft.Propose(command) == nil })
@@ -24,6 +27,7 @@ func (s *server) read(command []byte) (accepted bool) {
 
 func (s *server) knowsLeader() bool { return s.raft.BasicStatus().Lead != raft.None }
 
+// answerReads answers the reads whose read index has been applied.
 func (s *server) answerReads() {
 	for len(s.reads) > 0 && s.reads[0].Index <= s.applied {
 		s.node.Read(s.reads[0].RequestCtx)
@@ -66,6 +70,7 @@ func (s *server) restore(snapshot raftpb.Snapshot) {
 	s.use(s.applied, snapshot.Metadata.Term, snapshot.Metadata.ConfState)
 }
 
+// use adopts a configuration, and tells the hunt its voters. A joint configuration has two lists.
 func (s *server) use(index, term uint64, config raftpb.ConfState) {
 	s.config = config
 	voters := [][]string{s.names(config.Voters)}

@@ -9,6 +9,10 @@ import (
 	"slices"
 )
 
+// This file decides how to talk to each host and port: with or without TLS, and whether it may get the user's credentials (the login).
+// A host that the user has named or the cluster has listed gets them. One that we have only guessed must first show, without a
+// login, that it is a server of the system.
+
 // An origin says how we know of an endpoint.
 type origin uint8
 
@@ -28,7 +32,8 @@ type endpoint struct {
 
 func (e endpoint) getsLogin() bool { return e.origin != guessed || e.shown }
 
-// learn records an endpoint. TLS is never dropped, and is added unless the user has named a host that works without it.
+// learn records an endpoint. It never turns TLS off. It turns TLS on if the cluster or the options call for it, except at a host that
+// the user has named, if that has already answered or if the new information is only a guess.
 func (s *session) learn(host string, from origin, secure bool) {
 	e := s.endpoints[host]
 	settled := e.origin == named && (e.shown || from == guessed)
@@ -56,8 +61,9 @@ func (s *session) guess(address string, secure bool) (hosts []string) {
 	return hosts
 }
 
-// acceptName lets a further host prove itself by the name that Consul and Nomad put into the certificate of every server, in place of
-// its address. The servers verify each other in the same way. It takes the user's own authority.
+// acceptName lets a host pass TLS verification with a name such as "server.dc1.consul" in place of its address. Consul and Nomad put that
+// name into the certificate of every server, and the servers verify each other by it. This applies only if the user has given a CA,
+// and no server name.
 func (s *session) acceptName(name string) {
 	if s.byRole == nil && s.TLS != nil && s.TLS.RootCAs != nil && s.TLS.ServerName == "" {
 		config := s.TLS.Clone()

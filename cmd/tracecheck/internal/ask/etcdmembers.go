@@ -23,6 +23,7 @@ type etcdMember struct {
 	Learner bool     `json:"isLearner,omitempty"`
 }
 
+// membersOf decodes a MemberListResponse. The numbers are those of the fields in etcd's protobuf messages.
 func membersOf(list message) (all []etcdMember) {
 	for _, b := range list.bytes[2] {
 		m, _ := parseMessage(b) // a broken one is a member that cannot be found
@@ -65,7 +66,8 @@ func (e *etcd) findMembers() error {
 	})
 }
 
-// withoutList tells what it can of a member that runs and does not list the others. For any other it returns why it could not be asked.
+// withoutList handles a failed MemberList, whose error is why. If a named host runs but has no leader, or is a learner, it records that
+// and returns nil. Otherwise it returns the error.
 func (e *etcd) withoutList(why error) error {
 	if k := slices.IndexFunc(e.Hosts, func(host string) bool { return e.leaderless[host] }); k >= 0 {
 		for _, host := range e.Hosts {
@@ -101,8 +103,8 @@ func (e *etcd) metrics(host string) string {
 	return string(text)
 }
 
-// askAboutPeers learns from each member to which others it is connected. For those that we cannot ask, the word of a member with a
-// leader is all there is.
+// askAboutPeers learns from each member's metrics to which others it is connected. A member that we cannot ask gets its state from the
+// connections of the witness, which is the member whose word we take for who leads.
 func (e *etcd) askAboutPeers() {
 	for _, m := range e.members {
 		m.Peers = e.peersOf(m)

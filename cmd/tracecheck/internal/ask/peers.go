@@ -20,6 +20,8 @@ const (
 	autopilotPath = "/v1/operator/autopilot/health"
 )
 
+// findMembers gets the list of servers from one agent, and finds the host at which each answers. It judges the rest by their Raft
+// port and by the leader's autopilot.
 func (v *servers) findMembers() error {
 	if err := v.firstAnswer(v.listAt); err != nil {
 		return v.withoutLogin(err)
@@ -27,7 +29,8 @@ func (v *servers) findMembers() error {
 	if err := v.locate(v.identify); err != nil {
 		return err
 	}
-	// Autopilot may call a server healthy for half a minute after it has died, so silence counts where others like it do answer.
+	// Autopilot may call a server healthy for half a minute after it has died. So try the Raft ports first if there is no leader to ask, or
+	// if a server that the user has not named did answer, which suggests that the others should too.
 	if v.survey.Leader == "" || slices.ContainsFunc(v.members, func(m *member) bool { return !m.Named }) {
 		v.knock()
 	}
@@ -79,7 +82,8 @@ func (v *servers) listAt(host string) error {
 	return nil
 }
 
-// withoutLogin tells what it can of a cluster that needs a leader to check a token. For any other it returns why it could not be asked.
+// withoutLogin handles a failure to list the servers, whose error is why. A cluster without a leader cannot check a token, so for such a
+// cluster it records what the status endpoints show, and returns nil. Otherwise it returns the error.
 func (v *servers) withoutLogin(why error) error {
 	for _, host := range v.Hosts {
 		if !v.saysNoLeader(host) {
@@ -156,8 +160,9 @@ func (v *servers) askAutopilot() {
 	}
 }
 
-// knock tells the servers that are gone from those that only keep their API to themselves. It opens
-// a connection to their Raft port, and sends nothing. From the machine of a server that is cut off, a time-out shows nothing.
+// knock distinguishes the servers that are down from those whose HTTP API we merely cannot reach. It opens a connection to their Raft
+// port, and sends nothing. A refusal always counts as down. A timeout counts only if there is no leader and we do not run on a server's
+// machine, because that machine may be the one that is cut off.
 func (v *servers) knock() {
 	machine, _, _ := net.SplitHostPort(v.Hosts[0])
 	isOnServer := machine == "localhost" || net.ParseIP(machine).IsLoopback()

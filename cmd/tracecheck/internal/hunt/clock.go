@@ -13,6 +13,9 @@ import (
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/script"
 )
 
+// This file keeps the time of a run. On the virtual clock the hunt tells each server what time it is, so a run does not wait for
+// timeouts, and can be replayed.
+
 // clock is real, unless the servers have accepted the virtual one. Then one server works at a time: it gets a line with the
 // time, prints what follows from it, and ends with {"idle":T}, where T is when it wants its next tick.
 type clock struct {

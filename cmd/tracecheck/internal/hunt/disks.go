@@ -11,7 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
-// When a server loses power. Package power does the rest.
+// With --power-loss, this file decides when a server loses power, and says whether the hunt has really tested that. Package power
+// watches the file operations, kills the process, and discards what it had not synced.
 
 // cutPower lets a server lose power at one of its next file operations. Each sort of operation that the program is known to do
 // is equally likely, so that the rare ones around a snapshot get their turn.
@@ -55,7 +56,7 @@ func (l *life) cutBefore() string {
 	return l.Disk().Report().CutBefore
 }
 
-// settleDisk is for a process that has ended. Unless the seed is 0, its files lose what it has not synced.
+// settleDisk closes the disk of a process that has ended. Unless the seed is 0, its files first lose writes that it has not synced.
 func (r *run) settleDisk(l *life, seed uint32) {
 	disk, name := l.Disk(), l.server.name
 	defer disk.Close()

@@ -9,6 +9,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
+// This file has the faults of a random walk (walk.go): partitions, forced timeouts, late messages and kills. The walker picks them at
+// random, or right after a rare event (reactions.go). Their probabilities are in odds.go.
+
 // injector causes one kind of fault at a server. Some choose their server themselves, and ignore the name.
 type injector func(w *walker, name string)
 
@@ -23,8 +26,8 @@ func (w *walker) endPartition() {
 	w.heal()
 }
 
-// reconnectIsolated ends the isolation of a server, which is now most out of date. It gets a read, and then the first messages that were
-// kept from it, or older ones.
+// reconnectIsolated ends the isolation of a server. Its state is now as stale as it will get, so it usually gets a client's read first,
+// and then a few of the messages that it has missed. If it still acts as leader, it gets old acknowledgements instead.
 func (w *walker) reconnectIsolated() {
 	name := w.isolated
 	if w.isolated = ""; name == "" {
@@ -35,7 +38,7 @@ func (w *walker) reconnectIsolated() {
 	}
 	w.call(name, read, w.lastKey)
 	held := slices.DeleteFunc(slices.Clone(w.lost), func(m *message) bool { return m.to != name || m.number < w.heldFrom })
-	if w.isLeading(name) { // news of a later term would end that
+	if w.isLeading(name) { // a message of a later term would make it step down
 		held = w.since(0, func(m *message) bool { return m.to == name && m.is(ack, heartbeatAck) && m.agrees })
 		slices.Reverse(held)
 	}
@@ -70,7 +73,8 @@ func (w *walker) cutOff(name string) (side []string) {
 	return side
 }
 
-// swapSides lets a new leader reach only the server that was cut off. So two minorities get different entries, as in Figure 8.
+// swapSides lets a new leader reach only the server that was cut off. So two minorities get different entries, as in Figure 8 of the
+// Raft paper.
 func (w *walker) swapSides(leader string) {
 	side := []string{leader, w.isolated}
 	w.partition(fmt.Sprintf("cut %s off", prose.List(side)), apart(side...))

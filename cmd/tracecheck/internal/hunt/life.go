@@ -10,16 +10,17 @@ import (
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/child"
 )
 
-// life is a server from one start to its end.
+// life is one process of a server, from its start until it is killed or exits. A restart begins a new life. Two goroutines connect it to
+// the run: feed writes to its standard input, and listen reads its standard output.
 type life struct {
 	child.Process
 	server   *server
 	ready    bool                // it has answered init
-	owed     map[callID]*request // those that it has not answered
+	owed     map[callID]*request // the requests that it has not answered
 	held     []string            // see [run.hearHeld]
 	applied  int64               // the highest index that it has printed
 	leads    bool                // its last message, besides rejections, was a leader's
-	damaged  bool                // it has started after a cut, a loss or a truncation, and no walk has examined it yet
+	damaged  bool                // it follows a power cut, lost writes or a kill in a log truncation; see [walker.exposeState]
 	nextSeed uint32              // for its restart, if it loses power
 
 	virtual      bool          // it has accepted the virtual clock

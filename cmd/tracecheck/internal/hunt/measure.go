@@ -11,7 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// What a hunt finds out before its first fault: whether it can read the messages, and how long an election timeout is.
+// Before its first fault, a hunt checks that it can read the servers' messages, and measures their election timeout. The waits of
+// the faults that follow are multiples of that timeout.
 
 // firstPatience is how long the hunt waits for an election while it does not know the election timeout.
 const firstPatience = 30 * time.Second
@@ -19,7 +20,8 @@ const firstPatience = 30 * time.Second
 // minTimeout keeps the scenes slower than the scheduler of a busy machine.
 const minTimeout = 100 * time.Millisecond
 
-// awaitFirstLeader tries writes meanwhile. If one succeeds, there is a leader whose messages are not recognised.
+// awaitFirstLeader waits for the first AppendEntries, and sends writes meanwhile. If a write succeeds first, there is a leader whose
+// messages the hunt does not recognise, so it gives up.
 func (r *run) awaitFirstLeader() {
 	const pause = 2 * time.Second
 	r.doing = "waiting for the first leader"

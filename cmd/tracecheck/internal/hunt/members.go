@@ -10,7 +10,8 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
-// Changes of the voters, and transfers of leadership. The hunt needs no answer to either, and all processes keep running.
+// This file asks the servers to change the voters or to transfer the leadership, and tracks which voters each one uses. The hunt does
+// not wait for an answer to either request. A server that is no longer a voter keeps running.
 
 // minVoters is 2, because a leader that is alone need not send a message.
 const minVoters = 2
@@ -43,7 +44,8 @@ func (r *run) voters() []string {
 	return r.names
 }
 
-// mayCommand reports whether the servers take a verb. Without their configurations, no majority could be judged after a change.
+// mayCommand reports whether the servers have listed a verb, Transfer or SetVoters, in their answer to init. For SetVoters they must
+// also print their configurations, or else no majority could be judged after a change.
 func (l *lessons) mayCommand(verb script.Verb) bool {
 	return slices.Contains(l.verbs, verb) && (verb != script.SetVoters || l.printsConfig)
 }

@@ -2,7 +2,8 @@ package hunt
 
 import "github.com/tracecheck/tracecheck/cmd/tracecheck/internal/script"
 
-// The probabilities of a random walk. They were tuned on planted bugs, and `make hunt-yield` measures a change.
+// This file has the probabilities of a random walk, the kind of run that chooses every step at random (walk.go). They were tuned on Rafts
+// with planted bugs. `make hunt-yield` measures the effect of a change.
 
 // odds are those that each walk draws for itself, because no one mixture of faults suits all bugs. 0 turns a fault off.
 type odds struct {

@@ -11,7 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/report"
 )
 
-// How a story is shown: the steps that the finding cites are marked, and repeated ones are folded.
+// This file turns a story, which is the steps of a replayed run in words (story.go), into the rows that the user sees. It marks the steps
+// whose lines the finding cites, and folds repeated steps into one row, such as "6 more steps like 3-4".
 
 // citations are the lines that a finding cites.
 type citations struct{ trace, history []uint64 }
@@ -95,7 +96,7 @@ func outline(story []toldStep, finding *report.Finding) []huntstep.Step {
 	})
 }
 
-// idleTicks returns with how many of them some steps begin.
+// idleTicks counts the ticks without any effect at the start of a story.
 func idleTicks(story []toldStep) (ticks int) {
 	for ticks < len(story) && story[ticks].isIdle() {
 		ticks++
@@ -103,8 +104,9 @@ func idleTicks(story []toldStep) (ticks int) {
 	return ticks
 }
 
-// fold keeps the first round and the last where the shapes of some items repeat. One item stands in for the rounds between them.
-// It is made from their first and last position, counted from 1, and from the length of a round.
+// fold shortens repetitions. Items are alike if their shapes are equal, and a round is one occurrence of a repeated block. fold keeps the
+// first round and the last, and replaces those between by one item: A B A B A B A B becomes A B X A B. standIn makes X from the first
+// and last position that it replaces, counted from 1, and from the length of a round.
 func fold[T any](items []T, shapes []string, standIn func(first, last, period int) T) (kept []T) {
 	for i := 0; i < len(items); {
 		period, rounds := repetition(shapes[i:])

@@ -6,6 +6,9 @@ import (
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/script"
 )
 
+// Every step that the hunt takes, such as a tick, a delivery or a restart, goes through [run.perform]. On the virtual clock it also
+// records the step, so that the run can be saved as a script, replayed and shrunk.
+
 // journal is what a run on the virtual clock has done.
 type journal struct {
 	steps       []script.Step
@@ -56,6 +59,7 @@ func (r *run) perform(step script.Step, m *message) bool {
 	return true
 }
 
+// applies reports whether a step is possible now. In a shrunk script, for example, its message may never have been sent.
 func (r *run) applies(step script.Step, m *message) bool {
 	l := r.servers[step.Server].life
 	switch step.Do {

@@ -21,6 +21,7 @@ type tail struct {
 	term  uint64
 }
 
+// overlaps reports whether a request of a later leader begins before the end of the log, so that it may replace entries.
 func (t tail) overlaps(m *message) bool { return m.term > t.term && m.index < t.index }
 
 // eventKind is what a step has in common with similar ones. The walk counts them to see which are rare.
@@ -91,6 +92,7 @@ func (w *walker) cutPowerInSnapshot(m *message) {
 	}
 }
 
+// observeStep takes one step, and returns its server and its kind. The kind is zero if nothing of note has followed.
 func (w *walker) observeStep() (name string, h eventKind) {
 	leaders, reconfigured, operations := w.leaders, w.reconfigured, w.operations
 	w.received = nil

@@ -9,6 +9,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
+// This file tests liveness. Once all faults have ended, the cluster must accept a write, and every follower must catch up. If it does
+// not, the run records why in its trace, and stops.
+
 // recover heals everything, and waits until a write succeeds and all members have caught up. A cluster that cannot do that ends
 // the run.
 func (r *run) recover() {
@@ -61,7 +64,7 @@ func (r *run) isSilent(s *server) bool { return r.now()-s.heardAt > r.recoveryPa
 // goal is how far each member must come.
 type goal struct{ matched, applied int64 }
 
-// approach is how near a member has come to the goal.
+// approach is how near a member has come to the goal. Each new value counts as progress, and restarts the wait for that member.
 type approach struct {
 	member                   *server
 	matched, applied, probed int64
@@ -71,7 +74,8 @@ func (r *run) hasReached(s *server, g goal) bool {
 	return s.answers > 0 && s.matched >= g.matched && (s.life.applied >= g.applied || !r.showsEachEntry)
 }
 
-// awaitFollowers is patient with a member that comes nearer, since a leader may go back by only one entry in each heartbeat.
+// awaitFollowers waits until every follower has reached the goal. It keeps waiting for one that makes any progress, since a leader may
+// move nextIndex back by only one entry in each heartbeat.
 func (r *run) awaitFollowers(g goal) {
 	if !r.acknowledges {
 		r.cannotRead("a write has succeeded, but no message was recognised as the reply to an AppendEntries")

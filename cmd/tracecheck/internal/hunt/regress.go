@@ -11,8 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
-// A script as a regression test. A program with threads may show its bug in only some replays, so one replay is never enough
-// for a pass.
+// This file implements `hunt --replay`, which plays a script (the saved steps of a run that found a bug) as a regression test. A program
+// with threads may show its bug in only some replays, so one replay is never enough for a pass.
 
 const (
 	fewestReplays = 4
@@ -31,7 +31,7 @@ func replaysFor(odds *script.Odds) int {
 	return min(max(int(math.Ceil(math.Log(missedShare)/math.Log(1-rate))), usualReplays), mostReplays)
 }
 
-// fails reports whether a replay needs no further one.
+// fails reports whether a replay has proved a fault, has stopped early, or has shown the finding of its script again.
 func (r *run) fails(s script.Script) bool {
 	return r.proved || r.stopped || r.finding != "" && r.finding == s.Finding
 }
@@ -84,7 +84,8 @@ func (o *Outcome) noteOtherFinding(r *run) {
 	}
 }
 
-// recoverFromScript follows steps that have shown nothing. They are too few for a pass, so the cluster must also recover from them.
+// recoverFromScript runs after the steps of a script that has not failed. Those steps are too few for a pass, so the cluster must also
+// recover from them.
 func (r *run) recoverFromScript() {
 	s, scripted := r.script, r.steps[:min(len(r.story), len(r.steps))]
 	if slices.ContainsFunc(s.Steps, isDelivery) && !slices.ContainsFunc(scripted, isDelivery) {

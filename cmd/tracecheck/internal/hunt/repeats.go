@@ -10,6 +10,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/advice"
 )
 
+// This file measures whether a run with a finding is deterministic: it replays the run, and counts how often the finding comes back. The
+// user is told the result, and a flaky script saves it, so that --replay knows how often to try.
+
 // measurement is how well a run repeats.
 type measurement struct {
 	script.Odds

@@ -11,6 +11,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file turns a run into a script, which is a list of its steps, and plays a script on a new cluster. Shrinking and --replay both
+// use it. Steps may have been removed and the program may have changed, so a replay skips the steps that are no longer possible.
+
 // Replay makes a hunt play a script, with the settings under which it was found.
 func (o *Options) Replay(s *script.Script) {
 	o.script, o.Seed = s, s.Seed
@@ -24,8 +27,8 @@ func (o *Options) Replay(s *script.Script) {
 	}
 }
 
-// asScript returns the steps of a run. That a cluster does not recover shows only while it runs freely, so then the steps
-// end where it was healed.
+// asScript returns the steps of a run. If the finding is that the cluster did not recover, the steps after the last healing are
+// replaced by one Heal step, because that finding shows only while the cluster runs freely.
 func (r *run) asScript() script.Script {
 	steps := r.steps
 	if r.stalled && (r.finding == noProgress || r.stuckIsFinding()) {
@@ -61,6 +64,7 @@ const playsScript = "play a script"
 // follow performs steps, and leaves out those that no longer apply.
 func (r *run) follow(steps []script.Step) {
 	r.note(playsScript)
+	// A delivery names its message by the step that sent it. This maps the ids of steps in the script to those in this run.
 	renumbered := map[int]int{0: 0}
 	for _, step := range steps {
 		if r.outbox = nil; r.stopped {

@@ -1,6 +1,8 @@
 package hunt
 
-// The scenes of restarts.
+// This file has the scenes that kill and restart servers, to see whether they have stored what Raft requires. A scene is a fixed sequence
+// of faults that provokes one risky situation. scenes.go lists them all, and stage.go has their building blocks. s.first is the leader
+// when the scene begins.
 
 // restartAll kills all servers in the moment in which a follower acknowledges an entry.
 func restartAll(s *stage) {

@@ -25,7 +25,8 @@ type plan struct {
 	lessons
 }
 
-// run is one cluster, from its empty folders to its end.
+// run is one cluster, from its empty folders to its end. It starts the servers, lets [plan.drive] choose the steps, and records a trace
+// and a client history for the check. Each embedded struct holds the state of one concern, such as the network or the clients.
 type run struct {
 	*hunt
 	plan
@@ -134,5 +135,5 @@ func (r *run) happens(odds float64) bool { return r.rand.Float64() < odds }
 // between draws a number so that each order of magnitude is equally likely.
 func (r *run) between(low, high float64) float64 { return low * math.Pow(high/low, r.rand.Float64()) }
 
-// newSeed never returns 0, which marks the ticks after the first.
+// newSeed never returns 0, which means "no seed": only the first tick of a process carries one.
 func (r *run) newSeed() uint32 { return max(r.rand.Uint32(), 1) }

@@ -12,20 +12,24 @@ import (
 	"time"
 )
 
-// On the virtual clock a hunt plays many short runs side by side. It takes their results in the order of their numbers, and
-// each begins with the lessons of those that are a whole window before it. So a seed gives the same hunt at any speed.
+// This file has the main loop of a hunt on the virtual clock, which plays many short runs in parallel until one proves a fault.
+//
+// A run starts with the lessons of earlier ones: what they have learnt about the program, such as whether it sends snapshots. The hunt
+// takes the results in the order of the runs' numbers, and run n gets only the lessons of the runs up to n-window(). So a seed gives
+// the same hunt, whichever runs finish first.
 
 // window returns how many runs are planned ahead.
 func window() int { return max(8, 3*runtime.GOMAXPROCS(0)) }
 
-// stopsForDoubts reports whether the search for a proof ends, after some runs were given up. A rare stall must not hide the
-// violations that take longer to find. So it ends only if there are many, or to leave time for shrinking one.
+// stopsForDoubts reports whether to end the search without a proof. doubts counts the runs that stopped early with a finding that proves
+// nothing, such as a stall. A rare stall must not hide the violations that take longer to find. So the search ends only if there are
+// many, or to leave time for shrinking one.
 func (h *hunt) stopsForDoubts(doubts int, length time.Duration) bool {
 	const many = 20
 	return doubts >= many || doubts > 0 && time.Since(h.began) > length-length/shrinkingShare
 }
 
-// planRun alternates scenes with walks, and three servers with five.
+// planRun alternates scenes (fixed sequences of faults) with random walks, and three servers with five.
 func (h *hunt) planRun(number int, learnt lessons) plan {
 	p := plan{nodes: h.Nodes, seed: rand.NewPCG(h.Seed, uint64(number)).Uint64(), drive: (*run).explore, firstScene: number, lessons: learnt}
 	if p.nodes == 0 {

@@ -12,7 +12,11 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
-// Shrinking has the rest of the user's time, and at least this part of the whole.
+// This file reduces a run with a finding to a script that is short enough to read. [hunt.present] reproduces the finding in a replay,
+// lets [script.Shrink] remove steps while the finding remains, and measures how reliably the result fails. Only a replay has a story,
+// which is its steps in words (story.go).
+
+// Shrinking gets the rest of the user's time, and at least 1/shrinkingShare of the whole.
 const shrinkingShare = 4
 
 // readableSteps is how short a script must be so that a search for a shorter run is not worth the user's time.

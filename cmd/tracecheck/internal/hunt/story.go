@@ -10,6 +10,10 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
+// This file writes the story of a replay: one sentence for each step, which says what a server was given and what it then did. An example
+// is "n1 times out; sends n0 and n2 its vote request (term 2)". The user reads it to see how a finding came about. wording.go describes
+// the messages, and outline.go lays out the sentences.
+
 // narration describes the steps of a script while they are performed.
 type narration struct {
 	story   []toldStep // those that have applied

@@ -2,7 +2,9 @@ package hunt
 
 import "fmt"
 
-// The scenes in which one thread of a leader learns of its successor before another does.
+// This file has the scenes that provoke a race inside a deposed leader: one of its threads learns of the new leader while another still
+// acts for the old term. A scene is a fixed sequence of faults; stage.go has the building blocks. s.first is the leader when the scene
+// begins, and waits are in election timeouts.
 
 // swiftSuccessor replaces a leader before its lease ends, because restarted voters have forgotten it. The old leader gets
 // only a heartbeat, and then writes.

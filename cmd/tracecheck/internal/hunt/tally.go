@@ -11,6 +11,9 @@ import (
 	"github.com/tracecheck/tracecheck/replay"
 )
 
+// This file has what a hunt accumulates over its runs: the tally, which decides whether it has done enough to pass, and the lessons,
+// which later runs use to choose their faults.
+
 // tally counts what one run has brought about, or several.
 type tally struct {
 	runs          int           // on the virtual clock

@@ -7,6 +7,10 @@ import (
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/script"
 )
 
+// This file has the random walk, one of the ways to drive a run. Each turn delivers or loses a message, makes a client's call, or lets
+// time pass, and sometimes injects a fault. injectors.go has the faults, odds.go the probabilities, and reactions.go the faults that
+// follow a rare event.
+
 // walker chooses each step of a run at random. It needs the virtual clock, because it does not wait for timers.
 type walker struct {
 	*run

@@ -12,7 +12,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// The words with which a story describes a message.
+// This file describes a message for the story of a replay (story.go), as in "AppendEntries (term 2, entry 5, after 4@1)". 4@1 is entry 4,
+// written in term 1.
 
 func (m *message) noun() string {
 	switch {

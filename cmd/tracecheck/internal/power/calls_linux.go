@@ -15,6 +15,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// This file lists the system calls that the seccomp filter stops (seccomp_linux.go), and has a handler for each. A handler records
+// what the call makes durable, and may cut the power before the call runs. If a process syncs in a way that we cannot follow, such as
+// through io_uring, none of its files loses anything.
+
 // call is a system call that the filter stops.
 type call struct {
 	number uint32
@@ -87,7 +91,8 @@ func (d *Disk) nameOf(path string) (name string, inside bool) {
 	return strings.CutPrefix(path, d.folder+"/")
 }
 
-// fsync also copies a file outside the folder, since that may be moved into it. Only such a file reaches the real disk.
+// fsync copies the file as its durable content. For a file in the folder that copy is enough, so the real sync is skipped. A file outside
+// is really synced, and is copied too, since it may be moved into the folder later.
 func (d *Disk) fsync(n *notification) answer {
 	path := d.fileOf(n)
 	if d.operate(Sync, path) == hang {

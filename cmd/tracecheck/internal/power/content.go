@@ -8,6 +8,8 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
+// This file models the bytes of one file, and chooses which of them survive a loss of power. [Disk.Lose] writes the result back.
+
 // content is what a file holds. A preallocated log is mostly zeros, which are not stored.
 type content struct {
 	data []byte // without the zeros at its end

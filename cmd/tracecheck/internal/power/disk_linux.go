@@ -21,6 +21,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// This file keeps a copy of each file of a server as it was last synced. The handlers in calls_linux.go update the copies while the
+// process runs. After it is killed, [Disk.Lose] rewrites the real files, so that they lose some or all of their unsynced writes.
+
 // Disk knows what one process and its children have synced in their folder.
 type Disk struct {
 	folder   string // absolute, and without symbolic links
@@ -29,8 +32,8 @@ type Disk struct {
 
 	mu sync.Mutex
 	countdown
-	images map[inode]*image // so that they follow a rename; nil after Close
-	blind  bool             // the process may have made any file durable unseen, so none loses anything
+	images map[inode]*image // by inode, so that a copy follows its file through a rename; nil after Close
+	blind  bool             // the process may have synced in a way that we cannot see, so no file loses anything
 }
 
 // inode identifies a file under all its names.

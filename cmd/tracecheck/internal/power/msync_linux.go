@@ -8,6 +8,9 @@ import (
 	"strings"
 )
 
+// This file handles msync, with which a program syncs a memory-mapped file. The call names only addresses, so /proc/PID/maps has to say
+// which files and offsets they stand for.
+
 // mapping is a part of a file that a process has mapped into its memory, and shares with the file.
 type mapping struct {
 	start, end uint64 // addresses

@@ -11,6 +11,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// This file intercepts the system calls of a server with seccomp's user notification; see seccomp_unotify(2). A BPF filter stops the
+// calls in [watched], and the kernel hands each to a listener in this process, which answers as [Disk.decide] says.
+
 // notification is the kernel's struct seccomp_notif: a system call that waits for an answer.
 type notification struct {
 	id           uint64

@@ -2,8 +2,9 @@ package script
 
 import "slices"
 
-// A bug of snapshots needs a long log, and no single write can go from it. So shrinking gathers the calls of clients into bursts.
-// That frees the terms in which they were made, and a burst's length can then be halved like any other number.
+// This file helps [Shrink] with runs that need many writes. A snapshot bug needs a long log, so removing any single write makes it
+// vanish. Shrinking therefore merges the calls of clients into a burst, which is one step that makes many writes. The elections between
+// the original calls can then be removed, and the length of the burst can be halved like any other number.
 
 // longestBurst is well above the writes that a run needs to bring about a snapshot.
 const longestBurst = 1000

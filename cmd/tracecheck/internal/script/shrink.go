@@ -6,6 +6,9 @@ import (
 	"slices"
 )
 
+// This file minimises the steps of a failing run, in the manner of delta debugging. It proposes shorter lists of steps, the candidates,
+// and keeps one if it still shows the finding. The caller plays them through a [Trial].
+
 // Trial plays some candidates side by side. It returns the position of the first that still shows the finding, with those of
 // its steps that applied; or -1.
 type Trial func(candidates [][]Step) (first int, applied []Step)
@@ -15,8 +18,8 @@ type Trial func(candidates [][]Step) (first int, applied []Step)
 func Shrink(ctx context.Context, steps []Step, width int, try Trial) []Step {
 	s := shrinker{ctx: ctx, steps: steps, width: width, try: try}
 
-	// Removing a step moves all later ones to an earlier time. A Raft with many timers of its own then behaves in another way, so
-	// for it the steps first keep their times. Such a Raft shows itself by needing no ticks as long as the times stay.
+	// Removing a step moves all later ones to an earlier time, which changes the behaviour of a Raft with many timers of its own. Such a
+	// Raft fails without its ticks only if the other steps keep their times. If that is so, the first pass keeps the times.
 	withoutTicks := slices.DeleteFunc(slices.Clone(steps), func(step Step) bool { return step.Do == Tick })
 	if s.attempt(withoutTicks); len(s.steps) == len(steps) {
 		s.keepsTimes = true

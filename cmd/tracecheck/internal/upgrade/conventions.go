@@ -5,8 +5,12 @@ import (
 	"github.com/tracecheck/tracecheck/internal/conventions"
 )
 
-// The steps in this file gather what d7822ec8 had learned about a program's way of logging. The numbers of the conventions are
-// saved, so they cannot change.
+// This file migrates the checkpoints of release d7822ec8 and earlier; see [Steps]. A convention is a fact about how a program logs, such
+// as that each vote has a line. Those releases kept such facts in many fields of the group, the mapping, the decoder of plain JSON and
+// the machine. The functions here move them into one conventions.Value.
+//
+// They work on [freeze.Node], the untyped tree of a saved state, so the strings are the names of the old fields. The numbers of the
+// conventions are saved, so they cannot change.
 
 // set records a convention in the field Conventions of a group or a mapping.
 func set(owner *freeze.Node, c conventions.Convention, holds bool) {
@@ -23,7 +27,7 @@ func set(owner *freeze.Node, c conventions.Convention, holds bool) {
 	owner.Fields["Conventions"] = freeze.Struct("internal/conventions.Value", freeze.Fields{"yes": freeze.Number(yes), "no": freeze.Number(no)})
 }
 
-// setIf is [set] for a convention of which the old state could say only one thing.
+// setIf calls [set] if isSaid. Otherwise the old state says nothing, and the convention stays as it is.
 func setIf(isSaid bool, owner *freeze.Node, c conventions.Convention, holds bool) {
 	if isSaid {
 		set(owner, c, holds)
@@ -32,7 +36,7 @@ func setIf(isSaid bool, owner *freeze.Node, c conventions.Convention, holds bool
 
 func isSet(n *freeze.Node, fields ...string) bool { return n.Get(fields...).N != 0 }
 
-// untilImplied has the convention that each bit of Group.Implied denied.
+// untilImplied maps bits of the old Group.Implied to conventions. A convention held as long as its bit was clear.
 var untilImplied = map[uint64]conventions.Convention{
 	1 << 1: conventions.VoteReceipts, 1 << 2: conventions.AckReceipts, 1 << 3: conventions.Requests, 1 << 4: conventions.CommitRequests,
 	1 << 6: conventions.Writes, 1 << 7: conventions.EachEntry,
