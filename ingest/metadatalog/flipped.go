@@ -9,16 +9,17 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/recordbatch"
 )
 
-// The checksum of a batch covers neither its offset nor its epoch. If one bit of either is wrong, and the batches around it agree with
-// each other, the disk has changed it. A mistake of Kafka would go on in the batches after it.
+// This file tells damage on a disk from a bug in Kafka. The checksum of a record batch covers neither its base offset nor its epoch,
+// so a flipped bit there looks like a broken rule. We blame the disk if exactly one bit is wrong, and the batches before and after agree
+// with each other. A wrong value that Kafka itself had written would carry on into the following batches.
 
 var errFlipped = errors.New("one bit of the offset or the epoch of the batch is wrong")
 
-// hasFlippedBit reports that of the batch that was just read.
+// hasFlippedBit reports whether the batch that was just read has one wrong bit in its base offset or its epoch.
 func (n *node) hasFlippedBit() bool {
 	b := &n.batch
 	switch {
-	case n.afterDamage: // nothing says what is due
+	case n.afterDamage: // a batch was skipped, so we do not know which offset to expect
 		return false
 	case b.Base != n.end:
 		next, found := n.headAfter(b)
@@ -27,7 +28,7 @@ func (n *node) hasFlippedBit() bool {
 		return false
 	}
 	next, found := n.headAfter(b)
-	if !b.Control && n.epoch > 0 { // it should be of the epoch before it
+	if !b.Control && n.epoch > 0 { // only a control batch begins an epoch, so b should have that of the previous batch
 		return differInOneBit(b.Epoch, n.epoch) && (!found || next.Epoch != b.Epoch)
 	}
 	// It may begin an epoch. The next two batches show which, unless one of them begins another.

@@ -11,13 +11,16 @@ import (
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
+// This file reads the metadata log from text instead of segment files: the output of kafka-dump-log, or the "answers" about the state of
+// the quorum that kafka-metadata-quorum prints. It passes each line on as a row, and the adapter kraftmetadata parses it.
+
 // Printed returns a folder that stands for the output of kafka-dump-log or kafka-metadata-quorum. Its lines become rows whose key
 // is KeyPrefix and the name of the node.
 func Printed(in ingest.File, node string) *Folder {
 	return &Folder{Path: in.Path, Node: node, Cluster: clusterIn(in), text: &in}
 }
 
-// KeyPrefix tells those keys from the keys of a topic.
+// KeyPrefix begins the key of a row that holds a line of text, so that it cannot be mistaken for the key of a record.
 const KeyPrefix = "\x00node "
 
 // textLines reads the text of a folder.
@@ -57,7 +60,8 @@ func (n *node) nextLine() (err error) {
 	return nil
 }
 
-// rank orders the next rows of the nodes. A dump is read beside the other logs. Answers come last, one file after the other.
+// rank returns the sort key by which the next rows of all nodes are merged. A row of a log sorts by its offset, and a line of a dump by
+// the offset of its batch. Answers come last, one file after the other.
 func (n *node) rank() uint64 {
 	switch {
 	case n.row.Offset < firstLine:

@@ -11,7 +11,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
-// topicProof is a line that shows a topic to be committed: in the directory of a partition, or in a server log.
+// A broker creates the directories of a topic only after the topic's record in the metadata log is committed. So such a directory, or
+// a line in which a server says that it has replayed the record, proves a commit. This file collects that evidence for a [Folder].
+
+// topicProof is one piece of that evidence: a line in a partition's file partition.metadata, or in a server log.
 type topicProof struct {
 	path     string
 	line     uint64
@@ -78,8 +81,8 @@ func (f *Folder) topicsAtEnd() map[string]string {
 	return names
 }
 
-// committedByTopics returns up to where the directories beside a log prove it committed. A broker acts only on committed records.
-// But a topic that came from ZooKeeper had its directories first.
+// committedByTopics returns the offset after the last topic record that f.topics proves committed, or 0. A topic that was migrated
+// from ZooKeeper proves nothing, since it had its directories before its record.
 func (f *Folder) committedByTopics() (end uint64) {
 	if len(f.topics) == 0 {
 		return 0

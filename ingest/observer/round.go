@@ -18,6 +18,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/asked"
 )
 
+// This file runs one round of polling. It asks each controller of a KRaft quorum who leads, discovers further controllers in the answers,
+// and chooses the leader from which the [Mirror] fetches the log. It also writes the answers as text, for the adapter kraftmetadata.
+
 // answerTime is how long a controller may take to answer, with its login.
 const answerTime = 5 * time.Second
 
@@ -165,7 +168,8 @@ func hostPort[Port int32 | uint16](host string, port Port) string {
 	return net.JoinHostPort(host, strconv.Itoa(int(port)))
 }
 
-// learnFrom adds the controllers that an answer names. A broker's login is not meant for them.
+// learnFrom adds the controllers that the answer of c names. It adds none if c is a broker, because the credentials that the user has
+// given for a broker are not meant for the controllers.
 func (q *Quorum) learnFrom(c *controller) {
 	if c.err != nil {
 		return

@@ -1,9 +1,13 @@
 package asked
 
+// Package observer polls all controllers of a KRaft quorum in rounds, and writes their answers as text. The adapter kraftmetadata reads
+// that text. This file defines the last line of a round, which sums up what each address has answered.
+
 // Controllers begins the line that ends each round of answers of a KRaft quorum. A list of [Controller] follows, in JSON.
 const Controllers = "Controllers:"
 
-// WhyRound is why that line is not replayed. The errors in it are ours, and no messages of a server.
+// WhyRound is the reason with which the adapter marks that line as ignored. The errors in the line come from our own client, so they
+// must not be reported as the warnings of a server.
 const WhyRound = "the answers of the controllers"
 
 // Refused is the error of an address at which nothing listens.

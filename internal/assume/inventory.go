@@ -7,7 +7,11 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
-// Class says what a source has met, and so what follows if that is not compared.
+// This file keeps a check from passing when it has silently skipped something. A source of evidence, such as the reader of status output,
+// records each item that it comes across ([Inventory.Meet]), and each that it compares ([Inventory.Compare]). The rest become omissions
+// in the report. For example, a host that the user has named and that never answered makes the verdict inconclusive.
+
+// Class is the kind of an [Item]. It decides what happens to the verdict if the item is never compared.
 type Class uint8
 
 // The classes.

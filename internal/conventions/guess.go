@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// Guess is a reading that is only likely. One entry of a mapping settles it either way.
+// Guess is an interpretation of a program's log that is likely but not certain. A finding that rests on one is inconclusive. The user
+// confirms or denies it with one entry in a mapping, the YAML file that says how to read the log: events: {"crowned": BecomeLeader}.
 type Guess struct {
 	Text string // what is taken for true: `"crowned" is the step BecomeLeader`
 
@@ -54,8 +55,10 @@ func Mapping(guesses []Guess, confirms bool) (lines []string) {
 	return lines
 }
 
-// SettledBy stands in a question between a condition and the line of a mapping that settles the question under it.
+// SettledBy joins the two parts of a question to the user, as in:
+// "If that key means something else, put this line into a mapping: keys: {...}".
 const SettledBy = ", put this line into a mapping: "
 
-// UnknownEvent begins the reason under which the lines of an unknown event with values of Raft are counted. Its name follows.
+// UnknownEvent, followed by the name of an event, is the reason for ignoring a line that has a term or an index, but whose event we do
+// not recognise. The summary counts such lines by that reason.
 const UnknownEvent = "unknown event "

@@ -6,6 +6,9 @@ import (
 	"strings"
 )
 
+// This file decides whether a cluster works, is degraded or is down, and how many more voters may fail. Its input is a [Group] for each
+// Raft group, which holds what logs, status output or a live query have shown. tell.go puts the result into words.
+
 // Word is the answer to "does the cluster work?". Its value is the word in reports.
 type Word string
 
@@ -107,6 +110,7 @@ func (a *Assessment) lacksMajorityWithout(in ...Condition) bool {
 // failing are the conditions in which nobody should count on a member.
 var failing = []Condition{Behind, Silent, Absent, Adrift, Full, Partitioned}
 
+// decide returns the health of the group. isLed says that some member is known to lead. The first case that applies wins.
 func (a *Assessment) decide(isLed bool) Word {
 	majorityIsLost := a.lacksMajorityWithout(Absent, Adrift, Full)
 	majorityIsSilent := a.lacksMajorityWithout(Absent, Adrift, Full, Silent)
@@ -175,8 +179,8 @@ func (h *Health) Weakest() *Assessment {
 // Compare orders words as [WorstFirst] does.
 func Compare(a, b Word) int { return slices.Index(WorstFirst, a) - slices.Index(WorstFirst, b) }
 
-// Join returns the health of a cluster of which there are both logs and a status; either may be nil. Answers are taken to be newer than
-// the logs. Other status output has no time, so it does not overrule logs that end worse.
+// Join returns the health of a cluster of which there are both logs and a status; either may be nil. The [Answers] of a live cluster are
+// taken to be newer than the logs. Saved status output has no time, so it does not overrule logs that end in a worse state.
 func Join(logs, status *Health) *Health {
 	if logs == nil || status == nil {
 		return cmp.Or(logs, status)

@@ -7,8 +7,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
+// This file works out how broken links between members ([Cut]) affect the health of a group, and describes them for the report.
 // A cluster takes writes as long as its leader reaches a majority. But two followers that do not reach each other cannot elect the
-// next leader, so only one of them counts as a spare.
+// next leader, so only one of them counts when we work out how many more voters may fail.
 
 // linksAssumed is the condition of a count whose evidence does not show the links between followers.
 const linksAssumed = "the followers reach each other"
@@ -38,8 +39,8 @@ func (a *Assessment) markPartitioned() {
 	}
 }
 
-// findStrayCuts keeps the cuts to a peer that is none of the members. Logs that start late may know a peer only by its id, and not say
-// which of them it writes. If some member is out, the cuts are taken to lead there.
+// findStrayCuts collects the cuts whose far end matches no member. Logs whose beginning is missing may name a peer only by its id, and
+// never show which member has that id. If some voter is failing already, we assume that the cuts lead to it, and collect none.
 func (a *Assessment) findStrayCuts() {
 	if a.voters(failing...) == nil {
 		a.strayCuts = slices.DeleteFunc(slices.Clone(a.Cuts), func(c Cut) bool { return a.Member(c.To) != nil || a.Member(c.From) == nil })

@@ -7,6 +7,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
+// This file lists what is wrong in an assessed group, as short clauses such as "n2 does not answer" or "n3 is 8,000 entries behind n1".
+// tell.go builds the headline and the sentences of the report from them.
+
 // A remark is something that is wrong in a group.
 type remark struct {
 	text    string   // a clause
@@ -98,7 +101,7 @@ func (a *Assessment) errors() (all []remark) {
 	return all
 }
 
-// distances names the members that are far from the middle one, or in another term.
+// distances names the members that are far from the median position in the log, or not in the median term.
 func (a *Assessment) distances() (all []remark) {
 	usual := median(a.Members, func(m Member) uint64 { return m.Term })
 	for _, m := range a.Members {
@@ -113,7 +116,7 @@ func (a *Assessment) distances() (all []remark) {
 	return all
 }
 
-// gap says how far a member is from the middle one: "8,000 entries behind a". It is empty if a busy cluster may look like that.
+// gap says how far a member is from the median position: "8,000 entries behind a". It is empty if a busy cluster may look like that.
 func (a *Assessment) gap(m Member) string {
 	usual := median(a.Members, func(m Member) uint64 { return m.Position }).Position
 	level := prose.List(namesOf(a.Members, func(m Member) bool { return m.Position == usual }))

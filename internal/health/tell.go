@@ -11,6 +11,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file puts a [Health] into words for the report: the headline, the sentences on who leads and what is wrong, the conclusion, the
+// next step for the operator, and the rows of the table of members.
+
 // Worst says in a few words what is worst. It is empty if nothing is wrong.
 func (h *Health) Worst() string {
 	if h == nil {
@@ -126,7 +129,7 @@ func (h *Health) Conclusion() string {
 	return ""
 }
 
-// margin returns a sentence with a blank before it, or "".
+// margin says how many more voters may fail: " Of 5 voters, 2 may fail." The result begins with a space, or is empty.
 func (a *Assessment) margin() string {
 	many := fmt.Sprint(a.Spare)
 	switch {
@@ -148,7 +151,7 @@ func (a *Assessment) margin() string {
 	return fmt.Sprintf(" If the %d members seen are its voters, %s may fail.", a.Counted, many)
 }
 
-// caveat returns a sentence with a blank before it, or "".
+// caveat says what that number assumes. The result begins with a space, or is empty.
 func (a *Assessment) caveat() string {
 	if a.Assumes() == "" {
 		return ""

@@ -1,4 +1,5 @@
-// Package huntstep holds the steps that led to a hunt's finding, on their way from the hunt to the page that draws them.
+// Package huntstep has the data of a sequence diagram. `tracecheck hunt` runs a user's servers under injected faults. When it finds a
+// violation, it describes the steps that led there with these types, and the HTML report draws them.
 package huntstep
 
 // Step is one row of a sequence diagram: a step of a script, or several that repeat earlier ones.

@@ -9,6 +9,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file works out which step of Raft a program means by the name of an event, or by a log message, in its own words. It splits the text
+// into words, reduces them to stems (stems.go), and looks those up among the phrases of each step (steps.go).
+
 var (
 	// values matches what a logger fills in: "{Term}", "term=3", "[n1]", "com.acme.raft.".
 	values = lazy.MustCompile(`\{[^}]*\}|\[[^\]]*\]|\S+=\S*|^\S*raft\.`)
@@ -20,6 +23,7 @@ var (
 
 	// The next ones are matched against the words of a name, in lower case and with one space between them.
 
+	// accusation matches a program's own report of a broken rule. acquittal matches the words that take it back, as in "no violation".
 	accusation = lazy.MustCompile(`violat|split brain|(invariant|assert|safety).* (fail|broke)`)
 	acquittal  = lazy.MustCompile(`\b(no|without|zero|prevent|avoid|check|checking)\b`)
 	// hedge matches the words with which a sentence may be about another server, another group, or something that may not happen.

@@ -12,7 +12,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Key is what the name of a value says by itself. The event and the enclosing object decide the rest.
+// Key is the meaning of a JSON key, however a program spells it: "commit_index", "commitIdx" and "hwm" are all [Commit]. [KeyOf] goes by
+// the name alone. The caller decides the rest, such as whose term a "term" is, from the event and the enclosing object.
 type Key uint8
 
 // The keys. Saved mappings hold their numbers, so a new one comes last. Their order means nothing.
@@ -86,7 +87,7 @@ const (
 	NumKeys
 )
 
-// inMessage has the spellings of the fields of Figure 2 within a message, the most certain first.
+// inMessage has the spellings of the fields of the RPCs in Figure 2 of the Raft paper, the most certain first.
 var inMessage = [NumKeys]string{
 	Candidate:    "candidateid candidate candidatename",
 	Leader:       "leaderid leader leadername",
@@ -257,10 +258,10 @@ func KeyOf(name string) Key {
 	return bySpelling()[strings.TrimPrefix(name, "m")] // raft.tla has mprevLogIndex
 }
 
-// related are keys that a format with fewer of them writes as another.
+// related gives [Meant] a second key to suggest, for a format that lacks the first: one without "id" may have "server".
 var related = map[Key]Key{ID: Server, Length: LastIndex, Index: LastIndex, Offset: Index, Tag: Action, Rejected: Success, Term: OwnTerm}
 
-// Meant returns the one of the known names that stands for the same as name, or "".
+// Meant returns the known name that means the same as name, or "". It serves hints of the form "did you mean ...?".
 func Meant(name string, known []string) string {
 	k := KeyOf(name)
 	for _, meant := range []Key{k, related[k]} {

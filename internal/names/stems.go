@@ -9,7 +9,10 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 )
 
-// stems lists the words that mean the same, each after its stem. Words with the stem "-" say nothing.
+// This file reduces the name of an event to a sorted set of stems, so that [EventOf] can look it up however it is worded. A stem is the
+// one word that stands for a group of synonyms. "BecameLeader" and "node_promoted_to_leader" both become "become leader".
+
+// stems has one group of synonyms on each line, with the stem first. The lines that begin with "-" list filler words, which are dropped.
 const stems = `
 - a an the to as at of for from in on is was has have with by and my i new raft kraft node server peer rpc msg message event index offset high machine
 - sm fsm local reached fired expired elapsed cast suffix graceful gracefully handler decision decided info now its own current successfully triggered into back

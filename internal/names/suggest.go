@@ -5,8 +5,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// suggestions are searched in a sentence that has words of which we know nothing. The first match counts. The patterns are
-// matched against its words, in lower case and with one space between them.
+// suggestions are the last resort of [EventOf], for a log message that fits no known phrase. Each pattern looks for a few telling words,
+// as in "we are the leader from now on". The first match counts, so the denials ("cannot become leader") come before what they deny.
+// The patterns are matched against the words of the message, in lower case and with one space between them.
 var suggestions = []struct {
 	pattern lazy.Regexp
 	event   Event

@@ -8,7 +8,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// said is an answer that a line has sent.
+// This file decodes the lines about answers to Raft's requests: a server grants a vote or acknowledges entries, or a candidate or a leader
+// receives such an answer. [decoder.message] leads here. The line of a receipt often omits the answer's term or its matchIndex, so we
+// remember the answers that were sent, and complete the receipt from them.
+
+// said identifies a vote or an acknowledgement whose sender has logged it.
 type said struct {
 	kind     spec.MessageType
 	from, to spec.ID
@@ -18,7 +22,7 @@ type said struct {
 // maxSaid is how many of them are remembered.
 const maxSaid = 1 << 12
 
-// agree adds a vote or an acknowledgement.
+// agree adds the step in which the current server sends a vote or an acknowledgement. c is the state that the line shows of that server.
 func (d *decoder) agree(x exchange, c spec.State) {
 	l, s := d.l, d.s
 	m := spec.Message{Type: x.request + 1, Has: spec.MsgTerm | spec.MsgSuccess, From: s.id, To: x.peer.id, Term: d.messageTerm(), Success: true}
@@ -123,8 +127,8 @@ func (d *decoder) answer(x exchange) spec.Message {
 	return m
 }
 
-// learnReceipts notes that answers arrive under the names of raft.tla, where that is a step of its own. Other programs may log
-// a receipt after its effects, or only some receipts.
+// learnReceipts supposes that the program logs every answer that arrives, if it names the event as raft.tla does, where each receipt is
+// an action. Other programs may log a receipt after its effects, or only some receipts.
 func (d *decoder) learnReceipts(t spec.MessageType) {
 	if !d.l.event.OfSpec || !d.l.event.Receives || d.holds(conventions.Fetches) {
 		return

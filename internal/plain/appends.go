@@ -9,6 +9,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file decodes the lines that change a server's log: a leader appends new entries, a follower copies them, or a log is truncated.
+// Programs often use one name, such as "append", for both of the first two, so the server's role decides. [decoder.localStep] leads here.
+// The parameter c is always the state that the line shows of its server.
+
 // appends reads the entries that a leader creates, or that a follower takes.
 func (d *decoder) appends(c spec.State) {
 	l, s := d.l, d.s
@@ -163,7 +167,7 @@ func (d *decoder) acknowledgesBatch(c spec.State) bool {
 	return leader != nil
 }
 
-// takesEntries adds a follower's write. Without entries, the log may have become any that a leader can make of it.
+// takesEntries adds a follower's write. If the line shows neither entries nor the new end, the step only says that the log may have changed.
 func (d *decoder) takesEntries(c spec.State, entries []spec.Entry) {
 	if !d.holds(conventions.Requests) {
 		d.hidesRequests()

@@ -13,7 +13,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// cluster is a group of the trace.
+// This file has what the decoder remembers between lines about each Raft group and each of its servers. It also sets a group up when its
+// first line arrives: its voters, and the conventions by which the program is assumed to log (see package conventions).
+
+// cluster is the decoder's state for one Raft group.
 type cluster struct {
 	*spec.Group
 	servers []*server       // by id
@@ -73,7 +76,7 @@ func (d *decoder) suppose(c conventions.Convention, holds bool) {
 	d.c.Adopt(d.c.Conventions.Supposing(c, holds))
 }
 
-// declare reads our header.
+// declare reads the optional header line of a trace, in which the user can promise that no line is missing.
 func (d *decoder) declare(header gjson.Result) {
 	d.strict = header.Get("tracecheck").Exists()
 	d.wholeRun = d.wholeRun || header.Get("wholeRun").Bool()

@@ -12,16 +12,20 @@ import (
 	"github.com/tracecheck/tracecheck/internal/names"
 )
 
+// This file hashes the command of a log entry, so that the rules can tell whether two servers have the same entry at an index. Equal commands
+// must get equal hashes, or we would report a divergence that never happened. So it normalises the JSON, and gives all no-ops one hash.
+
 // contents is what the lines have shown of how commands are written.
 type contents struct {
 	logForm, applyForm form
 	appliesAsLogged    bool // a command has been applied in the very form in which it was appended
 
-	// byText is set in a state of d7822ec8, whose hashes are of the text of a command, with its escapes.
+	// byText is set when we resume a check that release d7822ec8 has saved. That release hashed the raw text, with its escapes.
 	byText bool
 }
 
-// form says with which keys and types a line shows a command. Only commands of one form are compared.
+// form says with which keys and types a line shows a command. For each of keysOfCommand it has the first byte of a string, an object or
+// an array, '0' for any other value, or 0 if the key is absent. Only commands of one form are compared.
 type form [len(keysOfCommand)]byte
 
 var keysOfCommand = [...]names.Key{names.Command, names.Subject, names.Value}

@@ -8,6 +8,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file decodes the lines in which a server commits entries, applies them, or takes or transfers a snapshot. The parameter c is always
+// the state that the line shows of its server. The functions named ask... put a question to the user when a line is ambiguous (doubts.go).
+
 // commits reads a new commit index, or the commit of one entry.
 func (d *decoder) commits(c spec.State) {
 	l, s := d.l, d.s
@@ -95,8 +98,8 @@ func (d *decoder) addApply(c spec.State, index uint64) {
 	a.HashedApart = !isAsLogged
 }
 
-// testBareTerm asks about the term beside an applied entry. If it is the server's, it may differ from server to server. But if
-// it is ever below the server's, it is the entry's, and then it may not.
+// testBareTerm handles a plain "term" beside an applied entry, which may be the server's term or the entry's. Only the server's may differ
+// between servers. If the value is ever below the server's term, it seems to be the entry's, so we ask the user if it also differs at an index.
 func (d *decoder) testBareTerm(index uint64) {
 	u, term := d.use, d.l.number[names.Term]
 	u.termOfEntry = u.termOfEntry || term < d.s.term

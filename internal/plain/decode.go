@@ -14,6 +14,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file is the entry point of the decoder, which turns each parsed [line] into steps of Raft ([spec.Action]) for the checker. Decode
+// finds the line's server, and passes the line on by its kind: a message (messages.go), a local event or a state (steps.go), or an event
+// that is no known step (others.go). One line may yield several steps, which [decoder.add] chains together.
+
 type decoder struct {
 	groups   *spec.Groups
 	mapping  Mapping
@@ -23,7 +27,7 @@ type decoder struct {
 	wholeRun bool     // a header says so
 	complete bool     // likewise
 	strict   bool     // the trace has our header, so an unknown key is a mistake
-	member   bool     // the other servers have files of their own
+	member   bool     // this file is the log of one server, and the others have files of their own
 
 	writers  writers
 	uses     map[string]*use // by the title of an event

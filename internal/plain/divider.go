@@ -17,7 +17,7 @@ import (
 // One log may have the lines of several Raft groups, under a key that we do not know. They contradict each other as a broken
 // cluster does. So if a line of an election contradicts an earlier one, we look for an unread key that tells the two apart.
 
-// divider is that search.
+// divider is the state of that search. It may find, for example, that two leaders of one term differ in the key "table".
 type divider struct {
 	lines int         // of elections
 	keys  []*groupKey // the unread keys that all lines of elections have had
@@ -35,7 +35,8 @@ type groupKey struct {
 // mostGroups is the number of values above which a key is taken for a time or an id.
 const mostGroups = 256
 
-// doubtGroup makes all further steps likely once a key seems to divide the lines.
+// doubtGroup runs the search on the current line. Once a key seems to name a group, all further steps rest on the guess that it does not.
+// A finding is then inconclusive until the user says what the key means.
 func (d *decoder) doubtGroup() {
 	dv, l := &d.divider, d.l
 	isElection := l.event.Step.Topic() == names.OfRole || l.event.Step == names.RequestVote

@@ -10,13 +10,20 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file has the decoder's two ways to handle a line whose meaning is uncertain:
+//
+//   - guess attaches an assumption to the steps of the line, which are then only "likely". A finding that needs one is inconclusive.
+//   - ask puts a question to the user, which prevents a pass until a line in the mapping file answers it.
+//
+// It also has a bounded memory of what earlier lines have shown (show and recall), in which the decoder looks for contradictions.
+
 // guess makes the further steps of the current server on this line likely.
 func (d *decoder) guess(guesses ...conventions.Guess) {
 	d.guesses = conventions.Union(d.guesses, guesses)
 }
 
-// doubtEvent guesses that the event is what its name says, because its values speak against that. It does nothing if the
-// event is documented or mapped.
+// doubtEvent is for a line whose values speak against the name of its event. It keeps our reading of the name, but marks it as a guess.
+// It does nothing if the event is documented or mapped.
 func (d *decoder) doubtEvent() {
 	if !d.l.isStated() {
 		d.guess(d.eventAsRead())
@@ -116,7 +123,8 @@ type shared struct {
 	data          map[string]*dataKey // by path
 }
 
-// subject is something of which all lines must agree if they mean what they may mean.
+// subject is a fact on which all lines must agree if we read them correctly, such as the vote of n1 in term 3. The comment on each kind
+// says what identifies the subject, and after the colon what its value is.
 type subject struct {
 	kind        subjectKind
 	event       string // a title, if only the lines of one event are compared

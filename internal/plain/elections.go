@@ -10,6 +10,12 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file decodes the start of an election, and looks for double votes and for majorities that are too small. Where the line may have a
+// harmless meaning, it marks the step as a guess or asks the user (doubts.go), and reports no violation itself.
+//
+// A line "announces" an election if it is logged before the server raises its term. The Timeout step is then put off until a later line
+// shows the new term; see [decoder.beginElections].
+
 // timeout reads the start of an election. Programs log it before they raise the term, after it, or both.
 func (d *decoder) timeout(c spec.State) {
 	l, s := d.l, d.s

@@ -12,7 +12,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// entryOn returns the term and the contents of the entry on a line. The first form of a command goes into usual.
+// This file reads log entries out of a line: a single entry, a list of new ones, or the server's whole log, as in "log":[1,1,2] with a
+// term for each entry. A whole log is compared with the one that the server showed last, so that only the changes reach the checker.
+
+// entryOn returns the term and the contents of the entry on a line. usual is the [form] of the first command, and entryOn sets it if it is
+// empty. The hash of a command in another form does not count, since it cannot be compared.
 func (d *decoder) entryOn(l *line, usual *form) (e spec.Entry) {
 	e.Term = l.number[names.EntryTerm]
 	if l != d.l { // an item of a list

@@ -7,8 +7,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// The line about a message seldom says plainly who asks whom. This file finds that out: by the name of the event, else by
-// who campaigns or leads, else by the keys.
+// A line about a message seldom says plainly who asks whom. In {"node":"n1","event":"vote","peer":"n2"}, n1 may be asking n2 for a vote,
+// granting one, or receiving one. This file finds that out for [decoder.message]: by the name of the event, else by who campaigns or
+// leads, else by the keys. To "ask" here means to be the sender of the request.
 
 var requestOf = map[names.Step]spec.MessageType{
 	names.RequestVote: spec.RequestVoteRequest, names.RequestPreVote: spec.PreVoteRequest, names.AppendEntries: spec.AppendEntriesRequest,

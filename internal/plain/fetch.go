@@ -6,8 +6,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// fetch reads Kafka's replication. A Fetch shows where the log of its sender ends, which acknowledges that log, and
-// the answer shows the leader's high watermark.
+// In Kafka's KRaft, followers pull entries with Fetch requests, and the leader sends no AppendEntries. This file translates the lines about
+// a Fetch into the steps of ordinary Raft: for the leader, a Fetch counts as an AppendEntries response whose matchIndex is the fetch offset.
+
+// fetch reads a line about a Fetch or its answer. The request shows where the log of its sender ends, and the answer shows the leader's
+// high watermark, which is its commit index.
 func (d *decoder) fetch(x exchange) {
 	l, s, c := d.l, d.s, d.state()
 	term, sendsFetch := d.messageTerm(), x.asks && !x.answer

@@ -11,6 +11,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file defines [line], the result of parsing one JSON object of a trace. The reader (read.go) fills it in, and the decoder (decode.go)
+// makes steps of it. Values are stored by their meaning, not their spelling: both "term":3 and "epoch":3 end up in number[names.Term].
+
 // line is what one object says. Its values are indexed by their keys.
 type line struct {
 	*shape

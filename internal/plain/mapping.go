@@ -15,7 +15,10 @@ import (
 	"github.com/tracecheck/tracecheck/internal/names"
 )
 
-// Mapping is what the user says in place of the tables of names. All of it is sure.
+// A mapping is a YAML file in which the user says what a program's own names mean, such as events: {"crowned": BecomeLeader}. This file
+// validates a mapping, and looks up the name of an event in it. A name that it lacks is left to the built-in tables of package names.
+
+// Mapping is the content of a mapping file. It overrides the tables, and the decoder never treats its entries as guesses.
 type Mapping struct {
 	Keys        map[string]names.Key   // by path, or by "PATH in EVENT"
 	Events      map[string]names.Event // by name. In a name, # stands for any number, and {term} for the value of that key
@@ -147,13 +150,14 @@ func (dict *dictionary) meaningOf(name string) meaning {
 		return meaning{event: own, title: withoutNumbers(name)}
 	}
 	e.Certainty = names.Stated
-	// A draft has the same step for "ack_received" as for raft.tla's action, which promises a line for each receipt.
+	// A generated mapping (a draft, see scaffold.go) gives "ack_received" the same step as raft.tla's action, which promises a line
+	// for each receipt. So that promise holds only if the program itself uses the name of the action.
 	e.OfSpec = own.OfSpec && own.Step == e.Step
 	e.NoOp = own.NoOp
 	if own.Step == e.Step { // a draft has no name of their own for these
 		e.Resigns, e.Reads = e.Resigns || own.Resigns, e.Reads || own.Reads
 	}
-	if e.Step == names.Observe && own.Step == names.Persist { // drafts of d7822ec8 have no other name for it
+	if e.Step == names.Observe && own.Step == names.Persist { // the drafts of release d7822ec8 have no other name for it
 		e.Step = names.Persist
 	}
 	return meaning{e, title, true, captured}

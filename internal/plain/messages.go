@@ -9,6 +9,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file decodes the lines about Raft's RPCs into Send and Receive steps. exchange.go first works out which side of the RPC the line's
+// server is on. Requests are handled here, answers in answers.go, and Kafka's Fetch in fetch.go.
+//
+// The main difficulty is a "bare" key such as "term", which does not say whether its value belongs to the message or to the server.
+
 // message reads a line about a message.
 func (d *decoder) message() {
 	e, s := d.l.event, d.s
@@ -56,7 +61,7 @@ func (d *decoder) followPreVote(x *exchange) {
 
 func (c *cluster) hasSent(t spec.MessageType) bool { return c.sends&(1<<t) != 0 }
 
-// termIsSure reports whether the line tells the term of the message from that of its server.
+// termIsSure reports whether the line has a term that is certainly the message's, and not just the current term of its server.
 func (d *decoder) termIsSure() bool {
 	l := d.l
 	bareIsOfMessage := l.has(names.OwnTerm) || !l.has(names.Server) && !d.member || d.holds(conventions.EveryMessage)
@@ -190,8 +195,8 @@ func (d *decoder) handleRequest(x exchange) {
 	}
 }
 
-// refuses notes a refusal. Many programs log only those, so it shows that a yes has a line too only if a key holds the result,
-// or if the event has a documented name.
+// refuses notes that the server has refused a request. Many programs log only their refusals. So we conclude that positive answers are
+// logged too only if a key holds the result, or if the event has a documented name.
 func (d *decoder) refuses(x exchange) {
 	if d.l.result == spec.Fails || d.l.hasOurName() {
 		d.c.sends |= 1 << (x.request + 1)

@@ -9,8 +9,12 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// keepReading turns entries into comments until the draft reads the lines as the tables do. An entry can matter although it
-// repeats the tables, because we no longer test it against the values.
+// `tracecheck mapping new` drafts a mapping file from some lines of a trace (scaffold.go). This file makes that draft neutral: until the user
+// edits it, those lines must be decoded exactly as without a mapping. It decodes them both ways, and comments out ("withdraws") the
+// entries of the draft that make a difference.
+
+// keepReading withdraws entries until the draft reads the lines as the built-in tables of package names do. Even an entry that repeats
+// the tables can matter, because the decoder trusts a mapping, and no longer tests that reading against the values of a line.
 func (dr *draft) keepReading(lines [][]byte) {
 	for {
 		at := firstDifference(lines, dr.mapping())

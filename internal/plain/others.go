@@ -9,8 +9,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Most events of a real log are no steps of Raft, and we only count them. But an unknown name may hide a step. So each value
-// beside it is tested: if that would break a rule, were it the server's own, it becomes a likely step or a question.
+// This file handles the lines whose event is no known step of Raft. Most lines of a real log are like that, and we only count them. But
+// an unknown name may hide a step, so we test the values beside it. Suppose that n1 has voted in term 5, and then logs "warmed_up" with
+// term 2. If that is its own term, it has broken a rule. Such a value becomes a step that rests on a guess, or a question to the user
+// (doubts.go), so that the trace neither passes nor counts as a violation.
 
 // isOtherEvent reports whether a line of some server is no known step of that server.
 func (d *decoder) isOtherEvent(name string) bool {

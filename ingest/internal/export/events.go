@@ -9,7 +9,10 @@ import (
 	"github.com/tracecheck/tracecheck/ingest/internal/lines"
 )
 
-// eventLists are the usual keys of the list in a document that holds a trace. Any other key needs a recogniser.
+// Some programs write their whole trace as one JSON document, such as {"nodes":[...],"events":[{"term":1,...},...]}. This file finds
+// the list of events in such a document, so that [Open] can turn it into one line for each event.
+
+// eventLists are the usual keys of the list in a document that holds a trace. Another key counts only if a [Recogniser] understands its items.
 var eventLists = []string{"events", "trace", "steps", "actions", "transitions", "states", "frames", "spans"}
 
 // findEvents returns the path to the list of events in a document, or nil. The document may be cut off.

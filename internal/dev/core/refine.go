@@ -10,6 +10,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
+// The safety proof covers Core.tla ("the core"), an abstract Raft without a network. This file lets tests show that a run of the detailed
+// model Raft.tla, or a random walk of package holes, is also a run of the core. For each step, [Refinement.Follow] looks for actions
+// of the core that take the server to the same term, role, log and commit index. It fails if a guard, which is a named precondition
+// of such an action, forbids that.
+
 // searches lets the evaluator find the arguments that Raft.tla does not have. Each of these is a step of Core.tla.
 const searches = `---- MODULE Searches ----
 EXTENDS Core
@@ -24,7 +29,7 @@ Terms            == 0..%d
 Unless(name, condition) == IF name \in {%s} THEN TRUE ELSE condition
 ====`
 
-// Variant chooses the constants of Core.tla.
+// Variant chooses the constants of Core.tla. That module explains each flag where it declares it.
 type Variant struct {
 	Servers, Voters                       value.Value
 	MaxTerm                               int64
@@ -80,8 +85,8 @@ func (s Step) Sending(m, request value.Value) Step {
 	return s
 }
 
-// Refinement is a state of Core.tla that follows a behaviour of Raft.tla. It only proposes steps, and the guards of the proved
-// text decide. So what it accepts is a behaviour of the core. A copy goes on by itself.
+// Refinement is a state of Core.tla that follows a behaviour of Raft.tla. It only proposes actions, and the guards in Core.tla
+// itself decide. So whatever it accepts is a behaviour of the core. A copy is independent of the original.
 type Refinement struct {
 	model      *explore.Model
 	state      explore.State

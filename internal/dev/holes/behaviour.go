@@ -10,6 +10,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file is a differential test of two judges of Raft steps: the reference machine of package spec ("the machine"), which checks users'
+// traces, and the proved specification Core.tla ("the core"). Both judge each step of a random [Walk], and must agree. isStricter and
+// isLiberty list the cases in which they differ on purpose.
+
 // Behaviour is a walk in which Core.tla has decided which steps stay. The machine must accept those. Each other step is one that
 // the core would take if some guards were out, and the machine must reject it.
 type Behaviour struct {

@@ -8,6 +8,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file simulates the Raft cluster on which a [Walk] runs. It enforces no rule of Raft: it takes any step, and writes the lines of a
+// trace for it. The reference machine of package spec ("the machine") then accepts or rejects those lines; see [Walk.try].
+
 // numServers is enough for two majorities that do not overlap after two changes of the voters.
 const numServers = 5
 
@@ -50,7 +53,7 @@ type state struct {
 	delayed []packet
 }
 
-// truth is what is behind a line.
+// truth is the full state behind a line of the trace, which shows only a part of it.
 type truth struct {
 	server                // after the step
 	inForce  []spec.Entry // the log whose last configuration it uses
@@ -67,7 +70,7 @@ type cluster struct {
 	groups  spec.Groups
 	group   *spec.Group
 
-	// These last for one slip.
+	// These are set during one slip, a deliberately irregular step (slips.go). [Walk.try] resets them.
 	slipping    bool
 	skipsWrites bool
 	miscounts   *[]spec.Entry // the log whose last configuration is shown in place of the right one

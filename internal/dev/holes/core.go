@@ -9,7 +9,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// This file maps the lines of a walk to steps of Core.tla.
+// This file translates the trace of a random [Walk] into actions of Core.tla ("the core"), the abstract Raft whose safety is proved.
+// A [Behaviour] uses it to ask whether the core allows a step. The lines show too little for that, so it also reads the [truth] behind each.
 
 // VariantOf returns the constants of the core for a setting. That must start empty, with one set of voters.
 func VariantOf(s Setting) core.Variant {
@@ -74,7 +75,8 @@ func (c *cluster) stepOf(a *spec.Action, s *truth) core.Step {
 	return step
 }
 
-// promise takes the steps of the core for what a line says beyond the state of its server.
+// promise takes the actions of the core for what a line commits its server to, apart from its new state: a stored term, a vote or the
+// lack of one, or a commit index that it announces.
 func (c *cluster) promise(r *core.Refinement, a *spec.Action, s *truth) error {
 	name, p := idValue(s.id), &c.profile
 	asks, isWrite := a.Message.Type == spec.RequestVoteRequest, a.Flags&spec.Durable != 0

@@ -8,6 +8,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file runs the lines of a [Walk] through the reference machine of package spec and the invariants, as a check of a real trace does.
+// A breach of a guard, which is a precondition of a step, means that the machine rejects the step. A breach of a proved invariant means
+// that it has accepted an unsafe step earlier. That is the hole which this package searches for.
+
 // proved are the invariants that follow from the guards. The other ones are guards of the core under another name.
 var proved = []*spec.Rule{
 	&invariants.ElectionSafety.Rule, &invariants.LogMatching.Rule, &invariants.LeaderCompleteness.Rule, &invariants.StateMachineSafety.Rule,
@@ -15,7 +19,7 @@ var proved = []*spec.Rule{
 
 func isGuard(b *spec.Breach) bool { return !slices.Contains(proved, b.Rule) }
 
-// judge is a machine with its invariants, which can take back the last lines.
+// judge is a reference machine with its invariants. Unlike a normal one, it can undo the last lines (rewind.go).
 type judge struct {
 	book     *spec.Book
 	checks   []invariants.Check // in the order of invariants.All

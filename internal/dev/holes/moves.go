@@ -6,6 +6,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file carries out each [Move] of a random walk on the simulated cluster. It hardly checks what Raft allows: for example, a candidate
+// tries to win without counting its votes. Each step goes through [Walk.try], which undoes it if the reference machine rejects it.
+
 // take tries the steps of a move, one by one.
 func (w *Walk) take(m Move) {
 	s := &w.servers[m.Server]
@@ -155,8 +158,8 @@ func (w *Walk) deliverLate(m Move) {
 	}
 }
 
-// heartbeats sends the requests that the variants SendsLate, PastRequest and MayFall are about. Each ends before the first entry,
-// and so proves nothing about the log of its receiver.
+// heartbeats sends empty AppendEntries requests with prevLogIndex 0, which carry a commit index but prove nothing about the receiver's
+// log. They exercise the variants SendsLate, PastRequest and MayFall of Core.tla.
 func (w *Walk) heartbeats(s *server, m Move) {
 	if s.led == 0 || !w.profile.SendsAfterStepDown {
 		s = w.leaderFrom(s.id)

@@ -2,7 +2,10 @@ package holes
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// packet is a message, with the logs behind its numbers.
+// This file is the network of the simulated [cluster]: it builds Raft's messages, delays or delivers them, and lets the receiver act on
+// them. The receivers skip some of Raft's checks on purpose, since the test is whether the reference machine rejects the resulting lines.
+
+// packet is a message, together with the whole logs that its indexes and terms refer to.
 type packet struct {
 	spec.Message
 	log        []spec.Entry // that a candidate offers, that a request of a leader ends with, or that an answer agrees to

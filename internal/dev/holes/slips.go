@@ -6,8 +6,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// slip is a single step out of turn, which s takes with the help of a peer. Most are illegal in most states. Together with the
-// other moves, they try to break each guard of the core.
+// slip is a mistake that a random walk injects into the simulated cluster: server s votes unasked, say, or commits without a majority.
+// peer is the other server, if the step needs one. Most slips are illegal in most states, and the reference machine must then reject them.
+// Together with the other moves, they try to break each guard (precondition) of the proved specification Core.tla.
 type slip struct {
 	name string
 	take func(c *cluster, s, peer *server)

@@ -9,6 +9,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file drives the search for holes, which are unsafe steps that the reference machine of package spec ("the machine") accepts.
+// [Draw] makes a random script, [Run] plays it on a simulated cluster and keeps only the steps that the machine accepts, and [Shrink]
+// minimises a script that has broken an invariant all the same.
+
 // firstVoters are the settings with which a group may start. A walk with implied messages takes one of the first two.
 var firstVoters = []Script{
 	Parse("raft abc"), Parse("raft abcde"), Parse("raft abc"), Parse("raft abcd"), Parse("raft ab"), Parse("raft cde abc"), Parse("raft abc bcd cde"),
@@ -81,6 +85,7 @@ func (w *Walk) run(moves []Move) {
 func (w *Walk) Script() Script { return Script{w.Setting, w.Moves} }
 
 // Excuse returns an assumption that the report of the walk names, and that the walk may have made false; "" if there is none.
+// With such an excuse, a broken invariant is no hole in the machine.
 func (w *Walk) Excuse() string {
 	winsUnbootstrapped := func(a spec.Action) bool {
 		return a.Kind == spec.BecomeLeader && (a.After.LastIndex == 0 || a.After.CurrentTerm <= w.profile.BootstrapTerm)

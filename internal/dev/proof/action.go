@@ -7,6 +7,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 )
 
+// This file splits Init and each action of a TLA+ module into its preconditions and the new value of each variable, as SMT formulas.
+// obligation.go uses them to ask the solver whether the action preserves the invariant.
+
 // action is a disjunct of Next, or Init. It must be a conjunction of guards and of one assignment to each variable.
 type action struct {
 	name      string
@@ -15,7 +18,7 @@ type action struct {
 	next      names
 }
 
-// actions translates Next without one guard; "" keeps all.
+// actions translates each disjunct of Next. The guard named without counts as true, so a test can show that it is needed; "" keeps all.
 func (t *translator) actions(without string) (all []*action) {
 	defer t.takeOut(without)()
 	for _, e := range operands(t.module.Defs["Next"].Body, syntax.Or) {

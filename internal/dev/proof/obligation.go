@@ -9,6 +9,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/syntax"
 )
 
+// This file breaks an inductive proof into obligations, each of which is one query to the SMT solver: Init implies the invariant, each action
+// preserves each clause of it, and the theorems follow from it. A comment "\* BY ..." on a clause names the facts that its queries need.
+// The header of spec/formal/core/Proof.tla explains the forms Fact, Fact! and <X in such a comment.
+
 // obligation says that a goal follows from the axioms and some facts.
 type obligation struct {
 	name      string
@@ -73,7 +77,8 @@ func (t *translator) cite(name string, known []string) (o obligation, fixed name
 	return o, s.local
 }
 
-// hypothesis is that of an induction over a term or a log, for any entry E. Both orders are well founded.
+// hypothesis returns the induction hypothesis for the hint <X: the clause holds for every lower term, or every shorter prefix, in place
+// of X, and for any entry E. Both orders are well founded.
 func (t *translator) hypothesis(name, over string, shared names) *formula {
 	x := shared[over].(*formula)
 	y, order := t.variables(x.sort), "IsPrefix"

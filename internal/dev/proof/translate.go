@@ -10,7 +10,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
-// translator gives expressions their meanings. It panics with a *syntax.Error at anything that it does not know.
+// This file translates TLA+ expressions into first-order formulas for the SMT solver. It covers only the subset of TLA+ that the modules in
+// spec/formal/core use. A set becomes its membership predicate: x \in A \cup B turns into (or (A x) (B x)). action.go and obligation.go
+// build the solver's queries from the results.
+
+// translator turns each expression of one module into a [meaning]. It panics with a *syntax.Error at anything that it does not know.
 type translator struct {
 	module  *syntax.Module
 	symbols map[string]string // as in opaque, and also the variables and the variants

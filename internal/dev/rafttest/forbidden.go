@@ -15,7 +15,8 @@ import (
 //go:embed testdata/Forbidden.tla
 var forbiddenModule []byte
 
-// LoadForbidden compiles the forbidden steps, with the constants of a variant.
+// LoadForbidden compiles Forbidden.tla with the constants of a variant. Each action of that model breaks one rule of Raft on purpose:
+// V05_Timeout is a Timeout that breaks the rule V05. Tests plant such a step in a legal run, and expect the checker to report it.
 func LoadForbidden(t *testing.T, v Variant) *explore.Model {
 	m, err := syntax.Parse("Forbidden.tla", forbiddenModule, func(module string) (string, []byte) {
 		text, _ := formal.Files.ReadFile("raft/" + module + ".tla") // nil for a standard module

@@ -9,6 +9,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec/tla/value"
 )
 
+// A profile ([spec.Profile]) tells the checker how one Raft library departs from the paper. This file makes the model Raft.tla depart in
+// the same ways, so that tests can draw runs of the model and check them under that profile. "A <- B" is the syntax of a TLC configuration
+// for replacing the definition A by B.
+
 // Profiles are the variants that stand for the shipped profiles, under their names. CCF's has none.
 var Profiles = []Variant{
 	{"raft", nil},
@@ -23,7 +27,7 @@ var OnApply = []string{"Config <- AppliedConfig", "IsChanging <- HasUnapplied", 
 // wholeRequests lets a follower remove and append in one step.
 var wholeRequests = []string{"StoreEntry <- StoreAll", "RemoveLastEntry <- Never"}
 
-// replacements are the definitions that these name.
+// replacements has the TLA+ definitions that OnApply and wholeRequests substitute.
 const replacements = `
 AppliedIndex(i)      == IF HasStateMachine THEN lastApplied[i] ELSE commitIndex[i]
 AppliedConfig(i)     == ConfigAt(i, AppliedIndex(i))
@@ -43,7 +47,8 @@ func Load(t testing.TB, model string, constants ...string) *explore.Model {
 	return explore.Compile(t, explore.Parse(t, "raft", "MCRaft", explore.Mistake{}, replacements), explore.Config(t, "raft", model), constants...)
 }
 
-// announcements returns the lines that the notation of the profile wants before that of a step.
+// announcements returns the extra lines that a trace has before the line of a step under some profiles: that a configuration is applied,
+// or that a leader acknowledges its own entries before it commits them.
 func (c *Cluster) announcements(s explore.Step, was, is *Server) []spec.Action {
 	switch {
 	case c.Profile.ConfigOnApply && KindOf(s) == spec.Apply && was.Config != is.Config:

@@ -2,7 +2,9 @@ package toyraft
 
 import "slices"
 
-// The voters change by joint consensus. A server that loses its vote still gets the entries.
+// This file has the toy server's membership changes and its transfer of leadership. The voters change by joint consensus: the leader
+// appends an entry with the old and the new set, and once that is committed, one with only the new set. A server that is no longer a
+// voter still gets the entries.
 
 // voters has one set of servers, or the old and the new one during a change.
 type voters [][]string
@@ -29,7 +31,7 @@ func (s *server) configAt(index int) config {
 	return s.first
 }
 
-// useConfig follows each change of the log. A configuration counts as soon as it is stored.
+// useConfig must be called after each change of the log. A configuration counts as soon as it is stored.
 func (s *server) useConfig() {
 	if c := s.configAt(s.lastIndex()); s.config.Voters == nil || c.Index != s.config.Index || c.Term != s.config.Term {
 		s.config = c
@@ -47,7 +49,7 @@ func (s *server) isQuorum(agrees func(name string) bool) bool {
 	})
 }
 
-// mayLead is also true for a server whose removal is not committed, since it may be the only one with that entry.
+// mayLead is true for a voter, and for a server whose removal is not committed, since it may be the only one with that entry.
 func (s *server) mayLead() bool {
 	return s.config.includes(s.name) || s.config.Index > s.commit && s.configAt(s.config.Index-1).includes(s.name)
 }
@@ -59,7 +61,8 @@ func (s *server) beginChange(wanted []string) {
 	}
 }
 
-// continueChange is for a leader that has committed something.
+// continueChange runs when the leader's commit index has risen. Once the joint configuration is committed, the leader proposes the new
+// one. Once that is committed, a leader that is not in it steps down.
 func (s *server) continueChange() {
 	switch {
 	case s.config.Index > s.commit:

@@ -1,3 +1,4 @@
-// Package health tests the health that tracecheck reports by acting on it. Each run hurts a cluster that is set up as in production,
-// and has it judged from logs that start late and by its address. It then writes, and kills one server after the other until a write fails.
+// Package health tests tracecheck's health reports against real clusters. Each run injects a fault into a cluster that is set up as in
+// production. tracecheck then judges the cluster twice: from logs whose beginning is missing, and by querying its address. To see whether
+// it was right, the run writes to the cluster, and kills one server after the other until a write fails.
 package health
