@@ -10,7 +10,7 @@ import (
 )
 
 // Some programs write their whole trace as one JSON document, such as {"nodes":[...],"events":[{"term":1,...},...]}. This file finds
-// the list of events in such a document, so that [Open] can turn it into one line for each event.
+// the list of events in such a document, so that [Document.Open] can turn it into one line for each event.
 
 // eventLists are the usual keys of the list in a document that holds a trace. Another key counts only if a [Recogniser] understands its items.
 var eventLists = []string{"events", "trace", "steps", "actions", "transitions", "states", "frames", "spans"}
