@@ -6,8 +6,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// answerBook compares the two ends of each vote and acknowledgement in a complete trace. Unlike a fingerprint, it
-// compares only the values that both lines show.
+// This file catches a granted vote or an acknowledgement that arrives although nobody has sent it, as when n1 receives matchIndex 9
+// from n2, whose lines acknowledge only 7. [lines.message] calls it for a trace that the user has declared complete.
+
+// answerBook remembers the positive answers that were sent. Other messages are matched by [spec.Message.Fingerprint], a hash of their
+// values. The book compares only the values that both the line of the send and that of the receipt show.
 type answerBook struct {
 	highest map[answerKey]uint64 // the highest matchIndex that was sent with a yes; [spec.Any] if one showed none
 	unsure  bool                 // a sent answer had no term, or was forgotten

@@ -8,6 +8,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// A trace of calls records the RPCs between the servers, and none of their state. It may also have "applied" lines, in which a replica
+// shows an entry that it has applied, or a hash of its state. This file passes those to the invariants that compare replicas.
+
 // rulesOfReplicas judge what the servers of a trace of calls have applied.
 var rulesOfReplicas = []*spec.Rule{&invariants.StateMachineSafety.Rule, &invariants.StateEqual.Rule}
 

@@ -8,6 +8,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file writes the notes of the summary that help the user to get more out of a check. They say how the keys of the lines were
+// understood, and which declaration would let more rules be checked. A declaration is something that the user promises about the
+// trace, such as --whole-run or --voters.
+
 // noteReading says how the lines of a group were read.
 func (t *trial) noteReading(s *Summary) {
 	g := t.group

@@ -8,7 +8,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// What is known of libraries: their hazards, their published faults, and what the proof leaves to assumptions.
+// This file adds what is known of Raft libraries to the findings and the summary. It links a finding to the published bug that it
+// matches. It lists the hazards, which are unsafe steps of a library that did no harm in this run. And it lists the assumptions that
+// a trace needs because some of its steps lie outside the proof of Core.tla.
 
 // Hazard is a [spec.Hazard] of all groups together, with what is known of it.
 type Hazard struct {

@@ -9,9 +9,12 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// An adapter may have to guess what a line means. Such a step is only likely. The first reading replays it, so a trace passes
-// only if its likely steps conform too. The other readings allow any line to be missing, and so we simply keep it from them.
-// What they object to follows from the sure steps alone, and only that is a violation.
+// An adapter may have to guess what a line means. Such a step is only likely. This file keeps a wrong guess from causing a violation.
+//
+// A trace is replayed up to three times side by side, each time under another assumption about missing lines; see [spec.Reading].
+// The first reading assumes that none is missing. It gets the likely steps, so a trace passes only if those conform too. The other
+// readings allow any line to be missing, so we simply keep the likely steps from them. What they object to follows from the sure
+// steps alone, and only that is a violation.
 
 // likelySteps remembers the guesses behind the likely steps of a group.
 type likelySteps struct {

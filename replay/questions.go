@@ -7,8 +7,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A trace conforms only if it answers a question: about elections, replication, the servers' data, or what clients were told.
-// This file says when it does.
+// A trace that shows almost nothing breaks no rule, but it must not pass for that. It passes only if it answers at least one of four
+// questions: were the elections, the replication, the servers' data, or the replies to clients correct? This file decides that from
+// the topics of the rules that the trace had enough values to check.
 
 // decisions are the rules that had all their values in the input at least once.
 type decisions []*spec.Rule

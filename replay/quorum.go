@@ -6,6 +6,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
+// This file has the hooks of the replay for KRaft, the quorum of Kafka's controllers, which has its own reference machine in package
+// kraft. It also takes the second opinion that the TLA+ module KRaft.tla gives on such a trace, if the user asks for one.
+
 // explain lets KRaft's machine put the breach of an invariant into Kafka's words. It returns false if that was already reported.
 func (r *reading) explain(b *spec.Breach) bool {
 	m, isKRaft := r.Protocol.(*kraft.Machine)
@@ -17,6 +20,7 @@ func (c *Checker) endQuorum(t *trial) {
 	if _, isKRaft := t.first.Protocol.(*kraft.Machine); !isKRaft || t.first.Ref() == 0 {
 		return
 	}
+	// Two artificial steps end the input. The first passes the last facts to the invariants, and the second reports what is left.
 	const anyServer = 1
 	for _, kind := range []kraft.Kind{kraft.InputEnds, kraft.InputJudged} {
 		a := &spec.Action{Group: t.index, Server: anyServer, Ref: t.first.Ref(), Own: &kraft.Action{Kind: kind}}

@@ -8,6 +8,9 @@ import (
 	"github.com/tidwall/gjson"
 )
 
+// A finding quotes a line, and underlines the values that matter. Their byte ranges are the spans. If a line of JSON is too wide,
+// [window] uses this file to shorten it by dropping whole fields, so that no key or value is cut in the middle.
+
 // piece is a part of a quoted line, in bytes.
 type piece struct{ from, to int }
 

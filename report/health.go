@@ -13,6 +13,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/prose"
 )
 
+// This file writes the health of a cluster as text and as JSON, and derives an exit status from it. The health says whether the cluster
+// works at the end of the input, whatever rules it has broken before. Package health decides it.
+
 // isHealthOfLogs reports whether the logs have decided the health. The section on the state at their end then reports it.
 func (r *Report) isHealthOfLogs() bool {
 	return r.Health != nil && r.Health.Groups[0].Source == health.Logs
@@ -36,7 +39,8 @@ func (w *writer) health(r *Report, verbose bool) {
 	w.fieldOrSteps("next", 100, r.healthStep().Text)
 }
 
-// healthStep is the next step for the state at the end. After an accident, the steps for that come first.
+// healthStep is the next step for the state at the end. It is empty if the logs have decided the health and show an
+// accident, an incident that has lost data, because the advice for that comes first.
 func (r *Report) healthStep() advice.Step {
 	if r.isHealthOfLogs() && r.accidents() != nil {
 		return advice.Step{}
@@ -44,7 +48,7 @@ func (r *Report) healthStep() advice.Step {
 	return r.Health.Next()
 }
 
-// members writes a row for each. An arrow marks those that differ from the others.
+// members writes a table with a row for each member. An arrow marks those that differ from the others.
 func (w *writer) members(h *health.Health) {
 	rows := h.Rows()
 	if rows == nil {

@@ -2,8 +2,11 @@ package spec
 
 import "slices"
 
+// This file checks a candidate that crashes, and then wins the same term. That matters for libraries with [Profile.AsksBeforeVoting].
+//
 // A request for votes is a promise: the voter relies on the term and the log in it. A candidate that asks before it has
-// stored them may lose both in a crash, and stand in the same term again. Win in Core.tla has the two guards that make this safe.
+// stored them may lose both in a crash, and stand in the same term again. Win in Core.tla has the two guards that make this safe:
+// the winner must still have the log that it offered, and it must not win one term twice.
 
 // maxWins is how many of its elections are remembered for a server whose disk may lack their terms.
 const maxWins = 8
@@ -108,7 +111,7 @@ func (m *Machine) askedEarly(s *server, term uint64) {
 	}
 }
 
-// keepsAskedTerm tells the hazard if a restart has left s below a term in which its request for votes has arrived.
+// keepsAskedTerm records a [Hazard] if a restart has left s below a term in which its request for votes has arrived.
 func (m *Machine) keepsAskedTerm(s *server, term uint64) {
 	if asked := s.disk.asked; term < asked.N && term >= s.disk.term.N {
 		m.risks("forgotten-term", "server %s has forgotten term %d in a crash, although its request for votes in that term has reached %s",

@@ -2,8 +2,12 @@ package spec
 
 import "slices"
 
-// Two quorums overlap only if their configurations are neighbours in one chain. The guards of this file keep a server from
-// leaving that chain: by another beginning, by an empty disk, or by skipping a configuration that still counts.
+// The configurations of a group form a chain, in which each follows from the one before. Two quorums are sure to overlap only if their
+// configurations are neighbours in that chain. This file checks three ways in which a server can leave it:
+//
+//   - It wins under a first configuration that is not the group's, as when a cluster is bootstrapped twice.
+//   - It comes back with an empty disk while it still counts as a voter.
+//   - It wins or commits without a majority of earlier voters that still count.
 
 // winsUnderFirstConfig checks that all servers which win without a configuration from a leader have the same one.
 func (m *Machine) winsUnderFirstConfig(s *server) {

@@ -2,8 +2,10 @@ package spec
 
 import "slices"
 
-// With [Profile.ConfigOnApply], the configuration of a server lags behind its log. It may only move forwards, and it may lag by
-// one change at most when the server counts a quorum.
+// In some libraries, such as etcd's, a configuration counts only once its entry is applied; see [Profile.ConfigOnApply]. The
+// configuration of a server then lags behind its log. This file checks that it only moves forwards, and that it lags by one change at
+// most when the server counts a quorum. A server that still uses {a b c} while its log has {a b c d} and {a b c d e} could win with
+// {a b}, which does not overlap the majority {c d e}.
 
 // appliesInOrder checks that the new configuration of s comes after its previous one in its log. It returns the lowest index
 // that the entry may have; 0 if that is not known.
@@ -173,7 +175,7 @@ func (m *Machine) twoBehind(s *server) (changes []*proposedChange) {
 	return changes
 }
 
-// standsOneBehind tells the hazard if s begins an election that it must not win.
+// standsOneBehind records a [Hazard] if s begins an election that it must not win.
 func (m *Machine) standsOneBehind(s *server) {
 	if changes := m.twoBehind(s); changes != nil {
 		m.risks("outdated-configuration", "server %s campaigns under configuration %s, although its log has the change to %s and another after it",

@@ -2,6 +2,10 @@ package spec
 
 import "github.com/tracecheck/tracecheck/internal/conventions"
 
+// A convention is a fact about how a program logs, such as "each vote has a line when it arrives". The user states it in a mapping, or
+// it is learned from the lines. This file turns the conventions into settings of the machine. Above all, they decide which messages
+// are implied, which means that they may arrive without a line; see implied.go.
+
 // impliedWithout says which messages must be implied unless a convention holds.
 var impliedWithout = [...]struct {
 	convention conventions.Convention

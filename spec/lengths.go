@@ -3,7 +3,9 @@ package spec
 import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // A trace often shows how long a log is, and not the terms of its entries. Whatever lines are missing, the log of a leader that
-// is shorter than an earlier commit index lacks a committed entry.
+// is shorter than an earlier commit index lacks a committed entry. This file gives the invariants the facts for that
+// comparison: each server's commit index, and the length of each leader's log. It also keeps the machine from explaining a lost
+// commit by a restart that cannot have happened.
 
 // recallCommit restores the commit index that a restart without a line may have reset, if no such restart explains the line.
 func (m *Machine) recallCommit(s *server, a *Action) {

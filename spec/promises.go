@@ -2,8 +2,12 @@ package spec
 
 import "slices"
 
-// Whatever a win or a commit has needed is a promise, which a restart must keep. A vote or an acknowledgement that arrives
-// is one already; see [Machine.proves]. This file adds those that have no such line: a winner's own vote, and the implied ones.
+// A server must keep across a restart each vote that an election has needed, and each copy of an entry that a commit has needed. The
+// machine records such a promise as proven to be on the server's [disk], and checks each restart against that.
+//
+// [Machine.proves] does so when a line shows a vote or an acknowledgement arriving. This file handles those without such a line: a
+// winner's own vote, and the answers that are only implied (see implied.go). If a has won among {a b c} and c cannot have voted for
+// it, then the votes of a and b must both be on disk.
 
 // quorum is what a win or a commit may have counted. If it has more members than it needs, none of them has promised anything by
 // itself. But enough of them must outlive all restarts.

@@ -2,7 +2,9 @@ package spec
 
 import "slices"
 
-// A leader proposes a change of the voters: Raft §6, thesis §4.
+// This file checks a leader that proposes a change of the voters (Raft §6, thesis §4). [Machine.proposesConfig] is the entry point.
+// s.configs[1] is the configuration that s uses now. A simple configuration has one set of voters. A joint one has several, and needs
+// a majority of each.
 
 // proposesConfig checks a leader that proposes configurations. The previous one must be committed, and so must an
 // entry of its own term (the single-server bug of 2015). Each new one must be a single step away.

@@ -2,7 +2,9 @@ package spec
 
 import "github.com/tracecheck/tracecheck/internal/conventions"
 
-// A whole run begins in the initial state of Raft, and has a line for every step; see [Group.WholeRun].
+// A whole run begins in the initial state of Raft, and has a line for every step; see [Group.WholeRun]. The user declares
+// that with --whole-run. This file uses it to check more strictly: each server starts empty, and nothing happens between two lines.
+// [Machine.prepare] runs before the step of any trace, and applies whatever was declared for it.
 
 // lastInitialTerm is the highest term in which a cluster may start. The paper starts in 0, and raft.tla in 1.
 const lastInitialTerm = 1
@@ -99,7 +101,7 @@ func (m *Machine) leadsUntilTimeout(s *server, timeout *Action) bool {
 }
 
 // appendsOnItsLines keeps the log of a leader from growing on a step that appends nothing. Its first entry may belong to
-// its election, and a program may log an entry after they have sent it.
+// its election, and a program may log an entry after it has sent it.
 func (m *Machine) appendsOnItsLines(s *server, a *Action) {
 	if a.Kind == ClientRequest || a.Kind == ChangeConfiguration {
 		showsEnd := len(a.Entries) > 0 || a.After.Has&HasLastIndex != 0

@@ -4,6 +4,11 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // Many programs log each write to a log, and neither its request nor where the log ends. In a whole run, a log is then
 // what its server's lines have written, apart from the no-op of an election, and from what a restart has lost.
+//
+// This file rebuilds the logs from those writes. The hard part is the no-op, which a new leader may append without a line. The index
+// of its first logged entry reveals it: a leader that won with 4 entries and first logs entry 6 has appended one.
+//
+// A whole run is a trace that starts empty and has a line for every step. A [Run], in contrast, is the entries of one term.
 
 // logsWrites reports whether the logs change only on lines that say so.
 func (m *Machine) logsWrites() bool {

@@ -13,7 +13,14 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// leaf is a value with its key.
+// This file is the first stage of the adapter: it reads one JSON object into a [line]. It flattens the object into leaves, finds the
+// event (title.go), decides what each key means (settle.go), and stores the values. For example, {"state":{"term":3}} has one leaf,
+// with the path "state.term" and the key [names.OwnTerm].
+//
+// Package jsonline runs this code only for a line of a new shape. A value that is passed to the Recorder may vary among the lines
+// of one shape. Any other value is part of the shape, so a line that differs in it is read afresh.
+
+// leaf is one value of the JSON object. path is its name as written, and key is what it means in Raft.
 type leaf struct {
 	key    names.Key
 	path   string
@@ -29,10 +36,11 @@ type reader struct {
 	*dictionary
 	leaves   []leaf
 	titles   []leaf               // the words that may name the event
-	sentence string               // those that do, as they are written
+	sentence string               // the titles that were chosen, as they are written
 	captured map[names.Key]string // what the pattern of a mapped event has taken from them
 }
 
+// read fills in l from a JSON object.
 func (dict *dictionary) read(rec *jsonline.Recorder, object gjson.Result, l *line) {
 	l.shape = &shape{written: make(map[string]written)}
 	r := &reader{Recorder: rec, line: l, dictionary: dict}

@@ -10,13 +10,17 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file tells the user how the lines were read. It collects the keys that the summary lists as read or unread, and it finds the
+// bytes of a line that a finding underlines.
+
 // Limits for traces whose keys never repeat.
 const (
 	maxKeys   = 64
 	maxShapes = 1 << 12
 )
 
-// noteReading finds what is known of the line's event. For a new shape, it adds the keys to those that the summary shows.
+// noteReading sets d.use to what is known of the line's event. For the first line of each [shape], it also adds the keys to those
+// that the summary shows.
 func (d *decoder) noteReading() {
 	l, g := d.l, d.groups.List[0]
 	d.refuseUnread()
@@ -63,7 +67,7 @@ func (s *shape) keys() iter.Seq2[string, names.Key] {
 
 func isWorthListing(k names.Key) bool { return k != names.Time && k.Holds() != names.Presence }
 
-// refuseUnread reports the unknown keys of a line, if the trace has our header.
+// refuseUnread reports the unknown keys of a line, if the trace has a "tracecheck" header.
 func (d *decoder) refuseUnread() {
 	if !d.strict {
 		return
@@ -109,7 +113,8 @@ func (d *decoder) Span(text []byte, f spec.Field) (start, end int) {
 	return l.written[path].start, l.written[path].end
 }
 
-// PartAbout returns where a line with the states of all servers has that of one. Any other line is about it as a whole.
+// PartAbout returns the byte range of one server's state, in a line that has the states of all servers. For any other line, it
+// returns the whole line.
 func PartAbout(text []byte, server string) (start, end int) {
 	format := unmapped()
 	l := parse(format, string(text))

@@ -15,10 +15,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A draft says how some lines are read. What it states is sure, so it has each doubtful reading as a comment, and changes no
+// This file drafts a mapping for `tracecheck mapping new`. A mapping is a YAML file that says what the keys and events of a program's
+// JSON mean. The check trusts whatever a mapping states, so the draft has each doubtful entry as a comment. It therefore changes no
 // verdict until the user edits it.
 
-// draft is what some lines have shown.
+// draft collects the entries of the mapping from some sample lines.
 type draft struct {
 	keys, unread map[string]string // what each path stands for
 	events       map[string]*draftEvent
@@ -114,7 +115,7 @@ func sampleOf(text []byte) string {
 	return sample
 }
 
-// decode finds the readings against which the values of the lines speak.
+// decode runs the real decoder over the lines, to learn what it has to guess. The draft has those entries as comments.
 func (dr *draft) decode(lines [][]byte) {
 	groups := &spec.Groups{}
 	d := newDecoder(groups, Mapping{}, unmapped())

@@ -8,6 +8,9 @@ import (
 	"github.com/tracecheck/tracecheck/internal/names"
 )
 
+// The meaning of a key depends on the JSON object around it. In {"state":{"term":3},"msg":{"term":2}}, the first term is the server's
+// and the second is the message's. This file has the tables by which [reader.collect] tells them apart.
+
 // scope is the kind of object in which a key stands.
 type scope uint8
 
@@ -20,6 +23,7 @@ const (
 	inEntry
 )
 
+// scopes maps the name of a nested object to its scope.
 var scopes = func() map[string]scope {
 	all := make(map[string]scope)
 	for s, keys := range map[scope]string{
@@ -37,7 +41,8 @@ var scopes = func() map[string]scope {
 	return all
 }()
 
-// within says what a key stands for in an object, if that is not what it stands for on the line.
+// within says what a key stands for in an object, if that is not what it stands for on the line. 0 means that it
+// stands for nothing there.
 var within = map[scope]map[names.Key]names.Key{
 	inState: {names.Term: names.OwnTerm, names.LastIndex: names.OwnLastIndex, names.LastTerm: names.OwnLastTerm, names.Commit: names.NewCommit,
 		names.EndOffset: names.Length, names.Match: 0, names.Leader: 0, names.Entries: names.Log, names.Index: 0, names.Offset: 0, names.Granted: 0,

@@ -15,16 +15,18 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// This file says whose line it is, and which server a name stands for.
+// This file decides which server takes the step of a line; see [decoder.actor]. A key may name that server, or the event may imply
+// it, or else it is the server whose file this is. The file also resolves the names of peers, since one server may appear as "n1",
+// as "1" and as "n1:7000".
 
 // writers is what a log has shown of the servers that write it.
 type writers struct {
-	file     string // the server whose log it is, by the roster or by the name of the file
+	file     string // the server whose log it is, as the caller has named it
 	first    string // the first server that a line has named as its own
 	several  bool   // another line has named another one
 	disputed string // the path of a key that may not name the server after all
 
-	namesServers bool // one of its first lines names a server, so the name of the file is none
+	namesServers bool // one of its first lines names a server, so the name of the file is not taken for a server
 }
 
 // Introduce implements [adapters.Introduced].
@@ -42,7 +44,7 @@ func (d *decoder) Introduce(file string, head [][]byte) {
 // Member implements [adapters.Member].
 func (d *decoder) Member(server string) { d.member, d.writers.file = true, server }
 
-// outsiders are what a line has in place of a server if it is about the test.
+// outsiders are values of the server key that name no server. A test harness writes them on its own lines.
 var outsiders = []string{"", "-", "*", "-1", "sim", "simulator", "net", "network", "client", "cluster", "harness", "system", "nemesis", "checker"}
 
 // nobody are the words for no server.

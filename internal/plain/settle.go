@@ -10,6 +10,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// The name of a key does not always say what it means. "to" may be a receiver, a new role or a new term, and "id" may or may not be
+// the server. This file decides such keys, after the reader has collected all values of a line and has found its event.
+
 // settleKeys decides the keys whose meaning depends on their value, on the event, or on the other keys.
 func (r *reader) settleKeys() {
 	for i := range r.leaves {
@@ -110,7 +113,7 @@ func (r *reader) keyBesideServer(f leaf) names.Key {
 	return names.ID
 }
 
-// settleTerms reads two bare terms. The outer one is the server's.
+// settleTerms handles a line with two keys that both just say "term". The less deeply nested one is the server's own.
 func (r *reader) settleTerms(outer, inner *leaf) {
 	outer.key = names.OwnTerm
 	if r.event.Step == names.Append && strings.HasSuffix(names.Simple(inner.path), "leaderepoch") { // as in Kafka's batches
@@ -120,7 +123,9 @@ func (r *reader) settleTerms(outer, inner *leaf) {
 
 var keysOfPeers = []names.Key{names.From, names.To, names.Peer, names.Candidate, names.Leader, names.Voter}
 
-// settleEnvelope gives the end of the log beside a role to the server, if the message has an object of its own below them.
+// settleEnvelope handles a line that has a server's state outside and a message inside, as in
+// {"role":"follower","lastIndex":7,"data":{"from":"n1"}}. The end of the log beside the role is then the server's, and not the
+// message's. rank is the depth of the role.
 func (r *reader) settleEnvelope(rank int) {
 	namesPeer := func(f leaf) bool { return f.rank > rank && slices.Contains(keysOfPeers, f.key) }
 	if !slices.ContainsFunc(r.leaves, namesPeer) {

@@ -13,13 +13,16 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// The scores of [sniff]. Only the adapters for our own formats give way to the higher one.
+// This file detects the format: it scores how much the first lines of a file look like a program's own JSON events of Raft. It must
+// tell them from the JSON logs of other programs, and from the native format, which is tracecheck's own and has another adapter.
+
+// The scores of [sniff]. With areEvents, this adapter also wins against those for the native format and for RPCs.
 const (
 	mayBeEvents = 60
 	areEvents   = 100
 )
 
-// Leads reports whether some lines are more surely plain events than a trace in one of our own formats.
+// Leads reports whether a score of this adapter beats the adapters for the native format and for RPCs, whatever they have scored.
 func Leads(score int) bool { return score == areEvents }
 
 // unmapped reads lines by the table of names alone.
@@ -84,7 +87,8 @@ func isNative(object gjson.Result) bool {
 	return isNested && isCapitalised && !isForeign && object.Get("server").Exists()
 }
 
-// isOfRaft reports whether a line cannot well be that of another program. Many have a "start" and an "epoch".
+// isOfRaft reports whether a line very likely comes from a Raft. Words such as "start" and "epoch" are not enough, because many other
+// programs log them too.
 func (l *line) isOfRaft() bool {
 	if !l.hasTerm() {
 		return false

@@ -10,7 +10,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// This file reads the variables of a server, and makes steps of their changes.
+// This file reads the variables that a line shows of its server (term, role, vote, commit index, end of the log) into a [spec.State],
+// which is called c throughout. [decoder.step] compares that with the server's last state, and adds the steps that no line has
+// announced. For example, a follower of term 2 that next appears as a candidate of term 3 must have timed out.
 
 const logEnd = spec.HasLastIndex | spec.HasLastTerm
 
@@ -24,7 +26,7 @@ func setLastIndex(c *spec.State, index uint64) { c.Has, c.LastIndex = c.Has|spec
 
 func has(c spec.State, field spec.StateFields) bool { return c.Has&field != 0 }
 
-// forget takes back some claims.
+// forget removes some variables from a state, so that the reference machine does not check them.
 func forget(c *spec.State, fields spec.StateFields) {
 	c.Has &^= fields
 	if fields&spec.HasRole != 0 {
@@ -165,7 +167,8 @@ func (d *decoder) unannouncedChange(kind spec.Kind, c spec.State) spec.Kind {
 	return spec.Observe
 }
 
-// doubtState makes a step likely if it contradicts its own server in a way that a harmless habit of logging would explain.
+// doubtState marks a step as a guess if it contradicts the earlier lines of its server, and a harmless habit of logging would explain
+// that. A finding that needs the step is then inconclusive.
 func (d *decoder) doubtState(c spec.State) {
 	s := d.s
 	if has(c, spec.HasTerm) && c.CurrentTerm < s.term {

@@ -9,6 +9,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file turns the events that involve no message, such as a restart, a timeout or a won election, into steps for the reference
+// machine. [decoder.localStep] dispatches them. Throughout, d.l is the current line, d.s is what its server has shown before, and c
+// holds the variables that the line shows. A [spec.Observe] step only reports such variables.
+
 // stepOfRole is the step of a line that only says to which role a server changes. [decoder.step] finds a Timeout by itself.
 var stepOfRole = [...]names.Step{
 	spec.UnknownRole: names.Observe, spec.Follower: names.BecomeFollower, spec.PreCandidate: names.BecomePreCandidate,
@@ -78,7 +82,7 @@ func (d *decoder) acknowledges(c spec.State) {
 
 // reconfigures reads a change of the voters. Programs do not log one fully enough to follow it, so no majority is judged after it.
 func (d *decoder) reconfigures() {
-	if d.c.elected || d.l.isStated() { // before that, it is the cluster that is put together
+	if d.c.elected || d.l.isStated() { // before the first election, such a line only sets up the initial cluster
 		d.learn(conventions.FixedVoters, false)
 	}
 }
@@ -90,7 +94,7 @@ func (s *server) observe(a *spec.Action, is bool) {
 	}
 }
 
-// followObserverRole adds that step for a program that writes "observer" as a role, or has the variable isVoter.
+// followObserverRole adds a change between voter and observer, for a program that writes "observer" as a role, or has the variable isVoter.
 func (d *decoder) followObserverRole() {
 	switch l, s := d.l, d.s; {
 	case l.isVoter != spec.Unknown:
@@ -184,7 +188,8 @@ func (d *decoder) observeNews(c spec.State) {
 	d.step(spec.Observe, c)
 }
 
-// stepDown reads a line that may stand between the change of the term and those of the role and the vote.
+// stepDown reads a line in which a server becomes a follower or updates its term. The program may have written it after it changed
+// the term, and before it reset the role and the vote, so those two may be stale.
 func (d *decoder) stepDown(c spec.State, step names.Step) {
 	s := d.s
 	if has(c, spec.HasTerm) && c.CurrentTerm < s.term && !d.l.isStated() && !d.mayHaveLostTerm(c.CurrentTerm) {

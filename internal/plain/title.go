@@ -11,8 +11,8 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A line often has several keys that may name its event: "event", "type", "msg", "rpc". This file chooses among them, or
-// joins them, as in "send" and "RequestVote".
+// A line often has several keys that may name its event: "event", "type", "msg", "rpc". The value of such a key is a title.
+// This file chooses among the titles, or joins them, as in "send" and "RequestVote". [reader.nameEvent] is the entry point.
 
 // mayBeTitle reports whether a value may name the event.
 func (r *reader) mayBeTitle(f leaf) bool {
@@ -162,7 +162,8 @@ func (r *reader) replace(earlier, later choice) choice {
 	return both
 }
 
-// freeMessage lets the free text beside a sure event differ from line to line, without a shape for each text.
+// freeMessage skips the free text of a line, such as its "msg", if another key has settled the event. Otherwise each new text would
+// make a new [shape], and be read the slow way.
 func (r *reader) freeMessage(best choice) {
 	const unbeatable = 3
 	for _, t := range r.titles {

@@ -1,5 +1,8 @@
 package states
 
+// During an upgrade, two members may store the same row differently, because the newer release writes fields that the older one
+// lacks. This file detects that two databases come from different releases, so that such a row is not taken for diverged data.
+
 // Fields is the tree of the names that the rows of a database have. A snapshot does not say which release has written it, but
 // its fields show whether two releases differ.
 type Fields struct {
@@ -8,7 +11,7 @@ type Fields struct {
 	within map[string]*Fields
 }
 
-// maxFields is more than any record has. A map with more names is a user's.
+// maxFields is more than any record has. An object with that many names is a map whose keys a user has chosen.
 const maxFields = 200
 
 // Of returns a field within f, which it adds if need be.
@@ -39,7 +42,7 @@ func (f *Fields) exceeds(other *Fields) bool {
 	return false
 }
 
-// ofTwoReleases reports whether the sides know different fields. The newer one then fills in defaults that the older lacks.
+// ofTwoReleases reports whether the two databases know different fields. The newer one then fills in defaults that the older lacks.
 func (p *pair) ofTwoReleases() bool {
 	if p.twoReleases == nil {
 		a, b := p.sides[0].Fields, p.sides[1].Fields

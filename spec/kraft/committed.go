@@ -8,6 +8,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
+// This file gathers the evidence for lost metadata: which offsets were committed, and with which log each leader was elected. It
+// passes both to the invariants, where Leader Completeness fails if a leader lacks an earlier commit. loss.go then words the finding.
+// A log is written as a [spec.Tip], whose Index is the log end offset and whose Run stands for the epoch of the last record.
+
 // quorumRecord is what all inputs together show of a quorum: what was committed, and where each epoch began. Logs, disks,
 // dumps and answers only add to it. It passes both lists on as facts, and Leader Completeness compares them.
 type quorumRecord struct {
@@ -37,13 +41,13 @@ type evidence struct {
 	what   string
 }
 
-// commit says that a log was committed.
+// commit says that a log was committed up to its end.
 type commit struct {
 	log   spec.Tip
 	epoch uint64 // every leader of a later epoch must have been elected with it
 	evidence
 
-	published, lost bool
+	published, lost bool // the invariants have got it; a finding has reported it as lost
 }
 
 // election is the log with which the leader of an epoch began.
@@ -83,7 +87,7 @@ func (m *Machine) addCommit(c commit) {
 	r.commits, m.unpublished = append(latest(r.commits, keptElections), c), true
 }
 
-// addElection records where an epoch began, unless that is known as well already.
+// addElection records where an epoch began, unless an earlier line has shown that at least as precisely.
 func (m *Machine) addElection(e election) {
 	r := &m.record
 	r.elections = latest(r.elections, keptElections)

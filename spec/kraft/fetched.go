@@ -2,8 +2,9 @@ package kraft
 
 import "github.com/tracecheck/tracecheck/spec"
 
-// The log that is fetched from a running quorum has only committed records. If a leader's log contradicts it, it begins
-// again at an earlier offset.
+// tracecheck can fetch the metadata log from a running quorum. The machine keeps that log as a node of its own, with node.fetched set.
+// It has only committed records, so it should only ever grow. If a leader's log contradicts it, the fetch begins again at an earlier
+// offset. This file reports that as a loss of committed metadata, unless another finding explains it.
 
 // rewind is such a new beginning, until the fetched log has caught up.
 type rewind struct {

@@ -7,6 +7,8 @@ import (
 )
 
 // A Fetch is KRaft's acknowledgement: a voter flushes its log, and then asks for the records from its end on.
+// This file checks both sides of it. A voter must keep the log that its Fetch has reported, and a leader may raise the high
+// watermark only to an offset that a majority of the voters has reached.
 
 // fetch is the end of a server's log, as a Fetch has reported it.
 type fetch struct {
@@ -53,7 +55,7 @@ func (m *Machine) keepsFetched(n *node, end uint64, what string) {
 // since the leader has accepted both offsets. A request that was delayed does.
 func (m *Machine) fetchFell(n *node, a *Action) {
 	replica := m.node(a.Peer)
-	showsEmptyDisk := !replica.hasFirstDisk() || a.Offset == 0 && replica.ref != 0 // K18 finds that in its own lines
+	showsEmptyDisk := !replica.hasFirstDisk() || a.Offset == 0 && replica.ref != 0 // VoterKeepsDisk reports that from the replica's own lines
 	if !n.voters.Set.Has(a.Peer) || showsEmptyDisk {
 		return
 	}

@@ -9,6 +9,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
+// The invariants speak of Raft's terms and indexes. This file rewrites their breaches for an operator of Kafka. Most of it is about
+// Leader Completeness, whose breach means that committed metadata is lost. The finding then says which offsets are gone, which topics
+// and other changes they held, what may have caused it, and which disk still has them.
+
 const (
 	causesOfLoss = "The usual cause is a voter that came back with an old disk, or that was formatted again"
 	copyFirst    = "before anything restarts, copy __cluster_metadata-0 of every controller and broker, and the brokers' partition directories. "

@@ -2,6 +2,10 @@ package kraft
 
 import "github.com/tracecheck/tracecheck/spec"
 
+// This file checks how a leader changes the voters (KIP-853). It may add or remove only one at a time, and only after it has committed
+// a record of its own epoch and its previous change. Its lines may not show that commit in time, so a change can stay unconfirmed until
+// the leader's next high watermark.
+
 // voterChange is the last change of voters that a leader has appended in its epoch.
 type voterChange struct {
 	ref    spec.Ref // 0 if there is none

@@ -8,6 +8,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
+// This file finds lost topics from the servers' text logs alone. A line proves that a topic was committed, and later a controller
+// becomes active without it, or a broker finds that the quorum no longer knows it.
+//
 // A controller logs each topic that it replays, without its offset. The active controller replays a record when it writes it.
 // A standby or a broker does so only when it is committed.
 

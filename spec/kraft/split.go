@@ -6,8 +6,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Two quorums under one cluster id count their epochs separately, so their leaders need not share one. This file finds them by
-// their voters.
+// This file detects a split brain in which the controllers of one cluster id form two separate quorums, as when two nodes were each
+// formatted with --standalone. The quorums count their epochs separately, so Election Safety may never see two leaders of one epoch.
+// We compare their voters instead, as the answers to DescribeQuorum or the servers' own logs show them.
 
 const (
 	causesOfSplit = splitBrain + foundedApart + copyEachNode
@@ -17,7 +18,7 @@ const (
 		"The usual cause is a controller that came back with an old disk. It may also be " + faultOfVoters + copyEachNode
 )
 
-// answer is how a leader has described its quorum.
+// answer is a leader's answer to DescribeQuorum.
 type answer struct {
 	epoch, high uint64
 	voters      KeySet
@@ -57,6 +58,7 @@ func (m *Machine) votersDescribed(a *Action) {
 		b.Help = causesOfParting
 	}
 	m.cite(b, other.evidence, now.evidence)
+	// One answer of each leader may straddle a change of the voters. It is proof only if they alternate, and the older one still commits.
 	takeTurns := was.rival != 0 && now.rival != 0 && was.rival != now.rival
 	switch {
 	case takeTurns && now.high > was.high:

@@ -9,6 +9,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec/metadata"
 )
 
+// This file tracks each topic across all inputs, to find one that was committed and then lost. A broker's partition directory or a
+// snapshot proves that a topic was committed. At the end of the input, the most up-to-date metadata log must have that topic, unless a
+// record has deleted it.
+
 // topic is what the inputs show of one topic id.
 type topic struct {
 	name    string
@@ -22,7 +26,7 @@ type topic struct {
 	directory bool     // the proof is a broker's directory
 
 	hosts, strayOn spec.Set // the brokers that have created a partition of it, and those that have found one stray
-	replacement    evidence // that one of the latter got a snapshot before
+	replacement    evidence // that a broker in strayOn had got a snapshot from the leader before
 
 	replayed spec.Set // the controllers whose running process has replayed it
 	awaited  bool     // a fetched log had it before it began anew
@@ -32,7 +36,7 @@ type topic struct {
 // migration says whether topics came from ZooKeeper. Their directories are older than their records.
 type migration struct{ ever, copying bool }
 
-// keptTopics is after how many deletions an endless input forgets the deleted topics.
+// keptTopics bounds the memory for an endless input: after this many deletions, the deleted topics are forgotten.
 const keptTopics = 1 << 10
 
 // topic returns the topic of a record, and adds it on first use.
@@ -138,8 +142,8 @@ func describeTopics(topics []*topic) string {
 	return metadata.Describe(changes)
 }
 
-// logsHoldTopics checks the committed topics whose place in the log does not decide. Only a log from offset 0 on rules out
-// that a topic was deleted.
+// logsHoldTopics looks for committed topics that the best logs lack. It covers those that Leader Completeness has not reported, as
+// when the offset of their record is unknown. Only a log from offset 0 on rules out that a topic was deleted.
 func (m *Machine) logsHoldTopics() {
 	best, r := m.mostUpToDate(), &m.record
 	if best == nil || r.migration.ever || r.forgotTopics {

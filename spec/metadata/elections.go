@@ -2,6 +2,10 @@ package metadata
 
 import "slices"
 
+// This file checks how the controller elects the leader of a partition. It must prefer a member of the ISR (the in-sync replicas), and
+// then one of the ELR (the eligible leader replicas of KIP-966). Almost any other choice is unclean, and must mark the partition as
+// recovering. Each check returns nil or an [objection], and names the code in Kafka that it mirrors.
+
 // electsInOrder is the guard of PartitionChangeBuilder.electAnyLeader and tryElection.
 func (s *transition) electsInOrder() *objection {
 	leader := s.now.leader

@@ -6,6 +6,9 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file follows the feature levels of a cluster, above all metadata.version, which decides which checks of this package apply. It
+// also checks the levels themselves: every registered broker must support them, and a downgrade must not lose any kind of record.
+
 // Levels of metadata.version (MetadataVersion.java). A level also shows that every controller runs that release or a later one.
 const (
 	anyVersion    = 0  // releases before 3.3 write no level
@@ -13,7 +16,7 @@ const (
 	kip841        = 7  // 3.3-IV3: controlled shutdowns have records, and inactive brokers may not join an ISR
 	quietShrink   = 12 // 3.6-IV0: an ISR shrinks without a new leader epoch
 	latest3       = 21 // 3.9-IV0
-	newestVersion = 33 // of Kafka 4.4, the newest release that has judged the guards
+	newestVersion = 33 // of Kafka 4.4, the newest release that the guards were checked against
 )
 
 // newRecordsAt are the levels that have changed the records, so that no downgrade may undo them.

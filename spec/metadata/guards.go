@@ -6,6 +6,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// A guard is a check that Kafka's active controller makes before it writes a record. This package repeats those checks on the records
+// of the log, each as a function that returns nil or an objection. This file has what they share: [Image.guard] runs one if it applies
+// to the cluster's metadata.version, and an objection can name the known bug of Kafka that it matches.
+
 // An objection is why the controller would not have written a record.
 type objection struct {
 	message, allowed string
@@ -14,6 +18,7 @@ type objection struct {
 	bug              bug      // that it matches; usually zero
 }
 
+// object returns an objection. allowed says what the controller could have written instead.
 func object(allowed, format string, args ...any) *objection {
 	return &objection{allowed: allowed, message: fmt.Sprintf(format, args...)}
 }

@@ -2,6 +2,10 @@ package metadata
 
 import "slices"
 
+// This file checks the records that move a partition to other brokers. A reassignment first adds the new replicas, then waits until
+// they are in the ISR, and only then drops the old ones. s.was and s.now are the partition before and after the record s.r. Each check
+// returns nil or an [objection]. Its "guard" is the same check in the class of Kafka's controller that it names.
+
 // reassignsInOrder is the guard of PartitionReassignmentReplicas. A request may replace a reassignment that is under way, and one
 // that only removes replicas may end in the record that begins it.
 func (s *transition) reassignsInOrder() *objection {

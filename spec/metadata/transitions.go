@@ -7,6 +7,10 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// This file checks each record that creates or changes a partition, by comparing the partition before and after it. A guard repeats a
+// check that Kafka's controller makes before it writes the record, and its comment names that code. The two tables list the guards, each
+// with its rule and the metadata.version from which it holds. The ELR are the eligible leader replicas of KIP-966.
+
 // A transition is the creation or a change of a partition. The controller makes all changes with PartitionChangeBuilder.
 type transition struct {
 	*Image
@@ -46,7 +50,7 @@ func (m *Image) guardPartition(guards []partitionGuard, t *topic, r *Record, was
 	s := &m.current
 	s.Image, s.topic, s.r, s.was, s.now = m, t, r, was, now
 	for _, g := range guards {
-		// The brokers that still use ZooKeeper are the reason for one guard, so that is known to hold beside them.
+		// Guards are undecided during a migration from ZooKeeper. The epoch bump is the exception, because ZooKeeper's brokers need it.
 		if m.decides(g.since) || g.rule == ruleEpochBump && m.detailed && m.migration == dualWrite {
 			m.decided(g.rule, g.check(s))
 		} else {

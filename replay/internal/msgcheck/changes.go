@@ -6,7 +6,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// Changes of the voters: thesis §4. The checks hold whether a configuration counts once it is appended, or once it is applied.
+// This file checks changes of the voters (thesis §4), in traces whose servers log each configuration that they begin to use. The
+// checks hold whether a configuration counts once it is appended, or once it is applied.
+//
+// An entry must mean the same voters on all servers. A leader must make one small change at a time. The winner of an election must
+// use a configuration from its own log, and may lag behind that log by one change at most.
 
 var configFromLog, configOneBehind = ruleOf("M05"), ruleOf("M09")
 

@@ -6,10 +6,13 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
+// If a trace does not name the type of a request, the adapter guesses it from the keys. But a program's own message, such as a ping,
+// may have keys like those of a Raft request. This file remembers the guessed lines, and makes each finding that cites one inconclusive.
+
 // maxGuessed is how many lines with a guessed kind of message are remembered. After that, every finding is in doubt.
 const maxGuessed = 1 << 20
 
-// noteGuess takes a line whose request may be one of the program's own messages.
+// noteGuess records that the type of the current line's request is a guess.
 func (w *Checker) noteGuess() {
 	if w.guessed == nil {
 		w.guessed = make(map[spec.Ref]bool)

@@ -7,8 +7,12 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// A server whose disk has failed it returns to an earlier term or log, so terms cannot order its messages. Lines can, but only
-// across a restart, or from a request to its reply: a thread may send what it has built long before.
+// This file checks that a server keeps its term and its log, above all across a restart. A server that has granted a vote or accepted
+// entries in term 5 must never act in term 4 again.
+//
+// The rest of the package orders messages by their terms, which cannot reveal a term that falls. So these checks use the order of the
+// lines. They trust it only across a restart, or from a request to its reply, because a thread may send what it has built long before.
+// They are skipped if each server has its own file ([spec.Group.Apart]).
 
 var termMonotonicity = &invariants.TermMonotonicity.Rule
 
@@ -17,7 +21,7 @@ type server struct {
 	led     uint64       // the highest term in which it has sent a request as leader
 	configs []usedConfig // in the order of their lines
 
-	promise promise // the highest
+	promise promise // the one with the highest term
 
 	restartedAt          spec.Ref // 0 if no line shows a restart
 	promiseBeforeRestart promise
@@ -67,8 +71,8 @@ func (w *Checker) lastRestartIn(id spec.ID, after, before spec.Ref) spec.Ref {
 	return 0
 }
 
-// orRestart returns the words with which a help blames a restart between two lines, or "" if the trace rules that out. It
-// does so if it shows other restarts, or if the test's own network has written it.
+// orRestart returns words, the part of a help text that blames a restart between two lines, or "" if the trace rules that restart out.
+// A trace can do so if it shows other restarts, or if the test's own network has written it.
 func (w *Checker) orRestart(id spec.ID, after, before spec.Ref, words string) string {
 	hasRestarted := func(s *server) bool { return s.restartedAt != 0 }
 	showsRestarts := !w.group.Apart && (w.deliveries || slices.ContainsFunc(w.servers, hasRestarted))

@@ -7,7 +7,11 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// StaleRequestRefused needs a request and its reply on one line, so no machine has it.
+// This file declares the rules that only a trace of RPCs can break, and lists the rules that this package checks. An alarm is a rule
+// for a server that has crashed or is stuck, although its messages may be legal. The end of the file explains to the user why
+// majorities could not be checked.
+
+// StaleRequestRefused compares a reply with its request. Only this package checks it; the reference machines do not.
 var StaleRequestRefused = &spec.Rule{
 	ID: "V16", Name: "stale-request-refused",
 	Place:     "Raft!RejectRequest",

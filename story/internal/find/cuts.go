@@ -10,7 +10,10 @@ import (
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
-// listCuts gives the state the links that carry nothing at the end. In most systems only a leader or a candidate talks to its peers,
+// This file finds the network links that are still broken when the logs end, for package health. A server misses a peer if it logs that
+// it cannot reach it. A link counts as cut if such lines are recent, have lasted for a while, and no contact or restart has followed.
+
+// listCuts adds the links that are broken at the end to s.Cuts. In most systems only a leader or a candidate talks to its peers,
 // so their logs say nothing of the link between two followers.
 func (q *analysis) listCuts(s *State) {
 	if !q.system.MissesPeers() || q.skewed {

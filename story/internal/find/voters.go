@@ -11,9 +11,13 @@ import (
 	"github.com/tracecheck/tracecheck/story/internal/record"
 )
 
-// This file lists the members at the end for package health.
+// This file lists the members of the cluster at the end of the logs, each with its condition, such as working, down or unknown. Package
+// health computes from that list how many more may fail.
+//
+// The hard part is to count each server once. Some members are known only because others name them, and some logs never name their
+// own server. Such a member and such a log may well be the same server.
 
-// listMembers gives the state its members, and says how complete they are. last is nil if the logs give no single line of leaders.
+// listMembers fills in s.Members, and says how complete that list is. last is nil if the logs give no single line of leaders.
 //
 // A log that starts late may never name its writer, and that of a quiet or dead server is empty. So a member that only the others
 // name is taken for the writer of such a log, as far as there are any. Those that end first stand for the members that are gone.
@@ -168,7 +172,8 @@ func (q *analysis) isUnheard(s *server) bool {
 	return isSilentSince(missed, limit.Quiet) || slices.ContainsFunc(s.leaderships, isReplaced) // a complaint may be about an old request
 }
 
-// conditionWithoutLog is that of a member of which nobody complains. Its leader would.
+// conditionWithoutLog returns the condition of a member that has no log, and of which nobody complains. It counts as working if its
+// leader would have logged that it cannot reach it.
 func (q *analysis) conditionWithoutLog(s *State) health.Condition {
 	if leader := q.named[s.Leader]; q.system.MissesFollowers() && (q.emptyLogs() == nil || leader != nil && leader.log != nil) {
 		return health.Stores
