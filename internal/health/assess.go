@@ -15,7 +15,7 @@ type Word string
 // The words.
 const (
 	Works    Word = "works"    // it has a leader, and every voter can store an entry
-	Degraded Word = "degraded" // it takes writes, but has to do without a voter
+	Degraded Word = "degraded" // it takes writes, but something is wrong, such as a missing voter
 	Down     Word = "down"     // it takes no writes
 	Unknown  Word = "unknown"
 )

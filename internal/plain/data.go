@@ -11,7 +11,7 @@ import (
 )
 
 // A program may log a command, or the data of its state machine, under a key that we do not know. Such a key has one value for
-// each index, on all servers. So if an unread key has behaved like that, and then differs between two servers, we ask.
+// each index, on all servers. So if a key that may hold data has behaved like that, and then differs between two servers, we ask.
 
 // dataKey is what the values of an unread key have shown.
 type dataKey struct {

@@ -1,7 +1,7 @@
 // Package export reads what collectors and log viewers write: JSON and CSV with the line of a program in one field,
 // and its time and origin in others.
 //
-// It works in two steps. [Open] turns a document, such as a JSON array or a table, into one JSON object for each
+// It works in two steps. [Document.Open] turns a document, such as a JSON array or a table, into one JSON object for each
 // line. A [Parser] then takes such an object apart, by a table of the names that the makers use.
 package export
 

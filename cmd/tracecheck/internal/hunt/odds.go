@@ -21,7 +21,7 @@ type odds struct {
 
 	loss      float64 // that a message is lost
 	duplicate float64 // that a lost or delivered message arrives later
-	reorder   float64 // that a message overtakes others
+	reorder   float64 // that a message overtakes others; at a tenth of that, a client or a timer acts before the messages arrive
 }
 
 // The shares of the walks that have some kind of fault at all.
@@ -35,7 +35,7 @@ const (
 // The odds that are the same in every walk.
 const (
 	oddsToPickLeader      = 0.4 // as the target of a fault or a call
-	oddsToLeavePartition  = 0.7 // that a fault is skipped while a server is isolated
+	oddsToSkipFault       = 0.7 // that a fault is skipped while a server is isolated
 	oddsToContinueBurst   = 0.9
 	oddsOfNewReaction     = 0.3 // that an event gets other faults than it got the last time
 	oddsToReadAtOldLeader = 0.6 // when another server has answered a client

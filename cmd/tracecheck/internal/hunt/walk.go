@@ -91,7 +91,7 @@ func (w *walker) leaderOr(name string) string {
 }
 
 // skipsFault reports whether to skip a fault. While a server is cut off, most are skipped, so that the others get ahead of it.
-func (w *walker) skipsFault() bool { return w.isolated != "" && w.happens(oddsToLeavePartition) }
+func (w *walker) skipsFault() bool { return w.isolated != "" && w.happens(oddsToSkipFault) }
 
 func (w *walker) drawFaults() (drawn []injector) {
 	for drawn == nil || w.happens(w.odds.anotherFault) {
