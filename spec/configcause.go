@@ -42,8 +42,11 @@ func (m *Machine) tellsKind(e *Entry) {
 
 // promisesChanges reports whether an entry is no configuration unless a line says so. A header without a list of its own
 // makes that promise too, perhaps unawares. It does not promise receipts.
-func (m *Machine) promisesChanges() bool {
-	return m.believes(ShowsConfigLog|ShowsReceives) && m.everyChangeSeen && !m.hiddenChange && !m.tracksProposals()
+func (m *Machine) promisesChanges() bool { return m.promisesProposedChanges() && !m.tracksProposals() }
+
+// promisesProposedChanges is that promise for all entries but one that leaves a joint configuration.
+func (m *Machine) promisesProposedChanges() bool {
+	return m.believes(ShowsConfigLog|ShowsReceives) && m.everyChangeSeen && !m.hiddenChange
 }
 
 // lastUntold returns the highest index of a log that may hold a configuration which no line has shown; 0 if there is none.

@@ -25,13 +25,24 @@ func (m *Machine) configHistory(s *server, l *Log) []configEntry {
 // lastUnpromised is [Machine.lastUntold], but relies on the promise that each configuration entry has a line. So an entry without
 // any line, such as the no-op of an election, hides none.
 func (m *Machine) lastUnpromised(log Tip) uint64 {
-	if !m.promisesChanges() {
+	mayLeaveJointUnseen := m.tracksProposals() && m.hasSeenJoint()
+	if !m.promisesProposedChanges() || mayLeaveJointUnseen {
 		return m.lastUntold(log)
 	}
 	for r := m.Lineage.Run(log.Run); r.watched && r.untold < log.Index; r = m.Lineage.Run(log.Run) {
 		log, _ = m.Lineage.At(log, r.untold)
 	}
 	return log.Index
+}
+
+// hasSeenJoint reports whether a line has shown a joint configuration.
+func (m *Machine) hasSeenJoint() bool {
+	for id := range m.configs {
+		if m.configs[id].shown != 0 && m.isJoint(ConfigID(id)) {
+			return true
+		}
+	}
+	return false
 }
 
 // configUpTo returns the configuration that stands for the entries of a log of s up to an index, or nil if that is not known.

@@ -46,6 +46,8 @@ var closed = []struct{ hole, rule, script string }{
 		"raft cde abc; Change a ce 4; Change b 3; Replicate a c; Change e 2 joint; Campaign c b; Write b a slow=a queued; Change e 2"},
 	{"an entry that only a restart shows hides a second founding", "M07",
 		"raft abc; Wipe d alone; Write d; Slip d e restarts-with-more; Replicate d; Write c b; Campaign b c"},
+	{"the same, where a leader may leave a joint configuration without a line", "M07",
+		"etcd-raft ab; Wipe c alone; Replicate a b; Slip a d restarts-with-more; Campaign a b; Write b c; Campaign c"},
 	{"a wiped candidate wins with the votes for its lost log", "V17",
 		"raft abc; Campaign c b; Write e be; Campaign e ac slow=ac slow-answers; Wipe e; Heartbeat c e; Slip e b asks-unstored; Deliver d 15; Deliver c 8"},
 	{"the only voter forgets its win, and votes for another server", "V01",
