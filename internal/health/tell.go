@@ -219,7 +219,7 @@ func (a *Assessment) findMajority(missing []string) string {
 		return "find out whether a majority of the voters runs, and whether they reach each other; the logs of all servers show that"
 	}
 	return "find out what keeps " + prose.List(missing) + " out, and whether the other voters run and reach each other. " +
-		"Writes resume once a majority of the voters does"
+		"Writes resume once that is true of a majority"
 }
 
 // Row is a member as the table shows it.

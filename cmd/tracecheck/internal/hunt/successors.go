@@ -6,15 +6,24 @@ import "fmt"
 // acts for the old term. A scene is a fixed sequence of faults; stage.go has the building blocks. s.first is the leader when the scene
 // begins, and waits are in election timeouts.
 
-// swiftSuccessor replaces a leader before its lease ends, because restarted voters have forgotten it. The old leader gets
-// only a heartbeat, and then writes.
+// swiftSuccessor elects a new leader before the lease of the old one ends:
+//
+//  1. One follower is cut off until it campaigns. Its vote requests are kept for later.
+//  2. The answers of a majority to the old leader are held back, and those servers restart. They have then forgotten their leader, so
+//     they vote at once.
+//  3. The old leader gets the held answers, which renew its lease. The others get the vote requests, which elect the follower.
+//  4. The new leader's heartbeat reaches the old one, which is asked for three writes just as it answers.
+//  5. The old leader is elected again, so that whatever it has wrongly appended comes to light.
+//
+// Each function that is passed to [stage.set] says which messages may pass.
 func swiftSuccessor(s *stage) {
 	next, voters := s.others[0], s.others[1:1+len(s.names)/2]
 	s.cutOff(next)
 	campaign := s.need("a candidate", func(m *message) bool { return m.is(preAsk, ask) && m.from == next })
 	s.wait(0.01) // until it has asked everybody
 
-	// Heartbeats without a position may take another path through a server. Late answers keep the lease alive.
+	// Some libraries send bare heartbeats, without a log position, and handle them on a thread of their own. If this one does, only
+	// those may reach the old leader.
 	isBare := func(m *message) bool { return m.is(replicate) && m.entries == 0 && m.index == 0 }
 	hasBare := s.earlier(isBare) != nil
 	onlyBare := func(m *message) bool { return m.to != s.first || isBare(m) || !hasBare }
@@ -41,7 +50,8 @@ func deposedWhileRetrying(s *stage) {
 	s.cutOff(away)
 	s.use(s.first, write)
 	s.wait(8)
-	if s.goesOn() { // the longest pause begins after a try, if it makes any
+	// The leader pauses longest right after a try. It may not try again at all, so the scene goes on without that message too.
+	if s.goesOn() {
 		s.await(patience, func(m *message) bool { return m.is(replicate) && m.to == away && m.index > 0 })
 	}
 	s.wait(1) // until that try has failed
