@@ -132,7 +132,8 @@ func throughFaults(t *testing.T, w *watcher, seed uint64) {
 	kills := make(chan int)
 	go func() { kills <- w.harass(ctx, rand.New(rand.NewPCG(seed, 1))) }()
 	for _, s := range Scenarios {
-		if !s.Accident {
+		// All play on one running cluster, so none can have settings of its own. Nor can etcd play Vault's.
+		if !s.Accident && s.Prepare == nil && s.Fits(w.cluster.System, w.cluster.Servers) {
 			s.Play(w.cluster, seed)
 		}
 	}
