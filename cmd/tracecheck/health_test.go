@@ -54,6 +54,7 @@ func TestHealth(t *testing.T) {
 		{"late-answer", anyExit, `degraded: n4 cannot write to its disk.*n2 leads`, "is down|traces"},
 		{"nomad-restored", anyExit, `n2 came back without its data.*it needs no repair`, "Stop n2"},
 		{"nomad-replaced", 1, `a member was removed, and that this server has started again`, "Stop n1"},
+		{"early-quota", 0, `down: .*quota.*larger --quota-backend-bytes`, "disarm.*disarm"},
 		{"late-quota", 4, `down: .*quota.*larger --quota-backend-bytes`, "disarm.*disarm|traces"},
 		{"../../../../story/testdata/late/etcd-3.4.23-3-follower-stopped", 4, `degraded: n3 is away`, `127\.0\.0\.13|traces`},
 		{"one-way-answers.json --fail-on degraded", 1, `n1 follower .* behind a request through its Raft timed out`, "1 may fail"},

@@ -24,9 +24,11 @@ func (s *Analysis) separate(part *Analysis, m *record.Moment) bool {
 	})
 }
 
-// DuringBootstrap reports whether a moment is a complaint of a new cluster that ended when the cluster was complete.
+// DuringBootstrap reports whether a moment is a complaint of a new cluster that ended when the cluster was complete. A fault
+// that needs a repair, such as a full quota, does not end by itself.
 func (s *Analysis) DuringBootstrap(m *record.Moment) bool {
-	return m.Kind == record.Troubled && m.Time != 0 && m.Complaint.Until.Time <= s.bootstrapped
+	mayPass := m.Kind == record.Troubled && m.Complaint.Repair == spec.NoRepair
+	return mayPass && m.Time != 0 && m.Complaint.Until.Time <= s.bootstrapped
 }
 
 // EndsOutage reports whether a reign ends an outage that incidents explain.
