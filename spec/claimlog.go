@@ -16,6 +16,9 @@ func (m *Machine) claimLog(s *server, c *State) {
 	case s.roles == only(Candidate) && s.term.exact() && term > m.Group.Profile.BootstrapTerm:
 		m.needsRole(s, Follower, StepDownOnAppend, "accepts the leader's entries") // so it lost the election
 	}
+	if m.showsDeposedLeader(s) {
+		m.keepsOwnLog(s)
+	}
 	m.logEnds(s, c.LastIndex, term, nil)
 	if term == 0 && c.Has&HasLastTerm != 0 {
 		m.endsInTermZero(s, c.LastIndex, AppendNeedsRequest)
@@ -158,6 +161,9 @@ func (m *Machine) ends(l *Log, index, term uint64, leads bool) bool {
 func (m *Machine) keep(s *server, fit func(*Log) bool) bool {
 	if m.narrow(s, &s.logs, fit) {
 		return true
+	}
+	if m.showsDeposedLeader(s) { // handling the request would have ended its term
+		return false
 	}
 	// If this line shows the end of the log, a pending request cannot have changed that.
 	late := m.late(s)

@@ -83,6 +83,7 @@ func (m *Machine) count(s *server) {
 	}
 	if s.anyAnswer || m.inForce(s, countBy) != Fails {
 		s.mayHaveCounted(Any, m.by)
+		s.othersHold(Any)
 	}
 	if c, until := m.formerVoters(s); c != nil {
 		m.countBy(s, c, until)
@@ -92,28 +93,35 @@ func (m *Machine) count(s *server) {
 // countBy is AdvanceCommitIndex for one configuration, capped at upTo. It finds the highest index of the leader's
 // term that a majority of each voter set holds.
 func (m *Machine) countBy(s *server, c *Config, upTo uint64) {
-	// In a joint configuration, the set that lags most decides.
-	agreed := Bound{N: Any}
-	for q := range c.Quorums {
-		if k := s.agreed(&c.Quorums[q]); k.N < agreed.N {
-			agreed = k
-		}
-	}
-	if agreed.N >= m.firstOwn(s) {
+	if agreed := s.agreedIn(c, Nil); agreed.N >= m.firstOwn(s) {
 		s.mayHaveCounted(min(agreed.N, upTo), agreed.By)
+		s.othersHold(s.agreedIn(c, s.id).N)
 	}
 }
 
+// agreedIn is [server.agreed] for a configuration. In a joint one, the set that lags most decides.
+func (s *server) agreedIn(c *Config, without ID) Bound {
+	agreed := Bound{N: Any}
+	for q := range c.Quorums {
+		if k := s.agreed(&c.Quorums[q], without); k.N < agreed.N {
+			agreed = k
+		}
+	}
+	return agreed
+}
+
 // agreed is the highest index that a majority of a set of voters may hold, and the line
-// that shows it.
-func (s *server) agreed(voters *Set) (best Bound) {
+// that shows it. The copy of the server without does not count.
+func (s *server) agreed(voters *Set, without ID) (best Bound) {
 	// Try each voter's index. For 9, 7 and 4, the highest that two of the three hold is 7.
 	for id := range s.match {
 		k := s.match[id].Hi
 		if k.N <= best.N || !voters.Has(ID(id)) {
 			continue
 		}
-		if 2*voters.Both(s.holders(k.N)) > voters.Len() {
+		held := s.holders(k.N)
+		held.Remove(without)
+		if 2*voters.Both(held) > voters.Len() {
 			best = k
 		}
 	}

@@ -57,6 +57,31 @@ func (m *Machine) countsCopies(s *server, n uint64) {
 	}
 }
 
+// ownCopy says which commits of a leader need its own copy: those after the highest index that a quorum may hold without it.
+type ownCopy struct{ term, after uint64 }
+
+// othersHold notes that a quorum without leader s may hold its log up to an index.
+func (s *server) othersHold(index uint64) {
+	if s.ownCopy.term != s.term.Lo.N {
+		s.ownCopy = ownCopy{term: s.term.Lo.N}
+	}
+	s.ownCopy.after = max(s.ownCopy.after, index)
+}
+
+// promisesOwnCopy is for a commit index n that s shows after its leadership has ended, and that nobody has shown before. So s has
+// counted the copies itself. If it needed its own, that must be on its disk.
+func (m *Machine) promisesOwnCopy(s *server, n uint64) {
+	own := s.ownCopy
+	mayBeTold := n <= max(m.MaxCommit, s.commitLimit.N) || m.reading != NothingMissing || !m.believes(ShowsSends)
+	if own.term == 0 || n <= own.after || mayBeTold {
+		return
+	}
+	entry, isKnown := m.entryAt(s, n)
+	if isKnown && m.Lineage.Run(entry.Run).Term == own.term {
+		m.keepsLog(s, entry, own.term)
+	}
+}
+
 // revealsEarlierCount is [Machine.countsCopies] for a commit that s shows only after its leadership has ended. The answers that it
 // may have counted had no lines, so they were no promises until now.
 func (m *Machine) revealsEarlierCount(s *server, n uint64) {

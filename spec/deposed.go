@@ -60,6 +60,11 @@ func (s *server) mayEndLeadership() {
 	}
 }
 
+// showsDeposedLeader reports whether the line shows s as leader, although the request of a later leader waits in its queue.
+func (m *Machine) showsDeposedLeader(s *server) bool {
+	return m.ignoresSuccessor(s) && m.action.After.Role == Leader
+}
+
 // keepsOwnLog drops the logs that leader s would have after handling the request of a later leader. It still leads, so it has
 // every entry of its own term, and none of a later one.
 func (m *Machine) keepsOwnLog(s *server) {

@@ -62,6 +62,7 @@ type server struct {
 	commitFall fall // only with [Profile.CommitMayFall]
 
 	shownCommit commitment // the last one that it has shown
+	ownCopy     ownCopy    // for the last term that it has led
 	disk        disk
 	snapshot    snapshot
 
@@ -112,6 +113,7 @@ func (s *server) unbound() {
 	s.proposals = proposals{}
 	s.offers = nil
 	s.leaderships = nil
+	s.ownCopy = ownCopy{}
 	s.commitTerm = 0
 }
 

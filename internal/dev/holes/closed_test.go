@@ -44,6 +44,13 @@ var closed = []struct{ hole, rule, script string }{
 
 	{"a queued request hides the uncommitted change of a deposed leader", "M01",
 		"raft cde abc; Change a ce 4; Change b 3; Replicate a c; Change e 2 joint; Campaign c b; Write b a slow=a queued; Change e 2"},
+	{"a queued request lets a deposed leader truncate its log", "I02",
+		"raft abcde; Campaign d be; Write d ab; Campaign b ce; Write b de slow=d queued; Campaign e b; Write d; Slip d c truncates"},
+	{"a restart reveals a commit, and the next one loses the leader's copy", "P03",
+		"raft abc; Campaign a c; Write e b stops-short; Slip a c restarts-committed; Crash a 1"},
+	{"the same, for the only voter", "P03", "raft ab; Wipe d alone; Campaign d; Write b; Slip d c restarts-committed; Crash d 1"},
+	{"a deposed leader reveals a commit, and loses its copy", "P03",
+		"paper abc; Campaign a cd; Write c b stops-short; Campaign b; Slip a b tells; Slip a e commits; Crash a 3"},
 	{"an entry that only a restart shows hides a second founding", "M07",
 		"raft abc; Wipe d alone; Write d; Slip d e restarts-with-more; Replicate d; Write c b; Campaign b c"},
 	{"the same, where a leader may leave a joint configuration without a line", "M07",

@@ -77,7 +77,7 @@ var slips = []slip{
 	}},
 
 	{"restarts-with-more", func(c *cluster, s, _ *server) {
-		s.log = append(slices.Clip(s.log), spec.Entry{Kind: spec.Command, Index: uint64(len(s.log) + 1), Term: max(s.term, 1)})
+		s.log = append(slices.Clip(s.log), c.entryAt(len(s.log)+1, max(s.term, 1)))
 		c.restart(s, nil)
 	}},
 	{"applies-at-restart", func(c *cluster, s, _ *server) {
@@ -87,6 +87,17 @@ var slips = []slip{
 	}},
 	{"restarts-committed", func(c *cluster, s, _ *server) { c.restart(s, s.log) }},
 	{"restarts-committed-as-peer", func(c *cluster, s, peer *server) { c.restart(s, peer.committed) }},
+}
+
+// entryAt returns the entry that a leader has sent with an index and a term, or else a new command. A restart shows no contents, so
+// no guard could reject one that forges them.
+func (c *cluster) entryAt(index int, term uint64) spec.Entry {
+	for _, p := range c.sent {
+		if index <= len(p.log) && p.log[index-1].Term == term {
+			return p.log[index-1]
+		}
+	}
+	return spec.Entry{Kind: spec.Command, Index: uint64(index), Term: term}
 }
 
 type steps = func(c *cluster, s, peer *server)
