@@ -180,6 +180,9 @@ func (m *Machine) keptVotes(s *server) (kept Set, lost *server) {
 
 // lostVote reports whether s has restarted without its vote for a candidate, and cannot have given it again.
 func (m *Machine) lostVote(s *server, term uint64, candidate ID) bool {
+	if other, isProven := s.disk.vote(term); isProven && other.candidate != candidate { // whatever term s is in by now
+		return m.mayHaveLost(s, term)
+	}
 	askedAgain := s.askedUnseen(term) || s.voteRequests.last(RequestVoteRequest, candidate, term) != nil
 	if !m.mayHaveLost(s, term) || askedAgain || s.storedTermUnknown {
 		return false

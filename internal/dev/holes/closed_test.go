@@ -33,6 +33,8 @@ var closed = []struct{ hole, rule, script string }{
 
 	{"a vote that was lost before a win stands in for one that is lost after it", "P02",
 		"implied abc; Campaign d abc stops-short; Wipe a; Slip d a wins; Wipe b"},
+	{"a voter loses its vote, gives it to a winner, and moves on before the first candidate wins too", "P01",
+		"implied abcde; Write a; Write b d; Campaign a be slow=e slow-requests; Crash b 4 loses-vote; Campaign d bc; Campaign b; Deliver a"},
 	{"a restart reveals a commit whose copy is lost", "C01",
 		"implied abcde; Campaign a de; Write a cd stops-short; Wipe c; Slip a b restarts-committed"},
 	{"a copy is lost after a restart has revealed its commit", "P03",
