@@ -222,6 +222,7 @@ func (b *bench) liveWithLearner(t *testing.T) {
 	b.Write(b.Leader(), 20)
 	b.awaitCaughtUp(t, b.d)
 	b.Stop(b.d) // so that its database has all that it applied
+	b.Stop(b.a) // etcd writes a new commit index only with the next entry, so after a kill the learner might know of more than this voter
 	b.learner = b.crash(t, "learner")
 
 	b.Start(b.Members()...)
