@@ -180,7 +180,8 @@ func (m *Machine) keptVotes(s *server) (kept Set, lost *server) {
 
 // lostVote reports whether s has restarted without its vote for a candidate, and cannot have given it again.
 func (m *Machine) lostVote(s *server, term uint64, candidate ID) bool {
-	if other, isProven := s.disk.vote(term); isProven && other.candidate != candidate { // whatever term s is in by now
+	other, isProven := s.disk.vote(term)
+	if gaveItAway := isProven && other.candidate != candidate && other.by.Ref > s.startedAt; gaveItAway { // whatever its term is by now
 		return m.mayHaveLost(s, term)
 	}
 	askedAgain := s.askedUnseen(term) || s.voteRequests.last(RequestVoteRequest, candidate, term) != nil
