@@ -129,7 +129,7 @@ func (c *comparison) moduleHasLines(on rafttest.Occasion) {
 					other, _ := play(m, &was, lines, rule)
 					c.needed[rule] = other == nil
 				}
-			case !isWhole || restsOnOtherServer(m, a):
+			case !isWhole || restsOnOtherServer(m, a) || comesBackEmpty(m, a, server):
 			case possible[c.module.lineOf(a)]:
 				c.allowed++
 			case mixesSteps(a, server, c.Group, &received, possible):
@@ -149,6 +149,13 @@ func (c *comparison) moduleHasLines(on rafttest.Occasion) {
 func restsOnOtherServer(m *spec.Book, a *spec.Action) bool {
 	tally, _ := m.Decided(spec.AckMatchesLog)
 	return a.Message.Type == spec.AppendEntriesResponse && tally.Assumed > 0
+}
+
+// comesBackEmpty reports whether the machine has accepted that a removed server was wiped, and has named that assumption. This step
+// is in RaftTrace.tla and not in Raft.tla, so TestWholeBehaviours compares it.
+func comesBackEmpty(m *spec.Book, a *spec.Action, v *rafttest.Server) bool {
+	isRemoved := !m.Group.ConfigOf(v.Config).IsVoter(v.ID)
+	return a.StartsEmpty() && isRemoved && slices.Contains(m.Unproved, "wiped-server")
 }
 
 // play replays lines of a server that the machine knows exactly. It returns the first rule that they break, or nil.
