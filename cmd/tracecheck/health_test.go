@@ -58,6 +58,7 @@ func TestHealth(t *testing.T) {
 		{"late-quota", 4, `down: .*quota.*larger --quota-backend-bytes`, "disarm.*disarm|traces"},
 		{"../../../../story/testdata/late/etcd-3.4.23-3-follower-stopped", 4, `degraded: n3 is away`, `127\.0\.0\.13|traces`},
 		{"one-way-answers.json --fail-on degraded", 1, `n1 follower .* behind a request through its Raft timed out`, "1 may fail"},
+		{"nats-deposed-answers.json", 4, `In stream KEYS, n2 leads`, "each answer as leader"},
 		{"endpoint-health.txt --fail-on down", 1, `down: the majority is gone without \S+29572 and \S+29573`, "traces"},
 		{"list-peers.txt", 4, `not whether the followers run.*n1 leads.*n3 follower`, "may fail"},
 		{"list-peers.json", 4, `not whether the followers run.*n1 leads.*n3 follower`, "may fail"},

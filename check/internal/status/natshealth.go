@@ -18,7 +18,8 @@ import (
 
 // streams returns the replicas of each stream.
 func (o *Output) streams() (all []health.Group) {
-	for _, replicas := range lists.GroupBy(o.nameServers(), func(r replica) stream { return r.stream }) {
+	present := slices.DeleteFunc(o.nameServers(), o.missesLastRound)
+	for _, replicas := range lists.GroupBy(present, func(r replica) stream { return r.stream }) {
 		byServer := lists.GroupBy(replicas, func(r replica) string { return cmp.Or(r.server.name, r.server.id) })
 		view := leadersView(byServer, latest(replicas))
 		g := health.Group{Name: "stream " + view.stream.name}
@@ -31,6 +32,16 @@ func (o *Output) streams() (all []health.Group) {
 		all = append(all, g)
 	}
 	return all
+}
+
+// missesLastRound reports whether the server of a replica has answered only in earlier rounds of a survey. Its role may have changed
+// since: a leader that stops answering is soon deposed.
+func (o *Output) missesLastRound(r replica) bool {
+	return len(o.surveys) > 0 && !o.surveys[len(o.surveys)-1].hasAnswerOf(r.server.name)
+}
+
+func (s *survey) hasAnswerOf(name string) bool {
+	return slices.ContainsFunc(s.Members, func(m asked.Member) bool { return m.Name == name })
 }
 
 // leadersView returns the latest answer of a replica that leads, or else the given one.
@@ -118,12 +129,11 @@ func (o *Output) judgeMetaGroup(s *survey, g *health.Group) {
 	}
 	for k := range g.Members {
 		m := &g.Members[k]
-		hasAnswered := slices.ContainsFunc(s.Members, func(own asked.Member) bool { return own.Name == m.Name })
 		switch p, isJudged := followers[m.Name]; {
 		case m.Condition != health.Stores, m.Name == s.Leader, isJudged && p.mayCatchUp():
 		case isJudged && s.Leader != "":
 			m.Condition, m.Why = p.condition()
-		case hasAnswered:
+		case s.hasAnswerOf(m.Name):
 		case s.Leader == "":
 			m.Condition = health.Silent
 		default:

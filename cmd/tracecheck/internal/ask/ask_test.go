@@ -98,6 +98,21 @@ func TestAnAddressThatStallsOnceIsAskedAgain(t *testing.T) {
 	expect(t, c.address(), 0, "agree")
 }
 
+// TestAMemberThatStallsOnceIsAskedAgain: the first host answers at once, and the second leaves its first request unanswered.
+func TestAMemberThatStallsOnceIsAskedAgain(t *testing.T) {
+	c, requests := newCluster(t, "nats", false), 0
+	c.intercept = func(n int, _ http.ResponseWriter, r *http.Request) bool {
+		if n != 1 {
+			return false
+		}
+		if requests++; requests == 1 {
+			<-r.Context().Done()
+		}
+		return requests == 1
+	}
+	expect(t, c.address(), 0, "the answers of n1, n2 and n3")
+}
+
 func TestKeptAnswersShowTheDifferenceAndNoSecret(t *testing.T) {
 	eachSystem(t, false, func(t *testing.T, c *cluster) {
 		t.Setenv("ETCDCTL_USER", "root:"+secret)

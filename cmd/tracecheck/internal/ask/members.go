@@ -36,15 +36,23 @@ var errClient = errors.New("a client agent answers there")
 
 var errNoLeader = errors.New("it has no leader, without which it accepts no login")
 
+// askTwiceIfSlow is for the question of who answers at a host. A member that is not found ends the asking, so one that only
+// stalls for a few seconds gets a second chance.
+func askTwiceIfSlow[T any](ask func(host string) (T, error), host string) (T, error) {
+	answer, err := ask(host)
+	if errors.Is(err, errSlow) {
+		return ask(host)
+	}
+	return answer, err
+}
+
 // locate finds the host at which each listed member answers, and accounts for the other hosts that the user has named.
 func (s *session) locate(identify func(host string) (member, error)) error {
 	known := map[string]reply{}
 	at := func(host string) reply {
 		r, tried := known[host]
 		if !tried {
-			if r.member, r.err = identify(host); errors.Is(r.err, errSlow) { // a member that is missing ends the asking
-				r.member, r.err = identify(host)
-			}
+			r.member, r.err = askTwiceIfSlow(identify, host)
 			known[host] = r
 		}
 		return r

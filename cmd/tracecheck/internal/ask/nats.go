@@ -85,9 +85,11 @@ func (n *nats) lacks(id string) bool {
 	return !slices.ContainsFunc(n.members, func(m *member) bool { return m.id == id })
 }
 
+func (n *nats) varz(host string) (gjson.Result, error) { return n.get(host, "/varz") }
+
 // visit adds the server at a host, if the user has named it or it is of the same cluster.
 func (n *nats) visit(host string) error {
-	varz, err := n.get(host, "/varz")
+	varz, err := askTwiceIfSlow(n.varz, host)
 	id, cluster, isNamed := varz.Get("server_id").Str, varz.Get("cluster.name").Str, slices.Contains(n.Hosts, host)
 	if err == nil && id == "" {
 		err = errors.New(host + ": this is not the port for monitoring of NATS")
