@@ -59,7 +59,7 @@ func (c *Checker) call(a *spec.Action, call *spec.Call) {
 		t.messageCheck.Settle(livePatience)
 	}
 	if c.options.Live || t.messageCheck.Waiting() > maxWaiting {
-		c.testify(t)
+		c.listMessageFindings(t)
 	}
 	if c.Watch != nil {
 		c.Watch(a, t.first.Book)
@@ -84,8 +84,8 @@ func crash(g *spec.Group, a *spec.Action, call *spec.Call) *spec.Breach {
 	return b
 }
 
-// overhear passes a replayed line to the witness, for as long as the machine needs one.
-func (c *Checker) overhear(t *trial, a *spec.Action) {
+// checkMessages passes a replayed line to the message check, for as long as the machine needs one.
+func (c *Checker) checkMessages(t *trial, a *spec.Action) {
 	showsSteps := t.shown.claims&spec.HasTerm != 0 || t.shown.kinds&(1<<spec.Timeout) != 0
 	if showsSteps && t.group.Shows&steps == steps {
 		t.messageCheck = nil
@@ -95,11 +95,11 @@ func (c *Checker) overhear(t *trial, a *spec.Action) {
 	if c.options.Live {
 		t.messageCheck.Settle(livePatience)
 	}
-	c.testify(t)
+	c.listMessageFindings(t)
 }
 
-// testify lists the findings of the witness.
-func (c *Checker) testify(t *trial) {
+// listMessageFindings lists the findings of the message check.
+func (c *Checker) listMessageFindings(t *trial) {
 	for _, found := range t.messageCheck.Take() {
 		if found.Rule.Alarm() {
 			c.alarm(t, found.Breach)
@@ -127,7 +127,7 @@ func (c *Checker) testify(t *trial) {
 	}
 }
 
-// strengthOf returns the condition under which a finding of the witness holds.
+// strengthOf returns the condition under which a finding of the message check holds.
 func (t *trial) strengthOf(f *msgcheck.Finding) strength {
 	switch {
 	case f.Unless != "":
@@ -137,10 +137,10 @@ func (t *trial) strengthOf(f *msgcheck.Finding) strength {
 	case t.calls || t.group.Counted:
 		return ifComplete
 	}
-	return ifMessages // the witness has counted sends as well as receipts
+	return ifMessages // the message check has counted sends as well as receipts
 }
 
-// countCalls adds what the witness has counted to the book, where the machine has not.
+// countCalls adds what the message check has counted to the book, where the machine has not.
 func (t *trial) countCalls() {
 	book := t.first.Book
 	w := t.messageCheck

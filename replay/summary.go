@@ -233,7 +233,7 @@ func (c *Checker) cover(s *Summary, live []*trial, shows spec.Facts) (verified u
 		cov := Coverage{Rule: r, Broken: c.quality[r], Missing: r.Needs &^ shows}
 		for _, t := range live {
 			if t.calls {
-				cov.Missing = 0 // the witness needs no state
+				cov.Missing = 0 // the message check needs no state
 			}
 			n := t.tally(r)
 			if held := c.comparisonOf(t.index); held != nil && r == holdings.Rule {

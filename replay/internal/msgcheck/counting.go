@@ -6,7 +6,7 @@ import "github.com/tracecheck/tracecheck/spec"
 // dummy entry, and some send the length of the log in one key and an index in another. The first messages of a cluster
 // show it: they name the end of an empty log, which has no term.
 //
-// The witness counts as prevLogIndex does.
+// The checker counts as prevLogIndex does.
 type counting struct {
 	emptyPrev, emptyOffer int64 // prevLogIndex and lastLogIndex of an empty log; unseen if no message has shown it
 	sure                  bool  // emptyPrev is from a request with entries. A heartbeat may just have left its fields at 0

@@ -1,7 +1,7 @@
 // Package msgcheck judges a Raft by its messages alone, as somebody would who only listens to the network.
 //
 // Terms order the messages, and lines do not. What a server does in term 3 comes before what it does in term 4, in
-// whichever order the calls return. So the witness files everything under its term: the votes, the leader, what the
+// whichever order the calls return. So the checker files everything under its term: the votes, the leader, what the
 // leader's requests show of its log, and who acknowledged how much.
 //
 // Some messages contradict each other directly, such as two votes of one server in a term. Others make a claim that

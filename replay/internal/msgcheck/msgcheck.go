@@ -82,7 +82,7 @@ type sourceLine struct {
 	arrivesLate bool // its message had an earlier line. The receiver can count it from now on
 }
 
-// New returns the witness of a group.
+// New returns the checker of a group.
 func New(g *spec.Group) *Checker {
 	return &Checker{group: g, counting: uncounted, tallies: make(map[*spec.Rule]*spec.Tally)}
 }
