@@ -144,39 +144,52 @@ func (m *Machine) found(s *server, log Tip, by Mark) {
 // configsAfter returns the configuration entries of a log after an index, the last one first. all is false if there may
 // be others.
 func (m *Machine) configsAfter(log Tip, index uint64) (entries []configEntry, all bool) {
-	for _, e := range m.changes {
-		if e.tip.Index <= index {
-			return entries, true
-		}
-		switch m.holds(&Log{Base: log, End: log.Index}, e.tip) {
-		case Holds:
-			entries = append(entries, e)
-		case Unknown:
-			return entries, false
-		}
-	}
-	return entries, len(m.changes) < maxConfigEntries
+	_, all = m.lastConfigAfter(log, index, func(e *configEntry) bool {
+		entries = append(entries, *e)
+		return false
+	})
+	return entries, all
 }
 
-// logHasConfig reports whether a log gives s a configuration. That is its last one, or any of them where configurations
-// count once they are applied.
+// lastConfigAfter searches the configuration entries of a log after an index, from the last one back. If it finds none that is
+// wanted, all says whether it has seen all of them.
+func (m *Machine) lastConfigAfter(log Tip, index uint64, isWanted func(*configEntry) bool) (found *configEntry, all bool) {
+	for i := range m.changes {
+		e := &m.changes[i]
+		if e.tip.Index <= index {
+			return nil, true
+		}
+		isInLog := m.holds(&Log{Base: log, End: log.Index}, e.tip)
+		if isInLog == Unknown {
+			return nil, false
+		}
+		if isInLog == Holds && isWanted(e) {
+			return e, false
+		}
+	}
+	return nil, len(m.changes) < maxConfigEntries
+}
+
+// entryForConfig searches a log after an index for the entry that decides whether a server may use configuration c. That is the
+// last configuration entry, or any entry with c where configurations count once they are applied.
+func (m *Machine) entryForConfig(log Tip, index uint64, c ConfigID) (found *configEntry, all bool) {
+	return m.lastConfigAfter(log, index, func(e *configEntry) bool {
+		return !m.Group.Profile.ConfigOnApply || m.sameVoters(e.config, c)
+	})
+}
+
+// logHasConfig reports whether a log gives s a configuration.
 func (m *Machine) logHasConfig(s *server, log Tip, c ConfigID) Truth {
 	untold := m.lastUntold(log)
-	entries, all := m.configsAfter(log, untold)
-	f := &s.founding
-	founded := all && m.isFounded(s, log)
-	switch {
-	case m.Group.Profile.ConfigOnApply:
-		inLog := slices.ContainsFunc(entries, func(e configEntry) bool { return m.sameVoters(e.config, c) })
-		if inLog || founded && untold == 0 {
-			return Is(inLog || m.sameVoters(f.config, c)).Or(m.cameWithSnapshot(s, c))
-		}
-	case len(entries) > 0:
-		return Is(m.sameVoters(entries[0].config, c))
-	case founded:
-		return Is(m.sameVoters(f.config, c)).Or(m.cameWithSnapshot(s, c))
+	entry, all := m.entryForConfig(log, untold, c)
+	if entry != nil {
+		return Is(m.sameVoters(entry.config, c))
 	}
-	return Unknown
+	mayHideIt := m.Group.Profile.ConfigOnApply && untold > 0 // an entry of unknown kind may hold an earlier configuration, which would still count
+	if !all || mayHideIt || !m.isFounded(s, log) {
+		return Unknown
+	}
+	return Is(m.sameVoters(s.founding.config, c)).Or(m.cameWithSnapshot(s, c))
 }
 
 // isFounded reports whether the first configuration of s stands for all entries of a log whose kinds are not known.
