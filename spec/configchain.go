@@ -12,11 +12,8 @@ import "slices"
 // winsUnderFirstConfig checks that all servers which win without a configuration from a leader have the same one.
 func (m *Machine) winsUnderFirstConfig(s *server) {
 	l, one := s.logs.one()
-	own := m.Group.ConfigOf(s.configs[1])
-	if !one || !l.whole() || own == nil || m.Group.Shows&ShowsSends == 0 {
-		return
-	}
-	if m.electorate.hasChanged() {
+	isShown := one && l.whole() && m.Group.ConfigOf(s.configs[1]) != nil
+	if !isShown || m.Group.Shows&ShowsSends == 0 || m.electorate.hasChanged() {
 		return
 	}
 	isBootstrapped := l.End > 0 && m.isBootstrapTerm(m.lastTerm(l))
@@ -25,33 +22,41 @@ func (m *Machine) winsUnderFirstConfig(s *server) {
 	if isBootstrapped || leadsBootstrapTerm || lacksBootstrap {
 		m.assumes("bootstrap")
 	}
-	lastUntold := m.lastUnpromised(l.Base)
-	untold, _ := m.Lineage.At(l.Base, lastUntold)
-	entries, all := m.configsAfter(l.Base, untold.Index)
-	knowsLeadersEntries := lastUntold == 0 || untold.Run != 0 && m.isBeforeLeaders(untold)
-	mayBeInForce := func(e configEntry) bool {
-		return !m.Group.Profile.ConfigOnApply || m.sameVoters(e.config, s.configs[1])
+	if !isBootstrapped && m.mayHaveConfigFromLeader(s, l.Base) {
+		return
 	}
-	hasNoChange := all && knowsLeadersEntries && !slices.ContainsFunc(entries, mayBeInForce)
-	switch first := &m.firstConfig; {
-	case !isBootstrapped && !hasNoChange:
-	case first.config == 0:
-		*first = founding{config: s.configs[1], by: m.by}
-	case !m.sameVoters(first.config, s.configs[1]):
-		b := m.breaks(oneFirstConfig, s, m.inForce(s, func(c *Config) bool { return c == m.Group.ConfigOf(first.config) }))
-		if b == nil {
-			return
-		}
-		groups := m.configText(m.Group.ConfigOf(first.config))
-		b.Message = sprintf("server %s became Leader under configuration %s, which no leader has given it; the group began with %s, so it is founded twice",
-			m.Name(s.id), m.configText(own), groups)
-		m.because(b, first.by, "configuration "+groups)
-		m.because(b, s.configSince, "configuration "+m.configText(own))
-		b.Allowed = sprintf("starting with %s, or without voters until a leader adds it", groups)
-		m.finish(b, "becomes leader", FieldAction, FieldConfig)
-	default:
+	switch {
+	case m.firstConfig.config == 0:
+		m.firstConfig = founding{config: s.configs[1], by: m.by}
+	case m.sameVoters(m.firstConfig.config, s.configs[1]):
 		m.decide(oneFirstConfig, Holds)
+	default:
+		m.reportSecondFounding(s)
 	}
+}
+
+// mayHaveConfigFromLeader reports whether an entry that a leader has put into a log may give s its configuration.
+func (m *Machine) mayHaveConfigFromLeader(s *server, log Tip) bool {
+	lastUntold := m.lastUnpromised(log)
+	untold, _ := m.Lineage.At(log, lastUntold)
+	knowsLeadersEntries := lastUntold == 0 || untold.Run != 0 && m.isBeforeLeaders(untold)
+	entry, all := m.entryForConfig(log, untold.Index, s.configs[1])
+	return entry != nil || !all || !knowsLeadersEntries
+}
+
+func (m *Machine) reportSecondFounding(s *server) {
+	first := m.Group.ConfigOf(m.firstConfig.config)
+	b := m.breaks(oneFirstConfig, s, m.inForce(s, func(c *Config) bool { return c == first }))
+	if b == nil {
+		return
+	}
+	own, groups := m.configText(m.Group.ConfigOf(s.configs[1])), m.configText(first)
+	b.Message = sprintf("server %s became Leader under configuration %s, which no leader has given it; the group began with %s, so it is founded twice",
+		m.Name(s.id), own, groups)
+	m.because(b, m.firstConfig.by, "configuration "+groups)
+	m.because(b, s.configSince, "configuration "+own)
+	b.Allowed = sprintf("starting with %s, or without voters until a leader adds it", groups)
+	m.finish(b, "becomes leader", FieldAction, FieldConfig)
 }
 
 // isBootstrapTerm reports whether all entries of a term come from bootstrapping. Servers that start with such entries but

@@ -117,7 +117,7 @@ func (a *Assessment) decide(isLed bool) Word {
 	switch {
 	case a.Guesses != nil:
 		return Unknown
-	case a.Alarms != nil, a.Outage != nil && !a.mayHideLeader(), a.lacksMajorityWithout(Full):
+	case a.isSeenToRejectWrites():
 		return Down
 	case a.Rivals != nil:
 		return Degraded
@@ -126,16 +126,39 @@ func (a *Assessment) decide(isLed bool) Word {
 	case majorityIsLost: // either the leader has stepped down unseen, or some of the others have no vote
 		a.Leader = Claim{}
 		return Unknown
-	case majorityIsSilent && !isLed && a.voters(Adrift) != nil:
+	case majorityIsSilent && !isLed && a.voters(Adrift) != nil: // those that answer have no leader, so the silent ones have none either
 		return Down
-	case majorityIsSilent, !isLed, a.List < Presumed && 2*len(a.voters(Absent, Adrift)) > len(a.Members):
+	case majorityIsSilent, !isLed, a.mayLackMajority():
 		return Unknown
-	case a.voters(failing...) != nil, a.Troubles != nil, len(a.strayCuts) > 0, a.size() < a.Expected, a.Impaired:
+	case a.hasWeakness():
 		return Degraded
-	case a.List == Partial, len(a.voters(Stores)) < a.size(), a.voters(Unseen) != nil:
+	case !a.seesAllVotersStore():
 		return Unknown
 	}
 	return Works
+}
+
+// isSeenToRejectWrites reports whether the evidence itself says that the group is down, whatever the count of its voters.
+func (a *Assessment) isSeenToRejectWrites() bool {
+	hasNoLeader := a.Outage != nil && !a.mayHideLeader()
+	return a.Alarms != nil || hasNoLeader || a.lacksMajorityWithout(Full)
+}
+
+// mayLackMajority reports whether most of the members seen are out, while no list shows who else may vote.
+func (a *Assessment) mayLackMajority() bool {
+	return a.List < Presumed && 2*len(a.voters(Absent, Adrift)) > len(a.Members)
+}
+
+// hasWeakness reports whether something is wrong with a group that still takes writes.
+func (a *Assessment) hasWeakness() bool {
+	lacksVoter := a.voters(failing...) != nil || a.size() < a.Expected
+	hasTrouble := a.Troubles != nil || len(a.strayCuts) > 0 || a.Impaired
+	return lacksVoter || hasTrouble
+}
+
+// seesAllVotersStore reports whether every voter is known, and is seen to store entries.
+func (a *Assessment) seesAllVotersStore() bool {
+	return a.List != Partial && len(a.voters(Stores)) >= a.size() && a.voters(Unseen) == nil
 }
 
 // mayHideLeader reports whether a voter whose log is missing may have been elected. In some systems only the winner logs that.

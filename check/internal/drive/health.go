@@ -58,7 +58,8 @@ func (d *Driver) assessHealth() {
 	d.noteCensus()
 }
 
-// isRepaired reports whether a member was replaced or came back after an alarm.
+// isRepaired reports whether a member was replaced or came back after an alarm. The references of merged logs are in the order of
+// the merge, so they compare across files.
 func isRepaired(s *story.Story, alarm *report.Finding) bool {
 	mends := func(i *story.Incident) bool {
 		wasRemoved := i.Kind == story.Removed && i.From.Ref > alarm.Ref

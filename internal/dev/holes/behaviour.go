@@ -121,22 +121,8 @@ func (b *Behaviour) hasStoodBefore(line int) bool {
 func (b *Behaviour) isLiberty(line int) bool {
 	a, was := &b.lines[line], b.before(line)
 	config := b.group.ConfigOf(was.configOf(b.inForce(&was)))
-	// A change back to the voters in force makes them the last ones in the log, so the machine does not take them for outdated.
-	changesBack := func(e spec.Entry) bool { return e.Config != 0 && haveSameSets(b.group.ConfigOf(e.Config), config) }
 	counts := a.Kind == spec.BecomeLeader || a.Kind == spec.AdvanceCommitIndex
-	// The state machine may have turned down a committed change that nobody has used.
-	mayBeVoid := func(e spec.Entry) bool {
-		uses := func(a spec.Action) bool { return a.After.Config == e.Config }
-		return e.Config != 0 && e.Index <= b.book.MaxCommit && !slices.ContainsFunc(b.lines, uses)
-	}
-	unapplied := was.log[len(b.inForce(&was)):]
-	if counts && (slices.ContainsFunc(unapplied, changesBack) || slices.ContainsFunc(unapplied, mayBeVoid)) {
-		return true
-	}
-	// A server may remember what it had committed before a restart, or before its commit index fell.
-	commit := int(max(a.After.CommitIndex, a.Message.Commit))
-	hadCommitted := func(s truth) bool { return s.id == a.Server && len(s.committed) >= commit }
-	if commit > len(was.committed) && slices.ContainsFunc(b.truths[:line], hadCommitted) {
+	if counts && b.mayKeepVoters(&was, config) || b.remembersCommit(line) {
 		return true
 	}
 	switch a.Kind {
@@ -155,6 +141,27 @@ func (b *Behaviour) isLiberty(line int) bool {
 		return b.profile.ConfigOnApply || isCommitted && was.configOf(was.committed) != last
 	}
 	return false
+}
+
+// mayKeepVoters reports whether the voters in force may still be the latest, although the log has changes that are not applied.
+func (b *Behaviour) mayKeepVoters(was *server, inForce *spec.Config) bool {
+	// A change back to the voters in force makes them the last ones in the log, so the machine does not take them for outdated.
+	changesBack := func(e spec.Entry) bool { return e.Config != 0 && haveSameSets(b.group.ConfigOf(e.Config), inForce) }
+	// The state machine may have turned down a committed change that nobody has used.
+	mayBeVoid := func(e spec.Entry) bool {
+		uses := func(a spec.Action) bool { return a.After.Config == e.Config }
+		return e.Config != 0 && e.Index <= b.book.MaxCommit && !slices.ContainsFunc(b.lines, uses)
+	}
+	unapplied := was.log[len(b.inForce(was)):]
+	return slices.ContainsFunc(unapplied, changesBack) || slices.ContainsFunc(unapplied, mayBeVoid)
+}
+
+// remembersCommit reports whether a line shows what its server had committed before a restart, or before its commit index fell.
+func (b *Behaviour) remembersCommit(line int) bool {
+	a := &b.lines[line]
+	commit := int(max(a.After.CommitIndex, a.Message.Commit))
+	hadCommitted := func(s truth) bool { return s.id == a.Server && len(s.committed) >= commit }
+	return commit > len(b.before(line).committed) && slices.ContainsFunc(b.truths[:line], hadCommitted)
 }
 
 func haveSameSets(a, b *spec.Config) bool {

@@ -99,21 +99,7 @@ func (w *walker) observeStep() (name string, h eventKind) {
 	name = w.step()
 	h = eventKind{leads: w.leaders > leaders, reconfigures: w.reconfigured > reconfigured, answers: w.operations > operations}
 	if len(w.outbox) > 0 {
-		m := pick(w.run, w.outbox)
-		h.sent, h.agrees = m.name.Kind, m.agrees
-		if m.is(ack, installed) && m.agrees && w.received != nil {
-			m = w.received
-		}
-		if had := w.logs[name]; m.is(replicate) && m.entries > 0 || m.is(snapshot) {
-			h.grows, h.overlaps = m.end() > had.index, had.overlaps(m)
-			h.shortens = h.overlaps && m.end() < had.index && m == w.received
-			if h.grows || h.overlaps {
-				w.logs[name] = tail{m.end(), m.term}
-			}
-			if m.is(snapshot) && m == w.received {
-				h.got = m.name.Kind // some Rafts answer it like entries
-			}
-		}
+		w.observeSend(name, pick(w.run, w.outbox), &h)
 	}
 	l := w.servers[name].life
 	h.hasLedBefore = w.hasLed[l] && (h.leads || h.overlaps)
@@ -122,4 +108,25 @@ func (w *walker) observeStep() (name string, h eventKind) {
 		h.unsynced = l.Disk().Unsynced()
 	}
 	return name, h
+}
+
+// observeSend adds to the kind of a step what one of the messages that the server has sent shows of its log.
+func (w *walker) observeSend(name string, m *message, h *eventKind) {
+	h.sent, h.agrees = m.name.Kind, m.agrees
+	if accepts := m.is(ack, installed) && m.agrees; accepts && w.received != nil {
+		m = w.received // the request says which entries the server has taken
+	}
+	bringsEntries := m.is(replicate) && m.entries > 0 || m.is(snapshot)
+	if !bringsEntries {
+		return
+	}
+	had, isReceived := w.logs[name], m == w.received
+	h.grows, h.overlaps = m.end() > had.index, had.overlaps(m)
+	h.shortens = isReceived && h.overlaps && m.end() < had.index
+	if h.grows || h.overlaps {
+		w.logs[name] = tail{m.end(), m.term}
+	}
+	if isReceived && m.is(snapshot) {
+		h.got = m.name.Kind // some Rafts answer it like entries
+	}
 }

@@ -15,8 +15,8 @@ import (
 // This file has the main loop of a hunt on the virtual clock, which plays many short runs in parallel until one proves a fault.
 //
 // A run starts with the lessons of earlier ones: what they have learnt about the program, such as whether it sends snapshots. The hunt
-// takes the results in the order of the runs' numbers, and run n gets only the lessons of the runs up to n-window(). So a seed gives
-// the same hunt, whichever runs finish first.
+// takes the results in the order of the runs' numbers, and run n gets only the lessons of the runs up to n-window(). So on the same
+// number of cores, a seed gives the same hunt, whichever runs finish first.
 
 // window returns how many runs are planned ahead.
 func window() int { return max(8, 3*runtime.GOMAXPROCS(0)) }
