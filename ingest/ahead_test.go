@@ -62,6 +62,35 @@ func TestReadAheadDeliversTheSameLines(t *testing.T) {
 	}
 }
 
+// TestReadAheadOfASparseLog: the workers leave the few lines of a sparse stretch to the reader, and parse again where the log is dense.
+func TestReadAheadOfASparseLog(t *testing.T) {
+	quiet := strings.Repeat("2026-03-01T10:00:00Z an application says something of its own\n", 10_000)
+	text := strings.Repeat(quiet+"a lone vote\n", 20) + strings.Repeat("one vote of many\n", 20*batchLines)
+	path := filepath.Join(t.TempDir(), "log")
+	plain, ahead := openText(t, path, []byte(text)), openText(t, path, []byte(text))
+	plain.Skim(Skim{Words: votes{}})
+	ahead.Skim(Skim{Words: votes{}})
+	ahead.ReadAhead(func(records []Record, _ any) any {
+		for i := range records {
+			records[i].Parsed = true
+		}
+		return nil
+	})
+	parsed := map[string]int{}
+	var want, got Record
+	for plain.Next(&want) {
+		require.True(t, ahead.Next(&got))
+		if got.Parsed != nil {
+			parsed[string(got.Data)]++
+		}
+		got.Parsed = nil
+		require.Equal(t, want, got)
+	}
+	require.False(t, ahead.Next(&got))
+	require.LessOrEqual(t, parsed["a lone vote"], 4, "only those in the batch that reaches the dense part")
+	require.Greater(t, parsed["one vote of many"], 18*batchLines)
+}
+
 // TestReadAheadPassesOnPanics: a bug in a parser must end as exit status 5, like any other.
 func TestReadAheadPassesOnPanics(t *testing.T) {
 	s := openText(t, filepath.Join(t.TempDir(), "log"), longLog())
