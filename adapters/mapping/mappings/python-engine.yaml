@@ -1,6 +1,6 @@
 name: python-engine
 title: printed lines of a small Raft engine in Python
-tested: the output of that engine
+tested: the two runs in samples/python-engine
 doc: |
   Votes, the leader of a term, and what is applied with its contents. It finds two votes of a node in a term, two
   leaders of a term, nodes that apply different things at one index.
