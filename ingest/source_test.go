@@ -113,6 +113,29 @@ func TestUTF16(t *testing.T) {
 	}
 }
 
+// TestGarbageIsNoByteOrderMark: the lines after bytes that only look like UTF-16 are read as they are.
+func TestGarbageIsNoByteOrderMark(t *testing.T) {
+	for _, garbage := range []string{"\xff\xfe", "\xfe\xff\x01\x02", "\xff\xfea\x00"} {
+		for _, rest := range [][]string{{"a short line"}, {"the second line", strings.Repeat("and a long one ", 9), "the last"}} {
+			lines, _, err := read(t, strings.NewReader("the first line\n"+garbage+"\n"+strings.Join(rest, "\n")+"\n"))
+			require.NoError(t, err)
+			require.Equal(t, rest, lines[2:], "%q", garbage)
+		}
+	}
+}
+
+// TestUTF16OfOtherScripts: both bytes of these characters are letters or digits of ASCII.
+func TestUTF16OfOtherScripts(t *testing.T) {
+	line := strings.Repeat("あいうえお", 20) + " 上" + strings.Repeat("中", 20)
+	var b []byte
+	for _, u := range utf16.Encode([]rune("\ufeff" + line + "\n")) {
+		b = binary.LittleEndian.AppendUint16(b, u)
+	}
+	lines, _, err := read(t, bytes.NewReader(b))
+	require.NoError(t, err)
+	require.Equal(t, []string{line}, lines)
+}
+
 // TestHeadOfAFile: enough of a file's first lines to tell whose they are.
 func TestHeadOfAFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "x")

@@ -52,6 +52,8 @@ func (d *Decoder) Read(p []byte) (int, error) {
 		case d.inner != nil:
 		case d.order == nil:
 			return d.plain(p), nil
+		case d.isASCIIAhead():
+			d.order = nil
 		default:
 			d.wide()
 		}
@@ -135,6 +137,22 @@ func (d *Decoder) plain(p []byte) int {
 	return n
 }
 
+// isASCIIAhead reports whether text of single bytes follows. Garbage may look like the beginning of UTF-16, and the rest of the file
+// would then be read as one line. Real UTF-16 has a zero byte in each line feed, so this never waits for its next line.
+func (d *Decoder) isASCIIAhead() bool {
+	const enough = 64 // no script has so many bytes of ASCII in a row, with a space or a quote among them
+	var ahead []byte
+	var err error
+	for err == nil && len(ahead) < enough {
+		ahead, err = d.in.Peek(len(ahead) + 1)
+		if !ascii(uint16(ahead[len(ahead)-1])) {
+			return false
+		}
+	}
+	isLongEnough := len(ahead) == enough || bytes.HasSuffix(ahead, []byte("\n"))
+	return isLongEnough && bytes.ContainsAny(ahead, ` "`)
+}
+
 // wide decodes the lines of UTF-16 that are at hand.
 func (d *Decoder) wide() {
 	text, _ := d.in.Peek(max(2, d.in.Buffered()))
@@ -148,7 +166,9 @@ func (d *Decoder) wide() {
 	at := 0
 	for at+2 <= len(text) {
 		c := rune(d.order.Uint16(text[at:]))
-		if utf16.IsSurrogate(c) && at+4 > len(text) && at > 0 {
+		needsNextUnit := utf16.IsSurrogate(c) && at+4 > len(text)
+		mayBeASCII := ascii(uint16(text[at])) && ascii(uint16(text[at+1]))
+		if at > 0 && (needsNextUnit || mayBeASCII) {
 			break
 		}
 		at += 2
