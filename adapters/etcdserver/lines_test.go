@@ -84,7 +84,7 @@ func TestOtherLines(t *testing.T) {
 		`{"level":"info","caller":"rafthttp/peer.go:133","msg":"starting remote peer"}`: {Verdict: adapters.Ignored, Why: "not a Raft line"},
 		`{"level":"info","logger":"raft","msg":"a1 lost leader b2 at term 2"}`:          {Verdict: adapters.Ignored, Why: "no leader"},
 		`{"level":"info","logger":"raft","msg":"a1 does something new"}`:                {Verdict: adapters.Unrecognised, Why: "unknown raft message"},
-		`{"level":"info","logger":"raft","msg":"a1 beca`:                                {Verdict: adapters.Ignored, Why: "not a Raft line"},
+		`{"level":"info","logger":"raft","msg":"a1 beca`:                                {Verdict: adapters.Unrecognised, Why: "a piece of a line of raft"},
 		`level=info msg="26eb09ce1c2e6f1e does something new" module=raft`:              {Verdict: adapters.Unrecognised, Why: "unknown raft message"},
 		`level=info msg="raft.node: 26eb09ce1c2e6f1e sings" module=raft`:                {Verdict: adapters.Unrecognised, Why: "unknown raft message"},
 		`level=error msg="failed to leave: \"26eb09ce1c2e6f1e\"" module=raft`:           {Verdict: adapters.Ignored, Why: "not a Raft line"},
