@@ -29,6 +29,9 @@ var (
 	// hedge matches the words with which a sentence may be about another server, another group, or something that may not happen.
 	hedge = lazy.MustCompile(`\b(peer|if|would|will|may|should|can|try|trying|attempt\w*|wait\w*|until|before|other|another|remote|pre\w*|` +
 		`shard|group|range|region|tablet)\b`)
+	// undelivered matches a failure of the network, as in "failed to send vote request". No server has refused anything then.
+	undelivered = lazy.MustCompile(`^(\w+ )?(fail\w*|error|unable|cannot|can t|could not|couldn t)( to| while| when| in| on)? (send|receiv|deliver)|` +
+		`^(\w+ )?send\w* .*(failed|error)$`)
 	aboutPeer = lazy.MustCompile(`\b(peer|rpc)\b`)
 )
 
@@ -42,6 +45,9 @@ func EventOf(name string) Event {
 	plain := strings.Join(split(text), " ")
 	if accusation().MatchString(plain) && !acquittal().MatchString(plain) {
 		return Event{Step: Accuse}
+	}
+	if undelivered().MatchString(plain) {
+		return Event{Step: Dismiss}
 	}
 	e := eventOfWords(text)
 	if e == (Event{}) { // a word such as "sent" is left for another key to complete
