@@ -26,7 +26,9 @@ func TestReportsFollowTheirSchemas(t *testing.T) {
 	}
 	traces, err := filepath.Glob("../../samples/*/*/trace*")
 	require.NoError(t, err)
-	for _, trace := range traces {
+	statuses, err := filepath.Glob("testdata/health/*")
+	require.NoError(t, err)
+	for _, trace := range append(traces, statuses...) {
 		whole := filepath.Join(t.TempDir(), "report.json")
 		out, _, _ := tracecheck(t, "check", "-q", "-o", "json="+whole, "-o", "ndjson", trace)
 		text, err := os.ReadFile(whole)
