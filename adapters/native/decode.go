@@ -1,9 +1,12 @@
 package native
 
 import (
+	"github.com/tidwall/gjson"
+
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/fragment"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -38,6 +41,9 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	defer o.Release()
 	switch o.Syntax {
 	case jsonline.NoObject:
+		if fragment.HoldsStep(rec, isAction) {
+			return adapters.Outcome{Verdict: adapters.Damaged, Why: fragment.Why}
+		}
 		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: whyNoObject}
 	case jsonline.Invalid:
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: whyNoJSON}
@@ -72,6 +78,11 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 		}
 	}
 	return adapters.Outcome{Verdict: verdict, Why: why, Warn: d.warning, Mistakes: d.mistakes.List}
+}
+
+func isAction(object string) bool {
+	_, isKnown := steps[gjson.Get(object, "action").Str]
+	return isKnown
 }
 
 // maxReasons limits the distinct reasons. Further ones are counted as "other".

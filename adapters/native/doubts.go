@@ -54,7 +54,9 @@ func (d *decoder) questions(json string) {
 		if rule == adapters.UnknownKey.ID {
 			m.Rule = adapters.UnknownKey
 		}
-		d.mistakes.List = append(d.mistakes.List, m)
+		if m.Text != "" { // otherwise the question itself is wrong, which is reported
+			d.mistakes.List = append(d.mistakes.List, m)
+		}
 	})
 }
 

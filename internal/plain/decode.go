@@ -10,6 +10,7 @@ import (
 	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/conventions"
+	"github.com/tracecheck/tracecheck/internal/fragment"
 	"github.com/tracecheck/tracecheck/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -96,6 +97,8 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	switch {
 	case o.Syntax == jsonline.Invalid:
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: "not valid JSON"}
+	case o.Syntax == jsonline.NoObject && fragment.HoldsStep(rec, d.isStep):
+		return adapters.Outcome{Verdict: adapters.Damaged, Why: fragment.Why}
 	case o.Syntax == jsonline.NoObject && mayShowValues().Match(rec.Data):
 		return adapters.Outcome{Verdict: adapters.Unrecognised, Why: "not a JSON object"}
 	case o.Syntax == jsonline.NoObject:
@@ -115,6 +118,13 @@ func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	}
 	out.Mistakes = d.mistakes.List
 	return out
+}
+
+// isStep reports whether an object names a server, and a step of Raft. A message that a program has printed names only its two ends.
+func (d *decoder) isStep(object string) bool {
+	o := d.format.Parse(object)
+	defer o.Release()
+	return o.Syntax == jsonline.Valid && o.Fields.has(names.Server) && o.Fields.event.Step.Topic() != names.NoTopic
 }
 
 // line adds the steps of a line. The outcome counts only if it is [notUnderstood], or if there are none.

@@ -41,9 +41,10 @@ var may = map[string][]string{
 	"survivors":   {"systems", "states", "advice", "assume"},
 	"states":      {"assume"}, // internal/states
 	"adapters":    {"systems", "ingest", "spec"},
-	"names":       {"ingest", "spec"},                      // internal/names
-	"plain":       {"names", "adapters", "ingest", "spec"}, // internal/plain, the adapter for plain JSON
-	"adapters/*":  {"recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
+	"names":       {"ingest", "spec"},                                  // internal/names
+	"fragment":    {"ingest"},                                          // internal/fragment
+	"plain":       {"fragment", "names", "adapters", "ingest", "spec"}, // internal/plain, the adapter for plain JSON
+	"adapters/*":  {"fragment", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
 	"asked":       {},       // internal/asked
 	"jepsen":      {},       // internal/jepsen
 	"recordjson":  {"spec"}, // internal/recordjson
