@@ -19,7 +19,7 @@ var (
 	circumstances = lazy.MustCompile(`(?i)[ _](up[ _]to|to|for|from|with|at|in|by|after|because|since|due|on)([ _].*|$)`)
 	newRole       = lazy.MustCompile(`(?i)(?:to|>|→)[ _]*(follower|candidate|leader)`)
 	// denial matches the words that may turn a sentence into its opposite.
-	denial = lazy.MustCompile(`(?i)fail|reject|refus|den[iy]|abort|cancel|ignor|skip|drop|error|lost|timed|already|\b(no|not|cannot)\b|n't`)
+	denial = lazy.MustCompile(`(?i)fail|reject|refus|den[iy]|abort|cancel|ignor|skip|drop|error|lost|timed|already|\b(no|not|cannot|err)\b|n't`)
 
 	// The next ones are matched against the words of a name, in lower case and with one space between them.
 
@@ -57,6 +57,7 @@ func EventOf(name string) Event {
 	if timesOutOrRestarts && aboutPeer().MatchString(plain) { // "peer recovered" is not about the server itself
 		return Event{Step: Dismiss}
 	}
+	e = qualified(e, name)
 	e.NoOp = slices.Contains(words().stemsOf(text), "noop")
 	e.Resigns = Simple(name) == "resign"
 	e.Reads = name == "Read" || name == "ClientRead"
@@ -97,6 +98,9 @@ func eventOfClauses(name string) (found Event) {
 	refuses := false
 	for clause := range strings.FieldsFuncSeq(name, func(r rune) bool { return strings.ContainsRune(",;:()", r) }) {
 		e, clause := eventOfClause(clause)
+		if e.Step.Topic() != NoTopic && !e.IsMessage() && restsOnOneWord(clause, name) {
+			e.Certainty = Likely
+		}
 		afterwards := name[strings.Index(name, clause)+len(clause):]
 		isDenied := e.Step != BecomeFollower && denial().MatchString(afterwards)
 		isHeading := len(split(clause)) < 2 && strings.HasPrefix(afterwards, ":")

@@ -102,7 +102,8 @@ func (v *vocabulary) add(list string, means Event) {
 }
 
 var compounds = strings.NewReplacer("no_op", "noop", "no-op", "noop", "NoOp", "Noop", "NO_OP", "NOOP",
-	"timed out", "timeout", "timed_out", "timeout", "TimedOut", "Timeout", "TIMED_OUT", "TIMEOUT")
+	"timed out", "timeout", "timed_out", "timeout", "TimedOut", "Timeout", "TIMED_OUT", "TIMEOUT",
+	"TimeoutNow", "Timeoutnow", "timeoutNow", "timeoutnow", "timeout_now", "timeoutnow", "TIMEOUT_NOW", "TIMEOUTNOW")
 
 var acronym = lazy.MustCompile(`(\p{Lu})(\p{Lu}\p{Ll})`)
 

@@ -48,8 +48,11 @@ func (d *decoder) timeout(c spec.State) {
 
 // learnAnnouncement decides by its first line whether an event comes before the new term, or repeats another.
 func (d *decoder) learnAnnouncement(hasOldRole, keepsTerm bool) {
+	// Of two names for an election, only one raises the term. A guess without a term is too weak to take that from the other.
+	isWeak := d.l.event.Certainty == names.Likely && !d.l.hasTerm()
+	raisesTerm := !keepsTerm && !isWeak
 	for _, other := range d.uses {
-		if other.announces != spec.Unknown && !keepsTerm { // of two names for an election, only one raises the term
+		if other.announces != spec.Unknown && raisesTerm {
 			other.announces = spec.Holds
 		}
 	}
