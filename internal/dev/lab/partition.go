@@ -3,6 +3,7 @@ package lab
 import (
 	"fmt"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -29,9 +30,24 @@ func (c *Cluster) Cut(servers ...int) {
 	for _, n := range servers {
 		c.Truth.Cut(n)
 	}
-	others := c.Others(servers...)
-	c.drop(connections(servers, others)+" drop", connections(others, servers)+" drop")
+	c.drop(c.rulesToCut(servers)...)
 	c.cutOff = append(c.cutOff, servers...)
+}
+
+// CutInstead ends all partitions, and cuts other servers off in the same transaction. Between [Cluster.Heal] and [Cluster.Cut], TCP
+// may deliver what it has queued.
+func (c *Cluster) CutInstead(servers ...int) {
+	c.Truth.Heal()
+	for _, n := range servers {
+		c.Truth.Cut(n)
+	}
+	c.firewall(deleteTable + tableOf(c.rulesToCut(servers)))
+	c.cutOff = slices.Clone(servers)
+}
+
+func (c *Cluster) rulesToCut(servers []int) []string {
+	others := c.Others(servers...)
+	return []string{connections(servers, others) + " drop", connections(others, servers) + " drop"}
 }
 
 // connections matches the packets, in both directions, of the connections that some servers open to others.
@@ -42,8 +58,14 @@ func connections(from, to []int) string {
 
 // drop adds rules for arriving packets, which last until [Cluster.Heal].
 func (c *Cluster) drop(rules ...string) {
-	c.firewall("table inet cut { chain in { type filter hook input priority 0;\n" + strings.Join(rules, "\n") + "\n}\n}\n")
+	c.firewall(tableOf(rules))
 	c.dropping = true
+}
+
+const deleteTable = "delete table inet cut\n"
+
+func tableOf(rules []string) string {
+	return "table inet cut { chain in { type filter hook input priority 0;\n" + strings.Join(rules, "\n") + "\n}\n}\n"
 }
 
 // Heal ends all partitions.
@@ -52,7 +74,7 @@ func (c *Cluster) Heal() {
 		return
 	}
 	c.Truth.Heal()
-	c.firewall("delete table inet cut\n")
+	c.firewall(deleteTable)
 	c.cutOff, c.dropping = nil, false
 }
 

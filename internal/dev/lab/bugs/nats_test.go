@@ -112,6 +112,18 @@ func (s nats) read(n int) ([]int, error) {
 	return numbers(messages)
 }
 
+// awaitSequence waits until the replica on server n has come to a sequence.
+func (s nats) awaitSequence(n, sequence int) {
+	s.t.Helper()
+	s.until(lab.Name(n)+" catching up", func() error {
+		answer, err := request{method: "GET", address: address(n, 8222), path: "/jsz?streams=true"}.send(s.Cluster)
+		if last := answer.Get("account_details.0.stream_detail.0.state.last_seq").Int(); last < int64(sequence) {
+			return errors.Join(err, fmt.Errorf("it is at sequence %d", last))
+		}
+		return nil
+	})
+}
+
 // examine keeps two samples of each server's /jsz and what tracecheck asks, and then reads from each server. Reading changes the leader.
 func (s nats) examine() {
 	for sample, pause := range []time.Duration{5 * time.Second, 30 * time.Second} {
@@ -159,8 +171,7 @@ func nats7567(r *run) {
 	synced := r.fileSizes(3, ".blk")
 	r.add(s, 5, 10)
 	r.losePower(3, synced)
-	r.Heal()
-	r.Cut(4, 5)
+	r.CutInstead(4, 5)
 	r.Start(3)
 	r.add(s, 1, 20)
 	r.Heal()
@@ -187,5 +198,6 @@ func nats7549(r *run) {
 	r.must(os.WriteFile(block, data, 0o600))
 	r.Start(victim)
 	r.add(s, victim, 10)
+	s.awaitSequence(victim, len(r.client.acknowledged)) // a replica that still catches up is not at rest, and proves no difference
 	s.examine()
 }
