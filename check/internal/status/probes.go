@@ -34,6 +34,9 @@ var (
 
 // probeRow reads a line of the default format or a warning of the client, and reports whether it is one.
 func (p *parser) probeRow(line string) bool {
+	if !strings.Contains(line, "healthy: ") && !strings.Contains(line, "unary invoker") { // the patterns are slow
+		return false
+	}
 	if m := clientWarning.FindStringSubmatch(line); m != nil {
 		p.warnings = append(p.warnings, silence{answer: answer{url: m[1]}, why: m[2]})
 		return true

@@ -64,10 +64,11 @@ func (j Recogniser) Understood(lines [][]byte) (n int) {
 // Chosen implements [ingest.Judge].
 func (Recogniser) Chosen() bool { return false }
 
-// marks are texts of which all status output has one, however it is wrapped. The default formats have only their commas.
+// marks are texts of which all status output has one, however it is wrapped. The default formats have only their commas. A mark must
+// be rare in logs, since a file that has one is searched with slow patterns.
 var marks = []string{
 	"Endpoint", "cluster_id", "server_id", "HashKV", "ENDPOINT", "PEER ADDRS", "of endpoint", "started, ", "tracecheck_answers",
-	"healthy: ", `"health":`, "unary invoker", " Voter", `"node_id"`,
+	"healthy: ", `"health":`, "unary invoker", "  Voter", "State Voter", `"protocol_version"`,
 }
 
 // MayBeIn reports quickly whether status output may be in a line.

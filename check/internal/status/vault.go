@@ -3,6 +3,7 @@ package status
 import (
 	"bytes"
 	"regexp"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -46,7 +47,7 @@ func startOfPeers(line []byte) int {
 
 // peersLine reads a line of the table, and reports whether it is one.
 func (p *parser) peersLine(line string) bool {
-	if peersHeading.MatchString(line) {
+	if strings.HasSuffix(line, "Voter") && peersHeading.MatchString(line) {
 		p.peerLists, p.inPeers, p.certain = append(p.peerLists, nil), true, true
 		p.calls++
 		return true
