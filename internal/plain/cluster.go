@@ -179,18 +179,26 @@ func (d *decoder) setVoters() {
 
 // clock has the latest date so far in a trace of one file.
 type clock struct {
-	stamps ingest.Stamps
-	latest int64
+	stamps  ingest.Stamps
+	latest  int64
+	undated int // how many lines have had no date
+}
+
+// isAbsent reports whether so many lines have had no date that the slow search for one is given up.
+func (c *clock) isAbsent() bool {
+	const patience = 1000
+	return c.latest == 0 && c.undated >= patience
 }
 
 // followOrder notes if a collector has mixed the lines of several servers against their times. A finding that needs every
 // line also needs their true order, so it is then inconclusive.
 func (d *decoder) followOrder() {
-	if d.member || d.c.Conventions.Knows(conventions.InOrder) {
+	if d.member || d.clock.isAbsent() || d.c.Conventions.Knows(conventions.InOrder) {
 		return
 	}
 	stamp, dated := d.clock.stamps.Of(d.rec)
 	if !dated {
+		d.clock.undated++
 		return
 	}
 	if stamp.Time < d.clock.latest {
