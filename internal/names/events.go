@@ -46,12 +46,12 @@ func EventOf(name string) Event {
 	if accusation().MatchString(plain) && !acquittal().MatchString(plain) {
 		return Event{Step: Accuse}
 	}
-	if undelivered().MatchString(plain) {
-		return Event{Step: Dismiss}
-	}
 	e := eventOfWords(text)
 	if e == (Event{}) { // a word such as "sent" is left for another key to complete
 		e = eventOfSentence(text, plain)
+	}
+	if e.IsMessage() && undelivered().MatchString(plain) { // any other step is what the server does about the failure
+		return Event{Step: Dismiss}
 	}
 	timesOutOrRestarts := e.Step.Topic() == OfProcess || e.Step == Timeout && strings.HasSuffix(plain, "rpc timeout")
 	if timesOutOrRestarts && aboutPeer().MatchString(plain) { // "peer recovered" is not about the server itself

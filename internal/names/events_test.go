@@ -8,9 +8,11 @@ import (
 
 func TestEventOf(t *testing.T) {
 	for want, all := range map[string][]string{
-		"Timeout":                   {"election timed out", "follower -> candidate", "com.acme.raft.campaign", "no heartbeat seen for a while, starting election", "got TimeoutNow, starting an election"},
-		"BecomeLeader":              {"won election with majority", "transitioning from candidate to leader", "promoted to leader"},
-		"BecomeFollower":            {"lease expired, stepping down in favour of b", "candidate_to_follower", "ReturnToFollowerState"},
+		"Timeout": {"election timed out", "follower -> candidate", "com.acme.raft.campaign", "no heartbeat seen for a while, starting election", "got TimeoutNow, starting an election",
+			"failed to receive heartbeat, starting election"},
+		"BecomeLeader": {"won election with majority", "transitioning from candidate to leader", "promoted to leader"},
+		"BecomeFollower": {"lease expired, stepping down in favour of b", "candidate_to_follower", "ReturnToFollowerState",
+			"failed to send heartbeats, stepping down"},
 		"AdvanceCommitIndex":        {"Commit index advanced to {CommitIndex}", "[ant] committing index=4"},
 		"VoteAccepted":              {"granting vote to bee"},
 		"VoteRejected":              {"rejecting vote: already voted", "vote granted to n3: False"},
