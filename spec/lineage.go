@@ -37,25 +37,25 @@ type Tip struct {
 	Run   RunID
 }
 
-// Run is the stretch of entries of one term.
+// Run is the stretch of entries of one term. A watcher holds thousands, so the small fields stand together.
 type Run struct {
 	Term   uint64
 	Low    uint64 // lowest index known to be of this term; the first of all if Rooted
 	End    uint64 // highest index known to exist; Low-1 while a leader has appended nothing
-	Rooted bool   // Low is the run's first index and Parent the entry before it
 	Parent Tip    // meaningful if Rooted; its Run may be unknown
-	Leader ID     // who led the term; Nil if not known
 	Ref    Ref    // the line that showed the leader, or the first entry
-
-	// far is an earlier run of the same log, or 0. It is 1, 3, 7, 15, … runs back, so that a walk over n terms takes
-	// about log n steps.
-	far   RunID
-	skips int32 // how many runs back
+	Leader ID     // who led the term; Nil if not known
+	Rooted bool   // Low is the run's first index and Parent the entry before it
 
 	// watched: the trace shows the election of its leader. Lines have then shown the kinds of the entries after untold,
 	// which is in an earlier run, up to told. byPromise: some of them only by not calling them configurations.
 	watched, byPromise bool
 	untold, told       uint64
+
+	// far is an earlier run of the same log, or 0. It is 1, 3, 7, 15, … runs back, so that a walk over n terms takes
+	// about log n steps.
+	far   RunID
+	skips int32 // how many runs back
 }
 
 // NewLineage returns an empty lineage.
@@ -97,11 +97,11 @@ func (l *Lineage) add(r Run) RunID {
 	return id
 }
 
-// Forget bounds the memory of an endless trace. Whenever as many have been added, it keeps the runs of the latest terms,
-// and those that held returns. That must be every run which a [Tip] outside the lineage names. What preceded them is then
-// unknown, as in a trace that begins in the middle.
+// Forget bounds the memory of an endless trace. Whenever the lineage has grown by an eighth, it keeps only the runs of the
+// latest terms, and those that held returns. That must be every run which a [Tip] outside the lineage names. What preceded
+// them is then unknown, as in a trace that begins in the middle.
 func (l *Lineage) Forget(latest int, held func() map[RunID]bool) {
-	if len(l.byTerm) <= max(l.kept, latest)+latest {
+	if needed := max(l.kept, latest); len(l.byTerm) <= needed+needed/8 {
 		return
 	}
 	terms := slices.Sorted(maps.Keys(l.byTerm))

@@ -100,3 +100,18 @@ func TestSet(t *testing.T) {
 	require.Equal(t, 3, s.Both(u))
 	require.False(t, (s == u))
 }
+
+// TestForgetKeepsLittleMoreThanAsked: the latest terms are always known, and at most an eighth more are held.
+func TestForgetKeepsLittleMoreThanAsked(t *testing.T) {
+	const latest = 64
+	l := NewLineage()
+	var tip Tip
+	for term := uint64(1); term <= 10*latest; term++ {
+		tip, _ = l.Extend(tip, term, 1)
+		l.Forget(latest, func() map[RunID]bool { return map[RunID]bool{tip.Run: true} })
+		require.LessOrEqual(t, len(l.byTerm), latest+latest/8)
+		if oldest := term - latest + 1; term >= latest {
+			require.Equal(t, Holds, l.HasTerm(tip, oldest, oldest), "term %d", term)
+		}
+	}
+}
