@@ -84,11 +84,10 @@ func (s *Stamps) search(line []byte) (Stamp, bool) {
 	}
 	if line[0] == '{' {
 		for _, key := range stampKeys {
-			at := indexEarly(line, key)
+			at := endOfKey(line, key)
 			if at < 0 {
 				continue
 			}
-			at += len(key)
 			for at < len(line) && (line[at] == ' ' || line[at] == '"') {
 				at++
 			}
@@ -145,12 +144,18 @@ func (s *Stamps) shifted(line []byte) int {
 	return 0
 }
 
-// indexEarly is [bytes.Index] for a key that is mostly near the front. That is several times faster in a short text.
-func indexEarly(line, key []byte) int {
-	if at := bytes.Index(line[:min(len(line), 64)], key); at >= 0 {
-		return at
+// endOfKey returns the place after the first occurrence of a key and its colon, or -1. It hops from colon to colon, because
+// [bytes.Index] would stop at every quotation mark.
+func endOfKey(line, key []byte) int {
+	for end := 0; ; {
+		colon := bytes.IndexByte(line[end:], ':')
+		if colon < 0 {
+			return -1
+		}
+		if end += colon + 1; bytes.HasSuffix(line[:end], key) {
+			return end
+		}
 	}
-	return bytes.Index(line, key)
 }
 
 // longestPrefix is how much may come before a stamp without a year, such as the name of a container.

@@ -2,6 +2,7 @@ package plain
 
 import (
 	"cmp"
+	"math"
 
 	"github.com/tracecheck/tracecheck/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
@@ -11,7 +12,8 @@ import (
 // granting one, or receiving one. This file finds that out for [decoder.message]: by the name of the event, else by who campaigns or
 // leads, else by the keys. To "ask" here means to be the sender of the request.
 
-var requestOf = map[names.Step]spec.MessageType{
+// requestOf has the request of each step that is a message.
+var requestOf = [math.MaxUint8 + 1]spec.MessageType{
 	names.RequestVote: spec.RequestVoteRequest, names.RequestPreVote: spec.PreVoteRequest, names.AppendEntries: spec.AppendEntriesRequest,
 	names.Heartbeat: spec.HeartbeatRequest, names.TimeoutNow: spec.TimeoutNow,
 	names.BeginQuorumEpoch: spec.HeartbeatRequest, names.EndQuorumEpoch: spec.TimeoutNow, names.Fetch: spec.AppendEntriesRequest,

@@ -63,6 +63,8 @@ func TestQuietLines(t *testing.T) {
 	for line, matters := range map[string]bool{
 		`{"level":"info","msg":"request served"}`:    false,
 		`{"severity":"INFO","msg":"request served"}`: false,
+		`{"svc":"vv","log_level":"info","msg":"ok"}`: false,
+		`{"svc":"level","severity_of":"high"}`:       true,
 		`{"level":"info","msg":"new TERM"}`:          true,
 		`{"level":"info","msg":"crowned 3"}`:         true,
 		`{"level":"info","msg":"request ser`:         true, // it was cut

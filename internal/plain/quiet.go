@@ -85,18 +85,32 @@ func (q *quietLines) Suited(lines []byte) ingest.Words {
 }
 
 // levelFinder remembers where the last line had its level, since a logger mostly writes it at the same place.
-type levelFinder struct{ at int }
+type levelFinder struct{ at int } // of the letter v
 
 // isWholeLogLine reports whether a line has the level of a logger, and was not cut. In a trace of events, which has no levels,
 // any line may be a step.
 func (f *levelFinder) isWholeLogLine(line []byte) bool {
-	const level = `level":`
 	if len(line) == 0 || line[0] != '{' || line[len(line)-1] != '}' {
 		return false
 	}
-	if end := f.at + len(level); end <= len(line) && string(line[f.at:end]) == level {
+	if hasLevelAt(line, f.at) {
 		return true
 	}
-	f.at = max(0, bytes.Index(line, []byte(level)))
-	return f.at > 0 || bytes.Contains(line, []byte(`"severity":`))
+	for from := 0; ; from = f.at + 1 { // both keys have a v, and few other words do
+		v := bytes.IndexByte(line[from:], 'v')
+		if v < 0 {
+			return false
+		}
+		if f.at = from + v; hasLevelAt(line, f.at) {
+			return true
+		}
+	}
+}
+
+// hasLevelAt reports whether a line has the v of the key "severity" at a place, or that of a key that ends in "level".
+func hasLevelAt(line []byte, v int) bool {
+	if v < len(`{"le`) || v >= len(line) {
+		return false
+	}
+	return bytes.HasPrefix(line[v-len("le"):], []byte(`level":`)) || bytes.HasPrefix(line[v-len(`"se`):], []byte(`"severity":`))
 }

@@ -3,7 +3,6 @@ package plain
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -44,16 +43,28 @@ func (d *decoder) Introduce(file string, head [][]byte) {
 // Member implements [adapters.Member].
 func (d *decoder) Member(server string) { d.member, d.writers.file = true, server }
 
-// outsiders are values of the server key that name no server. A test harness writes them on its own lines.
-var outsiders = []string{"", "-", "*", "-1", "sim", "simulator", "net", "network", "client", "cluster", "harness", "system", "nemesis", "checker"}
+// isOutsider reports whether a value of the server key names no server. A test harness writes these on its own lines.
+func isOutsider(name string) bool {
+	switch name {
+	case "", "-", "*", "-1", "sim", "simulator", "net", "network", "client", "cluster", "harness", "system", "nemesis", "checker":
+		return true
+	}
+	return false
+}
 
-// nobody are the words for no server.
-var nobody = []string{"", "-1", "-", "*", "none", "None", "nil", "Nil", "null", "undefined", "nobody", "all", "client"}
+// isNobody reports whether a name is a word for no server.
+func isNobody(name string) bool {
+	switch name {
+	case "", "-1", "-", "*", "none", "None", "nil", "Nil", "null", "undefined", "nobody", "all", "client":
+		return true
+	}
+	return name[0] == '<' // "<nil>", "<undetermined>"
+}
 
 // actor returns the server that takes the step of the line, or "".
 func (d *decoder) actor() string {
 	l, w := d.l, &d.writers
-	if name := l.text(names.Server); !slices.Contains(outsiders, name) {
+	if name := l.text(names.Server); !isOutsider(name) {
 		return name
 	}
 	mayBeOwn := !l.has(names.Server) && !l.has(names.Members) && !w.several
@@ -186,7 +197,7 @@ func (d *decoder) resolve(name string) string {
 
 // server returns the server of a name, or nil if the name stands for none.
 func (d *decoder) server(name string) *server {
-	if slices.Contains(nobody, name) || name[0] == '<' { // "<nil>", "<undetermined>"
+	if isNobody(name) {
 		return nil
 	}
 	return d.c.serverOf(d.c.Server(jsonline.Bytes(d.resolve(name))))
