@@ -184,11 +184,14 @@ type clock struct {
 	undated int // how many lines have had no date
 }
 
-// isAbsent reports whether so many lines have had no date that the slow search for one is given up.
-func (c *clock) isAbsent() bool {
-	const patience = 1000
-	return c.latest == 0 && c.undated >= patience
-}
+// patience is for how many lines without a date the search for one goes on. That search is slow.
+const patience = 100
+
+// isAbsent reports whether the search for a date is given up, until [clock.searchAgain].
+func (c *clock) isAbsent() bool { return c.latest == 0 && c.undated >= patience }
+
+// searchAgain has the next line searched for a date. It is for a line with other keys than those before it.
+func (c *clock) searchAgain() { c.undated = min(c.undated, patience-1) }
 
 // followOrder notes if a collector has mixed the lines of several servers against their times. A finding that needs every
 // line also needs their true order, so it is then inconclusive.

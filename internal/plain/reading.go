@@ -32,6 +32,7 @@ func (d *decoder) noteReading() {
 	}
 	d.use = d.useOf(l.title)
 	d.shapes[l.shape] = d.use
+	d.clock.searchAgain()
 	d.c.Epochs = d.c.Epochs || l.saysEpoch
 	add := func(list *[]string, text string) {
 		if len(*list) < maxKeys && !slices.Contains(*list, text) {

@@ -341,3 +341,21 @@ func FuzzLines(f *testing.F) {
 		plain.Scaffold(bytes.Split([]byte(text), []byte("\n")))
 	})
 }
+
+// TestDatesThatBeginLate: a collector has swapped a vote and the win that needs it. The dates show that, also if a long
+// beginning of the trace has none.
+func TestDatesThatBeginLate(t *testing.T) {
+	var text strings.Builder
+	for i := range 1500 {
+		fmt.Fprintf(&text, `{"node":%q,"role":"follower","term":0,"tick":%d}`+"\n", voters[i%3], i)
+	}
+	text.WriteString(`{"time":"2026-03-01T10:00:00.021Z","node":"n1","event":"election_started","term":1}
+{"time":"2026-03-01T10:00:00.028Z","node":"n2","event":"vote_granted","term":1,"candidate":"n1"}
+{"time":"2026-03-01T10:00:00.035Z","node":"n1","event":"became_leader","term":1}
+{"time":"2026-03-01T10:00:00.042Z","node":"n2","event":"election_started","term":2}
+{"time":"2026-03-01T10:00:00.056Z","node":"n2","event":"became_leader","term":2}
+{"time":"2026-03-01T10:00:00.049Z","node":"n3","event":"vote_granted","term":2,"candidate":"n2"}
+`)
+	short, detail := outcome(judge(t, text.String(), wholeRun))
+	require.Equal(t, "inconclusive at 1505", short, detail)
+}
