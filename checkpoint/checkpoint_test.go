@@ -3,12 +3,16 @@ package checkpoint
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"maps"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -291,5 +295,56 @@ func TestPieces(t *testing.T) {
 			_, whole = join("k", parts)
 			require.False(t, whole)
 		}
+	}
+}
+
+// otherStore is a store that takes only whole records.
+type otherStore struct{ Store }
+
+func writing(text string, err error) func(io.Writer) error {
+	return func(w io.Writer) error {
+		_, failed := io.WriteString(w, text)
+		return errors.Join(err, failed)
+	}
+}
+
+// TestSaveFrom: a streamed state replaces the one before it, also an unsaved one. A state that cannot be frozen leaves no trace.
+func TestSaveFrom(t *testing.T) {
+	for _, store := range []Store{folder(t), otherStore{folder(t)}} {
+		large := strings.Repeat("a at 12 ", 100_000)
+		p := open(t, store, form)
+		require.NoError(t, p.SaveFrom("a", 9, writing("a at 9", nil)))
+		p.Put(State{"a", 10, []byte("a at 10")})
+		require.NoError(t, p.SaveFrom("a", 12, writing(large, nil)))
+		require.Empty(t, p.Keys(), "nothing stays in memory")
+		require.ErrorIs(t, p.SaveFrom("a", 13, writing("half of a", os.ErrInvalid)), os.ErrInvalid)
+
+		p = open(t, store, form)
+		require.Equal(t, uint64(12), p.Next)
+		require.Equal(t, map[string]State{"a": {"a", 12, []byte(large)}}, all(t, p))
+		records, err := store.All(t.Context(), 3)
+		require.NoError(t, err)
+		require.Len(t, records, 3, "the layout, the floor and the state")
+	}
+}
+
+// fullDisk has room for some bytes.
+type fullDisk struct{ room int }
+
+func (d *fullDisk) Write(b []byte) (int, error) {
+	if d.room -= len(b); d.room < 0 {
+		return 0, &os.PathError{Op: "write", Path: "state", Err: syscall.ENOSPC}
+	}
+	return len(b), nil
+}
+
+// TestFullDisk: the caller can tell an error of the disk from its own, wherever in the state it occurs.
+func TestFullDisk(t *testing.T) {
+	noise := make([]byte, 1<<20)
+	_, err := rand.NewChaCha8([32]byte{}).Read(noise)
+	require.NoError(t, err)
+	for _, room := range []int{0, 100, len(noise) / 2, len(noise)} {
+		var ofDisk *os.PathError
+		require.ErrorAs(t, packFrom(&fullDisk{room}, "a", writing(string(noise), nil)), &ofDisk, "room for %d bytes", room)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -91,7 +92,7 @@ func (f *Folder) Put(_ context.Context, partition int, records []Record) error {
 	for i, r := range records {
 		turn <- struct{}{}
 		all.Go(func() {
-			errs[i] = put(f.path(partition, r.Name), r.Value)
+			errs[i] = put(f.path(partition, r.Name), r.writeValue)
 			<-turn
 		})
 	}
@@ -102,8 +103,25 @@ func (f *Folder) Put(_ context.Context, partition int, records []Record) error {
 	return errors.Join(errs...)
 }
 
+// putFrom is [Folder.Put] for one record, whose value comes from write. If write fails, nothing is saved.
+func (f *Folder) putFrom(partition int, name string, write func(io.Writer) error) error {
+	path := f.path(partition, name)
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	if err := put(path, write); err != nil {
+		return err
+	}
+	return settle(filepath.Dir(path))
+}
+
+func (r Record) writeValue(w io.Writer) error {
+	_, err := w.Write(r.Value)
+	return err
+}
+
 // put writes a temporary file and renames it, so that a reader never sees half a record.
-func put(path string, value []byte) (err error) {
+func put(path string, write func(io.Writer) error) (err error) {
 	file, err := os.CreateTemp(filepath.Dir(path), "*"+unfinished)
 	if err != nil {
 		return err
@@ -113,7 +131,7 @@ func put(path string, value []byte) (err error) {
 			os.Remove(file.Name())
 		}
 	}()
-	_, err = file.Write(value)
+	err = write(file)
 	if err == nil {
 		err = file.Sync()
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -13,8 +12,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/klauspost/compress/zstd"
 )
 
 // State is the state of one key of a partition.
@@ -42,8 +39,6 @@ type Partition struct {
 	layout []byte            // its description; nil once it is saved
 	names  map[string]string // our newest record of each key, by digest; "" is the floor
 	stale  []string          // records to remove after the next floor
-
-	streamed int // the size of the last state of [Partition.PutFrom], which guards it
 
 	mu      sync.Mutex
 	keys    map[string]*entry
@@ -81,16 +76,10 @@ func (p *Partition) Put(s State) { p.putPacked(s.Key, s.Next, pack(s)) }
 // PutFrom is [Partition.Put] for a large state, which is compressed while freeze writes it. After an error, the key keeps
 // the state that it had.
 func (p *Partition) PutFrom(key string, next uint64, freeze func(io.Writer) error) error {
-	streamer.Lock()
-	defer streamer.Unlock()
-	room := make([]byte, 0, p.streamed+p.streamed/8)
-	packed := bytes.NewBuffer(packer.EncodeAll(headOf(key), room))
-	streamer.Reset(packed)
-	defer streamer.Reset(nil) // or it would keep the bytes
-	if err := errors.Join(freeze(streamer.Encoder), streamer.Close()); err != nil {
+	var packed bytes.Buffer
+	if err := packFrom(&packed, key, freeze); err != nil {
 		return err
 	}
-	p.streamed = packed.Len()
 	p.putPacked(key, next, packed.Bytes())
 	return nil
 }
@@ -163,11 +152,8 @@ const (
 // before the offset next. The next Open returns the notes. After an error, the previous floor is
 // still valid. Save takes no context, because it also runs while the program shuts down.
 func (p *Partition) Save(next uint64, notes []byte) error {
-	if p.layout != nil {
-		if err := p.put(Record{layouts + p.form, packer.EncodeAll(p.layout, nil)}); err != nil {
-			return err
-		}
-		p.layout = nil
+	if err := p.saveLayout(); err != nil {
+		return err
 	}
 	p.mu.Lock()
 	keys := p.unsaved
@@ -193,13 +179,64 @@ func (p *Partition) Save(next uint64, notes []byte) error {
 	return p.store.Remove(ctx, p.number, stale)
 }
 
+// SaveFrom is [Partition.PutFrom], [Partition.Save] without notes, and [Partition.Release]. A [Folder] receives the state
+// while freeze writes it, so it is never in memory as a whole.
+func (p *Partition) SaveFrom(key string, next uint64, freeze func(io.Writer) error) error {
+	if err := p.sendFrom(key, next, freeze); err != nil {
+		return err
+	}
+	if err := p.Save(next, nil); err != nil {
+		return err
+	}
+	p.Release(key)
+	return nil
+}
+
+// sendFrom writes the state of a key to a folder. For any other store, it leaves that to the next Save.
+func (p *Partition) sendFrom(key string, next uint64, freeze func(io.Writer) error) error {
+	folder, isFolder := p.store.(*Folder)
+	if !isFolder {
+		return p.PutFrom(key, next, freeze)
+	}
+	if err := p.saveLayout(); err != nil {
+		return err
+	}
+	name := p.nameOfState(key, next)
+	if err := folder.putFrom(p.number, name, func(w io.Writer) error { return packFrom(w, key, freeze) }); err != nil {
+		return err
+	}
+	p.replace(digest(key), name)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.unsaved, key) // an older state must not follow this one
+	delete(p.keys, key)
+	delete(p.lost, digest(key))
+	return nil
+}
+
+// saveLayout writes the description of our form, once. It must be there before any state is.
+func (p *Partition) saveLayout() error {
+	if p.layout == nil {
+		return nil
+	}
+	if err := p.put(Record{layouts + p.form, packer.EncodeAll(p.layout, nil)}); err != nil {
+		return err
+	}
+	p.layout = nil
+	return nil
+}
+
+func (p *Partition) nameOfState(key string, next uint64) string {
+	return fmt.Sprintf("%s%s/%020d-%s", states, p.form, next, digest(key))
+}
+
 func (p *Partition) saveStates(keys []string) error {
 	var records []Record
 	for _, key := range keys {
 		p.mu.Lock()
 		e := p.keys[key]
 		packed, err := p.spill.read(e)
-		records = append(records, Record{fmt.Sprintf("%s%s/%020d-%s", states, p.form, e.next, digest(key)), packed})
+		records = append(records, Record{p.nameOfState(key, e.next), packed})
 		p.mu.Unlock()
 		if err != nil {
 			return err
@@ -250,40 +287,4 @@ const digestLength = 32
 func digest(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:digestLength/2])
-}
-
-var (
-	packer      = newPacker()
-	unpacker, _ = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1))
-
-	// streamer is for [Partition.PutFrom]. Unlike EncodeAll, a stream cannot be shared.
-	streamer = struct {
-		sync.Mutex
-		*zstd.Encoder
-	}{Encoder: newPacker()}
-)
-
-// newPacker returns an encoder. It keeps twice its window in memory, 8 MB by default.
-func newPacker() *zstd.Encoder {
-	e, _ := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(256<<10))
-	return e
-}
-
-func headOf(key string) []byte { return append(binary.AppendUvarint(nil, uint64(len(key))), key...) }
-
-// pack compresses a state together with its key.
-func pack(s State) []byte {
-	return bytes.Clone(packer.EncodeAll(s.Frozen, packer.EncodeAll(headOf(s.Key), nil))) // two frames, so that the state is not copied
-}
-
-func unpack(packed []byte) (key string, frozen []byte, err error) {
-	text, err := unpacker.DecodeAll(packed, nil)
-	if err != nil {
-		return "", nil, err
-	}
-	n, size := binary.Uvarint(text)
-	if size <= 0 || n > uint64(len(text)-size) {
-		return "", nil, errors.New("the state has no key")
-	}
-	return string(text[size : size+int(n)]), text[size+int(n):], nil
 }

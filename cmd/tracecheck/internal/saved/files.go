@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -155,16 +156,20 @@ func (fs *Files) put(f *file, state *check.State) {
 	if lines == f.store.Next { // nothing new since the last save
 		return
 	}
-	if err := f.store.PutFrom(fileKey, lines, func(w io.Writer) error { return f.states.FreezeTo(w, state) }); err != nil {
-		return
-	}
-	if err := f.store.Save(lines, nil); err != nil {
+	cannotFreeze := false
+	err := f.store.SaveFrom(fileKey, lines, func(w io.Writer) error {
+		err := f.states.FreezeTo(w, state)
+		_, isOfDisk := errors.AsType[*os.PathError](err)
+		cannotFreeze = err != nil && !isOfDisk
+		return err
+	})
+	switch {
+	case err == nil:
+		f.store.Next = lines
+	case !cannotFreeze:
 		fs.Warn(fmt.Sprintf("--state: %v", err))
 		fs.Damaged = true
-		return
 	}
-	f.store.Next = lines
-	f.store.Release(fileKey)
 }
 
 // ReportOnce prints a finding, unless an earlier run has.
