@@ -24,10 +24,13 @@ var caveats = map[Step]lazy.Regexp{
 	Truncate: lazy.MustCompile(`(?i)snapshot|compact|prefix|first_?index`),
 	// A chunk is only a part of a snapshot.
 	Snapshot: lazy.MustCompile(`(?i)chunk`),
-	// A comparison shows a value, and may show another server's.
-	AdvanceCommit: lazy.MustCompile(`(?i)\bvs\b|<`),
-	Append:        lazy.MustCompile(`(?i)\bvs\b|<`),
+
+	AdvanceCommit: comparison,
+	Append:        comparison,
 }
+
+// comparison matches a sentence that shows two values, of which one may be another server's.
+var comparison = lazy.MustCompile(`(?i)\bvs\b|<`)
 
 // mayMeanOtherwise reports whether a name has the wording of a caveat for its step.
 func mayMeanOtherwise(name string, step Step) bool {
@@ -41,6 +44,24 @@ func restsOnOneWord(clause, sentence string) bool {
 	v := words()
 	isUnknown := func(word string) bool { return v.unglue(word) == nil }
 	return len(v.stemsOf(clause)) == 1 && slices.ContainsFunc(split(sentence), isUnknown)
+}
+
+var (
+	// passiveWin matches a sentence that any server may log when it hears of a win. The name of an event, such as
+	// "leader_elected", has no spaces.
+	passiveWin = lazy.MustCompile(`(?i)\bleader elected\b|\bwon(?: by |: [a-z])`)
+	// winner captures the word before the verb of a win.
+	winner = lazy.MustCompile(`(?i)([\w-]+) (?:has )?(?:became|becomes|won|wins)\b`)
+)
+
+// MayTellOfAnother reports whether a sentence about a win may be about another server than its writer. That is so for "Leader
+// elected: alpha", and for "alpha became leader" unless alpha writes it.
+func MayTellOfAnother(sentence string, isWriter func(name string) bool) bool {
+	if passiveWin().MatchString(sentence) {
+		return true
+	}
+	m := winner().FindStringSubmatch(sentence)
+	return m != nil && !isWriter(m[1]) && words().unglue(Simple(m[1])) == nil
 }
 
 var (

@@ -47,3 +47,18 @@ func TestCertainty(t *testing.T) {
 		assert.Equal(t, []any{c.step, Likely}, []any{likely.String(), likely.Certainty}, c.likely)
 	}
 }
+
+func TestMayTellOfAnother(t *testing.T) {
+	isWriter := func(name string) bool { return name == "beta" }
+	for _, sentence := range []string{
+		"Leader elected", "Leader elected (alpha)", "alpha became leader", "Node alpha has won the election", "peer node1 became leader",
+		"election won by n1", "election won: alpha",
+	} {
+		assert.True(t, MayTellOfAnother(sentence, isWriter), sentence)
+	}
+	for _, sentence := range []string{
+		"leader_elected", "became leader", "beta became leader", "election won", "election won: 3 votes", "I won the election", "node became leader",
+	} {
+		assert.False(t, MayTellOfAnother(sentence, isWriter), sentence)
+	}
+}

@@ -32,7 +32,8 @@ type shape struct {
 	// no event. The decoder does not look into it.
 	title      string
 	titlePaths []string
-	isMapped   bool // a mapping gives the step
+	sentence   string // the same titles, as they are written
+	isMapped   bool   // a mapping gives the step
 
 	subject  string              // the server that a sentence begins with: "n2" in "n2 became leader"
 	negative [names.NumKeys]bool // the number is -1

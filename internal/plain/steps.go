@@ -164,7 +164,7 @@ func (d *decoder) becomesLeader(c spec.State) {
 		return
 	}
 	campaigns := s.role == spec.Candidate || c.Role == spec.Leader
-	if leader == nil && !campaigns && (l.event.Impersonal || l.hidesLeader) {
+	if leader == nil && !campaigns && d.mayBeNews() {
 		d.doubtEvent()
 	}
 	hasShownTerm := s.hasTerm && !s.stoodBlindly
@@ -178,6 +178,13 @@ func (d *decoder) becomesLeader(c spec.State) {
 	}
 	setRole(&c, spec.Leader)
 	d.step(spec.Observe, c)
+}
+
+// mayBeNews reports whether a line about a win may also come from a server that has only heard of it.
+func (d *decoder) mayBeNews() bool {
+	l := d.l
+	isWriter := func(name string) bool { return isSameServer(name, d.c.NameOf(d.s.id)) }
+	return l.event.Impersonal || l.hidesLeader || names.MayTellOfAnother(l.sentence, isWriter)
 }
 
 // observeNews reads the line of a server that has heard of a leader. Its term may be the leader's, which the server has not yet taken.
