@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/adapters/jsonline"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/internal/names"
@@ -112,5 +113,6 @@ func hasLevelAt(line []byte, v int) bool {
 	if v < len(`{"le`) || v >= len(line) {
 		return false
 	}
-	return bytes.HasPrefix(line[v-len("le"):], []byte(`level":`)) || bytes.HasPrefix(line[v-len(`"se`):], []byte(`"severity":`))
+	text := jsonline.View(line)
+	return strings.HasPrefix(text[v-len("le"):], `level":`) || strings.HasPrefix(text[v-len(`"se`):], `"severity":`)
 }
