@@ -2,6 +2,7 @@ package names
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/spec"
@@ -46,22 +47,39 @@ func restsOnOneWord(clause, sentence string) bool {
 	return len(v.stemsOf(clause)) == 1 && slices.ContainsFunc(split(sentence), isUnknown)
 }
 
-var (
-	// passiveWin matches a sentence that any server may log when it hears of a win. The name of an event, such as
-	// "leader_elected", has no spaces.
-	passiveWin = lazy.MustCompile(`(?i)\bleader elected\b|\bwon(?: by |: [a-z])`)
-	// winner captures the word before the verb of a win.
-	winner = lazy.MustCompile(`(?i)([\w-]+) (?:has )?(?:became|becomes|won|wins)\b`)
-)
+// passiveWin matches a sentence that any server may log when it hears of a win. The name of an event, such as "leader_elected", has no spaces.
+var passiveWin = lazy.MustCompile(`(?i)\bleader elected\b|\bwon(?: by |: [a-z])`)
 
-// MayTellOfAnother reports whether a sentence about a win may be about another server than its writer. That is so for "Leader
-// elected: alpha", and for "alpha became leader" unless alpha writes it.
-func MayTellOfAnother(sentence string, isWriter func(name string) bool) bool {
-	if passiveWin().MatchString(sentence) {
-		return true
+// IsPassiveWin reports whether a sentence tells of a win, and leaves open that its writer is the winner.
+func IsPassiveWin(sentence string) bool { return passiveWin().MatchString(sentence) }
+
+// SubjectIn returns the first unknown word that stands before a verb, or "". It may name the server of which a sentence speaks, as
+// "n1" does in "learned that n1 stepped down".
+func SubjectIn(sentence string) string {
+	all := without(strings.Fields(sentence), "node", "Node", "server", "Server", "has")
+	for i := 1; i < len(all); i++ {
+		subject := all[i-1]
+		isObject := i > 1 && slices.Contains(beforeObjects, Simple(all[i-2]))
+		if isVerb(all[i]) && !isObject && mayBeName(subject) {
+			return subject
+		}
 	}
-	m := winner().FindStringSubmatch(sentence)
-	return m != nil && !isWriter(m[1]) && words().unglue(Simple(m[1])) == nil
+	return ""
+}
+
+// beforeObjects are the words after which a name or a number is no subject, as in "vote request to n2 failed" and "entry 3 committed".
+var beforeObjects = strings.Fields("to from by for with of on at entry index term")
+
+// isVerb reports whether a word is a verb with which a log tells of a step.
+func isVerb(word string) bool {
+	word = strings.ToLower(strings.TrimRight(word, ".,:;!"))
+	return strings.HasSuffix(word, "ed") || slices.Contains([]string{"became", "becomes", "won", "wins"}, word)
+}
+
+// mayBeName reports whether a word has no meaning that we know, and no punctuation that sets it apart from the next word.
+func mayBeName(word string) bool {
+	isPunctuation := strings.ContainsAny(word, "=,;])") || strings.HasSuffix(word, ":") || Simple(word) == ""
+	return !isPunctuation && words().unglue(Simple(word)) == nil
 }
 
 var (

@@ -48,17 +48,24 @@ func TestCertainty(t *testing.T) {
 	}
 }
 
-func TestMayTellOfAnother(t *testing.T) {
-	isWriter := func(name string) bool { return name == "beta" }
-	for _, sentence := range []string{
-		"Leader elected", "Leader elected (alpha)", "alpha became leader", "Node alpha has won the election", "peer node1 became leader",
-		"election won by n1", "election won: alpha",
+func TestIsPassiveWin(t *testing.T) {
+	for sentence, is := range map[string]bool{
+		"Leader elected": true, "Leader elected (alpha)": true, "election won by n#": true, "election won: alpha": true,
+		"leader_elected": false, "election won": false, "election won: # votes": false, "elected leader for term #": false,
 	} {
-		assert.True(t, MayTellOfAnother(sentence, isWriter), sentence)
+		assert.Equal(t, is, IsPassiveWin(sentence), sentence)
 	}
-	for _, sentence := range []string{
-		"leader_elected", "became leader", "beta became leader", "election won", "election won: 3 votes", "I won the election", "node became leader",
+}
+
+func TestSubjectIn(t *testing.T) {
+	for sentence, subject := range map[string]string{
+		"alpha became leader": "alpha", "Node alpha has won the election": "alpha", "peer node1 became leader": "node1",
+		"learned that n1 stepped down": "n1", "Node 2 committed entry 3": "2", "commit advanced, follower n2 applied it": "n2",
+
+		"became leader": "", "I won the election": "", "node became leader": "", "entry 3 committed": "", "index=3 applied": "",
+		"[raft-0] became leader": "", "raft0: became leader": "", "n1 - stepped down": "",
+		"vote request to n2 failed": "", "vote request from node 2 rejected": "",
 	} {
-		assert.False(t, MayTellOfAnother(sentence, isWriter), sentence)
+		assert.Equal(t, subject, SubjectIn(sentence), sentence)
 	}
 }

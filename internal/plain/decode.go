@@ -186,6 +186,9 @@ func (d *decoder) steps(name string) adapters.Outcome {
 	if l.event.Certainty == names.Likely {
 		d.guess(d.eventIs(l.event))
 	}
+	if d.speaksOfPeer() {
+		d.doubtEvent()
+	}
 	if l.guessedIndex {
 		d.guess(keyIs(l.paths[names.Index], names.Index))
 	}

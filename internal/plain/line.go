@@ -32,8 +32,7 @@ type shape struct {
 	// no event. The decoder does not look into it.
 	title      string
 	titlePaths []string
-	sentence   string // the same titles, as they are written
-	isMapped   bool   // a mapping gives the step
+	isMapped   bool // a mapping gives the step
 
 	subject  string              // the server that a sentence begins with: "n2" in "n2 became leader"
 	negative [names.NumKeys]bool // the number is -1
@@ -42,6 +41,8 @@ type shape struct {
 	observes bool                // the role is that of an observer
 	isVoter  spec.Truth
 	pre      bool // the vote or the election is a pre-vote
+
+	clauseSubject string // a word before any verb, which may name a server: "beta" in "follower beta stepped down"
 
 	serverIsWeak  bool // the server comes from a key such as "id" or "host"
 	serverIsID    bool // the server comes from a key such as "id", which may also number the events

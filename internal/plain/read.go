@@ -36,6 +36,7 @@ type reader struct {
 	*dictionary
 	leaves   []leaf
 	titles   []leaf               // the words that may name the event
+	sentence string               // the titles that were chosen, as they are written
 	captured map[names.Key]string // what the pattern of a mapped event has taken from them
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/internal/names"
+	"github.com/tracecheck/tracecheck/spec"
 )
 
 // Many programs put values into the sentence of a line, as in "n2 voted for n1 in term 3". A key of the line has the last word.
@@ -47,6 +48,9 @@ func (r *reader) readSentence() {
 	}
 	if m := subjectOfSentence().FindStringSubmatch(sentence); m != nil {
 		r.subject = cmp.Or(m[1], m[2])
+	}
+	if r.event.Step.Topic() != names.NoTopic { // most sentences are no step, and the search is slow
+		r.clauseSubject = names.SubjectIn(sentence)
 	}
 	for _, m := range pairs().FindAllStringSubmatch(sentence, -1) {
 		if k := names.KeyOf(m[1]); k.Holds() != names.Anything { // a command may have spaces, so its end is unknown
@@ -99,4 +103,22 @@ func (r *reader) setFromText(k names.Key, text string) {
 			r.setNumber(k, n)
 		}
 	}
+}
+
+// hasOtherSubject reports whether the sentence has a subject that is not the name of its writer.
+func (d *decoder) hasOtherSubject() bool {
+	return d.l.clauseSubject != "" && !isSameServer(d.l.clauseSubject, d.c.NameOf(d.s.id))
+}
+
+// speaksOfPeer reports whether that subject is another server of the cluster. The step may then be that server's.
+func (d *decoder) speaksOfPeer() bool {
+	if !d.hasOtherSubject() {
+		return false
+	}
+	for i := range d.c.Servers() {
+		if isSameServer(d.l.clauseSubject, d.c.NameOf(spec.ID(i+1))) {
+			return true
+		}
+	}
+	return false
 }

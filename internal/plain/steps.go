@@ -180,11 +180,11 @@ func (d *decoder) becomesLeader(c spec.State) {
 	d.step(spec.Observe, c)
 }
 
-// mayBeNews reports whether a line about a win may also come from a server that has only heard of it.
+// mayBeNews reports whether a line about a win may also come from a server that has only heard of it. The winner may have had
+// no line yet, so any name but the writer's counts.
 func (d *decoder) mayBeNews() bool {
 	l := d.l
-	isWriter := func(name string) bool { return isSameServer(name, d.c.NameOf(d.s.id)) }
-	return l.event.Impersonal || l.hidesLeader || names.MayTellOfAnother(l.sentence, isWriter)
+	return l.event.Impersonal || l.hidesLeader || names.IsPassiveWin(l.title) || d.hasOtherSubject()
 }
 
 // observeNews reads the line of a server that has heard of a leader. Its term may be the leader's, which the server has not yet taken.
