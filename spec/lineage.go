@@ -97,11 +97,12 @@ func (l *Lineage) add(r Run) RunID {
 	return id
 }
 
-// Forget bounds the memory of an endless trace. Whenever the lineage has grown by an eighth, it keeps only the runs of the
+// Forget bounds the memory of an endless trace. Whenever an eighth of latest terms have been added, it keeps only the runs of the
 // latest terms, and those that held returns. That must be every run which a [Tip] outside the lineage names. What preceded
 // them is then unknown, as in a trace that begins in the middle.
 func (l *Lineage) Forget(latest int, held func() map[RunID]bool) {
-	if needed := max(l.kept, latest); len(l.byTerm) <= needed+needed/8 {
+	slack := (latest + 7) / 8
+	if len(l.byTerm) <= max(l.kept, latest)+slack {
 		return
 	}
 	terms := slices.Sorted(maps.Keys(l.byTerm))
