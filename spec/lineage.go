@@ -97,9 +97,9 @@ func (l *Lineage) add(r Run) RunID {
 	return id
 }
 
-// Forget bounds the memory of an endless trace. Whenever an eighth of latest terms have been added, it keeps only the runs of the
-// latest terms, and those that held returns. That must be every run which a [Tip] outside the lineage names. What preceded
-// them is then unknown, as in a trace that begins in the middle.
+// Forget bounds the memory of an endless trace. It keeps the runs of the latest terms, and those that held returns. That must
+// be every run which a [Tip] outside the lineage names. What preceded them is then unknown, as in a trace that begins in the
+// middle. It does nothing until latest/8 further terms have been added.
 func (l *Lineage) Forget(latest int, held func() map[RunID]bool) {
 	slack := (latest + 7) / 8
 	if len(l.byTerm) <= max(l.kept, latest)+slack {
