@@ -126,6 +126,7 @@ type Note struct {
 	ByTerm     bool  // Has and Of are terms
 	NoGoodbye  bool  // of ProcessStarts: the program writes nothing when it is told to stop
 	Unaccepted bool  // of CannotReach: a new connection timed out. The kernel would have accepted it for a paused process
+	Repeats    bool  // of CannotReach: the server logs this every few seconds, for as long as it holds
 	Leader     ID    // of HearsLeader and CannotReach: who led; Nil if not shown
 	Took       int64 // nanoseconds; 0: not shown
 

@@ -60,6 +60,8 @@ var endings = map[string]string{
 	"states/etcd-two-killed": `do not show that it still leads.*no majority.*keeps n1 and n2 out\. Writes resume once either one is back`,
 	// n2 and the leader n3 were killed at 06:07:28. No line names them for the 15 seconds before the first health check.
 	"states/etcd-replaced-then-two-killed": `no leader since 06:07:28.*no majority.*tracecheck survivors`,
+	// All links were cut and healed, and the streams survived, so no line says that a peer is active again.
+	"states/etcd-links-healed": `n2 leads \(term 3\)\. The cluster works`,
 	// n2 was forced, and has added the other two without a vote.
 	"states/nomad-nonvoters": `n2 leads.*include only 1 voter, so no further one may fail.*n1 and n3, .* dropped entries 16 to 34`,
 	// n2 was forced, and the other two ended.

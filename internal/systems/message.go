@@ -26,6 +26,7 @@ type Message struct {
 	Within time.Duration // see [spec.Note.Within]
 
 	BeforeStart bool // see [spec.Note.BeforeStart]
+	Repeats     bool // see [spec.Note.Repeats]
 
 	// Means explains an alarm. For a note, it continues a sentence that starts with the server's name; the story words
 	// some kinds itself. ${name} is a group of the pattern.

@@ -12,6 +12,7 @@ import (
 
 // This file finds the network links that are still broken when the logs end, for package health. A server misses a peer if it logs that
 // it cannot reach it. A link counts as cut if such lines are recent, have lasted for a while, and no contact or restart has followed.
+// etcd logs no contact if its streams survive the cut, so a vote over the link counts too, and so does the end of its probes' complaints.
 
 // listCuts adds the links that are broken at the end to s.Cuts. In most systems only a leader or a candidate talks to its peers,
 // so their logs say nothing of the link between two followers.
@@ -46,11 +47,35 @@ func (q *analysis) isCutAtEnd(by *server, lines events) bool {
 		return false
 	}
 	last := missed.until()
-	isRecent := limit.Span(q.end-last) <= limit.Probing
+	if peer := lines[0].peer; peer != nil && max(q.lastAnswer(by, peer), q.lastAnswer(peer, by)) > last {
+		return false
+	}
+	isRecent := limit.Span(q.end-last) <= missed.longestPause()
 	lasts := limit.Span(last-missed[0].Time) >= limit.Settling
 	// A time-out has lasted for seconds by itself. Soon after a contact, it may be that of an older connection.
 	timesOut := limit.Span(last-since) > limit.Settling && slices.ContainsFunc(missed, func(e *event) bool { return e.Note.Cause == spec.TimedOut })
 	return isRecent && (lasts || timesOut)
+}
+
+// longestPause returns how soon the next complaint about a link would follow these, if it were still cut.
+func (all events) longestPause() limit.Span {
+	if slices.ContainsFunc(all, func(e *event) bool { return e.Note.Repeats }) {
+		return limit.Retrying
+	}
+	return limit.Probing
+}
+
+// lastAnswer returns when a server last got a vote, or the refusal of one, from a peer. It is 0 if its log shows none.
+func (q *analysis) lastAnswer(by, peer *server) (t int64) {
+	if by.log == nil {
+		return 0
+	}
+	for from, line := range by.log.Answers {
+		if q.label(from) == peer.name {
+			t = max(t, line.Time)
+		}
+	}
+	return t
 }
 
 // beginsWithTimeOut reports whether the first line of the logs comes with the time-out of a link that has carried nothing for seconds.

@@ -67,7 +67,7 @@ const (
 	// Backoff is how long a leader may wait before it tries a follower again, and for its answer.
 	Backoff = 2 * Quiet
 
-	// Probing is how long a server of etcd may wait before it logs again that it does not reach a peer.
+	// Probing is how long a server of etcd may wait before its probes first log that it does not reach a peer.
 	Probing = 35 * Second
 
 	// CatchingUp is how long a new leader may take to find where the log of a follower ends.

@@ -46,6 +46,8 @@ type Process struct {
 
 	Voters uint64 // in the last configuration that it has logged; 0 if it logs none
 
+	Answers map[ServerRef]Place // the last line in which each peer has answered a request of its Raft; may be nil
+
 	Campaigning *spec.Group // the group in which its last known role is a candidate's; nil if it is another role
 }
 
@@ -311,6 +313,7 @@ func (j *journal) extends(s *Observation) bool {
 		if limit.Span(s.Time-before.Time) < limit.Second/2 || limit.Span(s.Time-s.Since) > limit.Detailed {
 			before.Last = s.Place
 			before.Note.Unaccepted = before.Note.Unaccepted || s.Note.Unaccepted
+			before.Note.Repeats = before.Note.Repeats || s.Note.Repeats
 			before.Note.Took = max(before.Note.Took, s.Note.Took)
 			return true
 		}

@@ -133,6 +133,18 @@ func (w *Watch) recordContact(l *Lane) {
 	}
 }
 
+// recordAnswer records that a peer has answered a request, so the link to it works in both directions.
+func (w *Watch) recordAnswer(peer spec.ID) {
+	if !w.Printed || !w.Merged {
+		return
+	}
+	p := w.journal.current
+	if p.Answers == nil {
+		p.Answers = make(map[ServerRef]Place)
+	}
+	p.Answers[ServerRef{Group: w.group, ID: peer}] = w.here()
+}
+
 // recordTurn records what a change of role or term says about a server's contact with the others.
 func (w *Watch) recordTurn(l *Lane, role spec.Role, term uint64) {
 	if role == spec.Leader { // others have seen its term

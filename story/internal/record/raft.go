@@ -116,6 +116,9 @@ func (w *Watch) message(l *Lane, m *spec.Message, sends bool) {
 	if !sends && !granted && m.From != l.ID && m.From != spec.Nil {
 		w.recordContact(l)
 	}
+	if isVote := m.Type == spec.RequestVoteResponse || m.Type == spec.PreVoteResponse; isVote && !sends {
+		w.recordAnswer(m.From)
+	}
 	if m.Has&spec.MsgTerm == 0 {
 		return
 	}
