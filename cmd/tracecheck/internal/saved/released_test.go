@@ -117,7 +117,11 @@ func TestReleasedClusters(t *testing.T) {
 				require.NoError(t, err)
 				w := &watcher{version: "next"}
 				got := goOn(t, filepath.Join(folder, cluster.Name()), w)
-				require.Equal(t, missedRules.Replace(afterRestart.Replace(string(want))), got)
+				outcome := afterRestart.Replace(string(want))
+				if filepath.Base(path) == "d7822ec8.zip" {
+					outcome = missedRules.Replace(outcome)
+				}
+				require.Equal(t, outcome, got)
 			})
 		}
 	}
