@@ -248,25 +248,30 @@ func TestNativeWholeRuns(t *testing.T) {
 	}
 }
 
-// TestUndeclaredRun: a commit without a majority is no pass, although nobody has said that no line is missing.
+// TestUndeclaredRun: nobody has said that no line is missing, so only evidence against a majority prevents a pass.
 func TestUndeclaredRun(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "trace.ndjson")
-	text := `{"nodes":["a","b","c"]}
-{"node":"a","event":"start_election","term":1}
-{"node":"b","event":"vote_granted","term":1,"to":"a"}
-{"node":"a","event":"won_election","term":1}`
+	run := `{"nodes":["a","b","c"]}` + "\n" + election(1, "a", "b")
 	for i := 1; i <= 30; i++ {
-		for _, step := range []string{`"a","event":"append"`, `"b","event":"append"`, `"a","event":"commit"`} {
-			if i != 30 || step[1] == 'a' {
-				text += fmt.Sprintf("\n"+`{"node":%s,"term":1,"index":%d}`, step, i)
-			}
-		}
+		run += entry("a", 1, i, 1) + entry("b", 1, i, 1) + commit("a", 1, i)
 	}
-	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-	reports, err := check.Files([]string{path}, check.Options{})
-	require.NoError(t, err)
-	require.Equal(t, replay.Inconclusive, reports[0].Summary.Verdict)
-	require.Equal(t, replay.Violation, judge(t, text, check.Options{WholeRun: true}).Summary.Verdict)
+	commitsAlone := entry("a", 1, 31, 1) + commit("a", 1, 31)
+	winsAlone := event("b", "ElectionStarted", 2, "") + event("b", "BecameLeader", 2, "")
+	rivals := event("a", "StepDown", 1, "") + event("c", "StepDown", 1, "") + event("a", "ElectionStarted", 2, "") + event("c", "VoteGranted", 2, `,"candidate":"a"`)
+	for name, c := range map[string]struct{ then, evidence string }{
+		"a copy has no line":    {commitsAlone, ""},
+		"a vote has no line":    {winsAlone, ""},
+		"the copy comes late":   {commitsAlone + entry("b", 1, 31, 1), "only on later lines"},
+		"the vote comes late":   {winsAlone + event("a", "VoteGranted", 2, `,"candidate":"b"`), "only on later lines"},
+		"the votes are another": {rivals + winsAlone, "voted for another candidate"},
+	} {
+		path := filepath.Join(t.TempDir(), "trace.ndjson")
+		require.NoError(t, os.WriteFile(path, []byte(run+c.then), 0o600))
+		s := checkRun(t, path, check.Options{}).Summary
+		require.Equal(t, c.evidence == "", s.Verdict == replay.Conforms, "%s: %s", name, s.Doubt.Why)
+		require.Contains(t, s.Doubt.Why, c.evidence, name)
+		require.NotContains(t, fmt.Sprint(s.Notes), "add --whole-run", name)
+		require.Equal(t, replay.Violation, judge(t, run+c.then, check.Options{WholeRun: true}).Summary.Verdict, name)
+	}
 }
 
 // TestFaultsInEachStyle: the styles with every message find a fault at one step, and the others at none before it.
