@@ -16,12 +16,10 @@ import (
 // file of its name. Processes on several machines may share one.
 type Folder struct{ root string }
 
-// NewFolder returns a store in a folder, which is made if it is not there.
+// NewFolder returns a store in a folder, which is made if it is not there. If that fails, the store comes with the error,
+// and each Put tries again.
 func NewFolder(root string) (*Folder, error) {
-	if err := os.MkdirAll(root, 0o755); err != nil {
-		return nil, err
-	}
-	return &Folder{root}, nil
+	return &Folder{root}, os.MkdirAll(root, 0o755)
 }
 
 func (f *Folder) of(partition int) string {
@@ -34,6 +32,17 @@ func (f *Folder) path(partition int, name string) string {
 
 // unfinished ends the names of files that are being written.
 const unfinished = ".part"
+
+// removeUnfinished removes the temporary files that a killed process has left. Those that cannot be removed only take space.
+func (f *Folder) removeUnfinished(partition int) {
+	_ = filepath.WalkDir(f.of(partition), func(path string, _ fs.DirEntry, _ error) error {
+		number, isUnfinished := strings.CutSuffix(filepath.Base(path), unfinished)
+		if isUnfinished && strings.Trim(number, "0123456789") == "" { // as os.CreateTemp names them
+			os.Remove(path)
+		}
+		return nil
+	})
+}
 
 // All implements [Store].
 func (f *Folder) All(ctx context.Context, partition int) (records []Record, err error) {
@@ -120,8 +129,17 @@ func (r Record) writeValue(w io.Writer) error {
 	return err
 }
 
-// put writes a temporary file and renames it, so that a reader never sees half a record.
-func put(path string, write func(io.Writer) error) (err error) {
+// put writes one record. A process that starts meanwhile removes the temporary file, so that is worth a second try.
+func put(path string, write func(io.Writer) error) error {
+	err := writeAndRename(path, write)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = writeAndRename(path, write)
+	}
+	return err
+}
+
+// writeAndRename writes a temporary file and renames it, so that a reader never sees half a record.
+func writeAndRename(path string, write func(io.Writer) error) (err error) {
 	file, err := os.CreateTemp(filepath.Dir(path), "*"+unfinished)
 	if err != nil {
 		return err

@@ -180,7 +180,7 @@ func (p *Partition) Save(next uint64, notes []byte) error {
 }
 
 // SaveFrom is [Partition.PutFrom], [Partition.Save] without notes, and [Partition.Release]. A [Folder] receives the state
-// while freeze writes it, so it is never in memory as a whole.
+// while freeze writes it, so it is never in memory as a whole. It may call freeze twice.
 func (p *Partition) SaveFrom(key string, next uint64, freeze func(io.Writer) error) error {
 	if err := p.sendFrom(key, next, freeze); err != nil {
 		return err

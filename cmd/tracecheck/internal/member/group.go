@@ -4,7 +4,6 @@ package member
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -12,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/checkpoint"
@@ -42,7 +42,7 @@ type Settings struct {
 // Outcome is what a member knows beyond the reports of its keys.
 type Outcome struct {
 	Earlier      bool // an earlier run found a violation that no report covers
-	Damaged      bool // a saved state was lost
+	Damaged      bool // a saved state was lost, or a save has failed
 	Unrecognised bool // some records belong to no trace, because no adapter reads them
 }
 
@@ -55,6 +55,8 @@ type groupRun struct {
 	states  *freeze.Plan
 	form    checkpoint.Form
 	loading sync.Mutex // one partition loads at a time, because that holds all its compressed states
+
+	saveFailed atomic.Bool
 
 	ctx    context.Context // of the whole run
 	cancel context.CancelFunc
@@ -188,16 +190,17 @@ func (g *groupRun) hold(gen *generation, number, budget int) error {
 		s.metrics = g.Metrics.Add()
 		defer g.Metrics.Remove(s.metrics) // another member has the partition then
 	}
-	clock := make(chan error, 1)
-	go func() { clock <- s.maintain(ctx, gen) }()
+	var clock sync.WaitGroup
+	clock.Go(func() { s.maintain(ctx, gen) })
 	err = s.read(ctx)
 	if err == nil && ctx.Err() == nil { // the partition is read to its end
-		err = s.saveAndCommit(gen)
+		s.saveAndCommit(gen)
 		g.end(number)
 		<-ctx.Done() // its metrics stay until the others are read
 	}
 	cancel()
-	err = errors.Join(err, <-clock, s.saveAndCommit(gen))
+	clock.Wait()
+	s.saveAndCommit(gen)
 	return err
 }
 
@@ -230,6 +233,7 @@ func (g *groupRun) release() {
 // finish reports on the keys that this member owns at the end, including what earlier owners checked.
 func (g *groupRun) finish() (out Outcome, err error) {
 	t := tally{verdicts: make(map[replay.Verdict]int), before: saved.Violations{}}
+	out.Damaged = g.saveFailed.Load()
 	for _, number := range slices.Sorted(maps.Keys(g.shares)) {
 		s := g.shares[number]
 		t.partitions++

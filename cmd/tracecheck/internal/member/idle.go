@@ -49,7 +49,7 @@ func (s *share) activate(key string, d *check.Keyed, next uint64, size int) *key
 
 // reportOnce prints a finding, unless the store has it.
 func (s *share) reportOnce(k *keyed, f *report.Finding) error {
-	return saved.ReportOnce(s.kept, k.key, k.Report, f, s.run.print)
+	return saved.ReportOnce(s.kept, &s.failures, k.key, k.Report, f, s.run.print)
 }
 
 // resize updates the memory estimate, given the size of the key's state in bytes.

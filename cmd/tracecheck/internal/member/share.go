@@ -17,6 +17,7 @@ import (
 	"github.com/tracecheck/tracecheck/checkpoint"
 	"github.com/tracecheck/tracecheck/checkpoint/freeze"
 	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/metrics"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/saved"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/ingest/topic"
 	"github.com/tracecheck/tracecheck/internal/prose"
@@ -32,6 +33,8 @@ type share struct {
 	kept    *checkpoint.Partition
 	metrics *metrics.Trace // nil if none are served
 	server  string         // what the header of the current record names; usually empty
+
+	failures saved.Failures
 
 	saving sync.Mutex // one save at a time
 	saved  uint64     // the floor: the states of all keys are saved up to this offset
@@ -82,6 +85,10 @@ func (g *groupRun) loadShare(ctx context.Context, number, budget int) (*share, e
 	s := &share{
 		given: given, states: states, run: g, number: number, kept: kept, next: kept.Next, saved: kept.Next, dirty: kept.Upgraded,
 		active: make(map[string]*keyed), budget: budget, unknown: make(map[string]*unknownKey),
+	}
+	s.failures.Warn = func(text string) {
+		g.logf("partition %d: %s", number, text)
+		g.saveFailed.Store(true)
 	}
 	for _, key := range kept.Keys() { // to find damage now, and to count idle keys in the metrics
 		k, err := s.thaw(key)
@@ -240,41 +247,38 @@ func (s *share) measure() *metrics.Snapshot {
 const maintainEvery = 100 * time.Millisecond
 
 // maintain publishes the events, updates the metrics and saves the share at intervals.
-func (s *share) maintain(ctx context.Context, gen *generation) error {
+func (s *share) maintain(ctx context.Context, gen *generation) {
 	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
-	saved := time.Now()
+	lastSave := time.Now()
 	for {
 		select {
 		case <-ctx.Done():
-			return nil
+			return
 		case <-tick.C:
 		}
 		s.publishIfDue()
 		if s.metrics != nil && s.metrics.Due() {
 			s.metrics.Publish(s.measure())
 		}
-		if time.Since(saved) < s.run.Topic.Save {
+		if time.Since(lastSave) < s.run.Topic.Save {
 			continue
 		}
-		if err := s.saveAndCommit(gen); err != nil {
-			s.run.fail(err)
-			return err
-		}
-		saved = time.Now()
+		s.saveAndCommit(gen)
+		lastSave = time.Now()
 	}
 }
 
 // saveAndCommit saves the share. It also commits the offset, but only for tools that watch the lag: a new owner
 // starts at the floor.
-func (s *share) saveAndCommit(gen *generation) error {
+func (s *share) saveAndCommit(gen *generation) {
 	s.saving.Lock()
 	defer s.saving.Unlock()
-	if err := s.save(); err != nil {
-		return err
+	err := s.save()
+	s.failures.Note(err)
+	if err == nil {
+		gen.commit(s.number, s.saved)
 	}
-	gen.commit(s.number, s.saved)
-	return nil
 }
 
 // save saves what has changed. The reader waits only while the states are frozen.
@@ -293,6 +297,9 @@ func (s *share) save() error {
 		return err
 	}
 	if err := s.kept.Save(floor, notes); err != nil {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.dirty = true
 		return err
 	}
 	s.saved = floor

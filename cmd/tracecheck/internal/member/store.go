@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tracecheck/tracecheck/checkpoint"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/saved"
 	"github.com/tracecheck/tracecheck/ingest/topic"
 )
 
@@ -18,7 +19,11 @@ func (g *groupRun) openStore() (checkpoint.Store, error) {
 	}
 	name, is := strings.CutPrefix(u.State, "topic:")
 	if !is {
-		return checkpoint.NewFolder(u.State)
+		folder, err := checkpoint.NewFolder(u.State)
+		if saved.IsDiskFull(err) { // the first save says so
+			err = nil
+		}
+		return folder, err
 	}
 	log := &topic.Client{Brokers: u.Client.Brokers, Topic: name, TLS: u.Client.TLS, SASL: u.Client.SASL, Waiting: g.waiting}
 	store, err := checkpoint.NewTopic(g.ctx, log, len(there))

@@ -40,6 +40,8 @@ type file struct {
 	folder string
 	store  *checkpoint.Partition
 	states *freeze.Plan
+
+	failures Failures
 }
 
 // fileKey is the only key of the partition as which a file is stored.
@@ -60,8 +62,13 @@ func folderOf(path string) string {
 
 func (fs *Files) open(name, folder string, given *check.Choice) (*file, error) {
 	f := &file{name: name, folder: filepath.Join(fs.Folder, folder)}
+	f.failures.Warn = func(text string) {
+		fs.Warn(name + ": " + text)
+		fs.Damaged = true
+	}
 	store, err := checkpoint.NewFolder(f.folder)
-	if err != nil {
+	isFirst := len(fs.files)+len(fs.clusters) == 0
+	if err != nil && isFirst && !IsDiskFull(err) { // the path is wrong. Any other failure shows at the next save
 		return nil, fmt.Errorf("--state: %w", err)
 	}
 	var form checkpoint.Form
@@ -163,12 +170,11 @@ func (fs *Files) put(f *file, state *check.State) {
 		cannotFreeze = err != nil && !isOfDisk
 		return err
 	})
-	switch {
-	case err == nil:
+	if err == nil {
 		f.store.Next = lines
-	case !cannotFreeze:
-		fs.Warn(fmt.Sprintf("--state: %v", err))
-		fs.Damaged = true
+	}
+	if !cannotFreeze {
+		f.failures.Note(err)
 	}
 }
 
@@ -178,7 +184,7 @@ func (fs *Files) ReportOnce(r *report.Report, f *report.Finding, print func(*rep
 	if in == nil {
 		return print(r, f)
 	}
-	return ReportOnce(in.store, string(f.Line), r, f, print) // line numbers restart with a new state, so the text counts too
+	return ReportOnce(in.store, &in.failures, string(f.Line), r, f, print) // line numbers restart with a new state, so the text counts too
 }
 
 // Earlier reports whether an earlier run has found a violation that the finished reports lack. It warns of each file

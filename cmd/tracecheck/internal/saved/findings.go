@@ -13,8 +13,8 @@ import (
 )
 
 // ReportOnce prints a finding and stores it, unless an earlier process has. Detail
-// distinguishes it from other findings at the same position.
-func ReportOnce(p *checkpoint.Partition, detail string, r *report.Report, f *report.Finding, print func(*report.Report, *report.Finding) error) error {
+// distinguishes it from other findings at the same position. It returns only an error of print. Those of the store go to failures.
+func ReportOnce(p *checkpoint.Partition, failures *Failures, detail string, r *report.Report, f *report.Finding, print func(*report.Report, *report.Finding) error) error {
 	if f.Server != spec.Nil {
 		g := r.Groups.List[f.Group]
 		detail = fmt.Sprintf("%q %q %q", detail, g.Name, g.NameOf(f.Server))
@@ -22,14 +22,19 @@ func ReportOnce(p *checkpoint.Partition, detail string, r *report.Report, f *rep
 	if f.Open && f.Unless != "" && f.Server != spec.Nil { // it may come again as a violation
 		detail += " " + f.Unless
 	}
-	return p.ReportOnce(f.Pos.Line, f.Rule.ID, detail, func() ([]byte, error) {
-		if err := print(r, f); err != nil {
-			return nil, err
+	var printErr error
+	err := p.ReportOnce(f.Pos.Line, f.Rule.ID, detail, func() ([]byte, error) {
+		if printErr = print(r, f); printErr != nil {
+			return nil, printErr
 		}
 		var text bytes.Buffer
 		err := report.StreamFinding(&text, r, f)
 		return text.Bytes(), err
 	})
+	if err != nil && printErr == nil {
+		failures.Note(err)
+	}
+	return printErr
 }
 
 // Violations are the violations that earlier runs reported, by trace. They count in the
