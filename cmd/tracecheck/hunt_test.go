@@ -39,6 +39,12 @@ func TestHuntFindsABug(t *testing.T) {
 	require.Equal(t, losesPower, strings.Contains(out.String(), "/state lost"))
 	replay := []string{"hunt", "--replay", filepath.Join(folder, "script.json"), "--", raft}
 	require.Zero(t, run(newInterrupt(), replay, nil, io.Discard, &summary), &summary)
+	if losesPower && canRunStrace() {
+		var traced bytes.Buffer
+		underStrace := []string{"hunt", "--replay", filepath.Join(folder, "script.json"), "--", "strace", "-f", "--seccomp-bpf", "-e", "fsync", "-o", "calls", raft, "log-not-synced"}
+		require.Equal(t, 1, run(newInterrupt(), underStrace, nil, io.Discard, &traced), &traced)
+		require.Contains(t, traced.String(), "/state lost")
+	}
 	again := []string{"check", filepath.Join(folder, "trace.ndjson"), filepath.Join(folder, "history.ndjson")}
 	require.Equal(t, 1, run(newInterrupt(), again, nil, io.Discard, io.Discard))
 
@@ -46,6 +52,8 @@ func TestHuntFindsABug(t *testing.T) {
 	require.Equal(t, 2, run(newInterrupt(), args, nil, &out, &summary))
 	require.Contains(t, summary.String(), "the directory is not empty")
 }
+
+func canRunStrace() bool { return exec.Command("strace", "-f", "true").Run() == nil }
 
 // TestHuntEndsItsChildren: each server is a script that starts another process, and ignores its input.
 func TestHuntEndsItsChildren(t *testing.T) {

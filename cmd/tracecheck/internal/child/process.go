@@ -24,9 +24,9 @@ type Launch func(Setting) (Process, error)
 type Setting struct {
 	Folder      string
 	Stderr      io.Writer
-	OffersClock bool       // the server may accept the virtual clock
-	PowerLoss   bool       // its file operations are watched
-	Cut         *power.Cut // may be nil
+	OffersClock bool          // the server may accept the virtual clock
+	PowerLoss   bool          // its file operations are watched
+	Power       power.Options // how they are watched
 }
 
 // Process is a running server. It reads what is written to it, and Read returns what it prints.
@@ -110,7 +110,7 @@ func start(words []string, s Setting) (Process, error) {
 	c.cmd.SysProcAttr = ownGroup()
 	c.cmd.Env = s.environment(c.cmd.Environ())
 	if c.stdin, err = c.cmd.StdinPipe(); err == nil && s.PowerLoss {
-		c.disk, err = power.Start(c.cmd, s.Cut)
+		c.disk, err = power.Start(c.cmd, s.Power)
 	} else if err == nil {
 		err = c.cmd.Start()
 	}

@@ -75,6 +75,9 @@ func (r *run) settleDisk(l *life, seed uint32) {
 	r.fileOperations.add(seen.Operations)
 	r.unfollowed = cmp.Or(r.unfollowed, seen.Unfollowed)
 	r.syncs = r.syncs || seen.Syncs
+	if seen.Traces {
+		r.metTracer.Store(true)
+	}
 }
 
 // powerUntested says why a hunt without a finding shows nothing about a loss of power. It is empty if it does show something.

@@ -32,8 +32,8 @@ func (f Files) addUnfinished(why string) error {
 	return cmp.Or(err, file.Close())
 }
 
-// replaceFiles puts the files of one run in the place of another's. The user's reports in that folder stay.
-func replaceFiles(folder, from string) error {
+// removeRun removes the files of a run. The user's reports in that folder stay.
+func removeRun(folder string) error {
 	f := filesIn(folder)
 	old := []string{f.Trace, f.History, f.Log}
 	for _, name := range script.Names(script.MaxNodes) {
@@ -44,6 +44,14 @@ func replaceFiles(folder, from string) error {
 		if err := os.RemoveAll(path); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// replaceFiles puts the files of one run in the place of another's.
+func replaceFiles(folder, from string) error {
+	if err := removeRun(folder); err != nil {
+		return err
 	}
 	_ = filepath.WalkDir(from, func(path string, e fs.DirEntry, err error) error { // the copy reports what cannot be read
 		if err == nil && e.Type()&(fs.ModeSocket|fs.ModeNamedPipe) != 0 {

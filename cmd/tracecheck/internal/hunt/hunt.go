@@ -18,6 +18,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tracecheck/tracecheck/check"
@@ -86,6 +87,9 @@ type hunt struct {
 	shown       time.Time       // when the progress was last reported
 	processes   sync.Map        // those that are running, as keys
 	scratch     string          // has the folders of all runs but the first
+
+	untraced  bool        // see [power.Options]
+	metTracer atomic.Bool // a server or its wrapper has tried to trace a process
 }
 
 // Run hunts until its time is over, something is found, or ctx is done. No server outlives it. An error says that the
@@ -97,10 +101,33 @@ func Run(ctx context.Context, o Options) (*Outcome, error) {
 	if o.Started != nil {
 		o.Started(h.abort)
 	}
-	if o.script != nil {
+	outcome, err := h.perform(ctx)
+	if err != nil && h.metTracer.Load() {
+		return h.performUntraced(ctx)
+	}
+	return outcome, err
+}
+
+// performUntraced begins again, and leaves the servers to their own tracer, such as strace. The loss of power does not need ours.
+func (h *hunt) performUntraced(ctx context.Context) (*Outcome, error) {
+	h.untraced = true
+	if err := removeRun(h.Folder); err != nil {
+		return nil, err
+	}
+	o, err := h.perform(ctx)
+	if o != nil {
+		o.note("tracer", "the servers have a tracer of their own, so the hunt could not trace them too. "+
+			"A signal whose handler lacks SA_RESTART can then make a sync or a rename fail with EINTR")
+	}
+	return o, err
+}
+
+// perform plays the script, or searches.
+func (h *hunt) perform(ctx context.Context) (*Outcome, error) {
+	if h.script != nil {
 		return h.regress(ctx)
 	}
-	first := h.play(ctx, plan{folder: o.Folder, nodes: cmp.Or(o.Nodes, script.MinNodes), seed: o.Seed, drive: (*run).explore})
+	first := h.play(ctx, plan{folder: h.Folder, nodes: cmp.Or(h.Nodes, script.MinNodes), seed: h.Seed, drive: (*run).explore})
 	if first.virtual && first.err == nil {
 		return h.search(ctx, first)
 	}

@@ -60,7 +60,7 @@ func (d *Disk) decide(n *notification) answer {
 		d.cannotFollow("is built for another architecture")
 		return proceed
 	}
-	c := watched[slices.IndexFunc(watched, func(c call) bool { return c.number == n.number })]
+	c := d.calls[slices.IndexFunc(d.calls, func(c call) bool { return c.number == n.number })]
 	if c.fromCwd {
 		cwd := int64(unix.AT_FDCWD)
 		n.args = [6]uint64{uint64(cwd), n.args[0], n.args[1]}

@@ -15,6 +15,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"syscall"
 
@@ -28,6 +29,7 @@ import (
 type Disk struct {
 	folder   string // absolute, and without symbolic links
 	group    int    // of the processes
+	calls    []call // that its filter stops
 	listener *listener
 
 	mu sync.Mutex
@@ -57,16 +59,15 @@ func Available() error {
 	if _, err := os.Stat("/proc/self/fd"); err != nil {
 		return errors.New("it needs /proc")
 	}
-	l, err := listen(func() error { return nil }, func() {})
+	l, err := listen(watched, func() error { return nil }, func() {})
 	if err == nil {
 		l.close()
 	}
 	return err
 }
 
-// Start starts a command that has a folder and a process group of its own. What the folder holds counts as synced. The cut
-// may be nil.
-func Start(cmd *exec.Cmd, cut *Cut) (*Disk, error) {
+// Start starts a command that has a folder and a process group of its own. What the folder holds counts as synced.
+func Start(cmd *exec.Cmd, o Options) (*Disk, error) {
 	folder, err := filepath.Abs(cmd.Dir)
 	if err == nil {
 		folder, err = filepath.EvalSymlinks(folder)
@@ -76,9 +77,14 @@ func Start(cmd *exec.Cmd, cut *Cut) (*Disk, error) {
 	}
 	d := &Disk{folder: folder, images: map[inode]*image{}}
 	d.report.Operations = map[string]int{}
-	d.Arm(cut)
+	d.Arm(o.Cut)
 	d.keepAll()
-	if d.listener, err = listen(cmd.Start, func() { restartInterruptedCalls(cmd.Process.Pid) }); err != nil {
+	d.calls = slices.Concat(watched, callsOfTracers)
+	attend := func() { restartInterruptedCalls(cmd.Process.Pid) }
+	if o.Untraced {
+		d.calls, attend = watched, func() {}
+	}
+	if d.listener, err = listen(d.calls, cmd.Start, attend); err != nil {
 		d.release()
 		return nil, err
 	}
@@ -88,7 +94,11 @@ func Start(cmd *exec.Cmd, cut *Cut) (*Disk, error) {
 }
 
 // AwaitExit returns when the process has ended. Call it before [exec.Cmd.Wait], which would take a stop of the process for its end.
-func (d *Disk) AwaitExit() { <-d.listener.attended }
+func (d *Disk) AwaitExit() {
+	<-d.listener.attended // at once, if nothing traces the process
+	for unix.Waitid(unix.P_PID, d.group, new(unix.Siginfo), unix.WEXITED|unix.WNOWAIT, nil) == unix.EINTR {
+	}
+}
 
 // Arm lets the power fail at a file operation, or with nil at none.
 func (d *Disk) Arm(cut *Cut) {

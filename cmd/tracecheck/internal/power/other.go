@@ -14,7 +14,7 @@ type Disk struct{}
 func Available() error { return errors.New("it needs Linux on amd64 or arm64") }
 
 // Start always fails, so the methods below are never called.
-func Start(*exec.Cmd, *Cut) (*Disk, error) { return nil, Available() }
+func Start(*exec.Cmd, Options) (*Disk, error) { return nil, Available() }
 
 func (*Disk) AwaitExit()                    {}
 func (*Disk) Arm(*Cut)                      {}

@@ -24,12 +24,19 @@ type Cut struct {
 	Later int    `json:"later,omitempty"` // how many operations still happen from that one on
 }
 
+// Options say how a process is started.
+type Options struct {
+	Cut      *Cut // may be nil
+	Untraced bool // it is left to another tracer, so a signal can make its file operations fail with EINTR
+}
+
 // Report is what was seen of one process.
 type Report struct {
 	Operations map[string]int // how often each has occurred
 	CutBefore  string         // the operation at which the power failed; empty if it did not
 	Unfollowed string         // why some of its files can lose nothing, as in "uses io_uring"; usually empty
 	Syncs      bool           // it has synced a file in its folder
+	Traces     bool           // it has called ptrace, as strace does. That works only with [Options.Untraced]
 }
 
 // maxOperations bounds [Report.Operations] for a program that gives its files random names.

@@ -22,7 +22,7 @@ func ran(t *testing.T, script string, cut *Cut) (d *Disk, read func(name string)
 	}
 	cmd := exec.Command("sh", "-ec", script)
 	cmd.Dir, cmd.SysProcAttr = t.TempDir(), &syscall.SysProcAttr{Setpgid: true}
-	d, err := Start(cmd, cut)
+	d, err := Start(cmd, Options{Cut: cut})
 	require.NoError(t, err)
 	t.Cleanup(d.Close)
 	d.AwaitExit()
@@ -139,6 +139,24 @@ signal.setitimer(signal.ITIMER_REAL, 0.001, 0.001)
 for _ in range(500): os.rename("a", "b"); os.rename("b", "a")
 signal.setitimer(signal.ITIMER_REAL, 0)`), nil)
 	require.Equal(t, 500, d.Report().Operations["rename a"])
+}
+
+// TestUntraced: the same holds on arm64, and where ptrace is forbidden.
+func TestUntraced(t *testing.T) {
+	if err := Available(); err != nil {
+		t.Skip(err)
+	}
+	cmd := exec.Command("sh", "-ec", "sleep 0.1; grep TracerPid /proc/$$/status >log; sync log; printf lost >>log")
+	cmd.Dir, cmd.SysProcAttr = t.TempDir(), &syscall.SysProcAttr{Setpgid: true}
+	d, err := Start(cmd, Options{Untraced: true})
+	require.NoError(t, err)
+	defer d.Close()
+	d.AwaitExit()
+	require.NotEmpty(t, loseAll(t, d), "the process has run to its end")
+	require.NoError(t, cmd.Wait())
+	text, err := os.ReadFile(filepath.Join(cmd.Dir, "log"))
+	require.NoError(t, err)
+	require.Equal(t, "TracerPid:\t0\n", string(text))
 }
 
 func TestSurvivors(t *testing.T) {

@@ -38,8 +38,8 @@ const (
 	hang                  // its process is being killed
 )
 
-// filter stops the watched calls, and all calls of another architecture, whose numbers mean something else.
-func filter() []unix.SockFilter {
+// filter stops some calls, and all calls of another architecture, whose numbers mean something else.
+func filter(calls []call) []unix.SockFilter {
 	const (
 		load, equals, hasBits    = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ, unix.BPF_JMP | unix.BPF_JSET
 		numberAt, archAt, argsAt = 0, 4, 16 // in struct seccomp_data
@@ -47,7 +47,7 @@ func filter() []unix.SockFilter {
 	stop := unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_USER_NOTIF}
 	allow := unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ALLOW}
 	program := []unix.SockFilter{{Code: load, K: archAt}, {Code: equals, K: architecture, Jt: 1}, stop, {Code: load, K: numberAt}}
-	for _, c := range watched {
+	for _, c := range calls {
 		then := []unix.SockFilter{stop}
 		if c.flags != 0 {
 			then = []unix.SockFilter{{Code: load, K: argsAt + 8*c.flagsArg}, {Code: hasBits, K: c.flags, Jf: 1}, stop, allow}
@@ -67,11 +67,11 @@ type listener struct {
 
 // listen runs start on a thread of its own that has the filter, so that only the processes which it starts inherit that.
 // That thread then runs attend.
-func listen(start func() error, attend func()) (*listener, error) {
+func listen(calls []call, start func() error, attend func()) (*listener, error) {
 	l, started := &listener{attended: make(chan struct{}), closed: make(chan struct{})}, make(chan error)
 	go func() {
 		runtime.LockOSThread() // for good: a filter cannot be removed, so the thread must end with this goroutine
-		err := l.install()
+		err := l.install(calls)
 		if err == nil {
 			err = start()
 		}
@@ -88,10 +88,10 @@ func listen(start func() error, attend func()) (*listener, error) {
 	return l, nil
 }
 
-func (l *listener) install() error {
+func (l *listener) install(calls []call) error {
 	// Without WAIT_KILLABLE_RECV, a signal would repeat a stopped call.
 	const flags = unix.SECCOMP_FILTER_FLAG_NEW_LISTENER | unix.SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
-	code := filter()
+	code := filter(calls)
 	program := unix.SockFprog{Len: uint16(len(code)), Filter: &code[0]}
 	_ = unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) // if this fails, so does the next call
 	fd, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, flags, uintptr(unsafe.Pointer(&program)))

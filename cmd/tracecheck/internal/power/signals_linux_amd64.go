@@ -13,6 +13,14 @@ import (
 // So the processes are also traced. A tracer sees each signal before its handler runs, and tells the kernel to repeat the
 // interrupted call afterwards. Calls that the filter does not watch keep their usual behaviour.
 
+// callsOfTracers show that a process wants to trace another. It cannot while we do, since a thread has at most one tracer.
+var callsOfTracers = []call{{number: unix.SYS_PTRACE, handle: (*Disk).noteTracer}}
+
+func (d *Disk) noteTracer(*notification) answer {
+	d.report.Traces = true
+	return proceed
+}
+
 // The kernel's own results of an interrupted call.
 const (
 	restartIfHandlerAsks int64 = -512 // ERESTARTSYS
