@@ -12,6 +12,10 @@ import (
 
 // directedModels have a Next of their own, which takes only some of the steps.
 var directedModels = []countedModel{
+	{"ballots", inShortRun, explore.Counts{Distinct: 133, Generated: 554, Depth: 10}},
+	{"logs", inShortRun, explore.Counts{Distinct: 3067, Generated: 8632, Depth: 27}},
+	{"members", inShortRun, explore.Counts{Distinct: 92, Generated: 167, Depth: 19}},
+	{"handover", inShortRun, explore.Counts{Distinct: 339, Generated: 848, Depth: 32}},
 	{"resign", inLongRun, explore.Counts{Distinct: 18231, Generated: 57454, Depth: 30}},
 }
 

@@ -54,6 +54,58 @@ CalmSpec == Init /\ [][CalmNext]_vars /\ Fairness
 RecordsAreDecided == \A n \in 1..MaxLog : IsDecidedInTheEnd(1, n)
 
 -----------------------------------------------------------------------------
+(* Directed models follow a plot, with one scene for each epoch. A scene   *)
+(* says what may happen, and the next one may begin at any time. Every     *)
+(* step of Directed is a step of Next. A configuration replaces Plot, and  *)
+(* perhaps Also. It names the mistakes that break an invariant in it.      *)
+
+Plot == <<>>
+Also == FALSE \* Further steps, in any scene.
+
+\* The candidates stand, and ask the voters. The winner may change to the sets of voters
+\* in changes, and the followers fetch from it.
+Scene(candidates, voters, changes, followers) ==
+    [candidates |-> candidates, voters |-> voters, changes |-> changes, followers |-> followers]
+
+Stand(i, e) ==
+    /\ e \in DOMAIN Plot /\ i \in Plot[e].candidates /\ epoch[i] < e
+    /\ IF epoch[i] + 1 < e THEN LearnEpoch(i, e - 1) ELSE Resign(i) \/ BecomeCandidate(i)
+
+Play(scene) ==
+    \/ \E j \in scene.voters : LearnEpoch(j, LatestEpoch) \/ \E m \in requests : GrantVote(j, m)
+    \/ \E l \in scene.candidates :
+        \/ BecomeLeader(l)
+        \/ /\ IsLed(l)
+           /\ \/ AppendLeaderChange(l) \/ AppendData(l) \/ AdvanceHighWatermark(l)
+              \/ \E S \in scene.changes : LastEpoch(log[l]) = epoch[l] /\ ChangeVoters(l, S)
+              \/ \E i \in scene.followers :
+                  \/ Follow(i, epoch[l], l) \/ Truncate(i, l) \/ ReportEndOffset(i, l)
+                  \/ \E n \in Len(log[i]) + 1..Len(log[l]) : CopyRecords(i, l, n)
+
+Directed ==
+    \/ \E i \in Server : Stand(i, LatestEpoch) \/ Stand(i, LatestEpoch + 1)
+    \/ LatestEpoch > 0 /\ Play(Plot[LatestEpoch])
+    \/ Also
+
+\* Without this, each election could also end half done.
+EachIsElected == \A i \in Server : role[i] = "Candidate" => epoch[i] = LatestEpoch
+
+\* ballots.cfg: 1 and 3 compete for the vote of 2, which restarts and is upgraded.
+Contest == <<Scene({1, 3}, {2}, {}, {2})>>
+Upgrade == BecomeProspective(2) \/ \E v \in Versions : Restart(2, v)
+OthersStayOld == version[1] = 3 /\ version[3] = 3
+
+\* logs.cfg: the log of 1 is longer than that of 3, which has the later record.
+LongerOrLater == <<Scene({1}, {2}, {}, {2, 3}), Scene({3}, {2}, {}, {1, 2}), Scene({1}, {2}, {}, {})>>
+
+\* members.cfg: 1 shrinks the quorum or leaves it, while 2 and 3 elect another leader.
+Secession == <<Scene({1}, {2}, {{1}, {1, 2}, {2, 3}}, {2}), Scene({2}, {3}, {}, {})>>
+
+\* handover.cfg: 1 and 4 each remove the other from four voters.
+Removals ==
+    <<Scene({1}, {2, 3}, {{1, 2, 3}}, {}), Scene({4}, {2, 3}, {{2, 3, 4}}, {2, 3}), Scene({1}, {2}, {}, {})>>
+
+-----------------------------------------------------------------------------
 (* again.cfg: 1 and 2 stand for one epoch, and 3 elects 2. Then 2 removes  *)
 (* 3 and itself from the voters, and 1 restarts.                           *)
 
