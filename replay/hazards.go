@@ -91,12 +91,15 @@ func (t *trial) nameKnownFault(f *Finding) {
 	}
 }
 
-// noteHazards adds the hazards of a group to a summary. Lines of several clusters, or in the wrong order, show none.
-func (t *trial) noteHazards(s *Summary) {
+// noteHazards adds the hazards of a group to a summary, except the skipped ones. Lines of several clusters, or in the wrong order, show none.
+func (t *trial) noteHazards(s *Summary, skipped []string) {
 	if t.lines.guesses() != nil {
 		return
 	}
 	for _, h := range t.first.Hazards {
+		if slices.Contains(skipped, h.Name) {
+			continue
+		}
 		if i := slices.IndexFunc(s.Hazards, func(told Hazard) bool { return told.Name == h.Name }); i >= 0 {
 			s.Hazards[i].Count += h.Count
 			continue

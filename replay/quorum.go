@@ -1,6 +1,8 @@
 package replay
 
 import (
+	"strings"
+
 	"github.com/tracecheck/tracecheck/spec"
 	"github.com/tracecheck/tracecheck/spec/kraft"
 	"github.com/tracecheck/tracecheck/spec/metadata"
@@ -51,6 +53,23 @@ func (t *trial) noteDropped(s *Summary) {
 			s.Notes = append(s.Notes, Note{Topic: "dropped", Text: text})
 		}
 	}
+}
+
+// coverOutdated lists the rules that are newer than the saved state of a quorum, and need more than it holds.
+func (t *trial) coverOutdated(s *Summary) {
+	m, isKRaft := t.first.Protocol.(*kraft.Machine)
+	if !isKRaft || m.Unchecked() == nil {
+		return
+	}
+	var ids []string
+	for _, r := range m.Unchecked() {
+		ids = append(ids, r.ID)
+	}
+	s.Cover(Aspect{
+		Topic: "upgrade",
+		Text:  "the rules " + strings.Join(ids, ", ") + ", since the saved state is from an earlier release",
+		Needs: "a new check from the first record, with a new state",
+	})
 }
 
 // Opinion is what KRaft.tla says of a whole trace.

@@ -208,8 +208,9 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 	t.countSituations(s)
 	t.noteReading(s)
 	t.noteDeclarations(s)
-	t.noteHazards(s)
+	t.noteHazards(s, c.options.Skip)
 	t.noteDropped(s)
+	t.coverOutdated(s)
 	t.noteUnproved(s)
 	switch {
 	case t.calls:

@@ -97,6 +97,16 @@ func (m *Machine) report(n *node, verdicts []metadata.Verdict, current metadata.
 // no whole log was read.
 func (m *Machine) Census() *metadata.Census { return m.census }
 
+// Unchecked is [metadata.Image.Unchecked] for the logs of all servers.
+func (m *Machine) Unchecked() []*spec.Rule {
+	for _, n := range m.nodes {
+		if n != nil && n.image != nil && n.image.Unchecked() != nil {
+			return n.image.Unchecked()
+		}
+	}
+	return nil
+}
+
 func (m *Machine) takeCensus() {
 	if best := m.mostUpToDate(); best == nil || best.image == nil {
 		m.census = nil

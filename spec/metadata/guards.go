@@ -67,6 +67,14 @@ func (m *Image) decides(since int16) bool {
 	return m.detailed && isKnownVersion && !m.isMigrating()
 }
 
+// Unchecked returns the rules that the image cannot decide because an earlier release has saved it without what they need.
+func (m *Image) Unchecked() []*spec.Rule {
+	if m.whole && !m.detailed {
+		return Rules[ruleOnlyActiveJoin : ruleEntries+1]
+	}
+	return nil
+}
+
 // isMigrating reports whether records may come from ZooKeeper, or may have to suit its brokers. Kafka 3.4 has no record for that.
 func (m *Image) isMigrating() bool {
 	return m.migration == PreMigration || m.migration == dualWrite || m.migration == 0 && m.hadZooKeeper
