@@ -36,6 +36,9 @@ func (w *writer) hazards(r *Report) {
 		}
 		w.field("hazard", 100, fmt.Sprintf("%s, at %s: %s. That breaks no rule, but it is safe only by luck.", h.Issue, at, h.Message))
 		w.field("remedy", 100, h.Remedy)
+		if r.failsOn("hazard") {
+			w.field("", 100, "To accept this hazard and fail on the others, add --skip "+h.Name)
+		}
 	}
 }
 

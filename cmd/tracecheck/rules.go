@@ -14,6 +14,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/internal/hazards"
 	"github.com/tracecheck/tracecheck/internal/oldnames"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
@@ -50,6 +51,20 @@ func ruleIDs(names []string) ([]string, error) {
 	return ids, nil
 }
 
+// skipIDs is [ruleIDs] for --skip, which also takes the names of hazards.
+func skipIDs(names []string) ([]string, error) {
+	var rules, ofHazards []string
+	for _, name := range names {
+		if hazard := strings.ToLower(name); slices.Contains(hazards.Names, hazard) {
+			ofHazards = append(ofHazards, hazard)
+		} else {
+			rules = append(rules, name)
+		}
+	}
+	ids, err := ruleIDs(rules)
+	return append(ids, ofHazards...), err
+}
+
 // ruleNamed finds a rule by its id or name, also a retired one.
 func ruleNamed(name string) (*spec.Rule, error) {
 	if r, ok := oldnames.RuleNamed(name); ok {
@@ -65,10 +80,13 @@ func ruleNamed(name string) (*spec.Rule, error) {
 			finders = append(finders, r.ID)
 		}
 	}
+	if slices.Contains(hazards.Names, name) {
+		return nil, exit{2, fmt.Errorf("%s is not a rule, but a hazard; --skip takes it, and docs/report.md explains it", name)}
+	}
 	if len(finders) > 0 {
 		return nil, exit{2, fmt.Errorf("%s is not a rule, but a fault that the tests plant; it is found by %s", name, strings.Join(finders, ", "))}
 	}
-	return nil, exit{2, fmt.Errorf("unknown rule %q%s", name, suggest(name, known))}
+	return nil, exit{2, fmt.Errorf("unknown rule %q%s", name, suggest(name, append(known, hazards.Names...)))}
 }
 
 func newExplain() *cobra.Command {
