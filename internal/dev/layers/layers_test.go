@@ -51,6 +51,7 @@ var may = map[string][]string{
 	"linear":      {},       // internal/linear
 	"skipped":     {},       // internal/skipped
 	"oldnames":    {},
+	"hazards":     {},
 	"huntstep":    {},
 	"huntserver":  {}, // authors link it into their servers
 	"lists":       {},
@@ -77,7 +78,7 @@ var may = map[string][]string{
 	"story":        {"health", "story/find", "story/record", "story/phrase", "story/limit", "spec", "assume"},
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {
-		"cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
+		"hazards", "cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
 		"health", "check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames", "skipped",
 	},
 	"cmd/tlc":     {"check", "report", "replay", "spec"},
