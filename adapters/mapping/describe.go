@@ -139,7 +139,7 @@ func (m *Mapping) Run(t Test) (differences []string) {
 		switch {
 		case i >= len(t.Want):
 			differences = append(differences, fmt.Sprintf("line %d: nothing is wanted, got %q", i+1, got))
-		case t.Want[i] != got && oldnames.Answers[t.Want[i]] != got:
+		case !m.fits(t.Want[i], got, len(t.Lines) == 1):
 			differences = append(differences, fmt.Sprintf("line %d: want %q\n          got  %q", i+1, t.Want[i], got))
 		}
 	}
@@ -147,6 +147,14 @@ func (m *Mapping) Run(t Test) (differences []string) {
 		differences = append(differences, fmt.Sprintf("%d lines and %d wants", len(t.Lines), len(t.Want)))
 	}
 	return differences
+}
+
+// fits reports whether the answer for a line is the wanted one, perhaps in the words of an earlier release.
+func (m *Mapping) fits(want, got string, isOnlyLine bool) bool {
+	if want == got || oldnames.Answers[want] == got {
+		return true
+	}
+	return m.plain != nil && oldnames.PlainAnswerFits(want, got, isOnlyLine)
 }
 
 // answers decodes the lines of a test and describes each result.

@@ -2,7 +2,10 @@
 // Command lines, dashboards, traces and mappings that have them keep working, so nothing is ever removed here.
 package oldnames
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Rule is a rule of an earlier release. --rule, --skip and explain accept its id and its name.
 type Rule struct {
@@ -58,4 +61,20 @@ var ProfileKeys = []string{"commitFactsLate", "entriesAnnounced"}
 var Answers = map[string]string{
 	"ignored: not of raft":                   "ignored: not a Raft line",
 	"ignored: what it is about is not known": "ignored: depends on a value that is not known",
+}
+
+// noSteps are the answers that d7822ec8 gave for a line of plain JSON in which it saw no step. Later releases divide such lines
+// differently, and observe their values.
+var noSteps = []string{"unrecognised", "ignored: header"}
+
+// PlainAnswerFits reports whether today's answer for a line of plain JSON is what a test has wanted in older words.
+//
+// The test of a draft has one line, and records what the built-in guesses made of it then. So it also accepts that they have since
+// learnt the line's step.
+func PlainAnswerFits(want, got string, isOnlyLine bool) bool {
+	if !slices.Contains(noSteps, want) || strings.HasPrefix(got, "damaged") {
+		return false
+	}
+	showsNoStep := slices.Contains(noSteps, got) || got == "ignored: not a Raft line" || slices.Contains(strings.Fields(got), "Observe")
+	return showsNoStep || isOnlyLine
 }
