@@ -17,16 +17,19 @@ bin/gotestsum: internal/dev/ci/tools/go.mod
 
 # Collecting garbage less often saves a third of the tests' time. Some tests build the program, so its packages are
 # compiled first, and they find those in the cache. `make lint` runs go vet.
+#
+# If a package has tests of its own and also imports its users in external tests, Go compiles all those users once more. A file
+# that alone causes this has the constraint !short.
 test test-long: export GOGC = 400
 test: bin/gotestsum ## run the tests, without the long searches
 	go list -export ./cmd/tracecheck >/dev/null
-	bin/gotestsum --format-hide-empty-pkg -- -short -vet=off -timeout 30m ./...
+	bin/gotestsum --format-hide-empty-pkg -- -short -tags short -vet=off -timeout 30m ./...
 
 # With a number, test-long runs a fifth of its packages, and fuzz a seventh of its targets.
 TURN ?= all
 
 # The packages that have a longer form of a test.
-searches = $(sort $(dir $(shell grep -rl --include='*_test.go' 'testing.Short()' $(filter-out $(CURDIR),$(shell go list -f '{{.Dir}}' ./...)))))
+searches = $(sort $(dir $(shell grep -rl --include='*_test.go' -e 'testing.Short()' -e '^//go:build !short' $(filter-out $(CURDIR),$(shell go list -f '{{.Dir}}' ./...)))))
 
 test-long: bin/gotestsum ## run the searches with all their seeds and the largest traces
 	bin/gotestsum --format-hide-empty-pkg -- -timeout 60m $$(printf '%s\n' $(searches) | internal/dev/ci/turn.sh $(TURN) 5)
@@ -94,7 +97,7 @@ test-hunt: ## hunt in the examples and our own Raft; only the libraries' publish
 	cd examples/hunt && go test -count=1 -timeout 0 -parallel 4 . $(HUNT)
 
 test-replays: ## replay the scripts of the hunts that each release has kept (needs Linux and Python)
-	go test -count=1 -v ./internal/dev/promise -run TestKeptFiles -replays
+	go test -count=1 -v -timeout 30m ./internal/dev/promise -run TestKeptFiles -replays
 
 hunt-yield: build ## find, shrink and replay each bug of our own Raft: the figures of docs/bugs.md
 	go build -o bin/ ./internal/dev/toyraft/cmd/toyraft
@@ -159,7 +162,7 @@ bin/solvers/installed: internal/dev/proof/requirements.txt
 	touch $@
 
 proof: bin/solvers/installed ## prove the core of Raft and KRaft with z3, and find a counterexample without each guard (needs Python)
-	go test -count=1 -v ./internal/dev/proof -run TestProof -python $(CURDIR)/bin/solvers/bin/python
+	go test -count=1 -v -timeout 60m ./internal/dev/proof -run TestProof -python $(CURDIR)/bin/solvers/bin/python
 
 SOAK ?= 100000000
 SOAKTIME ?= 1h

@@ -1,3 +1,5 @@
+//go:build !short
+
 package jsonline_test
 
 import (

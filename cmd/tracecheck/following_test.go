@@ -7,12 +7,17 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/ask"
 )
 
 // TestFollowARunningCluster asks two synthetic servers of NATS. From the third time on, they give their last message different times.
 func TestFollowARunningCluster(t *testing.T) {
+	defer func(usual time.Duration) { ask.Beat = usual }(ask.Beat)
+	ask.Beat = time.Millisecond // with real pauses, these rounds take minutes
 	var hosts []string
 	var times atomic.Int64
 	in := newInterrupt()

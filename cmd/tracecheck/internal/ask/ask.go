@@ -112,7 +112,7 @@ func Ask(ctx context.Context, system *systems.System, o Options) ([]byte, error)
 	end := time.Now().Add(s.Timeout)
 	const mostIncomplete = 3 // rounds in which a request fails
 	var answers []byte
-	for pause, incomplete := beat, 0; ; pause = min(2*pause, 8*beat) {
+	for pause, incomplete := Beat, 0; ; pause = min(2*pause, 8*Beat) {
 		s.began, s.survey, s.met, s.members, s.rows = time.Now(), asked.Survey{System: system.Name}, nil, nil, nil
 		switch err := rounds[system](s); {
 		case ctx.Err() != nil:
@@ -140,8 +140,8 @@ func Ask(ctx context.Context, system *systems.System, o Options) ([]byte, error)
 	}
 }
 
-// beat is the unit of all waits. Tests shorten it.
-var beat = time.Second
+// Beat is the unit of all waits. Tests shorten it.
+var Beat = time.Second
 
 func (s *session) sleep(d time.Duration) {
 	select {

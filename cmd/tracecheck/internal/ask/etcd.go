@@ -261,7 +261,7 @@ func (e *etcd) sampleHashes() (equal bool, err error) {
 		if !h.tooLate && len(h.compactions) == 1 {
 			break
 		}
-		e.sleep(beat / 2)
+		e.sleep(Beat / 2)
 	}
 	if h.tooLate {
 		return false, nil
@@ -269,7 +269,7 @@ func (e *etcd) sampleHashes() (equal bool, err error) {
 	if e.sample(h.answers); len(h.sums) == 1 {
 		return true, nil
 	}
-	e.sleep(beat)
+	e.sleep(Beat)
 	if h, err = e.hashesAt(revision); err == nil && !h.tooLate {
 		e.sample(h.answers)
 	}

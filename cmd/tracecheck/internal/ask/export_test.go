@@ -2,4 +2,4 @@ package ask
 
 import "time"
 
-func init() { beat = 5 * time.Millisecond }
+func init() { Beat = 5 * time.Millisecond }

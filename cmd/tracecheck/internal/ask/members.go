@@ -194,7 +194,7 @@ func (s *session) awaitElection(stand func(*member) (position, error)) {
 		if 2*len(s.members) <= len(s.met) || slices.ContainsFunc(s.members, hasLeader) {
 			return
 		}
-		s.sleep(beat)
+		s.sleep(Beat)
 	}
 }
 
@@ -219,9 +219,9 @@ func (s *session) catchUp(stand func(*member) (position, error)) error {
 	if err != nil {
 		return err
 	}
-	patience := 10 * beat
+	patience := 10 * Beat
 	return s.each(func(m *member) error {
-		for end := time.Now().Add(patience); ; s.sleep(beat / 20) {
+		for end := time.Now().Add(patience); ; s.sleep(Beat / 20) {
 			p, err := stand(m)
 			if m.Applied = p.applied; err != nil || p.applied >= mark && !p.pending {
 				return err

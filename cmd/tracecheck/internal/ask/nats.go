@@ -67,7 +67,7 @@ func (n *nats) sampleAll() error {
 			n.lackedLeader = lacksLeader
 			return err
 		}
-		n.sleep(pause * beat)
+		n.sleep(pause * Beat)
 	}
 }
 

@@ -102,7 +102,7 @@ func (s *session) compareRows(tables []*table, stand func(*member) (position, er
 		if err := s.catchUp(stand); err != nil {
 			return 0, err
 		}
-		s.sleep(beat / 4) // hashicorp/raft counts an entry as applied a moment before its effect shows
+		s.sleep(Beat / 4) // hashicorp/raft counts an entry as applied a moment before its effect shows
 		for _, t := range tables {
 			if err := c.readAgain(t, reading); err != nil {
 				return 0, err
