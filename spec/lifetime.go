@@ -45,6 +45,12 @@ type life struct {
 	retired Set
 
 	renewal renewal
+
+	// A member that the others have tried in vain to reach may start for the first time long after them. It has no data
+	// either, but that is no sign of a new group.
+	awaited, started, latecomers Set
+
+	leader ID // the winner of the term won; Nil if it is not known
 }
 
 // Follow assigns a line to the group that has the name of a.Group at this point of the trace. If the line cannot belong to
@@ -52,12 +58,15 @@ type life struct {
 //
 // It errs towards a new group: that can only hide a fault, never invent one.
 func (gs *Groups) Follow(a *Action) {
+	if a.Note.Kind == CannotReach && a.Server != Nil && int(a.Group) < len(gs.List) {
+		gs.List[a.Group].newest().life.awaited.Add(a.Note.Peer)
+	}
 	if a.Lifetime == Everlasting {
 		return
 	}
-	g := gs.List[a.Group]
-	for g.life.successor != nil {
-		g = g.life.successor
+	g := gs.List[a.Group].newest()
+	if a.Lifetime == Empties {
+		g.life.startsEmpty(a.Server)
 	}
 	if a.Lifetime == Retires {
 		g.retire(a)
@@ -86,6 +95,23 @@ func (gs *Groups) Follow(a *Action) {
 	default:
 		g.life.see(a)
 	}
+}
+
+// newest returns the last group that has had the name of g.
+func (g *Group) newest() *Group {
+	for g.life.successor != nil {
+		g = g.life.successor
+	}
+	return g
+}
+
+// startsEmpty notes whether a start without data is the first one of a member that the others have waited for.
+func (l *life) startsEmpty(id ID) {
+	l.latecomers.Remove(id)
+	if l.awaited.Has(id) && !l.started.Has(id) && !l.renewal.acted.Has(id) {
+		l.latecomers.Add(id)
+	}
+	l.started.Add(id)
 }
 
 // retire notes that the member which a line names is removed for good.
@@ -119,7 +145,9 @@ func (l *life) see(a *Action) {
 	l.renewal.see(a)
 	if a.Kind == BecomeLeader {
 		l.led = true
-		l.won = max(l.won, term)
+		if term >= l.won {
+			l.won, l.leader = term, a.Server
+		}
 	}
 	if a.Flags&Ahead != 0 {
 		l.mayBeWon = max(l.mayBeWon, term)
@@ -128,13 +156,16 @@ func (l *life) see(a *Action) {
 }
 
 // isOverAt reports whether a step belongs to a later group. A first election shows that even if the line about the
-// deletion is missing. So does a server without data that wins an old term: only others like it would vote for it.
+// deletion is missing. So does a server without data that wins an old term: only others like it would vote for it. But if
+// it is a latecomer and the leader still has its data, nothing shows that the group has ended.
 func (l *life) isOverAt(a *Action) bool {
 	wins := a.Kind == BecomeLeader
 	pastFirstElection := l.term > 1 || l.led && wins
 	winsOldTerm := wins && l.emptied.Has(a.Server) && a.After.CurrentTerm <= max(l.won, l.mayBeWon)
 	foundedAgain := a.Lifetime == Founds && pastFirstElection
-	return l.dissolved || foundedAgain || winsOldTerm
+	leaderHasData := l.leader != Nil && !l.emptied.Has(l.leader)
+	joinsLate := l.latecomers.Has(a.Server) && leaderHasData
+	return l.dissolved || foundedAgain || winsOldTerm && !joinsLate
 }
 
 // mayBeOfNext reports whether a server without data shows a term that this group has already had.

@@ -65,6 +65,31 @@ func TestFollowEmptyServers(t *testing.T) {
 	require.True(t, claims)
 }
 
+// Server 1 has voted for 2, loses its disk, and votes for 3 in the same term.
+func TestFollowLatecomer(t *testing.T) {
+	empties := func(id ID) Action { return Action{Server: id, Lifetime: Empties} }
+	wins := func(id ID) Action {
+		return Action{Kind: BecomeLeader, Server: id, Lifetime: Continues, After: State{Has: HasTerm, CurrentTerm: 1}}
+	}
+	misses := Action{Server: 2, Note: Note{Kind: CannotReach, Peer: 3}}
+	for name, c := range map[string]struct {
+		lines  []Action
+		groups int
+	}{
+		"the others have waited for it": {[]Action{misses, wins(2), empties(1), empties(3), wins(3)}, 1},
+		"nobody has named it":           {[]Action{wins(2), empties(1), empties(3), wins(3)}, 2},
+		"it has started before":         {[]Action{misses, empties(3), wins(2), empties(1), empties(3), wins(3)}, 2},
+		"the leader is wiped too":       {[]Action{misses, wins(2), empties(2), empties(3), wins(3)}, 2},
+	} {
+		groups := &Groups{}
+		groups.Get("", Profile{}, 0)
+		for _, a := range c.lines {
+			groups.Follow(&a)
+		}
+		require.Len(t, groups.List, c.groups, name)
+	}
+}
+
 // A decoder may keep the group that it got first, while another asks for the newest.
 func TestIDsHoldInSuccessors(t *testing.T) {
 	groups := &Groups{}
