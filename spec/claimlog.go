@@ -42,6 +42,10 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 		return
 	}
 	s.logEndTerm = s.term.Lo.N
+	// A server that has committed 7 must not show a log that ends at 6.
+	if index < s.commit.Lo.N && rule == nil && !m.mayCutAsLeader(s, index) {
+		m.cutsCommitted(s, index, term)
+	}
 	l, one := s.logs.one()
 	// The common case: the log ends where it did before.
 	sameEnd := one && l.End == index && l.Base.Index == index
@@ -51,10 +55,6 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 	}
 	was := s.logs.of[0] // the log last shown; the others may have followed from it
 	choices := s.logs.n
-	// A follower that has committed 7 must not show a log that ends at 6. For a leader, Leader Append-Only reports that.
-	if index < s.commit.Lo.N && rule == nil && !s.leads() {
-		m.cutsCommitted(s, index, term)
-	}
 	if m.hasTaken(s, index, term) || m.keepLogs(s, index, term) {
 		// The request that brought these entries may have a send but no receipt.
 		for i := 0; m.early() && i < len(s.leaderRequests.of); i++ {
@@ -82,6 +82,17 @@ func (m *Machine) logEnds(s *server, index, term uint64, rule *Rule) {
 		took = Tip{}
 	}
 	s.logs.set(Log{Base: took, End: index}, m.by)
+}
+
+// mayCutAsLeader reports whether a short log is left to Leader Append-Only, which reports a leader whose longer log is known. A
+// leader may also log a write after it has committed later entries, because others have stored them first.
+func (m *Machine) mayCutAsLeader(s *server, index uint64) bool {
+	if !s.leads() {
+		return false
+	}
+	l := &s.logs.of[0]
+	isKnownLonger := s.logs.n > 0 && l.whole() && index < l.End
+	return isKnownLonger || !m.action.shows(HasLastIndex)
 }
 
 // hasTaken is the fast path for a log that has grown. If the last request explains index@term, it narrows the logs of

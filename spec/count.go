@@ -2,10 +2,10 @@ package spec
 
 // How a leader advances its commit index: raft.tla AdvanceCommitIndex.
 
-// holders returns the servers that may have acknowledged an index to leader s.
-func (s *server) holders(index uint64) (set Set) {
-	for id := range s.match {
-		if s.match[id].Hi.N >= index {
+// holders returns the servers that may have acknowledged an index.
+func (a *answers) holders(index uint64) (set Set) {
+	for id := range a.match {
+		if a.match[id].Hi.N >= index {
 			set.Add(ID(id))
 		}
 	}

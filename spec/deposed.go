@@ -40,6 +40,7 @@ func (s *server) leadership(term uint64) *leadership {
 // mayHaveCounted raises the commit index that s may have reached as leader of its term.
 func (s *server) mayHaveCounted(n uint64, by Mark) {
 	s.commit.upTo(n, by)
+	s.countedCommit = max(s.countedCommit, n)
 	if led := s.leadership(s.term.Lo.N); led != nil {
 		led.commit.raise(n, by)
 	}

@@ -139,6 +139,7 @@ func (m *Machine) wins(s *server) {
 	if m.Group.Shows&ShowsRestart == 0 && s.logEndTerm != s.term.Lo.N { // it may have crashed and lost entries since its log was shown
 		s.logs = anyLog(m.by)
 	}
+	m.winsAsItStood(s)
 	m.elected(s)
 	s.becomes(Leader, m.by)
 	s.mayHaveAppended(s.term.Lo.N)
@@ -173,6 +174,7 @@ func (m *Machine) elected(s *server) {
 	}
 	s.commitTerm = max(s.commitTerm, s.knownTerm())
 	s.anyAnswer = false
+	s.countedCommit = 0
 	// matchIndex starts at 0 in each term. The leader's own log counts in full, unless the profile has SelfAck.
 	s.turnTo(term)
 	s.matchOf(s.id).upTo(Any, m.by)

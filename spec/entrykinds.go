@@ -39,7 +39,7 @@ func (m *Machine) skipsCommand(s *server, index uint64, rule *Rule, what string)
 	}
 	if b := m.broken(rule, s); b != nil {
 		what = sprintf(what, m.action.Index)
-		b.Message = sprintf("server %s %s and skips entry %d, which is a command; it had applied everything up to %d", m.Name(s.id), what, skipped.index, s.applied.Lo.N)
+		b.Message = sprintf("server %s %s and skips entry %d, which is a command; it had applied everything up to %d", m.Name(s.id), what, skipped.index, s.applied.Hi.N)
 		m.Because(b, skipped.ref, skipped.by, sprintf("shows that entry %d is a command", skipped.index))
 		b.Allowed = sprintf("applying entry %d first", skipped.index)
 		b.About = "skipped command"

@@ -119,6 +119,7 @@ func (m *Machine) implyEntries(s *server, a *Action, term uint64) {
 			return
 		case a.truncates() && a.shows(HasTerm):
 			m.mayTruncate(s, term)
+			s.truncation = Bound{a.Entries[0].Index, m.by}
 			return
 		case a.Kind == Observe && len(a.Entries) > 0 && a.Flags&Tentative == 0 && a.shows(HasTerm):
 			from = term

@@ -9,20 +9,47 @@ import "github.com/tracecheck/tracecheck/internal/conventions"
 
 // recallCommit restores the commit index that a restart without a line may have reset, if no such restart explains the line.
 func (m *Machine) recallCommit(s *server, a *Action) {
-	if a.Kind == Restart || m.gaps > 0 {
+	if m.gaps > 0 || a.Flags&OwnLinesLost != 0 {
+		s.highestCommit, s.formerCommit = Bound{}, Bound{}
+	}
+	if a.Kind == Restart || a.Flags&Restarted != 0 {
+		s.formerCommit.raise(s.highestCommit.N, s.highestCommit.By)
 		s.highestCommit = Bound{}
 		return
 	}
 	highest := s.highestCommit
+	losesEntries := a.After.Has&HasLastIndex != 0 && a.After.LastIndex < highest.N
 	// A crash may take committed entries that the server had not yet written, unless every such crash has a line.
-	losesEntries := a.After.Has&HasLastIndex != 0 && a.After.LastIndex < highest.N && m.logs(conventions.Restarts)
+	hasRunOn := m.reading == NothingMissing || m.logs(conventions.Restarts)
 	// A restart ends a leadership.
 	stillLeads := a.After.Role == Leader && m.inOwnTerm(s) && highest.By.Ref > s.term.Lo.By.Ref
 	commitFalls := a.After.Has&HasCommit != 0 && a.After.CommitIndex < highest.N
-	if losesEntries || stillLeads && commitFalls {
+	if hasRunOn && losesEntries || stillLeads && (losesEntries || commitFalls) {
 		s.commit.Lo, s.highestCommit = highest, Bound{}
 		s.commit.upTo(highest.N, highest.By)
 	}
+}
+
+// keepsFormerCommit asks about a log that lacks what s had committed before its last restart. That is legal only if s had never
+// stored or acknowledged those entries. If each acknowledgement has a line, [Machine.logsOnDisk] knows the answer.
+func (m *Machine) keepsFormerCommit(s *server, a *Action) {
+	former, end := s.formerCommit, a.After.LastIndex
+	if end >= former.N || a.After.Has&HasLastIndex == 0 || m.Group.Shows&ShowsSends != 0 {
+		return
+	}
+	s.formerCommit = Bound{}
+	b := m.broken(RestartKeepsLog, s)
+	if b == nil {
+		return
+	}
+	b.Message = sprintf("the log of server %s ends at %d after a restart; it had committed everything up to %d", m.Name(s.id), end, former.N)
+	m.because(b, former.By, sprintf("commit %d", former.N))
+	m.Because(b, s.startedAt, s.id, "restarts")
+	b.Allowed = sprintf("a log that ends at %d or later", former.N)
+	b.Doubt("it had neither stored nor acknowledged those entries, and a majority has them without it")
+	b.Help = "entries are persisted before they are acknowledged (Raft Figure 2)"
+	b.Fields = []Field{FieldLastIndex}
+	m.finish(b, sprintf("shows a log that ends at %d", end))
 }
 
 // noteLengths tells the invariants how much s has committed, and where it writes next if it leads.
@@ -31,18 +58,18 @@ func (m *Machine) noteLengths(s *server, a *Action) {
 		return
 	}
 	term, isKnown := s.term.Lo.N, m.showsTermOfStep(s, a)
-	if s.commit.Lo.N > s.highestCommit.N && (isKnown || s.term.exact()) {
-		s.highestCommit = s.commit.Lo
-		if isKnown {
-			m.noteCommitIndex(s, a)
-		}
+	showsHighest := s.commit.Lo.By.Ref == m.ref && s.commit.Lo.N >= max(s.highestCommit.N, 1)
+	if showsHighest && isKnown {
+		m.noteCommitIndex(s, a)
 	}
+	s.highestCommit.raise(s.commit.Lo.N, s.commit.Lo.By)
 	end, isShown := a.After.LastIndex, a.After.Has&HasLastIndex != 0
 	if e := a.newEntry(); e != nil && (e.Term == 0 || e.Term == term) {
 		end, isShown = e.Index-1, true
 	}
 	actsAsLeader := s.leads() || a.Kind == ClientRequest
-	if isShown && isKnown && actsAsLeader && end < m.MaxCommit {
+	mayMatter := end < m.MaxCommit || a.Kind == BecomeLeader // the line of an earlier commit may still follow
+	if isShown && isKnown && actsAsLeader && mayMatter {
 		m.AddFact(&Fact{Kind: Elected, Server: s.id, Term: term, Index: end + 1})
 	}
 }
@@ -68,7 +95,8 @@ func (m *Machine) showsTermOfStep(s *server, a *Action) bool {
 		return e.Term == term
 	}
 	// For another term, all lines of all servers about its election would have to be missing.
-	isLastTerm := m.begun == term && m.gaps == 0 && !m.Group.Apart
+	isInOrder := !m.Group.Apart || m.reading == NothingMissing
+	isLastTerm := m.begun == term && m.gaps == 0 && isInOrder
 	return a.Kind == AdvanceCommitIndex && isLastTerm
 }
 

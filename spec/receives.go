@@ -48,6 +48,9 @@ func (m *Machine) receives(s *server, a *Action) {
 	if a.namesEntries() {
 		m.arrivesAsSent(s, a)
 	}
+	if m.Group.Shows&ShowsSends == 0 && m.isOwnTrace() {
+		m.judgeUnloggedSend(s, a)
+	}
 	m.arrives(s, msg)
 }
 

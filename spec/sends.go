@@ -312,6 +312,9 @@ func (m *Machine) answersLeader(s *server, msg *Message) {
 		m.decide(AckMatchesLog, Holds)
 		return
 	}
+	if l, one := s.logs.one(); one && m.holds(l, t) == Unknown {
+		m.acceptsAfterPrev(s, msg)
+	}
 	// Drop the logs that contradict the claim. Those that were unknown so far learn it.
 	truth := Holds
 	if m.keep(s, func(l *Log) bool {

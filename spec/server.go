@@ -81,12 +81,16 @@ type server struct {
 
 	observerSince Ref // the line that made it an observer; 0 for a voter
 
-	highestCommit Bound // that a line has shown since its last restart
+	highestCommit Bound   // that a line has shown since its last restart
+	formerCommit  Bound   // the highest that a line has shown before that restart
+	countedCommit uint64  // the highest commit index that it may have reached by counting, since it last won
+	stood         offered // the log with which it last stood for election; term 0 if no line shows that
 
 	// Only with [Group.Implied].
 	candidacy    Message // the term and the log of its last election in which that log was known
 	resignedTerm uint64  // the last term that it has led, and in which it was a follower afterwards
 	appendedTerm uint64  // the last term in which a line has shown it appending as leader
+	truncation   Bound   // its last one; it removed no entry before N-1, since a line may name the last entry that stays
 	owesAnswer   bool    // it has sent nothing since it received an AppendEntries
 }
 
@@ -112,6 +116,7 @@ func (s *server) unbound() {
 	s.snapshot = snapshot{covers: unbounded}
 	s.proposals = proposals{}
 	s.offers = nil
+	s.stood = offered{}
 	s.leaderships = nil
 	s.ownCopy = ownCopy{}
 	s.commitTerm = 0

@@ -146,9 +146,6 @@ func (m *Machine) appendsAfterPrev(s *server, e *Entry, term uint64) {
 	if m.Group.Implied&ImpliedBatches != 0 || e.Index == 0 {
 		return
 	}
-	if e.HasHash || len(m.action.Entries) > 1 {
-		m.learn(conventions.Commands, true)
-	}
 	if e.Term != 0 {
 		term = e.Term
 	}
@@ -159,9 +156,11 @@ func (m *Machine) appendsAfterPrev(s *server, e *Entry, term uint64) {
 		if run := m.Lineage.Run(m.Lineage.Find(term)); run.Rooted && run.Leader != Nil {
 			m.Because(b, run.Ref, run.Leader, sprintf("becomes leader of term %d with log %s", term, m.TipText(run.Parent)))
 		}
-		if !m.logs(conventions.Commands) && !m.Group.Conventions.States(conventions.EachEntry) {
+		hasJustKeptPrev := s.truncation.By.Ref == s.lastLine && prev.Index+1 < s.truncation.N
+		showsWholeWrite := len(m.action.Entries) > 1 || m.Group.Conventions.States(conventions.EachEntry)
+		if !showsWholeWrite && !hasJustKeptPrev {
 			b.Doubt("the line stands for several entries, and names only the last")
-			b.Help = "to find out, log each entry with its command"
+			b.Help = "if a follower logs each entry that it writes, say so in a mapping: conventions: {eachEntry: true}"
 		}
 		b.Allowed = sprintf("rejecting the request until it has %s", m.TipText(prev))
 		m.finish(b, sprintf("appends entry %d", e.Index), FieldEntryIndex, FieldLastIndex)

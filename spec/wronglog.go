@@ -134,7 +134,7 @@ func (m *Machine) logMessage(b *Breach, s *server, r *request, last string) {
 func (m *Machine) cutsCommitted(s *server, index, term uint64) {
 	if b := m.breaks(TruncateKeepsCommitted, s, Fails); b != nil {
 		b.Message = sprintf("server %s changed its log from %s to %s; everything up to %d was committed", m.Name(s.id), m.logText(&s.logs.of[0]), position(index, term), s.commit.Lo.N)
-		if s.logs.any {
+		if l := &s.logs.of[0]; s.logs.any || l.End == Any || l.End <= index {
 			b.Message = sprintf("the log of server %s ends at %s; everything up to %d was committed", m.Name(s.id), position(index, term), s.commit.Lo.N)
 		}
 		b.Allowed = sprintf("removing entries after %d only", s.commit.Lo.N)

@@ -2,7 +2,6 @@ package plain_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -36,7 +35,6 @@ func TestLogIsWhatLinesHaveWritten(t *testing.T) {
 		"overwrites the conflict":      {committed + repaired, ""},
 		"truncates at the conflict":    {committed + event("n2", "LogTruncated", 3, `,"from_index":2`) + repaired, ""},
 		"loses an entry in a restart":  {event("n1", "Restart", 3, "") + election(4, "n1", "n3") + entry("n1", 4, 3, 4), ""},
-		"appends after the conflict":   {entry("n2", 3, 3, 3), "L01"},
 		"commits the conflict":         {committed + commit("n2", 3, 2), "C04"},
 		"commits beyond its log":       {committed + commit("n2", 3, 3), "C05"},
 		"commits an old term by count": {entry("n3", 3, 2, 1) + commit("n1", 3, 2), "C02"},
@@ -50,17 +48,14 @@ func TestLogIsWhatLinesHaveWritten(t *testing.T) {
 		assert.Regexp(t, "^violation at \\d+ "+c.rule, got+" "+detail, name)
 	}
 
-	// After a gap, the line may name the last entry of a batch, unless a mapping rules that out.
-	gap := conflict + entry("n3", 3, 3, 3)
-	got, detail := outcome(judge(t, gap, wholeRun))
-	assert.Regexp(t, "^inconclusive at 20 L01", got+" "+detail)
-	got, detail = outcome(judge(t, gap, withMapping(t, wholeRun, "conventions: {eachEntry: true}")))
-	assert.Regexp(t, "^violation at 20 L01", got+" "+detail)
-
-	// Without its command, a line may name the last entry of a batch.
-	bare := strings.ReplaceAll(conflict+entry("n2", 3, 3, 3), `"cmd"`, `"remark"`)
-	got, _ = outcome(judge(t, bare, wholeRun))
-	assert.Equal(t, "inconclusive at 20", got)
+	// After a gap or a conflict, the line may name the last entry of a batch, unless a mapping rules that out.
+	for _, follower := range []string{"n3", "n2"} {
+		appends := conflict + entry(follower, 3, 3, 3)
+		got, detail := outcome(judge(t, appends, wholeRun))
+		assert.Regexp(t, "^inconclusive at 20 L01", got+" "+detail)
+		got, detail = outcome(judge(t, appends, withMapping(t, wholeRun, "conventions: {eachEntry: true}")))
+		assert.Regexp(t, "^violation at 20 L01", got+" "+detail)
+	}
 }
 
 // TestFirstWriteOfFollowerAfterTruncation: only leaders have written, so n1 has 1@1 2@1, and n2 has 1@2 2@2.

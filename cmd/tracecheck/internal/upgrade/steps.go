@@ -99,6 +99,8 @@ var Steps = []freeze.Step{
 	{Type: "spec.server", Do: formerVotersOfChange},
 	freeze.Drop("spec.server", "formerConfig"),
 	freeze.Drop("spec.server", "formerUntil"),
+	// Leader Completeness keeps the highest commit index of each term, where dd518216 kept only the highest of all.
+	{Type: "invariants.leaderCompleteness", Do: commitIndexesByTerm},
 }
 
 // TypeAfter6df456f9 returns the name that a saved type of that release has in the next one.
