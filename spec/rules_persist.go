@@ -31,7 +31,7 @@ var (
 		Place:     "Raft!Restart",
 		Statement: "a restart keeps every entry whose acknowledgement the leader has received",
 		Formula:   "Restart(i) ∧ j received [msource ↦ i, msuccess ↦ TRUE, mmatchIndex ↦ n] ⇒ Len(log'[i]) ≥ n, with the same entries",
-		Doc:       "An acknowledged entry may be committed. What was never acknowledged may be lost. If the acknowledgement arrives only after the restart, the rule is broken when a commit needs it. A leader's own copy counts as acknowledged once a commit needs it.",
+		Doc:       "An acknowledged entry may be committed. What was never acknowledged may be lost. If the acknowledgement arrives only after the restart, the rule is broken when a commit needs it. A leader's own copy counts as acknowledged once a commit needs it. If acknowledgements have no lines, a restart that loses what its server had committed is inconclusive.",
 		Breaks:    "a acknowledges 12; a restarts with a log that ends at 7",
 		Allowed:   "a's log ended at 12 and nothing above 7 was acknowledged",
 		Causes:    "acknowledged before it is synced, a disk that was replaced",

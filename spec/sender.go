@@ -82,21 +82,26 @@ func (s *server) votedFor(candidate ID, term uint64) bool {
 // yet among the answers, so a request cannot vouch for itself.
 func (m *Machine) senderHasCounted(s, sender *server, msg *Message) {
 	n := msg.Commit
-	copiesHaveLines := m.Group.Implied&ImpliedCopies == 0 && !sender.anyAnswer || !sender.hasLines
 	heard := m.answersIn(sender, msg.Term)
-	if n <= m.MaxCommit || heard == nil || !copiesHaveLines {
+	if n <= m.MaxCommit || heard == nil || !m.showsCopies(msg) {
 		return
 	}
-	mayHaveBeenTold := sender.hasLines && n <= sender.commit.Hi.N
-	if mayHaveBeenTold {
+	mayKnowMore := sender.anyAnswer || n <= sender.commit.Hi.N
+	if sender.hasLines && mayKnowMore {
 		return
 	}
+	run := m.Lineage.Run(m.Lineage.Find(msg.Term))
 	counted := n
-	if run := m.Lineage.Run(m.Lineage.Find(msg.Term)); run.Rooted { // only an entry of its own term is counted
+	if run.Rooted { // only an entry of its own term is counted
 		counted = max(n, run.Low)
 	}
 	held := heard.holders(counted)
 	held.Add(sender.id)
+	isOwnEntry := run.Rooted && n >= run.Low
+	if !isOwnEntry && m.Group.Implied&ImpliedCommits != 0 { // an earlier leader may have counted it, and told the sender without a line
+		counted = n
+		m.addLogsThatReach(&held, n)
+	}
 	b := m.breaks(CommitQuorum, sender, m.inForce(s, func(c *Config) bool { return c.Quorum(held) }))
 	if b == nil {
 		return
@@ -108,6 +113,20 @@ func (m *Machine) senderHasCounted(s, sender *server, msg *Message) {
 	b.Allowed = sprintf("a leaderCommit of at most %d", m.MaxCommit)
 	b.Help = "leaderCommit is the leader's commit index, and not the length of its log"
 	m.finish(b, sprintf("receives leaderCommit %d", n), FieldMessageCommit)
+}
+
+// showsCopies reports whether the lines say which entries followers have. request is the one on the present line.
+func (m *Machine) showsCopies(request *Message) bool {
+	return m.Group.Implied&ImpliedCopies == 0 && (m.logs(conventions.FollowerLogs) || request.Entries > 0)
+}
+
+// addLogsThatReach adds the servers whose lines allow a log that reaches an index.
+func (m *Machine) addLogsThatReach(servers *Set, index uint64) {
+	for _, s := range m.servers {
+		if s != nil && s.hasLines && s.logs.reach(index) != Fails {
+			servers.Add(s.id)
+		}
+	}
 }
 
 // acceptsAfterPrev is the consistency check for a follower that acknowledges the log of a leader of whom little else is known.
