@@ -42,7 +42,7 @@ func TestGoTest(t *testing.T) {
 	for s.Next(&rec) {
 		if rec.Aside == "" {
 			lines = append(lines, string(rec.Data))
-		} else {
+		} else if string(rec.Data) != "=== RUN   TestX" {
 			require.Empty(t, rec.Data)
 		}
 		aside[rec.Aside]++

@@ -27,6 +27,8 @@ type instance struct {
 	requests []uint64  // the fingerprints of a leader's requests among them, if they were never sent before
 	excused  []excused
 
+	ofEarlierRun bool // it is a server of another cluster, so its lines may contradict those of any server
+
 	disproved bool // all its lines have turned out to be the new instance's
 }
 
@@ -97,7 +99,7 @@ func (k *instance) continues(a *spec.Action, now *spec.State) bool {
 		if a.After.Role == spec.Leader {
 			return leads
 		}
-		return a.After.Role == spec.Candidate && k.roles.candidate && term == s.CurrentTerm
+		return (a.After.Role == spec.Candidate && k.roles.candidate || k.ofEarlierRun && termShown) && term == s.CurrentTerm
 	case spec.ClientRequest, spec.Read:
 		return leads
 	case spec.AdvanceCommitIndex:
@@ -198,12 +200,13 @@ var ofAllInstances = []*spec.Rule{
 // linesIn returns the lines that a breach rests on, and that the instance may have written. term is that of its server
 // after the breach.
 func (k *instance) linesIn(b *spec.Breach, term uint64) (lines []ownLine) {
-	if b.Server != k.server || slices.Contains(ofAllInstances, b.Rule) {
+	if !k.ofEarlierRun && (b.Server != k.server || slices.Contains(ofAllInstances, b.Rule)) {
 		return nil
 	}
 	for _, l := range k.lines {
 		// The evidence for a term may be the message that proves it, and not the line that showed it last.
 		raisedTerm := b.Rule == &invariants.TermMonotonicity.Rule && k.crowded && l.term > max(k.lastTerm, term)
+		raisedTerm = raisedTerm || k.ofEarlierRun && b.Server == k.server && l.term > term
 		if raisedTerm || slices.ContainsFunc(b.Why, func(e spec.Evidence) bool { return e.Ref == l.ref }) {
 			lines = append(lines, l)
 		}

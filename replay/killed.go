@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/lists"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -30,6 +31,9 @@ const maxKilled = 32
 func (c *Checker) watchKilled(t *trial, a *spec.Action) (mixedUp bool) {
 	if a.Kind == spec.Restart {
 		t.kill(a)
+	}
+	if c.groups.Rows != nil {
+		c.findUnannounced(t, a)
 	}
 	if len(t.killed) == 0 {
 		return false
@@ -70,8 +74,7 @@ func (t *trial) kill(a *spec.Action) {
 	if a.Seq == 1 || state.Has&spec.HasTerm == 0 && !stored {
 		return
 	}
-	k := &instance{server: a.Server, state: state, lastTerm: state.CurrentTerm, commitShown: t.group.Shows&spec.ShowsCommit != 0}
-	k.roles = roles{follower: state.Role != spec.Leader, candidate: state.Role == spec.Candidate, leader: state.Role == spec.Leader}
+	k := t.instanceOf(a.Server, state)
 	if stored {
 		lineage := &t.first.Lineage
 		k.lastTerm = a.After.CurrentTerm
@@ -80,6 +83,46 @@ func (t *trial) kill(a *spec.Action) {
 	}
 	k.killedAs = k.roles
 	t.killed = lists.AppendLatest(t.killed, k, maxKilled)
+}
+
+// instanceOf returns the instance of a server that is killed in some state.
+func (t *trial) instanceOf(server spec.ID, state spec.State) *instance {
+	k := &instance{server: server, state: state, lastTerm: state.CurrentTerm, commitShown: t.group.Shows&spec.ShowsCommit != 0}
+	k.roles = roles{follower: state.Role != spec.Leader, candidate: state.Role == spec.Candidate, leader: state.Role == spec.Leader}
+	k.killedAs = k.roles
+	return k
+}
+
+// findUnannounced follows the instances that no restart has announced, in a log that is read by rows. One is the server's namesake
+// in the run before. Others give themselves away by a campaign that the running server cannot begin.
+func (c *Checker) findUnannounced(t *trial, a *spec.Action) {
+	before, followsRun := c.groups.Rows.Earlier[t.index]
+	add := func(state spec.State) {
+		k := t.instanceOf(a.Server, state)
+		k.ofEarlierRun = followsRun
+		t.killed = lists.AppendLatest(t.killed, k, maxKilled)
+	}
+	if isFirstLine := !t.lines.writer(a.Server).acts; followsRun && isFirstLine && c.trials[before] != nil {
+		add(c.trials[before].stateOf(t.group.NameOf(a.Server)))
+	}
+	term, isShown := termOf(a)
+	if a.Kind != spec.Timeout || !isShown || term == 0 {
+		return
+	}
+	staysBehind := term <= t.first.State(a.Server).CurrentTerm && !t.group.Conventions.Holds(conventions.Restarts)
+	if leaps := followsRun && term > t.first.MaxTerm+1; staysBehind || leaps {
+		add(spec.State{Has: spec.HasTerm, CurrentTerm: term - 1})
+	}
+}
+
+// stateOf returns the state of a server by its name. Nothing is known of one that the group lacks.
+func (t *trial) stateOf(name string) spec.State {
+	for id := range t.group.Servers() {
+		if t.group.NameOf(spec.ID(id+1)) == name {
+			return t.first.State(spec.ID(id + 1))
+		}
+	}
+	return spec.State{}
 }
 
 // runsOn reports whether a killed instance of a server has explained a finding.
@@ -101,10 +144,21 @@ func (t *trial) blameKilled(f *Finding) {
 		}
 		t.mixedUp.Add(k.server)
 		f.strength = ifOnce
-		f.Unless = fmt.Sprintf("the old instance of %s is still running after its restart, and records under the same name; "+
-			"stop its recorder when the test kills it", t.group.NameOf(k.server))
+		f.Unless = fmt.Sprintf(t.excuseOf(k), t.group.NameOf(k.server))
 		return
 	}
+}
+
+// excuseOf says what a killed instance does, and how to rule that out. The text has a verb for the name of its server.
+func (t *trial) excuseOf(k *instance) string {
+	switch {
+	case k.ofEarlierRun:
+		return "server %s of an earlier run is still running, and prints under the same name; check the output of this run alone"
+	case t.group.Recorded:
+		return "the old instance of %s is still running after its restart, and records under the same name; stop its recorder when the test kills it"
+	}
+	return "a test has killed an instance of %s, which still prints under the same name; let a killed server print nothing, and " +
+		"add --complete"
 }
 
 // reinstate gives their strength back to the findings that a killed instance no longer explains.

@@ -166,6 +166,7 @@ func (c *Checker) Finish() *Summary {
 		s.Cover(Aspect{Topic: "invariants", Text: strings.Join(names, ", ") + " after some steps, where the value is unknown or undefined"})
 	}
 	c.settle(s)
+	c.noteRows(s)
 	if c.options.Module {
 		noteModule(s, live)
 	} else if c.opinion != nil {
@@ -207,7 +208,9 @@ func (c *Checker) noteGroup(t *trial, s *Summary) {
 	}
 	t.countSituations(s)
 	t.noteReading(s)
-	t.noteDeclarations(s)
+	if rows := c.groups.Rows; rows == nil || !t.noteWholeRunOfRows(s, rows) {
+		t.noteDeclarations(s)
+	}
 	t.noteHazards(s, c.options.Skip)
 	t.noteDropped(s)
 	t.coverOutdated(s)

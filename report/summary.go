@@ -112,7 +112,7 @@ func headline(r *Report) string {
 		return joinClauses(gravest, outcome(r), r.worstOfState(), r.worstIncident(true)) + r.ofModule()
 	}
 	state := r.worstOfState()
-	return joinClauses(gravest, state, r.worstIncident(gravest+state != ""), outcome(r)) + r.ofModule()
+	return joinClauses(gravest, state, r.worstIncident(gravest+state != ""), r.coveredByRows(), outcome(r)) + r.ofModule()
 }
 
 // ofModule adds what the built-in specification says, if it was asked.
@@ -388,6 +388,9 @@ func tooLittle(r *Report) string {
 	if r.Summary.Exercised == 0 && r.Summary.Account != nil {
 		return "these lines are about data alone, and show no loss"
 	}
+	if r.hasRows() && r.Groups.Rows.IsDraft {
+		return r.noFinding() + ", but " + r.Left.First(assume.Unchecked)
+	}
 	if r.Summary.Exercised == 0 {
 		return nothingChecked(r)
 	}
@@ -412,6 +415,8 @@ func tooLittle(r *Report) string {
 // nothingChecked says why no rule had anything to look at.
 func nothingChecked(r *Report) string {
 	switch {
+	case r.hasRows() && r.Lines.Checked == 0:
+		return fmt.Sprintf("no row of the mapping fits a line (%s read)", prose.Plural(r.Lines.Read, "line"))
 	case len(r.Head()) > 0 || r.nextStep() != "":
 		return "these lines show what happened, but no rule could check them"
 	case r.foreign():

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/internal/plain"
+	"github.com/tracecheck/tracecheck/internal/rows"
 	"github.com/tracecheck/tracecheck/spec"
 )
 
@@ -33,9 +34,11 @@ type Mapping struct {
 	sentinels     []*pattern
 	node          *pattern                  // finds the node that wrote a line; may be nil
 	drift         *pattern                  // lines that only an item of lines may account for; may be nil
+	isShipped     bool                      // it comes with the program
 	mortal        bool                      // a group may be deleted, and its name used again
 	showsStarts   bool                      // a line shows that the process starts
 	showsGoodbyes bool                      // and one that it is told to stop
+	steps         *rows.Table               // they are tried before all else; nil if the mapping has none
 	rows          []*row                    // lines, then ignore; the first match wins
 	keywords      func() *adapters.Keywords // a line without any of them fits no row
 	words         func() *adapters.Words    // a line without any of them says nothing at all
@@ -160,7 +163,11 @@ func (f *file) compilePlain() (*Mapping, error) {
 
 // compile validates the file and compiles its patterns. It stops at the first mistake.
 func (f *file) compile() (*Mapping, error) {
-	if f.isPlain() {
+	steps, err := f.compileSteps()
+	if err != nil {
+		return nil, err
+	}
+	if steps == nil && f.isPlain() {
 		return f.compilePlain()
 	}
 	if f.Name.Value == "" {
@@ -170,6 +177,7 @@ func (f *file) compile() (*Mapping, error) {
 		return nil, err
 	}
 	m := &Mapping{set: f.remembered(), Name: f.Name.Value, Title: f.Title, Doc: f.Doc, Tests: f.Tests, profile: f.Profile.spec(f.Name.Value)}
+	m.steps = steps
 	m.Enable, m.Cannot, m.keywords = f.Enable, f.Cannot, sync.OnceValue(m.wordsOfRows)
 	m.words = sync.OnceValue(m.wordsOfLines)
 	m.Tested, m.Source = f.Tested, f.Source
@@ -187,7 +195,6 @@ func (f *file) compile() (*Mapping, error) {
 	if err := f.Envelope.compile(m); err != nil {
 		return nil, err
 	}
-	var err error
 	if m.detect, err = patterns(f.Detect); err != nil {
 		return nil, err
 	}
@@ -217,8 +224,8 @@ func (f *file) compile() (*Mapping, error) {
 		}
 		m.rows = append(m.rows, &row{line: line{Why: why}, pattern: p, ignores: true})
 	}
-	if len(m.rows)+len(m.sentinels) == 0 {
-		return nil, f.Name.Errorf("the mapping has nothing to look for: add lines or sentinels")
+	if len(m.rows)+len(m.sentinels) == 0 && steps == nil {
+		return nil, f.Name.Errorf("the mapping has nothing to look for: add steps, lines or sentinels")
 	}
 	return m, nil
 }

@@ -1,6 +1,11 @@
 package mapping
 
-import "github.com/tracecheck/tracecheck/adapters"
+import (
+	"github.com/goccy/go-yaml/ast"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/ingest/lazy"
+)
 
 // file is a mapping as it is written. docs/adapters/mapping.md describes every key.
 type file struct {
@@ -26,6 +31,14 @@ type file struct {
 	Lines     []line          `yaml:"lines"`
 	Ignore    map[string]text `yaml:"ignore"`
 	Tests     []Test          `yaml:"tests"`
+
+	// Rows, the short form of Lines. They also use FirstIndex, None and Servers.
+	Steps ast.Node `yaml:"steps"`
+	Every ast.Node `yaml:"every"`
+	Entry ast.Node `yaml:"entry"`
+	Draft bool     `yaml:"draft"` // some rows are still comments that nobody has looked at
+
+	hasRows bool // the key steps is there, even if all its rows are comments
 
 	// For plain JSON, in place of all the above but Name and FirstIndex.
 	Keys        map[string]text `yaml:"keys"`
@@ -108,5 +121,9 @@ type text = adapters.Scalar
 // decodeFile reads a mapping's YAML. Its errors begin with file:line:column.
 func decodeFile(name string, src []byte) (*file, error) {
 	f := &file{}
-	return f, adapters.DecodeYAML(name, src, f)
+	err := adapters.DecodeYAML(name, src, f)
+	f.hasRows = f.Steps != nil || emptySteps().Match(src)
+	return f, err
 }
+
+var emptySteps = lazy.MustCompile(`(?m)^steps:`)

@@ -5,6 +5,7 @@ import (
 	"regexp"
 
 	"github.com/tracecheck/tracecheck/adapters"
+	jsonlog "github.com/tracecheck/tracecheck/internal/envelope"
 )
 
 // prefix matches an indent, the line number of grep -n, or a collector's time stamp.
@@ -17,9 +18,15 @@ func bare(line []byte) []byte {
 
 // own returns the part of a line that the implementation wrote. If another logger has quoted a line that fits the
 // envelope, it is that line. A mapping may also be written for the logger's own format, and then gets the whole line.
+// The patterns of a shipped mapping never see such JSON, in which they would run past the message.
 // A line that continues a record needs no envelope.
 func (m *Mapping) own(line []byte, continued bool) []byte {
 	line = unlinked(line)
+	if m.isShipped && m.json == nil {
+		if message := jsonlog.Open(line); message != nil {
+			return message
+		}
+	}
 	inner := adapters.Quoted(line)
 	if inner == nil || m.envelope == nil && m.json == nil {
 		return line

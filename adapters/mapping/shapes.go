@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tracecheck/tracecheck/ingest/lazy"
+	jsonlog "github.com/tracecheck/tracecheck/internal/envelope"
 )
 
 var (
@@ -28,6 +29,9 @@ func Shape(line []byte) string {
 // Wording returns the part of a line whose [Shape] tells it from others. In JSON that is the message, since all else
 // would look the same.
 func (m *Mapping) Wording(line []byte) []byte {
+	if message := jsonlog.Open(line); m.steps != nil && message != nil {
+		return message
+	}
 	r := parsedLine{line: m.own(line, false)}
 	if m.json != nil && m.unwrap(&r) && len(r.message) > 0 {
 		return r.message

@@ -29,7 +29,11 @@ var catalogue = sync.OnceValue(func() (list []shipped) {
 		source := func() []byte { return valid(files.ReadFile(file)) }
 		s := shipped{name: strings.TrimSuffix(path.Base(file), ".yaml")}
 		s.detector = sync.OnceValue(func() *Mapping { return valid(parseDetect(file, source())) })
-		s.mapping = sync.OnceValue(func() *Mapping { return valid(Parse(file, source())) })
+		s.mapping = sync.OnceValue(func() *Mapping {
+			m := valid(Parse(file, source()))
+			m.isShipped = true
+			return m
+		})
 		s.adapter = sync.OnceValue(func() *adapters.Adapter { return printed(s.mapping()) })
 		list = append(list, s)
 	}

@@ -19,6 +19,11 @@ var places = [spec.NumFields][]string{
 
 // Span implements [adapters.Decoder]. For a multi-line record, it highlights the whole last line.
 func (d *decoder) Span(line []byte, f spec.Field) (start, end int) {
+	if steps := d.mapping.steps; steps != nil {
+		if start, end, fits := steps.Span(line, f); fits {
+			return start, end
+		}
+	}
 	r := parsedLine{line: d.mapping.own(line, false)}
 	if !d.mapping.unwrap(&r) {
 		return 0, 0

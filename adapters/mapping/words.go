@@ -20,6 +20,9 @@ func (m *Mapping) wordsOfLines() *adapters.Words {
 		Always: slices.Concat(textsOf(m.sentinels...), textsOf(m.drift), m.mark.texts(), []string{linkMiddle}),
 		Framed: textsOf(m.patternsOfRows()...),
 	}
+	if m.steps != nil {
+		v.Always = append(v.Always, m.steps.Keywords()...)
+	}
 	// Without a mark or drift, a line outside the envelope has another outcome than a quiet one.
 	if m.envelope != nil && (len(m.mark) > 0 || m.drift != nil) {
 		v.Frame = m.envelope.words.texts()

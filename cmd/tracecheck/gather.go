@@ -91,6 +91,11 @@ type decoder func(*ingest.Record, *spec.Action, adapters.Outcome) error
 // decodeLines reads one log as check does with some options, but reports nothing. begin is called when the log is open, and
 // end after its last line.
 func decodeLines(in *interrupt, arg string, stdin io.Reader, o check.Options, begin func(*check.Trace) decoder, end func(*check.Result) error) error {
+	return decodeLogs(in, arg, stdin, o, 1, begin, end)
+}
+
+// decodeLogs is decodeLines for an argument that may stand for several logs, as a directory does.
+func decodeLogs(in *interrupt, arg string, stdin io.Reader, o check.Options, most int, begin func(*check.Trace) decoder, end func(*check.Result) error) error {
 	ctx := in.listen()
 	o.Separate, o.OnlyLogs, o.DecodeOnly = true, true, true
 	batch, done, err := gather(ctx, []string{arg}, source.Settings{Stdin: stdin, Live: true}, o)
@@ -98,7 +103,7 @@ func decodeLines(in *interrupt, arg string, stdin io.Reader, o check.Options, be
 		return err
 	}
 	defer done()
-	if n := len(batch.Jobs); n > 1 {
+	if n := len(batch.Jobs); n > most {
 		return exit{3, fmt.Errorf("%s is one of %d logs; name one file, or one partition with partition=", batch.Jobs[0].Title(), n)}
 	}
 	for results, err := range batch.Run(ctx, func(p check.Pass) { p.Watch(check.Watcher{Decoded: begin(p.Trace)}) }) {

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"math"
 
 	"github.com/spf13/cobra"
 
 	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/adapters/mapping"
 	"github.com/tracecheck/tracecheck/check"
+	"github.com/tracecheck/tracecheck/cmd/tracecheck/internal/drafting"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -19,16 +21,20 @@ func newMapping(in *interrupt) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "mapping",
 		Short: "Teach tracecheck a new log: begin or test a mapping file",
-		Long: `A mapping file describes a log that no adapter reads: the text around each
-message, and the step that it means. docs/adapters/mapping.md explains every key.
-check and decode take it with -m.`,
+		Long: `A mapping says what the lines of your own log mean, in JSON or in text. Each of its
+rows is a step of Raft and a line of the log with holes in it:
+
+  steps:
+    - BecomeLeader: "* [{server}] wins term {currentTerm}"
+
+check and decode take it with -m. docs/adapters/mapping.md explains it.`,
 		Example: `  tracecheck mapping new raft.log > mapping.yaml
   tracecheck mapping test mapping.yaml raft.log
   tracecheck check -m mapping.yaml raft.log`,
 		Args: noArguments,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(newMappingTest(in), newMappingNew())
+	c.AddCommand(newMappingTest(in), newMappingNew(in))
 	return c
 }
 
@@ -99,7 +105,7 @@ func unmatched(in *interrupt, stdin io.Reader, w *bytes.Buffer, m *mapping.Mappi
 		return nil
 	}
 	o := check.Options{Adapter: &check.Choice{Adapter: m.Adapter()}}
-	if err := decodeLines(in, path, stdin, o, func(*check.Trace) decoder { return count }, func(*check.Result) error { return nil }); err != nil {
+	if err := decodeLogs(in, path, stdin, o, math.MaxInt, func(*check.Trace) decoder { return count }, func(*check.Result) error { return nil }); err != nil {
 		return err
 	}
 	report.Fprintf(w, "%s: %d actions, %d ignored, %d unrecognised, %d damaged\n", path,
@@ -118,56 +124,30 @@ func unmatched(in *interrupt, stdin io.Reader, w *bytes.Buffer, m *mapping.Mappi
 	return nil
 }
 
-func newMappingNew() *cobra.Command {
+func newMappingNew(in *interrupt) *cobra.Command {
 	return &cobra.Command{
 		Use:   "new LOG...",
 		Short: "Draft a mapping file for a log",
-		Long: `New prints a commented mapping file for a log. It guesses where the lines name their
-server, which lines are Raft steps, whether entries are counted from 0, and how "no
-vote" is written. Read the file before you rely on it.`,
-		Example: "  tracecheck mapping new raft.log\n  tracecheck mapping new raft.log > mapping.yaml",
+		Long: `New prints a mapping with a row for each kind of line in some logs, which may be
+JSON or text. Give it the files or the directory of a healthy run, or - for stdin.
+A row that is only a guess is a comment. The head of the file explains the notation.`,
+		Example: "  tracecheck mapping new logs/ > mapping.yaml\n  go test -v -run 3B | tracecheck mapping new - > mapping.yaml",
 		Args:    func(c *cobra.Command, args []string) error { return oneArgument("a log")(c, args[:min(len(args), 1)]) },
 		RunE: func(c *cobra.Command, args []string) error {
-			var lines [][]byte
-			for _, path := range args {
-				const most = 100_000
-				more, err := firstLines(path, most/len(args))
-				if err != nil {
-					return exit{3, err}
-				}
-				lines = append(lines, more...)
+			ctx := in.listen()
+			text, err := drafting.Mapping(ctx, args, c.InOrStdin())
+			switch {
+			case ctx.Err() != nil:
+				return exit{code: 130}
+			case errors.Is(err, drafting.ErrCalls):
+				return exit{2, err}
+			case err == nil:
+				_, err = io.WriteString(c.OutOrStdout(), text)
 			}
-			if _, err := c.OutOrStdout().Write(mapping.Scaffold(lines)); err != nil {
+			if err != nil {
 				return exit{3, err}
 			}
 			return nil
 		},
 	}
-}
-
-// eventsJudge implements [ingest.Judge]. It lets a draft find the list of events in a JSON document.
-type eventsJudge struct{}
-
-func (eventsJudge) Chosen() bool { return false }
-
-func (eventsJudge) Understood(lines [][]byte) (n int) {
-	json := check.Named("json")
-	for i := range lines {
-		n += min(1, json.Sniff(lines[i:i+1]))
-	}
-	return n
-}
-
-func firstLines(path string, most int) (lines [][]byte, err error) {
-	src, err := ingest.Open(path, 0)
-	if err != nil {
-		return nil, err
-	}
-	defer src.Close()
-	src.Expect(ingest.Fields{}, eventsJudge{})
-	var rec ingest.Record
-	for len(lines) < most && src.Next(&rec) {
-		lines = append(lines, bytes.Clone(rec.Data))
-	}
-	return lines, src.Err()
 }

@@ -42,17 +42,6 @@ func TestMemoryIsBounded(t *testing.T) {
 	assert.Empty(t, d.divider.keys)
 }
 
-// TestDraftIsBounded: a program whose sentences never repeat has a guess for each of them.
-func TestDraftIsBounded(t *testing.T) {
-	var lines [][]byte
-	for i := range mostInTable + 10 {
-		lines = append(lines, fmt.Appendf(nil, `{"node":"a","msg":"%s is the leader from now on","term":%d}`, word(i), i+1))
-	}
-	dr := &draft{}
-	dr.decode(lines)
-	assert.Len(t, dr.guesses, mostInTable)
-}
-
 func TestEachKeyHasRoomForItsText(t *testing.T) {
 	assert.Less(t, int(slices.Max(textSlots[:])), numTexts)
 }

@@ -25,7 +25,6 @@ import (
 //
 //	read   prints the steps and the questions of each line, and the conventions that the lines have shown
 //	check  prints the verdict, and the first finding
-//	draft  prints the entries of a drafted mapping
 //	sniff  prints the score of each line
 //
 // The argument "whole" declares a whole run of n1, n2 and n3, or of those in "voters". With "detect", any adapter may be
@@ -34,7 +33,7 @@ func TestLines(t *testing.T) {
 	datadriven.Walk(t, "testdata/lines", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			c := caseOf(t, d)
-			return map[string]func(*testing.T) string{"read": c.read, "check": c.check, "draft": c.draft, "sniff": c.sniff}[d.Cmd](t)
+			return map[string]func(*testing.T) string{"read": c.read, "check": c.check, "sniff": c.sniff}[d.Cmd](t)
 		})
 	})
 }
@@ -147,16 +146,6 @@ func describe(a *spec.Action, outcome adapters.Outcome, groups *spec.Groups) str
 		text += ", if " + guess.Text
 	}
 	return text
-}
-
-func (c testCase) draft(*testing.T) string {
-	var out strings.Builder
-	for line := range strings.Lines(string(plain.Scaffold(c.lines("")))) {
-		if strings.HasPrefix(strings.TrimPrefix(line, "  # "), `"`) || strings.HasPrefix(line, `  "`) {
-			out.WriteString(line)
-		}
-	}
-	return out.String()
 }
 
 func (c testCase) sniff(*testing.T) string {

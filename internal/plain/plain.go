@@ -31,9 +31,10 @@ func Adapter(m Mapping) *adapters.Adapter {
 		Title: "the events or states of any Raft, as plain JSON",
 		Doc: `Write one JSON object for each event, in your own words: {"node":"n1","event":"become_leader","term":2}.
 The summary says how the keys were read. Add --whole-run if every step has a line. See docs/json.md.`,
-		Shows: partialFacts,
-		Sniff: sniff,
-		Ahead: format.Ahead,
+		Shows:  partialFacts,
+		OwnLog: true,
+		Sniff:  sniff,
+		Ahead:  format.Ahead,
 		New: func(groups *spec.Groups) adapters.Decoder {
 			d := newDecoder(groups, m, format)
 			d.quiet = quiet

@@ -1,7 +1,6 @@
 package plain_test
 
 import (
-	"bytes"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,8 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tracecheck/tracecheck/check"
-	"github.com/tracecheck/tracecheck/ingest"
-	"github.com/tracecheck/tracecheck/internal/plain"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 )
@@ -44,10 +41,6 @@ func TestPrograms(t *testing.T) {
 			default:
 				assert.Equal(t, replay.Violation, r.Summary.Verdict, detail)
 			}
-			if r.Adapter == plain.Name {
-				drafted := checkRun(t, run, withMapping(t, check.Options{}, string(plain.Scaffold(linesOf(t, run)))))
-				assert.Equal(t, r.Summary.Verdict, drafted.Summary.Verdict, "with an unedited draft")
-			}
 		})
 	}
 }
@@ -57,21 +50,4 @@ func checkRun(t *testing.T, directory string, o check.Options) *report.Report {
 	require.NoError(t, err)
 	require.Len(t, reports, 1)
 	return reports[0]
-}
-
-// linesOf returns the lines that the check of a directory reads, which for a document are its events.
-func linesOf(t *testing.T, directory string) (lines [][]byte) {
-	batch, err := check.Gather(t.Context(), []check.Source{{Path: directory}}, check.Options{Serial: true})
-	require.NoError(t, err)
-	defer batch.Close()
-	for _, err := range batch.Run(t.Context(), func(p check.Pass) {
-		lines = nil
-		p.Watch(check.Watcher{Line: func(rec *ingest.Record) error {
-			lines = append(lines, bytes.Clone(rec.Data))
-			return nil
-		}})
-	}) {
-		require.NoError(t, err)
-	}
-	return lines
 }

@@ -1,7 +1,6 @@
 package plain_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,7 +19,6 @@ import (
 	"github.com/tracecheck/tracecheck/check"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/internal/dev/simulate"
-	"github.com/tracecheck/tracecheck/internal/plain"
 	"github.com/tracecheck/tracecheck/replay"
 	"github.com/tracecheck/tracecheck/report"
 	"github.com/tracecheck/tracecheck/spec"
@@ -343,7 +341,6 @@ func FuzzLines(f *testing.F) {
 		o := wholeRun
 		o.Adapter = &check.Choice{Adapter: check.Named("json")}
 		require.NotEmpty(t, judge(t, text, o).Summary.Verdict)
-		plain.Scaffold(bytes.Split([]byte(text), []byte("\n")))
 	})
 }
 

@@ -106,7 +106,7 @@ type Traits struct {
 // TraitsOf returns the traits of a choice.
 func TraitsOf(c *Choice) Traits {
 	return Traits{
-		Ordinary:     c.Against == "" && (c.Printed || c.Tables != nil),
+		Ordinary:     c.Against == "" && (c.Printed || c.Tables != nil && !c.OwnLog),
 		MergedByTime: c.Printed && c.Rules != nil,
 		Quoted:       c.quoted,
 		Finish:       c.finish,

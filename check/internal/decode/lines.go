@@ -48,6 +48,8 @@ type Decoder struct {
 	tally    tally              `state:"-"`
 	shared   spec.Ref           `state:"-"` // the first line at which another system starts; 0 if there is none
 	skipped  *adapters.Outcome  `state:"-"` // of the lines that skimming has skipped; nil before the first
+
+	readsTests bool `state:"-"` // the line with which go test begins a test may be a step
 }
 
 // New returns the decoder of a new log, which adds what the lines name to groups.
@@ -79,6 +81,7 @@ func (l *Decoder) Save() (inner adapters.Decoder, last []byte, times *Times) {
 // Resume returns the decoder that goes on from what [Decoder.Save] has returned.
 func Resume(c *Choice, inner adapters.Decoder, last []byte, times *Times) Decoder {
 	l := Decoder{Inner: inner, last: last, times: times, steps: c.Against != "", listener: adapters.Listener{Adapter: c.Name}}
+	l.readsTests = c.OwnLog
 	l.skimmed, _ = inner.(adapters.Skimmed)
 	l.objects, _ = inner.(skimmedObjects)
 	if TraitsOf(c).Ordinary {
@@ -96,7 +99,7 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: cmp.Or(rec.Aside, whyLost), Warn: adapters.RecordsMissing}
 	case rec.Decoded != nil: // already decoded, so there is no text to filter
 		return l.Inner.Decode(rec, a)
-	case rec.Aside != "":
+	case rec.Aside != "" && !(l.readsTests && bytes.HasPrefix(rec.Data, []byte("=== RUN "))):
 		return adapters.Outcome{Verdict: adapters.Ignored, Why: rec.Aside}
 	case rec.Flaws&ingest.TooLong != 0:
 		return adapters.Outcome{Verdict: adapters.Damaged, Why: WhyLong, Warn: adapters.LineTooLong}

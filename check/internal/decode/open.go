@@ -18,7 +18,7 @@ func ChooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
 	if command := ingest.Unpacker(head); command != "" {
 		return nil, AsUnknown(fmt.Errorf("%s: this is an archive; unpack it with %s, and check the files in it", src.Name(), command))
 	}
-	a, err := Choose(head, given)
+	a, err := ChooseByHead(src, given)
 	if errors.As(err, new(Unknown)) {
 		if later := chooseLater(src, len(head)); later != nil {
 			return later, nil
@@ -43,6 +43,21 @@ func ChooseFor(src *ingest.Source, given *Choice) (*Choice, error) {
 		err = fmt.Errorf("%s:1: %w", src.Name(), err)
 	}
 	return a, err
+}
+
+// ChooseByHead is [Choose] for the first lines of a source. A program may log much before its first step, so all lines that have been
+// read by now may make the detected adapter give way.
+func ChooseByHead(src *ingest.Source, given *Choice) (*Choice, error) {
+	head := src.Head(SniffLines)
+	a, err := Choose(head, given)
+	if err != nil || given != nil || len(head) < SniffLines || !a.Printed || isAtHome(a.Adapter, head) {
+		return a, err
+	}
+	const most = 2000 // lines
+	if next, _ := givesWay(a.Adapter, src.Head(most)); next != nil {
+		a = &Choice{Adapter: next, How: a.How}
+	}
+	return a, nil
 }
 
 // NewStream decodes a source with an adapter. file is the path that the adapter may guess the server from, or empty.

@@ -2,6 +2,7 @@ package decode
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters"
@@ -13,8 +14,18 @@ import (
 	"github.com/tracecheck/tracecheck/spec"
 )
 
-// bestMatch returns the adapter with the highest Sniff score, and that score. It returns nil if all score 0.
-func bestMatch(lines [][]byte) (best *adapters.Adapter, sure int) {
+// bestMatch returns the adapter that fits some lines best, and its Sniff score. It returns nil if all score 0.
+func bestMatch(lines [][]byte) (*adapters.Adapter, int) {
+	best, sure := highestScore(lines)
+	if best != nil {
+		if next, score := givesWay(best, lines); next != nil {
+			return next, score
+		}
+	}
+	return best, sure
+}
+
+func highestScore(lines [][]byte) (best *adapters.Adapter, sure int) {
 	const certain = 100
 	for _, a := range *BuiltIn {
 		if a == plainEvents {
@@ -37,30 +48,55 @@ func bestMatch(lines [][]byte) (best *adapters.Adapter, sure int) {
 		if score := plainEvents.Sniff(lines); score > sure && matchByAlarm(lines) == nil || plain.Leads(score) && best != nil {
 			return plainEvents, score
 		}
-	} else if onlyResembles(best, lines) {
-		if score := plainEvents.Sniff(lines); score > 0 && matchByAlarm(lines) == nil {
-			return plainEvents, score
-		}
 	}
 	return best, sure
 }
 
-// onlyResembles reports whether an adapter takes some lines of JSON for its own, and understands none of them. Many programs
-// have a logger that is called "raft".
-func onlyResembles(a *adapters.Adapter, lines [][]byte) bool {
-	if !a.Printed || !bytes.HasPrefix(lines[0], []byte("{")) {
-		return false
+// givesWay returns the adapter that takes the place of a detected one, or nil. Many programs have a logger that is called "raft", or
+// log in the words of a known system. So an adapter that makes nothing of the lines gives way to one that fits them and reads a step.
+func givesWay(detected *adapters.Adapter, lines [][]byte) (next *adapters.Adapter, score int) {
+	if !detected.Printed || isAtHome(detected, lines) || matchByAlarm(lines) != nil {
+		return nil, 0
 	}
-	d, claims := a.New(&spec.Groups{}), false
-	for i, line := range lines {
-		var action spec.Action
-		out := d.Decode(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))}, &action)
-		if out.Verdict == adapters.Checked {
-			return false
+	lines = slices.DeleteFunc(slices.Clone(lines), func(line []byte) bool { return !topical(line) })
+	for _, a := range append(slices.Clip(*BuiltIn), mapping.Detect(lines)) {
+		if a == nil || a == detected {
+			continue
 		}
-		claims = claims || out.Verdict == adapters.Unrecognised
+		if score := a.Sniff(lines); score >= goodScore && understands(a, lines, mayBeStep) {
+			return a, score
+		}
 	}
-	return claims
+	return nil, 0
+}
+
+// isAtHome reports whether an adapter reads a step, or else notes something and finds no line of Raft that it does not know. Any
+// program may log that a connection was refused.
+func isAtHome(a *adapters.Adapter, lines [][]byte) bool {
+	isStep := func(out adapters.Outcome, _ *spec.Action) bool { return out.Verdict == adapters.Checked }
+	isStrange := func(out adapters.Outcome, _ *spec.Action) bool { return out.Verdict == adapters.Unrecognised }
+	return understands(a, lines, isStep) || understands(a, lines, isStepOrNote) && !understands(a, lines, isStrange)
+}
+
+func isStepOrNote(out adapters.Outcome, a *spec.Action) bool {
+	return out.Verdict == adapters.Checked || out.Why == adapters.WhyAlarm || a.Note.Kind != spec.NoNote
+}
+
+// mayBeStep also counts a line about which an adapter asks.
+func mayBeStep(out adapters.Outcome, _ *spec.Action) bool {
+	return out.Verdict == adapters.Checked || len(out.Mistakes) > 0
+}
+
+// understands reports whether an adapter makes something of any of some lines.
+func understands(a *adapters.Adapter, lines [][]byte, counts func(adapters.Outcome, *spec.Action) bool) bool {
+	d := New(&Choice{Adapter: a}, &spec.Groups{}, "", "log", lines)
+	var action spec.Action
+	for i, line := range lines {
+		if counts(d.Decode(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))}, &action), &action) {
+			return true
+		}
+	}
+	return false
 }
 
 // matchByAlarm returns the adapter whose alarm appears in the lines, or nil. The log of a crash loop may contain nothing

@@ -1,7 +1,6 @@
 package decode
 
 import (
-	"github.com/tracecheck/tracecheck/adapters"
 	"github.com/tracecheck/tracecheck/ingest"
 	"github.com/tracecheck/tracecheck/spec"
 )
@@ -36,8 +35,7 @@ func (j Recogniser) Understood(lines [][]byte) int {
 	d := New(adapter, &spec.Groups{}, "", "log", lines)
 	var a spec.Action
 	for i, line := range lines {
-		out := d.Decode(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))}, &a)
-		if out.Verdict == adapters.Checked || out.Why == adapters.WhyAlarm || a.Note.Kind != spec.NoNote {
+		if isStepOrNote(d.Decode(&ingest.Record{Data: line, Ref: ingest.MakeRef(0, uint64(i+1))}, &a), &a) {
 			n++
 		}
 	}

@@ -17,7 +17,7 @@ type preamble struct {
 // after is what comes before the first ones that the adapter knows. A given adapter reads any log, so its search is short.
 func recognise(src *ingest.Source, given *decode.Choice) (a *decode.Choice, after preamble) {
 	head := src.Head(decode.SniffLines)
-	a, err := decode.Choose(head, given)
+	a, err := decode.ChooseByHead(src, given)
 	switch {
 	case err != nil:
 		return recogniseWell(src)

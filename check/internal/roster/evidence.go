@@ -129,6 +129,8 @@ func linkedByRaft(servers []*Server, twins bool) partition {
 		names := s.sum.raftNames()
 		if s.given != "" {
 			names = append(names, s.given)
+		} else if a := s.Adapter(); len(names) == 0 && a != nil && a.OwnLog { // many programs leave it to the file to name its server
+			names = s.called()
 		}
 		for _, name := range names {
 			if !reused[name] && (!twins || isUnique(name)) {

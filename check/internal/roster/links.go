@@ -13,7 +13,6 @@ import (
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/logname"
 	"github.com/tracecheck/tracecheck/internal/lists"
-	"github.com/tracecheck/tracecheck/internal/plain"
 )
 
 // partition divides logs into sets, by joining two sets at a time. Each element is the index of another log of the same
@@ -81,7 +80,7 @@ func linked(servers []*Server, shared bool) [][]*Server {
 func linkPlainEvents(servers []*Server, p partition) {
 	last := map[string]int{}
 	for i, s := range servers {
-		if a := s.Adapter(); a == nil || a.Name != plain.Name {
+		if a := s.Adapter(); a == nil || !a.OwnLog {
 			continue
 		}
 		folder := filepath.Dir(s.path())

@@ -20,7 +20,7 @@ import (
 type learned struct {
 	line    string          // the path of the field with the line, if the table of names would take another; otherwise empty
 	labels  map[string]bool // the paths of the fields that may name its origin
-	isTrace bool            // they have no text at all, so they wrap nothing
+	isTrace bool            // they wrap nothing: they have no text at all, or are a program's own log
 }
 
 // NewParser returns a parser for a text that begins with some lines.
@@ -32,7 +32,10 @@ func NewParser(head [][]byte, f Fields) *Parser {
 	}
 	if f.Line == "" && f.Recogniser != nil {
 		p.learned.line = cmp.Or(c.understoodField(head, f.Recogniser), p.learned.line)
-		p.undecided = c.isAmbiguous() && !c.understood
+		p.undecided = c.isAmbiguous() && c.understood == 0
+		if f.Host == "" && c.isOfLogger() && f.Recogniser.Understood(head[:min(len(head), Seen)]) >= c.understood {
+			return &Parser{Fields: f, learned: learned{isTrace: true}}
+		}
 	}
 	if f.Host == "" && (c.lines > 0 || p.learned.line != "") {
 		p.learned.labels = c.labelFields(p.learned.line)
@@ -63,7 +66,7 @@ type census struct {
 	origins map[string]bool
 	timed   int // records with a time in a field
 
-	understood bool // the recogniser has made something of a field
+	understood int // how much the recogniser has made of the best field
 }
 
 type column struct {
@@ -153,6 +156,20 @@ func censusOf(head [][]byte, f Fields) *census {
 		}
 	}
 	return c
+}
+
+// isOfLogger reports whether a program's own logger has written the records. They then have a level, and the name of a logger or a
+// thread. They have nothing that a collector adds, although the program may call its server a node.
+func (c *census) isOfLogger() bool {
+	hasLevel, hasLogger := false, false
+	for _, col := range c.fields {
+		isOfCollector := col.maker || col.role == channelField || col.role.places() && col.meaning != meanings["node"]
+		if isOfCollector {
+			return false
+		}
+		hasLevel, hasLogger = hasLevel || col.role == levelField, hasLogger || col.role == loggerField
+	}
+	return hasLevel && hasLogger
 }
 
 // notNames are values that tell apart the lines of one server.
@@ -258,7 +275,7 @@ func (c *census) understoodField(records [][]byte, recogniser Recogniser) (path 
 			path, most = p, n
 		}
 	}
-	c.understood = most > 0
+	c.understood = most
 	messages := c.messagesOfSeveral(candidates)
 	if path == "" && messages != "" && !recogniser.Chosen() {
 		path = messages

@@ -19,6 +19,8 @@ const (
 	ownField     // a key of the program's own JSON, so the object around it is the line
 	labelsField  // more fields: a JSON object in a string, or a list of name:value
 	contextField // what a whole stream of records shares; see [context]
+	levelField   // of a logger
+	loggerField  // the name of a logger or a thread, which tells apart the lines of one server
 	labelField   // may name the origin, by what it holds; see [learned]
 	roles
 )
@@ -48,6 +50,8 @@ var names = [roles]string{
 	channelField:   "stream logiostream",
 	partialField:   "p logtag containerpartialmessage partialmessage",
 	ownField:       "msg",
+	levelField:     "level loglevel levelname lvl severity",
+	loggerField:    "logger loggername loglogger thread threadname processthreadname",
 	labelsField:    "labels tags ddtags",
 	contextField:   "context",
 	nothing:        "!insertid !ptr !ingestiontime",

@@ -224,7 +224,7 @@ func isGoTest(first []byte) bool {
 
 var (
 	// testFrame is a line that go test writes around the output of the tests.
-	testFrame = regexp.MustCompile(`^(=== (RUN|PAUSE|CONT|NAME) |\s*--- (PASS|FAIL|SKIP|BENCH): |(PASS|FAIL)$|(ok|FAIL|\?) +\t|coverage: |exit status )`)
+	testFrame = regexp.MustCompile(`^(=== (PAUSE|CONT|NAME) |\s*--- (PASS|FAIL|SKIP|BENCH): |(PASS|FAIL)$|(ok|FAIL|\?) +\t|coverage: |exit status )`)
 	// testLog is what t.Log puts before a text: blanks, and where it was called.
 	testLog = regexp.MustCompile(`^ {4,}([^\s:]+\.go:\d+: )?`)
 )
@@ -243,6 +243,8 @@ func (s *Stack) testEvent(l *Line) bool {
 	s.join(l, []byte(fields[1].Str), !whole)
 	switch {
 	case l.Aside != "" || shape.Object(l.Text):
+	case bytes.HasPrefix(l.Text, []byte("=== RUN ")): // keeps its text, since a row may say that a new cluster begins here
+		l.Aside = whyGoTest
 	case testFrame.Match(l.Text):
 		l.Text, l.Aside = nil, whyGoTest
 	default:

@@ -51,7 +51,7 @@ type kind struct {
 
 // kinds are tried in this order.
 var kinds = []*kind{
-	&goTest, &paged, &cri, &records, &stringList, &bulleted, &tai64n, &numbered, &headings,
+	&goTest, &paged, &cri, &templates, &records, &stringList, &bulleted, &tai64n, &numbered, &headings,
 	&compose, &kubectl, &grepNumbered, &grep, &stern, &syslog, &syslog5424, &logcli, &stamped, &tagged, &labelledBehind, &labelled, &suffixed,
 	&oneHostBehind,
 }

@@ -41,10 +41,13 @@ var may = map[string][]string{
 	"survivors":   {"systems", "states", "advice", "assume"},
 	"states":      {"assume"}, // internal/states
 	"adapters":    {"systems", "ingest", "spec"},
-	"names":       {"ingest", "spec"},                                  // internal/names
-	"fragment":    {"ingest"},                                          // internal/fragment
-	"plain":       {"fragment", "names", "adapters", "ingest", "spec"}, // internal/plain, the adapter for plain JSON
-	"adapters/*":  {"fragment", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
+	"names":       {"ingest", "spec"},                                       // internal/names
+	"fragment":    {"ingest"},                                               // internal/fragment
+	"plain":       {"fragment", "names", "adapters", "ingest", "spec"},      // internal/plain, the adapter for plain JSON
+	"envelope":    {},                                                       // internal/envelope
+	"rows":        {"envelope", "names", "adapters", "ingest", "spec"},      // internal/rows
+	"draft":       {"rows", "plain", "names", "adapters", "ingest", "spec"}, // internal/draft
+	"adapters/*":  {"envelope", "rows", "draft", "fragment", "recordjson", "names", "plain", "health", "asked", "assume", "adapters", "ingest", "jepsen", "states", "spec", "oldnames"},
 	"asked":       {},       // internal/asked
 	"jepsen":      {},       // internal/jepsen
 	"recordjson":  {"spec"}, // internal/recordjson
@@ -78,7 +81,7 @@ var may = map[string][]string{
 	"story":        {"health", "story/find", "story/record", "story/phrase", "story/limit", "spec", "assume"},
 	// The command is flags, terminal and signals. All else that it needs is in a package below cmd/tracecheck/internal.
 	"cmd": {
-		"hazards", "cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
+		"hazards", "cmd/drafting", "cmd/source", "cmd/member", "cmd/saved", "cmd/metrics", "cmd/tlc", "cmd/hunt", "cmd/child", "cmd/script", "cmd/power", "cmd/lostmetadata",
 		"health", "check", "report", "story", "survivors", "replay", "ingest", "adapters", "adapters/*", "samples", "spec", "invariants", "oldnames", "skipped",
 	},
 	"cmd/tlc":     {"check", "report", "replay", "spec"},
@@ -93,6 +96,7 @@ var may = map[string][]string{
 	"cmd/saved":   {"cmd/upgrade", "check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "spec"},
 	"cmd/upgrade": {"check", "checkpoint", "report", "replay", "invariants", "ingest", "adapters", "adapters/*", "spec", "oldnames"},
 
+	"cmd/drafting":     {"draft", "plain", "check", "report", "replay", "ingest", "adapters", "adapters/*", "spec"},
 	"cmd/lostmetadata": {"check", "survivors", "replay", "adapters/*"},
 }
 

@@ -1,0 +1,66 @@
+package mapping
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/goccy/go-yaml/ast"
+
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/internal/rows"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// The key steps has rows, the short form of lines; see package rows. One mapping may have both, and a line of the log that fits no
+// row is left to the longer form.
+
+// nameOfRows is the name of a mapping with rows that gives none.
+const nameOfRows = "rows"
+
+// compileSteps returns nil if the mapping has no rows.
+func (f *file) compileSteps() (*rows.Table, error) {
+	if !f.hasRows {
+		for _, n := range []ast.Node{f.Every, f.Entry} {
+			if n != nil {
+				at := n.GetToken().Position
+				return nil, text{Line: at.Line, Column: at.Column}.Errorf("every and entry belong to rows, and the key steps is missing")
+			}
+		}
+		return nil, nil
+	}
+	for _, section := range []map[string]text{f.Keys, f.Events, f.Conventions} {
+		for _, name := range slices.Sorted(maps.Keys(section)) {
+			return nil, section[name].Errorf("rows say everything, so keys, events and conventions cannot stand beside steps; write this entry as a row")
+		}
+	}
+	f.Name.Value = cmp.Or(f.Name.Value, nameOfRows)
+	return rows.Compile(rows.Source{
+		Steps: f.Steps, Every: f.Every, Entry: f.Entry, Servers: f.Servers, None: f.None,
+		CountsFromZero: f.FirstIndex.Value == "0", IsDraft: f.Draft,
+	})
+}
+
+func (d *decoder) trace() rows.Trace {
+	return rows.Trace{Table: d.mapping.steps, Groups: d.groups, Profile: d.mapping.profile, Shows: d.mapping.shows}
+}
+
+// readStep reads a line by the rows. It returns false if none fits.
+func (d *decoder) readStep(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, isRead bool) {
+	d.trace().Begin()
+	if !d.mapping.words().Matter(rec.Data) {
+		return out, false
+	}
+	return d.reader.Read(d.trace(), rec, a)
+}
+
+// sniffSteps recognises a log if a row fits any line.
+func (m *Mapping) sniffSteps(lines [][]byte) int {
+	for _, line := range lines {
+		if _, _, fits := m.steps.Span(line, spec.FieldAction); fits {
+			return Score
+		}
+	}
+	return m.sniff(lines)
+}
