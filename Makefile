@@ -1,6 +1,6 @@
 # `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help build test test-long test-recordings test-install test-manual api test-clusters test-bugs test-histories test-health test-pipes test-repairs test-advice test-watcher test-alerts test-kafka test-etcd test-hunt test-replays hunt-yield test-page test-disks race screenshots lint golden docs faults fuzz bench bench-ask bench-guard soak soak-memory soak-follow soak-pipe soak-joined demo fidelity proof release-check ci
+.PHONY: help build test test-long test-releases test-recordings test-install test-manual api test-clusters test-bugs test-histories test-health test-pipes test-repairs test-advice test-watcher test-alerts test-kafka test-etcd test-hunt test-replays hunt-yield test-page test-disks race screenshots lint golden docs faults fuzz bench bench-ask bench-guard soak soak-memory soak-follow soak-pipe soak-joined demo fidelity proof release-check ci
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 15
@@ -20,7 +20,7 @@ bin/gotestsum: internal/dev/ci/tools/go.mod
 #
 # If a package has tests of its own and also imports its users in external tests, Go compiles all those users once more. A file
 # that alone causes this has the constraint !short.
-test test-long: export GOGC = 400
+test test-long test-releases: export GOGC = 400
 test: bin/gotestsum ## run the tests, without the long searches
 	go list -export ./cmd/tracecheck >/dev/null
 	bin/gotestsum --format-hide-empty-pkg -- -short -tags short -vet=off -timeout 30m ./...
@@ -33,6 +33,10 @@ searches = $(sort $(dir $(shell grep -rl --include='*_test.go' -e 'testing.Short
 
 test-long: bin/gotestsum ## run the searches with all their seeds and the largest traces
 	bin/gotestsum --format-hide-empty-pkg -- -timeout 60m $$(printf '%s\n' $(searches) | internal/dev/ci/turn.sh $(TURN) 5)
+
+test-releases: ## compare this build with each release: all saved states, the samples and their health, drafts, and written files
+	go test -vet=off -timeout 30m ./internal/dev/promise
+	go test -vet=off -timeout 30m ./cmd/tracecheck -run 'TestReleased|TestFormat1'
 
 # Long recordings are too large for the repository. RECORDINGS names their folder, which has traces/ and seeds/. `make bench` uses them too.
 export TRACECHECK_RECORDINGS = $(abspath $(RECORDINGS))

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # api.sh compares the exported Go API of this checkout with that of each release, and fails on an incompatible change.
-# It also fails on a name that is new since the last release, unless api-additions.txt has it. Arguments choose the releases.
+# It also fails on a name that is new since the last release, unless api-additions.txt has it. Arguments choose the releases, and one may be `latest`.
 # It covers every importable package of the library and of both recorders, and needs the history of the repository.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
@@ -8,7 +8,7 @@ root=$PWD
 
 releases=(aa094fc 78312cf8 b424e037 6df456f9 d7822ec8 dd518216) # the first release promised no Go name that its docs did not show
 latest=${releases[${#releases[@]} - 1]}
-[ $# = 0 ] || releases=("$@")
+[ $# = 0 ] || releases=("${@/#latest/$latest}")
 modules=(. adapters/etcdraft/recorder adapters/hashicorp/recorder)
 
 work=$(mktemp -d)

@@ -1,6 +1,7 @@
 // Package promise tests that the program still offers all that each release offered: commands, flags, exit statuses,
 // rules, adapters, metrics, the keys of reports, mappings and native traces, and that the files which
-// users have stored still open. Each release's own samples must keep their results, unless corrections.txt says why one was wrong.
+// users have stored still open. Each release's own samples must keep their verdicts and their health, unless corrections.txt says why
+// one was wrong. The mappings that it has drafted must pass their tests, and the files that it wrote must still be written.
 //
 // testdata has a folder for each release, which is written once:
 //

@@ -3,6 +3,7 @@ package promise
 import (
 	"flag"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -31,13 +32,30 @@ func TestKeptFiles(t *testing.T) {
 			if strings.HasPrefix(command, "hunt --replay") && !*replays {
 				continue
 			}
-			out, status := today.run(dir, strings.Fields(command)...)
+			words, keptAgain := strings.Fields(command), t.TempDir()
+			if words[0] == "hunt" {
+				words = slices.Insert(words, 1, "--keep", keptAgain)
+			}
+			out, status := today.run(dir, words...)
+			if words[0] == "hunt" && status == 1 {
+				hasSameNames(t, filepath.Join(dir, "hunt/kept"), keptAgain)
+			}
 			var rules []string
 			for _, match := range violation.FindAllStringSubmatch(out, -1) {
 				rules = append(rules, match[1])
 			}
 			assert.Equal(t, want, outcomeOf(status, rules), "%s: tracecheck %s", list, command)
 		}
+	}
+}
+
+// hasSameNames demands that a folder has a file or folder of each name that an older one has.
+func hasSameNames(t *testing.T, older, folder string) {
+	entries, err := os.ReadDir(older)
+	require.NoError(t, err)
+	for _, e := range entries {
+		_, err := os.Stat(filepath.Join(folder, e.Name()))
+		assert.NoError(t, err, "a release wrote it")
 	}
 }
 

@@ -28,13 +28,34 @@ type survey struct {
 	offers  map[string]bool
 }
 
+// programs has the program of each checkout that was built. They are in programFolder.
+var (
+	programs      = map[string]string{}
+	programFolder string
+)
+
+func TestMain(m *testing.M) {
+	var err error
+	if programFolder, err = os.MkdirTemp("", "promise"); err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(programFolder)
+	m.Run()
+}
+
 func newSurvey(t *testing.T, tree string) *survey {
+	if testing.Short() {
+		t.Skip("it starts the program a thousand times; make test-releases runs it")
+	}
 	tree, err := filepath.Abs(tree)
 	require.NoError(t, err)
-	s := &survey{T: t, tree: tree, program: filepath.Join(t.TempDir(), "tracecheck.exe"), offers: map[string]bool{}}
-	out, err := exec.Command("go", "build", "-C", tree, "-ldflags=-w", "-o", s.program, "./cmd/tracecheck").CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	return s
+	if programs[tree] == "" {
+		program := filepath.Join(programFolder, fmt.Sprint(len(programs)), "tracecheck.exe")
+		out, err := exec.Command("go", "build", "-C", tree, "-ldflags=-w", "-o", program, "./cmd/tracecheck").CombinedOutput()
+		require.NoError(t, err, "%s", out)
+		programs[tree] = program
+	}
+	return &survey{T: t, tree: tree, program: programs[tree], offers: map[string]bool{}}
 }
 
 func (s *survey) all() []string {

@@ -70,7 +70,10 @@ func TestAddRelease(t *testing.T) {
 	folder := filepath.Join("testdata", *release)
 	require.NoError(t, os.Mkdir(folder, 0o755), "what a release offered is never written again")
 	require.NoError(t, os.WriteFile(filepath.Join(folder, "offers.txt"), []byte(strings.Join(offers, "\n")+"\n"), 0o644))
-	require.NoError(t, os.WriteFile(filepath.Join(folder, "samples.txt"), then.sampleOutcomes(), 0o644))
+	verdicts, healths := then.sampleOutcomes()
+	require.NoError(t, os.WriteFile(filepath.Join(folder, "samples.txt"), verdicts, 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(folder, "health.txt"), healths, 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(folder, "drafts.txtar"), then.drafts(), 0o644))
 
 	archive := filepath.Join(folder, "stored.zip")
 	pack(t, then.tree, archive)

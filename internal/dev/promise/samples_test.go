@@ -19,24 +19,34 @@ import (
 // samplePatterns match what `tracecheck check` is given in the samples of a release.
 var samplePatterns = []string{"samples/*/*/trace*", "samples/bugs/*/*.tar.gz", "samples/etcd-disks"}
 
-// TestReleasedSamples checks each release's own samples, which it takes from the history of the repository. Their exit statuses
-// and rule ids must be those that the release gave, unless corrections.txt says why those were wrong.
+// clusterPatterns match the logs of real clusters under faults. Only their health is compared.
+var clusterPatterns = []string{
+	"story/testdata/faults/*", "story/testdata/late/*", "story/testdata/mistakes/*", "story/testdata/recordings/*", "story/testdata/states/*",
+}
+
+// TestReleasedSamples checks each release's own samples, which it takes from the history of the repository. Their exit statuses,
+// rule ids and health must be those that the release gave, unless corrections.txt says why those were wrong.
 func TestReleasedSamples(t *testing.T) {
 	lists, err := filepath.Glob("testdata/*/samples.txt")
 	require.NoError(t, err)
 	require.NotEmpty(t, lists)
 	today := newSurvey(t, "../../..")
-	outcomes := map[string]string{} // by digest, since most samples are the same in all releases
+	outcomes := map[string]outcome{} // by digest, since most samples are the same in all releases
 	var changes []string
 	for _, list := range lists {
-		tree := samplesOf(t, filepath.Base(filepath.Dir(list)))
-		for line := range strings.Lines(string(today.read(list))) {
+		tree := filesOf(t, filepath.Base(filepath.Dir(list)), "samples", "story/testdata")
+		healths, _ := os.ReadFile(filepath.Join(filepath.Dir(list), "health.txt")) // releases before d7822ec8 reported none
+		for line := range strings.Lines(string(today.read(list)) + string(healths)) {
 			sample, then, _ := strings.Cut(strings.TrimSpace(line), ": ")
 			digest := today.digest(tree, sample)
-			if outcomes[digest] == "" {
+			if outcomes[digest] == (outcome{}) {
 				outcomes[digest] = today.outcome(filepath.Join(tree, sample))
 			}
-			if now := outcomes[digest]; now != then {
+			now := outcomes[digest].verdict
+			if strings.HasPrefix(then, "health ") {
+				now = outcomes[digest].health
+			}
+			if now != then {
 				changes = append(changes, fmt.Sprintf("%s: %s -> %s", sample, then, now))
 			}
 		}
@@ -69,13 +79,17 @@ func (s *survey) corrections() (changes []string) {
 	return changes
 }
 
-// samplesOf returns a directory with the samples of a release.
-func samplesOf(t *testing.T, release string) (tree string) {
+// filesOf returns a directory with those of some folders that a release has.
+func filesOf(t *testing.T, release string, folders ...string) (tree string) {
 	if exec.Command("git", "cat-file", "-e", release+"^{commit}").Run() != nil {
 		t.Skip("it needs the history of the repository") // make api fails then, so CI cannot miss it
 	}
-	archive := filepath.Join(t.TempDir(), "samples.zip")
-	out, err := exec.Command("git", "-C", "../../..", "archive", "-0", "-o", archive, release, "samples").CombinedOutput()
+	isMissing := func(folder string) bool {
+		return exec.Command("git", "cat-file", "-e", release+":"+folder).Run() != nil
+	}
+	archive := filepath.Join(t.TempDir(), "files.zip")
+	arguments := append([]string{"-C", "../../..", "archive", "-0", "-o", archive, release}, slices.DeleteFunc(folders, isMissing)...)
+	out, err := exec.Command("git", arguments...).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	return unpack(t, archive)
 }
@@ -98,22 +112,32 @@ func (s *survey) digest(tree, sample string) string {
 	return string(hash.Sum(nil))
 }
 
-// outcome checks a sample, and returns the exit status with the rules of the findings.
-func (s *survey) outcome(sample string) string {
+// outcome is what a program may rely on in the report of a sample.
+type outcome struct {
+	verdict string // the exit status with the rules of the findings: "exit 1 I08 V01"
+	health  string // "health degraded"
+}
+
+// outcome checks a sample.
+func (s *survey) outcome(sample string) outcome {
 	report, status := s.checkSample(sample, "-o", "json")
 	var rules []string
 	for _, id := range gjson.Get(report, "traces.#.findings.#.rule.id|@flatten").Array() {
 		rules = append(rules, id.String())
 	}
-	return outcomeOf(status, rules)
+	return outcome{outcomeOf(status, rules), "health " + gjson.Get(report, "health").Str}
 }
 
-// sampleOutcomes lists the outcome of each sample of the checkout.
-func (s *survey) sampleOutcomes() (text []byte) {
-	for _, pattern := range samplePatterns {
+// sampleOutcomes returns the samples.txt and the health.txt of the checkout.
+func (s *survey) sampleOutcomes() (verdicts, healths []byte) {
+	for _, pattern := range slices.Concat(samplePatterns, clusterPatterns) {
 		for _, path := range s.glob(pattern) {
-			text = fmt.Appendf(text, "%s: %s\n", filepath.ToSlash(path[len(s.tree)+1:]), s.outcome(path))
+			name, o := filepath.ToSlash(path[len(s.tree)+1:]), s.outcome(path)
+			if slices.Contains(samplePatterns, pattern) {
+				verdicts = fmt.Appendf(verdicts, "%s: %s\n", name, o.verdict)
+			}
+			healths = fmt.Appendf(healths, "%s: %s\n", name, o.health)
 		}
 	}
-	return text
+	return verdicts, healths
 }
