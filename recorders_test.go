@@ -46,6 +46,9 @@ calls.call("c", "b", Ask(1, 0, 0), Vote(1, True))
 // TestRecorders runs the recorders of examples/recorders. The election that they record conforms.
 // The one in Rust needs a crate, which the test may not download.
 func TestRecorders(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it compiles Java and C++; make test-long runs it")
+	}
 	for language, commands := range map[string][]string{
 		"python": {"python3 election.py trace.ndjson"},
 		"java":   {"javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC Recorder.java Election.java", "java Election trace.ndjson"},

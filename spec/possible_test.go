@@ -14,6 +14,9 @@ var clusters = flag.Int("clusters", 60, "how many simulated clusters are compare
 // TestTruthIsPossible: the true state of every server is one that the machine holds possible,
 // whatever the lines leave out.
 func TestTruthIsPossible(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it is a search; make test-long runs it")
+	}
 	for seed := range uint64(*clusters) {
 		for _, err := range omissiontest.Truth(seed, 3, (*spec.Book).Lacks) {
 			t.Error(err)

@@ -71,9 +71,9 @@ func TestKraftFaults(t *testing.T) {
 			text, err := os.ReadFile(filepath.Join("../../samples/kraft", f.sample, "trace.log"))
 			require.NoError(t, err)
 			lines := strings.Split(string(text), "\n")
-			line := 0
+			line, at := 0, regexp.MustCompile(f.at)
 			for i, l := range lines {
-				if !regexp.MustCompile(f.at).MatchString(l) {
+				if !at.MatchString(l) {
 					continue
 				}
 				old, done := regexp.MustCompile(f.old), false

@@ -174,6 +174,9 @@ func TestMutants(t *testing.T) {
 // TestDisturbedNumbers removes, repeats and moves lines of a healthy trace of
 // several servers whose lines are numbered: none of it is taken for a fault.
 func TestDisturbedNumbers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it is a search; make test-long runs it")
+	}
 	data, err := os.ReadFile("../../samples/hashicorp-wrapped/cluster/trace.ndjson")
 	require.NoError(t, err)
 	lines := strings.SplitAfter(strings.TrimSpace(string(data))+"\n", "\n")

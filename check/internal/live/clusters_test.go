@@ -126,6 +126,9 @@ func someOf(random *rand.Rand, r soundLogs) []inputtest.File {
 // TestTwoClusters: the logs of different clusters, in any layout and from any point on, give no violation and no advice that
 // changes something, as files or followed. Each answer to a question runs, and that question is then not asked again.
 func TestTwoClusters(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it is a search; make test-long runs it")
+	}
 	match, sound := regexp.MustCompile(*anywayMatch), soundRecordings(t)
 	questions := 0
 	for _, a := range sound {
@@ -304,6 +307,9 @@ func TestFurtherAlarm(t *testing.T) {
 
 // TestUnreadableLog: a violation does not become a pass if one of its logs cannot be read.
 func TestUnreadableLog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it is a search; make test-long runs it")
+	}
 	tried := 0
 	for _, folder := range recordedFolders(t) {
 		files, err := inputtest.Read(folder)

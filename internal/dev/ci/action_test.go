@@ -86,6 +86,9 @@ func run(t *testing.T, inputs map[string]string, runner map[string]string) (out 
 
 // TestAction builds the source of the action and checks traces with it.
 func TestAction(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it builds the program with flags of its own; make test-long runs it")
+	}
 	dir := t.TempDir()
 	runner := map[string]string{
 		"RUNNER_TEMP": dir, "GITHUB_PATH": filepath.Join(dir, "path"), "GITHUB_STEP_SUMMARY": filepath.Join(dir, "summary.md"),

@@ -71,6 +71,9 @@ func (m misses) assertExplained(t *testing.T, name string) {
 // TestSituationsExplainMisses: if a run with a bug conforms, a situation that the bug needs is reported as absent, in four
 // of five such runs. That holds for each bug. The short form has too few runs for that, and demands it of their sum.
 func TestSituationsExplainMisses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it is a search; make test-long runs it")
+	}
 	runs := *situationRuns
 	if testing.Short() {
 		runs = 4
@@ -142,6 +145,9 @@ func turbulent() (all []simulate.Options) {
 
 // TestSituationsOccur: turbulent runs have every situation, and a run without a kind of trouble has none that needs it.
 func TestSituationsOccur(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it is a search; make test-long runs it")
+	}
 	var bySteps, byCalls []replay.Situation
 	for _, o := range turbulent() {
 		run := Simulated(o)

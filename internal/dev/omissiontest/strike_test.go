@@ -83,6 +83,9 @@ func TestStrikeOneThing(t *testing.T) {
 // TestStrikeSeveralThings: nor does one without several things. Each time, three parts of what the
 // source shows are missing. Every other time, lines are lost as well.
 func TestStrikeSeveralThings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it is a search; make test-long runs it")
+	}
 	for seed, trace := range simulated() {
 		t.Run(trace.name, func(t *testing.T) {
 			draw := rand.New(rand.NewPCG(uint64(seed), 8))
@@ -103,6 +106,9 @@ func TestStrikeSeveralThings(t *testing.T) {
 // TestOtherStyles: nor does the same trace in another style of instrumentation, whole or without
 // some of its lines.
 func TestOtherStyles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it is a search; make test-long runs it")
+	}
 	for _, trace := range searched(append(recorded(t, &etcdraft.Adapter, &ccf.Adapter), simulated()...)) {
 		t.Run(trace.name, func(t *testing.T) {
 			for _, style := range styles {

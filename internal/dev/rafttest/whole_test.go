@@ -24,6 +24,9 @@ var wholeBehaviours = flag.Int("whole", 1, "how many behaviours each test change
 // TestWholeBehaviours: the machine and the module accept each behaviour of the module. They also agree on it after a
 // field of a line is changed, a line is dropped or one is added.
 func TestWholeBehaviours(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it is a search; make test-long runs it")
+	}
 	count, editor := *wholeBehaviours, &explore.Editor[line]{}
 	if testing.Short() {
 		count, editor.Most = 1, 60

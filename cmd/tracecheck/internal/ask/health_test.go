@@ -57,6 +57,9 @@ func TestOneChangedAnswer(t *testing.T) {
 
 // TestOneChangedList gives one server a further row in each of its lists in turn, and then lets that list fail.
 func TestOneChangedList(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it tries every list on every member; make test-long runs it")
+	}
 	for scheme, paths := range map[string][]string{
 		"consul": {"catalog/nodes", "health/state/any", "session/list"},
 		"nomad":  {"jobs", "vars", "nodes", "allocations", "evaluations", "deployments", "namespaces"},

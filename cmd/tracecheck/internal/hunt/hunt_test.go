@@ -193,6 +193,9 @@ func TestScenesFindTheirBugs(t *testing.T) {
 var seeds = flag.Uint64("seeds", 1, "how many hunts to run for each size of cluster")
 
 func TestCorrectRaftPasses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it is a search; make test-long runs it")
+	}
 	for _, nodes := range []int{3, 5} {
 		for seed := range *seeds {
 			r := huntFor(t, toy(seed), Options{For: 90 * time.Second, Nodes: nodes, Durable: true, Seed: seed})

@@ -156,6 +156,9 @@ func TestShrinkingGoesOnFromAScript(t *testing.T) {
 
 // TestLongRunGivesWayToAnother pretends that no step can go from a long script.
 func TestLongRunGivesWayToAnother(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it searches for seconds; make test-long runs it")
+	}
 	s, err := script.Load("testdata/vote-not-stored.json")
 	require.NoError(t, err)
 	s.Steps = append(slices.Repeat([]script.Step{{ID: 90, Do: script.Read, Server: "n0"}}, 70), s.Steps...)
