@@ -24,7 +24,8 @@ func (m *Machine) recallCommit(s *server, a *Action) {
 	// A restart ends a leadership.
 	stillLeads := a.After.Role == Leader && m.inOwnTerm(s) && highest.By.Ref > s.term.Lo.By.Ref
 	commitFalls := a.After.Has&HasCommit != 0 && a.After.CommitIndex < highest.N
-	if hasRunOn && losesEntries || stillLeads && (losesEntries || commitFalls) {
+	goesBack := losesEntries || commitFalls
+	if hasRunOn && losesEntries || stillLeads && goesBack {
 		s.commit.Lo, s.highestCommit = highest, Bound{}
 		s.commit.upTo(highest.N, highest.By)
 	}
