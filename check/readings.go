@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/tracecheck/tracecheck/adapters/rpc"
+	"github.com/tracecheck/tracecheck/check/internal/drive"
 	"github.com/tracecheck/tracecheck/check/internal/verdict"
 	"github.com/tracecheck/tracecheck/internal/assume"
 	"github.com/tracecheck/tracecheck/replay"
@@ -35,15 +36,11 @@ func (j *Job) doubtGuesses(ctx context.Context, o Options, r *report.Report, lin
 	for _, guess := range guesses {
 		ours = append(ours, guess.Ours)
 	}
-	a := keysMean(ours)
+	a := drive.KeysMean(ours)
 	switch {
-	case ours == nil:
+	case ours == nil, !j.Rereadable(): // the driver has then given each finding the guesses that it needs
 		return
 	case !lines.Violates():
-	case !j.Rereadable(): // its findings are printed already
-		r.Summary.Notes = append(r.Summary.Notes, replay.Note{Topic: "keys", Text: fmt.Sprintf(
-			`the findings rest on the guess "keys":{%s}; save the trace as a file, and other readings are tried`, strings.Join(ours, ","))})
-		return
 	default:
 		a.Source = assume.FromLines
 		others := otherReadings(guesses)
@@ -54,15 +51,9 @@ func (j *Job) doubtGuesses(ctx context.Context, o Options, r *report.Report, lin
 	lines.Basis.List = append(lines.Basis.List, a)
 }
 
-func keysMean(keys []string) assume.Assumption {
-	return assume.Assumption{
-		Kind: assume.KeysMean, Text: fmt.Sprintf(`the header would say "keys":{%s}`, strings.Join(keys, ",")), Unless: "a key was misread",
-	}
-}
-
 // doubt returns the assumption that our reading is right, although the trace conforms in the other.
 func (r otherReading) doubt() assume.Assumption {
-	a := keysMean(r.ours)
+	a := drive.KeysMean(r.ours)
 	a.Unless += fmt.Sprintf(`. tracecheck has guessed "keys":{%s}, but with "keys":{%s} the whole trace conforms; `+
 		"write the one that is true into the header", strings.Join(r.ours, ","), strings.Join(r.theirs, ","))
 	return a

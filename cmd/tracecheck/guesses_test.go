@@ -16,7 +16,7 @@ type closesOnOutput struct{ pipe *io.PipeWriter }
 func (c closesOnOutput) Write(text []byte) (int, error) { return len(text), c.pipe.Close() }
 
 // TestGuessInPipe: "ok" looks like the result, but "stored" is. A pipe that ends at once is read again in other ways. One that
-// is still open when the violation is printed cannot be, so the summary names the guess.
+// is still open when the finding is printed cannot be, so the finding rests on the guess.
 func TestGuessInPipe(t *testing.T) {
 	const calls = `{"tracecheck":1,"voters":["a","b","c"],"complete":true}
 {"from":"a","to":"b","request":{"term":1,"lastLogIndex":0,"lastLogTerm":0},"reply":{"term":1,"voteGranted":true}}
@@ -30,6 +30,6 @@ func TestGuessInPipe(t *testing.T) {
 	silence, pipe := io.Pipe()
 	defer time.AfterFunc(time.Minute, func() { pipe.Close() }).Stop()
 	live := io.MultiReader(strings.NewReader(calls), silence)
-	require.Equal(t, 1, run(newInterrupt(), []string{"check", "-"}, live, closesOnOutput{pipe}, &summary))
-	require.Contains(t, summary.String(), `the findings rest on the guess "keys":{"success":"ok"}`)
+	require.Equal(t, 4, run(newInterrupt(), []string{"check", "-"}, live, closesOnOutput{pipe}, &summary))
+	require.Contains(t, summary.String(), `"success":"ok"`)
 }

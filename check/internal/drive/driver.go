@@ -41,6 +41,7 @@ type Driver struct {
 	events     []func(events.Event)
 	everyLine  bool // a watcher wants to see the quiet lines too
 	decodeOnly bool
+	readsOnce  bool     `state:"-"` // the input cannot be read again
 	drains     bool     // see [Replay.Drains]
 	command    []string // see [Options.Command]
 	maxServers int
@@ -77,6 +78,7 @@ func NewDriver(t *Trace, o Options) *Driver {
 			Against: t.adapter.Against, Version: o.Version, Strict: o.Strict, FailOn: o.FailOn,
 		},
 		decodeOnly: o.DecodeOnly,
+		readsOnce:  o.Live,
 		command:    o.Command,
 		reasons:    make(map[reason]*report.Reason),
 		Seen:       func(*ingest.Record) error { return nil },
@@ -365,6 +367,7 @@ func (d *Driver) count(kind, why string, rec *ingest.Record) {
 
 // list adds a finding to the report. It highlights the finding's fields and the given spans.
 func (d *Driver) list(rec *ingest.Record, f *replay.Finding, spans ...[2]int) error {
+	d.doubtKeys(f)
 	r := &report.Finding{Finding: f, Pos: d.trace.Place(f.Ref).Or(f.In)}
 	if !f.Rule.Quality() && !f.Rule.Alarm() {
 		r.Caveat = d.trace.adapter.Caveat()

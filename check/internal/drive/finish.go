@@ -43,6 +43,7 @@ func (d *Driver) Finish() error {
 		r.Incomplete = "interrupted"
 	}
 	for i := range r.Findings {
+		d.doubtKeys(r.Findings[i].Finding) // the checker has just settled what it rests on
 		if f := r.Findings[i]; f.Folded > 0 {
 			f.Last = d.trace.Place(f.LastRef)
 		}

@@ -57,7 +57,7 @@ func (r Replay) Run(ctx context.Context, o Options, watch func(Pass)) (Result, e
 		o.Once, prompt = once, !once && (o.Live || o.Prompt)
 		d := NewDriver(t, o)
 		d.Stop = func() bool { return ctx.Err() != nil }
-		d.moreEvidence = true
+		d.moreEvidence, d.readsOnce = true, !r.Rereadable
 		d.drains = r.Drains && o.Spec == nil // a step of a specification may take long
 		if !o.Live || o.DecodeOnly {
 			watch(Pass{Driver: d, Trace: t, Prompt: prompt})
