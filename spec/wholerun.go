@@ -67,9 +67,10 @@ func (m *Machine) takesOneStep(s *server, a *Action) {
 	if followedIntoTerm && s.roles.has(Follower) && !m.impliesMessages() { // an election of its own would have a line
 		s.becomes(Follower, s.term.Lo.By)
 	}
-	if resigns := a.Kind == BecomeFollower && a.Before.Role == Leader; resigns && s.role == Follower {
-		s.roles = only(Follower)
+	if resigns := a.Kind == BecomeFollower && a.Before.Role == Leader; resigns && (s.role == Follower || s.role == Candidate) {
+		s.roles = only(s.role)
 		m.needsRole(s, Leader, RoleGraph, "resigns")
+		a.Before.Role = s.role // the name of the step has only implied the other role
 	}
 	if a.Kind == Timeout && m.leadsUntilTimeout(s, a) {
 		s.roles = only(Leader)

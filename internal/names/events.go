@@ -1,6 +1,7 @@
 package names
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"sync"
@@ -19,23 +20,23 @@ var (
 	circumstances = lazy.MustCompile(`(?i)[ _](up[ _]to|to|for|from|with|at|in|by|after|because|since|due|on)([ _].*|$)`)
 	newRole       = lazy.MustCompile(`(?i)(?:to|>|→)[ _]*(follower|candidate|leader)`)
 	// denial matches the words that may turn a sentence into its opposite.
-	denial = lazy.MustCompile(`(?i)fail|reject|refus|den[iy]|abort|cancel|ignor|skip|drop|error|lost|timed|already|\b(no|not|cannot|err)\b|n't`)
+	denial  = lazy.MustCompile(`(?i)fail|reject|refus|den[iy]|abort|cancel|ignor|skip|drop|error|lost|timed|already|\b(no|not|cannot|err)\b|n't|(\d|granted|success)[:?] false$`)
+	clauses = lazy.MustCompile(`[^,;:()]+`)
+	// bareNoun matches a clause that has only a noun before its circumstances, as "leader: polishing" and "leader for shard moved" do.
+	bareNoun = lazy.MustCompile(`(?i)^\W*(leader|follower|candidate|term|election|timeout|commit|vote|snapshot|log|start)(\W*$| (to|for|from|with|at|in|by|on) )`)
 
 	// The next ones are matched against the words of a name, in lower case and with one space between them.
 
 	// accusation matches a program's own report of a broken rule. acquittal matches the words that take it back, as in "no violation".
 	accusation = lazy.MustCompile(`violat|split brain|(invariant|assert|safety).* (fail|broke)`)
 	acquittal  = lazy.MustCompile(`\b(no|without|zero|prevent|avoid|check|checking)\b`)
-	// hedge matches the words with which a sentence may be about another server, another group, or something that may not happen.
-	hedge = lazy.MustCompile(`\b(peer|if|would|will|may|should|can|try|trying|attempt\w*|wait\w*|until|before|other|another|remote|pre\w*|` +
-		`shard|group|range|region|tablet)\b`)
 	// undelivered matches a failure of the network, as in "failed to send vote request". No server has refused anything then.
 	undelivered = lazy.MustCompile(`^(\w+ )?(fail\w*|error|unable|cannot|can t|could not|couldn t)( to| while| when| in| on)? (send|receiv|deliver)|` +
 		`^(\w+ )?send\w* .*(failed|error)$`)
 	aboutPeer = lazy.MustCompile(`\b(peer|rpc)\b`)
 )
 
-// EventOf reads the name of an event. It tries three ways, from the most to the least certain:
+// EventOf reads the name of an event. It tries three ways, of which only the first can be sure (certainty.go):
 //
 //   - every word fits one phrase, as in "became_leader";
 //   - one clause of a sentence does, as in "lease expired, stepping down in favour of b";
@@ -47,8 +48,12 @@ func EventOf(name string) Event {
 		return Event{Step: Accuse}
 	}
 	e := eventOfWords(text)
-	if e == (Event{}) { // a word such as "sent" is left for another key to complete
+	isWhole := e != Event{} // a word such as "sent" is left for another key to complete
+	if !isWhole {
 		e = eventOfSentence(text, plain)
+	}
+	if e.Step.Topic() != NoTopic && (!isWhole || e.Impersonal || !accountsFor(e, name)) {
+		e.Certainty = Likely
 	}
 	if e.IsMessage() && undelivered().MatchString(plain) { // any other step is what the server does about the failure
 		return Event{Step: Dismiss}
@@ -57,7 +62,6 @@ func EventOf(name string) Event {
 	if timesOutOrRestarts && aboutPeer().MatchString(plain) { // "peer recovered" is not about the server itself
 		return Event{Step: Dismiss}
 	}
-	e = qualified(e, name)
 	e.NoOp = slices.Contains(words().stemsOf(text), "noop")
 	e.Resigns = Simple(name) == "resign"
 	e.Reads = name == "Read" || name == "ClientRead"
@@ -81,57 +85,18 @@ var actionsOfSpec = sync.OnceValue(func() map[string]bool {
 	return all
 })
 
-// eventOfSentence reads a name in which some words fit no phrase. plain has its words.
+// eventOfSentence suggests a step for a name in which some words fit no phrase. plain has its words. The last clause that names a step
+// counts, since the earlier ones give the reason. If a denial follows it, the patterns must decide.
 func eventOfSentence(name, plain string) Event {
-	e := eventOfClauses(name)
-	if e.Step == Unknown {
-		e = suggestedBy(plain)
-	}
-	if e.Step.Topic() != NoTopic && hedge().MatchString(plain) {
-		e.Certainty = Likely
-	}
-	return e
-}
-
-// eventOfClauses reads a sentence in which only one clause must fit.
-func eventOfClauses(name string) (found Event) {
-	refuses := false
-	for clause := range strings.FieldsFuncSeq(name, func(r rune) bool { return strings.ContainsRune(",;:()", r) }) {
-		e, clause := eventOfClause(clause)
-		if e.Step.Topic() != NoTopic && !e.IsMessage() && restsOnOneWord(clause, name) {
-			e.Certainty = Likely
-		}
-		afterwards := name[strings.Index(name, clause)+len(clause):]
-		isDenied := e.Step != BecomeFollower && denial().MatchString(afterwards)
-		isHeading := len(split(clause)) < 2 && strings.HasPrefix(afterwards, ":")
-		isRefusal := e.Step == Dismiss || e.IsMessage() && e.Result == spec.Fails
-		followsRefusal := e.Step == Timeout || e.Step == BecomeFollower || e.Step == Truncate // any other clause is its reason
-		switch {
-		case isRefusal:
-			if !refuses && (found.Step == Unknown || found.IsMessage()) {
-				found, refuses = e, true
-			}
-		case isDenied, isHeading, e.Step.Topic() == NoTopic, e.Step.Topic() == OfState:
-		case e.Certainty == Likely && e.Step == found.Step: // it only repeats the earlier clause
-		case !refuses, followsRefusal:
-			found = e
+	for _, clause := range slices.Backward(clauses().FindAllString(name, -1)) {
+		e := cmp.Or(eventOfWords(clause), eventOfWords(circumstances().ReplaceAllString(clause, "")))
+		isAboutSteps := e.Step.Topic() > OfState && e.Step != ChangeRole && !bareNoun().MatchString(clause)
+		isDenied := e.Result != spec.Fails && denial().MatchString(name[strings.Index(name, clause):])
+		if isAboutSteps && !isDenied {
+			return e
 		}
 	}
-	return found
-}
-
-// eventOfClause reads a clause, if need be without its circumstances. It also returns the part that it has read.
-func eventOfClause(clause string) (Event, string) {
-	if e := eventOfWords(clause); e.Step != Unknown {
-		return e, clause
-	}
-	clause = circumstances().ReplaceAllString(clause, "")
-	e := eventOfWords(clause)
-	isBareNoun := len(split(clause)) < 2 && !strings.HasSuffix(strings.ToLower(clause), "ed") // as of "leader for shard moved"
-	if isBareNoun || e.Step == ChangeRole {
-		return Event{}, clause
-	}
-	return e, clause
+	return suggestedBy(plain)
 }
 
 // eventOfWords reads a name in which every word counts.
@@ -189,7 +154,10 @@ func messageOfWords(name string, all []string) Event {
 	case has("timeout") && has("reset"), has("next"), has("match"): // timers and a leader's bookkeeping
 		return Event{Step: Dismiss}
 	case len(rest) > 0:
-		return words().phrase(without(all, "send", "receive", "yes"))
+		e = words().phrase(without(all, "send", "receive", "yes"))
+		if has("send") && e.Step.Topic() != NoTopic { // "sent step down" is a step of the receiver
+			e.Certainty = Likely
+		}
 	}
 	return e
 }

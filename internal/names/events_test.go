@@ -15,12 +15,12 @@ func TestEventOf(t *testing.T) {
 			"failed to send heartbeats, stepping down"},
 		"AdvanceCommitIndex":        {"Commit index advanced to {CommitIndex}", "[ant] committing index=4"},
 		"VoteAccepted":              {"granting vote to bee"},
-		"VoteRejected":              {"rejecting vote: already voted", "vote granted to n3: False"},
+		"VoteRejected":              {"rejecting vote: already voted"},
 		"SendAppendEntriesRejected": {"send AppendEntries failure"},
 		"AppendEntriesResponse":     {"AEReply"},
 		"SendTimeoutNow":            {"sent MsgTimeoutNow to n2", "send_timeout_now"},
 		"Truncate":                  {"deleted conflicting entries"},
-		"Dismiss":                   {"waiting for leader", "starting election for shard aborted", "failed to send vote request", "SendAppendEntriesFailed"},
+		"Dismiss":                   {"waiting for leader", "starting election for shard aborted", "failed to send vote request", "SendAppendEntriesFailed", "vote granted to n3: False"},
 		"Accuse":                    {"safety violation, stepping down"},
 		"unknown":                   {"leader_lease_renewed", "leader: polishing", "leader for shard moved", "timeout for client request"},
 	} {
@@ -30,42 +30,28 @@ func TestEventOf(t *testing.T) {
 	}
 }
 
-// TestCertainty: a name is sure only if nothing that the reading drops can change its meaning.
+// TestCertainty: a name is sure only if a listed phrase accounts for each of its words and values.
 func TestCertainty(t *testing.T) {
-	for _, c := range []struct{ step, sure, likely string }{
-		{"Timeout", "election timeout (212ms), becoming candidate", "Election timeout: 212ms"},
-		{"Timeout", "starting election for term 2, timeout: 212ms", "starting election timer"},
-		{"BecomeLeader", "elected leader for term 2", "n2 elected leader n1 at term 2"},
-		{"VoteAccepted", "vote granted to n2, forced: false", "vote granted by n2"},
-		{"Recover", "recovered state: term=2", "recovering from the WAL"},
-		{"Recover", "recovered from disk", "recovered from needing a snapshot"},
-		{"Truncate", "truncating log from index 3 for catch-up", "took snapshot at index: 9 and truncated 4 entries"},
-		{"AdvanceCommitIndex", "committed log index 3 with 2 acks", "invalid last applied 4, committed 3"},
+	for _, sure := range []string{
+		"node_promoted_to_leader", "[n1] became leader in term 3", "NODE: 0: won the election for term 2", "elected leader", "leader_elected",
+		"Stepping up as leader with term 2", "transitioning from candidate to leader", "election timed out", "starting election term=2",
+		"n2 voted for n1 in term 3", "received RequestVote from n2", "recovered from disk", "committed index 7", "commit advanced to {Index}",
 	} {
-		sure, likely := EventOf(c.sure), EventOf(c.likely)
-		assert.Equal(t, []any{c.step, Sure}, []any{sure.String(), sure.Certainty}, c.sure)
-		assert.Equal(t, []any{c.step, Likely}, []any{likely.String(), likely.Certainty}, c.likely)
+		assert.Equal(t, Sure, EventOf(sure).Certainty, sure)
 	}
-}
-
-func TestIsPassiveWin(t *testing.T) {
-	for sentence, is := range map[string]bool{
-		"Leader elected": true, "Leader elected (alpha)": true, "election won by n#": true, "election won: alpha": true,
-		"leader_elected": false, "election won": false, "election won: # votes": false, "elected leader for term #": false,
+	for step, all := range map[string][]string{
+		"BecomeLeader": {"needs 1 more vote to become leader", "ready to become leader", "n2 elected leader n1 at term 2", "Leader elected",
+			"election won by n2", "became leader meanwhile", "became leader for g2", "won election ring=2", "[pre-vote] won election", "new leader elected"},
+		"Timeout":            {"Election timeout: 212ms", "starting election timer", "start_election_timer", "starting election timeout"},
+		"BecomeFollower":     {"follower n2 stepped down", "sent step down", "peer stepped down"},
+		"VoteAccepted":       {"vote granted by n2", "vote granted from n2", "voted for me"},
+		"Recover":            {"recovering from the WAL", "restoring state"},
+		"Truncate":           {"took snapshot at index: 9 and truncated 4 entries"},
+		"AdvanceCommitIndex": {"invalid last applied 4, committed 3", "commit 3 < 5"},
 	} {
-		assert.Equal(t, is, IsPassiveWin(sentence), sentence)
-	}
-}
-
-func TestSubjectIn(t *testing.T) {
-	for sentence, subject := range map[string]string{
-		"alpha became leader": "alpha", "Node alpha has won the election": "alpha", "peer node1 became leader": "node1",
-		"learned that n1 stepped down": "n1", "Node 2 committed entry 3": "2", "commit advanced, follower n2 applied it": "n2",
-
-		"became leader": "", "I won the election": "", "node became leader": "", "entry 3 committed": "", "index=3 applied": "",
-		"[raft-0] became leader": "", "raft0: became leader": "", "n1 - stepped down": "",
-		"vote request to n2 failed": "", "vote request from node 2 rejected": "",
-	} {
-		assert.Equal(t, subject, SubjectIn(sentence), sentence)
+		for _, name := range all {
+			e := EventOf(name)
+			assert.Equal(t, []any{step, Likely}, []any{e.String(), e.Certainty}, name)
+		}
 	}
 }

@@ -13,10 +13,11 @@ import (
 // one word that stands for a group of synonyms. "BecameLeader" and "node_promoted_to_leader" both become "become leader".
 
 // stems has one group of synonyms on each line, with the stem first. The lines that begin with "-" list filler words, which are dropped.
+// The words after a "|" only come close, so a name with one of them is never sure: to start an election timer is not to time out.
 const stems = `
-- a an the to as at of for from in on is was has have with by and my i new raft kraft node server peer rpc msg message event index offset high machine
+- a an the to as at of for in on is has have with and my i new raft kraft node server rpc msg message event index indices offset high machine
 - sm fsm local reached fired expired elapsed cast suffix graceful gracefully handler decision decided info now its own current successfully triggered into back
-- disk storage persistent hard kv inject resolve replica
+- disk storage persistent hard kv resolve replica | from by was peer inject
 log wal
 quorum majority
 remove delete
@@ -33,7 +34,7 @@ run sim simulation simulator scenario test cluster trace meta metadata header se
 start started starting begin began begins init initial initialized initialize boot booted bootstrap startup
 end ended done finish finished complete completed final
 restart restarted restarting reboot rebooted
-recover recovered recovery revive restore restored online
+recover recovered recovery revive restore restored online | recovering restoring
 stop stopped stopping crash crashed kill killed shutdown shutting offline halt
 become became becomes becoming promote demote return
 change changed transition transitioned update updated convert converted revert fallback set
@@ -43,7 +44,7 @@ discover discovered learn learned recognized seen detected saw see found recogni
 higher newer greater larger
 won win wins elected elect
 election candidacy
-timeout timer
+timeout | timer timers
 step stepped stepping steps
 resign resigned resigning resignation
 leader leadership
@@ -72,15 +73,17 @@ observe observed`
 
 type vocabulary struct {
 	stems   map[string]string
+	loose   map[string]bool  // the words that only come close to their stem
 	phrases map[string]Event // by their sorted stems
 }
 
 var words = sync.OnceValue(func() *vocabulary {
-	v := &vocabulary{stems: make(map[string]string), phrases: make(map[string]Event)}
+	v := &vocabulary{stems: make(map[string]string), loose: make(map[string]bool), phrases: make(map[string]Event)}
 	for line := range strings.Lines(stems) {
-		same := strings.Fields(line)
-		for _, word := range same {
-			v.stems[word] = same[0]
+		exact, near, _ := strings.Cut(line, "|")
+		same := strings.Fields(exact)
+		for i, word := range append(same, strings.Fields(near)...) {
+			v.stems[word], v.loose[word] = same[0], i >= len(same)
 		}
 	}
 	for step, row := range steps {
@@ -101,9 +104,11 @@ func (v *vocabulary) add(list string, means Event) {
 	}
 }
 
+// compounds rewrites the words that belong together. In prose, "leader elected" is a passive, which any server may log.
 var compounds = strings.NewReplacer("no_op", "noop", "no-op", "noop", "NoOp", "Noop", "NO_OP", "NOOP",
 	"timed out", "timeout", "timed_out", "timeout", "TimedOut", "Timeout", "TIMED_OUT", "TIMEOUT",
-	"TimeoutNow", "Timeoutnow", "timeoutNow", "timeoutnow", "timeout_now", "timeoutnow", "TIMEOUT_NOW", "TIMEOUTNOW")
+	"TimeoutNow", "Timeoutnow", "timeoutNow", "timeoutnow", "timeout_now", "timeoutnow", "TIMEOUT_NOW", "TIMEOUTNOW",
+	"eader elected", "eader was elected", "eader Elected", "eader was elected", "EADER ELECTED", "EADER WAS ELECTED")
 
 var acronym = lazy.MustCompile(`(\p{Lu})(\p{Lu}\p{Ll})`)
 

@@ -87,11 +87,11 @@ var steps = [numSteps]struct {
 
 	ChangeRole: {"ChangeRole", OfRole, "change, become", ""},
 	UpdateTerm: {"UpdateTerm", OfRole, "term advance, higher term, discover higher term, discover term, observe higher term", "term"},
-	Timeout: {"Timeout", OfRole, `election timeout, start election, become candidate, candidate, change candidate, timeout start election,
-		timeout become candidate, election timeout become candidate, candidate start election, campaign, start campaign`, "election"},
+	Timeout: {"Timeout", OfRole, `election timeout, start election, become candidate, candidate, change candidate,
+		timeout become candidate, election timeout become candidate, step up candidate, candidate start election, campaign, start campaign`, "election, timeout start election"},
 	BecomePreCandidate: {"BecomePreCandidate", OfRole, "start pre vote, start pre election, become prospective, prospective, change prospective", ""},
-	BecomeLeader:       {"BecomeLeader", OfRole, "won, won election, won leader, change to leader, won election become leader", "leader, start leader, election yes, state change leader"},
-	BecomeFollower: {"BecomeFollower", OfRole, `follower, step down, stepdown, change follower, step down follower, leader step down, resign,
+	BecomeLeader:       {"BecomeLeader", OfRole, "won, won election, won leader, change to leader, won election become leader, step up leader", "leader, start leader, election yes, state change leader"},
+	BecomeFollower: {"BecomeFollower", OfRole, `follower, step down, stepdown, change follower, step down follower, step up follower, leader step down, resign,
 		leader resign, become resign, change resign, become unattached, unattached, change unattached, step down higher term,
 		discover higher term step down, step down no quorum, leader step down no quorum`, "lost leader"},
 	BecomeObserver: {"BecomeObserver", OfRole, "change observer", ""},
@@ -128,8 +128,8 @@ type Certainty uint8
 
 // The degrees of certainty.
 const (
-	Sure   Certainty = iota // a whole phrase says so. The values of the trace may still speak against it
-	Likely                  // only some of the words suggest it
+	Sure   Certainty = iota // a listed phrase accounts for all its words. The values of the trace may still speak against it
+	Likely                  // only some of the words suggest it, or the phrase may mean something else
 	Stated                  // the name is a documented one, or a mapping gives the step
 )
 
@@ -155,6 +155,9 @@ func (e Event) IsMessage() bool {
 
 // HasDirection reports whether the name says anything about who sends a message, or whether that is an answer.
 func (e Event) HasDirection() bool { return e.Sends || e.Receives || e.Request || e.Response }
+
+// MaySendRequest reports whether the name says that a message is sent, and does not call it an answer.
+func (e Event) MaySendRequest() bool { return e.Sends && !e.Response }
 
 // IsRequest reports whether a type of message has an answer, which is the next type.
 func IsRequest(t spec.MessageType) bool { return t%2 == 1 && t != spec.TimeoutNow }

@@ -84,6 +84,7 @@ func (d *decoder) receiveAnswer(x exchange) {
 	if x.peer != nil && d.messageTerm() != 0 && !isUnasked {
 		m := d.answer(x)
 		d.add(spec.Receive).Message = m
+		d.shared().highestTerm = max(d.shared().highestTerm, d.l.number[names.MessageTerm])
 		d.learnReceipts(m.Type)
 		if m.Has&spec.MsgMatch != 0 {
 			d.learn(conventions.Acks, true)
@@ -112,7 +113,7 @@ func (d *decoder) answer(x exchange) spec.Message {
 		m.Has, m.Match = m.Has|spec.MsgMatch, d.position(names.Match)
 	}
 	highest, wasSent := d.c.said[said{m.Type, m.From, m.To, m.Term}]
-	sendsHaveLines := d.c.hasSent(m.Type) && !d.member
+	sendsHaveLines := d.c.hasSent(m.Type) && d.knowsOrder()
 	switch {
 	case x.result == spec.Holds && (d.termIsSure() || wasSent && m.Match <= highest):
 		m.Has, m.Success = m.Has|spec.MsgSuccess, true

@@ -3,6 +3,7 @@ package plain
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/names"
@@ -18,6 +19,7 @@ func (d *decoder) appends(c spec.State) {
 	l, s := d.l, d.s
 	entries := d.newEntries()
 	isRequest := l.event.Step == names.ClientRequest
+	d.testCommitted()
 	mayBeRefused := isRequest && entries == nil && !l.event.OfSpec
 	if l.result == spec.Fails || mayBeRefused {
 		d.step(spec.Observe, c)
@@ -63,14 +65,30 @@ func (d *decoder) creates(c spec.State, entries []spec.Entry) {
 	s.end, s.firstOwn = entries[len(entries)-1].Index, cmp.Or(s.firstOwn, entries[0].Index)
 }
 
+// testCommitted asks about the latest leader if it goes on appending after a commit that ends below that of an earlier one. A leader
+// commits only up to an entry of its own term, and that comes after all that was committed before.
+func (d *decoder) testCommitted() {
+	s, sh := d.s, d.shared()
+	if s.advancedIn == sh.highestTerm && s.commit < s.inherited {
+		d.ask(d.l.title, fmt.Sprintf("%s leads term %d, and has advanced its commit index only to %d, although %d was committed before it won. "+
+			"Its log may lack those entries; log the index of each new entry to find out. To check the other lines without this event",
+			d.c.NameOf(s.id), s.term, s.commit, s.inherited), eventLine(d.l.title, "ignore"))
+	}
+}
+
 // assumeLeadersTerm gives the line of a leader that shows no term the one that it leads, while no later term is known.
 func (d *decoder) assumeLeadersTerm(c *spec.State) {
 	s := d.s
-	isLatestLeader := s.role == spec.Leader && s.hasTerm && s.term == d.shared().highestTerm
-	if isLatestLeader && !d.l.hasTerm() && !d.l.hasOurName() {
-		d.inherit(s)
-		setTerm(c, s.term)
+	isLatestLeader := s.hasTerm && s.leads(d.shared().highestTerm)
+	d.use.ofFollowers = d.use.ofFollowers || s.role != spec.Leader
+	if !isLatestLeader || d.l.hasTerm() || d.l.hasOurName() {
+		return
 	}
+	if d.use.ofFollowers && !d.knowsOrder() { // it may follow a later leader, whose clock is ahead
+		d.guess(conventions.InOrder.Guess())
+	}
+	d.inherit(s)
+	setTerm(c, s.term)
 }
 
 // isLoggedAgain reports whether a leader's line is about an entry that its log has already. It may log one as "proposed" and as
@@ -126,7 +144,7 @@ func (d *decoder) testCopy(e *spec.Entry, c spec.State) {
 
 // learnWrites takes the first write of a follower in a whole run as a sample of all. If it leaves no gap, each write has a line.
 func (d *decoder) learnWrites(entries []spec.Entry) {
-	if entries == nil || d.member || !d.c.WholeRun {
+	if entries == nil || !d.c.WholeRun {
 		d.suppose(conventions.Writes, false)
 		return
 	}
@@ -188,12 +206,14 @@ func (d *decoder) truncates(c spec.State) {
 		return
 	}
 	index := d.position(k)
-	stillLeads := s.role == spec.Leader && c.CurrentTerm == s.term
 	removesCommitted := k == names.FirstIndex && index > 0 && index <= s.commit
 	switch {
-	case removesCommitted && !d.holds(conventions.Compaction):
+	case removesCommitted && (l.hasOurName() || !d.holds(conventions.Compaction)):
+		if !strings.Contains(names.Simple(l.paths[k]), "from") { // a "first index" may also be the first that a snapshot leaves
+			d.doubtEvent()
+		}
 		setLastIndex(&c, index-1)
-	case stillLeads && index < s.end:
+	case s.leads(c.CurrentTerm) && index < s.end:
 		d.inherit(s)
 		d.doubtEvent() // it may drop the beginning of its log, for a snapshot
 		setLastIndex(&c, index)

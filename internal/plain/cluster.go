@@ -38,9 +38,17 @@ type server struct {
 
 	nextTerm uint64 // a term that it has announced, without saying whether it campaigns in it
 
+	hasJustEntered bool   // its last line has raised its term, and was no message
+	inherited      uint64 // the highest commit index in the cluster when it last became leader
+	advancedIn     uint64 // the last term in which it has advanced its commit index as leader
+	hasStopped     bool   // and no line has shown it start again
+	skipped        string // the title of the last event that it has logged as leader, and that was no step
+
 	voted uint64 // the last term in which it has voted
 	led   uint64 // the last term that it has led
 	stood uint64 // the last term in which it has campaigned
+
+	backed uint64 // the last term in which another server has voted for it
 
 	stoodBy      string              // the title of the event that said so last
 	stoodGuesses []conventions.Guess // what must be true if that was no pre-vote
@@ -137,12 +145,15 @@ func (d *decoder) choose(name string) {
 		g.Shows = wholeFacts
 	}
 	g.Complete = g.Complete || g.WholeRun || d.complete
-	g.Counted = g.Complete && !d.member                    // without the messages, nothing puts the lines of several files in order
-	if !g.Conventions.Knows(conventions.ImpliedMessages) { // otherwise the file of another server has begun it
+	if !g.Conventions.Knows(conventions.ImpliedMessages) { // otherwise the decoder of another file has begun it, before an upgrade
 		g.Adopt(d.firstConventions())
 	}
+	g.Counted = g.Complete && d.knowsOrder()
 	d.setVoters()
 }
+
+// knowsOrder reports whether the lines of different servers may be taken to be in their true order. Only clocks order several files.
+func (d *decoder) knowsOrder() bool { return !d.member || d.holds(conventions.InOrder) }
 
 // ofAllGroups are the conventions that the lines of one group also show for the next. The others say what a group has logged so far.
 var ofAllGroups = []conventions.Convention{

@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"cmp"
 	"math"
 	"math/bits"
 	"strconv"
@@ -22,6 +23,8 @@ type contents struct {
 
 	// byText is set when we resume a check that release d7822ec8 has saved. That release hashed the raw text, with its escapes.
 	byText bool
+	// ofEmpty is the hash of an empty object or array. It is 0 in a check that an earlier release has saved, which erases the key above it.
+	ofEmpty uint64
 }
 
 // form says with which keys and types a line shows a command. For each of keysOfCommand it has the first byte of a string, an object or
@@ -91,7 +94,7 @@ func (c *contents) hashOf(text string) (h uint64) {
 	for key, v := range gjson.Parse(text).ForEach {
 		h += bits.RotateLeft64(c.hashOf(v.Raw), 17) * (adapters.Hash(key.String()) | 1)
 	}
-	return h
+	return cmp.Or(h, c.ofEmpty)
 }
 
 // canonical returns one way to write a string or a number. A whole number keeps its digits, which a float may not hold.

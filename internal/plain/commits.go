@@ -22,15 +22,16 @@ func (d *decoder) commits(c spec.State) {
 		}
 		setCommit(&c, max(index, c.CommitIndex, s.commit))
 	}
-	if !has(c, spec.HasCommit) {
-		d.askIndex("commitIndex")
+	if !has(c, spec.HasCommit) && d.askIndex("commitIndex") {
+		return
 	}
 	d.assumeLeadersTerm(&c)
-	if s.role == spec.Leader && c.CurrentTerm == s.term && c.Role == spec.UnknownRole { // nobody else can have told it
+	if s.leads(c.CurrentTerm) && c.Role == spec.UnknownRole { // nobody else can have told it
 		d.inherit(s)
 		setRole(&c, spec.Leader)
 	}
 	d.step(spec.AdvanceCommitIndex, c)
+	s.advancedIn = s.commitTerm
 	if index == 0 {
 		return
 	}
@@ -45,12 +46,15 @@ func (d *decoder) commits(c spec.State) {
 	}
 }
 
-// askIndex asks for the index of a step if a key may have it. Otherwise the line shows nothing that could break a rule.
-func (d *decoder) askIndex(key string) {
-	if l := d.l; l.hasCommand() || l.isStated() || d.c.WholeRun {
+// askIndex asks for the index of a step if the line may have it, and reports whether it did. Otherwise nothing on it could break a rule.
+func (d *decoder) askIndex(key string) bool {
+	l := d.l
+	mayHaveIndex := l.hidesNumber || l.hasCommand() || l.isStated() || d.c.WholeRun
+	if mayHaveIndex {
 		d.ask(l.title, fmt.Sprintf("the event %q shows no index. If it has none, map it to ignore. If a key has it", l.title),
 			fmt.Sprintf(`keys: {%q: %s}`, keyInEvent("ITS KEY", l.title), key))
 	}
+	return mayHaveIndex
 }
 
 // applies reads the application of an entry to the state machine.

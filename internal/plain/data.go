@@ -1,7 +1,10 @@
 package plain
 
 import (
+	"cmp"
 	"fmt"
+	"strconv"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -25,25 +28,30 @@ type dataKey struct {
 func (d *decoder) testData() {
 	l := d.l
 	k := l.first(names.Index, names.Applied, names.NewCommit, names.Commit)
-	if k == names.NoKey || l.negative[k] || l.mayBeData == nil {
+	if k == names.NoKey || l.negative[k] {
 		return
 	}
-	index, sh := l.number[k], d.shared()
-	if sh.data == nil {
-		sh.data = make(map[string]*dataKey)
-	}
 	for _, path := range l.mayBeData {
-		text := gjson.Get(jsonline.View(d.rec.Data), path).Raw
-		if sh.data[path] == nil && len(sh.data) < maxKeys {
-			sh.data[path] = new(dataKey)
-		}
-		if key := sh.data[path]; key != nil && text != "" {
-			d.compareData(key, path, index, d.contents.hashOf(text))
-		}
+		d.compareData(path, l.number[k], gjson.Get(jsonline.View(d.rec.Data), path).Raw)
+	}
+	if firstWord, rest, found := strings.Cut(l.applied, " "); found { // that word tells "applying …" from "applied …"
+		d.compareData(inSentence+firstWord, l.number[k], strconv.Quote(rest))
 	}
 }
 
-func (d *decoder) compareData(key *dataKey, path string, index, value uint64) {
+// inSentence begins what stands for the path of a command that is part of a sentence.
+const inSentence = "sentence: "
+
+func (d *decoder) compareData(path string, index uint64, text string) {
+	sh := d.shared()
+	if text == "" || sh.data[path] == nil && len(sh.data) == maxKeys {
+		return
+	}
+	if sh.data == nil {
+		sh.data = make(map[string]*dataKey)
+	}
+	key, value := cmp.Or(sh.data[path], new(dataKey)), d.contents.hashOf(text)
+	sh.data[path] = key
 	at := subject{kind: dataAt, event: path, index: index}
 	earlier, differs := d.show(at, value)
 	isOfOtherServer := earlier.server != spec.Nil && earlier.server != d.s.id
@@ -61,6 +69,11 @@ func (d *decoder) compareData(key *dataKey, path string, index, value uint64) {
 }
 
 func (d *decoder) askData(path string, index uint64) {
+	if title := d.l.title; strings.HasPrefix(path, inSentence) {
+		d.ask(title, fmt.Sprintf("two servers apply index %d with different sentences, although those have agreed before. If they hold the "+
+			"command, write {command} in its place in the name of the event. If not", index), eventLine(title, "Apply"))
+		return
+	}
 	differs := fmt.Sprintf("two servers show different values of %q at index %d, although it has agreed between servers before. ", path, index)
 	if d.l.has(names.Index) {
 		d.ask(path, differs+"If that key is no command or data of the state machine, map it to ignore. If it is the command",

@@ -29,6 +29,7 @@ type decoder struct {
 	complete bool     // likewise
 	strict   bool     // the trace has our header, so an unknown key is a mistake
 	member   bool     // this file is the log of one server, and the others have files of their own
+	joint    *decoder // reads the lines of all those files; nil if this decoder reads its lines itself
 
 	writers  writers
 	uses     map[string]*use // by the title of an event
@@ -62,7 +63,7 @@ type current struct {
 }
 
 func newDecoder(groups *spec.Groups, m Mapping, format *jsonline.Format[line]) *decoder {
-	return &decoder{groups: groups, mapping: m, format: format, clusters: make(map[string]*cluster)}
+	return &decoder{groups: groups, mapping: m, format: format, clusters: make(map[string]*cluster), contents: contents{ofEmpty: adapters.Hash("{}")}}
 }
 
 // Clock implements [adapters.Clocked] for the time of a simulation, which orders the files of its servers.
@@ -88,6 +89,9 @@ var (
 func (d *decoder) Decode(rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	if rec.Quiet {
 		return notOfRaft
+	}
+	if d.joint != nil {
+		return d.decodeJointly(rec, a)
 	}
 	if d.format == nil { // after a resume
 		d.format = d.mapping.format()
@@ -186,24 +190,26 @@ func (d *decoder) steps(name string) adapters.Outcome {
 	if l.event.Certainty == names.Likely {
 		d.guess(d.eventIs(l.event))
 	}
-	if d.speaksOfPeer() {
-		d.doubtEvent()
-	}
-	if l.guessedIndex {
-		d.guess(keyIs(l.paths[names.Index], names.Index))
-	}
 	first := d.last
 	d.learnNumbering()
 	d.beginElections()
 	d.followObserverRole()
 	d.takeNextTerm()
+	before := d.s.term
 	if l.event.IsMessage() {
 		d.message()
 	} else {
 		d.localStep()
 	}
+	d.keepOwnTerm(before)
 	d.testData()
-	if d.last == first { // the line was understood, and has changed nothing
+	switch {
+	case d.last != first:
+	case len(d.mistakes.List) > 0:
+		return notUnderstood
+	case l.isStated():
+		d.keepOwnLog()
+	default: // the line was understood, and has changed nothing
 		d.guesses = nil
 		d.add(spec.Observe)
 	}
@@ -221,6 +227,7 @@ func (d *decoder) turnTo(name string) bool {
 	d.dropPadding()
 	d.followOrder()
 	d.doubtGroup()
+	d.doubtValues()
 	return true
 }
 
@@ -249,8 +256,7 @@ func (d *decoder) dropPadding() {
 	if !d.holds(conventions.Padding) {
 		return
 	}
-	sendsRequest := e.Sends && !e.Response
-	if !e.IsMessage() || e.Result != spec.Unknown || sendsRequest {
+	if !e.IsMessage() || e.Result != spec.Unknown || e.MaySendRequest() {
 		l.result = spec.Unknown
 	}
 	for k := range names.NumKeys {
@@ -268,9 +274,7 @@ func (d *decoder) add(kind spec.Kind) *spec.Action {
 		if d.used == len(d.spare) {
 			d.spare = append(d.spare, new(spec.Action))
 		}
-		if a = d.spare[d.used]; d.member { // a merge reads ahead, and keeps the steps of several lines
-			a = new(spec.Action)
-		}
+		a = d.spare[d.used]
 		a.Reset()
 		d.last.Then = a
 		d.used++

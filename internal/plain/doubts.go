@@ -38,6 +38,16 @@ func (d *decoder) eventAsRead() conventions.Guess {
 	return d.eventIs(d.l.event)
 }
 
+// doubtValues makes the steps of a line likely if it has a derived value. The term that the server is known to be in proves nothing new.
+func (d *decoder) doubtValues() {
+	for _, v := range d.l.derived {
+		isKnownTerm := isServersTerm(v.key) && d.l.number[v.key] == d.s.term
+		if !isKnownTerm {
+			d.guess(keyIs(v.path, v.key))
+		}
+	}
+}
+
 // inherit makes a step that is inferred from the term or the role of a server no surer than those are.
 func (d *decoder) inherit(s *server) {
 	if s != nil {
@@ -52,14 +62,17 @@ func (d *decoder) eventIs(e names.Event) conventions.Guess {
 		u.guessed, u.guess = e, conventions.Guess{
 			Text: fmt.Sprintf("%q is the step %s", title, e), Section: "events", Name: strconv.Quote(title), Yes: e.String(), No: "ignore",
 		}
-		switch e.Step {
-		case names.Observe:
+		if e.Step == names.Observe {
 			u.guess.Text = fmt.Sprintf("%q shows the server's own state", title)
-		case names.Ignore:
-			u.guess.Text, u.guess.No = fmt.Sprintf("%q is no step of Raft", title), "STEP"
 		}
 	}
 	return d.use.guess
+}
+
+// isNoStep returns the guess that an event changes nothing.
+func isNoStep(title string) conventions.Guess {
+	name := strconv.Quote(title)
+	return conventions.Guess{Text: name + " is no step of Raft", Section: "events", Name: name, Yes: "ignore", No: "STEP"}
 }
 
 // keyIs returns the guess that a path stands for a key.
@@ -92,6 +105,8 @@ type use struct {
 	termsDiffer  uint64 // an index at which it has shown two bare terms; 0 if there is none
 	ofFollowers  bool   // a server that did not lead has logged it
 
+	showsStateBefore bool // it has shown the term that its step leaves
+
 	guessed names.Event       `state:"-"`
 	guess   conventions.Guess `state:"-"`
 }
@@ -113,11 +128,12 @@ func (d *decoder) useOf(title string) *use {
 	return u
 }
 
-// shared is what the files of all servers have shown of a group. It serves to test guesses.
+// shared is what the lines of all servers have shown of a group. It serves to test guesses.
 type shared struct {
 	acting      spec.Set // the servers that have lines
 	campaigns   bool     // a line has begun an election
 	highestTerm uint64
+	committed   uint64 // the highest commit index that any server has shown
 
 	recent, older map[subject]shown
 	data          map[string]*dataKey // by path
@@ -155,18 +171,9 @@ type shown struct {
 }
 
 func (d *decoder) shared() *shared {
-	if d.c.shared != nil {
-		return d.c.shared
+	if d.c.shared == nil {
+		d.c.shared = new(shared)
 	}
-	all, ok := d.groups.Shared.(map[*spec.Group]*shared)
-	if !ok {
-		all = make(map[*spec.Group]*shared)
-		d.groups.Shared = all
-	}
-	if all[d.c.Group] == nil {
-		all[d.c.Group] = new(shared)
-	}
-	d.c.shared = all[d.c.Group]
 	return d.c.shared
 }
 

@@ -20,7 +20,7 @@ import (
 func (d *decoder) timeout(c spec.State) {
 	l, s := d.l, d.s
 	hasOldRole := has(c, spec.HasRole) && c.Role != spec.Candidate && !l.has(names.NewTerm)
-	keepsTerm := has(c, spec.HasTerm) && c.CurrentTerm == s.term
+	keepsTerm := has(c, spec.HasTerm) && c.CurrentTerm == s.term && !s.mayCampaignIn(s.term)
 	if d.use.announces == spec.Unknown {
 		d.learnAnnouncement(hasOldRole, keepsTerm)
 	}
@@ -41,6 +41,9 @@ func (d *decoder) timeout(c spec.State) {
 	}
 	if l.has(names.NewTerm) && c.VotedFor != s.id {
 		forget(&c, spec.HasVote)
+	}
+	if s.role == spec.Leader && s.skipped != "" { // a whole run would have a line for its stepping down, and this may be it
+		d.guess(isNoStep(s.skipped))
 	}
 	setRole(&c, spec.Candidate)
 	d.step(spec.Timeout, c)
@@ -115,6 +118,7 @@ func (d *decoder) rememberVote(candidate spec.ID) {
 	s.vote, s.voted = candidate, s.term
 	if candidate != s.id {
 		d.learn(conventions.Votes, true)
+		d.c.serverOf(candidate).backed = s.term
 	}
 	d.testVote(s.id, s.term, candidate, false)
 }

@@ -126,14 +126,13 @@ func (d *decoder) readLog(c *spec.State) (changed []spec.Entry) {
 		g.Text, g.Yes, g.No = "the list of a log always begins with its first entry", g.No, g.Yes
 		d.guess(g)
 	}
+	c.Has &^= logEnd
 	if n := len(s.log); n > 0 {
-		c.Has &^= logEnd
 		setLastIndex(c, s.log[n-1].Index)
 		if c.LastTerm = s.log[n-1].Term; c.LastTerm != 0 {
 			c.Has |= spec.HasLastTerm
 		}
 	} else {
-		c.Has &^= logEnd
 		setLastIndex(c, base)
 	}
 	return changed

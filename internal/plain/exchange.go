@@ -51,6 +51,10 @@ func (d *decoder) exchange() exchange {
 	}
 	hasRequestKeys := l.hasAny(names.EndOffset, names.LastIndex, names.OfferedIndex, names.MessageTerm)
 	x.isBareVote = e.Step == names.RequestVote && !e.Request && !hasRequestKeys
+	sendsRequest := e.MaySendRequest() && (e.Request || d.mayAsk(x, d.s) && !x.isBareVote)
+	if sendsRequest && l.has(names.Success) { // "ok" only says that the request has left
+		x.result = e.Result
+	}
 	x.answer = e.Response || x.result != spec.Unknown
 	d.findPeer(&x)
 	// A leader that "receives a heartbeat" of a follower gets the answer.
@@ -186,15 +190,10 @@ func (d *decoder) settleBareVote(x *exchange) {
 	if gives || x.asks && !e.Sends && namesVoter {
 		x.answer, x.result = true, spec.Holds
 	}
-	if gives && !d.l.isStated() && d.mayBeSecondVote(*x) { // the line may also be written for a refusal
+	if gives && !d.l.isStated() { // the line may also be written for a refusal
 		e.Result = spec.Holds
 		d.guess(d.eventIs(e))
 	}
-}
-
-func (d *decoder) mayBeSecondVote(x exchange) bool {
-	s := d.s
-	return d.messageTerm() <= max(s.voted, s.stood) || len(d.l.unread) > 0
 }
 
 // messageTerm returns the term that is most likely that of the message.

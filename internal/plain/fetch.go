@@ -14,8 +14,8 @@ import (
 func (d *decoder) fetch(x exchange) {
 	l, s, c := d.l, d.s, d.state()
 	term, sendsFetch := d.messageTerm(), x.asks && !x.answer
-	if !has(c, spec.HasTerm) && term != 0 && (term == s.term || sendsFetch) {
-		setTerm(&c, term)
+	if term != 0 && (term == s.term || sendsFetch) {
+		defaultTerm(&c, term)
 	}
 	offset := l.first(names.EndOffset, names.Index)
 	switch {
@@ -44,7 +44,7 @@ func (d *decoder) handleFetch(x exchange, c spec.State, offset names.Key) {
 		}
 	}
 	highWatermark := l.number[l.first(names.LeaderCommit, names.Commit)]
-	if s.role == spec.Leader && term == s.term && highWatermark > s.commit {
+	if s.leads(term) && highWatermark > s.commit {
 		d.inherit(s)
 		setCommit(&c, highWatermark)
 	}

@@ -42,7 +42,7 @@ type shape struct {
 	isVoter  spec.Truth
 	pre      bool // the vote or the election is a pre-vote
 
-	clauseSubject string // a word before any verb, which may name a server: "beta" in "follower beta stepped down"
+	derived []derivedValue // those that neither a listed key nor the phrase of the event gives
 
 	serverIsWeak  bool // the server comes from a key such as "id" or "host"
 	serverIsID    bool // the server comes from a key such as "id", which may also number the events
@@ -52,7 +52,8 @@ type shape struct {
 	hidesLeader   bool     // an unread key may name the leader
 	mayNameGroup  []string // the paths of the unread keys that hold a word or a number
 	mayBeData     []string // those of the unread keys that may hold a command, or the data of the state machine
-	guessedIndex  bool     // the index is under a key that only ends in that word
+	applied       string   // the sentence of an applied entry without its writer, which may hold the command
+	hidesNumber   bool     // an unread key has a number, which may be an index
 	header        string   // the whole line, if it declares something
 
 	// The rest is only for the texts of questions and findings.
@@ -61,6 +62,12 @@ type shape struct {
 	unread    []string           // paths
 	rivalPath string             // of a second key that may name the server
 	wrong     *wrongValue
+}
+
+// derivedValue is one whose meaning we have only worked out, as that of "msg_to" or "proposed_index". A step that uses it is likely.
+type derivedValue struct {
+	key  names.Key
+	path string
 }
 
 // written is a key as it stands on the first line of a shape.

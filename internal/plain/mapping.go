@@ -151,12 +151,14 @@ func (dict *dictionary) meaningOf(name string) meaning {
 	}
 	e.Certainty = names.Stated
 	// A generated mapping (a draft, see scaffold.go) gives "ack_received" the same step as raft.tla's action, which promises a line
-	// for each receipt. So that promise holds only if the program itself uses the name of the action.
-	e.OfSpec = own.OfSpec && own.Step == e.Step
-	e.NoOp = own.NoOp
-	if own.Step == e.Step { // a draft has no name of their own for these
-		e.Resigns, e.Reads = e.Resigns || own.Resigns, e.Reads || own.Reads
+	// for each receipt. So that promise holds only if the program itself uses the name of the action, or if no draft can have chosen it.
+	if own.Step == e.Step {
+		e.OfSpec = own.OfSpec
+		e.Resigns, e.Reads = e.Resigns || own.Resigns, e.Reads || own.Reads // a draft has no name of their own for these
+	} else {
+		e.OfSpec = e.OfSpec && e.Response
 	}
+	e.NoOp = own.NoOp
 	if e.Step == names.Observe && own.Step == names.Persist { // the drafts of release d7822ec8 have no other name for it
 		e.Step = names.Persist
 	}
@@ -181,6 +183,16 @@ func (dict *dictionary) lookUp(name string) (title string, captured map[names.Ke
 		}
 	}
 	return dict.numbered[general], nil
+}
+
+// withoutCaptured returns the name of an event without the values that the pattern of a title captures.
+func (dict *dictionary) withoutCaptured(title, name string) string {
+	p := dict.patterns[slices.IndexFunc(dict.patterns, func(p pattern) bool { return p.name == title })]
+	spans := p.regexp.FindStringSubmatchIndex(name)
+	for i := len(spans) - 2; i > 0; i -= 2 {
+		name = name[:spans[i]] + "?" + name[spans[i+1]:]
+	}
+	return name
 }
 
 // events caches [names.EventOf], which is slow, for sentences that differ only in their numbers.

@@ -72,13 +72,13 @@ func (d *decoder) termIsSure() bool {
 // stateBeside is [decoder.state] for a line with a message. A bare key is the server's if the message has its own.
 func (d *decoder) stateBeside(x exchange) spec.State {
 	l, c := d.l, d.state()
-	bareIsOwn := l.hasAny(names.MessageTerm, names.ReplyTerm) || l.number[names.Term] == d.s.term
-	if l.has(names.Term) && bareIsOwn && !has(c, spec.HasTerm) {
-		setTerm(&c, l.number[names.Term])
+	bareIsOwn := l.has(names.MessageTerm) || l.has(names.ReplyTerm) && x.asks || l.number[names.Term] == d.s.term
+	if l.has(names.Term) && bareIsOwn {
+		defaultTerm(&c, l.number[names.Term])
 	}
 	isVote := x.request == spec.RequestVoteRequest
-	if l.has(names.Commit) && !has(c, spec.HasCommit) && (isVote || l.has(names.LeaderCommit)) {
-		setCommit(&c, d.position(names.Commit))
+	if isVote || l.has(names.LeaderCommit) {
+		d.showsBareCommit(&c)
 	}
 	acceptsEntries := !isVote && !x.asks && x.result == spec.Holds
 	endIsOwn := l.has(names.OfferedIndex) || acceptsEntries && l.has(names.LastTerm)
@@ -134,8 +134,8 @@ func (d *decoder) sendRequest(x exchange) {
 		d.step(spec.Observe, c)
 		return
 	}
-	if !has(c, spec.HasTerm) && m.Term >= s.term {
-		setTerm(&c, m.Term)
+	if m.Term >= s.term {
+		defaultTerm(&c, m.Term)
 	}
 	if x.request == spec.RequestVoteRequest {
 		d.actsAs(spec.Candidate, &c)
@@ -161,28 +161,30 @@ func (d *decoder) handleRequest(x exchange) {
 	term, agrees, isVote := d.messageTerm(), x.result == spec.Holds, x.request == spec.RequestVoteRequest
 	// A server that has a leader may refuse a vote and keep its term, and a failed call is no refusal at all.
 	takesTerm := agrees || x.answer && term > s.term && l.isStated()
-	if takesTerm && term != 0 && !has(c, spec.HasTerm) {
-		setTerm(&c, term)
+	if takesTerm && term != 0 {
+		defaultTerm(&c, term)
 	}
 	if x.peer == nil && !isVote {
 		x.peer = d.leaderOf(term)
 		d.inherit(x.peer)
 	}
-	showsReceipt := x.peer != nil && term != 0 && !l.event.Response && !l.event.Sends
+	showsMessage := x.peer != nil && term != 0
+	showsReceipt := showsMessage && !l.event.Response && !l.event.Sends
 	before := d.last
 	if showsReceipt {
 		d.receiveRequest(x, &c)
 		d.learnRequests(x)
 	}
 	sendsRefusal := x.result == spec.Fails && l.event.Sends && d.holds(conventions.EveryMessage)
+	grants := agrees && isVote
 	switch {
-	case agrees && isVote && x.peer == nil:
+	case grants && x.peer == nil:
 		d.voteWithoutCandidate(c)
 	case agrees && x.peer != nil && (term != 0 || l.has(names.MessageTerm)):
 		d.agree(x, c)
-	case agrees && isVote:
+	case grants:
 		d.voteWithoutTerm(x, c)
-	case sendsRefusal && x.peer != nil && term != 0:
+	case sendsRefusal && showsMessage:
 		d.step(spec.Send, c).Message = spec.Message{Type: x.request + 1, Has: spec.MsgTerm | spec.MsgSuccess, From: s.id, To: x.peer.id, Term: term}
 	case !has(c, spec.HasTerm) && !agrees:
 	case x.request == spec.AppendEntriesRequest && x.result != spec.Fails && d.last == before && !l.event.Receives:
@@ -288,7 +290,7 @@ func (d *decoder) learnRequests(x exchange) {
 	case x.request != spec.AppendEntriesRequest || x.result == spec.Fails || !d.l.event.Receives:
 	case asked.Has&spec.MsgCommit == 0:
 		d.hidesRequests()
-	case asked.Entries > 0 && !d.member:
+	case asked.Entries > 0:
 		d.suppose(conventions.Requests, true)
 		if d.l.event.OfSpec {
 			d.suppose(conventions.CommitRequests, true)

@@ -1,6 +1,8 @@
 package plain
 
 import (
+	"slices"
+
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/names"
 	"github.com/tracecheck/tracecheck/spec"
@@ -47,6 +49,8 @@ func (d *decoder) count(shift conventions.Convention, position uint64) uint64 {
 	return position + 1
 }
 
+var stepsOfOneEntry = []names.Step{names.ClientRequest, names.Append, names.Apply}
+
 // learnNumbering looks for the values that only another way of counting has.
 func (d *decoder) learnNumbering() {
 	l, step := d.l, d.l.event.Step
@@ -56,8 +60,7 @@ func (d *decoder) learnNumbering() {
 		d.learn(conventions.AppliesEveryEntry, false) // control records are not applied
 		d.suppose(conventions.IndexesFromZero, true)
 	}
-	isAboutEntry := step == names.ClientRequest || step == names.Append || step == names.Apply
-	if isAboutEntry && l.isZero(names.Index) && l.result != spec.Fails {
+	if slices.Contains(stepsOfOneEntry, step) && l.isZero(names.Index) && l.result != spec.Fails {
 		d.countsFromZero(conventions.IndexesFromZero)
 	}
 	if l.hasNegative(names.LastIndex, names.OwnLastIndex, names.OfferedIndex, names.PrevIndex) {
@@ -100,12 +103,7 @@ func (d *decoder) lengthHasDummy() bool {
 func (l *line) isZero(k names.Key) bool { return l.has(k) && l.number[k] == 0 && !l.negative[k] }
 
 func (l *line) hasNegative(keys ...names.Key) bool {
-	for _, k := range keys {
-		if l.negative[k] {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(keys, func(k names.Key) bool { return l.negative[k] })
 }
 
 // countsFromZero takes a sign that a family of positions is counted from 0. It asks if earlier lines were read otherwise.

@@ -42,6 +42,9 @@ func (l *line) hasPosition() bool { return l.hasAny(keysOfPositions...) }
 // otherEvent reads a line that is no known step.
 func (d *decoder) otherEvent(name string) adapters.Outcome {
 	l := d.l
+	if c := d.clusters[l.text(names.Group)]; c != nil && c.WholeRun && !l.isStated() {
+		c.serverOf(c.Find(d.resolve(name))).skipped = l.title
+	}
 	if !l.hasTerm() && !l.hasPosition() {
 		return notOfRaft
 	}
@@ -51,7 +54,7 @@ func (d *decoder) otherEvent(name string) adapters.Outcome {
 	isUnknown := l.event.Step == names.Unknown && l.title != ""
 	if isUnknown && d.c.Counted && !l.isState() { // the user has promised a line for each step, and this may be one
 		base := d.guesses
-		d.guess(d.eventIs(names.Event{Step: names.Ignore}))
+		d.guess(isNoStep(l.title))
 		d.add(spec.Observe)
 		d.guesses = base
 	}
@@ -72,16 +75,11 @@ func (d *decoder) otherEvent(name string) adapters.Outcome {
 
 // mayBeEventID reports whether the name is an id that no step of a server has had, on a line that shows no state.
 func (d *decoder) mayBeEventID(name string) bool {
-	if !d.l.serverIsID || d.l.isState() || d.member {
+	if !d.serverMayBeID() || d.l.isState() {
 		return false
 	}
 	d.choose(d.l.text(names.Group))
-	for _, id := range d.shared().acting.Members() {
-		if d.c.NameOf(id) == name {
-			return false
-		}
-	}
-	return true
+	return !d.shared().acting.Has(d.c.Find(name))
 }
 
 // testState reads the variables beside an event that does not say whose they are.
@@ -111,9 +109,10 @@ func (d *decoder) observeRole(term uint64) spec.State {
 		return spec.State{}
 	case role == spec.Candidate && staysInTerm != (s.role == spec.Candidate): // only one of the two has changed so far
 		forget(&c, spec.HasRole)
-	case role == spec.Leader && staysInTerm && s.role == spec.Follower && s.led == term: // a task of its leadership ends late
+	case role != spec.Leader:
+	case s.role == spec.Follower && s.led == term: // a task of its leadership ends late
 		forget(&c, spec.HasRole)
-	case role == spec.Leader && term > s.term && s.role == spec.Leader: // it may be about to step down
+	case s.role == spec.Leader && term > s.term: // it may be about to step down
 		d.guessOwnState()
 	}
 	d.step(spec.Observe, c)
@@ -160,14 +159,13 @@ func (d *decoder) testLowerTerm(term uint64) {
 // mayHaveLostTerm reports whether a term is below one on which others have relied, and nothing on the line explains that.
 func (d *decoder) mayHaveLostTerm(term uint64) bool {
 	l, s := d.l, d.s
-	if term >= max(s.voted, s.led, s.stood) {
+	if term >= max(s.voted, s.led, s.backed) && term+1 >= s.stood { // its last election may have been a pre-vote
 		return false
 	}
-	isLateTask := term != 0 && (term == s.led || term == s.stood || term+1 == s.stood) // of its last leadership or election
 	isOwn := l.role != spec.UnknownRole || l.has(names.OwnTerm)
 	mayBeOfOthers := l.hasPeer() || l.has(names.Index) || l.event.Step == names.Dismiss || l.event.HasDirection()
 	isPadding := term == 0 && d.holds(conventions.Padding)
-	return !isLateTask && !isPadding && (isOwn || !mayBeOfOthers)
+	return !isPadding && (isOwn || !mayBeOfOthers)
 }
 
 // testIndex asks about the index of an unknown event if it would break a rule as that of an entry.
@@ -191,16 +189,9 @@ func (d *decoder) testIndex() {
 	_, isNotFirst := d.recall(subject{kind: lastIndexOf, event: l.title, term: s.term})
 	d.show(subject{kind: lastIndexOf, event: l.title, term: s.term}, index)
 	d.show(subject{kind: lastIndexOf, event: l.title}, index)
-	if !isNotFirst && index < min(earlier.value, d.highestCommit()) {
+	if !isNotFirst && index < min(earlier.value, d.shared().committed) {
 		d.askStep(fmt.Sprintf("shows index %d at a new leader, and later entries are committed", index), "Append")
 	}
-}
-
-func (d *decoder) highestCommit() (highest uint64) {
-	for _, s := range d.c.servers {
-		highest = max(highest, s.commit)
-	}
-	return highest
 }
 
 // askStep asks whether the event is a step, because its values would then break a rule.

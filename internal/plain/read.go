@@ -27,6 +27,8 @@ type leaf struct {
 	value  gjson.Result
 	rank   int  // of two values for one key, the one with the lower rank counts: 0 if a mapping has changed the key, else the depth
 	mapped bool // a mapping lists the path
+
+	derived bool // see [derivedValue]
 }
 
 // reader reads one line.
@@ -68,6 +70,8 @@ func (r *reader) collect(object gjson.Result, prefix string, in scope, depth int
 		f := leaf{path: strings.Clone(prefix + name.Str), value: v, rank: depth}
 		var at scope
 		f.key, at = keyAt(object, prefix, name.Str, in)
+		isQualified := at != in && !strings.Contains(name.Str, ".")
+		f.derived = isQualified || prefix == "span." && f.key == names.Term // a span keeps the term with which it began
 		if _, repeats := r.written[f.path]; repeats {
 			r.forgetValue(f.path)
 		}
@@ -131,7 +135,7 @@ func (r *reader) mapKeysOfEvent() {
 
 // forgetValue drops the earlier value of a key that occurs twice. The last one counts, as in the native format.
 func (r *reader) forgetValue(path string) {
-	isEarlier := func(f leaf) bool { return f.path == path || strings.HasPrefix(f.path, path+".") }
+	isEarlier := func(f leaf) bool { return strings.HasPrefix(f.path+".", path+".") }
 	r.leaves, r.titles = slices.DeleteFunc(r.leaves, isEarlier), slices.DeleteFunc(r.titles, isEarlier)
 	r.repeatsKey = true
 }
@@ -161,7 +165,7 @@ func (r *reader) scopeOf(name string, f leaf, outer scope) scope {
 // take reads a value, and reports whether it did.
 func (r *reader) take(f leaf) bool {
 	k, v := f.key, f.value
-	isName := v.Type == gjson.String || v.Type == gjson.Number
+	isName := isWordOrNumber(v)
 	if r.has(k) {
 		return k == names.Server && isName && r.takeRival(f)
 	}
@@ -189,14 +193,28 @@ func (r *reader) take(f leaf) bool {
 	if taken {
 		r.present[k], r.stated[k], r.paths[k] = true, f.mapped, f.path
 	}
+	if taken && f.derived && !f.mapped {
+		r.derive(k, f.path)
+	}
 	return taken
+}
+
+func isWordOrNumber(v gjson.Result) bool { return v.Type == gjson.String || v.Type == gjson.Number }
+
+// derive notes that the meaning of a value is a guess. Only a message has a use for its peers.
+func (r *reader) derive(k names.Key, path string) {
+	if r.event.IsMessage() || !slices.Contains(keysOfPeers, k) {
+		r.derived = append(r.derived, derivedValue{k, path})
+	}
 }
 
 // leaveOut notes a value that no rule will look at.
 func (r *reader) leaveOut(f leaf) {
 	isQuoted := r.wrong != nil && r.wrong.path == f.path
 	isPartOfShape := isQuoted || r.header != "" || f.key.Holds() == names.Presence // an error that is not empty means something else
-	if !isPartOfShape {
+	if r.lacksPosition() && strings.Contains(f.value.Str, "ndex=") {               // "note":"commitIndex=5"
+		r.readPairs(f.value.Str)
+	} else if !isPartOfShape {
 		r.Skip(f.path, f.value)
 	}
 	if f.key == names.Decoration || f.value.Type == gjson.Null || r.has(f.key) {
@@ -208,6 +226,7 @@ func (r *reader) leaveOut(f leaf) {
 	if mayNameMeasure().MatchString(name) {
 		return
 	}
+	r.hidesNumber = r.hidesNumber || f.value.Type == gjson.Number
 	if f.value.Type != gjson.JSON {
 		r.mayNameGroup = append(r.mayNameGroup, f.path)
 	}
@@ -243,10 +262,12 @@ func (r *reader) readRaw(f leaf, fits bool) bool {
 	return fits
 }
 
+var emptyValues = []string{"null", "false", `""`}
+
 // readPresence reports whether a key such as "error" has something in it.
 func (r *reader) readPresence(f leaf) bool {
 	v := f.value
-	isEmpty := v.Type == gjson.Null || v.Type == gjson.False || v.Raw == `""`
+	isEmpty := slices.Contains(emptyValues, v.Raw)
 	if !isEmpty && v.Type != gjson.String {
 		r.Skip(f.path, v)
 	}
@@ -323,7 +344,7 @@ func (r *reader) readNumber(f leaf) bool {
 	v := f.value
 	isWhole := v.Type == gjson.Number && v.Num == math.Trunc(v.Num) // as in 1.0 or 1e3
 	switch {
-	case v.Type != gjson.Number && v.Type != gjson.String:
+	case !isWordOrNumber(v):
 		return false
 	case r.Uint(v, &r.number[f.key]):
 	case v.String() == "-1":

@@ -7,22 +7,16 @@ import (
 
 	"github.com/tracecheck/tracecheck/ingest/lazy"
 	"github.com/tracecheck/tracecheck/internal/names"
-	"github.com/tracecheck/tracecheck/spec"
 )
 
 // Many programs put values into the sentence of a line, as in "n2 voted for n1 in term 3". A key of the line has the last word.
+// Such a value is as sure as the phrase around it. So it is only likely beside an unknown event, and wherever the phrase leaves a choice.
 
-var (
-	// pairs matches "term=3" and "commitIndex: 7".
-	pairs = lazy.MustCompile(`\b([A-Za-z_]+)(?:=|: )([\w.:-]*\w)`)
-	// subjectOfSentence matches "[n1] …", "Node 1 …" and "n1 …".
-	subjectOfSentence = lazy.MustCompile(`^\[?(?:(?i:node|server|replica) #?([\w-]*\d+)|([A-Za-z][A-Za-z_-]*\d+))\]?:? `)
+// pairs matches "term=3", "commitIndex: 7" and "role: leader". The last group is set if the value only begins an object, as a class does.
+var pairs = lazy.MustCompile(`\b([A-Za-z_]+)(=|: )([\w.:-]*\w)([{(\[]?)`)
 
-	termInSentence     = lazy.MustCompile(`(?i)\b(?:term|epoch) #?(\d+)(?: ?(?:->|→|to) ?(\d+))?\b`)
-	indexInSentence    = lazy.MustCompile(`(?i)\b(?:index|idx|entry|up to|advanced to) (?:to |from )?#?(-?\d+)(?: ?(?:->|→|to) ?(\d+))?\b`)
-	receiverInSentence = lazy.MustCompile(`(?i)\b(?:for|to) (?:node |server |replica |peer |candidate )?#?([\w.:-]*\d)\b`)
-	senderInSentence   = lazy.MustCompile(`(?i)\bfrom (?:node |server |replica |peer )?#?([\w.:-]*\d)\b`)
-)
+// ofOneServer matches the parts of a sentence that may differ between servers that apply the same entry: a term and a duration.
+var ofOneServer = lazy.MustCompile(`(?i)\b(term|epoch)\W*\d+|[\d.]+ ?[mµun]?s\b`)
 
 // These match the simple name of a key that we do not know.
 var (
@@ -35,40 +29,55 @@ var (
 // takeCaptured reads the values that the pattern of a mapped event names.
 func (r *reader) takeCaptured() {
 	for k, text := range r.captured {
-		r.setFromText(k, text)
-		r.stated[k] = true
+		r.stated[k] = r.setFromText(k, text)
 	}
 }
 
 // readSentence reads the values in the title that no key of the line has.
 func (r *reader) readSentence() {
 	sentence := r.sentence
-	if !strings.Contains(sentence, " ") || r.captured != nil {
+	if r.captured != nil {
+		sentence = r.withoutCaptured(r.title, sentence)
+	}
+	if !strings.Contains(sentence, " ") {
 		return
 	}
-	if m := subjectOfSentence().FindStringSubmatch(sentence); m != nil {
-		r.subject = cmp.Or(m[1], m[2])
+	r.subject = onlyValue(names.WriterIn, sentence)
+	if r.event.Step == names.Apply && !r.isMapped {
+		r.applied = ofOneServer().ReplaceAllString(names.WriterIn().ReplaceAllString(sentence, ""), "")
 	}
-	if r.event.Step.Topic() != names.NoTopic { // most sentences are no step, and the search is slow
-		r.clauseSubject = names.SubjectIn(sentence)
-	}
-	for _, m := range pairs().FindAllStringSubmatch(sentence, -1) {
-		if k := names.KeyOf(m[1]); k.Holds() != names.Anything { // a command may have spaces, so its end is unknown
-			r.setFromText(k, m[2])
-		}
-	}
+	r.readPairs(sentence)
 	if !r.hasTerm() {
-		r.setFromText(names.Term, onlyValue(termInSentence, sentence))
+		r.takeFromSentence("term", onlyValue(names.TermIn, sentence), false)
 	}
-	if r.event.Step.Topic() == names.OfLog && !r.hasAny(names.Commit, names.NewCommit) {
-		r.setFromText(names.Index, onlyValue(indexInSentence, sentence))
+	if r.lacksPosition() {
+		r.takeFromSentence("index", onlyValue(names.IndexIn, sentence), false)
 	}
 	if !r.event.IsMessage() || r.hasPeer() {
 		return
 	}
-	r.setFromText(names.From, onlyValue(senderInSentence, sentence))
+	sentence = names.IndexIn().ReplaceAllString(sentence, "") // "indices from 4 to 6" names no peers
+	r.takeFromSentence("from", onlyValue(names.SenderIn, sentence), false)
 	if r.event.Step == names.RequestVote {
-		r.setFromText(names.To, onlyValue(receiverInSentence, sentence))
+		r.takeFromSentence("to", onlyValue(names.ReceiverIn, sentence), false)
+	}
+}
+
+// lacksPosition reports whether the event is about the log, and neither a key nor a value so far says where.
+func (r *reader) lacksPosition() bool {
+	where := []names.Key{names.Index, names.Commit, names.NewCommit}
+	return r.event.Step.Topic() == names.OfLog && r.find(where...) == nil && !r.hasAny(where...)
+}
+
+// readPairs reads the values in a text that follow the name of their key.
+func (r *reader) readPairs(text string) {
+	for _, m := range pairs().FindAllStringSubmatch(text, -1) {
+		word, value, holds := m[1], m[3], names.KeyOf(m[1]).Holds()
+		beginsProse := holds == names.Name && m[2] != "=" && !digits().MatchString(value) // "vote: Candidate is behind"
+		hasNoEnd := holds == names.Anything || m[4] != ""                                 // a command may have spaces
+		if !beginsProse && !hasNoEnd {
+			r.takeFromSentence(word, value, strings.Count(text, word+m[2]) > 1) // "term: 1, last log term: 0"
+		}
 	}
 }
 
@@ -84,10 +93,23 @@ func onlyValue(pattern lazy.Regexp, sentence string) (value string) {
 	return value
 }
 
-// setFromText gives a key a value from the sentence, unless it has one, or cannot hold that text.
-func (r *reader) setFromText(k names.Key, text string) {
-	if r.has(k) || text == "" {
+// takeFromSentence reads the value that a word introduces. A mapping names it as it does a key of one event: "term in EVENT".
+func (r *reader) takeFromSentence(word, text string, hasRival bool) {
+	path := keyInEvent(word, r.title)
+	k, isMapped := r.Keys[path]
+	if k = cmp.Or(k, names.KeyOf(word)); !r.setFromText(k, text) {
 		return
+	}
+	isPartOfPhrase := r.event.Step.Topic() != names.NoTopic && !hasRival
+	if r.stated[k] = isMapped; !isMapped && !isPartOfPhrase {
+		r.derive(k, path)
+	}
+}
+
+// setFromText gives a key a value from the sentence, unless it has one, or cannot hold that text. It reports whether it did.
+func (r *reader) setFromText(k names.Key, text string) bool {
+	if r.has(k) || text == "" {
+		return false
 	}
 	switch k.Holds() {
 	case names.Name:
@@ -99,26 +121,8 @@ func (r *reader) setFromText(k names.Key, text string) {
 	case names.Flag:
 		r.present[k] = r.setFlag(k, text)
 	case names.Number:
-		if n, err := strconv.ParseUint(text, 10, 64); err == nil {
-			r.setNumber(k, n)
-		}
+		n, err := strconv.ParseUint(text, 10, 64)
+		r.present[k], r.number[k] = err == nil, n
 	}
-}
-
-// hasOtherSubject reports whether the sentence has a subject that is not the name of its writer.
-func (d *decoder) hasOtherSubject() bool {
-	return d.l.clauseSubject != "" && !isSameServer(d.l.clauseSubject, d.c.NameOf(d.s.id))
-}
-
-// speaksOfPeer reports whether that subject is another server of the cluster. The step may then be that server's.
-func (d *decoder) speaksOfPeer() bool {
-	if !d.hasOtherSubject() {
-		return false
-	}
-	for i := range d.c.Servers() {
-		if isSameServer(d.l.clauseSubject, d.c.NameOf(spec.ID(i+1))) {
-			return true
-		}
-	}
-	return false
+	return r.has(k)
 }

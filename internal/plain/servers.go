@@ -40,9 +40,6 @@ func (d *decoder) Introduce(file string, head [][]byte) {
 	}
 }
 
-// Member implements [adapters.Member].
-func (d *decoder) Member(server string) { d.member, d.writers.file = true, server }
-
 // isOutsider reports whether a value of the server key names no server. A test harness writes these on its own lines.
 func isOutsider(name string) bool {
 	switch name {
@@ -85,16 +82,19 @@ func (l *line) actorByStep() string {
 	switch {
 	case l.subject != "":
 		return l.subject
-	case e.IsMessage() && e.Sends:
-		return l.text(names.From)
-	case e.IsMessage() && isVoterOrFollower:
-		return l.text(names.Voter)
-	case e.IsMessage() && l.has(names.From), e.Step.Topic() == names.OfProcess:
+	case e.Step.Topic() == names.OfProcess:
 		return l.text(names.To)
 	case e.Step == names.BecomeLeader, e.Step == names.AdvanceCommit:
 		return l.text(names.Leader)
 	case e.Step == names.Timeout:
 		return l.text(names.Candidate)
+	case !e.IsMessage():
+	case e.Sends:
+		return l.text(names.From)
+	case isVoterOrFollower:
+		return l.text(names.Voter)
+	case l.has(names.From):
+		return l.text(names.To)
 	}
 	return ""
 }
@@ -181,11 +181,14 @@ func (d *decoder) noteWriter(name string) {
 		return
 	}
 	acting.Add(d.s.id)
-	idMayBeOfEvent := d.l.serverIsID && d.l.title != "" && !d.member
+	idMayBeOfEvent := d.serverMayBeID() && d.l.title != "" && !d.c.Configured(d.s.id)
 	if idMayBeOfEvent { // until a second line has it: a server has several lines, and an event has one
 		d.guess(keyIs(d.l.paths[names.Server], names.Server))
 	}
 }
+
+// serverMayBeID reports whether the key for the server may only number the events. The file of one server leaves no such doubt.
+func (d *decoder) serverMayBeID() bool { return d.l.serverIsID && !d.member }
 
 // resolve returns the name that the mapping gives to a server.
 func (d *decoder) resolve(name string) string {
@@ -214,7 +217,7 @@ func (c *cluster) serverOf(id spec.ID) *server {
 func (d *decoder) peer(k names.Key) *server {
 	name, own := d.resolve(d.l.text(k)), d.c.NameOf(d.s.id)
 	switch {
-	case isAddress(name) && !isAddress(own):
+	case isAddress(name):
 		return d.peerAt(name)
 	case d.l.text(k) == name && isNumberOf(name, own):
 		return d.s
@@ -222,16 +225,19 @@ func (d *decoder) peer(k names.Key) *server {
 	return d.server(name)
 }
 
-// peerAt returns the server whose name is the host of an address. Any other address is a peer, but no further server.
+// peerAt returns the server whose name is an address, or its host. Any other address may be a second name of some server.
 func (d *decoder) peerAt(address string) *server {
 	host := addressParts().FindStringSubmatch(address)[1]
 	for _, id := range d.shared().acting.Members() {
-		if name := d.c.NameOf(id); host == name || strings.HasPrefix(host, name+".") {
+		if name := d.c.NameOf(id); address == name || strings.HasPrefix(host+".", name+".") {
 			return d.c.serverOf(id)
 		}
 	}
-	if _, isStated := d.mapping.Servers[address]; !isStated && d.c.WholeRun { // a majority may need that peer
+	if _, isStated := d.mapping.Servers[address]; !isStated && !d.c.Configured(d.c.Find(address)) {
 		d.guess(otherServer(address, "NAME"))
+	}
+	if isAddress(d.c.NameOf(d.s.id)) { // its own lines may follow
+		return d.server(address)
 	}
 	return d.c.serverOf(d.c.StandIn(strings.Clone(address)))
 }
@@ -244,11 +250,10 @@ func otherServer(name, of string) conventions.Guess {
 	}
 }
 
-// mayBeOneServer reports whether two names have different forms, as "n1", "1" and "10.0.0.1:7000" do.
+// mayBeOneServer reports whether two names only have different forms, as "n1" and "1" do.
 func (d *decoder) mayBeOneServer(a, b string) bool {
 	_, isStated := d.mapping.Servers[a]
-	differInForm := isAddress(a) != isAddress(b) || isNumberOf(a, b) || isNumberOf(b, a)
-	return differInForm && !isStated
+	return isSameServer(a, b) && !isStated
 }
 
 var addressParts = lazy.MustCompile(`^(?:\w+://)?(\[[\w:]+\]|[\w.-]*):\d{2,5}/?$`)

@@ -27,25 +27,24 @@ func (r *reader) settleKeys() {
 		case f.key == names.Term && r.find(names.Term) != f:
 			r.settleTerms(r.find(names.Term), f)
 		}
-		isTerm := f.key == names.Term || f.key == names.OwnTerm
-		r.saysEpoch = r.saysEpoch || isTerm && strings.HasSuffix(names.Simple(f.path), "epoch")
+		r.saysEpoch = r.saysEpoch || isServersTerm(f.key) && strings.HasSuffix(names.Simple(f.path), "epoch")
 	}
 	if role := r.find(names.Role); role != nil && r.event.IsMessage() {
 		r.settleEnvelope(role.rank)
 	}
 	r.settleID()
-	if r.event.Step.Topic() == names.OfLog {
+	if r.event.Step.Topic() == names.OfLog && r.find(keysOfPositions...) == nil {
 		r.settleIndex()
 	}
 }
 
-// settleIndex takes a key such as "proposed_index" for the index of an entry, if the line has no other position.
+// isServersTerm reports whether a key may hold the current term of a line's server.
+func isServersTerm(k names.Key) bool { return k == names.Term || k == names.OwnTerm }
+
+// settleIndex takes a key such as "proposed_index" for the index of an entry, on a line without any other position.
 func (r *reader) settleIndex() {
 	var found []*leaf
 	for i, f := range r.leaves {
-		if slices.Contains(keysOfPositions, f.key) {
-			return
-		}
 		name := names.Simple(f.path)
 		isUnknownNumber := f.key == names.NoKey && f.value.Type == gjson.Number
 		if isUnknownNumber && mayNameIndex().MatchString(name) && !mayNameOtherIndex().MatchString(name) {
@@ -53,13 +52,13 @@ func (r *reader) settleIndex() {
 		}
 	}
 	if len(found) == 1 {
-		found[0].key, r.guessedIndex = names.Index, true
+		found[0].key, found[0].derived = names.Index, true
 	}
 }
 
-// find returns the first value with a key, or nil.
-func (r *reader) find(k names.Key) *leaf {
-	if i := slices.IndexFunc(r.leaves, func(f leaf) bool { return f.key == k }); i >= 0 {
+// find returns the first value with one of some keys, or nil.
+func (r *reader) find(keys ...names.Key) *leaf {
+	if i := slices.IndexFunc(r.leaves, func(f leaf) bool { return slices.Contains(keys, f.key) }); i >= 0 {
 		return &r.leaves[i]
 	}
 	return nil
@@ -115,13 +114,19 @@ func (r *reader) keyBesideServer(f leaf) names.Key {
 
 // settleTerms handles a line with two keys that both just say "term". The less deeply nested one is the server's own.
 func (r *reader) settleTerms(outer, inner *leaf) {
-	outer.key = names.OwnTerm
+	if inner.derived {
+		inner.key = names.Decoration
+		return
+	}
+	outer.key, outer.derived = names.OwnTerm, outer.derived || outer.rank == inner.rank
 	if r.event.Step == names.Append && strings.HasSuffix(names.Simple(inner.path), "leaderepoch") { // as in Kafka's batches
 		inner.key = names.EntryTerm
 	}
 }
 
 var keysOfPeers = []names.Key{names.From, names.To, names.Peer, names.Candidate, names.Leader, names.Voter}
+
+var keysOfEnd = []names.Key{names.LastIndex, names.LastTerm, names.EndOffset}
 
 // settleEnvelope handles a line that has a server's state outside and a message inside, as in
 // {"role":"follower","lastIndex":7,"data":{"from":"n1"}}. The end of the log beside the role is then the server's, and not the
@@ -132,9 +137,8 @@ func (r *reader) settleEnvelope(rank int) {
 		return
 	}
 	for i, f := range r.leaves {
-		isEnd := f.key == names.LastIndex || f.key == names.LastTerm || f.key == names.EndOffset
-		if isEnd && f.rank == rank {
-			r.leaves[i].key = within[inState][f.key]
+		if slices.Contains(keysOfEnd, f.key) && f.rank == rank {
+			r.leaves[i].key, r.leaves[i].derived = within[inState][f.key], true
 		}
 	}
 }

@@ -18,6 +18,13 @@ const logEnd = spec.HasLastIndex | spec.HasLastTerm
 
 func setTerm(c *spec.State, term uint64) { c.Has, c.CurrentTerm = c.Has|spec.HasTerm, term }
 
+// defaultTerm gives a state a term, unless it has one.
+func defaultTerm(c *spec.State, term uint64) {
+	if !has(*c, spec.HasTerm) {
+		setTerm(c, term)
+	}
+}
+
 func setCommit(c *spec.State, index uint64) { c.Has, c.CommitIndex = c.Has|spec.HasCommit, index }
 
 func setRole(c *spec.State, r spec.Role) { c.Has, c.Role = c.Has|spec.HasRole, r }
@@ -42,6 +49,20 @@ func forget(c *spec.State, fields spec.StateFields) {
 		c.CurrentTerm = 0
 	}
 }
+
+// changesTerm reports whether a state has another term than the last line of s.
+func (s *server) changesTerm(c spec.State) bool {
+	return has(c, spec.HasTerm) && c.CurrentTerm != s.term
+}
+
+// hasLeft reports whether a state has a term that s has left.
+func (s *server) hasLeft(c spec.State) bool { return has(c, spec.HasTerm) && c.CurrentTerm < s.term }
+
+// leads reports whether the last line of s has shown it as the leader of a term.
+func (s *server) leads(term uint64) bool { return s.role == spec.Leader && term == s.term }
+
+// mayShowOldTerm reports whether a state has a term that its server has left, on a line whose event is not documented or mapped.
+func (d *decoder) mayShowOldTerm(c spec.State) bool { return d.s.hasLeft(c) && !d.l.isStated() }
 
 // state returns what a line shows of its server under keys that cannot be those of a message.
 func (d *decoder) state() (c spec.State) {
@@ -104,15 +125,20 @@ func (d *decoder) showsEnd(c *spec.State, index, term names.Key) {
 	}
 }
 
+// showsBareCommit takes a plain commitIndex for the server's own, unless another key has that.
+func (d *decoder) showsBareCommit(c *spec.State) {
+	if d.l.has(names.Commit) && !has(*c, spec.HasCommit) {
+		setCommit(c, d.position(names.Commit))
+	}
+}
+
 // localState is [decoder.state] for a line without a message.
 func (d *decoder) localState() spec.State {
 	l, c := d.l, d.state()
-	if l.has(names.Term) && !has(c, spec.HasTerm) && !d.termMayBeOfEntry() {
-		setTerm(&c, l.number[names.Term])
+	if l.has(names.Term) && !d.termMayBeOfEntry() {
+		defaultTerm(&c, l.number[names.Term])
 	}
-	if l.has(names.Commit) && !has(c, spec.HasCommit) {
-		setCommit(&c, d.position(names.Commit))
-	}
+	d.showsBareCommit(&c)
 	if !l.has(names.OwnLastIndex) {
 		d.showsEnd(&c, l.first(names.LastIndex, names.EndOffset), names.LastTerm)
 	}
@@ -154,14 +180,13 @@ func (d *decoder) step(kind spec.Kind, c spec.State) *spec.Action {
 // unannouncedChange returns the step that has given the server its role in c, or Observe if none is needed.
 func (d *decoder) unannouncedChange(kind spec.Kind, c spec.State) spec.Kind {
 	s := d.s
-	entersTerm := has(c, spec.HasTerm) && c.CurrentTerm != s.term
 	knowsLastTerm := s.hasTerm || d.c.WholeRun
 	switch {
 	case kind == spec.Timeout, kind == spec.Restart:
-	case c.Role == spec.Candidate && c.CurrentTerm > s.term && knowsLastTerm && !s.stoodBlindly:
+	case c.Role == spec.Candidate && s.mayCampaignIn(c.CurrentTerm) && knowsLastTerm && !s.stoodBlindly:
 		d.inherit(s)
 		return spec.Timeout
-	case c.Role == spec.Leader && (s.role != spec.Leader || entersTerm):
+	case c.Role == spec.Leader && (s.role != spec.Leader || s.changesTerm(c)):
 		return spec.BecomeLeader
 	}
 	return spec.Observe
@@ -171,7 +196,7 @@ func (d *decoder) unannouncedChange(kind spec.Kind, c spec.State) spec.Kind {
 // that. A finding that needs the step is then inconclusive.
 func (d *decoder) doubtState(c spec.State) {
 	s := d.s
-	if has(c, spec.HasTerm) && c.CurrentTerm < s.term {
+	if s.hasLeft(c) {
 		d.inherit(s)
 		if c.CurrentTerm+1 == s.stood { // that election may have been a pre-vote
 			d.guess(s.stoodGuesses...)
@@ -193,7 +218,7 @@ func (d *decoder) doubtState(c spec.State) {
 func (d *decoder) remember(a *spec.Action, c spec.State) {
 	s := d.s
 	a.After = c
-	entersTerm := has(c, spec.HasTerm) && c.CurrentTerm != s.term
+	entersTerm := s.changesTerm(c)
 	changesRole := has(c, spec.HasRole) && c.Role != s.role
 	if entersTerm || changesRole || has(c, spec.HasRole) && a.Guesses == nil {
 		s.guesses = a.Guesses
@@ -215,6 +240,7 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 	}
 	if has(c, spec.HasCommit) {
 		s.commit, s.commitTerm = c.CommitIndex, 0
+		d.shared().committed = max(d.shared().committed, s.commit)
 		if s.role == spec.Leader {
 			s.commitTerm = s.term
 		}
@@ -226,11 +252,13 @@ func (d *decoder) remember(a *spec.Action, c spec.State) {
 
 func (d *decoder) rememberRole(a *spec.Action) {
 	s, c := d.s, a.After
-	isNew := s.role != c.Role
-	switch s.role = c.Role; {
-	case s.role == spec.Leader && isNew:
-		s.led, s.firstOwn, d.c.elected = s.term, 0, true
-	case s.role == spec.Candidate && isNew:
+	was := s.role
+	switch s.role = c.Role; s.role {
+	case was:
+	case spec.Leader:
+		s.led, s.firstOwn, s.skipped, d.c.elected = s.term, 0, "", true
+		s.inherited = d.shared().committed
+	case spec.Candidate:
 		s.inPreVote = false
 		s.stood, s.stoodGuesses, d.shared().campaigns = s.term, a.Guesses, true
 		if !d.l.isStated() { // some programs log a pre-vote in the same words
@@ -249,13 +277,13 @@ func (d *decoder) observe(c spec.State) {
 		d.observeState(c)
 		return
 	}
-	if !l.isState() || l.event.Step == names.Persist { // it may be in the middle of a step
+	if !l.isState() && !l.isStated() || l.event.Step == names.Persist { // it may be in the middle of a step
 		forget(&c, spec.HasRole|spec.HasVote|spec.HasCommit)
 		if c.CurrentTerm > s.term {
 			return
 		}
 	}
-	if has(c, spec.HasTerm) && c.CurrentTerm < s.term && !l.isStated() {
+	if d.mayShowOldTerm(c) {
 		d.testLowerTerm(c.CurrentTerm)
 		return
 	}
@@ -288,7 +316,8 @@ func (d *decoder) observeState(c spec.State) {
 // eventBesideStates reads a line that lists the servers, or shows the state of each. name is the server of its event, or "".
 func (d *decoder) eventBesideStates(name string) adapters.Outcome {
 	whole := d.l
-	if len(d.clusters) == 0 && name == "" {
+	isFirst := len(d.clusters) == 0 && name == ""
+	if isFirst {
 		d.listVoters("")
 	}
 	var states []*line
@@ -310,9 +339,26 @@ func (d *decoder) eventBesideStates(name string) adapters.Outcome {
 	// Within one line, a vote follows its candidacy, and a leader counts what its followers have done.
 	turn := [...]int{spec.Candidate: -1, spec.Leader: 1}
 	slices.SortStableFunc(states, func(a, b *line) int { return turn[a.role] - turn[b.role] })
+	var place []conventions.Guess
+	if isFirst && slices.ContainsFunc(states, (*line).isLeader) {
+		place = d.guessPlace(whole)
+	}
 	for i := 0; i < len(states) && out.Verdict != adapters.Unrecognised; i++ {
-		d.l, d.guesses = states[i], nil
+		d.l, d.guesses = states[i], place
 		out = d.steps(d.l.text(names.Server))
 	}
 	return out
+}
+
+func (l *line) isLeader() bool { return l.role == spec.Leader }
+
+// guessPlace returns the guess that the states on the first line of a trace come before its other lines. If they have a leader and no
+// time, they may as well be the result of the run.
+func (d *decoder) guessPlace(l *line) []conventions.Guess {
+	if l.has(names.Time) || l.stated[names.Members] {
+		return nil
+	}
+	g := keyIs(l.paths[names.Members], names.Members)
+	g.Text = "the states in " + g.Name + " come before all other lines"
+	return []conventions.Guess{g}
 }

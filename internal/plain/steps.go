@@ -3,6 +3,7 @@ package plain
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/tracecheck/tracecheck/internal/conventions"
 	"github.com/tracecheck/tracecheck/internal/names"
@@ -32,7 +33,9 @@ func (d *decoder) localStep() {
 	}
 	switch step {
 	case names.Stop:
-		d.add(spec.Stop)
+		own := d.state()
+		d.step(spec.Stop, spec.State{Has: own.Has & spec.HasTerm, CurrentTerm: own.CurrentTerm})
+		s.hasStopped = true
 	case names.Restart, names.Recover:
 		d.starts(c)
 	case names.Timeout:
@@ -69,7 +72,7 @@ func (d *decoder) localStep() {
 // with acks=0 nothing.
 func (d *decoder) acknowledges(c spec.State) {
 	l := d.l
-	acks := l.text(names.Tally)
+	acks := strings.Trim(l.text(names.Tally), `"`)
 	if l.result == spec.Fails || !l.has(names.Index) || acks == "0" {
 		return
 	}
@@ -131,9 +134,9 @@ func (d *decoder) mayRestart(c spec.State) {
 	switch {
 	case s.term == 0 && !s.stoodBlindly: // nothing has happened yet that a restart could lose
 		d.use.precedesTerm = true
-		d.guesses = nil
+		d.guesses = s.guesses
 		d.step(spec.Observe, c)
-	case d.use.precedesTerm && (s.role != spec.Follower || c.Has != 0), has(c, spec.HasTerm) && d.mayHaveLostTerm(c.CurrentTerm):
+	case s.hasStopped, d.use.precedesTerm && (s.role != spec.Follower || c.Has != 0), has(c, spec.HasTerm) && d.mayHaveLostTerm(c.CurrentTerm):
 		d.restart(c)
 	}
 }
@@ -151,20 +154,23 @@ func (d *decoder) restart(c spec.State) {
 	}
 	d.step(spec.Restart, c)
 	s.role, s.commit, s.commitTerm, s.nextTerm, s.guesses = spec.Follower, 0, 0, 0, d.guesses
+	s.hasStopped, s.inherited = false, 0
 }
 
 // becomesLeader reads a line about a new leader, which need not be its own server.
 func (d *decoder) becomesLeader(c spec.State) {
 	l, s := d.l, d.s
 	leader := d.peer(names.Leader)
-	isFollower := cmp.Or(c.Role, s.role) == spec.Follower
-	hearsOfIt := leader != s && (leader != nil || l.event.Impersonal && isFollower)
+	role := cmp.Or(c.Role, s.role)
+	cannotWin := role == spec.Follower || role == spec.UnknownRole && d.shared().campaigns // its election would have a line
+	hearsOfIt := leader != s && (leader != nil || l.event.Impersonal && cannotWin)
 	if hearsOfIt {
-		d.observeNews(c)
+		if !d.mayShowOldTerm(c) { // its term may be that of an earlier leader
+			d.step(spec.Observe, c)
+		}
 		return
 	}
-	campaigns := s.role == spec.Candidate || c.Role == spec.Leader
-	if leader == nil && !campaigns && d.mayBeNews() {
+	if l.hidesLeader && leader == nil && role != spec.Leader && s.role != spec.Candidate {
 		d.doubtEvent()
 	}
 	hasShownTerm := s.hasTerm && !s.stoodBlindly
@@ -180,36 +186,22 @@ func (d *decoder) becomesLeader(c spec.State) {
 	d.step(spec.Observe, c)
 }
 
-// mayBeNews reports whether a line about a win may also come from a server that has only heard of it. The winner may have had
-// no line yet, so any name but the writer's counts.
-func (d *decoder) mayBeNews() bool {
-	l := d.l
-	return l.event.Impersonal || l.hidesLeader || names.IsPassiveWin(l.title) || d.hasOtherSubject()
-}
-
-// observeNews reads the line of a server that has heard of a leader. Its term may be the leader's, which the server has not yet taken.
-func (d *decoder) observeNews(c spec.State) {
-	if c.CurrentTerm < d.s.term && !d.l.isStated() {
-		return
-	}
-	d.step(spec.Observe, c)
-}
-
 // stepDown reads a line in which a server becomes a follower or updates its term. The program may have written it after it changed
 // the term, and before it reset the role and the vote, so those two may be stale.
 func (d *decoder) stepDown(c spec.State, step names.Step) {
 	s := d.s
-	if has(c, spec.HasTerm) && c.CurrentTerm < s.term && !d.l.isStated() && !d.mayHaveLostTerm(c.CurrentTerm) {
+	if d.mayShowOldTerm(c) && !d.mayHaveLostTerm(c.CurrentTerm) {
 		return // it is the term that the server has left
 	}
-	if c.VotedFor != spec.Nil || c.Role != spec.Follower && !d.holds(conventions.EveryMessage) {
+	hasVotedInTerm := c.CurrentTerm == s.term && s.vote != spec.Nil && d.l.isStated() // so no vote can be left from an earlier one
+	if c.VotedFor != spec.Nil && !hasVotedInTerm || c.Role != spec.Follower && !d.holds(conventions.EveryMessage) {
 		forget(&c, spec.HasVote)
 	}
 	forget(&c, spec.HasRole)
 	if step == names.BecomeFollower {
 		setRole(&c, spec.Follower)
 	} else if c.CurrentTerm > d.shared().highestTerm || c.CurrentTerm == s.term+1 {
-		s.nextTerm = c.CurrentTerm // its own election may follow
+		d.entersTerm(c.CurrentTerm)
 		return
 	}
 	a := d.step(spec.BecomeFollower, c)
@@ -218,20 +210,11 @@ func (d *decoder) stepDown(c spec.State, step names.Step) {
 	}
 }
 
-// takeNextTerm adds the change of the term that [decoder.stepDown] has put off, once the server acts as a follower.
-func (d *decoder) takeNextTerm() {
-	s, step := d.s, d.l.event.Step
-	follows := step.Topic() == names.OfLog || step == names.AppendEntries
-	if follows && s.nextTerm > s.term && !d.l.hasTerm() {
-		d.step(spec.BecomeFollower, spec.State{Has: spec.HasTerm, CurrentTerm: s.nextTerm})
-	}
-}
-
 // actsAs adds the role that a step needs, if the line that announces the role may be yet to come.
 func (d *decoder) actsAs(r spec.Role, c *spec.State) {
 	s := d.s
 	wins := r == spec.Leader && s.role == spec.Candidate && c.CurrentTerm == s.term
-	campaigns := r == spec.Candidate && c.CurrentTerm > s.term
+	campaigns := r == spec.Candidate && s.mayCampaignIn(c.CurrentTerm)
 	if (wins || campaigns) && !has(*c, spec.HasRole) && !d.holds(conventions.EveryMessage) {
 		d.inherit(s)
 		setRole(c, r)

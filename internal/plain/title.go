@@ -39,15 +39,11 @@ func order(t leaf) int {
 		return 0
 	case t.path == "name": // it is often that of the logger
 		return 4
-	case t.key == names.Action:
-		return 1
-	case t.key == names.Direction:
-		return 2
-	case t.key == names.Message:
-		return 3
 	}
-	return lastResort
+	return cmp.Or(orderOfKey[t.key], lastResort)
 }
+
+var orderOfKey = map[names.Key]int{names.Action: 1, names.Direction: 2, names.Message: 3}
 
 // lastResort is the order of "tag" and "op", which name the event only if nothing else does.
 const lastResort = 5
@@ -72,7 +68,7 @@ func (c choice) weight() int {
 		return 4
 	case e.Step == names.Unknown, c.isCategory():
 		return 0
-	case e.Certainty == names.Likely, e.Step == names.Observe, e.Step == names.ChangeRole:
+	case e.Certainty == names.Likely, e.Step == names.Observe, e.Step == names.ChangeRole, e.Step == names.Begin:
 		return 1
 	case e.IsMessage() && !e.Sends && !e.Receives: // it may only say which message the event is about
 		return 2
@@ -135,15 +131,13 @@ func (r *reader) eventByKeys() {
 	e := &r.event
 	isUnknown := e.Step == names.Unknown && e.Result != spec.Fails
 	switch {
+	case e.Step == names.Restart && e.Certainty == names.Likely && r.find(names.Index) != nil: // it starts something else, such as an append
+		*e = names.Event{}
 	case isUnknown && r.find(names.Granted) != nil:
 		e.Step, e.Certainty = names.RequestVote, names.Likely
-	case e.Step.Topic() == names.NoTopic && e.Step != names.Ignore && r.find(names.Match) != nil && r.namesPeer():
+	case e.Step.Topic() == names.NoTopic && e.Step != names.Ignore && r.find(names.Match) != nil && r.find(names.Peer, names.Voter, names.From) != nil:
 		*e = names.Event{Step: names.AppendEntries, Certainty: names.Likely, Receives: true, Response: true}
 	}
-}
-
-func (r *reader) namesPeer() bool {
-	return r.find(names.Peer) != nil || r.find(names.Voter) != nil || r.find(names.From) != nil
 }
 
 // replace returns a title in place of an earlier one that told less. If that was an unknown event, the later key may only be

@@ -41,13 +41,18 @@ type Live struct{ *Merge }
 
 // NewLive returns a merge that has no server yet.
 func NewLive(groups *spec.Groups) Live {
-	return Live{&Merge{groups: groups, byServer: map[string]*member{}, size: -1, refs: newEndlessRefs(), order: order.NewMerge(groups, nil, nil)}}
+	c := &Merge{groups: groups, ordered: groups, byServer: map[string]*member{}, size: -1, refs: newEndlessRefs()}
+	c.order = order.NewMerge(groups, nil, nil)
+	return Live{c}
 }
 
 // AddServer adds a server without any file, and returns its number.
 func (c Live) AddServer(s *roster.Server, decoder decode.Decoder, from Arrivals) (server int) {
 	m := c.add(s)
 	m.Stream = &decode.Stream{Source: ingest.NewFeed(from, s.Name, 0), Decoder: decoder}
+	if m.sendScout(); len(c.members) == 1 {
+		c.order = order.NewMerge(c.ordered, nil, nil)
+	}
 	c.order.Add(s.Name, growing{m, from})
 	return len(c.members) - 1
 }

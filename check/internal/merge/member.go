@@ -20,6 +20,8 @@ const whyOther = "line of a server that has a file of its own"
 type member struct {
 	*decode.Stream // the piece that is being read
 
+	scout adapters.Decoder // nil unless the lines are decoded in their turn; see scout.go
+
 	server *roster.Server
 	parse  ingest.Parser  // the adapter's; may be nil
 	next   int            // index of the next file in server.Logs
@@ -86,15 +88,12 @@ func (m *member) read() bool {
 		last.rec.Data = last.data
 	}
 	s := m.slot(m.count)
-	for {
-		var ok bool
-		if s.out, ok = m.Stream.Next(&s.rec, &s.action); ok {
-			break
-		}
+	for !m.Source.Next(&s.rec) {
 		if !m.nextFile() {
 			return false
 		}
 	}
+	decoder := m.decodeAhead(s)
 	m.count++
 	s.line = order.Line{Skipped: s.rec.Skipped, Afresh: s.action.StartsAfresh() || m.ordinary && s.action.StartsEmpty()}
 	if s.out.Verdict == adapters.Checked && s.action.Server != spec.Nil {
@@ -106,7 +105,7 @@ func (m *member) read() bool {
 		}
 	}
 	// A logical clock is better than a timestamp.
-	if d, ok := m.Inner.(adapters.Clocked); ok {
+	if d, ok := decoder.(adapters.Clocked); ok {
 		if n, ok := d.Clock(); ok {
 			s.line.Time, s.line.Grain = n, 1
 			return true
@@ -150,12 +149,16 @@ func (m *member) legend() string {
 
 // own reports whether a line belongs in this log. It does not if its server has another log.
 func (m *member) own(a *spec.Action) bool {
-	owner := m.merge.byServer[m.merge.groups.List[a.Group].NameOf(a.Server)]
-	if owner != nil && owner != m {
+	if m.isOfOtherLog(m.merge.ordered, a) {
 		return false
 	}
 	m.self, m.group = a.Server, a.Group
 	return true
+}
+
+func (m *member) isOfOtherLog(groups *spec.Groups, a *spec.Action) bool {
+	owner := m.merge.byServer[groups.List[a.Group].NameOf(a.Server)]
+	return owner != nil && owner != m
 }
 
 // nextFile continues with the next piece of a rotated log.
@@ -195,6 +198,9 @@ func (m *member) open(a *decode.Choice, groups *spec.Groups) error {
 	}
 	l := decode.New(a, groups, amongOthers, m.server.Assumed, src.Head(decode.SniffLines))
 	m.Stream, m.next = &decode.Stream{Source: src, Decoder: l}, first
+	if amongOthers != "" {
+		m.sendScout()
+	}
 	m.parse = a.Ahead
 	m.readAhead()
 	return nil

@@ -20,6 +20,7 @@ import (
 // Merge is the [decode.Input] that merges the logs of several servers.
 type Merge struct {
 	groups    *spec.Groups
+	ordered   *spec.Groups // those of the steps that order sees: the same, or those of the scouts
 	members   []*member
 	byServer  map[string]*member
 	order     *order.Merge
@@ -44,7 +45,7 @@ type Merge struct {
 
 // Open opens the finished logs of several servers.
 func Open(servers []*roster.Server, given *decode.Choice, groups *spec.Groups) (*Merge, error) {
-	c := &Merge{groups: groups, byServer: make(map[string]*member)}
+	c := &Merge{groups: groups, ordered: groups, byServer: make(map[string]*member)}
 	var names []string
 	var lines []order.Lines
 	for _, s := range servers {
@@ -68,7 +69,7 @@ func Open(servers []*roster.Server, given *decode.Choice, groups *spec.Groups) (
 		}
 	}
 	c.refs = newRefs(len(c.files))
-	c.order = order.NewMerge(c.groups, names, lines)
+	c.order = order.NewMerge(c.ordered, names, lines)
 	return c, nil
 }
 
@@ -104,6 +105,9 @@ func (c *Merge) Next(rec *ingest.Record, a *spec.Action) (out adapters.Outcome, 
 func (c *Merge) deliver(member int, rec *ingest.Record, a *spec.Action) adapters.Outcome {
 	c.last = c.members[member]
 	s := c.last.taken
+	if c.last.scout != nil {
+		c.last.decodeInTurn(s)
+	}
 	if c.last.ordinary {
 		c.cover(c.last, s)
 	}

@@ -1,0 +1,57 @@
+package merge
+
+import (
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// A merge must decode the next line of each log before it can choose one. But some decoders read a line by what the other servers have
+// shown before it, and would be misled by lines from the future. For those, a second decoder reads ahead only to find the order. The
+// real one gets each line in its turn, so the lines mean the same as in one file.
+
+// scouted is a decoder that needs the lines of all logs in their merged order.
+type scouted interface {
+	Scout(*spec.Groups) adapters.Decoder
+}
+
+// sendScout gives a member its scout, if its decoder needs one.
+func (m *member) sendScout() {
+	d, needsOne := m.Inner.(scouted)
+	if !needsOne {
+		return
+	}
+	if c := m.merge; c.ordered == c.groups {
+		c.ordered = &spec.Groups{}
+	}
+	m.scout = d.Scout(m.merge.ordered)
+}
+
+// decodeAhead decodes a line that has just been read, and returns the decoder that did.
+func (m *member) decodeAhead(s *slot) adapters.Decoder {
+	if m.scout == nil {
+		s.out = m.Decode(&s.rec, &s.action)
+		return m.Inner
+	}
+	s.action.Reset()
+	s.out = m.scout.Decode(&s.rec, &s.action)
+	return m.scout
+}
+
+// decodeInTurn replaces the scout's steps by the real ones. They keep what the merge has found out about the place of the line.
+func (m *member) decodeInTurn(s *slot) {
+	place := s.action.Flags & (spec.Unplaced | spec.Ahead | spec.Arrived)
+	wasReceipt := s.action.Kind == spec.Receive
+	s.rec.Parsed = nil // the scout may have changed it
+	s.out = m.Decode(&s.rec, &s.action)
+	if s.action.Kind == spec.Receive && !wasReceipt { // nothing has waited for its send
+		place |= spec.Unplaced
+	}
+	s.action.Flags |= place
+	own := &s.action
+	for own.Then != nil { // the line may first show what another server has done
+		own = own.Then
+	}
+	if s.out.Verdict == adapters.Checked && m.isOfOtherLog(m.merge.groups, own) {
+		s.out = adapters.Outcome{Verdict: adapters.Ignored, Why: whyOther}
+	}
+}

@@ -1,0 +1,38 @@
+package plain
+
+import (
+	"github.com/tracecheck/tracecheck/adapters"
+	"github.com/tracecheck/tracecheck/ingest"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// What a line means depends on the earlier lines of all servers, such as who leads. So if each server has its own file, one decoder reads
+// them all, in their merged order. The decoder of a file only keeps what it knows about that file, and hands its lines on.
+
+// Member implements [adapters.Member].
+func (d *decoder) Member(server string) {
+	d.member, d.writers.file = true, server
+	if d.joint, _ = d.groups.Shared.(*decoder); d.joint == nil {
+		d.joint = newDecoder(d.groups, d.mapping, d.format)
+		d.joint.member = true
+	}
+	d.groups.Shared = d.joint
+}
+
+// Scout returns a decoder of the same file that fills other groups. A merge reads ahead with it, to find the order of the lines.
+func (d *decoder) Scout(groups *spec.Groups) adapters.Decoder {
+	scout := newDecoder(groups, d.mapping, d.format)
+	scout.writers = d.writers
+	scout.Member(d.writers.file)
+	return scout
+}
+
+// decodeJointly has the decoder of all files read a line of this one.
+func (d *decoder) decodeJointly(rec *ingest.Record, a *spec.Action) adapters.Outcome {
+	j := d.joint
+	d.groups.Shared = j // a saved state lacks it
+	j.writers, j.counter, j.tick = d.writers, d.counter, d.tick
+	out := j.Decode(rec, a)
+	d.writers, d.counter, d.tick = j.writers, j.counter, j.tick
+	return out
+}

@@ -1,0 +1,81 @@
+package plain
+
+import (
+	"github.com/tracecheck/tracecheck/internal/names"
+	"github.com/tracecheck/tracecheck/spec"
+)
+
+// The code for a step takes from a line what that step needs. This file hands the rest to the machine, so that no value is lost whose key
+// says that it is the server's own.
+
+// keepOwnTerm adds the server's own term on a line, if no step has had it. before is the term that its earlier lines have shown.
+func (d *decoder) keepOwnTerm(before uint64) {
+	l, s := d.l, d.s
+	k := l.first(names.NewTerm, names.OwnTerm)
+	term := l.number[k]
+	switch {
+	case k == names.NoKey, term == s.term:
+	case !l.isStated():
+		if term < before {
+			d.testLowerTerm(term)
+		}
+	case term < before:
+		d.showsFormerTerm(k, before)
+	case term < s.term: // the line shows the state before its step
+		d.use.showsStateBefore = true
+	default:
+		d.entersTerm(term)
+	}
+	s.hasJustEntered = s.term > before && !l.event.IsMessage()
+}
+
+// showsFormerTerm adds a term that the server has left. One request may have two lines, of which the first enters its term, and the
+// second shows the state before it. That is an excuse only if the event is known to show that state.
+func (d *decoder) showsFormerTerm(k names.Key, current uint64) {
+	l := d.l
+	if d.s.hasJustEntered && l.number[names.MessageTerm] == current {
+		if d.use.showsStateBefore {
+			return
+		}
+		if !l.stated[k] {
+			d.guess(keyIs(keyInEvent(l.paths[k], l.title), k))
+		}
+	}
+	d.step(spec.Observe, inTerm(l.number[k]))
+}
+
+// entersTerm reads a new term on a line that does not say whether the server campaigns in it. In a whole run each term needs its cause,
+// so there the step waits for the server's next lines; see [decoder.takeNextTerm].
+func (d *decoder) entersTerm(term uint64) {
+	if d.s.nextTerm = term; !d.c.WholeRun {
+		d.step(spec.Observe, inTerm(term))
+	}
+}
+
+// mayCampaignIn reports whether the election of a term may be yet to begin for s.
+func (s *server) mayCampaignIn(term uint64) bool {
+	hasOnlyEntered := term == s.nextTerm && s.role == spec.UnknownRole && s.voted < term
+	return term > s.term || term == s.term && hasOnlyEntered
+}
+
+// takeNextTerm adds the change of the term that was put off, once the server acts as a follower, or states a lower one.
+func (d *decoder) takeNextTerm() {
+	l, s := d.l, d.s
+	follows := (l.event.Step.Topic() == names.OfLog || l.event.Step == names.AppendEntries) && !l.hasTerm()
+	falls := l.isStated() && l.has(names.OwnTerm) && l.number[l.first(names.NewTerm, names.OwnTerm)] < s.nextTerm
+	if s.nextTerm > s.term && (follows || falls) {
+		d.step(spec.BecomeFollower, inTerm(s.nextTerm))
+	}
+}
+
+// keepOwnLog adds the commit index and the end of the log on a documented or mapped line that has made no step.
+func (d *decoder) keepOwnLog() {
+	c := d.state()
+	if !d.l.event.IsMessage() {
+		d.showsBareCommit(&c)
+	}
+	forget(&c, spec.HasTerm|spec.HasRole|spec.HasVote)
+	d.step(spec.Observe, c)
+}
+
+func inTerm(term uint64) spec.State { return spec.State{Has: spec.HasTerm, CurrentTerm: term} }
