@@ -27,7 +27,7 @@ var (
 func TestSweep(t *testing.T) {
 	paths, err := filepath.Glob("testdata/steps/*.ndjson")
 	require.NoError(t, err)
-	for format, write := range map[string]func([]step) []step{"native": asNative} {
+	for format, write := range map[string]func([]step) []step{"json": slices.Clone[[]step], "native": asNative} {
 		t.Run(format, func(t *testing.T) {
 			planted, found, kinds := 0, 0, make(map[string]bool)
 			for _, path := range paths {
