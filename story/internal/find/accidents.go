@@ -13,8 +13,8 @@ import (
 // accidents finds the starts of a server with less data than it had.
 func (q *analysis) accidents(s *server) {
 	all := s.split()
-	var own *event  // an earlier line of its own log that shows its data
-	var since int64 // when it last started without data
+	var own *event    // an earlier line of its own log that shows its data
+	var since instant // when it last started without data
 	for k, l := range all {
 		had := own
 		empty, asMember := l.find(record.FoundNoData), l.find(record.FoundNoDataAsMember)
@@ -50,7 +50,7 @@ func (q *analysis) accidents(s *server) {
 			q.relapse(s, l, q.oldCopy(s, all[k-1], l))
 		}
 		if lost := cmp.Or(empty, asMember); lost != nil {
-			own, since = nil, lost.Time
+			own, since = nil, lost.at()
 		}
 		own = cmp.Or(own, l.find(record.HeldData), l.find(record.HeardOthers), l.tookPart())
 	}
@@ -58,16 +58,16 @@ func (q *analysis) accidents(s *server) {
 
 // isLaterThan reports whether the time of a line is after that of another, by more than a time with whole seconds explains.
 func isLaterThan(p, other record.Place) bool {
-	if other.Time%int64(limit.Second) == 0 {
-		return p.Time > other.Time+int64(limit.ClockSlack)
+	if timeOf(other)%instant(limit.Second) == 0 {
+		return timeOf(p) > timeOf(other).plus(limit.ClockSlack)
 	}
-	return p.Time > other.Time
+	return timeOf(p) > timeOf(other)
 }
 
 // seenBefore returns a line of another log, from an instant on, which shows that a server took part before a start. It
 // prefers one that is proved to be earlier, and is nil if there is none.
-func (q *analysis) seenBefore(s *server, since int64, start *event) *event {
-	seen := s.reached.between(since, start.Time-int64(limit.ClockSlack))
+func (q *analysis) seenBefore(s *server, since instant, start *event) *event {
+	seen := s.reached.between(since, start.at().minus(limit.ClockSlack))
 	k := slices.IndexFunc(seen, func(e *event) bool { return q.order(e, start) == Proved })
 	if k < 0 {
 		k = slices.IndexFunc(seen, func(e *event) bool { return !q.clocksExplain(e, start) })
@@ -83,12 +83,12 @@ func (q *analysis) seenBefore(s *server, since int64, start *event) *event {
 // the other log goes on. And a log that has outlasted restarts would have the incarnation before too, if the other log reaches back
 // to the founding of the cluster.
 func (q *analysis) mayBeFirstStart(s *server, had *event, own []*incarnation) bool {
-	start := own[0].start.Time
-	if s.missed(had.Time, start+int64(limit.ClockSlack)) == nil || had.Log.Name != "" && had.Log.Last.Time < start {
+	start := own[0].start.at()
+	if s.missed(had.at(), start.plus(limit.ClockSlack)) == nil || had.Log.Name != "" && timeOf(had.Log.Last) < start {
 		return true
 	}
 	witness := had.by.split()
-	sawFounding := len(witness) > 1 && witness[1].find(record.FoundNoData) != nil && witness[1].start.Time <= had.Time
+	sawFounding := len(witness) > 1 && witness[1].find(record.FoundNoData) != nil && witness[1].start.at() <= had.at()
 	return len(own) > 1 && sawFounding
 }
 
@@ -152,12 +152,12 @@ func (q *analysis) lowerTerm(s *server, before, l *incarnation) *regression {
 	var had record.Place
 	var term uint64
 	ground := Proved
-	if now != nil && !isLaterThan(now.Proof, l.start.Place) && (!now.Unsure || limit.Span(l.start.Proof.Time-now.Proof.Time) >= limit.Second) {
+	if now != nil && !isLaterThan(now.Proof, l.start.Place) && (!now.Unsure || timeOf(l.start.Proof).since(timeOf(now.Proof)) >= limit.Second) {
 		had = now.Proof
 		term = now.Note.Of
 	} else {
 		now = l.find(record.ShowedTerm)
-		accepted, o := s.lastAccepted(l.start.Time)
+		accepted, o := s.lastAccepted(l.start.at())
 		if now == nil || o == nil || s.mayHaveStarted(l.start, accepted) || o.group != now.Group || record.StoredTerm(now.Note.Term, now.Campaigns) >= o.from.Note.Term {
 			return nil
 		}
@@ -178,21 +178,21 @@ func (s *server) mayHaveStarted(start, takesPart *event) bool {
 		return false
 	}
 	stopped := false
-	for _, e := range events(s.own).between(0, takesPart.Time-int64(limit.ClockSlack)) {
+	for _, e := range events(s.own).between(0, takesPart.at().minus(limit.ClockSlack)) {
 		stopped = e.Kind == record.ShutDown || stopped && !e.starts()
 	}
-	startedSince := slices.ContainsFunc(events(s.own).between(takesPart.Time-int64(limit.ClockSlack), takesPart.Time+int64(limit.ClockSlack)), (*event).starts)
-	return stopped && !startedSince || takesPart.Log.Last.Time < start.Time-int64(limit.ClockSlack)
+	startedSince := slices.ContainsFunc(events(s.own).between(takesPart.at().minus(limit.ClockSlack), takesPart.at().plus(limit.ClockSlack)), (*event).starts)
+	return stopped && !startedSince || timeOf(takesPart.Log.Last) < start.at().minus(limit.ClockSlack)
 }
 
 // lastAccepted returns the last line before an instant which shows that the server took entries from a leader, and the
 // leadership of that leader. Both are nil if there is none.
-func (s *server) lastAccepted(t int64) (*event, *leadership) {
+func (s *server) lastAccepted(t instant) (*event, *leadership) {
 	if t == 0 { // the lines have no times
 		return nil, nil
 	}
 	for _, e := range slices.Backward(s.reached.between(0, t)) {
-		k := slices.IndexFunc(e.by.leaderships, func(o *leadership) bool { return o.heldAt(e.Time) })
+		k := slices.IndexFunc(e.by.leaderships, func(o *leadership) bool { return o.heldAt(e.at()) })
 		if e.Note.Kind == spec.Replicates && k >= 0 {
 			return e, e.by.leaderships[k]
 		}
@@ -206,13 +206,13 @@ func (q *analysis) shorterLog(s *server, l *incarnation) *regression {
 		return &regression{ShorterLog{}, []Clue{{Place: l.start.Place, Sign: Starts}, {Place: lost.Place, Sign: SaysSo}}, Stated}
 	}
 	lacks := l.find(record.LackedEntry)
-	accepted, o := s.lastAccepted(l.start.Time)
+	accepted, o := s.lastAccepted(l.start.at())
 	if lacks == nil || o == nil || s.mayHaveStarted(l.start, accepted) || lacks.Note.Has >= lacks.Note.Of {
 		return nil
 	}
 	// A new leader, or one that has added the server anew, only guesses where its log ends.
-	sameLeader := o.heldAt(lacks.Time+int64(limit.ClockSlack)) && o.leader.runsAt(accepted.Time, lacks.Time)
-	if !sameLeader || len(s.members.between(accepted.Time, lacks.Time+int64(limit.ClockSlack))) > 0 {
+	sameLeader := o.heldAt(lacks.at().plus(limit.ClockSlack)) && o.leader.runsAt(accepted.at(), lacks.at())
+	if !sameLeader || len(s.members.between(accepted.at(), lacks.at().plus(limit.ClockSlack))) > 0 {
 		return nil
 	}
 	what := ShorterLog{Had: lacks.Note.Of, Has: lacks.Note.Has}
@@ -227,26 +227,26 @@ func (q *analysis) lostOwnEntries(s *server, l *incarnation) *regression {
 		return nil
 	}
 	k := slices.IndexFunc(s.leaderships, func(o *leadership) bool {
-		return o.from.Time < l.start.Time && o.next != nil && o.next.heldAt(lacks.Time+int64(limit.ClockSlack))
+		return o.from.at() < l.start.at() && o.next != nil && o.next.heldAt(lacks.at().plus(limit.ClockSlack))
 	})
 	if k < 0 {
 		return nil
 	}
 	own, next := s.leaderships[k], s.leaderships[k].next
-	passedOn, from := next.leader.lastAccepted(next.from.Time)
+	passedOn, from := next.leader.lastAccepted(next.from.at())
 	nobodyBetween := own.from.Note.Term > 0 && next.from.Note.Term == own.from.Note.Term+1
 	if from != own || !nobodyBetween {
 		return nil
 	}
 	// The successor's first success with the server must follow soon. Then it was the one who asked, for the first time.
-	since := s.reached.after(next.from.Time)
+	since := s.reached.after(next.from.at())
 	k = slices.IndexFunc(since, func(e *event) bool { return e.Note.Kind == spec.Replicates })
 	if k < 0 {
 		return nil
 	}
 	mended := since[k]
-	asked := mended.by == next.leader && next.heldAt(mended.Time) && mended.Time >= lacks.Time && limit.Span(mended.Time-lacks.Time) <= limit.CatchingUp
-	if !asked || len(s.members.between(own.from.Time, mended.Time)) > 0 {
+	asked := mended.by == next.leader && next.heldAt(mended.at()) && mended.at() >= lacks.at() && mended.at().since(lacks.at()) <= limit.CatchingUp
+	if !asked || len(s.members.between(own.from.at(), mended.at())) > 0 {
 		return nil
 	}
 	what := ShorterLog{Had: lacks.Note.Of, Has: lacks.Note.Has, AsLeader: true}
@@ -255,8 +255,8 @@ func (q *analysis) lostOwnEntries(s *server, l *incarnation) *regression {
 }
 
 // ranAt reports whether the log of a server shows that one process ran before an instant and after it.
-func (s *server) ranAt(t int64) bool {
-	k := slices.IndexFunc(s.own, func(e *event) bool { return e.Time > t })
+func (s *server) ranAt(t instant) bool {
+	k := slices.IndexFunc(s.own, func(e *event) bool { return e.at() > t })
 	if k <= 0 || s.own[k].starts() {
 		return false
 	}

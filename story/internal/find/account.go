@@ -36,7 +36,7 @@ func (q *analysis) conclude(i *Incident) {
 		}
 	}
 	if len(a.Led) == 1 && !q.skewed {
-		a.Succession = lost.successionAfter(i.From.Time)
+		a.Succession = lost.successionAfter(timeOf(i.From))
 		if i.vague || lost.untimed {
 			a.Succession.Wait = 0
 		}
@@ -44,18 +44,20 @@ func (q *analysis) conclude(i *Incident) {
 			a.Succession = nil // a successor need not show, or another server has led
 		}
 	} else if o := i.lostMajority; o != nil {
-		a.LostMajority = o.successionAfter(o.left.Time)
+		a.LostMajority = o.successionAfter(o.left.at())
 		i.cite(o.left.Place, LosesMajority)
 	}
 	i.Account, i.Word, i.System = a, q.word, q.system
-	slices.SortStableFunc(i.Evidence, func(a, b Clue) int { return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Ref, b.Ref)) })
+	slices.SortStableFunc(i.Evidence, func(a, b Clue) int {
+		return cmp.Or(cmp.Compare(timeOf(a.Place), timeOf(b.Place)), cmp.Compare(a.Ref, b.Ref))
+	})
 }
 
 // successionAfter returns what followed a leadership that ended at an instant.
-func (o *leadership) successionAfter(end int64) *Succession {
+func (o *leadership) successionAfter(end instant) *Succession {
 	s := &Succession{Leader: o.leader.name}
 	if o.next != nil {
-		s.Next, s.Wait = o.next.leader.name, limit.Span(o.next.from.Time-end)
+		s.Next, s.Wait = o.next.leader.name, o.next.from.at().since(end)
 	}
 	return s
 }

@@ -2,7 +2,6 @@ package find
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"sort"
 
@@ -21,7 +20,7 @@ type analysis struct {
 	formerIDs   map[string]formerID
 	leaderships []*leadership // by time
 	groups      int           // how many have had a leader
-	end         int64         // the time of the last line
+	end         instant       // the time of the last line
 	merged      bool          // each server has a log of its own
 	excerpt     bool          // there is one log, and it does not go on
 
@@ -84,32 +83,27 @@ type events []*event
 // starts reports whether a process or its Raft starts with the event.
 func (e *event) starts() bool { return e.Kind == record.ProcessStarted || e.Kind == record.RaftStarted }
 
-// stretch is a time from one instant to another, in nanoseconds since 1970.
-type stretch struct{ from, to int64 }
-
-const forever = math.MaxInt64 / 2
-
 // after returns the events that begin at an instant or later.
-func (all events) after(t int64) events {
-	return all[sort.Search(len(all), func(i int) bool { return all[i].Time >= t }):]
+func (all events) after(t instant) events {
+	return all[sort.Search(len(all), func(i int) bool { return all[i].at() >= t }):]
 }
 
 // between returns the events that begin in a stretch.
-func (all events) between(from, to int64) events {
+func (all events) between(from, to instant) events {
 	all = all.after(from)
 	return all[:len(all)-len(all.after(to+1))]
 }
 
 // anyBetween reports whether an event begins after one instant and before another.
-func (all events) anyBetween(from, to int64) bool {
+func (all events) anyBetween(from, to instant) bool {
 	next := all.after(from + 1).first()
-	return next != nil && next.Time < to
+	return next != nil && next.at() < to
 }
 
 // until returns the time of the last line of some events. A long run of lines may outlast those that begin after it.
-func (all events) until() (t int64) {
+func (all events) until() (t instant) {
 	for _, e := range all {
-		t = max(t, e.Last.Time)
+		t = max(t, e.until())
 	}
 	return t
 }
@@ -120,6 +114,27 @@ func (all events) first() *event {
 		return nil
 	}
 	return all[0]
+}
+
+// latest returns the last event, or nil.
+func (all events) latest() *event {
+	if len(all) == 0 {
+		return nil
+	}
+	return all[len(all)-1]
+}
+
+// any reports whether some event meets a condition.
+func (all events) any(is func(*event) bool) bool { return slices.ContainsFunc(all, is) }
+
+// where returns the events that meet a condition, or nil.
+func (all events) where(is func(*event) bool) (some events) {
+	for _, e := range all {
+		if is(e) {
+			some = append(some, e)
+		}
+	}
+	return some
 }
 
 // analyse finds the incidents so far. If the clocks are skewed, it compares no times of different logs.
@@ -141,7 +156,7 @@ func analyse(w *record.Watch, skewed bool) *analysis {
 		q.dropFinishedRepair(i)
 		i.limit(basisFor(w, q.named[i.Server].log, q.basis))
 	}
-	slices.SortStableFunc(q.incidents, func(a, b *Incident) int { return cmp.Compare(a.From.Time, b.From.Time) })
+	slices.SortStableFunc(q.incidents, func(a, b *Incident) int { return cmp.Compare(timeOf(a.From), timeOf(b.From)) })
 	if !skewed {
 		q.findOutages()
 	}
@@ -157,7 +172,7 @@ func (q *analysis) gather(w *record.Watch) {
 	q.formerIDs = formerIDs(w)
 	q.identifyNamelessLogs(w)
 	for _, p := range w.Logs() {
-		q.end = max(q.end, p.Last.Time)
+		q.end = max(q.end, timeOf(p.Last))
 		if !shared {
 			q.server(w.NameOfLog(p)).log = p
 		}
@@ -226,7 +241,7 @@ func (q *analysis) identify(w *record.Watch) {
 
 func (all events) sort() { slices.SortStableFunc(all, byTime) }
 
-func byTime(a, b *event) int { return cmp.Compare(a.Time, b.Time) }
+func byTime(a, b *event) int { return cmp.Compare(a.at(), b.at()) }
 
 // file puts an event into the lists of the servers that it is about.
 func (e *event) file() {
@@ -269,10 +284,10 @@ func (q *analysis) server(name string) *server {
 
 // open adds an incident that begins at a line and has no known end yet.
 func (q *analysis) open(kind IncidentKind, s *server, from record.Place, ground Ground) *Incident {
-	i := &Incident{Kind: kind, Server: s.name, Ground: ground, From: from, settled: from.Time + int64(limit.Settling)}
+	i := &Incident{Kind: kind, Server: s.name, Ground: ground, From: from, settled: timeOf(from).plus(limit.Settling)}
 	if kind.absence() {
 		i.settled = forever
-		at := sort.Search(len(s.absences), func(k int) bool { return s.absences[k].From.Time > from.Time })
+		at := sort.Search(len(s.absences), func(k int) bool { return timeOf(s.absences[k].From) > timeOf(from) })
 		s.absences = slices.Insert(s.absences, at, i)
 	}
 	q.incidents = append(q.incidents, i)
@@ -282,5 +297,5 @@ func (q *analysis) open(kind IncidentKind, s *server, from record.Place, ground 
 // close gives an incident its end.
 func (i *Incident) close(to record.Place) {
 	i.To = to
-	i.settled = to.Time + int64(limit.Settling)
+	i.settled = timeOf(to).plus(limit.Settling)
 }

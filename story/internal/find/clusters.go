@@ -20,18 +20,18 @@ func (q *analysis) emptiedTogether() {
 			continue
 		}
 		s := q.named[i.Server]
-		own := s.emptyRestartNear(i.From.Time)
+		own := s.emptyRestartNear(timeOf(i.From))
 		if own == nil {
 			continue
 		}
 		empty := map[*server]bool{s: true}
 		var others []string
 		for _, other := range q.servers {
-			if start := other.emptyRestartNear(i.From.Time); other != s && start != nil && wereDownTogether(own, start) {
+			if start := other.emptyRestartNear(timeOf(i.From)); other != s && start != nil && wereDownTogether(own, start) {
 				empty[other], others = true, append(others, other.name)
 			}
 		}
-		if others == nil || !q.majority(i.From.Time, func(s *server) bool { return empty[s] }) {
+		if others == nil || !q.majority(timeOf(i.From), func(s *server) bool { return empty[s] }) {
 			continue
 		}
 		i.EmptyToo = others
@@ -41,11 +41,11 @@ func (q *analysis) emptiedTogether() {
 }
 
 // emptyRestartNear returns the start of a process that finds no data at about an instant, after an earlier one has run; or nil.
-func (s *server) emptyRestartNear(t int64) *event {
+func (s *server) emptyRestartNear(t instant) *event {
 	all := s.split()
 	for k, l := range all {
 		ranBefore := k > 1 || k == 1 && len(all[0].events) > 0
-		if empty := l.find(record.FoundNoData); ranBefore && empty != nil && limit.Span(max(empty.Time-t, t-empty.Time)) <= limit.Joining {
+		if empty := l.find(record.FoundNoData); ranBefore && empty != nil && empty.at().distanceTo(t) <= limit.Joining {
 			return l.start
 		}
 	}
@@ -54,10 +54,10 @@ func (s *server) emptyRestartNear(t int64) *event {
 
 // wereDownTogether reports whether two servers start so that the first cannot have caught up before the other ended.
 func wereDownTogether(a, b *event) bool {
-	if a.Time > b.Time {
+	if a.at() > b.at() {
 		a, b = b, a
 	}
-	return limit.Span(b.Time-a.Time) <= limit.Preamble || b.Proof.Known() && b.Proof.Time <= a.Time && a.by.contacts(a.Time, b.Time) == nil
+	return b.at().since(a.at()) <= limit.Preamble || b.Proof.Known() && timeOf(b.Proof) <= a.at() && a.by.contacts(a.at(), b.at()) == nil
 }
 
 // replacedCluster opens an incident if the logs of some servers end, and all others then start empty and elect a leader without them.
@@ -79,8 +79,8 @@ func (q *analysis) replacedCluster() {
 	if !q.mayHaveHeldData(old, fresh) { // they only started first, and the next lines of their logs have not arrived
 		return
 	}
-	last := slices.MaxFunc(old, func(a, b *server) int { return cmp.Compare(a.log.Last.Time, b.log.Last.Time) })
-	if last.log.Last.Time > first.Time+int64(limit.ClockSlack) {
+	last := slices.MaxFunc(old, func(a, b *server) int { return cmp.Compare(timeOf(a.log.Last), timeOf(b.log.Last)) })
+	if timeOf(last.log.Last) > first.at().plus(limit.ClockSlack) {
 		return
 	}
 	i := q.newGeneration(Wiped, first, Proved)
@@ -108,8 +108,8 @@ func (s *server) foundingStart() *event {
 // beginsAfterOthers reports whether the log of some server has ended before that of s begins.
 func (q *analysis) beginsAfterOthers(s *server) bool {
 	return slices.ContainsFunc(q.servers, func(other *server) bool {
-		return other != s && other.log != nil && other.log.Last.Time != 0 && other.log.Last.Time <= s.log.First.Time+int64(limit.ClockSlack) &&
-			other.log.First.Time < s.log.First.Time-int64(limit.ClockSlack)
+		return other != s && other.log != nil && timeOf(other.log.Last) != 0 && timeOf(other.log.Last) <= timeOf(s.log.First).plus(limit.ClockSlack) &&
+			timeOf(other.log.First) < timeOf(s.log.First).minus(limit.ClockSlack)
 	})
 }
 

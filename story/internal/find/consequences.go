@@ -20,7 +20,7 @@ func (s *Analysis) separate(part *Analysis, m *record.Moment) bool {
 		return m.Complaint.Next != "" && s.During(m.Place).Kind != SlowDisk
 	}
 	return !slices.ContainsFunc(s.Incidents, func(i *Incident) bool {
-		return i.covers(m.Time) && (i.Server == part.peersKey(m) || i.Server == part.Label(m.Server))
+		return i.covers(timeOf(m.Place)) && (i.Server == part.peersKey(m) || i.Server == part.Label(m.Server))
 	})
 }
 
@@ -28,7 +28,7 @@ func (s *Analysis) separate(part *Analysis, m *record.Moment) bool {
 // that needs a repair, such as a full quota, does not end by itself.
 func (s *Analysis) DuringBootstrap(m *record.Moment) bool {
 	mayPass := m.Kind == record.Troubled && m.Complaint.Repair == spec.NoRepair
-	return mayPass && m.Time != 0 && m.Complaint.Until.Time <= s.bootstrapped
+	return mayPass && m.Time != 0 && timeOf(m.Complaint.Until) <= s.bootstrapped
 }
 
 // EndsOutage reports whether a reign ends an outage that incidents explain.
@@ -62,7 +62,7 @@ func (s *Analysis) StatesCause(m *record.Moment) bool {
 		return false
 	}
 	return !slices.ContainsFunc(s.Incidents, func(i *Incident) bool {
-		return i.covers(m.Time) && s.stepKey(i.Next, i.Server) == s.stepKey(s.StepFor(m), s.Label(m.Server))
+		return i.covers(timeOf(m.Place)) && s.stepKey(i.Next, i.Server) == s.stepKey(s.StepFor(m), s.Label(m.Server))
 	})
 }
 
@@ -118,8 +118,8 @@ func ShowsLeaderBeside(m *record.Moment, leader spec.ID) bool {
 // winner's first entry finds its request out of date.
 func (s *Analysis) WinsAround(m *record.Moment) bool {
 	return s.At(m.Server, m.Place).Role == spec.Leader || slices.ContainsFunc(s.Reigns, func(r *record.Reign) bool {
-		gap := limit.Span(record.Begun(r).Time - m.Time)
-		return r.Leader == m.Server && m.Time != 0 && max(gap, -gap) <= limit.ClockSlack
+		gap := timeOf(record.Begun(r)).distanceTo(timeOf(m.Place))
+		return r.Leader == m.Server && m.Time != 0 && gap <= limit.ClockSlack
 	})
 }
 
@@ -157,7 +157,7 @@ func (s *Analysis) Unexplained(part *Analysis) []*record.Moment {
 	return slices.DeleteFunc(slices.Clone(part.Moments), func(m *record.Moment) bool {
 		troubled := m.Kind == record.Troubled
 		harmless := troubled && Weight(m) == 0
-		wentOn := troubled && m.Time <= s.bootstrapped && s.During(m.Complaint.Until) != nil // from the first start into an incident
+		wentOn := troubled && timeOf(m.Place) <= s.bootstrapped && s.During(m.Complaint.Until) != nil // from the first start into an incident
 		aboutElection := !troubled || m.Complaint.Kind == spec.NoMajority
 		follows := s.Consequence(m) && !(noLeaderSeen && aboutElection) && !s.separate(part, m)
 		return harmless || wentOn || follows || part.DuringBootstrap(m)

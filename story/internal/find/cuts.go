@@ -50,10 +50,10 @@ func (q *analysis) isCutAtEnd(by *server, lines events) bool {
 	if peer := lines[0].peer; peer != nil && max(q.lastAnswer(by, peer), q.lastAnswer(peer, by)) > last {
 		return false
 	}
-	isRecent := limit.Span(q.end-last) <= missed.longestPause()
-	lasts := limit.Span(last-missed[0].Time) >= limit.Settling
+	isRecent := q.end.since(last) <= missed.longestPause()
+	lasts := last.since(missed[0].at()) >= limit.Settling
 	// A time-out has lasted for seconds by itself. Soon after a contact, it may be that of an older connection.
-	timesOut := limit.Span(last-since) > limit.Settling && slices.ContainsFunc(missed, func(e *event) bool { return e.Note.Cause == spec.TimedOut })
+	timesOut := last.since(since) > limit.Settling && slices.ContainsFunc(missed, func(e *event) bool { return e.Note.Cause == spec.TimedOut })
 	return isRecent && (lasts || timesOut)
 }
 
@@ -66,13 +66,13 @@ func (all events) longestPause() limit.Span {
 }
 
 // lastAnswer returns when a server last got a vote, or the refusal of one, from a peer. It is 0 if its log shows none.
-func (q *analysis) lastAnswer(by, peer *server) (t int64) {
+func (q *analysis) lastAnswer(by, peer *server) (t instant) {
 	if by.log == nil {
 		return 0
 	}
 	for from, line := range by.log.Answers {
 		if q.label(from) == peer.name {
-			t = max(t, line.Time)
+			t = max(t, timeOf(line))
 		}
 	}
 	return t
@@ -82,7 +82,7 @@ func (q *analysis) lastAnswer(by, peer *server) (t int64) {
 func (q *analysis) beginsWithTimeOut(first record.Place) bool {
 	isTimeOut := func(e *event) bool { return e.Note.Kind == spec.CannotReach && e.Note.Cause == spec.TimedOut }
 	hasOne := func(s *server) bool {
-		return slices.ContainsFunc(s.timed.between(first.Time, first.Time+int64(limit.Waking)), isTimeOut)
+		return slices.ContainsFunc(s.timed.between(timeOf(first), timeOf(first).plus(limit.Waking)), isTimeOut)
 	}
 	return q.system.MissesPeers() && slices.ContainsFunc(q.servers, hasOne)
 }

@@ -26,10 +26,10 @@ func (q *analysis) shownLeader(e *event) *server {
 // earlierLeader returns an event that stands for the election of the last server which is seen to lead before any election does, or
 // nil. changes are sorted by time.
 func (q *analysis) earlierLeader(changes events, group *spec.Group) *event {
-	until := int64(forever)
+	until := forever
 	var elected *event
 	if k := slices.IndexFunc(changes, func(e *event) bool { return e.Kind == record.BecameLeader }); k >= 0 {
-		elected, until = changes[k], changes[k].Time
+		elected, until = changes[k], changes[k].at()
 	}
 	var signs events
 	for _, s := range q.servers {
@@ -49,7 +49,7 @@ func (q *analysis) earlierLeader(changes events, group *spec.Group) *event {
 	first := signs[slices.IndexFunc(signs, func(e *event) bool { return q.shownLeader(e) == leader })]
 	at := first.Place
 	if first.by != leader { // it is missed only some time after its fault
-		at.Time -= int64(limit.Quiet)
+		at.Time = int64(first.at().minus(limit.Quiet))
 	}
 	return &event{Observation: &record.Observation{Place: at, Last: first.Place, Kind: record.BecameLeader, Group: group, Log: first.Log}, by: first.by, peer: leader}
 }

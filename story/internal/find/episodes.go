@@ -12,7 +12,7 @@ import (
 // episode is a series of complaints about one server that no known incident explains. It is never empty.
 type episode struct {
 	events
-	until int64 // the time of its last line
+	until instant // the time of its last line
 }
 
 // episodes returns the unexplained complaints about a server. An episode ends with a long quiet, or when somebody reaches it.
@@ -30,7 +30,7 @@ func (s *server) episodesOf(lost events) (all []*episode) {
 			all = append(all, now)
 		}
 		now.events = append(now.events, e)
-		now.until = max(now.until, e.Last.Time)
+		now.until = max(now.until, e.until())
 	}
 	return all
 }
@@ -38,21 +38,21 @@ func (s *server) episodesOf(lost events) (all []*episode) {
 // fadesBefore reports whether an episode is followed by a long quiet before the next complaint. A witness that campaigns in vain all that
 // time is not quiet: it still gets no answer.
 func (ep *episode) fadesBefore(next *event) bool {
-	if limit.Span(next.Time-ep.until) <= limit.Quiet {
+	if next.at().since(ep.until) <= limit.Quiet {
 		return false
 	}
-	last, witness := ep.events[len(ep.events)-1], next.by
-	staysAlone := limit.Span(next.Time-witness.aloneUntil(last, next.Time-1)) <= limit.Quiet && !witness.contactBetween(last.Time, next.Time)
-	return !staysAlone || !slices.Contains(ep.witnesses(), witness) || next.peer.contactBetween(last.Time, next.Time)
+	last, witness := ep.latest(), next.by
+	staysAlone := next.at().since(witness.aloneUntil(last, next.at()-1)) <= limit.Quiet && !witness.contactBetween(last.at(), next.at())
+	return !staysAlone || !slices.Contains(ep.witnesses(), witness) || next.peer.contactBetween(last.at(), next.at())
 }
 
 // recovered reports whether the server was reached between an episode and a later complaint.
 func (s *server) recovered(ep *episode, next *event) bool {
-	since := max(ep.events[len(ep.events)-1].Time, ep.until-int64(limit.Waking/2)) // an old connection may break after a new one is made
-	return len(s.reached.between(since, next.Time)) > 0
+	since := max(ep.latest().at(), ep.until.minus(limit.Waking/2)) // an old connection may break after a new one is made
+	return len(s.reached.between(since, next.at())) > 0
 }
 
-func (ep *episode) from() int64 { return ep.events[0].Time }
+func (ep *episode) from() instant { return ep.events[0].at() }
 
 // witnesses returns the servers that complain.
 func (all events) witnesses() (servers []*server) {
@@ -104,7 +104,7 @@ func (all events) peers() (servers []*server) {
 }
 
 // leadershipOf returns the leadership of a witness who leads at some time and has no trouble itself, or nil.
-func leadershipOf(witnesses []*server, t int64) *leadership {
+func leadershipOf(witnesses []*server, t instant) *leadership {
 	for _, w := range witnesses {
 		for _, o := range w.leaderships {
 			if o.heldAt(t) && w.absentDuring(t) == nil && o.sound(t) {
@@ -116,10 +116,10 @@ func leadershipOf(witnesses []*server, t int64) *leadership {
 }
 
 // sound reports whether a leader still had its majority at some time. A leader that has lost it takes a while to say so.
-func (o *leadership) sound(t int64) bool {
-	later := t + int64(limit.Overlooked)
-	justElected := limit.Span(t-o.from.Time) <= limit.Settling
-	return (justElected || o.leader.runsAt(t, later)) && len(o.leader.alone.between(o.from.Time+1, later)) == 0
+func (o *leadership) sound(t instant) bool {
+	later := t.plus(limit.Overlooked)
+	justElected := t.since(o.from.at()) <= limit.Settling
+	return (justElected || o.leader.runsAt(t, later)) && len(o.leader.alone.between(o.from.at()+1, later)) == 0
 }
 
 // unreached tells of the episodes that are left, if it is certain that the fault is not with those who complain.
@@ -129,7 +129,7 @@ func (q *analysis) unreached(s *server) {
 		if first.explained() { // by the one before it
 			continue
 		}
-		if !slices.ContainsFunc(ep.witnesses(), func(w *server) bool { return !w.reconnects(first.Time) }) {
+		if !slices.ContainsFunc(ep.witnesses(), func(w *server) bool { return !w.reconnects(first.at()) }) {
 			continue
 		}
 		cause := spec.NoCause
@@ -138,8 +138,8 @@ func (q *analysis) unreached(s *server) {
 		}
 		task, isSetting := settingTasks[cause]
 		replaced := slices.ContainsFunc(ep.events, func(e *event) bool { return e.Kind == record.BecameLeader })
-		stillLost := q.excerpt && s.contact(ep.from()) == nil && !first.by.beganEmpty(first.Time) // the lines may end before it has lasted
-		lasts := limit.Span(ep.until-first.Time) >= limit.Overlooked || s.reachedLate(ep) || stillLost && (cause == spec.Refused || isSetting)
+		stillLost := q.excerpt && s.contact(ep.from()) == nil && !first.by.beganEmpty(first.at()) // the lines may end before it has lasted
+		lasts := ep.until.since(first.at()) >= limit.Overlooked || s.reachedLate(ep) || stillLost && (cause == spec.Refused || isSetting)
 		certain := cause == spec.Refused || slices.ContainsFunc(ep.witnesses(), func(w *server) bool { return w.trusted(ep) })
 		if !replaced && !s.succeededBy(ep) && !(lasts && (certain || isSetting)) {
 			continue
@@ -174,9 +174,9 @@ func (s *server) runsWhileRefusing(ep *episode) *event {
 	if len(refusals) == 0 {
 		return nil
 	}
-	from, to := refusals[0].Time, refusals.last().Time
-	own := s.troubles(from+int64(limit.Overlooked), to-int64(limit.Overlooked)).first()
-	if own == nil || s.starts.anyBetween(from-int64(limit.ClockSlack), own.Time+1) {
+	from, to := refusals[0].at(), timeOf(refusals.last())
+	own := s.troubles(from.plus(limit.Overlooked), to.minus(limit.Overlooked)).first()
+	if own == nil || s.starts.anyBetween(from.minus(limit.ClockSlack), own.at()+1) {
 		return nil
 	}
 	return own
@@ -185,13 +185,13 @@ func (s *server) runsWhileRefusing(ep *episode) *event {
 // reachedLate reports whether one of several witnesses says, well after they complained, that it reaches the server again.
 // Some systems complain only once.
 func (s *server) reachedLate(ep *episode) bool {
-	back, witnesses := s.contact(ep.from()+int64(limit.ClockSlack)), ep.witnesses()
+	back, witnesses := s.contact(ep.from().plus(limit.ClockSlack)), ep.witnesses()
 	return back != nil && back.Note.Kind == spec.Reaches && len(witnesses) > 1 && slices.Contains(witnesses, back.by) &&
-		limit.Span(back.Time-ep.from()) >= limit.Settling
+		back.at().since(ep.from()) >= limit.Settling
 }
 
 // reconnects reports whether a server has just been cut off. Its links come back one by one.
-func (s *server) reconnects(t int64) bool {
+func (s *server) reconnects(t instant) bool {
 	i := s.absentAt(t)
 	return i != nil && i.Kind == CutOff
 }
@@ -200,58 +200,58 @@ func (s *server) reconnects(t int64) bool {
 // not notice. Some systems complain only once.
 func (s *server) succeededBy(ep *episode) bool {
 	return slices.ContainsFunc(s.leaderships, func(o *leadership) bool {
-		if o.next == nil || !slices.Contains(ep.witnesses(), o.next.leader) || o.from.Time > ep.from() {
+		if o.next == nil || !slices.Contains(ep.witnesses(), o.next.leader) || o.from.at() > ep.from() {
 			return false
 		}
-		elected := o.next.from.Time
-		atOnce := elected >= ep.from() && limit.Span(elected-ep.from()) <= limit.Overlooked
-		noticed := o.left != nil && o.left.Time <= elected+int64(limit.Overlooked) || s.contactBetween(ep.from()-int64(limit.ClockSlack), elected+int64(limit.Overlooked))
-		return atOnce && !noticed && s.runsAt(o.from.Time, elected+int64(limit.Overlooked))
+		elected := o.next.from.at()
+		atOnce := elected >= ep.from() && elected.since(ep.from()) <= limit.Overlooked
+		noticed := o.left != nil && o.left.at() <= elected.plus(limit.Overlooked) || s.contactBetween(ep.from().minus(limit.ClockSlack), elected.plus(limit.Overlooked))
+		return atOnce && !noticed && s.runsAt(o.from.at(), elected.plus(limit.Overlooked))
 	})
 }
 
 // beganEmpty reports whether a server started without data shortly before an instant. The whole cluster may be new.
-func (s *server) beganEmpty(t int64) bool {
-	return slices.ContainsFunc(s.timed.between(t-int64(limit.Joining), t), func(e *event) bool { return e.Kind == record.FoundNoData })
+func (s *server) beganEmpty(t instant) bool {
+	return slices.ContainsFunc(s.timed.between(t.minus(limit.Joining), t), func(e *event) bool { return e.Kind == record.FoundNoData })
 }
 
 // mayBeAtFault reports whether the trouble in a stretch may lie with a witness and not with the server that it misses. Its links to
 // a second server have failed too at about that time, as they do now and then while it loses packets.
-func (w *server) mayBeAtFault(missed *server, from, to int64) bool {
+func (w *server) mayBeAtFault(missed *server, from, to instant) bool {
 	missesAnother := func(e *event) bool { return e.peer != missed && !e.explained() }
 	lostAnother := func(c cut) bool { return c.peer != missed && c.incident.covers(from) }
-	return slices.ContainsFunc(w.complaints.between(from-int64(limit.Settling), to), missesAnother) || slices.ContainsFunc(w.cuts, lostAnother)
+	return slices.ContainsFunc(w.complaints.between(from.minus(limit.Settling), to), missesAnother) || slices.ContainsFunc(w.cuts, lostAnother)
 }
 
 // trusted reports whether a witness was in contact with a majority during an episode, as far as its log shows.
 func (w *server) trusted(ep *episode) bool {
-	from, to := ep.from()-int64(limit.Settling), ep.until+int64(limit.Overlooked)
+	from, to := ep.from().minus(limit.Settling), ep.until.plus(limit.Overlooked)
 	before := limit.Overlooked
-	if first := ep.events[0]; first.by == w && first.prompt() && limit.Span(first.Note.Took) >= limit.Overlooked {
+	if first := ep.events[0]; first.by == w && first.prompt() && first.took() >= limit.Overlooked {
 		before = 0 // it has missed the server for that long, and still leads
 	}
-	if w.mayBeAtFault(ep.events[0].peer, ep.from(), ep.until+int64(limit.Quiet)) || !w.runsAt(ep.from()-int64(before), ep.until) {
+	if w.mayBeAtFault(ep.events[0].peer, ep.from(), ep.until.plus(limit.Quiet)) || !w.runsAt(ep.from().minus(before), ep.until) {
 		return false
 	}
 	alone := w.alone.between(from, to)
-	return len(alone) == 0 || w.contactBetween(alone.last().Time, ep.until-int64(limit.Overlooked))
+	return len(alone) == 0 || w.contactBetween(timeOf(alone.last()), ep.until.minus(limit.Overlooked))
 }
 
 // ends gives an unreachable server's incident its end, if a line shows it, and reports whether that is a start.
 func (s *server) ends(ep *episode, i *Incident) (restarted bool) {
-	i.settled = ep.until + int64(limit.Settling)
-	back := s.contact(ep.from() + int64(limit.ClockSlack))
-	k := slices.IndexFunc(s.own, func(e *event) bool { return e.starts() && e.Time > ep.from() })
-	if k >= 0 && (back == nil || s.own[k].Time <= back.Time) {
+	i.settled = ep.until.plus(limit.Settling)
+	back := s.contact(ep.from().plus(limit.ClockSlack))
+	k := slices.IndexFunc(s.own, func(e *event) bool { return e.starts() && e.at() > ep.from() })
+	if k >= 0 && (back == nil || s.own[k].at() <= back.at()) {
 		i.close(s.own[k].Place)
 		i.cite(i.To, Starts)
 		return true
 	}
-	onlyReplaced := ep.events[len(ep.events)-1].Kind == record.BecameLeader
+	onlyReplaced := ep.latest().Kind == record.BecameLeader
 	if back != nil && back.isRequestOf(s) { // the link may work in that direction only
-		back = s.answer(back.Time)
+		back = s.answer(back.at())
 	}
-	if back != nil && (onlyReplaced || s.reachedLate(ep) || limit.Span(back.Time-ep.until) <= limit.Quiet) {
+	if back != nil && (onlyReplaced || s.reachedLate(ep) || back.at().since(ep.until) <= limit.Quiet) {
 		i.close(back.Place)
 		i.cite(i.To, InContact)
 	}
@@ -284,6 +284,6 @@ func (s *server) unreachedTask(ep *episode, cause spec.Cause, found Unreached) T
 // ignoresConnections reports whether connections to a server timed out, while its own log shows no lack of a leader.
 func (s *server) ignoresConnections(ep *episode) bool {
 	unaccepted := slices.ContainsFunc(ep.events, func(e *event) bool { return e.Note.Unaccepted })
-	unaware := s.reachedLate(ep) && len(s.troubles(ep.from(), ep.until+int64(limit.Quiet))) == 0
-	return (unaccepted || unaware) && s.runsAt(ep.from(), ep.from()) && !s.alone.anyBetween(ep.from()+int64(limit.Overlooked), ep.until-int64(limit.Settling))
+	unaware := s.reachedLate(ep) && len(s.troubles(ep.from(), ep.until.plus(limit.Quiet))) == 0
+	return (unaccepted || unaware) && s.runsAt(ep.from(), ep.from()) && !s.alone.anyBetween(ep.from().plus(limit.Overlooked), ep.until.minus(limit.Settling))
 }

@@ -10,8 +10,8 @@ import (
 
 // formerID is an id that was removed, and whose log goes on under another one.
 type formerID struct {
-	server string // the name of that log's server
-	until  int64  // when it was removed or the server took the next id, whichever came first
+	server string  // the name of that log's server
+	until  instant // when it was removed or the server took the next id, whichever came first
 }
 
 // formerIDs returns them by their labels.
@@ -30,13 +30,13 @@ func formerIDs(w *record.Watch) map[string]formerID {
 		writers[s.Log] = now
 		name := w.NameOfLog(s.Log)
 		if at, isRemoved := removed[before]; isRemoved && record.BareName(before) == record.BareName(name) {
-			all[before] = formerID{name, min(at-int64(limit.ClockSlack), s.Time)}
+			all[before] = formerID{name, min(at.minus(limit.ClockSlack), timeOf(s.Place))}
 		}
 	}
 	for _, p := range w.Logs() { // a log that starts late may have no line of Raft under the former id
 		for label, at := range removed {
 			if _, known := all[label]; !known && record.BareName(label) == w.NameOfLog(p) {
-				all[label] = formerID{w.NameOfLog(p), at - int64(limit.ClockSlack)}
+				all[label] = formerID{w.NameOfLog(p), at.minus(limit.ClockSlack)}
 			}
 		}
 	}
@@ -47,14 +47,14 @@ func formerIDs(w *record.Watch) map[string]formerID {
 }
 
 // firstRemovals returns when a line first removes each member.
-func firstRemovals(w *record.Watch) map[string]int64 {
-	first := make(map[string]int64)
+func firstRemovals(w *record.Watch) map[string]instant {
+	first := make(map[string]instant)
 	for _, s := range w.Observations() {
 		if s.Kind != record.Removed {
 			continue
 		}
-		if member := w.Label(s.Peer); member != "" && (first[member] == 0 || s.Time < first[member]) {
-			first[member] = s.Time
+		if member := w.Label(s.Peer); member != "" && (first[member] == 0 || timeOf(s.Place) < first[member]) {
+			first[member] = timeOf(s.Place)
 		}
 	}
 	return first
@@ -64,7 +64,7 @@ func firstRemovals(w *record.Watch) map[string]int64 {
 func (q *analysis) peerOf(s *record.Observation) string {
 	label := q.label(s.Peer)
 	former, isFormer := q.formerIDs[label]
-	if !isFormer || s.Time >= former.until || s.Kind == record.Added || s.Kind == record.Removed {
+	if !isFormer || timeOf(s.Place) >= former.until || s.Kind == record.Added || s.Kind == record.Removed {
 		return label
 	}
 	return former.server

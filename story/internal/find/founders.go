@@ -14,8 +14,8 @@ func (q *analysis) founder(s *server) {
 		return
 	}
 	add, own := s.members[0], s.leaderships[0]
-	addedLater := add.Kind == record.Added && add.by != s && own.from.Time < add.Time-int64(limit.ClockSlack)
-	if !addedLater || own.from.Note.Term == 0 || s.knewOthers(add.Time-int64(limit.ClockSlack)) {
+	addedLater := add.Kind == record.Added && add.by != s && own.from.at() < add.at().minus(limit.ClockSlack)
+	if !addedLater || own.from.Note.Term == 0 || s.knewOthers(add.at().minus(limit.ClockSlack)) {
 		return
 	}
 	k := slices.IndexFunc(add.by.leaderships, func(o *leadership) bool { return o.group == own.group && o.from.Note.Term == own.from.Note.Term })
@@ -31,6 +31,6 @@ func (q *analysis) founder(s *server) {
 }
 
 // knewOthers reports whether a line up to an instant connects the server with another one.
-func (s *server) knewOthers(t int64) bool {
+func (s *server) knewOthers(t instant) bool {
 	return len(s.contacts(0, t))+len(s.complaints.between(0, t))+len(s.lost.between(0, t)) > 0
 }

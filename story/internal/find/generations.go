@@ -69,7 +69,7 @@ func (q *analysis) forced(e *event) {
 	i.Next.Task = CopyOldMembers
 	i.cite(e.Place, IsForced)
 	for _, o := range q.leaderships {
-		if o.leader != e.by && o.heldAt(e.Time) && o.leader.ranAt(e.Time) {
+		if o.leader != e.by && o.heldAt(e.at()) && o.leader.ranAt(e.at()) {
 			i.Detail = Forcing{Means: e.Note.Text, OldLeader: o.leader.name}
 			i.Next.Task = WhichCluster
 			i.cite(o.from.Place, LeadsOldCluster)
@@ -85,7 +85,7 @@ func (q *analysis) forced(e *event) {
 // allForced reports whether there are several servers, and each was forced at about the time of a line.
 func (q *analysis) allForced(e *event) bool {
 	leftOut := func(s *server) bool {
-		return len(s.forcings.between(e.Time-int64(limit.Recurring), e.Time+int64(limit.Recurring))) == 0
+		return len(s.forcings.between(e.at().minus(limit.Recurring), e.at().plus(limit.Recurring))) == 0
 	}
 	return len(q.servers) > 1 && !slices.ContainsFunc(q.servers, leftOut)
 }
@@ -100,8 +100,8 @@ func (q *analysis) restored(e *event, all events) *Incident {
 		return i
 	}
 	for _, s := range q.servers {
-		restoredToo := slices.Contains(all.between(e.Time-int64(limit.Recurring), e.Time+int64(limit.Recurring)).witnesses(), s)
-		if !restoredToo && s.ranAt(e.Time) {
+		restoredToo := slices.Contains(all.between(e.at().minus(limit.Recurring), e.at().plus(limit.Recurring)).witnesses(), s)
+		if !restoredToo && s.ranAt(e.at()) {
 			i.Detail = Restore{RanOn: s.name}
 			i.Next.Task = WhichServers
 			break
@@ -138,13 +138,13 @@ func (e *event) restoresDisk() bool { return e.Note.Term > 0 }
 // joinsRestore reports whether a server starts from a snapshot as part of the restore that another one has begun.
 func (q *analysis) joinsRestore(restore *Incident, e *event) bool {
 	again := e.by.name == restore.Server || slices.Contains(restore.With, e.by.name)
-	return e.restoresDisk() && !again && limit.Span(e.Time-restore.From.Time) <= limit.Recurring
+	return e.restoresDisk() && !again && e.at().since(timeOf(restore.From)) <= limit.Recurring
 }
 
 // onlyServer reports whether a server was a cluster by itself, before an incarnation that it began empty and during it.
 func (q *analysis) onlyServer(s *server, empty *event) bool {
-	ledBefore := slices.ContainsFunc(s.leaderships, func(o *leadership) bool { return o.from.Time < empty.Time })
-	ledAfter := slices.ContainsFunc(s.leaderships, func(o *leadership) bool { return o.from.Time >= empty.Time && hasOneServer(o.group) })
+	ledBefore := slices.ContainsFunc(s.leaderships, func(o *leadership) bool { return o.from.at() < empty.at() })
+	ledAfter := slices.ContainsFunc(s.leaderships, func(o *leadership) bool { return o.from.at() >= empty.at() && hasOneServer(o.group) })
 	return len(q.servers) == 1 && ledBefore && ledAfter
 }
 
@@ -179,7 +179,7 @@ func (q *analysis) newMember(s *server, had, empty *event) bool {
 		if q.order(empty, i.origin) == Proved || q.order(i.origin, had) == Proved {
 			return false
 		}
-		return slices.ContainsFunc(s.members.after(i.From.Time), func(e *event) bool { return e.Kind == record.Added && !e.replayed() })
+		return slices.ContainsFunc(s.members.after(timeOf(i.From)), func(e *event) bool { return e.Kind == record.Added && !e.replayed() })
 	})
 }
 
@@ -188,7 +188,7 @@ func (q *analysis) newMember(s *server, had, empty *event) bool {
 func (q *analysis) newGenerationBetween(before, after *event) bool {
 	onlyServer := len(q.servers) == 1 && hasOneServer(after.Group)
 	return beginsAnew(before, after) || slices.ContainsFunc(q.servers, func(s *server) bool {
-		return slices.ContainsFunc(s.timed.between(before.Time, after.Time), func(e *event) bool {
+		return slices.ContainsFunc(s.timed.between(before.at(), after.at()), func(e *event) bool {
 			return e.Kind == record.WasRestored || e.Kind == record.FoundNoData && onlyServer
 		})
 	})

@@ -64,10 +64,10 @@ func (i *Incident) LossIfTrue() bool {
 // order returns the ground for saying that one line was written before another. For the lines of one server, that is a proof. For two
 // servers, their clocks must have been compared, and the gap must be well above the error of that.
 func (q *analysis) order(earlier, later *event) Ground {
-	if earlier.Time > later.Time+int64(limit.ClockSlack) { // the lines were put together in the wrong order, or a clock was set back
+	if earlier.at() > later.at().plus(limit.ClockSlack) { // the lines were put together in the wrong order, or a clock was set back
 		return Inferred
 	}
-	if earlier.Time == 0 && earlier.Log.Last.Time != 0 { // the log has times, and none confirms the place of this line
+	if earlier.at() == 0 && timeOf(earlier.Log.Last) != 0 { // the log has times, and none confirms the place of this line
 		return Inferred
 	}
 	if earlier.by == later.by {
@@ -76,12 +76,12 @@ func (q *analysis) order(earlier, later *event) Ground {
 	if earlier.Log == later.Log || q.clockError == nil { // one file may have been sorted by clocks that disagree
 		return Inferred
 	}
-	if q.clockSince != nil && earlier.Time < q.clockSince(earlier.Log.Name)-int64(limit.ClockSlack) { // its clock may have been set forward since
+	if q.clockSince != nil && earlier.at() < instant(q.clockSince(earlier.Log.Name)).minus(limit.ClockSlack) { // its clock may have been set forward since
 		return Inferred
 	}
 	a, measuredA := q.clockError(earlier.Log.Name)
 	b, measuredB := q.clockError(later.Log.Name)
-	if measuredA && measuredB && later.Time-earlier.Time > max(limit.ErrorMargin*(a+b), int64(limit.MinProofGap)) {
+	if measuredA && measuredB && later.at().since(earlier.at()) > max(limit.Span(limit.ErrorMargin*(a+b)), limit.MinProofGap) {
 		return Proved
 	}
 	return Inferred
@@ -105,7 +105,7 @@ func (q *analysis) clocksExplain(earlier, later *event) bool {
 	}
 	return slices.ContainsFunc([]*event{earlier, later}, func(e *event) bool {
 		off, measured := q.clockError(e.Log.Name)
-		withinJump := off > 0 && (later.Time-earlier.Time)/limit.ErrorMargin <= off
+		withinJump := off > 0 && later.at().since(earlier.at())/limit.ErrorMargin <= limit.Span(off)
 		return !measured && (q.skewed || withinJump)
 	})
 }

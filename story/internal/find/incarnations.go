@@ -92,7 +92,7 @@ func (q *analysis) endings(s *server) {
 		if i != nil && next != nil {
 			i.close(next.start.Place)
 			i.cite(next.start.Place, Starts)
-			i.settled = next.ready() + int64(limit.Settling)
+			i.settled = next.ready().plus(limit.Settling)
 		}
 	}
 	q.joins(s, all)
@@ -102,7 +102,7 @@ func (q *analysis) endings(s *server) {
 // one, only follows from that.
 func (l *incarnation) blameRemoval(i *Incident) {
 	k := slices.IndexFunc(l.events, func(e *event) bool { return e.Kind == record.Removed && e.peer == nil })
-	if k < 0 || i.Next.Repair != spec.NoRepair || limit.Span(l.lastLine().Time-l.events[k].Time) > limit.Settling {
+	if k < 0 || i.Next.Repair != spec.NoRepair || timeOf(l.lastLine()).since(l.events[k].at()) > limit.Settling {
 		return
 	}
 	i.Detail = Ending{How: AsNoMember}
@@ -125,11 +125,11 @@ func (l *incarnation) lastLine() record.Place {
 }
 
 // ready is when the process could first answer its peers. Vault waits until it is unsealed.
-func (l *incarnation) ready() int64 {
+func (l *incarnation) ready() instant {
 	if raft := l.find(record.RaftStarted); raft != nil && l.start.Kind == record.ProcessStarted {
-		return max(l.start.Time, raft.Time)
+		return max(l.start.at(), raft.at())
 	}
-	return l.start.Time
+	return l.start.at()
 }
 
 // ending returns the incident with which an incarnation ended, or nil if it has not, or if the lines do not show it.
@@ -139,7 +139,7 @@ func (q *analysis) ending(s *server, l, next *incarnation) *Incident {
 	switch {
 	case death != nil && (shutdownLine == nil || shutdownLine.resultsFrom(death)):
 		return q.death(s, death, next)
-	case empty != nil && shutdownLine != nil && shutdownLine.resultsFrom(empty) && limit.Span(shutdownLine.Time-empty.Time) <= limit.Waking:
+	case empty != nil && shutdownLine != nil && shutdownLine.resultsFrom(empty) && shutdownLine.at().since(empty.at()) <= limit.Waking:
 		i := q.open(Down, s, shutdownLine.Place, Stated)
 		i.Detail = Ending{How: WithoutData}
 		i.Next.Repair = spec.RepairMember
@@ -160,12 +160,12 @@ func (q *analysis) ending(s *server, l, next *incarnation) *Incident {
 // resultsFrom reports whether an error may have led to an orderly shutdown. Some programs print it only when that is done.
 func (e *event) resultsFrom(failure *event) bool {
 	bySignal := e.Note.Text != ""
-	return failure.Time <= e.Time || !bySignal && limit.Span(failure.Time-e.Time) <= limit.Waking
+	return failure.at() <= e.at() || !bySignal && failure.at().since(e.at()) <= limit.Waking
 }
 
 // silentEnding is [analysis.ending] for an incarnation without last words.
 func (q *analysis) silentEnding(s *server, l, next *incarnation) *Incident {
-	if l.start != nil && l.start.Time == 0 && next.start.Time == 0 && len(l.events) == 0 {
+	if l.start != nil && l.start.at() == 0 && next.start.at() == 0 && len(l.events) == 0 {
 		return nil // without times, two lines of one start look like two starts
 	}
 	lastLine := next.start.Proof
@@ -173,10 +173,10 @@ func (q *analysis) silentEnding(s *server, l, next *incarnation) *Incident {
 		lastLine = l.lastLine()
 	}
 	ranRaft := l.start != nil || slices.ContainsFunc(l.events, func(e *event) bool { return e.Group != nil })
-	if next.start.Kind == record.RaftStarted && (!ranRaft || !lastLine.Known() || s.missed(lastLine.Time+1, next.start.Time) == nil) {
+	if next.start.Kind == record.RaftStarted && (!ranRaft || !lastLine.Known() || s.missed(timeOf(lastLine)+1, next.start.at()) == nil) {
 		return nil // Raft may start twice in one process
 	}
-	longEnough := s.log != nil && limit.Span(lastLine.Time-s.log.First.Time) >= limit.Shutdown
+	longEnough := s.log != nil && timeOf(lastLine).since(timeOf(s.log.First)) >= limit.Shutdown
 	watched := next.start.Kind == record.ProcessStarted && (l.start != nil && l.start.Kind == record.ProcessStarted || longEnough)
 	crash, cleanStop := next.find(record.FoundCrash), next.find(record.FoundCleanStop)
 	if !watched && len(l.events) == 0 { // the lines before the start may be its own first ones
@@ -227,7 +227,7 @@ func (q *analysis) lastWords(l *incarnation, kind record.ObservationKind) *event
 		if e.Kind != kind || ofOneGroup {
 			continue
 		}
-		if last := l.events[len(l.events)-1]; e.Guessed || last.Kind == kind || limit.Span(last.Time-e.Time) <= 2*limit.Shutdown {
+		if last := l.events[len(l.events)-1]; e.Guessed || last.Kind == kind || last.at().since(e.at()) <= 2*limit.Shutdown {
 			return e
 		}
 	}
@@ -239,16 +239,16 @@ func (q *analysis) lastWords(l *incarnation, kind record.ObservationKind) *event
 func (q *analysis) vanished(kind IncidentKind, s *server, lastLine record.Place, start *event) *Incident {
 	var missed *event
 	if lastLine.Known() {
-		missed = s.missed(lastLine.Time+1, start.Time)
+		missed = s.missed(timeOf(lastLine)+1, start.at())
 	}
 	if missed == nil {
 		from := lastLine
-		if !from.Known() || limit.Span(start.Time-from.Time) > limit.StaleLine { // a quiet follower's last line may be days old
+		if !from.Known() || start.at().since(timeOf(from)) > limit.StaleLine { // a quiet follower's last line may be days old
 			from = start.Place
 		}
 		i := q.open(kind, s, from, Inferred)
 		i.vague = true
-		if limit.Span(start.Time-lastLine.Time) >= limit.MinRest || start.Time == 0 { // otherwise the line may be of the new process
+		if start.at().since(timeOf(lastLine)) >= limit.MinRest || start.at() == 0 { // otherwise the line may be of the new process
 			i.cite(lastLine, IsLastLine)
 		}
 		return i
@@ -269,20 +269,20 @@ func (i *Incident) endingAfter(lastLine record.Place, how Manner) Ending {
 
 // missed returns the first line in a stretch which shows that the others lack the server for good, or nil. Complaints after
 // which it was reached, and lost again, are about an earlier fault.
-func (s *server) missed(from, to int64) *event {
+func (s *server) missed(from, to instant) *event {
 	lost := s.lost.between(from, to)
 	if len(lost) > 0 {
-		if reached := s.reached.between(from, lost[len(lost)-1].Time); len(reached) > 0 {
-			from = reached[len(reached)-1].Time
+		if reached := s.reached.between(from, lost[len(lost)-1].at()); len(reached) > 0 {
+			from = reached[len(reached)-1].at()
 		}
 	}
 	first := lost.after(from).first()
-	if e := s.errors.between(from, to).first(); e != nil && e.Note.Cause == spec.Refused && (first == nil || e.Time < first.Time) {
+	if e := s.errors.between(from, to).first(); e != nil && e.Note.Cause == spec.Refused && (first == nil || e.at() < first.at()) {
 		first = e
 	}
 	for _, o := range s.leaderships {
-		replaced := o.next != nil && o.next.leader != s && o.next.from.Time >= from && o.next.from.Time <= to
-		if replaced && (o.left == nil || o.left.Time >= to-int64(limit.ClockSlack)) && (first == nil || o.next.from.Time < first.Time) {
+		replaced := o.next != nil && o.next.leader != s && o.next.from.at() >= from && o.next.from.at() <= to
+		if replaced && (o.left == nil || o.left.at() >= to.minus(limit.ClockSlack)) && (first == nil || o.next.from.at() < first.at()) {
 			first = o.next.from
 		}
 	}
@@ -292,12 +292,12 @@ func (s *server) missed(from, to int64) *event {
 // death opens the incident of a process that says why it ends.
 func (q *analysis) death(s *server, e *event, next *incarnation) *Incident {
 	from := e.Place
-	if e.Guessed && from.Time != 0 { // a panic has no time, and the line before it may be old
-		until := int64(forever)
+	if e.Guessed && timeOf(from) != 0 { // a panic has no time, and the line before it may be old
+		until := forever
 		if next != nil {
-			until = next.start.Time
+			until = next.start.at()
 		}
-		if missed := s.missed(from.Time, until); missed != nil {
+		if missed := s.missed(timeOf(from), until); missed != nil {
 			from.Time = missed.Time
 		}
 	}
@@ -316,30 +316,30 @@ func (q *analysis) death(s *server, e *event, next *incarnation) *Incident {
 func (q *analysis) joins(s *server, all []*incarnation) {
 	for _, e := range s.members {
 		if e.Kind == record.Added && !e.replayed() && !s.promoted(e) {
-			until := e.Time + int64(limit.Joining)
-			if contact := s.reached.after(e.Time).first(); contact != nil {
-				until = min(until, contact.Time+int64(limit.Preamble))
+			until := e.at().plus(limit.Joining)
+			if contact := s.reached.after(e.at()).first(); contact != nil {
+				until = min(until, contact.at().plus(limit.Preamble))
 			}
-			s.joins = append(s.joins, stretch{e.Time - int64(limit.ClockSlack), until})
+			s.joins = append(s.joins, stretch{e.at().minus(limit.ClockSlack), until})
 		}
 	}
 	if len(all) < 2 || len(all[0].events) > 0 || all[1].find(record.FoundNoData) == nil {
 		return
 	}
 	first := all[1]
-	ready := first.ready() + int64(limit.Preamble)
-	if contact := s.contact(0); contact != nil && limit.Span(contact.Time-ready) <= limit.Joining { // a program may be slow to listen
-		ready = max(ready, contact.Time)
+	ready := first.ready().plus(limit.Preamble)
+	if contact := s.contact(0); contact != nil && contact.at().since(ready) <= limit.Joining { // a program may be slow to listen
+		ready = max(ready, contact.at())
 	}
 	s.joins = append(s.joins, stretch{0, ready})
 	// The others are new too, whether their logs are here or not.
-	for _, e := range s.complaints.between(0, ready+int64(limit.Joining)) {
+	for _, e := range s.complaints.between(0, ready.plus(limit.Joining)) {
 		if len(e.peer.own) > 0 || len(e.peer.joins) > 0 {
 			continue
 		}
-		until := ready + int64(limit.Joining)
+		until := ready.plus(limit.Joining)
 		if contact := e.peer.reached.first(); contact != nil {
-			until = min(until, contact.Time+int64(limit.Preamble))
+			until = min(until, contact.at().plus(limit.Preamble))
 		}
 		e.peer.joins = append(e.peer.joins, stretch{0, until})
 	}
@@ -347,32 +347,32 @@ func (q *analysis) joins(s *server, all []*incarnation) {
 
 // promoted reports whether a server that is added has joined before, and now only gets a vote.
 func (s *server) promoted(add *event) bool {
-	var since int64
-	for _, e := range s.members.between(0, add.Time) {
+	var since instant
+	for _, e := range s.members.between(0, add.at()) {
 		if e.Kind == record.Removed {
-			since = e.Time + int64(limit.Settling)
+			since = e.at().plus(limit.Settling)
 		}
 	}
-	return s.reached.anyBetween(since, add.Time-int64(limit.ClockSlack))
+	return s.reached.anyBetween(since, add.at().minus(limit.ClockSlack))
 }
 
 // replayed reports whether a change of members is old: a server that starts applies those in its log again, and a new
 // member applies all that came before its own addition.
 func (e *event) replayed() bool {
-	starts := e.by.starts.between(e.Time-int64(limit.Preamble), e.Time+int64(limit.ClockSlack))
+	starts := e.by.starts.between(e.at().minus(limit.Preamble), e.at().plus(limit.ClockSlack))
 	return slices.ContainsFunc(starts, func(start *event) bool { return start.Kind == record.RaftStarted }) || e.beforeJoining()
 }
 
 // beforeJoining reports whether the writer of a line goes on to log its own addition, without a start in between. A leader may
 // do that to change its address; any other server is catching up.
 func (e *event) beforeJoining() bool {
-	for _, later := range e.by.timed.between(e.Time, e.Time+int64(limit.Joining)) {
+	for _, later := range e.by.timed.between(e.at(), e.at().plus(limit.Joining)) {
 		switch {
 		case later.Ref <= e.Ref:
 		case later.starts():
 			return false
 		case later.Kind == record.Added && later.peer == e.by:
-			return !slices.ContainsFunc(e.by.leaderships, func(o *leadership) bool { return o.heldAt(later.Time) })
+			return !slices.ContainsFunc(e.by.leaderships, func(o *leadership) bool { return o.heldAt(later.at()) })
 		}
 	}
 	return false

@@ -79,8 +79,8 @@ type Incident struct {
 	relapsed      bool        // see [analysis.relapse]
 	lostMajority  *leadership // the one that lost its majority by this absence; usually nil
 
-	settled int64 // until when its consequences may be logged
-	vague   bool  // it began at some time before From
+	settled instant // until when its consequences may be logged
+	vague   bool    // it began at some time before From
 }
 
 // Outage is a stretch in which no leader of a group is seen.
@@ -91,6 +91,6 @@ type Outage struct {
 }
 
 // covers reports whether a line of that time may be a consequence of the incident.
-func (i *Incident) covers(t int64) bool {
-	return t >= i.From.Time-int64(limit.ClockSlack) && t <= i.settled
+func (i *Incident) covers(t instant) bool {
+	return t >= timeOf(i.From).minus(limit.ClockSlack) && t <= i.settled
 }

@@ -28,7 +28,7 @@ type Leaders struct {
 
 // leaders sums up the leaderships.
 func (q *analysis) leaders() Leaders {
-	l := Leaders{Groups: q.groups, Word: q.word, End: q.end, AllStopped: q.allStopped()}
+	l := Leaders{Groups: q.groups, Word: q.word, End: int64(q.end), AllStopped: q.allStopped()}
 	for _, o := range q.leaderships {
 		l.Last, l.LastTerm = o.leader.name, o.from.Note.Term
 		l.Unended = o.outage && q.groups == 1 && !q.excerpt && !q.untested && !l.AllStopped

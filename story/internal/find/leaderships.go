@@ -59,10 +59,10 @@ func (q *analysis) findLeaderships(changes events) {
 func (o *leadership) endsWith(e *event, leader *server) bool {
 	own := e.by == leader
 	if e.Note.Term > 0 {
-		restarted := leader.starts.anyBetween(o.from.Time, e.Time)
+		restarted := leader.starts.anyBetween(o.from.at(), e.at())
 		return e.Note.Term > o.from.Note.Term || own && (leader != o.leader || restarted)
 	}
-	return leader != o.leader || own && limit.Span(e.Time-o.from.Time) > limit.ClockSlack
+	return leader != o.leader || own && e.at().since(o.from.at()) > limit.ClockSlack
 }
 
 // outlives reports whether a leadership goes on after its leader has heard of a later term. Soon after an election, that may be the
@@ -72,8 +72,8 @@ func (o *leadership) outlives(e *event) bool {
 		return false
 	}
 	stepsDown := func(later *event) bool { return later != e && later.Kind == record.StoppedLeading }
-	writesOn := e.by.runsAt(e.Time, e.Time+int64(limit.Overlooked))
-	return limit.Span(e.Time-o.from.Time) <= limit.Quiet && writesOn && !slices.ContainsFunc(e.by.timed.after(e.Time), stepsDown)
+	writesOn := e.by.runsAt(e.at(), e.at().plus(limit.Overlooked))
+	return e.at().since(o.from.at()) <= limit.Quiet && writesOn && !slices.ContainsFunc(e.by.timed.after(e.at()), stepsDown)
 }
 
 // leave ends the server's latest leadership in a group.
@@ -90,17 +90,17 @@ func (s *server) leave(e *event) {
 }
 
 // heldAt reports whether no line up to an instant shows the leadership to be over.
-func (o *leadership) heldAt(t int64) bool {
-	return o.from.Time <= t && (o.left == nil || o.left.Time > t) && (o.next == nil || o.next.from.Time > t)
+func (o *leadership) heldAt(t instant) bool {
+	return o.from.at() <= t && (o.left == nil || o.left.at() > t) && (o.next == nil || o.next.from.at() > t)
 }
 
 // leadershipsBetween returns the leaderships that are held at some time in a stretch.
-func (q *analysis) leadershipsBetween(from, to int64) (held []*leadership) {
+func (q *analysis) leadershipsBetween(from, to instant) (held []*leadership) {
 	for _, o := range q.leaderships {
-		if o.from.Time > to {
+		if o.from.at() > to {
 			break
 		}
-		if o.heldAt(max(from, o.from.Time)) {
+		if o.heldAt(max(from, o.from.at())) {
 			held = append(held, o)
 		}
 	}
@@ -108,8 +108,8 @@ func (q *analysis) leadershipsBetween(from, to int64) (held []*leadership) {
 }
 
 // ledAfter reports whether any leader is first seen after an instant.
-func (q *analysis) ledAfter(t int64) bool {
-	return len(q.leaderships) > 0 && q.leaderships[len(q.leaderships)-1].from.Time >= t
+func (q *analysis) ledAfter(t instant) bool {
+	return len(q.leaderships) > 0 && q.leaderships[len(q.leaderships)-1].from.at() >= t
 }
 
 // successions counts the election of a new leader as a complaint about the old one, if that did not notice it for a while.
@@ -124,7 +124,7 @@ func (q *analysis) successions() {
 			continue
 		}
 		e := &event{Observation: &record.Observation{Place: elected.Place, Last: elected.Place, Kind: record.BecameLeader, Since: elected.Time}, by: o.next.leader, peer: s}
-		s.lost = slices.Insert(s.lost, len(s.lost)-len(s.lost.after(e.Time)), e)
+		s.lost = slices.Insert(s.lost, len(s.lost)-len(s.lost.after(e.at())), e)
 	}
 }
 
@@ -133,25 +133,25 @@ func (o *leadership) outlasted() bool {
 	if o.next == nil {
 		return false
 	}
-	s, elected := o.leader, o.next.from.Time
-	since := max(elected-int64(limit.ClockSlack), min(elected, o.from.Time+int64(limit.Waking/2))) // its own election does not count
-	if s.contactBetween(since, elected+int64(limit.Overlooked)) || o.yielded(elected) {
+	s, elected := o.leader, o.next.from.at()
+	since := max(elected.minus(limit.ClockSlack), min(elected, o.from.at().plus(limit.Waking/2))) // its own election does not count
+	if s.contactBetween(since, elected.plus(limit.Overlooked)) || o.yielded(elected) {
 		return false
 	}
-	restarted := s.starts.anyBetween(o.from.Time, elected+1)
-	usurped := o.next.leader.forcings.anyBetween(o.from.Time, elected+1)
+	restarted := s.starts.anyBetween(o.from.at(), elected+1)
+	usurped := o.next.leader.forcings.anyBetween(o.from.at(), elected+1)
 	rival := o.from.Note.Term > 0 && o.next.from.Note.Term == o.from.Note.Term // nobody has elected it in place of this one
 	if restarted || usurped || rival {
 		return false
 	}
 	next := s.firstAfter(elected)
 	switch {
-	case next == nil || !s.runsAt(min(o.from.Time+int64(limit.ClockSlack), elected), elected):
+	case next == nil || !s.runsAt(min(o.from.at().plus(limit.ClockSlack), elected), elected):
 		return false
-	case o.left != nil && o.left.Time <= elected: // it may have handed over
-		return len(s.alone.between(o.left.Time, o.left.Time)) > 0
+	case o.left != nil && o.left.at() <= elected: // it may have handed over
+		return len(s.alone.between(o.left.at(), o.left.at())) > 0
 	case o.from.Note.Term == 0: // without terms, a leader need not say that it steps down
-		lostItBefore := s.alone.anyBetween(o.from.Time, elected) && !s.aloneAt(elected)
+		lostItBefore := s.alone.anyBetween(o.from.at(), elected) && !s.aloneAt(elected)
 		return !lostItBefore && s.missesMajority(elected)
 	}
 	return o.left != nil || next.starts()
@@ -159,8 +159,8 @@ func (o *leadership) outlasted() bool {
 
 // missesMajority reports whether the next thing that a server says after an instant is that it has no majority. That it has
 // lost the leader of another group may come first, but is not enough.
-func (s *server) missesMajority(t int64) bool {
-	for _, e := range s.timed.between(t+1, t+int64(limit.Joining)) {
+func (s *server) missesMajority(t instant) bool {
+	for _, e := range s.timed.between(t+1, t.plus(limit.Joining)) {
 		if !e.losesLeader() {
 			return e.Kind == record.HadNoLeader
 		}
@@ -169,13 +169,13 @@ func (s *server) missesMajority(t int64) bool {
 }
 
 // yielded reports whether the leader stepped down soon after an election, without having missed its majority.
-func (o *leadership) yielded(elected int64) bool {
+func (o *leadership) yielded(elected instant) bool {
 	left := o.left
-	return left != nil && left.Time > elected && limit.Span(left.Time-elected) < limit.Overlooked && len(o.leader.alone.between(left.Time, left.Time)) == 0
+	return left != nil && left.at() > elected && left.at().since(elected) < limit.Overlooked && len(o.leader.alone.between(left.at(), left.at())) == 0
 }
 
 // firstAfter returns the first event in the server's log after an instant, or nil.
-func (s *server) firstAfter(t int64) *event { return s.timed.after(t + 1).first() }
+func (s *server) firstAfter(t instant) *event { return s.timed.after(t + 1).first() }
 
 // findOutages finds the stretches from the loss of a leader to the next election. The incidents are sorted by time.
 func (q *analysis) findOutages() {
@@ -188,7 +188,7 @@ func (q *analysis) findOutages() {
 		}
 		handedOver := o.lostTo == nil || o.lostTo.Kind == Shutdown
 		o.resignedFor = q.ownRemoval(o)
-		if from.Time == 0 || to.Known() && (to.Time <= from.Time || handedOver && limit.Span(to.Time-from.Time) < limit.Second) {
+		if timeOf(from) == 0 || to.Known() && (timeOf(to) <= timeOf(from) || handedOver && timeOf(to).since(timeOf(from)) < limit.Second) {
 			continue
 		}
 		o.outage, o.lostAt = true, from
@@ -212,12 +212,12 @@ func (q *analysis) findOutages() {
 
 // ownRemoval returns the incident in which a leader took itself out of the cluster and stepped down for that, or nil.
 func (q *analysis) ownRemoval(o *leadership) *Incident {
-	if o.left == nil || o.lostTo != nil || o.leader.alone.anyBetween(o.left.Time-1, o.left.Time+1) { // it may have missed its majority
+	if o.left == nil || o.lostTo != nil || o.leader.alone.anyBetween(o.left.at()-1, o.left.at()+1) { // it may have missed its majority
 		return nil
 	}
 	for _, i := range q.incidents {
-		gap := limit.Span(o.left.Time - i.From.Time)
-		if i.Kind == Removed && q.hasRunAs(o.leader, i.Server) && max(gap, -gap) <= limit.ClockSlack {
+		gap := o.left.at().distanceTo(timeOf(i.From))
+		if i.Kind == Removed && q.hasRunAs(o.leader, i.Server) && gap <= limit.ClockSlack {
 			return i
 		}
 	}
@@ -230,7 +230,7 @@ func (o *leadership) endedAsPlanned() bool {
 	case o.next == nil:
 		return false
 	case o.resignedFor != nil: // it need not hand over, and then the others wait for their timeout
-		return limit.Span(o.next.from.Time-o.left.Time) <= limit.Quiet
+		return o.next.from.at().since(o.left.at()) <= limit.Quiet
 	}
 	return o.lostTo != nil && o.lostTo.Kind == Shutdown && !o.outage
 }
@@ -238,12 +238,12 @@ func (o *leadership) endedAsPlanned() bool {
 // measures reports whether the time from a line to the election that follows a leadership means anything. If two clocks that
 // were not compared give it, then one of the two logs must also show the other end at about that time.
 func (q *analysis) measures(o *leadership, from record.Place) bool {
-	first, last, elected := cmp.Or(q.writerOf(from), o.leader), o.next.from.by, o.next.from.Time
+	first, last, elected := cmp.Or(q.writerOf(from), o.leader), o.next.from.by, o.next.from.at()
 	if last == nil || q.compared(first, last) {
 		return true
 	}
-	showsLoss := len(last.troubles(from.Time-int64(limit.ClockSlack), from.Time+int64(limit.Quiet))) > 0
-	showsElection := slices.ContainsFunc(first.timed.between(elected-int64(limit.Overlooked), elected+int64(limit.Overlooked)), func(e *event) bool {
+	showsLoss := len(last.troubles(timeOf(from).minus(limit.ClockSlack), timeOf(from).plus(limit.Quiet))) > 0
+	showsElection := slices.ContainsFunc(first.timed.between(elected.minus(limit.Overlooked), elected.plus(limit.Overlooked)), func(e *event) bool {
 		return e.Kind == record.BecameLeader || e.Kind == record.HeardOthers
 	})
 	return showsLoss || showsElection
@@ -257,8 +257,8 @@ func (q *analysis) mayMissElection(o *leadership, from record.Place) bool {
 		return false
 	}
 	absent := func(s *server) bool {
-		isDown := slices.ContainsFunc(s.absences, func(i *Incident) bool { return i.Ground != Inferred && i.covers(from.Time) })
-		return s.log != nil && s.log.First.Time > from.Time+int64(limit.Settling) && s.foundingStart() == nil && !isDown
+		isDown := slices.ContainsFunc(s.absences, func(i *Incident) bool { return i.Ground != Inferred && i.covers(timeOf(from)) })
+		return s.log != nil && timeOf(s.log.First) > timeOf(from).plus(limit.Settling) && s.foundingStart() == nil && !isDown
 	}
 	return !q.campaigned(o.group, lost+1, won-1) || slices.ContainsFunc(q.servers, absent)
 }
@@ -266,7 +266,7 @@ func (q *analysis) mayMissElection(o *leadership, from record.Place) bool {
 // writerOf returns the server that has an event at a line, or nil.
 func (q *analysis) writerOf(line record.Place) *server {
 	for _, s := range q.servers {
-		if slices.ContainsFunc(s.timed.between(line.Time, line.Time), func(e *event) bool { return e.Ref == line.Ref }) {
+		if slices.ContainsFunc(s.timed.between(timeOf(line), timeOf(line)), func(e *event) bool { return e.Ref == line.Ref }) {
 			return s
 		}
 	}
@@ -275,27 +275,27 @@ func (q *analysis) writerOf(line record.Place) *server {
 
 // loss returns the first line which shows that the leader no longer served, and notes the incident that was the reason.
 func (q *analysis) loss(o *leadership) record.Place {
-	end := int64(forever)
+	end := forever
 	if o.next != nil {
-		end = o.next.from.Time
+		end = o.next.from.at()
 	}
 	if o.left != nil {
-		end = min(end, o.left.Time)
+		end = min(end, o.left.at())
 	}
 	for _, i := range o.leader.absences {
-		begins := i.From.Time
+		begins := timeOf(i.From)
 		if i.vague { // it began after the leader's last line
-			begins = i.Evidence[0].Time
+			begins = timeOf(i.Evidence[0].Place)
 		}
 		endsLeadership := !i.To.Known() || i.Kind == Down || i.Kind == Shutdown || end <= i.settled || i.vague
-		if i.From.Time < o.from.Time || begins > end+int64(limit.ClockSlack) || !endsLeadership || o.keptMajority(i) || q.keptFollowers(o, i) {
+		if timeOf(i.From) < o.from.at() || begins > end.plus(limit.ClockSlack) || !endsLeadership || o.keptMajority(i) || q.keptFollowers(o, i) {
 			continue
 		}
 		o.lostTo = i
 		switch {
-		case i.vague && i.To.Time <= end:
+		case i.vague && timeOf(i.To) <= end:
 			return i.To
-		case !i.vague && i.From.Time <= end:
+		case !i.vague && timeOf(i.From) <= end:
 			return i.From
 		}
 		break
@@ -309,22 +309,22 @@ func (q *analysis) loss(o *leadership) record.Place {
 // keptMajority reports whether the leader's own log shows that it led on while somebody could not reach it. A leader
 // without a majority would have said so by then.
 func (o *leadership) keptMajority(i *Incident) bool {
-	from, by := i.From.Time, i.From.Time+int64(limit.Quiet)
-	_, silent := o.leader.silentBetween(from+int64(limit.Overlooked), by)
+	from, by := timeOf(i.From), timeOf(i.From).plus(limit.Quiet)
+	_, silent := o.leader.silentBetween(from.plus(limit.Overlooked), by)
 	ran := o.leader.runsAt(from, by) && !silent && !o.leader.starts.anyBetween(from, by)
-	return i.Kind == Unreachable && !i.vague && ran && o.heldAt(by) && !o.leader.alone.anyBetween(from-int64(limit.Overlooked), by)
+	return i.Kind == Unreachable && !i.vague && ran && o.heldAt(by) && !o.leader.alone.anyBetween(from.minus(limit.Overlooked), by)
 }
 
 // keptFollowers reports whether a majority went on following a leader that they could not reach. They would have campaigned
 // by then, had they not heard it either. That a request found no leader only shows that it could not be passed on.
 func (q *analysis) keptFollowers(o *leadership, i *Incident) bool {
-	from, by := i.From.Time, i.From.Time+int64(limit.Quiet)
+	from, by := timeOf(i.From), timeOf(i.From).plus(limit.Quiet)
 	if i.Kind != Unreachable || i.vague || !o.heldAt(by) || o.leader.log == nil {
 		return false
 	}
 	campaigns := func(e *event) bool { return e.Note.Kind != spec.Leaderless }
 	return q.majority(from, func(s *server) bool {
-		return s.runsAt(from, from+int64(limit.Settling)) && !s.starts.anyBetween(from, by) && !slices.ContainsFunc(s.alone.between(from, by), campaigns)
+		return s.runsAt(from, from.plus(limit.Settling)) && !s.starts.anyBetween(from, by) && !slices.ContainsFunc(s.alone.between(from, by), campaigns)
 	})
 }
 
@@ -332,12 +332,12 @@ func (q *analysis) keptFollowers(o *leadership, i *Incident) bool {
 // Logs that end soon after a fault show nothing else of it; see testdata/head/outages.txt.
 func (q *analysis) abandoned(o *leadership) record.Place {
 	gaveUp := make(map[*server]bool)
-	for _, e := range o.leader.lost.after(o.from.Time + 1) {
-		if !e.losesLeader() || e.Group != o.group || e.by.mayHear(o, e.Time) {
+	for _, e := range o.leader.lost.after(o.from.at() + 1) {
+		if !e.losesLeader() || e.Group != o.group || e.by.mayHear(o, e.at()) {
 			continue
 		}
 		gaveUp[e.by] = true
-		if q.majority(e.Time, func(s *server) bool { return gaveUp[s] }) {
+		if q.majority(e.at(), func(s *server) bool { return gaveUp[s] }) {
 			return e.Place
 		}
 	}
@@ -346,7 +346,7 @@ func (q *analysis) abandoned(o *leadership) record.Place {
 
 // mayHear reports whether a line from an instant on suggests that the server hears the leader again. A candidate
 // may hear only other candidates.
-func (s *server) mayHear(o *leadership, t int64) bool {
+func (s *server) mayHear(o *leadership, t instant) bool {
 	campaigns := s.log != nil && s.log.Campaigning == o.group
 	follows := !campaigns && s.contact(t) != nil
 	return follows || o.leader.contact(t) != nil
@@ -354,7 +354,7 @@ func (s *server) mayHear(o *leadership, t int64) bool {
 
 // weakens reports whether an incident left the cluster with fewer voters during an outage.
 func (i *Incident) weakens(o Outage) bool {
-	began := !o.To.Known() || i.From.Time <= o.To.Time
-	lasted := !i.To.Known() || i.To.Time >= o.From.Time
+	began := !o.To.Known() || timeOf(i.From) <= timeOf(o.To)
+	lasted := !i.To.Known() || timeOf(i.To) >= timeOf(o.From)
 	return began && lasted && (i.Kind.absence() || i.Kind.ofLinks() || i.Kind == Removed || i.Kind == SlowDisk || i.Kind == Misconfigured)
 }

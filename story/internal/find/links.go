@@ -24,10 +24,10 @@ import (
 type linkFailure struct {
 	events
 	by, peer *server
-	until    int64 // the time of its last line
+	until    instant // the time of its last line
 }
 
-func (b *linkFailure) from() int64 { return b.events[0].Time }
+func (b *linkFailure) from() instant { return b.events[0].at() }
 
 // silent reports whether no error of a link failure shows an answer, such as a refused connection, or names a setting.
 func (b *linkFailure) silent() bool {
@@ -49,21 +49,27 @@ func (q *analysis) findLinkFailures() {
 				continue
 			}
 			b := open[e.by]
-			reached := func(line *event) bool { return line.by == e.by && line.answered() }
-			if b == nil || limit.Span(e.Time-b.until) > limit.Quiet+limit.Overlooked || slices.ContainsFunc(s.reached.between(b.events[len(b.events)-1].Time, e.Time), reached) {
+			if b == nil || b.endedBefore(e) {
 				b = &linkFailure{by: e.by, peer: s}
 				open[e.by] = b
 				s.failures = append(s.failures, b)
 				e.by.failuresTo[s] = append(e.by.failuresTo[s], b)
 			}
 			b.events = append(b.events, e)
-			b.until = max(b.until, e.Last.Time)
+			b.until = max(b.until, e.until())
 		}
 	}
 }
 
+// endedBefore reports whether a complaint begins a new failure.
+func (b *linkFailure) endedBefore(complaint *event) bool {
+	wentQuiet := complaint.at().since(b.until) > limit.Quiet+limit.Overlooked
+	gotThrough := func(line *event) bool { return line.by == b.by && line.answered() }
+	return wentQuiet || slices.ContainsFunc(b.peer.reached.between(b.latest().at(), complaint.at()), gotThrough)
+}
+
 // failureTo returns the first link failure of the server to another that lasts at some time in a stretch, or nil.
-func (s *server) failureTo(peer *server, from, to int64) *linkFailure {
+func (s *server) failureTo(peer *server, from, to instant) *linkFailure {
 	all := s.failuresTo[peer] // they follow each other
 	if k := sort.Search(len(all), func(k int) bool { return all[k].until >= from }); k < len(all) && all[k].from() <= to {
 		return all[k]
@@ -72,16 +78,16 @@ func (s *server) failureTo(peer *server, from, to int64) *linkFailure {
 }
 
 // apart reports whether either of two servers complains of the other in a stretch.
-func apart(a, b *server, from, to int64) bool {
+func apart(a, b *server, from, to instant) bool {
 	return a.failureTo(b, from, to) != nil || b.failureTo(a, from, to) != nil
 }
 
 // time returns the time of an event, or 0 for nil.
-func (e *event) time() int64 {
+func (e *event) time() instant {
 	if e == nil {
 		return 0
 	}
-	return e.Time
+	return e.at()
 }
 
 // other returns the second server of a line about two.
@@ -93,7 +99,7 @@ func (e *event) other(s *server) *server {
 }
 
 // contacts returns the lines in a stretch which show the server in contact with one that they name.
-func (s *server) contacts(from, to int64) events {
+func (s *server) contacts(from, to instant) events {
 	all := slices.Concat(s.heard.between(from, to), s.reached.between(from, to))
 	all = slices.DeleteFunc(all, func(e *event) bool { return e.other(s) == nil || e.other(s) == s })
 	all.sort()
@@ -119,48 +125,48 @@ func (q *analysis) links() {
 
 // aloneAround returns the lines in which a server lacks a leader during a link failure to it, since it last heard from anybody.
 func (s *server) aloneAround(b *linkFailure) events {
-	from := b.from() - int64(limit.Quiet)
+	from := b.from().minus(limit.Quiet)
 	if heard := s.heard.between(from, b.from()); len(heard) > 0 {
-		from = heard.last().Time + 1
+		from = timeOf(heard.last()) + 1
 	}
 	first := s.alone.between(from, b.until).first()
 	if first == nil {
 		return nil
 	}
-	return s.alone.between(first.Time, s.aloneUntil(first, cmp.Or(s.heard.after(first.Time+int64(limit.Round)).first().time(), forever)))
+	return s.alone.between(first.at(), s.aloneUntil(first, cmp.Or(s.heard.after(first.at().plus(limit.Round)).first().time(), forever)))
 }
 
 // partlyCut opens an incident if a server lost its leader, and yet its very first request for votes arrived somewhere.
 func (q *analysis) partlyCut(b *linkFailure) bool {
 	leader, s := b.by, b.peer
 	alone := s.aloneAround(b)
-	if len(alone) == 0 || s.cutFrom(leader, alone[0].Time) || s.absentBetween(alone[0].Time, b.until) || leadershipOf([]*server{leader}, alone[0].Time) == nil {
+	if len(alone) == 0 || s.cutFrom(leader, alone[0].at()) || s.absentBetween(alone[0].at(), b.until) || leadershipOf([]*server{leader}, alone[0].at()) == nil {
 		return false
 	}
 	first := alone[0]
-	lasts := limit.Span(max(b.until, alone.last().Time)-first.Time) >= limit.Overlooked && limit.Span(alone.last().Time-first.Time) >= limit.Round
+	lasts := max(b.until, timeOf(alone.last())).since(first.at()) >= limit.Overlooked && timeOf(alone.last()).since(first.at()) >= limit.Round
 	if !lasts {
 		return false
 	}
 	var third *event
-	for _, e := range s.reached.between(first.Time-int64(limit.Waking), first.Time+int64(limit.ClockSlack)) {
+	for _, e := range s.reached.between(first.at().minus(limit.Waking), first.at().plus(limit.ClockSlack)) {
 		switch {
 		case e.answered():
-		case e.by == leader && limit.Span(alone.last().Time-e.Time) < limit.MinRest: // it is alone no longer, so the link may have healed
+		case e.by == leader && timeOf(alone.last()).since(e.at()) < limit.MinRest: // it is alone no longer, so the link may have healed
 		case e.by == leader:
-			i := q.openLink(OneWay, b, min(b.from(), first.Time))
+			i := q.openLink(OneWay, b, min(b.from(), first.at()))
 			i.Detail = OneWayLink{}
 			i.Next.Task = CheckFirewall
 			i.cite(e.Place, GetsRequest)
 			return true
-		case !apart(s, e.by, first.Time, b.until) && !apart(leader, e.by, first.Time, b.until):
+		case !apart(s, e.by, first.at(), b.until) && !apart(leader, e.by, first.at(), b.until):
 			third = cmp.Or(third, e)
 		}
 	}
 	if third == nil {
 		return false
 	}
-	i := q.linkCut(b, min(b.from(), first.Time))
+	i := q.linkCut(b, min(b.from(), first.at()))
 	i.Detail = DeadLink{Third: third.by.name}
 	i.cite(third.Place, StillHearsIt)
 	return true
@@ -169,9 +175,9 @@ func (q *analysis) partlyCut(b *linkFailure) bool {
 // idleLinkCut opens an incident if two servers lost each other, and nobody else had any trouble with either.
 func (q *analysis) idleLinkCut(b *linkFailure) bool {
 	x, y := b.by, b.peer
-	from, to := b.from()-int64(limit.Overlooked), min(b.until, b.from()+int64(limit.Quiet))
-	reverse := y.failureTo(x, from, b.from()+int64(limit.Overlooked))
-	if reverse == nil || !reverse.silent() || limit.Span(b.until-b.from()) < limit.Overlooked || x.alone.anyBetween(from, to) || y.alone.anyBetween(from, to) {
+	from, to := b.from().minus(limit.Overlooked), min(b.until, b.from().plus(limit.Quiet))
+	reverse := y.failureTo(x, from, b.from().plus(limit.Overlooked))
+	if reverse == nil || !reverse.silent() || b.until.since(b.from()) < limit.Overlooked || x.alone.anyBetween(from, to) || y.alone.anyBetween(from, to) {
 		return false
 	}
 	bystanders := len(q.emptyLogs()) // a member without trouble may write nothing
@@ -195,7 +201,7 @@ func (q *analysis) idleLinkCut(b *linkFailure) bool {
 }
 
 // linkCut opens the incident of one link that carries nothing.
-func (q *analysis) linkCut(b *linkFailure, from int64) *Incident {
+func (q *analysis) linkCut(b *linkFailure, from instant) *Incident {
 	i := q.openLink(LinkCut, b, from)
 	i.Detail = DeadLink{}
 	i.Next.Task = CheckLink
@@ -203,10 +209,10 @@ func (q *analysis) linkCut(b *linkFailure, from int64) *Incident {
 }
 
 // openLink opens an incident of the pair of a link failure. It ends with a line about that same pair.
-func (q *analysis) openLink(kind IncidentKind, b *linkFailure, from int64) *Incident {
+func (q *analysis) openLink(kind IncidentKind, b *linkFailure, from instant) *Incident {
 	s := b.peer
 	first := b.events[0]
-	if own := s.troubles(from, first.Time).first(); own != nil {
+	if own := s.troubles(from, first.at()).first(); own != nil {
 		first = own
 	}
 	i := q.open(kind, s, first.Place, Inferred)
@@ -217,10 +223,10 @@ func (q *analysis) openLink(kind IncidentKind, b *linkFailure, from int64) *Inci
 		until = max(until, reverse.until)
 	}
 	if alone := s.aloneAround(b); len(alone) > 0 { // some systems complain only once
-		until = max(until, alone.last().Time)
+		until = max(until, timeOf(alone.last()))
 	}
-	i.settled = until + int64(limit.Settling)
-	for _, e := range s.contacts(b.from()+int64(limit.Overlooked), until+int64(limit.Quiet)) {
+	i.settled = until.plus(limit.Settling)
+	for _, e := range s.contacts(b.from().plus(limit.Overlooked), until.plus(limit.Quiet)) {
 		if e.other(s) == b.by && (kind != OneWay || e.answered() && e.by == b.by) {
 			i.close(e.Place)
 			i.cite(e.Place, InContact)
@@ -233,7 +239,7 @@ func (q *analysis) openLink(kind IncidentKind, b *linkFailure, from int64) *Inci
 }
 
 // everyFailure returns a link failure of each of some servers to each other one in a stretch, or nil if a pair has none.
-func everyFailure(members []*server, from, to int64) (all []*linkFailure) {
+func everyFailure(members []*server, from, to instant) (all []*linkFailure) {
 	for _, s := range members {
 		for _, peer := range members {
 			if peer == s {
@@ -252,7 +258,7 @@ func everyFailure(members []*server, from, to int64) (all []*linkFailure) {
 // allLinksCut opens an incident if all servers ran without a leader at one time, and each of them had lost all the others.
 func (q *analysis) allLinksCut(b *linkFailure) bool {
 	members := slices.DeleteFunc(slices.Clone(q.servers), func(s *server) bool { return s.removedAt(b.from()) || s.newAt(b.from()) })
-	pairs := everyFailure(members, b.from(), b.from()+int64(limit.Quiet))
+	pairs := everyFailure(members, b.from(), b.from().plus(limit.Quiet))
 	if len(members) < 3 || pairs == nil {
 		return false
 	}
@@ -263,13 +269,13 @@ func (q *analysis) allLinksCut(b *linkFailure) bool {
 	}
 	var back *event
 	for _, s := range members {
-		alone := s.alone.between(first.Time-int64(limit.Quiet), complete+int64(limit.Overlooked))
-		contact := s.contacts(first.Time+int64(limit.ClockSlack), forever).first()
-		if len(alone) == 0 || s.absentBetween(first.Time, complete) || contact != nil && contact.Time < complete+int64(limit.Round) {
+		alone := s.alone.between(first.at().minus(limit.Quiet), complete.plus(limit.Overlooked))
+		contact := s.contacts(first.at().plus(limit.ClockSlack), forever).first()
+		if len(alone) == 0 || s.absentBetween(first.at(), complete) || contact != nil && contact.at() < complete.plus(limit.Round) {
 			return false
 		}
 		until = max(until, s.aloneUntil(alone[len(alone)-1], cmp.Or(contact.time(), forever)))
-		if back == nil || contact != nil && contact.Time < back.Time {
+		if back == nil || contact != nil && contact.at() < back.at() {
 			back = contact
 		}
 	}
@@ -280,13 +286,13 @@ func (q *analysis) allLinksCut(b *linkFailure) bool {
 		if s != first.by {
 			i.With = append(i.With, s.name)
 		}
-		i.cite(s.complaints.after(first.Time).first().Place, LosesOthers)
+		i.cite(s.complaints.after(first.at()).first().Place, LosesOthers)
 		for _, peer := range members {
 			s.cuts = append(s.cuts, cut{peer, i})
 		}
 	}
-	i.settled = until + int64(limit.Settling)
-	if back != nil && limit.Span(back.Time-until) <= limit.Quiet {
+	i.settled = until.plus(limit.Settling)
+	if back != nil && back.at().since(until) <= limit.Quiet {
 		i.close(back.Place)
 		i.cite(back.Place, InContact)
 	}
@@ -300,7 +306,7 @@ type cut struct {
 }
 
 // cutFrom reports whether an incident of the link to a peer explains a line of some time. A nil peer stands for any.
-func (s *server) cutFrom(peer *server, t int64) bool {
+func (s *server) cutFrom(peer *server, t instant) bool {
 	return slices.ContainsFunc(s.cuts, func(c cut) bool { return (peer == nil || c.peer == peer) && c.incident.covers(t) })
 }
 
@@ -309,10 +315,10 @@ func (s *server) cutFrom(peer *server, t int64) bool {
 func (b *linkFailure) dropPartialContact() {
 	s := b.peer
 	// Only a leader with a majority is a witness. Any other server may be the one that is cut off.
-	credible := slices.DeleteFunc(slices.Clone(b.events), func(e *event) bool { return leadershipOf([]*server{b.by}, e.Time) == nil })
+	credible := slices.DeleteFunc(slices.Clone(b.events), func(e *event) bool { return leadershipOf([]*server{b.by}, e.at()) == nil })
 	var partial []*server
-	for _, e := range s.contacts(b.from()+int64(limit.ClockSlack), b.until-int64(limit.Settling)) {
-		before, soonAfter := credible.between(e.Time-int64(limit.Quiet), e.Time), credible.between(e.Time+int64(limit.Overlooked), e.Time+int64(limit.Quiet))
+	for _, e := range s.contacts(b.from().plus(limit.ClockSlack), b.until.minus(limit.Settling)) {
+		before, soonAfter := credible.between(e.at().minus(limit.Quiet), e.at()), credible.between(e.at().plus(limit.Overlooked), e.at().plus(limit.Quiet))
 		if o := e.other(s); !slices.Contains(partial, o) && len(before) > 0 && len(soonAfter) > 0 {
 			partial = append(partial, o)
 		}
@@ -320,14 +326,14 @@ func (b *linkFailure) dropPartialContact() {
 	if len(partial) == 0 {
 		return
 	}
-	from, to := b.from()-int64(limit.Settling), b.until+int64(limit.Overlooked)
+	from, to := b.from().minus(limit.Settling), b.until.plus(limit.Overlooked)
 	named := s.contacts(from, to)
 	isPartial := func(e *event) bool {
-		if e.Time < from || e.Time > to || e.answered() && e.other(s) == b.by {
+		if e.at() < from || e.at() > to || e.answered() && e.other(s) == b.by {
 			return false
 		}
 		if e.other(s) == nil { // it is the step that follows from a message
-			before := named.between(e.Time-int64(limit.MinRest), e.Time)
+			before := named.between(e.at().minus(limit.MinRest), e.at())
 			return len(before) > 0 && slices.Contains(partial, before[len(before)-1].other(s))
 		}
 		return slices.Contains(partial, e.other(s))

@@ -135,7 +135,7 @@ func (q *analysis) prevails(forcing *event) bool {
 	leader := q.named[claims[0].Server]
 	mayLeadOn := func(old Standing) bool {
 		s := q.named[old.Server]
-		return s != leader && s != forcing.by && !old.Removed && s.lastLine().Time >= forcing.Time-int64(limit.ClockSlack)
+		return s != leader && s != forcing.by && !old.Removed && timeOf(s.lastLine()) >= forcing.at().minus(limit.ClockSlack)
 	}
 	if slices.ContainsFunc(q.standings(Leading), mayLeadOn) { // the logs may end before it writes again
 		return false
@@ -148,7 +148,7 @@ func (q *analysis) prevails(forcing *event) bool {
 func (q *analysis) droppedByMajority(i *Incident) *LostEntries {
 	for _, s := range q.servers {
 		for _, drop := range s.drops {
-			if drop.Time < i.From.Time-int64(limit.ClockSlack) {
+			if drop.at() < timeOf(i.From).minus(limit.ClockSlack) {
 				continue
 			}
 			if lost := sharedDrop(drop, drop.lastFollowers()); lost != nil {

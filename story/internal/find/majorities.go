@@ -23,7 +23,7 @@ func (q *analysis) absentNewcomers() {
 		}
 		add := s.members[0]
 		missedBy := slices.IndexFunc(q.leaderships, func(o *leadership) bool {
-			return o.lostMajority() && o.heldAt(add.Time) && !s.removedAt(o.left.Time)
+			return o.lostMajority() && o.heldAt(add.at()) && !s.removedAt(o.left.at())
 		})
 		if add.Kind != record.Added || missedBy < 0 {
 			continue
@@ -32,7 +32,7 @@ func (q *analysis) absentNewcomers() {
 		i.Detail = NeverAnswered{}
 		i.Next.Task = FindNewcomer
 		i.cite(add.Place, AddsIt)
-		i.settled = add.Time
+		i.settled = add.at()
 	}
 }
 
@@ -43,8 +43,8 @@ func (q *analysis) blameLastAbsence(o *leadership, outage Outage) {
 	}
 	for _, k := range slices.Backward(outage.Incidents) {
 		i := q.incidents[k]
-		if i.Kind.absence() && i.Server != o.leader.name && !i.vague && i.From.Time <= o.left.Time {
-			if limit.Span(o.left.Time-i.From.Time) <= limit.Quiet {
+		if i.Kind.absence() && i.Server != o.leader.name && !i.vague && timeOf(i.From) <= o.left.at() {
+			if o.left.at().since(timeOf(i.From)) <= limit.Quiet {
 				i.lostMajority = cmp.Or(i.lostMajority, o)
 			}
 			return

@@ -17,7 +17,7 @@ func (o *leadership) voters() int {
 	if log := o.leader.log; log != nil && log.Voters > 0 {
 		return int(log.Voters)
 	}
-	for _, e := range slices.Backward(o.leader.timed.after(o.from.Time)) {
+	for _, e := range slices.Backward(o.leader.timed.after(o.from.at())) {
 		if e.Kind == record.Added || e.Kind == record.Removed {
 			return int(e.Note.Of)
 		}
@@ -47,21 +47,21 @@ func (s *server) missedAfterItsLog() *event {
 	}
 	o := s.leaderships[len(s.leaderships)-1]
 	switch {
-	case o.left != nil || o.next == nil || s.contact(o.next.from.Time) != nil:
+	case o.left != nil || o.next == nil || s.contact(o.next.from.at()) != nil:
 		return nil
 	case s.log == nil:
-		return s.lost.after(o.next.from.Time).first()
-	case o.next.from.Time <= s.log.Last.Time:
+		return s.lost.after(o.next.from.at()).first()
+	case o.next.from.at() <= timeOf(s.log.Last):
 		return nil
 	}
-	return s.lost.after(s.log.Last.Time).first()
+	return s.lost.after(timeOf(s.log.Last)).first()
 }
 
 // refusedToRun returns the line in which a member finds its data gone, if its log ends with that; or nil.
 func (s *server) refusedToRun() *event {
 	all := s.split()
 	empty := all[len(all)-1].find(record.FoundNoDataAsMember)
-	if empty == nil || s.log == nil || s.log.Last.Time > empty.Time+int64(limit.Waking) || s.contact(empty.Time) != nil {
+	if empty == nil || s.log == nil || timeOf(s.log.Last) > empty.at().plus(limit.Waking) || s.contact(empty.at()) != nil {
 		return nil
 	}
 	return empty
@@ -73,11 +73,11 @@ func (q *analysis) isMemberAtEnd(s *server, last *leadership) bool {
 	if s.removedAt(q.end) || s.retired && s.log == nil || q.hasObservers() && len(s.leaderships) == 0 && q.isObserver(s.name) {
 		return false
 	}
-	var since int64
+	var since instant
 	for _, i := range q.incidents {
 		isPartOfIt := i.Server == s.name || slices.Contains(i.With, s.name)
 		if (i.newGeneration || i.Kind == Forced) && !isPartOfIt {
-			since = i.From.Time
+			since = timeOf(i.From)
 		}
 	}
 	tookPart := len(s.reached.after(since))+len(s.members.after(since)) > 0
@@ -92,15 +92,15 @@ func (q *analysis) lastingAbsence(s *server) *Incident {
 		return nil
 	}
 	i := s.absences[len(s.absences)-1]
-	lastMissed := i.From.Time
+	lastMissed := timeOf(i.From)
 	if len(s.lost) > 0 {
-		lastMissed = max(lastMissed, s.lost.last().Time)
+		lastMissed = max(lastMissed, timeOf(s.lost.last()))
 	}
-	isBack := i.To.Known() || i.Kind != Suspended && s.starts.anyBetween(i.From.Time+int64(limit.ClockSlack), forever)
-	heardSince := s.contact(lastMissed+int64(limit.ClockSlack)) != nil
-	logEnds := s.log != nil && s.log.Last.Time <= i.From.Time+int64(limit.Shutdown)
+	isBack := i.To.Known() || i.Kind != Suspended && s.starts.anyBetween(timeOf(i.From).plus(limit.ClockSlack), forever)
+	heardSince := s.contact(lastMissed.plus(limit.ClockSlack)) != nil
+	logEnds := s.log != nil && timeOf(s.log.Last) <= timeOf(i.From).plus(limit.Shutdown)
 	neverJoined := len(s.members) > 0 && len(s.own)+len(s.reached) == 0
-	if isBack || heardSince || i.settled < q.end-int64(limit.Quiet) && !logEnds && !neverJoined {
+	if isBack || heardSince || i.settled < q.end.minus(limit.Quiet) && !logEnds && !neverJoined {
 		return nil
 	}
 	return i
@@ -108,7 +108,7 @@ func (q *analysis) lastingAbsence(s *server) *Incident {
 
 // unanswered returns the complaints about a server after which nothing has got through to it.
 func (s *server) unanswered() events {
-	return s.lost[sort.Search(len(s.lost), func(k int) bool { return s.answer(s.lost[k].Time) == nil }):]
+	return s.lost[sort.Search(len(s.lost), func(k int) bool { return s.answer(s.lost[k].at()) == nil }):]
 }
 
 // missedToTheEnd returns the first of the complaints about a server that go on to the end of the logs, or nil. A server that writes on
@@ -119,8 +119,8 @@ func (q *analysis) missedToTheEnd(s *server) *event {
 		return nil
 	}
 	first, until := missed[0], missed.until()
-	goesOn := limit.Span(until-first.Time) >= limit.Settling && limit.Span(q.end-until) <= limit.Backoff
-	isSilent := s.log == nil || s.log.Last.Time <= first.Time+int64(limit.ClockSlack)
+	goesOn := until.since(first.at()) >= limit.Settling && q.end.since(until) <= limit.Backoff
+	isSilent := s.log == nil || timeOf(s.log.Last) <= first.at().plus(limit.ClockSlack)
 	isSilent = isSilent && !q.hasLostOnlyOneLink(s, missed)
 	counts := func(e *event) bool {
 		return q.shownLeader(e) == e.by || isSilent && (!e.by.aloneAt(q.end) || e.Note.Cause == spec.Refused)
@@ -136,7 +136,7 @@ func (q *analysis) missedToTheEnd(s *server) *event {
 func (q *analysis) hasLostOnlyOneLink(s *server, missed events) bool {
 	first := missed[0]
 	answers := func(e *event) bool { return e.peer == first.by && e.Note.Cause == spec.TimedOut }
-	own := s.complaints.between(first.Time-int64(limit.ClockSlack), first.Time+int64(limit.ClockSlack))
+	own := s.complaints.between(first.at().minus(limit.ClockSlack), first.at().plus(limit.ClockSlack))
 	return q.system.MissesPeers() && len(missed.witnesses()) == 1 && slices.ContainsFunc(own, answers)
 }
 

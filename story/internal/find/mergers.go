@@ -47,14 +47,14 @@ func (q *analysis) findMerger(led func(s *server, add *event) *leadership, ended
 
 // isNewTo reports whether another server adds this one in a line, and no line shows that it was removed before.
 func (s *server) isNewTo(add *event) bool {
-	return add.Kind == record.Added && add.by != s && add.Time != 0 && !add.replayed() && !s.wasRemovedBefore(add)
+	return add.Kind == record.Added && add.by != s && add.at() != 0 && !add.replayed() && !s.wasRemovedBefore(add)
 }
 
 // leadershipAt returns the leadership that the server's own log shows at the time of a line, or nil.
 func (s *server) leadershipAt(line *event) *leadership {
 	for _, o := range s.leaderships {
-		lasts := (o.left == nil || o.left.Time >= line.Time-int64(limit.ClockSlack)) && !s.starts.anyBetween(o.from.Time, line.Time)
-		if o.from.by == s && o.from.Time < line.Time && lasts {
+		lasts := (o.left == nil || o.left.at() >= line.at().minus(limit.ClockSlack)) && !s.starts.anyBetween(o.from.at(), line.at())
+		if o.from.by == s && o.from.at() < line.at() && lasts {
 			return o
 		}
 	}
@@ -65,9 +65,9 @@ func (s *server) leadershipAt(line *event) *leadership {
 // ever since. And the one that adds it must have led in the same term, which two members of one cluster never do.
 func (s *server) leadershipBefore(add *event) *leadership {
 	for _, o := range s.leaderships {
-		emptied := slices.ContainsFunc(s.own, func(e *event) bool { return e.Kind == record.FoundNoData && e.Time > o.from.Time })
+		emptied := slices.ContainsFunc(s.own, func(e *event) bool { return e.Kind == record.FoundNoData && e.at() > o.from.at() })
 		sameTerm := func(other *leadership) bool { return other.from.Note.Term == o.from.Note.Term && o.from.Note.Term != 0 }
-		if o.from.by == s && o.from.Time < add.Time && !emptied && slices.ContainsFunc(add.by.leaderships, sameTerm) {
+		if o.from.by == s && o.from.at() < add.at() && !emptied && slices.ContainsFunc(add.by.leaderships, sameTerm) {
 			return o
 		}
 	}
@@ -77,13 +77,13 @@ func (s *server) leadershipBefore(add *event) *leadership {
 // ledStrangers reports whether a leadership was of another cluster than the one that adds the server. Both must have followers,
 // and the two sides must have had nothing to do with each other.
 func (s *server) ledStrangers(o *leadership, add *event) bool {
-	before := add.Time - int64(limit.ClockSlack)
-	if !s.runsAt(o.from.Time, before) {
+	before := add.at().minus(limit.ClockSlack)
+	if !s.runsAt(o.from.at(), before) {
 		return false
 	}
 	own, theirs := s.peersUntil(before), append(add.by.peersUntil(before), add.by)
 	// A log that begins after its server's election need not name a follower. Then it is enough that each leader adds the other.
-	electionUnseen := !slices.ContainsFunc(add.by.leaderships, func(o *leadership) bool { return o.from.by == add.by && o.from.Time <= add.Time })
+	electionUnseen := !slices.ContainsFunc(add.by.leaderships, func(o *leadership) bool { return o.from.by == add.by && o.from.at() <= add.at() })
 	bothHaveFollowers := len(own) > 0 && (len(theirs) > 1 || electionUnseen && s.adds(add.by))
 	acquainted := slices.Contains(theirs, s) || slices.ContainsFunc(own, func(peer *server) bool { return slices.Contains(theirs, peer) })
 	return bothHaveFollowers && !acquainted
@@ -95,11 +95,11 @@ func (s *server) adds(other *server) bool {
 }
 
 func (s *server) wasRemovedBefore(line *event) bool {
-	return slices.ContainsFunc(s.members.between(0, line.Time), (*event).removes)
+	return slices.ContainsFunc(s.members.between(0, line.at()), (*event).removes)
 }
 
 // peersUntil returns the other servers that the log of a server names up to an instant.
-func (s *server) peersUntil(t int64) (peers []*server) {
+func (s *server) peersUntil(t instant) (peers []*server) {
 	for _, e := range s.timed.between(0, t) {
 		if e.peer != nil && e.peer != s && e.Kind != record.NamedError && !slices.Contains(peers, e.peer) {
 			peers = append(peers, e.peer)
@@ -144,20 +144,20 @@ func (q *analysis) dropOnJoining(s *server) (add, drop *event) {
 	if add == nil || !s.isNewTo(add) || len(s.drops) == 0 {
 		return nil, nil
 	}
-	before := add.Time - int64(limit.ClockSlack)
-	hasLed := len(s.leaderships) > 0 && s.leaderships[0].from.Time < add.Time
+	before := add.at().minus(limit.ClockSlack)
+	hasLed := len(s.leaderships) > 0 && s.leaderships[0].from.at() < add.at()
 	if hasLed || slices.Contains(add.by.peersUntil(before), s) {
 		return nil, nil
 	}
-	drop = s.drops.between(before, add.Time+int64(limit.Joining)).first()
+	drop = s.drops.between(before, add.at().plus(limit.Joining)).first()
 	if drop == nil {
 		return nil, nil
 	}
 	// Once it has taken entries of this cluster, it may have to drop those for the next leader.
-	if accepted, _ := s.lastAccepted(drop.Time - int64(limit.ClockSlack)); accepted != nil && accepted.Time >= add.Time {
+	if accepted, _ := s.lastAccepted(drop.at().minus(limit.ClockSlack)); accepted != nil && accepted.at() >= add.at() {
 		return nil, nil
 	}
-	if len(q.leadershipsBetween(add.Time, drop.Time)) > 1 {
+	if len(q.leadershipsBetween(add.at(), drop.at())) > 1 {
 		return nil, nil
 	}
 	return add, drop

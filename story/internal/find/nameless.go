@@ -20,8 +20,8 @@ func (q *analysis) identifyNamelessLogs(w *record.Watch) {
 		return
 	}
 	type pair struct{ log, member string }
-	isWriter, firstMissed := map[string]bool{}, map[string]int64{}
-	mentions, ended := map[pair]bool{}, map[string]int64{}
+	isWriter, firstMissed := map[string]bool{}, map[string]instant{}
+	mentions, ended := map[pair]bool{}, map[string]instant{}
 	for _, log := range w.Logs() {
 		isWriter[w.NameOfLog(log)] = true
 	}
@@ -31,10 +31,10 @@ func (q *analysis) identifyNamelessLogs(w *record.Watch) {
 			mentions[pair{writer, peer}] = true
 		}
 		if o.Kind == record.LostPeer && firstMissed[peer] == 0 && w.Knows(o.Peer) {
-			firstMissed[peer] = o.Time
+			firstMissed[peer] = timeOf(o.Place)
 		}
 		if (o.Kind == record.ShutDown || o.Kind == record.Died) && !o.Log.HasStepped() {
-			ended[writer] = o.Time
+			ended[writer] = timeOf(o.Place)
 		}
 	}
 	var matches []pair
@@ -42,7 +42,7 @@ func (q *analysis) identifyNamelessLogs(w *record.Watch) {
 		for member, since := range firstMissed {
 			mayBeIt := member != "" && !isWriter[member] && !mentions[pair{log, member}]
 			isKnown := firstMissed[log] != 0 // the others miss it under the name of its log
-			if mayBeIt && !isKnown && limit.Span(max(since-end, end-since)) <= limit.ClockSlack {
+			if mayBeIt && !isKnown && since.distanceTo(end) <= limit.ClockSlack {
 				matches = append(matches, pair{log, member})
 			}
 		}

@@ -32,7 +32,7 @@ func News(w *record.Watch) (news []*Incident) {
 
 // mayChange reports whether further lines may still give an incident another kind.
 func (q *analysis) mayChange(i *Incident) bool {
-	age := limit.Span(q.end - i.From.Time)
+	age := q.end.since(timeOf(i.From))
 	isVague := i.Kind == Unreachable || i.Kind == Suspended && i.Ground == Inferred && age < limit.LateRaft
 	return isVague && !i.To.Known() && age < limit.Patience
 }

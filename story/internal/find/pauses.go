@@ -15,9 +15,9 @@ func (q *analysis) pauses(s *server) {
 		return
 	}
 	for _, gap := range s.log.Silences {
-		during := slices.DeleteFunc(slices.Clone(s.lost.between(gap.From.Time+1, gap.To.Time)), (*event).explained)
-		if reached := s.reached.between(gap.From.Time, gap.To.Time-int64(limit.Waking)); len(reached) > 0 {
-			during = during.after(reached.last().Time)
+		during := slices.DeleteFunc(slices.Clone(s.lost.between(timeOf(gap.From)+1, timeOf(gap.To))), (*event).explained)
+		if reached := s.reached.between(timeOf(gap.From), timeOf(gap.To).minus(limit.Waking)); len(reached) > 0 {
+			during = during.after(timeOf(reached.last()))
 		}
 		during = slices.DeleteFunc(during, s.missesEarlierProcess).sinceLastAnswer()
 		if len(during) == 0 || !q.stoodStill(s, during, gap) {
@@ -26,7 +26,7 @@ func (q *analysis) pauses(s *server) {
 		first := during[0]
 		i := q.open(Paused, s, first.Place, Inferred)
 		i.close(gap.To)
-		i.Detail = Pause{AtLeast: limit.Span(gap.To.Time - max(first.Time-first.Note.Took, gap.From.Time))}
+		i.Detail = Pause{AtLeast: timeOf(gap.To).since(max(first.at().minus(first.took()), timeOf(gap.From)))}
 		i.Next.Task = WhyPaused
 		if q.system.Adapter == "kraft" && !s.overdue(gap) {
 			i.Next.Task = WhyPausedOrCutOff
@@ -42,8 +42,8 @@ func (s *server) missesEarlierProcess(e *event) bool {
 		return false
 	}
 	for _, o := range slices.Backward(s.leaderships) {
-		if o.group == e.Group && o.from.Time <= e.Time {
-			return s.starts.anyBetween(o.from.Time+1, e.Time)
+		if o.group == e.Group && o.from.at() <= e.at() {
+			return s.starts.anyBetween(o.from.at()+1, e.at())
 		}
 	}
 	return false
@@ -52,16 +52,16 @@ func (s *server) missesEarlierProcess(e *event) bool {
 // sinceLastAnswer drops the complaints up to the last answer that they show themselves. A leader may say for how long it has
 // heard nothing, and that time begins anew with each answer, as it does again and again while packets are lost.
 func (all events) sinceLastAnswer() events {
-	isTimed := func(e *event) bool { return e.Note.Kind == spec.CannotReach && e.Note.Took > 0 && e.prompt() }
-	lastAnswer := func(e *event) int64 { return e.Time - e.Note.Took }
+	isTimed := func(e *event) bool { return e.Note.Kind == spec.CannotReach && e.took() > 0 && e.prompt() }
+	lastAnswer := func(e *event) instant { return e.at().minus(e.took()) }
 	for k, later := range slices.Backward(all) {
 		answeredSince := func(e *event) bool {
-			beganAnew := e.Time < lastAnswer(later) && limit.Span(lastAnswer(later)-lastAnswer(e)) < limit.RequestTimeout
+			beganAnew := e.at() < lastAnswer(later) && lastAnswer(later).since(lastAnswer(e)) < limit.RequestTimeout
 			if !beganAnew || !isTimed(e) || e.by != later.by || e.Group != later.Group {
 				return false
 			}
 			witness := []*server{e.by}
-			return leadershipOf(witness, e.Time) == leadershipOf(witness, later.Time) // a new leader counts from its election
+			return leadershipOf(witness, e.at()) == leadershipOf(witness, later.at()) // a new leader counts from its election
 		}
 		if isTimed(later) && slices.ContainsFunc(all[:k], answeredSince) {
 			return all[k:]
@@ -72,20 +72,20 @@ func (all events) sinceLastAnswer() events {
 
 // wakingUp returns the events with which a server ends a silence.
 func (s *server) wakingUp(gap record.Silence) events {
-	return s.timed.between(gap.From.Time+1, gap.To.Time+int64(limit.Waking))
+	return s.timed.between(timeOf(gap.From)+1, timeOf(gap.To).plus(limit.Waking))
 }
 
 // overdue reports whether a server says at the end of a silence that it is very late.
 func (s *server) overdue(gap record.Silence) bool {
 	return slices.ContainsFunc(s.wakingUp(gap), func(e *event) bool {
-		return e.Kind == record.WasOverdue && cmp.Or(limit.Span(e.Note.Took), gap.Length()) >= limit.Overlooked
+		return e.Kind == record.WasOverdue && cmp.Or(e.took(), gap.Length()) >= limit.Overlooked
 	})
 }
 
 // stoodStill reports whether a silence was a pause, given the complaints during it.
 func (q *analysis) stoodStill(s *server, during events, gap record.Silence) bool {
-	wakes := gap.To.Time
-	if next := s.firstAfter(gap.From.Time); next != nil && next.starts() {
+	wakes := timeOf(gap.To)
+	if next := s.firstAfter(timeOf(gap.From)); next != nil && next.starts() {
 		return false
 	}
 	if slices.ContainsFunc(s.wakingUp(gap), func(e *event) bool { return e.Kind == record.DroppedLines }) {
@@ -94,7 +94,7 @@ func (q *analysis) stoodStill(s *server, during events, gap record.Silence) bool
 	if s.overdue(gap) {
 		return true // it says itself that it did nothing
 	}
-	if s.aloneAt(gap.From.Time) {
+	if s.aloneAt(timeOf(gap.From)) {
 		return false // it has complained already, and only waits
 	}
 	// The kernel accepts connections for a process that stands still.
@@ -108,7 +108,7 @@ func (q *analysis) stoodStill(s *server, during events, gap record.Silence) bool
 	}
 	// Had it run, it would have complained by now. A timeout that began before its last line is about something older.
 	missed := slices.ContainsFunc(during, func(e *event) bool {
-		return e.Note.Within > 0 && e.Time+e.Note.Within < wakes && (e.prompt() || limit.Span(e.Time-gap.From.Time) > limit.Overlooked)
+		return e.within() > 0 && e.at().plus(e.within()) < wakes && (e.prompt() || e.at().since(timeOf(gap.From)) > limit.Overlooked)
 	})
 	// The silence ends when the trouble does. A server that is cut off, and has long timeouts, also complains late; but it
 	// stays alone.
@@ -116,8 +116,8 @@ func (q *analysis) stoodStill(s *server, during events, gap record.Silence) bool
 	if len(s.wakingUp(gap)) > 0 {
 		soon = limit.Overlooked
 	}
-	woke := s.contactBetween(wakes-int64(limit.Waking), wakes+int64(soon))
-	recent := limit.Span(wakes-during.last().Time) <= limit.Quiet || len(s.reached.between(wakes-int64(limit.Waking), wakes+int64(limit.Waking))) > 0
+	woke := s.contactBetween(wakes.minus(limit.Waking), wakes.plus(soon))
+	recent := wakes.since(timeOf(during.last())) <= limit.Quiet || len(s.reached.between(wakes.minus(limit.Waking), wakes.plus(limit.Waking))) > 0
 	// A follower behind a firewall is silent too, while it hears its leader. But it has nothing to catch up on afterwards.
 	noticed := len(s.wakingUp(gap)) > 0 || slices.ContainsFunc(during, (*event).prompt) || gap.Length() < limit.Settling
 	return missed && woke && recent && noticed && q.credible(s, during, wakes)
@@ -125,21 +125,21 @@ func (q *analysis) stoodStill(s *server, during events, gap record.Silence) bool
 
 // credible reports whether those who complain speak for a majority, up to an instant. Otherwise the fault may be with them:
 // two of five can be cut off together.
-func (q *analysis) credible(s *server, complaints events, until int64) bool {
-	from := complaints[0].Time
+func (q *analysis) credible(s *server, complaints events, until instant) bool {
+	from := complaints[0].at()
 	witnesses := complaints.witnesses()
 	// The lines may not name all members. So those who stay without a leader count only if the server then misses them too,
 	// or if it would have noticed even a single lost follower by now.
-	lostAll := len(s.alone.between(until, until+int64(limit.Overlooked))) > 0 || limit.Span(until-from) > limit.Quiet
+	lostAll := len(s.alone.between(until, until.plus(limit.Overlooked))) > 0 || until.since(from) > limit.Quiet
 	counts := func(w *server) bool {
-		return slices.Contains(witnesses, w) && (lostAll || !w.aloneAt(until-int64(limit.Waking)))
+		return slices.Contains(witnesses, w) && (lostAll || !w.aloneAt(until.minus(limit.Waking)))
 	}
 	if q.majority(from, counts) {
 		return true
 	}
-	elected := func(o *leadership) bool { return o.from.Time >= from && slices.Contains(witnesses, o.leader) }
+	elected := func(o *leadership) bool { return o.from.at() >= from && slices.Contains(witnesses, o.leader) }
 	byLeader := func(e *event) bool {
-		o := leadershipOf(witnesses, e.Time)
+		o := leadershipOf(witnesses, e.at())
 		return o != nil && !o.leader.mayBeAtFault(s, from, until)
 	}
 	return slices.ContainsFunc(q.leadershipsBetween(from, until), elected) || slices.ContainsFunc(complaints, byLeader)

@@ -40,7 +40,7 @@ func (q *analysis) relapse(s *server, l *incarnation, accident *Incident) {
 // its term.
 func (q *analysis) ledBefore(o *leadership, l *incarnation) bool {
 	fell := l.find(record.TermFell)
-	wasInTerm := fell != nil && fell.Group == o.group && fell.Note.Of >= o.from.Note.Term && o.from.Time < l.start.Time
+	wasInTerm := fell != nil && fell.Group == o.group && fell.Note.Of >= o.from.Note.Term && o.from.at() < l.start.at()
 	return wasInTerm || q.order(o.from, l.start) == Proved
 }
 
@@ -49,7 +49,7 @@ func (q *analysis) ledBefore(o *leadership, l *incarnation) bool {
 func beginsAnew(before, after *event) bool {
 	startedEmpty := func(election *event) bool {
 		leader := cmp.Or(election.peer, election.by)
-		return slices.ContainsFunc(leader.timed.between(before.Time, after.Time), func(e *event) bool { return e.Kind == record.FoundNoData })
+		return slices.ContainsFunc(leader.timed.between(before.at(), after.at()), func(e *event) bool { return e.Kind == record.FoundNoData })
 	}
 	wasOver := after.Note.Term > 0 && after.Note.Term <= before.Note.Term
 	return before.Group != after.Group && wasOver && startedEmpty(before) && startedEmpty(after)
@@ -64,7 +64,7 @@ func (q *analysis) relapseInNewGroup() {
 		}
 		won := o.next.from
 		k := slices.IndexFunc(q.incidents, func(i *Incident) bool {
-			between := i.From.Time >= o.from.Time && i.From.Time <= won.Time
+			between := timeOf(i.From) >= o.from.at() && timeOf(i.From) <= won.at()
 			return i.Kind == Wiped && i.Server == o.leader.name && between && i.Ground != Inferred && !i.newGeneration
 		})
 		if k < 0 {

@@ -24,7 +24,7 @@ func (q *analysis) joinsAnew(s *server, had *event, l *incarnation, earlier []*i
 // removedBefore reports whether a server may have been no member when it started.
 func (q *analysis) removedBefore(s *server, start *event) bool {
 	return slices.ContainsFunc(s.members, func(e *event) bool {
-		justBefore := start.Proof.Time-int64(limit.Joining) <= e.Time && e.Time <= start.Time
+		justBefore := timeOf(start.Proof).minus(limit.Joining) <= e.at() && e.at() <= start.at()
 		return e.removes() && (justBefore || q.unordered(e, start))
 	})
 }
@@ -34,7 +34,7 @@ func (q *analysis) removedBefore(s *server, start *event) bool {
 func (s *server) isRemovedAfterContact(l *incarnation) bool {
 	k := slices.IndexFunc(l.events, func(e *event) bool { return e.Note.Kind == spec.LacksEntry })
 	first := slices.IndexFunc(s.members, (*event).removes)
-	if k < 0 || first < 0 || s.members[first].Time <= l.events[k].Time {
+	if k < 0 || first < 0 || s.members[first].at() <= l.events[k].at() {
 		return false
 	}
 	return !slices.ContainsFunc(s.members[first:], func(e *event) bool { return e.Kind == record.Added })
@@ -57,9 +57,9 @@ func (q *analysis) otherMemberRemoved(start *event) string {
 // stillMember returns the guess that a server had not been removed before a start, unless another one still counts on it then.
 // The removal may be older than the logs, or stand in one that is not among them.
 func (q *analysis) stillMember(s *server, start *event) assume.List {
-	from, to := min(start.Proof.Time, start.Time)-int64(limit.ClockSlack), start.Time+int64(limit.Joining)
-	if k := slices.IndexFunc(s.members.between(start.Time, to), func(e *event) bool { return e.Kind == record.Added && !e.replayed() }); k >= 0 {
-		to = s.members.between(start.Time, to)[k].Time - 1
+	from, to := min(timeOf(start.Proof), start.at()).minus(limit.ClockSlack), start.at().plus(limit.Joining)
+	if k := slices.IndexFunc(s.members.between(start.at(), to), func(e *event) bool { return e.Kind == record.Added && !e.replayed() }); k >= 0 {
+		to = s.members.between(start.at(), to)[k].at() - 1
 	}
 	vouches := func(e *event) bool { return e.countsOnPeer() && q.showsChanges(e.by, start) }
 	if slices.ContainsFunc(slices.Concat(s.lost.between(from, to), s.reached.between(from, to), s.errors.between(from, to)), vouches) {
@@ -71,7 +71,7 @@ func (q *analysis) stillMember(s *server, start *event) assume.List {
 // showsChanges reports whether the logs would show a change of members around a start, given that of a witness. In some systems
 // only the leader logs one.
 func (q *analysis) showsChanges(witness *server, start *event) bool {
-	leads := slices.ContainsFunc(witness.leaderships, func(o *leadership) bool { return o.heldAt(start.Time) })
+	leads := slices.ContainsFunc(witness.leaderships, func(o *leadership) bool { return o.heldAt(start.at()) })
 	return leads || !slices.ContainsFunc(q.servers, func(s *server) bool { return s.log == nil && len(s.own) == 0 })
 }
 
@@ -87,7 +87,7 @@ func (q *analysis) unordered(a, b *event) bool { return q.skewed || !q.compared(
 // replays the removal does not say when that was.
 func (q *analysis) retiredBefore(former *server, start *event) bool {
 	k := slices.IndexFunc(former.members, (*event).removes)
-	return k >= 0 && (q.unordered(former.members[k], start) || former.members[k].Time <= start.Time || former.members[k].replayed())
+	return k >= 0 && (q.unordered(former.members[k], start) || former.members[k].at() <= start.at() || former.members[k].replayed())
 }
 
 // replacedAfter reports whether a server was removed after a line of its own, and then added again under any id.
@@ -95,7 +95,7 @@ func (q *analysis) replacedAfter(s *server, line *event) bool {
 	var changes events
 	for _, member := range q.servers {
 		if q.hasRunAs(s, member.name) || member == q.memberOf(line) {
-			changes = append(changes, member.members.after(line.Time)...)
+			changes = append(changes, member.members.after(line.at())...)
 		}
 	}
 	changes.sort()
@@ -118,10 +118,10 @@ func (q *analysis) isRepaired(s *server, fault record.Place) bool {
 		return false
 	}
 	start := s.starts[len(s.starts)-1]
-	endedSince := slices.ContainsFunc(s.absences, func(i *Incident) bool { return i.Kind == Down && i.From.Time >= start.Time })
-	since, replicates := max(start.Time, fault.Time), func(e *event) bool { return e.Note.Kind == spec.Replicates }
+	endedSince := slices.ContainsFunc(s.absences, func(i *Incident) bool { return i.Kind == Down && timeOf(i.From) >= start.at() })
+	since, replicates := max(start.at(), timeOf(fault)), func(e *event) bool { return e.Note.Kind == spec.Replicates }
 	hasCaughtUp := slices.ContainsFunc(slices.Concat(s.reached.after(since), s.timed.after(since)), replicates)
-	isBack := start.Time > fault.Time+int64(limit.Preamble) && s.answer(start.Time) != nil
+	isBack := start.at() > timeOf(fault).plus(limit.Preamble) && s.answer(start.at()) != nil
 	return (hasCaughtUp || isBack) && !endedSince && q.standingOf(s).Stance != Ended
 }
 

@@ -42,7 +42,7 @@ type Analysis struct {
 	label        func(record.ServerRef) string      // see [record.Watch.Label]
 	isOver       func(*record.Moment) bool          // see [analysis.isOver]; may be nil
 	excerpt      bool                               // there is one log, and it does not go on
-	bootstrapped int64                              // when a new cluster had its first leader and all its servers; 0 if it is older than the logs
+	bootstrapped instant                            // when a new cluster had its first leader and all its servers; 0 if it is older than the logs
 	endings      map[string][]stretch               // when each server had no process, by its name
 }
 
@@ -110,10 +110,10 @@ func (q *analysis) extent() (first, last record.Place) {
 		if p == nil || p.Name == "" || !p.First.Known() {
 			continue
 		}
-		if !first.Known() || p.First.Time < first.Time {
+		if !first.Known() || timeOf(p.First) < timeOf(first) {
 			first = p.First
 		}
-		if p.Last.Time > last.Time {
+		if timeOf(p.Last) > timeOf(last) {
 			last = p.Last
 		}
 	}
@@ -121,11 +121,11 @@ func (q *analysis) extent() (first, last record.Place) {
 }
 
 // bootstrapped returns when a new cluster had its first leader and all its servers, or 0 if it is older than the logs.
-func (q *analysis) bootstrapped() (t int64) {
+func (q *analysis) bootstrapped() (t instant) {
 	for _, s := range q.servers {
 		for _, join := range s.joins {
 			if join.from == 0 && len(q.leaderships) > 0 {
-				t = max(t, join.to, q.leaderships[0].from.Time+int64(limit.Preamble))
+				t = max(t, join.to, q.leaderships[0].from.at().plus(limit.Preamble))
 			}
 		}
 	}
@@ -143,12 +143,12 @@ func (q *analysis) processEnds() map[string][]stretch {
 	for _, s := range q.servers {
 		for _, i := range s.absences {
 			if i.Kind == Down && !i.vague {
-				ends[s.name] = append(ends[s.name], stretch{i.From.Time, cmp.Or(i.To.Time, forever)})
+				ends[s.name] = append(ends[s.name], stretch{timeOf(i.From), cmp.Or(timeOf(i.To), forever)})
 			}
 		}
 		stopped := slices.ContainsFunc(s.absences, func(i *Incident) bool { return i.Kind == Shutdown && !i.To.Known() })
 		if s.log != nil && s.log.Name != "" && (stopped || s.removedAt(q.end)) {
-			ends[s.name] = append(ends[s.name], stretch{s.log.Last.Time, forever})
+			ends[s.name] = append(ends[s.name], stretch{timeOf(s.log.Last), forever})
 		}
 	}
 	return ends
@@ -156,10 +156,10 @@ func (q *analysis) processEnds() map[string][]stretch {
 
 // firstEnding returns when a process first ended in a cluster that had elected a leader. Later trouble is not that of a first
 // start, even if some address has never answered.
-func (q *analysis) firstEnding() int64 {
+func (q *analysis) firstEnding() instant {
 	for _, i := range q.incidents {
-		if (i.Kind == Down || i.Kind == Shutdown) && len(q.leaderships) > 0 && i.From.Time > q.leaderships[0].from.Time+int64(limit.Preamble) {
-			return i.From.Time
+		if (i.Kind == Down || i.Kind == Shutdown) && len(q.leaderships) > 0 && timeOf(i.From) > q.leaderships[0].from.at().plus(limit.Preamble) {
+			return timeOf(i.From)
 		}
 	}
 	return forever
@@ -177,11 +177,11 @@ func (s *Analysis) LastLeads() *record.Moment {
 
 // During returns the latest incident of which a line may be a consequence, or nil.
 func (s *Analysis) During(p record.Place) *Incident {
-	if p.Time == 0 {
+	if timeOf(p) == 0 {
 		return nil
 	}
 	for _, i := range slices.Backward(s.Incidents) {
-		if i.covers(p.Time) {
+		if i.covers(timeOf(p)) {
 			return i
 		}
 	}
@@ -207,8 +207,8 @@ func (s *Analysis) At(id spec.ID, p record.Place) (now record.Turn) {
 // endedBetween reports whether the process of a server has ended after one place, and none has started by another. Raft need not
 // log either.
 func (s *Analysis) endedBetween(id spec.ID, from, to record.Place) bool {
-	return s.Group != nil && from.Time != 0 && slices.ContainsFunc(s.endings[s.Group.Label(id)], func(gone stretch) bool {
-		return from.Time <= gone.from && gone.from < to.Time && to.Time <= gone.to
+	return s.Group != nil && timeOf(from) != 0 && slices.ContainsFunc(s.endings[s.Group.Label(id)], func(gone stretch) bool {
+		return timeOf(from) <= gone.from && gone.from < timeOf(to) && timeOf(to) <= gone.to
 	})
 }
 

@@ -60,7 +60,7 @@ func blockedStarts(all events) (failed, rest events) {
 			break
 		}
 		for k, e := range all[:n] {
-			cleansUp := e.Kind == record.ShutDown && e.Note.Text == "" && limit.Span(e.Time-all[end].Time) <= limit.Waking
+			cleansUp := e.Kind == record.ShutDown && e.Note.Text == "" && e.at().since(all[end].at()) <= limit.Waking
 			if k == 0 || k == end || cleansUp || e.Note.Cause == spec.PortInUse {
 				failed = append(failed, e)
 			} else {
@@ -78,7 +78,7 @@ func (s *server) outlived(before record.Place, failed, rest events) bool {
 	if len(rest) > 0 {
 		return !rest[0].starts()
 	}
-	return s.missed(before.Time+1, failed.last().Time+int64(limit.ClockSlack)) == nil
+	return s.missed(timeOf(before)+1, timeOf(failed.last()).plus(limit.ClockSlack)) == nil
 }
 
 func (q *analysis) secondStart(s *server, failed events) {
@@ -86,7 +86,7 @@ func (q *analysis) secondStart(s *server, failed events) {
 	i := q.open(Misconfigured, s, failed[0].Place, Stated)
 	i.Detail = SecondStart{Times: len(deaths), Error: deaths[0].Note.Text}
 	i.Next.Task = FindListener
-	i.settled = failed.last().Time + int64(limit.Settling)
+	i.settled = timeOf(failed.last()).plus(limit.Settling)
 	i.cite(failed[0].Place, Starts)
 	i.cite(deaths[0].Place, HasError)
 }

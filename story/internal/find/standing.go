@@ -61,7 +61,7 @@ func (q *analysis) standingOf(s *server) Standing {
 		case e.Kind == record.StoppedLeading && now.Stance == Leading, e.Kind == record.HeardOthers && alone != nil:
 			takes("", e)
 		case e.Kind == record.HadNoLeader && (now.Stance != Leading || e.Note.Kind != spec.Leaderless): // an old request may fail late
-			if lost == nil || alone == nil && s.answer(lost.Time+1) != nil {
+			if lost == nil || alone == nil && s.answer(lost.at()+1) != nil {
 				lost = e
 			}
 			now.Stance, alone = "", append(alone, e)
@@ -99,7 +99,7 @@ func (s *server) staysAlone(alone events) bool {
 		return false
 	}
 	last := alone.until()
-	return limit.Span(last-alone[0].Time) >= limit.Overlooked && limit.Span(s.lastLine().Time-last) <= limit.Quiet
+	return last.since(alone[0].at()) >= limit.Overlooked && timeOf(s.lastLine()).since(last) <= limit.Quiet
 }
 
 // lastLine returns the last line of a server that has events of its own.
@@ -137,7 +137,7 @@ func (q *analysis) witness() *Standing {
 func (q *analysis) claimants() []Standing {
 	return slices.DeleteFunc(q.standings(Leading), func(claim Standing) bool {
 		s := q.named[claim.Server]
-		hasLeft := claim.Removed && limit.Span(q.end-s.lastLine().Time) > limit.Overlooked
+		hasLeft := claim.Removed && q.end.since(timeOf(s.lastLine())) > limit.Overlooked
 		succeeds := func(other *server) bool { return other != s && q.succeeds(q.standingOf(other), claim) }
 		return hasLeft || q.lastingAbsence(s) != nil || slices.ContainsFunc(q.servers, succeeds)
 	})
@@ -149,11 +149,11 @@ func (q *analysis) succeeds(other, claim Standing) bool {
 	if q.skewed {
 		return other.Term > claim.Term || claim.Term == 0 && other.Stance == Leading
 	}
-	lastLine := q.named[claim.Server].lastLine().Time
-	beganAfterIt := q.named[other.Server].starts.anyBetween(lastLine-int64(limit.ClockSlack), forever)
+	lastLine := timeOf(q.named[claim.Server].lastLine())
+	beganAfterIt := q.named[other.Server].starts.anyBetween(lastLine.minus(limit.ClockSlack), forever)
 	isRival := claim.Term > 0 && other.Term <= claim.Term && !beganAfterIt // nobody has elected it in place of this one
-	isLater := other.Since.Time > claim.Since.Time && (other.Stance == Leading || other.Term > claim.Term)
-	return isLater && !isRival && limit.Span(lastLine-other.Since.Time) < limit.Quiet
+	isLater := timeOf(other.Since) > timeOf(claim.Since) && (other.Stance == Leading || other.Term > claim.Term)
+	return isLater && !isRival && lastLine.since(timeOf(other.Since)) < limit.Quiet
 }
 
 // leadersByOwnLogs finds who leads where the logs give no single line of leaders. It reports whether they show anything of that.
@@ -188,22 +188,22 @@ func (q *analysis) leadersByOwnLogs(s *State, isOneCluster bool) bool {
 // system whose servers soon say so if they have none.
 func (q *analysis) contentFollower(s *State) string {
 	first, _ := q.extent()
-	since := first.Time
+	since := timeOf(first)
 	if q.beginsWithTimeOut(first) { // the fault is older than the logs, and so is any election that it would have caused
-		since -= int64(limit.Settling)
+		since = since.minus(limit.Settling)
 	}
 	for _, a := range s.Away {
 		if missed := q.named[a.Server].unanswered().first(); missed != nil { // it may have failed to start several times since
 			a.Since = missed.Place
 		}
-		since = max(since, a.Since.Time)
+		since = max(since, timeOf(a.Since))
 	}
 	isContent := func(m *server) bool {
 		return m.log != nil && !s.isAway(m.name) && !isAmong(s.Adrift, m) && !m.aloneAt(q.end) && !m.removedAt(q.end)
 	}
-	within := int64(q.system.MissesLeader())
+	within := limit.Span(q.system.MissesLeader())
 	for _, m := range q.servers {
-		if within > 0 && isContent(m) && m.log.Last.Time-since > within && q.majority(q.end, isContent) {
+		if within > 0 && isContent(m) && timeOf(m.log.Last).since(since) > within && q.majority(q.end, isContent) {
 			return m.name
 		}
 	}
@@ -215,7 +215,7 @@ func (q *analysis) leaderlessSince(seekers []Standing) record.Place {
 	if n := len(q.leaderships); n > 0 && q.leaderships[n-1].outage {
 		return q.leaderships[n-1].lostAt
 	}
-	return slices.MaxFunc(seekers, func(a, b Standing) int { return cmp.Compare(a.Since.Time, b.Since.Time) }).Since
+	return slices.MaxFunc(seekers, func(a, b Standing) int { return cmp.Compare(timeOf(a.Since), timeOf(b.Since)) }).Since
 }
 
 func isAmong(all []Standing, s *server) bool {

@@ -74,7 +74,7 @@ func StateSoFar(w *record.Watch) *State {
 // state returns what the lines show at the end, or nil if that is nothing. One server's log does not show what the others did.
 // unclear says that the logs may not be those of one cluster.
 func (q *analysis) state(unclear bool) *State {
-	s := &State{System: q.system, Word: q.word, End: q.end}
+	s := &State{System: q.system, Word: q.word, End: int64(q.end)}
 	unclear = unclear || q.skewed
 	if s.Full = fullDatabase(q.complaints); s.Full != nil {
 		s.FullAt = q.nameOfLog(record.WriterOf(s.Full.Complaint))
@@ -148,7 +148,7 @@ func (q *analysis) lastLeader(s *State, last *leadership) {
 	if last.leader.log == nil && !q.isFollowed(s, last.leader) {
 		s.Leader, s.Term = "", 0
 	}
-	if s.Leader != "" && s.Stranded != nil && last.leader.runsAt(q.end, s.Stranded.Since.Time+int64(limit.Quiet)) {
+	if s.Leader != "" && s.Stranded != nil && last.leader.runsAt(q.end, timeOf(s.Stranded.Since).plus(limit.Quiet)) {
 		s.Stranded = nil // without a majority, the leader would have stepped down by then
 	}
 	remains := func(m *server) bool { return m.name != s.Leader && !m.removedAt(q.end) }
@@ -181,14 +181,16 @@ func (q *analysis) isFollowed(s *State, leader *server) bool {
 
 // isLastToWrite reports whether all other logs have ended when a member loses its leader. A leader that ran on would have missed it.
 func (q *analysis) isLastToWrite(x Standing) bool {
-	writesOn := func(m *server) bool { return m.name != x.Server && m.log != nil && m.log.Last.Time >= x.Since.Time }
+	writesOn := func(m *server) bool {
+		return m.name != x.Server && m.log != nil && timeOf(m.log.Last) >= timeOf(x.Since)
+	}
 	return !x.Removed && q.system.MissesFollowers() && !slices.ContainsFunc(q.servers, writesOn)
 }
 
 // hasGathered reports whether the only server that leads by its own log has reached all members since its election.
 func (q *analysis) hasGathered(s *State, members []*server) bool {
 	isLeftOut := func(m *server) bool {
-		return m.name != s.Leader && !slices.ContainsFunc(m.reached.after(s.Elected.Time), func(e *event) bool { return e.by.name == s.Leader })
+		return m.name != s.Leader && !slices.ContainsFunc(m.reached.after(timeOf(s.Elected)), func(e *event) bool { return e.by.name == s.Leader })
 	}
 	return s.Leader != "" && s.Apart == "" && len(q.named[s.Leader].leaderships) > 0 && !slices.ContainsFunc(members, isLeftOut)
 }
@@ -208,7 +210,7 @@ func (q *analysis) hasSeveralGroups() bool {
 func (q *analysis) mayLeadUnseen(s *State, last *leadership) *server {
 	isOut := func(m *server) bool { return s.isAway(m.name) || m.aloneAt(q.end) }
 	mayFollow := func(m *server) bool {
-		return m.log != nil && !isOut(m) && m.log.Last.Time > last.lostAt.Time+int64(limit.Round)
+		return m.log != nil && !isOut(m) && timeOf(m.log.Last) > timeOf(last.lostAt).plus(limit.Round)
 	}
 	isLoggedMember := func(m *server) bool { return m.log != nil && !m.removedAt(q.end) }
 	mayMissIt := slices.ContainsFunc(q.servers, mayFollow) || !slices.ContainsFunc(q.servers, isLoggedMember)
@@ -272,9 +274,9 @@ func (q *analysis) endOf(last *leadership) (g GroupState) {
 		g.Group = last.group.Name
 	}
 	seeksLeader := func(m *server) bool {
-		return m != last.leader && m.alone.anyBetween(last.from.Time+int64(limit.Settling), forever) && m.aloneAt(q.end)
+		return m != last.leader && m.alone.anyBetween(last.from.at().plus(limit.Settling), forever) && m.aloneAt(q.end)
 	}
-	restarted := last.leader.starts.anyBetween(last.from.Time+int64(limit.ClockSlack), forever)
+	restarted := last.leader.starts.anyBetween(last.from.at().plus(limit.ClockSlack), forever)
 	switch {
 	case q.untested && (last.outage || q.majority(q.end, seeksLeader)): // its adapter may miss the next election
 	case last.outage:
@@ -291,8 +293,8 @@ func (q *analysis) endOf(last *leadership) (g GroupState) {
 // campaignAfter returns since when some server has campaigned in vain, if the log of the leader has ended before that.
 func (q *analysis) campaignAfter(leader *server) record.Place {
 	for _, x := range q.standings(Seeking) {
-		campaigns := slices.ContainsFunc(q.named[x.Server].alone.after(x.Since.Time), func(e *event) bool { return e.Note.Kind != spec.Leaderless })
-		if q.groups == 1 && campaigns && !leader.runsAt(x.Since.Time, x.Since.Time) {
+		campaigns := slices.ContainsFunc(q.named[x.Server].alone.after(timeOf(x.Since)), func(e *event) bool { return e.Note.Kind != spec.Leaderless })
+		if q.groups == 1 && campaigns && !leader.runsAt(timeOf(x.Since), timeOf(x.Since)) {
 			return x.Since
 		}
 	}
@@ -304,7 +306,7 @@ func (q *analysis) findAdrift(s *State, last *leadership) {
 	for _, x := range q.standings(Seeking) {
 		m := q.named[x.Server]
 		lastAlone := m.alone.until()
-		isRecent := limit.Span(q.end-lastAlone) <= limit.Quiet && limit.Span(lastAlone-last.from.Time) >= limit.Settling
+		isRecent := q.end.since(lastAlone) <= limit.Quiet && lastAlone.since(last.from.at()) >= limit.Settling
 		if !isRecent || m == last.leader || s.isAway(m.name) || !x.Removed && m.answer(lastAlone) != nil {
 			continue
 		}
@@ -313,13 +315,13 @@ func (q *analysis) findAdrift(s *State, last *leadership) {
 }
 
 // findTroubles adds to the state what servers still complain of at the end.
-func (s *Analysis) findTroubles(end int64) {
+func (s *Analysis) findTroubles(end instant) {
 	for _, m := range s.Moments {
 		if m.Kind != record.Troubled || m.Complaint.Repair == spec.RepairQuota {
 			continue
 		}
 		c := m.Complaint
-		goesOn := limit.Span(c.Until.Time-m.Time) >= limit.Stuck && limit.Span(end-c.Until.Time) <= limit.Settling && !record.OverAt(c).Known()
+		goesOn := timeOf(c.Until).since(timeOf(m.Place)) >= limit.Stuck && end.since(timeOf(c.Until)) <= limit.Settling && !record.OverAt(c).Known()
 		if goesOn && (c.Kind == spec.Lags || s.StatesCause(m)) {
 			s.State.Ongoing = append(s.State.Ongoing, m)
 		}
@@ -329,17 +331,17 @@ func (s *Analysis) findTroubles(end int64) {
 // fullDatabase returns the last complaint that a database has reached its quota, or nil if a line has cleared that alarm since.
 // It is one alarm for the whole cluster.
 func fullDatabase(moments []*record.Moment) (full *record.Moment) {
-	var cleared int64
+	var cleared instant
 	for _, m := range moments {
 		if m.Kind != record.Troubled || m.Complaint.Repair != spec.RepairQuota {
 			continue
 		}
-		cleared = max(cleared, record.OverAt(m.Complaint).Time)
-		if full == nil || m.Complaint.Until.Time > full.Complaint.Until.Time {
+		cleared = max(cleared, timeOf(record.OverAt(m.Complaint)))
+		if full == nil || timeOf(m.Complaint.Until) > timeOf(full.Complaint.Until) {
 			full = m
 		}
 	}
-	if full != nil && full.Complaint.Until.Time <= cleared {
+	if full != nil && timeOf(full.Complaint.Until) <= cleared {
 		return nil
 	}
 	return full

@@ -52,7 +52,7 @@ func (s *server) bursts(kind record.ObservationKind, pause limit.Span) (all []ev
 		if e.Kind != kind {
 			continue
 		}
-		if n := len(all); n > 0 && limit.Span(e.Time-all[n-1].last().Time) <= pause {
+		if n := len(all); n > 0 && e.at().since(timeOf(all[n-1].last())) <= pause {
 			all[n-1] = append(all[n-1], e)
 		} else {
 			all = append(all, events{e})
@@ -66,10 +66,10 @@ func (all events) last() record.Place { return all[len(all)-1].Last }
 
 func (q *analysis) slowDisks(s *server) {
 	for _, burst := range s.bursts(record.DiskWasSlow, limit.Recurring) {
-		longest := slices.MaxFunc(burst, func(a, b *event) int { return cmp.Compare(a.Note.Took, b.Note.Took) })
+		longest := slices.MaxFunc(burst, func(a, b *event) int { return cmp.Compare(a.took(), b.took()) })
 		i := q.open(SlowDisk, s, burst[0].Place, Stated)
 		i.close(burst.last())
-		i.Detail, i.Next.Task = DiskWait{Longest: limit.Span(longest.Note.Took)}, MeasureDisk
+		i.Detail, i.Next.Task = DiskWait{Longest: longest.took()}, MeasureDisk
 		i.cite(longest.Place, SaysSo)
 	}
 }
@@ -82,11 +82,11 @@ func (q *analysis) settings(s *server) {
 			continue
 		}
 		// A new member knows no voters until it has found the leader.
-		if e.Note.Cause == spec.WithoutVoters && (s.contact(e.Time) != nil || q.ledAfter(e.Time)) {
+		if e.Note.Cause == spec.WithoutVoters && (s.contact(e.at()) != nil || q.ledAfter(e.at())) {
 			continue
 		}
-		if i := reported[e.Note.Cause]; i != nil && limit.Span(e.Time-i.settled) <= limit.Recurring {
-			i.settled = e.Last.Time + int64(limit.Settling)
+		if i := reported[e.Note.Cause]; i != nil && e.at().since(i.settled) <= limit.Recurring {
+			i.settled = e.until().plus(limit.Settling)
 			continue
 		}
 		i := q.open(Misconfigured, s, e.Place, Stated)

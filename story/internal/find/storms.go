@@ -28,7 +28,7 @@ func Storms(moments []*record.Moment) (all []Storm) {
 	for _, m := range moments {
 		switch {
 		case m.Kind != record.Election && m.Kind != record.Leads:
-		case now.Last == nil || limit.Span(m.Time-now.Last.Time) > limit.StormPause:
+		case now.Last == nil || timeOf(m.Place).since(timeOf(now.Last.Place)) > limit.StormPause:
 			end()
 			now = Storm{m, m, 1}
 		case m.Term > now.Last.Term:
@@ -42,7 +42,7 @@ func Storms(moments []*record.Moment) (all []Storm) {
 
 // WorstStorms returns the two largest storms. Without times, nobody knows whether the elections were close together.
 func (s *Analysis) WorstStorms() []Storm {
-	all := slices.DeleteFunc(Storms(s.Moments), func(storm Storm) bool { return storm.First.Time == 0 })
+	all := slices.DeleteFunc(Storms(s.Moments), func(storm Storm) bool { return timeOf(storm.First.Place) == 0 })
 	slices.SortStableFunc(all, func(a, b Storm) int { return cmp.Compare(b.Terms, a.Terms) })
 	return all[:min(len(all), 2)]
 }

@@ -29,6 +29,6 @@ func (s *server) outlives(other *server) bool {
 	if other.log == nil {
 		return false
 	}
-	k := slices.IndexFunc(other.lost, func(e *event) bool { return e.by == s && other.contact(e.Time) == nil })
-	return k >= 0 && other.lost[k].Time >= other.log.Last.Time
+	k := slices.IndexFunc(other.lost, func(e *event) bool { return e.by == s && other.contact(e.at()) == nil })
+	return k >= 0 && other.lost[k].at() >= timeOf(other.log.Last)
 }

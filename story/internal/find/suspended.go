@@ -33,18 +33,18 @@ func (q *analysis) lateRaft(s *server, l, next *incarnation, showsRaft bool) *In
 	raft, until := l.find(record.RaftStarted), q.end
 	switch {
 	case raft != nil:
-		until = raft.Time
+		until = raft.at()
 	case !showsRaft || l.find(record.Died) != nil || l.find(record.Resumed) != nil:
 		return nil
 	case l.find(record.ShutDown) != nil:
-		until = l.find(record.ShutDown).Time
+		until = l.find(record.ShutDown).at()
 	case next != nil:
-		until = next.start.Proof.Time
+		until = timeOf(next.start.Proof)
 	}
-	tookPart := slices.ContainsFunc(l.events, func(e *event) bool { return e.Group != nil && e.Time < until-int64(limit.Preamble) })
-	missed := len(s.lost.between(l.start.Time+int64(limit.Settling), until)) > 0
+	tookPart := slices.ContainsFunc(l.events, func(e *event) bool { return e.Group != nil && e.at() < until.minus(limit.Preamble) })
+	missed := len(s.lost.between(l.start.at().plus(limit.Settling), until)) > 0
 	staysSealed := q.system.StartsSealed() && raft == nil && next == nil && l.find(record.ShutDown) == nil // then it writes nothing more
-	if limit.Span(until-l.start.Time) < limit.LateRaft && !staysSealed || tookPart || s.contactBetween(l.start.Time, until-int64(limit.Preamble)) || !missed && !q.system.StartsSealed() {
+	if until.since(l.start.at()) < limit.LateRaft && !staysSealed || tookPart || s.contactBetween(l.start.at(), until.minus(limit.Preamble)) || !missed && !q.system.StartsSealed() {
 		return nil
 	}
 	i := q.open(Suspended, s, l.start.Place, Inferred)
@@ -54,7 +54,7 @@ func (q *analysis) lateRaft(s *server, l, next *incarnation, showsRaft bool) *In
 		i.Next.Task = Unseal
 	}
 	i.cite(l.start.Place, Starts)
-	i.settled = until + int64(limit.Settling)
+	i.settled = until.plus(limit.Settling)
 	if raft != nil {
 		i.Ground = Proved
 		i.close(raft.Place)
@@ -80,7 +80,7 @@ func (q *analysis) statedSuspensions(s *server, l, next *incarnation, late *Inci
 			return
 		case e.Kind != record.Suspended:
 			inStartup = inStartup && e.Group == nil
-		case open == nil && s.justRemoved(e.Time): // that is the incident
+		case open == nil && s.justRemoved(e.at()): // that is the incident
 		case open == nil && !inStartup:
 			open = q.open(Suspended, s, e.Place, Stated)
 			fallthrough
@@ -92,13 +92,13 @@ func (q *analysis) statedSuspensions(s *server, l, next *incarnation, late *Inci
 		}
 	}
 	if open != nil && open != late && next != nil {
-		open.settled = next.start.Time
+		open.settled = next.start.at()
 	}
 }
 
 // justRemoved reports whether a server was taken out of the cluster shortly before an instant.
-func (s *server) justRemoved(t int64) bool {
-	return s.removedAt(t) && len(s.members.between(t-int64(limit.Settling), t+int64(limit.ClockSlack))) > 0
+func (s *server) justRemoved(t instant) bool {
+	return s.removedAt(t) && len(s.members.between(t.minus(limit.Settling), t.plus(limit.ClockSlack))) > 0
 }
 
 // suspendsToStop turns a suspension into a shutdown message if the process ends right after it. Vault seals itself when it is
@@ -110,7 +110,7 @@ func (s *server) suspendsToStop() {
 		}
 		rest := s.own[k:]
 		n := slices.IndexFunc(rest, func(later *event) bool { return later.Kind == record.ProcessStarted || later.resumes() })
-		if n >= 0 && rest[n].Kind == record.ProcessStarted && limit.Span(rest[n].Proof.Time-e.Time) <= limit.Settling {
+		if n >= 0 && rest[n].Kind == record.ProcessStarted && timeOf(rest[n].Proof).since(e.at()) <= limit.Settling {
 			stop := *e.Observation
 			stop.Kind = record.ShutDown
 			e.Observation = &stop
