@@ -40,6 +40,8 @@ const (
 	Tick = 250 * time.Millisecond
 	// A finished log arrives at full speed. A pipe that brings fewer bytes in a tick is taken to be live.
 	fullSpeed = 256 << 10
+	// A native trace costs less than half as a file, which needs one reading. So it is copied on while it brings this much in a tick.
+	diskSpeed = 4 << 20
 
 	HeadSize = 256 << 10
 	// A single log is checked as it arrives once it is longer than streamAfter, because a second look adds nothing.
@@ -144,6 +146,7 @@ func (p *Pipe) settleBy(ticks <-chan time.Time, how Needs) error {
 		return nil
 	}
 	var atLastTick int64
+	leastSpeed := int64(fullSpeed)
 	for {
 		chunk, err := p.await(ticks)
 		if err != nil && err != io.EOF && p.size == 0 {
@@ -158,7 +161,7 @@ func (p *Pipe) settleBy(ticks <-chan time.Time, how Needs) error {
 		if !p.keep(chunk) {
 			p.rest = append(p.rest, chunk...)
 		}
-		slow := chunk == nil && p.size-atLastTick < fullSpeed
+		slow := chunk == nil && p.size-atLastTick < leastSpeed
 		if chunk == nil {
 			atLastTick = p.size
 		}
@@ -169,6 +172,8 @@ func (p *Pipe) settleBy(ticks <-chan time.Time, how Needs) error {
 		}
 		p.shape = shapeOf(p.head, how.Judge)
 		switch s := p.shape; {
+		case passed(streamAfter) && !full && isNative(p.head):
+			leastSpeed = diskSpeed
 		case how.streams(s) && (full || !slow || how.Live):
 			p.Streamed = true
 			return nil

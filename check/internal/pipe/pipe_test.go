@@ -15,6 +15,7 @@ import (
 // first tick, even if its servers are never quiet.
 func TestWhenAPipeIsLive(t *testing.T) {
 	const joined, archive = "n1-1  | a line\n", "PK\x03\x04 and more\n"
+	const native = `{"server":"n1","action":"Timeout","after":{"currentTerm":2}}` + "\n"
 	for _, c := range []struct {
 		name         string
 		line         string
@@ -28,6 +29,8 @@ func TestWhenAPipeIsLive(t *testing.T) {
 		{"constants are learned from it", joined, 30, 100, Needs{Live: true, MustEnd: true, Twice: true}, false},
 		{"a slow archive", archive, 30, 100, Needs{Live: true, Alone: true}, false},
 		{"one long log", "a line\n", 1 << 20, 20, Needs{Alone: true}, true},
+		{"a native trace from a file", native, 5 << 20, 5, Needs{Live: true, Alone: true}, false},
+		{"a native trace from a busy cluster", native, 1 << 20, 20, Needs{Live: true, Alone: true}, true},
 	} {
 		file, err := os.Create(filepath.Join(t.TempDir(), "copy"))
 		require.NoError(t, err)

@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 
+	"github.com/tracecheck/tracecheck/adapters/native"
 	"github.com/tracecheck/tracecheck/check/internal/decode"
 	"github.com/tracecheck/tracecheck/check/internal/structure"
 	"github.com/tracecheck/tracecheck/ingest"
@@ -57,6 +58,13 @@ func shapeOf(head []byte, judge decode.Recogniser) shape {
 		return joinedLogs
 	}
 	return oneLog
+}
+
+// isNative reports whether some first bytes are those of a native trace.
+func isNative(head []byte) bool {
+	lines := bytes.Split(bytes.TrimSpace(wholeLines(head)), []byte("\n"))
+	choice, err := decode.Choose(lines[:min(len(lines), decode.SniffLines)], nil)
+	return err == nil && choice.Name == native.Adapter.Name
 }
 
 // listsEvents reports whether a document is an array of plain events, which can be checked as they arrive.
