@@ -19,11 +19,37 @@ type duplicates struct {
 	// A line without a time cannot be told from a copy, except by the lines that follow it.
 	undated     bool // the last line had no time
 	startOrStop bool // a start or a stop is among the lines without a time since the last one that had one
-	unsure      bool // a copy has followed such a line
+	unsure      bool // a copy has followed such a line, and that has counted
+
+	followsStartOrStop bool // the last line is such a copy; see [Decoder.TakeBack]
 }
 
 // seeStartOrStop notes that the last line was a start or a stop.
 func (r *duplicates) seeStartOrStop() { r.startOrStop = r.startOrStop || r.undated }
+
+func (r *duplicates) isUnsure() bool { return r.unsure || r.followsStartOrStop }
+
+// seeQuiet takes a line that is not remembered. If it is new, so is any start or stop before it.
+func (r *duplicates) seeQuiet(line []byte) {
+	if !r.startOrStop {
+		return
+	}
+	if stamp, dated := r.stamps.Read(line); dated && stamp.Time > r.newest {
+		r.startOrStop = false
+	}
+}
+
+// AwaitsTime reports whether only further lines can show if a start or a stop is new, because its own line has no time.
+func (l *Decoder) AwaitsTime() bool { return l.duplicates != nil && l.duplicates.startOrStop }
+
+// TakeBack reports whether the last line has shown such a start or stop to be a copy. The caller must then drop it.
+func (l *Decoder) TakeBack() bool {
+	if l.duplicates == nil || !l.duplicates.followsStartOrStop {
+		return false
+	}
+	l.duplicates.followsStartOrStop = false
+	return true
+}
 
 // remembered is how many lines are remembered at least.
 const remembered = 1 << 14
@@ -41,6 +67,7 @@ const (
 )
 
 func (r *duplicates) see(line []byte) repetition {
+	r.unsure, r.followsStartOrStop = r.isUnsure(), false
 	stamp, dated := r.stamps.Read(line)
 	if r.undated = !dated; r.undated {
 		return newLine
@@ -52,9 +79,10 @@ func (r *duplicates) see(line []byte) repetition {
 		r.copies++
 		switch {
 		case r.copies > 2, stamp.Time+max(stamp.Grain, raceTime) <= r.latest:
-			r.unsure = r.unsure || afterStartOrStop
+			r.followsStartOrStop = afterStartOrStop
 			return sentAgain
 		case stamp.Grain < int64(time.Second):
+			r.followsStartOrStop = afterStartOrStop
 			return sameInstant
 		}
 		return mayRepeat

@@ -22,7 +22,7 @@ const (
 	WhyBlank    = "blank line"
 	whyGarbled  = "not text"
 	whyGlued    = "it has several lines of the log, whose ends are lost"
-	whyRepeated = "repeated line"
+	WhyRepeated = "repeated line"
 	whyLost     = "records are missing from this offset on"
 )
 
@@ -112,6 +112,9 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 	}
 	if l.isQuiet(rec) {
 		l.last = l.last[:0]
+		if l.duplicates != nil {
+			l.duplicates.seeQuiet(rec.Data)
+		}
 		l.warnings.Skipped(rec.Skimmed)
 		l.warnings.See(rec.Data, rec.Ref)
 		out = l.decodeQuiet(rec, a)
@@ -128,13 +131,13 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 		case sentAgain:
 			copied = true
 		case sameInstant:
-			return adapters.Outcome{Verdict: adapters.Ignored, Why: whyRepeated}
+			return adapters.Outcome{Verdict: adapters.Ignored, Why: WhyRepeated}
 		case mayRepeat:
 			same = true
 		}
 	}
 	if copied {
-		out = adapters.Outcome{Verdict: adapters.Ignored, Why: whyRepeated}
+		out = adapters.Outcome{Verdict: adapters.Ignored, Why: WhyRepeated}
 		if !l.aside {
 			out.Warn = quality.RepeatedLine
 		}
@@ -170,7 +173,7 @@ func (l *Decoder) Decode(rec *ingest.Record, a *spec.Action) (out adapters.Outco
 // they overlap and a start or a stop may be there twice, the lines were sorted, or those of another system are among them.
 func (l *Decoder) disordered() bool {
 	beginsAgain := l.times != nil && (l.times.again || l.Joined && l.times.againSinceResumed)
-	return beginsAgain || l.duplicates != nil && l.duplicates.unsure || l.order.isSorted() || l.shared != 0 || l.misleads()
+	return beginsAgain || l.duplicates != nil && l.duplicates.isUnsure() || l.order.isSorted() || l.shared != 0 || l.misleads()
 }
 
 // misleads reports whether the disorder is of a kind in which a rule may seem broken. That is so if the lines of a second

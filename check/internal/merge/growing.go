@@ -27,13 +27,13 @@ type growing struct {
 
 // Ahead implements [order.Lines].
 func (g growing) Ahead(k int) *order.Line {
-	for g.count <= k && g.arrivals.Ready() {
-		g.member.Ahead(g.count).Arrived = int64(g.arrivals.Arrived())
+	for (g.count <= k || g.awaitsTime()) && g.arrivals.Ready() && g.read() {
+		g.slot(g.count - 1).line.Arrived = int64(g.arrivals.Arrived())
 	}
 	if g.count <= k {
 		return nil
 	}
-	return g.member.Ahead(k)
+	return &g.slot(k).line
 }
 
 // Live is a [Merge] of logs that are still being written. Its lines come from [Live.Release], and it may gain servers.

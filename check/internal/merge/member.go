@@ -60,12 +60,33 @@ type slot struct {
 
 // Ahead implements [order.Lines].
 func (m *member) Ahead(k int) *order.Line {
-	for m.count <= k {
+	for m.count <= k || m.awaitsTime() {
 		if !m.read() {
-			return nil
+			break
 		}
 	}
+	if m.count <= k {
+		return nil
+	}
 	return &m.slot(k).line
+}
+
+// longestBanner is how many lines without a time a program may write as it starts.
+const longestBanner = 200
+
+// awaitsTime reports whether to read on before the next line is taken. A stream that is attached again begins with its old banner,
+// and only the first line with a time shows that to be a copy.
+func (m *member) awaitsTime() bool { return m.count > 0 && m.count < longestBanner && m.AwaitsTime() }
+
+// dropCopiedStarts takes the starts and stops without a time out of the lines that wait, because a copy has followed them.
+func (m *member) dropCopiedStarts() {
+	for k := m.count - 2; k >= 0 && m.slot(k).out.Verdict != adapters.Checked; k-- {
+		s := m.slot(k)
+		if kind := s.action.Note.Kind; s.line.Time == 0 && (kind == spec.ProcessStarts || kind == spec.ShutsDown) {
+			s.action.Reset()
+			s.out, s.line.Afresh = adapters.Outcome{Verdict: adapters.Ignored, Why: decode.WhyRepeated}, false
+		}
+	}
 }
 
 // Take implements [order.Lines].
@@ -95,6 +116,9 @@ func (m *member) read() bool {
 	}
 	decoder := m.decodeAhead(s)
 	m.count++
+	if m.count > 1 && m.TakeBack() {
+		m.dropCopiedStarts()
+	}
 	s.line = order.Line{Skipped: s.rec.Skipped, Afresh: s.action.StartsAfresh() || m.ordinary && s.action.StartsEmpty()}
 	if s.out.Verdict == adapters.Checked && s.action.Server != spec.Nil {
 		s.action.Ref = s.rec.Ref
